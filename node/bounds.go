@@ -23,6 +23,15 @@ type Bounds struct {
 	// Turns limits how many long scripts run at the same time, over all nodes that share the channel. Its capacity is that number; the
 	// other scripts wait. nil means no limit.
 	Turns chan struct{}
+
+	// Shared limits the memory of several nodes together. Before a command, it learns how many bytes the node uses, and reports whether the
+	// node may take more. It must not block. nil means no limit.
+	Shared Memory
+}
+
+// Memory is memory that a node shares with others.
+type Memory interface {
+	Room(used, more int64) bool
 }
 
 const (
@@ -142,7 +151,11 @@ func (n *Node) measured() bool { return n.settings.maxmemory > 0 || n.cfg.Bounds
 // exceedsBounds reports whether the node would exceed its bounds with this many more bytes.
 func (n *Node) exceedsBounds(more int64) bool {
 	b := n.cfg.Bounds
-	return b != nil && more > b.Memory-n.countedMemory() // a client may ask for any number, so a sum could overflow
+	if b == nil {
+		return false
+	}
+	used := n.countedMemory()
+	return b.Shared != nil && !b.Shared.Room(used, more) || more > b.Memory-used // a client may ask for any number, so a sum could overflow
 }
 
 // bounded returns a directive's limit, where 0 means none, or share times Bounds.Memory if that is less.

@@ -23,6 +23,7 @@ type Backend struct {
 	sim    bool
 	apart  int64 // bytes of memory that a node may use, see Apart; 0 without it
 	turns  chan struct{}
+	budget *Budget
 	seed   uint64
 	ahead  atomic.Int64 // how much older the keys are than the clock says
 
@@ -123,7 +124,12 @@ func (b *Backend) Clock() lab.Clock { return b.clock }
 func (b *Backend) Advance(d time.Duration) { b.ahead.Add(int64(d + time.Millisecond)) }
 
 // Close implements lab.Backend.
-func (b *Backend) Close() error { return b.fabric.Close() }
+func (b *Backend) Close() error {
+	if b.budget != nil {
+		b.budget.release(b)
+	}
+	return b.fabric.Close()
+}
 
 // Launch implements lab.Backend.
 func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance, error) {
@@ -138,6 +144,12 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 	var bounds *node.Bounds
 	if b.apart > 0 {
 		bounds = &node.Bounds{Memory: b.apart, Disk: diskShare * b.apart, Turns: b.turns}
+		if b.budget != nil {
+			if err := b.budget.admit(b, spec.ID); err != nil {
+				return nil, err
+			}
+			bounds.Shared = account{b, spec.ID}
+		}
 	}
 	n, err := node.Start(ctx, node.Config{
 		Args: args, Bounds: bounds, Net: b.fabric.Node(spec.ID), Clock: nodeClock{b.clock}, Seed: b.nodeSeed(spec.ID),

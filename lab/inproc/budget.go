@@ -1,0 +1,85 @@
+package inproc
+
+import (
+	"sync"
+
+	"redislab/lab/say"
+)
+
+// Budget limits the memory of the nodes of several backends together.
+//
+// Each node gets [NodeShare] when it starts, and may always use that much. Nodes can grow beyond their share until three quarters of the
+// budget are taken; then they refuse writes with OOM. The last quarter is for new nodes, so that a lab full of data does not keep other labs
+// from starting. A replica takes whatever its master sends, even beyond the budget.
+type Budget struct {
+	total int64
+
+	mu    sync.Mutex
+	used  int64
+	nodes map[*Backend]map[string]int64 // what each node holds of used
+}
+
+// NodeShare is the least that a node takes of a [Budget], in bytes.
+const NodeShare = 3 << 20
+
+// NewBudget returns a budget of so many bytes.
+func NewBudget(total int64) *Budget {
+	return &Budget{total: total, nodes: map[*Backend]map[string]int64{}}
+}
+
+// Within makes a backend's nodes take their memory from a budget, until the backend is closed. It only has an effect together with [Apart].
+func Within(budget *Budget) Option { return func(b *Backend) { b.budget = budget } }
+
+// Used returns how many bytes are taken, and of how many.
+func (b *Budget) Used() (used, total int64) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.used, b.total
+}
+
+// admit gives a node its share. A node that restarts still has it.
+func (b *Budget) admit(of *Backend, node string) error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.nodes[of][node] > 0 {
+		return nil
+	}
+	if b.used+NodeShare > b.total {
+		return say.Errorf("the %d MB of memory for all labs are used up; try again when another lab has ended",
+			"所有实验环境共用的 %d MB 内存已用完，请等其他实验结束后再试", b.total>>20)
+	}
+	if b.nodes[of] == nil {
+		b.nodes[of] = map[string]int64{}
+	}
+	b.nodes[of][node] = NodeShare
+	b.used += NodeShare
+	return nil
+}
+
+// account is a node's part of its backend's budget.
+type account struct {
+	of   *Backend
+	node string
+}
+
+// Room records what the node uses, and reports whether it may take more bytes.
+func (a account) Room(used, more int64) bool {
+	b, of, node := a.of.budget, a.of, a.node
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if held, open := b.nodes[of][node]; open {
+		b.nodes[of][node] = max(used, NodeShare)
+		b.used += max(used, NodeShare) - held
+	}
+	return more <= NodeShare-used || more <= b.total/4*3-b.used
+}
+
+// release takes back the memory of a backend's nodes.
+func (b *Budget) release(of *Backend) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, held := range b.nodes[of] {
+		b.used -= held
+	}
+	delete(b.nodes, of)
+}
