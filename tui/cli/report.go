@@ -5,19 +5,21 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"redislab/exercises/play"
+	"redislab/lab/say"
 	"redislab/tui/i18n"
 	"redislab/tui/report"
 	"redislab/tui/state"
 )
 
 func reportCommand(root *settings) *cobra.Command {
-	var format, out string
+	var format, out, table string
 	cmd := &cobra.Command{
 		Use: "report [DIR...]", Short: "Show what learners did: a table of the class, and what it got wrong most",
 		Long: "Show what learners did: predictions, failed tries, hints, time, and what the class got wrong most.\n\n" +
@@ -28,21 +30,56 @@ func reportCommand(root *settings) *cobra.Command {
 			if !slices.Contains(report.Formats(), format) {
 				return usage(fmt.Errorf("unknown format %q: use one of %s", format, strings.Join(report.Formats(), ", ")))
 			}
-			r, err := root.report(dirs)
+			if table != "" && table != "all" && !slices.Contains(report.TableNames(), table) {
+				return usage(fmt.Errorf("unknown table %q: use all or one of %s", table, strings.Join(report.TableNames(), ", ")))
+			}
+			lang, _ := root.language() // report returns the error
+			tell := func(t say.Text) { fmt.Fprintln(cmd.ErrOrStderr(), t.In(say.Lang(lang))) }
+			r, err := root.report(dirs, tell)
 			if err != nil {
 				return err
 			}
-			return writeTo(cmd.OutOrStdout(), out, func(w io.Writer) error { return r.Write(w, format) })
+			write := func(table, file string) error {
+				return writeTo(cmd.OutOrStdout(), file, func(w io.Writer) error { return r.Only(table).Write(w, format) })
+			}
+			if format == "csv" && table == "" {
+				return eachTable(out, write, tell)
+			}
+			return write(table, out)
 		},
 	}
 	cmd.Flags().StringVar(&format, "format", "text", "text, csv or html")
 	cmd.Flags().StringVar(&out, "out", "", "write to this file instead of the standard output")
+	cmd.Flags().StringVar(&table, "table", "", "class, predictions, steps or all (default: all; csv has the class, and with --out a file for each other table)")
 	return cmd
+}
+
+// eachTable writes the table of the class to out, and the other tables to files beside it: a spreadsheet expects one table in a file.
+func eachTable(out string, write func(table, file string) error, tell func(say.Text)) error {
+	names := report.TableNames()
+	if err := write(names[0], out); err != nil {
+		return err
+	}
+	if info, err := os.Lstat(out); err != nil || !info.Mode().IsRegular() {
+		tell(say.Textf("This is the table of the class. For the others, add --table predictions, --table steps or --out FILE.",
+			"这是全班的总表。其他表格请加 --table predictions、--table steps 或 --out 文件名。"))
+		return nil
+	}
+	files, ext := []string{out}, filepath.Ext(out)
+	for _, name := range names[1:] {
+		file := strings.TrimSuffix(out, ext) + "-" + name + ext
+		if err := write(name, file); err != nil {
+			return err
+		}
+		files = append(files, file)
+	}
+	tell(say.Textf("Written: %s", "已写入：%s", strings.Join(files, ", ")))
+	return nil
 }
 
 // report returns the report on the students in these folders. Without folders, it uses the user's
 // own state folder.
-func (s *settings) report(dirs []string) (r report.Report, err error) {
+func (s *settings) report(dirs []string, warn func(say.Text)) (r report.Report, err error) {
 	lang, err := s.language()
 	if err != nil {
 		return r, err
@@ -59,7 +96,10 @@ func (s *settings) report(dirs []string) (r report.Report, err error) {
 		}
 		dirs = []string{own}
 	}
-	students, err := report.Students(dirs...)
+	students, warnings, err := report.Read(dirs...)
+	for _, w := range warnings {
+		warn(say.Textf("%v", "%v", w))
+	}
 	return report.New(students, all, i18n.For(lang), lang), err
 }
 

@@ -16,7 +16,7 @@ func (s *Strings) report() []word {
 		{&s.ReportPoints, "points", "挑战得分"},
 		{&s.ReportMinutes, "minutes", "分钟"},
 		{&s.ReportLast, "last seen", "最近一次"},
-		{&s.ReportOf, "%d of %d", "%d/%d"},
+		{&s.ReportOf, "%d of %d", "%d（共 %d）"}, // not 3/5, which spreadsheets take for a date
 		{&s.ReportWrongOf, "wrong", "错误"},
 		{&s.ReportQuestion, "question", "问题"},
 		{&s.ReportGuess, "usual mistake", "常见的错误答案"},

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
+	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/tui/i18n"
 	"redislab/tui/state"
@@ -39,6 +41,17 @@ func New(students []Student, chapters []kit.Chapter, words *i18n.Strings, lang k
 	return Report{words.ReportTitle, []Table{r.class(students), r.predictions(steps), r.trouble(steps)}}
 }
 
+// TableNames lists the names of a report's tables, in their order.
+func TableNames() []string { return []string{"class", "predictions", "steps"} }
+
+// Only returns the report with nothing but the named table. For any other name it returns the whole report.
+func (r Report) Only(table string) Report {
+	if i := slices.Index(TableNames(), table); i >= 0 {
+		r.Tables = r.Tables[i : i+1]
+	}
+	return r
+}
+
 // maker creates tables in one language.
 type maker struct {
 	*i18n.Strings
@@ -50,15 +63,20 @@ type maker struct {
 func (r maker) class(students []Student) Table {
 	t := Table{Title: r.ReportClass, Head: []string{
 		r.ReportStudent, r.ReportSteps, r.ReportRight, r.ReportFailed, r.ReportHints, r.ReportSolved, r.ReportPoints, r.ReportMinutes, r.ReportLast,
+		r.ReportLesson, r.ReportStep,
 	}}
 	for _, st := range students {
-		s, last := state.Sum(st.Attempts), ""
+		s, last, at := state.Sum(st.Attempts), "", &taken{}
 		if n := len(st.Attempts); n > 0 {
-			last = st.Attempts[n-1].At.Local().Format("2006-01-02 15:04")
+			a := st.Attempts[n-1]
+			at.lesson, at.step = a.Lesson, a.Step
+			if !a.At.IsZero() {
+				last = a.At.Local().Format("2006-01-02 15:04")
+			}
 		}
 		t.Rows = append(t.Rows, []string{
 			st.Name, strconv.Itoa(s.Passed), fmt.Sprintf(r.ReportOf, s.Right, s.Predicted), strconv.Itoa(s.Failed), strconv.Itoa(s.Hints),
-			strconv.Itoa(s.Solved), strconv.Itoa(s.Points), strconv.Itoa(int(s.Took.Minutes())), last,
+			strconv.Itoa(s.Solved), strconv.Itoa(s.Points), strconv.Itoa(int(s.Took.Minutes())), last, at.lesson, r.place(at),
 		})
 	}
 	return t
@@ -164,9 +182,23 @@ func (r maker) find(s *taken) *kit.Step {
 	return nil
 }
 
+// place says which of its lesson's steps a step is.
+func (r maker) place(s *taken) string {
+	if r.find(s) == nil {
+		return s.step
+	}
+	steps := r.lessons[s.lesson].Steps
+	return fmt.Sprintf(r.ReportOf, 1+slices.IndexFunc(steps, func(st kit.Step) bool { return st.Name == s.step }), len(steps))
+}
+
+// text returns a text of a step's lesson without placeholders and Markdown's marks.
+func (r maker) text(s *taken, t kit.Text) string {
+	return strings.ReplaceAll(exercises.General(*r.lessons[s.lesson], t.In(r.lang)), "`", "")
+}
+
 func (r maker) title(s *taken) string {
 	if st := r.find(s); st != nil {
-		return st.Title.In(r.lang)
+		return r.text(s, st.Title)
 	}
 	return s.step
 }
@@ -177,9 +209,9 @@ func (r maker) question(s *taken) (text string, choice func(key string) string) 
 	if st == nil || st.Question == nil {
 		return s.step, func(key string) string { return key }
 	}
-	return st.Question.In(r.lang), func(key string) string {
+	return r.text(s, st.Question.Text), func(key string) string {
 		if i := st.Question.Index(key); i >= 0 {
-			return st.Question.Choices[i].In(r.lang)
+			return r.text(s, st.Question.Choices[i].Text)
 		}
 		return key
 	}

@@ -126,3 +126,40 @@ func TestRecordsDoNotSteerTheTerminal(t *testing.T) {
 		t.Errorf("%q", b.String())
 	}
 }
+
+func TestSpreadsheetsKeepCells(t *testing.T) {
+	for text, want := range map[string]string{
+		"0023": `="0023"`, "202301010203": `="202301010203"`, "12e4": `="12e4"`, "3/5": `="3/5"`, "jan-2": `="jan-2"`, "1.10": `="1.10"`,
+		"0": "0", "2023010101": "2023010101", "anna-2": "anna-2", "2026-01-02 03:04": "2026-01-02 03:04", "": "", `1"&A1&"`: `1"&A1&"`,
+	} {
+		if got := cell(text); got != want {
+			t.Errorf("%s becomes %s, want %s", text, got, want)
+		}
+	}
+}
+
+func TestStudentsWhoPassedNothing(t *testing.T) {
+	dir := class(t)
+	for name, lesson := range map[string]string{"bo": "", "cem": "c/copy"} {
+		s, _, err := state.Open(state.Student(dir, name))
+		if err == nil && lesson != "" {
+			err = s.SetSettings(state.Settings{Lesson: lesson})
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	students, err := Students(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var b strings.Builder
+	if err := New(students, chapters(), i18n.For(kit.En), kit.En).Only("class").Write(&b, "csv"); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"\ufeffstudent,", ",c/copy,1 of 1\nbo,0,0 of 0,0,0,0,0,0,,,\ncem,0,0 of 0,0,0,0,0,0,,c/copy,\n"} {
+		if !strings.Contains(b.String(), want) {
+			t.Errorf("want %q in\n%s", want, b.String())
+		}
+	}
+}

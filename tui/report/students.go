@@ -2,12 +2,12 @@ package report
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 
+	"redislab/lab/say"
 	"redislab/tui/state"
 )
 
@@ -19,64 +19,87 @@ type Student struct {
 
 // Students reads the students' records at each path. A path may be a student's state folder, or a record file from one under any
 // name. It may also be a folder with several of these, or the state folder of a teacher who ran redislab serve.
-func Students(paths ...string) (all []Student, err error) {
+func Students(paths ...string) ([]Student, error) {
+	all, _, err := Read(paths...)
+	return all, err
+}
+
+// Read is like Students, and also says which lines of the records it could not read.
+func Read(paths ...string) (all []Student, warnings []error, err error) {
 	for _, path := range paths {
 		if class := filepath.Dir(state.Student(path, "any")); exists(class) { // path belongs to redislab serve
 			path = class
 		}
-		found, err := studentsAt(path)
+		found, err := recordsAt(path)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		if len(found) == 0 {
-			return nil, fmt.Errorf("nobody has taken a lesson in %s: name a state folder, or a folder of such", path)
+			return nil, nil, say.Errorf("nobody has taken a lesson in %s: name a state folder, or a folder of such", "%s 里还没有学习记录：请指定状态目录，或包含多个状态目录的目录", path)
 		}
-		all = append(all, found...)
+		for _, r := range found {
+			attempts, skipped, err := state.CheckRecord(r.file)
+			if err != nil {
+				return nil, nil, err
+			}
+			if len(skipped) > 0 {
+				warnings = append(warnings, say.Errorf("%s: line %d is not a record of a step and is left out (such lines in all: %d)",
+					"%s：第 %d 行不是学习记录，未计入（这样的行共 %d 行）", r.file, skipped[0], len(skipped)))
+			}
+			if len(attempts) == 0 && r.lesson != "" { // older versions recorded nothing before the first step was passed
+				attempts = []state.Attempt{{Lesson: r.lesson}}
+			}
+			all = append(all, Student{r.name, attempts})
+		}
 	}
-	return all, nil
+	return all, warnings, nil
 }
 
-func studentsAt(path string) ([]Student, error) {
-	record := filepath.Join(path, state.RecordFile)
-	sent, _ := filepath.Glob(filepath.Join(path, "*"+filepath.Ext(record))) // finds nothing if the folder's name is not a valid pattern
-	if exists(record) && len(sent) < 2 {                                    // several records mean that students have sent them
-		return one(filepath.Base(path), record)
-	}
+// record says where a student's record is. The file may not exist.
+type record struct {
+	name, file string
+	lesson     string // that the student opened last, if a state folder says so
+}
+
+func recordsAt(path string) (all []record, err error) {
 	info, err := os.Stat(path)
-	if errors.Is(err, fs.ErrNotExist) {
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
 		return nil, nil
-	}
-	if err != nil {
+	case err != nil:
 		return nil, err
-	}
-	if !info.IsDir() {
-		return one(strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)), path)
+	case !info.IsDir():
+		return []record{sent(path)}, nil
 	}
 	entries, err := os.ReadDir(path)
 	if err != nil {
 		return nil, err
 	}
-	var all []Student
+	class := filepath.Base(path) == filepath.Dir(state.Student("", "any")) // everybody who has logged in has a folder there
 	for _, e := range entries {
-		record := filepath.Join(path, e.Name(), state.RecordFile)
-		if !e.IsDir() && filepath.Ext(e.Name()) == filepath.Ext(state.RecordFile) { // a record that a student has sent
-			record = filepath.Join(path, e.Name())
+		at := filepath.Join(path, e.Name())
+		if r, used := kept(at); used || class && e.IsDir() {
+			all = append(all, r)
+		} else if !e.IsDir() && filepath.Ext(at) == filepath.Ext(state.RecordFile) {
+			all = append(all, sent(at))
 		}
-		if !exists(record) {
-			continue
-		}
-		student, err := one(strings.TrimSuffix(e.Name(), filepath.Ext(state.RecordFile)), record)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, student...)
+	}
+	if own, used := kept(path); used && (len(all) == 0 || len(all) == 1 && all[0].file == own.file) {
+		return []record{own}, nil
 	}
 	return all, nil
 }
 
-func one(name, record string) ([]Student, error) {
-	attempts, err := state.ReadRecord(record)
-	return []Student{{name, attempts}}, err
+// sent returns a record that a student has sent under their name.
+func sent(file string) record {
+	return record{name: strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), file: file}
+}
+
+// kept returns the record of a state folder, and whether dir is one.
+func kept(dir string) (record, bool) {
+	lesson, used := state.LastLesson(dir)
+	r := record{filepath.Base(dir), filepath.Join(dir, state.RecordFile), lesson}
+	return r, used || exists(r.file)
 }
 
 func exists(path string) bool {

@@ -1,16 +1,16 @@
 package report
 
 import (
-	"encoding/csv"
 	"fmt"
 	"html/template"
 	"io"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/charmbracelet/lipgloss"
 	"github.com/charmbracelet/lipgloss/table"
+
+	"redislab/tui/widget"
 )
 
 // Formats lists the formats that Write supports.
@@ -43,7 +43,7 @@ func (r Report) text(w io.Writer) error {
 		for _, row := range t.Rows {
 			row = slices.Clone(row)
 			for i := range row {
-				row[i] = cut(strings.Map(visible, row[i]))
+				row[i] = widget.Cut(widget.Visible(row[i]), widest)
 			}
 			drawn.Row(row...)
 		}
@@ -56,60 +56,6 @@ func (r Report) text(w io.Writer) error {
 		}
 	}
 	return nil
-}
-
-// visible replaces control characters, because a student's record must not control the teacher's
-// terminal.
-func visible(r rune) rune {
-	if unicode.IsControl(r) {
-		return ' '
-	}
-	return r
-}
-
-func cut(text string) string {
-	if lipgloss.Width(text) <= widest {
-		return text
-	}
-	cells := 0
-	for i, c := range text {
-		if cells += lipgloss.Width(string(c)); cells >= widest {
-			return text[:i] + "…"
-		}
-	}
-	return text
-}
-
-// csv writes the tables one after the other, with an empty line between them.
-func (r Report) csv(w io.Writer) error {
-	if _, err := io.WriteString(w, "\ufeff"); err != nil { // without this mark, Excel can't read names like 王芳
-		return err
-	}
-	out := csv.NewWriter(w)
-	for i, t := range r.Tables {
-		if i > 0 {
-			_ = out.Write(nil) // out.Error returns any error at the end
-		}
-		_ = out.Write([]string{t.Title})
-		_ = out.Write(t.Head)
-		for _, row := range t.Rows {
-			_ = out.Write(harmless(row))
-		}
-	}
-	out.Flush()
-	return out.Error()
-}
-
-// harmless marks cells as text, so that a spreadsheet does not run a formula that a student chose
-// as a name.
-func harmless(row []string) []string {
-	row = slices.Clone(row)
-	for i, cell := range row {
-		if strings.ContainsAny(cell[:min(1, len(cell))], "=+-@\t\r") {
-			row[i] = "'" + cell
-		}
-	}
-	return row
 }
 
 var page = template.Must(template.New("report").Parse(`<!doctype html>

@@ -1,22 +1,24 @@
 package state
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"redislab/exercises"
+	"redislab/lab/textfile"
 )
 
 // RecordFile is the name of the record. It has one Attempt per line, the oldest first.
 const RecordFile = "record.jsonl"
 
-// Attempt describes how a learner took one step of a lesson, until the step was passed or left.
+// Attempt describes what a learner did in a step since its last line in the record, so the counts of a step's lines add up. A line is written
+// when a step begins, and with each prediction, failed check, hint and pass.
 type Attempt struct {
 	At      time.Time `json:"at"` // when it ended
 	Lesson  string    `json:"lesson"`
@@ -76,17 +78,49 @@ func (s *Store) record() string { return filepath.Join(filepath.Dir(s.path), Rec
 // ReadRecord reads a record, which may not exist yet. It skips invalid lines, such as one that was cut off because the disk was full. Lessons and
 // steps have today's names.
 func ReadRecord(path string) (list []Attempt, err error) {
-	text, err := os.ReadFile(path)
+	list, _, err = CheckRecord(path)
+	return list, err
+}
+
+// CheckRecord is like ReadRecord, and also returns the numbers of the lines that it skipped.
+func CheckRecord(path string) (list []Attempt, skipped []int, err error) {
+	data, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, err
+		return nil, nil, err
 	}
-	for line := range bytes.Lines(text) {
+	for i, line := range strings.Split(decoded(data), "\n") {
 		var a Attempt
-		if json.Unmarshal(line, &a) == nil && a.Lesson != "" {
+		switch {
+		case json.Unmarshal([]byte(line), &a) == nil && a.Lesson != "":
 			_, _, a.Answer = exercises.Current(a.Lesson, a.Step, a.Answer)
 			a.Lesson, a.Step, a.Guess = exercises.Current(a.Lesson, a.Step, a.Guess)
 			list = append(list, a)
+		case strings.TrimSpace(line) != "":
+			skipped = append(skipped, i+1)
 		}
 	}
-	return list, nil
+	return list, skipped, nil
+}
+
+// decoded returns the text of a file that an editor may have saved. A damaged file stays as it is, because most of its lines are still good.
+func decoded(data []byte) string {
+	if text, err := textfile.Decode(data); err == nil {
+		return text
+	}
+	return string(data)
+}
+
+// mendRecord makes sure that lines can be appended to a record: it must be in UTF-8 and end with a whole line.
+func mendRecord(path string) error {
+	data, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil || len(data) == 0 {
+		return err
+	}
+	if text := strings.TrimSuffix(decoded(data), "\n") + "\n"; text != string(data) {
+		return Replace(path, []byte(text), 0o644)
+	}
+	return nil
 }

@@ -56,3 +56,38 @@ func TestRecordIsKept(t *testing.T) {
 		t.Errorf("after a reset the teacher has %+v, %v", list, err)
 	}
 }
+
+// A record that an editor has saved is read whole, and takes more lines.
+func TestRecordsAsPeopleSaveThem(t *testing.T) {
+	const line = `{"at":"2026-01-02T03:04:05Z","lesson":"a/b","step":"c"}`
+	wide := "\xff\xfe"
+	for _, c := range line + "\r\n" {
+		wide += string(c) + "\x00"
+	}
+	for name, c := range map[string]struct {
+		text    string
+		skipped []int
+	}{
+		"byte order mark": {"\ufeff" + line + "\r\n", nil}, "UTF-16": {wide, nil}, "no end of line": {line, nil},
+		"cut off": {line + "\n{\"lesson\":\"\xe8\xaf", []int{2}}, "power loss": {line + "\n\x00\x00\x00\x00", []int{2}},
+	} {
+		dir := t.TempDir()
+		file := filepath.Join(dir, RecordFile)
+		if err := os.WriteFile(file, []byte(c.text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		if list, err := ReadRecord(file); len(list) != 1 {
+			t.Errorf("%s: %+v, %v", name, list, err)
+		}
+		s, _, err := Open(dir)
+		if err == nil {
+			err = s.Note(Attempt{Lesson: "a/b", Step: "d"})
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		if list, skipped, err := CheckRecord(file); len(list) != 2 || !cmp.Equal(skipped, c.skipped) {
+			t.Errorf("%s, with another line: %+v, skipped %v, %v", name, list, skipped, err)
+		}
+	}
+}

@@ -83,7 +83,10 @@ func Open(dir string) (s *Store, notice string, err error) {
 		return nil, "", fmt.Errorf("progress folder %s: %w; name another with --state-dir", dir, err)
 	}
 	removeUnfinished(dir)
-	if s.attempts, err = ReadRecord(s.record()); err != nil {
+	if err = mendRecord(s.record()); err == nil {
+		s.attempts, err = ReadRecord(s.record())
+	}
+	if err != nil {
 		return nil, "", fmt.Errorf("record: %w; name another folder with --state-dir", err)
 	}
 	doc, err := read(s.path)
@@ -137,7 +140,7 @@ func read(path string) (document, error) {
 	if err != nil {
 		return doc, err
 	}
-	if err := json.Unmarshal(b, &doc); err != nil {
+	if err := json.Unmarshal([]byte(decoded(b)), &doc); err != nil {
 		return empty(), fmt.Errorf("%w: %w", errDamaged, err)
 	}
 	if doc.Version > version {
@@ -241,7 +244,7 @@ func (d *document) lesson(id string) *Lesson {
 }
 
 // change applies f to the progress and saves it. It reads the file again first, so that two running programs don't undo each
-// other's changes. It replaces the file in one step, so that a crash leaves either the old or the new content.
+// other's changes.
 func (s *Store) change(f func(*document)) error {
 	doc, err := read(s.path)
 	switch {
@@ -256,17 +259,36 @@ func (s *Store) change(f func(*document)) error {
 	if err != nil {
 		return fmt.Errorf("progress: %w", err)
 	}
-	tmp, err := os.CreateTemp(filepath.Dir(s.path), unfinished)
-	if err != nil {
+	if err := Replace(s.path, append(b, '\n'), 0o600); err != nil {
 		return fmt.Errorf("progress is not kept: %w", err)
 	}
-	_, err = tmp.Write(append(b, '\n'))
-	err = errors.Join(err, tmp.Close())
-	if err == nil {
-		err = os.Rename(tmp.Name(), s.path)
+	return nil
+}
+
+// Replace writes a file of a state folder in one step, so that a crash leaves either the old or the new content.
+func Replace(path string, data []byte, perm fs.FileMode) error {
+	tmp, err := os.CreateTemp(filepath.Dir(path), unfinished)
+	if err != nil {
+		return err
+	}
+	_ = tmp.Chmod(perm) // some file systems have no permissions
+	_, err = tmp.Write(data)
+	if err = errors.Join(err, tmp.Close()); err == nil {
+		err = os.Rename(tmp.Name(), path)
 	}
 	if err != nil {
-		return errors.Join(fmt.Errorf("progress is not kept: %w", err), os.Remove(tmp.Name()))
+		return errors.Join(err, os.Remove(tmp.Name()))
 	}
 	return nil
+}
+
+// LastLesson returns the lesson that was opened last in a state folder, and whether anybody has used the folder. It changes nothing there.
+func LastLesson(dir string) (id string, used bool) {
+	path := filepath.Join(dir, fileName)
+	if _, err := os.Stat(path); err != nil {
+		return "", false
+	}
+	doc, _ := read(path) // a damaged file names no lesson
+	id, _, _ = exercises.Current(doc.Settings.Lesson, "", "")
+	return id, true
 }
