@@ -50,6 +50,11 @@ type Config struct {
 	Lesson   string // the ID of the lesson to open at once; "" for the list
 	Open     func(ex kit.Exercise, mode kit.Mode, l i18n.Lang) (lesson.Session, error)
 	Missing  func(ex kit.Exercise) []lab.Capability // what the backend lacks for a lesson
+
+	// What a teacher has chosen.
+	Planned bool          // the first chapter is the plan of the class, and takes the place of the first path
+	Begin   string        // the ID of the lesson or the demonstration with which the class begins
+	Hidden  []kit.Chapter // lessons that are not listed; they still prove claims
 }
 
 // Model is the root model.
@@ -64,7 +69,6 @@ type Model struct {
 	signs    bool // the help explains signs instead of keys
 	quitting bool
 	keeps    bool // the lab keeps running when the screen closes
-	asked    bool // the learner has chosen a mode
 }
 
 // Lang returns the learner's current language.
@@ -84,7 +88,8 @@ func (m *Model) Abandon() {
 func New(cfg Config) *Model {
 	c := page.NewCommon(cfg.Theme, cfg.Lang)
 	c.Mode, c.Backend, c.CanStay, c.Guest = cmp.Or(cfg.Mode, c.Mode), cfg.Backend, cfg.CanStay, cfg.Guest
-	m := &Model{cfg: cfg, common: c, asked: cfg.Mode != ""}
+	c.AskMode = cfg.Mode == ""
+	m := &Model{cfg: cfg, common: c}
 	m.list = curriculum.New(c, cfg.Chapters, cfg.Store, m.missing)
 	m.list.SelectNext(cfg.Last)
 	m.list.SetNotice(cfg.Notice)
@@ -110,10 +115,11 @@ func (m *Model) missing(ex kit.Exercise) string {
 
 // Init opens the lesson from Config, if any. The list needs no command.
 func (m *Model) Init() tea.Cmd {
-	if m.cfg.Lesson == "" {
+	id := cmp.Or(m.cfg.Lesson, m.due())
+	if id == "" {
 		return nil
 	}
-	return page.Send(page.OpenLesson{ID: m.cfg.Lesson})
+	return page.Send(page.OpenLesson{ID: id})
 }
 
 // Update handles the root's own messages and passes all others to the current page.
@@ -129,16 +135,19 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		return m, m.keys(msg)
 	case page.OpenLesson:
 		if msg.Mode != "" {
-			m.common.Mode, m.asked = msg.Mode, true
+			m.common.Mode, m.common.AskMode = msg.Mode, false
 		}
 		return m, m.openLesson(msg.ID, msg.Step)
 	case page.OpenHandout:
-		h := handout.New(m.common, m.cfg.Claims, m.cfg.Chapters, m.missing)
+		h := handout.New(m.common, m.cfg.Claims, slices.Concat(m.cfg.Chapters, m.cfg.Hidden), m.missing)
 		m.handout = &h
 		return m, nil
 	case page.OpenDemo:
 		return m, m.openLesson(m.cfg.Demo.ID, "")
 	case page.Doors:
+		if m.cfg.Planned {
+			return m, m.openLesson(exercises.PathID, "")
+		}
 		m.lesson, m.welcome = nil, welcome.New(m.common, welcome.Doors)
 		return m, nil
 	case page.Leave:
@@ -158,7 +167,7 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		}
 		return m, m.keepSettings()
 	case page.SetMode:
-		m.common.Mode, m.asked = msg.Mode, true
+		m.common.Mode, m.common.AskMode = msg.Mode, false
 		return m, m.keepSettings()
 	case page.Notice:
 		m.list.SetNotice(msg.Text)
@@ -276,7 +285,9 @@ func (m *Model) openLesson(id, step string) tea.Cmd {
 	case id == exercises.PathID:
 		id = m.list.OnPath()
 	case id == "" && m.lesson != nil:
-		if id = m.list.After(m.lesson.Lesson()); id == "" && m.list.PathDone() {
+		if id = m.list.After(m.lesson.Lesson()); id == "" && m.planDone() {
+			m.list.SetNotice(m.common.S.PlanDone)
+		} else if id == "" && m.list.PathDone() {
 			m.list.SetNotice(m.common.S.PathDone)
 		}
 	}
@@ -291,7 +302,7 @@ func (m *Model) openLesson(id, step string) tea.Cmd {
 	switch {
 	case ex.Shown:
 		return m.openDemo()
-	case !m.asked && !ex.Free && !ex.Challenge: // these are the same in every mode
+	case m.common.AskMode && !ex.Free && !ex.Challenge: // these are the same in every mode
 		m.welcome = welcome.Ask(m.common, page.OpenLesson{ID: id, Step: step})
 		return nil
 	}
@@ -337,7 +348,7 @@ func (m *Model) find(id string) (kit.Exercise, bool) {
 	if id == m.cfg.Demo.ID {
 		return m.cfg.Demo, id != ""
 	}
-	for _, ch := range m.cfg.Chapters {
+	for _, ch := range slices.Concat(m.cfg.Chapters, m.cfg.Hidden) {
 		for _, ex := range ch.Lessons {
 			if ex.ID == id {
 				return ex, true
@@ -349,7 +360,7 @@ func (m *Model) find(id string) (kit.Exercise, bool) {
 
 func (m *Model) keepSettings() tea.Cmd {
 	mode := m.common.Mode
-	if !m.asked {
+	if m.common.AskMode {
 		mode = ""
 	}
 	if err := m.cfg.Store.KeepSettings(m.common.Lang, mode, m.cfg.Last); err != nil {

@@ -1,12 +1,9 @@
 package cli
 
 import (
-	"context"
+	"cmp"
 	"errors"
 	"fmt"
-	"io"
-	"net"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,46 +11,61 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"redislab/exercises/kit"
-	"redislab/lab"
-	"redislab/lab/inproc"
-	"redislab/tui/app"
-	"redislab/tui/i18n"
-	"redislab/tui/ports"
+	"redislab/node/process"
+	"redislab/tui/plan"
+	"redislab/tui/roster"
 	"redislab/tui/serve"
-	"redislab/tui/state"
-	"redislab/tui/widget"
 )
 
 // classFlags are the flags of serve.
 type classFlags struct {
 	settings
-	addr, passwordFile, keyFile, hostKey string
-	students, memory                     int
-	idle, away                           time.Duration
-	turns                                chan struct{} // limits the long scripts that run at a time in all labs together
-	sound                                []kit.Chapter // the teacher's own lessons as they were when the class began
+	addr, passwordFile, keyFile, hostKey  string
+	web, webPasswordFile                  string
+	planFile, begin, mode                 string
+	take                                  []string
+	others, plain                         bool
+	students, places, memory, totalMemory int
+	idle, away, stuck                     time.Duration
 }
 
-// longScripts is how many long scripts may run at a time.
-const longScripts = 2
+const serveHelp = `Let a class in by SSH. Each student gets the terminal program with a lab of their own, and nothing else of this machine.
+A student whose connection breaks logs in again under the same name and continues. Your terminal shows who is where and who is stuck.
+
+A plan (--plan FILE) chooses the lessons. Every line is optional, and flags win over the file:
+
+  title Week 3: failover
+  folder course             # your own lessons, relative to the plan; they come first
+  language zh
+  mode do                   # watch, do or goal
+  begin sentinel/failover   # or demo; without this line, the first lesson
+  others yes                # list all other lessons below
+  replication/first-write   # lessons and chapters, in order: see redislab list
+  sentinel/failover`
 
 func serveCommand(root *settings) *cobra.Command {
 	var f classFlags
 	cmd := &cobra.Command{
 		Use: "serve (--password-file FILE | --keys FILE)", Short: "Let a class in by SSH: each student gets the terminal program with a lab of their own", Args: noArgs,
-		Long: "Let a class in by SSH. Each student gets the terminal program with a lab of their own, and nothing else of this machine.\n" +
-			"A student whose connection breaks logs in again under the same name and goes on where they were.",
-		Example: "  redislab serve --password-file password.txt\n  redislab serve --addr :2222 --keys authorized_keys --students 25",
+		Long: serveHelp,
+		Example: "  redislab serve --password-file password.txt\n  redislab serve --addr :2222 --keys authorized_keys --students 25\n" +
+			"  redislab serve --addr :2222 --password-file password.txt --plan plan.txt --web 127.0.0.1:8080",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			f.lang, f.own = root.lang, root.own
-			return f.serve(cmd.Context(), cmd.OutOrStdout())
+			if err := f.check(); err != nil {
+				return usage(err)
+			}
+			c, err := prepare(f)
+			if err != nil {
+				return err
+			}
+			return c.run(cmd.Context(), cmd.OutOrStdout())
 		},
 	}
 	addASCIIFlag(cmd, &f.settings)
 	flags := cmd.Flags()
 	flags.StringVar(&f.addr, "addr", "127.0.0.1:2222", "where to listen; :2222 lets the network in")
-	flags.StringVar(&f.passwordFile, "password-file", "", "file with the password of the class in its first line; who knows it may come under any name that has no key")
+	flags.StringVar(&f.passwordFile, "password-file", "", "file with the password of the class in its first line; it works for any name that has no key")
 	flags.StringVar(&f.keyFile, "keys", "", "file like authorized_keys; the comment behind a key names its student")
 	flags.StringVar(&f.hostKey, "host-key", "", "file with this machine's key, made when there is none (default: host_key in the state folder)")
 	flags.IntVar(&f.students, "students", 40, "how many may be here at once")
@@ -61,76 +73,50 @@ func serveCommand(root *settings) *cobra.Command {
 	flags.DurationVar(&f.idle, "idle", 30*time.Minute, "end a student's program after so long without a key")
 	flags.DurationVar(&f.away, "away", 10*time.Minute, "keep the lab of a student whose connection broke for so long")
 	flags.StringVar(&f.stateDir, "state-dir", "", "folder for the students' progress (default $XDG_STATE_HOME/redislab or ~/.local/state/redislab)")
+	flags.IntVar(&f.places, "places", 0, "how many places the students at one IP address may take with the password (default: no limit, since a class may share one address)")
+	flags.IntVar(&f.totalMemory, "total-memory", 0, "megabytes that all labs may take together (default: three quarters of this machine's memory)")
+	flags.DurationVar(&f.stuck, "stuck", roster.Patience, "show a student as stuck after so long without progress")
+	flags.BoolVar(&f.plain, "plain", false, "print who comes and goes instead of showing the teacher's screen")
+	flags.StringVar(&f.web, "web", "", "show the class as a read-only web page at this address, such as 127.0.0.1:8080; :8080 lets a phone in")
+	flags.StringVar(&f.webPasswordFile, "web-password-file", "", "file with the web page's password (default: web_password in the state folder, made when there is none)")
+	flags.StringVar(&f.planFile, "plan", "", "file with the plan of the class")
+	flags.StringSliceVar(&f.take, "take", nil, "the lessons and chapters of the class, in order, with commas between them")
+	flags.StringVar(&f.begin, "begin", "", "the lesson that students begin with, or demo")
+	flags.StringVar(&f.mode, "mode", "", "the mode that students begin in: watch, do or goal (default: each student is asked)")
+	flags.BoolVar(&f.others, "others", false, "list all other lessons below those of the plan")
 	return cmd
 }
 
-// serve starts the class and keeps it open until ctx ends.
-func (f *classFlags) serve(ctx context.Context, out io.Writer) error {
-	login, err := f.login()
-	if err != nil {
-		return err
-	}
-	lang, err := f.language()
-	if err != nil {
-		return err
-	}
-	all, err := f.curriculum() // report mistakes now, not when the first student logs in
-	if err != nil {
-		return err
-	}
-	f.sound = all[len(all)-len(f.own):]
-	dir, err := state.Dir(f.stateDir, os.Getenv)
-	if err != nil {
-		return err
-	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return fmt.Errorf("state folder: %w; name another with --state-dir", err)
-	}
-	f.stateDir, f.lang = dir, string(lang)
-	f.turns = make(chan struct{}, longScripts)
-	if f.hostKey == "" {
-		f.hostKey = filepath.Join(dir, "host_key")
-	}
-	words := i18n.For(lang)
-	news := make(chan string, 100)
-	defer close(news)
-	go func() { // write in the background: if the teacher has stopped the terminal with ctrl+s, students must not wait
-		for text := range news {
-			fmt.Fprintln(out, text)
-		}
-	}()
-	class, err := serve.New(serve.Config{
-		HostKey: f.hostKey, Login: login, Students: f.students, Idle: f.idle, Away: f.away, Words: words, Open: f.open,
-		Tell: func(text string) {
-			select {
-			case news <- text:
-			default: // drop the message, because nobody has read the last hundred
-			}
-		},
-	})
-	if err != nil {
-		return err
-	}
-	l, err := net.Listen("tcp", f.addr)
-	if err != nil {
-		return fmt.Errorf("the class: %w; choose another place with --addr", err)
-	}
-	f.welcome(out, words, login, l.Addr().(*net.TCPAddr), class.Fingerprint())
-	return class.Serve(ctx, l)
-}
+// Memory in megabytes.
+const (
+	leastMemory      = 16   // for a node of any lesson
+	leastTotalMemory = 64   // for a lab
+	unknownMemory    = 4096 // for all labs, where the system doesn't say how much it has
+)
 
-// leastMemory is enough memory for every lesson, in megabytes.
-const leastMemory = 16
-
-func (f *classFlags) login() (l serve.Login, err error) {
+// check finds flags that make no sense, and fills in the default that depends on the machine.
+func (f *classFlags) check() error {
+	f.totalMemory = cmp.Or(f.totalMemory, int(process.TotalMemory()>>20)/4*3, unknownMemory)
 	switch {
 	case f.passwordFile == "" && f.keyFile == "":
-		return l, usage(errors.New("who may come in? Give --password-file FILE, with a password for the class, or --keys FILE"))
+		return errors.New("who may come in? Give --password-file FILE, with a password for the class, or --keys FILE")
 	case f.students < 1:
-		return l, usage(fmt.Errorf("--students %d: a class has one at least", f.students))
+		return fmt.Errorf("--students %d: a class has one at least", f.students)
+	case f.places < 0:
+		return fmt.Errorf("--places %d: give 1 or more, or 0 for no limit", f.places)
 	case f.memory < leastMemory:
-		return l, usage(fmt.Errorf("--memory %d: the lessons need %d megabytes for a node", f.memory, leastMemory))
+		return fmt.Errorf("--memory %d: the lessons need %d megabytes for a node", f.memory, leastMemory)
+	case f.totalMemory < leastTotalMemory:
+		return fmt.Errorf("--total-memory %d: give at least %d megabytes, and about 25 for each student", f.totalMemory, leastTotalMemory)
+	case f.stuck <= 0:
+		return fmt.Errorf("--stuck %v: give a time such as 3m", f.stuck)
+	case f.web == "" && f.webPasswordFile != "":
+		return errors.New("--web-password-file needs a web page: add --web 127.0.0.1:8080")
 	}
+	return nil
+}
+
+func (f *classFlags) readLogin() (l serve.Login, err error) {
 	if f.passwordFile != "" {
 		if l.Password, err = serve.ReadPassword(f.passwordFile); err != nil {
 			return l, err
@@ -142,75 +128,31 @@ func (f *classFlags) login() (l serve.Login, err error) {
 	return l, err
 }
 
-// open creates a student's terminal program.
-func (f *classFlags) open(student string, theme *widget.Theme) (serve.Program, error) {
-	s := f.settings
-	s.backend, s.ports, s.stateDir = "inproc", ports.Lesson, state.Student(f.stateDir, student)
-	s.keptFirst = true
-	apart := backend{name: "inproc", open: func(settings) (lab.Backend, error) {
-		return inproc.New(inproc.Apart(int64(f.memory)<<20), inproc.Turns(f.turns)), nil
-	}}
-	cfg, reg, err := configureOn(apart, s)
-	if err != nil && len(f.sound) > 0 { // the teacher may be editing a lesson now, which must not lock students out
-		s.ownRead = f.sound
-		cfg, reg, err = configureOn(apart, s)
-	}
-	if err != nil {
-		return serve.Program{}, err
-	}
-	cfg.Theme, cfg.Guest, reg.Folder = theme, true, s.stateDir
-	cfg.Theme.ASCII = s.ascii
-	screen := app.New(cfg)
-	return serve.Program{Model: screen, Close: func() error {
-		screen.Abandon()
-		return reg.CloseAll()
-	}}, nil
-}
-
-// welcome tells the teacher what students have to type.
-func (f *classFlags) welcome(out io.Writer, w *i18n.Strings, login serve.Login, at *net.TCPAddr, fingerprint string) {
-	say := func(format string, args ...any) { fmt.Fprintf(out, format+"\n", args...) }
-	say(w.ClassReady, f.students)
-	say("")
-	say(w.ClassTyping)
-	for _, host := range hosts(at) {
-		say("  ssh -p %d NAME@%s", at.Port, host)
-	}
-	say("")
-	if at.IP.IsLoopback() {
-		say(w.ClassOnlyHere, fmt.Sprint(at.Port))
-	}
-	if login.Password != "" {
-		say(w.ClassPassword, f.passwordFile)
-	}
-	if len(login.Keys) > 0 {
-		var names []string
-		for _, k := range login.Keys {
-			names = append(names, k.Student)
-		}
-		slices.Sort(names)
-		say(w.ClassKeys, strings.Join(slices.Compact(names), ", "))
-	}
-	say(w.ClassHostKey)
-	say("  %s", fingerprint)
-	say(w.ClassProgress, filepath.Dir(state.Student(f.stateDir, "x")))
-	say(w.ClassStop)
-}
-
-// hosts returns the addresses at which students can reach the class.
-func hosts(at *net.TCPAddr) []string {
-	if !at.IP.IsUnspecified() {
-		return []string{at.IP.String()}
-	}
-	found, _ := net.InterfaceAddrs() // after an error, the teacher has to know the address
-	var out []string
-	for _, a := range found {
-		if n, ok := a.(*net.IPNet); ok && n.IP.To4() != nil && !n.IP.IsLoopback() && !n.IP.IsLinkLocalUnicast() {
-			out = append(out, n.IP.String())
+// readPlan returns the plan of the file, changed by the flags.
+func (f *classFlags) readPlan() (p plan.Plan, err error) {
+	if f.planFile != "" {
+		if p, err = plan.Read(f.planFile); err != nil {
+			return p, err
 		}
 	}
-	if len(out) == 0 {
-		out = []string{"THIS-MACHINE"}
+	if len(f.take) > 0 {
+		p.Take = nil
 	}
-	return out
+	flags := [][2]string{{"take", strings.Join(f.take, ",")}, {"begin", f.begin}, {"mode", f.mode}}
+	if f.planFile != "" || len(f.take) > 0 { // without a plan, --lang is only for students who have no language yet
+		flags = append(flags, [2]string{"lang", f.lang})
+	}
+	for _, flag := range flags {
+		if name, value := flag[0], flag[1]; value != "" {
+			err = errors.Join(err, p.Set(name, value, "--"+name))
+		}
+	}
+	p.Others = p.Others || f.others
+	absolute := func(dir string) string { abs, _ := filepath.Abs(dir); return abs }
+	for _, dir := range f.own {
+		if !slices.ContainsFunc(p.Folders, func(named string) bool { return absolute(named) == absolute(dir) }) {
+			p.Folders = append(p.Folders, dir)
+		}
+	}
+	return p, err
 }

@@ -4,8 +4,11 @@ package cli
 
 import (
 	"fmt"
+	"maps"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,88 +16,118 @@ import (
 	"testing"
 	"time"
 
+	"redislab/exercises/kit"
+	"redislab/tui/i18n"
 	"redislab/tui/state"
 )
 
-// TestFullClass measures the resources that a full class needs. REDISLAB_CLASS says for how long:
+// TestFullClass measures what a class of forty needs, and how soon the teacher's screen names the six who get stuck after a minute.
+// REDISLAB_CLASS says for how long, at least three minutes:
 //
 //	REDISLAB_CLASS=10m go test ./tui/cli -run TestFullClass -timeout 0 -v
 //
-// Every student behaves like a quick reader: they run steps, type in the console, and lose their connection now and then.
+// The students sleep as people would, so this is a measurement and no part of make test.
 func TestFullClass(t *testing.T) {
 	lasting, _ := time.ParseDuration(os.Getenv("REDISLAB_CLASS"))
 	if lasting <= 0 {
 		t.Skip("it measures only, when REDISLAB_CLASS says for how long")
 	}
-	const students = 40
-	lessons := []string{"single/first-node", "replication/start-all", "replication/psync-replies", "sentinel/first-failover", "play/sentinel", "play/cluster", "play/one-to-many"}
-	addr, dir, pid := class(t, "--students", strconv.Itoa(students))
-	var (
-		all   sync.WaitGroup
-		mu    sync.Mutex
-		waits []time.Duration // from enter to the reply
-	)
-	began, end := time.Now(), time.Now().Add(lasting)
-	for i := range students {
-		name := fmt.Sprintf("student-%d", i)
+	teacher, server, addr, dir := teach(t, "single\nreplication\nsentinel\ncluster\nclusterwork")
+	enter := func(name, mode, lesson string) *student {
 		store, _, err := state.Open(state.Student(dir, name))
 		if err == nil {
-			err = store.SetSettings(state.Settings{Lang: "en", Lesson: lessons[i%len(lessons)]})
+			err = store.SetSettings(state.Settings{Lang: "en", Mode: mode, Lesson: lesson})
 		}
 		if err != nil {
-			t.Fatal(err)
+			t.Error(err)
 		}
+		return sit(t, addr, name)
+	}
+	var all sync.WaitGroup
+	began := time.Now()
+	trouble, end := began.Add(time.Minute), began.Add(lasting)
+	lessons := []string{"single/first-node", "replication/first-write", "sentinel/failover", "sentinel/old-master", "cluster/redirects", "clusterwork/failover"}
+	waits := make([][]time.Duration, 34)
+	for i := range waits {
+		all.Go(func() { waits[i] = enter(fmt.Sprintf("good%d", i), "watch", lessons[i%len(lessons)]).work(end) })
+	}
+	ways := map[string][]string{ // the keys that get each student stuck
+		"tries": slices.Repeat([]string{"\r"}, 20), "typos": {"c", "sett k v\r", "ste k v\r", "set k\r"}, "breaks": {"c", "@lab kill node-1\r"},
+		"clock": {"t", "p"}, "dreams": nil, "drops": nil,
+	}
+	for name, keys := range ways {
 		all.Go(func() {
-			s := sit(t, addr, name)
-			s.await("[enter] start")
-			s.press("\r")
-			if text, ok := s.await(":700"); !ok { // a port
-				t.Errorf("%s: no lab; this was shown:\n%q", name, text)
-				return
+			s := enter(name, "do", "single/first-node")
+			for ; time.Now().Before(trouble); time.Sleep(time.Second) {
+				s.press("\x1b[B")
 			}
-			time.Sleep(5 * time.Second)
-			for n := 0; time.Now().Before(end); n++ {
-				s.press("\x1b") // close whatever is open
-				time.Sleep(time.Second)
-				s.press("c")
-				if text, ok := s.await("leave console"); !ok {
-					t.Logf("%s: no console; the screen ended with\n%q", name, text[max(0, len(text)-2000):])
-					continue
-				}
-				word := fmt.Sprintf("%s-%d", name, n)
-				s.press("echo " + word)
-				time.Sleep(time.Second)
-				at := time.Now()
-				s.press("\r")
-				text, ok := s.await(`"` + word + `"`)
-				mu.Lock()
-				if ok {
-					waits = append(waits, time.Since(at))
-				} else {
-					t.Logf("%s: no answer to echo %s; the screen ended with\n%q", name, word, text[max(0, len(text)-2000):])
-				}
-				mu.Unlock()
-				s.press("\x1b")
-				time.Sleep(time.Second)
-				s.press("\r") // the next step, or whatever enter does
-				time.Sleep(5 * time.Second)
-				if n%10 == 9 {
-					_ = s.conn.Close()
-					if s = sit(t, addr, name); s == nil {
-						return
-					}
-				}
+			for _, key := range keys {
+				s.press(key)
+				time.Sleep(2 * time.Second)
+			}
+			if name == "drops" {
+				_ = s.conn.Close()
 			}
 		})
 	}
+	named := teacher.marked(end)
 	all.Wait()
-	slices.Sort(waits)
-	if len(waits) == 0 {
+	for _, name := range slices.Sorted(maps.Keys(named)) {
+		t.Logf("%s: %q after %v", name, named[name].why, named[name].at.Sub(trouble).Round(time.Second))
+	}
+	for name := range ways {
+		if after := named[name].at.Sub(trouble); after < 0 || after > time.Minute {
+			t.Errorf("%s was not named within a minute", name)
+		}
+	}
+	took, pid, sorted := time.Since(began), server.Process.Pid, slices.Sorted(slices.Values(slices.Concat(waits...)))
+	if len(sorted) == 0 {
 		t.Fatal("nobody got an answer")
 	}
-	took := time.Since(began)
-	t.Logf("%d students for %v: %.2f of a core, at most %s resident; %d answers, half of them within %v, 95%% within %v",
-		students, took.Round(time.Second), cpuSeconds(t, pid)/took.Seconds(), peak(t, pid), len(waits), waits[len(waits)/2], waits[len(waits)*95/100])
+	t.Logf("%v: %.2f of a core, at most %s resident; %d keys, half of them answered within %v, 95%% within %v",
+		took.Round(time.Second), cpuSeconds(t, pid)/took.Seconds(), peak(t, pid), len(sorted), sorted[len(sorted)/2], sorted[len(sorted)*95/100])
+	_, report, _ := runProgram(t, program(t, "report", "--table", "class", dir))
+	t.Log(report)
+}
+
+// work takes lessons like a quick reader. It opens the help now and then, and returns how long that took each time.
+func (s *student) work(until time.Time) (waits []time.Duration) {
+	for time.Now().Before(until) {
+		time.Sleep(4*time.Second + rand.N(4*time.Second))
+		s.mu.Lock()
+		s.text.Reset()
+		s.mu.Unlock()
+		at := time.Now()
+		s.press("?")
+		if _, ok := s.await(i18n.For(kit.En).HelpMore); ok {
+			waits = append(waits, time.Since(at))
+		} else {
+			s.t.Log("a key got no answer")
+		}
+		s.press("\r\r") // closes the help, and goes on
+	}
+	return waits
+}
+
+// mark says when the teacher's screen first marked a student, and why.
+type mark struct {
+	at  time.Time
+	why string
+}
+
+// marked reads the teacher's screen and returns the students whom it marks.
+func (p *terminal) marked(until time.Time) map[string]mark {
+	row, named := regexp.MustCompile(`[!?] (\w+) .*(?:online|offline|silent) +([\w' ]*\w)`), map[string]mark{}
+	for ; time.Now().Before(until); time.Sleep(200 * time.Millisecond) {
+		p.mu.Lock()
+		for _, m := range row.FindAllStringSubmatch(string(p.text.Next(p.text.Len())), -1) {
+			if _, known := named[m[1]]; !known {
+				named[m[1]] = mark{time.Now(), m[2]}
+			}
+		}
+		p.mu.Unlock()
+	}
+	return named
 }
 
 // cpuSeconds returns the processor time that a process has used.

@@ -13,8 +13,8 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// class runs redislab serve. It returns the address, the state folder and the process ID.
-func class(t *testing.T, args ...string) (addr, dir string, pid int) {
+// class runs redislab serve. It returns the address and the state folder.
+func class(t *testing.T, args ...string) (addr, dir string) {
 	t.Helper()
 	dir = t.TempDir()
 	word := filepath.Join(dir, "password")
@@ -42,11 +42,11 @@ func class(t *testing.T, args ...string) (addr, dir string, pid int) {
 			addr = net.JoinHostPort("127.0.0.1", f[2])
 		}
 		if strings.Contains(lines.Text(), "ctrl-c") {
-			return addr, dir, cmd.Process.Pid
+			return addr, dir
 		}
 	}
 	t.Fatal("it does not say where it is")
-	return "", "", 0
+	return "", ""
 }
 
 // student is a student at a terminal.
@@ -133,7 +133,7 @@ func (s *student) press(keys string) {
 
 // Two students take the same lesson. Each has nodes and a progress folder of their own.
 func TestServe(t *testing.T) {
-	addr, dir, _ := class(t)
+	addr, dir := class(t)
 	var both []*student
 	for _, name := range []string{"anna", "bo"} {
 		s := sit(t, addr, name)

@@ -51,7 +51,7 @@ func openTUI(ctx context.Context, s settings) (err error) {
 	if err != nil {
 		return err
 	}
-	if !isatty.IsTerminal(os.Stdin.Fd()) || !isatty.IsTerminal(os.Stdout.Fd()) {
+	if !isTerminal() {
 		return errors.New("this is not a terminal: without one, use redislab list, redislab run or redislab up (see redislab --help)")
 	}
 	defer func() {
@@ -61,15 +61,8 @@ func openTUI(ctx context.Context, s settings) (err error) {
 	}()
 	cfg.Theme, cfg.CanStay = theme(), true
 	cfg.Theme.ASCII = s.ascii
-	ctx, hangUp := context.WithCancel(ctx)
-	defer hangUp()
-	// ctx ends with a signal or when the terminal closes, and then the program ends as it does after a key. Bubbletea's own ways
-	// don't work here: its signal handler would take the signal away from ctx, and a program that is given ctx releases the
-	// terminal while it still reads from it.
 	screen := app.New(cfg)
-	p := tea.NewProgram(screen, tea.WithInput(keyboard{os.Stdin, hangUp}), tea.WithAltScreen(), tea.WithoutSignalHandler(), tea.WithFPS(widget.FramesPerSecond))
-	defer context.AfterFunc(ctx, p.Quit)()
-	if _, err = p.Run(); err != nil || !screen.KeepsRunning() {
+	if err = runScreen(ctx, screen); err != nil || !screen.KeepsRunning() {
 		return err
 	}
 	for _, l := range reg.Labs() {
@@ -78,6 +71,21 @@ func openTUI(ctx context.Context, s settings) (err error) {
 		}
 	}
 	return nil
+}
+
+func isTerminal() bool { return isatty.IsTerminal(os.Stdin.Fd()) && isatty.IsTerminal(os.Stdout.Fd()) }
+
+// runScreen gives the terminal to a model until the model or ctx ends.
+func runScreen(ctx context.Context, screen tea.Model) error {
+	ctx, hangUp := context.WithCancel(ctx)
+	defer hangUp()
+	// ctx ends with a signal or when the terminal closes, and then the program ends as it does after a key. Bubbletea's own ways
+	// don't work here: its signal handler would take the signal away from ctx, and a program that is given ctx releases the
+	// terminal while it still reads from it.
+	p := tea.NewProgram(screen, tea.WithInput(keyboard{os.Stdin, hangUp}), tea.WithAltScreen(), tea.WithoutSignalHandler(), tea.WithFPS(widget.FramesPerSecond))
+	defer context.AfterFunc(ctx, p.Quit)()
+	_, err := p.Run()
+	return err
 }
 
 // keyboard is the terminal's input. When a terminal closes, only the first program started in it gets SIGHUP. Other programs, such

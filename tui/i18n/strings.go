@@ -94,6 +94,19 @@ type Strings struct {
 	// A class that logs in by SSH.
 	ClassReady, ClassTyping, ClassPassword, ClassKeys, ClassHostKey, ClassOnlyHere, ClassProgress, ClassStop  string // for the teacher
 	ClassOver, ClassCame, ClassWent, ClassIdle, ClassTaken, ClassAgain, ClassFull, ClassName, ClassNoTerminal string // for students
+	ClassPlan, ClassWeb, ClassEnded, ClassPlaces, ClassDismissed, PlanDone                                    string
+	AskWho, AskSame, AskSameOnline, AskOther, AskKey, AskRenamed                                              string // for students of the same name
+
+	// The teacher's screen and the web page.
+	TeachTitle, TeachHere, TeachStuck, TeachMemory, TeachTries, TeachWaiting, TeachLink, TeachUnread, NoLesson, CheckMissing                  string
+	LinkOnline, LinkSilent, LinkOffline, LinkLeft                                                                                             string
+	NeedLink, NeedLab, NeedRoom, NeedTime, NeedReset, NeedTypos, NeedTries, NeedProgress, NeedKey, NeedDone                                   string
+	TeachScreen, TeachMessage, TeachAll, TeachPause, TeachResume, TeachChart, TeachWelcome, TeachEnd, TeachLeave, TeachReveal, TeachOtherPoll string
+	TeachTo, TeachToAll, TeachSent, TeachPaused, TeachGone, TeachNoScreen, TeachEndAsk, TeachDismissAsk                                       string
+	TeachNewsOf, TeachNoNews, TeachNoPolls, TeachVotes, TeachPollOf, TeachNoAnswer, TeachHelp                                                 string
+	DeskMessage, DeskClose, DeskPause, DeskPaused, DeskKept, DeskWatched                                                                      string
+	WebHere, WebWaiting, WebNobody, WebPoll, WebNews, WebLost, WebPassword, WebOpen, WebWrong, WebWait                                        string
+
 	// What learners did.
 	ReportTitle, ReportClass, ReportWrong, ReportTrouble, ReportStudent, ReportStudents, ReportSteps, ReportRight, ReportFailed string
 	ReportHints, ReportSolved, ReportPoints, ReportMinutes, ReportLast, ReportOf, ReportWrongOf, ReportQuestion, ReportGuess    string
@@ -119,6 +132,6 @@ type word struct {
 func (s *Strings) words() [][]word {
 	return [][]word{
 		s.curriculum(), s.handout(), s.challenge(), s.help(), s.lesson(), s.actions(), s.panes(),
-		s.console(), s.faults(), s.times(), s.lanes(), s.flow(), s.beliefs(), s.drawing(), s.slots(), s.run(), s.class(), s.report(),
+		s.console(), s.faults(), s.times(), s.lanes(), s.flow(), s.beliefs(), s.drawing(), s.slots(), s.run(), s.class(), s.teacher(), s.report(),
 	}
 }

@@ -35,6 +35,7 @@ type Common struct {
 	Lang          i18n.Lang
 	S             *i18n.Strings
 	Mode          kit.Mode
+	AskMode       bool   // the learner has not chosen Mode yet
 	Backend       string // name, for the header
 	CanStay       bool   // the lab may keep running when the program's screen closes
 	Guest         bool   // the learner has no access to the machine apart from this program

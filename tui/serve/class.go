@@ -5,8 +5,8 @@
 //	listener, err := net.Listen("tcp", "127.0.0.1:2222")
 //	err = class.Serve(ctx, listener) // until ctx ends; then all programs have ended
 //
-// A student's program keeps running when the connection breaks. A student who logs in again within Away finds the same screen. If a student
-// logs in twice, the latest terminal gets the screen.
+// A student's program keeps running when the connection breaks. A student who logs in again within Away finds the same screen. Whoever logs in
+// under a name that is in use is asked: the same student gets the screen on the new terminal, and somebody else gets a numbered name.
 package serve
 
 import (
@@ -14,6 +14,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"sync"
 	"time"
 
@@ -21,7 +22,9 @@ import (
 	"github.com/charmbracelet/ssh"
 	"github.com/charmbracelet/wish"
 
+	"redislab/lab/say"
 	"redislab/tui/i18n"
+	"redislab/tui/roster"
 	"redislab/tui/widget"
 )
 
@@ -36,6 +39,10 @@ type Config struct {
 	// Open creates a student's program. The student's name is safe to use as a file name.
 	Open func(student string, t *widget.Theme) (Program, error)
 	Tell func(news string) // reports who comes and goes; may be nil
+
+	Roster *roster.Roster // learns what the students do; may be nil
+	Dir    string         // the state folder, which has the students of earlier days; may be ""
+	Places int            // the most places that one address may take with the password; 0 for no limit
 }
 
 // Program is what a student sees. Close cleans up after it has ended.
@@ -49,18 +56,30 @@ type Class struct {
 	cfg    Config
 	server *ssh.Server
 	door   *door
+	names  *names
 
-	mu     sync.Mutex
-	seats  map[string]*seat // by student
-	closed bool
-	work   sync.WaitGroup // the running programs
+	mu       sync.Mutex
+	seats    map[string]*seat      // by student
+	visits   map[string]int        // how many terminals each student has
+	cameFrom map[string]netip.Addr // the latest address of each student
+	closed   bool
+	work     sync.WaitGroup // the running programs
 }
 
 // New returns a class without students.
 func New(cfg Config) (*Class, error) {
-	c := &Class{cfg: cfg, seats: map[string]*seat{}, door: newDoor(cfg.Students)}
-	options := append(cfg.Login.options(), wish.WithHostKeyPath(cfg.HostKey), wish.WithMiddleware(func(ssh.Handler) ssh.Handler { return c.receive }), c.door.guard)
-	server, err := wish.NewServer(options...)
+	names, err := readNames(cfg.Login.Keys, cfg.Dir)
+	if err != nil {
+		return nil, err
+	}
+	if cfg.Roster == nil {
+		cfg.Roster = roster.New(nil, roster.Patience)
+	}
+	c := &Class{cfg: cfg, names: names, door: newDoor(cfg.Students), seats: map[string]*seat{}, visits: map[string]int{}, cameFrom: map[string]netip.Addr{}}
+	c.door.refused = func(conn net.Conn) {
+		c.warn(say.Textf("Rejected %v: too many connections in a short time", "已拒绝 %v：短时间内连接太多", addressOf(conn)))
+	}
+	server, err := wish.NewServer(wish.WithHostKeyPath(cfg.HostKey), wish.WithMiddleware(func(ssh.Handler) ssh.Handler { return c.receive }), c.authenticate, c.door.guard)
 	if err != nil {
 		return nil, fmt.Errorf("class: %w", err)
 	}
@@ -93,61 +112,19 @@ func (c *Class) Serve(ctx context.Context, l net.Listener) error {
 	return err
 }
 
-// receive handles a student's terminal, from the login until the connection or the program ends.
-func (c *Class) receive(session ssh.Session) {
-	c.door.served(session.Context())
-	terminal, sizes, ok := session.Pty()
-	v := newVisit(session)
-	defer v.bye()
-	if !ok {
-		v.say(c.cfg.Words.ClassNoTerminal)
-		return
+// Dismiss ends a student's program in the background, which frees the place. The student can log in again.
+func (c *Class) Dismiss(student string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if s := c.seats[student]; s != nil {
+		go s.end(c.cfg.Words.ClassDismissed)
 	}
-	s, err := c.seat(session, terminal)
-	if err != nil {
-		v.say(err.Error())
-		return
-	}
-	go func() { // read sizes until the session ends, or their sender would block
-		for size := range sizes {
-			s.resize(v, size)
-		}
-	}()
-	s.serve(v, terminal.Window)
 }
 
-// seat returns the student's seat. If the student has none, it creates one, provided that the class is not full.
-func (c *Class) seat(session ssh.Session, terminal ssh.Pty) (*seat, error) {
-	w := c.cfg.Words
-	name, err := StudentName(session.User())
-	if err != nil {
-		return nil, fmt.Errorf(w.ClassName, session.User())
-	}
-	for {
-		c.mu.Lock()
-		s := c.seats[name]
-		switch {
-		case c.closed:
-			c.mu.Unlock()
-			return nil, errors.New(w.ClassOver)
-		case s != nil && s.claim():
-			c.mu.Unlock()
-			return s, nil
-		case s == nil && len(c.seats) >= c.cfg.Students:
-			c.mu.Unlock()
-			return nil, fmt.Errorf(w.ClassFull, c.cfg.Students)
-		case s == nil:
-			s = newSeat(c.cfg)
-			c.seats[name] = s
-			c.work.Add(1)
-			taken := len(c.seats)
-			c.mu.Unlock()
-			c.tell(w.ClassCame, name, session.RemoteAddr(), taken, c.cfg.Students)
-			return s, c.begin(name, s, terminal)
-		}
-		c.mu.Unlock()
-		<-s.gone // the old program is ending; wait and try again
-	}
+// warn tells the teacher about a problem with a login.
+func (c *Class) warn(text say.Text) {
+	c.cfg.Roster.Tell(text)
+	c.tell("%s", c.cfg.Words.Text(text))
 }
 
 func (c *Class) tell(format string, about ...any) {
@@ -157,7 +134,8 @@ func (c *Class) tell(format string, about ...any) {
 }
 
 // begin starts the program of a new seat.
-func (c *Class) begin(name string, s *seat, terminal ssh.Pty) error {
+func (c *Class) begin(s *seat, term string) error {
+	name, theme := s.name, themeFor(term, s)
 	leave := func() {
 		c.mu.Lock()
 		delete(c.seats, name)
@@ -167,12 +145,12 @@ func (c *Class) begin(name string, s *seat, terminal ssh.Pty) error {
 		close(s.gone)
 		c.work.Done()
 	}
-	p, err := c.cfg.Open(name, themeFor(terminal.Term, s))
+	p, err := c.cfg.Open(name, theme)
 	if err != nil {
 		leave()
 		return err
 	}
-	s.start(p)
+	s.start(p, theme)
 	go func() {
 		tell := s.run(p)
 		leave()

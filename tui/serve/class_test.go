@@ -3,10 +3,10 @@ package serve
 import (
 	"bytes"
 	"context"
-	"crypto/ed25519"
 	"fmt"
 	"net"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -52,12 +52,15 @@ type classroom struct {
 	*Class
 	t    *testing.T
 	addr string
-	end  func() // ends the class and waits for that
+	news chan string // for the teacher
+	end  func()      // ends the class and waits for that
 }
 
 func newClass(t *testing.T, change func(*Config)) *classroom {
 	t.Helper()
+	news := make(chan string, 1000)
 	cfg := Config{
+		Tell:    func(text string) { news <- text },
 		HostKey: filepath.Join(t.TempDir(), "host_key"), Login: Login{Password: password}, Students: 3, Idle: time.Hour, Away: time.Hour, Words: i18n.For(kit.En),
 		Open: func(student string, _ *widget.Theme) (Program, error) {
 			return Program{Model: &notepad{student: student}, Close: func() error { return nil }}, nil
@@ -77,7 +80,7 @@ func newClass(t *testing.T, change func(*Config)) *classroom {
 	ctx, cancel := context.WithCancel(context.Background())
 	over := make(chan error, 1)
 	go func() { over <- class.Serve(ctx, l) }()
-	r := &classroom{Class: class, t: t, addr: l.Addr().String(), end: sync.OnceFunc(func() {
+	r := &classroom{Class: class, t: t, news: news, addr: l.Addr().String(), end: sync.OnceFunc(func() {
 		cancel()
 		if err := <-over; err != nil {
 			t.Error(err)
@@ -95,10 +98,10 @@ func (r *classroom) dial(user string, ways ...gossh.AuthMethod) (*gossh.Client, 
 	return c, err
 }
 
-// login returns a connection that has logged in with the password.
-func (r *classroom) login(user string) *gossh.Client {
+// login returns a connection that has logged in with one of the keys or with the password.
+func (r *classroom) login(user string, keys ...gossh.Signer) *gossh.Client {
 	r.t.Helper()
-	c, err := r.dial(user, gossh.Password(password))
+	c, err := r.dial(user, gossh.PublicKeys(keys...), gossh.Password(password))
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -129,9 +132,9 @@ func (s *screen) Write(p []byte) (int, error) {
 }
 
 // sit logs in and opens a terminal.
-func (r *classroom) sit(user string) *screen {
+func (r *classroom) sit(user string, keys ...gossh.Signer) *screen {
 	r.t.Helper()
-	conn := r.login(user)
+	conn := r.login(user, keys...)
 	session, err := conn.NewSession()
 	if err != nil {
 		r.t.Fatal(err)
@@ -219,14 +222,7 @@ func TestTeacherIsTold(t *testing.T) {
 }
 
 func TestLoginByKey(t *testing.T) {
-	_, key, err := ed25519.GenerateKey(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	signer, err := gossh.NewSignerFromKey(key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	signer, _ := newKey(t, "anna")
 	line := strings.TrimSpace(string(gossh.MarshalAuthorizedKey(signer.PublicKey())))
 	keys, err := ReadKeys(write(t, "# the class\n\n"+line+" anna@laptop\n"))
 	if err != nil {
@@ -246,12 +242,22 @@ func TestLoginByKey(t *testing.T) {
 // hangUp breaks the connection without a goodbye, as a network failure does.
 func (s *screen) hangUp() { _ = s.conn.Close() }
 
+// noticed waits until the class knows that a student's connection has ended.
+func (r *classroom) noticed(student string) {
+	for visits := 1; visits > 0; runtime.Gosched() {
+		r.mu.Lock()
+		visits = r.visits[student]
+		r.mu.Unlock()
+	}
+}
+
 func TestBrokenConnectionResumes(t *testing.T) {
 	r := newClass(t, nil)
 	anna := r.sit("anna")
 	anna.press("draft")
 	anna.sees("anna typed [draft]")
 	anna.hangUp()
+	r.noticed("anna")
 	again := r.sit("anna")
 	again.sees("anna typed [draft] on 80x24")
 	again.press("!")
@@ -264,6 +270,8 @@ func TestSecondLoginTakesTheScreen(t *testing.T) {
 	first.press("a")
 	first.sees("[a]")
 	second := r.sit("Anna")
+	second.sees("1  I am anna: move my open screen")
+	second.press("1")
 	second.sees("anna typed [a]")
 	first.sees("your screen is there now")
 	<-first.ended

@@ -42,16 +42,16 @@ func (n narrow) Accept() (gossh.Channel, <-chan *gossh.Request, error) {
 // after its network was down.
 const (
 	triesAll    = 20
-	triesEach   = 3 // in addition, for each student
-	triesBack   = 2 // new tries a second
-	passwords   = 6 // attempts to log in on each connection, by password or key
-	loginWithin = 20 * time.Second
+	triesEach   = 3               // in addition, for each student
+	triesBack   = 2               // new tries a second
+	loginWithin = 2 * time.Minute // a student compares the fingerprint and types the password meanwhile
 )
 
 // door holds the connections that have not yet logged in and asked for a program. It refuses an address that makes too many
 // connections, until some time has passed. If too many connections wait, it closes the oldest.
 type door struct {
-	most int
+	most    int
+	refused func(net.Conn) // reports a connection of an address without tries
 
 	mu      sync.Mutex
 	tries   map[netip.Addr]tries
@@ -67,6 +67,7 @@ type tries struct {
 // caller is a connection that the door has accepted.
 type caller struct {
 	net.Conn
+	attempts
 	door    *door
 	late    *time.Timer
 	entered atomic.Bool // the connection has opened its only terminal
@@ -77,6 +78,14 @@ func (c *caller) Close() error {
 	return c.Conn.Close()
 }
 
+// callerAddr leads back to a caller from a connection that the SSH server has wrapped.
+type callerAddr struct {
+	net.Addr
+	caller *caller
+}
+
+func (c *caller) RemoteAddr() net.Addr { return callerAddr{c.Conn.RemoteAddr(), c} }
+
 func newDoor(students int) *door {
 	return &door{most: triesAll + triesEach*students, tries: map[netip.Addr]tries{}}
 }
@@ -86,18 +95,20 @@ func (d *door) guard(s *ssh.Server) error {
 	s.ConnCallback = func(ctx ssh.Context, conn net.Conn) net.Conn {
 		c := d.knock(conn, time.Now())
 		if c == nil {
+			d.refused(conn)
 			return nil
 		}
 		ctx.SetValue(callerKey{}, c)
 		return c
 	}
-	s.ServerConfigCallback = func(ssh.Context) *gossh.ServerConfig { return &gossh.ServerConfig{MaxAuthTries: passwords} }
 	s.ChannelHandlers = map[string]ssh.ChannelHandler{"session": d.enter} // no handler that forwards connections
 	s.RequestHandlers = map[string]ssh.RequestHandler{}
 	return nil
 }
 
 type callerKey struct{}
+
+func callerOf(ctx ssh.Context) *caller { return ctx.Value(callerKey{}).(*caller) }
 
 // knock registers a new connection with the door. It returns nil if the address has no tries left.
 func (d *door) knock(conn net.Conn, now time.Time) *caller {
@@ -147,18 +158,11 @@ func (d *door) leftAt(from netip.Addr, now time.Time) float64 {
 
 // enter accepts a channel after the login. Each connection may open one terminal.
 func (d *door) enter(srv *ssh.Server, conn *gossh.ServerConn, ch gossh.NewChannel, ctx ssh.Context) {
-	if c, ok := ctx.Value(callerKey{}).(*caller); !ok || c.entered.Swap(true) {
+	if callerOf(ctx).entered.Swap(true) {
 		_ = ch.Reject(gossh.Prohibited, "one terminal for each connection")
 		return
 	}
 	ssh.DefaultSessionHandler(srv, conn, narrow{ch}, ctx)
-}
-
-// served removes a connection from the door when its terminal opens.
-func (d *door) served(ctx ssh.Context) {
-	if c, ok := ctx.Value(callerKey{}).(*caller); ok {
-		d.leave(c)
-	}
 }
 
 // leave removes a connection from the door and reports whether it was there.

@@ -2,6 +2,7 @@ package serve
 
 import (
 	"net"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -24,7 +25,7 @@ func TestNothingButATerminal(t *testing.T) {
 		"another terminal": func(c *gossh.Client, _ *gossh.Session) error { _, err := c.NewSession(); return err },
 		"direct-tcpip":     func(c *gossh.Client, _ *gossh.Session) error { _, err := c.Dial("tcp", r.addr); return err },
 		"direct-streamlocal": func(c *gossh.Client, _ *gossh.Session) error {
-			_, err := c.Dial("unix", "/var/run/docker.sock")
+			_, err := c.Dial("unix", filepath.Join(t.TempDir(), "socket"))
 			return err
 		},
 		"tcpip-forward":       func(c *gossh.Client, _ *gossh.Session) error { _, err := c.Listen("tcp", "127.0.0.1:0"); return err },

@@ -2,17 +2,16 @@ package serve
 
 import (
 	"crypto/subtle"
-	"errors"
-	"fmt"
-	"os"
+	"net"
 	"slices"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/charmbracelet/ssh"
-	"github.com/charmbracelet/wish"
 	gossh "golang.org/x/crypto/ssh"
+
+	"redislab/lab/say"
+	"redislab/lab/textfile"
+	"redislab/tui/widget"
 )
 
 // Login says who may log in. A student who has a key uses it, under the key's name. All others use the password of the class, under
@@ -22,87 +21,107 @@ type Login struct {
 	Keys     []Key
 }
 
-// Key is a student's public key.
-type Key struct {
-	Student string
-	key     ssh.PublicKey
+// labels lists the comments of the keys that have a name.
+func (l Login) labels(name string) (all []string) {
+	for _, k := range l.Keys {
+		if k.Student == name {
+			all = append(all, k.label)
+		}
+	}
+	return all
 }
 
-// ReadPassword reads the first line of a file.
-func ReadPassword(file string) (string, error) {
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return "", fmt.Errorf("password of the class: %w", err)
+// Warnings lists the names that several keys have.
+func (l Login) Warnings() (all []say.Text) {
+	for _, k := range l.Keys {
+		labels := l.labels(k.Student)
+		text := say.Textf("%d keys have the name %s (%s). Whoever comes later is asked, and becomes %[2]s-2 if they are somebody else.",
+			"有 %d 个密钥的名字都是 %s（%s）。后登录的人需要确认身份；如果不是同一个人，就改叫 %[2]s-2。", len(labels), k.Student, widget.Visible(strings.Join(labels, ", ")))
+		if len(labels) > 1 && !slices.Contains(all, text) {
+			all = append(all, text)
+		}
 	}
-	line, _, _ := strings.Cut(string(text), "\n")
-	if line = strings.TrimSpace(line); line == "" {
-		return "", fmt.Errorf("password of the class: the first line of %s is empty", file)
-	}
-	return line, nil
+	return all
 }
 
-// ReadKeys reads a file in the format of sshd's authorized_keys. The comment after each key names the student: "anna", or
-// "anna@laptop".
-func ReadKeys(file string) ([]Key, error) {
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return nil, fmt.Errorf("keys of the class: %w", err)
-	}
-	var keys []Key
-	for i, line := range strings.Split(string(text), "\n") {
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
-			continue
-		}
-		key, comment, _, _, err := gossh.ParseAuthorizedKey([]byte(line))
-		if err != nil {
-			return nil, fmt.Errorf("keys of the class: line %d of %s is no public key: %w", i+1, file, err)
-		}
-		owner, _, _ := strings.Cut(comment, "@")
-		student, err := StudentName(owner)
-		if err != nil {
-			return nil, fmt.Errorf("keys of the class: line %d of %s: the comment behind the key must name its student: %w", i+1, file, err)
-		}
-		keys = append(keys, Key{student, key})
-	}
-	if len(keys) == 0 {
-		return nil, fmt.Errorf("keys of the class: there are none in %s", file)
-	}
-	return keys, nil
+// The attempts to log in on one connection. ssh offers every key of its agent before it asks for a password, and each key counts as an attempt.
+const (
+	mostAttempts  = 100
+	mostPasswords = 6
+)
+
+// attempts is how a connection's login has gone so far. Only the connection's goroutine uses it.
+type attempts struct {
+	user            string
+	passwords, keys int
 }
 
-// options returns the server options for the ways to log in.
-func (l Login) options() []ssh.Option {
-	var ways []ssh.Option
-	if l.Password != "" {
-		ways = append(ways, wish.WithPasswordAuth(func(ctx ssh.Context, password string) bool {
-			student, err := StudentName(ctx.User())
-			if err == nil && slices.ContainsFunc(l.Keys, func(k Key) bool { return k.Student == student }) {
-				return false // the whole class knows the password, so it must not open the screen of a student who has a key
-			}
-			return subtle.ConstantTimeCompare([]byte(password), []byte(l.Password)) == 1
-		}))
+// authenticate makes a server check passwords and keys, and report whom it rejects.
+func (c *Class) authenticate(s *ssh.Server) error {
+	s.ServerConfigCallback = func(ctx ssh.Context) *gossh.ServerConfig {
+		return &gossh.ServerConfig{MaxAuthTries: mostAttempts, AuthLogCallback: func(conn gossh.ConnMetadata, _ string, _ error) {
+			callerOf(ctx).user = conn.User()
+		}}
 	}
-	if len(l.Keys) > 0 || l.Password == "" { // without any way to log in, the library would admit everybody
-		ways = append(ways, wish.WithPublicKeyAuth(func(ctx ssh.Context, key ssh.PublicKey) bool {
-			student, err := StudentName(ctx.User())
-			return err == nil && slices.ContainsFunc(l.Keys, func(k Key) bool { return k.Student == student && ssh.KeysEqual(k.key, key) })
-		}))
+	s.ConnectionFailedCallback = func(conn net.Conn, _ error) {
+		if caller, ok := conn.RemoteAddr().(callerAddr); ok {
+			c.gaveUp(caller.caller)
+		}
 	}
-	return ways
+	if c.cfg.Login.Password != "" {
+		s.PasswordHandler = c.checkPassword
+	}
+	if len(c.cfg.Login.Keys) > 0 || c.cfg.Login.Password == "" { // without any way to log in, the library would admit everybody
+		s.PublicKeyHandler = func(ctx ssh.Context, key ssh.PublicKey) bool {
+			callerOf(ctx).keys++
+			return c.names.keyOf(ctx.User(), key) != nil
+		}
+	}
+	return nil
+}
+
+func (c *Class) checkPassword(ctx ssh.Context, password string) bool {
+	caller := callerOf(ctx)
+	student, _ := StudentName(ctx.User())                               // the terminal says what is wrong with a name
+	plain := func(s string) []byte { return []byte(textfile.Plain(s)) } // a Chinese input method may type full-width letters
+	switch caller.passwords++; {
+	case caller.passwords > mostPasswords:
+		_ = caller.Close()
+	case c.names.hasKey(student): // the whole class knows the password, so it must not open the screen of a student who has a key
+		c.reject(ctx.User(), caller, say.Textf("this name needs its key, not the password", "这个名字必须用密钥登录，不能用密码"))
+	case subtle.ConstantTimeCompare(plain(password), plain(c.cfg.Login.Password)) != 1:
+		c.reject(ctx.User(), caller, say.Textf("wrong password", "密码错误"))
+	default:
+		return true
+	}
+	return false
+}
+
+// gaveUp reports a connection that ended without a login, unless its wrong passwords are reported already.
+func (c *Class) gaveUp(caller *caller) {
+	student, _ := StudentName(caller.user)
+	var why say.Text
+	switch {
+	case caller.user == "" || caller.passwords > 0:
+		return
+	case c.names.hasKey(student) && caller.keys > 0:
+		why = say.Textf("wrong key", "密钥不对")
+	case c.names.hasKey(student):
+		why = say.Textf("ssh offered no key", "ssh 没有提供密钥")
+	case c.cfg.Login.Password == "":
+		why = say.Textf("no key has this name", "没有这个名字的密钥")
+	default:
+		why = say.Textf("no password was typed", "没有输入密码")
+	}
+	c.reject(caller.user, caller, why)
+}
+
+// reject tells the teacher about a login that failed.
+func (c *Class) reject(user string, conn net.Conn, why say.Text) {
+	if runes := []rune(user); len(runes) > longestName {
+		user = string(runes[:longestName]) + "…"
+	}
+	c.warn(say.Textf("Rejected %s from %v: %s", "已拒绝 %s（%v）：%s", widget.Visible(user), addressOf(conn), why))
 }
 
 func fingerprint(host ssh.Signer) string { return gossh.FingerprintSHA256(host.PublicKey()) }
-
-const longestName = 32 // runes
-
-// StudentName returns a student's name in the class for the name they log in with. The result is safe to use as a folder name.
-func StudentName(user string) (string, error) {
-	name := strings.ToLower(user) // some file systems ignore case too
-	odd := func(r rune) bool {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("-_.", r)
-	}
-	if name == "" || !utf8.ValidString(name) || utf8.RuneCountInString(name) > longestName || strings.ContainsFunc(name, odd) || strings.ContainsAny(name[:1], "-.") {
-		return "", errors.New("a student's name has letters, digits and -_. only, begins with a letter or digit, and is not long")
-	}
-	return name, nil
-}

@@ -10,12 +10,16 @@ import (
 	"github.com/charmbracelet/ssh"
 	"github.com/muesli/termenv"
 
+	"redislab/tui/roster"
 	"redislab/tui/widget"
 )
 
 // seat is a student's place in the class. Its program keeps running while terminals come and go. The seat is also the program's output.
 type seat struct {
 	cfg     Config
+	name    string
+	login   string // under which the student logged in, before it got a number
+	desk    *roster.Desk
 	program *tea.Program
 	ready   chan struct{} // closed when the program exists
 	gone    chan struct{} // closed when the program has ended and is cleaned up
@@ -30,8 +34,8 @@ type seat struct {
 	away   *time.Timer
 }
 
-func newSeat(cfg Config) *seat {
-	s := &seat{cfg: cfg, ready: make(chan struct{}), gone: make(chan struct{})}
+func newSeat(cfg Config, name, login string) *seat {
+	s := &seat{cfg: cfg, name: name, login: login, ready: make(chan struct{}), gone: make(chan struct{})}
 	s.input, s.typed = io.Pipe()
 	return s
 }
@@ -47,13 +51,28 @@ func themeFor(term string, w io.Writer) *widget.Theme {
 	return widget.NewTheme(lipgloss.NewRenderer(w, termenv.WithProfile(profile)), true, plain)
 }
 
-func (s *seat) start(p Program) {
-	s.program = tea.NewProgram(p.Model, tea.WithInput(s.input), tea.WithOutput(s), tea.WithAltScreen(), tea.WithoutSignalHandler(), tea.WithFPS(widget.FramesPerSecond))
+func (s *seat) start(p Program, t *widget.Theme) {
+	s.desk = s.cfg.Roster.Desk(s.name, p.Model, t)
+	s.program = tea.NewProgram(s.desk, tea.WithInput(s.input), tea.WithOutput(s), tea.WithAltScreen(), tea.WithoutSignalHandler(), tea.WithFPS(widget.FramesPerSecond))
 	s.mu.Lock()
-	s.idle = time.AfterFunc(s.cfg.Idle, func() { s.end(s.cfg.Words.ClassIdle) })
+	s.idle = time.AfterFunc(s.cfg.Idle, s.endIfIdle)
 	s.away = time.AfterFunc(s.cfg.Away, func() { s.end("") })
 	s.mu.Unlock()
 	close(s.ready)
+}
+
+// endIfIdle ends the program if no key was pressed for too long. Pauses of the class don't count.
+func (s *seat) endIfIdle() {
+	left := s.cfg.Idle - s.cfg.Roster.Idle(s.name)
+	if left <= 0 {
+		s.end(s.cfg.Words.ClassIdle)
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.ending {
+		s.idle.Reset(max(left, time.Second))
+	}
 }
 
 // run runs the program until it has ended and is cleaned up. The returned function then tells the last terminal why.
@@ -66,6 +85,7 @@ func (s *seat) run(p Program) (tell func()) {
 	v, why := s.at, s.why
 	s.at = nil
 	s.mu.Unlock()
+	s.desk.Close()
 	_ = s.input.Close() // so that a goroutine that passes on typed text gets an error
 	if cerr := closeSoon(p); err == nil {
 		err = cerr
@@ -126,7 +146,7 @@ func (s *seat) claim() bool {
 
 // serve gives the screen to a terminal and passes on what is typed there. It returns when the connection or the program ends, or when
 // another terminal gets the screen.
-func (s *seat) serve(v *visit, size ssh.Window) {
+func (s *seat) serve(v *visit) {
 	select {
 	case <-s.ready:
 	case <-s.gone:
@@ -137,7 +157,13 @@ func (s *seat) serve(v *visit, size ssh.Window) {
 		v.say(s.cfg.Words.ClassAgain)
 		return
 	}
-	s.resize(v, size)
+	s.resize(v, <-v.sizes) // before the first key
+	go func() {
+		for size := range v.sizes {
+			s.resize(v, size)
+		}
+	}()
+	go v.probe(func(answers bool) { s.probed(v, answers) })
 	hungUp := make(chan struct{})
 	go func() {
 		defer close(hungUp)
@@ -163,7 +189,17 @@ func (s *seat) show(v *visit) bool {
 		s.at.over <- s.cfg.Words.ClassTaken
 	}
 	s.at = v
+	s.cfg.Roster.SetLink(s.name, roster.Online, v.from.String())
 	return true
+}
+
+// probed records whether a terminal answers, if it still has the screen.
+func (s *seat) probed(v *visit, answers bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.at == v {
+		s.cfg.Roster.SetLink(s.name, map[bool]roster.Link{true: roster.Online, false: roster.Silent}[answers], "")
+	}
 }
 
 func (s *seat) leave(v *visit) {
@@ -171,6 +207,7 @@ func (s *seat) leave(v *visit) {
 	defer s.mu.Unlock()
 	if s.at == v {
 		s.at = nil
+		s.cfg.Roster.SetLink(s.name, roster.Offline, "")
 		s.away.Reset(s.cfg.Away)
 	}
 }
@@ -215,7 +252,6 @@ func (s *seat) listen(v *visit) {
 		if p.tooLong(buf[:n]) {
 			return
 		}
-		s.idle.Reset(s.cfg.Idle)
 		if _, err := s.typed.Write(buf[:n]); err != nil {
 			return
 		}

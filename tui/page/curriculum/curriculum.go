@@ -70,7 +70,7 @@ func (m *Model) Select(id string) {
 // SelectNext puts the cursor on the lesson to continue with: the last one taken or, if that is finished, the one after it. If
 // last is no lesson of the list, it chooses the first unfinished lesson.
 func (m *Model) SelectNext(last string) {
-	if next := m.After(last); m.finished(last) && next != "" {
+	if next := m.After(last); m.Finished(last) && next != "" {
 		last = next
 	}
 	m.lessons.Cursor = -1
@@ -79,18 +79,29 @@ func (m *Model) SelectNext(last string) {
 	}
 	m.lessons.First()
 	for i, r := range m.lessons.Rows {
-		if r.lesson != nil && !r.lesson.Free && !m.finished(r.lesson.ID) && m.missing(*r.lesson) == "" {
+		if r.lesson != nil && !r.lesson.Free && !m.Finished(r.lesson.ID) && m.missing(*r.lesson) == "" {
 			m.lessons.Cursor = i
 			return
 		}
 	}
 }
 
+// path returns the lessons of the first path, or of the class's plan that stands in its place.
+func (m Model) path() []kit.Exercise {
+	if i := slices.IndexFunc(m.chapters, func(ch kit.Chapter) bool { return ch.ID == exercises.PathID }); i >= 0 {
+		return m.chapters[i].Lessons
+	}
+	return exercises.Path().Lessons
+}
+
+// Finished reports whether a lesson was finished in any mode.
+func (m Model) Finished(id string) bool { return len(m.finishedIn(id)) > 0 }
+
 // OnPath returns the ID of the first path's next lesson that can run here, or of its first one if all are finished.
 func (m Model) OnPath() string {
-	lessons := exercises.Path().Lessons
+	lessons := m.path()
 	for _, ex := range lessons {
-		if !m.finished(ex.ID) && m.missing(ex) == "" {
+		if !m.Finished(ex.ID) && m.missing(ex) == "" {
 			return ex.ID
 		}
 	}
@@ -99,7 +110,7 @@ func (m Model) OnPath() string {
 
 // PathDone reports whether all lessons of the first path are finished that can run here.
 func (m Model) PathDone() bool {
-	return !slices.ContainsFunc(exercises.Path().Lessons, func(ex kit.Exercise) bool { return !m.finished(ex.ID) && m.missing(ex) == "" })
+	return !slices.ContainsFunc(m.path(), func(ex kit.Exercise) bool { return !m.Finished(ex.ID) && m.missing(ex) == "" })
 }
 
 // After returns the ID of the next lesson that can run here, or "" after the last one and at the end of the first path.
@@ -123,7 +134,7 @@ func (m Model) After(id string) string {
 // mode count. If no mode was finished, steps passed in any mode count.
 func (m Model) GoOn(ex kit.Exercise) int {
 	modes := []kit.Mode{m.common.Mode}
-	if !m.finished(ex.ID) {
+	if !m.Finished(ex.ID) {
 		modes = kit.Modes()
 	}
 	passed := func(step string) bool {
@@ -142,9 +153,6 @@ func (m *Model) SetNotice(s string) { m.notice = s }
 
 // Selected returns the lesson under the cursor, or nil if there is none.
 func (m Model) Selected() *kit.Exercise { return m.lessons.Selected().lesson }
-
-// finished reports whether a lesson was finished in any mode.
-func (m Model) finished(id string) bool { return len(m.finishedIn(id)) > 0 }
 
 // finishedIn lists the names of the modes in which a lesson was finished.
 func (m Model) finishedIn(id string) (names []string) {

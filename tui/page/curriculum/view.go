@@ -52,12 +52,16 @@ func (m Model) header() string {
 				continue
 			}
 			all++
-			if m.finished(ex.ID) {
+			if m.Finished(ex.ID) {
 				done++
 			}
 		}
 	}
-	return c.Header([]string{c.S.Curriculum}, fmt.Sprintf(c.S.LessonsDone, done, all), c.S.Mode+c.S.Reasons.Colon+c.ModeName(), c.Place(), c.S.LangName)
+	mode := c.S.Mode + c.S.Reasons.Colon + c.ModeName()
+	if c.AskMode {
+		mode = ""
+	}
+	return c.Header([]string{c.S.Curriculum}, fmt.Sprintf(c.S.LessonsDone, done, all), mode, c.Place(), c.S.LangName)
 }
 
 func (m Model) status() string {
@@ -69,6 +73,9 @@ func (m Model) status() string {
 		return " " + c.Theme.Bold.Render(widget.Cut(m.search.View(), c.Width-2))
 	}
 	hint := map[kit.Mode]string{kit.Watch: c.S.WatchHint, kit.Do: c.S.DoHint, kit.Goal: c.S.GoalHint}[c.Mode]
+	if c.AskMode {
+		hint = ""
+	}
 	if ex := m.Selected(); ex != nil && ex.Challenge { // challenges are the same in every mode
 		hint = c.S.ChallengeHint
 	}
@@ -130,7 +137,7 @@ func (m Model) row(i, width int) string {
 	if r.lesson == nil {
 		done := 0
 		for _, l := range r.chapter.Lessons {
-			if m.finished(l.ID) {
+			if m.Finished(l.ID) {
 				done++
 			}
 		}
@@ -158,7 +165,7 @@ func (m Model) mark(ex kit.Exercise) string {
 	switch {
 	case ex.Free:
 		return t.Accent.Render("◇")
-	case m.finished(ex.ID):
+	case m.Finished(ex.ID):
 		return t.Good.Render("✓")
 	case m.missing(ex) != "":
 		return t.Faint.Render("-")
@@ -246,7 +253,7 @@ func (m Model) facts(ex kit.Exercise, width int) []string {
 		text = widget.Cut(text, width)
 	}
 	lines := widget.WrapLines(m.common.Theme.Faint.Render(text), width)
-	if attempts := m.progress.Attempts(ex.ID); len(attempts) > 0 {
+	if attempts := m.progress.Attempts(ex.ID); len(attempts) > 0 && !ex.Free {
 		d := state.Sum(attempts)
 		text = fmt.Sprintf(m.common.S.OwnRecord, d.Failed, d.Hints, int(d.Took.Minutes()))
 		if d.Predicted > 0 {

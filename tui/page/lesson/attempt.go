@@ -1,21 +1,46 @@
 package lesson
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"redislab/tui/state"
 )
 
-// attempt returns how the learner took the current step, for the record.
-func (m *Model) attempt() state.Attempt {
-	st, step := m.state(), m.step()
-	before, since := st.help.recorded, st.help.began
-	if !before.at.IsZero() {
-		since = before.at
+// note adds a line to the record if something has happened in the current step since its last line. Update calls it after every message, so
+// that a program that is killed loses nothing.
+func (m *Model) note() {
+	if h := m.state().help; h.began.IsZero() || m.phase == closing {
+		return
 	}
+	before, now := m.state().help.recorded, m.toRecord()
+	if now != before || before.at.IsZero() {
+		m.writeDown(false)
+	}
+}
+
+// toRecord returns what the record should contain about the current step by now.
+func (m *Model) toRecord() recorded {
+	st := m.state()
+	now := st.help.recorded
+	now.vain, now.guessed, now.solved = st.help.vain, st.guess >= 0, now.solved || st.solved
+	if m.letters == "" || time.Since(m.lastLetter) > hesitation { // until then, the key for hints may turn out to begin a command
+		now.asked = max(now.asked, st.help.asked)
+	}
+	return now
+}
+
+// writeDown adds a line about the current step to the record.
+func (m *Model) writeDown(passed bool) {
+	st, step := m.state(), m.step()
+	before, now := st.help.recorded, m.toRecord()
+	since := cmp.Or(before.at, st.help.began)
+	took := time.Since(since).Truncate(time.Second) // the rest counts for the next line
+	now.at = since.Add(took)
 	a := state.Attempt{
-		Lesson: m.ex.ID, Step: step.Name, Mode: string(m.mode), Passed: m.phase == passed || m.phase == finished,
-		Failed: st.help.vain - before.vain, Hints: st.help.asked - before.asked, Solved: st.solved, Seconds: int(time.Since(since).Seconds()),
+		Lesson: m.ex.ID, Step: step.Name, Mode: string(m.mode), Passed: passed,
+		Failed: now.vain - before.vain, Hints: now.asked - before.asked, Solved: now.solved && !before.solved, Seconds: int(took.Seconds()),
 	}
 	if st.guess >= 0 {
 		a.Guess = step.Question.Choices[st.guess].Key
@@ -23,10 +48,13 @@ func (m *Model) attempt() state.Attempt {
 	if st.outcome != nil {
 		a.Answer = st.outcome.Key
 	}
-	if m.ex.Challenge && a.Passed && !a.Solved {
+	if m.ex.Challenge && passed {
 		a.Points = st.help.points(st.took)
 	}
-	return a
+	st.help.recorded = now
+	if err := m.record.Note(a); err != nil {
+		m.say(m.shorten(err))
+	}
 }
 
 // helpBefore returns the help that the learner has had with this step of a challenge before: what they know can't bring points any more.
@@ -43,15 +71,21 @@ func (m *Model) helpBefore() (h help) {
 	return h
 }
 
-// left records a step that the learner tried without success and now leaves.
+// left records the rest of a step that the learner leaves.
 func (m *Model) left() {
-	h := m.state().help
-	tried := h.vain > h.recorded.vain || h.asked > h.recorded.asked
-	again, resets := m.leaveNext.(restartMsg) // a restarted step keeps its help record, a restarted lesson does not
-	if resets && !again.whole || !tried || m.phase == passed || m.phase == finished {
-		return
+	m.letters = ""
+	m.note()
+	if !m.state().help.began.IsZero() && slices.Contains([]phase{predicting, ready, acting, failed}, m.phase) {
+		m.writeDown(false) // for the time that it took
 	}
-	if err := m.record.Note(m.attempt()); err != nil {
-		m.say(m.shorten(err))
+}
+
+// excuse takes the last d out of the step's time, because the learner could not work. In a challenge, time costs points.
+func (m *Model) excuse(d time.Duration) {
+	h := &m.state().help
+	for _, t := range []*time.Time{&h.began, &h.recorded.at} {
+		if !t.IsZero() {
+			*t = t.Add(min(d, time.Since(*t)))
+		}
 	}
 }

@@ -64,7 +64,7 @@ func TestTheStepTurnsGreenByItself(t *testing.T) {
 	d.wantText("✓ All checks hold (2). Press enter to read on.", "[Console]", "[enter] read on")
 	d.press("enter").wantText("[Step]", "The run says: an error", "step 1/3")
 	d.press("enter").wantText("step 2/3")
-	if got := d.rec.attempts[0].Failed; got != 1 {
+	if got := d.rec.sums().Failed; got != 1 {
 		t.Errorf("%d failed tries, want 1: the lab's own looks are none", got)
 	}
 }

@@ -18,10 +18,11 @@ type help struct {
 	recorded recorded
 }
 
-// recorded is what the learner's record already contains. If the step is taken again, only the difference is added.
+// recorded is what the learner's record already contains. Each new line has only the difference.
 type recorded struct {
-	at          time.Time
-	asked, vain int
+	at              time.Time
+	asked, vain     int
+	guessed, solved bool
 }
 
 // puzzling reports whether the learner has to find out what to type.

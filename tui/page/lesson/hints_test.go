@@ -55,20 +55,39 @@ func TestHintsComeOneByOne(t *testing.T) {
 	d.wantText(cure)
 	d.press("enter")
 	d.wantText("55 of 100 points", "hints: 3")
-	if a := d.rec.attempts; len(a) != 1 || a[0].Points != 55 || a[0].Hints != 3 || !a[0].Passed {
+	if a := d.rec.sums(); a.Points != 55 || a.Hints != 3 || a.Passed != 1 {
 		t.Errorf("recorded %+v", a)
 	}
 }
 
-// The record says how a step went: the prediction, failed attempts, and whether the lab solved it.
+// The record has everything as soon as it happens, because the program may be killed before the learner leaves.
 func TestAttemptsAreRecorded(t *testing.T) {
 	d := newDriver(t, kit.Do, kit.En, 80, 40).start()
+	want := state.Attempt{Lesson: d.m.Lesson(), Step: exercise().Steps[0].Name, Mode: "do"}
+	wantLine := func(n int) {
+		t.Helper()
+		if len(d.rec.attempts) != n {
+			t.Fatalf("recorded %+v, want %d lines", d.rec.attempts, n)
+		}
+		got := d.rec.attempts[n-1]
+		if got.Seconds = 0; got != want {
+			t.Errorf("recorded %+v, want %+v", got, want)
+		}
+	}
+	wantLine(1)
 	d.press("enter") // the first choice
+	want.Guess = exercise().Steps[0].Question.Choices[0].Key
+	wantLine(2)
 	d.s.Fail(0, "not yet")
-	d.press("enter", "enter", "q")
-	want := state.Attempt{Lesson: d.m.Lesson(), Step: exercise().Steps[0].Name, Mode: "do", Guess: exercise().Steps[0].Question.Choices[0].Key, Failed: 2}
-	if len(d.rec.attempts) != 1 || d.rec.attempts[0] != want {
-		t.Errorf("recorded %+v, want %+v", d.rec.attempts, want)
+	want.Failed = 1
+	d.press("enter")
+	wantLine(3)
+	d.press("enter")
+	wantLine(4)
+	d.s.Mend()
+	d.press("s", "s", "q")
+	if s := d.rec.sums(); s.Failed != 2 || s.Solved != 1 || s.Passed != 1 {
+		t.Errorf("in all: %+v", s)
 	}
 }
 
@@ -88,7 +107,7 @@ func TestComingBackForgivesNothing(t *testing.T) {
 	d.again(challenge()).wantText("Look at the door.")
 	d.press("enter")
 	d.wantText("80 of 100 points", "hints: 1")
-	if a := d.rec.attempts; len(a) != 2 || a[0].Hints != 1 || a[0].Failed != 1 || a[1].Hints != 0 || a[1].Failed != 0 || a[1].Points != 80 {
+	if a := d.rec.sums(); a.Hints != 1 || a.Failed != 1 || a.Points != 80 {
 		t.Errorf("recorded %+v", a)
 	}
 }
@@ -98,6 +117,9 @@ func TestACommandIsNoHint(t *testing.T) {
 	d := newDriverOf(t, challenge(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.Picture = lab.View{} }).start()
 	d.press("i", "n", "f").wantText("> inf")
 	d.press("esc", "enter").wantText("100 of 100 points", "hints: 0")
+	if s := d.rec.sums(); s.Hints != 0 {
+		t.Errorf("recorded %+v", s)
+	}
 }
 
 func TestCuresInVainCost(t *testing.T) {
@@ -126,7 +148,7 @@ func TestGoalOnly(t *testing.T) {
 		d.press("i")
 		d.wantText("SET city Paris")
 		d.press("enter")
-		if a := d.rec.attempts; len(a) != 1 || a[0].Mode != "goal" || a[0].Hints != 4 {
+		if a := d.rec.attempts; a[0].Mode != "goal" || d.rec.sums().Hints != 4 {
 			t.Errorf("recorded %+v", a)
 		}
 	}

@@ -92,6 +92,8 @@ func (r *recorder) Note(a state.Attempt) error {
 	return nil
 }
 
+func (r *recorder) sums() state.Sums { return state.Sum(r.attempts) }
+
 func (r *recorder) Attempts(string) []state.Attempt { return r.attempts }
 
 func (r *recorder) Pass(lesson, mode, step string) error {

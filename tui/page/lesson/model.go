@@ -65,6 +65,7 @@ type stepState struct {
 	results []kit.Result
 	seeing  string // what the current check sees while it waits
 	help    help
+	typos   int                 // commands in a row that were not understood
 	took    time.Duration       // how long the step took
 	solved  bool                // by the lab, although it was the learner's turn
 	prose   map[kit.Lang]string // kept when the learner goes on, so that the step can be read again
@@ -242,6 +243,9 @@ func (m *Model) Close(next tea.Msg) tea.Cmd {
 // Abandon ends all background work without closing the lab. It is for a program that ends without closing the page while its process
 // keeps running.
 func (m *Model) Abandon() {
+	if m.life.Err() == nil {
+		m.left()
+	}
 	m.end()
 	m.console.Close()
 	if m.unsub != nil { // the lab may keep running, and nobody would read its events
@@ -251,6 +255,7 @@ func (m *Model) Abandon() {
 
 // Update handles messages. It drops those of older sessions.
 func (m *Model) Update(msg tea.Msg) tea.Cmd {
+	defer m.note()
 	switch msg := msg.(type) {
 	case tea.KeyMsg:
 		return m.key(msg)
@@ -262,8 +267,12 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 			m.session.Redirected(*msg.Redirect)
 		}
 		cmd := m.updateConsole(msg)
+		m.countTypos(msg)
 		m.openPager(msg)
 		return tea.Batch(cmd, m.look(false), m.checkAgain())
+	case page.Resumed:
+		m.excuse(msg.After)
+		return nil
 	case console.EmptyMsg:
 		return m.checkNow()
 	case spinner.TickMsg:

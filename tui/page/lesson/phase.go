@@ -360,8 +360,9 @@ func (m *Model) judge(msg doneMsg, asked bool) {
 		m.offsets[stepPane] = atEnd // the answer is at the end
 	}
 	st.took = time.Since(st.help.began)
-	err := errors.Join(m.record.Pass(m.ex.ID, string(m.mode), m.step().Name), m.record.Note(m.attempt()))
-	st.help.recorded = recorded{time.Now(), st.help.asked, st.help.vain}
+	m.letters = "" // the hints are final now
+	m.writeDown(true)
+	err := m.record.Pass(m.ex.ID, string(m.mode), m.step().Name)
 	if m.phase == finished {
 		err = errors.Join(err, m.record.Finish(m.ex.ID, string(m.mode)))
 	}

@@ -1,0 +1,50 @@
+package app
+
+import (
+	"slices"
+
+	"redislab/exercises/kit"
+	"redislab/tui/page"
+)
+
+// Status returns where the learner is, for a teacher.
+func (m *Model) Status() (s page.Status) {
+	if m.lesson != nil {
+		s = m.lesson.Status()
+	}
+	s.Lang, s.TooSmall = m.common.Lang, m.tooSmall()
+	s.Done = m.planDone() && (m.lesson == nil || s.Lesson.Free || m.list.Finished(s.Lesson.ID)) // a student can get stuck in a further lesson too
+	return s
+}
+
+// toTake lists the IDs of the plan's lessons that are still to be taken, from where the class begins.
+func (m *Model) toTake() (ids []string) {
+	if !m.cfg.Planned {
+		return nil
+	}
+	lessons := m.cfg.Chapters[0].Lessons
+	from := max(0, slices.IndexFunc(lessons, func(ex kit.Exercise) bool { return ex.ID == m.cfg.Begin }))
+	for _, ex := range lessons[from:] {
+		if !m.list.Finished(ex.ID) && m.missing(ex) == "" {
+			ids = append(ids, ex.ID)
+		}
+	}
+	return ids
+}
+
+func (m *Model) planDone() bool { return m.cfg.Planned && len(m.toTake()) == 0 }
+
+// due returns the lesson that opens when a student logs in, or "" for the list.
+func (m *Model) due() string {
+	ids := m.toTake()
+	begin, chosen := m.find(m.cfg.Begin)
+	switch {
+	case slices.Contains(ids, m.cfg.Last):
+		return m.cfg.Last
+	case chosen && !m.list.Finished(begin.ID) && m.missing(begin) == "":
+		return begin.ID
+	case len(ids) > 0:
+		return ids[0]
+	}
+	return ""
+}

@@ -1,0 +1,146 @@
+package roster
+
+import (
+	"strings"
+	"time"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/exercises/kit"
+	"redislab/tui/i18n"
+	"redislab/tui/page"
+	"redislab/tui/widget"
+)
+
+// Desk runs a student's program in a class. It reports the program's status to the roster, and lays the teacher's messages and pauses over its
+// screen.
+type Desk struct {
+	roster  *Roster
+	name    string
+	program tea.Model
+	theme   *widget.Theme
+	wake    chan struct{}
+
+	lang          kit.Lang
+	width, height int
+
+	// Copies from the roster, so that keys act on what the screen shows.
+	paused, watched bool
+	pauses          time.Duration
+	message         string
+}
+
+// Desk returns the desk of a student whose program begins. If the program has a method Status() page.Status, the overview shows where the
+// student is. Close the desk when the program has ended.
+func (r *Roster) Desk(name string, program tea.Model, theme *widget.Theme) *Desk {
+	d := &Desk{roster: r, name: name, program: program, theme: theme, wake: make(chan struct{}, 1), width: page.MinWidth, height: page.MinHeight}
+	r.change(name, func(s *student) {
+		s.wake, s.link, s.progressed, s.typed, d.pauses = d.wake, Online, r.now(), r.now(), r.pauses
+	})
+	d.exchange(false)
+	return d
+}
+
+// Close records that the student has left.
+func (d *Desk) Close() {
+	d.roster.change(d.name, func(s *student) { s.wake, s.link, s.messages = nil, Left, nil })
+	close(d.wake)
+}
+
+// woken says that the teacher has done something.
+type woken struct{}
+
+func (d *Desk) listen() tea.Msg {
+	<-d.wake
+	return woken{}
+}
+
+// Init starts the program.
+func (d *Desk) Init() tea.Cmd { return tea.Batch(d.program.Init(), d.listen) }
+
+// Update passes messages to the program, but no keys while a message or the pause covers it.
+func (d *Desk) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
+	if size, ok := msg.(tea.WindowSizeMsg); ok {
+		d.width, d.height = size.Width, size.Height
+	}
+	var cmd tea.Cmd
+	key, typed := msg.(tea.KeyMsg)
+	switch _, woke := msg.(woken); {
+	case woke:
+		cmd = d.listen
+	case typed && d.message != "":
+		if key.Type == tea.KeyEsc || key.Type == tea.KeyCtrlC { // not enter, which a student who is typing would press without looking
+			d.roster.change(d.name, func(s *student) { s.messages = s.messages[1:] })
+		}
+	case typed && d.paused:
+	default:
+		d.program, cmd = d.program.Update(msg)
+	}
+	before := d.pauses
+	if d.exchange(typed); d.pauses > before {
+		cmd = tea.Batch(cmd, page.Send(page.Resumed{After: d.pauses - before}))
+	}
+	return d, cmd
+}
+
+// exchange tells the roster where the student is, and learns what the teacher has done.
+func (d *Desk) exchange(typed bool) {
+	var status page.Status
+	if p, ok := d.program.(interface{ Status() page.Status }); ok {
+		status = p.Status()
+	}
+	r := d.roster
+	r.change(d.name, func(s *student) {
+		if status.Lesson.ID != s.status.Lesson.ID { // the teacher may have edited the lesson since the class began
+			r.lessons[status.Lesson.ID] = status.Lesson
+		}
+		if s.status = status; typed {
+			s.typed = r.now()
+		}
+		if typed && status.Lesson.Free { // a playground has no steps to pass
+			s.progressed = r.now()
+		}
+		d.lang, d.paused, d.pauses, d.watched, d.message = status.Lang, !r.pausedAt.IsZero(), r.pauses, r.watched == d.name, ""
+		if len(s.messages) > 0 {
+			d.message = s.messages[0]
+		}
+	})
+}
+
+// View draws the program's screen. The teacher gets only screens that tell the student so.
+func (d *Desk) View() string {
+	view := d.program.View()
+	if !d.watched && !d.paused && d.message == "" {
+		return view
+	}
+	w, t := i18n.For(d.lang), d.theme
+	lines := widget.FitBlock(strings.Split(view, "\n"), d.width, max(1, d.height))
+	switch {
+	case d.message != "":
+		lines = d.cover(lines, w.DeskMessage, d.message, w.DeskClose)
+	case d.paused:
+		lines = d.cover(lines, w.DeskPause, w.DeskPaused, w.DeskKept)
+	}
+	if d.watched {
+		mark := widget.Cut(" ● "+w.DeskWatched+" ", d.width)
+		lines[0] = widget.Fit(lines[0], d.width-widget.Width(mark)) + t.Primary.Render(mark)
+	}
+	if view = strings.Join(lines, "\n"); t.ASCII {
+		view = widget.ASCII(view)
+	}
+	r := d.roster
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if d.watched && r.watched == d.name {
+		r.screen = view
+	}
+	return view
+}
+
+// cover lays a box over the screen, and removes the last line, whose keys don't work now.
+func (d *Desk) cover(lines []string, title, text, note string) []string {
+	width := max(10, min(60, d.width))
+	body := append(widget.WrapLines(text, width-4), "", d.theme.Faint.Render(note))
+	lines[len(lines)-1] = widget.Fit("", d.width)
+	return widget.Overlay(lines, widget.Box{Title: title, Width: width, Height: len(body) + 2, Focused: true}.Render(d.theme, body), d.width)
+}

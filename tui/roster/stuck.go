@@ -1,0 +1,97 @@
+package roster
+
+import (
+	"fmt"
+	"time"
+
+	"redislab/tui/i18n"
+)
+
+// Patience is the usual time after which a student without progress counts as stuck.
+const Patience = 3 * time.Minute
+
+const (
+	mostTries = 3                // failed checks, or mistyped commands in a row
+	grace     = 20 * time.Second // for getting past an obstacle without help
+	quiet     = 50 * time.Second // without a key; the student may just be reading
+)
+
+// Need says how much a student needs the teacher.
+type Need int
+
+// The needs, the most urgent first.
+const (
+	Stuck Need = iota
+	Quiet
+	Working
+	Done
+	Gone
+)
+
+// obstacle is something that keeps a student from going on.
+type obstacle int
+
+const (
+	noLink obstacle = iota
+	tooSmall
+	timeStopped
+	blocked
+)
+
+// noteObstacles records when obstacles appear, and forgets those that are gone.
+func (s *student) noteObstacles(now time.Duration) {
+	present := [...]bool{noLink: s.link == Silent || s.link == Offline, tooSmall: s.status.TooSmall, timeStopped: s.status.TimeStopped, blocked: s.status.Blocked}
+	for i, is := range present {
+		if _, known := s.obstacles[obstacle(i)]; is && !known {
+			s.obstacles[obstacle(i)] = now
+		} else if !is {
+			delete(s.obstacles, obstacle(i))
+		}
+	}
+}
+
+// tries returns the failed checks in the student's present step.
+func (s *student) tries() int {
+	if ex := s.status.Lesson; s.status.Step < len(ex.Steps) {
+		if e := s.steps[place{ex.ID, ex.Steps[s.status.Step].Name}]; e != nil {
+			return e.tries
+		}
+	}
+	return 0
+}
+
+// need returns how much a student needs the teacher, and why.
+func (r *Roster) need(s *student, w *i18n.Strings) (Need, string) {
+	now := r.now()
+	lasts := func(o obstacle) bool {
+		since, present := s.obstacles[o]
+		return present && now-since >= grace
+	}
+	switch {
+	case s.link == Left && s.status.Done:
+		return Gone, w.NeedDone
+	case s.link == Left:
+		return Gone, ""
+	case s.status.Done:
+		return Done, w.NeedDone
+	case lasts(noLink):
+		return Stuck, w.NeedLink
+	case s.status.NoLab != nil:
+		return Stuck, w.NeedLab
+	case lasts(tooSmall):
+		return Stuck, w.NeedRoom
+	case lasts(timeStopped):
+		return Stuck, w.NeedTime
+	case lasts(blocked):
+		return Stuck, w.NeedReset
+	case s.status.Typos >= mostTries:
+		return Stuck, fmt.Sprintf(w.NeedTypos, s.status.Typos)
+	case s.tries() >= mostTries:
+		return Stuck, w.NeedTries
+	case now-s.progressed >= r.patience:
+		return Stuck, w.NeedProgress
+	case now-s.typed >= quiet && now-s.progressed >= quiet && !s.status.Busy:
+		return Quiet, w.NeedKey
+	}
+	return Working, ""
+}

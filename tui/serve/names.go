@@ -1,0 +1,183 @@
+package serve
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/charmbracelet/ssh"
+
+	"redislab/lab/say"
+	"redislab/lab/textfile"
+	"redislab/tui/state"
+)
+
+const longestName = 32 // runes
+
+// StudentName returns a student's name in the class for the name they log in with. The result is safe to use as a folder name.
+func StudentName(user string) (string, error) {
+	name := strings.ToLower(user) // some file systems ignore case too
+	odd := func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("-_.", r)
+	}
+	if name == "" || !utf8.ValidString(name) || utf8.RuneCountInString(name) > longestName || strings.ContainsFunc(name, odd) || strings.ContainsAny(name[:1], "-.") {
+		return "", say.Errorf("a name has up to %d letters, digits and -_. and begins with a letter or digit", "名字只能用字母、数字和 -_.，以字母或数字开头，最长 %d 个字符", longestName)
+	}
+	return name, nil
+}
+
+// numbered returns the name of the nth student who logs in under a name.
+func numbered(name string, n int) string {
+	if n == 1 {
+		return name
+	}
+	suffix, runes := fmt.Sprint("-", n), []rune(name)
+	return string(runes[:min(len(runes), longestName-len(suffix))]) + suffix
+}
+
+// ownersFile, in the state folder, says which student has logged in with each key. That matters when keys share a name.
+const ownersFile = "key_owners.json"
+
+// names knows which names belong to keys.
+type names struct {
+	keys []Key
+	file string // "" if owners are not kept
+
+	mu     sync.Mutex
+	owners map[string]string // students by Key.id
+}
+
+func readNames(keys []Key, dir string) (*names, error) {
+	n := &names{keys: keys, owners: map[string]string{}}
+	if dir == "" {
+		return n, nil
+	}
+	n.file = filepath.Join(dir, ownersFile)
+	text, err := textfile.Read(n.file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return n, nil
+	}
+	var kept map[string]string
+	if err == nil {
+		err = json.Unmarshal([]byte(text), &kept)
+	}
+	for id, name := range kept {
+		if err == nil {
+			n.owners[id], err = StudentName(name)
+		}
+	}
+	if err != nil {
+		return nil, say.Errorf("%s: %w; mend it, or delete it and the students are asked again", "%s：%w；请修正，或者删除它，学生会被重新询问", n.file, err)
+	}
+	return n, nil
+}
+
+// owner returns the student who owns a key, or "" before its first login.
+func (n *names) owner(k Key) string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.owners[k.id()]
+}
+
+// setOwner remembers who owns a key.
+func (n *names) setOwner(k Key, student string) error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.owners[k.id()] = student
+	data, err := json.MarshalIndent(n.owners, "", "  ")
+	if err != nil || n.file == "" {
+		return err
+	}
+	return state.Replace(n.file, append(data, '\n'), 0o644)
+}
+
+// opens reports whether a key may log in under a name.
+func (n *names) opens(k Key, name string) bool {
+	return name != "" && (k.Student == name || n.owner(k) == name)
+}
+
+// hasKey reports whether a name belongs to a key.
+func (n *names) hasKey(name string) bool {
+	return slices.ContainsFunc(n.keys, func(k Key) bool { return n.opens(k, name) })
+}
+
+// keyOf returns the class's key with which a user logs in, or nil.
+func (n *names) keyOf(user string, key ssh.PublicKey) *Key {
+	name, _ := StudentName(user)
+	if i := slices.IndexFunc(n.keys, func(k Key) bool { return n.opens(k, name) && ssh.KeysEqual(k.key, key) }); i >= 0 {
+		return &n.keys[i]
+	}
+	return nil
+}
+
+// known reports whether a student has been in this class, today or earlier. The caller holds mu.
+func (c *Class) known(name string) bool {
+	if _, today := c.cameFrom[name]; today || c.cfg.Dir == "" {
+		return today
+	}
+	_, err := os.Stat(state.Student(c.cfg.Dir, name))
+	return err == nil
+}
+
+// namesakes returns the known students whom a visitor may be, and the name for a new one. The caller holds mu.
+func (c *Class) namesakes(v *visit) (known []string, next string) {
+	for n := 1; ; n++ {
+		name := numbered(v.name, n)
+		switch {
+		case c.known(name) && (n == 1 || v.key == nil && !c.names.hasKey(name)):
+			known = append(known, name)
+		case !c.known(name) && (n == 1 || !c.names.hasKey(name)):
+			return known, name
+		}
+	}
+}
+
+// identify returns who a visitor is, or "" if only the visitor can tell. The caller holds mu.
+func (c *Class) identify(v *visit) string {
+	if v.key != nil {
+		if owner := c.names.owner(*v.key); owner != "" {
+			return owner
+		}
+		if len(c.cfg.Login.labels(v.name)) > 1 && c.known(v.name) {
+			return ""
+		}
+		return v.name
+	}
+	known, _ := c.namesakes(v)
+	from, today := c.cameFrom[v.name]
+	if len(known) > 1 || c.visits[v.name] > 0 || today && from != v.from {
+		return ""
+	}
+	return v.name
+}
+
+// ask asks a visitor which of the students of the same name they are. It returns "" for somebody new.
+func (c *Class) ask(v *visit) (string, error) {
+	w := c.cfg.Words
+	c.mu.Lock()
+	known, next := c.namesakes(v)
+	known = known[:min(len(known), 9)] // the others log in under their numbered names
+	lines := []string{fmt.Sprintf(w.AskWho, v.name), ""}
+	for i, name := range known {
+		choice := w.AskSame
+		if c.visits[name] > 0 {
+			choice = w.AskSameOnline
+		}
+		lines = append(lines, fmt.Sprintf("  %d  "+choice, i+1, name))
+	}
+	c.mu.Unlock()
+	lines = append(lines, fmt.Sprintf("  n  "+w.AskOther, next), "", w.AskKey, "")
+	key, err := v.choose(strings.Join(lines, "\n"), "123456789"[:len(known)]+"nN")
+	if err != nil || key > '9' {
+		return "", err
+	}
+	return known[key-'1'], nil
+}

@@ -1,0 +1,180 @@
+package serve
+
+import (
+	"crypto/ed25519"
+	"net/netip"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	gossh "golang.org/x/crypto/ssh"
+
+	"redislab/tui/state"
+)
+
+// told waits until the teacher gets news with a text, and forgets the earlier ones.
+func (r *classroom) told(want string) {
+	r.t.Helper()
+	var got []string
+	for stuck := time.After(time.Minute); ; {
+		select {
+		case text := <-r.news:
+			if got = append(got, text); strings.Contains(text, want) {
+				return
+			}
+		case <-stuck:
+			r.t.Fatalf("the teacher was told %q, not %q", got, want)
+		}
+	}
+}
+
+func newKey(t *testing.T, label string) (gossh.Signer, Key) {
+	t.Helper()
+	_, private, err := ed25519.GenerateKey(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	signer, err := gossh.NewSignerFromKey(private)
+	if err != nil {
+		t.Fatal(err)
+	}
+	key, err := labelled(signer.PublicKey(), label)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return signer, key
+}
+
+func TestSecondStudentOfAName(t *testing.T) {
+	r := newClass(t, nil)
+	first := r.sit("zhangwei")
+	first.sees("zhangwei typed []")
+	second, third := r.sit("zhangwei"), r.sit("zhangwei")
+	second.sees("call me zhangwei-2")
+	third.sees("call me zhangwei-2")
+	second.press("n")
+	second.sees("Your name in this class is zhangwei-2")
+	r.told("Another zhangwei, from 127.0.0.1, is now called zhangwei-2")
+	third.press("n")
+	third.sees("zhangwei-3 typed []")
+	first.press("a")
+	first.sees("zhangwei typed [a]")
+
+	second.hangUp()
+	again := r.sit("zhangwei")
+	again.sees("2  I am zhangwei-2")
+	again.press("2")
+	again.sees("zhangwei-2 typed")
+}
+
+func TestWhoIsAsked(t *testing.T) {
+	dir := t.TempDir()
+	for _, name := range []string{"once", "twice", "twice-2", "anna", "anna-2"} { // students of last week
+		if err := os.MkdirAll(state.Student(dir, name), 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	_, key := newKey(t, "anna-2") // the password must not lead there
+	r := newClass(t, func(c *Config) { c.Dir, c.Login.Keys = dir, []Key{key} })
+	here := netip.MustParseAddr("127.0.0.1")
+	r.cameFrom["dropped"], r.cameFrom["elsewhere"] = here, here.Next()
+	for name, want := range map[string]bool{"new": false, "once": false, "twice": true, "anna": false, "dropped": false, "elsewhere": true} {
+		if asked := r.identify(&visit{name: name, from: here}) == ""; asked != want {
+			t.Errorf("%s is asked: %v", name, asked)
+		}
+	}
+}
+
+func TestKeysOfOneName(t *testing.T) {
+	one, key1 := newKey(t, "Administrator@LAPTOP-1")
+	two, key2 := newKey(t, "Administrator@LAPTOP-2")
+	desktop, key3 := newKey(t, "Administrator@DESKTOP") // the first student's other computer
+	dir := t.TempDir()
+	r := newClass(t, func(c *Config) { c.Dir, c.Login.Keys = dir, []Key{key1, key2, key3} })
+	r.sit("Administrator", one).sees("administrator typed")
+	for _, c := range []struct {
+		key          gossh.Signer
+		answer, name string
+	}{{two, "n", "administrator-2"}, {desktop, "1", "administrator"}} {
+		s := r.sit("Administrator", c.key)
+		s.sees("Who are you?")
+		s.press(c.answer)
+		s.sees(c.name + " typed")
+	}
+	r.end()
+
+	r = newClass(t, func(c *Config) { c.Dir, c.Login.Keys = dir, []Key{key3, key2, key1} }) // next week, nobody is asked
+	r.sit("Administrator", two).sees("administrator-2 typed")
+	r.sit("administrator-2", two).sees("administrator-2 typed")
+	r.sit("Administrator", desktop).sees("administrator typed")
+	if _, err := r.dial("administrator-2", gossh.PublicKeys(one), gossh.Password(password)); err == nil {
+		t.Error("somebody else has logged in as administrator-2")
+	}
+}
+
+func TestManyKeysBeforeThePassword(t *testing.T) {
+	_, key := newKey(t, "bo")
+	r := newClass(t, func(c *Config) { c.Login.Keys = []Key{key} })
+	var agent []gossh.Signer
+	for range 20 {
+		signer, _ := newKey(t, "anna")
+		agent = append(agent, signer)
+	}
+	if _, err := r.dial("anna", gossh.PublicKeys(agent...), gossh.Password(password)); err != nil {
+		t.Error(err)
+	}
+	tried := 0
+	guess := gossh.PasswordCallback(func() (string, error) {
+		if tried++; tried > mostPasswords {
+			return password, nil
+		}
+		return "guess", nil
+	})
+	if _, err := r.dial("anna", gossh.RetryableAuthMethod(guess, 20)); err == nil {
+		t.Errorf("a connection may try %d passwords", tried)
+	}
+}
+
+func TestRejectedLoginsHaveReasons(t *testing.T) {
+	_, key := newKey(t, "bo")
+	other, _ := newKey(t, "bo")
+	for _, c := range []struct {
+		password, user string
+		way            gossh.AuthMethod
+		want           string
+	}{
+		{password, "anna\x1b", gossh.Password("x"), "Rejected anna  from 127.0.0.1: wrong password"},
+		{password, "bo", gossh.Password(password), "needs its key"},
+		{password, "anna", gossh.PublicKeys(other), "no password was typed"},
+		{"", "bo", gossh.PublicKeys(other), "wrong key"},
+		{"", "bo", gossh.Password("x"), "offered no key"},
+		{"", "anna", gossh.PublicKeys(other), "no key has this name"},
+	} {
+		r := newClass(t, func(cfg *Config) { cfg.Login = Login{c.password, []Key{key}} })
+		if _, err := r.dial(c.user, c.way); err == nil {
+			t.Errorf("%s: logged in", c.want)
+		}
+		r.told(c.want)
+	}
+}
+
+func TestPlacesOfOneComputer(t *testing.T) {
+	r := newClass(t, func(c *Config) { c.Places = 1 })
+	anna := r.sit("anna")
+	anna.sees("anna typed")
+	r.sit("anna2").sees("all the places it may have: anna.")
+	r.told("Rejected anna2")
+	r.Dismiss("anna")
+	anna.sees("Your teacher has closed your lab")
+	r.sit("anna2").sees("anna2 typed")
+
+	r = newClass(t, func(c *Config) { c.Students = 10 })
+	r.sit("bo").sees("bo typed")
+	for _, want := range []string{"bo-2 typed", "bo-3 typed", "it may have: bo, bo-2, bo-3."} {
+		s := r.sit("bo")
+		s.sees("Who are you?")
+		s.press("n")
+		s.sees(want)
+	}
+}

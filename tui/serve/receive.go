@@ -1,0 +1,162 @@
+package serve
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/charmbracelet/ssh"
+
+	"redislab/lab/say"
+)
+
+// refusal says why somebody who has logged in gets no place.
+type refusal struct {
+	student string
+	teacher say.Text
+}
+
+func (r refusal) Error() string { return r.student }
+
+// receive handles a student's terminal, from the login until the connection or the program ends.
+func (c *Class) receive(session ssh.Session) {
+	v, caller := newVisit(session), callerOf(session.Context())
+	defer v.bye()
+	s, err := c.admit(v)
+	c.door.leave(caller) // only now, so that nobody stays at the question for ever
+	if s != nil {
+		defer func() {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			c.visits[s.name]--
+		}()
+	}
+	if err == nil {
+		s.serve(v)
+		return
+	}
+	why := say.Textf("%v", "%v", err)
+	if r, ok := errors.AsType[refusal](err); ok {
+		why = r.teacher
+	}
+	c.reject(session.User(), caller, why)
+	v.say(err.Error())
+}
+
+// errWho means that only the visitor can tell which student they are.
+var errWho = errors.New("the name is in use")
+
+// admit finds out who a visitor is and returns their seat. If it returns one, even with an error, the visit is counted there.
+func (c *Class) admit(v *visit) (s *seat, err error) {
+	w, user := c.cfg.Words, v.session.User()
+	terminal, sizes, ok := v.session.Pty()
+	if !ok {
+		return nil, refusal{w.ClassNoTerminal, say.Textf("ssh has no terminal", "ssh 没有分配终端")}
+	}
+	go v.follow(sizes)
+	if v.name, err = StudentName(user); err != nil {
+		return nil, refusal{fmt.Sprintf(w.ClassName, user), say.Textf("not a valid name", "名字不符合要求")}
+	}
+	v.key = c.names.keyOf(user, v.session.PublicKey())
+	s, err = c.seat(v, terminal.Term, func() string { return c.identify(v) })
+	if !errors.Is(err, errWho) {
+		return s, err
+	}
+	same, err := c.ask(v)
+	if errors.Is(err, io.EOF) {
+		return nil, refusal{"", say.Textf("the name is in use, and the student didn't say who they are", "名字已有人使用，学生没有确认身份")}
+	}
+	s, err = c.seat(v, terminal.Term, func() string {
+		_, next := c.namesakes(v) // again, because somebody else may have answered first
+		return cmp.Or(same, next)
+	})
+	switch {
+	case err != nil:
+	case same == "":
+		c.warn(say.Textf("Another %s, from %v, is now called %s", "又有一位 %s（%v），改名为 %s", v.name, v.from, s.name))
+		c.cfg.Roster.Message(s.name, fmt.Sprintf(w.AskRenamed, s.name))
+	default:
+		c.warn(say.Textf("%s continues on another terminal, from %v", "%s 换了一个终端继续（%v）", s.name, v.from))
+	}
+	return s, err
+}
+
+// seat returns the seat of the student whom who names, and creates it if necessary. who runs with mu held, so that two visitors cannot both
+// take a free name.
+func (c *Class) seat(v *visit, term string, who func() string) (*seat, error) {
+	c.mu.Lock()
+	name := who()
+	for c.seats[name] != nil && !c.seats[name].claim() { // the old program is ending
+		gone := c.seats[name].gone
+		c.mu.Unlock()
+		<-gone
+		c.mu.Lock()
+		name = who()
+	}
+	s, exists := c.seats[name]
+	var err error
+	switch {
+	case c.closed:
+		err = errors.New(c.cfg.Words.ClassOver)
+	case name == "":
+		err = errWho
+	case v.key == nil && c.names.hasKey(name): // a key has got this name since the password was checked
+		err = errors.New(c.cfg.Words.ClassAgain)
+	case !exists:
+		err = c.room(v)
+	}
+	if err == nil && v.key != nil && c.names.owner(*v.key) == "" {
+		err = c.names.setOwner(*v.key, name)
+	}
+	if err != nil {
+		c.mu.Unlock()
+		return nil, err
+	}
+	c.visits[name]++
+	c.cameFrom[name] = v.from
+	if exists {
+		c.mu.Unlock()
+		return s, nil
+	}
+	s = newSeat(c.cfg, name, v.name)
+	c.seats[name] = s
+	c.work.Add(1)
+	taken := len(c.seats)
+	c.mu.Unlock()
+	c.tell(c.cfg.Words.ClassCame, name, v.session.RemoteAddr(), taken, c.cfg.Students)
+	return s, c.begin(s, term)
+}
+
+// mostNamesakes is how many places one address may take under the same name.
+const mostNamesakes = 3
+
+// room returns a refusal if a visitor may not have a new place. The caller holds mu.
+func (c *Class) room(v *visit) error {
+	w := c.cfg.Words
+	if len(c.seats) >= c.cfg.Students {
+		return refusal{fmt.Sprintf(w.ClassFull, c.cfg.Students), say.Textf("the class is full (--students %d)", "课堂已满（--students %d）", c.cfg.Students)}
+	}
+	if v.key != nil { // a key has one student, and so one place
+		return nil
+	}
+	var held, namesakes []string
+	for name, s := range c.seats {
+		if c.cameFrom[name] == v.from && !c.names.hasKey(name) {
+			if held = append(held, name); s.login == v.name {
+				namesakes = append(namesakes, name)
+			}
+		}
+	}
+	switch {
+	case len(namesakes) >= mostNamesakes:
+		held = namesakes
+	case c.cfg.Places == 0 || len(held) < c.cfg.Places:
+		return nil
+	}
+	slices.Sort(held)
+	list := strings.Join(held, ", ")
+	return refusal{fmt.Sprintf(w.ClassPlaces, list), say.Textf("this address has all its places (%s)", "该地址的名额已用完（%s）", list)}
+}

@@ -1,0 +1,236 @@
+package teacher
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/charmbracelet/bubbles/key"
+	"github.com/charmbracelet/lipgloss"
+	"github.com/charmbracelet/x/ansi"
+
+	"redislab/tui/roster"
+	"redislab/tui/widget"
+)
+
+// View draws the screen.
+func (m *Model) View() string {
+	c := m.common
+	body := m.body()
+	wider, higher := m.overflow(body)
+	body = body[within(m.y, higher):]
+	for i, line := range body {
+		body[i] = ansi.TruncateLeft(line, within(m.x, wider), "")
+	}
+	lines := widget.FitBlock(body, c.Width, m.room())
+	if m.question != nil {
+		lines = widget.Overlay(lines, m.question.View(c.Theme, c.Width, c.Height), c.Width)
+	}
+	lines = slices.Concat(m.above(), lines, m.below(), []string{c.Footer(m.hints(wider > 0 || higher > 0)...)})
+	view := strings.Join(widget.FitBlock(lines, c.Width, c.Height), "\n")
+	if c.Theme.ASCII {
+		return widget.ASCII(view)
+	}
+	return view
+}
+
+// above returns the header. A student's screen has its own, and needs all the room.
+func (m *Model) above() []string {
+	if m.form == screen {
+		return nil
+	}
+	s := m.common.S
+	used, total := m.cfg.Memory()
+	return []string{m.common.Header([]string{s.TeachTitle},
+		fmt.Sprintf(s.TeachHere, m.class.Here, m.cfg.Places), fmt.Sprintf(s.TeachStuck, m.class.Stuck), fmt.Sprintf(s.TeachMemory, used>>20, total>>20))}
+}
+
+// below returns the line above the footer, if there is something to say.
+func (m *Model) below() []string {
+	switch t := m.common.Theme; {
+	case m.draft != nil:
+		return []string{m.draft.View()}
+	case m.notice != "":
+		return []string{" " + t.Warn.Render(m.notice)}
+	case m.class.Paused:
+		return []string{" " + t.Bad.Render(m.common.S.TeachPaused)}
+	}
+	return nil
+}
+
+// room returns the height of the body.
+func (m *Model) room() int { return max(0, m.common.Height-len(m.above())-len(m.below())-1) }
+
+// overflow returns by how much a body is larger than its room.
+func (m *Model) overflow(body []string) (wider, higher int) {
+	for _, line := range body {
+		wider = max(wider, widget.Width(line)-m.common.Width)
+	}
+	return wider, max(0, len(body)-m.room())
+}
+
+func (m *Model) hints(scrolls bool) (hints []key.Binding) {
+	s, h := m.common.S, widget.Hint
+	pause := h("p", s.TeachPause)
+	if m.class.Paused {
+		pause = h("p", s.TeachResume)
+	}
+	switch {
+	case m.draft != nil:
+		return []key.Binding{h("enter", s.Send), h("esc", s.Cancel)}
+	case m.question != nil:
+		return []key.Binding{h("y", s.Yes), h("n", s.No)}
+	case m.form == students && len(m.class.Rows) == 0:
+		return []key.Binding{h("q", s.TeachEnd), pause, h("L", s.Language), h("?", s.Help)}
+	case m.form == students:
+		return []key.Binding{
+			h("enter", s.TeachScreen), h("m", s.TeachMessage), h("a", s.TeachAll), pause, h("b", s.TeachChart),
+			h("i", s.TeachWelcome), h("q", s.TeachEnd), h("?", s.Help),
+		}
+	case m.form == screen:
+		hints = []key.Binding{h("esc", fmt.Sprintf(s.TeachLeave, m.chosen)), h("m", s.TeachMessage)}
+	case m.form == chart:
+		hints = []key.Binding{h("enter", s.TeachReveal), h("←→", s.TeachOtherPoll), pause, h("esc", s.Back)}
+	default:
+		hints = []key.Binding{h("esc", s.Back)}
+	}
+	if scrolls {
+		hints = append(hints, h("↑↓←→", s.ScrollKeys))
+	}
+	return hints
+}
+
+// body returns all lines of the form, whether they fit or not.
+func (m *Model) body() []string {
+	s := m.common.S
+	switch {
+	case m.form == screen:
+		return m.screen()
+	case m.form == chart:
+		return m.chart()
+	case m.form == help:
+		return m.prose("", s.TeachHelp)
+	case m.form == logins:
+		return m.prose("", cmp.Or(strings.Join(m.class.News, "\n"), s.TeachNoNews))
+	case m.form == welcome || len(m.class.Rows) == 0:
+		return slices.Concat([]string{""}, m.prose(m.cfg.Welcome(m.common.Lang)...), m.news())
+	}
+	return m.students()
+}
+
+// prose wraps texts to the screen.
+func (m *Model) prose(texts ...string) (lines []string) {
+	for line := range strings.SplitSeq(strings.Join(texts, "\n"), "\n") {
+		for _, part := range widget.WrapLines(line, max(1, m.common.Width-2)) {
+			lines = append(lines, " "+part)
+		}
+	}
+	return lines
+}
+
+func (m *Model) screen() (lines []string) {
+	view := m.cfg.Roster.Screen()
+	switch {
+	case m.class.Rows[m.cursor()].Need == roster.Gone:
+		return m.prose("", fmt.Sprintf(m.common.S.TeachGone, m.chosen))
+	case view == "":
+		return m.prose("", fmt.Sprintf(m.common.S.TeachNoScreen, m.chosen))
+	case m.common.Theme.Plain:
+		view = ansi.Strip(view)
+	}
+	for line := range strings.SplitSeq(view, "\n") {
+		lines = append(lines, widget.OnlyStyles(line))
+	}
+	return lines
+}
+
+func (m *Model) chart() []string {
+	s, t := m.common.S, m.common.Theme
+	if m.poll >= len(m.class.Polls) {
+		return m.prose("", s.TeachNoPolls)
+	}
+	p := m.class.Polls[m.poll]
+	lines := m.prose("", t.Faint.Render(p.Title), t.Bold.Render(p.Question), "")
+	for i, c := range p.Choices {
+		text := fmt.Sprintf("%d. %s", i+1, c.Text)
+		if m.revealed && c.Right {
+			text = t.Good.Render(text + "  ✓ " + s.ReportAnswer)
+		}
+		bar := widget.Meter(t, float64(c.Votes)/float64(p.Votes), max(1, m.common.Width-18))
+		lines = append(append(lines, m.prose(text)...), fmt.Sprintf("    %s %3d  %3d%%", bar, c.Votes, c.Percent), "")
+	}
+	sum := fmt.Sprintf(s.TeachVotes, p.Votes, len(m.class.Rows)) + " · " + fmt.Sprintf(s.TeachPollOf, m.poll+1, len(m.class.Polls))
+	if m.revealed && !slices.ContainsFunc(p.Choices, func(c roster.Choice) bool { return c.Right }) {
+		sum += "\n" + s.TeachNoAnswer
+	}
+	return append(lines, m.prose(sum)...)
+}
+
+// rule returns a line across the screen with a title.
+func (m *Model) rule(title string) string {
+	title = widget.Cut("─ "+title+" ", m.common.Width)
+	return m.common.Theme.Faint.Render(title + strings.Repeat("─", max(0, m.common.Width-widget.Width(title))))
+}
+
+// news returns the latest problems with logins.
+func (m *Model) news() (lines []string) {
+	if news := m.class.News; len(news) > 0 {
+		lines = append(lines, m.rule(fmt.Sprintf(m.common.S.TeachNewsOf, len(news))))
+		for _, n := range news[:min(len(news), m.common.Height/10)] {
+			lines = append(lines, " "+m.common.Theme.Warn.Render(widget.Cut(n, m.common.Width-1)))
+		}
+	}
+	return lines
+}
+
+// students returns the table of the students, with more about the chosen one and the news below it.
+func (m *Model) students() []string {
+	s, t, rows, at := m.common.S, m.common.Theme, m.class.Rows, m.cursor()
+	chosen := rows[at]
+	about := fmt.Sprintf("%d/%d · %s · %s · %s", at+1, len(rows), chosen.Name, chosen.From, chosen.Lesson)
+	below := append([]string{m.rule(about), " " + widget.Cut(chosen.Detail, m.common.Width-1)}, m.news()...)
+
+	table := [][]string{{s.ReportStudent, s.ReportLesson, s.ReportStep, s.TeachTries, s.TeachWaiting, s.TeachLink, ""}}
+	for _, r := range rows {
+		if r.Unread && r.Why == "" {
+			r.Why = s.TeachUnread
+		}
+		table = append(table, []string{r.Name, r.Lesson, r.Step, strconv.Itoa(r.Tries), r.Waiting, r.Link, r.Why})
+	}
+	drawn := columns(table, m.common.Width-4)
+	height := max(1, m.room()-len(below)-1)
+	from := within(at-height+2, min(at, len(rows)-height))
+	lines := []string{"    " + t.Faint.Render(drawn[0])}
+	for i := from; i < min(len(rows), from+height); i++ {
+		need, pointer := rows[i].Need, "  "
+		style := [...]lipgloss.Style{roster.Stuck: t.Bad, roster.Quiet: t.Warn, roster.Working: t.Bold.UnsetBold(), roster.Done: t.Good, roster.Gone: t.Faint}[need]
+		if i == at {
+			pointer = t.Selected.Render("▸ ")
+		}
+		mark := [...]string{roster.Stuck: "! ", roster.Quiet: "? ", roster.Working: "  ", roster.Done: "✓ ", roster.Gone: "  "}[need]
+		lines = append(lines, pointer+style.Render(mark+drawn[i+1]))
+	}
+	return append(widget.FitBlock(lines, m.common.Width, height+1), below...)
+}
+
+// columns aligns the table of the students. Only names change its widths, so that it stays calm; lessons get the room that is left.
+func columns(table [][]string, width int) (lines []string) {
+	const name, lesson = 0, 1
+	widths, gap := []int{0, 0, 5, 5, 6, 7, 17}, 1+width/100
+	for _, row := range table {
+		widths[name] = min(max(widths[name], widget.Width(row[name])), width/4)
+	}
+	for _, w := range widths {
+		width -= w + gap
+	}
+	widths[lesson] = within(width+gap, 50)
+	for _, row := range table {
+		for i, w := range widths {
+			row[i] = widget.Fit(row[i], w)
+		}
+		lines = append(lines, strings.Join(row, strings.Repeat(" ", gap)))
+	}
+	return lines
+}

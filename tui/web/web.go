@@ -1,0 +1,109 @@
+// Package web shows the overview of a class as a web page, for a second monitor or a phone. The page needs a password, and can change nothing.
+//
+//	err := http.Serve(listener, web.New(r, kit.En, password))
+package web
+
+import (
+	"crypto/rand"
+	"crypto/subtle"
+	"embed"
+	"html/template"
+	"net"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"redislab/exercises/kit"
+	"redislab/lab/say"
+	"redislab/tui/i18n"
+	"redislab/tui/roster"
+)
+
+//go:embed page.html page.css page.js
+var files embed.FS
+
+type site struct {
+	roster   *roster.Roster
+	lang     kit.Lang
+	password string
+	cookie   http.Cookie // that a browser gets for the password
+	page     *template.Template
+
+	mu    sync.Mutex
+	wrong map[string]int // passwords by address, in the minute that began at since
+	since time.Time
+}
+
+// mostWrong is how many wrong passwords an address may try in a minute.
+const mostWrong = 10
+
+// New returns the page's handler.
+func New(r *roster.Roster, lang kit.Lang, password string) http.Handler {
+	needs := [...]string{roster.Stuck: "stuck", roster.Quiet: "quiet", roster.Working: "working", roster.Done: "done", roster.Gone: "gone"}
+	s := &site{
+		roster: r, lang: lang, password: password,
+		// Browsers share cookies between ports, so each class has a name of its own.
+		cookie: http.Cookie{Name: "redislab-" + rand.Text()[:6], Value: rand.Text(), HttpOnly: true, SameSite: http.SameSiteLaxMode},
+		page:   template.Must(template.New("").Funcs(template.FuncMap{"class": func(n roster.Need) string { return needs[n] }}).ParseFS(files, "page.html")),
+	}
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /{$}", s.show)
+	mux.HandleFunc("POST /{$}", s.login)
+	mux.Handle("GET /page.css", http.FileServerFS(files))
+	mux.Handle("GET /page.js", http.FileServerFS(files))
+	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+		w.Header().Set("Content-Security-Policy", "default-src 'self'; frame-ancestors 'self'")
+		w.Header().Set("Cache-Control", "no-store")
+		req.Body = http.MaxBytesReader(w, req.Body, 4096)
+		mux.ServeHTTP(w, req)
+	})
+}
+
+func equal(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }
+
+func (s *site) show(w http.ResponseWriter, req *http.Request) {
+	if c, err := req.Cookie(s.cookie.Name); err != nil || !equal(c.Value, s.cookie.Value) {
+		s.write(w, http.StatusUnauthorized, nil, "")
+		return
+	}
+	class := s.roster.Overview(s.lang)
+	s.write(w, http.StatusOK, &class, "")
+}
+
+func (s *site) login(w http.ResponseWriter, req *http.Request) {
+	from, _, _ := net.SplitHostPort(req.RemoteAddr)
+	right := equal(strings.TrimSpace(req.PostFormValue("password")), s.password)
+	switch {
+	case !s.mayTry(from, right):
+		s.write(w, http.StatusTooManyRequests, nil, i18n.For(s.lang).WebWait)
+	case !right:
+		s.roster.Tell(say.Textf("Rejected a browser from %s: wrong password", "已拒绝浏览器（%s）：密码错误", from))
+		s.write(w, http.StatusUnauthorized, nil, i18n.For(s.lang).WebWrong)
+	default:
+		http.SetCookie(w, &s.cookie)
+		http.Redirect(w, req, "./", http.StatusSeeOther)
+	}
+}
+
+// mayTry reports whether an address has a try left, and uses it up if the password is wrong.
+func (s *site) mayTry(from string, right bool) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if time.Since(s.since) >= time.Minute {
+		s.wrong, s.since = map[string]int{}, time.Now()
+	}
+	may := s.wrong[from] < mostWrong
+	if !right {
+		s.wrong[from]++
+	}
+	return may
+}
+
+// write sends the overview, or the form for the password if class is nil.
+func (s *site) write(w http.ResponseWriter, status int, class *roster.Overview, problem string) {
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.WriteHeader(status)
+	data := map[string]any{"Lang": s.lang, "S": i18n.For(s.lang), "Class": class, "Problem": problem}
+	_ = s.page.ExecuteTemplate(w, "page.html", data) // an error means that the browser has gone
+}
