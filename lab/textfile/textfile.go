@@ -36,7 +36,8 @@ func Read(path string) (string, error) {
 }
 
 func readError(path string, err error) error {
-	if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
+	var pathErr *fs.PathError
+	if errors.As(err, &pathErr) {
 		err = pathErr.Err // the message names the file already
 	}
 	zh := "%s：无法读取：%w"
