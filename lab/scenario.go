@@ -11,6 +11,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/say"
+	"redislab/lab/textfile"
 	"redislab/node/resp"
 )
 
@@ -57,10 +58,25 @@ func (s Scenario) Before(at time.Duration) Scenario {
 }
 
 // ParseScenario parses a scenario. Its error names the line that is wrong. Empty lines and lines that begin with # are left out.
+//
+// The text may be a file's bytes in any encoding that [textfile.Decode] accepts. Keywords, times and names may be full-width, with any kind
+// of space between them. The arguments of Redis commands stay as written.
 func ParseScenario(text string) (s Scenario, err error) {
+	decoded, encodingErr := textfile.Decode([]byte(text))
+	if encodingErr == nil {
+		return parseScenario(decoded)
+	}
+	// Comments and Redis values can hold any bytes, so a file in GBK or Latin-1 may still be a valid scenario.
+	if s, err = parseScenario(text); err != nil {
+		return s, say.Errorf("scenario, %w", "场景%w", encodingErr)
+	}
+	return s, nil
+}
+
+func parseScenario(text string) (s Scenario, err error) {
 	for i, line := range strings.Split(text, "\n") {
 		line = strings.TrimSpace(line)
-		if line == "" || line[0] == '#' {
+		if first, _ := textfile.CutWord(line); first == "" || first[0] == '#' {
 			continue
 		}
 		if err := s.read(line); err != nil {
@@ -74,31 +90,31 @@ func ParseScenario(text string) (s Scenario, err error) {
 }
 
 func (s *Scenario) read(line string) error {
-	first, rest, _ := strings.Cut(line, " ")
-	rest = strings.TrimSpace(rest)
+	first, rest := textfile.CutWord(line)
 	if s.Name == "" {
 		if first != "topology" {
-			return say.Errorf("%q stands in the place of \"topology NAME\"", "%q 的位置应为 \"topology NAME\"", line)
+			return say.Errorf("expected \"topology NAME\", found %q", "应为 \"topology NAME\"，实际是 %q", line)
 		}
-		s.Name = rest
-		_, err := ParseTopology(rest)
+		s.Name = textfile.Command(rest)
+		_, err := ParseTopology(s.Name)
 		return err
 	}
 	at, err := time.ParseDuration(first)
 	if err != nil || at < 0 {
-		return say.Errorf("%q is no time like 500ms or 2m", "%q 不是时间；例如 500ms 或 2m", first)
+		return say.Errorf("%q is not a time like 500ms or 2m", "%q 不是时间；例如 500ms 或 2m", first)
 	}
 	if last := len(s.Lines) - 1; s.End > 0 || last >= 0 && at < s.Lines[last].At {
 		return say.Errorf("%s comes too late: lines are in order of time, and nothing follows the end",
 			"%s 的位置不对：各行要按时间排列，end 之后不能再有内容", first)
 	}
-	if rest == "end" {
+	plain := strings.TrimSpace(textfile.Plain(rest)) // commands for the lab have no data
+	if plain == "end" {
 		s.End = at
 		return nil
 	}
-	typed := TypedLine{At: at, Line: rest}
-	if node, line, ok := strings.Cut(rest, " "); ok && node[0] == '@' {
-		typed.Node, typed.Line = node[1:], strings.TrimSpace(line)
+	typed := TypedLine{At: at, Line: plain}
+	if node, line := textfile.CutWord(rest); line != "" && strings.HasPrefix(node, "@") {
+		typed.Node, typed.Line = node[1:], textfile.Command(line)
 	}
 	s.Lines = append(s.Lines, typed)
 	return typed.check()

@@ -26,12 +26,33 @@ func TestParseScenario(t *testing.T) {
 		"":                                  `begin with "topology NAME"`,
 		"1s kill node-1":                    "line 1",
 		"topology ring":                     "no such topology",
-		"topology single\nsoon kill node-1": `line 2: "soon" is no time`,
+		"topology single\nsoon kill node-1": `line 2: "soon" is not a time`,
 		"topology single\n1s explode":       "unknown lab command",
 		"topology single\n2s kill node-1\n1s restart node-1": "too late",
 		"topology single\n2s end\n3s kill node-1":            "too late",
 		"topology single\n1s @node-1 SET k \"v":              "unbalanced",
 		"topology sentinel x":                                "no setting",
+	} {
+		if _, err := lab.ParseScenario(text); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestScenariosAsPeopleTypeThem(t *testing.T) {
+	clean := strings.Replace(splitNetwork, "15s ", "3s       @node-1 SET 订单：１ 已付款，谢谢！\n15s ", 1)
+	for _, change := range [][2]string{
+		{"\n", "\r"}, {"\n", "\r\n\ufeff"}, {"\n", "\n＃ 注释\n\u200b\n"}, {"\n", "\n# \xd7\xa2\xca\xcd in GBK\n"},
+		{"       ", "\t"}, {"topology ", "topology\t"}, {" SET 订", "\tＳＥＴ 订"}, {" ", "\u00a0"}, {" ", "\u3000"},
+		{",", "，"}, {":", "："}, {"@", "＠"}, {"15s", "１５ｓ"}, {"end", "ｅｎｄ"},
+	} {
+		if s, err := lab.ParseScenario(strings.ReplaceAll(clean, change[0], change[1])); err != nil || s.String() != clean {
+			t.Errorf("%q: %v\n%s", change, err, s)
+		}
+	}
+	for text, want := range map[string]string{
+		"topology single\r\n1\x00s\x00 \x00e\x00n\x00d\x00": "line 2: the file mixes UTF-8 and UTF-16",
+		"topology sentinel:3\xa3\xac2":                      "line 1: the text is not UTF-8",
 	} {
 		if _, err := lab.ParseScenario(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)

@@ -13,6 +13,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -162,3 +163,23 @@ func CutWord(line string) (word, rest string) {
 	}
 	return Plain(line), ""
 }
+
+// Command returns a command line with its first word in [Plain] form. The arguments are data and stay as written, with one exception.
+// If a no-break or ideographic space follows the first word, the writer separates words with that character, so it becomes a space
+// wherever it isn't quoted.
+func Command(line string) string {
+	name, args := CutWord(line)
+	if args == "" {
+		return name
+	}
+	head := strings.TrimSuffix(strings.TrimSpace(line), args)
+	separators := head[len(strings.TrimRightFunc(head, unicode.IsSpace)):]
+	return name + " " + quotedOrSpace.ReplaceAllStringFunc(args, func(s string) string {
+		if strings.Contains(separators, s) {
+			return " "
+		}
+		return s
+	})
+}
+
+var quotedOrSpace = regexp.MustCompile(`"(?:\\.|[^"\\])*"|'(?:\\'|[^'])*'|\p{Zs}`)

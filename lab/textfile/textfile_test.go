@@ -108,3 +108,17 @@ func TestCutWord(t *testing.T) {
 		t.Errorf("got %q and %q", word, rest)
 	}
 }
+
+func TestCommand(t *testing.T) {
+	for line, want := range map[string]string{
+		"ＰＩＮＧ\u00a0":                              "PING",
+		"SET 键：１ 你好，\u3000世界！":                    "SET 键：１ 你好，\u3000世界！",
+		"SET\u00a0k\u00a0a\u3000b":                "SET k a\u3000b",
+		"SET\u3000'a\u3000b'\u3000\"\\\"\u3000\"": "SET 'a\u3000b' \"\\\"\u3000\"",
+		"SET\tk \xb1\xea":                         "SET k \xb1\xea",
+	} {
+		if got := Command(line); got != want {
+			t.Errorf("Command(%q) = %q, want %q", line, got, want)
+		}
+	}
+}
