@@ -111,13 +111,13 @@ func TestParsePageForgives(t *testing.T) {
 func TestParsePageSaysWhatIsWrong(t *testing.T) {
 	for text, says := range map[string]string{
 		"no title\n## a: A\n":                                `no "# title" line`,
-		"# t\n## a: A\nx\n## a: B\n":                         "step a has two sections",
+		"# t\n## a: A\nx\n## a: B\n":                         "two steps are named a",
 		"# t\n## a: A\n### Q?\n- [x] X\n- Y\n\nSo.":          `step a: choice "- Y": write "- [key] text"`,
 		"# t\n## a: A\n### Q?\n- [x] X\n- [x] Y\n\nSo.":      `step a: two choices have the key "x"`,
-		"# t\n## a: A\n### Q?\n- [x] X\n\nSo.":               "step a: a question needs two choices or more",
-		"# t\n## a: A\n### Q?\n- [x] X\n- [y] Y\n":           "step a: no explanation below the choices",
-		"# t\n## a: A\n### Q?\n- [x] X\n\nSo.\n### R?\n":     "step a: a step asks one question at most",
-		"# t\n## a: A\n### Q?\n- [x] X\n- [y] Y\n\nSo.\n> H": "step a: the hints stand above the question",
+		"# t\n## a: A\n### Q?\n- [x] X\n\nSo.":               "step a: a question needs at least two choices",
+		"# t\n## a: A\n### Q?\n- [x] X\n- [y] Y\n":           "step a: add an explanation below the choices",
+		"# t\n## a: A\n### Q?\n- [x] X\n\nSo.\n### R?\n":     "step a: a step can have only one question",
+		"# t\n## a: A\n### Q?\n- [x] X\n- [y] Y\n\nSo.\n> H": "step a: hints must come before the question",
 	} {
 		if _, err := ParsePage(text, En); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("ParsePage(%q): error %v, want %q", text, err, says)

@@ -87,7 +87,7 @@ func ParsePage(src string, l Lang) (Page, error) {
 		}
 		name, title := nameAndTitle(part.heading)
 		if _, dup := p.Steps[name]; dup {
-			errs = append(errs, wrong(part.at, "step %s has two sections", "步骤 %s 出现了两次", name))
+			errs = append(errs, wrong(part.at, "two steps are named %s: rename one of them", "有两个步骤都叫 %s：请重命名其中一个", name))
 			continue
 		}
 		s, mistake := parseSection(l, text)
@@ -99,7 +99,7 @@ func ParsePage(src string, l Lang) (Page, error) {
 		p.Order = append(p.Order, name)
 	}
 	if p.Title == "" {
-		errs = append(errs, wrong(1, "no \"# title\" line", "没有 \"# 标题\" 这一行"))
+		errs = append(errs, wrong(1, "no \"# title\" line: begin the file with #, a space and the title", "缺少标题：请在文件开头写 \"# 标题\"，# 后面要有空格"))
 	}
 	return p, errors.Join(errs...)
 }
@@ -147,7 +147,7 @@ func cutLab(lines []Line) (text, told []Line, err error) {
 		}
 	}
 	if begun > 0 {
-		err = wrong(begun, "%s has no end: write %s below its last line", "%s 没有结尾：请在最后一行下面写 %s", labFence, fence)
+		err = wrong(begun, "the %s block is not closed: write %s below its last line", "%s 块没有闭合：请在最后一行下面写 %s", labFence, fence)
 		if i := slices.IndexFunc(told, func(l Line) bool { return l.At > begun && strings.TrimSpace(l.Text) == "" }); i >= 0 {
 			told = told[:i] // what follows an empty line was probably not meant for the lab
 		}
@@ -173,10 +173,10 @@ func parseSection(l Lang, lines []Line) (s Section, mistake *LineError) {
 	case 2:
 		s.Question, mistake = parseQuestion(l, parts[1])
 		if _, hints, _ := bodyAndHints(parts[1].lines); mistake == nil && len(hints) > 0 {
-			mistake = wrong(parts[1].at, "the hints stand above the question: move them there", "提示要写在问题上面：请移到那里")
+			mistake = wrong(parts[1].at, "hints must come before the question: move them up", "提示要写在问题上面：请移到那里")
 		}
 	default:
-		mistake = wrong(parts[2].at, "a step asks one question at most", "一步最多提一个问题")
+		mistake = wrong(parts[2].at, "a step can have only one question", "一步最多提一个问题")
 	}
 	return s, mistake
 }

@@ -2,11 +2,11 @@ package kit
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
 	"redislab/exercises/kit/wire"
+	"redislab/lab/say"
 	"redislab/node/resp"
 )
 
@@ -119,9 +119,9 @@ func SplitLine(line string) ([]string, error) {
 	args, ok := resp.SplitArgs(line)
 	switch {
 	case !ok:
-		return nil, errors.New("invalid argument(s): unbalanced quotes")
+		return nil, say.Errorf("invalid argument(s): unbalanced quotes", "参数有误：引号不成对")
 	case len(args) == 0:
-		return nil, errors.New("empty command")
+		return nil, say.Errorf("empty command", "缺少命令")
 	}
 	return args, nil
 }

@@ -23,10 +23,10 @@ func (a *answer) add(at int, text string) {
 	word, check := cutWord(rest)
 	switch {
 	case a.question == nil:
-		a.wrong(at, "the step asks no question: write \"### Question?\" below this block, then choices as \"- [key] text\", and an explanation",
-			"这一步没有提问：请在这一块下面写 \"### 问题？\"，再写形如 \"- [key] 文字\" 的选项，以及解释")
+		a.wrong(at, "the step has an answer but no question: write \"### Question?\" below this block, then choices as \"- [key] text\", and an explanation",
+			"这一步写了 answer，但缺少提问：请在 lab 块下面写 \"### 问题？\"，再写形如 \"- [key] 文字\" 的选项，以及解释")
 	case !slices.Contains(a.question.Keys(), key) || rest != "" && word != "if":
-		a.wrong(at, "%q is none of the choices [%s] below the step's question", "%q 不在这一步的选项 [%s] 之中", text, strings.Join(a.question.Keys(), "] ["))
+		a.wrong(at, "%q is not one of the choices [%s]", "答案 %q 不在选项 [%s] 中", text, strings.Join(a.question.Keys(), "] ["))
 	}
 	switch {
 	case word == "if":
@@ -34,7 +34,7 @@ func (a *answer) add(at int, text string) {
 			a.cases = append(a.cases, expect.If(c, key))
 		}
 	case a.otherwise != "":
-		a.wrong(at, "there is another one above: delete one of the two", "上面已经有一个：请删掉其中一个")
+		a.wrong(at, "the step already has an answer: delete one of the two", "这一步已经有 answer：请只保留一个")
 	default:
 		a.otherwise = key
 	}

@@ -1,46 +1,68 @@
 package own
 
 import (
+	_ "embed"
 	"fmt"
 	"io/fs"
 	"strings"
 	"text/tabwriter"
+
+	"redislab/exercises/kit"
 )
 
-// Help explains how to write a lesson: it has an example and everything that may stand in the
-// blocks for the lab.
-func Help() string {
+// Help returns [HelpIn] for English.
+func Help() string { return HelpIn(kit.En) }
+
+// HelpIn explains how to write a lesson, with an example and every line that a lab block can contain.
+func HelpIn(l kit.Lang) string {
 	example, err := fs.ReadFile(Examples(), "copy.md")
 	if err != nil {
 		panic(err) // the file is embedded in the program
 	}
 	var b strings.Builder
-	b.WriteString("A lesson is a Markdown file, as copy.md is here. A Chinese translation, if you write one, is copy.zh.md, without the blocks.\n" +
-		"Lessons are in the order of their file names. The first heading of README.md is the title of the chapter.\n\n")
-	for line := range strings.Lines(string(example)) {
+	b.WriteString(kit.T("A lesson is a Markdown file, like copy.md below. An optional translation goes in copy.zh.md, without the lab blocks.\n"+
+		"Lessons are sorted by file name. The first heading of README.md is the chapter's title.\n\n",
+		"每课是一个 Markdown 文件，例如下面的 copy.md。如需英文版，另写 copy.en.md，其中不写 lab 块。\n"+
+			"课程按文件名排序。README.md 的第一个标题就是章节名。\n\n").In(l))
+	for line := range strings.Lines(kit.T(string(example), chineseExample).In(l)) {
 		b.WriteString("  | " + line)
 	}
-	b.WriteString("\nThese lines can stand between ```lab and ```:\n\n")
+	b.WriteString(kit.T("\nA lab block, between ```lab and ```, can contain these lines:\n\n", "\nlab 块（```lab 和 ``` 之间）可以包含以下内容：\n\n").In(l))
 	t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	for _, row := range [][2]string{
-		{"topology NAME", "above the first step: which nodes run, as in redislab up; without this line, a single node"},
-		{"after LESSON", "above the first step: a lesson worth taking first"},
-		{"node-1> COMMAND", "what the learner types at a node; \"master\" is the current master"},
-		{"lab> COMMAND", "what the learner types at the lab: kill node-1, restart node-1, cut node-1 node-2, heal, wait 2s ...; \"@lab help\" in a lesson's console lists them"},
-		{"first node-1> COMMAND", "what the lab types before the learner's turn"},
-		{"look node-1> COMMAND", "a command that is worth typing and changes nothing"},
-		{"first check ...", "what the lab waits for before the learner's turn"},
-		{"answer KEY", "the right choice of the step's question"},
-		{"answer KEY if ...", "the right choice if a check holds; a plain answer is for when none does, and without one that is an error"},
-		{"check ...", "what is true only when the step is done: one of the checks below; add \"within 30s\" if it takes time, and quotes around an argument with spaces"},
-	} {
-		fmt.Fprintf(t, "  %s\t%s\n", row[0], row[1])
+	for _, row := range blockLines() {
+		fmt.Fprintf(t, "  %s\t%s\n", row[0], kit.T(row[1], row[2]).In(l))
 	}
 	fmt.Fprintln(t)
 	for _, w := range vocabulary() {
-		fmt.Fprintf(t, "  check %s %s\t%s\n", w.name, w.args, w.holds)
+		fmt.Fprintf(t, "  check %s %s\t%s\n", w.name, w.args, w.holds.In(l))
 	}
 	_ = t.Flush() // into memory
-	b.WriteString("\nIn the text, a line that begins with \"> \" is a hint. What follows the hints, after an empty line, is shown when the step is done. {addr:node-1} stands for the node's address, {host:...} and {port:...} for its parts.")
+	b.WriteString(kit.T("\nA line of text that begins with \"> \" is a hint. Text below the hints, after an empty line, appears once the step is done.\n"+
+		"{addr:node-1} becomes the node's address. Also available: {host:...}, {port:...}, {dir:...} and, in a cluster, {id:...}.",
+		"\n正文中以 \"> \" 开头的行是提示。提示之后空一行再写的文字，会在这一步完成后显示。\n"+
+			"{addr:node-1} 会替换为节点的地址。还可以用 {host:...}、{port:...}、{dir:...}，集群中还有 {id:...}。").In(l))
 	return b.String()
+}
+
+// chineseExample has Chinese text and lab blocks in one file, which the translations in the folder examples don't.
+//
+//go:embed help.zh.md
+var chineseExample string
+
+// blockLines lists each kind of line in a lab block, with its meaning in English and Chinese.
+func blockLines() [][3]string {
+	return [][3]string{
+		{"topology NAME", "before the first step: the nodes to start, as in redislab up (default: single)", "写在第一步之前：要启动的节点，写法同 redislab up（默认 single）"},
+		{"after LESSON", "before the first step: a lesson to take before this one", "写在第一步之前：建议先学的课程"},
+		{"node-1> COMMAND", "a command that the learner runs on a node; \"master\" is the current master", "学生在节点上执行的命令；\"master\" 表示当前的主节点"},
+		{"lab> COMMAND", "a lab command that the learner runs, such as kill node-1 or wait 2s; \"@lab help\" in the console lists them",
+			"学生执行的 @lab 命令，如 kill node-1、wait 2s；在控制台输入 \"@lab help\" 查看全部"},
+		{"first node-1> COMMAND", "a command that the lab runs before the learner starts", "学生开始之前，实验环境先执行的命令"},
+		{"look node-1> COMMAND", "a suggested command that changes nothing", "建议学生执行的只读命令"},
+		{"first check ...", "a check that must pass before the learner starts", "学生开始之前，先等待这项检查通过"},
+		{"answer KEY", "the correct choice for the step's question", "这一步提问的正确选项"},
+		{"answer KEY if ...", "the correct choice if this check passes; if none passes, a plain answer is required", "检查通过时的正确选项；都不通过时采用不带 if 的 answer，没有则报错"},
+		{"check ...", "passes only once the step is done (see below); add \"within 30s\" to wait longer, and quote arguments with spaces",
+			"这一步的完成条件（见下表）；加 \"within 30s\" 可以多等一会儿，含空格的参数要加引号"},
+	}
 }

@@ -94,7 +94,7 @@ func Read(folder fs.FS, id string) *Lessons {
 		l.readFile(name)
 	}
 	if len(l.texts) == 0 && len(l.Mistakes) == 0 {
-		l.wrong(id, 0, "there is no lesson in this folder: write one to first.md", "这个文件夹里没有课程：请写一课，存为 first.md")
+		l.wrong(id, 0, "there is no lesson in this folder: create a Markdown file such as first.md", "这个文件夹里没有课程：请新建一个 Markdown 文件，例如 first.md")
 	}
 	slices.SortStableFunc(l.Mistakes, func(a, b Mistake) int { return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line)) })
 	return l
@@ -134,8 +134,8 @@ func (l *Lessons) readFile(name string) {
 	for _, lang := range kit.Langs() {
 		if of, translated := strings.CutSuffix(base, "."+string(lang)); translated {
 			if _, found := l.texts[of+".md"]; !found {
-				l.wrong(name, 0, "this is a translation of %s.md, which is missing: give this file that name",
-					"这是 %s.md 的译文，但原文不存在：请把本文件改成那个名字", of)
+				l.wrong(name, 0, "this is a translation of %s.md, which is missing: add the original, or rename this file",
+					"这是 %s.md 的译文，但原文不存在：请补上原文，或把本文件改名为原文", of)
 			}
 			return
 		}
@@ -143,9 +143,9 @@ func (l *Lessons) readFile(name string) {
 	id := strings.ReplaceAll(base, "_", "-")
 	switch {
 	case !goodName.MatchString(base):
-		l.wrong(name, 0, "use a name of small letters, digits and hyphens, such as first-copy.md", "文件名请用小写字母、数字和连字符，例如 first-copy.md")
+		l.wrong(name, 0, "rename the file: use lowercase letters, digits and hyphens, such as first-copy.md", "文件名请用小写英文字母、数字和连字符，例如 first-copy.md")
 	case slices.ContainsFunc(l.Chapter.Lessons, func(ex kit.Exercise) bool { return path.Base(ex.ID) == id }):
-		l.wrong(name, 0, "there is another lesson %s: rename one of them", "已有另一课 %s：请给其中一个改名", id)
+		l.wrong(name, 0, "two lessons are named %s: rename one of them", "有两课都叫 %s：请重命名其中一个文件", id)
 	default:
 		l.Chapter.Lessons = append(l.Chapter.Lessons, l.lesson(id, base, text))
 	}
@@ -182,7 +182,7 @@ func (l *Lessons) headings(name, text string) {
 		if strings.HasPrefix(strings.TrimSpace(line), "```") {
 			fenced = !fenced
 		} else if !fenced && almostHeading.MatchString(line) {
-			l.wrong(name, at, "this heading is read as text: begin the line with \"##\" or \"###\" and a blank",
+			l.wrong(name, at, "this heading is read as text: begin the line with \"##\" or \"###\" and a space",
 				"这个标题被当成了正文：请让这一行以 \"##\" 或 \"###\" 加空格开头")
 		}
 	}
@@ -196,17 +196,17 @@ func (l *Lessons) parse(name, text string, lang kit.Lang) kit.Page {
 	}
 	l.headings(name, text)
 	if page.Summary == "" || kit.Unfilled(page.Summary) != "" {
-		l.wrong(name, 1, "say between the title and the first step what the lesson is about, without addresses: nothing runs yet",
-			"请在标题和第一步之间说明这一课讲什么，不要写地址：那时还没有节点运行")
+		l.wrong(name, 1, "write a summary between the title and the first step, without placeholders: no node is running yet",
+			"请在标题和第一步之间写一段简介，不要用占位符：此时节点还没有启动")
 	}
 	if len(page.Order) == 0 {
-		l.wrong(name, 1, "there is no step: write \"## write: Write a key\" and below it what to do",
-			"没有步骤：请写 \"## write: 写一个键\"，并在下面说明要做什么")
+		l.wrong(name, 1, "the lesson has no steps: write \"## write: Write a key\" with instructions below it",
+			"这一课缺少步骤：请写 \"## write: 写一个键\"，并在下面说明要做什么")
 	}
 	for _, step := range page.Order {
 		if s := page.Steps[step]; !goodName.MatchString(step) || s.Title == "" || s.Body == "" {
-			l.wrong(name, s.Line, "a step needs a short name, a title and a text: write \"## write: Write a key\" and below it what to do",
-				"步骤需要短名、标题和正文：请写 \"## write: 写一个键\"，并在下面说明要做什么")
+			l.wrong(name, s.Line, "a step needs a short name (a-z, 0-9, hyphens), a title and instructions: write \"## write: Write a key\" with instructions below it",
+				"步骤需要名称（小写英文字母、数字、连字符）、标题和正文：请写 \"## write: 写一个键\"，并在下面说明要做什么")
 		}
 	}
 	return page
@@ -215,13 +215,13 @@ func (l *Lessons) parse(name, text string, lang kit.Lang) kit.Page {
 // compare reports what a translation lacks or has in excess.
 func (l *Lessons) compare(name string, p, original kit.Page) {
 	if !slices.Equal(p.Order, original.Order) {
-		l.wrong(name, 0, "its steps are %s; the original has %s: use the same names in the same order",
+		l.wrong(name, 0, "the translation has the steps %s; the original has %s: use the same names in the same order",
 			"它的步骤是 %s; 原文是 %s：请用相同的名字和顺序", strings.Join(p.Order, ", "), strings.Join(original.Order, ", "))
 	}
 	told := func(lines []kit.Line) {
 		if len(lines) > 0 {
-			l.wrong(name, lines[0].At, "what the lab does stands in the original alone: delete this block",
-				"实验环境要做的事只写在原文里：请删掉这一块")
+			l.wrong(name, lines[0].At, "lab blocks belong in the original only: delete this one",
+				"lab 块只写在原文里：请从译文中删除")
 		}
 	}
 	told(p.Lab)
@@ -233,7 +233,7 @@ func (l *Lessons) compare(name string, p, original kit.Page) {
 				strings.Join(keys, "] ["), strings.Join(want, "] ["))
 		}
 		if len(s.Hints) != len(o.Hints) {
-			l.wrong(name, s.Line, "%d hints, and the original has %d", "有 %d 条提示，原文有 %d 条", len(s.Hints), len(o.Hints))
+			l.wrong(name, s.Line, "the number of hints is %d here and %d in the original", "译文有 %d 条提示，原文有 %d 条", len(s.Hints), len(o.Hints))
 		}
 	}
 }
@@ -245,8 +245,8 @@ func (l *Lessons) placeholders(name, text string, s *script) {
 		at++
 		for _, p := range kit.Placeholders(line) {
 			if p[0] == "val" || p[0] == "id" && !s.cluster || p[1] == theMaster || !slices.Contains(s.nodes, p[1]) {
-				l.wrong(name, at, "nothing is known for {%s:%s}: write a node's name, as in {addr:node-1}",
-					"{%s:%s} 没有值：请写节点的名字，例如 {addr:node-1}", p[0], p[1])
+				l.wrong(name, at, "{%s:%s} has no value in this lesson: name one of its nodes, as in {addr:node-1}",
+					"{%s:%s} 在这一课中没有对应的值：请使用本课的节点名，例如 {addr:node-1}", p[0], p[1])
 			}
 		}
 	}

@@ -76,15 +76,15 @@ func (s *script) topology(told []kit.Line) lab.Topology {
 		switch word {
 		case topologyWord:
 			if at > 1 {
-				s.wrong(line.At, "there is another one above: delete one of the two", "上面已经有一个：请删掉其中一个")
+				s.wrong(line.At, "the lesson already has a topology: delete one of the two", "这一课已经有 topology：请只保留一个")
 			}
 			text, at = rest, line.At
 		case afterWord:
 			s.ex.After = append(s.ex.After, strings.Fields(rest)...)
 		case "", comment:
 		default:
-			s.wrong(line.At, "only \"topology one-to-one\" stands above the first step: move this line below the heading of a step",
-				"第一步之前只能有 \"topology one-to-one\" 这样的行：请把这一行移到某一步的标题下面")
+			s.wrong(line.At, "only \"topology\" and \"after\" are allowed before the first step: move this line into a step",
+				"第一步之前只能写 \"topology\" 和 \"after\"：请把这一行移到某一步的标题下面")
 		}
 	}
 	t, err := lab.ParseTopology(text)
@@ -120,7 +120,7 @@ func (s *script) step(name string, section kit.Section) kit.Step {
 		switch word {
 		case "", comment:
 		case topologyWord:
-			s.wrong(line.At, "the topology stands above the first step: move this line there", "拓扑要写在第一步之前：请把这一行移到那里")
+			s.wrong(line.At, "the topology must come before the first step: move this line up", "拓扑要写在第一步之前：请把这一行移到那里")
 		case firstWord:
 			first = append(first, s.first(line.At, rest)...)
 		case lookWord:
@@ -143,16 +143,16 @@ func (s *script) step(name string, section kit.Section) kit.Step {
 	case len(answer.cases) > 0:
 		step.Answer = expect.Shown(answer.cases...)
 	case section.Question != nil:
-		s.wrong(section.Line, "the step asks a question: write \"answer %s\", or whichever is right, in its ```lab block",
-			"这一步有提问：请在它的 ```lab 块里写 \"answer %s\" 或其他正确的选项", section.Question.Keys()[0])
+		s.wrong(section.Line, "the question has no answer: name the correct choice in the step's ```lab block, such as \"answer %s\"",
+			"提问缺少答案：请在这一步的 ```lab 块里写出正确选项，例如 \"answer %s\"", section.Question.Keys()[0])
 	}
 	if !checked {
-		s.wrong(section.Line, "the step has no check: write \"check get node-1 city Paris\", or what else is true when it is done, in a ```lab block",
-			"这一步没有检查：请在 ```lab 块里写 \"check get node-1 city Paris\" 或完成后成立的其他条件")
+		s.wrong(section.Line, "the step has no check: add one to its ```lab block, such as \"check get node-1 city Paris\"",
+			"这一步缺少检查：请在 ```lab 块里写出完成条件，例如 \"check get node-1 city Paris\"")
 	}
 	if checked && section.Question == nil && len(step.Commands)+len(step.Look)+len(first) == 0 { // otherwise the check would hold before anything is done, and nobody would notice
-		s.wrong(section.Line, "nothing is typed in the step: write \"node-1> SET city Paris\", or what else solves it, in its ```lab block; \"look node-1> PING\" is enough where there is only to wait",
-			"这一步没有要输入的命令：请在它的 ```lab 块里写 \"node-1> SET city Paris\" 或能完成这一步的其他命令；如果只需要等待，写 \"look node-1> PING\" 就够了")
+		s.wrong(section.Line, "the step has no solution: add a command such as \"node-1> SET city Paris\" to its ```lab block, or \"look node-1> PING\" if the learner only waits",
+			"这一步缺少解法：请在 ```lab 块里写出命令，例如 \"node-1> SET city Paris\"；如果只需要等待，写 \"look node-1> PING\" 就够了")
 	}
 	s.countItself()
 	return step
@@ -192,8 +192,8 @@ func (s *script) countItself() {
 	for _, c := range s.asked {
 		w := c.words
 		if w[0] == "called" && done[w[1]+" "+strings.ToLower(w[2])] || strings.HasPrefix(w[0], "refused") && done[w[1]+" "+w[2]] {
-			s.wrong(c.at, "this also counts what the lab itself sends for its checks: leave it out, or take another command",
-				"这会把实验环境为检查而发送的命令也算进去：请删掉它，或换一个命令")
+			s.wrong(c.at, "this check would also count the lab's own commands: remove it, or count a different command",
+				"这项检查会把实验环境自己发送的命令也算进去：请删除这项检查，或换一个命令")
 		}
 	}
 }
@@ -213,8 +213,8 @@ func (s *script) first(at int, text string) []expect.Action {
 func (s *script) command(list []kit.Cmd, at int, text string) []kit.Cmd {
 	m := typed.FindStringSubmatch(strings.TrimSpace(text))
 	if m == nil {
-		s.wrong(at, "%q is nothing that the lab knows: write \"node-1> SET city Paris\", \"lab> kill node-1\", \"check ...\" or \"answer ...\"",
-			"实验环境不认识 %q：请写 \"node-1> SET city Paris\"、\"lab> kill node-1\"、\"check ...\" 或 \"answer ...\"", text)
+		s.wrong(at, "unrecognized line %q: write \"node-1> SET city Paris\", \"lab> kill node-1\", \"check ...\" or \"answer ...\"",
+			"无法识别 %q：请写 \"node-1> SET city Paris\"、\"lab> kill node-1\"、\"check ...\" 或 \"answer ...\"", text)
 		return list
 	}
 	cmd := kit.At(m[1], m[2])
