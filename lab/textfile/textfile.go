@@ -102,6 +102,10 @@ func decodeUTF8(data []byte) (string, error) {
 	if rest = rest[len(rest)%2:]; valid != "" && guessOrder(rest) != nil {
 		return "", mixedError(valid)
 	}
+	if data[len(valid)] == 0 {
+		return "", say.Errorf("line %d: the text has a NUL byte, so the file may be damaged: retype this line and save the file as UTF-8",
+			"第 %d 行：含有 NUL 字节，文件可能已损坏：请重新输入这一行，并另存为 UTF-8", len(splitLines(valid)))
+	}
 	return "", encodingError(valid)
 }
 

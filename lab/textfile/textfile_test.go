@@ -63,7 +63,7 @@ func TestDecodeNamesTheProblem(t *testing.T) {
 		{le("\ufeffa\nb") + "\x3d\xd8", 2, "UTF-8"},
 		{le("\ufeffa\nb") + "c", 2, "UTF-8"},
 		{"\xff\xfe\x00\x00a\x00\x00\x00", 1, "UTF-8"},
-		{"line one\n\x00\x00\x00\x00", 2, "UTF-8"},
+		{"line one\n\x00\x00\x00\x00", 2, "NUL"},
 	} {
 		got, err := Decode([]byte(tt.data))
 		if err == nil {
