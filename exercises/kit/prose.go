@@ -24,6 +24,7 @@ type Section struct {
 	Line        int // of the heading
 	Title, Body string
 	Question    *Question // below a heading "### …"; nil if there is none
+	BadQuestion bool      // there is such a heading, but Question is nil because of a mistake
 	Hints       []string  // paragraphs that begin with "> ", below the body
 	Ending      string    // the text below the hints, shown when the step is done
 	Lab         []Line    // the lines between "```lab" and "```", which learners don't see; package own interprets them
@@ -178,6 +179,7 @@ func parseSection(l Lang, lines []Line) (s Section, mistake *LineError) {
 	default:
 		mistake = wrong(parts[2].at, "a step can have only one question", "一步最多提一个问题")
 	}
+	s.BadQuestion = mistake != nil && s.Question == nil
 	return s, mistake
 }
 

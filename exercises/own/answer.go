@@ -13,15 +13,17 @@ import (
 // further cases, perhaps with a plain one for when no check holds.
 type answer struct {
 	*script
-	question  *kit.Question
-	cases     []expect.Case
-	otherwise string
+	question    *kit.Question
+	badQuestion bool
+	cases       []expect.Case
+	otherwise   string
 }
 
 func (a *answer) add(at int, text string) {
 	key, rest := cutWord(text)
 	word, check := cutWord(rest)
 	switch {
+	case a.badQuestion: // the mistake in the question has been reported
 	case a.question == nil:
 		a.wrong(at, "the step has an answer but no question: write \"### Question?\" below this block, then choices as \"- [key] text\", and an explanation",
 			"这一步写了 answer，但缺少提问：请在 lab 块下面写 \"### 问题？\"，再写形如 \"- [key] 文字\" 的选项，以及解释")

@@ -13,7 +13,7 @@ import (
 // Builtin reads a lesson of the curriculum that needs no Go. For "single/first-node" these are the files first_node.en.md, which has the
 // blocks for the lab, and first_node.zh.md. A mistake in them is a panic, which every test finds.
 func Builtin(prose fs.FS, id string) kit.Exercise {
-	l := &Lessons{Chapter: kit.Chapter{ID: path.Dir(id)}, texts: map[string]string{}, steps: map[string]Mistake{}}
+	l := newLessons(path.Dir(id))
 	base := strings.TrimSuffix(kit.ProseFile(id, kit.En), ".en.md")
 	for file, lang := range map[string]kit.Lang{base + ".md": kit.En, base + ".zh.md": kit.Zh} {
 		text, err := fs.ReadFile(prose, kit.ProseFile(id, lang))

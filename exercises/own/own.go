@@ -5,6 +5,7 @@ import (
 	"embed"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -14,6 +15,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab/say"
+	"redislab/lab/textfile"
 )
 
 //go:embed examples/*.md
@@ -50,9 +52,27 @@ func (m Mistake) In(l kit.Lang) string {
 // Lessons holds the lessons of a folder and their mistakes.
 type Lessons struct {
 	Chapter  kit.Chapter
-	Mistakes []Mistake
+	Mistakes []Mistake          // these keep the lessons from being used
+	Warnings []Mistake          // likely mistakes, which lint reports; the lessons can still be used
+	Commands []Command          // the Redis commands that nodes are expected to know
 	texts    map[string]string  // by file name
 	steps    map[string]Mistake // where each step begins, by lesson ID and step name
+}
+
+// Command is a Redis command in a lab block. This package doesn't know which commands exist, so its caller checks them.
+type Command struct {
+	File  string
+	Line  int
+	Words []string // never empty
+}
+
+// Findings returns the mistakes and warnings, sorted by file and line.
+func (l *Lessons) Findings() []Mistake {
+	return slices.Compact(slices.SortedStableFunc(slices.Values(slices.Concat(l.Warnings, l.Mistakes)), byPlace))
+}
+
+func byPlace(a, b Mistake) int {
+	return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line))
 }
 
 // At returns a Mistake at the place of a step, for a problem that only showed when the lesson was run. Set its Zh if there is a Chinese text.
@@ -69,25 +89,36 @@ var goodName = regexp.MustCompile(`^[a-z0-9][a-z0-9_-]*$`)
 // chapter's title, and the one of README.zh.md is its Chinese title. Lessons with mistakes are included as far as they can be
 // read.
 func Read(folder fs.FS, id string) *Lessons {
-	l := &Lessons{Chapter: kit.Chapter{ID: id, Title: kit.T(id, id)}, texts: map[string]string{}, steps: map[string]Mistake{}}
-	names, err := fs.Glob(folder, "*.md")
+	return read(folder, id, func(string) bool { return true })
+}
+
+// ReadOne is like [Read] for a single lesson of the folder. The name is that of its file or of a translation.
+func ReadOne(folder fs.FS, id, name string) *Lessons {
+	lesson, _, _ := strings.Cut(name, ".")
+	return read(folder, id, func(name string) bool { return strings.HasPrefix(name, lesson+".") })
+}
+
+func newLessons(id string) *Lessons {
+	return &Lessons{Chapter: kit.Chapter{ID: id, Title: kit.T(id, id)}, texts: map[string]string{}, steps: map[string]Mistake{}}
+}
+
+// almostMarkdown matches file names that were meant to end in .md. Notepad appends .txt, and Windows hides that.
+var almostMarkdown = regexp.MustCompile(`(?i)\.(md|markdown)(\.txt|\.rtf)?$`)
+
+func read(folder fs.FS, id string, wanted func(name string) bool) *Lessons {
+	l := newLessons(id)
+	names, err := fs.Glob(folder, "*")
 	if err != nil {
 		l.failed(id, 0, err)
 	}
 	for _, name := range names {
-		if strings.HasPrefix(name, ".") { // made by an editor or a file manager
-			continue
-		}
-		text, err := fs.ReadFile(folder, name)
 		switch {
-		case err != nil:
-			l.failed(name, 0, err)
-		case !utf8.Valid(text):
-			l.wrong(name, 0, "this file is not in UTF-8: save it so", "这个文件不是 UTF-8 编码：请用 UTF-8 保存")
-		case strings.HasPrefix(strings.ToLower(name), "readme."):
-			l.title(name, string(text))
-		default:
-			l.texts[name] = string(text)
+		case !wanted(name):
+		case strings.HasPrefix(name, "."): // made by an editor or a file manager
+		case strings.HasSuffix(name, ".md"):
+			l.load(folder, name)
+		case almostMarkdown.MatchString(name):
+			l.warn(name, 0, "this file is skipped: rename it to %s", "这个文件不会被读取：请改名为 %s", almostMarkdown.ReplaceAllString(name, ".md"))
 		}
 	}
 	for _, name := range names {
@@ -96,13 +127,38 @@ func Read(folder fs.FS, id string) *Lessons {
 	if len(l.texts) == 0 && len(l.Mistakes) == 0 {
 		l.wrong(id, 0, "there is no lesson in this folder: create a Markdown file such as first.md", "这个文件夹里没有课程：请新建一个 Markdown 文件，例如 first.md")
 	}
-	slices.SortStableFunc(l.Mistakes, func(a, b Mistake) int { return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line)) })
+	slices.SortStableFunc(l.Mistakes, byPlace)
 	return l
 }
 
+// load decodes a file and keeps its text.
+func (l *Lessons) load(folder fs.FS, name string) {
+	data, err := fs.ReadFile(folder, name)
+	if err != nil {
+		l.failed(name, 0, err)
+		return
+	}
+	text, err := textfile.Decode(data)
+	if err != nil {
+		if page, _ := kit.ParsePage(string(data), kit.En); !utf8.Valid(data) || page.Title == "" && !isReadme(name) {
+			l.failed(name, 0, err)
+			return
+		}
+		l.warn(name, 0, "%v", "%v", err) // UTF-8 with NUL bytes: the rest may be a lesson that is in use
+		text = string(data)
+	}
+	if isReadme(name) {
+		l.title(name, text)
+		return
+	}
+	l.texts[name] = text
+}
+
+func isReadme(name string) bool { return strings.HasPrefix(strings.ToLower(name), "readme.") }
+
 // title takes the chapter's title from a README.
 func (l *Lessons) title(file, text string) {
-	page, _ := kit.ParsePage(text, kit.En)
+	page, _ := kit.ParsePage(tidy(text), kit.En)
 	switch {
 	case page.Title == "":
 	case strings.EqualFold(file, "readme.zh.md"):
@@ -120,20 +176,25 @@ func (l *Lessons) report(file string, line int, text kit.Text) {
 	l.Mistakes = append(l.Mistakes, Mistake{file, line, text.En, text.Zh})
 }
 
+func (l *Lessons) warn(file string, line int, en, zh string, args ...any) {
+	text := say.Textf(en, zh, args...)
+	l.Warnings = append(l.Warnings, Mistake{file, line, text.En, text.Zh})
+}
+
 // failed reports an error.
 func (l *Lessons) failed(file string, line int, err error) {
 	l.report(file, line, kit.T(err.Error(), say.In(say.Zh, err)))
 }
 
 func (l *Lessons) readFile(name string) {
-	text, isLesson := l.texts[name]
-	if !isLesson {
+	if _, isLesson := l.texts[name]; !isLesson {
 		return
 	}
 	base := strings.TrimSuffix(name, ".md")
 	for _, lang := range kit.Langs() {
 		if of, translated := strings.CutSuffix(base, "."+string(lang)); translated {
-			if _, found := l.texts[of+".md"]; !found {
+			unreadable := slices.ContainsFunc(l.Mistakes, func(m Mistake) bool { return m.File == of+".md" })
+			if _, found := l.texts[of+".md"]; !found && !unreadable {
 				l.wrong(name, 0, "this is a translation of %s.md, which is missing: add the original, or rename this file",
 					"这是 %s.md 的译文，但原文不存在：请补上原文，或把本文件改名为原文", of)
 			}
@@ -147,8 +208,39 @@ func (l *Lessons) readFile(name string) {
 	case slices.ContainsFunc(l.Chapter.Lessons, func(ex kit.Exercise) bool { return path.Base(ex.ID) == id }):
 		l.wrong(name, 0, "two lessons are named %s: rename one of them", "有两课都叫 %s：请重命名其中一个文件", id)
 	default:
-		l.Chapter.Lessons = append(l.Chapter.Lessons, l.lesson(id, base, text))
+		l.add(id, base)
 	}
+}
+
+// add reads a lesson with its markup tidied and adds it to the chapter.
+//
+// Tidying can uncover mistakes, for example in a "~~~lab" block that earlier releases showed as text. A lesson that is valid as written
+// must keep loading, so add then uses it as written and turns the mistakes into warnings.
+func (l *Lessons) add(id, base string) {
+	attempt := func(prepare func(string) string) (*Lessons, kit.Exercise) {
+		one := newLessons(l.Chapter.ID)
+		for name, text := range l.texts {
+			if strings.HasPrefix(name, base+".") {
+				one.texts[name] = prepare(text)
+			}
+		}
+		return one, one.lesson(id, base, one.texts[base+".md"])
+	}
+	one, ex := attempt(tidy)
+	if len(one.Mistakes) > 0 {
+		if literal, literalEx := attempt(strings.Clone); len(literal.Mistakes) == 0 {
+			literal.Warnings = one.Findings()
+			one, ex = literal, literalEx
+		}
+	}
+	for name, text := range one.texts {
+		l.fences(name, text)
+	}
+	l.Chapter.Lessons = append(l.Chapter.Lessons, ex)
+	l.Mistakes = append(l.Mistakes, one.Mistakes...)
+	l.Warnings = append(l.Warnings, one.Warnings...)
+	l.Commands = append(l.Commands, one.Commands...)
+	maps.Copy(l.steps, one.steps)
 }
 
 // lesson makes an exercise from a file and its translations.
@@ -243,6 +335,7 @@ func (l *Lessons) placeholders(name, text string, s *script) {
 	at := 0
 	for line := range strings.Lines(text) {
 		at++
+		s.misspeltPlaceholders(name, at, line)
 		for _, p := range kit.Placeholders(line) {
 			if p[0] == "val" || p[0] == "id" && !s.cluster || p[1] == theMaster || !slices.Contains(s.nodes, p[1]) {
 				l.wrong(name, at, "{%s:%s} has no value in this lesson: name one of its nodes, as in {addr:node-1}",

@@ -59,7 +59,7 @@ func TestReadSaysWhatToWriteInstead(t *testing.T) {
 		{folder("x.md", "# T\n\nAbout.\n\n```lab\nnode-1> PING\n```\n"+good[13:]), `x.md:6: only "topology" and "after" are allowed before the first step`},
 		{folder("x.md", head+"Text.\n\n##b: B\n"), `x.md:11: this heading is read as text`},
 		{folder("x.md", head+" ### Q?\n"), `x.md:9: this heading is read as text`},
-		{folder("x.md", "# \xb1\xea"), `x.md: this file is not in UTF-8`},
+		{folder("x.md", "# \xb1\xea"), `x.md: line 1: the text is not UTF-8`},
 		{lesson("topology one-to-one"), `x.md:10: the topology must come before the first step`},
 		{lesson(""), `x.md:5: the step has no solution`},
 		{lesson("answer a"), `x.md:10: the step has an answer but no question`},

@@ -4,11 +4,11 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/textfile"
 )
 
 // The first words of lines for the lab. Any other line is one for the learner to type: "node-1> SET city Paris".
@@ -32,8 +32,10 @@ type script struct {
 	ex    *kit.Exercise
 	nodes []string // names that lines may use
 
-	cluster bool    // the nodes form a cluster, so {id:…} has a value
-	asked   []asked // the checks of the current step
+	cluster bool      // the nodes form a cluster, so {id:…} has a value
+	asked   []asked   // the checks of the current step
+	typed   []Command // the Redis commands of the current step
+	blocks  string    // all lines in the lab blocks of steps
 }
 
 // asked is a check as the lesson's author wrote it.
@@ -46,16 +48,13 @@ func (s *script) wrong(line int, en, zh string, args ...any) {
 	s.Lessons.wrong(s.file, line, en, zh, args...)
 }
 
-// cutWord cuts the first word off a line. Tabs and the full-width spaces of Chinese keyboards also separate words.
+// cutWord cuts the keyword off a line. For a comment it returns only the comment mark.
 func cutWord(line string) (word, rest string) {
-	line = strings.TrimSpace(line)
-	if strings.HasPrefix(line, comment) {
+	word, rest = textfile.CutWord(line)
+	if strings.HasPrefix(word, comment) {
 		return comment, ""
 	}
-	if at := strings.IndexFunc(line, unicode.IsSpace); at >= 0 {
-		return line[:at], strings.TrimSpace(line[at:])
-	}
-	return line, ""
+	return word, rest
 }
 
 func (s *script) read(page kit.Page) {
@@ -64,6 +63,7 @@ func (s *script) read(page kit.Page) {
 		section := page.Steps[name]
 		s.steps[s.ex.ID+" "+name] = Mistake{File: s.file, Line: section.Line}
 		s.ex.Steps = append(s.ex.Steps, s.step(name, section))
+		s.keepCommands(t)
 	}
 	s.ex.Topology = func() lab.Topology { return t }
 }
@@ -78,9 +78,9 @@ func (s *script) topology(told []kit.Line) lab.Topology {
 			if at > 1 {
 				s.wrong(line.At, "the lesson already has a topology: delete one of the two", "这一课已经有 topology：请只保留一个")
 			}
-			text, at = rest, line.At
+			text, at = textfile.Command(rest), line.At
 		case afterWord:
-			s.ex.After = append(s.ex.After, strings.Fields(rest)...)
+			s.ex.After = append(s.ex.After, strings.Fields(textfile.Plain(rest))...)
 		case "", comment:
 		default:
 			s.wrong(line.At, "only \"topology\" and \"after\" are allowed before the first step: move this line into a step",
@@ -107,15 +107,16 @@ func (s *script) topology(told []kit.Line) lab.Topology {
 const theMaster = "master"
 
 // typed matches a line as the console shows it: "node-1> SET city Paris".
-var typed = regexp.MustCompile(`^([a-z0-9-]+)>\s*(.*)$`)
+var typed = regexp.MustCompile(`^([^\s>＞]+)\s*[>＞](.*)$`)
 
 func (s *script) step(name string, section kit.Section) kit.Step {
 	step := kit.Step{Name: name}
-	s.asked = nil
+	s.asked, s.typed = nil, nil
 	var first []expect.Action
-	answer := answer{script: s, question: section.Question}
+	answer := answer{script: s, question: section.Question, badQuestion: section.BadQuestion}
 	checked := false
 	for _, line := range section.Lab {
+		s.blocks += line.Text + "\n"
 		word, rest := cutWord(line.Text)
 		switch word {
 		case "", comment:
@@ -150,12 +151,23 @@ func (s *script) step(name string, section kit.Section) kit.Step {
 		s.wrong(section.Line, "the step has no check: add one to its ```lab block, such as \"check get node-1 city Paris\"",
 			"这一步缺少检查：请在 ```lab 块里写出完成条件，例如 \"check get node-1 city Paris\"")
 	}
-	if checked && section.Question == nil && len(step.Commands)+len(step.Look)+len(first) == 0 { // otherwise the check would hold before anything is done, and nobody would notice
+	if checked && section.Question == nil && !section.BadQuestion && len(step.Commands)+len(step.Look)+len(first) == 0 { // otherwise the check would hold before anything is done, and nobody would notice
 		s.wrong(section.Line, "the step has no solution: add a command such as \"node-1> SET city Paris\" to its ```lab block, or \"look node-1> PING\" if the learner only waits",
 			"这一步缺少解法：请在 ```lab 块里写出命令，例如 \"node-1> SET city Paris\"；如果只需要等待，写 \"look node-1> PING\" 就够了")
 	}
 	s.countItself()
 	return step
+}
+
+// keepCommands adds the current step's commands to Commands, unless they may be unknown on purpose: the step expects ERR or EXECABORT,
+// or the topology renames commands.
+func (s *script) keepCommands(t lab.Topology) {
+	expectsError := slices.ContainsFunc(s.asked, func(c asked) bool {
+		return len(c.words) > 2 && (strings.HasPrefix(c.words[2], "ERR") || strings.HasPrefix(c.words[2], "EXECABORT"))
+	})
+	if !expectsError && !strings.Contains(t.Text, "rename-command") {
+		s.Commands = append(s.Commands, s.typed...)
+	}
 }
 
 // alwaysSent lists the commands that the lab itself sends: checks read numbers with them, and the terminal program
@@ -217,7 +229,13 @@ func (s *script) command(list []kit.Cmd, at int, text string) []kit.Cmd {
 			"无法识别 %q：请写 \"node-1> SET city Paris\"、\"lab> kill node-1\"、\"check ...\" 或 \"answer ...\"", text)
 		return list
 	}
-	cmd := kit.At(m[1], m[2])
+	cmd := kit.At(strings.TrimSpace(textfile.Plain(m[1])), textfile.Command(m[2]))
+	if cmd.Node == kit.LabNode { // its commands have no data
+		cmd.Line = textfile.Plain(cmd.Line)
+	} else if words, err := kit.SplitLine(cmd.Line); err == nil {
+		s.lookalikes(at, cmd.Line)
+		s.typed = append(s.typed, Command{s.file, at, words})
+	}
 	if err := cmd.Readable(); err != nil {
 		s.failed(s.file, at, err)
 	} else if cmd.Node != kit.LabNode && !slices.Contains(s.nodes, cmd.Node) {
@@ -227,6 +245,8 @@ func (s *script) command(list []kit.Cmd, at int, text string) []kit.Cmd {
 }
 
 func (s *script) check(list []kit.Check, at int, text string) []kit.Check {
+	text = textfile.Command(text)
+	s.lookalikes(at, text)
 	words, err := kit.SplitLine(text)
 	if err != nil {
 		s.failed(s.file, at, err)
@@ -237,6 +257,10 @@ func (s *script) check(list []kit.Check, at int, text string) []kit.Check {
 	if !wrong.Empty() {
 		s.report(s.file, at, wrong)
 		return list
+	}
+	if words[0] == "reply" {
+		command, _, _ := cutWithin(words[3:])
+		s.typed = append(s.typed, Command{s.file, at, command})
 	}
 	s.asked = append(s.asked, asked{at, words})
 	s.ex.Items = append(s.ex.Items, items...)

@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/textfile"
 )
 
 // word is a check for lessons without Go. It calls the function of the same name in package expect.
@@ -91,6 +92,7 @@ func makeCheck(words []string, nodes []string) (check kit.Check, wrong kit.Text)
 		}
 		args, patience, wrong := cutWithin(words[1:])
 		if wrong.Empty() {
+			w.plainNames(args)
 			wrong = w.fits(args, nodes)
 		}
 		if !wrong.Empty() {
@@ -129,14 +131,23 @@ func (w word) later(args []string) kit.Check {
 
 func cutWithin(args []string) (rest []string, patience time.Duration, wrong kit.Text) {
 	at := len(args) - 2
-	if at < 0 || args[at] != within {
+	if at < 0 || textfile.Plain(args[at]) != within {
 		return args, 0, wrong
 	}
-	patience, err := time.ParseDuration(args[at+1])
+	patience, err := time.ParseDuration(textfile.Plain(args[at+1]))
 	if err != nil || patience <= 0 {
 		return nil, 0, kit.Textf("%q is not a duration like 200ms", "%q 不是有效的时长（例如 200ms）", args[at+1])
 	}
 	return args[:at], patience, wrong
+}
+
+// plainNames replaces full-width characters in the arguments that are names or numbers. Data stays as written.
+func (w word) plainNames(args []string) {
+	for i, kind := range strings.Fields(w.args) {
+		if i < len(args) && !slices.Contains([]string{"KEY", "VALUE", "REPLY", "TEXT", "ERROR"}, kind) {
+			args[i] = textfile.Plain(args[i])
+		}
+	}
 }
 
 // fits says what is wrong with the arguments of the check. The text is empty if they are right.
