@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"redislab/lab"
+	"redislab/lab/netfault"
 	"redislab/tui/widget"
 )
 
@@ -21,16 +22,18 @@ func (d drawer) islands(width, height int) (lines []string, ok bool) {
 	}
 	sea := " " + d.theme.Bad.Render("╳") + " "
 	each := (width - 3*(len(list)-1)) / len(list)
-	tallest := 0
-	for _, is := range list {
-		tallest = max(tallest, len(is.Nodes))
+	clients := d.islandClients()
+	tallest, withClients := 0, 0
+	for i, is := range list {
+		tallest, withClients = max(tallest, len(is.Nodes)), max(withClients, len(is.Nodes)+len(clients[i]))
 	}
 	if each < islandMin || tallest+2 > height {
 		return nil, false
 	}
+	tallest = min(withClients, height-2) // clients get the room that the nodes leave
 	lines = make([]string, tallest+2)
 	for i, is := range list {
-		for y, l := range d.island(i, is, each, tallest+2) {
+		for y, l := range d.island(i, is, clients[i], each, tallest+2) {
 			if i > 0 {
 				lines[y] += sea
 			}
@@ -41,7 +44,7 @@ func (d drawer) islands(width, height int) (lines []string, ok bool) {
 }
 
 // island draws one part with a frame. Its name and its writes are in the top edge.
-func (d drawer) island(i int, is lab.Island, width, height int) []string {
+func (d drawer) island(i int, is lab.Island, clients []string, width, height int) []string {
 	name := fmt.Sprintf(d.words.TopoIslandOf, i+1)
 	note := d.words.TopoNoMaster
 	if slices.ContainsFunc(is.Nodes, func(id string) bool { return d.node(id).Role == lab.Master && runs(d.node(id)) }) {
@@ -53,7 +56,34 @@ func (d drawer) island(i int, is lab.Island, width, height int) []string {
 	for _, id := range is.Nodes {
 		rows = append(rows, widget.Cut(d.islander(d.node(id), inner), inner))
 	}
+	for _, name := range clients[:min(len(clients), height-2-len(rows))] {
+		rows = append(rows, widget.Cut(d.theme.Bold.Render("["+name+"]"), inner))
+	}
 	return box.Render(d.theme, rows)
+}
+
+// islandClients returns the names of the clients on each island. A client that reaches several islands, or none, is on no island.
+func (d drawer) islandClients() [][]string {
+	names := make([][]string, len(d.view.Islands))
+	for _, c := range d.view.Clients {
+		var reached []int
+		for i, is := range d.view.Islands {
+			if slices.ContainsFunc(is.Nodes, func(id string) bool { return d.reaches(c.Name, id) }) {
+				reached = append(reached, i)
+			}
+		}
+		if len(reached) == 1 && !slices.Contains(names[reached[0]], c.Name) {
+			names[reached[0]] = append(names[reached[0]], c.Name)
+		}
+	}
+	return names
+}
+
+// reaches reports whether the network carries a client's commands to a node.
+func (d drawer) reaches(client, node string) bool {
+	return !slices.ContainsFunc(d.view.Faults, func(f lab.Fault) bool {
+		return f.Kind == netfault.Cut && f.Touches(client, node, netfault.Client)
+	})
 }
 
 func (d drawer) node(id string) lab.NodeView {
