@@ -32,7 +32,7 @@ type Strings struct {
 	YourTurnTyping                                                                                                 string
 
 	// A lesson's actions and states.
-	RunStep, SetScene, Check, CheckAgain, NextStep, Solve, NextLesson, Acting, Checking, Solving                            string
+	RunStep, SetScene, Check, CheckAgain, NextStep, Solve, NextLesson, Acting, Checking, Solving, BreaksFirst               string
 	LineNext, LinePaused, PaceNext, PaceStop, PaceGoOn                                                                      string
 	Complete, ClearLine, InFull, InShort, PortsTaken, TypedHere, LineEmpty, SolveAsk, SolveYes, SolveNo                     string
 	GoingBack, StepLost, LostCheck, LostHint, StageChanged, NotAsked, NotAskedTyping, RestartStep, RestartWhole, Comma      string

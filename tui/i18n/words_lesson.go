@@ -37,6 +37,7 @@ func (s *Strings) actions() []word {
 		{&s.Solve, "solve for me", "替我完成"},
 		{&s.NextLesson, "next lesson", "下一课"},
 		{&s.Acting, "The lab is at work …", "实验环境正在操作 …"},
+		{&s.BreaksFirst, "The lab breaks something first. Then the symptoms appear here.", "实验环境先制造一个故障，随后这里会显示故障现象。"},
 		{&s.Checking, "Checking …", "正在检查 …"},
 		{&s.Solving, "The lab is solving it …", "实验环境正在替你完成 …"},
 		{&s.LineNext, "Next: ", "接下来："},

@@ -163,3 +163,22 @@ func TestALineOfTheStepWaitsForItsTurn(t *testing.T) {
 		t.Errorf("another line was not: %v", calls)
 	}
 }
+
+// A challenge does its damage without a key. It names the symptoms only afterwards, so that they match the picture.
+func TestAChallengeBeginsByItself(t *testing.T) {
+	ex := challenge()
+	ex.Steps[0].Do = func(context.Context, *kit.Run) error { return nil }
+	symptoms := []string{"Writes go to the master", "A replica copies"}
+	d := newDriverOf(t, ex, kit.Do, kit.En, 140, 40, func(s *fake.Session) { s.Picture = picture() })
+	damage := d.m.Update(batched(d.m.Init()))
+	d.wantText("The lab breaks something first.")
+	for _, text := range symptoms {
+		if view := d.m.View(); strings.Contains(view, text) {
+			t.Errorf("the symptoms come before the damage:\n%s", view)
+		}
+	}
+	d.press("c", "@node-2 SET city Paris", "enter").wantText("The lab is at work")
+	d.run(damage)
+	d.wantCalls("start", "do")
+	d.wantText(append(symptoms, "Your turn")...)
+}

@@ -32,7 +32,7 @@ func TestChallengeScreens(t *testing.T) {
 		for _, lang := range kit.Langs() {
 			d := newDriverOf(t, ex, kit.Do, lang, size[0], size[1], func(s *fake.Session) { s.Picture = ex.Topology().View() })
 			d.says(ex.Steps[0].Name).start().screen("challenge-" + string(lang))
-			d.press("enter", "i").screen("challenge-hint-" + string(lang))
+			d.press("i").screen("challenge-hint-" + string(lang))
 			d.s.Fail(0, "0")
 			d.press("enter").screen("challenge-in-vain-" + string(lang))
 			d.s.Mend()

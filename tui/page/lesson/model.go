@@ -69,6 +69,8 @@ type stepState struct {
 	took    time.Duration       // how long the step took
 	solved  bool                // by the lab, although it was the learner's turn
 	prose   map[kit.Lang]string // kept when the learner goes on, so that the step can be read again
+
+	prepared bool // the lab has done its part before the learner's turn
 }
 
 // Model is the page.

@@ -44,6 +44,9 @@ func (m *Model) stepBody(w, h int) body {
 	if m.phase == unstarted {
 		return scrolling(m.startError(w), h)
 	}
+	if m.unbroken() {
+		return scrolling(widget.WrapLines(m.common.S.BreaksFirst, w), h)
+	}
 	about := m.about(w)
 	before := len(about)
 	if m.session == nil { // nothing else is there to show yet
@@ -188,7 +191,7 @@ func (m *Model) found(step, w int) []string {
 // todo returns the lines that the learner or the lab types in the step.
 func (m *Model) todo(w int) []string {
 	s := m.common.S
-	if m.notBegun() && !m.ex.Challenge {
+	if m.notBegun() {
 		return nil
 	}
 	if m.puzzling() {

@@ -48,14 +48,14 @@ func (m *Model) enter() tea.Cmd {
 }
 
 // afterPrediction begins the learner's turn, if there is one: the lab does its own part first. Nothing may depend on a key here, because
-// what a learner types before the step has begun would count as a mistake. Only a challenge that breaks something waits for enter.
+// what a learner types before the step has begun would count as a mistake.
 func (m *Model) afterPrediction() tea.Cmd {
 	m.phase = ready
 	m.suggest()
 	if m.ex.Shown {
 		return m.wholeStep()
 	}
-	if m.learnersTurn() && (!m.ex.Challenge || m.step().Do == nil || m.solving) {
+	if m.learnersTurn() {
 		return m.scene()
 	}
 	return nil
@@ -87,6 +87,9 @@ func (m *Model) suggest() {
 // notBegun reports whether the lab still has to prepare the step for the learner. Until then there is nothing to type.
 func (m *Model) notBegun() bool { return m.phase == ready && m.learnersTurn() }
 
+// unbroken reports whether the lab still has to do a challenge's damage. Until then the symptoms would contradict the picture.
+func (m *Model) unbroken() bool { return m.ex.Challenge && !m.state().prepared }
+
 // tooEarly reports whether a line belongs to the present step, which has not begun, and says what comes first. Step texts name such lines
 // before the question is answered. If the lab carried them out, the learner would have to undo them.
 func (m *Model) tooEarly(target, line string) bool {
@@ -104,6 +107,7 @@ func (m *Model) tooEarly(target, line string) bool {
 		m.say(m.common.S.LabTypesIt)
 	case m.phase == predicting:
 		m.say(m.common.S.AnswerFirst)
+	case m.op == opScene: // the status says that the lab is at work, and esc would cancel that
 	default:
 		m.say(m.common.S.BeginFirst)
 	}
@@ -288,7 +292,7 @@ func (m *Model) done(msg doneMsg) tea.Cmd {
 		}
 		return tea.Batch(m.look(false), m.checkAgain())
 	case opScene:
-		m.phase = acting
+		m.phase, m.state().prepared = acting, msg.err == nil
 		m.suggest()
 		if msg.err != nil {
 			m.phase, m.solving = failed, false
