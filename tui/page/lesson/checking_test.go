@@ -182,3 +182,12 @@ func TestAChallengeBeginsByItself(t *testing.T) {
 	d.wantCalls("start", "do")
 	d.wantText(append(symptoms, "Your turn")...)
 }
+
+// The narrow column of a wide screen shows as much of the checks as a small screen does.
+func TestFocusedChecksHaveRoom(t *testing.T) {
+	for _, size := range [][2]int{{80, 24}, {120, 40}} {
+		d := newDriver(t, kit.Do, kit.En, size[0], size[1]).start().press("2", "enter")
+		d.s.Fail(0, "sentinel-1: node-1, sentinel-2: node-1, sentinel-3: node-1")
+		d.press("enter").wantText("the key exists nowhere", "The lab keeps checking.")
+	}
+}

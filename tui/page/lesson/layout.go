@@ -15,7 +15,8 @@ type rect struct{ w, h int }
 func (r rect) inner() (w, h int) { return max(0, r.w-4), max(0, r.h-2) }
 
 // layout has the size of everything on the page. It depends only on the terminal's size, the lesson, which form the events pane has
-// and which pane has the focus, so that nothing jumps while the lesson runs.
+// and which pane has the focus, so that nothing jumps while the lesson runs. Only a playground's figures and focused checks grow with their
+// content.
 type layout struct {
 	wide                          bool
 	topo                          rect // has a frame only when wide
@@ -62,6 +63,9 @@ func (m *Model) layout() layout {
 	left := min(w*48/100, w-leastRight)
 	right := w - left
 	checks := max(8, min(2*m.mostChecks()+3, h*2/5))
+	if m.ex.Free || m.focus == checksPane { // the narrow column needs more lines than a small screen does
+		checks = max(checks, min(len(m.checkLines(left-4))+2, h/2))
+	}
 	top := m.topoHeight(h*2/5-2, 5, 4, 3) + 2
 	if m.failsOver() {
 		top = m.drawnHeight(right-4, h/2-2) + 2

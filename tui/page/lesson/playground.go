@@ -27,11 +27,16 @@ func (m *Model) programLines(w int) []string {
 	}
 	var lines []string
 	for _, x := range m.told() {
-		value, style := widget.Cut(x.Value, w/2), m.common.Theme.Bold
+		name, style := x.Name.In(m.common.Lang), m.common.Theme.Bold
 		if x.Bad {
 			style = m.common.Theme.Bad
 		}
-		lines = append(lines, widget.Fit(x.Name.In(m.common.Lang), w-widget.Width(value)-1)+" "+style.Render(value))
+		if widget.Width(name)+1+widget.Width(x.Value) > w { // the value goes below its name
+			lines, name = append(lines, widget.WrapLines(name, w)...), ""
+		}
+		for _, value := range widget.WrapLines(x.Value, w) {
+			lines = append(lines, widget.Fit(name, w-widget.Width(value))+style.Render(value))
+		}
 	}
 	return lines
 }

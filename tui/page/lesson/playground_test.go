@@ -124,3 +124,20 @@ func TestPlayCanStay(t *testing.T) {
 		t.Errorf("%d labs closed, %v", d.s.Closed(), d.sent)
 	}
 }
+
+// The narrow column of a wide screen shows every figure that a small screen shows.
+func TestFiguresAreNotCut(t *testing.T) {
+	for _, size := range [][2]int{{80, 24}, {120, 40}} {
+		d := newPlayDriver(t, kit.En, size[0], size[1])
+		d.s.Picture.Loads = []lab.LoadStatus{{
+			Kind: lab.LoadWrites, PerSecond: 20, Errors: map[string]int{"CLUSTERDOWN": 7, "refused": 38},
+			Shards: []lab.ShardStatus{
+				{Slots: "0-5460", Last: time.Second}, {Slots: "5461-10922", Last: time.Second}, {Slots: "10923-16383", Without: 12 * time.Second, Last: 12 * time.Second},
+			},
+		}}
+		if d.start(); size[0] == page.MinWidth {
+			d.press("tab")
+		}
+		d.wantText("  no writes for 12.0 s", "Longest time without writing", "Write errors", "CLUSTERDOWN 7, refused 38")
+	}
+}
