@@ -65,7 +65,7 @@ type Strings struct {
 	// The lanes of a failover.
 	Failovers, LanesView, ListView, NoFailovers, NoSentinels, LanesHelp                                                                                                                                                              string
 	LaneVote, LaneElected, LaneSelected, LanePromoted, LaneSwitch, LaneWrites, LaneFailing, LaneNoReason                                                                                                                             string
-	LaneSinceOf, LaneDownAfterOf, LaneTookOf, LaneRunsOf, LaneNoWritesOf, LaneAbortOf, LaneBackOf                                                                                                                                    string
+	LaneSinceOf, LaneDownAfterOf, LaneTookOf, LaneRunsOf, LaneNoWritesOf, ShardNoWritesOf, LaneAbortOf, LaneBackOf                                                                                                                   string
 	NowDown, NowAgreed, NowVotes, NowLeads, NowSelected, NowPromoted, NowTells, NowHearsNothing, NowMostAgree, NowAsks                                                                                                               string
 	LaneDemotedOf, LaneReconfOf, LaneWhyOf, LaneWhyElectionOf, LaneAsks, Wall, WallNoWritesOf, WallWroteAgain, LaneLeftOf, LaneSeveral, LaneCloser, LaneZoom, LaneMove, LaneSDownInOf, LanePFailInOf, LaneDownInOf, LaneUnknownFault string
 

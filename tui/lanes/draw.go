@@ -151,7 +151,11 @@ func (d drawer) notes(s story) []string {
 		add(d.words.LaneRunsOf, brief(max(0, d.view.At.Sub(lastTry(s).At))), timeout)
 	}
 	if out, back, lasts, ok := s.Outage(); ok && !lasts {
-		add(d.words.LaneNoWritesOf, brief(back.At.Sub(out.At)))
+		if took := brief(back.At.Sub(out.At)); d.view.IsCluster() { // the other masters may have taken writes meanwhile
+			add(d.words.ShardNoWritesOf, s.from, took)
+		} else {
+			add(d.words.LaneNoWritesOf, took)
+		}
 	}
 	for _, st := range s.Stages {
 		switch st.Name {

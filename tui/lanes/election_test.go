@@ -67,3 +67,15 @@ func TestWhyNoElection(t *testing.T) {
 		t.Errorf("with a master that is well: %q", got)
 	}
 }
+
+// The outage of an election is that of one master's slots, not of the whole program.
+func TestAnElectionNamesWhoseWritesFailed(t *testing.T) {
+	f := lab.Failover{Master: "node-1", Done: true, Stages: []lab.Stage{
+		{Name: lab.StageOutage, Node: "client", At: start},
+		{Name: lab.StageWrites, Node: "client", At: start.Add(7 * time.Second), After: 7 * time.Second},
+	}}
+	const want = "no writes to the slots of node-1 for 7.00s"
+	if got := strings.Join(Draw([]lab.Failover{f}, six(), golden.Theme(), english, 80), "\n"); !strings.Contains(got, want) {
+		t.Errorf("got\n%s\nwant %q", got, want)
+	}
+}
