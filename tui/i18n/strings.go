@@ -21,7 +21,7 @@ type Strings struct {
 	ClaimTrue, ClaimDated, ClaimFalse, ClaimVague, ClaimCalculation, ClaimSetUp                                       string
 
 	// Challenges.
-	AskHint, HintOf, HintMore, HintGoal, HintLast, Reach, SolvedIn, SolvedByLab string
+	AskHint, HintOf, HintMore, HintGoal, HintLast, Reach, SolvedIn, SolvedByLab, SawSolution string
 
 	// The help.
 	PrimaryHelp, ModeHelp, HelpTitle, HelpClose, HelpCurriculum, HelpLesson, HelpConsole, HelpAt, HelpMore, HelpSigns string

@@ -79,6 +79,7 @@ func (s *Strings) actions() []word {
 		{&s.LeavePager, "back to the console", "回到控制台"},
 		{&s.LessonDone, "✓ Lesson complete. Press enter for the next one, q for the curriculum.", "✓ 本课完成。按 enter 进入下一课，按 q 回到课程列表。"},
 		{&s.LessonDoneBody, "Lesson complete.", "本课完成。"},
+		{&s.SawSolution, "You get no points, because you have seen the lab's solution.", "你看过实验环境的解法，所以不得分。"},
 		{&s.Predictions, "Predictions right: %d of %d.", "预测正确：%d/%d。"},
 	}
 }

@@ -321,6 +321,9 @@ func (m *Model) summary(w int) []string {
 	lines := []string{m.common.Theme.Good.Render("✓ " + s.LessonDoneBody)}
 	if m.ex.Challenge {
 		lines = append(lines, widget.WrapLines(m.solvedIn(), w)...)
+		if st := m.state(); st.help.shown && !st.solved {
+			lines = append(lines, widget.WrapLines(s.SawSolution, w)...)
+		}
 	}
 	if right, all := m.score(); all > 0 {
 		lines = append(lines, widget.WrapLines(fmt.Sprintf(s.Predictions, right, all), w)...)
