@@ -62,7 +62,8 @@ func TestProgramLivesThroughAFailover(t *testing.T) {
 				}
 				l.MustNode("node-1").Kill()
 				time.Sleep(3 * time.Second)
-				if now := figure("Cannot write for"); now.Bad != (kind == "sentinel") { // in a cluster, two thirds of the writes work
+				without := map[string]string{"sentinel": "Cannot write for", "cluster": "All slots: cannot write for"}[kind]
+				if now := figure(without); now.Bad != (kind == "sentinel") { // in a cluster, two thirds of the writes work
 					t.Errorf("in a %s without a master: %+v", kind, now)
 				}
 				if kind == "cluster" {
@@ -72,7 +73,7 @@ func TestProgramLivesThroughAFailover(t *testing.T) {
 				}
 				time.Sleep(30 * time.Second)
 				after, _ := strconv.Atoi(figure("Writes acknowledged").Value)
-				if now := figure("Cannot write for"); now.Bad || after <= before+100 {
+				if now := figure(without); now.Bad || after <= before+100 {
 					t.Errorf("after the failover: %+v, %d writes acknowledged, %d before", now, after, before)
 				}
 			})

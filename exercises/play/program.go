@@ -72,6 +72,11 @@ var names = map[lab.LoadKind]struct{ done, wrong, without, longest, errors, off 
 // Slots that had an outage of their own have a figure each.
 func Figures(s lab.LoadStatus, l kit.Lang) []kit.Measure {
 	name := names[s.Kind]
+	if len(s.Shards) > 1 {
+		verb := map[lab.LoadKind]string{lab.LoadWrites: "write", lab.LoadReads: "read"}[s.Kind]
+		name.without = kit.T("All slots: cannot "+verb+" for", "全部槽"+name.without.Zh)
+		name.longest = kit.T("All slots: longest "+verb+" gap", "全部槽"+name.longest.Zh)
+	}
 	list := []kit.Measure{
 		{Name: name.done, Value: strconv.Itoa(s.Done)},
 		{Name: name.wrong, Value: strconv.Itoa(s.Wrong), Bad: s.Wrong > 0 && s.Kind == lab.LoadWrites}, // wrong reads and lost messages are over, lost writes stay lost

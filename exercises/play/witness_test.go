@@ -290,8 +290,12 @@ func compare(t *testing.T, what string, l *lab.Lab, w *witness, began time.Time)
 			t.Errorf("%s: %s: the screen says %q, the witness %s", what, name, figures[name], want)
 		}
 	}
-	same("Cannot write for", 0)
-	same("Longest time without writing", w.nothing(began))
+	without, longest := "Cannot write for", "Longest time without writing"
+	if len(w.parts) > 1 {
+		without, longest = "All slots: cannot write for", "All slots: longest write gap"
+	}
+	same(without, 0)
+	same(longest, w.nothing(began))
 	var known []time.Duration
 	for _, p := range w.parts {
 		all := p.all()

@@ -96,8 +96,8 @@ func measureLag(ctx context.Context, r *kit.Run) error {
 	lagMedian.Set(r, lags[rounds/2].Round(time.Microsecond))
 	lagMax.Set(r, lags[rounds-1].Round(time.Microsecond))
 	lagBest.Set(r, lags[rounds/4])
-	r.Measure("lag, median of 40 writes", "延迟，40 次写入的中位数", lags[rounds/2])
-	r.Measure("lag, the worst", "延迟，最慢的一次", lags[rounds-1])
+	r.Measure("lag, median of 40 writes", "延迟，40 次写入的中位数", lagMedian.Or(r, 0).String())
+	r.Measure("lag, the worst", "延迟，最慢的一次", lagMax.Or(r, 0).String())
 	return nil
 }
 

@@ -43,17 +43,13 @@ func lostWrites() kit.Exercise {
 	})
 }
 
-const (
-	lostCount   kit.Key[int] = "lost"
-	doomedCount kit.Key[int] = "doomed"
-)
+const lostCount kit.Key[int] = "lost"
 
 func acknowledgedAfterSwitch() kit.Check {
 	return expect.That("the old master still acknowledges writes while the new one is announced", "新主节点已公布，旧主节点仍在确认写入",
 		expect.Using(theSplitWriter, func(_ context.Context, r *kit.Run, b *splitWriter) (string, error) {
 			switched, ok := expect.FirstEvent(r, said("", "+switch-master"))
 			_, alone, last := b.acked()
-			doomedCount.Set(r, len(alone))
 			return r.Say("%d acknowledged so far", "目前已确认 %d 次", len(alone)),
 				expect.ErrorIf(r, !ok || !last.After(switched.At), "none since the switch", "切换之后还没有确认过写入")
 		})).In(expect.SyncWithin)

@@ -22,10 +22,12 @@ const soonAgain = "3000"
 
 // voting returns a master with replicas and with sentinels whose quorum can differ from their majority.
 func voting(sentinels, quorum, replicas int) lab.Topology {
-	return lab.OneToMany(replicas).WithSentinels(sentinels, lab.Watch{
+	t := lab.OneToMany(replicas).WithSentinels(sentinels, lab.Watch{
 		Name: lab.MyMaster, Master: node1, Quorum: quorum,
 		Settings: settings(lab.Directive{Name: "failover-timeout", Value: soonAgain}),
-	}).WithSplitPorts(dataPorts, sentinelPorts)
+	})
+	t.Name = "sentinel"
+	return t.WithSplitPorts(dataPorts, sentinelPorts)
 }
 
 // threeAgainSoon returns the classic topology with soonAgain.

@@ -23,7 +23,7 @@ const reset = "SENTINEL RESET " + lab.MyMaster
 
 // noQuorum: the sentinels' configuration was copied from a larger installation.
 func noQuorum() kit.Exercise {
-	return challenge("no-quorum", sentinels(3, 2), kit.Lines(append(setQuorum("4", s1, s2, s3), kit.AtLab("kill node-1"))...), kit.Step{
+	return challenge("no-quorum", sentinels(3, 2), expect.Sequence(kit.Lines(setQuorum("4", s1, s2, s3)...), masterDies()), kit.Step{
 		Look:     []kit.Cmd{kit.At(s1, "SENTINEL MASTER "+lab.MyMaster), kit.At(s1, "SENTINEL SENTINELS "+lab.MyMaster)},
 		Commands: setQuorum("2", s1, s2, s3),
 		Checks:   append(onEach(canDecide, s1, s2, s3), takesWrites(node1, node2, node3)),
@@ -32,6 +32,19 @@ func noQuorum() kit.Exercise {
 			{Name: "reset", Commands: onAll(reset, s1, s2, s3)},
 		},
 	})
+}
+
+// masterDies kills the master and waits until all sentinels have noticed, as the symptoms say.
+func masterDies() expect.Action {
+	return expect.Sequence(kit.Lines(kit.AtLab("kill node-1")), await(onEach(func(s string) kit.Check {
+		return expect.That(s+" considers the master down", s+" 认为主节点已下线", func(ctx context.Context, r *kit.Run) (string, error) {
+			f, err := expect.SentinelMaster(ctx, r, s, lab.MyMaster)
+			if err != nil {
+				return "", err
+			}
+			return f["flags"], expect.ErrorIf(r, !expect.HasFlag(f, "s_down"), "not yet", "还没有")
+		})
+	}, s1, s2, s3)...))
 }
 
 // canDecide expects a sentinel to reach its quorum.
@@ -48,7 +61,7 @@ func noCandidate() kit.Exercise {
 		await(onEach(func(s string) kit.Check {
 			return bothReplicas(s, "may promote no replica", "不能提升任何从节点", func(n lab.SeenNode) bool { return n.Priority == 0 })
 		}, s1, s2, s3)...),
-		kit.Lines(kit.AtLab("kill node-1")),
+		masterDies(),
 	)
 	return challenge("no-candidate", sentinels(3, 2), damage, kit.Step{
 		Look:     []kit.Cmd{kit.At(s1, "SENTINEL REPLICAS "+lab.MyMaster), kit.At(node2, "INFO replication")},

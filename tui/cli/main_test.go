@@ -156,7 +156,7 @@ func TestOwnLessons(t *testing.T) {
 		code int
 		says string
 	}{
-		{[]string{"lint", dir}, 0, "2 lessons checked, all good"},
+		{[]string{"lint", dir}, 0, "Lessons checked: 2, all good"},
 		{[]string{"list", "--lessons", dir}, 0, "my-course/copy"},
 		{[]string{"run", "--lessons", dir, "--backend", "sim", "--mode", "do", "my-course/copy"}, 0, "1 lessons passed"},
 		{[]string{"grade", "--lessons", dir, "--backend", "sim", "copy"}, 0, `"id": "my-course/copy"`},

@@ -98,7 +98,7 @@ func (s *student) work(until time.Time) (waits []time.Duration) {
 		s.text.Reset()
 		s.mu.Unlock()
 		at := time.Now()
-		s.press("?")
+		s.press("\x1bOP") // f1
 		if _, ok := s.await(i18n.For(kit.En).HelpMore); ok {
 			waits = append(waits, time.Since(at))
 		} else {

@@ -21,7 +21,7 @@ type Strings struct {
 	ClaimTrue, ClaimDated, ClaimFalse, ClaimVague, ClaimCalculation, ClaimSetUp                                       string
 
 	// Challenges.
-	AskHint, HintOf, HintMore, HintGoal, HintLast, Reach, SolvedIn, SolvedByLab, SawSolution string
+	AskHint, HintOf, HintMore, HintGoal, HintLast, HintCosts, Reach, SolvedIn, SolvedByLab, SawSolution string
 
 	// The help.
 	PrimaryHelp, ModeHelp, HelpTitle, HelpClose, HelpCurriculum, HelpLesson, HelpConsole, HelpAt, HelpMore, HelpSigns string
@@ -77,10 +77,10 @@ type Strings struct {
 	Beliefs, BeliefsView, BeliefsHelp, NoCluster, NoBeliefs, BeliefSees, BeliefUnknown, BeliefState, BeliefDown, BeliefMost, BeliefReplicaOf, BeliefSlotsOf, BeliefLegend string
 
 	// The drawing.
-	TopoMaster, TopoReplica, TopoOffset, TopoLag, TopoLink, TopoKeys, TopoSync, TopoUp, TopoDown                                                                               string
-	TopoUnknown, TopoFaults, TopoRedirected                                                                                                                                    string
-	TopoIsolated, TopoReplicas, TopoAll, TopoSentinels, TopoSlots, TopoServedOf, TopoAgreeOf, TopoMoving, TopoQuorumOf, TopoEpoch, TopoConfig                                  string
-	TopoSayDownOf, TopoCluster, TopoSentOf, TopoTriesOf, TopoSlotsTriesOf, TopoIslandOf, TopoWritesOf, TopoNoMaster, TopoLeader, TopoCandidate, TopoVotes, TopoVoted, TopoTilt string
+	TopoMaster, TopoReplica, TopoOffset, TopoLag, TopoLink, TopoKeys, TopoSync, TopoUp, TopoDown                                                                                              string
+	TopoUnknown, TopoFaults, TopoRedirected                                                                                                                                                   string
+	TopoIsolated, TopoReplicas, TopoAll, TopoSentinels, TopoSlots, TopoServedOf, TopoAgreeOf, TopoMoving, TopoQuorumOf, TopoQuorumsOf, TopoRefuseOf, TopoEpoch, TopoConfig                    string
+	TopoSayDownOf, TopoCluster, TopoSentOf, TopoRetriedOf, TopoTriesOf, TopoSlotsTriesOf, TopoIslandOf, TopoWritesOf, TopoNoMaster, TopoLeader, TopoCandidate, TopoVotes, TopoVoted, TopoTilt string
 
 	// The slots of a cluster.
 	Slots, SlotsHelp, SlotsView, SlotsNone, SlotsNobody, SlotsListed, SlotsMapOf, SlotsWhole, SlotsHalf, SlotsSigns, SlotsOne, SlotsPrompt, SlotsTagOf string

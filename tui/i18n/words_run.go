@@ -14,7 +14,7 @@ func (s *Strings) run() []word {
 		{&s.RunAnswer, "prediction: the run says %q", "预测：运行结果是 %q"},
 		{&s.UpReady, "ready: %s; ctrl-c stops them", "就绪：%s；按 ctrl-c 停止"},
 		{&s.UpStopped, "stopped; nothing is left running", "已停止，没有留下任何进程"},
-		{&s.LintSound, "%d lessons checked, all good: each step fails before it is solved, and passes afterwards. See them with redislab --lessons %s", "共检查 %d 课，全部通过：每一步在完成之前不通过，完成之后通过。用 redislab --lessons %s 查看"},
+		{&s.LintSound, "Lessons checked: %d, all good. Each step fails before it is solved, and passes afterwards. See them with redislab --lessons %s", "共检查 %d 课，全部通过：每一步在完成之前不通过，完成之后通过。用 redislab --lessons %s 查看"},
 		{&s.RunOK, "ok", "成功"},
 		{&s.RunNotOK, "FAILED", "失败"},
 		{

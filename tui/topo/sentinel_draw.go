@@ -76,12 +76,31 @@ func (d drawer) watchedText(width int) string {
 		for i, k := range list {
 			parts[i] = d.namedText(k)
 			if quorum && k.Quorum > 0 {
-				parts[i] += "  " + fmt.Sprintf(d.words.TopoQuorumOf, k.Quorum, k.Voters)
+				parts[i] += "  " + d.quorumText(k)
 			}
 		}
 		return strings.Join(parts, " · ")
 	}
 	return widget.Cut(longest(width, text(true), text(false)), width)
+}
+
+// quorumText returns the quorum, or the lowest and the highest if the sentinels have different ones.
+func (d drawer) quorumText(k lab.Watched) string {
+	lowest := k.Quorum
+	for _, n := range d.view.Nodes {
+		if n.Sentinel == nil {
+			continue
+		}
+		for _, w := range n.Sentinel.Masters {
+			if w.Name == k.Name && w.Quorum > 0 {
+				lowest = min(lowest, w.Quorum)
+			}
+		}
+	}
+	if lowest < k.Quorum {
+		return d.theme.Warn.Render(fmt.Sprintf(d.words.TopoQuorumsOf, lowest, k.Quorum, k.Voters))
+	}
+	return fmt.Sprintf(d.words.TopoQuorumOf, k.Quorum, k.Voters)
 }
 
 // namedText returns "mymaster = node-2", or all named nodes if the sentinels disagree.

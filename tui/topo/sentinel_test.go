@@ -157,3 +157,12 @@ func TestNodesComeBeforeTheKeptLine(t *testing.T) {
 		}
 	}
 }
+
+// One sentinel with a low quorum is enough for a failover, so the highest quorum alone would mislead.
+func TestQuorumsThatDiffer(t *testing.T) {
+	v := lab.View{Nodes: group(3)}
+	v.Nodes[4].Sentinel.Masters[0].Quorum = 4
+	if got := strings.Join(Draw(v, golden.Theme(), words, 110, 20), "\n"); !strings.Contains(got, "quorum 2 ≠ 4 of 3") {
+		t.Error(got)
+	}
+}

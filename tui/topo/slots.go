@@ -41,9 +41,24 @@ func (d drawer) slotHeading(owned []lab.Owned, width int) string {
 		}
 		return d.theme.Warn.Render(text)
 	}
+	state := mark(agree == of, fmt.Sprintf(d.words.TopoAgreeOf, agree, of))
+	if down, running := d.refusing(); down > 0 { // a running master doesn't help then
+		state = d.theme.Bad.Render(fmt.Sprintf(d.words.TopoRefuseOf, down, running))
+	}
 	return widget.Cut(d.theme.Bold.Render(d.words.TopoSlots)+"  "+
-		mark(served == lab.SlotCount, fmt.Sprintf(d.words.TopoServedOf, served, lab.SlotCount))+" · "+
-		mark(agree == of, fmt.Sprintf(d.words.TopoAgreeOf, agree, of)), width)
+		mark(served == lab.SlotCount, fmt.Sprintf(d.words.TopoServedOf, served, lab.SlotCount))+" · "+state, width)
+}
+
+// refusing returns how many of the cluster's running nodes consider it down. Nodes that have not joined don't count.
+func (d drawer) refusing() (down, running int) {
+	for _, n := range d.view.Nodes {
+		if n.Cluster != nil && runs(n) && len(n.Cluster.Members) > 1 {
+			if running++; !n.Cluster.OK {
+				down++
+			}
+		}
+	}
+	return down, running
 }
 
 // serves reports whether a node runs and can therefore serve its slots.

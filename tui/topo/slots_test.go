@@ -51,7 +51,13 @@ func TestSlotMap(t *testing.T) {
 	voting.At = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	voting.Nodes[0].State, voting.Nodes[3].LinkStatus = lab.StateKilled, "down"
 	voting.Votes = []lab.Vote{{From: "node-2", To: "node-4", At: voting.At.Add(-2 * time.Second)}, {From: "node-3", To: "node-4", At: voting.At.Add(-time.Second)}}
+	down := cluster([]lab.Slots{first}, []lab.Slots{second}, []lab.Slots{third})
+	down.Nodes[0].State, down.Nodes[1].State = lab.StateKilled, lab.StateKilled
+	for _, n := range down.Nodes {
+		n.Cluster.OK = false
+	}
 	for name, v := range map[string]lab.View{
+		"cluster down":   down,
 		"cluster voting": voting, "cluster sending": sending, "cluster parted": parted,
 		"cluster": whole, "cluster moving": moving, "cluster with a gap": cluster([]lab.Slots{first}, nil, []lab.Slots{third}),
 	} {

@@ -82,7 +82,7 @@ func TestRedirectsOfTheConsole(t *testing.T) {
 		replies = replies[1:]
 		return reply
 	}
-	d.start().press("c").wantText("After redis-cli -c, the console follows them")
+	d.start().press("c").wantText("After redis-cli -c, it follows them")
 	d.press("GET foo", "enter").wantText("(error) MOVED 12182 127.0.0.1:7003", "↪ redirected: MOVED 12182 127.0.0.1:7001 → 127.0.0.1:7003")
 	d.press("redis-cli -c", "enter", "GET foo", "enter")
 	d.wantText("-> Redirected to slot [12182] located at 127.0.0.1:7002", `"bar"`, "node-2 127.0.0.1:7002> ", "ASK 12182 127.0.0.1:7001 → ")

@@ -84,9 +84,6 @@ func (m *Model) riddle(w int) (lines []string) {
 		lines = append(lines, t.Bold.Render(fmt.Sprintf(s.HintOf, i+1, len(hints))))
 		lines = append(lines, m.common.Markdown.Lines(h.In(m.common.Lang), w)...)
 	}
-	if m.hidden() && m.phase == ready { // in a challenge nothing is broken yet
-		return lines
-	}
 	if m.hidden() {
 		next := s.HintMore
 		if m.goalOnly() {
@@ -94,6 +91,9 @@ func (m *Model) riddle(w int) (lines []string) {
 		}
 		if told == len(hints) {
 			next = s.HintLast
+		}
+		if m.ex.Challenge {
+			next += fmt.Sprintf(s.HintCosts, perHint)
 		}
 		if len(lines) > 0 {
 			lines = append(lines, "")

@@ -153,3 +153,11 @@ func TestGoalOnly(t *testing.T) {
 		}
 	}
 }
+
+// Only sentinels know the command SENTINEL, whose L would switch the language.
+func TestSentinelIsACommand(t *testing.T) {
+	ex := challenge()
+	ex.Topology = func() lab.Topology { return lab.Sentinel(3, 2) }
+	d := newDriverOf(t, ex, kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.Picture = lab.View{} }).start()
+	d.press("S", "E", "N").wantText("> SEN")
+}

@@ -239,7 +239,6 @@ func (m *Model) Close(next tea.Msg) tea.Cmd {
 		return nil
 	}
 	m.left()
-	m.noteSolution() // after left, which may have recorded it
 	return m.stop(next)
 }
 

@@ -138,6 +138,6 @@ func TestFiguresAreNotCut(t *testing.T) {
 		if d.start(); size[0] == page.MinWidth {
 			d.press("tab")
 		}
-		d.wantText("  no writes for 12.0 s", "Longest time without writing", "Write errors", "CLUSTERDOWN 7, refused 38")
+		d.wantText("  no writes for 12.0 s", "All slots: longest write gap", "Write errors", "CLUSTERDOWN 7, refused 38")
 	}
 }

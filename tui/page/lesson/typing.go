@@ -2,12 +2,14 @@ package lesson
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"time"
 
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
+	"redislab/lab"
 	"redislab/node/resp"
 	"redislab/tui/page"
 )
@@ -130,6 +132,9 @@ func (m *Model) learnNames() tea.Cmd {
 				continue
 			}
 			if names := texts(answer(ctx, s, n.ID, "COMMAND", "LIST")); len(names) > 0 {
+				if slices.ContainsFunc(nodes, func(n lab.NodeSpec) bool { return n.Sentinel }) {
+					names = append(names, "sentinel") // nodes with data don't list it
+				}
 				return stamped{gen, namesMsg(names)}
 			}
 		}
