@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 
@@ -84,7 +85,10 @@ func writeThroughBoth(ctx context.Context, r *kit.Run) error {
 		if err != nil {
 			return err
 		}
-		c := r.Lab.ClusterClient(func(o *redis.ClusterOptions) { o.Addrs = []string{n.Addr()} })
+		c := r.Lab.ClusterClient(func(o *redis.ClusterOptions) {
+			o.Addrs = []string{n.Addr()}
+			o.ClusterStateReloadInterval = time.Hour // if the write takes long, the client would get a new map from any node between two tries
+		})
 		answer, err := c.Set(ctx, lab.KeyIn(slotsOf1), "v", 0).Result()
 		if err != nil {
 			answer = lab.ErrorKind(err)
