@@ -56,7 +56,8 @@ func TestLessons(t *testing.T) {
 			backend := func(testing.TB) lab.Backend { return inproc.Sim() }
 			simulated = kit.TestSimIn(t, backend, sample(taken()), kit.Do)
 			if !testing.Short() {
-				maps.Copy(simulated, kit.TestSimIn(t, backend, share(taken(), 0), kit.Watch))
+				inClass := func(testing.TB) lab.Backend { return inproc.Sim(inproc.Apart(32 << 20)) } // with the limits of redislab serve
+				maps.Copy(simulated, kit.TestSimIn(t, inClass, share(taken(), 0), kit.Watch))
 			}
 		})
 	})

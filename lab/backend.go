@@ -49,19 +49,20 @@ type Capability string
 
 // The capabilities.
 const (
-	CanFault     Capability = "faults"  // cut, isolate, partition, heal
-	CanOneWay    Capability = "one-way" // cut one direction
-	CanDelay     Capability = "delay"   // delay and drop
-	CanPause     Capability = "pause"   // freeze a node
-	CanClock     Capability = "clock"   // the lab's clock can be paused, stepped and sped up
-	CanEvents    Capability = "events"  // nodes report typed events, in causal order
-	CanSim       Capability = "sim"     // time is simulated: waiting costs nothing
-	CanRealRedis Capability = "real"    // nodes are real redis-server processes
-	CanCluster   Capability = "cluster" // nodes have cluster mode
-	CanRecord    Capability = "record"  // what nodes send each other can be recorded
-	CanAnswer    Capability = "answers" // nodes can be told to answer with errors, late or not at all
-	CanShell     Capability = "shell"   // shell scripts can run where the nodes are: see HasShell
-	CanHosts     Capability = "hosts"   // nodes and clients can have other loopback addresses than 127.0.0.1, as on Linux
+	CanFault      Capability = "faults"      // cut, isolate, partition, heal
+	CanOneWay     Capability = "one-way"     // cut one direction
+	CanDelay      Capability = "delay"       // delay and drop
+	CanPause      Capability = "pause"       // freeze a node
+	CanClock      Capability = "clock"       // the lab's clock can be paused, stepped and sped up
+	CanEvents     Capability = "events"      // nodes report typed events, in causal order
+	CanSim        Capability = "sim"         // time is simulated: waiting costs nothing
+	CanRealRedis  Capability = "real"        // nodes are real redis-server processes
+	CanCluster    Capability = "cluster"     // nodes have cluster mode
+	CanRecord     Capability = "record"      // what nodes send each other can be recorded
+	CanAnswer     Capability = "answers"     // nodes can be told to answer with errors, late or not at all
+	CanShell      Capability = "shell"       // shell scripts can run where the nodes are: see HasShell
+	CanHosts      Capability = "hosts"       // nodes and clients can have other loopback addresses than 127.0.0.1, as on Linux
+	CanShareFiles Capability = "share-files" // a node may write into the folder of another
 )
 
 // Capabilities is what a backend can do.
@@ -70,6 +71,7 @@ type Capabilities struct {
 
 	Ages     bool // it obeys LaunchSpec.Age; no lesson needs that
 	OwnPorts bool // its nodes' ports are not ports of this machine, so no other program can have taken them
+	Confined bool // each node keeps to its own folder
 }
 
 // List returns the names of the capabilities that the backend has.
@@ -90,8 +92,10 @@ func (c Capabilities) List() []Capability {
 	return out
 }
 
-// Has reports whether the backend has a capability.
-func (c Capabilities) Has(name Capability) bool { return slices.Contains(c.List(), name) }
+// Has reports whether the backend has a capability. Every backend that is not Confined has CanShareFiles, which List leaves out.
+func (c Capabilities) Has(name Capability) bool {
+	return slices.Contains(c.List(), name) || name == CanShareFiles && !c.Confined
+}
 
 // Missing returns those of the needed capabilities that the backend lacks.
 func (c Capabilities) Missing(needs ...Capability) []Capability {

@@ -16,6 +16,7 @@ func ownFiles() kit.Exercise {
 	return kit.Exercise{
 		ID: "single/own-files", Chapter: chapter, Items: []int{3},
 		After:    []string{"single/rdb-compression"},
+		Needs:    []lab.Capability{lab.CanShareFiles},
 		Topology: twoAlone,
 		Steps: []kit.Step{
 			{

@@ -90,7 +90,7 @@ func (b *Backend) Capabilities() lab.Capabilities {
 	return lab.Capabilities{
 		Faults: true, OneWay: true, Delay: true, Pause: true, Events: true, Cluster: true, Record: true, SimulatedTime: b.sim, ClockControl: !b.sim,
 		Shell: b.apart == 0 && lab.HasShell(), Ages: true, Answers: true, OwnPorts: b.sim || b.apart > 0,
-		Hosts: b.sim || b.apart > 0 || netfault.HasHosts(),
+		Hosts: b.sim || b.apart > 0 || netfault.HasHosts(), Confined: b.apart > 0,
 	}
 }
 

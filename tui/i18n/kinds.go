@@ -35,19 +35,20 @@ func faultKinds(l Lang) map[netfault.Kind]FaultWords {
 // needs returns how each capability appears in a sentence: "needs to freeze a node".
 func needs(l Lang) map[lab.Capability]string {
 	return choose(l, map[lab.Capability][2]string{
-		lab.CanFault:     {"to cut links", "切断链路"},
-		lab.CanOneWay:    {"to cut one direction", "单向切断"},
-		lab.CanDelay:     {"to delay and drop packets", "延迟和丢包"},
-		lab.CanPause:     {"to freeze a node", "暂停节点"},
-		lab.CanClock:     {"to stop the clock", "控制时钟"},
-		lab.CanEvents:    {"nodes that tell what happens", "节点报告事件"},
-		lab.CanSim:       {"simulated time", "模拟时间"},
-		lab.CanRealRedis: {"real redis-server", "真实的 redis-server"},
-		lab.CanCluster:   {"cluster mode", "集群模式"},
-		lab.CanRecord:    {"to record the nodes' messages", "记录节点间的消息"},
-		lab.CanAnswer:    {"nodes that answer wrongly when told to", "让节点给出错误的响应"},
-		lab.CanShell:     {"a shell", "shell"},
-		lab.CanHosts:     {"more loopback addresses than 127.0.0.1, as on Linux", "127.0.0.1 以外的回环地址（Linux 上有）"},
+		lab.CanFault:      {"to cut links", "切断链路"},
+		lab.CanOneWay:     {"to cut one direction", "单向切断"},
+		lab.CanDelay:      {"to delay and drop packets", "延迟和丢包"},
+		lab.CanPause:      {"to freeze a node", "暂停节点"},
+		lab.CanClock:      {"to stop the clock", "控制时钟"},
+		lab.CanEvents:     {"nodes that tell what happens", "节点报告事件"},
+		lab.CanSim:        {"simulated time", "模拟时间"},
+		lab.CanRealRedis:  {"real redis-server", "真实的 redis-server"},
+		lab.CanCluster:    {"cluster mode", "集群模式"},
+		lab.CanRecord:     {"to record the nodes' messages", "记录节点间的消息"},
+		lab.CanAnswer:     {"nodes that answer wrongly when told to", "让节点给出错误的响应"},
+		lab.CanShareFiles: {"nodes that share a folder", "节点共用文件夹"},
+		lab.CanShell:      {"a shell", "shell"},
+		lab.CanHosts:      {"more loopback addresses than 127.0.0.1, as on Linux", "127.0.0.1 以外的回环地址（Linux 上有）"},
 	})
 }
 
