@@ -6,10 +6,12 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
 
+	"redislab/node/command"
 	"redislab/node/config"
 	"redislab/node/persist"
 )
@@ -156,6 +158,21 @@ func (n *Node) exceedsBounds(more int64) bool {
 	}
 	used := n.countedMemory()
 	return b.Shared != nil && !b.Shared.Room(used, more) || more > b.Memory-used // a client may ask for any number, so a sum could overflow
+}
+
+// lacksRoom is exceedsBounds for a command whose arguments take this many bytes. SETRANGE and SETBIT also need shared memory for their offset,
+// since every small node could otherwise jump to its own limit with a few bytes.
+func (n *Node) lacksRoom(spec *command.Spec, argv [][]byte, bytes int64) bool {
+	if b := n.cfg.Bounds; b != nil && b.Shared != nil && (spec.Name == "setrange" || spec.Name == "setbit") && len(argv) > 2 {
+		offset, _ := strconv.ParseInt(string(argv[2]), 10, 64) // the command itself refuses what is no number, or too large
+		if spec.Name == "setbit" {
+			offset /= 8
+		}
+		if offset <= b.Memory && !b.Shared.Room(n.countedMemory(), offset) {
+			return true
+		}
+	}
+	return n.exceedsBounds(bytes)
 }
 
 // bounded returns a directive's limit, where 0 means none, or share times Bounds.Memory if that is less.

@@ -122,7 +122,7 @@ func (n *Node) cmdExec(ctx *command.Ctx) {
 	for _, q := range queue {
 		mark := c.w.Mark()
 		switch {
-		case q.spec.Flags&command.DenyOOM != 0 && !c.is(flagMaster) && n.exceedsBounds(int64(bytesOf(q.argv))):
+		case q.spec.Flags&command.DenyOOM != 0 && !c.is(flagMaster) && n.lacksRoom(q.spec, q.argv, int64(bytesOf(q.argv))):
 			c.w.Error(command.ErrOOM) // EXEC was checked before the earlier commands of the queue took memory
 		case c.user.Unlimited():
 			n.call(c, q.spec, q.argv)

@@ -172,7 +172,7 @@ func (n *Node) refusedInScript(argv [][]byte) (spec *command.Spec, refused strin
 	if run.readOnly && spec.Flags&(command.Write|command.MayReplicate) != 0 {
 		return spec, command.RefusedWrite
 	}
-	if spec.Flags&command.DenyOOM != 0 && !run.caller.is(flagMaster) && n.exceedsBounds(int64(bytesOf(argv))) {
+	if spec.Flags&command.DenyOOM != 0 && !run.caller.is(flagMaster) && n.lacksRoom(spec, argv, int64(bytesOf(argv))) {
 		return spec, "-" + command.ErrOOM
 	}
 	if spec.Flags&command.Write != 0 && !run.wrote { // a script that has begun to write is not stopped half-way

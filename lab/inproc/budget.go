@@ -37,6 +37,16 @@ func (b *Budget) Used() (used, total int64) {
 	return b.used, b.total
 }
 
+// UsedBy returns how many bytes the nodes of a backend have taken.
+func (b *Budget) UsedBy(backend *Backend) (used int64) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, held := range b.nodes[backend] {
+		used += held
+	}
+	return used
+}
+
 // admit gives a node its share. A node that restarts still has it.
 func (b *Budget) admit(of *Backend, node string) error {
 	b.mu.Lock()

@@ -26,6 +26,11 @@ func TestLabsShareABudget(t *testing.T) {
 	if err := modest.Master(t).Do(t.Context(), "SET", "k", "v").Err(); err != nil {
 		t.Errorf("a lab with little data cannot write: %v", err)
 	}
+	for _, leap := range [][]any{{"SETRANGE", "k", 9 << 20, "x"}, {"SETBIT", "k", 72 << 20, 1}} {
+		if err := modest.Master(t).Do(t.Context(), leap...).Err(); err == nil {
+			t.Errorf("%v takes memory that is not there", leap)
+		}
+	}
 	if _, err := lab.Start(t.Context(), lab.OneToOne(), backend()); err == nil || !strings.Contains(err.Error(), "16 MB of memory for all labs") {
 		t.Errorf("a lab without room: %v", err)
 	}

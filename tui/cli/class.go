@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/debug"
-	"slices"
 	"strings"
 	"sync"
 
@@ -18,7 +17,6 @@ import (
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/say"
 	"redislab/tui/app"
 	"redislab/tui/i18n"
 	"redislab/tui/plan"
@@ -39,8 +37,10 @@ type classroom struct {
 	sound  []kit.Chapter // the teacher's own lessons at that time
 	roster *roster.Roster
 	budget *inproc.Budget
-	turns  chan struct{} // limits the long scripts that run at a time in all labs together
-	came   sync.Map      // the students who have logged in since the class began
+	can    lab.Capabilities // of a student's lab
+	turns  chan struct{}    // limits the long scripts that run at a time in all labs together
+	came   sync.Map         // the students who have logged in since the class began
+	labs   sync.Map         // the latest backend of each student
 
 	at, webAt   *net.TCPAddr
 	fingerprint string
@@ -78,7 +78,9 @@ func prepare(f classFlags) (c *classroom, err error) {
 	if err := os.MkdirAll(c.stateDir, 0o755); err != nil {
 		return nil, fmt.Errorf("state folder: %w; name another with --state-dir", err)
 	}
-	return c, nil
+	b := c.newBackend()
+	c.can = b.Capabilities()
+	return c, b.Close()
 }
 
 // programMemory is what the program needs beside the labs, generously.
@@ -109,7 +111,7 @@ func (c *classroom) run(ctx context.Context, out io.Writer) error {
 	defer closeWeb()
 	l, err := net.Listen("tcp", c.addr)
 	if err != nil {
-		return fmt.Errorf("the class: %w; choose another place with --addr", err)
+		return fmt.Errorf("the class: %w; choose another address or port with --addr", err)
 	}
 	c.at, c.fingerprint = l.Addr().(*net.TCPAddr), class.Fingerprint()
 	fmt.Fprintln(out, strings.Join(append(c.welcome(lang), i18n.For(lang).ClassStop), "\n"))
@@ -129,7 +131,8 @@ func (c *classroom) run(ctx context.Context, out io.Writer) error {
 	t := theme()
 	t.ASCII = c.ascii
 	err = runScreen(ctx, teacher.New(teacher.Config{
-		Roster: c.roster, Theme: t, Lang: lang, Places: c.students, Welcome: c.welcome, Memory: c.budget.Used, Dismiss: class.Dismiss,
+		Roster: c.roster, Theme: t, Lang: lang, Places: c.students,
+		Welcome: c.welcome, Invitation: c.invitation, Memory: c.budget.Used, MemoryOf: c.memoryOf, Dismiss: class.Dismiss,
 	}))
 	end()
 	fmt.Fprintf(out, "\n"+i18n.For(lang).ClassEnded+"\n", c.reportLine())
@@ -168,7 +171,9 @@ func (c *classroom) open(student string, theme *widget.Theme) (serve.Program, er
 	s.backend, s.ports, s.stateDir = "inproc", ports.Lesson, state.Student(c.stateDir, student)
 	s.keptFirst, s.ownRead = true, c.sound
 	cfg, reg, err := configureOn(backend{name: "inproc", open: func(settings) (lab.Backend, error) {
-		return inproc.New(inproc.Apart(int64(c.memory)<<20), inproc.Turns(c.turns), inproc.Within(c.budget)), nil
+		b := c.newBackend()
+		c.labs.Store(student, b)
+		return b, nil
 	}}, s)
 	if err != nil {
 		return serve.Program{}, err
@@ -197,6 +202,17 @@ func (c *classroom) open(student string, theme *widget.Theme) (serve.Program, er
 	}}, nil
 }
 
+func (c *classroom) newBackend() *inproc.Backend {
+	return inproc.New(inproc.Apart(int64(c.memory)<<20), inproc.Turns(c.turns), inproc.Within(c.budget))
+}
+
+func (c *classroom) memoryOf(student string) int64 {
+	if b, ok := c.labs.Load(student); ok {
+		return c.budget.UsedBy(b.(*inproc.Backend))
+	}
+	return 0
+}
+
 // courseNow reads the teacher's lessons again. The teacher may be editing one, which must not lock students out.
 func (c *classroom) courseNow() plan.Course {
 	if len(c.own) == 0 {
@@ -220,67 +236,4 @@ type reporting struct {
 func (r reporting) Note(a state.Attempt) error {
 	r.roster.Note(r.student, a)
 	return r.Store.Note(a)
-}
-
-// welcome says what students have to type. It names no password, because teachers show it on a wall.
-func (c *classroom) welcome(lang kit.Lang) (lines []string) {
-	w := i18n.For(lang)
-	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
-	add(w.ClassReady, c.students)
-	lines = append(lines, "", w.ClassTyping)
-	for _, host := range hosts(c.at) {
-		add("  ssh -p %d NAME@%s", c.at.Port, host)
-	}
-	add("")
-	if c.at.IP.IsLoopback() {
-		add(w.ClassOnlyHere, fmt.Sprint(c.at.Port))
-	}
-	if c.login.Password != "" {
-		add(w.ClassPassword, c.passwordFile)
-	}
-	if len(c.login.Keys) > 0 {
-		var names []string
-		for _, k := range c.login.Keys {
-			names = append(names, k.Student)
-		}
-		slices.Sort(names)
-		add(w.ClassKeys, strings.Join(slices.Compact(names), ", "))
-	}
-	for _, text := range c.login.Warnings() {
-		lines = append(lines, text.In(say.Lang(lang)))
-	}
-	lines = append(lines, w.ClassHostKey, "  "+c.fingerprint)
-	if c.course.Planned {
-		var ids []string
-		for _, ex := range c.course.Listed[0].Lessons {
-			ids = append(ids, ex.ID)
-		}
-		add(w.ClassPlan, len(ids), widget.Cut(strings.Join(ids, ", "), 200))
-	}
-	if c.webAt != nil {
-		add(w.ClassWeb, c.webPasswordFile)
-		for _, host := range hosts(c.webAt) {
-			add("  http://%s/", net.JoinHostPort(host, fmt.Sprint(c.webAt.Port)))
-		}
-	}
-	add(w.ClassProgress, filepath.Dir(state.Student(c.stateDir, "x")))
-	return lines
-}
-
-// hosts returns the addresses at which students can reach the class.
-func hosts(at *net.TCPAddr) []string {
-	if !at.IP.IsUnspecified() {
-		return []string{at.IP.String()}
-	}
-	found, _ := net.InterfaceAddrs() // after an error, the teacher has to know the address
-	var out []string
-	for _, a := range found {
-		if n, ok := a.(*net.IPNet); ok && n.IP.To4() != nil && !n.IP.IsLoopback() && !n.IP.IsLinkLocalUnicast() {
-			out = append(out, n.IP.String())
-		}
-	}
-	if len(out) == 0 {
-		out = []string{"THIS-MACHINE"}
-	}
-	return out
 }

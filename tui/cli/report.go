@@ -27,6 +27,9 @@ func reportCommand(root *settings) *cobra.Command {
 			"one it is your own or, after redislab serve, that of the class. Students on other machines can send you the file " + state.RecordFile + " out of theirs, under their name: put them in a folder.",
 		Example: "  redislab report\n  redislab report --format html --out class.html ~/.local/state/redislab\n  redislab report anna.jsonl ben.jsonl",
 		RunE: func(cmd *cobra.Command, dirs []string) error {
+			if ext := strings.TrimPrefix(filepath.Ext(out), "."); !cmd.Flags().Changed("format") && slices.Contains(report.Formats(), ext) {
+				format = ext
+			}
 			if !slices.Contains(report.Formats(), format) {
 				return usage(fmt.Errorf("unknown format %q: use one of %s", format, strings.Join(report.Formats(), ", ")))
 			}

@@ -94,7 +94,7 @@ type Strings struct {
 	// A class that logs in by SSH.
 	ClassReady, ClassTyping, ClassPassword, ClassKeys, ClassHostKey, ClassOnlyHere, ClassProgress, ClassStop  string // for the teacher
 	ClassOver, ClassCame, ClassWent, ClassIdle, ClassTaken, ClassAgain, ClassFull, ClassName, ClassNoTerminal string // for students
-	ClassPlan, ClassWeb, ClassEnded, ClassPlaces, ClassDismissed, PlanDone                                    string
+	ClassPlan, ClassLeftOut, ClassNeedsKey, ClassWeb, ClassEnded, ClassPlaces, ClassDismissed, PlanDone       string
 	AskWho, AskSame, AskSameOnline, AskOther, AskKey, AskRenamed                                              string // for students of the same name
 
 	// The teacher's screen and the web page.
@@ -110,7 +110,7 @@ type Strings struct {
 	// What learners did.
 	ReportTitle, ReportClass, ReportWrong, ReportTrouble, ReportStudent, ReportStudents, ReportSteps, ReportRight, ReportFailed string
 	ReportHints, ReportSolved, ReportPoints, ReportMinutes, ReportLast, ReportOf, ReportWrongOf, ReportQuestion, ReportGuess    string
-	ReportAnswer, ReportStep, ReportLesson, OwnRecord, OwnPredictions, PointsOf, GradeNote                                      string
+	ReportAnswer, ReportStep, ReportDone, ReportLesson, OwnRecord, OwnPredictions, PointsOf, GradeNote                          string
 
 	// Words for things that have a name in the code, by that name.
 	FaultKinds map[netfault.Kind]FaultWords

@@ -11,6 +11,8 @@ func (s *Strings) class() []word {
 		{&s.ClassOnlyHere, "Only this machine can connect. Use --addr :%s to let others in.", "只有本机可以连接。用 --addr :%s 让网络中的其他机器连接。"},
 		{&s.ClassProgress, "The students' progress is saved in %s.", "学生的进度保存在 %s。"},
 		{&s.ClassPlan, "Lessons in the plan: %d (%s)", "计划共 %d 课：%s"},
+		{&s.ClassLeftOut, "%s cannot run in a class, so students skip it.", "%s 无法在课堂上运行，学生会跳过这一课。"},
+		{&s.ClassNeedsKey, "%s logs in with a key. The class's password doesn't work for this name.", "%s 须用密钥登录，课堂密码对这个名字无效。"},
 		{&s.ClassWeb, "Your overview in a browser, with the password in %s:", "在浏览器中查看课堂，密码在 %s："},
 		{&s.ClassEnded, "The class is over. For its results, run\n  %s", "课堂已结束。查看学习情况：\n  %s"},
 		{&s.ClassStop, "ctrl-c ends the class.", "按 ctrl-c 结束课堂。"},
@@ -23,7 +25,7 @@ func (s *Strings) class() []word {
 			"你在另一个终端登录了，画面已转到那里。如果不是你本人，请重新登录并告诉老师。"},
 		{&s.ClassAgain, "Your last program has just ended. Please log in again.", "上一个程序刚刚结束，请重新登录。"},
 		{&s.ClassFull, "All %d places are taken. Please try again in a few minutes, or ask your teacher to add one.", "已满 %d 人。请过几分钟再试，或者请老师提高上限。"},
-		{&s.ClassName, "%q is not a valid name. Use only letters, digits and -_. and start with a letter: ssh anna@…", "这里不能用 %q 作名字。只能用字母、数字和 -_.，并以字母开头：ssh anna@…"},
+		{&s.ClassName, "%q is not a valid name. Use only letters, digits and -_. and start with a letter or digit: ssh anna@…", "这里不能用 %q 作名字。只能用字母、数字和 -_.，并以字母或数字开头：ssh anna@…"},
 		{&s.ClassNoTerminal, "You can only use the lab's terminal program here. Log in without a command, or with ssh -t.", "这里只有一个终端程序。登录时不要带命令，或者使用 ssh -t。"},
 		{&s.ClassPlaces, "Your computer has all the places it may have: %s. Log in under that name, or ask your teacher.", "你的电脑已用完可用的名额：%s。请用已有的名字登录，或者联系老师。"},
 		{&s.ClassDismissed, "Your teacher has closed your lab. Your progress is saved.", "老师关闭了你的实验环境。进度已保存。"},
@@ -33,7 +35,7 @@ func (s *Strings) class() []word {
 		{&s.AskSame, "I am %s: continue where I was", "我就是 %s：从上次的地方继续"},
 		{&s.AskSameOnline, "I am %s: move my open screen to this terminal", "我就是 %s：把正在使用的画面转到这个终端"},
 		{&s.AskOther, "I am somebody else: call me %s", "我是另一位同学：叫我 %s"},
-		{&s.AskKey, "Press the key of your answer, or ctrl-c to leave.", "请按答案前面的键；按 ctrl-c 退出。"},
+		{&s.AskKey, "Press a number or n. To leave, press ctrl-c.", "请按数字或 n 选择；按 ctrl-c 退出。"},
 		{&s.AskRenamed, "Your name in this class is %s. Log in under that name from now on.", "你在课堂里的名字是 %s。以后请用这个名字登录。"},
 	}
 }

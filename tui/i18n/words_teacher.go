@@ -91,7 +91,7 @@ x      close the student's lab and free the place
 L      中文
 q      end the class
 
-!      stuck: these students stand at the top
+!      stuck: listed first
 ?      no key for almost a minute; may be reading
 ✓      has finished the plan
 tries  failed checks in this step

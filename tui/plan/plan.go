@@ -50,6 +50,9 @@ func Read(file string) (p Plan, err error) {
 		where := fmt.Sprintf("%s:%d", file, i+1)
 		line = comment.ReplaceAllString(line, "")
 		setting, value := textfile.CutWord(separator.ReplaceAllString(line, "$1 "))
+		if strings.EqualFold(setting, "folder") { // as Windows copies a path
+			value = strings.ReplaceAll(strings.Trim(value, `"“”`), `\`, "/")
+		}
 		switch {
 		case setting == "":
 			continue

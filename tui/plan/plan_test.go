@@ -43,6 +43,7 @@ func TestPlans(t *testing.T) {
 		{"sentinel/failover\nreplication/backup\nsentinel/failover", "[course/one course/two sentinel/failover replication/backup] [play]"},
 		{"title Lab #3 # of 5\nsentinel/failover\ncourse/two\nothers yes", "Lab #3: [sentinel/failover course/two] [course play single"},
 		{"\ufeffMode：ｄｏ\r\nlanguage\u3000zh\r\n# a note\r\nbegin = two\r\n", "begin=course/two do zh"},
+		{`folder ".\course"`, filepath.Join(dir, "course")},
 		{"folder my lessons", filepath.Join(dir, "my lessons")},
 		{"\nsentinel/failovr", `plan.txt:2: unknown lesson "sentinel/failovr"; did you mean sentinel/failover`},
 		{"course\nbegin sentinel/failover", "plan.txt:2: the class begins at sentinel/failover, which is not among its lessons"},

@@ -37,8 +37,37 @@ func New(students []Student, chapters []kit.Chapter, words *i18n.Strings, lang k
 			r.lessons[ch.Lessons[i].ID] = &ch.Lessons[i]
 		}
 	}
+	students = answered(students)
 	steps := byStep(students)
 	return Report{words.ReportTitle, []Table{r.class(students), r.predictions(steps), r.trouble(steps)}}
+}
+
+// answered returns the students with the answers that their records lack. A record has an answer only when its step is passed, so a
+// student who is stuck in the step gets it from the others.
+func answered(students []Student) []Student {
+	answers := func(attempts []state.Attempt, into map[[2]string]string) map[[2]string]string {
+		for _, a := range attempts {
+			if a.Answer != "" {
+				into[[2]string{a.Lesson, a.Step}] = a.Answer
+			}
+		}
+		return into
+	}
+	class := map[[2]string]string{}
+	for _, st := range students {
+		answers(st.Attempts, class)
+	}
+	students = slices.Clone(students)
+	for i, st := range students {
+		own := answers(st.Attempts, map[[2]string]string{})
+		students[i].Attempts = slices.Clone(st.Attempts)
+		for j, a := range slices.Backward(st.Attempts) {
+			if step := [2]string{a.Lesson, a.Step}; a.Guess != "" && own[step] == "" {
+				own[step], students[i].Attempts[j].Answer = class[step], class[step]
+			}
+		}
+	}
+	return students
 }
 
 // TableNames lists the names of a report's tables, in their order.
@@ -66,17 +95,16 @@ func (r maker) class(students []Student) Table {
 		r.ReportLesson, r.ReportStep,
 	}}
 	for _, st := range students {
-		s, last, at := state.Sum(st.Attempts), "", &taken{}
+		s, last, latest := state.Sum(st.Attempts), "", state.Attempt{}
 		if n := len(st.Attempts); n > 0 {
-			a := st.Attempts[n-1]
-			at.lesson, at.step = a.Lesson, a.Step
-			if !a.At.IsZero() {
-				last = a.At.Local().Format("2006-01-02 15:04")
-			}
+			latest = st.Attempts[n-1]
+		}
+		if !latest.At.IsZero() {
+			last = latest.At.Local().Format("2006-01-02 15:04")
 		}
 		t.Rows = append(t.Rows, []string{
 			st.Name, strconv.Itoa(s.Passed), fmt.Sprintf(r.ReportOf, s.Right, s.Predicted), strconv.Itoa(s.Failed), strconv.Itoa(s.Hints),
-			strconv.Itoa(s.Solved), strconv.Itoa(s.Points), strconv.Itoa(int(s.Took.Minutes())), last, at.lesson, r.place(at),
+			strconv.Itoa(s.Solved), strconv.Itoa(s.Points), strconv.Itoa(int(s.Took.Minutes())), last, latest.Lesson, r.place(latest),
 		})
 	}
 	return t
@@ -182,13 +210,20 @@ func (r maker) find(s *taken) *kit.Step {
 	return nil
 }
 
-// place says which of its lesson's steps a step is.
-func (r maker) place(s *taken) string {
-	if r.find(s) == nil {
-		return s.step
+// place says how far into its lesson an attempt is.
+func (r maker) place(a state.Attempt) string {
+	var steps []kit.Step
+	if ex := r.lessons[a.Lesson]; ex != nil {
+		steps = ex.Steps
 	}
-	steps := r.lessons[s.lesson].Steps
-	return fmt.Sprintf(r.ReportOf, 1+slices.IndexFunc(steps, func(st kit.Step) bool { return st.Name == s.step }), len(steps))
+	switch n := 1 + slices.IndexFunc(steps, func(st kit.Step) bool { return st.Name == a.Step }); {
+	case n == 0:
+		return a.Step
+	case n == len(steps) && a.Passed:
+		return r.ReportDone
+	default:
+		return fmt.Sprintf(r.ReportOf, n, len(steps))
+	}
 }
 
 // text returns a text of a step's lesson without placeholders and Markdown's marks.

@@ -157,9 +157,19 @@ func TestStudentsWhoPassedNothing(t *testing.T) {
 	if err := New(students, chapters(), i18n.For(kit.En), kit.En).Only("class").Write(&b, "csv"); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"\ufeffstudent,", ",c/copy,1 of 1\nbo,0,0 of 0,0,0,0,0,0,,,\ncem,0,0 of 0,0,0,0,0,0,,c/copy,\n"} {
+	for _, want := range []string{"\ufeffstudent,", ",c/copy,finished\nbo,0,0 of 0,0,0,0,0,0,,,\ncem,0,0 of 0,0,0,0,0,0,,c/copy,\n"} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("want %q in\n%s", want, b.String())
 		}
+	}
+}
+
+func TestPredictionsOfStuckStudentsCount(t *testing.T) {
+	r := New([]Student{
+		{"stuck", []state.Attempt{{Lesson: "c/copy", Step: "write", Guess: "master"}}},
+		{"done", []state.Attempt{{Lesson: "c/copy", Step: "write", Guess: "both", Answer: "both", Passed: true}}},
+	}, chapters(), i18n.For(kit.En), kit.En)
+	if wrong := r.Tables[1].Rows; r.Tables[0].Rows[0][2] != "0 of 1" || len(wrong) != 1 || wrong[0][0] != "1 of 2" {
+		t.Error(r.Tables)
 	}
 }

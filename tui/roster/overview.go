@@ -114,7 +114,8 @@ func (r *Roster) row(name string, s *student, lang kit.Lang, w *i18n.Strings) Ro
 		row.Detail += " · " + fmt.Sprintf(w.CheckMissing, missing)
 	}
 	if s.status.NoLab != nil {
-		row.Detail = widget.Visible(w.Error(s.status.NoLab))
+		parts := strings.Split(strings.ReplaceAll(w.Error(s.status.NoLab), "：", ": "), ": ")
+		row.Detail = widget.Visible(parts[len(parts)-1]) // only the cause fits on a line
 	}
 	return row
 }

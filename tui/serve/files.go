@@ -128,8 +128,8 @@ func parseBlock(lines []string) (Key, error) {
 	}
 	k, err := labelled(key, comment)
 	if err != nil || unnamed.MatchString(comment) {
-		return k, say.Errorf(`this key from PuTTYgen is fine, but its comment %q names no student. Change that line to Comment: "anna"`,
-			`这个 PuTTYgen 公钥可以使用，但注释 %q 不是学生的名字。请把那一行改成 Comment: "anna"`, comment)
+		return k, say.Errorf(`this key from PuTTYgen is fine, but its comment %q names no student. Change the Comment line below it to Comment: "anna"`,
+			`这个 PuTTYgen 公钥可以使用，但注释 %q 不是学生的名字。请把下面的 Comment 行改成 Comment: "anna"`, comment)
 	}
 	return k, nil
 }

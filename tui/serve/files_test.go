@@ -8,7 +8,7 @@ import (
 )
 
 func TestPasswordsAsPeopleSaveThem(t *testing.T) {
-	for _, file := range []string{"testdata/password-with-bom.txt", "testdata/password-utf16-powershell.txt", write(t, "redis2026\r\n\xc3\xdc\xc2\xeb")} {
+	for _, file := range []string{"testdata/saved/password-with-bom.txt", "testdata/saved/password-utf16-powershell.txt", write(t, "redis2026\r\n\xc3\xdc\xc2\xeb")} {
 		if word, err := ReadPassword(file); word != "redis2026" {
 			t.Errorf("%s: %q, %v", file, word, err)
 		}
@@ -23,7 +23,7 @@ func TestPasswordsAsPeopleSaveThem(t *testing.T) {
 func TestKeysAsPeopleSaveThem(t *testing.T) {
 	const body = "AAAAC3NzaC1lZDI1NTE5AAAAIJSGSwPXWB7NzJmqCFkgBO55VA6JME3IpL80lPwpD8NM"
 	saved := func(name string) string {
-		data, err := os.ReadFile("testdata/" + name)
+		data, err := os.ReadFile("testdata/saved/" + name)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -35,7 +35,7 @@ func TestKeysAsPeopleSaveThem(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{saved("authorized_keys-with-bom.txt"), "[lina zhangwei wangfang]"},
 		{saved("authorized_keys-two-students-one-name"), "2 keys have the name administrator (Administrator@LAPTOP-1, Administrator@LAPTOP-2)"},
-		{saved("puttygen-public-key.txt"), "names no student. Change that line"},
+		{saved("puttygen-public-key.txt"), "names no student. Change the Comment line"},
 		{putty("eddsa-key-20261221"), "names no student"},
 		{putty("Lina") + putty("lina") + "ssh-ed25519 " + body + " bo", "[lina bo]"},
 		{"# \xd1\xa7\xc9\xfa\nssh-ed25519\u00a0" + body + "\u3000CAMPUS\\lina@PC", "[lina]"},

@@ -2,6 +2,7 @@ package serve
 
 import (
 	"crypto/subtle"
+	"fmt"
 	"net"
 	"slices"
 	"strings"
@@ -54,6 +55,7 @@ const (
 type attempts struct {
 	user            string
 	passwords, keys int
+	otherKey        string // the student of a key that was offered under another name
 }
 
 // authenticate makes a server check passwords and keys, and report whom it rejects.
@@ -70,10 +72,19 @@ func (c *Class) authenticate(s *ssh.Server) error {
 	}
 	if c.cfg.Login.Password != "" {
 		s.PasswordHandler = c.checkPassword
+		s.BannerHandler = func(ctx ssh.Context) string { // otherwise ssh would only call the right password wrong
+			if student, _ := StudentName(ctx.User()); c.names.hasKey(student) {
+				return fmt.Sprintf(c.cfg.Words.ClassNeedsKey+"\n", student)
+			}
+			return ""
+		}
 	}
 	if len(c.cfg.Login.Keys) > 0 || c.cfg.Login.Password == "" { // without any way to log in, the library would admit everybody
 		s.PublicKeyHandler = func(ctx ssh.Context, key ssh.PublicKey) bool {
 			callerOf(ctx).keys++
+			if i := slices.IndexFunc(c.cfg.Login.Keys, func(k Key) bool { return ssh.KeysEqual(k.key, key) }); i >= 0 {
+				callerOf(ctx).otherKey = c.cfg.Login.Keys[i].Student
+			}
 			return c.names.keyOf(ctx.User(), key) != nil
 		}
 	}
@@ -92,6 +103,9 @@ func (c *Class) checkPassword(ctx ssh.Context, password string) bool {
 	case subtle.ConstantTimeCompare(plain(password), plain(c.cfg.Login.Password)) != 1:
 		c.reject(ctx.User(), caller, say.Textf("wrong password", "密码错误"))
 	default:
+		if caller.otherKey != "" {
+			c.warn(say.Textf("%s used the password, but offered the key of %s", "%s 用密码登录，但提供过 %s 的密钥", student, caller.otherKey))
+		}
 		return true
 	}
 	return false
@@ -104,6 +118,8 @@ func (c *Class) gaveUp(caller *caller) {
 	switch {
 	case caller.user == "" || caller.passwords > 0:
 		return
+	case caller.otherKey != "" && caller.otherKey != student:
+		why = say.Textf("this key has the name %s", "这个密钥对应的名字是 %s", caller.otherKey)
 	case c.names.hasKey(student) && caller.keys > 0:
 		why = say.Textf("wrong key", "密钥不对")
 	case c.names.hasKey(student):

@@ -15,8 +15,10 @@ import (
 
 	"github.com/charmbracelet/ssh"
 
+	"redislab/exercises/kit"
 	"redislab/lab/say"
 	"redislab/lab/textfile"
+	"redislab/tui/i18n"
 	"redislab/tui/state"
 )
 
@@ -161,23 +163,28 @@ func (c *Class) identify(v *visit) string {
 
 // ask asks a visitor which of the students of the same name they are. It returns "" for somebody new.
 func (c *Class) ask(v *visit) (string, error) {
-	w := c.cfg.Words
 	c.mu.Lock()
 	known, next := c.namesakes(v)
 	known = known[:min(len(known), 9)] // the others log in under their numbered names
-	lines := []string{fmt.Sprintf(w.AskWho, v.name), ""}
-	for i, name := range known {
-		choice := w.AskSame
-		if c.visits[name] > 0 {
-			choice = w.AskSameOnline
-		}
-		lines = append(lines, fmt.Sprintf("  %d  "+choice, i+1, name))
-	}
+	// In English too, because the student has not been able to choose a language yet.
+	texts := slices.Compact([]string{c.question(c.cfg.Words, v.name, known, next), c.question(i18n.For(kit.En), v.name, known, next)})
 	c.mu.Unlock()
-	lines = append(lines, fmt.Sprintf("  n  "+w.AskOther, next), "", w.AskKey, "")
-	key, err := v.choose(strings.Join(lines, "\n"), "123456789"[:len(known)]+"nN")
+	key, err := v.choose(strings.Join(texts, "\n"), "123456789"[:len(known)]+"nN")
 	if err != nil || key > '9' {
 		return "", err
 	}
 	return known[key-'1'], nil
+}
+
+// question returns the text for ask. The caller holds mu.
+func (c *Class) question(w *i18n.Strings, name string, known []string, next string) string {
+	lines := []string{fmt.Sprintf(w.AskWho, name), ""}
+	for i, student := range known {
+		choice := w.AskSame
+		if c.visits[student] > 0 {
+			choice = w.AskSameOnline
+		}
+		lines = append(lines, fmt.Sprintf("  %d  "+choice, i+1, student))
+	}
+	return strings.Join(append(lines, fmt.Sprintf("  n  "+w.AskOther, next), "", w.AskKey, ""), "\n")
 }

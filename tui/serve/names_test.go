@@ -137,7 +137,7 @@ func TestManyKeysBeforeThePassword(t *testing.T) {
 }
 
 func TestRejectedLoginsHaveReasons(t *testing.T) {
-	_, key := newKey(t, "bo")
+	own, key := newKey(t, "bo")
 	other, _ := newKey(t, "bo")
 	for _, c := range []struct {
 		password, user string
@@ -148,6 +148,7 @@ func TestRejectedLoginsHaveReasons(t *testing.T) {
 		{password, "bo", gossh.Password(password), "needs its key"},
 		{password, "anna", gossh.PublicKeys(other), "no password was typed"},
 		{"", "bo", gossh.PublicKeys(other), "wrong key"},
+		{"", "bob", gossh.PublicKeys(own), "this key has the name bo"},
 		{"", "bo", gossh.Password("x"), "offered no key"},
 		{"", "anna", gossh.PublicKeys(other), "no key has this name"},
 	} {

@@ -69,7 +69,9 @@ func (c *Class) admit(v *visit) (s *seat, err error) {
 	if errors.Is(err, io.EOF) {
 		return nil, refusal{"", say.Textf("the name is in use, and the student didn't say who they are", "名字已有人使用，学生没有确认身份")}
 	}
+	moved := false
 	s, err = c.seat(v, terminal.Term, func() string {
+		_, moved = c.cameFrom[same]
 		_, next := c.namesakes(v) // again, because somebody else may have answered first
 		return cmp.Or(same, next)
 	})
@@ -78,7 +80,7 @@ func (c *Class) admit(v *visit) (s *seat, err error) {
 	case same == "":
 		c.warn(say.Textf("Another %s, from %v, is now called %s", "又有一位 %s（%v），改名为 %s", v.name, v.from, s.name))
 		c.cfg.Roster.Message(s.name, fmt.Sprintf(w.AskRenamed, s.name))
-	default:
+	case moved:
 		c.warn(say.Textf("%s continues on another terminal, from %v", "%s 换了一个终端继续（%v）", s.name, v.from))
 	}
 	return s, err

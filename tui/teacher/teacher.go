@@ -1,6 +1,6 @@
 // Package teacher is the teacher's screen: who is where and who is stuck, a student's screen, the class's predictions, messages and the pause.
 //
-//	m := teacher.New(teacher.Config{Roster: r, Theme: theme, Lang: kit.En, Places: 40, Welcome: welcome, Memory: budget.Used, Dismiss: class.Dismiss})
+//	m := teacher.New(teacher.Config{Roster: r, Theme: theme, Lang: kit.En, Places: 40, …})
 //	_, err := tea.NewProgram(m, tea.WithAltScreen()).Run()
 package teacher
 
@@ -23,13 +23,15 @@ import (
 
 // Config is what the screen shows and steers.
 type Config struct {
-	Roster  *roster.Roster
-	Theme   *widget.Theme
-	Lang    kit.Lang
-	Places  int
-	Welcome func(kit.Lang) []string    // how students log in
-	Memory  func() (used, total int64) // of all labs
-	Dismiss func(student string)       // ends a student's program; must not block
+	Roster     *roster.Roster
+	Theme      *widget.Theme
+	Lang       kit.Lang
+	Places     int
+	Welcome    func(kit.Lang) []string // how the class is set up, shown while it is empty
+	Invitation func(kit.Lang) []string // how students log in
+	MemoryOf   func(student string) int64
+	Memory     func() (used, total int64) // of all labs
+	Dismiss    func(student string)       // ends a student's program; must not block
 }
 
 // form is what the screen shows.
@@ -40,7 +42,7 @@ const (
 	screen
 	chart
 	logins
-	welcome
+	invitation
 	help
 )
 
@@ -131,7 +133,7 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 		m.class.Paused = !m.class.Paused
 		m.cfg.Roster.Pause(m.class.Paused)
 	case "b", "r", "i", "?":
-		if f := map[string]form{"b": chart, "r": logins, "i": welcome, "?": help}[key]; f != m.form {
+		if f := map[string]form{"b": chart, "r": logins, "i": invitation, "?": help}[key]; f != m.form {
 			m.show(f)
 		} else {
 			m.show(students)

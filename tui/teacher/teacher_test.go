@@ -21,7 +21,7 @@ import (
 
 func newScreen(r *roster.Roster) *Model {
 	return New(Config{
-		Roster: r, Theme: golden.Theme(), Lang: kit.En, Places: 40,
+		Roster: r, Theme: golden.Theme(), Lang: kit.En, Places: 40, MemoryOf: func(string) int64 { return 6 << 20 },
 		Welcome: func(kit.Lang) []string { return []string{"ssh NAME@here"} }, Memory: func() (int64, int64) { return 180 << 20, 4 << 30 },
 	})
 }

@@ -83,7 +83,7 @@ func (m *Model) hints(scrolls bool) (hints []key.Binding) {
 	case m.question != nil:
 		return []key.Binding{h("y", s.Yes), h("n", s.No)}
 	case m.form == students && len(m.class.Rows) == 0:
-		return []key.Binding{h("q", s.TeachEnd), pause, h("L", s.Language), h("?", s.Help)}
+		return []key.Binding{h("i", s.TeachWelcome), pause, h("q", s.TeachEnd), h("L", s.Language), h("?", s.Help)}
 	case m.form == students:
 		return []key.Binding{
 			h("enter", s.TeachScreen), h("m", s.TeachMessage), h("a", s.TeachAll), pause, h("b", s.TeachChart),
@@ -114,7 +114,9 @@ func (m *Model) body() []string {
 		return m.prose("", s.TeachHelp)
 	case m.form == logins:
 		return m.prose("", cmp.Or(strings.Join(m.class.News, "\n"), s.TeachNoNews))
-	case m.form == welcome || len(m.class.Rows) == 0:
+	case m.form == invitation:
+		return append([]string{""}, m.prose(m.cfg.Invitation(m.common.Lang)...)...)
+	case len(m.class.Rows) == 0:
 		return slices.Concat([]string{""}, m.prose(m.cfg.Welcome(m.common.Lang)...), m.news())
 	}
 	return m.students()
@@ -189,7 +191,7 @@ func (m *Model) news() (lines []string) {
 func (m *Model) students() []string {
 	s, t, rows, at := m.common.S, m.common.Theme, m.class.Rows, m.cursor()
 	chosen := rows[at]
-	about := fmt.Sprintf("%d/%d · %s · %s · %s", at+1, len(rows), chosen.Name, chosen.From, chosen.Lesson)
+	about := fmt.Sprintf("%d/%d · %s · %s · %d MB · %s", at+1, len(rows), chosen.Name, chosen.From, m.cfg.MemoryOf(chosen.Name)>>20, chosen.Lesson)
 	below := append([]string{m.rule(about), " " + widget.Cut(chosen.Detail, m.common.Width-1)}, m.news()...)
 
 	table := [][]string{{s.ReportStudent, s.ReportLesson, s.ReportStep, s.TeachTries, s.TeachWaiting, s.TeachLink, ""}}
