@@ -12,18 +12,37 @@ import (
 	"redislab/node/recording"
 )
 
+// calmTimeout is a node timeout at which a busy machine causes no failover.
+const calmTimeout = "10000"
+
+// killMaster kills a master and waits until its replica has taken over. Only the other masters are impatient meanwhile: together they can
+// declare the dead one failed, but not each other.
+func killMaster(master, replica *member, masters []*member) {
+	setTimeout := func(ms string) {
+		for _, m := range masters {
+			if m != master {
+				m.do("config", "set", "cluster-node-timeout", ms)
+			}
+		}
+	}
+	master.end()
+	setTimeout("500")
+	replica.awaitRole(nil)
+	setTimeout(calmTimeout)
+}
+
 // Three real nodes and three of ours form one cluster, in which each master has a replica of the other kind. A client writes and reads
 // while masters are killed and come back, hand over, and give slots to each other.
 func TestMixedCluster(t *testing.T) {
 	t.Parallel()
-	members := startMembers(t, "rororo")
+	calm := []string{"--cluster-node-timeout", calmTimeout}
+	members := startMembers(t, "rororo", calm...)
 	form(t, members)
 	client := startTraffic(t, members)
 	for place := range 3 { // a real master with our replica, the reverse, and the first combination again
 		master, replica := members[place], members[place+3]
-		master.end()
-		replica.awaitRole(nil)
-		master.start()
+		killMaster(master, replica, members[:3])
+		master.start(calm...)
 		master.awaitRole(replica)
 		awaitHealth(t, members)
 		client.settle()
@@ -42,7 +61,7 @@ func TestMixedCluster(t *testing.T) {
 	for _, replica := range members[3:] {
 		replica.end()
 		client.unharmed("the end of a replica")
-		replica.start()
+		replica.start(calm...)
 	}
 	awaitHealth(t, members)
 	client.stop()
@@ -71,7 +90,7 @@ func TestClusterTool(t *testing.T) {
 			t.Skipf("%s is not on PATH: install Debian's redis-tools", program)
 		}
 	}
-	members := startMembers(t, "oooooooo")
+	members := startMembers(t, "oooooooo", "--cluster-node-timeout", calmTimeout)
 	six, extra := members[:6], members[6:]
 	addr := six[0].addr()
 	create := []string{"create", "--cluster-replicas", "1", "--cluster-yes"}
@@ -100,7 +119,7 @@ func TestClusterTool(t *testing.T) {
 	}
 	awaitHealth(t, six)
 	clusterTool(t, six[5].addr()+": PONG", "call", addr, "ping")
-	clusterTool(t, "6 OK, 0 ERR", "set-timeout", addr, "1000")
+	clusterTool(t, "6 OK, 0 ERR", "set-timeout", addr, "20000")
 	client.unharmed("redis-cli --cluster")
 
 	folder := t.TempDir()
