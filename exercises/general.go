@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
 )
 
 // General fills in the placeholders of a lesson's text without a run, for reports on many learners. A node's address becomes its name, and a
@@ -20,7 +19,7 @@ func General(ex kit.Exercise, text string) string {
 		if kind == "val" {
 			value = "X"
 			if directive := timeouts[name]; directive != "" {
-				value = timeout(ex.Topology(), directive)
+				value = timeout(ex, directive)
 			}
 		}
 		text = strings.ReplaceAll(text, "{"+kind+":"+name+"}", value)
@@ -28,8 +27,12 @@ func General(ex kit.Exercise, text string) string {
 	return text
 }
 
-// timeout returns the last value that a topology gives to a directive in milliseconds, or the directive's name if it gives none.
-func timeout(t lab.Topology, directive string) string {
+// timeout returns the last value that a lesson gives to a directive in milliseconds, or the directive's name if it gives none.
+func timeout(ex kit.Exercise, directive string) string {
+	t := ex.Topology()
+	if ex.Short != nil { // as learners get it
+		t = ex.Short(t)
+	}
 	value := directive
 	for _, n := range t.Nodes {
 		all := n.Directives

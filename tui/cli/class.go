@@ -52,9 +52,6 @@ const longScripts = 2
 // prepare reads the teacher's files, so that mistakes show now and not when the first student logs in.
 func prepare(f classFlags) (c *classroom, err error) {
 	c = &classroom{classFlags: f, budget: inproc.NewBudget(int64(f.totalMemory) << 20), turns: make(chan struct{}, longScripts)}
-	if c.login, err = f.readLogin(); err != nil {
-		return nil, err
-	}
 	if c.plan, err = f.readPlan(); err != nil {
 		return nil, usage(err)
 	}
@@ -64,6 +61,9 @@ func prepare(f classFlags) (c *classroom, err error) {
 		return nil, err
 	}
 	c.lang = string(lang)
+	if c.login, err = f.readLogin(); err != nil {
+		return nil, errors.New(i18n.For(lang).Error(err)) // the plan may have chosen the language
+	}
 	all, err := c.chapters()
 	if err != nil {
 		return nil, err

@@ -17,7 +17,7 @@ func TestReportForSpreadsheets(t *testing.T) {
 	}
 	for file, wants := range map[string][]string{
 		"class.csv":             {`"=""0023010102""",5,1（共 5）,`, "record-saved-in-notepad,5,5（共 5）,"},
-		"class-predictions.csv": {"down-after-milliseconds（"},
+		"class-predictions.csv": {"down-after-milliseconds（3s）"},
 		"class-steps.csv":       nil,
 	} {
 		data, err := os.ReadFile(filepath.Join(dir, file))
