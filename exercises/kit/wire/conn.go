@@ -3,9 +3,11 @@ package wire
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"strings"
+	"syscall"
 	"time"
 
 	"redislab/lab/say"
@@ -78,7 +80,8 @@ func (c *Conn) Send(args ...string) error {
 
 // Do sends a command and reads its reply. An error reply is a Value, not an error.
 func (c *Conn) Do(args ...string) (resp.Value, error) {
-	if err := c.Send(args...); err != nil {
+	// A server that refuses a client says why and hangs up, perhaps before the command is sent.
+	if err := c.Send(args...); err != nil && !errors.Is(err, syscall.EPIPE) && !errors.Is(err, syscall.ECONNRESET) {
 		return resp.Value{}, err
 	}
 	return c.Read()
