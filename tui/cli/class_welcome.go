@@ -56,7 +56,7 @@ func (c *classroom) welcome(lang kit.Lang) (lines []string) {
 			}
 			ids = append(ids, ex.ID)
 		}
-		add(w.ClassPlan, len(ids), widget.Cut(strings.Join(ids, ", "), 200))
+		add(w.ClassPlan, len(ids), widget.Cut(strings.Join(ids, ", "), 280))
 	}
 	if c.webAt != nil {
 		add(w.ClassWeb, c.webPasswordFile)
