@@ -3,8 +3,9 @@
 #   docker stack deploy --resolve-image never -c docker/stack-sentinel.yml redislab-sentinel
 #   docker run -it --rm --network redislab-sentinel_default redis:7.0 redis-cli -h sentinel-1 -p 26379 sentinel get-master-addr-by-name mymaster
 #
-# All of them know each other by name. The first start writes the configuration files, a failover changes them, and the next
-# start reads them: who was master last is so again.
+# The data nodes are known by their names. The sentinels know each other by address, because a name leads to a task only when it is
+# healthy, and a sentinel is healthy only when it knows the others. The first start writes the configuration files, a failover changes
+# them, and the next start reads them. So the last master stays master.
 version: "3.8"
 
 x-service: &service
@@ -32,14 +33,14 @@ services:
     <<: *service
     hostname: "sentinel-{{.Task.Slot}}"
     command: [sentinel.conf, --sentinel]
-    healthcheck: {test: [CMD, /redislab-node, --health, sentinel.conf, --sentinel], interval: 1s}
+    healthcheck: {test: [CMD, /redislab-node, --ready, --replicas, "2", --sentinels, "3"], interval: 1s, start_period: 5m}
     environment:
       REDISLAB_CONF: |
         sentinel resolve-hostnames yes
         sentinel announce-hostnames yes
-        sentinel announce-ip sentinel-{{.Task.Slot}}
         sentinel monitor mymaster node-1 6379 2
         sentinel down-after-milliseconds mymaster 5000
+        sentinel failover-timeout mymaster 10000
 
 networks:
   default: {attachable: true}

@@ -46,7 +46,7 @@ services:
     environment: *environment
     command: [--keep-cluster, "1", "shard-1-1:6379", "shard-2-1:6379", "shard-3-1:6379", "shard-1-2:6379", "shard-2-2:6379", "shard-3-2:6379"]
     volumes: [{type: tmpfs, target: /data}] # it keeps nothing
-    healthcheck: {disable: true}
+    healthcheck: {test: [CMD, /redislab-node, --ready], interval: 1s, start_period: 5m} # healthy once a master may die
 
 networks:
   default: {attachable: true}

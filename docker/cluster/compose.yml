@@ -1,10 +1,14 @@
 # Three masters, 10.77.3.11 to .13, share the slots; .14 to .16 are their replicas: redis-cli -c -h 10.77.3.11 set k v
-# REDISLAB_NET=10.99.3 takes other addresses. The service "create" makes the cluster at the first start, and ends when it is
-# ready; later it finds the cluster there.
+# The service "create" makes the cluster at the first start, and ends when it is ready; later it finds the cluster there.
+# Wait until all nodes are healthy before you kill a master: until then, its replica may not get the votes.
+#
+# "build path … does not exist" or "pull access denied" means that the image is missing: run `make image` at the top of the repository.
+# "Pool overlaps" means that the subnet is taken: put REDISLAB_NET=10.99.3 into .env here. `docker/up cluster` does both for you.
 x-node: &node
   image: redislab-node
   build: {context: ../../bin, dockerfile: ../docker/Dockerfile, target: node}
   command: [--cluster-enabled, "yes", --cluster-node-timeout, "5000", --repl-diskless-sync-delay, "0"]
+  healthcheck: {test: [CMD, /redislab-node, --ready, --replicas, "1"], interval: 2s}
 
 services:
   node-1:

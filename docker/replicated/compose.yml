@@ -1,8 +1,11 @@
 # A master, 10.77.1.11, and a replica, 10.77.1.12: redis-cli -h 10.77.1.12 info replication
-# REDISLAB_NET=10.99.1 takes other addresses.
+#
+# "build path … does not exist" or "pull access denied" means that the image is missing: run `make image` at the top of the repository.
+# "Pool overlaps" means that the subnet is taken: put REDISLAB_NET=10.99.1 into .env here. `docker/up replicated` does both for you.
 x-node: &node
   image: redislab-node
   build: {context: ../../bin, dockerfile: ../docker/Dockerfile, target: node}
+  healthcheck: {test: [CMD, /redislab-node, --ready, --replicas, "1"], interval: 2s}
 
 services:
   node-1:

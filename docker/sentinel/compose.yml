@@ -3,16 +3,21 @@
 #   redis-cli -h 10.77.2.21 -p 26379 sentinel get-master-addr-by-name mymaster
 #   docker-compose kill node-1
 #
-# REDISLAB_NET=10.99.2 takes other addresses. The first start writes the configuration files, a failover changes them, and
-# the next start reads them: who was master last is so again.
+# Wait until all are healthy before you kill the master: until then, the sentinels may know no replica to promote.
+# The first start writes the configuration files, a failover changes them, and the next start reads them. So the last master stays master.
+#
+# "build path … does not exist" or "pull access denied" means that the image is missing: run `make image` at the top of the repository.
+# "Pool overlaps" means that the subnet is taken: put REDISLAB_NET=10.99.2 into .env here. `docker/up sentinel` does both for you.
 x-node: &node
   image: redislab-node
   build: {context: ../../bin, dockerfile: ../docker/Dockerfile, target: node}
   command: [redis.conf]
+  healthcheck: {test: [CMD, /redislab-node, --ready, --replicas, "2", --sentinels, "3"], interval: 2s}
 
 x-replica: &replica
   <<: *node
   environment:
+    REDISLAB_NET: ${REDISLAB_NET:-10.77.2}
     REDISLAB_CONF: |
       replicaof ${REDISLAB_NET:-10.77.2}.11 6379
       repl-diskless-sync-delay 0
@@ -20,16 +25,19 @@ x-replica: &replica
 x-sentinel: &sentinel
   <<: *node
   command: [sentinel.conf, --sentinel]
-  healthcheck: {test: [CMD, /redislab-node, --health, sentinel.conf, --sentinel]}
+  depends_on: [node-1, node-2, node-3] # a sentinel asks for the replicas at its start, and then only every 10 seconds
   environment:
+    REDISLAB_NET: ${REDISLAB_NET:-10.77.2}
     REDISLAB_CONF: |
       sentinel monitor mymaster ${REDISLAB_NET:-10.77.2}.11 6379 2
       sentinel down-after-milliseconds mymaster 5000
+      # An election without a winner is repeated after twice this time. The default is 3 minutes.
+      sentinel failover-timeout mymaster 10000
 
 services:
   node-1:
     <<: *node
-    environment: {REDISLAB_CONF: repl-diskless-sync-delay 0}
+    environment: {REDISLAB_NET: "${REDISLAB_NET:-10.77.2}", REDISLAB_CONF: repl-diskless-sync-delay 0}
     networks: {lab: {ipv4_address: "${REDISLAB_NET:-10.77.2}.11"}}
     volumes: ["node-1:/data"]
   node-2:

@@ -1,4 +1,7 @@
 # One server: redis-cli -p 6379, or the port in REDISLAB_PORT. From other containers of its network: node-1:6379.
+#
+# "build path … does not exist" or "pull access denied" means that the image is missing: run `make image` at the top of the repository.
+# `docker/up single` does that for you.
 services:
   node-1:
     image: redislab-node

@@ -28,12 +28,14 @@ func createCluster(args, environment []string, keep bool) int {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	p, err := planned(args, environment)
+	if err == nil && keep {
+		startNote{Keeper: true}.note()
+		_ = p.create(ctx) // it tries more often than keep, which says what is missing
+		p.keep(ctx)
+		return 0
+	}
 	if err == nil {
 		err = p.create(ctx)
-		if keep {
-			p.keep(ctx)
-			return 0
-		}
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "creating the cluster:", err)
@@ -106,7 +108,11 @@ func (p plan) keep(ctx context.Context) {
 	var said string
 	for {
 		say := ready
-		if err := p.round(); err != nil {
+		err := p.round()
+		if err == nil {
+			err = noteReady()
+		}
+		if err != nil {
 			say = "The cluster is not ready: " + err.Error()
 		}
 		if say != said {
@@ -148,7 +154,25 @@ func (p plan) round() error {
 	if missing == nil {
 		missing = forget(nodes)
 	}
+	if missing == nil {
+		missing = inSync(nodes)
+	}
 	return missing
+}
+
+// inSync returns an error unless all replicas have their data, and all nodes know whose replicas they are.
+func inSync(nodes []*member) error {
+	for _, n := range nodes {
+		if err := (expected{}).of(n.client); err != nil {
+			return fmt.Errorf("%s: %w", n.addr, err)
+		}
+		for _, o := range nodes {
+			if n.known[o.self.id].master != o.self.master {
+				return fmt.Errorf("%s does not know the role of %s yet", n.addr, o.addr)
+			}
+		}
+	}
+	return nil
 }
 
 // member is a node that answers, with what it says.

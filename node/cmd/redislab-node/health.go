@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
 	"crypto/tls"
 	"errors"
@@ -20,15 +21,64 @@ import (
 // healthPatience is how long a healthy server may take to answer.
 const healthPatience = 3 * time.Second
 
-// health asks the server that was started with the same arguments for a PONG, and returns the exit status. A server that is still loading
-// its data is not healthy yet; a replica without its master is.
-func health(set *config.Set) int {
-	err := ping(set)
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
+// health asks the server for a PONG, and returns the exit status. A server that is still loading its data is not healthy yet; a replica
+// without its master is.
+//
+// With ready, the server must also have been ready for a failover once since its start. It need not stay so, if its start is noted: a swarm ends
+// containers that turn unhealthy, and would end all replicas and sentinels when their master dies.
+func health(args []string, ready bool) int {
+	if err := checkHealth(args, ready); err != nil {
+		return fail(err)
 	}
 	return 0
+}
+
+func checkHealth(args []string, ready bool) (err error) {
+	var want expected
+	if ready {
+		if want, args, err = cutExpected(args); err != nil {
+			return err
+		}
+	}
+	var last startNote
+	if len(args) == 0 { // arguments may mean another server
+		last, _ = noted()
+	}
+	ready = ready && !last.wasReady
+	if last.Keeper {
+		if ready {
+			return errors.New("the cluster is not ready: the keeper's log says why")
+		}
+		return nil
+	}
+	set, err := localServer(args)
+	if err != nil {
+		return err
+	}
+	if !ready {
+		return ping(set)
+	}
+	if err := want.check(set); err != nil || len(args) > 0 {
+		return err
+	}
+	return noteReady()
+}
+
+// localServer returns the directives of the server that was started with these arguments and this environment. Without arguments, it
+// prefers the note that the server has left.
+func localServer(args []string) (*config.Set, error) {
+	if last, found := noted(); found && len(args) == 0 {
+		if err := os.Chdir(last.Dir); err != nil { // for relative paths
+			return nil, err
+		}
+		return config.Parse(last.Args, bytes.NewReader(last.Stdin), os.ReadFile)
+	}
+	args, err := withEnvironment(node.SentinelArgs(args), os.Environ())
+	if err != nil {
+		return nil, err
+	}
+	set, _, err := parse(args)
+	return set, err
 }
 
 func ping(set *config.Set) error {

@@ -9,8 +9,9 @@
 //
 // A container without a shell needs more. An environment variable sets a directive, as in REDISLAB_CONF_MAXMEMORY=100mb. REDISLAB_CONF is
 // the text of a configuration file that does not exist yet. --health checks the server that was started with the arguments after it.
-// --create-cluster makes a cluster of nodes. --keep-cluster also maintains the cluster afterwards: nodes that come back at other addresses,
-// or without their data, are found by their names and added again:
+// --ready also waits until that server could play its part in a failover. --create-cluster makes a cluster of nodes. --keep-cluster also
+// maintains the cluster afterwards: nodes that come back at other addresses, or without their data, are found by their names and
+// added again:
 //
 //	redislab-node --health --port 7000
 //	redislab-node --create-cluster 1 10.0.0.1:6379 10.0.0.2:6379 …
@@ -57,15 +58,14 @@ func run() int {
 	if len(args) > 0 && (args[0] == "--create-cluster" || args[0] == "--keep-cluster") {
 		return createCluster(args[1:], os.Environ(), args[0] == "--keep-cluster")
 	}
-	check := len(args) > 0 && args[0] == "--health"
-	if check {
-		args = args[1:]
+	if len(args) > 0 && (args[0] == "--health" || args[0] == "--ready") {
+		return health(args[1:], args[0] == "--ready")
 	}
 	moreProcessors()
 	if args = node.SentinelArgs(args); isSentinel(os.Args[0]) && !slices.Contains(args, "--sentinel") {
 		args = append(args, "--sentinel")
 	}
-	if err := writeFirstConf(args, os.Getenv(firstConf)); err != nil {
+	if err := errors.Join(writeFirstConf(args, os.Getenv(firstConf)), followSubnet(args, os.Getenv(subnet))); err != nil {
 		return fail(err)
 	}
 	args, err := withEnvironment(args, os.Environ())
@@ -77,9 +77,7 @@ func run() int {
 	if err != nil {
 		return fail(err)
 	}
-	if check {
-		return health(set)
-	}
+	startNote{Args: args, Stdin: stdin}.note()
 	if set.Bool("daemonize") && os.Getenv(daemonMark) == "" && node.Supervisor(set) == "no" {
 		if err := daemonize(set, args, stdin); err != nil {
 			return fail(err)
@@ -203,7 +201,8 @@ Sentinel mode:
 In containers:
        REDISLAB_CONF_MAXMEMORY=128mb ./redislab-node (any directive; arguments win)
        REDISLAB_CONF='replicaof 10.0.0.1 6379' ./redislab-node redis.conf (writes the file if it does not exist)
-       ./redislab-node --health --port 7777 (status 0 if the server with these arguments answers)
+       ./redislab-node --health --port 7777 (status 0 if the server with these arguments answers; in the images it needs none)
+       ./redislab-node --ready [--replicas N] [--sentinels N] (the same, but only after the server has been ready for a failover)
        ./redislab-node --create-cluster REPLICAS HOST:PORT... (masters first; an existing cluster stays as it is; REDISLAB_CONF_REQUIREPASS has the password)
        ./redislab-node --keep-cluster REPLICAS HOST:PORT... (the same, and takes in again who comes back elsewhere or empty)
 `

@@ -1,0 +1,172 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"redislab/node/config"
+	"redislab/node/resp"
+)
+
+// expected is what --ready waits for, besides what a node can find out itself: a node cannot know of others that have not started yet.
+type expected struct {
+	replicas  int // of each master
+	sentinels int // of each master, including this one
+}
+
+// cutExpected takes --replicas N and --sentinels N from the front of the arguments.
+func cutExpected(args []string) (e expected, rest []string, err error) {
+	for len(args) > 0 {
+		n := map[string]*int{"--replicas": &e.replicas, "--sentinels": &e.sentinels}[args[0]]
+		if n == nil {
+			break
+		}
+		if len(args) > 1 {
+			*n, err = strconv.Atoi(args[1])
+		}
+		if len(args) < 2 || err != nil || *n < 0 {
+			return e, nil, fmt.Errorf("%s needs a number, as in --ready --replicas 2 --sentinels 3", args[0])
+		}
+		args = args[2:]
+	}
+	return e, args, nil
+}
+
+// check returns what a server still lacks to play its part in a failover.
+func (e expected) check(set *config.Set) error {
+	c, err := login(set, localAddress(set))
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	return e.of(c)
+}
+
+func (e expected) of(c *client) error {
+	reply, err := c.do("INFO")
+	if err != nil {
+		return err
+	}
+	info := infoFields(reply.Text)
+	switch {
+	case info["sentinel_tilt"] == "1":
+		return errors.New("the sentinel is in tilt mode")
+	case info["redis_mode"] == "sentinel":
+		return e.ofSentinel(c)
+	case info["loading"] == "1":
+		return errors.New("the server is loading its data")
+	case info["role"] == "slave" && info["master_link_status"] != "up":
+		return fmt.Errorf("the replica is not in sync with its master %s:%s", info["master_host"], info["master_port"])
+	}
+	if online := strings.Count(reply.Text, ",state=online,"); info["role"] == "master" && online < e.replicas {
+		return fmt.Errorf("the master has %d of %d replicas", online, e.replicas)
+	}
+	if info["redis_mode"] == "cluster" {
+		return e.ofCluster(c)
+	}
+	return nil
+}
+
+// infoFields returns the fields of a reply to INFO or CLUSTER INFO.
+func infoFields(text string) map[string]string {
+	fields := map[string]string{}
+	for line := range strings.Lines(text) {
+		name, value, _ := strings.Cut(strings.TrimSpace(line), ":")
+		fields[name] = value
+	}
+	return fields
+}
+
+// ofCluster checks that a node knows the replicas of all masters. A master does not vote for a node that it doesn't know as a replica.
+func (e expected) ofCluster(c *client) error {
+	state, err1 := c.do("CLUSTER", "INFO")
+	nodes, err2 := c.do("CLUSTER", "NODES")
+	if err := errors.Join(err1, err2); err != nil {
+		return err
+	}
+	if infoFields(state.Text)["cluster_state"] != "ok" {
+		return errors.New("the cluster's state is not ok")
+	}
+	var masters []entry
+	replicas := map[string]int{}
+	for line := range strings.Lines(nodes.Text) {
+		if f := strings.Fields(line); len(f) >= 8 {
+			n := readEntry(f, 0)
+			if replicas[n.master]++; n.slots {
+				masters = append(masters, n)
+			}
+		}
+	}
+	for _, m := range masters {
+		if replicas[m.id] < e.replicas {
+			return fmt.Errorf("the node knows %d of %d replicas of the master %s", replicas[m.id], e.replicas, m.addr)
+		}
+	}
+	return nil
+}
+
+func (e expected) ofSentinel(c *client) error {
+	masters, err := instances(c, "MASTERS")
+	if err == nil && len(masters) == 0 {
+		err = errors.New("the sentinel monitors no master")
+	}
+	for _, m := range masters {
+		if err := e.watches(c, m); err != nil {
+			return fmt.Errorf("%s: %w", m["name"], err)
+		}
+	}
+	return err
+}
+
+// watches checks that a sentinel could replace a master. A replica or sentinel that is down counts as known, but not as usable.
+func (e expected) watches(c *client, master instance) error {
+	replicas, err1 := instances(c, "REPLICAS", master["name"])
+	sentinels, err2 := instances(c, "SENTINELS", master["name"])
+	switch err := errors.Join(err1, err2); {
+	case err != nil:
+		return err
+	case !master.usable():
+		return fmt.Errorf("the master does not answer (%s)", master["flags"])
+	case len(replicas) < max(e.replicas, 1):
+		return fmt.Errorf("the sentinel knows %d of %d replicas", len(replicas), max(e.replicas, 1))
+	case len(sentinels)+1 < e.sentinels:
+		return fmt.Errorf("the sentinel knows %d of %d sentinels", len(sentinels)+1, e.sentinels)
+	case !slices.ContainsFunc(replicas, instance.usable):
+		return errors.New("no replica is in sync")
+	}
+	for _, other := range slices.Concat(replicas, sentinels) {
+		if !other.usable() && !other.has("s_down") {
+			return fmt.Errorf("%s:%s is not connected or not in sync", other["ip"], other["port"])
+		}
+	}
+	_, err := c.do("SENTINEL", "CKQUORUM", master["name"])
+	return err
+}
+
+// instance is what a sentinel says about a master, a replica or another sentinel.
+type instance map[string]string
+
+func (i instance) has(flag string) bool { return slices.Contains(strings.Split(i["flags"], ","), flag) }
+
+func (i instance) usable() bool {
+	return !i.has("s_down") && !i.has("disconnected") && i["runid"] != "" && i["master-link-status"] != "err"
+}
+
+// instances sends a SENTINEL command that returns a list.
+func instances(c *client, words ...string) (all []instance, err error) {
+	var reply resp.Value
+	if reply, err = c.do(append([]string{"SENTINEL"}, words...)...); err != nil {
+		return nil, err
+	}
+	for _, fields := range reply.Items {
+		one := instance{}
+		for pair := range slices.Chunk(fields.Strings(), 2) {
+			one[pair[0]] = pair[len(pair)-1]
+		}
+		all = append(all, one)
+	}
+	return all, nil
+}

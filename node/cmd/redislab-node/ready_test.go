@@ -1,0 +1,172 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"redislab/node"
+)
+
+// serving starts a node in this process, and returns it with a function that says what it lacks.
+func serving(t *testing.T, args ...string) (*node.Node, func(expected) error) {
+	t.Helper()
+	args = append(args, "--bind", "127.0.0.1", "--port", freePort(t), "--dir", t.TempDir())
+	n, err := node.Start(t.Context(), node.Config{Logger: slog.New(slog.DiscardHandler), Args: args})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = n.Stop(context.Background()) })
+	return n, func(e expected) error {
+		c, err := dial(n.Addr().String())
+		if err != nil {
+			return err
+		}
+		defer c.Close()
+		return e.of(c)
+	}
+}
+
+// until waits for a check to return an error with the text, or none if the text is "<nil>".
+func until(t *testing.T, want string, check func() error) {
+	t.Helper()
+	pace := time.NewTicker(10 * time.Millisecond)
+	defer pace.Stop()
+	for deadline := time.Now().Add(patience); ; <-pace.C {
+		got := fmt.Sprint(check())
+		if strings.Contains(got, want) {
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestReadySentinels(t *testing.T) {
+	t.Parallel()
+	master, masterLacks := serving(t, "--repl-diskless-sync-delay", "0")
+	host, port, _ := net.SplitHostPort(master.Addr().String())
+	sentinel := func() func(expected) error {
+		file := filepath.Join(t.TempDir(), "sentinel.conf")
+		if err := os.WriteFile(file, []byte("sentinel monitor m "+host+" "+port+" 2\n"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		_, lacks := serving(t, file, "--sentinel")
+		return lacks
+	}
+	until(t, "the master has 0 of 1 replicas", func() error { return masterLacks(expected{replicas: 1}) })
+	_, orphanLacks := serving(t, "--replicaof", host, freePort(t))
+	until(t, "not in sync with its master", func() error { return orphanLacks(expected{}) })
+	early := sentinel()
+	until(t, "knows 0 of 1 replicas", func() error { return early(expected{}) })
+
+	_, replicaLacks := serving(t, "--replicaof", host, port)
+	until(t, "<nil>", func() error { return replicaLacks(expected{replicas: 1}) })
+	until(t, "<nil>", func() error { return masterLacks(expected{replicas: 1}) })
+	late := sentinel()
+	until(t, "<nil>", func() error { return late(expected{replicas: 1, sentinels: 2}) })
+	until(t, "knows 1 of 2 replicas", func() error { return late(expected{replicas: 2}) })
+	until(t, "knows 2 of 3 sentinels", func() error { return late(expected{sentinels: 3}) })
+}
+
+func TestReadyCluster(t *testing.T) {
+	t.Parallel()
+	var addrs []string
+	var lacks []func(expected) error
+	for range 2 {
+		n, check := serving(t, "--cluster-enabled", "yes", "--cluster-port", freePort(t), "--repl-diskless-sync-delay", "0")
+		addrs, lacks = append(addrs, n.Addr().String()), append(lacks, check)
+	}
+	until(t, "state is not ok", func() error { return lacks[0](expected{}) })
+	if err := (plan{addrs, 1, dial}).create(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if err := lacks[1](expected{replicas: 1}); err != nil {
+		t.Errorf("the replica of a cluster that was just made: %v", err)
+	}
+	until(t, "knows 1 of 2 replicas", func() error { return lacks[1](expected{replicas: 2}) })
+}
+
+// Checks without arguments must find a server that has its port and password from anywhere. A server that was ready stays so until its
+// next start.
+func TestChecksFindTheServer(t *testing.T) {
+	t.Parallel()
+	master, _ := serving(t, "--repl-diskless-sync-delay", "0")
+	host, masterPort, _ := net.SplitHostPort(master.Addr().String())
+	dir, port, note := t.TempDir(), freePort(t), startedFile+"="+filepath.Join(t.TempDir(), "started")
+	if err := os.WriteFile(filepath.Join(dir, "redis.conf"), []byte("requirepass \"a b\"\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	start := func() (kill func()) {
+		server, _ := command(t, dir, "redis.conf", "--port", port, "--replicaof", host, masterPort)
+		server.Env = append(server.Env, note, "REDISLAB_CONF_BIND=127.0.0.1")
+		if err := server.Start(); err != nil {
+			t.Fatal(err)
+		}
+		kill = func() { _ = server.Process.Kill(); _ = server.Wait() }
+		t.Cleanup(kill)
+		awaitLogin(t, port, "a b")
+		return kill
+	}
+	check := func(args ...string) func() error {
+		return func() error {
+			cmd, out := command(t, t.TempDir(), args...)
+			cmd.Env = append(cmd.Env, note)
+			if err := cmd.Run(); err != nil {
+				return fmt.Errorf("%w: %s", err, out)
+			}
+			return nil
+		}
+	}
+	kill := start()
+	until(t, "<nil>", check("--health"))
+	until(t, "<nil>", check("--ready", "--replicas", "1"))
+	until(t, "--replicas needs a number", check("--ready", "--replicas"))
+	if err := master.Stop(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	until(t, "not in sync", check("--ready", "--port", port, "--requirepass", "a b"))
+	until(t, "<nil>", check("--ready"))
+	kill()
+	until(t, "refused", check("--ready"))
+	start()
+	until(t, "not in sync", check("--ready"))
+	until(t, "<nil>", check("--health"))
+}
+
+func TestFollowSubnet(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "sentinel.conf")
+	conf := func(ours string) string {
+		return strings.ReplaceAll(`sentinel monitor mymaster N.12 6379 2
+sentinel known-replica mymaster N.11 6379
+sentinel known-sentinel mymaster N.22 26379 abc
+replicaof N.12 6379
+sentinel monitor other 192.0.2.7 6379 2
+masterauth 10.77.2.1
+`, "N", ours)
+	}
+	if err := os.WriteFile(file, []byte(conf("10.77.2")), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	for _, now := range []string{"10.99.2", "10.99.2", "172.30.200", "10.77.2"} {
+		err := followSubnet([]string{file, "--sentinel"}, now)
+		if got, _ := os.ReadFile(file); string(got) != conf(now) || err != nil {
+			t.Fatalf("in %s: %v\n%s", now, err, got)
+		}
+	}
+	const elsewhere = "replicaof 192.0.2.7 6379\n"
+	if err := os.WriteFile(file, []byte(elsewhere), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	err := followSubnet([]string{file}, "10.99.2")
+	if got, _ := os.ReadFile(file); string(got) != elsewhere || err != nil {
+		t.Errorf("a master outside of the subnet: %q, %v", got, err)
+	}
+}
