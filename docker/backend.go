@@ -5,9 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net"
 	"os/exec"
-	"path"
 	"runtime"
+	"slices"
+
+	"github.com/moby/moby/client"
 
 	"redislab/lab"
 	"redislab/lab/proc"
@@ -16,76 +19,147 @@ import (
 // Backend runs the nodes of a lab in containers. Everything in the lab works as with other backends.
 type Backend struct {
 	*proc.Backend
-	pod *pod
+	pod   *pod
+	shell bool
 }
 
 // Node returns a backend of our own nodes.
-func Node(ctx context.Context) (*Backend, error) {
-	program, err := findProgram(ctx, nodeProgram)
-	if err != nil {
-		return nil, err
-	}
-	there := "/" + path.Base(nodeProgram)
-	return open(ctx, "docker-node", false, there, files{there: program})
-}
+func Node(ctx context.Context) (*Backend, error) { return open(ctx, settings{}) }
 
 // Redis returns a backend of the real redis-server. It takes the program from PATH, with the libraries that it loads.
-func Redis(ctx context.Context) (*Backend, error) {
-	program, err := exec.LookPath("redis-server")
-	if err != nil {
-		return nil, fmt.Errorf("real Redis in containers needs redis-server on PATH, to make an image of it (Debian: apt install redis-server): %w", err)
-	}
-	const there = "/redis-server"
-	f, err := withLibraries(ctx, program, there)
-	if err != nil {
-		return nil, err
-	}
-	return open(ctx, "docker-redis", true, there, f)
-}
+func Redis(ctx context.Context) (*Backend, error) { return open(ctx, settings{real: true}) }
 
-func open(ctx context.Context, name string, real bool, program string, f files) (*Backend, error) {
-	relay, err := findProgram(ctx, relayProgram)
-	if err != nil {
-		return nil, err
-	}
-	f["/"+path.Base(relayProgram)] = relay
-	if hasShell() { // for scripts that sentinels call
-		shell, err := withLibraries(ctx, "/bin/sh", "/bin/sh")
-		if err != nil {
-			return nil, err
-		}
-		maps.Copy(f, shell)
-	}
+func open(ctx context.Context, s settings) (*Backend, error) {
 	engine, err := openEngine(ctx)
 	if err != nil {
 		return nil, err
 	}
-	image, err := "", sweep(ctx, engine)
-	if err == nil {
-		image, err = buildImage(ctx, engine, f)
+	p := newPod(engine, s)
+	b := &Backend{pod: p}
+	if err = sweep(ctx, engine); err == nil {
+		err = b.makeImages(ctx, s)
+	}
+	if err == nil && s.network != nil { // the nodes' addresses depend on the relay's
+		_, err = p.toRelay(ctx)
 	}
 	if err != nil {
-		return nil, errors.Join(err, engine.Close())
+		return nil, errors.Join(err, p.Close())
 	}
-	p := &pod{engine: engine, image: image, program: program}
-	return &Backend{proc.On(p, name, real), p}, nil
+	if p.program == nodePath {
+		b.Backend = proc.On(p, "docker-node", false)
+	} else {
+		b.Backend = proc.On(p, "docker-redis", true)
+	}
+	return b, nil
 }
 
-// hasShell reports whether this machine has a shell that runs in containers.
-func hasShell() bool { return runtime.GOOS == "linux" && lab.HasShell() }
+// makeImages gives the pod its images, and the server's name in them.
+func (b *Backend) makeImages(ctx context.Context, s settings) error {
+	p := b.pod
+	version, err := p.engine.ServerVersion(ctx, client.ServerVersionOptions{})
+	if err != nil {
+		return fmt.Errorf("asking for the engine's processor: %w", err)
+	}
+	relay, err := findProgram(ctx, relayProgram, version.Arch)
+	if err != nil {
+		return err
+	}
+	f := files{relayPath: relay}
+	if s.image != "" {
+		return p.useImage(ctx, s.image, f)
+	}
+	alike := runtime.GOOS == "linux" && version.Arch == runtime.GOARCH // programs of this machine run in containers
+	if p.program, err = f.addServer(ctx, s.real, alike, version.Arch); err != nil {
+		return err
+	}
+	if alike && lab.HasShell() { // only scripts that sentinels call need it, so a machine without ldd does without
+		shell, err := withLibraries(ctx, "/bin/sh", "/bin/sh")
+		b.shell = err == nil
+		maps.Copy(f, shell)
+	}
+	p.image, err = buildImage(ctx, p.engine, scratch, f)
+	p.helperImage = p.image
+	return err
+}
+
+// addServer adds our server or the real one to the files, and returns its path there.
+func (f files) addServer(ctx context.Context, real, alike bool, arch string) (there string, err error) {
+	if !real {
+		f[nodePath], err = findProgram(ctx, nodeProgram, arch)
+		return nodePath, err
+	}
+	if !alike {
+		return "", errors.New(`this machine's redis-server cannot run in the engine's containers: name an image instead, as in docker.Image("redis:7.0")`)
+	}
+	program, err := exec.LookPath("redis-server")
+	if err != nil {
+		return "", fmt.Errorf("real Redis in containers needs redis-server on PATH, to make an image of it (Debian: apt install redis-server): %w", err)
+	}
+	there = "/redis-server"
+	all, err := withLibraries(ctx, program, there)
+	maps.Copy(f, all)
+	return there, err
+}
+
+// useImage has the nodes run in the user's image, to which it adds the relay. Helpers get an image without the user's ports and volumes.
+func (p *pod) useImage(ctx context.Context, name string, relay files) error {
+	base, err := findImage(ctx, p.engine, name)
+	if err != nil {
+		return err
+	}
+	p.program = "redis-server,valkey-server"
+	if base.Config != nil && slices.Equal(base.Config.Entrypoint, []string{nodePath}) {
+		p.program = nodePath
+	}
+	if p.image, err = buildImage(ctx, p.engine, base.ID, relay); err != nil {
+		return err
+	}
+	p.helperImage, err = buildImage(ctx, p.engine, scratch, relay)
+	return err
+}
 
 // Capabilities implements lab.Backend.
 func (b *Backend) Capabilities() lab.Capabilities {
 	c := b.Backend.Capabilities()
-	c.Shell = hasShell()
+	c.Shell = b.shell
 	return c
 }
 
+// Place implements lab.Backend. In a Docker network, a node's address is that of the relay there.
+func (b *Backend) Place(ctx context.Context, s lab.NodeSpec) (lab.Place, error) {
+	p, err := b.Backend.Place(ctx, s)
+	if n := b.pod.outer; err == nil && n != nil {
+		p.Addr, p.Bus, p.Announce = n.public(p.Addr), n.public(p.Bus), n.ip
+		err = b.pod.addAlias(ctx, s, p.Addr)
+	}
+	return p, err
+}
+
+// Launch implements lab.Backend.
+func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance, error) {
+	spec.Addr, spec.Bus = b.pod.outer.local(spec.Addr), b.pod.outer.local(spec.Bus)
+	return b.Backend.Launch(ctx, spec)
+}
+
+// Dial implements lab.Backend.
+func (b *Backend) Dial(ctx context.Context, from, addr string) (net.Conn, error) {
+	local := b.pod.outer.local(addr)
+	c, err := b.Backend.Dial(ctx, from, local)
+	if err != nil || local == addr {
+		return c, err
+	}
+	return dialledAs(c, addr), nil
+}
+
+// CopyFiles implements lab.FileCopier.
+func (b *Backend) CopyFiles() { b.pod.disk.sync() }
+
 // NetworkMode returns the network mode with which another container joins the nodes' network. There, the nodes have the same addresses as
-// on this machine. Use it in the HostConfig of your container, or for docker run --network.
+// on this machine. Use it in the HostConfig of your container, or for docker run --network. Such a container cannot publish ports: see
+// [WithNetwork] for that.
 func (b *Backend) NetworkMode(ctx context.Context) (string, error) {
 	if _, err := b.pod.toRelay(ctx); err != nil {
 		return "", err
 	}
-	return b.pod.network(), nil
+	return b.pod.shared(), nil
 }

@@ -21,6 +21,14 @@ func ourNodes(t testing.TB) lab.Backend {
 	return b
 }
 
+func copyingNodes(t testing.TB) lab.Backend {
+	b, err := docker.Copying(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return b
+}
+
 // needRedis skips the test if this machine has no real Redis to put into an image.
 func needRedis(t *testing.T) {
 	t.Helper()
@@ -45,16 +53,33 @@ func turn() (n int, everything bool) {
 	return n, text == "all"
 }
 
-// TestConformance runs the suite for all backends, a twentieth of it in each turn.
+// TestConformance runs the suite for all backends, a twentieth of it in each turn, with the lab's folder mounted or copied.
 func TestConformance(t *testing.T) {
 	needEngine(t)
-	s := labtest.Subject{New: ourNodes, OneIn: 20}
-	if n, everything := turn(); everything {
-		s.OneIn = 0
-	} else {
-		s.Turn = n
+	n, everything := turn()
+	conforms := func(open func(testing.TB) lab.Backend) func(*testing.T) {
+		s := labtest.Subject{New: open, OneIn: 20, Turn: n / 2}
+		if everything {
+			s.OneIn = 0
+		}
+		return func(t *testing.T) { labtest.Run(t, s) }
 	}
-	labtest.Run(t, s)
+	inTurns(t, []subtest{{"mounted", conforms(ourNodes)}, {"copied", conforms(copyingNodes)}})
+}
+
+type subtest struct {
+	name string
+	run  func(*testing.T)
+}
+
+// inTurns runs one of the subtests in each turn.
+func inTurns(t *testing.T, all []subtest) {
+	n, everything := turn()
+	for i, s := range all {
+		if everything || i == n%len(all) {
+			t.Run(s.name, s.run)
+		}
+	}
 }
 
 // TestLessons runs lessons in containers: one in each turn, alternating between our nodes and real Redis.

@@ -19,7 +19,11 @@ const traced = "REDISLAB_DOCKER_TRACED"
 // libraries take the machine's gateway for the engine, and dial a stranger.
 func TestDialsOnlyThisMachine(t *testing.T) {
 	if os.Getenv(traced) != "" {
+		before := os.Getenv("TESTCONTAINERS_HOST_OVERRIDE")
 		useContainers(t)
+		if now := os.Getenv("TESTCONTAINERS_HOST_OVERRIDE"); now != before {
+			t.Errorf("TESTCONTAINERS_HOST_OVERRIDE is %q now, also for other modules", now)
+		}
 		return
 	}
 	needEngine(t)

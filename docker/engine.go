@@ -5,9 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
+	"github.com/containerd/errdefs"
+	"github.com/magiconair/properties"
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 )
@@ -22,7 +27,7 @@ const (
 	slowPatience   = 2 * time.Minute
 )
 
-// openEngine connects to the Docker engine.
+// openEngine connects to the Docker engine that testcontainers-go chooses.
 func openEngine(ctx context.Context) (c *testcontainers.DockerClient, err error) {
 	ctx, cancel := context.WithTimeout(ctx, slowPatience)
 	defer cancel()
@@ -42,8 +47,8 @@ func openEngine(ctx context.Context) (c *testcontainers.DockerClient, err error)
 
 // Environment variables with settings of testcontainers-go, which reads them when it is first used.
 const (
-	noReaper   = "TESTCONTAINERS_RYUK_DISABLED"
-	engineHost = "TESTCONTAINERS_HOST_OVERRIDE"
+	noReaper     = "TESTCONTAINERS_RYUK_DISABLED"
+	mirrorPrefix = "TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX"
 )
 
 // reaperImage returns the name of the reaper's image, which testcontainers-go chooses.
@@ -51,31 +56,80 @@ func reaperImage() string {
 	return testcontainers.ReaperDefaultImage //lint:ignore SA1019 there is no other way to know it
 }
 
-// settle chooses settings that the user has not chosen.
+// settle turns the reaper off if its image is missing and the user has not chosen. The reaper removes what a killed program has left, but
+// our containers end with their lab in any case.
 //
-// If the reaper's image is missing, settle turns the reaper off. The reaper removes what a killed program has left, but our containers
-// end with their lab in any case.
-//
-// If the engine runs on this machine, settle has it dialled on loopback. Otherwise testcontainers-go might take the machine's gateway for
-// the engine.
+// testcontainers-go reads its settings once, when it looks for the engine. So settle has to find the engine without it.
 func settle(ctx context.Context) error {
-	c, err := client.New(client.FromEnv)
+	chosen := userSettings()
+	c, err := findEngine(ctx, chosen)
 	if err != nil {
 		return err
 	}
 	defer c.Close()
-	alive, cancel := context.WithTimeout(ctx, enginePatience)
-	defer cancel()
-	if _, err := c.Ping(alive, client.PingOptions{}); err != nil {
-		return err
+	_, inEnvironment := os.LookupEnv(noReaper)
+	if _, inFile := chosen.Get("ryuk.disabled"); inEnvironment || inFile {
+		return nil
 	}
-	if _, chosen := os.LookupEnv(noReaper); !chosen {
-		if _, err := c.ImageInspect(ctx, reaperImage()); err != nil {
-			os.Setenv(noReaper, "true")
-		}
-	}
-	if _, chosen := os.LookupEnv(engineHost); !chosen && strings.HasPrefix(c.DaemonHost(), "unix://") {
-		os.Setenv(engineHost, "127.0.0.1")
+	if _, err := c.ImageInspect(ctx, mirrored(reaperImage(), chosen)); errdefs.IsNotFound(err) {
+		return os.Setenv(noReaper, "true")
 	}
 	return nil
+}
+
+// userSettings returns what is in ~/.testcontainers.properties. As for testcontainers-go, a file that cannot be read is empty.
+func userSettings() *properties.Properties {
+	if home, err := os.UserHomeDir(); err == nil {
+		if p, err := properties.LoadFile(filepath.Join(home, ".testcontainers.properties"), properties.UTF8); err == nil {
+			return p
+		}
+	}
+	return properties.NewProperties()
+}
+
+// findEngine returns a client of the first engine that answers.
+func findEngine(ctx context.Context, chosen *properties.Properties) (*client.Client, error) {
+	var errs []error
+	for _, host := range engineHosts(chosen) {
+		opts := []client.Opt{client.FromEnv, client.WithHost(host)}
+		if dir := chosen.GetString("docker.cert.path", ""); chosen.GetInt("docker.tls.verify", 0) == 1 {
+			opts = append(opts, client.WithTLSClientConfig(filepath.Join(dir, "ca.pem"), filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")))
+		}
+		c, err := client.New(opts...)
+		if err == nil {
+			alive, cancel := context.WithTimeout(ctx, enginePatience)
+			_, err = c.Ping(alive, client.PingOptions{})
+			if cancel(); err == nil {
+				return c, nil
+			}
+			c.Close()
+		}
+		errs = append(errs, fmt.Errorf("%s: %w", host, err))
+	}
+	return nil, errors.Join(append(errs, errors.New("start Docker, or set DOCKER_HOST to its address"))...)
+}
+
+// engineHosts returns where an engine may be, in the order in which testcontainers-go looks.
+func engineHosts(chosen *properties.Properties) []string {
+	hosts := []string{chosen.GetString("tc.host", ""), os.Getenv(client.EnvOverrideHost), client.DefaultDockerHost, chosen.GetString("docker.host", "")}
+	home, _ := os.UserHomeDir()
+	for _, dir := range []string{os.Getenv("XDG_RUNTIME_DIR"), home + "/.docker/run", home + "/.docker/desktop", "/run/user/" + strconv.Itoa(os.Getuid())} {
+		if _, err := os.Stat(dir + "/docker.sock"); err == nil && dir != "" {
+			hosts = append(hosts, "unix://"+dir+"/docker.sock")
+		}
+	}
+	return slices.DeleteFunc(hosts, func(host string) bool { return host == "" })
+}
+
+// mirrored returns the name under which an image of Docker Hub is pulled from the user's mirror, if there is one.
+func mirrored(image string, chosen *properties.Properties) string {
+	prefix := os.Getenv(mirrorPrefix)
+	if prefix == "" {
+		prefix = chosen.GetString("hub.image.name.prefix", "")
+	}
+	first, _, nested := strings.Cut(image, "/")
+	if prefix == "" || nested && (strings.ContainsAny(first, ".:") || first == "localhost") {
+		return image
+	}
+	return strings.TrimSuffix(prefix, "/") + "/" + image
 }

@@ -13,27 +13,37 @@ import (
 	"os"
 	"slices"
 
+	"github.com/containerd/errdefs"
+	"github.com/moby/moby/api/pkg/authconfig"
 	"github.com/moby/moby/client"
+	"github.com/testcontainers/testcontainers-go"
 )
 
 // imageName is the name of the images that labs make. The tag of an image is derived from its contents.
 const imageName = "redislab-lab"
 
+// nowhere is a registry that cannot exist. The lab's images have a second name in it, since testcontainers-go looks for an image without
+// a registry only in the user's mirror.
+const nowhere = "redislab.invalid/"
+
+// scratch is the empty image.
+const scratch = "scratch"
+
 // files is the whole contents of an image: by path in the image, the path of the file on this machine.
 type files map[string]string
 
-// buildImage makes an image of the files, unless it already exists, and returns its name.
-func buildImage(ctx context.Context, c client.APIClient, f files) (string, error) {
-	archive, err := f.archive()
+// buildImage makes an image of the files on top of base, unless it already exists, and returns its name. base is scratch or an image's ID.
+func buildImage(ctx context.Context, c client.APIClient, base string, f files) (string, error) {
+	archive, err := f.archive(base)
 	if err != nil {
 		return "", fmt.Errorf("packing an image: %w", err)
 	}
 	name := fmt.Sprintf("%s:%x", imageName, sha256.Sum256(archive))[:len(imageName)+13]
-	if _, err := c.ImageInspect(ctx, name); err == nil {
-		return name, nil
+	if _, err := c.ImageInspect(ctx, nowhere+name); err == nil {
+		return nowhere + name, nil
 	}
 	built, err := c.ImageBuild(ctx, bytes.NewReader(archive), client.ImageBuildOptions{
-		Tags: []string{name}, Remove: true, ForceRemove: true, Labels: map[string]string{imageName: "true"},
+		Tags: []string{name, nowhere + name}, Remove: true, ForceRemove: true, Labels: map[string]string{imageName: "true"},
 	})
 	if err != nil {
 		return "", fmt.Errorf("building an image: %w", err)
@@ -45,10 +55,34 @@ func buildImage(ctx context.Context, c client.APIClient, f files) (string, error
 	// Remove unused images that are older than a day: their programs have probably changed. Whoever needs one makes it again.
 	old := make(client.Filters).Add("label", imageName).Add("until", "24h").Add("dangling", "false")
 	_, _ = c.ImagePrune(ctx, client.ImagePruneOptions{Filters: old})
-	return name, nil
+	return nowhere + name, nil
 }
 
-// buildErrors reads the engine's messages about a build and returns the first error among them.
+// findImage returns an image that the user has named. If the engine has none of that name, findImage pulls it, from the user's mirror if
+// there is one.
+func findImage(ctx context.Context, c client.APIClient, name string) (client.ImageInspectResult, error) {
+	source := mirrored(name, userSettings())
+	for _, local := range []string{name, source} {
+		if found, err := c.ImageInspect(ctx, local); !errdefs.IsNotFound(err) {
+			return found, err
+		}
+	}
+	var options client.ImagePullOptions
+	if _, login, err := testcontainers.DockerImageAuth(ctx, source); err == nil { // most images need no login
+		options.RegistryAuth, _ = authconfig.Encode(login)
+	}
+	pull, err := c.ImagePull(ctx, source, options)
+	if err == nil {
+		defer pull.Close()
+		err = buildErrors(pull)
+	}
+	if err != nil {
+		return client.ImageInspectResult{}, fmt.Errorf("the engine has no image %s, and cannot pull %s: %w", name, source, err)
+	}
+	return c.ImageInspect(ctx, source)
+}
+
+// buildErrors reads the engine's messages about a build or a pull, and returns the first error among them.
 func buildErrors(r io.Reader) error {
 	for d := json.NewDecoder(r); ; {
 		var line struct{ Error string }
@@ -64,7 +98,7 @@ func buildErrors(r io.Reader) error {
 }
 
 // archive returns the build's context as a tar file. The same files give the same bytes.
-func (f files) archive() ([]byte, error) {
+func (f files) archive(base string) ([]byte, error) {
 	var out bytes.Buffer
 	w := tar.NewWriter(&out)
 	add := func(name string, mode int64, data []byte) error {
@@ -74,7 +108,7 @@ func (f files) archive() ([]byte, error) {
 		_, err := w.Write(data)
 		return err
 	}
-	if err := add("Dockerfile", 0o644, []byte("FROM scratch\nCOPY root/ /\n")); err != nil {
+	if err := add("Dockerfile", 0o644, []byte("FROM "+base+"\nCOPY root/ /\n")); err != nil {
 		return nil, err
 	}
 	for _, there := range slices.Sorted(maps.Keys(f)) {

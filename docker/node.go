@@ -14,15 +14,16 @@ import (
 // node is the container of a node. It lives only as long as its program, since the data is in the lab's folder.
 type node struct {
 	engine client.APIClient
+	handle *testcontainers.DockerContainer
 	id     string
 	pid    int
 	ended  chan struct{}
 	err    error // set before ended is closed
 }
 
-// startNode starts a container and watches for its end in the background.
-func startNode(ctx context.Context, engine client.APIClient, c *testcontainers.DockerContainer) (*node, error) {
-	n := &node{engine: engine, id: c.GetContainerID(), ended: make(chan struct{})}
+// startNode starts a container and watches for its end in the background. It calls last before it reports the end.
+func startNode(ctx context.Context, engine client.APIClient, c *testcontainers.DockerContainer, last func()) (*node, error) {
+	n := &node{engine: engine, handle: c, id: c.GetContainerID(), ended: make(chan struct{})}
 	life, stop := context.WithCancel(context.Background())
 	end := engine.ContainerWait(life, n.id, client.ContainerWaitOptions{Condition: container.WaitConditionNextExit})
 	if err := c.Start(ctx); err != nil {
@@ -31,6 +32,7 @@ func startNode(ctx context.Context, engine client.APIClient, c *testcontainers.D
 	}
 	go func() {
 		defer close(n.ended)
+		defer last()
 		defer stop()
 		select {
 		case r := <-end.Result:

@@ -6,18 +6,15 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"os"
-	"path"
-	"path/filepath"
-	"strconv"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/moby/moby/api/types/container"
-	"github.com/moby/moby/api/types/network"
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 	"github.com/testcontainers/testcontainers-go/log"
+	"github.com/testcontainers/testcontainers-go/wait"
 
 	"redislab/docker/relay"
 	"redislab/lab"
@@ -25,97 +22,107 @@ import (
 	"redislab/lab/proc"
 )
 
-// pod is the containers of one lab: one for each node, and a relay. They share a network, in which each node has a loopback address of
-// its own, as with child processes. They also share the relay's PID namespace, so that the kernel ends all of them with the relay, which
-// ends with this process.
+// pod is the containers of one lab: one for each node, a relay, and sometimes other helpers. The nodes share the relay's network, in which
+// each has a loopback address of its own, as with child processes. All share the relay's PID namespace, so that the kernel ends them with
+// the relay, which ends with this process.
 type pod struct {
-	engine  *testcontainers.DockerClient
-	image   string
-	program string // its path in the image
+	engine             *testcontainers.DockerClient
+	image, helperImage string
+	program            string        // the server in the image, as the relay's exec takes it
+	outer              *outerNetwork // nil without WithNetwork
+	disk               disk
 
 	starting sync.Mutex // held while the relay is started, by the first caller that needs it
 	relay    *testcontainers.DockerContainer
+	tunnel   *relay.Tunnel
 	way      *relay.Way
+
+	mu    sync.Mutex
+	made  []string         // the IDs of all containers
+	nodes map[string]*node // the latest container of each node
 }
 
-// relayPort is the relay's port in its container.
-const relayPort = 7
-
-// toRelay returns the way into the containers' network. The first call starts the relay.
-func (p *pod) toRelay(ctx context.Context) (*relay.Way, error) {
-	p.starting.Lock()
-	defer p.starting.Unlock()
-	if p.way != nil {
-		return p.way, nil
+func newPod(engine *testcontainers.DockerClient, s settings) *pod {
+	p := &pod{engine: engine, nodes: map[string]*node{}}
+	p.disk.alwaysCopy = s.copyFiles
+	if s.network != nil {
+		p.outer = &outerNetwork{name: s.network.Name, prefix: s.aliasPrefix, aliases: map[string]*testcontainers.DockerContainer{}}
 	}
-	port := network.MustParsePort(strconv.Itoa(relayPort) + "/tcp")
-	c, err := p.run(ctx, []string{"serve", ":" + strconv.Itoa(relayPort)},
-		testcontainers.WithExposedPorts(port.String()),
-		testcontainers.WithHostConfigModifier(func(h *container.HostConfig) {
-			h.AutoRemove = true
-			h.PortBindings = network.PortMap{port: {{HostIP: netip.AddrFrom4([4]byte{127, 0, 0, 1})}}}
-		}))
-	if err != nil {
-		return nil, fmt.Errorf("starting the relay: %w", err)
-	}
-	p.relay = c
-	published, err := c.MappedPort(ctx, port.String())
-	if err == nil {
-		p.way, err = relay.Connect(ctx, net.JoinHostPort("127.0.0.1", strconv.Itoa(int(published.Num()))))
-	}
-	if err != nil {
-		p.relay = nil
-		return nil, errors.Join(fmt.Errorf("reaching the relay: %w", err), testcontainers.TerminateContainer(c))
-	}
-	return p.way, nil
+	return p
 }
 
-// network returns the network mode with which another container shares the relay's network.
-func (p *pod) network() string { return "container:" + p.relay.GetContainerID() }
+// Labels of the lab's containers, besides ownerLabel.
+const (
+	// NodeLabel is the label of a node's container that has the node's name: docker ps --filter label=redislab-lab.node=node-1
+	NodeLabel = imageName + ".node"
+	// helperLabel has the relay's command in all other containers.
+	helperLabel = imageName + ".helper"
+)
 
-// run starts a container of the lab's image with arguments for the relay program.
-func (p *pod) run(ctx context.Context, args []string, opts ...testcontainers.ContainerCustomizer) (*testcontainers.DockerContainer, error) {
+// shared returns the mode with which another container shares the relay's network or PID namespace.
+func (p *pod) shared() string { return "container:" + p.relay.GetContainerID() }
+
+// run makes a container with arguments for the relay program. It removes itself when it ends.
+func (p *pod) run(ctx context.Context, image string, args []string, opts ...testcontainers.ContainerCustomizer) (*testcontainers.DockerContainer, error) {
 	all := append([]testcontainers.ContainerCustomizer{
 		testcontainers.WithLogger(log.NewNoopLogger()),
 		testcontainers.WithLabels(map[string]string{ownerLabel: lab.Owner()}),
-		testcontainers.WithEntrypoint("/" + path.Base(relayProgram)),
+		testcontainers.WithEntrypoint(relayPath),
 		testcontainers.WithCmd(args...),
+		testcontainers.WithHostConfigModifier(func(h *container.HostConfig) { h.AutoRemove = true }),
 	}, opts...)
-	c, err := testcontainers.Run(ctx, p.image, all...)
-	if err != nil {
-		return nil, errors.Join(err, testcontainers.TerminateContainer(c))
+	c, err := testcontainers.Run(ctx, image, all...)
+	if c != nil {
+		p.mu.Lock()
+		p.made = append(p.made, c.GetContainerID())
+		p.mu.Unlock()
 	}
-	return c, nil
+	return c, err
+}
+
+// runHelper is run for a container that is not a node.
+func (p *pod) runHelper(ctx context.Context, args []string, opts ...testcontainers.ContainerCustomizer) (*testcontainers.DockerContainer, error) {
+	return p.run(ctx, p.helperImage, args, append(opts, testcontainers.WithLabels(map[string]string{helperLabel: args[0]}))...)
+}
+
+// runServer starts a helper that ends with the relay, and waits until it listens.
+func (p *pod) runServer(ctx context.Context, args []string, opts ...testcontainers.ContainerCustomizer) (*testcontainers.DockerContainer, error) {
+	return p.runHelper(ctx, args, append(opts,
+		testcontainers.WithHostConfigModifier(func(h *container.HostConfig) {
+			h.PidMode = container.PidMode(p.shared())
+			h.LogConfig.Type = "json-file" // the engine's own choice may be one that cannot be read
+		}),
+		testcontainers.WithWaitStrategyAndDeadline(slowPatience,
+			wait.ForLog(relay.Listening).WithPollInterval(10*time.Millisecond).WithStartupTimeout(slowPatience)))...)
 }
 
 // Start implements proc.Machine. It runs the node in a container, where the lab's folder has the same path as on this machine.
 func (p *pod) Start(ctx context.Context, spec lab.LaunchSpec) (proc.Program, error) {
-	if _, err := p.toRelay(ctx); err != nil {
+	if err := p.prepareDisk(ctx, spec); err != nil {
 		return nil, err
 	}
 	line := proc.CommandLine(p.program, spec)
 	args := append([]string{"exec", spec.LogFile, line[0], p.program}, line[1:]...)
-	c, err := p.run(ctx, args, testcontainers.WithNoStart(), testcontainers.WithEnv(proc.Environment(spec)),
+	c, err := p.run(ctx, p.image, args, testcontainers.WithNoStart(), testcontainers.WithEnv(proc.Environment(spec)),
+		testcontainers.WithLabels(map[string]string{NodeLabel: spec.ID}),
 		testcontainers.WithConfigModifier(func(c *container.Config) {
-			c.WorkingDir = spec.Dir
-			if uid := os.Getuid(); uid >= 0 { // so that its files belong to us
-				c.User = fmt.Sprintf("%d:%d", uid, os.Getgid())
-			}
+			c.WorkingDir, c.User = spec.Dir, p.disk.user()
+			c.Healthcheck = &container.HealthConfig{Test: []string{"NONE"}} // that of the user's image knows nothing of the lab's ports
 		}),
 		testcontainers.WithHostConfigModifier(func(h *container.HostConfig) {
-			folder := filepath.Dir(spec.Dir)
-			h.AutoRemove = true
-			h.Binds = []string{folder + ":" + folder}
-			h.NetworkMode = container.NetworkMode(p.network())
-			h.PidMode = container.PidMode(p.network())
+			h.NetworkMode, h.PidMode = container.NetworkMode(p.shared()), container.PidMode(p.shared())
+			p.disk.mount(h)
 		}))
 	if err != nil {
 		return nil, fmt.Errorf("making a container: %w", err)
 	}
-	n, err := startNode(ctx, p.engine, c)
+	n, err := startNode(ctx, p.engine, c, p.disk.sync)
 	if err != nil {
-		return nil, errors.Join(err, testcontainers.TerminateContainer(c))
+		return nil, errors.Join(err, remove(p.engine, c.GetContainerID()))
 	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.nodes[spec.ID] = n
 	return n, nil
 }
 
@@ -137,27 +144,38 @@ func (p *pod) Listen(addr string) (net.Listener, error) {
 	if err != nil {
 		return nil, err
 	}
-	return w.Listen(addr)
+	inside, err := w.Listen(addr)
+	if err != nil || p.outer == nil {
+		return inside, err
+	}
+	outside, err := w.Listen(p.outer.public(addr))
+	if err != nil {
+		return nil, errors.Join(err, inside.Close())
+	}
+	return merge(inside, outside), nil
 }
 
-// Close implements proc.Machine.
+// Close implements proc.Machine. It returns when all containers are gone, so that their network can be removed.
 func (p *pod) Close() error {
-	var err error
-	if p.way != nil { // closing it ends the relay, whose container then removes itself
-		err = errors.Join(p.way.Close(), removed(p.engine, p.relay.GetContainerID()))
+	errs := []error{p.disk.close(), p.releaseRelay()}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, id := range slices.Backward(p.made) {
+		errs = append(errs, remove(p.engine, id))
 	}
-	return errors.Join(err, p.engine.Close())
+	return errors.Join(append(errs, p.engine.Close())...)
 }
 
 // removalLimit is how long an engine may take to end, pause or remove a container. The engine writes to the disk, which others may keep
 // busy.
 const removalLimit = time.Minute
 
-// removed waits until a container that removes itself is gone.
-func removed(c client.APIClient, id string) error {
+// remove returns when a container is gone. The container may be removing itself.
+func remove(c client.APIClient, id string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), removalLimit)
 	defer cancel()
 	wait := c.ContainerWait(ctx, id, client.ContainerWaitOptions{Condition: container.WaitConditionRemoved})
+	_, refused := c.ContainerRemove(ctx, id, client.ContainerRemoveOptions{Force: true, RemoveVolumes: true})
 	select {
 	case <-wait.Result:
 		return nil
@@ -165,6 +183,6 @@ func removed(c client.APIClient, id string) error {
 		if isGone(err) {
 			return nil
 		}
-		return fmt.Errorf("waiting until container %s is removed: %w", id, err)
+		return fmt.Errorf("waiting until container %s is removed: %w", id, errors.Join(err, refused))
 	}
 }

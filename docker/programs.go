@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"os"
 	"os/exec"
 	"path"
@@ -20,10 +21,19 @@ const (
 	relayProgram = "docker/relay/redislab-relay"
 )
 
+// Where these programs are in the lab's images.
+const (
+	nodePath  = "/redislab-node"
+	relayPath = "/redislab-relay"
+)
+
 // findProgram returns the path of one of the lab's own programs. It looks next to this program and on PATH, or else has the Go compiler
 // build the program from this module. On systems other than Linux, programs for this machine don't run in containers: those that do are in the
-// folder linux next to this program.
-func findProgram(ctx context.Context, folder string) (string, error) {
+// folder linux next to this program. For an engine with another kind of processor, arch, the program is always built.
+func findProgram(ctx context.Context, folder, arch string) (string, error) {
+	if arch != runtime.GOARCH {
+		return build(ctx, folder, arch)
+	}
 	name, beside := path.Base(folder), ""
 	if self, err := os.Executable(); err == nil {
 		beside = filepath.Dir(self)
@@ -37,7 +47,7 @@ func findProgram(ctx context.Context, folder string) (string, error) {
 	if found, err := exec.LookPath(name); err == nil && runtime.GOOS == "linux" {
 		return found, nil
 	}
-	return build(ctx, folder)
+	return build(ctx, folder, arch)
 }
 
 func isFile(name string) bool {
@@ -45,16 +55,17 @@ func isFile(name string) bool {
 	return err == nil && info.Mode().IsRegular()
 }
 
-func build(ctx context.Context, folder string) (string, error) {
+func build(ctx context.Context, folder, arch string) (string, error) {
 	module := path.Dir(reflect.TypeFor[files]().PkgPath())
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		cache = os.TempDir()
 	}
-	// The compiler does nothing if the program is there and up to date.
-	out := filepath.Join(cache, "redislab", runtime.GOARCH, path.Base(folder))
+	// The compiler does nothing if the program is there and up to date. Projects with other copies of this module may be building too.
+	_, source, _, _ := runtime.Caller(0)
+	out := filepath.Join(cache, "redislab", fmt.Sprintf("%s-%08x", arch, crc32.ChecksumIEEE([]byte(source))), path.Base(folder))
 	cmd := exec.CommandContext(ctx, "go", "build", "-ldflags", "-s -w", "-o", out, path.Join(module, folder))
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux")
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch)
 	if text, err := cmd.CombinedOutput(); errors.Is(err, exec.ErrNotFound) {
 		return "", fmt.Errorf("%s is neither beside this program nor on PATH, and there is no Go compiler to make it: see make build", path.Base(folder))
 	} else if err != nil {

@@ -29,7 +29,7 @@ func TestWithReaper(t *testing.T) {
 		standIn(t)
 	}
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", "-test.count=1")
-	cmd.Env = append(os.Environ(), reaped+"=1", "TESTCONTAINERS_RYUK_DISABLED=false", "TESTCONTAINERS_SESSION_ID="+strings.ToLower(t.Name()))
+	cmd.Env = append(os.Environ(), reaped+"=1", "TESTCONTAINERS_RYUK_DISABLED=false", "TESTCONTAINERS_HOST_OVERRIDE=127.0.0.1", "TESTCONTAINERS_SESSION_ID="+strings.ToLower(t.Name()))
 	if text, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}

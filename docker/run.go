@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/url"
 	"testing"
 	"time"
@@ -13,42 +14,11 @@ import (
 	"redislab/lab"
 )
 
-// settings is what options change.
-type settings struct {
-	masters, replicas, sentinels int
-	real                         bool
-	directives, watched          []lab.Directive
-}
-
-// Option changes what is run.
-type Option func(*settings)
-
-// Masters sets how many masters share a cluster's slots. The default is 3.
-func Masters(n int) Option { return func(s *settings) { s.masters = n } }
-
-// Replicas sets how many replicas each master has. The default is 1.
-func Replicas(n int) Option { return func(s *settings) { s.replicas = n } }
-
-// Sentinels sets how many sentinels watch the master. The default is 3.
-func Sentinels(n int) Option { return func(s *settings) { s.sentinels = n } }
-
-// Set adds a directive of redis.conf for every node except sentinels.
-func Set(name, value string) Option {
-	return func(s *settings) { s.directives = append(s.directives, lab.Directive{Name: name, Value: value}) }
-}
-
-// SetWatched adds a setting with which sentinels watch the master: SetWatched("down-after-milliseconds", "1500").
-func SetWatched(name, value string) Option {
-	return func(s *settings) { s.watched = append(s.watched, lab.Directive{Name: name, Value: value}) }
-}
-
-// RealRedis runs the redis-server that is on PATH instead of our own.
-func RealRedis() Option { return func(s *settings) { s.real = true } }
-
 // Deployment is a running topology. Its Lab can kill, stop and restart nodes, break links, and find the current master.
 type Deployment struct {
 	*lab.Lab
-	backend *Backend
+	backend  *Backend
+	stopLogs func() // nil without WithLogs
 }
 
 // RunSingle runs one server.
@@ -86,34 +56,67 @@ func run(ctx context.Context, opts []Option, topology func(settings) lab.Topolog
 	for _, o := range opts {
 		o(&s)
 	}
-	open := Node
-	if s.real {
-		open = Redis
+	if s.err != nil {
+		return nil, s.err
 	}
-	b, err := open(ctx)
+	b, err := open(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	l, err := lab.Start(ctx, topology(s), b)
+	t := topology(s)
+	if n := b.pod.outer; n != nil {
+		hosts := []string{n.ip}
+		for _, spec := range t.Nodes {
+			host, _ := n.aliasOf(spec)
+			hosts = append(hosts, host)
+		}
+		s.lab = append(s.lab, lab.CertifiedAs(hosts...))
+	}
+	l, err := lab.Start(ctx, t, b, s.lab...)
 	if err != nil {
 		return nil, err
+	}
+	d := &Deployment{Lab: l, backend: b}
+	if s.logs != nil {
+		d.stopLogs = copyLogs(l, s.logs)
 	}
 	if err := l.WaitReady(ctx); err != nil {
-		return nil, errors.Join(err, l.Close())
+		return nil, errors.Join(err, d.Close())
 	}
-	return &Deployment{l, b}, nil
+	return d, nil
 }
 
 // ConnectionString returns a URL for go-redis: for redis.ParseURL, with sentinels for redis.ParseFailoverURL, and with a cluster for
 // redis.ParseClusterURL.
 func (d *Deployment) ConnectionString(context.Context) (string, error) {
+	return d.url(d.backend.pod.outer.local)
+}
+
+// NetworkConnectionString is like ConnectionString, for a client in the network of [WithNetwork]. It names the nodes by their aliases.
+func (d *Deployment) NetworkConnectionString(context.Context) (string, error) {
+	outer := d.backend.pod.outer
+	if outer == nil {
+		return "", errors.New("the deployment is in no Docker network: run it with docker.WithNetwork")
+	}
+	aliases := map[string]string{}
+	for _, n := range d.Nodes() {
+		aliases[n.Addr()] = net.JoinHostPort(outer.aliasOf(n.Spec()))
+	}
+	return d.url(func(addr string) string { return aliases[addr] })
+}
+
+// url returns a connection string. rename turns a node's address into the one that the client must dial.
+func (d *Deployment) url(rename func(addr string) string) (string, error) {
 	var addrs []string
 	query, password := url.Values{}, ""
 	switch nodes := d.Nodes(); {
 	case len(d.Sentinels()) > 0:
 		o := d.FailoverOptions(lab.ClientEnd, lab.MyMaster)
-		addrs, password = o.SentinelAddrs, o.Password
+		addrs = o.SentinelAddrs
 		query.Set("master_name", lab.MyMaster)
+		if o.Password != "" {
+			query.Set("password", o.Password) // a password before the host would be that of the sentinels
+		}
 	case nodes[0].Spec().Cluster:
 		o := d.ClusterOptions(lab.ClientEnd)
 		addrs, password = o.Addrs, o.Password
@@ -125,9 +128,12 @@ func (d *Deployment) ConnectionString(context.Context) (string, error) {
 		return "", fmt.Errorf("no node of %s runs", d.Topology().Name)
 	}
 	for _, addr := range addrs[1:] {
-		query.Add("addr", addr)
+		query.Add("addr", rename(addr))
 	}
-	u := url.URL{Scheme: "redis", Host: addrs[0], RawQuery: query.Encode()}
+	u := url.URL{Scheme: "redis", Host: rename(addrs[0]), RawQuery: query.Encode()}
+	if d.TLSConfig() != nil {
+		u.Scheme = "rediss"
+	}
 	if password != "" {
 		u.User = url.UserPassword("", password)
 	}
@@ -137,6 +143,14 @@ func (d *Deployment) ConnectionString(context.Context) (string, error) {
 // NetworkMode returns the network mode for containers that must reach the nodes. See [Backend.NetworkMode].
 func (d *Deployment) NetworkMode(ctx context.Context) (string, error) {
 	return d.backend.NetworkMode(ctx)
+}
+
+// Close is like Terminate.
+func (d *Deployment) Close() error {
+	if d.stopLogs != nil {
+		d.stopLogs()
+	}
+	return d.Lab.Close()
 }
 
 // Terminate ends and removes all containers. It may be called more than once. It takes options only to fit the interface of

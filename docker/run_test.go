@@ -30,6 +30,7 @@ func client(t *testing.T, d *docker.Deployment) redis.UniversalClient {
 			t.Fatal(err)
 		}
 		o.ClusterStateReloadInterval = time.Second // the default is a minute
+		o.TLSConfig = d.TLSConfig()
 		c = redis.NewClusterClient(o)
 	default:
 		if len(d.Sentinels()) > 0 {
@@ -37,6 +38,7 @@ func client(t *testing.T, d *docker.Deployment) redis.UniversalClient {
 			if err != nil {
 				t.Fatal(err)
 			}
+			o.TLSConfig = d.TLSConfig()
 			c = redis.NewFailoverClient(o)
 			break
 		}
@@ -44,6 +46,7 @@ func client(t *testing.T, d *docker.Deployment) redis.UniversalClient {
 		if err != nil {
 			t.Fatal(err)
 		}
+		o.TLSConfig = d.TLSConfig()
 		c = redis.NewClient(o)
 	}
 	t.Cleanup(func() { c.Close() })
@@ -87,7 +90,8 @@ func TestRunCluster(t *testing.T) {
 func TestRunSentinelOfRealRedis(t *testing.T) {
 	needEngine(t)
 	needRedis(t)
-	d, err := docker.RunSentinel(t.Context(), docker.RealRedis(), docker.Sentinels(3), docker.Replicas(1), docker.SetWatched("down-after-milliseconds", "1000"))
+	d, err := docker.RunSentinel(t.Context(), docker.RealRedis(), docker.Sentinels(3), docker.Replicas(1), docker.WithPassword("a&b c"),
+		docker.SetWatched("down-after-milliseconds", "1000"), docker.SetWatched("failover-timeout", "5000"))
 	docker.CleanupContainer(t, d)
 	if err != nil {
 		t.Fatal(err)

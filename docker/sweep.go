@@ -23,9 +23,26 @@ func sweep(ctx context.Context, c client.APIClient) error {
 		if lab.OwnerLives(found.Labels[ownerLabel]) {
 			continue
 		}
-		_, err := c.ContainerRemove(ctx, found.ID, client.ContainerRemoveOptions{Force: true})
+		_, err := c.ContainerRemove(ctx, found.ID, client.ContainerRemoveOptions{Force: true, RemoveVolumes: true})
 		if err != nil && !isGone(err) {
 			return fmt.Errorf("removing a container that nobody needs: %w", err)
+		}
+	}
+	return sweepVolumes(ctx, c)
+}
+
+// sweepVolumes removes volumes whose process was killed while the engine made their container.
+func sweepVolumes(ctx context.Context, c client.APIClient) error {
+	all, err := c.VolumeList(ctx, client.VolumeListOptions{Filters: make(client.Filters).Add("label", ownerLabel).Add("dangling", "true")})
+	if err != nil {
+		return fmt.Errorf("looking for volumes that nobody needs: %w", err)
+	}
+	for _, found := range all.Items {
+		if lab.OwnerLives(found.Labels[ownerLabel]) {
+			continue
+		}
+		if _, err := c.VolumeRemove(ctx, found.Name, client.VolumeRemoveOptions{}); err != nil && !isGone(err) {
+			return fmt.Errorf("removing a volume that nobody needs: %w", err)
 		}
 	}
 	return nil

@@ -131,6 +131,14 @@ type Backend interface {
 	Close() error
 }
 
+// FileCopier is a Backend whose nodes may keep their files elsewhere, so that their folders here are copies. The lab calls CopyFiles before
+// it returns the path of a folder or file.
+type FileCopier interface {
+	Backend
+	// CopyFiles returns when both sides have what the other one had changed before the call.
+	CopyFiles()
+}
+
 // Place says where a node can be reached.
 type Place struct {
 	Addr       string      // host:port, for clients and for other nodes

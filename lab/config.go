@@ -105,15 +105,15 @@ func quote(s string) string {
 // ConfigFile returns the path of the node's configuration file.
 func (n *Node) ConfigFile() string {
 	if n.spec.Sentinel {
-		return filepath.Join(n.dir, sentinelConf)
+		return filepath.Join(n.Dir(), sentinelConf)
 	}
-	return filepath.Join(n.dir, configName)
+	return filepath.Join(n.Dir(), configName)
 }
 
 // LogFile returns the path of the node's log.
 func (n *Node) LogFile() string {
 	if n.spec.Sentinel {
-		return filepath.Join(n.dir, sentinelLog)
+		return filepath.Join(n.Dir(), sentinelLog)
 	}
-	return filepath.Join(n.dir, logName)
+	return filepath.Join(n.Dir(), logName)
 }

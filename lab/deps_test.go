@@ -281,6 +281,9 @@ func (m modulePackages) add(root, module, name string) error {
 		return err
 	}
 	dir = filepath.ToSlash(dir)
+	if filepath.Base(name) == "vendored.go" { // never compiled: see there
+		return nil
+	}
 	p := m[dir]
 	if p == nil {
 		p = &goPackage{fset: token.NewFileSet()}

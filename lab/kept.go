@@ -15,7 +15,7 @@ func (l *Lab) asLeft(t Topology) Topology {
 	}
 	byPort, chosen := map[string]string{}, map[string]choice{} // IDs of nodes by port, and the latest choice by the name of a watched master
 	for _, s := range t.Nodes {
-		n := Node{spec: s, dir: filepath.Join(l.dir, s.ID)}
+		n := Node{lab: l, spec: s, dir: filepath.Join(l.dir, s.ID)}
 		text, err := os.ReadFile(n.ConfigFile())
 		if err != nil {
 			continue // the node is new in this folder

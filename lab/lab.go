@@ -33,6 +33,7 @@ type Lab struct {
 	test       testing.TB         // the test that the lab was started for; nil for none
 	secret     string             // see WithPassword
 	tls        *tls.Config        // how clients connect; nil without TLS
+	certified  []string           // see CertifiedAs
 	waiting    testing.TB         // the test that Run keeps waiting now, to be told why; nil for none
 	stop       context.CancelFunc // ends what runs in the background
 	life       context.Context
@@ -310,7 +311,17 @@ func (l *Lab) ControlClock() (ControlClock, bool) {
 func (l *Lab) Ledger() *Ledger { return l.ledger }
 
 // Dir returns the folder that contains the nodes' folders.
-func (l *Lab) Dir() string { return l.dir }
+func (l *Lab) Dir() string {
+	l.copyFiles()
+	return l.dir
+}
+
+// copyFiles brings the lab's folder up to date, if the nodes don't write into it themselves.
+func (l *Lab) copyFiles() {
+	if c, ok := l.backend.(FileCopier); ok {
+		c.CopyFiles()
+	}
+}
 
 // Close ends every node and leaves nothing behind: no process, port, goroutine or file, except in a folder that was given by the Dir
 // option. It may be called more than once.

@@ -81,7 +81,10 @@ func (n *Node) Port() int {
 }
 
 // Dir returns the node's own folder, which serves as its disk.
-func (n *Node) Dir() string { return n.dir }
+func (n *Node) Dir() string {
+	n.lab.copyFiles()
+	return n.dir
+}
 
 // State returns whether the node is up, paused, stopped or killed.
 func (n *Node) State() NodeState {

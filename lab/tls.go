@@ -21,6 +21,12 @@ import (
 // certificate, unless tls-auth-clients says otherwise.
 func WithTLS() Option { return func(l *Lab) { l.topology.TLS = true } }
 
+// CertifiedAs adds host names or IP addresses to the certificate of [WithTLS], for clients that reach the nodes under other names than
+// localhost and 127.0.0.1.
+func CertifiedAs(hosts ...string) Option {
+	return func(l *Lab) { l.certified = append(l.certified, hosts...) }
+}
+
 // TLSConfig returns the configuration for clients that dial the nodes themselves. Without [WithTLS] it returns nil.
 func (l *Lab) TLSConfig() *tls.Config { return l.tls.Clone() }
 
@@ -50,7 +56,7 @@ func (l *Lab) makeCertificates() error {
 	if err != nil {
 		return err
 	}
-	if pair, err = ca.Issue("redis", 0); err != nil {
+	if pair, err = ca.Issue("redis", 0, l.certified...); err != nil {
 		return err
 	}
 	l.tls, err = pair.Config(ca.File)

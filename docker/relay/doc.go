@@ -9,4 +9,6 @@
 //
 // Each carried connection uses a connection of its own between the two sides, so that each side notices at once when the other one ends
 // it. Such a connection begins with a line that says what is wanted, and a line with the answer.
+//
+// Where no port of the relay can be reached, a [Tunnel] carries these connections over the relay's standard input and output.
 package relay

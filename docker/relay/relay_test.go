@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"net/netip"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -47,6 +48,14 @@ func free(t *testing.T) string {
 // relay must end with the way.
 func TestBothWays(t *testing.T) {
 	w, ended := open(t)
+	bothWays(t, w)
+	w.Close()
+	if err := <-ended; err != nil {
+		t.Errorf("the relay ended with %v", err)
+	}
+}
+
+func bothWays(t *testing.T, w *Way) {
 	l, err := w.Listen(free(t))
 	if err != nil {
 		t.Fatal(err)
@@ -88,11 +97,45 @@ func TestBothWays(t *testing.T) {
 	if err := <-waiting; !errors.Is(err, net.ErrClosed) {
 		t.Errorf("accepting on a closed listener: %v", err)
 	}
-	w.Close()
-	if err := <-ended; err != nil {
-		t.Errorf("the relay ended with %v", err)
-	}
 }
+
+// A tunnel must carry connections with their half-closes when the shortcut leads nowhere, and its other end must end with it.
+func TestTunnel(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	fromHere, toThere, _ := os.Pipe()
+	fromThere, toHere, _ := os.Pipe()
+	ended := make(chan error, 2)
+	go func() { ended <- Serve(l) }()
+	go func() { ended <- ServeTunnel(pipes{fromHere, toHere}, l.Addr().String()) }()
+	tunnel, err := OpenTunnel(t.Context(), pipes{fromThere, toThere})
+	if err != nil {
+		t.Fatal(err)
+	}
+	nobody, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer nobody.Close()
+	go func() { _ = forward(nobody, func(context.Context) (halves, error) { return nil, io.EOF }) }()
+	w, err := tunnel.Connect(t.Context(), nobody.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	bothWays(t, w)
+	if err := errors.Join(tunnel.Close(), <-ended, <-ended); err != nil {
+		t.Error(err)
+	}
+	w.Close()
+}
+
+type pipes struct{ r, w *os.File }
+
+func (p pipes) Read(b []byte) (int, error)  { return p.r.Read(b) }
+func (p pipes) Write(b []byte) (int, error) { return p.w.Write(b) }
+func (p pipes) Close() error                { return errors.Join(p.r.Close(), p.w.Close()) }
 
 // TestRefused makes requests that the relay must refuse. The relay must go on afterwards.
 func TestRefused(t *testing.T) {

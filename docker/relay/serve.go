@@ -99,8 +99,11 @@ func untilClosed(c net.Conn) error {
 }
 
 func (s *server) listen(c net.Conn, addr string) error {
-	if _, err := loopback(addr); err != nil {
+	// One address of this side, which the system checks: the loopback network, or the container's own address.
+	if ap, err := netip.ParseAddrPort(addr); err != nil {
 		return err
+	} else if ap.Addr().IsUnspecified() {
+		return fmt.Errorf("%s is no loopback address, and no other address of the relay", addr)
 	}
 	l, err := net.Listen("tcp", addr)
 	if err != nil {
@@ -135,12 +138,12 @@ func (s *server) accept(c *net.TCPConn, addr string) error {
 	if _, err := fmt.Fprintln(c, visitor.RemoteAddr()); err != nil {
 		return nil
 	}
-	s.join(c, visitor.(*net.TCPConn))
+	join(s.ctx, c, visitor.(*net.TCPConn))
 	return nil
 }
 
 func (s *server) dial(c *net.TCPConn, addr, source string) error {
-	if _, err := loopback(addr); err != nil {
+	if err := loopback(addr); err != nil {
 		return err
 	}
 	from, err := netip.ParseAddr(source)
@@ -156,37 +159,17 @@ func (s *server) dial(c *net.TCPConn, addr, source string) error {
 	if _, err := io.WriteString(c, answerOK+"\n"); err != nil {
 		return nil
 	}
-	s.join(c, host.(*net.TCPConn))
+	join(s.ctx, c, host.(*net.TCPConn))
 	return nil
 }
 
-// loopback parses an address and returns an error unless it is on this machine: a relay must not lead anywhere else.
-func loopback(addr string) (netip.AddrPort, error) {
+// loopback returns an error unless an address is on this machine: a relay must not lead anywhere else.
+func loopback(addr string) error {
 	ap, err := netip.ParseAddrPort(addr)
 	if err == nil && !ap.Addr().IsLoopback() {
 		err = fmt.Errorf("%s is no loopback address", addr)
 	}
-	return ap, err
-}
-
-// join passes bytes between two connections until both directions have ended or one is broken.
-func (s *server) join(a, b *net.TCPConn) {
-	defer context.AfterFunc(s.ctx, func() { b.Close() })()
-	var back sync.WaitGroup
-	back.Go(func() { pass(a, b) })
-	pass(b, a)
-	back.Wait()
-}
-
-// pass copies until the source ends, and then tells the other end. If the other end is gone, pass closes both, so that the source
-// notices.
-func pass(to, from *net.TCPConn) {
-	if _, err := io.Copy(to, from); err != nil {
-		to.Close()
-		from.Close()
-		return
-	}
-	_ = to.CloseWrite() // fails if the other end is gone, which the other direction notices
+	return err
 }
 
 // longestLine limits the length of a request or an answer, in bytes.

@@ -25,10 +25,8 @@ func Connect(ctx context.Context, addr string) (*Way, error) {
 	pause := time.NewTicker(connectPace)
 	defer pause.Stop()
 	for {
-		w := &Way{addr: addr}
-		hold, _, err := w.ask(ctx, askHold)
+		w, err := hold(ctx, addr)
 		if err == nil {
-			w.hold = hold
 			return w, nil
 		}
 		select {
@@ -37,6 +35,21 @@ func Connect(ctx context.Context, addr string) (*Way, error) {
 		case <-pause.C:
 		}
 	}
+}
+
+// hold makes one attempt to reach a relay.
+func hold(ctx context.Context, addr string) (*Way, error) {
+	w := &Way{addr: addr}
+	c, answer, err := w.ask(ctx, askHold)
+	if err != nil {
+		return nil, err
+	}
+	if answer != answerOK {
+		c.Close()
+		return nil, fmt.Errorf("%s is not a relay", addr)
+	}
+	w.hold = c
+	return w, nil
 }
 
 // Close releases the relay. That ends the relay and all connections that it carries.

@@ -94,8 +94,9 @@ func (p *Proxy) serve(accepted *net.TCPConn, remote net.Addr) {
 		}
 	}
 	source := netip.AddrFrom4([4]byte{127, 0, 0, 1})
-	if IsClient(from) { // for nodes, the host only serves to recognize them
-		source = remote.(*net.TCPAddr).AddrPort().Addr().Unmap()
+	// For nodes, the host only serves to recognize them. The host of a client in another container cannot be dialled from.
+	if host := remote.(*net.TCPAddr).AddrPort().Addr().Unmap(); IsClient(from) && host.IsLoopback() {
+		source = host
 	}
 	node, err := f.dialNode(p.ctx, source, p.inner)
 	if err != nil {

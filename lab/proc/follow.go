@@ -148,3 +148,6 @@ func sizeOf(path string) int64 {
 	}
 	return 0
 }
+
+// Followed returns the files that the backend opens as soon as a node answers, to read its events.
+func Followed(spec lab.LaunchSpec) []string { return []string{spec.LogFile, eventsFile(spec)} }

@@ -44,8 +44,8 @@ func New(dir string, from, until time.Time) (*Authority, error) {
 }
 
 // Issue creates a certificate for a server or a client on this machine, with an RSA key of so many bits or, if bits is 0, a key of an
-// elliptic curve. Its files are name.crt and name.key.
-func (ca *Authority) Issue(name string, bits int) (Pair, error) {
+// elliptic curve. Its files are name.crt and name.key. hosts are more names or IP addresses for which it is valid.
+func (ca *Authority) Issue(name string, bits int, hosts ...string) (Pair, error) {
 	key, err := newKey(bits)
 	if err != nil {
 		return Pair{}, err
@@ -58,7 +58,15 @@ func (ca *Authority) Issue(name string, bits int) (Pair, error) {
 	if err := write(p.Key, "PRIVATE KEY", code); err != nil {
 		return Pair{}, err
 	}
-	p.Cert, err = ca.sign(name, key, x509.Certificate{IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, DNSNames: []string{"localhost"}}, ca.cert)
+	var c x509.Certificate
+	for _, host := range append([]string{"127.0.0.1", "localhost"}, hosts...) {
+		if ip := net.ParseIP(host); ip != nil {
+			c.IPAddresses = append(c.IPAddresses, ip)
+		} else {
+			c.DNSNames = append(c.DNSNames, host)
+		}
+	}
+	p.Cert, err = ca.sign(name, key, c, ca.cert)
 	return p, err
 }
 

@@ -3,7 +3,11 @@
 // Command redislab-relay is the helper program that the lab puts into containers, next to the server:
 //
 //	redislab-relay serve :7                                       # carries connections between the lab and the containers
+//	redislab-relay tunnel :7                                      # the same, also through standard input and output
 //	redislab-relay exec node.log redis-sentinel /redis-server …   # becomes a server, under a name, that writes to a log
+//	redislab-relay forward :6379 172.18.0.2:10212                 # gives a node its usual port
+//	redislab-relay touch /tmp/lab/probe                           # shows the lab that containers can write into its folder
+//	redislab-relay mirror 127.0.0.1:8 /tmp/lab                    # lets the lab copy files to and from a volume
 //
 // It is small and needs no other file, so that an image can be made of it and the server alone.
 package main
@@ -11,10 +15,14 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
+	"os/exec"
+	"strings"
 	"syscall"
 
+	"redislab/docker/mirror"
 	"redislab/docker/relay"
 )
 
@@ -28,19 +36,45 @@ func main() {
 func run(args []string) error {
 	switch {
 	case len(args) == 2 && args[0] == "serve":
-		l, err := net.Listen("tcp", args[1])
-		if err != nil {
-			return err
-		}
-		return relay.Serve(l)
+		return listen(args[1], relay.Serve)
+	case len(args) == 2 && args[0] == "tunnel":
+		return listen(args[1], tunnel)
 	case len(args) >= 4 && args[0] == "exec":
 		return become(args[1], args[2], args[3], args[4:])
+	case len(args) == 3 && args[0] == "forward":
+		return listen(args[1], func(l net.Listener) error { return relay.Forward(l, args[2]) })
+	case len(args) == 2 && args[0] == "touch":
+		return os.WriteFile(args[1], nil, 0o644)
+	case len(args) == 3 && args[0] == "mirror":
+		return listen(args[1], func(l net.Listener) error { return mirror.Serve(l, args[2]) })
 	}
-	return errors.New("usage: redislab-relay serve ADDRESS | exec LOG NAME PROGRAM [ARGUMENT…]")
+	return errors.New("usage: redislab-relay serve ADDRESS | tunnel ADDRESS | exec LOG NAME PROGRAM [ARGUMENT…] | forward ADDRESS TO | touch FILE | mirror ADDRESS FOLDER")
 }
 
-// become replaces this process by the program. What the program prints before it has read its configuration also goes to the log.
-func become(log, name, program string, args []string) error {
+func listen(addr string, serve func(net.Listener) error) error {
+	l, err := net.Listen("tcp", addr)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(os.Stderr, relay.Listening)
+	return serve(l)
+}
+
+// tunnel serves until the relay is released or standard input ends.
+func tunnel(l net.Listener) error {
+	ended := make(chan error, 2)
+	standard := struct {
+		io.ReadCloser
+		io.Writer
+	}{os.Stdin, os.Stdout}
+	go func() { ended <- relay.Serve(l) }()
+	go func() { ended <- relay.ServeTunnel(standard, fmt.Sprint("127.0.0.1:", l.Addr().(*net.TCPAddr).Port)) }()
+	return <-ended
+}
+
+// become replaces this process by the first of the programs, separated by commas, that exists. What the program prints before it has read
+// its configuration also goes to the log.
+func become(log, name, programs string, args []string) error {
 	file, err := os.OpenFile(log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return err
@@ -50,5 +84,13 @@ func become(log, name, program string, args []string) error {
 			return fmt.Errorf("writing to %s: %w", log, err)
 		}
 	}
-	return fmt.Errorf("starting %s: %w", program, syscall.Exec(program, append([]string{name}, args...), os.Environ()))
+	for program := range strings.SplitSeq(programs, ",") {
+		if path, err := exec.LookPath(program); err == nil {
+			if name == programs {
+				name = program
+			}
+			return fmt.Errorf("starting %s: %w", path, syscall.Exec(path, append([]string{name}, args...), os.Environ()))
+		}
+	}
+	return fmt.Errorf("the image has no %s on its PATH", strings.ReplaceAll(programs, ",", " or "))
 }

@@ -1,0 +1,187 @@
+package docker
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/moby/moby/api/types/container"
+	"github.com/moby/moby/api/types/mount"
+	"github.com/moby/moby/client"
+	"github.com/testcontainers/testcontainers-go"
+
+	"redislab/docker/mirror"
+	"redislab/lab"
+	"redislab/lab/proc"
+)
+
+// disk is the lab's folder as containers have it. They mount it if they can write into it as this user. That fails with a remote engine, in
+// a container that uses the host's engine, with mapped user IDs, and outside the folders that a virtual machine shares. Then they get a
+// volume at the same path, and the lab keeps the two equal.
+type disk struct {
+	alwaysCopy bool
+
+	choosing sync.Mutex // held by prepareDisk
+	folder   string     // "" until the first node starts
+	keeper   string     // the container that has the volume; "" if the folder is mounted
+
+	mu     sync.Mutex
+	mirror *mirror.Mirror // nil if the folder is mounted
+	err    error          // of the latest sync
+	stop   chan struct{}
+	work   sync.WaitGroup
+}
+
+// copyPace is how often changes are copied while nobody asks for them. A lab reads the events of nodes at the same pace.
+const copyPace = 50 * time.Millisecond
+
+// mirrorAddr is where the volume's keeper listens, in the relay's network.
+const mirrorAddr = loopback + ":8"
+
+// prepareDisk returns when the relay runs and a node can find its files.
+func (p *pod) prepareDisk(ctx context.Context, spec lab.LaunchSpec) error {
+	d := &p.disk
+	d.choosing.Lock()
+	defer d.choosing.Unlock()
+	if d.folder == "" {
+		mountable := make(chan bool, 1)
+		go func() { mountable <- !d.alwaysCopy && p.canMount(ctx, spec.Dir) }()
+		_, err := p.toRelay(ctx)
+		if !<-mountable && err == nil {
+			err = p.startMirror(ctx, filepath.Dir(spec.Dir))
+		}
+		if err != nil {
+			return err
+		}
+		d.folder = filepath.Dir(spec.Dir)
+	}
+	if d.keeper == "" {
+		return nil
+	}
+	for _, name := range proc.Followed(spec) { // the lab opens them before their first lines may have been copied
+		file, err := os.OpenFile(name, os.O_CREATE|os.O_WRONLY, 0o644)
+		if err != nil {
+			return err
+		}
+		file.Close()
+	}
+	d.sync()
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.err
+}
+
+// canMount reports whether a file that a container writes into a node's folder appears here.
+func (p *pod) canMount(ctx context.Context, dir string) bool {
+	probe := filepath.Join(dir, ".probe-"+rand.Text())
+	c, err := p.runHelper(ctx, []string{"touch", probe}, testcontainers.WithNoStart(),
+		testcontainers.WithConfigModifier(func(c *container.Config) { c.User = ownUser() }),
+		testcontainers.WithHostConfigModifier(func(h *container.HostConfig) {
+			h.NetworkMode, h.Mounts = "none", bind(filepath.Dir(dir))
+		}))
+	if err != nil {
+		return false // the engine has no such folder
+	}
+	ctx, cancel := context.WithTimeout(ctx, slowPatience)
+	defer cancel()
+	end := p.engine.ContainerWait(ctx, c.GetContainerID(), client.ContainerWaitOptions{Condition: container.WaitConditionNextExit})
+	if _, err := p.engine.ContainerStart(ctx, c.GetContainerID(), client.ContainerStartOptions{}); err != nil {
+		cancel()
+	}
+	select {
+	case <-end.Result:
+	case <-end.Error:
+	}
+	return os.Remove(probe) == nil
+}
+
+// bind mounts a folder at the same path. Unlike HostConfig.Binds, it does not make a missing folder on the engine's machine.
+func bind(folder string) []mount.Mount {
+	return []mount.Mount{{Type: mount.TypeBind, Source: folder, Target: folder}}
+}
+
+// startMirror makes the volume and begins to copy. The volume has no name, so the engine removes it with the last container that uses it.
+func (p *pod) startMirror(ctx context.Context, folder string) error {
+	keeper, err := p.runServer(ctx, []string{"mirror", mirrorAddr, folder}, testcontainers.WithHostConfigModifier(func(h *container.HostConfig) {
+		h.NetworkMode = container.NetworkMode(p.shared())
+		h.Mounts = []mount.Mount{{Type: mount.TypeVolume, Target: folder, VolumeOptions: &mount.VolumeOptions{Labels: map[string]string{ownerLabel: lab.Owner()}}}}
+	}))
+	if err != nil {
+		return fmt.Errorf("making a volume for the lab's folder: %w", err)
+	}
+	conn, err := p.Dial(ctx, netip.MustParseAddr(loopback), mirrorAddr)
+	if err != nil {
+		return fmt.Errorf("reaching the volume for the lab's folder: %w", err)
+	}
+	m, err := mirror.New(conn, folder)
+	if err != nil {
+		return err
+	}
+	d := &p.disk
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.keeper, d.mirror, d.stop = keeper.GetContainerID(), m, make(chan struct{})
+	d.work.Go(d.keepCopying)
+	return nil
+}
+
+func (d *disk) keepCopying() {
+	pause := time.NewTicker(copyPace)
+	defer pause.Stop()
+	for {
+		select {
+		case <-d.stop:
+			return
+		case <-pause.C:
+			d.sync()
+		}
+	}
+}
+
+// sync copies what has changed. The next start of a node reports an error, and so does close.
+func (d *disk) sync() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.mirror != nil {
+		d.err = d.mirror.Sync()
+	}
+}
+
+// close stops copying. The last changes of a node were copied when it ended.
+func (d *disk) close() error {
+	d.mu.Lock()
+	m, err := d.mirror, d.err
+	d.mirror = nil
+	d.mu.Unlock()
+	if m == nil {
+		return nil
+	}
+	close(d.stop)
+	d.work.Wait()
+	return errors.Join(err, m.Close())
+}
+
+// mount gives a node's container the lab's folder.
+func (d *disk) mount(h *container.HostConfig) {
+	if d.keeper != "" {
+		h.VolumesFrom = []string{d.keeper}
+	} else {
+		h.Mounts = bind(d.folder)
+	}
+}
+
+// user returns the owner of the nodes' files. In a volume that is root, the only user who exists in every mapping of user IDs.
+func (d *disk) user() string {
+	if d.keeper != "" {
+		return "0:0"
+	}
+	return ownUser()
+}
+
+func ownUser() string { return fmt.Sprintf("%d:%d", max(os.Getuid(), 0), max(os.Getgid(), 0)) }

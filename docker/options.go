@@ -1,0 +1,128 @@
+package docker
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/testcontainers/testcontainers-go"
+
+	"redislab/lab"
+	"redislab/lab/textfile"
+	"redislab/node/resp"
+)
+
+// settings is what options change.
+type settings struct {
+	masters, replicas, sentinels int
+	real                         bool
+	image                        string
+	directives, watched          []lab.Directive
+	network                      *testcontainers.DockerNetwork
+	aliasPrefix                  string
+	copyFiles                    bool // even if containers could mount the lab's folder
+	logs                         io.Writer
+	lab                          []lab.Option
+	err                          error // of an option that cannot be obeyed
+}
+
+// Option changes what is run.
+type Option func(*settings)
+
+// Masters sets how many masters share a cluster's slots. The default is 3.
+func Masters(n int) Option { return func(s *settings) { s.masters = n } }
+
+// Replicas sets how many replicas each master has. The default is 1.
+func Replicas(n int) Option { return func(s *settings) { s.replicas = n } }
+
+// Sentinels sets how many sentinels watch the master. The default is 3.
+func Sentinels(n int) Option { return func(s *settings) { s.sentinels = n } }
+
+// Set adds a directive of redis.conf for every node except sentinels.
+func Set(name, value string) Option {
+	return func(s *settings) { s.directives = append(s.directives, lab.Directive{Name: name, Value: value}) }
+}
+
+// SetWatched adds a setting with which sentinels watch the master: SetWatched("down-after-milliseconds", "1500").
+func SetWatched(name, value string) Option {
+	return func(s *settings) { s.watched = append(s.watched, lab.Directive{Name: name, Value: value}) }
+}
+
+// RealRedis runs the redis-server that is on PATH instead of our own.
+func RealRedis() Option { return func(s *settings) { s.real, s.image = true, "" } }
+
+// Image runs the nodes in an image that has redis-server or valkey-server on its PATH: Image("valkey/valkey:8"). If the engine lacks the
+// image, it is pulled, from the mirror of testcontainers-go's settings if there is one. The image's entrypoint is not used.
+func Image(name string) Option { return func(s *settings) { s.real, s.image = false, name } }
+
+// WithNetwork lets containers in an ordinary Docker network reach the nodes. Each node has its name as an alias there, with the default port
+// of Redis: node-1:6379, sentinel-1:26379. Give such containers [Deployment.NetworkConnectionString]. Faults affect them like any client.
+//
+// The nodes then announce addresses in that network. The lab's clients and its Dialer reach these from anywhere. Other clients of sentinels
+// or a cluster reach them only if this machine can reach containers, as with a local engine on Linux.
+func WithNetwork(nw *testcontainers.DockerNetwork) Option {
+	return func(s *settings) {
+		if s.network = nw; nw == nil {
+			s.err = errors.New("WithNetwork: the network is nil; check the error of network.New")
+		}
+	}
+}
+
+// AliasPrefix puts a text before the aliases of [WithNetwork], so that several deployments can share a network: cache-node-1.
+func AliasPrefix(prefix string) Option { return func(s *settings) { s.aliasPrefix = prefix } }
+
+// WithTLS secures all connections, as [lab.WithTLS] does. Set the TLSConfig of a client to the deployment's; a container needs the file
+// [lab.CAFile] from the deployment's Dir. The certificate is also valid for the addresses and aliases of [WithNetwork].
+func WithTLS() Option { return func(s *settings) { s.lab = append(s.lab, lab.WithTLS()) } }
+
+// WithPassword protects every node that keeps data, as [lab.WithPassword] does. Connection strings contain the password.
+func WithPassword(password string) Option {
+	return func(s *settings) { s.lab = append(s.lab, lab.WithPassword(password)) }
+}
+
+// WithLogs copies the logs of all nodes to w until the deployment is terminated, each line after its node's name: WithLogs(t.Output()).
+func WithLogs(w io.Writer) Option { return func(s *settings) { s.logs = w } }
+
+// WithConfigFile adds the directives of a redis.conf for every node except sentinels. It leaves out those that say where a server listens,
+// keeps its files and finds its master, since the lab decides that. requirepass acts like [WithPassword].
+func WithConfigFile(path string) Option {
+	return func(s *settings) {
+		if err := s.readConfig(path); err != nil {
+			s.err = fmt.Errorf("WithConfigFile: %w", err)
+		}
+	}
+}
+
+func (s *settings) readConfig(path string) error {
+	text, err := textfile.Read(path)
+	if err != nil {
+		return err
+	}
+	for i, line := range strings.Split(text, "\n") {
+		line = strings.TrimSpace(line)
+		if line == "" || line[0] == '#' {
+			continue
+		}
+		name := strings.Fields(line)[0]
+		name, value := strings.ToLower(name), strings.TrimSpace(line[len(name):])
+		switch words, ok := resp.SplitArgs(value); {
+		case name == "include" || name == "aclfile":
+			return fmt.Errorf("%s:%d: %s names a file that the containers don't have: put its lines into this file", path, i+1, name)
+		case name == "requirepass" && ok && len(words) == 1:
+			WithPassword(words[0])(s)
+		case !decidedByLab(name):
+			Set(name, value)(s)
+		}
+	}
+	return nil
+}
+
+// decidedByLab reports whether the lab sets a directive itself, or needs its default.
+func decidedByLab(name string) bool {
+	return strings.Contains(name, "-announce-") || strings.HasPrefix(name, "tls-") || slices.Contains([]string{
+		"port", "bind", "bind-source-addr", "unixsocket", "dir", "logfile", "pidfile", "daemonize", "supervised", "replicaof", "slaveof",
+		"cluster-enabled", "cluster-config-file", "cluster-port",
+	}, name)
+}

@@ -1,0 +1,123 @@
+package relay
+
+import (
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"sync"
+	"time"
+
+	"golang.org/x/crypto/ssh"
+)
+
+// Tunnel carries many connections to a relay over one stream, such as the standard input and output of its container. The engine's API
+// offers that stream wherever the engine is, and also where no port of a container can be reached.
+//
+// The protocol is SSH, only for its channels. Neither side checks who the other one is: nobody else has the stream.
+type Tunnel struct {
+	conn  ssh.Conn
+	mouth net.Listener // on this machine: what connects here comes out at the relay
+	work  sync.WaitGroup
+}
+
+// channelType is the name of the tunnel's SSH channels.
+const channelType = "relay"
+
+// ServeTunnel is the relay's end of a tunnel. It leads every connection to addr, and returns when the stream has ended.
+func ServeTunnel(s io.ReadWriteCloser, addr string) error {
+	_, key, err := ed25519.GenerateKey(nil)
+	if err != nil {
+		return err
+	}
+	signer, err := ssh.NewSignerFromKey(key)
+	if err != nil {
+		return err
+	}
+	config := &ssh.ServerConfig{NoClientAuth: true}
+	config.AddHostKey(signer)
+	_, channels, requests, err := ssh.NewServerConn(stream{ReadWriteCloser: s}, config)
+	if err != nil {
+		return fmt.Errorf("tunnel: %w", err)
+	}
+	var work sync.WaitGroup
+	defer work.Wait()
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	work.Go(func() { ssh.DiscardRequests(requests) })
+	for asked := range channels {
+		work.Go(func() {
+			c, requests, err := asked.Accept()
+			if err != nil {
+				return
+			}
+			defer c.Close()
+			work.Go(func() { ssh.DiscardRequests(requests) })
+			if relay, err := dialTCP(ctx, addr); err == nil {
+				join(ctx, c, relay)
+			}
+		})
+	}
+	return nil
+}
+
+// OpenTunnel returns when [ServeTunnel] answers at the other end of the stream. The stream belongs to the tunnel, also after an error.
+func OpenTunnel(ctx context.Context, s io.ReadWriteCloser) (*Tunnel, error) {
+	defer context.AfterFunc(ctx, func() { s.Close() })()
+	conn, _, _, err := ssh.NewClientConn(stream{ReadWriteCloser: s}, "", &ssh.ClientConfig{HostKeyCallback: ssh.InsecureIgnoreHostKey()})
+	if err != nil {
+		return nil, fmt.Errorf("tunnel: %w", errors.Join(err, ctx.Err()))
+	}
+	mouth, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		conn.Close()
+		return nil, fmt.Errorf("tunnel: %w", err)
+	}
+	t := &Tunnel{conn: conn, mouth: mouth}
+	t.work.Go(func() { _ = forward(mouth, t.open) }) // ends with Close
+	return t, nil
+}
+
+func (t *Tunnel) open(context.Context) (halves, error) {
+	c, requests, err := t.conn.OpenChannel(channelType, nil)
+	if err != nil {
+		return nil, err
+	}
+	t.work.Go(func() { ssh.DiscardRequests(requests) })
+	return c, nil
+}
+
+// shortcutPatience is how long a relay that is known to listen may take to answer at its published port.
+const shortcutPatience = 5 * time.Second
+
+// Connect is like the function [Connect]. If shortcut is not empty, it is an address that may lead to the relay without the tunnel, which
+// is faster. Connect tries it once.
+func (t *Tunnel) Connect(ctx context.Context, shortcut string) (*Way, error) {
+	if shortcut != "" {
+		soon, cancel := context.WithTimeout(ctx, shortcutPatience)
+		defer cancel()
+		if w, err := hold(soon, shortcut); err == nil {
+			return w, nil
+		}
+	}
+	return hold(ctx, t.mouth.Addr().String())
+}
+
+// Close ends the tunnel and all connections in it.
+func (t *Tunnel) Close() error {
+	_ = t.conn.Close() // the other side may have closed it first
+	err := t.mouth.Close()
+	t.work.Wait()
+	return err
+}
+
+// stream makes a net.Conn of a stream, as package ssh needs it. That package sets no deadlines.
+type stream struct{ io.ReadWriteCloser }
+
+func (stream) LocalAddr() net.Addr              { return &net.UnixAddr{} }
+func (stream) RemoteAddr() net.Addr             { return &net.UnixAddr{} }
+func (stream) SetDeadline(time.Time) error      { return errors.ErrUnsupported }
+func (stream) SetReadDeadline(time.Time) error  { return errors.ErrUnsupported }
+func (stream) SetWriteDeadline(time.Time) error { return errors.ErrUnsupported }
