@@ -108,7 +108,7 @@ func (p *pod) useImage(ctx context.Context, name string, relay files) error {
 		return err
 	}
 	p.program = "redis-server,valkey-server"
-	if base.Config != nil && slices.Equal(base.Config.Entrypoint, []string{nodePath}) {
+	if base.Config != nil && (slices.Equal(base.Config.Entrypoint, []string{nodePath}) || slices.Contains(base.Config.Env, "REDISLAB_IN_IMAGE=yes")) {
 		p.program = nodePath
 	}
 	if p.image, err = buildImage(ctx, p.engine, base.ID, relay); err != nil {

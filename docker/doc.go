@@ -7,22 +7,34 @@
 //		if err != nil {
 //			t.Fatal(err)
 //		}
-//		url, err := c.ConnectionString(t.Context()) // for redis.ParseClusterURL
+//		url, err := c.ConnectionString(t.Context())
 //		if err != nil {
 //			t.Fatal(err)
 //		}
+//		options, err := redis.ParseClusterURL(url)
+//		if err != nil {
+//			t.Fatal(err)
+//		}
+//		options.ClusterStateReloadInterval = time.Second
+//		client := redis.NewClusterClient(options)
 //		c.MasterOf(t, "user:7").Kill() // c is a lab, too
-//		checkMyService(t, url)
+//		checkMyService(t, client)
 //	}
+//
+// By default, the cluster client of go-redis reloads its slot map once a minute, or when a node redirects it. A dead master redirects
+// nobody, so without ClusterStateReloadInterval the client goes on dialling it for up to a minute, with real Redis too.
 //
 // Redis nodes tell clients and each other the addresses of nodes, so the same addresses must work on this machine and in the containers.
 // Therefore the containers of a lab share a network, in which each node has a loopback address of its own, and the lab opens the nodes'
 // public addresses, 127.0.0.1:PORT, on both sides. That works wherever containers run, even if this machine cannot reach them, as with
-// Docker Desktop. A container of your own joins the network with [Deployment.NetworkMode]. All connections between the two sides, and
-// between nodes, go through the lab, which can break them.
+// Docker Desktop. A container of your own reaches the nodes through [WithNetwork], or joins their network with [Deployment.NetworkMode].
+// All connections between the two sides, and between nodes, go through the lab, which can break them.
 //
-// Nothing is pulled. Images contain only the programs, which are found next to this program or on PATH, or built by the Go compiler. The
-// lab's folder is a volume of each container. All containers end with this process, however it ends.
+// Nothing is pulled but an [Image] that you name. The lab's images contain only the programs, which are found next to this program or on
+// PATH, or built by the Go compiler. All containers end with this process, however it ends.
+//
+// Containers mount the lab's folder if they can. Otherwise they get a volume, and the lab copies changes both ways: every 50 ms, before a
+// node starts, after it ends, and whenever you ask a lab or node for a path.
 //
 // testcontainers-go has a reaper that removes the containers of a killed test. If the reaper's image is missing, this package turns the
 // reaper off for the whole process, also for the containers of other modules. Set TESTCONTAINERS_RYUK_DISABLED=false to keep the reaper;

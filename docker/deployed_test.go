@@ -1,0 +1,133 @@
+package docker_test
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+var ups = flag.Int("ups", 0, "start each compose and stack file so many times, with the image of make image; stacks need a swarm")
+
+// deployedFile is a compose or stack file. master and heirs match the names of containers.
+type deployedFile struct {
+	file          string
+	healthy       int // containers
+	master, heirs string
+}
+
+// TestDeployed starts each file, kills the master as soon as all containers are healthy, and expects that a replica takes over. It logs how
+// long that took: go test ./docker -run TestDeployed -ups 20 -v -timeout 0
+func TestDeployed(t *testing.T) {
+	if *ups == 0 {
+		t.Skip("only with -ups")
+	}
+	needEngine(t)
+	for i, d := range []deployedFile{
+		{"single/compose.yml", 1, "", ""},
+		{"replicated/compose.yml", 2, `node-1`, `node-2`},
+		{"sentinel/compose.yml", 6, `node-1`, `node-[23]`},
+		{"cluster/compose.yml", 6, `node-1`, `node-4`},
+		{"stack-sentinel.yml", 6, `node\.1`, `node\.[23]`},
+		{"stack.yml", 7, `shard-1\.1`, `shard-1\.2`},
+	} {
+		t.Run(strings.TrimSuffix(d.file, "/compose.yml"), func(t *testing.T) {
+			t.Parallel()
+			for n := range *ups {
+				t.Run(fmt.Sprint(n), func(t *testing.T) { d.failsOver(t, fmt.Sprintf("redislab-up-%d-%d-%03d", os.Getpid(), i, n), 100+i) })
+			}
+		})
+	}
+}
+
+func (d deployedFile) failsOver(t *testing.T, project string, subnet int) {
+	began := time.Now()
+	if strings.HasPrefix(d.file, "stack") {
+		deployStack(t, d.file, project)
+	} else {
+		composeUp(t, d.file, project, subnet)
+	}
+	var names []string
+	eventually(t, 3*patience, func() string {
+		names = strings.Fields(mustDocker(t, "ps", "--filter", "name="+project, "--filter", "health=healthy", "--format", "{{.Names}}"))
+		return unless(len(names) == d.healthy, fmt.Sprint("healthy are only ", names))
+	})
+	if d.master == "" {
+		return
+	}
+	matching := func(pattern string) []string {
+		return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !regexp.MustCompile(pattern).MatchString(name) })
+	}
+	killed := time.Now()
+	mustDocker(t, "kill", matching(d.master)[0])
+	if strings.HasPrefix(d.file, "replicated") { // nobody promotes a replica there, but it must have had its first sync
+		if info := mustDocker(t, "exec", matching(d.heirs)[0], "redis-cli", "info", "replication"); strings.Contains(info, "master_link_down_since_seconds:-1") {
+			t.Fatal(info)
+		}
+		mustDocker(t, "exec", matching(d.heirs)[0], "redis-cli", "-e", "replicaof", "no", "one")
+	}
+	eventually(t, patience, func() string {
+		return unless(slices.ContainsFunc(matching(d.heirs), func(name string) bool {
+			return strings.HasPrefix(mustDocker(t, "exec", name, "redis-cli", "role"), "master")
+		}), "no replica has taken over")
+	})
+	t.Logf("%s: healthy after %.1f s, new master after %.1f s", d.file, killed.Sub(began).Seconds(), time.Since(killed).Seconds())
+}
+
+func unless(ok bool, problem string) string {
+	if ok {
+		return ""
+	}
+	return problem
+}
+
+// eventually waits until problem returns "".
+func eventually(t *testing.T, limit time.Duration, problem func() string) {
+	t.Helper()
+	pace := time.NewTicker(250 * time.Millisecond)
+	defer pace.Stop()
+	for deadline := time.Now().Add(limit); ; <-pace.C {
+		text := problem()
+		if text == "" {
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatal(text)
+		}
+	}
+}
+
+func composeUp(t *testing.T, file, project string, subnet int) {
+	compose := func(args ...string) {
+		cmd := exec.Command("docker-compose", append([]string{"-f", file, "-p", project}, args...)...)
+		cmd.Env = append(os.Environ(), fmt.Sprint("REDISLAB_NET=10.77.", subnet), "REDISLAB_PORT=0")
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+	}
+	t.Cleanup(func() { compose("down", "--volumes", "--timeout", "0") })
+	compose("up", "--detach", "--no-build")
+}
+
+func deployStack(t *testing.T, file, name string) {
+	if mustDocker(t, "info", "--format", "{{.Swarm.ControlAvailable}}") != "true" {
+		t.Skip("the engine is in no swarm: docker swarm init")
+	}
+	t.Cleanup(func() {
+		_, _ = cli(context.Background(), "stack", "rm", name) // what it leaves is found below
+		eventually(t, 2*patience, func() string {
+			volumes, _ := cli(context.Background(), "volume", "ls", "--quiet", "--filter", "name="+name)
+			if volumes != "" {
+				_, _ = cli(context.Background(), append([]string{"volume", "rm"}, strings.Fields(volumes)...)...) // in use until the tasks have ended
+			}
+			return volumes
+		})
+	})
+	mustDocker(t, "stack", "deploy", "--resolve-image", "never", "--compose-file", file, name)
+}
