@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"redislab/lab"
+	"redislab/node/dialog"
 	"redislab/node/resp"
 )
 
@@ -29,8 +30,7 @@ type Client struct {
 	conn net.Conn
 
 	r         *bufio.Reader
-	db        int
-	inTx      bool
+	state     dialog.State
 	silent    bool // after CLIENT REPLY OFF
 	Streaming bool // after SUBSCRIBE or MONITOR: replies arrive without a command
 
@@ -42,16 +42,7 @@ type Client struct {
 func NewClient(addr string, dial Dialer) *Client { return &Client{addr: addr, dial: dial} }
 
 // Prompt returns the prompt of redis-cli: address, database, open transaction.
-func (c *Client) Prompt() string {
-	p := c.addr
-	if c.db != 0 {
-		p += "[" + strconv.Itoa(c.db) + "]"
-	}
-	if c.inTx {
-		p += "(TX)"
-	}
-	return p + "> "
-}
+func (c *Client) Prompt() string { return c.state.Prompt(c.addr) }
 
 // Close closes the connection. A call in progress then ends with an error.
 func (c *Client) Close() {
@@ -172,7 +163,8 @@ func cause(err error) string {
 // reset closes the connection. The database stays selected, as in redis-cli.
 func (c *Client) reset() {
 	c.Close()
-	c.inTx, c.silent, c.Streaming = false, false, false
+	c.state.Abort()
+	c.silent, c.Streaming = false, false
 }
 
 func (c *Client) exchange(ctx context.Context, args []string) (string, error) {
@@ -214,10 +206,10 @@ func (c *Client) connect(ctx context.Context) error {
 	c.conn = conn
 	c.mu.Unlock()
 	c.r = bufio.NewReader(conn)
-	if c.db == 0 {
+	if c.state.DB == 0 {
 		return nil
 	}
-	if _, err := conn.Write(resp.AppendCommand(nil, "SELECT", strconv.Itoa(c.db))); err != nil {
+	if _, err := conn.Write(resp.AppendCommand(nil, "SELECT", strconv.Itoa(c.state.DB))); err != nil {
 		return err
 	}
 	_, err = resp.ReadValue(c.r)
@@ -233,7 +225,7 @@ func (c *Client) readFor(args []string) (string, error) {
 			return out.String(), err
 		}
 		out.WriteString(FormatFor(args, r))
-		if r.Kind == resp.Push && !subscribes(args[0]) {
+		if r.Kind == resp.Push && !dialog.Subscribes(args[0]) {
 			continue
 		}
 		left--
@@ -263,20 +255,9 @@ func (c *Client) Next(ctx context.Context) (string, error) {
 
 // note updates the state that the prompt shows, as redis-cli does.
 func (c *Client) note(args []string, r resp.Value) {
-	ok := r.Err() == nil
 	c.Redirect = c.readRedirect(r)
-	switch name := strings.ToLower(args[0]); {
-	case name == "select" && ok && len(args) == 2:
-		if n, err := strconv.Atoi(args[1]); err == nil && !c.inTx {
-			c.db = n
-		}
-	case name == "multi" && ok:
-		c.inTx = true
-	case name == "exec", name == "discard" && ok:
-		c.inTx = false
-	case name == "reset" && ok:
-		c.inTx, c.db = false, 0
-	case (name == "monitor" || subscribes(name)) && ok:
+	c.state.Note(args, r)
+	if dialog.Streams(args[0]) && r.Err() == nil {
 		c.Streaming = true
 	}
 }
@@ -298,17 +279,9 @@ func (c *Client) noReply(args []string) bool {
 	return c.silent
 }
 
-func subscribes(command string) bool {
-	switch strings.ToLower(command) {
-	case "subscribe", "psubscribe", "ssubscribe":
-		return true
-	}
-	return false
-}
-
 // repliesTo returns how many replies a command has. A subscription has one per channel.
 func repliesTo(args []string) int {
-	if subscribes(args[0]) {
+	if dialog.Subscribes(args[0]) {
 		return max(1, len(args)-1)
 	}
 	return 1

@@ -3,35 +3,13 @@ package console
 import (
 	"strings"
 
+	"redislab/node/dialog"
 	"redislab/node/resp"
 )
 
-// rawCommands are the commands whose reply is text for people: the command, its subcommand or "", and the least number of words.
-var rawCommands = []struct {
-	name, sub string
-	words     int
-}{
-	{"info", "", 1}, {"lolwut", "", 1},
-	{"debug", "htstats", 2}, {"debug", "htstats-key", 2},
-	{"memory", "malloc-stats", 2}, {"memory", "doctor", 2},
-	{"cluster", "nodes", 2}, {"cluster", "info", 2},
-	{"client", "list", 2}, {"client", "info", 2},
-	{"latency", "graph", 3}, {"latency", "doctor", 2},
-}
-
-// printsRaw reports whether redis-cli prints the command's reply without formatting.
-func printsRaw(args []string) bool {
-	for _, c := range rawCommands {
-		if len(args) >= c.words && strings.EqualFold(args[0], c.name) && (c.sub == "" || strings.EqualFold(args[1], c.sub)) {
-			return true
-		}
-	}
-	return false
-}
-
 // FormatFor formats the reply to the command args as redis-cli does.
 func FormatFor(args []string, r resp.Value) string {
-	if !printsRaw(args) {
+	if !dialog.IsText(args) {
 		return shown(r)
 	}
 	s := r.Raw()

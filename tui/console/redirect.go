@@ -1,31 +1,23 @@
 package console
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/lab"
+	"redislab/node/dialog"
 	"redislab/node/resp"
 )
 
-// maxHops limits how many redirections a command follows. Otherwise two nodes that redirect to each other would keep it going
-// for ever.
-const maxHops = 16
-
 // readRedirect returns where a reply redirects the client, or nil if it does not.
 func (c *Client) readRedirect(r resp.Value) *lab.Redirect {
-	if r.Err() == nil {
-		return nil
-	}
-	to, ok := lab.ParseRedirect(r.Err().Error())
+	to, ok := dialog.ReadRedirect(r, c.addr)
 	if !ok {
 		return nil
 	}
-	to.From = c.addr
-	return &to
+	return &lab.Redirect{Slot: to.Slot, Ask: to.Ask, From: c.addr, To: to.To}
 }
 
 // follow repeats a command at the node to which it was redirected. Like redis-cli -c, it opens a new connection and stays at
@@ -33,11 +25,11 @@ func (c *Client) readRedirect(r resp.Value) *lab.Redirect {
 func (m Model) follow(msg DoneMsg) (Model, tea.Cmd) {
 	to, c := *msg.Redirect, msg.command
 	there := slices.IndexFunc(m.targets, func(t Target) bool { return t.Addr == to.To })
-	if c.hops++; there < 0 || c.hops > maxHops {
+	if c.hops++; there < 0 || c.hops > dialog.MaxHops {
 		m.Print(msg.Output)
 		return m, nil
 	}
-	m.Print(fmt.Sprintf("-> Redirected to slot [%d] located at %s", to.Slot, to.To))
+	m.Print(dialog.Redirect{Slot: to.Slot, To: to.To}.String())
 	t := m.targets[there]
 	if !c.once {
 		m.at = there
