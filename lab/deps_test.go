@@ -28,7 +28,7 @@ type boundary struct {
 func boundaries() []boundary {
 	backends := []string{"lab/inproc", "lab/proc", "docker/..."}
 	program := []string{"tui", "tui/cli", "tui/redislab", "tui/manual"}
-	pure := []string{"node/resp", "node/rdb", "node/aof", "node/repl", "node/pubsub", "node/tracking", "node/store", "node/stream", "node/listpack", "node/lzf", "node/sentinel", "node/cluster", "node/slot", "node/sim", "node/acl"}
+	pure := []string{"node/resp", "node/rdb", "node/aof", "node/repl", "node/pubsub", "node/tracking", "node/store", "node/stream", "node/listpack", "node/lzf", "node/sentinel", "node/cluster", "node/slot", "node/sim", "node/acl", "node/dialog"}
 	machines := []string{"node/repl", "node/pubsub", "node/tracking", "node/sentinel", "node/cluster"}
 	wire := []string{"node/resp", "node/event", "node/slot", "node/why", "node/cluster/bus", "node/cert"} // what any Redis says, names for what it does, and what it is secured with
 	return []boundary{
@@ -56,6 +56,8 @@ func boundaries() []boundary {
 			reason: "a machine imports nothing of the module but codecs"},
 		{from: []string{"node/...", "lab/...", "exercises/...", "tui/..."}, never: []string{"node/recording", "node/testcert", "node/mutate", "node/planted"},
 			reason: "what real Redis said is for tests, as are certificates made on the spot, and planted bugs"},
+		{from: []string{"node/cli", "node/dialog"}, never: []string{"node", "node/data", "node/host"},
+			reason: "redis-cli sees a server as any client does"},
 		{from: []string{"node/host"}, never: []string{"node", "node/command", "node/config", "node/data", "node/store", "node/resp", "node/repl", "node/sentinel"},
 			reason: "every part of a node stands on the host, so it knows none of them"},
 		{from: []string{"node/metrics", "node/migrate", "node/process", "node/thread"}, never: []string{"node", "node/command", "node/config", "node/data", "node/store"},

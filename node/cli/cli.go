@@ -1,0 +1,137 @@
+// Package cli is the redis-cli of the image. It follows redis-cli 7.0 in what containers use it for: single commands and health checks,
+// commands from standard input, a prompt, --pipe, --scan, --eval, and --cluster create, check and info. It refuses all other options.
+//
+//	os.Exit(cli.Main(os.Args[1:], os.Stdin, os.Stdout, os.Stderr, os.Getenv))
+package cli
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"slices"
+	"strconv"
+
+	"redislab/node/dialog"
+	"redislab/node/syserr"
+)
+
+// program is one run of redis-cli.
+type program struct {
+	options
+	stdin          *bufio.Reader
+	stdout, stderr io.Writer
+	typed          bool // stdin is a terminal
+	watched        bool // stdout is a terminal
+
+	conn        *conn // nil while there is no connection
+	state       dialog.State
+	interactive bool // the commands come from stdin
+}
+
+// errReported ends the program with status 1 when the reason has been printed already.
+var errReported = errors.New("reported")
+
+// Main runs redis-cli and returns its exit status. args are without the program's name.
+func Main(args []string, stdin io.Reader, stdout, stderr io.Writer, getenv func(string) string) int {
+	p := &program{stdin: bufio.NewReader(stdin), stdout: stdout, stderr: stderr, typed: isTerminal(stdin), watched: isTerminal(stdout)}
+	defer p.disconnect()
+	var err error
+	if p.options, err = parseOptions(args, getenv, p.watched); err == nil {
+		err = p.run()
+	}
+	if err != nil {
+		p.report(err)
+		return 1
+	}
+	return 0
+}
+
+func (p *program) run() error {
+	if p.warn {
+		fmt.Fprintln(p.stderr, "Warning: Using a password with '-a' or '-u' option on the command line interface may not be safe.")
+	}
+	switch {
+	case p.answer != "":
+		return p.print(p.answer)
+	case p.cluster.command != "":
+		return p.manageCluster()
+	case p.pipe:
+		return p.connected(p.runPipe)
+	case p.scan:
+		return p.connected(p.runScan)
+	case p.script != "":
+		return p.connected(p.runScript)
+	case len(p.words) == 0:
+		return p.runLines()
+	}
+	return p.runCommand()
+}
+
+// connected calls mode if the server accepts the connection and the login.
+func (p *program) connected(mode func() error) error {
+	if err := p.connect(); err != nil {
+		return err
+	}
+	return mode()
+}
+
+// runCommand sends the command on the command line.
+func (p *program) runCommand() error {
+	args := p.words
+	if p.lastFromStdin {
+		last, err := io.ReadAll(p.stdin)
+		if err != nil {
+			return fmt.Errorf("Reading from standard input: %w", syserr.Plain(err))
+		}
+		args = append(slices.Clip(args), string(last))
+	}
+	return p.issue(args, p.repeat)
+}
+
+// runScript sends the file of --eval. A comma separates its keys from its arguments.
+func (p *program) runScript() error {
+	text, err := os.ReadFile(p.script)
+	if err != nil {
+		return fmt.Errorf("Can't open file '%s': %w", p.script, syserr.Plain(err))
+	}
+	keys, rest := p.words, []string(nil)
+	if comma := slices.Index(keys, ","); comma >= 0 {
+		keys, rest = keys[:comma], keys[comma+1:]
+	}
+	return p.issue(slices.Concat([]string{"EVAL", string(text), strconv.Itoa(len(keys))}, keys, rest), p.repeat)
+}
+
+// print writes to stdout. A failure is fatal, so that streams and repetitions end when nobody reads them.
+func (p *program) print(text string) error {
+	if _, err := io.WriteString(p.stdout, text); err != nil {
+		return fatal{fmt.Errorf("Error writing to standard output: %w", syserr.Plain(err))}
+	}
+	return nil
+}
+
+// report writes an error to stderr. It does nothing for nil.
+func (p *program) report(err error) {
+	if err != nil && !errors.Is(err, errReported) {
+		fmt.Fprintln(p.stderr, err)
+	}
+}
+
+// fatal is an error after which the program reads no more commands from stdin.
+type fatal struct{ error }
+
+// isTerminal reports whether a stream is a terminal. The null device is a character device too, and docker exec uses it as stdin.
+func isTerminal(stream any) bool {
+	file, ok := stream.(interface{ Stat() (fs.FileInfo, error) })
+	if !ok {
+		return false
+	}
+	info, err := file.Stat()
+	if err != nil || info.Mode()&fs.ModeCharDevice == 0 {
+		return false
+	}
+	null, err := os.Stat(os.DevNull)
+	return err != nil || !os.SameFile(info, null)
+}

@@ -1,0 +1,136 @@
+package cli
+
+import (
+	"context"
+	"os"
+	"os/signal"
+	"strings"
+	"time"
+
+	"redislab/node/dialog"
+	"redislab/node/resp"
+)
+
+// issue sends a command so many times, and prints the replies. It connects if there is no connection.
+func (p *program) issue(args []string, times int) error {
+	switch name := strings.ToLower(args[0]); name {
+	case "help", "?":
+		return p.help(args[1:])
+	case "sync", "psync":
+		return leftOut("the replication stream that follows " + strings.ToUpper(name))
+	}
+	if err := p.ensureConnection(); err != nil {
+		return err
+	}
+	for n := 0; times < 0 || n < times; n++ {
+		if err := p.exchange(args); err != nil || p.conn == nil {
+			return err
+		}
+		time.Sleep(p.interval)
+	}
+	return nil
+}
+
+// ensureConnection connects unless there is a connection. It only prints the error of a refused login.
+func (p *program) ensureConnection() error {
+	if p.conn != nil {
+		return nil
+	}
+	err := p.connect()
+	if p.conn == nil {
+		return err
+	}
+	p.report(err)
+	return nil
+}
+
+// exchange sends a command once, and prints what comes back.
+func (p *program) exchange(args []string) error {
+	if dialog.Subscribes(args[0]) && p.format != raw {
+		if err := p.print("Reading messages... (press Ctrl-C to quit)\n"); err != nil {
+			return err
+		}
+	}
+	reply, err := p.route(args)
+	if err != nil {
+		p.disconnect()
+		if strings.EqualFold(args[0], "shutdown") && closedByServer(err) {
+			return nil
+		}
+		return err
+	}
+	if reply.Err() != nil && p.failOnError && !p.interactive {
+		return reply.Err()
+	}
+	if err := p.print(p.formatFor(args, reply)); err != nil {
+		return err
+	}
+	if dialog.Streams(args[0]) && reply.Err() == nil {
+		return p.stream()
+	}
+	p.note(args, reply)
+	return nil
+}
+
+// route returns the reply to a command. With -c, it follows redirections and stays at the last node.
+func (p *program) route(args []string) (resp.Value, error) {
+	for hops := 0; ; hops++ {
+		reply, err := p.ask(args)
+		to, redirected := dialog.ReadRedirect(reply, p.server.String())
+		next, valid := parseAddress(to.To)
+		if err != nil || !p.follow || !redirected || !valid || hops == dialog.MaxHops {
+			return reply, err
+		}
+		if p.interactive {
+			if err := p.print(to.String() + "\n"); err != nil {
+				return reply, err
+			}
+		}
+		p.disconnect()
+		p.server = next
+		if err = p.ensureConnection(); err == nil && to.Ask {
+			err = p.prepare("ASKING", "ASKING")
+		}
+		if err != nil {
+			return reply, err
+		}
+	}
+}
+
+// ask sends a command and returns its reply. Push messages that come first are shown only on a terminal.
+func (p *program) ask(args []string) (resp.Value, error) {
+	repliesByPush := strings.HasSuffix(strings.ToLower(args[0]), "subscribe") // so do the commands that unsubscribe
+	reply, err := p.conn.do(args...)
+	for err == nil && reply.Kind == resp.Push && !repliesByPush {
+		if p.watched {
+			if err := p.print(p.formatPush(reply)); err != nil {
+				return reply, err
+			}
+		}
+		reply, err = p.conn.receive()
+	}
+	return reply, err
+}
+
+// stream prints what arrives after SUBSCRIBE or MONITOR, until the connection ends. At a prompt, Ctrl-C ends only the stream.
+func (p *program) stream() error {
+	c, interrupted := p.conn, context.Background()
+	if p.interactive && p.typed {
+		var stop context.CancelFunc
+		interrupted, stop = signal.NotifyContext(interrupted, os.Interrupt)
+		defer stop()
+		defer context.AfterFunc(interrupted, func() { _ = c.Close() })()
+	}
+	for {
+		v, err := c.receive()
+		if interrupted.Err() != nil {
+			return p.connect()
+		}
+		if err != nil {
+			return fatal{err}
+		}
+		if err := p.print(p.formatReply(v)); err != nil {
+			return err
+		}
+	}
+}

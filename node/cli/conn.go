@@ -1,0 +1,152 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"redislab/node/resp"
+	"redislab/node/secure"
+	"redislab/node/syserr"
+)
+
+// address is where a server listens. A socket wins over host and port.
+type address struct {
+	host   string
+	port   int
+	socket string
+}
+
+// parseAddress reads HOST:PORT. Redis writes IPv6 addresses without brackets, so they are optional.
+func parseAddress(text string) (a address, ok bool) {
+	colon := strings.LastIndex(text, ":")
+	port, err := strconv.Atoi(text[colon+1:])
+	if colon < 0 || err != nil {
+		return address{}, false
+	}
+	return address{host: strings.Trim(text[:colon], "[]"), port: port}, true
+}
+
+// String returns the address as messages show it.
+func (a address) String() string {
+	if a.socket != "" {
+		return a.socket
+	}
+	return a.host + ":" + strconv.Itoa(a.port)
+}
+
+// endpoint returns the arguments for net.Dial.
+func (a address) endpoint() (network, addr string) {
+	if a.socket != "" {
+		return "unix", a.socket
+	}
+	return "tcp", net.JoinHostPort(a.host, strconv.Itoa(a.port))
+}
+
+// conn is a connection to a server. Unlike resp.ReadValue, it takes replies with any number of items.
+type conn struct {
+	net.Conn
+	parser   resp.Parser
+	buf      []byte
+	used     int          // bytes of buf that were returned as replies
+	patience atomic.Int64 // how long the server may be silent, as a time.Duration; 0 means for ever
+}
+
+// dial connects to a server, without logging in.
+func dial(a address, secured tlsOptions) (*conn, error) {
+	c, err := net.Dial(a.endpoint())
+	if err != nil {
+		return nil, fmt.Errorf("Could not connect to Redis at %s: %w", a, syserr.Plain(err))
+	}
+	if !secured.on {
+		return &conn{Conn: c}, nil
+	}
+	inner, err := secured.handshake(c)
+	if err != nil {
+		_ = c.Close() // the handshake's error says more
+		return nil, fmt.Errorf("Could not negotiate a TLS connection: %w", err)
+	}
+	return &conn{Conn: inner}, nil
+}
+
+// do sends a command and returns the next reply. An error reply is no error.
+func (c *conn) do(args ...string) (resp.Value, error) {
+	if err := c.send(args); err != nil {
+		return resp.Value{}, err
+	}
+	return c.receive()
+}
+
+func (c *conn) send(args []string) error {
+	if _, err := c.Write(resp.AppendCommand(nil, args...)); err != nil {
+		return broken(err)
+	}
+	return nil
+}
+
+// receive waits for the next reply.
+func (c *conn) receive() (resp.Value, error) {
+	for {
+		v, used, err := c.parser.Next(c.buf[c.used:])
+		if err != nil {
+			return v, fmt.Errorf("Error: %w", err)
+		}
+		if c.used += used; used > 0 {
+			return v, nil
+		}
+		if err := c.fill(); err != nil {
+			return v, broken(err)
+		}
+	}
+}
+
+// fill reads more bytes into buf.
+func (c *conn) fill() error {
+	if c.used > 0 {
+		c.buf, c.used = c.buf[:copy(c.buf, c.buf[c.used:])], 0
+	}
+	c.buf = slices.Grow(c.buf, 16<<10)
+	if d := c.patience.Load(); d > 0 {
+		c.limitSilence(time.Duration(d))
+	}
+	n, err := c.Read(c.buf[len(c.buf):cap(c.buf)])
+	if c.buf = c.buf[:len(c.buf)+n]; n > 0 {
+		return nil // an error comes again with the next read
+	}
+	return err
+}
+
+// limitSilence makes receive fail when nothing arrives for d. Another goroutine may call it while receive waits.
+func (c *conn) limitSilence(d time.Duration) {
+	c.patience.Store(int64(d))
+	_ = c.SetReadDeadline(time.Now().Add(d)) // it fails only on a closed connection, which the next read reports
+}
+
+// broken words the error of a read or a write.
+func broken(err error) error {
+	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+		return syserr.Say(err, "Error: Server closed the connection")
+	}
+	return syserr.Say(err, "Error: "+reason(err))
+}
+
+// closedByServer reports whether err means that the other side has ended the connection.
+func closedByServer(err error) bool {
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET)
+}
+
+// reason returns the words of OpenSSL, without its codes, or those of the operating system.
+func reason(err error) string {
+	text := secure.Reason(err)
+	if _, words, ok := strings.Cut(text, "SSL routines::"); ok {
+		return words
+	}
+	return text
+}

@@ -1,0 +1,210 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// options is the command line, together with the environment.
+type options struct {
+	server         address
+	user, password *string // nil if not given: an empty one is sent
+	db             int
+	resp2, resp3   bool
+	tls            tlsOptions
+
+	repeat        int // for ever if negative
+	interval      time.Duration
+	follow        bool // -c
+	failOnError   bool // -e
+	lastFromStdin bool // -x
+	format        format
+	delimiter     string
+	noWarning     bool
+	warn          bool // about a password on the command line
+
+	pipe, scan bool
+	pattern    *string
+	script     string
+	cluster    clusterOptions
+
+	answer string   // to --help or --version; nothing else is done
+	words  []string // what is not an option
+}
+
+type clusterOptions struct {
+	command    string
+	replicas   int
+	yes, color bool
+}
+
+// parseOptions reads the arguments. Options end at the first other word, except after --cluster.
+func parseOptions(args []string, getenv func(string) string, terminal bool) (options, error) {
+	o := options{server: address{host: "127.0.0.1", port: 6379}, repeat: 1, delimiter: "\n", format: raw}
+	if terminal {
+		o.format = formatted
+	}
+	for len(args) > 0 {
+		name, last := args[0], len(args) == 1
+		switch {
+		case !strings.HasPrefix(name, "-") && o.cluster.command == "":
+			o.words = args
+			return o, o.finish(getenv)
+		case !strings.HasPrefix(name, "-"):
+			o.words = append(o.words, name)
+		case name == "--help", name == "-h" && last:
+			return options{answer: version + usage}, nil
+		case name == "--version", name == "-v":
+			return options{answer: version}, nil
+		case name == "--cluster" && last:
+			return o, errors.New(version + strings.TrimSuffix(usage, "\n"))
+		case isLeftOut(name):
+			return o, leftOut("the option " + name)
+		case o.setFlag(name):
+		case last:
+			return o, unrecognized(name)
+		default:
+			if err := o.setValue(name, args[1]); err != nil {
+				return o, err
+			}
+			args = args[1:]
+		}
+		args = args[1:]
+	}
+	return o, o.finish(getenv)
+}
+
+// setFlag sets an option that takes no value, and reports whether name is one.
+func (o *options) setFlag(name string) bool {
+	if f, ok := map[string]format{"--raw": raw, "--no-raw": formatted, "--csv": csv}[name]; ok {
+		o.format = f
+		return true
+	}
+	flag := map[string]*bool{
+		"-2": &o.resp2, "-3": &o.resp3, "-c": &o.follow, "-e": &o.failOnError, "-x": &o.lastFromStdin, "--no-auth-warning": &o.noWarning,
+		"--tls": &o.tls.on, "--insecure": &o.tls.insecure, "--pipe": &o.pipe, "--scan": &o.scan, "--cluster-yes": &o.cluster.yes,
+	}[name]
+	if flag != nil {
+		*flag = true
+	}
+	return flag != nil
+}
+
+// setValue sets an option that takes a value.
+func (o *options) setValue(name, value string) (err error) {
+	text := map[string]*string{
+		"-h": &o.server.host, "-s": &o.server.socket, "-d": &o.delimiter, "--eval": &o.script, "--cluster": &o.cluster.command,
+		"--cacert": &o.tls.authority, "--cert": &o.tls.cert, "--key": &o.tls.key, "--sni": &o.tls.serverName,
+	}[name]
+	number := map[string]*int{"-p": &o.server.port, "-n": &o.db, "-r": &o.repeat, "--cluster-replicas": &o.cluster.replicas}[name]
+	switch {
+	case value == "" && (name == "--eval" || name == "--cluster" || name == "-s"):
+		return unrecognized(name)
+	case text != nil:
+		*text = value
+	case number != nil:
+		*number, err = strconv.Atoi(value)
+	case name == "-i":
+		var seconds float64
+		seconds, err = strconv.ParseFloat(value, 64)
+		o.interval = time.Duration(seconds * float64(time.Second))
+	case name == "-a", name == "--pass":
+		o.password = &value
+	case name == "--user":
+		o.user = &value
+	case name == "--pattern":
+		o.pattern = &value
+	case name == "-u":
+		return o.setURI(value)
+	default:
+		return unrecognized(name)
+	}
+	if err != nil {
+		return fmt.Errorf("The option %s takes a number, not '%s'.", name, value)
+	}
+	return nil
+}
+
+// setURI reads redis://[[USER:]PASSWORD@][HOST[:PORT]][/DB]. url.Parse would refuse many passwords that redis-cli takes.
+func (o *options) setURI(uri string) (err error) {
+	scheme, rest, found := strings.Cut(uri, "://")
+	secure := strings.EqualFold(scheme, "rediss")
+	if !found || !secure && !strings.EqualFold(scheme, "redis") {
+		return errors.New("Invalid URI scheme")
+	}
+	o.tls.on = o.tls.on || secure
+	if login, after, found := strings.Cut(rest, "@"); found {
+		rest = after
+		if user, password, found := strings.Cut(login, ":"); found {
+			login = password
+			if o.user, err = unescape(user); err != nil {
+				return err
+			}
+		}
+		if o.password, err = unescape(login); err != nil {
+			return err
+		}
+	}
+	server, db, _ := strings.Cut(rest, "/")
+	if with, ok := parseAddress(server); ok {
+		o.server.host, o.server.port = with.host, with.port
+	} else if server != "" {
+		o.server.host = strings.Trim(server, "[]")
+	}
+	if db, _, _ = strings.Cut(db, "?"); db != "" {
+		if o.db, err = strconv.Atoi(db); err != nil {
+			return fmt.Errorf("The database in the URI must be a number, not '%s'.", db)
+		}
+	}
+	return nil
+}
+
+func unescape(text string) (*string, error) {
+	text, err := url.PathUnescape(text)
+	if err != nil {
+		return nil, errors.New("Illegal character in URI encoding")
+	}
+	return &text, nil
+}
+
+// finish checks that the options fit together, and adds the environment.
+func (o *options) finish(getenv func(string) string) error {
+	switch {
+	case o.follow && o.server.socket != "":
+		return errors.New("Options -c and -s are mutually exclusive.")
+	case o.resp2 && o.resp3:
+		return errors.New("Options -2 and -3 are mutually exclusive.")
+	}
+	o.warn = o.password != nil && !o.noWarning
+	if password := getenv("REDISCLI_AUTH"); password != "" && o.password == nil {
+		o.password = &password
+	}
+	o.cluster.yes = o.cluster.yes || getenv("REDISCLI_CLUSTER_YES") == "1"
+	o.cluster.color = strings.Contains(getenv("TERM"), "xterm")
+	return nil
+}
+
+func unrecognized(name string) error {
+	return fmt.Errorf("Unrecognized option or bad number of args for: '%s'", name)
+}
+
+// leftOut is the error for something that only the real redis-cli can do.
+func leftOut(what string) error {
+	return fmt.Errorf("Redis Lab's redis-cli does not support %s. See --help, or use the redis-cli that comes with Redis.", what)
+}
+
+// isLeftOut reports whether an option is one that only the real redis-cli has.
+func isLeftOut(name string) bool {
+	return slices.Contains(strings.Fields(`-X -D --askpass --cacertdir --tls-ciphers --tls-ciphersuites --quoted-input --json --quoted-json
+		--show-pushes --stat --latency --latency-history --latency-dist --mono --lru-test --replica --slave --rdb --functions-rdb
+		--pipe-timeout --bigkeys --memkeys --memkeys-samples --hotkeys --quoted-pattern --intrinsic-latency --ldb --ldb-sync-mode --verbose
+		--cluster-search-multiple-owners --cluster-fix-with-unreachable-masters --cluster-from --cluster-to --cluster-slots
+		--cluster-timeout --cluster-pipeline --cluster-replace --cluster-weight --cluster-use-empty-masters --cluster-simulate
+		--cluster-threshold --cluster-slave --cluster-master-id --cluster-only-masters --cluster-only-replicas --cluster-from-user
+		--cluster-from-pass --cluster-from-askpass --cluster-copy`), name)
+}

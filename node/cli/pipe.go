@@ -1,0 +1,98 @@
+package cli
+
+import (
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"sync"
+	"time"
+
+	"redislab/node/resp"
+	"redislab/node/syserr"
+)
+
+// pipePatience is how long the server may be silent after all data has been sent.
+const pipePatience = 30 * time.Second
+
+// transfer is a run of --pipe. It does not parse the input: an ECHO after the data shows which reply is the last one.
+type transfer struct {
+	p    *program
+	conn *conn
+	mark string // the argument of that ECHO
+
+	mu      sync.Mutex // guards the output and the fields below
+	ended   bool       // nothing may be printed any more
+	sendErr error
+}
+
+// runPipe sends stdin to the server while it counts the replies.
+func (p *program) runPipe() error {
+	t := &transfer{p: p, conn: p.conn, mark: rand.Text()}
+	go t.send() // nobody waits for it: a read of stdin cannot be interrupted
+	replies, failed, err := t.count()
+
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.ended = true
+	last := "Last reply received from server.\n"
+	switch {
+	case t.sendErr != nil:
+		return t.sendErr
+	case errors.Is(err, os.ErrDeadlineExceeded):
+		p.report(fmt.Errorf("No replies for %.0f seconds: exiting.", pipePatience.Seconds()))
+		last, failed = "", failed+1
+	case err != nil:
+		return err
+	}
+	if err := p.print(fmt.Sprintf("%serrors: %d, replies: %d\n", last, failed, replies)); err != nil || failed == 0 {
+		return err
+	}
+	return errReported
+}
+
+// send copies stdin to the server. It leaves a broken connection to count, which first prints what the server said before the end.
+func (t *transfer) send() {
+	buf := make([]byte, 64<<10)
+	for {
+		n, err := t.p.stdin.Read(buf)
+		if _, err := t.conn.Write(buf[:n]); err != nil {
+			return
+		}
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err != nil {
+			t.locked(func() { t.sendErr = fmt.Errorf("Error reading from stdin: %w", syserr.Plain(err)) })
+			_ = t.conn.Close() // this ends count
+			return
+		}
+	}
+	t.locked(func() { fmt.Fprintln(t.p.stdout, "All data transferred. Waiting for the last reply...") })
+	t.conn.limitSilence(pipePatience)
+	_, _ = t.conn.Write(resp.AppendCommand([]byte("\r\n"), "ECHO", t.mark)) // the input may lack its last line end
+}
+
+// count reads replies up to that of the ECHO, and prints the errors among them.
+func (t *transfer) count() (replies, failed int, err error) {
+	for ; ; replies++ {
+		v, err := t.conn.receive()
+		if err != nil || v.Text == t.mark {
+			return replies, failed, err
+		}
+		if v.Err() != nil {
+			failed++
+			t.locked(func() { t.p.report(v.Err()) })
+		}
+	}
+}
+
+// locked calls f under the lock, unless the transfer has ended.
+func (t *transfer) locked(f func()) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if !t.ended {
+		f()
+	}
+}

@@ -1,0 +1,82 @@
+package cli
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"net"
+	"os"
+
+	"redislab/node/syserr"
+)
+
+type tlsOptions struct {
+	on, insecure         bool
+	authority, cert, key string // files
+	serverName           string
+}
+
+// handshake begins TLS on a connection.
+func (o tlsOptions) handshake(c net.Conn) (net.Conn, error) {
+	config, err := o.config()
+	if err != nil {
+		return nil, err
+	}
+	secured := tls.Client(c, config)
+	if err := secured.Handshake(); err != nil {
+		return nil, syserr.Say(err, "SSL_connect failed: "+reason(err))
+	}
+	return secured, nil
+}
+
+// config reads the files. Like redis-cli, it checks who signed the server's certificate, but not the name in it.
+func (o tlsOptions) config() (*tls.Config, error) {
+	var roots *x509.CertPool // nil means the system's
+	if o.authority != "" {
+		roots = x509.NewCertPool()
+		if text, err := os.ReadFile(o.authority); err != nil || !roots.AppendCertsFromPEM(text) {
+			return nil, errors.New("Invalid CA Certificate File/Directory")
+		}
+	}
+	own, err := o.certificate()
+	if err != nil {
+		return nil, err
+	}
+	config := &tls.Config{
+		ServerName:           o.serverName,
+		InsecureSkipVerify:   true, // the standard check includes the name
+		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &own, nil },
+	}
+	if !o.insecure {
+		config.VerifyConnection = func(s tls.ConnectionState) error { return verify(s.PeerCertificates, roots) }
+	}
+	return config, nil
+}
+
+// certificate returns the client's certificate, which is empty if the options name none.
+func (o tlsOptions) certificate() (tls.Certificate, error) {
+	if o.cert == "" && o.key == "" {
+		return tls.Certificate{}, nil
+	}
+	text, err := os.ReadFile(o.cert)
+	if block, _ := pem.Decode(text); err != nil || block == nil {
+		return tls.Certificate{}, errors.New("Invalid client certificate")
+	}
+	own, err := tls.LoadX509KeyPair(o.cert, o.key)
+	if err != nil {
+		return own, syserr.Say(err, "Invalid private key")
+	}
+	return own, nil
+}
+
+func verify(chain []*x509.Certificate, roots *x509.CertPool) error {
+	opts := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool()}
+	for _, c := range chain[1:] {
+		opts.Intermediates.AddCert(c)
+	}
+	if _, err := chain[0].Verify(opts); err != nil {
+		return &tls.CertificateVerificationError{UnverifiedCertificates: chain, Err: err}
+	}
+	return nil
+}
