@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -68,10 +69,15 @@ func dial(a address, secured tlsOptions) (*conn, error) {
 	if !secured.on {
 		return &conn{Conn: c}, nil
 	}
-	inner, err := secured.handshake(c)
+	config, err := secured.config()
 	if err != nil {
-		_ = c.Close() // the handshake's error says more
+		_ = c.Close() // nothing was sent
 		return nil, fmt.Errorf("Could not negotiate a TLS connection: %w", err)
+	}
+	inner := tls.Client(c, config)
+	if err := inner.Handshake(); err != nil {
+		_ = c.Close() // the handshake's error says more
+		return nil, fmt.Errorf("Could not connect to Redis at %s: SSL_connect failed: %w", a, syserr.Say(err, reason(err)))
 	}
 	return &conn{Conn: inner}, nil
 }

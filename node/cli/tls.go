@@ -5,7 +5,6 @@ import (
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
-	"net"
 	"os"
 
 	"redislab/node/syserr"
@@ -15,19 +14,6 @@ type tlsOptions struct {
 	on, insecure         bool
 	authority, cert, key string // files
 	serverName           string
-}
-
-// handshake begins TLS on a connection.
-func (o tlsOptions) handshake(c net.Conn) (net.Conn, error) {
-	config, err := o.config()
-	if err != nil {
-		return nil, err
-	}
-	secured := tls.Client(c, config)
-	if err := secured.Handshake(); err != nil {
-		return nil, syserr.Say(err, "SSL_connect failed: "+reason(err))
-	}
-	return secured, nil
 }
 
 // config reads the files. Like redis-cli, it checks who signed the server's certificate, but not the name in it.

@@ -1,0 +1,144 @@
+package cli
+
+import (
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"testing/iotest"
+)
+
+// terminal is a stream that says it is one.
+type terminal struct {
+	io.Reader
+	strings.Builder
+}
+
+func (*terminal) Stat() (fs.FileInfo, error) {
+	return fstest.MapFS{"tty": {Mode: fs.ModeDevice | fs.ModeCharDevice}}.Stat("tty")
+}
+
+func TestPromptOnTerminal(t *testing.T) {
+	w := newWorld(t)
+	w.node("a", "")
+	tty := &terminal{Reader: strings.NewReader(w.expand(
+		"ping\nconnect 127.0.0.1 {a}\nselect 2\nmulti\nincr n\nexec\nhelp get\nhello 3 auth no no\nexit\n"))}
+	status, stderr := w.runWith("", tty, tty)
+	got := w.abstract(result{status, regexp.MustCompile(`summary: .+|\(\d+\.\d\ds\)\n`).ReplaceAllString(tty.String(), ""), stderr})
+	want := result{0, "not connected> not connected> 127.0.0.1:{a}> OK\n127.0.0.1:{a}[2]> OK\n127.0.0.1:{a}[2](TX)> QUEUED\n" +
+		"127.0.0.1:{a}[2](TX)> 1) (integer) 1\n127.0.0.1:{a}[2]> \n  GET key\n  \n  since: 1.0.0\n  group: string\n\n" +
+		"127.0.0.1:{a}[2]> (error) WRONGPASS invalid username-password pair or user is disabled.\n127.0.0.1:{a}[2]> ",
+		strings.Repeat("Could not connect to Redis at 127.0.0.1:{dead}: Connection refused\n", 2)}
+	if got != want {
+		t.Errorf("\n got %s\nwant %s", got, want)
+	}
+}
+
+func TestNullDeviceIsNoTerminal(t *testing.T) {
+	null, err := os.Open(os.DevNull)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer null.Close()
+	if isTerminal(null) {
+		t.Error("docker exec without -i would get a prompt")
+	}
+}
+
+func TestPushOnTerminal(t *testing.T) {
+	w := newWorld(t)
+	w.mocks(map[string]map[string]string{"a": {"ping": ">2\r\n$10\r\ninvalidate\r\n*2\r\n$1\r\nk\r\n$1\r\nl\r\n+PONG\r\n"}})
+	var tty terminal
+	if w.runWith("-p {a} ping", nil, &tty); tty.String() != "-> invalidate: 'k', 'l'\nPONG\n" {
+		t.Errorf("%q", tty.String())
+	}
+}
+
+// redis-cli 7.0 goes on in database 0 after a lost connection, and follows a circle of redirections for ever.
+func TestSaferThanRealCLI(t *testing.T) {
+	w := newWorld(t)
+	w.mocks(map[string]map[string]string{"a": {
+		"select 3": "+OK\r\n", "end": hangUp, "select 3; get k": "+three\r\n", "get circle": "-MOVED 1 127.0.0.1:{a}\r\n",
+	}})
+	w.expect(call{"-p {a}", "select 3\nend\nget k\n"}, result{0, "OK\nthree\n", "Error: Server closed the connection\n"})
+	w.expect(call{line: "-p {a} -c -e get circle"}, result{1, "", "MOVED 1 127.0.0.1:{a}\n"})
+	w.expect(call{line: "-p {a} -n x ping"}, result{1, "", "The option -n takes a number, not 'x'.\n"})
+}
+
+func TestUnixSocket(t *testing.T) {
+	w := newWorld(t)
+	w.node("a", "--unixsocket {dir}/s")
+	w.expect(call{line: "-s {dir}/s ping"}, result{0, "PONG\n", ""})
+}
+
+func TestLargeInputAndReply(t *testing.T) {
+	w := newWorld(t)
+	w.node("a", "")
+	w.expect(call{"-p {a} --pipe", strings.Repeat("rpush l item\r\n", 20000)},
+		result{0, "All data transferred. Waiting for the last reply...\nLast reply received from server.\nerrors: 0, replies: 20000\n", ""})
+	if got := w.run(call{line: "-p {a} lrange l 0 -1"}); got.stdout != strings.Repeat("item\n", 20000) {
+		t.Errorf("%d bytes, %s", len(got.stdout), got.stderr)
+	}
+}
+
+func TestBrokenStreams(t *testing.T) {
+	w := newWorld(t)
+	w.node("a", "")
+	status, stderr := w.runWith("-p {a} --pipe", iotest.ErrReader(errors.New("gone")), io.Discard)
+	if status != 1 || stderr != "Error reading from stdin: Gone\n" {
+		t.Errorf("stdin fails: %d, %q", status, stderr)
+	}
+	waiting, more := io.Pipe()
+	defer more.Close()
+	status, stderr = w.runWith("-p {a} --pipe", io.MultiReader(strings.NewReader("quit\r\n"), waiting), io.Discard)
+	if status != 1 || stderr != "Error: Server closed the connection\n" {
+		t.Errorf("the server hangs up while stdin is open: %d, %q", status, stderr)
+	}
+	nobody, stdout := io.Pipe()
+	nobody.Close()
+	if status, stderr = w.runWith("-p {a} -r 1000 ping", nil, stdout); status != 1 || strings.Count(stderr, "standard output") != 1 {
+		t.Errorf("stdout fails: %d, %q", status, stderr)
+	}
+}
+
+func TestLeftOutIsRefused(t *testing.T) {
+	w := newWorld(t)
+	for line, what := range map[string]string{
+		"--bigkeys": "the option --bigkeys", "--rdb x": "the option --rdb", "--cluster fix x": "--cluster fix",
+		"--cluster check x --cluster-timeout 1": "the option --cluster-timeout", "sync": "the replication stream that follows SYNC",
+	} {
+		w.expect(call{line: line}, result{1, "", leftOut(what).Error() + "\n"})
+	}
+	for _, line := range []string{"--help", "-h"} {
+		w.expect(call{line: line}, result{0, version + usage, ""})
+	}
+}
+
+// Each option in the help of the real redis-cli is either in ours or refused.
+func TestEveryOptionIsKnown(t *testing.T) {
+	if _, err := exec.LookPath("redis-cli"); err != nil {
+		t.Skip("redis-cli is not on PATH")
+	}
+	w := newWorld(t)
+	if got := w.runReal(call{line: "--version"}).stdout; got != version {
+		t.Skipf("the options are those of %s, not of %s", version, got)
+	}
+	help := w.runReal(call{line: "--help"}).stdout + w.runReal(call{line: "--cluster help"}).stdout
+	found := regexp.MustCompile(`(?m)^ +(--?\w[\w-]*)`).FindAllStringSubmatch(help, -1)
+	if len(found) < 70 {
+		t.Fatalf("only %d options in\n%s", len(found), help)
+	}
+	for _, o := range found {
+		name := o[1]
+		documented := regexp.MustCompile(" " + name + "[ ,]").MatchString(usage)
+		parsed := new(options).setFlag(name) || new(options).setValue(name, "1") == nil || name == "-u" || name == "--help" || name == "--version"
+		if documented != parsed || parsed == isLeftOut(name) {
+			t.Errorf("%s: in the help %t, parsed %t, refused %t", name, documented, parsed, isLeftOut(name))
+		}
+	}
+}

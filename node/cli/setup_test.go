@@ -1,0 +1,210 @@
+package cli
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+
+	"redislab/node"
+	"redislab/node/freeport"
+	"redislab/node/recording"
+	"redislab/node/resp"
+)
+
+// result is what a user sees of a run.
+type result struct {
+	status         int
+	stdout, stderr string
+}
+
+func (r result) String() string {
+	return fmt.Sprintf("status %d stdout %q stderr %q", r.status, r.stdout, r.stderr)
+}
+
+// call is a run of redis-cli. Words at the front of line that look like NAME=VALUE are its environment.
+type call struct{ line, stdin string }
+
+// world is the servers and files of a test. Calls and results name them as {name}, because they differ between runs.
+type world struct {
+	t     *testing.T
+	names []string // each name followed by its value
+}
+
+// newWorld returns a world with the port {dead}, on which nobody listens, and the folder {dir}.
+func newWorld(t *testing.T) *world {
+	t.Parallel()
+	w := &world{t: t}
+	w.name("dead", strconv.Itoa(freeport.For(t)))
+	w.name("dir", t.TempDir())
+	return w
+}
+
+func (w *world) name(name, value string) { w.names = append(w.names, "{"+name+"}", value) }
+
+func (w *world) expand(text string) string { return strings.NewReplacer(w.names...).Replace(text) }
+
+// abstract is the inverse of expand. It also drops the durations that a slow machine would add.
+func (w *world) abstract(r result) result {
+	back := slices.Clone(w.names)
+	slices.Reverse(back)
+	names := strings.NewReplacer(back...)
+	r.stdout = regexp.MustCompile(`(?m)^\(\d+\.\d\ds\)\n`).ReplaceAllString(r.stdout, "")
+	return result{r.status, names.Replace(r.stdout), names.Replace(r.stderr)}
+}
+
+// node starts a server, whose port gets the name.
+func (w *world) node(name, directives string) {
+	w.t.Helper()
+	w.name(name, strconv.Itoa(freeport.For(w.t)))
+	dir := w.t.TempDir()
+	args := append([]string{"--bind", "127.0.0.1", "--save", ""}, strings.Fields(w.expand("--port {"+name+"} "+directives))...)
+	n, err := node.Start(w.t.Context(), node.Config{Args: append(args, "--dir", dir, "--logfile", filepath.Join(dir, "log")), NoSync: true, ClusterAtOnce: true})
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	w.t.Cleanup(n.Kill)
+}
+
+// hangUp at the end of a mock's reply closes the connection.
+const hangUp = "<hang up>"
+
+// mocks starts servers that answer commands with fixed replies, in which they may name each other. "A; B" is the command B right after A.
+func (w *world) mocks(all map[string]map[string]string) {
+	w.t.Helper()
+	var running sync.WaitGroup
+	w.t.Cleanup(running.Wait)
+	listeners := map[string]net.Listener{}
+	for name := range all {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			w.t.Fatal(err)
+		}
+		w.t.Cleanup(func() { _ = l.Close() })
+		listeners[name] = l
+		w.name(name, strconv.Itoa(l.Addr().(*net.TCPAddr).Port))
+	}
+	names := strings.NewReplacer(w.names...)
+	for name, l := range listeners {
+		running.Go(func() {
+			for c, err := l.Accept(); err == nil; c, err = l.Accept() {
+				running.Go(func() { answer(c, all[name], names) })
+			}
+		})
+	}
+}
+
+func answer(c net.Conn, replies map[string]string, names *strings.Replacer) {
+	defer c.Close()
+	for r, before := bufio.NewReader(c), ""; ; {
+		v, err := resp.ReadValue(r)
+		if err != nil {
+			return
+		}
+		command := strings.ToLower(strings.Join(v.Strings(), " "))
+		reply, ok := replies[before+"; "+command]
+		if !ok {
+			if reply, ok = replies[command]; !ok {
+				reply = "-ERR not in the mock\r\n"
+			}
+		}
+		reply, last := strings.CutSuffix(names.Replace(reply), hangUp)
+		if text, ok := strings.CutPrefix(reply, "text:"); ok {
+			reply = fmt.Sprintf("$%d\r\n%s\r\n", len(text), text)
+		}
+		if _, err := io.WriteString(c, reply); err != nil || last {
+			return
+		}
+		before = command
+	}
+}
+
+// split returns the environment and the arguments of a line. They begin with the dead port, so that no call reaches the default one.
+func (w *world) split(line string) (env, args []string) {
+	args, ok := resp.SplitArgs(line)
+	if !ok {
+		w.t.Fatalf("the quotes in %s are unbalanced", line)
+	}
+	for i := range args {
+		args[i] = w.expand(args[i])
+	}
+	for len(args) > 0 && strings.Contains(args[0], "=") {
+		env, args = append(env, args[0]), args[1:]
+	}
+	return env, append([]string{"-p", w.expand("{dead}")}, args...)
+}
+
+// runWith calls Main with the given streams, and returns the status and stderr.
+func (w *world) runWith(line string, stdin io.Reader, stdout io.Writer) (int, string) {
+	env, args := w.split(line)
+	var stderr strings.Builder
+	status := Main(args, stdin, stdout, &stderr, func(name string) string {
+		for _, e := range env {
+			if value, ok := strings.CutPrefix(e, name+"="); ok {
+				return value
+			}
+		}
+		return ""
+	})
+	return status, stderr.String()
+}
+
+func (w *world) run(c call) result {
+	var stdout strings.Builder
+	status, stderr := w.runWith(c.line, strings.NewReader(w.expand(c.stdin)), &stdout)
+	return w.abstract(result{status, stdout.String(), stderr})
+}
+
+func (w *world) runReal(c call) result {
+	env, args := w.split(c.line)
+	var stdout, stderr strings.Builder
+	cmd := exec.CommandContext(w.t.Context(), "redis-cli", args...)
+	cmd.Env = append(env, "PATH="+os.Getenv("PATH"))
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(w.expand(c.stdin)), &stdout, &stderr
+	if err := cmd.Run(); cmd.ProcessState == nil {
+		w.t.Fatal(err)
+	}
+	return w.abstract(result{cmd.ProcessState.ExitCode(), stdout.String(), stderr.String()})
+}
+
+// compare checks that each call has the same result as with the real redis-cli or, where there is none, as in its recording. A call
+// must leave the servers fit for its repetition.
+func (w *world) compare(calls []call) {
+	w.t.Helper()
+	rec := recording.Open(w.t)
+	if _, err := exec.LookPath("redis-cli"); err != nil && rec.Live() {
+		w.t.Skip("redis-server is on PATH, but redis-cli is not")
+	}
+	for _, c := range calls {
+		question := fmt.Sprintf("%s < %q", c.line, c.stdin)
+		want := rec.Answer(question, func() string { return w.runReal(c).String() })
+		if got := w.run(c).String(); !recording.Equal(want, got) {
+			w.t.Errorf("%s\nours: %s\nreal: %s", question, got, want)
+		}
+	}
+}
+
+// lines returns a call without input for each of the lines, with prefix before it.
+func lines(prefix string, all ...string) (calls []call) {
+	for _, line := range all {
+		calls = append(calls, call{line: prefix + " " + line})
+	}
+	return calls
+}
+
+// expect checks the result of a call.
+func (w *world) expect(c call, want result) {
+	w.t.Helper()
+	if got := w.run(c); got != want {
+		w.t.Errorf("%s < %q\n got %s\nwant %s", c.line, c.stdin, got, want)
+	}
+}
