@@ -117,6 +117,7 @@ func TestLeftOutIsRefused(t *testing.T) {
 	for _, line := range []string{"--help", "-h"} {
 		w.expect(call{line: line}, result{0, version + usage, ""})
 	}
+	w.expect(call{line: "--cluster help"}, result{1, clusterUsage, ""})
 }
 
 // Each option in the help of the real redis-cli is either in ours or refused.

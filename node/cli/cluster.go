@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -22,7 +23,7 @@ func (p *program) manageCluster() error {
 	name := p.cluster.command
 	switch {
 	case name == "help":
-		return p.print(clusterUsage)
+		return cmp.Or(p.print(clusterUsage), errReported) // redis-cli exits with 1 here
 	case name == "create" && len(p.words) < 2, (name == "check" || name == "info") && len(p.words) == 0:
 		return errors.New("[ERR] Wrong number of arguments for specified --cluster sub command")
 	}
