@@ -44,6 +44,9 @@ func main() { os.Exit(run()) }
 
 func run() int {
 	setTitle := takeTitle() // before anything keeps a part of the command line
+	if status, done := enter(os.Args[0], os.Args[1:]); done {
+		return status
+	}
 	args := os.Args[1:]
 	if len(args) == 1 {
 		switch args[0] {
