@@ -9,7 +9,12 @@ STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2 -checks inherit,-ST1005
 
 # The programs say their version: make build VERSION=v0.3.0. The commit is part of it.
 VERSION ?=
-LDFLAGS = -s -w -X redislab/node/product.Stamp=$(if $(VERSION),$(VERSION)+)$(shell git describe --always --dirty --exclude '*' 2>/dev/null)
+COMMIT = $(shell git describe --always --dirty --exclude '*' 2>/dev/null)
+LDFLAGS = -s -w -X redislab/node/product.Stamp=$(if $(VERSION),$(VERSION)+)$(COMMIT)
+
+# Images get this tag beside latest. What stands before their names: make image IMAGE_PREFIX=registry.example.com/team/
+IMAGE_TAG = $(subst +,-,$(or $(VERSION),$(COMMIT),devel))
+IMAGE_PREFIX ?=
 
 # Systems other than Linux that the code is made for.
 SYSTEMS ?= windows darwin
@@ -95,17 +100,23 @@ fuzz: ## run every fuzz target for FUZZTIME (5s)
 mutants: ## run every fuzz target on damaged copies of the inputs it begins with, MUTANTS (100000) of each: ten times as fast
 	$(GO) test -run '^Fuzz' -timeout 0 -v $(sort $(dir $(shell grep -rl --include='*_test.go' 'mutate[.]Fuzz' $(CODE) | sed 's|^|./|'))) -args -mutants $(MUTANTS)
 
-build: ## build bin/redislab, bin/redislab-node, and bin/redislab-relay for labs in containers
+build: ## build bin/redislab, bin/redislab-node, and for containers bin/redislab-relay and bin/redislab-shell
 	CGO_ENABLED=0 $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab ./tui/redislab
 	CGO_ENABLED=0 $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab-node ./node/cmd/redislab-node
 	CGO_ENABLED=0 GOOS=linux $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab-relay ./docker/relay/redislab-relay
+	CGO_ENABLED=0 GOOS=linux $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab-shell ./docker/shell/redislab-shell
+
+# $(call build-image,STAGE,NAME)
+build-image = docker build --target $1 -t $(IMAGE_PREFIX)$2 -t $(IMAGE_PREFIX)$2:$(IMAGE_TAG) -f docker/Dockerfile \
+	$(addprefix --label org.opencontainers.image.,title=$2 version=$(IMAGE_TAG) revision=$(COMMIT)) bin
 
 # Containers run programs for Linux, whatever this machine runs.
 image: export GOOS = linux
-image: build ## build the Docker images redislab and redislab-node from bin/
+image: build ## build the Docker images redislab, redislab-node and redislab-redis: make image VERSION=v0.3.0
 	env -u GOOS $(GO) run ./.ci/dist -licences bin
-	docker build --target node -t redislab-node -f docker/Dockerfile bin
-	docker build --target redislab -t redislab -f docker/Dockerfile bin
+	$(call build-image,node,redislab-node)
+	$(call build-image,redis,redislab-redis)
+	$(call build-image,redislab,redislab)
 	@[ "$$(env -u GOOS $(GO) env GOOS)" = linux ] || env -u GOOS $(MAKE) --no-print-directory build
 
 systems: ## let go vet check the code for Windows and macOS

@@ -68,22 +68,29 @@ func engineAnswers(ctx context.Context) error {
 	return nil
 }
 
-// buildImage builds the server's image from the code as it is, and removes it and its layers after the test.
-func buildImage(t *testing.T, name string) {
+// buildImage builds redislab-node from the code as it is, under the first name, and redislab-redis if there is a second name. It removes
+// them and their layers after the test.
+func buildImage(t *testing.T, names ...string) {
 	t.Helper()
 	dir := t.TempDir()
-	build := exec.Command("go", "build", "-ldflags", "-s -w", "-o", filepath.Join(dir, "redislab-node"), "../node/cmd/redislab-node")
+	build := exec.Command("go", "build", "-ldflags", "-s -w", "-o", dir, "../node/cmd/redislab-node", "./shell/redislab-shell")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	out, err := cli(t.Context(), "build", "--target", "node", "-t", name, "-f", "Dockerfile", dir)
-	t.Cleanup(func() {
-		_, _ = cli(context.Background(), "rmi", name)
-		removeLayers(out)
-	})
-	if err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "LICENSE"), []byte(read(t, "../LICENSE")), 0o644); err != nil {
 		t.Fatal(err)
+	}
+	for i, name := range names {
+		stage := []string{"node", "redis"}[i]
+		out, err := cli(t.Context(), "build", "--force-rm", "--target", stage, "-t", name, "-f", "Dockerfile", dir)
+		t.Cleanup(func() {
+			_, _ = cli(context.Background(), "rmi", name)
+			removeLayers(out)
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
 	}
 }
 
@@ -98,12 +105,46 @@ func removeLayers(log string) {
 	}
 }
 
-// TestImage runs a server in a container. It must be configured by environment and arguments, become healthy, and still have its data
-// after a stop.
+// TestImage builds the server's images once, for all that is tried with them.
 func TestImage(t *testing.T) {
 	needEngine(t)
 	name := fmt.Sprintf("redislab-test-%d-%d", os.Getpid(), time.Now().UnixNano())
-	buildImage(t, name)
+	images := []string{name + ":node", name + ":redis"}
+	buildImage(t, images...)
+	for title, try := range map[string]func(*testing.T){
+		"server":         func(t *testing.T) { serverInContainer(t, name, images[0]) },
+		"folder of root": func(t *testing.T) { folderOfRoot(t, images[0], images[1]) },
+		"official":       func(t *testing.T) { officialExamples(t, images) },
+	} {
+		t.Run(title, func(t *testing.T) {
+			t.Parallel()
+			try(t)
+		})
+	}
+}
+
+// folderOfRoot mounts a folder that belongs to root. The image without root must warn, and the other one must take the folder over.
+func folderOfRoot(t *testing.T, withoutRoot, withRoot string) {
+	volume := strings.ReplaceAll(withRoot, ":", "-")
+	t.Cleanup(func() { _, _ = cli(context.Background(), "volume", "rm", volume) })
+	run := func(args ...string) string {
+		out, _ := cli(t.Context(), append([]string{"run", "--rm", "--network", "none", "--volume", volume + ":/data"}, args...)...)
+		return out
+	}
+	if out := run(withRoot, "sh", "-c", "touch old && chown -R root . && chmod 755 . && head -1 /LICENSE"); !strings.HasPrefix(read(t, "../LICENSE"), out) || out == "" {
+		t.Fatal(out)
+	}
+	// Without a port, the server ends by itself.
+	if out := run(withoutRoot, "redis-server", "--port", "0"); !strings.Contains(out, "user 1000 cannot write to /data") || !strings.Contains(out, "chown 1000:1000") {
+		t.Errorf("no warning with the cure:\n%s", out)
+	}
+	if out := run(withRoot, "sh", "-c", "docker-entrypoint.sh --port 0; ls -l old"); strings.Contains(out, "cannot write") || !strings.Contains(out, " redis ") {
+		t.Errorf("the folder was not taken over:\n%s", out)
+	}
+}
+
+// serverInContainer runs a server. It must be configured by environment and arguments, become healthy, and still have its data after a stop.
+func serverInContainer(t *testing.T, name, image string) {
 	t.Cleanup(func() {
 		if _, err := cli(context.Background(), "rm", "--force", name); err != nil {
 			t.Error(err)
@@ -113,7 +154,7 @@ func TestImage(t *testing.T) {
 		}
 	})
 	mustDocker(t, "run", "--detach", "--name", name, "--volume", name+":/data", "--publish", "127.0.0.1::6379",
-		"--health-interval", "200ms", "--env", "REDISLAB_CONF_MAXMEMORY=64mb", name, "--maxclients", "77")
+		"--health-interval", "200ms", "--env", "REDISLAB_CONF_MAXMEMORY=64mb", image, "--maxclients", "77")
 	c := connect(t, name)
 	for directive, want := range map[string]string{"maxmemory": "67108864", "maxclients": "77", "dir": "/data"} {
 		if got := c.ConfigGet(t.Context(), directive).Val()[directive]; got != want {
