@@ -27,6 +27,8 @@ type shell struct {
 	children children
 	final    []syntax.Pos // of the commands that may replace the shell
 	stays    atomic.Bool  // the script has done something that rules out replacing the shell
+
+	interrupt atomic.Pointer[context.CancelFunc] // ends what was typed last
 }
 
 // run runs the shell with its command line and returns the exit status.
@@ -119,8 +121,12 @@ func (s *shell) converse(ctx context.Context) (last error) {
 				fmt.Fprint(os.Stderr, "> ")
 				continue
 			}
+			typed, interrupt := context.WithCancel(ctx)
+			s.interrupt.Store(&interrupt)
 			for _, statement := range statements {
-				if last = s.runner.Run(ctx, statement); s.runner.Exited() {
+				if last = s.runner.Run(typed, statement); typed.Err() != nil {
+					last = interp.ExitStatus(128 + syscall.SIGINT)
+				} else if s.runner.Exited() {
 					return last
 				}
 			}
@@ -144,6 +150,9 @@ func (s *shell) supervise(work func(context.Context) error, interactive bool) in
 			return s.status(err)
 		case received := <-signals:
 			if interactive && (received == syscall.SIGINT || received == syscall.SIGQUIT) {
+				if interrupt := s.interrupt.Load(); interrupt != nil {
+					(*interrupt)()
+				}
 				continue // the terminal has sent it to the command too
 			}
 			cancel()

@@ -127,9 +127,10 @@ func TestSignalReachesServer(t *testing.T) {
 	}
 }
 
+// TestInteractive also presses Ctrl-C in an endless loop, which must end the loop and not the shell.
 func TestInteractive(t *testing.T) {
 	cmd := command(t, installed(t), "sh", "-i")
-	cmd.Stdin = strings.NewReader("x=1\nif true\nthen echo $x | cat; fi\nexit 3\necho more\n")
+	cmd.Stdin = strings.NewReader("x=1\nkill -INT $$ && while true; do true; done\nif true\nthen echo $x | cat; fi\nexit 3\necho more\n")
 	if out, _ := cmd.Output(); string(out) != "1\n" || cmd.ProcessState.ExitCode() != 3 {
 		t.Errorf("%q, %v", out, cmd.ProcessState)
 	}

@@ -169,6 +169,12 @@ func tr(c *call) error {
 
 // characterSet returns the characters of a set of tr, with ranges and classes spelled out.
 func characterSet(set string) (all []byte) {
+	set = regexp.MustCompile(`\\([0-7]{1,3}|\\)`).ReplaceAllStringFunc(set, func(escape string) string {
+		if code, err := strconv.ParseUint(escape[1:], 8, 8); err == nil && code != '\\' {
+			return string([]byte{byte(code)})
+		}
+		return `\\`
+	})
 	set = unescape(strings.NewReplacer("[:space:]", "\t-\r ", "[:blank:]", "\t ", "[:lower:]", "a-z", "[:upper:]", "A-Z", "[:digit:]", "0-9",
 		"[:alpha:]", "A-Za-z", "[:alnum:]", "0-9A-Za-z").Replace(set))
 	for i := 0; i < len(set); i++ {
