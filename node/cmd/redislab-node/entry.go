@@ -33,7 +33,7 @@ func enter(program string, args []string) (status int, done bool) {
 		return enterAsOfficial(args), true
 	case name == "redislab-node" && len(args) > 0 && isProgram(args[0]):
 		return become(args), true
-	case len(args) > 0 && slices.Contains([]string{"-v", "--version", "-h", "--help", "--health", "--create-cluster", "--keep-cluster"}, args[0]):
+	case len(args) > 0 && slices.Contains([]string{"-v", "--version", "-h", "--help", "--health", "--ready", "--hand-over", "--create-cluster", "--keep-cluster"}, args[0]):
 		return 0, false
 	}
 	if err := prepareServer(program, args); err != nil {
