@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"math"
 	"time"
 )
@@ -17,8 +18,14 @@ const (
 )
 
 // freeMemory evicts keys until maxmemory has room for the data set and for arriving, the bytes of a command that is about to run.
-func (n *Node) freeMemory(arriving int64) evicted {
+//
+// An eviction that runs out of time goes on later, and commands are served meanwhile. A command that adds data (grows) must not undo that
+// progress, so it evicts at least as much as it brings, however long that takes. Otherwise a pipeline of large values that replace small
+// ones would outrun eviction.
+func (n *Node) freeMemory(arriving int64, grows bool) evicted {
 	s := &n.settings
+	reached := cmp.Or(n.evictedTo, math.MaxInt64)
+	n.evictedTo = 0
 	switch {
 	case s.maxmemory == 0, n.isReplica() && n.set.Bool("replica-ignore-maxmemory"), n.loading.active, n.pause.blocksExpiry():
 		return fits
@@ -28,18 +35,22 @@ func (n *Node) freeMemory(arriving int64) evicted {
 		return n.exceeded(oom)
 	}
 	began := time.Now()
-	outcome := n.evictFor(began, arriving)
+	atMost := int64(math.MaxInt64)
+	if grows {
+		atMost = reached
+	}
+	outcome := n.evictFor(began, arriving, atMost)
 	n.noteLatency("eviction-cycle", time.Since(began))
-	if outcome == stillOn && !n.evicting {
-		n.evicting = true
-		n.host.AfterFunc(0, n.evictOn)
+	if outcome == stillOn {
+		n.evictedTo = min(reached, n.countedMemory()+arriving)
+		n.evictSoon()
 	}
 	return n.exceeded(outcome)
 }
 
-// evictFor evicts keys until everything fits, or until the time that maxmemory-eviction-tenacity allows is over. It measures real time,
-// because the node's clock does not show how long we hold the processor.
-func (n *Node) evictFor(began time.Time, arriving int64) evicted {
+// evictFor evicts keys until everything fits, or until the time that maxmemory-eviction-tenacity allows is over and no more than
+// atMost bytes are left. It measures real time, because the node's clock does not show how long we hold the processor.
+func (n *Node) evictFor(began time.Time, arriving, atMost int64) evicted {
 	const unwatched = 16 // keys between two checks of the time, as in Redis
 	for keys := 1; n.countedMemory()+arriving > n.settings.maxmemory; keys++ {
 		db, key, ok := n.ks.Evict(n.settings.maxmemoryPolicy, n.settings.maxmemorySamples)
@@ -47,7 +58,7 @@ func (n *Node) evictFor(began time.Time, arriving int64) evicted {
 			return oom
 		}
 		n.evict(db, key)
-		if keys%unwatched == 0 && time.Since(began) > n.settings.evictionTime {
+		if keys%unwatched == 0 && time.Since(began) > n.settings.evictionTime && n.countedMemory()+arriving <= atMost {
 			return stillOn
 		}
 	}
@@ -74,10 +85,18 @@ func (n *Node) evict(dbID int, key string) {
 	n.endUnit(nil)
 }
 
+// evictSoon sets the timer for evictOn, unless it is set.
+func (n *Node) evictSoon() {
+	if !n.evicting {
+		n.evicting = true
+		n.host.AfterFunc(0, n.evictOn)
+	}
+}
+
 // evictOn continues an eviction that ran out of time before a command.
 func (n *Node) evictOn() {
 	n.evicting = false
-	n.freeMemory(0)
+	n.freeMemory(0, false)
 }
 
 // evictionTime returns how long eviction may delay one command. A maxmemory-eviction-tenacity of 10, the default, allows half a
@@ -102,10 +121,7 @@ func (n *Node) maxmemoryChanged() {
 		n.warnf("WARNING: the new maxmemory value set via CONFIG SET (%d) is smaller than the current memory usage (%d). "+
 			"This will result in key eviction and/or the inability to accept new write commands depending on the maxmemory-policy.", limit, used)
 	}
-	if !n.evicting {
-		n.evicting = true
-		n.host.AfterFunc(0, n.evictOn)
-	}
+	n.evictSoon()
 }
 
 // countedMemory returns what maxmemory limits: the data set, clients with their buffers, and the backlog, but not what

@@ -46,7 +46,7 @@ func (n *Node) gate(c *client, spec *command.Spec, argv [][]byte, flags command.
 		// A transaction's queue takes memory too, so no command may be queued either.
 		denied := flags&command.DenyOOM != 0 || c.multi != nil && !transactional(spec)
 		c.recount() // includes the reply to the previous command
-		n.scripts.oom = n.freeMemory(c.arriving(argv)) == oom || !c.is(flagMaster) && n.lacksRoom(spec, argv, c.arriving(argv))
+		n.scripts.oom = n.freeMemory(c.arriving(argv), flags&command.DenyOOM != 0) == oom || !c.is(flagMaster) && n.lacksRoom(spec, argv, c.arriving(argv))
 		if n.scripts.oom && denied {
 			return command.ErrOOM
 		}

@@ -80,6 +80,32 @@ func TestEvictionTakesItsTime(t *testing.T) {
 	})
 }
 
+// TestWritesDoNotOutrunEviction replaces small keys with large ones in one pipeline. Each write has time to evict 16 keys and needs
+// the room of hundreds.
+func TestWritesDoNotOutrunEviction(t *testing.T) {
+	const size, writes = 50_000, 30
+	n := testNode(t, "--maxmemory-policy", "allkeys-lru", "--maxmemory-eviction-tenacity", "0")
+	c := dialRaw(t, n)
+	var limit, peak int64
+	for i := range 30 {
+		c.send(fmt.Sprintf("EVAL \"for i = 1, 1000 do redis.call('SET', '%d:' .. i, 'v') end\" 0\r\n", i))
+		c.expect("$-1\r\n")
+	}
+	n.host.Look(func() { limit = n.countedMemory() })
+	c.send(fmt.Sprintf("CONFIG SET maxmemory %d\r\n", limit))
+	c.expect("+OK\r\n")
+	var pipeline strings.Builder
+	for i := range writes {
+		fmt.Fprintf(&pipeline, "SETRANGE large:%d %d x\r\n", i, size-1)
+	}
+	c.send(pipeline.String() + "INFO memory\r\n") // INFO records the peak
+	c.expect(strings.Repeat(fmt.Sprintf(":%d\r\n", size), writes) + "$")
+	n.host.Look(func() { peak = n.stats.peakMemory })
+	if over := peak - limit; over > 4*size {
+		t.Errorf("%d bytes more than maxmemory were in use", over)
+	}
+}
+
 // TestReplicaWithItsOwnLimit has a replica that does not leave maxmemory to its master. What it has no room for it refuses, and
 // says so in its log.
 func TestReplicaWithItsOwnLimit(t *testing.T) {

@@ -87,6 +87,7 @@ type Node struct {
 	queryLimit   int64
 	clientLimit  int64 // maxmemory-clients in bytes, 0 for none
 	evicting     bool  // a timer is set to continue evicting
+	evictedTo    int64 // the least memory that an unfinished eviction has reached, 0 if there is none
 
 	another   func(Config, *config.Set) (*Node, error) // newNode; a direct call from fork would be an initialization cycle
 	copying   *store.Walk                              // being copied into a fork; nil while there is none
