@@ -89,28 +89,29 @@ type Node struct {
 	evicting     bool  // a timer is set to continue evicting
 	evictedTo    int64 // the least memory that an unfinished eviction has reached, 0 if there is none
 
-	another   func(Config, *config.Set) (*Node, error) // newNode; a direct call from fork would be an initialization cycle
-	copying   *store.Walk                              // being copied into a fork; nil while there is none
-	access    access
-	scripts   scripting
-	functions functions
-	persist   persistence
-	aof       *persist.AOF
-	loading   loadState
-	history   repl.History
-	master    masterSide
-	follower  followerSide
-	shutting  shutdownState
-	targets   migrate.Pool     // connections of MIGRATE
-	packing   packing          // MIGRATE's buffers
-	dumps     data.Serializers // for MIGRATE
-	sentinel  *sentinelShell   // nil unless in sentinel mode
-	cluster   *clusterShell    // nil unless in cluster mode
-	gc        process.GC
-	ticks     int64
-	running   bool // the crons have been started
-	oom       process.OOMScore
-	crash     *Crash // nil unless a panic has ended the node
+	another     func(Config, *config.Set) (*Node, error) // newNode; a direct call from fork would be an initialization cycle
+	copying     *store.Walk                              // being copied into a fork; nil while there is none
+	access      access
+	scripts     scripting
+	functions   functions
+	persist     persistence
+	aof         *persist.AOF
+	loading     loadState
+	history     repl.History
+	master      masterSide
+	follower    followerSide
+	shutting    shutdownState
+	targets     migrate.Pool     // connections of MIGRATE
+	packing     packing          // MIGRATE's buffers
+	dumps       data.Serializers // for MIGRATE
+	sentinel    *sentinelShell   // nil unless in sentinel mode
+	cluster     *clusterShell    // nil unless in cluster mode
+	gc          process.GC
+	memoryLimit int64 // bytes that the process could use when it started, 0 for no limit
+	ticks       int64
+	running     bool // the crons have been started
+	oom         process.OOMScore
+	crash       *Crash // nil unless a panic has ended the node
 
 	supervisor process.Supervisor
 	wrotePID   bool
@@ -287,6 +288,7 @@ func (n *Node) start(ctx context.Context) error {
 		return err
 	}
 	n.logStart()
+	n.limitMemory()
 	if err := n.loadUsers(); err != nil {
 		return err
 	}

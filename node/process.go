@@ -81,6 +81,31 @@ func (n *Node) applyOOM(directive string) error {
 	return nil
 }
 
+// limitMemory keeps the process within the memory limit of its container, or of GOMEMLIMIT, if the node has the process to itself.
+func (n *Node) limitMemory() {
+	if !n.cfg.OwnProcess {
+		return
+	}
+	limit := process.FindLimit()
+	n.memoryLimit = limit.Bytes()
+	n.host.Go(func() { limit.Keep(n.host.Context()) })
+	if n.memoryLimit == 0 {
+		return
+	}
+	n.ks.LimitSpares(int(n.memoryLimit / sparesShare))
+	n.aof.LimitBuffer(int(n.memoryLimit / aofBufferShare))
+	if most := n.set.Int("maxmemory"); most > n.memoryLimit {
+		n.warnf("WARNING: maxmemory is %s, but the memory limit (of the container, or GOMEMLIMIT) leaves this server %s. "+
+			"It may be killed before it evicts or refuses anything. Lower maxmemory or raise the limit.", human(most), human(n.memoryLimit))
+	}
+}
+
+// The shares of a memory limit that may go to buffers that maxmemory does not count.
+const (
+	sparesShare    = 256
+	aofBufferShare = 32
+)
+
 // tuneGC adapts garbage collection to what the node holds, if the node has the process to itself.
 func (n *Node) tuneGC() {
 	if !n.cfg.OwnProcess {

@@ -2,6 +2,7 @@ package persist
 
 import (
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -17,13 +18,18 @@ type flushing struct {
 	synced    int64 // bytes of the increment that an fsync was requested for
 	lastSync  int64 // time of the last fsync, in seconds
 	syncs     atomic.Int32
+	syncing   sync.WaitGroup        // the same fsyncs, to wait for
 	syncError atomic.Pointer[error] // of the last fsync in the background
 
-	waitsSince int64 // time since when a write has been waiting for an fsync, in seconds; 0 if none waits
-	delayed    int64 // writes that gave up waiting for an fsync
-	writeError error
-	logged     int64 // time when writeError was last logged, in seconds
+	mostWaiting int   // bytes that may wait for an fsync, 0 for any number
+	waitsSince  int64 // time since when a write has been waiting for an fsync, in seconds; 0 if none waits
+	delayed     int64 // writes that gave up waiting for an fsync
+	writeError  error
+	logged      int64 // time when writeError was last logged, in seconds
 }
+
+// LimitBuffer sets how many bytes may pile up in memory during an fsync. Beyond that, Flush waits for the disk, and all clients with it.
+func (a *AOF) LimitBuffer(bytes int) { a.mostWaiting = bytes }
 
 // Flush writes what was appended and syncs it as appendfsync says. Replies may be sent only after it. An error means that the node must
 // end: it promised that every change is on disk, and can't keep that promise.
@@ -36,6 +42,9 @@ func (a *AOF) flush(force bool) error {
 	began := a.host.Now()
 	now := began.Unix()
 	if len(a.buf) > 0 {
+		if a.mostWaiting > 0 && len(a.buf) > a.mostWaiting && a.Config.Fsync == EverySecond {
+			a.syncing.Wait()
+		}
 		if !force && a.mustWait(now) {
 			return nil
 		}
@@ -159,7 +168,9 @@ func (a *AOF) sync(now int64) error {
 // syncBehind syncs a file in the background, and then closes it if done is set.
 func (a *AOF) syncBehind(f File, done bool) {
 	a.syncs.Add(1)
+	a.syncing.Add(1)
 	a.host.Go(func() {
+		defer a.syncing.Done()
 		err := f.Sync()
 		if err != nil {
 			a.host.Warnf("Fail to fsync the AOF file: %v", Cause(err))

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"redislab/node/aof"
@@ -92,6 +93,29 @@ func TestWritesWaitForTheDisk(t *testing.T) {
 	if set(t, a); a.Info().Buffered != 0 {
 		t.Error("a write waits for nothing")
 	}
+}
+
+// TestFullBufferWaitsForTheDisk checks that writes don't pile up in memory during a slow fsync, and don't overtake it either.
+func TestFullBufferWaitsForTheDisk(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, h, _ := openLog(t, AOFConfig{Fsync: EverySecond})
+		a.LimitBuffer(40)
+		h.pass(1)
+		set(t, a) // begins an fsync
+		if set(t, a); a.Info().Buffered == 0 {
+			t.Fatal("a small write did not stay in the buffer")
+		}
+		a.Append(0, [][]byte{[]byte("SET"), []byte("k"), []byte("v")})
+		flushed := make(chan error, 1)
+		go func() { flushed <- a.Flush() }()
+		if synctest.Wait(); len(flushed) > 0 {
+			t.Fatal("Flush returned during the fsync")
+		}
+		h.catchUp()
+		if err := <-flushed; err != nil || a.Info().Buffered != 0 {
+			t.Errorf("after the fsync %d bytes wait: %v", a.Info().Buffered, err)
+		}
+	})
 }
 
 // TestNoFsyncOnRewrite checks no-appendfsync-on-rewrite.

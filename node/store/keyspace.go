@@ -47,15 +47,16 @@ type Keyspace struct {
 	Stats  Stats
 	Limits Limits
 
-	dbs    []*DB
-	edits  []edit // values that Edit returned during this command
-	spares spares
-	loans  Loans // a running snapshot counts as one
-	walk   *Walk
-	pool   []candidate // for eviction, see evict.go
-	turn   int         // database that the last random victim came from
-	packer *lzf.Packer // nil before the first list is compressed
-	epoch  uint16      // objects with this epoch were created or saved since the snapshot began
+	dbs       []*DB
+	edits     []edit // values that Edit returned during this command
+	spares    spares
+	sparesCut int   // by how much LimitSpares has lowered spareBytes
+	loans     Loans // a running snapshot counts as one
+	walk      *Walk
+	pool      []candidate // for eviction, see evict.go
+	turn      int         // database that the last random victim came from
+	packer    *lzf.Packer // nil before the first list is compressed
+	epoch     uint16      // objects with this epoch were created or saved since the snapshot began
 }
 
 // Stats are counters that INFO prints.

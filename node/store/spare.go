@@ -37,6 +37,9 @@ func (ks *Keyspace) NewString(b []byte) Object {
 	return Object{str: unsafe.String(start, len(b)), marks: own}
 }
 
+// LimitSpares lowers how many bytes of deleted strings are kept for reuse, for a process that has little memory.
+func (ks *Keyspace) LimitSpares(bytes int) { ks.sparesCut = max(spareBytes-bytes, 0) }
+
 // Borrow must be called before values that were lent to a snapshot are read without the caller's lock, and GiveBack afterwards. They are
 // needed because an aborted snapshot may still be read for a moment.
 func (ks *Keyspace) Borrow()   { ks.loans.begin() }
@@ -48,7 +51,7 @@ func (ks *Keyspace) Loans() *Loans { return &ks.loans }
 // leave keeps the string of an object that has left the keyspace for reuse, unless it may have been lent.
 func (ks *Keyspace) leave(o *Object) {
 	size := len(o.str)
-	if o.marks&own == 0 || size < spareLeast || size > spareMost || ks.spares.bytes > spareBytes || ks.loans.open > 0 {
+	if o.marks&own == 0 || size < spareLeast || size > spareMost || ks.spares.bytes > spareBytes-ks.sparesCut || ks.loans.open > 0 {
 		return
 	}
 	ks.spares.left = append(ks.spares.left, o.str)
