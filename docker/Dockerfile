@@ -44,6 +44,8 @@ COPY --from=shell /bin/ /bin/
 USER 1000:1000
 WORKDIR /data
 VOLUME /data
-ENV XDG_STATE_HOME=/data TMPDIR=/tmp/data TERM=xterm-256color
+# The nodes' files. As a volume, the folder can be written with --read-only too.
+VOLUME /tmp/data
+ENV XDG_STATE_HOME=/data TMPDIR=/tmp/data TERM=xterm-256color REDISLAB_IN_CONTAINER=yes
 ENTRYPOINT ["/redislab"]
 COPY redislab redislab-node *LICENSE* /

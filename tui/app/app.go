@@ -34,22 +34,23 @@ type Store interface {
 
 // Config has the settings and content of the program.
 type Config struct {
-	Theme    *widget.Theme
-	Lang     i18n.Lang
-	Mode     kit.Mode // "" if the learner has not chosen one yet, so that the program asks
-	Backend  string
-	CanStay  bool // the lab may keep running when the screen closes: see KeepsRunning
-	Guest    bool // see page.Common
-	Chapters []kit.Chapter
-	Claims   []exercises.Item // of the documents
-	Demo     kit.Exercise     // the demonstration, which is in no chapter
-	First    bool             // nobody has used the program before, so it offers the demonstration
-	Store    Store
-	Notice   string // shown at the start
-	Last     string // the ID of the lesson that was taken last
-	Lesson   string // the ID of the lesson to open at once; "" for the list
-	Open     func(ex kit.Exercise, mode kit.Mode, l i18n.Lang) (lesson.Session, error)
-	Missing  func(ex kit.Exercise) []lab.Capability // what the backend lacks for a lesson
+	Theme     *widget.Theme
+	Lang      i18n.Lang
+	Mode      kit.Mode // "" if the learner has not chosen one yet, so that the program asks
+	Backend   string
+	CanStay   bool   // the lab may keep running when the screen closes: see KeepsRunning
+	Guest     bool   // see page.Common
+	Container string // see page.Common
+	Chapters  []kit.Chapter
+	Claims    []exercises.Item // of the documents
+	Demo      kit.Exercise     // the demonstration, which is in no chapter
+	First     bool             // nobody has used the program before, so it offers the demonstration
+	Store     Store
+	Notice    string // shown at the start
+	Last      string // the ID of the lesson that was taken last
+	Lesson    string // the ID of the lesson to open at once; "" for the list
+	Open      func(ex kit.Exercise, mode kit.Mode, l i18n.Lang) (lesson.Session, error)
+	Missing   func(ex kit.Exercise) []lab.Capability // what the backend lacks for a lesson
 
 	// What a teacher has chosen.
 	Planned bool          // the first chapter is the plan of the class, and takes the place of the first path
@@ -88,7 +89,7 @@ func (m *Model) Abandon() {
 func New(cfg Config) *Model {
 	c := page.NewCommon(cfg.Theme, cfg.Lang)
 	c.Mode, c.Backend, c.CanStay, c.Guest = cmp.Or(cfg.Mode, c.Mode), cfg.Backend, cfg.CanStay, cfg.Guest
-	c.AskMode = cfg.Mode == ""
+	c.AskMode, c.Container = cfg.Mode == "", cfg.Container
 	m := &Model{cfg: cfg, common: c}
 	m.list = curriculum.New(c, cfg.Chapters, cfg.Store, m.missing)
 	m.list.SelectNext(cfg.Last)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net"
 	"os"
 	"path/filepath"
@@ -17,7 +18,9 @@ import (
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/node/process"
 	"redislab/tui/app"
+	"redislab/tui/container"
 	"redislab/tui/i18n"
 	"redislab/tui/plan"
 	"redislab/tui/ports"
@@ -43,6 +46,8 @@ type classroom struct {
 	labs   sync.Map         // the latest backend of each student
 
 	at, webAt   *net.TCPAddr
+	public      publicAddr
+	inContainer bool
 	fingerprint string
 }
 
@@ -52,6 +57,10 @@ const longScripts = 2
 // prepare reads the teacher's files, so that mistakes show now and not when the first student logs in.
 func prepare(f classFlags) (c *classroom, err error) {
 	c = &classroom{classFlags: f, budget: inproc.NewBudget(int64(f.totalMemory) << 20), turns: make(chan struct{}, longScripts)}
+	c.inContainer = container.Inside()
+	if c.public, err = parsePublicAddr(f.publicAddr); err != nil {
+		return nil, usage(err)
+	}
 	if c.plan, err = f.readPlan(); err != nil {
 		return nil, usage(err)
 	}
@@ -75,12 +84,24 @@ func prepare(f classFlags) (c *classroom, err error) {
 	if c.stateDir, err = state.Dir(f.stateDir, os.Getenv); err != nil {
 		return nil, err
 	}
-	if err := os.MkdirAll(c.stateDir, 0o755); err != nil {
-		return nil, fmt.Errorf("state folder: %w; name another with --state-dir", err)
+	if err := c.checkStateDir(); err != nil {
+		return nil, errors.New(i18n.For(lang).Error(err))
 	}
 	b := c.newBackend()
 	c.can = b.Capabilities()
 	return c, b.Close()
+}
+
+// checkStateDir makes sure that the students' progress can be saved, also where another user has held an earlier class.
+func (c *classroom) checkStateDir() error {
+	if err := makeStateDir(c.stateDir); err != nil {
+		return err
+	}
+	students := filepath.Dir(state.Student(c.stateDir, "x"))
+	if _, err := os.Stat(students); err != nil {
+		return nil // the first student creates it
+	}
+	return makeStateDir(students)
 }
 
 // programMemory is what the program needs beside the labs, generously.
@@ -89,7 +110,7 @@ const programMemory = 512 << 20
 // run keeps the class open until ctx ends or the teacher ends it.
 func (c *classroom) run(ctx context.Context, out io.Writer) error {
 	// Without this, garbage could take as much again as the labs.
-	debug.SetMemoryLimit(min(debug.SetMemoryLimit(-1), int64(c.totalMemory)<<20+programMemory))
+	debug.SetMemoryLimit(min(cmp.Or(process.FindLimit().Bytes(), math.MaxInt64), int64(c.totalMemory)<<20+programMemory))
 	lang, news := kit.Lang(c.lang), make(chan string, 100)
 	class, err := serve.New(serve.Config{
 		HostKey: cmp.Or(c.hostKey, filepath.Join(c.stateDir, "host_key")), Dir: c.stateDir, Login: c.login, Roster: c.roster,
@@ -153,6 +174,9 @@ func printNews(ctx context.Context, out io.Writer, news <-chan string) {
 // reportLine returns the command that reports on this class.
 func (c *classroom) reportLine() string {
 	words := []string{"redislab", "report", "--lang", c.lang}
+	if c.inContainer { // the container ends with the class, so the report needs a new one
+		words = append([]string{"docker", "run", "--rm", "-v", "VOLUME:/data"}, words...)
+	}
 	for _, dir := range c.own {
 		words = append(words, "--lessons", dir)
 	}

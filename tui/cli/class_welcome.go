@@ -2,7 +2,6 @@ package cli
 
 import (
 	"fmt"
-	"net"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,10 +16,7 @@ import (
 // invitation says what students have to type. Teachers show it on a wall.
 func (c *classroom) invitation(lang kit.Lang) []string {
 	w := i18n.For(lang)
-	lines := []string{w.ClassTyping}
-	for _, host := range hosts(c.at) {
-		lines = append(lines, fmt.Sprintf("  ssh -p %d NAME@%s", c.at.Port, host))
-	}
+	lines := append([]string{w.ClassTyping}, c.sshLines()...)
 	return append(lines, "", w.ClassHostKey, "  "+c.fingerprint, "")
 }
 
@@ -30,9 +26,7 @@ func (c *classroom) welcome(lang kit.Lang) (lines []string) {
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
 	add(w.ClassReady, c.students)
 	lines = append(append(lines, ""), c.invitation(lang)...)
-	if c.at.IP.IsLoopback() {
-		add(w.ClassOnlyHere, fmt.Sprint(c.at.Port))
-	}
+	lines = append(lines, c.reachNotes(w)...)
 	if c.login.Password != "" {
 		add(w.ClassPassword, c.passwordFile)
 	}
@@ -60,28 +54,8 @@ func (c *classroom) welcome(lang kit.Lang) (lines []string) {
 	}
 	if c.webAt != nil {
 		add(w.ClassWeb, c.webPasswordFile)
-		for _, host := range hosts(c.webAt) {
-			add("  http://%s/", net.JoinHostPort(host, fmt.Sprint(c.webAt.Port)))
-		}
+		lines = append(lines, c.webLines(w)...)
 	}
 	add(w.ClassProgress, filepath.Dir(state.Student(c.stateDir, "x")))
 	return lines
-}
-
-// hosts returns the addresses at which students can reach the class.
-func hosts(at *net.TCPAddr) []string {
-	if !at.IP.IsUnspecified() {
-		return []string{at.IP.String()}
-	}
-	found, _ := net.InterfaceAddrs() // after an error, the teacher has to know the address
-	var out []string
-	for _, a := range found {
-		if n, ok := a.(*net.IPNet); ok && n.IP.To4() != nil && !n.IP.IsLoopback() && !n.IP.IsLinkLocalUnicast() {
-			out = append(out, n.IP.String())
-		}
-	}
-	if len(out) == 0 {
-		out = []string{"THIS-MACHINE"}
-	}
-	return out
 }

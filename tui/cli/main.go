@@ -26,6 +26,7 @@ import (
 // Main runs the program and ends the process.
 func Main() {
 	quiet.End()
+	chooseTemp()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	logging.Disable() // otherwise go-redis writes over the screen; the lessons show the same problems
 	code := execute(ctx, os.Args[1:], os.Stdout, os.Stderr)

@@ -21,6 +21,7 @@ import (
 type classFlags struct {
 	settings
 	addr, passwordFile, keyFile, hostKey  string
+	publicAddr                            string
 	web, webPasswordFile                  string
 	planFile, begin, mode                 string
 	take                                  []string
@@ -65,6 +66,7 @@ func serveCommand(root *settings) *cobra.Command {
 	addASCIIFlag(cmd, &f.settings)
 	flags := cmd.Flags()
 	flags.StringVar(&f.addr, "addr", "127.0.0.1:2222", "where to listen; :2222 lets the network in")
+	flags.StringVar(&f.publicAddr, "public-addr", "", "the `HOST[:PORT]` that students are told, where it differs from --addr: in a container, behind a router, or for a DNS name")
 	flags.StringVar(&f.passwordFile, "password-file", "", "file with the password of the class in its first line; it works for any name that has no key")
 	flags.StringVar(&f.keyFile, "keys", "", "file like authorized_keys; the comment behind a key names its student")
 	flags.StringVar(&f.hostKey, "host-key", "", "file with this machine's key, made when there is none; keep it from class to class (default: host_key in the state folder)")
@@ -74,7 +76,7 @@ func serveCommand(root *settings) *cobra.Command {
 	flags.DurationVar(&f.away, "away", 10*time.Minute, "keep the lab of a student whose connection broke for so long")
 	flags.StringVar(&f.stateDir, "state-dir", "", "folder for the students' progress (default $XDG_STATE_HOME/redislab or ~/.local/state/redislab)")
 	flags.IntVar(&f.places, "places", 0, "how many places the students at one IP address may take with the password (default: 3 under one name, and any number of names)")
-	flags.IntVar(&f.totalMemory, "total-memory", 0, "megabytes that all labs may take together (default: three quarters of this machine's memory)")
+	flags.IntVar(&f.totalMemory, "total-memory", 0, "megabytes that all labs may take together (default: three quarters of the memory of this machine or container)")
 	flags.DurationVar(&f.stuck, "stuck", roster.Patience, "show a student as stuck after so long without progress")
 	flags.BoolVar(&f.plain, "plain", false, "print who comes and goes instead of showing the teacher's screen")
 	flags.StringVar(&f.web, "web", "", "show the class as a read-only web page at this address, such as 127.0.0.1:8080; :8080 lets a phone in")
@@ -94,9 +96,17 @@ const (
 	unknownMemory    = 4096 // for all labs, where the system doesn't say how much it has
 )
 
+// defaultTotalMemory returns the megabytes for all labs. machine and limit are in bytes, 0 if unknown or unlimited.
+func defaultTotalMemory(machine, limit int64) int {
+	if limit > 0 && limit < machine {
+		return max(int(limit>>20)/4*3, leastTotalMemory)
+	}
+	return cmp.Or(int(machine>>20)/4*3, unknownMemory)
+}
+
 // check finds flags that make no sense, and fills in the default that depends on the machine.
 func (f *classFlags) check() error {
-	f.totalMemory = cmp.Or(f.totalMemory, int(process.TotalMemory()>>20)/4*3, unknownMemory)
+	f.totalMemory = cmp.Or(f.totalMemory, defaultTotalMemory(process.TotalMemory(), process.ContainerMemory()))
 	switch {
 	case f.passwordFile == "" && f.keyFile == "":
 		return errors.New("who may come in? Give --password-file FILE, with a password for the class, or --keys FILE")

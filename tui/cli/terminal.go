@@ -19,6 +19,7 @@ import (
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/tui/app"
+	"redislab/tui/container"
 	"redislab/tui/headless"
 	"redislab/tui/i18n"
 	"redislab/tui/page/lesson"
@@ -59,7 +60,7 @@ func openTUI(ctx context.Context, s settings) (err error) {
 			err = cerr
 		}
 	}()
-	cfg.Theme, cfg.CanStay = theme(), true
+	cfg.Theme, cfg.CanStay, cfg.Container = theme(), true, container.Name()
 	cfg.Theme.ASCII = s.ascii
 	screen := app.New(cfg)
 	if err = runScreen(ctx, screen); err != nil || !screen.KeepsRunning() {
@@ -133,6 +134,9 @@ func configureOn(chosen backend, s settings) (app.Config, *session.Registry, err
 	}
 	dir, err := state.Dir(s.stateDir, os.Getenv)
 	if err != nil {
+		return cfg, nil, err
+	}
+	if err := makeStateDir(dir); err != nil {
 		return cfg, nil, err
 	}
 	store, notice, err := state.Open(dir)

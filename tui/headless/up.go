@@ -13,6 +13,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/tui/container"
 	"redislab/tui/i18n"
 	"redislab/tui/ports"
 )
@@ -64,10 +65,11 @@ func Up(ctx context.Context, w io.Writer, t lab.Topology, b lab.Backend, asJSON 
 	}
 	if asJSON {
 		err = printJSON(w, struct {
-			Topology string   `json:"topology"`
-			Backend  string   `json:"backend"`
-			Nodes    []UpNode `json:"nodes"`
-		}{t.Name, b.Name(), upNodes(l)})
+			Topology  string   `json:"topology"`
+			Backend   string   `json:"backend"`
+			Container string   `json:"container,omitempty"` // in which the addresses and redis_cli hold
+			Nodes     []UpNode `json:"nodes"`
+		}{t.Name, b.Name(), container.Name(), upNodes(l)})
 	} else {
 		err = printNodes(w, l, lang)
 	}
@@ -126,7 +128,7 @@ func upNodes(l *lab.Lab) []UpNode {
 }
 
 func printNodes(w io.Writer, l *lab.Lab, lang kit.Lang) error {
-	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	t, within := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0), container.Name()
 	for _, n := range upNodes(l) {
 		role := n.Role
 		if n.Follows != "" {
@@ -139,10 +141,13 @@ func printNodes(w io.Writer, l *lab.Lab, lang kit.Lang) error {
 			}
 			role += fmt.Sprintf("%s %s (%s, quorum %d)", sep, w.Name, w.Master, w.Quorum)
 		}
-		fmt.Fprintf(t, "%s\t%s\t%s\tpid %d\t%s\n", n.ID, role, n.Addr, n.PID, n.CLI)
+		fmt.Fprintf(t, "%s\t%s\t%s\tpid %d\t%s\n", n.ID, role, n.Addr, n.PID, container.Exec(within, n.CLI))
 	}
 	if err := t.Flush(); err != nil {
 		return err
+	}
+	if within != "" {
+		fmt.Fprintln(w, i18n.For(lang).ContainerUp)
 	}
 	var ready []string
 	for _, p := range l.Ready() {

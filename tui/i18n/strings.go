@@ -91,6 +91,10 @@ type Strings struct {
 	RunPassed, RunFailed, RunSkipped, RunError, RunLesson, RunUnsolved, RunSaw, RunAwaited, RunAnswer, RunOK, RunNotOK, RunSummary string
 	UpReady, UpStopped, LintSound                                                                                                  string
 
+	// The program in its Docker image.
+	ContainerNodes, ContainerStep, ContainerUp                       string
+	ClassOnlyContainer, ClassPublish, ClassNameHost, ClassPublishWeb string
+
 	// A class that logs in by SSH.
 	ClassReady, ClassTyping, ClassPassword, ClassKeys, ClassHostKey, ClassOnlyHere, ClassProgress, ClassStop  string // for the teacher
 	ClassOver, ClassCame, ClassWent, ClassIdle, ClassTaken, ClassAgain, ClassFull, ClassName, ClassNoTerminal string // for students
@@ -133,5 +137,6 @@ func (s *Strings) words() [][]word {
 	return [][]word{
 		s.curriculum(), s.handout(), s.challenge(), s.help(), s.lesson(), s.actions(), s.panes(),
 		s.console(), s.faults(), s.times(), s.lanes(), s.flow(), s.beliefs(), s.drawing(), s.slots(), s.run(), s.class(), s.teacher(), s.report(),
+		s.container(),
 	}
 }

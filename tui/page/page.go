@@ -39,6 +39,7 @@ type Common struct {
 	Backend       string // name, for the header
 	CanStay       bool   // the lab may keep running when the program's screen closes
 	Guest         bool   // the learner has no access to the machine apart from this program
+	Container     string // the container that the nodes run in, as docker exec calls it; "" for none
 	// Later wraps commands that wait for time to pass or for news. Tests drop such commands, so that they don't
 	// have to wait.
 	Later func(tea.Cmd) tea.Cmd

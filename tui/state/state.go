@@ -79,7 +79,7 @@ func Open(dir string) (s *Store, notice string, err error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, "", fmt.Errorf("progress folder: %w; name another with --state-dir", err)
 	}
-	if err := writable(dir); err != nil {
+	if err := Writable(dir); err != nil {
 		return nil, "", fmt.Errorf("progress folder %s: %w; name another with --state-dir", dir, err)
 	}
 	removeUnfinished(dir)
@@ -121,7 +121,8 @@ func removeUnfinished(dir string) {
 	}
 }
 
-func writable(dir string) error {
+// Writable returns an error if no file can be created in dir.
+func Writable(dir string) error {
 	f, err := os.CreateTemp(dir, unfinished)
 	if err != nil {
 		return err

@@ -107,6 +107,7 @@ func (m *Model) started(msg startedMsg) tea.Cmd {
 	m.unsub = unsub
 	m.happened(m.session.Events())
 	go m.inbox.follow(events)
+	m.tellContainer()
 	if m.inCluster() {
 		m.console.Print(m.common.S.ConsoleShows)
 	}

@@ -123,6 +123,34 @@ func TestTakenPortsAreToldOnce(t *testing.T) {
 	d.press("r", "enter").wantText("Predict first")
 }
 
+// In a container, a line for the learner's own shell comes with the way to run it.
+func TestContainerNote(t *testing.T) {
+	for _, c := range []struct {
+		container, prose string
+		want             bool
+	}{
+		{"0123456789ab", "Try `redis-cli -c -p 10212 GET foo`.", true},
+		{"0123456789ab", "Try `redis-cli --cluster check 127.0.0.1:10212`.", true},
+		{"0123456789ab", "`redis-cli -c` follows `MOVED` to port 10212.", false},
+		{"", "Try `redis-cli -c -p 10212 GET foo`.", false},
+	} {
+		d := newDriver(t, kit.Watch, kit.En, 200, 60)
+		d.common.Container, d.s.Prosa = c.container, map[kit.Lang]string{kit.En: c.prose}
+		screen := d.start().m.View()
+		if got := strings.Contains(screen, "The nodes are inside a container."); got != c.want {
+			t.Errorf("container %q, %s: a note is shown: %v", c.container, c.prose, got)
+		}
+		if got := strings.Contains(screen, "docker exec -it "+c.container+" redis-cli -p PORT"); got != (c.container != "") {
+			t.Errorf("container %q: the console shows docker exec: %v", c.container, got)
+		}
+	}
+	ex := exercise()
+	ex.Steps[0].Question.Explain = kit.T("Try `redis-cli -p 10215 GET foo`.", "")
+	d := newDriver(t, kit.Watch, kit.En, 200, 60).again(ex)
+	d.common.Container = "0123456789ab"
+	d.start().press("2", "enter").wantText("The nodes are inside a container.")
+}
+
 // On a wide screen the console keeps the focus while the lab works. The footer shows the keys that matter then.
 func TestKeysOfTheConsoleWhileTheLabIsAtWork(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 140, 40).start().press("2", "enter", "c")

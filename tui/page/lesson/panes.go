@@ -140,7 +140,7 @@ func (m *Model) prose(w int) []string {
 		}
 	}
 	lines = append(lines, "")
-	return append(lines, m.common.Markdown.Lines(text, w)...)
+	return append(lines, m.common.Markdown.Lines(m.withContainerNote(text), w)...)
 }
 
 // task returns what there is to do in the step: the question or the lines to type, and finally the answer.
@@ -183,7 +183,7 @@ func (m *Model) found(step, w int) []string {
 		lines = append(lines, m.outcome(*o, m.ex.Steps[step].Question, w)...)
 	}
 	if end := m.ex.Steps[step].Ending.In(m.common.Lang); end != "" && (step < m.at || m.phase == passed || m.phase == finished) {
-		lines = append(lines, m.common.Markdown.Lines(m.session.Expand(end), w)...)
+		lines = append(lines, m.common.Markdown.Lines(m.withContainerNote(m.session.Expand(end)), w)...)
 	}
 	return lines
 }
@@ -297,7 +297,7 @@ func (m *Model) outcome(o kit.Outcome, q *kit.Question, w int) []string {
 	if !o.Right {
 		text = append(text, widget.WrapLines(fmt.Sprintf(s.RightAnswer, m.phrase(q.Choices[o.Correct].Text)), w)...)
 	}
-	return append(text, m.common.Markdown.Lines(m.session.Expand(q.Explain.In(lang)), w)...)
+	return append(text, m.common.Markdown.Lines(m.withContainerNote(m.session.Expand(q.Explain.In(lang))), w)...)
 }
 
 func (m *Model) measures(step kit.Step, w int) []string {
