@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/tui/page"
+	"redislab/tui/page/lesson/fake"
 )
 
 // If a step can no longer succeed, the page says so at once. Enter restores the step's beginning and keeps the
@@ -146,9 +147,11 @@ func TestContainerNote(t *testing.T) {
 	}
 	ex := exercise()
 	ex.Steps[0].Question.Explain = kit.T("Try `redis-cli -p 10215 GET foo`.", "")
-	d := newDriver(t, kit.Watch, kit.En, 200, 60).again(ex)
+	d := newDriverOf(t, ex, kit.Watch, kit.En, 200, 60, func(s *fake.Session) {
+		s.Picture, s.Answers = picture(), map[string]*kit.Outcome{"refused": {Guess: 0, Correct: 1}}
+	})
 	d.common.Container = "0123456789ab"
-	d.start().press("2", "enter").wantText("The nodes are inside a container.")
+	d.start().press("2", "enter", "enter").wantText("The nodes are inside a container.")
 }
 
 // On a wide screen the console keeps the focus while the lab works. The footer shows the keys that matter then.
