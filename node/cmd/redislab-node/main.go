@@ -58,6 +58,9 @@ func run() int {
 			return 0
 		}
 	}
+	if len(args) > 0 && args[0] == "--hand-over" {
+		return handOver(args[1:])
+	}
 	if len(args) > 0 && (args[0] == "--create-cluster" || args[0] == "--keep-cluster") {
 		return createCluster(args[1:], os.Environ(), args[0] == "--keep-cluster")
 	}
@@ -208,4 +211,5 @@ In containers:
        ./redislab-node --ready [--replicas N] [--sentinels N] (the same, but only after the server has been ready for a failover)
        ./redislab-node --create-cluster REPLICAS HOST:PORT... (masters first; an existing cluster stays as it is; REDISLAB_CONF_REQUIREPASS has the password)
        ./redislab-node --keep-cluster REPLICAS HOST:PORT... (the same, and takes in again who comes back elsewhere or empty)
+       ./redislab-node --hand-over (before a cluster's master stops: its best replica takes over; arguments as for --health)
 `
