@@ -1,9 +1,10 @@
-// Package kubernetes checks the manifest in this folder, without a cluster. It is a module of its own to keep its dependencies out of the
+// Package kubernetes checks the manifests in this folder, without a cluster. It is a module of its own to keep its dependencies out of the
 // main go.mod.
 package kubernetes
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -15,8 +16,10 @@ import (
 
 // object has the fields that the tests below look at. That the manifest has no unknown fields is checked by fits.
 type object struct {
+	all      map[string]any // every field
 	Kind     string
 	Metadata metadata
+	Data     map[string]string
 	Spec     struct {
 		Replicas    int
 		ServiceName string
@@ -27,12 +30,19 @@ type object struct {
 			Spec     pod
 		}
 		VolumeClaimTemplates []struct{ Metadata metadata }
+		UpdateStrategy       struct{ Type string }
+		PodSelector          selector
+		Ingress              []struct {
+			From  []struct{ PodSelector selector }
+			Ports []struct{ Port int }
+		}
 	}
 }
 
 type metadata struct {
-	Name   string
-	Labels map[string]string
+	Name      string
+	Namespace string
+	Labels    map[string]string
 }
 
 type pod struct {
@@ -47,15 +57,45 @@ type pod struct {
 			}
 		}
 	}
-	Containers []struct {
-		Args           []string
-		EnvFrom        []struct{ ConfigMapRef metadata }
-		Ports          []struct{ Name string }
-		VolumeMounts   []struct{ Name, MountPath string }
-		ReadinessProbe struct{ Exec struct{ Command []string } }
-		LivenessProbe  struct{ TCPSocket struct{ Port string } }
-	}
+	Containers []container
 }
+
+type container struct {
+	Image          string
+	Args           []string
+	EnvFrom        []struct{ ConfigMapRef metadata }
+	Env            []variable
+	Resources      struct{ Requests, Limits struct{ Memory string } }
+	Ports          []struct{ Name string }
+	VolumeMounts   []struct{ Name, MountPath string }
+	Lifecycle      struct{ PreStop action }
+	ReadinessProbe action
+	LivenessProbe  struct{ TCPSocket struct{ Port string } }
+}
+
+type action struct{ Exec struct{ Command []string } }
+
+type variable struct {
+	Name, Value string
+	ValueFrom   struct{ SecretKeyRef secretKey }
+}
+
+type secretKey struct {
+	Name, Key string
+	Optional  bool
+}
+
+// directive returns the environment variable that sets a directive, or an empty one.
+func (c container) directive(name string) variable {
+	for _, v := range c.Env {
+		if v.Name == "REDISLAB_CONF_"+name {
+			return v
+		}
+	}
+	return variable{}
+}
+
+func (o object) container() container { return o.Spec.Template.Spec.Containers[0] }
 
 // selector selects objects by their labels. In a service, the labels are directly in it; elsewhere they are below matchLabels.
 type selector map[string]any
@@ -73,38 +113,60 @@ func (s selector) matches(m metadata) bool {
 	return len(labels) > 0
 }
 
-// manifest returns the objects in cluster.yaml by their kind, after it has checked that they fit their types.
-func manifest(t *testing.T) map[string][]object {
+func read(t *testing.T, file string) string {
 	t.Helper()
-	text, err := os.ReadFile("cluster.yaml")
+	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	data, err := yaml.YAMLToJSONStrict(text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var list struct{ Items []json.RawMessage }
-	if err := json.Unmarshal(data, &list); err != nil {
-		t.Fatal(err)
-	}
+	return string(text)
+}
+
+// objects returns the objects in YAML documents and in their Lists by kind, after it has checked that they fit their types.
+func objects(t *testing.T, text string) map[string][]object {
+	t.Helper()
 	found := map[string][]object{}
-	for _, item := range list.Items {
-		if err := check(t, item); err != nil {
-			t.Error(err)
-		}
-		var o object
-		if err := json.Unmarshal(item, &o); err != nil {
+	for document := range strings.SplitSeq(text, "\n---\n") {
+		data, err := yaml.YAMLToJSONStrict([]byte(document))
+		if err != nil {
 			t.Fatal(err)
 		}
-		found[o.Kind] = append(found[o.Kind], o)
-	}
-	for kind, want := range map[string]int{"Service": 1, "ConfigMap": 1, "PodDisruptionBudget": 1, "StatefulSet": 3, "Deployment": 1} {
-		if len(found[kind]) != want {
-			t.Fatalf("%d of the kind %s, want %d", len(found[kind]), kind, want)
+		var list struct{ Items []json.RawMessage }
+		if err := json.Unmarshal(data, &list); err != nil {
+			t.Fatal(err)
+		}
+		if list.Items == nil {
+			list.Items = append(list.Items, data)
+		}
+		for _, item := range list.Items {
+			if err := check(t, item); err != nil {
+				t.Error(err)
+			}
+			var o object
+			if err := errors.Join(json.Unmarshal(item, &o), json.Unmarshal(item, &o.all)); err != nil {
+				t.Fatal(err)
+			}
+			found[o.Kind] = append(found[o.Kind], o)
 		}
 	}
 	return found
+}
+
+// manifest returns the objects in cluster.yaml by their kind.
+func manifest(t *testing.T) map[string][]object {
+	t.Helper()
+	return complete(t, objects(t, read(t, "cluster.yaml")))
+}
+
+// complete returns m, and ends the test if m lacks a part of the cluster.
+func complete(t *testing.T, m map[string][]object) map[string][]object {
+	t.Helper()
+	for kind, want := range map[string]int{"Service": 1, "ConfigMap": 1, "NetworkPolicy": 1, "PodDisruptionBudget": 1, "StatefulSet": 3, "Deployment": 1} {
+		if len(m[kind]) != want {
+			t.Fatalf("%d of the kind %s, want %d", len(m[kind]), kind, want)
+		}
+	}
+	return m
 }
 
 // TestUnknownFields tests check itself.
