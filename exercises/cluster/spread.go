@@ -75,7 +75,7 @@ func spreadEpoch(ctx context.Context, r *kit.Run, master string) (time.Duration,
 	err = r.Until(ctx, electionWithin, r.Say("waiting until all nodes have the new epoch", "等待所有节点得到新纪元"), func(ctx context.Context) error {
 		for _, id := range others(r, master) {
 			m, err := expect.Member(ctx, r, id, master)
-			if err != nil || m.Epoch != mine.Epoch {
+			if err != nil || m.Epoch < mine.Epoch { // an election may have raised it further
 				return cmp.Or(err, r.Errorf("%s has the old one", "%s 还是旧的", id))
 			}
 		}

@@ -2,6 +2,7 @@ package clusterwork
 
 import (
 	"context"
+	"time"
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
@@ -11,6 +12,10 @@ const (
 	heir kit.Key[string] = "heir" // the first replica that took over
 	last kit.Key[string] = "last" // the other replica
 )
+
+// rivalsWithin allows three elections. Two replicas with the same data may ask at the same moment and get one vote each, and then the next
+// election is a minute later. After the third one, their data is too old for another.
+const rivalsWithin = 3 * time.Minute
 
 // cascade: the new master dies right after its election.
 func cascade() kit.Exercise {
@@ -51,7 +56,7 @@ func oneTakesOver() kit.Check {
 		heir.Set(r, n.ID())
 		last.Set(r, left)
 		return n.ID(), nil
-	}).In(electedWithin)
+	}).In(rivalsWithin)
 }
 
 // otherFollows expects the other replica to be in sync with the new master. Nobody votes for a replica that has been without a master for

@@ -2,6 +2,7 @@ package clusterwork
 
 import (
 	"context"
+	"maps"
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
@@ -55,5 +56,6 @@ func whoIsElected(ctx context.Context, r *kit.Run) (string, error) {
 	for _, e := range events(r, event.ClusterWon, "") {
 		elected[e.Node] = true
 	}
+	maps.DeleteFunc(elected, func(id string, _ bool) bool { return r.Lab.MustNode(id).Spec().Follows == node3 }) // its master lives
 	return []string{"nobody", "one", "both"}[min(len(elected), 2)], nil
 }

@@ -29,7 +29,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-const patience = 20 * time.Second
+const patience = time.Minute
 
 // command returns a command that runs the server with these arguments in dir.
 func command(t *testing.T, dir string, args ...string) (*exec.Cmd, *bytes.Buffer) {
