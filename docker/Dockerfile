@@ -41,6 +41,8 @@ FROM scratch AS redislab
 COPY --from=folder --chown=1000:1000 /own/ /
 COPY --from=folder --chown=1000:1000 /own/ /tmp/
 COPY --from=shell /bin/ /bin/
+# For docker exec. There must be no redis-server, which the lab would take for real Redis.
+RUN ["/bin/ln", "-s", "/redislab-node", "/bin/redis-cli"]
 USER 1000:1000
 WORKDIR /data
 VOLUME /data

@@ -114,6 +114,7 @@ func TestImage(t *testing.T) {
 	for title, try := range map[string]func(*testing.T){
 		"server":         func(t *testing.T) { serverInContainer(t, name, images[0]) },
 		"folder of root": func(t *testing.T) { folderOfRoot(t, images[0], images[1]) },
+		"memory limit":   func(t *testing.T) { memoryLimit(t, name+"-memory", images[0]) },
 		"official":       func(t *testing.T) { officialExamples(t, images) },
 	} {
 		t.Run(title, func(t *testing.T) {

@@ -2,29 +2,23 @@ package docker_test
 
 import (
 	"context"
-	"fmt"
-	"os"
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 )
 
-// TestMemoryLimit writes 80 MB in one pipeline to a cache of 40 MB in a container of 64 MB, which redis-server survives.
-func TestMemoryLimit(t *testing.T) {
-	needEngine(t)
+// memoryLimit writes 80 MB in one pipeline to a cache of 40 MB in a container of 64 MB, which redis-server survives.
+func memoryLimit(t *testing.T, name, image string) {
 	if mustDocker(t, "info", "--format", "{{.MemoryLimit}}") != "true" {
 		t.Skip("this Docker engine cannot limit memory")
 	}
-	name := fmt.Sprintf("redislab-test-%d-%d", os.Getpid(), time.Now().UnixNano())
-	buildImage(t, name)
 	t.Cleanup(func() {
 		if _, err := cli(context.Background(), "rm", "--force", "--volumes", name); err != nil {
 			t.Error(err)
 		}
 	})
 	mustDocker(t, "run", "--detach", "--name", name, "--memory", "64m", "--memory-swap", "64m", "--publish", "127.0.0.1::6379",
-		"--health-interval", "500ms", name, "--maxmemory", "40mb", "--maxmemory-policy", "allkeys-lru")
+		"--health-interval", "500ms", image, "--maxmemory", "40mb", "--maxmemory-policy", "allkeys-lru")
 	c := connect(t, name)
 	value, pipeline := strings.Repeat("x", 100_000), c.Pipeline()
 	for i := range 800 {

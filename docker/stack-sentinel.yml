@@ -1,7 +1,7 @@
 # A master, two replicas and three sentinels on the machines of a Docker swarm; see stack.yml for images and machines.
 #
 #   docker stack deploy --resolve-image never -c docker/stack-sentinel.yml redislab-sentinel
-#   docker run -it --rm --network redislab-sentinel_default redis:7.0 redis-cli -h sentinel-1 -p 26379 sentinel get-master-addr-by-name mymaster
+#   docker run -it --rm --network redislab-sentinel_default redislab-node redis-cli -h sentinel-1 -p 26379 sentinel get-master-addr-by-name mymaster
 #
 # The data nodes are known by their names. The sentinels know each other by address, because a name leads to a task only when it is
 # healthy, and a sentinel is healthy only when it knows the others. The first start writes the configuration files, a failover changes

@@ -60,6 +60,8 @@ func (e expected) of(c *client) error {
 		return errors.New("the server is loading its data")
 	case info["role"] == "slave" && info["master_link_status"] != "up":
 		return fmt.Errorf("the replica is not in sync with its master %s:%s", info["master_host"], info["master_port"])
+	case info["role"] == "slave" && (info["aof_rewrite_in_progress"] == "1" || info["aof_rewrite_scheduled"] == "1"):
+		return errors.New("the replica is writing its append-only file") // after a full sync, it refuses SIGTERM until that is done
 	}
 	if online := strings.Count(reply.Text, ",state=online,"); info["role"] == "master" && online < e.replicas {
 		return fmt.Errorf("the master has %d of %d replicas", online, e.replicas)
