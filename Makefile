@@ -71,7 +71,7 @@ manifests: ## check docker/kubernetes against the types of Kubernetes (a Go modu
 
 lessons-everywhere: ## take every lesson on each backend: real Redis, our nodes, containers of both, simulated time
 	$(TEST) -count=1 -timeout 1h $(TESTFLAGS) -run 'TestLessons|TestSlowReaders' ./exercises
-	REDISLAB_SHARE=all $(TEST) -count=1 -timeout 1h $(TESTFLAGS) -run TestLessons ./docker
+	REDISLAB_SHARE=all $(TEST) -count=1 -timeout 3h $(TESTFLAGS) -run TestLessons ./docker
 
 race: ## run the tests of what is concurrent under the race detector
 	$(TEST) -race -short $(TESTLIMITS) $(TESTFLAGS) $(RACE_PACKAGES)

@@ -3,6 +3,7 @@ package docker_test
 import (
 	"os"
 	"os/exec"
+	"runtime"
 	"strconv"
 	"testing"
 
@@ -93,9 +94,10 @@ func TestLessons(t *testing.T) {
 			ours, real = nil, one
 		}
 	}
-	t.Run("ours", func(t *testing.T) { kit.Test(t, ourNodes, ours) })
+	atOnce := min(2*runtime.NumCPU(), 10) // every byte of a lab passes the relay, so more would only starve each other
+	t.Run("ours", func(t *testing.T) { kit.TestAtMost(t, atOnce, ourNodes, ours) })
 	t.Run("real", func(t *testing.T) {
 		needRedis(t)
-		kit.Test(t, realRedis, real)
+		kit.TestAtMost(t, atOnce, realRedis, real)
 	})
 }

@@ -37,9 +37,14 @@ type Answers map[string]string
 // Test takes every exercise in mode Do on a backend, one subtest each. It skips mode Watch, which proves less and which
 // TestSim covers at little cost. A lesson that needs more than the backend has is skipped with the reason.
 func Test(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exercise) Answers {
+	return TestAtMost(t, testsAtOnce, backend, exs)
+}
+
+// TestAtMost is like Test, but takes at most n lessons at a time, for a backend whose nodes cost more than processes do.
+func TestAtMost(t *testing.T, n int, backend func(t testing.TB) lab.Backend, exs []Exercise) Answers {
 	all := Answers{}
 	var mu sync.Mutex
-	atOnce := make(chan struct{}, testsAtOnce)
+	atOnce := make(chan struct{}, n)
 	var group sync.WaitGroup
 	for _, ex := range slices.Backward(exs) { // start the later chapters first: they take longest, and nothing should have to wait for them in the end
 		atOnce <- struct{}{}

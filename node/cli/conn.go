@@ -62,7 +62,8 @@ type conn struct {
 
 // dial connects to a server, without logging in.
 func dial(a address, secured tlsOptions) (*conn, error) {
-	c, err := net.Dial(a.endpoint())
+	network, addr := a.endpoint()
+	c, err := net.Dial(network, addr)
 	if err != nil {
 		return nil, fmt.Errorf("Could not connect to Redis at %s: %w", a, syserr.Plain(err))
 	}
