@@ -11,10 +11,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/moby/moby/api/types/container"
 	mobynet "github.com/moby/moby/api/types/network"
+	"github.com/redis/go-redis/v9"
 	"github.com/testcontainers/testcontainers-go"
 	tcexec "github.com/testcontainers/testcontainers-go/exec"
 	"github.com/testcontainers/testcontainers-go/network"
@@ -80,9 +80,7 @@ func withSentinels(t *testing.T, program string) {
 		t.Fatal(err)
 	}
 	s.survives(t, d, "sentinel-1:26379", d.Master(t))
-	if got := d.FailoverClient(lab.MyMaster).Get(t.Context(), "visits"); got.Err() != nil {
-		t.Errorf("the lab's own client: %v", got)
-	}
+	counts(t, d.FailoverClient(lab.MyMaster))
 }
 
 func withCluster(t *testing.T, program string) {
@@ -95,9 +93,16 @@ func withCluster(t *testing.T, program string) {
 	s.survives(t, d, "rediss://cache-node-1:6379", d.MasterOf(t, "visits"),
 		testcontainers.WithEnv(map[string]string{"REDIS_CA": "/ca.crt"}),
 		testcontainers.WithFiles(testcontainers.ContainerFile{HostFilePath: filepath.Join(d.Dir(), lab.CAFile), ContainerFilePath: "/ca.crt", FileMode: 0o644}))
-	if got := d.ClusterClient().Get(t.Context(), "visits"); got.Err() != nil {
-		t.Errorf("the lab's own client: %v", got)
-	}
+	counts(t, d.ClusterClient())
+}
+
+// counts expects that a client of the lab finds the new master too. The node that it asks may hear of the failover later than others.
+func counts(t *testing.T, c redis.UniversalClient) {
+	t.Helper()
+	eventually(t, patience, func() string {
+		got := c.Incr(t.Context(), "visits")
+		return unless(got.Err() == nil, got.String())
+	})
 }
 
 type service struct {
@@ -135,26 +140,21 @@ func (s *service) survives(t *testing.T, d *docker.Deployment, alias string, mas
 		t.Fatal(err)
 	}
 	must(c.MappedPort(t.Context(), "8080/tcp"))(t)
-	s.answers(t, "visits: ")
+	s.answers(t)
 	if err := master.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	s.answers(t, "visits: ")
+	s.answers(t)
 }
 
-// answers visits the service until its answer begins as wanted.
-func (s *service) answers(t *testing.T, want string) {
+// answers visits the service until it answers with its count.
+func (s *service) answers(t *testing.T) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); ; {
+	eventually(t, patience, func() string {
 		_, out, err := s.c.Exec(t.Context(), []string{"/service", "visit"}, tcexec.Multiplexed())
 		got := string(must(io.ReadAll(must(out, err)(t)))(t))
-		if strings.HasPrefix(got, want) {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("the service says %q, want %q", got, want)
-		}
-	}
+		return unless(strings.HasPrefix(got, "visits: "), "the service says: "+got)
+	})
 }
 
 // engineSocket returns the path of the engine's socket.
