@@ -64,20 +64,31 @@ func (d deployedFile) failsOver(t *testing.T, project string, subnet int) {
 	matching := func(pattern string) []string {
 		return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !regexp.MustCompile(pattern).MatchString(name) })
 	}
-	killed := time.Now()
-	mustDocker(t, "kill", matching(d.master)[0])
+	healthy, master, heirs := time.Since(began), matching(d.master)[0], matching(d.heirs)
+	mustDocker(t, "kill", master)
 	if strings.HasPrefix(d.file, "replicated") { // nobody promotes a replica there, but it must have had its first sync
-		if info := mustDocker(t, "exec", matching(d.heirs)[0], "redis-cli", "info", "replication"); strings.Contains(info, "master_link_down_since_seconds:-1") {
+		if info := mustDocker(t, "exec", heirs[0], "redis-cli", "info", "replication"); strings.Contains(info, "master_link_down_since_seconds:-1") {
 			t.Fatal(info)
 		}
-		mustDocker(t, "exec", matching(d.heirs)[0], "redis-cli", "-e", "replicaof", "no", "one")
+		return
 	}
+	var heir, promoted string
 	eventually(t, patience, func() string {
-		return unless(slices.ContainsFunc(matching(d.heirs), func(name string) bool {
-			return strings.HasPrefix(mustDocker(t, "exec", name, "redis-cli", "role"), "master")
-		}), "no replica has taken over")
+		for _, heir = range heirs {
+			if times := found(`^(\S+) .*(?:MASTER MODE enabled|Failover election won)`, mustDocker(t, "logs", "--timestamps", heir)); times != nil {
+				promoted = times[0]
+				return ""
+			}
+		}
+		return "no replica has taken over"
 	})
-	t.Logf("%s: healthy after %.1f s, new master after %.1f s", d.file, killed.Sub(began).Seconds(), time.Since(killed).Seconds())
+	if role := mustDocker(t, "exec", heir, "redis-cli", "role"); !strings.HasPrefix(role, "master") {
+		t.Errorf("%s says that it is a %s", heir, role)
+	}
+	// The engine's times are right even if the docker program is slow.
+	died := mustDocker(t, "inspect", "--format", "{{.State.FinishedAt}}", master)
+	took := must(time.Parse(time.RFC3339Nano, promoted))(t).Sub(must(time.Parse(time.RFC3339Nano, died))(t))
+	t.Logf("%s: healthy after %.1f s, new master after %.1f s", d.file, healthy.Seconds(), took.Seconds())
 }
 
 func unless(ok bool, problem string) string {
@@ -90,7 +101,7 @@ func unless(ok bool, problem string) string {
 // eventually waits until problem returns "".
 func eventually(t *testing.T, limit time.Duration, problem func() string) {
 	t.Helper()
-	pace := time.NewTicker(250 * time.Millisecond)
+	pace := time.NewTicker(500 * time.Millisecond)
 	defer pace.Stop()
 	for deadline := time.Now().Add(limit); ; <-pace.C {
 		text := problem()
