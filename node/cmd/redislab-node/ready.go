@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"strconv"
 	"strings"
@@ -143,6 +144,10 @@ func (e expected) watches(c *client, master instance) error {
 		if !other.usable() && !other.has("s_down") {
 			return fmt.Errorf("%s:%s is not connected or not in sync", other["ip"], other["port"])
 		}
+	}
+	// On a swarm, a name leads to a container only once it is healthy. Sentinels that know each other by name would wait for ever.
+	if slices.ContainsFunc(sentinels, func(s instance) bool { return s.has("s_down") && net.ParseIP(s["ip"]) == nil }) {
+		return nil
 	}
 	_, err := c.do("SENTINEL", "CKQUORUM", master["name"])
 	return err

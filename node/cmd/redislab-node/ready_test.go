@@ -53,9 +53,9 @@ func TestReadySentinels(t *testing.T) {
 	t.Parallel()
 	master, masterLacks := serving(t, "--repl-diskless-sync-delay", "0")
 	host, port, _ := net.SplitHostPort(master.Addr().String())
-	sentinel := func() func(expected) error {
+	sentinel := func(more ...string) func(expected) error {
 		file := filepath.Join(t.TempDir(), "sentinel.conf")
-		if err := os.WriteFile(file, []byte("sentinel monitor m "+host+" "+port+" 2\n"), 0o644); err != nil {
+		if err := os.WriteFile(file, []byte("sentinel monitor m "+host+" "+port+" 2\n"+strings.Join(more, "\n")), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		_, lacks := serving(t, file, "--sentinel")
@@ -74,6 +74,18 @@ func TestReadySentinels(t *testing.T) {
 	until(t, "<nil>", func() error { return late(expected{replicas: 1, sentinels: 2}) })
 	until(t, "knows 1 of 2 replicas", func() error { return late(expected{replicas: 2}) })
 	until(t, "knows 2 of 3 sentinels", func() error { return late(expected{sentinels: 3}) })
+
+	withAbsent := func(peer string) func() error {
+		lines := []string{"sentinel resolve-hostnames yes", "sentinel announce-hostnames yes", "sentinel down-after-milliseconds m 1000"}
+		for i := range 5 { // more than all that run
+			lines = append(lines, fmt.Sprintf("sentinel known-sentinel m %s %s %040d", peer, freePort(t), i))
+		}
+		lacks := sentinel(lines...)
+		return func() error { return lacks(expected{}) }
+	}
+	byAddress, byName := withAbsent("127.0.0.1"), withAbsent("localhost")
+	until(t, "NOQUORUM", byAddress)
+	until(t, "<nil>", byName)
 }
 
 func TestReadyCluster(t *testing.T) {
