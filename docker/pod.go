@@ -163,6 +163,10 @@ func (p *pod) Close() error {
 	for _, id := range slices.Backward(p.made) {
 		errs = append(errs, remove(p.engine, id))
 	}
+	// When this lab began, the engine may still have been making containers for a process that was killed just before.
+	ctx, cancel := context.WithTimeout(context.Background(), removalLimit)
+	defer cancel()
+	_ = sweep(ctx, p.engine) // the next lab tries again
 	return errors.Join(append(errs, p.engine.Close())...)
 }
 
