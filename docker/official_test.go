@@ -37,7 +37,7 @@ func tryCache(e example) {
 	e.await("redis", "REDISCLI_AUTH=secret redis-cli config get maxmemory | tail -1", "10485760")
 	e.await("redis", "grep Uid /proc/1/status | cut -f2", "1000")
 	e.compose("stop", "--timeout", "60")
-	e.compose("rm", "--force")
+	e.compose("rm", "--force", "-v") // named volumes stay
 	e.compose("up", "--detach")
 	e.await("redis", "REDISCLI_AUTH=secret redis-cli get warm-ups", "2")
 }
