@@ -17,6 +17,7 @@ import (
 	"redislab/lab/inproc"
 	"redislab/node/command"
 	"redislab/node/config"
+	"redislab/node/version"
 )
 
 // go test ./lab -run TestManual -rewrite
@@ -109,7 +110,7 @@ func servedCommands(t *testing.T) map[string]bool {
 	l := inproc.Run(t, lab.Single())
 	ask := []any{"COMMAND", "INFO"}
 	var names []string
-	for _, s := range command.Documented() {
+	for _, s := range command.Documented(version.All) {
 		names = append(names, s.FullName())
 		for _, sub := range s.Subs {
 			names = append(names, sub.FullName())
@@ -193,7 +194,7 @@ func commandTable(served map[string]bool) string {
 // listCommands names a group's commands, those with sub-commands as "CONFIG (GET, SET)".
 func listCommands(group string, take func(string) bool) string {
 	var list []string
-	for _, s := range command.Documented() {
+	for _, s := range command.Documented(version.All) {
 		if s.Group != group {
 			continue
 		}
@@ -229,7 +230,7 @@ func leftOutTable(t *testing.T, served map[string]bool) string {
 	t.Helper()
 	out := map[string][]string{} // by reason
 	var order []string
-	for _, s := range command.Documented() {
+	for _, s := range command.Documented(version.All) {
 		rows := append([]*command.Spec{&s}, s.Subs...)
 		whole := !slices.ContainsFunc(rows, func(r *command.Spec) bool { return served[r.FullName()] })
 		if whole {
@@ -272,7 +273,7 @@ func reasonFor(r *command.Spec, parent command.Spec) string {
 
 func directiveTable() string {
 	var kept []string
-	for _, d := range config.Table() {
+	for _, d := range config.Table(version.All) {
 		if d.Effect == config.Kept {
 			kept = append(kept, "`"+d.Name+"`")
 		}

@@ -30,7 +30,7 @@ func (n *Node) makeUsers() error {
 	n.set.Users, n.access.users = users, users
 	n.access.rules = make([]int, n.table.Len())
 	for id := range n.access.rules {
-		n.access.rules[id] = users.Catalog().ID(n.table.ByID(id).Rule())
+		n.access.rules[id] = users.Catalog().ID(n.table.ByID(id).FullName())
 	}
 	n.guard()
 	return nil

@@ -93,7 +93,7 @@ func (r *replay) LoadCommands(commands *aof.Reader) error {
 	n := r.n
 	c := &client{n: n, authed: true, flags: flagMaster, db: n.ks.DB(0)}
 	c.w.Proto = 2
-	c.ctx = command.Ctx{Writer: &c.w, Keys: n.ks, Server: n, Client: c}
+	c.ctx = command.Ctx{Writer: &c.w, Speaks: n.speaks, Keys: n.ks, Server: n, Client: c}
 	r.c, r.multi, r.queue = c, false, nil
 	err := r.load.Commands(commands, r.batch)
 	if errors.Is(err, persist.ErrAborted) {

@@ -100,7 +100,7 @@ func (n *Node) newClient(t transport.Conn, addr, laddr string) *client {
 	c.reader.Limits = resp.DefaultLimits()
 	c.reader.Limits.MaxBulk = n.mostBulk()
 	c.logOut()
-	c.ctx = command.Ctx{Writer: &c.w, Keys: n.ks, Server: n, Client: c}
+	c.ctx = command.Ctx{Writer: &c.w, Speaks: n.speaks, Keys: n.ks, Server: n, Client: c}
 	n.clients[c.id] = c
 	return c
 }

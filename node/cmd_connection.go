@@ -145,7 +145,7 @@ func (n *Node) replyHello(ctx *command.Ctx, c *client) {
 	ctx.BulkString("server")
 	ctx.BulkString("redis")
 	ctx.BulkString("version")
-	ctx.BulkString(Version)
+	ctx.BulkString(ctx.Speaks.Release())
 	ctx.BulkString("proto")
 	ctx.Int(int64(c.w.Proto))
 	ctx.BulkString("id")

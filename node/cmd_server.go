@@ -247,5 +247,5 @@ func cmdLolwut(ctx *command.Ctx) {
 			return
 		}
 	}
-	ctx.Verbatim("txt", picture+"Redis ver. "+Version+"\n")
+	ctx.Verbatim("txt", picture+"Redis ver. "+ctx.Speaks.Release()+"\n")
 }

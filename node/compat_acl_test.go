@@ -11,6 +11,7 @@ import (
 	"redislab/node/acl"
 	"redislab/node/command"
 	"redislab/node/config"
+	"redislab/node/version"
 )
 
 var (
@@ -565,7 +566,7 @@ func randomRules(seed uint64, count int) string {
 	for _, category := range acl.Categories() {
 		names = append(names, "@"+category, "@"+category)
 	}
-	for _, s := range command.Documented() {
+	for _, s := range command.Documented(version.Redis70) {
 		names = append(names, s.Name)
 		for _, sub := range s.Subs {
 			names = append(names, sub.FullName())

@@ -18,6 +18,7 @@ import (
 
 	"redislab/node/recording"
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // A compatCase is a conversation in which a real redis-server and our node must give the same replies. The script has one command a
@@ -73,7 +74,7 @@ func (r *reply) each(f func(*reply)) {
 	}
 }
 
-// compare runs the conversations on both servers.
+// compare runs the conversations on our node and on Redis 7.0. Later real servers that are at hand are compared too, without a recording.
 func compare(t *testing.T, cases []compatCase) {
 	t.Helper()
 	for _, c := range cases {
@@ -81,7 +82,28 @@ func compare(t *testing.T, cases []compatCase) {
 			got := c.hold(t, testNodeIn(t, c.dir(t), c.args...).Addr().String())
 			sameAnswers(t, got, func() []exchange { return c.hold(t, redisPeer(t, c.dir(t), c.args...)) })
 		})
+		for _, v := range recording.Later() {
+			if recording.ServerOf(v) != "" {
+				t.Run(c.name+"@"+v.String(), func(t *testing.T) { c.compareWith(t, v, nil) })
+			}
+		}
 	}
+}
+
+// compareLater runs the conversations on each version after 7.0, real or recorded, and on a node that speaks it.
+func compareLater(t *testing.T, cases []compatCase) {
+	t.Helper()
+	for _, c := range cases {
+		for _, v := range recording.Later() {
+			t.Run(c.name+"@"+v.String(), func(t *testing.T) { c.compareWith(t, v, recording.OpenOf(t, v)) })
+		}
+	}
+}
+
+func (c *compatCase) compareWith(t *testing.T, v version.Version, said *recording.Recording) {
+	t.Helper()
+	got := c.hold(t, nodeOf(t, v, c.dir(t), c.args...).Addr().String())
+	sameAs(t, said, got, func() []exchange { return c.hold(t, peerOf(t, v, c.dir(t), c.args...)) })
 }
 
 // dir makes a folder with the files of the case.
@@ -103,7 +125,12 @@ type exchange struct{ command, text string }
 // sameAnswers compares the replies of our node with those of a real server, live or recorded.
 func sameAnswers(t *testing.T, got []exchange, ask func() []exchange) {
 	t.Helper()
-	said := recording.Open(t)
+	sameAs(t, recording.Open(t), got, ask)
+}
+
+// sameAs is sameAnswers with the recording of any version, or with nil for none.
+func sameAs(t *testing.T, said *recording.Recording, got []exchange, ask func() []exchange) {
+	t.Helper()
 	var real []exchange
 	if said.Live() {
 		real = ask()

@@ -58,7 +58,7 @@ func (n *Node) crashed(wrong any) {
 	n.crash = c
 	headline := fmt.Sprintf("Guru Meditation: %s %s", c.Reason, panickedAt())
 	if c.Signal == syscall.SIGSEGV {
-		headline = fmt.Sprintf(crashedBySignal, Version, c.Signal) + " " + panickedAt()
+		headline = fmt.Sprintf(crashedBySignal, n.speaks.Release(), c.Signal) + " " + panickedAt()
 	}
 	n.logCrash(headline, stack, func() { n.logState(events) })
 	n.emit(event.Crashed, "reason", c.Reason, "command", c.Command, "report", c.Report, "wanted", fmt.Sprint(n.debug.crashWanted))
@@ -186,7 +186,7 @@ const abortPatience = time.Second
 func (n *Node) Abort(signal syscall.Signal) {
 	buf := make([]byte, 1<<20)
 	stacks := string(buf[:runtime.Stack(buf, true)])
-	headline := fmt.Sprintf(crashedBySignal, Version, signal)
+	headline := fmt.Sprintf(crashedBySignal, n.speaks.Release(), signal)
 	entered := make(chan func(), 1)
 	told := make(chan struct{})
 	go n.host.Look(func() {

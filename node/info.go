@@ -115,7 +115,7 @@ func (n *Node) infoFor(words [][]byte) string {
 }
 
 var serverFields = []field{
-	{"redis_version", constant(Version)},
+	{"redis_version", func(n *Node) any { return n.speaks.RedisRelease() }},
 	{"redis_git_sha1", constant("00000000")},
 	{"redis_git_dirty", constant(0)},
 	{"redis_build_id", constant("0")},

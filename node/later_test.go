@@ -2,11 +2,11 @@ package node
 
 import "testing"
 
-// TestLaterCommandsAreUnknown sends what came after 7.0: programs try it to find out what they talk to. CLIENT SETINFO alone is
-// taken, see the README.
+// TestLaterCommandsAreUnknown sends what came after 7.0: programs try it to find out what they talk to.
 func TestLaterCommandsAreUnknown(t *testing.T) {
 	compare(t, []compatCase{{name: "later", args: []string{"--enable-debug-command", "yes"}, script: `
 		client no-touch on
+		client setinfo lib-name x
 		client capa redirect
 		client kill maxage 10
 		client kill skipme yes maxage 10

@@ -3,13 +3,11 @@ package node
 import (
 	"log/slog"
 	"os"
-
-	"redislab/node/config"
 )
 
 func (n *Node) logBanner() {
 	n.warnf("oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo")
-	n.warnf("Redis version=%s, bits=64, commit=00000000, modified=0, pid=%d, just started", Version, os.Getpid())
+	n.warnf("Redis version=%s, bits=64, commit=00000000, modified=0, pid=%d, just started", n.speaks.Release(), os.Getpid())
 	if file := n.set.File(); file != "" {
 		n.warnf("Configuration loaded")
 	} else {
@@ -17,8 +15,8 @@ func (n *Node) logBanner() {
 	}
 }
 
-// Version is the version of Redis the node behaves as.
-const Version = config.Version
+// Version is the oldest version of Redis that a node can behave as. The directive speaks chooses the version.
+const Version = "7.0.15"
 
 // The log and the events belong to the host. These shorthands are for the rest of the package.
 

@@ -26,7 +26,7 @@ const logo = `
 func (n *Node) logStart() {
 	mode, port := n.mode(), cmp.Or(n.set.Int("port"), n.set.Int("tls-port"))
 	if n.set.Bool("always-show-logo") || n.onTerminal() {
-		n.host.LogText(host.LevelNotice, fmt.Sprintf(logo, Version, mode, port, os.Getpid()))
+		n.host.LogText(host.LevelNotice, fmt.Sprintf(logo, n.speaks.Release(), mode, port, os.Getpid()))
 	} else {
 		n.noticef("Running mode=%s, port=%d.", mode, port)
 	}

@@ -29,14 +29,16 @@ import (
 	"redislab/node/store"
 	"redislab/node/syserr"
 	"redislab/node/transport"
+	"redislab/node/version"
 )
 
 // Node is one running server. The fields below host may be used only between enter and leave.
 type Node struct {
-	cfg   Config
-	set   *config.Set
-	table *command.Table
-	host  *host.Host
+	cfg    Config
+	set    *config.Set
+	speaks version.Version
+	table  *command.Table
+	host   *host.Host
 
 	server    *transport.Server
 	anyPort   bool // `port 0` means any free one
@@ -121,7 +123,11 @@ type Node struct {
 // the start only, not the node's life.
 func Start(ctx context.Context, cfg Config) (*Node, error) {
 	cfg.Args = SentinelArgs(cfg.Args)
-	set, err := config.Parse(cfg.Args, cfg.Stdin, cfg.readFile)
+	usual, err := version.FromEnvironment(os.Getenv)
+	if err != nil {
+		return nil, err
+	}
+	set, err := config.ParseFor(usual, cfg.Args, cfg.Stdin, cfg.readFile)
 	if err == nil {
 		err = cfg.within(set)
 	}
@@ -140,6 +146,9 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 		}
 	}
 	n, err := newNode(cfg, set)
+	if fatal := (*config.FatalError)(nil); errors.As(err, &fatal) {
+		fatal.Speaks = set.Speaks()
+	}
 	if err != nil {
 		return nil, syserr.Reworded(err)
 	}
@@ -153,7 +162,7 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 
 func newNode(cfg Config, set *config.Set) (*Node, error) {
 	n := &Node{
-		cfg: cfg, set: set,
+		cfg: cfg, set: set, speaks: set.Speaks(),
 		clients: clientTable{}, monitors: map[*client]bool{}, hub: pubsub.New[*client](),
 		watchers: watcherTable{}, errorStats: errorCounts{},
 		feedDB: -1, peaks: peaks{forgetEvery: forgetEvery},
@@ -224,9 +233,9 @@ func (n *Node) newTable() (*command.Table, error) {
 	if n.set.Sentinel() {
 		own := n.serverHandlers()
 		maps.Copy(own, n.sentinelHandlers())
-		return command.NewSentinelTable(own)
+		return command.NewSentinelTable(n.speaks, own)
 	}
-	return command.NewTable(data.Handlers(), n.serverHandlers())
+	return command.NewTable(n.speaks, data.Handlers(), n.serverHandlers())
 }
 
 // renameCommands applies the rename-command directives.

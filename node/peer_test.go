@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"os"
 	"os/exec"
 	"slices"
 	"strconv"
@@ -21,6 +22,7 @@ import (
 
 	"redislab/node/freeport"
 	"redislab/node/recording"
+	"redislab/node/version"
 )
 
 // TestMain lets more tests run side by side than there are processors, unless it was told how many: what most of them do
@@ -34,6 +36,7 @@ func TestMain(m *testing.M) {
 			panic(err)
 		}
 	}
+	os.Setenv(version.Variable, "7.0") // the real server in most comparisons; other tests say --speaks
 	goleak.VerifyTestMain(m)
 }
 
@@ -94,7 +97,19 @@ func testClient(t testing.TB, addr string) *redis.Client {
 // redisPeer starts a real redis-server on a free loopback port, or skips the test.
 func redisPeer(t testing.TB, dir string, args ...string) (addr string) {
 	t.Helper()
-	path := recording.Need(t)
+	return peerOf(t, version.Redis70, dir, args...)
+}
+
+// nodeOf starts a node that speaks a version.
+func nodeOf(t testing.TB, v version.Version, dir string, args ...string) *Node {
+	t.Helper()
+	return testNodeIn(t, dir, append([]string{"--speaks", v.String()}, args...)...)
+}
+
+// peerOf is redisPeer for any version.
+func peerOf(t testing.TB, v version.Version, dir string, args ...string) (addr string) {
+	t.Helper()
+	path := recording.NeedOf(t, v)
 	for range 5 {
 		port := freeport.For(t)
 		if addr := tryPeer(t, path, dir, port, args); addr != "" {

@@ -84,7 +84,7 @@ func (n *Node) beginSnapshotOf(purpose persist.Purpose, commands bool, omits rdb
 // its master. The base of an append-only file has none, because the file goes further than its base.
 func (n *Node) rdbAux(purpose persist.Purpose) [][2]string {
 	aux := [][2]string{
-		{"redis-ver", Version}, {"redis-bits", "64"},
+		{"redis-ver", n.speaks.Release()}, {"redis-bits", "64"},
 		{"ctime", strconv.FormatInt(n.now.Unix(), 10)},
 		{"used-mem", strconv.FormatInt(startupMemory+n.ks.Used(), 10)},
 	}

@@ -60,10 +60,10 @@ func (n *Node) newEngine(functions bool) *script.Engine {
 		if n.cfg.Bounds != nil {
 			s.client.w.Full = s.dropLong(n.bounded(0, outputShare))
 		}
-		s.client.ctx = command.Ctx{Writer: &s.client.w, Keys: n.ks, Server: n, Client: s.client}
+		s.client.ctx = command.Ctx{Writer: &s.client.w, Speaks: n.speaks, Keys: n.ks, Server: n, Client: s.client}
 	}
 	return script.New(script.Config{
-		Host: scriptHost{n}, Version: Version, Memory: n.bounded(min(process.TotalMemory()/4, mostScriptMemory), scriptShare), Random: s.random, Functions: functions,
+		Host: scriptHost{n}, Version: n.speaks.Release(), Memory: n.bounded(min(process.TotalMemory()/4, mostScriptMemory), scriptShare), Random: s.random, Functions: functions,
 		Careful: n.cfg.Bounds != nil, Within: n.errorWithin,
 	})
 }

@@ -77,6 +77,8 @@ func (n *Node) applySettings(changed []string) error {
 	n.access.users.AllChannels = s.String("acl-pubsub-default") == "allchannels"
 	n.slow.Limit(int(s.Int("slowlog-max-len")))
 	n.ks.Limits = store.Limits{
+		Speaks:     n.speaks,
+		SetEntries: int(s.Int("set-max-listpack-entries")), SetValue: int(s.Int("set-max-listpack-value")),
 		HashEntries: int(s.Int("hash-max-listpack-entries")), HashValue: int(s.Int("hash-max-listpack-value")),
 		ZSetEntries: int(s.Int("zset-max-listpack-entries")), ZSetValue: int(s.Int("zset-max-listpack-value")),
 		SetIntEntries: int(s.Int("set-max-intset-entries")),

@@ -1,8 +1,6 @@
 package cli
 
-import "redislab/node/config"
-
-const version = "redis-cli " + config.Version + "\n"
+const version = "redis-cli 7.0.15\n"
 
 const usage = `
 Usage: redis-cli [OPTIONS] [cmd [arg [arg ...]]]

@@ -35,20 +35,12 @@ func (t *Table) replyInfo(c *Ctx) {
 	}
 	c.Array(len(c.Argv) - 2)
 	for _, name := range c.Argv[2:] {
-		if s := t.listed(name); s != nil {
+		if s := t.byFullName(name); s != nil {
 			writeInfo(c.Writer, s)
 		} else {
 			c.Null()
 		}
 	}
-}
-
-// listed returns the command with a full name, or nil when COMMAND does not know it.
-func (t *Table) listed(full []byte) *Spec {
-	if s := t.byFullName(full); s != nil && !s.Extra {
-		return s
-	}
-	return nil
 }
 
 // replyDocs replies to COMMAND DOCS [name …]; unknown names are left out.
@@ -57,15 +49,15 @@ func (t *Table) replyDocs(c *Ctx) {
 		c.Map(len(t.specs))
 		for _, s := range t.specs {
 			c.BulkString(s.FullName())
-			writeDocs(c.Writer, s)
+			writeDocs(c.Writer, s, t.speaks)
 		}
 		return
 	}
 	mark, n := c.Defer(), 0
 	for _, name := range c.Argv[2:] {
-		if s := t.listed(name); s != nil {
+		if s := t.byFullName(name); s != nil {
 			c.BulkString(s.FullName())
-			writeDocs(c.Writer, s)
+			writeDocs(c.Writer, s, t.speaks)
 			n++
 		}
 	}

@@ -6,13 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"redislab/node/recording"
+	"redislab/node/version"
 )
 
-// same compares our reply with that of the real server, which ask gets, but for the sentences in them. The whole
-// difference is only made when there is one, because it takes long.
+// same compares our reply with that of the real server, which ask gets, but for the sentences in them.
 func (p *peer) same(what string, ours any, ask func() any) {
 	p.t.Helper()
 	var redis any
@@ -24,7 +22,12 @@ func (p *peer) same(what string, ours any, ask func() any) {
 	switch got := typed(ours); {
 	case recording.Equal(want, got):
 	case redis != nil:
-		p.t.Errorf("%s (-redis +ours):\n%s", what, cmp.Diff(redis, ours))
+		at := 0
+		for at < min(len(want), len(got)) && want[at] == got[at] {
+			at++
+		}
+		at = max(at-150, 0)
+		p.t.Errorf("%s, from byte %d on:\nredis %.300s\nours  %.300s", what, at, want[at:], got[at:])
 	default:
 		p.t.Errorf("%s:\nredis %s\nours  %s", what, want, got)
 	}
@@ -142,9 +145,9 @@ func pairsByName(v any) any {
 	return dict(sorted(all))
 }
 
-func TestCommandEqualsRedis(t *testing.T) {
-	p := startPeer(t)
-	table := newTable(t, everything())
+func TestCommandEqualsRedis(t *testing.T) { inEachVersion(t, compareAllCommands) }
+
+func compareAllCommands(t *testing.T, p *peer, table *Table) {
 	for _, proto := range []int{2, 3} {
 		for _, c := range []struct {
 			argv  []string
@@ -163,9 +166,9 @@ func TestCommandEqualsRedis(t *testing.T) {
 }
 
 // Each command by its own name, so that order inside the rows (DOCS fields) counts too.
-func TestEachCommandEqualsRedis(t *testing.T) {
-	p := startPeer(t)
-	table := newTable(t, everything())
+func TestEachCommandEqualsRedis(t *testing.T) { inEachVersion(t, compareEachCommand) }
+
+func compareEachCommand(t *testing.T, p *peer, table *Table) {
 	for _, full := range fullNames(table, false) {
 		for _, kind := range []string{"INFO", "DOCS"} {
 			p.sameReply(table, "COMMAND", kind, strings.ToUpper(full))
@@ -187,9 +190,9 @@ func fullNames(table *Table, containers bool) []string {
 	return names
 }
 
-func TestCommandRepliesEqualRedis(t *testing.T) {
-	p := startPeer(t)
-	table := newTable(t, everything())
+func TestCommandRepliesEqualRedis(t *testing.T) { inEachVersion(t, compareCommandReplies) }
+
+func compareCommandReplies(t *testing.T, p *peer, table *Table) {
 	for _, line := range []string{
 		"COMMAND COUNT", "COMMAND HELP", "COMMAND COUNT x", "COMMAND HELP x", "COMMAND nosuch", "COMMAND NoSuch a b",
 		"COMMAND INFO nosuch CONFIG|GET config|nosuch get|x get|get|x config| |get GET GET",
@@ -229,11 +232,11 @@ func categories(table *Table) []string {
 }
 
 func TestHelpEqualsRedis(t *testing.T) {
-	p := startPeer(t)
+	p := startPeer(t, version.Redis70)
 	table := newTable(t, everything(), nil)
 	for _, s := range table.Specs() {
 		name := s.Name
-		if helpLines(s) == nil {
+		if helpLines(s, version.Redis70) == nil {
 			if s.IsContainer() {
 				t.Errorf("%s has sub-commands and no help", name)
 			}
@@ -243,7 +246,7 @@ func TestHelpEqualsRedis(t *testing.T) {
 			continue // has no HELP without cluster mode
 		}
 		lines := list{}
-		for _, l := range helpLines(s) {
+		for _, l := range helpLines(s, version.Redis70) {
 			lines = append(lines, simple(l))
 		}
 		p.same(name+" HELP", lines, func() any { return p.one(name, "help") })
@@ -251,7 +254,7 @@ func TestHelpEqualsRedis(t *testing.T) {
 }
 
 func TestLookupErrorsEqualRedis(t *testing.T) {
-	p := startPeer(t)
+	p := startPeer(t, version.Redis70)
 	// Handlers that answer nothing are never called: each of these is refused.
 	table := newTable(t, everything())
 	long := strings.Repeat("x", 100)

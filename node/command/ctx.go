@@ -6,6 +6,7 @@ import (
 
 	"redislab/node/resp"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 // Handler carries out one command: it reads c.Argv and appends exactly one reply.
@@ -15,6 +16,9 @@ type Handler func(c *Ctx)
 // handler copies what it keeps.
 type Ctx struct {
 	*resp.Writer
+
+	// Speaks is the version whose options, replies and errors the handler has.
+	Speaks version.Version
 
 	Spec *Spec
 	Argv [][]byte

@@ -2,7 +2,7 @@
 // finds them by name, and the Ctx that a handler gets. The handlers are in node/data and node; NewTable binds them to
 // Specs by name.
 //
-//	table, err := command.NewTable(data.Handlers(), map[string]command.Handler{"config|get": configGet})
+//	table, err := command.NewTable(version.All, data.Handlers(), map[string]command.Handler{"config|get": configGet})
 //	argv := [][]byte{[]byte("get"), []byte("k")}
 //	spec, outcome := table.Lookup(argv)
 //	if outcome != command.Found {
@@ -10,7 +10,8 @@
 //	}
 //	keys, err := spec.Keys(argv)
 //
-// The facts (table_*.go) are generated from a real redis-server 7.0, see gen. What COMMAND DOCS and HELP say about a
+// The facts are generated from real servers, see gen: table_*.go from Redis 7.0, and later_*.go with what later versions added or
+// changed. Facts that no server could be asked for are in documented*.go, and added.go says who has which command. What COMMAND DOCS and HELP say about a
 // command is written by hand in sentences_*.go. A command without a handler is unknown to the Table and to COMMAND.
 package command
 

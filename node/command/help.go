@@ -1,6 +1,11 @@
 package command
 
-import "strings"
+import (
+	"slices"
+	"strings"
+
+	"redislab/node/version"
+)
 
 // syntax lists how the sub-commands of a container command are called, as HELP shows it.
 type syntax struct {
@@ -11,7 +16,7 @@ type syntax struct {
 // ReplyHelp is the handler of HELP for every container: bind it to "config|help" and the like. The handler of DEBUG, which has no
 // sub-commands in COMMAND, calls it.
 func ReplyHelp(c *Ctx) {
-	lines := helpLines(c.Spec)
+	lines := helpLines(c.Spec, c.Speaks)
 	c.Array(len(lines))
 	for _, l := range lines {
 		c.Simple(l)
@@ -19,7 +24,7 @@ func ReplyHelp(c *Ctx) {
 }
 
 // helpLines returns the reply to HELP of a container command or of one of its sub-commands; nil when there is none.
-func helpLines(s *Spec) []string {
+func helpLines(s *Spec, v version.Version) []string {
 	name := s.Parent
 	if name == "" {
 		name = s.Name
@@ -27,11 +32,24 @@ func helpLines(s *Spec) []string {
 	for i := range helpSyntax {
 		if helpSyntax[i].container == name {
 			lines := []string{strings.ToUpper(name) + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:"}
-			lines = append(lines, explained(s.Group, name, helpSyntax[i].forms)...)
+			lines = append(lines, explained(s.Group, name, slices.Concat(helpSyntax[i].forms, laterForms(name, v)))...)
+			if v.Behaves(version.Redis72) {
+				return append(lines, "HELP", "    Print this help.")
+			}
 			return append(lines, "HELP", "    Prints this help.")
 		}
 	}
 	return nil
+}
+
+// laterForms returns how the sub-commands that a version has added to a container are called.
+func laterForms(container string, v version.Version) (forms []string) {
+	for _, sub := range find(rowsOf(v), &Spec{Name: container}).Subs {
+		if sub.Added() != version.All {
+			forms = append(forms, sub.sentences().form)
+		}
+	}
+	return forms
 }
 
 // explained returns the lines of HELP for some forms of syntax, each followed by what the sub-command does. Adjacent
@@ -43,7 +61,7 @@ func explained(group, container string, syntax []string) (lines []string) {
 		if i+1 < len(syntax) && helpName(container, syntax[i+1]) == name {
 			continue
 		}
-		own := allSentences()[group][name]
+		own := sentencesOf(group, name)
 		for _, l := range append([]string{own.summary}, own.help...) {
 			lines = append(lines, "    "+l)
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 func words(argv ...string) [][]byte {
@@ -18,10 +19,10 @@ func words(argv ...string) [][]byte {
 
 func nothing(*Ctx) {}
 
-// everything returns handlers for all commands of Redis 7.0 except COMMAND.
+// everything returns handlers for all commands of all versions except COMMAND.
 func everything() map[string]Handler {
 	all := map[string]Handler{}
-	for _, s := range Documented() {
+	for _, s := range Documented(version.All) {
 		if s.Name == "command" {
 			continue
 		}
@@ -37,7 +38,12 @@ func everything() map[string]Handler {
 
 func newTable(t testing.TB, handlers ...map[string]Handler) *Table {
 	t.Helper()
-	table, err := NewTable(handlers...)
+	return newTableOf(t, version.Redis70, handlers...)
+}
+
+func newTableOf(t testing.TB, v version.Version, handlers ...map[string]Handler) *Table {
+	t.Helper()
+	table, err := NewTable(v, handlers...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +53,7 @@ func newTable(t testing.TB, handlers ...map[string]Handler) *Table {
 // run runs a command and returns its reply.
 func run(t testing.TB, table *Table, proto int, argv ...string) any {
 	t.Helper()
-	c := &Ctx{Writer: &resp.Writer{Proto: proto}, Argv: words(argv...)}
+	c := &Ctx{Writer: &resp.Writer{Proto: proto}, Speaks: table.speaks, Argv: words(argv...)}
 	spec, outcome := table.Lookup(c.Argv)
 	if outcome == Found {
 		c.Spec = spec

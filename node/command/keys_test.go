@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"redislab/node/mutate"
+	"redislab/node/version"
 )
 
 func TestKeys(t *testing.T) {
@@ -130,7 +131,7 @@ var keyWords = []string{
 
 // With random arguments our keys are the same as Redis's.
 func TestKeysEqualRedis(t *testing.T) {
-	p := startPeer(t)
+	p := startPeer(t, version.Redis70)
 	table := newTable(t, everything())
 	r := rand.New(rand.NewPCG(7, 0))
 	for _, full := range fullNames(table, false) {

@@ -6,12 +6,12 @@ import (
 	"net"
 	"os/exec"
 	"sort"
-	"strings"
 	"testing"
 	"time"
 
 	"redislab/node/recording"
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // peer is a connection to a real redis-server started for one test, or only what such a one said before.
@@ -22,15 +22,11 @@ type peer struct {
 	r    *bufio.Reader
 }
 
-// startPeer skips the test when redis-server on PATH is not version 7.0.
-func startPeer(t *testing.T) *peer {
+func startPeer(t *testing.T, v version.Version) *peer {
 	t.Helper()
-	path := recording.Server()
+	path := recording.ServerOf(v)
 	if path == "" {
-		return &peer{t: t, said: recording.Open(t)}
-	}
-	if out, _ := exec.Command(path, "--version").Output(); !strings.Contains(string(out), "v=7.0.") {
-		t.Skipf("redis-server on PATH is not version 7.0: %s", out)
+		return &peer{t: t, said: recording.OpenOf(t, v)}
 	}
 	dir := t.TempDir()
 	cmd := exec.Command(path, "--port", "0", "--unixsocket", dir+"/s", "--save", "", "--dir", dir,
@@ -50,7 +46,7 @@ func startPeer(t *testing.T) *peer {
 		if err == nil {
 			t.Cleanup(func() { _ = conn.Close() })
 			_ = conn.SetDeadline(time.Now().Add(time.Minute))
-			return &peer{t, recording.Open(t), conn, bufio.NewReader(conn)}
+			return &peer{t, recording.OpenOf(t, v), conn, bufio.NewReader(conn)}
 		}
 		if time.Now().After(deadline) {
 			t.Fatalf("redis-server does not listen: %v", err)
@@ -148,4 +144,12 @@ func sorted(items []any) []any {
 		out[i] = items[at]
 	}
 	return out
+}
+
+// inEachVersion runs a comparison for each version whose real server the tests know.
+func inEachVersion(t *testing.T, compare func(*testing.T, *peer, *Table)) {
+	compare(t, startPeer(t, version.Redis70), newTable(t, everything()))
+	for _, v := range recording.Later() {
+		t.Run(v.String(), func(t *testing.T) { compare(t, startPeer(t, v), newTableOf(t, v, everything())) })
+	}
 }

@@ -1,9 +1,10 @@
 package command
 
 import (
-	"strings"
+	"cmp"
 
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // writeInfo writes a command's row of COMMAND and COMMAND INFO.
@@ -120,12 +121,12 @@ func writePair(w *resp.Writer, name, value string) {
 }
 
 // writeDocs writes a command's entry of COMMAND DOCS.
-func writeDocs(w *resp.Writer, s *Spec) {
+func writeDocs(w *resp.Writer, s *Spec, v version.Version) {
 	mark, n := w.Defer(), 0
 	own := s.sentences()
 	for _, f := range [...][2]string{
 		{"summary", own.summary}, {"since", s.Since}, {"group", s.Group},
-		{"complexity", strings.TrimSpace(s.Complexity + " " + own.cost)},
+		{"complexity", own.complexity(s.Complexity)},
 	} {
 		n += optionalPair(w, f[0], f[1])
 	}
@@ -138,21 +139,23 @@ func writeDocs(w *resp.Writer, s *Spec) {
 		}
 	}
 	n += optionalPair(w, "deprecated_since", s.Deprecated)
-	n += optionalPair(w, "replaced_by", own.replaced)
+	if s.Deprecated != "" {
+		n += optionalPair(w, "replaced_by", own.replaced)
+	}
 	if len(s.History) != 0 {
 		n++
 		w.BulkString("history")
 		w.Set(len(s.History))
-		for i, version := range s.History {
+		for i, change := range own.changes(s.History) {
 			w.Array(2)
-			w.BulkString(version)
-			w.BulkString(own.history[i])
+			w.BulkString(s.History[i])
+			w.BulkString(change)
 		}
 	}
 	if len(s.Args) != 0 {
 		n++
 		w.BulkString("arguments")
-		writeArgs(w, s.Args)
+		writeArgs(w, s.Args, v)
 	}
 	if len(s.Subs) != 0 {
 		n++
@@ -160,7 +163,7 @@ func writeDocs(w *resp.Writer, s *Spec) {
 		w.Map(len(s.Subs))
 		for _, sub := range s.Subs {
 			w.BulkString(sub.FullName())
-			writeDocs(w, sub)
+			writeDocs(w, sub, v)
 		}
 	}
 	w.PutMap(mark, n)
@@ -174,22 +177,26 @@ func optionalPair(w *resp.Writer, name, value string) int {
 	return 1
 }
 
-func writeArgs(w *resp.Writer, args []Arg) {
+func writeArgs(w *resp.Writer, args []Arg, v version.Version) {
 	w.Array(len(args))
 	for i := range args {
-		writeArg(w, &args[i])
+		writeArg(w, &args[i], v)
 	}
 }
 
-func writeArg(w *resp.Writer, a *Arg) {
+func writeArg(w *resp.Writer, a *Arg, v version.Version) {
 	mark, n := w.Defer(), 2
 	writePair(w, "name", a.Name)
 	writePair(w, "type", a.Type.String())
+	if v.Behaves(version.Redis72) && len(a.Args) == 0 {
+		n++
+		writePair(w, "display_text", cmp.Or(a.Display, a.Name))
+	}
 	if a.Key != 0 {
 		n++
 		intField{"key_spec_index", a.Key - 1}.write(w)
 	}
-	if a.Token != "" || a.Name == "empty_string" { // MIGRATE's "" is a token
+	if a.Token != "" || a.Name == "empty_string" || a.Name == "empty-string" { // MIGRATE's "" is a token
 		n++
 		writePair(w, "token", a.Token)
 	}
@@ -203,7 +210,7 @@ func writeArg(w *resp.Writer, a *Arg) {
 	if len(a.Args) != 0 {
 		n++
 		w.BulkString("arguments")
-		writeArgs(w, a.Args)
+		writeArgs(w, a.Args, v)
 	}
 	w.PutMap(mark, n)
 }

@@ -55,7 +55,6 @@ func connectionSentences() map[string]sentences {
 			history: []string{"With `WRITE`, commands that only read still run."},
 		},
 		"client|reply":        {summary: "Turns the replies to this connection off and on; SKIP drops the next one."},
-		"client|setinfo":      {summary: "Stores the name or version of the client's library."},
 		"client|setname":      {summary: "Names the connection; an empty name removes it. CLIENT LIST shows names."},
 		"client|tracking":     {summary: "Notifies the client when keys that it has read change, so that it can cache them.", cost: "unless PREFIX is used, where prefixes are compared."},
 		"client|trackinginfo": {summary: "Returns how the connection uses tracking: options, redirection, prefixes."},

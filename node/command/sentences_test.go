@@ -4,13 +4,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"redislab/node/version"
 )
 
-// allSpecs are the rows of every command, with their sub-commands behind them.
+// allSpecs are the rows of every command in every version, with their sub-commands behind them.
 func allSpecs() (list []*Spec) {
-	for _, group := range append(allGroups[:len(allGroups):len(allGroups)], sentinelTable, extraSubs[:]) {
-		for i := range group {
-			list = append(append(list, &group[i]), group[i].Subs...)
+	for _, v := range version.Spoken() {
+		for _, row := range rowsOf(v) {
+			list = append(append(list, row), row.Subs...)
 		}
 	}
 	return list
@@ -27,13 +29,17 @@ func TestSentencesFitTheFacts(t *testing.T) {
 	for _, s := range allSpecs() {
 		own, name := s.sentences(), s.FullName()
 		delete(unused, s.Group+" "+name)
+		delete(unused, laterGroup+" "+name)
 		if own.summary == "" {
 			t.Errorf("%s has no summary", name)
 		}
-		if len(own.history) != len(s.History) {
-			t.Errorf("%s: %d sentences for the versions %v", name, len(own.history), s.History)
+		if changes := own.changes(s.History); len(changes) != len(s.History) || len(own.history) > len(changes) {
+			t.Errorf("%s: %d sentences for the versions %v", name, len(changes), s.History)
 		}
-		if (own.replaced == "") != (s.Deprecated == "") {
+		if (own.form != "") != (s.Parent != "" && s.Added() != version.All) {
+			t.Errorf("%s, added in %q: HELP shows it as %q", name, s.Added().Title(), own.form)
+		}
+		if own.replaced == "" && s.Deprecated != "" {
 			t.Errorf("%s: deprecated since %q, replaced by %q", name, s.Deprecated, own.replaced)
 		}
 		if strings.ContainsAny(s.Complexity, "KLMNS") && own.cost == "" {
@@ -72,7 +78,7 @@ func TestSentencesAreSentences(t *testing.T) {
 }
 
 func TestHelpOfSentinel(t *testing.T) {
-	table, err := NewSentinelTable(map[string]Handler{"sentinel|help": ReplyHelp, "sentinel|config": nothing})
+	table, err := NewSentinelTable(version.Redis70, map[string]Handler{"sentinel|help": ReplyHelp, "sentinel|config": nothing})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,33 +2,29 @@ package command
 
 import (
 	"slices"
-	"strings"
+
+	"redislab/node/version"
 )
 
 // NewSentinelTable returns the table of a node in sentinel mode: SENTINEL and the other commands that Redis Sentinel
 // serves. Handlers of further commands are ignored.
-func NewSentinelTable(handlers ...map[string]Handler) (*Table, error) {
-	return tableOf(append(allGroups[:len(allGroups):len(allGroups)], sentinelTable), inSentinel, handlers)
+func NewSentinelTable(v version.Version, handlers ...map[string]Handler) (*Table, error) {
+	return tableOf(v, inSentinel, handlers)
 }
 
-// inSentinel reports whether sentinel mode serves a command, by its full name.
-func inSentinel(full string) bool {
-	name, _, _ := strings.Cut(full, "|")
-	return slices.Contains(sentinelServed[:], name)
-}
+// inSentinel reports whether sentinel mode serves a command, and inServer whether the other modes do.
+func inSentinel(name string) bool { return slices.Contains(sentinelServed[:], name) }
+func inServer(name string) bool   { return name != "sentinel" }
 
-// SentinelSubcommands returns the full names of all sub-commands of SENTINEL.
-func SentinelSubcommands() []string { return subcommands(sentinelTable) }
+// SentinelSubcommands returns the full names of the sub-commands of SENTINEL in any version.
+func SentinelSubcommands() []string { return subcommands("sentinel") }
 
-// ClusterSubcommands returns the full names of all sub-commands of CLUSTER.
-func ClusterSubcommands() []string { return subcommands(clusterTable) }
+// ClusterSubcommands returns the full names of the sub-commands of CLUSTER in any version.
+func ClusterSubcommands() []string { return subcommands("cluster") }
 
-func subcommands(table []Spec) []string {
-	var list []string
-	for i := range table {
-		for _, sub := range table[i].Subs {
-			list = append(list, sub.FullName())
-		}
+func subcommands(container string) (list []string) {
+	for _, sub := range find(rowsOf(version.All), &Spec{Name: container}).Subs {
+		list = append(list, sub.FullName())
 	}
 	return list
 }

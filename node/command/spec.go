@@ -66,15 +66,11 @@ type Spec struct {
 
 	Handler Handler // nil when the node does not serve the command
 
-	Extra bool   // not in Redis 7.0: served, but not listed by COMMAND
-	rule  string // of an Extra command: the command whose access rules apply to it
-
 	// ID numbers the commands and sub-commands of a Table from 0. It is an index for slices of length Table.Len.
 	ID int
 
-	full   string // of a sub-command
-	subs   *index
-	extras []*Spec
+	full string // of a sub-command
+	subs *index
 }
 
 // FullName returns the name that errors, INFO commandstats and COMMAND print: "get", "config|get".
@@ -106,6 +102,7 @@ func (s *Spec) InCategory(category string) bool {
 // Arg documents one argument (COMMAND DOCS).
 type Arg struct {
 	Name       string
+	Display    string // what a manual shows instead of the name; "" if it is the same
 	Type       ArgType
 	Key        int // number of the argument's key spec counted from 1; 0 when it is not a key
 	Token      string

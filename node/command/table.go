@@ -7,41 +7,45 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"redislab/node/version"
 )
 
 // Table holds the commands that a node serves. Several goroutines may use it at once, except for Rename.
 type Table struct {
+	speaks version.Version
 	specs  []*Spec // served commands by name, sub-commands within them
 	byID   []*Spec // commands and sub-commands
 	byName *index  // by the names that clients call, see Rename
 }
 
-// NewTable returns the table of all commands that have a handler, under names such as "get" and "config|get". The table
-// has its own handlers for COMMAND and its sub-commands.
-func NewTable(handlers ...map[string]Handler) (*Table, error) {
-	return tableOf(allGroups[:], func(string) bool { return true }, handlers)
+// NewTable returns the table of the commands of a version that have a handler, under names such as "get" and "config|get". It ignores
+// the handlers of commands that only other versions have. The table has its own handlers for COMMAND and its sub-commands.
+func NewTable(v version.Version, handlers ...map[string]Handler) (*Table, error) {
+	return tableOf(v, inServer, handlers)
 }
 
-// tableOf binds handlers to the rows of groups. It ignores those whose names are not wanted.
-func tableOf(groups [][]Spec, wanted func(name string) bool, handlers []map[string]Handler) (*Table, error) {
-	t := &Table{}
+// tableOf binds handlers to the rows of the commands that are wanted.
+func tableOf(v version.Version, wanted func(name string) bool, handlers []map[string]Handler) (*Table, error) {
+	t := &Table{speaks: v}
 	bound, err := merge(append(handlers, t.handlers())...)
 	if err != nil {
 		return nil, err
 	}
-	maps.DeleteFunc(bound, func(name string, _ Handler) bool { return !wanted(name) })
+	maps.DeleteFunc(bound, func(full string, _ Handler) bool {
+		name, _, _ := strings.Cut(full, "|")
+		return !wanted(name) || !v.Offers(added[full])
+	})
 	b := binder{bound: bound, rows: make([]Spec, 0, len(bound)+containers)}
-	for _, group := range groups {
-		for i := range group {
-			if s := b.served(&group[i]); s != nil {
-				t.specs = append(t.specs, s)
-			}
+	for _, row := range rowsOf(v) {
+		if s := b.served(row); s != nil {
+			t.specs = append(t.specs, s)
 		}
 	}
 	if len(b.used) != len(bound) {
-		return nil, fmt.Errorf("handlers for commands that Redis 7.0 does not have: %s", strings.Join(b.unused(), ", "))
+		return nil, fmt.Errorf("handlers for commands that have no row: %s", strings.Join(b.unused(), ", "))
 	}
-	slices.SortFunc(t.specs, func(a, b *Spec) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(t.specs, nameOrder)
 	t.number()
 	return t, nil
 }
@@ -101,29 +105,21 @@ func (b *binder) served(row *Spec) *Spec {
 	if len(row.Subs) == 0 {
 		return own
 	}
-	var subs, extras []*Spec
+	var subs []*Spec
 	for _, sub := range row.Subs {
 		if s := b.bind(sub); s != nil {
 			subs = append(subs, s)
 		}
 	}
-	for i := range extraSubs {
-		if extraSubs[i].Parent != row.Name {
-			continue
-		}
-		if s := b.bind(&extraSubs[i]); s != nil {
-			extras = append(extras, s)
-		}
-	}
-	if len(subs)+len(extras) == 0 {
+	if len(subs) == 0 {
 		return own
 	}
 	if own == nil {
 		own = b.copy(row) // a container without a command of its own
 	}
-	own.Subs, own.extras = subs, extras
-	own.subs = newIndex(len(subs) + len(extras))
-	for _, s := range own.allSubs() {
+	own.Subs = subs
+	own.subs = newIndex(len(subs))
+	for _, s := range subs {
 		own.subs.add(s.Name, s)
 	}
 	return own
@@ -141,8 +137,6 @@ func (b *binder) unused() []string {
 	return list
 }
 
-func (s *Spec) allSubs() []*Spec { return append(s.Subs[:len(s.Subs):len(s.Subs)], s.extras...) }
-
 func (t *Table) number() {
 	t.byName = newIndex(len(t.specs))
 	add := func(s *Spec) {
@@ -152,7 +146,7 @@ func (t *Table) number() {
 	for _, s := range t.specs {
 		t.byName.add(s.Name, s)
 		add(s)
-		for _, sub := range s.allSubs() {
+		for _, sub := range s.Subs {
 			add(sub)
 		}
 	}
@@ -241,14 +235,3 @@ func (t *Table) Len() int { return len(t.byID) }
 
 // ByID returns the command or sub-command with an ID.
 func (t *Table) ByID(id int) *Spec { return t.byID[id] }
-
-// Documented returns all commands of Redis 7.0, served or not, sorted by name and without handlers. Do not change what
-// they point to.
-func Documented() []Spec {
-	var list []Spec
-	for _, group := range allGroups {
-		list = append(list, group...)
-	}
-	slices.SortFunc(list, func(a, b Spec) int { return strings.Compare(a.Name, b.Name) })
-	return list
-}

@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"redislab/node/version"
 )
 
 func TestNewTableRefuses(t *testing.T) {
@@ -20,7 +22,7 @@ func TestNewTableRefuses(t *testing.T) {
 		{"the table's own", []map[string]Handler{{"command|count": nothing}}, `two handlers for "command|count"`},
 		{"nil", []map[string]Handler{{"get": nil}}, `"get" is nil`},
 	} {
-		_, err := NewTable(test.handlers...)
+		_, err := NewTable(version.All, test.handlers...)
 		if err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%s: error %v, want one with %q", test.name, err, test.want)
 		}
@@ -28,7 +30,7 @@ func TestNewTableRefuses(t *testing.T) {
 }
 
 func TestOnlyServedCommandsAreKnown(t *testing.T) {
-	table := newTable(t, map[string]Handler{"get": nothing, "config|get": nothing, "client|setinfo": nothing, "client|id": nothing})
+	table := newTableOf(t, version.Redis72, map[string]Handler{"httl": nothing, "get": nothing, "config|get": nothing, "client|setinfo": nothing, "client|id": nothing})
 	for _, test := range []struct {
 		line string
 		want Outcome
@@ -47,6 +49,7 @@ func TestOnlyServedCommandsAreKnown(t *testing.T) {
 		{"client setinfo", BadArity, "client|setinfo"},
 		{"command", Found, "command"},
 		{"command count", Found, "command|count"},
+		{"httl h fields 1 f", NoCommand, ""},
 		{"xadd s * a b", NoCommand, ""},
 	} {
 		spec, outcome := table.Lookup(words(strings.Fields(test.line)...))
@@ -62,8 +65,8 @@ func TestOnlyServedCommandsAreKnown(t *testing.T) {
 		t.Errorf("COMMAND COUNT is %v, want 4", got)
 	}
 	for line, want := range map[string]list{
-		"command info client|setinfo":           {null("$-1\r\n")}, // an extra is hidden
-		"command list filterby pattern client*": {bulk("client"), bulk("client|id")},
+		"command info httl":                     {null("$-1\r\n")},
+		"command list filterby pattern client*": {bulk("client"), bulk("client|id"), bulk("client|setinfo")},
 	} {
 		if got := run(t, table, 2, strings.Fields(line)...); !reflect.DeepEqual(got, any(want)) {
 			t.Errorf("%s: %v, want %v", line, got, want)
@@ -77,7 +80,7 @@ func TestTablesStayApart(t *testing.T) {
 	if a.Find("set") != nil || a.Find("config|set") != nil || b.Find("get") != nil || b.Find("config|get") != nil {
 		t.Error("a table knows the other's commands")
 	}
-	for _, s := range Documented() {
+	for _, s := range Documented(version.All) {
 		if s.Handler != nil {
 			t.Errorf("%s: a handler got into the generated table", s.Name)
 		}
@@ -85,7 +88,7 @@ func TestTablesStayApart(t *testing.T) {
 }
 
 func TestIDs(t *testing.T) {
-	table := newTable(t, everything(), map[string]Handler{"client|setinfo": nothing})
+	table := newTableOf(t, version.All, everything())
 	seen := map[string]bool{}
 	for id := range table.Len() {
 		s := table.ByID(id)

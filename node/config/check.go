@@ -39,6 +39,15 @@ func hostName(s string) string {
 	return ""
 }
 
+func nodeName(s string) string {
+	for _, c := range []byte(s) {
+		if c = lower(c); !('a' <= c && c <= 'z' || '0' <= c && c <= '9' || strings.IndexByte("!#$%&()*+.:;<>?@[]^{|}~-_", c) >= 0) {
+			return "Announced human node name contained invalid character"
+		}
+	}
+	return ""
+}
+
 func shutdownOn() enum {
 	const save, noSave = 1, 2
 	return enum{

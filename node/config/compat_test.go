@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"redislab/node/recording"
+	"redislab/node/version"
 )
 
 // dirHook does to dir what a server does: see whether it is there.
@@ -60,7 +61,7 @@ func TestDefaultsLikeRedis(t *testing.T) {
 		t.Errorf("%d directives only", shown)
 	}
 	hiddenNames := []string{}
-	for _, i := range Table() {
+	for _, i := range Table(version.Redis70) {
 		if i.Hidden {
 			hiddenNames = append(hiddenNames, i.Name)
 		}

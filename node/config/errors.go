@@ -5,16 +5,15 @@ import (
 	"strings"
 
 	"redislab/node/syserr"
+	"redislab/node/version"
 )
-
-// Version is the Redis release whose directives, bounds and texts the table reproduces.
-const Version = "7.0.15"
 
 // FatalError stops the start of a server. Its text is what redis-server prints on stderr.
 type FatalError struct {
 	Line   int    // line in the file, counting as redis-server does; 0 when no single line is to blame
 	Text   string // that line, trimmed
 	Reason string
+	Speaks version.Version
 	Err    error // the error that Reason describes, if there is one
 }
 
@@ -22,7 +21,11 @@ func (e *FatalError) Unwrap() error { return e.Err }
 
 func (e *FatalError) Error() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "\n*** FATAL CONFIG FILE ERROR (Redis %s) ***\n", Version)
+	product := "Redis"
+	if e.Speaks.IsValkey() {
+		product = "Version"
+	}
+	fmt.Fprintf(&b, "\n*** FATAL CONFIG FILE ERROR (%s %s) ***\n", product, e.Speaks.Release())
 	if e.Line > 0 {
 		fmt.Fprintf(&b, "Reading the configuration file, at line %d\n>>> '%s'\n", e.Line, e.Text)
 	}

@@ -1,6 +1,6 @@
 package config
 
-import "slices"
+import "redislab/node/version"
 
 // Info describes a directive.
 type Info struct {
@@ -22,15 +22,22 @@ type Info struct {
 	Effect      Effect // what it does in this server
 }
 
-// Table describes every directive: those that CONFIG knows, then those of files only.
-func Table() []Info {
+// Table describes every directive of a version: those that CONFIG knows, then those of files only.
+func Table(v version.Version) []Info {
 	var out []Info
-	for _, d := range slices.Concat(table()...) {
+	s := standard()[v]()
+	for row, d := range s.rows {
+		if _, offered := s.index[d.name]; !offered {
+			continue
+		}
 		i := Info{Name: d.name, Default: d.def, Effect: d.effect,
 			Mutable: d.traits&fixed == 0, Protected: d.traits&guarded != 0, Secret: d.traits&secret != 0,
 			Hidden: d.traits&hidden != 0, DenyLoading: d.traits&unready != 0}
 		if d.alias != "" {
 			i.Aliases = []string{d.alias}
+		}
+		if name := s.more[row]; name != "" {
+			i.Aliases = append(i.Aliases, name)
 		}
 		d.kind.describe(&i)
 		out = append(out, i)

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"errors"
 	"io"
 	"os"
 	"path/filepath"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // Parse reads redis-server's command line without the program's name: [file.conf] [-] [--directive value …]. A file comes first,
@@ -16,42 +18,66 @@ import (
 //
 // The error is a *FatalError or a *FileError. A nil stdin counts as empty.
 func Parse(args []string, stdin io.Reader, readFile func(string) ([]byte, error)) (*Set, error) {
+	return ParseFor(version.All, args, stdin, readFile)
+}
+
+// ParseFor is Parse for a server that speaks usual unless the directive speaks names another version.
+func ParseFor(usual version.Version, args []string, stdin io.Reader, readFile func(string) ([]byte, error)) (*Set, error) {
 	if readFile == nil {
 		readFile = os.ReadFile
 	}
-	s := Default()
-	l := loader{set: s, readFile: readFile, glob: filepath.Glob}
-	if slices.Contains(args, "--sentinel") {
-		s.beSentinel()
-	}
-	if len(args) == 0 {
-		return s, nil
-	}
-	rest := args
-	var content string
-	if !strings.HasPrefix(args[0], "-") {
-		rest = args[1:]
-		path, err := filepath.Abs(args[0])
-		if err != nil {
-			return nil, &FileError{Path: args[0], Err: err}
+	begin := func(v version.Version, file string) *loader {
+		s := defaultOf(v)
+		row := s.row("speaks")
+		s.defaults[row], _ = s.read(row, usual.String())
+		s.values[row], s.file = s.defaults[row], file
+		if slices.Contains(args, "--sentinel") {
+			s.beSentinel()
 		}
-		s.file = path
-		if content, err = l.read(path); err != nil {
-			return nil, err
+		return &loader{set: s, readFile: readFile, glob: filepath.Glob}
+	}
+	l := begin(version.All, "")
+	content, err := l.gather(args, stdin)
+	if err != nil {
+		return nil, err
+	}
+	// The version decides which directives exist, and any line may name it. So the text is read once more when it is known.
+	err = l.load(content)
+	v, _ := version.Parse(l.set.String("speaks")) // the directive accepts nothing else
+	if v != version.All {
+		l = begin(v, l.set.file)
+		err = l.load(content)
+	}
+	if fatal := (*FatalError)(nil); errors.As(err, &fatal) {
+		fatal.Speaks = v
+	}
+	if err != nil {
+		return nil, err
+	}
+	return l.set, nil
+}
+
+// gather returns the text of the configuration file, of stdin and of the options, in that order.
+func (l *loader) gather(args []string, stdin io.Reader) (content string, err error) {
+	rest := args
+	if len(args) > 0 && !strings.HasPrefix(args[0], "-") {
+		rest = args[1:]
+		if l.set.file, err = filepath.Abs(args[0]); err != nil {
+			return "", &FileError{Path: args[0], Err: err}
+		}
+		if content, err = l.read(l.set.file); err != nil {
+			return "", err
 		}
 	}
 	options, fromStdin := joinOptions(rest, len(rest) == len(args))
 	if fromStdin && stdin != nil {
 		typed, err := io.ReadAll(stdin)
 		if err != nil {
-			return nil, &FileError{Path: "-", Err: err}
+			return "", &FileError{Path: "-", Err: err}
 		}
 		content += DropNULs(string(typed))
 	}
-	if err := l.load(content + "\n" + options); err != nil {
-		return nil, err
-	}
-	return s, nil
+	return content + "\n" + options, nil
 }
 
 // beSentinel sets the values that a sentinel starts with instead of the defaults.

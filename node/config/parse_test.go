@@ -15,6 +15,7 @@ import (
 
 	"redislab/node/mutate"
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // parseText parses content as a configuration file.
@@ -101,7 +102,7 @@ const seedWithFolders = "bind 127.0.0.1\nport 6379\ndaemonize yes\npidfile /usr/
 // TestShippedFiles reads the files that come with the Debian package, and every example commented out in them.
 func TestShippedFiles(t *testing.T) {
 	known := map[string]bool{}
-	for _, i := range Table() {
+	for _, i := range Table(version.Redis70) {
 		known[i.Name] = true
 		for _, a := range i.Aliases {
 			known[a] = true

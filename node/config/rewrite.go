@@ -34,6 +34,9 @@ func (s *Set) rewritten(r *rewriter, more func(*rewriter)) []byte {
 // modes.
 func (s *Set) rewriteLines(row int) []outLine {
 	d := s.rows[row]
+	if _, offered := s.index[d.name]; !offered || d.name == "speaks" && s.values[row].equal(s.defaults[row]) && s.origins[row].Num == 0 {
+		return nil // a real server of the version must be able to read the file
+	}
 	if d.name == "replicaof" && s.Bool("cluster-enabled") || d.name == "save" && s.sentinel {
 		return nil
 	}

@@ -11,6 +11,7 @@ import (
 
 	"redislab/node/acl"
 	"redislab/node/glob"
+	"redislab/node/version"
 )
 
 // Set is the current value of every directive, plus the lines of a configuration file that are not values.
@@ -22,7 +23,10 @@ type Set struct {
 	rows     []directive
 	defaults []value
 	values   []value
-	index    map[string]int // every name and alias → row
+	speaks   version.Version
+	index    map[string]int // every name and alias that the version has → row
+	rowOf    map[string]int // likewise for the program, which knows the directives of all versions
+	more     map[int]string // row → the name that a later version gave it
 
 	file     string
 	sentinel bool
@@ -54,8 +58,10 @@ type OutputLimit struct {
 }
 
 // Default returns the configuration of a server that was started without arguments.
-func Default() *Set {
-	s := standard()
+func Default() *Set { return defaultOf(version.All) }
+
+func defaultOf(v version.Version) *Set {
+	s := standard()[v]()
 	s.origins, s.lines = map[int]Line{}, map[string][]Line{}
 	cwd, err := filepath.Abs(".")
 	if err != nil {
@@ -68,22 +74,50 @@ func Default() *Set {
 	return &s
 }
 
-// standard returns what all sets begin with: the table, its index and the defaults. They are made once and must not be changed.
-var standard = sync.OnceValue(func() Set {
-	s := Set{index: make(map[string]int, 256)}
-	for _, topic := range table() {
-		s.rows = append(s.rows, topic...)
+// standard returns what all sets of a version begin with: the table, its index and the defaults. They are made once and must not be changed.
+var standard = sync.OnceValue(func() map[version.Version]func() Set {
+	all := map[version.Version]func() Set{}
+	for _, v := range version.Spoken() {
+		all[v] = sync.OnceValue(func() Set { return standardOf(v) })
 	}
-	s.defaults = make([]value, len(s.rows))
-	for i, d := range s.rows {
-		s.index[d.name] = i
-		if d.alias != "" {
-			s.index[d.alias] = i
+	return all
+})
+
+func standardOf(v version.Version) Set {
+	s := Set{speaks: v, index: make(map[string]int, 256), rowOf: make(map[string]int, 256), more: map[int]string{}}
+	add := func(d directive, offered bool) {
+		d = d.inVersion(v)
+		if !offered {
+			d.traits |= hidden
 		}
-		s.defaults[i] = d.initial("")
+		for _, name := range []string{d.name, d.alias} {
+			if name != "" {
+				s.rowOf[name] = len(s.rows)
+			}
+			if name != "" && offered {
+				s.index[name] = len(s.rows)
+			}
+		}
+		s.rows, s.defaults = append(s.rows, d), append(s.defaults, d.initial(""))
+	}
+	for _, d := range append(slices.Concat(table()...), speaks()) {
+		add(d, true)
+	}
+	for _, a := range additions() {
+		for _, d := range a.directives {
+			add(d, v.Offers(a.since))
+		}
+		for name, older := range a.names {
+			if v.Offers(a.since) {
+				s.index[name], s.more[s.rowOf[older]] = s.rowOf[older], name
+			}
+		}
 	}
 	return s
-})
+}
+
+// Speaks returns the version that the server is limited to.
+func (s *Set) Speaks() version.Version { return s.speaks }
 
 // initial parses the table's own default.
 func (d directive) initial(cwd string) value {
@@ -110,7 +144,7 @@ func (s *Set) Clone() *Set {
 
 // row returns the row of a directive that the program asks for by name. It panics if there is none.
 func (s *Set) row(name string) int {
-	i, known := s.index[name]
+	i, known := s.rowOf[name]
 	if !known {
 		panic("config: no directive " + strconv.Quote(name))
 	}
@@ -232,7 +266,9 @@ const (
 // Fatal returns the error that stops the start because of a directive's value. It blames the line that set the value, if one did.
 // The server uses it for what only the server can find out, such as a dir that does not exist.
 func (s *Set) Fatal(name, reason string) *FatalError {
-	return s.origins[s.row(name)].Fatal(reason)
+	fatal := s.origins[s.row(name)].Fatal(reason)
+	fatal.Speaks = s.speaks
+	return fatal
 }
 
 // SetInternal changes a directive on the server's own account, such as replicaof after REPLICAOF, so that CONFIG GET shows it and
@@ -277,7 +313,7 @@ func (s *Set) Get(patterns ...string) []Pair {
 			if d.traits&hidden != 0 {
 				continue
 			}
-			for _, name := range []string{d.name, d.alias} {
+			for _, name := range []string{d.name, d.alias, s.more[i]} {
 				if name != "" && glob.Match(p, name, true) {
 					add(i, name)
 				}

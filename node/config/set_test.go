@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"redislab/node/version"
 )
 
 func TestAccessors(t *testing.T) {
@@ -118,7 +120,7 @@ func TestSetsShareNothing(t *testing.T) {
 // TestTable checks the table itself: its rows must describe themselves completely and be named once.
 func TestTable(t *testing.T) {
 	names := map[string]bool{}
-	for _, i := range Table() {
+	for _, i := range Table(version.Redis70) {
 		for _, name := range append([]string{i.Name}, i.Aliases...) {
 			if names[name] {
 				t.Errorf("%s is there twice", name)

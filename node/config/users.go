@@ -33,7 +33,7 @@ func userLine(l *loader, name string, line Line) error {
 
 // defaultUser returns the users as they are before the "user" lines.
 func (s *Set) defaultUser() *acl.Users {
-	users := acl.NewUsers(command.Catalog(s.sentinel))
+	users := acl.NewUsers(command.Catalog(s.speaks, s.sentinel))
 	users.AllChannels = s.String("acl-pubsub-default") == "allchannels"
 	if pass := s.String("requirepass"); pass != "" {
 		users.SetPassword(pass)

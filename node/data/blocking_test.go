@@ -11,6 +11,7 @@ import (
 	"redislab/node/recording"
 	"redislab/node/resp"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 // attempt runs a command that may block, for the first time or, with ready, because that key
@@ -20,6 +21,7 @@ func (p *peer) attempt(line, ready string) (reply string, block *command.Block) 
 	argv, _ := resp.SplitArgs([]byte(line))
 	spec, _ := p.table.Lookup(argv)
 	c := &command.Ctx{
+		Speaks: p.ks.Limits.Speaks,
 		Writer: &resp.Writer{Proto: p.proto}, Spec: spec, Argv: argv, DB: p.db, Keys: p.ks, Server: p,
 		Now: p.now(), CanBlock: true, Retry: ready != "", Ready: ready,
 	}
@@ -80,7 +82,7 @@ func servedCases() []served {
 // TestServedLikeRedis blocks a command, lets another make a key ready, and compares reply,
 // propagation and events.
 func TestServedLikeRedis(t *testing.T) {
-	real := startOracle(t)
+	real := startOracle(t, version.Redis70)
 	for _, c := range servedCases() {
 		t.Run(c.block+" after "+strings.Join(c.push, ", "), func(t *testing.T) {
 			ours, said := newPeer(t, 2), recording.Open(t)
@@ -140,7 +142,7 @@ func (o *oracle) serve(t *testing.T, c served) string {
 
 // TestTimedOutLikeRedis compares the replies of commands whose time has run out.
 func TestTimedOutLikeRedis(t *testing.T) {
-	real, said := startOracle(t), recording.Open(t)
+	real, said := startOracle(t, version.Redis70), recording.Open(t)
 	for _, line := range []string{
 		"BLPOP l 0.001", "BRPOP l m 0.001", "BLMOVE l m LEFT LEFT 0.001", "BRPOPLPUSH l m 0.001", "BLMPOP 0.001 1 l LEFT",
 		"BZPOPMIN z 0.001", "BZPOPMAX z 0.001", "BZMPOP 0.001 1 z MIN", "XREAD BLOCK 1 STREAMS s 0",

@@ -4,7 +4,7 @@
 // A handler gets its arguments, the keyspace and the reply; it knows nothing of connections, logs or replicas. It reports its
 // changes through the Ctx, and the node propagates them:
 //
-//	table, err := command.NewTable(data.Handlers())
+//	table, err := command.NewTable(version.All, data.Handlers())
 //	…
 //	func strlen(c *command.Ctx) {
 //		o, ok := lookup(c, c.Argv[1], store.KindString)

@@ -14,6 +14,7 @@ import (
 	"redislab/node/freeport"
 	"redislab/node/recording"
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // oracle is a real redis-server with four connections: one each for commands in RESP2 and
@@ -36,9 +37,9 @@ type link struct {
 	buf  []byte
 }
 
-func startOracle(t *testing.T) *oracle {
+func startOracle(t *testing.T, v version.Version) *oracle {
 	t.Helper()
-	path := recording.Server()
+	path := recording.ServerOf(v)
 	if path == "" {
 		return nil
 	}

@@ -12,6 +12,7 @@ import (
 
 	"redislab/node/recording"
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // A script is run, command by command, by our handlers and by a real redis-server, once
@@ -42,20 +43,42 @@ type script struct {
 	steps []string
 }
 
-// compare runs the scripts.
+// compare runs the scripts under Redis 7.0. Later real servers that are at hand are compared too, without a recording.
 func compare(t *testing.T, scripts []script) {
 	t.Helper()
-	real := startOracle(t)
+	compareWith(t, version.Redis70, true, scripts)
+	for _, v := range recording.Later() {
+		compareWith(t, v, false, scripts)
+	}
+}
+
+// compareLater runs the scripts under each version after 7.0 that offers something, real or recorded. With version.All, that is each one.
+func compareLater(t *testing.T, since version.Version, scripts []script) {
+	t.Helper()
+	for _, v := range recording.Later() {
+		if v.Offers(since) {
+			compareWith(t, v, true, scripts)
+		}
+	}
+}
+
+func compareWith(t *testing.T, v version.Version, recorded bool, scripts []script) {
+	t.Helper()
+	real := startOracle(t, v)
+	suffix := "@" + v.String()
+	if v == version.Redis70 {
+		suffix = ""
+	}
 	for _, s := range scripts {
-		live := s.steps[0] == "live>"
+		live := s.steps[0] == "live>" || !recorded
 		if live && real == nil {
 			continue
 		}
 		for proto := 2; proto <= 3; proto++ {
-			t.Run(fmt.Sprintf("%s/resp%d", s.name, proto), func(t *testing.T) {
-				c := comparison{t: t, real: real, ours: newPeer(t, proto), words: strings.Join(s.steps, "\n"), began: time.Now().UnixMilli()}
+			t.Run(fmt.Sprintf("%s%s/resp%d", s.name, suffix, proto), func(t *testing.T) {
+				c := comparison{t: t, real: real, ours: newPeerOf(t, v, proto), words: strings.Join(s.steps, "\n"), began: time.Now().UnixMilli()}
 				if !live {
-					c.said = openRecording(t)
+					c.said = openRecording(t, v)
 				}
 				c.run(s)
 			})
@@ -64,8 +87,8 @@ func compare(t *testing.T, scripts []script) {
 }
 
 // openRecording lets times differ as the comparison does.
-func openRecording(t *testing.T) *recording.Recording {
-	r := recording.Open(t)
+func openRecording(t *testing.T, v version.Version) *recording.Recording {
+	r := recording.OpenOf(t, v)
 	r.Same = func(question, a, b string) bool {
 		return strings.HasPrefix(question, "near> ") && (near(a, b) || far(a) && far(b)) || sameButTimes(a, b)
 	}

@@ -12,6 +12,7 @@ import (
 	"redislab/node/command"
 	"redislab/node/resp"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 // A peer runs commands in this process the way the node does, without sockets: it finds
@@ -39,17 +40,27 @@ type peer struct {
 
 func newPeer(t *testing.T, proto int) *peer {
 	t.Helper()
-	table, err := command.NewTable(Handlers())
+	return newPeerOf(t, version.Redis70, proto)
+}
+
+func newPeerOf(t *testing.T, v version.Version, proto int) *peer {
+	t.Helper()
+	table, err := command.NewTable(v, Handlers())
 	if err != nil {
 		t.Fatal(err)
 	}
 	p := &peer{t: t, proto: proto, table: table, conf: map[string]string{"proto-max-bulk-len": "536870912", "hll-sparse-max-bytes": "3000"}}
 	p.now = func() int64 { return time.Now().UnixMilli() }
 	p.ks = store.NewKeyspace(16, rand.New(rand.NewPCG(1, 2)))
+	p.ks.Limits.Speaks = v
 	p.ks.Policy = store.Policy{LFULogFactor: 10, LFUDecayTime: 1}
 	p.ks.Hooks.Expired = func(db *store.DB, key string) {
 		p.Notify('x', "expired", db.ID, key)
-		p.dels = append(p.dels, sent(db.ID, []byte("DEL"), []byte(key)))
+		word := "DEL"
+		if v.IsValkey() { // lazyfree-lazy-expire is on
+			word = "UNLINK"
+		}
+		p.dels = append(p.dels, sent(db.ID, []byte(word), []byte(key)))
 	}
 	p.db = p.ks.DB(0)
 	return p
@@ -77,7 +88,7 @@ func (p *peer) do(argv [][]byte) []byte {
 		p.t.Fatalf("no handler for %q", name)
 	}
 	c := &command.Ctx{
-		Writer: &resp.Writer{Proto: p.proto}, Spec: spec,
+		Writer: &resp.Writer{Proto: p.proto}, Spec: spec, Speaks: p.ks.Limits.Speaks,
 		Argv: argv, DB: p.db, Keys: p.ks, Server: p, Now: p.now() + p.ahead,
 	}
 	p.ks.Now, p.blocked, p.dels = c.Now, nil, nil
@@ -146,6 +157,10 @@ func (p *peer) set(name, value string) {
 		p.ks.Limits.ZSetValue = n
 	case "set-max-intset-entries":
 		p.ks.Limits.SetIntEntries = n
+	case "set-max-listpack-entries":
+		p.ks.Limits.SetEntries = n
+	case "set-max-listpack-value":
+		p.ks.Limits.SetValue = n
 	case "list-max-listpack-size":
 		p.ks.Limits.ListSize = n
 	case "stream-node-max-entries":

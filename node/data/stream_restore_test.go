@@ -10,6 +10,7 @@ import (
 	"redislab/node/mutate"
 	"redislab/node/rdb"
 	"redislab/node/recording"
+	"redislab/node/version"
 )
 
 // streamPayload is what DUMP answers for the stream s after a few commands, at a time that is always the same.
@@ -82,7 +83,7 @@ var recorded = regexp.MustCompile(`(recorded-first-entry-id|lag)\r\n(\$-1|:-?\d+
 // same words, and what both take is the same stream.
 func TestBentStreamPayloads(t *testing.T) {
 	recording.Need(t)
-	real := startOracle(t)
+	real := startOracle(t, version.Redis70)
 	real.reset(t, 2)
 	real.must(t, "CONFIG", "SET", "sanitize-dump-payload", "yes")
 	payload := streamPayload(t, "XADD s 5-1 field 12", "XADD s 5-2 field b", "XADD s 7-1 b c d 999", "XADD s 8-1 field x", "XDEL s 5-2",

@@ -8,6 +8,8 @@ import (
 	"os"
 	"strconv"
 	"strings"
+
+	"redislab/node/version"
 )
 
 // file holds the recordings of a test and its sub-tests, one exchange per line:
@@ -17,6 +19,7 @@ import (
 //
 // Both are escaped as in Go strings, so neither contains a tab or a line end.
 type file struct {
+	of       version.Version
 	sections []section
 }
 
@@ -25,7 +28,7 @@ type section struct {
 	said []Exchange
 }
 
-const header = "# What redis-server 7.0 answered. Written by go test -record."
+const header = "# What %s-server %s answered. Written by go test -record.\n"
 
 // read returns the file at path, or an empty one if there is none.
 func read(path string) (*file, error) {
@@ -81,7 +84,7 @@ func parse(text string) (*file, error) {
 
 func (f *file) String() string {
 	var b strings.Builder
-	fmt.Fprintln(&b, header)
+	fmt.Fprintf(&b, header, strings.ToLower(f.of.Product()), strings.TrimPrefix(f.of.String(), "valkey-"))
 	for _, s := range f.sections {
 		fmt.Fprintln(&b, strings.TrimSpace("== "+s.name))
 		for _, e := range s.said {

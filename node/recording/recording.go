@@ -7,17 +7,20 @@
 // If redis-server is on PATH, the test asks it, and fails if its recording no longer has the same answers; -record writes a new one.
 // Without redis-server, the answers come from testdata/redis. A test that is not recorded yet is recorded when it runs with redis-server,
 // and skipped otherwise. A short run (go test -short) never uses redis-server: under the race detector, there is nothing to be found in it.
+//
+// That server is Redis 7.0. [OpenOf] does the same for later versions, each with a folder of its own.
 package recording
 
 import (
 	"flag"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
 	"testing"
+
+	"redislab/node/version"
 )
 
 var record = flag.Bool("record", false, "write down anew what the real redis-server answers")
@@ -34,42 +37,23 @@ type Recording struct {
 	t        testing.TB
 	path     string
 	section  string
+	of       version.Version
 	live     bool
 	recorded []Exchange
 	said     []Exchange // in this run so far
 }
 
-// Server returns the path of redis-server, or "" if there is none and in short runs.
-func Server() string {
-	path, err := exec.LookPath("redis-server")
-	if err != nil || testing.Short() {
-		return ""
-	}
-	return path
-}
-
-// Need returns the path of redis-server, and skips the test if Server returns none.
-func Need(t testing.TB) string {
-	t.Helper()
-	path := Server()
-	if path == "" {
-		t.Skip(absent())
-	}
-	return path
-}
-
-func absent() string {
-	if testing.Short() {
-		return "a short run does without real Redis"
-	}
-	return "redis-server is not on PATH: install Debian's redis-server to compare with the real one"
-}
-
 // Open returns the recording of a test or sub-test. It skips the test if there is neither a recording nor a server.
 func Open(t testing.TB) *Recording {
 	t.Helper()
+	return OpenOf(t, version.Redis70)
+}
+
+// OpenOf is Open for the answers of another version, which [ServerOf] finds.
+func OpenOf(t testing.TB, v version.Version) *Recording {
+	t.Helper()
 	name, section, _ := strings.Cut(t.Name(), "/")
-	r := &Recording{t: t, path: filepath.Join("testdata", "redis", name+".txt"), section: section, live: Server() != ""}
+	r := &Recording{t: t, path: filepath.Join("testdata", folder(v), name+".txt"), section: section, of: v, live: ServerOf(v) != ""}
 	file, err := read(r.path)
 	if err != nil {
 		t.Fatal(err)
@@ -80,7 +64,7 @@ func Open(t testing.TB) *Recording {
 	case r.live:
 		t.Cleanup(func() { r.close(found) })
 	case !found:
-		t.Skipf("%s, and there is no recording of this test", absent())
+		t.Skipf("%s, and there is no recording of this test", absent(v))
 	}
 	return r
 }
@@ -91,7 +75,7 @@ func Equal(answer, got string) bool {
 }
 
 // Live reports whether there is a real server to ask.
-func (r *Recording) Live() bool { return r.live }
+func (r *Recording) Live() bool { return r == nil || r.live }
 
 // Answer returns the real server's answer, which it gets from ask, or the recorded one if there is no server.
 func (r *Recording) Answer(question string, ask func() string) string {
@@ -139,7 +123,7 @@ func (r *Recording) close(found bool) {
 		r.t.Errorf("%s does not have what redis-server says%s: run with -record", r.path, r.describe(at))
 		return
 	}
-	if err := write(r.path, r.section, r.said); err != nil {
+	if err := write(r.path, r.of, r.section, r.said); err != nil {
 		r.t.Error(err)
 	}
 }
@@ -175,13 +159,14 @@ func (r *Recording) describe(at int) string {
 // writing is locked while a file is changed, because sub-tests run side by side.
 var writing sync.Mutex
 
-func write(path, section string, said []Exchange) error {
+func write(path string, of version.Version, section string, said []Exchange) error {
 	writing.Lock()
 	defer writing.Unlock()
 	f, err := read(path)
 	if err != nil {
 		return err
 	}
+	f.of = of
 	f.replace(section, said)
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err

@@ -64,7 +64,7 @@ func try(t *testing.T, name string, server map[string]string, questions ...strin
 	dir := t.TempDir()
 	t.Setenv("PATH", dir)
 	if server != nil {
-		if err := os.WriteFile(filepath.Join(dir, "redis-server"), nil, 0o755); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, "redis-server"), []byte("#!/bin/sh\necho Redis server v=7.0.15\n"), 0o755); err != nil {
 			t.Fatal(err)
 		}
 	}

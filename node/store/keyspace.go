@@ -5,6 +5,7 @@ import (
 
 	"redislab/node/lzf"
 	"redislab/node/stream"
+	"redislab/node/version"
 )
 
 // ExpiryMode says how look-ups treat an expired key.
@@ -75,9 +76,11 @@ type Policy struct {
 
 // Limits are the thresholds up to which values keep their small encodings: see "ADVANCED CONFIG" in redis.conf.
 type Limits struct {
+	Speaks                 version.Version // decides which encodings there are
 	HashEntries, HashValue int
 	ZSetEntries, ZSetValue int
 	SetIntEntries          int
+	SetEntries, SetValue   int
 	ListSize               int    // list-max-listpack-size: > 0 entries, -1 … -5 size classes
 	ListDepth              int    // list-compress-depth
 	ListPlain              uint32 // size from which an element of a new list gets a node of its own; 0 means 1 GB
@@ -86,7 +89,7 @@ type Limits struct {
 
 // DefaultLimits returns the defaults of Redis 7.0.
 func DefaultLimits() Limits {
-	return Limits{HashEntries: 512, HashValue: 64, ZSetEntries: 128, ZSetValue: 64, SetIntEntries: 512, ListSize: -2,
+	return Limits{Speaks: version.Redis70, SetEntries: 128, SetValue: 64, HashEntries: 512, HashValue: 64, ZSetEntries: 128, ZSetValue: 64, SetIntEntries: 512, ListSize: -2,
 		Stream: stream.DefaultLimits()}
 }
 

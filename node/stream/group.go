@@ -21,8 +21,9 @@ const Unknown = -1
 
 // Consumer is a member of a group.
 type Consumer struct {
-	Name string
-	Seen int64 // when it last asked for something
+	Name   string
+	Seen   int64 // when it last asked for something
+	Active int64 // when it last got something; -1 if it never has
 
 	pending sorted[mine]
 }

@@ -17,6 +17,7 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/say"
 	"redislab/node/command"
+	"redislab/node/version"
 	"redislab/tui/headless"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
@@ -164,13 +165,7 @@ func knownCommands() []command.Spec {
 	for _, name := range command.SentinelSubcommands() {
 		sentinel.Subs = append(sentinel.Subs, &command.Spec{Name: strings.TrimPrefix(name, "sentinel|")})
 	}
-	specs := command.Documented()
-	for i, s := range specs {
-		if s.Name == "client" { // our nodes also serve this subcommand of Redis 7.2
-			specs[i].Subs = append(slices.Clone(s.Subs), &command.Spec{Name: "setinfo"})
-		}
-	}
-	return append(specs, sentinel)
+	return append(command.Documented(version.All), sentinel)
 }
 
 // commandProblem says why words are not one of the commands in specs, and returns an empty text if they are. For subcommands, parent is

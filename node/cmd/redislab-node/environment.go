@@ -10,6 +10,7 @@ import (
 
 	"redislab/node/config"
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // directivePrefix is the prefix of environment variables that set a directive: REDISLAB_CONF_MAXMEMORY=100mb.
@@ -54,7 +55,7 @@ func wordsOf(directive, value string) (words []string, ok bool) {
 
 // takesText reports whether the value of a directive is a single text.
 func takesText(directive string) bool {
-	return directive == "dir" || slices.ContainsFunc(config.Table(), func(i config.Info) bool {
+	return directive == "dir" || slices.ContainsFunc(config.Table(version.All), func(i config.Info) bool {
 		return i.Kind == "string" && (i.Name == directive || slices.Contains(i.Aliases, directive))
 	})
 }

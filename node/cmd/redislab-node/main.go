@@ -38,6 +38,7 @@ import (
 	"redislab/node/product"
 	"redislab/node/syserr"
 	"redislab/node/transport"
+	"redislab/node/version"
 )
 
 func main() { os.Exit(run()) }
@@ -51,8 +52,7 @@ func run() int {
 	if len(args) == 1 {
 		switch args[0] {
 		case "-v", "--version":
-			fmt.Printf("Redis server v=%s sha=00000000:0 malloc=go bits=64 build=redislab-%s\n", node.Version, product.Version())
-			return 0
+			return printVersion()
 		case "-h", "--help":
 			fmt.Print(usage)
 			return 0
@@ -213,3 +213,14 @@ In containers:
        ./redislab-node --keep-cluster REPLICAS HOST:PORT... (the same, and takes in again who comes back elsewhere or empty)
        ./redislab-node --hand-over (before a cluster's master stops: its best replica takes over; arguments as for --health)
 `
+
+// printVersion prints the line of --version, for the version that the environment names, and returns the exit status.
+func printVersion() int {
+	v, err := version.FromEnvironment(os.Getenv)
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		return 1
+	}
+	fmt.Printf("%s server v=%s sha=00000000:0 malloc=go bits=64 build=redislab-%s\n", v.Product(), v.Release(), product.Version())
+	return 0
+}

@@ -19,6 +19,7 @@ import (
 
 	"redislab/node/freeport"
 	"redislab/node/rdb"
+	"redislab/node/version"
 )
 
 // TestMain makes the test binary the server if an environment variable is set.
@@ -26,6 +27,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv("BE_REDISLAB_NODE") != "" {
 		os.Exit(run())
 	}
+	os.Setenv(version.Variable, "7.0") // the real server in the comparisons
 	os.Exit(m.Run())
 }
 

@@ -2,34 +2,52 @@
 // its commands. redis-server must be on PATH:
 //
 //	go generate ./node/command
+//
+// With the paths of Redis 7.2, Redis 7.4 and Valkey 8.0 as arguments, it also writes what they changed (later_*.go):
+//
+//	go run ./node/command/gen -dir node/command 7.2/redis-server 7.4/redis-server valkey-server
 package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"log"
 	"os"
 	"os/signal"
+
+	"redislab/node/version"
 )
+
+// redis70 is the program that the tables are made from.
+const redis70 = "redis-server"
 
 func main() {
 	dir := flag.String("dir", ".", "folder to write into")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	if err := run(ctx, *dir); err != nil {
+	if err := run(ctx, *dir, flag.Args()...); err != nil {
 		log.SetFlags(0)
 		log.Fatalf("gen: %v", err)
 	}
 }
 
-func run(ctx context.Context, dir string) error {
-	server, err := startServer(ctx)
+func run(ctx context.Context, dir string, later ...string) error {
+	server, err := startServer(ctx, redis70)
 	if err != nil {
 		return err
 	}
 	defer server.close()
+	if server.version != version.Redis70 {
+		return errors.New("the redis-server on PATH is not version 7.0")
+	}
+	if len(later) > 0 {
+		if err := writeLater(ctx, dir, append(later, redis70)); err != nil {
+			return err
+		}
+	}
 	commands, err := server.commands(ctx)
 	if err != nil {
 		return fmt.Errorf("reading the commands: %w", err)

@@ -2,18 +2,25 @@ package main
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
+
+	"redislab/node/recording"
 )
 
 // The generated files in the repository are what the generator makes of the redis-server on PATH.
 func TestGeneratedFilesAreUpToDate(t *testing.T) {
-	if _, err := exec.LookPath("redis-server"); err != nil {
-		t.Skip("redis-server is not on PATH")
+	recording.Need(t)
+	var later []string
+	for _, v := range recording.Later() {
+		later = append(later, recording.ServerOf(v))
+	}
+	if slices.Contains(later, "") {
+		later = nil
 	}
 	dir := t.TempDir()
-	if err := run(t.Context(), dir); err != nil {
+	if err := run(t.Context(), dir, later...); err != nil {
 		t.Fatal(err)
 	}
 	made, err := filepath.Glob(filepath.Join(dir, "*.go"))

@@ -10,7 +10,7 @@ import (
 )
 
 // startSentinel starts redis-server in sentinel mode, without a master to monitor.
-func startSentinel(ctx context.Context) (*server, error) {
+func startSentinel(ctx context.Context, program string) (*server, error) {
 	dir, err := os.MkdirTemp("", "command-gen")
 	if err != nil {
 		return nil, err
@@ -23,13 +23,13 @@ func startSentinel(ctx context.Context) (*server, error) {
 	if err := os.WriteFile(file, fmt.Appendf(nil, "port %s\nbind 127.0.0.1\ndir %s\n", ports[0], dir), 0o644); err != nil {
 		return nil, err
 	}
-	return launch(ctx, dir, ports[0], file, "--sentinel")
+	return launch(ctx, program, dir, ports[0], file, "--sentinel")
 }
 
 // runSentinel writes what sentinel mode has: the table of SENTINEL, and the names of the other commands it serves,
 // which have the rows of a server. It returns the reply to SENTINEL HELP.
 func runSentinel(ctx context.Context, dir string) ([]string, error) {
-	server, err := startSentinel(ctx)
+	server, err := startSentinel(ctx, redis70)
 	if err != nil {
 		return nil, err
 	}

@@ -10,24 +10,25 @@ import (
 	"os/exec"
 	"sort"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 
 	"redislab/node/freeport"
+	"redislab/node/version"
 )
 
 // server is a redis-server that was started for one run.
 type server struct {
-	dir    string
-	cmd    *exec.Cmd
-	rdb    *redis.Client
-	output bytes.Buffer // complete when ended is closed
-	ended  chan struct{}
+	version version.Version
+	dir     string
+	cmd     *exec.Cmd
+	rdb     *redis.Client
+	output  bytes.Buffer // complete when ended is closed
+	ended   chan struct{}
 }
 
-func startServer(ctx context.Context) (*server, error) {
+func startServer(ctx context.Context, program string) (*server, error) {
 	dir, err := os.MkdirTemp("", "command-gen")
 	if err != nil {
 		return nil, err
@@ -37,18 +38,18 @@ func startServer(ctx context.Context) (*server, error) {
 		return nil, err
 	}
 	// The default for the cluster port is the port + 10000, which may be above the highest port.
-	return launch(ctx, dir, ports[0], "--port", ports[0], "--cluster-port", ports[1], "--bind", "127.0.0.1", "--save", "",
+	return launch(ctx, program, dir, ports[0], "--port", ports[0], "--cluster-port", ports[1], "--bind", "127.0.0.1", "--save", "",
 		"--dir", dir, "--cluster-enabled", "yes", "--enable-debug-command", "yes", "--enable-module-command", "yes")
 }
 
 // launch starts redis-server with dir as its folder and waits until it answers on port.
-func launch(ctx context.Context, dir, port string, args ...string) (*server, error) {
+func launch(ctx context.Context, program, dir, port string, args ...string) (*server, error) {
 	addr := net.JoinHostPort("127.0.0.1", port)
 	s := &server{dir: dir, rdb: redis.NewClient(&redis.Options{Addr: addr, Protocol: 3, DisableIdentity: true}), ended: make(chan struct{})}
-	s.cmd = exec.CommandContext(ctx, "redis-server", args...)
+	s.cmd = exec.CommandContext(ctx, program, args...)
 	s.cmd.Stdout, s.cmd.Stderr = &s.output, &s.output
 	if err := s.cmd.Start(); err != nil {
-		return nil, fmt.Errorf("redis-server 7.0 must be on PATH: %w", err)
+		return nil, err
 	}
 	go func() { _ = s.cmd.Wait(); close(s.ended) }()
 	if err := s.ready(ctx); err != nil {
@@ -69,7 +70,7 @@ func freePorts(n int) (ports []string, err error) {
 	return ports, nil
 }
 
-// ready waits until the server answers and checks its version.
+// ready waits until the server answers and asks for its version.
 func (s *server) ready(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
@@ -86,9 +87,7 @@ func (s *server) ready(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if !strings.Contains(info, "redis_version:7.0.") {
-		return errors.New("the redis-server on PATH is not version 7.0")
-	}
+	s.version, _ = version.Of(info)
 	return nil
 }
 

@@ -175,6 +175,9 @@ func (e *emitter) arg(a map[any]any) error {
 		return fmt.Errorf("unknown argument type %v", a["type"])
 	}
 	fmt.Fprintf(e, "{Name: %s, Type: %s", text(a, "name"), kind)
+	if shown := text(a, "display_text"); shown != "" && shown != text(a, "name") {
+		fmt.Fprintf(e, ", Display: %s", shown)
+	}
 	if k, ok := a["key_spec_index"].(int64); ok {
 		fmt.Fprintf(e, ", Key: %d", k+1)
 	}

@@ -1,0 +1,3 @@
+package command
+
+func documentedHashes() []Spec { return nil }

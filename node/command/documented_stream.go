@@ -1,0 +1,5 @@
+package command
+
+func documentedStreams() []Spec { return nil }
+
+func documentedStreamOptions() []option { return nil }

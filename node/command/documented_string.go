@@ -1,0 +1,5 @@
+package command
+
+func documentedStrings() []Spec { return nil }
+
+func documentedStringOptions() []option { return nil }

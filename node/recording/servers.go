@@ -1,0 +1,86 @@
+package recording
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"sync"
+	"testing"
+
+	"redislab/node/version"
+)
+
+// ServersVariable is the environment variable that lists more real servers, as PATH lists folders.
+const ServersVariable = "REDISLAB_TEST_SERVERS"
+
+// Server returns the path of redis-server 7.0, or "" if there is none and in short runs.
+func Server() string { return ServerOf(version.Redis70) }
+
+// ServerOf returns the path of a real server of a version, or "" if there is none and in short runs. It looks on PATH and in
+// [ServersVariable].
+func ServerOf(v version.Version) string {
+	if testing.Short() {
+		return ""
+	}
+	for _, name := range append([]string{"redis-server", "valkey-server"}, filepath.SplitList(os.Getenv(ServersVariable))...) {
+		if path, err := exec.LookPath(name); err == nil && versionOf(path) == v {
+			return path
+		}
+	}
+	return ""
+}
+
+// versions has the version of each program that was asked for it, by path.
+var versions sync.Map
+
+func versionOf(path string) version.Version {
+	if v, asked := versions.Load(path); asked {
+		return v.(version.Version)
+	}
+	out, _ := exec.Command(path, "--version").Output() // what doesn't run has no version
+	v, _ := version.Of(string(out))
+	versions.Store(path, v)
+	return v
+}
+
+// Need returns the path of redis-server 7.0, and skips the test if Server returns none.
+func Need(t testing.TB) string {
+	t.Helper()
+	return NeedOf(t, version.Redis70)
+}
+
+// NeedOf returns the path of a real server of a version, and skips the test if ServerOf returns none.
+func NeedOf(t testing.TB, v version.Version) string {
+	t.Helper()
+	path := ServerOf(v)
+	if path == "" {
+		t.Skip(absent(v))
+	}
+	return path
+}
+
+func absent(v version.Version) string {
+	switch {
+	case testing.Short():
+		return "a short run does without real Redis"
+	case v != version.Redis70:
+		return v.Title() + " is not among " + ServersVariable
+	}
+	return "redis-server is not on PATH, or is not 7.0: install that of Debian 12 to compare with the real one"
+}
+
+// Later returns the versions after 7.0 that our node is compared with.
+func Later() []version.Version {
+	return []version.Version{version.Redis72, version.Redis74, version.Valkey80}
+}
+
+// folder returns the name of the folder in testdata with the recordings of a version.
+func folder(v version.Version) string {
+	switch {
+	case v == version.Redis70:
+		return "redis"
+	case v.IsValkey():
+		return v.String()
+	}
+	return "redis-" + v.String()
+}

@@ -1,0 +1,187 @@
+// Package version names the releases of Redis and Valkey, and tells which of them has what.
+//
+// A constant stands for a server, and also for "since that release". What came with a different release in each family is the two
+// constants joined by |:
+//
+//	const fieldExpiry = version.Redis74 | version.Valkey90
+//	if speaks.Offers(fieldExpiry) { … }
+//
+// Valkey began as a copy of Redis 7.2, so it has all that Redis had until then.
+//
+// A node that is not limited to a version speaks [All]. It has every addition, behaves as the newest Redis that it was compared with,
+// and writes what Redis 7.0 can read. So there are three questions: [Version.Offers], [Version.Behaves] and [Version.Writes]. For
+// any other version, they have the same answer.
+package version
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// Version is a release without its patch number. The lower half is a release of Redis, the upper half one of Valkey, each as
+// 100 × major + minor.
+type Version uint32
+
+// All is what a node speaks by default. As the release that introduced something, it means that every server has it.
+const All Version = 0
+
+// The releases that introduced something that a node or a lesson has.
+const (
+	Redis62 Version = 602
+	Redis70 Version = 700
+	Redis72 Version = 702
+	Redis74 Version = 704
+	Redis80 Version = 800
+	Redis82 Version = 802
+	Redis84 Version = 804
+
+	Valkey72 Version = 702 << half
+	Valkey80 Version = 800 << half
+	Valkey81 Version = 801 << half
+	Valkey90 Version = 900 << half
+)
+
+const (
+	half = 16
+
+	fork     = Redis72 // the last release that both families share
+	compared = Redis74 // the newest Redis whose replies the tests have
+	oldest   = Redis70
+)
+
+func (v Version) redis() Version  { return v & (1<<half - 1) }
+func (v Version) valkey() Version { return v >> half }
+
+// IsValkey reports whether v is a release of Valkey.
+func (v Version) IsValkey() bool { return v.valkey() != 0 }
+
+// Offers reports whether v has an addition: a command, an option or a directive that older servers refuse.
+func (v Version) Offers(since Version) bool {
+	switch {
+	case v == All || since == All:
+		return true
+	case v.IsValkey():
+		return since.IsValkey() && since.valkey() <= v.valkey() || since.redis() != 0 && since.redis() <= fork
+	}
+	return since.redis() != 0 && since.redis() <= v
+}
+
+// Behaves reports whether v has a change: another reply, error text, encoding, default or log message.
+func (v Version) Behaves(since Version) bool { return v.Like().Offers(since) }
+
+// Writes reports whether v uses a newer format of a file, of the replication stream or of the cluster bus, although the older one would do.
+func (v Version) Writes(since Version) bool {
+	if v == All {
+		v = oldest
+	}
+	return v.Offers(since)
+}
+
+// Like returns the release whose behavior v has. That is v itself, except for All.
+func (v Version) Like() Version {
+	if v == All {
+		return compared
+	}
+	return v
+}
+
+// Spoken returns the versions that a node can speak.
+func Spoken() []Version { return []Version{All, Redis70, Redis72, Redis74, Redis80, Valkey80} }
+
+// String returns the name that the directive speaks takes: "all", "7.2", "valkey-8.0".
+func (v Version) String() string {
+	switch {
+	case v == All:
+		return "all"
+	case v.IsValkey():
+		return "valkey-" + v.valkey().number()
+	}
+	return v.number()
+}
+
+func (v Version) number() string { return fmt.Sprintf("%d.%d", v/100, v%100) }
+
+// Title returns the name for readers: "Redis 7.2", "Valkey 8.0", or "Redis 7.4, Valkey 9.0" for two releases.
+func (v Version) Title() string {
+	var names []string
+	if v.redis() != 0 {
+		names = append(names, "Redis "+v.redis().number())
+	}
+	if v.IsValkey() {
+		names = append(names, "Valkey "+v.valkey().number())
+	}
+	return strings.Join(names, ", ")
+}
+
+// Product returns "Redis" or "Valkey".
+func (v Version) Product() string {
+	if v.IsValkey() {
+		return "Valkey"
+	}
+	return "Redis"
+}
+
+// Release returns the full number that a node reports when it speaks v, such as "7.0.15".
+func (v Version) Release() string {
+	switch v = v.Like(); v {
+	case Redis70:
+		return "7.0.15"
+	case Redis72:
+		return "7.2.6"
+	case Redis74:
+		return "7.4.1"
+	case Valkey80:
+		return "8.0.1"
+	}
+	return (v.redis() | v.valkey()).number() + ".0"
+}
+
+// RedisRelease returns what a server reports as its version of Redis. For Valkey, that is the release that it began with.
+func (v Version) RedisRelease() string {
+	if v.IsValkey() {
+		return "7.2.4"
+	}
+	return v.Release()
+}
+
+// Parse returns the version that a node can speak under a name. The error lists the names.
+func Parse(name string) (Version, error) {
+	var names []string
+	for _, v := range Spoken() {
+		if strings.EqualFold(name, v.String()) {
+			return v, nil
+		}
+		names = append(names, v.String())
+	}
+	return All, fmt.Errorf("a node can't speak %q: use one of %s", name, strings.Join(names, ", "))
+}
+
+// Variable is the environment variable with the version that nodes speak unless their directives name one.
+const Variable = "REDISLAB_SPEAKS"
+
+// FromEnvironment returns the version in [Variable], or All if it is empty.
+func FromEnvironment(getenv func(name string) string) (Version, error) {
+	v, err := Parse(cmp.Or(getenv(Variable), All.String()))
+	if err != nil {
+		return v, fmt.Errorf("%s: %w", Variable, err)
+	}
+	return v, nil
+}
+
+// Of returns the version of a server from what it prints for --version, or from its reply to INFO server.
+func Of(text string) (v Version, found bool) {
+	for _, form := range []struct {
+		before string
+		shift  int
+	}{{`(?:valkey_version:|(?:Valkey server|^Server) v=)`, half}, {`(?:redis_version:|Redis server v=)`, 0}} {
+		if m := regexp.MustCompile(form.before + `(\d{1,2})\.(\d{1,2})\.`).FindStringSubmatch(text); m != nil {
+			major, _ := strconv.Atoi(m[1]) // both are digits
+			minor, _ := strconv.Atoi(m[2])
+			return Version(100*major+minor) << form.shift, true
+		}
+	}
+	return All, false
+}

@@ -1,0 +1,62 @@
+package version
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestWhoHasWhat(t *testing.T) {
+	for _, c := range []struct {
+		since                   Version
+		offers, behaves, writes string
+	}{
+		{All, "all 7.0 7.2 7.4 8.0 valkey-8.0", "all 7.0 7.2 7.4 8.0 valkey-8.0", "all 7.0 7.2 7.4 8.0 valkey-8.0"},
+		{Redis72, "all 7.2 7.4 8.0 valkey-8.0", "all 7.2 7.4 8.0 valkey-8.0", "7.2 7.4 8.0 valkey-8.0"},
+		{Redis74 | Valkey90, "all 7.4 8.0", "all 7.4 8.0", "7.4 8.0"},
+		{Redis74 | Valkey80, "all 7.4 8.0 valkey-8.0", "all 7.4 8.0 valkey-8.0", "7.4 8.0 valkey-8.0"},
+		{Redis80, "all 8.0", "8.0", "8.0"},
+		{Valkey80, "all valkey-8.0", "valkey-8.0", "valkey-8.0"},
+		{Redis84 | Valkey81, "all", "", ""},
+	} {
+		who := func(has func(v, since Version) bool) string {
+			var names []string
+			for _, v := range Spoken() {
+				if has(v, c.since) {
+					names = append(names, v.String())
+				}
+			}
+			return strings.Join(names, " ")
+		}
+		got := [3]string{who(Version.Offers), who(Version.Behaves), who(Version.Writes)}
+		if want := [3]string{c.offers, c.behaves, c.writes}; got != want {
+			t.Errorf("since %s: %q, want %q", c.since.Title(), got, want)
+		}
+	}
+}
+
+func TestParse(t *testing.T) {
+	for _, v := range Spoken() {
+		if got, err := Parse(strings.ToUpper(v.String())); got != v || err != nil {
+			t.Errorf("%s: %s, %v", v, got, err)
+		}
+	}
+	if _, err := Parse("6.2"); err == nil || !strings.HasSuffix(err.Error(), "all, 7.0, 7.2, 7.4, 8.0, valkey-8.0") {
+		t.Errorf("6.2: %v", err)
+	}
+}
+
+func TestOf(t *testing.T) {
+	for text, want := range map[string]string{
+		"Redis server v=6.2.16 sha=00000000:0 malloc=libc": "Redis 6.2",
+		"Redis server v=8.10.2 sha=00000000:0":             "Redis 8.10",
+		"Valkey server v=8.0.1 sha=00000000:1":             "Valkey 8.0",
+		"Server v=7.2.7 sha=00000000:1":                    "Valkey 7.2",
+		"# Server\r\nredis_version:7.4.1\r\n":              "Redis 7.4",
+		"redis_version:7.2.4\r\nvalkey_version:9.0.0\r\n":  "Valkey 9.0",
+		"memcached 1.6.9":                                  "",
+	} {
+		if v, found := Of(text); v.Title() != want || found != (want != "") {
+			t.Errorf("%q: %q, %v", text, v.Title(), found)
+		}
+	}
+}
