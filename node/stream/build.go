@@ -61,9 +61,11 @@ func (s *Stream) BuildGroup(name string, last ID, read int64) (*Group, error) {
 	return nil, corrupt("two groups are named %q", name)
 }
 
-// BuildConsumer is AddConsumer for a group that is being built. It returns an error if the name is taken.
+// BuildConsumer is AddConsumer for a group that is being built. It returns an error if the name is taken. The consumer counts as
+// active when it was seen, because files before Redis 7.2 have only that time.
 func (g *Group) BuildConsumer(name string, seen int64) (*Consumer, error) {
 	if c := g.AddConsumer(name, seen); c != nil {
+		c.Active = seen
 		return c, nil
 	}
 	return nil, corrupt("two consumers of group %q are named %q", g.Name, name)

@@ -11,6 +11,9 @@ type Group struct {
 	Last ID    // the last entry delivered
 	Read int64 // entries up to Last since the stream began, or Unknown
 
+	// Awaited is set once a client has waited for pending entries to become idle. It is not stored in files.
+	Awaited bool
+
 	s         *Stream
 	consumers []*Consumer
 	pending   sorted[Pending]
@@ -23,10 +26,13 @@ const Unknown = -1
 type Consumer struct {
 	Name   string
 	Seen   int64 // when it last asked for something
-	Active int64 // when it last got something; -1 if it never has
+	Active int64 // when it last got something, or Never
 
 	pending sorted[mine]
 }
+
+// Never is the value of Consumer.Active until the consumer gets an entry.
+const Never = -1
 
 // mine marks a pending entry at its consumer.
 type mine struct{}
@@ -109,7 +115,7 @@ func (g *Group) AddConsumer(name string, now int64) *Consumer {
 	if found {
 		return nil
 	}
-	c := &Consumer{Name: name, Seen: now}
+	c := &Consumer{Name: name, Seen: now, Active: Never}
 	g.consumers = slices.Insert(g.consumers, i, c)
 	g.s.extra += consumerSize + len(name)
 	return c
@@ -153,7 +159,7 @@ func (g *Group) lend(s *Stream) *Group {
 	c.consumers = make([]*Consumer, len(g.consumers))
 	twins := make([]Consumer, len(g.consumers))
 	for i, old := range g.consumers {
-		twins[i] = Consumer{Name: old.Name, Seen: old.Seen, pending: old.pending.lend()}
+		twins[i] = Consumer{Name: old.Name, Seen: old.Seen, Active: old.Active, pending: old.pending.lend()}
 		c.consumers[i] = &twins[i]
 	}
 	return &c

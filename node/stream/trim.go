@@ -9,6 +9,9 @@ type Trim struct {
 	MinID  ID
 	Approx bool  // remove only whole blocks
 	Limit  int64 // most entries to remove, 0 for any number
+
+	// Removed is called for each entry that goes, unless it is nil. It may change the groups, but must not look at entries.
+	Removed func(ID)
 }
 
 // Trim removes entries and returns how many it has removed.
@@ -23,11 +26,14 @@ func (s *Stream) Trim(t Trim) (removed int64) {
 		if t.Limit > 0 && removed+live > t.Limit {
 			break
 		}
-		if !t.wants(s, it.id, it.val, uint64(live)) {
+		if !t.wants(s.length, it.id, it.val, uint64(live)) {
 			if !t.Approx {
 				removed += s.trimBlock(s.blocks.change(at), t)
 			}
 			break
+		}
+		if t.Removed != nil {
+			s.eachIn(at, t.Removed)
 		}
 		s.packed -= cap(it.val)
 		s.blocks.remove(at)
@@ -40,12 +46,27 @@ func (s *Stream) Trim(t Trim) (removed int64) {
 	return removed
 }
 
-// wants reports whether a whole block must go.
-func (t *Trim) wants(s *Stream, id ID, b block, live uint64) bool {
+// eachIn calls f for the entries of one block.
+func (s *Stream) eachIn(at place, f func(ID)) {
+	for r := (Range{s: s, to: MaxID, block: at}); r.Next() && r.block == at; {
+		f(r.ID)
+	}
+}
+
+// reached reports whether the trim ends before an entry, when the stream has length entries left.
+func (t *Trim) reached(length uint64, id ID) bool {
+	if t.ByID {
+		return !id.Before(t.MinID)
+	}
+	return length <= t.MaxLen
+}
+
+// wants reports whether a whole block must go, when the stream has length entries left.
+func (t *Trim) wants(length uint64, id ID, b block, live uint64) bool {
 	if t.ByID {
 		return id.plus(b.lastDiff()).Before(t.MinID)
 	}
-	return s.length-live >= t.MaxLen
+	return length-live >= t.MaxLen
 }
 
 // trimBlock marks entries at the front of a block as deleted.
@@ -54,13 +75,17 @@ func (s *Stream) trimBlock(it *item[block], t Trim) (removed int64) {
 	fields, _, at := b.head()
 	for at < listpack.End(b) {
 		e := b.entry(at)
-		if t.ByID && !it.id.plus(e.diff).Before(t.MinID) || !t.ByID && s.length <= t.MaxLen {
+		id := it.id.plus(e.diff)
+		if t.reached(s.length, id) {
 			break
 		}
 		if e.flags&flagDeleted == 0 {
 			b[at] |= flagDeleted
 			removed++
 			s.length--
+			if t.Removed != nil {
+				t.Removed(id)
+			}
 		}
 		elems := fields
 		if e.fields >= 0 {
