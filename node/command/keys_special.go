@@ -79,6 +79,31 @@ func setKeys(dst []KeyRef, argv [][]byte) []KeyRef {
 	return append(dst, KeyRef{1, writeKey})
 }
 
+// comparingSetKeys: a condition on the value reads the key too, because the reply tells whether it holds.
+func comparingSetKeys(dst []KeyRef, argv [][]byte) []KeyRef {
+	for i := 3; i < len(argv); i++ {
+		if len(argv[i]) > 2 && isWord(argv[i][:2], "if") {
+			return append(dst, KeyRef{1, bothKey})
+		}
+	}
+	return setKeys(dst, argv)
+}
+
+// msetexKeys: MSETEX numkeys key value [key value …].
+func msetexKeys(dst []KeyRef, argv [][]byte) []KeyRef {
+	if len(argv) < 2 {
+		return dst
+	}
+	n := leadingInt(argv[1])
+	if n > (len(argv)-2)/2 {
+		return dst
+	}
+	for i := range n {
+		dst = append(dst, KeyRef{2 + 2*i, writeKey})
+	}
+	return dst
+}
+
 // bitfieldKeys: BITFIELD only reads when all its operations are GET.
 func bitfieldKeys(dst []KeyRef, argv [][]byte) []KeyRef {
 	if len(argv) < 2 {
@@ -118,10 +143,15 @@ func georadiusKeys(dst []KeyRef, argv [][]byte) []KeyRef {
 }
 
 // xreadKeys: the first half of what follows STREAMS.
-func xreadKeys(dst []KeyRef, argv [][]byte) []KeyRef {
+func xreadKeys(dst []KeyRef, argv [][]byte) []KeyRef { return streamKeys(dst, argv, false) }
+
+// claimingReadKeys is xreadKeys for an XREADGROUP that has the option CLAIM.
+func claimingReadKeys(dst []KeyRef, argv [][]byte) []KeyRef { return streamKeys(dst, argv, true) }
+
+func streamKeys(dst []KeyRef, argv [][]byte, claim bool) []KeyRef {
 	for i := 1; i < len(argv); i++ {
 		switch {
-		case isWord(argv[i], "block"), isWord(argv[i], "count"):
+		case isWord(argv[i], "block"), isWord(argv[i], "count"), claim && isWord(argv[i], "claim"):
 			i++
 		case isWord(argv[i], "group"):
 			i += 2

@@ -13,7 +13,11 @@ func bitmapSentences() map[string]sentences {
 			keys:    []string{"It writes unless every operation is `GET`."},
 		},
 		"bitfield_ro": {summary: "Reads integers of any width inside a string; replicas allow it.", cost: "for each operation."},
-		"bitop":       {summary: "Combines strings bit by bit with AND, OR, XOR or NOT, and stores the result.", cost: "for N bytes in the longest string."},
+		"bitop": {
+			summary: "Combines strings bit by bit, for example with AND, OR, XOR or NOT, and stores the result.",
+			cost:    "for N bytes in the longest string.",
+			later:   map[string]string{"8.2.0": "The operations `DIFF`, `DIFF1`, `ANDOR` and `ONE`."},
+		},
 		"bitpos": {
 			summary: "Returns the position of the first 0 or the first 1 in a string.",
 			cost:    "for N bytes read.",

@@ -1,8 +1,10 @@
 package command
 
 func streamSentences() map[string]sentences {
+	references := map[string]string{"8.2.0": "`KEEPREF`, `DELREF` and `ACKED` say what trimming does with entries that groups still need."}
 	return map[string]sentences{
-		"xack": {summary: "Confirms entries that a consumer group has processed; they are no longer pending.", cost: "for each ID."},
+		"xack":    {summary: "Confirms entries that a consumer group has processed; they are no longer pending.", cost: "for each ID."},
+		"xackdel": {summary: "Confirms entries for a consumer group and deletes them; with ACKED, only if no group needs them.", cost: "for each ID."},
 		"xadd": {
 			summary: "Appends an entry to a stream and returns its ID; may trim the stream as well.",
 			cost:    "for the entry, O(N) for N entries trimmed.",
@@ -10,7 +12,8 @@ func streamSentences() map[string]sentences {
 				"`NOMKSTREAM` does not create the stream; `MINID` trims by ID; `LIMIT` bounds the work.",
 				"`<ms>-*` sets the time and leaves the rest of the ID to the server.",
 			},
-			keys: []string{"Trimming the stream is an update and not only an insert."},
+			later: references,
+			keys:  []string{"Trimming the stream is an update and not only an insert."},
 		},
 		"xautoclaim": {
 			summary: "Moves entries that have been pending for long to another consumer, some at each call.",
@@ -19,6 +22,7 @@ func streamSentences() map[string]sentences {
 		},
 		"xclaim": {summary: "Moves pending entries, given by their IDs, to another consumer.", cost: "for N entries pending in the group."},
 		"xdel":   {summary: "Deletes entries of a stream by ID and returns how many existed.", cost: "for each ID, however long the stream is."},
+		"xdelex": {summary: "Deletes entries by ID; options say what happens to those that groups still need.", cost: "for each ID."},
 		"xgroup": {summary: "Creates, changes and deletes consumer groups.", cost: ofSubcommand},
 		"xinfo":  {summary: "Shows the state of a stream, its groups and their consumers.", cost: ofSubcommand},
 		"xlen":   {summary: "Returns how many entries a stream has."},
@@ -36,6 +40,7 @@ func streamSentences() map[string]sentences {
 		"xreadgroup": {
 			summary: "Reads streams as a consumer of a group: each new entry goes to one consumer.",
 			cost:    "for M entries returned, for each stream.",
+			later:   map[string]string{"8.4.0": "`CLAIM` first takes over entries that have been pending for long."},
 		},
 		"xrevrange": {
 			summary: "Returns the entries from one ID back to another, newest first.",
@@ -50,6 +55,7 @@ func streamSentences() map[string]sentences {
 			summary: "Deletes the oldest entries until a stream has a given length or begins at a given ID.",
 			cost:    "for N entries deleted, many of them at a time.",
 			history: []string{"`MINID` trims by ID; `LIMIT` bounds the work."},
+			later:   references,
 		},
 
 		"xgroup|create": {
