@@ -16,6 +16,8 @@ type blocked struct {
 	db    int
 	timer *host.Timer
 
+	recheck *host.Timer // see Block.Recheck
+
 	// the command, and how long it ran before it had to wait; spec is nil where its time does not count
 	spec *command.Spec
 	argv [][]byte
@@ -64,6 +66,7 @@ func (r *readyKeys) add(db int, key string) {
 // blockOnKeys blocks the client as its command asked. A client whose command was run again and must wait on
 // keeps its place in the queues.
 func (n *Node) blockOnKeys(c *client, spec *command.Spec, argv [][]byte, took time.Duration) {
+	defer n.armRecheck(c, c.ctx.Blocked.Recheck)
 	if c.block != nil {
 		return
 	}
@@ -116,6 +119,7 @@ func (n *Node) unblock(c *client) {
 	}
 	c.block = nil
 	b.timer.Stop()
+	b.recheck.Stop()
 	switch {
 	case b.outside:
 		return

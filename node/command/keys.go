@@ -127,7 +127,7 @@ func (k *KeySpec) find(argv [][]byte, begin int) (first, last, step int, ok bool
 			return 0, 0, 0, false
 		}
 		first = begin + f.FirstKey
-		return first, first + int(int32(n)) - 1, f.KeyStep, true // Redis truncates it to 32 bits too
+		return first, first + (int(int32(n))-1)*f.KeyStep, f.KeyStep, true // Redis truncates it to 32 bits too
 	}
 	return 0, 0, 0, false
 }

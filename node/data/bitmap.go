@@ -6,6 +6,7 @@ import (
 
 	"redislab/node/command"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 func bitmapHandlers() map[string]command.Handler {
@@ -96,13 +97,6 @@ func getbit(c *command.Ctx) {
 // bitRange is a half-open range of bits.
 type bitRange struct{ from, to int64 }
 
-// bitsOf converts an inclusive range of units to bits of a string of n bytes. Negative ends count from the end of the string.
-func bitsOf(start, end, unit int64, n int) bitRange {
-	total := int64(n) * 8 / unit
-	from, to := clampRange(start, end, total)
-	return bitRange{from * unit, to * unit}
-}
-
 // bitUnit reads argument i, BIT or BYTE, and returns the number of bits in the unit. Without that argument the unit is a byte.
 func bitUnit(c *command.Ctx, i int) (unit int64, ok bool) {
 	switch {
@@ -115,42 +109,76 @@ func bitUnit(c *command.Ctx, i int) (unit int64, ok bool) {
 	return 0, false
 }
 
+const (
+	rangeBeforeKey = version.Redis74 | version.Valkey80 // BITCOUNT and BITPOS check their range even if there is no string
+	countToEnd     = version.Valkey80                   // BITCOUNT needs no end; it also checks the unit before the end
+)
+
+// bitSpan is the range that BITCOUNT or BITPOS names, with both ends included.
+type bitSpan struct{ start, end, unit int64 }
+
+// spanAndString looks up the command's key and reads its range with parse, in the order in which the version finds errors. o is
+// nil if the key does not exist. ok is false if an error has been replied.
+func spanAndString(c *command.Ctx, parse func(*command.Ctx) (bitSpan, bool)) (span bitSpan, o *store.Object, ok bool) {
+	if refusesSince(c, rangeBeforeKey) {
+		if span, ok = parse(c); ok {
+			o, ok = lookup(c, c.Argv[1], store.KindString)
+		}
+	} else if o, ok = lookup(c, c.Argv[1], store.KindString); o != nil {
+		span, ok = parse(c)
+	}
+	return span, o, ok
+}
+
+// parse reads start [end [BIT|BYTE]] from argument i on, if they are there. unitFirst checks the unit before the end.
+func (s *bitSpan) parse(c *command.Ctx, i int, unitFirst bool) (ok bool) {
+	*s = bitSpan{0, -1, 8}
+	if i == len(c.Argv) {
+		return true
+	}
+	if s.start, ok = intArg(c, i); ok && unitFirst {
+		s.unit, ok = bitUnit(c, i+2)
+	}
+	if ok && i+1 < len(c.Argv) {
+		s.end, ok = intArg(c, i+1)
+	}
+	return ok
+}
+
+// bits converts the range to bits of a string of n bytes. Negative ends count from the end of the string.
+func (s bitSpan) bits(n int) bitRange {
+	from, to := clampRange(s.start, s.end, int64(n)*8/s.unit)
+	return bitRange{from * s.unit, to * s.unit}
+}
+
+// backwards reports whether BITCOUNT takes the range for empty, however long the string is.
+func (s bitSpan) backwards() bool { return s.start < 0 && s.end < 0 && s.start > s.end }
+
 func bitcount(c *command.Ctx) {
-	o, ok := lookup(c, c.Argv[1], store.KindString)
-	if !ok {
-		return
-	}
-	if o == nil {
+	span, o, ok := spanAndString(c, bitcountSpan)
+	switch {
+	case !ok:
+	case o == nil, span.backwards():
 		c.Int(0)
-		return
-	}
-	b := o.Bytes()
-	r := bitRange{0, int64(len(b)) * 8}
-	switch len(c.Argv) {
-	case 2:
-	case 4, 5:
-		start, ok1 := intArg(c, 2)
-		if !ok1 {
-			return
-		}
-		end, ok2 := intArg(c, 3)
-		if !ok2 {
-			return
-		}
-		if start < 0 && end < 0 && start > end {
-			c.Int(0) // even if the unit is invalid
-			return
-		}
-		unit, ok := bitUnit(c, 4)
-		if !ok {
-			return
-		}
-		r = bitsOf(start, end, unit, len(b))
 	default:
-		c.Error(command.ErrSyntax)
-		return
+		b := o.Bytes()
+		c.Int(countBits(b, span.bits(len(b))))
 	}
-	c.Int(countBits(b, r))
+}
+
+func bitcountSpan(c *command.Ctx) (span bitSpan, ok bool) {
+	if len(c.Argv) > 5 || len(c.Argv) == 3 && !c.Speaks.Offers(countToEnd) {
+		c.Error(command.ErrSyntax)
+		return span, false
+	}
+	if !span.parse(c, 2, c.Speaks.Behaves(countToEnd)) {
+		return span, false
+	}
+	if span.backwards() && !refusesSince(c, rangeBeforeKey) {
+		return span, true // even if the unit is invalid
+	}
+	span.unit, ok = bitUnit(c, 4)
+	return span, ok
 }
 
 func countBits(b []byte, r bitRange) (n int64) {
@@ -183,7 +211,7 @@ func bitpos(c *command.Ctx) {
 		c.Error("ERR The bit argument must be 1 or 0.")
 		return
 	}
-	o, ok := lookup(c, c.Argv[1], store.KindString)
+	span, o, ok := spanAndString(c, bitposSpan)
 	if !ok {
 		return
 	}
@@ -192,16 +220,7 @@ func bitpos(c *command.Ctx) {
 		return
 	}
 	b := o.Bytes()
-	r := bitRange{0, int64(len(b)) * 8}
-	if len(c.Argv) > 6 {
-		c.Error(command.ErrSyntax)
-		return
-	}
-	if len(c.Argv) > 3 {
-		if r, ok = bitposRange(c, len(b)); !ok {
-			return
-		}
-	}
+	r := span.bits(len(b))
 	at := findBit(b, r, int(bit))
 	// Without an end argument the string counts as followed by zeros.
 	if at < 0 && bit == 0 && len(c.Argv) < 5 && r.from < r.to {
@@ -210,23 +229,13 @@ func bitpos(c *command.Ctx) {
 	c.Int(at)
 }
 
-// bitposRange reads start [end [BIT|BYTE]] of BITPOS; without end the range goes to the end.
-func bitposRange(c *command.Ctx, n int) (r bitRange, ok bool) {
-	start, ok := intArg(c, 3)
-	if !ok {
-		return r, false
+func bitposSpan(c *command.Ctx) (span bitSpan, ok bool) {
+	if len(c.Argv) > 6 {
+		c.Error(command.ErrSyntax)
+		return span, false
 	}
-	unit, ok := bitUnit(c, 5)
-	if !ok {
-		return r, false
-	}
-	end := int64(-1)
-	if len(c.Argv) > 4 {
-		if end, ok = intArg(c, 4); !ok {
-			return r, false
-		}
-	}
-	return bitsOf(start, end, unit, n), true
+	ok = span.parse(c, 3, true)
+	return span, ok
 }
 
 // findBit returns the position of the first such bit in r, -1 if there is none.
@@ -246,72 +255,4 @@ func findBit(b []byte, r bitRange, bit int) int64 {
 		i++
 	}
 	return -1
-}
-
-func bitop(c *command.Ctx) {
-	op := bitOperation(c.Argv[1])
-	if op == nil {
-		c.Error(command.ErrSyntax)
-		return
-	}
-	not := is(c.Argv[1], "not")
-	if not && len(c.Argv) != 4 {
-		c.Error("ERR BITOP NOT must be called with a single source key.")
-		return
-	}
-	sources := make([][]byte, 0, len(c.Argv)-3)
-	size := 0
-	for _, key := range c.Argv[3:] {
-		o, ok := lookup(c, key, store.KindString)
-		if !ok {
-			return
-		}
-		var b []byte
-		if o != nil {
-			b = o.Bytes()
-		}
-		sources = append(sources, b)
-		size = max(size, len(b))
-	}
-	key := c.Argv[2]
-	if size > 0 {
-		c.DB.Put(key, store.NewBuf(combine(sources, size, op, not)))
-		c.Changed('$', "set", key)
-	} else if c.DB.Delete(key) {
-		c.Changed('g', "del", key)
-	}
-	c.Int(int64(size))
-}
-
-func bitOperation(name []byte) func(a, b byte) byte {
-	switch {
-	case is(name, "and"):
-		return func(a, b byte) byte { return a & b }
-	case is(name, "or"):
-		return func(a, b byte) byte { return a | b }
-	case is(name, "xor"), is(name, "not"):
-		return func(a, b byte) byte { return a ^ b }
-	}
-	return nil
-}
-
-// combine computes a BITOP. Shorter sources count as padded with zeros.
-func combine(sources [][]byte, size int, op func(a, b byte) byte, not bool) []byte {
-	out := make([]byte, size)
-	copy(out, sources[0])
-	if not {
-		for i := range out {
-			out[i] = ^out[i]
-		}
-		return out
-	}
-	for _, s := range sources[1:] {
-		for i := range s {
-			out[i] = op(out[i], s[i])
-		}
-		for i := len(s); i < size; i++ {
-			out[i] = op(out[i], 0)
-		}
-	}
-	return out
 }

@@ -280,8 +280,8 @@ func eventClasses() map[string]string {
 	return out
 }
 
-// ages are milliseconds since 2001 at least, what XPENDING tells behind an entry's consumer, and what XINFO calls idle.
-var ages = regexp.MustCompile(`(\*4\r\n\$\d+\r\n\d+-\d+\r\n\$\d+\r\n[^\r]*\r\n|idle\r\n):\d+|():\d{13}`)
+// ages are milliseconds since 2001 at least, what XPENDING tells behind an entry's consumer, and what XINFO calls idle or inactive.
+var ages = regexp.MustCompile(`(\*4\r\n\$\d+\r\n\d+-\d+\r\n\$\d+\r\n[^\r]*\r\n|(?:idle|inactive)\r\n):\d+|():\d{13}`)
 
 // normal makes replies comparable under a step's mode.
 func normal(mode string, reply []byte) string {

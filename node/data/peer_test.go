@@ -53,6 +53,9 @@ func newPeerOf(t *testing.T, v version.Version, proto int) *peer {
 	p.now = func() int64 { return time.Now().UnixMilli() }
 	p.ks = store.NewKeyspace(16, rand.New(rand.NewPCG(1, 2)))
 	p.ks.Limits.Speaks = v
+	if v.IsValkey() {
+		p.conf["lazyfree-lazy-expire"] = "yes"
+	}
 	p.ks.Policy = store.Policy{LFULogFactor: 10, LFUDecayTime: 1}
 	p.ks.Hooks.Expired = func(db *store.DB, key string) {
 		p.Notify('x', "expired", db.ID, key)

@@ -4,6 +4,7 @@ import (
 	"redislab/node/command"
 	"redislab/node/store"
 	"redislab/node/stream"
+	"redislab/node/version"
 )
 
 func streamHandlers() map[string]command.Handler {
@@ -11,12 +12,14 @@ func streamHandlers() map[string]command.Handler {
 		"xadd":                  xadd,
 		"xtrim":                 xtrim,
 		"xdel":                  xdel,
+		"xdelex":                xdelex,
+		"xackdel":               xackdel,
 		"xlen":                  xlen,
 		"xsetid":                xsetid,
 		"xrange":                func(c *command.Ctx) { xrange(c, false) },
 		"xrevrange":             func(c *command.Ctx) { xrange(c, true) },
-		"xread":                 func(c *command.Ctx) { xread(c, false) },
-		"xreadgroup":            func(c *command.Ctx) { xread(c, true) },
+		"xread":                 func(c *command.Ctx) { xread(c, false, nil) },
+		"xreadgroup":            func(c *command.Ctx) { xread(c, true, nil) },
 		"xgroup|create":         xgroupCreate,
 		"xgroup|setid":          xgroupSetID,
 		"xgroup|destroy":        xgroupDestroy,
@@ -130,6 +133,10 @@ func xsetid(c *command.Ctx) {
 
 // setID implements XSETID. added is -1 and deleted is 0-0 if they were not given.
 func setID(c *command.Ctx, s store.Stream, id stream.ID, added int64, deleted stream.ID) {
+	if id.Before(s.MaxDeleted) && refusesSince(c, version.Redis72) {
+		c.Error(command.ErrSetIDBelowDeleted)
+		return
+	}
 	if s.Len() > 0 && id.Before(s.Newest()) {
 		c.Error(command.ErrSetIDSmall)
 		return

@@ -8,6 +8,7 @@ import (
 	"redislab/node/command"
 	"redislab/node/store"
 	"redislab/node/stream"
+	"redislab/node/version"
 )
 
 // addOptions are the options of XADD and XTRIM.
@@ -15,6 +16,7 @@ type addOptions struct {
 	trim      stream.Trim
 	threshold int // index of the argument of MAXLEN or MINID, 0 if there is none
 	noCreate  bool
+	policy    refPolicy
 
 	at   int       // index of the ID
 	id   stream.ID // as far as it was given
@@ -48,14 +50,11 @@ parse:
 			limited = true
 		case add && is(a, "nomkstream"):
 			opt.noCreate = true
+		case opt.policy == noPolicy && refPolicyOf(a) != noPolicy && c.Speaks.Offers(command.TrimReferences):
+			opt.policy = refPolicyOf(a)
 		case add:
 			opt.auto = false
-			if is(a, "-") || is(a, "+") {
-				ok = false
-			} else {
-				opt.id, opt.open, ok = stream.ParseOpenID(a)
-			}
-			if !ok {
+			if opt.id, opt.open, ok = stream.ParseOpenID(a); !ok || is(a, "-") || is(a, "+") {
 				c.Error(command.ErrStreamID)
 				return opt, false
 			}
@@ -161,11 +160,26 @@ func xadd(c *command.Ctx) {
 	}
 	replyID(c, id)
 	c.Changed('t', "xadd", key)
-	if opt.threshold > 0 && s.Trim(opt.trim) > 0 {
+	if opt.trimAfterAdd(c, s, id) > 0 {
 		c.Notify('t', "xtrim", key)
 	}
-	opt.propagate(c, s, id)
 	c.DB.Grown(string(key), store.KindStream)
+}
+
+// trimAfterAdd trims the stream if XADD asks for it, and propagates the command. id is that of the new entry.
+func (o *addOptions) trimAfterAdd(c *command.Ctx, s store.Stream, id stream.ID) (removed int64) {
+	if o.policy == noPolicy {
+		if o.threshold > 0 {
+			removed = s.Trim(o.trim)
+		}
+		o.propagate(c, s, id)
+		return removed
+	}
+	c.Propagate(append([][]byte{[]byte("XADD"), c.Argv[1], id.Append(nil)}, c.Argv[o.at+1:]...)...)
+	if o.threshold > 0 {
+		removed = trimUnder(c, s, o.policy, o.trim)
+	}
+	return removed
 }
 
 // add appends the entry. text is the error to reply, "" if there is none.
@@ -180,7 +194,10 @@ func (o *addOptions) add(c *command.Ctx, s store.Stream) (id stream.ID, text str
 	case o.open:
 		id, ok = s.NextIn(o.id.Ms)
 	}
-	if !ok {
+	switch {
+	case !ok && c.Speaks.Behaves(version.Redis72):
+		return id, command.ErrStreamIDSmall
+	case !ok:
 		return id, command.ErrStreamTooLarge // as in Redis
 	}
 	err := s.Add(c.Keys.Limits.Stream, id, c.Argv[o.at+1:])
@@ -233,11 +250,16 @@ func xtrim(c *command.Ctx) {
 		return
 	}
 	s := streamOf(o)
-	removed := s.Trim(opt.trim)
+	var removed int64
+	if opt.policy == noPolicy {
+		removed = s.Trim(opt.trim)
+	} else {
+		removed = trimUnder(c, s, opt.policy, opt.trim)
+	}
 	if removed > 0 {
 		c.Changed('t', "xtrim", key)
 		c.Dirty += int(removed) - 1
-		if opt.trim.Approx {
+		if opt.trim.Approx && opt.policy == noPolicy {
 			argv := append([][]byte(nil), c.Argv...)
 			opt.exactly(argv, s)
 			c.Propagate(argv...)

@@ -16,7 +16,7 @@ type claim struct {
 	s      store.Stream
 	g      *stream.Group
 	name   []byte
-	member *stream.Consumer // nil until it gets an entry
+	member *stream.Consumer // before Redis 7.2, nil until it gets an entry
 
 	idle   int64 // entries that were delivered less than this many milliseconds ago stay where they are
 	time   int64 // the new time of delivery
@@ -39,6 +39,13 @@ func (cl *claim) find(c *command.Ctx) (ok bool) {
 		c.Error(command.NoKeyOrGroup(cl.key, c.Argv[2]))
 	}
 	return cl.g != nil
+}
+
+// begin must be called when the arguments are known to be valid.
+func (cl *claim) begin() {
+	if cl.c.Speaks.Behaves(activeTimes) {
+		cl.member, _ = consumer(cl.c, cl.key, cl.g, cl.name)
+	}
 }
 
 // take gives an entry to the consumer and replies with it. forgotten means that the entry has been deleted and is no longer
@@ -65,7 +72,7 @@ func (cl *claim) take(id stream.ID, text []byte) (taken, forgotten bool) {
 	} else {
 		p = g.Assign(id, cl.member)
 	}
-	p.Time = cl.time
+	p.Time, cl.member.Active = cl.time, c.Now
 	if cl.count >= 0 {
 		p.Count = uint64(cl.count)
 	} else if !cl.justID {
@@ -77,6 +84,7 @@ func (cl *claim) take(id stream.ID, text []byte) (taken, forgotten bool) {
 		entryOf(c, cl.s, id)
 	}
 	propagateClaim(c, cl.key, g, text, p)
+	signalPending(c, cl.key, g)
 	c.Dirty++
 	return true, false
 }
@@ -103,6 +111,7 @@ func xclaim(c *command.Ctx) {
 	if !ok {
 		return
 	}
+	cl.begin()
 	moved := cl.g.Last.Before(last)
 	if moved {
 		cl.g.Last = last
@@ -190,6 +199,7 @@ func xautoclaim(c *command.Ctx) {
 		}
 	}
 	if cl.find(c) {
+		cl.begin()
 		cl.sweep(from, count)
 	}
 }

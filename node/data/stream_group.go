@@ -6,6 +6,7 @@ import (
 	"redislab/node/command"
 	"redislab/node/store"
 	"redislab/node/stream"
+	"redislab/node/version"
 )
 
 // groupOptions are the options of XGROUP CREATE and SETID.
@@ -179,7 +180,11 @@ func xgroupDelConsumer(c *command.Ctx) {
 	c.Int(int64(pending))
 }
 
-// consumer finds the consumer that a command names and records that it was active. It creates the consumer if there is none.
+// activeTimes is the release since which a consumer is created and seen whenever it asks for entries, and has another time for
+// when it last got some.
+const activeTimes = version.Redis72
+
+// consumer finds the consumer that a command names and records that it was seen. It creates the consumer if there is none.
 func consumer(c *command.Ctx, key []byte, g *stream.Group, name []byte) (member *stream.Consumer, made bool) {
 	if member = g.Consumer(name); member != nil {
 		member.Seen = c.Now

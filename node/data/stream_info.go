@@ -31,14 +31,32 @@ func xinfoConsumers(c *command.Ctx) {
 	}
 	c.Array(len(g.Consumers()))
 	for _, m := range g.Consumers() {
-		c.Map(3)
+		active := consumerMap(c, 3)
 		c.BulkString("name")
 		c.BulkString(m.Name)
 		c.BulkString("pending")
 		c.Int(int64(m.Pending()))
 		c.BulkString("idle")
 		c.Int(max(c.Now-m.Seen, 0))
+		if !active {
+			continue
+		}
+		c.BulkString("inactive")
+		if m.Active == stream.Never {
+			c.Int(-1)
+		} else {
+			c.Int(c.Now - m.Active)
+		}
 	}
+}
+
+// consumerMap begins the fields of a consumer. If the version has active times, it counts one more field and returns true.
+func consumerMap(c *command.Ctx, fields int) (active bool) {
+	if active = c.Speaks.Behaves(activeTimes); active {
+		fields++
+	}
+	c.Map(fields)
+	return active
 }
 
 func xinfoGroups(c *command.Ctx) {
@@ -148,7 +166,7 @@ func entryOrNull(c *command.Ctx, r *stream.Range) {
 // infoFull replies with up to count entries, and up to count pending ones of each group and consumer. A count of 0 means all.
 func infoFull(c *command.Ctx, s store.Stream, count int64) {
 	c.BulkString("entries")
-	entries(c, s.Range(stream.ID{}, stream.MaxID), count, nil)
+	entries(c, s.Range(stream.ID{}, stream.MaxID), count)
 	c.BulkString("groups")
 	c.Array(len(s.Groups()))
 	for _, g := range s.Groups() {
@@ -160,11 +178,15 @@ func infoFull(c *command.Ctx, s store.Stream, count int64) {
 		c.BulkString("consumers")
 		c.Array(len(g.Consumers()))
 		for _, m := range g.Consumers() {
-			c.Map(4)
+			active := consumerMap(c, 4)
 			c.BulkString("name")
 			c.BulkString(m.Name)
 			c.BulkString("seen-time")
 			c.Int(m.Seen)
+			if active {
+				c.BulkString("active-time")
+				c.Int(m.Active)
+			}
 			pendingList(c, m.Pending(), count, g.Of(m), false)
 		}
 	}

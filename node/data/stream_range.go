@@ -39,20 +39,17 @@ func xrange(c *command.Ctx, back bool) {
 	case count == 0:
 		c.NullArray()
 	case back:
-		entries(c, streamOf(o).Reverse(from, to), count, nil)
+		entries(c, streamOf(o).Reverse(from, to), count)
 	default:
-		entries(c, streamOf(o).Range(from, to), count, nil)
+		entries(c, streamOf(o).Range(from, to), count)
 	}
 }
 
-// entries replies with up to count entries, or with all if count is not positive. It calls each for every entry; each may be nil.
-func entries(c *command.Ctx, r stream.Range, count int64, each func(stream.ID)) {
+// entries replies with up to count entries, or with all if count is not positive.
+func entries(c *command.Ctx, r stream.Range, count int64) {
 	mark, n := c.Defer(), 0
 	for r.Next() {
 		entry(c, &r)
-		if each != nil {
-			each(r.ID)
-		}
 		if n++; int64(n) == count {
 			break
 		}
@@ -63,6 +60,11 @@ func entries(c *command.Ctx, r stream.Range, count int64, each func(stream.ID)) 
 // entry replies with one entry.
 func entry(c *command.Ctx, r *stream.Range) {
 	c.Array(2)
+	idAndFields(c, r)
+}
+
+// idAndFields writes the first two elements of an entry's array.
+func idAndFields(c *command.Ctx, r *stream.Range) {
 	replyID(c, r.ID)
 	c.Array(2 * r.Len())
 	for range r.Len() {

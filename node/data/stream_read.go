@@ -2,12 +2,19 @@ package data
 
 import (
 	"math"
-	"slices"
 	"time"
 
 	"redislab/node/command"
 	"redislab/node/store"
 	"redislab/node/stream"
+	"redislab/node/version"
+)
+
+const (
+	readNewest     = version.Redis74 | version.Valkey80 // XREAD takes "+" for the last entry
+	blockInScripts = version.Redis74 | version.Valkey80 // scripts may say BLOCK, although they never wait
+
+	historyIsNoChange = version.Redis74 // reading pending entries again does not count as a change of the data set
 )
 
 // readOptions are the arguments of XREAD and XREADGROUP.
@@ -16,6 +23,8 @@ type readOptions struct {
 	group   []byte
 	member  []byte
 	noAck   bool
+	claim   bool
+	minIdle int64 // of CLAIM, in milliseconds
 	count   int64
 	block   bool
 	timeout time.Duration
@@ -26,20 +35,17 @@ type readOptions struct {
 // newOnly stands for ">": entries that no consumer of the group has received.
 var newOnly = stream.MaxID
 
-func xread(c *command.Ctx, grouped bool) {
+// xread implements XREAD and XREADGROUP. before is nil unless the command has waited. It then has the IDs of the first run, so that
+// "$" keeps its meaning.
+func xread(c *command.Ctx, grouped bool, before []stream.ID) {
 	opt, ids, ok := parseRead(c, grouped)
-	if !ok || !opt.resolve(c, ids) {
+	if !ok || !opt.resolve(c, ids, before) {
 		return
 	}
 	mark, served := c.Defer(), 0
 	for i, key := range opt.keys {
-		o := c.DB.Get(key)
-		if o == nil {
-			continue
-		}
-		if after, history, ok := opt.has(streamOf(o), opt.after[i]); ok {
+		if o := c.DB.Get(key); o != nil && opt.offer(c, key, streamOf(o), opt.after[i]) {
 			served++
-			opt.serve(c, key, after, history)
 		}
 	}
 	c.NoPropagate = len(c.Replaced) == 0
@@ -56,55 +62,66 @@ func xread(c *command.Ctx, grouped bool) {
 }
 
 func parseRead(c *command.Ctx, grouped bool) (opt readOptions, ids [][]byte, ok bool) {
-	opt.grouped = grouped
-	for i := 1; i < len(c.Argv); i++ {
-		a, more := c.Argv[i], len(c.Argv)-i-1
-		switch {
-		case more >= 1 && is(a, "block") && c.Scripted:
-			c.Error(command.NoBlockScripted(c.Argv[0]))
-			return opt, nil, false
-		case more >= 1 && is(a, "block"):
-			i++
-			if opt.timeout, ok = millisArg(c, i); !ok {
-				return opt, nil, false
-			}
-			opt.block = true
-		case more >= 1 && is(a, "count"):
-			i++
-			if opt.count, ok = intArg(c, i); !ok {
-				return opt, nil, false
-			}
-			opt.count = max(opt.count, 0)
-		case more >= 1 && is(a, "streams"):
-			rest := c.Argv[i+1:]
-			if len(rest)%2 != 0 {
-				c.Error(command.ErrReadUnbalanced)
-				return opt, nil, false
-			}
-			if grouped && opt.group == nil {
-				c.Error(command.ErrReadNoGroup)
-				return opt, nil, false
-			}
-			opt.keys = rest[:len(rest)/2]
-			return opt, rest[len(rest)/2:], true
-		case !grouped && more >= 2 && is(a, "group"):
-			c.Error(command.ErrReadGroup)
-			return opt, nil, false
-		case !grouped && is(a, "noack"):
-			c.Error(command.ErrReadNoAck)
-			return opt, nil, false
-		case more >= 2 && is(a, "group"):
-			opt.group, opt.member = c.Argv[i+1], c.Argv[i+2]
-			i += 2
-		case is(a, "noack"):
-			opt.noAck = true
-		default:
-			c.Error(command.ErrSyntax)
-			return opt, nil, false
+	opt.grouped, ok = grouped, true
+	for i := 1; i < len(c.Argv) && ok; i++ {
+		if i+1 < len(c.Argv) && is(c.Argv[i], "streams") {
+			ids, ok = opt.parseStreams(c, c.Argv[i+1:])
+			return opt, ids, ok
 		}
+		i, ok = opt.parseOption(c, i)
 	}
-	c.Error(command.ErrSyntax)
+	if ok {
+		c.Error(command.ErrSyntax)
+	}
 	return opt, nil, false
+}
+
+// parseOption reads the option at argument i, and returns the index of its last argument.
+func (r *readOptions) parseOption(c *command.Ctx, i int) (last int, ok bool) {
+	switch a, more := c.Argv[i], len(c.Argv)-i-1; {
+	case more >= 1 && is(a, "block") && c.Scripted && !c.Speaks.Offers(blockInScripts):
+		c.Error(command.NoBlockScripted(c.Argv[0]))
+	case more >= 1 && is(a, "block"):
+		r.block = true
+		r.timeout, ok = millisArg(c, i+1)
+	case more >= 1 && is(a, "count"):
+		r.count, ok = intArg(c, i+1)
+		r.count = max(r.count, 0)
+	case more >= 1 && is(a, "claim") && r.grouped && c.Speaks.Offers(command.ReadGroupClaim):
+		r.claim = true
+		r.minIdle, ok = between(c, i+1, 0, math.MaxInt64, command.ErrReadMinIdle)
+	case !r.grouped && more >= 2 && is(a, "group"):
+		c.Error(command.ErrReadGroup)
+	case !r.grouped && is(a, "noack"):
+		c.Error(command.ErrReadNoAck)
+	case more >= 2 && is(a, "group"):
+		r.group, r.member = c.Argv[i+1], c.Argv[i+2]
+		return i + 2, true
+	case is(a, "noack"):
+		r.noAck = true
+		return i, true
+	default:
+		c.Error(command.ErrSyntax)
+	}
+	return i + 1, ok
+}
+
+// parseStreams splits what follows STREAMS into keys and IDs.
+func (r *readOptions) parseStreams(c *command.Ctx, rest [][]byte) (ids [][]byte, ok bool) {
+	switch odd := len(rest)%2 != 0; {
+	case odd && !c.Speaks.Behaves(version.Redis72):
+		c.Error(command.ErrReadUnbalanced)
+	case odd && r.grouped:
+		c.Error(command.ErrReadGroupUnbalanced)
+	case odd:
+		c.Error(command.ErrXReadUnbalanced)
+	case r.grouped && r.group == nil:
+		c.Error(command.ErrReadNoGroup)
+	default:
+		r.keys = rest[:len(rest)/2]
+		return rest[len(rest)/2:], true
+	}
+	return nil, false
 }
 
 // millisArg reads a timeout in milliseconds.
@@ -116,6 +133,9 @@ func millisArg(c *command.Ctx, i int) (d time.Duration, ok bool) {
 	case ms < 0:
 		c.Error(command.ErrTimeoutNegative)
 		return 0, false
+	case ms > math.MaxInt64-c.Now && refusesSince(c, version.Redis72):
+		c.Error(command.ErrReadTimeoutRange)
+		return 0, false
 	case ms > math.MaxInt64/int64(time.Millisecond):
 		return 0, true // longer than time.Duration can express: wait forever
 	}
@@ -123,7 +143,7 @@ func millisArg(c *command.Ctx, i int) (d time.Duration, ok bool) {
 }
 
 // resolve checks all streams and finds the IDs after which to read. It returns false if it has replied with an error.
-func (r *readOptions) resolve(c *command.Ctx, ids [][]byte) bool {
+func (r *readOptions) resolve(c *command.Ctx, ids [][]byte, before []stream.ID) bool {
 	r.after = make([]stream.ID, len(ids))
 	for i, arg := range ids {
 		o, ok := lookup(c, r.keys[i], store.KindStream)
@@ -134,144 +154,85 @@ func (r *readOptions) resolve(c *command.Ctx, ids [][]byte) bool {
 			c.Error(command.NoGroupReading(r.keys[i], r.group))
 			return false
 		}
-		switch last, fresh := is(arg, "$"), is(arg, ">"); {
-		case last && r.grouped:
-			c.Error(command.ErrReadDollar)
+		if before != nil && is(arg, "$") {
+			r.after[i] = before[i]
+		} else if r.after[i], ok = r.idAfter(c, arg, o); !ok {
 			return false
-		case fresh && !r.grouped:
-			c.Error(command.ErrReadGreater)
-			return false
-		case last && o != nil:
-			r.after[i] = streamOf(o).Last
-		case last:
-		case fresh:
-			r.after[i] = newOnly
-		default:
-			if r.after[i], ok = idArg(c, arg); !ok {
-				return false
-			}
 		}
 	}
 	return true
 }
 
-// has reports whether a stream has something to reply at once, and after which ID. history means entries that the consumer has
-// received already.
-func (r *readOptions) has(s store.Stream, after stream.ID) (from stream.ID, history, ok bool) {
-	if r.grouped {
-		if after != newOnly {
-			return after, true, true
+// idAfter reads the ID for a stream, which is nil if it does not exist. ok is false if idAfter has replied with an error.
+func (r *readOptions) idAfter(c *command.Ctx, arg []byte, o *store.Object) (id stream.ID, ok bool) {
+	last, fresh, newest := is(arg, "$"), is(arg, ">"), is(arg, "+") && c.Speaks.Offers(readNewest)
+	switch {
+	case last && r.grouped:
+		c.Error(command.ErrReadDollar)
+	case newest && r.grouped:
+		c.Error(command.ErrReadPlus)
+	case fresh && !r.grouped:
+		c.Error(command.ErrReadGreater)
+	case fresh:
+		return newOnly, true
+	case !last && !newest:
+		return idArg(c, arg)
+	case o == nil:
+		return id, true
+	case last:
+		return streamOf(o).Last, true
+	default: // as in Redis, this finds nothing if the entry with the last ID has been deleted
+		if id, ok = streamOf(o).Last.Prev(); !ok {
+			c.Error(command.ErrReadNoLast)
 		}
-		after = s.Group(r.group).Last
 	}
-	return after, false, s.Len() > 0 && after.Before(s.Newest())
+	return id, ok
 }
 
-// serve replies with the entries of one stream.
-func (r *readOptions) serve(c *command.Ctx, key []byte, after stream.ID, history bool) {
+// offer replies with the entries of one stream, and reports whether there was anything to reply.
+func (r *readOptions) offer(c *command.Ctx, key []byte, s store.Stream, after stream.ID) bool {
+	from, history := after, r.grouped && after != newOnly
+	var idle []stream.ID
+	if r.grouped && !history {
+		g := s.Group(r.group)
+		from = g.Last
+		if r.claim {
+			idle = g.Idle(c.Now, r.minIdle, r.count)
+		}
+	}
+	if history || len(idle) > 0 || s.Len() > 0 && from.Before(s.Newest()) {
+		r.serve(c, key, s, after, idle)
+		return true
+	}
+	if r.grouped && c.Speaks.Behaves(activeTimes) {
+		r.join(c, key)
+	}
+	return false
+}
+
+// serve replies with the entries of one stream. idle are the pending entries that CLAIM takes over.
+func (r *readOptions) serve(c *command.Ctx, key []byte, s store.Stream, after stream.ID, idle []stream.ID) {
 	if c.Proto < 3 {
 		c.Array(2)
 	}
 	c.Bulk(key)
 	from, _ := after.Next()
 	if !r.grouped {
-		entries(c, streamOf(c.DB.Peek(key)).Range(from, stream.MaxID), r.count, nil)
+		entries(c, s.Range(from, stream.MaxID), r.count)
 		return
 	}
-	s := streamOf(c.DB.Edit(key))
-	g := s.Group(r.group)
-	member, made := consumer(c, key, g, r.member)
-	if made && r.noAck {
-		c.PropagateStrings("XGROUP", "CREATECONSUMER", string(key), g.Name, member.Name)
+	d := r.join(c, key)
+	if after == newOnly || !c.Speaks.Behaves(historyIsNoChange) {
+		c.Dirty++
 	}
-	c.Dirty++
-	if history {
-		r.again(c, s, g, member, from)
+	if after != newOnly {
+		d.history(from)
 		return
 	}
-	before := g.Last
-	entries(c, s.Range(from, stream.MaxID), r.count, func(id stream.ID) {
-		g.Deliver(id)
-		if r.noAck {
-			return
-		}
-		p := g.Assign(id, member)
-		p.Time, p.Count = c.Now, 1
-		propagateClaim(c, key, g, id.Append(nil), p)
-	})
-	if r.noAck && g.Last != before {
-		propagateGroup(c, key, g)
+	mark := c.Defer()
+	for _, id := range idle {
+		d.reclaim(id)
 	}
-}
-
-// again replies with the entries that were delivered to a consumer and not acknowledged.
-func (r *readOptions) again(c *command.Ctx, s store.Stream, g *stream.Group, member *stream.Consumer, from stream.ID) {
-	mark, n := c.Defer(), 0
-	g.Of(member)(from, stream.MaxID, func(id stream.ID, _ *stream.Pending) bool {
-		if entryOf(c, s, id) {
-			p := g.Assign(id, member)
-			p.Time = c.Now
-			p.Count++
-		} else { // it was deleted
-			c.Array(2)
-			replyID(c, id)
-			c.NullArray()
-		}
-		n++
-		return int64(n) != r.count
-	})
-	c.PutArray(mark, n)
-}
-
-// blockedCount is the largest number of entries for a client that has waited and gave no COUNT.
-const blockedCount = 1000
-
-// wait blocks the client until one of the streams has more.
-func (r *readOptions) wait(c *command.Ctx) {
-	own := *r
-	own.keys, own.group, own.member = nil, slices.Clone(r.group), slices.Clone(r.member)
-	if own.count == 0 {
-		own.count = blockedCount
-	}
-	names := make([]string, len(r.keys))
-	for i, key := range r.keys {
-		names[i] = string(key)
-	}
-	c.Wait(command.Block{
-		Keys: names, Kind: store.KindStream, Timeout: r.timeout, OnExpiry: nullArray,
-		Serve: func(key string, o *store.Object) command.Handler {
-			return own.ready(key, o, own.after[slices.Index(names, key)])
-		},
-	})
-}
-
-// ready returns the function that replies to a client that has waited, nil if the client must go on waiting. As in Redis the
-// newest ID counts, even if its entry has been deleted: the client then gets no entries.
-func (r *readOptions) ready(key string, o *store.Object, after stream.ID) command.Handler {
-	if o == nil || o.Kind() != store.KindStream {
-		if r.grouped {
-			return func(c *command.Ctx) { c.Error(command.ErrStreamGone) }
-		}
-		return nil
-	}
-	s := streamOf(o)
-	if r.grouped {
-		g := s.Group(r.group)
-		if g == nil {
-			return func(c *command.Ctx) { c.Error(command.ErrGroupGone) }
-		}
-		after = g.Last
-	}
-	if !after.Before(s.Last) {
-		return nil
-	}
-	return func(c *command.Ctx) {
-		if c.Proto >= 3 {
-			c.Map(1)
-		} else {
-			c.Array(1)
-		}
-		r.serve(c, []byte(key), after, false)
-		c.NoPropagate = len(c.Replaced) == 0
-	}
+	c.PutArray(mark, d.fresh(len(idle)))
+	signalPending(c, key, d.g)
 }

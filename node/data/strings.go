@@ -9,7 +9,8 @@ func stringHandlers() map[string]command.Handler {
 	return map[string]command.Handler{
 		"get": get, "set": set, "setnx": setnx, "setex": setex, "psetex": psetex,
 		"getset": getset, "getdel": getdel, "getex": getex,
-		"mget": mget, "mset": mset, "msetnx": msetnx,
+		"mget": mget, "mset": mset, "msetnx": msetnx, "msetex": msetex,
+		"delex": delex, "delifeq": delifeq, "digest": digest,
 		"append": appendTo, "strlen": strlen, "setrange": setrange, "getrange": getrange, "substr": getrange,
 		"incr": incr, "decr": decr, "incrby": incrby, "decrby": decrby, "incrbyfloat": incrbyfloat,
 		"lcs": lcs,

@@ -7,14 +7,30 @@ import (
 
 	"redislab/node/command"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
-// setOptions are the options of SET and GETEX.
+const (
+	verbatimPXAT = version.Redis72  // SET with PXAT is propagated as it came
+	pastDeletes  = version.Valkey80 // SET with a time in the past deletes the key, instead of storing one that has expired
+)
+
+// setOptions are the options of SET, MSETEX and GETEX.
 type setOptions struct {
 	nx, xx, get, keepTTL, persist bool
 	expire                        int  // index of the argument with the time, 0 if there is none
 	unit                          byte // 'e' EX, 'p' PX, 'E' EXAT, 'P' PXAT
+	test                          valueTest
 }
+
+// setForm is the command whose options are read.
+type setForm uint8
+
+const (
+	formSet setForm = iota
+	formMsetex
+	formGetex
+)
 
 func set(c *command.Ctx) {
 	if len(c.Argv) == 3 {
@@ -22,7 +38,7 @@ func set(c *command.Ctx) {
 		c.OK()
 		return
 	}
-	opt, ok := parseSetOptions(c, 3, false)
+	opt, ok := parseSetOptions(c, 3, formSet)
 	if ok {
 		setWith(c, opt, 2)
 	}
@@ -40,32 +56,74 @@ func setWith(c *command.Ctx, opt setOptions, value int) {
 			return
 		}
 	}
-	key := c.Argv[1]
+	key, met := c.Argv[1], true
+	if opt.test.operand > 0 { // before GET replies, because the test may reply with an error
+		var ok bool
+		if met, ok = opt.test.holds(c, c.DB.Peek(key)); !ok {
+			return
+		}
+	}
 	if opt.get && !replyString(c, key) {
 		return
 	}
-	if opt.nx && c.DB.Exists(key) || opt.xx && !c.DB.Exists(key) {
+	if !met || opt.excludes(c, key) {
 		if !opt.get {
 			c.Null()
 		}
 		return
 	}
-	if opt.keepTTL {
-		c.DB.PutKeepTTL(key, c.Keys.NewString(c.Argv[value]))
+	if opt.expire > 0 && c.Speaks.Behaves(pastDeletes) && alreadyExpired(c, at) {
+		deleteAsExpired(c, key)
 	} else {
-		c.DB.Put(key, c.Keys.NewString(c.Argv[value]))
-	}
-	c.Changed('$', "set", key)
-	switch {
-	case opt.expire > 0:
-		c.DB.SetExpire(key, at)
-		c.Propagate([]byte("SET"), key, c.Argv[value], []byte("PXAT"), strconv.AppendInt(nil, at, 10))
-		c.Notify('g', "expire", key)
-	case opt.get:
-		propagateWithoutGet(c)
+		opt.store(c, key, c.Argv[value], at)
+		opt.propagate(c, key, c.Argv[value], at)
 	}
 	if !opt.get {
 		c.OK()
+	}
+}
+
+// excludes reports whether NX or XX forbids setting a key.
+func (o *setOptions) excludes(c *command.Ctx, key []byte) bool {
+	return o.nx && c.DB.Exists(key) || o.xx && !c.DB.Exists(key)
+}
+
+// store sets a key. at is its expiry, if the options have one.
+func (o *setOptions) store(c *command.Ctx, key, value []byte, at int64) {
+	if o.keepTTL {
+		c.DB.PutKeepTTL(key, c.Keys.NewString(value))
+	} else {
+		c.DB.Put(key, c.Keys.NewString(value))
+	}
+	c.Changed('$', "set", key)
+	if o.expire > 0 {
+		c.DB.SetExpire(key, at)
+		c.Notify('g', "expire", key)
+	}
+}
+
+// propagate replaces a SET that must not be propagated as it came.
+func (o *setOptions) propagate(c *command.Ctx, key, value []byte, at int64) {
+	switch {
+	case o.test.operand > 0:
+		o.propagatePlain(c, key, value, at)
+	case o.unit == 'P' && c.Speaks.Writes(verbatimPXAT) && c.ClientTime() == 0:
+	case o.expire > 0:
+		o.propagatePlain(c, key, value, at)
+	case o.get:
+		propagateWithoutGet(c)
+	}
+}
+
+// propagatePlain propagates a SET that has no condition, and whose expiry is the same whenever it runs.
+func (o *setOptions) propagatePlain(c *command.Ctx, key, value []byte, at int64) {
+	switch {
+	case o.expire > 0:
+		c.Propagate([]byte("SET"), key, value, []byte("PXAT"), strconv.AppendInt(nil, at, 10))
+	case o.keepTTL:
+		c.Propagate([]byte("SET"), key, value, []byte("KEEPTTL"))
+	default:
+		c.Propagate([]byte("SET"), key, value)
 	}
 }
 
@@ -80,8 +138,41 @@ func propagateWithoutGet(c *command.Ctx) {
 	c.Propagate(argv...)
 }
 
+// msetex propagates a SET for each key, which Redis 7.0 understands.
+func msetex(c *command.Ctx) {
+	n, ok := store.ParseInt(c.Argv[1])
+	switch {
+	case !ok || n < 1:
+		c.Error(command.ErrPairCount)
+		return
+	case n > int64(len(c.Argv)-2)/2:
+		c.Error(command.ErrPairsMissing)
+		return
+	}
+	end := 2 + 2*int(n)
+	opt, ok := parseSetOptions(c, end, formMsetex)
+	var at int64
+	if ok && opt.expire > 0 {
+		at, ok = expireTime(c, opt)
+	}
+	if !ok {
+		return
+	}
+	for i := 2; i < end; i += 2 {
+		if opt.excludes(c, c.Argv[i]) {
+			c.Int(0)
+			return
+		}
+	}
+	for i := 2; i < end; i += 2 {
+		opt.store(c, c.Argv[i], c.Argv[i+1], at)
+		opt.propagatePlain(c, c.Argv[i], c.Argv[i+1], at)
+	}
+	c.Int(1)
+}
+
 func getex(c *command.Ctx) {
-	opt, ok := parseSetOptions(c, 2, true)
+	opt, ok := parseSetOptions(c, 2, formGetex)
 	if !ok {
 		return
 	}
@@ -103,9 +194,7 @@ func getex(c *command.Ctx) {
 	c.Bulk(o.Bytes())
 	switch {
 	case (opt.unit == 'E' || opt.unit == 'P') && alreadyExpired(c, at):
-		c.DB.Delete(key)
-		c.Changed('g', "del", key)
-		propagateDeletion(c, key)
+		deleteAsExpired(c, key)
 	case opt.expire > 0:
 		c.DB.SetExpire(key, at)
 		c.Changed('g', "expire", key)
@@ -122,6 +211,15 @@ func alreadyExpired(c *command.Ctx, at int64) bool {
 	return at <= c.Now && c.Keys.Expiry == store.ExpiryDelete
 }
 
+// deleteAsExpired deletes a key whose expiry was set to the past, if it exists.
+func deleteAsExpired(c *command.Ctx, key []byte) {
+	if c.DB.Exists(key) {
+		c.DB.Delete(key)
+		c.Changed('g', "del", key)
+		propagateDeletion(c, key)
+	}
+}
+
 // propagateDeletion propagates the deletion of a key whose expiry was set to the past.
 func propagateDeletion(c *command.Ctx, key []byte) {
 	name := "DEL"
@@ -132,16 +230,17 @@ func propagateDeletion(c *command.Ctx, key []byte) {
 }
 
 // parseSetOptions reads the options from argument i on.
-func parseSetOptions(c *command.Ctx, i int, getex bool) (opt setOptions, ok bool) {
+func parseSetOptions(c *command.Ctx, i int, form setForm) (opt setOptions, ok bool) {
+	getex := form == formGetex
 	for ; i < len(c.Argv); i++ {
 		a := c.Argv[i]
-		timed := opt.expire > 0
+		timed, compares := opt.expire > 0, opt.test.operand > 0
 		switch {
-		case !getex && is(a, "nx") && !opt.xx:
+		case !getex && is(a, "nx") && !opt.xx && !compares:
 			opt.nx = true
-		case !getex && is(a, "xx") && !opt.nx:
+		case !getex && is(a, "xx") && !opt.nx && !compares:
 			opt.xx = true
-		case !getex && is(a, "get"):
+		case form == formSet && is(a, "get"):
 			opt.get = true
 		case !getex && is(a, "keepttl") && !timed:
 			opt.keepTTL = true
@@ -149,6 +248,12 @@ func parseSetOptions(c *command.Ctx, i int, getex bool) (opt setOptions, ok bool
 			opt.persist = true
 		default:
 			unit := expireUnit(a)
+			if unit == 0 && form == formSet && !opt.nx && !opt.xx && !compares {
+				if opt.test, ok = valueTestAt(c, i); ok {
+					i++
+					continue
+				}
+			}
 			if unit == 0 || i+1 == len(c.Argv) || opt.keepTTL || opt.persist || timed && unit != opt.unit {
 				c.Error(command.ErrSyntax)
 				return opt, false

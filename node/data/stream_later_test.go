@@ -1,0 +1,72 @@
+package data
+
+import (
+	"strings"
+	"testing"
+
+	"redislab/node/version"
+)
+
+func TestStreamsLater(t *testing.T) {
+	compareLater(t, version.All, []script{
+		scriptOf("errors", `
+			XREAD STREAMS a b c
+			XREADGROUP GROUP g c STREAMS a b c
+			XADD s 5-18446744073709551615 a b
+			XADD s 5-* a b
+			XREAD BLOCK 9223372036854775807 STREAMS s 0
+			XDEL s 5-18446744073709551615
+			XSETID s 1-1
+			XSETID s 6-1`),
+		scriptOf("last entry", `
+			XREAD STREAMS s +
+			XGROUP CREATE s g 0 MKSTREAM
+			XREAD STREAMS s +
+			XREADGROUP GROUP g c STREAMS s +
+			XADD s 1-1 a b
+			XADD s 2-0 c d
+			XADD t 7-1 e f
+			XREAD COUNT 5 STREAMS s none t + + 0
+			XDEL s 2-0
+			XREAD STREAMS s +`),
+		scriptOf("consumers", `
+			XGROUP CREATE s g 0 MKSTREAM
+			XREADGROUP GROUP g early STREAMS s >
+			XREADGROUP GROUP g quiet NOACK STREAMS s >
+			XADD s 1-1 a b
+			XADD s 2-1 a b
+			XADD s 3-1 a b
+			XREADGROUP GROUP g quiet NOACK COUNT 1 STREAMS s >
+			XREADGROUP GROUP g reader STREAMS s >
+			XREADGROUP GROUP g reader STREAMS s 0
+			XREADGROUP GROUP g historian STREAMS s 0
+			XCLAIM s g unlucky 0 9-9
+			XCLAIM s g wrong 0 2-1 FOO
+			XCLAIM s g claimer 0 2-1
+			XAUTOCLAIM s g patient 100000 0
+			XAUTOCLAIM s g sweeper 0 3-1
+			COPY s t
+			ages> XINFO CONSUMERS t g
+			ages> XINFO STREAM s FULL`),
+		randomStreams(1, strings.Replace(streamTemplates, "DUMP p|DUMP q", "XREAD STREAMS <sk> +", 1)),
+	})
+}
+
+func TestStreamConsumerTimes(t *testing.T) {
+	p := newPeerOf(t, version.Redis72, 2)
+	p.now = func() int64 { return 1000 }
+	p.run("XGROUP CREATE s g 0 MKSTREAM")
+	p.run("XADD s 1-1 a b")
+	p.run("XREADGROUP GROUP g c STREAMS s >")
+	p.ahead = 30
+	p.run("XREADGROUP GROUP g c STREAMS s >")
+	p.ahead = 35
+	for line, want := range map[string]string{
+		"XINFO CONSUMERS s g": "idle :5 $8 inactive :35 ",
+		"XINFO STREAM s FULL": "seen-time :1030 $11 active-time :1000 ",
+	} {
+		if got := strings.ReplaceAll(p.run(line), "\r\n", " "); !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q in it", line, got, want)
+		}
+	}
+}
