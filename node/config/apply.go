@@ -89,7 +89,7 @@ func (s *Set) settable(c Caller, pairs []string) ([]int, error) {
 		case traits&guarded != 0 && !s.unguarded(c):
 			return nil, setFailed(pairs[i], "can't set protected config")
 		case traits&unready != 0 && c.Loading:
-			return nil, errors.New(command.ErrLoading)
+			return nil, errors.New(s.Named(command.ErrLoading))
 		case seen[name]:
 			return nil, setFailed(pairs[i], "duplicate parameter")
 		}

@@ -1,6 +1,10 @@
 package config
 
-import "strings"
+import (
+	"fmt"
+	"net/netip"
+	"strings"
+)
 
 // These functions check what single directives require beyond their kind. Each returns Redis's error text, or "" if the value is
 // good.
@@ -26,6 +30,25 @@ func fileName(directive string, mayBeEmpty bool, what string) func(string) strin
 	}
 }
 
+func notEmpty(directive string) func(string) string {
+	return func(s string) string {
+		if s == "" {
+			return directive + " can't be empty"
+		}
+		return ""
+	}
+}
+
+// ipAddress returns the check for an address of IP version 4 or 6.
+func ipAddress(family int) func(string) string {
+	return func(s string) string {
+		if ip, err := netip.ParseAddr(s); s == "" || err == nil && ip.Is4() == (family == 4) && ip.Zone() == "" {
+			return ""
+		}
+		return fmt.Sprintf("Invalid IPv%d address", family)
+	}
+}
+
 func hostName(s string) string {
 	if len(s) >= 256 {
 		return "Hostnames must be less than 256 characters"
@@ -39,13 +62,14 @@ func hostName(s string) string {
 	return ""
 }
 
-func nodeName(s string) string {
-	for _, c := range []byte(s) {
-		if c = lower(c); !('a' <= c && c <= 'z' || '0' <= c && c <= '9' || strings.IndexByte("!#$%&()*+.:;<>?@[]^{|}~-_", c) >= 0) {
+// nodeName returns the check for a name that has none of the forbidden characters.
+func nodeName(forbidden string) func(string) string {
+	return func(s string) string {
+		if strings.ContainsAny(s, forbidden) {
 			return "Announced human node name contained invalid character"
 		}
+		return ""
 	}
-	return ""
 }
 
 func shutdownOn() enum {

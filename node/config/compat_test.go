@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"sort"
 	"strings"
@@ -15,6 +16,14 @@ import (
 	"redislab/node/recording"
 	"redislab/node/version"
 )
+
+// inEachVersion compares with Redis 7.0, and with each later version in a sub-test.
+func inEachVersion(t *testing.T, compare func(*testing.T, version.Version, *recording.Recording)) {
+	for _, v := range recording.Later() {
+		t.Run(v.String(), func(t *testing.T) { compare(t, v, recording.OpenOf(t, v)) })
+	}
+	compare(t, version.Redis70, recording.Open(t))
+}
 
 // dirHook does to dir what a server does: see whether it is there.
 func dirHook(s *Set) func([]string) error {
@@ -52,21 +61,23 @@ func sameValues(t *testing.T, said *recording.Recording, o *oracle, s *Set, what
 	sameAsRedis(t, said, what, o.values(asMap(s.Get(patterns...))), func() string { return o.values(o.get(t, patterns...)) })
 }
 
-func TestDefaultsLikeRedis(t *testing.T) {
-	o, said := startOracle(t, nil, ""), recording.Open(t)
-	s := Default()
+func TestDefaultsLikeRedis(t *testing.T) { inEachVersion(t, compareDefaults) }
+
+func compareDefaults(t *testing.T, v version.Version, said *recording.Recording) {
+	o := startOracle(t, v, nil, "")
+	s := defaultOf(v)
 	adoptOracle(t, s, o)
 	sameValues(t, said, o, s, "CONFIG GET * without configuration", "*")
 	if shown := len(s.Get("*")); shown < 190 {
 		t.Errorf("%d directives only", shown)
 	}
 	hiddenNames := []string{}
-	for _, i := range Table(version.Redis70) {
-		if i.Hidden {
+	for _, i := range Table(version.All) {
+		if i.Name != "speaks" && !slices.ContainsFunc(s.Get("*"), func(p Pair) bool { return p.Name == i.Name }) {
 			hiddenNames = append(hiddenNames, i.Name)
 		}
 	}
-	sameValues(t, said, o, s, "hidden directives", hiddenNames...)
+	sameValues(t, said, o, s, "hidden directives, and those of other versions", hiddenNames...)
 }
 
 // adoptOracle returns a Set what startOracle gives every real server.
@@ -86,14 +97,16 @@ func adoptOracle(t *testing.T, s *Set, o *oracle) {
 
 // TestSetLikeRedis sends the same CONFIG SETs to a real server and to a Set, in turn, and compares the replies and then
 // every value.
-func TestSetLikeRedis(t *testing.T) {
-	o, said := startOracle(t, nil, "", "--enable-protected-configs", "yes"), recording.Open(t)
-	s := Default()
+func TestSetLikeRedis(t *testing.T) { inEachVersion(t, compareSet) }
+
+func compareSet(t *testing.T, v version.Version, said *recording.Recording) {
+	o := startOracle(t, v, nil, "", "--enable-protected-configs", "yes")
+	s := defaultOf(v)
 	adoptOracle(t, s, o)
 	if err := s.SetInternal("enable-protected-configs", "yes"); err != nil {
 		t.Fatal(err)
 	}
-	for _, pairs := range setAttempts() {
+	for _, pairs := range append(setAttempts(), laterAttempts(v)...) {
 		got := "OK"
 		if err := s.Apply(pairs, dirHook(s)); err != nil {
 			got = "-" + err.Error()
@@ -106,32 +119,35 @@ func TestSetLikeRedis(t *testing.T) {
 	}
 }
 
-func TestProtectedLikeRedis(t *testing.T) {
-	said := recording.Open(t)
+func TestProtectedLikeRedis(t *testing.T) { inEachVersion(t, compareProtected) }
+
+func compareProtected(t *testing.T, v version.Version, said *recording.Recording) {
 	set := func(s *Set, caller Caller, pairs ...string) string {
 		if err := s.ApplyAs(caller, pairs, nil); err != nil {
 			return "-" + err.Error()
 		}
 		return "OK"
 	}
-	s := Default()
+	s := defaultOf(v)
 	if err := s.SetInternal("enable-protected-configs", "local"); err != nil {
 		t.Fatal(err)
 	}
-	o := startOracle(t, nil, "", "--enable-protected-configs", "local") // a unix socket counts as local
+	o := startOracle(t, v, nil, "", "--enable-protected-configs", "local") // a unix socket counts as local
 	sameAsRedis(t, said, "a local client", set(s, Caller{Local: true}, "dbfilename", "x.rdb"), func() string {
 		return o.do(t, "CONFIG", "SET", "dbfilename", "x.rdb")
 	})
 	if got, want := set(s, Caller{}, "dbfilename", "x.rdb"), "-"+setFailed("dbfilename", "can't set protected config").Error(); got != want {
 		t.Errorf("a client from elsewhere: got %s, want %s", got, want)
 	}
-	plain := startOracle(t, nil, "")
-	sameAsRedis(t, said, "by default", set(Default(), Caller{}, "dir", "/tmp"), func() string { return plain.do(t, "CONFIG", "SET", "dir", "/tmp") })
+	plain := startOracle(t, v, nil, "")
+	sameAsRedis(t, said, "by default", set(defaultOf(v), Caller{}, "dir", "/tmp"), func() string { return plain.do(t, "CONFIG", "SET", "dir", "/tmp") })
 }
 
-func TestGetLikeRedis(t *testing.T) {
-	o, said := startOracle(t, nil, ""), recording.Open(t)
-	s := Default()
+func TestGetLikeRedis(t *testing.T) { inEachVersion(t, compareGet) }
+
+func compareGet(t *testing.T, v version.Version, said *recording.Recording) {
+	o := startOracle(t, v, nil, "")
+	s := defaultOf(v)
 	adoptOracle(t, s, o)
 	for _, patterns := range [][]string{
 		{"port", "PO*"}, {"Port", "port"}, {"PORT"}, {"hash-max-z*", "hash-max-l*"}, {"use-exit*"}, {"slave-pri*"},
@@ -151,13 +167,13 @@ func parseLike(o *oracle, conf *string, stdin string, args ...string) (*Set, err
 		args = append([]string{filepath.Join(o.dir, "redis.conf")}, args...)
 	}
 	args = append(args, "--port", "0", "--unixsocket", filepath.Join(o.dir, "s"))
-	return Parse(args, strings.NewReader(stdin), nil)
+	return ParseFor(o.of, args, strings.NewReader(stdin), nil)
 }
 
 // compareStart starts both and compares what they say if they refuse, and all values if they do not.
-func compareStart(t *testing.T, said *recording.Recording, conf *string, stdin string, args ...string) {
+func compareStart(t *testing.T, v version.Version, said *recording.Recording, conf *string, stdin string, args ...string) {
 	t.Helper()
-	o := startOracle(t, conf, stdin, args...)
+	o := startOracle(t, v, conf, stdin, args...)
 	s, err := parseLike(o, conf, stdin, args...)
 	var fatal *FatalError
 	var file *FileError
@@ -193,32 +209,35 @@ func deref(s *string) string {
 	return *s
 }
 
-func TestFilesLikeRedis(t *testing.T) {
-	said := recording.Open(t)
-	for _, conf := range files() {
-		compareStart(t, said, &conf, "")
+func TestFilesLikeRedis(t *testing.T) { inEachVersion(t, compareFiles) }
+
+func compareFiles(t *testing.T, v version.Version, said *recording.Recording) {
+	for _, conf := range append(files(), laterFiles(v)...) {
+		compareStart(t, v, said, &conf, "")
 	}
 }
 
-func TestArgumentsLikeRedis(t *testing.T) {
-	said := recording.Open(t)
+func TestArgumentsLikeRedis(t *testing.T) { inEachVersion(t, compareArguments) }
+
+func compareArguments(t *testing.T, v version.Version, said *recording.Recording) {
 	for _, args := range commandLines() {
-		compareStart(t, said, nil, "", args...)
+		compareStart(t, v, said, nil, "", args...)
 	}
 	conf := "timeout 1\nsave 10 1\n"
-	compareStart(t, said, &conf, "", "--timeout", "5", "--save", "20 2")
-	compareStart(t, said, &conf, "", "--port", "x")
-	compareStart(t, said, &conf, "hz 20\n", "-", "--hz", "30")
-	compareStart(t, said, nil, "hz 20\ntimeout 9", "-", "--hz", "30")
-	compareStart(t, said, nil, "hz 20\ntimeout x", "-", "--hz", "30")
+	compareStart(t, v, said, &conf, "", "--timeout", "5", "--save", "20 2")
+	compareStart(t, v, said, &conf, "", "--port", "x")
+	compareStart(t, v, said, &conf, "hz 20\n", "-", "--hz", "30")
+	compareStart(t, v, said, nil, "hz 20\ntimeout 9", "-", "--hz", "30")
+	compareStart(t, v, said, nil, "hz 20\ntimeout x", "-", "--hz", "30")
 }
 
 // TestRewriteLikeRedis lets both rewrite the same file after the same CONFIG SETs. What is appended below the signature
 // comes in the order of a hash table in Redis, so those lines are sorted first.
-func TestRewriteLikeRedis(t *testing.T) {
-	said := recording.Open(t)
-	for _, c := range rewrites() {
-		o := startOracle(t, &c.conf, "", c.args...)
+func TestRewriteLikeRedis(t *testing.T) { inEachVersion(t, compareRewrite) }
+
+func compareRewrite(t *testing.T, v version.Version, said *recording.Recording) {
+	for _, c := range append(rewrites(), laterRewrites(v)...) {
+		o := startOracle(t, v, &c.conf, "", c.args...)
 		s, err := parseLike(o, &c.conf, "", c.args...)
 		if err != nil {
 			t.Fatalf("%q: %v", c.conf, err)
@@ -239,10 +258,10 @@ func TestRewriteLikeRedis(t *testing.T) {
 			}
 		}
 		got := s.Rewrite([]byte(c.conf))
-		sameAsRedis(t, said, fmt.Sprintf("%q rewritten", c.conf), o.text(sortAppended(string(got), c.conf)), func() string {
-			return o.text(sortAppended(o.rewrite(t, c, pass), c.conf))
+		sameAsRedis(t, said, fmt.Sprintf("%q rewritten", c.conf), o.rewritten(string(got), c.conf), func() string {
+			return o.rewritten(o.rewrite(t, c, pass), c.conf)
 		})
-		again, err := Parse([]string{"x"}, nil, func(string) ([]byte, error) { return got, nil })
+		again, err := ParseFor(v, []string{"x"}, nil, func(string) ([]byte, error) { return got, nil })
 		if err != nil {
 			t.Fatalf("%q rewritten cannot be read again: %v", c.conf, err)
 		}
@@ -277,6 +296,14 @@ func (o *oracle) rewrite(t *testing.T, c rewriteCase, pass string) string {
 		t.Fatal(err)
 	}
 	return string(file)
+}
+
+// rewritten returns a rewritten file in the form that is compared. How later versions spell a user's rules is a matter of package acl.
+func (o *oracle) rewritten(content, old string) string {
+	if o.of != version.Redis70 {
+		content = regexp.MustCompile(`(?m)^(user \S+) .*`).ReplaceAllString(content, "$1")
+	}
+	return o.text(sortAppended(content, old))
 }
 
 // sortAppended sorts the lines after the last one that stems from the old file.

@@ -16,10 +16,12 @@ import (
 
 	"redislab/node/recording"
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // oracle is a real redis-server that listens on a unix socket only, so that any bind and port can be tried on it.
 type oracle struct {
+	of     version.Version
 	dir    string
 	stderr bytes.Buffer
 	stdout bytes.Buffer
@@ -29,16 +31,16 @@ type oracle struct {
 	rd     *bufio.Reader
 }
 
-// startOracle runs redis-server with args, which should not contain port and unixsocket: those are added at the end.
+// startOracle runs the real server of a version with args, which should not contain port and unixsocket: those are added at the end.
 // A server that did not come up has a nil conn, and so has one that is not there: what is recorded stands in for it.
-func startOracle(t *testing.T, conf *string, stdin string, args ...string) *oracle {
+func startOracle(t *testing.T, v version.Version, conf *string, stdin string, args ...string) *oracle {
 	t.Helper()
 	dir, err := os.MkdirTemp("/tmp", "cfg") // short: a socket's path is limited
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { os.RemoveAll(dir) })
-	o := &oracle{dir: dir, exited: make(chan struct{})}
+	o := &oracle{of: v, dir: dir, exited: make(chan struct{})}
 	socket := filepath.Join(dir, "s")
 	args = append([]string(nil), args...)
 	if conf != nil {
@@ -48,7 +50,7 @@ func startOracle(t *testing.T, conf *string, stdin string, args ...string) *orac
 		}
 		args = append([]string{file}, args...)
 	}
-	path := recording.Server()
+	path := recording.ServerOf(v)
 	if path == "" {
 		return o
 	}

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"os"
@@ -42,7 +43,9 @@ func ParseFor(usual version.Version, args []string, stdin io.Reader, readFile fu
 		return nil, err
 	}
 	// The version decides which directives exist, and any line may name it. So the text is read once more when it is known.
+	l.goOn = true
 	err = l.load(content)
+	err = cmp.Or(l.first, err)
 	v, _ := version.Parse(l.set.String("speaks")) // the directive accepts nothing else
 	if v != version.All {
 		l = begin(v, l.set.file)
@@ -144,6 +147,9 @@ type loader struct {
 	glob     func(string) ([]string, error)
 	depth    int  // of includes
 	saved    bool // a save line has replaced the default save points
+
+	goOn  bool  // a wrong line of the main text doesn't end the reading: a later one may name the version
+	first error // what was wrong with the first such line
 }
 
 const maxIncludes = 64
@@ -163,17 +169,11 @@ func (l *loader) load(content string) error {
 		if text == "" || text[0] == '#' {
 			continue
 		}
-		line := Line{Num: i + 1, Text: text}
-		words, ok := resp.SplitArgs(text)
-		if !ok {
-			return line.Fatal("Unbalanced quotes in configuration line")
-		}
-		if len(words) == 0 {
-			continue
-		}
-		line.Args = words[1:]
-		if err := l.directive(lowerString(words[0]), line); err != nil {
-			return err
+		if err := l.line(Line{Num: i + 1, Text: text}); err != nil {
+			if !l.goOn || l.depth > 0 {
+				return err
+			}
+			l.first = cmp.Or(l.first, err)
 		}
 	}
 	s := l.set
@@ -183,6 +183,18 @@ func (l *loader) load(content string) error {
 	hz := s.row("hz")
 	s.values[hz] = s.adjust(hz, s.values[hz])
 	return nil
+}
+
+func (l *loader) line(line Line) error {
+	words, ok := resp.SplitArgs(line.Text)
+	if !ok {
+		return line.Fatal("Unbalanced quotes in configuration line")
+	}
+	if len(words) == 0 {
+		return nil
+	}
+	line.Args = words[1:]
+	return l.directive(lowerString(words[0]), line)
 }
 
 func (l *loader) directive(name string, line Line) error {

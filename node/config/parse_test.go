@@ -35,13 +35,13 @@ func mustParse(t *testing.T, content string, args ...string) *Set {
 
 func TestFatalTexts(t *testing.T) {
 	_, err := parseText("port 1\n\n# c\nfoo bar\n")
-	want := "\n*** FATAL CONFIG FILE ERROR (Redis 7.0.15) ***\nReading the configuration file, at line 4\n>>> 'foo bar'\n" +
+	want := "\n*** FATAL CONFIG FILE ERROR (Redis 7.4.1) ***\nReading the configuration file, at line 4\n>>> 'foo bar'\n" +
 		"Bad directive or wrong number of arguments\n"
 	if err == nil || err.Error() != want {
 		t.Errorf("got %v\nwant %s", err, want)
 	}
 	_, err = parseText("cluster-enabled yes\nreplicaof 127.0.0.1 7000\n")
-	want = "\n*** FATAL CONFIG FILE ERROR (Redis 7.0.15) ***\nreplicaof directive not allowed in cluster mode\n"
+	want = "\n*** FATAL CONFIG FILE ERROR (Redis 7.4.1) ***\nreplicaof directive not allowed in cluster mode\n"
 	if err == nil || err.Error() != want {
 		t.Errorf("got %v\nwant %s", err, want)
 	}
@@ -206,17 +206,17 @@ func TestKeptLines(t *testing.T) {
 	if diff := cmp.Diff([]string{`1 ["config" ""]`, `2 ["get" "a b"]`}, got); diff != "" {
 		t.Error(diff)
 	}
-	want := "\n*** FATAL CONFIG FILE ERROR (Redis 7.0.15) ***\nReading the configuration file, at line 2\n" +
+	want := "\n*** FATAL CONFIG FILE ERROR (Redis 7.4.1) ***\nReading the configuration file, at line 2\n" +
 		">>> 'rename-command get \"a b\"'\nNo such command in rename-command\n"
 	if got := s.RenamedCommands()[1].Fatal(NoSuchCommand).Error(); got != want {
 		t.Errorf("got %s", got)
 	}
-	want = "\n*** FATAL CONFIG FILE ERROR (Redis 7.0.15) ***\nReading the configuration file, at line 3\n>>> 'dir /nowhere'\n" +
+	want = "\n*** FATAL CONFIG FILE ERROR (Redis 7.4.1) ***\nReading the configuration file, at line 3\n>>> 'dir /nowhere'\n" +
 		"No such file or directory\n"
 	if got := s.Fatal("dir", "No such file or directory").Error(); got != want {
 		t.Errorf("got %s", got)
 	}
-	if got := s.Fatal("logfile", "Can't open the log file: x").Error(); got != "\n*** FATAL CONFIG FILE ERROR (Redis 7.0.15) ***\nCan't open the log file: x\n" {
+	if got := s.Fatal("logfile", "Can't open the log file: x").Error(); got != "\n*** FATAL CONFIG FILE ERROR (Redis 7.4.1) ***\nCan't open the log file: x\n" {
 		t.Errorf("a directive that no line set: %s", got)
 	}
 }

@@ -101,7 +101,7 @@ func standardOf(v version.Version) Set {
 		s.rows, s.defaults = append(s.rows, d), append(s.defaults, d.initial(""))
 	}
 	for _, d := range append(slices.Concat(table()...), speaks()) {
-		add(d, true)
+		add(d, d.remainsIn(v))
 	}
 	for _, a := range additions() {
 		for _, d := range a.directives {
@@ -118,6 +118,17 @@ func standardOf(v version.Version) Set {
 
 // Speaks returns the version that the server is limited to.
 func (s *Set) Speaks() version.Version { return s.speaks }
+
+// Product returns the name that the server gives itself in replies: "Redis", or "Valkey" unless extended-redis-compatibility is on.
+func (s *Set) Product() string {
+	if s.speaks.IsValkey() && !s.Bool("extended-redis-compatibility") {
+		return "Valkey"
+	}
+	return "Redis"
+}
+
+// Named returns one of Redis's texts with Product in place of "Redis".
+func (s *Set) Named(text string) string { return strings.ReplaceAll(text, "Redis", s.Product()) }
 
 // initial parses the table's own default.
 func (d directive) initial(cwd string) value {

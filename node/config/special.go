@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"math"
 	"path/filepath"
 	"slices"
@@ -221,9 +222,11 @@ func (addresses) rewrite(name string, v, def value) []outLine {
 func (addresses) describe(i *Info) { i.Kind = "addresses" }
 
 // upstream is the kind of "replicaof": host and port of the master, or nothing.
-type upstream struct{}
+type upstream struct {
+	primary bool // errors use Valkey's word for the master
+}
 
-func (upstream) parse(_ value, args []string) (value, string) {
+func (k upstream) parse(_ value, args []string) (value, string) {
 	if len(args) != 2 {
 		return value{}, "wrong number of arguments"
 	}
@@ -233,6 +236,9 @@ func (upstream) parse(_ value, args []string) (value, string) {
 	port, rest, _ := cInt(args[1], 10)
 	port = int64(int32(port)) // an int in Redis
 	if rest != "" || port < 0 || port > anyPort {
+		if k.primary {
+			return value{}, "Invalid primary port"
+		}
 		return value{}, "Invalid master port"
 	}
 	return value{list: []string{cString(args[0]), strconv.FormatInt(port, 10)}}, ""
@@ -251,12 +257,14 @@ func (upstream) describe(i *Info) { i.Kind = "host and port" }
 
 // directory is the kind of "dir". Redis changes into it, so that each relative path starts from the previous one. Several nodes
 // may share one process, so here the absolute path is kept instead. The server must check whether it exists.
-type directory struct{}
+type directory struct {
+	empty string // the error for "", if it is not that of the system
+}
 
-func (directory) parse(old value, args []string) (value, string) {
+func (k directory) parse(old value, args []string) (value, string) {
 	dir := cString(args[0])
 	if dir == "" {
-		return value{}, "No such file or directory"
+		return value{}, cmp.Or(k.empty, "No such file or directory")
 	}
 	if !filepath.IsAbs(dir) {
 		dir = filepath.Join(old.s, dir)

@@ -1,6 +1,10 @@
 package config
 
-import "redislab/node/version"
+import (
+	"strings"
+
+	"redislab/node/version"
+)
 
 // addition is what some releases added to the directives of Redis 7.0.
 type addition struct {
@@ -9,6 +13,9 @@ type addition struct {
 	names      map[string]string // further names of older directives
 }
 
+// notInNames are the characters that no version allows in the name of a cluster's node.
+const notInNames = "!#$%&()*+;<>?@[]^{|}~"
+
 // additions returns the directives that came after Redis 7.0. The program can read them in every version; users can't.
 func additions() []addition {
 	absent := text{absent: true}
@@ -16,9 +23,9 @@ func additions() []addition {
 		{since: version.Redis72, directives: []directive{
 			{"set-max-listpack-entries", "", upTo(anyInt64), "128", Live, 0},
 			{"set-max-listpack-value", "", upTo(anyInt64), "64", Live, 0},
-			{"cluster-announce-human-nodename", "", text{absent: true, check: nodeName}, "", Live, 0},
+			{"cluster-announce-human-nodename", "", text{absent: true, check: nodeName(notInNames + ":")}, "", Live, 0},
 			{"cluster-ping-interval", "", upTo(anyInt64), "0", Live, hidden},
-			{"locale-collate", "", text{}, "", Kept, 0},
+			{"locale-collate", "", text{}, "", Live, 0},
 		}},
 		{since: version.Redis74 | version.Valkey80, directives: []directive{
 			{"hide-user-data-from-log", "", yesNo{}, "no", Live, 0},
@@ -32,10 +39,12 @@ func additions() []addition {
 			{"cluster-slot-stats-enabled", "", yesNo{}, "no", Live, 0},
 		}},
 		{since: version.Valkey80, directives: []directive{
-			{"availability-zone", "", absent, "", Live, 0},
-			{"cluster-announce-client-ipv4", "", absent, "", Live, 0},
-			{"cluster-announce-client-ipv6", "", absent, "", Live, 0},
-			{"cluster-blacklist-ttl", "", upTo(anyInt64), "60", Live, 0},
+			{"availability-zone", "", text{binary: true}, "", Live, 0},
+			{"cluster-announce-client-ipv4", "", text{absent: true, check: ipAddress(4)}, "", Live, 0},
+			{"cluster-announce-client-ipv6", "", text{absent: true, check: ipAddress(6)}, "", Live, 0},
+			{"cluster-blacklist-ttl", "", number{max: anyUint64, unsigned: true}, "60", Live, 0},
+			{"debug-context", "", text{}, "", Kept, hidden},
+			{"enable-debug-assert", "", yesNo{}, "no", Kept, hidden | fixed},
 			{"dual-channel-replication-enabled", "", yesNo{}, "no", Kept, 0},
 			{"events-per-io-thread", "", upTo(anyInt32), "2", Kept, 0},
 			{"extended-redis-compatibility", "", yesNo{}, "no", Live, 0},
@@ -45,24 +54,52 @@ func additions() []addition {
 	}
 }
 
-// inVersion returns the directive as a version has it.
+// remainsIn reports whether a version still has a directive of Redis 7.0.
+func (d directive) remainsIn(v version.Version) bool {
+	return d.name != "lua-enable-deprecated-api" || v == version.All || v == version.Redis70
+}
+
+// inVersion returns the directive as a version has it. The default version keeps the wider bounds of Redis 7.0.
 func (d directive) inVersion(v version.Version) directive {
-	if v.Behaves(version.Redis72) && d.name == "aof-disable-auto-gc" {
+	switch {
+	case d.name == "aof-disable-auto-gc" && v.Behaves(version.Redis72):
 		d.traits |= hidden
-	}
-	if v.Offers(version.Redis72) && d.name == "loglevel" {
+	case d.name == "loglevel" && v.Offers(version.Redis72):
 		d.kind = words("debug", "verbose", "notice", "warning", "nothing")
+	case d.name == "maxmemory-samples" && v != version.All && v.Behaves(version.Redis74|version.Valkey80):
+		d.kind = number{min: 1, max: 64}
+	case strings.HasSuffix(d.name, "key-file-pass") && v.Behaves(version.Redis74|version.Valkey80):
+		d.traits |= secret
+	case d.name == "cluster-announce-human-nodename" && v == version.All: // real servers accept these too, and can't read their nodes.conf then
+		d.kind = text{absent: true, check: nodeName(notInNames + ": ,\t\r\n\"'")}
+	case v.Behaves(version.Valkey80):
+		return d.inValkey()
 	}
-	if v.Behaves(version.Valkey80) {
-		switch d.name {
-		case "lazyfree-lazy-eviction", "lazyfree-lazy-expire", "lazyfree-lazy-server-del", "lazyfree-lazy-user-del",
-			"lazyfree-lazy-user-flush", "replica-lazy-flush", "io-threads-do-reads", "hide-user-data-from-log":
-			d.def = "yes"
-		case "repl-backlog-size":
-			d.def = "10485760"
-		case "syslog-ident":
-			d.def = "valkey"
-		}
+	return d
+}
+
+// inValkey returns the directive with the default and the errors of Valkey 8.0.
+func (d directive) inValkey() directive {
+	switch d.name {
+	case "lazyfree-lazy-eviction", "lazyfree-lazy-expire", "lazyfree-lazy-server-del", "lazyfree-lazy-user-del",
+		"lazyfree-lazy-user-flush", "replica-lazy-flush", "io-threads-do-reads", "hide-user-data-from-log":
+		d.def = "yes"
+	case "repl-backlog-size":
+		d.def = "10485760"
+	case "syslog-ident":
+		d.def = "valkey"
+	case "replicaof":
+		d.kind = upstream{primary: true}
+	case "activedefrag":
+		d.kind = yesNo{check: func(on bool) string { return strings.ReplaceAll(noDefrag(on), "Redis ", "") }}
+	case "cluster-announce-human-nodename":
+		d.kind = text{absent: true, check: nodeName(notInNames)}
+	case "dir":
+		d.kind = directory{empty: "dir can't be empty"}
+	case "dbfilename":
+		d.kind = text{check: fileName(d.name, false, "filename")}
+	case "cluster-config-file":
+		d.kind = text{check: notEmpty(d.name)}
 	}
 	return d
 }
