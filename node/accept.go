@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"strings"
 	"syscall"
 
 	"redislab/node/command"
 	"redislab/node/config"
 	"redislab/node/secure"
 	"redislab/node/transport"
+	"redislab/node/version"
 )
 
 // listen opens the ports and sockets that the directives name. The lock is held.
@@ -38,6 +40,30 @@ func (n *Node) listenForClients() error {
 	return n.server.BindUnix(n.path(path), os.FileMode(n.set.Int("unixsocketperm")))
 }
 
+// Since this release, INFO and the log name each kind of listener.
+const namedListeners = version.Redis72
+
+// listener is one way in which clients can connect.
+type listener struct {
+	number int // in INFO; each kind has its own
+	kind   string
+	binds  []string
+	port   int // 0 for a Unix socket
+}
+
+func (n *Node) listeners() (list []listener) {
+	if port := n.plainPort(); port != 0 {
+		list = append(list, listener{0, "tcp", n.set.Bind(), port})
+	}
+	if path := n.set.String("unixsocket"); path != "" {
+		list = append(list, listener{1, "unix", []string{path}, 0})
+	}
+	if port := n.set.Int("tls-port"); port != 0 {
+		list = append(list, listener{2, "tls", n.set.Bind(), int(port)})
+	}
+	return list
+}
+
 // doors returns the ports for clients.
 func (n *Node) doors() (doors []transport.Door) {
 	if port := n.set.Int("port"); port != 0 || n.anyPort {
@@ -62,6 +88,9 @@ func (n *Node) openDoors(doors []transport.Door) error {
 		kind := "TCP"
 		if failed.TLS {
 			kind = "TLS"
+		}
+		if n.speaks.Behaves(namedListeners) {
+			kind = strings.ToLower(kind)
 		}
 		n.warnf("Failed listening on port %d (%s), aborting.", failed.Port, kind)
 		return fmt.Errorf("Failed listening on port %d (%s), aborting: %w%s", failed.Port, kind, rootCause(err), portAdvice(failed))
@@ -127,19 +156,33 @@ func (g gate) Shaken(c transport.Client, failure error) (refusal string) {
 	case failure == nil:
 		return g.n.admitConnection(own.addr)
 	case !own.is(flagCloseNow): // otherwise the node closed the connection itself
-		g.n.warnf("Error accepting a client connection: %s", secure.Reason(failure))
+		reason := secure.Reason(failure)
+		if g.n.speaks.Behaves(version.Redis72) {
+			reason += fmt.Sprintf(" (addr=%s laddr=%s)", own.addr, own.laddr)
+		}
+		g.n.warnf("Error accepting a client connection: %s", reason)
 	}
 	return ""
 }
 
 // admitConnection counts a new connection, or refuses it because of protected mode.
 func (n *Node) admitConnection(addr string) (refusal string) {
-	if n.set.Bool("protected-mode") && n.access.users.Default().NoPass() && !isLocal(hostOf(addr)) {
+	if n.set.Bool("protected-mode") && n.access.users.Default().NoPass() && !n.isLocal(hostOf(addr)) {
 		n.stats.rejectedConns++
-		return "-" + command.ErrProtectedMode + "\r\n"
+		return "-" + protectedModeError(n.speaks) + "\r\n"
 	}
 	n.stats.connections++
 	return ""
+}
+
+func protectedModeError(v version.Version) string {
+	switch {
+	case v.Behaves(version.Valkey80):
+		return command.ErrProtectedModeValkey
+	case v.Behaves(version.Redis72):
+		return command.ErrProtectedMode72
+	}
+	return command.ErrProtectedMode
 }
 
 func addrText(a net.Addr) string {
@@ -160,7 +203,11 @@ func hostOf(addr string) string {
 	return host
 }
 
-// isLocal does what Redis's islocalClient does: only these two addresses and Unix sockets are local, not the rest of 127.0.0.0/8.
-func isLocal(host string) bool {
+// isLocal reports whether a client counts as being on this machine. In Redis 7.0, only 127.0.0.1, ::1 and Unix sockets do; since 7.2,
+// all of 127.0.0.0/8. The default version is as strict as 7.0, so that a client from 127.0.0.2 can stand for one from elsewhere.
+func (n *Node) isLocal(host string) bool {
+	if n.speaks != version.All && n.speaks.Behaves(version.Redis72) && strings.HasPrefix(host, "127.") {
+		return true
+	}
 	return host == "127.0.0.1" || host == "::1" || net.ParseIP(host) == nil
 }

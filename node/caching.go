@@ -24,11 +24,12 @@ type caching struct {
 
 // cachingState is the node's part of client-side caching.
 type cachingState struct {
-	on       bool // false while there is nothing to do: no client tracks, and no key is remembered
+	on       bool // false while there is nothing to do: no client tracks, no key is remembered, and no message is held
 	clients  int  // number of clients that track
 	readers  tracking.Readers
 	prefixes tracking.Prefixes
 	own      []ownMessage // messages for the client whose command is running: its reply comes first
+	holding  int          // number of clients with messages that push has held back
 	excess   int          // how many commands in a row have found the table too large
 }
 
@@ -147,53 +148,55 @@ func (n *Node) tell(c *client, wish *caching, keys []byte) {
 	if to.w.Proto < 3 && (wish.redirect == 0 || n.hub.Count(to) == 0) {
 		return // a RESP2 connection can only get replies and channel messages
 	}
-	mark := to.aside()
-	if to.w.Proto >= 3 {
-		to.w.Push(2)
-		to.w.BulkString("invalidate")
-	} else {
-		to.w.Push(3)
-		to.w.BulkString("message")
-		to.w.BulkString(invalidationChannel)
-	}
 	if keys == nil {
 		null := resp.Writer{Proto: c.w.Proto} // as in Redis: in the protocol of the client that tracks, not of the one that is told
 		null.Null()
 		keys = null.Buf
 	}
-	to.w.Raw(keys)
-	to.keep(mark)
-	to.pushed()
+	to.push(func(w *resp.Writer) {
+		if w.Proto >= 3 {
+			w.Push(2)
+			w.BulkString("invalidate")
+		} else {
+			w.Push(3)
+			w.BulkString("message")
+			w.BulkString(invalidationChannel)
+		}
+		w.Raw(keys)
+	})
 }
 
 func tellBroken(c *client, redirect uint64) {
 	if c.w.Proto < 3 {
 		return
 	}
-	mark := c.aside()
-	c.w.Push(2)
-	c.w.BulkString("tracking-redir-broken")
-	c.w.Int(int64(redirect))
-	c.keep(mark)
-	c.pushed()
+	c.push(func(w *resp.Writer) {
+		w.Push(2)
+		w.BulkString("tracking-redir-broken")
+		w.Int(int64(redirect))
+	})
 }
 
 // endCaching must run after each command and its reply. It sends what had to wait for the reply, and ends the effect of CLIENT CACHING.
 func (n *Node) endCaching(c *client, argv [][]byte) {
 	s := &n.caching
-	if len(s.own) > 0 {
-		own := s.own
-		s.own = nil
-		for _, news := range own {
-			n.tell(c, news.wish, news.keys)
-		}
-	}
-	s.on = s.clients > 0 || s.readers.Len() > 0
+	c.releaseHeld()
+	n.tellOwn(c)
+	s.on = s.clients > 0 || s.readers.Len() > 0 || s.holding > 0
 	if c.caching == nil || !c.caching.once || c.multi != nil || c.is(flagPaused) {
 		return
 	}
 	if spec, _ := n.table.Lookup(argv); spec == nil || spec.Parent != "client" {
 		c.caching.once = false
+	}
+}
+
+// tellOwn sends the invalidations that the client's own command has caused.
+func (n *Node) tellOwn(c *client) {
+	own := n.caching.own
+	n.caching.own = nil
+	for _, news := range own {
+		n.tell(c, news.wish, news.keys)
 	}
 }
 

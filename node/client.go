@@ -32,6 +32,8 @@ const (
 	flagDebug                                 // SCRIPT DEBUG YES: its next script is run line by line
 	flagDebugSync                             // … in the node itself instead of a copy
 	flagDebugged                              // a debug session owns its connection
+	flagNoTouch                               // CLIENT NO-TOUCH ON
+	flagRedirect                              // CLIENT CAPA REDIRECT: a replica sends it to its master
 )
 
 // client is one connection, or the stand-in for one, with everything that Redis keeps for it. Use it only between enter and leave,
@@ -49,6 +51,8 @@ type client struct {
 
 	libName, libVer string
 
+	bytesIn, bytesOut, commands int64 // since it connected
+
 	created    int64 // ms
 	lastActive int64 // ms
 
@@ -58,10 +62,11 @@ type client struct {
 	muteAt  resp.Mark
 	pushing bool // a message that must be kept is being written
 	kept    []byte
-	earlier int64 // unread output from before RESET ended the login
-	softAt  int64 // when the soft output limit was first exceeded (ms), 0 if it is not
-	hold    bool  // output must not be taken (a replica waiting for its RDB)
-	queued  bool  // is in Node.pending
+	held    []byte // messages that wait for the reply to its own command
+	earlier int64  // unread output from before RESET ended the login
+	softAt  int64  // when the soft output limit was first exceeded (ms), 0 if it is not
+	hold    bool   // output must not be taken (a replica waiting for its RDB)
+	queued  bool   // is in Node.pending
 
 	reader resp.Reader
 	in     []byte // input that is not a whole command yet, or that came while the client was blocked
@@ -165,7 +170,7 @@ func (c *client) checkOutputLimit() {
 	case c.n.nowMs-c.softAt <= int64(limit.SoftSeconds)*1000:
 		return
 	}
-	c.n.warnf("Client %s scheduled to be closed ASAP for overcoming of output buffer limits.", c.infoLine())
+	c.n.warnf("Client %s scheduled to be closed ASAP for overcoming of output buffer limits.", c.logLine())
 	c.n.stats.outputLimitDisconnects++
 	c.closeAsync()
 }

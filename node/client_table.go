@@ -51,3 +51,13 @@ func (t clientTable) withTimeout() (count int) {
 	}
 	return count
 }
+
+// watching returns the number of clients that watch keys.
+func (t clientTable) watching() (count int) {
+	for _, c := range t {
+		if len(c.watched) > 0 {
+			count++
+		}
+	}
+	return count
+}

@@ -2,11 +2,13 @@ package node
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
 	"redislab/node/acl"
 	"redislab/node/command"
+	"redislab/node/version"
 )
 
 func (n *Node) clientHandlers() map[string]command.Handler {
@@ -24,6 +26,8 @@ func (n *Node) clientHandlers() map[string]command.Handler {
 		"client|unblock":  n.clientUnblock,
 		"client|help":     command.ReplyHelp,
 		"client|setinfo":  clientSetInfo,
+		"client|no-touch": clientNoTouch,
+		"client|capa":     clientCapa,
 	}
 }
 
@@ -63,7 +67,7 @@ func (n *Node) clientList(ctx *command.Ctx) {
 	case len(ctx.Argv) == 2:
 		list = n.clients.byID()
 	case len(ctx.Argv) == 4 && strings.EqualFold(ctx.Arg(2), "type"):
-		kind, ok := clientType(ctx.Arg(3))
+		kind, ok := clientType(ctx.Speaks, ctx.Arg(3))
 		if !ok {
 			ctx.Error(fmt.Sprintf(command.ErrClientTypeF, ctx.Arg(3)))
 			return
@@ -92,78 +96,16 @@ func (n *Node) clientList(ctx *command.Ctx) {
 	ctx.Verbatim("txt", b.String())
 }
 
-func clientType(word string) (string, bool) {
+func clientType(v version.Version, word string) (string, bool) {
 	switch w := strings.ToLower(word); w {
 	case "normal", "pubsub", "master", "replica":
 		return w, true
 	case "slave":
 		return "replica", true
+	case "primary":
+		return "master", v.Offers(version.Valkey80)
 	}
 	return "", false
-}
-
-// infoLine returns the client's line in CLIENT LIST.
-func (c *client) infoLine() string {
-	n := c.n
-	cmd := "NULL"
-	if c.last != nil {
-		cmd = c.last.FullName()
-	}
-	queued := -1
-	multiMem := 0
-	if c.multi != nil {
-		queued, multiMem = len(c.multi.queue), c.multi.size
-	}
-	events := "r"
-	first, blocks, rest := c.waiting()
-	if first > 0 {
-		events = "rw"
-	}
-	line := fmt.Sprintf("id=%d addr=%s laddr=%s fd=%d name=%s age=%d idle=%d flags=%s db=%d sub=%d psub=%d ssub=%d multi=%d qbuf=%d qbuf-free=%d argv-mem=%d multi-mem=%d rbs=%d rbp=%d obl=%d oll=%d omem=%d tot-mem=%d events=%s cmd=%s user=%s redir=%d resp=%d",
-		c.id, c.addr, c.laddr, c.fd(), c.name, (n.nowMs-c.created)/1000, (n.nowMs-c.lastActive)/1000, c.flagLetters(), c.db.ID,
-		n.hub.Channels.Count(c), n.hub.Patterns.Count(c), n.hub.Shard.Count(c), queued,
-		len(c.in), max(cap(c.in)-len(c.in), 0), c.argvMemory(), multiMem, min(cap(c.w.Buf), outputBlock), c.out.peak,
-		first, blocks, rest, c.memory(), events, cmd, c.userName(), c.redirection(), c.w.Proto)
-	return line
-}
-
-func (c *client) fd() int {
-	if c.t != nil && c.t.FD() > 0 {
-		return c.t.FD()
-	}
-	return 8
-}
-
-func (c *client) flagLetters() string {
-	var b strings.Builder
-	for _, f := range []struct {
-		on     bool
-		letter byte
-	}{
-		{c.is(flagMonitor), 'O'},
-		{c.isReplica(), 'S'},
-		{c.is(flagMaster), 'M'},
-		{c.n.hub.Count(c) > 0, 'P'},
-		{c.multi != nil, 'x'},
-		{c.block != nil, 'b'},
-		{c.caching != nil, 't'},
-		{c.caching != nil && c.caching.broken, 'R'},
-		{c.caching != nil && c.caching.bcast, 'B'},
-		{c.is(flagDirtyCAS), 'd'},
-		{c.is(flagCloseAfter), 'c'},
-		{c.is(flagCloseNow), 'A'},
-		{strings.HasSuffix(c.addr, ":0"), 'U'},
-		{c.is(flagReadOnly), 'r'},
-		{c.is(flagNoEvict), 'e'},
-	} {
-		if f.on {
-			b.WriteByte(f.letter)
-		}
-	}
-	if b.Len() == 0 {
-		return "N"
-	}
-	return b.String()
 }
 
 // killFilter holds the conditions of CLIENT KILL.
@@ -171,6 +113,7 @@ type killFilter struct {
 	addr, laddr, kind string
 	user              *acl.User
 	id                uint64
+	maxAge            int64 // seconds; younger clients stay
 	skipMe            bool
 }
 
@@ -235,6 +178,10 @@ func (n *Node) parseKill(ctx *command.Ctx) (f killFilter, problem string) {
 				return f, command.ErrClientIDZero
 			}
 			f.id = uint64(id)
+		case "maxage":
+			if f.maxAge, problem = parseMaxAge(ctx, i+1); problem != "" {
+				return f, problem
+			}
 		case "addr":
 			f.addr = value
 		case "laddr":
@@ -244,7 +191,7 @@ func (n *Node) parseKill(ctx *command.Ctx) (f killFilter, problem string) {
 				return f, fmt.Sprintf(command.ErrNoUserF, value)
 			}
 		case "type":
-			kind, ok := clientType(value)
+			kind, ok := clientType(ctx.Speaks, value)
 			if !ok {
 				return f, fmt.Sprintf(command.ErrClientTypeF, value)
 			}
@@ -265,6 +212,19 @@ func (n *Node) parseKill(ctx *command.Ctx) (f killFilter, problem string) {
 	return f, ""
 }
 
+func parseMaxAge(ctx *command.Ctx, i int) (seconds int64, problem string) {
+	switch seconds, ok := intArg(ctx, i); {
+	case !ctx.Speaks.Offers(version.Redis74 | version.Valkey80):
+		return 0, command.ErrSyntax
+	case !ok:
+		return 0, command.ErrMaxAge
+	case seconds <= 0:
+		return 0, command.ErrMaxAgeZero
+	default:
+		return seconds, ""
+	}
+}
+
 func (f *killFilter) matches(c, me *client) bool {
 	switch {
 	case f.addr != "" && c.addr != f.addr, f.laddr != "" && c.laddr != f.laddr:
@@ -272,6 +232,8 @@ func (f *killFilter) matches(c, me *client) bool {
 	case f.id != 0 && c.id != f.id, f.kind != "" && c.clientTypeName() != f.kind:
 		return false
 	case f.user != nil && c.user != f.user, f.skipMe && c == me:
+		return false
+	case f.maxAge != 0 && (c.n.nowMs-c.created)/1000 < f.maxAge:
 		return false
 	}
 	return true
@@ -300,6 +262,9 @@ func (n *Node) clientPause(ctx *command.Ctx) {
 		return
 	case ms < 0:
 		ctx.Error(command.ErrTimeoutNegative)
+		return
+	case ms > math.MaxInt64-n.nowMs && ctx.Speaks.Behaves(version.Redis72):
+		ctx.Error(command.ErrPauseRange)
 		return
 	}
 	n.pauseClients(all, n.nowMs+ms)
@@ -389,23 +354,42 @@ func (n *Node) endBlock(c *client, fail bool) {
 	}
 }
 
-// clientSetInfo stores what a client library says about itself. Redis has this command since 7.2; this server accepts it because
-// libraries send it on every connection.
+// clientSetInfo stores what a client library says about itself.
 func clientSetInfo(ctx *command.Ctx) {
 	c := ctx.Client.(*client)
-	value := ctx.Arg(3)
-	if !validClientName(value) {
-		ctx.Error("ERR " + ctx.Arg(2) + " cannot contain spaces, newlines or special characters.")
-		return
-	}
+	var attribute *string
 	switch strings.ToLower(ctx.Arg(2)) {
 	case "lib-name":
-		c.libName = value
+		attribute = &c.libName
 	case "lib-ver":
-		c.libVer = value
+		attribute = &c.libVer
 	default:
-		ctx.Error("ERR Unrecognized option '" + ctx.Arg(2) + "'")
+		ctx.Error(fmt.Sprintf(command.ErrClientOptionF, ctx.Argv[2]))
+		return
+	}
+	if !validClientName(ctx.Arg(3)) {
+		ctx.Error(fmt.Sprintf(command.ErrClientAttributeF, ctx.Argv[2]))
+		return
+	}
+	*attribute = ctx.Arg(3)
+	ctx.OK()
+}
+
+func clientNoTouch(ctx *command.Ctx) {
+	c := ctx.Client.(*client)
+	switch strings.ToLower(ctx.Arg(2)) {
+	case "on":
+		c.flags |= flagNoTouch
+	case "off":
+		c.flags &^= flagNoTouch
+	default:
+		ctx.Error(command.ErrSyntax)
 		return
 	}
 	ctx.OK()
+}
+
+// leavesUntouched reports whether a command doesn't count as a use of its keys. TOUCH always counts, except in a script.
+func (n *Node) leavesUntouched(c *client, spec *command.Spec) bool {
+	return n.current != nil && n.current.is(flagNoTouch) && (spec.Name != "touch" || c.is(flagScript))
 }

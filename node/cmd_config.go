@@ -35,7 +35,7 @@ func (n *Node) configGet(ctx *command.Ctx) {
 }
 
 func (n *Node) configSet(ctx *command.Ctx) {
-	caller := config.Caller{Local: isLocal(ctx.Client.(*client).ip()), Loading: n.loading.Load != nil}
+	caller := config.Caller{Local: n.isLocal(ctx.Client.(*client).ip()), Loading: n.loading.Load != nil}
 	if err := n.set.ApplyAs(caller, words(ctx, 2), n.adopt); err != nil {
 		ctx.Error(err.Error())
 		return

@@ -7,6 +7,7 @@ import (
 
 	"redislab/node/acl"
 	"redislab/node/command"
+	"redislab/node/version"
 )
 
 func (n *Node) connectionHandlers() map[string]command.Handler {
@@ -88,7 +89,8 @@ func (n *Node) cmdAuth(ctx *command.Ctx) {
 
 func (n *Node) cmdHello(ctx *command.Ctx) {
 	c := ctx.Client.(*client)
-	proto := c.w.Proto
+	proto, later := c.w.Proto, ctx.Speaks.Behaves(version.Redis72)
+	var asked helloRequest
 	if len(ctx.Argv) > 1 {
 		v, ok := intArg(ctx, 1)
 		switch {
@@ -100,37 +102,59 @@ func (n *Node) cmdHello(ctx *command.Ctx) {
 			return
 		}
 		proto = int(v)
-		if problem := helloOptions(c, ctx.Argv[2:]); problem != "" {
+		if problem := asked.read(c, ctx.Argv[2:], !later); problem != "" {
 			ctx.Error(problem)
 			return
 		}
 	}
-	if !c.authed {
+	switch {
+	case !asked.logIn(c):
+		ctx.Error(command.ErrWrongPass)
+	case !c.authed && later:
+		ctx.Error(command.ErrHelloNoAuth72)
+	case !c.authed:
 		ctx.Error(command.ErrHelloNoAuth)
-		return
+	default:
+		asked.rename(c)
+		c.w.Proto = proto
+		n.replyHello(ctx, c)
 	}
-	c.w.Proto = proto
-	n.replyHello(ctx, c)
 }
 
-// helloOptions applies each option before it reads the next one, as Redis does. An error does not undo the options before it.
-func helloOptions(c *client, argv [][]byte) (problem string) {
+// helloRequest holds the options of HELLO that are still to be applied, each as its arguments.
+type helloRequest struct{ auth, name [][]byte }
+
+func (h *helloRequest) logIn(c *client) bool {
+	auth := h.auth
+	h.auth = nil
+	return auth == nil || c.logIn(string(auth[0]), auth[1])
+}
+
+func (h *helloRequest) rename(c *client) {
+	if h.name != nil {
+		c.name, h.name = string(h.name[0]), nil
+	}
+}
+
+// read reads the options. With atOnce it applies each before it reads the next, as Redis 7.0 does; an error doesn't undo them.
+func (h *helloRequest) read(c *client, argv [][]byte, atOnce bool) (problem string) {
 	for len(argv) > 0 {
 		switch word := strings.ToUpper(string(argv[0])); {
 		case word == "AUTH" && len(argv) > 2:
-			if !c.logIn(string(argv[1]), argv[2]) {
-				return command.ErrWrongPass
-			}
-			argv = argv[3:]
+			h.auth, argv = argv[1:3], argv[3:]
 		case word == "SETNAME" && len(argv) > 1:
-			name := string(argv[1])
-			if !validClientName(name) {
+			if !validClientName(string(argv[1])) {
 				return command.ErrClientName
 			}
-			c.name = name
-			argv = argv[2:]
+			h.name, argv = argv[1:2], argv[2:]
 		default:
 			return fmt.Sprintf(command.ErrHelloOptionF, argv[0])
+		}
+		if atOnce {
+			if !h.logIn(c) {
+				return command.ErrWrongPass
+			}
+			h.rename(c)
 		}
 	}
 	return ""
@@ -141,11 +165,15 @@ func (n *Node) replyHello(ctx *command.Ctx, c *client) {
 	if n.sentinel != nil {
 		fields = 6 // a sentinel has no role
 	}
+	server, release := "redis", ctx.Speaks.RedisRelease()
+	if n.callsItselfValkey() {
+		server, release = "valkey", ctx.Speaks.Release()
+	}
 	ctx.Map(fields)
 	ctx.BulkString("server")
-	ctx.BulkString("redis")
+	ctx.BulkString(server)
 	ctx.BulkString("version")
-	ctx.BulkString(ctx.Speaks.Release())
+	ctx.BulkString(release)
 	ctx.BulkString("proto")
 	ctx.Int(int64(c.w.Proto))
 	ctx.BulkString("id")
@@ -164,6 +192,9 @@ func (n *Node) replyHello(ctx *command.Ctx, c *client) {
 	ctx.Array(0)
 }
 
+// callsItselfValkey reports whether replies name Valkey. With extended-redis-compatibility, some name Redis instead.
+func (n *Node) callsItselfValkey() bool { return n.set.Product() == "Valkey" }
+
 // cmdReset brings the connection back to the state of a new one.
 func (n *Node) cmdReset(ctx *command.Ctx) {
 	c := ctx.Client.(*client)
@@ -173,6 +204,9 @@ func (n *Node) cmdReset(ctx *command.Ctx) {
 	}
 	delete(n.monitors, c)
 	c.flags &^= flagMonitor | flagReplica | flagReplyOff | flagReplySkipNext | flagAsking | flagReadOnly
+	if ctx.Speaks.Behaves(version.Redis72) {
+		c.flags &^= flagNoEvict | flagNoTouch
+	}
 	if !c.is(flagReplySkip) {
 		c.unmute()
 	}

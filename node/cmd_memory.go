@@ -3,9 +3,11 @@ package node
 import (
 	"fmt"
 	"runtime/debug"
+	"slices"
 	"strings"
 
 	"redislab/node/command"
+	"redislab/node/version"
 )
 
 func (n *Node) memoryHandlers() map[string]command.Handler {
@@ -26,6 +28,12 @@ func (n *Node) memoryPurge(ctx *command.Ctx) {
 	ctx.OK()
 }
 
+// Since these releases, INFO and MEMORY STATS show the sizes of the hash tables, and muzzy memory.
+const tableFigures = version.Redis74 | version.Valkey80
+
+// muzzy is the memory that the allocator has offered to the system, which has not taken it yet. Go gives memory back at once.
+const muzzy = 0
+
 // memoryStat is one line of MEMORY STATS; the value is an int64 or a float64.
 type memoryStat struct {
 	name  string
@@ -36,20 +44,19 @@ func (n *Node) memoryStats(ctx *command.Ctx) {
 	m := n.memory()
 	dbs := n.databaseStats()
 	stats := n.memoryFields(&m)
-	// The databases stand between the caches and overhead.total.
 	ctx.Map(len(stats) + len(dbs))
 	for _, s := range stats {
-		if s.name == "overhead.total" {
-			for _, db := range dbs {
-				db.reply(ctx)
-			}
-		}
 		ctx.BulkString(s.name)
 		switch v := s.value.(type) {
 		case float64:
 			ctx.Double(v)
 		case int64:
 			ctx.Int(v)
+		}
+		if s.name == "functions.caches" {
+			for _, db := range dbs {
+				db.reply(ctx)
+			}
 		}
 	}
 }
@@ -59,13 +66,20 @@ type databaseStat struct{ id, main, expires, slots int64 }
 
 func (d databaseStat) reply(ctx *command.Ctx) {
 	ctx.BulkString(fmt.Sprintf("db.%d", d.id))
-	ctx.Map(3)
+	slots := !ctx.Speaks.Behaves(tableFigures)
+	if slots {
+		ctx.Map(3)
+	} else {
+		ctx.Map(2)
+	}
 	ctx.BulkString("overhead.hashtable.main")
 	ctx.Int(d.main)
 	ctx.BulkString("overhead.hashtable.expires")
 	ctx.Int(d.expires)
-	ctx.BulkString("overhead.hashtable.slot-to-keys")
-	ctx.Int(d.slots)
+	if slots {
+		ctx.BulkString("overhead.hashtable.slot-to-keys")
+		ctx.Int(d.slots)
+	}
 }
 
 // Bytes that a key and its expiry take in the tables of a database, besides the text of the key.
@@ -90,7 +104,7 @@ func (n *Node) memoryFields(m *memoryFigures) []memoryStat {
 	if keys > 0 {
 		perKey = (m.used - m.startup) / keys
 	}
-	return []memoryStat{
+	list := []memoryStat{
 		{"peak.allocated", n.stats.peakMemory}, {"total.allocated", m.used}, {"startup.allocated", m.startup},
 		{"replication.backlog", m.backlog}, {"clients.slaves", m.replicas}, {"clients.normal", m.normal},
 		{"cluster.links", n.cluster.memory()}, {"aof.buffer", int64(n.aof.Info().Buffered)}, {"lua.caches", n.scripts.cached()}, {"functions.caches", n.functions.set.Bytes()},
@@ -103,6 +117,17 @@ func (n *Node) memoryFields(m *memoryFigures) []memoryStat {
 		{"rss-overhead.ratio", quotient(m.rss, m.resident)}, {"rss-overhead.bytes", m.rss - m.resident},
 		{"fragmentation", quotient(m.rss, m.used)}, {"fragmentation.bytes", m.rss - m.used},
 	}
+	if !n.speaks.Behaves(tableFigures) {
+		return list
+	}
+	after := func(name string, more ...memoryStat) {
+		list = slices.Insert(list, 1+slices.IndexFunc(list, func(s memoryStat) bool { return s.name == name }), more...)
+	}
+	tables := n.ks.TableSizes()
+	after("functions.caches", memoryStat{"overhead.db.hashtable.lut", tables.Bytes}, memoryStat{"overhead.db.hashtable.rehashing", tables.Old})
+	after("overhead.total", memoryStat{"db.dict.rehashing.count", tables.Resizing})
+	after("allocator.resident", memoryStat{"allocator.muzzy", int64(muzzy)})
+	return list
 }
 
 func quotient(a, b int64) float64 {

@@ -7,6 +7,7 @@ import (
 	"redislab/node/command"
 	"redislab/node/glob"
 	"redislab/node/pubsub"
+	"redislab/node/resp"
 )
 
 func (n *Node) pubsubHandlers() map[string]command.Handler {
@@ -91,14 +92,13 @@ func (n *Node) publish(channel, message string) int {
 			continue
 		}
 		for c := range n.hub.Patterns.Subscribers(pattern) {
-			mark := c.aside()
-			c.w.Push(4)
-			c.w.BulkString("pmessage")
-			c.w.BulkString(pattern)
-			c.w.BulkString(channel)
-			c.w.BulkString(message)
-			c.keep(mark)
-			c.pushed()
+			c.push(func(w *resp.Writer) {
+				w.Push(4)
+				w.BulkString("pmessage")
+				w.BulkString(pattern)
+				w.BulkString(channel)
+				w.BulkString(message)
+			})
 			got++
 		}
 	}
@@ -107,13 +107,12 @@ func (n *Node) publish(channel, message string) int {
 
 func deliver(t *topics, word, channel, message string) (got int) {
 	for c := range t.Subscribers(channel) {
-		mark := c.aside()
-		c.w.Push(3)
-		c.w.BulkString(word)
-		c.w.BulkString(channel)
-		c.w.BulkString(message)
-		c.keep(mark)
-		c.pushed()
+		c.push(func(w *resp.Writer) {
+			w.Push(3)
+			w.BulkString(word)
+			w.BulkString(channel)
+			w.BulkString(message)
+		})
 		got++
 	}
 	return got

@@ -7,6 +7,7 @@ import (
 	"redislab/node/persist"
 	"redislab/node/script"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 func (n *Node) serverCommandHandlers() map[string]command.Handler {
@@ -70,8 +71,7 @@ func (n *Node) cmdFlushDB(ctx *command.Ctx) {
 	}
 	n.persist.dirty += int64(n.emptyDB(ctx.DB))
 	n.forgetAll()
-	n.forcePropagate(ctx, true)
-	ctx.OK()
+	n.endFlush(ctx)
 }
 
 // cmdFlushAll also stops a background save, and replaces the RDB file if there are save points: after a restart, the
@@ -85,7 +85,21 @@ func (n *Node) cmdFlushAll(ctx *command.Ctx) {
 	if n.persist.savePoints && !n.loading.active {
 		_ = n.saveUncounted() // a failure is in the log; the flush is done all the same
 	}
+	n.endFlush(ctx)
+}
+
+// endFlush propagates FLUSHDB or FLUSHALL and replies. Redis 7.4 lets the client of a SYNC flush wait while the memory is freed, so
+// that client is told to forget its keys before it gets the reply.
+func (n *Node) endFlush(ctx *command.Ctx) {
 	n.forcePropagate(ctx, true)
+	async := n.set.Bool("lazyfree-lazy-user-flush")
+	if len(ctx.Argv) > 1 {
+		async = isWord(ctx.Argv[1], "async")
+	}
+	if c := ctx.Client.(*client); !async && ctx.CanBlock && ctx.Speaks.Behaves(version.Redis74) {
+		n.tellOwn(c)
+		c.releaseHeld()
+	}
 	ctx.OK()
 }
 
@@ -212,7 +226,7 @@ func (n *Node) cmdShutdown(ctx *command.Ctx) {
 	case abort:
 		ctx.Error(command.ErrNoShutdown)
 	case n.scripts.run != nil && !o.nosave:
-		ctx.Error(n.scripts.run.busyText())
+		ctx.Error(n.set.Named(n.scripts.run.busyText()))
 	default:
 		if text := n.beginShutdown(ctx.Client.(*client), o); text != "" {
 			ctx.Error(text)

@@ -3,6 +3,7 @@ package node
 import (
 	"io"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -518,9 +519,14 @@ func TestServerCommandsLikeRedis(t *testing.T) {
 	})
 }
 
+// withoutMallctl hides the lines of DEBUG HELP that only servers built with jemalloc have.
+var withoutMallctl = on("debug help", func(_ []string, r *reply) {
+	r.items = slices.DeleteFunc(r.items, func(line *reply) bool { return strings.HasPrefix(line.text, "MALLCTL") })
+})
+
 func TestDebugLikeRedis(t *testing.T) {
 	compare(t, []compatCase{
-		{name: "edges", script: `
+		{name: "edges", hide: []hideRule{withoutMallctl}, script: `
 			debug
 			debug foo
 			debug help
@@ -677,7 +683,7 @@ func TestDebugLikeRedis(t *testing.T) {
 			debug mallctl
 			debug mallctl-str
 		`},
-		{name: "object", hide: []hideRule{on("debug object", hideMatch(`at:0x[0-9a-f]+|lru:[0-9]+|idle:[0-9]+`, "X"))}, script: `
+		{name: "object", hide: []hideRule{on("debug object", hideMatch(`at:0x[0-9a-f]+|lru:[0-9]+|idle:[0-9]+|lfu_\w+:[0-9]+`, "X"))}, script: `
 			set s hello
 			debug object s
 			set n 12345

@@ -30,6 +30,7 @@ import (
 //	! "*01\r\n"      send these bytes as they are, without reading
 //	< 2              read two replies
 //	blocked 1        wait until so many clients are blocked
+//	busy             wait until a script has run for too long
 //	# …              a comment
 //
 // Replies are compared with their types. The rules in hide remove what differs from run to run. They get each command with
@@ -40,6 +41,7 @@ type compatCase struct {
 	files  map[string]string // files in the folders of both servers
 	script string
 	hide   []hideRule
+	only70 bool // the real servers after 7.0 differ on purpose
 }
 
 // hideRule changes r, the reply to argv, so that the replies of both servers can be compared.
@@ -83,7 +85,7 @@ func compare(t *testing.T, cases []compatCase) {
 			sameAnswers(t, got, func() []exchange { return c.hold(t, redisPeer(t, c.dir(t), c.args...)) })
 		})
 		for _, v := range recording.Later() {
-			if recording.ServerOf(v) != "" {
+			if recording.ServerOf(v) != "" && !c.only70 {
 				t.Run(c.name+"@"+v.String(), func(t *testing.T) { c.compareWith(t, v, nil) })
 			}
 		}
@@ -153,6 +155,11 @@ func (c *compatCase) hold(t *testing.T, addr string) (log []exchange) {
 		}
 		if count, found := strings.CutPrefix(line, "blocked "); found {
 			waitBlocked(t, addr, count)
+			continue
+		}
+		if line == "busy" {
+			for c := dialCompat(t, addr); c.step(t, "ping", nil) == "+ PONG\n"; {
+			}
 			continue
 		}
 		name, rest := "a", line

@@ -13,6 +13,7 @@ import (
 	"redislab/node/event"
 	"redislab/node/host"
 	"redislab/node/persist"
+	"redislab/node/version"
 )
 
 // Crash is the error of a node that was ended by a panic in its own code. Nothing was saved. Other nodes in the
@@ -58,9 +59,9 @@ func (n *Node) crashed(wrong any) {
 	n.crash = c
 	headline := fmt.Sprintf("Guru Meditation: %s %s", c.Reason, panickedAt())
 	if c.Signal == syscall.SIGSEGV {
-		headline = fmt.Sprintf(crashedBySignal, n.speaks.Release(), c.Signal) + " " + panickedAt()
+		headline = n.crashedBy(c.Signal) + " " + panickedAt()
 	}
-	n.logCrash(headline, stack, func() { n.logState(events) })
+	n.logCrash(n.set.Product(), headline, stack, func() { n.logState(events) })
 	n.emit(event.Crashed, "reason", c.Reason, "command", c.Command, "report", c.Report, "wanted", fmt.Sprint(n.debug.crashWanted))
 	if n.cfg.Crashed != nil {
 		n.cfg.Crashed(c)
@@ -117,7 +118,7 @@ func attempt(f func() string) (text string) {
 	return f()
 }
 
-// presentCommand returns the command that is running, without passwords.
+// presentCommand returns the command that is running, without passwords. With hide-user-data-from-log it returns only the name.
 func (n *Node) presentCommand() string {
 	c := n.current
 	if c == nil {
@@ -126,6 +127,9 @@ func (n *Node) presentCommand() string {
 	text := ""
 	if c.last != nil {
 		text = c.last.FullName()
+	}
+	if n.hidesUserData() {
+		return text
 	}
 	if argv := c.ctx.Argv; argv != nil && c.ctx.Spec != nil {
 		text = shownCommand(redacted(n.set, c.ctx.Spec, argv))
@@ -176,7 +180,14 @@ func (n *Node) latestCommands() string {
 	return b.String()
 }
 
-const crashedBySignal = "Redis %s crashed by signal: %d"
+// crashedBy returns the headline of a crash by a signal.
+func (n *Node) crashedBy(signal syscall.Signal) string {
+	name := "Redis"
+	if n.speaks.IsValkey() {
+		name = "valkey"
+	}
+	return fmt.Sprintf("%s %s crashed by signal: %d", name, n.speaks.Release(), signal)
+}
 
 // abortPatience is how long Abort waits for the lock. A command may hold the lock forever; the stack then shows that command.
 const abortPatience = time.Second
@@ -186,7 +197,7 @@ const abortPatience = time.Second
 func (n *Node) Abort(signal syscall.Signal) {
 	buf := make([]byte, 1<<20)
 	stacks := string(buf[:runtime.Stack(buf, true)])
-	headline := fmt.Sprintf(crashedBySignal, n.speaks.Release(), signal)
+	headline := n.crashedBy(signal)
 	entered := make(chan func(), 1)
 	told := make(chan struct{})
 	go n.host.Look(func() {
@@ -197,21 +208,21 @@ func (n *Node) Abort(signal syscall.Signal) {
 	select {
 	case state := <-entered:
 		if n.set.Bool("crash-log-enabled") {
-			n.logCrash(headline, stacks, state)
+			n.logCrash(n.set.Product(), headline, stacks, state)
 		}
 	case <-time.After(abortPatience):
-		n.logCrash(headline, stacks, func() {})
+		n.logCrash(n.speaks.Product(), headline, stacks, func() {}) // the directives need the lock
 	}
 }
 
 // logCrash writes the report of a crash in Redis's form, because other programs look for its headings. state writes
 // the parts that need the lock.
-func (n *Node) logCrash(headline, stack string, state func()) {
-	n.host.LogText(host.LevelWarning, "\n\n=== REDIS BUG REPORT START: Cut & paste starting from here ===\n")
+func (n *Node) logCrash(product, headline, stack string, state func()) {
+	n.host.LogText(host.LevelWarning, "\n\n=== "+strings.ToUpper(product)+" BUG REPORT START: Cut & paste starting from here ===\n")
 	n.warnf("%s", headline)
 	n.logPart("STACK TRACE", stack)
 	state()
-	n.host.LogText(host.LevelWarning, "\n=== REDIS BUG REPORT END. Make sure to include from START to END. ===\n\n")
+	n.host.LogText(host.LevelWarning, "\n=== "+strings.ToUpper(product)+" BUG REPORT END. Make sure to include from START to END. ===\n\n")
 }
 
 func (n *Node) logPart(title, text string) {
@@ -226,22 +237,33 @@ func (n *Node) logState(events string) {
 		var b strings.Builder
 		for i, c := range n.clients.byActivity() {
 			if i < toldClients {
-				b.WriteString(c.infoLine() + "\n")
+				b.WriteString(c.logLine() + "\n")
 			}
 		}
 		return b.String()
 	}))
 	if c := n.current; c != nil {
 		n.logPart("CURRENT CLIENT INFO", attempt(func() string {
-			text := c.infoLine()
+			text := c.logLine()
 			if c.ctx.Spec != nil {
 				for i, a := range redacted(n.set, c.ctx.Spec, c.ctx.Argv) {
 					if i < toldArgs {
-						text += fmt.Sprintf("\nargv[%d]: '%q'", i, a[:min(len(a), toldArg)])
+						text += fmt.Sprintf("\nargv[%d]: %s", i, n.loggedArg(i, a))
 					}
 				}
 			}
 			return text
 		}))
 	}
+}
+
+// loggedArg returns word i of the command that was running, as the report shows it.
+func (n *Node) loggedArg(i int, arg []byte) string {
+	switch {
+	case i == 0 || !n.hidesUserData():
+		return fmt.Sprintf("'%q'", arg[:min(len(arg), toldArg)])
+	case n.speaks.Behaves(version.Valkey80):
+		return fmt.Sprintf("%d bytes", len(arg))
+	}
+	return hiddenData
 }

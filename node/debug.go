@@ -8,6 +8,7 @@ import (
 
 	"redislab/node/command"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 // debugState holds what DEBUG has changed in the node.
@@ -81,16 +82,32 @@ func (n *Node) debugHandlers() map[string]command.Handler {
 }
 
 func (n *Node) cmdDebug(ctx *command.Ctx) {
-	words := len(ctx.Argv)
+	d := findDebugCommand(ctx.Speaks, ctx.Argv)
+	if d == nil {
+		ctx.Error(command.UnknownSubcommandOrArgs(ctx.Argv))
+		return
+	}
+	n.ks.Expiry = store.ExpiryIgnore // DEBUG shows keys as they are, even expired ones
+	d.run(n, ctx)
+}
+
+// findDebugCommand returns the sub-command that argv calls, nil if the version has none.
+func findDebugCommand(v version.Version, argv [][]byte) *debugCommand {
 	for i := range debugCommands {
-		d := &debugCommands[i]
-		if isWord(ctx.Argv[1], d.name) && words >= d.min && (d.max == 0 || words <= d.max) {
-			n.ks.Expiry = store.ExpiryIgnore // DEBUG shows keys as they are, even expired ones
-			d.run(n, ctx)
-			return
+		if d := &debugCommands[i]; d.takes(argv) {
+			return d
 		}
 	}
-	ctx.Error(command.UnknownSubcommandOrArgs(ctx.Argv))
+	for i := range laterDebugCommands {
+		if d := &laterDebugCommands[i]; v.Offers(d.since) && d.takes(argv) {
+			return &d.debugCommand
+		}
+	}
+	return nil
+}
+
+func (d *debugCommand) takes(argv [][]byte) bool {
+	return isWord(argv[1], d.name) && len(argv) >= d.min && (d.max == 0 || len(argv) <= d.max)
 }
 
 // crash returns a sub-command that panics, as a command with a fault would.

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"redislab/node/command"
+	"redislab/node/resp"
 )
 
 // protocolSamples holds a reply of each type in the protocol, for people who write clients.
@@ -58,15 +59,22 @@ func sendAttribute(ctx *command.Ctx) {
 	ctx.BulkString("Some real reply following the attribute")
 }
 
-// sendPush sends a push message and then the reply.
+// sendPush sends a push message and a reply.
 func sendPush(ctx *command.Ctx) {
 	if ctx.Proto < 3 {
 		ctx.Error("ERR RESP2 is not supported by this command")
 		return
 	}
-	ctx.Push(2)
-	ctx.BulkString("server-cpu-usage")
-	ctx.Int(42)
+	message := func(w *resp.Writer) {
+		w.Push(2)
+		w.BulkString("server-cpu-usage")
+		w.Int(42)
+	}
+	if c := ctx.Client.(*client); ctx.Speaks.Behaves(replyBeforePush) {
+		c.push(message)
+	} else {
+		message(ctx.Writer)
+	}
 	ctx.BulkString("Some real reply following the push reply")
 }
 

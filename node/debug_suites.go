@@ -109,5 +109,9 @@ func (n *Node) debugStringMatch(ctx *command.Ctx) {
 	for range 10_000 {
 		glob.Match(word(), word(), false)
 	}
-	ctx.Simple("Apparently Redis did not crash: test passed")
+	who := "Redis"
+	if ctx.Speaks.IsValkey() {
+		who = "the server"
+	}
+	ctx.Simple("Apparently " + who + " did not crash: test passed")
 }

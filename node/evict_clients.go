@@ -147,7 +147,7 @@ func (n *Node) evictClients(current *client) {
 		return // the sum still includes output that the event loop may have written by now
 	}
 	for _, c := range n.clients.inEvictionOrder() {
-		n.noticef("Evicting client: %s", c.infoLine())
+		n.noticef("Evicting client: %s", c.logLine())
 		n.stats.evictedClients++
 		c.closeAsync()
 		c.recount()

@@ -66,10 +66,10 @@ func (n *Node) gate(c *client, spec *command.Spec, argv [][]byte, flags command.
 		return command.ErrMasterDown
 	}
 	if n.loading.active && lacks&command.Loading != 0 || n.loading.async() && flags&command.NoAsyncLoading != 0 {
-		return command.ErrLoading
+		return n.set.Named(command.ErrLoading)
 	}
 	if busy && spec.Flags&command.AllowBusy == 0 {
-		return n.scripts.run.busyText()
+		return n.set.Named(n.scripts.run.busyText())
 	}
 	if c.is(flagReplica) && flags&(command.Write|command.ReadOnly|command.MayReplicate) != 0 {
 		return command.ErrReplicaInteract
@@ -86,7 +86,7 @@ func (n *Node) writeRefusal(c *client, write bool) string {
 	s := &n.settings
 	if s.stopWrites && n.persist.savePoints && !n.persist.lastOK {
 		if !c.is(flagMaster) {
-			return command.ErrMisconf
+			return n.set.Named(command.ErrMisconf)
 		}
 		n.unlogged(c, write, errNotSaved)
 	}
@@ -128,7 +128,7 @@ func (n *Node) allowsProtected(c *client, spec *command.Spec) bool {
 	case "yes":
 		return true
 	case "local":
-		return isLocal(c.ip())
+		return n.isLocal(c.ip())
 	}
 	return false
 }

@@ -31,26 +31,19 @@ func (t *infoText) line(name string, value any) {
 	}
 }
 
-// field is one line of INFO: its name and the function that returns its value.
-type field struct {
-	name  string
-	value func(n *Node) any
-}
-
 // infoSection is one section of INFO. Its fields come first, then what lines writes; either may be nil.
 type infoSection struct {
 	name   string // as the heading shows it
 	usual  bool   // part of INFO without arguments
+	apart  bool   // not even part of INFO all
 	fields []field
 	lines  func(n *Node, t *infoText)
 }
 
-func constant(v any) func(*Node) any { return func(*Node) any { return v } }
-
 // infoSections returns the sections in the order in which Redis prints them.
 func (n *Node) infoSections() []infoSection {
 	all := []infoSection{
-		{name: "Server", usual: true, fields: serverFields, lines: (*Node).shutdownInfo},
+		{name: "Server", usual: true, fields: serverFields, lines: (*Node).serverLines},
 		{name: "Clients", usual: true, fields: clientFields},
 		{name: "Memory", usual: true, lines: (*Node).memoryInfo},
 		{name: "Persistence", usual: true, lines: (*Node).persistenceInfo},
@@ -61,8 +54,11 @@ func (n *Node) infoSections() []infoSection {
 		{name: "Commandstats", lines: (*Node).commandStatsInfo},
 		{name: "Errorstats", usual: true, lines: func(n *Node, t *infoText) { n.errorStats.info(t) }},
 		{name: "Latencystats", lines: (*Node).latencyStatsInfo},
-		{name: "Cluster", usual: true, fields: []field{{"cluster_enabled", func(n *Node) any { return n.inCluster() }}}},
+		{name: "Cluster", usual: true, fields: []field{{"cluster_enabled", always, func(n *Node) any { return n.inCluster() }}}},
 		{name: "Keyspace", usual: true, lines: (*Node).keyspaceInfo},
+	}
+	if n.speaks.Behaves(loopFigures) {
+		all = append(all, infoSection{name: "Debug", apart: true, fields: debugFields})
 	}
 	if n.sentinel != nil {
 		return n.sentinelInfoSections(all)
@@ -96,7 +92,7 @@ func (n *Node) infoFor(words [][]byte) string {
 	var t infoText
 	for _, s := range n.infoSections() {
 		key := strings.ToLower(s.name)
-		listed := want[key] || usual && s.usual || all
+		listed := want[key] || usual && s.usual || all && !s.apart
 		if !listed {
 			continue
 		}
@@ -105,112 +101,18 @@ func (n *Node) infoFor(words [][]byte) string {
 		}
 		t.WriteString("# " + s.name + "\r\n")
 		for _, f := range s.fields {
-			t.line(f.name, f.value(n))
+			if !n.speaks.Behaves(f.since) {
+				continue
+			}
+			if value := f.value(n); value != nil {
+				t.line(f.name, value)
+			}
 		}
 		if s.lines != nil {
 			s.lines(n, &t)
 		}
 	}
 	return t.String()
-}
-
-var serverFields = []field{
-	{"redis_version", func(n *Node) any { return n.speaks.RedisRelease() }},
-	{"redis_git_sha1", constant("00000000")},
-	{"redis_git_dirty", constant(0)},
-	{"redis_build_id", constant("0")},
-	{"redis_mode", func(n *Node) any { return n.mode() }},
-	{"os", func(*Node) any { return process.OSName() }},
-	{"arch_bits", constant(64)},
-	{"monotonic_clock", constant("POSIX clock_gettime")},
-	{"multiplexing_api", func(n *Node) any {
-		if n.server.Looped() {
-			return "epoll"
-		}
-		return "goroutines"
-	}},
-	{"atomicvar_api", constant("go")},
-	{"gcc_version", constant("0.0.0")},
-	{"process_id", func(*Node) any { return os.Getpid() }},
-	{"process_supervised", func(n *Node) any { return n.supervisor }},
-	{"run_id", func(n *Node) any { return n.runID }},
-	{"tcp_port", func(n *Node) any { return n.port() }},
-	{"server_time_usec", func(n *Node) any { return n.now.UnixMicro() }},
-	{"uptime_in_seconds", func(n *Node) any { return int64(n.now.Sub(n.startedAt) / time.Second) }},
-	{"uptime_in_days", func(n *Node) any { return int64(n.now.Sub(n.startedAt) / (24 * time.Hour)) }},
-	{"hz", func(n *Node) any { return n.settings.hz }},
-	{"configured_hz", func(n *Node) any { return n.settings.hz }},
-	{"lru_clock", func(n *Node) any { return n.ks.Now / 1000 & (1<<24 - 1) }},
-	{"executable", func(n *Node) any { return n.cfg.Executable }},
-	{"config_file", func(n *Node) any { return n.set.File() }},
-	{"io_threads_active", constant(0)},
-}
-
-var clientFields = []field{
-	{"connected_clients", func(n *Node) any {
-		return n.clients.count("normal") + n.clients.count("pubsub") + n.clients.count("master")
-	}},
-	{"cluster_connections", func(n *Node) any { return n.cluster.connections() }},
-	{"maxclients", func(n *Node) any { return n.set.Int("maxclients") }},
-	{"client_recent_max_input_buffer", func(n *Node) any { return n.peaks.most().in }},
-	{"client_recent_max_output_buffer", func(n *Node) any { return n.peaks.most().out }},
-	{"blocked_clients", func(n *Node) any { return n.waiting.count + len(n.pause.waiting) }},
-	{"tracking_clients", func(n *Node) any { return n.caching.clients }},
-	{"clients_in_timeout_table", func(n *Node) any { return n.clients.withTimeout() }},
-}
-
-// statsFields are those of Redis 7.0, in its order: programs read them by name. TestInfoSectionsLikeRedis compares all sections.
-var statsFields = []field{
-	{"total_connections_received", func(n *Node) any { return n.stats.connections }},
-	{"total_commands_processed", func(n *Node) any { return n.stats.commands }},
-	{"instantaneous_ops_per_sec", func(n *Node) any { return int64(n.stats.ops.Value()) }},
-	{"total_net_input_bytes", func(n *Node) any { return n.stats.inputBytes }},
-	{"total_net_output_bytes", func(n *Node) any { return n.stats.outputBytes }},
-	{"total_net_repl_input_bytes", func(n *Node) any { return n.stats.inputReplBytes }},
-	{"total_net_repl_output_bytes", func(n *Node) any { return n.stats.outputReplBytes }},
-	{"instantaneous_input_kbps", func(n *Node) any { return n.stats.input.Value() / 1024 }},
-	{"instantaneous_output_kbps", func(n *Node) any { return n.stats.output.Value() / 1024 }},
-	{"instantaneous_input_repl_kbps", func(n *Node) any { return n.stats.inputRepl.Value() / 1024 }},
-	{"instantaneous_output_repl_kbps", func(n *Node) any { return n.stats.outputRepl.Value() / 1024 }},
-	{"rejected_connections", func(n *Node) any { return n.stats.rejectedConns }},
-	{"sync_full", func(n *Node) any { return n.stats.syncFull }},
-	{"sync_partial_ok", func(n *Node) any { return n.stats.syncPartialOK }},
-	{"sync_partial_err", func(n *Node) any { return n.stats.syncPartialError }},
-	{"expired_keys", func(n *Node) any { return n.ks.Stats.Expired }},
-	{"expired_stale_perc", func(n *Node) any { return n.ks.Stats.ExpiredStale * 100 }},
-	{"expired_time_cap_reached_count", func(n *Node) any { return n.ks.Stats.ExpiredTimeCapReached }},
-	{"expire_cycle_cpu_milliseconds", func(n *Node) any { return n.stats.expireCPU.Milliseconds() }},
-	{"evicted_keys", func(n *Node) any { return n.ks.Stats.Evicted }},
-	{"evicted_clients", func(n *Node) any { return n.stats.evictedClients }},
-	{"total_eviction_exceeded_time", func(n *Node) any { return n.stats.evictExceededMs }},
-	{"current_eviction_exceeded_time", func(n *Node) any { return n.exceededFor() }},
-	{"keyspace_hits", func(n *Node) any { return n.ks.Stats.Hits }},
-	{"keyspace_misses", func(n *Node) any { return n.ks.Stats.Misses }},
-	{"pubsub_channels", func(n *Node) any { return n.hub.Channels.Len() }},
-	{"pubsub_patterns", func(n *Node) any { return n.hub.Patterns.Len() }},
-	{"pubsubshard_channels", func(n *Node) any { return n.hub.Shard.Len() }},
-	{"latest_fork_usec", constant(0)},
-	{"total_forks", func(n *Node) any { return n.stats.totalForks }},
-	{"migrate_cached_sockets", func(n *Node) any { return n.targets.Len() }},
-	{"slave_expires_tracked_keys", func(n *Node) any { return len(n.follower.own) }},
-	{"active_defrag_hits", constant(0)},
-	{"active_defrag_misses", constant(0)},
-	{"active_defrag_key_hits", constant(0)},
-	{"active_defrag_key_misses", constant(0)},
-	{"total_active_defrag_time", constant(0)},
-	{"current_active_defrag_time", constant(0)},
-	{"tracking_total_keys", func(n *Node) any { return n.caching.readers.Len() }},
-	{"tracking_total_items", func(n *Node) any { return n.caching.readers.Items() }},
-	{"tracking_total_prefixes", func(n *Node) any { return n.caching.prefixes.Len() }},
-	{"unexpected_error_replies", func(n *Node) any { return n.stats.unexpectedErrors }},
-	{"total_error_replies", func(n *Node) any { return n.stats.errorReplies }},
-	{"dump_payload_sanitizations", constant(0)},
-	{"total_reads_processed", func(n *Node) any { return n.stats.reads }},
-	{"total_writes_processed", func(n *Node) any { return n.stats.writes }},
-	{"io_threaded_reads_processed", constant(0)},
-	{"io_threaded_writes_processed", constant(0)},
-	{"reply_buffer_shrinks", constant(0)},
-	{"reply_buffer_expands", constant(0)},
 }
 
 // human formats bytes as INFO's *_human fields do.
@@ -313,6 +215,9 @@ func (n *Node) memoryInfo(t *infoText) {
 	t.line("allocator_allocated", m.heap)
 	t.line("allocator_active", m.active)
 	t.line("allocator_resident", m.resident)
+	if n.speaks.Behaves(tableFigures) {
+		t.line("allocator_muzzy", muzzy)
+	}
 	sized("total_system_memory", process.TotalMemory())
 	n.scriptsInfo(t)
 	sized("maxmemory", n.settings.maxmemory)
@@ -333,6 +238,9 @@ func (n *Node) memoryInfo(t *infoText) {
 	t.line("mem_cluster_links", n.cluster.memory())
 	t.line("mem_aof_buffer", n.aof.Info().Buffered)
 	t.line("mem_allocator", "go-"+strings.TrimPrefix(runtime.Version(), "go"))
+	if n.speaks.Behaves(tableFigures) {
+		t.line("mem_overhead_db_hashtable_rehashing", n.ks.TableSizes().Old)
+	}
 	for _, f := range []string{"active_defrag_running", "lazyfree_pending_objects", "lazyfreed_objects"} {
 		t.line(f, 0)
 	}

@@ -5,6 +5,7 @@ import (
 
 	"redislab/node/command"
 	"redislab/node/config"
+	"redislab/node/version"
 )
 
 // Feed implements transport.Client: it runs the complete commands in data and keeps the rest.
@@ -14,6 +15,7 @@ func (c *client) Feed(data []byte) (lack int) {
 	}
 	c.lastActive = c.n.nowMs
 	c.n.stats.inputBytes += int64(len(data))
+	c.bytesIn += int64(len(data))
 	c.n.stats.reads++
 	if c.is(flagMaster) {
 		c.n.masterInput(c, data)
@@ -45,6 +47,8 @@ func (c *client) absorb(data []byte) {
 		c.in = append(c.in, data[used:]...)
 		c.makeRoom()
 		c.overQueryLimit()
+	} else if c.multi != nil && !c.is(flagCloseNow) {
+		c.overQueryLimit()
 	}
 }
 
@@ -71,13 +75,20 @@ func (c *client) consumeBuffered() {
 	}
 }
 
+// Since these releases, the commands of an open transaction count as input. The default version accepts them as Redis 7.0 does.
+const queueIsInput = version.Redis74 | version.Valkey80
+
 // overQueryLimit closes the client if its unparsed input exceeds client-query-buffer-limit, and reports whether it
 // did.
 func (c *client) overQueryLimit() bool {
-	if int64(len(c.in)) <= c.n.queryLimit {
+	size := len(c.in)
+	if v := c.n.speaks; c.multi != nil && v != version.All && v.Behaves(queueIsInput) {
+		size += c.multi.size
+	}
+	if int64(size) <= c.n.queryLimit {
 		return false
 	}
-	c.n.warnf("Closing client that reached max query buffer length: %s (qbuf initial bytes: %q)", c.infoLine(), c.in[:min(64, len(c.in))])
+	c.n.warnf("Closing client that reached max query buffer length: %s (qbuf initial bytes: %q)", c.logLine(), c.in[:min(64, len(c.in))])
 	c.n.stats.queryLimitDisconnects++
 	c.closeAsync()
 	return true
@@ -133,11 +144,11 @@ func (c *client) outputLimit() config.OutputLimit {
 }
 
 func (c *client) protocolError(err error, data []byte) {
-	c.n.debugf("%s from client: %s. Query buffer: %q", err, c.infoLine(), data[:min(128, len(data))])
+	c.n.debugf("%s from client: %s. Query buffer: %q", err, c.logLine(), data[:min(128, len(data))])
 	mark := c.begin()
 	c.w.Error(command.ErrPrefix + err.Error())
 	c.n.stats.errorReplies++
-	c.n.errorStats.add("ERR")
+	c.n.countError("ERR")
 	c.unmute()
 	if c.isReplica() {
 		c.refuseReply(mark, "<unknown>")

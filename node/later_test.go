@@ -2,7 +2,7 @@ package node
 
 import "testing"
 
-// TestLaterCommandsAreUnknown sends what came after 7.0: programs try it to find out what they talk to.
+// TestLaterCommandsAreUnknown sends what came after 7.0 to each version: programs try it to find out what they talk to.
 func TestLaterCommandsAreUnknown(t *testing.T) {
 	compare(t, []compatCase{{name: "later", args: []string{"--enable-debug-command", "yes"}, script: `
 		client no-touch on

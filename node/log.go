@@ -3,16 +3,41 @@ package node
 import (
 	"log/slog"
 	"os"
+	"strings"
+
+	"redislab/node/host"
+	"redislab/node/version"
 )
 
 func (n *Node) logBanner() {
-	n.warnf("oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo")
-	n.warnf("Redis version=%s, bits=64, commit=00000000, modified=0, pid=%d, just started", n.speaks.Release(), os.Getpid())
-	if file := n.set.File(); file != "" {
-		n.warnf("Configuration loaded")
+	product := n.speaks.Product()
+	n.routinef("oO0OoO0OoO0Oo %s is starting oO0OoO0OoO0Oo", product)
+	n.routinef("%s version=%s, bits=64, commit=00000000, modified=0, pid=%d, just started", product, n.speaks.Release(), os.Getpid())
+	if n.set.File() != "" || len(n.cfg.Args) > 0 && n.speaks.Behaves(version.Redis72) {
+		n.routinef("Configuration loaded")
 	} else {
-		n.warnf("Warning: no config file specified, using the default config. In order to specify a config file use redis-server /path/to/redis.conf")
+		n.warnf("Warning: no config file specified, using the default config. In order to specify a config file use %[1]s-server /path/to/%[1]s.conf", strings.ToLower(product))
 	}
+}
+
+// logReady writes the lines that programs wait for before they connect.
+func (n *Node) logReady(listeners []listener) {
+	if !n.speaks.Behaves(namedListeners) {
+		n.noticef("Ready to accept connections")
+		return
+	}
+	for _, l := range listeners {
+		n.noticef("Ready to accept connections %s", l.kind)
+	}
+}
+
+// routinef logs an ordinary step of the start or the end: as a warning in Redis 7.0, as a notice since.
+func (n *Node) routinef(format string, args ...any) {
+	level := host.LevelWarning
+	if n.speaks.Behaves(version.Redis72) {
+		level = host.LevelNotice
+	}
+	n.logf(level, format, args...)
 }
 
 // Version is the oldest version of Redis that a node can behave as. The directive speaks chooses the version.

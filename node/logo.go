@@ -11,7 +11,7 @@ import (
 // The wording is Redis's, because scripts look for " PID: " in the first output of a server.
 const logo = `
           _____
-          '. .'        Redis Lab, a server that speaks Redis %s
+          '. .'        Redis Lab, a server that speaks %s %s
            | |
            | |         Running in %s mode
           /   \        Port: %d
@@ -26,12 +26,12 @@ const logo = `
 func (n *Node) logStart() {
 	mode, port := n.mode(), cmp.Or(n.set.Int("port"), n.set.Int("tls-port"))
 	if n.set.Bool("always-show-logo") || n.onTerminal() {
-		n.host.LogText(host.LevelNotice, fmt.Sprintf(logo, n.speaks.Release(), mode, port, os.Getpid()))
+		n.host.LogText(host.LevelNotice, fmt.Sprintf(logo, n.speaks.Product(), n.speaks.Release(), mode, port, os.Getpid()))
 	} else {
 		n.noticef("Running mode=%s, port=%d.", mode, port)
 	}
 	if n.sentinel == nil {
-		n.warnf("Server initialized")
+		n.routinef("Server initialized")
 	}
 }
 

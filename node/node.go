@@ -222,6 +222,9 @@ func (n *Node) prepare() error {
 	n.now, n.nowMs = n.startedAt, n.startedAt.UnixMilli()
 	n.persist.lastSave = n.startedAt.Unix()
 	n.persist.lastOK, n.persist.lastTook = true, -1
+	if n.checkLocale() != nil {
+		return errors.New("Failed to configure LOCALE for invalid locale name. This server sorts by bytes: set `locale-collate` to C")
+	}
 	if err := n.makeUsers(); err != nil {
 		return err
 	}
@@ -334,8 +337,9 @@ func (n *Node) start(ctx context.Context) error {
 		n.warnf("Unable to write oom_score_adj: %s", config.Reason(rootCause(err)))
 	}
 	n.superviseReady()
+	listeners := n.listeners()
 	n.leave()
-	n.noticef("Ready to accept connections")
+	n.logReady(listeners)
 	n.emit(event.Ready, "addr", n.Addr().String(), "runid", n.runID)
 	return nil
 }

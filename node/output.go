@@ -100,6 +100,7 @@ func (c *client) Sent(size int) {
 // countSent counts bytes as sent as soon as the transport has them, so that a client that has read them finds them counted. If
 // the connection ends before they are written, drop subtracts them again.
 func (c *client) countSent(size int) {
+	c.bytesOut += int64(size)
 	if c.replica != nil && c.is(flagReplica) {
 		c.n.stats.outputReplBytes += int64(size)
 	} else {
@@ -147,7 +148,7 @@ func (c *client) fitReplyBuffer() {
 
 // unread returns how many bytes of output the client has not been sent yet, here or at its transport.
 func (c *client) unread() int64 {
-	size := int64(c.w.Len() + c.out.size)
+	size := int64(c.w.Len() + c.out.size + len(c.held))
 	if c.replica != nil {
 		size += c.replica.behind()
 	}

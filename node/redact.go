@@ -5,10 +5,16 @@ import (
 
 	"redislab/node/command"
 	"redislab/node/config"
+	"redislab/node/version"
 )
 
 // redactedWord replaces a password.
 var redactedWord = []byte("(redacted)")
+
+// hiddenData replaces what hide-user-data-from-log keeps out of the log.
+const hiddenData = "*redacted*"
+
+func (n *Node) hidesUserData() bool { return n.set.Bool("hide-user-data-from-log") }
 
 // redacted returns the arguments as MONITOR and SLOWLOG may show them, without passwords. It returns argv itself if there is
 // nothing to hide.
@@ -19,6 +25,11 @@ func redacted(set *config.Set, spec *command.Spec, argv [][]byte) [][]byte {
 		for i := 1; i < len(argv); i++ {
 			hide = append(hide, i)
 		}
+	case "acl|getuser", "acl|deluser":
+		if !set.Speaks().Behaves(version.Redis74 | version.Valkey80) {
+			break
+		}
+		fallthrough
 	case "acl|setuser":
 		for i := 2; i < len(argv); i++ {
 			hide = append(hide, i)

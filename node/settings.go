@@ -7,9 +7,11 @@ import (
 	"strings"
 	"time"
 
+	"redislab/node/config"
 	"redislab/node/resp"
 	"redislab/node/store"
 	"redislab/node/stream"
+	"redislab/node/version"
 )
 
 // settings holds the directives that are needed for every command, key or tick, in the form that the code uses. applySettings
@@ -25,6 +27,7 @@ type settings struct {
 	minReplicas      int
 	minReplicasLag   int64
 	slowlogSlower    int64
+	slowlogOff       bool // it takes no entries, and keeps those that it has
 	latencyLimit     int64
 	latencyTracking  bool
 	lazyExpire       bool
@@ -75,7 +78,7 @@ func (n *Node) applySettings(changed []string) error {
 	n.applyClusterOptions()
 	n.access.log.Max = s.Int("acllog-max-len")
 	n.access.users.AllChannels = s.String("acl-pubsub-default") == "allchannels"
-	n.slow.Limit(int(s.Int("slowlog-max-len")))
+	n.limitSlowlog()
 	n.ks.Limits = store.Limits{
 		Speaks:     n.speaks,
 		SetEntries: int(s.Int("set-max-listpack-entries")), SetValue: int(s.Int("set-max-listpack-value")),
@@ -126,12 +129,28 @@ var settingEffects = []struct {
 	{"maxclients", func(n *Node, _ settings) error { return n.maxClientsChanged() }},
 	{"oom-score-adj", func(n *Node, _ settings) error { return n.applyOOM("oom-score-adj") }},
 	{"oom-score-adj-values", func(n *Node, _ settings) error { return n.applyOOM("oom-score-adj-values") }},
+	{"locale-collate", func(n *Node, _ settings) error { return n.checkLocale() }},
 	{"bind", func(n *Node, _ settings) error { return n.rebind("bind", "Failed to bind to specified addresses.") }},
 	{"port", func(n *Node, _ settings) error { return n.rebind("port", errListen) }},
 	{"tls-port", func(n *Node, _ settings) error { return n.rebind("tls-port", errListen) }},
 }
 
 const errListen = "Unable to listen on this port. Check server logs."
+
+func (n *Node) limitSlowlog() {
+	most := int(n.set.Int("slowlog-max-len"))
+	if n.settings.slowlogOff = most == 0 && n.speaks.Behaves(version.Redis74|version.Valkey80); !n.settings.slowlogOff {
+		n.slow.Limit(most)
+	}
+}
+
+// checkLocale accepts the locales that order strings by their bytes, which is the only order that SORT and scripts have here.
+func (n *Node) checkLocale() error {
+	if slices.Contains([]string{"", "C", "POSIX", "C.UTF-8", "C.utf8"}, n.set.String("locale-collate")) {
+		return nil
+	}
+	return &config.ArgError{Name: "locale-collate", Reason: "Invalid locale name"}
+}
 
 func (n *Node) changeDir() error {
 	info, err := os.Stat(n.dir())

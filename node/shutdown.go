@@ -12,6 +12,7 @@ import (
 	"redislab/node/command"
 	"redislab/node/event"
 	"redislab/node/host"
+	"redislab/node/version"
 )
 
 // shutdownOptions are the options of SHUTDOWN.
@@ -97,7 +98,11 @@ func (n *Node) beginShutdown(c *client, o shutdownOptions) string {
 	}
 	wait := time.Duration(n.set.Int("shutdown-timeout")) * time.Second
 	n.emit(event.Stopping)
-	n.warnf("User requested shutdown...")
+	if c != nil && n.speaks.Behaves(version.Valkey80) {
+		n.routinef("User requested shutdown... (user request from '%s')", c.logLine())
+	} else {
+		n.routinef("User requested shutdown...")
+	}
 	n.tellSupervisor("STOPPING=1")
 	if !o.now && wait > 0 && n.replicasBehind() {
 		n.noticef("Waiting for replicas before shutting down.")
@@ -149,7 +154,7 @@ func (n *Node) logReplicas() {
 		if l.state == online {
 			lag = n.lag(l)
 		}
-		n.warnf("Lagging replica %s reported offset %d behind master, lag=%d, state=%s.", l.name(), n.history.Offset-l.ackOffset, lag, l.state)
+		n.routinef("Lagging replica %s reported offset %d behind master, lag=%d, state=%s.", l.name(), n.history.Offset-l.ackOffset, lag, l.state)
 	}
 	if all > 0 {
 		n.noticef("%d of %d replicas are in sync when shutting down.", all-behind, all)
@@ -202,7 +207,7 @@ func (n *Node) shutdownNow(o shutdownOptions) string {
 		n.noticef("Removing the pid file.")
 		os.Remove(n.path(name))
 	}
-	name := "Redis"
+	name := n.speaks.Product()
 	if n.sentinel != nil {
 		name = "Sentinel"
 	}

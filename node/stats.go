@@ -26,6 +26,7 @@ type stats struct {
 	saves                                     int64
 	evictExceededMs, evictStart               int64
 	peakMemory                                int64
+	loop                                      loopStats
 	ops                                       metrics.Rate
 	input, output                             metrics.Rate
 	inputRepl, outputRepl                     metrics.Rate
@@ -45,6 +46,9 @@ const (
 // account counts a command that was run, and its time. A command that blocks counts as a call at once; its time counts when it is
 // served.
 func (n *Node) account(c *client, spec *command.Spec, argv [][]byte, took time.Duration, failed bool) {
+	if n.unit == 1 { // EXEC and scripts include the time of their commands
+		n.stats.loop.commands += took
+	}
 	if !n.loading.active {
 		st := &n.cmdStats[spec.ID]
 		st.usec += took.Microseconds()
@@ -68,6 +72,10 @@ func (n *Node) account(c *client, spec *command.Spec, argv [][]byte, took time.D
 }
 
 func (n *Node) accountTime(c *client, spec *command.Spec, argv [][]byte, took time.Duration) {
+	if c.is(flagScript) && n.current != nil {
+		n.current.commands++
+	}
+	c.commands++
 	usec := took.Microseconds()
 	if st := &n.cmdStats[spec.ID]; n.settings.latencyTracking && !n.loading.active {
 		if st.hist == nil {
@@ -75,7 +83,7 @@ func (n *Node) accountTime(c *client, spec *command.Spec, argv [][]byte, took ti
 		}
 		st.hist.Add(min(max(int64(took), histMin), histMax))
 	}
-	if limit := n.settings.slowlogSlower; limit >= 0 && usec >= limit && spec.Flags&command.SkipSlowlog == 0 {
+	if limit := n.settings.slowlogSlower; limit >= 0 && usec >= limit && !n.settings.slowlogOff && spec.Flags&command.SkipSlowlog == 0 {
 		n.slow.Add(metrics.SlowCommand{At: n.nowMs / 1000, Microseconds: usec, Client: c.peerName(), Name: c.name}, redacted(n.set, spec, argv))
 	}
 	event := "command"
@@ -99,7 +107,7 @@ func (n *Node) noteError(line []byte) {
 		return
 	}
 	n.stats.errorReplies++
-	n.errorStats.add(string(code))
+	n.countError(string(code))
 }
 
 func (n *Node) resetStats() {

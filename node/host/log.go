@@ -39,7 +39,7 @@ var logMarks = map[slog.Level]struct {
 	LevelWarning: {'#', 3},
 }
 
-var logLevels = map[string]int{"debug": 0, "verbose": 1, "notice": 2, "warning": 3}
+var logLevels = map[string]int{"debug": 0, "verbose": 1, "notice": 2, "warning": 3, "nothing": 4}
 
 // log writes lines as Redis's serverLog does. It may be used inside and outside.
 type log struct {

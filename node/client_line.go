@@ -1,0 +1,96 @@
+package node
+
+import (
+	"fmt"
+	"strings"
+
+	"redislab/node/version"
+)
+
+// Since these releases, CLIENT LIST and INFO count watched keys.
+const watchCounts = version.Redis74 | version.Valkey80
+
+// infoLine returns the client's line in CLIENT LIST.
+func (c *client) infoLine() string { return c.line(c.name, c.userName()) }
+
+// logLine is infoLine for the log. With hide-user-data-from-log, Valkey leaves out who the client is.
+func (c *client) logLine() string {
+	if c.n.speaks.Behaves(version.Valkey80) && c.n.hidesUserData() {
+		return c.line(hiddenData, hiddenData)
+	}
+	return c.infoLine()
+}
+
+func (c *client) line(name, user string) string {
+	n := c.n
+	cmd := "NULL"
+	if c.last != nil {
+		cmd = c.last.FullName()
+	}
+	queued := -1
+	multiMem := 0
+	if c.multi != nil {
+		queued, multiMem = len(c.multi.queue), c.multi.size
+	}
+	events := "r"
+	first, blocks, rest := c.waiting()
+	if first > 0 {
+		events = "rw"
+	}
+	watch := ""
+	if n.speaks.Behaves(watchCounts) {
+		watch = fmt.Sprintf(" watch=%d", len(c.watched))
+	}
+	line := fmt.Sprintf("id=%d addr=%s laddr=%s fd=%d name=%s age=%d idle=%d flags=%s db=%d sub=%d psub=%d ssub=%d multi=%d%s qbuf=%d qbuf-free=%d argv-mem=%d multi-mem=%d rbs=%d rbp=%d obl=%d oll=%d omem=%d tot-mem=%d events=%s cmd=%s user=%s redir=%d resp=%d",
+		c.id, c.addr, c.laddr, c.fd(), name, (n.nowMs-c.created)/1000, (n.nowMs-c.lastActive)/1000, c.flagLetters(), c.db.ID,
+		n.hub.Channels.Count(c), n.hub.Patterns.Count(c), n.hub.Shard.Count(c), queued, watch,
+		len(c.in), max(cap(c.in)-len(c.in), 0), c.argvMemory(), multiMem, min(cap(c.w.Buf), outputBlock), c.out.peak,
+		first, blocks, rest, c.memory(), events, cmd, user, c.redirection(), c.w.Proto)
+	if n.speaks.Behaves(version.Redis72) {
+		line += fmt.Sprintf(" lib-name=%s lib-ver=%s", c.libName, c.libVer)
+	}
+	if n.speaks.Behaves(version.Valkey80) {
+		line += fmt.Sprintf(" tot-net-in=%d tot-net-out=%d tot-cmds=%d", c.bytesIn, c.bytesOut, c.commands)
+	}
+	return line
+}
+
+func (c *client) fd() int {
+	if c.t != nil && c.t.FD() > 0 {
+		return c.t.FD()
+	}
+	return 8
+}
+
+func (c *client) flagLetters() string {
+	var b strings.Builder
+	for _, f := range []struct {
+		on     bool
+		letter byte
+	}{
+		{c.is(flagMonitor), 'O'},
+		{c.isReplica(), 'S'},
+		{c.is(flagMaster), 'M'},
+		{c.n.hub.Count(c) > 0, 'P'},
+		{c.multi != nil, 'x'},
+		{c.block != nil, 'b'},
+		{c.caching != nil, 't'},
+		{c.caching != nil && c.caching.broken, 'R'},
+		{c.caching != nil && c.caching.bcast, 'B'},
+		{c.is(flagDirtyCAS), 'd'},
+		{c.is(flagCloseAfter), 'c'},
+		{c.is(flagCloseNow), 'A'},
+		{strings.HasSuffix(c.addr, ":0"), 'U'},
+		{c.is(flagReadOnly), 'r'},
+		{c.is(flagNoEvict), 'e'},
+		{c.is(flagNoTouch), 'T'},
+	} {
+		if f.on {
+			b.WriteByte(f.letter)
+		}
+	}
+	if b.Len() == 0 {
+		return "N"
+	}
+	return b.String()
+}

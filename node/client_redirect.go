@@ -1,0 +1,48 @@
+package node
+
+import (
+	"fmt"
+
+	"redislab/node/command"
+	"redislab/node/repl"
+	"redislab/node/version"
+)
+
+// Outside a cluster, a replica sends those clients to its master that have asked for it with CLIENT CAPA REDIRECT. They can still read
+// from the replica after READONLY.
+
+// clientCapa ignores capabilities that it doesn't know, so that newer clients can name theirs.
+func clientCapa(ctx *command.Ctx) {
+	for _, word := range ctx.Argv[2:] {
+		if isWord(word, "redirect") {
+			ctx.Client.(*client).flags |= flagRedirect
+		}
+	}
+	ctx.OK()
+}
+
+// choosesReads reports whether the client may set a flag that needs a cluster otherwise: that of READONLY and READWRITE.
+func (c *client) choosesReads(flag clientFlags) bool {
+	return flag == flagReadOnly && (c.is(flagRedirect) || c.n.speaks.Behaves(version.Valkey80))
+}
+
+// belongsToMaster reports whether a command of a client with flagRedirect must go to the node's master.
+func (n *Node) belongsToMaster(c *client, spec *command.Spec, flags command.Flags) bool {
+	if spec.Name == "exec" && c.multi != nil {
+		flags |= c.multi.flags
+	}
+	return n.cluster == nil && n.isReplica() && !c.is(flagMaster) && (flags&command.Write != 0 || flags&command.ReadOnly != 0 && !c.is(flagReadOnly))
+}
+
+// sendToMaster replies with the master's address, or lets the command wait and returns true. In the middle of a FAILOVER both nodes are
+// replicas, and would send the client back and forth.
+func (n *Node) sendToMaster(c *client, spec *command.Spec, argv [][]byte) (waits bool) {
+	if n.follower.Handover() == repl.FailoverRunning {
+		n.pause.postpone(c, argv)
+		return true
+	}
+	n.cmdStats[spec.ID].rejected++
+	master := n.follower.View().Master
+	c.redirect(spec, fmt.Sprintf(command.ErrRedirectF, master.Host, master.Port))
+	return false
+}

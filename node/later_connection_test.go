@@ -1,0 +1,269 @@
+package node
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"redislab/node/recording"
+	"redislab/node/version"
+)
+
+// steadyFields keeps the names of all fields of CLIENT INFO, and the values that are the same on every server.
+var steadyFields = hideMatch(`\b(id|addr|laddr|fd|age|idle|qbuf|qbuf-free|argv-mem|multi-mem|rbs|rbp|obl|tot-mem|events|tot-net-out)=\S+`, "$1")
+
+// onlyFlags keeps the flags of CLIENT INFO.
+var onlyFlags = on("client info", func(_ []string, r *reply) { r.text = regexp.MustCompile(`flags=\S+`).FindString(r.text) })
+
+func TestClientsOfLaterVersions(t *testing.T) {
+	compareLater(t, []compatCase{
+		{name: "fields", hide: []hideRule{steadyFields}, script: `
+			client info
+			client setinfo lib-name go-redis(,go1)
+			client setinfo LIB-VER 9.1
+			client setinfo lib-ver "a b"
+			client setinfo other "a b"
+			watch a b a
+			eval "redis.call('get', 'a') return 1" 0
+			nosuch
+			client no-touch on
+			client no-evict on
+			multi
+			ping
+			client info
+			exec
+			reset
+			client setinfo lib-ver ""
+			client info
+		`},
+		{name: "traffic", hide: []hideRule{hideMatch(`^id=.* resp=2`, "")}, script: `
+			set a 12345
+			get a
+			client info
+		`},
+		{name: "no touch", hide: []hideRule{onlyFlags}, args: []string{"--maxmemory-policy", "allkeys-lfu", "--lfu-log-factor", "0", "--lfu-decay-time", "0"}, script: `
+			client no-touch maybe
+			set a v
+			client no-touch ON
+			get a
+			set a w
+			append a x
+			eval "redis.call('touch', 'a') return redis.call('get', 'a')" 0
+			object freq a
+			touch a
+			object freq a
+			b| get a
+			multi
+			get a
+			touch a
+			exec
+			object freq a
+			client no-touch off
+			get a
+			object freq a
+		`},
+		{name: "kill and pause", script: `
+			b| ping
+			client kill maxage 1000
+			client kill maxage 0
+			client kill maxage x
+			client kill maxage 1000 maxage
+			client kill type primary
+			client list type PRIMARY
+			client pause 9223372036854775807
+			b| ping
+		`},
+		{name: "hello", hide: []hideRule{on("hello", hideInts)}, script: `
+			config set requirepass secret
+			b| hello 3 auth default wrong foo
+			b| hello 3 setname early
+			b| hello 3 auth default secret setname "a b"
+			b| hello 3 setname early auth default wrong
+			b| ping
+			b| hello 2 auth default wrong auth default secret
+			b| client getname
+			b| hello 3 setname one setname two
+			b| client getname
+			config set extended-redis-compatibility yes
+			hello
+		`},
+		{name: "own messages follow the reply", hide: []hideRule{on("hello", hideInts)}, script: `
+			hello 3
+			subscribe a
+			psubscribe a*
+			publish a one
+			< 2
+			client tracking on
+			get k
+			multi
+			set k v
+			publish a two
+			subscribe b
+			eval "return redis.call('publish', 'b', 'three')" 0
+			exec
+			< 4
+			> client reply skip
+			publish b four
+			debug protocol push
+			< 1
+			ping
+			flushall async
+			< 1
+			flushdb sync
+			< 1
+		`},
+		{name: "a transaction is input", args: []string{"--client-query-buffer-limit", "1mb"}, script: "multi\n" +
+			strings.Repeat("set k "+strings.Repeat("x", 300_000)+"\n", 3) + "> set k " + strings.Repeat("x", 300_000) + "\n< 1\nping"},
+	})
+}
+
+func TestKillByAge(t *testing.T) {
+	n := nodeOf(t, version.All, t.TempDir())
+	old, young, killer := dialCompat(t, n.Addr().String()), dialCompat(t, n.Addr().String()), dialCompat(t, n.Addr().String())
+	old.step(t, "client setname old", nil)
+	young.step(t, "ping", nil)
+	n.enter()
+	for _, c := range n.clients {
+		if c.name == "old" {
+			c.created -= 1000_000
+		}
+	}
+	n.leave()
+	got := killer.step(t, "client kill maxage 1000", nil) + old.step(t, "ping", nil) + young.step(t, "ping", nil)
+	if want := ": 1\nclosed\n+ PONG\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// silentMaster returns the directive for a master that never answers.
+func silentMaster(t *testing.T) []string {
+	t.Helper()
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { ln.Close() })
+	return []string{"--replicaof", "127.0.0.1", fmt.Sprint(ln.Addr().(*net.TCPAddr).Port)}
+}
+
+func TestRedirectLikeValkey(t *testing.T) {
+	compareLater(t, []compatCase{{name: "replica", args: silentMaster(t), hide: []hideRule{volatilePorts, onlyFlags}, script: `
+		config resetstat
+		client capa other
+		set a 1
+		client capa other REDIRECT
+		set a 1
+		get a
+		ping
+		eval "return 1" 0
+		eval "#!lua\nreturn 1" 0
+		multi
+		get a
+		exec
+		readonly
+		client info
+		get a
+		set a 1
+		readwrite
+		get a
+		reset
+		get a
+		info errorstats
+		replicaof no one
+		set a 1
+	`}})
+}
+
+func TestRedirectByDefault(t *testing.T) {
+	master := silentMaster(t)
+	c := dialCompat(t, nodeOf(t, version.All, t.TempDir(), master...).Addr().String())
+	for _, step := range [][2]string{
+		{"readonly", "- ERR This instance has cluster support disabled"}, {"client capa redirect", "+ OK"},
+		{"get a", "- REDIRECT 127.0.0.1:" + master[2]}, {"readonly", "+ OK"}, {"get a", "$ -1"},
+	} {
+		if got := c.step(t, step[0], nil); got != step[1]+"\n" {
+			t.Errorf("%s: got %q, want %q", step[0], got, step[1])
+		}
+	}
+}
+
+// While a master hands over, it has nobody to send a client to.
+func TestRedirectWaitsForTheFailover(t *testing.T) {
+	addr := nodeOf(t, version.Valkey80, t.TempDir()).Addr().String()
+	_, port := splitAddr(addr)
+	replica := nodeOf(t, version.Valkey80, t.TempDir(), "--replicaof", "127.0.0.1", fmt.Sprint(port))
+	inSync(t, testClient(t, addr), testClient(t, replica.Addr().String()))
+	admin, c := dialCompat(t, addr), dialCompat(t, addr)
+	c.step(t, "client capa redirect", nil)
+	admin.step(t, "set a 1", nil)
+	admin.step(t, "wait 1 0", nil)
+	_, port = splitAddr(replica.Addr().String())
+	replica.Pause()
+	admin.step(t, fmt.Sprintf("failover to 127.0.0.1 %d timeout 1 force", port), nil)
+	for !strings.Contains(admin.step(t, "info replication", nil), "failover-in-progress") {
+	}
+	c.step(t, "> get a", nil)
+	waitBlocked(t, addr, "1")
+	replica.Resume()
+	if got, want := c.step(t, "< 1", nil), "- REDIRECT "+replica.Addr().String()+"\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// Messages that wait for a reply count as output, or a script could fill the memory with them.
+func TestHeldMessagesAreLimited(t *testing.T) {
+	c := dialCompat(t, nodeOf(t, version.All, t.TempDir(), "--client-output-buffer-limit", "pubsub 100kb 0 0").Addr().String())
+	c.step(t, "hello 3", nil)
+	c.step(t, "subscribe a", nil)
+	if got := c.step(t, `eval "for i = 1, 200 do redis.call('publish', 'a', string.rep('x', 1000)) end" 0`, nil); got != "closed\n" {
+		t.Errorf("got %.100q", got)
+	}
+}
+
+// inLaterVersions compares what talk returns for a node and for the real server of each version after 7.0.
+func inLaterVersions(t *testing.T, name string, talk func(t *testing.T, addr string) []exchange) {
+	for _, v := range recording.Later() {
+		t.Run(name+"@"+v.String(), func(t *testing.T) {
+			sameAs(t, recording.OpenOf(t, v), talk(t, nodeOf(t, v, t.TempDir()).Addr().String()), func() []exchange { return talk(t, peerOf(t, v, t.TempDir())) })
+		})
+	}
+}
+
+func TestProtectedModeOfLaterVersions(t *testing.T) {
+	inLaterVersions(t, "loopback", func(t *testing.T, addr string) []exchange {
+		return []exchange{{"ping and quit from 127.0.0.2", callFrom(t, "127.0.0.2", addr)}}
+	})
+	for _, v := range recording.Later() { // no test is on another machine, so the text comes from the program
+		t.Run("text@"+v.String(), func(t *testing.T) {
+			sameAs(t, recording.OpenOf(t, v), []exchange{{"the refusal", protectedModeError(v)}}, func() []exchange {
+				program, err := os.ReadFile(recording.NeedOf(t, v))
+				if err != nil {
+					t.Fatal(err)
+				}
+				_, text, _ := strings.Cut(string(program), "-DENIED R")
+				text, _, _ = strings.Cut(text, "\r")
+				return []exchange{{"the refusal", "DENIED R" + text}}
+			})
+		})
+	}
+	if got := callFrom(t, "127.0.0.2", nodeOf(t, version.All, t.TempDir()).Addr().String()); got != "-"+protectedModeError(version.All)+"\r\n" {
+		t.Errorf("by default, a client from 127.0.0.2 gets %q", got)
+	}
+}
+
+func TestCachingOfLaterVersions(t *testing.T) {
+	for name, script := range cachingScripts {
+		inLaterVersions(t, name, func(t *testing.T, addr string) (log []exchange) {
+			p := newParty(t, addr)
+			for line := range strings.Lines(strings.ReplaceAll(script, "dump k", "strlen k")) { // a dump has the version of its format
+				if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
+					log = append(log, exchange{line, p.step(line)})
+				}
+			}
+			return log
+		})
+	}
+}
