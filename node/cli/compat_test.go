@@ -45,7 +45,7 @@ func TestCommandsAsRealCLI(t *testing.T) {
 
 func TestLoginAsRealCLI(t *testing.T) {
 	w := newWorld(t)
-	w.node("a", "--requirepass pw --user ann on >p@ss:% ~* +@all")
+	w.node("a", "--speaks 7.0 --requirepass pw --user ann on >p@ss:% ~* +@all")
 	w.compare(slices.Concat(
 		lines("-p {a}", "ping", "-e ping", "-a pw ping", "-a no ping", "-a no -e ping", "-a '' ping", "--pass pw --no-auth-warning ping",
 			"--user ann -a p@ss:% acl whoami", "--user ann ping", "-3 ping", "-n 1 ping", "-a no -3 -n 2 ping", "--scan", "-a no --scan",

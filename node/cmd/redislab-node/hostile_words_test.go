@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	table "redislab/node/command"
+	"redislab/node/version"
 )
 
 // author writes commands for a hostile client. Most are valid and follow what COMMAND DOCS says about their arguments; some are changed.
@@ -52,7 +53,7 @@ const unequalScores = "says nothing definite where scores are not equal"
 var rare = []string{"flushall", "flushdb", "quit", "reset", "sync", "psync", "monitor", "swapdb"}
 
 // newAuthor gets the names of our server's commands, and the function that makes a table of them.
-func newAuthor(t *testing.T, seed uint64, names []string, newTable func(...map[string]table.Handler) (*table.Table, error)) *author {
+func newAuthor(t *testing.T, seed uint64, names []string, newTable func(version.Version, ...map[string]table.Handler) (*table.Table, error)) *author {
 	t.Helper()
 	handlers := map[string]table.Handler{}
 	for _, name := range names {
@@ -60,7 +61,7 @@ func newAuthor(t *testing.T, seed uint64, names []string, newTable func(...map[s
 			handlers[name] = func(*table.Ctx) {}
 		}
 	}
-	all, err := newTable(handlers)
+	all, err := newTable(version.Redis70, handlers)
 	if err != nil {
 		t.Fatal(err)
 	}

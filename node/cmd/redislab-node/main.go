@@ -7,6 +7,8 @@
 //
 //	redislab-node /path/to/sentinel.conf --sentinel
 //
+// Under the names valkey-server and valkey-sentinel, it speaks valkey-8.0 unless it is told another version.
+//
 // A container without a shell needs more. An environment variable sets a directive, as in REDISLAB_CONF_MAXMEMORY=100mb. REDISLAB_CONF is
 // the text of a configuration file that does not exist yet. --health checks the server that was started with the arguments after it.
 // --ready also waits until that server could play its part in a failover. --create-cluster makes a cluster of nodes. --keep-cluster also
@@ -45,6 +47,7 @@ func main() { os.Exit(run()) }
 
 func run() int {
 	setTitle := takeTitle() // before anything keeps a part of the command line
+	speakByName(os.Args[0])
 	if status, done := enter(os.Args[0], os.Args[1:]); done {
 		return status
 	}
@@ -104,9 +107,17 @@ func moreProcessors() {
 // crashed is the exit status of a sentinel that simulated a crash.
 const crashed = 99
 
-// isSentinel reports whether the program was started under the name redis-sentinel.
+// isSentinel reports whether the program was started under the name redis-sentinel or valkey-sentinel.
 func isSentinel(program string) bool {
-	return strings.Contains(filepath.Base(program), "redis-sentinel")
+	name := filepath.Base(program)
+	return strings.Contains(name, "redis-sentinel") || strings.Contains(name, "valkey-sentinel")
+}
+
+// speakByName makes Valkey the usual version under the names valkey-server and valkey-sentinel, unless the environment names one.
+func speakByName(program string) {
+	if strings.HasPrefix(filepath.Base(program), "valkey-") && os.Getenv(version.Variable) == "" {
+		_ = os.Setenv(version.Variable, version.Valkey80.String())
+	}
 }
 
 // fail prints why the server does not start, as redis-server does.
@@ -183,7 +194,11 @@ func parse(args []string) (*config.Set, []byte, error) {
 			}
 		}
 	}
-	set, err := config.Parse(args, strings.NewReader(string(stdin)), os.ReadFile)
+	usual, err := version.FromEnvironment(os.Getenv)
+	if err != nil {
+		return nil, nil, err
+	}
+	set, err := config.ParseFor(usual, args, strings.NewReader(string(stdin)), os.ReadFile)
 	return set, stdin, err
 }
 
@@ -200,6 +215,7 @@ Examples:
        ./redislab-node --port 7777 --replicaof 127.0.0.1 8888
        ./redislab-node /etc/myredis.conf --loglevel verbose -
        ./redislab-node /etc/myredis.conf --loglevel verbose
+       ./redislab-node --speaks 7.2 (limit it to a version: 7.0, 7.2, 7.4, 8.0 or valkey-8.0; REDISLAB_SPEAKS does the same)
 
 Sentinel mode:
        ./redislab-node /etc/sentinel.conf --sentinel

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -52,10 +53,11 @@ func (e expected) of(c *client) error {
 		return err
 	}
 	info := infoFields(reply.Text)
+	mode := cmp.Or(info["redis_mode"], info["server_mode"]) // the second is Valkey's
 	switch {
 	case info["sentinel_tilt"] == "1":
 		return errors.New("the sentinel is in tilt mode")
-	case info["redis_mode"] == "sentinel":
+	case mode == "sentinel":
 		return e.ofSentinel(c)
 	case info["loading"] == "1":
 		return errors.New("the server is loading its data")
@@ -67,7 +69,7 @@ func (e expected) of(c *client) error {
 	if online := strings.Count(reply.Text, ",state=online,"); info["role"] == "master" && online < e.replicas {
 		return fmt.Errorf("the master has %d of %d replicas", online, e.replicas)
 	}
-	if info["redis_mode"] == "cluster" {
+	if mode == "cluster" {
 		return e.ofCluster(c)
 	}
 	return nil
