@@ -115,7 +115,7 @@ func (n *Node) routingHandlers() map[string]command.Handler {
 // setFlag returns the handler of a command that sets or clears a flag, and fails outside a cluster.
 func (n *Node) setFlag(flag clientFlags, on bool) command.Handler {
 	return func(ctx *command.Ctx) {
-		if n.cluster == nil {
+		if n.cluster == nil && !ctx.Client.(*client).choosesReads(flag) {
 			ctx.Error(command.ErrNoCluster)
 			return
 		}

@@ -205,7 +205,7 @@ func replyFunction(ctx *command.Ctx, f *script.Function) {
 func (n *Node) functionStats(ctx *command.Ctx) {
 	run := n.scripts.run
 	if run != nil && !run.function {
-		ctx.Error(command.ErrBusy)
+		ctx.Error(n.set.Named(command.ErrBusy))
 		return
 	}
 	ctx.Map(2)

@@ -31,7 +31,7 @@ func (n *Node) cmdReplicaof(ctx *command.Ctx) {
 	if strings.EqualFold(host, "no") && strings.EqualFold(word, "one") {
 		if n.isReplica() {
 			n.replicate(repl.Unfollow{})
-			n.noticef("MASTER MODE enabled (user request from '%s')", ctx.Client.(*client).infoLine())
+			n.noticef("MASTER MODE enabled (user request from '%s')", ctx.Client.(*client).logLine())
 		}
 		ctx.OK()
 		return
@@ -51,7 +51,7 @@ func (n *Node) cmdReplicaof(ctx *command.Ctx) {
 		return
 	}
 	n.replicate(repl.Follow{Host: host, Port: int(port)})
-	n.noticef("REPLICAOF %s:%d enabled (user request from '%s')", host, port, ctx.Client.(*client).infoLine())
+	n.noticef("REPLICAOF %s:%d enabled (user request from '%s')", host, port, ctx.Client.(*client).logLine())
 	ctx.OK()
 }
 

@@ -98,6 +98,7 @@ func (n *Node) endFlush(ctx *command.Ctx) {
 	}
 	if c := ctx.Client.(*client); !async && ctx.CanBlock && ctx.Speaks.Behaves(version.Redis74) {
 		n.tellOwn(c)
+		n.broadcast()
 		c.releaseHeld()
 	}
 	ctx.OK()

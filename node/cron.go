@@ -14,7 +14,7 @@ const replicationPeriod = time.Second
 // armCron starts both crons. The lock is held.
 func (n *Node) armCron() {
 	n.running = true
-	n.host.Every(func() time.Duration { return time.Second / time.Duration(max(n.settings.hz, 1)) }, n.serverCron)
+	n.host.Every(func() time.Duration { return time.Second / time.Duration(max(n.settings.hz, 1)) }, func() { n.timed(&n.stats.loop.cron, n.serverCron) })
 	n.host.Every(func() time.Duration { return replicationPeriod }, n.replicationCron)
 }
 
@@ -31,6 +31,7 @@ func (n *Node) serverCron() {
 	n.stats.output.Sample(n.nowMs, n.stats.outputBytes)
 	n.stats.inputRepl.Sample(n.nowMs, n.stats.inputReplBytes)
 	n.stats.outputRepl.Sample(n.nowMs, n.stats.outputReplBytes)
+	n.stats.loop.sample(n.nowMs)
 	n.expireCron()
 	n.clientsCron()
 	n.recountNoEvict()

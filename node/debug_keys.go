@@ -22,8 +22,8 @@ func (n *Node) debugObject(ctx *command.Ctx) {
 	serialized := data.AppendValue(nil, rdb.NewSerializer(n.set.Bool("rdbcompression")), o)
 	idle := n.ks.Idle(o)
 	clock := (n.ks.Now/1000 - idle) & (1<<24 - 1)
-	ctx.Simple(fmt.Sprintf("Value at:%p refcount:1 encoding:%s serializedlength:%d lru:%d lru_seconds_idle:%d%s",
-		o, o.Encoding(), len(serialized), clock, idle, quicklistFacts(n, o)))
+	ctx.Simple(n.objectFor(ctx, o, fmt.Sprintf("Value at:%p refcount:1 encoding:%s serializedlength:%d lru:%d lru_seconds_idle:%d%s",
+		o, o.Encoding(), len(serialized), clock, idle, quicklistFacts(n, o))))
 }
 
 // quicklistFacts returns what DEBUG OBJECT adds for a list: facts about its nodes.
@@ -112,7 +112,7 @@ func (n *Node) debugTables(ctx *command.Ctx) {
 		return
 	}
 	keys, expires := db.Tables()
-	ctx.Verbatim("txt", "[Dictionary HT]\n"+tablesText(keys)+"[Expires HT]\n"+tablesText(expires))
+	ctx.Verbatim("txt", "[Dictionary HT]\n"+tablesFor(ctx, keys)+"[Expires HT]\n"+tablesFor(ctx, expires))
 }
 
 func (n *Node) debugTablesOf(ctx *command.Ctx) {
@@ -126,7 +126,7 @@ func (n *Node) debugTablesOf(ctx *command.Ctx) {
 		ctx.Error("ERR The value stored at the specified key is not represented using an hash table")
 		return
 	}
-	ctx.Verbatim("txt", tablesText(tables))
+	ctx.Verbatim("txt", tablesFor(ctx, tables))
 }
 
 // tablesText describes the hash tables of one dictionary: the main table and, during a resize, the table that the entries move to.

@@ -76,6 +76,9 @@ func (c *client) dispatch(argv [][]byte) (waits bool) {
 			return false
 		}
 	}
+	if refusal == "" && c.is(flagRedirect) && n.belongsToMaster(c, spec, flags) {
+		return n.sendToMaster(c, spec, argv)
+	}
 	if refusal == "" {
 		refusal = n.gate(c, spec, argv, flags)
 	}
@@ -163,7 +166,7 @@ func transactional(spec *command.Spec) bool {
 // refuseReply closes the connection to a replica that got a reply, because the replica would take the reply for part of the stream.
 func (c *client) refuseReply(mark resp.Mark, command string) {
 	if c.w.Mark() > mark {
-		c.n.warnf("Replica generated a reply to command '%s', disconnecting it: %s", command, c.infoLine())
+		c.n.warnf("Replica generated a reply to command '%s', disconnecting it: %s", command, c.logLine())
 		c.closeAsync()
 	}
 }
@@ -240,7 +243,7 @@ func (n *Node) call(c *client, spec *command.Spec, argv [][]byte) {
 	ctx.CanBlock, ctx.Scripted = !n.inExec && !c.is(flagMaster|flagScript), c.is(flagScript)
 	ctx.Unheard = !n.aof.Appends() && !n.propagates()
 	retry := ctx.Retry
-	n.ks.Expiry = n.expiryFor(c)
+	n.ks.Expiry, n.ks.NoTouch = n.expiryFor(c), n.leavesUntouched(c, spec)
 	mark := c.w.Mark()
 	n.stats.errorsBooked = n.stats.errorReplies
 	start, slept := n.lap, n.debug.slept

@@ -126,6 +126,6 @@ func (n *Node) acceptFailover(ctx *command.Ctx) bool {
 		return false
 	}
 	n.replicate(repl.Unfollow{})
-	n.noticef("MASTER MODE enabled (failover request from '%s')", ctx.Client.(*client).infoLine())
+	n.noticef("MASTER MODE enabled (failover request from '%s')", ctx.Client.(*client).logLine())
 	return true
 }

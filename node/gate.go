@@ -3,9 +3,11 @@ package node
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"redislab/node/acl"
 	"redislab/node/command"
+	"redislab/node/version"
 )
 
 // Before a command runs, dispatch calls forbidden, route and gate in turn. All checks are in the order of
@@ -61,6 +63,9 @@ func (n *Node) gate(c *client, spec *command.Spec, argv [][]byte, flags command.
 	}
 	if c.w.Proto == 2 && n.hub.Count(c) > 0 && !allowedInPubSub(spec) {
 		return fmt.Sprintf(command.ErrPubSubContextF, spec.FullName())
+	}
+	if n.speaks == version.Valkey80 && strings.HasSuffix(spec.Name, "unsubscribe") && n.hub.Count(c) == 0 {
+		return fmt.Sprintf(command.ErrNoSubF, spec.Name)
 	}
 	if n.stale() && lacks&command.Stale != 0 {
 		return command.ErrMasterDown

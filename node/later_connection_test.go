@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"os"
 	"regexp"
@@ -114,6 +115,21 @@ func TestClientsOfLaterVersions(t *testing.T) {
 			< 1
 			flushdb sync
 			< 1
+			client tracking off
+			client tracking on bcast
+			! "set k v\r\nflushall\r\n"
+			< 4
+		`},
+		{name: "nothing to unsubscribe from", script: `
+			unsubscribe
+			punsubscribe a*
+			multi
+			sunsubscribe
+			exec
+			ssubscribe a
+			unsubscribe
+			sunsubscribe a
+			sunsubscribe a
 		`},
 		{name: "a transaction is input", args: []string{"--client-query-buffer-limit", "1mb"}, script: "multi\n" +
 			strings.Repeat("set k "+strings.Repeat("x", 300_000)+"\n", 3) + "> set k " + strings.Repeat("x", 300_000) + "\n< 1\nping"},
@@ -227,6 +243,7 @@ func TestHeldMessagesAreLimited(t *testing.T) {
 func inLaterVersions(t *testing.T, name string, talk func(t *testing.T, addr string) []exchange) {
 	for _, v := range recording.Later() {
 		t.Run(name+"@"+v.String(), func(t *testing.T) {
+			t.Parallel()
 			sameAs(t, recording.OpenOf(t, v), talk(t, nodeOf(t, v, t.TempDir()).Addr().String()), func() []exchange { return talk(t, peerOf(t, v, t.TempDir())) })
 		})
 	}
@@ -264,6 +281,30 @@ func TestCachingOfLaterVersions(t *testing.T) {
 				}
 			}
 			return log
+		})
+	}
+}
+
+// TestRandomPushesOfLaterVersions lets four clients track, subscribe, publish and change their flags at random.
+func TestRandomPushesOfLaterVersions(t *testing.T) {
+	more := strings.Split("subscribe x|psubscribe x*|ssubscribe x|punsubscribe|sunsubscribe|publish x m|spublish x m|client info|"+
+		"hello 3|hello 3|client no-touch on|client no-evict on|readonly|watch a1|pubsub numsub x|subscribe __redis__:invalidate|unsubscribe x", "|")
+	for _, v := range recording.Later() {
+		t.Run(v.String(), func(t *testing.T) {
+			real := newParty(t, peerOf(t, v, t.TempDir()))
+			ours, r := newParty(t, nodeOf(t, v, t.TempDir()).Addr().String()), rand.New(rand.NewPCG(1, 11))
+			ours.anyOrder, real.anyOrder = true, true
+			var steps []string
+			for range 1500 {
+				step := randomCaching(r)
+				if r.IntN(2) == 0 {
+					step = strings.Replace(step, " ; ", " ; "+more[r.IntN(len(more))]+" ; ", 1)
+				}
+				steps = append(steps, step)
+				if want, got := real.step(step), ours.step(step); want != got {
+					t.Fatalf("after\n%s\nreal:\n%snode:\n%s", strings.Join(steps[max(0, len(steps)-8):], "\n"), want, got)
+				}
+			}
 		})
 	}
 }

@@ -50,6 +50,7 @@ func (n *Node) leaving() {
 	}
 	n.flushBatch()
 	n.server.Collect()
+	n.endCycle()
 }
 
 // flushBatch serves the clients that the commands made ready, writes the append-only file and notifies the
@@ -59,7 +60,7 @@ func (n *Node) flushBatch() {
 		n.settleBatch()
 	}
 	if n.aof.Pending() {
-		n.flushAOF()
+		n.timed(&n.stats.loop.aof, n.flushAOF)
 	}
 	if n.host.Ended() {
 		return // no client may get a reply for changes that could not be saved

@@ -30,7 +30,7 @@ func (n *Node) supervise() {
 		process.StopSelf()
 		_ = os.Unsetenv("UPSTART_JOB")
 	case n.supervisor == "systemd":
-		n.tellSupervisor("STATUS=Redis is loading...")
+		n.tellSupervisor("STATUS=" + n.speaks.Product() + " is loading...")
 		n.noticef("Supervised by systemd. Please make sure you set appropriate values for TimeoutStartSec and TimeoutStopSec in your service unit.")
 	case mode == "upstart":
 		n.warnf("upstart supervision requested, but UPSTART_JOB not found!")

@@ -32,7 +32,7 @@ func helpLines(s *Spec, v version.Version) []string {
 	for i := range helpSyntax {
 		if helpSyntax[i].container == name {
 			lines := []string{strings.ToUpper(name) + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:"}
-			lines = append(lines, explained(s.Group, name, slices.Concat(helpSyntax[i].forms, laterForms(name, v)))...)
+			lines = append(lines, explained(s.Group, name, withDebugForms(name, v, slices.Concat(helpSyntax[i].forms, laterForms(name, v))))...)
 			if v.Behaves(version.Redis72) {
 				return append(lines, "HELP", "    Print this help.")
 			}
@@ -62,7 +62,7 @@ func explained(group, container string, syntax []string) (lines []string) {
 			continue
 		}
 		own := sentencesOf(group, name)
-		for _, l := range append([]string{own.summary}, own.help...) {
+		for _, l := range append([]string{own.summary + debugSummary(name)}, own.help...) {
 			lines = append(lines, "    "+l)
 		}
 	}

@@ -230,7 +230,7 @@ func (db *DB) replace(n *Entry[Object], o Object) *Object {
 	db.used -= int64(n.Val.Size())
 	db.ks.leave(&n.Val)
 	o.lru = n.Val.lru
-	if db.ks.Policy.LFU {
+	if db.ks.Policy.LFU || db.ks.NoTouch {
 		db.ks.touch(&n.Val)
 		o.lru = n.Val.lru
 	} else {

@@ -48,6 +48,8 @@ type Keyspace struct {
 	Stats  Stats
 	Limits Limits
 
+	NoTouch bool // look-ups and overwrites don't count as a use
+
 	dbs       []*DB
 	edits     []edit // values that Edit returned during this command
 	spares    spares

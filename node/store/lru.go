@@ -22,6 +22,9 @@ func (ks *Keyspace) freshLRU() uint32 {
 
 // touch marks an object as used now.
 func (ks *Keyspace) touch(o *Object) {
+	if ks.NoTouch {
+		return
+	}
 	if !ks.Policy.LFU {
 		o.lru = ks.lruClock()
 		return
