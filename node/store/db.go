@@ -15,8 +15,9 @@ type DB struct {
 	keys    *keyTable
 	bySlot  bool // keys has a table for each slot
 	expires *Dict[int64]
-	used    int64  // bytes
-	cursor  uint64 // where the active expiry continues
+	hashes  *schedule // those whose fields expire; may be nil
+	used    int64     // bytes
+	cursor  uint64    // where the active expiry continues
 }
 
 func (db *DB) table() *keyTable {
@@ -215,9 +216,12 @@ func (db *DB) Grown(key string, kind Kind) {
 	}
 }
 
-// gone reports that a stream is about to leave its key.
+// gone must be called when a value is about to leave its key.
 func (db *DB) gone(n *Entry[Object]) {
-	if h := db.ks.Hooks.Gone; h != nil && n.Val.kind == KindStream {
+	switch h := db.ks.Hooks.Gone; {
+	case n.Val.kind == KindHash:
+		db.unschedule(n.key)
+	case n.Val.kind == KindStream && h != nil:
 		h(db, n.key)
 	}
 }
@@ -245,6 +249,9 @@ func (db *DB) assign(n *Entry[Object], o Object) *Object {
 		db.ks.squeeze(&o)
 	}
 	n.Val = o
+	if o.kind == KindHash && o.obj.(*Hash).times != nil {
+		db.schedule(n)
+	}
 	db.used += int64(o.Size())
 	return &n.Val
 }
@@ -391,7 +398,7 @@ func (db *DB) Random(r *rand.Rand) (string, bool) {
 func (db *DB) Flush() int {
 	n := db.Len()
 	db.ks.Settle()
-	db.keys, db.expires, db.used, db.cursor, db.AvgTTL = nil, nil, 0, 0, 0
+	db.keys, db.expires, db.hashes, db.used, db.cursor, db.AvgTTL = nil, nil, nil, 0, 0, 0
 	db.ks.spares = spares{}
 	return n
 }

@@ -11,7 +11,8 @@ import (
 type Hash struct {
 	small pack // field, value, field, value …
 	dict  *Dict[string]
-	bytes int // keys, values and nodes of dict
+	bytes int         // keys, values and nodes of dict
+	times *fieldTimes // nil unless fields expire, or did
 }
 
 // hashNode is the memory of a Dict entry and its bucket.
@@ -32,12 +33,15 @@ func (h *Hash) Len() int {
 }
 
 // Size returns the approximate memory in bytes.
-func (h *Hash) Size() int { return h.bytes + h.small.size() + 64 }
+func (h *Hash) Size() int { return h.bytes + h.small.size() + h.times.size() + 64 }
 
-// Encoding returns "listpack" or "hashtable".
+// Encoding returns "listpack", "listpackex" or "hashtable".
 func (h *Hash) Encoding() string {
-	if h.dict != nil {
+	switch {
+	case h.dict != nil:
 		return "hashtable"
+	case h.times != nil:
+		return "listpackex"
 	}
 	return "listpack"
 }
@@ -45,9 +49,9 @@ func (h *Hash) Encoding() string {
 // Clone returns a deep copy.
 func (h *Hash) Clone() Value {
 	if h.dict == nil {
-		return &Hash{small: h.small.clone()}
+		return &Hash{small: h.small.clone(), times: h.times.clone()}
 	}
-	c := &Hash{dict: new(Dict[string]), bytes: h.bytes}
+	c := &Hash{dict: new(Dict[string]), bytes: h.bytes, times: h.times.clone()}
 	h.dict.Each(func(n *Entry[string]) bool {
 		e, _ := c.dict.Insert(n.key)
 		e.Val = n.Val
@@ -61,7 +65,7 @@ func (h *Hash) Lend(l *Loans) Value {
 	if h.dict == nil {
 		return h.Clone()
 	}
-	return &Hash{dict: h.dict.Lend(l), bytes: h.bytes}
+	return &Hash{dict: h.dict.Lend(l), bytes: h.bytes, times: h.times.lend(l)}
 }
 
 // view returns the bytes of s without a copy. They must not be changed.
@@ -70,8 +74,16 @@ func view(s string) []byte { return unsafe.Slice(unsafe.StringData(s), len(s)) }
 // text returns b as a string without a copy. It is valid only until b changes.
 func text(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
-// Set stores a copy of the pair and reports whether the field is new.
+// Set stores a copy of the pair, removes the field's expiry, and reports whether the field is new.
 func (h *Hash) Set(lim *Limits, field, value []byte) (added bool) {
+	if added = h.SetKeepTTL(lim, field, value); h.times != nil && !added {
+		h.Persist(field)
+	}
+	return added
+}
+
+// SetKeepTTL is Set that keeps the field's expiry.
+func (h *Hash) SetKeepTTL(lim *Limits, field, value []byte) (added bool) {
 	if h.dict == nil && (len(field) > lim.HashValue || len(value) > lim.HashValue) {
 		h.convert()
 	}
@@ -102,6 +114,13 @@ func (h *Hash) Expect(lim *Limits, pairs [][]byte) {
 	h.small.reserve(packedSize(pairs, 0))
 }
 
+// Outgrow makes a small hash a large one, if more fields are about to be set than a small one may have.
+func (h *Hash) Outgrow(lim *Limits, fields int) {
+	if h.dict == nil && fields > lim.HashEntries {
+		h.convert()
+	}
+}
+
 func (h *Hash) put(field, value []byte) (added bool) {
 	n, added := h.dict.InsertBytes(field)
 	if added {
@@ -120,6 +139,9 @@ func (h *Hash) convert() {
 		value, after := old.at(next)
 		h.put(field, value)
 		pos = after
+	}
+	if h.times != nil {
+		h.convertTimes(&old)
 	}
 }
 
@@ -143,6 +165,9 @@ func (h *Hash) Get(field []byte) (value []byte, ok bool) {
 
 // Delete removes a field and reports whether it existed.
 func (h *Hash) Delete(field []byte) bool {
+	if h.times != nil {
+		h.dropTime(field)
+	}
 	if h.dict != nil {
 		n := h.dict.Delete(field)
 		if n == nil {

@@ -26,6 +26,8 @@ type Hooks struct {
 	Modified func(db *DB, key []byte)
 	// Expired is called after a key was deleted because it had expired.
 	Expired func(db *DB, key string)
+	// FieldExpired is called after a field of a hash was deleted because it had expired. Its arguments are valid until it returns.
+	FieldExpired func(db *DB, key, field []byte)
 	// Added is called when a list, a sorted set or a stream is stored at a key that did not exist, and by Grown: blocked clients may now be
 	// served. As in Redis 7.0, a value that replaces another one wakes nobody.
 	Added func(db *DB, key string, kind Kind)
@@ -65,6 +67,7 @@ type Keyspace struct {
 // Stats are counters that INFO prints.
 type Stats struct {
 	Hits, Misses, Expired, Evicted int64
+	ExpiredFields                  int64
 	ExpiredStale                   float64
 	ExpiredTimeCapReached          int64
 }
@@ -185,6 +188,7 @@ func (ks *Keyspace) Swap(a, b int) {
 	x, y := ks.dbs[a], ks.dbs[b]
 	x.keys, y.keys = y.keys, x.keys
 	x.expires, y.expires = y.expires, x.expires
+	x.hashes, y.hashes = y.hashes, x.hashes
 	x.used, y.used = y.used, x.used
 	x.AvgTTL, y.AvgTTL = y.AvgTTL, x.AvgTTL
 	x.cursor, y.cursor = y.cursor, x.cursor
@@ -207,6 +211,7 @@ func (ks *Keyspace) Adopt(other *Keyspace) {
 	for i, db := range ks.dbs {
 		from := other.dbs[i]
 		db.keys, db.expires, db.used, db.AvgTTL, db.cursor = from.keys, from.expires, from.used, from.AvgTTL, 0
+		db.hashes = from.hashes
 	}
 	ks.pool = nil
 }

@@ -49,7 +49,7 @@ func (d *Dict[V]) Lend(l *Loans) *Dict[V] {
 		}
 	}
 	d.lent = loan{l, l.round}
-	lent := &Dict[V]{ht: d.ht}
+	lent := &Dict[V]{ht: d.ht, pauses: 1} // a look-up must not go on with a resize
 	lent.ht[0].pages, lent.ht[1].pages = nil, nil
 	return lent
 }

@@ -1,0 +1,117 @@
+package store
+
+// Passed reports whether a hash field with this expiry counts as expired under the current expiry mode. at is 0 for a field that doesn't
+// expire.
+func (ks *Keyspace) Passed(at int64) bool { return at != 0 && at < ks.Now && ks.Expiry != ExpiryIgnore }
+
+// ExpiringHashes returns the number of hashes that the active expiry will look at. As in Redis, a hash whose fields have lost their
+// expiry counts until then.
+func (db *DB) ExpiringHashes() int { return db.hashes.len() }
+
+// ScheduleFields tells the active expiry that fields of the hash at key got an expiry.
+func (db *DB) ScheduleFields(key []byte) {
+	if n := db.table().Find(key); n != nil {
+		db.schedule(n)
+	}
+}
+
+// schedule makes the database's schedule agree with the hash in n.
+func (db *DB) schedule(n *Entry[Object]) {
+	switch due := n.Val.obj.(*Hash).Due(); {
+	case due == 0:
+		db.unschedule(n.key)
+	case db.hashes == nil:
+		db.hashes = new(schedule)
+		fallthrough
+	case db.hashes.get(n.key) != due:
+		db.hashes.set(n.key, due)
+	}
+}
+
+func (db *DB) unschedule(key string) {
+	if db.hashes != nil {
+		db.hashes.remove(key)
+	}
+}
+
+// reschedule moves a hash to the time at which its first field expires.
+func (db *DB) reschedule(n *Entry[Object]) {
+	h := n.Val.obj.(*Hash)
+	h.times.due = h.FirstExpiry()
+	db.schedule(n)
+}
+
+// DeleteExpired deletes a field of the hash at key because it has expired. If that was the last field, it deletes the key too, and gone is
+// true. Keyspace events are left to the caller.
+func (db *DB) DeleteExpired(key, field []byte) (gone bool) {
+	n := db.table().Find(key)
+	h := n.Val.obj.(*Hash)
+	db.ks.beforeWrite(db, n)
+	db.ks.noteEdit(db, &n.Val)
+	h.Delete(field)
+	if gone = h.Len() == 0; gone {
+		db.Delete(key)
+	}
+	db.ks.Stats.ExpiredFields++
+	if hook := db.ks.Hooks.FieldExpired; hook != nil {
+		hook(db, key, field)
+	}
+	return gone
+}
+
+// ExpireFields calls DeleteExpired for up to most expired fields of the hash at key, the earliest first. It does nothing unless the expiry
+// mode is ExpiryDelete.
+func (db *DB) ExpireFields(key []byte, most int) (deleted int, gone bool) {
+	if db.ks.Expiry != ExpiryDelete {
+		return 0, false
+	}
+	n := db.table().Find(key)
+	h := n.Val.obj.(*Hash)
+	if !db.ks.Passed(h.Due()) {
+		return 0, false
+	}
+	for ; deleted < most && db.ks.Passed(h.FirstExpiry()); deleted++ {
+		if db.DeleteExpired(key, h.firstToExpire()) {
+			return deleted + 1, true
+		}
+	}
+	db.reschedule(n)
+	return deleted, false
+}
+
+// fieldsAtOnce is how many fields of one hash the active expiry deletes before it checks its time.
+const fieldsAtOnce = 1000
+
+// ActiveExpireFields deletes expired fields of hashes without waiting for somebody to ask for them. Hashes are ordered by time, so it looks
+// only at those that are due. It calls expired after it has deleted fields of a hash, and stops when within returns false.
+func (ks *Keyspace) ActiveExpireFields(expired func(db *DB, key string, gone bool), within func() bool) {
+	if ks.Expiry != ExpiryDelete {
+		return
+	}
+	for _, db := range ks.dbs {
+		for db.hashes.len() > 0 && ks.Passed(db.hashes.first().at) {
+			if key := db.hashes.first().name; db.Exists(view(key)) { // the key itself may have expired
+				if deleted, gone := db.ExpireFields(view(key), fieldsAtOnce); deleted > 0 {
+					expired(db, key, gone)
+				}
+			}
+			if ks.Settle(); !within() {
+				return
+			}
+		}
+	}
+}
+
+// HasExpiringFields reports whether a field of any hash has an expiry.
+func (ks *Keyspace) HasExpiringFields() bool {
+	for _, db := range ks.dbs {
+		for db.hashes.len() > 0 {
+			n := db.table().FindString(db.hashes.first().name)
+			if n.Val.obj.(*Hash).FirstExpiry() != 0 {
+				return true
+			}
+			db.reschedule(n) // which takes it out
+		}
+	}
+	return false
+}

@@ -1,0 +1,112 @@
+package store
+
+import (
+	"container/heap"
+	"unsafe"
+)
+
+// schedule holds a time for each of some names, and knows which one is first. The zero value is empty and ready.
+type schedule struct {
+	byName Dict[*deadline]
+	order  deadlines
+}
+
+// deadline is an entry of a schedule. Only index ever changes, so the rest may be read while the schedule is lent.
+type deadline struct {
+	name  string
+	at    int64
+	index int // in the heap
+}
+
+// deadlineSize is the memory of a deadline with its places in the table and in the heap. The name's bytes belong to somebody else.
+const deadlineSize = int(unsafe.Sizeof(deadline{})+unsafe.Sizeof(Entry[*deadline]{})) + 2*8
+
+// len returns the number of names. s may be nil.
+func (s *schedule) len() int {
+	if s == nil {
+		return 0
+	}
+	return s.byName.Len()
+}
+
+// first returns the earliest entry of a schedule that is not empty.
+func (s *schedule) first() *deadline { return s.order[0] }
+
+// get returns the time of a name, or 0.
+func (s *schedule) get(name string) int64 {
+	if e := s.byName.FindString(name); e != nil {
+		return e.Val.at
+	}
+	return 0
+}
+
+// set adds a name or changes its time. It keeps name without a copy.
+func (s *schedule) set(name string, at int64) {
+	e, added := s.byName.Insert(name)
+	d := &deadline{name: e.key, at: at}
+	if added {
+		heap.Push(&s.order, d)
+	} else {
+		d.index = e.Val.index
+		s.order[d.index] = d
+		heap.Fix(&s.order, d.index)
+	}
+	e.Val = d
+}
+
+// remove removes a name and reports whether it was there.
+func (s *schedule) remove(name string) bool {
+	e := s.byName.DeleteString(name)
+	if e != nil {
+		heap.Remove(&s.order, e.Val.index)
+	}
+	return e != nil
+}
+
+func (s *schedule) clone() *schedule {
+	c := &schedule{order: make(deadlines, len(s.order))}
+	c.byName.Expect(len(s.order))
+	for i, d := range s.order {
+		twin := *d
+		e, _ := c.byName.Insert(d.name)
+		e.Val, c.order[i] = &twin, &twin
+	}
+	return c
+}
+
+// lend returns a view for len, first and get: see Object.LendValue.
+func (s *schedule) lend(l *Loans) *schedule {
+	lent := &schedule{byName: *s.byName.Lend(l)}
+	if len(s.order) > 0 {
+		lent.order = deadlines{s.first()}
+	}
+	return lent
+}
+
+// deadlines implements heap.Interface, with the earliest on top.
+type deadlines []*deadline
+
+func (h deadlines) Len() int           { return len(h) }
+func (h deadlines) Less(i, j int) bool { return h[i].at < h[j].at }
+
+func (h deadlines) Swap(i, j int) {
+	h[i], h[j] = h[j], h[i]
+	h[i].index, h[j].index = i, j
+}
+
+func (h *deadlines) Push(x any) {
+	d := x.(*deadline)
+	d.index = len(*h)
+	*h = append(*h, d)
+}
+
+// Pop also frees memory when most of the heap is unused.
+func (h *deadlines) Pop() any {
+	last := len(*h) - 1
+	d := (*h)[last]
+	(*h)[last] = nil
+	if *h = (*h)[:last]; cap(*h) > 64 && last < cap(*h)/8 {
+		*h = append(deadlines(nil), *h...)
+	}
+	return d
+}
