@@ -46,6 +46,16 @@ func AppendSet[T Text](dst []byte, s *Serializer, n int, members iter.Seq[T]) []
 	return fixLen(dst, at, n, got)
 }
 
+// AppendSetListpack appends the value of TypeSetListpack.
+func AppendSetListpack[T Text](dst []byte, s *Serializer, members iter.Seq[T]) []byte {
+	lp, n := listpack.Begin(s.pack[:0]), 0
+	for m := range members {
+		lp = listpack.Append(lp, view(m))
+		n++
+	}
+	return s.appendPack(dst, listpack.Finish(lp, 0, n))
+}
+
 // AppendIntset appends the value of TypeSetIntset.
 func AppendIntset(dst []byte, s *Serializer, members iter.Seq[int64]) []byte {
 	s.ints = slices.AppendSeq(s.ints[:0], members)
@@ -155,12 +165,7 @@ func AppendListNodes(dst []byte, nodes int) []byte { return AppendLen(dst, uint6
 
 // AppendListNode appends one packed node.
 func AppendListNode[T Text](dst []byte, s *Serializer, elems iter.Seq[T]) []byte {
-	lp, n := listpack.Begin(s.pack[:0]), 0
-	for e := range elems {
-		lp = listpack.Append(lp, view(e))
-		n++
-	}
-	return s.appendPack(AppendLen(dst, nodePacked), listpack.Finish(lp, 0, n))
+	return AppendSetListpack(AppendLen(dst, nodePacked), s, elems) // the same layout
 }
 
 // AppendListPlainNode appends a node that consists of one element.

@@ -14,13 +14,15 @@ func (d *decoder) check(t Type) (elements uint64, err error) {
 		return d.count(d.checkString)
 	case TypeHash:
 		return d.count(func() error { return d.skipStrings(2) })
+	case TypeHashExpiryPreGA, TypeHashExpiry:
+		return d.checkExpiringPairs(t)
 	case TypeZSet:
 		return d.count(func() error { return d.checkScored((*reader).textScore) })
 	case TypeZSet2:
 		return d.count(func() error { return d.checkScored((*reader).binaryScore) })
 	case TypeListQuicklist, TypeListQuick2:
 		return d.checkNodes(t)
-	case TypeStream, TypeStream2:
+	case TypeStream, TypeStream2, TypeStream3:
 		return 0, d.checkStream(t)
 	}
 	err = d.value(&d.entry.Value, t)

@@ -2,6 +2,7 @@ package rdb
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -35,6 +36,10 @@ type Handler struct {
 	Databases int
 	// NoChecksum skips the check of the checksum at the end (rdbchecksum no).
 	NoChecksum bool
+	// Newest is the newest version that is read; 0 means all.
+	Newest int
+	// BadVersion gets the version of a file that is refused for it, before the decoding ends with ErrVersion.
+	BadVersion func(version int)
 }
 
 // Stats describes a file that was read.
@@ -63,6 +68,7 @@ func Decode(r io.Reader, h Handler) (Stats, error) {
 	if !ok {
 		src = bufio.NewReaderSize(r, sourceBuffer)
 	}
+	h.Newest = cmp.Or(h.Newest, Newest)
 	d := &decoder{h: h}
 	d.src, d.sum, d.progress, d.every = src, !h.NoChecksum, h.Progress, h.Every
 	if d.every <= 0 {
@@ -122,8 +128,11 @@ func (d *decoder) header() error {
 		}
 		d.stats.Version = d.stats.Version*10 + int(c-'0')
 	}
-	if d.stats.Version < 1 || d.stats.Version > Version {
-		return fmt.Errorf("%w %d: 1 to %d are known", ErrVersion, d.stats.Version, Version)
+	if d.stats.Version < 1 || d.stats.Version > d.h.Newest {
+		if d.h.BadVersion != nil {
+			d.h.BadVersion(d.stats.Version)
+		}
+		return fmt.Errorf("%w %d: 1 to %d are known", ErrVersion, d.stats.Version, d.h.Newest)
 	}
 	return nil
 }
@@ -164,6 +173,10 @@ func (d *decoder) opcode(op byte) error {
 		return d.function()
 	case opFunctionPreGA, opModuleAux:
 		return d.skipOpcode(op)
+	case opSlotInfo:
+		if d.h.Newest >= Version12 {
+			return d.skipLens(3) // a hint: the slot, its number of keys, and how many of them expire
+		}
 	}
 	return d.key(Type(op))
 }
@@ -232,7 +245,7 @@ func (d *decoder) meta(op byte) (err error) {
 // key reads a key with its value, and passes it to the Handler.
 func (d *decoder) key(t Type) error {
 	e := &d.entry
-	if err := knownType(t); err != nil {
+	if err := knownType(t, d.h.Newest); err != nil {
 		return err
 	}
 	key, err := d.string(false)

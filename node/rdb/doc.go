@@ -1,9 +1,9 @@
 // Package rdb reads and writes Redis's snapshot format: whole RDB files, and the payloads of DUMP and RESTORE. It is a pure codec over
 // io.Reader, io.Writer and []byte. What a key means to a server (expiry, eviction, databases) is up to the caller.
 //
-// Files are written in version 10, as by Redis 7.0, with functions that append to a byte slice. A caller can thus copy single keys quickly
-// while it holds a lock, and pass them to the file later. A Serializer holds what these functions need between calls (the compressor's
-// table):
+// Files are written in version 10, 11 or 12, with functions that append to a byte slice. A caller can thus copy single keys quickly
+// while it holds a lock, and pass them to the file later. The caller chooses types that its version has. A Serializer holds what these
+// functions need between calls (the compressor's table):
 //
 //	s := rdb.NewSerializer(true)
 //	rec := rdb.AppendKey(nil, s, rdb.Meta{}, rdb.TypeSet, "colours")
@@ -17,7 +17,7 @@
 //	e.Write(rec)
 //	err := e.Close() // every earlier error comes out here, too
 //
-// Files of versions 1 to 10 can be read, with every encoding in them. A callback gets each key:
+// Files of versions 1 to 12 can be read, with every encoding in them. A callback gets each key:
 //
 //	stats, err := rdb.Decode(file, rdb.Handler{
 //		Entry: func(e *rdb.Entry) error {

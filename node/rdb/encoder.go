@@ -1,6 +1,7 @@
 package rdb
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"io"
@@ -9,32 +10,34 @@ import (
 // encoderBuffer is how much an Encoder collects before it writes.
 const encoderBuffer = 64 << 10
 
-// Options are the directives of redis.conf about writing.
+// Options are the directives of redis.conf about writing, and the version of the format.
 type Options struct {
 	Compress bool // rdbcompression
 	Checksum bool // rdbchecksum
+	Version  int  // for the header; 0 means Version10
 }
 
 // Encoder writes an RDB file. After an error it writes nothing more, and every method returns that error. So it is enough to check the
 // error of Close.
 type Encoder struct {
-	w    io.Writer
-	s    *Serializer
-	buf  []byte
-	crc  uint64
-	sum  bool
-	size int64
-	err  error
+	w       io.Writer
+	s       *Serializer
+	buf     []byte
+	crc     uint64
+	sum     bool
+	version int
+	size    int64
+	err     error
 }
 
 // NewEncoder returns an Encoder that writes to w.
 func NewEncoder(w io.Writer, o Options) *Encoder {
-	return &Encoder{w: w, s: NewSerializer(o.Compress), sum: o.Checksum}
+	return &Encoder{w: w, s: NewSerializer(o.Compress), sum: o.Checksum, version: cmp.Or(o.Version, Version10)}
 }
 
 // Header writes the signature with the version.
 func (e *Encoder) Header() error {
-	return e.Append(func(dst []byte, _ *Serializer) []byte { return fmt.Appendf(dst, "REDIS%04d", Version) })
+	return e.Append(func(dst []byte, _ *Serializer) []byte { return fmt.Appendf(dst, "REDIS%04d", e.version) })
 }
 
 // Aux writes a fact about the file, such as "redis-ver".

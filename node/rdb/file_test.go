@@ -216,12 +216,12 @@ func TestFileErrors(t *testing.T) {
 	}{
 		{"empty", nil, ErrTruncated, "at byte 0"},
 		{"no RDB", []byte("SQLite format 3"), ErrSignature, "Wrong signature trying to load DB from file"},
-		{"too new", []byte("REDIS0011\xff"), ErrVersion, "Can't handle RDB format version 11"},
+		{"too new", []byte("REDIS0013\xff"), ErrVersion, "Can't handle RDB format version 13"},
 		{"version 0", []byte("REDIS0000\xff"), ErrVersion, "Can't handle RDB format version 0"},
 		{"no version", []byte("REDIS00x0\xff"), ErrVersion, "Can't handle RDB format version"},
 		{"wrong checksum", crc, ErrChecksum, "Wrong RDB checksum expected: (807060504030201) but got ("},
-		{"unknown opcode", body(t, "f4"), ErrCorrupt, "at byte 10: corrupt data: unknown type or opcode 244"},
-		{"unknown type", body(t, "14 01 'k'"), ErrCorrupt, "unknown type or opcode 20"},
+		{"unknown opcode", body(t, "f3"), ErrCorrupt, "at byte 10: corrupt data: unknown type or opcode 243"},
+		{"unknown type", body(t, "1a 01 'k'"), ErrCorrupt, "unknown type or opcode 26"},
 		{"in a key", body(t, "fe02 10 01 'k' 07 09000000 0000 ff"), ErrCorrupt, `at byte 22, in key "k" of database 2: corrupt data: malformed listpack`},
 		{"too many databases", body(t, "fe10"), ErrCorrupt, "configured to handle more than 16 databases"},
 		{"absurd length", body(t, "00 01 'k' 81 0fffffffffffffff"), ErrTruncated, `in key "k"`},
@@ -353,10 +353,10 @@ func TestDumpFooter(t *testing.T) {
 	}
 	older := binary.LittleEndian.AppendUint16([]byte("\x00\x01v"), 6)
 	older = binary.LittleEndian.AppendUint64(older, CRC64(0, older))
-	if err := VerifyDump(older); err != nil {
+	if err := VerifyDump(older, Version10); err != nil {
 		t.Errorf("version 6: %v", err)
 	}
-	newer := binary.LittleEndian.AppendUint16([]byte("\x00\x01v"), 11)
+	newer := binary.LittleEndian.AppendUint16([]byte("\x00\x01v"), 13)
 	newer = binary.LittleEndian.AppendUint64(newer, CRC64(0, newer))
 	bad := bytes.Clone(good)
 	bad[2] ^= 1
@@ -434,6 +434,27 @@ func TestLiesAboutSize(t *testing.T) {
 		}
 		if took := after.TotalAlloc - before.TotalAlloc; took > 8<<20 {
 			t.Errorf("%s: %d bytes of memory for a file of %d", name, took, len(file))
+		}
+	}
+}
+
+// An older reader knows neither the newer versions, nor their types and opcodes in a file of its own version.
+func TestNewestVersion(t *testing.T) {
+	for name, c := range map[string]struct {
+		file  []byte
+		since int
+		want  error
+	}{
+		"version":       {append([]byte("REDIS0011"), opEOF, 0, 0, 0, 0, 0, 0, 0, 0), Version11, ErrVersion},
+		"set":           {body(t, "14016b0a0a0000000100816102ff"), Version11, ErrCorrupt},
+		"slot":          {body(t, "f4010100"), Version12, ErrCorrupt},
+		"expiring hash": {body(t, "18016b"+"0900000000000000"+"010101610162"), Version12, ErrCorrupt},
+	} {
+		if _, err := Decode(bytes.NewReader(c.file), Handler{Newest: c.since}); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+		if _, err := Decode(bytes.NewReader(c.file), Handler{Newest: c.since - 1}); !errors.Is(err, c.want) {
+			t.Errorf("%s, for version %d: %v", name, c.since-1, err)
 		}
 	}
 }

@@ -18,9 +18,10 @@ var (
 	errBadFunction = errors.New("Failed loading library payload")
 )
 
-// DecodeFunctions returns the libraries in a payload of FUNCTION DUMP. The error is ErrDump if the footer is wrong.
-func DecodeFunctions(p []byte) (libraries []string, err error) {
-	if err := VerifyDump(p); err != nil {
+// DecodeFunctions returns the libraries in a payload of FUNCTION DUMP. The error is ErrDump if the footer is wrong, or of a version
+// after newest.
+func DecodeFunctions(p []byte, newest int) (libraries []string, err error) {
+	if err := VerifyDump(p, newest); err != nil {
 		return nil, err
 	}
 	d := &decoder{}

@@ -98,6 +98,9 @@ func writeAgain(t *testing.T, s *Serializer, v *Value) {
 
 // present returns the layout in which a value in an old layout is written today.
 func present(t Type) Type {
+	if t >= TypeHashExpiryPreGA {
+		return TypeHash // package data tests the expiries
+	}
 	switch t.Kind() {
 	case List:
 		return TypeListQuick2
@@ -119,14 +122,14 @@ func FuzzFunctions(f *testing.F) {
 	}
 	f.Add([]byte("\x00\x01v"))
 	mutate.Fuzz(f, func(t *testing.T, payload []byte) {
-		libraries, err := DecodeFunctions(AppendDumpFooter(bytes.Clone(payload), 0))
+		libraries, err := DecodeFunctions(AppendDumpFooter(bytes.Clone(payload), 0), Newest)
 		if errors.Is(err, ErrDump) {
 			t.Fatalf("our own footer is refused: %v", err)
 		}
 		if err != nil {
 			return
 		}
-		again, err := DecodeFunctions(AppendDumpFooter(AppendFunctions(nil, s, libraries), 0))
+		again, err := DecodeFunctions(AppendDumpFooter(AppendFunctions(nil, s, libraries), 0), Newest)
 		if err != nil || !slices.Equal(again, libraries) {
 			t.Fatalf("%q, written again, is %q, %v", libraries, again, err)
 		}

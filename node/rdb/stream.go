@@ -43,11 +43,12 @@ type StreamPending struct {
 type StreamConsumer struct {
 	Name    []byte
 	Seen    int64
+	Active  int64 // the same as Seen in the types before TypeStream3
 	Pending []StreamID
 }
 
-// AppendStream appends the value of TypeStream2.
-func AppendStream(dst []byte, s *Serializer, v *Stream) []byte {
+// AppendStream appends the value of t, which is TypeStream2 or TypeStream3.
+func AppendStream(dst []byte, s *Serializer, t Type, v *Stream) []byte {
 	dst = AppendLen(dst, uint64(len(v.Blocks)))
 	for _, b := range v.Blocks {
 		var key [16]byte
@@ -61,12 +62,12 @@ func AppendStream(dst []byte, s *Serializer, v *Stream) []byte {
 	dst = AppendLen(dst, v.Added)
 	dst = AppendLen(dst, uint64(len(v.Groups)))
 	for i := range v.Groups {
-		dst = appendGroup(dst, s, &v.Groups[i])
+		dst = appendGroup(dst, s, t, &v.Groups[i])
 	}
 	return dst
 }
 
-func appendGroup(dst []byte, s *Serializer, g *StreamGroup) []byte {
+func appendGroup(dst []byte, s *Serializer, t Type, g *StreamGroup) []byte {
 	dst = s.appendString(dst, g.Name)
 	dst = AppendLen(AppendLen(dst, g.Last.Ms), g.Last.Seq)
 	dst = AppendLen(dst, uint64(g.Read))
@@ -78,6 +79,9 @@ func appendGroup(dst []byte, s *Serializer, g *StreamGroup) []byte {
 	dst = AppendLen(dst, uint64(len(g.Consumers)))
 	for _, c := range g.Consumers {
 		dst = binary.LittleEndian.AppendUint64(s.appendString(dst, c.Name), uint64(c.Seen))
+		if t == TypeStream3 {
+			dst = binary.LittleEndian.AppendUint64(dst, uint64(c.Active))
+		}
 		dst = AppendLen(dst, uint64(len(c.Pending)))
 		for _, id := range c.Pending {
 			dst = appendRawID(s.room(dst), id)
@@ -93,20 +97,20 @@ func appendRawID(dst []byte, id StreamID) []byte {
 // streamReader reads a stream. Without keep, it checks the parts one by one and drops them.
 type streamReader struct {
 	*reader
-	out    *Stream
-	keep   bool
-	second bool // TypeStream2
-	elems  [][]byte
+	out   *Stream
+	keep  bool
+	typ   Type
+	elems [][]byte
 }
 
 func (r *reader) stream(v *Value) error {
 	v.Stream = new(Stream)
-	return (&streamReader{reader: r, out: v.Stream, keep: true, second: v.Type == TypeStream2}).read()
+	return (&streamReader{reader: r, out: v.Stream, keep: true, typ: v.Type}).read()
 }
 
 // checkStream reads a stream without keeping it.
 func (d *decoder) checkStream(t Type) error {
-	return (&streamReader{reader: &d.reader, out: new(Stream), second: t == TypeStream2}).read()
+	return (&streamReader{reader: &d.reader, out: new(Stream), typ: t}).read()
 }
 
 func (r *streamReader) read() error {
@@ -115,7 +119,7 @@ func (r *streamReader) read() error {
 		func() error { return r.each(r.block) },
 		func() error { return r.lens(&s.Length, &s.Last.Ms, &s.Last.Seq) },
 		func() error {
-			if !r.second {
+			if r.typ == TypeStream {
 				return nil
 			}
 			return r.lens(&s.First.Ms, &s.First.Seq, &s.MaxDeleted.Ms, &s.MaxDeleted.Seq, &s.Added)
@@ -171,7 +175,7 @@ func (r *streamReader) group() (err error) {
 	if err = r.lens(&g.Last.Ms, &g.Last.Seq); err != nil {
 		return err
 	}
-	if r.second {
+	if r.typ != TypeStream {
 		var read uint64
 		if err = r.lens(&read); err != nil {
 			return err
@@ -209,7 +213,13 @@ func (r *streamReader) consumer(g *StreamGroup) (err error) {
 	if err != nil {
 		return err
 	}
-	c.Seen = int64(seen)
+	active := seen
+	if r.typ == TypeStream3 {
+		if active, err = r.uint64(); err != nil {
+			return err
+		}
+	}
+	c.Seen, c.Active = int64(seen), int64(active)
 	err = r.each(func() error {
 		raw, err := r.fixed(16)
 		if err == nil && r.keep {

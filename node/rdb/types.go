@@ -2,13 +2,19 @@ package rdb
 
 import "fmt"
 
-// Version is the RDB version that is written, and the newest that can be read.
-const Version = 10
+// The versions of the format that can be written. Older ones can be read too.
+const (
+	Version10 = 10 // Redis 7.0
+	Version11 = 11 // Redis 7.2 and Valkey 8
+	Version12 = 12 // Redis 7.4 and 8.0
+
+	Newest = Version12
+)
 
 // Type is the byte that says how a value is encoded.
 type Type byte
 
-// The types of values up to version 10. This package writes those marked "w".
+// The types of values. This package writes those marked "w".
 const (
 	TypeString        Type = 0 // w
 	TypeList          Type = 1
@@ -29,10 +35,30 @@ const (
 	TypeZSetListpack  Type = 17 // w
 	TypeListQuick2    Type = 18 // w, nodes are listpacks or plain strings
 	TypeStream2       Type = 19 // w
+
+	TypeSetListpack Type = 20 // w, since version 11
+	TypeStream3     Type = 21 // w, with the time at which each consumer was last active
+
+	TypeHashExpiryPreGA         Type = 22 // since version 12
+	TypeHashListpackExpiryPreGA Type = 23
+	TypeHashExpiry              Type = 24 // w
+	TypeHashListpackExpiry      Type = 25 // w
 )
+
+// since returns the version that introduced the type, or 0 if version 10 has it.
+func (t Type) since() int {
+	switch {
+	case t >= TypeHashExpiryPreGA:
+		return Version12
+	case t >= TypeSetListpack:
+		return Version11
+	}
+	return 0
+}
 
 // The opcodes, which stand in the place of a type.
 const (
+	opSlotInfo      = 244 // since version 12
 	opFunction2     = 245
 	opFunctionPreGA = 246
 	opModuleAux     = 247
@@ -76,13 +102,14 @@ func (t Type) Kind() Kind {
 		return String
 	case TypeList, TypeListZiplist, TypeListQuicklist, TypeListQuick2:
 		return List
-	case TypeSet, TypeSetIntset:
+	case TypeSet, TypeSetIntset, TypeSetListpack:
 		return Set
 	case TypeZSet, TypeZSet2, TypeZSetZiplist, TypeZSetListpack:
 		return ZSet
-	case TypeHash, TypeHashZipmap, TypeHashZiplist, TypeHashListpack:
+	case TypeHash, TypeHashZipmap, TypeHashZiplist, TypeHashListpack,
+		TypeHashExpiryPreGA, TypeHashListpackExpiryPreGA, TypeHashExpiry, TypeHashListpackExpiry:
 		return Hash
-	case TypeStream, TypeStream2:
+	case TypeStream, TypeStream2, TypeStream3:
 		return StreamKind
 	}
 	return otherKind
@@ -110,12 +137,13 @@ type Node struct {
 
 // Value is a decoded value. Which fields are set depends on its Kind.
 type Value struct {
-	Type   Type
-	Str    []byte    // String
-	Elems  [][]byte  // List, Set and ZSet: the elements; Hash: field, value, field, value …
-	Scores []float64 // ZSet: one for each element
-	Nodes  []Node    // List, if it was a quicklist: how the elements were divided
-	Stream *Stream
+	Type     Type
+	Str      []byte    // String
+	Elems    [][]byte  // List, Set and ZSet: the elements; Hash: field, value, field, value …
+	Scores   []float64 // ZSet: one for each element
+	Expiries []int64   // Hash, if its type has them: one for each field, see Field
+	Nodes    []Node    // List, if it was a quicklist: how the elements were divided
+	Stream   *Stream
 }
 
 // Kind returns the type of the value as clients see it.

@@ -36,8 +36,10 @@ func appendValue(dst []byte, s *Serializer, v *Value) []byte {
 			elems = elems[n.Len:]
 		}
 		return dst
-	case TypeStream2:
-		return AppendStream(dst, s, v.Stream)
+	case TypeStream2, TypeStream3:
+		return AppendStream(dst, s, v.Type, v.Stream)
+	case TypeSetListpack:
+		return AppendSetListpack(dst, s, slices.Values(v.Elems))
 	}
 	panic("appendValue: a type that is not written")
 }

@@ -30,6 +30,13 @@ var loaders = [...]func(*reader, *Value) error{
 	TypeListQuick2:    (*reader).quicklist,
 	TypeStream:        (*reader).stream,
 	TypeStream2:       (*reader).stream,
+	TypeSetListpack:   func(r *reader, v *Value) error { return r.packed(v, lpElems) },
+	TypeStream3:       (*reader).stream,
+
+	TypeHashExpiryPreGA:         (*reader).expiringPairs,
+	TypeHashListpackExpiryPreGA: (*reader).packedExpiring,
+	TypeHashExpiry:              (*reader).expiringPairs,
+	TypeHashListpackExpiry:      (*reader).packedExpiring,
 }
 
 // unpack checks a packed structure and appends its elements.
@@ -37,10 +44,10 @@ type unpack func(dst [][]byte, mem *arena, blob []byte) ([][]byte, error)
 
 func zipmapOf(dst [][]byte, _ *arena, blob []byte) ([][]byte, error) { return zmElems(dst, blob) }
 
-// knownType returns an error for a type that does not exist.
-func knownType(t Type) error {
+// knownType returns an error for a type that does not exist up to the newest version.
+func knownType(t Type, newest int) error {
 	switch {
-	case int(t) < len(loaders) && loaders[t] != nil:
+	case int(t) < len(loaders) && loaders[t] != nil && t.since() <= newest:
 	case t == TypeModulePreGA, t == TypeModule2:
 	default:
 		return corrupt("unknown type or opcode %d", t)
@@ -52,9 +59,9 @@ func knownType(t Type) error {
 func (r *reader) value(v *Value, t Type) error {
 	r.mem.reset()
 	if cap(v.Elems) > elemsMost {
-		v.Elems, v.Scores = nil, nil
+		v.Elems, v.Scores, v.Expiries = nil, nil, nil
 	}
-	*v = Value{Type: t, Elems: v.Elems[:0], Scores: v.Scores[:0], Nodes: v.Nodes[:0]}
+	*v = Value{Type: t, Elems: v.Elems[:0], Scores: v.Scores[:0], Expiries: v.Expiries[:0], Nodes: v.Nodes[:0]}
 	return loaders[t](r, v)
 }
 
