@@ -27,6 +27,10 @@ func AppendCommands(dst []byte, key string, o *store.Object, expireAt int64) []b
 			w.Bulk(e)
 		}
 	case *store.Hash:
+		if v.FirstExpiry() != 0 {
+			appendExpiringHash(w, key, v)
+			break
+		}
 		elements.Word, elements.Left, elements.Args = "HMSET", v.Len(), 2
 		for field, value := range v.All() {
 			elements.Next()
@@ -49,4 +53,15 @@ func AppendCommands(dst []byte, key string, o *store.Object, expireAt int64) []b
 		w.Buf = resp.AppendCommand(w.Buf, "PEXPIREAT", key, strconv.FormatInt(expireAt, 10))
 	}
 	return w.Buf
+}
+
+// appendExpiringHash appends the commands that recreate a hash with fields that expire: one or two for each field, as Redis writes them.
+func appendExpiringHash(w *resp.Writer, key string, h *store.Hash) {
+	for f := range h.Fields() {
+		name := string(f.Name)
+		w.Buf = resp.AppendCommand(w.Buf, "HMSET", key, name, string(f.Value))
+		if f.ExpireAt != 0 {
+			w.Buf = resp.AppendCommand(w.Buf, "HPEXPIREAT", key, strconv.FormatInt(f.ExpireAt, 10), "FIELDS", "1", name)
+		}
+	}
 }

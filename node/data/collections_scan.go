@@ -7,11 +7,28 @@ import (
 	"redislab/node/glob"
 	"redislab/node/resp"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 // walker visits the elements of a collection at a cursor and returns the next cursor. It writes the elements for which take
-// returns true to w.
-type walker func(w *resp.Writer, o *store.Object, cursor uint64, take func(element []byte) bool) uint64
+// returns true to w, with their values or scores unless bare is true.
+type walker func(w *resp.Writer, o *store.Object, cursor uint64, bare bool, take func(element []byte) bool) uint64
+
+// bareOption reports whether a word asks for elements without their values or scores, and the command takes it. Otherwise it replies with
+// the error for an unknown option of SCAN and its relatives.
+func bareOption(c *command.Ctx, word []byte) bool {
+	only, problem := "", command.ErrSyntax
+	switch {
+	case is(word, "novalues") && c.Speaks.Offers(version.Redis74|version.Valkey80):
+		only, problem = "hscan", command.ErrNoValues
+	case is(word, "noscores") && c.Speaks.Offers(version.Valkey80):
+		only, problem = "zscan", command.ErrNoScores
+	}
+	if c.Spec.Name != only {
+		c.Error(problem)
+	}
+	return c.Spec.Name == only
+}
 
 // scanPart implements HSCAN, SSCAN and ZSCAN. Each element has width entries in the reply.
 func scanPart(c *command.Ctx, kind store.Kind, width int, walk walker) {
@@ -33,6 +50,9 @@ func scanPart(c *command.Ctx, kind store.Kind, width int, walk walker) {
 	if !ok {
 		return
 	}
+	if opt.bare {
+		width = 1
+	}
 	found := resp.Writer{Proto: c.Proto}
 	met, taken := 0, 0
 	take := func(e []byte) bool {
@@ -44,7 +64,7 @@ func scanPart(c *command.Ctx, kind store.Kind, width int, walk walker) {
 		return true
 	}
 	for steps := 10 * opt.count; ; steps-- {
-		cursor = walk(&found, o, cursor, take)
+		cursor = walk(&found, o, cursor, opt.bare, take)
 		if cursor == 0 || steps == 0 || met >= opt.count {
 			break
 		}
@@ -56,10 +76,14 @@ func scanPart(c *command.Ctx, kind store.Kind, width int, walk walker) {
 }
 
 func hscan(c *command.Ctx) {
-	scanPart(c, store.KindHash, 2, func(w *resp.Writer, o *store.Object, cursor uint64, take func([]byte) bool) uint64 {
-		return hashOf(o).Scan(cursor, func(field, value []byte) {
-			if take(field) {
-				w.Bulk(field)
+	scanPart(c, store.KindHash, 2, func(w *resp.Writer, o *store.Object, cursor uint64, bare bool, take func([]byte) bool) uint64 {
+		h := hashOf(o)
+		stale := c.Keys.Passed(h.FirstExpiry())
+		return h.Scan(cursor, func(field, value []byte) {
+			if stale && c.Keys.Passed(h.ExpireAt(field)) || !take(field) {
+				return
+			}
+			if w.Bulk(field); !bare {
 				w.Bulk(value)
 			}
 		})
@@ -67,7 +91,7 @@ func hscan(c *command.Ctx) {
 }
 
 func sscan(c *command.Ctx) {
-	scanPart(c, store.KindSet, 1, func(w *resp.Writer, o *store.Object, cursor uint64, take func([]byte) bool) uint64 {
+	scanPart(c, store.KindSet, 1, func(w *resp.Writer, o *store.Object, cursor uint64, _ bool, take func([]byte) bool) uint64 {
 		return setOf(o).Scan(cursor, func(member []byte) {
 			if take(member) {
 				w.Bulk(member)
@@ -77,12 +101,14 @@ func sscan(c *command.Ctx) {
 }
 
 func zscan(c *command.Ctx) {
-	scanPart(c, store.KindZSet, 2, func(w *resp.Writer, o *store.Object, cursor uint64, take func([]byte) bool) uint64 {
+	scanPart(c, store.KindZSet, 2, func(w *resp.Writer, o *store.Object, cursor uint64, bare bool, take func([]byte) bool) uint64 {
 		z := zsetOf(o)
 		small := z.Encoding() == "listpack"
 		return z.Scan(cursor, func(member []byte, score float64) {
-			if take(member) {
-				w.Bulk(member)
+			if !take(member) {
+				return
+			}
+			if w.Bulk(member); !bare {
 				scanScore(w, score, small)
 			}
 		})

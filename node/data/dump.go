@@ -7,6 +7,7 @@ import (
 	"redislab/node/command"
 	"redislab/node/rdb"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 func dumpHandlers() map[string]command.Handler {
@@ -37,13 +38,21 @@ func dump(c *command.Ctx, s *rdb.Serializer) {
 		c.Null()
 		return
 	}
-	c.Bulk(AppendPayload(nil, o, s))
+	c.Bulk(AppendPayload(nil, o, s, c.Speaks))
 }
 
 // AppendPayload appends the payload that DUMP replies and RESTORE takes.
-func AppendPayload(dst []byte, o *store.Object, s *rdb.Serializer) []byte {
-	begin := len(dst)
-	return rdb.AppendDumpFooter(AppendValue(append(dst, byte(rdbType(o))), s, o), begin)
+func AppendPayload(dst []byte, o *store.Object, s *rdb.Serializer, speaks version.Version) []byte {
+	begin, format := len(dst), PayloadFormat(o, speaks)
+	return rdb.AppendDumpFooterOf(AppendValue(append(dst, byte(rdbType(o, format))), s, format, o), begin, format)
+}
+
+// PayloadFormat returns the RDB version in which a node writes a single value.
+func PayloadFormat(o *store.Object, speaks version.Version) int {
+	if h, ok := o.Value().(*store.Hash); ok && h.FirstExpiry() != 0 {
+		return rdb.Version12
+	}
+	return FormatWritten(speaks)
 }
 
 // restoreOptions are the options of RESTORE. idle and freq are -1 if they were not given.
@@ -87,7 +96,7 @@ func restore(c *command.Ctx) {
 	if at != 0 && alreadyExpired(c, at) {
 		if deleted {
 			c.Changed('g', "del", key)
-			c.Propagate([]byte("DEL"), key)
+			c.PropagateStrings(replacedDeletion(c), string(key))
 		}
 		return
 	}
@@ -107,6 +116,14 @@ func restore(c *command.Ctx) {
 		c.Keys.SetFreq(put, uint8(opt.freq))
 	}
 	c.Changed('g', "restore", key)
+}
+
+// replacedDeletion returns the command that tells replicas of a key that RESTORE has deleted to replace it.
+func replacedDeletion(c *command.Ctx) string {
+	if c.Speaks.Behaves(version.Redis72) && c.Server.ConfigBool("lazyfree-lazy-server-del") {
+		return "UNLINK"
+	}
+	return "DEL"
 }
 
 func parseRestore(c *command.Ctx) (opt restoreOptions, ok bool) {
@@ -145,7 +162,7 @@ func parseRestore(c *command.Ctx) (opt restoreOptions, ok bool) {
 }
 
 func decodePayload(c *command.Ctx, p []byte) (o store.Object, ok bool) {
-	v, err := rdb.DecodeDump(p)
+	v, err := rdb.DecodeDumpUpTo(p, FormatRead(c.Speaks))
 	if errors.Is(err, rdb.ErrDump) {
 		c.Error(command.ErrDumpPayload)
 		return o, false

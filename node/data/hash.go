@@ -1,12 +1,15 @@
 package data
 
 import (
+	"maps"
+
 	"redislab/node/command"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 func hashHandlers() map[string]command.Handler {
-	return map[string]command.Handler{
+	all := map[string]command.Handler{
 		"hset":         func(c *command.Ctx) { hset(c, false) },
 		"hmset":        func(c *command.Ctx) { hset(c, true) },
 		"hsetnx":       hsetnx,
@@ -24,6 +27,8 @@ func hashHandlers() map[string]command.Handler {
 		"hrandfield":   hrandfield,
 		"hscan":        hscan,
 	}
+	maps.Copy(all, fieldExpiryHandlers())
+	return all
 }
 
 // hashOf returns the hash in an object that lookup has found.
@@ -40,6 +45,28 @@ func editHash(c *command.Ctx, key []byte) (h *store.Hash, made, ok bool) {
 		return store.NewHash(), true, true
 	}
 	return hashOf(o), false, true
+}
+
+// editedField is the field that a command is about to set, in a hash as editHash returns it.
+type editedField struct {
+	h            *store.Hash
+	value        []byte
+	made, exists bool
+}
+
+// editField is editHash for a command that sets one field, depending on its value.
+func editField(c *command.Ctx) (f editedField, ok bool) {
+	o, ok := lookupEdit(c, c.Argv[1], store.KindHash)
+	if !ok {
+		return f, false
+	}
+	r := readFields(c, c.Argv[1], o)
+	f.value, f.exists = r.get(c.Argv[2])
+	r.notify()
+	if f.h = r.h; f.h == nil {
+		f.h, f.made = store.NewHash(), true
+	}
+	return f, true
 }
 
 // keepHash stores the hash if it is new, and records the change.
@@ -59,6 +86,9 @@ func hset(c *command.Ctx, simple bool) {
 	if !ok {
 		return
 	}
+	if c.Speaks.Behaves(version.Redis72) {
+		h.Outgrow(&c.Keys.Limits, len(c.Argv)/2-1)
+	}
 	added := int64(0)
 	for i := 2; i < len(c.Argv); i += 2 {
 		if h.Set(&c.Keys.Limits, c.Argv[i], c.Argv[i+1]) {
@@ -75,33 +105,28 @@ func hset(c *command.Ctx, simple bool) {
 }
 
 func hsetnx(c *command.Ctx) {
-	h, made, ok := editHash(c, c.Argv[1])
+	f, ok := editField(c)
 	if !ok {
 		return
 	}
-	if _, there := h.Get(c.Argv[2]); there {
+	if f.exists {
 		c.Int(0)
 		return
 	}
-	h.Set(&c.Keys.Limits, c.Argv[2], c.Argv[3])
-	keepHash(c, "hset", h, made)
+	f.h.Set(&c.Keys.Limits, c.Argv[2], c.Argv[3])
+	keepHash(c, "hset", f.h, f.made)
 	c.Int(1)
-}
-
-// field replies with the value of a field, or null if the hash or the field does not exist.
-func field(c *command.Ctx, o *store.Object, name []byte) {
-	if o != nil {
-		if v, ok := hashOf(o).Get(name); ok {
-			c.Bulk(v)
-			return
-		}
-	}
-	c.Null()
 }
 
 func hget(c *command.Ctx) {
 	if o, ok := lookup(c, c.Argv[1], store.KindHash); ok {
-		field(c, o, c.Argv[2])
+		r := readFields(c, c.Argv[1], o)
+		if value, there := r.get(c.Argv[2]); there {
+			c.Bulk(value)
+			return
+		}
+		r.notify()
+		c.Null()
 	}
 }
 
@@ -110,18 +135,32 @@ func hmget(c *command.Ctx) {
 	if !ok {
 		return
 	}
+	r := readFields(c, c.Argv[1], o)
+	r.expire(c.Argv[2:])
+	if r.h != nil { // Redis 7.4 publishes nothing if the last field expires here
+		r.notify()
+	}
 	c.Array(len(c.Argv) - 2)
 	for _, name := range c.Argv[2:] {
-		field(c, o, name)
+		r.reply(name)
 	}
 }
 
+// hashAll implements HGETALL, HKEYS and HVALS. They leave expired fields out, but don't delete them.
 func hashAll(c *command.Ctx, fields, values bool) {
 	o, ok := lookup(c, c.Argv[1], store.KindHash)
 	if !ok {
 		return
 	}
 	n := length(o)
+	stale := n > 0 && c.Keys.Passed(hashOf(o).FirstExpiry())
+	if stale {
+		for f := range hashOf(o).Fields() {
+			if c.Keys.Passed(f.ExpireAt) {
+				n--
+			}
+		}
+	}
 	if fields && values {
 		c.Map(n)
 	} else {
@@ -130,7 +169,11 @@ func hashAll(c *command.Ctx, fields, values bool) {
 	if n == 0 {
 		return
 	}
-	for f, v := range hashOf(o).All() {
+	h := hashOf(o)
+	for f, v := range h.All() {
+		if stale && c.Keys.Passed(h.ExpireAt(f)) {
+			continue
+		}
 		if fields {
 			c.Bulk(f)
 		}
@@ -175,10 +218,8 @@ func fieldLength(c *command.Ctx, number func(value []byte) int64) {
 		return
 	}
 	n := int64(0)
-	if o != nil {
-		if v, ok := hashOf(o).Get(c.Argv[2]); ok {
-			n = number(v)
-		}
+	if v, ok := liveField(c, c.Argv[1], o, c.Argv[2]); ok {
+		n = number(v)
 	}
 	c.Int(n)
 }

@@ -5,6 +5,7 @@ import (
 
 	"redislab/node/command"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 func hincrby(c *command.Ctx) {
@@ -12,13 +13,13 @@ func hincrby(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	h, made, ok := editHash(c, c.Argv[1])
+	f, ok := editField(c)
 	if !ok {
 		return
 	}
 	var old int64
-	if v, there := h.Get(c.Argv[2]); there {
-		if old, ok = store.ParseInt(v); !ok {
+	if f.exists {
+		if old, ok = store.ParseInt(f.value); !ok {
 			c.Error(command.ErrHashInt)
 			return
 		}
@@ -29,9 +30,9 @@ func hincrby(c *command.Ctx) {
 		return
 	}
 	var tmp [20]byte
-	h.Set(&c.Keys.Limits, c.Argv[2], strconv.AppendInt(tmp[:0], sum, 10))
+	f.h.SetKeepTTL(&c.Keys.Limits, c.Argv[2], strconv.AppendInt(tmp[:0], sum, 10))
 	c.Int(sum)
-	keepHash(c, "hincrby", h, made)
+	keepHash(c, "hincrby", f.h, f.made)
 }
 
 const errIncrementNotFinite = "ERR value is NaN or Infinity"
@@ -46,13 +47,13 @@ func hincrbyfloat(c *command.Ctx) {
 		c.Error(errIncrementNotFinite)
 		return
 	}
-	h, made, ok := editHash(c, c.Argv[1])
+	f, ok := editField(c)
 	if !ok {
 		return
 	}
 	old := newLongDouble()
-	if v, there := h.Get(c.Argv[2]); there {
-		if old, ok = parseLongDouble(string(v)); !ok {
+	if f.exists {
+		if old, ok = parseLongDouble(string(f.value)); !ok {
 			c.Error(command.ErrHashFloat)
 			return
 		}
@@ -62,9 +63,12 @@ func hincrbyfloat(c *command.Ctx) {
 		c.Error(command.ErrNaNOrInf)
 		return
 	}
-	h.Set(&c.Keys.Limits, c.Argv[2], []byte(sum))
+	f.h.SetKeepTTL(&c.Keys.Limits, c.Argv[2], []byte(sum))
 	c.BulkString(sum)
-	keepHash(c, "hincrbyfloat", h, made)
+	keepHash(c, "hincrbyfloat", f.h, f.made)
 	// Replicas get the result, so that their own arithmetic does not matter.
 	c.PropagateStrings("HSET", c.Arg(1), c.Arg(2), sum)
+	if c.Speaks.Offers(version.Redis80) { // the replicas and the append-only file of Redis 7.4 lose the field's expiry
+		propagateKeptExpiry(c, f.h, c.Argv[2])
+	}
 }

@@ -1,16 +1,13 @@
 package data
 
-import (
-	"redislab/node/command"
-	"redislab/node/store"
-)
+import "redislab/node/command"
 
 func hrandfield(c *command.Ctx) {
 	if len(c.Argv) > 2 {
 		hrandfieldCount(c)
 		return
 	}
-	o, ok := lookup(c, c.Argv[1], store.KindHash)
+	o, ok := lookupFresh(c)
 	if !ok {
 		return
 	}
@@ -27,7 +24,7 @@ func hrandfieldCount(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	o, ok := lookup(c, c.Argv[1], store.KindHash)
+	o, ok := lookupFresh(c)
 	if !ok {
 		return
 	}

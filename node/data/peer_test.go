@@ -65,6 +65,9 @@ func newPeerOf(t *testing.T, v version.Version, proto int) *peer {
 		}
 		p.dels = append(p.dels, sent(db.ID, []byte(word), []byte(key)))
 	}
+	p.ks.Hooks.FieldExpired = func(db *store.DB, key, field []byte) {
+		p.dels = append(p.dels, sent(db.ID, []byte("HDEL"), key, field))
+	}
 	p.db = p.ks.DB(0)
 	return p
 }

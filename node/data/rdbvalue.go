@@ -9,25 +9,26 @@ import (
 	"redislab/node/store"
 )
 
-// AppendEntry appends a key and its value as they stand in an RDB file, in the encoding that Redis would write.
-func AppendEntry(dst []byte, s *rdb.Serializer, meta rdb.Meta, key string, o *store.Object) []byte {
-	dst = rdb.AppendKey(dst, s, meta, rdbType(o), key)
-	return AppendValue(dst, s, o)
+// AppendEntry appends a key and its value as they stand in an RDB file, in the encoding that Redis would write. format is the file's
+// version, see FormatWritten.
+func AppendEntry(dst []byte, s *rdb.Serializer, format int, meta rdb.Meta, key string, o *store.Object) []byte {
+	dst = rdb.AppendKey(dst, s, meta, rdbType(o, format), key)
+	return AppendValue(dst, s, format, o)
 }
 
 // rdbType returns the type as which AppendValue writes an object.
-func rdbType(o *store.Object) rdb.Type {
+func rdbType(o *store.Object, format int) rdb.Type {
 	switch v := o.Value().(type) {
 	case *store.List:
 		return rdb.TypeListQuick2
 	case *store.Hash:
-		if v.Encoding() == "listpack" {
-			return rdb.TypeHashListpack
-		}
-		return rdb.TypeHash
+		return hashType(v, format)
 	case *store.Set:
 		if v.Encoding() == "intset" {
 			return rdb.TypeSetIntset
+		}
+		if v.Encoding() == "listpack" && format >= rdb.Version11 {
+			return rdb.TypeSetListpack
 		}
 		return rdb.TypeSet
 	case *store.ZSet:
@@ -36,24 +37,27 @@ func rdbType(o *store.Object) rdb.Type {
 		}
 		return rdb.TypeZSet2
 	case store.Stream:
+		if format >= rdb.Version11 {
+			return rdb.TypeStream3
+		}
 		return rdb.TypeStream2
 	}
 	return rdb.TypeString
 }
 
 // AppendValue appends an object's value. The byte of its type, which stands before it, is left to the caller.
-func AppendValue(dst []byte, s *rdb.Serializer, o *store.Object) []byte {
+func AppendValue(dst []byte, s *rdb.Serializer, format int, o *store.Object) []byte {
 	switch v := o.Value().(type) {
 	case *store.List:
 		return appendList(dst, s, v)
 	case *store.Hash:
-		if v.Encoding() == "listpack" {
-			return rdb.AppendHashListpack(dst, s, v.All())
-		}
-		return rdb.AppendHash(dst, s, v.Len(), v.All())
+		return appendHash(dst, s, format, v)
 	case *store.Set:
 		if ints, _, ok := v.Ints(); ok {
 			return rdb.AppendIntset(dst, s, slices.Values(ints))
+		}
+		if rdbType(o, format) == rdb.TypeSetListpack {
+			return rdb.AppendSetListpack(dst, s, v.All())
 		}
 		return rdb.AppendSet(dst, s, v.Len(), v.All())
 	case *store.ZSet:
@@ -62,7 +66,7 @@ func AppendValue(dst []byte, s *rdb.Serializer, o *store.Object) []byte {
 		}
 		return rdb.AppendZSet(dst, s, v.Len(), v.Backward())
 	case store.Stream:
-		return rdb.AppendStream(dst, s, streamParts(v))
+		return rdb.AppendStream(dst, s, rdbType(o, format), streamParts(v))
 	}
 	return rdb.AppendString(dst, s, o.Text())
 }
@@ -84,9 +88,11 @@ func appendList(dst []byte, s *rdb.Serializer, l *store.List) []byte {
 func ObjectOf(v *rdb.Value, lim *store.Limits) (store.Object, error) {
 	var made store.Value
 	switch v.Type {
-	case rdb.TypeHashListpack, rdb.TypeHashZiplist, rdb.TypeZSetListpack, rdb.TypeZSetZiplist:
+	case rdb.TypeHashListpack, rdb.TypeHashZiplist, rdb.TypeHashListpackExpiry, rdb.TypeHashListpackExpiryPreGA,
+		rdb.TypeZSetListpack, rdb.TypeZSetZiplist, rdb.TypeSetListpack:
 		packed := *lim
-		packed.HashValue, packed.ZSetValue = math.MaxInt, math.MaxInt // a packed value stays packed unless it has too many elements
+		// A packed value stays packed unless it has too many elements.
+		packed.HashValue, packed.ZSetValue, packed.SetValue = math.MaxInt, math.MaxInt, math.MaxInt
 		lim = &packed
 	}
 	switch v.Kind() {
@@ -97,21 +103,15 @@ func ObjectOf(v *rdb.Value, lim *store.Limits) (store.Object, error) {
 		l.PushAll(v.Elems)
 		made = l
 	case rdb.Set:
-		set := store.NewSet()
-		set.Expect(lim, v.Elems)
-		for _, e := range v.Elems {
-			if !set.Add(lim, e) {
-				return store.Object{}, fmt.Errorf("the set has the member %q twice", e)
-			}
+		set, err := setFrom(v, lim)
+		if err != nil {
+			return store.Object{}, err
 		}
 		made = set
 	case rdb.Hash:
-		h := store.NewHash()
-		h.Expect(lim, v.Elems)
-		for i := 0; i+1 < len(v.Elems); i += 2 {
-			if !h.Set(lim, v.Elems[i], v.Elems[i+1]) {
-				return store.Object{}, fmt.Errorf("the hash has the field %q twice", v.Elems[i])
-			}
+		h, err := hashFrom(v, lim)
+		if err != nil {
+			return store.Object{}, err
 		}
 		made = h
 	case rdb.ZSet:
@@ -133,4 +133,15 @@ func ObjectOf(v *rdb.Value, lim *store.Limits) (store.Object, error) {
 		return store.Object{}, fmt.Errorf("a value of type %d is not supported", v.Type)
 	}
 	return store.NewValue(made), nil
+}
+
+func setFrom(v *rdb.Value, lim *store.Limits) (*store.Set, error) {
+	set := store.NewSet()
+	set.Expect(lim, v.Elems)
+	for _, e := range v.Elems {
+		if !set.Add(lim, e) {
+			return nil, fmt.Errorf("the set has the member %q twice", e)
+		}
+	}
+	return set, nil
 }

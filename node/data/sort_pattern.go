@@ -32,11 +32,10 @@ func lookupPattern(c *command.Ctx, pattern string, elem []byte) *store.Object {
 		}
 		return o
 	}
-	h, ok := o.Value().(*store.Hash)
-	if !ok {
+	if o.Kind() != store.KindHash {
 		return nil
 	}
-	value, ok := h.Get([]byte(field))
+	value, ok := liveField(c, key, o, []byte(field))
 	if !ok {
 		return nil
 	}

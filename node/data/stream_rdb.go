@@ -24,7 +24,7 @@ func streamParts(s store.Stream) *rdb.Stream {
 			return true
 		})
 		for _, m := range g.Consumers() {
-			member := rdb.StreamConsumer{Name: []byte(m.Name), Seen: m.Seen, Pending: make([]rdb.StreamID, 0, m.Pending())}
+			member := rdb.StreamConsumer{Name: []byte(m.Name), Seen: m.Seen, Active: m.Active, Pending: make([]rdb.StreamID, 0, m.Pending())}
 			g.Of(m)(stream.ID{}, stream.MaxID, func(id stream.ID, _ *stream.Pending) bool {
 				member.Pending = append(member.Pending, rdb.StreamID(id))
 				return true
@@ -78,6 +78,7 @@ func groupFrom(s store.Stream, part *rdb.StreamGroup, old bool) error {
 		if err != nil {
 			return err
 		}
+		member.Active = c.Active
 		for _, id := range c.Pending {
 			if err := g.Own(member, stream.ID(id)); err != nil {
 				return err
