@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"redislab/node/command"
+	"redislab/node/data"
 	"redislab/node/glob"
 	"redislab/node/rdb"
 	"redislab/node/script"
@@ -88,7 +89,8 @@ func (f *functions) cmdFlush(ctx *command.Ctx) {
 }
 
 func (n *Node) functionDump(ctx *command.Ctx) {
-	ctx.Bulk(rdb.AppendDumpFooter(rdb.AppendFunctions(nil, rdb.NewSerializer(n.set.Bool("rdbcompression")), n.functions.set.Texts()), 0))
+	payload := rdb.AppendFunctions(nil, rdb.NewSerializer(n.set.Bool("rdbcompression")), n.functions.set.Texts())
+	ctx.Bulk(rdb.AppendDumpFooterOf(payload, 0, data.FormatWritten(n.speaks)))
 }
 
 func (n *Node) functionRestore(ctx *command.Ctx) {
@@ -105,7 +107,7 @@ func (n *Node) functionRestore(ctx *command.Ctx) {
 		ctx.Error(command.ErrRestorePolicy)
 		return
 	}
-	codes, err := rdb.DecodeFunctions(ctx.Argv[2])
+	codes, err := rdb.DecodeFunctions(ctx.Argv[2], data.FormatRead(n.speaks))
 	if errors.Is(err, rdb.ErrDump) {
 		ctx.Error(command.ErrDumpFooter)
 		return

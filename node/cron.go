@@ -43,7 +43,8 @@ func (n *Node) serverCron() {
 	n.tuneGC()
 }
 
-// expireCron deletes expired keys. Its budget is in real time, because the node's clock does not show how long we hold the processor.
+// expireCron deletes expired keys and fields. Its budget is in real time, because the node's clock does not show how long we hold the
+// processor.
 func (n *Node) expireCron() {
 	if n.isReplica() && n.settings.activeExpire {
 		n.expireLocal()
@@ -61,6 +62,8 @@ func (n *Node) expireCron() {
 		return rounds%16 != 0 || time.Since(began) < limit
 	})
 	n.ks.Settle()
+	limit = max(limit, time.Since(began)+limit/4) // fields get a share even when the keys have used up the budget
+	n.ks.ActiveExpireFields(n.notifyExpiredFields, func() bool { return time.Since(began) < limit })
 	took := time.Since(began)
 	n.stats.expireCPU += took
 	n.noteLatency("expire-cycle", took)

@@ -52,7 +52,7 @@ func (n *Node) debugListpack(ctx *command.Ctx) {
 	case o == nil:
 		ctx.Error(command.ErrNoKey)
 		return
-	case o.Encoding() != "listpack":
+	case o.Encoding() != "listpack" && o.Encoding() != "listpackex":
 		ctx.Error("ERR Not a listpack encoded object.")
 		return
 	}

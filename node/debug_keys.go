@@ -19,7 +19,7 @@ func (n *Node) debugObject(ctx *command.Ctx) {
 		ctx.Error(command.ErrNoKey)
 		return
 	}
-	serialized := data.AppendValue(nil, rdb.NewSerializer(n.set.Bool("rdbcompression")), o)
+	serialized := data.AppendValue(nil, rdb.NewSerializer(n.set.Bool("rdbcompression")), data.PayloadFormat(o, n.speaks), o)
 	idle := n.ks.Idle(o)
 	clock := (n.ks.Now/1000 - idle) & (1<<24 - 1)
 	ctx.Simple(n.objectFor(ctx, o, fmt.Sprintf("Value at:%p refcount:1 encoding:%s serializedlength:%d lru:%d lru_seconds_idle:%d%s",
@@ -29,7 +29,7 @@ func (n *Node) debugObject(ctx *command.Ctx) {
 // quicklistFacts returns what DEBUG OBJECT adds for a list: facts about its nodes.
 func quicklistFacts(n *Node, o *store.Object) string {
 	l, ok := o.Value().(*store.List)
-	if !ok {
+	if !ok || o.Encoding() != "quicklist" {
 		return ""
 	}
 	nodes, bytes, compressed := 0, 0, 0

@@ -53,12 +53,12 @@ func (d *digest) add(o *store.Object, expires bool) {
 			d.xor(m)
 		}
 	case *store.Hash:
-		for field, value := range v.All() {
-			d.pair(field, value)
+		for f := range v.Fields() {
+			d.pair(f.Name, f.Value, f.ExpireAt != 0)
 		}
 	case *store.ZSet:
 		for member, score := range v.All() {
-			d.pair(member, resp.AppendDouble(nil, score))
+			d.pair(member, resp.AppendDouble(nil, score), false)
 		}
 	case store.Stream:
 		d.stream(v)
@@ -82,11 +82,14 @@ func (d *digest) stream(s store.Stream) {
 	}
 }
 
-// pair combines d with two values that belong together, such as a field and its value.
-func (d *digest) pair(a, b []byte) {
+// pair combines d with two values that belong together, such as a field and its value, and with whether they expire.
+func (d *digest) pair(a, b []byte, expires bool) {
 	var both digest
 	both.mix(a)
 	both.mix(b)
+	if expires {
+		both.xor([]byte("!!hexpire!!"))
+	}
 	d.xor(both[:])
 }
 

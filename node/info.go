@@ -326,6 +326,6 @@ func (n *Node) keyspaceInfo(t *infoText) {
 		if db.Len() == 0 && db.Expires() == 0 {
 			continue
 		}
-		t.line(fmt.Sprintf("db%d", i), fmt.Sprintf("keys=%d,expires=%d,avg_ttl=%d", db.Len(), db.Expires(), db.AvgTTL))
+		t.line(fmt.Sprintf("db%d", i), fmt.Sprintf("keys=%d,expires=%d,avg_ttl=%d", db.Len(), db.Expires(), db.AvgTTL)+n.subexpiry(db))
 	}
 }

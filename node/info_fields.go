@@ -104,6 +104,7 @@ var statsFields = []field{
 	{"sync_full", always, func(n *Node) any { return n.stats.syncFull }},
 	{"sync_partial_ok", always, func(n *Node) any { return n.stats.syncPartialOK }},
 	{"sync_partial_err", always, func(n *Node) any { return n.stats.syncPartialError }},
+	{"expired_subkeys", version.Redis74, func(n *Node) any { return n.ks.Stats.ExpiredFields }},
 	{"expired_keys", always, func(n *Node) any { return n.ks.Stats.Expired }},
 	{"expired_stale_perc", always, func(n *Node) any { return n.ks.Stats.ExpiredStale * 100 }},
 	{"expired_time_cap_reached_count", always, func(n *Node) any { return n.ks.Stats.ExpiredTimeCapReached }},

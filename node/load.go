@@ -7,7 +7,9 @@ import (
 	"os"
 	"syscall"
 
+	"redislab/node/data"
 	"redislab/node/persist"
+	"redislab/node/rdb"
 )
 
 // loadState describes the load in progress. Load is nil when nothing is being loaded.
@@ -43,7 +45,7 @@ func (n *Node) loadingInfo(t *infoText) {
 func (n *Node) beginLoad(ctx context.Context, total int64) *persist.Load {
 	l := &persist.Load{
 		Gate: n.host, Keyspace: n.ks, Context: ctx, KeepExpired: n.beginsAsReplica(), NoChecksum: n.skipsChecksums(),
-		Since: n.now, Total: total, Library: n.libraryLoader(&n.functions.set),
+		Since: n.now, Total: total, Library: n.libraryLoader(&n.functions.set), BadVersion: n.warnBadVersion,
 		Pace: func() persist.Pace {
 			return persist.Pace{KeyDelay: n.set.Int("key-load-delay"), Interval: n.set.Int("loading-process-events-interval-bytes")}
 		},
@@ -51,6 +53,14 @@ func (n *Node) beginLoad(ctx context.Context, total int64) *persist.Load {
 	n.loading = loadState{active: true, Load: l}
 	return l
 }
+
+// rdbCheck returns how a received RDB file is checked before it is loaded. The caller holds the lock.
+func (n *Node) rdbCheck() rdb.Handler {
+	return rdb.Handler{Databases: n.ks.Databases(), NoChecksum: n.skipsChecksums(), Newest: data.FormatRead(n.speaks), BadVersion: n.warnBadVersion}
+}
+
+// warnBadVersion logs Redis's line about an RDB file that is too new. It needs no lock.
+func (n *Node) warnBadVersion(version int) { n.warnf("%v %d", rdb.ErrVersion, version) }
 
 // beginsAsReplica reports whether the directives, or in a cluster nodes.conf, make the node a replica at its start.
 func (n *Node) beginsAsReplica() bool {

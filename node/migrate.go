@@ -136,7 +136,7 @@ func (n *Node) packMigration(ctx *command.Ctx, m *migration) {
 		if at, ok := ctx.DB.ExpireAt(key); ok {
 			ttl = max(at-n.ks.Now, 1)
 		}
-		payload := data.AppendPayload(n.packing.payload[:0], o, ser)
+		payload := data.AppendPayload(n.packing.payload[:0], o, ser, n.speaks)
 		words := [...][]byte{restore, key, strconv.AppendInt(nil, ttl, 10), payload, []byte("REPLACE")}
 		count := len(words)
 		if !m.replace {

@@ -175,7 +175,7 @@ func newNode(cfg Config, set *config.Set) (*Node, error) {
 	if n.inCluster() {
 		n.ks.SplitBySlot()
 	}
-	n.ks.Hooks = store.Hooks{Modified: n.keyModified, Expired: n.keyExpired, Added: n.keyAdded, Gone: n.keyGone, New: n.keyNew, Missed: n.keyMissed}
+	n.ks.Hooks = store.Hooks{Modified: n.keyModified, Expired: n.keyExpired, FieldExpired: n.fieldExpired, Added: n.keyAdded, Gone: n.keyGone, New: n.keyNew, Missed: n.keyMissed}
 	n.waiting.init()
 	n.ready.init()
 	logs := host.LogConfig{File: n.logFile(), Logger: cfg.Logger, Syslog: n.syslog()}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"redislab/node/command"
+	"redislab/node/data"
 	"redislab/node/event"
 	"redislab/node/persist"
 	"redislab/node/rdb"
@@ -68,7 +69,7 @@ func (n *Node) beginSnapshotOf(purpose persist.Purpose, commands bool, omits rdb
 	policy := n.settings.maxmemoryPolicy
 	r := persist.BeginSnapshot(n.host, keys, n.now, persist.SnapshotConfig{
 		Purpose: purpose, Commands: commands, Aux: n.rdbAux(purpose), Libraries: libraries,
-		RDB:      rdb.Options{Compress: n.set.Bool("rdbcompression"), Checksum: n.set.Bool("rdbchecksum")},
+		RDB:      rdb.Options{Compress: n.set.Bool("rdbcompression"), Checksum: n.set.Bool("rdbchecksum"), Version: data.FormatWritten(n.speaks)},
 		Freq:     policy == "allkeys-lfu" || policy == "volatile-lfu",
 		Idle:     policy == "allkeys-lru" || policy == "volatile-lru",
 		KeyDelay: n.set.Int("rdb-key-save-delay"),
@@ -84,7 +85,7 @@ func (n *Node) beginSnapshotOf(purpose persist.Purpose, commands bool, omits rdb
 // its master. The base of an append-only file has none, because the file goes further than its base.
 func (n *Node) rdbAux(purpose persist.Purpose) [][2]string {
 	aux := [][2]string{
-		{"redis-ver", n.speaks.Release()}, {"redis-bits", "64"},
+		{strings.ToLower(n.speaks.Product()) + "-ver", n.speaks.Release()}, {"redis-bits", "64"},
 		{"ctime", strconv.FormatInt(n.now.Unix(), 10)},
 		{"used-mem", strconv.FormatInt(startupMemory+n.ks.Used(), 10)},
 	}

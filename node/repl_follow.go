@@ -178,7 +178,7 @@ type masterLink struct {
 // startLink starts one attempt to connect, sync and stream.
 func (n *Node) startLink(master repl.Address) {
 	l := &masterLink{n: n, addr: master.String(), dir: n.dir(), dbfile: n.set.String("dbfilename")}
-	l.check = rdb.Handler{Databases: n.ks.Databases(), NoChecksum: n.skipsChecksums()}
+	l.check = n.rdbCheck()
 	l.ctx, l.cancel = context.WithCancel(n.host.Context())
 	n.follower.link = l
 	n.host.Go(func() {

@@ -16,6 +16,7 @@ type scanOptions struct {
 	kind    string // of SCAN's TYPE
 	typed   bool   // TYPE was given
 	match   bool
+	bare    bool // NOVALUES or NOSCORES
 }
 
 // parseScan reads the options from argument i on. Only SCAN itself (keys) has TYPE. ok is false if parseScan has replied with an
@@ -41,8 +42,10 @@ func parseScan(c *command.Ctx, i int, keys bool) (opt scanOptions, ok bool) {
 		case more && keys && is(a, "type"):
 			opt.typed = true
 			opt.kind = strings.ToLower(string(c.Argv[i+1]))
+		case bareOption(c, a):
+			opt.bare = true
+			i-- // it has no value
 		default:
-			c.Error(command.ErrSyntax)
 			return opt, false
 		}
 	}

@@ -41,7 +41,7 @@ func (f *rdbForm) selectDB(dst []byte, db int, sizes *[2]int) []byte {
 }
 
 func (f *rdbForm) entry(dst []byte, meta rdb.Meta, key string, o *store.Object) []byte {
-	return data.AppendEntry(dst, f.own, meta, key, o)
+	return data.AppendEntry(dst, f.own, f.options.Version, meta, key, o)
 }
 
 func (f *rdbForm) begin(w io.Writer) error {
@@ -69,7 +69,9 @@ func (f *rdbForm) text(meta rdb.Meta, key, value string) error {
 }
 
 func (f *rdbForm) value(meta rdb.Meta, key string, o *store.Object) error {
-	return f.enc.AppendLarge(func(dst []byte, s *rdb.Serializer) []byte { return data.AppendEntry(dst, s, meta, key, o) })
+	return f.enc.AppendLarge(func(dst []byte, s *rdb.Serializer) []byte {
+		return data.AppendEntry(dst, s, f.options.Version, meta, key, o)
+	})
 }
 
 func (f *rdbForm) end() error { return f.enc.Close() }

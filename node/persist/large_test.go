@@ -52,6 +52,14 @@ var change = map[string]func(lim *store.Limits, o *store.Object, n int, add bool
 			h.Delete(fmt.Appendf(nil, "field %d", n))
 		}
 	},
+	"expiring": func(lim *store.Limits, o *store.Object, n int, add bool) {
+		h, field := o.Value().(*store.Hash), fmt.Appendf(nil, "field %d", n)
+		if !add {
+			h.Delete(field)
+		} else if h.Set(lim, field, field); n%3 > 0 {
+			h.SetExpire(field, int64(1+n*h.Len()))
+		}
+	},
 	"set": func(lim *store.Limits, o *store.Object, n int, add bool) {
 		if s := o.Value().(*store.Set); add {
 			s.Add(lim, fmt.Appendf(nil, "member %d", n))
@@ -91,7 +99,7 @@ var change = map[string]func(lim *store.Limits, o *store.Object, n int, add bool
 
 func emptyValue(name string, lim *store.Limits) store.Value {
 	return map[string]store.Value{"hash": store.NewHash(), "set": store.NewSet(), "zset": store.NewZSet(lim, 0), "list": store.NewList(lim),
-		"stream": store.NewStream()}[name]
+		"expiring": store.NewHash(), "stream": store.NewStream()}[name]
 }
 
 // fill stores a value of each type in each size.
@@ -101,6 +109,9 @@ func fill(ks *store.Keyspace, sizes ...int) {
 			o := ks.DB(0).Put(fmt.Append(nil, name, size), store.NewValue(emptyValue(name, &ks.Limits)))
 			for n := range size {
 				change(&ks.Limits, o, n, true)
+			}
+			if name == "expiring" {
+				ks.DB(0).ScheduleFields(fmt.Append(nil, name, size))
 			}
 		}
 	}
@@ -120,13 +131,16 @@ func contents(t *testing.T, file []byte) map[string]string {
 				elems[i] += fmt.Sprint("=", v.Scores[i])
 			}
 		}
-		if v.Type == rdb.TypeHash {
+		for i, at := range v.Expiries {
+			elems[2*i] += fmt.Sprint("@", at)
+		}
+		if v.Kind() == rdb.Hash {
 			for i := 0; i < len(elems)/2; i++ {
 				elems[i] = elems[2*i] + "=" + elems[2*i+1]
 			}
 			elems = elems[:len(elems)/2]
 		}
-		if v.Type == rdb.TypeHash || v.Type == rdb.TypeSet {
+		if v.Type == rdb.TypeHash || v.Type == rdb.TypeHashExpiry || v.Type == rdb.TypeSet {
 			slices.Sort(elems)
 		}
 		text := strings.Join(elems, ",")

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"redislab/node/aof"
+	"redislab/node/data"
 	"redislab/node/rdb"
 	"redislab/node/store"
 )
@@ -27,6 +28,7 @@ type Load struct {
 	KeepExpired bool                    // load expired keys too: somebody else will delete them
 	NoChecksum  bool                    // rdbchecksum no
 	Library     func(code string) error // loads a library of functions, under the lock; may be nil
+	BadVersion  func(version int)       // see rdb.Handler; it runs on another goroutine and may be nil
 	Pulse       func()                  // runs now and then without the lock; may be nil
 	Pace        func() Pace             // called now and then, under the lock; may be nil
 
@@ -69,7 +71,10 @@ func (l *Load) RDB(r io.Reader) error {
 		l.pace = l.Pace()
 		every = min(every, l.pace.Interval)
 	}
-	a := decodeAhead(r, rdb.Handler{Databases: l.Keyspace.Databases(), NoChecksum: l.NoChecksum, Every: every}, l.Keyspace.Limits)
+	a := decodeAhead(r, rdb.Handler{
+		Databases: l.Keyspace.Databases(), NoChecksum: l.NoChecksum, Every: every,
+		Newest: data.FormatRead(l.Keyspace.Limits.Speaks), BadVersion: l.BadVersion,
+	}, l.Keyspace.Limits)
 	defer a.stop()
 	for {
 		b := <-a.full

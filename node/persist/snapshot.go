@@ -40,8 +40,8 @@ const (
 // SnapshotConfig says what a snapshot contains, and in which format.
 type SnapshotConfig struct {
 	Purpose   Purpose
-	Commands  bool // instead of an RDB file
-	RDB       rdb.Options
+	Commands  bool        // instead of an RDB file
+	RDB       rdb.Options // its version is raised to 12 if fields of a hash expire
 	Aux       [][2]string // facts at the head of an RDB file
 	Libraries []string    // of functions: their texts
 	Idle      bool        // save how long keys have been idle
@@ -73,6 +73,9 @@ var ErrAborted = errors.New("the snapshot was aborted")
 
 // BeginSnapshot starts a walk. The caller must hold the lock. It returns nil while another walk is under way.
 func BeginSnapshot(gate Gate, ks *store.Keyspace, now time.Time, c SnapshotConfig) *Snapshot {
+	if !c.Commands && c.RDB.Version < rdb.Version12 && ks.HasExpiringFields() {
+		c.RDB.Version = rdb.Version12
+	}
 	s := &Snapshot{SnapshotConfig: c, Began: now, gate: gate, ks: ks, db: -1, parts: map[int][2]int{}, loans: ks.Loans(), quit: make(chan struct{})}
 	if c.Commands {
 		s.form = &commandForm{libraries: c.Libraries}
