@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"iter"
 
 	"redislab/node/command"
 	"redislab/node/store"
@@ -35,6 +36,16 @@ func (s *structure) element(i int, b []byte) {
 		return
 	}
 	s.add("    %d: %q", i, b)
+}
+
+// elements describes the listpack of a list or a set.
+func (s *structure) elements(key []byte, v store.Value, all iter.Seq[[]byte]) {
+	s.add("listpack of %q: %d elements, %d bytes of memory", key, v.Len(), v.Size())
+	i := 0
+	for element := range all {
+		s.element(i, element)
+		i++
+	}
 }
 
 func (n *Node) logStructure(s *structure) {
@@ -71,6 +82,10 @@ func listpackOf(key []byte, o *store.Object) *structure {
 			s.element(i+1, value)
 			i += 2
 		}
+	case *store.List:
+		s.elements(key, v, v.All())
+	case *store.Set:
+		s.elements(key, v, v.All())
 	case *store.ZSet:
 		s.add("listpack of %q: %d members with their scores, %d bytes of memory", key, v.Len(), v.Size())
 		i := 0
@@ -90,7 +105,7 @@ func (n *Node) debugQuicklist(ctx *command.Ctx) {
 		return
 	}
 	list, ok := o.Value().(*store.List)
-	if !ok {
+	if !ok || list.Encoding() != "quicklist" {
 		ctx.Error("ERR Not a quicklist encoded object.")
 		return
 	}

@@ -163,7 +163,10 @@ func (w *Writer) Attribute(n int) { w.header('|', int64(n)) }
 // Double writes a double: "," in RESP3, a bulk string in RESP2.
 func (w *Writer) Double(f float64) {
 	var tmp [40]byte
-	s := AppendDouble(tmp[:0], f)
+	w.double(AppendDouble(tmp[:0], f))
+}
+
+func (w *Writer) double(s []byte) {
 	if w.Proto >= 3 {
 		w.room(len(s) + 3)
 		w.Buf = append(w.Buf, ',')
@@ -216,7 +219,7 @@ func appendHeader(dst []byte, kind byte, n int64) []byte {
 	return append(dst, '\r', '\n')
 }
 
-// AppendDouble appends f as Redis prints doubles in replies: integers without a
+// AppendDouble appends f as Redis 7.0 prints doubles in replies: integers without a
 // fraction, "inf", "-inf", "nan", otherwise 17 significant digits as C's "%.17g".
 func AppendDouble(dst []byte, f float64) []byte {
 	switch {

@@ -12,6 +12,11 @@ type intset []int64
 // other form unchanged.
 func parseMember(b []byte) (int64, bool) { return ParseInt(b) }
 
+func isInteger(b []byte) bool {
+	_, ok := parseMember(b)
+	return ok
+}
+
 func (s intset) has(v int64) bool {
 	_, ok := slices.BinarySearch(s, v)
 	return ok
@@ -47,6 +52,15 @@ func (s intset) width() int {
 		return 4
 	}
 	return 8
+}
+
+// longest returns the length of the longest member as text.
+func (s intset) longest() int {
+	if len(s) == 0 {
+		return 0
+	}
+	var tmp [20]byte
+	return max(len(formatMember(tmp[:], s[0])), len(formatMember(tmp[:], s[len(s)-1])))
 }
 
 func formatMember(dst []byte, v int64) []byte { return strconv.AppendInt(dst[:0], v, 10) }

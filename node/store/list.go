@@ -12,12 +12,15 @@ type List struct {
 	slots []*chunk // chunks in slots[first:]
 	first int
 	n     int
-	bytes int // memory of all chunks
-	fill  int // list-max-listpack-size
-	depth int // list-compress-depth
-	fresh int // chunks created since the last squeeze; more than one if an inner chunk has changed
+	bytes int   // memory of all chunks
+	fill  int   // list-max-listpack-size
+	depth int   // list-compress-depth
+	fresh int32 // chunks created since the last squeeze; more than one if an inner chunk has changed
 	stamp uint32
-	plain uint32 // size from which an element has a node of its own, 0 for plainChunk
+	plain uint32 // size from which an element has a node of its own, 0 for the version's rule
+
+	packed               bool // the encoding is "listpack"
+	packs, plainOversize bool // the version has packedLists, plainOversize
 }
 
 // chunk is one node of the list. lp is the size of its listpack in Redis, which has the same limit of 4 GB. A chunk whose stamp differs from the list's was lent and must not be changed: see own.
@@ -26,6 +29,7 @@ type chunk struct {
 	lp    uint32
 	stamp uint32
 	raw   uint32 // uncompressed length of buf if it is compressed, otherwise 0
+	plain bool   // Redis keeps the only element without a listpack
 }
 
 // chunkOverhead is the memory of a chunk struct and its place in the deque.
@@ -34,9 +38,12 @@ const chunkOverhead = 56
 // listpackFrame is the size of a listpack's header and end mark.
 const listpackFrame = 7
 
-// NewList returns an empty list whose chunks follow lim.ListSize.
+// NewList returns an empty quicklist whose chunks follow lim.ListSize. Compact makes it a listpack.
 func NewList(lim *Limits) *List {
-	return &List{fill: lim.ListSize, depth: lim.ListDepth, plain: lim.ListPlain}
+	return &List{
+		fill: lim.ListSize, depth: lim.ListDepth, plain: lim.ListPlain,
+		packs: lim.Speaks.Behaves(packedLists), plainOversize: lim.Speaks.Behaves(plainOversize),
+	}
 }
 
 // Kind returns KindList.
@@ -48,24 +55,24 @@ func (l *List) Len() int { return l.n }
 // Size returns the approximate memory in bytes.
 func (l *List) Size() int { return l.bytes + 64 + cap(l.slots)*8 }
 
-// Encoding returns "quicklist".
-func (l *List) Encoding() string { return "quicklist" }
-
 // Clone returns a deep copy.
 func (l *List) Clone() Value {
-	c := &List{n: l.n, fill: l.fill, depth: l.depth, plain: l.plain, slots: make([]*chunk, 0, len(l.chunks()))}
+	c := *l
+	c.slots, c.first, c.bytes, c.stamp = make([]*chunk, 0, len(l.chunks())), 0, 0, 0
 	for _, old := range l.chunks() {
-		own := &chunk{pack: old.clone(), lp: old.lp, raw: old.raw}
+		own := &chunk{pack: old.clone(), lp: old.lp, raw: old.raw, plain: old.plain}
 		c.slots = append(c.slots, own)
 		c.bytes += own.size() + chunkOverhead
 	}
-	return c
+	return &c
 }
 
 // Lend returns a read-only view of the list as it is now: see Object.LendValue.
 func (l *List) Lend(*Loans) Value {
 	l.stamp++
-	return &List{slots: slices.Clone(l.chunks()), n: l.n, bytes: l.bytes, fill: l.fill, plain: l.plain}
+	lent := *l
+	lent.slots, lent.first = slices.Clone(l.chunks()), 0
+	return &lent
 }
 
 // own returns chunk i, ready to be changed. If the chunk was lent, that is a copy in which everything has the same position.
@@ -92,8 +99,9 @@ func (l *List) chunks() []*chunk { return l.slots[l.first:] }
 // PushBack adds a copy of b at the tail.
 func (l *List) PushBack(b []byte) { l.pushBack(l.tailFor(b), b) }
 
-// PushAll adds copies of elements at the tail, in blocks of just the right size.
+// PushAll adds copies of elements at the tail, in blocks of just the right size. An empty list becomes a listpack if they fit into one.
 func (l *List) PushAll(elems [][]byte) {
+	l.packed = l.packs && l.n == 0 && l.packsAll(elems)
 	for i, b := range elems {
 		c := l.tailFor(b)
 		if c.n == 0 {
@@ -111,7 +119,7 @@ func (l *List) tailFor(b []byte) *chunk {
 			return l.own(last)
 		}
 	}
-	c := l.newChunk()
+	c := l.newChunk(l.isPlain(len(b)))
 	l.appendSlot(c)
 	return c
 }
@@ -126,7 +134,7 @@ func (l *List) pushBack(c *chunk, b []byte) {
 
 // chunkSize returns the size of the chunk that the first of the elements will share with as many others as fit.
 func (l *List) chunkSize(elems [][]byte) int {
-	c := chunk{lp: listpackFrame}
+	c := chunk{lp: listpackFrame, plain: l.isPlain(len(elems[0]))}
 	for _, b := range elems {
 		if c.n > 0 && !l.fits(&c, len(b)) {
 			break
@@ -140,7 +148,7 @@ func (l *List) chunkSize(elems [][]byte) int {
 // PushFront adds a copy of b at the head.
 func (l *List) PushFront(b []byte) {
 	if len(l.slots) == l.first || !l.fits(l.slots[l.first], len(b)) {
-		l.addSlot(0, l.newChunk())
+		l.addSlot(0, l.newChunk(l.isPlain(len(b))))
 	}
 	c := l.own(0)
 	before := cap(c.buf)
@@ -150,10 +158,10 @@ func (l *List) PushFront(b []byte) {
 	l.n++
 }
 
-func (l *List) newChunk() *chunk {
+func (l *List) newChunk(plain bool) *chunk {
 	l.bytes += chunkOverhead
 	l.fresh++
-	return &chunk{lp: listpackFrame, stamp: l.stamp}
+	return &chunk{lp: listpackFrame, stamp: l.stamp, plain: plain}
 }
 
 // appendSlot adds a chunk at the end. A list that is used as a queue moves along its slots, so appendSlot reuses the free ones in front
@@ -326,6 +334,9 @@ func (c Chunk) Len() int { return c.c.n }
 
 // ListpackSize returns the number of bytes the elements take as a listpack.
 func (c Chunk) ListpackSize() int { return int(c.c.lp) }
+
+// Plain reports whether Redis keeps the node's only element as it is, without a listpack.
+func (c Chunk) Plain() bool { return c.c.plain }
 
 // Compressed reports whether the node is compressed.
 func (c Chunk) Compressed() bool { return c.c.raw > 0 }

@@ -22,7 +22,7 @@ func (c *chunk) open() *chunk {
 	if err := lzf.Unpack(out, c.buf); err != nil {
 		panic("store: a chunk of a list does not unpack: " + err.Error()) // only squeeze writes them
 	}
-	return &chunk{pack: pack{buf: out, n: c.n}, lp: c.lp}
+	return &chunk{pack: pack{buf: out, n: c.n}, lp: c.lp, plain: c.plain}
 }
 
 // unpack replaces chunk i by its uncompressed form, ready to be changed.
@@ -73,7 +73,7 @@ func (l *List) compress(i int, p *lzf.Packer) {
 		return
 	}
 	l.bytes -= c.size()
-	c = &chunk{pack: pack{buf: slices.Clip(slices.Clone(packed)), n: c.n}, lp: c.lp, stamp: l.stamp, raw: uint32(len(plain))}
+	c = &chunk{pack: pack{buf: slices.Clip(slices.Clone(packed)), n: c.n}, lp: c.lp, stamp: l.stamp, raw: uint32(len(plain)), plain: c.plain}
 	l.bytes += c.size()
 	l.chunks()[i] = c
 }

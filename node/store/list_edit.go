@@ -2,32 +2,6 @@ package store
 
 import "bytes"
 
-// What Redis allows in one chunk: see "list-max-listpack-size" in redis.conf. The values -1 to -5 stand for these sizes. A positive value
-// limits the number of elements, and the chunk also gets at most safeChunk bytes.
-var chunkClasses = [...]int{4096, 8192, 16384, 32768, 65536}
-
-const (
-	safeChunk = 8192
-	// sizeEstimate is what Redis adds for an element's header before it knows the encoding.
-	sizeEstimate = 8
-	// plainChunk is the size from which an element has a node of its own, without a listpack.
-	plainChunk = 1 << 30
-	// leastHeader is the least that a listpack adds to an element.
-	leastHeader = 2
-)
-
-// fits reports whether an element of n bytes may join the chunk.
-func (l *List) fits(c *chunk, n int) bool {
-	if n >= plainChunk || l.plain > 0 && (n >= int(l.plain) || c.n == 1 && int(c.lp) >= listpackFrame+leastHeader+int(l.plain)) {
-		return false
-	}
-	size := int(c.lp) + n + sizeEstimate
-	if l.fill < 0 {
-		return size <= chunkClasses[min(-l.fill, len(chunkClasses))-1]
-	}
-	return size <= safeChunk && c.n < l.fill
-}
-
 // listpackSize returns the number of bytes an element takes in a Redis listpack.
 func listpackSize(b []byte) int {
 	n := 0
@@ -72,70 +46,6 @@ func listpackInt(v int64) int {
 		return 5
 	}
 	return 9
-}
-
-// Set replaces element i, which must exist. Like Redis, it keeps the element in its chunk, however long it becomes.
-func (l *List) Set(i int, b []byte) {
-	at, pos := l.locate(i)
-	c := l.own(at)
-	old, _ := c.at(pos)
-	c.lp += uint32(listpackSize(b) - listpackSize(old))
-	before := cap(c.buf)
-	c.replace(pos, b)
-	l.bytes += cap(c.buf) - before
-}
-
-// Insert inserts a copy of b before element i. i may be the length of the list.
-func (l *List) Insert(i int, b []byte) {
-	switch i {
-	case 0:
-		l.PushFront(b)
-		return
-	case l.n:
-		l.PushBack(b)
-		return
-	}
-	at, pos := l.locate(i)
-	c := l.chunks()[at]
-	switch {
-	case l.fits(c, len(b)):
-	case pos == c.head && l.fits(l.chunks()[at-1], len(b)):
-		at--
-		pos = l.own(at).end()
-	case pos == c.head:
-		l.addSlot(at, l.newChunk())
-		pos = 0
-	default:
-		l.split(at, pos)
-		if !l.fits(l.chunks()[at], len(b)) {
-			at++
-			l.addSlot(at, l.newChunk())
-		}
-		pos = l.own(at).end()
-	}
-	c = l.own(at)
-	before := cap(c.buf)
-	c.insert(pos, b)
-	l.bytes += cap(c.buf) - before
-	c.lp += uint32(listpackSize(b))
-	l.n++
-}
-
-// split divides chunk i at a position inside it.
-func (l *List) split(i, pos int) {
-	c := l.own(i)
-	rest := l.newChunk()
-	for at := pos; at < len(c.buf); {
-		b, next := c.at(at)
-		rest.pushBack(b)
-		rest.lp += uint32(listpackSize(b))
-		at = next
-	}
-	before := cap(c.buf)
-	c.remove(pos, len(c.buf), rest.n)
-	c.lp -= rest.lp - listpackFrame
-	l.bytes += cap(c.buf) - before + cap(rest.buf)
-	l.addSlot(i+1, rest)
 }
 
 // Delete removes count elements from index i on. All of them must exist.

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"redislab/node/lzf"
+	"redislab/node/version"
 )
 
 func listTexts(l *List) (out []string) {
@@ -99,7 +100,11 @@ func randomListStep(r *rand.Rand, l *List, model []string) []string {
 		return slices.Insert(model, 0, s)
 	case op < 11:
 		i := r.IntN(len(model) + 1)
-		l.Insert(i, b)
+		if i > 0 && op == 8 {
+			l.InsertAfter(i-1, b)
+		} else {
+			l.Insert(i, b)
+		}
 		return slices.Insert(model, i, s)
 	case len(model) == 0:
 		return model
@@ -207,5 +212,18 @@ func TestListQueueStaysSmall(t *testing.T) {
 	}
 	if l.Size() > 2000 {
 		t.Errorf("a queue of 8 jobs takes %d bytes", l.Size())
+	}
+}
+
+// A listpack may be fuller than a chunk that was filled element by element.
+func TestLoadedListIsPackedUpToTheLimit(t *testing.T) {
+	lim := DefaultLimits()
+	lim.Speaks = version.All
+	for n, want := range map[int]string{2728: "listpack", 2729: "quicklist"} { // 3 bytes each
+		l := NewList(&lim)
+		l.PushAll(slices.Repeat([][]byte{[]byte("a")}, n))
+		if got := l.Lend(nil).Encoding(); got != want || l.Clone().Encoding() != want || l.Len() != n {
+			t.Errorf("%d elements make a %s", n, got)
+		}
 	}
 }

@@ -2,7 +2,7 @@ package store
 
 import "bytes"
 
-// pack is a sequence of byte strings in one block of memory. The small encodings of lists, hashes and sorted sets are made of packs. Like
+// pack is a sequence of byte strings in one block of memory. The small encodings of lists, hashes, sets and sorted sets are made of packs. Like
 // Redis's listpack, it has no pointers and little overhead, and can be walked both ways. It does not use the listpack's byte format, which
 // only the RDB codec needs.
 //

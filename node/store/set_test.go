@@ -1,11 +1,14 @@
 package store
 
 import (
+	"bytes"
 	"maps"
 	"math/rand/v2"
 	"slices"
 	"strconv"
 	"testing"
+
+	"redislab/node/version"
 )
 
 func setMembers(s *Set) map[string]bool {
@@ -21,6 +24,7 @@ func TestSetAgainstMap(t *testing.T) {
 	lim := smallLimits()
 	for round := range 100 {
 		s, model := NewSet(), map[string]bool{}
+		lim.SetEntries, lim.SetValue = round%3*10, 300
 		for range 100 {
 			m := strconv.FormatInt(int64(r.IntN(24))*(1<<(round%60)), 10)
 			if r.IntN(50) == 0 {
@@ -139,4 +143,62 @@ func TestSetRandomReachesAll(t *testing.T) {
 			t.Errorf("%d members seen, want 100", len(seen))
 		}
 	}
+}
+
+func TestLoadedSets(t *testing.T) {
+	lim := DefaultLimits()
+	lim.SetIntEntries, lim.SetEntries, lim.SetValue = 4, 3, 2
+	for _, c := range []struct {
+		speaks         version.Version
+		packed         bool
+		members, after string
+	}{
+		{version.All, false, "3 1", "intset 1 3"},
+		{version.All, false, "3 1 a", "listpack 1 3 a"},
+		{version.All, false, "a 3 1", "listpack a 3 1"},
+		{version.All, false, "a b c d", "hashtable"},
+		{version.All, false, "a long", "hashtable"},
+		{version.All, false, "1 2 3 4 5", "hashtable"},
+		{version.All, true, "3 1", "listpack 3 1"},
+		{version.All, true, "1 2 3 4", "hashtable"},
+		{version.Redis70, false, "a", "hashtable"},
+	} {
+		lim.Speaks = c.speaks
+		s, members := NewSet(), bytes.Fields([]byte(c.members))
+		if c.packed {
+			s.ExpectPacked(&lim, members)
+		} else {
+			s.Expect(&lim, members)
+		}
+		for _, m := range members {
+			s.Add(&lim, m)
+		}
+		got := s.Encoding()
+		for m := range s.All() {
+			if s.dict == nil {
+				got += " " + string(m)
+			}
+		}
+		if got != c.after || s.Len() != len(members) {
+			t.Errorf("%+v: %d members, %s", c, s.Len(), got)
+		}
+	}
+}
+
+func TestPackedSetIsSmallAndLendsACopy(t *testing.T) {
+	lim := DefaultLimits()
+	table, packed := NewSet(), NewSet()
+	for i := range 100 {
+		lim.Speaks = version.Redis70
+		table.Add(&lim, []byte("member:"+strconv.Itoa(i)))
+		lim.Speaks = version.All
+		packed.Add(&lim, []byte("member:"+strconv.Itoa(i)))
+	}
+	if packed.Size()*2 > table.Size() {
+		t.Errorf("the listpack takes %d bytes, the hash table %d", packed.Size(), table.Size())
+	}
+	before, lent := setMembers(packed), packed.Lend(new(Loans)).(*Set)
+	packed.Remove([]byte("member:7"))
+	packed.Add(&lim, []byte("other"))
+	checkSet(t, lent, before)
 }

@@ -1,0 +1,138 @@
+package store
+
+// Changes in the middle of a list cut and join its chunks as Redis does. DUMP shows the chunks, and only a list of one chunk becomes a
+// listpack again.
+
+// Set replaces element i, which must exist. Like Redis, it keeps the element in its chunk, unless it needs or had a plain node.
+func (l *List) Set(i int, b []byte) {
+	at, pos := l.locate(i)
+	if c := l.chunks()[at]; c.plain || l.isPlain(len(b)) {
+		first := pos == c.head
+		l.InsertAfter(i, b)
+		l.Delete(i, 1)
+		if !first {
+			l.mergeAround(at + 1)
+		}
+		return
+	}
+	c := l.own(at)
+	old, _ := c.at(pos)
+	c.lp += uint32(listpackSize(b) - listpackSize(old))
+	before := cap(c.buf)
+	c.replace(pos, b)
+	l.bytes += cap(c.buf) - before
+}
+
+// Insert inserts a copy of b before element i. i may be the length of the list.
+func (l *List) Insert(i int, b []byte) {
+	if i == l.n {
+		l.PushBack(b)
+		return
+	}
+	at, pos := l.locate(i)
+	switch c := l.chunks()[at]; {
+	case l.fits(c, len(b)):
+		l.insertAt(at, pos, b)
+	case pos > c.head:
+		l.splitFor(at, pos, b, at, at+1)
+	case at > 0 && l.fits(l.chunks()[at-1], len(b)):
+		l.pushBack(l.own(at-1), b)
+	default:
+		l.insertAlone(at, b)
+	}
+}
+
+// InsertAfter inserts a copy of b after element i, which must exist.
+func (l *List) InsertAfter(i int, b []byte) {
+	at, pos := l.locate(i)
+	c := l.chunks()[at].open()
+	_, pos = c.at(pos)
+	switch {
+	case l.fits(c, len(b)):
+		l.insertAt(at, pos, b)
+	case pos < c.end():
+		l.splitFor(at, pos, b, at+1, at)
+	case at+1 < len(l.chunks()) && l.fits(l.chunks()[at+1], len(b)):
+		l.insertAt(at+1, l.own(at+1).first(), b)
+	default:
+		l.insertAlone(at+1, b)
+	}
+}
+
+func (l *List) insertAt(i, pos int, b []byte) {
+	c := l.own(i)
+	before := cap(c.buf)
+	c.insert(pos, b)
+	l.bytes += cap(c.buf) - before
+	c.lp += uint32(listpackSize(b))
+	l.n++
+}
+
+// insertAlone inserts a chunk with b before chunk i.
+func (l *List) insertAlone(i int, b []byte) {
+	c := l.newChunk(l.isPlain(len(b)))
+	l.addSlot(i, c)
+	l.pushBack(c, b)
+	l.fresh++ // the chunk may be an inner one
+}
+
+// splitFor divides chunk i and inserts b at the cut. The halves are the chunks i and i+1: taker gets b, and other may join its neighbours.
+func (l *List) splitFor(i, pos int, b []byte, taker, other int) {
+	l.split(i, pos)
+	switch {
+	case l.isPlain(len(b)):
+		l.insertAlone(i+1, b)
+		return
+	case taker == i:
+		l.pushBack(l.own(i), b)
+	default:
+		l.insertAt(taker, l.own(taker).first(), b)
+	}
+	l.mergeAround(other)
+}
+
+// split divides chunk i at a position inside it.
+func (l *List) split(i, pos int) {
+	c := l.own(i)
+	rest := l.newChunk(false)
+	for at := pos; at < len(c.buf); {
+		b, next := c.at(at)
+		rest.pushBack(b)
+		rest.lp += uint32(listpackSize(b))
+		at = next
+	}
+	before := cap(c.buf)
+	c.remove(pos, len(c.buf), rest.n)
+	c.lp -= rest.lp - listpackFrame
+	l.bytes += cap(c.buf) - before + cap(rest.buf)
+	l.addSlot(i+1, rest)
+}
+
+// mergeAround joins chunks that fit into one: the two before chunk i, the two after it, and then chunk i with each neighbour.
+func (l *List) mergeAround(i int) {
+	if l.merge(i - 2) {
+		i--
+	}
+	l.merge(i + 1)
+	if l.merge(i - 1) {
+		i--
+	}
+	l.merge(i)
+}
+
+// merge joins chunk i and the next one if both exist and fit into one. It reports whether it did.
+func (l *List) merge(i int) bool {
+	if i < 0 || i+1 >= len(l.chunks()) {
+		return false
+	}
+	a, b := l.chunks()[i], l.chunks()[i+1]
+	if a.plain || b.plain || !allowed(l.fill, int(a.lp)+int(b.lp)-listpackFrame, a.n+b.n) {
+		return false
+	}
+	a = l.own(i)
+	for e := range (Chunk{b}).All() {
+		l.pushBack(a, e)
+	}
+	l.dropSlots(i+1, i+2)
+	return true
+}
