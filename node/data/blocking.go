@@ -7,10 +7,20 @@ import (
 
 	"redislab/node/command"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
-// Blocking commands take an element if there is one, and wait otherwise. The node runs them again when a key becomes ready. Such
-// a retry skips keys with another type of value, for which the first attempt replies WRONGTYPE.
+// Blocking commands take an element if there is one, and wait otherwise. The node runs them again when a key becomes ready.
+
+const (
+	// retriesAfresh is the release since which a retry does just what the first attempt would.
+	retriesAfresh  = version.Redis72
+	boundedTimeout = version.Redis72
+)
+
+// servedByKey reports whether the command is a retry as in Redis 7.0. That looks only at the key that became ready, and skips
+// another type of value, for which the first attempt replies WRONGTYPE.
+func servedByKey(c *command.Ctx) bool { return c.Retry && !c.Speaks.Behaves(retriesAfresh) }
 
 // timeoutArg reads a timeout in seconds. Redis counts in whole milliseconds, rounded up.
 func timeoutArg(c *command.Ctx, i int) (d time.Duration, ok bool) {
@@ -28,6 +38,13 @@ func timeoutArg(c *command.Ctx, i int) (d time.Duration, ok bool) {
 		if ms, accuracy = f.Int64(); accuracy == big.Below {
 			ms++
 		}
+	} else if c.Speaks.Behaves(boundedTimeout) {
+		c.Error(command.ErrTimeoutTooLong)
+		return 0, false
+	}
+	if ms > math.MaxInt64-c.Now && refusesSince(c, boundedTimeout) {
+		c.Error(command.ErrTimeoutTooLong)
+		return 0, false
 	}
 	if ms < 0 {
 		c.Error(command.ErrTimeoutNegative)
@@ -43,7 +60,7 @@ func timeoutArg(c *command.Ctx, i int) (d time.Duration, ok bool) {
 // error.
 func firstOf(c *command.Ctx, keys [][]byte, kind store.Kind) (key []byte, o *store.Object, ok bool) {
 	for _, key := range keys {
-		if c.Retry && c.Ready != "" && c.Ready != string(key) {
+		if servedByKey(c) && c.Ready != "" && c.Ready != string(key) {
 			continue
 		}
 		o := c.DB.Edit(key)
@@ -53,7 +70,7 @@ func firstOf(c *command.Ctx, keys [][]byte, kind store.Kind) (key []byte, o *sto
 		if o.Kind() == kind {
 			return key, o, true
 		}
-		if !c.Retry {
+		if !servedByKey(c) {
 			c.Error(command.ErrWrongType)
 			return nil, nil, false
 		}
@@ -95,7 +112,7 @@ func blockingPop(c *command.Ctx, e end) {
 		c.Array(2)
 		c.Bulk(key)
 		popFrom(l, e, c.Bulk)
-		shrunk(c, 'l', e.popEvent(), key, l, 1)
+		listShrunk(c, e.popEvent(), key, l, 1)
 		c.PropagateStrings([...]string{"LPOP", "RPOP"}[e], string(key))
 	}
 }
@@ -130,7 +147,7 @@ func blmove(c *command.Ctx) {
 	}
 	switch {
 	case !moveOrWait(c, from, to, timeout):
-	case c.Retry:
+	case servedByKey(c):
 		ends := [...]string{"left", "right"}
 		c.PropagateStrings("LMOVE", c.Arg(1), c.Arg(2), ends[from], ends[to])
 	default:

@@ -84,30 +84,32 @@ func servedCases() []served {
 func TestServedLikeRedis(t *testing.T) {
 	real := startOracle(t, version.Redis70)
 	for _, c := range servedCases() {
-		t.Run(c.block+" after "+strings.Join(c.push, ", "), func(t *testing.T) {
-			ours, said := newPeer(t, 2), recording.Open(t)
-			want := said.Answer(c.block, func() string { return real.serve(t, c) })
-			for _, line := range c.prepare {
-				ours.run(line)
-			}
-			if _, block := ours.attempt(c.block, ""); block == nil || block.Timeout != 0 || !slices.Contains(block.Keys, c.ready) {
-				t.Fatalf("does not wait for %s: %+v", c.ready, block)
-			}
-			for _, line := range c.push {
-				ours.run(line)
-			}
-			got, block := ours.attempt(c.block, c.ready)
-			if block != nil || got != want {
-				t.Errorf("got %q want %q", got, want)
-			}
-			commands, events := real.drain(t)
-			if want := said.List("propagated", func() []string { return withoutTimes(commands) }); !slices.Equal(withoutTimes(ours.propagated), want) {
-				t.Errorf("propagated %q want %q", ours.propagated, want)
-			}
-			if want := said.List("events", func() []string { return events }); !slices.Equal(ours.events, want) {
-				t.Errorf("events %q want %q", ours.events, want)
-			}
-		})
+		t.Run(c.block+" after "+strings.Join(c.push, ", "), func(t *testing.T) { c.compare(t, version.Redis70, real) })
+	}
+}
+
+func (c served) compare(t *testing.T, v version.Version, real *oracle) {
+	ours, said := newPeerOf(t, v, 2), recording.OpenOf(t, v)
+	want := said.Answer(c.block, func() string { return real.serve(t, c) })
+	for _, line := range c.prepare {
+		ours.run(line)
+	}
+	if _, block := ours.attempt(c.block, ""); block == nil || block.Timeout != 0 || !slices.Contains(block.Keys, c.ready) {
+		t.Fatalf("does not wait for %s: %+v", c.ready, block)
+	}
+	for _, line := range c.push {
+		ours.run(line)
+	}
+	got, block := ours.attempt(c.block, c.ready)
+	if block != nil || got != want {
+		t.Errorf("got %q want %q", got, want)
+	}
+	commands, events := real.drain(t)
+	if want := said.List("propagated", func() []string { return withoutTimes(commands) }); !slices.Equal(withoutTimes(ours.propagated), want) {
+		t.Errorf("propagated %q want %q", ours.propagated, want)
+	}
+	if want := said.List("events", func() []string { return events }); !slices.Equal(ours.events, want) {
+		t.Errorf("events %q want %q", ours.events, want)
 	}
 }
 

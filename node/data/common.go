@@ -1,8 +1,11 @@
 package data
 
 import (
+	"math"
+
 	"redislab/node/command"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 // lookup finds a key for reading. o is nil if the key does not exist. ok is false if the value has another type; lookup has then
@@ -35,6 +38,14 @@ func intArgOr(c *command.Ctx, i int, text string) (n int64, ok bool) {
 		c.Error(text)
 	}
 	return n, ok
+}
+
+// negatableArg is intArg for a number whose sign gives a direction. Since a release, the smallest integer is refused.
+func negatableArg(c *command.Ctx, i int, since version.Version) (n int64, ok bool) {
+	if refusesSince(c, since) {
+		return between(c, i, -math.MaxInt64, math.MaxInt64, "")
+	}
+	return intArg(c, i)
 }
 
 // is reports whether an argument is a given word, which must be in lower case. The argument ends at a zero byte, as in Redis,

@@ -2,12 +2,14 @@ package data
 
 import (
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 
 	"redislab/node/command"
 	"redislab/node/geo"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 func geoHandlers() map[string]command.Handler {
@@ -146,10 +148,16 @@ func geodist(c *command.Ctx) {
 		c.Null()
 		return
 	}
-	c.BulkString(distanceText(geo.Distance(a, b) / unit))
+	c.BulkString(distanceText(c, geo.Distance(a, b)/unit))
 }
 
-func distanceText(d float64) string { return strconv.FormatFloat(d, 'f', 4, 64) }
+// distanceText returns a distance with four decimals. Since 7.2, Redis rounds a product that is rounded itself.
+func distanceText(c *command.Ctx, d float64) string {
+	if c.Speaks.Behaves(version.Redis72) {
+		d = math.RoundToEven(d*1e4) / 1e4
+	}
+	return strconv.FormatFloat(d, 'f', 4, 64)
+}
 
 func geohash(c *command.Ctx) {
 	eachPlace(c, c.Null, func(p geo.Point) { c.BulkString(geo.Hash(p)) })

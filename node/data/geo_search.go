@@ -335,7 +335,7 @@ func (q *geoQuery) reply(c *command.Ctx, all []found) {
 		}
 		c.Bulk(f.member)
 		if q.dist {
-			c.BulkString(distanceText(f.distance))
+			c.BulkString(distanceText(c, f.distance))
 		}
 		if q.hash {
 			c.Int(int64(f.score))

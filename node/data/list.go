@@ -3,6 +3,7 @@ package data
 import (
 	"redislab/node/command"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 // end is one end of a list.
@@ -43,6 +44,19 @@ func listHandlers() map[string]command.Handler {
 // listOf returns the list in an object that lookup has found.
 func listOf(o *store.Object) *store.List { return o.Value().(*store.List) }
 
+// newList returns an empty list in the smallest encoding of the version.
+func newList(c *command.Ctx) *store.List {
+	l := store.NewList(&c.Keys.Limits)
+	l.Compact(&c.Keys.Limits)
+	return l
+}
+
+// listShrunk is shrunk for a list, which may become a listpack again.
+func listShrunk(c *command.Ctx, event string, key []byte, l *store.List, n int) {
+	l.Shrink(&c.Keys.Limits)
+	shrunk(c, 'l', event, key, l, n)
+}
+
 func (e end) pushEvent() string { return [...]string{"lpush", "rpush"}[e] }
 func (e end) popEvent() string  { return [...]string{"lpop", "rpop"}[e] }
 
@@ -76,8 +90,9 @@ func push(c *command.Ctx, e end, mustExist bool) {
 	if o != nil {
 		l = listOf(o)
 	} else {
-		l = store.NewList(&c.Keys.Limits)
+		l = newList(c)
 	}
+	l.Grow(&c.Keys.Limits, c.Argv[2:]...)
 	for _, b := range c.Argv[2:] {
 		pushTo(l, e, b)
 	}
@@ -114,7 +129,7 @@ func listPop(c *command.Ctx, e end) {
 	default:
 		l := listOf(o)
 		popFrom(l, e, c.Bulk)
-		shrunk(c, 'l', e.popEvent(), c.Argv[1], l, 1)
+		listShrunk(c, e.popEvent(), c.Argv[1], l, 1)
 	}
 }
 
@@ -128,7 +143,7 @@ func popSome(c *command.Ctx, key []byte, l *store.List, e end, count int64) int 
 	for range n {
 		popFrom(l, e, c.Bulk)
 	}
-	shrunk(c, 'l', e.popEvent(), key, l, n)
+	listShrunk(c, e.popEvent(), key, l, n)
 	return n
 }
 
@@ -190,11 +205,13 @@ func lset(c *command.Ctx) {
 		return
 	}
 	l := listOf(o)
+	l.Grow(&c.Keys.Limits, c.Argv[3]) // as in Redis, even if the index is out of range
 	if i, ok = listIndex(i, l); !ok {
 		c.Error(command.ErrIndexRange)
 		return
 	}
 	l.Set(int(i), c.Argv[3])
+	l.Shrink(&c.Keys.Limits)
 	c.OK()
 	c.Changed('l', "lset", c.Argv[1])
 }
@@ -245,12 +262,12 @@ func ltrim(c *command.Ctx) {
 	from, to, _ := ranks(start, stop, before)
 	l.Trim(from, to)
 	// The event is sent even if nothing was removed, but then the command is not propagated.
-	shrunk(c, 'l', "ltrim", c.Argv[1], l, before-l.Len())
+	listShrunk(c, "ltrim", c.Argv[1], l, before-l.Len())
 	c.OK()
 }
 
 func lrem(c *command.Ctx) {
-	count, ok := intArg(c, 2)
+	count, ok := negatableArg(c, 2, version.Redis74|version.Valkey80)
 	if !ok {
 		return
 	}
@@ -266,7 +283,7 @@ func lrem(c *command.Ctx) {
 	limit := min(max(count, -count), int64(l.Len()))
 	n := l.DeleteEqual(c.Argv[3], int(limit), count < 0)
 	if n > 0 {
-		shrunk(c, 'l', "lrem", c.Argv[1], l, n)
+		listShrunk(c, "lrem", c.Argv[1], l, n)
 	}
 	c.Int(int64(n))
 }

@@ -67,16 +67,22 @@ func move(c *command.Ctx, src *store.List, from, to end) bool {
 		c.Bulk(e)
 		b = append(b, e...)
 	})
-	if dst != nil {
-		pushTo(dst, to, b)
+	created := dst == nil
+	if created {
+		dst = newList(c)
+	}
+	if _, integer := store.ParseInt(b); integer && src.Encoding() == "quicklist" {
+		dst.Grow(&c.Keys.Limits, nil) // Redis has popped a number, whose length it doesn't count
 	} else {
-		dst = store.NewList(&c.Keys.Limits)
-		pushTo(dst, to, b)
+		dst.Grow(&c.Keys.Limits, b)
+	}
+	pushTo(dst, to, b)
+	if created {
 		c.DB.Put(c.Argv[2], store.NewValue(dst))
 	}
 	c.DB.Modified(c.Argv[2])
 	c.Notify('l', to.pushEvent(), c.Argv[2])
-	shrunk(c, 'l', from.popEvent(), c.Argv[1], src, 1)
+	listShrunk(c, from.popEvent(), c.Argv[1], src, 1)
 	return true
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"redislab/node/command"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 func linsert(c *command.Ctx) {
@@ -22,6 +23,7 @@ func linsert(c *command.Ctx) {
 		return
 	}
 	l := listOf(o)
+	l.Grow(&c.Keys.Limits, c.Argv[4]) // as in Redis, even if there is no pivot
 	at := 0
 	for b := range l.All() {
 		if bytes.Equal(b, c.Argv[3]) {
@@ -34,9 +36,10 @@ func linsert(c *command.Ctx) {
 		return
 	}
 	if after {
-		at++
+		l.InsertAfter(at, c.Argv[4])
+	} else {
+		l.Insert(at, c.Argv[4])
 	}
-	l.Insert(at, c.Argv[4])
 	c.Changed('l', "linsert", c.Argv[1])
 	c.Int(int64(l.Len()))
 }
@@ -55,7 +58,7 @@ func parseLpos(c *command.Ctx) (opt lposOptions, ok bool) {
 	for i := 3; i < len(c.Argv); i += 2 {
 		switch more := i+1 < len(c.Argv); {
 		case more && is(c.Argv[i], "rank"):
-			opt.rank, ok = intArg(c, i+1)
+			opt.rank, ok = negatableArg(c, i+1, version.Redis72)
 			if ok && opt.rank == 0 {
 				c.Error(errRankZero)
 				ok = false

@@ -28,6 +28,7 @@ type peer struct {
 
 	conf       map[string]string
 	fromMaster bool
+	scripted   bool
 
 	propagated []string // "db|word|word…", see sent
 	events     []string // "db event key"
@@ -50,6 +51,9 @@ func newPeerOf(t *testing.T, v version.Version, proto int) *peer {
 		t.Fatal(err)
 	}
 	p := &peer{t: t, proto: proto, table: table, conf: map[string]string{"proto-max-bulk-len": "536870912", "hll-sparse-max-bytes": "3000"}}
+	if v.IsValkey() {
+		p.conf["lazyfree-lazy-expire"], p.conf["lazyfree-lazy-server-del"] = "yes", "yes"
+	}
 	p.now = func() int64 { return time.Now().UnixMilli() }
 	p.ks = store.NewKeyspace(16, rand.New(rand.NewPCG(1, 2)))
 	p.ks.Limits.Speaks = v
@@ -60,7 +64,7 @@ func newPeerOf(t *testing.T, v version.Version, proto int) *peer {
 	p.ks.Hooks.Expired = func(db *store.DB, key string) {
 		p.Notify('x', "expired", db.ID, key)
 		word := "DEL"
-		if v.IsValkey() { // lazyfree-lazy-expire is on
+		if p.ConfigBool("lazyfree-lazy-expire") {
 			word = "UNLINK"
 		}
 		p.dels = append(p.dels, sent(db.ID, []byte(word), []byte(key)))
@@ -95,7 +99,7 @@ func (p *peer) do(argv [][]byte) []byte {
 	}
 	c := &command.Ctx{
 		Writer: &resp.Writer{Proto: p.proto}, Spec: spec, Speaks: p.ks.Limits.Speaks,
-		Argv: argv, DB: p.db, Keys: p.ks, Server: p, Now: p.now() + p.ahead,
+		Argv: argv, DB: p.db, Keys: p.ks, Server: p, Now: p.now() + p.ahead, Scripted: p.scripted,
 	}
 	p.ks.Now, p.blocked, p.dels = c.Now, nil, nil
 	if outcome != command.Found {

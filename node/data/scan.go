@@ -1,12 +1,23 @@
 package data
 
 import (
+	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
 	"redislab/node/command"
 	"redislab/node/glob"
+	"redislab/node/store"
+	"redislab/node/version"
+)
+
+const (
+	// unsignedCursors is the release since which a cursor may begin with blanks, and can't be empty or a negative integer.
+	unsignedCursors = version.Redis74 | version.Valkey80
+	// earlyTypeFilter is the release since which SCAN refuses an unknown TYPE, and doesn't look keys up to learn their type.
+	earlyTypeFilter = version.Valkey80
 )
 
 // scanOptions are the options of SCAN, SSCAN, HSCAN and ZSCAN.
@@ -41,7 +52,9 @@ func parseScan(c *command.Ctx, i int, keys bool) (opt scanOptions, ok bool) {
 			opt.match = opt.pattern != "*"
 		case more && keys && is(a, "type"):
 			opt.typed = true
-			opt.kind = strings.ToLower(string(c.Argv[i+1]))
+			if opt.kind, ok = typeArg(c, i+1); !ok {
+				return opt, false
+			}
 		case bareOption(c, a):
 			opt.bare = true
 			i-- // it has no value
@@ -52,6 +65,17 @@ func parseScan(c *command.Ctx, i int, keys bool) (opt scanOptions, ok bool) {
 	return opt, true
 }
 
+// typeArg reads the name of a type. ok is false if typeArg has replied with an error.
+func typeArg(c *command.Ctx, i int) (kind string, ok bool) {
+	name, _, _ := strings.Cut(c.Arg(i), "\x00")
+	kind = strings.ToLower(name)
+	if c.Speaks.Behaves(earlyTypeFilter) && !slices.Contains([]string{"string", "list", "set", "zset", "hash", "stream"}, kind) {
+		c.Error(fmt.Sprintf(command.ErrScanTypeF, name))
+		return "", false
+	}
+	return kind, true
+}
+
 // takes reports whether an element passes MATCH.
 func (o *scanOptions) takes(element string) bool {
 	return !o.match || glob.Match(o.pattern, element, false)
@@ -60,12 +84,19 @@ func (o *scanOptions) takes(element string) bool {
 // cursorArg reads a cursor like strtoul: a sign is allowed, and "" is 0.
 func cursorArg(c *command.Ctx, i int) (cursor uint64, ok bool) {
 	s, _, _ := strings.Cut(string(c.Argv[i]), "\x00")
-	digits, negative := strings.CutPrefix(s, "-")
-	if !negative {
-		digits = strings.TrimPrefix(s, "+")
+	if n, ok := store.ParseInt([]byte(s)); (s == "" || ok && n < 0) && refusesSince(c, unsignedCursors) {
+		c.Error(command.ErrCursor)
+		return 0, false
 	}
 	if s == "" {
 		return 0, true
+	}
+	if c.Speaks.Behaves(unsignedCursors) {
+		s = strings.TrimLeft(s, " \t\n\v\f\r")
+	}
+	digits, negative := strings.CutPrefix(s, "-")
+	if !negative {
+		digits = strings.TrimPrefix(s, "+")
 	}
 	cursor, err := strconv.ParseUint(digits, 10, 64)
 	if err != nil || digits[0] == '+' {
@@ -111,6 +142,13 @@ func scan(c *command.Ctx) {
 func scanTakesType(c *command.Ctx, opt *scanOptions, key string) bool {
 	if !opt.typed {
 		return true
+	}
+	if c.Speaks.Behaves(earlyTypeFilter) { // a key of another type is not even expired
+		mode := c.Keys.Expiry
+		c.Keys.Expiry = store.ExpiryIgnore
+		o := c.DB.Peek([]byte(key))
+		c.Keys.Expiry = mode
+		return o != nil && o.Kind().String() == opt.kind
 	}
 	o := c.DB.Look([]byte(key)) // it counts as a hit
 	return o != nil && o.Kind().String() == opt.kind

@@ -43,6 +43,7 @@ func sadd(c *command.Ctx) {
 	} else {
 		s = store.NewSet()
 	}
+	s.Prepare(&c.Keys.Limits, c.Argv[2:])
 	added := 0
 	for _, m := range c.Argv[2:] {
 		if s.Add(&c.Keys.Limits, m) {
@@ -111,6 +112,7 @@ func smove(c *command.Ctx) {
 		added = setOf(dst).Add(&c.Keys.Limits, member)
 	} else {
 		s := store.NewSet()
+		s.Prepare(&c.Keys.Limits, c.Argv[3:])
 		s.Add(&c.Keys.Limits, member)
 		c.DB.Put(c.Argv[2], store.NewValue(s))
 	}

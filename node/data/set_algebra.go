@@ -43,13 +43,15 @@ func setStore(c *command.Ctx, event string, compute algebra) {
 	}
 }
 
+func smallerSet(a, b *store.Set) int { return a.Len() - b.Len() }
+
 // eachCommon visits the members that all sets have until fn returns false.
 func eachCommon(sets []*store.Set, fn func(m []byte) bool) {
 	if slices.Contains(sets, nil) {
 		return
 	}
 	sets = slices.Clone(sets)
-	slices.SortStableFunc(sets, func(a, b *store.Set) int { return a.Len() - b.Len() })
+	slices.SortStableFunc(sets, smallerSet)
 	// The same set may be named twice, and a set must not be read while it is being walked.
 	others := slices.DeleteFunc(sets[1:], func(s *store.Set) bool { return s == sets[0] })
 	for m := range sets[0].All() {
@@ -61,11 +63,15 @@ func eachCommon(sets []*store.Set, fn func(m []byte) bool) {
 }
 
 func intersection(lim *store.Limits, sets []*store.Set) *store.Set {
-	result := store.NewSet()
+	if slices.Contains(sets, nil) {
+		return store.NewSet()
+	}
+	result := store.NewSetFrom(lim, slices.MinFunc(sets, smallerSet))
 	eachCommon(sets, func(m []byte) bool {
 		result.Add(lim, m)
 		return true
 	})
+	result.Compact(lim)
 	return result
 }
 
@@ -143,6 +149,15 @@ func difference(lim *store.Limits, sets []*store.Set) *store.Set {
 		return result
 	}
 	others := slices.DeleteFunc(slices.Clone(sets[1:]), func(s *store.Set) bool { return s == nil })
+	if lim.Speaks.Behaves(store.PackedSets) && cheaperToRemove(first, others) {
+		result = union(lim, sets[:1])
+		for _, s := range others {
+			for m := range s.All() {
+				result.Remove(m)
+			}
+		}
+		return result
+	}
 	slices.SortStableFunc(others, func(a, b *store.Set) int { return b.Len() - a.Len() })
 	for m := range first.All() {
 		if !slices.ContainsFunc(others, func(s *store.Set) bool { return s.Has(m) }) {
@@ -150,4 +165,14 @@ func difference(lim *store.Limits, sets []*store.Set) *store.Set {
 		}
 	}
 	return result
+}
+
+// cheaperToRemove reports whether Redis copies the first set of a difference and removes the others' members from the copy. The
+// result then has the encoding and the order of that copy.
+func cheaperToRemove(first *store.Set, others []*store.Set) bool {
+	members := first.Len()
+	for _, s := range others {
+		members += s.Len()
+	}
+	return first.Len()*(1+len(others))/2 > members
 }

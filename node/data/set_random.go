@@ -1,8 +1,21 @@
 package data
 
 import (
+	"bytes"
+
 	"redislab/node/command"
 	"redislab/node/store"
+	"redislab/node/version"
+)
+
+const (
+	// batchedPops is the release since which one SREM propagates up to popBatch members that SPOP has taken.
+	batchedPops = version.Redis72
+	popBatch    = 1024
+	// unlinkedPops is the release since which the SPOP of a whole set follows lazyfree-lazy-server-del.
+	unlinkedPops = version.Redis72
+	// If SPOP takes rebuildRatio times as many members as it leaves, Redis moves the rest to a new set.
+	rebuildRatio = 5
 )
 
 func spop(c *command.Ctx) {
@@ -47,25 +60,70 @@ func spopCount(c *command.Ctx) {
 	n := int(min(count, int64(s.Len())))
 	c.Set(n)
 	if n == s.Len() {
-		c.DB.Look(c.Argv[1]) // Redis runs SUNION here, which counts as a hit
-		for m := range s.All() {
-			c.Bulk(m)
-		}
-		c.Changed('s', "spop", c.Argv[1])
-		c.Dirty += n - 1
-		c.DB.Delete(c.Argv[1])
-		c.Notify('g', "del", c.Argv[1])
-		c.Propagate([]byte("DEL"), c.Argv[1])
+		spopAll(c, s)
 		return
 	}
-	var tmp [20]byte
-	for range n {
-		m := s.Pop(c.Keys.Rand, tmp[:])
+	batch := 1
+	if c.Speaks.Behaves(batchedPops) {
+		batch = popBatch
+	}
+	srem := [][]byte{[]byte("SREM"), c.Argv[1]}
+	left := n
+	popMembers(c, s, n, func(m []byte) {
 		c.Bulk(m)
-		c.Propagate([]byte("SREM"), c.Argv[1], m)
+		if left--; c.Unheard {
+			return
+		}
+		if srem = append(srem, bytes.Clone(m)); len(srem) == 2+batch || left == 0 {
+			c.Propagate(srem...)
+			srem = srem[:2]
+		}
+	})
+	if s.Len()*rebuildRatio <= n && c.Speaks.Behaves(store.PackedSets) {
+		s.Rebuild(&c.Keys.Limits)
 	}
 	c.Changed('s', "spop", c.Argv[1])
 	c.Dirty += n - 1
+}
+
+// popMembers removes n random members and calls fn with each. Those of a listpack come in its order.
+func popMembers(c *command.Ctx, s *store.Set, n int, fn func(m []byte)) {
+	if s.Encoding() != "listpack" {
+		var tmp [20]byte
+		for range n {
+			fn(s.Pop(c.Keys.Rand, tmp[:]))
+		}
+		return
+	}
+	picked := sample(c.Keys.Rand, s.Len(), int64(n))
+	for m := range s.Clone().(*store.Set).All() {
+		if picked.next() {
+			s.Remove(m)
+			fn(m)
+		}
+	}
+}
+
+// spopAll replies with all members and deletes the set. Redis runs SUNION for that, which counts as a hit and sorts the integers
+// at the beginning of a listpack.
+func spopAll(c *command.Ctx, s *store.Set) {
+	key := c.Argv[1]
+	c.DB.Look(key)
+	if s.Encoding() == "listpack" {
+		s = union(&c.Keys.Limits, []*store.Set{s})
+	}
+	for m := range s.All() {
+		c.Bulk(m)
+	}
+	c.Changed('s', "spop", key)
+	c.Dirty += s.Len() - 1
+	c.DB.Delete(key)
+	c.Notify('g', "del", key)
+	name := "DEL"
+	if c.Speaks.Behaves(unlinkedPops) && c.Server.ConfigBool("lazyfree-lazy-server-del") {
+		name = "UNLINK"
+	}
+	c.Propagate([]byte(name), key)
 }
 
 func srandmember(c *command.Ctx) {
@@ -109,7 +167,7 @@ func srandmemberCount(c *command.Ctx) {
 		repeat(-count, func() { c.Bulk(s.Random(c.Keys.Rand, tmp[:])) })
 		return
 	}
-	if count < int64(s.Len()/sparse) {
+	if count < int64(s.Len()/sparse) && s.Encoding() != "listpack" {
 		c.Array(int(count))
 		var m []byte
 		distinct(int(count), func() []byte {

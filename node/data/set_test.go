@@ -204,7 +204,7 @@ func TestSets(t *testing.T) {
 			`SADD a 1 2 3 4`,
 			`SADD b 3 4 x`,
 			`SADD c 1`,
-			`SDIFF a b`,
+			`sort> SDIFF a b`,
 			`SDIFF a b c`,
 			`SDIFF a none`,
 			`SDIFF none a`,

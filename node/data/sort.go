@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	"redislab/node/command"
+	"redislab/node/slot"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 func sortHandlers() map[string]command.Handler {
@@ -51,8 +53,8 @@ func sortKey(c *command.Ctx, readOnly bool) {
 		c.DB.Edit(c.Argv[1])
 		z.Grow() // even if nothing is stored: Redis sorts from the large encoding, and the value keeps that
 	}
-	// A set's order may differ on a replica, so a result that is stored must be sorted.
-	if opt.keepOrder && opt.store != nil && o != nil && o.Kind() == store.KindSet {
+	// A set's order may differ on a replica, so a result that is stored, or that a script gets, must be sorted.
+	if opt.keepOrder && (opt.store != nil || c.Scripted) && o != nil && o.Kind() == store.KindSet {
 		opt.keepOrder, opt.alpha, opt.by = false, true, ""
 	}
 	items := sortItems(v, opt)
@@ -99,7 +101,7 @@ func parseSort(c *command.Ctx, readOnly bool) (opt *sortOptions, ok bool) {
 				return nil, false
 			}
 		case is(a, "get") && left >= 1:
-			if refusedPattern(c, command.ErrClusterSortGet, command.ErrSortGet) {
+			if refusedPattern(c, c.Argv[i+1], command.ErrClusterSortGet, command.ErrClusterSortGetSlots, command.ErrSortGet) {
 				return nil, false
 			}
 			i++
@@ -118,21 +120,36 @@ func (opt *sortOptions) setBy(c *command.Ctx, pattern string) bool {
 		opt.keepOrder = true
 		return true
 	}
-	return !refusedPattern(c, command.ErrClusterSortBy, command.ErrSortBy)
+	return !refusedPattern(c, []byte(pattern), command.ErrClusterSortBy, command.ErrClusterSortBySlots, command.ErrSortBy)
 }
+
+// patternsInCluster is the release since which a cluster allows patterns whose keys are in the slot of the sorted key.
+const patternsInCluster = version.Redis74 | version.Valkey80
 
 // refusedPattern replies with an error if the client may not read keys that the command does not name, and reports whether it
 // did.
-func refusedPattern(c *command.Ctx, inCluster, denied string) bool {
-	switch {
-	case c.Server.ConfigBool("cluster-enabled"):
+func refusedPattern(c *command.Ctx, pattern []byte, inCluster, otherSlots, denied string) bool {
+	switch cluster := c.Server.ConfigBool("cluster-enabled"); {
+	case cluster && !c.Speaks.Offers(patternsInCluster):
 		c.Error(inCluster)
+	case cluster && !staysInSlot(pattern, slot.Of(c.Argv[1])):
+		c.Error(otherSlots)
 	case !c.Server.ReadsEverything(c):
 		c.Error(denied)
 	default:
 		return false
 	}
 	return true
+}
+
+// staysInSlot reports whether all keys that match a pattern are in one slot: its hash tag must end before the first wildcard.
+func staysInSlot(pattern []byte, of int) bool {
+	if at := bytes.IndexAny(pattern, `*?[\`); at >= 0 {
+		if pattern = pattern[:at]; len(slot.Tag(pattern)) == at {
+			return false
+		}
+	}
+	return slot.Of(pattern) == of
 }
 
 // sortItems copies the elements in the value's own order. If that order is to be kept, DESC reverses it, except for a set.
@@ -261,7 +278,11 @@ func replySorted(c *command.Ctx, items []sortItem, opt *sortOptions) {
 }
 
 func storeSorted(c *command.Ctx, items []sortItem, opt *sortOptions) {
-	list := store.NewList(&c.Keys.Limits)
+	lim := c.Keys.Limits
+	if c.Speaks == version.Redis72 { // it cuts this list into nodes as if nothing were configured
+		lim.ListSize, lim.ListDepth = store.DefaultLimits().ListSize, 0
+	}
+	list := store.NewList(&lim)
 	for _, it := range items {
 		if len(opt.get) == 0 {
 			list.PushBack(it.elem)
@@ -274,6 +295,7 @@ func storeSorted(c *command.Ctx, items []sortItem, opt *sortOptions) {
 			}
 		}
 	}
+	list.Compact(&c.Keys.Limits)
 	n := list.Len()
 	if n > 0 {
 		c.DB.Put(opt.store, store.NewValue(list))

@@ -104,22 +104,36 @@ func zmscore(c *command.Ctx) {
 	}
 }
 
+// zrank implements ZRANK and ZREVRANK. Before Redis 7.2, their arity leaves no room for WITHSCORE.
 func zrank(c *command.Ctx, backward bool) {
+	withScore := len(c.Argv) == 4
+	switch {
+	case len(c.Argv) > 4:
+		arityError(c)
+		return
+	case withScore && !is(c.Argv[3], "withscore"):
+		c.Error(command.ErrSyntax)
+		return
+	}
 	o, ok := lookup(c, c.Argv[1], store.KindZSet)
 	if !ok {
 		return
 	}
-	if o == nil {
-		c.Null()
-		return
+	rank, found := 0, false
+	if o != nil {
+		if rank, found = zsetOf(o).Rank(c.Argv[2]); backward {
+			rank = length(o) - 1 - rank
+		}
 	}
-	z := zsetOf(o)
-	rank, ok := z.Rank(c.Argv[2])
 	switch {
-	case !ok:
+	case !found && withScore:
+		c.NullArray()
+	case !found:
 		c.Null()
-	case backward:
-		c.Int(int64(z.Len() - 1 - rank))
+	case withScore:
+		c.Array(2)
+		c.Int(int64(rank))
+		score(c, o, c.Argv[2])
 	default:
 		c.Int(int64(rank))
 	}

@@ -5,6 +5,7 @@ import (
 
 	"redislab/node/command"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 // zaddOptions are the options of ZADD; ZINCRBY is ZADD with INCR.
@@ -99,8 +100,25 @@ type zaddResult struct {
 	done           bool
 }
 
+// outgrowsListpack reports whether ZADD converts a sorted set before it looks at the pairs from argument first on.
+func outgrowsListpack(c *command.Ctx, first int) bool {
+	const byCount, byLength = version.Redis72, version.Valkey80
+	lim := &c.Keys.Limits
+	if c.Speaks.Behaves(byLength) {
+		for i := first + 1; i < len(c.Argv); i += 2 {
+			if len(c.Argv[i]) > lim.ZSetValue {
+				return true
+			}
+		}
+	}
+	return (len(c.Argv)-first)/2 > lim.ZSetEntries && c.Speaks.Behaves(byCount)
+}
+
 // zaddPairs adds the pairs. If a sum is not a number, it replies with an error and returns false; the pairs before that one stay.
 func zaddPairs(c *command.Ctx, z *store.ZSet, opt zaddOptions, first int, scores []float64) (r zaddResult, ok bool) {
+	if outgrowsListpack(c, first) {
+		z.Grow()
+	}
 	for i, given := range scores {
 		s, sum := given, true
 		z.Change(&c.Keys.Limits, c.Argv[first+2*i+1], func(old float64, there bool) (float64, bool) {

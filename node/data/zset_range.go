@@ -3,6 +3,7 @@ package data
 import (
 	"redislab/node/command"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 // rangeBy is what the ends of a range mean.
@@ -174,7 +175,7 @@ func zrange(c *command.Ctx, f zrangeForm) {
 	var start, n int
 	if o != nil {
 		z = zsetOf(o)
-		start, n = f.cut(z, find)
+		start, n = f.cut(z, find, c.Speaks.Behaves(offsetFromEnd) && z.Encoding() == "skiplist")
 	}
 	if f.store {
 		storeRange(c, f, z, start, n)
@@ -190,8 +191,11 @@ func zrange(c *command.Ctx, f zrangeForm) {
 	})
 }
 
+// offsetFromEnd is the release since which a negative offset of LIMIT counts from the end of the range, though only in a skiplist.
+const offsetFromEnd = version.Redis74 | version.Valkey80
+
 // cut returns where the range begins, in its order, and how many members of it LIMIT leaves.
-func (f *zrangeForm) cut(z *store.ZSet, find members) (start, n int) {
+func (f *zrangeForm) cut(z *store.ZSet, find members, fromEnd bool) (start, n int) {
 	var span store.Span
 	if f.order == reverse && f.by == byRank {
 		back := find(z)
@@ -200,10 +204,14 @@ func (f *zrangeForm) cut(z *store.ZSet, find members) (start, n int) {
 		span = find(z)
 	}
 	n = span.Len()
-	if f.offset < 0 || f.offset >= int64(n) {
+	offset := f.offset
+	if offset < 0 && fromEnd {
+		offset += int64(n)
+	}
+	if offset < 0 || offset >= int64(n) {
 		return 0, 0
 	}
-	skip := int(f.offset)
+	skip := int(offset)
 	if n -= skip; f.limit >= 0 {
 		n = int(min(int64(n), f.limit))
 	}
