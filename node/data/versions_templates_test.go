@@ -1,0 +1,193 @@
+package data
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
+
+	"redislab/node/version"
+)
+
+// leftOut lists what TestRandomVersions doesn't send: each template that contains one of these texts.
+func leftOut() []string {
+	return []string{
+		"HEXPIRE", "HPEXPIRE", "HTTL", "HPTTL", "HPERSIST", "NOVALUES", "DUMP",
+		"XREAD", "XINFO", "XGROUP", "XCLAIM", "XAUTOCLAIM", "XSETID", "BITCOUNT", "BITPOS", "<so>",
+	}
+}
+
+// family is the templates for some types, with the words for their angle brackets. Other words come from generator.word.
+type family struct {
+	templates []string
+	choices   func(of string) []string
+	known     map[string][]string // results of choices
+}
+
+const (
+	moreKeys = `EXPIREAT <k> 33177117420 <eo>|PEXPIREAT <k> 3317711742<digit>000 <eo>|near> PEXPIRETIME <k>|OBJECT REFCOUNT i<k>|SORT_RO <k> <ro>|BITFIELD_RO <k> GET <ty> <i>
+scan> SCAN 0 COUNT 1000 MATCH <k>|scan> SCAN 0 COUNT 1000 MATCH <k> TYPE <type>`
+
+	moreLists = `OBJECT ENCODING <l>|OBJECT ENCODING <l>|OBJECT ENCODING <l>|DUMP <ll>|RPUSH <l> <m> <big>|LPUSH <l> <big>|LSET <l> <i> <big>|LINSERT <l> <w> <m> <big>|LINSERT <l> <w> <m> <m>
+RPUSH <l> <m> <m> <m> <m> <m> <m> <m>|SORT <ll> BY nosort STORE <l>`
+
+	moreCollections = `ZRANK <z> <m> WITHSCORE|ZREVRANK <z> <m> WITHSCORE|ZADD <z> <double> <m>|ZINCRBY <z> <double> <m>|ZRANGE <z> <b> <b> BYSCORE REV LIMIT <i> <i>
+scan> ZSCAN <z> 0 COUNT 1000|scan> SSCAN <s> 0 COUNT 1000|scan> HSCAN <h> 0 COUNT 1000|scan> HSCAN <h> 0 COUNT 1000 NOVALUES|SADD <s> <n> <m> <n> <m> <m>|OBJECT ENCODING <s>|SORT <s> ALPHA STORE <l>`
+
+	// The order of fields depends on their times, so only the hash ht gets times that count from now.
+	fieldExpiryTemplates = `HSET <h> <m> <m> <m> <m>|HSET <h> <m> <m> <m> <f>|HSET <h> <m> <m> <m> <m> <m> <m>|HDEL <h> <m>|HINCRBY <h> <m> <i>|HINCRBYFLOAT <h> <m> <f>|pairs> HGETALL <h>|OBJECT ENCODING <h>|HLEN <h>
+HEXPIREAT <h> <at> <fields>|HEXPIREAT <h> <at> <if> <fields>|HPEXPIREAT <h> <at>000 <fields>|HPEXPIREAT <h> <at>500 <if> <fields>|HEXPIRE <h> <never> <fields>|HPEXPIRE <h> <never> <if> <fields>
+near> HTTL <h> <fields>|near> HPTTL <h> <fields>|HEXPIRETIME <h> <fields>|HPEXPIRETIME <h> <fields>|HPERSIST <h> <fields>|COPY <h> <h> REPLACE|RENAME <h> <h>
+HSET ht <m> <m> <m> <m>|HEXPIRE ht <t> <if> <fields>|HPEXPIRE ht <t> <fields>|near> HPEXPIRETIME ht <fields>`
+
+	moreStreams = `XREAD STREAMS <sk> +|XREAD COUNT 2 STREAMS <sk> <gk> + <ri>`
+
+	geoTemplates = `GEOADD <geo> <place> <m>|GEOADD <geo> <place> <m> <place> <m>|GEOADD <geo> <o> <place> <m>|GEODIST <geo> <m> <m> <unit>|GEOPOS <geo> <m> <m>|GEOHASH <geo> <m> <m>|ZREM <geo> <m>
+GEOSEARCH <geo> FROMLONLAT <place> <shape> <with>|GEOSEARCH <geo> FROMMEMBER <m> <shape> <with> <with>|GEOSEARCHSTORE <geo> <geo> FROMLONLAT <place> <shape>|OBJECT ENCODING <geo>
+GEORADIUS <geo> <place> <size> <unit> <with>|GEORADIUSBYMEMBER_RO <geo> <m> <size> <unit> <with>|GEORADIUS <geo> <place> <size> km STORE g3|ZRANGE <geo> 0 -1 WITHSCORES`
+
+	sketchTemplates = `PFADD <hll> <number>|PFADD <hll> <number> <number> <number> <number>|PFADD <hll> <number> <number> <m>|PFADD <hll> <m>|PFADD <hll>|PFCOUNT <hll>|PFCOUNT <hll> <hll>|PFMERGE <hll> <hll>
+STRLEN <hll>|GETRANGE <hll> 0 200|PFDEBUG ENCODING <hll>|DEL <hll>`
+)
+
+func moreChoices() map[string][]string {
+	choices := collectionChoices()
+	for name, words := range map[string]string{
+		"ll": "l3|p1|p2", "geo": "g1|g1|g1|g2|g2|g3|l1", "hll": "u1|u1|u2|u3|l1", "unit": "m|km|km|KM|mi|ft|x", "size": "0|50|300|2000|30000|-1",
+		"shape": "BYRADIUS <size> <unit>|BYBOX <size> <size> <unit>", "with": "ASC|DESC|WITHDIST|WITHCOORD|WITHHASH|COUNT 3|COUNT 2 ANY|x",
+		"at": "3317711742<digit>|3317711742<digit>|3317711742<digit>|1000", "never": "0|0|-1|x|9223372036854775807", "if": "NX|XX|GT|LT|GT|LT|x",
+		"fields": "FIELDS 1 <m>|FIELDS 2 <m> <m>|FIELDS 3 <m> <m> <m>|FIELDS 4 <m> <m> <m> <m>|FIELDS <n> <m> <m>",
+	} {
+		choices[name] = strings.Split(words, "|")
+	}
+	return choices
+}
+
+// familiesOf returns the templates that a version has commands for.
+func familiesOf(v version.Version) (families []*family) {
+	add := func(choices func(string) []string, templates ...string) {
+		f := &family{choices: choices, known: map[string][]string{}}
+		for template := range strings.FieldsFuncSeq(strings.Join(templates, "|"), func(r rune) bool { return r == '|' || r == '\n' }) {
+			if !slices.ContainsFunc(leftOut(), func(text string) bool { return strings.Contains(template, text) }) {
+				f.templates = append(f.templates, template)
+			}
+		}
+		families = append(families, f)
+	}
+	more := moreChoices()
+	ofCollections := func(of string) []string { return more[of] }
+	collections := strings.ReplaceAll(strings.Join(collectionTemplates(), "|"), "_", " ")
+	lists, others, _ := strings.Cut(collections, "|HSET")
+	add(choices, append(templates(), moreKeys)...)
+	add(ofCollections, lists, moreLists)
+	add(ofCollections, "HSET"+others, moreCollections)
+	add(ofCollections, collections, moreLists, moreCollections)
+	add(streamChoices, streamTemplates, moreStreams)
+	add(ofCollections, geoTemplates, geoTemplates, sketchTemplates)
+	if v.Offers(version.Redis74) {
+		add(ofCollections, fieldExpiryTemplates)
+	}
+	return families
+}
+
+// generator makes the steps of one block.
+type generator struct {
+	r     *rand.Rand
+	top   int // of the IDs of streams
+	times int // handed out so far
+}
+
+// randomBlock returns a block that has most of its commands from one family, so that its values grow. In two of three blocks the limits
+// of the encodings are low and change now and then. In the others, all collections stay small, and so their order is compared too.
+func randomBlock(number int, families []*family) *block {
+	g := generator{r: rand.New(rand.NewPCG(uint64(number), 11)), top: 1}
+	b := &block{proto: 2 + g.r.IntN(2)}
+	main, low := families[number%len(families)], g.r.IntN(3) > 0
+	for i := range blockLength {
+		if i == 0 || low && i%250 == 0 {
+			g.limits(b, low)
+		}
+		f := main
+		if g.r.IntN(4) == 0 {
+			f = families[g.r.IntN(len(families))]
+		}
+		b.add(g.fill(f))
+		if s := &b.steps[len(b.steps)-1]; !low && keepsOrder(string(s.argv[0])) {
+			s.mode = ""
+		}
+	}
+	return b
+}
+
+// keepsOrder reports whether a command replies in the order of a small encoding in every version.
+func keepsOrder(name string) bool {
+	return slices.Contains([]string{"SMEMBERS", "SINTER", "SRANDMEMBER", "SSCAN", "HGETALL", "HKEYS", "HVALS", "HSCAN"}, name)
+}
+
+// limits sets each directive to its first value or, if low is set, to one of the others. An intset never has a lower limit than a
+// listpack: otherwise the encoding of a union would depend on the order of a hash table.
+func (g *generator) limits(b *block, low bool) {
+	for _, line := range []string{
+		"rdbcompression no no", "list-max-listpack-size -2 -2 -1 1 2 3 4 8 16", "hash-max-listpack-entries 512 512 0 3 8",
+		"hash-max-listpack-value 64 64 30", "set-max-intset-entries 512 512 5 6", "set-max-listpack-entries 128 0 2 4 5", "set-max-listpack-value 64 64 30 5",
+		"zset-max-listpack-entries 128 128 0 2 4 8", "zset-max-listpack-value 64 64 30", "stream-node-max-entries 100 100 3 7", "hll-sparse-max-bytes 3000 3000 100",
+	} {
+		values := strings.Fields(line)
+		name, value := values[0], values[1]
+		if low {
+			value = values[2+g.r.IntN(len(values)-2)]
+		}
+		b.add("config> " + name + " " + value)
+	}
+}
+
+func (g *generator) fill(f *family) string {
+	var step strings.Builder
+	for rest := f.templates[g.r.IntN(len(f.templates))]; ; {
+		before, after, found := strings.Cut(rest, "<")
+		if step.WriteString(before); !found {
+			return step.String()
+		}
+		name, after, _ := strings.Cut(after, ">")
+		if rest = g.word(f, name); strings.Contains(rest, "<") {
+			rest += after
+		} else {
+			step.WriteString(rest)
+			rest = after
+		}
+	}
+}
+
+func (g *generator) word(f *family, name string) string {
+	r := g.r
+	pick := func(words ...string) string { return words[r.IntN(len(words))] }
+	switch name {
+	case "t": // any two are so far apart that GT and LT don't depend on the time between the commands
+		g.times++
+		far := strconv.Itoa(100_000_000 + g.times*389%1009*1_000_000)
+		return pick(far, far, far, "-1", "0", "x", "9223372036854775807")
+	case "id":
+		g.top += r.IntN(2)
+		return fmt.Sprintf("%d-%s", g.top, pick("*", "*", "1", "7"))
+	case "ri":
+		return fmt.Sprintf("%d-%d", max(g.top-r.IntN(25), 0), r.IntN(3))
+	case "digit":
+		return strconv.Itoa(r.IntN(10))
+	case "number":
+		return strconv.Itoa(r.IntN(100_000))
+	case "double":
+		return strconv.FormatFloat(math.Ldexp(float64(r.Int64N(1<<53)-1<<52), r.IntN(120)-90), 'g', 1+r.IntN(17), 64)
+	case "place":
+		return fmt.Sprintf("%d.%04d %d.%04d", 5+r.IntN(10), r.IntN(10_000), 45+r.IntN(10), r.IntN(10_000))
+	case "big":
+		return strings.Repeat("b", []int{70, 70, 900, 2040, 4090, 4100, 8200}[r.IntN(7)])
+	case "type":
+		return pick("string", "string", "LIST", "x")
+	}
+	if f.known[name] == nil {
+		f.known[name] = f.choices(name)
+	}
+	return pick(f.known[name]...)
+}
