@@ -10,6 +10,7 @@ import (
 	"redislab/node/resp"
 	"redislab/node/store"
 	"redislab/node/stream"
+	"redislab/node/version"
 )
 
 // digest is the fingerprint of DEBUG DIGEST: 160 bits made of SHA-1 sums, which are the same on every server that holds the same
@@ -41,7 +42,7 @@ func (d *digest) mixInt(n int) {
 func (d *digest) String() string { return hex.EncodeToString(d[:]) }
 
 // add combines d with a value: its type, its elements, and whether it expires.
-func (d *digest) add(o *store.Object, expires bool) {
+func (d *digest) add(o *store.Object, expires bool, speaks version.Version) {
 	d.mixInt(int(o.Kind()))
 	switch v := o.Value().(type) {
 	case *store.List:
@@ -57,8 +58,12 @@ func (d *digest) add(o *store.Object, expires bool) {
 			d.pair(f.Name, f.Value, f.ExpireAt != 0)
 		}
 	case *store.ZSet:
+		format := resp.AppendDouble
+		if speaks.Behaves(command.ShortDoubles) {
+			format = resp.AppendShortest
+		}
 		for member, score := range v.All() {
-			d.pair(member, resp.AppendDouble(nil, score), false)
+			d.pair(member, format(nil, score), false)
 		}
 	case store.Stream:
 		d.stream(v)
@@ -105,7 +110,7 @@ func keyspaceDigest(ks *store.Keyspace) (d digest) {
 			var one digest
 			one.mix([]byte(key))
 			_, expires := db.ExpireAt([]byte(key))
-			one.add(o, expires)
+			one.add(o, expires, ks.Limits.Speaks)
 			d.xor(one[:])
 			return true
 		})
@@ -125,7 +130,7 @@ func (n *Node) debugDigestValue(ctx *command.Ctx) {
 		var d digest
 		if o := ctx.DB.Peek(key); o != nil {
 			_, expires := ctx.DB.ExpireAt(key)
-			d.add(o, expires)
+			d.add(o, expires, ctx.Speaks)
 		}
 		ctx.Simple(d.String())
 	}

@@ -109,7 +109,7 @@ func zscan(c *command.Ctx) {
 				return
 			}
 			if w.Bulk(member); !bare {
-				scanScore(w, score, small)
+				scanScore(w, score, small, c.Speaks.Behaves(command.ShortDoubles))
 			}
 		})
 	})
@@ -117,12 +117,16 @@ func zscan(c *command.Ctx) {
 
 // scanScore writes a score as ZSCAN shows it: as text, in the form in which it is stored. A listpack stores whole numbers as
 // integers, which therefore have no exponent.
-func scanScore(w *resp.Writer, score float64, small bool) {
+func scanScore(w *resp.Writer, score float64, small, short bool) {
 	const most = 1<<62 - 1 // half of the largest integer
 	if small && score >= -most && score <= most && score == float64(int64(score)) {
 		w.BulkInt(int64(score))
 		return
 	}
 	var tmp [40]byte
+	if small && short {
+		w.Bulk(resp.AppendShortDouble(tmp[:0], score))
+		return
+	}
 	w.Bulk(resp.AppendDouble(tmp[:0], score))
 }

@@ -85,8 +85,22 @@ func TestHashesOfLaterVersions(t *testing.T) {
 		{"many fields at once", steps(`config> hash-max-listpack-entries 2; HSET h a 1 a 2; OBJECT ENCODING h; HSET h a 1 a 2 a 3; OBJECT ENCODING h`)},
 		{"replaced by an expired value", steps(`config> lazyfree-lazy-server-del yes; SET k v
 			RESTORE k 1 "\x00\x05hello\n\x00cr\xdfve4 \n" REPLACE ABSTTL; EXISTS k`)},
+		{"packed payloads", steps(`ZADD z 0.1 a 1e17 b 1e30 c -0 d 1.5e-7 e inf f; DUMP z; SADD s b 7 a; DUMP s
+			RESTORE r 0 "` + integersAsListpack() + `"; OBJECT ENCODING r; SMEMBERS r; unpropagated>`)},
 		{"payloads", append(steps(`SET k v; DUMP k; HSET h a 1; DUMP h`), restoreSteps()...)},
 	})
+}
+
+func escapedPayload(value string, format int) (text string) {
+	for _, b := range rdb.AppendDumpFooterOf([]byte(value), 0, format) {
+		text += fmt.Sprintf(`\x%02x`, b)
+	}
+	return text
+}
+
+// integersAsListpack returns a set of 2 and 1 that is not an intset.
+func integersAsListpack() string {
+	return escapedPayload("\x14\x0b\x0b\x00\x00\x00\x02\x00\x02\x01\x01\x01\xff", rdb.Version11)
 }
 
 // restoreSteps restores values of the newer types, under each version number.
@@ -94,11 +108,7 @@ func restoreSteps() (all []string) {
 	const pairs = "\x1d\x1d\x00\x00\x00\x06\x00\x81a\x02\x01\x01\xf4\x00@\x94R\xa3\x03\x00\x00\t\x81c\x02\x03\x01\x00\x01\xff"
 	const first = "\x00@\x94R\xa3\x03\x00\x00"
 	restore := func(value string, format int) {
-		text := ""
-		for _, b := range rdb.AppendDumpFooterOf([]byte(value), 0, format) {
-			text += fmt.Sprintf(`\x%02x`, b)
-		}
-		all = append(all, "DEL r", `RESTORE r 0 "`+text+`"`, "TYPE r")
+		all = append(all, "DEL r", `RESTORE r 0 "`+escapedPayload(value, format)+`"`, "TYPE r")
 	}
 	for format := 10; format <= 13; format++ {
 		restore("\x14\x0a\x0a\x00\x00\x00\x01\x00\x81a\x02\xff", format)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"redislab/node/rdb"
+	"redislab/node/resp"
 	"redislab/node/store"
 )
 
@@ -62,13 +63,28 @@ func AppendValue(dst []byte, s *rdb.Serializer, format int, o *store.Object) []b
 		return rdb.AppendSet(dst, s, v.Len(), v.All())
 	case *store.ZSet:
 		if v.Encoding() == "listpack" {
-			return rdb.AppendZSetListpack(dst, s, v.All())
+			return appendPackedZSet(dst, s, format, v)
 		}
 		return rdb.AppendZSet(dst, s, v.Len(), v.Backward())
 	case store.Stream:
 		return rdb.AppendStream(dst, s, rdbType(o, format), streamParts(v))
 	}
 	return rdb.AppendString(dst, s, o.Text())
+}
+
+// appendPackedZSet appends a small sorted set. Since version 11, its scores have no more digits than they need.
+func appendPackedZSet(dst []byte, s *rdb.Serializer, format int, z *store.ZSet) []byte {
+	if format < rdb.Version11 {
+		return rdb.AppendZSetListpack(dst, s, z.All())
+	}
+	return rdb.AppendHashListpack(dst, s, func(yield func(member, score []byte) bool) { // the same layout
+		var tmp [40]byte
+		for member, score := range z.All() {
+			if !yield(member, resp.AppendShortDouble(tmp[:0], score)) {
+				return
+			}
+		}
+	})
 }
 
 func appendList(dst []byte, s *rdb.Serializer, l *store.List) []byte {
@@ -78,7 +94,13 @@ func appendList(dst []byte, s *rdb.Serializer, l *store.List) []byte {
 	}
 	dst = rdb.AppendListNodes(dst, nodes)
 	for c := range l.Chunks() {
-		dst = rdb.AppendListNode(dst, s, c.All())
+		if !c.Plain() {
+			dst = rdb.AppendListNode(dst, s, c.All())
+			continue
+		}
+		for e := range c.All() {
+			dst = rdb.AppendListPlainNode(dst, s, e)
+		}
 	}
 	return dst
 }
@@ -137,7 +159,11 @@ func ObjectOf(v *rdb.Value, lim *store.Limits) (store.Object, error) {
 
 func setFrom(v *rdb.Value, lim *store.Limits) (*store.Set, error) {
 	set := store.NewSet()
-	set.Expect(lim, v.Elems)
+	if v.Type == rdb.TypeSetListpack {
+		set.ExpectPacked(lim, v.Elems)
+	} else {
+		set.Expect(lim, v.Elems)
+	}
 	for _, e := range v.Elems {
 		if !set.Add(lim, e) {
 			return nil, fmt.Errorf("the set has the member %q twice", e)
