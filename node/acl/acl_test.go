@@ -7,11 +7,12 @@ import (
 	"testing"
 
 	"redislab/node/mutate"
+	"redislab/node/version"
 )
 
 // testCatalog returns a small catalog with all kinds of commands.
 func testCatalog() *Catalog {
-	return NewCatalog([]Command{
+	return NewCatalog(version.Redis70, []Command{
 		{"get", []string{"read", "string", "fast"}}, {"set", []string{"write", "string", "slow"}}, {"mset", []string{"write", "string", "slow"}},
 		{"config", []string{"slow"}}, {"config|get", []string{"admin", "slow", "dangerous"}}, {"config|help", []string{"slow"}},
 		{"config|set", []string{"admin", "slow", "dangerous"}},
@@ -137,7 +138,7 @@ func TestLoad(t *testing.T) {
 	old, def := mustSet(t, users, "old", "on"), users.Default()
 	users.SetPassword("secret")
 	replaced, err := users.Load("f", "user new on\n")
-	if err != nil || !slices.Equal(replaced, []*User{old}) || users.Default() != def || !def.Unlimited() || !def.NoPass() {
+	if err != nil || !slices.Equal(replaced.Gone, []*User{old}) || users.Default() != def || !def.Unlimited() || !def.NoPass() {
 		t.Errorf("%v, %v, %+v", replaced, err, def)
 	}
 	if names := users.Names(); !slices.Equal(names, []string{"default", "new"}) {
@@ -179,7 +180,9 @@ func FuzzRules(f *testing.F) {
 	} {
 		f.Add(rules)
 	}
-	catalog := testCatalog()
+	catalog, later := testCatalog(), testCatalog()
+	later.speaks = version.All
+	sameCommands := func(a, b selector) bool { return a.commands == b.commands }
 	mutate.Fuzz(f, func(t *testing.T, rules string) {
 		if upper := strings.ToUpper(rules); strings.Contains(upper, "W~*") || strings.Contains(upper, "R~*") {
 			return // Redis, too, writes %RW~* as ~*, which replaces the patterns before it when it is read
@@ -193,6 +196,14 @@ func FuzzRules(f *testing.F) {
 				t.Fatalf("%q: %v", rules, err)
 			}
 			return
+		}
+		inOrder, read := NewUsers(later), NewUsers(catalog)
+		if _, _, err := inOrder.Set("u", strings.Split(rules, " ")); err != nil {
+			t.Fatalf("%q by default: %v", rules, err)
+		}
+		_, err = read.Load("f", strings.Join(inOrder.Lines(), "\n"))
+		if err != nil || !slices.EqualFunc(read.Find("u").selectors, users.Find("u").selectors, sameCommands) {
+			t.Fatalf("%q is written down as %q, which 7.0 takes for %q, %v", rules, inOrder.Lines(), read.Lines(), err)
 		}
 		again := NewUsers(catalog)
 		if _, err := again.Load("f", strings.Join(users.Lines(), "\n")); err != nil || !slices.Equal(again.Lines(), users.Lines()) {
@@ -215,10 +226,10 @@ func FuzzFile(f *testing.F) {
 		if users.Default() != def {
 			t.Fatal("the default user is another one")
 		}
-		if err != nil && (!slices.Equal(users.Lines(), before) || replaced != nil) {
+		if err != nil && (!slices.Equal(users.Lines(), before) || replaced.Gone != nil) {
 			t.Fatalf("%q: %v, but users are %q", text, err, users.Lines())
 		}
-		if err == nil && len(replaced) != 1 {
+		if err == nil && len(replaced.Gone) != 1 {
 			t.Fatalf("%q: replaced %v", text, replaced)
 		}
 	})

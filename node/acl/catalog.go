@@ -3,6 +3,17 @@ package acl
 import (
 	"fmt"
 	"strings"
+
+	"redislab/node/version"
+)
+
+// What later releases have changed.
+const (
+	rulesInOrder    = version.Redis72                    // command rules are described as they were given
+	alwaysSanitized = version.Redis72                    // a new user has the flag sanitize-payload
+	noNestedOpening = version.Redis72                    // a "(" inside a selector is an error
+	loadKeepsUsers  = version.Redis74 | version.Valkey80 // ACL LOAD changes users instead of replacing them
+	emptyLogSkips   = version.Redis74 | version.Valkey80 // a log without room uses up no IDs
 )
 
 // Command is something that rules can name: a command, or a sub-command by its full name ("config|get").
@@ -13,6 +24,7 @@ type Command struct {
 
 // Catalog numbers the commands and holds their categories. It never changes, so any number of Users may share it.
 type Catalog struct {
+	speaks     version.Version
 	names      []string
 	ids        map[string]int
 	subs       []int // number of sub-commands that follow a command
@@ -33,12 +45,14 @@ var categoryNames = [...]string{
 // Categories returns the names of all categories.
 func Categories() []string { return categoryNames[:] }
 
-// NewCatalog returns a catalog. Sub-commands must follow their command.
-func NewCatalog(commands []Command) *Catalog {
+// NewCatalog returns a catalog whose users follow the rules of version v. Sub-commands must follow their command.
+func NewCatalog(v version.Version, commands []Command) *Catalog {
 	if len(commands) > future {
 		panic(fmt.Sprintf("acl: %d commands, there is room for %d", len(commands), future))
 	}
-	c := &Catalog{names: make([]string, len(commands)), ids: make(map[string]int, len(commands)), subs: make([]int, len(commands))}
+	c := &Catalog{
+		speaks: v, names: make([]string, len(commands)), ids: make(map[string]int, len(commands)), subs: make([]int, len(commands)),
+	}
 	parent := 0
 	for i, command := range commands {
 		c.names[i], c.ids[command.Name] = command.Name, i

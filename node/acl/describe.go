@@ -94,9 +94,22 @@ func (s *selector) describeChannels() string {
 	return strings.Join(words, " ")
 }
 
-// describeCommands finds rules that allow the same commands: first all or none, then the categories that come nearest, then single
-// commands. It tracks what the rules allow so far, so that it adds only what is still wrong.
+// describeCommands returns the command rules. Given in order, they name no command that the user didn't name. So an older server can
+// read them, although it lacks some commands of a category.
 func (s *selector) describeCommands(c *Catalog) string {
+	if !c.speaks.Behaves(rulesInOrder) {
+		return s.deriveCommands(c)
+	}
+	first := "-@all"
+	if s.commands.has(future) {
+		first = "+@all"
+	}
+	return strings.Join(append([]string{first}, s.given...), " ")
+}
+
+// deriveCommands finds rules that allow the same commands: first all or none, then the categories that come nearest, then single
+// commands. It tracks what the rules allow so far, so that it adds only what is still wrong.
+func (s *selector) deriveCommands(c *Catalog) string {
 	words, sign, said := []string{"-@all"}, "+", set{}
 	if s.commands.has(future) {
 		words, sign, said = []string{"+@all"}, "-", everything()

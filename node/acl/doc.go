@@ -1,7 +1,7 @@
 // Package acl decides who may do what. It holds users with their passwords and rules, checks commands against them, reads the ACL file and
 // logs what was refused. It does no I/O, reads no clock and knows no connections. The caller tells it which commands there are.
 //
-//	catalog := acl.NewCatalog([]acl.Command{{Name: "get", Categories: []string{"read", "string"}}, …})
+//	catalog := acl.NewCatalog(version.All, []acl.Command{{Name: "get", Categories: []string{"read", "string"}}, …})
 //	users := acl.NewUsers(catalog)
 //	alice, _, err := users.Set("alice", []string{"on", ">secret", "~app:*", "+@read"})
 //	…

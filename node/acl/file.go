@@ -6,10 +6,15 @@ import (
 	"strings"
 )
 
+// Loaded says what Load has done to the users that existed before. The default user is in neither list: its connections always stay.
+type Loaded struct {
+	Gone     []*User // no connection may stay logged in as one of them
+	Narrowed []*User // they stay with new rules, which may no longer allow what their connections are subscribed to
+}
+
 // Load replaces all users by those in the text of an ACL file. If anything in the text is wrong, nothing changes, and the error lists
-// everything that is; name is the file's name in it. No connection may stay logged in as one of the replaced users. The default user is not
-// among them, because only its rules change.
-func (us *Users) Load(name, text string) (replaced []*User, err error) {
+// everything that is; name is the file's name in it.
+func (us *Users) Load(name, text string) (done Loaded, err error) {
 	f := fileReader{ruler: us.ruler(), name: name, users: map[string]*User{}}
 	for i, line := range strings.Split(text, "\n") {
 		if line = strings.Trim(line, " \t\r\n"); line != "" {
@@ -17,7 +22,7 @@ func (us *Users) Load(name, text string) (replaced []*User, err error) {
 		}
 	}
 	if f.problems.Len() > 0 {
-		return nil, errors.New(f.problems.String() + "WARNING: ACL errors detected, no change to the previously active ACL rules was performed")
+		return done, errors.New(f.problems.String() + "WARNING: ACL errors detected, no change to the previously active ACL rules was performed")
 	}
 	old := us.Default()
 	if u := f.users[Default]; u != nil {
@@ -27,12 +32,19 @@ func (us *Users) Load(name, text string) (replaced []*User, err error) {
 	}
 	f.users[Default] = old
 	for _, name := range us.Names() {
-		if name != Default {
-			replaced = append(replaced, us.byName[name])
+		switch old, u := us.byName[name], f.users[name]; {
+		case name == Default:
+		case u == nil || !us.catalog.speaks.Behaves(loadKeepsUsers):
+			done.Gone = append(done.Gone, old)
+		default:
+			if old.HasChannels() {
+				done.Narrowed = append(done.Narrowed, old)
+			}
+			*old, f.users[name] = *u, old
 		}
 	}
 	us.byName = f.users
-	return replaced, nil
+	return done, nil
 }
 
 // fileReader creates users from the lines of an ACL file, and collects the errors in Redis's words.
@@ -63,7 +75,7 @@ func (f *fileReader) line(num int, words []string) {
 	}
 	u := f.newUser(name)
 	f.users[name] = u
-	rules, err := joinSelectors(words[2:])
+	rules, err := f.joinSelectors(words[2:])
 	if err != nil { // Redis crashes here
 		f.problem("%s:%d: Unmatched parenthesis in selector definition.", f.name, num)
 		return

@@ -1,5 +1,7 @@
 package acl
 
+import "redislab/node/version"
+
 // Event is something that was refused.
 type Event struct {
 	Reason  Reason
@@ -9,13 +11,17 @@ type Event struct {
 	Client  string // its line in CLIENT LIST
 	At      int64  // milliseconds
 	Count   int    // how often it has happened recently
+	ID      int64  // the number of entries that the log had got before
+	Created int64  // when it first happened, in milliseconds
 }
 
 // Log keeps the latest events. Similar ones count as one.
 type Log struct {
-	Max int64 // acllog-max-len
+	Max    int64 // acllog-max-len
+	Speaks version.Version
 
 	events []Event // the newest last
+	nextID int64
 }
 
 const (
@@ -30,15 +36,20 @@ func (e *Event) like(other *Event) bool {
 
 // Add records an event.
 func (l *Log) Add(e Event) {
-	e.Count = 1
+	if l.Max == 0 && l.Speaks.Behaves(emptyLogSkips) {
+		l.Reset()
+		return
+	}
+	e.Count, e.ID, e.Created = 1, l.nextID, e.At
 	for i := len(l.events) - 1; i >= max(0, len(l.events)-compared); i-- {
 		if old := l.events[i]; e.like(&old) {
-			e.Count += old.Count
+			e.Count, e.ID, e.Created = old.Count+1, old.ID, old.Created
 			l.events = append(append(l.events[:i], l.events[i+1:]...), e)
 			return
 		}
 	}
 	l.events = append(l.events, e)
+	l.nextID++
 	if over := int64(len(l.events)) - l.Max; over > 0 {
 		clear(l.events[:over])
 		l.events = l.events[over:]

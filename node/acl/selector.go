@@ -12,6 +12,7 @@ import (
 type selector struct {
 	commands  set
 	firstArgs map[int][]string // for commands that are allowed only with one of these first arguments
+	given     []string         // the command rules since the last +@all or -@all, without those that a later one repeats
 
 	allKeys     bool
 	keys        []keyPattern
@@ -36,6 +37,7 @@ const (
 func (s *selector) clone() selector {
 	own := *s
 	own.keys, own.channels, own.firstArgs = slices.Clone(s.keys), slices.Clone(s.channels), maps.Clone(s.firstArgs)
+	own.given = slices.Clone(s.given)
 	for id, args := range own.firstArgs {
 		own.firstArgs[id] = slices.Clone(args)
 	}
@@ -56,9 +58,9 @@ func (s *selector) apply(c *Catalog, rule string) error {
 	case "resetchannels":
 		s.allChannels, s.channels = false, nil
 	case "allcommands", "+@all":
-		s.commands, s.firstArgs = everything(), nil
+		s.commands, s.firstArgs, s.given = everything(), nil, nil
 	case "nocommands", "-@all":
-		s.commands, s.firstArgs = set{}, nil
+		s.commands, s.firstArgs, s.given = set{}, nil, nil
 	default:
 		return s.applyWith(c, rule[0], rule[1:])
 	}
@@ -79,15 +81,33 @@ func (s *selector) applyWith(c *Catalog, sign byte, rest string) error {
 	case '&':
 		return s.addChannels(rest)
 	case '+', '-':
-		if name, ok := strings.CutPrefix(rest, "@"); ok {
-			return s.changeCategory(c, name, sign == '+')
+		if err := s.changeCommands(c, rest, sign == '+'); err != nil {
+			return err
 		}
-		if sign == '+' && strings.Contains(rest, "|") {
-			return s.allowPart(c, rest)
-		}
-		return s.changeCommand(c, lower(rest), sign == '+')
+		s.note(sign, lower(rest))
+		return nil
 	}
 	return errSyntax
+}
+
+// changeCommands allows or forbids a category, a command or a part of a command.
+func (s *selector) changeCommands(c *Catalog, name string, allow bool) error {
+	if category, ok := strings.CutPrefix(name, "@"); ok {
+		return s.changeCategory(c, category, allow)
+	}
+	if allow && strings.Contains(name, "|") {
+		return s.allowPart(c, name)
+	}
+	return s.changeCommand(c, lower(name), allow)
+}
+
+// note keeps a command rule. It replaces the earlier rules about the same name and about parts of it.
+func (s *selector) note(sign byte, name string) {
+	s.given = slices.DeleteFunc(s.given, func(rule string) bool {
+		rest, found := strings.CutPrefix(rule[1:], name)
+		return found && (rest == "" || rest[0] == '|')
+	})
+	s.given = append(s.given, string(sign)+name)
 }
 
 // cutAccess parses the "RW~" of "%RW~pattern". Like Redis, it does not insist on the ~.

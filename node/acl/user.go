@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // User has passwords and rights. A nil *User may do everything.
@@ -71,7 +72,11 @@ type ruler struct {
 }
 
 func (r ruler) newUser(name string) *User {
-	return &User{Name: name, selectors: []selector{{allChannels: r.allChannels}}}
+	u := &User{Name: name, selectors: []selector{{allChannels: r.allChannels}}}
+	if r.catalog.speaks.Behaves(alwaysSanitized) {
+		u.sanitize = sanitized
+	}
+	return u
 }
 
 // apply applies one rule to a user.
@@ -145,13 +150,14 @@ func (u *User) refresh() {
 }
 
 // joinSelectors joins each "(…)" that is spread over several words into one rule.
-func joinSelectors(words []string) ([]string, error) {
+func (r ruler) joinSelectors(words []string) ([]string, error) {
+	strict := r.catalog.speaks != version.All && r.catalog.speaks.Behaves(noNestedOpening) // by default, the files of 7.0 must load
 	var rules []string
 	open := -1
 	for i, word := range words {
 		switch {
-		case strings.HasPrefix(word, "(") && !strings.HasSuffix(word, ")"):
-			open = i // an earlier "(" that is still open is forgotten, as in Redis
+		case strings.HasPrefix(word, "(") && !strings.HasSuffix(word, ")") && (open < 0 || !strict):
+			open = i // an earlier "(" that is still open is forgotten, as in Redis 7.0
 		case open < 0:
 			rules = append(rules, word)
 		case strings.HasSuffix(word, ")"):

@@ -61,11 +61,11 @@ func (us *Users) Set(name string, words []string) (u, before *User, err error) {
 	if hasBlank(name) {
 		return nil, nil, errName
 	}
-	rules, err := joinSelectors(words)
+	r := us.ruler()
+	rules, err := r.joinSelectors(words)
 	if err != nil {
 		return nil, nil, err
 	}
-	r := us.ruler()
 	u = us.byName[name]
 	changed := r.newUser(name)
 	if u != nil {
@@ -86,11 +86,11 @@ func (us *Users) Set(name string, words []string) (u, before *User, err error) {
 
 // Validate returns the first error in rules. It ignores unknown commands.
 func (us *Users) Validate(words []string) error {
-	rules, err := joinSelectors(words)
+	r := us.ruler()
+	rules, err := r.joinSelectors(words)
 	if err != nil {
 		return err
 	}
-	r := us.ruler()
 	u := r.newUser("")
 	for i, rule := range rules {
 		if err := r.apply(u, rule); err != nil && !errors.Is(err, ErrUnknown) {

@@ -21,5 +21,5 @@ func Catalog(v version.Version, sentinel bool) *acl.Catalog {
 			list = append(list, acl.Command{Name: sub.FullName(), Categories: sub.ACL})
 		}
 	}
-	return acl.NewCatalog(list)
+	return acl.NewCatalog(v, list)
 }
