@@ -74,6 +74,8 @@ func (e *Engine) getMetatable(L *lua.LState) int {
 		}
 	case lua.LString:
 		L.Push(e.stringMeta)
+	case *lua.LUserData:
+		L.Push(L.GetMetatable(v))
 	default:
 		L.Push(lua.LNil) // they have one only for error messages
 	}

@@ -1,6 +1,7 @@
 package script
 
 import (
+	"container/list"
 	"crypto/sha1"
 	"encoding/hex"
 	"strings"
@@ -20,13 +21,21 @@ type Script struct {
 	params   []syntax.Param
 	loops    bool
 	globals  bool
+	place    *list.Element // in Cache.passing, nil if the script is never evicted
 }
 
-// Cache holds the loaded scripts until Engine.Reset.
+// Text returns the script as it was loaded.
+func (s *Script) Text() string { return s.body }
+
+// Cache holds the loaded scripts until Engine.Reset, or until they are evicted.
 type Cache struct {
-	bySHA  map[string]*Script
-	byBody map[string]*Script
-	bytes  int64
+	// Evicted counts the scripts that had to make room.
+	Evicted int64
+
+	bySHA   map[string]*Script
+	byBody  map[string]*Script
+	bytes   int64
+	passing list.List // the scripts that may be evicted, the least recently run first
 }
 
 // Find returns the script with a digest, which may be in upper or lower case, or nil if there is none.
@@ -54,17 +63,60 @@ func (c *Cache) add(s *Script) {
 	c.bytes += int64(len(s.body)) + scriptOverhead
 }
 
+// mostPassing is how many scripts of EVAL are kept. Programs that put their arguments into the text would otherwise fill the memory.
+const mostPassing = 500
+
+// mayEvict makes a new script one of those that may be evicted, and makes room for it.
+func (c *Cache) mayEvict(s *Script) {
+	if c.passing.Len() == mostPassing {
+		old := c.passing.Remove(c.passing.Front()).(*Script)
+		delete(c.bySHA, old.SHA)
+		delete(c.byBody, old.body)
+		c.bytes -= int64(len(old.body)) + scriptOverhead
+		c.Evicted++
+	}
+	s.place = c.passing.PushBack(s)
+}
+
+// touch records that a script runs.
+func (c *Cache) touch(s *Script) {
+	if s.place != nil {
+		c.passing.MoveToBack(s.place)
+	}
+}
+
 // SHA1 returns the digest of a text in the form by which scripts are known.
 func SHA1(text []byte) string {
 	sum := sha1.Sum(text)
 	return hex.EncodeToString(sum[:])
 }
 
-// Load returns the script with a text, and compiles it if it is new. The error is meant for the client.
+// Load returns the script with a text for EVAL, and compiles it if it is new. The error is meant for the client.
 func (e *Engine) Load(body []byte) (*Script, error) {
 	if s := e.byBody[string(body)]; s != nil {
 		return s, nil
 	}
+	s, err := e.addText(body)
+	if err == nil && e.speaks.Behaves(evictsScripts) {
+		e.mayEvict(s)
+	}
+	return s, err
+}
+
+// Keep is Load for SCRIPT LOAD, whose scripts are not evicted. In Redis, that is true only if EVAL hasn't loaded the script first.
+func (e *Engine) Keep(body []byte) (*Script, error) {
+	s := e.byBody[string(body)]
+	if s == nil {
+		return e.addText(body)
+	}
+	if s.place != nil && e.speaks.Offers(loadingKeeps) {
+		e.passing.Remove(s.place)
+		s.place = nil
+	}
+	return s, nil
+}
+
+func (e *Engine) addText(body []byte) (*Script, error) {
 	s := &Script{SHA: SHA1(body), body: string(body)}
 	first, err := s.readShebang()
 	if err != nil {

@@ -31,6 +31,9 @@ func (e *Engine) prepare(text string, o syntax.Options) (chunk *syntax.Chunk, pr
 		}
 	}()
 	o.Fixed = e.fixedWord
+	if e.hasEnvironments() && strings.Contains(text, "setfenv") {
+		o.Fixed, o.OwnGlobals = e.fixedOperator, true
+	}
 	if e.debugger != nil {
 		o = e.debuggable(o)
 	}
@@ -65,12 +68,23 @@ var fixedOperators = []string{
 
 // fixedWord implements syntax.Options.Fixed. Scripts cannot change global variables, so these names always have the same meaning.
 func (e *Engine) fixedWord(name string, use syntax.Use) string {
-	if e.loading != nil && !slices.Contains(fixedOperators, name) {
-		return "" // it has a meaning only after the library was loaded
+	if e.loading != nil {
+		return e.fixedOperator(name, use) // other names have a meaning only after the library was loaded
+	}
+	if function, found := strings.CutPrefix(name, "server."); found && e.speaks.Offers(withServer) {
+		name = "redis." + function
 	}
 	if e.fixed[name+commandUses[use]] != nil {
 		name += commandUses[use]
 	} else if e.fixed[name] == nil {
+		return ""
+	}
+	return fixedMark + name
+}
+
+// fixedOperator is fixedWord for a text in which no global variable has a fixed meaning.
+func (e *Engine) fixedOperator(name string, _ syntax.Use) string {
+	if !slices.Contains(fixedOperators, name) {
 		return ""
 	}
 	return fixedMark + name

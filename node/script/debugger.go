@@ -74,7 +74,7 @@ func (e *Engine) LoadFor(d *Debugger, body []byte) (*Script, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Script{SHA: kept.SHA, Flags: kept.Flags, body: kept.body}
+	s := &Script{SHA: kept.SHA, Flags: kept.Flags, body: kept.body, place: kept.place}
 	first, _ := s.readShebang()
 	e.debugger = d
 	defer func() { e.debugger = nil }()
@@ -145,7 +145,7 @@ func (d *Debugger) stop() error {
 	reason := "step over"
 	switch {
 	case d.called:
-		reason = "redis.breakpoint() called"
+		reason = d.engine.worded("redis.breakpoint() called")
 	case slices.Contains(d.breakpoints, d.line):
 		reason = "break point"
 	case d.late:
@@ -233,7 +233,7 @@ func (d *Debugger) sent(argv [][]byte) {
 	if !d.stepping {
 		return
 	}
-	line := "<redis>"
+	line := d.engine.pick("<redis>", valkeyWords, "<command>")
 	for i, word := range argv {
 		if i == most {
 			line += fmt.Sprintf(" ... (%d more)", len(argv)-most-1)
@@ -282,6 +282,7 @@ func (e *Engine) debug(L *lua.LState) int {
 // debuggable returns the options for parsing a text that will be debugged.
 func (e *Engine) debuggable(o syntax.Options) syntax.Options {
 	o.Whole, o.Scopes = o.Params != nil, true
-	o.Fixed = func(name string, _ syntax.Use) string { return e.fixedWord(name, syntax.Value) }
+	fixed := o.Fixed
+	o.Fixed = func(name string, _ syntax.Use) string { return fixed(name, syntax.Value) }
 	return o
 }

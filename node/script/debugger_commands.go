@@ -31,7 +31,7 @@ var debuggerCommands = []debuggerCommand{
 	{"break", "b", 0, "[line|-line|0]", "the breakpoints; set one, remove it, remove all", talk((*Debugger).breaks)},
 	{"trace", "t", 0, "", "which function was called from where", talk((*Debugger).trace)},
 	{"eval", "e", 0, "<code>", "run some Lua, which does not see the local variables", talk((*Debugger).eval)},
-	{"redis", "r", 1, "<command>", "run a command of Redis", talk((*Debugger).redis)},
+	{"redis", "r", 1, "<command>", "run a command of the server", talk((*Debugger).redis)},
 	{"maxlen", "m", 0, "[bytes]", "how much of a value or reply is shown, 0 for all of it", talk((*Debugger).maxlen)},
 	{"abort", "a", 0, "", "end the script; in sync mode its changes stay", func(*Debugger, []string) (bool, error) { return true, errAborted }},
 }
@@ -57,6 +57,9 @@ func (d *Debugger) obey(words [][]byte) (goOn bool, err error) {
 		d.help()
 		return false, nil
 	}
+	if (name == "v" || name == "valkey" || name == "server") && d.engine.speaks.Offers(withServer) {
+		name = "redis"
+	}
 	for _, c := range debuggerCommands {
 		if (name == c.name || name == c.letter) && len(args) >= c.least {
 			return c.do(d, args)
@@ -69,11 +72,14 @@ func (d *Debugger) obey(words [][]byte) (goOn bool, err error) {
 func (d *Debugger) help() {
 	d.say("Commands of the debugger. The first letter is enough.")
 	for _, c := range debuggerCommands {
+		if c.name == "redis" {
+			c.name = d.engine.pick(c.name, valkeyWords, "valkey")
+		}
 		d.say("%-24s %s", strings.TrimSpace(c.name+" "+c.usage), c.help)
 	}
 	d.say("%-24s %s", "help", "this list")
-	d.say("%-24s %s", "redis.breakpoint()", "called by the script: stop at the line after it")
-	d.say("%-24s %s", "redis.debug(value, ...)", "called by the script: show values here")
+	d.say("%-24s %s", d.engine.worded("redis.breakpoint()"), "called by the script: stop at the line after it")
+	d.say("%-24s %s", d.engine.worded("redis.debug(value, ...)"), "called by the script: show values here")
 }
 
 func (d *Debugger) step([]string) (goOn bool, err error) {

@@ -8,6 +8,7 @@ import (
 
 	"redislab/node/resp"
 	"redislab/node/script/syntax"
+	"redislab/node/version"
 )
 
 // Host is the server that scripts run in.
@@ -34,11 +35,13 @@ const (
 
 // Config is what an Engine needs.
 type Config struct {
-	Host    Host
-	Version string // of Redis
+	Host   Host
+	Speaks version.Version
 
 	// Clock returns the time that has passed, for scripts that take long; nil means the system's clock.
 	Clock func() time.Duration
+	// CPU returns the processor time that the server has used, for os.clock; nil means that of Clock.
+	CPU func() time.Duration
 	// Memory is by how many bytes a script may make the process grow; 0 means no limit.
 	Memory int64
 	// Careful makes the guard watch each script from its first instruction on, and allows only shorter strings. Without it, quick scripts
@@ -57,7 +60,8 @@ type Config struct {
 type Engine struct {
 	Cache
 	host    Host
-	version string
+	speaks  version.Version
+	cpu     func() time.Duration
 	guard   guard
 	longest int // largest string, in bytes
 	within  func(text string, counted bool)
@@ -85,7 +89,7 @@ type Engine struct {
 // New returns an engine without scripts.
 func New(c Config) *Engine {
 	boundArrays()
-	e := &Engine{host: c.Host, version: c.Version, random: c.Random, functions: c.Functions, within: c.Within}
+	e := &Engine{host: c.Host, speaks: c.Speaks, cpu: c.CPU, random: c.Random, functions: c.Functions, within: c.Within}
 	e.guard = guard{clock: c.Clock, memory: c.Memory, careful: c.Careful}
 	if e.longest = mostText; c.Memory > 0 {
 		e.longest = int(min(mostText, c.Memory/2))
@@ -99,6 +103,9 @@ func New(c Config) *Engine {
 	if e.guard.clock == nil {
 		start := time.Now()
 		e.guard.clock = func() time.Duration { return time.Since(start) }
+	}
+	if e.cpu == nil {
+		e.cpu = e.guard.clock
 	}
 	e.open()
 	return e
@@ -120,7 +127,7 @@ const MachineBytes = 115 << 10
 
 // Reset forgets all scripts, and undoes their changes to the libraries.
 func (e *Engine) Reset() {
-	e.Cache = Cache{}
+	e.Cache = Cache{Evicted: e.Evicted}
 	e.open()
 }
 
@@ -146,6 +153,7 @@ type Call struct {
 func (e *Engine) Run(c Call) (counted bool) {
 	L, s := e.state, c.Script
 	defer e.forget()
+	e.touch(s)
 	e.resp3, e.direct, e.depth = false, false, 0
 	L.Push(s.function)
 	e.pushArguments(c)

@@ -7,6 +7,7 @@ import (
 
 	"redislab/node/resp"
 	"redislab/node/script"
+	"redislab/node/version"
 )
 
 // host knows one command: ECHO.
@@ -47,6 +48,23 @@ func run(t *testing.T, e *script.Engine, text string, keys ...string) string {
 	}
 	e.Run(call)
 	return string(w.Buf)
+}
+
+// TestSharedEnvironmentStays tries to change the global variables of other scripts, in a version that has setfenv.
+func TestSharedEnvironmentStays(t *testing.T) {
+	e := script.New(script.Config{Host: &host{}, Speaks: version.Redis74})
+	for _, text := range []string{
+		"setfenv(0, {})", "setfenv(redis.call, {})", "setfenv(loadstring, {})", "getfenv(0).type = nil", "rawset(getfenv(type), 'type', 1)",
+		"setmetatable(getfenv(), nil)", "getmetatable(cjson.null).x = 1", "newproxy(cjson.null)",
+	} {
+		if got := run(t, e, text); !strings.HasPrefix(got, "-") {
+			t.Errorf("%s: %q", text, got)
+		}
+	}
+	run(t, e, "setfenv(1, {})")
+	if got := run(t, e, "return _G.type(1)"); got != "$6\r\nnumber\r\n" {
+		t.Errorf("afterwards: %q", got)
+	}
 }
 
 // TestScriptsThatWantTooMuch checks that each of these scripts ends with an error, and that the process goes on.
@@ -97,7 +115,6 @@ func TestScriptsThatWantTooMuch(t *testing.T) {
 func TestNoWayOut(t *testing.T) {
 	e := script.New(script.Config{Host: &host{}})
 	for _, name := range []string{
-		"os",
 		"io",
 		"debug",
 		"package",
@@ -115,7 +132,11 @@ func TestNoWayOut(t *testing.T) {
 			t.Errorf("%s: %q", name, got)
 		}
 	}
+	if got := run(t, e, "local all = '' for name in pairs(os) do all = all .. name end return all"); got != "$5\r\nclock\r\n" {
+		t.Errorf("os has %q", got)
+	}
 	for _, text := range []string{
+		"os.clock = nil", "server.call = nil",
 		"getmetatable('').__index.format = nil", "getmetatable(_G).__index = nil", "getmetatable('').__index = nil",
 		"rawset(string, 'format', 1)", "table.insert(redis, 1)", "table.sort({1, 2, redis}, rawset)", "setmetatable(string, nil)", "redis.call = nil",
 		"_G._G = nil", "string.format = nil", "for k in pairs(_G) do _G[k] = nil end", "next(_G) = 1",

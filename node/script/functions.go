@@ -115,20 +115,24 @@ func (e *Engine) register(l *Library, text string) error {
 func (e *Engine) openLoading() {
 	redis := e.state.CreateTable(0, 8)
 	inside := e.inside(e.globals.RawGetString("redis").(*lua.LTable))
-	for _, name := range []string{"log", "LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING", "REDIS_VERSION", "REDIS_VERSION_NUM"} {
+	for _, name := range []string{"log", "LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING"} {
 		redis.RawSetString(name, inside.RawGetString(name))
+	}
+	for name, v := range e.versionFields() {
+		redis.RawSetString(name, v)
 	}
 	redis.RawSetString("register_function", e.state.NewFunction(e.registerFunction))
 	redis.Metatable = e.globals.Metatable
 	e.loadGlobals = e.state.CreateTable(0, 1)
 	e.loadGlobals.RawSetString("redis", e.lock(redis))
+	e.openServer(e.loadGlobals)
 	e.loadGlobals.Metatable = e.globals.Metatable
 }
 
 // registerFunction implements redis.register_function.
 func (e *Engine) registerFunction(L *lua.LState) int {
 	if e.loading == nil { // a function is running whose library has kept redis.register_function in a variable
-		return throw(L, "redis.register_function can only be called on FUNCTION LOAD command")
+		return throw(L, e.worded("redis.register_function can only be called on FUNCTION LOAD command"))
 	}
 	f := new(Function)
 	read := f.readPositional
@@ -137,10 +141,10 @@ func (e *Engine) registerFunction(L *lua.LState) int {
 		read = f.readNamed
 	case 2:
 	default:
-		return throw(L, "wrong number of arguments to redis.register_function")
+		return throw(L, e.worded("wrong number of arguments to redis.register_function"))
 	}
 	if wrong := read(L); wrong != "" {
-		return throw(L, wrong)
+		return throw(L, e.worded(wrong))
 	}
 	if !named(f.SHA) {
 		return throw(L, badName)

@@ -28,6 +28,7 @@ func (e *Engine) openLibraries() {
 	e.openPacker()
 	e.openJSON()
 	e.openRedis()
+	e.openEnvironments()
 	if e.functions {
 		e.globals.RawSetString("__redis__err__handler", lua.LNil) // only EVAL has it
 		e.openLoading()

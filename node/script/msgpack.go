@@ -24,7 +24,8 @@ func (e *Engine) openPacker() {
 		},
 	}, map[string]lua.LValue{
 		"_NAME": lua.LString("cmsgpack"), "_VERSION": lua.LString("lua-cmsgpack 0.4.0"),
-		"_COPYRIGHT": lua.LString("Copyright (C) 2012, Salvatore Sanfilippo"), "_DESCRIPTION": lua.LString("MessagePack C implementation for Lua"),
+		"_COPYRIGHT":   lua.LString("Copyright (C) 2012, " + e.pick("Salvatore Sanfilippo", valkeyWords, "Redis Ltd.")),
+		"_DESCRIPTION": lua.LString("MessagePack C implementation for Lua"),
 	})
 }
 

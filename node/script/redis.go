@@ -1,10 +1,14 @@
 package script
 
 import (
+	"maps"
+	"math"
 	"strings"
 	"unsafe"
 
 	lua "github.com/yuin/gopher-lua"
+
+	"redislab/node/resp"
 )
 
 // The table "redis".
@@ -32,20 +36,14 @@ func (e *Engine) openRedis() {
 			delete(functions, name)
 		}
 	}
-	e.library("redis", functions, map[string]lua.LValue{
+	values := map[string]lua.LValue{
 		"LOG_DEBUG": lua.LNumber(0), "LOG_VERBOSE": lua.LNumber(1), "LOG_NOTICE": lua.LNumber(2), "LOG_WARNING": lua.LNumber(3),
 		"REPL_NONE": lua.LNumber(0), "REPL_AOF": lua.LNumber(ReplAOF), "REPL_SLAVE": lua.LNumber(ReplReplicas),
 		"REPL_REPLICA": lua.LNumber(ReplReplicas), "REPL_ALL": lua.LNumber(ReplAOF | ReplReplicas),
-		"REDIS_VERSION": lua.LString(e.version), "REDIS_VERSION_NUM": lua.LNumber(versionNumber(e.version)),
-	})
-}
-
-// versionNumber returns a version as a number, with a byte for each part.
-func versionNumber(version string) (n int64) {
-	for part := range strings.SplitSeq(version, ".") {
-		n = n<<8 | integer([]byte(part))
 	}
-	return n
+	maps.Copy(values, e.versionFields())
+	e.library("redis", functions, values)
+	e.openServer(e.globals)
 }
 
 // throw raises an error in the form that redis.call uses: a table.
@@ -145,7 +143,7 @@ func (e *Engine) execute(L *lua.LState) (failure *lua.LTable) {
 func (e *Engine) words(L *lua.LState) (argv [][]byte, wrong string) {
 	count := L.GetTop()
 	if count == 0 {
-		return nil, "Please specify at least one argument for this redis lib call"
+		return nil, "Please specify at least one argument for this " + e.pick("redis lib call", valkeyWords, "call")
 	}
 	if cap(e.argv) < count {
 		e.argv = make([][]byte, count)
@@ -156,12 +154,23 @@ func (e *Engine) words(L *lua.LState) (argv [][]byte, wrong string) {
 		case lua.LString:
 			argv[i] = bytesOf(string(v))
 		case lua.LNumber:
-			argv[i] = appendNumber(nil, float64(v), 17)
+			argv[i] = e.numberWord(float64(v))
 		default:
-			return nil, "Lua redis lib command arguments must be strings or integers"
+			return nil, e.pick("Lua redis lib command", valkeyWords, "Command") + " arguments must be strings or integers"
 		}
 	}
 	return argv, ""
+}
+
+// numberWord returns a number as the argument of a command.
+func (e *Engine) numberWord(f float64) []byte {
+	switch {
+	case !e.speaks.Behaves(shortNumbers) || math.IsNaN(f):
+		return appendNumber(nil, f, 17)
+	case f == 0:
+		return []byte{'0'} // without a sign
+	}
+	return resp.AppendShortDouble(nil, f)
 }
 
 // bytesOf returns the bytes of a string without a copy. Nobody may change them.
@@ -179,7 +188,7 @@ func (e *Engine) allows(L *lua.LState) int {
 	}
 	allowed, known := e.host.Allows(argv)
 	if !known {
-		return throw(L, "Invalid command passed to redis.acl_check_cmd()")
+		return throw(L, e.worded("Invalid command passed to redis.acl_check_cmd()"))
 	}
 	L.Push(lua.LBool(allowed))
 	return 1
@@ -187,7 +196,7 @@ func (e *Engine) allows(L *lua.LState) int {
 
 func (e *Engine) log(L *lua.LState) int {
 	if L.GetTop() < 2 {
-		return throw(L, "redis.log() requires two arguments or more.")
+		return throw(L, e.worded("redis.log() requires two arguments or more."))
 	}
 	number, ok := toNumber(L.Get(1))
 	if !ok {
@@ -195,7 +204,7 @@ func (e *Engine) log(L *lua.LState) int {
 	}
 	level := int(truncate(number))
 	if level < 0 || level > 3 {
-		return throw(L, "Invalid debug level.")
+		return throw(L, e.pick("Invalid debug level.", namesLogLevel, "Invalid log level."))
 	}
 	var words []string
 	for i := 2; i <= L.GetTop(); i++ {
@@ -209,7 +218,7 @@ func (e *Engine) log(L *lua.LState) int {
 
 func (e *Engine) setRESP(L *lua.LState) int {
 	if L.GetTop() != 1 {
-		return throw(L, "redis.setresp() requires one argument.")
+		return throw(L, e.worded("redis.setresp() requires one argument."))
 	}
 	version, _ := toNumber(L.Get(1))
 	if v := truncate(version); v != 2 && v != 3 {
@@ -221,7 +230,7 @@ func (e *Engine) setRESP(L *lua.LState) int {
 
 func (e *Engine) setReplication(L *lua.LState) int {
 	if L.GetTop() != 1 {
-		return throw(L, "redis.set_repl() requires two arguments.")
+		return throw(L, e.worded("redis.set_repl() requires ")+e.pick("two arguments.", oneReplArgument, "one argument."))
 	}
 	flags, _ := toNumber(L.Get(1))
 	if truncate(flags)&^(ReplAOF|ReplReplicas) != 0 {

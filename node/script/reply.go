@@ -207,7 +207,11 @@ func (e *Engine) replyTable(w *resp.Writer, t *lua.LTable, depth int) (counted b
 		return false
 	}
 	if number, ok := t.RawGetString("double").(lua.LNumber); ok {
-		w.Double(float64(number))
+		if e.speaks.Behaves(shortNumbers) {
+			w.ShortDouble(float64(number))
+		} else {
+			w.Double(float64(number))
+		}
 		return false
 	}
 	if text, ok := t.RawGetString("big_number").(lua.LString); ok {

@@ -21,6 +21,8 @@ type Options struct {
 	Params []string
 	// Whole forbids passing the elements of Params one by one.
 	Whole bool
+	// OwnGlobals says that functions may get other global variables. The tables of Params are then looked up like all others.
+	OwnGlobals bool
 	// Scopes asks for Chunk.Scopes.
 	Scopes bool
 }
@@ -87,6 +89,7 @@ func parse(text string, o Options, many bool) (chunk *Chunk, err error) {
 		}
 	}()
 	p := &parser{lexer: lexer{name: o.Name, text: text, line: 1}, options: o, many: many, chunk: &Chunk{notes: []string{""}}}
+	p.chunk.Globals = o.OwnGlobals
 	if o.Scopes {
 		p.chunk.Scopes = map[string]Scope{}
 	}

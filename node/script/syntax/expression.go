@@ -200,7 +200,7 @@ func (p *parser) variable(name string) operand {
 	}
 	node.Value = name
 	switch name {
-	case "_G", "load", "loadstring":
+	case "_G", "load", "loadstring", "getfenv", "setfenv":
 		p.chunk.Globals, p.chunk.Loops = true, true
 	}
 	return operand{node: node, what: what, assignable: true, global: name}
@@ -208,7 +208,7 @@ func (p *parser) variable(name string) operand {
 
 // read returns an operand whose value is used as it is. A table of Options.Params becomes an argument.
 func (p *parser) read(e operand) operand {
-	if node, ok := e.node.(*ast.IdentExpr); ok && slices.Contains(p.options.Params, e.global) {
+	if node, ok := e.node.(*ast.IdentExpr); ok && !p.options.OwnGlobals && slices.Contains(p.options.Params, e.global) {
 		node.Value = p.param(Param{Table: e.global})
 	}
 	return e
