@@ -8,6 +8,14 @@ import (
 	"redislab/node/acl"
 	"redislab/node/command"
 	"redislab/node/config"
+	"redislab/node/version"
+)
+
+// What later releases have changed.
+const (
+	denialsNameUser = version.Redis72
+	countsDenials   = version.Redis72
+	logWithIDs      = version.Redis72 // entries of ACL LOG have an ID and two times
 )
 
 // access holds the users and what they may do. Package acl decides; this file asks it about clients and their commands.
@@ -16,6 +24,8 @@ type access struct {
 	log     acl.Log
 	rules   []int // by Spec.ID: the command's ID in the ACL rules
 	guarded bool  // connections have to authenticate first
+
+	denied [acl.DeniedChannel + 1]int64 // refusals by their reason, for INFO; CONFIG RESETSTAT leaves them
 
 	refs []command.KeyRef // callOf's memory for the keys of one command
 	keys []acl.Key
@@ -27,7 +37,7 @@ func (n *Node) makeUsers() error {
 	if err != nil {
 		return err
 	}
-	n.set.Users, n.access.users = users, users
+	n.set.Users, n.access.users, n.access.log.Speaks = users, users, n.speaks
 	n.access.rules = make([]int, n.table.Len())
 	for id := range n.access.rules {
 		n.access.rules[id] = users.Catalog().ID(n.table.ByID(id).FullName())
@@ -47,15 +57,15 @@ func (n *Node) loadUsers() error {
 		return nil
 	}
 	if len(n.set.UserLines()) > 0 {
-		return fmt.Errorf("Configuring Redis with users defined in redis.conf and at the same setting an ACL file path is invalid. " +
-			"This setup is very likely to lead to configuration errors and security holes, please define either an ACL file or declare " +
-			"users directly in your redis.conf, but not both.")
+		return fmt.Errorf("Configuring %s with users defined in %s and at the same setting an ACL file path is invalid. "+
+			"This setup is very likely to lead to configuration errors and security holes, please define either an ACL file or declare "+
+			"users directly in your %[2]s, but not both.", n.speaks.Product(), n.valkeyText("redis.conf", "valkey.conf"))
 	}
 	_, err := n.readUsers()
 	if err == nil {
 		return nil
 	}
-	err = fmt.Errorf("Aborting Redis startup because of ACL errors: %w", err)
+	err = fmt.Errorf("Aborting %s startup because of ACL errors: %w", n.speaks.Product(), err)
 	n.warnf("%v", err)
 	if errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("%w. Create the file, which may be empty, or leave out `aclfile`", err)
@@ -63,19 +73,18 @@ func (n *Node) loadUsers() error {
 	return err
 }
 
-// readUsers replaces all users with those in aclfile, or none if the file has an error. No connection may stay logged in as one of
-// the users that it returns.
-func (n *Node) readUsers() ([]*acl.User, error) {
+// readUsers replaces all users with those in aclfile, or none if the file has an error.
+func (n *Node) readUsers() (acl.Loaded, error) {
 	name := n.set.String("aclfile")
 	text, err := os.ReadFile(n.path(name))
 	if err != nil {
-		return nil, fmt.Errorf("Error loading ACLs, opening file '%s': %w", name, rootCause(err))
+		return acl.Loaded{}, fmt.Errorf("Error loading ACLs, opening file '%s': %w", name, rootCause(err))
 	}
-	replaced, err := n.access.users.Load(name, config.DropNULs(string(text)))
+	done, err := n.access.users.Load(name, config.DropNULs(string(text)))
 	if err == nil {
 		n.guard()
 	}
-	return replaced, err
+	return done, err
 }
 
 // guard updates whether connections have to authenticate. Call it after each change of the default user, because every
@@ -136,7 +145,19 @@ func (c *client) refused(reason acl.Reason, user, object string) {
 	case c.multi != nil:
 		where = "multi"
 	}
+	c.n.access.denied[reason]++
 	c.n.access.log.Add(acl.Event{Reason: reason, Context: where, Object: object, User: user, Client: c.infoLine(), At: c.n.nowMs})
+}
+
+// deniedInfo writes the last lines of INFO stats.
+func (n *Node) deniedInfo(t *infoText) {
+	if !n.speaks.Behaves(countsDenials) {
+		return
+	}
+	t.line("acl_access_denied_auth", n.access.denied[acl.DeniedAuth])
+	t.line("acl_access_denied_cmd", n.access.denied[acl.DeniedCommand])
+	t.line("acl_access_denied_key", n.access.denied[acl.DeniedKey])
+	t.line("acl_access_denied_channel", n.access.denied[acl.DeniedChannel])
 }
 
 // callOf describes a command for package acl. The result is valid until the next call.
@@ -175,7 +196,10 @@ func accessOf(flags command.KeyFlags) (access acl.Access) {
 }
 
 // denialText returns the error reply to a command that the user may not run.
-func denialText(reason acl.Reason, spec *command.Spec) string {
+func (c *client) denialText(reason acl.Reason, spec *command.Spec) string {
+	if c.n.speaks.Behaves(denialsNameUser) {
+		return command.ErrDeniedPrefix + c.denial(reason, spec)
+	}
 	switch reason {
 	case acl.DeniedKey:
 		return command.ErrDeniedKey
@@ -183,6 +207,14 @@ func denialText(reason acl.Reason, spec *command.Spec) string {
 		return command.ErrDeniedChannel
 	}
 	return fmt.Sprintf(command.ErrDeniedCommandF, spec.FullName())
+}
+
+// denial says why the user may not run a command, in the words of Redis 7.2.
+func (c *client) denial(reason acl.Reason, spec *command.Spec) string {
+	if reason == acl.DeniedCommand {
+		return fmt.Sprintf(command.DeniedCommandF, c.user.Name, spec.FullName())
+	}
+	return fmt.Sprintf(command.DeniedUnnamedF, reason)
 }
 
 // ReadsEverything reports whether the user who runs the command may read all keys with it.

@@ -23,6 +23,8 @@ type blocked struct {
 	argv [][]byte
 	took time.Duration
 
+	asking bool // the command came after ASKING
+
 	// wait: WAIT for acknowledgements
 	wait     bool
 	replicas int
@@ -71,7 +73,7 @@ func (n *Node) blockOnKeys(c *client, spec *command.Spec, argv [][]byte, took ti
 		return
 	}
 	b := c.ctx.Blocked
-	c.block = &blocked{keys: b, db: c.db.ID, spec: spec, argv: copyArgs(argv), took: took}
+	c.block = &blocked{keys: b, db: c.db.ID, spec: spec, argv: copyArgs(argv), took: took, asking: c.is(flagAsking)}
 	n.waiting.count++
 	for _, key := range b.Keys {
 		k := watchKey{c.db.ID, key}
@@ -101,6 +103,7 @@ func (n *Node) armBlock(c *client, timeout time.Duration, over func()) {
 // expireBlock replies to a blocked command whose timeout has passed.
 func (n *Node) expireBlock(c *client) {
 	b := c.block
+	n.countEnded(c, b, false)
 	n.unblock(c)
 	c.ctx.Writer, c.ctx.Argv, c.ctx.DB = &c.w, b.argv, n.ks.DB(b.db)
 	mark := c.begin()
@@ -129,6 +132,7 @@ func (n *Node) unblock(c *client) {
 		return
 	case b.wait:
 		n.waiting.acks = remove(n.waiting.acks, c)
+		n.countEnded(c, b, false) // however it has ended: after an error, Redis too counts it twice
 	case b.shutdown:
 		n.shutting.callers = remove(n.shutting.callers, c)
 	default:
@@ -203,19 +207,29 @@ func (n *Node) retry(c *client, k watchKey) {
 	} else if o == nil || o.Kind() != b.keys.Kind {
 		return
 	}
+	if n.sleepsOn(c, k) {
+		return
+	}
 	if n.caching.on {
 		defer n.endCaching(c, b.argv)
 	}
 	mark := c.begin()
-	c.ctx.Retry, c.ctx.Ready = true, k.key
+	c.ctx.Retry, c.ctx.Ready, c.ctx.Blocked = true, k.key, nil
 	own := c.db
 	c.db = n.ks.DB(b.db)
 	n.current = c
-	n.call(c, b.spec, b.argv)
+	if refusal := n.refusedAgain(c, b); refusal != "" {
+		n.cmdStats[b.spec.ID].rejected++
+		c.w.Error(refusal)
+	} else {
+		n.call(c, b.spec, b.argv)
+	}
 	n.current = nil
 	c.db = own
 	c.ctx.Retry, c.ctx.Ready, c.ctx.Argv = false, "", nil
 	if c.ctx.Blocked != nil {
+		c.unmute()
+		n.requeue(c, k)
 		return
 	}
 	n.unblock(c)
@@ -239,6 +253,7 @@ func (n *Node) unblockAll(text string) {
 		if c.block == nil || c.block.paused || c.block.shutdown {
 			continue
 		}
+		n.countEnded(c, c.block, true)
 		n.unblock(c)
 		mark := c.begin()
 		c.w.Error(text)

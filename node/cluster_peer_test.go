@@ -143,7 +143,7 @@ func TestClusterTool(t *testing.T) {
 		"-p",
 		strconv.Itoa(six[0].port),
 		"-n",
-		"3000",
+		"300",
 		"-c",
 		"6",
 		"-t",

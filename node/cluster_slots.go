@@ -33,6 +33,7 @@ func (n *Node) redirectBlocked() {
 		if text == "" {
 			continue
 		}
+		n.countEnded(c, c.block, true)
 		n.unblock(c)
 		mark := c.begin()
 		c.w.Error(text)

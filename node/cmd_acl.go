@@ -62,12 +62,16 @@ func (n *Node) aclSetUser(ctx *command.Ctx) {
 	if u == n.access.users.Default() {
 		n.guard()
 	}
-	if before == nil || !before.HasChannels() {
-		return
+	if before != nil && before.HasChannels() {
+		n.closeSubscribers(u, ctx.Client.(*client))
 	}
+}
+
+// closeSubscribers closes the connections of a user that are subscribed to a channel that the user has lost.
+func (n *Node) closeSubscribers(u *acl.User, caller *client) {
 	for _, c := range n.clients.byID() {
 		if c.user == u && !n.keepsSubscriptions(c) {
-			n.killClient(c, ctx.Client.(*client))
+			n.killClient(c, caller)
 		}
 	}
 }
@@ -149,18 +153,25 @@ func replyRules(ctx *command.Ctx, r acl.Rules) {
 	}
 }
 
+func (n *Node) noACLFile() string {
+	return n.valkeyText(command.ErrNoACLFile, command.ErrNoACLFileValkey)
+}
+
 func (n *Node) aclLoad(ctx *command.Ctx) {
 	if n.set.String("aclfile") == "" {
-		ctx.Error(command.ErrNoACLFile)
+		ctx.Error(n.noACLFile())
 		return
 	}
-	replaced, err := n.readUsers()
+	done, err := n.readUsers()
 	if err != nil {
 		ctx.Error(command.ErrPrefix + err.Error())
 		return
 	}
-	for _, u := range replaced {
+	for _, u := range done.Gone {
 		n.expel(u, ctx.Client.(*client))
+	}
+	for _, u := range done.Narrowed {
+		n.closeSubscribers(u, ctx.Client.(*client))
 	}
 	ctx.OK()
 }
@@ -168,7 +179,7 @@ func (n *Node) aclLoad(ctx *command.Ctx) {
 func (n *Node) aclSave(ctx *command.Ctx) {
 	name := n.set.String("aclfile")
 	if name == "" {
-		ctx.Error(command.ErrNoACLFile)
+		ctx.Error(n.noACLFile())
 		return
 	}
 	text := strings.Join(n.access.users.Lines(), "\n") + "\n"
@@ -200,18 +211,34 @@ func (n *Node) aclLog(ctx *command.Ctx) {
 	events := n.access.log.Last(count)
 	ctx.Array(len(events))
 	for _, e := range events {
-		ctx.Map(7)
-		ctx.BulkString("count")
-		ctx.Int(int64(e.Count))
-		for _, pair := range [...][2]string{{"reason", e.Reason.String()}, {"context", e.Context}, {"object", e.Object}, {"username", e.User}} {
-			ctx.BulkString(pair[0])
-			ctx.BulkString(pair[1])
+		if !n.speaks.Behaves(logWithIDs) {
+			ctx.Map(7)
+			n.replyEvent(ctx, &e)
+			continue
 		}
-		ctx.BulkString("age-seconds")
-		ctx.Double(float64(n.nowMs-e.At) / 1000)
-		ctx.BulkString("client-info")
-		ctx.BulkString(e.Client)
+		ctx.Map(10)
+		n.replyEvent(ctx, &e)
+		ctx.BulkString("entry-id")
+		ctx.Int(e.ID)
+		ctx.BulkString("timestamp-created")
+		ctx.Int(e.Created)
+		ctx.BulkString("timestamp-last-updated")
+		ctx.Int(e.At)
 	}
+}
+
+// replyEvent writes the fields of ACL LOG that all versions have.
+func (n *Node) replyEvent(ctx *command.Ctx, e *acl.Event) {
+	ctx.BulkString("count")
+	ctx.Int(int64(e.Count))
+	for _, pair := range [...][2]string{{"reason", e.Reason.String()}, {"context", e.Context}, {"object", e.Object}, {"username", e.User}} {
+		ctx.BulkString(pair[0])
+		ctx.BulkString(pair[1])
+	}
+	ctx.BulkString("age-seconds")
+	ctx.Double(float64(n.nowMs-e.At) / 1000)
+	ctx.BulkString("client-info")
+	ctx.BulkString(e.Client)
 }
 
 // aclDryRun replies with a string, not with an error, if the user may not run the command.
@@ -230,10 +257,14 @@ func (n *Node) aclDryRun(ctx *command.Ctx) {
 		ctx.Error(outcome.Error(spec, argv))
 		return
 	}
-	switch denial := u.Check(n.callOf(u, spec, argv)); denial.Reason {
-	case acl.Allowed:
+	switch denial, named := u.Check(n.callOf(u, spec, argv)), n.speaks.Behaves(denialsNameUser); {
+	case denial.Reason == acl.Allowed:
 		ctx.OK()
-	case acl.DeniedCommand:
+	case denial.Reason == acl.DeniedCommand && named:
+		ctx.BulkString(fmt.Sprintf(command.DeniedCommandF, u.Name, spec.FullName()))
+	case named:
+		ctx.BulkString(fmt.Sprintf(command.DeniedNamedF, u.Name, argv[denial.At], denial.Reason))
+	case denial.Reason == acl.DeniedCommand:
 		ctx.BulkString(fmt.Sprintf("This user has no permissions to run the '%s' command", spec.FullName()))
 	default:
 		ctx.BulkString(fmt.Sprintf("This user has no permissions to access the '%s' %s", argv[denial.At], denial.Reason))

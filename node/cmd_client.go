@@ -342,6 +342,7 @@ func (n *Node) endBlock(c *client, fail bool) {
 		if spec := c.block.spec; spec != nil {
 			n.cmdStats[spec.ID].failed++
 		}
+		n.countEnded(c, c.block, false)
 		n.unblock(c)
 		mark := c.begin()
 		c.w.Error(command.ErrUnblocked)

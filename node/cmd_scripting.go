@@ -17,7 +17,7 @@ func (n *Node) scriptHandlers() map[string]command.Handler {
 		"eval": n.cmdEval(false, false), "eval_ro": n.cmdEval(false, true),
 		"evalsha": n.cmdEval(true, false), "evalsha_ro": n.cmdEval(true, true),
 		"script|load": n.scriptLoad, "script|exists": n.scripts.cmdExists, "script|flush": n.scripts.cmdFlush, "script|kill": n.scripts.cmdKill,
-		"script|debug": n.scriptDebug, "script|help": command.ReplyHelp,
+		"script|debug": n.scriptDebug, "script|show": n.scriptShow, "script|help": command.ReplyHelp,
 	}
 }
 
@@ -30,7 +30,7 @@ func (n *Node) cmdEval(bySHA, readOnly bool) command.Handler {
 		}
 		keys, refusal := countKeys(ctx.Argv)
 		if bySHA && len(ctx.Argv[1]) != digestLength {
-			refusal = command.ErrNoScript // this error wins, whatever else is wrong
+			refusal = n.noScript() // this error wins, whatever else is wrong
 		}
 		if refusal == "" && bySHA && c.is(flagDebug) {
 			refusal = command.ErrDebugSHA
@@ -40,7 +40,7 @@ func (n *Node) cmdEval(bySHA, readOnly bool) command.Handler {
 			return
 		}
 		engine := n.scriptEngine()
-		s, refusal := n.scripts.find(engine, ctx.Argv[1], bySHA)
+		s, refusal := n.findScript(engine, ctx.Argv[1], bySHA)
 		if refusal == "" {
 			refusal = n.refusesScript(s, readOnly)
 		}
@@ -68,16 +68,18 @@ func countKeys(argv [][]byte) (keys int, refusal string) {
 	return int(number), ""
 }
 
-func (st *scripting) find(engine *script.Engine, word []byte, bySHA bool) (s *script.Script, refusal string) {
+func (n *Node) noScript() string { return n.valkeyText(command.ErrNoScript, command.ErrNoScriptValkey) }
+
+func (n *Node) findScript(engine *script.Engine, word []byte, bySHA bool) (s *script.Script, refusal string) {
 	if bySHA {
 		if s = engine.Find(word); s == nil {
-			return nil, command.ErrNoScript
+			return nil, n.noScript()
 		}
 		return s, ""
 	}
 	var err error
-	if st.session != nil {
-		s, err = engine.LoadFor(st.session.debugger, word)
+	if session := n.scripts.session; session != nil {
+		s, err = engine.LoadFor(session.debugger, word)
 	} else {
 		s, err = engine.Load(word)
 	}
@@ -124,7 +126,15 @@ func (n *Node) runScript(run *scriptRun, call script.Call) {
 	s, c := &n.scripts, run.caller
 	s.run, s.client.db, s.client.user = run, c.db, c.user
 	s.client.flags = flagScript | c.flags&(flagMaster|flagAsking|flagReadOnly)
+	switch {
+	case n.speaks.Behaves(logsCaller):
+		s.client.addr, s.client.name = c.addr, c.name
+	case !n.speaks.Behaves(scriptsHaveNoAddress):
+		s.client.addr = "?:0"
+	}
 	run.began = n.lap
+	n.catchUp()
+	defer n.catchUp()
 	defer n.endTurn(run)
 	counted := run.engine.Run(call)
 	s.run, s.counted = nil, counted
@@ -135,12 +145,21 @@ func (n *Node) runScript(run *scriptRun, call script.Call) {
 }
 
 func (n *Node) scriptLoad(ctx *command.Ctx) {
-	s, err := n.scriptEngine().Load(ctx.Argv[2])
+	s, err := n.scriptEngine().Keep(ctx.Argv[2])
 	if err != nil {
 		ctx.Error(command.ErrPrefix + err.Error())
 		return
 	}
 	ctx.BulkString(s.SHA)
+}
+
+func (n *Node) scriptShow(ctx *command.Ctx) {
+	s, refusal := n.findScript(n.scriptEngine(), ctx.Argv[2], true)
+	if refusal != "" {
+		ctx.Error(refusal)
+		return
+	}
+	ctx.BulkString(s.Text())
 }
 
 func (s *scripting) cmdExists(ctx *command.Ctx) {

@@ -26,7 +26,7 @@ func intArg(ctx *command.Ctx, i int) (int64, bool) { return store.ParseInt(ctx.A
 func isWord(arg []byte, word string) bool { return strings.EqualFold(string(arg), word) }
 
 func (n *Node) cmdTime(ctx *command.Ctx) {
-	now := n.host.Now().Add(n.ahead())
+	now := n.timeFor(ctx)
 	ctx.Array(2)
 	ctx.BulkInt(now.Unix())
 	ctx.BulkInt(int64(now.Nanosecond() / 1000))

@@ -25,16 +25,7 @@ func aclRules() []hideRule {
 		on("hello", hideInts),
 		on("exec", hideClients), on("client list", hideClients),
 		on("acl genpass", hideMatch(`[0-9a-f]`, "x")),
-		on("acl log", func(argv []string, r *reply) {
-			hideClients(argv, r)
-			r.each(func(r *reply) {
-				for i := 1; i < len(r.items); i++ {
-					if r.items[i-1].text == "age-seconds" {
-						r.items[i].text = "0"
-					}
-				}
-			})
-		}),
+		on("acl log", hideLogTimes),
 		on("acl", func(_ []string, r *reply) {
 			r.each(func(r *reply) {
 				r.text = commandRules.ReplaceAllStringFunc(r.text, func(rules string) string {
@@ -45,6 +36,18 @@ func aclRules() []hideRule {
 			})
 		}),
 	}
+}
+
+// hideLogTimes hides the clients and the times in ACL LOG.
+func hideLogTimes(argv []string, r *reply) {
+	hideClients(argv, r)
+	r.each(func(r *reply) {
+		for i := 1; i < len(r.items); i++ {
+			if name := r.items[i-1].text; name == "age-seconds" || strings.HasPrefix(name, "timestamp-") {
+				r.items[i].text = "0"
+			}
+		}
+	})
 }
 
 // hideClients leaves only those parts of client lines that depend on ACL rules. It also sorts the lines: with more than five clients,
@@ -176,7 +179,6 @@ func TestUsersLikeRedis(t *testing.T) {
 			acl setuser u +@all
 			b| multi
 			b| auth u x
-			b| auth nobody x
 			b| acl whoami
 			b| acl setuser u -get
 			b| get a
@@ -186,6 +188,11 @@ func TestUsersLikeRedis(t *testing.T) {
 			b| ping
 			acl log 100
 		`},
+	})
+	// Later versions accept the rule and then crash. They also forget to reply to a wrong AUTH while other replies are waiting.
+	compareWithOldest(t, []compatCase{
+		{name: "rule without letters", script: "acl setuser z %rw~b %"},
+		{name: "wrong password in a transaction", hide: aclRules(), script: "multi\nping\nauth nobody x\nexec\nacl log"},
 	})
 }
 
@@ -388,14 +395,14 @@ func TestUserFilesLikeRedis(t *testing.T) {
 }
 
 // TestBentUserFilesLikeRedis loads a file that is cut after each of its bytes, and one in which each byte in turn is changed. The line
-// of the default user stays whole, so that the test can go on. Parentheses are always closed, because an open one crashes a real server.
+// of the default user stays whole, so that the test can go on. An open parenthesis and a lone % are left out: they crash real servers.
 func TestBentUserFilesLikeRedis(t *testing.T) {
 	const begin, text = "user default on nopass ~* &* +@all\n", "user a on >p ~k* %R~r &c +get (~* +set)\n\nuser b off #x -@all +config|get\n"
 	r := rand.New(rand.NewPCG(1, 0))
 	files, script := map[string]string{"users.acl": begin}, ""
 	add := func(dir, text string) {
 		for line := range strings.Lines(config.DropNULs(text)) {
-			if line = " " + strings.TrimSpace(line) + " "; strings.Count(line, " (") != strings.Count(line, ") ") {
+			if line = " " + strings.TrimSpace(line) + " "; strings.Count(line, " (") != strings.Count(line, ") ") || strings.Contains(line, " % ") {
 				return
 			}
 		}
@@ -416,7 +423,6 @@ const ruleScript = `
 	acl setuser z %R
 	acl setuser z %RW
 	acl setuser z %RR~a
-	acl setuser z %rw~b %Wr~c %R~d %W~d %
 	acl setuser z %rw~b %Wr~c %R~d %W~d %R~e ~e %W~f ~g~h
 	acl getuser z
 	acl setuser z +

@@ -269,26 +269,6 @@ func TestBlockedClientsLikeRedis(t *testing.T) {
 			b| copy numbers l replace
 			< 1
 		`},
-		{name: "readers of a stream", script: `
-			> xread block 0 streams s none $ $
-			blocked 1
-			b| xgroup create s g $ mkstream
-			b| multi
-			b| xadd s 1-1 a b
-			b| xdel s 1-1
-			b| exec
-			< 1
-			> xread block 0 streams s 5-1
-			c| > xreadgroup group g c block 0 streams s >
-			d| > xreadgroup group g d block 0 streams s >
-			blocked 3
-			b| xadd s 3-1 a b
-			c| < 1
-			b| xadd s 5-2 a b
-			< 1
-			d| < 1
-			b| xinfo groups s
-		`},
 		{name: "readers of a stream that is no more", script: `
 			b| xgroup create s g $ mkstream
 			b| xgroup create s h $
@@ -349,6 +329,28 @@ func TestBlockedClientsLikeRedis(t *testing.T) {
 			b| publish ch m
 			b| pubsub numsub ch
 			b| exec
+		`},
+	})
+	compareWithOldest(t, []compatCase{ // since 7.2, an entry that is gone at the end of its transaction wakes nobody
+		{name: "readers of a stream", script: `
+			> xread block 0 streams s none $ $
+			blocked 1
+			b| xgroup create s g $ mkstream
+			b| multi
+			b| xadd s 1-1 a b
+			b| xdel s 1-1
+			b| exec
+			< 1
+			> xread block 0 streams s 5-1
+			c| > xreadgroup group g c block 0 streams s >
+			d| > xreadgroup group g d block 0 streams s >
+			blocked 3
+			b| xadd s 3-1 a b
+			c| < 1
+			b| xadd s 5-2 a b
+			< 1
+			d| < 1
+			b| xinfo groups s
 		`},
 	})
 }

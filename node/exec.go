@@ -121,7 +121,7 @@ func (c *client) dispatch(argv [][]byte) (waits bool) {
 func (c *client) reject(spec *command.Spec, argv [][]byte, text string) bool {
 	if spec == nil || spec.Name != "exec" {
 		if c.multi != nil {
-			c.flags |= flagDirtyExec
+			c.spoil(flagDirtyExec)
 		}
 		c.w.Error(text)
 		return false
@@ -242,6 +242,9 @@ func (n *Node) call(c *client, spec *command.Spec, argv [][]byte) {
 	ctx.Dirty, ctx.Replaced, ctx.NoPropagate, ctx.Blocked = 0, nil, false, nil
 	ctx.CanBlock, ctx.Scripted = !n.inExec && !c.is(flagMaster|flagScript), c.is(flagScript)
 	ctx.Unheard = !n.aof.Appends() && !n.propagates()
+	if n.unit > 1 && !n.speaks.Behaves(oneClock) {
+		ctx.Now = n.timeFor(ctx).UnixMilli()
+	}
 	retry := ctx.Retry
 	n.ks.Expiry, n.ks.NoTouch = n.expiryFor(c), n.leavesUntouched(c, spec)
 	mark := c.w.Mark()
@@ -260,12 +263,18 @@ func (n *Node) call(c *client, spec *command.Spec, argv [][]byte) {
 		n.noteLocalExpiry()
 	}
 	_, failed := c.failedSince(mark)
-	n.account(c, spec, argv, took, failed || n.stats.errorReplies != n.stats.errorsBooked) // or another client got an error for it
+	failed = failed || n.stats.errorReplies != n.stats.errorsBooked // or another client got an error for it
+	if waits := c.block != nil || ctx.Blocked != nil; !waits || !n.countWaiting(c, spec, argv, took, failed) {
+		n.account(c, spec, argv, took, failed)
+		if !retry {
+			n.stats.commands++
+		}
+	}
 	n.stats.errorsBooked = n.stats.errorReplies
 	if len(n.monitors) > 0 && spec.Flags&(command.SkipMonitor|command.Admin) == 0 && !n.loading.active && !ctx.Retry {
 		n.feedMonitors(c, spec, argv)
 	}
-	if (c.caching != nil || c.is(flagScript)) && spec.Flags&command.ReadOnly != 0 && !retry {
+	if (c.caching != nil || c.is(flagScript)) && spec.Flags&command.ReadOnly != 0 && (!retry || n.speaks.Behaves(runsAgain)) {
 		n.rememberRead(c, spec, argv)
 	}
 	if ctx.Blocked != nil {
@@ -276,9 +285,6 @@ func (n *Node) call(c *client, spec *command.Spec, argv [][]byte) {
 		n.alsoPropagate(ctx)
 	}
 	n.endUnit(c)
-	if !retry {
-		n.stats.commands++
-	}
 }
 
 // expiryFor returns how a client's look-ups treat expired keys.

@@ -31,7 +31,7 @@ func (n *Node) libraryCheck() func(code []byte) error {
 	return func(code []byte) error {
 		if engine == nil {
 			engine = script.New(script.Config{
-				Host: silentHost{}, Version: n.speaks.Release(), Memory: n.bounded(mostScriptMemory, scriptShare), Functions: true, Careful: n.cfg.Bounds != nil,
+				Host: silentHost{}, Speaks: n.speaks, Memory: n.bounded(mostScriptMemory, scriptShare), Functions: true, Careful: n.cfg.Bounds != nil,
 			})
 		}
 		_, err := engine.LoadLibrary(&set, code, true)

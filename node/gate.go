@@ -12,8 +12,8 @@ import (
 
 // Before a command runs, dispatch calls forbidden, route and gate in turn. All checks are in the order of
 // processCommand in Redis's server.c, because a client sees only the first error. EXEC is checked once for its whole
-// queue; if it is refused, the reply is EXECABORT (see reject). A blocked command that runs again (see retry) is not
-// checked again.
+// queue; if it is refused, the reply is EXECABORT (see reject). For a blocked command that runs again, see
+// refusedAgain.
 
 // forbidden returns why the client may not run a command at all, "" if it may.
 func (n *Node) forbidden(c *client, spec *command.Spec, argv [][]byte) string {
@@ -30,7 +30,7 @@ func (n *Node) forbidden(c *client, spec *command.Spec, argv [][]byte) string {
 		return ""
 	}
 	if reason := c.checkACL(spec, argv); reason != acl.Allowed {
-		return denialText(reason, spec)
+		return c.denialText(reason, spec)
 	}
 	return ""
 }
@@ -45,8 +45,7 @@ func (n *Node) gate(c *client, spec *command.Spec, argv [][]byte, flags command.
 	write := flags&command.Write != 0
 	busy := n.scripts.run != nil // a script is running and lets clients in, see Busy
 	if n.measured() && !busy {
-		// A transaction's queue takes memory too, so no command may be queued either.
-		denied := flags&command.DenyOOM != 0 || c.multi != nil && !transactional(spec)
+		denied := flags&command.DenyOOM != 0 || c.queuesNeedRoom(spec)
 		c.recount() // includes the reply to the previous command
 		n.scripts.oom = n.freeMemory(c.arriving(argv), flags&command.DenyOOM != 0) == oom || !c.is(flagMaster) && n.lacksRoom(spec, argv, c.arriving(argv))
 		if n.scripts.oom && denied {

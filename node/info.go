@@ -47,7 +47,7 @@ func (n *Node) infoSections() []infoSection {
 		{name: "Clients", usual: true, fields: clientFields},
 		{name: "Memory", usual: true, lines: (*Node).memoryInfo},
 		{name: "Persistence", usual: true, lines: (*Node).persistenceInfo},
-		{name: "Stats", usual: true, fields: statsFields},
+		{name: "Stats", usual: true, fields: statsFields, lines: (*Node).deniedInfo},
 		{name: "Replication", usual: true, lines: (*Node).replicationInfo},
 		{name: "CPU", usual: true, lines: (*Node).cpuInfo},
 		{name: "Modules", usual: true, lines: func(*Node, *infoText) {}},

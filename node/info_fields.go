@@ -111,6 +111,7 @@ var statsFields = []field{
 	{"expire_cycle_cpu_milliseconds", always, func(n *Node) any { return n.stats.expireCPU.Milliseconds() }},
 	{"evicted_keys", always, func(n *Node) any { return n.ks.Stats.Evicted }},
 	{"evicted_clients", always, func(n *Node) any { return n.stats.evictedClients }},
+	{"evicted_scripts", recent, func(n *Node) any { return n.scripts.evicted() }},
 	{"total_eviction_exceeded_time", always, func(n *Node) any { return n.stats.evictExceededMs }},
 	{"current_eviction_exceeded_time", always, func(n *Node) any { return n.exceededFor() }},
 	{"keyspace_hits", always, func(n *Node) any { return n.ks.Stats.Hits }},

@@ -15,14 +15,13 @@ import (
 	"redislab/node/version"
 )
 
-// infoLines keeps the lines of INFO with these names.
-func infoLines(names ...string) hideRule {
+// onlyInfoLines keeps the lines of INFO with these names.
+func onlyInfoLines(names ...string) hideRule {
 	return on("info", func(_ []string, r *reply) { r.text = keepLines(r.text, names...) })
 }
 
 func TestInfoOfLaterVersions(t *testing.T) {
-	// The tests of hashes, scripts, users and replication have the fields that count their events.
-	names := on("info", hideMatch(`(?m)^(cmdstat_|latency_percentiles_|errorstat_|expired_subkeys|evicted_scripts|acl_access_denied_|replicas_waiting).*\n|:.*$`, ""))
+	names := on("info", hideMatch(`(?m)^(cmdstat_|latency_percentiles_|errorstat_).*\n|:.*$`, ""))
 	madeUp := "config resetstat\n"
 	for i := range mostCodes + 2 {
 		madeUp += fmt.Sprintf("> eval \"return {err = 'E%d x'}\" 0\n", i)
@@ -39,7 +38,7 @@ func TestInfoOfLaterVersions(t *testing.T) {
 			info all debug
 		`},
 		{name: "identity", args: []string{"--unixsocket", "s"}, hide: []hideRule{
-			infoLines("redis_version", "server_name", "valkey_version", "redis_mode", "server_mode", "availability_zone", "listener0", "listener1"),
+			onlyInfoLines("redis_version", "server_name", "valkey_version", "redis_mode", "server_mode", "availability_zone", "listener0", "listener1"),
 			hideMatch(`port=\d+`, "port"),
 		}, script: `
 			info server
@@ -47,7 +46,7 @@ func TestInfoOfLaterVersions(t *testing.T) {
 			info server
 		`},
 		{name: "clients", hide: []hideRule{
-			infoLines("pubsub_clients", "watching_clients", "total_watched_keys", "total_blocking_keys", "total_blocking_keys_on_nokey"),
+			onlyInfoLines("pubsub_clients", "watching_clients", "total_watched_keys", "total_blocking_keys", "total_blocking_keys_on_nokey"),
 		}, script: `
 			b| ssubscribe a
 			c| watch a b
@@ -63,7 +62,7 @@ func TestInfoOfLaterVersions(t *testing.T) {
 			info clients
 		`},
 		{name: "disconnections", args: []string{"--client-output-buffer-limit", "normal 100kb 0 0"}, hide: []hideRule{
-			infoLines("client_query_buffer_limit_disconnections", "client_output_buffer_limit_disconnections"),
+			onlyInfoLines("client_query_buffer_limit_disconnections", "client_output_buffer_limit_disconnections"),
 		}, script: `
 			setrange k 1000000 x
 			b| get k

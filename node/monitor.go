@@ -50,12 +50,7 @@ func (n *Node) feedMonitors(c *client, spec *command.Spec, argv [][]byte) {
 }
 
 // peerName returns the address that a client is connected from, as SLOWLOG shows it.
-func (c *client) peerName() string {
-	if c.is(flagScript) {
-		return "?:0"
-	}
-	return c.addr
-}
+func (c *client) peerName() string { return c.addr }
 
 // isUnixAddr reports whether addrText made addr from the address of a Unix socket.
 func isUnixAddr(addr string) bool {

@@ -7,6 +7,13 @@ import (
 	"redislab/node/acl"
 	"redislab/node/command"
 	"redislab/node/store"
+	"redislab/node/version"
+)
+
+// What later releases have changed.
+const (
+	queuesWhenFull  = version.Redis74 | version.Valkey80 // over maxmemory, only commands that need memory are refused
+	dropsQueueEarly = version.Valkey80                   // as soon as it is certain that EXEC will fail
 )
 
 // multi is an open transaction.
@@ -44,6 +51,19 @@ func (c *client) queue(spec *command.Spec, argv [][]byte, flags command.Flags) {
 	c.multi.lacks |= ^flags
 	for _, a := range own {
 		c.multi.size += len(a)
+	}
+}
+
+// queuesNeedRoom reports whether a command is refused over maxmemory just because the queue of a transaction takes memory too.
+func (c *client) queuesNeedRoom(spec *command.Spec) bool {
+	return c.multi != nil && !transactional(spec) && !c.n.speaks.Behaves(queuesWhenFull)
+}
+
+// spoil makes the client's EXEC fail. why is flagDirtyExec or flagDirtyCAS.
+func (c *client) spoil(why clientFlags) {
+	c.flags |= why
+	if c.multi != nil && c.n.speaks.Behaves(dropsQueueEarly) {
+		*c.multi = multi{}
 	}
 }
 
@@ -104,6 +124,7 @@ func (n *Node) cmdExec(ctx *command.Ctx) {
 		ctx.Error(command.ErrExecWithoutMulti)
 		return
 	}
+	n.catchUp()
 	n.expireWatched(c)
 	switch {
 	case c.is(flagDirtyExec):
@@ -135,6 +156,7 @@ func (n *Node) cmdExec(ctx *command.Ctx) {
 		}
 	}
 	n.inExec = false
+	n.catchUp()
 	c.multi = nil
 	c.flags &^= flagDirtyCAS | flagDirtyExec
 	ctx.Dirty, ctx.Blocked = 0, nil // each command has counted and propagated its own changes
@@ -213,13 +235,14 @@ func (t watcherTable) remove(c *client) {
 
 func (n *Node) touchWatched(db int, key string) {
 	k := watchKey{db, key}
-	for _, c := range n.watchers[k] {
+	for _, c := range slices.Clone(n.watchers[k]) {
 		i := slices.IndexFunc(c.watched, func(w watched) bool { return w.watchKey == k })
 		if w := &c.watched[i]; w.expired && n.ks.DB(db).Peek([]byte(key)) == nil {
 			w.expired = false
 			continue
 		}
-		c.flags |= flagDirtyCAS
+		c.spoil(flagDirtyCAS)
+		n.watchers.remove(c)
 	}
 }
 
@@ -242,7 +265,7 @@ func (t watcherTable) touchAll(db, with *store.DB) {
 		}
 		if db.Exists([]byte(k.key)) || with != nil && with.Exists([]byte(k.key)) {
 			for _, c := range list {
-				c.flags |= flagDirtyCAS
+				c.spoil(flagDirtyCAS)
 			}
 		}
 	}

@@ -16,7 +16,8 @@ type pauseState struct {
 	failover bool  // writes are paused for a failover
 	timer    *host.Timer
 	waiting  []*client
-	over     bool // the waiting commands are to be processed at the end of the batch
+	keys     []watchKey // that became ready for commands that have to wait, see sleepsOn
+	over     bool       // the waiting commands are to be processed at the end of the batch
 }
 
 // byClient reports whether CLIENT PAUSE is in effect.
@@ -89,6 +90,11 @@ func (n *Node) servePaused() {
 		return
 	}
 	n.pause.over = false
+	for _, k := range n.pause.keys {
+		n.ready.add(k.db, k.key)
+	}
+	n.pause.keys = nil
+	n.serveReady()
 	for _, c := range slices.Clone(n.pause.waiting) {
 		if c.block == nil {
 			continue // an earlier client in the list has killed this one

@@ -10,6 +10,15 @@ import (
 	"redislab/node/process"
 	"redislab/node/script"
 	"redislab/node/slot"
+	"redislab/node/version"
+)
+
+// What later releases have changed.
+const (
+	tracksEachRead       = version.Redis72 // client-side caching remembers the keys that a script reads, not those that it is given
+	scriptsHaveNoAddress = version.Redis72 // in the slow log
+	logsCaller           = version.Valkey80
+	exactClusterRefusals = version.Redis74 | version.Valkey80
 )
 
 // scripting is the node's state for EVAL and its variants. Package script runs the scripts; this file decides what their commands
@@ -23,6 +32,7 @@ type scripting struct {
 	oom     bool           // memory was over the limit when the client's current command began
 	session *debugSession  // runs a script line by line, nil for none
 	counted bool           // the error that the last script replied is counted already
+	moment  time.Time      // when the current script or transaction began, see oneClock
 }
 
 // scriptRun is the script that is running.
@@ -63,9 +73,22 @@ func (n *Node) newEngine(functions bool) *script.Engine {
 		s.client.ctx = command.Ctx{Writer: &s.client.w, Speaks: n.speaks, Keys: n.ks, Server: n, Client: s.client}
 	}
 	return script.New(script.Config{
-		Host: scriptHost{n}, Version: n.speaks.Release(), Memory: n.bounded(min(process.TotalMemory()/4, mostScriptMemory), scriptShare), Random: s.random, Functions: functions,
-		Careful: n.cfg.Bounds != nil, Within: n.errorWithin,
+		Host: scriptHost{n}, Speaks: n.speaks, Memory: n.bounded(min(process.TotalMemory()/4, mostScriptMemory), scriptShare), Random: s.random, Functions: functions,
+		Careful: n.cfg.Bounds != nil, Within: n.errorWithin, CPU: usedCPU,
 	})
+}
+
+func usedCPU() time.Duration {
+	system, user := process.Times()
+	return system + user
+}
+
+// valkeyText returns the second text if the node speaks Valkey, and otherwise the first.
+func (n *Node) valkeyText(redis, valkey string) string {
+	if n.speaks.IsValkey() {
+		return valkey
+	}
+	return redis
 }
 
 // noteHandled counts an error that a command returned to a script. The script has not failed yet, because it may handle the
@@ -156,9 +179,9 @@ func (n *Node) refusedInScript(argv [][]byte) (spec *command.Spec, refused strin
 	spec, outcome := n.table.Lookup(argv)
 	switch {
 	case outcome == command.BadArity:
-		return spec, command.RefusedArity
+		return spec, n.valkeyText(command.RefusedArity, command.RefusedArityValkey)
 	case outcome != command.Found:
-		return nil, command.RefusedUnknown
+		return nil, n.valkeyText(command.RefusedUnknown, command.RefusedUnknownValkey)
 	case spec.Flags&command.NoScript != 0 && !n.debug.allowsInScript(spec):
 		return spec, command.RefusedNoScript
 	case n.stale() && spec.Flags&command.Stale == 0:
@@ -166,7 +189,7 @@ func (n *Node) refusedInScript(argv [][]byte) (spec *command.Spec, refused strin
 	}
 	if !c.user.Unlimited() {
 		if reason := c.checkACL(spec, argv); reason != acl.Allowed {
-			return spec, fmt.Sprintf(command.RefusedUserF, scriptDenials[reason])
+			return spec, c.scriptDenial(reason, spec)
 		}
 	}
 	if run.readOnly && spec.Flags&(command.Write|command.MayReplicate) != 0 {
@@ -195,6 +218,14 @@ func (n *Node) outOfMemory(run *scriptRun) bool {
 	return n.measured() && n.scripts.oom && !run.caller.is(flagMaster) && run.script.Flags&script.AllowOOM == 0
 }
 
+// scriptDenial returns why the user of a script may not run a command.
+func (c *client) scriptDenial(reason acl.Reason, spec *command.Spec) string {
+	if c.n.speaks.Behaves(denialsNameUser) {
+		return command.RefusedByRules + c.denial(reason, spec)
+	}
+	return fmt.Sprintf(command.RefusedUserF, scriptDenials[reason])
+}
+
 var scriptDenials = map[acl.Reason]string{
 	acl.DeniedCommand: command.RefusedRight, acl.DeniedKey: command.RefusedKey, acl.DeniedChannel: command.RefusedChannel,
 }
@@ -208,6 +239,14 @@ func (n *Node) refusedByCluster(run *scriptRun, spec *command.Spec, argv [][]byt
 		return command.RefusedDown
 	case strings.HasSuffix(away, "only accepts read commands"):
 		return command.RefusedReads
+	case !n.speaks.Behaves(exactClusterRefusals):
+		return command.RefusedAway
+	case strings.HasPrefix(away, "CROSSSLOT"):
+		return fmt.Sprintf(command.RefusedCrossSlotF, spec.FullName())
+	case strings.HasPrefix(away, "TRYAGAIN"):
+		return fmt.Sprintf(command.RefusedMovingF, spec.FullName())
+	case strings.HasPrefix(away, "CLUSTERDOWN"):
+		return command.RefusedUnserved
 	default:
 		return command.RefusedAway
 	}
@@ -234,12 +273,14 @@ func firstSlot(spec *command.Spec, argv [][]byte) int {
 	return slot.Of(argv[refs[0].Pos])
 }
 
-// rememberRead remembers the keys that a client with client-side caching has read. If a script reads anything, all keys that it
-// was given count as read.
+// rememberRead remembers the keys that a client with client-side caching has read. In Redis 7.0, if a script reads anything, all
+// keys that it was given count as read.
 func (n *Node) rememberRead(c *client, spec *command.Spec, argv [][]byte) {
 	if c.is(flagScript) {
 		c = n.scripts.run.caller
-		spec, argv = c.ctx.Spec, c.ctx.Argv
+		if !n.speaks.Behaves(tracksEachRead) {
+			spec, argv = c.ctx.Spec, c.ctx.Argv
+		}
 	} else if spec.Flags&runsScript == runsScript {
 		return
 	}
@@ -316,6 +357,21 @@ func (s *scripting) cached() int64 {
 		return 0
 	}
 	return s.engine.Bytes()
+}
+
+// evicted returns how many scripts of EVAL were evicted since CONFIG RESETSTAT.
+func (s *scripting) evicted() int64 {
+	if s.engine == nil {
+		return 0
+	}
+	return s.engine.Evicted
+}
+
+// resetStats is the part of CONFIG RESETSTAT about scripts.
+func (s *scripting) resetStats() {
+	if s.engine != nil {
+		s.engine.Evicted = 0
+	}
 }
 
 // scriptsInfo writes the lines of INFO memory that are about scripts.

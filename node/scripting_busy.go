@@ -99,7 +99,7 @@ func (s *scripting) cmdKill(ctx *command.Ctx) {
 	case run.wrote:
 		ctx.Error(command.ErrScriptWrote)
 	case run.function != (ctx.Spec.Parent == "function"):
-		ctx.Error(run.busyText())
+		ctx.Error(run.caller.n.set.Named(run.busyText()))
 	default:
 		run.killed = true
 		ctx.OK()

@@ -110,6 +110,8 @@ func TestScriptsAreSeenLikeRedis(t *testing.T) {
 			script flush
 			info memory
 			`},
+	})
+	compareWithOldest(t, []compatCase{
 		{name: "caching", hide: []hideRule{on("hello", hideInts)}, script: `
 			hello 3
 			client tracking on

@@ -118,4 +118,5 @@ func (n *Node) resetStats() {
 	clear(n.cmdStats)
 	clear(n.errorStats)
 	n.aof.ResetStats()
+	n.scripts.resetStats()
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"sort"
 	"strings"
@@ -298,11 +297,8 @@ func (o *oracle) rewrite(t *testing.T, c rewriteCase, pass string) string {
 	return string(file)
 }
 
-// rewritten returns a rewritten file in the form that is compared. How later versions spell a user's rules is a matter of package acl.
+// rewritten returns a rewritten file in the form that is compared.
 func (o *oracle) rewritten(content, old string) string {
-	if o.of != version.Redis70 {
-		content = regexp.MustCompile(`(?m)^(user \S+) .*`).ReplaceAllString(content, "$1")
-	}
 	return o.text(sortAppended(content, old))
 }
 

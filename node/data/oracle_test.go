@@ -26,7 +26,7 @@ import (
 //	sort> SMEMBERS s      elements of the reply in any order
 //	pairs> HGETALL h      likewise, in pairs (RESP2 maps)
 //	any> RANDOMKEY        only the kind of the reply (its first byte)
-//	near> PTTL k          integers may differ by 2000
+//	near> PTTL k          integers may differ by 2000 and the milliseconds that the script has taken
 //	ages> XPENDING s g    times, and how long ago something was, are of no interest
 //	nb> BLPOP l 0         blocking command that must not block: the real server gets it in MULTI/EXEC
 //	moment> SET k v / TTL k    all these at one moment: the real server gets them in MULTI/EXEC; their replies are compared together
@@ -35,7 +35,7 @@ import (
 //	unpropagated>         (alone) do not compare propagation and events of this script
 //	live>                 (alone, first) one more of a kind that is recorded: compare with a live server only
 //
-// SELECT works. Times (integers of 13 digits and more) in propagated commands may differ by 2 s.
+// SELECT works. Times (integers of 13 digits and more) in propagated commands may differ as with near>.
 //
 // Where there is no redis-server, ours is compared with what it answered when it was last asked.
 type script struct {
@@ -88,9 +88,9 @@ func compareWith(t *testing.T, v version.Version, recorded bool, scripts []scrip
 
 // openRecording lets times differ as the comparison does.
 func openRecording(t *testing.T, v version.Version) *recording.Recording {
-	r := recording.OpenOf(t, v)
+	r, began := recording.OpenOf(t, v), time.Now().UnixMilli()
 	r.Same = func(question, a, b string) bool {
-		return strings.HasPrefix(question, "near> ") && (near(a, b) || far(a) && far(b)) || sameButTimes(a, b)
+		return strings.HasPrefix(question, "near> ") && (near(a, b, began) || far(a) && far(b)) || sameButTimes(a, b, began)
 	}
 	return r
 }
@@ -155,7 +155,7 @@ func (c comparison) step(i int, mode, step string, argv [][]byte) {
 	if rest := len(reply) - replyLen(reply); rest != 0 {
 		c.t.Fatalf("step %d: %s: not exactly one reply: %q", i, step, reply)
 	}
-	if got := normal(mode, reply); !recording.Equal(want, got) && !(mode == "near" && (near(got, want) || c.real == nil && far(got) && far(want))) {
+	if got := normal(mode, reply); !recording.Equal(want, got) && !(mode == "near" && (near(got, want, c.began) || c.real == nil && far(got) && far(want))) {
 		c.t.Errorf("step %d: %s\n got %q\nwant %q", i, step, got, want)
 	}
 }
@@ -223,7 +223,7 @@ func (c comparison) sinceBegan(texts []string) []string {
 func (c comparison) equal(what string, got, want []string) {
 	c.t.Helper()
 	at := 0
-	for at < min(len(got), len(want)) && (recording.Equal(want[at], got[at]) || sameButTimes(got[at], want[at])) {
+	for at < min(len(got), len(want)) && (recording.Equal(want[at], got[at]) || sameButTimes(got[at], want[at], c.began)) {
 		at++
 	}
 	if at < len(got) || at < len(want) {
@@ -233,16 +233,18 @@ func (c comparison) equal(what string, got, want []string) {
 }
 
 // sameButTimes compares two propagated commands word for word; times may differ a little.
-func sameButTimes(a, b string) bool {
+func sameButTimes(a, b string, began int64) bool {
 	return slices.EqualFunc(strings.Split(a, "|"), strings.Split(b, "|"), func(p, q string) bool {
-		return p == q || strings.HasPrefix(p, "now") && near(p, q)
+		return p == q || strings.HasPrefix(p, "now") && near(p, q, began)
 	})
 }
 
-func near(a, b string) bool {
+// near reports whether two times differ by less than two seconds more than the script has taken since it began.
+func near(a, b string, began int64) bool {
 	x, err1 := strconv.ParseInt(strings.Trim(strings.TrimSuffix(a, "-0"), "now:\r\n"), 10, 64) // -0 ends the ID of an entry
 	y, err2 := strconv.ParseInt(strings.Trim(strings.TrimSuffix(b, "-0"), "now:\r\n"), 10, 64)
-	return err1 == nil && err2 == nil && x-y < 2000 && y-x < 2000
+	most := 2000 + time.Now().UnixMilli() - began
+	return err1 == nil && err2 == nil && x-y < most && y-x < most
 }
 
 // far reports whether an integer is a time, or how long it is until one that a script names: those change from day to day.

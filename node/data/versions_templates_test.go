@@ -11,14 +11,6 @@ import (
 	"redislab/node/version"
 )
 
-// leftOut lists what TestRandomVersions doesn't send: each template that contains one of these texts.
-func leftOut() []string {
-	return []string{
-		"HEXPIRE", "HPEXPIRE", "HTTL", "HPTTL", "HPERSIST", "NOVALUES", "DUMP",
-		"XREAD", "XINFO", "XGROUP", "XCLAIM", "XAUTOCLAIM", "XSETID", "BITCOUNT", "BITPOS", "<so>",
-	}
-}
-
 // family is the templates for some types, with the words for their angle brackets. Other words come from generator.word.
 type family struct {
 	templates []string
@@ -70,9 +62,7 @@ func familiesOf(v version.Version) (families []*family) {
 	add := func(choices func(string) []string, templates ...string) {
 		f := &family{choices: choices, known: map[string][]string{}}
 		for template := range strings.FieldsFuncSeq(strings.Join(templates, "|"), func(r rune) bool { return r == '|' || r == '\n' }) {
-			if !slices.ContainsFunc(leftOut(), func(text string) bool { return strings.Contains(template, text) }) {
-				f.templates = append(f.templates, template)
-			}
+			f.templates = append(f.templates, template)
 		}
 		families = append(families, f)
 	}

@@ -1,0 +1,29 @@
+package node
+
+import (
+	"time"
+
+	"redislab/node/command"
+	"redislab/node/version"
+)
+
+// No key expires in the middle of a script or a transaction. In Redis 7.0 their commands still see time pass: in TIME, in PTTL, and
+// when they set an expiry. Later releases show them only the moment at which the whole began.
+const oneClock = version.Redis72
+
+// catchUp moves the time on to the end of the last command. Call it before and after a script or a transaction: two of them in one
+// batch must not get the same reply to TIME, and nobody may see an earlier time than they did.
+func (n *Node) catchUp() {
+	if !n.inExec {
+		n.entered(n.now.Add(n.lap - n.now.Sub(n.startedAt)))
+		n.scripts.moment = n.now.Add(n.ahead())
+	}
+}
+
+// timeFor returns what the clock shows to a command.
+func (n *Node) timeFor(ctx *command.Ctx) time.Time {
+	if (n.inExec || ctx.Scripted) && n.speaks.Behaves(oneClock) {
+		return n.scripts.moment
+	}
+	return n.host.Now().Add(n.ahead())
+}
