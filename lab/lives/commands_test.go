@@ -233,6 +233,7 @@ eval "redis.call('set', KEYS[1], 'v', 'px', ARGV[1]) return redis.call('hset', K
 // words replaces the words of templates.
 type words struct {
 	r    *rand.Rand
+	era  era
 	tag  string // prefix of keys, since all keys of a command must be in one slot of a cluster
 	wild bool   // chancy commands too
 	logs bool   // the master has an append-only file

@@ -17,6 +17,12 @@
 // Use -lives.script FILE to run such a script again. TestSimulatedLives and TestClusterLives run in simulated time, where waiting costs
 // nothing. Their twin is a node of ours.
 //
+// # Versions
+//
+// The seed chooses what the master speaks, and so which commands it gets: 7.0, 7.4, valkey-8.0 or all. The twin speaks the same. Replicas of
+// the other kind and the readers of files are the "peer" in !born: with the default and no expiring fields, that is Redis 7.0. Real servers
+// after 7.0 take part if REDISLAB_TEST_SERVERS lists them.
+//
 // # What can be compared
 //
 // A twin needs commands whose results are defined. Random members, IDs made from the clock, approximate trimming and eviction only occur

@@ -100,7 +100,7 @@ func (l *life) evict(args []string) error {
 
 // join starts a replica, "real" or "ours". The next commands don't wait for it.
 func (l *life) join(args []string) error {
-	real := slices.Contains(args, "real") && l.w.real()
+	real := slices.Contains(args, "real")
 	name := "replica"
 	if real {
 		name = "redis-replica"

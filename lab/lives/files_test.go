@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// files makes another server load the master's files: a redis-server if there is one.
+// files makes another server load the master's files: one of the other kind.
 func (l *life) files() error {
 	if err := l.idle(); err != nil {
 		return err
@@ -39,7 +39,8 @@ func (l *life) files() error {
 // that differ from the master's.
 func (l *life) loaded(dir string) (digest, keys string, err error) {
 	l.started++
-	s := &server{name: "reader", real: l.w.real(), dir: filepath.Join(l.dir, fmt.Sprint(l.started, "-reader")), args: common()}
+	s := &server{name: "reader", speaks: l.peer, real: l.w.real(l.peer), dir: filepath.Join(l.dir, fmt.Sprint(l.started, "-reader")), args: common()}
+	s.idlersCount = l.idlersCount()
 	s.args["appendonly"], s.args[sparse] = l.master.args["appendonly"], l.master.args[sparse]
 	if err := copyFiles(s.dir, dir); err != nil {
 		return "", "", err

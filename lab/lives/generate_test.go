@@ -61,8 +61,9 @@ const stepsPerRest = 15
 
 // generate returns the life for a seed.
 func generate(seed uint64, steps int) script {
-	w := &words{r: rand.New(rand.NewPCG(seed, 27))}
+	w := &words{r: rand.New(rand.NewPCG(seed, 27)), era: eraOf(seed)}
 	born := step{"!born", "appendonly", []string{"yes", "yes", "no"}[w.r.IntN(3)], sparse, []string{"0", "100", "3000"}[w.r.IntN(3)]}
+	born = append(born, "speaks", w.era.speaks.String(), "peer", w.era.peer.String())
 	w.logs = born[2] == "yes"
 	if w.wild = w.r.IntN(3) == 0; w.wild {
 		born = append(born, "wild", "yes")
@@ -83,7 +84,7 @@ func generate(seed uint64, steps int) script {
 		next := w.step()
 		if s = append(s, next); (next[0] == "!save" || next[0] == "!rewrite") && w.r.IntN(2) == 0 {
 			for range 20 { // while the file is written
-				s = append(s, w.fill(w.pick(templates)))
+				s = append(s, w.fill(w.template()))
 			}
 			s = append(s, step{"!files"})
 		}
@@ -107,13 +108,21 @@ func (w *words) step() step {
 	case n < 260:
 		s := step{"multi"}
 		for range 1 + w.r.IntN(5) {
-			s = append(append(s, ";"), w.fill(w.pick(templates))...)
+			s = append(append(s, ";"), w.fill(w.template())...)
 		}
 		return append(s, ";", "exec")
 	case w.wild && n < 440:
-		return w.fill(w.pick(chancy))
+		return w.fill(w.pick(strings.TrimSuffix(chancy, "\n") + w.era.chancy))
 	}
-	return w.fill(w.pick(templates))
+	return w.fill(w.template())
+}
+
+// template returns an ordinary command. One in five is of the era, if that has any.
+func (w *words) template() string {
+	if w.era.templates != "" && w.r.IntN(5) == 0 {
+		return w.pick(w.era.templates)
+	}
+	return w.pick(templates)
 }
 
 // setting returns a random directive with a value. A master without a log must not replace its snapshot when a replica joins: nobody
@@ -138,7 +147,7 @@ const clusterHappenings = `
 
 // generateCluster returns the life of a cluster for a seed.
 func generateCluster(seed uint64, steps int) script {
-	w := &words{r: rand.New(rand.NewPCG(seed, 28))}
+	w := &words{r: rand.New(rand.NewPCG(seed, 28)), era: era{templates: since72 + additions + fieldExpiry + since80}}
 	s := script{{"!cluster"}}
 	for len(s) < steps {
 		if len(s)%stepsPerRest == 0 {
@@ -151,7 +160,7 @@ func generateCluster(seed uint64, steps int) script {
 		case n < 8:
 			s = append(s, w.fill(w.pick(scripted)))
 		default:
-			line := w.pick(templates)
+			line := w.template()
 			if n < 15 {
 				line = w.pick(rare)
 			}

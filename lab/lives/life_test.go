@@ -1,6 +1,7 @@
 package lives
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -14,19 +15,21 @@ import (
 	"time"
 
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // life is a master with its replicas, and a twin. The twin gets the master's commands, but nothing else happens to it.
 type life struct {
-	w       world
-	dir     string
-	master  *server
-	twin    *server // nil when results depend on chance: see wild
-	around  []*server
-	pending []step
-	saved   []string // digests that the RDB file may have
-	wild    bool     // commands depend on the time, on chance or on memory
-	started int
+	w            world
+	dir          string
+	master       *server
+	twin         *server // nil when results depend on chance: see wild
+	around       []*server
+	pending      []step
+	saved        []string // digests that the RDB file may have
+	wild         bool     // commands depend on the time, on chance or on memory
+	started      int
+	speaks, peer version.Version // see era
 }
 
 // failure is the error of a life in which something is wrong.
@@ -132,8 +135,13 @@ func (l *life) begin(born []string) error {
 		args[born[i]] = born[i+1]
 	}
 	l.wild = args["wild"] == "yes"
-	delete(args, "wild")
-	var err error
+	var err, other error
+	l.speaks, err = version.Parse(cmp.Or(args["speaks"], "7.0"))
+	l.peer, other = version.Parse(cmp.Or(args["peer"], "7.0"))
+	if err := errors.Join(err, other); err != nil {
+		return err
+	}
+	maps.DeleteFunc(args, func(name, _ string) bool { return name == "wild" || name == "speaks" || name == "peer" })
 	if l.master, err = l.newServer("master", false, args); err != nil {
 		return err
 	}
@@ -146,7 +154,7 @@ func (l *life) begin(born []string) error {
 			twin[name] = value
 		}
 	}
-	l.twin, err = l.newServer("twin", l.w.real(), twin)
+	l.twin, err = l.newServer("twin", l.speaks == l.peer, twin)
 	return err
 }
 
@@ -163,12 +171,19 @@ func shared(name string) bool {
 	return false
 }
 
-func (l *life) newServer(name string, real bool, args map[string]string) (*server, error) {
+// idlersCount reports whether the master propagates every consumer. Since Redis 7.2, one that never got an entry is left out.
+func (l *life) idlersCount() bool { return !l.speaks.Behaves(version.Redis72) }
+
+// newServer starts a server like the master, or one of the other kind.
+func (l *life) newServer(name string, other bool, args map[string]string) (*server, error) {
 	l.started++
 	if l.master != nil {
 		args[sparse] = l.master.args[sparse]
 	}
-	s := &server{name: name, real: real, args: args, dir: filepath.Join(l.dir, fmt.Sprint(l.started, "-", name))}
+	s := &server{name: name, speaks: l.speaks, idlersCount: l.idlersCount(), args: args, dir: filepath.Join(l.dir, fmt.Sprint(l.started, "-", name))}
+	if other {
+		s.speaks, s.real = l.peer, l.w.real(l.peer)
+	}
 	if err := os.MkdirAll(s.dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -354,17 +369,25 @@ func (s *server) info(section string) (map[string]string, error) {
 	return fields, nil
 }
 
-// expiring is a script that deletes expired keys, and returns how many keys will expire in less than ten minutes.
+// expiring is a script that deletes expired keys, and returns how many keys and fleeting fields are about to expire.
 const expiring = `local n = 0
 redis.call('scan', 0, 'count', 1000000)
 for _, key in ipairs(redis.call('keys', '*')) do
 	local left = redis.call('pttl', key)
 	if left >= 0 and left < 600000 then n = n + 1 end
+	if key:find('fleeting:') then
+		local fields = redis.call('hkeys', key)
+		n = n + redis.call('hlen', key) - #fields
+		for _, field in ipairs(fields) do
+			if redis.call('hpttl', key, 'fields', 1, field)[1] >= 0 then n = n + 1 end
+		end
+	end
 end
 return n`
 
 // groups returns a checksum of the consumer groups of all streams, which Redis's digest leaves out. Pending entries that were deleted do not
 // count, nor do consumers that have no others: a log that consists of commands does not bring them back, in Redis too.
+// Consumers without pending entries count if the argument is "true".
 const groups = `local all = {}
 for _, key in ipairs(redis.call('keys', '*')) do
 	if redis.call('type', key).ok == 'stream' then
@@ -376,7 +399,7 @@ for _, key in ipairs(redis.call('keys', '*')) do
 				end
 			end
 			for _, c in ipairs(redis.call('xinfo', 'consumers', key, g[2])) do
-				if c[4] == 0 then
+				if c[4] == 0 and ARGV[1] == 'true' then
 					group[#group + 1] = c[2]
 				end
 			end
@@ -407,7 +430,7 @@ func (s *server) digest() (string, error) {
 	}
 	sum := v.Text
 	err = s.each(func() error {
-		v, err := s.do("EVAL", groups, "0")
+		v, err := s.do("EVAL", groups, "0", fmt.Sprint(s.idlersCount))
 		sum += v.Text
 		return err
 	})

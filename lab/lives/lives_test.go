@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"redislab/node/version"
 )
 
 var (
@@ -28,9 +30,11 @@ func TestMain(m *testing.M) {
 
 // TestLives runs each server as a process.
 func TestLives(t *testing.T) {
-	w := newProcesses()
-	if !w.real() {
-		t.Log("without redis-server, nodes of ours are the twins and the replicas of the other kind")
+	w := &processes{}
+	for _, v := range []version.Version{version.Redis70, version.Redis74, version.Valkey80} {
+		if !w.real(v) {
+			t.Logf("without a real %s, nodes of ours that speak it are the twins and the replicas of the other kind", v.Title())
+		}
 	}
 	runLives(t, generate, func(s script) error { return live(w, t.TempDir(), s) })
 }

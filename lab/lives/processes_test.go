@@ -16,6 +16,7 @@ import (
 	"redislab/node"
 	"redislab/node/freeport"
 	"redislab/node/recording"
+	"redislab/node/version"
 )
 
 // asServer is an environment variable that makes the test binary run as a server with its arguments.
@@ -37,7 +38,7 @@ func serve(args []string) int {
 }
 
 // processes runs each server as a process with loopback TCP.
-type processes struct{ redis string }
+type processes struct{}
 
 // process is one life of a server.
 type process struct {
@@ -77,9 +78,7 @@ func (t *tail) String() string {
 	return string(text)
 }
 
-func newProcesses() *processes { return &processes{recording.Server()} }
-
-func (p *processes) real() bool { return p.redis != "" }
+func (*processes) real(v version.Version) bool { return recording.ServerOf(v) != "" }
 
 func (*processes) rest() {}
 
@@ -93,10 +92,10 @@ func (p *processes) start(s *server) error {
 	}
 	_, port, _ := net.SplitHostPort(s.addr)
 	args := append(directives(s.args), "--bind", "127.0.0.1", "--port", port, "--dir", s.dir)
-	cmd := exec.Command(p.redis, args...)
-	if !s.real {
-		cmd = exec.Command(os.Args[0], args...)
-		cmd.Env = append(os.Environ(), asServer+"=1")
+	cmd := exec.Command(os.Args[0], append(args, "--speaks", s.speaks.String())...)
+	cmd.Env = append(os.Environ(), asServer+"=1")
+	if s.real {
+		cmd = exec.Command(recording.ServerOf(s.speaks), args...)
 	}
 	life := &process{cmd: cmd, out: &tail{}, done: make(chan struct{})}
 	cmd.Stdout, cmd.Stderr = life.out, life.out

@@ -17,6 +17,7 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/netfault"
 	"redislab/node"
+	"redislab/node/version"
 )
 
 // simulated runs nodes of ours in this process, inside a testing/synctest bubble and on a network in memory. Waiting costs nothing there.
@@ -25,7 +26,7 @@ type simulated struct {
 	starts uint64 // seeds the nodes
 }
 
-func (*simulated) real() bool { return false }
+func (*simulated) real(version.Version) bool { return false }
 
 func (*simulated) rest() { time.Sleep(restTime) }
 
@@ -40,7 +41,7 @@ func (w *simulated) start(s *server) error {
 	w.starts++
 	_, port, _ := net.SplitHostPort(s.addr)
 	n, err := node.Start(context.Background(), node.Config{
-		Args: append(directives(s.args), "--bind", "127.0.0.1", "--port", port, "--dir", s.dir),
+		Args: append(directives(s.args), "--speaks", s.speaks.String(), "--bind", "127.0.0.1", "--port", port, "--dir", s.dir),
 		Net:  w.net.Node(s.dir), Seed: w.starts, WorkDir: s.dir, NoSync: true, Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {

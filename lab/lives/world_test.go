@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // world is where servers run: as processes, or in this one on simulated time.
@@ -19,20 +20,23 @@ type world interface {
 	dial(s *server) (net.Conn, error)
 	// ended returns the last output of a server that has ended by itself; ok is false while the server runs.
 	ended(s *server) (why string, ok bool)
-	// real reports whether there is a redis-server.
-	real() bool
+	// real reports whether there is a real server of a version.
+	real(v version.Version) bool
 	// rest lets restTime pass on simulated time. Elsewhere it does nothing.
 	rest()
 }
 
 // server is a node of ours or a redis-server. It stays the same when it is started again.
 type server struct {
-	name string
-	real bool
-	dir  string
-	addr string
-	args map[string]string // directives
-	conn *conn
+	name   string
+	real   bool
+	speaks version.Version
+	dir    string
+	addr   string
+	args   map[string]string // directives
+	conn   *conn
+
+	idlersCount bool // consumers without pending entries are part of its digest
 
 	running any // the world's
 }

@@ -1,0 +1,91 @@
+package lives
+
+import "redislab/node/version"
+
+// An era is a version that the master speaks, with the commands that it gets beside those of Redis 7.0. Its peer is the version of the
+// other kind of server, which follows the master and reads its files. A node of ours that speaks that version stands in for a real server
+// that is missing.
+type era struct {
+	speaks, peer version.Version
+	templates    string
+	chancy       string
+}
+
+// eraOf returns the era of a seed. Each comes in turn.
+func eraOf(seed uint64) era {
+	eras := []era{
+		{version.All, version.Redis70, since72 + additions, ""}, // what the default writes is fit for 7.0, until a field gets an expiry
+		{version.Redis70, version.Redis70, "", ""},
+		{version.All, version.Redis74, since72 + additions + fieldExpiry + since80, fleeting + fleetingSince80},
+		{version.Redis74, version.Redis74, since72 + fieldExpiry, fleeting},
+		{version.Valkey80, version.Valkey80, since72, ""},
+	}
+	return eras[seed%uint64(len(eras))]
+}
+
+const since72 = `
+zrank %zset %m withscore
+zrevrank %zset %m withscore
+sadd %set %m %m
+object encoding %set
+waitaof 0 0 0`
+
+// additions need no newer format.
+const additions = `
+set %num %i ifeq %n
+set %str %v ifne %v get
+set %str %v ifdne 0123456789abcdef
+delex %num ifeq %n
+delex %str ifne %v
+delifeq %str %v
+digest %str
+msetex 2 %str %v %num %i ex 100000
+msetex 2 %str %v %str %v xx keepttl
+bitop diff %bits %bits %bits
+bitop diff1 %bits %bits %bits
+bitop andor %bits %bits %bits %bits
+bitop one %bits %bits %bits %bits
+hgetdel %hash fields 2 %m %m
+xdelex %stream ids 2 %oldid %oldid
+xdelex %stream delref ids 2 %oldid %oldid
+xdelex %stream acked ids 1 %oldid
+xackdel %stream g ids 2 %oldid %oldid
+xackdel %stream g delref ids 1 %oldid
+xackdel %stream g acked ids 2 %oldid %oldid
+xadd %stream delref maxlen 200 %id f v
+xtrim %stream minid %oldid acked
+xread streams %stream +`
+
+const fieldExpiry = `
+hexpire %hash 100000 fields 3 %m %m %m
+hexpire %hash 100000 fields 3 %m %m %m
+hexpire %hash 90000 nx fields 2 %m counter
+hpexpire %hash 100000000 xx fields 2 %m float
+hexpireat %hash 4000000000 gt fields 2 %m %m
+hpexpireat %hash 3900000000000 lt fields 2 %m %m
+hpexpireat %hash 1 fields 1 %m
+hpersist %hash fields 2 %m %m`
+
+const since80 = `
+hsetex %hash ex 100000 fields 2 %m %v %m %i
+hsetex %hash fxx keepttl fields 1 %m %v
+hsetex %hash fnx pxat 4000000000000 fields 1 %m %v
+hgetex %hash ex 100000 fields 2 %m %m
+hgetex %hash persist fields 2 %m %m
+hgetex %hash pxat 1 fields 1 %m`
+
+// fleeting are chancy templates for fields that live for a moment. A digest waits for the fields of these keys only.
+const fleeting = `
+hset %fleeting %fvs
+hset %fleeting %fvs
+hpexpire %fleeting %soon fields 3 %m %m %m
+hpexpire %fleeting %soon fields 3 %m %m %m
+hincrby %fleeting %m 1
+hgetall %fleeting
+copy %fleeting %fleeting replace`
+
+const fleetingSince80 = `
+hsetex %fleeting px %soon fields 2 %m %v %m %i
+hgetex %fleeting px %soon fields 2 %m %m
+msetex 1 %str %v px %soon
+xreadgroup group g bob count %n claim 0 streams %stream >`
