@@ -10,6 +10,8 @@ import (
 	"redislab/node/config"
 	"redislab/node/host"
 	"redislab/node/persist"
+	"redislab/node/repl"
+	"redislab/node/version"
 )
 
 // logHost is what package persist's append-only file needs from the node.
@@ -20,6 +22,8 @@ type logHost struct {
 
 func (h logHost) NoteLatency(event string, took time.Duration) { h.n.noteLatency(event, took) }
 func (h logHost) Saving() bool                                 { return h.n.persist.running != nil }
+func (h logHost) Offset() int64                                { return h.n.history.Offset }
+func (h logHost) Synced()                                      { h.n.enterAndCheckWaits() }
 
 func (n *Node) aofConfig() persist.AOFConfig {
 	s := n.set
@@ -29,6 +33,7 @@ func (n *Node) aofConfig() persist.AOFConfig {
 		Times: s.Bool("aof-timestamp-enabled"), KeepOld: s.Bool("aof-disable-auto-gc"), RDB: s.Bool("aof-use-rdb-preamble"),
 		Truncated: s.Bool("aof-load-truncated"), Steady: s.Bool("aof-rewrite-incremental-fsync"),
 		Growth: s.Int("auto-aof-rewrite-percentage"), MinSize: s.Int("auto-aof-rewrite-min-size"),
+		CatchUp: n.speaks.Behaves(version.Redis74 | version.Valkey80), Speaks: n.speaks,
 	}
 }
 
@@ -40,7 +45,9 @@ func (n *Node) flushAOF() {
 	}
 	if err := n.aof.Flush(); err != nil {
 		n.host.End(err)
+		return
 	}
+	n.checkWaitsSoon()
 }
 
 // aofCron writes what was postponed, and starts a rewrite when one is due.
@@ -73,6 +80,7 @@ func (n *Node) rewriteAOF() error {
 		}
 		n.persist.endSnapshot(r)
 		n.aof.EndRewrite(base, err)
+		n.checkWaits()
 		n.leave()
 	})
 	return nil
@@ -115,18 +123,22 @@ func (n *Node) startAOF() error {
 	r := n.persist.running
 	switch {
 	case r != nil && r.Purpose != persist.ForRewrite:
-		n.warnf("AOF was enabled but there is already another background operation. An AOF background was scheduled to start when possible.")
+		n.ordinaryf("AOF was enabled but there is already another background operation. An AOF background was scheduled to start when possible.")
 		return nil
 	case n.inExec:
-		n.warnf("AOF was enabled during a transaction. An AOF background was scheduled to start when possible.")
+		n.ordinaryf("AOF was enabled during a transaction. An AOF background was scheduled to start when possible.")
 		return nil
 	case r != nil:
-		n.warnf("AOF was enabled but there is already an AOF rewriting in background. Stopping background AOF and starting a rewrite now.")
+		n.ordinaryf("AOF was enabled but there is already an AOF rewriting in background. Stopping background AOF and starting a rewrite now.")
 		n.abortRewrite()
 	}
 	if err := n.rewriteAOF(); err != nil {
 		n.aof.Switch(false)
-		n.warnf("Redis needs to enable the AOF but can't trigger a background AOF rewrite operation. Check the above logs for more info about the error.")
+		who := "Redis"
+		if n.speaks.IsValkey() {
+			who = "The server"
+		}
+		n.warnf("%s needs to enable the AOF but can't trigger a background AOF rewrite operation. Check the above logs for more info about the error.", who)
 		return err
 	}
 	return nil
@@ -139,7 +151,7 @@ func (n *Node) resumeAOF() {
 	}
 	n.aof.Switch(true)
 	if n.persist.running == nil && n.rewriteAOF() != nil {
-		n.warnf("Failed enabling the AOF after successful master synchronization! Trying it again in one second.")
+		n.warnf("%s", repl.Worded(n.speaks, "Failed enabling the AOF after successful master synchronization! Trying it again in one second."))
 	}
 }
 

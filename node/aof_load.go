@@ -221,6 +221,6 @@ func (n *Node) debugLoadAOF(ctx *command.Ctx) {
 		return
 	}
 	n.persist.dirty = 0
-	n.warnf("Append Only File loaded by DEBUG LOADAOF")
+	n.ordinaryf("Append Only File loaded by DEBUG LOADAOF")
 	ctx.OK()
 }

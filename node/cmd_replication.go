@@ -9,11 +9,12 @@ import (
 	"redislab/node/command"
 	"redislab/node/persist"
 	"redislab/node/repl"
+	"redislab/node/version"
 )
 
 func (n *Node) replicationHandlers() map[string]command.Handler {
 	return map[string]command.Handler{
-		"replicaof": n.cmdReplicaof, "slaveof": n.cmdReplicaof, "role": n.cmdRole, "wait": n.cmdWait,
+		"replicaof": n.cmdReplicaof, "slaveof": n.cmdReplicaof, "role": n.cmdRole, "wait": n.cmdWait, "waitaof": n.cmdWaitAOF,
 		"replconf": n.cmdReplconf, "psync": n.cmdSync, "sync": n.cmdSync, "failover": n.cmdFailover,
 	}
 }
@@ -31,7 +32,7 @@ func (n *Node) cmdReplicaof(ctx *command.Ctx) {
 	if strings.EqualFold(host, "no") && strings.EqualFold(word, "one") {
 		if n.isReplica() {
 			n.replicate(repl.Unfollow{})
-			n.noticef("MASTER MODE enabled (user request from '%s')", ctx.Client.(*client).logLine())
+			n.replNoticef("MASTER MODE enabled (user request from '%s')", ctx.Client.(*client).logLine())
 		}
 		ctx.OK()
 		return
@@ -46,7 +47,7 @@ func (n *Node) cmdReplicaof(ctx *command.Ctx) {
 		return
 	}
 	if master := n.follower.View().Master; strings.EqualFold(master.Host, host) && master.Port == int(port) {
-		n.noticef("REPLICAOF would result into synchronization with the master we are already connected with. No operation performed.")
+		n.replNoticef("REPLICAOF would result into synchronization with the master we are already connected with. No operation performed.")
 		ctx.Simple("OK Already connected to specified master")
 		return
 	}
@@ -95,6 +96,10 @@ func (l *replicaLink) address() string {
 	return l.c.ip()
 }
 
+// dualChannel is the release that can send the snapshot and the stream side by side. A node never does, like a server with
+// dual-channel-replication-enabled no, so the figures about that are 0.
+const dualChannel = version.Valkey80
+
 func (n *Node) replicationInfo(t *infoText) {
 	if n.isReplica() {
 		n.followerInfo(t)
@@ -111,6 +116,9 @@ func (n *Node) replicationInfo(t *infoText) {
 			lag = n.lag(l)
 		}
 		t.line(fmt.Sprintf("slave%d", i), fmt.Sprintf("ip=%s,port=%d,state=%s,offset=%d,lag=%d", l.address(), l.port, l.state, l.ackOffset, lag))
+	}
+	if n.speaks.Behaves(dualChannel) {
+		t.line("replicas_waiting_psync", 0)
 	}
 	t.line("master_failover_state", n.follower.Handover().String())
 	t.line("master_replid", n.history.ID)
@@ -151,6 +159,10 @@ func (n *Node) followerInfo(t *infoText) {
 	}
 	t.line("slave_read_repl_offset", offset+int64(len(f.unapplied)+unread))
 	t.line("slave_repl_offset", offset)
+	if n.speaks.Behaves(dualChannel) {
+		t.line("replicas_repl_buffer_size", 0)
+		t.line("replicas_repl_buffer_peak", 0)
+	}
 	if s := v.Snapshot; v.State == repl.LinkTransferring {
 		perc := 0.0 // as in Redis: odd while the total is -1 (not known yet), and 0 if there is no size
 		if s.Total != 0 {

@@ -116,7 +116,7 @@ func (n *Node) acceptFailover(ctx *command.Ctx) bool {
 	if !strings.EqualFold(ctx.Arg(3), "failover") {
 		return true
 	}
-	n.warnf("Failover request received for replid %s.", ctx.Arg(1))
+	n.ordinaryf("Failover request received for replid %s.", ctx.Arg(1))
 	if !n.isReplica() {
 		ctx.Error(command.ErrPsyncFailoverMaster)
 		return false
@@ -126,6 +126,6 @@ func (n *Node) acceptFailover(ctx *command.Ctx) bool {
 		return false
 	}
 	n.replicate(repl.Unfollow{})
-	n.noticef("MASTER MODE enabled (failover request from '%s')", ctx.Client.(*client).logLine())
+	n.replNoticef("MASTER MODE enabled (failover request from '%s')", ctx.Client.(*client).logLine())
 	return true
 }

@@ -18,6 +18,7 @@ import (
 	"redislab/node/resp"
 	"redislab/node/secure"
 	"redislab/node/transport"
+	"redislab/node/version"
 )
 
 // followerSide is what a node keeps as a replica. The machine decides when to connect, what to say and when to give up; the link carries
@@ -40,6 +41,9 @@ func (d followerNode) History() *repl.History { return &d.n.history }
 
 // NewID implements repl.Node.
 func (d followerNode) NewID() string { return d.n.newID() }
+
+// Speaks implements repl.Node.
+func (d followerNode) Speaks() version.Version { return d.n.speaks }
 
 // Timeout implements repl.Node.
 func (d followerNode) Timeout() time.Duration {
@@ -236,7 +240,8 @@ func (l *masterLink) tell(in repl.Input) error {
 
 // finish tells the machine why the link ended.
 func (l *masterLink) finish(err error) {
-	_ = l.tell(repl.LinkDown{Reason: err.Error()}) // of a link that was given up, the machine knows already
+	down := repl.LinkDown{Reason: err.Error(), Again: errors.As(err, new(tooNewError))}
+	_ = l.tell(down) // of a link that was given up, the machine knows already
 }
 
 // run carries the link from dialling to its end and returns why it ended.

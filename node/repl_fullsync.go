@@ -144,6 +144,9 @@ func (n *Node) startSync() {
 	if diskless {
 		target = "replicas sockets"
 	}
+	if n.speaks.Behaves(dualChannel) {
+		target += " using: normal sync"
+	}
 	n.noticef("Starting BGSAVE for SYNC with target: %s", target)
 	run := n.beginSnapshotOf(persist.ForReplicas, false, links[0].omits)
 	if run == nil {

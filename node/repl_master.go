@@ -1,19 +1,18 @@
 package node
 
 import (
-	"fmt"
 	"net"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"redislab/node/command"
 	"redislab/node/event"
 	"redislab/node/repl"
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // masterSide is what a node keeps to feed replicas: the backlog and the links.
@@ -53,6 +52,8 @@ type replicaLink struct {
 	psync2  bool
 	rdbOnly bool
 	omits   rdbOmits
+
+	fsyncedOffset int64 // what it has reported as synced to its append-only file
 
 	ackOffset int64
 	ackTime   int64 // ms
@@ -95,6 +96,14 @@ func (n *Node) propagateNow(db int, argv [][]byte) {
 	if cap(buf) <= 64<<10 { // one huge value must not pin its memory
 		n.master.command = buf
 	}
+}
+
+// multiDB returns the database for the MULTI that encloses the queued changes. Since Redis 7.2, SELECT comes after MULTI.
+func (n *Node) multiDB() int {
+	if n.speaks.Writes(version.Redis72) {
+		return -1
+	}
+	return n.ops[0].db
 }
 
 // feedStream appends bytes to the stream, which is the backlog, and notifies every replica that has its snapshot or waits for it
@@ -153,91 +162,6 @@ func (n *Node) resizeBacklog() {
 	if b := n.master.backlog; b != nil && b.Size() != int(n.set.Int("repl-backlog-size")) {
 		b.Resize(int(n.set.Int("repl-backlog-size")))
 	}
-}
-
-// cmdReplconf handles what a replica says about itself, and its acknowledgements.
-func (n *Node) cmdReplconf(ctx *command.Ctx) {
-	c := ctx.Client.(*client)
-	if len(ctx.Argv)%2 == 0 {
-		ctx.Error(command.ErrSyntax)
-		return
-	}
-	for i := 1; i < len(ctx.Argv); i += 2 {
-		value := ctx.Arg(i + 1)
-		switch word := strings.ToLower(ctx.Arg(i)); word {
-		case "listening-port":
-			port, ok := intArg(ctx, i+1)
-			if !ok {
-				ctx.Error(command.ErrNotInteger)
-				return
-			}
-			c.link().port = int(port)
-		case "ip-address":
-			if len(value) >= 256 {
-				ctx.Error("ERR REPLCONF ip-address provided by replica instance is too long: " + strconv.Itoa(len(value)) + " bytes")
-				return
-			}
-			c.link().ip = value
-		case "capa":
-			switch strings.ToLower(value) {
-			case "eof":
-				c.link().eof = true
-			case "psync2":
-				c.link().psync2 = true
-			}
-		case "ack":
-			n.ackFrom(c, value)
-			return // acknowledgements are never answered
-		case "getack":
-			n.sendAck()
-			return
-		case "rdb-only":
-			only, ok := intArg(ctx, i+1)
-			if !ok {
-				ctx.Error(command.ErrNotInteger)
-				return
-			}
-			if only < 0 || only > 1 {
-				ctx.Error(fmt.Sprintf(command.ErrNotBetweenF, 0, 1))
-				return
-			}
-			c.link().rdbOnly = only == 1
-		case "rdb-filter-only":
-			words, _ := resp.SplitArgs(value)
-			omits := rdbOmits{keys: true, functions: true}
-			for _, word := range words {
-				if !strings.EqualFold(word, "functions") {
-					ctx.Error("ERR Unsupported rdb-filter-only option: " + word)
-					return
-				}
-				omits.functions = false
-			}
-			c.link().omits = omits
-		default:
-			ctx.Error("ERR Unrecognized REPLCONF option: " + ctx.Arg(i))
-			return
-		}
-	}
-	ctx.OK()
-}
-
-// ackFrom records the offset that a replica acknowledges.
-func (n *Node) ackFrom(c *client, value string) {
-	l := c.replica
-	if l == nil || !c.is(flagReplica) {
-		return
-	}
-	offset, err := strconv.ParseInt(value, 10, 64)
-	if err != nil {
-		return
-	}
-	l.ackOffset = max(l.ackOffset, offset)
-	l.ackTime = n.nowMs
-	if l.streamOn && l.state == online {
-		n.startStream(l)
-	}
-	n.checkWaits()
-	n.replicasChanged()
 }
 
 // cmdSync handles SYNC and PSYNC. The stream continues where the replica stopped if the backlog still has that part; otherwise a
@@ -376,7 +300,7 @@ func (n *Node) replicaGone(c *client) {
 	if len(n.master.links) == 0 {
 		n.master.noneSince = n.nowMs
 	}
-	n.warnf("Connection with replica %s lost.", l.name())
+	n.ordinaryf("Connection with replica %s lost.", l.name())
 	n.emit(event.ReplicaGone, "replica", l.name())
 	if n.master.syncing != nil {
 		n.master.syncing.lost(l)
@@ -416,70 +340,3 @@ func (n *Node) goodReplicas() (good int) {
 
 // lag returns the number of seconds since the replica's last acknowledgement.
 func (n *Node) lag(l *replicaLink) int64 { return n.nowMs/1000 - l.ackTime/1000 }
-
-// cmdWait blocks the client until enough replicas have acknowledged its last write.
-func (n *Node) cmdWait(ctx *command.Ctx) {
-	c := ctx.Client.(*client)
-	if n.isReplica() {
-		ctx.Error(command.ErrWaitOnReplica)
-		return
-	}
-	want, ok := intArg(ctx, 1)
-	if !ok {
-		ctx.Error(command.ErrNotInteger)
-		return
-	}
-	ms, ok := intArg(ctx, 2)
-	switch {
-	case !ok:
-		ctx.Error(command.ErrTimeoutInt)
-		return
-	case ms < 0:
-		ctx.Error(command.ErrTimeoutNegative)
-		return
-	}
-	have := n.master.acknowledged(c.woff)
-	if have >= want || !ctx.CanBlock {
-		ctx.Int(have)
-		return
-	}
-	c.block = &blocked{wait: true, replicas: int(want), offset: c.woff}
-	n.waiting.count++
-	n.waiting.acks = append(n.waiting.acks, c)
-	n.armBlock(c, time.Duration(ms)*time.Millisecond, func() { n.finishWait(c) })
-	n.askAcks()
-}
-
-// acknowledged returns how many replicas have acknowledged offset.
-func (m *masterSide) acknowledged(offset int64) (have int64) {
-	for _, l := range m.links {
-		if l.state == online && l.ackOffset >= offset {
-			have++
-		}
-	}
-	return have
-}
-
-// askAcks asks for acknowledgements through the stream, even if no replica reads it now.
-func (n *Node) askAcks() {
-	if n.propagates() && !n.pause.failover {
-		n.feedStream(resp.AppendCommand(nil, "REPLCONF", "GETACK", "*"))
-	}
-}
-
-func (n *Node) checkWaits() {
-	for _, c := range slices.Clone(n.waiting.acks) {
-		if n.master.acknowledged(c.block.offset) >= int64(c.block.replicas) {
-			n.finishWait(c)
-		}
-	}
-}
-
-func (n *Node) finishWait(c *client) {
-	offset := c.block.offset
-	n.unblock(c)
-	mark := c.begin()
-	c.w.Int(n.master.acknowledged(offset))
-	c.afterReply(mark)
-	n.resuming = append(n.resuming, c)
-}

@@ -13,9 +13,11 @@ import (
 	"redislab/node/config"
 	"redislab/node/event"
 	"redislab/node/persist"
+	"redislab/node/rdb"
 	"redislab/node/repl"
 	"redislab/node/script"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 // receiveSnapshot receives the RDB into a file and replaces the data set with it.
@@ -58,15 +60,18 @@ func (l *masterLink) receive() (tmp string, usedMark bool, err error) {
 	handler := l.check
 	handler.Function = l.n.libraryCheck()
 	check := persist.NewCheck(handler)
-	both := io.MultiWriter(out, check)
+	both := io.MultiWriter(out, versionCheck{check, l.n})
 	if mark != "" {
-		l.n.noticef("MASTER <-> REPLICA sync: receiving streamed RDB from master with EOF to disk")
+		l.n.replNoticef("MASTER <-> REPLICA sync: receiving streamed RDB from master with EOF to disk")
 		err = l.receiveMarked(both, mark)
 	} else {
-		l.n.noticef("MASTER <-> REPLICA sync: receiving %d bytes from master to disk", size)
+		l.n.replNoticef("MASTER <-> REPLICA sync: receiving %d bytes from master to disk", size)
 		err = l.receiveSized(both, size)
 	}
-	if err = check.End(err); errors.Is(err, persist.ErrUnfit) {
+	switch err = check.End(err); { // an error of the transfer comes first
+	case l.n.loadsAnyway(err):
+		err = nil
+	case errors.Is(err, persist.ErrUnfit):
 		err = fmt.Errorf("The old data stays: %w", err)
 	}
 	if err == nil {
@@ -75,10 +80,50 @@ func (l *masterLink) receive() (tmp string, usedMark bool, err error) {
 	return out.Name(), mark != "", err
 }
 
+// loadsAnyway reports whether the node goes on to load an RDB whose check has failed with err. A real server drops its data before it
+// finds out that the format is too new, and so does a node that speaks its version.
+func (n *Node) loadsAnyway(err error) bool {
+	return errors.Is(err, rdb.ErrVersion) && n.speaks != version.All
+}
+
+// versionCheck is a check that doesn't stop the transfer of an RDB that the node loads anyway.
+type versionCheck struct {
+	*persist.Check
+	n *Node
+}
+
+func (c versionCheck) Write(p []byte) (int, error) {
+	if size, err := c.Check.Write(p); !c.n.loadsAnyway(err) {
+		return size, err
+	}
+	return len(p), nil
+}
+
+// tooNewError ends a link whose RDB has a format that the node can't read.
+type tooNewError struct{ error }
+
+// notLoaded returns the error that ends the link after the load has failed with err.
+func (l *masterLink) notLoaded(err error, fromMemory bool) error {
+	const failed = "Failed trying to load the MASTER synchronization DB from %s"
+	if !errors.Is(err, rdb.ErrVersion) {
+		return l.n.replErrorf(failed+": %w", "disk", err)
+	}
+	first, _, _ := strings.Cut(err.Error()[max(strings.Index(err.Error(), rdb.ErrVersion.Error()), 0):], ":")
+	l.n.warnf("%s", first)
+	source, hint := "disk", ": Invalid argument"
+	if fromMemory {
+		source = "socket"
+	}
+	if l.n.speaks.Behaves(version.Redis72) {
+		hint = ", check server logs."
+	}
+	return tooNewError{l.n.replErrorf(failed+"%s", source, hint)}
+}
+
 // createTemp creates the file that receives the RDB. closeLink removes the file when the link is given up.
 func (l *masterLink) createTemp() (*os.File, error) {
 	if err := l.n.roomToSave(); err != nil {
-		return nil, fmt.Errorf("Opening the temp file needed for MASTER <-> REPLICA synchronization: %w", rootCause(err))
+		return nil, l.n.replErrorf("Opening the temp file needed for MASTER <-> REPLICA synchronization: %w", rootCause(err))
 	}
 	if err := l.enter(); err != nil {
 		return nil, err
@@ -86,7 +131,7 @@ func (l *masterLink) createTemp() (*os.File, error) {
 	defer l.n.leave()
 	out, err := createTemp(l.dir, l.dbfile)
 	if err != nil {
-		return nil, fmt.Errorf("Opening the temp file needed for MASTER <-> REPLICA synchronization: %w", rootCause(err))
+		return nil, l.n.replErrorf("Opening the temp file needed for MASTER <-> REPLICA synchronization: %w", rootCause(err))
 	}
 	l.temp = out.Name()
 	return out, nil
@@ -97,7 +142,7 @@ func (l *masterLink) bulkHead() (mark string, size int64, err error) {
 	head := ""
 	for head == "" { // a master that is still saving sends empty lines
 		if head, err = l.r.ReadString('\n'); err != nil {
-			return "", 0, errors.New("I/O error reading bulk count from MASTER: " + config.Reason(rootCause(err)))
+			return "", 0, l.n.replErrorf("I/O error reading bulk count from MASTER: %s", config.Reason(rootCause(err)))
 		}
 		if err := l.tell(repl.Heard{}); err != nil {
 			return "", 0, err
@@ -106,9 +151,9 @@ func (l *masterLink) bulkHead() (mark string, size int64, err error) {
 	}
 	switch {
 	case strings.HasPrefix(head, "-"):
-		return "", 0, fmt.Errorf("MASTER aborted replication with an error: %s", head[1:])
+		return "", 0, l.n.replErrorf("MASTER aborted replication with an error: %s", head[1:])
 	case !strings.HasPrefix(head, "$"):
-		return "", 0, fmt.Errorf("Bad protocol from MASTER, the first byte is not '$' (we received '%s'), are you sure the host and port are right?", head)
+		return "", 0, l.n.replErrorf("Bad protocol from MASTER, the first byte is not '$' (we received '%s'), are you sure the host and port are right?", head)
 	}
 	if mark, ok := strings.CutPrefix(head, "$EOF:"); ok && len(mark) == 40 {
 		return mark, 0, nil
@@ -147,19 +192,19 @@ func (l *masterLink) receiveSized(out io.Writer, size int64) error {
 			}
 		}
 		if err != nil && left > 0 {
-			return lostInSync(err)
+			return l.lostInSync(err)
 		}
 	}
 	return nil
 }
 
 // lostInSync returns the error for a connection that ended in the middle of the RDB.
-func lostInSync(err error) error {
+func (l *masterLink) lostInSync(err error) error {
 	why := "connection lost"
 	if !errors.Is(err, io.EOF) {
 		why = config.Reason(rootCause(err))
 	}
-	return errors.New("I/O error trying to sync with MASTER: " + why)
+	return l.n.replErrorf("I/O error trying to sync with MASTER: %s", why)
 }
 
 // receiveMarked reads up to the mark. It holds back the last bytes until it is certain that they are not part of the mark. A
@@ -188,7 +233,7 @@ func (l *masterLink) receiveMarked(out io.Writer, mark string) error {
 			}
 		}
 		if err != nil {
-			return lostInSync(err)
+			return l.lostInSync(err)
 		}
 	}
 }
@@ -216,7 +261,7 @@ func (l *masterLink) adopt(tmp string, sameHistory bool, done func(db int)) erro
 		os.Remove(tmp)
 	} else if err := os.Rename(tmp, path); err != nil {
 		os.Remove(tmp)
-		return fmt.Errorf("Failed trying to rename the temp DB into %s in MASTER <-> REPLICA synchronization: %w", path, rootCause(err))
+		return l.n.replErrorf("Failed trying to rename the temp DB into %s in MASTER <-> REPLICA synchronization: %w", path, rootCause(err))
 	}
 	if err := l.enter(); err != nil {
 		return err
@@ -239,9 +284,11 @@ func (l *masterLink) adopt(tmp string, sameHistory bool, done func(db int)) erro
 	}
 	if err := n.loadRDB(load, f, loaded); err != nil {
 		if swap {
-			n.noticef("MASTER <-> REPLICA sync: Discarding temporary DB in background")
+			n.replNoticef("MASTER <-> REPLICA sync: Discarding temporary DB in background")
+		} else if n.speaks.Behaves(version.Valkey80) {
+			n.replNoticef("MASTER <-> REPLICA sync: Discarding the half-loaded data")
 		}
-		return fmt.Errorf("Failed trying to load the MASTER synchronization DB from disk: %w", err)
+		return l.notLoaded(err, fromMemory)
 	}
 	if !fromMemory {
 		n.removeSyncFile(path)
@@ -260,14 +307,14 @@ func (n *Node) loadAside(load *persist.Load, sameHistory bool, done func()) func
 	var libraries script.Functions
 	load.Library = n.libraryLoader(&libraries)
 	n.loading.active = !sameHistory
-	n.noticef("MASTER <-> REPLICA sync: Loading DB in memory")
+	n.replNoticef("MASTER <-> REPLICA sync: Loading DB in memory")
 	n.emit(event.Load)
 	return func() {
 		n.master.disconnectReplicas()
-		n.noticef("MASTER <-> REPLICA sync: Swapping active DB with loaded DB")
+		n.replNoticef("MASTER <-> REPLICA sync: Swapping active DB with loaded DB")
 		n.swapIn(load.Keyspace)
 		n.functions.set = libraries
-		n.noticef("MASTER <-> REPLICA sync: Discarding old DB in background")
+		n.replNoticef("MASTER <-> REPLICA sync: Discarding old DB in background")
 		n.follower.own = nil
 		done()
 	}
@@ -296,12 +343,12 @@ func (n *Node) clearForSync() {
 	n.aof.Switch(false)
 	n.master.disconnectReplicas()
 	n.master.backlog = nil
-	n.noticef("MASTER <-> REPLICA sync: Flushing old data")
+	n.replNoticef("MASTER <-> REPLICA sync: Flushing old data")
 	n.emit(event.Flush)
 	n.flushAll()
 	n.follower.own = nil
 	n.replicate(repl.Flushed{})
-	n.noticef("MASTER <-> REPLICA sync: Loading DB in memory")
+	n.replNoticef("MASTER <-> REPLICA sync: Loading DB in memory")
 	n.emit(event.Load)
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"redislab/node/command"
+	"redislab/node/persist"
 	"redislab/node/repl"
 	"redislab/node/resp"
 )
@@ -100,13 +101,17 @@ func (n *Node) feedThrough(p []byte) {
 	n.feedStream(p)
 }
 
-// sendAck sends our offset to the master.
+// sendAck sends our offset to the master, and how much of that is in the append-only file on disk. Older masters ignore the latter.
 func (n *Node) sendAck() {
 	c := n.follower.client
 	if c == nil {
 		return
 	}
-	c.w.Buf = resp.AppendCommand(c.w.Buf, "REPLCONF", "ACK", strconv.FormatInt(n.history.Offset, 10))
+	words := []string{"REPLCONF", "ACK", strconv.FormatInt(n.history.Offset, 10)}
+	if fsynced := n.aof.Durable(); fsynced != persist.NotDurable && n.speaks.Offers(fsyncedOffsets) {
+		words = append(words, "FACK", strconv.FormatInt(fsynced, 10))
+	}
+	c.w.Buf = resp.AppendCommand(c.w.Buf, words...)
 	c.ready()
 }
 

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"os/exec"
 	"regexp"
 	"slices"
 	"strconv"
@@ -17,6 +16,7 @@ import (
 
 	"redislab/node/freeport"
 	"redislab/node/recording"
+	"redislab/node/version"
 )
 
 // A play is a scenario that is run twice, on real servers and on ours. All that the servers say is
@@ -25,6 +25,7 @@ import (
 type play struct {
 	t      testing.TB
 	kind   server
+	speaks version.Version
 	actors []*actor
 	ids    map[string]string
 	out    []string
@@ -45,20 +46,34 @@ type actor struct {
 // compare runs the scenario on both kinds.
 func comparePlays(t *testing.T, scenario func(p *play)) {
 	t.Helper()
+	comparePlaysOf(t, version.Redis70, scenario)
+}
+
+// comparePlaysLater runs the scenario on each version after 7.0, real or recorded, and on nodes that speak it.
+func comparePlaysLater(t *testing.T, scenario func(p *play)) {
+	t.Helper()
 	t.Parallel()
-	said := recording.Open(t)
+	for _, v := range recording.Later() {
+		t.Run(v.String(), func(t *testing.T) { comparePlaysOf(t, v, scenario) })
+	}
+}
+
+func comparePlaysOf(t *testing.T, v version.Version, scenario func(p *play)) {
+	t.Helper()
+	t.Parallel()
+	said := recording.OpenOf(t, v)
 	var want, got []string
 	t.Run("on", func(t *testing.T) {
 		if said.Live() {
-			t.Run("real", func(t *testing.T) { t.Parallel(); want = transcript(t, real7, scenario) })
+			t.Run("real", func(t *testing.T) { t.Parallel(); want = transcript(t, real7, v, scenario) })
 		}
-		t.Run("ours", func(t *testing.T) { t.Parallel(); got = transcript(t, ours, scenario) })
+		t.Run("ours", func(t *testing.T) { t.Parallel(); got = transcript(t, ours, v, scenario) })
 	})
 	if t.Failed() {
 		return
 	}
 	if want == nil && said.Live() { // a run of ours alone
-		want = transcript(t, real7, scenario)
+		want = transcript(t, real7, v, scenario)
 	}
 	want = said.List("transcript", func() []string { return want })
 	shown := 0
@@ -83,9 +98,9 @@ func comparePlays(t *testing.T, scenario func(p *play)) {
 	}
 }
 
-func transcript(t *testing.T, kind server, scenario func(p *play)) []string {
+func transcript(t *testing.T, kind server, v version.Version, scenario func(p *play)) []string {
 	t.Helper()
-	p := &play{t: t, kind: kind, ids: map[string]string{}}
+	p := &play{t: t, kind: kind, speaks: v, ids: map[string]string{}}
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("the play so far:\n%s", strings.Join(p.out, "\n"))
@@ -106,10 +121,10 @@ func (p *play) startIn(name, dir string, args ...string) *actor {
 	a := &actor{p: p, name: name, dir: dir, args: append([]string{"--repl-ping-replica-period", "3600"}, args...)}
 	if p.kind.name == ours.name {
 		port := strconv.Itoa(freeport.For(p.t)) // one that it finds again when it restarts
-		a.node = testNodeIn(p.t, dir, append(slices.Clone(a.args), "--port", port)...)
+		a.node = nodeOf(p.t, p.speaks, dir, append(slices.Clone(a.args), "--port", port)...)
 		a.addr = a.node.Addr().String()
 	} else {
-		a.addr = redisPeer(p.t, dir, a.args...)
+		a.addr = peerOf(p.t, p.speaks, dir, a.args...)
 	}
 	a.c = testClient(p.t, a.addr)
 	p.actors = append(p.actors, a)
@@ -121,13 +136,10 @@ func (a *actor) restart() {
 	a.p.t.Helper()
 	_, port := hostPort(a.p.t, a.addr)
 	if a.p.kind.name == ours.name {
-		a.node = testNodeIn(a.p.t, a.dir, append(slices.Clone(a.args), "--port", port)...)
+		a.node = nodeOf(a.p.t, a.p.speaks, a.dir, append(slices.Clone(a.args), "--port", port)...)
 		return
 	}
-	path, err := exec.LookPath("redis-server")
-	if err != nil {
-		a.p.t.Fatal(err)
-	}
+	path := recording.NeedOf(a.p.t, a.p.speaks)
 	number, err := strconv.Atoi(port)
 	if err != nil {
 		a.p.t.Fatal(err)

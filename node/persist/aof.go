@@ -8,6 +8,7 @@ import (
 
 	"redislab/node/aof"
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // Host is what the append-only file needs from its node.
@@ -21,6 +22,10 @@ type Host interface {
 	NoteLatency(event string, took time.Duration)
 	// Saving reports whether a snapshot is being written.
 	Saving() bool
+	// Offset returns the node's replication offset. Every change up to it has been passed to Append.
+	Offset() int64
+	// Synced is called without the lock after an fsync in the background has ended.
+	Synced()
 }
 
 // Fsync is appendfsync: when the operating system is told to write the log to disk.
@@ -47,6 +52,9 @@ type AOFConfig struct {
 	Steady    bool  // aof-rewrite-incremental-fsync
 	Growth    int64 // auto-aof-rewrite-percentage
 	MinSize   int64 // auto-aof-rewrite-min-size
+	// CatchUp lets Durable pass what is only replicated, such as PUBLISH, without another fsync.
+	CatchUp bool
+	Speaks  version.Version // for the words of the log
 }
 
 // aofState says whether changes are appended.
@@ -77,6 +85,7 @@ type AOF struct {
 	size     int64 // of all files
 	baseSize int64 // of all files after the last rewrite
 
+	durable durability
 	flushing
 	rewriting
 }
@@ -95,7 +104,7 @@ func (a *AOF) On() bool { return a.state != aofOff }
 func (a *AOF) Complete() bool { return a.state == aofOn }
 
 // Appends reports whether changes must be passed to Append.
-func (a *AOF) Appends() bool { return a.file != nil }
+func (a *AOF) Appends() bool { return a.file != nil || a.state == aofWait }
 
 // Pending reports whether there is something to write.
 func (a *AOF) Pending() bool { return len(a.buf) > 0 }
@@ -104,6 +113,9 @@ func (a *AOF) Pending() bool { return len(a.buf) > 0 }
 // transaction. No annotation may come within it: redis-check-aof can cut the file before any annotation, which would leave half of the
 // transaction.
 func (a *AOF) Append(db int, argv [][]byte) {
+	if a.file == nil {
+		return // the rewrite that is still to begin will have this change
+	}
 	if a.Config.Times && !a.multi {
 		if now := a.host.Now().Unix(); now > a.stamped {
 			a.stamped = now
@@ -134,6 +146,14 @@ func stamped(seconds int64, write func(io.Writer) error) func(io.Writer) error {
 func (a *AOF) path(name string) string { return a.Config.path(name) }
 
 func (c *AOFConfig) path(name string) string { return filepath.Join(c.Dir, c.DirName, name) }
+
+// worded returns the words that the log of the node's version has.
+func (c *AOFConfig) worded(redis, valkey string) string {
+	if c.Speaks.Behaves(version.Valkey80) {
+		return valkey
+	}
+	return redis
+}
 
 // AOFInfo holds the figures that INFO prints.
 type AOFInfo struct {

@@ -5,6 +5,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"redislab/node/version"
 )
 
 const (
@@ -52,7 +54,8 @@ func (a *AOF) flush(force bool) error {
 			return err
 		}
 	}
-	if a.writeError != nil || a.synced == a.written && a.syncError.Load() == nil {
+	if a.writeError != nil || !a.unsynced() {
+		a.settle()
 		return nil
 	}
 	return a.sync(now)
@@ -74,7 +77,8 @@ func (a *AOF) mustWait(now int64) bool {
 		return true
 	}
 	a.delayed++
-	a.host.Noticef("Asynchronous AOF fsync is taking too long (disk is busy?). Writing the AOF buffer without waiting for fsync to complete, this may slow down Redis.")
+	a.host.Noticef("Asynchronous AOF fsync is taking too long (disk is busy?). Writing the AOF buffer without waiting for fsync to complete, this may slow down %s.",
+		a.Config.worded("Redis", "the server"))
 	return false
 }
 
@@ -96,7 +100,11 @@ func (a *AOF) write(began time.Time) error {
 		return a.notWritten(n, err, began.Unix())
 	}
 	if a.writeError != nil {
-		a.host.Warnf("AOF write error looks solved, Redis can write again.")
+		log := a.host.Warnf
+		if a.Config.Speaks.Behaves(version.Redis72) {
+			log = a.host.Noticef
+		}
+		log("AOF write error looks solved%s can write again.", a.Config.worded(", Redis", ". The server"))
 		a.writeError = nil
 	}
 	a.wrote(n)
@@ -127,7 +135,8 @@ func (a *AOF) notWritten(n int, err error, now int64) error {
 	a.writeError = Cause(err)
 	if n > 0 {
 		if cut := a.file.Truncate(a.written); cut != nil {
-			a.host.Warnf("Could not remove short write from the append-only file.  Redis may refuse to load the AOF the next time it starts.  ftruncate: %v", Cause(cut))
+			a.host.Warnf("Could not remove short write from the append-only file. %s may refuse to load the AOF the next time it starts.  ftruncate: %v",
+				a.Config.worded(" Redis", "The server"), Cause(cut))
 			a.wrote(n)
 		}
 	}
@@ -153,23 +162,26 @@ func (a *AOF) sync(now int64) error {
 		a.host.NoteLatency("aof-fsync-always", a.host.Now().Sub(began))
 		a.synced, a.lastSync = a.written, now
 		a.syncError.Store(nil)
+		a.syncedNow()
 	case Never, EverySecond:
 		if a.Config.Fsync == Never && a.syncError.Load() == nil {
 			return nil // only a failed fsync is repeated: writes are refused until it works
 		}
 		if now > a.lastSync && a.syncs.Load() == 0 {
+			a.settle()
 			a.synced, a.lastSync = a.written, now
-			a.syncBehind(a.file, false)
+			a.syncBehind(a.file, a.beginSync(), false)
 		}
 	}
 	return nil
 }
 
-// syncBehind syncs a file in the background, and then closes it if done is set.
-func (a *AOF) syncBehind(f File, done bool) {
+// syncBehind syncs a file in the background, and then closes it if done is set. It notes the outcome in job.
+func (a *AOF) syncBehind(f File, job *syncedJob, done bool) {
 	a.syncs.Add(1)
 	a.syncing.Add(1)
 	a.host.Go(func() {
+		defer a.host.Synced() // last: it takes the lock, whose holder may be waiting for syncing
 		defer a.syncing.Done()
 		err := f.Sync()
 		if err != nil {
@@ -181,6 +193,8 @@ func (a *AOF) syncBehind(f File, done bool) {
 		if done {
 			_ = f.Close()
 		}
+		job.failed = err != nil
+		job.ended.Store(true)
 		a.syncs.Add(-1)
 	})
 }

@@ -70,7 +70,11 @@ func (a *AOF) Close() {
 // detach makes next the current increment, nil for none. The former one is synced and closed in the background.
 func (a *AOF) detach(next File) {
 	if a.file != nil {
-		a.syncBehind(a.file, true)
+		job := &syncedJob{} // it adds nothing to the fsyncs before it
+		if next != nil && a.unsynced() {
+			job = a.beginSync()
+		}
+		a.syncBehind(a.file, job, true)
 	}
 	a.file, a.written, a.synced, a.db = next, 0, 0, -1
 	if next == nil {
@@ -134,6 +138,7 @@ func (a *AOF) beginIncr() error {
 		}
 		a.host.Noticef("Creating AOF incr file %s on background rewrite", a.tempIncr())
 		a.detach(f)
+		a.durable = durability{offset: a.host.Offset()} // that of the base; an earlier log may belong to another history
 	case aofOn:
 		if err := a.flush(true); err != nil {
 			return err

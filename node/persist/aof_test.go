@@ -23,6 +23,7 @@ type slowHost struct {
 	behind []func()
 	lines  []string
 	saving bool
+	offset int64
 }
 
 func (h *slowHost) Go(f func())    { h.behind = append(h.behind, f) }
@@ -33,6 +34,8 @@ func (h *slowHost) Noticef(format string, args ...any) {
 func (h *slowHost) Warnf(format string, args ...any)  { h.Noticef(format, args...) }
 func (h *slowHost) NoteLatency(string, time.Duration) {}
 func (h *slowHost) Saving() bool                      { return h.saving }
+func (h *slowHost) Offset() int64                     { return h.offset }
+func (h *slowHost) Synced()                           {}
 func (h *slowHost) pass(seconds int)                  { h.now = h.now.Add(time.Duration(seconds) * time.Second) }
 
 func (h *slowHost) catchUp() {

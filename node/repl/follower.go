@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/node/event"
+	"redislab/node/version"
 )
 
 // Follower decides what a node does to replicate its master, and how it hands over to a replica. It must be told everything that happens on the
@@ -27,6 +28,7 @@ type Follower struct {
 	snapshot  Answer // where the snapshot belongs in the master's history
 	received  Received
 	failover  failover
+	hurried   bool // an attempt has followed a failed one at once since the last tick
 }
 
 // Address is where a node listens.
@@ -52,6 +54,7 @@ type Node interface {
 	// none; the node adds to its Offset.
 	History() *History
 	NewID() string
+	Speaks() version.Version
 	// Introduction returns how the node introduces itself to a master.
 	Introduction() Handshake
 	// Timeout returns how long a master may be silent.
@@ -147,6 +150,9 @@ func (f *Follower) Step(now time.Time, in Input) {
 		f.continues = false // the same bytes would come again: only a snapshot helps
 	case LinkDown:
 		f.linkDown(in.Reason)
+		if in.Again {
+			f.tryAgain()
+		}
 	case Failover:
 		f.beginFailover(in)
 	case AbortFailover:
@@ -160,6 +166,7 @@ func (f *Follower) Step(now time.Time, in Input) {
 // master then.
 func (f *Follower) Tick(now time.Time) {
 	f.now = now.UnixMilli()
+	f.hurried = false
 	f.checkSilence()
 	if f.state == LinkDue {
 		f.log("Connecting to MASTER %s", f.master.logged())
@@ -177,10 +184,19 @@ func (f *Follower) Drain() []Output {
 
 func (f *Follower) emit(out Output) { f.out = append(f.out, out) }
 
-func (f *Follower) log(format string, args ...any) { f.emit(Log{Text: fmt.Sprintf(format, args...)}) }
+func (f *Follower) worded(format string, args ...any) string {
+	return fmt.Sprintf(Worded(f.node.Speaks(), format), args...)
+}
+
+func (f *Follower) log(format string, args ...any) { f.emit(Log{Text: f.worded(format, args...)}) }
 
 func (f *Follower) warn(format string, args ...any) {
-	f.emit(Log{Warning: true, Text: fmt.Sprintf(format, args...)})
+	f.emit(Log{Warning: true, Text: f.worded(format, args...)})
+}
+
+// ordinary logs an event that only Redis 7.0 warns of.
+func (f *Follower) ordinary(format string, args ...any) {
+	f.emit(Log{Warning: !f.node.Speaks().Behaves(FewerWarnings), Text: f.worded(format, args...)})
 }
 
 // tell emits an event. fields alternates names and values.
@@ -211,7 +227,7 @@ func (f *Follower) unfollow() {
 	h := f.node.History()
 	h.Shift(f.node.NewID())
 	f.emit(RoleChanged{})
-	f.warn("Setting secondary replication ID to %s, valid up to offset: %d. New replication ID is %s", h.ID2, h.Second, h.ID)
+	f.ordinary("Setting secondary replication ID to %s, valid up to offset: %d. New replication ID is %s", h.ID2, h.Second, h.ID)
 	f.emit(DisconnectReplicas{})
 	f.tell(event.Role, "role", "master", "replid", h.ID, "replid2", h.ID2, "second", strconv.FormatInt(h.Second, 10))
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"redislab/node/version"
 )
 
 // Handshake is what a replica says to its master before it asks for the stream. It takes the master's replies one line at a time and
@@ -15,8 +17,12 @@ type Handshake struct {
 	User     string // masteruser
 	Password string // masterauth, "" for none
 
+	speaks version.Version
 	expect []string // the commands whose replies are still to come
 }
+
+// TellsVersion is the release whose replicas tell the master their version.
+const TellsVersion = version.Valkey80
 
 // ErrRefused is wrapped by the errors for a master that replied with an error.
 var ErrRefused = errors.New("the master refused")
@@ -38,17 +44,17 @@ func (h *Handshake) Step(line string) (send [][]string, done bool, note string, 
 	switch what {
 	case "PING":
 		if failed && !strings.HasPrefix(line, "-NOAUTH") && !strings.HasPrefix(line, "-NOPERM") && !strings.HasPrefix(line, "-ERR operation not permitted") {
-			return nil, false, "", fmt.Errorf("%w: Error reply to PING from master: '%s'", ErrRefused, line)
+			return nil, false, "", fmt.Errorf(Worded(h.speaks, "%w: Error reply to PING from master: '%s'"), ErrRefused, line)
 		}
 		send = h.rest()
-		return send, false, "Master replied to PING, replication can continue...", nil
+		return send, false, Worded(h.speaks, "Master replied to PING, replication can continue..."), nil
 	case "AUTH":
 		if failed {
-			return nil, false, "", fmt.Errorf("%w: Unable to AUTH to MASTER: %s", ErrRefused, line)
+			return nil, false, "", fmt.Errorf(Worded(h.speaks, "%w: Unable to AUTH to MASTER: %s"), ErrRefused, line)
 		}
 	default:
 		if failed {
-			note = fmt.Sprintf("(Non critical) Master does not understand %s: %s", what, line)
+			note = fmt.Sprintf(Worded(h.speaks, "(Non critical) Master does not understand %s: %s"), what, line)
 		}
 	}
 	return nil, len(h.expect) == 0, note, nil
@@ -70,6 +76,9 @@ func (h *Handshake) rest() (send [][]string) {
 		add("REPLCONF ip-address", "REPLCONF", "ip-address", h.IP)
 	}
 	add("REPLCONF capa", "REPLCONF", "capa", "eof", "capa", "psync2")
+	if h.speaks.Writes(TellsVersion) {
+		add("REPLCONF VERSION", "REPLCONF", "version", h.speaks.Release())
+	}
 	return send
 }
 

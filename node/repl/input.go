@@ -41,7 +41,10 @@ type Loaded struct{}
 type Unreadable struct{}
 
 // LinkDown tells that the connection has ended or could not be made. The reason is logged unless the machine knows a better one.
-type LinkDown struct{ Reason string }
+type LinkDown struct {
+	Reason string
+	Again  bool // the next attempt follows at once
+}
 
 // Failover hands over to a replica: the one at Host:Port, or without a Host the first that has everything.
 type Failover struct {

@@ -21,6 +21,7 @@ func (f *Follower) introduce() {
 	f.state, f.heard = LinkHandshake, f.now
 	f.log("Non blocking connect for SYNC fired the event.")
 	f.handshake = f.node.Introduction()
+	f.handshake.speaks = f.node.Speaks()
 	f.emit(Send{f.handshake.Begin()})
 }
 
@@ -146,7 +147,7 @@ func (f *Follower) connected(continues bool) {
 func (f *Follower) linkDown(reason string) {
 	switch f.state {
 	case LinkConnected:
-		f.warn("Connection with master lost.")
+		f.ordinary("Connection with master lost.")
 		if f.continues {
 			f.log("Caching the disconnected master state.")
 		}
@@ -156,12 +157,23 @@ func (f *Follower) linkDown(reason string) {
 		f.dial()
 		return
 	case LinkHandshake:
-		reason = "Master did not respond to command during SYNC handshake"
+		reason = f.worded("Master did not respond to command during SYNC handshake")
 	case LinkAsked:
-		reason = "Master did not reply to PSYNC, will try later"
+		reason = f.worded("Master did not reply to PSYNC, will try later")
 	}
 	f.warn("%s", reason)
 	f.giveUp(reason)
+}
+
+// tryAgain starts the next attempt without waiting for a tick, but only once between two ticks. Otherwise a master that always answers
+// at once would keep simulated time from passing.
+func (f *Follower) tryAgain() {
+	if f.state != LinkDue || f.hurried {
+		return
+	}
+	f.hurried = true
+	f.log("Reconnecting to MASTER %s after failure", f.master.logged())
+	f.dial()
 }
 
 // giveUp ends an attempt that has failed. The reason has been logged.

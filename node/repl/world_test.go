@@ -9,6 +9,7 @@ import (
 
 	"redislab/node/repl"
 	"redislab/node/sim"
+	"redislab/node/version"
 )
 
 // timeout is repl-timeout in the simulated world, and the time between two pings of a master is pingEvery ticks.
@@ -382,6 +383,9 @@ func (s *server) NewID() string {
 
 // Introduction implements repl.Node.
 func (s *server) Introduction() repl.Handshake { return repl.Handshake{Port: 6379} }
+
+// Speaks implements repl.Node.
+func (s *server) Speaks() version.Version { return version.Redis70 }
 
 // Timeout implements repl.Node.
 func (s *server) Timeout() time.Duration { return timeout }

@@ -1,0 +1,280 @@
+package node
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"math/rand/v2"
+	"net"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"redislab/node/persist"
+)
+
+func TestWaitAOFLikeLaterServers(t *testing.T) {
+	offset := on("role", func(_ []string, r *reply) { r.items = r.items[:2] })
+	compareLater(t, []compatCase{
+		{name: "errors", script: `
+			waitaof 0 0
+			waitaof x 0 0
+			waitaof 2 0 0
+			waitaof -1 0 0
+			waitaof 0 x 0
+			waitaof 0 -1 0
+			waitaof 0 0 x
+			waitaof 0 0 -1
+			waitaof 0 0 9223372036854775807
+			wait 0 9223372036854775807
+			waitaof 1 0 0
+			waitaof 0 0 0
+			set k v
+			role
+			waitaof 0 1 1
+			role
+			replicaof 127.0.0.1 0
+			waitaof 1 0 0
+			waitaof x 0 0
+			wait 0 0`},
+		{name: "always", args: []string{"--appendonly", "yes", "--appendfsync", "always"}, hide: []hideRule{offset}, script: `
+			waitaof 1 0 0
+			set k v
+			waitaof 1 0 0
+			! "set k w\r\nwaitaof 1 0 0\r\nset k x\r\nwaitaof 1 0 0\r\n"
+			< 4
+			multi
+			incr n
+			incr n
+			waitaof 1 1 0
+			exec
+			role
+			waitaof 1 1 1
+			eval "return redis.call('wait', 1, 0)" 0`},
+		{name: "no", args: []string{"--appendonly", "yes", "--appendfsync", "no"}, script: `
+			set k v
+			waitaof 1 0 1
+			waitaof 0 0 0
+			b| ping
+			b| waitaof 1 0 0
+			multi
+			waitaof 1 0 0
+			exec
+			eval "return type(redis.pcall('waitaof', 1, 0, 0).err)" 0
+			eval "return redis.pcall('waitaof', 1, 0, 0)[1]" 0
+			> waitaof 1 0 0
+			blocked 1
+			b| bgrewriteaof
+			< 1
+			set k w
+			> waitaof 1 0 0
+			blocked 1
+			b| config set appendfsync always
+			< 1`},
+		{name: "switched", args: []string{"--appendonly", "yes", "--appendfsync", "no"}, script: `
+			set k v
+			> waitaof 1 0 0
+			blocked 1
+			b| config set appendonly no
+			< 1
+			waitaof 0 0 0
+			config set appendonly yes
+			waitaof 1 0 0
+			> waitaof 0 1 0
+			blocked 1
+			b| replicaof 127.0.0.1 0
+			< 2`},
+		{name: "replconf", script: `
+			replconf version 8.0.1
+			replconf version 8.0
+			replconf version 8.0.256
+			replconf version ..
+			replconf version 8.+0.1
+			replconf capa dual-channel capa eof
+			replconf rdb-filter-only "\""`},
+	})
+}
+
+func TestUnblockWaitAOF(t *testing.T) {
+	comparePlaysLater(t, func(p *play) {
+		m := p.start("m", "--appendonly", "yes", "--appendfsync", "no")
+		c := dialCompat(p.t, m.addr)
+		id := strings.Trim(c.step(p.t, "client id", nil), ": \n")
+		c.step(p.t, "set k v", nil)
+		for _, how := range []string{"timeout", "error"} {
+			c.step(p.t, "> waitaof 1 0 0", nil)
+			m.until("clients", "blocked_clients", "1")
+			m.quietly("CLIENT", "UNBLOCK", id, how)
+			p.note("%s", c.step(p.t, "< 1", nil))
+		}
+	})
+}
+
+// slowDisk is a disk in memory on which the fsync of some files waits or fails.
+type slowDisk struct {
+	*persist.Memory
+
+	mu   sync.Mutex
+	part string // of the names of these files, "" for none
+	err  error
+	gate chan struct{}
+}
+
+// hold makes the fsync of the files with part in their name fail with err, or wait if err is nil, until release is called.
+func (d *slowDisk) hold(part string, err error) (release func()) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	gate := make(chan struct{})
+	d.part, d.err, d.gate = part, err, gate
+	return func() {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.part = ""
+		close(gate)
+	}
+}
+
+func (d *slowDisk) OpenFile(name string, flag int, perm fs.FileMode) (persist.File, error) {
+	f, err := d.Memory.OpenFile(name, flag, perm)
+	return slowDiskFile{f, name, d}, err
+}
+
+type slowDiskFile struct {
+	persist.File
+	name string
+	disk *slowDisk
+}
+
+func (f slowDiskFile) Sync() error {
+	d := f.disk
+	d.mu.Lock()
+	held, err, gate := d.part != "" && strings.Contains(f.name, d.part), d.err, d.gate
+	d.mu.Unlock()
+	if held && err != nil {
+		return err
+	}
+	if held {
+		<-gate
+	}
+	return f.File.Sync()
+}
+
+// durableNode is a default node in simulated time, with one client.
+type durableNode struct {
+	t    *testing.T
+	dir  string
+	n    *Node
+	disk *slowDisk
+	conn net.Conn
+	r    *bufio.Reader
+}
+
+func startDurable(t *testing.T, dir string, files *persist.Memory, args string) *durableNode {
+	t.Helper()
+	d, network := &durableNode{t: t, dir: dir, disk: &slowDisk{Memory: files}}, newPipes()
+	all := append([]string{"--speaks", "all", "--dir", dir, "--save", "", "--appendonly", "yes"}, strings.Fields(args)...)
+	n, err := Start(t.Context(), Config{Args: all, Net: network, Files: d.disk, Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(n.Kill)
+	d.n, d.conn = n, network.connect()
+	d.r = bufio.NewReader(d.conn)
+	return d
+}
+
+// say sends a command. Unless want is "", the reply must be that, with its words in one line.
+func (d *durableNode) say(line, want string) {
+	d.t.Helper()
+	if _, err := io.WriteString(d.conn, line+"\r\n"); err != nil {
+		d.t.Fatal(err)
+	}
+	r, err := readReply(d.r)
+	if got := strings.Join(strings.Fields(r.String()), " "); err != nil || want != "" && got != want {
+		d.t.Fatalf("%s: %q, %v; want %q", line, got, err, want)
+	}
+}
+
+func (d *durableNode) notOnDisk() {
+	d.t.Helper()
+	d.say("WAITAOF 1 0 5000", "* 2 : 0 : 0")
+}
+
+// onDisk checks that WAITAOF confirms the last write, and that k then has its value after a power failure.
+func (d *durableNode) onDisk(value string) {
+	d.t.Helper()
+	d.say("WAITAOF 1 0 5000", "* 2 : 1 : 0")
+	for seed := range uint64(4) {
+		again := startDurable(d.t, d.dir, d.disk.Restart(rand.New(rand.NewPCG(seed, 1))), "")
+		again.say("GET k", "$ "+value)
+		again.n.Kill()
+	}
+}
+
+func TestWaitAOFConfirmsOnlyWhatIsOnDisk(t *testing.T) {
+	for _, c := range []struct {
+		name, args string
+		run        func(d *durableNode)
+	}{
+		{"everysec", "", func(d *durableNode) {
+			d.say("SET k 0", "")
+			d.say("WAITAOF 1 0 500", "* 2 : 0 : 0")
+			for i := range 3 {
+				d.say(fmt.Sprint("SET k ", i), "")
+				d.onDisk(fmt.Sprint(i))
+			}
+		}},
+		{"always takes no time", "--appendfsync always", func(d *durableNode) {
+			began := time.Now()
+			d.say("SET k 1\r\nWAITAOF 1 0 0", "+ OK")
+			if r, err := readReply(d.r); err != nil || r.items[0].text != "1" || time.Since(began) > 0 {
+				d.t.Errorf("%v, %v after %v", r, err, time.Since(began))
+			}
+		}},
+		{"slow disk", "", func(d *durableNode) { d.heldUp(".incr", nil, "SET k 1") }},
+		{"failing fsync", "", func(d *durableNode) { d.heldUp(".incr", syscall.EIO, "SET k 1") }},
+		{"previous increment", "--appendfsync no", func(d *durableNode) {
+			d.say("SET k 0", "")
+			d.heldUp(".1.incr", nil, "BGREWRITEAOF", "CONFIG SET appendfsync always", "SET k 1")
+		}},
+		{"no fsync during a rewrite", "--appendfsync always --no-appendfsync-on-rewrite yes", func(d *durableNode) {
+			d.heldUp("temp-rewrite", nil, "BGREWRITEAOF", "SET k 1")
+		}},
+		{"first rewrite", "--appendonly no --appendfsync always", func(d *durableNode) {
+			d.heldUp("temp-rewrite", nil, "CONFIG SET appendonly yes", "SET k 1")
+		}},
+		{"scheduled first rewrite", "--appendonly no", func(d *durableNode) {
+			d.heldUp("temp-rewrite", nil, "MULTI", "CONFIG SET appendonly yes", "EXEC", "SET k 1")
+		}},
+		{"full disk", "", func(d *durableNode) {
+			d.disk.Fail(syscall.ENOSPC)
+			d.say("SET k 1", "+ OK")
+			d.notOnDisk()
+			d.disk.Fail(nil)
+			d.onDisk("1")
+		}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			dir := t.TempDir()
+			synctest.Test(t, func(t *testing.T) { c.run(startDurable(t, dir, persist.NewMemory(dir), c.args)) })
+		})
+	}
+}
+
+// heldUp sends commands that end with SET k 1 while some files can't be synced. WAITAOF may confirm the write only afterwards.
+func (d *durableNode) heldUp(part string, err error, lines ...string) {
+	d.t.Helper()
+	release := sync.OnceFunc(d.disk.hold(part, err))
+	defer release()
+	for _, line := range lines {
+		d.say(line, "")
+	}
+	d.notOnDisk()
+	release()
+	d.onDisk("1")
+}

@@ -1,0 +1,66 @@
+package persist
+
+import "sync/atomic"
+
+// NotDurable is what Durable returns while there is no log.
+const NotDurable = -1
+
+// durability holds up to which replication offset the log is on disk.
+type durability struct {
+	offset   int64        // every change up to here has been synced
+	syncJobs []*syncedJob // fsyncs that offset doesn't reflect yet, oldest first
+}
+
+// syncedJob is an fsync with the replication offset at its beginning. One job can end before an earlier one, which syncs the previous
+// increment. It counts only after that one has ended too.
+type syncedJob struct {
+	offset int64
+	failed bool        // written before ended
+	ended  atomic.Bool // set without the lock
+}
+
+// Durable returns the replication offset up to which all changes are on disk. It returns 0 during the rewrite that completes a new log,
+// and NotDurable before that rewrite has begun.
+func (a *AOF) Durable() int64 {
+	switch {
+	case a.state == aofOff, a.state == aofWait && a.current == nil:
+		return NotDurable
+	case a.state == aofWait:
+		return 0
+	}
+	a.settle()
+	return a.durable.offset
+}
+
+// settle advances the durable offset over the fsyncs that have ended.
+func (a *AOF) settle() {
+	d := &a.durable
+	for len(d.syncJobs) > 0 && d.syncJobs[0].ended.Load() {
+		if job := d.syncJobs[0]; !job.failed {
+			d.offset = job.offset
+		}
+		d.syncJobs = d.syncJobs[1:]
+	}
+	if a.Config.CatchUp && a.Config.Fsync != Never && a.file != nil && len(d.syncJobs) == 0 && len(a.buf) == 0 && !a.unsynced() {
+		d.offset = a.host.Offset()
+	}
+}
+
+// unsynced reports whether the increment has bytes that no fsync covers, except one that failed.
+func (a *AOF) unsynced() bool { return a.synced != a.written || a.syncError.Load() != nil }
+
+// beginSync records an fsync of everything that was appended. The buffer must be empty.
+func (a *AOF) beginSync() *syncedJob {
+	job := &syncedJob{offset: a.host.Offset()}
+	a.durable.syncJobs = append(a.durable.syncJobs, job)
+	return job
+}
+
+// syncedNow records that everything appended to the current increment has just been synced.
+func (a *AOF) syncedNow() {
+	if a.settle(); len(a.durable.syncJobs) == 0 {
+		a.durable.offset = a.host.Offset()
+		return
+	}
+	a.beginSync().ended.Store(true)
+}

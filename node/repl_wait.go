@@ -1,0 +1,197 @@
+package node
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"redislab/node/command"
+	"redislab/node/resp"
+	"redislab/node/version"
+)
+
+// WAIT and WAITAOF wait until the client's last write has got somewhere. They measure that in replication offsets.
+
+// fsyncedOffsets is the release that brought WAITAOF. Since then, replicas report what they have synced, a master without a backlog
+// counts its logged commands, and a client's offset moves only with its own writes.
+const fsyncedOffsets = version.Redis72
+
+// cmdWait blocks the client until enough replicas have acknowledged its last write.
+func (n *Node) cmdWait(ctx *command.Ctx) {
+	if n.isReplica() {
+		if n.speaks.Behaves(version.Valkey80) {
+			ctx.Error(command.ErrWaitOnReplicaValkey)
+		} else {
+			ctx.Error(command.ErrWaitOnReplica)
+		}
+		return
+	}
+	replicas, ok := intArg(ctx, 1)
+	if !ok {
+		ctx.Error(command.ErrNotInteger)
+		return
+	}
+	if timeout, ok := n.waitTimeout(ctx, 2); ok {
+		n.beginWait(ctx, blocked{replicas: int(replicas)}, timeout)
+	}
+}
+
+// cmdWaitAOF blocks the client until its last write is on disk: here if it asks for that, and on enough replicas.
+func (n *Node) cmdWaitAOF(ctx *command.Ctx) {
+	local, ok := intArg(ctx, 1)
+	if !ok {
+		ctx.Error(command.ErrNotInteger)
+		return
+	}
+	if local < 0 || local > 1 {
+		ctx.Error(fmt.Sprintf(command.ErrNotBetweenF, 0, 1))
+		return
+	}
+	replicas, ok := intArg(ctx, 2)
+	if !ok || replicas < 0 {
+		ctx.Error(command.ErrNotPositive)
+		return
+	}
+	timeout, ok := n.waitTimeout(ctx, 3)
+	want := blocked{fsynced: true, local: local == 1, replicas: int(replicas)}
+	switch {
+	case !ok:
+	case n.isReplica():
+		ctx.Error(command.ErrWaitAOFOnReplica)
+	case n.hopeless(&want):
+		ctx.Error(command.ErrWaitAOFDisabled)
+	default:
+		n.beginWait(ctx, want, timeout)
+	}
+}
+
+// waitTimeout parses a timeout in milliseconds. It returns false after an error reply.
+func (n *Node) waitTimeout(ctx *command.Ctx, i int) (time.Duration, bool) {
+	ms, ok := intArg(ctx, i)
+	switch {
+	case !ok:
+		ctx.Error(command.ErrTimeoutInt)
+	case ms < 0:
+		ctx.Error(command.ErrTimeoutNegative)
+	case ms > math.MaxInt64-n.nowMs && n.speaks.Writes(version.Redis72): // the default accepts what 7.0 does
+		ctx.Error(command.ErrWaitTimeoutRange)
+	case ms > int64(math.MaxInt64/2/time.Millisecond):
+		return 0, true // more than a century
+	default:
+		return time.Duration(ms) * time.Millisecond, true
+	}
+	return 0, false
+}
+
+// beginWait replies at once if the client has what it wants or may not wait. Otherwise it blocks the client.
+func (n *Node) beginWait(ctx *command.Ctx, want blocked, timeout time.Duration) {
+	c := ctx.Client.(*client)
+	want.wait, want.offset = true, c.woff
+	if c.is(flagScript) && n.speaks.Offers(version.Valkey80) { // in Redis, a script has the offset 0
+		want.offset = n.scripts.run.caller.woff
+	}
+	if !ctx.CanBlock || n.reached(&want) {
+		n.writeWaited(ctx.Writer, &want)
+		return
+	}
+	b := want
+	c.block = &b
+	n.waiting.count++
+	n.waiting.acks = append(n.waiting.acks, c)
+	n.armBlock(c, timeout, func() { n.finishWait(c) })
+	n.askAcks()
+}
+
+// reached reports whether the write that b waits for has got everywhere it should.
+func (n *Node) reached(b *blocked) bool {
+	return n.master.acknowledged(b) >= int64(b.replicas) && (!b.local || n.aof.Durable() >= b.offset)
+}
+
+// hopeless reports whether b waits for an append-only file that the node doesn't have.
+func (n *Node) hopeless(b *blocked) bool { return b.local && !n.set.Bool("appendonly") }
+
+// acknowledged returns how many replicas have the write that b waits for.
+func (m *masterSide) acknowledged(b *blocked) (have int64) {
+	for _, l := range m.links {
+		offset := l.ackOffset
+		if b.fsynced {
+			offset = l.fsyncedOffset
+		}
+		if l.state == online && offset >= b.offset {
+			have++
+		}
+	}
+	return have
+}
+
+// writeWaited writes the reply to WAIT or WAITAOF.
+func (n *Node) writeWaited(w *resp.Writer, b *blocked) {
+	if b.fsynced {
+		local := int64(0)
+		if n.aof.Durable() >= b.offset {
+			local = 1
+		}
+		w.Array(2)
+		w.Int(local)
+	}
+	w.Int(n.master.acknowledged(b))
+}
+
+// askAcks asks for acknowledgements through the stream, even if no replica reads it now.
+func (n *Node) askAcks() {
+	switch {
+	case n.pause.failover:
+	case n.propagates():
+		n.feedStream(resp.AppendCommand(nil, "REPLCONF", "GETACK", "*"))
+	default:
+		n.countUnstreamed()
+	}
+}
+
+// countUnstreamed advances the offset of a master without a backlog by one for a command, so that WAITAOF can tell its writes apart.
+func (n *Node) countUnstreamed() {
+	if n.master.backlog == nil && n.speaks.Behaves(fsyncedOffsets) && !n.isReplica() {
+		n.history.Offset++
+	}
+}
+
+// waitIsOver reports whether a client in WAIT or WAITAOF can get its reply.
+func (n *Node) waitIsOver(c *client) bool { return n.hopeless(c.block) || n.reached(c.block) }
+
+// checkWaits replies to the clients whose wait is over.
+func (n *Node) checkWaits() {
+	for _, c := range slices.Clone(n.waiting.acks) {
+		if n.waitIsOver(c) {
+			n.finishWait(c)
+		}
+	}
+}
+
+// checkWaitsSoon is checkWaits for the end of a batch, which has served its blocked clients already, and for the middle of a command.
+func (n *Node) checkWaitsSoon() {
+	if slices.ContainsFunc(n.waiting.acks, n.waitIsOver) {
+		n.host.Go(n.enterAndCheckWaits)
+	}
+}
+
+func (n *Node) enterAndCheckWaits() {
+	if n.enter() {
+		defer n.leave()
+		n.checkWaits()
+	}
+}
+
+// finishWait ends a client's wait, and replies how far its write has got.
+func (n *Node) finishWait(c *client) {
+	b := c.block
+	n.unblock(c)
+	mark := c.begin()
+	if n.hopeless(b) {
+		c.w.Error(command.ErrWaitAOFDisabled)
+	} else {
+		n.writeWaited(&c.w, b)
+	}
+	c.afterReply(mark)
+	n.resuming = append(n.resuming, c)
+}

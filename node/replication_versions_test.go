@@ -1,0 +1,335 @@
+package node
+
+import (
+	"bufio"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/redis/go-redis/v9"
+
+	"redislab/node/recording"
+	"redislab/node/resp"
+	"redislab/node/version"
+)
+
+// oursOf and realOf return the servers of a version.
+func oursOf(v version.Version) server {
+	return server{ours.name, func(t testing.TB, dir string, args ...string) string {
+		return nodeOf(t, v, dir, args...).Addr().String()
+	}}
+}
+
+func realOf(v version.Version) server {
+	return server{real7.name, func(t testing.TB, dir string, args ...string) string { return peerOf(t, v, dir, args...) }}
+}
+
+// logLinesIn returns the lines of the file "log" in dir, from the one that says that the server is ready. Each begins with its level.
+func logLinesIn(t testing.TB, dir string) (lines []string) {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(dir, "log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, rest, _ := strings.Cut(string(text), "Ready to accept connections")
+	for _, m := range regexp.MustCompile(`(?m)^\d+:[MS] .*?\.\d{3} (.*)$`).FindAllStringSubmatch(rest, -1) {
+		lines = append(lines, m[1])
+	}
+	return lines
+}
+
+// replEnd is one end of a replication between versions.
+type replEnd struct {
+	speaks version.Version
+	real   bool
+
+	addr, dir string
+	c         *redis.Client
+}
+
+func (e *replEnd) String() string {
+	if e.real {
+		return "real-" + e.speaks.String()
+	}
+	return "ours-" + e.speaks.String()
+}
+
+// formats returns the version of the RDB that the server writes, and the newest that it reads.
+func (e *replEnd) formats() (writes, reads int) {
+	if e.speaks == version.All {
+		return 10, 12
+	}
+	own := map[version.Version]int{version.Redis62: 9, version.Redis70: 10, version.Redis72: 11, version.Valkey80: 11, version.Redis74: 12, version.Redis80: 12}
+	return own[e.speaks], own[e.speaks]
+}
+
+func (e *replEnd) start(t *testing.T) {
+	t.Helper()
+	kind := oursOf(e.speaks)
+	if e.real {
+		kind = realOf(e.speaks)
+	}
+	e.dir = t.TempDir()
+	e.addr = kind.start(t, e.dir, "--logfile", "log")
+	e.c = testClient(t, e.addr)
+}
+
+// TestReplicationBetweenVersions has each version of our node lead and follow each real server. A replica must follow if it reads its
+// master's RDB, and refuse otherwise, as among real servers.
+func TestReplicationBetweenVersions(t *testing.T) {
+	t.Parallel()
+	for _, theirs := range append([]version.Version{version.Redis62, version.Redis70}, recording.Later()...) {
+		for _, own := range version.Spoken() {
+			a, b := replEnd{speaks: own}, replEnd{speaks: theirs, real: true}
+			for _, pair := range [][2]replEnd{{a, b}, {b, a}} {
+				m, r := &pair[0], &pair[1]
+				t.Run(m.String()+"-to-"+r.String(), func(t *testing.T) {
+					recording.NeedOf(t, theirs)
+					t.Parallel()
+					replicateBetween(t, m, r)
+				})
+			}
+		}
+	}
+}
+
+func replicateBetween(t *testing.T, m, r *replEnd) {
+	m.start(t)
+	r.start(t)
+	allTypes(t, m.c)
+	expireFields(t, m, r, "f1")
+	replicaOf(t, r.c, m.addr)
+	writes, _ := m.formats()
+	if _, reads := r.formats(); reads < writes {
+		refusal := fmt.Sprint("# Can't handle RDB format version ", writes)
+		eventually(t, "the replica refuses, and tries again", func() error {
+			if log := logLinesIn(t, r.dir); strings.Count(strings.Join(log, "\n")+"\n", refusal+"\n") < 2 {
+				return fmt.Errorf("its log has %q", log)
+			}
+			return nil
+		})
+		return
+	}
+	sameDigest(t, m, r)
+	for _, e := range []*replEnd{m, r} {
+		for _, line := range logLinesIn(t, e.dir) {
+			if line[0] == '#' || m.speaks == version.All && strings.Contains(line, "Non critical") {
+				t.Errorf("%s logs %q", e, line)
+			}
+		}
+	}
+	mustDo(t, m.c, "CLIENT", "KILL", "TYPE", "replica")
+	mustDo(t, m.c, "EVAL", "redis.call('select', 5) redis.call('incr', 'n') redis.call('set', 'k', 'v', 'ex', 1000)", 0)
+	mustDo(t, m.c, "SPOP", "set:large", 5)
+	mustDo(t, m.c, "XREADGROUP", "GROUP", "g", "dora", "COUNT", 2, "STREAMS", "stream:large", ">")
+	expireFields(t, m, r, "f2")
+	sameDigest(t, m, r)
+	if stats := info(t, m.c, "stats"); stats["sync_full"] != "1" || stats["sync_partial_ok"] != "1" {
+		t.Errorf("%s full and %s partial resyncs, want one of each", stats["sync_full"], stats["sync_partial_ok"])
+	}
+}
+
+func mustDo(t testing.TB, c *redis.Client, words ...any) {
+	t.Helper()
+	if err := c.Do(t.Context(), words...).Err(); err != nil {
+		t.Fatalf("%v: %v", words, err)
+	}
+}
+
+// expireFields lets a field of two hashes expire, if both ends can do that.
+func expireFields(t *testing.T, m, r *replEnd, field string) {
+	t.Helper()
+	if m.speaks.Offers(version.Redis74) && r.speaks.Offers(version.Redis74) {
+		mustDo(t, m.c, "HEXPIRE", "hash:small", 5000, "FIELDS", 1, field)
+		mustDo(t, m.c, "HEXPIRE", "hash:large", 5000, "FIELDS", 1, field)
+	}
+}
+
+func sameDigest(t *testing.T, m, r *replEnd) {
+	t.Helper()
+	inSync(t, m.c, r.c)
+	want, got := m.c.Do(t.Context(), "DEBUG", "DIGEST"), r.c.Do(t.Context(), "DEBUG", "DIGEST")
+	if want.Err() != nil || want.Val() != got.Val() {
+		t.Errorf("the master says %v, the replica %v", want, got)
+	}
+}
+
+// TestWaitAOFBetweenVersions has a replica with an append-only file confirm the snapshot and the stream. Redis 7.0 can't.
+func TestWaitAOFBetweenVersions(t *testing.T) {
+	t.Parallel()
+	type pair struct {
+		master, replica server
+		synced          int64
+	}
+	own := oursOf(version.All)
+	pairs := map[string]pair{"ours": {own, own, 1}, "ours-to-7.0": {own, oursOf(version.Redis70), 0}}
+	for _, v := range recording.Later() {
+		pairs["to-real-"+v.String()], pairs["from-real-"+v.String()] = pair{own, realOf(v), 1}, pair{realOf(v), own, 1}
+	}
+	for name, p := range pairs {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			args := []string{"--appendonly", "yes", "--appendfsync", "always"}
+			addr := p.master.start(t, t.TempDir(), args...)
+			master, replica := testClient(t, addr), testClient(t, p.replica.start(t, t.TempDir(), args...))
+			writer := dialCompat(t, addr)
+			confirmed := func(replicas int64) {
+				t.Helper()
+				line := "waitaof 1 1 0"
+				if replicas == 0 {
+					writer.step(t, "wait 1 0", nil)
+					line = "waitaof 1 1 20"
+				}
+				if got, want := writer.step(t, line, nil), fmt.Sprintf("* 2\n  : 1\n  : %d\n", replicas); got != want {
+					t.Fatalf("%s: %q, want %q", line, got, want)
+				}
+			}
+			writer.step(t, "set k 1", nil)
+			replicaOf(t, replica, addr)
+			inSync(t, master, replica)
+			confirmed(p.synced)
+			writer.step(t, "set k 2", nil)
+			confirmed(p.synced)
+			mustDo(t, replica, "CONFIG", "SET", "appendfsync", "no")
+			writer.step(t, "set k 3", nil)
+			confirmed(0)
+		})
+	}
+}
+
+var (
+	aboutReplication = regexp.MustCompile(`(?i)master|primary|replica|sync|failover|AOF was|DEBUG LOADAOF|RDB format`)
+	notLogged        = regexp.MustCompile(`Discarding previously cached|Streamed RDB|Diskless rdb|Loading RDB`)
+	ofTheClient      = regexp.MustCompile(`'id=.*`)
+)
+
+// logged writes down which lines about replication are in the server's log, with their levels.
+func (a *actor) logged() {
+	var lines []string
+	for _, line := range logLinesIn(a.p.t, a.dir) {
+		if aboutReplication.MatchString(line) && !notLogged.MatchString(line) {
+			lines = append(lines, a.p.plain(hexID.ReplaceAllString(ofTheClient.ReplaceAllString(line, ""), "ID")))
+		}
+	}
+	slices.Sort(lines)
+	for _, line := range slices.Compact(lines) {
+		a.p.note("%s %s", a.name, line)
+	}
+}
+
+func TestReplicationOfLaterVersions(t *testing.T) {
+	comparePlaysLater(t, func(p *play) {
+		m, r := p.start("m", "--logfile", "log", "--appendonly", "yes"), p.start("r", "--logfile", "log")
+		m.do("SET", "k", "v")
+		m.do("DEBUG", "LOADAOF")
+		m.show()
+		r.follows(m)
+		m.synced(r)
+		r.follows(m)
+		m.do("CLIENT", "KILL", "TYPE", "replica")
+		m.until("stats", "sync_partial_ok", "1")
+		m.synced(r)
+		r.show()
+		m.do("FAILOVER")
+		m.until("replication", "master_link_status", "up")
+		r.until("replication", "connected_slaves", "1")
+		m.until("replication", "connected_slaves", "0")
+		m.logged()
+		r.logged()
+	})
+}
+
+// TestWireOfLaterVersions looks at what a replica says to its master, and at a master's stream.
+func TestWireOfLaterVersions(t *testing.T) {
+	comparePlaysLater(t, func(p *play) {
+		m := p.start("m", "--repl-diskless-sync", "no")
+		conn := m.handshake()
+		defer conn.Close()
+		m.do("REPLICAOF", "NO", "ONE")
+		c := dialCompat(p.t, m.addr)
+		if _, err := c.Write([]byte("SYNC\r\n")); err != nil {
+			p.t.Fatal(err)
+		}
+		for size := 0; size == 0; {
+			line, err := c.r.ReadString('\n')
+			if err != nil {
+				p.t.Fatal(err)
+			}
+			if _, err := fmt.Sscanf(line, "$%d", &size); err == nil {
+				_, _ = c.r.Discard(size) // the next read fails too
+			}
+		}
+		m.do("EVAL", "redis.call('select', 5) redis.call('incr', 'n') redis.call('select', 6) redis.call('incr', 'n')", 0)
+		p.note("%s", c.step(p.t, "< 6", nil))
+	})
+}
+
+// handshake makes the server follow the test, and writes down what it says before PSYNC.
+func (a *actor) handshake() net.Conn {
+	t := a.p.t
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	replicaOf(t, a.c, l.Addr().String())
+	conn, err := l.Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+	a.p.note("%q", answerPsync(t, conn, ""))
+	return conn
+}
+
+// TestTooNewMaster has a replica follow a master whose RDB has a version that no server knows.
+func TestTooNewMaster(t *testing.T) {
+	scenario := func(p *play) {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			p.t.Fatal(err)
+		}
+		defer l.Close()
+		p.actors = append(p.actors, &actor{name: "m", addr: l.Addr().String()})
+		r := p.start("r", "--logfile", "log")
+		r.do("SET", "k", "v")
+		replicaOf(p.t, r.c, l.Addr().String())
+		for _, answer := range []string{"+FULLRESYNC " + strings.Repeat("a", 40) + " 0\r\n$18\r\nREDIS0099\xff12345678", ""} {
+			conn, err := l.Accept()
+			if err != nil {
+				p.t.Fatal(err)
+			}
+			defer conn.Close()
+			answerPsync(p.t, conn, answer)
+		}
+		r.do("DBSIZE")
+		r.logged()
+	}
+	t.Run("7.0", func(t *testing.T) { comparePlays(t, scenario) })
+	comparePlaysLater(t, scenario)
+}
+
+// answerPsync agrees to a replica's handshake and then sends answer. It returns the words of the handshake.
+func answerPsync(t testing.TB, conn net.Conn, answer string) (words []string) {
+	for r, asked := bufio.NewReader(patientConn{conn}), false; !asked; {
+		v, err := resp.ReadValue(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		reply := "+OK\r\n"
+		if asked = v.Items[0].Text == "PSYNC"; asked {
+			reply, v.Items = answer, nil
+		}
+		for _, word := range v.Items {
+			words = append(words, word.Text)
+		}
+		if _, err := conn.Write([]byte(reply)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return words
+}
