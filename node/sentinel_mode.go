@@ -53,7 +53,8 @@ func (n *Node) loadSentinel() error {
 	}
 	s := &sentinelShell{links: n.sentinelLinks(), scripts: map[int]context.CancelFunc{},
 		answers: map[uint64]sentinel.Answer{},
-		cfg:     sentinel.Config{RequirePass: n.set.String("requirepass"), Age: n.cfg.SentinelAge, Tried: n.cfg.SentinelTried, Resolve: n.resolveHost, Executable: n.executable}}
+		cfg: sentinel.Config{Speaks: n.speaks, LogLevel: n.set.String("loglevel"), RequirePass: n.set.String("requirepass"),
+			Age: n.cfg.SentinelAge, Tried: n.cfg.SentinelTried, Resolve: n.resolveHost, Executable: n.executable}}
 	var directives []sentinel.Directive
 	for _, line := range n.set.SentinelLines() {
 		directives = append(directives, sentinel.Directive{Args: line.Args, Line: line.Num, Text: line.Text})
@@ -164,6 +165,11 @@ func (n *Node) sentinelOutput(out sentinel.Output) {
 		n.sentinelEvent(out)
 	case sentinel.Log:
 		n.logf(sentinelLevel(out.Level), "%s", out.Text)
+	case sentinel.SetLogLevel:
+		if err := n.set.SetInternal("loglevel", out.Name); err != nil {
+			n.warnf("loglevel: %v", err)
+		}
+		n.host.SetLogLevel(n.set.String("loglevel"))
 	case sentinel.Script:
 		n.runSentinelScript(out)
 	case sentinel.KillScript:

@@ -20,6 +20,7 @@ import (
 
 	"redislab/node/freeport"
 	"redislab/node/recording"
+	"redislab/node/version"
 )
 
 // await asks again and again, but leaves the processor to others in between: sentinels and servers share it.
@@ -70,9 +71,9 @@ func sentinelFile(t testing.TB, port int, master string, quorum int, more ...str
 }
 
 // ourSentinel starts a node in sentinel mode.
-func ourSentinel(t testing.TB, file string) *Node {
+func ourSentinel(t testing.TB, file string, args ...string) *Node {
 	t.Helper()
-	n, err := Start(context.Background(), Config{Args: []string{file, "--sentinel"}, AnyPort: true, Logger: slog.New(slog.NewTextHandler(io.Discard, nil))})
+	n, err := Start(context.Background(), Config{Args: append([]string{file, "--sentinel"}, args...), AnyPort: true, Logger: slog.New(slog.NewTextHandler(io.Discard, nil))})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,7 +84,12 @@ func ourSentinel(t testing.TB, file string) *Node {
 // realSentinel starts redis-sentinel, or skips the test.
 func realSentinel(t testing.TB, file, addr string) {
 	t.Helper()
-	path := recording.Need(t)
+	realSentinelOf(t, version.Redis70, file, addr)
+}
+
+func realSentinelOf(t testing.TB, v version.Version, file, addr string) {
+	t.Helper()
+	path := recording.NeedOf(t, v)
 	cmd := exec.Command(path, file, "--sentinel")
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out
@@ -107,7 +113,8 @@ type watcher struct {
 	c          *redis.SentinelClient
 }
 
-// startSentinels starts one sentinel per letter: o is ours, r the real one. more are lines of their files.
+// startSentinels starts one sentinel per letter: o is ours and r the real one, both 7.0. a is ours without a limit, and 2, 4 and v are
+// the real 7.2, 7.4 and Valkey 8.0. more are lines of their files.
 func startSentinels(t testing.TB, kinds, master string, quorum int, more ...string) []watcher {
 	t.Helper()
 	var list []watcher
@@ -120,13 +127,14 @@ func startSentinels(t testing.TB, kinds, master string, quorum int, more ...stri
 
 func startSentinel(t testing.TB, kind rune, master string, quorum int, more ...string) (w watcher) {
 	t.Helper()
-	if kind == 'o' {
+	v := map[rune]version.Version{'o': version.Redis70, 'r': version.Redis70, 'a': version.All, '2': version.Redis72, '4': version.Redis74, 'v': version.Valkey80}[kind]
+	if kind == 'o' || kind == 'a' {
 		w.file = sentinelFile(t, 0, master, quorum, more...)
-		w.addr = ourSentinel(t, w.file).Addr().String()
+		w.addr = ourSentinel(t, w.file, "--speaks", v.String()).Addr().String()
 	} else {
 		port := freeport.For(t)
 		w.file, w.addr = sentinelFile(t, port, master, quorum, more...), net.JoinHostPort("127.0.0.1", strconv.Itoa(port))
-		realSentinel(t, w.file, w.addr)
+		realSentinelOf(t, v, w.file, w.addr)
 	}
 	w.c = redis.NewSentinelClient(&redis.Options{Addr: w.addr, MaxRetries: -1, ReadTimeout: patience})
 	t.Cleanup(func() { w.c.Close() })
@@ -233,6 +241,40 @@ func TestSentinelsFailOver(t *testing.T) {
 			t.Parallel()
 			failOver(t, c.sentinels, replicated(t, c.servers))
 		})
+	}
+}
+
+// TestSentinelsOfLaterVersionsFailOver has two sentinels with a quorum of two, so that no failover happens without both.
+func TestSentinelsOfLaterVersionsFailOver(t *testing.T) {
+	t.Parallel()
+	for kinds, v := range map[string]version.Version{"a2": version.Redis72, "a4": version.Redis74, "av": version.Valkey80} {
+		for _, servers := range []server{oursOf(v), realOf(v)} {
+			t.Run(v.String()+" over "+servers.name, func(t *testing.T) {
+				recording.NeedOf(t, v)
+				t.Parallel()
+				failOver(t, kinds, replicated(t, servers))
+			})
+		}
+	}
+}
+
+// TestSentinelLogLevel checks that SENTINEL CONFIG SET loglevel takes effect and survives a restart.
+func TestSentinelLogLevel(t *testing.T) {
+	file := sentinelFile(t, 0, "127.0.0.1:0", 1, "logfile log")
+	n := ourSentinel(t, file, "--speaks", "all")
+	c := testClient(t, n.Addr().String())
+	log := filepath.Join(filepath.Dir(file), "log")
+	mustDo(t, c, "SENTINEL", "CONFIG", "SET", "loglevel", "warning", "announce-port", 7)
+	before, err := os.ReadFile(log)
+	mustDo(t, c, "SENTINEL", "FLUSHCONFIG")
+	const notice = "configuration saved"
+	if after, _ := os.ReadFile(log); err != nil || strings.Count(string(after), notice) != strings.Count(string(before), notice) {
+		t.Errorf("%v, the log has\n%s", err, after)
+	}
+	n.Kill()
+	c = testClient(t, ourSentinel(t, file, "--speaks", "all").Addr().String())
+	if got := c.Do(t.Context(), "SENTINEL", "CONFIG", "GET", "log*"); !strings.Contains(fmt.Sprint(got.Val()), "warning") {
+		t.Errorf("after a restart: %v", got)
 	}
 }
 

@@ -8,7 +8,11 @@ import (
 
 	"redislab/node/glob"
 	"redislab/node/resp"
+	"redislab/node/version"
 )
+
+// saysPrimary is the release that added names with "primary" for those with "master". Replies and events keep the old word.
+const saysPrimary = version.Valkey80
 
 // subcommand is a row in the table of SENTINEL's sub-commands.
 type subcommand struct {
@@ -17,11 +21,15 @@ type subcommand struct {
 	run   func(m *Machine, a *answer, args []string)
 }
 
-// subcommands lists all sub-commands of Redis 7.0 except HELP, which the node answers itself.
-func subcommands() []subcommand {
-	return []subcommand{
+// subcommands lists all sub-commands of a version except HELP, which the node answers itself.
+func subcommands(v version.Version) []subcommand {
+	configArity := -3
+	if v.Behaves(severalOptions) {
+		configArity = -4
+	}
+	rows := []subcommand{
 		{"ckquorum", 3, (*Machine).cmdCkQuorum},
-		{"config", -3, (*Machine).cmdConfig},
+		{"config", configArity, (*Machine).cmdConfig},
 		{"debug", -2, (*Machine).cmdDebug},
 		{"failover", 3, (*Machine).cmdFailover},
 		{"flushconfig", 2, (*Machine).cmdFlushConfig},
@@ -41,6 +49,14 @@ func subcommands() []subcommand {
 		{"simulate-failure", -3, (*Machine).cmdSimulateFailure},
 		{"slaves", 3, (*Machine).cmdReplicas},
 	}
+	if v.Offers(saysPrimary) {
+		rows = append(rows,
+			subcommand{"get-primary-addr-by-name", 3, (*Machine).cmdGetMasterAddr},
+			subcommand{"is-primary-down-by-addr", 6, (*Machine).cmdIsMasterDown},
+			subcommand{"primaries", 2, (*Machine).cmdMasters},
+			subcommand{"primary", 3, (*Machine).cmdMaster})
+	}
+	return rows
 }
 
 // answer builds the reply to a command.
@@ -151,7 +167,7 @@ func (m *Machine) cmdFailover(a *answer, args []string) {
 	case m.bestReplica(g) == nil:
 		a.Error("NOGOODSLAVE No suitable replica to promote")
 	default:
-		m.log(Warning, "Executing user requested FAILOVER of '%s'", g.name)
+		m.log(m.ordinary(), "Executing user requested FAILOVER of '%s'", g.name)
 		m.startFailover(g)
 		g.force = true
 		a.OK()

@@ -7,10 +7,14 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"redislab/node/version"
 )
 
 // Config is what a machine gets from its surroundings. The machine never changes it.
 type Config struct {
+	Speaks      version.Version
+	LogLevel    string // loglevel at the start, "" for notice
 	Port        int    // port that this sentinel listens on; announced unless announce-port is set
 	RequirePass string // requirepass: also sent to other sentinels if sentinel-pass is not set
 

@@ -123,7 +123,7 @@ func (m *Machine) downReply(p *instance, v resp.Value) {
 	if leader := v.Items[1].Text; leader != "*" {
 		epoch := uint64(v.Items[2].Int)
 		if p.leaderEpoch != epoch {
-			m.log(Warning, "%s voted for %s %d", p.name, leader, epoch)
+			m.log(m.ordinary(), "%s voted for %s %d", p.name, leader, epoch)
 		}
 		p.leader, p.leaderEpoch = leader, epoch
 	}

@@ -1,6 +1,10 @@
 package sentinel
 
-import "fmt"
+import (
+	"fmt"
+
+	"redislab/node/version"
+)
 
 // event emits an event about an instance. The payload describes the instance, and format and args add to that. If inst is nil, the payload
 // is only the formatted text.
@@ -37,6 +41,14 @@ func (m *Machine) describe(inst *instance) string {
 		text += fmt.Sprintf(" @ %s %s %d", g.name, m.host(g.addr), g.addr.Port)
 	}
 	return text
+}
+
+// ordinary returns the level of the lines that only Redis 7.0 logs as warnings.
+func (m *Machine) ordinary() Level {
+	if m.cfg.Speaks.Behaves(version.Redis72) {
+		return Notice
+	}
+	return Warning
 }
 
 func (m *Machine) log(level Level, format string, args ...any) {

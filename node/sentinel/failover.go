@@ -48,7 +48,7 @@ func (m *Machine) startFailoverIfNeeded(g *group) bool {
 	if until := g.cooldown(); m.now.Before(until) {
 		if !g.delayLogged.Equal(g.start) {
 			g.delayLogged = g.start
-			m.log(Warning, "Next failover delay: I will not start a failover before %s", until.Format(time.ANSIC))
+			m.log(m.ordinary(), "Next failover delay: I will not start a failover before %s", until.Format(time.ANSIC))
 		}
 		return false
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/node/mutate"
+	"redislab/node/version"
 )
 
 // FuzzLoad checks that a file is either refused with a reason that names the line, or written so that it can be read again with the same
@@ -24,7 +25,7 @@ func FuzzLoad(f *testing.F) {
 		}
 		timing := DefaultTiming()
 		var lines []string
-		for _, l := range state.lines(&timing) {
+		for _, l := range state.lines(&timing, version.All) {
 			if strings.ContainsAny(l.Text, `"\`) {
 				return // quoted: reading that is the task of package config
 			}

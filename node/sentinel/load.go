@@ -66,7 +66,7 @@ const (
 
 // directive applies one line. It returns the reason if that isn't possible, otherwise "".
 func (l *loader) directive(args []string) string {
-	name := strings.ToLower(args[0])
+	name := l.cfg.optionName(args[0])
 	switch {
 	case name == "monitor" && len(args) == 5:
 		return l.monitor(args[1], args[2], atoi(args[3]), atoi(args[4]))
@@ -178,13 +178,13 @@ func (l *loader) masterDirectives() map[string]masterDirective {
 	}
 	replica := masterDirective{4, 4, l.knownReplica}
 	return map[string]masterDirective{
-		"down-after-milliseconds":         millis(func(s *Settings) *time.Duration { return &s.DownAfter }, 1, badTime),
-		"failover-timeout":                millis(func(s *Settings) *time.Duration { return &s.FailoverTimeout }, 1, badTime),
-		"master-reboot-down-after-period": millis(func(s *Settings) *time.Duration { return &s.RebootDownAfter }, 0, "negative time parameter."),
-		"parallel-syncs":                  text(func(m *MasterState, v string) { m.Settings.ParallelSyncs = atoi(v) }),
-		"auth-pass":                       text(func(m *MasterState, v string) { m.Settings.AuthPass = v }),
-		"auth-user":                       text(func(m *MasterState, v string) { m.Settings.AuthUser = v }),
-		"leader-epoch":                    text(func(m *MasterState, v string) { m.LeaderEpoch = parseEpoch(v) }),
+		"down-after-milliseconds": millis(func(s *Settings) *time.Duration { return &s.DownAfter }, 1, badTime),
+		"failover-timeout":        millis(func(s *Settings) *time.Duration { return &s.FailoverTimeout }, 1, badTime),
+		masterReboot:              millis(func(s *Settings) *time.Duration { return &s.RebootDownAfter }, 0, "negative time parameter."),
+		"parallel-syncs":          text(func(m *MasterState, v string) { m.Settings.ParallelSyncs = atoi(v) }),
+		"auth-pass":               text(func(m *MasterState, v string) { m.Settings.AuthPass = v }),
+		"auth-user":               text(func(m *MasterState, v string) { m.Settings.AuthUser = v }),
+		"leader-epoch":            text(func(m *MasterState, v string) { m.LeaderEpoch = parseEpoch(v) }),
 		"config-epoch": text(func(m *MasterState, v string) {
 			m.ConfigEpoch = parseEpoch(v)
 			l.state.CurrentEpoch = max(l.state.CurrentEpoch, m.ConfigEpoch)

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"redislab/node/version"
 )
 
 func TestLoadRefuses(t *testing.T) {
@@ -77,7 +79,7 @@ func TestLoadAndSave(t *testing.T) {
 	slices.Reverse(s.Masters[0].Replicas)
 	timing := DefaultTiming()
 	var lines []string
-	for _, l := range s.lines(&timing) {
+	for _, l := range s.lines(&timing, version.All) {
 		if l.Default {
 			t.Errorf("%s is not the default", l.Text)
 		}
@@ -126,7 +128,7 @@ func TestLinesOfDefaults(t *testing.T) {
 	want := []Line{{"sentinel myid " + testID, false}, {"sentinel deny-scripts-reconfig yes", true}, {"sentinel resolve-hostnames no", true},
 		{"sentinel announce-hostnames no", true}, {"sentinel monitor m h 1 2", false}, {"sentinel config-epoch m 0", false},
 		{"sentinel leader-epoch m 0", false}, {"sentinel current-epoch 0", false}}
-	if got := s.lines(&timing); !slices.Equal(got, want) {
+	if got := s.lines(&timing, version.All); !slices.Equal(got, want) {
 		t.Errorf("%v", got)
 	}
 }

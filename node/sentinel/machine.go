@@ -1,6 +1,7 @@
 package sentinel
 
 import (
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"math/rand/v2"
@@ -22,6 +23,7 @@ type Machine struct {
 	myID      string
 	epoch     uint64
 	options   Options
+	logLevel  string
 	groups    []*group
 	tilt      bool
 	tiltSince time.Time
@@ -36,7 +38,8 @@ type Machine struct {
 
 // New returns a sentinel. r chooses the sentinel's ID if it has none, so it must be well seeded.
 func New(cfg Config, state State, r *rand.Rand) *Machine {
-	return &Machine{cfg: cfg, commands: subcommands(), timing: cfg.timing(), rand: r, initial: &state, conns: map[ConnID]*conn{}}
+	return &Machine{cfg: cfg, commands: subcommands(cfg.Speaks), logLevel: cmp.Or(cfg.LogLevel, "notice"),
+		timing: cfg.timing(), rand: r, initial: &state, conns: map[ConnID]*conn{}}
 }
 
 // start adopts the initial state when the machine first learns the time.
@@ -55,7 +58,7 @@ func (m *Machine) start() {
 		m.myID = m.newID()
 		m.save()
 	}
-	m.log(Warning, "Sentinel ID is %s", m.myID)
+	m.log(m.ordinary(), "Sentinel ID is %s", m.myID)
 	for _, g := range m.groups {
 		m.event(Warning, "+monitor", g.instance, " quorum %d", g.Quorum)
 	}
@@ -168,7 +171,7 @@ func (m *Machine) emit(out Output) {
 // save asks the shell to write the state. It replaces a Save directly before it.
 func (m *Machine) save() {
 	s := m.State()
-	out := Save{State: s, Lines: s.lines(&m.timing)}
+	out := Save{State: s, Lines: s.lines(&m.timing, m.cfg.Speaks)}
 	if n := len(m.out); n > 0 && !m.crashed {
 		if _, ok := m.out[n-1].(Save); ok {
 			m.out[n-1] = out

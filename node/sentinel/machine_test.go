@@ -37,7 +37,7 @@ func TestStartsOnce(t *testing.T) {
 	if !ok || len(save.State.MyID) != 40 {
 		t.Fatalf("a new sentinel saves its ID first: %#v", out[0])
 	}
-	if out[1] != (Log{Warning, "Sentinel ID is " + save.State.MyID}) {
+	if out[1] != (Log{Notice, "Sentinel ID is " + save.State.MyID}) {
 		t.Errorf("then it tells it: %#v", out[1])
 	}
 	wantEvents(t, out, "+monitor master m 127.0.0.1 9001 quorum 2")

@@ -14,6 +14,7 @@ import (
 
 	"redislab/node/freeport"
 	"redislab/node/recording"
+	"redislab/node/version"
 )
 
 // oracleLines returns the configuration with which both sentinels begin. Nobody listens on the masters' ports.
@@ -49,55 +50,80 @@ func oracleCommands() [][]string {
 		[]string{"SET", "m2", "auth-pass", ""})
 }
 
-// TestAgainstRealSentinel compares the replies and the written file with those of a real sentinel.
-func TestAgainstRealSentinel(t *testing.T) {
-	conn, file := startSentinel(t)
-	r := newRig(t, Config{Port: 1}, oracleLines()...)
-	for _, args := range oracleCommands() {
-		for _, proto := range []int{2, 3} {
-			want := ask(t, conn, proto, args)
-			r.step(Command{ID: 1, Proto: proto, Args: args})
-			var got string
-			for _, o := range r.take() {
-				if a, ok := o.(Answer); ok {
-					got = string(a.Reply)
-				}
-			}
-			if got != want {
-				t.Errorf("SENTINEL %q, RESP%d:\n got %q\nwant %q", args, proto, got, want)
-			}
-		}
+// laterCommands use what later versions have added.
+func laterCommands() (list [][]string) {
+	for _, l := range []string{"CONFIG GET sentinel-pass ANN* announce-ip *pass nope", "CONFIG GET loglevel", "CONFIG SET loglevel x", "CONFIG SET LOGLEVEL Warning",
+		"CONFIG SET announce-port", "CONFIG SET announce-port 8 loglevel", "CONFIG SET announce-port 8 ANNOUNCE-PORT 9", "CONFIG SET announce-port 8 foo",
+		"CONFIG SET announce-port 8 resolve-hostnames x", "CONFIG GET *", "CONFIG SET announce-port 8 sentinel-user w", "CONFIG GET * *",
+		"PRIMARY nope", "PRIMARY", "PRIMARIES x", "GET-PRIMARY-ADDR-BY-NAME m", "IS-PRIMARY-DOWN-BY-ADDR 127.0.0.1 1 7 abe",
+		"SET m2 primary-reboot-down-after-period 5", "SET m2 primary-reboot-down-after-period -1"} {
+		list = append(list, strings.Fields(l))
 	}
-	for _, args := range [][]string{{"MASTER", "m"}, {"MASTER", "m2"}, {"REPLICAS", "m"}, {"SENTINELS", "m"}} {
-		want := steady(ask(t, conn, 2, args))
-		r.step(Command{ID: 1, Proto: 2, Args: args})
-		out := r.take()
-		if got := steady(string(out[len(out)-1].(Answer).Reply)); got != want {
-			t.Errorf("SENTINEL %q:\n got %q\nwant %q", args, got, want)
-		}
-	}
-	compareFile(t, r, file)
+	return list
 }
 
-// compareFile compares the sentinel lines of the files.
-func compareFile(t *testing.T, r *rig, file string) {
+// TestAgainstRealSentinel compares the replies and the written file with those of a real sentinel of each version.
+func TestAgainstRealSentinel(t *testing.T) {
+	for _, v := range append(recording.Later(), version.Redis70) {
+		t.Run(v.String(), func(t *testing.T) { againstRealSentinel(t, v) })
+	}
+}
+
+func againstRealSentinel(t *testing.T, v version.Version) {
+	said := recording.OpenOf(t, v)
+	var conn net.Conn
+	var file string
+	if said.Live() {
+		conn, file = startSentinel(t, v)
+	}
+	r := newRig(t, Config{Port: 1, Speaks: v}, oracleLines()...)
+	compare := func(proto int, args []string, keep func(string) string) {
+		want := said.Answer(fmt.Sprintf("RESP%d %q", proto, args), func() string { return keep(ask(t, conn, proto, args)) })
+		r.step(Command{ID: 1, Proto: proto, Args: args})
+		var got string
+		for _, o := range r.take() {
+			if a, ok := o.(Answer); ok {
+				got = keep(string(a.Reply))
+			}
+		}
+		if !recording.Equal(want, got) {
+			t.Errorf("SENTINEL %q, RESP%d:\n got %q\nwant %q", args, proto, got, want)
+		}
+	}
+	for _, args := range append(oracleCommands(), laterCommands()...) {
+		compare(2, args, strings.Clone)
+		compare(3, args, strings.Clone)
+	}
+	for _, args := range [][]string{{"MASTER", "m"}, {"MASTER", "m2"}, {"PRIMARY", "m2"}, {"REPLICAS", "m"}, {"SENTINELS", "m"}} {
+		compare(2, args, steady)
+	}
+	compareFile(t, r, said.List("file", func() []string { return sentinelLines(t, file) }))
+}
+
+// sentinelLines returns the sentinel lines of a file, sorted.
+func sentinelLines(t *testing.T, file string) (lines []string) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var want, got []string
 	for line := range strings.Lines(string(text)) {
 		if line = strings.TrimSpace(line); strings.HasPrefix(line, "sentinel ") {
-			want = append(want, line)
+			lines = append(lines, line)
 		}
 	}
+	slices.Sort(lines)
+	return lines
+}
+
+// compareFile compares the lines that the machine would save with those of the real file.
+func compareFile(t *testing.T, r *rig, want []string) {
+	var got []string
 	state := r.m.State()
-	for _, l := range state.lines(&r.m.timing) {
+	for _, l := range state.lines(&r.m.timing, r.m.cfg.Speaks) {
 		if !l.Default || slices.Contains(want, l.Text) { // a default is written only where the line once had another value
 			got = append(got, l.Text)
 		}
 	}
-	slices.Sort(want)
 	slices.Sort(got)
 	if !slices.Equal(got, want) {
 		t.Errorf("file:\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
@@ -117,11 +143,8 @@ func steady(reply string) string {
 }
 
 // startSentinel starts a real sentinel on a free port.
-func startSentinel(t *testing.T) (net.Conn, string) {
-	path, err := exec.LookPath("redis-sentinel")
-	if err != nil {
-		t.Skip("redis-sentinel is not on PATH: nothing to compare with")
-	}
+func startSentinel(t *testing.T, v version.Version) (net.Conn, string) {
+	path := recording.NeedOf(t, v)
 	port := freeport.For(t)
 	file := filepath.Join(t.TempDir(), "sentinel.conf")
 	text := fmt.Sprintf("port %d\nbind 127.0.0.1\nsentinel myid %s\n", port, testID)
@@ -131,7 +154,7 @@ func startSentinel(t *testing.T) (net.Conn, string) {
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command(path, file)
+	cmd := exec.Command(path, file, "--sentinel")
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}

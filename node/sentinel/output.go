@@ -1,6 +1,7 @@
 package sentinel
 
-// Output is something that the shell must do, in the order given: Save, Dial, Send, Close, Event, Log, Script, KillScript, Answer or Crash.
+// Output is something that the shell must do, in the order given: Save, Dial, Send, Close, Event, Log, SetLogLevel, Script,
+// KillScript, Answer or Crash.
 type Output interface{ output() }
 
 // Save asks the shell to write the state to sentinel.conf and to sync it, before it carries out the outputs after it. A sentinel that
@@ -57,6 +58,9 @@ const (
 	Warning
 )
 
+// SetLogLevel asks the shell to change the directive loglevel. A Save follows.
+type SetLogLevel struct{ Name string }
+
 // Event is an event of Sentinel. The log gets "Name Payload", and subscribers of the channel Name get Payload.
 type Event struct {
 	Level   Level
@@ -97,13 +101,14 @@ type Answer struct {
 // Crash asks for an immediate exit with status 99, because of SENTINEL SIMULATE-FAILURE. Nothing follows it.
 type Crash struct{}
 
-func (Save) output()       {}
-func (Dial) output()       {}
-func (Close) output()      {}
-func (Send) output()       {}
-func (Event) output()      {}
-func (Log) output()        {}
-func (Script) output()     {}
-func (KillScript) output() {}
-func (Answer) output()     {}
-func (Crash) output()      {}
+func (Save) output()        {}
+func (Dial) output()        {}
+func (Close) output()       {}
+func (Send) output()        {}
+func (Event) output()       {}
+func (Log) output()         {}
+func (SetLogLevel) output() {}
+func (Script) output()      {}
+func (KillScript) output()  {}
+func (Answer) output()      {}
+func (Crash) output()       {}

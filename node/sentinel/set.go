@@ -2,11 +2,8 @@ package sentinel
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 	"time"
-
-	"redislab/node/glob"
 )
 
 // setOption is an option of SENTINEL SET. set returns "" if all is well, otherwise badArgument or an error text of its own.
@@ -32,10 +29,10 @@ func setOptions() map[string]setOption {
 			}
 			return bad(!ok)
 		}},
-		"failover-timeout":                {values: 1, set: setMillis(1, func(g *group) *time.Duration { return &g.FailoverTimeout })},
-		"master-reboot-down-after-period": {values: 1, set: setMillis(0, func(g *group) *time.Duration { return &g.RebootDownAfter })},
-		"parallel-syncs":                  {values: 1, set: setCount(func(g *group) *int { return &g.ParallelSyncs })},
-		"quorum":                          {values: 1, set: setCount(func(g *group) *int { return &g.Quorum })},
+		"failover-timeout": {values: 1, set: setMillis(1, func(g *group) *time.Duration { return &g.FailoverTimeout })},
+		masterReboot:       {values: 1, set: setMillis(0, func(g *group) *time.Duration { return &g.RebootDownAfter })},
+		"parallel-syncs":   {values: 1, set: setCount(func(g *group) *int { return &g.ParallelSyncs })},
+		"quorum":           {values: 1, set: setCount(func(g *group) *int { return &g.Quorum })},
 		"notification-script": {values: 1, set: setScript("ERR Notification script seems non existing or non executable",
 			func(g *group) *string { return &g.Notification })},
 		"client-reconfig-script": {values: 1, set: setScript("ERR Client reconfiguration script seems non existing or non executable",
@@ -124,7 +121,7 @@ func (m *Machine) cmdSet(a *answer, args []string) {
 	options, changes := setOptions(), 0
 	for i := 1; i < len(args); {
 		name := args[i]
-		o, known := options[strings.ToLower(name)]
+		o, known := options[m.cfg.optionName(name)]
 		if !known || len(args)-i-1 < o.values {
 			a.err("ERR Unknown option or number of arguments for SENTINEL SET '%s'", name)
 			break
@@ -158,87 +155,4 @@ func badValue(values []string) string {
 		return values[0]
 	}
 	return values[len(values)-1]
-}
-
-// configOption is an option of SENTINEL CONFIG.
-type configOption struct {
-	name string
-	get  func(o *Options) string
-	set  func(o *Options, value string) bool
-	drop bool // connections to other sentinels must be made again
-}
-
-// configOptions lists the options in the order of CONFIG GET's reply.
-func configOptions() []configOption {
-	flag := func(name string, field func(*Options) *bool) configOption {
-		return configOption{name: name, get: func(o *Options) string { return yesNo(*field(o)) },
-			set: func(o *Options, value string) bool {
-				yes, ok := parseYesNo(value)
-				if ok {
-					*field(o) = yes
-				}
-				return ok
-			}}
-	}
-	text := func(name string, drop bool, field func(*Options) *string) configOption {
-		return configOption{name: name, drop: drop, get: func(o *Options) string { return *field(o) },
-			set: func(o *Options, value string) bool {
-				*field(o) = value
-				return true
-			}}
-	}
-	return []configOption{
-		flag("resolve-hostnames", func(o *Options) *bool { return &o.ResolveHostnames }),
-		flag("announce-hostnames", func(o *Options) *bool { return &o.AnnounceHostnames }),
-		text("announce-ip", false, func(o *Options) *string { return &o.AnnounceIP }),
-		{name: "announce-port", get: func(o *Options) string { return strconv.Itoa(o.AnnouncePort) },
-			set: func(o *Options, value string) bool {
-				n, ok := number(value)
-				if !ok || n < 0 || n > 65535 {
-					return false
-				}
-				o.AnnouncePort = int(n)
-				return true
-			}},
-		text("sentinel-user", true, func(o *Options) *string { return &o.User }),
-		text("sentinel-pass", true, func(o *Options) *string { return &o.Pass }),
-	}
-}
-
-// cmdConfig handles SENTINEL CONFIG GET pattern and CONFIG SET option value.
-func (m *Machine) cmdConfig(a *answer, args []string) {
-	switch {
-	case strings.EqualFold(args[0], "get") && len(args) == 2:
-		m.configGet(a, args[1])
-	case strings.EqualFold(args[0], "set") && len(args) == 3:
-		m.configSet(a, args[1], args[2])
-	default:
-		a.Error("ERR Only SENTINEL CONFIG GET <option> / SET <option> <value> are supported.")
-	}
-}
-
-func (m *Machine) configGet(a *answer, pattern string) {
-	options := slices.DeleteFunc(configOptions(), func(o configOption) bool { return !glob.Match(pattern, o.name, true) })
-	a.Map(len(options))
-	for _, o := range options {
-		a.BulkString(o.name)
-		a.BulkString(o.get(&m.options))
-	}
-}
-
-func (m *Machine) configSet(a *answer, name, value string) {
-	options := configOptions()
-	i := slices.IndexFunc(options, func(o configOption) bool { return strings.EqualFold(o.name, name) })
-	switch {
-	case i < 0:
-		a.err("ERR Invalid argument '%s' to SENTINEL CONFIG SET", name)
-		return
-	case !options[i].set(&m.options, value):
-		a.err("ERR Invalid value '%s' to SENTINEL CONFIG SET '%s'", value, name)
-		return
-	}
-	m.saveAndOK(a)
-	if options[i].drop {
-		m.dropPeerConnections()
-	}
 }

@@ -2,9 +2,11 @@ package sentinel
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // State is what a sentinel remembers when it restarts: the "sentinel …" lines of its configuration file.
@@ -80,7 +82,7 @@ type Line struct {
 func Owned() []string {
 	kinds := []string{"monitor", "down-after-milliseconds", "failover-timeout", "parallel-syncs", "notification-script",
 		"client-reconfig-script", "auth-pass", "auth-user", "config-epoch", "leader-epoch", "known-replica",
-		"known-sentinel", "rename-command", "master-reboot-down-after-period", "announce-ip", "announce-port",
+		"known-sentinel", "rename-command", masterReboot, primaryReboot, "announce-ip", "announce-port",
 		"sentinel-user", "sentinel-pass", "known-slave"}
 	for i, k := range kinds {
 		kinds[i] = "sentinel " + k
@@ -106,14 +108,14 @@ func (w *lineWriter) flag(name string, value, def bool) {
 }
 
 // lines returns the state as lines, in Redis's order.
-func (s *State) lines(t *Timing) []Line {
+func (s *State) lines(t *Timing, v version.Version) []Line {
 	var w lineWriter
 	w.add("myid %s", s.MyID)
 	w.flag("deny-scripts-reconfig", !s.Options.AllowScripts, true)
 	w.flag("resolve-hostnames", s.Options.ResolveHostnames, false)
 	w.flag("announce-hostnames", s.Options.AnnounceHostnames, false)
 	for i := range s.Masters {
-		s.Masters[i].lines(&w, t)
+		s.Masters[i].lines(&w, t, v)
 	}
 	w.add("current-epoch %d", s.CurrentEpoch)
 	if s.Options.AnnounceIP != "" {
@@ -131,9 +133,9 @@ func (s *State) lines(t *Timing) []Line {
 	return w
 }
 
-func (ms *MasterState) lines(w *lineWriter, t *Timing) {
+func (ms *MasterState) lines(w *lineWriter, t *Timing, v version.Version) {
 	w.add("monitor %s %s %d %d", ms.Name, ms.Host, ms.Port, ms.Settings.Quorum)
-	ms.Settings.lines(w, ms.Name, t)
+	ms.Settings.lines(w, ms.Name, t, v)
 	w.add("config-epoch %s %d", ms.Name, ms.ConfigEpoch)
 	w.add("leader-epoch %s %d", ms.Name, ms.LeaderEpoch)
 	for _, r := range ms.Replicas {
@@ -147,7 +149,7 @@ func (ms *MasterState) lines(w *lineWriter, t *Timing) {
 	}
 }
 
-func (s *Settings) lines(w *lineWriter, name string, t *Timing) {
+func (s *Settings) lines(w *lineWriter, name string, t *Timing, v version.Version) {
 	number := func(option string, value, def int64) {
 		if value != def {
 			w.add("%s %s %d", option, name, value)
@@ -165,7 +167,26 @@ func (s *Settings) lines(w *lineWriter, name string, t *Timing) {
 	text("client-reconfig-script", s.ClientReconfig)
 	text("auth-pass", s.AuthPass)
 	text("auth-user", s.AuthUser)
-	number("master-reboot-down-after-period", toMillis(s.RebootDownAfter), 0)
+	reboot := masterReboot
+	if v.Writes(saysPrimary) {
+		reboot = primaryReboot
+	}
+	number(reboot, toMillis(s.RebootDownAfter), 0)
+}
+
+// The two names of Settings.RebootDownAfter.
+const (
+	masterReboot  = "master-reboot-down-after-period"
+	primaryReboot = "primary-reboot-down-after-period"
+)
+
+// optionName returns the name under which the tables have an option of a master.
+func (c *Config) optionName(word string) string {
+	name := strings.ToLower(word)
+	if name == primaryReboot && c.Speaks.Offers(saysPrimary) {
+		return masterReboot
+	}
+	return name
 }
 
 const defaultParallelSyncs = 1

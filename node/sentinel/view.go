@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"redislab/node/version"
 	"redislab/node/why"
 )
 
@@ -154,6 +155,9 @@ func (m *Machine) instanceView(inst *instance) InstanceView {
 		SDownSince: inst.sdownSince, ODownSince: inst.odownSince, DownAfter: inst.downAfter,
 		Reported: inst.reported, RoleSince: inst.roleSince, LastPing: l.actPing, LastOK: l.lastAvail, LastPong: l.lastPong,
 		InfoTime: inst.infoTime, Info: inst.info, pending: l.pending(), refs: l.refs}
+	if inst.rebooted && m.cfg.Speaks.Behaves(version.Redis72) {
+		v.Flags = append(v.Flags, "master_reboot")
+	}
 	if inst.role == Master && inst.group.inProgress {
 		v.state = inst.group.state.String()
 	}
