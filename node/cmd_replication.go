@@ -115,7 +115,11 @@ func (n *Node) replicationInfo(t *infoText) {
 		if l.state == online {
 			lag = n.lag(l)
 		}
-		t.line(fmt.Sprintf("slave%d", i), fmt.Sprintf("ip=%s,port=%d,state=%s,offset=%d,lag=%d", l.address(), l.port, l.state, l.ackOffset, lag))
+		text := fmt.Sprintf("ip=%s,port=%d,state=%s,offset=%d,lag=%d", l.address(), l.port, l.state, l.ackOffset, lag)
+		if n.speaks.Behaves(dualChannel) {
+			text += ",type=replica"
+		}
+		t.line(fmt.Sprintf("slave%d", i), text)
 	}
 	if n.speaks.Behaves(dualChannel) {
 		t.line("replicas_waiting_psync", 0)
@@ -217,8 +221,12 @@ func (n *Node) recoverStream(l *persist.Load) {
 	n.history.Offset += offset
 	n.createBacklog()
 	// The replicas still have the keys that were expired when we loaded the file.
+	word := "DEL"
+	if n.settings.lazyExpire {
+		word = "UNLINK"
+	}
 	for _, k := range l.Expired {
-		n.propagateNow(k.DB, [][]byte{[]byte("DEL"), []byte(k.Name)})
+		n.propagateNow(k.DB, [][]byte{[]byte(word), []byte(k.Name)})
 	}
 }
 

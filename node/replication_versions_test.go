@@ -234,6 +234,7 @@ func TestReplicationOfLaterVersions(t *testing.T) {
 		m.do("CLIENT", "KILL", "TYPE", "replica")
 		m.until("stats", "sync_partial_ok", "1")
 		m.synced(r)
+		m.show()
 		r.show()
 		m.do("FAILOVER")
 		m.until("replication", "master_link_status", "up")
@@ -242,6 +243,23 @@ func TestReplicationOfLaterVersions(t *testing.T) {
 		m.logged()
 		r.logged()
 	})
+}
+
+// TestLazyExpiryAtTheStart has a master find an expired key in its file. The length of its stream shows that it sends UNLINK.
+func TestLazyExpiryAtTheStart(t *testing.T) {
+	scenario := func(p *play) {
+		m, r := p.start("m", "--lazyfree-lazy-expire", "yes"), p.start("r")
+		m.do("DEBUG", "SET-ACTIVE-EXPIRE", "0")
+		m.do("SET", "gone", "x", "PX", "1")
+		r.follows(m)
+		m.synced(r)
+		r.do("REPLICAOF", "NO", "ONE")
+		m.shutdown("SAVE")
+		m.restart()
+		m.fields("replication", "repl_backlog_histlen")
+	}
+	t.Run("7.0", func(t *testing.T) { comparePlays(t, scenario) })
+	comparePlaysLater(t, scenario)
 }
 
 // TestWireOfLaterVersions looks at what a replica says to its master, and at a master's stream.

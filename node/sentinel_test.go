@@ -258,6 +258,27 @@ func TestSentinelsOfLaterVersionsFailOver(t *testing.T) {
 	}
 }
 
+// TestSentinelOfLaterVersions compares what the node answers itself, and that it passes on the sub-commands of a version.
+func TestSentinelOfLaterVersions(t *testing.T) {
+	c := compatCase{script: `
+		sentinel help
+		sentinel config get
+		sentinel config get announce-port log*
+		sentinel get-primary-addr-by-name mymaster`}
+	for _, v := range recording.Later() {
+		t.Run(v.String(), func(t *testing.T) {
+			const master = "127.0.0.1:0"
+			got := c.hold(t, ourSentinel(t, sentinelFile(t, 0, master, 1), "--speaks", v.String()).Addr().String())
+			sameAs(t, recording.OpenOf(t, v), got, func() []exchange {
+				port := freeport.For(t)
+				addr := net.JoinHostPort("127.0.0.1", strconv.Itoa(port))
+				realSentinelOf(t, v, sentinelFile(t, port, master, 1), addr)
+				return c.hold(t, addr)
+			})
+		})
+	}
+}
+
 // TestSentinelLogLevel checks that SENTINEL CONFIG SET loglevel takes effect and survives a restart.
 func TestSentinelLogLevel(t *testing.T) {
 	file := sentinelFile(t, 0, "127.0.0.1:0", 1, "logfile log")
