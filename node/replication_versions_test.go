@@ -102,6 +102,9 @@ func replicateBetween(t *testing.T, m, r *replEnd) {
 	m.start(t)
 	r.start(t)
 	allTypes(t, m.c)
+	if m.speaks.Behaves(version.Redis72) != r.speaks.Behaves(version.Redis72) {
+		plainScores(t, m.c)
+	}
 	expireFields(t, m, r, "f1")
 	replicaOf(t, r.c, m.addr)
 	writes, _ := m.formats()
@@ -118,13 +121,14 @@ func replicateBetween(t *testing.T, m, r *replEnd) {
 	sameDigest(t, m, r)
 	for _, e := range []*replEnd{m, r} {
 		for _, line := range logLinesIn(t, e.dir) {
-			if line[0] == '#' || m.speaks == version.All && strings.Contains(line, "Non critical") {
+			warning := line[0] == '#' && !strings.Contains(line, "Diskless rdb transfer, done") // until 7.0, a warning with any replica
+			if warning || m.speaks == version.All && strings.Contains(line, "Non critical") {
 				t.Errorf("%s logs %q", e, line)
 			}
 		}
 	}
 	mustDo(t, m.c, "CLIENT", "KILL", "TYPE", "replica")
-	mustDo(t, m.c, "EVAL", "redis.call('select', 5) redis.call('incr', 'n') redis.call('set', 'k', 'v', 'ex', 1000)", 0)
+	mustDo(t, m.c, "EVAL", "redis.call('select', 5) redis.call('incr', 'n') return redis.call('set', 'k', 'v', 'ex', 1000)", 0)
 	mustDo(t, m.c, "SPOP", "set:large", 5)
 	mustDo(t, m.c, "XREADGROUP", "GROUP", "g", "dora", "COUNT", 2, "STREAMS", "stream:large", ">")
 	expireFields(t, m, r, "f2")
@@ -139,6 +143,13 @@ func mustDo(t testing.TB, c *redis.Client, words ...any) {
 	if err := c.Do(t.Context(), words...).Err(); err != nil {
 		t.Fatalf("%v: %v", words, err)
 	}
+}
+
+// plainScores gives the sorted sets small whole scores. DEBUG DIGEST hashes a score's text, which Redis 7.2 has changed for other numbers.
+func plainScores(t *testing.T, c *redis.Client) {
+	t.Helper()
+	const script = "for _, key in ipairs(KEYS) do for i, m in ipairs(redis.call('zrange', key, 0, -1)) do redis.call('zadd', key, i, m) end end return 1"
+	mustDo(t, c, "EVAL", script, 2, "zset:small", "zset:large")
 }
 
 // expireFields lets a field of two hashes expire, if both ends can do that.
