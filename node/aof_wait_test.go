@@ -56,6 +56,11 @@ func TestWaitAOFLikeLaterServers(t *testing.T) {
 			role
 			waitaof 1 1 1
 			eval "return redis.call('wait', 1, 0)" 0`},
+	})
+}
+
+func TestBlockedWaitAOFLikeLaterServers(t *testing.T) {
+	compareLater(t, []compatCase{
 		{name: "no", args: []string{"--appendonly", "yes", "--appendfsync", "no"}, script: `
 			set k v
 			waitaof 1 0 1
@@ -89,6 +94,11 @@ func TestWaitAOFLikeLaterServers(t *testing.T) {
 			blocked 1
 			b| replicaof 127.0.0.1 0
 			< 2`},
+	})
+}
+
+func TestReplconfLikeLaterServers(t *testing.T) {
+	compareLater(t, []compatCase{
 		{name: "replconf", script: `
 			replconf version 8.0.1
 			replconf version 8.0

@@ -25,8 +25,10 @@ type blocked struct {
 
 	asking bool // the command came after ASKING
 
-	// wait: WAIT for acknowledgements
+	// wait: WAIT or WAITAOF for acknowledgements
 	wait     bool
+	fsynced  bool // WAITAOF: only what is on disk counts
+	local    bool // … and it must be on our own disk too
 	replicas int
 	offset   int64
 

@@ -110,7 +110,7 @@ func (c *client) dispatch(argv [][]byte) (waits bool) {
 		return true
 	}
 	n.call(c, spec, argv)
-	if c.block == nil {
+	if c.block == nil && !n.speaks.Behaves(fsyncedOffsets) {
 		c.woff = n.history.Offset // the offset that WAIT waits for, whoever wrote last
 	}
 	return c.block != nil
@@ -309,7 +309,7 @@ func (n *Node) endUnit(c *client) {
 	}
 	several := len(n.ops) > 1 && (c == nil || !looksAnywhere(c.ctx.Spec))
 	if several {
-		n.propagate(&op{n.ops[0].db, wordMulti, true, true})
+		n.propagate(&op{n.multiDB(), wordMulti, true, true})
 	}
 	for i := range n.ops {
 		n.propagate(&n.ops[i])
@@ -332,6 +332,7 @@ func looksAnywhere(spec *command.Spec) bool { return spec.Name == "scan" || spec
 func (n *Node) propagate(o *op) {
 	if o.log && n.aof.Appends() {
 		n.aof.Append(o.db, o.argv)
+		n.countUnstreamed()
 	}
 	if o.replicas {
 		n.propagateNow(o.db, o.argv)

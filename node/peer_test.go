@@ -136,6 +136,10 @@ func tryPeer(t testing.TB, path, dir string, port int, args []string) string {
 		"--repl-diskless-sync-delay",
 		"0",
 	}, args...)
+	if path == recording.ServerOf(version.Redis62) { // it allows DEBUG without a directive
+		i := slices.Index(all, "--enable-debug-command")
+		all = slices.Delete(all, i, i+2)
+	}
 	cmd := exec.Command(path, all...)
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out

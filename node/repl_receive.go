@@ -59,6 +59,9 @@ func (l *masterLink) receive() (tmp string, usedMark bool, err error) {
 	defer out.Close()
 	handler := l.check
 	handler.Function = l.n.libraryCheck()
+	if l.n.loadsAnyway(rdb.ErrVersion) {
+		handler.BadVersion = nil // the load logs it
+	}
 	check := persist.NewCheck(handler)
 	both := io.MultiWriter(out, versionCheck{check, l.n})
 	if mark != "" {
@@ -108,8 +111,6 @@ func (l *masterLink) notLoaded(err error, fromMemory bool) error {
 	if !errors.Is(err, rdb.ErrVersion) {
 		return l.n.replErrorf(failed+": %w", "disk", err)
 	}
-	first, _, _ := strings.Cut(err.Error()[max(strings.Index(err.Error(), rdb.ErrVersion.Error()), 0):], ":")
-	l.n.warnf("%s", first)
 	source, hint := "disk", ": Invalid argument"
 	if fromMemory {
 		source = "socket"

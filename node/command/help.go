@@ -32,7 +32,7 @@ func helpLines(s *Spec, v version.Version) []string {
 	for i := range helpSyntax {
 		if helpSyntax[i].container == name {
 			lines := []string{strings.ToUpper(name) + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:"}
-			lines = append(lines, explained(s.Group, name, withDebugForms(name, v, slices.Concat(helpSyntax[i].forms, laterForms(name, v))))...)
+			lines = append(lines, explained(s.Group, name, helpSyntax[i].formsIn(v))...)
 			if v.Behaves(version.Redis72) {
 				return append(lines, "HELP", "    Print this help.")
 			}
@@ -40,6 +40,17 @@ func helpLines(s *Spec, v version.Version) []string {
 		}
 	}
 	return nil
+}
+
+// formsIn returns the forms as a version has them.
+func (s syntax) formsIn(v version.Version) []string {
+	switch s.container {
+	case "debug":
+		return withDebugForms(slices.Clone(s.forms), v)
+	case "sentinel":
+		return sentinelForms(s.forms, v)
+	}
+	return slices.Concat(s.forms, laterForms(s.container, v))
 }
 
 // laterForms returns how the sub-commands that a version has added to a container are called.

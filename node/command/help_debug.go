@@ -23,15 +23,15 @@ var debugForms = []struct {
 	{version.Redis74, "SCRIPT <LIST|<sha>>", "CLUSTERLINK"},
 }
 
-// withDebugForms returns the forms of a container, changed by debugForms if it is DEBUG. It may change forms in place.
-func withDebugForms(container string, v version.Version, forms []string) []string {
+// withDebugForms returns the forms of DEBUG, changed by debugForms. It may change forms in place.
+func withDebugForms(forms []string, v version.Version) []string {
 	at := func(form string) int {
 		word, _, _ := strings.Cut(form, " ")
 		return slices.IndexFunc(forms, func(f string) bool { return strings.HasPrefix(f+" ", word+" ") })
 	}
 	for _, d := range debugForms {
 		switch {
-		case container != "debug" || !v.Offers(d.since):
+		case !v.Offers(d.since):
 		case d.before == "":
 			forms[at(d.form)] = d.form
 		default:
