@@ -2,8 +2,10 @@ package cluster_test
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,22 +13,31 @@ import (
 	"redislab/node/cluster"
 	"redislab/node/recording"
 	"redislab/node/sim"
+	"redislab/node/version"
 )
 
 // TestChaos does seeded random harm to a cluster, repairs everything, and checks that the cluster recovers: each slot has one owner, all
 // nodes agree, no two masters have the same epoch, nobody voted twice in an epoch, and no epoch had two elected masters, unless one took
 // over by force. Nodes also die in the middle of their work, between two outputs.
-func TestChaos(t *testing.T) {
+func TestChaos(t *testing.T) { playChaos(t, 100, version.Redis70) }
+
+// TestChaosOfLaterVersions also checks that the shards keep their IDs.
+func TestChaosOfLaterVersions(t *testing.T) {
+	t.Run("all", func(t *testing.T) { playChaos(t, 20, version.All) })
+	t.Run("valkey-8.0", func(t *testing.T) { playChaos(t, 10, version.Valkey80) })
+	t.Run("mixed", func(t *testing.T) { playChaos(t, 10, version.All, version.Redis70, version.Redis74, version.Valkey80) })
+}
+
+func playChaos(t *testing.T, seeds int, speaks ...version.Version) {
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // many small objects, none of which lives long
-	seeds := 100
 	if testing.Short() {
-		seeds = 30
+		seeds = seeds * 3 / 10
 	}
 	if *allSeeds > 0 {
 		seeds = *allSeeds
 	}
 	for seed := *firstSeed; seed < *firstSeed+seeds; seed++ {
-		c := newChaos(uint64(seed))
+		c := newChaos(uint64(seed), speaks...)
 		if err := c.run(); err != nil {
 			t.Fatalf("seed %d: %v\n%s", seed, err, c.tail(60))
 		}
@@ -35,10 +46,10 @@ func TestChaos(t *testing.T) {
 
 // TestChaosRepeats runs some seeds twice. The logs must be equal, so that a failure can be repeated.
 func TestChaosRepeats(t *testing.T) {
-	for seed := range uint64(3) {
+	for seed, v := range []version.Version{version.Redis70, version.All, version.Valkey80} {
 		logs := [2]string{}
 		for i := range logs {
-			c := newChaos(seed)
+			c := newChaos(uint64(seed), v)
 			if err := c.run(); err != nil {
 				t.Fatal(err)
 			}
@@ -59,21 +70,28 @@ type chaos struct {
 	epochs map[string]uint64 // each node's current epoch, as it was saved
 	deadly float64           // how often a node dies at an event
 	wrong  []string
+	shards map[string]bool // the IDs of the shards at the start; nil if some node doesn't know them
 
 	takenOver bool // a replica took slots without a vote: from then on, a minority may have a majority of the masters
 }
 
-func newChaos(seed uint64) *chaos {
+func newChaos(seed uint64, speaks ...version.Version) *chaos {
 	r := rand.New(rand.NewPCG(seed, 99))
 	o := options(time.Duration(800+r.IntN(3000)) * time.Millisecond)
 	masters := 3 + r.IntN(3)
 	c := &chaos{rand: r, votes: map[string]string{}, won: map[string]string{}, epochs: map[string]uint64{}}
-	c.world = newWorld(seed, masters, masters*(2+r.IntN(2)), o)
+	c.world = newWorld(seed, masters, masters*(2+r.IntN(2)), o, speaks...)
 	c.onEvent = c.event
 	for _, d := range c.disks {
 		d.OnSave = c.saved
 	}
 	c.Run(4 * time.Second)
+	if !slices.Contains(speaks, version.Redis70) {
+		c.shards = map[string]bool{}
+		for _, n := range c.node(0).Machine().View().Nodes {
+			c.shards[n.Shard] = true
+		}
+	}
 	c.deadly = 0.02
 	return c
 }
@@ -241,7 +259,7 @@ func (c *chaos) agreed() string {
 		if !view.Up {
 			return h.Name + " is not up"
 		}
-		config, problem := configOf(view)
+		config, problem := configOf(view, c.shards)
 		if problem != "" {
 			return h.Name + ": " + problem
 		}
@@ -257,10 +275,10 @@ func (c *chaos) agreed() string {
 	return ""
 }
 
-// configOf returns a node's view in an order that is the same for all nodes.
-func configOf(v cluster.View) (text, problem string) {
+// configOf returns a node's view in an order that is the same for all nodes. Unless shards is nil, each master with slots must be alone in one of them.
+func configOf(v cluster.View, shards map[string]bool) (text, problem string) {
 	covered := 0
-	epochs := map[uint64]string{}
+	epochs, free := map[uint64]string{}, maps.Clone(shards)
 	lines := make([]string, len(v.Nodes))
 	for _, n := range v.Nodes {
 		var i int
@@ -269,6 +287,13 @@ func configOf(v cluster.View) (text, problem string) {
 		}
 		lines[i-7001] = fmt.Sprintf("%s follows %s, epoch %d, %s", n.ID, n.Master, n.ConfigEpoch, n.Slots.String())
 		covered += n.SlotCount
+		if shards != nil && n.SlotCount > 0 {
+			if !free[n.Shard] {
+				return "", n.ID + " is in a new shard, or in another master's"
+			}
+			free[n.Shard] = false
+			lines[i-7001] += ", shard " + n.Shard
+		}
 		if n.Master == "" && n.SlotCount > 0 {
 			if other := epochs[n.ConfigEpoch]; other != "" {
 				return "", fmt.Sprintf("%s and %s both have epoch %d", n.ID, other, n.ConfigEpoch)

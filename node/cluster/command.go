@@ -8,6 +8,7 @@ import (
 
 	"redislab/node/resp"
 	"redislab/node/slot"
+	"redislab/node/version"
 )
 
 // subcommand is a row in the table of CLUSTER's sub-commands.
@@ -18,9 +19,9 @@ type subcommand struct {
 	run  func(m *Machine, a *answer, args []string)
 }
 
-// subcommands lists all sub-commands of Redis 7.0 except HELP, which the node answers itself.
-func subcommands() []subcommand {
-	return []subcommand{
+// subcommands lists all sub-commands of a version except HELP, which the node answers itself.
+func subcommands(v version.Version) []subcommand {
+	rows := []subcommand{
 		{"addslots", 1, -1, (*Machine).cmdAddSlots},
 		{"addslotsrange", 2, -1, (*Machine).cmdAddSlotsRange},
 		{"bumpepoch", 0, 0, (*Machine).cmdBumpEpoch},
@@ -48,12 +49,22 @@ func subcommands() []subcommand {
 		{"slaves", 1, 1, (*Machine).cmdReplicas},
 		{"slots", 0, 0, (*Machine).cmdSlots},
 	}
+	if v.Offers(shardIDs) {
+		rows = append(rows, subcommand{"myshardid", 0, 0, (*Machine).cmdMyShardID})
+	}
+	if v.Offers(slotStats) {
+		rows = append(rows, subcommand{"slot-stats", 2, -1, (*Machine).cmdSlotStats})
+	}
+	return rows
 }
 
 // answer builds the reply to a command.
 type answer struct {
 	resp.Writer
-	plain bool // the client is connected without TLS
+	route
+	name       string // of the sub-command, as the client wrote it
+	fromMaster bool
+	client     string
 }
 
 func (a *answer) err(format string, args ...any) { a.Error("ERR " + fmt.Sprintf(format, args...)) }
@@ -66,7 +77,7 @@ const (
 
 // command answers a CLUSTER command.
 func (m *Machine) command(in Command) {
-	a := &answer{resp.Writer{Proto: in.Proto}, in.Plain}
+	a := &answer{Writer: resp.Writer{Proto: in.Proto}, route: route{in.Plain, in.IPv6}, fromMaster: in.FromMaster, client: in.Client}
 	m.dispatch(a, in.Args)
 	m.emit(Answer{ID: in.ID, Reply: a.Buf})
 }
@@ -78,6 +89,7 @@ func (m *Machine) dispatch(a *answer, args []string) {
 	}
 	name, rest := strings.ToLower(args[0]), args[1:]
 	rows := m.commands
+	a.name = args[0]
 	i := slices.IndexFunc(rows, func(r subcommand) bool { return r.name == name })
 	switch {
 	case i < 0:
@@ -85,10 +97,14 @@ func (m *Machine) dispatch(a *answer, args []string) {
 	case len(rest) < rows[i].min, len(rest) > rows[i].max && rows[i].min == rows[i].max:
 		a.wrongNumber(name)
 	case len(rest) > rows[i].max && rows[i].max >= 0:
-		a.err("unknown subcommand or wrong number of arguments for '%.128s'. Try CLUSTER HELP.", args[0])
+		a.wrongSyntax()
 	default:
 		rows[i].run(m, a, rest)
 	}
+}
+
+func (a *answer) wrongSyntax() {
+	a.err("unknown subcommand or wrong number of arguments for '%.128s'. Try CLUSTER HELP.", a.name)
 }
 
 func (a *answer) wrongNumber(name string) {
@@ -157,7 +173,7 @@ func (m *Machine) cmdSetConfigEpoch(a *answer, args []string) {
 		a.err("Node config epoch is already non-zero")
 	default:
 		m.setEpoch(uint64(epoch), "set")
-		m.log(Warning, "configEpoch set to %d via CLUSTER SET-CONFIG-EPOCH", epoch)
+		m.remark("configEpoch set to %d via CLUSTER SET-CONFIG-EPOCH", epoch)
 		m.currentEpoch = max(m.currentEpoch, uint64(epoch))
 		m.todo.health = true
 		a.OK()

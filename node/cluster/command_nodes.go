@@ -5,19 +5,20 @@ import (
 	"strings"
 
 	"redislab/node/cluster/bus"
-	"redislab/node/event"
+	"redislab/node/version"
 )
 
 func (m *Machine) cmdMeet(a *answer, args []string) {
+	tcp := since(m, bothPorts, "", "TCP ")
 	port, ok := whole(args[1])
 	if !ok {
-		a.err("Invalid TCP base port specified: %s", args[1])
+		a.err("Invalid %sbase port specified: %s", tcp, args[1])
 		return
 	}
 	busPort := port + busPortOffset
 	if len(args) == 3 {
 		if busPort, ok = whole(args[2]); !ok {
-			a.err("Invalid TCP bus port specified: %s", args[2])
+			a.err("Invalid %sbus port specified: %s", tcp, args[2])
 			return
 		}
 	}
@@ -44,6 +45,10 @@ func (m *Machine) startHandshake(ip string, port, busPort int) {
 }
 
 func (m *Machine) cmdForget(a *answer, args []string) {
+	if m.speaks.Behaves(spreadForget) && m.byID[args[0]] == nil && m.banned(args[0]) {
+		a.OK() // another node may have told us already
+		return
+	}
 	n := m.named(a, args[0])
 	switch {
 	case n == nil:
@@ -52,10 +57,8 @@ func (m *Machine) cmdForget(a *answer, args []string) {
 	case m.me.isReplica() && m.me.master == n:
 		a.err("Can't forget my master!")
 	default:
-		m.ban(n)
-		m.remove(n)
-		m.tell(event.ClusterForget, "node", n.id)
-		m.slotsChanged(a)
+		m.forget(n, m.options.ForgetSeconds)
+		a.OK()
 	}
 }
 
@@ -69,8 +72,15 @@ func (m *Machine) cmdReplicate(a *answer, args []string) {
 		a.err("I can only replicate a master, not a replica.")
 	case m.me.isMaster() && (m.me.slotCount > 0 || !m.data.Empty()):
 		a.err("To set a master the node must be empty and without assigned slots.")
-	default:
+	case !m.speaks.Behaves(replicatedMoves):
 		m.replicate(n)
+		a.OK()
+	default:
+		if n != m.me.master {
+			m.closeSlots()
+			m.replicate(n)
+			m.broadcastPong()
+		}
 		a.OK()
 	}
 }
@@ -98,18 +108,20 @@ func (m *Machine) cmdFailover(a *answer, args []string) {
 	}
 	m.endManual()
 	m.manual.until = m.now + manualTime
+	request := "user request" + since(m, valkeyLogs, " from '"+a.client+"'", "")
+	from := since(m, valkeyLogs, " ("+request+")", "")
 	switch how {
 	case "takeover":
-		m.log(Warning, "Taking over the master (user request).")
+		m.remark("Taking over the %s (%s).", m.masterWord(), request)
 		m.tellManual("takeover", master)
 		m.bumpEpoch()
 		m.replaceMaster()
 	case "force":
-		m.log(Warning, "Forced failover user request accepted.")
+		m.remark("Forced failover user request accepted%s.", from)
 		m.tellManual("forced", master)
 		m.manual.ready = true
 	default:
-		m.log(Warning, "Manual failover user request accepted.")
+		m.remark("Manual failover user request accepted%s.", from)
 		m.tellManual("accepted", master)
 		m.send(master.link, m.packet(bus.MFStart))
 	}
@@ -134,6 +146,12 @@ func (m *Machine) cmdReset(a *answer, args []string) {
 }
 
 func (m *Machine) reset(hard bool) {
+	if m.speaks == version.All {
+		m.leaveShard() // Redis keeps the ID, so the node would be listed in its old shard if it joined again
+	}
+	if m.speaks.Behaves(spreadForget) {
+		clear(m.forgotten)
+	}
 	if m.me.isReplica() {
 		m.setMaster(m.me)
 		m.emit(Flush{})
@@ -151,7 +169,7 @@ func (m *Machine) reset(hard bool) {
 	if hard {
 		m.currentEpoch, m.lastVoteEpoch = 0, 0
 		m.setEpoch(0, "reset")
-		m.log(Warning, "configEpoch set to 0 via CLUSTER RESET HARD")
+		m.remark("configEpoch set to 0 via CLUSTER RESET HARD")
 		m.rename(m.me, m.newID())
 		m.log(Notice, "Node hard reset, now I'm %s", m.me.id)
 	}

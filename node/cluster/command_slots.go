@@ -1,9 +1,6 @@
 package cluster
 
 import (
-	"strings"
-
-	"redislab/node/event"
 	"redislab/node/slot"
 )
 
@@ -114,98 +111,6 @@ func (m *Machine) cmdFlushSlots(a *answer, _ []string) {
 	}
 	m.unassignAll(m.me)
 	m.slotsChanged(a)
-}
-
-// cmdSetSlot marks a slot as migrating or importing, removes these marks, or gives the slot to a node.
-func (m *Machine) cmdSetSlot(a *answer, args []string) {
-	if m.me.isReplica() {
-		a.err("Please use SETSLOT only with masters.")
-		return
-	}
-	s, ok := a.slot(args[0])
-	if !ok {
-		return
-	}
-	done := false
-	switch action := strings.ToLower(args[1]); {
-	case action == "migrating" && len(args) == 3:
-		done = m.openSlot(a, s, m.slots[s] != m.me, "I'm not the owner of hash slot %d", args[2], m.migrating, action)
-	case action == "importing" && len(args) == 3:
-		done = m.openSlot(a, s, m.slots[s] == m.me, "I'm already the owner of hash slot %d", args[2], m.importing, action)
-	case action == "stable" && len(args) == 2:
-		delete(m.importing, s)
-		delete(m.migrating, s)
-		m.tellOpen(s, action, m.me)
-		done = true
-	case action == "node" && len(args) == 3:
-		done = m.giveSlot(a, s, args[2])
-	default:
-		a.err("Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP")
-	}
-	if done {
-		m.slotsChanged(a)
-	}
-}
-
-// openSlot marks a slot as moving to or from another master. If that isn't possible, it replies with an error and returns false.
-func (m *Machine) openSlot(a *answer, s int, wrongOwner bool, complaint, id string, marks map[int]*node, state string) bool {
-	if wrongOwner {
-		a.err(complaint, s)
-		return false
-	}
-	n := m.byID[id]
-	if n == nil {
-		a.err("I don't know about node %s", id)
-		return false
-	}
-	if n.isReplica() {
-		a.err("Target node is not a master")
-		return false
-	}
-	marks[s] = n
-	m.tellOpen(s, state, n)
-	return true
-}
-
-func (m *Machine) tellOpen(s int, state string, n *node) {
-	m.tell(event.ClusterOpen, "slot", slot.Range{First: s, Last: s}.String(), "state", state, "node", n.id)
-}
-
-// giveSlot gives a slot to a node. This is the last step of a migration, on both sides.
-func (m *Machine) giveSlot(a *answer, s int, id string) bool {
-	n := m.named(a, id)
-	if n == nil {
-		return false
-	}
-	if n.isReplica() {
-		a.err("Target node is not a master")
-		return false
-	}
-	mine, keys := m.slots[s] == m.me, m.data.KeysInSlot(s)
-	if mine && n != m.me && keys > 0 {
-		a.err("Can't assign hashslot %d to a different node while I still hold keys for this hash slot.", s)
-		return false
-	}
-	if keys == 0 {
-		delete(m.migrating, s)
-	}
-	m.unassign(s)
-	m.assign(s, n)
-	if mine && n != m.me && m.me.slotCount == 0 && m.options.AllowReplicaMigration {
-		m.log(Warning, "Configuration change detected. Reconfiguring myself as a replica of %s", n.id)
-		m.tell(event.ClusterFollow, "node", n.id)
-		m.replicate(n)
-	}
-	if n == m.me && m.importing[s] != nil {
-		// The other nodes accept the new owner only if its epoch is newer than the old owner's.
-		if m.bumpEpoch() {
-			m.log(Warning, "configEpoch updated after importing slot %d", s)
-		}
-		delete(m.importing, s)
-		m.broadcastPong()
-	}
-	m.tellSlots(n, only(s))
-	return true
 }
 
 func only(s int) *slot.Set {

@@ -1,6 +1,10 @@
 package cluster
 
-import "time"
+import (
+	"time"
+
+	"redislab/node/version"
+)
 
 // Config is what a machine gets from its node. When CONFIG SET changes Options, the node calls SetOptions.
 type Config struct {
@@ -16,6 +20,7 @@ type Config struct {
 
 // Options are the directives that begin with cluster-, and the other directives that the machine needs.
 type Options struct {
+	Speaks                version.Version // only New reads it
 	NodeTimeout           time.Duration
 	ReplicaValidityFactor int
 	ReplicaNoFailover     bool
@@ -33,6 +38,12 @@ type Options struct {
 	AnnounceBusPort       int
 	PreferredEndpoint     string // ip, hostname or unknown-endpoint
 	ReplPingPeriod        time.Duration
+	AnnounceName          string // cluster-announce-human-nodename
+	AnnounceClientIPv4    string
+	AnnounceClientIPv6    string
+	PingInterval          time.Duration // 0 for half the node timeout
+	ForgetSeconds         uint64        // cluster-blacklist-ttl: how long gossip can't add a forgotten node again
+	SlotStats             bool          // cluster-slot-stats-enabled
 }
 
 // Data tells the machine about the node's keys and their replication.

@@ -1,4 +1,4 @@
-// Package cluster makes all decisions of a Redis 7.0 Cluster node: who is a member, who is down, who owns which slot and who is elected. It
+// Package cluster makes all decisions of a Redis Cluster node: who is a member, who is down, who owns which slot and who is elected. It
 // is a pure state machine: it opens no connection, writes no file and reads no clock. A shell around it does that. The pattern is that of
 // etcd's raft: each step takes the time and what happened, and then the caller drains the outputs and carries them out in order.
 //
@@ -24,5 +24,5 @@
 //	}
 //
 // Route says whether a command on keys is served here. View returns what the node believes about every other node, and why no replica of a
-// failed master is elected.
+// failed master is elected. versions.go lists what differs between the versions that a node can speak.
 package cluster

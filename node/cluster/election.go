@@ -16,7 +16,6 @@ const (
 	rankDelay      = 1000 // for each replica that has more of the master's data
 	minElection    = 2000 // shortest time to wait for votes; otherwise it is twice the node timeout
 	quietTime      = 5000 // after the node timeout: only later is it logged that a failover does not begin
-	relogTime      = 300_000
 )
 
 // election is our own attempt to replace our master.
@@ -121,7 +120,7 @@ func (m *Machine) planElection() {
 		e.at, e.rank = m.now, 0
 		m.todo.failover = true
 	}
-	m.log(Warning, "Start of election delayed for %d milliseconds (rank #%d, offset %d).", e.at-m.now, e.rank, m.data.Offset())
+	m.remark("Start of election delayed for %d milliseconds (rank #%d, offset %d).", e.at-m.now, e.rank, m.data.Offset())
 	m.tell(event.ClusterDelay, "delay", strconv.FormatInt(e.at-m.now, 10), "rank", strconv.Itoa(e.rank), "offset", strconv.FormatUint(m.data.Offset(), 10))
 	m.pongSiblings()
 }
@@ -136,7 +135,7 @@ func (m *Machine) updateRank() {
 		added := int64(rank-e.rank) * rankDelay
 		e.at += added
 		e.rank = rank
-		m.log(Warning, "Replica rank updated to #%d, added %d milliseconds of delay.", rank, added)
+		m.remark("Replica rank updated to #%d, added %d milliseconds of delay.", rank, added)
 	}
 }
 
@@ -145,7 +144,7 @@ func (m *Machine) askForVotes() {
 	e := &m.election
 	m.currentEpoch++
 	e.epoch, e.asked = m.currentEpoch, true
-	m.log(Warning, "Starting a failover election for epoch %d.", m.currentEpoch)
+	m.remark("Starting a failover election for epoch %d.", m.currentEpoch)
 	m.tell(event.ClusterElection, "epoch", strconv.FormatUint(e.epoch, 10))
 	p := m.packet(bus.AuthRequest)
 	if m.manual.until != 0 {
@@ -166,11 +165,11 @@ func (m *Machine) receiveVote(sender *node, p *bus.Packet) {
 
 func (m *Machine) win() {
 	e := &m.election
-	m.log(Warning, "Failover election won: I'm the new master.")
+	m.remark("Failover election won: I'm the new %s.", m.masterWord())
 	m.tell(event.ClusterWon)
 	if m.me.configEpoch < e.epoch {
 		m.setEpoch(e.epoch, "elected")
-		m.log(Warning, "configEpoch set to %d after successful failover", e.epoch)
+		m.remark("configEpoch set to %d after successful failover", e.epoch)
 	}
 	m.replaceMaster()
 }
@@ -201,28 +200,31 @@ func (m *Machine) vote(candidate *node, p *bus.Packet) {
 	if m.me.isReplica() || m.me.slotCount == 0 {
 		return
 	}
-	deny := func(format string, args ...any) {
+	who := m.label(candidate)
+	inEpoch := who + since(m, valkeyLogs, fmt.Sprintf(" for epoch %d", p.CurrentEpoch), "")
+	deny := func(who, format string, args ...any) {
 		reason := fmt.Sprintf(format, args...)
-		m.log(Warning, "Failover auth denied to %s: %s", candidate.id, reason)
+		m.log(Warning, "Failover auth denied to %s: %s", who, m.reworded(reason))
 		m.tell(event.ClusterRefused, "node", candidate.id, "reason", reason)
 	}
 	master := candidate.master
 	switch {
 	case p.CurrentEpoch < m.currentEpoch:
-		deny("reqEpoch (%d) < curEpoch(%d)", p.CurrentEpoch, m.currentEpoch)
+		deny(who, "reqEpoch (%d) < curEpoch(%d)", p.CurrentEpoch, m.currentEpoch)
 	case m.lastVoteEpoch == m.currentEpoch:
-		deny("already voted for epoch %d", m.currentEpoch)
+		deny(who, "already voted for epoch %d", m.currentEpoch)
 	case candidate.isMaster():
-		deny("it is a master node")
+		deny(inEpoch, "it is a master node")
 	case master == nil:
-		deny("I don't know its master")
+		deny(inEpoch, "I don't know its master")
 	case !master.is(bus.Failed) && p.MFlags&bus.ForceAck == 0:
-		deny("its master is up")
+		deny(inEpoch, "its master is up")
 	case m.now-master.votedTime < 2*m.timeout():
-		deny("can't vote about this master before %d milliseconds", 2*m.timeout()-(m.now-master.votedTime))
+		who = candidate.id + since(m, namedLogs, " "+candidate.name, "")
+		deny(who, "can't vote about this master before %d milliseconds", 2*m.timeout()-(m.now-master.votedTime))
 	default:
 		if s := m.newerOwner(p); s >= 0 {
-			deny("slot %d epoch (%d) > reqEpoch (%d)", s, m.slots[s].configEpoch, p.ConfigEpoch)
+			deny(who, "slot %d epoch (%d) > reqEpoch (%d)", s, m.slots[s].configEpoch, p.ConfigEpoch)
 			return
 		}
 		m.lastVoteEpoch = m.currentEpoch
@@ -231,7 +233,7 @@ func (m *Machine) vote(candidate *node, p *bus.Packet) {
 		if candidate.link != nil {
 			m.send(candidate.link, m.packet(bus.AuthAck))
 		}
-		m.log(Warning, "Failover auth granted to %s for epoch %d", candidate.id, m.currentEpoch)
+		m.remark("Failover auth granted to %s for epoch %d", who, m.currentEpoch)
 		m.tell(event.ClusterVote, "node", candidate.id, "epoch", strconv.FormatUint(m.currentEpoch, 10))
 	}
 }
@@ -250,14 +252,18 @@ func (m *Machine) newerOwner(p *bus.Packet) int {
 // begin as usual.
 func (m *Machine) logObstacle(o obstacle) {
 	e := &m.election
-	if o == e.obstacle && m.now-e.logged < relogTime {
+	again := since(m, valkeyLogs, 1000, since[int64](m, namedLogs, 10_000, 300_000))
+	if o == e.obstacle && m.now-e.logged < again {
 		return
 	}
 	e.obstacle = o
-	if master := m.me.master; master.is(bus.Failed) && m.now-master.failTime < m.timeout()+quietTime {
+	if master := m.me.master; master.is(bus.Failed) && m.now-master.failTime < m.timeout()+quietTime && !m.speaks.Behaves(valkeyLogs) {
 		return
 	}
 	e.logged = m.now
-	m.log(Warning, "Currently unable to failover: %s", o)
+	m.remark("Currently unable to failover: %s", m.reworded(string(o)))
+	if (o == waitingVotes || o == expired) && m.speaks.Behaves(namedLogs) {
+		m.log(Notice, "Needed quorum: %d. Number of votes received so far: %d", m.majority(), e.votes)
+	}
 	m.tell(event.ClusterStuck, "reason", string(o))
 }

@@ -23,7 +23,7 @@ func (m *Machine) bumpEpoch() bool {
 	}
 	m.currentEpoch++
 	m.setEpoch(m.currentEpoch, "without asking")
-	m.log(Warning, "New configEpoch set to %d", m.me.configEpoch)
+	m.remark("New configEpoch set to %d", m.me.configEpoch)
 	return true
 }
 
@@ -40,5 +40,6 @@ func (m *Machine) resolveCollision(other *node) {
 	}
 	m.currentEpoch++
 	m.setEpoch(m.currentEpoch, "collision")
-	m.log(Verbose, "WARNING: configEpoch collision with node %s. configEpoch set to %d", other.id, m.me.configEpoch)
+	m.log(since(m, valkeyLogs, Notice, Verbose), "%sconfigEpoch collision with node %s. configEpoch set to %d", since(m, valkeyLogs, "", "WARNING: "),
+		m.label(other), m.me.configEpoch)
 }

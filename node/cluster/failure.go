@@ -18,7 +18,7 @@ const (
 func (m *Machine) takeReport(by, n *node, down bool) {
 	if !down {
 		if m.withdrawReport(n, by) {
-			m.log(Verbose, "Node %s reported node %s is back online.", by.id, n.id)
+			m.log(since(m, valkeyLogs, Notice, Verbose), "Node %s reported node %s is back online.", m.label(by), m.label(n))
 		}
 		return
 	}
@@ -27,7 +27,7 @@ func (m *Machine) takeReport(by, n *node, down bool) {
 		n.reports[i].at = m.now
 	} else {
 		n.reports = append(n.reports, report{by, m.now})
-		m.log(Verbose, "Node %s reported node %s as not reachable.", by.id, n.id)
+		m.log(since(m, valkeyLogs, Notice, Verbose), "Node %s reported node %s as not reachable.", m.label(by), m.label(n))
 		m.tell(event.ClusterPFail, "node", n.id, "by", by.id)
 	}
 	m.failIfAgreed(n)
@@ -54,10 +54,20 @@ func (m *Machine) countReports(n *node) int {
 
 // suspect marks a node as failing in our own view (PFAIL).
 func (m *Machine) suspect(n *node) {
-	m.log(Debug, "*** NODE %s possibly failing", n.id)
+	alone := m.speaks.Behaves(loneJudge) && m.me.isMaster() && m.health.size == 1 && (m.me.slotCount > 0 || !m.speaks.Behaves(valkeyLogs))
+	switch {
+	case alone:
+	case m.speaks.Behaves(valkeyLogs):
+		m.log(Notice, "NODE %s possibly failing.", m.label(n))
+	default:
+		m.log(Debug, "*** NODE %s possibly failing", n.id)
+	}
 	n.flags |= bus.PFail
 	m.todo.health = true
 	m.tell(event.ClusterPFail, "node", n.id)
+	if alone {
+		m.failIfAgreed(n)
+	}
 }
 
 // failIfAgreed marks a node as failed (FAIL) if we and a majority of the masters with slots cannot reach it. It then tells all other nodes.
@@ -72,7 +82,7 @@ func (m *Machine) failIfAgreed(n *node) {
 	if agree < m.majority() {
 		return
 	}
-	m.log(Notice, "Marking node %s as failing (quorum reached).", n.id)
+	m.log(Notice, "Marking node %s as failing (quorum reached).", m.label(n))
 	m.tell(event.ClusterFail, "node", n.id)
 	m.fail(n)
 	m.sendFail(n)
@@ -104,12 +114,21 @@ func (m *Machine) answered(n *node) {
 		return
 	}
 	if reason != "" {
-		m.log(Notice, "Clear FAIL state for node %s: %s", n.id, reason)
+		m.logBack(n, reason)
 	}
 	n.flags &^= bus.PFail | bus.Failed
 	m.save(false)
 	m.todo.health = true
 	m.tell(event.ClusterBack, "node", n.id, "reason", reason)
+}
+
+// logBack logs why a node no longer counts as failed.
+func (m *Machine) logBack(n *node, reason string) {
+	space := " "
+	if m.speaks.Behaves(namedLogs) && !m.speaks.Behaves(valkeyLogs) && (n.isReplica() || n.slotCount == 0) {
+		space = "" // as in Redis 7.2 and 7.4
+	}
+	m.log(Notice, "Clear FAIL state for node %s:%s%s", m.label(n), space, m.reworded(reason))
 }
 
 // majority returns how many masters with slots must agree.

@@ -17,10 +17,7 @@ func (m *Machine) sendPing(l *link, kind bus.Type) {
 	}
 	p := m.packet(kind)
 	p.Gossip = m.gossip()
-	if name := m.me.hostname; name != "" {
-		p.Hostname = &name
-		p.MFlags |= bus.ExtData
-	}
+	m.extend(p, l.node)
 	m.send(l, p)
 }
 
@@ -56,7 +53,7 @@ func (m *Machine) gossip() []bus.Gossip {
 
 func (n *node) gossip() bus.Gossip {
 	return bus.Gossip{ID: n.id, PingSent: uint32(n.pingSent / 1000), PongTime: uint32(n.pongReceived / 1000), IP: n.ip, Port: uint16(n.port),
-		BusPort: uint16(n.busPort), Flags: n.flags, PlainPort: uint16(n.plainPort)}
+		BusPort: uint16(n.busPort), Flags: n.flags, PlainPort: uint16(n.otherPort)}
 }
 
 // heardOf processes what a packet says about other nodes. sender is nil if we don't know it.
@@ -98,6 +95,7 @@ func (m *Machine) compare(sender, n *node, g *bus.Gossip) {
 		m.closeLink(n.link)
 		n.setAddress(g)
 		n.flags &^= bus.NoAddr
+		m.detail("Address updated for node %s, now %s:%d", m.label(n), n.ip, n.port)
 	}
 }
 
@@ -106,5 +104,5 @@ func (n *node) isAt(g *bus.Gossip) bool {
 }
 
 func (n *node) setAddress(g *bus.Gossip) {
-	n.ip, n.port, n.plainPort, n.busPort = word(g.IP), int(g.Port), int(g.PlainPort), int(g.BusPort)
+	n.ip, n.port, n.otherPort, n.busPort = word(g.IP), int(g.Port), int(g.PlainPort), int(g.BusPort)
 }

@@ -48,7 +48,11 @@ func (m *Machine) updateHealth() {
 		return
 	}
 	h.down = down
-	m.log(Warning, "Cluster state changed: %s", h)
+	level := Warning
+	if !down {
+		level = since(m, namedLogs, Notice, Warning)
+	}
+	m.log(level, "Cluster state changed: %s", h)
 	m.tell(event.ClusterState, "state", h.String())
 }
 

@@ -39,7 +39,11 @@ type Command struct {
 	ID    uint64
 	Proto int      // the client's RESP version, 2 or 3
 	Plain bool     // the client is connected without TLS
+	IPv6  bool     // the client is connected by IPv6
 	Args  []string // without the word CLUSTER
+
+	FromMaster bool   // the command is in the replication stream
+	Client     string // the client's line of CLIENT LIST; needed only for FAILOVER
 }
 
 // Progress reports that data has arrived from the master. It is needed only while AwaitsOffset returns true.

@@ -38,7 +38,9 @@ func (m *Machine) linkUp(in LinkUp) {
 	if pending != 0 {
 		n.pingSent = pending // we have been waiting for an answer since then
 	}
-	n.flags &^= bus.SendMeet
+	if !m.speaks.Behaves(valkeyBus) { // Valkey repeats MEET on each new connection until it knows the node
+		n.flags &^= bus.SendMeet
+	}
 	m.log(Debug, "Connecting with Node %s at %s:%d", n.id, n.ip, n.busPort)
 }
 

@@ -9,29 +9,58 @@ import (
 	"redislab/node/cluster/bus"
 	"redislab/node/resp"
 	"redislab/node/slot"
+	"redislab/node/version"
 )
 
 // The reasons for rejecting a nodes.conf, in Redis's words.
 var (
-	errCorrupted = errors.New("Unrecoverable error: corrupted cluster config file.")
-	errFlag      = errors.New("Unknown flag in redis cluster config file")
+	errCorrupted  = errors.New("Unrecoverable error: corrupted cluster config file.")
+	errFlag       = errors.New("Unknown flag in redis cluster config file")
+	errValkeyFlag = errors.New("Unknown flag in Valkey cluster config file")
 )
 
 // busPortOffset is the distance from the port for clients to the bus port, if no bus port is given.
 const busPortOffset = 10000
 
-// Load parses nodes.conf. An empty text is valid: it is that of a new node. Errors are in Redis's words.
-func Load(text []byte) (State, error) {
-	var s State
-	if len(text) == 0 {
-		return s, nil
+// corruptedLine is errCorrupted since Redis 7.2, which quotes the line that it has read last.
+type corruptedLine string
+
+func (line corruptedLine) Error() string {
+	return `Unrecoverable error: corrupted cluster config file "` + string(line) + `".`
+}
+
+func (corruptedLine) Unwrap() error { return errCorrupted }
+
+// Load parses the nodes.conf of any version. An empty text is valid: it is that of a new node. Errors are in Redis's words.
+func Load(text []byte) (State, error) { return LoadAs(version.All, text) }
+
+// LoadAs is Load for a node that speaks a version.
+func LoadAs(v version.Version, text []byte) (State, error) {
+	s := State{Speaks: v}
+	line, err := s.load(text)
+	switch {
+	case errors.Is(err, errCorrupted) && v.Behaves(auxFields):
+		return State{}, corruptedLine(line)
+	case errors.Is(err, errFlag) && v.Behaves(valkeyLogs):
+		return State{}, errValkeyFlag
+	case err != nil:
+		return State{}, err
 	}
-	for line := range strings.Lines(string(text)) {
+	s.takeShards(s.shards)
+	return s, nil
+}
+
+// load returns the last line that it has read.
+func (s *State) load(text []byte) (line string, err error) {
+	if len(text) == 0 {
+		return "", nil
+	}
+	for line = range strings.Lines(string(text)) {
 		if line[0] == '\n' || line[0] == 0 {
 			continue
 		}
 		if err := s.loadLine(line); err != nil {
-			return State{}, err
+			return line, err
 		}
 	}
 	own := 0
@@ -41,9 +70,9 @@ func Load(text []byte) (State, error) {
 		}
 	}
 	if own != 1 {
-		return State{}, errCorrupted // Redis also stops if there is no such line, and crashes if there are two
+		return line, errCorrupted // Redis also stops if there is no such line, and crashes if there are two
 	}
-	return s, nil
+	return line, nil
 }
 
 func (s *State) loadLine(line string) error {
@@ -57,7 +86,7 @@ func (s *State) loadLine(line string) error {
 	if len(words) < 8 {
 		return errCorrupted
 	}
-	n, err := loadNode(words)
+	n, err := loadNode(words, s.Speaks)
 	if err == nil {
 		s.Nodes = append(s.Nodes, n)
 	}
@@ -69,10 +98,12 @@ func (s *State) loadVars(words []string) error {
 		return errCorrupted
 	}
 	for i := 0; i < len(words); i += 2 {
-		switch name, value := words[i], parseEpoch(words[i+1]); strings.ToLower(name) {
-		case "currentepoch":
+		switch name, value := words[i], parseEpoch(words[i+1]); {
+		case name == shardsVariable && s.Speaks.Offers(shardIDs):
+			s.shards = words[i+1]
+		case strings.EqualFold(name, "currentEpoch"):
 			s.CurrentEpoch = value
-		case "lastvoteepoch":
+		case strings.EqualFold(name, "lastVoteEpoch"):
 			s.LastVoteEpoch = value
 		default:
 			s.unknown = append(s.unknown, name)
@@ -81,10 +112,15 @@ func (s *State) loadVars(words []string) error {
 	return nil
 }
 
-// loadNode parses: id ip:port@busport[,hostname] flags master ping pong epoch link slots…
-func loadNode(f []string) (n NodeState, err error) {
+// loadNode parses: id ip:port@busport[,hostname[,name=value…]] flags master ping pong epoch link slots…
+func loadNode(f []string, v version.Version) (n NodeState, err error) {
 	n.ID = f[0]
 	addr, hostname, _ := strings.Cut(f[1], ",")
+	if name, fields, found := strings.Cut(hostname, ","); found && v.Offers(auxFields) {
+		if hostname = name; !n.Aux.load(fields, v) {
+			return n, errCorrupted
+		}
+	}
 	colon := strings.LastIndexByte(addr, ':')
 	if !validID(n.ID) || colon < 0 {
 		return n, errCorrupted

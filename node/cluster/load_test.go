@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"redislab/node/freeport"
 	"redislab/node/mutate"
 	"redislab/node/recording"
+	"redislab/node/version"
 )
 
 // confCases returns files that a node may find: valid ones and damaged ones.
@@ -56,23 +58,35 @@ func TestLoadTwoOfMyself(t *testing.T) {
 }
 
 // TestLoadAgainstReal compares with a real server: whether it accepts a file, and why not.
-func TestLoadAgainstReal(t *testing.T) {
-	rec := recording.Open(t)
+func TestLoadAgainstReal(t *testing.T) { compareLoading(t, version.Redis70, confCases()) }
+
+func TestLoadAgainstLater(t *testing.T) {
 	cases := confCases()
+	for _, aux := range []string{"", "h", ",shard-id=" + id("1"), "h,tcp-port=1,tls-port=2,nodename=n", ",shard-id=1", ",shard-id", ",", ",colour=red",
+		",tls-port=65536", ",tls-port=", ",nodename=a=b", ",nodename=a+b", ",nodename=a:b", ",client-ipv4=1.2.3.4", ",client-ipv6=::1", ",client-ipv4=x"} {
+		cases["aux "+aux] = id("c") + " 127.0.0.1:7000@17000," + aux + " myself,master - 0 0 5 connected\n"
+	}
+	for _, v := range recording.Later() {
+		t.Run(v.String(), func(t *testing.T) { compareLoading(t, v, cases) })
+	}
+}
+
+func compareLoading(t *testing.T, v version.Version, cases map[string]string) {
+	rec := recording.OpenOf(t, v)
 	for _, name := range sorted(cases) {
-		want := rec.Answer(name, func() string { return startOn(t, cases[name]) })
-		state, err := Load([]byte(cases[name]))
+		want := rec.Answer(name, func() string { return startOn(t, v, cases[name]) })
+		state, err := LoadAs(v, []byte(cases[name]))
 		got := "taken"
 		if err != nil {
 			got = err.Error()
 		}
-		if got != want {
+		if !recording.Equal(want, got) {
 			t.Errorf("%s: %s, want %s", name, got, want)
 		}
 		if err != nil {
 			continue
 		}
-		again, err := Load(state.Text())
+		again, err := LoadAs(v, state.Text())
 		if err != nil || string(again.Text()) != string(state.Text()) {
 			t.Errorf("%s: written and read it is %s (%v)", name, again.Text(), err)
 		}
@@ -80,20 +94,18 @@ func TestLoadAgainstReal(t *testing.T) {
 }
 
 // startOn starts a real server with a nodes.conf, and returns why it refuses that file, or "taken".
-func startOn(t *testing.T, conf string) string {
+func startOn(t *testing.T, v version.Version, conf string) string {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "nodes.conf"), []byte(conf), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	// The bus cannot have the same port as the clients. The server notices that only after it has read the file, so it ends in any case.
 	port := strconv.Itoa(freeport.For(t))
-	cmd := exec.Command(recording.Server(), "--port", port, "--cluster-port", port, "--bind", "127.0.0.1", "--dir", dir, "--cluster-enabled", "yes",
+	cmd := exec.Command(recording.ServerOf(v), "--port", port, "--cluster-port", port, "--bind", "127.0.0.1", "--dir", dir, "--cluster-enabled", "yes",
 		"--crash-log-enabled", "no", "--crash-memcheck-enabled", "no")
 	log, _ := cmd.CombinedOutput()
-	for _, reason := range []error{errCorrupted, errFlag} {
-		if strings.Contains(string(log), reason.Error()) {
-			return reason.Error()
-		}
+	if reason := regexp.MustCompile(`(?s)Unrecoverable error: corrupted cluster config file( ".*")?\.|Unknown flag in \w+ cluster config file`).Find(log); reason != nil {
+		return string(reason)
 	}
 	if !strings.Contains(string(log), "Node configuration loaded") {
 		t.Fatalf("%s", log)
@@ -137,12 +149,15 @@ func FuzzLoad(f *testing.F) {
 	for _, conf := range confCases() {
 		f.Add(conf)
 	}
+	f.Add(laterConf(version.Valkey80, 7000, 17000))
 	mutate.Fuzz(f, func(t *testing.T, conf string) {
 		state, err := Load([]byte(conf))
 		if err != nil || len(conf) == 0 {
 			return
 		}
-		newRig(t, defaults(), conf)
+		o := defaults()
+		o.Speaks = version.All
+		newRig(t, o, conf)
 		if _, err := Load(state.Text()); err != nil {
 			t.Errorf("%q is written as %q: %v", conf, state.Text(), err)
 		}

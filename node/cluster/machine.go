@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"encoding/hex"
 	"fmt"
 	"math/rand/v2"
@@ -9,6 +10,7 @@ import (
 
 	"redislab/node/cluster/bus"
 	"redislab/node/slot"
+	"redislab/node/version"
 )
 
 // TickEvery is the time between two ticks.
@@ -20,6 +22,7 @@ const TickEvery = 100 * time.Millisecond
 type Machine struct {
 	cfg      Config
 	options  Options
+	speaks   version.Version
 	data     Data
 	rand     *rand.Rand
 	commands []subcommand
@@ -44,6 +47,7 @@ type Machine struct {
 	todo  todo
 	out   []Output
 	stats stats
+	usage []Usage // by slot; nil until Options.SlotStats is set
 }
 
 // todo is the work for the end of a step. It is done once for everything that happened in the step.
@@ -65,7 +69,8 @@ type stats struct {
 // New returns a machine with the state from nodes.conf. With an empty state, the node begins alone with a new ID. r chooses that ID, so it
 // must be well seeded.
 func New(cfg Config, state State, r *rand.Rand) *Machine {
-	m := &Machine{cfg: cfg, data: cfg.Data, rand: r, commands: subcommands(), table: newTable(), ownership: newOwnership(), links: map[ConnID]*link{}}
+	m := &Machine{cfg: cfg, data: cfg.Data, rand: r, table: newTable(), ownership: newOwnership(), links: map[ConnID]*link{}}
+	m.speaks, m.commands = cfg.Options.Speaks, subcommands(cfg.Options.Speaks)
 	m.health.down, m.health.size = true, 1
 	m.manual.offset = unknownOffset
 	m.restore(state)
@@ -111,25 +116,36 @@ func (m *Machine) SetOptions(o Options) {
 	if o.AnnounceIP != was.AnnounceIP {
 		m.me.ip = o.AnnounceIP // if it is empty, the next packet will tell us
 	}
-	m.me.hostname = o.AnnounceHostname
-	m.me.port, m.me.plainPort, m.me.busPort = m.cfg.Port, 0, m.cfg.BusPort
-	if o.TLS {
-		m.me.port, m.me.plainPort = m.cfg.TLSPort, m.cfg.Port
+	named := m.me.names
+	m.me.names = names{o.AnnounceHostname, printable(o.AnnounceName), ipOnly(o.AnnounceClientIPv4), ipOnly(o.AnnounceClientIPv6)}
+	if m.me.names != named && m.speaks.Behaves(auxFields) {
+		m.save(false)
 	}
-	switch {
-	case o.TLS && o.AnnounceTLSPort != 0:
-		m.me.port, m.me.plainPort = o.AnnounceTLSPort, o.AnnouncePort
-	case o.AnnouncePort != 0:
-		m.me.port = o.AnnouncePort
-	}
-	if o.AnnounceBusPort != 0 {
-		m.me.busPort = o.AnnounceBusPort
+	m.me.port, m.me.otherPort = m.announcedPorts()
+	m.me.busPort = cmp.Or(o.AnnounceBusPort, m.cfg.BusPort)
+	if o.SlotStats && m.usage == nil {
+		m.usage = make([]Usage, slot.Count)
 	}
 	if m.me.is(bus.NoFailover) != o.ReplicaNoFailover {
 		m.me.flags ^= bus.NoFailover
 		m.save(false)
 		m.todo.health = true
 	}
+}
+
+// announcedPorts returns the port by which the nodes know us, and our other port for clients.
+func (m *Machine) announcedPorts() (port, other int) {
+	o := &m.options
+	plain, secure := cmp.Or(o.AnnouncePort, m.cfg.Port), cmp.Or(o.AnnounceTLSPort, m.cfg.TLSPort)
+	switch {
+	case !o.TLS:
+		return plain, since(m, bothPorts, secure, 0)
+	case m.speaks.Writes(bothPorts):
+		return secure, plain
+	case o.AnnounceTLSPort != 0:
+		return secure, since(m, bothPorts, plain, o.AnnouncePort)
+	}
+	return cmp.Or(o.AnnouncePort, m.cfg.TLSPort), m.cfg.Port // in Redis 7.0, cluster-announce-port may stand for the TLS port
 }
 
 // enter begins a step at a given time.
@@ -228,7 +244,7 @@ func (m *Machine) tell(kind string, fields ...string) { m.emit(Event{Kind: kind,
 func (m *Machine) timeout() int64 { return m.options.NodeTimeout.Milliseconds() }
 
 // DataLoaded checks the slots that have keys, after the node has loaded its data. The node takes over slots that belong to nobody. It marks
-// the slots of other nodes as importing, so that their keys can still be moved.
+// the slots of other nodes as importing, so that their keys can still be moved; Valkey deletes these keys.
 func (m *Machine) DataLoaded(now time.Time) {
 	m.enter(now)
 	if m.me.isReplica() {
@@ -240,11 +256,16 @@ func (m *Machine) DataLoaded(now time.Time) {
 		}
 		m.save(true)
 		if m.slots[s] == nil {
-			m.log(Warning, "I have keys for unassigned slot %d. Taking responsibility for it.", s)
+			m.remark("I have keys for unassigned slot %d. Taking responsibility for it.", s)
 			m.assign(s, m.me)
 			continue
 		}
-		m.log(Warning, "I have keys for slot %d, but the slot is assigned to another node. Setting it to importing state.", s)
+		if m.speaks.Behaves(replicatedMoves) {
+			m.remark("I have keys for slot %d, but the slot is assigned to another node. Deleting keys in the slot.", s)
+			m.emit(SlotsMoved{Slots: []int{s}, Delete: true})
+			continue
+		}
+		m.remark("I have keys for slot %d, but the slot is assigned to another node. Setting it to importing state.", s)
 		m.importing[s] = m.slots[s]
 	}
 }

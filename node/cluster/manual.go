@@ -27,7 +27,7 @@ func (m *Machine) pauseFor(l *link, replica *node) {
 	m.manual.until = m.now + manualTime
 	m.manual.replica = replica
 	m.emit(Pause{Ms: 2 * manualTime})
-	m.log(Warning, "Manual failover requested by replica %s.", replica.id)
+	m.remark("Manual failover requested by replica %s.", m.label(replica))
 	m.tellManual("requested", replica)
 	m.sendPing(l, bus.Ping) // with our offset
 }
@@ -59,7 +59,7 @@ func (m *Machine) AwaitsOffset() bool {
 func (m *Machine) awaitOffset() {
 	if m.AwaitsOffset() && m.manual.offset != unknownOffset && uint64(m.manual.offset) == m.data.Offset() {
 		m.manual.ready = true
-		m.log(Warning, "All master replication stream processed, manual failover can start.")
+		m.remark("All %s replication stream processed, manual failover can start.", m.masterWord())
 		m.tellManual("caught-up", m.me.master)
 		m.todo.failover = true
 	}

@@ -1,10 +1,12 @@
 package cluster
 
 import (
+	"math"
 	"slices"
 	"unique"
 
 	"redislab/node/cluster/bus"
+	"redislab/node/event"
 	"redislab/node/slot"
 )
 
@@ -23,11 +25,13 @@ type node struct {
 
 	id        string // a random one until the handshake is done
 	ip        string
-	hostname  string
 	port      int
-	plainPort int
+	otherPort int // without TLS if port is with TLS, and the reverse; 0 if unknown
 	busPort   int
-	inbound   *link // the connection that it made
+	inbound   *link  // the connection that it made
+	shard     string // ID
+	reads     reader
+	names
 
 	configEpoch uint64
 	offset      uint64 // of replication, as it last said
@@ -46,6 +50,14 @@ type node struct {
 	gossiped uint64 // the last packet that told about it
 }
 
+// names are what a node announces about itself in extensions.
+type names struct {
+	hostname   string
+	name       string // for the log
+	clientIPv4 string // replaces ip for clients that are connected by IPv4
+	clientIPv6 string
+}
+
 // report says that a master considers a node failing.
 type report struct {
 	by *node
@@ -54,7 +66,7 @@ type report struct {
 
 // newNode shares the ID with other nodes in this process, which makes comparing IDs faster.
 func newNode(id string, flags bus.Flags) *node {
-	return &node{id: unique.Make(id).Value(), flags: flags, slots: new(slot.Set)}
+	return &node{id: unique.Make(id).Value(), shard: firstShard(id), flags: flags, slots: new(slot.Set)}
 }
 
 func (n *node) is(f bus.Flags) bool { return n.flags&f != 0 }
@@ -77,6 +89,7 @@ func (n *node) follow(master *node) {
 		master.replicas = append(master.replicas, n)
 	}
 	master.flags |= bus.MigrateTo
+	n.join(master.shard)
 }
 
 // leave removes a node from its master's replicas.
@@ -129,7 +142,7 @@ func (t *table) find(id string) *node {
 
 func (t *table) rename(n *node, id string) {
 	delete(t.byID, n.id)
-	n.id = id
+	n.id, n.shard = id, firstShard(id)
 	t.byID[id] = n
 }
 
@@ -159,19 +172,25 @@ func (m *Machine) remove(n *node) {
 	m.nodes = slices.DeleteFunc(m.nodes, func(o *node) bool { return o == n })
 }
 
-// forgetTime is how long gossip can't add a forgotten node again, in seconds. In this time, the user can make all other nodes forget it
-// too.
-const forgetTime = 60
+// forget removes a node, and keeps gossip from adding it again for some seconds. In this time, all other nodes must forget it too.
+func (m *Machine) forget(n *node, seconds uint64) {
+	m.forgotten[n.id] = m.now/1000 + int64(min(seconds, math.MaxInt64/2))
+	m.remove(n)
+	m.tell(event.ClusterForget, "node", n.id)
+	m.todo.health = true
+	m.save(false)
+}
 
-// ban keeps a node from being added again by gossip.
-func (m *Machine) ban(n *node) { m.forgotten[n.id] = m.now/1000 + forgetTime }
-
-func (m *Machine) banned(id string) bool {
+func (m *Machine) endBans() {
 	for id, until := range m.forgotten {
 		if until < m.now/1000 {
 			delete(m.forgotten, id)
 		}
 	}
+}
+
+func (m *Machine) banned(id string) bool {
+	m.endBans()
 	_, banned := m.forgotten[id]
 	return banned
 }

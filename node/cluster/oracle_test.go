@@ -15,6 +15,7 @@ import (
 
 	"redislab/node/freeport"
 	"redislab/node/recording"
+	"redislab/node/version"
 )
 
 // oracleConf returns the nodes.conf with which the real server and the machine begin: a master with most slots, two others at addresses
@@ -149,25 +150,68 @@ func oracleCommands() []string {
 	}
 }
 
+// laterCommands are sent before oracleCommands to servers after 7.0.
+func laterCommands() []string {
+	return []string{
+		"MYSHARDID", "MYSHARDID x", "SHARDS",
+		"SLOT-STATS", "SLOT-STATS x", "SLOT-STATS x y", "SLOT-STATS SLOTSRANGE 1", "SLOT-STATS SLOTSRANGE 1 2 3", "SLOT-STATS SLOTSRANGE 2 1",
+		"SLOT-STATS SLOTSRANGE x 1", "SLOT-STATS SLOTSRANGE 1 16384", "SLOT-STATS SLOTSRANGE 12181 12183", "SLOT-STATS slotsrange 15999 16383",
+		"SLOT-STATS SLOTSRANGE 16001 16001", "SLOT-STATS ORDERBY x", "SLOT-STATS ORDERBY cpu-usec", "SLOT-STATS ORDERBY key-count",
+		"SLOT-STATS ORDERBY KEY-COUNT LIMIT 3", "SLOT-STATS ORDERBY key-count ASC LIMIT 2", "SLOT-STATS ORDERBY key-count LIMIT 1 DESC",
+		"SLOT-STATS ORDERBY key-count LIMIT", "SLOT-STATS ORDERBY key-count LIMIT 0", "SLOT-STATS ORDERBY key-count LIMIT 16385",
+		"SLOT-STATS ORDERBY key-count LIMIT x", "SLOT-STATS ORDERBY key-count LIMIT 1 LIMIT 1", "SLOT-STATS ORDERBY key-count ASC DESC",
+		"SETSLOT 1 STABLE TIMEOUT", "SETSLOT 1 STABLE TIMEOUT x", "SETSLOT 1 STABLE TIMEOUT -1", "SETSLOT 1 STABLE TIMEOUT 9223372036854775807",
+		"SETSLOT 1 STABLE TIMEOUT 0", "SETSLOT 1 MIGRATING B x TIMEOUT 5", "SETSLOT 1 MIGRATING nope TIMEOUT x", "SETSLOT 1 NODE C TIMEOUT 1",
+	}
+}
+
+// laterConf is oracleConf as later servers write it.
+func laterConf(v version.Version, port, busPort int) string {
+	conf := oracleConf(port, busPort)
+	first := ""
+	if v.IsValkey() {
+		first = ",client-ipv6=::9,client-ipv4=127.0.0.9"
+	}
+	return strings.NewReplacer(" myself", ",,tls-port=0,shard-id="+id("1")+" myself", ",host.b", ",host.b"+first+",tls-port=11,nodename=bee,shard-id="+id("2"),
+		":3@4", ":3@4,,tls-port=0,shard-id="+id("3"), ":5@6", ":5@6,,tls-port=0,shard-id="+id("2"), ":7@8", ":7@8,,tls-port=0,shard-id="+id("1")).Replace(conf)
+}
+
 // TestAgainstRealCluster compares the replies to all commands with those of a real server.
 func TestAgainstRealCluster(t *testing.T) {
-	for _, endpoint := range []string{"ip", "hostname", "unknown-endpoint"} {
+	compareReplies(t, version.Redis70, oracleConf, oracleCommands())
+}
+
+func TestAgainstLaterClusters(t *testing.T) {
+	for _, v := range recording.Later() {
+		t.Run(v.String(), func(t *testing.T) {
+			compareReplies(t, v, func(port, busPort int) string { return laterConf(v, port, busPort) }, append(laterCommands(), oracleCommands()...))
+		})
+	}
+}
+
+func compareReplies(t *testing.T, v version.Version, conf func(port, busPort int) string, commands []string) {
+	endpoints := []string{"ip", "hostname", "unknown-endpoint"}
+	if v != version.Redis70 {
+		endpoints = endpoints[:2]
+	}
+	for _, endpoint := range endpoints {
 		t.Run(endpoint, func(t *testing.T) {
 			t.Parallel()
-			rec := recording.Open(t)
+			rec := recording.OpenOf(t, v)
 			port, busPort := 6999, 16999 // a port that no command names, because steady removes it from replies
 			var conn net.Conn
 			if rec.Live() {
 				port, busPort = freeport.For(t), freeport.For(t)
-				conn = startRedis(t, port, busPort, endpoint)
+				conn = startRedis(t, v, conf(port, busPort), port, busPort, endpoint)
 			}
 			o := defaults()
+			o.Speaks = v
 			o.NodeTimeout, o.PreferredEndpoint, o.RequireFullCoverage = time.Hour, endpoint, false
-			r := newRig(t, o, oracleConf(port, busPort), "foo")
+			r := newRig(t, o, conf(port, busPort), "foo")
 			r.m.cfg.Port, r.m.cfg.BusPort = port, busPort
 			r.m.SetOptions(o)
 			r.tick(3 * time.Second)
-			for _, line := range oracleCommands() {
+			for _, line := range commands {
 				for _, proto := range []int{2, 3} {
 					args := strings.Fields(line)
 					for i, a := range args {
@@ -207,13 +251,13 @@ func steady(reply string, port, busPort int) string {
 	return reply
 }
 
-func startRedis(t *testing.T, port, busPort int, endpoint string) net.Conn {
+func startRedis(t *testing.T, v version.Version, conf string, port, busPort int, endpoint string) net.Conn {
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "nodes.conf"), []byte(oracleConf(port, busPort)), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "nodes.conf"), []byte(conf), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	p := strconv.Itoa(port)
-	cmd := exec.Command(recording.Server(),
+	cmd := exec.Command(recording.ServerOf(v),
 		"--port",
 		p,
 		"--cluster-port",

@@ -27,6 +27,7 @@ func (m *Machine) assign(s int, n *node) bool {
 		return false
 	}
 	m.unclaimed.Remove(s)
+	m.resetUsageOf(s)
 	m.slots[s] = n
 	n.changeSlots().Add(s, s)
 	n.slotCount++
@@ -46,6 +47,7 @@ func (m *Machine) unassign(s int) bool {
 		m.lost = append(m.lost, s)
 	}
 	m.unclaimed.Remove(s)
+	m.resetUsageOf(s)
 	m.slots[s] = nil
 	n.changeSlots().Remove(s)
 	n.slotCount--
@@ -105,54 +107,84 @@ func (m *Machine) tellLostSlots() {
 // loses its last slot becomes a replica of the new owner.
 func (m *Machine) claim(by *node, epoch uint64, slots *slot.Set) {
 	if by == m.me {
-		m.log(Warning, "Discarding UPDATE message about myself.")
+		m.remark("Discarding UPDATE message about myself.")
 		return
 	}
 	was := m.me.owner()
-	claimed, taken := 0, 0 // slots that it claims, and how many of them were ours or our master's
-	var moved slot.Set
-	var dirty []int // lost slots that still have keys here
+	c := m.takeClaimed(by, epoch, slots)
+	if c.moved != (slot.Set{}) {
+		m.save(false) // without an fsync: after a power failure, the owner tells us again
+		m.todo.health = true
+		m.tellSlots(by, &c.moved)
+	}
+	emptied := c.taken > 0 && was.slotCount == 0
+	failover := since(m, replicatedMoves, by.shard == m.me.shard, c.claimed == c.taken)
+	switch {
+	case emptied && (m.options.AllowReplicaMigration || failover):
+		m.remark("Configuration change detected. Reconfiguring myself as a replica of %s%s", since(m, valkeyLogs, "node ", ""), m.inShard(by))
+		m.tell(event.ClusterFollow, "node", by.id)
+		m.replicate(by)
+		return
+	case emptied:
+		m.logEmptied(by)
+	}
+	if !m.leaveChain() && len(c.dirty) > 0 {
+		for _, s := range c.dirty {
+			m.detail("Deleting keys in dirty slot %d on node %s", s, m.inShard(m.me))
+		}
+		m.tellLostSlots()
+		m.emit(SlotsMoved{Slots: c.dirty, Delete: true})
+	}
+}
+
+// claimResult is what a master's claim has changed.
+type claimResult struct {
+	claimed int // slots that it claims
+	taken   int // how many of them were ours or our master's
+	moved   slot.Set
+	dirty   []int // lost slots that still have keys here
+}
+
+// takeClaimed gives a master those of its slots for which we know no newer owner.
+func (m *Machine) takeClaimed(by *node, epoch uint64, slots *slot.Set) (c claimResult) {
+	was, tracked := m.me.owner(), m.tracksMoves() && len(m.migrating)+len(m.importing) > 0
 	for s := range slot.Count {
 		owner := m.slots[s]
 		if !slots.Has(s) {
 			if owner == by {
 				m.unclaimed.Add(s, s)
 			}
+			if tracked {
+				m.moveUnclaimed(s, by, epoch)
+			}
 			continue
 		}
-		claimed++
+		c.claimed++
 		if owner == by {
 			m.unclaimed.Remove(s)
 			continue
 		}
-		if m.importing[s] != nil || owner != nil && !m.unclaimed.Has(s) && owner.configEpoch >= epoch {
+		held := owner != nil && !m.unclaimed.Has(s)
+		if m.importing[s] != nil && !tracked || held && owner.configEpoch >= epoch {
 			continue
 		}
+		if held && owner.shard != by.shard && m.speaks.Behaves(valkeyLogs) {
+			m.log(Notice, "Slot %d is migrated from node %s to node %s.", s, m.inShard(owner), m.inShard(by))
+		}
+		if tracked {
+			m.moveTaken(s, by)
+		}
 		if owner == m.me && m.data.KeysInSlot(s) > 0 {
-			dirty = append(dirty, s)
+			c.dirty = append(c.dirty, s)
 		}
 		if owner != nil && owner == was {
-			taken++
+			c.taken++
 		}
 		m.unassign(s)
 		m.assign(s, by)
-		moved.Add(s, s)
+		c.moved.Add(s, s)
 	}
-	if moved != (slot.Set{}) {
-		m.save(false) // without an fsync: after a power failure, the owner tells us again
-		m.todo.health = true
-		m.tellSlots(by, &moved)
-	}
-	switch {
-	case taken > 0 && was.slotCount == 0 && (m.options.AllowReplicaMigration || claimed == taken):
-		m.log(Warning, "Configuration change detected. Reconfiguring myself as a replica of %s", by.id)
-		m.tell(event.ClusterFollow, "node", by.id)
-		m.replicate(by)
-	case m.leaveChain():
-	case len(dirty) > 0:
-		m.tellLostSlots()
-		m.emit(SlotsMoved{Slots: dirty, Delete: true})
-	}
+	return c
 }
 
 func (m *Machine) tellSlots(owner *node, moved *slot.Set) {

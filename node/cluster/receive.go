@@ -21,6 +21,10 @@ func (m *Machine) receive(in Received) {
 		}
 		return
 	}
+	if p.Light {
+		m.receiveLight(l, p)
+		return
+	}
 	sender := m.byID[p.Sender]
 	if sender != nil && l.node == nil {
 		m.closeLink(sender.inbound) // it has connected again: the other connection is most likely the older one
@@ -69,12 +73,19 @@ func (m *Machine) heardFrom(sender *node, p *bus.Packet) {
 	if p.MFlags&bus.Paused != 0 && m.AwaitsOffset() && m.me.master == sender && m.manual.offset == unknownOffset {
 		m.manual.offset = int64(p.Offset)
 		m.todo.manual = true
-		m.log(Warning, "Received replication offset for paused master manual failover: %d", p.Offset)
+		m.remark("Received replication offset for paused %s manual failover: %d", m.masterWord(), p.Offset)
 	}
 }
 
 // receivePing processes a PING, PONG or MEET.
 func (m *Machine) receivePing(l *link, sender *node, p *bus.Packet) {
+	if l.node != nil {
+		l.node.noteReader(p)
+	}
+	if sender != nil && sender.is(bus.SendMeet) && m.speaks.Behaves(valkeyBus) {
+		sender.flags &^= bus.SendMeet
+		m.detail("Successfully completed handshake with %s", m.label(sender))
+	}
 	if p.Type != bus.Pong {
 		m.learnAddress(l, p)
 		if sender == nil && p.Type == bus.Meet {
@@ -99,16 +110,13 @@ func (m *Machine) receivePing(l *link, sender *node, p *bus.Packet) {
 	if sender == nil || m.isOvertaken(sender, p) {
 		return
 	}
-	m.takeRole(sender, p.Master)
+	m.takeRole(sender, p)
 	m.takeSlots(sender, p)
 	if m.me.isMaster() && sender.isMaster() && p.ConfigEpoch == m.me.configEpoch {
 		m.resolveCollision(sender)
 	}
 	m.heardOf(sender, p.Gossip)
-	sender.hostname = ""
-	if p.Hostname != nil {
-		sender.hostname = word(*p.Hostname)
-	}
+	m.takeExtensions(sender, p)
 }
 
 // isOvertaken reports whether a packet was sent before others that have arrived already: its sender has replaced its master, and the packet
@@ -124,7 +132,7 @@ func (m *Machine) learnAddress(l *link, p *bus.Packet) {
 		return
 	}
 	m.me.ip = l.local
-	m.log(Warning, "IP address for this node updated to %s", m.me.ip)
+	m.remark("IP address for this node updated to %s", m.me.ip)
 	m.save(false)
 }
 
@@ -132,7 +140,7 @@ func (m *Machine) learnAddress(l *link, p *bus.Packet) {
 func (m *Machine) meet(l *link, p *bus.Packet) {
 	n := newNode(m.newID(), bus.InHandshake)
 	n.created = m.now
-	n.ip, n.port, n.plainPort, n.busPort = word(p.IP), int(p.Port), int(p.PlainPort), int(p.BusPort)
+	n.ip, n.port, n.otherPort, n.busPort = word(p.IP), int(p.Port), int(p.PlainPort), int(p.BusPort)
 	if n.ip == "" {
 		n.ip = l.remote
 	}
@@ -151,12 +159,12 @@ func (m *Machine) identify(l *link, sender *node, p *bus.Packet) bool {
 		}
 		m.log(Debug, "PONG contains mismatching sender ID. About node %s added %d ms ago, having flags %d", n.id, m.now-n.created, n.flags)
 		n.flags |= bus.NoAddr
-		n.ip, n.port, n.plainPort, n.busPort = "", 0, 0, 0
+		n.ip, n.port, n.otherPort, n.busPort = "", 0, 0, 0
 		m.closeLink(l)
 		m.save(false)
 		return false
 	case sender != nil:
-		m.log(Verbose, "Handshake: we already know node %s, updating the address if needed.", sender.id)
+		m.log(Verbose, "Handshake: we already know node %s, updating the address if needed.", m.label(sender))
 		if m.updateAddress(sender, l, p) {
 			m.save(false)
 			m.todo.health = true
@@ -189,26 +197,28 @@ func (m *Machine) updateAddress(n *node, l *link, p *bus.Packet) bool {
 	if ip == "" { // we made this connection ourselves
 		ip = l.node.ip
 	}
-	if n.ip == ip && n.port == int(p.Port) && n.plainPort == int(p.PlainPort) && n.busPort == int(p.BusPort) {
+	if n.ip == ip && n.port == int(p.Port) && n.otherPort == int(p.PlainPort) && n.busPort == int(p.BusPort) {
 		return false
 	}
-	n.ip, n.port, n.plainPort, n.busPort = ip, int(p.Port), int(p.PlainPort), int(p.BusPort)
+	n.ip, n.port, n.otherPort, n.busPort = ip, int(p.Port), int(p.PlainPort), int(p.BusPort)
 	m.closeLink(n.link)
 	n.flags &^= bus.NoAddr
-	m.log(Warning, "Address updated for node %s, now %s:%d", n.id, n.ip, n.port)
+	m.remark("Address updated for node %s, now %s:%d", m.label(n), n.ip, n.port)
 	if m.me.isReplica() && m.me.master == n {
-		m.followMaster()
+		m.follow(m.me.master)
 	}
 	return true
 }
 
 // takeRole updates whether a node is a master or a replica, and whose replica it is.
-func (m *Machine) takeRole(n *node, masterID string) {
+func (m *Machine) takeRole(n *node, p *bus.Packet) {
+	masterID := p.Master
 	if masterID == "" {
 		m.setMaster(n)
 		return
 	}
 	if n.isMaster() {
+		m.logDemotion(n, m.byID[masterID], p.ConfigEpoch)
 		m.unassignAll(n)
 		n.flags = n.flags&^(bus.Master|bus.MigrateTo) | bus.Replica
 		m.save(false)
@@ -216,8 +226,24 @@ func (m *Machine) takeRole(n *node, masterID string) {
 		m.tell(event.ClusterRole, "node", n.id, "role", "replica", "master", masterID)
 	}
 	if master := m.byID[masterID]; master != nil && n.master != master {
+		m.detail("Node %s is now a replica of node %s", m.label(n), m.inShard(master))
 		n.follow(master)
 		m.save(false)
+		if m.speaks.Behaves(replicatedMoves) {
+			m.leaveChain()
+		}
+	}
+}
+
+// logDemotion logs that a master has become a replica. master is nil if we don't know its new master.
+func (m *Machine) logDemotion(n, master *node, epoch uint64) {
+	if master != nil && master.shard == n.shard {
+		m.detail("A failover occurred in shard %s; node %s failed over to node %s with a config epoch of %d", n.shard, m.label(n), m.label(master), epoch)
+		return
+	}
+	m.detail("Node %s is no longer primary of shard %s; removed all %d slot(s) it used to own", m.label(n), n.shard, n.slotCount)
+	if master != nil {
+		m.detail("Node %s is now part of shard %s", m.label(n), master.shard)
 	}
 }
 
@@ -270,7 +296,7 @@ func (m *Machine) receiveFail(sender *node, p *bus.Packet) {
 		return
 	}
 	if n := m.byID[p.Subject]; n != nil && !n.is(bus.Failed|bus.Myself) {
-		m.log(Notice, "FAIL message received from %s about %s", p.Sender, p.Subject)
+		m.log(Notice, "FAIL message received from %s about %s", m.label(sender), m.label(n))
 		m.tell(event.ClusterFail, "node", n.id, "by", sender.id)
 		m.fail(n)
 	}

@@ -13,12 +13,21 @@ type address struct {
 
 // replicate makes us a replica of a master.
 func (m *Machine) replicate(master *node) {
-	if m.me.isMaster() {
-		m.me.flags = m.me.flags&^(bus.Master|bus.MigrateTo) | bus.Replica
+	m.follow(master)
+	m.becomeReplica(master)
+}
+
+// becomeReplica is replicate without telling the node.
+func (m *Machine) becomeReplica(master *node) {
+	// After a failover, the shard goes on with the slots that it was moving.
+	if !m.tracksMoves() || master.shard != m.me.shard {
 		m.closeSlots()
 	}
+	m.me.flags = m.me.flags&^(bus.Master|bus.MigrateTo) | bus.Replica
 	m.me.follow(master)
-	m.followMaster()
+	if m.speaks.Behaves(replicatedMoves) {
+		m.election.at = 0 // an election for another master must not delay the next one
+	}
 	m.endManual()
 	m.save(true)
 	m.todo.health = true
@@ -48,15 +57,15 @@ func (m *Machine) leaveChain() bool {
 		return false
 	}
 	grandmaster := m.me.master.master
-	m.log(Warning, "I'm a sub-replica! Reconfiguring myself as a replica of grandmaster %s", grandmaster.id)
+	m.remark("I'm a sub-replica! Reconfiguring myself as a replica of %s",
+		since(m, valkeyLogs, grandmaster.id+" from "+m.me.master.id, "grandmaster "+m.label(grandmaster)))
 	m.tell(event.ClusterFollow, "node", grandmaster.id)
 	m.replicate(grandmaster)
 	return true
 }
 
-// followMaster tells the node which master to replicate.
-func (m *Machine) followMaster() {
-	master := m.me.master
+// follow tells the node which master to replicate.
+func (m *Machine) follow(master *node) {
 	m.follows = address{master.ip, master.port}
 	m.emit(Follow{IP: master.ip, Port: master.port})
 }
@@ -98,7 +107,7 @@ func (m *Machine) migrate(most int) {
 		}
 	}
 	if target != nil && candidate == m.me && m.now-target.orphanedTime > orphanTime {
-		m.log(Warning, "Migrating to orphaned master %s", target.id)
+		m.remark("Migrating to orphaned %s %s", m.masterWord(), since(m, valkeyLogs, m.inShard(target), target.id))
 		m.tell(event.ClusterFollow, "node", target.id)
 		m.replicate(target)
 	}

@@ -11,11 +11,16 @@ import (
 func (m *Machine) cmdNodes(a *answer, _ []string) {
 	var b []byte
 	for _, n := range m.nodes {
-		s := m.describe(n)
-		s.Port = m.portFor(n, a.plain)
-		b = append(s.appendTo(b), '\n')
+		b = append(m.appendLine(b, n, a.route), '\n')
 	}
 	a.Verbatim("txt", string(b))
+}
+
+// appendLine appends a node's line of CLUSTER NODES, without the newline.
+func (m *Machine) appendLine(b []byte, n *node, r route) []byte {
+	s := m.describe(n)
+	s.IP, s.Port = n.ipFor(r), m.portFor(n, r)
+	return s.appendStatus(s.appendAddress(b))
 }
 
 func (m *Machine) cmdReplicas(a *answer, args []string) {
@@ -29,9 +34,7 @@ func (m *Machine) cmdReplicas(a *answer, args []string) {
 	}
 	a.Array(len(n.replicas))
 	for _, r := range n.replicas {
-		s := m.describe(r)
-		s.Port = m.portFor(r, a.plain)
-		a.Bulk(s.appendTo(nil))
+		a.Bulk(m.appendLine(nil, r, a.route))
 	}
 }
 
@@ -131,13 +134,13 @@ func (m *Machine) writeAddress(a *answer, n *node) {
 	if m.options.PreferredEndpoint == "unknown-endpoint" {
 		a.Null()
 	} else {
-		a.BulkString(m.endpoint(n))
+		a.BulkString(m.endpoint(n, a.route))
 	}
-	a.Int(int64(m.portFor(n, a.plain)))
+	a.Int(int64(m.portFor(n, a.route)))
 	a.BulkString(n.id)
 	var more []string // other known addresses, besides the preferred endpoint
 	if m.options.PreferredEndpoint == "hostname" || m.options.PreferredEndpoint == "unknown-endpoint" {
-		more = append(more, "ip", n.ip)
+		more = append(more, "ip", n.ipFor(a.route))
 	}
 	if m.options.PreferredEndpoint != "hostname" && n.hostname != "" {
 		more = append(more, "hostname", n.hostname)
@@ -148,15 +151,12 @@ func (m *Machine) writeAddress(a *answer, n *node) {
 	}
 }
 
-// cmdShards lists the masters with their slots and replicas.
+// cmdShards lists the shards with their slots and nodes.
 func (m *Machine) cmdShards(a *answer, _ []string) {
-	count, mark := 0, a.Defer()
-	for _, n := range m.nodes {
-		if !n.isMaster() { // a replica, or one that we have not met yet
-			continue
-		}
-		count++
-		ranges := n.slots.Ranges()
+	list := m.listShards()
+	a.Array(len(list))
+	for _, e := range list {
+		ranges := e.owner.slots.Ranges()
 		a.Map(2)
 		a.BulkString("slots")
 		a.Array(2 * len(ranges))
@@ -165,12 +165,11 @@ func (m *Machine) cmdShards(a *answer, _ []string) {
 			a.Int(int64(r.Last))
 		}
 		a.BulkString("nodes")
-		a.Array(1 + len(n.replicas))
-		for _, s := range append([]*node{n}, n.replicas...) {
-			m.writeShardNode(a, s)
+		a.Array(len(e.nodes))
+		for _, n := range e.nodes {
+			m.writeShardNode(a, n)
 		}
 	}
-	a.PutArray(mark, count)
 }
 
 func (m *Machine) writeShardNode(a *answer, n *node) {
@@ -185,17 +184,17 @@ func (m *Machine) writeShardNode(a *answer, n *node) {
 		health = "fail"
 	}
 	fields := []any{"id", n.id}
-	port, tlsPort := n.port, 0
+	port, secure := n.port, since(m, bothPorts, n.otherPort, 0)
 	if m.options.TLS {
-		port, tlsPort = n.plainPort, n.port
+		port, secure = n.otherPort, n.port
 	}
 	if port != 0 {
 		fields = append(fields, "port", port)
 	}
-	if tlsPort != 0 {
-		fields = append(fields, "tls-port", tlsPort)
+	if secure != 0 {
+		fields = append(fields, tlsPort, secure)
 	}
-	fields = append(fields, "ip", n.ip, "endpoint", m.endpoint(n))
+	fields = append(fields, "ip", n.ipFor(a.route), "endpoint", m.endpoint(n, a.route))
 	if n.hostname != "" {
 		fields = append(fields, "hostname", n.hostname)
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"redislab/node/slot"
+	"redislab/node/version"
 )
 
 // keys is a node's data: some keys, and an offset.
@@ -44,14 +45,14 @@ type rig struct {
 }
 
 func defaults() Options {
-	return Options{NodeTimeout: 15 * time.Second, ReplicaValidityFactor: 10, MigrationBarrier: 1, AllowReplicaMigration: true,
+	return Options{Speaks: version.Redis70, ForgetSeconds: 60, NodeTimeout: 15 * time.Second, ReplicaValidityFactor: 10, MigrationBarrier: 1, AllowReplicaMigration: true,
 		RequireFullCoverage: true, AllowPubSubWhenDown: true, PreferredEndpoint: "ip", ReplPingPeriod: 10 * time.Second}
 }
 
 // newRig loads a nodes.conf and starts the machine.
 func newRig(t testing.TB, o Options, conf string, names ...string) *rig {
 	t.Helper()
-	state, err := Load([]byte(conf))
+	state, err := LoadAs(o.Speaks, []byte(conf))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -96,7 +97,7 @@ func (r *rig) take() []Output {
 // ask sends a CLUSTER command and returns the reply in RESP.
 func (r *rig) ask(proto int, args ...string) string {
 	r.t.Helper()
-	r.step(Command{ID: 77, Proto: proto, Args: args})
+	r.step(Command{ID: 77, Proto: proto, Plain: true, Args: args})
 	i := slices.IndexFunc(r.out, func(o Output) bool { _, is := o.(Answer); return is })
 	if i < 0 {
 		r.t.Fatalf("no answer to %q", args)

@@ -1,6 +1,9 @@
 package cluster
 
-import "fmt"
+import (
+	"cmp"
+	"fmt"
+)
 
 // Query describes a client's command, as far as routing depends on it. For a transaction, it describes the whole queue.
 type Query struct {
@@ -14,6 +17,7 @@ type Query struct {
 	Migrate   bool // it is MIGRATE, which is served for missing keys too while a slot is open
 	PubSub    bool // sharded pub/sub: the slot is the channel's, and there are no keys
 	Plain     bool // the client is connected without TLS
+	IPv6      bool // the client is connected by IPv6
 	Blocked   bool // it is already waiting for its keys: served even while the slot is imported, but never while the cluster is down
 }
 
@@ -33,7 +37,7 @@ func (m *Machine) Route(q Query) string {
 	switch {
 	case q.Blocked && m.health.down:
 		return errDown
-	case q.Blocked && m.importing[q.Slot] != nil:
+	case q.Blocked && m.importing[q.Slot] != nil && !m.me.isReplica():
 		return ""
 	case owner == nil:
 		return errNotServed
@@ -44,7 +48,7 @@ func (m *Machine) Route(q Query) string {
 			return refusal
 		}
 	}
-	if !q.Blocked && m.Ambiguous(q.Slot) {
+	if !q.Blocked && m.Ambiguous(q.Slot) && (!m.me.isReplica() || q.ReadOnly) {
 		if answer, decided := m.routeOpen(q, owner); decided {
 			return answer
 		}
@@ -74,7 +78,7 @@ func (m *Machine) routeOpen(q Query, owner *node) (answer string, decided bool) 
 	if q.PubSub {
 		missing = 0
 	}
-	migrating := owner == m.me // else importing
+	migrating := owner == m.me.owner() // else importing
 	switch {
 	case q.Migrate:
 		return "", true
@@ -91,19 +95,33 @@ func (m *Machine) routeOpen(q Query, owner *node) (answer string, decided bool) 
 }
 
 func (m *Machine) redirect(kind string, q Query, to *node) string {
-	return fmt.Sprintf("%s %d %s:%d", kind, q.Slot, m.endpoint(to), m.portFor(to, q.Plain))
+	r := route{q.Plain, q.IPv6}
+	return fmt.Sprintf("%s %d %s:%d", kind, q.Slot, m.endpoint(to, r), m.portFor(to, r))
 }
 
-// portFor returns the port that a client should use for a node. A client without TLS gets the port without TLS, if there is one.
-func (m *Machine) portFor(n *node, plain bool) int {
-	if plain && m.options.TLS && n.plainPort != 0 {
-		return n.plainPort
+// route is how a client is connected. It decides which of a node's addresses the client is told.
+type route struct {
+	plain bool // without TLS
+	ipv6  bool
+}
+
+// portFor returns the port that a client should use for a node: one of the kind that it uses now, if we know one.
+func (m *Machine) portFor(n *node, r route) int {
+	if r.plain == m.options.TLS && n.otherPort != 0 && (r.plain || m.speaks.Behaves(bothPorts)) {
+		return n.otherPort
 	}
 	return n.port
 }
 
+func (n *node) ipFor(r route) string {
+	if r.ipv6 {
+		return cmp.Or(n.clientIPv6, n.ip)
+	}
+	return cmp.Or(n.clientIPv4, n.ip)
+}
+
 // endpoint returns the address that clients should use for a node (cluster-preferred-endpoint-type).
-func (m *Machine) endpoint(n *node) string {
+func (m *Machine) endpoint(n *node, r route) string {
 	switch m.options.PreferredEndpoint {
 	case "hostname":
 		if n.hostname == "" {
@@ -113,15 +131,15 @@ func (m *Machine) endpoint(n *node) string {
 	case "unknown-endpoint":
 		return ""
 	}
-	return n.ip
+	return n.ipFor(r)
 }
 
-// Ambiguous reports whether a slot is being moved from or to this node. Routing then depends on which keys are here.
+// Ambiguous reports whether a slot is being moved from or to this node or its master. Routing then depends on which keys are here.
 func (m *Machine) Ambiguous(slot int) bool {
 	if len(m.migrating)+len(m.importing) == 0 {
 		return false
 	}
-	if m.slots[slot] == m.me {
+	if m.Owns(slot) {
 		return m.migrating[slot] != nil
 	}
 	return m.importing[slot] != nil

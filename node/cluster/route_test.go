@@ -11,6 +11,7 @@ import (
 	"redislab/node/freeport"
 	"redislab/node/recording"
 	"redislab/node/slot"
+	"redislab/node/version"
 )
 
 // Slots of oracleConf, and what TestRouteAgainstReal does with them.
@@ -74,7 +75,7 @@ func TestRouteAgainstReal(t *testing.T) {
 			var conn net.Conn
 			if rec.Live() {
 				port, busPort = freeport.For(t), freeport.For(t)
-				conn = startRedis(t, port, busPort, endpoint)
+				conn = startRedis(t, version.Redis70, oracleConf(port, busPort), port, busPort, endpoint)
 				for _, line := range []string{"SET " + keyIn(migrating, 0) + " v", "CLUSTER SETSLOT 5 MIGRATING " + id("b"), "CLUSTER SETSLOT 16001 IMPORTING " + id("b")} {
 					if reply := recording.Talk(t, conn, 2, strings.Fields(line)); reply != "+OK\r\n" {
 						t.Fatal(line, reply)

@@ -8,8 +8,11 @@ import (
 func (m *Machine) packet(kind bus.Type) *bus.Packet {
 	me := m.me
 	owner := me
-	p := &bus.Packet{Type: kind, Sender: me.id, IP: m.options.AnnounceIP, Port: uint16(me.port), PlainPort: uint16(me.plainPort), BusPort: uint16(me.busPort),
+	p := &bus.Packet{Type: kind, Sender: me.id, IP: m.options.AnnounceIP, Port: uint16(me.port), PlainPort: uint16(me.otherPort), BusPort: uint16(me.busPort),
 		Flags: me.flags, Down: m.health.down, CurrentEpoch: m.currentEpoch, Offset: m.data.Offset()}
+	if m.speaks.Offers(valkeyBus) {
+		p.Flags |= bus.ReadsLight
+	}
 	if me.master != nil {
 		p.Master = me.master.id
 		owner = me.master
@@ -86,16 +89,24 @@ func (m *Machine) Broadcast(channel, message []byte, sharded bool) {
 	}
 	p := m.packet(kind)
 	p.Channel, p.Message = channel, message
-	if !sharded {
-		m.broadcast(p)
-		return
+	to := m.nodes
+	if sharded {
+		owner := m.me.owner()
+		if owner == nil {
+			return
+		}
+		to = append([]*node{owner}, owner.replicas...)
 	}
-	owner := m.me.owner()
-	if owner == nil {
-		return
+	var light *bus.Packet
+	if m.speaks.Writes(valkeyBus) {
+		light = &bus.Packet{Type: kind, Light: true, Slots: p.Slots, Channel: channel, Message: message}
 	}
-	for _, n := range append([]*node{owner}, owner.replicas...) {
-		if n != m.me {
+	for _, n := range to {
+		switch {
+		case n == m.me || n.is(bus.InHandshake) || n.link == nil:
+		case light != nil && n.reads.valkey && n.link.up: // the first packet on a connection must name its sender
+			m.send(n.link, light)
+		default:
 			m.send(n.link, p)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"redislab/node/cluster/bus"
 	"redislab/node/slot"
+	"redislab/node/version"
 )
 
 // State is the content of nodes.conf: what a node remembers about the cluster when it restarts.
@@ -13,7 +14,9 @@ type State struct {
 	Nodes         []NodeState // one of them has the flag Myself
 	CurrentEpoch  uint64
 	LastVoteEpoch uint64
-	unknown       []string // variables that Redis does not know
+	Speaks        version.Version // decides the format of Text
+	unknown       []string        // variables that Redis does not know
+	shards        string          // the value of shardsVariable
 }
 
 // NodeState is a line of nodes.conf, and of CLUSTER NODES.
@@ -31,6 +34,7 @@ type NodeState struct {
 	Connected    bool
 	Slots        *slot.Set  // nil for none
 	Open         []OpenSlot // only of Myself
+	Aux
 }
 
 // OpenSlot is a slot that is being moved.
@@ -44,17 +48,25 @@ type OpenSlot struct {
 func (s State) Text() []byte {
 	b := make([]byte, 0, 160*(len(s.Nodes)+1))
 	for i := range s.Nodes {
-		b = append(s.Nodes[i].appendTo(b), '\n')
+		n := &s.Nodes[i]
+		b = n.appendAddress(b)
+		if s.Speaks.Writes(auxFields) {
+			b = n.appendAux(b, s.Speaks)
+		}
+		b = append(n.appendStatus(b), '\n')
 	}
 	b = append(b, "vars currentEpoch "...)
 	b = strconv.AppendUint(b, s.CurrentEpoch, 10)
 	b = append(b, " lastVoteEpoch "...)
 	b = strconv.AppendUint(b, s.LastVoteEpoch, 10)
+	if s.Speaks.Offers(shardIDs) && !s.Speaks.Writes(auxFields) {
+		b = s.appendShards(b)
+	}
 	return append(b, '\n')
 }
 
-// appendTo appends a node's line, without the newline.
-func (n *NodeState) appendTo(b []byte) []byte {
+// appendAddress appends the beginning of a node's line, up to its host name.
+func (n *NodeState) appendAddress(b []byte) []byte {
 	b = append(b, n.ID...)
 	b = append(b, ' ')
 	b = append(b, n.IP...)
@@ -65,6 +77,11 @@ func (n *NodeState) appendTo(b []byte) []byte {
 	if n.Hostname != "" {
 		b = append(append(b, ','), n.Hostname...)
 	}
+	return b
+}
+
+// appendStatus appends the rest of a node's line, from its flags on, without the newline.
+func (n *NodeState) appendStatus(b []byte) []byte {
 	b = append(b, ' ')
 	b = append(b, n.Flags.String()...)
 	b = append(b, ' ')
@@ -111,7 +128,7 @@ func word(s string) string {
 
 // State returns what the machine would save now. It leaves out nodes in a handshake.
 func (m *Machine) State() State {
-	s := State{CurrentEpoch: m.currentEpoch, LastVoteEpoch: m.lastVoteEpoch, Nodes: make([]NodeState, 0, len(m.nodes))}
+	s := State{Speaks: m.speaks, CurrentEpoch: m.currentEpoch, LastVoteEpoch: m.lastVoteEpoch, Nodes: make([]NodeState, 0, len(m.nodes))}
 	for _, n := range m.nodes {
 		if !n.is(bus.InHandshake) {
 			s.Nodes = append(s.Nodes, m.describe(n))
@@ -123,7 +140,7 @@ func (m *Machine) State() State {
 // describe returns what a node's line says.
 func (m *Machine) describe(n *node) NodeState {
 	s := NodeState{ID: n.id, IP: n.ip, Port: n.port, BusPort: n.busPort, Hostname: n.hostname, Flags: n.flags, PingSent: n.pingSent,
-		PongReceived: n.pongReceived, ConfigEpoch: n.configEpoch, Connected: n.link != nil || n == m.me}
+		PongReceived: n.pongReceived, ConfigEpoch: n.configEpoch, Connected: n.link != nil || n == m.me, Aux: m.auxOf(n)}
 	if n.master != nil {
 		s.Master = n.master.id
 		if n.isReplica() {
@@ -155,7 +172,7 @@ func (m *Machine) openSlots() (open []OpenSlot) {
 func (m *Machine) restore(s State) {
 	m.currentEpoch, m.lastVoteEpoch = s.CurrentEpoch, s.LastVoteEpoch
 	for _, name := range s.unknown {
-		m.log(Warning, "Skipping unknown cluster config variable '%s'", name)
+		m.remark("Skipping unknown cluster config variable '%s'", name)
 	}
 	for i := range s.Nodes {
 		m.restoreNode(&s.Nodes[i])
@@ -177,6 +194,7 @@ func (m *Machine) restoreNode(s *NodeState) {
 	if s.Master != "" {
 		n.follow(m.find(s.Master))
 	}
+	m.restoreAux(n, &s.Aux)
 	if !n.isReplica() { // a replica's line has its master's epoch
 		n.configEpoch = s.ConfigEpoch
 	}

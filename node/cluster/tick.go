@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"time"
 
 	"redislab/node/cluster/bus"
@@ -21,7 +22,7 @@ func (m *Machine) tick() {
 	}
 	shards := m.checkNodes()
 	if m.me.isReplica() && m.me.master != nil && m.follows == (address{}) && !m.me.master.is(bus.NoAddr) {
-		m.followMaster()
+		m.follow(m.me.master)
 	}
 	m.checkManual()
 	if m.me.isReplica() {
@@ -124,7 +125,7 @@ func (m *Machine) checkNode(n *node) {
 		m.closeLink(l) // perhaps only the connection is broken: the next tick makes a new one
 	}
 	switch {
-	case n.link != nil && n.pingSent == 0 && m.now-n.pongReceived > timeout/2,
+	case n.link != nil && n.pingSent == 0 && m.now-n.pongReceived > cmp.Or(m.options.PingInterval.Milliseconds(), timeout/2),
 		n.link != nil && m.manual.until != 0 && m.me.isMaster() && m.manual.replica == n:
 		m.sendPing(n.link, bus.Ping)
 	case n.pingSent != 0 && min(waited, silent) > timeout && !n.is(bus.PFail|bus.Failed):

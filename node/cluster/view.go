@@ -27,6 +27,7 @@ type NodeView struct {
 	ID           string
 	IP           string
 	Hostname     string
+	Shard        string // ID; "" in a version without them
 	Port         int
 	BusPort      int
 	Flags        []string // as in CLUSTER NODES: "master", "slave", "fail?", "fail" …
@@ -52,6 +53,7 @@ func (m *Machine) View() View {
 		nv := NodeView{ID: n.id, IP: n.ip, Hostname: n.hostname, Port: n.port, BusPort: n.busPort, Flags: strings.Split(n.flags.String(), ","), Master: s.Master,
 			ConfigEpoch: s.ConfigEpoch, Offset: m.offsetOf(n), Slots: *n.slots, SlotCount: n.slotCount, Connected: s.Connected,
 			PingSent: clock(n.pingSent), PongReceived: clock(n.pongReceived), Why: m.whyNot(n)}
+		nv.Shard = since(m, shardIDs, n.shard, "")
 		for _, r := range n.replicas {
 			nv.Replicas = append(nv.Replicas, r.id)
 		}

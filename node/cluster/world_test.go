@@ -11,6 +11,7 @@ import (
 	"redislab/node/cluster/bus"
 	"redislab/node/sim"
 	"redislab/node/slot"
+	"redislab/node/version"
 )
 
 // world is a number of nodes in a simulated network. They are named 7001, 7002 …; masters come first.
@@ -23,7 +24,7 @@ type world struct {
 }
 
 func options(timeout time.Duration) cluster.Options {
-	return cluster.Options{NodeTimeout: timeout, ReplicaValidityFactor: 10, MigrationBarrier: 1, AllowReplicaMigration: true,
+	return cluster.Options{Speaks: version.Redis70, ForgetSeconds: 60, NodeTimeout: timeout, ReplicaValidityFactor: 10, MigrationBarrier: 1, AllowReplicaMigration: true,
 		RequireFullCoverage: true, AllowPubSubWhenDown: true, PreferredEndpoint: "ip", ReplPingPeriod: 10 * time.Second}
 }
 
@@ -31,11 +32,15 @@ func options(timeout time.Duration) cluster.Options {
 func nodeID(i int) string { return fmt.Sprintf("%d%036d", 7001+i, 0) }
 
 // newWorld starts nodes. If there are masters, the nodes know each other from the start; otherwise each is alone.
-func newWorld(seed uint64, masters, nodes int, o cluster.Options) *world {
+// They take turns at speaking the versions; without any, they speak that of o.
+func newWorld(seed uint64, masters, nodes int, o cluster.Options, speaks ...version.Version) *world {
 	w := &world{World: sim.New(seed)}
 	var names []string
 	for i := range nodes {
 		d := &sim.ClusterDisk{Options: o}
+		if len(speaks) > 0 {
+			d.Options.Speaks = speaks[i%len(speaks)]
+		}
 		if masters > 0 {
 			d.Conf = conf(i, masters, nodes)
 		}

@@ -41,7 +41,7 @@ const busOffset = 10000
 func NewCluster(w *World, name, addr string, d *ClusterDisk) *Host {
 	return w.Host(name, addr, func(h *Host) Process {
 		c := &Cluster{ClusterDisk: d, host: h, conns: map[cluster.ConnID]*Conn{}, replies: map[uint64]string{}}
-		state, err := cluster.Load(d.Conf)
+		state, err := cluster.LoadAs(d.Options.Speaks, d.Conf)
 		if err != nil {
 			panic(err) // the file was written by the machine itself, or by the test
 		}
@@ -88,7 +88,7 @@ func (c *Cluster) Write(n uint64) {
 func (c *Cluster) Command(args ...string) string {
 	c.asked++
 	id := c.asked
-	c.step(cluster.Command{ID: id, Proto: 2, Args: args})
+	c.step(cluster.Command{ID: id, Proto: 2, Plain: true, Args: args})
 	reply := c.replies[id]
 	delete(c.replies, id)
 	return reply
@@ -169,8 +169,11 @@ func (c *Cluster) report(out cluster.Output) {
 
 // packetSize returns a packet's length on the wire.
 func packetSize(p *bus.Packet) int {
-	const header, gossip = 2256, 104
-	size := header + gossip*len(p.Gossip) + len(p.Channel) + len(p.Message)
+	const header, lightHeader, gossip = 2256, 16, 104
+	size := header + gossip*len(p.Gossip) + p.ExtensionsLen() + len(p.Channel) + len(p.Message)
+	if p.Light {
+		size -= header - lightHeader
+	}
 	if p.Type == bus.Update {
 		size += 40 + 8 + 2048
 	}

@@ -5,14 +5,18 @@ import "encoding/binary"
 // Append appends a packet in the format of the wire.
 func Append(dst []byte, p *Packet) []byte {
 	start := len(dst)
-	dst = appendHeader(dst, p)
+	if p.Light {
+		dst = appendLightHeader(dst, p.Type)
+	} else {
+		dst = appendHeader(dst, p)
+	}
 	switch {
 	case p.Type.gossips():
 		for i := range p.Gossip {
 			dst = appendGossip(dst, &p.Gossip[i])
 		}
-		if p.Hostname != nil {
-			dst = appendHostname(dst, *p.Hostname)
+		for e := range p.extensions {
+			dst = e.appendTo(dst)
 		}
 	case p.Type == Fail:
 		dst = appendText(dst, p.Subject, idLen)
@@ -54,9 +58,9 @@ func appendHeader(dst []byte, p *Packet) []byte {
 		h[atState] = 1
 	}
 	h[atMFlags] = p.MFlags
-	if p.Hostname != nil && p.Type.gossips() {
+	for range p.extensions {
 		h[atMFlags] |= ExtData
-		be.PutUint16(h[atExtensions:], 1)
+		be.PutUint16(h[atExtensions:], be.Uint16(h[atExtensions:])+1)
 	}
 	return dst
 }
@@ -72,14 +76,6 @@ func appendGossip(dst []byte, g *Gossip) []byte {
 	dst = be.AppendUint16(dst, uint16(g.Flags))
 	dst = be.AppendUint16(dst, g.PlainPort)
 	return append(dst, 0, 0)
-}
-
-// appendHostname appends the extension with the host name, followed by one to eight zero bytes, up to a multiple of 8.
-func appendHostname(dst []byte, name string) []byte {
-	padded := (len(name) + extensionAlign) / extensionAlign * extensionAlign
-	dst = binary.BigEndian.AppendUint32(dst, uint32(extensionLen+padded))
-	dst = append(dst, 0, hostnameExt, 0, 0)
-	return appendText(dst, name, padded)
 }
 
 // appendText appends a text, cut off or padded with zeros to size bytes.

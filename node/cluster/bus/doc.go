@@ -1,4 +1,5 @@
-// Package bus reads and writes the packets of Redis's cluster bus: version 1, as in Redis 7.0.
+// Package bus reads and writes the packets of Redis's cluster bus: version 1, as in Redis 7.0, with the extensions of
+// Redis 7.2 and Valkey 8.0.
 //
 //	wire = bus.Append(wire, &bus.Packet{Type: bus.Ping, Sender: id, Slots: &own, …})
 //

@@ -35,7 +35,6 @@ const (
 	updateLen      = 8 + idLen + slotsLen
 	moduleLen      = 13 // module ID, length and type, then the payload
 	extensionLen   = 8  // of an extension's own header
-	hostnameExt    = 0  // the only kind of extension in Redis 7.0
 	extensionAlign = 8
 )
 

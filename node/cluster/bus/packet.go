@@ -24,7 +24,7 @@ const (
 // Flags of a node, as packets and nodes.conf carry them.
 type Flags uint16
 
-// The flags of Redis 7.0, with their values on the wire.
+// The flags, with their values on the wire.
 const (
 	Master Flags = 1 << iota
 	Replica
@@ -37,6 +37,7 @@ const (
 	MigrateTo
 	NoFailover
 	KnowsExtensions
+	ReadsLight // Valkey 8.0: the node reads packets with a light header
 )
 
 // Message flags, the first of the header's three bytes.
@@ -53,12 +54,15 @@ type Packet struct {
 	// Ignored says why a received packet must be dropped. Such a packet has only a type.
 	Ignored string
 
+	// Light is set for a Publish or PublishShard with Valkey's light header, which says nothing about the sender.
+	Light bool
+
 	// About the sender.
 	Sender       string // 40 hexadecimal digits
 	Master       string // ID of the master that it replicates, "" for none
 	IP           string // "" if the receiver should take it from the connection
 	Port         uint16 // for clients, without TLS the base port
-	PlainPort    uint16 // pport: the port without TLS if Port is a TLS port, else 0
+	PlainPort    uint16 // pport: the port without TLS if Port is a TLS port; else 0, or since Redis 7.2 the TLS port
 	BusPort      uint16
 	Flags        Flags
 	Down         bool // it considers the cluster down (state)
@@ -75,6 +79,8 @@ type Packet struct {
 	Channel  []byte   // Publish, PublishShard
 	Message  []byte
 	Update   *Ownership // Update
+
+	Extensions // Ping, Pong, Meet
 }
 
 // Gossip is what the sender knows of another node.

@@ -15,8 +15,10 @@ var ErrNoBus = errors.New("Bad message length or signature received from Cluster
 // ignoredVersion is the reason for dropping a packet of another version. Redis does not log it.
 const ignoredVersion = "another version of the protocol"
 
-// Parse parses the packet at the start of in and returns its length, 0 if it is incomplete. The packet does not refer to in.
-func Parse(in []byte) (p *Packet, used int, err error) {
+const wrongLength = "Received invalid %s packet of length %d but expected length %d"
+
+// ParseFull is Parse for a server that does not know Valkey's light header.
+func ParseFull(in []byte) (p *Packet, used int, err error) {
 	if len(in) < atVersion {
 		return nil, 0, nil
 	}
@@ -34,7 +36,7 @@ func Parse(in []byte) (p *Packet, used int, err error) {
 	} else if want, reason := expectedLen(p.Type, in); reason != "" {
 		p.Ignored = reason
 	} else if want != uint64(total) {
-		p.Ignored = fmt.Sprintf("Received invalid %s packet of length %d but expected length %d", p.Type, total, want)
+		p.Ignored = fmt.Sprintf(wrongLength, p.Type, total, want)
 	} else {
 		p.readHeader(in)
 		p.readBody(in)
@@ -133,9 +135,7 @@ func (p *Packet) readBody(in []byte) {
 	case p.Type == Fail:
 		p.Subject = text(body)
 	case p.Type == Publish || p.Type == PublishShard:
-		data := bytes.Clone(body[publishLen:])
-		size := be.Uint32(body)
-		p.Channel, p.Message = data[:size:size], data[size:]
+		p.readMessage(body)
 	case p.Type == Update:
 		slots := slot.Set(body[8+idLen:])
 		p.Update = &Ownership{ConfigEpoch: be.Uint64(body), ID: text(body[8 : 8+idLen]), Slots: &slots}
@@ -151,16 +151,10 @@ func readGossip(in []byte) Gossip {
 	}
 }
 
-// readExtensions reads the host name from the extensions, and skips other kinds.
-func (p *Packet) readExtensions(in []byte, count int) {
-	for range count {
-		length := binary.BigEndian.Uint32(in)
-		if binary.BigEndian.Uint16(in[4:]) == hostnameExt {
-			name := text(in[extensionLen:length])
-			p.Hostname = &name
-		}
-		in = in[length:]
-	}
+func (p *Packet) readMessage(body []byte) {
+	data := bytes.Clone(body[publishLen:])
+	size := binary.BigEndian.Uint32(body)
+	p.Channel, p.Message = data[:size:size], data[size:]
 }
 
 // text returns the content of a field, up to the first zero byte.

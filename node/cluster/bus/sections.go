@@ -7,7 +7,7 @@ import (
 
 // Section is a part of a packet.
 type Section struct {
-	Name string // "sender", "slots", then "gossip" for each entry, "hostname", "subject", "channel", "message", "owner"
+	Name string // "sender", "slots", then "gossip" for each entry, one for each extension ("hostname", "shard" …), "subject", "channel", "message", "owner"
 	Size int    // bytes
 	Text string // its content in words
 }
@@ -19,13 +19,16 @@ func (p *Packet) Sections(name func(id string) string) []Section {
 		return nil
 	}
 	all := []Section{{"sender", headerLen - slotsLen, p.sender(name)}, {"slots", slotsLen, slotsText(p.Slots.String())}}
+	if p.Light {
+		all = []Section{{"sender", lightLen, "not named: a light header"}, {"slots", 0, "not sent"}}
+	}
 	switch {
 	case p.Type.gossips():
 		for _, g := range p.Gossip {
 			all = append(all, Section{"gossip", gossipLen, name(g.ID) + " " + g.Flags.String()})
 		}
-		if p.Hostname != nil {
-			all = append(all, Section{"hostname", len(appendHostname(nil, *p.Hostname)), *p.Hostname})
+		for e := range p.extensions {
+			all = append(all, e.section(name))
 		}
 	case p.Type == Fail:
 		all = append(all, Section{"subject", idLen, name(p.Subject)})

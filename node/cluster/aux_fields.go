@@ -1,0 +1,120 @@
+package cluster
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+
+	"redislab/node/version"
+)
+
+// Aux is what nodes.conf has after a node's address since Redis 7.2.
+type Aux struct {
+	Shard      string // "" if the file doesn't say
+	Name       string // cluster-announce-human-nodename
+	OtherName  string // tlsPort or tcpPort: the one that is not in the address; "" if the file doesn't say
+	OtherPort  int
+	ClientIPv4 string
+	ClientIPv6 string
+}
+
+const (
+	tlsPort = "tls-port"
+	tcpPort = "tcp-port"
+
+	// shardsVariable keeps shard IDs in the format of Redis 7.0, which would take Aux for a host name but skips an unknown variable. Its
+	// value is node=shard,node=shard … for the masters that are not in their first shard.
+	shardsVariable = "shardIds"
+)
+
+// appendAux appends the fields that have a value, each after a comma. They follow the host name, which may be empty.
+func (n *NodeState) appendAux(b []byte, v version.Version) []byte {
+	if n.Hostname == "" {
+		b = append(b, ',')
+	}
+	x := &n.Aux
+	for _, f := range [...][2]string{{"client-ipv6", x.ClientIPv6}, {"client-ipv4", x.ClientIPv4}, {x.OtherName, strconv.Itoa(x.OtherPort)},
+		{"nodename", x.Name}, {"shard-id", x.Shard}} {
+		if f[0] != "" && word(f[1]) != "" && validAux(f[1], v) {
+			b = append(b, ","+f[0]+"="+f[1]...)
+		}
+	}
+	return b
+}
+
+func validAux(s string, v version.Version) bool {
+	return !strings.ContainsAny(s, "=!#$%&()*+;<>?@[]^{|}~") && (v.Offers(valkeyBus) || !strings.Contains(s, ":"))
+}
+
+// load parses name=value,name=value … and reports whether the version accepts that. By default, a node skips fields that it doesn't know.
+func (x *Aux) load(fields string, v version.Version) bool {
+	for field := range strings.SplitSeq(fields, ",") {
+		name, value, ok := strings.Cut(field, "=")
+		switch {
+		case !ok || !validAux(value, v):
+			ok = false
+		case name == "shard-id":
+			x.Shard, ok = value, validID(value)
+		case name == "nodename":
+			x.Name = printable(value)
+		case name == tlsPort || name == tcpPort:
+			x.OtherName, x.OtherPort = name, atoi(value)
+			ok = value != "" && len(value) <= 5 && x.OtherPort >= 0 && x.OtherPort <= 65535
+		case name == "client-ipv4" && v.Offers(valkeyBus):
+			x.ClientIPv4, ok = value, ipOnly(value) == value
+		case name == "client-ipv6" && v.Offers(valkeyBus):
+			x.ClientIPv6, ok = value, ipOnly(value) == value
+		default:
+			ok = v == version.All
+		}
+		if !ok {
+			return false
+		}
+	}
+	return true
+}
+
+// appendShards appends shardsVariable, if it is needed.
+func (s State) appendShards(b []byte) []byte {
+	before := " " + shardsVariable + " "
+	for i := range s.Nodes {
+		if n := &s.Nodes[i]; n.Master == "" && n.Shard != "" && n.Shard != firstShard(n.ID) {
+			b = append(b, before+n.ID+"="+n.Shard...)
+			before = ","
+		}
+	}
+	return b
+}
+
+// takeShards gives the nodes the shards from the value of shardsVariable.
+func (s *State) takeShards(list string) {
+	shards := map[string]string{}
+	for pair := range strings.SplitSeq(list, ",") {
+		if id, shard, _ := strings.Cut(pair, "="); validID(shard) {
+			shards[id] = shard
+		}
+	}
+	for i := range s.Nodes {
+		s.Nodes[i].Shard = cmp.Or(s.Nodes[i].Shard, shards[s.Nodes[i].ID])
+	}
+}
+
+// auxOf returns what nodes.conf says about a node after its address.
+func (m *Machine) auxOf(n *node) Aux {
+	x := Aux{Shard: n.shard, Name: n.name, OtherName: tlsPort, OtherPort: n.otherPort, ClientIPv4: n.clientIPv4, ClientIPv6: n.clientIPv6}
+	if m.options.TLS {
+		x.OtherName = tcpPort
+	}
+	return x
+}
+
+// restoreAux adopts what auxOf has returned, perhaps before tls-cluster was changed.
+func (m *Machine) restoreAux(n *node, x *Aux) {
+	n.name, n.clientIPv4, n.clientIPv6, n.otherPort = x.Name, x.ClientIPv4, x.ClientIPv6, x.OtherPort
+	if x.OtherName != "" && (x.OtherName == tlsPort) == m.cfg.Options.TLS {
+		n.port, n.otherPort = n.otherPort, n.port
+	}
+	if x.Shard != "" && n.master == nil {
+		n.join(x.Shard)
+	}
+}

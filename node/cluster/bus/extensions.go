@@ -1,0 +1,125 @@
+package bus
+
+import (
+	"encoding/binary"
+	"fmt"
+)
+
+// The kinds of extensions, with their numbers on the wire.
+const (
+	hostnameExt = iota // the only one in Redis 7.0
+	nameExt
+	forgottenExt
+	shardExt
+	ClientIPv4Ext // Valkey 8.0
+	ClientIPv6Ext
+)
+
+// Extensions is what a Ping, Pong or Meet says after its gossip since Redis 7.2. Empty fields are not sent.
+type Extensions struct {
+	Name       string // cluster-announce-human-nodename
+	ClientIPv4 string // cluster-announce-client-ipv4 of Valkey
+	ClientIPv6 string
+	Forgotten  []Forgotten
+	Shard      string   // ID of the sender's shard
+	Unknown    []uint16 // kinds that a received packet had, but no known server sends
+}
+
+// Forgotten is a node that the sender was told to forget.
+type Forgotten struct {
+	ID      string
+	Seconds uint64 // for which gossip must not add it again
+}
+
+// extension is one extension, ready for the wire.
+type extension struct {
+	kind    uint16
+	text    string
+	seconds uint64 // of a forgotten node
+}
+
+// extensions yields the extensions of a packet in the order in which servers send them.
+func (p *Packet) extensions(yield func(extension) bool) {
+	if !p.Type.gossips() || p.Hostname != nil && !yield(extension{kind: hostnameExt, text: *p.Hostname}) {
+		return
+	}
+	for _, e := range [...]extension{{kind: nameExt, text: p.Name}, {kind: ClientIPv4Ext, text: p.ClientIPv4}, {kind: ClientIPv6Ext, text: p.ClientIPv6}} {
+		if e.text != "" && !yield(e) {
+			return
+		}
+	}
+	for _, f := range p.Forgotten {
+		if !yield(extension{forgottenExt, f.ID, f.Seconds}) {
+			return
+		}
+	}
+	if p.Shard != "" {
+		yield(extension{kind: shardExt, text: p.Shard})
+	}
+}
+
+// ExtensionsLen returns how many bytes the packet's extensions take on the wire, with that of the host name.
+func (p *Packet) ExtensionsLen() (size int) {
+	for e := range p.extensions {
+		size += e.size()
+	}
+	return size
+}
+
+// size includes the extension's header. A name is followed by one to eight zero bytes, up to a multiple of 8.
+func (e extension) size() int {
+	switch e.kind {
+	case forgottenExt:
+		return extensionLen + idLen + 8
+	case shardExt:
+		return extensionLen + idLen
+	}
+	return extensionLen + (len(e.text)+extensionAlign)/extensionAlign*extensionAlign
+}
+
+func (e extension) appendTo(dst []byte) []byte {
+	be := binary.BigEndian
+	dst = append(be.AppendUint16(be.AppendUint32(dst, uint32(e.size())), e.kind), 0, 0)
+	if e.kind == forgottenExt {
+		return be.AppendUint64(appendText(dst, e.text, idLen), e.seconds)
+	}
+	return appendText(dst, e.text, e.size()-extensionLen)
+}
+
+func (e extension) section(name func(id string) string) Section {
+	s := Section{[...]string{"hostname", "nodename", "forgotten", "shard", "client-ipv4", "client-ipv6"}[e.kind], e.size(), e.text}
+	if e.kind == forgottenExt {
+		s.Text = fmt.Sprintf("%s for %d s", name(e.text), e.seconds)
+	}
+	return s
+}
+
+// readExtensions reads count extensions, whose lengths the caller has checked. It skips one that is too short for its kind.
+func (p *Packet) readExtensions(in []byte, count int) {
+	be := binary.BigEndian
+	for range count {
+		kind, body := be.Uint16(in[4:]), in[extensionLen:be.Uint32(in)]
+		in = in[extensionLen+len(body):]
+		switch kind {
+		case hostnameExt:
+			name := text(body)
+			p.Hostname = &name
+		case nameExt:
+			p.Name = text(body)
+		case forgottenExt:
+			if len(body) >= idLen+8 {
+				p.Forgotten = append(p.Forgotten, Forgotten{text(body[:idLen]), be.Uint64(body[idLen:])})
+			}
+		case shardExt:
+			if len(body) >= idLen {
+				p.Shard = text(body[:idLen])
+			}
+		case ClientIPv4Ext:
+			p.ClientIPv4 = text(body)
+		case ClientIPv6Ext:
+			p.ClientIPv6 = text(body)
+		default:
+			p.Unknown = append(p.Unknown, kind)
+		}
+	}
+}

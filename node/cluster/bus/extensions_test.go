@@ -1,0 +1,71 @@
+package bus
+
+import (
+	"errors"
+	"reflect"
+	"strings"
+	"testing"
+
+	"redislab/node/slot"
+)
+
+// The extensions as real Valkey 8.0.1 has sent them. Redis 7.2.6 and 7.4.1 send the same.
+func TestExtensionsOfARealServer(t *testing.T) {
+	gone, shard, host := strings.Repeat("d", idLen), "a1b2b7a520ac054306fa2f33a6b325c59bad0d3f", "h"
+	real := "\x00\x00\x00\x10\x00\x00\x00\x00h\x00\x00\x00\x00\x00\x00\x00" + "\x00\x00\x00\x10\x00\x01\x00\x00me\x00\x00\x00\x00\x00\x00" +
+		"\x00\x00\x008\x00\x02\x00\x00" + gone + "\x00\x00\x00\x00\x00\x00\x00<" + "\x00\x00\x000\x00\x03\x00\x00" + shard
+	p := &Packet{Type: Pong, Slots: new(slot.Set), Hostname: &host, Extensions: Extensions{Name: "me", Forgotten: []Forgotten{{gone, 60}}, Shard: shard}}
+	wire := Append(nil, p)
+	if got := string(wire[headerLen:]); got != real || wire[atExtensions+1] != 4 || wire[atMFlags] != ExtData {
+		t.Errorf("%d extensions: %q", wire[atExtensions+1], got)
+	}
+	p.ClientIPv4, p.ClientIPv6 = "10.0.0.1", "::1"
+	if got := roundTrip(t, p); !reflect.DeepEqual(got.Extensions, p.Extensions) {
+		t.Errorf("read as %+v", got.Extensions)
+	}
+	wire[headerLen+5], wire[headerLen+16+5] = 99, forgottenExt // the second is too short for that
+	if got, _, _ := Parse(wire); !reflect.DeepEqual(got.Unknown, []uint16{99}) || len(got.Forgotten) != 1 || got.Shard != shard {
+		t.Errorf("read as %+v", got.Extensions)
+	}
+}
+
+// roundTrip writes a packet and reads it. No beginning of it may be an error, and its sections must add up.
+func roundTrip(t *testing.T, p *Packet) *Packet {
+	t.Helper()
+	wire := Append(nil, p)
+	for end := range wire {
+		if _, used, err := Parse(wire[:end]); used != 0 || err != nil {
+			t.Fatalf("the first %d bytes: %d used, %v", end, used, err)
+		}
+	}
+	got, size, err := Parse(wire)
+	if err != nil || size != len(wire) {
+		t.Fatalf("%d of %d bytes used, %v", size, len(wire), err)
+	}
+	for _, s := range got.Sections(strings.Clone) {
+		size -= s.Size
+	}
+	if size != 0 {
+		t.Errorf("%d bytes are in no section", size)
+	}
+	return got
+}
+
+func TestLightHeader(t *testing.T) {
+	p := &Packet{Type: PublishShard, Light: true, Slots: new(slot.Set), Channel: []byte("c"), Message: []byte("hello")}
+	if got := roundTrip(t, p); !reflect.DeepEqual(got, p) {
+		t.Errorf("read as %+v", got)
+	}
+	wire := Append(nil, p)
+	if _, _, err := ParseFull(wire); !errors.Is(err, ErrNoBus) {
+		t.Errorf("ParseFull: %v", err)
+	}
+	wire[lightLen+3] = 200
+	if got, _, _ := Parse(wire); got.Ignored != "Received invalid publishshard packet of length 30 but expected length 229" {
+		t.Errorf("with a wrong length: %+v", got)
+	}
+	wire[atType+1] = byte(Ping)
+	if _, _, err := Parse(wire); !errors.Is(err, ErrNoBus) {
+		t.Errorf("a light ping: %v", err)
+	}
+}

@@ -1,0 +1,59 @@
+package bus
+
+import (
+	"encoding/binary"
+	"fmt"
+
+	"redislab/node/slot"
+)
+
+// Valkey 8.0 sends published messages with a light header to nodes that have the flag ReadsLight. It ends after the type.
+const (
+	lightLen  = 16
+	lightType = 0x8000 // added to the type
+)
+
+// Parse parses the packet at the start of in and returns its length, 0 if it is incomplete. The packet does not refer to in.
+func Parse(in []byte) (p *Packet, used int, err error) {
+	be := binary.BigEndian
+	switch {
+	case len(in) < atVersion || string(in[:atLength]) != signature || be.Uint32(in[atLength:]) < lightLen:
+		return ParseFull(in)
+	case len(in) < lightLen:
+		return nil, 0, nil
+	case be.Uint16(in[atType:]) != lightType|uint16(Publish) && be.Uint16(in[atType:]) != lightType|uint16(PublishShard):
+		return ParseFull(in)
+	case uint64(len(in)) < uint64(be.Uint32(in[atLength:])):
+		return nil, 0, nil
+	}
+	used = int(be.Uint32(in[atLength:]))
+	return parseLight(in[:used]), used, nil
+}
+
+func parseLight(in []byte) *Packet {
+	be, body := binary.BigEndian, in[lightLen:]
+	p := &Packet{Type: Type(be.Uint16(in[atType:]) &^ lightType)}
+	want := uint64(lightLen + publishLen)
+	if len(body) >= publishLen {
+		want += uint64(be.Uint32(body)) + uint64(be.Uint32(body[4:]))
+	}
+	switch {
+	case be.Uint16(in[atVersion:]) != version:
+		p.Ignored = ignoredVersion
+	case want != uint64(len(in)):
+		p.Ignored = fmt.Sprintf(wrongLength, p.Type, len(in), want)
+	default:
+		p.Light, p.Slots = true, new(slot.Set)
+		p.readMessage(body)
+	}
+	return p
+}
+
+// appendLightHeader appends the light header, without the total length.
+func appendLightHeader(dst []byte, t Type) []byte {
+	var h [lightLen]byte
+	copy(h[:], signature)
+	binary.BigEndian.PutUint16(h[atVersion:], version)
+	binary.BigEndian.PutUint16(h[atType:], lightType|uint16(t))
+	return append(dst, h[:]...)
+}

@@ -1,0 +1,74 @@
+package cluster
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"slices"
+	"strconv"
+)
+
+// A shard is a master with its replicas, and with former masters that have failed. Its ID outlasts failovers.
+//
+// Redis chooses the ID at random. Here it is a hash of the first master's ID, which is random too. So nodes that have not told each other
+// their shards guess the same, and a nodes.conf in the format of Redis 7.0 needs to name only the shards that have had a failover.
+
+// firstShard returns the ID of the shard in which a node begins.
+func firstShard(id string) string {
+	sum := sha256.Sum256([]byte(id))
+	return hex.EncodeToString(sum[:idLen/2])
+}
+
+// join moves a node and its replicas to a shard.
+func (n *node) join(shard string) {
+	if n.shard == shard {
+		return
+	}
+	n.shard = shard
+	for _, r := range n.replicas {
+		r.join(shard)
+	}
+}
+
+// takeShard adopts the shard that a node has announced. A replica stays in its master's: Redis refuses a nodes.conf in which they differ.
+func (m *Machine) takeShard(n *node, shard string) {
+	if shard != n.shard && n.master == nil && validID(shard) {
+		n.join(shard)
+		m.save(n == m.me.master)
+	}
+}
+
+// leaveShard gives us a shard of our own if we share ours.
+func (m *Machine) leaveShard() {
+	if slices.ContainsFunc(m.nodes, func(n *node) bool { return n != m.me && n.shard == m.me.shard }) {
+		m.me.shard = firstShard(m.me.shard + m.me.id + strconv.FormatInt(m.now, 10))
+	}
+}
+
+func (m *Machine) cmdMyShardID(a *answer, _ []string) { a.BulkString(m.me.shard) }
+
+// shardEntry is an element of CLUSTER SHARDS.
+type shardEntry struct {
+	owner *node // of the shard's slots
+	nodes []*node
+}
+
+// listShards groups the nodes for CLUSTER SHARDS.
+func (m *Machine) listShards() (list []*shardEntry) {
+	byID := map[string]*shardEntry{}
+	for _, n := range m.nodes {
+		if !n.isMaster() { // a replica, or one that we have not met yet
+			continue
+		}
+		e := byID[n.shard]
+		// Two masters with slots have the same shard after CLUSTER RESET SOFT of a replica. Clients need the slots of both.
+		if e == nil || !m.speaks.Behaves(shardIDs) || e.owner.slotCount > 0 && n.slotCount > 0 {
+			e = &shardEntry{owner: n}
+			byID[n.shard], list = e, append(list, e)
+		}
+		if n.slotCount > 0 {
+			e.owner = n
+		}
+		e.nodes = append(append(e.nodes, n), n.replicas...)
+	}
+	return list
+}
