@@ -16,14 +16,13 @@ import (
 // reader is what another node has shown to understand.
 type reader struct {
 	extData bool // it has set ExtData, as Redis 7.0 does with a host name
-	shards  bool // its last packet with gossip had the extensions of Redis 7.2
+	shard   bool // its last packet with gossip named its shard
 	valkey  bool // its last packet with gossip had Valkey's flag
 }
 
 // noteReader records what a packet with gossip shows about its sender. The sender may have been restarted as an older version.
 func (n *node) noteReader(p *bus.Packet) {
-	valkey := p.Flags&bus.ReadsLight != 0
-	n.reads = reader{extData: n.reads.extData || p.MFlags&bus.ExtData != 0, shards: valkey || p.Shard != "", valkey: valkey}
+	n.reads = reader{extData: n.reads.extData || p.MFlags&bus.ExtData != 0, shard: p.Shard != "", valkey: p.Flags&bus.ReadsLight != 0}
 }
 
 // extend adds the extensions for a node to a packet. to is nil for a stranger.
@@ -42,16 +41,16 @@ func (m *Machine) extend(p *bus.Packet, to *node) {
 	if name := me.hostname; name != "" {
 		p.Hostname = &name
 	}
-	if !m.speaks.Offers(extensions) || tailored && !reads.shards {
+	if !m.speaks.Offers(extensions) || tailored && !reads.shard && !reads.valkey {
 		return
 	}
 	p.Name, p.Forgotten = me.name, m.listForgotten()
 	if !tailored || reads.valkey {
 		p.ClientIPv4, p.ClientIPv6 = me.clientIPv4, me.clientIPv6
 	}
-	// Each node makes up its own ID for the shard of a 7.0 master. If we told ours, Redis 7.2 would save a replica in another shard than
-	// its master, and refuse that file at its next start.
-	if !tailored || me.master == nil || me.master.reads.shards {
+	// Each node guesses the shard of a master that has not named it, as 7.0 never does. If we told our guess, Redis 7.2 would put us in
+	// another shard than our master: it would not send us sharded messages, and would refuse its own nodes.conf at its next start.
+	if !tailored || me.master == nil || me.master.shardKnown {
 		p.Shard = me.shard
 	}
 }

@@ -89,7 +89,9 @@ func TestShardOfAReplica(t *testing.T) {
 	if got := r.answerTo(other); strings.Contains(got, "shard") {
 		t.Errorf("with a master of 7.0: %s", got)
 	}
-	r.hear(master)
+	if got := r.answerTo(master); strings.Contains(got, "shard") {
+		t.Errorf("the answer is sent before the master's shard is adopted: %s", got)
+	}
 	if got := r.answerTo(other); !strings.Contains(got, "shard") {
 		t.Errorf("with a later master: %s", got)
 	}
@@ -155,6 +157,17 @@ func TestPingInterval(t *testing.T) {
 		r.tick(TickEvery)
 		if got := kinds(r.take()); strings.Contains(got, "ping") != (want != "") {
 			t.Errorf("every %v: %s", interval, got)
+		}
+	}
+}
+
+func TestOnlyMasterDecidesAlone(t *testing.T) {
+	for v, want := range map[version.Version]bus.Flags{version.Redis70: bus.PFail, version.Redis72: bus.Failed} {
+		r := rigOf(t, v, strings.Replace(oracleConf(7000, 17000), " 16001 16003-16005", "", 1))
+		r.reach("b")
+		r.tick(20 * time.Second)
+		if b := r.m.byID[id("b")]; !b.is(want) {
+			t.Errorf("%v: %v", v, b.flags)
 		}
 	}
 }

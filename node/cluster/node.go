@@ -23,14 +23,15 @@ type node struct {
 	dataReceived int64
 	created      int64
 
-	id        string // a random one until the handshake is done
-	ip        string
-	port      int
-	otherPort int // without TLS if port is with TLS, and the reverse; 0 if unknown
-	busPort   int
-	inbound   *link  // the connection that it made
-	shard     string // ID
-	reads     reader
+	id         string // a random one until the handshake is done
+	ip         string
+	port       int
+	otherPort  int // without TLS if port is with TLS, and the reverse; 0 if unknown
+	busPort    int
+	inbound    *link  // the connection that it made
+	shard      string // ID
+	shardKnown bool   // the node itself has named its shard
+	reads      reader
 	names
 
 	configEpoch uint64

@@ -31,7 +31,11 @@ func (n *node) join(shard string) {
 
 // takeShard adopts the shard that a node has announced. A replica stays in its master's: Redis refuses a nodes.conf in which they differ.
 func (m *Machine) takeShard(n *node, shard string) {
-	if shard != n.shard && n.master == nil && validID(shard) {
+	if n.master != nil || !validID(shard) {
+		return
+	}
+	n.shardKnown = true
+	if shard != n.shard {
 		n.join(shard)
 		m.save(n == m.me.master)
 	}
