@@ -10,6 +10,7 @@ import (
 	"redislab/node/cluster/bus"
 	"redislab/node/link"
 	"redislab/node/transport"
+	"redislab/node/version"
 )
 
 // busPortOffset is how far the bus port is above the port for clients, unless cluster-port is set.
@@ -28,8 +29,8 @@ func (n *Node) openBus() (int, error) {
 		}
 	}
 	if port > maxPort && !anyPort {
-		return 0, errors.New("Redis port number too high. Cluster communication port is 10,000 port numbers higher than your Redis port. " +
-			"Your Redis port number must be 55535 or less.")
+		return 0, fmt.Errorf("%[1]s port number too high. Cluster communication port is 10,000 port numbers higher than your %[1]s port. "+
+			"Your %[1]s port number must be 55535 or less.", n.speaks.Product())
 	}
 	err := error(syscall.EADDRNOTAVAIL)
 	if port <= maxPort {
@@ -76,7 +77,11 @@ func (c *clusterShell) closeDoors() {
 type clusterInputs struct{ n *Node }
 
 func (n *Node) clusterLinks() *link.Links[cluster.ConnID, *bus.Packet] {
-	links := link.New(n.host, clusterInputs{n}, func() link.Parser[*bus.Packet] { return bus.Parse })
+	parse := bus.ParseFull
+	if n.speaks.Offers(version.Valkey80) { // light headers
+		parse = bus.Parse
+	}
+	links := link.New(n.host, clusterInputs{n}, func() link.Parser[*bus.Packet] { return parse })
 	links.Connect = n.dialCluster
 	return links
 }
@@ -96,7 +101,10 @@ func (c clusterInputs) Receive(id cluster.ConnID, p *bus.Packet) {
 
 // LinkDown implements link.Machine.
 func (c clusterInputs) LinkDown(id cluster.ConnID, err error) {
-	if errors.Is(err, bus.ErrNoBus) {
+	switch {
+	case errors.Is(err, bus.ErrNoBus) && c.n.speaks.Behaves(version.Redis72):
+		c.n.warnf("Bad message length or signature received on the Cluster bus.")
+	case errors.Is(err, bus.ErrNoBus):
 		c.n.warnf("%v.", bus.ErrNoBus)
 	}
 	c.n.clusterStep(cluster.LinkDown{Conn: id, Err: rootCause(err).Error()})

@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"strings"
 
 	"redislab/node/cluster"
 	"redislab/node/command"
@@ -18,20 +19,36 @@ func (n *Node) clusterHandlers() map[string]command.Handler {
 
 // cmdCluster lets the machine reply to the command.
 func (n *Node) cmdCluster(ctx *command.Ctx) {
-	c := n.cluster
-	if c == nil {
+	if n.cluster == nil {
 		ctx.Error(command.ErrNoCluster)
 		return
 	}
-	c.asked++
-	id := c.asked
-	n.clusterStep(cluster.Command{ID: id, Proto: ctx.Proto, Plain: ctx.Client.(*client).plain(), Args: words(ctx, 1)})
-	answer, ok := c.answers[id]
-	delete(c.answers, id)
-	if ok { // else the node has ended
-		ctx.Raw(answer)
+	c := ctx.Client.(*client)
+	in := cluster.Command{Proto: ctx.Proto, Plain: c.plain(), IPv6: c.byIPv6(), FromMaster: c.is(flagMaster), Args: words(ctx, 1)}
+	switch ctx.Spec.Name {
+	case "failover":
+		in.Client = c.infoLine()
+	case "setslot":
+		if n.holdSetSlot(ctx, in) {
+			return
+		}
 	}
+	ctx.Raw(n.askCluster(in))
 }
+
+// askCluster returns the machine's reply, or nil if the node has ended.
+func (n *Node) askCluster(in cluster.Command) []byte {
+	c := n.cluster
+	c.asked++
+	in.ID = c.asked
+	n.clusterStep(in)
+	answer := c.answers[in.ID]
+	delete(c.answers, in.ID)
+	return answer
+}
+
+// byIPv6 reports whether the client is connected by IPv6.
+func (c *client) byIPv6() bool { return strings.HasPrefix(c.addr, "[") }
 
 func (n *Node) cmdClusterHelp(ctx *command.Ctx) {
 	if n.cluster == nil {

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"redislab/node/freeport"
+	"redislab/node/recording"
+	"redislab/node/version"
 )
 
 // A pairCase is a conversation with two nodes of a cluster. Two real nodes and two of ours must give the same replies. The first node
@@ -30,12 +32,14 @@ type clusterPair struct {
 	conns map[string]*compatConn
 }
 
-func (c *pairCase) compare(t *testing.T) {
+func (c *pairCase) compare(t *testing.T) { c.compareWith(t, version.Redis70, recording.Open(t)) }
+
+func (c *pairCase) compareWith(t *testing.T, v version.Version, said *recording.Recording) {
 	args := append([]string{"--cluster-enabled", "yes", "--cluster-node-timeout", "15000"}, c.args...)
-	ours := c.hold(t, newPair(t, func() string { return testNode(t, args...).Addr().String() }))
-	sameAnswers(t, ours, func() []exchange {
+	ours := c.hold(t, newPair(t, func() string { return nodeOf(t, v, t.TempDir(), args...).Addr().String() }))
+	sameAs(t, said, ours, func() []exchange {
 		return c.hold(t, newPair(t, func() string {
-			return redisPeer(t, t.TempDir(), append(args, "--cluster-port", strconv.Itoa(freeport.For(t)))...)
+			return peerOf(t, v, t.TempDir(), append(args, "--cluster-port", strconv.Itoa(freeport.For(t)))...)
 		}))
 	})
 }
@@ -102,7 +106,7 @@ func (c *compatConn) until(t *testing.T, command, text string) {
 var hidden = []hideRule{
 	on("client info", hideMatch(`(?s).*( flags=\S+ db=\S+ .*multi=\S+).*`, "$1")),
 	on("hello", hideInts), on("keys", sortItems(1)), on("pubsub shardchannels", sortItems(1)),
-	on("blpop user1000", slotOrCluster), on("blpop {b}q", slotOrCluster),
+	on("cluster slot-stats", hideTimes), on("blpop user1000", slotOrCluster), on("blpop {b}q", slotOrCluster),
 }
 
 // slotOrCluster hides why a waiting client gets an error: Redis may check the client before or after it notices that a slot is missing.
@@ -151,6 +155,13 @@ func TestClusterCompat(t *testing.T) {
 			t.Parallel()
 			c.compare(t)
 		})
+		for _, v := range recording.Later() {
+			t.Run(c.name+"@"+v.String(), func(t *testing.T) {
+				t.Parallel()
+				recording.NeedOf(t, v)
+				c.compareWith(t, v, nil)
+			})
+		}
 	}
 }
 

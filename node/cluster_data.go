@@ -66,6 +66,9 @@ func (n *Node) clusterProgress() {
 // publishLocally delivers a message from another node to the subscribers of this one.
 func (n *Node) publishLocally(channel, message string, sharded bool) {
 	if sharded {
+		if n.countsSlots() {
+			n.countDelivery(channel, len(message))
+		}
 		deliver(&n.hub.Shard, "smessage", channel, message)
 		return
 	}

@@ -11,6 +11,7 @@ import (
 	"redislab/node/cluster"
 	"redislab/node/persist"
 	"redislab/node/process"
+	"redislab/node/version"
 )
 
 // clusterFile is nodes.conf. The node keeps the file locked while it runs, so that no second node uses the same one.
@@ -26,21 +27,25 @@ var errClusterSave = errors.New("Fatal: can't update cluster config file.")
 
 // open locks and reads the file, or creates it if there is none. A file that cannot be used stays as it is. The
 // errors have Redis's words.
-func (f *clusterFile) open() (state cluster.State, err error) {
+func (f *clusterFile) open(v version.Version) (state cluster.State, err error) {
 	file, err := os.OpenFile(f.path, os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {
 		return state, fmt.Errorf("Can't open %s in order to acquire a lock: %w", f.name, rootCause(err))
 	}
 	if err := process.Lock(file); err != nil {
 		file.Close()
-		return state, fmt.Errorf("Sorry, the cluster configuration file %s is already used by a different Redis Cluster node. "+
-			"Please make sure that different nodes use different cluster configuration files.", f.name)
+		kind := "Redis Cluster"
+		if v.IsValkey() {
+			kind = "Cluster"
+		}
+		return state, fmt.Errorf("Sorry, the cluster configuration file %s is already used by a different %s node. "+
+			"Please make sure that different nodes use different cluster configuration files.", f.name, kind)
 	}
 	f.locked = file
 	text, err := io.ReadAll(file)
 	f.size = len(text)
 	if err == nil {
-		state, err = cluster.Load(text)
+		state, err = cluster.LoadAs(v, text)
 	}
 	if err != nil {
 		f.close()

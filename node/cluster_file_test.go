@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"redislab/node/cluster"
+	"redislab/node/version"
 )
 
 // However a state is written, over the old one or as a new file, the file contains nothing else afterwards,
@@ -32,7 +33,7 @@ func TestStateReplacesTheOldOne(t *testing.T) {
 			t.Errorf("step %d: the file has %d bytes, want %d (%v)", i, len(got), len(want), err)
 		}
 		if second := (&clusterFile{name: f.name, path: f.path}); i > 0 { // at first, the file is not locked
-			if _, err := second.open(); err == nil || !strings.Contains(err.Error(), "already used") {
+			if _, err := second.open(version.All); err == nil || !strings.Contains(err.Error(), "already used") {
 				t.Errorf("step %d: a second node: %v", i, err)
 			}
 		}

@@ -17,6 +17,8 @@ import (
 
 	"redislab/node/freeport"
 	"redislab/node/recording"
+	"redislab/node/slot"
+	"redislab/node/version"
 )
 
 // member is a cluster node under test: one of ours in this process, or a real redis-server. The test can kill it and start it again with
@@ -24,10 +26,12 @@ import (
 type member struct {
 	t             testing.TB
 	real          bool
+	speaks        version.Version
 	dir           string
 	port, busPort int
 	id            string
 	c             *redis.Client
+	node          *Node  // nil for a real one
 	end           func() // ends the node as kill -9 does
 }
 
@@ -39,20 +43,26 @@ func startMembers(t testing.TB, kinds string, args ...string) []*member {
 	}
 	var list []*member
 	for _, kind := range kinds {
-		m := &member{t: t, real: kind == 'r', dir: t.TempDir(), port: freeport.For(t), busPort: freeport.For(t)}
-		m.c = testClient(t, m.addr())
-		m.start(args...)
-		m.id = m.c.Do(t.Context(), "cluster", "myid").Val().(string)
-		list = append(list, m)
+		list = append(list, startMember(t, kind == 'r', version.Redis70, args...))
 	}
 	return list
+}
+
+// startMember starts a real server of a version, or our node that speaks it.
+func startMember(t testing.TB, real bool, v version.Version, args ...string) *member {
+	t.Helper()
+	m := &member{t: t, real: real, speaks: v, dir: t.TempDir(), port: freeport.For(t), busPort: freeport.For(t)}
+	m.c = testClient(t, m.addr())
+	m.start(args...)
+	m.id = m.c.Do(t.Context(), "cluster", "myid").Val().(string)
+	return m
 }
 
 func (m *member) addr() string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(m.port)) }
 
 func (m *member) String() string {
 	if m.real {
-		return "redis-server at " + m.addr()
+		return m.speaks.Title() + " at " + m.addr()
 	}
 	return "our node at " + m.addr()
 }
@@ -70,7 +80,8 @@ func (m *member) start(args ...string) {
 	if m.real {
 		m.startReal(all)
 	} else {
-		m.end = startOn(m.t, Config{Args: all, Logger: slog.New(slog.DiscardHandler)}).Kill
+		m.node = startOn(m.t, Config{Args: append(all, "--speaks", m.speaks.String()), Logger: slog.New(slog.DiscardHandler)})
+		m.end = m.node.Kill
 	}
 	m.t.Cleanup(m.end)
 	eventually(m.t, "the node answers", func() error { return m.c.Ping(m.t.Context()).Err() })
@@ -78,7 +89,7 @@ func (m *member) start(args ...string) {
 
 func (m *member) startReal(args []string) {
 	m.t.Helper()
-	cmd := exec.Command("redis-server", args...)
+	cmd := exec.Command(recording.NeedOf(m.t, m.speaks), args...)
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out
 	if err := cmd.Start(); err != nil {
@@ -174,9 +185,14 @@ func (m *member) awaitRole(master *member) {
 // same place in the second half.
 func form(t testing.TB, members []*member) {
 	t.Helper()
-	masters := len(members) / 2
+	formShards(t, members, len(members)/2, members...)
+}
+
+// formShards joins members to one cluster. The first ones are masters; the others replicate those in follows.
+func formShards(t testing.TB, members []*member, masters int, follows ...*member) {
+	t.Helper()
 	for i, m := range members[:masters] {
-		m.do("cluster", "addslotsrange", i*16384/masters, (i+1)*16384/masters-1)
+		m.do("cluster", "addslotsrange", i*slot.Count/masters, (i+1)*slot.Count/masters-1)
 		m.do("cluster", "set-config-epoch", i+1)
 	}
 	for _, m := range members[1:] {
@@ -184,7 +200,7 @@ func form(t testing.TB, members []*member) {
 	}
 	for i, m := range members[masters:] {
 		await(t, "the replica knows its master", func() error {
-			return m.c.Do(t.Context(), "cluster", "replicate", members[i].id).Err()
+			return m.c.Do(t.Context(), "cluster", "replicate", follows[i].id).Err()
 		})
 	}
 	awaitHealth(t, members)

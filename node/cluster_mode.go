@@ -3,6 +3,7 @@ package node
 import (
 	"errors"
 	"log/slog"
+	"math"
 	"net"
 	"strconv"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"redislab/node/host"
 	"redislab/node/link"
 	"redislab/node/repl"
+	"redislab/node/version"
 )
 
 // A node with cluster-enabled yes is a member of a cluster. Package cluster decides, in a state machine, and package bus encodes the
@@ -33,21 +35,40 @@ type clusterShell struct {
 	paused  *host.Timer       // ends the pause of a manual failover
 	wire    []byte            // the last packet as bytes, since many packets go to several nodes
 	wireOf  *bus.Packet
+	held    []*heldSetSlot
+
+	counting bool // cluster-slot-stats-enabled
+	execSlot int  // of the transaction that runs, while counting
 }
 
 func (n *Node) inCluster() bool { return n.set.Bool("cluster-enabled") && !n.set.Sentinel() }
 
+// databases returns the number of databases. Since Redis 7.2, a cluster node has only one.
+func (n *Node) databases() int {
+	if n.inCluster() && n.speaks.Behaves(version.Redis72) {
+		return 1
+	}
+	return int(n.set.Int("databases"))
+}
+
 // openCluster reads nodes.conf, creates the machine and opens the bus port. The node accepts connections there only from startCluster
 // on. The ports for clients are open already.
 func (n *Node) openCluster() error {
+	if count := n.set.Int("databases"); count != int64(n.databases()) {
+		n.warnf("WARNING: Changing databases number from %d to 1 since we are in cluster mode", count)
+		if err := n.set.SetInternal("databases", "1"); err != nil {
+			return err
+		}
+	}
 	name := n.set.String("cluster-config-file")
-	c := &clusterShell{answers: map[uint64][]byte{}, dropped: -1, file: clusterFile{path: n.path(name), name: name, noSync: n.cfg.NoSync}}
-	state, err := c.file.open()
+	c := &clusterShell{answers: map[uint64][]byte{}, dropped: -1, execSlot: noSlot, file: clusterFile{path: n.path(name), name: name, noSync: n.cfg.NoSync}}
+	state, err := c.file.open(n.speaks)
 	if err != nil {
 		return err
 	}
 	n.cluster = c
 	c.links = n.clusterLinks()
+	c.counting = n.set.Bool("cluster-slot-stats-enabled")
 	busPort, portErr := n.openBus()
 	c.machine = cluster.New(cluster.Config{Port: n.plainPort(), TLSPort: int(n.set.Int("tls-port")), BusPort: busPort, Options: n.clusterOptions(), Data: clusterData{n}, AtOnce: n.cfg.ClusterAtOnce}, state, n.rand)
 	n.clusterCarryOut()
@@ -145,6 +166,7 @@ var clusterLevels = [...]slog.Level{
 func (n *Node) clusterOptions() cluster.Options {
 	s := n.set
 	return cluster.Options{
+		Speaks:                n.speaks,
 		NodeTimeout:           time.Duration(s.Int("cluster-node-timeout")) * time.Millisecond,
 		ReplicaValidityFactor: int(s.Int("cluster-replica-validity-factor")),
 		ReplicaNoFailover:     s.Bool("cluster-replica-no-failover"),
@@ -162,13 +184,21 @@ func (n *Node) clusterOptions() cluster.Options {
 		AnnounceBusPort:       int(s.Int("cluster-announce-bus-port")),
 		PreferredEndpoint:     s.String("cluster-preferred-endpoint-type"),
 		ReplPingPeriod:        time.Duration(s.Int("repl-ping-replica-period")) * time.Second,
+		AnnounceName:          s.String("cluster-announce-human-nodename"),
+		AnnounceClientIPv4:    s.String("cluster-announce-client-ipv4"),
+		AnnounceClientIPv6:    s.String("cluster-announce-client-ipv6"),
+		PingInterval:          time.Duration(min(s.Int("cluster-ping-interval"), math.MaxInt32)) * time.Millisecond,
+		ForgetSeconds:         uint64(s.Int("cluster-blacklist-ttl")),
+		SlotStats:             s.Bool("cluster-slot-stats-enabled"),
 	}
 }
 
 // applyClusterOptions passes on what CONFIG SET has changed.
 func (n *Node) applyClusterOptions() {
 	if n.cluster != nil {
-		n.cluster.machine.SetOptions(n.clusterOptions())
+		o := n.clusterOptions()
+		n.cluster.machine.SetOptions(o)
+		n.cluster.counting = o.SlotStats
 		n.clusterCarryOut()
 	}
 }

@@ -7,19 +7,27 @@ import (
 	"redislab/node/command"
 	"redislab/node/slot"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 // route returns the error reply if another node of the cluster must serve a command, or none can. It returns "" if this node may run the
 // command. flags must come from flagsOf, because a script that may write belongs on a master. EXEC is routed by its whole queue.
 // Commands from the master always run here.
 func (n *Node) route(c *client, spec *command.Spec, argv [][]byte, flags command.Flags) string {
+	if n.cluster.counting {
+		n.countInput(c, spec, argv, flags)
+	}
 	if !spec.Routed() && spec.Name != "exec" || c.is(flagMaster) {
 		return ""
 	}
-	keys := routedKeys{n: n, refs: n.cluster.refs, channels: spec.Group == "pubsub"}
+	keys := routedKeys{n: n, refs: n.cluster.refs, channels: n.namesChannels(spec)}
 	write := flags&command.Write != 0 // EXEC never counts as a write while the cluster is down
 	if spec.Name == "exec" && c.multi != nil {
+		if c.is(flagDirtyExec|flagDirtyCAS) && n.speaks.Behaves(version.Valkey80) {
+			return "" // Valkey has dropped the queue
+		}
 		for i := range c.multi.queue {
+			keys.channels = keys.channels || n.speaks.Behaves(channelsInTransactions) && n.namesChannels(c.multi.queue[i].spec)
 			keys.add(c.multi.queue[i].spec, c.multi.queue[i].argv)
 		}
 		flags |= c.multi.flags
@@ -38,7 +46,17 @@ func (n *Node) route(c *client, spec *command.Spec, argv [][]byte, flags command
 		Migrate:  spec.Name == "migrate",
 		PubSub:   keys.channels,
 		Plain:    c.plain(),
+		IPv6:     c.byIPv6(),
 	})
+}
+
+// channelsInTransactions are the releases since which a transaction with a shard channel is routed as that channel is.
+const channelsInTransactions = version.Redis74 | version.Valkey80
+
+// namesChannels reports whether a command is routed by shard channels. Redis 7.4 routes SUNSUBSCRIBE as if it named keys, so it refuses
+// some that other versions accept.
+func (n *Node) namesChannels(spec *command.Spec) bool {
+	return spec.Group == "pubsub" && spec.Routed() && (spec.Name != "sunsubscribe" || n.speaks == version.All || !n.speaks.Behaves(version.Redis74))
 }
 
 // routedKeys collects what decides where one or several commands go.

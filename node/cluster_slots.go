@@ -6,6 +6,7 @@ import (
 	"redislab/node/cluster"
 	"redislab/node/command"
 	"redislab/node/slot"
+	"redislab/node/version"
 )
 
 // slotsMoved cleans up after slots that this node no longer serves.
@@ -27,7 +28,7 @@ func (n *Node) redirectBlocked() {
 		}
 		spec := c.block.spec
 		text := n.cluster.machine.Route(cluster.Query{
-			Slot: slot.Of([]byte(c.block.keys.Keys[0])), Keys: 1, Blocked: true, Plain: c.plain(),
+			Slot: slot.Of([]byte(c.block.keys.Keys[0])), Keys: 1, Blocked: true, Plain: c.plain(), IPv6: c.byIPv6(),
 			Write: spec.Flags&command.Write != 0, ReadOnly: c.is(flagReadOnly) && spec.Flags&command.Write == 0,
 		})
 		if text == "" {
@@ -59,13 +60,22 @@ func (n *Node) endShardChannels(slots []int) {
 	}
 }
 
-// deleteSlots deletes the keys of slots that another node serves now. As in Redis 7.0, nobody is told: no replica, no log, no watcher
-// and no subscriber of keyspace events.
+// slotDeletionsSpread is the release since which replicas, the log and watchers learn that the keys of a lost slot are deleted.
+const slotDeletionsSpread = version.Redis72
+
+// deleteSlots deletes the keys of slots that another node serves now. Subscribers of keyspace events are never told.
 func (n *Node) deleteSlots(slots []int) {
-	db := n.ks.DB(0)
+	db, lazy := n.ks.DB(0), n.set.Bool("lazyfree-lazy-server-del")
 	for _, slot := range slots {
 		for _, key := range db.SlotKeys(slot, db.KeysInSlot(slot)) {
 			db.Delete([]byte(key))
+			if n.speaks.Behaves(slotDeletionsSpread) {
+				n.beginUnit()
+				n.propagateDelete(db.ID, key, lazy)
+				n.keyModified(db, []byte(key))
+				n.persist.dirty++
+				n.endUnit(nil)
+			}
 		}
 	}
 }

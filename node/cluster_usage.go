@@ -1,0 +1,124 @@
+package node
+
+import (
+	"time"
+
+	"redislab/node/command"
+	"redislab/node/resp"
+	"redislab/node/slot"
+)
+
+// With cluster-slot-stats-enabled, the node counts for CLUSTER SLOT-STATS what the commands for each slot cost. A command counts for the
+// slot of its first key, a transaction for that of its first command with a key.
+
+const noSlot = -1
+
+// countsSlots reports whether cluster-slot-stats-enabled is on.
+func (n *Node) countsSlots() bool { return n.cluster != nil && n.cluster.counting }
+
+// firstSlot returns the slot of a command's first key or shard channel, or noSlot.
+func (s *clusterShell) firstSlot(spec *command.Spec, argv [][]byte) int {
+	if !spec.Routed() {
+		return noSlot
+	}
+	if s.refs = spec.AppendRouted(s.refs[:0], argv); len(s.refs) == 0 {
+		return noSlot
+	}
+	return slot.Of(argv[s.refs[0].Pos])
+}
+
+// countInput counts the bytes of a command that has arrived, even if it will be queued or refused. MULTI counts with its EXEC.
+func (n *Node) countInput(c *client, spec *command.Spec, argv [][]byte, flags command.Flags) {
+	if c.is(flagScript) || n.pause.blocks(c, spec, flags) { // a postponed command comes here again
+		return
+	}
+	s := n.cluster
+	at, size := s.firstSlot(spec, argv), commandLen(argv)
+	if spec.Name == "exec" && c.multi != nil {
+		for i := 0; i < len(c.multi.queue) && at == noSlot; i++ {
+			at = s.firstSlot(c.multi.queue[i].spec, c.multi.queue[i].argv)
+		}
+		size += commandLen(wordMulti)
+	}
+	if spec.Name == "exec" {
+		s.execSlot = at
+	}
+	if at != noSlot {
+		s.machine.Usage(at).BytesIn += size
+	}
+}
+
+// countCall counts the time of a command, its reply from mark on, and what it sends to replicas and subscribers. It must be called before
+// the command's unit ends. What runs inside a transaction or a script is counted with the whole.
+func (n *Node) countCall(c *client, spec *command.Spec, argv [][]byte, took time.Duration, mark resp.Mark) {
+	if n.loading.active {
+		return
+	}
+	if spec.Name == "spublish" {
+		n.countDelivery(string(argv[1]), len(argv[2]))
+	}
+	if n.unit > 1 {
+		return
+	}
+	at := n.cluster.firstSlot(spec, argv)
+	if spec.Name == "exec" {
+		at = n.cluster.execSlot
+	}
+	if at == noSlot {
+		return
+	}
+	usage := n.cluster.machine.Usage(at)
+	usage.Microseconds += took.Microseconds()
+	if !c.muted && !c.is(flagMaster) {
+		usage.BytesOut += int64(c.w.Mark() - mark)
+	}
+	usage.BytesOut += n.unitLen() * int64(len(n.master.links))
+}
+
+// unitLen returns how many bytes the current unit adds to the replication stream, without a SELECT.
+func (n *Node) unitLen() (size int64) {
+	for i := range n.ops {
+		if n.ops[i].replicas {
+			size += commandLen(n.ops[i].argv)
+		}
+	}
+	if len(n.ops) > 1 {
+		size += commandLen(wordMulti) + commandLen(wordExec)
+	}
+	return size
+}
+
+// countDelivery counts a message of some size for each subscriber of a shard channel.
+func (n *Node) countDelivery(channel string, size int) {
+	usage := n.cluster.machine.Usage(slot.Of([]byte(channel)))
+	for range n.hub.Shard.Subscribers(channel) {
+		usage.BytesOut += prefixLen(3) + bulkLen(len("smessage")) + bulkLen(len(channel)) + bulkLen(size)
+	}
+}
+
+// resetSlotUsage is for CONFIG RESETSTAT.
+func (n *Node) resetSlotUsage() {
+	if n.cluster != nil {
+		n.cluster.machine.ResetUsage()
+	}
+}
+
+// commandLen returns the length of a command in RESP.
+func commandLen(argv [][]byte) int64 {
+	size := prefixLen(len(argv))
+	for _, arg := range argv {
+		size += bulkLen(len(arg))
+	}
+	return size
+}
+
+func bulkLen(size int) int64 { return prefixLen(size) + int64(size+len("\r\n")) }
+
+// prefixLen returns the length of the line that begins an array or a string of some size.
+func prefixLen(size int) int64 {
+	length := int64(len("*0\r\n"))
+	for ; size >= 10; size /= 10 {
+		length++
+	}
+	return length
+}
