@@ -49,20 +49,7 @@ func (c *client) dispatch(argv [][]byte) (waits bool) {
 	spec, outcome := n.table.Lookup(argv)
 	c.last = spec
 	if outcome != command.Found {
-		if outcome == command.NoSubcommand {
-			c.last = nil
-		}
-		if spec == nil && speaksHTTP(argv[0]) {
-			n.warnHTTP(c)
-			return false
-		}
-		if spec == nil && n.runOwn(c, argv) {
-			return c.block != nil
-		}
-		if outcome == command.BadArity {
-			n.cmdStats[spec.ID].rejected++
-		}
-		return c.reject(spec, argv, outcome.Error(spec, argv))
+		return c.notFound(spec, argv, outcome)
 	}
 	if n.clientLimit > 0 && n.evictsItself(c) {
 		return false
@@ -114,6 +101,23 @@ func (c *client) dispatch(argv [][]byte) (waits bool) {
 		c.woff = n.history.Offset // the offset that WAIT waits for, whoever wrote last
 	}
 	return c.block != nil
+}
+
+// notFound handles what the table can't run. Like dispatch, it returns true if the reply is still to come.
+func (c *client) notFound(spec *command.Spec, argv [][]byte, outcome command.Outcome) (waits bool) {
+	n := c.n
+	switch {
+	case outcome == command.NoSubcommand:
+		c.last = nil
+	case outcome == command.BadArity:
+		n.cmdStats[spec.ID].rejected++
+	case speaksHTTP(argv[0]):
+		n.warnHTTP(c)
+		return false
+	case n.runOwn(c, argv):
+		return c.block != nil
+	}
+	return c.reject(spec, argv, outcome.Error(spec, argv))
 }
 
 // reject replies with an error. Inside MULTI, it makes the later EXEC fail. A rejected EXEC ends its transaction and replies EXECABORT,
@@ -283,6 +287,9 @@ func (n *Node) call(c *client, spec *command.Spec, argv [][]byte) {
 	if ctx.Dirty > 0 {
 		n.persist.dirty += int64(ctx.Dirty)
 		n.alsoPropagate(ctx)
+	}
+	if n.countsSlots() {
+		n.countCall(c, spec, argv, took, mark)
 	}
 	n.endUnit(c)
 }

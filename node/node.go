@@ -171,7 +171,7 @@ func newNode(cfg Config, set *config.Set) (*Node, error) {
 	n.runID = n.newID()
 	n.history = repl.NewHistory(n.newID())
 	n.follower.Follower = repl.NewFollower(followerNode{n})
-	n.ks = store.NewKeyspace(int(set.Int("databases")), n.rand)
+	n.ks = store.NewKeyspace(n.databases(), n.rand)
 	if n.inCluster() {
 		n.ks.SplitBySlot()
 	}

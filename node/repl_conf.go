@@ -126,5 +126,6 @@ func (n *Node) ackFrom(c *client, args [][]byte) {
 		n.startStream(l)
 	}
 	n.checkWaits()
+	n.checkSetSlots()
 	n.replicasChanged()
 }

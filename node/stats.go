@@ -119,4 +119,5 @@ func (n *Node) resetStats() {
 	clear(n.errorStats)
 	n.aof.ResetStats()
 	n.scripts.resetStats()
+	n.resetSlotUsage()
 }

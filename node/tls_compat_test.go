@@ -99,7 +99,7 @@ func TestWrongTLSStopsTheStart(t *testing.T) {
 // TestTLSDirectivesLikeRedis sets them while the server runs: all of a command takes effect, or nothing.
 func TestTLSDirectivesLikeRedis(t *testing.T) {
 	t.Parallel()
-	compare(t, []compatCase{{name: "off", files: certFiles(t), script: `
+	compareWithOldest(t, []compatCase{{name: "off", files: certFiles(t), script: ` // later servers are often built without TLS
 		config set tls-cert-file none tls-auth-clients optional
 		config set tls-protocols nonsense
 		config get tls-*

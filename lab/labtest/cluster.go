@@ -443,7 +443,9 @@ func clusterRecorded(t *testing.T, b lab.Backend) {
 			for _, p := range rec.Packets() {
 				text := p.From + "→" + p.To + " " + p.Type.String()
 				for _, s := range p.Sections()[2:] {
-					text += " " + s.Text
+					if s.Name != "shard" {
+						text += " " + s.Text
+					}
 				}
 				all = append(all, text)
 			}

@@ -1,6 +1,7 @@
 package data
 
 import (
+	"encoding/binary"
 	"errors"
 	"strconv"
 
@@ -103,12 +104,8 @@ func restore(c *command.Ctx) {
 	put := c.DB.Put(key, o)
 	if at != 0 {
 		c.DB.SetExpire(key, at)
-		if !opt.absolute {
-			argv := append([][]byte(nil), c.Argv...)
-			argv[2] = strconv.AppendInt(nil, at, 10)
-			c.Propagate(append(argv, []byte("ABSTTL"))...)
-		}
 	}
+	propagateRestore(c, put, at, opt.absolute)
 	if opt.idle >= 0 {
 		c.Keys.SetIdle(put, opt.idle)
 	}
@@ -116,6 +113,26 @@ func restore(c *command.Ctx) {
 		c.Keys.SetFreq(put, uint8(opt.freq))
 	}
 	c.Changed('g', "restore", key)
+}
+
+// propagateRestore gives replicas and the log an absolute time, and a payload that is no newer than what the node writes itself: a replica
+// that is Redis 7.0 would refuse the command and lose the key.
+func propagateRestore(c *command.Ctx, o *store.Object, at int64, absolute bool) {
+	relative := at != 0 && !absolute
+	footer := c.Argv[3][len(c.Argv[3])-10:] // two bytes of version, eight of checksum
+	newer := !c.Unheard && int(binary.LittleEndian.Uint16(footer)) > PayloadFormat(o, c.Speaks)
+	if !relative && !newer {
+		return
+	}
+	argv := append([][]byte(nil), c.Argv...)
+	if newer {
+		argv[3] = AppendPayload(nil, o, rdb.NewSerializer(false), c.Speaks)
+	}
+	if relative {
+		argv[2] = strconv.AppendInt(nil, at, 10)
+		argv = append(argv, []byte("ABSTTL"))
+	}
+	c.Propagate(argv...)
 }
 
 // replacedDeletion returns the command that tells replicas of a key that RESTORE has deleted to replace it.
