@@ -10,6 +10,7 @@ import (
 
 	"redislab/lab/clock"
 	"redislab/lab/netfault"
+	"redislab/node/version"
 )
 
 // Time in a lab: see package redislab/lab/clock.
@@ -72,6 +73,9 @@ type Capabilities struct {
 	Ages     bool // it obeys LaunchSpec.Age; no lesson needs that
 	OwnPorts bool // its nodes' ports are not ports of this machine, so no other program can have taken them
 	Confined bool // each node keeps to its own folder
+
+	Version version.Version // of the real server, or what our nodes speak unless a directive says otherwise; All if unknown or unlimited
+	Server  string          // the real server's name and release: "Valkey 8.0.1"; "" if unknown, and for our nodes
 }
 
 // List returns the names of the capabilities that the backend has.

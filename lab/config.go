@@ -69,9 +69,7 @@ func (n *Node) configText() (string, error) {
 	if n.spec.Cluster {
 		n.clusterText(line)
 	}
-	for _, d := range n.spec.Directives {
-		line(d.Name, d.Value)
-	}
+	n.writeDirectives(&b)
 	if n.spec.Follows != "" && !n.spec.Cluster { // in a cluster nodes.conf says it
 		host, port, err := net.SplitHostPort(n.lab.MustNode(n.spec.Follows).Addr())
 		if err != nil {

@@ -95,6 +95,9 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	if err := t.Validate(); err != nil {
 		return err
 	}
+	if err := l.backend.Capabilities().CheckVersions(t.Nodes...); err != nil {
+		return err
+	}
 	sweep()
 	if err := l.makeDir(); err != nil {
 		return err
@@ -189,8 +192,9 @@ func (l *Lab) AddNode(ctx context.Context, s NodeSpec) (*Node, error) {
 	for i := range t.Nodes { // the other nodes may have other roles by now, and their first masters may have been removed
 		t.Nodes[i].Follows, t.Nodes[i].Slots, t.Nodes[i].Watches = "", nil, nil
 	}
+	s = t.joining(s)
 	t.Nodes = append(t.Nodes, s)
-	if err := t.Validate(); err != nil {
+	if err := errors.Join(t.Validate(), l.backend.Capabilities().CheckVersions(s)); err != nil {
 		return nil, say.Errorf("adding node %q: %w", "添加节点 %q：%w", s.ID, err)
 	}
 	n, err := l.place(ctx, s)

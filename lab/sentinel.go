@@ -18,7 +18,8 @@ type Watch struct {
 const MyMaster = "mymaster"
 
 // Sentinel returns a topology of a master with replicas, and sentinels that watch the master as "mymaster" with their majority as quorum.
-// The nodes are "node-1", which is the master at the start, "node-2" …, "sentinel-1" … The settings are those of Watch.
+// The nodes are "node-1", which is the master at the start, "node-2" …, "sentinel-1" … The settings are those of Watch,
+// and [Speaks] for all nodes.
 //
 //	l := inproc.Run(t, lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "1500"), lab.Set("failover-timeout", "5000")))
 //	l.Master(t).Kill()
@@ -29,7 +30,8 @@ const MyMaster = "mymaster"
 // Set down-after-milliseconds to 1200 or more, also with Redis's own sentinels. Sentinels dial a node once a second. With less, they may
 // consider the new master down before they have reached it, and replace it too.
 func Sentinel(sentinels, replicas int, settings ...Directive) Topology {
-	t := OneToMany(replicas)
+	speaks, settings := cutSpeaks(settings)
+	t := OneToMany(replicas).With(speaks...)
 	t.Name = "sentinel"
 	return t.WithSentinels(sentinels, Watch{Name: MyMaster, Master: t.Nodes[0].ID, Quorum: sentinels/2 + 1, Settings: settings})
 }
@@ -38,7 +40,7 @@ func Sentinel(sentinels, replicas int, settings ...Directive) Topology {
 func (t Topology) WithSentinels(n int, watches ...Watch) Topology {
 	t = t.clone().counted("sentinels", n, 1)
 	for range n {
-		t.Nodes = append(t.Nodes, NodeSpec{ID: fmt.Sprintf("sentinel-%d", t.sentinels()+1), Sentinel: true, Watches: watches})
+		t.Nodes = append(t.Nodes, t.joining(NodeSpec{ID: fmt.Sprintf("sentinel-%d", t.sentinels()+1), Sentinel: true, Watches: watches}))
 	}
 	return t
 }

@@ -13,9 +13,7 @@ func (n *Node) sentinelText(b *strings.Builder) (string, error) {
 	if n.place.Announce != "" {
 		fmt.Fprintf(b, "sentinel announce-ip %s\n", n.place.Announce)
 	}
-	for _, d := range n.spec.Directives {
-		fmt.Fprintf(b, "%s %s\n", d.Name, d.Value)
-	}
+	n.writeDirectives(b)
 	for _, w := range n.spec.Watches {
 		host, port, err := net.SplitHostPort(n.lab.MustNode(w.Master).Addr())
 		if err != nil {

@@ -106,11 +106,14 @@ func (t Topology) named(name string) Topology {
 }
 
 // With returns the topology with more directives for every node that keeps data. Sentinels are left out, since they understand few of
-// these directives.
+// these directives. Only [Speaks] is for them too.
 func (t Topology) With(directives ...Directive) Topology {
 	t = t.clone()
+	speaks, _ := cutSpeaks(directives)
 	for i := range t.Nodes {
-		if !t.Nodes[i].Sentinel {
+		if t.Nodes[i].Sentinel {
+			t.Nodes[i].Directives = append(t.Nodes[i].Directives, speaks...)
+		} else {
 			t.Nodes[i].Directives = append(t.Nodes[i].Directives, directives...)
 		}
 	}
@@ -202,6 +205,9 @@ func (t Topology) Validate() error {
 		}
 		ports[s.Port] = s.ID
 		errs = append(errs, s.validate()...)
+	}
+	if err := t.validateVersions(); err != nil {
+		errs = append(errs, err)
 	}
 	errs = append(errs, t.validateWatches()...)
 	errs = append(errs, t.validateCluster()...)

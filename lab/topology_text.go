@@ -20,7 +20,7 @@ const maxParsed = 100
 
 // ParseTopology returns the topology that a text describes, with its settings: "one-to-many:3", "tree:2,1", "cluster
 // cluster-node-timeout=5000". A value with spaces stands in quotes: save="60 1". The setting requirepass protects everything, as
-// WithPassword does, and tls=yes secures it, as WithTLS does.
+// WithPassword does, and tls=yes secures it, as WithTLS does. speaks=7.2 limits all nodes to a version, as Speaks does.
 func ParseTopology(text string) (Topology, error) {
 	words, ok := resp.SplitArgs(text)
 	if len(words) == 0 || !ok {
@@ -51,6 +51,9 @@ func ParseTopology(text string) (Topology, error) {
 		}
 	}
 	t, err := sized(words[0], name, sizes, settings)
+	if err == nil {
+		err = t.validateVersions()
+	}
 	if password != "" {
 		t = t.protected(password)
 	}

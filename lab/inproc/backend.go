@@ -14,6 +14,7 @@ import (
 	"redislab/lab/clock"
 	"redislab/lab/netfault"
 	"redislab/node"
+	"redislab/node/version"
 )
 
 // Backend runs nodes in this process.
@@ -87,10 +88,11 @@ func (b *Backend) Name() string {
 
 // Capabilities implements lab.Backend.
 func (b *Backend) Capabilities() lab.Capabilities {
+	speaks, _ := version.FromEnvironment(os.Getenv) // the start of a node reports a bad name
 	return lab.Capabilities{
 		Faults: true, OneWay: true, Delay: true, Pause: true, Events: true, Cluster: true, Record: true, SimulatedTime: b.sim, ClockControl: !b.sim,
 		Shell: b.apart == 0 && lab.HasShell(), Ages: true, Answers: true, OwnPorts: b.sim || b.apart > 0,
-		Hosts: b.sim || b.apart > 0 || netfault.HasHosts(), Confined: b.apart > 0,
+		Hosts: b.sim || b.apart > 0 || netfault.HasHosts(), Confined: b.apart > 0, Version: speaks,
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"sync"
 	"time"
 
@@ -15,12 +16,15 @@ import (
 	"redislab/lab/clock"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
+	"redislab/node/version"
 )
 
 // Backend runs each node as a program of its own.
 type Backend struct {
 	name    string
-	real    bool // the program is real redis-server
+	real    bool   // the program is real redis-server
+	server  Server // which one, if real
+	program string // its path; "" on another machine
 	machine Machine
 	fabric  *netfault.Fabric
 	faults  bool // each process has a loopback address of its own, which faults need
@@ -33,17 +37,16 @@ type Backend struct {
 	inner  map[string]string // by public address: where the process listens
 }
 
-// Redis returns a backend of real redis-server processes. It finds the program on PATH.
+// Redis returns a backend of processes of a real server: Redis 6.2 or later, or Valkey. [FindServer] finds the program.
 func Redis() (*Backend, error) {
-	path, err := exec.LookPath("redis-server")
+	path, err := FindServer()
 	if err != nil {
-		return nil, say.Errorf("real Redis nodes need redis-server on PATH (Debian: apt install redis-server): %w",
-			"真实的 Redis 节点需要 PATH 中有 redis-server（Debian：apt install redis-server）：%w", err)
+		return nil, err
 	}
 	return RedisAt(path)
 }
 
-// RedisAt returns a backend of real redis-server processes that run the given program.
+// RedisAt is like Redis for the given redis-server or valkey-server.
 func RedisAt(path string) (*Backend, error) { return here("proc-redis", path, true) }
 
 // NodeAt returns a backend of processes that run the given program, which must be the lab's own node.
@@ -51,12 +54,26 @@ func NodeAt(path string) (*Backend, error) { return here("proc-node", path, fals
 
 func here(name, program string, real bool) (*Backend, error) {
 	path, err := exec.LookPath(program)
+	if err == nil {
+		path, err = filepath.Abs(path) // a node starts in its own folder
+	}
+	var server Server
+	if err == nil && real {
+		server, err = AskServer(context.Background(), path)
+	}
 	if err != nil {
 		return nil, say.Errorf("backend %s: %w", "后端 %s：%w", name, err)
 	}
 	b := On(computer{path, newSpawner()}, name, real)
-	b.faults = netfault.HasHosts()
+	b.faults, b.program, b.server = netfault.HasHosts(), path, server
 	return b, nil
+}
+
+// RedisOn is like On for a real server whose version is known.
+func RedisOn(m Machine, name string, s Server) *Backend {
+	b := On(m, name, true)
+	b.server = s
+	return b
 }
 
 // On returns a backend whose programs run on m, for example in containers. Closing the backend closes m. real says whether the programs
@@ -78,9 +95,13 @@ func (b *Backend) Name() string { return b.name }
 
 // Capabilities implements lab.Backend.
 func (b *Backend) Capabilities() lab.Capabilities {
+	speaks := b.server.Version
+	if !b.real {
+		speaks, _ = version.FromEnvironment(os.Getenv) // the start of a node reports a bad name
+	}
 	return lab.Capabilities{
 		Faults: b.faults, OneWay: b.faults, Delay: b.faults, Pause: true, RealRedis: b.real,
-		Cluster: true, Record: b.faults, Hosts: b.faults, Events: !b.real, Shell: lab.HasShell(),
+		Cluster: true, Record: b.faults, Hosts: b.faults, Events: !b.real, Shell: lab.HasShell(), Version: speaks, Server: b.server.Name,
 	}
 }
 
@@ -124,7 +145,10 @@ func (b *Backend) Place(_ context.Context, s lab.NodeSpec) (lab.Place, error) {
 	}
 	b.fabric.RegisterSource(s.ID, own)
 	p.Announce = "127.0.0.1"
-	p.Directives = []lab.Directive{{Name: "bind", Value: own}, {Name: "bind-source-addr", Value: own}}
+	p.Directives = []lab.Directive{{Name: "bind", Value: own}}
+	if b.server.Version.Offers(version.Redis70) { // older servers dial from the address of bind
+		p.Directives = append(p.Directives, lab.Set("bind-source-addr", own))
+	}
 	return p, nil
 }
 

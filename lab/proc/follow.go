@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // followPace is how often the nodes' files are read.
@@ -133,7 +134,11 @@ func eventsFile(spec lab.LaunchSpec) string { return filepath.Join(spec.Dir, ".e
 
 // Environment returns the variables that a node's program needs in its environment, besides the usual ones.
 func Environment(spec lab.LaunchSpec) map[string]string {
-	return map[string]string{"REDISLAB_EVENTS": eventsFile(spec)}
+	variables := map[string]string{"REDISLAB_EVENTS": eventsFile(spec)}
+	if speaks := os.Getenv(version.Variable); speaks != "" { // a container doesn't inherit it
+		variables[version.Variable] = speaks
+	}
+	return variables
 }
 
 // ownEvent parses an event that our own program has written.

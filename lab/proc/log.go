@@ -11,7 +11,7 @@ import (
 // pattern is a log line of redis-server that reports an event.
 type pattern struct{ words, kind string }
 
-// patterns returns the log lines that become events, in the words of Redis 7.0. The first one that fits counts.
+// patterns returns the log lines that become events, in the words of Redis: see inRedisWords. The first one that fits counts.
 func patterns() []pattern {
 	return []pattern{
 		{"Ready to accept connections", event.Ready},
@@ -23,7 +23,7 @@ func patterns() []pattern {
 		{"Full resync from master", event.FullSync},
 		{"Successful partial resynchronization with master", event.Continue},
 		{"MASTER <-> REPLICA sync: Finished with success", event.LinkUp},
-		{"MASTER <-> REPLICA sync: Master accepted a Partial Resynchronization", event.LinkUp},
+		{"<-> REPLICA sync: Master accepted a Partial Resynchronization", event.LinkUp},
 		{"Connection with master lost", event.LinkDown},
 		{"MASTER timeout", event.LinkDown},
 		{"Synchronization with replica", event.ReplicaOnline},
@@ -33,6 +33,9 @@ func patterns() []pattern {
 		{"DB saved on disk", event.SaveEnd},
 	}
 }
+
+// inRedisWords translates a log line of Valkey, which calls a master a primary.
+var inRedisWords = strings.NewReplacer("primary", "master", "Primary", "Master", "PRIMARY", "MASTER")
 
 // observation returns the event that a log line reports: "123:M 22 Nov 2026 14:00:00.000 * Ready to accept connections".
 func observation(line string) (lab.Observation, bool) {
@@ -48,8 +51,9 @@ func observation(line string) (lab.Observation, bool) {
 		o.At = at
 		return o, true
 	}
+	plain := inRedisWords.Replace(text)
 	for _, p := range patterns() {
-		if strings.Contains(text, p.words) {
+		if strings.Contains(plain, p.words) {
 			return lab.Observation{At: at, Kind: p.kind, Text: text}, true
 		}
 	}

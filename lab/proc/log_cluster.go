@@ -8,50 +8,60 @@ import (
 )
 
 // clusterLine is a log line of a cluster's node. Each "%" in text stands for the value of a field; fields has the names in the same
-// order. A field "name=value" is not in the line but always has this value.
+// order. A field "name=value" is not in the line but always has this value. A field "_" is skipped.
 type clusterLine struct{ text, kind, fields string }
 
-// clusterLines returns the lines of Redis 7.0. The first one that fits counts.
+// clusterLines returns the lines of Redis from 6.2 on and of Valkey, in the words of Redis. The first one that fits counts.
 func clusterLines() []clusterLine {
 	return []clusterLine{
 		{"Cluster state changed: %", event.ClusterState, "state"},
 		{"*** NODE % possibly failing", event.ClusterPFail, "node"},
+		{"NODE % possibly failing.", event.ClusterPFail, "node"},
 		{"Node % reported node % as not reachable.", event.ClusterPFail, "by node"},
 		{"Marking node % as failing (quorum reached).", event.ClusterFail, "node"},
 		{"FAIL message received from % about %", event.ClusterFail, "by node"},
-		{"Clear FAIL state for node %: %", event.ClusterBack, "node reason"},
+		{"Clear FAIL state for node %:%", event.ClusterBack, "node reason"},
 		{"Start of election delayed for % milliseconds (rank #%, offset %).", event.ClusterDelay, "delay rank offset"},
-		{"Starting a failover election for epoch %.", event.ClusterElection, "epoch"},
+		{"Starting a failover election for epoch %", event.ClusterElection, "epoch"},
 		{"Failover auth granted to % for epoch %", event.ClusterVote, "node epoch"},
 		{"Failover auth denied to %: %", event.ClusterRefused, "node reason"},
 		{"Currently unable to failover: %", event.ClusterStuck, "reason"},
 		{"Failover election won: I'm the new master.", event.ClusterWon, ""},
-		{"Manual failover user request accepted.", event.ClusterManual, "state=accepted"},
-		{"Forced failover user request accepted.", event.ClusterManual, "state=forced"},
-		{"Taking over the master (user request).", event.ClusterManual, "state=takeover"},
+		{"Manual failover user request accepted%", event.ClusterManual, "_ state=accepted"},
+		{"Forced failover user request accepted%", event.ClusterManual, "_ state=forced"},
+		{"Taking over the master (user request%", event.ClusterManual, "_ state=takeover"},
 		{"Manual failover requested by replica %.", event.ClusterManual, "node state=requested"},
 		{"All master replication stream processed, manual failover can start.", event.ClusterManual, "state=caught-up"},
 		{"Manual failover timed out.", event.ClusterManual, "state=timeout"},
-		{"Configuration change detected. Reconfiguring myself as a replica of %", event.ClusterFollow, "node"},
-		{"I'm a sub-replica! Reconfiguring myself as a replica of grandmaster %", event.ClusterFollow, "node"},
+		{"%Reconfiguring myself as a replica of node %", event.ClusterFollow, "_ node"},
+		{"%Reconfiguring myself as a replica of grandmaster %", event.ClusterFollow, "_ node"},
+		{"%Reconfiguring myself as a replica of %", event.ClusterFollow, "_ node"},
 		{"Migrating to orphaned master %", event.ClusterFollow, "node"},
 		{"configEpoch set to % after successful failover", event.ClusterEpoch, "epoch reason=elected"},
-		{"WARNING: configEpoch collision with node %. configEpoch set to %", event.ClusterEpoch, "node epoch reason=collision"},
+		{"%configEpoch collision with node %. configEpoch set to %", event.ClusterEpoch, "_ node epoch reason=collision"},
 	}
 }
 
 // clusterEvent returns the event that the text of a log line reports; false when it reports none.
 func clusterEvent(text string) (lab.Observation, bool) {
+	text = strings.ReplaceAll(text, " ()", "") // since 7.2 a node's name follows its ID, and most nodes have none
+	plain := inRedisWords.Replace(text)
 	for _, c := range clusterLines() {
-		found, ok := fit(c.text, text)
+		found, ok := fit(c.text, plain)
 		if !ok {
 			continue
 		}
 		o := lab.Observation{Kind: c.kind, Text: text, Fields: map[string]string{}}
 		for i, field := range strings.Fields(c.fields) {
 			name, value, fixed := strings.Cut(field, "=")
-			if !fixed {
-				value = found[i]
+			switch {
+			case name == "_":
+				continue
+			case fixed:
+			case name == "reason":
+				value = strings.TrimSpace(found[i])
+			default: // an ID or a number, after which later versions say more: a node's name, its shard, an epoch
+				value = found[i][:strings.IndexAny(found[i]+" ", " ,.")]
 			}
 			o.Fields[name] = value
 		}

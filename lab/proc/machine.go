@@ -2,6 +2,7 @@ package proc
 
 import (
 	"context"
+	"path/filepath"
 
 	"redislab/lab"
 	"redislab/lab/netfault"
@@ -27,14 +28,20 @@ type Program interface {
 	Err() error // after Ended: nil for exit status 0
 }
 
-// sentinelName is the name under which redis-server runs as a sentinel without being told to: redis-sentinel is a link to redis-server.
-const sentinelName = "redis-sentinel"
+// sentinelName returns the name under which a server runs as a sentinel without being told to: redis-sentinel is a link to redis-server.
+// Valkey knows both names.
+func sentinelName(program string) string {
+	if filepath.Base(program) == "valkey-server" {
+		return "valkey-sentinel"
+	}
+	return "redis-sentinel"
+}
 
 // CommandLine returns the name under which a node's program is started, followed by its arguments.
 func CommandLine(program string, spec lab.LaunchSpec) []string {
 	switch {
 	case spec.Role == lab.SentinelRole && spec.ByName:
-		return []string{sentinelName, spec.ConfigFile}
+		return []string{sentinelName(program), spec.ConfigFile}
 	case spec.Role == lab.SentinelRole:
 		return []string{program, spec.ConfigFile, "--sentinel"}
 	}
