@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // DefaultWithin is how long the lab waits for a Check that sets no Within.
@@ -34,10 +35,14 @@ type Exercise struct {
 	// Begin stores values that prose and steps need. It runs once, when the lab is ready.
 	Begin func(ctx context.Context, r *Run) error
 	Needs []lab.Capability // the lesson is skipped, with the reason, if the backend lacks one
-	Items []int            // curriculum items that this lesson covers
-	After []string         // lessons worth taking first
-	Steps []Step
-	Free  bool // a playground: one step without an end, in which nothing is asked or checked
+	// Since is the release that introduced what the lesson is about: version.Redis72, version.Redis74 | version.Valkey90, or OnlyValkey.
+	// Before is the release from which on the lesson is no longer true, or OnlyRedis. Our own nodes speak a version that fits. With a
+	// real server that doesn't, the lesson is skipped with the reason.
+	Since, Before version.Version
+	Items         []int    // curriculum items that this lesson covers
+	After         []string // lessons worth taking first
+	Steps         []Step
+	Free          bool // a playground: one step without an end, in which nothing is asked or checked
 	// Again returns a playground that first repeats what was done in this one. Only playgrounds have it.
 	Again func(done lab.Scenario) Exercise
 	// Back returns a playground that begins at a moment of this one. Only playgrounds have it.

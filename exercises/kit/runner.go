@@ -32,9 +32,16 @@ type SkipError struct {
 	Exercise string
 	Backend  string
 	Missing  []lab.Capability
+	Version  error // why the server's version is wrong; nil if capabilities are missing
 }
 
+// Unwrap returns the reason about the version, so that say.In finds its Chinese text.
+func (e *SkipError) Unwrap() error { return e.Version }
+
 func (e *SkipError) Error() string {
+	if e.Version != nil {
+		return fmt.Sprintf("%s: %v", e.Exercise, e.Version)
+	}
 	return fmt.Sprintf("%s needs %v, which backend %s does not have", e.Exercise, e.Missing, e.Backend)
 }
 
@@ -127,8 +134,12 @@ func (r *Runner) Start(ctx context.Context) error {
 	if miss := Missing(r.ex, r.backend); len(miss) > 0 {
 		return &SkipError{Exercise: r.ex.ID, Backend: r.backend.Name(), Missing: miss}
 	}
-	topo := r.ex.Topology()
-	if r.ex.Short != nil && !r.backend.Capabilities().SimulatedTime {
+	can := r.backend.Capabilities()
+	if err := WrongVersion(r.ex, can); err != nil {
+		return &SkipError{Exercise: r.ex.ID, Backend: r.backend.Name(), Version: err}
+	}
+	topo := r.ex.speaking(r.ex.Topology(), can)
+	if r.ex.Short != nil && !can.SimulatedTime {
 		topo = r.ex.Short(topo)
 	}
 	if r.shape != nil {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // MaxItem is the number of the curriculum's last item.
@@ -50,6 +51,9 @@ func validateShape(ex Exercise, report func(string, ...any)) {
 		report("no topology")
 	} else if err := ex.Topology().Validate(); err != nil {
 		report("topology: %v", err)
+	}
+	if ex.Since|ex.Before != version.All && ex.Servers().En == "" {
+		report("no server fits both Since and Before")
 	}
 	if len(ex.Steps) == 0 {
 		report("no steps")

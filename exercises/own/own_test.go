@@ -56,7 +56,7 @@ func TestReadSaysWhatToWriteInstead(t *testing.T) {
 		{folder("x.md", strings.Replace(good, "check", "answer c\ncheck", 1)+question), `x.md:11: "c" is not one of the choices [a] [b]`},
 		{folder("x.md", good+"\n### Q?\n\n- [a] A\n- B\n\nSo.\n"), `x.md:17: step a: choice "- B": write "- [key] text"`},
 		{folder("x.md", "# T\n\nAbout.\n\n```lab\ntopology ring\n```\n"+good[13:]), `x.md:6: no such topology: "ring"; use single,`},
-		{folder("x.md", "# T\n\nAbout.\n\n```lab\nnode-1> PING\n```\n"+good[13:]), `x.md:6: only "topology" and "after" are allowed before the first step`},
+		{folder("x.md", "# T\n\nAbout.\n\n```lab\nnode-1> PING\n```\n"+good[13:]), `x.md:6: only "topology", "after", "since", "before" and "only" are allowed before the first step`},
 		{folder("x.md", head+"Text.\n\n##b: B\n"), `x.md:11: this heading is read as text`},
 		{folder("x.md", head+" ### Q?\n"), `x.md:9: this heading is read as text`},
 		{folder("x.md", "# \xb1\xea"), `x.md: line 1: the text is not UTF-8`},

@@ -15,8 +15,11 @@ import (
 const (
 	topologyWord = "topology" // above the first step
 	afterWord    = "after"    // likewise: lessons worth taking first
-	firstWord    = "first"    // before a line that the lab itself types, before the learner's turn
-	lookWord     = "look"     // before a line that only shows something
+	sinceWord    = "since"    // likewise, and the next two: which servers the lesson is for
+	beforeWord   = "before"
+	onlyWord     = "only"
+	firstWord    = "first" // before a line that the lab itself types, before the learner's turn
+	lookWord     = "look"  // before a line that only shows something
 	checkWord    = "check"
 	answerWord   = "answer" // the key of the right choice, perhaps with "if" and a check
 	comment      = "#"
@@ -32,6 +35,7 @@ type script struct {
 	ex    *kit.Exercise
 	nodes []string // names that lines may use
 
+	only    string    // the family of servers that the lesson is for; "" for both
 	cluster bool      // the nodes form a cluster, so {id:…} has a value
 	asked   []asked   // the checks of the current step
 	typed   []Command // the Redis commands of the current step
@@ -70,7 +74,7 @@ func (s *script) read(page kit.Page) {
 
 // topology parses the lines for the lab above the first step.
 func (s *script) topology(told []kit.Line) lab.Topology {
-	text, at := usualTopology, 1
+	text, at, serversAt := usualTopology, 1, 1
 	for _, line := range told {
 		word, rest := cutWord(line.Text)
 		switch word {
@@ -81,12 +85,16 @@ func (s *script) topology(told []kit.Line) lab.Topology {
 			text, at = textfile.Command(rest), line.At
 		case afterWord:
 			s.ex.After = append(s.ex.After, strings.Fields(textfile.Plain(rest))...)
+		case sinceWord, beforeWord, onlyWord:
+			s.servers(line.At, word, rest)
+			serversAt = line.At
 		case "", comment:
 		default:
-			s.wrong(line.At, "only \"topology\" and \"after\" are allowed before the first step: move this line into a step",
-				"第一步之前只能写 \"topology\" 和 \"after\"：请把这一行移到某一步的标题下面")
+			s.wrong(line.At, "only \"topology\", \"after\", \"since\", \"before\" and \"only\" are allowed before the first step: move this line into a step",
+				"第一步之前只能写 \"topology\"、\"after\"、\"since\"、\"before\" 和 \"only\"：请把这一行移到某一步的标题下面")
 		}
 	}
+	s.settleServers(serversAt)
 	t, err := lab.ParseTopology(text)
 	if err == nil {
 		err = t.Validate()

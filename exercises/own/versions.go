@@ -1,0 +1,63 @@
+package own
+
+import (
+	"strings"
+
+	"redislab/exercises/kit"
+	"redislab/lab/textfile"
+	"redislab/node/version"
+)
+
+// servers reads a line that says which servers the lesson is for: "since 7.4 valkey-9.0", "before 7.2" or "only valkey".
+func (s *script) servers(line int, word, rest string) {
+	names := strings.Fields(strings.ToLower(textfile.Plain(rest)))
+	switch family := strings.Join(names, " "); {
+	case word == sinceWord:
+		s.ex.Since = s.releases(line, names)
+	case word == beforeWord:
+		s.ex.Before = s.releases(line, names)
+	case family == "redis" || family == "valkey":
+		s.only = family
+	default:
+		s.wrong(line, "write \"only redis\" or \"only valkey\"", "请写 \"only redis\" 或 \"only valkey\"")
+	}
+}
+
+// releases returns the releases with these names, at most one of each family.
+func (s *script) releases(line int, names []string) version.Version {
+	var both version.Version
+	families := map[bool]bool{}
+	for _, name := range names {
+		info := "redis_version:" + strings.TrimPrefix(name, "redis-")
+		if number, ok := strings.CutPrefix(name, "valkey-"); ok {
+			info = "valkey_version:" + number
+		}
+		if v, _ := version.Of(info + "."); v != version.All && v.String() == strings.TrimPrefix(name, "redis-") {
+			both, families[v.IsValkey()] = both|v, true
+		}
+	}
+	if len(names) == 0 || len(families) != len(names) {
+		s.wrong(line, "name a release of Redis, one of Valkey, or both: \"7.2\", \"valkey-8.0\", \"7.4 valkey-9.0\"",
+			"请写 Redis 的一个版本、Valkey 的一个版本，或两者各一个：\"7.2\"、\"valkey-8.0\"、\"7.4 valkey-9.0\"")
+		return version.All
+	}
+	return both
+}
+
+// settleServers applies "only" to the releases of "since" and "before", and reports if no server is left.
+func (s *script) settleServers(line int) {
+	const redis = 1<<16 - 1 // the half of a version that is a release of Redis
+	switch ex := s.ex; {
+	case s.only == "redis":
+		ex.Before = ex.Before&redis | kit.OnlyRedis
+	case s.only == "valkey" && ex.Since.IsValkey():
+		ex.Since &^= redis
+	case s.only == "valkey" && kit.OnlyValkey.Offers(ex.Since):
+		ex.Since = kit.OnlyValkey
+	case s.only == "valkey": // it needs what no Valkey has
+		ex.Before = version.Redis62
+	}
+	if s.ex.Since|s.ex.Before != version.All && s.ex.Servers().En == "" {
+		s.wrong(line, "no server fits all of \"since\", \"before\" and \"only\": change one of them", "没有服务器能同时满足 \"since\"、\"before\" 和 \"only\"：请修改其中一行")
+	}
+}
