@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"maps"
 	"net"
-	"os/exec"
 	"runtime"
 	"slices"
+	"strings"
 
 	"github.com/moby/moby/client"
 
@@ -26,7 +26,12 @@ type Backend struct {
 // Node returns a backend of our own nodes.
 func Node(ctx context.Context) (*Backend, error) { return open(ctx, settings{}) }
 
-// Redis returns a backend of the real redis-server. It takes the program from PATH, with the libraries that it loads.
+// InImage returns a backend of the server in an image, as the option [Image] describes it.
+func InImage(ctx context.Context, name string) (*Backend, error) {
+	return open(ctx, settings{image: name})
+}
+
+// Redis returns a backend of a real server. It takes the program that [proc.FindServer] finds, with the libraries that it loads.
 func Redis(ctx context.Context) (*Backend, error) { return open(ctx, settings{real: true}) }
 
 func open(ctx context.Context, s settings) (*Backend, error) {
@@ -48,7 +53,7 @@ func open(ctx context.Context, s settings) (*Backend, error) {
 	if p.program == nodePath {
 		b.Backend = proc.On(p, "docker-node", false)
 	} else {
-		b.Backend = proc.On(p, "docker-redis", true)
+		b.Backend = proc.RedisOn(p, "docker-redis", p.server)
 	}
 	return b, nil
 }
@@ -69,7 +74,7 @@ func (b *Backend) makeImages(ctx context.Context, s settings) error {
 		return p.useImage(ctx, s.image, f)
 	}
 	alike := runtime.GOOS == "linux" && version.Arch == runtime.GOARCH // programs of this machine run in containers
-	if p.program, err = f.addServer(ctx, s.real, alike, version.Arch); err != nil {
+	if err := p.addServer(ctx, f, s.real, alike, version.Arch); err != nil {
 		return err
 	}
 	if alike && lab.HasShell() { // only scripts that sentinels call need it, so a machine without ldd does without
@@ -82,23 +87,27 @@ func (b *Backend) makeImages(ctx context.Context, s settings) error {
 	return err
 }
 
-// addServer adds our server or the real one to the files, and returns its path there.
-func (f files) addServer(ctx context.Context, real, alike bool, arch string) (there string, err error) {
+// addServer adds our server or the real one to the files, and makes it the pod's program.
+func (p *pod) addServer(ctx context.Context, f files, real, alike bool, arch string) (err error) {
 	if !real {
+		p.program = nodePath
 		f[nodePath], err = findProgram(ctx, nodeProgram, arch)
-		return nodePath, err
+		return err
 	}
 	if !alike {
-		return "", errors.New(`this machine's redis-server cannot run in the engine's containers: name an image instead, as in docker.Image("redis:7.0")`)
+		return errors.New(`this machine's redis-server cannot run in the engine's containers: name an image instead, as in docker.Image("redis:8")`)
 	}
-	program, err := exec.LookPath("redis-server")
+	program, err := proc.FindServer()
 	if err != nil {
-		return "", fmt.Errorf("real Redis in containers needs redis-server on PATH, to make an image of it (Debian: apt install redis-server): %w", err)
+		return fmt.Errorf("making an image of this machine's real server: %w", err)
 	}
-	there = "/redis-server"
-	all, err := withLibraries(ctx, program, there)
+	if p.server, err = proc.AskServer(ctx, program); err != nil {
+		return err
+	}
+	p.program = "/" + strings.ToLower(p.server.Version.Product()) + "-server"
+	all, err := withLibraries(ctx, program, p.program)
 	maps.Copy(f, all)
-	return there, err
+	return err
 }
 
 // useImage has the nodes run in the user's image, to which it adds the relay. Helpers get an image without the user's ports and volumes.
@@ -114,7 +123,10 @@ func (p *pod) useImage(ctx context.Context, name string, relay files) error {
 	if p.image, err = buildImage(ctx, p.engine, base.ID, relay); err != nil {
 		return err
 	}
-	p.helperImage, err = buildImage(ctx, p.engine, scratch, relay)
+	if p.helperImage, err = buildImage(ctx, p.engine, scratch, relay); err != nil || p.program == nodePath {
+		return err
+	}
+	p.server, err = p.askServer(ctx)
 	return err
 }
 

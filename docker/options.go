@@ -40,7 +40,7 @@ func Replicas(n int) Option { return func(s *settings) { s.replicas = n } }
 // Sentinels sets how many sentinels watch the master. The default is 3.
 func Sentinels(n int) Option { return func(s *settings) { s.sentinels = n } }
 
-// Set adds a directive of redis.conf for every node except sentinels.
+// Set adds a directive of redis.conf for every node except sentinels. Set("speaks", "7.2") is for sentinels too, see [lab.Speaks].
 func Set(name, value string) Option {
 	return func(s *settings) { s.directives = append(s.directives, lab.Directive{Name: name, Value: value}) }
 }
@@ -50,7 +50,7 @@ func SetWatched(name, value string) Option {
 	return func(s *settings) { s.watched = append(s.watched, lab.Directive{Name: name, Value: value}) }
 }
 
-// RealRedis runs the redis-server that is on PATH instead of our own.
+// RealRedis runs this machine's real server instead of our own: the program in REDISLAB_SERVER, or redis-server or valkey-server from PATH.
 func RealRedis() Option { return func(s *settings) { s.real, s.image = true, "" } }
 
 // Image runs the nodes in an image that has redis-server or valkey-server on its PATH: Image("valkey/valkey:8"). If the engine lacks the

@@ -29,6 +29,7 @@ type pod struct {
 	engine             *testcontainers.DockerClient
 	image, helperImage string
 	program            string        // the server in the image, as the relay's exec takes it
+	server             proc.Server   // which real server that is
 	outer              *outerNetwork // nil without WithNetwork
 	disk               disk
 

@@ -51,6 +51,8 @@ type Config struct {
 	Lesson    string // the ID of the lesson to open at once; "" for the list
 	Open      func(ex kit.Exercise, mode kit.Mode, l i18n.Lang) (lesson.Session, error)
 	Missing   func(ex kit.Exercise) []lab.Capability // what the backend lacks for a lesson
+	// WrongVersion returns why the server's version doesn't fit a lesson, or nil. It may be nil itself.
+	WrongVersion func(ex kit.Exercise) error
 
 	// What a teacher has chosen.
 	Planned bool          // the first chapter is the plan of the class, and takes the place of the first path
@@ -110,6 +112,10 @@ func (m *Model) missing(ex kit.Exercise) string {
 		return fmt.Sprintf(m.common.S.NeedsMissingHere, strings.Join(lacks, m.common.S.Comma))
 	case len(lacks) > 0:
 		return fmt.Sprintf(m.common.S.NeedsMissing, m.cfg.Backend, strings.Join(lacks, m.common.S.Comma))
+	case m.cfg.WrongVersion != nil:
+		if err := m.cfg.WrongVersion(ex); err != nil {
+			return m.common.S.Error(err)
+		}
 	}
 	return ""
 }

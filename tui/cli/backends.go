@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -14,6 +15,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
+	"redislab/node/version"
 )
 
 // backend is a way to run nodes, with its name for --backend.
@@ -28,9 +30,9 @@ func backends() []backend {
 		{"inproc", "in this process", func(settings) (lab.Backend, error) { return inproc.New(), nil }, false},
 		{"sim", "in this process, in simulated time (run and grade only)", func(settings) (lab.Backend, error) { return inproc.Sim(), nil }, true},
 		{"proc", "processes of the lab's own node program", openProc, false},
-		{"redis", "real redis-server processes", func(settings) (lab.Backend, error) { return proc.Redis() }, false},
+		{"redis", "real redis-server or valkey-server processes", openRedis, false},
 		{"docker", "containers of the lab's own node program", func(settings) (lab.Backend, error) { return openDocker(docker.Node) }, false},
-		{"docker-redis", "containers of real redis-server", func(settings) (lab.Backend, error) { return openDocker(docker.Redis) }, false},
+		{"docker-redis", "containers of real redis-server", openDockerRedis, false},
 	}
 }
 
@@ -42,9 +44,15 @@ func backendNames() string {
 	return strings.Join(names, ", ")
 }
 
-// findBackend returns the backend with this name. If live is set, it rejects backends that need simulated
-// time.
-func findBackend(name string, live bool) (backend, error) {
+// findBackend returns the backend that the flags name. If live is set, it rejects backends that need simulated time.
+func findBackend(s settings, live bool) (backend, error) {
+	name := s.backend
+	if s.server != "" && !strings.HasSuffix(name, "redis") {
+		return backend{}, usage(errors.New("--server names a real server: add --backend redis, or --backend docker-redis for an image"))
+	}
+	if _, err := version.FromEnvironment(os.Getenv); err != nil {
+		return backend{}, usage(err)
+	}
 	var names []string
 	for _, b := range backends() {
 		if live && b.simulated {
@@ -78,6 +86,22 @@ func openProc(s settings) (lab.Backend, error) {
 		return nil, fmt.Errorf("backend proc needs %s beside this program or on PATH: build it with make build, or name it with --node", nodeProgram)
 	}
 	return proc.NodeAt(path)
+}
+
+// openRedis runs the program named by --server, or the one that package proc finds.
+func openRedis(s settings) (lab.Backend, error) {
+	if s.server != "" {
+		return proc.RedisAt(s.server)
+	}
+	return proc.Redis()
+}
+
+// openDockerRedis runs the image named by --server, or else makes one of the program that package proc finds.
+func openDockerRedis(s settings) (lab.Backend, error) {
+	if s.server != "" {
+		return openDocker(func(ctx context.Context) (*docker.Backend, error) { return docker.InImage(ctx, s.server) })
+	}
+	return openDocker(docker.Redis)
 }
 
 // openDocker silences testcontainers-go, which would otherwise write messages over the screen.

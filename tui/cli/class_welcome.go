@@ -44,7 +44,7 @@ func (c *classroom) welcome(lang kit.Lang) (lines []string) {
 	if c.course.Planned {
 		var ids []string
 		for _, ex := range c.course.Listed[0].Lessons {
-			if len(c.can.Missing(ex.Needs...)) > 0 {
+			if len(c.can.Missing(ex.Needs...)) > 0 || kit.WrongVersion(ex, c.can) != nil {
 				add(w.ClassLeftOut, ex.ID)
 				continue
 			}

@@ -13,6 +13,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/node/product"
+	"redislab/node/version"
 	"redislab/tui/headless"
 	"redislab/tui/i18n"
 	"redislab/tui/ports"
@@ -132,6 +133,7 @@ func (f *runFlags) run(cmd *cobra.Command, o headless.Options, report func(headl
 		if err != nil {
 			return err
 		}
+		o.Server = b.Capabilities().Server
 		if err := b.Close(); err != nil {
 			return err
 		}
@@ -182,7 +184,7 @@ func (f *runFlags) options(root *settings, words []string) (headless.Options, er
 	if o.Lessons, err = root.lessonsOf(words); err != nil {
 		return o, err
 	}
-	if f.chosen, err = findBackend(f.backend, false); err != nil {
+	if f.chosen, err = findBackend(f.settings, false); err != nil {
 		return o, err
 	}
 	o.Open = func() (lab.Backend, error) { return f.chosen.open(f.settings) }
@@ -230,7 +232,7 @@ func upCommand(root *settings) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			chosen, err := findBackend(s.backend, true)
+			chosen, err := findBackend(s, true)
 			if err != nil {
 				return err
 			}
@@ -262,5 +264,5 @@ func versionCommand() *cobra.Command {
 }
 
 func versionText() string {
-	return fmt.Sprintf("redislab %s (Redis 7.0, %s, %s/%s)", product.Version(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
+	return fmt.Sprintf("redislab %s (%s, %s, %s/%s)", product.Version(), version.All.Like().Title(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"redislab/exercises/kit"
+	"redislab/lab/proc"
 	"redislab/lab/say"
 	"redislab/tui/headless"
 	"redislab/tui/i18n"
@@ -84,6 +85,7 @@ func execute(ctx context.Context, args []string, out, errOut io.Writer) int {
 // settings are the flags that several commands share.
 type settings struct {
 	lang, backend, ports, node, stateDir string
+	server                               string // the real server's program or image; "" for the usual one
 	lesson                               string // the ID of the lesson to open at once
 	playground                           *kit.Exercise
 	keptFirst                            bool          // the learner's last choice of language takes precedence over lang
@@ -121,6 +123,7 @@ func addBackendFlags(cmd *cobra.Command, s *settings, at string) {
 	f := cmd.Flags()
 	f.StringVar(&s.backend, "backend", "inproc", "where nodes run: "+backendNames())
 	f.StringVar(&s.node, "node", "", "the lab's own node program for --backend proc (default: redislab-node beside this program or on PATH)")
+	f.StringVar(&s.server, "server", "", "the real server: its program for --backend redis (default: $"+proc.ServerVariable+", or redis-server or valkey-server on PATH), its image for docker-redis")
 	f.StringVar(&s.ports, "ports", at, "ports of the nodes: "+ports.Usage())
 }
 

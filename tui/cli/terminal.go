@@ -114,7 +114,7 @@ func theme() *widget.Theme {
 
 // configure prepares the program. It reports errors before the program takes over the screen.
 func configure(s settings) (app.Config, *session.Registry, error) {
-	chosen, err := findBackend(s.backend, true)
+	chosen, err := findBackend(s, true)
 	if err != nil {
 		return app.Config{}, nil, err
 	}
@@ -163,6 +163,7 @@ func configureOn(chosen backend, s settings) (app.Config, *session.Registry, err
 		cfg.Mode = mode
 	}
 	cfg.Missing = func(ex kit.Exercise) []lab.Capability { return caps.Missing(ex.Needs...) }
+	cfg.WrongVersion = func(ex kit.Exercise) error { return kit.WrongVersion(ex, caps) }
 	reg := session.NewRegistry()
 	cfg.Open = func(ex kit.Exercise, mode kit.Mode, l i18n.Lang) (lesson.Session, error) {
 		b, err := chosen.open(s)

@@ -9,6 +9,7 @@ import (
 	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/say"
 )
 
 // Listed is a lesson as list --json prints it.
@@ -19,6 +20,7 @@ type Listed struct {
 	Summary string           `json:"summary"`
 	Nodes   int              `json:"nodes"`
 	Needs   []lab.Capability `json:"needs"`
+	Servers string           `json:"servers,omitempty"` // which servers the lesson is for, in words
 	After   []string         `json:"after"`
 	Items   []int            `json:"items"` // numbers of the claims that the lesson proves: see exercises.Item
 	Steps   []ListedStep     `json:"steps"`
@@ -58,7 +60,7 @@ func listed(chapters []kit.Chapter, l kit.Lang) []Listed {
 	out := []Listed{}
 	for _, ch := range chapters {
 		for _, ex := range ch.Lessons {
-			e := Listed{ID: ex.ID, Chapter: ch.ID, Title: ex.Title.In(l), Summary: ex.Summary.In(l), Nodes: len(ex.Topology().Nodes),
+			e := Listed{ID: ex.ID, Chapter: ch.ID, Title: ex.Title.In(l), Summary: ex.Summary.In(l), Nodes: len(ex.Topology().Nodes), Servers: ex.Servers().In(say.Lang(l)),
 				Needs: append([]lab.Capability{}, ex.Needs...), After: append([]string{}, ex.After...), Items: append([]int{}, ex.Items...)}
 			for _, st := range ex.Steps {
 				s := ListedStep{Name: st.Name, Title: st.Title.In(l), Predict: st.Question != nil, Do: st.Solvable(), Checks: []string{}}

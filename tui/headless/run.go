@@ -21,6 +21,7 @@ type Options struct {
 	Lang    kit.Lang
 	Timeout time.Duration // for each lesson; 0 means none
 	Backend string        // the backend's name, for the report
+	Server  string        // the real server's name and release, for the report; "" for none
 	// Open returns a new backend, which the lesson then owns and closes.
 	Open func() (lab.Backend, error)
 	// Inside runs f where the backend needs it, for example in a bubble of simulated time. nil means that f is called
@@ -68,6 +69,7 @@ type Summary struct {
 	OK      bool     `json:"ok"`
 	Mode    kit.Mode `json:"mode"`
 	Backend string   `json:"backend"`
+	Server  string   `json:"server,omitempty"` // the real server: "Valkey 8.0.1"
 	Passed  int      `json:"lessons_passed"`
 	Failed  int      `json:"lessons_failed"`
 	Skipped int      `json:"lessons_skipped"`
@@ -94,7 +96,7 @@ func (s Summary) ExitCode() int {
 // Run runs the lessons one after the other.
 func Run(ctx context.Context, o Options) Summary {
 	began := time.Now()
-	sum := Summary{Mode: o.Mode, Backend: o.Backend, Lessons: []Lesson{}}
+	sum := Summary{Mode: o.Mode, Backend: o.Backend, Server: o.Server, Lessons: []Lesson{}}
 	words := i18n.For(o.Lang)
 	for _, ex := range o.Lessons {
 		if ctx.Err() != nil {

@@ -74,8 +74,12 @@ func PrintSummary(w io.Writer, s Summary, l kit.Lang) {
 	if !s.OK {
 		word = words.RunNotOK
 	}
+	where := s.Backend
+	if s.Server != "" {
+		where += " (" + s.Server + ")"
+	}
 	fmt.Fprintf(w, words.RunSummary+"\n",
-		word, s.Mode, s.Backend, s.Passed, s.Failed, s.Skipped, s.Score.Passed, s.Score.Total, s.Seconds)
+		word, s.Mode, where, s.Passed, s.Failed, s.Skipped, s.Score.Passed, s.Score.Total, s.Seconds)
 }
 
 // PrintJSON prints the whole summary.

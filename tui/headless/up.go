@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"text/tabwriter"
@@ -19,7 +20,7 @@ import (
 )
 
 // TopologyNames describes what ParseTopology accepts, for help texts.
-const TopologyNames = lab.TopologyNames + ", settings behind it (NAME=VALUE; requirepass=SECRET and tls=yes protect every connection), or a lesson's ID"
+const TopologyNames = lab.TopologyNames + ", settings behind it (NAME=VALUE; requirepass=SECRET and tls=yes protect every connection; speaks=7.2 chooses a version), or a lesson's ID"
 
 // ParseTopology parses the name of a topology with its settings ("one-to-many:3", "tree:2,1"), or a lesson's
 // ID.
@@ -67,9 +68,10 @@ func Up(ctx context.Context, w io.Writer, t lab.Topology, b lab.Backend, asJSON 
 		err = printJSON(w, struct {
 			Topology  string   `json:"topology"`
 			Backend   string   `json:"backend"`
+			Server    string   `json:"server,omitempty"`    // the real server: "Valkey 8.0.1"
 			Container string   `json:"container,omitempty"` // in which the addresses and redis_cli hold
 			Nodes     []UpNode `json:"nodes"`
-		}{t.Name, b.Name(), container.Name(), upNodes(l)})
+		}{t.Name, b.Name(), b.Capabilities().Server, container.Name(), upNodes(l)})
 	} else {
 		err = printNodes(w, l, lang)
 	}
@@ -106,11 +108,29 @@ func closing(l *lab.Lab, err error) error {
 	return err
 }
 
+// cliOf returns the command for the client that belongs to a backend's server: its name if PATH leads to it, otherwise its path.
+func cliOf(b lab.Backend) string {
+	tools, ok := b.(interface {
+		Tool(name string) (string, error)
+	})
+	if !ok {
+		return "redis-cli"
+	}
+	path, err := tools.Tool("cli")
+	if err != nil {
+		return "redis-cli"
+	}
+	if found, _ := exec.LookPath(filepath.Base(path)); found == path {
+		return filepath.Base(path)
+	}
+	return path
+}
+
 func upNodes(l *lab.Lab) []UpNode {
 	var out []UpNode
 	for _, n := range l.Nodes() {
 		host, port, _ := net.SplitHostPort(n.Addr())
-		cli := "redis-cli"
+		cli := cliOf(l.Backend())
 		if l.TLSConfig() != nil {
 			cli += " --tls --cacert " + filepath.Join(l.Dir(), lab.CAFile)
 		}
@@ -145,6 +165,9 @@ func printNodes(w io.Writer, l *lab.Lab, lang kit.Lang) error {
 	}
 	if err := t.Flush(); err != nil {
 		return err
+	}
+	if server := l.Backend().Capabilities().Server; server != "" {
+		fmt.Fprintln(w, say.Sprintf(say.Lang(lang), "server: %s", "服务器：%s", server))
 	}
 	if within != "" {
 		fmt.Fprintln(w, i18n.For(lang).ContainerUp)

@@ -1,0 +1,49 @@
+package docker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/moby/moby/api/types/container"
+	"github.com/testcontainers/testcontainers-go"
+	"github.com/testcontainers/testcontainers-go/wait"
+
+	"redislab/lab/proc"
+)
+
+// askServer runs the server of the user's image with --version. Neither an image's tag nor its variables are a reliable answer.
+func (p *pod) askServer(ctx context.Context) (s proc.Server, err error) {
+	c, err := p.run(ctx, p.image, []string{"exec", "/dev/stdout", p.program, p.program, "--version"},
+		testcontainers.WithLabels(map[string]string{helperLabel: "exec"}),
+		testcontainers.WithConfigModifier(func(c *container.Config) {
+			c.User = "0" // the image's own user may not open /dev/stdout
+			c.Healthcheck = &container.HealthConfig{Test: []string{"NONE"}}
+		}),
+		testcontainers.WithHostConfigModifier(func(h *container.HostConfig) {
+			h.AutoRemove, h.NetworkMode = false, "none" // its output must outlast it
+			h.LogConfig.Type = "json-file"
+		}),
+		testcontainers.WithWaitStrategyAndDeadline(slowPatience, wait.ForExit().WithExitTimeout(slowPatience)))
+	if c != nil {
+		defer func() { err = errors.Join(err, remove(p.engine, c.GetContainerID())) }()
+	}
+	var text []byte
+	if err == nil {
+		text, err = output(ctx, c)
+	}
+	if err != nil {
+		return s, fmt.Errorf("asking the image's server for its version: %w", err)
+	}
+	return proc.ParseServer(string(text))
+}
+
+func output(ctx context.Context, c testcontainers.Container) ([]byte, error) {
+	logs, err := c.Logs(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer logs.Close()
+	return io.ReadAll(logs)
+}
