@@ -41,7 +41,7 @@ const (
 // The ends of links that are not nodes.
 const (
 	ClientEnd = netfault.ClientEnd // every client: programs, redis-cli and the lab's own, with or without a name
-	RemoteEnd = netfault.RemoteEnd // a client that seems to Redis to be on another machine
+	RemoteEnd = netfault.RemoteEnd // a client that seems to be on another machine, to Redis before 7.2
 	LabEnd    = "lab"              // the lab itself, which no fault affects
 )
 

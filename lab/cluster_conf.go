@@ -134,7 +134,7 @@ func (n *Node) setClusterID(id string) {
 func (l *Lab) memberNames() map[string]string {
 	names := map[string]string{}
 	for _, n := range l.Nodes() {
-		if id := n.ClusterID(); id != "" {
+		if id := n.ClusterID(); id != "" && names[id] == "" { // a node that was started on another's file has the same ID
 			names[id] = n.spec.ID
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"redislab/lab/say"
 	"redislab/node/slot"
+	"redislab/node/version"
 )
 
 // Move says which slots a master gets: either Slots, or Count slots of the node From.
@@ -286,7 +287,12 @@ func (m *SlotMove) Finish(ctx context.Context) (int, error) {
 
 // take makes the target the master of all the slots at the same moment. A master tells every node when it takes over a slot that it was
 // importing. To announce all slots at once, take ends the import of every slot but the last before the target takes it over.
+//
+// Valkey takes the slots one by one. Its SETSLOT waits for the replicas, and in a transaction that makes Valkey 8.0.1 crash.
 func (m *SlotMove) take(ctx context.Context) error {
+	if m.To.Version().Behaves(version.Valkey80) {
+		return m.setSlots(ctx, m.To, "NODE", m.To.ClusterID())
+	}
 	_, err := m.To.Client().TxPipelined(ctx, func(p redis.Pipeliner) error {
 		for i, s := range m.slots {
 			if i < len(m.slots)-1 {

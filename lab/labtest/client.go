@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 func clientCases() []testCase {
@@ -100,7 +101,11 @@ func observerTells(t *testing.T, b lab.Backend) {
 }
 
 func remoteIsAStranger(t *testing.T, b lab.Backend) {
-	l := lab.Run(t, lab.Single(), b)
+	topology, c := lab.Single(), b.Capabilities()
+	if !c.RealRedis {
+		topology = topology.With(lab.Speaks("7.0"))
+	}
+	l := lab.Run(t, topology, b)
 	n, ctx := l.MustNode("node-1"), within(t, patience)
 	hears := func(want string) {
 		t.Helper()
@@ -113,7 +118,9 @@ func remoteIsAStranger(t *testing.T, b lab.Backend) {
 			t.Errorf("a remote client hears %q, want %q", got, want)
 		}
 	}
-	hears("-DENIED")
+	if l.Version() == version.Redis70 { // 6.2 is not protected if it has a bind line, and 7.2 treats all loopback addresses as local
+		hears("-DENIED")
+	}
 	must(t, n.Do(ctx, "CONFIG", "SET", "protected-mode", "no").Err())
 	hears(" addr=127.0.0.2:")
 }

@@ -184,8 +184,8 @@ func startedByName(t *testing.T, b lab.Backend) {
 	topology.Nodes[2].ByName = true
 	l := lab.Run(t, topology, b)
 	for _, n := range l.Sentinels() {
-		if info, err := n.Info(within(t, patience), "server"); err != nil || info["redis_mode"] != "sentinel" {
-			t.Errorf("%s: mode %q, %v", n.ID(), info["redis_mode"], err)
+		if info, err := n.Info(within(t, patience), "server"); err != nil || info["redis_mode"]+info["server_mode"] != "sentinel" { // Valkey has the second
+			t.Errorf("%s: mode %q, %v", n.ID(), info["redis_mode"]+info["server_mode"], err)
 		}
 	}
 }

@@ -1,7 +1,7 @@
-// Package proc runs a lab's nodes as child processes: real redis-server, or the lab's own node program.
+// Package proc runs a lab's nodes as child processes: a real redis-server or valkey-server, or the lab's own node program.
 //
 //	func TestOnRealRedis(t *testing.T) {
-//		b, err := proc.Redis() // redis-server from PATH; proc.NodeAt("bin/redislab-node") is what make build makes
+//		b, err := proc.Redis() // $REDISLAB_SERVER, or one from PATH; proc.NodeAt("bin/redislab-node") is what make build makes
 //		if err != nil {
 //			t.Skip(err)
 //		}

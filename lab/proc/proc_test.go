@@ -89,6 +89,7 @@ func TestMissingProgram(t *testing.T) {
 		t.Error("no error")
 	}
 	t.Setenv("PATH", t.TempDir())
+	t.Setenv(proc.ServerVariable, "")
 	if _, err := proc.Redis(); err == nil || !strings.Contains(err.Error(), "redis-server on PATH") {
 		t.Errorf("error: %v", err)
 	}

@@ -1,0 +1,98 @@
+package proc_test
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"redislab/lab"
+	"redislab/lab/proc"
+	"redislab/node/version"
+)
+
+// pretend writes a program that prints a line, and returns its path.
+func pretend(t *testing.T, dir, name, line string) string {
+	t.Helper()
+	path := filepath.Join(dir, name)
+	if err := os.WriteFile(path, []byte("#!/bin/sh\necho '"+line+"'\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func TestChoiceOfTheServer(t *testing.T) {
+	onPath, elsewhere := t.TempDir(), t.TempDir()
+	t.Setenv("PATH", onPath)
+	t.Setenv(proc.ServerVariable, "")
+	runs := func(name string, v version.Version, cli string) {
+		t.Helper()
+		b, err := proc.Redis()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer b.Close()
+		tool, _ := b.Tool("cli")
+		if c := b.Capabilities(); c.Server != name || c.Version != v || tool != cli {
+			t.Errorf("the server is %q, %s, with %q; want %q with %q", c.Server, c.Version, tool, name, cli)
+		}
+	}
+	pretend(t, onPath, "valkey-server", "Valkey server v=9.0.0 sha=00000000:1 malloc=libc bits=64 build=dfbf9581083fc0c8")
+	runs("Valkey 9.0.0", version.Valkey90, pretend(t, onPath, "valkey-cli", ""))
+	pretend(t, onPath, "redis-server", "Redis server v=8.2.1 sha=00000000:1 malloc=libc bits=64 build=1f9fcc3d9495a09f")
+	runs("Redis 8.2.1", version.Redis82, pretend(t, onPath, "redis-cli", ""))
+	t.Setenv(proc.ServerVariable, pretend(t, elsewhere, "old", "Redis server v=6.2.16 sha=00000000:0"))
+	runs("Redis 6.2.16", version.Redis62, pretend(t, elsewhere, "redis-cli", ""))
+
+	for program, want := range map[string]string{
+		pretend(t, elsewhere, "older", "Redis server v=6.0.20 sha=00000000:0"): "Redis 6.0.20 is too old",
+		filepath.Join(elsewhere, "missing"):                                    "REDISLAB_SERVER names no program",
+	} {
+		t.Setenv(proc.ServerVariable, program)
+		if _, err := proc.Redis(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("error: %v, want %q", err, want)
+		}
+	}
+}
+
+func TestDirectivesOfAnOldServer(t *testing.T) {
+	b, err := proc.RedisAt(pretend(t, t.TempDir(), "redis-server", "Redis server v=6.2.16 sha=00000000:0"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	topology := lab.Single().With(lab.Set("enable-debug-command", "yes"), lab.Set("appendonly", "yes"))
+	if _, err := lab.Start(t.Context(), topology, b, lab.Dir(dir)); err == nil {
+		t.Fatal("a script has become a node")
+	}
+	file, err := os.ReadFile(filepath.Join(dir, "node-1", "redis.conf"))
+	if text := string(file); !strings.Contains(text, "appendonly") || strings.Contains(text, "enable-debug") || strings.Contains(text, "bind-source") {
+		t.Errorf("%v\n%s", err, text)
+	}
+}
+
+func TestSpeaksOnARealServer(t *testing.T) {
+	b := real(t)
+	own, other := b.Capabilities().Version, "7.2"
+	if own == version.Redis72 {
+		other = "7.4"
+	}
+	if _, err := lab.Start(t.Context(), lab.Single().With(lab.Speaks(other)), b); !errors.Is(err, lab.ErrUnsupported) {
+		t.Errorf("error: %v", err)
+	}
+	if _, err := version.Parse(own.String()); err != nil {
+		t.Skip(err)
+	}
+	l := lab.Run(t, lab.Sentinel(1, 0, lab.Speaks(own.String())), real(t))
+	for _, n := range l.Nodes() {
+		if info, err := n.Do(t.Context(), "INFO", "server").Text(); err != nil {
+			t.Error(err)
+		} else if says, _ := version.Of(info); says != n.Version() {
+			t.Errorf("%s says %s, the lab %s", n.ID(), says, n.Version())
+		}
+	}
+	if _, err := l.AddNode(t.Context(), lab.NodeSpec{ID: "added", Directives: []lab.Directive{lab.Speaks(other)}}); !errors.Is(err, lab.ErrUnsupported) {
+		t.Errorf("adding a node: %v", err)
+	}
+}

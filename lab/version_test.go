@@ -1,0 +1,77 @@
+package lab
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"redislab/lab/say"
+	"redislab/node/version"
+)
+
+func spokenBy(t Topology) string {
+	var names []string
+	for _, s := range t.Nodes {
+		v, _ := s.Speaks()
+		names = append(names, v.String())
+	}
+	return strings.Join(names, " ")
+}
+
+func TestSpeaksReachesEveryNode(t *testing.T) {
+	parsed, err := ParseTopology("sentinel:1,1 speaks=valkey-8.0 failover-timeout=5000")
+	if err != nil {
+		t.Fatal(err)
+	}
+	watch := Watch{Name: MyMaster, Master: "node-1", Quorum: 1}
+	for i, c := range []struct {
+		topology Topology
+		want     string
+	}{
+		{Sentinel(1, 1), "all all all"},
+		{Sentinel(1, 1, Speaks("7.2")), "7.2 7.2 7.2"},
+		{Sentinel(1, 1).With(Set("appendonly", "yes"), Speaks("7.2")), "7.2 7.2 7.2"},
+		{Sentinel(1, 1, Speaks("7.0")).WithNode("sentinel-1", Speaks("7.4")), "7.0 7.0 7.4"},
+		{OneToOne().With(Speaks("7.2")).WithSentinels(1, watch), "7.2 7.2 7.2"},
+		{OneToOne().WithNode("node-1", Speaks("7.2")).WithSentinels(1, watch), "7.2 all all"},
+		{Cluster(2, 0, Speaks("8.0")), "8.0 8.0"},
+		{parsed, "valkey-8.0 valkey-8.0 valkey-8.0"},
+	} {
+		if got := spokenBy(c.topology); got != c.want || c.topology.Validate() != nil {
+			t.Errorf("topology %d speaks %s, want %s; %v", i, got, c.want, c.topology.Validate())
+		}
+		for _, s := range c.topology.Nodes {
+			_, others := cutSpeaks(s.Directives)
+			for _, w := range s.Watches {
+				if misplaced, _ := cutSpeaks(w.Settings); len(misplaced)+len(others) > 0 {
+					t.Errorf("topology %d: %s has the directives %v and the settings %v", i, s.ID, s.Directives, w.Settings)
+				}
+			}
+		}
+	}
+}
+
+func TestSpeaksWithABadName(t *testing.T) {
+	const want = `a node can't speak "7.3": use one of all, 7.0, 7.2, 7.4, 8.0, valkey-8.0`
+	_, parsed := ParseTopology("cluster speaks=7.3")
+	for _, err := range []error{parsed, Sentinel(3, 2, Speaks("7.3")).Validate()} {
+		if err == nil || err.Error() != want || !strings.Contains(say.In(say.Zh, err), "不支持版本") {
+			t.Errorf("error: %v", err)
+		}
+	}
+}
+
+func TestARealServerSpeaksItsOwnVersionOnly(t *testing.T) {
+	real := Capabilities{RealRedis: true, Version: version.Redis72, Server: "Redis 7.2.6"}
+	if err := real.CheckVersions(Sentinel(1, 1, Speaks("7.2")).WithNode("node-2", Speaks("all")).Nodes...); err != nil {
+		t.Error(err)
+	}
+	mixed := OneToOne().WithNode("node-2", Speaks("7.4")).Nodes
+	err := real.CheckVersions(mixed...)
+	if !errors.Is(err, ErrUnsupported) || !strings.Contains(err.Error(), "node-2 is to speak Redis 7.4, but the real server is Redis 7.2.6") {
+		t.Errorf("error: %v", err)
+	}
+	if err := (Capabilities{Version: version.Redis70}).CheckVersions(mixed...); err != nil {
+		t.Errorf("our nodes: %v", err)
+	}
+}
