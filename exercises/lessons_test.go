@@ -1,9 +1,9 @@
 package exercises_test
 
 import (
+	"context"
 	"maps"
 	"os"
-	"os/exec"
 	"slices"
 	"strconv"
 	"sync"
@@ -16,6 +16,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
+	"redislab/node/version"
 )
 
 // TestLessons takes every lesson on each backend: on real redis-server processes, which are the reference, on our own nodes
@@ -31,7 +32,7 @@ func TestLessons(t *testing.T) {
 			if testing.Short() {
 				t.Skip("a short run is in simulated time only")
 			}
-			if _, err := exec.LookPath("redis-server"); err != nil {
+			if _, err := proc.FindServer(); err != nil {
 				t.Skip(err)
 			}
 			onReal = kit.Test(t, func(t testing.TB) lab.Backend {
@@ -64,11 +65,21 @@ func TestLessons(t *testing.T) {
 	group.Wait()
 	for where, got := range map[string]kit.Answers{"inproc": onOurs, "sim": simulated} {
 		for step, choice := range got {
-			if want, ok := onReal[step]; ok && choice != want {
+			if want, ok := onReal[step]; ok && choice != want && !dependsOnServer(step) {
 				t.Errorf("%s: the answer is %q on %s and %q on real Redis", step, choice, where, want)
 			}
 		}
 	}
+}
+
+// dependsOnServer reports whether the real server is one that answers a question differently, as the lesson's prose says.
+func dependsOnServer(step string) bool {
+	if step != "cluster/nodes-file/shared" {
+		return false
+	}
+	program, _ := proc.FindServer() // it has run
+	server, _ := proc.AskServer(context.Background(), program)
+	return server.Version.Behaves(version.Redis72)
 }
 
 // TestPitfalls applies the wrong fixes of the challenges.

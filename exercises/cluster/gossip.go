@@ -108,7 +108,9 @@ func awaitPings(ctx context.Context, r *kit.Run) error {
 		if len(pings) < some {
 			return r.Errorf("%d of %d", "收到 %d 个，需要 %d 个", len(pings), some)
 		}
-		most := slices.MaxFunc(pings, func(a, b lab.BusPacket) int { return cmp.Compare(len(a.Gossip), len(b.Gossip)) })
+		most := slices.MaxFunc(pings, func(a, b lab.BusPacket) int { // Valkey's first pings lack the extensions
+			return cmp.Or(cmp.Compare(len(a.Gossip), len(b.Gossip)), cmp.Compare(a.Size, b.Size))
+		})
 		aPing.Set(r, most)
 		aPingText.Set(r, packetText(most))
 		return nil

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // nodesFile: a node stores what it knows about the cluster in a file of its own.
@@ -37,8 +39,7 @@ func nodesFile() kit.Exercise {
 				Do:     startOnTheSameFile,
 				Look:   []kit.Cmd{kit.At(node1, "CLUSTER NODES")},
 				Checks: []kit.Check{
-					failedWith("already used by a different Redis Cluster node",
-						"a second node with the same file ended at its start", "使用同一个文件的第二个节点启动即退出").For(55),
+					refusedOrTwin().For(55),
 					expect.Up(node1).For(55),
 				},
 			},
@@ -140,7 +141,25 @@ func fileKnowsAll(node string) kit.Check {
 		}).In(expect.SyncWithin)
 }
 
-// startOnTheSameFile tries to start another node with the nodes.conf of the first.
+// twinID is the ID with which a second node has started on the file of node-1.
+const twinID kit.Key[string] = "twin-id"
+
+// refusedOrTwin expects the lock to keep a second node from the file. Since 7.2 a server replaces the file when it saves it, and the new
+// file may have no lock: then the second node must have taken the ID of the first.
+func refusedOrTwin() kit.Check {
+	const en, zh = "a second node with the same file ended at its start, or since 7.2 took the ID of node-1", "使用同一个文件的第二个节点启动即退出；7.2 起也可能顶着 node-1 的 ID 运行"
+	refused := failedWith("already used by a different", en, zh)
+	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
+		id := twinID.Or(r, "")
+		if id == "" || !r.Version().Behaves(version.Redis72) {
+			return refused.Probe(ctx, r)
+		}
+		return r.Say("it ran as %s", "它以 %s 的身份运行", id),
+			expect.ErrorIf(r, id != r.Lab.MustNode(node1).ClusterID(), "that is not the ID of node-1", "这不是 node-1 的 ID")
+	})
+}
+
+// startOnTheSameFile tries to start another node with the nodes.conf of the first. If that works, it kills the node before it does harm.
 func startOnTheSameFile(ctx context.Context, r *kit.Run) error {
 	first := r.Lab.MustNode(node1)
 	dir := filepath.Join(filepath.Dir(first.Dir()), node3)
@@ -150,9 +169,13 @@ func startOnTheSameFile(ctx context.Context, r *kit.Run) error {
 	if err := os.Symlink(nodesConf(first), filepath.Join(dir, "nodes.conf")); err != nil {
 		return err
 	}
-	_, err := r.Lab.AddNode(ctx, lab.NodeSpec{ID: node3, Cluster: true, Alone: true})
-	noteAttempt(r, err)
-	return ctx.Err()
+	twin, err := r.Lab.AddNode(ctx, lab.NodeSpec{ID: node3, Cluster: true, Alone: true})
+	if noteAttempt(r, err); err != nil {
+		return ctx.Err()
+	}
+	id, err := expect.Ask(ctx, r, node3, "CLUSTER", "MYID")
+	twinID.Set(r, id)
+	return errors.Join(err, twin.Kill())
 }
 
 // startOnAnEditedFile stops a node, damages a line of its nodes.conf, and tries to start the node. Then it restores the file.

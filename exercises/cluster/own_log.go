@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // ownLog: nothing locks an append-only file, so two nodes of a cluster can share one by mistake.
@@ -21,6 +22,9 @@ func ownLog() kit.Exercise {
 			return lab.Cluster(2, 0, lab.Set("appendonly", "yes"), lab.Set("appendfsync", "always"))
 		},
 		Short: shortTimeout,
+		Since: version.Redis70, Before: version.Valkey80,
+		Because: kit.T("older servers have no appendonlydir, and Valkey 8 deletes the keys of other nodes' slots at its start",
+			"更早的版本没有 appendonlydir；Valkey 8 启动时会删除属于其他节点的槽里的键"),
 		Steps: []kit.Step{
 			{
 				Name:   "shared",

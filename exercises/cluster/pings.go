@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/node/cluster/bus"
+	"redislab/node/version"
 )
 
 // pings: how often a node sends pings, to which nodes, and how large they are.
@@ -117,11 +118,16 @@ func howManyItNames(_ context.Context, r *kit.Run) (string, error) {
 const (
 	headerBytes = 2256
 	entryBytes  = 104
+	shardBytes  = 48 // the extension with the shard's ID
 )
 
 func sizeOfAPing() kit.Check {
-	return checkValue(aPing, "it has 2256 bytes, and 104 for each node that it mentions", "它有 2256 字节，每提到一个节点再加 104 字节", func(r *kit.Run, p lab.BusPacket) (seen string, err error) {
-		if want := headerBytes + entryBytes*len(p.Gossip); p.Size != want {
+	return checkValue(aPing, "it has 2256 bytes, 104 for each node that it mentions, and 48 for a shard ID if it has one", "它有 2256 字节，每提到一个节点再加 104 字节，带分片 ID 时再加 48 字节", func(r *kit.Run, p lab.BusPacket) (seen string, err error) {
+		want := headerBytes + entryBytes*len(p.Gossip)
+		if r.Version().Writes(version.Redis72) {
+			want += shardBytes
+		}
+		if p.Size != want {
 			err = r.Errorf("not %d", "不是 %d 字节", want)
 		}
 		return r.Say("%d bytes", "%d 字节", p.Size), err

@@ -39,6 +39,7 @@ type Exercise struct {
 	// Before is the release from which on the lesson is no longer true, or OnlyRedis. Our own nodes speak a version that fits. With a
 	// real server that doesn't, the lesson is skipped with the reason.
 	Since, Before version.Version
+	Because       Text     // what other servers do instead, as a part of that reason; optional
 	Items         []int    // curriculum items that this lesson covers
 	After         []string // lessons worth taking first
 	Steps         []Step

@@ -49,7 +49,11 @@ func (ex Exercise) speaking(t lab.Topology, c lab.Capabilities) lab.Topology {
 // WrongVersion returns why a backend's server is not one for the lesson, or nil. Use [say.In] to show the reason in Chinese.
 func WrongVersion(ex Exercise, c lab.Capabilities) error {
 	if !ex.fits(ex.spoken(c)) {
-		return say.Errorf("it needs %s, and the server is %s", "需要 %s，而服务器是 %s", ex.Servers(), c.ServerName())
+		var because say.Text
+		if ex.Because != (Text{}) {
+			because = say.Textf(": %s", "：%s", say.Text(ex.Because))
+		}
+		return say.Errorf("it needs %s, and the server is %s%s", "需要 %s，而服务器是 %s%s", ex.Servers(), c.ServerName(), because)
 	}
 	if !c.RealRedis || ex.Topology == nil {
 		return nil
@@ -63,17 +67,20 @@ func (ex Exercise) Servers() say.Text {
 		return say.Text{}
 	}
 	var families []say.Text
-	for _, f := range []struct{ first, last version.Version }{{version.Redis62, 9999}, {version.Valkey72, 9999 << 16}} {
-		name := f.first.Product()
-		since, before := releaseOf(ex.Since, name), releaseOf(ex.Before, name)
+	for _, first := range []version.Version{version.Redis62, version.Valkey72} {
+		name, oldest := first.Product(), first
+		if !first.Offers(ex.Since) {
+			oldest = InFamily(ex.Since, first)
+		}
+		since, before := number(oldest), InFamily(ex.Before, first)
 		switch {
-		case !f.last.Offers(ex.Since), ex.Before != version.All && f.first.Offers(ex.Before): // no release of this family fits
-		case !f.first.Offers(ex.Since) && before != "":
-			families = append(families, say.Textf("%s %s or later, but before %s", "%s %s 及以上、低于 %s 的版本", name, since, before))
-		case !f.first.Offers(ex.Since):
+		case oldest == version.All || !ex.fits(oldest): // no release of this family fits
+		case oldest != first && before != version.All:
+			families = append(families, say.Textf("%s %s or later, but before %s", "%s %s 及以上、低于 %s 的版本", name, since, number(before)))
+		case oldest != first:
 			families = append(families, say.Textf("%s %s or later", "%s %s 及以上版本", name, since))
-		case before != "":
-			families = append(families, say.Textf("%s before %s", "%s %s 之前的版本", name, before))
+		case before != version.All:
+			families = append(families, say.Textf("%s before %s", "%s %s 之前的版本", name, number(before)))
 		default:
 			families = append(families, say.Text{En: name})
 		}
@@ -81,12 +88,13 @@ func (ex Exercise) Servers() say.Text {
 	return say.Join(families, ", or ", " 或 ")
 }
 
-// releaseOf returns the number that v has for a family: "7.2", or "" if it has none.
-func releaseOf(v version.Version, family string) string {
-	for title := range strings.SplitSeq(v.Title(), ", ") {
-		if number, ok := strings.CutPrefix(title, family+" "); ok {
-			return number
-		}
+// InFamily returns the one of two joined releases that belongs to the same family as member, or [version.All] if there is none.
+func InFamily(releases, member version.Version) version.Version {
+	const redis = 1<<16 - 1 // the lower half
+	if member.IsValkey() {
+		return releases &^ redis
 	}
-	return ""
+	return releases & redis
 }
+
+func number(v version.Version) string { return strings.TrimPrefix(v.String(), "valkey-") }

@@ -46,14 +46,13 @@ func (s *script) releases(line int, names []string) version.Version {
 
 // settleServers applies "only" to the releases of "since" and "before", and reports if no server is left.
 func (s *script) settleServers(line int) {
-	const redis = 1<<16 - 1 // the half of a version that is a release of Redis
 	switch ex := s.ex; {
 	case s.only == "redis":
-		ex.Before = ex.Before&redis | kit.OnlyRedis
-	case s.only == "valkey" && ex.Since.IsValkey():
-		ex.Since &^= redis
+		ex.Before = kit.InFamily(ex.Before, version.Redis62) | kit.OnlyRedis
 	case s.only == "valkey" && kit.OnlyValkey.Offers(ex.Since):
 		ex.Since = kit.OnlyValkey
+	case s.only == "valkey" && ex.Since.IsValkey():
+		ex.Since = kit.InFamily(ex.Since, kit.OnlyValkey)
 	case s.only == "valkey": // it needs what no Valkey has
 		ex.Before = version.Redis62
 	}

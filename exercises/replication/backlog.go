@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 const (
@@ -28,7 +29,7 @@ func backlog() kit.Exercise {
 				Answer: defaultSize,
 				Look:   []kit.Cmd{kit.At(node1, "CONFIG GET repl-backlog-size"), kit.At(node1, "INFO replication")},
 				Checks: []kit.Check{
-					expect.Config(node1, "repl-backlog-size", "1048576").For(182),
+					usualBacklog().For(182),
 					expect.Info(node1, "replication", "repl_backlog_active", "1").For(182),
 				},
 			},
@@ -56,6 +57,13 @@ func backlog() kit.Exercise {
 			},
 		},
 	}
+}
+
+// usualBacklog expects the master's backlog to have the default size.
+func usualBacklog() kit.Check {
+	const size = "repl-backlog-size"
+	return expect.ByVersion(version.Valkey80, expect.Config(node1, size, "1048576"), expect.Config(node1, size, "10485760")).
+		Named("repl-backlog-size on node-1 is 1 MiB (Valkey: 10 MiB)", "node-1 的 repl-backlog-size 是 1 MiB（Valkey 为 10 MiB）")
 }
 
 // noteBacklog returns an action that stores the memory used by the master's backlog, and shows it under a name.
@@ -129,7 +137,7 @@ func defaultSize(ctx context.Context, r *kit.Run) (string, error) {
 		return "", err
 	case n == 64*1024:
 		return "64k", nil
-	case n == 1024*1024:
+	case n == 1<<20, n == 10<<20 && r.Version().Behaves(version.Valkey80):
 		return "1m", nil
 	}
 	return "", r.Errorf("the backlog has %d bytes", "积压缓冲区是 %d 字节", n)

@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 const (
@@ -93,8 +94,9 @@ func firstCommands(node string, words ...string) kit.Check {
 			var got []string
 			for _, l := range logs[:psync+1] {
 				word := strings.Join(l.Args[:min(2, len(l.Args))], " ")
-				// Skip the address to announce, because a replica only sends it if it is configured.
-				if l.ClientAddr == logs[psync].ClientAddr && word != "REPLCONF ip-address" {
+				// A replica only sends the address to announce if it is configured, and only Valkey tells its version.
+				optional := word == "REPLCONF ip-address" || word == "REPLCONF version" && r.Version().Behaves(version.Valkey80)
+				if l.ClientAddr == logs[psync].ClientAddr && !optional {
 					got = append(got, word)
 				}
 			}

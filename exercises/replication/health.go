@@ -36,7 +36,7 @@ func health() kit.Exercise {
 				Look: []kit.Cmd{kit.At(node1, "INFO server"), kit.At(node1, "CONFIG GET repl-backlog*"), kit.At(node3, "INFO replication")},
 				Checks: []kit.Check{
 					fortyHex(node1).For(265),
-					expect.Config(node1, "repl-backlog-size", "1048576").For(264),
+					usualBacklog().For(264),
 					expect.Info(node1, "replication", "repl_backlog_active", "1").For(264),
 					expect.Info(node3, "replication", "repl_backlog_active", "0").For(264),
 					expect.Config(node1, "repl-backlog-ttl", "3600").For(264),

@@ -133,24 +133,6 @@ func field(line, name string) string {
 	return ""
 }
 
-// replOut returns how many bytes node-1 has sent to its replicas.
-func replOut(ctx context.Context, r *kit.Run) (int64, error) {
-	return expect.Number(ctx, r, node1, "stats", "total_net_repl_output_bytes")
-}
-
-// sentDuring carries out actions and returns how many bytes node-1 has sent to its replicas meanwhile.
-func sentDuring(ctx context.Context, r *kit.Run, actions ...expect.Action) (int64, error) {
-	before, err := replOut(ctx, r)
-	if err != nil {
-		return 0, err
-	}
-	if err := expect.Sequence(actions...)(ctx, r); err != nil {
-		return 0, err
-	}
-	after, err := replOut(ctx, r)
-	return after - before, err
-}
-
 // callsDuring carries out an action and returns how often each of the three nodes has run a command meanwhile.
 func callsDuring(ctx context.Context, r *kit.Run, command string, do expect.Action) (calls [3]int64, err error) {
 	count := func(ctx context.Context, r *kit.Run) error {
@@ -204,11 +186,12 @@ func lastLines(r *kit.Run, node string, parts ...string) (lines []string, err er
 	if err != nil {
 		return nil, err
 	}
+	has := expect.LogMatcher(n)
 	for _, l := range n.Logs() {
-		if strings.Contains(l, parts[0]) {
+		if has(l, parts[0]) {
 			lines = nil
 		}
-		if len(lines) < len(parts) && strings.Contains(l, parts[len(lines)]) {
+		if len(lines) < len(parts) && has(l, parts[len(lines)]) {
 			lines = append(lines, l)
 		}
 	}

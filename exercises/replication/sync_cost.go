@@ -18,7 +18,7 @@ const (
 	stageSums kit.Key[[]stageTimes] = "stage-times"
 	slowLink                        = 150 * time.Millisecond
 	logTime                         = "02 Jan 2006 15:04:05.000"
-	startOut  kit.Key[int64]        = "start-out"
+	startOut  kit.Key[sentBytes]    = "start-out"
 
 	// What the master logs when it sends a full copy directly, and when it writes a file first.
 	toSockets = "Starting BGSAVE for SYNC with target: replicas sockets"
@@ -102,7 +102,7 @@ func syncCost() kit.Exercise {
 }
 
 func noteOut(ctx context.Context, r *kit.Run) error {
-	n, err := replOut(ctx, r)
+	n, err := readSent(ctx, r)
 	startOut.Set(r, n)
 	return err
 }
@@ -114,8 +114,8 @@ func metered(full bool) kit.Check {
 		en, zh = "a full copy sent the data set", "全量同步发送了整个数据集"
 	}
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
-		now, err := replOut(ctx, r)
-		n := now - startOut.Or(r, 0)
+		now, err := readSent(ctx, r)
+		n := now.since(startOut.Or(r, sentBytes{}))
 		switch {
 		case err != nil:
 		case full && n < 50_000:

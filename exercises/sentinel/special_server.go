@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // specialServer: a sentinel is a Redis server that stores no data and forwards none.
@@ -25,7 +26,7 @@ func specialServer() kit.Exercise {
 					expect.Get(node1, "name", "king").For(193),
 					expect.Fails(s1, "ERR unknown command 'SET', with args beginning with: 'name' 'king'", "SET", "name", "king").For(192),
 					expect.Fails(s1, "ERR unknown command 'GET', with args beginning with: 'name'", "GET", "name").For(192),
-					expect.Info(s1, "server", "redis_mode", "sentinel").For(192),
+					inSentinelMode(s1).For(192),
 				},
 			},
 			{
@@ -34,7 +35,7 @@ func specialServer() kit.Exercise {
 				Checks: []kit.Check{
 					startedDifferently(s1, s2).For(285),
 					expect.Reply(s1, "[sentinel [mymaster]]", "ROLE").For(285), expect.Reply(s2, "[sentinel [mymaster]]", "ROLE").For(285),
-					expect.Info(s2, "server", "redis_mode", "sentinel").For(285),
+					inSentinelMode(s2).For(285),
 					expect.Fails(s2, "ERR unknown command 'GET'", "GET", "name").For(192, 285),
 					field(s2, "num-other-sentinels", "2").For(285),
 				},
@@ -62,6 +63,12 @@ func specialServer() kit.Exercise {
 			},
 		},
 	})
+}
+
+// inSentinelMode expects INFO to say that a server is a sentinel. Valkey has renamed the field.
+func inSentinelMode(node string) kit.Check {
+	return expect.ByVersion(version.Valkey80, expect.Info(node, "server", "redis_mode", "sentinel"), expect.Info(node, "server", "server_mode", "sentinel")).
+		Named("INFO server on "+node+" says that its mode is sentinel", node+" 的 INFO server 显示运行模式是 sentinel")
 }
 
 // oneByName starts the second sentinel as redis-sentinel, and the others as redis-server with --sentinel.

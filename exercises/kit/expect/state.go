@@ -158,7 +158,7 @@ func Down(node string) kit.Check {
 		})
 }
 
-// Logged expects a line of a node's log to contain part.
+// Logged expects a line of a node's log to contain part, in the words of Redis or of the node's Valkey.
 func Logged(node, part string) kit.Check {
 	return That(fmt.Sprintf("the log of %s has %q", node, part), fmt.Sprintf("%s 的日志里有 %q", node, part),
 		func(_ context.Context, r *kit.Run) (string, error) {
@@ -166,9 +166,9 @@ func Logged(node, part string) kit.Check {
 			if err != nil {
 				return "", err
 			}
-			logs := n.Logs()
+			logs, has := n.Logs(), LogMatcher(n)
 			for i := len(logs) - 1; i >= 0; i-- {
-				if strings.Contains(logs[i], part) {
+				if has(logs[i], part) {
 					return logs[i], nil
 				}
 			}
