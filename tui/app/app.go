@@ -38,6 +38,7 @@ type Config struct {
 	Lang      i18n.Lang
 	Mode      kit.Mode // "" if the learner has not chosen one yet, so that the program asks
 	Backend   string
+	Server    string // the real server: "Valkey 8.0.1"; "" for our nodes
 	CanStay   bool   // the lab may keep running when the screen closes: see KeepsRunning
 	Guest     bool   // see page.Common
 	Container string // see page.Common
@@ -91,7 +92,7 @@ func (m *Model) Abandon() {
 func New(cfg Config) *Model {
 	c := page.NewCommon(cfg.Theme, cfg.Lang)
 	c.Mode, c.Backend, c.CanStay, c.Guest = cmp.Or(cfg.Mode, c.Mode), cfg.Backend, cfg.CanStay, cfg.Guest
-	c.AskMode, c.Container = cfg.Mode == "", cfg.Container
+	c.AskMode, c.Container, c.Server = cfg.Mode == "", cfg.Container, cfg.Server
 	m := &Model{cfg: cfg, common: c}
 	m.list = curriculum.New(c, cfg.Chapters, cfg.Store, m.missing)
 	m.list.SelectNext(cfg.Last)

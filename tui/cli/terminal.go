@@ -151,7 +151,7 @@ func configureOn(chosen backend, s settings) (app.Config, *session.Registry, err
 	if err != nil {
 		return cfg, nil, err
 	}
-	cfg = app.Config{Lang: lang, Backend: s.backend, Chapters: exercises.PathFirst(all), Claims: exercises.Items(), Store: learner{store}, Notice: notice}
+	cfg = app.Config{Lang: lang, Backend: s.backend, Server: caps.Server, Chapters: exercises.PathFirst(all), Claims: exercises.Items(), Store: learner{store}, Notice: notice}
 	cfg.Demo, cfg.First = play.Demo(), store.Empty() && s.lesson == ""
 	kept := store.Settings()
 	cfg.Last, _, _ = exercises.Current(kept.Lesson, "", "")

@@ -37,6 +37,7 @@ type Common struct {
 	Mode          kit.Mode
 	AskMode       bool   // the learner has not chosen Mode yet
 	Backend       string // name, for the header
+	Server        string // the real server: "Valkey 8.0.1"; "" for our nodes
 	CanStay       bool   // the lab may keep running when the program's screen closes
 	Guest         bool   // the learner has no access to the machine apart from this program
 	Container     string // the container that the nodes run in, as docker exec calls it; "" for none
@@ -60,10 +61,15 @@ func (c *Common) SetLang(l i18n.Lang) { c.Lang, c.S = l, i18n.For(l) }
 // Wide reports whether panes stand side by side.
 func (c *Common) Wide() bool { return c.Width >= WideWidth }
 
-// Place returns the name of the backend for the header, or "" for the default backend.
+// Place returns the name of the backend and its real server for the header, or "" for the default backend.
 func (c *Common) Place() string {
-	if c.Backend == "inproc" {
+	switch {
+	case c.Backend == "inproc":
 		return ""
+	case c.Server != "" && c.Backend == "redis":
+		return c.Server
+	case c.Server != "":
+		return c.Backend + " (" + c.Server + ")"
 	}
 	return c.Backend
 }
