@@ -26,7 +26,7 @@ func (n *Node) holdSetSlot(ctx *command.Ctx, in cluster.Command) bool {
 	if !n.speaks.Writes(replicatedSetSlot) || n.isReplica() || n.pause.failover {
 		return false
 	}
-	replicas := min(int64(n.cluster.machine.ReplicasForSetSlot()), n.master.acknowledged(0))
+	replicas := min(int64(n.cluster.machine.ReplicasForSetSlot()), n.master.acknowledged(&blocked{}))
 	timeout, ok := n.cluster.machine.CheckSetSlot(in.Args[1:])
 	if !ok || replicas == 0 {
 		return false
@@ -51,7 +51,7 @@ func (n *Node) checkSetSlots() {
 		return
 	}
 	for _, held := range slices.Clone(n.cluster.held) {
-		if held.c.block == held.block && n.master.acknowledged(held.offset) >= held.replicas {
+		if held.c.block == held.block && n.master.acknowledged(&blocked{offset: held.offset}) >= held.replicas {
 			n.finishSetSlot(held, true)
 		}
 	}

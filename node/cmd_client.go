@@ -264,7 +264,7 @@ func (n *Node) clientPause(ctx *command.Ctx) {
 		ctx.Error(command.ErrTimeoutNegative)
 		return
 	case ms > math.MaxInt64-n.nowMs && ctx.Speaks.Behaves(version.Redis72):
-		ctx.Error(command.ErrPauseRange)
+		ctx.Error(command.ErrTimeoutTooLong)
 		return
 	}
 	n.pauseClients(all, n.nowMs+ms)

@@ -75,7 +75,7 @@ func (n *Node) waitTimeout(ctx *command.Ctx, i int) (time.Duration, bool) {
 	case ms < 0:
 		ctx.Error(command.ErrTimeoutNegative)
 	case ms > math.MaxInt64-n.nowMs && n.speaks.Writes(version.Redis72): // the default accepts what 7.0 does
-		ctx.Error(command.ErrWaitTimeoutRange)
+		ctx.Error(command.ErrTimeoutTooLong)
 	case ms > int64(math.MaxInt64/2/time.Millisecond):
 		return 0, true // more than a century
 	default:

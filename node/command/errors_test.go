@@ -10,18 +10,20 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"redislab/node/recording"
+	"redislab/node/version"
 )
 
-// errorTexts returns the constants of errors.go by name.
-func errorTexts(t *testing.T) map[string]string {
+// errorTexts returns the constants of a file by name.
+func errorTexts(t *testing.T, name string) map[string]string {
 	t.Helper()
-	file, err := parser.ParseFile(token.NewFileSet(), "errors.go", nil, 0)
+	file, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -38,20 +40,36 @@ func errorTexts(t *testing.T) map[string]string {
 
 // The program of the real server contains each text, letter by letter.
 func TestErrorTextsAreRedis(t *testing.T) {
-	path, err := exec.LookPath("redis-server")
-	if err != nil {
-		t.Skip("redis-server is not on PATH")
-	}
-	if out, _ := exec.Command(path, "--version").Output(); !strings.Contains(string(out), "v=7.0.") {
-		t.Skipf("redis-server on PATH is not version 7.0: %s", out)
-	}
-	program, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	texts := errorTexts(t)
+	texts := errorTexts(t, "errors.go")
 	if len(texts) < 100 {
 		t.Fatalf("found only %d texts", len(texts))
+	}
+	inPrograms(t, texts, version.Redis70)
+}
+
+// laterErrors returns the whole replies in errors_later.go, without the parts of replies.
+func laterErrors(t *testing.T) map[string]string {
+	texts := errorTexts(t, "errors_later.go")
+	maps.DeleteFunc(texts, func(name, _ string) bool { return !strings.HasPrefix(name, "Err") })
+	return texts
+}
+
+func TestLaterErrorTextsAreReal(t *testing.T) {
+	texts := laterErrors(t)
+	delete(texts, "ErrXReadUnbalanced") // the servers make both from one format
+	delete(texts, "ErrReadGroupUnbalanced")
+	inPrograms(t, texts, recording.Later()...)
+}
+
+// inPrograms expects each text in the program of one of the versions.
+func inPrograms(t *testing.T, texts map[string]string, versions ...version.Version) {
+	var program []byte
+	for _, v := range versions {
+		one, err := os.ReadFile(recording.NeedOf(t, v))
+		if err != nil {
+			t.Fatal(err)
+		}
+		program = append(program, one...)
 	}
 	// C prints some of the arguments in other ways.
 	formats := regexp.MustCompile(`%[a-z.0-9]+`)
@@ -69,7 +87,8 @@ func TestErrorTextsAreRedis(t *testing.T) {
 
 // Every constant is used, and packages that import this one do not repeat its texts.
 func TestErrorTextsAreUsedAndNotRetyped(t *testing.T) {
-	texts := errorTexts(t)
+	texts := errorTexts(t, "errors.go")
+	maps.Copy(texts, laterErrors(t))
 	delete(texts, "ErrPrefix")
 	unused := maps.Clone(texts)
 	for dir, files := range moduleFiles(t) {
@@ -81,7 +100,7 @@ func TestErrorTextsAreUsedAndNotRetyped(t *testing.T) {
 			for _, name := range namesUsed(file, own) {
 				delete(unused, name)
 			}
-			if own && declares(file, "ErrPrefix") {
+			if own && (declares(file, "ErrPrefix") || declares(file, "ErrDeniedPrefix")) {
 				continue
 			}
 			for _, lit := range literals(file) {

@@ -55,7 +55,7 @@ func (s syntax) formsIn(v version.Version) []string {
 
 // laterForms returns how the sub-commands that a version has added to a container are called.
 func laterForms(container string, v version.Version) (forms []string) {
-	for _, sub := range find(rowsOf(v), &Spec{Name: container}).Subs {
+	for _, sub := range named(rowsOf(v), container).Subs {
 		if sub.Added() != version.All {
 			forms = append(forms, sub.sentences().form)
 		}

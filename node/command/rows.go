@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"sync"
@@ -27,73 +28,86 @@ var rowsByVersion = sync.OnceValue(func() map[version.Version]func() []*Spec {
 func rowsOf(v version.Version) []*Spec { return rowsByVersion()[v]() }
 
 // makeRows puts the layers of a version over the tables of Redis 7.0.
-func makeRows(v version.Version) (rows []*Spec) {
+func makeRows(v version.Version) []*Spec {
+	list := rowList{at: make(map[string]int, 320)}
 	for _, group := range append(allGroups[:len(allGroups):len(allGroups)], sentinelTable) {
 		for i := range group {
-			rows = append(rows, &group[i])
+			list.put(&group[i])
 		}
 	}
 	for _, l := range append(laterLayers[:len(laterLayers):len(laterLayers)], layer{version.Redis80, documentedRows()}) {
 		for i := range l.rows {
 			row := &l.rows[i]
-			switch old := find(rows, row); {
+			switch old := list.find(row); {
 			case !v.Offers(row.Added()):
 			case old == nil || v.Behaves(l.since):
-				rows = put(rows, row)
+				list.put(row)
 			case v == version.All && len(row.History) > len(old.History): // the other family has added an option
 				both := *old
 				both.Args, both.History = row.Args, row.History
-				rows = put(rows, &both)
+				list.put(&both)
 			}
 		}
 	}
 	for _, o := range documentedOptions() {
 		if v.Offers(o.since) {
-			row := *find(rows, &Spec{Name: o.command})
+			row := *list.find(&Spec{Name: o.command})
 			o.add(&row)
-			rows = put(rows, &row)
+			list.put(&row)
 		}
 	}
-	return rows
+	return list.rows
 }
 
-func indexOf(rows []*Spec, name string) int {
-	return slices.IndexFunc(rows, func(s *Spec) bool { return s.Name == name })
+// rowList is the commands of a version while they are being collected. It never changes a row that it was given.
+type rowList struct {
+	rows []*Spec
+	at   map[string]int // by name
 }
 
 // find returns the row with the same full name as like, or nil.
-func find(rows []*Spec, like *Spec) *Spec {
+func (l *rowList) find(like *Spec) *Spec {
 	if like.Parent != "" {
-		rows = rows[indexOf(rows, like.Parent)].Subs
+		return named(l.rows[l.at[like.Parent]].Subs, like.Name)
 	}
-	if i := indexOf(rows, like.Name); i >= 0 {
-		return rows[i]
+	if i, found := l.at[like.Name]; found {
+		return l.rows[i]
 	}
 	return nil
 }
 
-// put adds a row to the list, or replaces the one of its name. It changes the list, but none of the rows in it.
-func put(rows []*Spec, row *Spec) []*Spec {
-	if row.Parent == "" {
-		return replace(rows, row)
+// put adds a row, or replaces the one of its name. A container keeps its sub-commands.
+func (l *rowList) put(row *Spec) {
+	switch i, found := l.at[cmp.Or(row.Parent, row.Name)]; {
+	case !found:
+		l.at[row.Name], l.rows = len(l.rows), append(l.rows, row)
+	case row.Parent != "":
+		subs := slices.Clone(l.rows[i].Subs)
+		if j, found := slices.BinarySearchFunc(subs, row, nameOrder); found {
+			subs[j] = row
+		} else {
+			subs = slices.Insert(subs, j, row)
+		}
+		l.rows[i] = withSubs(l.rows[i], subs)
+	case l.rows[i].IsContainer():
+		l.rows[i] = withSubs(row, l.rows[i].Subs)
+	default:
+		l.rows[i] = row
 	}
-	i := indexOf(rows, row.Parent)
-	parent := *rows[i]
-	parent.Subs = replace(slices.Clone(parent.Subs), row)
-	slices.SortFunc(parent.Subs, nameOrder)
-	rows[i] = &parent
-	return rows
 }
 
-func replace(rows []*Spec, row *Spec) []*Spec {
-	i := indexOf(rows, row.Name)
-	if i < 0 {
-		return append(rows, row)
-	}
+func withSubs(row *Spec, subs []*Spec) *Spec {
 	own := *row
-	own.Subs = rows[i].Subs
-	rows[i] = &own
-	return rows
+	own.Subs = subs
+	return &own
+}
+
+// named returns the row with a name, or nil.
+func named(rows []*Spec, name string) *Spec {
+	if i := slices.IndexFunc(rows, func(s *Spec) bool { return s.Name == name }); i >= 0 {
+		return rows[i]
+	}
+	return nil
 }
 
 func nameOrder(a, b *Spec) int { return strings.Compare(a.Name, b.Name) }

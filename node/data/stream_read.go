@@ -134,7 +134,7 @@ func millisArg(c *command.Ctx, i int) (d time.Duration, ok bool) {
 		c.Error(command.ErrTimeoutNegative)
 		return 0, false
 	case ms > math.MaxInt64-c.Now && refusesSince(c, version.Redis72):
-		c.Error(command.ErrReadTimeoutRange)
+		c.Error(command.ErrTimeoutTooLong)
 		return 0, false
 	case ms > math.MaxInt64/int64(time.Millisecond):
 		return 0, true // longer than time.Duration can express: wait forever
