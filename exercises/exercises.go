@@ -14,6 +14,7 @@ import (
 	"redislab/exercises/sentinel"
 	"redislab/exercises/single"
 	"redislab/exercises/trouble"
+	"redislab/exercises/versions"
 )
 
 // Chapters lists the chapters in order.
@@ -29,6 +30,7 @@ func Chapters() []kit.Chapter {
 		{ID: "failures", Title: kit.T("When a cluster fails", "集群出故障时"), Lessons: clusterwork.Failures()},
 		{ID: "bus", Title: kit.T("Inside the bus", "总线内部"), Lessons: cluster.Inside()},
 		{ID: "living", Title: kit.T("Living with a cluster", "集群的日常"), Lessons: clusterwork.Living()},
+		{ID: "versions", Title: kit.T("Since Redis 7.0", "Redis 7.0 之后"), Lessons: versions.Lessons()},
 		{ID: "trouble", Title: kit.T("What is broken here?", "哪里坏了？"), Lessons: trouble.Lessons()},
 	}
 }

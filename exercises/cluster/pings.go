@@ -11,7 +11,6 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/node/cluster/bus"
-	"redislab/node/version"
 )
 
 // pings: how often a node sends pings, to which nodes, and how large they are.
@@ -124,7 +123,7 @@ const (
 func sizeOfAPing() kit.Check {
 	return checkValue(aPing, "it has 2256 bytes, 104 for each node that it mentions, and 48 for a shard ID if it has one", "它有 2256 字节，每提到一个节点再加 104 字节，带分片 ID 时再加 48 字节", func(r *kit.Run, p lab.BusPacket) (seen string, err error) {
 		want := headerBytes + entryBytes*len(p.Gossip)
-		if r.Version().Writes(version.Redis72) {
+		if p.ExtensionsLen() > 0 {
 			want += shardBytes
 		}
 		if p.Size != want {

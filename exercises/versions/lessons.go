@@ -1,0 +1,25 @@
+// Package versions is the chapter on what has changed since Redis 7.0, and on running two versions together.
+//
+//	for _, ex := range versions.Lessons() { … }
+package versions
+
+import (
+	"embed"
+
+	"redislab/exercises/kit"
+)
+
+//go:embed *.md
+var prose embed.FS
+
+const chapter = "versions"
+
+// Lessons lists the chapter's lessons in order.
+func Lessons() []kit.Exercise { return kit.Bind(prose, waitAOF(), shardID(), upgrade()) }
+
+// The nodes of the lessons.
+const (
+	node1 = "node-1"
+	node2 = "node-2"
+	node5 = "node-5" // in a cluster, it replicates node-1 at first
+)
