@@ -1,6 +1,7 @@
 package lab_test
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -17,6 +18,7 @@ import (
 	"redislab/lab/inproc"
 	"redislab/node/command"
 	"redislab/node/config"
+	"redislab/node/recording"
 	"redislab/node/version"
 )
 
@@ -35,6 +37,7 @@ func TestManual(t *testing.T) {
 	}
 	parts := []part{
 		{"../node/README.md", "commands", commandTable(served)},
+		{"../node/README.md", "added", addedTable(served)},
 		{"../node/README.md", "left out", leftOutTable(t, served)},
 		{"../node/README.md", "directives", directiveTable()},
 	}
@@ -182,13 +185,53 @@ func groups() []string {
 
 func commandTable(served map[string]bool) string {
 	var b strings.Builder
+	added := map[string]bool{}
+	for _, s := range laterCommands() {
+		added[s.FullName()] = true
+	}
 	b.WriteString("| group | commands |\n| --- | --- |\n")
 	for _, g := range groups() {
-		if list := listCommands(g, func(name string) bool { return served[name] }); list != "" {
+		if list := listCommands(g, func(name string) bool { return served[name] && !added[name] }); list != "" {
 			fmt.Fprintf(&b, "| %s | %s |\n", g, list)
 		}
 	}
 	return b.String()
+}
+
+// laterCommands returns the commands and sub-commands that Redis 7.0 does not have, in the order of their releases.
+func laterCommands() (list []*command.Spec) {
+	for _, s := range command.Documented(version.All) {
+		list = append(append(list, &s), s.Subs...)
+	}
+	list = slices.DeleteFunc(list, func(s *command.Spec) bool { return s.Added() == version.All })
+	slices.SortStableFunc(list, func(a, b *command.Spec) int { return strings.Compare(a.Added().Title(), b.Added().Title()) })
+	return list
+}
+
+// addedTable lists the later commands by release, and says whether the tests know a real server that has them.
+func addedTable(served map[string]bool) string {
+	var releases []version.Version
+	names := map[version.Version][]string{}
+	for _, s := range laterCommands() {
+		if !served[s.FullName()] {
+			continue
+		}
+		if names[s.Added()] == nil {
+			releases = append(releases, s.Added())
+		}
+		names[s.Added()] = append(names[s.Added()], strings.ToUpper(strings.ReplaceAll(s.FullName(), "|", " ")))
+	}
+	table := "| since | commands | checked against |\n| --- | --- | --- |\n"
+	for _, since := range releases {
+		var servers []string
+		for _, v := range recording.Later() {
+			if v.Offers(since) {
+				servers = append(servers, v.Title())
+			}
+		}
+		table += fmt.Sprintf("| %s | %s | %s |\n", since.Title(), strings.Join(names[since], ", "), cmp.Or(strings.Join(servers, ", "), "the documentation only"))
+	}
+	return table
 }
 
 // listCommands names a group's commands, those with sub-commands as "CONFIG (GET, SET)".
