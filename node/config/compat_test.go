@@ -82,7 +82,11 @@ func compareDefaults(t *testing.T, v version.Version, said *recording.Recording)
 // adoptOracle returns a Set what startOracle gives every real server.
 func adoptOracle(t *testing.T, s *Set, o *oracle) {
 	t.Helper()
-	for name, value := range map[string]string{"port": "0", "unixsocket": filepath.Join(o.dir, "s")} {
+	given := map[string]string{"port": "0", "unixsocket": filepath.Join(o.dir, "s")}
+	if s.Bool("cluster-enabled") && s.Speaks().Behaves(version.Redis72) {
+		given["databases"] = "1" // as a node does when it starts
+	}
+	for name, value := range given {
 		if err := s.SetInternal(name, value); err != nil {
 			t.Fatal(err)
 		}

@@ -45,6 +45,9 @@ func (s *Set) rewriteLines(row int) []outLine {
 	if later := s.more[row]; later != "" && s.speaks != version.All { // by default, Redis 7.0 must be able to read the file
 		name = later
 	}
+	if points := s.values[row].list; name == "save" && len(points) > 0 && s.speaks.Behaves(version.Valkey80) {
+		return []outLine{{"save " + strings.Join(points, " "), true}}
+	}
 	return d.kind.rewrite(name, s.values[row], s.defaults[row])
 }
 
