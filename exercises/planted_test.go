@@ -17,7 +17,7 @@ var plantedBugs = []struct{ lesson, name, file, right, wrong, check string }{
 	{"failures/racks", "nobody hears that a replica has another master", "cluster/receive.go",
 		"n.master != master", "n.master == nil", "node-6 is the master of slot 0"},
 	{"failures/cascade", "a replica stays with a master that was replaced", "cluster/ownership.go",
-		"taken > 0", "false", "the other replica follows it"},
+		"c.taken > 0", "false", "the other replica follows it"},
 	{"failures/silence", "a failed master that answers is taken back at once", "cluster/failure.go",
 		"m.now-n.failTime > undoTimeouts*m.timeout()", "m.now > n.failTime", "it was marked as failed for twice the node timeout or longer"},
 	{"failures/stale-map", "a master without a majority goes on", "cluster/health.go",
@@ -37,7 +37,7 @@ var plantedBugs = []struct{ lesson, name, file, right, wrong, check string }{
 	{"living/local-cache", "INFO does not count calls", "stats.go",
 		"st.calls++", "", "with the cache less than a tenth of the reads reach the master"},
 	{"living/replace", "a master that has lost its slots follows nobody", "cluster/ownership.go",
-		"taken > 0", "false", "node-1 is an attached replica of node-7"},
+		"c.taken > 0", "false", "node-1 is an attached replica of node-7"},
 }
 
 // TestPlantedBugsAreFound runs the lessons of the chapters "failures" and "living" on nodes with a bug. Although the lessons are solved

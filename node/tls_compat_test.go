@@ -99,7 +99,8 @@ func TestWrongTLSStopsTheStart(t *testing.T) {
 // TestTLSDirectivesLikeRedis sets them while the server runs: all of a command takes effect, or nothing.
 func TestTLSDirectivesLikeRedis(t *testing.T) {
 	t.Parallel()
-	compareWithOldest(t, []compatCase{{name: "off", files: certFiles(t), script: ` // later servers are often built without TLS
+	// Later servers are often built without TLS.
+	compareWithOldest(t, []compatCase{{name: "off", files: certFiles(t), script: `
 		config set tls-cert-file none tls-auth-clients optional
 		config set tls-protocols nonsense
 		config get tls-*

@@ -27,8 +27,7 @@ const since72 = `
 zrank %zset %m withscore
 zrevrank %zset %m withscore
 sadd %set %m %m
-object encoding %set
-waitaof 0 0 0`
+object encoding %set`
 
 // additions need no newer format.
 const additions = `
@@ -76,6 +75,7 @@ hgetex %hash pxat 1 fields 1 %m`
 
 // fleeting are chancy templates for fields that live for a moment. A digest waits for the fields of these keys only.
 const fleeting = `
+waitaof 0 0 0
 hset %fleeting %fvs
 hset %fleeting %fvs
 hpexpire %fleeting %soon fields 3 %m %m %m
