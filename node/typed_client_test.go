@@ -1,0 +1,135 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"redislab/node/freeport"
+	"redislab/node/version"
+)
+
+// These tests send the later commands through go-redis's own methods, so its arguments must be accepted and its parsers must read the
+// replies. The expected values are those of the documentation. Strings and streams have such tests of their own.
+
+// inBothProtocols runs check on the default node, and on a real server that has the commands, if there is one.
+func inBothProtocols(t *testing.T, real version.Version, args func() []string, check func(context.Context, *testing.T, *redis.Client)) {
+	run := func(name string, start func(*testing.T) string) {
+		for proto := 2; proto <= 3; proto++ {
+			t.Run(fmt.Sprintf("%s/resp%d", name, proto), func(t *testing.T) {
+				c := redis.NewClient(&redis.Options{Addr: start(t), Protocol: proto, MaxRetries: -1, ReadTimeout: patience, PoolSize: 1})
+				defer c.Close()
+				check(t.Context(), t, c)
+			})
+		}
+	}
+	run("ours", func(t *testing.T) string { return nodeOf(t, version.All, t.TempDir(), args()...).Addr().String() })
+	if real != version.All {
+		run("real", func(t *testing.T) string { return peerOf(t, real, t.TempDir(), args()...) })
+	}
+}
+
+func noArgs() []string { return nil }
+
+// yields checks the result of a command as fmt prints it.
+func yields[T any](t *testing.T, cmd interface {
+	Result() (T, error)
+	Args() []any
+}, want string) {
+	t.Helper()
+	if got, err := cmd.Result(); err != nil || fmt.Sprint(got) != want {
+		t.Errorf("%v: %v, %v; want %s", cmd.Args(), got, err, want)
+	}
+}
+
+func TestGoRedisExpiresFields(t *testing.T) {
+	at := time.UnixMilli(4_000_000_000_000)
+	inBothProtocols(t, version.Redis74, noArgs, func(ctx context.Context, t *testing.T, c *redis.Client) {
+		yields(t, c.HExpire(ctx, "h", time.Hour, "a", "b"), "[-2 -2]")
+		yields(t, c.HSet(ctx, "h", "a", 1, "b", 2, "c", 3, "d", 4), "4")
+		yields(t, c.HExpire(ctx, "h", time.Hour, "a", "none"), "[1 -2]")
+		yields(t, c.HExpireWithArgs(ctx, "h", time.Hour, redis.HExpireArgs{NX: true}, "a", "b"), "[0 1]")
+		yields(t, c.HPExpire(ctx, "h", time.Hour, "b"), "[1]")
+		yields(t, c.HPExpireWithArgs(ctx, "h", time.Hour, redis.HExpireArgs{XX: true}, "b", "c"), "[1 0]")
+		for _, left := range [][2]int64{{c.HTTL(ctx, "h", "a").Val()[0], 3600}, {c.HPTTL(ctx, "h", "a").Val()[0], 3_600_000}} {
+			if left[0] > left[1] || left[0] < left[1]/2 {
+				t.Errorf("%d is left of %d", left[0], left[1])
+			}
+		}
+		yields(t, c.HExpireAt(ctx, "h", at, "a"), "[1]")
+		yields(t, c.HExpireAtWithArgs(ctx, "h", at, redis.HExpireArgs{GT: true}, "a", "b", "c"), "[0 1 0]")
+		yields(t, c.HPExpireAtWithArgs(ctx, "h", at.Add(-time.Second), redis.HExpireArgs{LT: true}, "b"), "[1]")
+		yields(t, c.HExpireTime(ctx, "h", "a", "b", "c", "none"), "[4000000000 3999999999 -1 -2]")
+		yields(t, c.HPExpireTime(ctx, "h", "a"), "[4000000000000]")
+		yields(t, c.HPersist(ctx, "h", "a", "c", "none"), "[1 -1 -2]")
+		yields(t, c.HPExpireAt(ctx, "h", time.UnixMilli(1), "a", "b", "c"), "[2 2 2]")
+		if fields, cursor, err := c.HScanNoValues(ctx, "h", 0, "", 0).Result(); fmt.Sprint(fields, cursor, err) != "[d] 0 <nil>" {
+			t.Errorf("HSCAN NOVALUES: %v, %d, %v", fields, cursor, err)
+		}
+	})
+}
+
+func TestGoRedisGetsAndSetsFields(t *testing.T) {
+	inBothProtocols(t, version.All, noArgs, func(ctx context.Context, t *testing.T, c *redis.Client) {
+		timed := &redis.HSetEXOptions{Condition: redis.HSetEXFNX, ExpirationType: redis.HSetEXExpirationEXAT, ExpirationVal: 4e9}
+		yields(t, c.HSetEXWithArgs(ctx, "h", timed, "a", "1", "b", "2"), "1")
+		yields(t, c.HSetEXWithArgs(ctx, "h", timed, "a", "3", "c", "4"), "0")
+		yields(t, c.HSetEXWithArgs(ctx, "h", &redis.HSetEXOptions{Condition: redis.HSetEXFXX, ExpirationType: redis.HSetEXExpirationKEEPTTL}, "a", "5"), "1")
+		yields(t, c.HSetEX(ctx, "h", "b", "6"), "1")
+		yields(t, c.HExpireTime(ctx, "h", "a", "b", "c"), "[4000000000 -1 -2]")
+		yields(t, c.HGetEX(ctx, "h", "a", "none"), "[5 ]")
+		yields(t, c.HGetEXWithArgs(ctx, "h", &redis.HGetEXOptions{ExpirationType: redis.HGetEXExpirationPXAT, ExpirationVal: 5e12}, "b"), "[6]")
+		yields(t, c.HGetEXWithArgs(ctx, "h", &redis.HGetEXOptions{ExpirationType: redis.HGetEXExpirationPERSIST}, "a"), "[5]")
+		yields(t, c.HExpireTime(ctx, "h", "a", "b"), "[-1 5000000000]")
+		yields(t, c.HGetDel(ctx, "h", "a", "none", "b"), "[5  6]")
+		yields(t, c.Exists(ctx, "h"), "0")
+	})
+}
+
+func TestGoRedisAsksTheServer(t *testing.T) {
+	args := func() []string { return []string{"--appendonly", "yes", "--appendfsync", "always"} }
+	inBothProtocols(t, version.Redis74, args, func(ctx context.Context, t *testing.T, c *redis.Client) {
+		c.ZAdd(ctx, "z", redis.Z{Score: 0.1, Member: "a"}, redis.Z{Score: 2, Member: "b"})
+		yields(t, c.WaitAOF(ctx, 1, 0, 0), "[1 0]")
+		yields(t, c.ZRankWithScore(ctx, "z", "a"), "{0 0.1}")
+		yields(t, c.ZRevRankWithScore(ctx, "z", "a"), "{1 0.1}")
+		if err := c.ZRankWithScore(ctx, "z", "none").Err(); err != redis.Nil {
+			t.Errorf("the rank of no member: %v", err)
+		}
+		yields(t, c.ClientKillByFilter(ctx, "MAXAGE", "100000", "SKIPME", "no"), "0")
+		yields(t, c.Do(ctx, "CLIENT", "NO-TOUCH", "on"), "OK")
+		if info, err := c.ClientInfo(ctx).Result(); err != nil || info.LibVer != redis.Version() || info.Flags&redis.ClientNoTouch == 0 {
+			t.Errorf("CLIENT INFO: %+v, %v", info, err)
+		}
+		c.Do(ctx, "AUTH", "nobody", "x")
+		if log, err := c.ACLLog(ctx, 1).Result(); err != nil || len(log) != 1 || log[0].TimestampCreated == 0 || log[0].Username != "nobody" {
+			t.Errorf("ACL LOG: %+v, %v", log, err)
+		}
+		c.XGroupCreateMkStream(ctx, "s", "g", "$")
+		c.XGroupCreateConsumer(ctx, "s", "g", "ann")
+		if list, err := c.XInfoConsumers(ctx, "s", "g").Result(); err != nil || len(list) != 1 || list[0].Inactive != -time.Millisecond {
+			t.Errorf("XINFO CONSUMERS: %+v, %v", list, err)
+		}
+		if full, err := c.XInfoStreamFull(ctx, "s", 0).Result(); err != nil || full.Groups[0].Consumers[0].ActiveTime.UnixMilli() != -1 {
+			t.Errorf("XINFO STREAM FULL: %+v, %v", full, err)
+		}
+	})
+}
+
+func TestGoRedisAsksForTheShard(t *testing.T) {
+	args := func() []string {
+		return []string{"--cluster-enabled", "yes", "--cluster-port", strconv.Itoa(freeport.For(t))}
+	}
+	inBothProtocols(t, version.Redis74, args, func(ctx context.Context, t *testing.T, c *redis.Client) {
+		if id, err := c.ClusterMyShardID(ctx).Result(); err != nil || len(id) != 40 {
+			t.Errorf("CLUSTER MYSHARDID: %q, %v", id, err)
+		}
+		if shards, err := c.ClusterShards(ctx).Result(); err != nil || len(shards) != 1 {
+			t.Errorf("CLUSTER SHARDS: %+v, %v", shards, err)
+		}
+	})
+}
