@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"redislab/lab/say"
+	"redislab/node/version"
 )
 
 const nodesConf = "nodes.conf"
@@ -84,6 +85,8 @@ func (l *Lab) knownBy(n *Node) []string {
 	epoch := map[string]int{} // of masters, by ID
 	var lines []string
 	known := 0
+	// Without these IDs each node makes up its own, and Redis 7.2.6 may then save a file that it refuses at its next start.
+	withShards := n.Version().Writes(version.Redis72)
 	for _, o := range l.Nodes() {
 		if o.spec.Cluster && !o.spec.Alone && o.spec.Follows == "" {
 			epoch[o.spec.ID] = len(epoch) + 1
@@ -102,7 +105,11 @@ func (l *Lab) knownBy(n *Node) []string {
 		if o == n {
 			flags = "myself," + flags
 		}
-		line := fmt.Sprintf("%s %s %s %s 0 0 %d connected", o.ClusterID(), o.busAddr(), flags, master, epoch[head])
+		addr := o.busAddr()
+		if withShards {
+			addr += ",,shard-id=" + l.identity("shard of "+head)
+		}
+		line := fmt.Sprintf("%s %s %s %s 0 0 %d connected", o.ClusterID(), addr, flags, master, epoch[head])
 		for _, r := range o.spec.Slots {
 			line += " " + r.String()
 		}

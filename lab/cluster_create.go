@@ -8,6 +8,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/say"
+	"redislab/node/version"
 )
 
 // members returns the nodes in cluster mode.
@@ -41,7 +42,7 @@ func (l *Lab) CreatePlanned(ctx context.Context, plan Topology) error {
 	for i, n := range nodes {
 		commands := [][]any{{"CLUSTER", "SET-CONFIG-EPOCH", i + 1}}
 		for _, r := range specs[i].Slots {
-			commands = append(commands, []any{"CLUSTER", "ADDSLOTSRANGE", r.First, r.Last})
+			commands = append(commands, n.addSlots(r))
 		}
 		err := n.doAll(ctx, commands...)
 		if err == nil {
@@ -288,4 +289,16 @@ func (v View) mastersBut(but string) []NodeView {
 		}
 	}
 	return found
+}
+
+// addSlots returns the command that gives the node a range of slots. Redis 6.2 needs each slot named.
+func (n *Node) addSlots(r Slots) []any {
+	if n.Version().Offers(version.Redis70) {
+		return []any{"CLUSTER", "ADDSLOTSRANGE", r.First, r.Last}
+	}
+	command := []any{"CLUSTER", "ADDSLOTS"}
+	for s := r.First; s <= r.Last; s++ {
+		command = append(command, s)
+	}
+	return command
 }
