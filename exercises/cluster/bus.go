@@ -11,12 +11,14 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // busPort: cluster nodes talk to each other on a separate port, which firewall rules may forget.
 func busPort() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/bus", Chapter: chapter, Items: []int{84, 85, 133, 335},
+		Since: version.Redis70,
 		After: []string{"cluster/by-hand"}, Needs: []lab.Capability{lab.CanFault},
 		Topology: func() lab.Topology { return threeMasters().Unassembled() }, Short: shortTimeout,
 		Steps: []kit.Step{

@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // threeAndPlainNode returns three nodes in cluster mode that don't know each other, and one node
@@ -26,6 +27,7 @@ func shortTimeout(t lab.Topology) lab.Topology {
 func byHand() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/by-hand", Chapter: chapter, Items: []int{54, 73, 82, 88, 227, 228, 247},
+		Since:    version.Redis70,
 		After:    []string{"cluster/redirects"},
 		Topology: threeAndPlainNode, Short: shortTimeout,
 		Steps: []kit.Step{

@@ -12,12 +12,14 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/node/cluster/bus"
+	"redislab/node/version"
 )
 
 // gossip: what nodes tell each other, packet by packet, from a quiet minute to the election of a new master.
 func gossip() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/gossip", Chapter: chapter, Items: []int{86, 87, 89, 90, 91, 100, 163, 200, 242, 244},
+		Since: version.Redis70,
 		After: []string{"cluster/bus", "cluster/suspicion"}, Needs: []lab.Capability{lab.CanFault, lab.CanRecord},
 		Topology: func() lab.Topology { return lab.Cluster(3, 1) }, Short: shortTimeout,
 		Begin: recordBus,

@@ -9,12 +9,14 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // reading: what the fields of CLUSTER NODES and CLUSTER INFO mean, and when they change.
 func reading() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/reading", Chapter: chapter, Items: []int{144, 145, 146, 147},
+		Since:    version.Redis70,
 		After:    []string{"cluster/create", "cluster/suspicion"},
 		Topology: func() lab.Topology { return lab.Cluster(3, 1) }, Short: shortTimeout,
 		Steps: []kit.Step{

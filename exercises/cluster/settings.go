@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // busOffset is the distance from a node's client port to its bus port.
@@ -20,6 +21,7 @@ const busOffset = 10_000
 func settings() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/settings", Chapter: chapter, Items: []int{57, 118, 128, 129, 130},
+		Since:    version.Redis70,
 		After:    []string{"cluster/redirects"},
 		Topology: func() lab.Topology { return lab.Cluster(6, 0).Unassembled().WithPorts(clusterPorts) },
 		Steps: []kit.Step{

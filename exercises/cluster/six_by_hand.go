@@ -6,6 +6,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // sixByHand: the learner does by hand what the tool does, command by command. Old instructions contain mistakes, and the
@@ -13,6 +14,7 @@ import (
 func sixByHand() kit.Exercise {
 	ex := kit.Exercise{
 		ID: "cluster/six-by-hand", Chapter: chapter, Items: []int{139, 295, 296, 297, 298, 299},
+		Since:    version.Redis70,
 		After:    []string{"cluster/by-hand", "cluster/replicas"},
 		Topology: func() lab.Topology { return lab.Cluster(3, 1).Unassembled().WithPorts(clusterPorts) }, Short: shortTimeout,
 		Steps: []kit.Step{

@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // The slot that the learner moves by hand, and its keys.
@@ -21,6 +22,7 @@ const (
 func halfMoved() kit.Exercise {
 	return allLive(kit.Exercise{
 		ID: "clusterwork/half-moved", Items: []int{109, 233, 234, 235, 236, 237, 301, 302},
+		Since:    version.Redis70,
 		After:    []string{"clusterwork/reshard"},
 		Topology: classic,
 		Steps: []kit.Step{

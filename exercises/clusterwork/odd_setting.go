@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 const (
@@ -23,6 +24,7 @@ func sameHash(firstSlot int) string { return lab.KeyIn(firstSlot) + ":user" }
 func oddSetting() kit.Exercise {
 	return lesson(kit.Exercise{
 		ID: "living/odd-setting", Items: []int{320},
+		Since:    version.Redis70,
 		After:    []string{"living/big-key"},
 		Topology: classic,
 		Short:    patient,

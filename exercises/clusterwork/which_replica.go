@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/node/event"
+	"redislab/node/version"
 )
 
 // stock is a key that belongs to node-1.
@@ -20,6 +21,7 @@ var stock = lab.KeyIn(slotsOf1) + ":stock"
 func whichReplica() kit.Exercise {
 	return lesson(kit.Exercise{
 		ID: "clusterwork/which-replica", Items: []int{104, 117, 170, 312},
+		Since:    version.Redis70,
 		After:    []string{"clusterwork/failover", "cluster/replicas"},
 		Needs:    []lab.Capability{lab.CanFault},
 		Topology: twoReplicas,

@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 const (
@@ -25,6 +26,7 @@ const (
 func costs() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/costs", Chapter: chapter, Items: []int{173},
+		Since:    version.Redis70,
 		After:    []string{"replication/master-dies", "replication/reads"},
 		Topology: func() lab.Topology { return lab.OneToMany(2) },
 		Steps: []kit.Step{

@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/exercises/kit/wire"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 const (
@@ -31,6 +32,7 @@ func phaseOf(name string) kit.Key[phase] { return kit.Key[phase]("phase:" + name
 func fullSync() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/full-sync", Chapter: chapter, Items: []int{186, 187},
+		Since: version.Redis70,
 		After: []string{"replication/psync-replies"},
 		Topology: func() lab.Topology {
 			return with(beside(lab.Single(), node2), noPings()).WithNode(node1, lab.Directive{Name: "repl-backlog-size", Value: "16kb"})

@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 const (
@@ -19,6 +20,7 @@ const (
 func limits() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/limits", Chapter: operations, Items: []int{271, 273},
+		Since: version.Redis70,
 		After: []string{"replication/full-sync", "replication/backlog-size"},
 		Topology: func() lab.Topology {
 			return with(isolated(node1, node2), noPings()).With(lab.Directive{Name: "repl-backlog-size", Value: "16kb"}).

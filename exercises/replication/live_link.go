@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 const (
@@ -25,6 +26,7 @@ const (
 func liveLink() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/live-link", Chapter: operations, Items: []int{208},
+		Since: version.Redis70,
 		After: []string{"operations/handshake", "replication/resume"}, Needs: []lab.Capability{lab.CanFault},
 		Topology: func() lab.Topology { return with(lab.OneToOne(), noPings()) },
 		Steps: []kit.Step{

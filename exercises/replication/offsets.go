@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/exercises/kit/wire"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 const (
@@ -22,6 +23,7 @@ const (
 func offsets() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/offsets", Chapter: chapter, Items: []int{179, 180},
+		Since:    version.Redis70,
 		After:    []string{"replication/first-sync"},
 		Topology: func() lab.Topology { return with(lab.OneToOne(), noPings()) },
 		Steps: []kit.Step{

@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 const (
@@ -19,6 +20,7 @@ const (
 func ownUser() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/own-user", Chapter: chapter,
+		Since:    version.Redis70,
 		After:    []string{"replication/passwords"},
 		Topology: lab.OneToOne,
 		Steps: []kit.Step{

@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 const (
@@ -19,6 +20,7 @@ const (
 func restarts() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/restarts", Chapter: chapter, Items: []int{184, 185},
+		Since:    version.Redis70,
 		After:    []string{"replication/resume"},
 		Topology: func() lab.Topology { return with(lab.OneToOne(), noPings(), debug()) },
 		Steps: []kit.Step{

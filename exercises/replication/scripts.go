@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 const (
@@ -21,6 +22,7 @@ func scripts() kit.Exercise {
 	hash := redis.NewScript(sizeStamp).Hash()
 	return kit.Exercise{
 		ID: "replication/scripts", Chapter: chapter,
+		Since:    version.Redis70,
 		After:    []string{"replication/read-only"},
 		Topology: lab.OneToOne,
 		Steps: []kit.Step{

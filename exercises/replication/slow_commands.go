@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // slowFor is how long the slow command of this lesson keeps a node busy.
@@ -17,6 +18,7 @@ const slowFor = 400 * time.Millisecond
 func slowCommands() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/slow-commands", Chapter: operations, Items: []int{251},
+		Since:    version.Redis70,
 		After:    []string{"replication/reads"},
 		Topology: func() lab.Topology { return with(lab.OneToOne(), debug()) },
 		Steps: []kit.Step{

@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 const (
@@ -36,6 +37,7 @@ type stageTimes struct {
 func syncCost() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/sync-cost", Chapter: operations, Items: []int{268, 269, 270, 274},
+		Since: version.Redis70,
 		After: []string{"replication/full-sync"}, Needs: []lab.Capability{lab.CanDelay},
 		Topology: func() lab.Topology { return with(isolated(node1, node2), noPings(), unsaved()) },
 		Steps: []kit.Step{

@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // flatOut and chainOut are the bytes that the master sent to its replicas, in a star and in a
@@ -23,6 +24,7 @@ const (
 func tree() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/tree", Chapter: operations, Items: []int{252, 253, 254},
+		Since: version.Redis70,
 		After: []string{"replication/costs"}, Needs: []lab.Capability{lab.CanDelay},
 		Topology: func() lab.Topology { return with(lab.OneToMany(3), noPings()) },
 		Steps: []kit.Step{

@@ -11,12 +11,14 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // choice: which replica is promoted. Each step changes one criterion, starting with the weakest.
 func choice() kit.Exercise {
 	return lesson(kit.Exercise{
 		ID: "sentinel/choice", Items: []int{103, 224},
+		Since:    version.Redis70,
 		After:    []string{"sentinel/failover"},
 		Needs:    []lab.Capability{lab.CanFault},
 		Topology: candidates,

@@ -9,12 +9,14 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // divergence: sentinels check nodes, never data.
 func divergence() kit.Exercise {
 	return lesson(kit.Exercise{
 		ID: "sentinel/divergence", Items: []int{280},
+		Since: version.Redis70,
 		After: []string{"sentinel/failover", "replication/read-only"},
 		Topology: func() lab.Topology {
 			return classic().With(lab.Directive{Name: expect.DebugOn, Value: "yes"})

@@ -7,6 +7,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
+	"redislab/node/version"
 )
 
 // The lesson stores the same code twice: as a function, and as a script that is called by its
@@ -22,6 +23,7 @@ func functions() kit.Exercise {
 	hash := redis.NewScript(deposit).Hash()
 	return lesson(kit.Exercise{
 		ID:       "sentinel/functions",
+		Since:    version.Redis70,
 		After:    []string{"sentinel/failover", "replication/scripts"},
 		Topology: oneReplica,
 		Steps: []kit.Step{

@@ -6,12 +6,14 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // lostWrites: a master that is cut off still acknowledges writes, and all of them are lost later.
 func lostWrites() kit.Exercise {
 	return lesson(kit.Exercise{
 		ID:       "sentinel/lost-writes",
+		Since:    version.Redis70,
 		After:    []string{"sentinel/failover", "sentinel/old-master"},
 		Needs:    []lab.Capability{lab.CanFault},
 		Topology: threeAgainSoon,

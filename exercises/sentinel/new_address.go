@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // moved is the replica that comes back at another address.
@@ -17,6 +18,7 @@ func newAddress() kit.Exercise {
 	reset := func(sentinel string) kit.Cmd { return kit.At(sentinel, "SENTINEL RESET mymaster") }
 	return lesson(kit.Exercise{
 		ID: "sentinel/new-address", Items: []int{336},
+		Since:    version.Redis70,
 		After:    []string{"sentinel/known-sentinels"},
 		Topology: func() lab.Topology { return voting(4, 2, 2) },
 		Begin:    askMoreOften,

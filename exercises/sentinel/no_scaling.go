@@ -10,6 +10,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
+	"redislab/node/version"
 )
 
 // The numbers of keys in the two measurements.
@@ -22,6 +23,7 @@ const (
 func noScaling() kit.Exercise {
 	return lesson(kit.Exercise{
 		ID: "sentinel/no-scaling", Items: []int{52, 195},
+		Since:    version.Redis70,
 		After:    []string{"sentinel/failover"},
 		Topology: threeAgainSoon,
 		Steps: []kit.Step{

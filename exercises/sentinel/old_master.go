@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/node/event"
+	"redislab/node/version"
 )
 
 // lateKey is a key written to the old master while that still considers itself a master.
@@ -20,6 +21,7 @@ const lateFate kit.Key[string] = "late-fate"
 func oldMaster() kit.Exercise {
 	return lesson(kit.Exercise{
 		ID: "sentinel/old-master", Items: []int{35, 36, 49, 225},
+		Since:    version.Redis70,
 		After:    []string{"sentinel/failover"},
 		Topology: classic,
 		Begin:    askMoreOftenInRealTime,

@@ -15,6 +15,7 @@ import (
 func specialServer() kit.Exercise {
 	return lesson(kit.Exercise{
 		ID: "sentinel/special-server", Items: []int{192, 193, 285},
+		Since:    version.Redis70,
 		After:    []string{"sentinel/first-look"},
 		Topology: oneByName,
 		Steps: []kit.Step{

@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 const jobs = "jobs"
@@ -15,6 +16,7 @@ const jobs = "jobs"
 func twiceDone() kit.Exercise {
 	return lesson(kit.Exercise{
 		ID:       "sentinel/twice-done",
+		Since:    version.Redis70,
 		After:    []string{"sentinel/two-holders"},
 		Needs:    []lab.Capability{lab.CanFault},
 		Topology: oneReplica,

@@ -6,6 +6,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // The lock of the lesson, and the command that releases it. The holder only deletes a lock that
@@ -22,6 +23,7 @@ func oneReplica() lab.Topology { return watched(3, 1) }
 func twoHolders() kit.Exercise {
 	return lesson(kit.Exercise{
 		ID:       "sentinel/two-holders",
+		Since:    version.Redis70,
 		After:    []string{"sentinel/lost-writes"},
 		Needs:    []lab.Capability{lab.CanFault},
 		Topology: oneReplica,

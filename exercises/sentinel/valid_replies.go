@@ -10,12 +10,14 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // validReplies: which replies to PING count as a sign of life.
 func validReplies() kit.Exercise {
 	return lesson(kit.Exercise{
 		ID: "sentinel/valid-replies", Items: []int{220},
+		Since:    version.Redis70,
 		After:    []string{"sentinel/links"},
 		Topology: func() lab.Topology { return watched(1, 0) },
 		Begin:    noTakeover,

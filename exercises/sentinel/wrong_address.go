@@ -8,12 +8,14 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // wrongAddress: a sentinel's file names a replica as the master.
 func wrongAddress() kit.Exercise {
 	return lesson(kit.Exercise{
 		ID: "sentinel/wrong-address", Items: []int{31},
+		Since:    version.Redis70,
 		After:    []string{"sentinel/discovery"},
 		Topology: classic,
 		Begin:    roleLimits,

@@ -9,12 +9,14 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // ownFiles: every node needs a log and an RDB file of its own.
 func ownFiles() kit.Exercise {
 	return kit.Exercise{
 		ID: "single/own-files", Chapter: chapter, Items: []int{3},
+		Since:    version.Redis70,
 		After:    []string{"single/rdb-compression"},
 		Needs:    []lab.Capability{lab.CanShareFiles},
 		Topology: twoAlone,

@@ -13,6 +13,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 //go:embed *.md
@@ -24,9 +25,9 @@ const chapter = "trouble"
 func Lessons() []kit.Exercise {
 	return kit.Bind(prose,
 		noReplicas(), noAnswer(), idleClients(), elsewhere(), noMemory(),
-		noReads(), ownData(), chain(), noPermission(), noMaster(),
-		noQuorum(), noCandidate(), ghosts(), nobodyThere(),
-		oneThird(), noSpare(), strayed(), movedNowhere(), openSlot(), noElection(), deaf(),
+		noReads(), ownData(), chain(), since70(noPermission()), noMaster(),
+		noQuorum(), noCandidate(), ghosts(), since70(nobodyThere()),
+		oneThird(), noSpare(), strayed(), movedNowhere(), openSlot(), noElection(), since70(deaf()),
 	)
 }
 
@@ -51,6 +52,12 @@ func challenge(name string, t lab.Topology, damage expect.Action, s kit.Step) ki
 		Topology: func() lab.Topology { return t },
 		Steps:    []kit.Step{s},
 	}
+}
+
+// since70 marks a challenge whose damage takes a command that Redis 6.2 lacks.
+func since70(ex kit.Exercise) kit.Exercise {
+	ex.Since = version.Redis70
+	return ex
 }
 
 // await returns an action that waits until all checks hold, so that learners never see the state before.
