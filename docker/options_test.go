@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"redislab/docker"
+	"redislab/lab/proc"
 )
 
 func write(t *testing.T, name, text string) string {
@@ -39,6 +40,10 @@ func TestOptions(t *testing.T) {
 	docker.CleanupContainer(t, d)
 	if err != nil {
 		t.Fatal(err)
+	}
+	local := must(proc.AskServer(t.Context(), "redis-server"))(t)
+	if got := d.Backend().Capabilities().Server; got == "" || got != local.Name || d.Version() != local.Version {
+		t.Errorf("the image's server is %q, %s; want %q", got, d.Version(), local.Name)
 	}
 	if url := must(d.ConnectionString(t.Context()))(t); !strings.HasPrefix(url, "rediss://:a%20b@127.0.0.1:") {
 		t.Errorf("the connection string is %s", url)
