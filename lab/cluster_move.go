@@ -195,7 +195,16 @@ func (m *SlotMove) setSlots(ctx context.Context, at *Node, state ...any) error {
 	for _, s := range m.slots {
 		commands = append(commands, append([]any{"CLUSTER", "SETSLOT", s}, state...))
 	}
-	return at.doAll(ctx, commands...)
+	atOnce := max(len(commands), 1)
+	if at.Version().Behaves(version.Valkey80) { // each command waits for the replicas, and a pipeline has one time limit for all
+		atOnce = 8
+	}
+	for some := range slices.Chunk(commands, atOnce) {
+		if err := at.doAll(ctx, some...); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (m *SlotMove) open(ctx context.Context) error {
