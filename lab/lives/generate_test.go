@@ -119,10 +119,14 @@ func (w *words) step() step {
 
 // template returns an ordinary command. One in five is of the era, if that has any.
 func (w *words) template() string {
-	if w.era.templates != "" && w.r.IntN(5) == 0 {
+	switch {
+	case w.era.templates == "":
+		return w.pick(templates)
+	case w.r.IntN(5) == 0:
 		return w.pick(w.era.templates)
 	}
-	return w.pick(templates)
+	// Since Redis 7.2, a restart forgets a consumer that has only asked for entries. So whether bob exists is not defined.
+	return strings.Replace(w.pick(templates), "createconsumer %stream g bob", "createconsumer %stream g carl", 1)
 }
 
 // setting returns a random directive with a value. A master without a log must not replace its snapshot when a replica joins: nobody
