@@ -54,6 +54,9 @@ func NodeAt(path string) (*Backend, error) { return here("proc-node", path, fals
 
 func here(name, program string, real bool) (*Backend, error) {
 	path, err := exec.LookPath(program)
+	if err != nil && real {
+		err = say.Errorf("%w; give the path of a redis-server or valkey-server program", "%w；请给出 redis-server 或 valkey-server 程序的路径", err)
+	}
 	if err == nil {
 		path, err = filepath.Abs(path) // a node starts in its own folder
 	}
