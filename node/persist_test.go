@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -37,15 +38,19 @@ func (a *actor) saved() {
 // files writes the names in the server's folder down.
 func (a *actor) files() {
 	a.p.t.Helper()
+	a.p.note("%s has files %v", a.name, a.fileNames())
+}
+
+func (a *actor) fileNames() (names []string) {
+	a.p.t.Helper()
 	entries, err := os.ReadDir(a.dir)
 	if err != nil {
 		a.p.t.Fatal(err)
 	}
-	var names []string
 	for _, e := range entries {
 		names = append(names, e.Name())
 	}
-	a.p.note("%s has files %v", a.name, names)
+	return names
 }
 
 func TestSavingAsTheRealOne(t *testing.T) {
@@ -496,13 +501,14 @@ func TestFlushallEndsTheSave(t *testing.T) {
 				m.saved()
 				m.do("DBSIZE")
 				m.fields("persistence", "rdb_changes_since_last_save", "rdb_last_bgsave_status", "rdb_saves")
+				var names []string // from the look that succeeds: a save that was aborted at once may create its file late
 				eventually(p.t, "the temporary file goes", func() error {
-					if left, _ := filepath.Glob(filepath.Join(m.dir, "temp-*")); len(left) > 0 {
-						return errors.New(left[0])
+					if names = m.fileNames(); slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, "temp-") }) {
+						return fmt.Errorf("there are %v", names)
 					}
 					return nil
 				})
-				m.files()
+				p.note("%s has files %v", m.name, names)
 				m.do("SET", "k", "v")
 				m.do("BGSAVE")
 				m.saved()
