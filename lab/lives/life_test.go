@@ -379,7 +379,7 @@ for _, key in ipairs(redis.call('keys', '*')) do
 		local fields = redis.call('hkeys', key)
 		n = n + redis.call('hlen', key) - #fields
 		for _, field in ipairs(fields) do
-			if redis.call('hpttl', key, 'fields', 1, field)[1] >= 0 then n = n + 1 end
+			if redis.call('hpttl', key, 'fields', 1, field)[1] ~= -1 then n = n + 1 end
 		end
 	end
 end

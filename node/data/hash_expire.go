@@ -293,7 +293,7 @@ func httl(c *command.Ctx, base, unit int64) {
 		switch at := expiryOf(c, o, name); {
 		case at < 0:
 			c.Int(at)
-		case at <= c.Now: // in its last millisecond, a field can still be read
+		case at <= c.Now && hashOf(o).Encoding() != "hashtable": // in its last millisecond, although it can still be read
 			c.Int(fieldMissing)
 		default:
 			c.Int((at - base + unit - 1) / unit)

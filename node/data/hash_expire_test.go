@@ -216,3 +216,18 @@ func TestDamagedPayloadsOfLaterTypes(t *testing.T) {
 		}
 	}
 }
+
+// In its last millisecond, Redis 7.4.1 says that a field has no time left if its hash is large, and that it is missing if its hash is small.
+func TestLastMillisecondOfAField(t *testing.T) {
+	for entries, want := range map[string]string{"0": "*1\r\n:0\r\n", "128": "*1\r\n:-2\r\n"} {
+		p := newPeerOf(t, version.Redis74, 2)
+		p.now = func() int64 { return 1000 }
+		p.set("hash-max-listpack-entries", entries)
+		p.run("HSET h a 1")
+		p.run("HPEXPIRE h 5 FIELDS 1 a")
+		p.ahead = 5
+		if left, value := p.run("HPTTL h FIELDS 1 a"), p.run("HGET h a"); left != want || value != "$1\r\n1\r\n" {
+			t.Errorf("with at most %s entries: HPTTL %q, want %q; HGET %q", entries, left, want, value)
+		}
+	}
+}
