@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/containerd/errdefs"
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
@@ -181,6 +182,10 @@ func remove(c client.APIClient, id string) error {
 	defer cancel()
 	wait := c.ContainerWait(ctx, id, client.ContainerWaitOptions{Condition: container.WaitConditionRemoved})
 	_, refused := c.ContainerRemove(ctx, id, client.ContainerRemoveOptions{Force: true, RemoveVolumes: true})
+	// The wait is only for a removal that is under way. It never ends if it began in the moment when the container disappeared.
+	if refused == nil || errdefs.IsNotFound(refused) {
+		return nil
+	}
 	select {
 	case <-wait.Result:
 		return nil
