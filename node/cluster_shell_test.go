@@ -161,9 +161,9 @@ func TestClusterMode(t *testing.T) {
 	if title := n.Settings().ProcTitle("redis-server"); !strings.HasSuffix(title, " [cluster]") {
 		t.Errorf("ps shows %q", title)
 	}
-	got := script.hold(t, n.Addr().String())
+	got := script.hold(t, counted(t, n.Addr().String()))
 	sameAnswers(t, got, func() []exchange {
-		return script.hold(t, redisPeer(t, t.TempDir(), "--cluster-enabled", "yes", "--cluster-port", strconv.Itoa(freeport.For(t))))
+		return script.hold(t, counted(t, redisPeer(t, t.TempDir(), "--cluster-enabled", "yes", "--cluster-port", strconv.Itoa(freeport.For(t)))))
 	})
 }
 

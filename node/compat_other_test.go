@@ -1,7 +1,9 @@
 package node
 
 import (
+	"fmt"
 	"strconv"
+	"strings"
 	"testing"
 
 	"redislab/node/freeport"
@@ -82,8 +84,22 @@ func TestLonelyClusterNodeLikeRedis(t *testing.T) {
 		cluster meet 127.0.0.1 0
 		cluster meet 127.0.0.1 1 1
 	`, hide: []hideRule{on("cluster info", hideMatch(`(?s)cluster_stats.*`, ""))}}
-	got := script.hold(t, testNode(t, "--cluster-enabled", "yes").Addr().String())
+	got := script.hold(t, counted(t, testNode(t, "--cluster-enabled", "yes").Addr().String()))
 	sameAnswers(t, got, func() []exchange {
-		return script.hold(t, redisPeer(t, t.TempDir(), "--cluster-enabled", "yes", "--cluster-port", strconv.Itoa(freeport.For(t))))
+		return script.hold(t, counted(t, redisPeer(t, t.TempDir(), "--cluster-enabled", "yes", "--cluster-port", strconv.Itoa(freeport.For(t)))))
 	})
+}
+
+// counted returns addr when the new cluster node there has counted the masters with slots. For its first two seconds it says that there
+// is one, so what a test sees until then depends on the speed of the machine.
+func counted(t *testing.T, addr string) string {
+	t.Helper()
+	c := testClient(t, addr)
+	eventually(t, "the node has counted the masters", func() error {
+		if text := c.ClusterInfo(t.Context()).Val(); !strings.Contains(text, "cluster_size:0") {
+			return fmt.Errorf("it says %q", text)
+		}
+		return nil
+	})
+	return addr
 }
