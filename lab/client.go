@@ -120,6 +120,11 @@ func (l *Lab) Dial(ctx context.Context, end, addr string) (net.Conn, error) {
 	if !netfault.IsClient(end) {
 		return nil, fmt.Errorf("a client's name is %q or starts with %q, unlike %q", ClientEnd, ClientEnd+"-", end)
 	}
+	// go-redis dials in the background. A failover client that reaches a sentinel after Lab.Close has closed the client subscribes there, and
+	// tries to do so again forever.
+	if l.life.Err() != nil {
+		return nil, ErrClosed
+	}
 	return l.dial(ctx, end, addr)
 }
 

@@ -2,6 +2,7 @@ package inproc_test
 
 import (
 	"context"
+	"errors"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -69,4 +70,30 @@ func TestFailoverClientsInsideAndOutside(t *testing.T) {
 		}
 	})
 	made.Wait()
+}
+
+// closing is a backend that tells when its lab begins to close: the first thing that Close does is to heal the links.
+type closing struct {
+	*inproc.Backend
+	lab.FaultPlane
+	begun func()
+}
+
+func (c *closing) Faults() lab.FaultPlane { return c }
+
+func (c *closing) Heal() { c.begun() }
+
+// The nodes still run while the lab closes its clients. A failover client that got through to a sentinel then would leave goroutines behind.
+func TestNoClientConnectsWhileTheLabCloses(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		sim := inproc.Sim()
+		b := &closing{Backend: sim, FaultPlane: sim.Faults()}
+		l := lab.Run(t, lab.Single(), b)
+		var err error
+		b.begun = func() { _, err = l.Dial(t.Context(), lab.ClientEnd, l.MustNode("node-1").Addr()) }
+		l.Close()
+		if !errors.Is(err, lab.ErrClosed) {
+			t.Errorf("got %v", err)
+		}
+	})
 }
