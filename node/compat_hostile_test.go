@@ -53,7 +53,9 @@ func TestOddClientsLikeRedis(t *testing.T) {
 			expire k 1 "x\n"
 			expire k 1 "\r\n"
 		`},
-		{name: "a logout behind a long reply", script: `
+		// Once Redis has shrunk the client's buffer, a tenth of a second after it connected, it closes the connection here.
+		{name: "a logout behind a long reply", args: []string{"--enable-debug-command", "yes"}, script: `
+			b| debug replybuffer resizing 0
 			config set requirepass secret
 			set k "` + strings.Repeat("x", 20_000) + `"
 			! "get k\r\nreset\r\nget k\r\n"
