@@ -40,8 +40,8 @@ func (n *Node) aofConfig() persist.AOFConfig {
 // flushAOF writes the changes of the batch to the log. It must run before the replies are sent, because a reply
 // promises that the change is kept.
 func (n *Node) flushAOF() {
-	if n.debug.flushSleep > 0 && n.aof.Pending() {
-		n.host.Sleep(n.debug.flushSleep)
+	if slow := n.debug.flushSleep + n.disk().Slow; slow > 0 && n.aof.Pending() {
+		n.host.Sleep(slow)
 	}
 	if err := n.aof.Flush(); err != nil {
 		n.host.End(err)

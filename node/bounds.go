@@ -137,11 +137,11 @@ func (n *Node) endTurn(run *scriptRun) {
 	}
 }
 
-// roomToSave returns a disk-full error when the node's folder has reached its limit. Snapshots could fill the disk otherwise, because
-// each one can have another name.
+// roomToSave returns a disk-full error when Config.Disk says so, or when the node's folder has reached its limit. Snapshots could fill the
+// disk otherwise, because each one can have another name.
 func (n *Node) roomToSave() error {
 	root := n.cfg.resolve(".")
-	if b := n.cfg.Bounds; b == nil || persist.Held(root) < b.Disk {
+	if b := n.cfg.Bounds; !n.disk().Full && (b == nil || persist.Held(root) < b.Disk) {
 		return nil
 	}
 	return &os.PathError{Op: "write", Path: root, Err: syscall.ENOSPC}

@@ -50,6 +50,11 @@ type Config struct {
 	// client's name, the command's name as in "get" or "cluster|slots", and a function that reports whether one of the command's keys
 	// matches a pattern. It must return at once and must not call the node.
 	Trouble func(client, command string, hasKey func(pattern string) bool) Trouble
+	// Disk returns what is wrong with the node's disk now, for tests; nil means nothing. It must return at once and must not call the node.
+	Disk func() DiskTrouble
+	// Served is told about each command of a client that has run, also inside a transaction or a script; it may be nil. It must return at
+	// once and must not call the node.
+	Served func(Served)
 	// Own returns what carries out a command that the node does not know, such as one of a module; nil when nobody does. The function gets
 	// the command's words and returns what [resp.Writer.Any] can write. It may take long and call the node. Own may be nil.
 	Own func(command string) func(words []string) any

@@ -284,6 +284,9 @@ func (n *Node) call(c *client, spec *command.Spec, argv [][]byte) {
 	if ctx.Blocked != nil {
 		n.blockOnKeys(c, spec, argv, took)
 	}
+	if n.cfg.Served != nil {
+		n.tellServed(c, ctx)
+	}
 	if ctx.Dirty > 0 {
 		n.persist.dirty += int64(ctx.Dirty)
 		n.alsoPropagate(ctx)

@@ -52,6 +52,7 @@ func (n *Node) sizes() (list [][2]int) {
 func (n *Node) emptyFork() (*Node, error) {
 	cfg := n.cfg
 	cfg.Observe, cfg.SetTitle, cfg.Trouble, cfg.Crashed, cfg.OwnProcess = nil, nil, nil, nil, false
+	cfg.Served = nil
 	own, err := n.another(cfg, n.set.Clone())
 	if err != nil {
 		return nil, fmt.Errorf("copying the node: %w", err)

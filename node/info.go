@@ -6,6 +6,7 @@ import (
 	"os"
 	"runtime"
 	"runtime/metrics"
+	"strconv"
 	"strings"
 	"time"
 
@@ -17,18 +18,28 @@ import (
 type infoText struct{ strings.Builder }
 
 func (t *infoText) line(name string, value any) {
-	switch v := value.(type) {
+	var room [20]byte
+	t.WriteString(name)
+	t.WriteByte(':')
+	switch v := value.(type) { // sentinels ask for INFO all the time, so the usual types go around package fmt
+	case string:
+		t.WriteString(v)
+	case int:
+		t.Write(strconv.AppendInt(room[:0], int64(v), 10))
+	case int64:
+		t.Write(strconv.AppendInt(room[:0], v, 10))
 	case float64:
-		fmt.Fprintf(t, "%s:%.2f\r\n", name, v)
+		t.Write(strconv.AppendFloat(room[:0], v, 'f', 2, 64))
 	case bool:
-		n := 0
+		digit := byte('0')
 		if v {
-			n = 1
+			digit = '1'
 		}
-		fmt.Fprintf(t, "%s:%d\r\n", name, n)
+		t.WriteByte(digit)
 	default:
-		fmt.Fprintf(t, "%s:%v\r\n", name, v)
+		fmt.Fprint(t, v)
 	}
+	t.WriteString("\r\n")
 }
 
 // infoSection is one section of INFO. Its fields come first, then what lines writes; either may be nil.
@@ -90,7 +101,13 @@ func (n *Node) infoFor(words [][]byte) string {
 		}
 	}
 	var t infoText
-	for _, s := range n.infoSections() {
+	if usual || all {
+		t.Grow(6 << 10)
+	}
+	if n.sections == nil {
+		n.sections = n.infoSections()
+	}
+	for _, s := range n.sections {
 		key := strings.ToLower(s.name)
 		listed := want[key] || usual && s.usual || all && !s.apart
 		if !listed {
@@ -147,7 +164,10 @@ func (n *Node) memory() memoryFigures {
 	m.heap = int64(samples[0].Value.Uint64())
 	m.active = m.heap + int64(samples[1].Value.Uint64())
 	m.resident = int64(samples[2].Value.Uint64() - samples[3].Value.Uint64())
-	m.rss = residentBytes(m.resident)
+	m.rss = m.resident
+	if n.cfg.OwnProcess { // a process that nodes share is not worth three system calls
+		m.rss = residentBytes(m.resident)
+	}
 	for _, c := range n.clients {
 		size := c.memory()
 		if c.clientTypeName() == "replica" {

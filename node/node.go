@@ -40,6 +40,7 @@ type Node struct {
 	table  *command.Table
 	host   *host.Host
 
+	sections  []infoSection // of INFO; nil until somebody asks
 	server    *transport.Server
 	anyPort   bool // `port 0` means any free one
 	security  security
@@ -191,6 +192,9 @@ func newNode(cfg Config, set *config.Set) (*Node, error) {
 	n.anyPort = cfg.AnyPort && set.Int("port") == 0
 	if cfg.Files == nil {
 		cfg.Files = persist.OS{NoSync: cfg.NoSync}
+	}
+	if cfg.Disk != nil {
+		cfg.Files = fillable{cfg.Files, cfg.Disk}
 	}
 	if b := cfg.Bounds; b != nil {
 		cfg.Files = &persist.Quota{FS: cfg.Files, Root: cfg.resolve("."), Most: b.Disk}

@@ -1,0 +1,31 @@
+package node
+
+import "redislab/node/command"
+
+// Served is a command that has run, see Config.Served. Its slices are valid during the call only.
+type Served struct {
+	Addr  string // of the client
+	Argv  [][]byte
+	Key   []byte // the first one; nil for none
+	Wrote bool   // it has changed data
+
+	// The place in the replication stream before the command. A replica has a write once its offset is higher.
+	ReplID string
+	Offset int64
+}
+
+func (n *Node) tellServed(c *client, ctx *command.Ctx) {
+	if c.is(flagScript) && n.scripts.run != nil {
+		c = n.scripts.run.caller
+	}
+	if c == nil || c.t == nil || c.is(flagMaster|flagReplica) {
+		return
+	}
+	s := Served{Addr: c.addr, Argv: ctx.Argv, Wrote: ctx.Dirty > 0, ReplID: n.history.ID, Offset: n.history.Offset}
+	if ctx.Spec.HasKeys() {
+		if refs, _ := ctx.Spec.Keys(ctx.Argv); len(refs) > 0 { // with wrong arguments it has none
+			s.Key = ctx.Argv[refs[0].Pos]
+		}
+	}
+	n.cfg.Served(s)
+}
