@@ -23,6 +23,7 @@ type Fabric struct {
 	mu      sync.Mutex
 	rand    *rand.Rand
 	rules   []Rule
+	usual   []Rule // see SetLatency
 	links   map[ends]*link
 	owners  map[string]owner      // by host:port: who listens there, or will
 	dialers map[string]Class      // by node: the class of everything that it dials, if the node has one
@@ -118,8 +119,24 @@ func (f *Fabric) Rules() []Rule {
 
 func (f *Fabric) relink() {
 	for e, l := range f.links {
-		l.set(conditionOf(f.rules, e.from, e.to, e.class))
+		l.set(f.conditionOf(e))
 	}
+}
+
+func (f *Fabric) conditionOf(e ends) condition {
+	return conditionOf(slices.Concat(f.usual, f.rules), e.from, e.to, e.class)
+}
+
+// SetLatency makes the healthy links of some classes between nodes take time, in each direction. That is no fault: Heal leaves it, and Rules
+// doesn't list it.
+func (f *Fabric) SetLatency(d time.Duration, classes ...Class) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.usual = nil
+	for _, c := range classes {
+		f.usual = append(f.usual, Rule{Kind: Delay, From: AnyNode, To: AnyNode, Class: c, Delay: d})
+	}
+	f.relink()
 }
 
 // link returns one direction of a link. The lab's own links are never broken.
@@ -132,7 +149,7 @@ func (f *Fabric) link(from, to string, class Class) *link {
 	defer f.mu.Unlock()
 	l := f.links[e]
 	if l == nil {
-		l = newLink(e, conditionOf(f.rules, from, to, class))
+		l = newLink(e, f.conditionOf(e))
 		f.links[e] = l
 	}
 	return l

@@ -213,8 +213,9 @@ func (q *flow) take(p []byte) (int, pause, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	cond, changed := q.link.state()
-	w := pause{wake: q.waker(), changed: changed}
+	w := pause{changed: changed}
 	if len(q.chunks) == 0 || cond.cut {
+		w.wake = q.waker()
 		return 0, w, nil
 	}
 	head := &q.chunks[0]
@@ -222,7 +223,7 @@ func (q *flow) take(p []byte) (int, pause, error) {
 		q.resend(cond)
 	}
 	if left := head.due.Sub(q.clock.Now()); left > 0 {
-		w.until = left
+		w.wake, w.until = q.waker(), left
 		return 0, w, nil
 	}
 	if head.lost {
@@ -236,7 +237,11 @@ func (q *flow) take(p []byte) (int, pause, error) {
 	q.size -= n
 	if len(head.data) == 0 {
 		q.chunks[0] = chunk{}
-		q.chunks = q.chunks[1:]
+		if len(q.chunks) == 1 {
+			q.chunks = q.chunks[:0] // which keeps the room for the next one
+		} else {
+			q.chunks = q.chunks[1:]
+		}
 	}
 	q.wakeAll()
 	return n, w, nil
