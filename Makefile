@@ -44,7 +44,7 @@ RACE_PACKAGES = ./exercises ./node ./node/host ./node/link ./node/transport ./no
 PEER_PROGRAMS = redis-server redis-sentinel redis-cli redis-benchmark redis-check-rdb
 PEER_PACKAGES = $(sort $(dir $(shell grep -rlE --include='*_test.go' 'LookPath."redis-|proc[.]Redis\>' $(CODE))))
 
-.PHONY: help lab test picture lessons-everywhere check manifests race bench compat lives fuzz mutants build image systems dist module release
+.PHONY: help lab test picture lessons-everywhere check manifests race bench compat lives explore fuzz mutants build image systems dist module release
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -65,6 +65,7 @@ check: ## gofmt, go vet, staticcheck, go mod tidy: nothing to complain about
 	$(GO) vet $(PACKAGES)
 	$(GO) run $(STATICCHECK) $(PACKAGES)
 	$(GO) mod tidy -diff
+	cd lab/explore/libraries && $(GO) vet . && $(GO) mod tidy -diff
 
 manifests: ## check docker/kubernetes against the types of Kubernetes (a Go module of its own)
 	cd docker/kubernetes && $(GO) vet . && $(GO) test -count=1 $(TESTFLAGS) .
@@ -89,6 +90,12 @@ compat: ## run the tests that compare with real Redis; none may be skipped becau
 
 lives: ## let nodes live busy lives for LIVES (1h) as processes, and as long in simulated time (ARGS='-lives.seed 100')
 	$(TEST) -count=1 -v -timeout 0 $(TESTFLAGS) -run 'Lives$$' ./lab/lives -args -lives.for $(LIVES) $(ARGS)
+
+explore: ## try the search for failures at length, and measure the figures of lab/EXPLORE.md
+	$(TEST) -count=1 -v -timeout 0 -run Trial ./lab/explore -args -trials
+	REDISLAB_SEED=$$(date +%s) $(TEST) -count=1 -v -run FlawsAreFound ./lab/explore
+	REDISLAB_SCHEDULES=10000 $(TEST) -count=1 -v -timeout 0 -run CorrectedServices ./lab/explore
+	cd lab/explore/libraries && $(GO) test -count=1 -v .
 
 fuzz: ## run every fuzz target for FUZZTIME (5s)
 	@set -e; for f in $$(grep -rl --include='*_test.go' '^func Fuzz' $(CODE)); do \

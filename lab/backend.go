@@ -170,6 +170,8 @@ type LaunchSpec struct {
 	// Answer returns how to answer a client's command, for backends with Capabilities.Answers. It gets the names of the client and the
 	// command, and a function that reports whether a key of the command matches a pattern.
 	Answer func(client, command string, hasKey func(pattern string) bool) Answer
+	// Disk returns what is wrong with the node's disk now; also for backends with Capabilities.Answers.
+	Disk func() DiskFault
 	// Own returns what carries out a command that the node does not know, or nil; also for backends with Capabilities.Answers.
 	Own func(command string) func(words []string) any
 }

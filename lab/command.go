@@ -42,6 +42,13 @@ func verbs() []verb {
 		onNodes("restart", func(ctx context.Context, n *Node) error { return n.Restart(ctx) }),
 		onNodes("pause", func(_ context.Context, n *Node) error { return n.Pause() }),
 		onNodes("resume", func(_ context.Context, n *Node) error { return n.Resume() }),
+		onNodes("wipe", func(_ context.Context, n *Node) error { return n.Wipe() }),
+		onNodes("fill-memory", func(ctx context.Context, n *Node) error { return n.FillMemory(ctx) }),
+		onNodes("fill-disk", func(_ context.Context, n *Node) error { return n.FillDisk() }),
+		{"slow-disk", "NODE DURATION", readSlowDisk},
+		{"lose-reply", "NODE [COMMAND]", readLoseReply},
+		{"advance", "DURATION", readAdvance},
+		onNodes("repair", func(ctx context.Context, n *Node) error { return n.Repair(ctx) }),
 		{"isolate", "NODE [CLASS]", readIsolate},
 		{"partition", "NODE,NODE NODE,NODE", readPartition},
 		{"heal", "[NODE NODE]", readHeal},
@@ -293,11 +300,16 @@ func readWait(args []string) (action, error) {
 	if len(args) != 1 {
 		return nil, say.Errorf("want a duration", "需要一个时长")
 	}
-	d, err := time.ParseDuration(args[0])
+	d, err := readDuration(args[0])
+	return done(func(ctx context.Context, l *Lab) error { return l.Clock().Sleep(ctx, d) }), err
+}
+
+func readDuration(word string) (time.Duration, error) {
+	d, err := time.ParseDuration(word)
 	if err != nil {
-		return nil, say.Errorf("%q is no duration like 500ms or 2s", "%q 不是时长；例如 500ms 或 2s", args[0])
+		return 0, say.Errorf("%q is no duration like 500ms or 2s", "%q 不是时长；例如 500ms 或 2s", word)
 	}
-	return done(func(ctx context.Context, l *Lab) error { return l.Clock().Sleep(ctx, d) }), nil
+	return d, nil
 }
 
 func readHelp(args []string) (action, error) {

@@ -27,8 +27,9 @@
 //   - a running lab: [Run], or inproc.Run and inproc.Simulate, which need no backend
 //   - a node: [Lab.Master], [Lab.MasterOf], [Lab.MustNode]
 //   - a client: the program's own, [Node.Client], [Lab.FailoverClient] or [Lab.ClusterClient]
-//   - something that fails: [Node.Kill], [Node.Pause], [Node.Restart], [Lab.Cut], [Lab.Partition], [Lab.Delay], [Lab.Answer], [Lab.Heal]
-//   - the moment when it is over: [Lab.WaitReady], [Lab.WaitFailover], [Lab.WaitMasterOf]
+//   - something that fails: [Node.Kill], [Node.Pause], [Node.Restart], [Lab.Cut], [Lab.Partition], [Lab.Delay], [Lab.Answer], [Lab.Heal];
+//     or whatever inproc.Explore finds
+//   - the moment when it is over: [Lab.WaitReady], [Lab.WaitFailover], [Lab.WaitMasterOf], [Lab.Settle]
 //   - the data: [Node.Get], [Node.Check], [Node.Dump], and [Lab.Ledger] for lost writes
 //   - time that passes: [Lab.Advance], [Lab.SetTime]
 //
@@ -100,7 +101,7 @@
 // # Compatibility
 //
 // The names that a test needs keep their meaning, in this package and in lab/inproc, lab/proc and docker: topologies, nodes, clients,
-// faults, waits, the ledger and views. Structs may get new fields, so write struct literals with field names. Everything else may change
+// faults, waits, the ledger and views. So do the options of lab/explore, and lab/check. Structs may get new fields, so write struct literals with field names. Everything else may change
 // with any version: what only backends need (Backend, Instance, LaunchSpec, Place and the interfaces around them), the texts of events,
 // logs and errors, and all other packages of the module.
 package lab

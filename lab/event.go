@@ -40,6 +40,10 @@ const (
 
 	EventAdvanced = "lab.advanced" // all keys became older; fields by
 
+	EventDamaged  = "lab.damaged"  // something is wrong with a node's disk or memory; fields kind: the command that does it
+	EventRepaired = "lab.repaired" // a node's disk and memory are in order again
+	EventSettling = "lab.settling" // a test has called Lab.Settle
+
 	EventMoved = "lab.moved" // slots of a cluster were given to another master; fields slots, keys, to
 	EventPlan  = "lab.plan"  // somebody asked for the plan of a cluster; fields masters, beside (replicas on their master's host), refused
 	EventJoin  = "lab.join"  // a node was taken into the cluster

@@ -28,6 +28,7 @@ type Lab struct {
 	names      clientNames
 	handlers   handlers
 	typed      typedLines
+	beside     beside
 	from       *Moment // where the lab begins; nil for the beginning
 	crashes    crashes
 	test       testing.TB         // the test that the lab was started for; nil for none

@@ -1,6 +1,7 @@
 package lab_test
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"flag"
@@ -90,7 +91,11 @@ func examples(t *testing.T) (all []part) {
 	for _, d := range file.Decls {
 		if f, ok := d.(*ast.FuncDecl); ok && f.Recv == nil {
 			code := src[files.Position(f.Pos()).Offset:files.Position(f.End()).Offset]
-			all = append(all, part{"README.md", "example " + f.Name.Name, "```go\n" + string(code) + "\n```\n"})
+			page := "README.md"
+			if bytes.Contains(code, []byte("inproc.Explore(")) {
+				page = "EXPLORE.md"
+			}
+			all = append(all, part{page, "example " + f.Name.Name, "```go\n" + string(code) + "\n```\n"})
 		}
 	}
 	return all

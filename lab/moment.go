@@ -32,6 +32,8 @@ type Moment struct {
 
 type nodeMoment struct {
 	state   NodeState
+	fault   DiskFault
+	memory  string               // as in Node
 	cluster string               // its ID there
 	refuses bool                 // it considers the cluster down, so it must not serve at once when it starts
 	tried   map[string]time.Time // as in LaunchSpec
@@ -118,6 +120,9 @@ func (n *Node) moment() (m nodeMoment, err error) {
 	n.op.Lock()
 	defer n.op.Unlock()
 	m = nodeMoment{state: n.State(), cluster: n.ClusterID(), disk: map[string][]byte{}}
+	n.mu.Lock()
+	m.fault, m.memory = n.disk, n.memory
+	n.mu.Unlock()
 	if m.state == StateUp || m.state == StatePaused {
 		c, ok := n.inst.(copier)
 		if !ok {
@@ -250,6 +255,9 @@ func (l *Lab) settle(ctx context.Context) error {
 	l.attach(ctx, settlePatience)
 	for _, n := range l.Nodes() {
 		was := l.from.nodes[n.spec.ID]
+		n.mu.Lock()
+		n.disk, n.memory = was.fault, was.memory
+		n.mu.Unlock()
 		if was.start == nil {
 			continue
 		}

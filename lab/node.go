@@ -46,6 +46,8 @@ type Node struct {
 	asked  bool     // the lab ended this life itself
 	client *redis.Client
 	life   int
+	disk   DiskFault
+	memory string // its own maxmemory while FillMemory has replaced it; "" otherwise
 
 	knows []string             // lines for a sentinel's configuration file about nodes that it knows from the start
 	age   time.Duration        // LaunchSpec.Age for its first life
@@ -130,7 +132,7 @@ func (n *Node) launchLocked(ctx context.Context) error {
 	n.age, n.tried = 0, nil
 	inst, err := n.lab.backend.Launch(ctx, LaunchSpec{
 		ID: n.spec.ID, Addr: n.place.Addr, Dir: n.dir, ConfigFile: n.ConfigFile(), LogFile: n.LogFile(),
-		Role: n.spec.Role(), ByName: n.spec.ByName, Bus: n.place.Bus, Fresh: life == 1, Age: age, Tried: tried, TLS: n.lab.tls, Observe: n.observe, Answer: n.answer, Own: n.lab.handlers.find,
+		Role: n.spec.Role(), ByName: n.spec.ByName, Bus: n.place.Bus, Fresh: life == 1, Age: age, Tried: tried, TLS: n.lab.tls, Observe: n.observe, Answer: n.answer, Disk: n.diskFault, Own: n.lab.handlers.find,
 	})
 	if err != nil {
 		return say.Errorf("node %s: starting: %w%s", "%s：启动失败：%w%s", n.spec.ID, err, withLogEnd(n.Logs()))

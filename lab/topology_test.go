@@ -117,3 +117,24 @@ func TestCapabilities(t *testing.T) {
 		t.Errorf("%d capabilities", n)
 	}
 }
+
+func TestDescribe(t *testing.T) {
+	parsed, _ := ParseTopology("tree:2,1 save=\"60 1\"")
+	for _, c := range []struct {
+		topology Topology
+		text     string
+		exact    bool
+	}{
+		{Single(), "single", true},
+		{OneToOne().With(Set("save", "60 1")), `one-to-many:1 save="60 1"`, true},
+		{Sentinel(5, 1, Set("failover-timeout", "9")).With(Set("appendonly", "yes")), "sentinel:5,1 failover-timeout=9 appendonly=yes", true},
+		{Cluster(4, 2, Set("cluster-node-timeout", "9")), "cluster:4,2 cluster-node-timeout=9", true},
+		{parsed, `tree:2,1 save="60 1"`, true},
+		{parsed.With(Set("hz", "5")), `one-to-many:4 save="60 1" hz=5`, false},
+		{OneToMany(2).WithNode("node-2", Set("hz", "5")), "one-to-many:2", false},
+	} {
+		if text, exact := c.topology.Describe(); text != c.text || exact != c.exact {
+			t.Errorf("got %q, %v; want %q, %v", text, exact, c.text, c.exact)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -114,4 +115,50 @@ func parseSizes(text string) ([]int, error) {
 		out = append(out, n)
 	}
 	return out, nil
+}
+
+// Describe returns a text from which ParseTopology makes this topology, apart from its ports. If there is no such text, exact is false, and the text
+// is for the most similar topology.
+func (t Topology) Describe() (text string, exact bool) {
+	text = t.Text
+	if text == "" || !t.isMadeBy(text) { // methods that change a topology leave its Text alone
+		text = t.shape() + t.settingsText()
+	}
+	return text, t.isMadeBy(text)
+}
+
+func (t Topology) isMadeBy(text string) bool {
+	other, err := ParseTopology(text)
+	return err == nil && other.TLS == t.TLS && fmt.Sprint(other.WithFreePorts().Nodes) == fmt.Sprint(t.WithFreePorts().Nodes)
+}
+
+func (t Topology) shape() string {
+	count := map[Role]int{}
+	for _, n := range t.Nodes {
+		count[n.Role()]++
+	}
+	switch {
+	case t.isCluster():
+		return fmt.Sprintf("cluster:%d,%d", max(1, count[Master]), max(1, count[Replica]/max(1, count[Master])))
+	case count[SentinelRole] > 0:
+		return fmt.Sprintf("sentinel:%d,%d", count[SentinelRole], max(1, count[Replica]))
+	case count[Replica] > 0:
+		return fmt.Sprintf("one-to-many:%d", count[Replica])
+	}
+	return "single"
+}
+
+// settingsText returns the settings of the first sentinel and of the first other node.
+func (t Topology) settingsText() (text string) {
+	var all []Directive
+	if i := slices.IndexFunc(t.Nodes, func(n NodeSpec) bool { return len(n.Watches) > 0 }); i >= 0 {
+		all = t.Nodes[i].Watches[0].Settings
+	}
+	if i := slices.IndexFunc(t.Nodes, func(n NodeSpec) bool { return !n.Sentinel }); i >= 0 {
+		all = slices.Concat(all, t.Nodes[i].Directives)
+	}
+	for _, d := range all {
+		text += " " + d.Name + "=" + quote(d.Value)
+	}
+	return text
 }

@@ -12,6 +12,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/clock"
+	"redislab/lab/explore"
 	"redislab/lab/netfault"
 	"redislab/node"
 	"redislab/node/version"
@@ -26,6 +27,7 @@ type Backend struct {
 	turns  chan struct{}
 	budget *Budget
 	seed   uint64
+	run    *explore.Run // what plays a schedule here; nil outside of Explore and Replay
 	ahead  atomic.Int64 // how much older the keys are than the clock says
 
 	mu    sync.Mutex
@@ -110,6 +112,9 @@ func (b *Backend) Place(_ context.Context, s lab.NodeSpec) (lab.Place, error) {
 
 // Dial implements lab.Backend.
 func (b *Backend) Dial(ctx context.Context, from, addr string) (net.Conn, error) {
+	if b.run != nil {
+		return b.run.Dial(ctx, from, addr, b.fabric.Dial)
+	}
 	return b.fabric.Dial(ctx, from, addr)
 }
 
@@ -153,7 +158,7 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 			bounds.Shared = account{b, spec.ID}
 		}
 	}
-	n, err := node.Start(ctx, node.Config{
+	cfg := node.Config{
 		Args: args, Bounds: bounds, Net: b.fabric.Node(spec.ID), Clock: nodeClock{b.clock}, Seed: b.nodeSeed(spec.ID),
 		WorkDir: spec.Dir, NoSync: true, ClusterAtOnce: spec.Fresh, SentinelAge: spec.Age, SentinelTried: spec.Tried, Observe: func(e node.Event) {
 			spec.Observe(lab.Observation{At: e.At, Kind: e.Kind, Fields: e.Fields})
@@ -164,9 +169,19 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 			return node.Trouble{Error: a.Error, Cut: a.Cut, Late: a.Late}
 		},
 		Own: spec.Own,
-	})
+	}
+	if spec.Disk != nil {
+		cfg.Disk = func() node.DiskTrouble { return node.DiskTrouble(spec.Disk()) }
+	}
+	if b.run != nil {
+		b.explored(spec.ID, &cfg)
+	}
+	n, err := node.Start(ctx, cfg)
 	if err != nil {
 		return nil, fmt.Errorf("in this process: %w", err)
+	}
+	if b.run != nil && spec.Fresh {
+		b.run.Started()
 	}
 	return &instance{n}, nil
 }

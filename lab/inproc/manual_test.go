@@ -10,16 +10,32 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
+	"redislab/lab/check"
+	"redislab/lab/explore"
 	"redislab/lab/inproc"
 )
 
-// The functions of this file are the examples in lab/README.md: go test ./lab -run TestManual -rewrite copies them there.
+// The functions of this file are the examples in lab/README.md and lab/EXPLORE.md: go test ./lab -run TestManual -rewrite copies them there.
 
 // shop stands for a service under test.
 type shop struct{ redis.UniversalClient }
 
 func (s shop) order(ctx context.Context, id string) error {
 	return s.Set(ctx, "order:"+id, "tea", 0).Err()
+}
+
+// orderSafely returns an error unless both replicas have the order.
+func (s shop) orderSafely(ctx context.Context, id string) error {
+	p := s.Pipeline() // WAIT must use the connection of the write
+	p.Set(ctx, "order:"+id, "tea", 0)
+	replicas := p.Do(ctx, "WAIT", 2, 1000)
+	if _, err := p.Exec(ctx); err != nil {
+		return err
+	}
+	if replicas.Val() != int64(2) {
+		return fmt.Errorf("only %v replicas have order %s", replicas.Val(), id)
+	}
+	return nil
 }
 
 func (s shop) has(ctx context.Context, id string) (bool, error) {
@@ -127,4 +143,19 @@ func TestBadAnswersAndADayLater(t *testing.T) {
 			t.Error("the cart is still there")
 		}
 	})
+}
+
+func TestOrdersSurvive(t *testing.T) {
+	topology := lab.Sentinel(3, 2).With(lab.Set("appendonly", "yes"), lab.Set("appendfsync", "always"))
+	inproc.Explore(t, topology, func(t *testing.T, l *lab.Lab) { // runs once for each schedule of faults
+		s, h := shop{l.FailoverClient(lab.MyMaster)}, check.New(t)
+		for i := range 50 { // meanwhile nodes die and links break
+			if id := fmt.Sprint(i); s.orderSafely(t.Context(), id) == nil { // an error is no failure: the customer was told
+				h.Acked(id)
+			}
+			time.Sleep(100 * time.Millisecond)
+		}
+		l.Settle(t) // everything is repaired, and time passes
+		h.NoneLost(func(id string) (bool, error) { return s.has(t.Context(), id) })
+	}, explore.Schedules(10), explore.Seed(1)) // without these two: 300 schedules, and new ones each time
 }

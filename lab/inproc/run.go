@@ -31,9 +31,15 @@ func Simulate(t *testing.T, topology lab.Topology, body func(t *testing.T, l *la
 // goroutines must end. Use it for tests that make their own lab, or several, with a [Sim] backend.
 func Bubble(t *testing.T, body func(t *testing.T)) {
 	t.Helper()
-	prepare()
 	defer forgetTimers()
-	dog, stop := guard(t)
+	bubble(t, dogPace, body)
+}
+
+// bubble is Bubble for callers that call forgetTimers themselves, after their last bubble.
+func bubble(t *testing.T, pace pace, body func(t *testing.T)) {
+	t.Helper()
+	prepare()
+	dog, stop := guard(t, pace)
 	defer stop()
 	synctest.Test(t, func(t *testing.T) {
 		t.Cleanup(func() { time.Sleep(settle) }) // registered first, so done last

@@ -6,31 +6,42 @@ import (
 	"reflect"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"redislab/lab/explore"
 )
 
 // A bubble in which somebody waits for a lock does not end: its time stands still, and with it everything that could release the lock.
 // Nobody inside can report that. So the watchdog runs outside, on wall time, and looks at the goroutines.
 const (
-	dogPatience = 5 * time.Second  // of wall time in which not a second passes inside
-	dogLooks    = 3                // looks in a row that must find no running goroutine
-	dogBusy     = 20 * time.Second // of wall time after which it says who has been running all the time
+	dogLooks = 3                // looks in a row that must find no running goroutine
+	dogBusy  = 20 * time.Second // of wall time after which it says who has been running all the time
+)
+
+// pace is the wall time between two looks of a watchdog. It begins to look when five times as long has gone by, in which not a second passed inside.
+type pace time.Duration
+
+const (
+	dogPace    = pace(time.Second)
+	workerPace = pace(20 * time.Millisecond) // some schedules hang in go-redis, and the search must go on soon
 )
 
 // watchdog ends the test binary when a bubble hangs.
 type watchdog struct {
 	test    string
+	pace    pace
 	bubble  atomic.Pointer[string] // the bubble's name in stack traces: "synctest bubble 7"
 	seconds atomic.Int64           // seconds that have passed inside
 	done    chan struct{}
 }
 
 // guard starts a watchdog for a test. Call it, and the function that it returns, outside of the bubble.
-func guard(t *testing.T) (w *watchdog, stop func()) {
-	w = &watchdog{test: t.Name(), done: make(chan struct{})}
+func guard(t *testing.T, pace pace) (w *watchdog, stop func()) {
+	w = &watchdog{test: t.Name(), pace: pace, done: make(chan struct{})}
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
@@ -64,13 +75,13 @@ func (w *watchdog) watch() {
 		select {
 		case <-w.done:
 			return
-		case <-time.After(time.Second):
+		case <-time.After(time.Duration(w.pace)):
 		}
 		if now := w.seconds.Load(); now != last {
 			last, since, still = now, time.Now(), 0
 			continue
 		}
-		if time.Since(since) < dogPatience {
+		if time.Since(since) < 5*time.Duration(w.pace) {
 			continue
 		}
 		culprits, alive := w.look()
@@ -79,12 +90,14 @@ func (w *watchdog) watch() {
 			fmt.Fprintf(os.Stderr, "%s: simulated time has stood still for %s. It passes only while everybody waits, and this runs:\n%s\n",
 				w.test, dogBusy, strings.Join(culprits, "\n"))
 		}
-		if alive || len(culprits) == 0 {
+		// A goroutine that waits for the system may only be slow, so such a wait gets the usual patience at any pace.
+		slow := time.Since(since) < 5*time.Duration(dogPace) && slices.ContainsFunc(culprits, func(c string) bool { return !strings.Contains(c, "waits (sync.") })
+		if alive || len(culprits) == 0 || slow {
 			still = 0
 			continue
 		}
 		if still++; still == dogLooks {
-			panic(fmt.Sprintf("%s hangs: simulated time stands still, as not everybody waits in a way that lets it pass.\n\n%s", w.test, strings.Join(culprits, "\n")))
+			panic(fmt.Sprintf("%s hangs: %s, as not everybody waits in a way that lets it pass.\n\n%s", w.test, explore.StandsStill, strings.Join(culprits, "\n")))
 		}
 	}
 }

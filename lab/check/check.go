@@ -1,0 +1,165 @@
+// Package check has ready-made checks for a program that runs under faults: no acknowledged write is lost, nothing runs twice, a lock has one holder, reads
+// don't go back in time, and the program answers again soon. The test tells a [History] what the program does, and fails when a rule is broken:
+//
+//	h := check.New(t)
+//	for _, id := range ids {
+//		if s.Place(ctx, id) == nil {
+//			h.Acked(id)
+//		}
+//	}
+//	l.Settle(t)
+//	h.NoneLost(func(id string) (bool, error) { return s.Has(ctx, id) })
+//
+// Package linear checks whole histories of operations with Porcupine.
+package check
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+)
+
+// History keeps what a program has done in one test. It is safe for concurrent use. It reports each rule once, when it is first broken.
+type History struct {
+	t testing.TB
+
+	mu       sync.Mutex
+	acked    []string
+	ran      map[string]bool
+	holders  map[string]string
+	versions map[string]int64
+	broken   map[string]bool
+}
+
+// New returns an empty history.
+func New(t testing.TB) *History {
+	return &History{t: t, ran: map[string]bool{}, holders: map[string]string{}, versions: map[string]int64{}, broken: map[string]bool{}}
+}
+
+// fail reports that a rule is broken. The caller holds the lock.
+func (h *History) fail(rule, format string, args ...any) {
+	h.t.Helper()
+	if !h.broken[rule] {
+		h.broken[rule] = true
+		h.t.Errorf(format, args...)
+	}
+}
+
+// Acked records that the program has told its caller that a write is done. id names the write for [History.NoneLost].
+func (h *History) Acked(id string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.acked = append(h.acked, id)
+}
+
+// NoneLost fails the test unless has returns true for each acknowledged write. Call it after the lab's Settle.
+func (h *History) NoneLost(has func(id string) (bool, error)) {
+	h.t.Helper()
+	h.mu.Lock()
+	acked := h.acked
+	h.mu.Unlock()
+	var lost []string
+	for _, id := range acked {
+		there, err := has(id)
+		if err != nil {
+			h.t.Errorf("looking for the acknowledged write %s: %v", id, err)
+			return
+		}
+		if !there {
+			lost = append(lost, id)
+		}
+	}
+	if len(lost) > 0 {
+		h.t.Errorf("lost %d of %d acknowledged writes: %s", len(lost), len(acked), some(lost))
+	}
+}
+
+func some(ids []string) string {
+	const shown = 5
+	if len(ids) > shown {
+		return fmt.Sprintf("%s and %d more", strings.Join(ids[:shown], ", "), len(ids)-shown)
+	}
+	return strings.Join(ids, ", ")
+}
+
+// Ran records that something has taken effect, such as a job or a payment. The test fails if the same id has taken effect before.
+func (h *History) Ran(id string) {
+	h.t.Helper()
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.ran[id] {
+		h.fail("once", "%s has run twice", id)
+	}
+	h.ran[id] = true
+}
+
+// Hold records that a holder works under a lock, until it calls release. The test fails if another holder does so too.
+func (h *History) Hold(lock, holder string) (release func()) {
+	h.t.Helper()
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if other, held := h.holders[lock]; held {
+		h.fail("lock", "the lock %s has two holders: %s and %s", lock, other, holder)
+		return func() {}
+	}
+	h.holders[lock] = holder
+	return sync.OnceFunc(func() {
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		delete(h.holders, lock)
+	})
+}
+
+// Wrote records that a write of a key was acknowledged. Later writes of the key must have higher versions.
+func (h *History) Wrote(key string, version int64) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.versions[key] = max(h.versions[key], version)
+}
+
+// Read calls read, which returns the version of a key, or 0 if there is none. The test fails if a higher version was written or read before this read began. A
+// read that fails breaks no rule; Read returns its error.
+func (h *History) Read(key string, read func() (version int64, err error)) error {
+	h.t.Helper()
+	h.mu.Lock()
+	known := h.versions[key]
+	h.mu.Unlock()
+	version, err := read()
+	if err != nil {
+		return err
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if version < known {
+		h.fail("read", "a read of %s went back in time: it returned version %d after version %d", key, version, known)
+	}
+	h.versions[key] = max(h.versions[key], version)
+	return nil
+}
+
+// AnswersWithin returns a function that calls an operation of the program, and returns its error. The test fails if operations fail or hang for longer than limit,
+// with none that works in between.
+func (h *History) AnswersWithin(limit time.Duration) (try func(operation func() error) error) {
+	var failing, worked time.Time // since when operations fail, zero if the last one worked; when one last worked
+	return func(operation func() error) error {
+		h.t.Helper()
+		began := time.Now()
+		err := operation()
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		if failing.IsZero() {
+			if failing = began; worked.After(began) {
+				failing = worked
+			}
+		}
+		if without := time.Since(failing); without > limit {
+			h.fail("answer", "the program has not answered for %s, longer than %s; the last error: %v", without.Round(time.Millisecond), limit, err)
+		}
+		if err == nil {
+			failing, worked = time.Time{}, time.Now()
+		}
+		return err
+	}
+}

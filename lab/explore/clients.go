@@ -1,0 +1,158 @@
+package explore
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"redislab/lab"
+)
+
+// Command is a command of a client that a node has carried out.
+type Command struct {
+	Node   string
+	Addr   string // of the client
+	Argv   [][]byte
+	Key    []byte
+	Wrote  bool
+	ReplID string // the node's place in the replication stream before the command
+	Offset int64
+}
+
+// call is a command in the record of a run.
+type call struct {
+	at           time.Duration
+	node, client string
+	words        []string
+	key          string
+	wrote        bool
+	replID       string
+	offset       int64
+	answered     bool // the client has received the reply
+}
+
+// trouble is an error that a client has got.
+type trouble struct {
+	at   time.Duration
+	kind string // as lab.ErrorKind names it
+}
+
+// Served records a command. It keeps none of its slices.
+func (r *Run) Served(c Command) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	conn := r.clients[c.Addr]
+	if conn == nil || len(c.Key) == 0 {
+		return
+	}
+	r.actor, r.key = c.Node, string(c.Key)
+	r.digest += digestOf(r.now(), c.Node, string(c.Argv[0]))
+	if c.Wrote {
+		select {
+		case r.wrote <- c.Node:
+		default:
+		}
+	}
+	if r.job.Scenario == "" {
+		return
+	}
+	k := &call{at: r.now(), node: c.Node, client: conn.name, key: r.key, wrote: c.Wrote, replID: c.ReplID, offset: c.Offset}
+	for _, word := range c.Argv {
+		k.words = append(k.words, string(word))
+	}
+	r.calls, conn.waiting = append(r.calls, k), append(conn.waiting, k)
+}
+
+// Dial connects a client by dial, and returns a connection that is watched and whose requests take time.
+func (r *Run) Dial(ctx context.Context, from, addr string, dial func(ctx context.Context, from, addr string) (net.Conn, error)) (net.Conn, error) {
+	conn, err := dial(ctx, from, addr)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.lab == nil || from == lab.LabEnd || slices.ContainsFunc(r.lab.Sentinels(), func(n *lab.Node) bool { return n.Addr() == addr }) {
+		return conn, err
+	}
+	if err != nil {
+		r.troubles = append(r.troubles, trouble{r.now(), lab.ErrorKind(err)})
+		return nil, err
+	}
+	c := &clientConn{Conn: conn, run: r, name: from, number: len(r.clients)}
+	r.clients[conn.LocalAddr().String()], r.profile.clients[from] = c, true
+	return c, nil
+}
+
+// requestTime is how long a request of a client takes. Without it, a program that never sleeps would be done before any fault could strike.
+const requestTime = time.Millisecond
+
+// clientConn is a connection of the program to a node that keeps data.
+type clientConn struct {
+	net.Conn
+	run    *Run
+	name   string
+	number int
+
+	// Guarded by the run's lock:
+	working bool    // the last request was the program's own
+	failed  bool    // a read has failed; go-redis reads once more before it gives up
+	waiting []*call // carried out, but not answered yet
+}
+
+// housekeeping lists the commands that take no time. go-redis holds locks while it sends them, and that would stop simulated time.
+const housekeeping = " hello auth select client command cluster readonly ping subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe "
+
+func (c *clientConn) Write(p []byte) (int, error) {
+	if name := commandIn(p); name != "" {
+		working := !strings.Contains(housekeeping, " "+name+" ")
+		c.run.mu.Lock()
+		if c.working = working; working {
+			c.run.profile.commands[strings.Replace(name, "multi", "exec", 1)] = true
+		}
+		c.run.mu.Unlock()
+		if working {
+			time.Sleep(Apart(requestTime, firstClientPlace+c.number%places))
+		}
+	}
+	return c.Conn.Write(p)
+}
+
+// commandIn returns the name of the command with which a request begins; "" if it is the rest of a long request.
+func commandIn(request []byte) string {
+	lines := bytes.SplitN(request[:min(len(request), 64)], []byte("\r\n"), 4) // "*2", "$3", "GET", …
+	if len(lines) < 4 || !bytes.HasPrefix(lines[0], []byte("*")) || string(lines[1]) != "$"+strconv.Itoa(len(lines[2])) {
+		return ""
+	}
+	return strings.ToLower(string(lines[2]))
+}
+
+func (c *clientConn) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	r := c.run
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, k := range c.waiting {
+		k.answered = n > 0
+	}
+	c.waiting = nil
+	switch {
+	case n == 0 && err != nil && !errors.Is(err, net.ErrClosed) && !c.failed:
+		c.failed = true
+		r.troubles = append(r.troubles, trouble{r.now(), lab.ErrorKind(err)})
+	case n > 0 && p[0] == '-' && c.working:
+		code := p[1 : 1+len(p[1:n])-len(bytes.TrimLeft(p[1:n], "ABCDEFGHIJKLMNOPQRSTUVWXYZ"))]
+		r.troubles = append(r.troubles, trouble{r.now(), string(code)})
+	}
+	return n, err
+}
+
+// SyscallConn lets go-redis see whether a connection in its pool has ended.
+func (c *clientConn) SyscallConn() (syscall.RawConn, error) {
+	if conn, ok := c.Conn.(syscall.Conn); ok {
+		return conn.SyscallConn()
+	}
+	return nil, errors.ErrUnsupported
+}

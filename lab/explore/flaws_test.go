@@ -1,0 +1,59 @@
+package explore_test
+
+import (
+	"strings"
+	"testing"
+
+	"redislab/lab"
+	"redislab/lab/explore"
+	"redislab/lab/inproc"
+	"redislab/lab/say"
+)
+
+// REDISLAB_SEED and REDISLAB_SCHEDULES make a longer trial of these tests: see make explore.
+
+type service struct {
+	name string
+	run  func(t *testing.T, l *lab.Lab, corrected bool)
+	told string // what the report must say about the flaw
+}
+
+func services() []service {
+	all := []service{
+		{"counter", counter, "idempotency key"},
+		{"invoices", invoices, "fencing token"},
+		{"queue", queue, "Keep a job in Redis until it is done"},
+		{"profile", profile, "Read from the master"},
+		{"prices", prices, "Send WAIT"},
+		{"sessions", sessions, "Send WAIT"},
+	}
+	if testing.Short() {
+		return all[1:2] // it has several goroutines
+	}
+	return all
+}
+
+func TestFlawsAreFound(t *testing.T) {
+	for _, s := range services() {
+		t.Run(s.name, func(t *testing.T) {
+			r := inproc.Search(t, watched(), func(t *testing.T, l *lab.Lab) { s.run(t, l, false) }, explore.Seed(1), explore.Schedules(2000))
+			f := r.Failure
+			if f == nil {
+				t.Fatalf("nothing found in %s", r.Summary())
+			}
+			text := f.In(say.En)
+			t.Logf("%s\n%s", r.Summary(), text)
+			if steps := len(f.Scenario.Lines); steps == 0 || steps > 5 || f.Repeated != 20 || !f.Exact || !strings.Contains(text, s.told) {
+				t.Errorf("want one to five steps, 20 replays that fail, and %q", s.told)
+			}
+		})
+	}
+}
+
+func TestCorrectedServicesSurvive(t *testing.T) {
+	for _, s := range services() {
+		t.Run(s.name, func(t *testing.T) {
+			inproc.Explore(t, watched(), func(t *testing.T, l *lab.Lab) { s.run(t, l, true) }, explore.Seed(1), explore.Schedules(20))
+		})
+	}
+}

@@ -1,0 +1,87 @@
+package explore
+
+import (
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/say"
+)
+
+// Job is one run of the program. At most one of Steps, Strikes and Scenario is set; a job without any runs the program without faults.
+type Job struct {
+	Steps    []Step   `json:",omitempty"` // a schedule
+	Strikes  []Strike `json:",omitempty"` // a schedule that is being reduced
+	Scenario string   `json:",omitempty"` // the result, which is also explained
+	Calm     Profile
+}
+
+// Profile is what a program does. Schedules are fitted to the profile of a run without faults.
+type Profile struct {
+	Lasts    time.Duration // until it calls Settle, or ends
+	Clients  []string      // their names on the lab's network
+	Commands []string      // what they send to nodes that keep data
+}
+
+// Step is a fault in a schedule. Where and when exactly it strikes is decided while the schedule is played.
+type Step struct {
+	Fault  Fault
+	After  time.Duration // since the step before, or since the program began
+	Moment Moment        `json:",omitempty"` // what it waits for then
+	Target Target
+	For    time.Duration // until the repair
+	Choice uint64        // decides what else is open: which of the replicas, which direction, how much loss
+}
+
+// Target names a node by what it does when a step strikes.
+type Target string
+
+const (
+	aMaster   Target = "master"
+	aReplica  Target = "replica"
+	aSentinel Target = "sentinel"
+	theActor  Target = "actor" // the node at which the step's moment happened; without a moment, the node that last served a client
+)
+
+// Strike is a step as it was played: with its time, and with the lines of a scenario that begin and end the fault.
+type Strike struct {
+	Fault      Fault
+	At, For    time.Duration // At is since the lab started
+	Damages    []string      // the nodes that count against the budget
+	Begin, End []string
+}
+
+// Verdict says how a run ended.
+type Verdict string
+
+// The verdicts.
+const (
+	Passed  Verdict = "passed"
+	Failed  Verdict = "failed"  // the test has failed, panicked or doesn't end
+	Stalled Verdict = "stalled" // simulated time stood still because a goroutine waited for a lock; that says nothing about the program
+)
+
+// Outcome is the result of a job.
+type Outcome struct {
+	Verdict  Verdict `json:",omitempty"`
+	Output   string  `json:",omitempty"` // what the test has logged
+	Profile  Profile
+	Strikes  []Strike        `json:",omitempty"`
+	Lines    []lab.TypedLine `json:",omitempty"` // what was done to the lab
+	Lasted   time.Duration   // in simulated time
+	Features []string        `json:",omitempty"` // the states that the run has reached
+	Digest   uint64          // of all events and commands with their times: equal for runs that went the same way
+	Story    Story
+}
+
+// Story explains a run.
+type Story struct {
+	Timeline []Entry    `json:",omitempty"`
+	Causes   []say.Text `json:",omitempty"` // what happened to the program's commands
+	Advice   []say.Text `json:",omitempty"` // what would have helped against that
+}
+
+// Entry is a line of a timeline.
+type Entry struct {
+	At   time.Duration // since the lab started
+	Text say.Text
+}

@@ -1,0 +1,161 @@
+package explore_test
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"redislab/lab"
+	"redislab/lab/explore"
+	"redislab/lab/inproc"
+	"redislab/lab/say"
+)
+
+func long(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it starts many processes")
+	}
+}
+
+// write writes for a second, and calls refused at the first error.
+func write(t *testing.T, l *lab.Lab, refused func()) {
+	c := l.Observe().Client(l.Master(t))
+	for range 10 {
+		if time.Sleep(pause); c.Incr(t.Context(), "k").Err() != nil {
+			refused()
+			return
+		}
+	}
+}
+
+// Programs that misbehave end their workers, and the search goes on to its result.
+func TestProgramsThatMisbehave(t *testing.T) {
+	long(t)
+	for name, c := range map[string]struct {
+		refused func()
+		want    string
+	}{
+		"panics":     {func() { panic("no Redis") }, "panic: no Redis"},
+		"never ends": {func() { time.Sleep(1000 * time.Hour) }, "the test still runs 20m2"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := inproc.Search(t, lab.Single(), func(t *testing.T, l *lab.Lab) { write(t, l, c.refused) }, explore.Only(explore.Kill), explore.Seed(1))
+			if f := r.Failure; f == nil || !strings.Contains(f.Output, c.want) || len(f.Scenario.Lines) != 2 || f.Repeated != 20 {
+				t.Errorf("%+v", f)
+			}
+		})
+	}
+}
+
+func TestAStallIsNoFailure(t *testing.T) {
+	r := inproc.Search(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		write(t, l, func() {
+			var mu sync.Mutex
+			mu.Lock()
+			time.AfterFunc(time.Second, mu.Unlock)
+			mu.Lock()
+			defer mu.Unlock()
+		})
+	}, explore.Only(explore.Kill), explore.Seed(1), explore.Schedules(3))
+	if r.Failure != nil || r.Stalled == 0 || !strings.Contains(r.Stall, "programs_test.go") {
+		t.Errorf("%+v", r)
+	}
+}
+
+var asUser = flag.String("user", "", "what TestAsAUser does")
+
+// TestAsAUser is a test of a user, which TestWhatAUserSees runs.
+func TestAsAUser(t *testing.T) {
+	flawed := func(t *testing.T, l *lab.Lab) { sessions(t, l, false) }
+	switch what, file, _ := strings.Cut(*asUser, " "); what {
+	case "explore": // the first call must not confuse the workers of the second
+		inproc.Explore(t, lab.Single(), func(t *testing.T, l *lab.Lab) { write(t, l, func() {}) }, explore.Schedules(1))
+		inproc.Explore(t, watched(), flawed, explore.Only(explore.Isolate), explore.Seed(1))
+	case "replay":
+		inproc.Replay(t, file, flawed)
+	case "replay-corrected":
+		inproc.Replay(t, file, func(t *testing.T, l *lab.Lab) { sessions(t, l, true) })
+	case "no-client":
+		inproc.Explore(t, lab.Single(), func(*testing.T, *lab.Lab) {})
+	case "always-wrong":
+		inproc.Explore(t, lab.Single(), func(t *testing.T, _ *lab.Lab) { t.Error("one and one is three") })
+	}
+}
+
+func TestWhatAUserSees(t *testing.T) {
+	long(t)
+	dir := t.TempDir()
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	sees := func(what string, wants ...string) {
+		t.Helper()
+		cmd := exec.Command(self, "-test.run=^TestAsAUser$", "-user="+what)
+		cmd.Dir, cmd.Env = dir, append(os.Environ(), "REDISLAB_SEED=", "REDISLAB_SCHEDULES=")
+		out, _ := cmd.CombinedOutput() // the output says whether it has failed
+		for _, want := range wants {
+			if !strings.Contains(string(out), want) {
+				t.Fatalf("%s: no %q in\n%s", what, want, out)
+			}
+		}
+	}
+	sees("explore", "FAIL", "acknowledged writes: session:", "isolate node-1", "inproc.Replay(t, \"testdata/explore/TestAsAUser-", "REDISLAB_SEED=1 ")
+	files, _ := filepath.Glob(filepath.Join(dir, "testdata", "explore", "*"))
+	if len(files) != 1 {
+		t.Fatal(files)
+	}
+	sees("replay "+files[0], "FAIL", "acknowledged writes: session:", "but its writes had not reached node-")
+	sees("replay-corrected "+files[0], "PASS")
+	sees("replay none.txt", "FAIL", "none.txt: no such file")
+	sees("no-client", "FAIL", "l.Dialer(lab.ClientEnd)")
+	sees("always-wrong", "fails without any fault", "one and one is three")
+}
+
+// Each fault must strike and be repaired, on each topology that has it.
+func TestEachFaultStrikes(t *testing.T) {
+	long(t)
+	for _, fault := range explore.Faults() {
+		topology := lab.OneToOne().With(lab.Set("appendonly", "yes"))
+		if fault == explore.Failover || fault == explore.Reshard {
+			topology = lab.Cluster(3, 1, lab.Set("cluster-node-timeout", "2000"))
+		}
+		t.Run(string(fault), func(t *testing.T) {
+			r := inproc.Search(t, topology, func(t *testing.T, l *lab.Lab) {
+				visit(t, l, 2*time.Second)
+				l.Settle(t)
+			}, explore.Only(fault), explore.Within(explore.Anything), explore.Seed(1), explore.Schedules(2), explore.Workers(1))
+			if r.Failure != nil {
+				t.Fatal(r.Failure.In(say.En))
+			}
+			if r.Faults == 0 {
+				t.Error(r.Summary())
+			}
+		})
+	}
+}
+
+// visit writes ten times a second, whatever happens, with the client that suits the topology.
+func visit(t *testing.T, l *lab.Lab, d time.Duration) {
+	var c redis.Cmdable
+	switch first := l.Nodes()[0]; {
+	case first.Spec().Cluster:
+		c = l.ClusterClient()
+	case len(l.Sentinels()) > 0:
+		c = l.FailoverClient(lab.MyMaster)
+	default:
+		c = l.Observe().Client(first)
+	}
+	for i, end := 0, time.Now().Add(d); time.Now().Before(end); i++ {
+		c.RPush(t.Context(), fmt.Sprint("visits:", i%5), i)
+		time.Sleep(pause)
+	}
+}

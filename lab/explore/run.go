@@ -1,0 +1,143 @@
+package explore
+
+import (
+	"context"
+	"errors"
+	"hash/fnv"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"redislab/lab"
+)
+
+// Run plays one job in a lab, and records what the program's clients do meanwhile. The lab's backend must pass each connection of a client through
+// [Run.Dial], and report each command to [Run.Served].
+type Run struct {
+	settings Settings
+	job      Job
+	progress func(Outcome)
+
+	started int // nodes
+	lab     *lab.Lab
+	origin  time.Time     // when the lab started
+	began   time.Duration // when the program began
+	played  chan struct{} // closed when the last line is played
+
+	mu       sync.Mutex
+	outcome  Outcome
+	clients  map[string]*clientConn // by their addresses
+	profile  struct{ clients, commands map[string]bool }
+	calls    []*call // only of a job that is explained
+	troubles []trouble
+	digest   uint64
+	actor    string // the node that last served a client
+	key      string // the key that it used
+	wrote    chan string
+}
+
+// NewRun returns the run of a job. It calls progress after each line that it plays, so that the faults are known even if the program then panics.
+func NewRun(s Settings, job Job, progress func(Outcome)) *Run {
+	r := &Run{settings: s, job: job, progress: progress, clients: map[string]*clientConn{}, wrote: make(chan string, 1), played: make(chan struct{})}
+	r.profile.clients, r.profile.commands = map[string]bool{}, map[string]bool{}
+	return r
+}
+
+// Started must be called when a node of the topology has started for the first time, before the next one starts. It lets the node make its first dials:
+// otherwise chance would decide whether they find the next node. Those that fail are repeated after a second, which passes after the last start.
+func (r *Run) Started() {
+	time.Sleep(time.Nanosecond)
+	if r.started++; r.started == len(r.settings.Topology.Nodes) && r.started > 1 {
+		time.Sleep(1200 * time.Millisecond)
+	}
+}
+
+// Begin starts to play the job in a lab that is ready. The program must begin now.
+func (r *Run) Begin(l *lab.Lab) error {
+	time.Sleep(Apart(0, programPlace))
+	r.mu.Lock()
+	r.lab, r.began = l, l.Scenario().End
+	r.origin = time.Now().Add(-r.began)
+	r.mu.Unlock()
+	play := r.newPlayer().play
+	if r.job.Scenario != "" {
+		s, err := lab.ParseScenario(r.job.Scenario)
+		if err != nil {
+			return err
+		}
+		r.outcome.Lines = s.Lines
+		play = func(ctx context.Context) error { return s.Play(ctx, l) }
+	}
+	l.Meanwhile(func(ctx context.Context) error {
+		defer close(r.played)
+		if err := play(ctx); !errors.Is(err, context.Canceled) {
+			return err
+		}
+		return nil
+	})
+	return nil
+}
+
+// Played returns a channel that is closed when the job's last fault is repaired.
+func (r *Run) Played() <-chan struct{} { return r.played }
+
+// now returns the time since the lab started.
+func (r *Run) now() time.Duration { return time.Since(r.origin) }
+
+// End returns what has happened, without the verdict. Call it when the program has ended.
+func (r *Run) End() Outcome {
+	events := slices.DeleteFunc(slices.Clone(r.lab.Events()), func(e lab.Event) bool { return e.At.Sub(r.origin) < r.began })
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	o := r.outcome
+	o.Lasted = r.now()
+	o.Profile = Profile{Lasts: o.Lasted - r.began, Clients: slices.Sorted(maps.Keys(r.profile.clients)), Commands: slices.Sorted(maps.Keys(r.profile.commands))}
+	if i := slices.IndexFunc(events, func(e lab.Event) bool { return e.Kind == lab.EventSettling }); i >= 0 {
+		o.Profile.Lasts = events[i].At.Sub(r.origin) - r.began
+	}
+	o.Features, o.Digest = r.features(events), r.digest
+	for _, e := range events {
+		o.Digest += digestOf(e.At.Sub(r.origin), e.Node, e.Kind+e.Fields["name"])
+	}
+	if r.job.Scenario != "" {
+		o.Story = r.record(events).story()
+	}
+	return o
+}
+
+// digestOf returns a number for something that happened. Such numbers are added up, so the order within a millisecond doesn't matter.
+func digestOf(at time.Duration, node, what string) uint64 {
+	h := fnv.New64a()
+	h.Write([]byte(strconv.FormatInt(at.Milliseconds(), 10) + node + what))
+	return h.Sum64()
+}
+
+// particulars matches what differs between two events of the same kind: numbers, addresses and IDs.
+var particulars = regexp.MustCompile(`[0-9a-f]{40}|[0-9][0-9.:]*`)
+
+// features names the states that the run has reached: each kind of event and of a client's error, alone and with the fault that came before it.
+func (r *Run) features(events []lab.Event) []string {
+	set := map[string]bool{}
+	add := func(at time.Duration, state string) {
+		set[state] = true
+		for _, s := range slices.Backward(r.outcome.Strikes) {
+			if s.At <= at {
+				set[string(s.Fault)+": "+state] = true
+				return
+			}
+		}
+	}
+	for _, e := range events {
+		if f := e.Fields; !strings.HasPrefix(e.Kind, "lab.") {
+			add(e.At.Sub(r.origin), e.Kind+" "+f["name"]+f["role"]+f["state"]+particulars.ReplaceAllString(f["reason"], ""))
+		}
+	}
+	for _, t := range r.troubles {
+		add(t.at, "client "+t.kind)
+	}
+	return slices.Sorted(maps.Keys(set))
+}

@@ -1,0 +1,167 @@
+package explore
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/say"
+)
+
+// Player plays a job. It may be called from several goroutines at once. [Pool.Do] is one.
+type Player func(ctx context.Context, job Job) (Outcome, error)
+
+// lookAhead is how many schedules are under way at a time. A schedule is made from the outcomes of all schedules that are this much older, however many
+// workers there are and whichever is faster. So a seed always leads to the same schedules.
+const lookAhead = 16
+
+// Search tries schedules until one fails, and returns it reduced and explained. It calls progress, which may be nil, after each schedule. If ctx ends,
+// the report says how far the search got. An error means that the program can't be explored, and says why.
+func Search(ctx context.Context, s Settings, play Player, progress func(Report)) (Report, error) {
+	began := time.Now()
+	r := Report{Seed: s.Seed, Budget: s.Budget, Wanted: s.Schedules}
+	calm, err := play(ctx, Job{})
+	if err := checkCalm(calm, err); err != nil {
+		return r, err
+	}
+	if calm.Verdict == Failed {
+		r.Failure = confirm(ctx, s, play, calm, calm)
+		return r, nil
+	}
+	g := newGenerator(s, calm)
+	q, failures := queue{play: play}, 0
+	for r.Tried < s.Schedules && !r.settled(failures) && ctx.Err() == nil {
+		for q.added < min(s.Schedules, r.Tried+lookAhead) {
+			q.add(ctx, Job{Steps: g.next(), Calm: calm.Profile})
+		}
+		job, o, err := q.next()
+		if err != nil {
+			q.drop()
+			return r, errUnlessEnded(ctx, err)
+		}
+		g.learn(job.Steps, o)
+		r.count(o)
+		r.States, r.Took = len(g.seen), time.Since(began)
+		if progress != nil {
+			progress(r)
+		}
+		if o.Verdict == Failed {
+			failures++
+			if f := confirm(ctx, s, play, calm, reduce(ctx, play, calm, o)); r.Failure == nil || f.Repeated > r.Failure.Repeated {
+				r.Failure = f
+			}
+		}
+	}
+	q.drop()
+	return r, nil
+}
+
+// mostFailures is how many failures a search looks at to find one that repeats each time.
+const mostFailures = 4
+
+// settled reports whether the search has found what it is looking for.
+func (r Report) settled(failures int) bool {
+	return r.Failure != nil && r.Failure.Repeated == replays || failures == mostFailures
+}
+
+func errUnlessEnded(ctx context.Context, err error) error {
+	if ctx.Err() != nil {
+		return nil
+	}
+	return err
+}
+
+func checkCalm(calm Outcome, err error) error {
+	switch {
+	case err != nil:
+		return say.Errorf("the run without faults did not end: %w\n%s", "没有故障的运行未能结束：%w\n%s", err, calm.Output)
+	case calm.Verdict == Stalled:
+		return say.Errorf("even without faults, the program breaks a rule of simulated time:\n%s", "即使没有故障，程序也违反了模拟时间的规则：\n%s", shorten(calm.Output))
+	case calm.Verdict == Passed && len(calm.Profile.Commands) == 0:
+		return say.Errorf("the program sent no command through the lab: use a client of the lab, or give yours the Dialer l.Dialer(lab.ClientEnd)",
+			"程序没有通过实验环境发送任何命令：请使用实验环境的客户端，或为客户端设置 Dialer：l.Dialer(lab.ClientEnd)")
+	}
+	return nil
+}
+
+// queue plays jobs side by side and returns their outcomes in order.
+type queue struct {
+	play    Player
+	added   int
+	pending []*pending
+}
+
+type pending struct {
+	job     Job
+	done    sync.WaitGroup
+	outcome Outcome
+	err     error
+}
+
+func (q *queue) add(ctx context.Context, job Job) {
+	p := &pending{job: job}
+	p.done.Go(func() { p.outcome, p.err = q.play(ctx, job) })
+	q.added, q.pending = q.added+1, append(q.pending, p)
+}
+
+func (q *queue) next() (Job, Outcome, error) {
+	p := q.pending[0]
+	q.pending = q.pending[1:]
+	p.done.Wait()
+	return p.job, p.outcome, p.err
+}
+
+// drop waits for the jobs that are under way, and ignores their outcomes.
+func (q *queue) drop() {
+	for len(q.pending) > 0 {
+		_, _, _ = q.next()
+	}
+}
+
+// replays is how often a scenario is played to confirm it.
+const replays = 20
+
+// withRepairs returns the lines that were played, and the repairs that were still due when the run ended. A corrected program may wait for those.
+func (o Outcome) withRepairs() []lab.TypedLine {
+	lines, ended := slices.Clone(o.Lines), o.Lasted
+	if len(lines) > 0 {
+		ended = max(ended, lines[len(lines)-1].At)
+	}
+	for _, s := range o.Strikes {
+		for _, line := range s.End {
+			if s.end() > ended && !strings.HasPrefix(line, "wipe ") {
+				lines = append(lines, lab.TypedLine{At: s.end(), Line: line})
+			}
+		}
+	}
+	slices.SortStableFunc(lines, func(a, b lab.TypedLine) int { return cmp.Compare(a.At, b.At) })
+	return lines
+}
+
+// confirm turns a failed run into a scenario, and plays that again and again.
+func confirm(ctx context.Context, s Settings, play Player, calm, failed Outcome) *Failure {
+	f := &Failure{Output: failed.Output, Scenario: lab.Scenario{Lines: failed.withRepairs()}}
+	f.Scenario.Name, f.Exact = s.Topology.Describe()
+	q := queue{play: play}
+	for q.added == 0 || q.added < replays && len(f.Scenario.Lines) > 0 { // without faults, one run is enough for the story
+		q.add(ctx, Job{Scenario: f.Scenario.String(), Calm: calm.Profile})
+	}
+	for range q.added {
+		_, o, err := q.next()
+		if err != nil {
+			continue
+		}
+		f.Replays++
+		if o.Verdict == Failed {
+			if f.Repeated++; f.Repeated == 1 {
+				f.Output, f.Story = o.Output, o.Story
+			}
+		}
+	}
+	f.Output = shorten(f.Output)
+	return f
+}

@@ -1,0 +1,152 @@
+package explore
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/say"
+	"redislab/node/event"
+)
+
+// record is what a story is made from.
+type record struct {
+	topology lab.Topology
+	lines    []lab.TypedLine
+	events   []timedEvent
+	calls    []*call
+	troubles []trouble
+	names    map[string]string // the IDs of nodes, by address
+}
+
+type timedEvent struct {
+	lab.Event
+	at time.Duration // since the lab started
+}
+
+func (r *Run) record(events []lab.Event) record {
+	rec := record{topology: r.settings.Topology, lines: r.outcome.Lines, calls: r.calls, troubles: r.troubles, names: map[string]string{}}
+	for _, e := range events {
+		rec.events = append(rec.events, timedEvent{e, e.At.Sub(r.origin)})
+	}
+	for _, n := range r.lab.Nodes() {
+		rec.names[n.Addr()] = n.ID()
+	}
+	return rec
+}
+
+// finding is something that happened to the program's commands.
+type finding struct {
+	cause   say.Text
+	entries []Entry
+	advice  []say.Text
+}
+
+func (r record) story() (s Story) {
+	s.Timeline = r.timeline()
+	for _, find := range []func() *finding{r.lostInFailover, r.lostInRestart, r.secondHolder, r.unanswered, r.staleRead, r.outage} {
+		f := find()
+		if f == nil {
+			continue
+		}
+		s.Causes, s.Timeline = append(s.Causes, f.cause), append(s.Timeline, f.entries...)
+		for _, a := range f.advice {
+			if !slices.Contains(s.Advice, a) {
+				s.Advice = append(s.Advice, a)
+			}
+		}
+	}
+	if len(s.Advice) == 0 && len(s.Causes) > 0 { // errors are all there was
+		s.Advice = []say.Text{say.Textf("Errors are normal while a node is away. Try again until a deadline that outlasts a failover, or let the test accept the error.",
+			"节点不可用时出现错误是正常的。请持续重试，时限要长于一次故障转移；或者让测试接受这个错误。")}
+	}
+	slices.SortStableFunc(s.Timeline, func(a, b Entry) int { return cmp.Compare(a.At, b.At) })
+	return s
+}
+
+// mostEntries is how many events of nodes a timeline has.
+const mostEntries = 30
+
+// timeline returns the scenario's lines and the events that matter. Of an event that several nodes report, it has the first.
+func (r record) timeline() (list []Entry) {
+	var last []string // the latest texts, without their nodes
+	for _, e := range r.events {
+		text := r.inWords(e)
+		same := strings.Replace(text.En, e.Node, "", 1)
+		if text.En == "" || len(list) == mostEntries || slices.Contains(last, same) && e.Kind != event.Role && e.Kind != event.Flush {
+			continue
+		}
+		list, last = append(list, Entry{e.at, text}), append(last[max(0, len(last)-3):], same)
+	}
+	var lines []Entry
+	for _, l := range r.lines {
+		if l.Node != "" {
+			l.Line = "@" + l.Node + " " + l.Line
+		}
+		lines = append(lines, Entry{l.At, say.Text{En: "▶ " + l.Line}})
+	}
+	return append(lines, list...)
+}
+
+// inWords describes an event that belongs in a timeline; it returns no text for others.
+func (r record) inWords(e timedEvent) say.Text {
+	f := e.Fields
+	switch name := f["name"]; {
+	case e.Kind == lab.EventSettling:
+		return say.Textf("the program waits until the lab has recovered", "程序等待实验环境恢复")
+	case e.Kind == lab.EventExited:
+		return say.Text{En: e.In(say.En), Zh: e.In(say.Zh)}
+	case name == "+odown":
+		return say.Textf("the sentinels agree that %s is down", "哨兵一致认为 %s 已下线", r.name(f["addr"]))
+	case name == "+elected-leader":
+		return say.Textf("%s leads the failover", "%s 主持故障转移", e.Node)
+	case strings.HasPrefix(name, "-failover-abort-"):
+		return say.Textf("%s gives up the failover: %s", "%s 放弃故障转移：%s", e.Node, strings.TrimPrefix(name, "-failover-abort-"))
+	case name == "+switch-master":
+		words := strings.Fields(f["payload"])
+		return say.Textf("%s sends clients to %s", "%s 让客户端连接 %s", e.Node, r.name(strings.Join(words[max(0, len(words)-2):], ":")))
+	case e.Kind == event.ClusterFail:
+		return say.Textf("most masters consider %s down", "多数主节点认为 %s 已下线", f["node"])
+	case e.Kind == event.ClusterElection:
+		return say.Textf("%s asks for votes", "%s 请求投票", e.Node)
+	case isPromotion(e.Event):
+		return say.Textf("%s becomes a master", "%s 成为主节点", e.Node)
+	case e.Kind == event.Role:
+		return say.Textf("%s becomes a replica of %s", "%s 成为 %s 的从节点", e.Node, r.name(f["master"]))
+	case e.Kind == event.Flush:
+		return say.Textf("%s replaces its data with its master's", "%s 用主节点的数据替换自己的数据", e.Node)
+	}
+	return say.Text{}
+}
+
+func (r record) name(addr string) string { return cmp.Or(r.names[addr], addr) }
+
+// first returns the first event after a time for which is returns true; nil if there is none.
+func (r record) first(after time.Duration, is func(timedEvent) bool) *timedEvent {
+	for i, e := range r.events {
+		if e.at >= after && is(e) {
+			return &r.events[i]
+		}
+	}
+	return nil
+}
+
+// String returns the command as it is typed, shortened.
+func (k *call) String() string {
+	words := []string{strings.ToUpper(k.words[0])}
+	for _, w := range k.words[1:min(len(k.words), 6)] {
+		if w = clip(w, 24); w == "" || strings.ContainsFunc(w, func(r rune) bool { return r == ' ' || !strconv.IsPrint(r) }) {
+			w = strconv.Quote(w)
+		}
+		words = append(words, w)
+	}
+	if len(k.words) > len(words) {
+		words = append(words, "…")
+	}
+	return "`" + strings.Join(words, " ") + "`"
+}
+
+func (k *call) is(names ...string) bool { return slices.Contains(names, strings.ToLower(k.words[0])) }

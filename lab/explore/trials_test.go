@@ -1,0 +1,164 @@
+package explore_test
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/check"
+	"redislab/lab/explore"
+	"redislab/lab/inproc"
+	"redislab/lab/say"
+	"redislab/node/planted"
+)
+
+// The trials take minutes. They give the figures of lab/EXPLORE.md: make explore.
+var trials = flag.Bool("trials", false, "run the trials")
+
+func trial(t *testing.T) {
+	if !*trials {
+		t.Skip("make explore runs it")
+	}
+}
+
+func aMinute(t *testing.T, l *lab.Lab) {
+	visit(t, l, time.Minute)
+	l.Settle(t)
+}
+
+func TestTrialSpeed(t *testing.T) {
+	trial(t)
+	r := inproc.Search(t, lab.Sentinel(3, 2), aMinute, explore.Seed(1), explore.Schedules(1500))
+	t.Logf("%.0f schedules a minute: %s, %d stalled", float64(r.Tried)/r.Took.Minutes(), r.Summary(), r.Stalled)
+	if r.Failure != nil {
+		t.Error(r.Failure.In(say.En))
+	}
+}
+
+// TestTrialRepeats plays each schedule twice, and counts those that go exactly the same way.
+func TestTrialRepeats(t *testing.T) {
+	trial(t)
+	for name, topology := range map[string]lab.Topology{"sentinel": lab.Sentinel(3, 2), "cluster": lab.Cluster(3, 1)} {
+		t.Run(name, func(t *testing.T) {
+			s, err := explore.NewSettings(topology, explore.Within(explore.Minority), explore.Seed(1), explore.Schedules(200))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if os.Getenv("WORKER") != "" {
+				inproc.Work(t, s, aMinute)
+				return
+			}
+			pool := explore.NewPool(s.Workers, func() *exec.Cmd {
+				cmd := exec.Command(os.Args[0], "-test.v", "-test.run="+t.Name(), "-trials")
+				cmd.Env = append(os.Environ(), "WORKER=1")
+				return cmd
+			})
+			defer pool.Close()
+			var runs, same, sameFaults atomic.Int32
+			r, err := explore.Search(t.Context(), s, func(ctx context.Context, job explore.Job) (explore.Outcome, error) {
+				first, _ := pool.Do(ctx, job)
+				second, err := pool.Do(ctx, job)
+				if runs.Add(1); first.Digest == second.Digest {
+					same.Add(1)
+				}
+				if fmt.Sprint(first.Lines, first.Verdict) == fmt.Sprint(second.Lines, second.Verdict) {
+					sameFaults.Add(1)
+				}
+				return second, err
+			}, nil)
+			t.Logf("of %d runs, %d had the same faults and verdict twice, %d all events and commands at the same millisecond; %s, %d stalled",
+				runs.Load(), sameFaults.Load(), same.Load(), r.Summary(), r.Stalled)
+			if err != nil || r.Failure != nil {
+				t.Errorf("%v %+v", err, r.Failure)
+			}
+		})
+	}
+}
+
+// waitsForOne writes, and counts a write as done when one replica has it.
+func waitsForOne(t *testing.T, l *lab.Lab) {
+	h, ctx := check.New(t), t.Context()
+	c := l.FailoverClient(lab.MyMaster)
+	for i := range rounds {
+		key, p := fmt.Sprint("order:", i), c.Pipeline()
+		p.Set(ctx, key, 1, 0)
+		replicas := p.Do(ctx, "wait", 1, 500)
+		if _, err := p.Exec(ctx); err == nil && replicas.Val() != int64(0) {
+			h.Acked(key)
+		}
+		time.Sleep(pause)
+	}
+	l.Settle(t)
+	h.NoneLost(func(key string) (bool, error) { return get(ctx, c, key) == 1, nil })
+}
+
+// losesLittle relies on a cluster's promise: a master that is cut off stops within the node timeout, so the writes of a limited time are lost at most.
+func losesLittle(t *testing.T, l *lab.Lab) {
+	c, ctx := l.ClusterClient(), t.Context()
+	var acked int64
+	for range 150 {
+		if c.Incr(ctx, "visits").Err() == nil {
+			acked++
+		}
+		time.Sleep(pause)
+	}
+	l.Settle(t)
+	if lost := time.Duration(acked-get(ctx, c, "visits")) * pause; lost > 5*time.Second {
+		t.Errorf("the writes of %s are lost", lost)
+	}
+}
+
+var bugs = []struct {
+	planted.Bug
+	topology lab.Topology
+	body     func(*testing.T, *lab.Lab)
+	faults   []explore.Fault // those that the program survives on correct nodes
+	found    string
+}{
+	{
+		planted.Bug{Name: "sentinels promote the replica that has least", File: "node/sentinel/select.go", Right: "cmp.Compare(b.offset, a.offset)", Wrong: "cmp.Compare(a.offset, b.offset)"},
+		watched(), waitsForOne, []explore.Fault{explore.Cut, explore.Kill, explore.Isolate, explore.Pause}, "acknowledged writes",
+	},
+	{
+		planted.Bug{Name: "sentinels leave an old master alone", File: "node/sentinel/info.go", Right: "inst.noDownFor(m.now, wait) && m.now.Sub(inst.roleSince) > wait", Wrong: "wait < 0"},
+		watched(), func(t *testing.T, l *lab.Lab) { sessions(t, l, true) }, explore.Faults(), "the lab does not recover",
+	},
+	{
+		planted.Bug{Name: "a master without a majority goes on", File: "node/cluster/health.go", Right: "reachable < m.majority()", Wrong: "false"},
+		lab.Cluster(3, 1, lab.Set("cluster-node-timeout", "2000"), lab.Set("cluster-require-full-coverage", "no")), losesLittle,
+		[]explore.Fault{explore.Isolate, explore.Pause, explore.Failover, explore.Reshard}, "are lost",
+	},
+}
+
+// TestTrialCorrectNodes shows that the programs of TestTrialPlantedBugs survive on nodes without bugs.
+func TestTrialCorrectNodes(t *testing.T) {
+	trial(t)
+	for i, b := range bugs {
+		t.Run(fmt.Sprint("bug-", i), func(t *testing.T) {
+			t.Chdir(t.TempDir()) // for the scenario of a failure
+			inproc.Explore(t, b.topology, b.body, explore.Only(b.faults...), explore.Seed(1), explore.Schedules(1000))
+		})
+	}
+}
+
+func TestTrialPlantedBugs(t *testing.T) {
+	trial(t)
+	var all []planted.Bug
+	for _, b := range bugs {
+		all = append(all, b.Bug)
+	}
+	tests := planted.Build(t, all)
+	for i, b := range bugs {
+		passed, out := tests.Run(t, b.Name, "-trials", fmt.Sprint("-test.run=TestTrialCorrectNodes/bug-", i))
+		if t.Logf("%s:\n%s", b.Name, out); passed || !strings.Contains(out, b.found) {
+			t.Errorf("%s: not found", b.Name)
+		}
+	}
+}

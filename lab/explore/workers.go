@@ -1,0 +1,160 @@
+package explore
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"strings"
+	"time"
+)
+
+// A worker reads jobs from its standard input, one on each line. What it writes is the output of its test, with reports in between. A report is a line with
+// this mark before an Outcome. The report with a verdict is the last one of a job.
+const reportMark = "\x00explore:"
+
+// StandsStill is in the output of a worker that ends because simulated time doesn't pass.
+const StandsStill = "simulated time stands still"
+
+// Serve is the main loop of a worker: it calls run for each job, until its pool is closed. run passes progress on to [NewRun], and also calls it with the
+// run's end before the lab writes its own account to the test's log.
+func Serve(run func(job Job, progress func(Outcome)) Outcome) {
+	report := func(o Outcome) {
+		text, _ := json.Marshal(o) // it has only strings and numbers
+		fmt.Printf("%s%s\n", reportMark, text)
+	}
+	jobs := make(chan Job)
+	go func() {
+		for in := json.NewDecoder(os.Stdin); ; {
+			var job Job
+			if in.Decode(&job) != nil {
+				break
+			}
+			jobs <- job
+		}
+		close(jobs)
+		time.Sleep(lastWords) // if the search was killed, nobody else ends a program that loops forever
+		os.Exit(1)
+	}()
+	for job := range jobs {
+		report(run(job, report))
+	}
+}
+
+// lastWords is how long a worker may take to end after its pool is closed.
+const lastWords = 30 * time.Second
+
+// Pool is a set of worker processes. It starts them when they are needed, and replaces those that end.
+type Pool struct {
+	command func() *exec.Cmd
+	idle    chan *worker // nil stands for one that is not started
+}
+
+// NewPool returns a pool of the given size. command returns a program that calls [Serve].
+func NewPool(size int, command func() *exec.Cmd) *Pool {
+	p := &Pool{command: command, idle: make(chan *worker, size)}
+	for range size {
+		p.idle <- nil
+	}
+	return p
+}
+
+type worker struct {
+	cmd *exec.Cmd
+	in  io.WriteCloser
+	out *bufio.Reader
+}
+
+func (p *Pool) start() (*worker, error) {
+	cmd := p.command()
+	in, err := cmd.StdinPipe()
+	if err != nil {
+		return nil, err
+	}
+	out, err := cmd.StdoutPipe()
+	if err != nil {
+		return nil, err
+	}
+	cmd.Stderr = cmd.Stdout
+	if err := cmd.Start(); err != nil {
+		return nil, err
+	}
+	return &worker{cmd, in, bufio.NewReader(out)}, nil
+}
+
+// Do has a job played by the next free worker. If ctx ends meanwhile, it kills the worker, and the outcome has the output so far.
+func (p *Pool) Do(ctx context.Context, job Job) (o Outcome, err error) {
+	var w *worker
+	select {
+	case w = <-p.idle:
+	case <-ctx.Done():
+		return o, ctx.Err()
+	}
+	defer func() { p.idle <- w }()
+	if w == nil {
+		if w, err = p.start(); err != nil {
+			return o, fmt.Errorf("starting a worker: %w", err)
+		}
+	}
+	process := w.cmd.Process
+	defer context.AfterFunc(ctx, func() { _ = process.Kill() })() // it may have ended already
+	o, alive := w.do(job)
+	if !alive {
+		w.end()
+		w = nil
+	}
+	return o, ctx.Err()
+}
+
+// do sends a job and reads until its verdict, or until the worker has ended.
+func (w *worker) do(job Job) (o Outcome, alive bool) {
+	_ = json.NewEncoder(w.in).Encode(job) // the output of a worker that has ended says why
+	var output, own string                // own: what came before the lab's account
+	for {
+		line, err := w.out.ReadString('\n')
+		text, report, isReport := strings.Cut(line, reportMark)
+		if len(output) < mostOutput && !strings.HasPrefix(text, "=== ") {
+			output += text
+		}
+		if isReport {
+			o = Outcome{}
+			_ = json.Unmarshal([]byte(report), &o) // one that is cut off has no verdict
+			if o.Verdict == "" && o.Lasted > 0 {
+				own = output
+			}
+		}
+		switch {
+		case o.Verdict != "":
+			o.Output = cmp.Or(own, output)
+			return o, true
+		case err != nil:
+			o.Verdict, o.Output = Failed, output
+			if strings.Contains(output, StandsStill) {
+				o.Verdict = Stalled
+			}
+			return o, false
+		}
+	}
+}
+
+// mostOutput is how many bytes of a job's output are kept.
+const mostOutput = 256 << 10
+
+func (w *worker) end() {
+	w.in.Close()
+	_, _ = io.Copy(io.Discard, w.out)
+	_ = w.cmd.Wait() // a worker in which a schedule has failed ends as a failed test
+}
+
+// Close ends the workers, after the jobs that they are playing.
+func (p *Pool) Close() {
+	for range cap(p.idle) {
+		if w := <-p.idle; w != nil {
+			w.end()
+		}
+	}
+}

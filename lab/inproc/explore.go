@@ -1,0 +1,177 @@
+package inproc
+
+import (
+	"context"
+	"crypto/sha256"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/explore"
+	"redislab/lab/say"
+)
+
+// Explore searches for faults that a program doesn't survive. It runs body once for each schedule of faults, as [Simulate] does, while nodes die and
+// links break. If body fails, the test fails with the fewest faults that repeat the failure, a timeline and the likely cause. Explore also writes the faults
+// as a scenario to a file in testdata/explore, for [Replay].
+//
+//	inproc.Explore(t, lab.Sentinel(3, 2), func(t *testing.T, l *lab.Lab) {
+//		s := orders.Open(l.FailoverClient(lab.MyMaster))
+//		placed := s.PlaceMany(t.Context(), 100) // meanwhile nodes die and links break
+//		l.Settle(t)                             // everything is repaired, and time passes
+//		s.MustHave(t, placed)
+//	})
+//
+// body runs in other processes of the test's program. They run the test up to this call, and nothing of it afterwards. What body does to variables is not
+// seen here. The manual is lab/EXPLORE.md.
+func Explore(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab.Lab), opts ...explore.Option) {
+	t.Helper()
+	r := Search(t, topology, body, opts...)
+	if r.Stalled > 0 {
+		t.Logf("%d schedules prove nothing. In the first of them, %s", r.Stalled, r.Stall)
+	}
+	switch f := r.Failure; {
+	case f != nil && len(f.Scenario.Lines) == 0:
+		t.Errorf("the test fails without any fault\n%s", f.In(say.En))
+	case f != nil:
+		t.Errorf("found a failure after %s\n%s\n%s", r.Summary(), f.In(say.En), keep(t, r))
+	case r.Tried < r.Wanted:
+		t.Errorf("the test's time is over after %s: raise go test -timeout, or try fewer schedules", r.Summary())
+	case r.Stalled*2 > r.Tried:
+		t.Errorf("simulated time stood still in most of %s", r.Summary())
+	case r.Tried > 0:
+		t.Logf("survived %s", r.Summary())
+	}
+}
+
+// keep writes the scenario of a failure to a file, and says what can be done with it.
+func keep(t *testing.T, r explore.Report) string {
+	sum := sha256.Sum256([]byte(r.Failure.Scenario.String()))
+	name := regexp.MustCompile(`[^\pL\pN_-]+`).ReplaceAllString(t.Name(), "-")
+	file := fmt.Sprintf("testdata/explore/%s-%x.txt", name[:min(len(name), 100)], sum[:3])
+	again := fmt.Sprintf("To search the same way again: REDISLAB_SEED=%d go test -run '%s'", r.Seed, pattern(t.Name()))
+	err := os.MkdirAll(filepath.Dir(file), 0o755)
+	if err == nil {
+		err = os.WriteFile(file, []byte(r.File()), 0o644)
+	}
+	if err != nil {
+		return fmt.Sprintf("Copy the scenario to a file yourself: %v\n%s", err, again)
+	}
+	if !r.Failure.Exact {
+		return fmt.Sprintf("To keep it as a test: inproc.Replay(t, %q, body, explore.On(topology))\n%s", file, again)
+	}
+	return fmt.Sprintf("To keep it as a test: inproc.Replay(t, %q, body)\nTo watch it: redislab play %s\n%s", file, file, again)
+}
+
+// workerVariable tells a process of the test's program that it is a worker.
+const workerVariable = "REDISLAB_EXPLORE_WORKER"
+
+// Search is [Explore] for tests that expect a failure or want the figures: it returns its report, and writes no file. The test fails only if body can't be
+// explored. Give each call a test or sub-test of its own.
+func Search(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab.Lab), opts ...explore.Option) explore.Report {
+	t.Helper()
+	s, err := explore.NewSettings(topology, opts...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	// The sub-test gives each call a name by which a worker finds it. It is left out in a worker that is meant for another call.
+	var name string
+	t.Run("explore", func(t *testing.T) {
+		if name = t.Name(); os.Getenv(workerVariable) == name {
+			Work(t, s, body)
+		}
+	})
+	switch meant := os.Getenv(workerVariable); {
+	case meant == "" && name == "":
+		t.Skip("go test -run or -skip leaves out the sub-test explore")
+	case meant == name:
+		t.SkipNow()
+	case meant != "":
+		return explore.Report{}
+	}
+	pool := explore.NewPool(s.Workers, func() *exec.Cmd { return workerCommand(name) })
+	defer pool.Close()
+	ctx, cancel := inTime(t)
+	defer cancel()
+	told := time.Now()
+	r, err := explore.Search(ctx, s, pool.Do, func(r explore.Report) {
+		if time.Since(told) > 10*time.Second {
+			told = time.Now()
+			fmt.Fprintln(t.Output(), r.Summary())
+		}
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+// inTime returns a context that ends early enough for the test to say how far it got.
+func inTime(t *testing.T) (context.Context, context.CancelFunc) {
+	end, ok := t.Deadline()
+	if !ok {
+		return context.WithCancel(t.Context())
+	}
+	return context.WithDeadline(t.Context(), end.Add(-min(time.Until(end)/10, 10*time.Second)))
+}
+
+// workerCommand returns the command that runs this program again, for one sub-test only. It passes on the flags that the program itself defines.
+func workerCommand(test string) *exec.Cmd {
+	args := []string{"-test.v", "-test.run=" + pattern(test)}
+	flag.Visit(func(f *flag.Flag) {
+		if !strings.HasPrefix(f.Name, "test.") || f.Name == "test.short" {
+			args = append(args, "-"+f.Name+"="+f.Value.String())
+		}
+	})
+	program, err := os.Executable()
+	if err != nil {
+		program = os.Args[0]
+	}
+	cmd := exec.Command(program, append(append(args, "--"), flag.Args()...)...)
+	cmd.Env = append(os.Environ(), workerVariable+"="+test)
+	return cmd
+}
+
+// pattern returns what go test -run takes for exactly one test.
+func pattern(test string) string {
+	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
+}
+
+// Replay runs body beside the scenario in a file, as [Explore] has run it, but in this process. It makes a regression test of what Explore has found:
+//
+//	inproc.Replay(t, "testdata/explore/TestOrdersSurvive-1f3a9c.txt", ordersSurvive)
+//
+// The topology is the one in the file's first line, unless explore.On names another one. If body fails, the log has the timeline and the likely cause. The
+// test must not be parallel.
+func Replay(t *testing.T, file string, body func(t *testing.T, l *lab.Lab), opts ...explore.Option) {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	scenario, err := lab.ParseScenario(string(text))
+	if err != nil {
+		t.Fatalf("%s: %v", file, err)
+	}
+	topology, _ := scenario.Topology() // ParseScenario has checked it
+	s, err := explore.NewSettings(topology, opts...)
+	if err != nil {
+		t.Fatalf("%s: %v", file, err)
+	}
+	repeatable(t)
+	var story explore.Story
+	failed := t.Failed()
+	defer func() {
+		if t.Failed() && !failed {
+			fmt.Fprint(t.Output(), story.In(say.En))
+		}
+	}()
+	playJob(t, s, explore.Job{Scenario: string(text)}, dogPace, body, func(o explore.Outcome) { story = o.Story })
+}
