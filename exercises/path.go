@@ -10,9 +10,9 @@ import (
 const PathID = "first-path"
 
 // Path returns the first path: a sequence for people who know Redis, but not what happens when it fails. Each lesson has a surprise, and the
-// last one is a challenge. The lessons belong to their chapters too.
+// last two are challenges. The lessons belong to their chapters too.
 func Path() kit.Chapter {
-	path := kit.Chapter{ID: PathID, Title: kit.T("First path: ten lessons, about an hour", "入门路线：十课，约一小时")}
+	path := kit.Chapter{ID: PathID, Title: kit.T("First path: eleven lessons, about an hour", "入门路线：十一课，约一小时")}
 	all := All()
 	for _, id := range []string{
 		"replication/first-write",
@@ -25,6 +25,7 @@ func Path() kit.Chapter {
 		"clusterwork/no-majority",
 		"sentinel/lost-writes",
 		"trouble/no-quorum",
+		"trouble/lose-a-write",
 	} {
 		ex := all[slices.IndexFunc(all, func(ex kit.Exercise) bool { return ex.ID == id })]
 		ex.After = nil // what the path needs stands on it

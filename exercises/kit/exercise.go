@@ -51,8 +51,10 @@ type Exercise struct {
 	From *lab.Moment // where the lab begins; nil for the beginning
 	// Challenge means that the learner is only told the symptoms. The last hint says what to type.
 	Challenge bool
-	Shown     bool  // a demonstration: the lab acts, whatever the mode
-	Prose     fs.FS // holds <name>.en.md and <name>.zh.md; set by Bind
+	// Searchable means that the learner may have the lab search for faults that lose a write, as in every playground.
+	Searchable bool
+	Shown      bool  // a demonstration: the lab acts, whatever the mode
+	Prose      fs.FS // holds <name>.en.md and <name>.zh.md; set by Bind
 }
 
 // Step is one part of a lesson: something is done, then checked.

@@ -1,6 +1,8 @@
 package play_test
 
 import (
+	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -116,6 +118,32 @@ func TestAgain(t *testing.T) {
 		}
 		if again := r.Lab().Scenario(); len(again.Lines) != 2 {
 			t.Errorf("to go back once more, this is known: %v", again)
+		}
+	})
+}
+
+// A scenario that a search has found is announced, and the clock is slow for a moment after its fault.
+func TestSlowly(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		s, _ := lab.ParseScenario("topology single\n3s kill node-1")
+		r := kit.New(play.Slowly(lab.Single(), s), inproc.New(inproc.Apart(64<<20)), kit.Do, kit.En)
+		if err := r.Start(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		defer r.Close()
+		clock, _ := r.Lab().ControlClock()
+		var seen []string
+		for _, wait := range []time.Duration{500 * time.Millisecond, 3 * time.Second, 5 * time.Second} {
+			time.Sleep(wait)
+			for _, m := range slices.Backward(r.Measures()) {
+				if m.Name.En == "Next in the scenario" {
+					seen = append(seen, fmt.Sprint(m.Value, " at ", clock.Speed()))
+					break
+				}
+			}
+		}
+		if want := []string{"kill node-1, in 3 s at 1", "– at 0.2", "– at 1"}; !slices.Equal(seen, want) {
+			t.Errorf("got %q, want %q", seen, want)
 		}
 	})
 }

@@ -28,6 +28,7 @@ func Lessons() []kit.Exercise {
 		noReads(), ownData(), chain(), since70(noPermission()), noMaster(),
 		noQuorum(), noCandidate(), ghosts(), since70(nobodyThere()),
 		oneThird(), noSpare(), strayed(), movedNowhere(), openSlot(), noElection(), since70(deaf()),
+		loseAWrite(),
 	)
 }
 

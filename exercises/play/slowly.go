@@ -1,0 +1,81 @@
+package play
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"redislab/exercises/kit"
+	"redislab/lab"
+	"redislab/node/event"
+)
+
+// Slowly is like [On] for a scenario that a search has found. If the lab's clock can be controlled, it runs in slow motion after each line and during each
+// election, where much happens within a second.
+func Slowly(t lab.Topology, s lab.Scenario) kit.Exercise {
+	return on(t, func(ctx context.Context, r *kit.Run) error {
+		over := make(chan error, 1)
+		played.Set(r, over)
+		events, cancel := r.Lab.Subscribe()
+		r.Background(func(life context.Context) {
+			defer cancel()
+			slowDown(life, r, events)
+		})
+		r.Background(func(life context.Context) { announce(life, r, s) })
+		r.Background(func(life context.Context) { over <- errors.Join(s.Play(life, r.Lab), r.Sleep(life, aftermath)) })
+		return startProgram(ctx, r)
+	})
+}
+
+const (
+	aftermath   = 15 * time.Second // after the last line: sentinels take that long to demote an old master
+	slowMotion  = 0.2
+	slowStretch = 600 * time.Millisecond // on the lab's clock
+)
+
+// announce says which line comes next, and when.
+func announce(ctx context.Context, r *kit.Run, s lab.Scenario) {
+	const en, zh = "Next in the scenario", "场景的下一步"
+	for _, line := range s.Lines {
+		text := line.Line
+		if line.Node != "" {
+			text = "@" + line.Node + " " + text
+		}
+		for left := line.At - r.Lab.Scenario().End; left > 0; left = line.At - r.Lab.Scenario().End {
+			r.Show(en, zh, r.Say("%s, in %d s", "%s，%d 秒后", text, (left+time.Second-1)/time.Second), true)
+			if r.Sleep(ctx, min(left, time.Second)) != nil {
+				return
+			}
+		}
+	}
+	r.Show(en, zh, "–", false)
+}
+
+// slowDown slows the clock for a moment after each event that is worth a close look, until ctx ends.
+func slowDown(ctx context.Context, r *kit.Run, events <-chan lab.Event) {
+	clock, ok := r.Lab.ControlClock()
+	var until time.Time
+	for ok {
+		select {
+		case <-ctx.Done():
+			return
+		case e, open := <-events:
+			if ok = open; !worthACloseLook(e) || e.At.Before(until) || clock.Speed() != 1 { // another speed is the learner's choice
+				continue
+			}
+		}
+		clock.SetSpeed(slowMotion)
+		_ = r.Sleep(ctx, slowStretch) // the next round notices the end of ctx
+		if until = clock.Now(); clock.Speed() == slowMotion {
+			clock.SetSpeed(1)
+		}
+	}
+}
+
+func worthACloseLook(e lab.Event) bool {
+	return e.Fields["name"] == "+odown" || e.Fields["name"] == "+try-failover" || slices.Contains([]string{
+		lab.EventFault, lab.EventHealed, lab.EventKilled, lab.EventStopped, lab.EventStarted, lab.EventPaused, lab.EventResumed, lab.EventDamaged,
+		event.ClusterElection,
+	}, e.Kind)
+}

@@ -1,0 +1,45 @@
+package trouble
+
+import (
+	"context"
+	"slices"
+
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+	"redislab/node/event"
+)
+
+// loseAWrite turns the roles around: nothing is broken, and the learner looks for the fault that loses a write.
+func loseAWrite() kit.Exercise {
+	guarded := sentinels(3, 2).With(lab.Set("appendonly", "yes"), lab.Set("min-replicas-to-write", "1"), lab.Set("min-replicas-max-lag", "3"))
+	startWriting := func(_ context.Context, r *kit.Run) error { return r.Lab.Load(lab.LoadWrites, 20) }
+	ex := challenge("lose-a-write", guarded, expect.Sequence(startWriting, await(writesAcknowledged())), kit.Step{
+		Commands: []kit.Cmd{kit.AtLab("isolate master")},
+		Checks:   []kit.Check{lostByAFault()},
+		Pitfalls: []kit.Pitfall{{Name: "delete", Commands: []kit.Cmd{kit.At(node1, "FLUSHALL")}}},
+	})
+	ex.Needs, ex.Searchable = []lab.Capability{lab.CanFault}, true
+	return ex
+}
+
+func writesAcknowledged() kit.Check {
+	return expect.That("the program writes", "程序正在写入", func(_ context.Context, r *kit.Run) (string, error) {
+		return "", expect.ErrorIf(r, r.Lab.Ledger().Report().Acknowledged == 0, "not yet", "还没有")
+	})
+}
+
+// lostByAFault expects that acknowledged writes are gone after a failover or a restart. The program looks for its writes by itself.
+func lostByAFault() kit.Check {
+	return expect.That("a fault has lost an acknowledged write", "故障导致已确认的写入丢失", func(_ context.Context, r *kit.Run) (string, error) {
+		writes := r.Lab.Ledger().Report()
+		seen := r.Say("%d acknowledged, %d lost", "已确认 %d 次，丢失 %d 次", writes.Acknowledged, writes.Lost)
+		if writes.Lost == 0 {
+			return seen, r.Errorf("all writes are there", "所有写入都还在")
+		}
+		broken := slices.ContainsFunc(r.Lab.Events(), func(e lab.Event) bool {
+			return e.Kind == lab.EventKilled || e.Kind == lab.EventStopped || e.Kind == event.Sentinel && e.Fields["name"] == "+promoted-slave"
+		})
+		return seen, expect.ErrorIf(r, !broken, "they were deleted: no master has ended or been replaced", "它们是被删除的：没有主节点退出或被取代")
+	}).In(healedWithin)
+}
