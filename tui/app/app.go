@@ -38,10 +38,11 @@ type Config struct {
 	Lang      i18n.Lang
 	Mode      kit.Mode // "" if the learner has not chosen one yet, so that the program asks
 	Backend   string
-	Server    string // the real server: "Valkey 8.0.1"; "" for our nodes
-	CanStay   bool   // the lab may keep running when the screen closes: see KeepsRunning
-	Guest     bool   // see page.Common
-	Container string // see page.Common
+	Server    string        // the real server: "Valkey 8.0.1"; "" for our nodes
+	CanStay   bool          // the lab may keep running when the screen closes: see KeepsRunning
+	Guest     bool          // see page.Common
+	Container string        // see page.Common
+	Search    page.Searcher // see page.Common
 	Chapters  []kit.Chapter
 	Claims    []exercises.Item // of the documents
 	Demo      kit.Exercise     // the demonstration, which is in no chapter
@@ -92,7 +93,7 @@ func (m *Model) Abandon() {
 func New(cfg Config) *Model {
 	c := page.NewCommon(cfg.Theme, cfg.Lang)
 	c.Mode, c.Backend, c.CanStay, c.Guest = cmp.Or(cfg.Mode, c.Mode), cfg.Backend, cfg.CanStay, cfg.Guest
-	c.AskMode, c.Container, c.Server = cfg.Mode == "", cfg.Container, cfg.Server
+	c.AskMode, c.Container, c.Server, c.Search = cfg.Mode == "", cfg.Container, cfg.Server, cfg.Search
 	m := &Model{cfg: cfg, common: c}
 	m.list = curriculum.New(c, cfg.Chapters, cfg.Store, m.missing)
 	m.list.SelectNext(cfg.Last)

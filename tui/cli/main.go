@@ -115,7 +115,7 @@ func Command() *cobra.Command {
 	f.StringVar(&s.lang, "lang", "", "language: en or zh (default: what the environment says)")
 	f.StringArrayVar(&s.own, "lessons", nil, "the folder `DIR` has lessons of your own, shown beside the built-in ones: see redislab lint --help")
 	addOpenFlags(root, &s)
-	root.AddCommand(demoCommand(&s), playCommand(&s), listCommand(&s), runCommand(&s), gradeCommand(&s), upCommand(&s), lintCommand(&s), serveCommand(&s), reportCommand(&s), versionCommand())
+	root.AddCommand(demoCommand(&s), playCommand(&s), exploreCommand(&s), listCommand(&s), runCommand(&s), gradeCommand(&s), upCommand(&s), lintCommand(&s), serveCommand(&s), reportCommand(&s), versionCommand())
 	return root
 }
 

@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/explore"
 	"redislab/tui/headless"
 	"redislab/tui/i18n"
 	"redislab/tui/ports"
@@ -103,6 +104,9 @@ func scenarioIn(name string) (ex kit.Exercise, isFile bool, err error) {
 	t, err := s.Topology()
 	if err != nil {
 		return ex, true, fmt.Errorf("%s: %w", name, err)
+	}
+	if explore.IsFound(string(text)) {
+		return play.Slowly(t, s), true, nil
 	}
 	return play.On(t, s), true, nil
 }

@@ -14,21 +14,26 @@ import (
 // function it gets. simulated only returns if it fails to start. Otherwise the program ends, with 0 if body returns
 // true and with 1 if not.
 func simulated(body func(inside func(lesson func()) error) bool) error {
-	testing.Init()
-	if err := flag.CommandLine.Parse(nil); err != nil { // the test's flags keep their defaults; cobra has parsed ours
-		return fmt.Errorf("simulated time: %w", err)
-	}
 	null, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
 	if err != nil {
 		return fmt.Errorf("simulated time: %w", err)
 	}
 	os.Stdout = null // package testing prints PASS there, which does not belong in our output
-	all := func(string, string) (bool, error) { return true, nil }
-	testing.Main(all, []testing.InternalTest{{Name: "redislab", F: func(t *testing.T) {
+	return asTest(nil, func(t *testing.T) {
 		if !body(func(lesson func()) error { return inBubble(t, lesson) }) {
 			t.Fail()
 		}
-	}}}, nil, nil)
+	})
+}
+
+// asTest runs a test with the given flags, and ends the program with its result. It only returns if it fails to start.
+func asTest(flags []string, test func(*testing.T)) error {
+	testing.Init()
+	if err := flag.CommandLine.Parse(flags); err != nil { // cobra has parsed our own
+		return fmt.Errorf("simulated time: %w", err)
+	}
+	all := func(string, string) (bool, error) { return true, nil }
+	testing.Main(all, []testing.InternalTest{{Name: "redislab", F: test}}, nil, nil)
 	return errors.New("simulated time: the test did not end the program")
 }
 

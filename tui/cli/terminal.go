@@ -61,7 +61,7 @@ func openTUI(ctx context.Context, s settings) (err error) {
 		}
 	}()
 	cfg.Theme, cfg.CanStay, cfg.Container = theme(), true, container.Name()
-	cfg.Theme.ASCII = s.ascii
+	cfg.Theme.ASCII, cfg.Search = s.ascii, searchFromScreen
 	screen := app.New(cfg)
 	if err = runScreen(ctx, screen); err != nil || !screen.KeepsRunning() {
 		return err

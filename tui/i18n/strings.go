@@ -44,6 +44,8 @@ type Strings struct {
 	NoChecks, ChecksLater, NoEvents, More, MoreSpace, NextPane, OpenConsole, Faults, Time, FaultsTitle, TimeTitle             string
 	Playground, Program, PlayStatus, PlayLeave, PlayAgain, PlayKept, PlayKeptThere, KeepPlay                                  string
 	Programs, ProgramsTitle, LoadWrites, LoadReads, LoadMessages, NoteWrites, NoteReads, NoteMessages, LoadRate, LoadNone     string
+	SearchFaults, SearchTitle, SearchOneNode, SearchMinority, SearchAnything, SearchBegins, SearchProgress                    string
+	SearchFound, SearchNothing, SearchWatch, SearchNotHere                                                                    string
 	PlayStays, NoteStays, RewindTitle, RewindAll, RewindTo                                                                    string
 	Restart, ScrollKeys, LabBusy, Applied, Stopping, NotNow, ModeLater, NotHere, EarlierSteps, Rereading, ReadOn              string
 

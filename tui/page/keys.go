@@ -51,6 +51,7 @@ const (
 	OpenLoads
 	ToggleFlow
 	ToggleWall
+	SearchFaults
 )
 
 // Binding is one line of a key map: keys, how they are shown, and what they do. Label is a function because the
@@ -195,9 +196,14 @@ func LessonKeys() KeyMap {
 func PlayKeys() KeyMap {
 	keep := bind(KeepScenario, "w", func(s *i18n.Strings) string { return s.KeepPlay }, "w")
 	programs := bind(OpenLoads, "u", func(s *i18n.Strings) string { return s.Programs }, "u")
-	return append(KeyMap{programs, keep}, slices.DeleteFunc(LessonKeys(), func(b Binding) bool {
+	return append(KeyMap{programs, keep, SearchKey()}, slices.DeleteFunc(LessonKeys(), func(b Binding) bool {
 		return slices.Contains([]Action{SolveStep, Earlier, Later, ToggleMode}, b.Action)
 	})...)
+}
+
+// SearchKey is the key that has the lab search for faults, in playgrounds and in the lessons that allow it.
+func SearchKey() Binding {
+	return bind(SearchFaults, "x", func(s *i18n.Strings) string { return s.SearchFaults }, "x")
 }
 
 // ChallengeKeys are the keys of a challenge: those of GoalKeys without the one that changes the mode.

@@ -7,6 +7,7 @@
 package page
 
 import (
+	"context"
 	"slices"
 	"strings"
 
@@ -14,6 +15,9 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
+	"redislab/lab"
+	"redislab/lab/explore"
+	"redislab/lab/say"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
@@ -35,16 +39,20 @@ type Common struct {
 	Lang          i18n.Lang
 	S             *i18n.Strings
 	Mode          kit.Mode
-	AskMode       bool   // the learner has not chosen Mode yet
-	Backend       string // name, for the header
-	Server        string // the real server: "Valkey 8.0.1"; "" for our nodes
-	CanStay       bool   // the lab may keep running when the program's screen closes
-	Guest         bool   // the learner has no access to the machine apart from this program
-	Container     string // the container that the nodes run in, as docker exec calls it; "" for none
+	AskMode       bool     // the learner has not chosen Mode yet
+	Backend       string   // name, for the header
+	Server        string   // the real server: "Valkey 8.0.1"; "" for our nodes
+	CanStay       bool     // the lab may keep running when the program's screen closes
+	Guest         bool     // the learner has no access to the machine apart from this program
+	Container     string   // the container that the nodes run in, as docker exec calls it; "" for none
+	Search        Searcher // nil where learners may not search
 	// Later wraps commands that wait for time to pass or for news. Tests drop such commands, so that they don't
 	// have to wait.
 	Later func(tea.Cmd) tea.Cmd
 }
+
+// Searcher searches a topology for faults that lose a write of the lab's own program. It calls progress after each schedule.
+type Searcher func(ctx context.Context, t lab.Topology, b explore.Budget, lang say.Lang, progress func(explore.Report)) (explore.Report, error)
 
 // NewCommon returns a Common for a language, with the smallest size and mode Watch.
 func NewCommon(t *widget.Theme, l i18n.Lang) *Common {

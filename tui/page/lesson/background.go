@@ -13,6 +13,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/explore"
 	"redislab/tui/console"
 )
 
@@ -48,7 +49,8 @@ type (
 		err     error
 		results []kit.Result
 		outcome *kit.Outcome
-		text    string // of a command for the lab: the command and its output
+		text    string          // of a command for the lab: the command and its output
+		found   *explore.Report // of a search
 	}
 	viewMsg struct {
 		view    lab.View

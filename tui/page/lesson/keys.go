@@ -196,6 +196,8 @@ func (m *Model) act(a page.Action) tea.Cmd {
 		m.toggle(streams, m.replicates(), m.common.S.FlowNone)
 	case page.ToggleWall:
 		m.large = !m.large
+	case page.SearchFaults:
+		m.openSearch()
 	case page.KeepScenario:
 		return m.keepScenario()
 	case page.RestartLesson:

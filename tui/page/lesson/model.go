@@ -2,6 +2,7 @@ package lesson
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/charmbracelet/bubbles/spinner"
@@ -9,6 +10,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/explore"
 	"redislab/tui/console"
 	"redislab/tui/flow"
 	"redislab/tui/lanes"
@@ -138,7 +140,9 @@ type Model struct {
 	offsets   [paneCount]int // the first line shown, atStart or atEnd; the console scrolls itself
 	console   console.Model
 	menus     []openMenu
-	pager     *widget.Pager // shows a long reply; nil if there is none
+	pager     *widget.Pager                   // shows a long reply; nil if there is none
+	toWatch   *kit.Exercise                   // the playground that enter opens at the end of the pager; nil for none
+	searching *atomic.Pointer[explore.Report] // the progress of the search that runs; nil if none does
 	inbox     *inbox
 	unsub     func()
 	leaveNext tea.Msg // the message to send when the lab has shut down
@@ -158,6 +162,8 @@ func keysFor(ex kit.Exercise, mode kit.Mode) page.KeyMap {
 		return page.PlayKeys()
 	case ex.Shown:
 		return page.DemoKeys()
+	case ex.Challenge && ex.Searchable:
+		return append(page.KeyMap{page.SearchKey()}, page.ChallengeKeys()...)
 	case ex.Challenge:
 		return page.ChallengeKeys()
 	case mode == kit.Goal:
@@ -170,7 +176,7 @@ func (m *Model) reset() {
 	m.gen = new(byte)
 	m.life, m.end = context.WithCancel(context.Background())
 	m.phase, m.op, m.err, m.notice, m.trouble = starting, idle, nil, "", kit.Trouble{}
-	m.checks, m.unread, m.pager = checking{}, false, nil
+	m.checks, m.unread, m.pager, m.searching = checking{}, false, nil, nil
 	m.at, m.reading, m.cursor = 0, 0, 0
 	m.steps = make([]stepState, len(m.ex.Steps))
 	for i := range m.steps {

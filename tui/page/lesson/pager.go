@@ -1,6 +1,7 @@
 package lesson
 
 import (
+	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/tui/console"
@@ -15,6 +16,7 @@ func (m *Model) openPager(msg console.DoneMsg) {
 		return
 	}
 	if text := m.console.Overflow(msg); text != nil {
+		m.toWatch = nil
 		m.pager = &widget.Pager{Title: "@" + msg.Target + " " + msg.Line(), Text: text}
 		m.SetSize()
 	}
@@ -29,8 +31,27 @@ func (m *Model) pagerKey(msg tea.KeyMsg) tea.Cmd {
 	if closed || !taken {
 		m.pager = nil
 	}
-	if taken {
+	if closed && msg.Type == tea.KeyEnter && m.toWatch != nil {
+		return m.Close(restartMsg{whole: true, ex: m.toWatch})
+	}
+	if taken || m.focus != consolePane {
 		return nil
 	}
 	return m.consoleKey(msg)
+}
+
+func (m *Model) pagerHints() []key.Binding {
+	s := m.common.S
+	leave := s.Back
+	if m.focus == consolePane {
+		leave = s.LeavePager
+	}
+	first := widget.Hint("enter", leave)
+	switch {
+	case !m.pager.AtEnd():
+		first = widget.Hint("space", s.NextPage)
+	case m.toWatch != nil:
+		first = widget.Hint("enter", s.SearchWatch)
+	}
+	return []key.Binding{first, widget.Hint("↑↓", s.ScrollKeys), widget.Hint("esc", leave)}
 }

@@ -265,6 +265,9 @@ func (m *Model) line(text string) tea.Cmd {
 
 // done handles the result of a background operation.
 func (m *Model) done(msg doneMsg) tea.Cmd {
+	if msg.found != nil {
+		m.searching = nil
+	}
 	if msg.opGen != m.opGen {
 		return nil
 	}
@@ -284,6 +287,12 @@ func (m *Model) done(msg doneMsg) tea.Cmd {
 		return m.look(false)
 	}
 	m.err = msg.err
+	if msg.found != nil {
+		if msg.err == nil {
+			m.showFound(*msg.found)
+		}
+		return m.look(false)
+	}
 	switch msg.op {
 	case opLab:
 		m.console.Print(msg.text)
@@ -429,6 +438,8 @@ func (m *Model) status() (text string, good, bad bool) {
 		return m.notice, false, false
 	case m.pager != nil: // enter belongs to the pager now
 		return "", false, false
+	case m.searching != nil:
+		return m.searchStatus(), false, false
 	case m.busy():
 		return m.busyText(), false, false
 	case len(m.menus) > 0 && m.phase != playing: // enter belongs to the menu now

@@ -164,11 +164,7 @@ func (m *Model) footer() string {
 	s, k := m.common.S, m.keys
 	help := k.Hint(s, page.ShowHelp, "")
 	if m.pager != nil {
-		space := widget.Hint("space", s.NextPage)
-		if m.pager.AtEnd() {
-			space = widget.Hint("enter", s.LeavePager)
-		}
-		return m.common.Footer(space, widget.Hint("↑↓", s.ScrollKeys), widget.Hint("esc", s.LeavePager))
+		return m.common.Footer(m.pagerHints()...)
 	}
 	if m.focus == consolePane && len(m.menus) == 0 && !m.lookingOn() {
 		return m.common.Footer(m.consoleHints()...)
@@ -207,6 +203,9 @@ func (m *Model) footer() string {
 	if (m.phase == acting || m.phase == failed) && m.hidden() {
 		hints = append(hints, k.Hint(s, page.AskHint, ""))
 	}
+	if m.ex.Searchable && m.phase == acting {
+		hints = append(hints, k.Hint(s, page.OpenFaults, ""), k.Hint(s, page.SearchFaults, ""))
+	}
 	if m.phase == acting || m.phase == failed && m.learnersTurn() {
 		hints = append(hints, k.Hint(s, page.SolveStep, ""))
 	}
@@ -216,7 +215,7 @@ func (m *Model) footer() string {
 	hints = append(hints, m.slotsHint()...)
 	hints = append(hints, k.Hint(s, page.NextPane, ""), k.Hint(s, page.GoBack, ""))
 	hints = append(hints, m.flowHint()...)
-	if m.phase != playing {
+	if m.phase != playing && !m.ex.Searchable {
 		hints = append(hints, k.Hint(s, page.OpenFaults, ""), k.Hint(s, page.OpenTime, ""))
 	}
 	return m.common.Footer(append(hints, help)...)

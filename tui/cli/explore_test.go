@@ -1,0 +1,32 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestExplore(t *testing.T) {
+	dir := t.TempDir()
+	for _, c := range []struct {
+		args string
+		code int
+		want []string
+	}{
+		{"explore sentinel:3,2 --seed 1 --without kill,wipe", exitFailed, []string{"acknowledged writes are lost", "failed in 20 of 20", "Send WAIT", "redislab play explore-1.txt"}},
+		{"run --backend sim explore-1.txt", exitOK, []string{"Acknowledged, now missing"}},
+		{"explore single --seed 1 --lang zh", exitFailed, []string{"次已确认的写入中丢失了", "kill node-1", "appendonly yes", "explore-2.txt"}},
+		{"explore single appendonly=yes --schedules 3", exitOK, []string{"No write was lost in 3 of 3 schedules"}},
+		{"explore single bogus=1", exitFailed, []string{"fails without any fault", "bogus 1"}},
+		{"explore --budget most", exitUsage, []string{"one-node minority anything"}},
+		{"explore ring", exitUsage, []string{"no such topology"}},
+	} {
+		cmd := program(t, strings.Fields(c.args)...)
+		cmd.Dir = dir
+		code, out, errOut := runProgram(t, cmd)
+		for _, want := range c.want {
+			if code != c.code || !strings.Contains(out+errOut, want) {
+				t.Fatalf("%s: want status %d and %q, got %d:\n%s%s", c.args, c.code, want, code, out, errOut)
+			}
+		}
+	}
+}

@@ -1,0 +1,64 @@
+package lesson
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync/atomic"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/exercises/play"
+	"redislab/lab/explore"
+	"redislab/lab/say"
+	"redislab/tui/widget"
+)
+
+// openSearch asks how much a search may break. The search has labs of its own, with the settings that this one began with.
+func (m *Model) openSearch() {
+	s := m.common.S
+	switch {
+	case m.common.Search == nil:
+		m.say(s.SearchNotHere)
+		return
+	case m.session == nil || m.busy():
+		m.say(s.NotNow)
+		return
+	}
+	m.choose(s.SearchTitle, []string{s.SearchOneNode, s.SearchMinority, s.SearchAnything}, func(i int) tea.Cmd {
+		m.menus = nil
+		return m.search(explore.Budgets()[i])
+	})
+}
+
+func (m *Model) search(budget explore.Budget) tea.Cmd {
+	search, topology, lang, progress := m.common.Search, m.plan, say.Lang(m.common.Lang), new(atomic.Pointer[explore.Report])
+	m.searching = progress
+	return m.run(opLab, func(ctx context.Context, _ Session) doneMsg {
+		r, err := search(ctx, topology, budget, lang, func(r explore.Report) { progress.Store(&r) })
+		return doneMsg{err: err, found: &r}
+	})
+}
+
+// searchStatus says how far the search has got.
+func (m *Model) searchStatus() string {
+	if r := m.searching.Load(); r != nil {
+		return fmt.Sprintf(m.common.S.SearchProgress, m.spin.View(), r.Tried, r.Wanted, r.Faults)
+	}
+	return fmt.Sprintf(m.common.S.SearchBegins, m.spin.View())
+}
+
+// showFound shows the result of a search on the whole page. In a playground, enter then plays it.
+func (m *Model) showFound(r explore.Report) {
+	s, lang := m.common.S, say.Lang(m.common.Lang)
+	if r.Failure == nil {
+		m.say(fmt.Sprintf(s.SearchNothing, r.Tried))
+		return
+	}
+	m.pager = &widget.Pager{Title: fmt.Sprintf(s.SearchFound, r.Tried), Text: strings.Split(strings.Trim(r.Failure.In(lang), "\n"), "\n")}
+	if m.ex.Free {
+		ex := play.Slowly(m.plan, r.Failure.Scenario)
+		m.toWatch = &ex
+	}
+	m.SetSize()
+}
