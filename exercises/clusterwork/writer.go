@@ -84,7 +84,8 @@ func betweenOwners(events []lab.Event, o lab.Outage, timeout time.Duration) bool
 		return false
 	}
 	return slices.ContainsFunc(handovers(events, o.Shard), func(at time.Time) bool {
-		return !o.From.Before(at) && !o.To.After(at.Add(timeout))
+		// The write may have been sent before the handover: the old master holds writes back during a manual failover.
+		return !o.To.Before(at) && !o.To.After(at.Add(timeout)) && o.To.Sub(o.From) < timeout
 	})
 }
 

@@ -92,6 +92,7 @@ func mustCount(t *testing.T, events []lab.Event, moment lab.Outage, timeout time
 	t.Helper()
 	for name, change := range map[string]func(*lab.Outage){
 		"it began before the failover":         func(o *lab.Outage) { o.From = o.From.Add(-timeout) },
+		"it was over before the failover":      func(o *lab.Outage) { o.From, o.To = o.From.Add(-timeout), o.To.Add(-timeout) },
 		"it lasts longer than the timeout":     func(o *lab.Outage) { o.To = o.To.Add(timeout) },
 		"it came long after the failover":      func(o *lab.Outage) { o.From, o.To = o.From.Add(timeout), o.To.Add(timeout) },
 		"it still lasts":                       func(o *lab.Outage) { o.To = time.Time{} },
@@ -103,5 +104,8 @@ func mustCount(t *testing.T, events []lab.Event, moment lab.Outage, timeout time
 		if betweenOwners(events, other, timeout) {
 			t.Errorf("%s, and it is forgiven: %+v", name, other)
 		}
+	}
+	if moment.From = moment.From.Add(-timeout / 4); !betweenOwners(events, moment, timeout) {
+		t.Errorf("its write had waited for the end of the failover, and it counts: %+v", moment)
 	}
 }
