@@ -27,26 +27,32 @@ func Serve(run func(job Job, progress func(Outcome)) Outcome) {
 		text, _ := json.Marshal(o) // it has only strings and numbers
 		fmt.Printf("%s%s\n", reportMark, text)
 	}
-	jobs := make(chan Job)
-	go func() {
-		for in := json.NewDecoder(os.Stdin); ; {
-			var job Job
-			if in.Decode(&job) != nil {
-				break
-			}
-			jobs <- job
+	defer endWithParent()()
+	// No goroutine reads ahead: on a worker's single core, a read that waits holds up the schedule for up to 10 ms.
+	for in := json.NewDecoder(os.Stdin); ; {
+		var job Job
+		if in.Decode(&job) != nil {
+			return
 		}
-		close(jobs)
-		time.Sleep(lastWords) // if the search was killed, nobody else ends a program that loops forever
-		os.Exit(1)
-	}()
-	for job := range jobs {
 		report(run(job, report))
 	}
 }
 
-// lastWords is how long a worker may take to end after its pool is closed.
-const lastWords = 30 * time.Second
+// endWithParent ends the process soon after the search's process was killed, until stop is called. Nobody else would end a program that loops forever.
+func endWithParent() (stop func()) {
+	parent, stopped := os.Getppid(), make(chan struct{})
+	go func() {
+		for os.Getppid() == parent {
+			select {
+			case <-stopped:
+				return
+			case <-time.After(5 * time.Second):
+			}
+		}
+		os.Exit(1)
+	}()
+	return func() { close(stopped) }
+}
 
 // Pool is a set of worker processes. It starts them when they are needed, and replaces those that end.
 type Pool struct {
