@@ -12,6 +12,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"sync"
 	"syscall"
 	"time"
 
@@ -111,6 +112,7 @@ type Node struct {
 	cluster     *clusterShell    // nil unless in cluster mode
 	gc          process.GC
 	memoryLimit int64 // bytes that the process could use when it started, 0 for no limit
+	findLimit   func() process.Limit
 	ticks       int64
 	running     bool // the crons have been started
 	oom         process.OOMScore
@@ -136,7 +138,9 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 		return nil, err
 	}
 	set.NoSync = cfg.NoSync
+	findLimit := sync.OnceValue(process.FindLimit)
 	if cfg.OwnProcess {
+		go findLimit() // it reads several files of the system, while the node builds its tables
 		// Change the directory only now: the configuration file's name and `dir` are relative to where the process
 		// was started.
 		dir := set.String("dir")
@@ -153,7 +157,7 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	if err != nil {
 		return nil, syserr.Reworded(err)
 	}
-	n.another = newNode
+	n.another, n.findLimit = newNode, findLimit
 	if err := n.startGuarded(ctx); err != nil {
 		n.Kill()
 		return nil, syserr.Reworded(err)

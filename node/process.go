@@ -86,7 +86,7 @@ func (n *Node) limitMemory() {
 	if !n.cfg.OwnProcess {
 		return
 	}
-	limit := process.FindLimit()
+	limit := n.findLimit()
 	n.memoryLimit = limit.Bytes()
 	n.host.Go(func() { limit.Keep(n.host.Context()) })
 	if n.memoryLimit == 0 {

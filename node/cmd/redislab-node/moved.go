@@ -12,8 +12,9 @@ import (
 // subnet is the environment variable with the first three numbers of the addresses of all nodes, as in 10.77.2. The compose files set it.
 const subnet = "REDISLAB_NET"
 
-// peerLine matches the lines in which replicas and sentinels store whom they know. Its second group is the subnet of that address.
-var peerLine = regexp.MustCompile(`(?m)^((?:replicaof|slaveof|sentinel (?:monitor|known-\w+) \S+) )(\d+\.\d+\.\d+)(\.\d+ )`)
+// peerLines matches the lines in which replicas and sentinels store whom they know. Its second group is the subnet of that address. It is
+// compiled only when it is needed, because that takes 2 % of a start.
+const peerLines = `(?m)^((?:replicaof|slaveof|sentinel (?:monitor|known-\w+) \S+) )(\d+\.\d+\.\d+)(\.\d+ )`
 
 // followSubnet updates the addresses in the configuration file that args name, if the topology has moved to another subnet since the last
 // start. Otherwise every node would look for the others at their old addresses for ever. Addresses in other subnets stay.
@@ -26,6 +27,7 @@ func followSubnet(args []string, now string) error {
 	if err != nil {
 		return nil // the server says why it cannot read its file
 	}
+	peerLine := regexp.MustCompile(peerLines)
 	before, err := os.ReadFile(memo)
 	if first := peerLine.FindSubmatch(text); errors.Is(err, fs.ErrNotExist) && first != nil {
 		before = first[2]
