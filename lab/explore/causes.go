@@ -38,11 +38,11 @@ func (r record) passedOn(k *call) bool {
 }
 
 // demotion returns the event in which the node of a write becomes a replica. It returns nil if the node has started again and given its data to
-// replicas before that: then the write was on its disk, or lost earlier.
+// the replica that replaces it: then the write was on its disk, or lost earlier.
 func (r record) demotion(k *call) *timedEvent {
 	e := r.first(k.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == event.Role })
 	start := r.first(k.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == lab.EventStarted })
-	if e == nil || start == nil {
+	if e == nil || start == nil || r.first(start.at, func(e timedEvent) bool { return isPromotion(e.Event) && e.Fields["replid2"] == k.replID }) != nil {
 		return e
 	}
 	if sync := r.first(start.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == event.ReplicaOnline }); sync != nil && sync.at < e.at {
@@ -72,8 +72,8 @@ func (r record) lostInFailover() *finding {
 		cause: say.Textf("%s acknowledged %s at %s, but %s. At %s %[1]s became a replica of %[6]s. %[7]s", "%s 在 %[3]s 确认了 %[2]s，但%[4]s。%[1]s 在 %[5]s 成为 %[6]s 的从节点。%[7]s",
 			k.node, k, clock(k.at), why, clock(demoted.at), heir, howMany(lost)),
 		entries: []Entry{acknowledges(k)},
-		advice: []say.Text{say.Textf("Send WAIT after a write, on the same connection, and count the write as done only if the replicas have it.",
-			"写入后在同一连接上发送 WAIT，从节点都收到后才算写入成功。")},
+		advice: []say.Text{say.Textf("Send WAIT after a write, on the same connection, and count the write as done only if all replicas have it. Any of them may become the master.",
+			"写入后在同一连接上发送 WAIT，所有从节点都收到后才算写入成功：其中任何一个都可能成为主节点。")},
 	}
 	if lost[len(lost)-1].at-k.at > time.Second && setting(r.spec(k.node), "min-replicas-to-write") == "" {
 		f.advice = append(f.advice, say.Textf("With `min-replicas-to-write 1`, a master without replicas refuses writes after `min-replicas-max-lag`. That limits the loss.",

@@ -162,7 +162,7 @@ func (p *player) plan(s Step, v lab.View, actor string) Strike {
 
 // strike begins a fault. It reports false if the budget has no room for it.
 func (p *player) strike(ctx context.Context, s Strike, v lab.View) bool {
-	if len(p.damage) > 0 && len(p.active) == 0 && len(s.Damages) > 0 && p.recovered() {
+	if len(p.damage) > 0 && len(p.active) == 0 && len(s.Damages) > 0 && p.recovered(v) {
 		p.damage = nil
 	}
 	taken := kindOf(s.Fault).ofNode && slices.ContainsFunc(p.active, func(o Strike) bool { return kindOf(o.Fault).ofNode && o.Damages[0] == s.Damages[0] })
@@ -187,7 +187,13 @@ func (p *player) strike(ctx context.Context, s Strike, v lab.View) bool {
 	return true
 }
 
-func (p *player) recovered() bool {
+// recovered reports whether the lab is ready, and stays so: sentinels go on with a failover even if the master is back.
+func (p *player) recovered(v lab.View) bool {
+	for _, n := range v.Nodes {
+		if n.Sentinel != nil && slices.ContainsFunc(n.Sentinel.Masters, func(w lab.WatchView) bool { return w.Failover != "" }) {
+			return false
+		}
+	}
 	return !slices.ContainsFunc(p.lab.Ready(), func(c lab.Predicate) bool { return !c.OK })
 }
 

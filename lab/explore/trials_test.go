@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/check"
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
@@ -82,21 +81,20 @@ func TestTrialRepeats(t *testing.T) {
 	}
 }
 
-// waitsForOne writes, and counts a write as done when one replica has it.
-func waitsForOne(t *testing.T, l *lab.Lab) {
-	h, ctx := check.New(t), t.Context()
-	c := l.FailoverClient(lab.MyMaster)
-	for i := range rounds {
-		key, p := fmt.Sprint("order:", i), c.Pipeline()
-		p.Set(ctx, key, 1, 0)
-		replicas := p.Do(ctx, "wait", 1, 500)
-		if _, err := p.Exec(ctx); err == nil && replicas.Val() != int64(0) {
-			h.Acked(key)
+// countsAll relies on a cluster's promise: neither a reshard nor a requested failover loses a write.
+func countsAll(t *testing.T, l *lab.Lab) {
+	c, ctx := l.ClusterClient(), t.Context()
+	var acked int64
+	for range rounds {
+		if c.Incr(ctx, "visits").Err() == nil {
+			acked++
 		}
 		time.Sleep(pause)
 	}
 	l.Settle(t)
-	h.NoneLost(func(key string) (bool, error) { return get(ctx, c, key) == 1, nil })
+	if n := get(ctx, c, "visits"); n < acked {
+		t.Errorf("%d of %d visits are lost", acked-n, acked)
+	}
 }
 
 // losesLittle relies on a cluster's promise: a master that is cut off stops within the node timeout, so the writes of a limited time are lost at most.
@@ -123,8 +121,8 @@ var bugs = []struct {
 	found    string
 }{
 	{
-		planted.Bug{Name: "sentinels promote the replica that has least", File: "node/sentinel/select.go", Right: "cmp.Compare(b.offset, a.offset)", Wrong: "cmp.Compare(a.offset, b.offset)"},
-		watched(), waitsForOne, []explore.Fault{explore.Cut, explore.Kill, explore.Isolate, explore.Pause}, "acknowledged writes",
+		planted.Bug{Name: "a master serves keys that have moved", File: "node/cluster/route.go", Right: `m.redirect("ASK", q, m.migrating[q.Slot])`, Wrong: `""`},
+		lab.Cluster(3, 1), countsAll, []explore.Fault{explore.Reshard, explore.Failover, explore.LoseReply, explore.CutClient}, "open-slot",
 	},
 	{
 		planted.Bug{Name: "sentinels leave an old master alone", File: "node/sentinel/info.go", Right: "inst.noDownFor(m.now, wait) && m.now.Sub(inst.roleSince) > wait", Wrong: "wait < 0"},
