@@ -1,7 +1,6 @@
 package lab_test
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"flag"
@@ -89,12 +88,16 @@ func examples(t *testing.T) (all []part) {
 		t.Fatal(err)
 	}
 	for _, d := range file.Decls {
-		if f, ok := d.(*ast.FuncDecl); ok && f.Recv == nil {
+		f, ok := d.(*ast.FuncDecl)
+		if !ok {
+			continue
+		}
+		page := "README.md"
+		if slices.Contains([]string{"TestOrdersSurvive", "ordersSurvive", "orderSafely"}, f.Name.Name) {
+			page = "EXPLORE.md"
+		}
+		if f.Recv == nil || page != "README.md" {
 			code := src[files.Position(f.Pos()).Offset:files.Position(f.End()).Offset]
-			page := "README.md"
-			if bytes.Contains(code, []byte("inproc.Explore(")) {
-				page = "EXPLORE.md"
-			}
 			all = append(all, part{page, "example " + f.Name.Name, "```go\n" + string(code) + "\n```\n"})
 		}
 	}

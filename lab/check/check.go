@@ -54,12 +54,18 @@ func (h *History) Acked(id string) {
 	h.acked = append(h.acked, id)
 }
 
+// NothingAcked is what NoneLost logs if it has nothing to look for. That can happen under faults. If it happens without them, a search refuses to begin.
+const NothingAcked = "no write was acknowledged, so none could be lost"
+
 // NoneLost fails the test unless has returns true for each acknowledged write. Call it after the lab's Settle.
 func (h *History) NoneLost(has func(id string) (bool, error)) {
 	h.t.Helper()
 	h.mu.Lock()
 	acked := h.acked
 	h.mu.Unlock()
+	if len(acked) == 0 {
+		h.t.Log(NothingAcked)
+	}
 	var lost []string
 	for _, id := range acked {
 		there, err := has(id)

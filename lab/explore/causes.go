@@ -26,7 +26,7 @@ func howMany(lost []*call) say.Text {
 	if len(lost) == 1 {
 		return say.Textf("That write is lost.", "这次写入丢失了。")
 	}
-	return say.Textf("In all, %d acknowledged writes are lost.", "共有 %d 次已确认的写入丢失。", len(lost))
+	return say.Textf("In all, Redis lost %d writes that it had answered.", "Redis 共丢失了 %d 次已经回复的写入。", len(lost))
 }
 
 // passedOn reports whether a replica had a write when it became a master.
@@ -74,6 +74,11 @@ func (r record) lostInFailover() *finding {
 		entries: []Entry{acknowledges(k)},
 		advice: []say.Text{say.Textf("Send WAIT after a write, on the same connection, and count the write as done only if all replicas have it. Any of them may become the master.",
 			"写入后在同一连接上发送 WAIT，所有从节点都收到后才算写入成功：其中任何一个都可能成为主节点。")},
+	}
+	if r.waits {
+		f.advice[0] = say.Textf("The program sends WAIT. That helps only if it asks for all replicas, checks the reply, and uses the connection of the write: "+
+			"one pipeline, in a cluster on the client that MasterForKey returns.",
+			"程序发送了 WAIT。但它必须等待所有从节点、检查回复，并且使用写入的那个连接：放在同一个 pipeline 中；在集群里要用 MasterForKey 返回的客户端。")
 	}
 	if lost[len(lost)-1].at-k.at > time.Second && setting(r.spec(k.node), "min-replicas-to-write") == "" {
 		f.advice = append(f.advice, say.Textf("With `min-replicas-to-write 1`, a master without replicas refuses writes after `min-replicas-max-lag`. That limits the loss.",

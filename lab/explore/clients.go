@@ -48,6 +48,7 @@ func (r *Run) Served(c Command) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	conn := r.clients[c.Addr]
+	r.waits = r.waits || conn != nil && bytes.EqualFold(c.Argv[0], []byte("wait"))
 	if conn == nil || len(c.Key) == 0 {
 		return
 	}

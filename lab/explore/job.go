@@ -71,6 +71,7 @@ type Outcome struct {
 	Features []string        `json:",omitempty"` // the states that the run has reached
 	Digest   uint64          // of all events and commands with their times: equal for runs that went the same way
 	Story    Story
+	Folder   string `json:",omitempty"` // the lab's temporary folder, which a worker that dies leaves behind
 }
 
 // Story explains a run.

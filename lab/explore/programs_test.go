@@ -56,6 +56,7 @@ func TestProgramsThatMisbehave(t *testing.T) {
 }
 
 func TestAStallIsNoFailure(t *testing.T) {
+	t.Parallel() // which users may do too
 	r := inproc.Search(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
 		write(t, l, func() {
 			var mu sync.Mutex
@@ -85,6 +86,12 @@ func TestAsAUser(t *testing.T) {
 		inproc.Replay(t, file, func(t *testing.T, l *lab.Lab) { sessions(t, l, true) })
 	case "no-client":
 		inproc.Explore(t, lab.Single(), func(*testing.T, *lab.Lab) {})
+	case "never-acked":
+		inproc.Explore(t, lab.Sentinel(3, 1), func(t *testing.T, l *lab.Lab) { sessions(t, l, true) })
+	case "left-behind":
+		inproc.Explore(t, lab.Single(), func(*testing.T, *lab.Lab) { go time.Sleep(time.Hour) })
+	case "no-settle":
+		inproc.Explore(t, lab.Single(), func(t *testing.T, l *lab.Lab) { write(t, l, t.Fail) }, explore.Only(explore.FillMemory), explore.Seed(1))
 	case "always-wrong":
 		inproc.Explore(t, lab.Single(), func(t *testing.T, _ *lab.Lab) { t.Error("one and one is three") })
 	}
@@ -117,6 +124,9 @@ func TestWhatAUserSees(t *testing.T) {
 	sees("replay-corrected "+files[0], "PASS")
 	sees("replay none.txt", "FAIL", "none.txt: no such file")
 	sees("no-client", "FAIL", "l.Dialer(lab.ClientEnd)")
+	sees("never-acked", "FAIL", "even without faults, no write was acknowledged")
+	sees("left-behind", "Close your own clients", "created by redislab/lab/explore_test.TestAsAUser")
+	sees("no-settle", "fill-memory node-1", "OOM", "has not called l.Settle(t)")
 	sees("always-wrong", "fails without any fault", "one and one is three")
 }
 

@@ -51,9 +51,13 @@ func (r *Report) count(o Outcome) {
 
 // Summary says in one line how far the search has got.
 func (r Report) Summary() say.Text {
-	return say.Textf("%d of %d schedules, %d faults, %d states, %s simulated in %s (seed %d, budget %s)",
-		"故障计划 %d/%d，故障 %d 次，状态 %d 种，用 %[6]s 模拟了 %[5]s（种子 %[7]d，破坏范围 %[8]s）",
-		r.Tried, r.Wanted, r.Faults, r.States, r.Simulated.Round(time.Second), r.Took.Round(100*time.Millisecond), r.Seed, r.Budget)
+	faults := say.Textf("%d faults", "故障 %d 次", r.Faults)
+	if r.Faults == 1 {
+		faults.En = "1 fault"
+	}
+	return say.Textf("%d of %d schedules, %s, %d states, %s simulated in %s (seed %d, budget %s)",
+		"故障计划 %d/%d，%s，状态 %d 种，用 %[6]s 模拟了 %[5]s（种子 %[7]d，破坏范围 %[8]s）",
+		r.Tried, r.Wanted, faults, r.States, r.Simulated.Round(time.Second), r.Took.Round(100*time.Millisecond), r.Seed, r.Budget)
 }
 
 // foundMark begins the first line of a file that a search has written.
@@ -127,6 +131,9 @@ const (
 // shorten returns the beginning of a panic or the end of a log, without the indentation that package testing gives it.
 func shorten(output string) string {
 	lines := linesOf(output)
+	if strings.Contains(output, "blocked goroutines remain") {
+		return leftBehind(lines)
+	}
 	if i := slices.IndexFunc(lines, func(line string) bool {
 		return strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, StandsStill)
 	}); i >= 0 {
@@ -141,6 +148,21 @@ func shorten(output string) string {
 		lines[i] = clip(strings.TrimPrefix(line, "    "), shownWidth)
 	}
 	return strings.Join(lines, "\n")
+}
+
+// leftBehind names the goroutines in a dump that have outlived their test.
+func leftBehind(dump []string) string {
+	text := "goroutines go on after the test. Close your own clients, and end your goroutines when t.Context() ends. They were"
+	inBubble := false
+	for _, line := range dump {
+		if strings.HasPrefix(line, "goroutine ") {
+			inBubble = strings.Contains(line, "(durable), synctest bubble")
+		}
+		if maker, _, _ := strings.Cut(line, " in goroutine "); inBubble && strings.HasPrefix(line, "created by ") && !strings.Contains(text, maker) {
+			text += "\n  " + maker
+		}
+	}
+	return text
 }
 
 func clip(text string, width int) string {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"hash/fnv"
 	"maps"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -35,6 +36,7 @@ type Run struct {
 	calls    []*call // only of a job that is explained
 	troubles []trouble
 	digest   uint64
+	waits    bool   // a client has sent WAIT
 	actor    string // the node that last served a client
 	key      string // the key that it used
 	wrote    chan string
@@ -63,6 +65,10 @@ func (r *Run) Begin(l *lab.Lab) error {
 	r.lab, r.began = l, l.Scenario().End
 	r.origin = time.Now().Add(-r.began)
 	r.mu.Unlock()
+	if strings.Contains(filepath.Base(l.Dir()), lab.Owner()) {
+		r.outcome.Folder = l.Dir()
+		r.progress(r.outcome)
+	}
 	play := r.newPlayer().play
 	if r.job.Scenario != "" {
 		s, err := lab.ParseScenario(r.job.Scenario)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/check"
 	"redislab/lab/say"
 )
 
@@ -82,8 +83,11 @@ func checkCalm(calm Outcome, err error) error {
 	case calm.Verdict == Stalled:
 		return say.Errorf("even without faults, the program breaks a rule of simulated time:\n%s", "即使没有故障，程序也违反了模拟时间的规则：\n%s", shorten(calm.Output))
 	case calm.Verdict == Passed && len(calm.Profile.Commands) == 0:
-		return say.Errorf("the program sent no command through the lab: use a client of the lab, or give yours the Dialer l.Dialer(lab.ClientEnd)",
-			"程序没有通过实验环境发送任何命令：请使用实验环境的客户端，或为客户端设置 Dialer：l.Dialer(lab.ClientEnd)")
+		return say.Errorf("even without faults, no command of the program has reached a node. Look at its errors: a failover client must ask for lab.MyMaster, "+
+			"and a client of your own needs the Dialer l.Dialer(lab.ClientEnd)",
+			"即使没有故障，程序的命令也没有到达任何节点。请查看它的错误：故障转移客户端要询问 lab.MyMaster，自己创建的客户端需要 Dialer：l.Dialer(lab.ClientEnd)")
+	case calm.Verdict == Passed && strings.Contains(calm.Output, check.NothingAcked):
+		return say.Errorf("even without faults, %s: look at the errors of the program's writes", "即使没有故障，也没有写入得到确认（%s）：请查看写入的错误", check.NothingAcked)
 	}
 	return nil
 }

@@ -19,6 +19,7 @@ type record struct {
 	events   []timedEvent
 	calls    []*call
 	troubles []trouble
+	waits    bool
 	names    map[string]string // the IDs of nodes, by address
 }
 
@@ -28,7 +29,7 @@ type timedEvent struct {
 }
 
 func (r *Run) record(events []lab.Event) record {
-	rec := record{topology: r.settings.Topology, lines: r.outcome.Lines, calls: r.calls, troubles: r.troubles, names: map[string]string{}}
+	rec := record{topology: r.settings.Topology, lines: r.outcome.Lines, calls: r.calls, troubles: r.troubles, waits: r.waits, names: map[string]string{}}
 	for _, e := range events {
 		rec.events = append(rec.events, timedEvent{e, e.At.Sub(r.origin)})
 	}
@@ -62,6 +63,9 @@ func (r record) story() (s Story) {
 	if len(s.Advice) == 0 && len(s.Causes) > 0 { // errors are all there was
 		s.Advice = []say.Text{say.Textf("Errors are normal while a node is away. Try again until a deadline that outlasts a failover, or let the test accept the error.",
 			"节点不可用时出现错误是正常的。请持续重试，时限要长于一次故障转移；或者让测试接受这个错误。")}
+		if r.first(0, func(e timedEvent) bool { return e.Kind == lab.EventSettling }) == nil {
+			s.Advice = append(s.Advice, say.Textf("The test has not called l.Settle(t). Call it before you check the data.", "测试没有调用 l.Settle(t)。请在检查数据之前调用它。"))
+		}
 	}
 	slices.SortStableFunc(s.Timeline, func(a, b Entry) int { return cmp.Compare(a.At, b.At) })
 	return s

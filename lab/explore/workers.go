@@ -112,6 +112,7 @@ func (p *Pool) Do(ctx context.Context, job Job) (o Outcome, err error) {
 	if !alive {
 		w.end()
 		w = nil
+		_ = os.RemoveAll(o.Folder) // otherwise the next lab does it
 	}
 	return o, ctx.Err()
 }

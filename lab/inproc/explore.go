@@ -67,7 +67,7 @@ func keep(t *testing.T, r explore.Report) string {
 	if !r.Failure.Exact {
 		return fmt.Sprintf("To keep it as a test: inproc.Replay(t, %q, body, explore.On(topology))\n%s", file, again)
 	}
-	return fmt.Sprintf("To keep it as a test: inproc.Replay(t, %q, body)\nTo watch it: redislab play %s\n%s", file, file, again)
+	return fmt.Sprintf("To keep it as a test: inproc.Replay(t, %q, body)\nTo replay it with other settings, change the file's first line.\nTo watch it: redislab play %s\n%s", file, file, again)
 }
 
 // workerVariable tells a process of the test's program that it is a worker.
@@ -165,7 +165,7 @@ func Replay(t *testing.T, file string, body func(t *testing.T, l *lab.Lab), opts
 	if err != nil {
 		t.Fatalf("%s: %v", file, err)
 	}
-	repeatable(t)
+	repeatable(t, t.Setenv)
 	var story explore.Story
 	failed := t.Failed()
 	defer func() {

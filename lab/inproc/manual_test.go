@@ -26,7 +26,7 @@ func (s shop) order(ctx context.Context, id string) error {
 
 // orderSafely returns an error unless both replicas have the order.
 func (s shop) orderSafely(ctx context.Context, id string) error {
-	p := s.Pipeline() // WAIT must use the connection of the write
+	p := s.Pipeline() // WAIT must use the connection of the write; in a cluster, take the pipeline from MasterForKey
 	p.Set(ctx, "order:"+id, "tea", 0)
 	replicas := p.Do(ctx, "WAIT", 2, 1000)
 	if _, err := p.Exec(ctx); err != nil {
@@ -147,15 +147,17 @@ func TestBadAnswersAndADayLater(t *testing.T) {
 
 func TestOrdersSurvive(t *testing.T) {
 	topology := lab.Sentinel(3, 2).With(lab.Set("appendonly", "yes"), lab.Set("appendfsync", "always"))
-	inproc.Explore(t, topology, func(t *testing.T, l *lab.Lab) { // runs once for each schedule of faults
-		s, h := shop{l.FailoverClient(lab.MyMaster)}, check.New(t)
-		for i := range 50 { // meanwhile nodes die and links break
-			if id := fmt.Sprint(i); s.orderSafely(t.Context(), id) == nil { // an error is no failure: the customer was told
-				h.Acked(id)
-			}
-			time.Sleep(100 * time.Millisecond)
+	inproc.Explore(t, topology, ordersSurvive, explore.Schedules(10), explore.Seed(1)) // without options: 300 schedules, and new ones each time
+}
+
+func ordersSurvive(t *testing.T, l *lab.Lab) { // runs once for each schedule of faults
+	s, h := shop{l.FailoverClient(lab.MyMaster)}, check.New(t)
+	for i := range 50 { // meanwhile nodes die and links break
+		if id := fmt.Sprint(i); s.orderSafely(t.Context(), id) == nil { // an error is no failure: the customer was told
+			h.Acked(id)
 		}
-		l.Settle(t) // everything is repaired, and time passes
-		h.NoneLost(func(id string) (bool, error) { return s.has(t.Context(), id) })
-	}, explore.Schedules(10), explore.Seed(1)) // without these two: 300 schedules, and new ones each time
+		time.Sleep(100 * time.Millisecond)
+	}
+	l.Settle(t) // everything is repaired, and time passes
+	h.NoneLost(func(id string) (bool, error) { return s.has(t.Context(), id) })
 }

@@ -18,9 +18,10 @@ import (
 
 // Work makes this process a worker of an explore.Pool, until the pool is closed. It is for programs that search without go test; tests call [Explore].
 func Work(t *testing.T, s explore.Settings, body func(t *testing.T, l *lab.Lab)) {
-	repeatable(t)
+	setenv := func(name, value string) { _ = os.Setenv(name, value) } // the names are valid; t.Setenv would refuse a parallel test
+	repeatable(t, setenv)
 	if dir, err := os.MkdirTemp(memoryFolder, ""); err == nil && os.Remove(dir) == nil {
-		t.Setenv("TMPDIR", memoryFolder)
+		setenv("TMPDIR", memoryFolder)
 	}
 	// Each bubble collects garbage before and after. A collection in between would take time, and change the order of goroutines.
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
@@ -57,8 +58,8 @@ func ballast() (pieces [40][]byte) {
 }
 
 // repeatable takes from the process, for one test, what makes two runs of a schedule differ: a second core, and the seed of math/rand.
-func repeatable(t *testing.T) {
-	t.Setenv("GODEBUG", os.Getenv("GODEBUG")+",randseednop=0")
+func repeatable(t *testing.T, setenv func(name, value string)) {
+	setenv("GODEBUG", os.Getenv("GODEBUG")+",randseednop=0")
 	cores := runtime.GOMAXPROCS(1)
 	t.Cleanup(func() {
 		forgetTimers()
