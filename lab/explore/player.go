@@ -203,7 +203,7 @@ func (p *player) repair(ctx context.Context) {
 	p.active = p.active[1:]
 	for _, line := range s.End {
 		// A master that returns empty makes its replicas delete their data too. That is the damage of all of them.
-		if strings.HasPrefix(line, "wipe ") && p.settings.Budget != Anything && !p.isReplaced(s) {
+		if strings.HasPrefix(line, "wipe ") && p.settings.Budget != Anything && !p.isReplaced(s, p.lab.View(ctx)) {
 			continue
 		}
 		p.do(ctx, line)
@@ -211,12 +211,15 @@ func (p *player) repair(ctx context.Context) {
 	p.repaired = p.now()
 }
 
-// isReplaced reports whether the node that a strike has killed is no longer needed as a master.
-func (p *player) isReplaced(s Strike) bool {
-	if p.roles[s.Damages[0]] == lab.Replica {
-		return true
-	}
-	return p.promoted > s.At
+// isReplaced reports whether the node that a strike has killed is not needed as a master. A promotion alone doesn't show that: another sentinel can undo it.
+func (p *player) isReplaced(s Strike, v lab.View) bool {
+	id := s.Damages[0]
+	addr := p.lab.MustNode(id).Addr()
+	followed := slices.ContainsFunc(v.Nodes, func(n lab.NodeView) bool {
+		named := n.Sentinel != nil && slices.ContainsFunc(n.Sentinel.Masters, func(w lab.WatchView) bool { return w.Addr == addr })
+		return n.State == lab.StateUp && (named || n.MasterID == id)
+	})
+	return !followed && (p.roles[id] == lab.Replica || p.promoted > s.At)
 }
 
 // do plays a line, as a scenario does. A line that fails is left out of the record: Settle repairs what remains.

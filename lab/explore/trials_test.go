@@ -4,8 +4,6 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"os"
-	"os/exec"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -50,16 +48,7 @@ func TestTrialRepeats(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if os.Getenv("WORKER") != "" {
-				inproc.Work(t, s, aMinute)
-				return
-			}
-			pool := explore.NewPool(s.Workers, func() *exec.Cmd {
-				cmd := exec.Command(os.Args[0], "-test.v", "-test.run="+t.Name(), "-trials")
-				cmd.Env = append(os.Environ(), "WORKER=1")
-				return cmd
-			})
-			defer pool.Close()
+			pool := ownPool(t, s, aMinute)
 			var runs, same, sameFaults atomic.Int32
 			r, err := explore.Search(t.Context(), s, func(ctx context.Context, job explore.Job) (explore.Outcome, error) {
 				first, _ := pool.Do(ctx, job)
