@@ -125,7 +125,7 @@ func TestAgain(t *testing.T) {
 // A scenario that a search has found is announced, and the clock is slow for a moment after its fault.
 func TestSlowly(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
-		s, _ := lab.ParseScenario("topology single\n3s kill node-1")
+		s, _ := lab.ParseScenario("topology single\n8s kill node-1")
 		r := kit.New(play.Slowly(lab.Single(), s), inproc.New(inproc.Apart(64<<20)), kit.Do, kit.En)
 		if err := r.Start(t.Context()); err != nil {
 			t.Fatal(err)
@@ -133,7 +133,7 @@ func TestSlowly(t *testing.T) {
 		defer r.Close()
 		clock, _ := r.Lab().ControlClock()
 		var seen []string
-		for _, wait := range []time.Duration{500 * time.Millisecond, 3 * time.Second, 5 * time.Second} {
+		for _, wait := range []time.Duration{100 * time.Millisecond, 1400 * time.Millisecond, 3 * time.Second, 5 * time.Second} {
 			time.Sleep(wait)
 			for _, m := range slices.Backward(r.Measures()) {
 				if m.Name.En == "Next in the scenario" {
@@ -142,7 +142,7 @@ func TestSlowly(t *testing.T) {
 				}
 			}
 		}
-		if want := []string{"kill node-1, in 3 s at 1", "– at 0.2", "– at 1"}; !slices.Equal(seen, want) {
+		if want := []string{"kill node-1, in 8 s at 5", "kill node-1, in 3 s at 1", "– at 0.2", "– at 1"}; !slices.Equal(seen, want) {
 			t.Errorf("got %q, want %q", seen, want)
 		}
 	})

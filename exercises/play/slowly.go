@@ -20,6 +20,9 @@ func Slowly(t lab.Topology, s lab.Scenario) kit.Exercise {
 		events, cancel := r.Lab.Subscribe()
 		r.Background(func(life context.Context) {
 			defer cancel()
+			if len(s.Lines) > 0 {
+				_ = at(r, hurry, func() error { return r.Sleep(life, s.Lines[0].At-leadIn) }) // slowDown notices the end of life
+			}
 			slowDown(life, r, events)
 		})
 		r.Background(func(life context.Context) { announce(life, r, s) })
@@ -30,6 +33,8 @@ func Slowly(t lab.Topology, s lab.Scenario) kit.Exercise {
 
 const (
 	aftermath   = 15 * time.Second // after the last line: sentinels take that long to demote an old master
+	leadIn      = 3 * time.Second  // before the first line; until then the clock hurries
+	hurry       = 5
 	slowMotion  = 0.2
 	slowStretch = 600 * time.Millisecond // on the lab's clock
 )
