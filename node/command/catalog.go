@@ -1,17 +1,34 @@
 package command
 
 import (
+	"sync"
+
 	"redislab/node/acl"
 	"redislab/node/version"
 )
 
 // Catalog returns the commands that access rules can name: all of a version, served or not, or those of its sentinel mode.
 func Catalog(v version.Version, sentinel bool) *acl.Catalog {
-	wanted := inServer
 	if sentinel {
-		wanted = inSentinel
+		return makeCatalog(v, inSentinel)
 	}
-	var list []acl.Command
+	return serverCatalogs()[v]()
+}
+
+// serverCatalogs makes the catalog of a version when it is first needed. A catalog never changes, so all nodes of a process share it.
+var serverCatalogs = sync.OnceValue(func() map[version.Version]func() *acl.Catalog {
+	all := map[version.Version]func() *acl.Catalog{}
+	for _, v := range version.Spoken() {
+		all[v] = sync.OnceValue(func() *acl.Catalog { return makeCatalog(v, inServer) })
+	}
+	return all
+})
+
+// Prepare does the work that all servers of a version share. A program with other things to do at its start can call it beside those.
+func Prepare(v version.Version) { Catalog(v, false) }
+
+func makeCatalog(v version.Version, wanted func(name string) bool) *acl.Catalog {
+	list := make([]acl.Command, 0, 512)
 	for _, s := range rowsOf(v) {
 		if !wanted(s.Name) {
 			continue

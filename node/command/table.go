@@ -36,7 +36,7 @@ func tableOf(v version.Version, wanted func(name string) bool, handlers []map[st
 		name, _, _ := strings.Cut(full, "|")
 		return !wanted(name) || !v.Offers(added[full])
 	})
-	b := binder{bound: bound, rows: make([]Spec, 0, len(bound)+containers)}
+	b := binder{bound: bound, used: make([]string, 0, len(bound)), rows: make([]Spec, 0, len(bound)+containers)}
 	for _, row := range rowsOf(v) {
 		if s := b.served(row); s != nil {
 			t.specs = append(t.specs, s)

@@ -85,6 +85,7 @@ var standard = sync.OnceValue(func() map[version.Version]func() Set {
 
 func standardOf(v version.Version) Set {
 	s := Set{speaks: v, index: make(map[string]int, 256), rowOf: make(map[string]int, 256), more: map[int]string{}}
+	s.rows, s.defaults = make([]directive, 0, 256), make([]value, 0, 256)
 	add := func(d directive, offered bool) {
 		d = d.inVersion(v)
 		if !offered {

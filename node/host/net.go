@@ -48,6 +48,7 @@ func (s *SystemNet) Listen(network, address string) (net.Listener, error) {
 		}
 	}
 	var c net.ListenConfig
+	c.SetMultipathTCP(false) // as in Redis; Go would first try whether the system has it, which slows the start
 	return c.Listen(context.Background(), network, address)
 }
 
