@@ -215,7 +215,7 @@ func (r record) unanswered() *finding {
 	return f
 }
 
-// staleRead finds a read at a node that didn't have the key's last write yet, or that had been replaced.
+// staleRead finds a read at a node that didn't have the key's last write: it was behind, or on the other side of a failover.
 func (r record) staleRead() *finding {
 	written := map[string]*call{}
 	for _, k := range r.calls {
@@ -226,8 +226,10 @@ func (r record) staleRead() *finding {
 		if k.wrote || !k.answered || w == nil || w.node == k.node {
 			continue
 		}
-		replaced := r.first(0, func(e timedEvent) bool { return e.Fields["replid"] == w.replID && e.Fields["replid2"] == k.replID }) != nil
-		if replaced || k.replID == w.replID && k.offset <= w.offset {
+		succeeds := func(newer, older *call) bool {
+			return r.first(0, func(e timedEvent) bool { return e.Fields["replid"] == newer.replID && e.Fields["replid2"] == older.replID }) != nil
+		}
+		if succeeds(w, k) || succeeds(k, w) && !r.passedOn(w) || k.replID == w.replID && k.offset <= w.offset {
 			return &finding{
 				cause: say.Textf("%s answered %s at %s. It didn't have %s yet, which %s had acknowledged at %s.", "%s 在 %[3]s 回答了 %[2]s。它还没有收到 %[5]s 在 %[6]s 确认的 %[4]s。",
 					k.node, k, clock(k.at), w, w.node, clock(w.at)),
