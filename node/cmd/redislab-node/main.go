@@ -36,7 +36,7 @@ import (
 	"syscall"
 
 	"redislab/node"
-	"redislab/node/command"
+	commands "redislab/node/command"
 	"redislab/node/config"
 	"redislab/node/product"
 	"redislab/node/syserr"
@@ -94,7 +94,7 @@ func run() int {
 		}
 		return 0
 	}
-	go command.Prepare(set.Speaks()) // meanwhile serve waits for the thread that takes signals
+	go commands.Prepare(set.Speaks()) // meanwhile serve waits for the thread that takes signals
 	return serve(args, stdin, setTitle)
 }
 
