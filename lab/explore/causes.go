@@ -227,7 +227,9 @@ func (r record) staleRead() *finding {
 			continue
 		}
 		succeeds := func(newer, older *call) bool {
-			return r.first(0, func(e timedEvent) bool { return e.Fields["replid"] == newer.replID && e.Fields["replid2"] == older.replID }) != nil
+			return r.first(0, func(e timedEvent) bool {
+				return e.Fields["replid"] == newer.replID && e.Fields["replid2"] == older.replID
+			}) != nil
 		}
 		if succeeds(w, k) || succeeds(k, w) && !r.passedOn(w) || k.replID == w.replID && k.offset <= w.offset {
 			return &finding{
