@@ -1,9 +1,9 @@
 package netfault
 
 import (
+	"hash/maphash"
 	"net"
 	"net/netip"
-	"os"
 	"strconv"
 	"strings"
 	"syscall"
@@ -88,10 +88,11 @@ func (f *Fabric) ReserveWithBus(id string, port int) (addr, bus string, err erro
 }
 
 // The ports from which nodes get free ones. They are below those that Linux gives to dialling sockets, so that a node finds its port
-// again after it was down, and they leave room for the bus port, 10000 above. Ports from 20000 on are left to labs that choose their own.
+// again after it was down, and they leave room for the bus port, 10000 above. Ports from 20000 to 22999, and their bus ports, are left
+// to labs that choose their own.
 const (
-	firstPort = 10_000
-	manyPorts = 10_000
+	firstPort = 13_000
+	manyPorts = 7_000
 )
 
 func (f *Fabric) freePort(port int) (net.Listener, error) {
@@ -104,11 +105,13 @@ func (f *Fabric) freePort(port int) (net.Listener, error) {
 	}
 	for range manyPorts {
 		f.mu.Lock()
+		if f.ports == 0 { // each lab starts its search somewhere else, so it seldom meets a port that another one has just left
+			f.ports = int(maphash.String(maphash.MakeSeed(), "") % manyPorts)
+		}
 		f.ports++
-		// Each process starts its search at a different port, so that two of them seldom want the same one.
-		try := firstPort + (os.Getpid()*211+f.ports)%manyPorts
+		try := firstPort + f.ports%manyPorts
 		f.mu.Unlock()
-		l, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(try)))
+		l, err := listenOnce(net.JoinHostPort("127.0.0.1", strconv.Itoa(try)))
 		if err == nil {
 			return l, nil
 		}
@@ -119,9 +122,11 @@ func (f *Fabric) freePort(port int) (net.Listener, error) {
 func (f *Fabric) takeHeld(addr string) net.Listener {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	l := f.held[addr]
+	l, reserved := f.held[addr]
+	if !reserved {
+		return f.resume(addr)
+	}
 	delete(f.held, addr)
-	f.letGo(addr)
 	return l
 }
 

@@ -31,12 +31,12 @@ type Fabric struct {
 	hosts   map[string]netip.Addr // by end: the address it dials from, if that is not the usual one
 	dialled map[string]string     // by host:port of a dialling socket: the end it belongs to
 	held    map[string]net.Listener
-	ended   map[string]heldPort // ports of nodes that do not run
+	ended   map[string]*heldPort // ports of nodes that do not run
 	open    map[*conn]struct{}
 	closed  bool
 	life    context.Context // ends with Close, which also ends the dials that wait
 	end     context.CancelFunc
-	ports   int     // how many ports have been tried
+	ports   int     // how far the search for free ports has got
 	memory  *memory // nil: loopback TCP
 	way     Way     // the way to the nodes of proxies; nil when they are in this network
 	work    sync.WaitGroup
@@ -63,7 +63,7 @@ func New(c clock.Clock, seed uint64) *Fabric {
 		clock: c, life: life, end: end, rand: rand.New(rand.NewPCG(seed, seed)),
 		links: map[ends]*link{}, owners: map[string]owner{}, sources: map[string]string{}, dialers: map[string]Class{},
 		hosts: map[string]netip.Addr{}, dialled: map[string]string{},
-		held: map[string]net.Listener{}, ended: map[string]heldPort{}, open: map[*conn]struct{}{},
+		held: map[string]net.Listener{}, ended: map[string]*heldPort{}, open: map[*conn]struct{}{},
 	}
 	f.setDialSource(RemoteEnd, remoteHost)
 	return f

@@ -1,20 +1,43 @@
 package netfault
 
-// hold keeps the port of a node that has ended, until the node listens there again. Otherwise a stranger could take the port, such as the
-// node of another lab, and others would take it for the node that has died: a cluster that gets an answer from there never replaces its
-// master. Systems that can't hold a port without listening there leave it free: see bindOnly.
-func (f *Fabric) hold(addr string) {
+import "net"
+
+// hold closes the listener of a node that has ended, but keeps its port until the node listens there again. Otherwise a stranger could
+// take the port, such as the node of another lab, and others would take it for the node that has died: a cluster that gets an answer from
+// there never replaces its master. Systems that can't hold a port without listening there leave it free: see closeButHold.
+func (f *Fabric) hold(l net.Listener) error {
+	addr := l.Addr().String()
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if _, again := f.ended[addr]; again || f.closed {
-		return
+	if f.closed {
+		return l.Close()
 	}
-	if p, err := bindOnly(addr); err == nil { // otherwise somebody was faster, or the system cannot do it
+	p, err := closeButHold(l)
+	if p != nil {
 		f.ended[addr] = p
 	}
+	return err
 }
 
-// letGo frees a held port, so that its node can listen there. The caller holds f.mu.
+// resume listens on a held port again. It returns nil if the port isn't held. The caller holds f.mu.
+func (f *Fabric) resume(addr string) net.Listener {
+	p, ok := f.ended[addr]
+	if !ok {
+		return nil
+	}
+	defer f.letGo(addr)
+	l, err := p.listen()
+	if err != nil {
+		return nil // the caller opens a new socket, and reports what is wrong
+	}
+	if l.Addr().String() != addr { // Linux keeps only a port that was asked for by its number
+		_ = l.Close() // nobody knows of it
+		return nil
+	}
+	return l
+}
+
+// letGo frees a held port. The caller holds f.mu.
 func (f *Fabric) letGo(addr string) {
 	if p, ok := f.ended[addr]; ok {
 		_ = p.Close() // nothing was ever sent there

@@ -1,42 +1,57 @@
 package netfault
 
 import (
-	"net/netip"
+	"errors"
+	"math"
+	"net"
+	"os"
 	"syscall"
 )
 
 // heldPort is a socket that is bound but doesn't listen. Connections to its port are refused as if nobody had the port, and nobody else
 // can take it.
-type heldPort int
+type heldPort struct{ *os.File }
 
-func (p heldPort) Close() error { return syscall.Close(int(p)) }
-
-// bindOnly returns a socket that holds the port of addr.
-func bindOnly(addr string) (heldPort, error) {
-	ap, err := netip.ParseAddrPort(addr)
-	if err != nil || !ap.Addr().Is4() {
-		return 0, syscall.EAFNOSUPPORT
+// closeButHold closes a listener and returns its socket, which no longer listens; nil if that is not possible.
+//
+// A new socket would not do. The port would be free for a moment, and binding it fails while a program that is just being started has a
+// copy of the listener (see listenTCP).
+func closeButHold(l net.Listener) (*heldPort, error) {
+	tcp, ok := l.(*net.TCPListener)
+	if !ok {
+		return nil, l.Close()
 	}
-	syscall.ForkLock.RLock() // so that no program that is started meanwhile inherits the socket
-	defer syscall.ForkLock.RUnlock()
-	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
+	socket, err := tcp.File()
+	if closed := l.Close(); err != nil {
+		return nil, closed
+	}
+	p := &heldPort{socket}
+	if p.change(0, func(fd int) error { return syscall.Shutdown(fd, syscall.SHUT_RD) }) != nil {
+		return nil, p.Close()
+	}
+	return p, nil
+}
+
+// listen returns a listener on the held port.
+func (p *heldPort) listen() (net.Listener, error) {
+	if err := p.change(1, func(fd int) error { return syscall.Listen(fd, math.MaxUint16) }); err != nil { // Linux lowers it to somaxconn
+		return nil, err
+	}
+	return net.FileListener(p.File)
+}
+
+// change sets whether others may share the port, and then calls do. While the socket doesn't listen, nobody may. To listen, it must share
+// the port with the node's last connections, which have it for a while after their end.
+func (p *heldPort) change(shared int, do func(fd int) error) error {
+	raw, err := p.SyscallConn()
 	if err != nil {
-		return 0, err
+		return err
 	}
-	syscall.CloseOnExec(fd)
-	// The node's last connections may still have the port for a while, and share it only with a socket that allows reuse. Afterwards,
-	// reuse must be off, so that nobody else can share the port.
-	reuse := func(allowed int) error {
-		return syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, allowed)
-	}
-	if err = reuse(1); err == nil {
-		if err = syscall.Bind(fd, &syscall.SockaddrInet4{Port: int(ap.Port()), Addr: ap.Addr().As4()}); err == nil {
-			err = reuse(0)
+	var failed error
+	err = raw.Control(func(fd uintptr) {
+		if failed = syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, syscall.SO_REUSEADDR, shared); failed == nil {
+			failed = do(int(fd))
 		}
-	}
-	if err != nil {
-		_ = syscall.Close(fd)
-		return 0, err
-	}
-	return heldPort(fd), nil
+	})
+	return errors.Join(err, failed)
 }

@@ -2,11 +2,16 @@
 
 package netfault
 
-import "errors"
+import (
+	"errors"
+	"net"
+)
 
 type heldPort struct{}
 
-func (heldPort) Close() error { return nil }
+func (*heldPort) Close() error { return nil }
 
-// bindOnly returns an error. MacOS doesn't refuse connections to a port that somebody holds without listening: they hang until they time out.
-func bindOnly(string) (heldPort, error) { return heldPort{}, errors.ErrUnsupported }
+func (*heldPort) listen() (net.Listener, error) { return nil, errors.ErrUnsupported }
+
+// closeButHold only closes. MacOS doesn't refuse connections to a port that somebody holds without listening: they hang until they time out.
+func closeButHold(l net.Listener) (*heldPort, error) { return nil, l.Close() }

@@ -56,11 +56,10 @@ const acceptRest = 50 * time.Millisecond
 // Close closes the public address, and the connections that came through it.
 func (p *Proxy) Close() error {
 	p.cancel()
-	err := p.l.Close()
+	err := p.fabric.hold(p.l)
 	if p.there != nil {
 		err = errors.Join(err, p.there.Close())
 	}
-	p.fabric.hold(p.l.Addr().String())
 	p.work.Wait()
 	return err
 }

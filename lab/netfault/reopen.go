@@ -1,6 +1,7 @@
 package netfault
 
 import (
+	"context"
 	"errors"
 	"net"
 	"syscall"
@@ -22,10 +23,18 @@ const (
 // again for a while. If somebody really uses the address, it is still in use after that.
 func listenTCP(addr string, rest func(time.Duration)) (net.Listener, error) {
 	for waited := time.Duration(0); ; waited += reopenEvery {
-		l, err := net.Listen("tcp", addr)
+		l, err := listenOnce(addr)
 		if !errors.Is(err, syscall.EADDRINUSE) || waited >= reopenPatience {
 			return l, err
 		}
 		rest(reopenEvery)
 	}
+}
+
+// listenOnce opens a listening socket for plain TCP. Go's default is Multipath TCP, whose sockets can't be relied on to keep their port
+// when they stop listening.
+func listenOnce(addr string) (net.Listener, error) {
+	var c net.ListenConfig
+	c.SetMultipathTCP(false)
+	return c.Listen(context.Background(), "tcp", addr)
 }

@@ -95,3 +95,40 @@ func TestPortsOfTheDeadAreHeld(t *testing.T) {
 	}
 	_ = l.Close()
 }
+
+// A program that is started while a node ends has a copy of the node's listener for a moment. That must neither keep the port open, nor
+// keep the lab from holding it, nor keep the node from coming back.
+func TestPortsAreHeldWhileAProgramStarts(t *testing.T) {
+	f := New(clock.Wall{}, 1)
+	defer f.Close()
+	addr, err := f.Reserve("m", 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		l, err := f.Node("m").Listen("tcp", addr)
+		if err != nil {
+			t.Fatal(err)
+		}
+		client, err := net.Dial("tcp", addr)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer client.Close()
+		served, err := l.Accept()
+		if err != nil {
+			t.Fatal(err)
+		}
+		copied, err := l.(*listener).Listener.(*net.TCPListener).File()
+		if err := errors.Join(err, l.Close(), served.Close()); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := net.Dial("tcp", addr); !errors.Is(err, syscall.ECONNREFUSED) {
+			t.Errorf("dialling it: %v", err)
+		}
+		copied.Close()
+		if _, err := net.Listen("tcp", addr); !errors.Is(err, syscall.EADDRINUSE) {
+			t.Fatalf("another listens there: %v", err)
+		}
+	}
+}

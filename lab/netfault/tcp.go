@@ -146,11 +146,7 @@ type listener struct {
 }
 
 // Close stops listening, but keeps the port so that nobody else gets it.
-func (l *listener) Close() error {
-	err := l.Listener.Close()
-	l.fabric.hold(l.Addr().String())
-	return err
-}
+func (l *listener) Close() error { return l.fabric.hold(l.Listener) }
 
 // Accept tells nodes from clients by the port from which they dial, and puts the connection on the link to them.
 func (l *listener) Accept() (net.Conn, error) {
