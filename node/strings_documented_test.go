@@ -67,6 +67,7 @@ func TestSetIfValue(t *testing.T) {
 	wantResult(t, c.SetIFDEQGet(ctx, "k", "12", helloDigest, time.Hour), "Hello world")
 	wantResult(t, c.SetIFEQGet(ctx, "k", "v", "012", 0), "12")
 	wantResult(t, c.SetIFNE(ctx, "k", "v", "12", 0), "nil")
+	wantResult(t, c.SetIFNEGet(ctx, "k", "v", "12", 0), "12")
 	wantResult(t, c.SetIFEQ(ctx, "k", "13", 12, redis.KeepTTL), "OK")
 	wantResult(t, c.Persist(ctx, "k"), "true")
 	wantResult(t, c.SetIFDNEGet(ctx, "k", "Hello, Dragonfly!", helloDigest, 0), "13")

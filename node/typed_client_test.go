@@ -105,6 +105,12 @@ func TestGoRedisAsksTheServer(t *testing.T) {
 		if info, err := c.ClientInfo(ctx).Result(); err != nil || info.LibVer != redis.Version() || info.Flags&redis.ClientNoTouch == 0 {
 			t.Errorf("CLIENT INFO: %+v, %v", info, err)
 		}
+		named := c.Conn()
+		yields(t, named.ClientSetInfo(ctx, redis.WithLibraryVersion("1.2")), "OK")
+		if info, err := named.ClientInfo(ctx).Result(); err != nil || info.LibVer != "1.2" {
+			t.Errorf("CLIENT INFO after SETINFO: %+v, %v", info, err)
+		}
+		named.Close()
 		c.Do(ctx, "AUTH", "nobody", "x")
 		if log, err := c.ACLLog(ctx, 1).Result(); err != nil || len(log) != 1 || log[0].TimestampCreated == 0 || log[0].Username != "nobody" {
 			t.Errorf("ACL LOG: %+v, %v", log, err)
@@ -116,6 +122,24 @@ func TestGoRedisAsksTheServer(t *testing.T) {
 		}
 		if full, err := c.XInfoStreamFull(ctx, "s", 0).Result(); err != nil || full.Groups[0].Consumers[0].ActiveTime.UnixMilli() != -1 {
 			t.Errorf("XINFO STREAM FULL: %+v, %v", full, err)
+		}
+	})
+}
+
+func TestGoRedisReadsTheLastEntry(t *testing.T) {
+	inBothProtocols(t, version.Redis74, noArgs, func(ctx context.Context, t *testing.T, c *redis.Client) {
+		last := &redis.XReadArgs{Streams: []string{"none", "s"}, ID: "+", Count: 2, Block: -1}
+		if err := c.XRead(ctx, last).Err(); err != redis.Nil {
+			t.Errorf("the last entry of no stream: %v", err)
+		}
+		for _, id := range []string{"1-1", "2-1"} {
+			yields(t, c.XAdd(ctx, &redis.XAddArgs{Stream: "s", ID: id, Values: []string{"f", id}}), id)
+		}
+		yields(t, c.XRead(ctx, last), "[{s [{2-1 map[f:2-1] 0 0}]}]")
+		yields(t, c.XGroupCreate(ctx, "s", "g", "0"), "OK")
+		yields(t, c.XInfoGroups(ctx, "s"), "[{g 0 0 0-0 0 2}]")
+		if info, err := c.XInfoStream(ctx, "s").Result(); err != nil || info.EntriesAdded != 2 || info.LastEntry.ID != "2-1" {
+			t.Errorf("XINFO STREAM: %+v, %v", info, err)
 		}
 	})
 }
