@@ -99,7 +99,7 @@ zadd %zset %sms
 zadd %zset %sms
 zadd %zset %sms
 zadd %zset %n %m
-zadd %zset gt ch %i %v
+zadd %zset gt ch %score %v
 zadd %zset xx incr 1.5 %m
 zadd %zset inf %m -inf %m
 zincrby %zset 0.25 %m
@@ -260,6 +260,8 @@ func (w *words) word(name string) string {
 		return w.value()
 	case "i":
 		return strconv.Itoa(w.integer())
+	case "score":
+		return strconv.Itoa(w.era.score(w.integer()))
 	case "n":
 		return strconv.Itoa(w.r.IntN([]int{3, 20, 150, 600}[w.r.IntN(4)]))
 	case "big":

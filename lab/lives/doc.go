@@ -27,5 +27,6 @@
 //
 // A twin needs commands whose results are defined. Random members, IDs made from the clock, approximate trimming and eviction only occur
 // in a third of all lives (wild yes). Those lives have no twin: replicas and files must agree with the master. Keys that are about to
-// expire are in a database of their own, and digests are taken when these keys are gone.
+// expire are in a database of their own, and digests are taken when these keys are gone. Encodings are compared until the master
+// or the twin loads data: as in Redis, a value may come back in another one.
 package lives

@@ -23,6 +23,15 @@ func eraOf(seed uint64) era {
 	return eras[seed%uint64(len(eras))]
 }
 
+// score returns a number that master and peer can compare as a score. DEBUG DIGEST takes scores as text, and since 7.2 Redis writes
+// those of more than 17 digits in another way.
+func (e era) score(n int) int {
+	if e.speaks.Behaves(version.Redis72) != e.peer.Behaves(version.Redis72) {
+		return min(n, 1<<52)
+	}
+	return n
+}
+
 const since72 = `
 zrank %zset %m withscore
 zrevrank %zset %m withscore

@@ -178,6 +178,7 @@ func (l *life) cut() error {
 }
 
 func (l *life) reload() error {
+	l.reloaded = true
 	want, err := l.master.digest()
 	if err != nil {
 		return err
@@ -240,6 +241,7 @@ func (l *life) written() error {
 }
 
 func (l *life) restart() error {
+	l.reloaded = true
 	if err := l.w.start(l.master); err != nil {
 		return failf("no restart", "%v", err)
 	}
@@ -269,6 +271,7 @@ func (l *life) copyToTwin() error {
 	if l.twin == nil {
 		return nil
 	}
+	l.reloaded = true
 	if err := l.follow(l.twin); err != nil {
 		return err
 	}

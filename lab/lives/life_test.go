@@ -28,6 +28,7 @@ type life struct {
 	pending      []step
 	saved        []string // digests that the RDB file may have
 	wild         bool     // commands depend on the time, on chance or on memory
+	reloaded     bool     // the master or the twin has loaded its data, which chooses the encodings anew
 	started      int
 	speaks, peer version.Version // see era
 }
@@ -242,6 +243,9 @@ func (l *life) flush() error {
 		return err
 	}
 	for i, words := range commands {
+		if l.reloaded && strings.EqualFold(words[0], "object") && got[i].Is(resp.BulkString) && want[i].Is(resp.BulkString) {
+			continue
+		}
 		if g, w := answer(words, got[i]), answer(words, want[i]); g != w {
 			return failf("reply to "+strings.ToLower(words[0]), "%.200s:\nmaster %.1000s\ntwin   %.1000s", step(words), g, w)
 		}

@@ -133,3 +133,15 @@ func simulate(dir string, s script) error {
 	}
 	return failf(crashKind(text), "%s", text)
 }
+
+// RDB 10 has no type for a set in a listpack. This one comes back as a hashtable, while the twin's stays as it is.
+func TestARestartMayChangeAnEncoding(t *testing.T) {
+	s, err := parseScript("!born appendonly yes speaks all peer 7.4 aof-use-rdb-preamble yes set-max-intset-entries 2\n" +
+		"sadd s 1 2 3\nobject encoding s\n!rewrite\n!idle\n!kill\nobject encoding s")
+	if err == nil {
+		err = simulate(t.TempDir(), s)
+	}
+	if err != nil {
+		t.Error(err)
+	}
+}
