@@ -34,12 +34,13 @@ func (g *Group) Assign(id ID, c *Consumer) *Pending {
 
 // Ack removes a pending entry, and reports whether it was pending.
 func (g *Group) Ack(id ID) bool {
-	p := g.pending.find(id)
-	if p == nil {
+	at := g.pending.seek(id)
+	it := g.pending.at(at)
+	if it == nil || it.id != id {
 		return false
 	}
-	p.Consumer.pending.delete(id)
-	g.pending.delete(id)
+	it.val.Consumer.pending.delete(id)
+	g.pending.remove(at)
 	g.s.extra -= pendingSize
 	return true
 }

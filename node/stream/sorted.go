@@ -16,8 +16,12 @@ type sorted[V twin[V]] struct {
 // part is a run of items. If its stamp differs from that of sorted, it was lent and must not be changed: see own.
 type part[V any] struct {
 	items []item[V]
+	end   ID // of the last item: a search among parts reads no items, which are seldom in the processor's cache
 	stamp uint32
 }
+
+// hold makes items the content of a part. There must be at least one.
+func (p *part[V]) hold(items []item[V]) { p.items, p.end = items, items[len(items)-1].id }
 
 type item[V any] struct {
 	val V
@@ -69,10 +73,7 @@ func (m *sorted[V]) prev(p place) place {
 
 // seek returns the place of the first item whose ID is not less than id.
 func (m *sorted[V]) seek(id ID) place {
-	part := sort.Search(len(m.parts), func(i int) bool {
-		in := m.parts[i].items
-		return !in[len(in)-1].id.Before(id)
-	})
+	part := sort.Search(len(m.parts), func(i int) bool { return !m.parts[i].end.Before(id) })
 	if part == len(m.parts) {
 		return place{part, 0}
 	}
@@ -115,17 +116,17 @@ func (m *sorted[V]) insert(id ID, val V) (v *V, added bool) {
 	}
 	if in := m.parts[p.part].items; len(in) >= partMost {
 		half := len(in) / 2
-		m.parts = slices.Insert(m.parts, p.part+1, part[V]{slices.Clone(in[half:]), m.stamp})
+		m.parts = slices.Insert(m.parts, p.part+1, part[V]{slices.Clone(in[half:]), m.parts[p.part].end, m.stamp})
 		clear(in[half:])
-		m.parts[p.part].items = in[:half]
+		m.parts[p.part].hold(in[:half])
 		if p.i > half {
 			p = place{p.part + 1, p.i - half}
 		}
 	}
-	in := &m.parts[p.part].items
-	*in = slices.Insert(*in, p.i, item[V]{val, id})
+	in := &m.parts[p.part]
+	in.hold(slices.Insert(in.items, p.i, item[V]{val, id}))
 	m.n++
-	return &(*in)[p.i].val, true
+	return &in.items[p.i].val, true
 }
 
 // push adds a value after all others.
@@ -136,25 +137,26 @@ func (m *sorted[V]) push(id ID, val V) *V {
 		last++
 	}
 	m.own(last)
-	in := &m.parts[last].items
-	*in = append(*in, item[V]{val, id})
+	in := &m.parts[last]
+	in.hold(append(in.items, item[V]{val, id}))
 	m.n++
-	return &(*in)[len(*in)-1].val
+	return &in.items[len(in.items)-1].val
 }
 
 // remove removes the item at a place.
 func (m *sorted[V]) remove(p place) {
 	m.own(p.part)
 	in := slices.Delete(m.parts[p.part].items, p.i, p.i+1)
-	m.parts[p.part].items = in
 	m.n--
 	switch {
 	case len(in) == 0:
 		m.parts = slices.Delete(m.parts, p.part, p.part+1)
 	case len(in) < partMost/4 && p.part+1 < len(m.parts) && len(m.parts[p.part+1].items) < partMost/4:
 		m.own(p.part + 1)
-		m.parts[p.part].items = append(in, m.parts[p.part+1].items...)
+		m.parts[p.part].hold(append(in, m.parts[p.part+1].items...))
 		m.parts = slices.Delete(m.parts, p.part+1, p.part+2)
+	default:
+		m.parts[p.part].hold(in)
 	}
 }
 
@@ -176,7 +178,7 @@ func (m *sorted[V]) clone(copied func(V) V) (c sorted[V]) {
 		for i := range own {
 			own[i].val = copied(own[i].val)
 		}
-		c.parts = append(c.parts, part[V]{items: own})
+		c.parts = append(c.parts, part[V]{items: own, end: old.end})
 	}
 	return c
 }
@@ -197,5 +199,5 @@ func (m *sorted[V]) own(at int) {
 	for i, it := range p.items {
 		twins[i] = item[V]{it.val.twin(), it.id}
 	}
-	*p = part[V]{twins, m.stamp}
+	*p = part[V]{twins, p.end, m.stamp}
 }
