@@ -45,7 +45,7 @@ func (n *Node) cmdFcall(readOnly bool) command.Handler {
 			ctx.Error(refusal)
 			return
 		}
-		n.runCommand(ctx, &scriptRun{engine: n.functions.engine, function: true, script: &f.Script, readOnly: readOnly}, keys)
+		n.runCommand(ctx, scriptRun{engine: n.functions.engine, function: true, script: &f.Script, readOnly: readOnly}, keys)
 	}
 }
 

@@ -48,7 +48,7 @@ func (n *Node) cmdEval(bySHA, readOnly bool) command.Handler {
 			ctx.Error(refusal)
 			return
 		}
-		n.runCommand(ctx, &scriptRun{engine: engine, script: s, readOnly: readOnly}, keys)
+		n.runCommand(ctx, scriptRun{engine: engine, script: s, readOnly: readOnly}, keys)
 	}
 }
 
@@ -107,7 +107,12 @@ func (n *Node) refusesScript(s *script.Script, readOnly bool) string {
 }
 
 // runCommand runs the script of an EVAL or FCALL. keys is the number of keys among the arguments.
-func (n *Node) runCommand(ctx *command.Ctx, run *scriptRun, keys int) {
+func (n *Node) runCommand(ctx *command.Ctx, what scriptRun, keys int) {
+	run := n.scripts.spare
+	if run == nil {
+		run = new(scriptRun)
+	}
+	n.scripts.spare, *run = nil, what
 	run.caller = ctx.Client.(*client)
 	run.readOnly = run.readOnly || run.script.Flags&script.NoWrites != 0
 	run.to, run.slot = script.ReplAOF|script.ReplReplicas, -1
@@ -119,6 +124,7 @@ func (n *Node) runCommand(ctx *command.Ctx, run *scriptRun, keys int) {
 		call.Debugger = n.scripts.session.debugger
 	}
 	n.runScript(run, call)
+	n.scripts.spare, *run = run, scriptRun{}
 	ctx.Dirty, ctx.Blocked = 0, nil // the script's own commands have already been counted and propagated
 }
 

@@ -16,7 +16,9 @@ const oneClock = version.Redis72
 func (n *Node) catchUp() {
 	if !n.inExec {
 		n.entered(n.now.Add(n.lap - n.now.Sub(n.startedAt)))
-		n.scripts.moment = n.now.Add(n.ahead())
+		if n.scripts.moment = n.now; n.cfg.Ahead != nil {
+			n.scripts.moment = n.now.Add(n.ahead())
+		}
 	}
 }
 

@@ -28,6 +28,7 @@ type scripting struct {
 	random  *script.Random // shared with functions
 	client  *client        // runs the commands of scripts
 	run     *scriptRun     // nil while there is none
+	spare   *scriptRun     // memory for the next one
 	long    bool           // the reply to a command was longer than the node's bounds allow
 	oom     bool           // memory was over the limit when the client's current command began
 	session *debugSession  // runs a script line by line, nil for none

@@ -60,6 +60,7 @@ type Config struct {
 type Engine struct {
 	Cache
 	host    Host
+	busy    func() error // calls host.Busy; taking that method for each script would allocate
 	speaks  version.Version
 	cpu     func() time.Duration
 	guard   guard
@@ -100,6 +101,7 @@ func New(c Config) *Engine {
 	if e.random == nil {
 		e.random = NewRandom()
 	}
+	e.busy = func() error { return e.host.Busy() }
 	if e.guard.clock == nil {
 		start := time.Now()
 		e.guard.clock = func() time.Duration { return time.Since(start) }
@@ -157,7 +159,7 @@ func (e *Engine) Run(c Call) (counted bool) {
 	e.resp3, e.direct, e.depth = false, false, 0
 	L.Push(s.function)
 	e.pushArguments(c)
-	e.guard.begin(e.host.Busy)
+	e.guard.begin(e.busy)
 	if c.Debugger != nil {
 		defer c.Debugger.begin()()
 	} else if s.loops || e.guard.careful {
