@@ -1,0 +1,43 @@
+package lab_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"redislab/lab"
+	"redislab/lab/inproc"
+)
+
+// go-redis finds the key of a command by itself. If a node took another word for the key, it would redirect the client.
+func TestClusterClientSendsLaterCommandsToTheirSlots(t *testing.T) {
+	inproc.Simulate(t, lab.Cluster(3, 0), func(t *testing.T, l *lab.Lab) {
+		ctx, c := t.Context(), l.ClusterClient()
+		for _, tag := range []string{"{a}", "{b}", "{c}"} { // one for each master
+			k, h, s := tag+"k", tag+"h", tag+"s"
+			for _, cmd := range []redis.Cmder{
+				c.MSetEX(ctx, redis.MSetEXArgs{Condition: redis.NX}, k, "1", k+"2", "2"), c.SetIFEQ(ctx, k, "3", "1", 0), c.Digest(ctx, k),
+				c.BitOpDiff(ctx, k+"3", k, k+"2"), c.DelExArgs(ctx, k, redis.DelExArgs{Mode: "IFEQ", MatchValue: "3"}),
+				c.HSetEX(ctx, h, "f", "v"), c.HExpire(ctx, h, time.Hour, "f"), c.HTTL(ctx, h, "f"), c.HGetEX(ctx, h, "f"), c.HGetDel(ctx, h, "f"),
+				c.XGroupCreateMkStream(ctx, s, "g", "0"), c.XAdd(ctx, &redis.XAddArgs{Stream: s, ID: "1-1", Values: []string{"f", "v"}}),
+				c.XRead(ctx, &redis.XReadArgs{Streams: []string{s}, ID: "+", Block: -1}),
+				c.XReadGroup(ctx, &redis.XReadGroupArgs{Group: "g", Consumer: "c", Streams: []string{s, ">"}, Claim: time.Hour, Block: -1}),
+				c.XAckDel(ctx, s, "g", "ACKED", "1-1"), c.XDelEx(ctx, s, "DELREF", "1-1"),
+			} {
+				if cmd.Err() != nil {
+					t.Error(cmd)
+				}
+			}
+		}
+		for _, n := range l.Nodes() {
+			for line := range strings.Lines(n.Client().Info(ctx, "commandstats").Val()) {
+				// go-redis doesn't look for the keys of MSETEX: it sends it to any node, and follows MOVED.
+				if strings.HasPrefix(line, "cmdstat_") && !strings.Contains(line, "rejected_calls=0") && !strings.Contains(line, "msetex") {
+					t.Errorf("%s has redirected a command: %s", n.ID(), line)
+				}
+			}
+		}
+	})
+}
