@@ -14,6 +14,7 @@ import (
 // go-redis's own minute, it might keep using a dead master for that long.
 func (l *Lab) ClusterOptions(end string) *redis.ClusterOptions {
 	o := plainly(&redis.ClusterOptions{Dialer: l.Dialer(end), ContextTimeoutEnabled: true, PoolSize: l.poolSize()})
+	o.TLSConfig = l.TLSConfig() // the Dialer does TLS, but go-redis takes the TLS ports from CLUSTER SHARDS only if this is set
 	for _, n := range l.seedNodes() {
 		if n.State() == StateUp {
 			o.Addrs, o.Password = append(o.Addrs, n.Addr()), n.password()

@@ -39,7 +39,7 @@ type Seen struct {
 	Failed    int            // of those
 	Errors    map[string]int // by kind: the first word of an error reply ("READONLY"), "timeout", "refused", "closed", "no-sentinel", "other"
 	Redirects int            // MOVED and ASK among them
-	Refreshes int            // how often clients asked for a cluster's slot map: CLUSTER SLOTS
+	Refreshes int            // how often clients asked for a cluster's slot map: CLUSTER SLOTS or CLUSTER SHARDS
 	Outages   []Outage       // times when writes failed
 }
 
@@ -156,7 +156,7 @@ func (o *Observer) noteSent(cmd redis.Cmder, _ time.Time, err error) {
 	defer o.mu.Unlock()
 	o.seen.Commands++
 	o.last = now
-	if args := cmd.Args(); cmd.Name() == "cluster" && len(args) > 1 && args[1] == "slots" {
+	if args := cmd.Args(); cmd.Name() == "cluster" && len(args) > 1 && (args[1] == "slots" || args[1] == "shards") {
 		o.seen.Refreshes++
 	}
 	if err == nil || isNil(err) {
