@@ -1,9 +1,10 @@
-# `make` lists the targets. Only Go is needed, for compat and bench a real redis-server too, for race a C compiler, for image Docker.
+# `make` lists the targets. Only Go is needed; .github/CONTRIBUTING.md says which targets use other programs too.
 
 GO ?= go
 FUZZTIME ?= 5s
 MUTANTS ?= 100000
 LIVES ?= 1h
+SEED ?= 1
 # ST1005 is about how Go words errors: ours are often Redis's own words.
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2 -checks inherit,-ST1005
 
@@ -19,13 +20,20 @@ IMAGE_PREFIX ?=
 # Systems other than Linux that the code is made for.
 SYSTEMS ?= windows darwin
 
-# What runs the tests. CI has $(GOTEST) do it, which lists skipped tests and runs once more what failed.
-TEST ?= $(GO) test
-GOTEST = $(GO) run ./.ci/gotest
+# Nothing here needs C or debug information, and every target shares one build cache. Since 9.23, go-redis has a generic field that makes the
+# compiler write its 2,600 methods again for each package that sees a client. Without inlining in go-redis, that takes half the time.
+export CGO_ENABLED ?= 0
+ifeq ($(MAKELEVEL),0)
+export GOFLAGS := -gcflags=all=-dwarf=false '-gcflags=github.com/redis/go-redis/v9=-dwarf=false -l' $(shell $(GO) env GOFLAGS)
+endif
+# The compiler and most tests are short-lived, and need not collect garbage often.
+FEWER_COLLECTIONS = GOGC=400
 
-# Tests of several packages run side by side, since most of them wait for servers. The time limit is far above what all take on a
-# busy machine: it is there for a test that hangs.
-TESTLIMITS = -p 4 -timeout 40m
+# Tests of several packages run side by side, since many of them wait for servers. The time limit is far above what all take on a
+# busy machine: it is there for a test that hangs. make check runs go vet.
+TESTLIMITS = -p 4 -timeout 40m -vet=off
+TEST = $(FEWER_COLLECTIONS) $(GO) test $(TESTLIMITS)
+GOTESTSUM = $(FEWER_COLLECTIONS) GO='$(GO)' .ci/gotestsum
 
 # Flags of go test, and of the program that `make lab` or `make bench` runs: make lab ARGS='--lang zh'
 TESTFLAGS ?=
@@ -33,18 +41,14 @@ ARGS ?=
 
 # Where Go code is, and its packages: ./... leaves out folders that begin with a dot.
 CODE = $(wildcard lab node exercises tui docker .ci)
-PACKAGES = ./... ./.ci/gotest ./.ci/dist
+PACKAGES = ./... ./.ci ./.ci/dist
 
 # What runs more than one goroutine on the same data. Short runs do without real Redis, in which no race can be found, and
 # take a part of the lessons, in simulated time only.
 RACE_PACKAGES = ./exercises ./node ./node/host ./node/link ./node/transport ./node/persist ./lab/... \
 	./exercises/kit ./tui/session
 
-# The packages with tests that compare with real Redis.
-PEER_PROGRAMS = redis-server redis-sentinel redis-cli redis-benchmark redis-check-rdb
-PEER_PACKAGES = $(sort $(dir $(shell grep -rlE --include='*_test.go' 'LookPath."redis-|proc[.]Redis\>' $(CODE))))
-
-.PHONY: help lab test picture lessons-everywhere check manifests race bench compat lives explore fuzz mutants build image systems dist module release
+.PHONY: help lab test test-all test-release one-address picture check manifests race bench compat lives explore fuzz mutants build image systems dist module release
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -53,12 +57,20 @@ help: ## this list
 lab: build ## open the lab in the terminal
 	@./bin/redislab $(ARGS)
 
-# In simulated time the tests take every lesson. What has to wait for real servers, or takes long for another reason, is taken in turns:
-# another part each day. REDISLAB_SHARE=all has all of it, and so has go test.
-test: export REDISLAB_SHARE ?= $(shell expr $$(date +%s) / 86400)
-test: export GOGC ?= 400 # short-lived programs need not collect garbage so often
-test: ## run the tests; those that need a program that is not here are skipped and say why (TESTFLAGS=-v)
-	$(TEST) $(TESTLIMITS) $(TESTFLAGS) $(PACKAGES)
+# `go doc ./node/testset` says how a test names its set.
+test: ## run the tests that need only Go, with every lesson in simulated time (TESTFLAGS=-v)
+	REDISLAB_TESTS= $(TEST) $(TESTFLAGS) $(PACKAGES)
+
+test-all: ## also the long tests, and those with real Redis, Chromium and Docker
+	REDISLAB_TESTS=all $(GOTESTSUM) '$(PACKAGES)' $(TESTLIMITS) $(TESTFLAGS)
+	@$(MAKE) --no-print-directory one-address module manifests
+
+test-release: image ## also every lesson in containers, Windows under Wine, and the long searches (hours)
+	REDISLAB_TESTS=release $(GOTESTSUM) '$(PACKAGES)' $(TESTLIMITS) -timeout 4h $(TESTFLAGS)
+	@$(MAKE) --no-print-directory one-address module manifests explore lives LIVES=5m
+
+one-address: build ## take the first path on a machine that has only the loopback address 127.0.0.1, as macOS does
+	@.ci/one-address bin/redislab run --mode do --backend inproc first-path
 
 check: ## gofmt, go vet, staticcheck, go mod tidy: nothing to complain about
 	@bad=$$(gofmt -l $(CODE)); test -z "$$bad" || { echo "gofmt -w needed:"; echo "$$bad"; exit 1; }
@@ -70,12 +82,8 @@ check: ## gofmt, go vet, staticcheck, go mod tidy: nothing to complain about
 manifests: ## check docker/kubernetes against the types of Kubernetes (a Go module of its own)
 	cd docker/kubernetes && $(GO) vet . && $(GO) test -count=1 $(TESTFLAGS) .
 
-lessons-everywhere: ## take every lesson on each backend: real Redis, our nodes, containers of both, simulated time
-	$(TEST) -count=1 -timeout 1h $(TESTFLAGS) -run 'TestLessons|TestSlowReaders' ./exercises
-	REDISLAB_SHARE=all $(TEST) -count=1 -timeout 3h $(TESTFLAGS) -run TestLessons ./docker
-
 race: ## run the tests of what is concurrent under the race detector
-	$(TEST) -race -short $(TESTLIMITS) $(TESTFLAGS) $(RACE_PACKAGES)
+	REDISLAB_TESTS=all CGO_ENABLED=1 $(TEST) -race -short $(TESTFLAGS) $(RACE_PACKAGES)
 
 picture: ## take the README's picture of the running program anew (a minute)
 	$(GO) test ./tui/cli -count=1 -run TestPicture -picture ../screen.svg
@@ -83,17 +91,16 @@ picture: ## take the README's picture of the running program anew (a minute)
 bench: ## measure against redis-server in one interleaved run (ARGS=--help)
 	@$(GO) run ./node/bench $(ARGS)
 
-compat: ## run the tests that compare with real Redis; none may be skipped because Redis is missing
-	@for p in $(PEER_PROGRAMS); do command -v $$p >/dev/null || \
-		{ echo "make compat needs $$p on PATH (Debian: apt install redis-server redis-sentinel redis-tools)" >&2; exit 1; }; done
-	@$(GOTEST) -count=1 $(TESTFLAGS) $(addprefix ./,$(PEER_PACKAGES))
+compat: ## compare the server with real Redis; no test may be skipped because Redis is missing
+	REDISLAB_TESTS=all CI=true $(GOTESTSUM) './node/... ./lab/proc ./lab/lives ./tui/console' $(TESTLIMITS) -count=1 $(TESTFLAGS)
 
 lives: ## let nodes live busy lives for LIVES (1h) as processes, and as long in simulated time (ARGS='-lives.seed 100')
-	$(TEST) -count=1 -v -timeout 0 $(TESTFLAGS) -run 'Lives$$' ./lab/lives -args -lives.for $(LIVES) $(ARGS)
+	REDISLAB_TESTS=all $(TEST) -count=1 -v -timeout 0 $(TESTFLAGS) -run 'Lives$$' ./lab/lives -args -lives.for $(LIVES) $(ARGS)
 
-explore: ## try the search for failures at length, and measure the figures of lab/EXPLORE.md
-	$(TEST) -count=1 -v -timeout 0 -run Trial ./lab/explore -args -trials
-	REDISLAB_SEED=$$(date +%s) $(TEST) -count=1 -v -run FlawsAreFound ./lab/explore
+explore: export REDISLAB_TESTS = release
+explore: ## try the search for failures at length, and measure the figures of lab/EXPLORE.md (SEED=1)
+	$(TEST) -count=1 -v -timeout 0 -run Trial ./lab/explore
+	REDISLAB_SEED=$(SEED) $(TEST) -count=1 -v -run FlawsAreFound ./lab/explore
 	REDISLAB_SCHEDULES=10000 $(TEST) -count=1 -v -timeout 0 -run CorrectedServices ./lab/explore
 	cd lab/explore/libraries && $(GO) test -count=1 -v .
 
@@ -101,15 +108,15 @@ fuzz: ## run every fuzz target for FUZZTIME (5s)
 	@set -e; for f in $$(grep -rl --include='*_test.go' '^func Fuzz' $(CODE)); do \
 		for t in $$(sed -n 's/^func \(Fuzz[A-Za-z0-9_]*\)(.*/\1/p' $$f); do \
 			echo "$$t in $$(dirname $$f)"; \
-			$(GO) test -run '^$$' -fuzz "^$$t\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 10x ./$$(dirname $$f); \
+			REDISLAB_TESTS=all $(GO) test -run '^$$' -fuzz "^$$t\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 10x ./$$(dirname $$f); \
 		done; done
 
 mutants: ## run every fuzz target on damaged copies of the inputs it begins with, MUTANTS (100000) of each: ten times as fast
-	$(GO) test -run '^Fuzz' -timeout 0 -v $(sort $(dir $(shell grep -rl --include='*_test.go' 'mutate[.]Fuzz' $(CODE) | sed 's|^|./|'))) -args -mutants $(MUTANTS)
+	REDISLAB_TESTS=all $(GO) test -run '^Fuzz' -timeout 0 -v $(sort $(dir $(shell grep -rl --include='*_test.go' 'mutate[.]Fuzz' $(CODE) | sed 's|^|./|'))) -args -mutants $(MUTANTS)
 
 build: ## build bin/redislab, bin/redislab-node, and for containers bin/redislab-relay and bin/redislab-shell
-	CGO_ENABLED=0 $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab ./tui/redislab
-	CGO_ENABLED=0 $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab-node ./node/cmd/redislab-node
+	CGO_ENABLED=0 $(FEWER_COLLECTIONS) $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab ./tui/redislab
+	CGO_ENABLED=0 $(FEWER_COLLECTIONS) $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab-node ./node/cmd/redislab-node
 	CGO_ENABLED=0 GOOS=linux $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab-relay ./docker/relay/redislab-relay
 	CGO_ENABLED=0 GOOS=linux $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab-shell ./docker/shell/redislab-shell
 

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"redislab/node/testset"
 )
 
 var ups = flag.Int("ups", 0, "start each compose and stack file so many times, with the image of make image; stacks need a swarm")
@@ -23,10 +25,11 @@ type deployedFile struct {
 }
 
 // TestDeployed starts each file, kills the master as soon as all containers are healthy, and expects that a replica takes over. It logs how
-// long that took: go test ./docker -run TestDeployed -ups 20 -v -timeout 0
+// long that took: REDISLAB_TESTS=all go test ./docker -run TestDeployed -ups 20 -v -timeout 0
 func TestDeployed(t *testing.T) {
 	if *ups == 0 {
-		t.Skip("only with -ups")
+		testset.Release.Only(t)
+		*ups = 1
 	}
 	needEngine(t)
 	for i, d := range []deployedFile{

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"redislab/docker"
+	"redislab/node/testset"
 )
 
 // traced tells the test binary that its connections are being traced.
@@ -27,10 +28,7 @@ func TestDialsOnlyThisMachine(t *testing.T) {
 		return
 	}
 	needEngine(t)
-	strace, err := exec.LookPath("strace")
-	if err != nil {
-		t.Skip("needs strace: ", err)
-	}
+	strace := testset.Peer(t, "strace")
 	out := filepath.Join(t.TempDir(), "connections")
 	cmd := exec.CommandContext(t.Context(), strace, "--seccomp-bpf", "-f", "-qq", "-e", "trace=connect,sendto,sendmsg", "-e", "signal=none", "-o", out,
 		os.Args[0], "-test.run=^"+t.Name()+"$", "-test.count=1")

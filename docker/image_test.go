@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/redis/go-redis/v9"
+
+	"redislab/node/testset"
 )
 
 const patience = time.Minute
@@ -39,15 +41,11 @@ func mustDocker(t *testing.T, args ...string) string {
 	return out
 }
 
-// needEngine skips the test unless a Docker engine on this machine answers: the test dials loopback, where no other engine would be. In
-// CI, the test fails instead.
+// needEngine skips the test unless a Docker engine on this machine answers: the test dials loopback, where no other engine would be.
 func needEngine(t *testing.T) {
 	t.Helper()
-	if err := engineAnswers(t.Context()); err != nil && os.Getenv("CI") != "" {
-		t.Fatal("this is CI, where containers are tested: ", err)
-	} else if err != nil {
-		t.Skip(err)
-	}
+	testset.NeedPeers(t)
+	testset.Uses(t, "docker", engineAnswers(t.Context()))
 }
 
 func engineAnswers(ctx context.Context) error {

@@ -9,24 +9,25 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"redislab/node/testset"
 )
 
-// officialExamples runs compose files that were written for the official Redis image: one with one of our images in each turn.
+// officialExamples runs compose files that were written for the official Redis image. The set All runs the first one with the last image.
 func officialExamples(t *testing.T, images []string) {
-	if _, err := exec.LookPath("docker-compose"); err != nil {
-		t.Skip(err)
-	}
+	testset.Peer(t, "docker-compose")
 	examples := []struct {
 		name string
 		try  func(example)
 	}{{"cache", tryCache}, {"replication", tryReplication}, {"sentinel", trySentinel}, {"cluster", tryCluster}}
-	n, everything := turn()
 	for i, image := range images {
 		for j, e := range examples {
-			if !everything && n%(len(images)*len(examples)) != i*len(examples)+j {
-				continue
-			}
-			t.Run(e.name+" with "+image[strings.LastIndex(image, ":")+1:], func(t *testing.T) { e.try(startExample(t, e.name, image)) })
+			t.Run(e.name+" with "+image[strings.LastIndex(image, ":")+1:], func(t *testing.T) {
+				if i < len(images)-1 || j > 0 {
+					testset.Release.Only(t)
+				}
+				e.try(startExample(t, e.name, image))
+			})
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"redislab/docker"
 	"redislab/lab/proc"
+	"redislab/node/testset"
 )
 
 func write(t *testing.T, name, text string) string {
@@ -31,8 +32,7 @@ func write(t *testing.T, name, text string) string {
 // TestOptions runs a server with a configuration file as Windows saves it, with TLS and logs, in an image like Valkey's, with copied files.
 func TestOptions(t *testing.T) {
 	needEngine(t)
-	needRedis(t)
-	f := must(docker.WithLibraries(t.Context(), must(exec.LookPath("redis-server"))(t), "/usr/local/bin/valkey-server"))(t)
+	f := must(docker.WithLibraries(t.Context(), testset.Peer(t, "redis-server"), "/usr/local/bin/valkey-server"))(t)
 	conf := write(t, "redis.conf", "\ufeff# ours\r\nPort 6379\r\nbind 10.1.1.1\r\ndir /var/lib/redis\r\n\r\nmaxmemory\t10mb\r\nrequirepass \"a b\"\r\n")
 	var logs bytes.Buffer
 	d, err := docker.RunSingle(t.Context(), docker.Image(must(docker.BuildImage(t.Context(), "scratch", f))(t)),
@@ -128,9 +128,7 @@ func TestBadImages(t *testing.T) {
 
 // go mod vendor must copy the programs that containers need, and they must build from there.
 func TestVendored(t *testing.T) {
-	if _, everything := turn(); !everything {
-		t.Skip("it compiles the server once more: REDISLAB_SHARE=all")
-	}
+	testset.Release.Only(t) // it compiles the server once more
 	dir := t.TempDir()
 	mod := strings.Replace(read(t, "../go.mod"), "module redislab", "module shop", 1)
 	write(t, filepath.Join(dir, "go.mod"), mod+"\nrequire redislab v0.0.0\nreplace redislab => "+must(filepath.Abs(".."))(t)+"\n")

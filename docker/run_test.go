@@ -13,6 +13,7 @@ import (
 
 	"redislab/docker"
 	"redislab/lab"
+	"redislab/node/testset"
 )
 
 // client connects like a program that was given the connection string and knows nothing about the lab.
@@ -89,7 +90,7 @@ func TestRunCluster(t *testing.T) {
 
 func TestRunSentinelOfRealRedis(t *testing.T) {
 	needEngine(t)
-	needRedis(t)
+	testset.Peer(t, "redis-server")
 	d, err := docker.RunSentinel(t.Context(), docker.RealRedis(), docker.Sentinels(3), docker.Replicas(1), docker.WithPassword("a&b c"),
 		docker.SetWatched("down-after-milliseconds", "1000"), docker.SetWatched("failover-timeout", "5000"))
 	docker.CleanupContainer(t, d)

@@ -22,6 +22,7 @@ import (
 
 	"redislab/docker"
 	"redislab/lab"
+	"redislab/node/testset"
 )
 
 // elsewhere tells the test binary that it runs as somebody's CI job. Its value is the path of the service's program.
@@ -37,15 +38,16 @@ func TestService(t *testing.T) {
 	}
 	needEngine(t)
 	program = compile(t, "build", "./testdata/service")
-	job := []string{"-test.run=^TestService$/^sentinel$", "-test.v"}
-	if _, everything := turn(); everything {
-		job[0] = "-test.run=^TestService$"
-	}
-	inTurns(t, []subtest{
-		{"sentinel", func(t *testing.T) { withSentinels(t, program) }},
-		{"in a container with the socket", func(t *testing.T) { inJobContainer(t, program, job) }},
-		{"cluster", func(t *testing.T) { withCluster(t, program) }},
-		{"engine at a TCP address", func(t *testing.T) { overTCP(t, program, job) }},
+	t.Run("sentinel", func(t *testing.T) { withSentinels(t, program) })
+	t.Run("cluster", func(t *testing.T) { withCluster(t, program) })
+	job := []string{"-test.run=^TestService$", "-test.v"}
+	t.Run("in a container with the socket", func(t *testing.T) {
+		testset.Release.Only(t)
+		inJobContainer(t, program, job)
+	})
+	t.Run("engine at a TCP address", func(t *testing.T) {
+		testset.Release.Only(t)
+		overTCP(t, program, job)
 	})
 }
 

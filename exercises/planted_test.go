@@ -57,7 +57,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 	tests := planted.Build(t, bugs)
 	take := func(t *testing.T, bug, chapter, lesson string) (passed bool, out string) {
 		t.Parallel()
-		return tests.Run(t, bug, "-test.timeout", "15m", "-test.v", "-test.run", "^TestLessons$/^sim$/^("+chapter+")$/^("+lesson+")$/^do$")
+		return tests.Run(t, bug, "-test.timeout", "15m", "-test.v", "-test.run", "^TestLessons$/^("+chapter+")$/^("+lesson+")$/^do$")
 	}
 	for _, bug := range plantedBugs {
 		t.Run(bug.lesson, func(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab/inproc"
+	"redislab/node/testset"
 )
 
 // reading is how long some people read or talk between two steps.
@@ -13,7 +14,8 @@ const reading = 3 * time.Minute
 
 // A lesson waits for its learner: no step may fail because of the time since the previous one.
 func TestSlowReaders(t *testing.T) {
-	for _, ex := range share(sample(taken()), 2) {
+	testset.All.Only(t)
+	for _, ex := range sample(taken()) {
 		t.Run(ex.ID, func(t *testing.T) {
 			inproc.Bubble(t, func(t *testing.T) { readSlowly(t, ex) })
 		})

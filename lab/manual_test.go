@@ -19,6 +19,7 @@ import (
 	"redislab/node/command"
 	"redislab/node/config"
 	"redislab/node/recording"
+	"redislab/node/testset"
 	"redislab/node/version"
 )
 
@@ -28,8 +29,7 @@ var rewrite = flag.Bool("rewrite", false, "write the generated parts of the manu
 // part is a generated part of a page, between two marks.
 type part struct{ page, name, text string }
 
-// TestManual compares the generated parts of the manual with what a running node, its table of directives, the backends and the
-// examples say.
+// TestManual compares the generated parts of the manual with what a running node, its table of directives and the examples say.
 func TestManual(t *testing.T) {
 	served := servedCommands(t)
 	for name := range reasons() {
@@ -41,14 +41,16 @@ func TestManual(t *testing.T) {
 		{"../node/README.md", "left out", leftOutTable(t, served)},
 		{"../node/README.md", "directives", directiveTable()},
 	}
-	if table, err := backendTable(t); err != nil {
-		t.Log("the table of backends is not checked: ", err)
-	} else {
-		parts = append(parts, part{"README.md", "backends", table})
-	}
 	for _, p := range append(parts, examples(t)...) {
 		p.check(t)
 	}
+}
+
+func TestManualOfBackends(t *testing.T) {
+	testset.NeedPeers(t)
+	table, err := backendTable(t)
+	testset.Uses(t, "docker", err)
+	part{"README.md", "backends", table}.check(t)
 }
 
 func (p part) check(t *testing.T) {
@@ -66,7 +68,7 @@ func (p part) check(t *testing.T) {
 		return
 	}
 	if !*rewrite {
-		t.Errorf("%s: the part %q is out of date: go test ./lab -run TestManual -rewrite\n got: %s\nwant: %s", p.page, p.name, was, p.text)
+		t.Errorf("%s: the part %q is out of date: REDISLAB_TESTS=all go test ./lab -run TestManual -rewrite\n got: %s\nwant: %s", p.page, p.name, was, p.text)
 		return
 	}
 	text = strings.Replace(text, mark(p.name)+was+mark("/"+p.name), mark(p.name)+p.text+mark("/"+p.name), 1)

@@ -16,6 +16,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/node/aof"
+	"redislab/node/testset"
 )
 
 // aofFields are the fields of INFO persistence about the append-only file that do not depend on timing.
@@ -360,8 +361,8 @@ func rewriteUnderLoad(t *testing.T, addr string) {
 // checkLog runs redis-check-aof on a log.
 func checkLog(t *testing.T, dir string) {
 	t.Helper()
-	tool, err := exec.LookPath("redis-check-aof")
-	if err != nil {
+	tool, ok := testset.Optional(t, "redis-check-aof")
+	if !ok {
 		return
 	}
 	out, err := exec.Command(tool, filepath.Join(dir, "appendonlydir", "appendonly.aof.manifest")).CombinedOutput()

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"redislab/node/persist"
+	"redislab/node/testset"
 	"redislab/node/transport"
 )
 
@@ -200,7 +201,7 @@ func TestAOFCrashes(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	seeds := uint64(250)
-	if testing.Short() {
+	if !testset.Full() {
 		seeds = 25
 	}
 	for seed := range seeds {

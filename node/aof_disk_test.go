@@ -19,6 +19,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/node/persist"
+	"redislab/node/testset"
 )
 
 // TestFullDisk checks that no write is lost silently: the node refuses writes that the log cannot take, and
@@ -230,6 +231,7 @@ func TestServedUntilKilled(t *testing.T) {
 
 // TestKilledProcess ends real processes with kill -9 while clients write and the log is rewritten.
 func TestKilledProcess(t *testing.T) {
+	testset.All.Only(t)
 	t.Parallel()
 	dir := t.TempDir()
 	promised, last := 0, ""

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"redislab/node/recording"
+	"redislab/node/testset"
 )
 
 // TestTimesInTheLog compares the places where a log has time annotations.
@@ -26,10 +27,7 @@ func TestTimesInTheLog(t *testing.T) {
 // TestBackToATime uses redis-check-aof to cut a log off at a given time.
 func TestBackToATime(t *testing.T) {
 	recording.Need(t)
-	tool, err := exec.LookPath("redis-check-aof")
-	if err != nil {
-		t.Skip("redis-check-aof is not on PATH")
-	}
+	tool := testset.Peer(t, "redis-check-aof")
 	const start = 1_700_000_000
 	for after, keys := range map[int]string{1: ":1\r\n", 3: ":3\r\n", 9: ":4\r\n"} {
 		dir, clock := t.TempDir(), &stillClock{now: time.Unix(start, 0)}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"redislab/node/recording"
+	"redislab/node/testset"
 )
 
 // calmTimeout is a node timeout at which a busy machine causes no failover.
@@ -86,9 +87,7 @@ func TestClusterTool(t *testing.T) {
 	t.Parallel()
 	recording.Need(t)
 	for _, program := range []string{"redis-cli", "redis-benchmark"} {
-		if _, err := exec.LookPath(program); err != nil {
-			t.Skipf("%s is not on PATH: install Debian's redis-tools", program)
-		}
+		testset.Peer(t, program)
 	}
 	members := startMembers(t, "oooooooo", "--cluster-node-timeout", calmTimeout)
 	six, extra := members[:6], members[6:]

@@ -5,10 +5,13 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"redislab/node/testset"
 )
 
 // TestMaxmemoryHolds fills a server up to its limit and writes on. used_memory is looked at after each write.
 func TestMaxmemoryHolds(t *testing.T) {
+	testset.All.Only(t)
 	for _, policy := range []string{
 		"allkeys-random", "allkeys-lru", "allkeys-lfu", "volatile-lru", "volatile-lfu", "volatile-random", "volatile-ttl", "noeviction",
 	} {

@@ -16,6 +16,8 @@ import (
 	"testing"
 
 	"github.com/redis/go-redis/v9"
+
+	"redislab/node/testset"
 )
 
 // rdbFields are the fields of INFO persistence that do not depend on the moment.
@@ -291,14 +293,14 @@ func checkFile(t *testing.T, dir, digest string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if tool, err := exec.LookPath("redis-check-rdb"); err == nil {
+	if tool, ok := testset.Optional(t, "redis-check-rdb"); ok {
 		out, err := exec.Command(tool, filepath.Join(dir, "dump.rdb")).CombinedOutput()
 		if err != nil || !strings.Contains(string(out), "RDB looks OK") {
 			t.Errorf("redis-check-rdb: %v\n%s", err, out)
 		}
 	}
 	kinds := []server{ours}
-	if _, err := exec.LookPath("redis-server"); err == nil {
+	if _, ok := testset.Optional(t, "redis-server"); ok {
 		kinds = append(kinds, real7)
 	}
 	for _, s := range kinds {
@@ -319,6 +321,7 @@ func checkFile(t *testing.T, dir, digest string) {
 
 // TestSnapshotStandsForTheMomentItBegan changes, deletes and replaces everything while the file is written.
 func TestSnapshotStandsForTheMomentItBegan(t *testing.T) {
+	testset.All.Only(t)
 	t.Parallel()
 	var changes []string
 	for i := range 3000 {
@@ -429,6 +432,7 @@ func TestSnapshotUnderWritingClients(t *testing.T) {
 
 // TestHugeCollectionsAreSavedWhole changes huge values before the walk reaches them.
 func TestHugeCollectionsAreSavedWhole(t *testing.T) {
+	testset.All.Only(t)
 	if testing.Short() {
 		t.Skip("one client after the other is no race")
 	}

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/redis/go-redis/v9"
+
+	"redislab/node/testset"
 )
 
 // server is one end of a replication test: ours or the real one.
@@ -172,7 +174,7 @@ func TestRDBFilesAreInterchangeable(t *testing.T) {
 			if err := c.Save(context.Background()).Err(); err != nil {
 				t.Fatal(err)
 			}
-			if tool, err := exec.LookPath("redis-check-rdb"); err == nil {
+			if tool, ok := testset.Optional(t, "redis-check-rdb"); ok {
 				out, err := exec.Command(tool, filepath.Join(dir, "dump.rdb")).CombinedOutput()
 				if err != nil || !strings.Contains(string(out), "RDB looks OK") {
 					t.Errorf("redis-check-rdb: %v\n%s", err, out)

@@ -19,6 +19,7 @@ import (
 	"redislab/node/config"
 	"redislab/node/freeport"
 	"redislab/node/host"
+	"redislab/node/testset"
 )
 
 // TestSentinelDoesNotStart is about files that are not good enough.
@@ -108,6 +109,7 @@ func observed(t *testing.T, file string) (n *Node, seen func(name string) bool) 
 
 // TestSentinelRunsScripts has a script write down what it is told, and a second one that fails.
 func TestSentinelRunsScripts(t *testing.T) {
+	testset.All.Only(t)
 	t.Parallel()
 	dir := t.TempDir()
 	script, told := filepath.Join(dir, "notify.sh"), filepath.Join(dir, "told")
@@ -155,6 +157,7 @@ func TestSentinelEndsWithItsScripts(t *testing.T) {
 
 // TestSentinelSimulatesACrash has it end right after the election.
 func TestSentinelSimulatesACrash(t *testing.T) {
+	testset.All.Only(t)
 	t.Parallel()
 	master := testNode(t)
 	replica := testClient(t, testNode(t).Addr().String())

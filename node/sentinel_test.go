@@ -20,6 +20,7 @@ import (
 
 	"redislab/node/freeport"
 	"redislab/node/recording"
+	"redislab/node/testset"
 	"redislab/node/version"
 )
 
@@ -226,6 +227,7 @@ func (w watcher) switches(t testing.TB) *redis.PubSub {
 
 // TestSentinelsFailOver kills the master under all mixtures of sentinels and servers.
 func TestSentinelsFailOver(t *testing.T) {
+	testset.All.Only(t)
 	t.Parallel()
 	for _, c := range []struct {
 		name, sentinels string
@@ -386,8 +388,8 @@ func failOver(t *testing.T, kinds string, servers []string, more ...string) {
 // askedByCLI wants redis-cli, where there is one, to get a master's address from a sentinel.
 func askedByCLI(t *testing.T, sentinel, master string) {
 	t.Helper()
-	path, err := exec.LookPath("redis-cli")
-	if err != nil {
+	path, ok := testset.Optional(t, "redis-cli")
+	if !ok {
 		return
 	}
 	host, port := hostPort(t, sentinel)
@@ -439,6 +441,7 @@ func agree(t *testing.T, ws []watcher) (promoted string) {
 
 // TestOldMasterComesBackAsReplica restarts the killed master: the sentinels demote it.
 func TestOldMasterComesBackAsReplica(t *testing.T) {
+	testset.All.Only(t)
 	t.Parallel()
 	master := testNode(t)
 	servers := []string{master.Addr().String()}

@@ -14,6 +14,7 @@ import (
 	"redislab/node/freeport"
 	"redislab/node/recording"
 	"redislab/node/testcert"
+	"redislab/node/testset"
 )
 
 // linked are servers that replicate by TLS, each with a port of its own for it. Clients come in without.
@@ -79,10 +80,7 @@ func dropLinks(t *testing.T, master *redis.Client) {
 func TestRedisCLIWithTLS(t *testing.T) {
 	t.Parallel()
 	recording.Need(t)
-	cli, err := exec.LookPath("redis-cli")
-	if err != nil {
-		t.Skip(err)
-	}
+	cli := testset.Peer(t, "redis-cli")
 	ca, port := testcert.New(t), freeport.For(t)
 	testNode(t, tlsArgs(ca, ca.IssueRSA("server", 2048), port)...)
 	client := ca.Issue("client")

@@ -17,6 +17,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"redislab/node/testset"
 )
 
 var system = flag.Bool("system", false, "run the scripts with this machine's bash and utilities, to check what the tests expect")
@@ -60,6 +62,7 @@ func command(t *testing.T, bin, name string, args ...string) *exec.Cmd {
 
 // TestScripts runs each "$ script" of a file in an empty folder. The lines after it are its output.
 func TestScripts(t *testing.T) {
+	testset.All.Only(t)
 	bin := installed(t)
 	files := []string{"testdata/like_bash.txt", "testdata/own.txt"}
 	if *system {

@@ -8,6 +8,7 @@ import (
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
+	"redislab/node/testset"
 )
 
 // REDISLAB_SEED and REDISLAB_SCHEDULES make a longer trial of these tests: see make explore.
@@ -27,7 +28,7 @@ func services() []service {
 		{"prices", prices, "Send WAIT"},
 		{"sessions", sessions, "Send WAIT"},
 	}
-	if testing.Short() {
+	if !testset.Full() {
 		return all[1:2] // it has several goroutines
 	}
 	return all

@@ -17,9 +17,11 @@ import (
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
+	"redislab/node/testset"
 )
 
 func long(t *testing.T) {
+	testset.All.Only(t)
 	if testing.Short() {
 		t.Skip("it starts many processes")
 	}

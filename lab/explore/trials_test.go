@@ -2,7 +2,6 @@ package explore_test
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"strings"
 	"sync/atomic"
@@ -14,16 +13,11 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/say"
 	"redislab/node/planted"
+	"redislab/node/testset"
 )
 
 // The trials take minutes. They give the figures of lab/EXPLORE.md: make explore.
-var trials = flag.Bool("trials", false, "run the trials")
-
-func trial(t *testing.T) {
-	if !*trials {
-		t.Skip("make explore runs it")
-	}
-}
+func trial(t *testing.T) { testset.Release.Only(t) }
 
 func aMinute(t *testing.T, l *lab.Lab) {
 	visit(t, l, time.Minute)

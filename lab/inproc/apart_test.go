@@ -14,6 +14,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/node/testset"
 )
 
 // outsider listens on this machine, outside of the lab.
@@ -180,6 +181,7 @@ func TestApartKeepsToItsFolder(t *testing.T) {
 
 // A node that is kept apart uses no more memory and disk than it may, whatever clients ask for.
 func TestApartStaysSmall(t *testing.T) {
+	testset.All.Only(t)
 	l := lab.Run(t, lab.Single().With(lab.Set("enable-debug-command", "yes")), inproc.New(inproc.Apart(16<<20)))
 	c := l.MustNode("node-1").Client(func(o *redis.Options) { o.ReadTimeout = time.Minute }) // the race detector is slow
 	for _, x := range []struct{ want, command string }{

@@ -6,9 +6,7 @@ import (
 	"errors"
 	"io"
 	"net"
-	"os"
 	"runtime"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -19,6 +17,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/labtest"
+	"redislab/node/testset"
 )
 
 func TestMain(m *testing.M) {
@@ -29,16 +28,13 @@ func TestMain(m *testing.M) {
 }
 
 func TestConformanceOnLoopback(t *testing.T) {
-	s := labtest.Subject{New: func(testing.TB) lab.Backend { return inproc.New() }}
-	if testing.Short() { // one half today, the other one tomorrow
-		s.OneIn = 2
-		s.Turn, _ = strconv.Atoi(os.Getenv("REDISLAB_SHARE"))
-	}
-	labtest.Run(t, s)
+	testset.All.Only(t)
+	labtest.Run(t, labtest.Subject{New: func(testing.TB) lab.Backend { return inproc.New() }})
 }
 
 func TestConformanceApart(t *testing.T) {
-	labtest.Run(t, labtest.Subject{New: func(testing.TB) lab.Backend { return inproc.New(inproc.Apart(32 << 20)) }, OneIn: 8})
+	testset.All.Only(t)
+	labtest.Run(t, labtest.Subject{New: func(testing.TB) lab.Backend { return inproc.New(inproc.Apart(32 << 20)) }, Sample: true})
 }
 
 func TestConformanceInSimulatedTime(t *testing.T) {

@@ -10,11 +10,12 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/labtest"
+	"redislab/node/testset"
 )
 
 // BenchmarkStart and TestSimulatedStarts measure the start times in lab/README.md:
 //
-//	go test ./lab/inproc ./lab/proc -run - -bench Start -benchtime 100x
+//	REDISLAB_TESTS=all go test ./lab/inproc ./lab/proc -run - -bench Start -benchtime 100x
 //	REDISLAB_STARTS=100 go test ./lab/inproc -run TestSimulatedStarts -v
 func BenchmarkStart(b *testing.B) {
 	labtest.BenchmarkStart(b, func() lab.Backend { return inproc.New() })
@@ -24,7 +25,8 @@ func BenchmarkStart(b *testing.B) {
 func TestSimulatedStarts(t *testing.T) {
 	n, _ := strconv.Atoi(os.Getenv("REDISLAB_STARTS"))
 	if n == 0 {
-		t.Skip("it measures only, when REDISLAB_STARTS says how often")
+		testset.Release.Only(t)
+		n = 3
 	}
 	for _, topology := range labtest.StartedTopologies() {
 		var took []time.Duration

@@ -25,6 +25,8 @@ type Subject struct {
 
 // Share returns a Subject that takes one case in oneIn. The number in the environment variable REDISLAB_SHARE selects which ones. Without
 // a number there, it takes all cases.
+//
+// Deprecated: Run all cases, or set OneIn and Turn, so that every run takes the same ones.
 func (s Subject) Share(oneIn int) Subject {
 	if turn, err := strconv.Atoi(os.Getenv("REDISLAB_SHARE")); err == nil {
 		s.OneIn, s.Turn = oneIn, turn

@@ -5,7 +5,7 @@
 // the same commands, but nothing else happens to it. Now and then the master, its replicas, its files and the twin are compared: they
 // must have the same digest (DEBUG DIGEST).
 //
-//	go test ./lab/lives -run 'TestLives$' -lives.seed 100 -lives.for 1h
+//	REDISLAB_TESTS=all go test ./lab/lives -run 'TestLives$' -lives.seed 100 -lives.for 1h
 //
 // When a life goes wrong, the test looks for a short script that fails in the same way:
 //

@@ -9,12 +9,14 @@ import (
 	"testing"
 	"time"
 
+	"redislab/node/testset"
 	"redislab/node/version"
 )
 
 var (
 	firstSeed  = flag.Uint64("lives.seed", 1, "the first life")
-	duration   = flag.Duration("lives.for", time.Second, "begin no other life after this time")
+	duration   = flag.Duration("lives.for", 0, "go on with more lives for this long")
+	count      = flag.Uint64("lives.count", 4, "the number of lives that run in any case")
 	length     = flag.Int("lives.steps", 250, "commands and events in a life")
 	together   = flag.Int("lives.together", 4, "lives at the same time: most of them wait")
 	shrinking  = flag.Duration("lives.shrink", 20*time.Second, "how long to look for a short script that fails")
@@ -30,6 +32,7 @@ func TestMain(m *testing.M) {
 
 // TestLives runs each server as a process.
 func TestLives(t *testing.T) {
+	testset.All.Only(t)
 	w := &processes{}
 	for _, v := range []version.Version{version.Redis70, version.Redis74, version.Valkey80} {
 		if !w.real(v) {
@@ -46,6 +49,7 @@ func TestSimulatedLives(t *testing.T) {
 
 // TestClusterLives runs a cluster of our nodes, in simulated time.
 func TestClusterLives(t *testing.T) {
+	testset.All.Only(t)
 	runLives(t, generateCluster, func(s script) error { return simulate(t.TempDir(), s) })
 }
 
@@ -69,8 +73,8 @@ type failed struct {
 	err  error
 }
 
-// runLives runs the life in -lives.script. Without such a file, it runs the lives of one seed after the other until the time is over or
-// one fails.
+// runLives runs the life in -lives.script. Without such a file, it runs the lives of one seed after the other until -lives.count and
+// -lives.for are reached or one fails.
 func runLives(t *testing.T, scripts func(seed uint64, steps int) script, run func(script) error) {
 	t.Helper()
 	var f *failed
@@ -87,7 +91,7 @@ func runLives(t *testing.T, scripts func(seed uint64, steps int) script, run fun
 	}
 	t.Errorf("life %s: %.4000s", f.name, f.err)
 	if short := shrink(f.s, f.err, *shrinking, run); len(short) < len(f.s) {
-		t.Errorf("These %d of %d steps fail like that. Write them to a file and run: go test ./lab/lives -run '%s$' -lives.script FILE\n%s",
+		t.Errorf("These %d of %d steps fail like that. Write them to a file and run: REDISLAB_TESTS=all go test ./lab/lives -run '%s$' -lives.script FILE\n%s",
 			len(short), len(f.s), t.Name(), short)
 	}
 }
@@ -100,7 +104,7 @@ func runSeeds(t *testing.T, scripts func(seed uint64, steps int) script, run fun
 	began := time.Now()
 	for range *together {
 		all.Go(func() {
-			for next := seed.Add(1); (next == 1 || time.Since(began) < *duration) && first.Load() == nil; next = seed.Add(1) {
+			for next := seed.Add(1); (next <= *count || time.Since(began) < *duration) && first.Load() == nil; next = seed.Add(1) {
 				s := scripts(*firstSeed+next-1, *length)
 				if err := run(s); err != nil {
 					first.CompareAndSwap(nil, &failed{fmt.Sprint(*firstSeed + next - 1), s, err})

@@ -13,6 +13,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/labtest"
 	"redislab/lab/proc"
+	"redislab/node/testset"
 )
 
 func TestMain(m *testing.M) {
@@ -22,21 +23,17 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// real returns a backend of real redis-server processes. It skips the test when there is no such program, and in a short run.
+// real returns a backend of real redis-server processes. It skips the test as testset.Peer does.
 func real(t testing.TB) lab.Backend {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("a short run does without real Redis")
-	}
+	testset.NeedPeers(t)
 	b, err := proc.Redis()
-	if err != nil {
-		t.Skip(err)
-	}
+	testset.Uses(t, "redis-server", err)
 	return b
 }
 
 func TestConformanceOfRealRedis(t *testing.T) {
-	labtest.Run(t, labtest.Subject{New: real}.Share(2))
+	labtest.Run(t, labtest.Subject{New: real})
 }
 
 // builtNode is the environment variable with the path of the lab's own node program, for a test that runs itself in another process.
@@ -48,6 +45,7 @@ func ours(t *testing.T) string {
 	if program := os.Getenv(builtNode); program != "" {
 		return program
 	}
+	testset.All.Only(t)
 	program := filepath.Join(t.TempDir(), "redislab-node")
 	cmd := exec.Command("go", "build", "-o", program, "redislab/node/cmd/redislab-node")
 	if out, err := cmd.CombinedOutput(); err != nil {
@@ -64,7 +62,7 @@ func TestConformanceOfOurNode(t *testing.T) {
 			t.Fatal(err)
 		}
 		return b
-	}}.Share(2))
+	}})
 }
 
 func TestKilledWithRealRedis(t *testing.T) {

@@ -5,12 +5,13 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"os/exec"
 	"regexp"
 	"strings"
 	"testing"
 	"testing/fstest"
 	"testing/iotest"
+
+	"redislab/node/testset"
 )
 
 // terminal is a stream that says it is one.
@@ -122,9 +123,7 @@ func TestLeftOutIsRefused(t *testing.T) {
 
 // Each option in the help of the real redis-cli is either in ours or refused.
 func TestEveryOptionIsKnown(t *testing.T) {
-	if _, err := exec.LookPath("redis-cli"); err != nil {
-		t.Skip("redis-cli is not on PATH")
-	}
+	testset.Peer(t, "redis-cli")
 	w := newWorld(t)
 	if got := w.runReal(call{line: "--version"}).stdout; got != version {
 		t.Skipf("the options are those of %s, not of %s", version, got)

@@ -19,6 +19,7 @@ import (
 	"redislab/node/freeport"
 	"redislab/node/recording"
 	"redislab/node/resp"
+	"redislab/node/testset"
 )
 
 // result is what a user sees of a run.
@@ -181,8 +182,8 @@ func (w *world) runReal(c call) result {
 func (w *world) compare(calls []call) {
 	w.t.Helper()
 	rec := recording.Open(w.t)
-	if _, err := exec.LookPath("redis-cli"); err != nil && rec.Live() {
-		w.t.Skip("redis-server is on PATH, but redis-cli is not")
+	if rec.Live() {
+		testset.Peer(w.t, "redis-cli")
 	}
 	for _, c := range calls {
 		question := fmt.Sprintf("%s < %q", c.line, c.stdin)

@@ -13,6 +13,7 @@ import (
 	"redislab/node/cluster"
 	"redislab/node/recording"
 	"redislab/node/sim"
+	"redislab/node/testset"
 	"redislab/node/version"
 )
 
@@ -30,7 +31,7 @@ func TestChaosOfLaterVersions(t *testing.T) {
 
 func playChaos(t *testing.T, seeds int, speaks ...version.Version) {
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // many small objects, none of which lives long
-	if testing.Short() {
+	if !testset.Full() {
 		seeds = seeds * 3 / 10
 	}
 	if *allSeeds > 0 {

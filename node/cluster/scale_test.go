@@ -3,6 +3,8 @@ package cluster_test
 import (
 	"testing"
 	"time"
+
+	"redislab/node/testset"
 )
 
 // idleBytes returns how many bytes each of 200 idle real nodes sends on the bus per second, for two node timeouts.
@@ -25,8 +27,8 @@ func (w *world) bytesPerSecond(d time.Duration) int {
 
 // TestLargeCluster runs 200 nodes for a while. They must not send more than Redis's do, and must not lose each other.
 func TestLargeCluster(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it takes some seconds")
+	if !testset.Full() {
+		t.Skip("it takes some seconds: make test-all runs it")
 	}
 	const timeout = 15 * time.Second
 	w := newWorld(1, 100, 200, options(timeout))

@@ -15,6 +15,7 @@ import (
 
 	"redislab/node/mutate"
 	"redislab/node/resp"
+	"redislab/node/testset"
 	"redislab/node/version"
 )
 
@@ -109,10 +110,9 @@ func TestShippedFiles(t *testing.T) {
 		}
 	}
 	for file, args := range map[string][]string{"/etc/redis/redis.conf": nil, "/etc/redis/sentinel.conf": {"--sentinel"}} {
+		testset.NeedPeers(t)
 		content, err := os.ReadFile(file)
-		if err != nil {
-			t.Skipf("the files of Debian's redis packages are not here: %v", err)
-		}
+		testset.Uses(t, "the files of Debian's redis packages", err)
 		s := mustParse(t, string(content), args...)
 		if len(args) == 0 && s.String("client-output-buffer-limit") != Default().String("client-output-buffer-limit") {
 			t.Errorf("%s: client-output-buffer-limit %s", file, s.String("client-output-buffer-limit"))

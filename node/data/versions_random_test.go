@@ -10,6 +10,7 @@ import (
 
 	"redislab/node/recording"
 	"redislab/node/resp"
+	"redislab/node/testset"
 	"redislab/node/version"
 )
 
@@ -23,7 +24,7 @@ const (
 // can tell which command differs.
 func TestRandomVersions(t *testing.T) {
 	blocks := randomBlocks
-	if testing.Short() {
+	if !testset.Full() {
 		blocks /= 20
 	}
 	for _, v := range []version.Version{version.Redis74, version.Valkey80} {

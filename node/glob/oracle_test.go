@@ -12,6 +12,7 @@ import (
 
 	"redislab/node/freeport"
 	"redislab/node/resp"
+	"redislab/node/testset"
 )
 
 // TestMatchesAsRedis compares random patterns with a real server: the case of letters matters for KEYS, and not for COMMAND LIST.
@@ -48,10 +49,7 @@ func compare(t *testing.T, pattern string, want, all []string, fold bool) {
 
 // realRedis starts a server and returns a function that sends it a command.
 func realRedis(t *testing.T) func(args ...string) []string {
-	server, err := exec.LookPath("redis-server")
-	if err != nil {
-		t.Skip("redis-server is not on PATH: nothing to compare with")
-	}
+	server := testset.Peer(t, "redis-server")
 	port := fmt.Sprint(freeport.For(t))
 	cmd := exec.Command(server, "--port", port, "--bind", "127.0.0.1", "--save", "", "--dir", t.TempDir())
 	if err := cmd.Start(); err != nil {

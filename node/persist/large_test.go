@@ -15,6 +15,7 @@ import (
 	"redislab/node/rdb"
 	"redislab/node/store"
 	"redislab/node/stream"
+	"redislab/node/testset"
 )
 
 // lockGate is a Gate that calls a function when somebody enters or leaves. Both functions may be nil.
@@ -231,6 +232,7 @@ func (f *heldForm) entry(dst []byte, meta rdb.Meta, key string, o *store.Object)
 // TestLittleIsSerialisedUnderTheLock checks that other clients wait for a few kilobytes at most to be serialised, however large the values
 // are.
 func TestLittleIsSerialisedUnderTheLock(t *testing.T) {
+	testset.All.Only(t)
 	const most = 256 << 10
 	for _, commands := range []bool{false, true} {
 		ks := store.NewKeyspace(1, rand.New(rand.NewPCG(1, 1)))

@@ -19,6 +19,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"redislab/node/testset"
 )
 
 // Bug is a mistake: a wrong expression in place of the right one or, without a wrong one, a missing statement.
@@ -31,9 +33,10 @@ type Bug struct {
 // Tests are the built tests of a package.
 type Tests struct{ program string }
 
-// Build builds the tests of the package whose test calls it. It skips the test in a short run, and if there is no Go.
+// Build builds the tests of the package whose test calls it. It puts the test into [testset.All], and skips it in a short run and if there is no Go.
 func Build(t *testing.T, bugs []Bug) Tests {
 	t.Helper()
+	testset.All.Only(t)
 	if _, err := exec.LookPath("go"); testing.Short() || err != nil {
 		t.Skip("it builds the package")
 	}

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/redis/go-redis/v9"
+
+	"redislab/node/testset"
 )
 
 // saved runs SAVE and opens the server's dump.rdb.
@@ -100,7 +102,7 @@ func TestRealLoadsOurFile(t *testing.T) {
 	if err := os.WriteFile(path, file, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if checker, err := exec.LookPath("redis-check-rdb"); err == nil {
+	if checker, ok := testset.Optional(t, "redis-check-rdb"); ok {
 		out, err := exec.Command(checker, path).CombinedOutput()
 		if err != nil || !strings.Contains(string(out), "Checksum OK") || !strings.Contains(string(out), "RDB looks OK!") {
 			t.Errorf("redis-check-rdb: %v\n%s", err, out)

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/redis/go-redis/v9"
+
+	"redislab/node/testset"
 )
 
 // oracle is a real redis-server on a Unix socket.
@@ -22,10 +24,7 @@ type oracle struct {
 // startOracle starts a server in dir or, if that is empty, in a new directory. It skips the test if there is no redis-server.
 func startOracle(t *testing.T, dir string, args ...string) *oracle {
 	t.Helper()
-	path, err := exec.LookPath("redis-server")
-	if err != nil {
-		t.Skip("redis-server is not on PATH: nothing to compare with")
-	}
+	path := testset.Peer(t, "redis-server")
 	if dir == "" {
 		dir = shortTempDir(t)
 	}

@@ -4,9 +4,9 @@
 //	rec := recording.Open(t)
 //	want := rec.Answer("get k", func() string { return askRealServer("get k") })
 //
-// If redis-server is on PATH, the test asks it, and fails if its recording no longer has the same answers; -record writes a new one.
-// Without redis-server, the answers come from testdata/redis. A test that is not recorded yet is recorded when it runs with redis-server,
-// and skipped otherwise. A short run (go test -short) never uses redis-server: under the race detector, there is nothing to be found in it.
+// In make test, and without redis-server, the answers come from testdata/redis. In make test-all the test asks the redis-server on PATH,
+// and fails if its recording no longer has the same answers; -record writes a new one. A test that is not recorded yet is recorded when
+// it runs with redis-server, and skipped otherwise. See package testset.
 //
 // That server is Redis 7.0. [OpenOf] does the same for later versions, each with a folder of its own.
 package recording
@@ -60,11 +60,9 @@ func OpenOf(t testing.TB, v version.Version) *Recording {
 	}
 	var found bool
 	r.recorded, found = file.find(section)
-	switch {
-	case r.live:
+	if r.live || !found {
+		NeedOf(t, v)
 		t.Cleanup(func() { r.close(found) })
-	case !found:
-		t.Skipf("%s, and there is no recording of this test", absent(v))
 	}
 	return r
 }
@@ -90,7 +88,7 @@ func (r *Recording) Answer(question string, ask func() string) string {
 	}
 	n := len(r.said)
 	if n >= len(r.recorded) || r.recorded[n].Question != short(question) {
-		r.t.Fatalf("%s has no answer to %q, question %d of this test: run it with -record where redis-server is", r.path, question, n+1)
+		r.t.Fatalf("%s has no answer to %q, question %d of this test: run it with REDISLAB_TESTS=all and -record where redis-server is", r.path, question, n+1)
 	}
 	r.said = append(r.said, r.recorded[n])
 	return r.recorded[n].Answer

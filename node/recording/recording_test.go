@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"redislab/node/mutate"
+	"redislab/node/testset"
 )
 
 // FuzzFile writes any exchange and reads it again.
@@ -56,7 +57,8 @@ func (r *run) Cleanup(f func())          { r.cleanup = append(r.cleanup, f) }
 func (r *run) Error(args ...any)         { r.errors = append(r.errors, fmt.Sprint(args...)) }
 func (r *run) Errorf(s string, a ...any) { r.errors = append(r.errors, fmt.Sprintf(s, a...)) }
 func (r *run) Fatalf(s string, a ...any) { r.Errorf(s, a...); panic(r) }
-func (r *run) Skipf(s string, a ...any)  { r.Fatalf("skipped: "+s, a...) }
+func (r *run) Skip(args ...any)          { r.Fatalf("skipped: %v", args) }
+func (r *run) Log(...any)                {}
 
 // try runs a test that asks questions, and returns the answers and what the test reported.
 func try(t *testing.T, name string, server map[string]string, questions ...string) (answers []string, complaints string) {
@@ -87,6 +89,7 @@ func try(t *testing.T, name string, server map[string]string, questions ...strin
 }
 
 func TestRecording(t *testing.T) {
+	t.Setenv(testset.Variable, testset.All.String()) // the server is a script of this test
 	t.Chdir(t.TempDir())
 	long := strings.Repeat("x", most+1)
 	first, second := map[string]string{"a": "1 2", "b": long}, map[string]string{"a": "1 3", "b": long}
@@ -96,7 +99,7 @@ func TestRecording(t *testing.T) {
 		ask    string
 		want   string // the answers, or what the test reported
 	}{
-		{"T/one", nil, "a b", "skipped: redis-server is not on PATH"},
+		{"T/one", nil, "a b", "skipped: [missing peer: redis-server is not on PATH"},
 		{"T/one", first, "a b", "1 2 " + long},
 		{"T/two", first, "b", long},
 		{"T/one", nil, "a b", "1 2 " + short(long)},

@@ -1,25 +1,27 @@
 package recording
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"sync"
 	"testing"
 
+	"redislab/node/testset"
 	"redislab/node/version"
 )
 
 // ServersVariable is the environment variable that lists more real servers, as PATH lists folders.
 const ServersVariable = "REDISLAB_TEST_SERVERS"
 
-// Server returns the path of redis-server 7.0, or "" if there is none and in short runs.
+// Server returns the path of redis-server 7.0, or "" if there is none or this run uses no peers.
 func Server() string { return ServerOf(version.Redis70) }
 
-// ServerOf returns the path of a real server of a version, or "" if there is none and in short runs. It looks on PATH and in
+// ServerOf returns the path of a real server of a version, or "" if there is none or this run uses no peers. It looks on PATH and in
 // [ServersVariable].
 func ServerOf(v version.Version) string {
-	if testing.Short() {
+	if !testset.Full() {
 		return ""
 	}
 	for _, name := range append([]string{"redis-server", "valkey-server"}, filepath.SplitList(os.Getenv(ServersVariable))...) {
@@ -52,21 +54,16 @@ func Need(t testing.TB) string {
 // NeedOf returns the path of a real server of a version, and skips the test if ServerOf returns none.
 func NeedOf(t testing.TB, v version.Version) string {
 	t.Helper()
+	testset.NeedPeers(t)
 	path := ServerOf(v)
-	if path == "" {
-		t.Skip(absent(v))
+	var missing error
+	if path == "" && v != version.Redis70 {
+		t.Skip(v.Title(), "is not among", ServersVariable) // CI has only 7.0
+	} else if path == "" {
+		missing = errors.New("redis-server is not on PATH, or is not 7.0: install that of Debian 12 to compare with the real one")
 	}
+	testset.Uses(t, v.Title(), missing)
 	return path
-}
-
-func absent(v version.Version) string {
-	switch {
-	case testing.Short():
-		return "a short run does without real Redis"
-	case v != version.Redis70:
-		return v.Title() + " is not among " + ServersVariable
-	}
-	return "redis-server is not on PATH, or is not 7.0: install that of Debian 12 to compare with the real one"
 }
 
 // Later returns the versions after 7.0 that our node is compared with.

@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"redislab/node/freeport"
+	"redislab/node/testset"
 )
 
 // randomReply appends a reply of any kind that redis-cli 7.0 can print.
@@ -52,10 +53,7 @@ func randomReply(r *rand.Rand, w *Writer, depth int, errors bool) {
 
 // TestPrintsAsRedisCLI lets the real redis-cli print replies of all kinds.
 func TestPrintsAsRedisCLI(t *testing.T) {
-	cli, err := exec.LookPath("redis-cli")
-	if err != nil {
-		t.Skip("redis-cli is not on PATH: nothing to compare with")
-	}
+	cli := testset.Peer(t, "redis-cli")
 	for _, c := range []struct {
 		flag   string
 		errors bool // with --raw, an empty line follows errors
@@ -128,10 +126,7 @@ func answer(t *testing.T, replies []string) (port string) {
 
 // TestSplitsAsRedis sends random lines to a real server as inline commands.
 func TestSplitsAsRedis(t *testing.T) {
-	server, err := exec.LookPath("redis-server")
-	if err != nil {
-		t.Skip("redis-server is not on PATH: nothing to compare with")
-	}
+	server := testset.Peer(t, "redis-server")
 	port := fmt.Sprint(freeport.For(t))
 	cmd := exec.Command(server, "--port", port, "--bind", "127.0.0.1", "--save", "", "--dir", t.TempDir())
 	if err := cmd.Start(); err != nil {

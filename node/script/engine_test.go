@@ -7,6 +7,7 @@ import (
 
 	"redislab/node/resp"
 	"redislab/node/script"
+	"redislab/node/testset"
 	"redislab/node/version"
 )
 
@@ -69,6 +70,7 @@ func TestSharedEnvironmentStays(t *testing.T) {
 
 // TestScriptsThatWantTooMuch checks that each of these scripts ends with an error, and that the process goes on.
 func TestScriptsThatWantTooMuch(t *testing.T) {
+	testset.All.Only(t)
 	e := script.New(script.Config{Host: &host{}, Memory: 16 << 20})
 	for _, c := range []struct{ text, want string }{
 		{"local function f() return 1 + f() end return f()", "stack overflow"},
@@ -153,6 +155,7 @@ func TestNoWayOut(t *testing.T) {
 
 // TestScriptsWithMuchData runs programs that have a lot of data in their text.
 func TestScriptsWithMuchData(t *testing.T) {
+	testset.All.Only(t)
 	e := script.New(script.Config{Host: &host{}})
 	var texts, numbers, names, calls []string
 	for i := range 60_000 {

@@ -11,6 +11,7 @@ import (
 	"redislab/node/recording"
 	"redislab/node/sentinel"
 	"redislab/node/sim"
+	"redislab/node/testset"
 )
 
 // TestChaos does seeded random harm to sentinels and servers, repairs everything, and checks that they recover: there is one master, all
@@ -19,7 +20,7 @@ import (
 func TestChaos(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // many small objects, none of which lives long
 	seeds := 200
-	if testing.Short() {
+	if !testset.Full() {
 		seeds = 40
 	}
 	for seed := range seeds {

@@ -18,18 +18,14 @@ import (
 	"redislab/node/freeport"
 	"redislab/node/resp"
 	"redislab/node/sentinel"
+	"redislab/node/testset"
 )
 
 // TestWithRealPeers lets the machine and two real sentinels watch real servers. They must find each other, agree that the killed master is
 // down, vote, and agree on a new one. Any of them may lead this failover; the machine leads a second one.
 func TestWithRealPeers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes several seconds of real time")
-	}
 	for _, program := range []string{"redis-server", "redis-sentinel"} {
-		if _, err := exec.LookPath(program); err != nil {
-			t.Skip(program + " is not on PATH")
-		}
+		testset.Peer(t, program)
 	}
 	ports := freePorts(t, 6)
 	dir := t.TempDir()

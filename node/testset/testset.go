@@ -52,14 +52,55 @@ func (s Set) Only(t testing.TB) {
 	}
 }
 
-// Peer returns the path of a program that a test needs beside Go, such as redis-server. It puts the test into the set All, and skips it
-// if the program is missing.
-func Peer(t testing.TB, program string) string {
+// .ci/gotestsum looks for these words in the output of tests.
+const (
+	usesPeer    = "uses a peer:"
+	missingPeer = "missing peer:"
+)
+
+// Full reports whether tests use all their seeds, and peers: programs beside Go, such as redis-server. The set Quick never does, so that it
+// is the same on every machine. Nor does go test -short, which is for the race detector.
+func Full() bool { return All.Runs() && !testing.Short() }
+
+// NeedPeers skips the test unless Full reports true.
+func NeedPeers(t testing.TB) {
 	t.Helper()
 	All.Only(t)
+	if !Full() {
+		t.Skip("go test -short uses no peers")
+	}
+}
+
+// Peer returns the path of a peer. It puts the test into the set All, and skips it if the peer is missing.
+func Peer(t testing.TB, program string) string {
+	t.Helper()
+	NeedPeers(t)
+	path, err := exec.LookPath(program)
+	Uses(t, program, err)
+	return path
+}
+
+// Optional is Peer for a test that checks less without the peer.
+func Optional(t testing.TB, program string) (path string, ok bool) {
+	t.Helper()
+	if !Full() {
+		return "", false
+	}
 	path, err := exec.LookPath(program)
 	if err != nil {
-		t.Skip(err)
+		t.Log(missingPeer, err)
+		return "", false
 	}
-	return path
+	Uses(t, program, nil)
+	return path, true
+}
+
+// Uses records that the test runs in real time against a peer, so that make test-all may run it a second time. If the caller's search for
+// the peer ended with an error, Uses skips the test, which fails a CI run.
+func Uses(t testing.TB, peer string, missing error) {
+	t.Helper()
+	if missing != nil {
+		t.Skip(missingPeer, missing)
+	}
+	t.Log(usesPeer, peer)
 }

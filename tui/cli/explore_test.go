@@ -3,9 +3,12 @@ package cli
 import (
 	"strings"
 	"testing"
+
+	"redislab/node/testset"
 )
 
 func TestExplore(t *testing.T) {
+	testset.All.Only(t)
 	dir := t.TempDir()
 	for _, c := range []struct {
 		args string

@@ -9,9 +9,11 @@ import (
 
 	"redislab/exercises"
 	"redislab/exercises/kit"
+	"redislab/node/testset"
 )
 
 func TestLintAndRunFilesAsSaved(t *testing.T) {
+	testset.All.Only(t)
 	const saved = "testdata/saved/"
 	for _, c := range []struct {
 		args string
@@ -40,6 +42,7 @@ func TestLintAndRunFilesAsSaved(t *testing.T) {
 }
 
 func TestLintIsStricterThanRun(t *testing.T) {
+	testset.All.Only(t)
 	for _, c := range []struct {
 		block     string
 		lint, run int // exit codes

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"redislab/exercises/own"
+	"redislab/node/testset"
 	"redislab/tui/headless"
 )
 
@@ -52,6 +53,7 @@ func runProgram(t *testing.T, cmd *exec.Cmd) (code int, stdout, stderr string) {
 }
 
 func TestCommandLines(t *testing.T) {
+	testset.All.Only(t)
 	dir := t.TempDir()
 	file := filepath.Join(dir, "file")
 	if err := os.WriteFile(file, nil, 0o644); err != nil {
@@ -147,6 +149,7 @@ const openStep = "# T\n\nAbout.\n\n## open: Open\n\nText.\n\n```lab\nnode-1> SET
 
 // A teacher's own lessons can be linted, listed, run and graded like the built-in ones.
 func TestOwnLessons(t *testing.T) {
+	testset.All.Only(t)
 	dir := filepath.Join(t.TempDir(), "My course")
 	if err := os.CopyFS(dir, own.Examples()); err != nil {
 		t.Fatal(err)
@@ -187,6 +190,7 @@ func TestListJSON(t *testing.T) {
 
 // A lesson can be run and graded without a terminal, on every backend that this machine has.
 func TestRunAndGrade(t *testing.T) {
+	testset.All.Only(t)
 	for _, args := range []string{
 		"run --json --mode do single/first-node", "run --json --mode do --backend sim single/first-node", "grade single/first-node",
 	} {
@@ -212,6 +216,7 @@ func TestRunSaysWhatIsMissing(t *testing.T) {
 
 // up starts nodes, prints their addresses, and leaves nothing behind when it is interrupted.
 func TestUp(t *testing.T) {
+	testset.All.Only(t)
 	for _, sig := range []os.Signal{os.Interrupt, syscall.SIGTERM} {
 		cmd := program(t, "up", "--json", "--ports", "free", "one-to-many:2")
 		out, err := cmd.StdoutPipe()

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/muesli/termenv"
 
 	"redislab/exercises/play"
+	"redislab/node/testset"
 	"redislab/tui/app"
 	"redislab/tui/golden"
 	"redislab/tui/widget"
@@ -23,7 +25,8 @@ var pictureFile = flag.String("picture", "", "write a picture of the demonstrati
 // TestPicture watches the demonstration on real nodes, and keeps the screen that shows the whole failover: make picture
 func TestPicture(t *testing.T) {
 	if *pictureFile == "" {
-		t.Skip("it only makes the README's picture: make picture")
+		testset.Release.Only(t)
+		*pictureFile = filepath.Join(t.TempDir(), "screen.svg")
 	}
 	cfg, reg, err := configure(settings{backend: "inproc", ports: "free", lang: "en", stateDir: t.TempDir(), lesson: play.Demo().ID})
 	if err != nil {

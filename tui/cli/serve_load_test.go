@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
+	"redislab/node/testset"
 	"redislab/tui/i18n"
 	"redislab/tui/state"
 )
@@ -30,7 +31,8 @@ import (
 func TestFullClass(t *testing.T) {
 	lasting, _ := time.ParseDuration(os.Getenv("REDISLAB_CLASS"))
 	if lasting <= 0 {
-		t.Skip("it measures only, when REDISLAB_CLASS says for how long")
+		testset.Release.Only(t)
+		lasting = time.Minute
 	}
 	teacher, server, addr, dir := teach(t, "single\nreplication\nsentinel\ncluster\nclusterwork")
 	enter := func(name, mode, lesson string) *student {

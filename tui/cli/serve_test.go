@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/crypto/ssh"
+
+	"redislab/node/testset"
 )
 
 // class runs redislab serve. It returns the address and the state folder.
@@ -133,6 +135,7 @@ func (s *student) press(keys string) {
 
 // Two students take the same lesson. Each has nodes and a progress folder of their own.
 func TestServe(t *testing.T) {
+	testset.All.Only(t)
 	addr, dir := class(t)
 	var both []*student
 	for _, name := range []string{"anna", "bo"} {

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"testing"
+
+	"redislab/node/testset"
 )
 
 // teach runs redislab serve in a terminal, with a plan. It returns the address and the state folder too.
@@ -33,6 +35,7 @@ func teach(t *testing.T, plan string) (p *terminal, cmd *exec.Cmd, addr, dir str
 
 // A student gets stuck in the first lesson of the plan. The teacher sees that and steps in; then the server is killed, and nothing is lost.
 func TestTeacherSeesAndSteers(t *testing.T) {
+	testset.All.Only(t)
 	t.Parallel()
 	teacher, server, addr, dir := teach(t, "mode do\nsingle/first-node")
 	anna := sit(t, addr, "anna")

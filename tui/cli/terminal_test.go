@@ -18,6 +18,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"redislab/node/testset"
 )
 
 // terminal is a pseudo-terminal of 80 by 24 cells. It keeps everything that was written to it.
@@ -35,7 +37,7 @@ func newTerminal(t *testing.T) *terminal {
 	t.Helper()
 	ours, err := os.OpenFile("/dev/ptmx", os.O_RDWR, 0)
 	if errors.Is(err, fs.ErrNotExist) {
-		t.Skipf("no pseudo-terminal: %v", err)
+		testset.Uses(t, "a pseudo-terminal", err)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -166,6 +168,7 @@ func (p *terminal) start(tmp string, args ...string) *exec.Cmd {
 
 // Terminals that don't answer keep a program waiting for seconds, so only the full-screen program asks for the background's colour.
 func TestOnlyTheScreenAsksTheTerminal(t *testing.T) {
+	testset.All.Only(t)
 	const question = "\x1b]11;?"
 	for _, line := range []string{"--version", "--help", "list", ""} {
 		p, tmp := newTerminal(t), t.TempDir()
@@ -196,17 +199,18 @@ func TestOnlyTheScreenAsksTheTerminal(t *testing.T) {
 // The terminal program can be ended in many ways, during a lesson or while its lab is starting. Each time it must restore the screen,
 // report success, and leave no port, process or file behind.
 func TestTerminalProgramEnds(t *testing.T) {
+	testset.All.Only(t)
 	end := map[string]func(p *terminal, cmd *exec.Cmd) error{
 		"SIGTERM": func(_ *terminal, cmd *exec.Cmd) error { return cmd.Process.Signal(syscall.SIGTERM) },
 		"SIGHUP":  func(_ *terminal, cmd *exec.Cmd) error { return cmd.Process.Signal(syscall.SIGHUP) },
 		"ctrl-c":  func(p *terminal, _ *exec.Cmd) error { p.press("\x03"); p.press("\x03"); return nil },
 	}
 	for _, backend := range []string{"inproc", "redis"} {
-		if _, err := exec.LookPath("redis-server"); backend == "redis" && (err != nil || testing.Short()) {
-			continue
-		}
 		for name, how := range end {
 			t.Run(backend+"/"+name, func(t *testing.T) {
+				if backend == "redis" {
+					testset.Peer(t, "redis-server")
+				}
 				p, tmp := newTerminal(t), t.TempDir()
 				cmd := p.start(tmp, "--backend", backend, "--ports", "free")
 				stuck := time.AfterFunc(time.Minute, func() { _ = cmd.Process.Kill() })
@@ -227,6 +231,7 @@ func TestTerminalProgramEnds(t *testing.T) {
 // A program that is not the first in its terminal, for example below make lab, gets no signal when the terminal closes. It must
 // notice on its own.
 func TestTerminalProgramEndsWithItsTerminal(t *testing.T) {
+	testset.All.Only(t)
 	p, tmp := newTerminal(t), t.TempDir()
 	cmd := p.command(tmp, "--ports", "free")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // in a session without a terminal, so that only its input is connected to this one
@@ -246,6 +251,7 @@ func TestTerminalProgramEndsWithItsTerminal(t *testing.T) {
 
 // A signal that arrives while the lab is starting ends the start.
 func TestTerminalProgramEndsWhileStarting(t *testing.T) {
+	testset.All.Only(t)
 	p, tmp := newTerminal(t), t.TempDir()
 	cmd := p.start(tmp, "--ports", "free")
 	stuck := time.AfterFunc(time.Minute, func() { _ = cmd.Process.Kill() })

@@ -14,21 +14,14 @@ import (
 
 	"redislab/node/freeport"
 	"redislab/node/resp"
+	"redislab/node/testset"
 )
 
 // realRedis starts a redis-server for this test, or skips the test.
 func realRedis(t *testing.T) (addr string) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("a short run does without real Redis")
-	}
-	server, err := exec.LookPath("redis-server")
-	if err != nil {
-		t.Skip("redis-server is not on PATH: the console is not compared with the real redis-cli")
-	}
-	if _, err := exec.LookPath("redis-cli"); err != nil {
-		t.Skip("redis-cli is not on PATH: the console is not compared with it")
-	}
+	server := testset.Peer(t, "redis-server")
+	testset.Peer(t, "redis-cli")
 	port := strconv.Itoa(freeport.For(t))
 	addr = net.JoinHostPort("127.0.0.1", port)
 	cmd := exec.Command(server, "--port", port, "--bind", "127.0.0.1", "--save", "", "--dir", t.TempDir(), "--enable-debug-command", "yes")
@@ -96,10 +89,7 @@ func TestSameOutputAsRedisCLI(t *testing.T) {
 // realSentinel starts a redis-sentinel that watches a redis-server, or skips the test.
 func realSentinel(t *testing.T) (addr string) {
 	t.Helper()
-	program, err := exec.LookPath("redis-sentinel")
-	if err != nil {
-		t.Skip("redis-sentinel is not on PATH: the console at a sentinel is not compared with redis-cli")
-	}
+	program := testset.Peer(t, "redis-sentinel")
 	_, master, _ := net.SplitHostPort(realRedis(t))
 	port := strconv.Itoa(freeport.For(t))
 	addr = net.JoinHostPort("127.0.0.1", port)

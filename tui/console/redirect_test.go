@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"redislab/node/testset"
 )
 
 // sending is a pair of nodes that redirect clients to each other. It records the commands they receive.
@@ -74,9 +76,7 @@ func (s *sending) console() Model {
 // With -c, the console prints and sends the same as redis-cli -c, and stays at the node to which it was
 // redirected.
 func TestFollowsAsRedisCLI(t *testing.T) {
-	if _, err := exec.LookPath("redis-cli"); err != nil {
-		t.Skip("redis-cli is not on PATH: the console is not compared with it")
-	}
+	testset.Peer(t, "redis-cli")
 	s := newSending(t)
 	_, port, _ := net.SplitHostPort(s.addrs[0])
 	for _, script := range []string{"GET there\nGET there\nGET here", "GET half\nGET half\nGET here", "MULTI\nGET there\nEXEC\nGET here", "GET here"} {

@@ -14,6 +14,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/proc"
+	"redislab/node/testset"
 )
 
 func lessonOn(topology lab.Topology, needs ...lab.Capability) kit.Exercise {
@@ -22,10 +23,9 @@ func lessonOn(topology lab.Topology, needs ...lab.Capability) kit.Exercise {
 
 func open(t *testing.T, reg *Registry, ex kit.Exercise) *Session {
 	t.Helper()
+	testset.All.Only(t)
 	b, err := proc.Redis()
-	if err != nil {
-		t.Skip(err)
-	}
+	testset.Uses(t, "redis-server", err)
 	return reg.Open(ex, b, kit.Watch, kit.En)
 }
 

@@ -15,16 +15,14 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab/say"
+	"redislab/node/testset"
 	"redislab/tui/roster/rostertest"
 	"redislab/tui/state"
 )
 
 // TestInChromium logs in, and sees the page follow the class without a reload. The steps are in testdata/driver.html.
 func TestInChromium(t *testing.T) {
-	browser, err := exec.LookPath("chromium")
-	if err != nil {
-		t.Skip("no chromium on PATH")
-	}
+	browser := testset.Peer(t, "chromium")
 	const name = `zoe <b>"O'Neil"</b>`
 	r := rostertest.New()
 	rostertest.Join(r, "anna")

@@ -22,9 +22,10 @@ import (
 	"redislab/node"
 	"redislab/node/config"
 	"redislab/node/testcert"
+	"redislab/node/testset"
 )
 
-var rollingGap = flag.Duration("rolling", 0, "how long a pod is away in TestRollingUpdate, 3s for instance; 0 skips that measurement")
+var rollingGap = flag.Duration("rolling", 0, "how long a pod is away in TestRollingUpdate; the default is 3s")
 
 // shardArgs returns the directives that matter in docker/kubernetes, with a password.
 func shardArgs() []string {
@@ -489,7 +490,8 @@ func writeKeys(ctx context.Context, c *redis.ClusterClient, tag string) writeLog
 // the masters are replaced last. In the second one, if they have handed over, they are replaced first.
 func TestRollingUpdate(t *testing.T) {
 	if *rollingGap == 0 {
-		t.Skip("a measurement that takes minutes and needs the addresses 127.0.1.x: run it with -v -rolling 3s")
+		testset.Release.Only(t) // it takes minutes and needs the addresses 127.0.1.x
+		*rollingGap = 3 * time.Second
 	}
 	t.Run("with", func(t *testing.T) { playRollingUpdates(t, true) })
 	t.Run("without", func(t *testing.T) { playRollingUpdates(t, false) })

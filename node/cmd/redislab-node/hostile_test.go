@@ -5,13 +5,14 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"os/exec"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/redis/go-redis/v9"
+
+	"redislab/node/testset"
 )
 
 // These clients harm a node. It runs in a process of its own, so that a crash does not end the test.
@@ -20,10 +21,7 @@ import (
 func TestFewDescriptors(t *testing.T) {
 	t.Run("node", func(t *testing.T) { checkFewDescriptors(t, "") })
 	t.Run("redis-server", func(t *testing.T) {
-		path, err := exec.LookPath("redis-server")
-		if err != nil {
-			t.Skip("redis-server is not on PATH")
-		}
+		path := testset.Peer(t, "redis-server")
 		checkFewDescriptors(t, path)
 	})
 }

@@ -3,10 +3,11 @@ package main
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"redislab/node/testset"
 )
 
 // TestLogo starts our server and the real one with various logs. Both must print the logo in the same cases.
@@ -23,9 +24,7 @@ func TestLogo(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Run("node", func(t *testing.T) { checkLogo(t, "", c.args, c.picture) })
-			if path, err := exec.LookPath("redis-server"); err == nil {
-				t.Run("redis-server", func(t *testing.T) { checkLogo(t, path, c.args, c.picture) })
-			}
+			t.Run("redis-server", func(t *testing.T) { checkLogo(t, testset.Peer(t, "redis-server"), c.args, c.picture) })
 		})
 	}
 }

@@ -19,6 +19,7 @@ import (
 
 	"redislab/node/freeport"
 	"redislab/node/rdb"
+	"redislab/node/testset"
 	"redislab/node/version"
 )
 
@@ -36,6 +37,7 @@ const patience = time.Minute
 // command returns a command that runs the server with these arguments in dir.
 func command(t *testing.T, dir string, args ...string) (*exec.Cmd, *bytes.Buffer) {
 	t.Helper()
+	testset.All.Only(t)
 	exe, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

@@ -4,22 +4,20 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"redislab/node/testset"
 )
 
 // TestProcessTitle checks what ps shows, for our server and for the real one.
 func TestProcessTitle(t *testing.T) {
 	t.Run("node", func(t *testing.T) { checkTitles(t, "") })
 	t.Run("redis-server", func(t *testing.T) {
-		path, err := exec.LookPath("redis-server")
-		if err != nil {
-			t.Skip("redis-server is not on PATH")
-		}
+		path := testset.Peer(t, "redis-server")
 		checkTitles(t, path)
 	})
 }
