@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -118,6 +119,17 @@ func (l *Lab) Faults() []Fault {
 		return plane.Rules()
 	}
 	return nil
+}
+
+// UnusedAddr returns an address where nobody listens, one for each name. The lab reserves its port until it is closed. Point a
+// replica or a client at it to see its connections refused.
+func (l *Lab) UnusedAddr(name string) (string, error) {
+	for _, part := range []any{l.backend, l.backend.Faults()} {
+		if ports, ok := part.(interface{ UnusedAddr(string) (string, error) }); ok {
+			return ports.UnusedAddr(name)
+		}
+	}
+	return "", say.Errorf("this backend cannot reserve a port: %w", "这个后端无法预留端口：%w", errors.ErrUnsupported)
 }
 
 func (l *Lab) apply(f Fault, classes []Class) error {

@@ -168,7 +168,7 @@ func TestLaterBlocking(t *testing.T) {
 			b| < 1
 			b| > wait 1 0
 			blocked 2
-			replicaof 127.0.0.1 1
+			replicaof 127.0.0.1 <nobody>
 			b| < 1
 			c| < 1
 			info commandstats

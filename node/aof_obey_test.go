@@ -77,7 +77,7 @@ func TestLogBreaksLimits(t *testing.T) {
 // refuses some of their writes or crashes.
 func TestScriptsInTheLog(t *testing.T) {
 	for _, args := range []string{
-		"--min-replicas-to-write 2", "--maxmemory 1", "--replicaof 127.0.0.1 1", "--cluster-enabled yes", "--user default on nopass ~none +@all",
+		"--min-replicas-to-write 2", "--maxmemory 1", "--replicaof 127.0.0.1 " + unusedPort(), "--cluster-enabled yes", "--user default on nopass ~none +@all",
 	} {
 		dir := t.TempDir()
 		writeLog(t, dir, "SET before 1", `EVAL "redis.call('SET', 'k', 'v') redis.call('XADD', 's', 'MAXLEN', '=', '5', 'LIMIT', '3', '1-1', 'f', 'v')" 0`, "SET after 1")

@@ -38,7 +38,7 @@ func TestWaitAOFLikeLaterServers(t *testing.T) {
 			role
 			waitaof 0 1 1
 			role
-			replicaof 127.0.0.1 0
+			replicaof 127.0.0.1 <nobody>
 			waitaof 1 0 0
 			waitaof x 0 0
 			wait 0 0`},
@@ -92,7 +92,7 @@ func TestBlockedWaitAOFLikeLaterServers(t *testing.T) {
 			waitaof 1 0 0
 			> waitaof 0 1 0
 			blocked 1
-			b| replicaof 127.0.0.1 0
+			b| replicaof 127.0.0.1 <nobody>
 			< 2`},
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -22,6 +23,12 @@ type stranger struct {
 	t    testing.TB
 	conn net.Conn
 	in   []byte
+}
+
+// unusedBusPort is unusedPort for a packet.
+func unusedBusPort() uint16 {
+	port, _ := strconv.Atoi(unusedPort())
+	return uint16(port)
 }
 
 func dialBus(t testing.TB, port int) *stranger {
@@ -72,7 +79,7 @@ func (s *stranger) next() *bus.Packet {
 func packetOf(kind bus.Type, change func(wire []byte)) []byte {
 	var own slot.Set
 	own.Add(0, 16383)
-	wire := bus.Append(nil, &bus.Packet{Type: kind, Sender: strings.Repeat("a", 40), Flags: bus.Master | bus.Myself, Port: 1, BusPort: 1, Slots: &own,
+	wire := bus.Append(nil, &bus.Packet{Type: kind, Sender: strings.Repeat("a", 40), Flags: bus.Master | bus.Myself, Port: unusedBusPort(), BusPort: unusedBusPort(), Slots: &own,
 		CurrentEpoch: 99, ConfigEpoch: 99, Subject: strings.Repeat("b", 40), Channel: []byte("c"), Message: []byte("m"),
 		Update: &bus.Ownership{ID: strings.Repeat("c", 40), ConfigEpoch: 99, Slots: &own}})
 	if change != nil {
@@ -139,9 +146,9 @@ func TestUpdateLeavesOutUnclaimedSlots(t *testing.T) {
 		t.Cleanup(func() { l.Close() })
 		busPort := l.Addr().(*net.TCPAddr).Port
 		m.end()
-		conf := fmt.Sprintf("%s :0@0 myself,master - 0 0 5 connected 0\n%s 127.0.0.1:1@1 master - 0 0 3 connected 1-3\n%s 127.0.0.1:1@%d master - 0 0 2 connected\n"+
+		conf := fmt.Sprintf("%s :0@0 myself,master - 0 0 5 connected 0\n%s 127.0.0.1:<nobody>@<nobody> master - 0 0 3 connected 1-3\n%s 127.0.0.1:<nobody>@%d master - 0 0 2 connected\n"+
 			"vars currentEpoch 5 lastVoteEpoch 0\n", m.id, owner, late, busPort)
-		if err := os.WriteFile(filepath.Join(m.dir, "nodes.conf"), []byte(conf), 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(m.dir, "nodes.conf"), []byte(withNobody(conf)), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		m.start("--cluster-node-timeout", "60000")
@@ -157,13 +164,13 @@ func TestUpdateLeavesOutUnclaimedSlots(t *testing.T) {
 			var own slot.Set
 			own.Add(first, last)
 			s := dialBus(t, m.busPort)
-			_, _ = s.conn.Write(bus.Append(nil, &bus.Packet{Type: bus.Ping, Sender: id, Flags: bus.Master | bus.Myself, Port: 1, BusPort: uint16(busPort),
+			_, _ = s.conn.Write(bus.Append(nil, &bus.Packet{Type: bus.Ping, Sender: id, Flags: bus.Master | bus.Myself, Port: unusedBusPort(), BusPort: uint16(busPort),
 				Slots: &own, CurrentEpoch: 5, ConfigEpoch: epoch}))
 			if got := s.hears(); got != "pong" {
 				t.Fatalf("%v: %s is answered with %s", m, id, got)
 			}
 		}
-		says(owner, 1, 3, 1, 2)
+		says(owner, int(unusedBusPort()), 3, 1, 2)
 		says(late, busPort, 2, 2, 2)
 		p := called.next()
 		for p != nil && p.Type != bus.Update {
@@ -181,14 +188,14 @@ func TestSecondConnectionOfANode(t *testing.T) {
 	known := strings.Repeat("b", 40)
 	for _, m := range startMembers(t, "or") {
 		m.end()
-		conf := fmt.Sprintf("%s :0@0 myself,master - 0 0 5 connected 0\n%s 127.0.0.1:1@1 master - 0 0 3 connected 1-3\nvars currentEpoch 5 lastVoteEpoch 0\n", m.id, known)
-		if err := os.WriteFile(filepath.Join(m.dir, "nodes.conf"), []byte(conf), 0o644); err != nil {
+		conf := fmt.Sprintf("%s :0@0 myself,master - 0 0 5 connected 0\n%s 127.0.0.1:<nobody>@<nobody> master - 0 0 3 connected 1-3\nvars currentEpoch 5 lastVoteEpoch 0\n", m.id, known)
+		if err := os.WriteFile(filepath.Join(m.dir, "nodes.conf"), []byte(withNobody(conf)), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		m.start("--cluster-node-timeout", "60000")
 		call := func() *stranger {
 			s := dialBus(t, m.busPort)
-			_, _ = s.conn.Write(bus.Append(nil, &bus.Packet{Type: bus.Ping, Sender: known, Flags: bus.Master | bus.Myself, Port: 1, BusPort: 1, Slots: &slot.Set{}}))
+			_, _ = s.conn.Write(bus.Append(nil, &bus.Packet{Type: bus.Ping, Sender: known, Flags: bus.Master | bus.Myself, Port: unusedBusPort(), BusPort: unusedBusPort(), Slots: &slot.Set{}}))
 			if got := s.hears(); got != "pong" {
 				t.Fatalf("%v: a known node is answered with %s", m, got)
 			}

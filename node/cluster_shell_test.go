@@ -192,7 +192,7 @@ func TestClusterNodeStartsWithData(t *testing.T) {
 	conn.send("MSET foo 1 bar 2\r\nSAVE\r\n") // slots 12182 and 5061
 	conn.expect("+OK\r\n+OK\r\n")
 	alone.Kill()
-	conf := other + " 127.0.0.1:1@2 master - 0 0 1 connected 5061\n" + strings.Repeat("a", 40) + " :0@0 myself,master - 0 0 0 connected 1\nvars currentEpoch 1 lastVoteEpoch 0\n"
+	conf := other + withNobody(" 127.0.0.1:<nobody>@<nobody> master - 0 0 1 connected 5061\n") + strings.Repeat("a", 40) + " :0@0 myself,master - 0 0 0 connected 1\nvars currentEpoch 1 lastVoteEpoch 0\n"
 	if err := os.WriteFile(filepath.Join(dir, "nodes.conf"), []byte(conf), 0o644); err != nil {
 		t.Fatal(err)
 	}

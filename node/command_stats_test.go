@@ -7,6 +7,7 @@ import (
 // TestCommandStatsLikeRedis compares the statistics about calls that fail, are refused or wait.
 func TestCommandStatsLikeRedis(t *testing.T) {
 	stats := []hideRule{
+		on("slowlog get", hideNobody),
 		on("info", hideMatch(`usec=[0-9]+,usec_per_call=[0-9.]+`, "usec")), on("info commandstats", sortLines),
 		on("info latencystats", hideMatch(`(p[0-9.]+)=[0-9.]+`, "$1=N")), on("info latencystats", sortLines),
 		on("info stats", func(_ []string, r *reply) {
@@ -81,7 +82,7 @@ func TestCommandStatsLikeRedis(t *testing.T) {
 			b| get b
 			b| exec
 			b| auth u y z
-			replicaof 127.0.0.1 1
+			replicaof 127.0.0.1 <nobody>
 			set a b
 			config set replica-serve-stale-data no
 			get a
@@ -111,7 +112,7 @@ func TestCommandStatsLikeRedis(t *testing.T) {
 			b| < 1
 			b| > brpop r 0
 			blocked 1
-			replicaof 127.0.0.1 1
+			replicaof 127.0.0.1 <nobody>
 			b| < 1
 			slowlog get 100
 			info latencystats` + look},

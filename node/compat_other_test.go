@@ -82,7 +82,7 @@ func TestLonelyClusterNodeLikeRedis(t *testing.T) {
 		cluster reset soft
 		cluster info
 		cluster meet 127.0.0.1 0
-		cluster meet 127.0.0.1 1 1
+		cluster meet 127.0.0.1 <nobody> <nobody>
 	`, hide: []hideRule{on("cluster info", hideMatch(`(?s)cluster_stats.*`, ""))}}
 	got := script.hold(t, counted(t, testNode(t, "--cluster-enabled", "yes").Addr().String()))
 	sameAnswers(t, got, func() []exchange {

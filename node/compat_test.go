@@ -16,6 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"redislab/node/freeport"
 	"redislab/node/recording"
 	"redislab/node/resp"
 	"redislab/node/version"
@@ -33,8 +34,8 @@ import (
 //	busy             wait until a script has run for too long
 //	# …              a comment
 //
-// Replies are compared with their types. The rules in hide remove what differs from run to run. They get each command with
-// its reply, from both servers.
+// <nobody> stands for a reserved port where nobody listens. Replies are compared with their types. The rules in hide remove what
+// differs from run to run. They get each command with its reply, from both servers.
 type compatCase struct {
 	name   string
 	args   []string          // directives of both servers
@@ -171,10 +172,19 @@ func (c *compatCase) hold(t *testing.T, addr string) (log []exchange) {
 			conn = dialCompat(t, addr)
 			conns[name] = conn
 		}
-		log = append(log, exchange{line, conn.step(t, rest, c.hide)})
+		log = append(log, exchange{line, conn.step(t, withNobody(rest), c.hide)})
 	}
 	return log
 }
+
+// unusedPort returns a reserved port where nobody listens.
+func unusedPort() string { return freeport.Unused(1) }
+
+// withNobody replaces <nobody> with that port.
+func withNobody(text string) string { return strings.ReplaceAll(text, "<nobody>", unusedPort()) }
+
+// hideNobody puts <nobody> back into a reply.
+func hideNobody(argv []string, r *reply) { hideMatch(`^`+unusedPort()+`$`, "<nobody>")(argv, r) }
 
 // waitBlocked waits until the server reports this number of blocked clients.
 func waitBlocked(t *testing.T, addr, count string) {

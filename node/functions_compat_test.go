@@ -156,7 +156,7 @@ func TestFunctionsLikeRedis(t *testing.T) {
 			` + callAll + `
 			function load "#!lua name=late\nredis.register_function('late', function(k) end)"
 			config set maxmemory 0
-			replicaof 127.0.0.1 1
+			replicaof 127.0.0.1 <nobody>
 			` + callAll + `
 			function delete ro
 			config set replica-serve-stale-data no

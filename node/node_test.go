@@ -232,7 +232,7 @@ func TestLimits(t *testing.T) {
 	t.Run("maxclients in a cluster", func(t *testing.T) {
 		n := testNode(t, "--cluster-enabled", "yes", "--maxclients", "2")
 		a := dialRaw(t, n)
-		a.send("CLUSTER MEET 127.0.0.1 1\r\nPING\r\n") // two connections are for the other node
+		a.send(withNobody("CLUSTER MEET 127.0.0.1 <nobody> <nobody>\r\nPING\r\n")) // two connections are for the other node
 		a.expect("+OK\r\n+PONG\r\n")
 		b := dialRaw(t, n)
 		b.expect("-ERR max number of clients + cluster connections reached\r\n")

@@ -183,7 +183,7 @@ func TestWaitAsTheRealOne(t *testing.T) {
 // TestPauseAsTheRealOne: a pause holds a master's commands too, and a write in a transaction is not even queued.
 func TestPauseAsTheRealOne(t *testing.T) {
 	comparePlays(t, func(p *play) {
-		m, r := p.start("m"), p.start("r", "--replicaof", "127.0.0.1", "1")
+		m, r := p.start("m"), p.start("r", "--replicaof", "127.0.0.1", unusedPort())
 		r.fields("replication", "slave_repl_offset", "slave_read_repl_offset", "master_repl_offset") // no place in any history
 		r.follows(m)
 		m.synced(r)

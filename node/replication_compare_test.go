@@ -23,7 +23,7 @@ func TestReplicationLifeAsTheRealOne(t *testing.T) {
 		other.do("SET", "others", "data")
 		m.do("SET", "k", "v")
 		m.show()
-		other.do("REPLICAOF", "127.0.0.1", "1") // nobody is there
+		other.do("REPLICAOF", "127.0.0.1", unusedPort()) // nobody is there
 		other.do("REPLICAOF", "NO", "ONE")
 		other.show()
 		r.follows(m)
@@ -134,7 +134,7 @@ func TestStaleReplicaAsTheRealOne(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		r := p.start("r", "--replica-serve-stale-data", "no", "--slowlog-log-slower-than", "-1")
 		r.do("SET", "k", "v")
-		r.do("REPLICAOF", "127.0.0.1", "1")
+		r.do("REPLICAOF", "127.0.0.1", unusedPort())
 		r.roleBetweenAttempts()
 		for _, words := range [][]any{
 			{"GET", "k"}, {"SET", "k", "v"}, {"PING"}, {"INFO", "nosuchsection"}, {"CONFIG", "GET", "replica-priority"}, {"ECHO", "a"}, {"SELECT", "1"},

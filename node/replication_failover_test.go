@@ -86,7 +86,7 @@ func TestFailoverAsTheRealOne(t *testing.T) {
 func stuck(p *play) (*actor, *pretender) {
 	m := p.start("m", "--repl-diskless-sync", "no")
 	c := m.pretend()
-	c.ask("REPLCONF listening-port 1 ip-address 127.0.0.1 capa psync2")
+	c.ask("REPLCONF listening-port " + unusedPort() + " ip-address 127.0.0.1 capa psync2")
 	c.ask("PSYNC ? -1")
 	c.takeRDB()
 	eventually(p.t, "the hand-made replica is online", func() error {
@@ -115,7 +115,7 @@ func TestFailoverThatDoesNotHappen(t *testing.T) {
 				m.do("PSYNC", "?", "-1")
 				m.do("SYNC")
 				m.do("PSYNC", "x", "1", "FAILOVER")
-				m.do("REPLICAOF", "127.0.0.1", "1")
+				m.do("REPLICAOF", "127.0.0.1", unusedPort())
 				m.do("REPLICAOF", "NO", "ONE")
 				m.do("GET", "k")
 				// Writes wait meanwhile and go on afterwards.
@@ -137,7 +137,7 @@ func TestFailoverThatDoesNotHappen(t *testing.T) {
 func TestForcedFailover(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m, _ := stuck(p)
-		m.do("FAILOVER", "TO", "127.0.0.1", "1", "FORCE", "TIMEOUT", "100")
+		m.do("FAILOVER", "TO", "127.0.0.1", unusedPort(), "FORCE", "TIMEOUT", "100")
 		m.until("replication", "role", "slave")
 		// Nobody is there: it goes on trying until somebody ends it.
 		m.fields("replication", "master_failover_state", "master_link_status", "master_port")

@@ -216,6 +216,7 @@ func (p *play) plain(text string) string {
 		_, port, _ := net.SplitHostPort(a.addr)
 		text = strings.ReplaceAll(text, port, "<"+a.name+">")
 	}
+	text = strings.ReplaceAll(text, unusedPort(), "<nobody>")
 	return moments.ReplaceAllString(text, "${1}${2}n")
 }
 

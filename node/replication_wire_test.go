@@ -202,7 +202,7 @@ func TestPingsOfTheMaster(t *testing.T) {
 func TestSyncOnAReplicaWithoutLink(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m := p.start("m")
-		m.do("REPLICAOF", "127.0.0.1", "1")
+		m.do("REPLICAOF", "127.0.0.1", unusedPort())
 		c := m.pretend()
 		c.ask("SYNC")
 		c.ask("PSYNC ? -1")

@@ -26,7 +26,7 @@ func TestScriptRulesLikeRedis(t *testing.T) {
 		{name: "a replica without its master", script: `
 			config resetstat
 			set a 1
-			replicaof 127.0.0.1 1
+			replicaof 127.0.0.1 <nobody>
 			` + withAndWithoutRO(`
 			"return redis.call('get','a')"
 			"return redis.call('set','a','b')"

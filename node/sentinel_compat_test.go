@@ -15,6 +15,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/node/freeport"
+	"redislab/node/recording"
 	"redislab/node/resp"
 )
 
@@ -113,7 +114,7 @@ var cachedInfo = regexp.MustCompile(`(?s)^# Server\r\n.*\r\nrole:(\w+)\r\n.*`)
 func (p *sentinelPair) compare(t *testing.T, line string) {
 	t.Helper()
 	args := []any{}
-	for _, w := range strings.Fields(line) {
+	for _, w := range strings.Fields(recording.ReservePorts(line)) {
 		args = append(args, strings.ReplaceAll(w, "''", ""))
 	}
 	var got [2]string

@@ -234,7 +234,7 @@ func TestSentinelKeepsItsState(t *testing.T) {
 		}
 		ids = append(ids, id)
 		if round == 0 {
-			for _, args := range [][]any{{"SENTINEL", "SET", "mymaster", "quorum", "7"}, {"SENTINEL", "MONITOR", "second", "127.0.0.1", "1", "2"}} {
+			for _, args := range [][]any{{"SENTINEL", "SET", "mymaster", "quorum", "7"}, {"SENTINEL", "MONITOR", "second", "127.0.0.1", unusedPort(), "2"}} {
 				if err := c.Do(context.Background(), args...).Err(); err != nil {
 					t.Fatal(err)
 				}
@@ -255,7 +255,7 @@ func TestSentinelKeepsItsState(t *testing.T) {
 	host, port, _ := net.SplitHostPort(master.Addr().String())
 	lines := strings.Split(string(text), "\n")
 	for _, want := range []string{"# a remark", "requirepass pw", "sentinel auth-pass mymaster x", "sentinel myid " + ids[0],
-		"sentinel monitor mymaster " + host + " " + port + " 7", "sentinel monitor second 127.0.0.1 1 2"} {
+		"sentinel monitor mymaster " + host + " " + port + " 7", "sentinel monitor second 127.0.0.1 " + unusedPort() + " 2"} {
 		if !slices.Contains(lines, want) && !slices.Contains(lines, strings.Replace(want, " pw", ` "pw"`, 1)) {
 			t.Errorf("the file lacks %q:\n%s", want, text)
 		}

@@ -266,10 +266,10 @@ func TestSentinelOfLaterVersions(t *testing.T) {
 		sentinel help
 		sentinel config get
 		sentinel config get announce-port log*
-		sentinel get-primary-addr-by-name mymaster`}
+		sentinel get-primary-addr-by-name mymaster`, hide: []hideRule{hideNobody}}
 	for _, v := range recording.Later() {
 		t.Run(v.String(), func(t *testing.T) {
-			const master = "127.0.0.1:0"
+			master := "127.0.0.1:" + unusedPort()
 			got := c.hold(t, ourSentinel(t, sentinelFile(t, 0, master, 1), "--speaks", v.String()).Addr().String())
 			sameAs(t, recording.OpenOf(t, v), got, func() []exchange {
 				port := freeport.For(t)
@@ -283,7 +283,7 @@ func TestSentinelOfLaterVersions(t *testing.T) {
 
 // TestSentinelLogLevel checks that SENTINEL CONFIG SET loglevel takes effect and survives a restart.
 func TestSentinelLogLevel(t *testing.T) {
-	file := sentinelFile(t, 0, "127.0.0.1:0", 1, "logfile log")
+	file := sentinelFile(t, 0, "127.0.0.1:"+unusedPort(), 1, "logfile log")
 	n := ourSentinel(t, file, "--speaks", "all")
 	c := testClient(t, n.Addr().String())
 	log := filepath.Join(filepath.Dir(file), "log")

@@ -129,7 +129,7 @@ func TestTLSDirectivesLikeRedis(t *testing.T) {
 		config get tls-*`, hide: []hideRule{on("config get", sortItems(2))}},
 		{name: "migrate", files: certFiles(t), args: strings.Fields("--tls-cluster yes --tls-cert-file a.crt --tls-key-file a.key --tls-ca-cert-file ca.crt"), script: `
 		set k v
-		migrate 127.0.0.1 1 k 0 5000
+		migrate 127.0.0.1 <nobody> k 0 5000
 		exists k`},
 	})
 }

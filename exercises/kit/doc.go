@@ -48,7 +48,8 @@
 //	}
 //
 // {host:ID}, {port:ID}, {addr:ID} and {dir:ID} stand for a node's address and folder, {id:ID} for its cluster ID, and {val:NAME} for
-// a value that a Key has stored. The run fills them in, in commands and in all prose below the summary.
+// a value that a Key has stored. {port:nobody}, {port:nobody-2} and so on are reserved ports where nobody listens. The run fills them in,
+// in commands and in all prose below the summary.
 //
 // Learners also read what a check saw and why it does not hold yet. Run.Say and Run.Errorf take these texts in both languages:
 //

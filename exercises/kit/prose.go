@@ -315,6 +315,12 @@ func (r *Run) Expand(s string) string {
 			return m
 		}
 		n := r.Lab.Node(sub[2])
+		if n == nil && strings.HasPrefix(m, "{port:nobody") {
+			if addr, err := r.Lab.UnusedAddr(sub[2]); err == nil {
+				_, port := splitAddr(addr)
+				return port
+			}
+		}
 		if n == nil {
 			return m
 		}

@@ -20,7 +20,7 @@ const (
 // receives writes, and the replica comes back.
 func away(bytes int) []kit.Cmd {
 	return []kit.Cmd{
-		kit.At(node2, "REPLICAOF {host:node-1} 1"),
+		kit.At(node2, "REPLICAOF {host:node-1} {port:nobody}"),
 		kit.AtLab(fmt.Sprintf("write %s %d", node1, bytes)),
 		follow(node2, node1),
 	}

@@ -43,7 +43,7 @@ func resume() kit.Exercise {
 			},
 			{
 				Name: "while-away",
-				Do: expect.Sequence(typed(kit.At(node2, "REPLICAOF {host:node-1} 1")), fill(node1, "away", 50, "x"),
+				Do: expect.Sequence(typed(kit.At(node2, "REPLICAOF {host:node-1} {port:nobody}")), fill(node1, "away", 50, "x"),
 					expect.NoteSyncs(node1)),
 				Commands: []kit.Cmd{follow(node2, node1)},
 				Checks: []kit.Check{

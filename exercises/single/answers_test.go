@@ -33,7 +33,7 @@ func TestAnswersFollowTheLab(t *testing.T) {
 		want         string
 	}{
 		{"single/first-node", "role", on("node-1"), "master"},
-		{"single/first-node", "role", on("node-1", "REPLICAOF {host:node-1} 1"), ""},
+		{"single/first-node", "role", on("node-1", "REPLICAOF {host:node-1} {port:nobody}"), ""},
 		{"single/password", "closed", on("node-1"), "error"},
 		{"single/password", "closed", open, "pong"},
 		{"single/bind", "one", on("node-1"), "no-connection"},

@@ -143,10 +143,10 @@ func strayed() kit.Exercise {
 
 // movedNowhere: a node redirects clients to an address where no node is.
 func movedNowhere() kit.Exercise {
-	const port = "1"
-	misled := expect.That("node-2 redirects clients to port "+port, "node-2 把客户端重定向到端口 "+port, func(ctx context.Context, r *kit.Run) (string, error) {
+	const port = "{port:nobody}"
+	misled := expect.That("node-2 redirects clients to the announced port", "node-2 把客户端重定向到通告的端口", func(ctx context.Context, r *kit.Run) (string, error) {
 		v, err := r.Ask(ctx, node2, "GET", moved)
-		if err == nil && !strings.HasSuffix(v.Text, ":"+port) {
+		if err == nil && !strings.HasSuffix(v.Text, ":"+r.Expand(port)) {
 			err = r.Errorf("it answers %s", "它返回的是 %s", v.Text)
 		}
 		return v.Text, err

@@ -117,7 +117,7 @@ func sameLimit() kit.Check {
 func noMaster() kit.Exercise {
 	return challenge("no-master", lab.OneToOne(),
 		kit.Lines(
-			kit.At(node2, "REPLICAOF 127.0.0.1 1"), // no node is there
+			kit.At(node2, "REPLICAOF {host:node-1} {port:nobody}"),
 			kit.At(node1, "SET order:9 paid"),
 			kit.At(node1, "REPLICAOF {host:node-2} {port:node-2}"),
 			kit.At(node2, "REPLICAOF {host:node-1} {port:node-1}"),

@@ -76,10 +76,10 @@ func nobodyThere() kit.Exercise {
 	damage := expect.Sequence(
 		kit.Lines(onAll("SENTINEL DEBUG INFO-PERIOD 1000", s1, s2, s3)...), // otherwise everybody waits for ten seconds
 		kit.Lines(
-			kit.At(node2, "CONFIG SET replica-announce-port 1"), kit.At(node3, "CONFIG SET replica-announce-port 2"),
+			kit.At(node2, "CONFIG SET replica-announce-port {port:nobody}"), kit.At(node3, "CONFIG SET replica-announce-port {port:nobody-2}"),
 			kit.At(node1, "CLIENT KILL TYPE replica"),
 		),
-		await(listsPorts("1", "2")),
+		await(listsPorts("{port:nobody}", "{port:nobody-2}")),
 		kit.Lines(onAll(reset, s1, s2, s3)...), // the sentinels also remember the replicas' real addresses, and never forget them on their own
 		await(onEach(func(s string) kit.Check {
 			return bothReplicas(s, "reaches no replica", "连不上任何从节点", func(n lab.SeenNode) bool { return n.SDown })
@@ -103,7 +103,7 @@ func listsPorts(ports ...string) kit.Check {
 	return expect.That("the master knows the announced ports", "主节点知道从节点公布的端口", func(ctx context.Context, r *kit.Run) (string, error) {
 		text, err := expect.Ask(ctx, r, node1, "INFO", "replication")
 		for _, port := range ports {
-			if err == nil && !strings.Contains(text, ",port="+port+",") {
+			if port = r.Expand(port); err == nil && !strings.Contains(text, ",port="+port+",") {
 				err = r.Errorf("port %s is missing", "缺少端口 %s", port)
 			}
 		}

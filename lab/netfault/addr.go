@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -60,6 +61,24 @@ func (f *Fabric) Reserve(id string, port int) (string, error) {
 	f.held[addr] = l
 	f.owners[addr] = owner{id: id}
 	return addr, nil
+}
+
+// UnusedAddr returns an address that refuses connections, one for each name. Its port is kept like that of a node that is down.
+func (f *Fabric) UnusedAddr(name string) (string, error) {
+	once, _ := f.unused.LoadOrStore(name, sync.OnceValues(f.reserveUnused))
+	return once.(func() (string, error))()
+}
+
+func (f *Fabric) reserveUnused() (string, error) {
+	addr, err := f.Reserve("", 0)
+	if err != nil {
+		return "", err
+	}
+	l, err := f.Node("").Listen("tcp", addr)
+	if err != nil {
+		return "", err
+	}
+	return addr, l.Close()
 }
 
 // BusOffset is the difference between the port of a node's cluster bus and the node's own port.

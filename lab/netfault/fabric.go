@@ -40,6 +40,7 @@ type Fabric struct {
 	memory  *memory // nil: loopback TCP
 	way     Way     // the way to the nodes of proxies; nil when they are in this network
 	work    sync.WaitGroup
+	unused  sync.Map               // by name: a function that returns its UnusedAddr
 	taps    atomic.Pointer[[]*tap] // the current taps; atomic because every read looks at them
 }
 

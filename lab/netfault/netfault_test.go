@@ -360,11 +360,18 @@ func TestCloseEndsWaitingDials(t *testing.T) {
 func TestDialErrors(t *testing.T) {
 	both(t, func(t *testing.T, f *Fabric) {
 		defer f.Close()
+		unused, err := f.UnusedAddr("a")
+		if again, _ := f.UnusedAddr("a"); err != nil || again != unused {
+			t.Fatalf("UnusedAddr = %q, %v, and then %q", unused, err, again)
+		}
+		if other, _ := f.UnusedAddr("b"); other == unused {
+			t.Errorf("two names have the address %s", other)
+		}
 		for _, c := range []struct {
 			addr string
 			want error
 		}{
-			{"127.0.0.1:1", syscall.ECONNREFUSED},
+			{unused, syscall.ECONNREFUSED},
 			{"192.0.2.1:6379", syscall.ENETUNREACH},
 			{"[2001:db8::1]:6379", syscall.ENETUNREACH},
 		} {

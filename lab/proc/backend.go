@@ -116,6 +116,9 @@ func (b *Backend) Faults() lab.FaultPlane {
 	return b.fabric
 }
 
+// UnusedAddr returns the address for [lab.Lab.UnusedAddr].
+func (b *Backend) UnusedAddr(name string) (string, error) { return b.fabric.UnusedAddr(name) }
+
 // Clock implements lab.Backend. Processes use wall time.
 func (b *Backend) Clock() lab.Clock { return clock.Wall{} }
 

@@ -253,7 +253,7 @@ func steady(reply string, port, busPort int) string {
 
 func startRedis(t *testing.T, v version.Version, conf string, port, busPort int, endpoint string) net.Conn {
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "nodes.conf"), []byte(conf), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "nodes.conf"), []byte(recording.ReservePorts(conf)), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	p := strconv.Itoa(port)
@@ -303,7 +303,7 @@ func startRedis(t *testing.T, v version.Version, conf string, port, busPort int,
 // connect, the server calls the link "connected". Then it is asked again.
 func askRedis(t *testing.T, c net.Conn, proto int, args []string) string {
 	for deadline := time.Now().Add(20 * time.Second); ; {
-		reply := recording.Talk(t, c, proto, append([]string{"CLUSTER"}, args...))
+		reply := recording.RestorePorts(recording.Talk(t, c, proto, append([]string{"CLUSTER"}, recording.ReservePortsIn(args)...)))
 		trying := slices.ContainsFunc(strings.Split(reply, "\n"), func(line string) bool {
 			return strings.Contains(line, " connected") && !strings.Contains(line, "myself")
 		})

@@ -143,7 +143,7 @@ func refusalOf(t *testing.T, conn net.Conn, line string) string {
 	if !refused {
 		return ""
 	}
-	return strings.TrimSpace(text)
+	return recording.RestorePorts(strings.TrimSpace(text))
 }
 
 // A replica must serve reads of clients that sent READONLY. Clients that wait for a key must be redirected when its slot moves.

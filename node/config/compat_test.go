@@ -164,10 +164,10 @@ func compareGet(t *testing.T, v version.Version, said *recording.Recording) {
 }
 
 // parseLike parses what startOracle gave to a real server.
-func parseLike(o *oracle, conf *string, stdin string, args ...string) (*Set, error) {
+func parseLike(t *testing.T, o *oracle, conf *string, stdin string, args ...string) (*Set, error) {
 	args = append([]string(nil), args...)
 	if conf != nil {
-		args = append([]string{filepath.Join(o.dir, "redis.conf")}, args...)
+		args = append([]string{o.write(t, *conf)}, args...)
 	}
 	args = append(args, "--port", "0", "--unixsocket", filepath.Join(o.dir, "s"))
 	return ParseFor(o.of, args, strings.NewReader(stdin), nil)
@@ -177,7 +177,7 @@ func parseLike(o *oracle, conf *string, stdin string, args ...string) (*Set, err
 func compareStart(t *testing.T, v version.Version, said *recording.Recording, conf *string, stdin string, args ...string) {
 	t.Helper()
 	o := startOracle(t, v, conf, stdin, args...)
-	s, err := parseLike(o, conf, stdin, args...)
+	s, err := parseLike(t, o, conf, stdin, args...)
 	var fatal *FatalError
 	var file *FileError
 	got := ""
@@ -195,9 +195,9 @@ func compareStart(t *testing.T, v version.Version, said *recording.Recording, co
 	sameAsRedis(t, said, fmt.Sprintf("%q %q", deref(conf), args), got, func() string {
 		switch {
 		case o.conn != nil:
-			return o.values(o.get(t, "*"))
+			return recording.RestorePorts(o.values(o.get(t, "*")))
 		case o.stderr.Len() > 0:
-			return "prints " + o.text(o.stderr.String())
+			return "prints " + o.text(recording.RestorePorts(o.stderr.String()))
 		}
 		log := strings.Split(strings.TrimSpace(o.stdout.String()), "\n")
 		_, last, _ := strings.Cut(log[len(log)-1], " # ")
@@ -241,7 +241,7 @@ func TestRewriteLikeRedis(t *testing.T) { inEachVersion(t, compareRewrite) }
 func compareRewrite(t *testing.T, v version.Version, said *recording.Recording) {
 	for _, c := range append(rewrites(), laterRewrites(v)...) {
 		o := startOracle(t, v, &c.conf, "", c.args...)
-		s, err := parseLike(o, &c.conf, "", c.args...)
+		s, err := parseLike(t, o, &c.conf, "", c.args...)
 		if err != nil {
 			t.Fatalf("%q: %v", c.conf, err)
 		}
@@ -289,7 +289,7 @@ func (o *oracle) rewrite(t *testing.T, c rewriteCase, pass string) string {
 		}
 	}
 	if c.replicaOf != "" {
-		o.do(t, append([]string{"REPLICAOF"}, strings.Fields(c.replicaOf)...)...)
+		o.do(t, append([]string{"REPLICAOF"}, recording.ReservePortsIn(strings.Fields(c.replicaOf))...)...)
 	}
 	if reply := o.do(t, "CONFIG", "REWRITE"); reply != "OK" {
 		t.Fatalf("CONFIG REWRITE: %v", reply)
@@ -298,7 +298,7 @@ func (o *oracle) rewrite(t *testing.T, c rewriteCase, pass string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return string(file)
+	return recording.RestorePorts(string(file))
 }
 
 // rewritten returns a rewritten file in the form that is compared.

@@ -42,17 +42,13 @@ func startOracle(t *testing.T, v version.Version, conf *string, stdin string, ar
 	t.Cleanup(func() { os.RemoveAll(dir) })
 	o := &oracle{of: v, dir: dir, exited: make(chan struct{})}
 	socket := filepath.Join(dir, "s")
-	args = append([]string(nil), args...)
-	if conf != nil {
-		file := filepath.Join(dir, "redis.conf")
-		if err := os.WriteFile(file, []byte(*conf), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		args = append([]string{file}, args...)
-	}
 	path := recording.ServerOf(v)
 	if path == "" {
 		return o
+	}
+	args = recording.ReservePortsIn(args)
+	if conf != nil {
+		args = append([]string{o.write(t, recording.ReservePorts(*conf))}, args...)
 	}
 	args = append(args, "--port", "0", "--unixsocket", socket)
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
@@ -75,6 +71,16 @@ func startOracle(t *testing.T, v version.Version, conf *string, stdin string, ar
 	})
 	o.dial(t, socket)
 	return o
+}
+
+// write writes redis.conf, and returns its path.
+func (o *oracle) write(t *testing.T, conf string) string {
+	t.Helper()
+	file := filepath.Join(o.dir, "redis.conf")
+	if err := os.WriteFile(file, []byte(conf), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return file
 }
 
 // dial waits until the server listens or is gone.

@@ -14,6 +14,7 @@ import (
 	"errors"
 	"net"
 	"os"
+	"slices"
 	"strconv"
 	"sync"
 )
@@ -35,6 +36,8 @@ type portRange struct {
 	full  []net.Listener // the locks of the ranges that are used up
 	first int
 	taken int
+
+	unused []int // see Unused
 }
 
 // Take returns a port on 127.0.0.1 on which nobody listens, and which this package gives to no other process.
@@ -53,9 +56,29 @@ func For(t interface {
 	return port
 }
 
+// Unused returns a port for a test that needs an address where nobody listens. Take never returns that port. Each n, counted from 1, has
+// a port of its own, which stays the same until the process ends. Unused panics if there is no free port.
+func Unused(n int) string {
+	mine.mu.Lock()
+	defer mine.mu.Unlock()
+	for len(mine.unused) < n {
+		port, err := mine.next()
+		if err != nil {
+			panic(err)
+		}
+		mine.unused = append(mine.unused, port)
+	}
+	return strconv.Itoa(mine.unused[n-1])
+}
+
 func (s *portRange) take() (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	return s.next()
+}
+
+// next returns the next free port. The caller holds s.mu.
+func (s *portRange) next() (int, error) {
 	if s.lock == nil && !s.claim() {
 		return 0, errors.New("no free port: all ranges of them are in use by other processes")
 	}
@@ -67,7 +90,7 @@ func (s *portRange) take() (int, error) {
 	for range each - 1 {
 		port := s.first + 1 + s.taken%(each-1)
 		s.taken++
-		if free(port) {
+		if !slices.Contains(s.unused, port) && free(port) {
 			return port, nil
 		}
 	}

@@ -106,7 +106,7 @@ func sentinelLines(t *testing.T, file string) (lines []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for line := range strings.Lines(string(text)) {
+	for line := range strings.Lines(recording.RestorePorts(string(text))) {
 		if line = strings.TrimSpace(line); strings.HasPrefix(line, "sentinel ") {
 			lines = append(lines, line)
 		}
@@ -149,7 +149,7 @@ func startSentinel(t *testing.T, v version.Version) (net.Conn, string) {
 	file := filepath.Join(t.TempDir(), "sentinel.conf")
 	text := fmt.Sprintf("port %d\nbind 127.0.0.1\nsentinel myid %s\n", port, testID)
 	for _, line := range oracleLines() {
-		text += "sentinel " + line + "\n"
+		text += "sentinel " + recording.ReservePorts(line) + "\n"
 	}
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
@@ -177,5 +177,5 @@ func startSentinel(t *testing.T, v version.Version) (net.Conn, string) {
 // ask sends a SENTINEL command and returns its reply.
 func ask(t *testing.T, c net.Conn, proto int, args []string) string {
 	t.Helper()
-	return recording.Talk(t, c, proto, append([]string{"SENTINEL"}, args...))
+	return recording.RestorePorts(recording.Talk(t, c, proto, append([]string{"SENTINEL"}, recording.ReservePortsIn(args)...)))
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	table "redislab/node/command"
+	"redislab/node/freeport"
 	"redislab/node/resp"
 )
 
@@ -58,7 +59,7 @@ var nodeStates = []string{
 // sentinelStates are the same for a sentinel.
 var sentinelStates = []string{
 	"", "AUTH secret", "AUTH secret", "AUTH secret", "HELLO 3 AUTH default secret", "AUTH secret|SUBSCRIBE +monitor -monitor +set",
-	"AUTH secret|SENTINEL MONITOR mymaster 127.0.0.1 1 1",
+	"AUTH secret|SENTINEL MONITOR mymaster 127.0.0.1 " + freeport.Unused(1) + " 1",
 	"AUTH secret|SENTINEL SET mymaster quorum 4294967298 parallel-syncs 3", "AUTH secret|SENTINEL SET mymaster quorum 1 parallel-syncs 4294967297",
 	"AUTH secret|CLIENT REPLY OFF", "AUTH secret|CLIENT SETNAME sentinel-01234567-cmd",
 }
@@ -227,7 +228,7 @@ func nodeArgs(_, port string) []string {
 
 // sentinelArgs writes a sentinel.conf with a master that never counts as down, and returns the arguments.
 func sentinelArgs(dir, port string) []string {
-	text := "port " + port + "\nbind 127.0.0.1\nrequirepass " + password + "\nsentinel monitor mymaster 127.0.0.1 1 1\nsentinel down-after-milliseconds mymaster 1000000000\n"
+	text := "port " + port + "\nbind 127.0.0.1\nrequirepass " + password + "\nsentinel monitor mymaster 127.0.0.1 " + freeport.Unused(1) + " 1\nsentinel down-after-milliseconds mymaster 1000000000\n"
 	if err := os.WriteFile(filepath.Join(dir, "sentinel.conf"), []byte(text), 0o644); err != nil {
 		panic(err)
 	}
@@ -277,7 +278,7 @@ func TestHostilePeer(t *testing.T) {
 			for _, name := range strings.Fields(values["name"]) {
 				h.tell("SENTINEL", "REMOVE", name)
 			}
-			h.tell("SENTINEL", "MONITOR", "mymaster", "127.0.0.1", "1", "1")
+			h.tell("SENTINEL", "MONITOR", "mymaster", "127.0.0.1", freeport.Unused(1), "1")
 		}
 	})
 	sameConf(t, sides)

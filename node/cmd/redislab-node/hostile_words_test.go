@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	table "redislab/node/command"
+	"redislab/node/freeport"
 	"redislab/node/version"
 )
 
@@ -100,6 +101,9 @@ func (a *author) command() []string {
 		words = a.damaged(words)
 	}
 	has := func(word string) bool { return slices.Contains(words, word) }
+	if len(words) > 3 && words[1] == "monitor" && words[3] != "127.0.0.1" && mayBeAddress(words[3]) {
+		return a.command()
+	}
 	if words[0] == "xadd" && has("*") { // the ID would depend on the time
 		return a.command()
 	}
@@ -201,7 +205,7 @@ var values = map[string]string{
 	"channel": "c1 c2 __sentinel__:hello", "shardchannel": "c1 c2", "host": "127.0.0.1", "ip": "127.0.0.1",
 	"numreplicas": "0 1 2 -1",                     // Redis keeps 32 bits of it
 	"client-id":   "1 2 -1 x 9223372036854775807", // others belong to a client
-	"port":        "1 2 3 0 65535 65536 -1 x", "quorum": "1 2 3 0 -1 x", "current-epoch": "0 1 2 3 x", "runid": "* * " + someID, "name": "m1 m2 m3 mymaster",
+	"port":        strings.Join(unusedPorts(1, 2, 3, 7), " ") + " 0 65536 -1 x", "quorum": "1 2 3 0 -1 x", "current-epoch": "0 1 2 3 x", "runid": "* * " + someID, "name": "m1 m2 m3 mymaster",
 	"option":      "failover-timeout auth-pass auth-user notification-script client-reconfig-script rename-command foo",
 	"parameter":   "announce-ip announce-port announce-hostnames sentinel-user sentinel-pass * foo",
 	"master-name": "mymaster mymaster m1 m2 m3",
@@ -259,7 +263,7 @@ func (a *author) odd() string {
 		"COUNT",
 		"STORE",
 		"NX",
-		"\r\nsentinel monitor evil 127.0.0.1 1 1\r\n",
+		"\r\nsentinel monitor evil 127.0.0.1 " + freeport.Unused(1) + " 1\r\n",
 		strings.Repeat("long ", 1+a.r.IntN(4000)),
 		strings.Repeat("\x80", 40),
 	})
@@ -269,9 +273,9 @@ func (a *author) odd() string {
 // sentinels move, and two have the same address. If a sentinel did both, real ones would forget one of them at random.
 func (a *author) hello() string {
 	who := a.r.IntN(4)
-	ports := [][]string{{"1", "11"}, {"2", "12"}, {"3"}, {"3"}}[who]
+	ports := [][]string{unusedPorts(1, 4), unusedPorts(2, 5), unusedPorts(3), unusedPorts(3)}[who]
 	fields := []string{"127.0.0.1", pick(a, ports), someID[who:] + strings.Repeat("f", who), pick(a, []string{"0", "1", "5"}),
-		pick(a, []string{"mymaster", "mymaster", "m1"}), "127.0.0.1", pick(a, []string{"1", "2", "7"}), pick(a, []string{"0", "0", "1", "9"})}
+		pick(a, []string{"mymaster", "mymaster", "m1"}), "127.0.0.1", pick(a, unusedPorts(1, 2, 6)), pick(a, []string{"0", "0", "1", "9"})}
 	switch at := a.r.IntN(8); a.r.IntN(6) {
 	case 0:
 		fields = slices.Insert(fields, at, a.odd())
@@ -287,13 +291,28 @@ func (a *author) poison() []string {
 	name := pick(a, []string{"mymaster", a.odd()})
 	switch a.r.IntN(4) {
 	case 0:
-		return []string{"SENTINEL", "MONITOR", name, "127.0.0.1", "1", "1"}
+		return []string{"SENTINEL", "MONITOR", name, "127.0.0.1", freeport.Unused(1), "1"}
 	case 1:
 		return []string{"SENTINEL", "SET", name, pick(a, strings.Fields(values["option"])), a.odd()}
 	case 2:
 		return []string{"SENTINEL", "CONFIG", "SET", pick(a, strings.Fields(values["parameter"])), a.odd()}
 	}
 	fields := strings.Split(a.hello(), ",")
-	fields[a.r.IntN(len(fields))] = a.odd()
+	at, word := a.r.IntN(len(fields)), a.odd()
+	if slices.Contains([]int{0, 1, 5, 6}, at) && mayBeAddress(word) { // the hosts and ports
+		return a.poison()
+	}
+	fields[at] = word
 	return []string{"PUBLISH", "__sentinel__:hello", strings.Join(fields, ",")}
+}
+
+// mayBeAddress reports whether a sentinel could read an odd word as a host or a port, and dial it: "0100000" is the host 0.0.128.0.
+func mayBeAddress(word string) bool { return strings.ContainsAny(word, "0123456789") }
+
+// unusedPorts returns reserved ports where nobody listens.
+func unusedPorts(numbers ...int) (ports []string) {
+	for _, n := range numbers {
+		ports = append(ports, freeport.Unused(n))
+	}
+	return ports
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"redislab/node/freeport"
 )
 
 // TestSentinelMode starts a sentinel in all three ways: with the argument after the file or before it, and by the name of the program.
@@ -23,7 +25,7 @@ func TestSentinelMode(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			dir, port := t.TempDir(), freePort(t)
 			file := filepath.Join(dir, "s.conf")
-			text := "bind 127.0.0.1\nport " + port + "\nsentinel monitor m 127.0.0.1 1 2\n"
+			text := "bind 127.0.0.1\nport " + port + "\nsentinel monitor m 127.0.0.1 " + freeport.Unused(1) + " 2\n"
 			if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 				t.Fatal(err)
 			}
@@ -47,7 +49,7 @@ func TestSentinelMode(t *testing.T) {
 			if err := cmd.Wait(); err != nil {
 				t.Errorf("SIGTERM: %v", err)
 			}
-			for _, want := range []string{"Running mode=sentinel, port=" + port, "+monitor master m 127.0.0.1 1 quorum 2", "Sentinel is now ready to exit"} {
+			for _, want := range []string{"Running mode=sentinel, port=" + port, "+monitor master m 127.0.0.1 " + freeport.Unused(1) + " quorum 2", "Sentinel is now ready to exit"} {
 				if !strings.Contains(out.String(), want) {
 					t.Errorf("the log lacks %q:\n%s", want, out)
 				}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"redislab/node/freeport"
 	"redislab/node/recording"
 )
 
@@ -43,7 +44,7 @@ func TestSupervisedLikeRedis(t *testing.T) {
 		{"systemd", []string{"--supervised", "systemd"}, "NOTIFY_SOCKET="},
 		{"found out", []string{"--supervised", "auto"}, "NOTIFY_SOCKET="},
 		{"a daemon otherwise", []string{"--supervised", "systemd", "--daemonize", "yes"}, "NOTIFY_SOCKET="},
-		{"a replica", []string{"--supervised", "systemd", "--replicaof", "127.0.0.1 1"}, "NOTIFY_SOCKET="},
+		{"a replica", []string{"--supervised", "systemd", "--replicaof", "127.0.0.1 " + freeport.Unused(1)}, "NOTIFY_SOCKET="},
 		{"nobody there", []string{"--supervised", "auto"}, "OTHER="},
 		{"not asked for", nil, "NOTIFY_SOCKET="},
 	} {
@@ -110,7 +111,7 @@ func TestVictimLikeRedis(t *testing.T) {
 			"PING", "REPLICAOF 127.0.0.1 1", "REPLICAOF NO ONE", "CONFIG SET oom-score-adj no", "CONFIG SET oom-score-adj absolute",
 			"CONFIG SET oom-score-adj-values 5,6,7", "CONFIG SET oom-score-adj-values 1500,1600,1700", "CONFIG SET oom-score-adj no",
 		} {
-			said := told(r, line)
+			said := told(r, recording.ReservePorts(line))
 			if first, list, found := strings.Cut(line, "-values "); found {
 				said = fmt.Sprint(r.ConfigSet(t.Context(), strings.TrimPrefix(first, "CONFIG SET ")+"-values", strings.ReplaceAll(list, ",", " ")).Err())
 			}

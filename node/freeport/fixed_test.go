@@ -1,0 +1,75 @@
+package freeport
+
+import (
+	"io/fs"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// fixedTarget matches what connects to a loopback port whose number is written out, or tells others to.
+var fixedTarget = regexp.MustCompile(`(?i)\b(replicaof|slaveof|meet|migrate|failover\W+to|(monitor|known-\w+)\W+\w+|dial\w*\(.*)\W+` +
+	`(127\.0\.0\.1|localhost|\{host:[\w-]+\})[ :",]+[1-9]\d{0,4}\b|announce-(bus-)?port [1-9]|BusPort: [1-9],`)
+
+// neverDialled has the files and folders whose fixed ports nobody connects to, with the reason.
+var neverDialled = map[string]string{
+	"lab/explore/player_test.go":               "simulated network",
+	"node/bench/failover_test.go":              "expected text",
+	"node/cluster":                             "no sockets; a real server gets recording.ReservePorts",
+	"node/cluster_compat_test.go":              "refused in cluster mode",
+	"node/cluster_shell_test.go":               "refused in cluster mode",
+	"node/cmd/redislab-node/sentinel_test.go":  "refused file",
+	"node/cmd/redislab-node/supervise_test.go": "recording.ReservePorts",
+	"node/compat_acl_test.go":                  "MIGRATE without keys",
+	"node/compat_server_test.go":               "MIGRATE without keys",
+	"node/config":                              "no sockets; a real server gets recording.ReservePorts",
+	"node/replication_compare_test.go":         "port out of range",
+	"node/replication_failover_test.go":        "not a replica's address",
+	"node/replication_loading_test.go":         "refused while loading",
+	"node/sentinel":                            "no sockets; a real server gets recording.ReservePorts",
+	"node/sentinel_compat_test.go":             "recording.ReservePorts",
+	"node/sentinel_shell_test.go":              "refused file",
+}
+
+// Somebody else's server may listen on any port that a test or lesson has not reserved.
+func TestNoFixedPortIsDialled(t *testing.T) {
+	root := os.DirFS("../..")
+	err := fs.WalkDir(root, ".", func(name string, d fs.DirEntry, err error) error {
+		lesson := strings.HasPrefix(name, "exercises/") && path.Ext(name) == ".go"
+		switch {
+		case err != nil:
+			return err
+		case d.IsDir() && (d.Name() == ".git" || d.Name() == "testdata" || neverDialled[name] != ""):
+			return fs.SkipDir
+		case !lesson && !strings.HasSuffix(name, "_test.go"), neverDialled[name] != "":
+			return nil
+		}
+		text, err := fs.ReadFile(root, name)
+		for i, line := range strings.Split(string(text), "\n") {
+			has := func(word string) bool { return strings.Contains(line, word) } // much faster than the regular expression
+			if slices.ContainsFunc([]string{"127.0.0.1", "localhost", "{host:", "announce-", "BusPort"}, has) && fixedTarget.MatchString(line) {
+				t.Errorf("%s:%d: %q names a fixed port: use freeport.Unused, or {port:nobody} in a lesson", name, i+1, fixedTarget.FindString(line))
+			}
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestUnusedPortsAreNeverTaken(t *testing.T) {
+	first, second := Unused(1), Unused(2)
+	if first == second || Unused(1) != first {
+		t.Errorf("Unused(1) = %s and then %s, Unused(2) = %s", first, Unused(1), second)
+	}
+	mine.mu.Lock()
+	defer mine.mu.Unlock()
+	wrapped := portRange{lock: mine.lock, first: mine.unused[0] - 1, unused: mine.unused} // a range that begins anew at that port
+	if port, err := wrapped.next(); err != nil || port == mine.unused[0] || port == mine.unused[1] {
+		t.Errorf("next = %d, %v; reserved are %v", port, err, mine.unused)
+	}
+}
