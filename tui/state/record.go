@@ -32,6 +32,9 @@ type Attempt struct {
 	Solved  bool      `json:"solved,omitempty"` // by the lab, at the learner's request
 	Points  int       `json:"points,omitempty"` // of a challenge
 	Seconds int       `json:"seconds"`
+
+	// Former is the lesson and step as they were recorded, if another step has replaced that one since. It is not stored.
+	Former string `json:"-"`
 }
 
 // Note appends an attempt to the record and saves the lesson's best points.
@@ -92,14 +95,23 @@ func CheckRecord(path string) (list []Attempt, skipped []int, err error) {
 		var a Attempt
 		switch {
 		case json.Unmarshal([]byte(line), &a) == nil && a.Lesson != "":
-			_, _, a.Answer = exercises.Current(a.Lesson, a.Step, a.Answer)
-			a.Lesson, a.Step, a.Guess = exercises.Current(a.Lesson, a.Step, a.Guess)
-			list = append(list, a)
+			list = append(list, a.current())
 		case strings.TrimSpace(line) != "":
 			skipped = append(skipped, i+1)
 		}
 	}
 	return list, skipped, nil
+}
+
+// current returns the attempt with today's names. A step that has moved to another lesson under its own name is still the same step.
+func (a Attempt) current() Attempt {
+	was := a
+	_, _, a.Answer = exercises.Current(was.Lesson, was.Step, was.Answer)
+	a.Lesson, a.Step, a.Guess = exercises.Current(was.Lesson, was.Step, was.Guess)
+	if was.Step != "" && a.Step != was.Step {
+		a.Former = was.Lesson + " " + was.Step
+	}
+	return a
 }
 
 // decoded returns the text of a file that an editor may have saved. A damaged file stays as it is, because most of its lines are still good.

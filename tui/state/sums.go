@@ -1,6 +1,9 @@
 package state
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // Sums are the totals of some attempts.
 type Sums struct {
@@ -9,11 +12,11 @@ type Sums struct {
 }
 
 // Sum adds up attempts. For each question only the first prediction counts, because afterwards the
-// learner knows the answer.
+// learner knows the answer. Steps that were merged into one later count separately, as the learner took them.
 func Sum(attempts []Attempt) (s Sums) {
 	passed, predicted, points := map[string]bool{}, map[string]bool{}, map[string]int{}
 	for _, a := range attempts {
-		step := a.Lesson + " " + a.Step
+		step := cmp.Or(a.Former, a.Lesson+" "+a.Step)
 		if a.Passed {
 			passed[step] = true
 		}
