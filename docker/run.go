@@ -18,7 +18,7 @@ import (
 type Deployment struct {
 	*lab.Lab
 	backend  *Backend
-	stopLogs func() // nil without WithLogs
+	stopLogs *func() // nil without WithLogs; a pointer keeps Deployment comparable
 }
 
 // RunSingle runs one server.
@@ -78,7 +78,7 @@ func run(ctx context.Context, opts []Option, topology func(settings) lab.Topolog
 	}
 	d := &Deployment{Lab: l, backend: b}
 	if s.logs != nil {
-		d.stopLogs = copyLogs(l, s.logs)
+		d.stopLogs = new(copyLogs(l, s.logs))
 	}
 	if err := l.WaitReady(ctx); err != nil {
 		return nil, errors.Join(err, d.Close())
@@ -148,7 +148,7 @@ func (d *Deployment) NetworkMode(ctx context.Context) (string, error) {
 // Close is like Terminate.
 func (d *Deployment) Close() error {
 	if d.stopLogs != nil {
-		d.stopLogs()
+		(*d.stopLogs)()
 	}
 	return d.Lab.Close()
 }

@@ -2,137 +2,256 @@ package lab_test
 
 import (
 	"cmp"
+	"context"
 	"go/ast"
 	"go/parser"
-	"go/printer"
 	"go/token"
+	"go/types"
+	"io/fs"
+	"net"
 	"os"
+	"path"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
 	"testing"
+	"time"
 )
 
-// Programs were written against testdata/released.txt, the exported names of the first release with their types. They must keep working: add
-// better names, and keep the old ones as deprecated. Only what was wrong may change, in that file too.
+// Programs were written against each commit in testdata/released, where a file lists its exported names, their types, and which types can be
+// compared with ==. These programs must keep working: add better names, and keep the old ones as deprecated.
+//
+// To add a release, check it out in a folder named after the commit, and run this test with REDISLAB_RELEASED=FOLDER.
 func TestReleasedNamesStay(t *testing.T) {
-	file := "testdata/released.txt"
-	released, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
+	if root := os.Getenv("REDISLAB_RELEASED"); root != "" {
+		lines, _ := exportedIn(t, root)
+		slices.Sort(lines)
+		text := strings.Join(slices.Compact(lines), "\n") + "\n"
+		if err := os.WriteFile(filepath.Join("testdata/released", filepath.Base(root)+".txt"), []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
 	}
-	var lines []string
-	same := map[string]string{} // what each alias stands for
-	for _, dir := range []string{".", "inproc", "proc", "clock", "netfault", "../docker"} {
-		lines = append(lines, exportedBy(t, dir, same)...)
-	}
+	lines, aliases := exportedIn(t, "..")
 	name := regexp.MustCompile(`[\w.]*\w`)
-	plain := func(line string) string {
+	withoutAliases := func(line string) string {
+		dir, _, _ := strings.Cut(line, " ")
 		return name.ReplaceAllStringFunc(line, func(word string) string {
 			kind, member, _ := strings.Cut(word, ".")
-			if of := same[kind]; of != "" && member != "" {
+			if of := aliases[dir+" "+kind]; of != "" && member != "" {
 				return of + "." + member
 			}
-			return cmp.Or(same[word], word)
+			return cmp.Or(aliases[dir+" "+word], word)
 		})
 	}
 	now := map[string]bool{}
 	for _, line := range lines {
-		now[plain(line)] = true
+		now[line], now[withoutAliases(line)] = true, true
 	}
-	if os.Getenv("REDISLAB_RELEASED") != "" { // run it on the released commit
-		slices.Sort(lines)
-		if err := os.WriteFile(file, []byte(strings.Join(lines, "\n")+"\n"), 0o644); err != nil {
+	files, err := filepath.Glob("testdata/released/*.txt")
+	if err != nil || len(files) < 2 {
+		t.Fatalf("releases: %v, %v", files, err)
+	}
+	for _, file := range files {
+		released, err := os.ReadFile(file)
+		if err != nil {
 			t.Fatal(err)
 		}
-		return
-	}
-	for line := range strings.Lines(string(released)) {
-		if line = strings.TrimSpace(line); !now[plain(line)] {
-			t.Errorf("gone, or it has another type: %s", line)
+		for line := range strings.Lines(string(released)) {
+			if line = strings.TrimSpace(line); !now[line] && !now[withoutAliases(line)] {
+				t.Errorf("%s: no longer true: %s", file, line)
+			}
 		}
 	}
 }
 
-// exportedBy adds to same what the package's aliases stand for. It lists what the package exports, a line each: "lab method (*Node) Addr() string". Parameters have no names, since callers don't see them.
-func exportedBy(t *testing.T, dir string, same map[string]string) (lines []string) {
-	fset := token.NewFileSet()
-	files, err := filepath.Glob(filepath.Join(dir, "*.go"))
-	if err != nil || len(files) == 0 {
-		t.Fatal(dir, err)
-	}
-	text := func(n ast.Node) string {
-		var b strings.Builder
-		if err := printer.Fprint(&b, fset, n); err != nil {
-			t.Fatal(err)
+// source has the parsed packages of a checkout. Type-checking them with all their imports would take seconds.
+type source struct {
+	t     *testing.T
+	root  string
+	files map[string][]*ast.File // by the package's folder
+}
+
+// exportedIn lists what docker, node and all packages in lab export, a line each: "lab func (*Node) Addr() (string)". It also returns what
+// each alias stands for, by folder and name.
+func exportedIn(t *testing.T, root string) (lines []string, aliases map[string]string) {
+	dirs := []string{"docker", "node"}
+	err := fs.WalkDir(os.DirFS(root), "lab", func(dir string, d fs.DirEntry, err error) error {
+		if err == nil && d.IsDir() {
+			if d.Name() == "testdata" || d.Name() == "internal" {
+				return fs.SkipDir
+			}
+			dirs = append(dirs, dir)
 		}
-		return strings.Join(strings.Fields(b.String()), " ")
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
-	for _, path := range files {
-		if strings.HasSuffix(path, "_test.go") {
+	s, aliases := &source{t, root, map[string][]*ast.File{}}, map[string]string{}
+	for _, dir := range dirs {
+		for _, f := range s.parse(dir) {
+			for _, n := range declarations(f) {
+				for _, line := range s.describe(dir, f, n) {
+					lines = append(lines, dir+" "+line)
+				}
+				if spec, ok := n.(*ast.TypeSpec); ok && spec.Assign.IsValid() {
+					aliases[dir+" "+spec.Name.Name] = types.ExprString(spec.Type)
+				}
+			}
+		}
+	}
+	return lines, aliases
+}
+
+func (s *source) parse(dir string) []*ast.File {
+	if files, ok := s.files[dir]; ok {
+		return files
+	}
+	names, err := filepath.Glob(filepath.Join(s.root, dir, "*.go"))
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	for _, name := range names {
+		if strings.HasSuffix(name, "_test.go") {
 			continue
 		}
-		f, err := parser.ParseFile(fset, path, nil, 0)
+		f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
 		if err != nil {
-			t.Fatal(err)
+			s.t.Fatal(err)
 		}
-		add := func(parts ...string) { lines = append(lines, f.Name.Name+" "+strings.Join(parts, " ")) }
-		for _, d := range f.Decls {
-			switch d := d.(type) {
-			case *ast.FuncDecl:
-				receiver := ""
-				if d.Recv != nil {
-					receiver = "(" + text(d.Recv.List[0].Type) + ") "
-				}
-				if d.Name.IsExported() && (receiver == "" || ast.IsExported(strings.TrimLeft(receiver, "(*"))) {
-					add("func", receiver+d.Name.Name+signature(d.Type, text))
-				}
-			case *ast.GenDecl:
-				for _, spec := range d.Specs {
-					switch spec := spec.(type) {
-					case *ast.ValueSpec:
-						for _, name := range spec.Names {
-							if name.IsExported() {
-								add(d.Tok.String(), name.Name)
-							}
-						}
-					case *ast.TypeSpec:
-						if spec.Name.IsExported() {
-							add("type", spec.Name.Name)
-							if spec.Assign.IsValid() {
-								same[spec.Name.Name] = text(spec.Type)
-							}
-							for _, member := range members(spec.Type, text) {
-								add("member", spec.Name.Name+"."+member)
-							}
-						}
+		s.files[dir] = append(s.files[dir], f)
+	}
+	return s.files[dir]
+}
+
+// declarations returns a file's declarations and the specs in them.
+func declarations(f *ast.File) (all []ast.Node) {
+	for _, d := range f.Decls {
+		all = append(all, d)
+		if group, ok := d.(*ast.GenDecl); ok {
+			for _, spec := range group.Specs {
+				all = append(all, spec)
+			}
+		}
+	}
+	return all
+}
+
+// describe returns what callers can see of a declaration. Parameters have no names.
+func (s *source) describe(dir string, f *ast.File, n ast.Node) (lines []string) {
+	switch n := n.(type) {
+	case *ast.FuncDecl:
+		receiver := ""
+		if n.Recv != nil {
+			receiver = "(" + types.ExprString(n.Recv.List[0].Type) + ") "
+		}
+		if n.Name.IsExported() && (receiver == "" || ast.IsExported(strings.TrimLeft(receiver, "(*"))) {
+			lines = append(lines, "func "+receiver+n.Name.Name+signature(n.Type))
+		}
+	case *ast.GenDecl:
+		for _, spec := range n.Specs {
+			if values, ok := spec.(*ast.ValueSpec); ok {
+				for _, name := range values.Names {
+					if name.IsExported() {
+						lines = append(lines, n.Tok.String()+" "+name.Name)
 					}
 				}
 			}
+		}
+	case *ast.TypeSpec:
+		if !n.Name.IsExported() {
+			break
+		}
+		lines = append(lines, "type "+n.Name.Name)
+		if s.comparable(dir, f, n.Type) {
+			lines = append(lines, "comparable "+n.Name.Name)
+		}
+		for _, member := range members(n.Type) {
+			lines = append(lines, "member "+n.Name.Name+"."+member)
 		}
 	}
 	return lines
 }
 
+// foreignTypes has the types of other modules that ours contain by value.
+var foreignTypes = map[string]reflect.Type{
+	"atomic.Int64":       reflect.TypeFor[atomic.Int64](),
+	"context.CancelFunc": reflect.TypeFor[context.CancelFunc](),
+	"context.Context":    reflect.TypeFor[context.Context](),
+	"net.Listener":       reflect.TypeFor[net.Listener](),
+	"sync.Mutex":         reflect.TypeFor[sync.Mutex](),
+	"sync.WaitGroup":     reflect.TypeFor[sync.WaitGroup](),
+	"syscall.Signal":     reflect.TypeFor[syscall.Signal](),
+	"testing.TB":         reflect.TypeFor[testing.TB](),
+	"time.Duration":      reflect.TypeFor[time.Duration](),
+	"time.Time":          reflect.TypeFor[time.Time](),
+}
+
+// comparable reports whether == works on a type that is written in the file f of the package in dir.
+func (s *source) comparable(dir string, f *ast.File, t ast.Expr) bool {
+	switch t := t.(type) {
+	case *ast.FuncType, *ast.MapType:
+		return false
+	case *ast.ArrayType:
+		return t.Len != nil && s.comparable(dir, f, t.Elt)
+	case *ast.StructType:
+		return !slices.ContainsFunc(t.Fields.List, func(field *ast.Field) bool { return !s.comparable(dir, f, field.Type) })
+	case *ast.IndexExpr:
+		return s.comparable(dir, f, t.X)
+	case *ast.IndexListExpr:
+		return s.comparable(dir, f, t.X)
+	case *ast.Ident:
+		return s.comparableName(dir, t.Name)
+	case *ast.SelectorExpr:
+		for _, imported := range f.Imports {
+			from, ours := strings.CutPrefix(strings.Trim(imported.Path.Value, `"`), "redislab/")
+			if ours && cmp.Or(imported.Name, ast.NewIdent(path.Base(from))).Name == types.ExprString(t.X) {
+				return s.comparableName(from, t.Sel.Name)
+			}
+		}
+		foreign, known := foreignTypes[types.ExprString(t)]
+		if !known {
+			s.t.Errorf("%s: add %s to foreignTypes", dir, types.ExprString(t))
+		}
+		return !known || foreign.Comparable()
+	}
+	return true // a pointer, a channel or an interface
+}
+
+func (s *source) comparableName(dir, name string) bool {
+	for _, f := range s.parse(dir) {
+		for _, n := range declarations(f) {
+			if spec, ok := n.(*ast.TypeSpec); ok && spec.Name.Name == name {
+				return s.comparable(dir, f, spec.Type)
+			}
+		}
+	}
+	return true // predeclared
+}
+
 // signature returns the types of the parameters and results.
-func signature(f *ast.FuncType, text func(ast.Node) string) string {
+func signature(f *ast.FuncType) string {
 	list := func(fields *ast.FieldList) string {
-		var types []string
+		var all []string
 		if fields != nil {
 			for _, p := range fields.List {
 				for range max(1, len(p.Names)) {
-					types = append(types, text(p.Type))
+					all = append(all, types.ExprString(p.Type))
 				}
 			}
 		}
-		return "(" + strings.Join(types, ", ") + ")"
+		return "(" + strings.Join(all, ", ") + ")"
 	}
 	return list(f.Params) + " " + list(f.Results)
 }
 
-// members returns the exported fields of a struct, or the methods of an interface.
-func members(t ast.Expr, text func(ast.Node) string) (all []string) {
+// members returns the exported fields of a struct with their tags, or the methods of an interface.
+func members(t ast.Expr) (all []string) {
 	var fields *ast.FieldList
 	switch t := t.(type) {
 	case *ast.StructType:
@@ -143,14 +262,20 @@ func members(t ast.Expr, text func(ast.Node) string) (all []string) {
 		return nil
 	}
 	for _, f := range fields.List {
+		if embedded := types.ExprString(f.Type); f.Names == nil && ast.IsExported(embedded[strings.LastIndexAny(embedded, "*.")+1:]) {
+			all = append(all, "embedded "+embedded)
+		}
 		for _, name := range f.Names {
 			if !name.IsExported() {
 				continue
 			}
+			if f.Tag != nil {
+				all = append(all, name.Name+" "+f.Tag.Value)
+			}
 			if method, ok := f.Type.(*ast.FuncType); ok && fields.Opening.IsValid() {
-				all = append(all, name.Name+signature(method, text))
+				all = append(all, name.Name+signature(method))
 			} else {
-				all = append(all, name.Name+" "+text(f.Type))
+				all = append(all, name.Name+" "+types.ExprString(f.Type))
 			}
 		}
 	}
