@@ -103,8 +103,8 @@ const freshAttempts = 4
 // wait for nodes that faults keep from hearing others. Its error says why no replica is elected. If ctx has no deadline, it gives up after
 // eight minutes at most.
 //
-// A go-redis client that is already in use may ask the old master for up to ten seconds more, and then fails: it reads the slot map again only
-// when a node redirects it, or when you call its ReloadState.
+// A go-redis client that is already in use may ask the old master for up to a minute more, and these commands fail. It reloads its slot map
+// when a node redirects it, when you call its ReloadState, or after its ClusterStateReloadInterval.
 func (l *Lab) WaitMasterOf(ctx context.Context, key string, before *Node) (*Node, error) {
 	if !l.Topology().isCluster() {
 		return nil, errNoCluster
