@@ -128,7 +128,10 @@ func (c *client) closeAsync() {
 }
 
 // Gone implements transport.Client.
-func (c *client) Gone() { c.n.drop(c) }
+func (c *client) Gone() {
+	c.out.timeout.Stop()
+	c.n.drop(c)
+}
 
 // pushed must be called after writing to a client from outside its own command.
 func (c *client) pushed() {
@@ -175,7 +178,7 @@ func (c *client) checkOutputLimit() {
 	c.closeAsync()
 }
 
-// drop forgets a client whose connection is gone. Transports call it once.
+// drop forgets a client whose connection is closed or about to be. A second call does nothing.
 func (n *Node) drop(c *client) {
 	if n.clients[c.id] != c {
 		return

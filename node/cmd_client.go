@@ -159,7 +159,7 @@ func (n *Node) killClient(c, caller *client) {
 		return
 	}
 	c.closeAsync()
-	if !c.is(flagMaster) && (!c.is(flagReplica) || c.is(flagMonitor)) {
+	if !c.isReplica() || !n.shutting.active { // a shutdown that waits for the replica must not end in the middle of this command
 		n.drop(c) // at once: what it waited for goes to others, and PUBLISH no longer counts it
 	}
 }

@@ -88,6 +88,11 @@ func (n *Node) settleBatch() {
 	if n.caching.on {
 		n.broadcast()
 	}
+	for i := 0; i < len(n.pending); i++ { // drop may add more
+		if c := n.pending[i]; c.is(flagCloseNow) {
+			n.drop(c) // its connection may be closed already, so the next batch must not find it
+		}
+	}
 }
 
 // thawed queues the clients with input that arrived before a freeze and was not processed.

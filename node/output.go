@@ -1,5 +1,11 @@
 package node
 
+import (
+	"time"
+
+	"redislab/node/host"
+)
+
 // Output for a client waits in its Writer, as blocks that are sent one after the other and then return to the node for reuse. A
 // replica has a position in the replication stream instead; all replicas share the stream's bytes with the backlog.
 
@@ -17,6 +23,8 @@ type output struct {
 	spare   []byte // an empty buffer for the Writer when it has none
 	counted int64  // how much of the client's output Node.unread includes
 	peak    int    // most bytes taken at once, capped at replyBuffer
+
+	timeout *host.Timer // closes the connection if the last output is never read
 }
 
 // blockFull implements resp.Writer.Full. It runs in the middle of a reply too, so that no command can produce more output than
@@ -72,6 +80,9 @@ func (c *client) Take() (out []byte, more bool) {
 	} else if c.replica != nil {
 		out = c.replica.take()
 	}
+	if c.is(flagCloseAfter) && c.w.Len() == 0 && (c.replica == nil || c.replica.behind() == 0) {
+		out = c.takeLast(out)
+	}
 	o.size = len(out)
 	if o.size > 0 && !c.is(flagMaster) {
 		c.lastActive = c.n.nowMs // a client that has just got the reply to a blocking command is not idle
@@ -79,6 +90,28 @@ func (c *client) Take() (out []byte, more bool) {
 	o.peak = max(o.peak, min(o.size, replyBuffer))
 	c.countSent(o.size)
 	return out, c.is(flagCloseAfter) || c.w.Len() > 0 || c.replica != nil && c.replica.behind() > 0
+}
+
+// A client that is about to be closed is dropped when no more than lastOutput bytes are left to send. It then has lastOutputTimeout to
+// read them.
+const (
+	lastOutput        = 4 << 10
+	lastOutputTimeout = time.Minute
+)
+
+// takeLast returns how much of a client's last output to send now. Transports write without the lock, so the client must be dropped before
+// the last byte leaves: otherwise it could read its reply to QUIT and still find itself in CLIENT LIST. It stays for most of a long
+// output, so that limits and CLIENT KILL apply while it doesn't read.
+func (c *client) takeLast(out []byte) []byte {
+	if first := len(out) - lastOutput; first > 0 {
+		c.w.Buf = append(c.w.Buf, out[first:]...)
+		return out[:first]
+	}
+	if !c.n.host.Ended() {
+		c.n.drop(c)
+		c.out.timeout = c.n.host.AfterFunc(lastOutputTimeout, c.closeAsync)
+	}
+	return out
 }
 
 // Sent implements transport.Client.
