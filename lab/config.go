@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"redislab/lab/say"
+	"redislab/node/files"
 	"redislab/node/resp"
 )
 
@@ -24,7 +25,7 @@ func (n *Node) configure() error {
 	if _, err := os.Stat(path); err == nil && !n.lab.ownDir {
 		// A kept folder is the node's disk, and its data stays. But the configuration must be written again, since addresses may have
 		// changed.
-		if err := os.Remove(path); err != nil {
+		if err := files.Remove(path); err != nil {
 			return say.Errorf("node %s: replacing its configuration file: %w", "%s：替换配置文件：%w", n.spec.ID, err)
 		}
 	}

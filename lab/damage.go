@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"redislab/lab/say"
+	"redislab/node/files"
 	"redislab/node/resp"
 )
 
@@ -116,7 +117,7 @@ func (n *Node) wipe() error {
 		if name != filepath.Base(name) || name == "." || name == ".." {
 			continue // no node starts with such a name
 		}
-		if err := os.RemoveAll(filepath.Join(dir, name)); err != nil {
+		if err := files.RemoveAll(filepath.Join(dir, name)); err != nil {
 			return say.Errorf("deleting the data of %s: %w", "删除 %s 的数据：%w", n.ID(), err)
 		}
 	}

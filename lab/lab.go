@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"redislab/lab/say"
+	"redislab/node/files"
 )
 
 // Lab is a running topology.
@@ -356,7 +357,7 @@ func (l *Lab) Close() error {
 	l.work.Wait()
 	l.events.close()
 	if l.ownDir {
-		if err := os.RemoveAll(l.dir); err != nil {
+		if err := files.RemoveAll(l.dir); err != nil {
 			errs = append(errs, say.Errorf("removing the lab's folder: %w", "删除实验环境的目录：%w", err))
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"redislab/lab/say"
+	"redislab/node/files"
 )
 
 // Moment is the state of a lab at some time: the nodes with their data, the faults, the programs and what they had measured. With [From],
@@ -264,7 +265,7 @@ func (l *Lab) settle(ctx context.Context) error {
 		if !n.spec.Sentinel { // a sentinel's file changes by itself
 			for name := range was.start {
 				if _, had := was.disk[name]; !had {
-					if err := os.Remove(filepath.Join(n.dir, name)); err != nil {
+					if err := files.Remove(filepath.Join(n.dir, name)); err != nil {
 						return say.Errorf("node %s: restoring its files: %w", "%s：恢复文件：%w", n.spec.ID, err)
 					}
 				}

@@ -6,11 +6,13 @@ import (
 	"net"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/say"
+	"redislab/node/syserr"
 )
 
 // Observer records what go-redis clients experience: the addresses they try, the errors and redirections they get, and how long they find
@@ -235,7 +237,7 @@ func ErrorKind(err error) string {
 	switch {
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &timeout) && timeout.Timeout():
 		return "timeout"
-	case strings.Contains(text, "connection refused"):
+	case syserr.Is(err, syscall.ECONNREFUSED), strings.Contains(text, "connection refused"):
 		return "refused"
 	case strings.Contains(text, "EOF"), errors.Is(err, net.ErrClosed), strings.Contains(text, "closed"),
 		strings.Contains(text, "connection reset"), errors.As(err, &op):

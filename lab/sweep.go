@@ -4,6 +4,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"redislab/node/files"
 )
 
 // folderPrefix begins the name of a lab's temporary folder. After it come the folder's owner and a random part that distinguishes the
@@ -28,6 +30,6 @@ func sweep() {
 		}
 		dir := filepath.Join(os.TempDir(), e.Name())
 		endOrphans(dir)
-		_ = os.RemoveAll(dir)
+		_ = files.RemoveAll(dir)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"redislab/node/command"
 	"redislab/node/config"
 	"redislab/node/secure"
+	"redislab/node/syserr"
 	"redislab/node/transport"
 	"redislab/node/version"
 )
@@ -101,7 +102,7 @@ func (n *Node) openDoors(doors []transport.Door) error {
 // portAdvice returns a hint about a port that could not be opened, "" when the error says enough.
 func portAdvice(e *transport.DoorError) string {
 	switch {
-	case errors.Is(e, syscall.EADDRNOTAVAIL):
+	case syserr.Is(e, syscall.EADDRNOTAVAIL):
 		return fmt.Sprintf(". This machine does not have the address %s: change `bind`", e.Host)
 	case errors.Is(e, syscall.EACCES) && e.Port > 0 && e.Port < 1024:
 		return ". Ports below 1024 are for root: choose another one"

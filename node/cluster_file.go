@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"redislab/node/cluster"
+	"redislab/node/files"
 	"redislab/node/persist"
 	"redislab/node/process"
 	"redislab/node/version"
@@ -25,15 +26,26 @@ type clusterFile struct {
 // errClusterSave ends a node that cannot write its nodes.conf: it could not keep the promises that it has given to other nodes.
 var errClusterSave = errors.New("Fatal: can't update cluster config file.")
 
+var errClusterLocked = errors.New("another node has locked the cluster config file")
+
+// lock opens and locks the file, or creates it if there is none.
+func (f *clusterFile) lock() error {
+	file, err := os.OpenFile(f.path, os.O_RDWR|os.O_CREATE, 0o644)
+	if err != nil {
+		return fmt.Errorf("Can't open %s in order to acquire a lock: %w", f.name, rootCause(err))
+	}
+	if process.Lock(file) != nil {
+		file.Close()
+		return errClusterLocked
+	}
+	f.locked = file
+	return nil
+}
+
 // open locks and reads the file, or creates it if there is none. A file that cannot be used stays as it is. The
 // errors have Redis's words.
 func (f *clusterFile) open(v version.Version) (state cluster.State, err error) {
-	file, err := os.OpenFile(f.path, os.O_RDWR|os.O_CREATE, 0o644)
-	if err != nil {
-		return state, fmt.Errorf("Can't open %s in order to acquire a lock: %w", f.name, rootCause(err))
-	}
-	if err := process.Lock(file); err != nil {
-		file.Close()
+	if err = f.lock(); errors.Is(err, errClusterLocked) {
 		kind := "Redis Cluster"
 		if v.IsValkey() {
 			kind = "Cluster"
@@ -41,8 +53,10 @@ func (f *clusterFile) open(v version.Version) (state cluster.State, err error) {
 		return state, fmt.Errorf("Sorry, the cluster configuration file %s is already used by a different %s node. "+
 			"Please make sure that different nodes use different cluster configuration files.", f.name, kind)
 	}
-	f.locked = file
-	text, err := io.ReadAll(file)
+	if err != nil {
+		return state, err
+	}
+	text, err := io.ReadAll(f.locked)
 	f.size = len(text)
 	if err == nil {
 		state, err = cluster.LoadAs(v, text)
@@ -65,11 +79,15 @@ func (f *clusterFile) save(out cluster.Save) error {
 	}
 	if err := f.replace(file, out.Text); err != nil {
 		file.Close()
-		os.Remove(file.Name())
+		files.Remove(file.Name())
 		return err
 	}
+	f.size = len(out.Text)
+	if files.Strict() {
+		return f.lock()
+	}
 	f.close()
-	f.locked, f.size = file, len(out.Text)
+	f.locked = file
 	return nil
 }
 
@@ -95,7 +113,7 @@ func (f *clusterFile) overwrite(text []byte) error {
 }
 
 // replace writes the new file and puts it in the place of the old one. It locks the new file before that, so that
-// no other node can take it.
+// no other node can take it. Where open files can't be renamed, it closes both, and the caller must lock the file again.
 func (f *clusterFile) replace(file *os.File, text []byte) error {
 	if err := errors.Join(file.Chmod(0o644), process.Lock(file)); err != nil {
 		return fmt.Errorf("preparing the new cluster config file: %w", err)
@@ -108,7 +126,12 @@ func (f *clusterFile) replace(file *os.File, text []byte) error {
 			return fmt.Errorf("Could not sync tmp cluster config file: %w", rootCause(err))
 		}
 	}
-	if err := os.Rename(file.Name(), f.path); err != nil {
+	if files.Strict() {
+		process.Unlock(file)
+		file.Close()
+		f.close()
+	}
+	if err := files.Rename(file.Name(), f.path); err != nil {
 		return fmt.Errorf("Could not rename tmp cluster config file: %w", rootCause(err))
 	}
 	if err := (persist.OS{NoSync: f.noSync}).SyncDir(filepath.Dir(f.path)); err != nil {

@@ -8,12 +8,12 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	"redislab/node/command"
 	"redislab/node/data"
 	"redislab/node/event"
+	"redislab/node/files"
 	"redislab/node/persist"
 	"redislab/node/rdb"
 )
@@ -127,10 +127,10 @@ func tempPrefix(name string) string { return fmt.Sprintf("temp-%d-%s.", os.Getpi
 // removeTemps removes the temporary files that a killed process left, if it had our process ID. In a container the ID is always
 // 1, so the files would pile up.
 func (n *Node) removeTemps() {
-	files, _ := os.ReadDir(n.dir()) // an unreadable folder is reported when the node writes to it
-	for _, f := range files {
+	entries, _ := os.ReadDir(n.dir()) // an unreadable folder is reported when the node writes to it
+	for _, f := range entries {
 		if strings.HasPrefix(f.Name(), tempPrefix(n.set.String("dbfilename"))) {
-			_ = os.Remove(n.path(f.Name()))
+			_ = files.Remove(n.path(f.Name()))
 		}
 	}
 }
@@ -153,24 +153,14 @@ func saveFile(dir, name string, write func(io.Writer) error, place func(rename f
 	}
 	if err == nil {
 		path := filepath.Join(dir, name)
-		defer keep(path)()
-		err = place(func() error { return os.Rename(f.Name(), path) })
+		defer files.Hold(path)()
+		err = place(func() error { return files.Rename(f.Name(), path) })
 	}
 	if err != nil {
-		os.Remove(f.Name())
+		files.Remove(f.Name())
 		return fmt.Errorf("Write error saving DB on disk: %w", err)
 	}
 	return nil
-}
-
-// keep holds the file at path open until the returned function is called. It is for a file that is about to be replaced: the
-// system takes long to free a large file, and the caller holds the lock while it replaces it.
-func keep(path string) (letGo func()) {
-	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0) // a pipe would make it wait for a writer
-	if err != nil {
-		return func() {} // usually because there is no such file
-	}
-	return func() { f.Close() }
 }
 
 // bgsave starts a save in the background. The caller holds the lock. then, which may be nil, runs under the lock when the save is

@@ -5,13 +5,13 @@ import (
 	"context"
 	"errors"
 	"net"
-	"os"
 	"strconv"
 	"strings"
 	"time"
 
 	"redislab/node/command"
 	"redislab/node/event"
+	"redislab/node/files"
 	"redislab/node/persist"
 	"redislab/node/rdb"
 	"redislab/node/repl"
@@ -204,7 +204,7 @@ func (n *Node) closeLink() {
 		l.conn.Close()
 	}
 	if l.temp != "" {
-		_ = os.Remove(l.temp) // does nothing if the file has been renamed to the node's own RDB by now
+		files.Unlink(l.temp) // does nothing if the file has been renamed to the node's own RDB by now
 	}
 	if c := f.client; c != nil {
 		f.client = nil

@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"sync/atomic"
 	"time"
 
 	"redislab/node/event"
+	"redislab/node/files"
 	"redislab/node/persist"
 )
 
@@ -318,6 +320,11 @@ func (s *outgoingSync) viaDisk() error {
 	}
 	links := slices.Clone(s.links)
 	s.n.leave()
+	if files.Strict() && len(links) > 0 {
+		if err := f.useCopy(); err != nil {
+			return err
+		}
+	}
 	s.greet(true)
 	for _, l := range links {
 		// Each replica gets the file at its own pace: a slow one must not hold up the others.
@@ -327,7 +334,7 @@ func (s *outgoingSync) viaDisk() error {
 				l.conn.Close()
 			}
 			if f.release() {
-				s.n.removeSyncFile(f.Name())
+				s.n.removeSyncFile(f.path)
 			}
 		})
 	}
@@ -336,8 +343,9 @@ func (s *outgoingSync) viaDisk() error {
 
 // sharedFile is a file that several goroutines read. The last one to release it closes it.
 type sharedFile struct {
-	*os.File
-	users atomic.Int32
+	*os.File // the file at path, or a temporary copy
+	path     string
+	users    atomic.Int32
 }
 
 func openShared(path string, users int) (*sharedFile, error) {
@@ -345,7 +353,7 @@ func openShared(path string, users int) (*sharedFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &sharedFile{File: file}
+	f := &sharedFile{File: file, path: path}
 	f.users.Store(int32(users))
 	if users == 0 {
 		file.Close()
@@ -353,12 +361,33 @@ func openShared(path string, users int) (*sharedFile, error) {
 	return f, nil
 }
 
+// useCopy switches to a temporary copy, so that a save can replace the file while it is being sent. After an error the file is closed.
+func (f *sharedFile) useCopy() error {
+	original := f.File
+	defer original.Close()
+	var err error
+	if f.File, err = createTemp(filepath.Dir(f.path), filepath.Base(f.path)); err != nil {
+		return err
+	}
+	if _, err = io.Copy(f.File, original); err != nil {
+		f.close()
+	}
+	return err
+}
+
+func (f *sharedFile) close() {
+	f.Close()
+	if f.Name() != f.path {
+		files.Remove(f.Name())
+	}
+}
+
 // release ends one use of the file. It reports whether that was the last one.
 func (f *sharedFile) release() bool {
 	if f.users.Add(-1) > 0 {
 		return false
 	}
-	f.Close()
+	f.close()
 	return true
 }
 

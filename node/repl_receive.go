@@ -8,10 +8,12 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"redislab/node/config"
 	"redislab/node/event"
+	"redislab/node/files"
 	"redislab/node/persist"
 	"redislab/node/rdb"
 	"redislab/node/repl"
@@ -23,10 +25,10 @@ import (
 // receiveSnapshot receives the RDB into a file and replaces the data set with it.
 func (l *masterLink) receiveSnapshot(sameHistory bool) error {
 	tmp, usedMark, err := l.receive()
+	if tmp != "" {
+		defer files.Remove(tmp) // unless it has become dbfilename
+	}
 	if err != nil {
-		if tmp != "" {
-			os.Remove(tmp)
-		}
 		return err
 	}
 	return l.adopt(tmp, sameHistory, func(db int) { l.adopted(usedMark, db) })
@@ -46,7 +48,7 @@ func (l *masterLink) adopted(usedMark bool, db int) {
 }
 
 // receive stores the RDB in a temporary file and returns its name. usedMark means that the transfer ended with a mark (diskless)
-// rather than at a given length. The file is sound if there is no error; otherwise the caller removes it.
+// rather than at a given length. The file is sound if there is no error. The caller removes it.
 func (l *masterLink) receive() (tmp string, usedMark bool, err error) {
 	mark, size, err := l.bulkHead()
 	if err != nil {
@@ -243,31 +245,20 @@ func (l *masterLink) receiveMarked(out io.Writer, mark string) error {
 func (l *masterLink) adopt(tmp string, sameHistory bool, done func(db int)) error {
 	n := l.n
 	path := filepath.Join(l.dir, l.dbfile)
+	release := sync.OnceFunc(files.Hold(path))
+	defer release()
 	if err := l.enter(); err != nil {
-		os.Remove(tmp)
 		return err
 	}
 	how := n.set.String("repl-diskless-load")
 	swap := how == "swapdb"
 	fromMemory := swap || how == "on-empty-db" && n.ks.Size() == 0 // the received file is not kept, and dbfilename stays as it is
-	n.persist.closeSnapshot()
-	n.leave()
-	// Open the file by its temporary name: a save that ends right now may replace dbfilename.
-	f, err := os.Open(tmp)
+	f, err := l.openReceived(tmp, path, fromMemory)
 	if err != nil {
+		n.leave()
 		return err
 	}
-	defer f.Close()
-	if fromMemory {
-		os.Remove(tmp)
-	} else if err := os.Rename(tmp, path); err != nil {
-		os.Remove(tmp)
-		return l.n.replErrorf("Failed trying to rename the temp DB into %s in MASTER <-> REPLICA synchronization: %w", path, rootCause(err))
-	}
-	if err := l.enter(); err != nil {
-		return err
-	}
-	n.persist.closeSnapshot() // a save that has begun since would replace the new file with the old data
+	n.host.Go(release)
 	load := n.beginLoad(l.ctx, fileSize(f))
 	load.KeepExpired, load.Pulse = true, l.newline()
 	loaded := func() {
@@ -283,7 +274,9 @@ func (l *masterLink) adopt(tmp string, sameHistory bool, done func(db int)) erro
 	} else {
 		n.clearForSync()
 	}
-	if err := n.loadRDB(load, f, loaded); err != nil {
+	err = n.loadRDB(load, f, loaded)
+	f.Close()
+	if err != nil {
 		if swap {
 			n.replNoticef("MASTER <-> REPLICA sync: Discarding temporary DB in background")
 		} else if n.speaks.Behaves(version.Valkey80) {
@@ -295,6 +288,20 @@ func (l *masterLink) adopt(tmp string, sameHistory bool, done func(db int)) erro
 		n.removeSyncFile(path)
 	}
 	return nil
+}
+
+// openReceived renames the received file to path, unless it is not to be kept, and opens it. The caller holds the lock, so that no save
+// replaces the file in between.
+func (l *masterLink) openReceived(tmp, path string, discard bool) (*os.File, error) {
+	l.n.persist.closeSnapshot() // it would replace the new file with the old data
+	if discard {
+		defer files.Unlink(tmp)
+		return os.Open(tmp)
+	}
+	if err := files.Rename(tmp, path); err != nil {
+		return nil, l.n.replErrorf("Failed trying to rename the temp DB into %s in MASTER <-> REPLICA synchronization: %w", path, rootCause(err))
+	}
+	return os.Open(path)
 }
 
 // loadAside implements repl-diskless-load swapdb: the old data stays until everything is loaded, and for good if loading fails.
@@ -373,6 +380,6 @@ func (n *Node) removeSyncFile(path string) {
 	n.leave()
 	if remove {
 		n.noticef("Removing the RDB file used to feed replicas in a persistence-less instance")
-		os.Remove(path)
+		files.Remove(path)
 	}
 }

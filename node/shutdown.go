@@ -11,6 +11,7 @@ import (
 
 	"redislab/node/command"
 	"redislab/node/event"
+	"redislab/node/files"
 	"redislab/node/host"
 	"redislab/node/version"
 )
@@ -205,7 +206,7 @@ func (n *Node) shutdownNow(o shutdownOptions) string {
 	}
 	if name := n.set.String("pidfile"); name != "" && n.wrotePID {
 		n.noticef("Removing the pid file.")
-		os.Remove(n.path(name))
+		files.Remove(n.path(name))
 	}
 	name := n.speaks.Product()
 	if n.sentinel != nil {

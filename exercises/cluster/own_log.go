@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/files"
 	"redislab/node/version"
 )
 
@@ -68,7 +69,7 @@ func shareLog(ctx context.Context, r *kit.Run) error {
 	}
 	others, _ := logDirs(first)
 	used, kept := logDirs(second)
-	if err := os.Rename(used, kept); err != nil {
+	if err := files.Rename(used, kept); err != nil {
 		return err
 	}
 	if err := os.Symlink(others, used); err != nil {
@@ -84,7 +85,7 @@ func restoreLog(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	used, kept := logDirs(n)
-	return errors.Join(os.Remove(used), os.Rename(kept, used))
+	return errors.Join(files.Remove(used), files.Rename(kept, used))
 }
 
 func whoseKeysItHas(ctx context.Context, r *kit.Run) (string, error) {

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/node/syserr"
 )
 
 // testBudget bounds one lesson in one mode, so that a hang fails and says where. It is far more than the longest lesson
@@ -165,7 +166,7 @@ func take(ctx context.Context, t *testing.T, ex Exercise, fresh func() *Runner) 
 	t.Helper()
 	rep, typed, err := runOnce(ctx, t, fresh())
 	for range 2 {
-		if len(rep.Steps) > 0 || !errors.Is(err, syscall.EADDRINUSE) {
+		if len(rep.Steps) > 0 || !syserr.Is(err, syscall.EADDRINUSE) {
 			break
 		}
 		rep, typed, err = runOnce(ctx, t, fresh())

@@ -15,6 +15,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/files"
 )
 
 // fill returns an action that writes n keys to a node: prefix:0 and so on.
@@ -66,7 +67,7 @@ func wipe(id string) expect.Action {
 		for _, e := range entries {
 			path := filepath.Join(n.Dir(), e.Name())
 			if path != n.ConfigFile() && path != n.LogFile() {
-				err = errors.Join(err, os.RemoveAll(path))
+				err = errors.Join(err, files.RemoveAll(path))
 			}
 		}
 		return err

@@ -3,7 +3,6 @@ package single
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net"
 	"strings"
 	"syscall"
@@ -11,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/syserr"
 )
 
 // secondInterface stands for a second network card of the machine.
@@ -74,7 +74,7 @@ func refusedOn(host string) kit.Check {
 			if err == nil {
 				return seen, r.Errorf("the connection was accepted", "连接被接受了")
 			}
-			if !errors.Is(err, syscall.ECONNREFUSED) && !strings.Contains(err.Error(), "refused") {
+			if !syserr.Is(err, syscall.ECONNREFUSED) && !strings.Contains(err.Error(), "refused") {
 				return seen, err
 			}
 			return r.Say("%s: connection refused", "%s：连接被拒绝", seen), nil

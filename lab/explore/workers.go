@@ -11,6 +11,8 @@ import (
 	"os/exec"
 	"strings"
 	"time"
+
+	"redislab/node/files"
 )
 
 // A worker reads jobs from its standard input, one on each line. What it writes is the output of its test, with reports in between. A report is a line with
@@ -112,7 +114,7 @@ func (p *Pool) Do(ctx context.Context, job Job) (o Outcome, err error) {
 	if !alive {
 		w.end()
 		w = nil
-		_ = os.RemoveAll(o.Folder) // otherwise the next lab does it
+		_ = files.RemoveAll(o.Folder) // otherwise the next lab does it
 	}
 	return o, ctx.Err()
 }

@@ -14,13 +14,14 @@ import (
 	"redislab/lab"
 	"redislab/lab/explore"
 	"redislab/node"
+	"redislab/node/files"
 )
 
 // Work makes this process a worker of an explore.Pool, until the pool is closed. It is for programs that search without go test; tests call [Explore].
 func Work(t *testing.T, s explore.Settings, body func(t *testing.T, l *lab.Lab)) {
 	setenv := func(name, value string) { _ = os.Setenv(name, value) } // the names are valid; t.Setenv would refuse a parallel test
 	repeatable(t, setenv)
-	if dir, err := os.MkdirTemp(memoryFolder, ""); err == nil && os.Remove(dir) == nil {
+	if dir, err := os.MkdirTemp(memoryFolder, ""); err == nil && files.Remove(dir) == nil {
 		setenv("TMPDIR", memoryFolder)
 	}
 	// Each bubble collects garbage before and after. A collection in between would take time, and change the order of goroutines.

@@ -2,10 +2,11 @@ package netfault
 
 import (
 	"context"
-	"errors"
 	"net"
 	"syscall"
 	"time"
+
+	"redislab/node/syserr"
 )
 
 // How long to wait for a port that is busy though nobody seems to have it, and how often to try it meanwhile. This is wall time, since
@@ -24,7 +25,7 @@ const (
 func listenTCP(addr string, rest func(time.Duration)) (net.Listener, error) {
 	for waited := time.Duration(0); ; waited += reopenEvery {
 		l, err := listenOnce(addr)
-		if !errors.Is(err, syscall.EADDRINUSE) || waited >= reopenPatience {
+		if !syserr.Is(err, syscall.EADDRINUSE) || waited >= reopenPatience {
 			return l, err
 		}
 		rest(reopenEvery)

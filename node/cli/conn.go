@@ -146,7 +146,7 @@ func broken(err error) error {
 
 // closedByServer reports whether err means that the other side has ended the connection.
 func closedByServer(err error) bool {
-	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET)
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || syserr.Is(err, syscall.ECONNRESET)
 }
 
 // reason returns the words of OpenSSL, without its codes, or those of the operating system.

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"redislab/node/command"
+	"redislab/node/files"
 )
 
 // RewriteFile applies CONFIG REWRITE to the file given at the start. The file is replaced in one step, so that a crash leaves the
@@ -51,7 +52,7 @@ func ReplaceFile(path string, noSync bool, change func(old []byte) []byte) (err 
 	defer func() {
 		if err != nil {
 			tmp.Close() // a second Close only returns an error
-			os.Remove(tmp.Name())
+			files.Remove(tmp.Name())
 		}
 	}()
 	if _, err = tmp.Write(change(old)); err != nil {
@@ -68,18 +69,8 @@ func ReplaceFile(path string, noSync bool, change func(old []byte) []byte) (err 
 	if err = tmp.Close(); err != nil {
 		return err
 	}
-	if err = os.Rename(tmp.Name(), path); err != nil || noSync {
+	if err = files.Rename(tmp.Name(), path); err != nil || noSync {
 		return err
 	}
-	return syncDir(filepath.Dir(path))
-}
-
-// syncDir makes a rename survive a power failure.
-func syncDir(path string) error {
-	dir, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer dir.Close()
-	return dir.Sync()
+	return files.SyncDir(filepath.Dir(path))
 }

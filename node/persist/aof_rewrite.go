@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"redislab/node/files"
 )
 
 // After failuresAllowed failures in a row, the next rewrite has to wait: one minute at first, and twice as long each time.
@@ -207,9 +209,28 @@ func (a *AOF) dropTempIncr() {
 	if a.state != aofWait {
 		return
 	}
+	a.closeIfStrict()
 	a.detach(nil)
 	_ = a.fs.Remove(a.path(a.tempIncr()))
 	a.scheduled = true
+}
+
+// closeIfStrict closes the increment on systems that can't rename or remove an open file.
+func (a *AOF) closeIfStrict() {
+	if files.Strict() {
+		a.syncing.Wait()
+		a.Close()
+	}
+}
+
+// placeIncr gives the increment of a first rewrite its final name. Appending continues in the same file.
+func (a *AOF) placeIncr(name string) (err error) {
+	a.closeIfStrict()
+	if err := a.place(a.path(a.tempIncr()), name, "incr"); err != nil || a.file != nil {
+		return err
+	}
+	a.file, err = a.openIncr(name, 0)
+	return err
 }
 
 // adoptBase makes the new file the base. The files that it replaces become history.
@@ -222,11 +243,11 @@ func (a *AOF) adoptBase(r *Rewrite) error {
 	added := []string{base.Name}
 	if a.state == aofWait {
 		incr := m.AddIncr(a.Config.FileName)
-		if err := a.place(a.path(a.tempIncr()), incr.Name, "incr"); err != nil {
+		added = append(added, incr.Name)
+		if err := a.placeIncr(incr.Name); err != nil {
 			a.remove(added)
 			return err
 		}
-		added = append(added, incr.Name)
 	}
 	if a.On() {
 		m.RetireIncr(1)
@@ -251,7 +272,11 @@ func (a *AOF) adoptBase(r *Rewrite) error {
 	return nil
 }
 
+// remove removes the files of a rewrite that could not be completed.
 func (a *AOF) remove(names []string) {
+	if a.state == aofWait {
+		a.closeIfStrict() // the increment is one of them
+	}
 	for _, name := range names {
 		_ = a.fs.Remove(a.path(name))
 	}

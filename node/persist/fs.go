@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 
+	"redislab/node/files"
 	"redislab/node/syserr"
 )
 
@@ -40,9 +41,9 @@ func (o OS) OpenFile(name string, flag int, perm fs.FileMode) (File, error) {
 
 func (OS) Stat(name string) (fs.FileInfo, error) { return os.Stat(name) }
 
-func (OS) Rename(from, to string) error { return os.Rename(from, to) }
+func (OS) Rename(from, to string) error { return files.Rename(from, to) }
 
-func (OS) Remove(name string) error { return os.Remove(name) }
+func (OS) Remove(name string) error { return files.Remove(name) }
 
 func (OS) Mkdir(name string, perm fs.FileMode) error { return os.Mkdir(name, perm) }
 
@@ -50,12 +51,7 @@ func (o OS) SyncDir(name string) error {
 	if o.NoSync {
 		return nil
 	}
-	f, err := os.Open(name)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	return f.Sync()
+	return files.SyncDir(name)
 }
 
 type osFile struct {

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"net"
 	"os"
+	"runtime"
 	"strings"
 	"syscall"
 )
@@ -25,7 +26,7 @@ func Text(err error) string {
 	case err == nil:
 		return "Success"
 	case errors.As(err, &errno):
-		return capital(errno.Error())
+		return capital(posix(runtime.GOOS, errno).Error())
 	case errors.As(err, &dns) && dns.IsNotFound:
 		return "Name or service not known" // the text of gai_strerror(3)
 	case errors.As(err, &dns):

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"syscall"
 
+	"redislab/node/files"
 	"redislab/node/host"
 	"redislab/node/syserr"
 )
@@ -126,7 +127,7 @@ func (p place) listen(h *host.Host) (net.Listener, error) {
 		return ln, nil
 	}
 	h.Warnf("Warning: Could not create server TCP listening socket %s:%d: %s", p.host, p.door.Port, syserr.Call(err))
-	if p.optional && errors.Is(err, syscall.EADDRNOTAVAIL) || errors.Is(err, syscall.EAFNOSUPPORT) || errors.Is(err, syscall.EPROTONOSUPPORT) {
+	if p.optional && syserr.Is(err, syscall.EADDRNOTAVAIL) || syserr.Is(err, syscall.EAFNOSUPPORT) || syserr.Is(err, syscall.EPROTONOSUPPORT) {
 		return nil, nil // there is no such address, or no IPv6 at all
 	}
 	return nil, err
@@ -176,7 +177,7 @@ func listenAddr(host string, port int64) string {
 // BindUnix also listens on a Unix socket. perm is the mode of its file, 0 for the default. It must be called inside.
 func (s *Server) BindUnix(path string, perm os.FileMode) error {
 	if info, err := os.Lstat(path); err == nil && !info.IsDir() { // Remove would also delete an empty directory
-		_ = os.Remove(path)
+		_ = files.Remove(path)
 	}
 	ln, err := s.host.Listen("unix", path)
 	if err != nil {

@@ -10,10 +10,12 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 
 	"redislab/lab"
 	"redislab/node/dialog"
 	"redislab/node/resp"
+	"redislab/node/syserr"
 )
 
 // Dialer opens a connection to a node's address.
@@ -141,12 +143,15 @@ func (c *Client) psync(args []string) (resp.Value, error) {
 var errConnect = errors.New("connect")
 
 func stale(err error) bool {
-	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, net.ErrClosed) || strings.Contains(err.Error(), "reset by peer") ||
-		strings.Contains(err.Error(), "broken pipe")
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, net.ErrClosed) || syserr.Is(err, syscall.ECONNRESET) ||
+		syserr.Is(err, syscall.EPIPE)
 }
 
 // cause returns the last part of a network error, which says what happened: "Connection refused".
 func cause(err error) string {
+	if errors.As(err, new(syscall.Errno)) {
+		return syserr.Text(err)
+	}
 	var op *net.OpError
 	if errors.As(err, &op) {
 		err = op.Err

@@ -7,7 +7,6 @@
 package ports
 
 import (
-	"errors"
 	"fmt"
 	"net"
 	"slices"
@@ -18,6 +17,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
+	"redislab/node/syserr"
 )
 
 // The names that the flag accepts besides a number.
@@ -112,7 +112,7 @@ func (p Ports) Fit(nodes int) error {
 
 // Hint adds advice to an error if a port is taken. It returns other errors unchanged.
 func Hint(err error) error {
-	if err == nil || !errors.Is(err, syscall.EADDRINUSE) && !strings.Contains(strings.ToLower(err.Error()), "address already in use") {
+	if err == nil || !syserr.Is(err, syscall.EADDRINUSE) && !strings.Contains(strings.ToLower(err.Error()), "address already in use") {
 		return err
 	}
 	return say.Errorf("%w: another program has that port; stop it, or use --ports free",

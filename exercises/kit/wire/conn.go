@@ -3,7 +3,6 @@ package wire
 import (
 	"bufio"
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"strings"
@@ -12,6 +11,7 @@ import (
 
 	"redislab/lab/say"
 	"redislab/node/resp"
+	"redislab/node/syserr"
 )
 
 // DefaultTimeout bounds each read and write when the context has no deadline.
@@ -81,7 +81,7 @@ func (c *Conn) Send(args ...string) error {
 // Do sends a command and reads its reply. An error reply is a Value, not an error.
 func (c *Conn) Do(args ...string) (resp.Value, error) {
 	// A server that refuses a client says why and hangs up, perhaps before the command is sent.
-	if err := c.Send(args...); err != nil && !errors.Is(err, syscall.EPIPE) && !errors.Is(err, syscall.ECONNRESET) {
+	if err := c.Send(args...); err != nil && !syserr.Is(err, syscall.EPIPE) && !syserr.Is(err, syscall.ECONNRESET) {
 		return resp.Value{}, err
 	}
 	return c.Read()

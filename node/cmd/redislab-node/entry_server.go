@@ -13,6 +13,7 @@ import (
 
 	"redislab/node"
 	"redislab/node/config"
+	"redislab/node/files"
 )
 
 // imageUser is the user and the group that the server has in the images.
@@ -99,7 +100,7 @@ func cannotSave(set *config.Set) string {
 	dir := set.String("dir")
 	probe, err := os.CreateTemp(dir, ".writable-")
 	if err == nil {
-		_ = errors.Join(probe.Close(), os.Remove(probe.Name())) // an empty file does no harm
+		_ = errors.Join(probe.Close(), files.Remove(probe.Name())) // an empty file does no harm
 		return ""
 	}
 	var cure string

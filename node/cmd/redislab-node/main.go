@@ -130,7 +130,7 @@ func fail(err error) int {
 		return 1
 	}
 	text := syserr.Reword(err)
-	if door := (*transport.DoorError)(nil); errors.As(err, &door) && errors.Is(door, syscall.EADDRINUSE) {
+	if door := (*transport.DoorError)(nil); errors.As(err, &door) && syserr.Is(door, syscall.EADDRINUSE) {
 		text += ". Another program has this port: stop it, or choose another port"
 	}
 	fmt.Fprintf(os.Stderr, "# %s\n", text)

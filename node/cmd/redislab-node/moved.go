@@ -7,6 +7,8 @@ import (
 	"os"
 	"regexp"
 	"strings"
+
+	"redislab/node/files"
 )
 
 // subnet is the environment variable with the first three numbers of the addresses of all nodes, as in 10.77.2. The compose files set it.
@@ -44,7 +46,7 @@ func followSubnet(args []string, now string) error {
 	if moved != string(text) {
 		err := os.WriteFile(file+".moved", []byte(moved), 0o600)
 		if err == nil {
-			err = os.Rename(file+".moved", file)
+			err = files.Rename(file+".moved", file)
 		}
 		if err != nil {
 			return fmt.Errorf("%s has changed from %s to %s, but the addresses in %s cannot be updated: %w", subnet, before, now, file, err)

@@ -1,0 +1,107 @@
+// Package files renames and removes files in a way that works on every system.
+//
+// Windows refuses to rename, replace or remove a file that is open. Code that would like to keep a file open meanwhile asks Strict first:
+//
+//	if files.Strict() {
+//		f.Close()
+//	}
+//	err := files.Rename(f.Name(), "nodes.conf")
+//
+// Tests get the same rule on Linux with t.Setenv(files.StrictVariable, "1").
+package files
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime"
+	"syscall"
+	"time"
+)
+
+// StrictVariable is the environment variable that makes Linux follow Windows' rule for the files that this process has open.
+const StrictVariable = "REDISLAB_STRICT_FILES"
+
+// Strict reports whether a file must be closed before it is renamed, replaced or removed.
+func Strict() bool { return runtime.GOOS == "windows" || os.Getenv(StrictVariable) != "" }
+
+// Rename is like os.Rename. If Strict, it waits up to a second for the files to be closed.
+func Rename(from, to string) error {
+	return whenClosed(func() error { return os.Rename(from, to) }, from, to)
+}
+
+// Remove is like os.Remove. If Strict, it waits up to a second for the file to be closed.
+func Remove(path string) error {
+	return whenClosed(func() error { return os.Remove(path) }, path)
+}
+
+// Unlink removes a file that may be open. If Strict, it does nothing, so the file's owner must also call Remove after closing it.
+func Unlink(path string) {
+	if !Strict() {
+		_ = os.Remove(path)
+	}
+}
+
+// RemoveAll is like os.RemoveAll. If Strict, it removes each file with Remove. That also works under Wine, unlike os.RemoveAll.
+func RemoveAll(path string) error {
+	if !Strict() {
+		return os.RemoveAll(path)
+	}
+	var failed error
+	if info, err := os.Lstat(path); err == nil && info.IsDir() {
+		entries, _ := os.ReadDir(path) // Remove fails below if any entry stays
+		for _, e := range entries {
+			failed = errors.Join(failed, RemoveAll(filepath.Join(path, e.Name())))
+		}
+	}
+	if failed != nil {
+		return failed
+	}
+	if err := Remove(path); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+// maxPause is the last of the doubling pauses between two tries. Together they last about a second.
+const maxPause = 512 * time.Millisecond
+
+// whenClosed runs change, and tries again while one of the files is open: a reader or a virus scanner usually closes it soon.
+func whenClosed(change func() error, paths ...string) error {
+	if !Strict() {
+		return change()
+	}
+	for pause := time.Millisecond; ; pause *= 2 {
+		open, err := tryChange(change, paths)
+		if !open || pause > maxPause {
+			return err
+		}
+		sleep(pause)
+	}
+}
+
+// Hold keeps the system from freeing a file until release is called. Freeing a large file takes long, so a caller that replaces one while
+// clients wait releases it afterwards. If Strict, Hold does nothing.
+func Hold(path string) (release func()) {
+	if !Strict() {
+		if f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0); err == nil { // a pipe would make it wait for a writer
+			return func() { f.Close() }
+		}
+	}
+	return func() {}
+}
+
+// SyncDir makes a directory's new, renamed and removed files survive a power failure. It does nothing on Windows, which refuses to sync a
+// directory that is open for reading.
+func SyncDir(path string) error {
+	if runtime.GOOS == "windows" {
+		return nil
+	}
+	dir, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	return dir.Sync()
+}
