@@ -2,7 +2,9 @@ package netfault
 
 import (
 	"context"
+	"errors"
 	"net"
+	"os"
 	"syscall"
 	"time"
 
@@ -37,5 +39,9 @@ func listenTCP(addr string, rest func(time.Duration)) (net.Listener, error) {
 func listenOnce(addr string) (net.Listener, error) {
 	var c net.ListenConfig
 	c.SetMultipathTCP(false)
-	return c.Listen(context.Background(), "tcp", addr)
+	l, err := c.Listen(context.Background(), "tcp", addr)
+	if call := (*os.SyscallError)(nil); errors.As(err, &call) && syserr.Is(call, syscall.EADDRINUSE) {
+		call.Err = syscall.EADDRINUSE // Windows has another number and other words
+	}
+	return l, err
 }

@@ -74,8 +74,8 @@ func setAttempts() [][]string {
 	}...)
 }
 
-// files are configuration files, good and bad.
-func files() []string {
+// confFiles are configuration files, good and bad.
+func confFiles() []string {
 	all := []string{"foo bar", "FOO Bar baz", "port", "port 1 2", `port "1`, "port 1\n\n  # c\nport abc", "save 10 1\nsave \"\"\nsave 20 2",
 		"save 10 1\nsave 20 2", `save ""`, `save "900 1 300 10"`, "save 900", "save 10 1 20 2\nsave 5 5", "save", `save "900 '1"`,
 		`save "  900   1 "`, "save 10 1\nsave \"\"", `save " "`, "save 10 1\nsave \" \"", `save +5 " 6"`, "save 10 1\nsave",

@@ -215,7 +215,7 @@ func deref(s *string) string {
 func TestFilesLikeRedis(t *testing.T) { inEachVersion(t, compareFiles) }
 
 func compareFiles(t *testing.T, v version.Version, said *recording.Recording) {
-	for _, conf := range append(files(), laterFiles(v)...) {
+	for _, conf := range append(confFiles(), laterFiles(v)...) {
 		compareStart(t, v, said, &conf, "")
 	}
 }

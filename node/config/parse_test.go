@@ -222,7 +222,7 @@ func TestKeptLines(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	for _, conf := range files() {
+	for _, conf := range confFiles() {
 		f.Add(conf)
 	}
 	mutate.Fuzz(f, func(t *testing.T, conf string) {
