@@ -19,7 +19,7 @@ import (
 // Bounds limits a node whose users may use the node but nothing else of the machine. Whatever the directives say, the node then reads
 // and writes only files in its WorkDir, runs no program, resolves no host names, and does not change the settings of the process.
 type Bounds struct {
-	Memory int64 // bytes for the data set, clients and backlog together, and for a single value; output may take twice as much
+	Memory int64 // bytes for the data set, clients, backlog and what Lua keeps together, and for a single value; output may take twice as much
 	Disk   int64 // bytes for the append-only file; the log file may take an eighth of that
 
 	// Turns limits how many long scripts run at the same time, over all nodes that share the channel. Its capacity is that number; the
@@ -156,7 +156,7 @@ func (n *Node) exceedsBounds(more int64) bool {
 	if b == nil {
 		return false
 	}
-	used := n.countedMemory()
+	used := n.boundedMemory()
 	return b.Shared != nil && !b.Shared.Room(used, more) || more > b.Memory-used // a client may ask for any number, so a sum could overflow
 }
 
@@ -168,10 +168,14 @@ func (n *Node) lacksRoom(spec *command.Spec, argv [][]byte, bytes int64) bool {
 		if spec.Name == "setbit" {
 			offset /= 8
 		}
-		if offset <= b.Memory && !b.Shared.Room(n.countedMemory(), offset) {
+		if offset <= b.Memory && !b.Shared.Room(n.boundedMemory(), offset) {
 			return true
 		}
 	}
+	if !n.exceedsBounds(bytes) {
+		return false
+	}
+	n.measureLua() // it may have shrunk
 	return n.exceedsBounds(bytes)
 }
 

@@ -59,7 +59,7 @@ func (n *Node) functionLoad(ctx *command.Ctx) {
 	}
 	name, err := n.functionEngine().LoadLibrary(&n.functions.set, ctx.Argv[code], code > 2)
 	if err != nil {
-		ctx.Error(command.ErrPrefix + err.Error())
+		ctx.Error(loadError(err))
 		return
 	}
 	ctx.Dirty++
@@ -116,7 +116,7 @@ func (n *Node) functionRestore(ctx *command.Ctx) {
 		err = n.restoreLibraries(codes, policy)
 	}
 	if err != nil {
-		ctx.Error(command.ErrPrefix + err.Error())
+		ctx.Error(loadError(err))
 		return
 	}
 	ctx.Dirty++

@@ -84,7 +84,7 @@ func (n *Node) findScript(engine *script.Engine, word []byte, bySHA bool) (s *sc
 		s, err = engine.Load(word)
 	}
 	if err != nil {
-		return nil, command.ErrPrefix + err.Error()
+		return nil, loadError(err)
 	}
 	return s, ""
 }
@@ -153,7 +153,7 @@ func (n *Node) runScript(run *scriptRun, call script.Call) {
 func (n *Node) scriptLoad(ctx *command.Ctx) {
 	s, err := n.scriptEngine().Keep(ctx.Argv[2])
 	if err != nil {
-		ctx.Error(command.ErrPrefix + err.Error())
+		ctx.Error(loadError(err))
 		return
 	}
 	ctx.BulkString(s.SHA)

@@ -41,6 +41,9 @@ func (n *Node) serverCron() {
 	n.saveCron()
 	n.targets.CloseIdle(n.nowMs)
 	n.tuneGC()
+	if n.cfg.Bounds != nil {
+		n.measureLua()
+	}
 }
 
 // expireCron deletes expired keys and fields. Its budget is in real time, because the node's clock does not show how long we hold the

@@ -127,7 +127,7 @@ func (n *Node) maxmemoryChanged() {
 // countedMemory returns what maxmemory limits: the data set, clients with their buffers, and the backlog, but not what
 // replicas still have to get.
 func (n *Node) countedMemory() int64 {
-	used := startupMemory + n.ks.Used() + n.clientMemory + n.caching.readers.Size()
+	used := startupMemory + n.ks.Used() + n.clientMemory + n.caching.readers.Size() + n.scriptTexts()
 	if b := n.master.backlog; b != nil {
 		used += int64(b.Len())
 	}

@@ -183,8 +183,8 @@ func (n *Node) memory() memoryFigures {
 	for i := range n.ks.Databases() {
 		m.keymap += int64(n.ks.DB(i).Len()) * 56
 	}
-	m.overhead = m.startup + m.normal + m.replicas + m.backlog + m.keymap
-	m.used = m.startup + m.normal + m.replicas + m.backlog + n.ks.Used() + n.caching.readers.Size()
+	m.overhead = m.startup + m.normal + m.replicas + m.backlog + m.keymap + n.scriptTexts()
+	m.used = m.startup + m.normal + m.replicas + m.backlog + n.ks.Used() + n.caching.readers.Size() + n.scriptTexts()
 	if l := n.loading.Load; l != nil && l.Keyspace != n.ks {
 		m.used += l.Keyspace.Used()
 	}

@@ -73,10 +73,17 @@ func (n *Node) newEngine(functions bool) *script.Engine {
 		}
 		s.client.ctx = command.Ctx{Writer: &s.client.w, Speaks: n.speaks, Keys: n.ks, Server: n, Client: s.client}
 	}
-	return script.New(script.Config{
+	cfg := script.Config{
 		Host: scriptHost{n}, Speaks: n.speaks, Memory: n.bounded(min(process.TotalMemory()/4, mostScriptMemory), scriptShare), Random: s.random, Functions: functions,
 		Careful: n.cfg.Bounds != nil, Within: n.errorWithin, CPU: usedCPU,
-	})
+	}
+	if functions {
+		cfg.Libraries = &n.functions.set
+	}
+	if n.cfg.Bounds != nil {
+		cfg.Room = n.roomForLua
+	}
+	return script.New(cfg)
 }
 
 func usedCPU() time.Duration {
@@ -377,15 +384,13 @@ func (s *scripting) resetStats() {
 
 // scriptsInfo writes the lines of INFO memory that are about scripts.
 func (n *Node) scriptsInfo(t *infoText) {
-	machine, count, cached := int64(0), 0, n.scripts.cached()
+	n.measureLua()
+	machine, own := n.luaMemory()
+	count, cached, loaded := 0, n.scripts.cached(), n.functions.set.Bytes()
 	if n.scripts.engine != nil {
-		machine, count = script.MachineBytes, n.scripts.engine.Len()
+		count = n.scripts.engine.Len()
 	}
 	libraries, functions := n.functions.set.Count()
-	own, loaded := int64(0), n.functions.set.Bytes()
-	if n.functions.engine != nil {
-		own = script.MachineBytes
-	}
 	t.line("used_memory_lua", machine)
 	t.line("used_memory_vm_eval", machine)
 	t.line("used_memory_lua_human", human(machine))

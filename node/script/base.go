@@ -32,7 +32,7 @@ func assert(L *lua.LState) int {
 }
 
 // heapKilobytes returns the memory of the whole process, because gopher-lua does not count that of a single machine.
-func heapKilobytes() lua.LNumber { return lua.LNumber(heap()) / 1024 }
+func heapKilobytes() lua.LNumber { return lua.LNumber(new(guard).metric(heapBytes)) / 1024 }
 
 func garbageInfo(L *lua.LState) int {
 	L.Push(lua.LNumber(int(heapKilobytes())))
@@ -382,7 +382,7 @@ const compiledShare = 64
 // loadText compiles a text. It returns the function, or nil and what is wrong with the text.
 func (e *Engine) loadText(L *lua.LState, text, source string) int {
 	e.limit(L, compiledShare*len(text))
-	name := shortSource(source)
+	name := strings.Clone(shortSource(source))
 	_, proto, err := e.prepare(text, syntax.Options{Name: name})
 	if err != nil {
 		L.Push(lua.LNil)

@@ -117,6 +117,7 @@ func (e *Engine) Keep(body []byte) (*Script, error) {
 }
 
 func (e *Engine) addText(body []byte) (*Script, error) {
+	began := e.beginWork()
 	s := &Script{SHA: SHA1(body), body: string(body)}
 	first, err := s.readShebang()
 	if err != nil {
@@ -125,6 +126,8 @@ func (e *Engine) addText(body []byte) (*Script, error) {
 	if err := e.compile(s, s.body[first:]); err != nil {
 		return nil, err
 	}
-	e.add(s)
+	if e.add(s); e.outgrown(began, e.memory.libraries) {
+		return nil, e.startOver()
+	}
 	return s, nil
 }

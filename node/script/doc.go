@@ -13,6 +13,8 @@
 //	if err != nil { … }
 //	e.Run(script.Call{Script: &all.Function([]byte("f")).Script, Keys: keys, Args: args, Reply: &writer})
 //
+// Engine.Kept is the memory that Lua keeps between calls, and Config.Room limits it.
+//
 // A Debugger runs a script line by line, for redis-cli --ldb.
 //
 // The compiler and the machine are gopher-lua's. Where they differ from the Lua 5.1 in Redis, this package corrects them: package syntax

@@ -1,6 +1,7 @@
 package script
 
 import (
+	"cmp"
 	"sync"
 	"time"
 
@@ -47,10 +48,15 @@ type Config struct {
 	// Careful makes the guard watch each script from its first instruction on, and allows only shorter strings. Without it, quick scripts
 	// are faster, but a few instructions may use more than Memory.
 	Careful bool
+	// Room reports whether the server has room for Engine.Kept bytes; nil means no limit. If not, the script or library that made Lua grow
+	// gets ErrNoRoom, and the memory is freed.
+	Room func() bool
 	// Random is the source of random numbers, which engines may share; nil means one of its own.
 	Random *Random
 	// Functions makes an Engine for libraries of functions instead of scripts.
 	Functions bool
+	// Libraries is the server's set of libraries, whose memory counts for Engine.Kept. It may be nil.
+	Libraries *Functions
 	// Within is called for each error inside a script's reply. counted reports whether it came from a command, which has already counted
 	// it. Within may be nil.
 	Within func(text string, counted bool)
@@ -64,6 +70,7 @@ type Engine struct {
 	speaks  version.Version
 	cpu     func() time.Duration
 	guard   guard
+	memory  memory
 	longest int // largest string, in bytes
 	within  func(text string, counted bool)
 
@@ -92,6 +99,7 @@ func New(c Config) *Engine {
 	boundArrays()
 	e := &Engine{host: c.Host, speaks: c.Speaks, cpu: c.CPU, random: c.Random, functions: c.Functions, within: c.Within}
 	e.guard = guard{clock: c.Clock, memory: c.Memory, careful: c.Careful}
+	e.memory = memory{room: c.Room, libraries: cmp.Or(c.Libraries, new(Functions))}
 	if e.longest = mostText; c.Memory > 0 {
 		e.longest = int(min(mostText, c.Memory/2))
 	}
@@ -140,6 +148,7 @@ func (e *Engine) open() {
 		RegistrySize: registers, RegistryMaxSize: mostRegisters, RegistryGrowStep: registers,
 	})
 	e.openLibraries()
+	e.memory.kept, e.memory.approved, e.memory.steps, e.memory.stale = MachineBytes, 0, 0, true
 }
 
 // Call is one run of a script.
@@ -153,7 +162,7 @@ type Call struct {
 // Run runs a script and writes its reply. It reports whether the reply is an error from one of the script's commands, which has already
 // been counted.
 func (e *Engine) Run(c Call) (counted bool) {
-	L, s := e.state, c.Script
+	L, s, began := e.state, c.Script, e.beginWork()
 	defer e.forget()
 	e.touch(s)
 	e.resp3, e.direct, e.depth = false, false, 0
@@ -167,13 +176,16 @@ func (e *Engine) Run(c Call) (counted bool) {
 		defer L.RemoveContext()
 	}
 	err := L.PCall(len(s.params), 1, nil)
-	if err != nil {
-		L.G.CurrentThread = L // a coroutine may have failed
-		return e.replyFailure(c, err.(*lua.ApiError))
-	}
 	result := L.Get(-1)
 	L.SetTop(0)
-	if e.direct && result == lua.LTrue {
+	L.G.CurrentThread = L // a coroutine may have failed
+	switch {
+	case e.outgrown(began, e.memory.libraries):
+		c.Reply.Error(e.startOver().Error())
+		return false
+	case err != nil:
+		return e.replyFailure(c, err.(*lua.ApiError))
+	case e.direct && result == lua.LTrue:
 		return e.forward(c.Reply)
 	}
 	return e.replyResult(c, result)

@@ -74,7 +74,7 @@ func (l *Library) readHead() (length int, err error) {
 }
 
 // register runs the text of a library, which registers its functions.
-func (e *Engine) register(l *Library, text string) error {
+func (e *Engine) register(l *Library, text string, timeout time.Duration) error {
 	e.loading = l
 	defer func() { e.loading = nil }()
 	chunk, proto, err := e.prepare(text, syntax.Options{Name: functionSource})
@@ -88,7 +88,7 @@ func (e *Engine) register(l *Library, text string) error {
 	defer environment.RawSetString("__index", e.globals)
 	began := e.guard.clock()
 	e.guard.begin(func() error {
-		if e.guard.clock()-began > loadTimeout {
+		if e.guard.clock()-began > timeout {
 			return errLoadTimeout
 		}
 		return nil

@@ -21,8 +21,9 @@ type guard struct {
 	count   uint
 	steps   uint // like count, for functions of the libraries
 	looked  time.Duration
-	base    int64 // bytes of the process when the script began
-	limit   int64 // … at which the garbage is collected, to see how much is left
+	base    int64             // bytes of the process when the script began
+	limit   int64             // … at which the garbage is collected, to see how much is left
+	sample  [1]metrics.Sample // a local variable would be allocated each time
 	wrong   error
 	stopped chan struct{} // closed when the script must end; nil until then
 }
@@ -41,7 +42,7 @@ func (g *guard) begin(busy func() error) {
 	g.looked = 0
 	g.base, g.limit = 0, 0
 	if g.careful {
-		g.looked, g.base = g.clock(), heap()
+		g.looked, g.base = g.clock(), g.metric(heapBytes)
 		g.limit = g.base + g.memory
 	}
 }
@@ -112,7 +113,7 @@ func (g *guard) checkMemory() error {
 	if g.memory == 0 {
 		return nil
 	}
-	used := heap()
+	used := g.metric(heapBytes)
 	if g.base == 0 {
 		g.base, g.limit = used, used+g.memory
 	}
@@ -120,15 +121,21 @@ func (g *guard) checkMemory() error {
 		return nil
 	}
 	runtime.GC()
-	if used = heap(); used-g.base > g.memory {
+	if used = g.metric(heapBytes); used-g.base > g.memory {
 		return errMemory
 	}
 	g.limit = used + g.memory
 	return nil
 }
 
-func heap() int64 {
-	sample := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}}
-	metrics.Read(sample)
-	return int64(sample[0].Value.Uint64())
+// Metrics of the whole process.
+const (
+	heapBytes      = "/memory/classes/heap/objects:bytes"
+	allocatedBytes = "/gc/heap/allocs:bytes"
+)
+
+func (g *guard) metric(name string) int64 {
+	g.sample[0].Name = name
+	metrics.Read(g.sample[:])
+	return int64(g.sample[0].Value.Uint64())
 }

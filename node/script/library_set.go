@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Functions is a set of libraries in which each function name occurs only once. The zero value is empty.
@@ -13,6 +14,7 @@ type Functions struct {
 	functions map[string]*Function // by their names in lower case
 	count     int
 	bytes     int64
+	measured  bool // Engine.Kept counts exactly these libraries
 }
 
 // Function returns the function with a name, which may be in upper or lower case, or nil if there is none.
@@ -45,21 +47,38 @@ func (f *Functions) Bytes() int64 { return f.bytes }
 // LoadLibrary adds the library in a text. With replace, it replaces an existing one with the same name. The error is meant for the client;
 // after an error, nothing has changed.
 func (e *Engine) LoadLibrary(f *Functions, code []byte, replace bool) (name string, err error) {
+	began := e.beginWork()
 	l := &Library{Code: string(code)}
 	first, err := l.readHead()
 	if err != nil {
 		return "", err
 	}
-	if f.libraries[l.Name] != nil && !replace {
+	old := f.libraries[l.Name]
+	if old != nil && !replace {
 		return "", fmt.Errorf("Library '%s' already exists", l.Name)
 	}
-	if err := e.register(l, l.Code[first:]); err != nil {
+	if err := e.addLibrary(f, l, first, loadTimeout); err != nil {
 		return "", err
 	}
-	if len(l.Functions) == 0 {
-		return "", fmt.Errorf("No functions registered")
+	if !e.outgrown(began, f) {
+		return l.Name, nil
 	}
-	return l.Name, f.add(l)
+	defer e.settle()
+	if f.Delete(l.Name); old != nil {
+		_ = f.add(old) // its names were free a moment ago
+	}
+	return "", fmt.Errorf("%w. The library was not loaded.", ErrNoRoom)
+}
+
+// addLibrary runs a library's text, which begins at first, and adds the library.
+func (e *Engine) addLibrary(f *Functions, l *Library, first int, timeout time.Duration) error {
+	if err := e.register(l, l.Code[first:], timeout); err != nil {
+		return err
+	}
+	if len(l.Functions) == 0 {
+		return fmt.Errorf("No functions registered")
+	}
+	return f.add(l)
 }
 
 // add adds a library, and replaces the one with the same name.
@@ -82,6 +101,7 @@ func (f *Functions) add(l *Library) error {
 	}
 	f.count += len(l.Functions)
 	f.bytes += l.size()
+	f.measured = false
 	return nil
 }
 
@@ -97,6 +117,7 @@ func (f *Functions) Delete(name string) bool {
 	}
 	f.count -= len(l.Functions)
 	f.bytes -= l.size()
+	f.measured = false
 	return true
 }
 

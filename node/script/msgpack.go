@@ -204,7 +204,7 @@ func (u *unpacker) value(waiting int) lua.LValue {
 	case code < 0xa0:
 		return u.table(int(code&0xf), false, waiting)
 	case code < 0xc0:
-		return lua.LString(u.take(int(code & 0x1f)))
+		return substring(u.take(int(code & 0x1f)))
 	}
 	switch code {
 	case 0xc0:
@@ -222,7 +222,7 @@ func (u *unpacker) value(waiting int) lua.LValue {
 		unused := 64 - 8*size
 		return lua.LNumber(int64(u.number(size)<<unused) >> unused)
 	case 0xd9, 0xda, 0xdb:
-		return lua.LString(u.take(int(u.number(1 << (code - 0xd9)))))
+		return substring(u.take(int(u.number(1 << (code - 0xd9)))))
 	case 0xdc, 0xdd:
 		return u.table(int(u.number(2<<(code-0xdc))), false, waiting)
 	case 0xde, 0xdf:

@@ -301,7 +301,7 @@ func (m *matcher) capture(i, start, end int) lua.LValue {
 		if i != 0 {
 			fail(m.L, "invalid capture index")
 		}
-		return lua.LString(m.text[start:end])
+		return substring(m.text[start:end])
 	}
 	switch c := m.captures[i]; c.length {
 	case openCapture:
@@ -309,7 +309,7 @@ func (m *matcher) capture(i, start, end int) lua.LValue {
 	case positionCapture:
 		return lua.LNumber(c.start + 1)
 	default:
-		return lua.LString(m.text[c.start : c.start+c.length])
+		return substring(m.text[c.start : c.start+c.length])
 	}
 	return lua.LNil
 }

@@ -185,13 +185,13 @@ func (e *Engine) structUnpack(L *lua.LState) int {
 		case 'b', 'B', 'h', 'H', 'l', 'L', 'T', 'i', 'I', 'f', 'd':
 			values = append(values, l.value(l.ordered([]byte(field))))
 		case 'c':
-			values = append(values, lua.LString(field))
+			values = append(values, substring(field))
 		case 's':
 			field = cString(data[at:])
 			if l.size = len(field) + 1; at+l.size > len(data) {
 				fail(L, "unfinished string in data")
 			}
-			values = append(values, lua.LString(field))
+			values = append(values, substring(field))
 		case 'x':
 		default:
 			l.control()

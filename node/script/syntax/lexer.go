@@ -152,7 +152,7 @@ func (l *lexer) word() token {
 	if k, ok := reserved[text]; ok {
 		return token{kind: k}
 	}
-	return token{kind: tokName, str: text, raw: text}
+	return token{kind: tokName, str: strings.Clone(text), raw: text} // compiled code must not keep the whole text alive
 }
 
 func (l *lexer) number() token {

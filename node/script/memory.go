@@ -1,0 +1,121 @@
+package script
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"strings"
+	"time"
+
+	lua "github.com/yuin/gopher-lua"
+)
+
+// ErrNoRoom is the error for a script or library that leaves more memory behind than Config.Room allows. Errors that wrap it are whole
+// replies, with their code.
+var ErrNoRoom = errors.New("OOM Lua keeps more memory than this node has room for")
+
+// memory is what an Engine knows about the memory that Lua keeps between calls. Measuring takes as long as a garbage collection, so it
+// happens only when somebody asks, or when scripts have allocated enough to matter.
+type memory struct {
+	room      func() bool
+	libraries *Functions
+
+	kept     int64         // bytes, when they were last measured
+	steps    int64         // how many values that visited
+	measured time.Duration // when, on the guard's clock
+	stale    bool          // something has run since
+
+	approved  int64 // kept, when room was last asked
+	allocated int64 // since then, by the whole process while Lua ran; Lua can't have grown by more
+}
+
+const (
+	alwaysFits    = 1 << 20              // bytes that Lua may keep on a node that is full
+	leastGrowth   = 512 << 10            // bytes to allocate between two checks
+	growthPerStep = 64                   // … and more for each value, so that checks take a small share of the time
+	quickSteps    = 20_000               // values that can be measured at any time
+	restPerStep   = 2 * time.Microsecond // between two measurements of more values
+)
+
+// Kept returns the bytes that Lua keeps between calls, as last measured: the machine, compiled code, and all values that they lead to.
+func (e *Engine) Kept() int64 { return e.memory.kept }
+
+// Measure updates Kept, unless there is much to measure and it was measured a moment ago. No script may be running.
+func (e *Engine) Measure() {
+	m := &e.memory
+	rested := m.steps < quickSteps || e.guard.clock()-m.measured > time.Duration(m.steps)*restPerStep
+	if m.stale && rested || !m.libraries.measured {
+		e.measure(m.libraries)
+	}
+}
+
+// measure updates Kept. loading is the set to which libraries are being added.
+func (e *Engine) measure(loading *Functions) {
+	dropOldRegisters(e.state)
+	for _, name := range paramTables {
+		e.globals.RawSetString(name, lua.LNil)
+	}
+	count := meter{seen: map[uintptr]struct{}{}}
+	count.add(e.state)
+	for _, s := range e.bySHA {
+		count.add(s.function)
+	}
+	m := &e.memory
+	for _, set := range []*Functions{m.libraries, loading} {
+		for _, l := range set.libraries {
+			for _, f := range l.Functions {
+				count.add(f)
+			}
+		}
+	}
+	m.kept, m.steps, m.measured, m.stale, m.libraries.measured = count.bytes, count.steps, e.guard.clock(), false, true
+	m.approved = min(m.approved, m.kept)
+}
+
+// beginWork must be called before Lua compiles or runs something. It returns the argument for outgrown.
+func (e *Engine) beginWork() (began int64) {
+	if e.memory.stale = true; e.memory.room == nil {
+		return 0
+	}
+	return e.guard.metric(allocatedBytes)
+}
+
+// outgrown reports whether Lua has grown beyond the room that there is. The caller must then drop what it keeps, and call settle.
+func (e *Engine) outgrown(began int64, loading *Functions) bool {
+	m := &e.memory
+	if m.room == nil {
+		return false
+	}
+	if m.allocated += e.guard.metric(allocatedBytes) - began; m.allocated < leastGrowth+min(m.kept/2, m.steps*growthPerStep) {
+		return false
+	}
+	e.measure(loading)
+	grown := m.kept > max(m.approved, alwaysFits)
+	m.approved, m.allocated = m.kept, 0
+	return !m.room() && grown
+}
+
+// settle updates Kept after memory was dropped, and tells Config.Room.
+func (e *Engine) settle() {
+	e.measure(e.memory.libraries)
+	e.memory.room()
+}
+
+// startOver drops everything that Lua keeps, as a restart of the node would. It returns the error for the client.
+func (e *Engine) startOver() error {
+	defer e.settle()
+	e.Reset()
+	if !e.functions {
+		return fmt.Errorf("%w. All cached scripts were flushed.", ErrNoRoom)
+	}
+	set := e.memory.libraries
+	old := set.Libraries()
+	*set = Functions{}
+	for _, l := range old {
+		again := &Library{Name: l.Name, Code: l.Code}
+		if err := e.addLibrary(set, again, strings.IndexByte(l.Code, '\n'), math.MaxInt64); err != nil { // it has been quick enough once
+			e.host.Log(3, "Library "+l.Name+" could not be loaded again: "+err.Error())
+		}
+	}
+	return fmt.Errorf("%w. All libraries were loaded again, which resets their variables.", ErrNoRoom)
+}

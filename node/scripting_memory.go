@@ -1,0 +1,52 @@
+package node
+
+import (
+	"errors"
+
+	"redislab/node/command"
+	"redislab/node/script"
+)
+
+// As in Redis, used_memory and maxmemory count the texts of scripts and libraries, but not the memory of Lua itself. Bounds count both.
+
+// scriptTexts returns how many bytes the texts of scripts and libraries take.
+func (n *Node) scriptTexts() int64 { return n.scripts.cached() + n.functions.set.Bytes() }
+
+// luaMemory returns how many bytes Lua keeps between calls, for EVAL and for functions.
+func (n *Node) luaMemory() (eval, functions int64) {
+	if e := n.scripts.engine; e != nil {
+		eval = e.Kept()
+	}
+	if e := n.functions.engine; e != nil {
+		functions = e.Kept()
+	}
+	return eval, functions
+}
+
+// measureLua brings luaMemory up to date, unless a script is running.
+func (n *Node) measureLua() {
+	for _, e := range [...]*script.Engine{n.scripts.engine, n.functions.engine} {
+		if e != nil && n.scripts.run == nil {
+			e.Measure()
+		}
+	}
+}
+
+// boundedMemory returns what Bounds limit.
+func (n *Node) boundedMemory() int64 {
+	eval, functions := n.luaMemory()
+	return n.countedMemory() + eval + functions
+}
+
+// roomForLua implements script.Config.Room. A node accepts whatever its master or its files have.
+func (n *Node) roomForLua() bool {
+	return !n.exceedsBounds(0) || n.scripts.run == nil && (n.loading.Load != nil || n.current != nil && n.current.is(flagMaster))
+}
+
+// loadError returns the reply for a script or library that could not be loaded.
+func loadError(err error) string {
+	if errors.Is(err, script.ErrNoRoom) {
+		return err.Error()
+	}
+	return command.ErrPrefix + err.Error()
+}
