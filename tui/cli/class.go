@@ -18,6 +18,7 @@ import (
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/say"
 	"redislab/node/process"
 	"redislab/tui/app"
 	"redislab/tui/container"
@@ -108,19 +109,22 @@ func (c *classroom) checkStateDir() error {
 const programMemory = 512 << 20
 
 // run keeps the class open until ctx ends or the teacher ends it.
-func (c *classroom) run(ctx context.Context, out io.Writer) error {
+func (c *classroom) run(ctx context.Context, out io.Writer) (err error) {
 	// Without this, garbage could take as much again as the labs.
 	debug.SetMemoryLimit(min(cmp.Or(process.FindLimit().Bytes(), math.MaxInt64), int64(c.totalMemory)<<20+programMemory))
 	lang, news := kit.Lang(c.lang), make(chan string, 100)
+	tell := func(text string) {
+		select {
+		case news <- text:
+		default: // nobody reads them: students must not wait for a terminal that is stopped with ctrl+s
+		}
+	}
+	c.backlog = &state.Backlog{Changed: func(reason error) { tell(c.savingChanged(reason).In(say.Lang(lang))) }}
+	finishSaving := keepSaving(c.backlog, c.stateDir, out)
+	defer func() { err = errors.Join(err, finishSaving()) }()
 	class, err := serve.New(serve.Config{
-		HostKey: cmp.Or(c.hostKey, filepath.Join(c.stateDir, "host_key")), Dir: c.stateDir, Login: c.login, Roster: c.roster,
-		Students: c.students, Places: c.places, Idle: c.idle, Away: c.away, Words: i18n.For(lang), Open: c.open,
-		Tell: func(text string) {
-			select {
-			case news <- text:
-			default: // nobody reads them: students must not wait for a terminal that is stopped with ctrl+s
-			}
-		},
+		HostKey: cmp.Or(c.hostKey, filepath.Join(c.stateDir, "host_key")), Dir: c.stateDir, Backlog: c.backlog, Login: c.login, Roster: c.roster,
+		Students: c.students, Places: c.places, Idle: c.idle, Away: c.away, Words: i18n.For(lang), Open: c.open, Tell: tell,
 	})
 	if err != nil {
 		return err
@@ -158,6 +162,18 @@ func (c *classroom) run(ctx context.Context, out io.Writer) error {
 	end()
 	fmt.Fprintf(out, "\n"+i18n.For(lang).ClassEnded+"\n", c.reportLine())
 	return errors.Join(err, <-over)
+}
+
+// savingChanged warns the teacher in both overviews while results can't be saved. It returns the news.
+func (c *classroom) savingChanged(reason error) say.Text {
+	if reason == nil {
+		c.roster.SetAlert(say.Text{})
+		return say.Textf("All results are saved again.", "所有成绩已重新保存。")
+	}
+	alert := say.Textf("Results are NOT being saved: %v. They wait in memory and are written as soon as possible. Fix this before you end the class: %s",
+		"成绩未能保存：%v。成绩暂存在内存中，恢复后会自动写入。请在结束课堂前处理：%s", reason, c.stateDir)
+	c.roster.SetAlert(alert)
+	return alert
 }
 
 func printNews(ctx context.Context, out io.Writer, news <-chan string) {

@@ -16,6 +16,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab/say"
 	"redislab/tui/serve"
+	"redislab/tui/state"
 	"redislab/tui/web"
 )
 
@@ -48,9 +49,13 @@ func (c *classroom) openWeb() (end func(), err error) {
 func (c *classroom) webPassword() (string, error) {
 	if c.webPasswordFile == "" {
 		c.webPasswordFile = filepath.Join(c.stateDir, "web_password")
-		if _, err := os.Stat(c.webPasswordFile); errors.Is(err, fs.ErrNotExist) {
+		if info, err := os.Stat(c.webPasswordFile); errors.Is(err, fs.ErrNotExist) || err == nil && info.Size() == 0 { // a full disk may have left it empty
 			password := strings.ToLower(rand.Text()[:12])
-			return password, os.WriteFile(c.webPasswordFile, []byte(password+"\n"), 0o600)
+			if err := state.Replace(c.webPasswordFile, []byte(password+"\n"), 0o600); err != nil {
+				return "", say.Errorf("the web page's password can't be saved: %w; give your own with --web-password-file",
+					"无法保存网页密码：%w；请用 --web-password-file 指定密码文件", err)
+			}
+			return password, nil
 		}
 	}
 	return serve.ReadPassword(c.webPasswordFile)

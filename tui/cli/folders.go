@@ -23,10 +23,7 @@ func chooseTemp() {
 
 // makeStateDir creates a folder for progress if necessary. If the folder can't be written, the error names the cure.
 func makeStateDir(dir string) error {
-	err := os.MkdirAll(dir, 0o755)
-	if err == nil {
-		err = state.Writable(dir)
-	}
+	err := state.Make(dir)
 	if err == nil {
 		return nil
 	}

@@ -22,6 +22,7 @@ import (
 	"redislab/tui/i18n"
 	"redislab/tui/ports"
 	"redislab/tui/quiet"
+	"redislab/tui/state"
 )
 
 // Main runs the program and ends the process.
@@ -88,10 +89,11 @@ type settings struct {
 	server                               string // the real server's program or image; "" for the usual one
 	lesson                               string // the ID of the lesson to open at once
 	playground                           *kit.Exercise
-	keptFirst                            bool          // the learner's last choice of language takes precedence over lang
-	ascii                                bool          // draw with ASCII characters only
-	own                                  []string      // folders with lessons written without Go
-	ownRead                              []kit.Chapter // the chapters in those folders; nil means that they are read when needed
+	keptFirst                            bool           // the learner's last choice of language takes precedence over lang
+	ascii                                bool           // draw with ASCII characters only
+	own                                  []string       // folders with lessons written without Go
+	ownRead                              []kit.Chapter  // the chapters in those folders; nil means that they are read when needed
+	backlog                              *state.Backlog // writes the progress; nil for a new one
 }
 
 // Command returns the program as its command line sees it.

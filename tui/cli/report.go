@@ -16,6 +16,7 @@ import (
 	"redislab/tui/i18n"
 	"redislab/tui/report"
 	"redislab/tui/state"
+	"redislab/tui/widget"
 )
 
 func reportCommand(root *settings) *cobra.Command {
@@ -37,7 +38,7 @@ func reportCommand(root *settings) *cobra.Command {
 				return usage(fmt.Errorf("unknown table %q: use all or one of %s", table, strings.Join(report.TableNames(), ", ")))
 			}
 			lang, _ := root.language() // report returns the error
-			tell := func(t say.Text) { fmt.Fprintln(cmd.ErrOrStderr(), t.In(say.Lang(lang))) }
+			tell := func(t say.Text) { fmt.Fprintln(cmd.ErrOrStderr(), widget.Visible(t.In(say.Lang(lang)))) }
 			r, err := root.report(dirs, tell)
 			if err != nil {
 				return err

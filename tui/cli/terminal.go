@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -48,6 +49,7 @@ func (l learner) KeepSettings(lang i18n.Lang, mode kit.Mode, lesson string) erro
 
 // openTUI runs the terminal program. However the program ends, no lab is left running.
 func openTUI(ctx context.Context, s settings) (err error) {
+	s.backlog = new(state.Backlog)
 	cfg, reg, err := configure(s)
 	if err != nil {
 		return err
@@ -55,11 +57,9 @@ func openTUI(ctx context.Context, s settings) (err error) {
 	if !isTerminal() {
 		return errors.New("this is not a terminal: without one, use redislab list, redislab run or redislab up (see redislab --help)")
 	}
-	defer func() {
-		if cerr := reg.CloseAll(); err == nil {
-			err = cerr
-		}
-	}()
+	dir, _ := state.Dir(s.stateDir, os.Getenv) // configure has checked it
+	finishSaving := keepSaving(s.backlog, dir, os.Stdout)
+	defer func() { err = errors.Join(finishSaving(), cmp.Or(err, reg.CloseAll())) }()
 	cfg.Theme, cfg.CanStay, cfg.Container = theme(), true, container.Name()
 	cfg.Theme.ASCII, cfg.Search = s.ascii, searchFromScreen
 	screen := app.New(cfg)
@@ -139,7 +139,7 @@ func configureOn(chosen backend, s settings) (app.Config, *session.Registry, err
 	if err := makeStateDir(dir); err != nil {
 		return cfg, nil, err
 	}
-	store, notice, err := state.Open(dir)
+	store, notice, err := cmp.Or(s.backlog, new(state.Backlog)).Open(dir)
 	if err != nil {
 		return cfg, nil, err
 	}

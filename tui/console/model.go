@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/charmbracelet/bubbles/textinput"
 	"github.com/charmbracelet/bubbles/viewport"
@@ -28,6 +29,7 @@ type Words struct {
 	Waiting, Streaming, Suggest, NoNode, SeveralNodes, GivenUp, Placeholder string
 	Follows, Shows, Options                                                 string // about redis-cli with -c, without -c, and with other options
 	ForLab                                                                  string // stands before a line that was meant for the lab
+	TooLong                                                                 string // a pasted line doesn't fit
 
 	Error func(error) string // returns the text of the lab's errors; nil for the English one
 	// Said translates that text.
@@ -305,6 +307,11 @@ func (m Model) key(msg tea.KeyMsg) (Model, tea.Cmd) {
 // paste enters all lines of a text but the last one, which stays in the input line unless it ends there.
 func (m Model) paste(text string) (Model, tea.Cmd) {
 	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), "\n")
+	tooLong := func(line string) bool { return utf8.RuneCountInString(line) > maxTyped }
+	if tooLong(m.input.Value()+lines[0]) || slices.ContainsFunc(lines, tooLong) { // the input would cut the line, and the rest would run
+		m.Print(m.words.TooLong)
+		return m, nil
+	}
 	var cmds []tea.Cmd
 	for i, line := range lines {
 		var cmd tea.Cmd

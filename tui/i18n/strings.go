@@ -45,13 +45,13 @@ type Strings struct {
 	Playground, Program, PlayStatus, PlayLeave, PlayAgain, PlayKept, PlayKeptThere, KeepPlay                                  string
 	Programs, ProgramsTitle, LoadWrites, LoadReads, LoadMessages, NoteWrites, NoteReads, NoteMessages, LoadRate, LoadNone     string
 	SearchFaults, SearchTitle, SearchOneNode, SearchMinority, SearchAnything, SearchBegins, SearchProgress                    string
-	SearchFound, SearchNothing, SearchWatch, SearchNotHere                                                                    string
+	SearchFound, SearchNothing, SearchWatch                                                                                   string
 	PlayStays, NoteStays, RewindTitle, RewindAll, RewindTo                                                                    string
 	Restart, ScrollKeys, LabBusy, Applied, Stopping, NotNow, ModeLater, NotHere, EarlierSteps, Rereading, ReadOn              string
 
 	// The console.
 	Send, Suggested, NextNode, LeaveConsole, History, ClearScreen, GiveUp, ConsoleWaiting                string
-	ConsoleFollows, ConsoleShows, ConsoleOptions, ConsoleForLab, FollowHelp                              string
+	ConsoleFollows, ConsoleShows, ConsoleOptions, ConsoleForLab, ConsoleTooLong, FollowHelp              string
 	ConsoleStreaming, ConsoleTry, ConsoleNoNode, ConsoleSeveralNodes, ConsoleStopped, ConsolePlaceholder string
 
 	// The faults menu.
@@ -101,6 +101,7 @@ type Strings struct {
 	ClassReady, ClassTyping, ClassPassword, ClassKeys, ClassHostKey, ClassOnlyHere, ClassProgress, ClassStop  string // for the teacher
 	ClassOver, ClassCame, ClassWent, ClassIdle, ClassTaken, ClassAgain, ClassFull, ClassName, ClassNoTerminal string // for students
 	ClassPlan, ClassLeftOut, ClassNeedsKey, ClassWeb, ClassEnded, ClassPlaces, ClassDismissed, PlanDone       string
+	ClassSaved, ClassNotSaved                                                                                 string
 	AskWho, AskSame, AskSameOnline, AskOther, AskKey, AskRenamed                                              string // for students of the same name
 
 	// The teacher's screen and the web page.
@@ -108,7 +109,7 @@ type Strings struct {
 	LinkOnline, LinkSilent, LinkOffline, LinkLeft                                                                                             string
 	NeedLink, NeedLab, NeedRoom, NeedTime, NeedReset, NeedTypos, NeedTries, NeedProgress, NeedKey, NeedDone                                   string
 	TeachScreen, TeachMessage, TeachAll, TeachPause, TeachResume, TeachChart, TeachWelcome, TeachEnd, TeachLeave, TeachReveal, TeachOtherPoll string
-	TeachTo, TeachToAll, TeachSent, TeachPaused, TeachGone, TeachNoScreen, TeachEndAsk, TeachDismissAsk                                       string
+	TeachTo, TeachToAll, TeachSent, TeachPaused, TeachGone, TeachNoScreen, TeachEndAsk, TeachEndUnsaved, TeachDismissAsk                      string
 	TeachNewsOf, TeachNoNews, TeachNoPolls, TeachVotes, TeachPollOf, TeachNoAnswer, TeachHelp                                                 string
 	DeskMessage, DeskClose, DeskPause, DeskPaused, DeskKept, DeskWatched                                                                      string
 	WebHere, WebWaiting, WebNobody, WebPoll, WebNews, WebLost, WebPassword, WebOpen, WebWrong, WebWait                                        string

@@ -19,8 +19,10 @@ func (s *Strings) class() []word {
 
 		{&s.ClassCame, "%s has joined from %v: %d of %d places are taken.", "%s 已加入（%v）：在线 %d 人，上限 %d 人。"},
 		{&s.ClassWent, "%s has left: %d of %d places are taken.", "%s 已离开：在线 %d 人，上限 %d 人。"},
-		{&s.ClassOver, "The class is over. Your progress is saved.", "课堂已结束。你的进度已保存。"},
-		{&s.ClassIdle, "No key was pressed for a long time, so your lab was closed. Your progress is saved: log in again to continue.", "很久没有按键，你的实验环境已关闭。进度已保存，重新登录即可继续。"},
+		{&s.ClassOver, "The class is over.", "课堂已结束。"},
+		{&s.ClassSaved, " Your progress is saved.", "你的进度已保存。"},
+		{&s.ClassNotSaved, " Your progress may not be on the disk yet; your teacher has been warned.", "你的进度可能尚未写入磁盘，已提醒老师。"},
+		{&s.ClassIdle, "No key was pressed for a long time, so your lab was closed. Log in again to continue.", "很久没有按键，你的实验环境已关闭。重新登录即可继续。"},
 		{&s.ClassTaken, "You logged in from another terminal: your screen is there now. If that wasn't you, log in again and tell your teacher.",
 			"你在另一个终端登录了，画面已转到那里。如果不是你本人，请重新登录并告诉老师。"},
 		{&s.ClassAgain, "Your last program has just ended. Please log in again.", "上一个程序刚刚结束，请重新登录。"},
@@ -28,7 +30,7 @@ func (s *Strings) class() []word {
 		{&s.ClassName, "%q is not a valid name. Use only letters, digits and -_. and start with a letter or digit: ssh anna@…", "这里不能用 %q 作名字。只能用字母、数字和 -_.，并以字母或数字开头：ssh anna@…"},
 		{&s.ClassNoTerminal, "You can only use the lab's terminal program here. Log in without a command, or with ssh -t.", "这里只有一个终端程序。登录时不要带命令，或者使用 ssh -t。"},
 		{&s.ClassPlaces, "Your computer has all the places it may have: %s. Log in under that name, or ask your teacher.", "你的电脑已用完可用的名额：%s。请用已有的名字登录，或者联系老师。"},
-		{&s.ClassDismissed, "Your teacher has closed your lab. Your progress is saved.", "老师关闭了你的实验环境。进度已保存。"},
+		{&s.ClassDismissed, "Your teacher has closed your lab.", "老师关闭了你的实验环境。"},
 		{&s.PlanDone, "You have finished all of today's lessons.", "今天的课程已全部完成。"},
 
 		{&s.AskWho, "The class already has a student called %s. Who are you?", "课堂里已经有人叫 %s。你是哪一位？"},

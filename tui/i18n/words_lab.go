@@ -18,6 +18,7 @@ func (s *Strings) console() []word {
 		{&s.ConsoleSeveralNodes, "there is more than one", "不止一个"},
 		{&s.ConsoleStopped, "(stopped)", "（已停止）"},
 		{&s.ConsoleShows, "The console shows redirections. After redis-cli -c, it follows them.", "重定向会原样显示；执行 redis-cli -c 之后会自动跟随。"},
+		{&s.ConsoleTooLong, "Nothing was pasted: a line can have at most 65536 characters.", "没有粘贴：一行最多 65536 个字符。"},
 		{&s.ConsoleForLab, "A command for the lab, not for a node. Type: ", "这是给实验环境的命令，不是给节点的。请输入："},
 		{&s.ConsoleFollows, "The console follows MOVED and ASK now. After redis-cli, you see them again.", "现在自动跟随 MOVED 和 ASK；执行 redis-cli 之后会重新显示。"},
 		{&s.ConsoleOptions, "redis-cli takes only -c, -h and -p here; use a terminal of your own for", "这里的 redis-cli 只支持 -c、-h 和 -p；其他选项请在自己的终端里用"},

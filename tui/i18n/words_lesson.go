@@ -148,7 +148,6 @@ func (s *Strings) panes() []word {
 		{&s.SearchFound, "Found in schedule %d", "在第 %d 个故障计划中找到"},
 		{&s.SearchNothing, "No write was lost in %d schedules. That is no proof: try to break more.", "%d 个故障计划都没有丢失写入。这不是证明：试试更大的破坏范围。"},
 		{&s.SearchWatch, "start over and watch it", "从头开始并观看"},
-		{&s.SearchNotHere, "A class can't search. On your own machine, run redislab explore.", "课堂上不能搜索。请在自己的机器上运行 redislab explore。"},
 		{&s.KeepPlay, "keep what you did", "保存操作过程"},
 		{&s.PlayKeptThere, "kept in %s, where your teacher can replay it", "已存入 %s，老师可以重演"},
 		{&s.PlayKept, "kept in %[1]s; replay it with: redislab play %[1]s", "已存入 %[1]s；重演：redislab play %[1]s"},

@@ -48,6 +48,7 @@ func (s *Strings) teacher() []word {
 		{&s.TeachPaused, "All screens are paused.", "所有学生的屏幕已暂停。"},
 		{&s.TeachGone, "%s has left.", "%s 已离开。"},
 		{&s.TeachNoScreen, "Waiting for %s's screen…", "正在等待 %s 的屏幕…"},
+		{&s.TeachEndUnsaved, "Some results are not saved. End the class anyway?", "部分成绩尚未保存。仍要结束课堂？"},
 		{&s.TeachEndAsk, "End the class for everybody? Progress is saved.", "结束课堂并断开所有学生？进度已保存。"},
 		{&s.TeachDismissAsk, "Close %s's lab and free the place?", "关闭 %s 的实验环境并空出名额？"},
 

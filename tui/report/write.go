@@ -18,6 +18,10 @@ func Formats() []string { return []string{"text", "csv", "html"} }
 
 // Write writes the report in a format.
 func (r Report) Write(w io.Writer, format string) error {
+	r.Tables = slices.Clone(r.Tables)
+	for i, t := range r.Tables {
+		r.Tables[i].Rows = visible(t.Rows)
+	}
 	switch format {
 	case "text":
 		return r.text(w)
@@ -27,6 +31,17 @@ func (r Report) Write(w io.Writer, format string) error {
 		return page.Execute(w, r)
 	}
 	return fmt.Errorf("unknown format %q: use one of %s", format, strings.Join(Formats(), ", "))
+}
+
+// visible returns rows without control characters. Students can send records with any text, under any name.
+func visible(rows [][]string) [][]string {
+	clean := make([][]string, len(rows))
+	for i, row := range rows {
+		for _, cell := range row {
+			clean[i] = append(clean[i], widget.Visible(cell))
+		}
+	}
+	return clean
 }
 
 // widest is the greatest width of a column. Longer text is cut.
@@ -43,7 +58,7 @@ func (r Report) text(w io.Writer) error {
 		for _, row := range t.Rows {
 			row = slices.Clone(row)
 			for i := range row {
-				row[i] = widget.Cut(widget.Visible(row[i]), widest)
+				row[i] = widget.Cut(row[i], widest)
 			}
 			drawn.Row(row...)
 		}

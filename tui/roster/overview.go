@@ -19,6 +19,7 @@ type Overview struct {
 	Rows        []Row // who needs the teacher most comes first
 	Here, Stuck int
 	Paused      bool
+	Alert       string   // why results are not being saved; "" if they are
 	News        []string // the latest first
 	Polls       []Poll
 	Current     int // the poll that is the latest of the most students
@@ -57,7 +58,7 @@ func (r *Roster) Overview(lang kit.Lang) Overview {
 	w := i18n.For(lang)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	o := Overview{Paused: !r.pausedAt.IsZero()}
+	o := Overview{Paused: !r.pausedAt.IsZero(), Alert: r.alert.In(say.Lang(lang))}
 	latest := map[place]int{}
 	for name, s := range r.students {
 		row := r.row(name, s, lang, w)

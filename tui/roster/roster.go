@@ -27,7 +27,8 @@ type Roster struct {
 	students map[string]*student
 	asked    []place // the steps with predictions, in the order of their first one
 	news     []News  // the oldest first
-	watched  string  // whose screen the teacher sees
+	alert    say.Text
+	watched  string // whose screen the teacher sees
 	screen   string
 
 	began    time.Time     // moved forward by each pause
@@ -159,6 +160,20 @@ func (r *Roster) Message(name, text string) (sent int) {
 	}
 	r.wakeAll()
 	return sent
+}
+
+// Notify shows a message from the program to a student, in the student's language.
+func (r *Roster) Notify(name string, text say.Text) {
+	var lang kit.Lang
+	r.change(name, func(s *student) { lang = s.status.Lang })
+	r.Message(name, text.In(say.Lang(lang)))
+}
+
+// SetAlert sets a warning that stays in the overview. The zero Text removes it.
+func (r *Roster) SetAlert(text say.Text) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.alert = text
 }
 
 // Pause locks or unlocks all screens. The labs keep running.

@@ -10,6 +10,7 @@
 package serve
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,6 +26,7 @@ import (
 	"redislab/lab/say"
 	"redislab/tui/i18n"
 	"redislab/tui/roster"
+	"redislab/tui/state"
 	"redislab/tui/widget"
 )
 
@@ -40,9 +42,10 @@ type Config struct {
 	Open func(student string, t *widget.Theme) (Program, error)
 	Tell func(news string) // reports who comes and goes; may be nil
 
-	Roster *roster.Roster // learns what the students do; may be nil
-	Dir    string         // the state folder, which has the students of earlier days; may be ""
-	Places int            // the most places that one address may take with the password; 0 for no limit
+	Roster  *roster.Roster // learns what the students do; may be nil
+	Dir     string         // the state folder, which has the students of earlier days; may be ""
+	Backlog *state.Backlog // writes the files there; may be nil
+	Places  int            // the most places that one address may take with the password; 0 for no limit
 }
 
 // Program is what a student sees. Close cleans up after it has ended.
@@ -72,6 +75,7 @@ func New(cfg Config) (*Class, error) {
 	if err != nil {
 		return nil, err
 	}
+	cfg.Backlog = cmp.Or(cfg.Backlog, new(state.Backlog))
 	if cfg.Roster == nil {
 		cfg.Roster = roster.New(nil, roster.Patience)
 	}
@@ -79,7 +83,7 @@ func New(cfg Config) (*Class, error) {
 	c.door.refused = func(conn net.Conn) {
 		c.warn(say.Textf("Rejected %v: too many connections in a short time", "已拒绝 %v：短时间内连接太多", addressOf(conn)))
 	}
-	server, err := wish.NewServer(wish.WithHostKeyPath(cfg.HostKey), wish.WithMiddleware(func(ssh.Handler) ssh.Handler { return c.receive }), c.authenticate, c.door.guard)
+	server, err := wish.NewServer(hostKey(cfg.HostKey), wish.WithMiddleware(func(ssh.Handler) ssh.Handler { return c.receive }), c.authenticate, c.door.guard)
 	if err != nil {
 		return nil, fmt.Errorf("class: %w", err)
 	}
@@ -129,7 +133,7 @@ func (c *Class) warn(text say.Text) {
 
 func (c *Class) tell(format string, about ...any) {
 	if c.cfg.Tell != nil {
-		c.cfg.Tell(fmt.Sprintf(format, about...))
+		c.cfg.Tell(widget.Visible(fmt.Sprintf(format, about...)))
 	}
 }
 

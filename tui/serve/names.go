@@ -90,15 +90,14 @@ func (n *names) owner(k Key) string {
 }
 
 // setOwner remembers who owns a key.
-func (n *names) setOwner(k Key, student string) error {
+func (n *names) setOwner(k Key, student string, b *state.Backlog) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.owners[k.id()] = student
-	data, err := json.MarshalIndent(n.owners, "", "  ")
-	if err != nil || n.file == "" {
-		return err
+	if n.file != "" {
+		data, _ := json.MarshalIndent(n.owners, "", "  ") // a map of strings can't fail
+		b.Replace(n.file, append(data, '\n'))
 	}
-	return state.Replace(n.file, append(data, '\n'), 0o644)
 }
 
 // opens reports whether a key may log in under a name.

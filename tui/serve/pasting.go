@@ -1,6 +1,6 @@
 package serve
 
-import "strings"
+import "bytes"
 
 // The program reads up to programReads bytes at a time. As long as it gets exactly that many, it assumes that more follows, and parses
 // everything collected so far again. So after mostTogether full reads it has to get fewer bytes.
@@ -17,27 +17,34 @@ const (
 	mostPasted  = 256 << 10
 )
 
-// pasting follows the typed text, to detect a paste that does not end.
+// pasting holds pasted text back until the paste ends, so that the program gets all of it or none.
 type pasting struct {
-	open bool
-	size int
-	tail string // the end of the last text, which may contain the beginning of a mark
+	open    bool
+	tooLong bool
+	text    []byte // the open paste; otherwise the latest bytes, which may be the beginning of a mark
 }
 
-// tooLong processes the next typed text. It reports whether the text belongs to a paste that is too long.
-func (p *pasting) tooLong(typed []byte) bool {
-	text := p.tail + string(typed)
-	begins, ends := strings.LastIndex(text, pasteBegins), strings.LastIndex(text, pasteEnds)
-	switch {
-	case begins > ends && !p.open:
-		p.open, p.size = true, 0
-	case ends > begins:
-		p.open = false
+// filter returns what the program should get of the next typed bytes, and reports whether a paste has just become too long.
+func (p *pasting) filter(typed []byte) (pass []byte, refused bool) {
+	for _, c := range typed {
+		p.text = append(p.text, c)
+		switch {
+		case !p.open:
+			if pass = append(pass, c); bytes.HasSuffix(p.text, []byte(pasteBegins)) {
+				*p = pasting{open: true}
+			}
+		case bytes.HasSuffix(p.text, []byte(pasteEnds)):
+			if p.tooLong {
+				p.text = []byte(pasteEnds)
+			}
+			pass = append(pass, p.text...)
+			*p = pasting{}
+		case len(p.text) >= mostPasted+len(pasteEnds) && !p.tooLong:
+			p.tooLong, refused = true, true
+		}
 	}
-	p.tail = text[max(0, len(text)-len(pasteEnds)+1):]
-	if !p.open {
-		return false
+	if !p.open || p.tooLong {
+		p.text = bytes.Clone(p.text[max(0, len(p.text)-len(pasteEnds)):])
 	}
-	p.size += len(typed)
-	return p.size > mostPasted
+	return pass, refused
 }

@@ -1,30 +1,46 @@
 package serve
 
 import (
+	"slices"
 	"strings"
 	"testing"
 )
 
-func TestPasteWithoutAnEnd(t *testing.T) {
+func TestPasteArrivesWholeOrNotAtAll(t *testing.T) {
 	long := strings.Repeat("x", mostPasted)
-	for _, c := range []struct {
-		typed []string
-		want  bool
+	paste := func(text string) string { return pasteBegins + text + pasteEnds }
+	for name, c := range map[string]struct {
+		typed, want string
+		refusals    int
 	}{
-		{[]string{long, long, long}, false}, // typed, not pasted
-		{[]string{pasteBegins + "a" + pasteEnds, long, long}, false},
-		{[]string{pasteBegins, "a", pasteEnds[:3], pasteEnds[3:], long, long}, false},
-		{[]string{pasteBegins, long}, true},
-		{[]string{pasteBegins[:2], pasteBegins[2:], long, "x"}, true},
-		{[]string{pasteBegins + "a" + pasteEnds + pasteBegins, long, "x"}, true},
+		"typed":          {"\x1b" + long + long, "\x1b" + long + long, 0},
+		"longest":        {"a" + paste(long) + "b", "a" + paste(long) + "b", 0},
+		"too long":       {"a" + paste(long+"\n") + "b", "a" + paste("") + "b", 1},
+		"far too long":   {paste(long+long+long) + paste("a"), paste("") + paste("a"), 1},
+		"without an end": {paste("a") + pasteBegins + "FLUSHALL\n", paste("a") + pasteBegins, 0},
 	} {
-		var p pasting
-		got := false
-		for _, text := range c.typed {
-			got = got || p.tooLong([]byte(text))
-		}
-		if got != c.want {
-			t.Errorf("%.40q: %v", c.typed, got)
+		for _, size := range []int{5, programReads} { // 5 splits every mark
+			var p pasting
+			var got []byte
+			refusals := 0
+			for piece := range slices.Chunk([]byte(c.typed), size) {
+				pass, refused := p.filter(piece)
+				if got = append(got, pass...); refused {
+					refusals++
+				}
+			}
+			if string(got) != c.want || refusals != c.refusals {
+				t.Errorf("%s, in pieces of %d: got %d bytes %.40q and %d refusals, want %d bytes and %d", name, size, len(got), got, refusals, len(c.want), c.refusals)
+			}
 		}
 	}
+}
+
+func TestLongPasteIsRefused(t *testing.T) {
+	anna := newClass(t, nil).sit("anna")
+	anna.sees("anna typed []")
+	anna.press(pasteBegins + strings.Repeat("x", mostPasted+1000) + pasteEnds)
+	anna.sees("more than 256 kB")
+	anna.press("\x03y") // ctrl+c closes the message
+	anna.sees("anna typed [y]")
 }

@@ -111,7 +111,7 @@ func (c *Class) seat(v *visit, term string, who func() string) (*seat, error) {
 		err = c.room(v)
 	}
 	if err == nil && v.key != nil && c.names.owner(*v.key) == "" {
-		err = c.names.setOwner(*v.key, name)
+		c.names.setOwner(*v.key, name, c.cfg.Backlog)
 	}
 	if err != nil {
 		c.mu.Unlock()

@@ -10,6 +10,7 @@ import (
 	"github.com/charmbracelet/ssh"
 	"github.com/muesli/termenv"
 
+	"redislab/lab/say"
 	"redislab/tui/roster"
 	"redislab/tui/widget"
 )
@@ -90,7 +91,12 @@ func (s *seat) run(p Program) (tell func()) {
 	if cerr := closeSoon(p); err == nil {
 		err = cerr
 	}
-	if err != nil && why == "" {
+	switch {
+	case why != "" && s.cfg.Backlog.Err() == nil:
+		why += s.cfg.Words.ClassSaved
+	case why != "":
+		why += s.cfg.Words.ClassNotSaved
+	case err != nil:
 		why = err.Error()
 	}
 	return func() {
@@ -249,10 +255,15 @@ func (s *seat) listen(v *visit) {
 		if n < programReads {
 			whole = 0
 		}
-		if p.tooLong(buf[:n]) {
-			return
+		pass, refused := p.filter(buf[:n])
+		if refused {
+			s.cfg.Roster.Notify(s.name, say.Textf("You pasted more than %d kB. None of it was entered or run. Paste less at a time.",
+				"粘贴的内容超过 %d kB，没有输入，也没有执行。请分几次粘贴。", mostPasted>>10))
 		}
-		if _, err := s.typed.Write(buf[:n]); err != nil {
+		if len(pass) == 0 {
+			continue
+		}
+		if _, err := s.typed.Write(pass); err != nil {
 			return
 		}
 	}

@@ -174,7 +174,8 @@ func (s *Session) KeepScenario() (file string, err error) {
 	}
 	for n := 1; n <= mostKept; n++ {
 		file = fmt.Sprintf("playground-%d.txt", n)
-		f, err := os.OpenFile(filepath.Join(s.reg.Folder, file), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+		path := filepath.Join(s.reg.Folder, file)
+		f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 		if errors.Is(err, os.ErrExist) {
 			continue
 		}
@@ -182,7 +183,10 @@ func (s *Session) KeepScenario() (file string, err error) {
 			return "", fmt.Errorf("keeping the scenario: %w", err)
 		}
 		_, err = f.WriteString(done.String())
-		return file, errors.Join(err, f.Close())
+		if err = errors.Join(err, f.Close()); err != nil {
+			return "", errors.Join(fmt.Errorf("keeping the scenario: %w", err), os.Remove(path)) // a part of it would play as if it were whole
+		}
+		return file, nil
 	}
 	return "", fmt.Errorf("there are %d scenarios already", mostKept)
 }

@@ -1,9 +1,10 @@
 package state
 
 import (
+	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -39,23 +40,12 @@ type Attempt struct {
 
 // Note appends an attempt to the record and saves the lesson's best points.
 func (s *Store) Note(a Attempt) error {
-	line, err := json.Marshal(a)
-	if err != nil {
-		return fmt.Errorf("record: %w", err)
-	}
-	f, err := os.OpenFile(s.record(), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
-	if err != nil {
-		return fmt.Errorf("record is not kept: %w", err)
-	}
-	_, err = f.Write(append(line, '\n')) // a single write, so that the lines of two running programs don't mix
-	if err = errors.Join(err, f.Close()); err != nil {
-		return fmt.Errorf("record is not kept: %w", err)
-	}
 	s.attempts = append(s.attempts, a)
+	err := s.backlog.add(s.record(), func(u *unsaved) { u.attempts = append(u.attempts, a) })
 	if a.Points <= s.Points(a.Lesson) {
-		return nil
+		return err
 	}
-	return s.change(func(d *document) { d.lesson(a.Lesson).Points = a.Points })
+	return cmp.Or(s.change(func(d *document) { d.lesson(a.Lesson).Points = a.Points }), err)
 }
 
 // Points returns the best result of a challenge, or 0 if it was never solved.
@@ -131,8 +121,15 @@ func mendRecord(path string) error {
 	if err != nil || len(data) == 0 {
 		return err
 	}
-	if text := strings.TrimSuffix(decoded(data), "\n") + "\n"; text != string(data) {
-		return Replace(path, []byte(text), 0o644)
+	if text := mended(data); !bytes.Equal(text, data) {
+		return Replace(path, text, 0o644)
 	}
 	return nil
+}
+
+func mended(record []byte) []byte {
+	if len(record) == 0 {
+		return nil
+	}
+	return []byte(strings.TrimSuffix(decoded(record), "\n") + "\n")
 }

@@ -48,6 +48,7 @@ type document struct {
 
 // Store gives access to both files.
 type Store struct {
+	backlog  *Backlog
 	path     string
 	doc      document
 	attempts []Attempt
@@ -72,24 +73,27 @@ func Dir(asked string, getenv func(string) string) (string, error) {
 // student.
 func Student(dir, name string) string { return filepath.Join(dir, "students", name) }
 
-// Open opens the store in dir and creates it if necessary. It renames a damaged progress file instead of deleting it, and notice
-// says so.
-func Open(dir string) (s *Store, notice string, err error) {
-	s = &Store{path: filepath.Join(dir, fileName), doc: empty()}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return nil, "", fmt.Errorf("progress folder: %w; name another with --state-dir", err)
-	}
-	if err := Writable(dir); err != nil {
+// Open opens a store with a Backlog of its own.
+func Open(dir string) (s *Store, notice string, err error) { return new(Backlog).Open(dir) }
+
+// Open opens the store in dir and creates it if necessary, even on a full disk. It renames a damaged progress file instead of deleting it, and
+// notice says so.
+func (b *Backlog) Open(dir string) (s *Store, notice string, err error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	s = &Store{backlog: b, path: filepath.Join(dir, fileName), doc: empty()}
+	if err := Make(dir); err != nil {
 		return nil, "", fmt.Errorf("progress folder %s: %w; name another with --state-dir", dir, err)
 	}
 	removeUnfinished(dir)
-	if err = mendRecord(s.record()); err == nil {
+	if err = mendRecord(s.record()); err == nil || Full(err) {
 		s.attempts, err = ReadRecord(s.record())
 	}
 	if err != nil {
 		return nil, "", fmt.Errorf("record: %w; name another folder with --state-dir", err)
 	}
-	doc, err := read(s.path)
+	s.attempts = append(s.attempts, b.lacking(s.record()).attempts...)
+	doc, err := b.lacking(s.path).progress(s.path)
 	if err == nil {
 		s.doc = doc
 		s.attempts = slices.DeleteFunc(s.attempts, func(a Attempt) bool { return !a.At.After(doc.Reset) })
@@ -119,6 +123,18 @@ func removeUnfinished(dir string) {
 			_ = os.Remove(name)
 		}
 	}
+}
+
+// Make creates a state folder if necessary, and returns an error if it can't be written. A full disk is no error, because a Backlog waits for room.
+func Make(dir string) error {
+	err := os.MkdirAll(dir, 0o755)
+	if err == nil {
+		err = Writable(dir)
+	}
+	if Full(err) {
+		return nil
+	}
+	return err
 }
 
 // Writable returns an error if no file can be created in dir.
@@ -219,7 +235,8 @@ func (s *Store) Finish(lesson, mode string, at time.Time) error {
 // Reset deletes all progress. The settings stay, and so does the record, because teachers make reports from it.
 func (s *Store) Reset() error {
 	s.attempts = nil
-	return s.change(func(d *document) { d.Lessons, d.Reset = map[string]*Lesson{}, time.Now().UTC() })
+	now := time.Now().UTC()
+	return s.change(func(d *document) { d.Lessons, d.Reset = map[string]*Lesson{}, now })
 }
 
 func (d *document) pass(lesson, mode, step string) {
@@ -244,43 +261,21 @@ func (d *document) lesson(id string) *Lesson {
 	return l
 }
 
-// change applies f to the progress and saves it. It reads the file again first, so that two running programs don't undo each
-// other's changes.
+// change applies f to the progress and saves it.
 func (s *Store) change(f func(*document)) error {
-	doc, err := read(s.path)
-	switch {
-	case err == nil:
-		s.doc = doc
-	case !errors.Is(err, errDamaged): // a newer redislab may have written the file, and this version would lose data that it doesn't know
-		return fmt.Errorf("progress is not kept: %w", err)
-	}
-	f(&s.doc)
-	s.doc.Version = version
-	b, err := json.MarshalIndent(s.doc, "", "  ")
-	if err != nil {
-		return fmt.Errorf("progress: %w", err)
-	}
-	if err := Replace(s.path, append(b, '\n'), 0o600); err != nil {
-		return fmt.Errorf("progress is not kept: %w", err)
-	}
-	return nil
-}
-
-// Replace writes a file of a state folder in one step, so that a crash leaves either the old or the new content.
-func Replace(path string, data []byte, perm fs.FileMode) error {
-	tmp, err := os.CreateTemp(filepath.Dir(path), unfinished)
-	if err != nil {
-		return err
-	}
-	_ = tmp.Chmod(perm) // some file systems have no permissions
-	_, err = tmp.Write(data)
-	if err = errors.Join(err, tmp.Close()); err == nil {
-		err = os.Rename(tmp.Name(), path)
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(tmp.Name()))
-	}
-	return nil
+	return s.backlog.add(s.path, func(u *unsaved) {
+		u.changes = append(u.changes, f)
+		doc, err := u.progress(s.path)
+		if err == nil {
+			s.doc = doc
+			return
+		}
+		f(&s.doc)
+		if errors.Is(err, errDamaged) { // the file is replaced by what this store knows
+			known, _ := json.Marshal(s.doc) // fails only for a year beyond 9999
+			u.changes = []func(*document){func(d *document) { _ = json.Unmarshal(known, d) }}
+		}
+	})
 }
 
 // LastLesson returns the lesson that was opened last in a state folder, and whether anybody has used the folder. It changes nothing there.

@@ -228,12 +228,16 @@ func (m *Model) write(msg tea.KeyMsg) {
 	}
 }
 
-// end ends the class, after a question if somebody is in it.
+// end ends the class, after a question if somebody is in it or results are not saved.
 func (m *Model) end() tea.Cmd {
-	if m.class.Here == 0 {
+	switch {
+	case m.class.Alert != "":
+		m.ask(m.common.S.TeachEndUnsaved, tea.Quit)
+	case m.class.Here > 0:
+		m.ask(m.common.S.TeachEndAsk, tea.Quit)
+	default:
 		return tea.Quit
 	}
-	m.ask(m.common.S.TeachEndAsk, tea.Quit)
 	return nil
 }
 
@@ -246,7 +250,7 @@ func (m *Model) ask(question string, confirmed tea.Cmd) {
 func (m *Model) answer(msg tea.KeyMsg) tea.Cmd {
 	menu, picked := m.question.Update(msg)
 	if msg.Type == tea.KeyCtrlC {
-		if picked = widget.Closed; menu.Title == m.common.S.TeachEndAsk { // a second ctrl+c means yes
+		if picked = widget.Closed; menu.Title == m.common.S.TeachEndAsk || menu.Title == m.common.S.TeachEndUnsaved { // a second ctrl+c means yes
 			picked = 0
 		}
 	}

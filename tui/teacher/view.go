@@ -36,15 +36,21 @@ func (m *Model) View() string {
 	return view
 }
 
-// above returns the header. A student's screen has its own, and needs all the room.
+// above returns the header and the alert. A student's screen has its own header, and needs the room.
 func (m *Model) above() []string {
+	var alert []string
+	if m.class.Alert != "" {
+		for _, line := range m.prose(m.class.Alert) {
+			alert = append(alert, m.common.Theme.Bad.Render(line))
+		}
+	}
 	if m.form == screen {
-		return nil
+		return alert
 	}
 	s := m.common.S
 	used, total := m.cfg.Memory()
-	return []string{m.common.Header([]string{s.TeachTitle},
-		fmt.Sprintf(s.TeachHere, m.class.Here, m.cfg.Places), fmt.Sprintf(s.TeachStuck, m.class.Stuck), fmt.Sprintf(s.TeachMemory, used>>20, total>>20))}
+	return append([]string{m.common.Header([]string{s.TeachTitle},
+		fmt.Sprintf(s.TeachHere, m.class.Here, m.cfg.Places), fmt.Sprintf(s.TeachStuck, m.class.Stuck), fmt.Sprintf(s.TeachMemory, used>>20, total>>20))}, alert...)
 }
 
 // below returns the line above the footer, if there is something to say.

@@ -6,23 +6,27 @@ import (
 	"unicode"
 )
 
-// Visible replaces control characters by spaces, so that somebody else's text cannot control a terminal.
+// Visible replaces control characters, line separators and invisible formatting such as U+202E by spaces, so that somebody else's text
+// cannot control a terminal or reorder the text around it.
 func Visible(text string) string {
 	return strings.Map(func(r rune) rune {
-		if unicode.IsControl(r) {
+		if unicode.In(r, unicode.Cc, unicode.Cf, unicode.Zl, unicode.Zp) {
 			return ' '
 		}
 		return r
 	}, text)
 }
 
-var styleOrControl = regexp.MustCompile(`\x1b\[[0-9;:]*m|\p{Cc}`)
+var styleOrControl = regexp.MustCompile(`\x1b\[[0-9;:]*m|[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]`)
 
 // OnlyStyles is like Visible, but keeps colours and other styles.
 func OnlyStyles(line string) string {
 	return styleOrControl.ReplaceAllStringFunc(strings.ToValidUTF8(line, " "), func(found string) string {
 		if strings.HasSuffix(found, "m") {
 			return found
+		}
+		if unicode.Is(unicode.Cf, []rune(found)[0]) { // it had no width, and the columns must stay where they are
+			return ""
 		}
 		return " "
 	})

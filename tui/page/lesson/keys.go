@@ -264,7 +264,7 @@ func (m *Model) toggleMode() tea.Cmd {
 		return nil
 	}
 	m.mode = m.mode.Next()
-	m.keys = keysFor(m.ex, m.mode)
+	m.keys = keysFor(m.common, m.ex, m.mode)
 	cmd := page.Send(page.SetMode{Mode: m.mode})
 	if m.phase != predicting { // the commands to type may give the answer away
 		m.suggest()

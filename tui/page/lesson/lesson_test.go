@@ -130,7 +130,7 @@ func newDriverOf(t *testing.T, ex kit.Exercise, mode kit.Mode, lang kit.Lang, w,
 	t.Helper()
 	c := page.NewCommon(golden.Theme(), lang)
 	c.SetSize(w, h)
-	c.Mode, c.Backend = mode, "inproc"
+	c.Mode, c.Backend, c.Search = mode, "inproc", findNothing
 	c.Later = func(tea.Cmd) tea.Cmd { return nil }
 	s := fake.New(ex)
 	s.Ticker = &fake.Clock{}

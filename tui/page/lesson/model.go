@@ -2,6 +2,7 @@ package lesson
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -150,19 +151,19 @@ type Model struct {
 
 // New returns the page. Init then starts the lab at the given step of the lesson.
 func New(c *page.Common, ex kit.Exercise, step int, open func(kit.Exercise) (Session, error), r Recorder) *Model {
-	m := &Model{common: c, keys: keysFor(ex, c.ModeFor(ex)), ex: ex, open: open, record: r, mode: c.ModeFor(ex), heights: map[room]int{}, plan: ex.Topology()}
+	m := &Model{common: c, keys: keysFor(c, ex, c.ModeFor(ex)), ex: ex, open: open, record: r, mode: c.ModeFor(ex), heights: map[room]int{}, plan: ex.Topology()}
 	m.reset()
 	m.at, m.reading, m.back = step, step, step > 0
 	return m
 }
 
-func keysFor(ex kit.Exercise, mode kit.Mode) page.KeyMap {
+func keysFor(c *page.Common, ex kit.Exercise, mode kit.Mode) page.KeyMap {
 	switch {
 	case ex.Free:
-		return page.PlayKeys()
+		return slices.DeleteFunc(page.PlayKeys(), func(b page.Binding) bool { return b.Action == page.SearchFaults && c.Search == nil })
 	case ex.Shown:
 		return page.DemoKeys()
-	case ex.Challenge && ex.Searchable:
+	case ex.Challenge && ex.Searchable && c.Search != nil:
 		return append(page.KeyMap{page.SearchKey()}, page.ChallengeKeys()...)
 	case ex.Challenge:
 		return page.ChallengeKeys()
@@ -230,7 +231,7 @@ func (m *Model) consoleWords() console.Words {
 	return console.Words{
 		Waiting: s.ConsoleWaiting, Streaming: s.ConsoleStreaming, Suggest: s.ConsoleTry, NoNode: s.ConsoleNoNode, SeveralNodes: s.ConsoleSeveralNodes,
 		Error: s.Error, GivenUp: s.ConsoleStopped, Placeholder: s.ConsolePlaceholder,
-		Follows: s.ConsoleFollows, Shows: s.ConsoleShows, Options: s.ConsoleOptions, ForLab: s.ConsoleForLab,
+		Follows: s.ConsoleFollows, Shows: s.ConsoleShows, Options: s.ConsoleOptions, ForLab: s.ConsoleForLab, TooLong: s.ConsoleTooLong,
 	}
 }
 

@@ -140,7 +140,7 @@ func (m *Model) prose(w int) []string {
 		}
 	}
 	lines = append(lines, "")
-	return append(lines, m.common.Markdown.Lines(m.withContainerNote(text), w)...)
+	return append(lines, m.common.Markdown.Lines(m.withContainerNote(m.withoutSearch(text)), w)...)
 }
 
 // task returns what there is to do in the step: the question or the lines to type, and finally the answer.

@@ -3,6 +3,7 @@ package lesson
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"strings"
 	"sync/atomic"
 
@@ -17,11 +18,7 @@ import (
 // openSearch asks how much a search may break. The search has labs of its own, with the settings that this one began with.
 func (m *Model) openSearch() {
 	s := m.common.S
-	switch {
-	case m.common.Search == nil:
-		m.say(s.SearchNotHere)
-		return
-	case m.session == nil || m.busy():
+	if m.session == nil || m.busy() {
 		m.say(s.NotNow)
 		return
 	}
@@ -29,6 +26,17 @@ func (m *Model) openSearch() {
 		m.menus = nil
 		return m.search(explore.Budgets()[i])
 	})
+}
+
+// searchLine matches a line of a lesson's text that offers the search.
+var searchLine = regexp.MustCompile("(?m)^.*`x`.*\n?")
+
+// withoutSearch removes the offer to search from a text, if the learner may not search.
+func (m *Model) withoutSearch(text string) string {
+	if m.common.Search != nil || !m.ex.Free && !m.ex.Searchable {
+		return text
+	}
+	return searchLine.ReplaceAllString(text, "")
 }
 
 func (m *Model) search(budget explore.Budget) tea.Cmd {

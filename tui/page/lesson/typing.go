@@ -72,7 +72,7 @@ func (m *Model) undone() tea.Cmd {
 	changed := m.state().help.asked != before.asked
 	m.state().help.asked = before.asked
 	if m.mode != before.mode && !m.busy() && m.phase != acting && m.phase != failed { // in these phases the learner's turn has already begun in the new mode
-		m.mode, m.keys, changed = before.mode, keysFor(m.ex, before.mode), true
+		m.mode, m.keys, changed = before.mode, keysFor(m.common, m.ex, before.mode), true
 		cmds = append(cmds, page.Send(page.SetMode{Mode: m.mode}))
 	}
 	if changed && m.phase != predicting {

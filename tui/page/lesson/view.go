@@ -204,7 +204,10 @@ func (m *Model) footer() string {
 		hints = append(hints, k.Hint(s, page.AskHint, ""))
 	}
 	if m.ex.Searchable && m.phase == acting {
-		hints = append(hints, k.Hint(s, page.OpenFaults, ""), k.Hint(s, page.SearchFaults, ""))
+		hints = append(hints, k.Hint(s, page.OpenFaults, ""))
+		if m.common.Search != nil {
+			hints = append(hints, k.Hint(s, page.SearchFaults, ""))
+		}
 	}
 	if m.phase == acting || m.phase == failed && m.learnersTurn() {
 		hints = append(hints, k.Hint(s, page.SolveStep, ""))

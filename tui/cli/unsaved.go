@@ -1,0 +1,34 @@
+package cli
+
+import (
+	"context"
+	"io"
+	"os"
+
+	"redislab/tui/container"
+	"redislab/tui/state"
+)
+
+// keepSaving retries the writes to a state folder that have failed. Call the returned function when nothing writes there any more. It
+// rescues what is still unsaved, and then returns an error that says so.
+func keepSaving(b *state.Backlog, dir string, out io.Writer) (finish func() error) {
+	ctx, stop := context.WithCancel(context.Background())
+	go b.Retry(ctx)
+	return func() error {
+		stop()
+		return b.Close(dir, spareFolders(), out)
+	}
+}
+
+// spareFolders lists the folders that may be on another disk, the most lasting first.
+func spareFolders() (dirs []string) {
+	if container.Inside() { // its folders may be removed when the program ends
+		return nil
+	}
+	for _, find := range []func() (string, error){os.Getwd, os.UserHomeDir} {
+		if dir, err := find(); err == nil {
+			dirs = append(dirs, dir)
+		}
+	}
+	return append(dirs, os.TempDir(), sharedMemory)
+}

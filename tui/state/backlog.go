@@ -1,0 +1,220 @@
+package state
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"sync"
+	"syscall"
+	"time"
+
+	"redislab/lab/say"
+)
+
+// Backlog writes state files. What it can't write, because the disk is full or for another reason, stays in memory until it can. All stores of
+// a program share one Backlog, so a student who logs in again finds everything. It is safe for concurrent use, and the zero value is ready.
+type Backlog struct {
+	// Changed is called with the reason when something can't be written, and with nil when everything is written again. It may be nil, and
+	// must not use the Backlog.
+	Changed func(reason error)
+
+	mu    sync.Mutex
+	files map[string]*unsaved // by path
+	write writeFunc           // nil except in tests
+}
+
+type writeFunc func(*os.File, []byte) (int, error)
+
+// unsaved is what a file lacks. Only one of the first three fields is set.
+type unsaved struct {
+	attempts []Attempt         // of a record
+	changes  []func(*document) // of a progress file
+	content  []byte            // of any other file
+	err      error             // why the last write failed
+}
+
+// Full reports whether an error means that there is no room on a disk.
+func Full(err error) bool {
+	const handleDiskFull, diskFull = 39, 112 // on Windows
+	code, _ := errors.AsType[syscall.Errno](err)
+	return code == syscall.ENOSPC || code == syscall.EDQUOT || runtime.GOOS == "windows" && (code == handleDiskFull || code == diskFull)
+}
+
+// Replace replaces a file that everybody may read, now or as soon as possible.
+func (b *Backlog) Replace(path string, content []byte) {
+	_ = b.add(path, func(u *unsaved) { u.content = content }) // Changed has the error
+}
+
+// add changes what a file lacks, and tries to write it.
+func (b *Backlog) add(path string, change func(*unsaved)) error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	defer b.report(len(b.files))
+	if b.files == nil {
+		b.files = map[string]*unsaved{}
+	}
+	if b.files[path] == nil {
+		b.files[path] = &unsaved{}
+	}
+	change(b.files[path])
+	if err := b.save(path); err != nil {
+		return say.Errorf("progress is not saved yet, but kept in memory: %w", "进度尚未保存，暂存在内存中：%w", err)
+	}
+	return nil
+}
+
+// lacking returns what a file lacks. The caller holds mu.
+func (b *Backlog) lacking(path string) unsaved {
+	if u := b.files[path]; u != nil {
+		return *u
+	}
+	return unsaved{}
+}
+
+// report calls Changed if the first file has begun to wait, or the last one was written. The caller holds mu.
+func (b *Backlog) report(waitedBefore int) {
+	if b.Changed != nil && (waitedBefore == 0) != (len(b.files) == 0) {
+		b.Changed(b.reason())
+	}
+}
+
+func (b *Backlog) paths() []string { return slices.Sorted(maps.Keys(b.files)) }
+
+// reason returns why the first file can't be written, or nil. The caller holds mu.
+func (b *Backlog) reason() error {
+	if len(b.files) == 0 {
+		return nil
+	}
+	return b.files[b.paths()[0]].err
+}
+
+// Err returns why something is not written yet, or nil if everything is.
+func (b *Backlog) Err() error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.reason()
+}
+
+// Flush tries to write everything, and then returns what Err does.
+func (b *Backlog) Flush() error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	defer b.report(len(b.files))
+	for _, path := range b.paths() {
+		_ = b.save(path) // reason has the error
+	}
+	return b.reason()
+}
+
+// retryEvery is the time between two tries to write.
+const retryEvery = 2 * time.Second
+
+// Retry calls Flush regularly until ctx ends.
+func (b *Backlog) Retry(ctx context.Context) {
+	for {
+		select {
+		case <-time.After(retryEvery):
+			_ = b.Flush() // Changed has the error
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// save writes what a file lacks. The caller holds mu.
+func (b *Backlog) save(path string) error {
+	u := b.files[path]
+	if u.err = cause(b.writeFile(path, u)); u.err == nil {
+		delete(b.files, path)
+	}
+	return u.err
+}
+
+func (b *Backlog) writeFile(path string, u *unsaved) error {
+	if u.err != nil { // a full disk may have had no room for the folder
+		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+			return err
+		}
+	}
+	if u.attempts != nil {
+		return appendLines(path, u.lines(), b.writer())
+	}
+	content, err := u.whole(path)
+	if err != nil {
+		return err
+	}
+	return replace(path, content, u.perm(), b.writer())
+}
+
+func (b *Backlog) writer() writeFunc {
+	if b.write == nil {
+		return (*os.File).Write
+	}
+	return b.write
+}
+
+// cause removes the name of a temporary file from an error, and puts the usual cause into words that both languages have.
+func cause(err error) error {
+	if Full(err) {
+		return errFull
+	}
+	if code, ok := errors.AsType[syscall.Errno](err); ok {
+		return code
+	}
+	return err
+}
+
+var errFull = say.Errorf("the disk is full", "磁盘已满")
+
+func (u *unsaved) perm() fs.FileMode {
+	if u.changes != nil {
+		return 0o600
+	}
+	return 0o644
+}
+
+// lines returns the attempts as lines of a record.
+func (u *unsaved) lines() (lines []byte) {
+	for _, a := range u.attempts {
+		line, _ := json.Marshal(a) // fails only for a year beyond 9999
+		lines = append(append(lines, line...), '\n')
+	}
+	return lines
+}
+
+// whole returns the content that a file should have.
+func (u *unsaved) whole(path string) ([]byte, error) {
+	switch {
+	case u.attempts != nil:
+		old, err := os.ReadFile(path)
+		if _, missing := os.Stat(path); missing == nil && err != nil {
+			return nil, err
+		}
+		return append(mended(old), u.lines()...), nil
+	case u.changes != nil:
+		doc, err := u.progress(path)
+		if err != nil && !errors.Is(err, errDamaged) { // a newer redislab may have written the file, and this version would lose data that it doesn't know
+			return nil, err
+		}
+		doc.Version = version
+		content, err := json.MarshalIndent(doc, "", "  ")
+		return append(content, '\n'), err
+	}
+	return u.content, nil
+}
+
+// progress reads a progress file and applies the changes. It reads the file each time, so that two running programs don't undo each other's
+// changes.
+func (u unsaved) progress(path string) (document, error) {
+	doc, err := read(path)
+	for _, change := range u.changes {
+		change(&doc)
+	}
+	return doc, err
+}
