@@ -2,6 +2,8 @@ package inproc_test
 
 import (
 	"fmt"
+	"math"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -43,5 +45,33 @@ func TestLuaCountsAgainstTheLimits(t *testing.T) {
 				t.Errorf("%d bytes are still taken", used)
 			}
 		})
+	}
+}
+
+// As in Redis, the figures of the VM count what Lua keeps, and used_memory does not.
+func TestInfoShowsLuaMemory(t *testing.T) {
+	const mb = 1 << 20
+	master := lab.Run(t, lab.Single(), inproc.New()).Master(t)
+	info := func(field string) float64 {
+		bytes, _ := strconv.ParseFloat(master.Client().InfoMap(t.Context(), "memory").Item("Memory", field), 64)
+		return bytes / mb
+	}
+	for _, c := range []struct {
+		command []any
+		field   string
+		grows   float64 // MB
+	}{
+		{[]any{"FUNCTION", "LOAD", "#!lua name=l\nlocal t = {} redis.register_function('f', function() t[#t+1] = ('x'):rep(2^21) return 1 end)"}, "used_memory", 0},
+		{[]any{"FCALL", "f", 0}, "used_memory_vm_functions", 2},
+		{[]any{"FCALL", "f", 0}, "used_memory", 0},
+		{[]any{"FUNCTION", "FLUSH"}, "used_memory_vm_total", -4},
+	} {
+		before := info(c.field)
+		if err := master.Do(t.Context(), c.command...).Err(); err != nil {
+			t.Fatal(err)
+		}
+		if grew := info(c.field) - before; math.Round(grew) != c.grows {
+			t.Errorf("%.20v: %s grew by %.1f MB, want %v", c.command, c.field, grew, c.grows)
+		}
 	}
 }

@@ -48,7 +48,7 @@ func (e *Engine) openCoroutines() {
 		create(L)
 		thread := L.Get(-1).(*lua.LState)
 		e.watch(thread)
-		L.Push(holding(L.NewFunction(func(L *lua.LState) int {
+		L.Push(holding(L, func(L *lua.LState) int {
 			L.Insert(thread, 1)
 			count := resume(L)
 			if failure := correct(L, count); failure != nil {
@@ -58,7 +58,7 @@ func (e *Engine) openCoroutines() {
 				L.Error(failure, 0)
 			}
 			return count - 1
-		}), thread))
+		}, thread))
 		return 1
 	}
 	yield := functions["yield"]

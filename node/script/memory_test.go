@@ -2,12 +2,14 @@ package script_test
 
 import (
 	"errors"
+	"fmt"
 	"runtime"
 	"strings"
 	"testing"
 
 	"redislab/node/resp"
 	"redislab/node/script"
+	"redislab/node/testset"
 	"redislab/node/version"
 )
 
@@ -46,6 +48,7 @@ func wantHeap(t *testing.T, e *script.Engine, work func()) {
 }
 
 func TestKeptFollowsTheHeap(t *testing.T) {
+	testset.All.Only(t)
 	for name, body := range map[string]string{
 		"string":          "t[1] = big()",
 		"shared string":   "local s = big() for i = 1, 100 do t[i] = s end",
@@ -120,5 +123,23 @@ func TestRoomForLibraries(t *testing.T) {
 	}
 	if got := fcall(e, &set); got != ":2\r\n" {
 		t.Errorf("reply of the library that was to be replaced = %q, want 2", got)
+	}
+}
+
+func TestMeasuringLeavesCoroutinesIntact(t *testing.T) {
+	var set script.Functions
+	e := script.New(script.Config{Host: &host{}, Functions: true, Libraries: &set})
+	deeper := `t[1] = t[1] or coroutine.wrap(function()
+		local function down(n) coroutine.yield(n) if n < 20 then down(n + 1) end coroutine.yield(n) end
+		down(1)
+	end) return t[1]()`
+	if _, err := e.LoadLibrary(&set, keeper(deeper), false); err != nil {
+		t.Fatal(err)
+	}
+	for call := 1; call <= 40; call++ {
+		if got, want := fcall(e, &set), fmt.Sprintf(":%d\r\n", min(call, 41-call)); got != want {
+			t.Fatalf("call %d: reply = %q, want %q", call, got, want)
+		}
+		e.Measure()
 	}
 }

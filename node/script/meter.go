@@ -137,8 +137,12 @@ func dropOldRegisters(L *lua.LState) {
 // substring returns a part of a text as a string of its own. A slice would keep the whole text alive, and meter could not see that.
 func substring(part string) lua.LString { return lua.LString(strings.Clone(part)) }
 
-// holding makes a function show meter the values that its Go closure keeps.
-func holding(f *lua.LFunction, values ...lua.LValue) *lua.LFunction {
-	f.Proto = &lua.FunctionProto{Constants: values}
-	return f
+// holding returns a function that shows meter the values that its Go closure keeps.
+func holding(L *lua.LState, f lua.LGFunction, values ...lua.LValue) *lua.LFunction {
+	made := L.NewFunction(f)
+	made.Env = L.CreateTable(len(values), 0) // a Go function has no other use for it, and scripts can't reach it
+	for _, v := range values {
+		made.Env.Append(v)
+	}
+	return made
 }

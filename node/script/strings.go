@@ -158,7 +158,7 @@ func (m *matcher) search(from int) (start, end int) {
 func (e *Engine) gmatch(L *lua.LState) int {
 	s, pattern := checkString(L, 1), checkString(L, 2)
 	at := 0
-	L.Push(holding(L.NewFunction(func(L *lua.LState) int {
+	L.Push(holding(L, func(L *lua.LState) int {
 		m := &matcher{L: L, guard: &e.guard, text: s, pattern: pattern}
 		for ; at <= len(s); at++ {
 			m.captures = m.captures[:0]
@@ -173,7 +173,7 @@ func (e *Engine) gmatch(L *lua.LState) int {
 			return m.pushCaptures(start, end)
 		}
 		return 0
-	}), lua.LString(s), lua.LString(pattern)))
+	}, lua.LString(s), lua.LString(pattern)))
 	return 1
 }
 
