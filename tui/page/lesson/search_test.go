@@ -25,7 +25,7 @@ func TestClassIsNotOfferedTheSearch(t *testing.T) {
 		d.common.Search = nil
 		d.m = lesson.New(d.common, play.On(lab.Sentinel(3, 2), lab.Scenario{}), 0, d.s.Open, d.rec)
 		d.start().press("x")
-		if view := d.m.View(); strings.Contains(view, word) || !strings.Contains(view, "partition") {
+		if view := d.m.View(); strings.Contains(view, word) || !strings.Contains(view, "`r`") {
 			t.Errorf("want the whole text, without %q:\n%s", word, view)
 		}
 		if _, keys := d.m.Keys(); keys.Hint(d.common.S, page.SearchFaults, "").Help().Key != "" {
