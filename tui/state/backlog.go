@@ -137,10 +137,8 @@ func (b *Backlog) save(path string) error {
 }
 
 func (b *Backlog) writeFile(path string, u *unsaved) error {
-	if u.err != nil { // a full disk may have had no room for the folder
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			return err
-		}
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil { // a full disk may have had no room for it
+		return err
 	}
 	if u.attempts != nil {
 		return appendLines(path, u.lines(), b.writer())
