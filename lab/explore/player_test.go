@@ -20,7 +20,7 @@ func ownPool(t *testing.T, s explore.Settings, body func(*testing.T, *lab.Lab)) 
 		t.SkipNow()
 	}
 	pool := explore.NewPool(s.Workers, func() *exec.Cmd {
-		cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$", "-trials")
+		cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$")
 		cmd.Env = append(os.Environ(), "WORKER=1")
 		return cmd
 	})

@@ -137,7 +137,7 @@ func TestTrialPlantedBugs(t *testing.T) {
 	}
 	tests := planted.Build(t, all)
 	for i, b := range bugs {
-		passed, out := tests.Run(t, b.Name, "-trials", fmt.Sprint("-test.run=TestTrialCorrectNodes/bug-", i))
+		passed, out := tests.Run(t, b.Name, fmt.Sprint("-test.run=TestTrialCorrectNodes/bug-", i))
 		if t.Logf("%s:\n%s", b.Name, out); passed || !strings.Contains(out, b.found) {
 			t.Errorf("%s: not found", b.Name)
 		}
