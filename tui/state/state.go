@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"redislab/exercises"
+	"redislab/node/files"
 )
 
 const (
@@ -103,7 +104,7 @@ func (b *Backlog) Open(dir string) (s *Store, notice string, err error) {
 		return nil, "", fmt.Errorf("progress: %w; name another folder with --state-dir", err)
 	}
 	aside := fmt.Sprintf("%s.damaged-%d", s.path, time.Now().Unix())
-	if err := os.Rename(s.path, aside); err != nil {
+	if err := files.Rename(s.path, aside); err != nil {
 		return nil, "", fmt.Errorf("progress: %w", err)
 	}
 	return s, fmt.Sprintf("%v: put aside as %s", err, filepath.Base(aside)), nil

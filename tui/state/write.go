@@ -6,6 +6,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"redislab/node/files"
 )
 
 // Both ways to write close a file before they rename or shorten it, because Windows allows neither for an open file.
@@ -23,7 +25,7 @@ func replace(path string, data []byte, perm fs.FileMode, write writeFunc) error 
 	_ = tmp.Chmod(perm) // some file systems have no permissions
 	_, err = write(tmp, data)
 	if err = errors.Join(err, tmp.Close()); err == nil {
-		err = os.Rename(tmp.Name(), path)
+		err = files.Rename(tmp.Name(), path)
 	}
 	if err != nil {
 		return errors.Join(err, os.Remove(tmp.Name()))
