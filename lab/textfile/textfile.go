@@ -23,11 +23,12 @@ import (
 
 const byteOrderMark = "\ufeff"
 
-// Read returns the text of a file, as [Decode] does. Its errors name the file and wrap those of the system, such as [fs.ErrNotExist].
+// Read returns the text of a file of up to [MaxSize] bytes, as [Decode] does. Its errors name the file and wrap those of the system, such
+// as [fs.ErrNotExist].
 func Read(path string) (string, error) {
-	data, err := os.ReadFile(path)
+	data, err := ReadBytes(path, MaxSize)
 	if err != nil {
-		return "", readError(path, err)
+		return "", err
 	}
 	text, err := Decode(data)
 	if err != nil {

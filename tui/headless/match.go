@@ -7,7 +7,7 @@ import (
 
 	"redislab/exercises"
 	"redislab/exercises/kit"
-	"redislab/tui/widget"
+	"redislab/lab/textfile"
 )
 
 // Match returns the lessons that words name. A word is "all", a chapter, a lesson's ID, or the last part of an
@@ -72,7 +72,7 @@ func unknown(chapters []kit.Chapter, w string) error {
 	var list []near
 	add := func(id string) {
 		_, tail, _ := strings.Cut(id, "/")
-		cost := min(widget.Distance(w, id), widget.Distance(w, tail)+1)
+		cost := min(textfile.Distance(w, id), textfile.Distance(w, tail)+1)
 		if len(w) > 2 && strings.Contains(id, w) {
 			cost = min(cost, 1)
 		}

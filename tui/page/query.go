@@ -7,7 +7,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/tui/widget"
+	"redislab/lab/textfile"
 )
 
 // Query is a search in a list. While Typing is set, letters are text and not keys.
@@ -63,7 +63,7 @@ func (s Query) words() []string { return strings.Fields(strings.ToLower(s.Text))
 func (s Query) Resembles(texts ...string) bool {
 	words := strings.FieldsFunc(strings.ToLower(strings.Join(texts, " ")), func(r rune) bool { return !unicode.IsLetter(r) })
 	return slices.ContainsFunc(s.words(), func(w string) bool {
-		return len(w) > 3 && slices.ContainsFunc(words, func(have string) bool { return widget.Distance(w, have) <= 1+len(w)/6 })
+		return len(w) > 3 && slices.ContainsFunc(words, func(have string) bool { return textfile.Distance(w, have) <= 1+len(w)/6 })
 	})
 }
 

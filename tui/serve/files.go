@@ -3,7 +3,6 @@ package serve
 import (
 	"bytes"
 	"encoding/base64"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -28,7 +27,7 @@ func readLines(file string, isNote func(i int, line []byte) bool) ([]string, err
 	if err == nil {
 		return strings.Split(text, "\n"), nil
 	}
-	data, unreadable := os.ReadFile(file)
+	data, unreadable := textfile.ReadBytes(file, textfile.MaxSize)
 	lines := bytes.Split(data, []byte("\n"))
 	for i, line := range lines {
 		if isNote(i, line) {

@@ -77,7 +77,7 @@ func ReadRecord(path string) (list []Attempt, err error) {
 
 // CheckRecord is like ReadRecord, and also returns the numbers of the lines that it skipped.
 func CheckRecord(path string) (list []Attempt, skipped []int, err error) {
-	data, err := os.ReadFile(path)
+	data, err := textfile.ReadBytes(path, textfile.MaxLogSize)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, nil, err
 	}
@@ -114,7 +114,7 @@ func decoded(data []byte) string {
 
 // mendRecord makes sure that lines can be appended to a record: it must be in UTF-8 and end with a whole line.
 func mendRecord(path string) error {
-	data, err := os.ReadFile(path)
+	data, err := textfile.ReadBytes(path, textfile.MaxLogSize)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

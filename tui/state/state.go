@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"redislab/exercises"
+	"redislab/lab/textfile"
 	"redislab/node/files"
 )
 
@@ -151,7 +152,7 @@ var errDamaged = errors.New("the progress file is damaged")
 
 func read(path string) (document, error) {
 	doc := empty()
-	b, err := os.ReadFile(path)
+	b, err := textfile.ReadBytes(path, textfile.MaxLogSize)
 	if errors.Is(err, fs.ErrNotExist) {
 		return doc, nil
 	}

@@ -1,7 +1,7 @@
-package widget
+package textfile
 
-// Distance returns how many letters have to be added, removed or replaced to turn a into b. Input that a learner mistyped is close to
-// what it was meant to be.
+// Distance returns how many letters have to be added, removed or replaced to turn a into b. A mistyped word is close to the
+// word that was meant.
 func Distance(a, b string) int {
 	row := make([]int, len(b)+1)
 	for j := range row {
