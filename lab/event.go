@@ -44,6 +44,8 @@ const (
 	EventRepaired = "lab.repaired" // a node's disk and memory are in order again
 	EventSettling = "lab.settling" // a test has called Lab.Settle
 
+	EventRefused = "lab.refused" // a node refused a line of a scenario; fields line (its number) and reply
+
 	EventMoved = "lab.moved" // slots of a cluster were given to another master; fields slots, keys, to
 	EventPlan  = "lab.plan"  // somebody asked for the plan of a cluster; fields masters, beside (replicas on their master's host), refused
 	EventJoin  = "lab.join"  // a node was taken into the cluster

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -8,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -84,10 +86,6 @@ func Start(ctx context.Context, t Topology, b Backend, opts ...Option) (*Lab, er
 		t = t.protected(l.secret)
 	}
 	if err := l.start(ctx, t.clone()); err != nil {
-		if strings.Contains(err.Error(), "Unrecognized sentinel configuration statement") { // Redis's own words
-			err = say.Errorf("%w\nlab.Sentinel takes settings of the sentinels; data nodes get theirs by .With(lab.Set(…))",
-				"%w\nlab.Sentinel 的参数是哨兵的设置；数据节点的设置用 .With(lab.Set(…))", err)
-		}
 		return nil, errors.Join(say.Errorf("starting lab %q on %s: %w", "启动实验环境 %q（%s）：%w", t.Name, b.Name(), err), l.Close())
 	}
 	return l, nil
@@ -97,7 +95,8 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	if err := t.Validate(); err != nil {
 		return err
 	}
-	if err := l.backend.Capabilities().CheckVersions(t.Nodes...); err != nil {
+	can := l.backend.Capabilities()
+	if err := cmp.Or(can.CheckVersions(t.Nodes...), can.CheckSettings(t.Nodes...)); err != nil {
 		return err
 	}
 	sweep()
@@ -196,7 +195,8 @@ func (l *Lab) AddNode(ctx context.Context, s NodeSpec) (*Node, error) {
 	}
 	s = t.joining(s)
 	t.Nodes = append(t.Nodes, s)
-	if err := errors.Join(t.Validate(), l.backend.Capabilities().CheckVersions(s)); err != nil {
+	can := l.backend.Capabilities()
+	if err := errors.Join(t.Validate(), can.CheckVersions(s), can.CheckSettings(s)); err != nil {
 		return nil, say.Errorf("adding node %q: %w", "添加节点 %q：%w", s.ID, err)
 	}
 	n, err := l.place(ctx, s)
@@ -348,10 +348,7 @@ func (l *Lab) Close() error {
 	for _, c := range clients {
 		_ = c.Close() // a client may have been closed by whoever asked for it
 	}
-	var errs []error
-	for i := len(nodes) - 1; i >= 0; i-- {
-		errs = append(errs, nodes[i].end())
-	}
+	errs := l.endAll(nodes)
 	l.watch.close()
 	errs = append(errs, l.backend.Close())
 	l.work.Wait()
@@ -365,4 +362,19 @@ func (l *Lab) Close() error {
 		return say.Errorf("closing lab: %w", "关闭实验环境：%w", err)
 	}
 	return nil
+}
+
+// endAll ends the nodes of a lab that closes. They all end at once, or the others would keep dialing those that are gone. But nodes that save
+// their data end one by one, sentinels and replicas first, so that no failover begins.
+func (l *Lab) endAll(nodes []*Node) []error {
+	errs := make([]error, len(nodes))
+	var ending sync.WaitGroup
+	for i, n := range slices.Backward(nodes) {
+		ending.Go(func() { errs[i] = n.end() })
+		if !l.ownDir {
+			ending.Wait()
+		}
+	}
+	ending.Wait()
+	return errs
 }

@@ -135,6 +135,9 @@ func (n *Node) launchLocked(ctx context.Context) error {
 		Role: n.spec.Role(), ByName: n.spec.ByName, Bus: n.place.Bus, Fresh: life == 1, Age: age, Tried: tried, TLS: n.lab.tls, Observe: n.observe, Answer: n.answer, Disk: n.diskFault, Own: n.lab.handlers.find,
 	})
 	if err != nil {
+		if wrong := n.spec.refusedSetting(err, n.Logs()); wrong != nil {
+			return say.Errorf("node %s: %w", "%s：%w", n.spec.ID, wrong)
+		}
 		return say.Errorf("node %s: starting: %w%s", "%s：启动失败：%w%s", n.spec.ID, err, withLogEnd(n.Logs()))
 	}
 	n.mu.Lock()

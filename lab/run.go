@@ -43,6 +43,9 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 		for _, a := range l.answers.unused() {
 			t.Log("this never happened: " + a)
 		}
+		for _, r := range l.Refusals() {
+			t.Log("a node refused the scenario's " + r.String())
+		}
 		for _, name := range l.names.missing() {
 			t.Log("no client called " + name + " has connected, so faults on its links had no effect")
 		}

@@ -1,14 +1,11 @@
 package lab
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"sync"
 	"time"
-
-	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/say"
 	"redislab/lab/textfile"
@@ -19,7 +16,7 @@ import (
 //
 //	topology sentinel:3,2 down-after-milliseconds=5000
 //	5s   partition node-1 node-2,node-3,sentinel-1,sentinel-2,sentinel-3
-//	7s   @node-2 CONFIG SET repl-timeout 5
+//	7s   @node-2 CONFIG SET repl-timeout 5   # a comment
 //	20s  heal
 //	40s  end
 //
@@ -30,12 +27,24 @@ import (
 //	topology, err := s.Topology()
 //	inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {
 //		err := s.Play(t.Context(), l)
+//		refused := l.Refusals()
 //		…
 //	})
 type Scenario struct {
 	Name  string // of the topology, as ParseTopology reads it
 	Lines []TypedLine
 	End   time.Duration // when it is over; 0 means after the last line
+
+	// LineNumbers says where each of Lines stood in the parsed text. Without it, lines are numbered as String writes them.
+	LineNumbers []int
+}
+
+// lineNumber returns the number of Lines[i] in the scenario's text.
+func (s Scenario) lineNumber(i int) int {
+	if len(s.LineNumbers) != len(s.Lines) {
+		return i + 2 // after the topology
+	}
+	return s.LineNumbers[i]
 }
 
 // TypedLine is a line that was typed at a node, or at the lab if Node is "".
@@ -54,14 +63,21 @@ func (s Scenario) Before(at time.Duration) Scenario {
 	if i < 0 {
 		i = len(s.Lines)
 	}
-	return Scenario{Name: s.Name, Lines: s.Lines[:i:i], End: at}
+	n := min(i, len(s.LineNumbers))
+	return Scenario{Name: s.Name, Lines: s.Lines[:i:i], End: at, LineNumbers: s.LineNumbers[:n:n]}
 }
 
-// ParseScenario parses a scenario. Its error names the line that is wrong. Empty lines and lines that begin with # are left out.
+// ParseScenario parses a scenario. Its error names the line that is wrong. The text may have up to [textfile.MaxLogSize] bytes.
+//
+// Empty lines and comments are left out. A comment begins with # and may follow a line. In a Redis command it needs a space on both sides:
+// see [textfile.CutDataComment].
 //
 // The text may be a file's bytes in any encoding that [textfile.Decode] accepts. Keywords, times and names may be full-width, with any kind
 // of space between them. The arguments of Redis commands stay as written.
 func ParseScenario(text string) (s Scenario, err error) {
+	if err := textfile.CheckSize(int64(len(text)), textfile.MaxLogSize); err != nil {
+		return s, say.Errorf("scenario: %w", "场景：%w", err)
+	}
 	decoded, encodingErr := textfile.Decode([]byte(text))
 	if encodingErr == nil {
 		return parseScenario(decoded)
@@ -74,6 +90,7 @@ func ParseScenario(text string) (s Scenario, err error) {
 }
 
 func parseScenario(text string) (s Scenario, err error) {
+	var numbers []int
 	for i, line := range strings.Split(text, "\n") {
 		line = strings.TrimSpace(line)
 		if first, _ := textfile.CutWord(line); first == "" || first[0] == '#' {
@@ -82,6 +99,12 @@ func parseScenario(text string) (s Scenario, err error) {
 		if err := s.read(line); err != nil {
 			return s, say.Errorf("scenario, line %d: %w", "场景第 %d 行：%w", i+1, err)
 		}
+		if len(numbers) < len(s.Lines) {
+			numbers = append(numbers, i+1)
+		}
+	}
+	if n := len(numbers); n > 0 && numbers[n-1] != s.lineNumber(n-1) { // otherwise it equals the scenario that String was called on
+		s.LineNumbers = numbers
 	}
 	if s.Name == "" {
 		return s, say.Errorf("scenario: it does not begin with \"topology NAME\"", "场景的第一行应为 \"topology NAME\"")
@@ -95,7 +118,7 @@ func (s *Scenario) read(line string) error {
 		if first != "topology" {
 			return say.Errorf("expected \"topology NAME\", found %q", "应为 \"topology NAME\"，实际是 %q", line)
 		}
-		s.Name = textfile.Command(rest)
+		s.Name = textfile.CutComment(textfile.Command(rest))
 		_, err := ParseTopology(s.Name)
 		return err
 	}
@@ -107,14 +130,15 @@ func (s *Scenario) read(line string) error {
 		return say.Errorf("%s comes too late: lines are in order of time, and nothing follows the end",
 			"%s 的位置不对：各行要按时间排列，end 之后不能再有内容", first)
 	}
-	plain := strings.TrimSpace(textfile.Plain(rest)) // commands for the lab have no data
+	plain := textfile.CutComment(strings.TrimSpace(textfile.Plain(rest))) // commands for the lab have no data
 	if plain == "end" {
 		s.End = at
 		return nil
 	}
 	typed := TypedLine{At: at, Line: plain}
-	if node, line := textfile.CutWord(rest); line != "" && strings.HasPrefix(node, "@") {
-		typed.Node, typed.Line = node[1:], textfile.Command(line)
+	node, line := textfile.CutWord(rest)
+	if line = textfile.CutDataComment(textfile.Command(line)); line != "" && strings.HasPrefix(node, "@") {
+		typed.Node, typed.Line = node[1:], line
 	}
 	s.Lines = append(s.Lines, typed)
 	return typed.check()
@@ -136,11 +160,7 @@ func (s Scenario) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "topology %s\n", s.Name)
 	for _, t := range s.Lines {
-		line := t.Line
-		if t.Node != "" {
-			line = "@" + t.Node + " " + line
-		}
-		fmt.Fprintf(&b, "%-8s %s\n", t.At.Round(time.Millisecond), line)
+		fmt.Fprintf(&b, "%-8s %s\n", t.At.Round(time.Millisecond), t.text())
 	}
 	if s.End > 0 {
 		fmt.Fprintf(&b, "%-8s end\n", s.End.Round(time.Millisecond))
@@ -148,53 +168,12 @@ func (s Scenario) String() string {
 	return b.String()
 }
 
-// Play types the lines at their times. It returns at the end, or at the first error of the lab. An error from a node doesn't stop it: the
-// node may have been killed on purpose.
-func (s Scenario) Play(ctx context.Context, l *Lab) error {
-	typists := map[*Node]*redis.Client{} // one connection for each node, so that MULTI and SELECT affect the lines after them
-	for _, t := range s.Lines {
-		if err := l.until(ctx, t.At); err != nil {
-			return err
-		}
-		if t.Node == "" {
-			if err := l.Do(ctx, t.Line); err != nil {
-				return say.Errorf("scenario, at %s: %s: %w", "场景 %s：%s：%w", t.At, t.Line, err)
-			}
-			continue
-		}
-		n, err := l.FindNode(ctx, t.Node)
-		if err != nil {
-			return say.Errorf("scenario, at %s: %w", "场景 %s：%w", t.At, err)
-		}
-		words, _ := resp.SplitArgs(t.Line)
-		if streams(words) {
-			continue
-		}
-		args := make([]any, len(words))
-		for i, w := range words {
-			args[i] = w
-		}
-		if typists[n] == nil {
-			typists[n] = n.Client(func(o *redis.Options) { o.PoolSize = 1 })
-		}
-		_ = typists[n].Do(ctx, args...).Err()
-		l.Typed(t.Node, t.Line)
+// text returns the line as a scenario has it after the time.
+func (t TypedLine) text() string {
+	if t.Node == "" {
+		return t.Line
 	}
-	return l.until(ctx, s.End)
-}
-
-// streams reports whether a command only makes its connection show what happens from then on. Play leaves out such commands: the output
-// was for the person who typed them, and afterwards the lab's connection could do nothing else.
-func streams(words []string) bool {
-	return len(words) > 0 && slices.Contains([]string{"monitor", "subscribe", "psubscribe", "ssubscribe", "sync", "psync"}, strings.ToLower(words[0]))
-}
-
-// until waits until the given time since the lab's start.
-func (l *Lab) until(ctx context.Context, at time.Duration) error {
-	if left := at - l.Clock().Now().Sub(l.typed.from); left > 0 {
-		return l.Clock().Sleep(ctx, left)
-	}
-	return ctx.Err()
+	return "@" + t.Node + " " + textfile.QuoteMarks(t.Line)
 }
 
 // typedLines records the lines that were typed at a lab and its nodes.
@@ -202,6 +181,8 @@ type typedLines struct {
 	mu    sync.Mutex
 	from  time.Time // the start of the lab
 	lines []TypedLine
+
+	refused []Refusal // by nodes, while scenarios played
 }
 
 // Typed records a line that somebody typed at a node, for [Lab.Scenario]. The lab records by itself what is typed at the lab.

@@ -1,8 +1,13 @@
 package lab
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
+
+	"redislab/lab/say"
 )
 
 // Watch is a master that a sentinel monitors: the line "sentinel monitor …" in the sentinel's configuration file, and the master's
@@ -19,7 +24,7 @@ const MyMaster = "mymaster"
 
 // Sentinel returns a topology of a master with replicas, and sentinels that watch the master as "mymaster" with their majority as quorum.
 // The nodes are "node-1", which is the master at the start, "node-2" …, "sentinel-1" … The settings are those of Watch,
-// and [Speaks] for all nodes.
+// "quorum" for another quorum, and [Speaks] for all nodes.
 //
 //	l := inproc.Run(t, lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "1500"), lab.Set("failover-timeout", "5000")))
 //	l.Master(t).Kill()
@@ -33,16 +38,47 @@ func Sentinel(sentinels, replicas int, settings ...Directive) Topology {
 	speaks, settings := cutSpeaks(settings)
 	t := OneToMany(replicas).With(speaks...)
 	t.Name = "sentinel"
-	return t.WithSentinels(sentinels, Watch{Name: MyMaster, Master: t.Nodes[0].ID, Quorum: sentinels/2 + 1, Settings: settings})
+	return t.WithSentinels(sentinels, Watch{Name: MyMaster, Master: t.Nodes[0].ID, Quorum: majorityOf(sentinels), Settings: settings})
 }
 
-// WithSentinels returns the topology with n more sentinels, "sentinel-1" …, each of which watches all the given masters.
+func majorityOf(sentinels int) int { return sentinels/2 + 1 }
+
+// WithSentinels returns the topology with n more sentinels, "sentinel-1" …, each of which watches all the given masters. A setting
+// "quorum" in a Watch replaces its Quorum.
 func (t Topology) WithSentinels(n int, watches ...Watch) Topology {
 	t = t.clone().counted("sentinels", n, 1)
+	watches = slices.Clone(watches)
+	var errs []error
+	for i := range watches {
+		errs = append(errs, watches[i].takeQuorum(t.sentinels()+n))
+	}
 	for range n {
 		t.Nodes = append(t.Nodes, t.joining(NodeSpec{ID: fmt.Sprintf("sentinel-%d", t.sentinels()+1), Sentinel: true, Watches: watches}))
 	}
+	if err := cmp.Or(errs...); err != nil {
+		t.Nodes = append(t.Nodes, NodeSpec{ID: mistaken + err.Error() + mistakenZh + say.In(say.Zh, err)})
+	}
 	return t
+}
+
+// quorumSetting is a setting of SENTINEL SET. In a configuration file the quorum is a part of the line "sentinel monitor".
+const quorumSetting = "quorum"
+
+// takeQuorum moves the setting "quorum" to the field Quorum.
+func (w *Watch) takeQuorum(sentinels int) (err error) {
+	w.Settings = slices.DeleteFunc(slices.Clone(w.Settings), func(d Directive) bool {
+		if !strings.EqualFold(d.Name, quorumSetting) {
+			return false
+		}
+		if n, notNumber := strconv.Atoi(d.Value); notNumber == nil && n >= 1 && n <= sentinels {
+			w.Quorum = n
+		} else {
+			err = say.Errorf("bad value %q for the setting quorum: give a number from 1 to %d, the number of sentinels",
+				"设置 quorum 的值 %q 不对：应为 1 到 %d（哨兵的数量）之间的整数", d.Value, sentinels)
+		}
+		return true
+	})
+	return err
 }
 
 func (t Topology) sentinels() int {

@@ -12,6 +12,9 @@ import (
 func (l *Lab) launchAll(ctx context.Context, order []NodeSpec) error {
 	inSync, sentinels := true, 0
 	for i, s := range order {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
 		if s.waitsForSync(order[:i]) && inSync {
 			inSync = l.attach(ctx, syncPatience) // after the first failure nobody waits any more: one replica must not hold up all others
 		}

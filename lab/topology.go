@@ -1,11 +1,14 @@
 package lab
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+
+	"redislab/lab/say"
 )
 
 // Role is what a node is for.
@@ -22,6 +25,7 @@ const (
 type Directive struct{ Name, Value string }
 
 // Set returns a Directive, for topologies in one line: lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "1500")).
+// [Start] reports an unknown name or a bad value: see [Capabilities.CheckSettings].
 func Set(name, value string) Directive { return Directive{Name: name, Value: value} }
 
 // NodeSpec describes one node of a topology.
@@ -59,8 +63,27 @@ type Topology struct {
 	TLS       bool   // see WithTLS
 }
 
-// mistaken begins the ID of a node that no topology may have. The rest of the ID is what Validate returns.
-const mistaken = "!"
+// mistaken begins the ID of a node that no topology may have. The rest of the ID is what Validate returns, perhaps followed by
+// mistakenZh and the same in Chinese.
+const mistaken, mistakenZh = "!", "\x00"
+
+// mistake returns the error that a mistaken node stands for, and nil for other nodes.
+func (s NodeSpec) mistake() error {
+	text, is := strings.CutPrefix(s.ID, mistaken)
+	if !is {
+		return nil
+	}
+	en, zh, _ := strings.Cut(text, mistakenZh)
+	return say.Errorf("%s", "%s", say.Text{En: en, Zh: zh})
+}
+
+// mistake returns the error of the first mistaken node, or nil.
+func (t Topology) mistake() (err error) {
+	for _, s := range t.Nodes {
+		err = cmp.Or(err, s.mistake())
+	}
+	return err
+}
 
 // counted adds a mistaken node unless count is at least least.
 func (t Topology) counted(what string, count, least int) Topology {
@@ -225,8 +248,8 @@ func (t Topology) Validate() error {
 }
 
 func (s NodeSpec) validate() []error {
-	if mistake, is := strings.CutPrefix(s.ID, mistaken); is {
-		return []error{errors.New(mistake)}
+	if err := s.mistake(); err != nil {
+		return []error{err}
 	}
 	var errs []error
 	if !validID(s.ID) {

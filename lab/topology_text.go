@@ -1,6 +1,8 @@
 package lab
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -22,6 +24,7 @@ const maxParsed = 100
 // ParseTopology returns the topology that a text describes, with its settings: "one-to-many:3", "tree:2,1", "cluster
 // cluster-node-timeout=5000". A value with spaces stands in quotes: save="60 1". The setting requirepass protects everything, as
 // WithPassword does, and tls=yes secures it, as WithTLS does. speaks=7.2 limits all nodes to a version, as Speaks does.
+// With sentinels, quorum=3 sets their quorum. A topology may have up to 100 nodes, sentinels included.
 func ParseTopology(text string) (Topology, error) {
 	words, ok := resp.SplitArgs(text)
 	if len(words) == 0 || !ok {
@@ -29,6 +32,9 @@ func ParseTopology(text string) (Topology, error) {
 	}
 	name, args, _ := strings.Cut(words[0], ":")
 	sizes, err := parseSizes(args)
+	if err == nil && countNodes(name, sizes) > maxParsed {
+		err = say.Errorf("more than %d nodes", "节点超过 %d 个", maxParsed)
+	}
 	if err != nil {
 		return Topology{}, say.Errorf("topology %q: %w", "拓扑 %q：%w", words[0], err)
 	}
@@ -53,7 +59,7 @@ func ParseTopology(text string) (Topology, error) {
 	}
 	t, err := sized(words[0], name, sizes, settings)
 	if err == nil {
-		err = t.validateVersions()
+		err = cmp.Or(t.validateVersions(), t.mistake())
 	}
 	if password != "" {
 		t = t.protected(password)
@@ -62,27 +68,47 @@ func ParseTopology(text string) (Topology, error) {
 	return t, err
 }
 
-// ofSentinels are the settings that sentinels have for a master. All others are directives of the nodes that they watch.
-var ofSentinels = []string{"down-after-milliseconds", "failover-timeout", "parallel-syncs", "notification-script", "client-reconfig-script", "auth-pass", "auth-user"}
+// withUsual returns the sizes of a topology, with the usual values for those that are missing.
+func withUsual(name string, sizes []int) []int {
+	usual := map[string][]int{"one-to-many": {2}, "sentinel": {3, 2}, "cluster": {3, 1}}[name]
+	return slices.Concat(sizes, usual[min(len(sizes), len(usual)):])
+}
+
+// countNodes returns how many nodes a topology has. It may stop counting above maxParsed.
+func countNodes(name string, sizes []int) int {
+	s := withUsual(name, sizes)
+	switch name {
+	case "sentinel":
+		return s[0] + 1 + s[1]
+	case "cluster":
+		return s[0] * (1 + s[1])
+	}
+	total, level := 1, 1
+	for i := 0; i < len(s) && total <= maxParsed; i++ {
+		level *= s[i]
+		total += level
+	}
+	return total
+}
 
 // sized returns the topology with the given name. Sizes that are missing get their usual values.
 func sized(text, name string, sizes []int, settings []Directive) (Topology, error) {
-	or := func(usual ...int) []int { return append(sizes, usual[min(len(sizes), len(usual)):]...) }
+	s := withUsual(name, sizes)
 	switch n := len(sizes); {
 	case name == "single" && n == 0:
 		return Single().With(settings...), nil
 	case name == "one-to-one" && n == 0:
 		return OneToOne().With(settings...), nil
 	case name == "one-to-many" && n <= 1:
-		return OneToMany(or(2)[0]).With(settings...), nil
+		return OneToMany(s[0]).With(settings...), nil
 	case name == "tree" && n == 0:
 		return Tree(2, 1).With(settings...), nil
 	case name == "tree":
 		return Tree(sizes...).With(settings...), nil
 	case name == "sentinel" && n <= 2:
-		s, watch := or(3, 2), []Directive(nil)
+		var watch []Directive
 		nodes := slices.DeleteFunc(slices.Clone(settings), func(d Directive) bool {
-			if !slices.Contains(ofSentinels, strings.ToLower(d.Name)) {
+			if !slices.Contains(sentinelSettings(), strings.ToLower(d.Name)) {
 				return false
 			}
 			watch = append(watch, d)
@@ -90,7 +116,6 @@ func sized(text, name string, sizes []int, settings []Directive) (Topology, erro
 		})
 		return Sentinel(s[0], s[1], watch...).With(nodes...), nil
 	case name == "cluster" && n <= 2:
-		s := or(3, 1)
 		return Cluster(s[0], s[1], settings...), nil
 	}
 	return Topology{}, say.Errorf("%w: %q; use %s", "%w：%q；可用：%s", ErrNoSuchTopology, text, TopologyNames)
@@ -101,18 +126,12 @@ func parseSizes(text string) ([]int, error) {
 		return nil, nil
 	}
 	var out []int
-	total, level := 1, 1
 	for _, s := range strings.Split(text, ",") {
 		n, err := strconv.Atoi(s)
-		if err != nil || n < 1 {
+		if err != nil && !errors.Is(err, strconv.ErrRange) || n < 1 {
 			return nil, say.Errorf("%q is not a number of nodes, at least 1", "%q 不是节点数；至少是 1", s)
 		}
-		level *= n
-		total += level
-		if n > maxParsed || total > maxParsed {
-			return nil, say.Errorf("more than %d nodes", "节点超过 %d 个", maxParsed)
-		}
-		out = append(out, n)
+		out = append(out, min(n, maxParsed+1)) // too many either way, and countNodes can't overflow
 	}
 	return out, nil
 }
@@ -152,7 +171,11 @@ func (t Topology) shape() string {
 func (t Topology) settingsText() (text string) {
 	var all []Directive
 	if i := slices.IndexFunc(t.Nodes, func(n NodeSpec) bool { return len(n.Watches) > 0 }); i >= 0 {
-		all = t.Nodes[i].Watches[0].Settings
+		w := t.Nodes[i].Watches[0]
+		if w.Quorum != majorityOf(t.sentinels()) {
+			text = fmt.Sprintf(" %s=%d", quorumSetting, w.Quorum)
+		}
+		all = w.Settings
 	}
 	if i := slices.IndexFunc(t.Nodes, func(n NodeSpec) bool { return !n.Sentinel }); i >= 0 {
 		all = slices.Concat(all, t.Nodes[i].Directives)

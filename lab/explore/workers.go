@@ -12,12 +12,15 @@ import (
 	"strings"
 	"time"
 
-	"redislab/node/files"
+	"redislab/lab"
 )
 
 // A worker reads jobs from its standard input, one on each line. What it writes is the output of its test, with reports in between. A report is a line with
 // this mark before an Outcome. The report with a verdict is the last one of a job.
 const reportMark = "\x00explore:"
+
+// homeMark begins the line in which a worker names itself and its temporary folder.
+const homeMark = "\x00home:"
 
 // StandsStill is in the output of a worker that ends because simulated time doesn't pass.
 const StandsStill = "simulated time stands still"
@@ -30,6 +33,7 @@ func Serve(run func(job Job, progress func(Outcome)) Outcome) {
 		fmt.Printf("%s%s\n", reportMark, text)
 	}
 	defer endWithParent()()
+	fmt.Printf("%s%s %s\n", homeMark, lab.Owner(), os.TempDir())
 	// No goroutine reads ahead: on a worker's single core, a read that waits holds up the schedule for up to 10 ms.
 	for in := json.NewDecoder(os.Stdin); ; {
 		var job Job
@@ -75,6 +79,15 @@ type worker struct {
 	cmd *exec.Cmd
 	in  io.WriteCloser
 	out *bufio.Reader
+
+	temp, owner string // where its labs have their folders, and its lab.Owner; known from its first line
+}
+
+// removeLeftovers removes the folders of a worker that has ended within a job.
+func (w *worker) removeLeftovers() {
+	if w.owner != "" {
+		lab.RemoveLeftovers(w.temp, w.owner)
+	}
 }
 
 func (p *Pool) start() (*worker, error) {
@@ -91,7 +104,7 @@ func (p *Pool) start() (*worker, error) {
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
-	return &worker{cmd, in, bufio.NewReader(out)}, nil
+	return &worker{cmd: cmd, in: in, out: bufio.NewReader(out)}, nil
 }
 
 // Do has a job played by the next free worker. If ctx ends meanwhile, it kills the worker, and the outcome has the output so far.
@@ -113,8 +126,8 @@ func (p *Pool) Do(ctx context.Context, job Job) (o Outcome, err error) {
 	o, alive := w.do(job)
 	if !alive {
 		w.end()
+		w.removeLeftovers()
 		w = nil
-		_ = files.RemoveAll(o.Folder) // otherwise the next lab does it
 	}
 	return o, ctx.Err()
 }
@@ -125,6 +138,10 @@ func (w *worker) do(job Job) (o Outcome, alive bool) {
 	var output, own string                // own: what came before the lab's account
 	for {
 		line, err := w.out.ReadString('\n')
+		if _, home, isHome := strings.Cut(line, homeMark); isHome && err == nil {
+			w.owner, w.temp, _ = strings.Cut(strings.TrimRight(home, "\r\n"), " ")
+			continue
+		}
 		text, report, isReport := strings.Cut(line, reportMark)
 		if len(output) < mostOutput && !strings.HasPrefix(text, "=== ") {
 			output += text

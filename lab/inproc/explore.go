@@ -16,6 +16,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/explore"
 	"redislab/lab/say"
+	"redislab/lab/textfile"
 )
 
 // Explore searches for faults that a program doesn't survive. It runs body once for each schedule of faults, as [Simulate] does, while nodes die and
@@ -152,7 +153,7 @@ func pattern(test string) string {
 // test must not be parallel.
 func Replay(t *testing.T, file string, body func(t *testing.T, l *lab.Lab), opts ...explore.Option) {
 	t.Helper()
-	text, err := os.ReadFile(file)
+	text, err := textfile.ReadBytes(file, textfile.MaxLogSize)
 	if err != nil {
 		t.Fatal(err)
 	}

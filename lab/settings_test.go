@@ -1,0 +1,162 @@
+package lab_test
+
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"redislab/lab"
+	"redislab/lab/inproc"
+	"redislab/lab/proc"
+	"redislab/node/config"
+	"redislab/node/testset"
+	"redislab/node/version"
+)
+
+func TestNodesOfATextAreCounted(t *testing.T) {
+	for text, want := range map[string]int{ // 0: too many
+		"sentinel:10,10": 21, "sentinel:50,49": 100, "sentinel:50,50": 0, "sentinel:97": 100, "sentinel:98": 0,
+		"cluster:50,1": 100, "cluster:50": 100, "cluster:51": 0, "cluster:10,9": 100, "cluster:10,10": 0,
+		"one-to-many:99": 100, "one-to-many:100": 0, "tree:9,10": 100, "tree:10,9": 0,
+		"tree:" + strings.Repeat("64,", 40) + "64": 0, "cluster:4294967296,4294967295": 0, "sentinel:99999999999999999999": 0,
+	} {
+		topology, err := lab.ParseTopology(text)
+		if tooMany := err != nil && strings.Contains(err.Error(), "more than 100 nodes"); len(topology.Nodes) != want || tooMany != (want == 0) {
+			t.Errorf("%s: %d nodes, %v; want %d", text, len(topology.Nodes), err, want)
+		}
+	}
+}
+
+func TestQuorumIsASetting(t *testing.T) {
+	inGo := lab.Sentinel(3, 2, lab.Set("quorum", "3"))
+	text, exact := inGo.Describe()
+	if text != "sentinel:3,2 quorum=3" || !exact {
+		t.Errorf("Describe() = %q, %v", text, exact)
+	}
+	topology, err := lab.ParseTopology("sentinel:3,2 quorum=3")
+	if err != nil {
+		t.Fatal(err)
+	}
+	inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {
+		for _, n := range l.Sentinels() {
+			if got := n.Do(t.Context(), "SENTINEL", "MASTER", lab.MyMaster).String(); !strings.Contains(got, "quorum:3") {
+				t.Errorf("%s: %s, want quorum 3", n.ID(), got)
+			}
+		}
+	})
+}
+
+// launches is a backend that counts the nodes that it has started.
+type launches struct {
+	lab.Backend
+	count int
+}
+
+func (b *launches) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance, error) {
+	inst, err := b.Backend.Launch(ctx, spec)
+	if err == nil {
+		b.count++
+	}
+	return inst, err
+}
+
+func wrongSettings() map[string]string {
+	return map[string]string{
+		"sentinel quorom=2":                   `unknown setting "quorom"; the closest known one is quorum`,
+		"sentinel down-after=1500":            "the closest known one is down-after-milliseconds",
+		"one-to-one min-replica-to-write=1":   "the closest known one is min-replicas-to-write",
+		"cluster CLUSTER_NODE_TIMEOUT=1":      "the closest known one is cluster-node-timeout",
+		"cluster quorum=2":                    `"quorum" is a setting of sentinels`,
+		"sentinel quorum=4":                   "from 1 to 3",
+		"sentinel quorum=0":                   "from 1 to 3",
+		"sentinel quorum=two":                 `bad value "two" for the setting quorum`,
+		"sentinel down-after-milliseconds=5s": `bad value "5s" for the setting down-after-milliseconds`,
+		"single maxmemory=lots":               `bad value "lots" for the setting maxmemory: argument must be a memory value`,
+		"single appendonly=":                  `bad value "" for the setting appendonly`,
+		"single speaks=7.0 locale-collate=C":  "this version of the server refuses the setting locale-collate",
+	}
+}
+
+func checkRefused(t *testing.T, b lab.Backend, topology lab.Topology, want string) {
+	t.Helper()
+	counted := &launches{Backend: b}
+	l, err := lab.Start(t.Context(), topology, counted)
+	if err == nil {
+		err = errors.Join(errors.New("the lab started"), l.Close())
+	}
+	if !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "FATAL") || counted.count > 0 {
+		t.Errorf("%s: after %d nodes: %v\nwant %s", topology.Text, counted.count, err, want)
+	}
+}
+
+func checkWrongSettings(t *testing.T, open func() lab.Backend) {
+	for text, want := range wrongSettings() {
+		topology, err := lab.ParseTopology(text)
+		if err == nil {
+			checkRefused(t, open(), topology, want)
+		} else if !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %s", text, err, want)
+		}
+	}
+	checkRefused(t, open(), lab.Sentinel(3, 2, lab.Set("quorum", "4")), "from 1 to 3")
+	checkRefused(t, open(), lab.Sentinel(3, 2, lab.Set("failover-timout", "1")), "the closest known one is failover-timeout")
+	checkRefused(t, open(), lab.Sentinel(3, 2, lab.Set("appendonly", "yes")), `use .With(lab.Set("appendonly", …))`)
+	checkRefused(t, open(), lab.OneToOne().WithNode("node-2", lab.Set("maxmemroy", "1")), "the closest known one is maxmemory")
+}
+
+func TestWrongSettingsAreNamed(t *testing.T) {
+	checkWrongSettings(t, func() lab.Backend { return inproc.New() })
+}
+
+func TestWrongSettingsAreNamedOnRedis(t *testing.T) {
+	program := testset.Peer(t, "redis-server")
+	open := func() lab.Backend {
+		b, err := proc.RedisAt(program)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return b
+	}
+	checkRefused(t, open(), lab.Single().With(lab.Set("maxmemory", "lots")), `bad value "lots" for the setting maxmemory`)
+	checkRefused(t, open(), lab.Single().With(lab.Set("maxmemroy", "1")), "the closest known one is maxmemory")
+	checkRefused(t, laterServer{open()}, lab.Single().With(lab.Set("maxmemroy", "1")), "the closest known one is maxmemory")
+}
+
+// laterServer is a backend whose server may know directives that the lab doesn't.
+type laterServer struct{ lab.Backend }
+
+func (b laterServer) Capabilities() lab.Capabilities {
+	c := b.Backend.Capabilities()
+	c.RealRedis, c.Version = true, version.Redis82
+	return c
+}
+
+func TestLaterServersJudgeTheirOwnSettings(t *testing.T) {
+	later := lab.Capabilities{RealRedis: true, Version: version.Redis82}
+	if err := later.CheckSettings(lab.Sentinel(3, 2, lab.Set("new-in-9", "1")).With(lab.Set("search-workers", "2")).Nodes...); err != nil {
+		t.Error(err)
+	}
+	checkRefused(t, laterServer{inproc.New()}, lab.Single().With(lab.Set("maxmemroy", "1")), "the closest known one is maxmemory")
+}
+
+func TestManualListsTheDirectives(t *testing.T) {
+	var names []string
+	for _, v := range append(version.Spoken(), version.All) {
+		for _, d := range config.Table(v) {
+			names = append(append(names, d.Name), d.Aliases...)
+		}
+	}
+	slices.Sort(names)
+	want := strings.Join(slices.Compact(names), "\n") + "\n"
+	if *rewrite {
+		if err := os.WriteFile("directives.txt", []byte(want), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got, err := os.ReadFile("directives.txt"); string(got) != want {
+		t.Errorf("directives.txt is out of date (%v): go test ./lab -run TestManual -rewrite", err)
+	}
+}
