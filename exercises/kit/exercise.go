@@ -74,6 +74,10 @@ type Step struct {
 	// Commands is what the learner types. They solve the step, unless Solve is set.
 	Commands []Cmd
 
+	// Unexpected returns where Commands[i] stands in a lesson without Go, if the step doesn't expect this error reply to it. Otherwise it
+	// returns line 0. It is nil in built-in lessons.
+	Unexpected func(i int, reply string) (file string, line int)
+
 	// Look lists commands that are worth typing but change nothing.
 	Look []Cmd
 

@@ -52,7 +52,8 @@ func (r *Run) typeOne(ctx context.Context, c Cmd) (string, error) {
 	if err != nil { // an unknown node is a mistake in the lesson, unlike a node that refuses
 		return "", err
 	}
-	v, err := r.console(n.ID(), args)
+	defer context.AfterFunc(ctx, func() { r.dropConsole(n.ID()) })() // ends the wait for a reply
+	v, err := r.console(ctx, n.ID(), args)
 	if err != nil {
 		if ctx.Err() != nil {
 			return "", ctx.Err()
@@ -65,7 +66,7 @@ func (r *Run) typeOne(ctx context.Context, c Cmd) (string, error) {
 // typingTimeout bounds one typed line, so that a paused node gives a result too.
 const typingTimeout = 5 * time.Second
 
-func (r *Run) console(id string, args []string) (resp.Value, error) {
+func (r *Run) console(ctx context.Context, id string, args []string) (resp.Value, error) {
 	for attempt := 0; ; attempt++ {
 		c, fresh, err := r.consoleConn(id)
 		if err != nil {
@@ -76,7 +77,7 @@ func (r *Run) console(id string, args []string) (resp.Value, error) {
 			return v, nil
 		}
 		r.dropConsole(id)
-		if fresh || attempt > 0 {
+		if fresh || attempt > 0 || ctx.Err() != nil {
 			return v, err
 		}
 	}

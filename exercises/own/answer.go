@@ -22,6 +22,9 @@ type answer struct {
 func (a *answer) add(at int, text string) {
 	key, rest := cutWord(text)
 	word, check := cutWord(rest)
+	if word == comment {
+		rest = ""
+	}
 	switch {
 	case a.badQuestion: // the mistake in the question has been reported
 	case a.question == nil:

@@ -26,6 +26,9 @@ func Builtin(prose fs.FS, id string) kit.Exercise {
 	if len(l.Mistakes) > 0 {
 		panic(fmt.Sprintf("lesson %s: %s", id, l.Mistakes[0]))
 	}
+	for i := range ex.Steps {
+		ex.Steps[i].Unexpected = nil // their errors are meant
+	}
 	slices.Sort(ex.Items)
 	ex.Items = slices.Compact(ex.Items)
 	return ex

@@ -67,5 +67,6 @@ func blockLines() [][3]string {
 		{"answer KEY if ...", "the correct choice if this check passes; if none passes, a plain answer is required", "检查通过时的正确选项；都不通过时采用不带 if 的 answer，没有则报错"},
 		{"check ...", "passes only once the step is done (see below); add \"within 30s\" to wait longer, and quote arguments with spaces",
 			"这一步的完成条件（见下表）；加 \"within 30s\" 可以多等一会儿，含空格的参数要加引号"},
+		{"... # COMMENT", "a comment; after a command or check, the # needs a space on both sides", "注释；写在命令或检查之后时，# 两边都要有空格"},
 	}
 }

@@ -57,6 +57,7 @@ type Lessons struct {
 	Commands []Command          // the Redis commands that nodes are expected to know
 	texts    map[string]string  // by file name
 	steps    map[string]Mistake // where each step begins, by lesson ID and step name
+	size     int                // bytes read so far
 }
 
 // Command is a Redis command in a lab block. This package doesn't know which commands exist, so its caller checks them.
@@ -120,6 +121,12 @@ func read(folder fs.FS, id string, wanted func(name string) bool) *Lessons {
 		case almostMarkdown.MatchString(name):
 			l.warn(name, 0, "this file is skipped: rename it to %s", "这个文件不会被读取：请改名为 %s", almostMarkdown.ReplaceAllString(name, ".md"))
 		}
+		if len(l.texts) > maxFiles || l.size > maxFolderSize {
+			l = newLessons(id)
+			l.wrong(id, 0, "the folder has more than %d lesson files or %d MB of them: split it into several folders",
+				"这个文件夹里的课程文件超过了 %d 个或 %d MB：请拆成几个文件夹", maxFiles, maxFolderSize>>20)
+			return l
+		}
 	}
 	for _, name := range names {
 		l.readFile(name)
@@ -131,13 +138,29 @@ func read(folder fs.FS, id string, wanted func(name string) bool) *Lessons {
 	return l
 }
 
+// The limits of a folder. Each file may have textfile.MaxSize bytes.
+const (
+	maxFiles      = 1000
+	maxFolderSize = 16 << 20
+)
+
+func readLimited(folder fs.FS, name string) ([]byte, error) {
+	f, err := folder.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return textfile.ReadAll(f, textfile.MaxSize)
+}
+
 // load decodes a file and keeps its text.
 func (l *Lessons) load(folder fs.FS, name string) {
-	data, err := fs.ReadFile(folder, name)
+	data, err := readLimited(folder, name)
 	if err != nil {
 		l.failed(name, 0, err)
 		return
 	}
+	l.size += len(data)
 	text, err := textfile.Decode(data)
 	if err != nil {
 		if page, _ := kit.ParsePage(string(data), kit.En); !utf8.Valid(data) || page.Title == "" && !isReadme(name) {

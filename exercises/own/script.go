@@ -1,6 +1,8 @@
 package own
 
 import (
+	"context"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -77,6 +79,7 @@ func (s *script) topology(told []kit.Line) lab.Topology {
 	text, at, serversAt := usualTopology, 1, 1
 	for _, line := range told {
 		word, rest := cutWord(line.Text)
+		rest = textfile.CutComment(rest)
 		switch word {
 		case topologyWord:
 			if at > 1 {
@@ -103,6 +106,9 @@ func (s *script) topology(told []kit.Line) lab.Topology {
 		s.failed(s.file, at, err)
 		t = lab.Single()
 	}
+	if err := (lab.Capabilities{}).CheckSettings(t.Nodes...); err != nil { // only a warning: a later real server may know the setting
+		s.warn(s.file, at, "%v", "%v", err)
+	}
 	s.nodes = []string{theMaster}
 	for _, n := range t.Nodes {
 		s.nodes = append(s.nodes, n.ID)
@@ -121,6 +127,7 @@ func (s *script) step(name string, section kit.Section) kit.Step {
 	step := kit.Step{Name: name}
 	s.asked, s.typed = nil, nil
 	var first []expect.Action
+	var commandsAt []int
 	answer := answer{script: s, question: section.Question, badQuestion: section.BadQuestion}
 	checked := false
 	for _, line := range section.Lab {
@@ -140,9 +147,10 @@ func (s *script) step(name string, section kit.Section) kit.Step {
 		case answerWord:
 			answer.add(line.At, rest)
 		default:
-			step.Commands = s.command(step.Commands, line.At, line.Text)
+			step.Commands, commandsAt = s.command(step.Commands, line.At, line.Text), append(commandsAt, line.At)
 		}
 	}
+	step.Unexpected = s.unexpected(commandsAt)
 	if len(first) > 0 {
 		step.Do = expect.Sequence(first...)
 	}
@@ -165,6 +173,21 @@ func (s *script) step(name string, section kit.Section) kit.Step {
 	}
 	s.countItself()
 	return step
+}
+
+// unexpected returns Step.Unexpected for the current step, whose commands stand on the given lines. A step expects the errors that its checks
+// name. One that expects EXECABORT expects any error.
+func (s *script) unexpected(lines []int) func(int, string) (string, int) {
+	file, checks := s.file, s.asked
+	return func(i int, reply string) (string, int) {
+		code, _, _ := strings.Cut(reply, " ")
+		if slices.ContainsFunc(checks, func(c asked) bool {
+			return len(c.words) > 2 && (strings.HasPrefix(c.words[2], code) || strings.HasPrefix(c.words[2], "EXECABORT") || c.words[0] == "moved" && code == "MOVED")
+		}) {
+			return file, 0
+		}
+		return file, lines[i]
+	}
 }
 
 // keepCommands adds the current step's commands to Commands, unless they may be unknown on purpose: the step expects ERR or EXECABORT,
@@ -226,7 +249,13 @@ func (s *script) first(at int, text string) []expect.Action {
 		}
 		return nil
 	}
-	return []expect.Action{kit.Lines(s.command(nil, at, text)...)}
+	file, do := s.file, kit.Lines(s.command(nil, at, text)...)
+	return []expect.Action{func(ctx context.Context, r *kit.Run) error {
+		if err := do(ctx, r); err != nil {
+			return fmt.Errorf("%s:%d: %w", file, at, err)
+		}
+		return nil
+	}}
 }
 
 // command parses a line to type, at a node or at the lab, and appends it to list.
@@ -237,9 +266,9 @@ func (s *script) command(list []kit.Cmd, at int, text string) []kit.Cmd {
 			"无法识别 %q：请写 \"node-1> SET city Paris\"、\"lab> kill node-1\"、\"check ...\" 或 \"answer ...\"", text)
 		return list
 	}
-	cmd := kit.At(strings.TrimSpace(textfile.Plain(m[1])), textfile.Command(m[2]))
+	cmd := kit.At(strings.TrimSpace(textfile.Plain(m[1])), textfile.CutDataComment(textfile.Command(m[2])))
 	if cmd.Node == kit.LabNode { // its commands have no data
-		cmd.Line = textfile.Plain(cmd.Line)
+		cmd.Line = textfile.CutComment(textfile.Plain(cmd.Line))
 	} else if words, err := kit.SplitLine(cmd.Line); err == nil {
 		s.lookalikes(at, cmd.Line)
 		s.typed = append(s.typed, Command{s.file, at, words})
@@ -252,8 +281,22 @@ func (s *script) command(list []kit.Cmd, at int, text string) []kit.Cmd {
 	return append(list, cmd)
 }
 
+// isCheck reports whether text is a valid check.
+func (s *script) isCheck(text string) bool {
+	words, err := kit.SplitLine(text)
+	if err != nil {
+		return false
+	}
+	words, _ = cutItems(words)
+	_, wrong := makeCheck(words, s.nodes)
+	return wrong.Empty()
+}
+
 func (s *script) check(list []kit.Check, at int, text string) []kit.Check {
 	text = textfile.Command(text)
+	if short := textfile.CutDataComment(text); short != text && (s.isCheck(short) || !s.isCheck(text)) { // else the # is an argument
+		text = short
+	}
 	s.lookalikes(at, text)
 	words, err := kit.SplitLine(text)
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/say"
 )
 
 //go:embed *.md
@@ -49,9 +50,26 @@ func On(t lab.Topology, s lab.Scenario) kit.Exercise {
 	return on(t, func(ctx context.Context, r *kit.Run) error {
 		over := make(chan error, 1)
 		played.Set(r, over)
-		r.Background(func(life context.Context) { over <- s.Play(life, r.Lab) })
+		r.Background(func(life context.Context) { over <- play(life, r, s) })
 		return startProgram(ctx, r)
 	})
+}
+
+// play plays a scenario. If the lab can't carry out a line, play shows that among the figures: with a learner, nobody waits for its error.
+func play(ctx context.Context, r *kit.Run, s lab.Scenario) error {
+	err := s.Play(ctx, r.Lab)
+	if err != nil && ctx.Err() == nil && !errors.Is(err, lab.ErrMalformed) {
+		r.Show("The scenario has stopped", "场景已中止", say.In(say.Lang(r.Lang), err), true)
+	}
+	return err
+}
+
+// repeat plays what a learner has typed before. That includes typos, which are no reason to fail.
+func repeat(ctx context.Context, l *lab.Lab, s lab.Scenario) error {
+	if err := s.Play(ctx, l); !errors.Is(err, lab.ErrMalformed) {
+		return err
+	}
+	return nil
 }
 
 // back returns the playground of a topology as it was at a moment. The lab itself starts its programs again.
@@ -76,11 +94,11 @@ func after(t lab.Topology, s lab.Scenario) kit.Exercise {
 		}
 		clock, ok := r.Lab.ControlClock()
 		if !ok {
-			return hurried(s).Play(ctx, r.Lab)
+			return repeat(ctx, r.Lab, hurried(s))
 		}
 		clock.SetSpeed(rewindSpeed)
 		defer clock.SetSpeed(1)
-		return s.Play(ctx, r.Lab)
+		return repeat(ctx, r.Lab, s)
 	})
 }
 

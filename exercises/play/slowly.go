@@ -26,7 +26,7 @@ func Slowly(t lab.Topology, s lab.Scenario) kit.Exercise {
 			slowDown(life, r, events)
 		})
 		r.Background(func(life context.Context) { announce(life, r, s) })
-		r.Background(func(life context.Context) { over <- errors.Join(s.Play(life, r.Lab), r.Sleep(life, aftermath)) })
+		r.Background(func(life context.Context) { over <- errors.Join(play(life, r, s), r.Sleep(life, aftermath)) })
 		return startProgram(ctx, r)
 	})
 }

@@ -1,9 +1,11 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +17,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
+	"redislab/lab/say"
 	"redislab/node/version"
 )
 
@@ -31,9 +34,17 @@ func backends() []backend {
 		{"sim", "in this process, in simulated time (run and grade only)", func(settings) (lab.Backend, error) { return inproc.Sim(), nil }, true},
 		{"proc", "processes of the lab's own node program", openProc, false},
 		{"redis", "real redis-server or valkey-server processes", openRedis, false},
-		{"docker", "containers of the lab's own node program", func(settings) (lab.Backend, error) { return openDocker(docker.Node) }, false},
+		{"docker", "containers of the lab's own node program", func(s settings) (lab.Backend, error) { return openDocker(s, docker.Node) }, false},
 		{"docker-redis", "containers of real redis-server", openDockerRedis, false},
 	}
+}
+
+// inContainers reports whether the chosen backend makes containers, which would outlive the program.
+func (s settings) inContainers() bool { return strings.HasPrefix(s.backend, "docker") }
+
+// opening says, while it takes long, that the backend is being prepared.
+func (s settings) opening(w io.Writer) (stop func()) {
+	return s.progress(w, say.Textf("preparing the backend %s", "正在准备后端 %s", s.backend))
 }
 
 func backendNames() string {
@@ -99,15 +110,15 @@ func openRedis(s settings) (lab.Backend, error) {
 // openDockerRedis runs the image named by --server, or else makes one of the program that package proc finds.
 func openDockerRedis(s settings) (lab.Backend, error) {
 	if s.server != "" {
-		return openDocker(func(ctx context.Context) (*docker.Backend, error) { return docker.InImage(ctx, s.server) })
+		return openDocker(s, func(ctx context.Context) (*docker.Backend, error) { return docker.InImage(ctx, s.server) })
 	}
-	return openDocker(docker.Redis)
+	return openDocker(s, docker.Redis)
 }
 
 // openDocker silences testcontainers-go, which would otherwise write messages over the screen.
-func openDocker(open func(context.Context) (*docker.Backend, error)) (lab.Backend, error) {
+func openDocker(s settings, open func(context.Context) (*docker.Backend, error)) (lab.Backend, error) {
 	log.SetDefault(log.NewNoopLogger())
-	b, err := open(context.Background())
+	b, err := open(cmp.Or(s.ctx, context.Background()))
 	if err != nil {
 		return nil, err
 	}

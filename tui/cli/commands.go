@@ -128,40 +128,49 @@ func (f *runFlags) scoreFile() (*os.File, error) {
 
 // run runs the lessons and passes the summary to report. It uses simulated time if the backend needs that.
 func (f *runFlags) run(cmd *cobra.Command, o headless.Options, report func(headless.Summary) error) error {
-	if !f.chosen.simulated {
-		b, err := o.Open() // test the backend once, so that a missing program is one error and not one per lesson
-		if err != nil {
-			return err
+	f.ctx, o.Progress, o.Grace = cmd.Context(), cmd.ErrOrStderr(), lessonGrace
+	if f.inContainers() {
+		o.Grace = 0
+		defer finishFirst(f.ctx)()
+	}
+	run := func() error {
+		sum := headless.Run(f.ctx, o)
+		err := report(sum)
+		if sum.Abandoned {
+			exitNow(exitFailed)
 		}
-		o.Server = b.Capabilities().Server
-		if err := b.Close(); err != nil {
-			return err
-		}
-		sum := headless.Run(cmd.Context(), o)
-		if err := report(sum); err != nil {
-			return err
-		}
-		if !sum.OK {
+		if err == nil && !sum.OK {
 			return errChecks
 		}
-		return nil
+		return err
 	}
-	return simulated(func(inside func(func()) error) bool {
-		o.Inside = inside
-		o.Timeout = 0 // it would count simulated time, which passes quickly; a lesson that hangs there is detected at once anyway
-		sum := headless.Run(cmd.Context(), o)
-		if err := report(sum); err != nil {
-			fmt.Fprintf(cmd.ErrOrStderr(), "redislab: %v\n", err)
-			return false
-		}
-		return sum.OK
-	})
+	if f.chosen.simulated {
+		return simulated(func(inside func(func()) error) bool {
+			o.Inside = inside
+			err := run()
+			if err != nil && !errors.Is(err, errChecks) {
+				fmt.Fprintf(cmd.ErrOrStderr(), "redislab: %v\n", err)
+			}
+			return err == nil
+		})
+	}
+	stop := f.opening(cmd.ErrOrStderr())
+	caps, err := capabilities(f.chosen, f.settings) // once, so that a missing program is one error and not one per lesson
+	if stop(); err != nil {
+		return err
+	}
+	o.Server = caps.Server
+	return run()
 }
 
 func (f *runFlags) add(cmd *cobra.Command, mode kit.Mode) {
 	addBackendFlags(cmd, &f.settings, ports.Free)
 	cmd.Flags().StringVar(&f.mode, "mode", string(mode), "watch (the lab acts) or do (each step must fail unsolved, then pass)")
-	cmd.Flags().DurationVar(&f.timeout, "timeout", 2*time.Minute, "give up a lesson after this long; 0: never")
+	addTimeoutFlag(cmd, &f.timeout)
+}
+
+func addTimeoutFlag(cmd *cobra.Command, timeout *time.Duration) {
+	cmd.Flags().DurationVar(timeout, "timeout", 2*time.Minute, "give up a lesson after this much real time; 0: never")
 }
 
 func someLessons(_ *cobra.Command, args []string) error {
@@ -226,31 +235,40 @@ func upCommand(root *settings) *cobra.Command {
 			if err != nil {
 				return usage(err)
 			}
-			t = at.Apply(t)
-			s.lang = root.lang
-			lang, err := s.language()
-			if err != nil {
-				return err
-			}
-			chosen, err := findBackend(s, true)
-			if err != nil {
-				return err
-			}
-			b, err := chosen.open(s)
-			if err != nil {
-				return err
-			}
-			var opts []lab.Option
-			if dir != "" {
-				opts = append(opts, lab.Dir(dir))
-			}
-			return headless.Up(cmd.Context(), cmd.OutOrStdout(), t, b, asJSON, lang, opts...)
+			s.lang, s.ctx = root.lang, cmd.Context()
+			return s.up(cmd, at.Apply(t), dir, asJSON)
 		},
 	}
 	addBackendFlags(cmd, &s, ports.Seed)
 	cmd.Flags().StringVar(&dir, "dir", "", "keep the nodes' data below this folder (default: a temporary one that is removed)")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "say where the nodes are as JSON")
 	return cmd
+}
+
+// up runs a topology until the command is interrupted. It keeps the nodes' data in dir, unless that is "".
+func (s settings) up(cmd *cobra.Command, t lab.Topology, dir string, asJSON bool) error {
+	lang, err := s.language()
+	if err != nil {
+		return err
+	}
+	chosen, err := findBackend(s, true)
+	if err != nil {
+		return err
+	}
+	if dir != "" || s.inContainers() {
+		defer finishFirst(s.ctx)()
+	}
+	stop := s.opening(cmd.ErrOrStderr())
+	b, err := chosen.open(s)
+	if stop(); err != nil {
+		return err
+	}
+	l, err := headless.Start(s.ctx, cmd.ErrOrStderr(), t, b, lang, lab.Dir(dir))
+	if err != nil {
+		return err
+	}
+	stopperOf(s.ctx).code.Store(exitOK) // from now on a signal is the normal end
+	return headless.Up(s.ctx, cmd.OutOrStdout(), l, asJSON, lang)
 }
 
 func versionCommand() *cobra.Command {

@@ -10,8 +10,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -20,6 +20,7 @@ import (
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
+	"redislab/tui/headless"
 )
 
 // search describes a search with the lab's own program, as flags do. A worker gets the same flags.
@@ -60,8 +61,9 @@ func exploreCommand(root *settings) *cobra.Command {
 			if worker {
 				return asTest([]string{"-test.v"}, func(t *testing.T) { inproc.Work(t, settings, explore.Visitor(lang)) })
 			}
-			r, err := s.run(cmd.Context(), settings, lang, tellProgress(cmd.ErrOrStderr(), lang))
-			if err != nil {
+			progress, stop := tellProgress(cmd.ErrOrStderr(), lang)
+			r, err := s.run(cmd.Context(), settings, lang, progress)
+			if stop(); err != nil {
 				return err
 			}
 			return tellResult(cmd.OutOrStdout(), lang, r, file)
@@ -80,6 +82,9 @@ func exploreCommand(root *settings) *cobra.Command {
 
 func (s search) settings() (explore.Settings, error) {
 	t, err := lab.ParseTopology(s.topology)
+	if err == nil {
+		err = lab.Capabilities{}.CheckSettings(t.Nodes...)
+	}
 	if err != nil {
 		return explore.Settings{}, err
 	}
@@ -127,16 +132,12 @@ func searchFromScreen(ctx context.Context, t lab.Topology, b explore.Budget, lan
 	return s.run(ctx, settings, lang, progress)
 }
 
-// tellProgress returns a function that says every few seconds how far a search has got.
-func tellProgress(out io.Writer, lang say.Lang) func(explore.Report) {
+// tellProgress says every few seconds how far a search has got, until stop is called. The search passes its reports to progress.
+func tellProgress(out io.Writer, lang say.Lang) (progress func(explore.Report), stop func()) {
 	fmt.Fprintln(out, say.Sprintf(lang, "Searching for a way to lose an acknowledged write. Ctrl-C stops.", "正在寻找丢失已确认写入的办法。按 Ctrl-C 停止。"))
-	told := time.Now()
-	return func(r explore.Report) {
-		if time.Since(told) > 3*time.Second {
-			told = time.Now()
-			fmt.Fprintln(out, r.Summary().In(lang))
-		}
-	}
+	var status atomic.Value
+	status.Store(say.Sprintf(lang, "trying the topology without faults", "正在试运行没有故障的拓扑"))
+	return func(r explore.Report) { status.Store(r.Summary().In(lang)) }, headless.Progress(out, func() string { return status.Load().(string) })
 }
 
 func tellResult(out io.Writer, lang say.Lang, r explore.Report, file string) error {

@@ -52,6 +52,7 @@ func TestLintIsStricterThanRun(t *testing.T) {
 		{"node-1> SETT k v\ncheck refused node-1 ERR", 0, 0, "全部通过"},
 		{"look node-1> client setinfo lib-name x\ncheck up node-1", 0, 0, "全部通过"},
 		{"node-1> CONFIG STE hz 5\ncheck config node-1 hz 5", 1, 1, "是不是想写 CONFIG SET？"},
+		{"node-1> CONFIG SET hzz 5\nnode-1> SET k v\ncheck get node-1 k v", 1, 0, "x.md:10: node-1 拒绝了 CONFIG SET hzz 5"},
 		{"node-1> SET k v\ncheck get node-1 k w", 1, 1, "步骤 a：执行解法后检查仍未通过"},
 		{"node-1> PING\ncheck up node-1", 1, 0, "步骤 a：还没有执行解法"},
 	} {

@@ -29,11 +29,9 @@ import (
 func Main() {
 	quiet.End()
 	chooseTemp()
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
-	logging.Disable() // otherwise go-redis writes over the screen; the lessons show the same problems
-	code := execute(ctx, os.Args[1:], os.Stdout, os.Stderr)
-	stop()
-	os.Exit(code)
+	ctx, _ := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP) // until the process ends
+	logging.Disable()                                                                                   // otherwise go-redis writes over the screen; the lessons show the same problems
+	os.Exit(execute(withStopper(ctx), os.Args[1:], os.Stdout, os.Stderr))
 }
 
 // The exit codes.
@@ -89,11 +87,12 @@ type settings struct {
 	server                               string // the real server's program or image; "" for the usual one
 	lesson                               string // the ID of the lesson to open at once
 	playground                           *kit.Exercise
-	keptFirst                            bool           // the learner's last choice of language takes precedence over lang
-	ascii                                bool           // draw with ASCII characters only
-	own                                  []string       // folders with lessons written without Go
-	ownRead                              []kit.Chapter  // the chapters in those folders; nil means that they are read when needed
-	backlog                              *state.Backlog // writes the progress; nil for a new one
+	keptFirst                            bool            // the learner's last choice of language takes precedence over lang
+	ascii                                bool            // draw with ASCII characters only
+	own                                  []string        // folders with lessons written without Go
+	ownRead                              []kit.Chapter   // the chapters in those folders; nil means that they are read when needed
+	backlog                              *state.Backlog  // writes the progress; nil for a new one
+	ctx                                  context.Context // ends the opening of a backend, which may build images; nil for never
 }
 
 // Command returns the program as its command line sees it.
@@ -117,8 +116,25 @@ func Command() *cobra.Command {
 	f.StringVar(&s.lang, "lang", "", "language: en or zh (default: what the environment says)")
 	f.StringArrayVar(&s.own, "lessons", nil, "the folder `DIR` has lessons of your own, shown beside the built-in ones: see redislab lint --help")
 	addOpenFlags(root, &s)
-	root.AddCommand(demoCommand(&s), playCommand(&s), exploreCommand(&s), listCommand(&s), runCommand(&s), gradeCommand(&s), upCommand(&s), lintCommand(&s), serveCommand(&s), reportCommand(&s), versionCommand())
+	root.AddCommand(demoCommand(&s), playCommand(&s), exploreCommand(&s), listCommand(&s), runCommand(&s), gradeCommand(&s), upCommand(&s), lintCommand(&s), serveCommand(&s),
+		withProgress(reportCommand(&s), &s, say.Textf("reading the records", "正在读取学习记录")), versionCommand())
 	return root
+}
+
+// withProgress makes a command say what it is doing while that takes long.
+func withProgress(cmd *cobra.Command, s *settings, doing say.Text) *cobra.Command {
+	run := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		defer s.progress(cmd.ErrOrStderr(), doing)()
+		return run(cmd, args)
+	}
+	return cmd
+}
+
+// progress is headless.Progress for a text that doesn't change.
+func (s settings) progress(w io.Writer, doing say.Text) (stop func()) {
+	lang, _ := s.language() // the command reports a wrong language
+	return headless.Progress(w, func() string { return doing.In(say.Lang(lang)) })
 }
 
 func addBackendFlags(cmd *cobra.Command, s *settings, at string) {

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -16,11 +17,11 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
+	"redislab/lab/textfile"
 	"redislab/node/command"
 	"redislab/node/version"
 	"redislab/tui/headless"
 	"redislab/tui/i18n"
-	"redislab/tui/widget"
 )
 
 // curriculum returns the built-in chapters and those in the folders that --lessons names.
@@ -68,6 +69,7 @@ func isFile(name string) bool {
 }
 
 func lintCommand(root *settings) *cobra.Command {
+	var timeout time.Duration
 	cmd := &cobra.Command{
 		Use: "lint DIR|FILE", Short: "Check your own lessons for mistakes; --help explains how to write one",
 		Long: "Check a folder of lessons, or one lesson file. Each mistake is reported with its file, its line and a fix.\n" +
@@ -85,9 +87,10 @@ func lintCommand(root *settings) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return lint(cmd, lang, args[0])
+			return lint(cmd, lang, args[0], timeout)
 		},
 	}
+	addTimeoutFlag(cmd, &timeout)
 	english := cmd.HelpFunc()
 	cmd.SetHelpFunc(func(cmd *cobra.Command, args []string) {
 		if lang, _ := root.language(); lang != kit.Zh {
@@ -112,8 +115,9 @@ redislab --lessons DIR 把你的课程加到内置课程之后。使用 run 和 
 %s
 
 选项：
-  -h, --help          显示本帮助
-      --lang string   语言：en 或 zh（默认取自环境变量）
+  -h, --help               显示本帮助
+      --lang string        语言：en 或 zh（默认取自环境变量）
+      --timeout duration   每课最多运行多久（真实时间，默认 2m0s）；0 表示不限
 `
 
 // readForLint reads a folder of lessons or a single lesson, and also returns the folder.
@@ -130,7 +134,7 @@ func readForLint(name string) (lessons *own.Lessons, dir string, err error) {
 	return own.ReadOne(os.DirFS(dir), "own", file), dir, nil
 }
 
-func lint(cmd *cobra.Command, lang kit.Lang, name string) error {
+func lint(cmd *cobra.Command, lang kit.Lang, name string, timeout time.Duration) error {
 	lessons, dir, err := readForLint(name)
 	if err != nil {
 		return err
@@ -151,7 +155,15 @@ func lint(cmd *cobra.Command, lang kit.Lang, name string) error {
 		}
 	}
 	return simulated(func(inside func(func()) error) bool {
-		if printMistakes(out, lang, dir, tried(cmd, lessons, lang, inside)) || cmd.Context().Err() != nil { // after ctrl-c, some lessons did not run
+		sum := headless.Run(cmd.Context(), headless.Options{
+			Lessons: lessons.Chapter.Lessons, Mode: kit.Do, Lang: lang, Inside: inside, Timeout: timeout, Grace: lessonGrace, Progress: cmd.ErrOrStderr(),
+			Open: func() (lab.Backend, error) { return inproc.Sim(), nil },
+		})
+		found := printMistakes(out, lang, dir, mistakesOf(sum, lessons))
+		if sum.Abandoned {
+			exitNow(exitFailed)
+		}
+		if found || cmd.Context().Err() != nil { // after ctrl-c, some lessons did not run
 			return false
 		}
 		fmt.Fprintf(out, i18n.For(lang).LintSound+"\n", len(lessons.Chapter.Lessons), dir)
@@ -194,7 +206,7 @@ func nearestCommand(specs []command.Spec, name string) (nearest string) {
 	letters := func(s string) []byte { return slices.Sorted(slices.Values([]byte(s))) }
 	best := 3
 	for _, s := range specs {
-		d := widget.Distance(name, s.Name)
+		d := textfile.Distance(name, s.Name)
 		if d == 2 && slices.Equal(letters(name), letters(s.Name)) { // two letters are swapped
 			return s.Name
 		}
@@ -216,13 +228,16 @@ func printMistakes(out io.Writer, lang kit.Lang, dir string, mistakes []own.Mist
 	return len(mistakes) > 0
 }
 
-// tried runs the lessons in simulated time and returns the problems it finds.
-func tried(cmd *cobra.Command, lessons *own.Lessons, lang kit.Lang, inside func(func()) error) (mistakes []own.Mistake) {
-	sum := headless.Run(cmd.Context(), headless.Options{
-		Lessons: lessons.Chapter.Lessons, Mode: kit.Do, Lang: lang, Inside: inside,
-		Open: func() (lab.Backend, error) { return inproc.Sim(), nil },
-	})
+// mistakesOf returns the problems that a run of the lessons has shown.
+func mistakesOf(sum headless.Summary, lessons *own.Lessons) (mistakes []own.Mistake) {
 	for _, l := range sum.Lessons {
+		for _, r := range l.Refused {
+			if l.Status != "passed" || lab.IsMalformed(r.Reply) { // a lesson that passes may well show other errors
+				text := kit.Textf("%s refuses %s: %s. If that is meant, add \"check refused %[1]s %[4]s\"",
+					"%s 拒绝了 %s：%s。如果是有意为之，请加上 \"check refused %[1]s %[4]s\"", r.Node, r.Command, r.Reply, strings.Split(r.Reply, " ")[0])
+				mistakes = append(mistakes, own.Mistake{File: r.File, Line: r.Line, Text: text.En, Zh: text.Zh})
+			}
+		}
 		if l.Status == "passed" {
 			continue
 		}
@@ -247,7 +262,7 @@ func whyFailed(l headless.Lesson, step headless.Step) kit.Text {
 			"步骤 %s：还没有执行解法，检查就已全部通过：请添加一项只有完成这一步才会通过的检查", step.Name)
 	}
 	for _, c := range step.Checks {
-		if !c.OK {
+		if !c.OK && !l.Stopped {
 			return kit.Textf("step %s: a check fails after the solution has run. Expected: %s. Found: %s. If it needs more time, add \"within 60s\" to the check",
 				"步骤 %s：执行解法后检查仍未通过。期望：%s。实际：%s。如果只是需要多等一会儿，请在检查末尾加上 \"within 60s\"", step.Name, c.Awaited, c.Seen)
 		}

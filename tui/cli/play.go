@@ -13,6 +13,7 @@ import (
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/explore"
+	"redislab/lab/textfile"
 	"redislab/tui/headless"
 	"redislab/tui/i18n"
 	"redislab/tui/ports"
@@ -90,7 +91,7 @@ func (s *settings) playgroundOf(words []string) (kit.Exercise, error) {
 // scenarioIn returns the playground that begins with the scenario in a file. isFile is false if there is no such
 // file.
 func scenarioIn(name string) (ex kit.Exercise, isFile bool, err error) {
-	text, err := os.ReadFile(name)
+	text, err := textfile.ReadBytes(name, textfile.MaxLogSize)
 	if errors.Is(err, fs.ErrNotExist) {
 		return ex, false, nil
 	}

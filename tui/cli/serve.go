@@ -60,6 +60,7 @@ func serveCommand(root *settings) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			defer finishFirst(cmd.Context())() // the students' records
 			return c.run(cmd.Context(), cmd.OutOrStdout())
 		},
 	}

@@ -19,6 +19,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/say"
 	"redislab/tui/app"
 	"redislab/tui/container"
 	"redislab/tui/headless"
@@ -50,8 +51,12 @@ func (l learner) KeepSettings(lang i18n.Lang, mode kit.Mode, lesson string) erro
 // openTUI runs the terminal program. However the program ends, no lab is left running.
 func openTUI(ctx context.Context, s settings) (err error) {
 	s.backlog = new(state.Backlog)
+	if s.ctx = ctx; s.inContainers() {
+		defer finishFirst(ctx)()
+	}
+	stop := s.opening(os.Stderr)
 	cfg, reg, err := configure(s)
-	if err != nil {
+	if stop(); err != nil {
 		return err
 	}
 	if !isTerminal() {
@@ -59,7 +64,12 @@ func openTUI(ctx context.Context, s settings) (err error) {
 	}
 	dir, _ := state.Dir(s.stateDir, os.Getenv) // configure has checked it
 	finishSaving := keepSaving(s.backlog, dir, os.Stdout)
-	defer func() { err = errors.Join(finishSaving(), cmp.Or(err, reg.CloseAll())) }()
+	stopperOf(ctx).code.Store(exitOK) // from now on a signal is a normal end
+	defer func() {
+		unsaved := finishSaving()
+		defer s.progress(os.Stderr, say.Textf("stopping the nodes", "正在停止节点"))()
+		err = errors.Join(unsaved, cmp.Or(err, reg.CloseAll()))
+	}()
 	cfg.Theme, cfg.CanStay, cfg.Container = theme(), true, container.Name()
 	cfg.Theme.ASCII, cfg.Search = s.ascii, searchFromScreen
 	screen := app.New(cfg)
@@ -78,6 +88,7 @@ func isTerminal() bool { return isatty.IsTerminal(os.Stdin.Fd()) && isatty.IsTer
 
 // runScreen gives the terminal to a model until the model or ctx ends.
 func runScreen(ctx context.Context, screen tea.Model) error {
+	defer finishFirst(ctx)()
 	ctx, hangUp := context.WithCancel(ctx)
 	defer hangUp()
 	// ctx ends with a signal or when the terminal closes, and then the program ends as it does after a key. Bubbletea's own ways
@@ -148,6 +159,9 @@ func configureOn(chosen backend, s settings) (app.Config, *session.Registry, err
 		return cfg, nil, err
 	}
 	all, err := s.chapters()
+	if err == nil && s.playground != nil {
+		err = usage(caps.CheckSettings(s.playground.Topology().Nodes...))
+	}
 	if err != nil {
 		return cfg, nil, err
 	}

@@ -10,7 +10,6 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/say"
-	"redislab/tui/i18n"
 	"redislab/tui/ports"
 )
 
@@ -19,7 +18,7 @@ type Options struct {
 	Lessons []kit.Exercise
 	Mode    kit.Mode
 	Lang    kit.Lang
-	Timeout time.Duration // for each lesson; 0 means none
+	Timeout time.Duration // for each lesson, in real time; 0 means none
 	Backend string        // the backend's name, for the report
 	Server  string        // the real server's name and release, for the report; "" for none
 	// Open returns a new backend, which the lesson then owns and closes.
@@ -29,6 +28,10 @@ type Options struct {
 	Inside func(f func()) error
 	Runner []kit.Option
 	Watch  io.Writer // receives the result of each lesson as soon as it has ended; may be nil
+	// Progress receives a line every few seconds while Watch receives nothing. It may be nil.
+	Progress io.Writer
+	// Grace is how long to wait for a lesson that was interrupted or has timed out; 0 means without limit. After it, the run is Abandoned.
+	Grace time.Duration
 }
 
 // Check is the result of one check.
@@ -61,7 +64,9 @@ type Lesson struct {
 	Checks   int               `json:"checks_total"`
 	Steps    []Step            `json:"steps"`
 	Measures map[string]string `json:"measures,omitempty"`
+	Refused  []Refusal         `json:"refused,omitempty"`
 	Seconds  float64           `json:"took_s"` // real time
+	Stopped  bool              `json:"-"`      // by a signal or the timeout
 }
 
 // Summary is the result of a run.
@@ -73,9 +78,12 @@ type Summary struct {
 	Passed  int      `json:"lessons_passed"`
 	Failed  int      `json:"lessons_failed"`
 	Skipped int      `json:"lessons_skipped"`
+	Refused int      `json:"commands_refused,omitempty"`
 	Score   Score    `json:"score"`
 	Lessons []Lesson `json:"lessons"`
 	Seconds float64  `json:"took_s"`
+
+	Abandoned bool `json:"-"` // the lab of the last lesson still runs, so the program must end
 }
 
 // Score counts checks. Checks of steps that were not reached count as failed. Checks of skipped lessons don't count.
@@ -97,15 +105,24 @@ func (s Summary) ExitCode() int {
 func Run(ctx context.Context, o Options) Summary {
 	began := time.Now()
 	sum := Summary{Mode: o.Mode, Backend: o.Backend, Server: o.Server, Lessons: []Lesson{}}
-	words := i18n.For(o.Lang)
-	for _, ex := range o.Lessons {
-		if ctx.Err() != nil {
-			break
+	var at position
+	showProgress := func() func() { return Progress(o.Progress, func() string { return at.text(o) }) }
+	for i, stop := 0, func() {}; i < len(o.Lessons) && ctx.Err() == nil && !sum.Abandoned; i++ {
+		if at.begin(i); i == 0 || o.Watch != nil {
+			stop = showProgress()
+			defer stop()
 		}
-		l := runLesson(ctx, o, ex)
-		sum.add(l)
-		if o.Watch != nil {
-			fmt.Fprint(o.Watch, lessonText(l, words))
+		grace := o.Grace
+		if o.Inside == nil && i < len(o.Lessons)-1 { // in real time a lesson does end, and the others should still run
+			grace = 0
+		}
+		began := time.Now()
+		took := takeInTime(ctx, o, o.Lessons[i], &at, grace)
+		l := took.result(o, o.Lessons[i])
+		l.Seconds, sum.Abandoned = time.Since(began).Seconds(), took.abandoned
+		if sum.add(l); o.Watch != nil {
+			stop()
+			fmt.Fprint(o.Watch, lessonText(l, o.Lang))
 		}
 	}
 	sum.Seconds = time.Since(began).Seconds()
@@ -118,6 +135,7 @@ func Run(ctx context.Context, o Options) Summary {
 
 func (s *Summary) add(l Lesson) {
 	s.Lessons = append(s.Lessons, l)
+	s.Refused += len(l.Refused)
 	switch l.Status {
 	case "passed":
 		s.Passed++
@@ -131,16 +149,8 @@ func (s *Summary) add(l Lesson) {
 	s.Score.Total += l.Checks
 }
 
-func runLesson(ctx context.Context, o Options, ex kit.Exercise) Lesson {
-	l := Lesson{ID: ex.ID, Title: ex.Title.In(o.Lang), Status: "failed", Steps: []Step{}}
-	var took taking
-	began := time.Now()
-	if o.Inside == nil {
-		took = take(ctx, o, ex)
-	} else if err := o.Inside(func() { took = take(context.Background(), o, ex) }); err != nil {
-		took.err = errors.Join(took.err, err) // take gets its own context, because one from outside the bubble would keep simulated time from passing
-	}
-	l.Seconds = time.Since(began).Seconds()
+func (took taking) result(o Options, ex kit.Exercise) Lesson {
+	l := Lesson{ID: ex.ID, Title: ex.Title.In(o.Lang), Status: "failed", Steps: []Step{}, Refused: took.refused, Stopped: took.ended != nil}
 	l.fill(ex, took.report, took.typed, o.Lang)
 	lang := say.Lang(o.Lang)
 	var skip *kit.SkipError
@@ -161,42 +171,39 @@ func runLesson(ctx context.Context, o Options, ex kit.Exercise) Lesson {
 
 // taking is the result of running one lesson.
 type taking struct {
-	report kit.Report
-	typed  map[string][]string // lines, by step
-	err    error
-	ended  error // why its context ended before it did
+	report    kit.Report
+	typed     map[string][]string // lines, by step
+	refused   []Refusal
+	err       error
+	ended     error // why its context ended before it did
+	abandoned bool  // it has not ended
 }
 
 // take opens a backend and takes the lesson there.
-func take(ctx context.Context, o Options, ex kit.Exercise) taking {
+func take(ctx context.Context, o Options, ex kit.Exercise, at *position) taking {
 	b, err := o.Open()
 	if err != nil {
 		return taking{err: err}
 	}
-	if o.Timeout > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, o.Timeout)
-		defer cancel()
-	}
 	t := taking{typed: map[string][]string{}}
-	t.report, t.err = runOn(ctx, o, ex, b, t.typed)
-	t.ended = ctx.Err()
-	return t
-}
-
-func runOn(ctx context.Context, o Options, ex kit.Exercise, b lab.Backend, typed map[string][]string) (kit.Report, error) {
 	r := kit.New(ex, b, o.Mode, o.Lang, o.Runner...)
 	r.Observe(func(p kit.Progress) {
+		if p.Kind == kit.Entered {
+			at.step.Store(p.Step)
+		}
 		if p.Typed != nil {
-			typed[p.Step] = append(typed[p.Step], p.Typed.Cmd.Node+"> "+p.Typed.Cmd.Line)
+			t.refused = append(t.refused, refusalsOf(r.Step(), len(t.typed[p.Step]), *p.Typed)...)
+			t.typed[p.Step] = append(t.typed[p.Step], p.Typed.Cmd.Node+"> "+p.Typed.Cmd.Line)
 		}
 	})
-	rep, err := r.RunAll(ctx)
-	err = ports.Hint(err)
+	t.report, err = r.RunAll(ctx)
+	t.err = ports.Hint(err)
 	if r.Lab() == nil { // the backend never became a lab's
-		err = errors.Join(err, b.Close())
+		t.err = errors.Join(t.err, b.Close())
+	} else {
+		t.refused = append(t.refused, scenarioRefusals(r.Lab())...)
 	}
-	return rep, err
+	return t
 }
 
 // fill copies a report into l. Steps that were not reached are included, with no passed checks.

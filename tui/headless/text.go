@@ -8,11 +8,13 @@ import (
 	"strings"
 
 	"redislab/exercises/kit"
+	"redislab/lab/say"
 	"redislab/tui/i18n"
 )
 
 // lessonText formats the result of a lesson for people.
-func lessonText(l Lesson, words *i18n.Strings) string {
+func lessonText(l Lesson, lang kit.Lang) string {
+	words := i18n.For(lang)
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s  %s\n", l.ID, l.Title)
 	if l.Status == "skipped" {
@@ -28,6 +30,9 @@ func lessonText(l Lesson, words *i18n.Strings) string {
 		for _, name := range slices.Sorted(maps.Keys(l.Measures)) {
 			fmt.Fprintf(&b, "    %s: %s\n", name, l.Measures[name])
 		}
+	}
+	for _, r := range l.Refused {
+		fmt.Fprintf(&b, "  ! %s\n", r.text(lang))
 	}
 	status := words.RunPassed
 	if l.Status != "passed" {
@@ -73,6 +78,8 @@ func PrintSummary(w io.Writer, s Summary, l kit.Lang) {
 	word := words.RunOK
 	if !s.OK {
 		word = words.RunNotOK
+	} else if s.Refused > 0 {
+		word = say.Sprintf(say.Lang(l), "finished with refused commands (%d)", "已完成，但有 %d 条命令被拒绝", s.Refused)
 	}
 	where := s.Backend
 	if s.Server != "" {

@@ -8,7 +8,9 @@ import (
 	"net"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"text/tabwriter"
 
 	"redislab/exercises/kit"
@@ -55,15 +57,43 @@ type UpWatch struct {
 	Quorum int    `json:"quorum"`
 }
 
-// Up starts a topology, prints the addresses of its nodes, and keeps it running until ctx ends.
-func Up(ctx context.Context, w io.Writer, t lab.Topology, b lab.Backend, asJSON bool, lang kit.Lang, opts ...lab.Option) error {
-	l, err := lab.Start(ctx, t, b, opts...)
+// Start starts a topology and waits until it is ready. If that takes long, it tells progress what is missing.
+func Start(ctx context.Context, progress io.Writer, t lab.Topology, b lab.Backend, lang kit.Lang, opts ...lab.Option) (*lab.Lab, error) {
+	var starting atomic.Pointer[lab.Lab]
+	defer Progress(progress, func() string { return startStatus(starting.Load(), len(t.Nodes)).In(say.Lang(lang)) })()
+	l, err := lab.Start(ctx, t, b, append(opts, starting.Store)...)
 	if err != nil {
-		return ports.Hint(err)
+		return nil, ports.Hint(err)
 	}
 	if err := l.WaitReady(ctx); err != nil {
-		return closing(l, err)
+		if ctx.Err() != nil { // what is missing may fill a screen
+			err = say.Errorf("interrupted before the nodes were ready", "节点尚未就绪，已中断")
+		}
+		return nil, closing(l, err)
 	}
+	return l, nil
+}
+
+// startStatus says how many nodes have started, and after that which conditions don't hold yet. l is nil at first.
+func startStatus(l *lab.Lab, nodes int) say.Text {
+	started := 0
+	if l != nil {
+		started = len(slices.DeleteFunc(l.Nodes(), func(n *lab.Node) bool { return n.State() != lab.StateUp }))
+	}
+	parts := []say.Text{say.Textf("%d of %d nodes started", "已启动 %d/%d 个节点", started, nodes)}
+	if started == nodes {
+		for _, p := range l.Ready() {
+			if zh, _ := p.In(say.Zh); !p.OK {
+				parts = append(parts, say.Text{En: p.Name, Zh: zh})
+			}
+		}
+	}
+	return say.Join(parts, ", ", "，")
+}
+
+// Up prints the addresses of a lab's nodes, keeps it running until ctx ends, and closes it.
+func Up(ctx context.Context, w io.Writer, l *lab.Lab, asJSON bool, lang kit.Lang) (err error) {
+	t, b := l.Topology(), l.Backend()
 	if asJSON {
 		err = printJSON(w, struct {
 			Topology  string   `json:"topology"`

@@ -1,0 +1,72 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"sync/atomic"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/say"
+	"redislab/tui/headless"
+	"redislab/tui/i18n"
+)
+
+// After a signal or a timeout, a lesson has lessonGrace to end, and then its results are printed anyway. The whole program has exitGrace.
+const (
+	lessonGrace = 800 * time.Millisecond
+	exitGrace   = 1200 * time.Millisecond
+)
+
+// stopper ends the program if a command doesn't return soon after a signal: it may wait for a pipe, or for a script that never ends.
+// A command's context leads to it.
+type stopper struct {
+	holds atomic.Int32 // see finishFirst
+	code  atomic.Int32 // to exit with
+}
+
+type stopperKey struct{}
+
+// withStopper returns a context for commands. The program ends soon after ctx does.
+func withStopper(ctx context.Context) context.Context {
+	s := &stopper{}
+	s.code.Store(exitFailed)
+	context.AfterFunc(ctx, func() {
+		time.Sleep(exitGrace)
+		lang := say.Lang(i18n.FromEnv(os.Getenv))
+		if s.holds.Load() > 0 {
+			headless.Progress(os.Stderr, func() string { return say.Sprintf(lang, "still saving and cleaning up", "仍在保存和清理") })
+		}
+		for s.holds.Load() > 0 {
+			time.Sleep(exitGrace)
+		}
+		if s.code.Load() != exitOK {
+			fmt.Fprintln(os.Stderr, say.Sprintf(lang, "redislab: interrupted", "redislab: 已中断"))
+		}
+		exitNow(int(s.code.Load()))
+	})
+	return context.WithValue(ctx, stopperKey{}, s)
+}
+
+// stopperOf returns the stopper of a context, or one without effect.
+func stopperOf(ctx context.Context) *stopper {
+	if s, ok := ctx.Value(stopperKey{}).(*stopper); ok {
+		return s
+	}
+	return &stopper{}
+}
+
+// finishFirst keeps the program from ending until release is called. It is for work that an exit would leave undone: saving data, removing
+// containers, restoring the terminal.
+func finishFirst(ctx context.Context) (release func()) {
+	s := stopperOf(ctx)
+	s.holds.Add(1)
+	return func() { s.holds.Add(-1) }
+}
+
+// exitNow ends the program although labs are still open, and removes what they would leave behind.
+func exitNow(code int) {
+	lab.RemoveLeftovers(os.TempDir(), lab.Owner())
+	os.Exit(code)
+}

@@ -1,0 +1,42 @@
+package headless
+
+import (
+	"fmt"
+	"io"
+	"sync"
+	"time"
+)
+
+// Work that takes longer than progressAfter gets a line of progress, and another one after each progressEvery.
+const (
+	progressAfter = 2 * time.Second
+	progressEvery = 5 * time.Second
+)
+
+// Progress writes status and the time so far to w every few seconds, until stop is called. Short work prints nothing, and so does a nil w.
+// status is called from another goroutine, and stop doesn't wait for it.
+func Progress(w io.Writer, status func() string) (stop func()) {
+	var mu sync.Mutex // guards w, which is nil once stopped
+	began, stopped := time.Now(), make(chan struct{})
+	go func() {
+		for pause := progressAfter; ; pause = progressEvery {
+			select {
+			case <-stopped:
+				return
+			case <-time.After(pause):
+			}
+			text := status()
+			mu.Lock()
+			if w != nil {
+				fmt.Fprintf(w, "[%s] %s\n", time.Since(began).Round(time.Second), text)
+			}
+			mu.Unlock()
+		}
+	}()
+	return sync.OnceFunc(func() {
+		mu.Lock()
+		defer mu.Unlock()
+		w = nil
+		close(stopped)
+	})
+}

@@ -1,0 +1,108 @@
+package headless
+
+import (
+	"bytes"
+	"context"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"testing/synctest"
+	"time"
+
+	"redislab/exercises/kit"
+	"redislab/exercises/own"
+	"redislab/exercises/play"
+	"redislab/lab"
+	"redislab/lab/inproc"
+)
+
+func scenario(t *testing.T, text string) kit.Exercise {
+	t.Helper()
+	s, err := lab.ParseScenario(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	topology, _ := s.Topology()
+	return play.On(topology, s)
+}
+
+// simulated returns the options for running lessons in simulated time.
+func simulated(t *testing.T, lessons ...kit.Exercise) Options {
+	return Options{
+		Lessons: lessons, Mode: kit.Do, Lang: kit.En, Open: func() (lab.Backend, error) { return inproc.Sim(), nil },
+		Inside: func(f func()) error {
+			inproc.Bubble(t, func(*testing.T) { f() })
+			return nil
+		},
+	}
+}
+
+func TestSimulatedRunTimesOut(t *testing.T) {
+	o := simulated(t, scenario(t, "topology single\n1000h end"))
+	o.Timeout = 20 * time.Millisecond
+	if sum := Run(t.Context(), o); sum.OK || !strings.Contains(sum.Lessons[0].Error, "not done within 20ms (--timeout)") {
+		t.Errorf("%+v", sum)
+	}
+}
+
+func TestSimulatedRunIsInterrupted(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	ex := scenario(t, "topology single\n1000h end")
+	o := simulated(t, ex, ex)
+	inside := o.Inside
+	o.Inside = func(f func()) error {
+		interrupt()
+		return inside(f)
+	}
+	if sum := Run(ctx, o); sum.OK || len(sum.Lessons) != 1 || !strings.HasPrefix(sum.Lessons[0].Error, "interrupted") {
+		t.Errorf("%+v", sum)
+	}
+}
+
+func TestLessonThatHangsIsAbandoned(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var progress bytes.Buffer
+		sum := Run(t.Context(), Options{
+			Lessons: []kit.Exercise{exercise("a/one", false), exercise("a/two", false)}, Lang: kit.En,
+			Timeout: 8 * time.Second, Grace: time.Second, Progress: &progress,
+			Inside: func(func()) error { <-t.Context().Done(); return nil },
+		})
+		if !sum.Abandoned || sum.OK || len(sum.Lessons) != 1 || sum.Seconds != 9 {
+			t.Errorf("%+v", sum)
+		}
+		if want := "[2s] a/one (1 of 2): starting the nodes\n[7s] a/one (1 of 2): starting the nodes\n"; progress.String() != want {
+			t.Errorf("progress = %q, want %q", progress.String(), want)
+		}
+	})
+}
+
+func TestRefusedCommandsAreReported(t *testing.T) {
+	lesson := own.Read(fstest.MapFS{"x.md": {Data: []byte("# T\n\nAbout.\n\n## a: A\n\nText.\n\n```lab\n" +
+		"node-1> SET k v # fine\nnode-1> LPUSH k v\nnode-1> CONFIG SET hzz 5\ncheck refused node-1 WRONGTYPE # meant\n```\n")}}, "own")
+	if len(lesson.Mistakes) > 0 {
+		t.Fatal(lesson.Mistakes)
+	}
+	for _, c := range []struct {
+		ex               kit.Exercise
+		text, json, last string
+	}{
+		{scenario(t, "topology single\n\n1s @node-1 CONFIG SET hzz 5"), "refused, line 3: node-1> CONFIG SET hzz 5: ERR Unknown option", `"line": 3`, "FAILED"},
+		{scenario(t, "topology single\n1s @node-1 EVALSHA 0 0"), "refused, line 2: node-1> EVALSHA 0 0: NOSCRIPT", `"line": 2`, "finished with refused commands (1)"},
+		{lesson.Chapter.Lessons[0], "refused, x.md:12: node-1> CONFIG SET hzz 5: ERR Unknown option", `"file": "x.md"`, "finished with refused commands (1)"},
+	} {
+		var text, json, last bytes.Buffer
+		o := simulated(t, c.ex)
+		o.Watch = &text
+		sum := Run(t.Context(), o)
+		PrintSummary(&last, sum, kit.En)
+		if err := PrintJSON(&json, sum); err != nil {
+			t.Fatal(err)
+		}
+		if !strings.Contains(text.String(), c.text) || !strings.Contains(json.String(), c.json) || !strings.HasPrefix(last.String(), c.last) {
+			t.Errorf("got:\n%s%s%s\nwant %q, %q and %q", &text, &last, &json, c.text, c.json, c.last)
+		}
+		if shown := sum.Lessons[0].Measures["Refused lines"]; c.ex.Free && !strings.Contains(shown, sum.Lessons[0].Refused[0].Reply) {
+			t.Errorf("the playground shows %q, want the reply", shown)
+		}
+	}
+}
