@@ -367,6 +367,10 @@ func (l *Lab) Close() error {
 // endAll ends the nodes of a lab that closes. They all end at once, or the others would keep dialing those that are gone. But nodes that save
 // their data end one by one, sentinels and replicas first, so that no failover begins.
 func (l *Lab) endAll(nodes []*Node) []error {
+	if clock, ok := l.ControlClock(); ok && l.ownDir && !clock.Paused() {
+		clock.Pause() // the timers of a large cluster keep all cores busy
+		defer clock.Resume()
+	}
 	errs := make([]error, len(nodes))
 	var ending sync.WaitGroup
 	for i, n := range slices.Backward(nodes) {

@@ -137,7 +137,7 @@ func (f *runFlags) run(cmd *cobra.Command, o headless.Options, report func(headl
 		sum := headless.Run(f.ctx, o)
 		err := report(sum)
 		if sum.Abandoned {
-			exitNow(exitFailed)
+			stopperOf(f.ctx).exit(exitFailed)
 		}
 		if err == nil && !sum.OK {
 			return errChecks

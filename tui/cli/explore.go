@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -63,7 +64,7 @@ func exploreCommand(root *settings) *cobra.Command {
 			}
 			progress, stop := tellProgress(cmd.ErrOrStderr(), lang)
 			r, err := s.run(cmd.Context(), settings, lang, progress)
-			if stop(); err != nil {
+			if stop(); err != nil && !errors.Is(err, context.Canceled) { // after ctrl-c, the result says how far the search got
 				return err
 			}
 			return tellResult(cmd.OutOrStdout(), lang, r, file)

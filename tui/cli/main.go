@@ -31,7 +31,8 @@ func Main() {
 	chooseTemp()
 	ctx, _ := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP) // until the process ends
 	logging.Disable()                                                                                   // otherwise go-redis writes over the screen; the lessons show the same problems
-	os.Exit(execute(withStopper(ctx), os.Args[1:], os.Stdout, os.Stderr))
+	ctx = withStopper(ctx)
+	stopperOf(ctx).exit(execute(ctx, os.Args[1:], os.Stdout, os.Stderr))
 }
 
 // The exit codes.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -16,37 +17,44 @@ import (
 // After a signal or a timeout, a lesson has lessonGrace to end, and then its results are printed anyway. The whole program has exitGrace.
 const (
 	lessonGrace = 800 * time.Millisecond
-	exitGrace   = 1200 * time.Millisecond
+	exitGrace   = 1100 * time.Millisecond
 )
 
 // stopper ends the program if a command doesn't return soon after a signal: it may wait for a pipe, or for a script that never ends.
 // A command's context leads to it.
 type stopper struct {
+	begin func()       // has the effect of a signal
 	holds atomic.Int32 // see finishFirst
 	code  atomic.Int32 // to exit with
+
+	exiting sync.Mutex
 }
 
 type stopperKey struct{}
 
 // withStopper returns a context for commands. The program ends soon after ctx does.
 func withStopper(ctx context.Context) context.Context {
-	s := &stopper{}
+	ctx, cancel := context.WithCancel(ctx)
+	s := &stopper{begin: cancel}
 	s.code.Store(exitFailed)
-	context.AfterFunc(ctx, func() {
-		time.Sleep(exitGrace)
-		lang := say.Lang(i18n.FromEnv(os.Getenv))
-		if s.holds.Load() > 0 {
-			headless.Progress(os.Stderr, func() string { return say.Sprintf(lang, "still saving and cleaning up", "仍在保存和清理") })
-		}
-		for s.holds.Load() > 0 {
-			time.Sleep(exitGrace)
-		}
-		if s.code.Load() != exitOK {
-			fmt.Fprintln(os.Stderr, say.Sprintf(lang, "redislab: interrupted", "redislab: 已中断"))
-		}
-		exitNow(int(s.code.Load()))
-	})
+	context.AfterFunc(ctx, s.exitSoon)
 	return context.WithValue(ctx, stopperKey{}, s)
+}
+
+func (s *stopper) exitSoon() {
+	time.Sleep(exitGrace)
+	lang := say.Lang(i18n.FromEnv(os.Getenv))
+	headless.Progress(os.Stderr, func() string { return say.Sprintf(lang, "still saving and cleaning up", "仍在保存和清理") }) // until the exit
+	for s.holds.Load() > 0 {
+		time.Sleep(exitGrace)
+		if s.holds.Load() == 0 {
+			time.Sleep(exitGrace) // the command is about to return, with an exit code of its own
+		}
+	}
+	if s.code.Load() != exitOK {
+		fmt.Fprintln(os.Stderr, say.Sprintf(lang, "redislab: interrupted", "redislab: 已中断"))
+	}
+	s.exit(int(s.code.Load()))
 }
 
 // stopperOf returns the stopper of a context, or one without effect.
@@ -54,7 +62,7 @@ func stopperOf(ctx context.Context) *stopper {
 	if s, ok := ctx.Value(stopperKey{}).(*stopper); ok {
 		return s
 	}
-	return &stopper{}
+	return &stopper{begin: func() {}}
 }
 
 // finishFirst keeps the program from ending until release is called. It is for work that an exit would leave undone: saving data, removing
@@ -65,8 +73,9 @@ func finishFirst(ctx context.Context) (release func()) {
 	return func() { s.holds.Add(-1) }
 }
 
-// exitNow ends the program although labs are still open, and removes what they would leave behind.
-func exitNow(code int) {
+// exit ends the program, and removes what labs that are still open would leave behind.
+func (s *stopper) exit(code int) {
+	s.exiting.Lock() // never unlocked: a second caller must not cut the removal short
 	lab.RemoveLeftovers(os.TempDir(), lab.Owner())
 	os.Exit(code)
 }

@@ -19,7 +19,6 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
-	"redislab/lab/say"
 	"redislab/tui/app"
 	"redislab/tui/container"
 	"redislab/tui/headless"
@@ -66,8 +65,10 @@ func openTUI(ctx context.Context, s settings) (err error) {
 	finishSaving := keepSaving(s.backlog, dir, os.Stdout)
 	stopperOf(ctx).code.Store(exitOK) // from now on a signal is a normal end
 	defer func() {
-		unsaved := finishSaving()
-		defer s.progress(os.Stderr, say.Textf("stopping the nodes", "正在停止节点"))()
+		unsaved := finishSaving() // first, because the time limit of stopping must not cut it short
+		if err == nil && unsaved == nil {
+			stopperOf(ctx).begin() // on the screen, ctrl-c is a key
+		}
 		err = errors.Join(unsaved, cmp.Or(err, reg.CloseAll()))
 	}()
 	cfg.Theme, cfg.CanStay, cfg.Container = theme(), true, container.Name()
