@@ -128,7 +128,10 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 		return err
 	}
 	l.acquaint()
-	err = l.launchAll(ctx, order)
+	stop := context.AfterFunc(ctx, l.pauseForClose) // otherwise the launch that is under way may take seconds
+	if err = l.launchAll(ctx, order); !stop() {
+		err = cmp.Or(err, ctx.Err())
+	}
 	l.typed.from = l.Clock().Now()
 	return err
 }
@@ -349,6 +352,9 @@ func (l *Lab) Close() error {
 		_ = c.Close() // a client may have been closed by whoever asked for it
 	}
 	errs := l.endAll(nodes)
+	if clock, ok := l.ControlClock(); ok {
+		clock.Resume() // for whoever still sleeps on it
+	}
 	l.watch.close()
 	errs = append(errs, l.backend.Close())
 	l.work.Wait()
@@ -367,10 +373,7 @@ func (l *Lab) Close() error {
 // endAll ends the nodes of a lab that closes. They all end at once, or the others would keep dialing those that are gone. But nodes that save
 // their data end one by one, sentinels and replicas first, so that no failover begins.
 func (l *Lab) endAll(nodes []*Node) []error {
-	if clock, ok := l.ControlClock(); ok && l.ownDir && !clock.Paused() {
-		clock.Pause() // the timers of a large cluster keep all cores busy
-		defer clock.Resume()
-	}
+	l.pauseForClose()
 	errs := make([]error, len(nodes))
 	var ending sync.WaitGroup
 	for i, n := range slices.Backward(nodes) {
@@ -381,4 +384,11 @@ func (l *Lab) endAll(nodes []*Node) []error {
 	}
 	ending.Wait()
 	return errs
+}
+
+// pauseForClose stops the timers of nodes that are about to be killed: those of a large cluster keep all cores busy.
+func (l *Lab) pauseForClose() {
+	if clock, ok := l.ControlClock(); ok && l.ownDir {
+		clock.Pause()
+	}
 }

@@ -25,9 +25,9 @@ func sentinelSettings() []string {
 		"auth-pass", "auth-user", "master-reboot-down-after-period", "primary-reboot-down-after-period"}
 }
 
-// sentinelState returns the other lines about a master that a sentinel's file may have.
-func sentinelState() []string {
-	return []string{"rename-command", "config-epoch", "leader-epoch", "known-replica", "known-slave", "known-sentinel"}
+// watchNames returns the names of all lines about a master that a sentinel's file may have.
+func watchNames() []string {
+	return append(sentinelSettings(), "rename-command", "config-epoch", "leader-epoch", "known-replica", "known-slave", "known-sentinel")
 }
 
 // CheckSettings returns an error for the first setting that the backend's servers don't know, with the closest known name, or for a time or
@@ -36,22 +36,28 @@ func sentinelState() []string {
 // A real server other than Redis 7.0 may know more names than the lab, so that server decides itself. Servers also judge all other values.
 // If they refuse a setting, the error of Start names it in the same way.
 func (c Capabilities) CheckSettings(nodes ...NodeSpec) error {
-	namesKnown := !c.RealRedis || c.Version == version.Redis70
-	ofNodes, ofSentinels := strings.Fields(directiveNames), slices.Concat(sentinelSettings(), sentinelState())
 	for _, s := range nodes {
-		for _, d := range s.Directives {
-			if namesKnown && d.isNotIn(ofNodes) {
+		if err := s.checkSettings(!c.RealRedis || c.Version == version.Redis70); err != nil {
+			return say.Errorf("node %s: %w", "%s：%w", s.ID, err)
+		}
+	}
+	return nil
+}
+
+func (s NodeSpec) checkSettings(checkNames bool) error {
+	known := strings.Fields(directiveNames)
+	for _, d := range s.Directives {
+		if checkNames && d.isNotIn(known) {
+			return unknownSetting(d.name())
+		}
+	}
+	for _, w := range s.Watches {
+		for _, d := range w.Settings {
+			if checkNames && d.isNotIn(watchNames()) {
 				return unknownSetting(d.name())
 			}
-		}
-		for _, w := range s.Watches {
-			for _, d := range w.Settings {
-				if namesKnown && d.isNotIn(ofSentinels) {
-					return unknownSetting(d.name())
-				}
-				if err := d.checkSentinelNumber(); err != nil {
-					return err
-				}
+			if err := d.checkSentinelNumber(); err != nil {
+				return err
 			}
 		}
 	}
@@ -71,8 +77,7 @@ func (d Directive) isNotIn(names []string) bool {
 
 // checkSentinelNumber refuses values that a sentinel would silently misread: it takes "5s" for five milliseconds.
 func (d Directive) checkSentinelNumber() error {
-	milliseconds := say.Textf("milliseconds, such as 5000", "毫秒数，例如 5000")
-	unit, least := milliseconds, int64(1)
+	unit, least := say.Textf("milliseconds, such as 5000", "毫秒数，例如 5000"), int64(1)
 	switch d.name() {
 	case "down-after-milliseconds", "failover-timeout":
 	case "master-reboot-down-after-period", "primary-reboot-down-after-period":
@@ -149,7 +154,7 @@ func (s NodeSpec) refusedSetting(cause error, logs []string) error {
 	for _, w := range s.Watches {
 		for _, d := range w.Settings {
 			if line == strings.TrimSpace("sentinel "+d.Name+" "+w.Name+" "+d.Value) {
-				return explain(d, slices.Concat(sentinelSettings(), sentinelState()))
+				return explain(d, watchNames())
 			}
 		}
 	}

@@ -19,7 +19,7 @@ func TestTrailingComments(t *testing.T) {
 
 func TestUnknownSettingIsAWarning(t *testing.T) {
 	l := Read(folder("x.md", strings.Replace(good, "## a", "```lab\ntopology single maxmemroy=1\n```\n\n## a", 1)), "own")
-	if len(l.Mistakes) > 0 || len(l.Warnings) != 1 || !strings.HasPrefix(l.Warnings[0].String(), `x.md:6: unknown setting "maxmemroy"`) {
+	if len(l.Mistakes) > 0 || len(l.Warnings) != 1 || !strings.HasPrefix(l.Warnings[0].String(), `x.md:6: node node-1: unknown setting "maxmemroy"`) {
 		t.Errorf("mistakes = %v, warnings = %v", l.Mistakes, l.Warnings)
 	}
 }

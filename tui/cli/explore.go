@@ -54,6 +54,9 @@ func exploreCommand(root *settings) *cobra.Command {
 			if err != nil {
 				return usage(err)
 			}
+			if err := (lab.Capabilities{}).CheckSettings(settings.Topology.Nodes...); err != nil {
+				return err
+			}
 			chosen, err := root.language()
 			if err != nil {
 				return err
@@ -83,9 +86,6 @@ func exploreCommand(root *settings) *cobra.Command {
 
 func (s search) settings() (explore.Settings, error) {
 	t, err := lab.ParseTopology(s.topology)
-	if err == nil {
-		err = lab.Capabilities{}.CheckSettings(t.Nodes...)
-	}
 	if err != nil {
 		return explore.Settings{}, err
 	}

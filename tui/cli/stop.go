@@ -15,7 +15,9 @@ import (
 )
 
 // After a signal or a timeout, a lesson has lessonGrace to end, and then its results are printed anyway. The whole program has exitGrace.
+// After a key that quits, the screen waits screenGrace for its lab to close, and then exitGrace begins.
 const (
+	screenGrace = 300 * time.Millisecond
 	lessonGrace = 800 * time.Millisecond
 	exitGrace   = 1100 * time.Millisecond
 )

@@ -23,6 +23,7 @@ import (
 	"redislab/tui/container"
 	"redislab/tui/headless"
 	"redislab/tui/i18n"
+	"redislab/tui/page"
 	"redislab/tui/page/lesson"
 	"redislab/tui/ports"
 	"redislab/tui/session"
@@ -95,7 +96,13 @@ func runScreen(ctx context.Context, screen tea.Model) error {
 	// ctx ends with a signal or when the terminal closes, and then the program ends as it does after a key. Bubbletea's own ways
 	// don't work here: its signal handler would take the signal away from ctx, and a program that is given ctx releases the
 	// terminal while it still reads from it.
-	p := tea.NewProgram(screen, tea.WithInput(keyboard{os.Stdin, hangUp}), tea.WithAltScreen(), tea.WithoutSignalHandler(), tea.WithFPS(widget.FramesPerSecond))
+	p := tea.NewProgram(screen, tea.WithInput(keyboard{os.Stdin, hangUp}), tea.WithAltScreen(), tea.WithoutSignalHandler(), tea.WithFPS(widget.FramesPerSecond),
+		tea.WithFilter(func(_ tea.Model, msg tea.Msg) tea.Msg {
+			if _, quits := msg.(page.Quit); quits {
+				time.AfterFunc(screenGrace, hangUp)
+			}
+			return msg
+		}))
 	defer context.AfterFunc(ctx, p.Quit)()
 	_, err := p.Run()
 	return err
@@ -161,7 +168,7 @@ func configureOn(chosen backend, s settings) (app.Config, *session.Registry, err
 	}
 	all, err := s.chapters()
 	if err == nil && s.playground != nil {
-		err = usage(caps.CheckSettings(s.playground.Topology().Nodes...))
+		err = caps.CheckSettings(s.playground.Topology().Nodes...)
 	}
 	if err != nil {
 		return cfg, nil, err
