@@ -66,7 +66,9 @@ func openTUI(ctx context.Context, s settings) (err error) {
 	finishSaving := keepSaving(s.backlog, dir, os.Stdout)
 	stopperOf(ctx).code.Store(exitOK) // from now on a signal is a normal end
 	defer func() {
-		unsaved := finishSaving() // first, because the time limit of stopping must not cut it short
+		release := finishFirst(ctx)
+		unsaved := finishSaving()
+		release()
 		if err == nil && unsaved == nil {
 			stopperOf(ctx).begin() // on the screen, ctrl-c is a key
 		}
