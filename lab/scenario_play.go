@@ -26,7 +26,7 @@ type Refusal struct {
 
 // In returns the line's number, the line and the reply in a language.
 func (r Refusal) In(l say.Lang) string {
-	return say.Sprintf(l, "line %d: %s: %s", "第 %d 行：%s：%s", r.Number, r.text(), r.Reply)
+	return say.Textf("line %d: %s: %s", "第 %d 行：%s：%s", r.Number, r.text(), r.Reply).In(l)
 }
 
 func (r Refusal) String() string { return r.In(say.En) }

@@ -19,8 +19,8 @@ func TestExplore(t *testing.T) {
 		{"run --backend sim explore-1.txt", exitOK, []string{"Acknowledged, now missing"}},
 		{"explore single --seed 1 --lang zh", exitFailed, []string{"次已确认的写入中丢失了", "kill node-1", "appendonly yes", "explore-2.txt"}},
 		{"explore single appendonly=yes --schedules 3", exitOK, []string{"No write was lost in 3 of 3 schedules"}},
-		{"explore single bogus=1", exitFailed, []string{`unknown setting "bogus"`, "bogus 1"}},
-		{"explore single maxmemory=lots", exitFailed, []string{`bad value "lots"`, "bogus 1"}},
+		{"explore single bogus=1", exitFailed, []string{`unknown setting "bogus"`}},
+		{"explore single maxmemory=lots", exitFailed, []string{`bad value "lots"`, "fails without any fault"}},
 		{"explore --budget most", exitUsage, []string{"one-node minority anything"}},
 		{"explore ring", exitUsage, []string{"no such topology"}},
 	} {

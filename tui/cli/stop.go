@@ -18,8 +18,8 @@ import (
 // After a key that quits, the screen waits screenGrace for its lab to close, and then exitGrace begins.
 const (
 	screenGrace = 300 * time.Millisecond
-	lessonGrace = 800 * time.Millisecond
-	exitGrace   = 1100 * time.Millisecond
+	lessonGrace = 700 * time.Millisecond
+	exitGrace   = time.Second
 )
 
 // stopper ends the program if a command doesn't return soon after a signal: it may wait for a pipe, or for a script that never ends.
