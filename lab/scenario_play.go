@@ -25,8 +25,10 @@ type Refusal struct {
 }
 
 // In returns the line's number, the line and the reply in a language.
-func (r Refusal) In(l say.Lang) string {
-	return say.Textf("line %d: %s: %s", "第 %d 行：%s：%s", r.Number, r.text(), r.Reply).In(l)
+func (r Refusal) In(l say.Lang) string { return r.describe().In(l) }
+
+func (r Refusal) describe() say.Text {
+	return say.Textf("line %d: %s: %s", "第 %d 行：%s：%s", r.Number, r.text(), r.Reply)
 }
 
 func (r Refusal) String() string { return r.In(say.En) }
@@ -49,7 +51,7 @@ func (l *Lab) noteRefusal(r Refusal) {
 	l.typed.mu.Lock()
 	l.typed.refused = append(l.typed.refused, r)
 	l.typed.mu.Unlock()
-	l.note(r.Node, EventRefused, say.Text{En: r.In(say.En), Zh: r.In(say.Zh)}, map[string]string{"line": strconv.Itoa(r.Number), "reply": r.Reply})
+	l.note(r.Node, EventRefused, r.describe(), map[string]string{"line": strconv.Itoa(r.Number), "reply": r.Reply})
 }
 
 // ErrMalformed is wrapped in the error of [Scenario.Play] if a node has refused a line as malformed.
