@@ -40,6 +40,7 @@ func ledgerLost(t *testing.T, b lab.Backend) {
 		t.Error("a dead node takes a write")
 	}
 	must(t, n.Restart(ctx))
+	must(t, l.WaitReady(ctx))
 	must(t, g.Verify(ctx, n.Client()))
 	if r := g.Report(); r.Written != 6 || r.Acknowledged != 5 || r.Unknown != 1 || r.Lost != 2 || r.Duplicated != 0 {
 		t.Errorf("after the kill: %+v", r)

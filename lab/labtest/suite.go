@@ -5,6 +5,7 @@ import (
 	"flag"
 	"os"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -151,7 +152,12 @@ func set(t *testing.T, n *lab.Node, key, value string) {
 
 func get(t *testing.T, n *lab.Node, key string) string {
 	t.Helper()
-	v, err := n.Do(within(t, patience), "GET", key).Text()
+	var v string
+	var err error
+	await(t, n.ID()+" has loaded its data", func() (any, bool) {
+		v, err = n.Do(within(t, patience), "GET", key).Text()
+		return err, err == nil || !strings.HasPrefix(err.Error(), "LOADING")
+	})
 	if err != nil {
 		return "(" + err.Error() + ")"
 	}
