@@ -84,7 +84,7 @@ func (n *Node) debugPopulate(ctx *command.Ctx) {
 		if ctx.DB.Exists(key) {
 			continue
 		}
-		if n.exceedsBounds(size) || size > max(process.TotalMemory(), 1<<30) {
+		if n.exceedsBounds(size) || size > 1<<30 && size > process.TotalMemory() {
 			ctx.Error(command.ErrOOM)
 			return
 		}
