@@ -6,6 +6,7 @@ import (
 	"flag"
 	"maps"
 	"os"
+	"runtime"
 	"slices"
 	"sync"
 	"testing"
@@ -32,6 +33,9 @@ func realTime(testing.TB) lab.Backend  { return inproc.New() }
 
 // TestLessons lets the learner act in every lesson, in simulated time.
 func TestLessons(t *testing.T) {
+	if !testset.All.Runs() {
+		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // a second core adds a third to the processor time and is no faster
+	}
 	checkAnswers(t, kit.TestSimIn(t, simulated, sample(taken()), kit.Do))
 }
 

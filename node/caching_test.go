@@ -10,6 +10,7 @@ import (
 
 	"redislab/node/recording"
 	"redislab/node/resp"
+	"redislab/node/testset"
 	"redislab/node/tracking"
 )
 
@@ -204,6 +205,7 @@ func TestPrefixMemoryLikeRedis(t *testing.T) {
 
 // TestManyPrefixes adds so many prefixes that comparing each one with all others would exceed the time limit of the test.
 func TestManyPrefixes(t *testing.T) {
+	testset.All.Only(t)
 	const count = 200_000
 	conn := newCachingReader(t, testNode(t).Addr().String(), "on bcast prefix x")
 	track := func(from, to int) string {

@@ -10,6 +10,7 @@ import (
 	"redislab/node/recording"
 	"redislab/node/resp"
 	"redislab/node/slot"
+	"redislab/node/testset"
 	"redislab/node/version"
 )
 
@@ -113,6 +114,7 @@ func (m *member) awaitText(text string, words ...any) {
 
 // Each byte counts once. Valkey 8.0.1 counts the replies inside a transaction or script twice, and of a script without flags nothing else.
 func TestSlotUsageOfScriptsAndTransactions(t *testing.T) {
+	testset.All.Only(t)
 	t.Parallel()
 	m := startMember(t, false, version.All, "--cluster-slot-stats-enabled", "yes")
 	m.do("cluster", "addslotsrange", 0, slot.Count-1)
@@ -134,6 +136,7 @@ func TestSlotUsageOfScriptsAndTransactions(t *testing.T) {
 
 // A master that speaks Valkey carries out CLUSTER SETSLOT after its replicas. The real one needs a real replica to do so.
 func TestSetSlotIsReplicated(t *testing.T) {
+	testset.All.Only(t)
 	t.Parallel()
 	for name, real := range map[string]bool{"ours": false, "real": true} {
 		t.Run(name, func(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"redislab/node/freeport"
+	"redislab/node/testset"
 )
 
 // clusterArgs are the directives of a cluster node that detects failures quickly.
@@ -220,6 +221,7 @@ func TestClusterNodeStartsWithData(t *testing.T) {
 
 // A replica that restarts with its RDB file asks only for what it has missed.
 func TestClusterReplicaResumes(t *testing.T) {
+	testset.All.Only(t)
 	t.Parallel()
 	for _, kinds := range []string{"oo", "ro"} {
 		members := startMembers(t, kinds)

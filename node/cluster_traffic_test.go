@@ -28,7 +28,8 @@ const trafficKeys = 40
 
 func startTraffic(t testing.TB, members []*member) *traffic {
 	t.Helper()
-	c := redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{members[0].addr(), members[1].addr()}, MaxRedirects: 10, ReadTimeout: patience})
+	c := redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{members[0].addr(), members[1].addr()}, MaxRedirects: 10, ReadTimeout: patience,
+		PoolSize: 10_000}) // after that many refused dials, go-redis leaves a node alone for a second even if it is back
 	ctx, stop := context.WithCancel(t.Context())
 	tr := &traffic{t: t, c: c, stop: stop, acked: map[string]int{}}
 	for worker := range 2 {

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/redis/go-redis/v9"
+
+	"redislab/node/testset"
 )
 
 func TestFailoverArgumentsAsTheRealOnes(t *testing.T) {
@@ -153,6 +155,7 @@ func TestForcedFailover(t *testing.T) {
 // TestFailoverLosesNothing fails over, and back, between nodes of both kinds under a writing client.
 // Every acknowledged write has to be there.
 func TestFailoverLosesNothing(t *testing.T) {
+	testset.All.Only(t)
 	t.Parallel()
 	for _, s := range []struct{ a, b server }{{ours, ours}, {ours, real7}, {real7, ours}} {
 		t.Run(s.a.name+"-"+s.b.name, func(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"redislab/node/resp"
+	"redislab/node/testset"
 )
 
 // freeze stops a server as SIGSTOP does; thaw lets it go on. What arrives meanwhile is found in one go.
@@ -474,6 +475,7 @@ func TestLogOfFailedSyncsAsTheRealOne(t *testing.T) {
 // TestChainedReplicaKeepsTheDatabase syncs a replica's replica while the master's stream is in another database than the
 // first: no SELECT follows.
 func TestChainedReplicaKeepsTheDatabase(t *testing.T) {
+	testset.All.Only(t)
 	t.Parallel()
 	p := &play{t: t, kind: ours, ids: map[string]string{}}
 	m, r, s := p.start("m"), p.start("r"), p.start("s")

@@ -51,6 +51,7 @@ func replicaOf(t testing.TB, c *redis.Client, master string) {
 // TestFullAndPartialResync goes through both kinds of resync for every pairing, with and
 // without a disk in between, and compares the data key by key.
 func TestFullAndPartialResync(t *testing.T) {
+	testset.All.Only(t)
 	t.Parallel()
 	for _, p := range pairings {
 		for _, diskless := range []string{"yes", "no"} {

@@ -3,10 +3,13 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"redislab/node/testset"
 )
 
 // Each system's archive has the licences of its own programs and of those for containers.
 func TestLicencesOfEachSystem(t *testing.T) {
+	testset.All.Only(t)
 	t.Chdir("../..")
 	for _, system := range targets() {
 		text, err := thirdParty(system)

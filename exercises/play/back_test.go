@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/node/testset"
 )
 
 // state describes what a learner sees of a lab: the nodes with their roles, the faults, and what the program has lost.
@@ -38,6 +39,7 @@ func state(t *testing.T, l *lab.Lab) string {
 
 // A playground that goes back is in the state in which it was, and goes on from there.
 func TestBack(t *testing.T) {
+	testset.All.Only(t)
 	for _, lines := range [][]string{
 		{
 			"sentinel:3,2", "partition node-1 node-2,node-3,sentinel-1,sentinel-2,sentinel-3", "heal", "kill node-1", "restart node-1", "pause sentinel-2", "resume sentinel-2",

@@ -122,7 +122,7 @@ func TestUnusableFolders(t *testing.T) {
 	}
 	for _, c := range []struct{ dir, want string }{
 		{file, "not a directory"}, {filepath.Join(file, "below"), "not a directory"},
-		{filepath.Join(dir, "blocked"), "is a directory"}, {newer, "newer redislab"},
+		{filepath.Join(dir, "blocked"), "this is a folder"}, {newer, "newer redislab"},
 	} {
 		_, _, err := Open(c.dir)
 		if err == nil || !strings.Contains(err.Error(), c.want) || !strings.Contains(err.Error(), "--state-dir") {

@@ -13,6 +13,7 @@ import (
 
 	"redislab/node"
 	"redislab/node/resp"
+	"redislab/node/testset"
 )
 
 // named are nodes that are found by name, whatever port they have.
@@ -106,6 +107,7 @@ func shards(p plan) ([]string, error) {
 // TestKeepCluster makes a cluster of nodes that start one after the other, and finds it complete when it is asked again. Then all nodes
 // move at once, and a master comes back without its data.
 func TestKeepCluster(t *testing.T) {
+	testset.All.Only(t)
 	t.Parallel()
 	c := &named{t: t, nodes: map[string]*node.Node{}}
 	args, dirs := []string{"1"}, map[string]string{}

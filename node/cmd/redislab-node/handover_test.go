@@ -266,6 +266,7 @@ func (c *securedCluster) checkRetry() {
 
 // TestHandOverChoosesAReplica takes a master's replicas away in different ways.
 func TestHandOverChoosesAReplica(t *testing.T) {
+	testset.All.Only(t)
 	t.Parallel()
 	c := startSecuredCluster(t, 1, 2)
 	master, one, other := c.addrs[0], c.addrs[1], c.addrs[2]

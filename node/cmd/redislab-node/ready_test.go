@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"redislab/node"
+	"redislab/node/testset"
 )
 
 // serving starts a node in this process, and returns it with a function that says what it lacks.
@@ -50,6 +51,7 @@ func until(t *testing.T, want string, check func() error) {
 }
 
 func TestReadySentinels(t *testing.T) {
+	testset.All.Only(t)
 	t.Parallel()
 	master, masterLacks := serving(t, "--repl-diskless-sync-delay", "0")
 	host, port, _ := net.SplitHostPort(master.Addr().String())
@@ -89,6 +91,7 @@ func TestReadySentinels(t *testing.T) {
 }
 
 func TestReadyCluster(t *testing.T) {
+	testset.All.Only(t)
 	t.Parallel()
 	var addrs []string
 	var lacks []func(expected) error
