@@ -31,7 +31,7 @@ FEWER_COLLECTIONS = GOGC=400
 
 # Tests of several packages run side by side, since many of them wait for servers. The time limit is far above what all take on a
 # busy machine: it is there for a test that hangs. make check runs go vet.
-TESTLIMITS = -p 4 -timeout 40m -vet=off
+TESTLIMITS = -p 5 -timeout 40m -vet=off
 TEST = $(FEWER_COLLECTIONS) $(GO) test $(TESTLIMITS)
 GOTESTSUM = $(FEWER_COLLECTIONS) GO='$(GO)' .ci/gotestsum
 
@@ -48,7 +48,7 @@ PACKAGES = ./... ./.ci ./.ci/dist
 RACE_PACKAGES = ./exercises ./node ./node/host ./node/link ./node/transport ./node/persist ./lab/... \
 	./exercises/kit ./tui/session
 
-.PHONY: help lab test test-all test-release one-address picture check manifests race bench compat lives explore fuzz mutants build image systems dist module release
+.PHONY: help lab test test-all test-release one-address picture check manifests race race-build bench compat lives explore fuzz mutants build image systems dist module release
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -63,11 +63,11 @@ test: ## run the tests that need only Go, with every lesson in simulated time (T
 
 test-all: ## also the long tests, and those with real Redis, Chromium and Docker
 	REDISLAB_TESTS=all $(GOTESTSUM) '$(PACKAGES)' $(TESTLIMITS) $(TESTFLAGS)
-	@$(MAKE) --no-print-directory one-address module manifests
+	@$(MAKE) --no-print-directory -j3 one-address module manifests
 
 test-release: image ## also every lesson in containers, Windows under Wine, and the long searches (hours)
 	REDISLAB_TESTS=release $(GOTESTSUM) '$(PACKAGES)' $(TESTLIMITS) -timeout 4h $(TESTFLAGS)
-	@$(MAKE) --no-print-directory one-address module manifests explore lives LIVES=5m
+	@$(MAKE) --no-print-directory one-address module manifests systems explore lives LIVES=5m
 
 one-address: build ## take the first path on a machine that has only the loopback address 127.0.0.1, as macOS does
 	@.ci/one-address bin/redislab run --mode do --backend inproc first-path
@@ -80,10 +80,13 @@ check: ## gofmt, go vet, staticcheck, go mod tidy: nothing to complain about
 	cd lab/explore/libraries && $(GO) vet . && $(GO) mod tidy -diff
 
 manifests: ## check docker/kubernetes against the types of Kubernetes (a Go module of its own)
-	cd docker/kubernetes && $(GO) vet . && $(GO) test -count=1 $(TESTFLAGS) .
+	cd docker/kubernetes && $(GO) vet . && $(GO) test -vet=off -count=1 $(TESTFLAGS) .
 
 race: ## run the tests of what is concurrent under the race detector
 	REDISLAB_TESTS=all CGO_ENABLED=1 $(TEST) -race -short $(TESTFLAGS) $(RACE_PACKAGES)
+
+race-build: # compiles what make race needs, so that .ci/run can do it while other tests wait
+	@CGO_ENABLED=1 $(GO) list -race -test -deps -export $(RACE_PACKAGES) >/dev/null
 
 picture: ## take the README's picture of the running program anew (a minute)
 	$(GO) test ./tui/cli -count=1 -run TestPicture -picture ../screen.svg
