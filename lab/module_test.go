@@ -128,7 +128,7 @@ func newUser(t *testing.T) *user {
 		unset GIT_DIR GIT_WORK_TREE
 		git clone -q https://git.example.com/tools/redislab.git "$WORK/redislab"`)
 	// The developer's module cache serves as the first proxy, so little is downloaded.
-	u.env = append(u.env, "GOMODCACHE="+known[0], "GOFLAGS=-modcacherw -buildvcs=false -vet=off", "GOSUMDB=off", "GOWORK=off",
+	u.env = append(u.env, "GOMODCACHE="+known[0], "GOFLAGS="+os.Getenv("GOFLAGS")+" -modcacherw -buildvcs=false -vet=off", "GOSUMDB=off", "GOWORK=off",
 		"GOENV=off", "GOPRIVATE=", "GONOPROXY=", "GOPROXY=file://"+known[0]+"/cache/download,"+strings.TrimSuffix(known[1], ",direct"))
 	return u
 }
