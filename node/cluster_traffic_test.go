@@ -8,7 +8,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -24,15 +23,14 @@ type traffic struct {
 	failed []error
 }
 
-const trafficKeys = 40
+const trafficWorkers, trafficKeys = 2, 40
 
 func startTraffic(t testing.TB, members []*member) *traffic {
 	t.Helper()
-	c := redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{members[0].addr(), members[1].addr()}, MaxRedirects: 10, ReadTimeout: patience,
-		PoolSize: 10_000}) // after that many refused dials, go-redis leaves a node alone for a second even if it is back
+	c := redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{members[0].addr(), members[1].addr()}, MaxRedirects: 10, ReadTimeout: patience})
 	ctx, stop := context.WithCancel(t.Context())
 	tr := &traffic{t: t, c: c, stop: stop, acked: map[string]int{}}
-	for worker := range 2 {
+	for worker := range trafficWorkers {
 		tr.done.Go(func() {
 			for i := 0; ctx.Err() == nil; i++ {
 				tr.write(ctx, fmt.Sprintf("worker%d:%d", worker, i%trafficKeys), i)
@@ -57,20 +55,21 @@ func (tr *traffic) write(ctx context.Context, key string, value int) {
 	tr.acked[key] = value
 }
 
-// settle waits until writes succeed again after a node was lost. It forgets all errors up to then.
+// settle waits until every key was written again after a node was lost, so that no write from before is still being retried. It forgets all
+// errors up to then.
 func (tr *traffic) settle() {
 	tr.t.Helper()
+	began := false
 	await(tr.t, "the client goes on", func() error {
 		tr.mu.Lock()
-		failed := tr.failed
-		tr.failed = nil
-		clear(tr.acked)
-		tr.mu.Unlock()
-		<-time.After(10 * pollEvery)
-		tr.mu.Lock()
 		defer tr.mu.Unlock()
-		if len(tr.failed) > 0 || len(tr.acked) == 0 {
-			return fmt.Errorf("%d keys written, then %v, before %v", len(tr.acked), tr.failed, failed)
+		failed := tr.failed
+		if !began || len(failed) > 0 {
+			began, tr.failed = true, nil
+			clear(tr.acked)
+		}
+		if len(tr.acked) < trafficWorkers*trafficKeys {
+			return fmt.Errorf("%d keys written after the errors %v", len(tr.acked), failed)
 		}
 		return nil
 	})
