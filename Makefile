@@ -83,7 +83,7 @@ manifests: ## check docker/kubernetes against the types of Kubernetes (a Go modu
 	cd docker/kubernetes && $(GO) vet . && $(GO) test -vet=off -count=1 $(TESTFLAGS) .
 
 race: ## run the tests of what is concurrent under the race detector
-	REDISLAB_TESTS=all CGO_ENABLED=1 $(TEST) -race -short $(TESTFLAGS) $(RACE_PACKAGES)
+	REDISLAB_TESTS=all CGO_ENABLED=1 $(TEST) -race -short -p 3 $(TESTFLAGS) $(RACE_PACKAGES)
 
 race-build: # compiles what make race needs, so that .ci/run can do it while other tests wait
 	@CGO_ENABLED=1 $(GO) list -race -test -deps -export $(RACE_PACKAGES) >/dev/null
