@@ -40,28 +40,18 @@ func tellAll(r *kit.Run) {
 	})
 }
 
-// maxLinesNamed is how many numbers of refused lines fit among the figures. The events have all of them.
-const maxLinesNamed = 10
-
-// tellRefusals shows which lines of the scenario the nodes have refused, and one reply: that to the first malformed line, or else the latest.
+// tellRefusals shows how many lines of the scenario the nodes have refused, and one reply: that to the first malformed line, or else the latest.
 func tellRefusals(r *kit.Run) {
 	refused := r.Lab.Refusals()
 	if len(refused) == 0 {
 		return
-	}
-	var numbers []string
-	for _, x := range refused[:min(len(refused), maxLinesNamed)] {
-		numbers = append(numbers, strconv.Itoa(x.Number))
-	}
-	if len(refused) > maxLinesNamed {
-		numbers = append(numbers, "…")
 	}
 	shown := refused[len(refused)-1]
 	i := slices.IndexFunc(refused, func(x lab.Refusal) bool { return lab.IsMalformed(x.Reply) })
 	if i >= 0 {
 		shown = refused[i]
 	}
-	r.Show("Refused lines", "被拒绝的行", r.Say("%s (line %d: %s)", "%s（第 %d 行：%s）", strings.Join(numbers, ", "), shown.Number, shown.Reply), i >= 0)
+	r.Show("Refused lines", "被拒绝的行", r.Say("%d (line %d: %s)", "%d（第 %d 行：%s）", len(refused), shown.Number, shown.Reply), i >= 0)
 }
 
 // writer returns the figures of the program that writes.

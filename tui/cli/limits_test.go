@@ -26,8 +26,8 @@ func TestLargeFilesAreRefused(t *testing.T) {
 		{[]string{"report", big}, "16 MB"},
 		{[]string{"lint", big}, "1 MB"},
 		{[]string{"list", "--lessons", dir}, "1 MB"},
-		{[]string{"serve", "--state-dir", dir, "--password-file", big}, "1 MB"},
-		{[]string{"serve", "--state-dir", dir, "--keys", big}, "1 MB"},
+		{[]string{"serve", "--addr", "127.0.0.1:0", "--state-dir", dir, "--password-file", big}, "1 MB"},
+		{[]string{"serve", "--addr", "127.0.0.1:0", "--state-dir", dir, "--keys", big}, "1 MB"},
 	} {
 		var out bytes.Buffer
 		code := execute(t.Context(), append(c.args, "--lang", "en"), &out, &out)
