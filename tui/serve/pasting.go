@@ -14,7 +14,7 @@ const (
 const (
 	pasteBegins = "\x1b[200~"
 	pasteEnds   = "\x1b[201~"
-	mostPasted  = 256 << 10
+	maxPasted   = 256 << 10
 )
 
 // pasting holds pasted text back until the paste ends, so that the program gets all of it or none.
@@ -39,7 +39,7 @@ func (p *pasting) filter(typed []byte) (pass []byte, refused bool) {
 			}
 			pass = append(pass, p.text...)
 			*p = pasting{}
-		case len(p.text) >= mostPasted+len(pasteEnds) && !p.tooLong:
+		case len(p.text) >= maxPasted+len(pasteEnds) && !p.tooLong:
 			p.tooLong, refused = true, true
 		}
 	}

@@ -7,7 +7,7 @@ import (
 )
 
 func TestPasteArrivesWholeOrNotAtAll(t *testing.T) {
-	long := strings.Repeat("x", mostPasted)
+	long := strings.Repeat("x", maxPasted)
 	paste := func(text string) string { return pasteBegins + text + pasteEnds }
 	for name, c := range map[string]struct {
 		typed, want string
@@ -39,7 +39,7 @@ func TestPasteArrivesWholeOrNotAtAll(t *testing.T) {
 func TestLongPasteIsRefused(t *testing.T) {
 	anna := newClass(t, nil).sit("anna")
 	anna.sees("anna typed []")
-	anna.press(pasteBegins + strings.Repeat("x", mostPasted+1000) + pasteEnds)
+	anna.press(pasteBegins + strings.Repeat("x", maxPasted+1000) + pasteEnds)
 	anna.sees("more than 256 kB")
 	anna.press("\x03y") // ctrl+c closes the message
 	anna.sees("anna typed [y]")

@@ -258,7 +258,7 @@ func (s *seat) listen(v *visit) {
 		pass, refused := p.filter(buf[:n])
 		if refused {
 			s.cfg.Roster.Notify(s.name, say.Textf("You pasted more than %d kB. None of it was entered or run. Paste less at a time.",
-				"粘贴的内容超过 %d kB，没有输入，也没有执行。请分几次粘贴。", mostPasted>>10))
+				"粘贴的内容超过 %d kB，没有输入，也没有执行。请分几次粘贴。", maxPasted>>10))
 		}
 		if len(pass) == 0 {
 			continue

@@ -194,7 +194,7 @@ func (u *unsaved) whole(path string) ([]byte, error) {
 		if _, missing := os.Stat(path); missing == nil && err != nil {
 			return nil, err
 		}
-		return append(mended(old), u.lines()...), nil
+		return append(repaired(old), u.lines()...), nil
 	case u.changes != nil:
 		doc, err := u.progress(path)
 		if err != nil && !errors.Is(err, errDamaged) { // a newer redislab may have written the file, and this version would lose data that it doesn't know

@@ -120,13 +120,13 @@ func mendRecord(path string) error {
 	if err != nil || len(data) == 0 {
 		return err
 	}
-	if text := mended(data); !bytes.Equal(text, data) {
+	if text := repaired(data); !bytes.Equal(text, data) {
 		return Replace(path, text, 0o644)
 	}
 	return nil
 }
 
-func mended(record []byte) []byte {
+func repaired(record []byte) []byte {
 	if len(record) == 0 {
 		return nil
 	}
