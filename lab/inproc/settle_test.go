@@ -35,7 +35,9 @@ func TestDamagedDisks(t *testing.T) {
 		if wantWrite(t, n, ""); time.Since(began) != 2*time.Second {
 			t.Errorf("a write took %s", time.Since(began))
 		}
-		mustDo(t, l, "repair node-1", "fill-disk node-1")
+		// While an fsync runs, everysec puts off writing the log, as in Redis. The wait lets the fsync end, and keeps later writes
+		// apart from the node's timer, which starts the next one.
+		mustDo(t, l, "repair node-1", "wait 10ms", "fill-disk node-1")
 		wantWrite(t, n, "") // as in Redis, the write that finds the disk full is acknowledged
 		wantWrite(t, n, "MISCONF")
 		if err := n.Do(t.Context(), "SAVE").Err(); err == nil {
