@@ -22,6 +22,9 @@ type Move struct {
 	From     string      // ID of the node that gives Count slots
 	Batch    int         // keys that move at once; 0 means 10, as in redis-cli
 	Progress func(Moved) // called after every few slots, unless nil
+	// Over spreads the move evenly over this time on the lab's clock; 0 means as fast as possible. Meanwhile a few slots are always open,
+	// with their keys already at the target, so clients get ASK as they do when slots hold a lot of data.
+	Over time.Duration
 }
 
 // Moved is the progress of a Move.
@@ -36,6 +39,17 @@ const (
 	migrateLimit  = 60 * time.Second // the timeout of one MIGRATE, as in redis-cli
 	allKeysOfSlot = -1
 )
+
+// batchEvery is how long a batch of slots stays open in a move that is spread over time.
+const batchEvery = 300 * time.Millisecond
+
+// slotsAtOnce returns how many of the move's slots are open at once.
+func (m Move) slotsAtOnce(of int) int {
+	if m.Over <= 0 {
+		return batchSlots
+	}
+	return int(min(max(time.Duration(of)*batchEvery/m.Over, 1), batchSlots))
+}
 
 // MoveSlots moves slots and their keys to another master, while clients keep working. When ctx ends, the slots that are already moving
 // still arrive and the others stay where they are. So no slot is left open, unless nodes fail.
@@ -62,12 +76,14 @@ func (l *Lab) MoveSlots(ctx context.Context, m Move) (Moved, error) {
 	for _, g := range groups {
 		done.Of += len(g.slots)
 	}
+	began := l.Clock().Now()
 	for _, g := range groups {
-		for part := range slices.Chunk(g.slots, batchSlots) {
+		for part := range slices.Chunk(g.slots, m.slotsAtOnce(done.Of)) {
 			if ctx.Err() != nil {
 				return done, say.Errorf("moving slots: %d of %d are moved: %w", "迁移槽：已迁移 %d 个，共 %d 个：%w", done.Slots, done.Of, ctx.Err())
 			}
-			keys, err := l.moveBatch(ctx, &SlotMove{slots: part, From: g.from, To: to, lab: l, batch: m.Batch})
+			due := began.Add(m.Over / time.Duration(done.Of) * time.Duration(done.Slots+len(part)))
+			keys, err := l.moveBatch(ctx, &SlotMove{slots: part, From: g.from, To: to, lab: l, batch: m.Batch}, due)
 			done.Keys += keys
 			if err != nil {
 				return done, say.Errorf("moving slots %s from %s to %s: %w", "把槽 %s 从 %s 迁到 %s：%w", ranges(part), g.from.ID(), to.ID(), err)
@@ -83,14 +99,23 @@ func (l *Lab) MoveSlots(ctx context.Context, m Move) (Moved, error) {
 	return done, nil
 }
 
-// moveBatch moves slots completely, even when ctx ends meanwhile.
-func (l *Lab) moveBatch(ctx context.Context, m *SlotMove) (int, error) {
-	ctx, cancel := l.whileOpen(context.WithoutCancel(ctx))
+// moveBatch moves slots completely, even when ctx ends meanwhile. It leaves them open until they are due or ctx ends.
+func (l *Lab) moveBatch(ctx context.Context, m *SlotMove, due time.Time) (early int, err error) {
+	work, cancel := l.whileOpen(context.WithoutCancel(ctx))
 	defer cancel()
-	if err := m.open(ctx); err != nil {
+	if err := m.open(work); err != nil {
 		return 0, err
 	}
-	return m.Finish(ctx)
+	if l.Clock().Now().Before(due) {
+		if early, err = m.Keys(work, allKeysOfSlot); err != nil {
+			return early, err
+		}
+		pause, stop := l.whileOpen(ctx)
+		_ = l.Clock().Sleep(pause, due.Sub(l.Clock().Now())) // an interrupted pause only closes the slots sooner
+		stop()
+	}
+	rest, err := m.Finish(work)
+	return early + rest, err
 }
 
 type slotGroup struct {

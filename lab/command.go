@@ -56,7 +56,7 @@ func verbs() []verb {
 		{"load", "KIND PER-SECOND", readLoad},
 		{"plan", "REPLICAS [HOST ...]", readPlan},
 		{"create", "[REPLICAS]", readCreate},
-		{"reshard", "SLOTS FROM TO", readReshard},
+		{"reshard", "SLOTS FROM TO [over DURATION]", readReshard},
 		onSlot("open-slot", "NODE", openSlot),
 		onSlot("move-keys", "COUNT", moveKeys),
 		onSlot("close-slot", "NODE", closeSlot),
@@ -277,7 +277,19 @@ func readCreate(args []string) (action, error) {
 	return nil, say.Errorf("want a number of replicas for each master, or nothing", "需要每个主节点的从节点数，也可以不写")
 }
 
+// readReshard parses "reshard 1000 node-1 node-2", which may end in "over 15s" for a move that is slow enough to watch.
 func readReshard(args []string) (action, error) {
+	var over time.Duration
+	if len(args) == 5 && args[3] == "over" {
+		var err error
+		if over, err = readDuration(args[4]); err != nil {
+			return nil, err
+		}
+		if over < 0 {
+			return nil, say.Errorf("the duration %s is negative", "时长 %s 是负数", args[4])
+		}
+		args = args[:3]
+	}
 	if len(args) != 3 {
 		return nil, say.Errorf("want a number of slots, the master that has them and the one that will get them",
 			"需要槽的数量、现在的主节点和接收槽的主节点")
@@ -291,7 +303,7 @@ func readReshard(args []string) (action, error) {
 		if err != nil {
 			return err
 		}
-		_, err = l.MoveSlots(ctx, Move{Count: count, From: nodes[0], To: nodes[1]})
+		_, err = l.MoveSlots(ctx, Move{Count: count, From: nodes[0], To: nodes[1], Over: over})
 		return err
 	}), nil
 }
