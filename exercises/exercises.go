@@ -24,7 +24,7 @@ func Chapters() []kit.Chapter {
 		{ID: "replication", Title: kit.T("Master and replicas", "主从复制"), Lessons: replication.Lessons()},
 		{ID: "operations", Title: kit.T("Replication in operation", "复制的运维"), Lessons: replication.Operations()},
 		{ID: "sentinel", Title: kit.T("Sentinel", "哨兵"), Lessons: sentinel.Lessons()},
-		{ID: "cluster", Title: kit.T("Cluster set-up", "搭建集群"), Lessons: cluster.Lessons()},
+		{ID: "cluster", Title: kit.T("Cluster set-up", "搭建集群"), Lessons: append(clusterwork.Tour(), cluster.Lessons()...)},
 		{ID: "distribution", Title: kit.T("Where does a key live?", "键放在哪里？"), Lessons: distribution.Lessons()},
 		{ID: "clusterwork", Title: kit.T("A cluster at work", "运行中的集群"), Lessons: clusterwork.Lessons()},
 		{ID: "failures", Title: kit.T("When a cluster fails", "集群出故障时"), Lessons: clusterwork.Failures()},

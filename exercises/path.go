@@ -3,11 +3,15 @@ package exercises
 import (
 	"slices"
 
+	"redislab/exercises/clusterwork"
 	"redislab/exercises/kit"
 )
 
 // PathID is the ID of the first path, which is shown and named like a chapter.
 const PathID = "first-path"
+
+// TourID is the ID of the story on six nodes, which is the cluster's part of the path.
+const TourID = clusterwork.TourID
 
 // Path returns the first path: a sequence for people who know Redis, but not what happens when it fails. Each lesson has a surprise, and the
 // last two are challenges. The lessons belong to their chapters too.
@@ -21,7 +25,7 @@ func Path() kit.Chapter {
 		"sentinel/failover",
 		"sentinel/old-master",
 		"sentinel/majority",
-		"cluster/redirects",
+		TourID,
 		"clusterwork/no-majority",
 		"sentinel/lost-writes",
 		"trouble/no-quorum",

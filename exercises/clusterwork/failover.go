@@ -27,7 +27,7 @@ func failover() kit.Exercise {
 				Checks: []kit.Check{
 					replaced(slotsOf1, node5).For(64, 106),
 					expect.Considers(node2, node1, lab.HealthFail).For(164, 307),
-					mastersVoted().For(165),
+					mastersVoted(node1).For(165),
 					oneVoteEach().For(241, 313),
 					untilElection().check("the election came after cluster-node-timeout", "当选发生在 cluster-node-timeout 之后").For(120),
 					higherEpoch().For(167),
@@ -47,26 +47,29 @@ func failover() kit.Exercise {
 	})
 }
 
-// mastersVoted expects that exactly the other two masters have voted.
-func mastersVoted() kit.Check {
+// mastersVoted expects that exactly the other two masters have voted for the replica of a dead master.
+func mastersVoted(dead string) kit.Check {
+	others := slices.DeleteFunc(masters(), func(id string) bool { return id == dead })
 	return expect.That("the other masters voted for it, and only they", "只有另外两个主节点投了票",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			f, err := failoverOf(r, node1)
-			if err != nil {
-				return "", err
-			}
-			var voters []string
-			for _, s := range f.Stages {
-				if s.Name == lab.StageVote && !slices.Contains(voters, s.Node) {
-					voters = append(voters, s.Node)
-				}
-			}
-			slices.Sort(voters)
-			if !slices.Equal(voters, []string{node2, node3}) {
-				err = r.Errorf("votes of %s and %s are needed, and no others", "需要 %s 和 %s 的投票，不能有别的", node2, node3)
+			voters, err := votersAgainst(r, dead)
+			if err == nil && !slices.Equal(voters, others) {
+				err = r.Errorf("votes of %s and %s are needed, and no others", "需要 %s 和 %s 的投票，不能有别的", others[0], others[1])
 			}
 			return strings.Join(voters, ", "), err
 		})
+}
+
+// votersAgainst lists the nodes that voted to replace a master, sorted by name.
+func votersAgainst(r *kit.Run, master string) (voters []string, err error) {
+	f, err := failoverOf(r, master)
+	for _, s := range f.Stages {
+		if s.Name == lab.StageVote {
+			voters = append(voters, s.Node)
+		}
+	}
+	slices.Sort(voters)
+	return slices.Compact(voters), err
 }
 
 // oneVoteEach expects that no master has voted twice in an epoch.

@@ -16,6 +16,9 @@ import (
 //go:embed *.md
 var prose embed.FS
 
+// Tour returns the story on six nodes. It opens the chapter on setting up a cluster, but is built from this package's parts.
+func Tour() []kit.Exercise { return kit.Bind(prose, tour()) }
+
 // Lessons lists the lessons of the chapter "A cluster at work" in order.
 func Lessons() []kit.Exercise {
 	return kit.Bind(prose,

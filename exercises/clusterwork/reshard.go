@@ -22,7 +22,7 @@ func reshard() kit.Exercise {
 			{
 				Name:     "move",
 				Answer:   whatDidTheClientSee,
-				Do:       expect.Sequence(fill, startWriter),
+				Do:       expect.Sequence(startWriter, fillUp),
 				Commands: []kit.Cmd{kit.AtLab("reshard 1000 " + node1 + " " + node2)},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE")},
 				Checks: []kit.Check{
@@ -48,6 +48,15 @@ const filled = 3000 // keys, in all slots
 // fill writes keys to all masters.
 func fill(ctx context.Context, r *kit.Run) error {
 	return atAll(ctx, r, filled, func(p redis.Pipeliner, i int) { p.Set(ctx, item(i), i, 0) })
+}
+
+// fillUp is like fill, but counts the keys that the cluster already has.
+func fillUp(ctx context.Context, r *kit.Run) error {
+	keys, err := expect.Keys(ctx, r, masters()...)
+	if err != nil {
+		return err
+	}
+	return atAll(ctx, r, filled-keys.Sum(), func(p redis.Pipeliner, i int) { p.Set(ctx, item(i), i, 0) })
 }
 
 // readAll reads the keys that fill wrote.
@@ -142,11 +151,10 @@ func doKeysMakeWork(_ context.Context, r *kit.Run) (bool, error) {
 
 // allKeysThere expects all masters together to have as many keys as were written.
 func allKeysThere() kit.Check {
-	const want = filled + 3 // plus the writer's keys
-	return expect.That(fmt.Sprintf("the masters have %d keys together, as before", want), fmt.Sprintf("三个主节点一共有 %d 个键，与之前相同", want),
+	return expect.That(fmt.Sprintf("the masters still have %d keys in total", filled), fmt.Sprintf("三个主节点仍然一共有 %d 个键", filled),
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			keys, err := expect.Keys(ctx, r, masters()...)
-			if err == nil && keys.Sum() != want {
+			if err == nil && keys.Sum() != filled {
 				err = r.Errorf("together they have %d", "一共有 %d 个", keys.Sum())
 			}
 			return keys.String(), err

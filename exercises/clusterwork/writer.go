@@ -16,13 +16,25 @@ import (
 
 // startWriter starts a program that writes to all three masters all the time.
 func startWriter(ctx context.Context, r *kit.Run) error {
+	return keepWriting(ctx, r, slotsOf1, slotsOf2, slotsOf3)
+}
+
+// keepWriting starts a program that writes to one key in each of these slots, in turn.
+func keepWriting(ctx context.Context, r *kit.Run, slots ...int) error {
+	var keys []string
+	for _, slot := range slots {
+		keys = append(keys, lab.KeyIn(slot))
+	}
 	seen := r.Lab.Observe()
 	client := seen.ClusterClient(func(o *redis.ClusterOptions) {
 		o.ConnMaxIdleTime = time.Second // drop idle connections, because their node may have restarted; go-redis only notices that on its own connections, not on the lab's
 	})
 	const limit = 20 * time.Second // each master either answers or is dead, so only a busy machine is slow
-	return expect.KeepWriting(ctx, r, seen, client, limit, lab.KeyIn(slotsOf1), lab.KeyIn(slotsOf2), lab.KeyIn(slotsOf3))
+	return expect.KeepWriting(ctx, r, seen, client, limit, keys...)
 }
+
+// ledgerBefore has the writes to ignore in lost: they belong to an earlier step.
+const ledgerBefore kit.Key[lab.Report] = "ledger-before"
 
 // lost returns how many acknowledged writes the cluster no longer has, and says so.
 func lost(ctx context.Context, r *kit.Run) (n int, seen string, err error) {
@@ -31,8 +43,9 @@ func lost(ctx context.Context, r *kit.Run) (n int, seen string, err error) {
 	if err := r.Lab.Ledger().Verify(ctx, c); err != nil {
 		return 0, "", err
 	}
-	report := r.Lab.Ledger().Report()
-	return report.Lost, r.Say("%d of %d writes lost", "写入丢失 %d 次，共 %d 次", report.Lost, report.Acknowledged), nil
+	now, before := r.Lab.Ledger().Report(), ledgerBefore.Or(r, lab.Report{})
+	n = now.Lost - before.Lost
+	return n, r.Say("%d of %d writes lost", "写入丢失 %d 次，共 %d 次", n, now.Acknowledged-before.Acknowledged), nil
 }
 
 // isAnythingLost reports whether the cluster lacks acknowledged writes.
@@ -121,7 +134,7 @@ func noFailedWrites(calm time.Duration) kit.Check {
 		}
 		if len(found) > 0 {
 			err = r.Errorf("writes failed, first with %s", "写入失败，第一个错误：%s", found[0].First)
-		} else if starts := events(r, lab.EventStarted, ""); r.Lab.Clock().Now().Sub(starts[len(starts)-1].At) < calm {
+		} else if starts := events(r, lab.EventStarted, ""); len(starts) > 0 && r.Lab.Clock().Now().Sub(starts[len(starts)-1].At) < calm {
 			err = r.Errorf("writes must work for %s after the last restart", "最后一次重启之后，写入要保持正常 %s", kit.Seconds(calm))
 		}
 		return r.Say("%d redirections, %d outages", "重定向 %d 次，中断 %d 次", seen.Redirects, len(found)), err
