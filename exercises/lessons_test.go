@@ -115,7 +115,7 @@ func checkAnswers(t *testing.T, got kit.Answers) {
 	}
 }
 
-// TestPitfalls applies the wrong fixes of the challenges.
+// TestPitfalls applies the wrong fixes of the challenges, and makes the mistakes that lessons warn about.
 func TestPitfalls(t *testing.T) {
 	testset.All.Only(t)
 	kit.TestPitfalls(t, simulated, sample(exercises.All()))

@@ -13,21 +13,21 @@ const PathID = "first-path"
 // TourID is the ID of the story on six nodes, which is the cluster's part of the path.
 const TourID = clusterwork.TourID
 
-// Path returns the first path: a sequence for people who know Redis, but not what happens when it fails. Each lesson has a surprise, and the
-// last two are challenges. The lessons belong to their chapters too.
+// Path returns the first path: a sequence for people who know Redis, but not what happens when it fails. It goes through the four topologies
+// in order and ends with challenges. It asks none of the demonstration's questions again. The lessons belong to their chapters too.
 func Path() kit.Chapter {
-	path := kit.Chapter{ID: PathID, Title: kit.T("First path: eleven lessons, about an hour", "入门路线：十一课，约一小时")}
+	path := kit.Chapter{ID: PathID, Title: kit.T("First path: one node to a cluster, about an hour", "入门路线：从单节点到集群，约一小时")}
 	all := All()
 	for _, id := range []string{
+		"single/first-node",
 		"replication/first-write",
 		"replication/backup",
 		"operations/empty-master",
-		"sentinel/failover",
+		"sentinel/client",
 		"sentinel/old-master",
-		"sentinel/majority",
+		"sentinel/two-thresholds",
+		"sentinel/wait",
 		TourID,
-		"clusterwork/no-majority",
-		"sentinel/lost-writes",
 		"trouble/no-quorum",
 		"trouble/lose-a-write",
 	} {

@@ -92,7 +92,7 @@ type Step struct {
 	// Ending is shown when the step is done. In a challenge it names the cause. In the prose it stands below the hints.
 	Ending Text
 
-	// Pitfalls are fixes that people try and that don't help. Tests apply each of them.
+	// Pitfalls are fixes that people try and that don't help, and mistakes that the prose warns about. Tests apply each of them.
 	Pitfalls []Pitfall
 
 	// Was lists steps of lessons that were merged into this one: this step stands for them now. Learners' progress and records contain the old
@@ -106,10 +106,11 @@ type Former struct {
 	Choices      map[string]string // what the choices of its question are called now, if they have other keys
 }
 
-// Pitfall is a fix that doesn't help: after it, the step's checks must still fail.
+// Pitfall is a fix that doesn't help, or a mistake: after it, the step's checks must still fail.
 type Pitfall struct {
 	Name     string
 	Commands []Cmd
+	Fatal    bool // the step can't be solved afterwards, and the lab must notice: see Check.Lost
 }
 
 // Solvable reports whether the step leaves something for the learner to do.

@@ -9,8 +9,8 @@ import (
 	"redislab/lab"
 )
 
-// TestPitfalls applies the wrong fixes of challenges: at least one check must still fail after each. It runs in a
-// testing/synctest bubble, like TestSim.
+// TestPitfalls applies the pitfalls of all steps: at least one check must still fail after each, and after a fatal one the lab must report
+// that the step is lost. It runs in a testing/synctest bubble, like TestSim.
 func TestPitfalls(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exercise) {
 	for _, ex := range exs {
 		for at, step := range ex.Steps {
@@ -24,6 +24,8 @@ func TestPitfalls(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Ex
 							t.Error(err)
 						} else if res := r.Check(ctx); AllOK(res) {
 							t.Errorf("all checks hold after a cure that does not help: %+v", res)
+						} else if p.Fatal && r.Trouble().Lost == (Text{}) {
+							t.Errorf("the lab has not noticed that the step can't be solved any more: %+v", res)
 						}
 						if err := r.Close(); err != nil {
 							t.Error(err)

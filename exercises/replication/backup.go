@@ -20,7 +20,9 @@ func backup() kit.Exercise {
 				Name:     "copy",
 				Do:       fill(node1, "order", 300, "paid"),
 				Commands: []kit.Cmd{kit.At(node1, "SET order:last 300")},
+				Pitfalls: []kit.Pitfall{{Name: "flush", Fatal: true, Commands: []kit.Cmd{kit.At(node1, "FLUSHALL")}}},
 				Checks: []kit.Check{
+					expect.Keeps(node1, "order:299"),
 					expect.Get(node2, "order:last", "300").For(13),
 					expect.Get(node2, "order:299", "paid").For(13),
 					expect.SameData(node1, node2).In(expect.SyncWithin).For(13),
@@ -31,10 +33,11 @@ func backup() kit.Exercise {
 				Do:       expect.Sequence(expect.CaughtUp(node1, node2), kill(node1), wipe(node1)),
 				Answer:   whatIsLeft,
 				Commands: []kit.Cmd{kit.At(node2, "REPLICAOF NO ONE"), kit.At(node2, "SET order:next 301")},
+				Pitfalls: []kit.Pitfall{{Name: "restart-first", Fatal: true, Commands: []kit.Cmd{kit.AtLab("restart " + node1), untilSynced()}}},
 				Checks: []kit.Check{
+					expect.Keeps(node2, "order:299").For(13),
 					expect.Down(node1),
 					expect.Role(node2, "master").For(13),
-					expect.Get(node2, "order:299", "paid").For(13),
 					expect.Get(node2, "order:next", "301").For(13),
 				},
 			},
@@ -44,7 +47,12 @@ func backup() kit.Exercise {
 					kit.AtLab("restart " + node1),
 					follow(node1, node2),
 				},
+				Pitfalls: []kit.Pitfall{
+					{Name: "wrong-direction", Fatal: true, Commands: []kit.Cmd{kit.AtLab("restart " + node1), follow(node2, node1), untilSynced()}},
+					{Name: "flush", Fatal: true, Commands: []kit.Cmd{kit.At(node2, "FLUSHALL")}},
+				},
 				Checks: []kit.Check{
+					expect.Keeps(node2, "order:299"),
 					expect.Follows(node1, node2).For(13),
 					expect.Get(node1, "order:next", "301").In(expect.SyncWithin).For(13),
 					expect.SameData(node1, node2).In(expect.SyncWithin).For(13),
@@ -53,6 +61,9 @@ func backup() kit.Exercise {
 		},
 	}
 }
+
+// untilSynced returns a line for pitfalls: it gives a replica the time to copy its master.
+func untilSynced() kit.Cmd { return kit.AtLab("wait " + expect.SyncWithin.String()) }
 
 func whatIsLeft(ctx context.Context, r *kit.Run) (string, error) {
 	count := []string{"EXISTS"}

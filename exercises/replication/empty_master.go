@@ -52,7 +52,11 @@ func emptyMaster() kit.Exercise {
 					kit.AtLab("restart " + node1),
 					follow(node1, node2),
 				},
+				Pitfalls: []kit.Pitfall{
+					{Name: "restart-first", Fatal: true, Commands: []kit.Cmd{kit.AtLab("kill " + node1), kit.AtLab("restart " + node1), untilSynced()}},
+				},
 				Checks: []kit.Check{
+					expect.Keeps(node2, "page:99"),
 					expect.Follows(node3, node2),
 					expect.Follows(node1, node2).For(250),
 					expect.Reply(node2, "100", "DBSIZE").For(250),

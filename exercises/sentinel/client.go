@@ -29,6 +29,7 @@ func client() kit.Exercise {
 			},
 			{
 				Name:     "kill",
+				Answer:   whoChooses,
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Checks: []kit.Check{
 					expect.Down(node1), takenOver(node1),
@@ -72,6 +73,17 @@ func listensAtASentinel() kit.Check {
 			}
 			return "", r.Errorf("no sentinel has a subscriber", "没有哨兵有订阅者")
 		}).In(expect.SyncWithin)
+}
+
+// whoChooses returns "leader" if only elected sentinels have chosen a replica in this step.
+func whoChooses(_ context.Context, r *kit.Run) (string, error) {
+	choices := expect.Events(r, said("", "+selected-slave"))
+	for _, e := range choices {
+		if _, elected := expect.FirstEvent(r, said(e.Node, "+elected-leader")); !elected {
+			return "first", nil
+		}
+	}
+	return "leader", expect.ErrorIf(r, len(choices) == 0, "no sentinel has chosen a replica", "还没有哨兵选定从节点")
 }
 
 func connectsToNewMaster() kit.Check {

@@ -18,18 +18,20 @@ func twoThresholds() kit.Exercise {
 		Topology: func() lab.Topology { return voting(5, 2, 2) },
 		Steps: []kit.Step{
 			{
-				Name:   "quorum-5",
-				Answer: failedOver,
-				Commands: []kit.Cmd{
-					setQuorum(s1, "5"), setQuorum(s2, "5"), setQuorum(s3, "5"), setQuorum(s4, "5"), setQuorum(s5, "5"),
-					kit.AtLab("kill " + s5), kit.AtLab("kill " + node1),
+				Name:     "quorum-5",
+				Answer:   failedOver,
+				Do:       kit.Lines(setQuorum(s2, "5"), setQuorum(s3, "5"), setQuorum(s4, "5"), setQuorum(s5, "5")),
+				Commands: []kit.Cmd{setQuorum(s1, "5"), kit.AtLab("kill " + s5), kit.AtLab("kill " + node1)},
+				Pitfalls: []kit.Pitfall{
+					{Name: "quorum-not-set", Fatal: true, Commands: []kit.Cmd{kit.AtLab("kill " + s5), kit.AtLab("kill " + node1), untilReplaced()}},
+					{Name: "master-first", Fatal: true, Commands: []kit.Cmd{setQuorum(s1, "5"), kit.AtLab("kill " + node1), untilReplaced()}},
 				},
 				Look: []kit.Cmd{ckquorum(s1), kit.At(s1, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
 					expect.Down(s5), expect.Down(node1),
 					flagged(s1, "s_down"), flagged(s2, "s_down"), flagged(s3, "s_down"), flagged(s4, "s_down"),
 					tooFew(s1, lab.MyMaster, 4, forQuorum).For(223),
-					noFailover(3*time.Minute, 2*time.Second, saidOfMaster(s4, "+sdown")).For(223),
+					expect.LostAfter(noFailover(3*time.Minute, 2*time.Second, saidOfMaster(s4, "+sdown")), said("", "+elected-leader")).For(223),
 					notFlagged(s1, "o_down").For(223),
 					blockedBy(s1, lab.RuleNotAgreed).For(223),
 				},
@@ -47,6 +49,7 @@ func twoThresholds() kit.Exercise {
 				Name:     "two",
 				Answer:   failedOver,
 				Commands: []kit.Cmd{setQuorum(s2, "2"), kit.AtLab("kill " + s3), kit.AtLab("kill {val:new-master}")},
+				Pitfalls: []kit.Pitfall{{Name: "master-first", Fatal: true, Commands: []kit.Cmd{kit.AtLab("kill {val:new-master}"), untilReplaced()}}},
 				Look:     []kit.Cmd{ckquorum(s1), kit.At(s1, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
 					agreed(s1, "{val:new-master}", "#quorum 2/2").For(223),
@@ -59,3 +62,6 @@ func twoThresholds() kit.Exercise {
 		},
 	})
 }
+
+// untilReplaced returns a line for pitfalls: it gives the sentinels the time for a failover.
+func untilReplaced() kit.Cmd { return kit.AtLab("wait " + downWithin.String()) }

@@ -6,6 +6,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/event"
 )
 
 // waitIsNoPromise: WAIT counts replicas that have the write, but another replica may be promoted.
@@ -30,9 +31,10 @@ func waitIsNoPromise() kit.Exercise {
 				Do:       startSplitWriter(true),
 				Commands: []kit.Cmd{splitOff(withGuards(), node1, node2)},
 				Look:     []kit.Cmd{kit.At(node1, "SET balance 0"), kit.At(node1, "WAIT 1 1000"), kit.At(s1, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")},
+				Pitfalls: []kit.Pitfall{{Name: "master-alone", Fatal: true, Commands: []kit.Cmd{splitOff(withGuards(), node1), untilReplaced()}}},
 				Checks: []kit.Check{
 					takenOver(node1),
-					expect.Follows(node2, node1),
+					expect.LostAfter(expect.Follows(node2, node1), expect.Kind(event.Role, node2)),
 					expect.Role(node3, "master"),
 					confirmedAndLost().For(338),
 				},

@@ -17,7 +17,7 @@ func loseAWrite() kit.Exercise {
 	ex := challenge("lose-a-write", guarded, expect.Sequence(startWriting, await(writesAcknowledged())), kit.Step{
 		Commands: []kit.Cmd{kit.AtLab("isolate master")},
 		Checks:   []kit.Check{lostByAFault()},
-		Pitfalls: []kit.Pitfall{{Name: "delete", Commands: []kit.Cmd{kit.At(node1, "FLUSHALL")}}},
+		Pitfalls: []kit.Pitfall{{Name: "delete", Fatal: true, Commands: []kit.Cmd{kit.At(node1, "FLUSHALL")}}},
 	})
 	ex.Needs, ex.Searchable = []lab.Capability{lab.CanFault}, true
 	return ex
@@ -31,7 +31,7 @@ func writesAcknowledged() kit.Check {
 
 // lostByAFault expects that acknowledged writes are gone after a failover or a restart. The program looks for its writes by itself.
 func lostByAFault() kit.Check {
-	return expect.That("a fault has lost an acknowledged write", "故障导致已确认的写入丢失", func(_ context.Context, r *kit.Run) (string, error) {
+	c := expect.That("a fault has lost an acknowledged write", "故障导致已确认的写入丢失", func(_ context.Context, r *kit.Run) (string, error) {
 		writes := r.Lab.Ledger().Report()
 		seen := r.Say("%d acknowledged, %d lost", "已确认 %d 次，丢失 %d 次", writes.Acknowledged, writes.Lost)
 		if writes.Lost == 0 {
@@ -42,4 +42,14 @@ func lostByAFault() kit.Check {
 		})
 		return seen, expect.ErrorIf(r, !broken, "they were deleted: no master has ended or been replaced", "它们是被删除的：没有主节点退出或被取代")
 	}).In(healedWithin)
+	c.Lost = func(r *kit.Run) bool { // the writes were deleted, and any fault would now get the credit
+		return r.Lab.Ledger().Report().Lost > 0 && !slices.ContainsFunc(r.Lab.Events(), mayLoseWrites)
+	}
+	return c
+}
+
+// mayLoseWrites reports whether an event is a fault or the beginning of a failover.
+func mayLoseWrites(e lab.Event) bool {
+	faults := []string{lab.EventKilled, lab.EventStopped, lab.EventPaused, lab.EventFault}
+	return slices.Contains(faults, e.Kind) || e.Kind == event.Sentinel && e.Fields["name"] == "+try-failover"
 }

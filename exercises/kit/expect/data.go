@@ -76,6 +76,22 @@ func Get(node, key, want string) kit.Check {
 		fmt.Sprintf("在 %s 上 GET %s 得到 %q", node, key, want))
 }
 
+// Keeps expects a node to still have a key of which there is no other copy. Once the node has answered that the key is missing, the step
+// is lost. Make it a step's first check, so that the learner doesn't have to wait for the others.
+func Keeps(node, key string) kit.Check {
+	gone := kit.Key[bool]("gone: " + node + " " + key)
+	c := That(node+" still has its data", node+" 的数据还在", func(ctx context.Context, r *kit.Run) (string, error) {
+		got, err := Ask(ctx, r, node, "GET", key)
+		if err != nil {
+			return "", err
+		}
+		gone.Set(r, got == Nil)
+		return key + ": " + got, ErrorIf(r, got == Nil, "the data is gone", "数据已丢失")
+	}).In(SyncWithin)
+	c.Lost = func(r *kit.Run) bool { return gone.Or(r, false) }
+	return c
+}
+
 // NoKey expects a key to be absent.
 func NoKey(node, key string) kit.Check {
 	return Reply(node, Nil, "GET", key).Named(

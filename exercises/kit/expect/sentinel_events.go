@@ -82,6 +82,13 @@ func Event(en, zh string, m Match) kit.Check {
 	})
 }
 
+// LostAfter returns the check with one more way to be lost: an event that matches, since the learner's turn began.
+func LostAfter(c kit.Check, m Match) kit.Check {
+	own := c.Lost
+	c.Lost = func(r *kit.Run) bool { return len(Events(r, m)) > 0 || own != nil && own(r) }
+	return c
+}
+
 // Restarted expects a node to have been restarted since the learner's turn began.
 func Restarted(node string) kit.Check {
 	return Event(node+" was restarted", node+" 已重启", Kind(lab.EventStarted, node))
