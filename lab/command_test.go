@@ -1,9 +1,12 @@
 package lab_test
 
 import (
+	"context"
+	"errors"
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"redislab/lab"
 	"redislab/lab/inproc"
@@ -45,25 +48,28 @@ func TestCommandsAreCarriedOut(t *testing.T) {
 
 func TestParseCommandSaysWhatToDo(t *testing.T) {
 	for line, want := range map[string]string{
-		"":                      "try cut NODE NODE [CLASS], cut-one-way FROM TO [CLASS], delay NODE NODE DURATION [CLASS]",
-		"explode":               `unknown lab command "explode"; try cut, cut-one-way, delay,`,
-		"kill":                  "usage: kill NODE",
-		"cut a":                 "two ends",
-		"isolate":               "usage: isolate NODE [CLASS]",
-		"isolate a fast":        "unknown class",
-		"partition a":           "two groups",
-		"partition a,b b":       "named twice",
-		"partition a,,b c":      "no name",
-		"heal a":                "usage: heal [NODE NODE]",
-		"wait long":             "no duration like",
-		"write node-2 many":     "no number of bytes",
-		"reshard 10 a":          "usage: reshard SLOTS FROM TO",
-		"reshard all a b":       "no number of slots",
-		"open-slot 16384 b":     "no slot",
-		"close-slot 7":          "usage: close-slot SLOT NODE",
-		"plan":                  "usage: plan REPLICAS [HOST ...]",
-		"create few":            "no number of replicas",
-		"delay node-1 node-2 x": "duration like 200ms",
+		"":                       "try cut NODE NODE [CLASS], cut-one-way FROM TO [CLASS], delay NODE NODE DURATION [CLASS]",
+		"explode":                `unknown lab command "explode"; try cut, cut-one-way, delay,`,
+		"kill":                   "usage: kill NODE",
+		"cut a":                  "two ends",
+		"isolate":                "usage: isolate NODE [CLASS]",
+		"isolate a fast":         "unknown class",
+		"partition a":            "two groups",
+		"partition a,b b":        "named twice",
+		"partition a,,b c":       "no name",
+		"heal a":                 "usage: heal [NODE NODE]",
+		"wait long":              "no duration like",
+		"write node-2 many":      "no number of bytes",
+		"reshard 10 a":           "usage: reshard SLOTS FROM TO",
+		"reshard all a b":        "no number of slots",
+		"reshard 1 a b over":     "[over DURATION]",
+		"reshard 1 a b over x":   "no duration like",
+		"reshard 1 a b over -1s": "negative",
+		"open-slot 16384 b":      "no slot",
+		"close-slot 7":           "usage: close-slot SLOT NODE",
+		"plan":                   "usage: plan REPLICAS [HOST ...]",
+		"create few":             "no number of replicas",
+		"delay node-1 node-2 x":  "duration like 200ms",
 	} {
 		if _, err := lab.ParseCommand(line); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: error %v, want one with %q", line, err, want)
@@ -174,6 +180,37 @@ func TestNobodyToMeetANewNode(t *testing.T) {
 		}
 		if err := l.Do(t.Context(), "add-node node-2"); err == nil || !strings.Contains(err.Error(), "no other node answers") {
 			t.Errorf("add-node: %v", err)
+		}
+	})
+}
+
+// A reshard with a duration moves its slots at an even pace. When it is interrupted, it ends at once and leaves no slot open.
+func TestReshardOverTime(t *testing.T) {
+	inproc.Simulate(t, lab.Cluster(3, 0), func(t *testing.T, l *lab.Lab) {
+		for _, c := range []struct {
+			limit, took time.Duration
+			err         error
+			slots       int // of node-1 afterwards
+		}{
+			{time.Minute, 3 * time.Second, nil, 5461 + 100},
+			{1400 * time.Millisecond, 1400 * time.Millisecond, context.DeadlineExceeded, 5461 + 150},
+		} {
+			ctx, cancel := context.WithTimeout(t.Context(), c.limit)
+			began := l.Clock().Now()
+			err := l.Do(ctx, "reshard 100 node-2 node-1 over 3s")
+			cancel()
+			if took := l.Clock().Now().Sub(began); !errors.Is(err, c.err) || took.Round(10*time.Millisecond) != c.took {
+				t.Errorf("within %v: took %v, error %v; want %v, %v", c.limit, took, err, c.took, c.err)
+			}
+			v := l.View(t.Context())
+			if first := v.SlotMap()[0]; first.Node != "node-1" || first.Last+1 != c.slots {
+				t.Errorf("within %v: the first range is %+v, want %d slots of node-1", c.limit, first, c.slots)
+			}
+			for _, n := range v.Nodes {
+				if len(n.Cluster.Open) > 0 {
+					t.Errorf("within %v: %s has open slots: %v", c.limit, n.ID, n.Cluster.Open)
+				}
+			}
 		}
 	})
 }
