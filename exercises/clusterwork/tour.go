@@ -122,7 +122,7 @@ func tourReshard() kit.Step {
 		Look:     []kit.Cmd{kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE")},
 		Checks: []kit.Check{
 			expect.HasSlot(node1, slotsOf2+tourSlots-1).In(electedWithin).
-				Named("node-1 has 3000 more slots, and every node knows it", "node-1 多了 3000 个槽，所有节点都已知道"),
+				Named("the last of the 3000 slots has arrived on node-1", "3000 个槽中的最后一个已迁到 node-1"),
 			noFailedWrites(0), nothingLost(),
 		},
 	}
