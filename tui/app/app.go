@@ -21,6 +21,7 @@ import (
 	"redislab/tui/page/curriculum"
 	"redislab/tui/page/handout"
 	"redislab/tui/page/lesson"
+	"redislab/tui/page/recap"
 	"redislab/tui/page/welcome"
 	"redislab/tui/widget"
 )
@@ -46,13 +47,16 @@ type Config struct {
 	Chapters  []kit.Chapter
 	Claims    []exercises.Item // of the documents
 	Demo      kit.Exercise     // the demonstration, which is in no chapter
-	First     bool             // nobody has used the program before, so it offers the demonstration
+	First     bool             // begin at the start screen instead of the list
 	Store     Store
 	Notice    string // shown at the start
 	Last      string // the ID of the lesson that was taken last
 	Lesson    string // the ID of the lesson to open at once; "" for the list
-	Open      func(ex kit.Exercise, mode kit.Mode, l i18n.Lang) (lesson.Session, error)
-	Missing   func(ex kit.Exercise) []lab.Capability // what the backend lacks for a lesson
+	Scene     bool   // open Lesson as a scene: see page.OpenLesson
+	// Save writes the summary of the path to a new file, and returns the name of the file.
+	Save    func(markdown string) (file string, err error)
+	Open    func(ex kit.Exercise, mode kit.Mode, l i18n.Lang) (lesson.Session, error)
+	Missing func(ex kit.Exercise) []lab.Capability // what the backend lacks for a lesson
 	// WrongVersion returns why the server's version doesn't fit a lesson, or nil. It may be nil itself.
 	WrongVersion func(ex kit.Exercise) error
 
@@ -64,12 +68,18 @@ type Config struct {
 
 // Model is the root model.
 type Model struct {
-	cfg      Config
-	common   *page.Common
-	list     curriculum.Model
-	handout  *handout.Model // nil if closed; a lesson may be open above it
-	welcome  *welcome.Model // if not nil, shown instead of the list
-	lesson   *lesson.Model
+	cfg    Config
+	common *page.Common
+
+	// The pages, from the bottom to the top. A closed page is nil, and the top one is shown.
+	list    curriculum.Model
+	start   *welcome.Start
+	handout *handout.Model
+	recap   *recap.Model
+	ask     *welcome.Model
+	lesson  *lesson.Model
+
+	again    bool // the lesson was already finished when it was opened
 	help     bool
 	signs    bool // the help explains signs instead of keys
 	quitting bool
@@ -94,13 +104,14 @@ func New(cfg Config) *Model {
 	c := page.NewCommon(cfg.Theme, cfg.Lang)
 	c.Mode, c.Backend, c.CanStay, c.Guest = cmp.Or(cfg.Mode, c.Mode), cfg.Backend, cfg.CanStay, cfg.Guest
 	c.AskMode, c.Container, c.Server, c.Search = cfg.Mode == "", cfg.Container, cfg.Server, cfg.Search
+	c.Planned = cfg.Planned
 	m := &Model{cfg: cfg, common: c}
 	m.list = curriculum.New(c, cfg.Chapters, cfg.Store, m.missing)
 	m.list.SelectNext(cfg.Last)
-	m.list.SetNotice(cfg.Notice)
 	if cfg.First {
-		m.welcome = welcome.New(c, welcome.Offer)
+		m.openStart()
 	}
+	m.notify(cfg.Notice)
 	return m
 }
 
@@ -128,7 +139,7 @@ func (m *Model) Init() tea.Cmd {
 	if id == "" {
 		return nil
 	}
-	return page.Send(page.OpenLesson{ID: id})
+	return page.Send(page.OpenLesson{ID: id, Scene: m.cfg.Scene})
 }
 
 // Update handles the root's own messages and passes all others to the current page.
@@ -142,25 +153,6 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		return m, nil
 	case tea.KeyMsg:
 		return m, m.keys(msg)
-	case page.OpenLesson:
-		if msg.Mode != "" {
-			m.common.Mode, m.common.AskMode = msg.Mode, false
-		}
-		return m, m.openLesson(msg.ID, msg.Step)
-	case page.OpenHandout:
-		h := handout.New(m.common, m.cfg.Claims, slices.Concat(m.cfg.Chapters, m.cfg.Hidden), m.missing)
-		m.handout = &h
-		return m, nil
-	case page.OpenDemo:
-		return m, m.openLesson(m.cfg.Demo.ID, "")
-	case page.Doors:
-		if m.cfg.Planned {
-			return m, m.openLesson(exercises.PathID, "")
-		}
-		m.lesson, m.welcome = nil, welcome.New(m.common, welcome.Doors)
-		return m, nil
-	case page.Leave:
-		return m, m.leave(msg.At)
 	case page.Quit:
 		return m, m.quit()
 	case page.KeepRunning:
@@ -176,16 +168,55 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		}
 		return m, m.keepSettings()
 	case page.SetMode:
+		if m.common.Scene { // the change lasts only as long as the scene
+			return m, nil
+		}
 		m.common.Mode, m.common.AskMode = msg.Mode, false
 		return m, m.keepSettings()
 	case page.Notice:
-		m.list.SetNotice(msg.Text)
+		m.notify(msg.Text)
 		return m, nil
 	case page.ToggleHelp:
 		m.help, m.signs = !m.help, false
 		return m, nil
 	}
-	return m, m.toPage(msg)
+	return m, m.navigate(msg)
+}
+
+// navigate handles the messages that open and close pages, and passes all others to the top page.
+func (m *Model) navigate(msg tea.Msg) tea.Cmd {
+	switch msg := msg.(type) {
+	case page.OpenLesson:
+		if msg.Mode != "" {
+			m.common.Mode, m.common.AskMode = msg.Mode, false
+		}
+		return m.openLesson(msg)
+	case page.OpenDemo:
+		return m.openLesson(page.OpenLesson{ID: m.cfg.Demo.ID})
+	case page.Launch:
+		return m.launch(msg.Topology)
+	case page.OpenHandout:
+		h := handout.New(m.common, m.cfg.Claims, slices.Concat(m.cfg.Chapters, m.cfg.Hidden), m.missing)
+		m.handout = &h
+	case page.OpenRecap:
+		m.openRecap()
+	case page.OpenStart:
+		m.openStart()
+	case page.OpenList:
+		m.start = nil
+	case page.Doors:
+		if m.cfg.Planned {
+			return m.openLesson(page.OpenLesson{ID: exercises.PathID})
+		}
+		m.closeLesson()
+		m.openStart()
+		m.start.SelectPath()
+	case page.Leave:
+		m.leave(msg.At)
+	default:
+		return m.toPage(msg)
+	}
+	return nil
 }
 
 func (m *Model) toPage(msg tea.Msg) tea.Cmd {
@@ -196,30 +227,37 @@ func (m *Model) toPage(msg tea.Msg) tea.Cmd {
 	if cmd = lesson.Orphan(msg); cmd != nil {
 		return cmd
 	}
-	if m.handout != nil {
+	switch {
+	case m.ask != nil:
+		cmd = m.ask.Update(msg)
+	case m.recap != nil:
+		cmd = m.recap.Update(msg)
+	case m.handout != nil:
 		*m.handout, cmd = m.handout.Update(msg)
-		return cmd
+	case m.start != nil:
+		cmd = m.start.Update(msg)
+	default:
+		m.list, cmd = m.list.Update(msg)
 	}
-	if m.welcome != nil {
-		return m.welcome.Update(msg)
-	}
-	m.list, cmd = m.list.Update(msg)
 	return cmd
 }
 
-// leave returns to the list below the current page. After the welcome page it saves the settings, so that the demonstration is not
-// offered again.
-func (m *Model) leave(at string) tea.Cmd {
-	if m.lesson == nil {
-		m.handout = nil
+// leave closes the top page. In the list it selects the lesson at, if set.
+func (m *Model) leave(at string) {
+	if m.lesson == nil && m.ask == nil {
+		m.handout, m.recap = nil, nil
 	}
-	offered := m.welcome != nil
-	m.lesson, m.welcome = nil, nil
+	m.closeLesson()
 	m.list.Select(at)
-	if offered {
-		return m.keepSettings()
+}
+
+// notify shows a line on the start screen or in the list, until the next key.
+func (m *Model) notify(text string) {
+	if m.start != nil {
+		m.start.Notice = text
+		return
 	}
-	return nil
+	m.list.SetNotice(text)
 }
 
 // keys splits keys that arrived in one read: a terminal may deliver several letters as one message.
@@ -289,84 +327,6 @@ func (m *Model) quit() tea.Cmd {
 	return m.lesson.Close(quitNow{})
 }
 
-func (m *Model) openLesson(id, step string) tea.Cmd {
-	switch {
-	case id == exercises.PathID:
-		id = m.list.OnPath()
-	case id == "" && m.lesson != nil:
-		if id = m.list.After(m.lesson.Lesson()); id == "" && m.planDone() {
-			m.list.SetNotice(m.common.S.PlanDone)
-		} else if id == "" && m.list.PathDone() {
-			m.list.SetNotice(m.common.S.PathDone)
-		}
-	}
-	if m.lesson != nil {
-		m.lesson.Abandon() // enter may arrive twice in one read, while the first lab is still starting
-	}
-	m.lesson, m.welcome = nil, nil
-	ex, ok := m.find(id)
-	if !ok {
-		return nil
-	}
-	switch {
-	case ex.Shown:
-		return m.openDemo()
-	case m.common.AskMode && !ex.Free && !ex.Challenge: // these are the same in every mode
-		m.welcome = welcome.Ask(m.common, page.OpenLesson{ID: id, Step: step})
-		return nil
-	}
-	m.list.EndSearch()
-	m.list.Select(id)
-	m.cfg.Last = id
-	open, mode, lang := m.cfg.Open, m.common.ModeFor(ex), m.common.Lang
-	from := slices.IndexFunc(ex.Steps, func(s kit.Step) bool { return s.Name == step })
-	record := lesson.Recorder(m.cfg.Store)
-	switch next := m.list.GoOn(ex); {
-	case from < 0:
-		from = next
-	case from > next:
-		record = partly{m.cfg.Store, ex}
-	}
-	m.lesson = lesson.New(m.common, ex, from, func(ex kit.Exercise) (lesson.Session, error) { return open(ex, mode, lang) }, record)
-	return tea.Batch(m.lesson.Init(), m.keepSettings())
-}
-
-// partly records a lesson that began at a later step, to prove a claim. The last step then finishes the lesson only if all other
-// steps are passed too.
-type partly struct {
-	Store
-	ex kit.Exercise
-}
-
-// Finish records the lesson as finished if every step is passed.
-func (p partly) Finish(id, mode string) error {
-	if slices.ContainsFunc(p.ex.Steps, func(s kit.Step) bool { return !p.Passed(id, mode, s.Name) }) {
-		return nil
-	}
-	return p.Store.Finish(id, mode)
-}
-
-// openDemo starts the demonstration, always at its beginning and in mode Watch.
-func (m *Model) openDemo() tea.Cmd {
-	open, ex, lang := m.cfg.Open, m.cfg.Demo, m.common.Lang
-	m.lesson = lesson.New(m.common, ex, 0, func(ex kit.Exercise) (lesson.Session, error) { return open(ex, kit.Watch, lang) }, m.cfg.Store)
-	return tea.Batch(m.lesson.Init(), m.keepSettings())
-}
-
-func (m *Model) find(id string) (kit.Exercise, bool) {
-	if id == m.cfg.Demo.ID {
-		return m.cfg.Demo, id != ""
-	}
-	for _, ch := range slices.Concat(m.cfg.Chapters, m.cfg.Hidden) {
-		for _, ex := range ch.Lessons {
-			if ex.ID == id {
-				return ex, true
-			}
-		}
-	}
-	return kit.Exercise{}, false
-}
-
 func (m *Model) keepSettings() tea.Cmd {
 	mode := m.common.Mode
 	if m.common.AskMode {
@@ -399,10 +359,14 @@ func (m *Model) view() string {
 	switch {
 	case m.lesson != nil:
 		view = m.lesson.View()
+	case m.ask != nil:
+		view = m.ask.View()
+	case m.recap != nil:
+		view = m.recap.View()
 	case m.handout != nil:
 		view = m.handout.View()
-	case m.welcome != nil:
-		view = m.welcome.View()
+	case m.start != nil:
+		view = m.start.View()
 	default:
 		view = m.list.View()
 	}

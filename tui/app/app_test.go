@@ -311,8 +311,8 @@ func TestNextLessonFollows(t *testing.T) {
 	}
 }
 
-// At the first start the program offers the demonstration, in which the lab acts in every mode. Then it shows ways to continue. A
-// learner who declines can still start it with one key.
+// The start screen offers the demonstration first, in which the lab acts in every mode. Afterwards it selects the path. The list
+// starts the demonstration with one key too.
 func TestFirstStart(t *testing.T) {
 	w := &world{store: newStore()}
 	cfg := w.config()
@@ -324,17 +324,20 @@ func TestFirstStart(t *testing.T) {
 	if len(w.sessions) != 1 || w.sessions[0].Ex.ID != "play/demo" || w.modes[0] != kit.Watch {
 		t.Fatalf("opened %d labs, %v", len(w.sessions), w.modes)
 	}
-	if feed(m, enter); !strings.Contains(m.View(), "What now?") || w.sessions[0].Closed() != 1 {
+	if feed(m, enter); !strings.Contains(m.View(), "▸ p  Take the first path") || w.sessions[0].Closed() != 1 {
 		t.Errorf("after the demonstration:\n%s", m.View())
 	}
-	feed(m, runes("q"))
+	feed(m, runes("a"))
 	feed(m, runes("d"))
 	if len(w.sessions) != 2 {
 		t.Errorf("d in the list does not show it again:\n%s", m.View())
 	}
 	again := New(cfg)
-	if feed(again, runes("q")); len(w.store.settings) < 2 || !strings.Contains(again.View(), "0/2 lessons done") {
-		t.Errorf("declined: kept %v\n%s", w.store.settings, again.View())
+	if feed(again, runes("a")); !strings.Contains(again.View(), "0/2 lessons done") {
+		t.Errorf("a does not open the list:\n%s", again.View())
+	}
+	if feed(again, runes("s")); !strings.Contains(again.View(), "Launch a topology") {
+		t.Errorf("s does not open the start screen:\n%s", again.View())
 	}
 }
 

@@ -24,10 +24,14 @@ func (m *Model) helpView() []string {
 			sign, meaning, _ := strings.Cut(l, "  ")
 			lines = append(lines, c.Theme.Key.Render(sign)+"  "+meaning)
 		}
+	case m.lesson == nil && m.recap != nil:
+		lines = m.section(s.HelpRecap, page.RecapKeys())
 	case m.lesson == nil && m.handout != nil:
 		lines = m.section(s.HelpHandout, page.HandoutKeys())
+	case m.lesson == nil && m.start != nil:
+		lines = m.section(s.HelpStart, page.StartKeys())
 	case m.lesson == nil:
-		lines = m.section(s.HelpCurriculum, page.CurriculumKeys())
+		lines = m.section(s.HelpCurriculum, m.list.Keys())
 	default:
 		end = s.HelpMore
 		left := m.section(m.lesson.Keys())

@@ -234,6 +234,10 @@ func (c *classroom) open(student string, theme *widget.Theme) (serve.Program, er
 	cfg.Mode = cmp.Or(cfg.Mode, c.plan.Mode)
 	cfg.Store = reporting{cfg.Store, c.roster, student}
 	cfg.Theme, cfg.Guest, reg.Folder = theme, true, s.stateDir
+	cfg.Save = func(markdown string) (string, error) {
+		file, err := saveSummary(markdown, s.stateDir)
+		return filepath.Base(file), err // the server's folders mean nothing to a student
+	}
 	cfg.Theme.ASCII = s.ascii
 	screen := app.New(cfg)
 	return serve.Program{Model: screen, Close: func() error {

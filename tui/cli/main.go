@@ -87,6 +87,7 @@ type settings struct {
 	lang, backend, ports, node, stateDir string
 	server                               string // the real server's program or image; "" for the usual one
 	lesson                               string // the ID of the lesson to open at once
+	scene                                bool   // open that lesson as a scene, in which the lab acts
 	playground                           *kit.Exercise
 	keptFirst                            bool            // the learner's last choice of language takes precedence over lang
 	ascii                                bool            // draw with ASCII characters only
@@ -117,7 +118,7 @@ func Command() *cobra.Command {
 	f.StringVar(&s.lang, "lang", "", "language: en or zh (default: what the environment says)")
 	f.StringArrayVar(&s.own, "lessons", nil, "the folder `DIR` has lessons of your own, shown beside the built-in ones: see redislab lint --help")
 	addOpenFlags(root, &s)
-	root.AddCommand(demoCommand(&s), playCommand(&s), exploreCommand(&s), listCommand(&s), runCommand(&s), gradeCommand(&s), upCommand(&s), lintCommand(&s), serveCommand(&s),
+	root.AddCommand(demoCommand(&s), tourCommand(&s), playCommand(&s), exploreCommand(&s), listCommand(&s), runCommand(&s), gradeCommand(&s), upCommand(&s), lintCommand(&s), serveCommand(&s),
 		withProgress(reportCommand(&s), &s, say.Textf("reading the records", "正在读取学习记录")), versionCommand())
 	return root
 }

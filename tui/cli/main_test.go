@@ -15,6 +15,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/redis/go-redis/v9/logging"
+
 	"redislab/exercises/own"
 	"redislab/node/testset"
 	"redislab/tui/headless"
@@ -26,6 +28,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv("REDISLAB_AS_PROGRAM") != "" {
 		Main()
 	}
+	logging.Disable() // as Main does
 	os.Exit(m.Run())
 }
 

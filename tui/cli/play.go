@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
@@ -46,6 +47,21 @@ func demoCommand(root *settings) *cobra.Command {
 		Use: "demo", Short: "Show a failover in slow motion, and writes that were acknowledged and are lost: two minutes", Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			s.lesson, s.lang, s.own = play.Demo().ID, root.lang, root.own
+			return openTUI(cmd.Context(), s)
+		},
+	}
+	addOpenFlags(cmd, &s)
+	return cmd
+}
+
+func tourCommand(root *settings) *cobra.Command {
+	var s settings
+	cmd := &cobra.Command{
+		Use: "tour", Short: "Tour a six-node cluster: hash tags, a master's death, the election and a reshard", Args: noArgs,
+		Long: "Tour a six-node cluster. Follow a key to its slot, use hash tags, kill a master and watch the election, bring the master back,\n" +
+			"and reshard under load.\n\nYou predict, and the lab types the commands. To type them yourself, press m.",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			s.lesson, s.scene, s.lang, s.own = exercises.TourID, true, root.lang, root.own
 			return openTUI(cmd.Context(), s)
 		},
 	}

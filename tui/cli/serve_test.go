@@ -140,8 +140,8 @@ func TestServe(t *testing.T) {
 	var both []*student
 	for _, name := range []string{"anna", "bo"} {
 		s := sit(t, addr, name)
-		s.sees("Begin with that")
-		s.press("q")
+		s.sees("Launch a topology")
+		s.press("a")
 		s.sees("First path")
 		s.press("\r")
 		s.sees("Who types the commands")

@@ -176,10 +176,10 @@ func configureOn(chosen backend, s settings) (app.Config, *session.Registry, err
 		return cfg, nil, err
 	}
 	cfg = app.Config{Lang: lang, Backend: s.backend, Server: caps.Server, Chapters: exercises.PathFirst(all), Claims: exercises.Items(), Store: learner{store}, Notice: notice}
-	cfg.Demo, cfg.First = play.Demo(), store.Empty() && s.lesson == ""
+	cfg.Demo, cfg.First = play.Demo(), s.lesson == "" || s.scene
 	kept := store.Settings()
 	cfg.Last, _, _ = exercises.Current(kept.Lesson, "", "")
-	cfg.Lesson = s.lesson
+	cfg.Lesson, cfg.Scene = s.lesson, s.scene
 	if l, err := i18n.Parse(kept.Lang); err == nil && (s.lang == "" || s.keptFirst) {
 		cfg.Lang = l
 	}
@@ -189,6 +189,7 @@ func configureOn(chosen backend, s settings) (app.Config, *session.Registry, err
 	cfg.Missing = func(ex kit.Exercise) []lab.Capability { return caps.Missing(ex.Needs...) }
 	cfg.WrongVersion = func(ex kit.Exercise) error { return kit.WrongVersion(ex, caps) }
 	reg := session.NewRegistry()
+	cfg.Save = func(markdown string) (string, error) { return saveSummary(markdown, ".", dir) }
 	cfg.Open = func(ex kit.Exercise, mode kit.Mode, l i18n.Lang) (lesson.Session, error) {
 		b, err := chosen.open(s)
 		if err != nil {

@@ -134,11 +134,11 @@ func (p *terminal) press(keys string) {
 	}
 }
 
-// toTheFirstLesson declines the demonstration, which the program offers at its first start, and opens the first lesson.
+// toTheFirstLesson goes from the start screen to the list, and opens the first lesson.
 func (p *terminal) toTheFirstLesson() {
 	p.t.Helper()
-	p.seen("Begin with that")
-	p.press("q")
+	p.seen("Launch a topology")
+	p.press("a")
 	p.seen("First path")
 	p.press("\r")
 	p.seen("Who types the commands")
@@ -183,7 +183,7 @@ func TestOnlyTheScreenAsksTheTerminal(t *testing.T) {
 		if line == "" {
 			p.seen(regexp.QuoteMeta(question))
 			p.press("\x1b]11;rgb:0000/0000/0000\x1b\\\x1b[1;1R")
-			p.seen("Begin with that")
+			p.seen("Launch a topology")
 			p.press("\x03\x03")
 		}
 		p.ended(cmd.Wait())

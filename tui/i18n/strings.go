@@ -16,6 +16,18 @@ type Strings struct {
 	Search, EndSearch, NothingFound, Closest, GoesOn                                                                                    string
 	RestartAsk, TooSmall, TooSmallHint, Steps, NeedsMissing, NeedsMissingHere, NotKept                                                  string
 
+	// The start screen.
+	Tagline, TaglineMore, StartOpen, StartOtherMenu, StartScreen, HelpStart, StartLearn, StartResume, AboutResume, StartDemo, StartMinutes string
+	AboutDemo, StartPath, StartHour, AboutPath, AboutRecap, StartAll, AboutAll, StartOwn, AboutOwn, StartLaunch, StartSingle, AboutSingle  string
+	StartReplicas, AboutReplicas, StartSentinel, AboutSentinel, StartCluster, AboutCluster, StartStory, AboutStory, StartFree, AboutFree   string
+	StartScenes, SceneTags, AboutTags, SceneKill, AboutKill, SceneReshard, AboutReshard                                                    string
+
+	// The summary of the path.
+	RecapTitle, RecapHint, HelpRecap, RecapScore, RecapSeen, RecapMissed, RecapIncident, RecapNext, RecapNothingSeen, RecapNothingMissed             string
+	RecapNothingNext, RecapPartly, RecapYouSaid, RecapAnswer, RecapValue, RecapCorrected, RecapOnPath, RecapBuildsOn, RecapLeadsUpTo, RecapSameTopic string
+	RecapWhereMissed, RecapReadOn, RecapOpen, RecapOtherPart, RecapSave, RecapAskAgain, RecapSaved, RecapSavedThere, RecapNotSaved, QuizOf           string
+	QuizRight, QuizWrong, QuizResult                                                                                                                 string
+
 	// The claims of the documents.
 	Handout, HandoutHint, ProveIt, OnlyDoubtful, AllClaims, ClaimsCount, ClaimsLegend, NoClaim, HelpHandout, ProvedIn string
 	ClaimTrue, ClaimDated, ClaimFalse, ClaimVague, ClaimCalculation, ClaimSetUp                                       string
@@ -138,6 +150,7 @@ type word struct {
 // words lists all texts in groups.
 func (s *Strings) words() [][]word {
 	return [][]word{
+		s.start(), s.recap(),
 		s.curriculum(), s.handout(), s.challenge(), s.help(), s.lesson(), s.actions(), s.panes(),
 		s.console(), s.faults(), s.times(), s.lanes(), s.flow(), s.beliefs(), s.drawing(), s.slots(), s.run(), s.class(), s.teacher(), s.report(),
 		s.container(),

@@ -44,6 +44,10 @@ const (
 	ToggleSlots
 	Search
 	CheckHandout
+	ShowStart
+	ShowRecap
+	SaveRecap
+	AskAgain
 	OnlyDoubtful
 	AskHint
 	KeepScenario
@@ -146,6 +150,8 @@ func CurriculumKeys() KeyMap {
 		bind(End, "end", func(s *i18n.Strings) string { return s.Move }, "end", "G"),
 		bind(Earlier, "←", func(s *i18n.Strings) string { return s.OtherChapter }, "left", "h", "["),
 		bind(Later, "→", func(s *i18n.Strings) string { return s.OtherChapter }, "right", "l", "]"),
+		bind(ShowStart, "s", func(s *i18n.Strings) string { return s.StartScreen }, "s", "esc"),
+		bind(ShowRecap, "p", func(s *i18n.Strings) string { return s.RecapHint }, "p"),
 		bind(ShowDemo, "d", func(s *i18n.Strings) string { return s.Demo }, "d"),
 		bind(Search, "/", func(s *i18n.Strings) string { return s.Search }, "/"),
 		bind(CheckHandout, "c", func(s *i18n.Strings) string { return s.Handout }, "c"),
@@ -162,7 +168,7 @@ func HandoutKeys() KeyMap {
 		bind(GoBack, "q", func(s *i18n.Strings) string { return s.Back }, "q", "esc"),
 	}
 	return append(own, slices.DeleteFunc(CurriculumKeys(), func(b Binding) bool {
-		return slices.Contains([]Action{Primary, CheckHandout, ShowDemo, ResetProgress, ToggleMode, QuitProgram}, b.Action)
+		return slices.Contains([]Action{Primary, CheckHandout, ShowStart, ShowRecap, ShowDemo, ResetProgress, ToggleMode, QuitProgram}, b.Action)
 	})...)
 }
 

@@ -40,6 +40,8 @@ type Common struct {
 	S             *i18n.Strings
 	Mode          kit.Mode
 	AskMode       bool     // the learner has not chosen Mode yet
+	Scene         bool     // the open lesson is a scene: see OpenLesson
+	Planned       bool     // a teacher has chosen the lessons, so there is no start screen
 	Backend       string   // name, for the header
 	Server        string   // the real server: "Valkey 8.0.1"; "" for our nodes
 	CanStay       bool     // the lab may keep running when the program's screen closes
@@ -86,12 +88,12 @@ func (c *Common) Place() string {
 func (c *Common) ModeName() string { return c.NameOf(c.Mode) }
 
 // ModeFor returns the mode in which to take a lesson. In a challenge the learner always acts, and in a
-// demonstration the lab does.
+// demonstration or a scene the lab does.
 func (c *Common) ModeFor(ex kit.Exercise) kit.Mode {
 	switch {
 	case ex.Challenge:
 		return kit.Do
-	case ex.Shown:
+	case ex.Shown || c.Scene:
 		return kit.Watch
 	}
 	return c.Mode
@@ -131,12 +133,23 @@ type (
 	OpenLesson struct {
 		ID, Step string
 		Mode     kit.Mode
+		// Scene makes the lab act, whatever the learner's mode, and begins at the first step if Step is empty. The learner's mode and
+		// last lesson stay as they are.
+		Scene bool
 	}
+	// Launch opens the playground of a topology, which is given as for lab.ParseTopology.
+	Launch struct{ Topology string }
+	// OpenStart opens the start screen.
+	OpenStart struct{}
+	// OpenList closes the start screen and shows the list of lessons.
+	OpenList struct{}
+	// OpenRecap opens the summary of the path.
+	OpenRecap struct{}
 	// OpenHandout opens the list of the documents' claims.
 	OpenHandout struct{}
 	// OpenDemo starts the demonstration.
 	OpenDemo struct{}
-	// Doors opens the page that offers ways to continue after the demonstration.
+	// Doors continues after the demonstration: at the start screen, or with the plan of the class.
 	Doors struct{}
 	// KeepRunning closes only the screen. The open lab keeps running until the program is stopped.
 	KeepRunning struct{}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"redislab/exercises"
+	"redislab/exercises/kit"
 	"redislab/lab/textfile"
 )
 
@@ -32,6 +33,9 @@ type Attempt struct {
 	Solved  bool      `json:"solved,omitempty"` // by the lab, at the learner's request
 	Points  int       `json:"points,omitempty"` // of a challenge
 	Seconds int       `json:"seconds"`
+
+	// Explained is the explanation of a wrong prediction with the run's values filled in. It is empty if the explanation has none.
+	Explained kit.Text `json:"explained,omitzero"`
 
 	// Former is the lesson and step as they were recorded, if another step has replaced that one since. It is not stored.
 	Former string `json:"-"`

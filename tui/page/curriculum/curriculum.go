@@ -54,9 +54,18 @@ type Model struct {
 // New returns the page. missing says why a lesson cannot run here, or "" if it can.
 func New(c *page.Common, chapters []kit.Chapter, p Progress, missing func(kit.Exercise) string) Model {
 	m := Model{common: c, keys: page.CurriculumKeys(), chapters: chapters, progress: p, bar: newBar(), missing: missing}
+	if c.Planned {
+		m.keys = slices.DeleteFunc(m.keys, func(b page.Binding) bool { return b.Action == page.ShowStart })
+	}
 	m.filter()
 	return m
 }
+
+// Keys returns the page's keys.
+func (m Model) Keys() page.KeyMap { return m.keys }
+
+// Chapters returns the chapters of the list.
+func (m Model) Chapters() []kit.Chapter { return m.chapters }
 
 // Select puts the cursor on a lesson.
 func (m *Model) Select(id string) {
@@ -68,9 +77,15 @@ func (m *Model) Select(id string) {
 }
 
 // SelectNext puts the cursor on the lesson to continue with: the last one taken or, if that is finished, the one after it. If
-// last is no lesson of the list, it chooses the first unfinished lesson.
+// last is no lesson of the list, it chooses the first unfinished lesson. After a finished lesson of the path it chooses an unfinished
+// one if the path has any, so that a learner finds the lessons that a new version has added.
 func (m *Model) SelectNext(last string) {
-	if next := m.After(last); m.Finished(last) && next != "" {
+	next := m.After(last)
+	onPath := slices.ContainsFunc(m.Path(), func(ex kit.Exercise) bool { return ex.ID == last })
+	if !m.common.Planned && onPath && (next == "" || m.Finished(next)) && !m.PathDone() {
+		next = m.OnPath()
+	}
+	if m.Finished(last) && next != "" {
 		last = next
 	}
 	m.lessons.Cursor = -1
@@ -86,8 +101,8 @@ func (m *Model) SelectNext(last string) {
 	}
 }
 
-// path returns the lessons of the first path, or of the class's plan that stands in its place.
-func (m Model) path() []kit.Exercise {
+// Path returns the lessons of the first path, or of the class's plan that stands in its place.
+func (m Model) Path() []kit.Exercise {
 	if i := slices.IndexFunc(m.chapters, func(ch kit.Chapter) bool { return ch.ID == exercises.PathID }); i >= 0 {
 		return m.chapters[i].Lessons
 	}
@@ -99,7 +114,7 @@ func (m Model) Finished(id string) bool { return len(m.finishedIn(id)) > 0 }
 
 // OnPath returns the ID of the first path's next lesson that can run here, or of its first one if all are finished.
 func (m Model) OnPath() string {
-	lessons := m.path()
+	lessons := m.Path()
 	for _, ex := range lessons {
 		if !m.Finished(ex.ID) && m.missing(ex) == "" {
 			return ex.ID
@@ -110,7 +125,7 @@ func (m Model) OnPath() string {
 
 // PathDone reports whether all lessons of the first path are finished that can run here.
 func (m Model) PathDone() bool {
-	return !slices.ContainsFunc(m.path(), func(ex kit.Exercise) bool { return !m.Finished(ex.ID) && m.missing(ex) == "" })
+	return !slices.ContainsFunc(m.Path(), func(ex kit.Exercise) bool { return !m.Finished(ex.ID) && m.missing(ex) == "" })
 }
 
 // After returns the ID of the next lesson that can run here, or "" after the last one and at the end of the first path.
@@ -190,6 +205,10 @@ func (m Model) Update(msg tea.Msg) (Model, tea.Cmd) {
 		return m.open()
 	case page.CheckHandout:
 		return m, page.Send(page.OpenHandout{})
+	case page.ShowStart:
+		return m, page.Send(page.OpenStart{})
+	case page.ShowRecap:
+		return m, page.Send(page.OpenRecap{})
 	case page.ShowDemo:
 		return m, page.Send(page.OpenDemo{})
 	case page.ToggleMode:

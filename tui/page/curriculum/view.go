@@ -94,13 +94,22 @@ func (m Model) footer() string {
 	if m.Searching() {
 		return c.Footer(m.keys.Hint(s, page.Primary, start), widget.Hint("↑↓", s.Select), widget.Hint("esc", s.EndSearch))
 	}
+	first := m.keys.Hint(s, page.ShowStart, "")
+	if c.Planned {
+		first = m.keys.Hint(s, page.ShowDemo, "")
+	}
+	second, later := m.keys.Hint(s, page.Search, ""), m.keys.Hint(s, page.ShowRecap, "")
+	if m.PathDone() { // a narrow screen has room for only one of them
+		second, later = later, second
+	}
 	return c.Footer(
 		m.keys.Hint(s, page.Primary, start),
-		m.keys.Hint(s, page.ShowDemo, ""),
-		m.keys.Hint(s, page.Search, ""),
-		m.keys.Hint(s, page.CheckHandout, s.HandoutHint),
+		first,
+		second,
 		m.keys.Hint(s, page.ToggleMode, s.Mode+"→"+c.NameOf(c.Mode.Next())),
 		m.keys.Hint(s, page.ToggleLang, ""),
+		later,
+		m.keys.Hint(s, page.CheckHandout, s.HandoutHint),
 		m.keys.Hint(s, page.QuitProgram, ""),
 		widget.Hint("↑↓", s.Select),
 		m.keys.Hint(s, page.ResetProgress, ""),

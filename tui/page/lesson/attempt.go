@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"redislab/exercises/kit"
 	"redislab/tui/state"
 )
 
@@ -47,6 +48,9 @@ func (m *Model) writeDown(passed bool) {
 	}
 	if st.outcome != nil {
 		a.Answer = st.outcome.Key
+	}
+	if q := step.Question; passed && st.outcome != nil && !st.outcome.Right && q != nil && kit.Unfilled(q.Explain.En) != "" {
+		a.Explained = kit.T(m.session.Expand(q.Explain.En), m.session.Expand(q.Explain.Zh))
 	}
 	if m.ex.Challenge && passed {
 		a.Points = st.help.points(st.took)

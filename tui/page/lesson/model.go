@@ -153,7 +153,7 @@ type Model struct {
 func New(c *page.Common, ex kit.Exercise, step int, open func(kit.Exercise) (Session, error), r Recorder) *Model {
 	m := &Model{common: c, keys: keysFor(c, ex, c.ModeFor(ex)), ex: ex, open: open, record: r, mode: c.ModeFor(ex), heights: map[room]int{}, plan: ex.Topology()}
 	m.reset()
-	m.at, m.reading, m.back = step, step, step > 0
+	m.at, m.reading, m.back = step, step, step > 0 && !c.Scene
 	return m
 }
 

@@ -3,6 +3,7 @@ package welcome
 import (
 	_ "embed"
 	"fmt"
+	"slices"
 	"strings"
 
 	"redislab/tui/page"
@@ -35,10 +36,7 @@ func (m *Model) lines(w int) []string {
 	c, card := m.common, m.section()
 	lines := c.Markdown.Lines(card.Body, w)
 	if m.card == own {
-		lines = append(lines, "")
-		for _, l := range strings.Split(snippet(), "\n") {
-			lines = append(lines, c.Theme.Accent.Render(widget.Cut(l, w)))
-		}
+		lines = slices.Concat(lines, []string{""}, snippet(c.Theme, w))
 	}
 	q := card.Question
 	if q == nil {
@@ -65,11 +63,13 @@ func (m *Model) lines(w int) []string {
 	return append(append(lines, ""), c.Markdown.Lines(q.Explain.In(c.Lang), w)...)
 }
 
-// snippet returns the test function without the lines above it in the file. It replaces tabs with
-// spaces.
-func snippet() string {
-	text := ownTest[strings.Index(ownTest, "func Test"):]
-	return strings.ReplaceAll(strings.TrimSpace(text), "\t", "    ")
+// snippet draws the test function without the lines above it in the file.
+func snippet(t *widget.Theme, w int) (lines []string) {
+	text := strings.TrimSpace(ownTest[strings.Index(ownTest, "func Test"):])
+	for l := range strings.SplitSeq(strings.ReplaceAll(text, "\t", "    "), "\n") {
+		lines = append(lines, t.Accent.Render(widget.Cut(l, w)))
+	}
+	return lines
 }
 
 func (m *Model) footer() string {
@@ -78,5 +78,5 @@ func (m *Model) footer() string {
 	if m.section().Question == nil {
 		return m.common.Footer(k.Hint(s, page.Primary, s.Back), lang)
 	}
-	return m.common.Footer(k.Hint(s, page.Primary, ""), widget.Hint("↑↓", s.Move), lang, k.Hint(s, page.GoBack, s.EndSearch))
+	return m.common.Footer(k.Hint(s, page.Primary, ""), widget.Hint("↑↓", s.Move), lang, k.Hint(s, page.GoBack, ""))
 }

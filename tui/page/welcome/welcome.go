@@ -1,9 +1,10 @@
-// Package welcome is the page for new learners. It offers the demonstration, then ways to continue, and asks once how they want to take lessons.
+// Package welcome has the start screen, which offers the demonstration, the path and the four topologies. It also has the card that
+// asks once how the learner wants to take lessons.
 //
-//	m := welcome.New(common, welcome.Offer)
-//	cmd := m.Update(msg)          // enter returns page.OpenDemo, page.OpenLesson …
+//	m := welcome.NewStart(common, course)
+//	cmd := m.Update(msg)          // enter returns page.OpenDemo, page.OpenLesson, page.Launch …
 //
-// Its texts are cards in Markdown, in the format of a lesson's steps.
+// The cards are written in Markdown, in the format of a lesson's steps.
 package welcome
 
 import (
@@ -12,7 +13,6 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/tui/page"
 )
@@ -20,18 +20,13 @@ import (
 //go:embed *.md
 var prose embed.FS
 
-// The cards that other packages open.
-const (
-	Offer = "offer" // the demonstration, or what comes after it
-	Doors = "doors" // the ways on from the demonstration
-)
-
+// The cards.
 const (
 	own = "own" // how to test your own service
 	how = "how" // who types the commands
 )
 
-// Model is the page.
+// Model is a card.
 type Model struct {
 	common *page.Common
 	keys   page.KeyMap
@@ -40,19 +35,10 @@ type Model struct {
 	next   page.OpenLesson // opened after the answer to the card how
 }
 
-// New returns the page with a card open.
-func New(c *page.Common, card string) *Model {
-	return &Model{common: c, keys: page.WelcomeKeys(), card: card}
-}
-
-// Ask returns the page that asks how to take lessons, and then opens the lesson.
+// Ask returns the card that asks how to take lessons, and then opens the lesson.
 func Ask(c *page.Common, next page.OpenLesson) *Model {
-	m := New(c, how)
-	m.next = next
-	return m
+	return &Model{common: c, keys: page.WelcomeKeys(), card: how, next: next}
 }
-
-func (m *Model) turn(card string) { m.card, m.cursor = card, 0 }
 
 // section returns the current card in the learner's language.
 func (m *Model) section() kit.Section { return Card(m.card, m.common.Lang) }
@@ -70,16 +56,14 @@ func Card(name string, l kit.Lang) kit.Section {
 	return p.Steps[name]
 }
 
-// Update handles keys.
+// Update handles the keys of a card with a question.
 func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	key, ok := msg.(tea.KeyMsg)
 	if !ok {
 		return nil
 	}
-	n := 0
-	if q := m.section().Question; q != nil {
-		n = len(q.Choices)
-	}
+	choices := m.section().Question.Choices
+	n := len(choices)
 	if i := strings.Index("123456789", key.String()); len(key.String()) == 1 && i >= 0 && i < n {
 		m.cursor = i
 		return nil
@@ -90,38 +74,12 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	case page.Down:
 		m.cursor = max(0, min(n-1, m.cursor+1))
 	case page.Primary:
-		return m.pick()
+		m.next.Mode = kit.Mode(choices[m.cursor].Key)
+		return page.Send(m.next)
 	case page.ToggleLang:
 		return page.Send(page.SwitchLang{})
 	case page.GoBack:
-		if m.card != own {
-			return page.Send(page.Leave{})
-		}
-		m.turn(Doors)
+		return page.Send(page.Leave{})
 	}
 	return nil
-}
-
-// pick carries out the choice under the cursor.
-func (m *Model) pick() tea.Cmd {
-	q := m.section().Question
-	if q == nil { // enter only leads back here
-		m.turn(Doors)
-		return nil
-	}
-	switch choice := q.Choices[m.cursor].Key; choice {
-	case "show":
-		return page.Send(page.OpenDemo{})
-	case "path":
-		return page.Send(page.OpenLesson{ID: exercises.PathID})
-	case "play":
-		return page.Send(page.OpenLesson{ID: "play/sentinel"})
-	case "own":
-		m.turn(own)
-		return nil
-	case "do", "watch":
-		m.next.Mode = kit.Mode(choice)
-		return page.Send(m.next)
-	}
-	return page.Send(page.Leave{})
 }

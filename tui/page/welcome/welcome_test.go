@@ -16,15 +16,28 @@ import (
 	"redislab/tui/page/welcome"
 )
 
-func newPage(lang kit.Lang, w, h int, card string) (*welcome.Model, *page.Common) {
+func newPage(lang kit.Lang, w, h int) (*welcome.Start, *page.Common) {
 	c := page.NewCommon(golden.Theme(), lang)
 	c.SetSize(w, h)
-	return welcome.New(c, card), c
+	return welcome.NewStart(c, few{}), c
+}
+
+// few is a small curriculum, so that screens don't change with the lessons.
+type few struct{}
+
+func (f few) Chapters() []kit.Chapter {
+	return []kit.Chapter{{Title: kit.T("A single node", "单节点"), Lessons: f.Path()}}
+}
+func (few) Finished(id string) bool { return id == "first" }
+func (few) PathDone() bool          { return false }
+func (few) OnPath() string          { return "second" }
+func (few) Path() []kit.Exercise {
+	return []kit.Exercise{{ID: "first", Title: kit.T("One node", "一个节点")}, {ID: "second", Title: kit.T("Two keys", "两个键")}}
 }
 
 // press presses keys and returns the message that the last one sent.
-func press(m *welcome.Model, keys ...string) (sent tea.Msg) {
-	named := map[string]tea.KeyType{"enter": tea.KeyEnter, "esc": tea.KeyEsc, "down": tea.KeyDown, "up": tea.KeyUp}
+func press(m interface{ Update(tea.Msg) tea.Cmd }, keys ...string) (sent tea.Msg) {
+	named := map[string]tea.KeyType{"enter": tea.KeyEnter, "esc": tea.KeyEsc, "down": tea.KeyDown, "up": tea.KeyUp, "tab": tea.KeyTab}
 	for _, k := range keys {
 		msg := tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(k)}
 		if t, ok := named[k]; ok {
@@ -39,38 +52,61 @@ func press(m *welcome.Model, keys ...string) (sent tea.Msg) {
 }
 
 func TestScreens(t *testing.T) {
-	for _, size := range [][2]int{{80, 24}, {100, 32}, {160, 45}} {
+	for _, size := range [][2]int{{80, 24}, {120, 40}, {200, 50}} {
 		for _, lang := range kit.Langs() {
-			for _, c := range []struct{ name, card, keys string }{
-				{"offer", welcome.Offer, ""},
-				{"doors", welcome.Doors, ""},
-				{"own", welcome.Doors, "3 enter"},
-			} {
-				m, _ := newPage(lang, size[0], size[1], c.card)
-				press(m, strings.Fields(c.keys)...)
-				golden.Screen(t, fmt.Sprintf("%s-%s-%dx%d", c.name, lang, size[0], size[1]), m.View(), size[0], size[1])
+			for name, keys := range map[string]string{"start": "", "path": "down", "cluster": "4", "own": "t"} {
+				m, _ := newPage(lang, size[0], size[1])
+				press(m, strings.Fields(keys)...)
+				golden.Screen(t, fmt.Sprintf("%s-%s-%dx%d", name, lang, size[0], size[1]), m.View(), size[0], size[1])
 			}
 		}
 	}
 }
 
-// Each choice leads to the page that its text names.
+// On the smallest screen no label is cut, also with a lesson to continue and a notice, and with ASCII only.
+func TestMenusFit(t *testing.T) {
+	for _, lang := range kit.Langs() {
+		for _, keys := range []string{"", "4"} {
+			m, c := newPage(lang, 80, 24)
+			c.Theme.ASCII, m.Resume = true, &exercises.Path().Lessons[0]
+			press(m, strings.Fields(keys)...)
+			for range 9 {
+				m.Notice = "progress is not saved"
+				view := m.View()
+				menus := strings.Join(strings.Split(view, "\n")[:10], "\n")
+				if strings.ContainsAny(menus, "…▀▄") || !strings.Contains(view, m.Notice) {
+					t.Errorf("%s: a label or the notice is cut, or a sign has no ASCII form:\n%s", lang, view)
+				}
+				press(m, "down")
+			}
+		}
+	}
+}
+
+// Each entry leads to the page that its text names, by its own key and by the arrows.
 func TestWhereItLeads(t *testing.T) {
-	for _, c := range []struct {
-		card, keys string
-		want       tea.Msg
-	}{
-		{welcome.Offer, "enter", page.OpenDemo{}},
-		{welcome.Offer, "2 enter", page.OpenLesson{ID: exercises.PathID}},
-		{welcome.Offer, "3 enter", page.Leave{}},
-		{welcome.Offer, "q", page.Leave{}},
-		{welcome.Doors, "1 enter", page.OpenLesson{ID: exercises.PathID}},
-		{welcome.Doors, "2 enter", page.OpenLesson{ID: play.Chapter().Lessons[0].ID}},
-		{welcome.Doors, "3 enter esc esc", page.Leave{}},
+	scene := func(step string) tea.Msg { return page.OpenLesson{ID: exercises.TourID, Step: step, Scene: true} }
+	for keys, want := range map[string]tea.Msg{
+		"enter":          page.OpenDemo{},
+		"p":              page.OpenLesson{ID: exercises.PathID},
+		"down enter":     page.OpenLesson{ID: exercises.PathID},
+		"a":              page.OpenList{},
+		"1":              page.Launch{Topology: "single"},
+		"tab enter":      page.Launch{Topology: "single"},
+		"2":              page.Launch{Topology: "one-to-many"},
+		"3":              page.Launch{Topology: play.Lively("sentinel")},
+		"4 f":            page.Launch{Topology: play.Lively("cluster")},
+		"up enter enter": scene(""),
+		"4 1":            scene("tags"),
+		"4 2":            scene("kill"),
+		"4 3":            scene("reshard"),
+		"4 esc 1":        page.Launch{Topology: "single"},
+		"t 1":            nil,
+		"t q q":          page.Quit{},
 	} {
-		m, _ := newPage(kit.En, 80, 24, c.card)
-		if got := press(m, strings.Fields(c.keys)...); c.want != nil && got != c.want {
-			t.Errorf("%s: %s sent %#v, want %#v\n%s", c.card, c.keys, got, c.want, m.View())
+		m, _ := newPage(kit.En, 80, 24)
+		if got := press(m, strings.Fields(keys)...); got != want {
+			t.Errorf("%s sent %#v, want %#v\n%s", keys, got, want, m.View())
 		}
 	}
 }
@@ -79,7 +115,7 @@ func TestWhereItLeads(t *testing.T) {
 func TestAsks(t *testing.T) {
 	next := page.OpenLesson{ID: "single/password", Step: "open"}
 	for keys, want := range map[string]kit.Mode{"enter": kit.Do, "2 enter": kit.Watch} {
-		_, c := newPage(kit.En, 80, 24, welcome.Offer)
+		_, c := newPage(kit.En, 80, 24)
 		m := welcome.Ask(c, next)
 		golden.Screen(t, "how-80x24", m.View(), 80, 24)
 		if got := press(m, strings.Fields(keys)...); got != (page.OpenLesson{ID: next.ID, Step: next.Step, Mode: want}) {
@@ -103,7 +139,7 @@ func TestCardsAreAlike(t *testing.T) {
 		}
 		return out
 	}
-	for _, name := range []string{"offer", "doors", "how", "own"} {
+	for _, name := range []string{"how", "own"} {
 		if en, zh := keys(name, kit.En), keys(name, kit.Zh); !slices.Equal(en, zh) {
 			t.Errorf("%s: %v in English, %v in Chinese", name, en, zh)
 		}

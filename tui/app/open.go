@@ -1,0 +1,161 @@
+package app
+
+import (
+	"slices"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/exercises"
+	"redislab/exercises/kit"
+	"redislab/exercises/play"
+	"redislab/lab"
+	"redislab/tui/page"
+	"redislab/tui/page/lesson"
+	"redislab/tui/page/recap"
+	"redislab/tui/page/welcome"
+)
+
+// openLesson opens a lesson, or the one that follows the open lesson if msg has no ID.
+func (m *Model) openLesson(msg page.OpenLesson) tea.Cmd {
+	switch {
+	case msg.ID == exercises.PathID:
+		msg.ID = m.list.OnPath()
+	case msg.ID == "" && m.lesson != nil:
+		msg.ID = m.following()
+	}
+	m.closeLesson()
+	ex, ok := m.find(msg.ID)
+	switch {
+	case !ok:
+		return nil
+	case msg.Scene && m.missing(ex) != "":
+		m.notify(m.missing(ex))
+		return nil
+	case ex.Shown:
+		return m.begin(ex, 0, m.cfg.Store)
+	case msg.Scene:
+		m.common.Scene = true
+		return m.begin(ex, max(0, stepIndex(ex, msg.Step)), partly{m.cfg.Store, ex})
+	case m.common.AskMode && !ex.Free && !ex.Challenge: // these are the same in every mode
+		m.ask = welcome.Ask(m.common, msg)
+		return nil
+	}
+	m.start, m.recap = nil, nil // the lesson leads back to the list
+	m.list.EndSearch()
+	m.list.Select(ex.ID)
+	if !ex.Free {
+		m.cfg.Last, m.again = ex.ID, m.list.Finished(ex.ID)
+	}
+	from, record := stepIndex(ex, msg.Step), lesson.Recorder(m.cfg.Store)
+	switch next := m.list.GoOn(ex); {
+	case from < 0:
+		from = next
+	case from > next:
+		record = partly{m.cfg.Store, ex}
+	}
+	return m.begin(ex, from, record)
+}
+
+func stepIndex(ex kit.Exercise, name string) int {
+	return slices.IndexFunc(ex.Steps, func(s kit.Step) bool { return s.Name == name })
+}
+
+// following returns the ID of the lesson after the open one, or "" if there is none. On the first path it skips finished lessons,
+// unless the learner is repeating lessons, and at the path's end it opens the summary.
+func (m *Model) following() string {
+	if m.common.Scene {
+		return ""
+	}
+	done := m.lesson.Lesson()
+	id := m.list.After(done)
+	switch {
+	case m.cfg.Planned:
+		if id == "" && m.planDone() {
+			m.list.SetNotice(m.common.S.PlanDone)
+		}
+	case slices.ContainsFunc(m.list.Path(), func(ex kit.Exercise) bool { return ex.ID == done }):
+		for !m.again && id != "" && m.list.Finished(id) {
+			id = m.list.After(id)
+		}
+		if id == "" {
+			m.openRecap()
+		}
+		if id == "" && m.list.PathDone() {
+			m.list.SetNotice(m.common.S.PathDone)
+		}
+	}
+	return id
+}
+
+// closeLesson removes the lesson's page and the question before it.
+func (m *Model) closeLesson() {
+	if m.lesson != nil {
+		m.lesson.Abandon() // enter may arrive twice in one read, while the first lab is still starting
+	}
+	m.lesson, m.ask, m.common.Scene = nil, nil, false
+}
+
+// begin opens the lesson page at a step.
+func (m *Model) begin(ex kit.Exercise, step int, record lesson.Recorder) tea.Cmd {
+	open, mode, lang := m.cfg.Open, m.common.ModeFor(ex), m.common.Lang
+	m.lesson = lesson.New(m.common, ex, step, func(ex kit.Exercise) (lesson.Session, error) { return open(ex, mode, lang) }, record)
+	return tea.Batch(m.lesson.Init(), m.keepSettings())
+}
+
+// launch opens the playground of a topology.
+func (m *Model) launch(topology string) tea.Cmd {
+	t, err := lab.ParseTopology(topology)
+	if err != nil {
+		m.notify(m.common.S.Error(err))
+		return nil
+	}
+	m.closeLesson()
+	return m.begin(play.On(t, lab.Scenario{}), 0, m.cfg.Store)
+}
+
+// openStart opens the start screen. It offers to continue if the learner has taken a lesson and there is one to go on with.
+func (m *Model) openStart() {
+	m.start, m.handout, m.recap = welcome.NewStart(m.common, m.list), nil, nil
+	if last, ok := m.find(m.cfg.Last); !ok || last.Free {
+		return
+	}
+	m.list.EndSearch()
+	m.list.SelectNext(m.cfg.Last)
+	if ex := m.list.Selected(); ex != nil && !m.list.Finished(ex.ID) && m.missing(*ex) == "" {
+		m.start.Resume = ex
+	}
+}
+
+func (m *Model) openRecap() {
+	canRun := func(ex kit.Exercise) bool { return m.missing(ex) == "" }
+	m.recap = recap.New(m.common, recap.Course{Path: m.list.Path(), Chapters: m.cfg.Chapters, Progress: m.cfg.Store, CanRun: canRun}, m.cfg.Save)
+}
+
+// partly records a lesson that may have begun at a later step, as a scene or to prove a claim. The last step then finishes the
+// lesson only if all other steps are passed too.
+type partly struct {
+	Store
+	ex kit.Exercise
+}
+
+// Finish records the lesson as finished if every step is passed.
+func (p partly) Finish(id, mode string) error {
+	if slices.ContainsFunc(p.ex.Steps, func(s kit.Step) bool { return !p.Passed(id, mode, s.Name) }) {
+		return nil
+	}
+	return p.Store.Finish(id, mode)
+}
+
+func (m *Model) find(id string) (kit.Exercise, bool) {
+	if id == m.cfg.Demo.ID {
+		return m.cfg.Demo, id != ""
+	}
+	for _, ch := range slices.Concat(m.cfg.Chapters, m.cfg.Hidden) {
+		for _, ex := range ch.Lessons {
+			if ex.ID == id {
+				return ex, true
+			}
+		}
+	}
+	return kit.Exercise{}, false
+}

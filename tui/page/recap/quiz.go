@@ -1,0 +1,93 @@
+package recap
+
+import (
+	"fmt"
+	"slices"
+
+	"redislab/tui/page"
+	"redislab/tui/widget"
+)
+
+// quiz asks the missed questions again. It changes no record, because only a first prediction counts.
+type quiz struct {
+	questions []*prediction
+	at        int
+	cursor    int
+	answered  bool // the choice under the cursor is the learner's answer
+	right     int
+}
+
+// askAgain starts a quiz with the questions that the learner has not corrected yet, or with all missed ones if none is left.
+func (m *Model) askAgain() {
+	all := missed(m.lessons...)
+	if len(all) == 0 {
+		m.notice = m.common.S.RecapNothingMissed
+		return
+	}
+	if open := slices.DeleteFunc(slices.Clone(all), func(p *prediction) bool { return p.corrected }); len(open) > 0 {
+		all = open
+	}
+	m.quiz, m.part, m.first = &quiz{questions: all}, missedPart, 0
+}
+
+// quizKey handles a key of the quiz. It returns false for the keys that work as on the rest of the page.
+func (m *Model) quizKey(a page.Action, number int) bool {
+	q := m.quiz
+	p := q.questions[q.at]
+	n := len(p.question.Choices)
+	switch {
+	case a == page.GoBack:
+		m.quiz, m.first = nil, 0
+	case a == page.Earlier || a == page.Later || a == page.AskAgain:
+	case q.answered && a == page.Primary:
+		m.nextQuestion()
+	case q.answered:
+		return false
+	case a == page.Primary:
+		if q.answered, p.corrected = true, q.cursor == p.answer; p.corrected {
+			q.right++
+		}
+	case a == page.Up:
+		q.cursor = (q.cursor + n - 1) % n
+	case a == page.Down:
+		q.cursor = (q.cursor + 1) % n
+	case number >= 1 && number <= n:
+		q.cursor = number - 1
+	default:
+		return false
+	}
+	return true
+}
+
+func (m *Model) nextQuestion() {
+	q := m.quiz
+	q.at, q.cursor, q.answered, m.first = q.at+1, 0, false, 0
+	if q.at == len(q.questions) {
+		m.quiz, m.notice = nil, fmt.Sprintf(m.common.S.QuizResult, q.right, len(q.questions))
+	}
+}
+
+// quizLines draws the current question with its choices, or with the verdict once it is answered.
+func (m *Model) quizLines(w int) []string {
+	c, q := m.common, m.quiz
+	p := q.questions[q.at]
+	lines := m.draw(block{p.lesson.Title.In(c.Lang), []item{{text: m.text(p.lesson, p.question.Text)}}}, w)
+	lines = append(lines, "")
+	if q.answered {
+		result := c.Theme.Bad.Render(c.S.QuizWrong)
+		if p.corrected {
+			result = c.Theme.Good.Render(c.S.QuizRight)
+		}
+		return slices.Concat(lines, []string{result}, m.draw(block{items: m.verdict(p, q.cursor)}, w))
+	}
+	for i := range p.question.Choices {
+		mark, style := "  ", c.Theme.Accent
+		if i == q.cursor {
+			mark, style = "▸ ", c.Theme.Selected
+		}
+		for _, l := range widget.WrapLines(fmt.Sprintf("%d. %s", i+1, c.Markdown.Phrase(m.choice(p, i))), w-2) {
+			lines, mark = append(lines, style.Render(mark+l)), "  "
+		}
+	}
+	return lines
+}

@@ -1,0 +1,105 @@
+// Package recap is the page at the end of the path. It has four parts: what the learner saw, the wrong predictions with their
+// answers, the commands to run first in an incident, and the lessons to take next. It is built from the stored records alone.
+//
+//	m := recap.New(common, recap.Course{Path: path, Chapters: chapters, Progress: store, CanRun: canRun}, save)
+//	cmd := m.Update(msg)          // w saves the page as Markdown, a asks the missed questions again
+package recap
+
+import (
+	"fmt"
+	"strconv"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/tui/page"
+)
+
+// The parts of the page, in their order.
+const (
+	seenPart = iota
+	missedPart
+	incidentPart
+	nextPart
+	partCount
+)
+
+// Model is the page.
+type Model struct {
+	common  *page.Common
+	keys    page.KeyMap
+	lessons []taken
+	next    []suggestion
+	save    func(markdown string) (file string, err error)
+
+	part   int
+	first  int   // the first visible line of the part
+	quiz   *quiz // nil unless the missed questions are being asked again
+	notice string
+	failed bool // the notice reports an error
+}
+
+// New returns the page. save writes a new file and returns its name.
+func New(c *page.Common, course Course, save func(markdown string) (file string, err error)) *Model {
+	lessons := course.taken()
+	return &Model{common: c, keys: page.RecapKeys(), lessons: lessons, next: course.suggest(lessons), save: save}
+}
+
+// Update handles keys.
+func (m *Model) Update(msg tea.Msg) tea.Cmd {
+	key, ok := msg.(tea.KeyMsg)
+	if !ok {
+		return nil
+	}
+	m.notice, m.failed = "", false
+	action := m.keys.Match(key)
+	number, _ := strconv.Atoi(key.String()) // 0 for other keys
+	if m.quiz != nil && m.quizKey(action, number) {
+		return nil
+	}
+	if m.quiz == nil && m.part == nextPart && number >= 1 && number <= len(m.next) {
+		return page.Send(page.OpenLesson{ID: m.next[number-1].lesson.ID})
+	}
+	switch action {
+	case page.SaveRecap:
+		m.saveFile()
+	case page.AskAgain:
+		m.askAgain()
+	case page.ToggleLang:
+		return page.Send(page.SwitchLang{})
+	case page.ShowHelp:
+		return page.Send(page.ToggleHelp{})
+	case page.GoBack:
+		return page.Send(page.Leave{})
+	default:
+		m.move(action)
+	}
+	return nil
+}
+
+// move scrolls, or turns to another part. Enter reads on through the whole page.
+func (m *Model) move(a page.Action) {
+	w, h := m.box().Inner()
+	last := max(0, len(m.lines(w))-h)
+	m.first = min(m.first, last) // the window may have grown
+	switch {
+	case a == page.Later, a == page.Primary && m.first == last:
+		m.part, m.first = (m.part+1)%partCount, 0
+	case a == page.Earlier:
+		m.part, m.first = (m.part+partCount-1)%partCount, 0
+	default:
+		by := map[page.Action]int{page.Up: -1, page.Down: 1, page.PageUp: 1 - h, page.PageDown: h - 1, page.Primary: h - 1}[a]
+		m.first = max(0, min(m.first+by, last))
+	}
+}
+
+func (m *Model) saveFile() {
+	s := m.common.S
+	switch file, err := m.save(m.Markdown()); {
+	case err != nil:
+		m.notice, m.failed = fmt.Sprintf(s.RecapNotSaved, s.Error(err)), true
+	case m.common.Guest:
+		m.notice = fmt.Sprintf(s.RecapSavedThere, file)
+	default:
+		m.notice = fmt.Sprintf(s.RecapSaved, file)
+	}
+}

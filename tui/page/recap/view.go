@@ -1,0 +1,108 @@
+package recap
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"redislab/tui/page"
+	"redislab/tui/widget"
+)
+
+// maxWidth is the widest that the text is still easy to read.
+const maxWidth = 120
+
+// box returns the frame of the text. The header and the tabs are above it, the notice and the footer below it.
+func (m *Model) box() widget.Box {
+	c := m.common
+	return widget.Box{Width: min(c.Width, maxWidth), Height: c.Height - 3 - len(m.noticeLines()), Focused: true}
+}
+
+// View draws the page: Height lines of Width cells.
+func (m *Model) View() string {
+	c, box := m.common, m.box()
+	w, h := box.Inner()
+	lines := m.lines(w)
+	first := max(0, min(m.first, len(lines)-h))
+	if len(lines) > h {
+		box.Note = fmt.Sprintf("%d–%d/%d", first+1, first+h, len(lines))
+	}
+	if q := m.quiz; q != nil {
+		box.Title = fmt.Sprintf(c.S.QuizOf, q.at+1, len(q.questions))
+	}
+	body := slices.Concat([]string{m.tabs()}, box.Render(c.Theme, lines[first:]), m.noticeLines())
+	out := []string{c.Header([]string{c.S.RecapTitle}, m.score(), c.S.LangName)}
+	out = append(out, widget.Overlay(make([]string, c.Height-2), body, c.Width)...)
+	return strings.Join(widget.FitBlock(append(out, m.footer(first+h >= len(lines))), c.Width, c.Height), "\n")
+}
+
+func (m *Model) tabs() string {
+	t, line := m.common.Theme, " "
+	for part, title := range m.titles() {
+		if n := len(missed(m.lessons...)); part == missedPart && n > 0 {
+			title += fmt.Sprintf(" (%d)", n)
+		}
+		if part == m.part {
+			line += t.Primary.Render("["+title+"]") + " "
+		} else {
+			line += t.Faint.Render(" "+title+" ") + " "
+		}
+	}
+	return line
+}
+
+// noticeLines returns at least one line. A file's name or an error may need more.
+func (m *Model) noticeLines() (lines []string) {
+	style := m.common.Theme.Good
+	if m.failed {
+		style = m.common.Theme.Bad
+	}
+	for _, l := range widget.WrapLines(widget.Cut(m.notice, 400), min(m.common.Width, maxWidth)-2) {
+		lines = append(lines, " "+style.Render(l))
+	}
+	return lines
+}
+
+func (m *Model) lines(w int) (lines []string) {
+	if m.quiz != nil {
+		return m.quizLines(w)
+	}
+	for i, b := range m.blocks(m.part) {
+		if i > 0 {
+			lines = append(lines, "")
+		}
+		lines = append(lines, m.draw(b, w)...)
+	}
+	return lines
+}
+
+func (m *Model) draw(b block, w int) (lines []string) {
+	t := m.common.Theme
+	if b.heading != "" {
+		lines = widget.WrapLines(t.Title.Render(m.common.Markdown.Phrase(b.heading)), w)
+	}
+	for _, it := range b.items {
+		mark := map[string]string{bullet: t.Faint.Render("• "), arrow: t.Good.Render("  → "), rightMark: t.Good.Render("✓ "), wrongMark: t.Bad.Render("✗ ")}[it.mark]
+		for _, l := range m.common.Markdown.Lines(it.text, w-widget.Width(mark)) {
+			lines, mark = append(lines, mark+l), strings.Repeat(" ", widget.Width(mark))
+		}
+	}
+	return lines
+}
+
+func (m *Model) footer(atEnd bool) string {
+	c, s, k := m.common, m.common.S, m.keys
+	back, lang := k.Hint(s, page.GoBack, ""), k.Hint(s, page.ToggleLang, "")
+	switch q := m.quiz; {
+	case q != nil && q.answered:
+		return c.Footer(k.Hint(s, page.Primary, s.PaceGoOn), lang, back)
+	case q != nil:
+		return c.Footer(k.Hint(s, page.Primary, s.Answer), widget.Hint("↑↓", s.Choose), lang, back)
+	}
+	primary := k.Hint(s, page.Primary, "")
+	if m.part == nextPart && atEnd && len(m.next) > 0 {
+		primary = widget.Hint(strings.TrimSuffix(fmt.Sprintf("1-%d", len(m.next)), "-1"), s.RecapOpen)
+	}
+	return c.Footer(primary, k.Hint(s, page.SaveRecap, ""), k.Hint(s, page.AskAgain, ""), back,
+		widget.Hint("←→", s.RecapOtherPart), widget.Hint("↑↓", s.ScrollKeys), lang, k.Hint(s, page.ShowHelp, ""))
+}

@@ -1,0 +1,187 @@
+package welcome
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"redislab/lab"
+	"redislab/tui/page"
+	"redislab/tui/topo"
+	"redislab/tui/widget"
+)
+
+// The largest size of the start screen. A larger terminal shows it in the middle.
+const (
+	maxWidth  = 124
+	maxHeight = 40
+)
+
+// logoDots is the program's name, with one character per dot.
+const logoDots = `
+###  ### ##  #  ##   #    ##  ###
+#  # #   # # # #     #   #  # #  #
+###  ##  # # #  #    #   #### ###
+# #  #   # # #   #   #   #  # #  #
+#  # ### ##  # ##    ### #  # ###
+`
+
+// logo draws the name in three lines of half blocks or, if large, in five lines with two cells per dot.
+func logo(large bool) (lines []string) {
+	rows := strings.Split(logoDots, "\n")[:6] // the first row is empty
+	width := len(slices.MaxFunc(rows, func(a, b string) int { return len(a) - len(b) }))
+	if large {
+		for _, row := range rows[1:] {
+			lines = append(lines, strings.NewReplacer("#", "██", " ", "  ").Replace(widget.Fit(row, width)))
+		}
+		return lines
+	}
+	for pair := range slices.Chunk(rows, 2) {
+		top, bottom, line := widget.Fit(pair[0], width), widget.Fit(pair[1], width), ""
+		for x := range width {
+			line += map[string]string{"  ": " ", "# ": "▀", " #": "▄", "##": "█"}[top[x:x+1]+bottom[x:x+1]]
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// View draws the page: Height lines of Width cells.
+func (m *Start) View() string {
+	if m.card != nil {
+		return m.card.View()
+	}
+	c, menus := m.common, m.menus()
+	w, h := min(c.Width, maxWidth), min(c.Height-1, maxHeight)
+	if c.Wide() {
+		w = min(c.Width-8, maxWidth)
+	}
+	side, row, _ := find(menus, m.at)
+	rows := max(4, len(menus[0].entries), len(menus[1].entries))
+	selected := [2]int{-1, -1}
+	selected[side] = row
+	lines := slices.Concat(m.banner(w, h), widget.Beside(m.drawMenu(menus[0], selected[0], w/2, rows), m.drawMenu(menus[1], selected[1], w-w/2, rows)))
+	var notice []string
+	if m.Notice != "" {
+		notice = widget.WrapLines(c.Theme.Warn.Render(widget.Cut(m.Notice, 2*w-10)), w)
+	}
+	lines = slices.Concat(lines, m.drawPreview(menus[side].entries[row], w, min(h-len(lines)-len(notice), 22)), notice)
+	out := append(widget.Overlay(make([]string, c.Height-1), lines, c.Width), m.footer())
+	return strings.Join(widget.FitBlock(out, c.Width, c.Height), "\n")
+}
+
+// banner draws the name and what the program is for, as large as the screen allows.
+func (m *Start) banner(w, h int) (lines []string) {
+	t, s := m.common.Theme, m.common.S
+	large := h >= 34
+	name := logo(large)
+	if t.ASCII && !large { // ASCII has no half blocks
+		name = []string{"", "R E D I S   L A B", ""}
+	}
+	for _, l := range name {
+		lines = append(lines, " "+t.Title.Render(widget.Fit(l, widget.Width(name[1]))))
+	}
+	if large {
+		lines = slices.Concat(centre(lines, w), []string{""}, centre([]string{t.Bold.Render(s.Tagline) + "  " + t.Faint.Render(s.TaglineMore)}, w))
+		return append(lines, "")
+	}
+	return widget.Beside(lines, []string{"", "   " + t.Bold.Render(s.Tagline), "   " + t.Faint.Render(s.TaglineMore)})
+}
+
+// centre moves a block of lines to the middle of a width.
+func centre(lines []string, w int) []string {
+	trimmed := make([]string, len(lines))
+	for i, l := range lines {
+		trimmed[i] = strings.TrimRight(l, " ")
+	}
+	return widget.Overlay(make([]string, len(lines)), trimmed, w)
+}
+
+// drawMenu draws a menu with the cursor in a row, or without a cursor if that is -1.
+func (m *Start) drawMenu(menu menu, cursor, width, rows int) []string {
+	t := m.common.Theme
+	box := widget.Box{Title: menu.title, Width: width, Height: rows + 2, Focused: cursor >= 0}
+	w, _ := box.Inner()
+	var lines []string
+	for i, e := range menu.entries {
+		mark, label := "  ", widget.Fit(e.label, w-5-widget.Width(e.note))
+		if i == cursor {
+			mark, label = t.Selected.Render("▸ "), t.Selected.Render(label)
+		}
+		lines = append(lines, mark+t.Key.Render(e.key)+"  "+label+t.Faint.Render(e.note))
+	}
+	return box.Render(t, lines)
+}
+
+// drawPreview draws an entry's description, and its picture in the middle of the remaining room.
+func (m *Start) drawPreview(e entry, width, height int) []string {
+	box := widget.Box{Title: e.label, Width: width, Height: height}
+	w, h := box.Inner()
+	lines := m.common.Markdown.Lines(e.about, w)
+	room := h - len(lines)
+	picture := e.preview(w, room)
+	if len(picture) > room {
+		picture = append(picture[:room-1], m.common.Theme.Faint.Render("…"))
+	}
+	return box.Render(m.common.Theme, slices.Concat(lines, make([]string, (room-len(picture)+1)/2), centre(picture, w)))
+}
+
+// sketch returns a preview that draws a topology.
+func (m *Start) sketch(t lab.Topology) func(w, h int) []string {
+	return func(w, h int) []string { return topo.Draw(t.View(), m.common.Theme, m.common.S, min(w, 100), h) }
+}
+
+// pictogram returns a sign for each node of a topology: masters, replicas, then sentinels.
+func pictogram(t lab.Topology) string {
+	count := map[lab.Role]int{}
+	for _, n := range t.View().Nodes {
+		count[n.Role]++
+	}
+	signs := strings.Repeat("● ", count[lab.Master]) + strings.Repeat("○ ", count[lab.Replica]) + strings.Repeat("◆ ", count[lab.SentinelRole])
+	return strings.TrimSpace(signs)
+}
+
+func (m *Start) pathList(w, h int) []string {
+	t, next := m.common.Theme, m.course.OnPath()
+	var lines []string
+	for _, ex := range m.course.Path() {
+		line := ex.Title.In(m.common.Lang)
+		switch {
+		case m.course.Finished(ex.ID):
+			line = t.Good.Render("✓") + " " + line
+		case ex.ID == next:
+			line = t.Accent.Render("● " + line)
+		default:
+			line = t.Faint.Render("○") + " " + line
+		}
+		lines = append(lines, line)
+	}
+	return columns(lines, w, h)
+}
+
+func (m *Start) chapterList(w, h int) []string {
+	var lines []string
+	for _, ch := range m.chapters() {
+		done := fmt.Sprintf("%2d/%-2d ", m.countFinished(ch.Lessons), len(ch.Lessons))
+		lines = append(lines, m.common.Theme.Faint.Render(done)+ch.Title.In(m.common.Lang))
+	}
+	return columns(lines, w, h)
+}
+
+// columns breaks a list into two columns if it is higher than h.
+func columns(lines []string, w, h int) []string {
+	if len(lines) <= h {
+		return lines
+	}
+	half := (len(lines) + 1) / 2
+	return widget.Beside(widget.FitBlock(widget.FitBlock(lines[:half], w/2-1, half), w/2, half), widget.FitBlock(lines[half:], w/2, half))
+}
+
+func (m *Start) footer() string {
+	s, k := m.common.S, m.keys
+	leave := k.Hint(s, page.QuitProgram, "")
+	if m.cluster {
+		leave = k.Hint(s, page.GoBack, "")
+	}
+	return m.common.Footer(k.Hint(s, page.Primary, ""), widget.Hint("↑↓←→", s.Move), k.Hint(s, page.ToggleLang, ""), leave, k.Hint(s, page.ShowHelp, ""))
+}
