@@ -146,7 +146,7 @@ func TestServe(t *testing.T) {
 		s.press("\r")
 		s.sees("Who types the commands")
 		s.press("\r")
-		s.sees(" master offset")
+		s.sees("Your turn")
 		s.press("c")
 		s.sees("[Console]")
 		both = append(both, s)

@@ -216,7 +216,7 @@ func TestTerminalProgramEnds(t *testing.T) {
 				stuck := time.AfterFunc(time.Minute, func() { _ = cmd.Process.Kill() })
 				defer stuck.Stop()
 				p.toTheFirstLesson()
-				addr := "127.0.0.1:" + p.seen(`:(\d+) master`)[1]
+				addr := "127.0.0.1:" + p.seen(`:(\d{4,5}) `)[1]
 				if err := how(p, cmd); err != nil {
 					t.Error(err)
 				}
@@ -241,7 +241,7 @@ func TestTerminalProgramEndsWithItsTerminal(t *testing.T) {
 	stuck := time.AfterFunc(time.Minute, func() { _ = cmd.Process.Kill() })
 	defer stuck.Stop()
 	p.toTheFirstLesson()
-	addr := "127.0.0.1:" + p.seen(`:(\d+) master`)[1]
+	addr := "127.0.0.1:" + p.seen(`:(\d{4,5}) `)[1]
 	if err := p.ours.Close(); err != nil {
 		t.Error(err)
 	}
@@ -257,7 +257,7 @@ func TestTerminalProgramEndsWhileStarting(t *testing.T) {
 	stuck := time.AfterFunc(time.Minute, func() { _ = cmd.Process.Kill() })
 	defer stuck.Stop()
 	p.toTheFirstLesson()
-	p.seen("Starting|Nothing anywhere")
+	p.seen("Starting|step 1/")
 	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Error(err)
 	}
