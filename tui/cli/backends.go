@@ -31,11 +31,11 @@ type backend struct {
 func backends() []backend {
 	return []backend{
 		{"inproc", "in this process", func(settings) (lab.Backend, error) { return inproc.New(), nil }, false},
-		{"sim", "in this process, in simulated time (run and grade only)", func(settings) (lab.Backend, error) { return inproc.Sim(), nil }, true},
-		{"proc", "processes of the lab's own node program", openProc, false},
-		{"redis", "real redis-server or valkey-server processes", openRedis, false},
-		{"docker", "containers of the lab's own node program", func(s settings) (lab.Backend, error) { return openDocker(s, docker.Node) }, false},
-		{"docker-redis", "containers of real redis-server", openDockerRedis, false},
+		{"sim", "in this process, in simulated time; for run and grade only", func(settings) (lab.Backend, error) { return inproc.Sim(), nil }, true},
+		{"proc", "as redislab-node processes", openProc, false},
+		{"redis", "as real redis-server or valkey-server processes", openRedis, false},
+		{"docker", "in containers of redislab-node", func(s settings) (lab.Backend, error) { return openDocker(s, docker.Node) }, false},
+		{"docker-redis", "in containers of real redis-server", openDockerRedis, false},
 	}
 }
 
@@ -50,9 +50,9 @@ func (s settings) opening(w io.Writer) (stop func()) {
 func backendNames() string {
 	var names []string
 	for _, b := range backends() {
-		names = append(names, b.name+" ("+b.what+")")
+		names = append(names, fmt.Sprintf("\n  %-13s %s", b.name, b.what))
 	}
-	return strings.Join(names, ", ")
+	return strings.Join(names, "")
 }
 
 // findBackend returns the backend that the flags name. If live is set, it rejects backends that need simulated time.
@@ -68,7 +68,7 @@ func findBackend(s settings, live bool) (backend, error) {
 	for _, b := range backends() {
 		if live && b.simulated {
 			if b.name == name {
-				return b, usage(fmt.Errorf("backend %s has no time of its own that passes: use it with run or grade", name))
+				return b, usage(fmt.Errorf("backend %s runs in simulated time: use it with run or grade", name))
 			}
 			continue
 		}

@@ -22,7 +22,7 @@ import (
 func listCommand(s *settings) *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use: "list", Short: "Show the lessons", Args: noArgs,
+		Use: "list", Short: "List the lessons", Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			l, err := s.language()
 			if err != nil {
@@ -52,10 +52,10 @@ type runFlags struct {
 func runCommand(root *settings) *cobra.Command {
 	var f runFlags
 	cmd := &cobra.Command{
-		Use: "run LESSON|CHAPTER|all|FILE...", Short: "Run lessons without a terminal, or scenarios that a playground kept", Args: someLessons,
-		Long: "Run lessons without a terminal, each on fresh nodes. With --mode do the checks of each step are first tried unsolved\n" +
-			"(they must fail), then the solution is applied and they are tried again. Exits with 0 only when all lessons passed;\n" +
-			"a lesson that the backend cannot carry is skipped with the reason.",
+		Use: "run LESSON|CHAPTER|all|FILE...", Short: "Run lessons or saved scenarios without a terminal", Args: someLessons,
+		Long: "Run lessons without a terminal, each on fresh nodes. A FILE is a scenario saved in a playground.\n\n" +
+			"With --mode do, each step's checks must fail before the solution is applied, and pass afterwards.\n" +
+			"A lesson that the backend can't run is skipped, with the reason. The exit status is 0 only if no lesson failed.",
 		Example: "  redislab run all\n  redislab run --mode do --backend redis replication\n  redislab run --json single/first-node",
 		RunE: func(cmd *cobra.Command, words []string) error {
 			o, err := f.options(root, words)
@@ -75,18 +75,18 @@ func runCommand(root *settings) *cobra.Command {
 		},
 	}
 	f.add(cmd, kit.Watch)
-	cmd.Flags().BoolVar(&f.asJSON, "json", false, "print one JSON document in the end")
+	cmd.Flags().BoolVar(&f.asJSON, "json", false, "print the results as one JSON document")
 	return cmd
 }
 
 func gradeCommand(root *settings) *cobra.Command {
 	var f runFlags
 	cmd := &cobra.Command{
-		Use: "grade LESSON|CHAPTER|all...", Short: "Run the lab's own solutions and write a score: whether the lessons work here", Args: someLessons,
-		Long: "Run lessons without a terminal and write a machine-readable score, per lesson, step and check, as JSON.\n" +
-			"It grades the lab's own solutions: whether the lessons work on this machine. What students did, redislab report shows.\n" +
-			"Checks of steps that were not reached count as not passed; lessons that the backend cannot carry do not count.\n" +
-			"Exits with 0 when everything passed, 1 when not, 2 when the command line is wrong.",
+		Use: "grade LESSON|CHAPTER|all...", Short: "Check that the lessons work on this machine, and write a score", Args: someLessons,
+		Long: "Run the lab's own solutions, and write a JSON score for each lesson, step and check.\n" +
+			"The score shows whether the lessons work on this machine. For students' results, use redislab report.\n\n" +
+			"The checks of a step that was not reached count as failed. Lessons that the backend can't run don't count.\n" +
+			"The exit status is 0 if everything passed, 1 if something failed, and 2 for a usage error.",
 		Example: "  redislab grade --out score.json all",
 		RunE: func(cmd *cobra.Command, words []string) error {
 			o, err := f.options(root, words)
@@ -108,8 +108,8 @@ func gradeCommand(root *settings) *cobra.Command {
 		},
 	}
 	f.add(cmd, kit.Do)
-	cmd.Flags().StringVar(&f.out, "out", "", "write the score to this file instead of the standard output")
-	cmd.Flags().Bool("json", true, "the score is always JSON; taken for symmetry with run")
+	cmd.Flags().StringVar(&f.out, "out", "", "write the score to this file instead of standard output")
+	cmd.Flags().Bool("json", true, "has no effect: the score is always JSON")
 	return cmd
 }
 
@@ -170,7 +170,7 @@ func (f *runFlags) add(cmd *cobra.Command, mode kit.Mode) {
 }
 
 func addTimeoutFlag(cmd *cobra.Command, timeout *time.Duration) {
-	cmd.Flags().DurationVar(timeout, "timeout", 2*time.Minute, "give up a lesson after this much real time; 0: never")
+	cmd.Flags().DurationVar(timeout, "timeout", 2*time.Minute, "real-time limit for each lesson; 0 for none")
 }
 
 func someLessons(_ *cobra.Command, args []string) error {
@@ -210,8 +210,8 @@ func upCommand(root *settings) *cobra.Command {
 	var dir string
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use: "up TOPOLOGY [NAME=VALUE...]", Short: "Start nodes and keep them until ctrl-c",
-		Long:    "Start the nodes of a topology, say where they are, and keep them until ctrl-c.\n\nTOPOLOGY is " + headless.TopologyNames + ".",
+		Use: "up TOPOLOGY [NAME=VALUE...]", Short: "Start a topology and keep it running until ctrl-c",
+		Long:    "Start the nodes of a topology, print their addresses, and keep them running until ctrl-c.\n\n" + topologyHelp,
 		Example: "  redislab up one-to-many:2\n  redislab up --ports free single\n  redislab up --backend redis --dir ./data tree:2,1\n  redislab up sentinel:3,2",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -240,8 +240,8 @@ func upCommand(root *settings) *cobra.Command {
 		},
 	}
 	addBackendFlags(cmd, &s, ports.Seed)
-	cmd.Flags().StringVar(&dir, "dir", "", "keep the nodes' data below this folder (default: a temporary one that is removed)")
-	cmd.Flags().BoolVar(&asJSON, "json", false, "say where the nodes are as JSON")
+	cmd.Flags().StringVar(&dir, "dir", "", "keep the nodes' data in this folder (default: a temporary folder, removed at exit)")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the addresses as JSON")
 	return cmd
 }
 

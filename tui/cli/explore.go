@@ -40,11 +40,11 @@ func exploreCommand(root *settings) *cobra.Command {
 	var file string
 	var worker bool
 	cmd := &cobra.Command{
-		Use: "explore [TOPOLOGY [NAME=VALUE...]]", Short: "Search in simulated time for faults that lose an acknowledged write",
-		Long: "Search for a way to lose an acknowledged write with these settings. A program writes all the time, in simulated time, while nodes die\n" +
-			"and links break. The result is the shortest scenario, with a timeline and what would have helped. redislab play shows it.\n" +
-			"The exit code is 1 if a write was lost.\n\n" +
-			"TOPOLOGY is " + lab.TopologyNames + "; without one it is sentinel.",
+		Use: "explore [TOPOLOGY [NAME=VALUE...]]", Short: "Search for faults that lose an acknowledged write",
+		Long: "Search for a way to lose an acknowledged write with these settings.\n\n" +
+			"A program keeps writing, in simulated time, while nodes die and links break. If a write is lost, explore prints\n" +
+			"a shortened scenario, its timeline and what would have helped, and exits with status 1.\n" +
+			"To watch the scenario, run redislab play FILE. The default topology is sentinel.\n\n" + topologyKinds,
 		Example: "  redislab explore sentinel:3,2\n  redislab explore sentinel appendonly=yes min-replicas-to-write=1\n  redislab explore cluster --budget minority --without kill,wipe",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if s.topology = strings.Join(args, " "); len(args) < 2 && !worker {
@@ -74,10 +74,10 @@ func exploreCommand(root *settings) *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&s.budget, "budget", string(explore.OneNode), fmt.Sprintf("how much may be broken at a time: one of %v", explore.Budgets()))
-	f.StringSliceVar(&s.without, "without", nil, fmt.Sprintf("leave out these `FAULTS`, of %v", explore.Faults()))
-	f.IntVar(&s.schedules, "schedules", defaultSchedules, "how many schedules of faults are tried")
-	f.Uint64Var(&s.seed, "seed", 0, "repeat the search that had this seed (default: a new one)")
+	f.StringVar(&s.budget, "budget", string(explore.OneNode), fmt.Sprintf("how much may break at once: one of %v", explore.Budgets()))
+	f.StringSliceVar(&s.without, "without", nil, fmt.Sprintf("`FAULTS` to leave out, from %v", explore.Faults()))
+	f.IntVar(&s.schedules, "schedules", defaultSchedules, "number of fault schedules to try")
+	f.Uint64Var(&s.seed, "seed", 0, "random seed, to repeat a search (default: a new seed)")
 	f.StringVar(&file, "out", "", "write the scenario to `FILE` (default: explore-1.txt, or the next free number)")
 	f.BoolVar(&worker, "worker", false, "play the schedules of another process")
 	_ = f.MarkHidden("worker") // the flag exists

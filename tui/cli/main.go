@@ -75,7 +75,7 @@ func execute(ctx context.Context, args []string, out, errOut io.Writer) int {
 	known, _ := settings{lang: name}.language()
 	lang := say.Lang(known)
 	if errors.As(err, &wrong) || strings.HasPrefix(err.Error(), "unknown command") {
-		fmt.Fprintf(errOut, "redislab: %s\n%s\n", say.In(lang, err), say.Sprintf(lang, "redislab --help shows what there is", "redislab --help 列出所有命令"))
+		fmt.Fprintf(errOut, "redislab: %s\n%s\n", say.In(lang, err), say.Sprintf(lang, "Run redislab --help for usage.", "运行 redislab --help 查看用法。"))
 		return exitUsage
 	}
 	fmt.Fprintf(errOut, "redislab: %s\n", say.In(lang, err))
@@ -102,9 +102,9 @@ func Command() *cobra.Command {
 	var s settings
 	root := &cobra.Command{
 		Use:   "redislab [LESSON]",
-		Short: "A lab for Redis: lessons on live nodes",
-		Long: "Redis Lab: lessons on live nodes, in English and Chinese.\n\n" +
-			"Without a command it opens the terminal program, at a lesson where one is named. Of the commands below only demo and play need a terminal.",
+		Short: "Learn how Redis fails over, on live nodes",
+		Long: "Redis Lab teaches replication, Sentinel and Cluster on live nodes, in English and Chinese.\n\n" +
+			"Run it without arguments for the start screen, or name a lesson to open it.\nOf the commands, only demo, tour and play need a terminal.",
 		Args:          func(cmd *cobra.Command, args []string) error { return s.takeLesson(cmd, args) },
 		SilenceErrors: true, SilenceUsage: true,
 		RunE: func(cmd *cobra.Command, _ []string) error { return openTUI(cmd.Context(), s) },
@@ -115,8 +115,8 @@ func Command() *cobra.Command {
 	root.SetVersionTemplate("{{.Version}}\n")
 	root.SuggestionsMinimumDistance = 2
 	f := root.PersistentFlags()
-	f.StringVar(&s.lang, "lang", "", "language: en or zh (default: what the environment says)")
-	f.StringArrayVar(&s.own, "lessons", nil, "the folder `DIR` has lessons of your own, shown beside the built-in ones: see redislab lint --help")
+	f.StringVar(&s.lang, "lang", "", "language: en or zh (default: from your locale)")
+	f.StringArrayVar(&s.own, "lessons", nil, "add your own lessons from `DIR`; see redislab lint --help")
 	addOpenFlags(root, &s)
 	root.AddCommand(demoCommand(&s), tourCommand(&s), playCommand(&s), exploreCommand(&s), listCommand(&s), runCommand(&s), gradeCommand(&s), upCommand(&s), lintCommand(&s), serveCommand(&s),
 		withProgress(reportCommand(&s), &s, say.Textf("reading the records", "正在读取学习记录")), versionCommand())
@@ -141,10 +141,10 @@ func (s settings) progress(w io.Writer, doing say.Text) (stop func()) {
 
 func addBackendFlags(cmd *cobra.Command, s *settings, at string) {
 	f := cmd.Flags()
-	f.StringVar(&s.backend, "backend", "inproc", "where nodes run: "+backendNames())
-	f.StringVar(&s.node, "node", "", "the lab's own node program for --backend proc (default: redislab-node beside this program or on PATH)")
-	f.StringVar(&s.server, "server", "", "the real server: its program for --backend redis (default: $"+proc.ServerVariable+", or redis-server or valkey-server on PATH), its image for docker-redis")
-	f.StringVar(&s.ports, "ports", at, "ports of the nodes: "+ports.Usage())
+	f.StringVar(&s.backend, "backend", "inproc", "where the nodes run:"+backendNames()+"\n")
+	f.StringVar(&s.node, "node", "", "path of redislab-node for --backend proc (default: next to this program or on PATH)")
+	f.StringVar(&s.server, "server", "", "server program for --backend redis, or image for docker-redis\n(default program: $"+proc.ServerVariable+", or redis-server or valkey-server on PATH)")
+	f.StringVar(&s.ports, "ports", at, "ports for the nodes:"+ports.Usage()+"\n")
 }
 
 // takeLesson handles the optional argument, which is the ID of a lesson.

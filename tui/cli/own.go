@@ -71,7 +71,7 @@ func isFile(name string) bool {
 func lintCommand(root *settings) *cobra.Command {
 	var timeout time.Duration
 	cmd := &cobra.Command{
-		Use: "lint DIR|FILE", Short: "Check your own lessons for mistakes; --help explains how to write one",
+		Use: "lint DIR|FILE", Short: "Check your own lessons; lint --help explains how to write one",
 		Long: "Check a folder of lessons, or one lesson file. Each mistake is reported with its file, its line and a fix.\n" +
 			"If there are none, lint runs each lesson in simulated time: every step must fail before it is solved and pass afterwards.\n" +
 			"redislab --lessons DIR adds your lessons to the built-in ones. For run and grade, the folder's name is the chapter's name.\n\n" + own.Help(),

@@ -20,13 +20,28 @@ import (
 	"redislab/tui/ports"
 )
 
+// topologyKinds describes the names that lab.ParseTopology accepts.
+const topologyKinds = `TOPOLOGY is one of these:
+
+  single                          one node
+  one-to-one                      a master with one replica
+  one-to-many[:REPLICAS]          a master with several replicas
+  tree[:FANOUT,FANOUT…]           replicas of replicas
+  sentinel[:SENTINELS,REPLICAS]   a master and its replicas, watched by sentinels
+  cluster[:MASTERS,REPLICAS]      a cluster, with REPLICAS replicas per master`
+
+const topologyHelp = topologyKinds + `
+  LESSON                          the topology of that lesson
+
+NAME=VALUE sets a Redis directive. requirepass=SECRET and tls=yes protect every connection,
+and speaks=7.2 limits the nodes to that Redis version.`
+
 func playCommand(root *settings) *cobra.Command {
 	var s settings
 	cmd := &cobra.Command{
-		Use: "play [TOPOLOGY [NAME=VALUE...] | FILE]", Short: "Open a playground: break a running topology, and see what a program goes through",
-		Long: "Open a playground: everything runs, nothing is asked, and a program writes all the time. Break things, and see what becomes of it.\n" +
-			"The key w keeps what was done in a file, which play does again.\n\n" +
-			"TOPOLOGY is " + headless.TopologyNames + "; without one it is sentinel.",
+		Use: "play [TOPOLOGY [NAME=VALUE...] | FILE]", Short: "Break a running topology and see how a client is affected",
+		Long: "Open a playground: a running topology, and a program that keeps writing to it.\nBreak things, and see how the program is affected.\n\n" +
+			"Press w to save what you did to a file; redislab play FILE replays it. The default topology is sentinel.\n\n" + topologyHelp,
 		Example: "  redislab play\n  redislab play cluster:4,2\n  redislab play sentinel down-after-milliseconds=1500\n  redislab play --backend redis playground-1.txt",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ex, err := root.playgroundOf(args)
@@ -44,7 +59,7 @@ func playCommand(root *settings) *cobra.Command {
 func demoCommand(root *settings) *cobra.Command {
 	var s settings
 	cmd := &cobra.Command{
-		Use: "demo", Short: "Show a failover in slow motion, and writes that were acknowledged and are lost: two minutes", Args: noArgs,
+		Use: "demo", Short: "Watch a failover and lost writes, in two minutes", Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			s.lesson, s.lang, s.own = play.Demo().ID, root.lang, root.own
 			return openTUI(cmd.Context(), s)
@@ -57,7 +72,7 @@ func demoCommand(root *settings) *cobra.Command {
 func tourCommand(root *settings) *cobra.Command {
 	var s settings
 	cmd := &cobra.Command{
-		Use: "tour", Short: "Tour a six-node cluster: hash tags, a master's death, the election and a reshard", Args: noArgs,
+		Use: "tour", Short: "Tour a six-node cluster: hash tags, failover and resharding", Args: noArgs,
 		Long: "Tour a six-node cluster. Follow a key to its slot, use hash tags, kill a master and watch the election, bring the master back,\n" +
 			"and reshard under load.\n\nYou predict, and the lab types the commands. To type them yourself, press m.",
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -71,13 +86,13 @@ func tourCommand(root *settings) *cobra.Command {
 
 // addOpenFlags adds the flags of commands that open the terminal program.
 func addOpenFlags(cmd *cobra.Command, s *settings) {
-	cmd.Flags().StringVar(&s.stateDir, "state-dir", "", "folder for the progress (default $XDG_STATE_HOME/redislab or ~/.local/state/redislab)")
+	cmd.Flags().StringVar(&s.stateDir, "state-dir", "", "folder for your progress (default: $XDG_STATE_HOME/redislab or ~/.local/state/redislab)")
 	addASCIIFlag(cmd, s)
 	addBackendFlags(cmd, s, ports.Lesson)
 }
 
 func addASCIIFlag(cmd *cobra.Command, s *settings) {
-	cmd.Flags().BoolVar(&s.ascii, "ascii", !i18n.UTF8(os.Getenv), "draw frames and signs with ASCII characters, for terminals that show others too wide, as PuTTY may")
+	cmd.Flags().BoolVar(&s.ascii, "ascii", !i18n.UTF8(os.Getenv), "draw with ASCII characters only; try this if frames look broken, as in PuTTY")
 }
 
 // playgroundOf returns the playground for the arguments of "play": a topology with its settings, or a scenario's

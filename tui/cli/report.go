@@ -22,10 +22,11 @@ import (
 func reportCommand(root *settings) *cobra.Command {
 	var format, out, table string
 	cmd := &cobra.Command{
-		Use: "report [DIR...]", Short: "Show what learners did: a table of the class, and what it got wrong most",
-		Long: "Show what learners did: predictions, failed tries, hints, time, and what the class got wrong most.\n\n" +
-			"DIR is a state folder, a folder that has one for each student, or the folder that redislab serve keeps for a class. Without\n" +
-			"one it is your own or, after redislab serve, that of the class. Students on other machines can send you the file " + state.RecordFile + " out of theirs, under their name: put them in a folder.",
+		Use: "report [DIR...]", Short: "Report on learners' progress and their most common mistakes",
+		Long: "Report on learners' predictions, failed tries, hints and time, and on the most common mistakes.\n\n" +
+			"DIR is a state folder, a folder with one state folder per student, or the state folder of redislab serve.\n" +
+			"The default is your own state folder, which has the class's results after redislab serve.\n\n" +
+			"Students on other machines can send you their record.jsonl. Name each file after its student, and put them in one folder.",
 		Example: "  redislab report\n  redislab report --format html --out class.html ~/.local/state/redislab\n  redislab report anna.jsonl ben.jsonl",
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			if ext := strings.TrimPrefix(filepath.Ext(out), "."); !cmd.Flags().Changed("format") && slices.Contains(report.Formats(), ext) {
@@ -53,8 +54,8 @@ func reportCommand(root *settings) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&format, "format", "text", "text, csv or html")
-	cmd.Flags().StringVar(&out, "out", "", "write to this file instead of the standard output")
-	cmd.Flags().StringVar(&table, "table", "", "class, predictions, steps or all (default: all; csv has the class, and with --out a file for each other table)")
+	cmd.Flags().StringVar(&out, "out", "", "write to this file instead of standard output")
+	cmd.Flags().StringVar(&table, "table", "", "class, predictions, steps or all (default: all)\ncsv defaults to the class table; with --out, each other table gets its own file")
 	return cmd
 }
 

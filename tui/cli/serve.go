@@ -30,10 +30,11 @@ type classFlags struct {
 	idle, away, stuck                     time.Duration
 }
 
-const serveHelp = `Let a class in by SSH. Each student gets the terminal program with a lab of their own, and nothing else of this machine.
-A student whose connection breaks logs in again under the same name and continues. Your terminal shows who is where and who is stuck.
+const serveHelp = `Host a class over SSH. Each student gets the terminal program and a separate lab, with no other access to this machine.
+Students who lose their connection can log in again under the same name and continue.
+Your terminal shows each student's progress, and who is stuck.
 
-A plan (--plan FILE) chooses the lessons. Every line is optional, and flags win over the file:
+A plan (--plan FILE) chooses the lessons. Every line is optional, and flags override the file:
 
   title Week 3: failover
   folder course             # your own lessons, relative to the plan; they come first
@@ -47,7 +48,7 @@ A plan (--plan FILE) chooses the lessons. Every line is optional, and flags win 
 func serveCommand(root *settings) *cobra.Command {
 	var f classFlags
 	cmd := &cobra.Command{
-		Use: "serve (--password-file FILE | --keys FILE)", Short: "Let a class in by SSH: each student gets the terminal program with a lab of their own", Args: noArgs,
+		Use: "serve (--password-file FILE | --keys FILE)", Short: "Host a class over SSH, with a separate lab for each student", Args: noArgs,
 		Long: serveHelp,
 		Example: "  redislab serve --password-file password.txt\n  redislab serve --addr :2222 --keys authorized_keys --students 25\n" +
 			"  redislab serve --addr :2222 --password-file password.txt --plan plan.txt --web 127.0.0.1:8080",
@@ -66,24 +67,24 @@ func serveCommand(root *settings) *cobra.Command {
 	}
 	addASCIIFlag(cmd, &f.settings)
 	flags := cmd.Flags()
-	flags.StringVar(&f.addr, "addr", "127.0.0.1:2222", "where to listen; :2222 lets the network in")
-	flags.StringVar(&f.publicAddr, "public-addr", "", "the `HOST[:PORT]` that students are told, where it differs from --addr: in a container, behind a router, or for a DNS name")
-	flags.StringVar(&f.passwordFile, "password-file", "", "file with the password of the class in its first line; it works for any name that has no key")
-	flags.StringVar(&f.keyFile, "keys", "", "file like authorized_keys; the comment behind a key names its student")
-	flags.StringVar(&f.hostKey, "host-key", "", "file with this machine's key, made when there is none; keep it from class to class (default: host_key in the state folder)")
-	flags.IntVar(&f.students, "students", 40, "how many may be here at once")
-	flags.IntVar(&f.memory, "memory", 32, "megabytes that the data of each node may take, whatever its maxmemory")
-	flags.DurationVar(&f.idle, "idle", 30*time.Minute, "end a student's program after so long without a key")
-	flags.DurationVar(&f.away, "away", 10*time.Minute, "keep the lab of a student whose connection broke for so long")
-	flags.StringVar(&f.stateDir, "state-dir", "", "folder for the students' progress (default $XDG_STATE_HOME/redislab or ~/.local/state/redislab)")
-	flags.IntVar(&f.places, "places", 0, "how many places the students at one IP address may take with the password (default: 3 under one name, and any number of names)")
-	flags.IntVar(&f.totalMemory, "total-memory", 0, "megabytes that all labs may take together (default: three quarters of the memory of this machine or container)")
-	flags.DurationVar(&f.stuck, "stuck", roster.Patience, "show a student as stuck after so long without progress")
-	flags.BoolVar(&f.plain, "plain", false, "print who comes and goes instead of showing the teacher's screen")
-	flags.StringVar(&f.web, "web", "", "show the class as a read-only web page at this address, such as 127.0.0.1:8080; :8080 lets a phone in")
-	flags.StringVar(&f.webPasswordFile, "web-password-file", "", "file with the web page's password (default: web_password in the state folder, made when there is none)")
-	flags.StringVar(&f.planFile, "plan", "", "file with the plan of the class")
-	flags.StringSliceVar(&f.take, "take", nil, "the lessons and chapters of the class, in order, with commas between them")
+	flags.StringVar(&f.addr, "addr", "127.0.0.1:2222", "address to listen on; use :2222 to accept other machines")
+	flags.StringVar(&f.publicAddr, "public-addr", "", "`HOST[:PORT]` to show to students, if it differs from --addr (container, NAT or DNS name)")
+	flags.StringVar(&f.passwordFile, "password-file", "", "file whose first line is the class password, valid for any name without a key")
+	flags.StringVar(&f.keyFile, "keys", "", "public keys in authorized_keys format; each key's comment is the student's name")
+	flags.StringVar(&f.hostKey, "host-key", "", "SSH host key, created if missing; reuse it for every class (default: host_key in the state folder)")
+	flags.IntVar(&f.students, "students", 40, "max students at once")
+	flags.IntVar(&f.memory, "memory", 32, "max data per node in MB, regardless of maxmemory")
+	flags.DurationVar(&f.idle, "idle", 30*time.Minute, "close a student's lab after this long without a key press")
+	flags.DurationVar(&f.away, "away", 10*time.Minute, "keep a disconnected student's lab for this long")
+	flags.StringVar(&f.stateDir, "state-dir", "", "folder for the students' progress (default: $XDG_STATE_HOME/redislab or ~/.local/state/redislab)")
+	flags.IntVar(&f.places, "places", 0, "max password logins per IP address (default: 3 per name, with any number of names)")
+	flags.IntVar(&f.totalMemory, "total-memory", 0, "max memory for all labs in MB (default: 75% of the machine's or container's memory)")
+	flags.DurationVar(&f.stuck, "stuck", roster.Patience, "show a student as stuck after this long without progress")
+	flags.BoolVar(&f.plain, "plain", false, "log logins and logouts instead of showing the teacher's screen")
+	flags.StringVar(&f.web, "web", "", "serve a read-only overview at this address, such as 127.0.0.1:8080; use :8080 for other devices")
+	flags.StringVar(&f.webPasswordFile, "web-password-file", "", "file with the web page's password (default: web_password in the state folder, created if missing)")
+	flags.StringVar(&f.planFile, "plan", "", "file with the class plan")
+	flags.StringSliceVar(&f.take, "take", nil, "comma-separated lessons and chapters for the class, in order")
 	flags.StringVar(&f.begin, "begin", "", "the lesson that students begin with, or demo")
 	flags.StringVar(&f.mode, "mode", "", "the mode that students begin in: watch, do or goal (default: each student is asked)")
 	flags.BoolVar(&f.others, "others", false, "list all other lessons below those of the plan")

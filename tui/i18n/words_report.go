@@ -4,7 +4,7 @@ func (s *Strings) report() []word {
 	return []word{
 		{&s.ReportTitle, "Redis Lab: class report", "Redis Lab：全班的学习情况"},
 		{&s.ReportClass, "The class", "全班"},
-		{&s.ReportWrong, "Most often predicted wrong at first", "第一次预测时错得最多的问题"},
+		{&s.ReportWrong, "Most common wrong predictions", "第一次预测时错得最多的问题"},
 		{&s.ReportTrouble, "Steps that took the most tries and help", "尝试和求助最多的步骤"},
 		{&s.ReportStudent, "student", "学生"},
 		{&s.ReportStudents, "students", "学生数"},
@@ -24,9 +24,9 @@ func (s *Strings) report() []word {
 		{&s.ReportStep, "step", "步骤"},
 		{&s.ReportDone, "finished", "已完成"},
 		{&s.ReportLesson, "lesson", "课程"},
-		{&s.OwnRecord, "you: failed tries: %d, hints: %d, %d min", "你：无效的尝试 %d 次，提示 %d 次，用时 %d 分钟"},
+		{&s.OwnRecord, "failed tries: %d, hints: %d, time: %d min", "失败 %d 次，提示 %d 次，用时 %d 分钟"},
 		{&s.OwnPredictions, "%s, predictions right: %d of %d", "%s，预测正确 %d/%d"},
 		{&s.PointsOf, "%d points", "%d 分"},
-		{&s.GradeNote, "This grades the lab's own solutions: whether the lessons work here. For students' results: redislab report.", "这里评分的是实验环境自己的解答：课程在这台机器上是否可用。学生的情况见 redislab report。"},
+		{&s.GradeNote, "This grades the lab's own solutions, to show whether the lessons work here. For students' results, run redislab report.", "这里评分的是实验环境自己的解答，用来确认课程能在本机运行。学生的成绩请用 redislab report 查看。"},
 	}
 }

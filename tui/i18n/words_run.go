@@ -11,7 +11,7 @@ func (s *Strings) run() []word {
 		{&s.RunUnsolved, "unsolved: %s checks pass, as expected", "未解答时：%s 项检查成立，符合要求"},
 		{&s.RunSaw, "saw: ", "看到："},
 		{&s.RunAwaited, "expected: ", "期望："},
-		{&s.RunAnswer, "prediction: the run says %q", "预测：运行结果是 %q"},
+		{&s.RunAnswer, "prediction: the answer is %q", "预测：运行结果是 %q"},
 		{&s.UpReady, "ready: %s; ctrl-c stops them", "就绪：%s；按 ctrl-c 停止"},
 		{&s.UpStopped, "stopped; nothing is left running", "已停止，没有留下任何进程"},
 		{&s.LintSound, "Lessons checked: %d, all good. Each step fails before it is solved, and passes afterwards. See them with redislab --lessons %s", "共检查 %d 课，全部通过：每一步在完成之前不通过，完成之后通过。用 redislab --lessons %s 查看"},

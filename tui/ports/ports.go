@@ -44,7 +44,8 @@ type Ports struct {
 
 // Usage describes the flag's values, for help texts.
 func Usage() string {
-	return fmt.Sprintf("%s (the lesson's own, else any free ones), %s (any free ones), %s (%d and up; with sentinels %d and %d; for a cluster %d), or the first one",
+	return fmt.Sprintf("\n  %-7s the lesson's ports, or free ones if those are taken\n  %-7s any free ports\n"+
+		"  %-7s from %d; with sentinels from %d and %d; for a cluster from %d\n  NUMBER  from this port",
 		Lesson, Free, Seed, seedPlain, seedData, seedSentinels, seedCluster)
 }
 

@@ -57,7 +57,7 @@ func TestReport(t *testing.T) {
 		{"text", kit.En, []string{"anna     1      0 of 1           0             0      0           0       2        2026", "2 of 2  Who has it?  the master     both          c/copy", "3             1      0           2         Write  c/copy\n"}},
 		{"text", kit.Zh, []string{"王芳", "谁有？", "写入"}},
 		{"csv", kit.En, []string{"\nanna,1,0 of 1,0,0,0,0,2,", "\n'=1+1,1,0 of 1,3,1,0,0,0,", "\n2 of 2,Who has it?,the master,both,c/copy\n", "\n0,0,1,1,<b>,gone/lesson\n"}},
-		{"html", kit.En, []string{"<td>anna</td><td>1</td>", "<td>&lt;b&gt;</td>", "<h2>Most often predicted wrong at first"}},
+		{"html", kit.En, []string{"<td>anna</td><td>1</td>", "<td>&lt;b&gt;</td>", "<h2>Most common wrong predictions"}},
 	} {
 		var b strings.Builder
 		if err := New(students, chapters(), i18n.For(tt.lang), tt.lang).Write(&b, tt.format); err != nil {

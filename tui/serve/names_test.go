@@ -164,7 +164,7 @@ func TestPlacesOfOneComputer(t *testing.T) {
 	r := newClass(t, func(c *Config) { c.Places = 1 })
 	anna := r.sit("anna")
 	anna.sees("anna typed")
-	r.sit("anna2").sees("all the places it may have: anna.")
+	r.sit("anna2").sees("its limit of names: anna.")
 	r.told("Rejected anna2")
 	r.Dismiss("anna")
 	anna.sees("Your teacher has closed your lab")
@@ -172,7 +172,7 @@ func TestPlacesOfOneComputer(t *testing.T) {
 
 	r = newClass(t, func(c *Config) { c.Students = 10 })
 	r.sit("bo").sees("bo typed")
-	for _, want := range []string{"bo-2 typed", "bo-3 typed", "it may have: bo, bo-2, bo-3."} {
+	for _, want := range []string{"bo-2 typed", "bo-3 typed", "limit of names: bo, bo-2, bo-3."} {
 		s := r.sit("bo")
 		s.sees("Who are you?")
 		s.press("n")

@@ -135,7 +135,7 @@ func TestMicroscope(t *testing.T) {
 		if err := u.l.MustNode("node-2").Do(u.Context(), "RPUSH", "{user:7}:list", "a").Err(); err != nil {
 			u.Fatal(err)
 		}
-		u.look().want("{user:7}:list ● (no string)")
+		u.look().want("{user:7}:list ● (not a string)")
 		u.press("esc", "esc", "end").want("slots 16352-16383 node-3")
 		if _, taken := u.m.Key(tea.KeyMsg{Type: tea.KeyEsc}); taken {
 			u.Error("there is no way out")

@@ -243,8 +243,8 @@ func TestCursorIsSeen(t *testing.T) {
 // The details show what the learner did in a lesson, and the list shows the points of a challenge.
 func TestOwnRecordIsShown(t *testing.T) {
 	for lang, want := range map[kit.Lang][]string{
-		kit.En: {"72 points", "you: failed tries: 3, hints: 2, 5 min, predictions right: 1 of 1"},
-		kit.Zh: {"72 分", "你：无效的尝试 3 次，提示 2 次，用时 5 分钟，预测正确 1/1"},
+		kit.En: {"72 points", "failed tries: 3, hints: 2, time: 5 min, predictions right: 1 of 1"},
+		kit.Zh: {"72 分", "失败 3 次，提示 2 次，用时 5 分钟，预测正确 1/1"},
 	} {
 		m, _, l := newPage(80, 24, lang)
 		l.attempts = []state.Attempt{{Lesson: m.Selected().ID, Step: "cure", Guess: "a", Answer: "a", Failed: 3, Hints: 2, Points: 72, Seconds: 301}}

@@ -28,7 +28,7 @@ func TestChecksWaitInTheBackground(t *testing.T) {
 	for _, size := range sizes {
 		d := newDriver(t, kit.Do, kit.En, size[0], size[1]).start().press("2", "enter")
 		result := d.late()
-		d.wantText("… Not yet true: node-2 refuses the write with READONLY", "seen: not yet")
+		d.wantText("… Waiting for: node-2 refuses the write with READONLY", "got: not yet")
 		d.s.Ticker.Pause()
 		d.wantText("with READONLY — clock paused (t)")
 		d.press("f", "k", "3")
@@ -37,7 +37,7 @@ func TestChecksWaitInTheBackground(t *testing.T) {
 		}
 		d.s.Late <- struct{}{}
 		d.run(d.m.Update(<-result))
-		d.wantText("✓ All checks hold (2)")
+		d.wantText("✓ All checks passed (2)")
 	}
 }
 
@@ -52,17 +52,17 @@ func TestTheStepTurnsGreenByItself(t *testing.T) {
 		}
 		return nil
 	}
-	d.press("enter").wantText("✗ Not yet true: node-2 refuses", "seen: no error yet", "The lab keeps checking.")
+	d.press("enter").wantText("✗ Waiting for: node-2 refuses", "got: no error yet", "The lab keeps checking,")
 	if waits != 1 {
 		t.Errorf("%d commands wait for the next look, want 1", waits)
 	}
 	d.press("c")
 	d.run(d.m.Update(d.m.TimeToCheck()))
-	d.wantText("✗ Not yet true")
+	d.wantText("✗ Waiting for")
 	d.s.Mend()
 	d.run(d.m.Update(d.m.TimeToCheck()))
-	d.wantText("✓ All checks hold (2). Press enter to read on.", "[Console]", "[enter] read on")
-	d.press("enter").wantText("[Step]", "The run says: an error", "step 1/3")
+	d.wantText("✓ All checks passed (2). Press enter to read on.", "[Console]", "[enter] read on")
+	d.press("enter").wantText("[Step]", "What happened: an error", "step 1/3")
 	d.press("enter").wantText("step 2/3")
 	if got := d.rec.sums().Failed; got != 1 {
 		t.Errorf("%d failed tries, want 1: the lab's own looks are none", got)
@@ -75,7 +75,7 @@ func TestACommandIsFollowedByTheChecks(t *testing.T) {
 	d.s.Fail(0, "no error yet")
 	d.press("enter")
 	d.s.Mend()
-	d.press("c", "x", "enter").wantText("✓ All checks hold (2)")
+	d.press("c", "x", "enter").wantText("✓ All checks passed (2)")
 }
 
 // The lab's solution waits until the checks no longer use the session.
@@ -91,7 +91,7 @@ func TestSolvingEndsTheChecks(t *testing.T) {
 	}
 	d.run(d.m.Update(solved))
 	d.run(d.m.Update(<-result))
-	d.wantText("✓ All checks hold (2)")
+	d.wantText("✓ All checks passed (2)")
 	d.wantCalls("start", "guess 1", "do", "check", "solve", "check")
 }
 
@@ -103,7 +103,7 @@ func TestNothingToTypeBeforeTheStepBegins(t *testing.T) {
 	d.s.Block = make(chan struct{})
 	cmd, result := d.m.Update(keyMsg("enter")), make(chan tea.Msg, 1)
 	go func() { result <- batched(cmd) }()
-	if view := d.m.View(); strings.Contains(view, "SET city Paris") || strings.Contains(view, "Worth a look") {
+	if view := d.m.View(); strings.Contains(view, "SET city Paris") || strings.Contains(view, "Also try") {
 		t.Errorf("there is something to type:\n%s", view)
 	}
 	close(d.s.Block)
@@ -128,8 +128,8 @@ func batched(cmd tea.Cmd) tea.Msg {
 func TestTheIntroductionComesFirst(t *testing.T) {
 	const about = "Writes go to the master; what happens"
 	d := newDriver(t, kit.Watch, kit.En, 80, 24).start()
-	d.wantText(about, "▸ 1. OK", "read on with ↓")
-	for n := 0; strings.Contains(d.m.View(), "read on with ↓"); n++ {
+	d.wantText(about, "▸ 1. OK", "press ↓ to read on")
+	for n := 0; strings.Contains(d.m.View(), "press ↓ to read on"); n++ {
 		if n > 20 {
 			t.Fatalf("the text has no end:\n%s", d.m.View())
 		}
@@ -153,7 +153,7 @@ func TestALineOfTheStepWaitsForItsTurn(t *testing.T) {
 	d.press("esc", "2", "enter", "c", "enter").wantText("> @node-2 set city Paris", "OK")
 	for _, keys := range [][]string{{"c", "@lab kill node-1", "enter"}, {"f", "k", "1"}} {
 		d = newSentinelDriver(t, kit.En, 80, 24, healthy(), healthyTold).start().press(keys...)
-		d.wantText("The lab types this: press esc, then enter.")
+		d.wantText("The lab types this. Press esc, then enter")
 		if calls := d.s.Calls(); len(calls) != 1 {
 			t.Errorf("the line was carried out: %v", calls)
 		}
@@ -177,7 +177,7 @@ func TestAChallengeBeginsByItself(t *testing.T) {
 			t.Errorf("the symptoms come before the damage:\n%s", view)
 		}
 	}
-	d.press("c", "@node-2 SET city Paris", "enter").wantText("The lab is at work")
+	d.press("c", "@node-2 SET city Paris", "enter").wantText("The lab is working")
 	d.run(damage)
 	d.wantCalls("start", "do")
 	d.wantText(append(symptoms, "Your turn")...)
@@ -188,6 +188,6 @@ func TestFocusedChecksHaveRoom(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 40}} {
 		d := newDriver(t, kit.Do, kit.En, size[0], size[1]).start().press("2", "enter")
 		d.s.Fail(0, "sentinel-1: node-1, sentinel-2: node-1, sentinel-3: node-1")
-		d.press("enter").wantText("the key exists nowhere", "The lab keeps checking.")
+		d.press("enter").wantText("the key exists nowhere", "The lab keeps checking,")
 	}
 }

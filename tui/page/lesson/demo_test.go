@@ -71,7 +71,7 @@ func TestDemoScreens(t *testing.T) {
 // The learner only answers questions. The end leads to the page with the ways to continue.
 func TestDemoGoesByItself(t *testing.T) {
 	d := newDemoDriver(t, kit.En, 80, 24).start().press("m").press("2", "enter")
-	d.wantText("Your prediction was right", "what can be lost")
+	d.wantText("✓ Correct.", "how one can lose data")
 	d.press("enter", "enter").wantText("86 acknowledged writes are gone")
 	if d.press("enter"); !slices.Equal(d.sent, []tea.Msg{page.Doors{}}) {
 		t.Errorf("the end sent %#v", d.sent)

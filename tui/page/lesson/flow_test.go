@@ -43,7 +43,7 @@ func TestDoToTheEnd(t *testing.T) {
 	d.press("2", "enter")          // the lab has no part of its own, so the baselines are stored without a key
 	d.press("c", "right", "enter") // the suggested line
 	d.press("enter")               // an empty line: check
-	d.wantText("seen: no error yet", "Not yet true: node-2 refuses the write")
+	d.wantText("got: no error yet", "Waiting for: node-2 refuses the write")
 	d.s.Mend()
 	d.press("enter")
 	d.wantText("Press enter for the next step")
@@ -62,10 +62,10 @@ func TestLabsOwnFailureIsToldAndTriedAgain(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24).start()
 	d.s.DoErr = errors.New("node node-1: it does not answer")
 	d.press("enter", "enter")
-	d.wantText("Did not work: node node-1: it does not answer", "[enter] reset this step")
+	d.wantText("Failed: node node-1: it does not answer", "[enter] reset this step")
 	d.s.DoErr = nil
 	d.press("enter", "enter")
-	d.wantText("All checks hold (2)")
+	d.wantText("All checks passed (2)")
 }
 
 func TestStartFailureAndRetry(t *testing.T) {
@@ -87,7 +87,7 @@ func TestCancel(t *testing.T) {
 	cmd := d.m.Update(keyMsg("enter"))
 	result := make(chan tea.Msg, 1)
 	go func() { result <- cmd() }()
-	d.wantText("The lab is at work", "[esc] cancel")
+	d.wantText("The lab is working", "[esc] cancel")
 	if again := d.m.Update(keyMsg("enter")); again != nil {
 		t.Error("enter starts a second operation")
 	}
@@ -95,7 +95,7 @@ func TestCancel(t *testing.T) {
 	d.m.Update(<-result)
 	d.wantText("Cancelled.")
 	close(d.s.Block)
-	d.press("enter", "enter").wantText("All checks hold (2)")
+	d.press("enter", "enter").wantText("All checks passed (2)")
 }
 
 func TestFaultMenusTypeLines(t *testing.T) {
@@ -188,7 +188,7 @@ func TestLeavingWhileTheLabIsAtWork(t *testing.T) {
 	d.press("enter")
 	run, leave := d.m.Update(keyMsg("enter")), d.m.Update(keyMsg("q"))
 	d.m.Update(run())
-	d.wantText("Tearing the lab down")
+	d.wantText("Stopping the lab")
 	d.run(leave)
 	if len(d.sent) != 1 || d.sent[0] != (page.Leave{}) {
 		t.Errorf("sent %#v", d.sent)
@@ -239,7 +239,7 @@ func TestLettersMove(t *testing.T) {
 		t.Errorf("l sent %#v", d.sent)
 	}
 	d.wantText("press L")
-	d.press("enter", "enter", "enter", "h").wantText("An earlier step")
+	d.press("enter", "enter", "enter", "h").wantText("This is an earlier step")
 }
 
 func TestModeAtRuntime(t *testing.T) {
@@ -285,7 +285,7 @@ func TestEarlierStepsCanBeReadAgain(t *testing.T) {
 		d := newDriver(t, kit.Watch, kit.En, size[0], size[1]).start()
 		d.press("[").wantText("1. A write that is refused", "Predict first") // there is none before the first
 		d.press("2", "enter", "enter", "enter").wantText("2. The master is gone")
-		d.press("[").wantText("1. A write that is refused", "The run says: an error", "[enter] to step 2", "enter goes back to step 2")
+		d.press("[").wantText("1. A write that is refused", "What happened: an error", "[enter] to step 2", "enter to return to step 2")
 		d.press("[").wantText("1. A write that is refused")
 		d.press("enter").wantText("2. The master is gone", "[enter] run step")
 		d.press("[", "]").wantText("2. The master is gone", "[enter] run step")

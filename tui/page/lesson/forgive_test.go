@@ -47,7 +47,7 @@ func TestChangesBetweenStepsAreUndone(t *testing.T) {
 func TestSolvingAfterAWrongTry(t *testing.T) {
 	d := newDriver(t, kit.Do, kit.En, 80, 24)
 	d.s.SolveErrs = []error{errors.New("slot 5 is not node-1's")}
-	d.start().press("2", "enter", "s", "s").wantText("All checks hold")
+	d.start().press("2", "enter", "s", "s").wantText("All checks passed")
 	d.wantCalls("start", "guess 1", "do", "solve", "close", "start", "guess 1", "do", "solve", "check")
 	d = newDriver(t, kit.Do, kit.En, 80, 24)
 	d.s.SolveErrs = []error{errors.New("no"), errors.New("never")}
@@ -60,7 +60,7 @@ func TestALetterAloneDoesNotSolve(t *testing.T) {
 	if slices.Contains(d.s.Calls(), "solve") {
 		t.Fatal("s and enter, as in a line that is typed, solve the step")
 	}
-	d.press("s", "s").wantText("All checks hold")
+	d.press("s", "s").wantText("All checks passed")
 	if d.press("c"); strings.Contains(d.m.View(), "ssc") {
 		t.Error("s, s and c, each meant as a key, are taken for the beginning of SSCAN")
 	}
@@ -113,14 +113,14 @@ func TestHelpForChangesFitsTheConsole(t *testing.T) {
 	d := newDriver(t, kit.Do, kit.En, 80, 24).start().press("2", "enter")
 	d.s.Wrong = kit.Trouble{Changed: []kit.Change{{Node: "node-3", State: lab.StateKilled}}}
 	d.press("c", "x", "enter").wantText("✗ Press esc, then r to reset the step or f to undo: node-3 killed")
-	d.press("esc").wantText("✗ Undo it (f) or reset the step (r)")
+	d.press("esc").wantText("✗ Press f to undo this, or r to reset the step")
 }
 
 // The status line mentions the lab's ports only once. After a reset, the learner needs to know how to go on.
 func TestTakenPortsAreToldOnce(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24)
 	d.s.Busy = []int{9001, 9002, 9003, 19001, 19002, 19003}
-	d.start().wantText("Ports 9001 9002 9003 19001 19002 19003 are in use: the lab takes free ones.")
+	d.start().wantText("Ports 9001 9002 9003 19001 19002 19003 are in use, so the lab uses free ones.")
 	d.press("r", "enter").wantText("Predict first")
 }
 
@@ -159,6 +159,6 @@ func TestKeysOfTheConsoleWhileTheLabIsAtWork(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 140, 40).start().press("2", "enter", "c")
 	d.s.Block = make(chan struct{})
 	d.m.Update(keyMsg("enter"))
-	d.wantText("The lab is at work", "[esc] cancel")
+	d.wantText("The lab is working", "[esc] cancel")
 	close(d.s.Block)
 }

@@ -135,7 +135,7 @@ func TestCuresInVainCost(t *testing.T) {
 func TestGoalOnly(t *testing.T) {
 	ex := challenge()
 	ex.Challenge = false
-	for lang, want := range map[kit.Lang][]string{kit.En: {"Your goal:", "A replica copies"}, kit.Zh: {"要达到：", "副本复制它的"}} {
+	for lang, want := range map[kit.Lang][]string{kit.En: {"Your goal:", "A replica copies"}, kit.Zh: {"你的目标：", "副本复制它的"}} {
 		d := newDriverOf(t, ex, kit.Goal, lang, 80, 24, func(s *fake.Session) { s.Picture = lab.View{} }).start()
 		d.wantText(want[0], ex.Steps[0].Checks[0].Name.In(lang))
 		golden.Screen(t, "goal-"+string(lang), d.m.View(), 80, 24)

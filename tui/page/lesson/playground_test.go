@@ -75,7 +75,7 @@ func TestWhatWasDoneIsKept(t *testing.T) {
 	for _, key := range []string{"S", "E", "T", " ", "a", " ", "1", "enter", "esc", "w"} {
 		d.press(key)
 	}
-	d.wantText("kept in playground-1.txt")
+	d.wantText("saved as playground-1.txt")
 	if calls := d.s.Calls(); !slices.Equal(calls[len(calls)-2:], []string{"typed @node-1 SET a 1", "keep scenario"}) {
 		t.Error(calls)
 	}
@@ -94,7 +94,7 @@ func TestPlayIsNotLostByAKey(t *testing.T) {
 
 func TestProgramsAreStarted(t *testing.T) {
 	d := newPlayDriver(t, kit.En, 80, 24).start().press("u")
-	d.wantText("from replicas, which may be behind")
+	d.wantText("from replicas, which may lag")
 	d.press("r", "3")
 	if !slices.Contains(d.s.Calls(), "line load reads 200") {
 		t.Error(d.s.Calls())

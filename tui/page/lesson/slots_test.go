@@ -11,10 +11,10 @@ import (
 func TestSlotsKeys(t *testing.T) {
 	d := newClusterDriver(t, kit.En, 80, 24, golden.Cluster()).start()
 	d.wantText("z slot map")
-	d.press("z").wantText("[Slots]", "[enter] go in")
-	d.press("enter", "enter").wantText("slot 0  node-1", "[o] begin to move it")
+	d.press("z").wantText("[Slots]", "[enter] zoom in")
+	d.press("enter", "enter").wantText("slot 0  node-1", "[o] start moving it")
 	d.press("right", "o").wantText("Done: open-slot 0 node-3")
-	d.press("n").wantText("[o] begin to move it") // this key only works on open slots
+	d.press("n").wantText("[o] start moving it") // this key only works on open slots
 	d.press("/", "q", "u", "i", "t", "enter").wantText("new: quit")
 	d.press("v").wantText("[Failovers 0]", "z slot map")
 	d.press("z", "esc", "esc").wantText("[Slots]")
