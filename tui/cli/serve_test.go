@@ -161,3 +161,18 @@ func TestServe(t *testing.T) {
 		}
 	}
 }
+
+// A student's summary goes to the student's own folder.
+func TestStudentSavesTheSummary(t *testing.T) {
+	testset.All.Only(t)
+	addr, dir := class(t)
+	s := sit(t, addr, "anna")
+	for _, c := range [][2]string{{"Launch a topology", "a"}, {"First path", "p"}, {"What you saw", "w"}} {
+		s.sees(c[0])
+		s.press(c[1])
+	}
+	s.sees("Saved as redislab-summary-1.md")
+	if _, err := os.Stat(filepath.Join(dir, "students", "anna", "redislab-summary-1.md")); err != nil {
+		t.Error(err)
+	}
+}
