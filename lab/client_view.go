@@ -14,6 +14,10 @@ type ClientView struct {
 	Since  time.Time `json:"since,omitzero"`    // start of its longest current outage; zero while its writes work
 	Tries  int       `json:"tries,omitempty"`   // writes that failed in that outage
 	Slots  string    `json:"slots,omitempty"`   // the slots to which this outage is limited, in a cluster that takes other writes
+
+	// Load is set if the client belongs to a program of [Lab.Load]. Sent and Failed include go-redis's retries and the lab's checks, so
+	// the figures to show for it are those in View.Loads.
+	Load LoadKind `json:"load,omitempty"`
 }
 
 // clientShown is how long a View keeps showing a client that has become quiet.
@@ -42,7 +46,7 @@ func (o *Observer) view(now time.Time, byAddr map[string]string) (v ClientView, 
 	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	v = ClientView{Name: o.end, Sent: o.seen.Commands, Failed: o.seen.Failed}
+	v = ClientView{Name: o.end, Sent: o.seen.Commands, Failed: o.seen.Failed, Load: o.load}
 	if several {
 		v.Failed -= o.seen.Redirects
 	}

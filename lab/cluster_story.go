@@ -19,7 +19,9 @@ const (
 )
 
 // Elections returns the failovers of a cluster's masters that the events show, oldest first. Failover.Master is the ID of the node that
-// is replaced. A failover that led to nothing, because there was no replica or no majority, is not Done.
+// is replaced. A failover that led to nothing, because there was no replica or no majority, is not Done. A failover begins with the first
+// "fail?" about a master that is lost (see [Condition]). If the master is running, "fail?" is only that node's belief, and nothing is
+// listed before "fail".
 func Elections(events []Event) []Failover {
 	r := electionReader{master: map[string]string{}, shard: map[string]string{}}
 	for _, e := range events {
@@ -35,6 +37,7 @@ func Elections(events []Event) []Failover {
 type electionReader struct {
 	elections []*election
 	causes    causes            // of the next election
+	beliefs   []Event           // the suspicions about running masters that nodes have now
 	master    map[string]string // by the ID of a replica: the master that it wants to replace
 	shard     map[string]string // by the ID of a master that won an election: the shard that it took over, as in the events of clients
 }
@@ -53,15 +56,19 @@ func (r *electionReader) read(e Event) {
 			f.add(StageOutage, e)
 		}
 	case EventWriting:
-		if f := r.last(func(f *election) bool { return f.shard == e.Fields["shard"] }); f != nil {
-			f.add(StageWrites, e)
+		for _, f := range r.elections {
+			if f.shard == e.Fields["shard"] {
+				f.addWrites(e)
+			}
 		}
+	case EventKilled, EventStopped, EventExited:
+		r.beliefs = slices.DeleteFunc(r.beliefs, func(b Event) bool { return b.Node == e.Node })
 	case event.ClusterPFail, event.ClusterFail, event.ClusterBack:
 		r.readHealth(e)
-	case event.ClusterVote:
-		r.of(r.master[e.Fields["node"]]).add(StageVote, e)
-	case event.ClusterRefused:
-		r.of(r.master[e.Fields["node"]]).add(StageRefused, e)
+	case event.ClusterVote, event.ClusterRefused: // a request may arrive long after its election, when a link is healed
+		if f := r.last(func(f *election) bool { return f.Master == r.master[e.Fields["node"]] }); f != nil {
+			f.add(map[string]string{event.ClusterVote: StageVote, event.ClusterRefused: StageRefused}[e.Kind], e)
+		}
 	case event.ClusterFollow:
 		if f := r.last(func(f *election) bool { return f.Master == e.Node && f.Done }); f != nil {
 			f.add(StageDemoted, e)
@@ -76,27 +83,40 @@ func (r *electionReader) readHealth(e Event) {
 	if e.Fields["role"] != string(Master) {
 		return
 	}
-	stage := StageFail
+	master := e.Fields["node"]
+	f := r.last(func(f *election) bool { return f.Master == master })
+	open := f != nil && !f.over
 	switch {
 	case e.Kind == event.ClusterBack:
-		stage = StageBack
-	case e.Kind == event.ClusterPFail:
-		stage = StagePFail
+		r.beliefs = slices.DeleteFunc(r.beliefs, func(b Event) bool { return b.Node == e.Node && b.Fields["node"] == master })
+		if f != nil && !e.stillLost() { // the first node to say so ends the election, but the others still belong to it
+			f.addOnce(StageBack, e)
+			f.over = f.over || !f.Done
+		}
+	case e.falseAlarm() && e.Fields["by"] != "": // hearsay, which may have waited on a cut link
+		if open && e.Kind == event.ClusterFail {
+			f.addOnce(StageFail, e)
+		}
+	case e.Kind == event.ClusterFail:
+		f = r.of(master)
+		for _, b := range r.beliefs {
+			if !open && b.Fields["node"] == master {
+				f.addOnce(StagePFail, b)
+			}
+		}
+		f.addOnce(StageFail, e)
+	case e.falseAlarm():
+		r.beliefs = append(r.beliefs, e)
+	default:
 		e.Node = cmp.Or(e.Fields["by"], e.Node)
+		r.of(master).addOnce(StagePFail, e)
 	}
-	var f *election
-	if stage == StageBack { // the first node to say so has ended the election, but the others still belong to it
-		f = r.last(func(f *election) bool { return f.Master == e.Fields["node"] })
-	} else {
-		f = r.of(e.Fields["node"])
-	}
-	if f == nil {
-		return
-	}
-	if !slices.ContainsFunc(f.Stages, func(s Stage) bool { return s.Name == stage && s.Node == e.Node }) {
+}
+
+func (f *election) addOnce(stage string, e Event) {
+	if !f.has(stage, e.Node) {
 		f.add(stage, e)
 	}
-	f.over = f.over || stage == StageBack && !f.Done // nothing had to be done
 }
 
 // readReplica reads an event of a replica that wants to become master.
@@ -117,10 +137,20 @@ func (r *electionReader) readReplica(e Event) {
 		return
 	}
 	r.master[e.Node] = master
-	f := r.of(master)
+	f := r.last(func(f *election) bool { return f.Master == master })
+	switch {
+	case stage == StageStuck && f == nil:
+		return
+	case stage == StageElected && f != nil && f.has(StageElected, ""): // a second replica has won too
+		f.over = true
+		f = r.of(master)
+	case stage == StageStuck, stage == StageElected && f != nil: // the master may have come back too late
+	default:
+		f = r.of(master)
+	}
 	f.add(stage, e)
 	if e.Kind == event.ClusterWon || e.Fields["state"] == "takeover" {
-		f.Done = true
+		f.Done, f.over = true, false
 		r.shard[e.Node] = f.shard
 		for _, old := range r.elections {
 			old.over = old.over || old.Master == e.Node // it can be replaced again

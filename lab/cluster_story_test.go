@@ -72,6 +72,16 @@ func TestElectionsAreTold(t *testing.T) {
 1.6 node-3 cluster.back node=node-1 role=master
 5 node-2 cluster.pfail node=node-1 role=master
 `, []string{"done=false: fault/node-1+0 pfail/node-2+1 back/node-2+1.5 back/node-3+1.6", "done=false: pfail/node-2+0"}},
+		{"what a cut-off node believes", `
+1 node-2 cluster.pfail node=node-1 role=master condition=running
+1 node-3 cluster.pfail node=node-2 role=master condition=cut-off
+9 node-3 cluster.pfail node=node-1 role=master by=node-2 condition=running
+9 node-3 cluster.refused node=node-9
+`, []string{"done=false: pfail/node-3+0"}},
+		{"beliefs that add up", `
+1 node-2 cluster.pfail node=node-1 role=master condition=running
+2 node-2 cluster.fail node=node-1 role=master condition=running
+`, []string{"done=false: pfail/node-2+0 fail/node-2+1"}},
 		{"takeover", "1 node-5 cluster.manual state=takeover master=node-1", []string{"done=true: manual/node-5+0"}},
 	} {
 		got := shown(Elections(happen(t, c.events)))

@@ -19,7 +19,7 @@ const RuleOldData = why.RuleOldData
 // comes first.
 //
 //	for id, why := range l.WhyNoElection("node-1") {
-//		fmt.Println(id, why[0].Rule, why[0]) // node-2 no-majority 1 of 3 masters with slots can be reached, 2 are needed for an election
+//		fmt.Println(id, why[0].Rule, why[0]) // node-2 no-majority it reaches 1 of 3 masters with slots (2 needed for an election)
 //	}
 func (l *Lab) WhyNoElection(master string) map[string][]Reason {
 	l.refresh(l.life, readyPatience, true)

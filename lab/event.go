@@ -119,6 +119,13 @@ func offer(ch chan Event, e Event) {
 	}
 }
 
+// last returns the number of the latest event.
+func (s *stream) last() uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.seq
+}
+
 func (s *stream) events() []Event {
 	s.mu.Lock()
 	defer s.mu.Unlock()

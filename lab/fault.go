@@ -155,6 +155,9 @@ func (l *Lab) applyOne(f Fault) error {
 	if need, ok := lacks(l.backend.Capabilities(), f); ok {
 		return errCannot(l.backend, need)
 	}
+	if f.Kind == netfault.Cut && l.watch.viewed.Load() && len(l.Faults()) == 0 {
+		l.View(l.life) // islands count their writes from the last View, so take one now
+	}
 	if err := l.backend.Faults().Apply(f); err != nil {
 		return err
 	}

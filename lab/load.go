@@ -44,6 +44,14 @@ type LoadStatus struct {
 	Shards         []ShardStatus `json:"shards,omitempty"` // of a cluster; none for messages, which every node takes
 }
 
+// Failed returns how often the program got an error.
+func (s LoadStatus) Failed() (n int) {
+	for _, count := range s.Errors {
+		n += count
+	}
+	return n
+}
+
 // ShardStatus shows how a program is doing with the slots that one master had when the lab began.
 type ShardStatus struct {
 	Slots   string        `json:"slots"`   // "0-5460"
@@ -85,7 +93,7 @@ func (l *Lab) Load(kind LoadKind, perSecond int) error {
 func (l *Lab) newLoad(kind LoadKind, perSecond int) *load {
 	return &load{
 		lab: l, kind: kind, parts: l.loadParts(kind), rate: perSecond, paced: make(chan struct{}), errors: map[string]int{},
-		client: &Observer{lab: l, end: ClientEnd, byLoad: true},
+		client: &Observer{lab: l, end: ClientEnd, load: kind},
 	}
 }
 

@@ -171,6 +171,7 @@ func (n *Node) observe(o Observation) {
 	if n.spec.Cluster {
 		o = n.inClusterWords(o)
 	}
+	o = n.lab.withCondition(o)
 	n.lab.events.publish(Event{At: o.At, Node: n.spec.ID, Kind: o.Kind, Fields: o.Fields, Text: o.Text})
 }
 

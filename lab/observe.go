@@ -26,7 +26,7 @@ type Observer struct {
 	lab *Lab
 	end string
 
-	byLoad bool // a load tells the results of its work itself, see load.note
+	load LoadKind // of the program that it belongs to, if any: a load reports its own results, see load.note
 
 	mu      sync.Mutex
 	seen    Seen
@@ -178,7 +178,7 @@ func (o *Observer) noteSent(cmd redis.Cmder, _ time.Time, err error) {
 // noteResult keeps track of the outages, by what callers get. A write that was refused for its own sake (wrong type, syntax) did find a
 // master. A write that its caller gave up says nothing.
 func (o *Observer) noteResult(cmd redis.Cmder, sent time.Time, err error) {
-	if isWrite(cmd.Name()) && !o.byLoad && !errors.Is(err, context.Canceled) {
+	if isWrite(cmd.Name()) && o.load == "" && !errors.Is(err, context.Canceled) {
 		o.wrote(o.lab.shardOf(cmd.Args()), sent, err, err != nil && unavailable(ErrorKind(err)))
 	}
 }

@@ -1,8 +1,7 @@
 package lab
 
 import (
-	"net"
-	"strings"
+	"slices"
 	"time"
 )
 
@@ -21,6 +20,9 @@ type Stage struct {
 	At    time.Time     // on the lab's clock
 	After time.Duration // since the first stage
 	Text  string
+	Seq   uint64 // of its event
+
+	early time.Duration // of an outage: how long before the first stage it began
 }
 
 // The stages, in their usual order.
@@ -42,135 +44,34 @@ const (
 	StageBack     = "back"     // the master answers again: nothing had to be done
 )
 
-// stageNames lists the stages by Sentinel's events. Names that end in "*" are prefixes.
-var stageNames = []struct{ event, stage string }{
-	{"+odown", StageODown}, {"+try-failover", StageTry}, {"+vote-for-leader", StageVote}, {"+elected-leader", StageElected},
-	{"+selected-slave", StageSelected}, {"+promoted-slave", StagePromoted}, {"+slave-reconf-done", StageReconf},
-	{"+switch-master", StageSwitch}, {"+convert-to-slave", StageDemoted}, {"-failover-abort-*", StageAbort}, {"-odown", StageBack},
+// Replaced reports whether the failover took place: a replica was promoted. Sentinels may not have announced it yet.
+func (f Failover) Replaced() bool { return f.Done || f.has(StagePromoted, "") }
+
+// has reports whether a node has reached a stage; "" stands for any node.
+func (f Failover) has(stage, node string) bool {
+	return slices.ContainsFunc(f.Stages, func(s Stage) bool { return s.Name == stage && (node == "" || s.Node == node) })
 }
 
-func stageOf(name string) string {
-	for _, row := range stageNames {
-		if prefix, some := strings.CutSuffix(row.event, "*"); row.event == name || some && strings.HasPrefix(name, prefix) {
-			return row.stage
-		}
-	}
-	return ""
-}
-
-// Failovers returns the failovers of a watched master that the events show, oldest first.
-func Failovers(events []Event, master string) []Failover {
-	t := storyReader{master: master, nodes: map[string]string{}, missing: map[string]bool{}}
-	for _, e := range events {
-		t.read(e)
-	}
-	return t.failovers
-}
-
-type storyReader struct {
-	master    string
-	failovers []Failover
-	open      bool              // the last failover may still get more stages
-	over      bool              // the last failover was not needed: the master answers again
-	causes    causes            // of the next failover
-	nodes     map[string]string // IDs of nodes, by address
-	missing   map[string]bool   // the sentinels that consider the master down
-}
-
-func (t *storyReader) read(e Event) {
-	t.causes.read(e)
-	switch e.Kind {
-	case EventStarted:
-		t.nodes[e.Fields["addr"]] = e.Node
-	case EventKilled, EventStopped, EventExited:
-		delete(t.missing, e.Node)
-	case EventOutage:
-		if t.open && !t.last().Done && !t.over {
-			t.add(StageOutage, e)
-		}
-	case EventWriting:
-		if t.open {
-			t.add(StageWrites, e)
-		}
-	case EventSentinel:
-		t.readSentinel(e)
-	}
-}
-
-func (t *storyReader) readSentinel(e Event) {
-	name := e.Fields["name"]
-	about := e.Fields["master"]
-	if name == "+switch-master" {
-		about, _, _ = strings.Cut(e.Fields["payload"], " ")
-	}
-	if about != t.master && !(about == "" && name == "+vote-for-leader") {
-		return
-	}
-	switch name {
-	case "+sdown":
-		if e.Fields["role"] == "master" {
-			t.down(e)
-		}
-		return
-	case "-sdown":
-		if e.Fields["role"] == "master" {
-			t.up(e)
-		}
-		return
-	}
-	if stage := stageOf(name); stage != "" && t.open {
-		if _, promoted := t.last().First(StagePromoted); promoted && stage == StageBack {
-			return // the sentinel drops the old master, which has not come back
-		}
-		t.add(stage, e)
-		if stage == StageSwitch {
-			t.last().Done = true
-			clear(t.missing)
+// addWrites adds the end of a client's outage, if that outage belongs to the failover.
+func (f *Failover) addWrites(e Event) {
+	for _, s := range slices.Backward(f.Stages) {
+		if s.Node == e.Node && (s.Name == StageOutage || s.Name == StageWrites) {
+			if s.Name == StageOutage {
+				f.add(StageWrites, e)
+			}
+			return
 		}
 	}
 }
-
-// down begins a new failover, unless one is already going on.
-func (t *storyReader) down(e Event) {
-	if !t.open || t.last().Done || t.over {
-		t.failovers = append(t.failovers, Failover{Master: t.master})
-		t.open, t.over = true, false
-		node := ""
-		if words := strings.Fields(e.Fields["payload"]); len(words) > 3 { // "master mymaster 127.0.0.1 9001"
-			node = t.nodes[net.JoinHostPort(words[2], words[3])]
-		}
-		for _, b := range t.causes.of(node, "") {
-			t.add(stageOfCause(b), b)
-		}
-	}
-	t.missing[e.Node] = true
-	t.add(StageSDown, e)
-}
-
-// up ends a failover that was not needed, as soon as no sentinel misses the master any more.
-func (t *storyReader) up(e Event) {
-	delete(t.missing, e.Node)
-	if !t.open || t.last().Done || len(t.missing) > 0 {
-		return
-	}
-	if _, told := t.last().First(StageBack); !told {
-		t.add(StageBack, e)
-	}
-	t.over = true
-}
-
-func (t *storyReader) last() *Failover { return &t.failovers[len(t.failovers)-1] }
-
-func (t *storyReader) add(stage string, e Event) { t.last().add(stage, e) }
 
 func (f *Failover) add(stage string, e Event) {
-	s := Stage{Name: stage, Node: e.Node, At: e.At, Text: e.Text}
+	s := Stage{Name: stage, Node: e.Node, At: e.At, Text: e.Text, Seq: e.Seq}
 	if stage == StageOutage {
 		s.At = e.At.Add(-e.waited())
 	}
 	if len(f.Stages) > 0 {
 		if first := f.Stages[0].At; s.At.Before(first) { // the write was under way when the fault came
-			s.At = first
+			s.At, s.early = first, first.Sub(s.At)
 		}
 		s.After = s.At.Sub(f.Stages[0].At)
 	}
@@ -178,13 +79,15 @@ func (f *Failover) add(stage string, e Event) {
 }
 
 // Outage returns the longest time for which a client's writes failed during the failover: when they began to fail, and when they worked
-// again. While they still fail, lasts is true and back is the zero Stage. ok is false when no write failed.
+// again. While they still fail, lasts is true and back is the zero Stage. ok is false when no write failed. An outage counts in full, as in
+// [LoadStatus], so out.At may be earlier than the first stage.
 func (f Failover) Outage() (out, back Stage, lasts, ok bool) {
 	open := map[string]Stage{} // by client
 	for _, s := range f.Stages {
 		switch s.Name {
 		case StageOutage:
 			if _, failing := open[s.Node]; !failing {
+				s.At = s.At.Add(-s.early)
 				open[s.Node] = s
 			}
 		case StageWrites:
@@ -196,8 +99,8 @@ func (f Failover) Outage() (out, back Stage, lasts, ok bool) {
 		}
 	}
 	for _, s := range f.Stages {
-		if began, failing := open[s.Node]; failing && s == began {
-			return s, Stage{}, true, true
+		if began, failing := open[s.Node]; failing {
+			return began, Stage{}, true, true
 		}
 	}
 	return out, back, false, ok

@@ -26,7 +26,8 @@ func tell(t *testing.T, script string) []Event {
 		if kind, ok := strings.CutPrefix(words[2], "!"); ok {
 			e.Kind = kind
 		} else {
-			e.Fields = map[string]string{"name": words[2], "payload": strings.Join(words[3:], " ")}
+			payload, condition, _ := strings.Cut(strings.Join(words[3:], " "), " condition=")
+			e.Fields = map[string]string{"name": words[2], "payload": payload, "condition": condition}
 			if len(words) > 4 && words[3] == "master" {
 				e.Fields["role"], e.Fields["master"] = "master", words[4]
 			}
@@ -73,11 +74,23 @@ func TestFailoversAreTold(t *testing.T) {
 		events string
 		want   []string
 	}{
-		"one":              {whole, []string{told}},
-		"two":              {whole + strings.ReplaceAll(whole, "\n", "\n1"), nil},
-		"no events":        {"0 master !lab.killed", nil},
-		"false alarm":      {"1 s1 +sdown master m 127.0.0.1 9001\n2 s1 +odown master m 127.0.0.1 9001\n3 s1 -odown master m 127.0.0.1 9001", []string{"done=false: s_down/s1+0 o_down/s1+1 back/s1+2"}},
-		"another master's": {"0 x !lab.killed\n1 s1 +sdown master other 127.0.0.1 9001\n2 s1 +switch-master other 127.0.0.1 9001 127.0.0.1 9002", nil},
+		"one":                 {whole, []string{told}},
+		"two":                 {whole + strings.ReplaceAll(whole, "\n", "\n1"), nil},
+		"no events":           {"0 master !lab.killed", nil},
+		"false alarm":         {"1 s1 +sdown master m 127.0.0.1 9001\n2 s1 +odown master m 127.0.0.1 9001\n3 s1 -odown master m 127.0.0.1 9001", []string{"done=false: s_down/s1+0 o_down/s1+1 back/s1+2"}},
+		"another master's":    {"0 x !lab.killed\n1 s1 +sdown master other 127.0.0.1 9001\n2 s1 +switch-master other 127.0.0.1 9001 127.0.0.1 9002", nil},
+		"a minority's belief": {"1 s1 +sdown master m 127.0.0.1 9001 condition=running\n2 s1 -sdown master m 127.0.0.1 9001 condition=running", nil},
+		"a belief that reaches the quorum": {"1 s1 +sdown master m 127.0.0.1 9001 condition=running\n2 s1 +odown master m 127.0.0.1 9001",
+			[]string{"done=false: s_down/s1+0 o_down/s1+1"}},
+		"a belief, then the real thing": {"1 s1 +sdown master m 127.0.0.1 9001 condition=running\n10 n !lab.killed\n15 s2 +sdown master m 127.0.0.1 9001 condition=down",
+			[]string{"done=false: fault/n+0 s_down/s2+5"}},
+		"the quorum is lost, the master is not back": {"1 s1 +sdown master m 127.0.0.1 9001\n2 s1 +odown master m 127.0.0.1 9001\n3 s1 -odown master m 127.0.0.1 9001 condition=down",
+			[]string{"done=false: s_down/s1+0 o_down/s1+1"}},
+		"a sentinel that is behind": {whole + "\n40 s3 +sdown master m 127.0.0.1 9001 condition=down\n50 s1 +sdown master m 127.0.0.1 9002\n51 s3 +switch-master m 127.0.0.1 9001 127.0.0.1 9002",
+			[]string{told + " switch/s3+51", "done=false: s_down/s1+0"}},
+		"a later outage": {whole + "\n90 client !client.outage\n91 client !client.writes", []string{told}},
+		"SENTINEL FAILOVER": {"1 s1 +try-failover master m 127.0.0.1 9001\n2 s1 +switch-master m 127.0.0.1 9001 127.0.0.1 9002",
+			[]string{"done=true: try/s1+0 switch/s1+1"}},
 		"given up": {"0 master !lab.paused\n1 s1 +sdown master m 127.0.0.1 9001\n2 s1 -failover-abort-no-good-slave master m 127.0.0.1 9001",
 			[]string{"done=false: fault/master+0 s_down/s1+1 abort/s1+2"}},
 	} {
@@ -167,7 +180,7 @@ func TestFailoversKnowTheirCause(t *testing.T) {
 	if diff := cmp.Diff(want, shown(got)); diff != "" {
 		t.Fatal(diff)
 	}
-	for i, want := range []time.Duration{5600 * time.Millisecond, 8 * time.Second} {
+	for i, want := range []time.Duration{5600 * time.Millisecond, 9 * time.Second} { // the second write had waited for a second
 		if out, back, lasts, ok := got[i].Outage(); back.At.Sub(out.At) != want || lasts || !ok {
 			t.Errorf("failover %d: no writes from %v to %v, want %v", i, out, back, want)
 		}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"redislab/lab/netfault"
@@ -13,7 +14,8 @@ import (
 
 // View is a picture of the lab: what the lab knows, and what the nodes said last.
 type View struct {
-	At     time.Time  `json:"at"` // on the lab's clock
+	At     time.Time  `json:"at"`            // on the lab's clock
+	Seq    uint64     `json:"seq,omitempty"` // of the last event that it reflects, see [View.Reflected]
 	Nodes  []NodeView `json:"nodes"`
 	Links  []LinkView `json:"links"`
 	Faults []Fault    `json:"faults,omitempty"` // in force
@@ -69,6 +71,7 @@ type LinkView struct {
 
 const (
 	viewPatience = 150 * time.Millisecond // how long View waits for nodes at most
+	viewTries    = 3                      // how often View asks the nodes at most, if events keep coming
 	infoPatience = 250 * time.Millisecond // how long one look at a node may take
 )
 
@@ -78,6 +81,7 @@ type watcher struct {
 	looks  map[*Node]*look
 	closed bool
 	split  split
+	viewed atomic.Bool // somebody has called View
 }
 
 type look struct {
@@ -172,8 +176,26 @@ func (l *Lab) ask(n *Node, k *look) {
 // View returns the picture as it is now. It asks the nodes that live and waits briefly for their answers. For a node that stays silent,
 // it shows what the node said last. No fault affects it.
 func (l *Lab) View(ctx context.Context) View {
-	l.refresh(ctx, viewPatience, false)
-	return l.picture()
+	ctx, cancel := context.WithTimeout(ctx, viewPatience)
+	defer cancel()
+	l.watch.viewed.Store(true)
+	for tries := 1; ; tries++ { // after an event, the answers that came before it are out of date
+		seq := l.events.last()
+		l.refresh(ctx, viewPatience, false)
+		if l.events.last() == seq || tries == viewTries || ctx.Err() != nil {
+			return l.picture()
+		}
+	}
+}
+
+// Reflected returns the events that had happened when the View was taken. Together they show the same moment. For a View that does not come
+// from a lab, it returns all events.
+func (v View) Reflected(events []Event) []Event {
+	n := len(events)
+	for v.Seq > 0 && n > 0 && events[n-1].Seq > v.Seq {
+		n--
+	}
+	return events[:n:n]
 }
 
 // refresh asks all living nodes and waits for their answers, at most for the given time. It waits for nodes that were silent before only
@@ -200,7 +222,7 @@ func (l *Lab) refresh(ctx context.Context, limit time.Duration, patient bool) {
 }
 
 func (l *Lab) picture() View {
-	v := View{At: l.Clock().Now(), Faults: l.Faults()}
+	v := View{Seq: l.events.last(), At: l.Clock().Now(), Faults: l.Faults()}
 	nodes := l.Nodes()
 	byAddr := map[string]string{}
 	for _, n := range nodes {
@@ -210,7 +232,7 @@ func (l *Lab) picture() View {
 		v.Nodes = append(v.Nodes, l.nodeView(n, byAddr))
 	}
 	v.Redirects, v.Clients, v.Loads = l.redirected.lately(v.At, byAddr), l.clientViews(v.At, byAddr), l.loadStatus(v.At)
-	v.Votes = v.votes(l.Events())
+	v.Votes = v.votes(v.Reflected(l.Events()))
 	l.watch.mu.Lock()
 	v.Islands = l.watch.split.look(v)
 	l.watch.mu.Unlock()

@@ -38,7 +38,7 @@ func Demo() kit.Exercise {
 			{
 				Name:     "split",
 				Commands: []kit.Cmd{kit.AtLab(partition), kit.AtLab("heal")},
-				Solve:    expect.Sequence(typed(partition), untilReplaced, look, countAccepted, typed("heal"), untilReunited),
+				Solve:    expect.Sequence(typed(partition), untilReplaced, look, typed("heal"), untilReunited),
 				Answer:   expect.Answer("copied", expect.If(acknowledgedAndGone(), "gone")),
 				Checks:   []kit.Check{acknowledgedAndGone()},
 			},
@@ -156,50 +156,9 @@ func noteSides(ctx context.Context, r *kit.Run) error {
 	return nil
 }
 
-// untilReplaced waits until the sentinels have chosen another master. Meanwhile it shows how many writes the old one acknowledges.
+// untilReplaced waits until the sentinels have chosen another master.
 func untilReplaced(ctx context.Context, r *kit.Run) error {
-	replaced := failovers(2, lab.StageSwitch)
-	return r.Until(ctx, patience, replaced.Name.In(r.Lang), func(ctx context.Context) error {
-		if err := countAccepted(ctx, r); err != nil {
-			return err
-		}
-		_, err := replaced.Probe(ctx, r)
-		return err
-	})
-}
-
-// countAccepted shows how many writes only the cut-off master has. It counts them at the nodes: the program's own count would go on with
-// writes to the new master.
-func countAccepted(ctx context.Context, r *kit.Run) error {
-	old, err := cutOff.Get(r)
-	if err != nil {
-		return err
-	}
-	n, err := written(ctx, r, old)
-	if err != nil {
-		return err
-	}
-	shared, err := sharedWrites.Get(r)
-	if err != nil { // the first look after the split: until a new master is chosen, this is what the others have
-		other, _, _ := strings.Cut(others.Or(r, ""), ",")
-		if shared, err = written(ctx, r, other); err != nil {
-			return err
-		}
-		sharedWrites.Set(r, shared)
-	}
-	r.Show("OK from the cut-off master", "被隔开的主节点回复的 OK", n-shared, true)
-	return nil
-}
-
-const sharedWrites = kit.Key[int]("shared-writes") // how many writes had reached the others before the split
-
-// written returns how many of the program's writes a node has.
-func written(ctx context.Context, r *kit.Run, node string) (int, error) {
-	replies, err := r.Lab.MustNode(node).Probe(ctx, []string{"LLEN", "visits:1"})
-	if err != nil {
-		return 0, err
-	}
-	return int(replies[0].Int), nil
+	return expect.Await(failovers(2, lab.StageSwitch).In(patience))(ctx, r)
 }
 
 // untilReunited waits until the old master follows the new one.

@@ -64,13 +64,13 @@ func TestProgramLivesThroughAFailover(t *testing.T) {
 				}
 				l.MustNode("node-1").Kill()
 				time.Sleep(3 * time.Second)
-				without := map[string]string{"sentinel": "Cannot write for", "cluster": "All slots: cannot write for"}[kind]
-				if now := figure(without); now.Bad != (kind == "sentinel") { // in a cluster, two thirds of the writes work
-					t.Errorf("in a %s without a master: %+v", kind, now)
+				without := map[string]string{"sentinel": "No writes for", "cluster": "Slots 0-5460"}[kind]
+				if now := figure(without); !now.Bad || !strings.HasSuffix(now.Value, figure("Longest write outage").Value) {
+					t.Errorf("in a %s without a master: %+v, but the longest outage is %s", kind, now, figure("Longest write outage").Value)
 				}
-				if kind == "cluster" {
-					if now := figure("Slots 0-5460"); !now.Bad || !strings.HasPrefix(now.Value, "no writes for ") {
-						t.Errorf("without their master: %+v", now)
+				if kind == "cluster" { // two thirds of the writes work
+					if now := figure("Slots 5461-10922"); now.Bad || now.Value != "ok" {
+						t.Errorf("with their master: %+v", now)
 					}
 				}
 				time.Sleep(30 * time.Second)
@@ -81,6 +81,26 @@ func TestProgramLivesThroughAFailover(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The line in the picture and the list of figures give the same numbers under the same words.
+func TestFiguresAndSummaryAgree(t *testing.T) {
+	s := lab.LoadStatus{Kind: lab.LoadWrites, Done: 900, Errors: map[string]int{"refused": 29, "CLUSTERDOWN": 7}, Longest: 7 * time.Second, Keys: 2,
+		Shards: []lab.ShardStatus{{Slots: "0-99", Last: 7 * time.Second}, {Slots: "100-16383"}}}
+	want := func(want string) {
+		t.Helper()
+		got := play.Summary(s, kit.En)
+		for _, m := range play.Figures(s, kit.En) {
+			got += " | " + m.Name.En + ": " + m.Value
+		}
+		if got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	}
+	const counts = " | Writes acknowledged: 900 | Acknowledged, now missing: 0 | Writes failed: 36 (CLUSTERDOWN 7, refused 29) | Slots 0-99: back after 7.0 s"
+	want("900 writes acknowledged, 36 failed" + counts + " | Slots 100-16383: ok | Longest write outage: 7.0 s")
+	s.Without, s.Failing, s.Shards[1].Without = 2*time.Second, 1, 2*time.Second
+	want("slots 100-16383: no writes for 2.0 s" + counts + " | Slots 100-16383: no writes for 2.0 s | Longest write outage: 7.0 s")
 }
 
 func TestWritesThatAreGone(t *testing.T) {

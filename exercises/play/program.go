@@ -1,7 +1,6 @@
 package play
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -64,54 +63,74 @@ func writer(r *kit.Run) lab.LoadStatus {
 	return lab.LoadStatus{}
 }
 
-// names has the names of the figures for each kind of load. off names an outage of some slots only.
-var names = map[lab.LoadKind]struct{ done, wrong, without, longest, errors, off kit.Text }{
+// labels are the words for the figures of one kind of load. Each figure has one label, wherever it is shown.
+type labels struct {
+	done, wrong, failed, without, longest kit.Text
+	slots                                 kit.Text // the name of a shard's figure; a format
+	off, counts                           kit.Text // formats: how long an outage has lasted; the figures done and failed in one phrase
+}
+
+var names = map[lab.LoadKind]labels{
 	lab.LoadWrites: {
-		kit.T("Writes acknowledged", "已确认的写入"), kit.T("Acknowledged, now missing", "已确认却查不到"),
-		kit.T("Cannot write for", "已无法写入"), kit.T("Longest time without writing", "最长无法写入"), kit.T("Write errors", "写入错误"),
-		kit.T("no writes for %s", "无法写入 %s"),
+		kit.T("Writes acknowledged", "已确认的写入"), kit.T("Acknowledged, now missing", "已确认却丢失的写入"), kit.T("Writes failed", "失败的写入"),
+		kit.T("No writes for", "写入已中断"), kit.T("Longest write outage", "最长写入中断"), kit.T("Slots %s", "槽 %s"),
+		kit.T("no writes for %s", "写入已中断 %s"), kit.T("%d writes acknowledged, %d failed", "写入已确认 %d 次，失败 %d 次"),
 	},
 	lab.LoadReads: {
-		kit.T("Reads answered", "已回答的读取"), kit.T("Older than acknowledged", "读到旧值"),
-		kit.T("Cannot read for", "已无法读取"), kit.T("Longest time without reading", "最长无法读取"), kit.T("Read errors", "读取错误"),
-		kit.T("no reads for %s", "无法读取 %s"),
+		kit.T("Reads answered", "成功的读取"), kit.T("Stale reads", "读到旧值"), kit.T("Reads failed", "失败的读取"),
+		kit.T("No reads for", "读取已中断"), kit.T("Longest read outage", "最长读取中断"), kit.T("Reads of slots %s", "读取槽 %s"),
+		kit.T("no reads for %s", "读取已中断 %s"), kit.T("%d reads answered, %d failed", "读取成功 %d 次，失败 %d 次"),
 	},
 	lab.LoadMessages: {
-		kit.T("Messages published", "已发布的消息"), kit.T("Published, never arrived", "已发布却没收到"),
-		kit.T("Cannot publish for", "已无法发布"), kit.T("Longest time without publishing", "最长无法发布"), kit.T("Publishing errors", "发布错误"),
-		kit.Text{}, // any node takes messages
+		kit.T("Messages published", "已发布的消息"), kit.T("Published, never arrived", "已发布却没收到"), kit.T("Messages failed", "发布失败的消息"),
+		kit.T("No messages for", "发布已中断"), kit.T("Longest message outage", "最长发布中断"), kit.Text{}, // any node takes messages
+		kit.T("no messages for %s", "发布已中断 %s"), kit.T("%d messages published, %d failed", "消息已发布 %d 条，失败 %d 条"),
 	},
 }
 
-// Figures returns how a program is doing, in words. In a cluster, the times without writing are those in which no write worked at all.
-// Slots that had an outage of their own have a figure each.
+// Figures returns how a program is doing, in words. An outage lasts from the first request that failed to the next one that worked. In a
+// cluster each shard has its own outages, and the longest outage is that of any shard.
 func Figures(s lab.LoadStatus, l kit.Lang) []kit.Measure {
 	name := names[s.Kind]
-	if len(s.Shards) > 1 {
-		verb := map[lab.LoadKind]string{lab.LoadWrites: "write", lab.LoadReads: "read"}[s.Kind]
-		name.without = kit.T("All slots: cannot "+verb+" for", "全部槽"+name.without.Zh)
-		name.longest = kit.T("All slots: longest "+verb+" gap", "全部槽"+name.longest.Zh)
-	}
 	list := []kit.Measure{
 		{Name: name.done, Value: strconv.Itoa(s.Done)},
 		{Name: name.wrong, Value: strconv.Itoa(s.Wrong), Bad: s.Wrong > 0 && s.Kind == lab.LoadWrites}, // wrong reads and lost messages are over, lost writes stay lost
-		{Name: name.without, Value: kit.Seconds(s.Nothing), Bad: s.Nothing > 0},
+		{Name: name.failed, Value: failures(s)},
+	}
+	if len(s.Shards) == 0 {
+		list = append(list, kit.Measure{Name: name.without, Value: kit.Seconds(s.Without), Bad: s.Without > 0})
 	}
 	for _, part := range s.Shards {
-		if part.Last == 0 {
+		value := kit.T("ok", "正常").In(l)
+		switch {
+		case part.Without > 0:
+			value = fmt.Sprintf(name.off.In(l), kit.Seconds(part.Without))
+		case part.Last > 0:
+			value = fmt.Sprintf(kit.T("back after %s", "中断 %s 后恢复").In(l), kit.Seconds(part.Last))
+		}
+		of := kit.T(fmt.Sprintf(name.slots.En, part.Slots), fmt.Sprintf(name.slots.Zh, part.Slots))
+		list = append(list, kit.Measure{Name: of, Value: value, Bad: part.Without > 0})
+	}
+	return append(list, kit.Measure{Name: name.longest, Value: kit.Seconds(s.Longest)})
+}
+
+// Summary returns the main figures of a program in one line: its current outage, or else how many requests worked and failed.
+func Summary(s lab.LoadStatus, l kit.Lang) string {
+	name := names[s.Kind]
+	if s.Without == 0 {
+		return fmt.Sprintf(name.counts.In(l), s.Done, s.Failed())
+	}
+	text := fmt.Sprintf(name.off.In(l), kit.Seconds(s.Without))
+	for _, part := range s.Shards {
+		if part.Without != s.Without {
 			continue
 		}
-		text := kit.T("back after %s", "中断 %s 后恢复")
-		if part.Without > 0 {
-			text = name.off
+		if s.Failing > 1 {
+			return fmt.Sprintf(kit.T("%d of %d shards fail; slots %s: %s", "%d/%d 个分片不可用；槽 %s：%s").In(l), s.Failing, s.Keys, part.Slots, text)
 		}
-		of := kit.T("Slots "+part.Slots, "槽 "+part.Slots)
-		if s.Kind == lab.LoadReads { // writes have a figure for the same slots
-			of = kit.T("Reads of slots "+part.Slots, "读取槽 "+part.Slots)
-		}
-		list = append(list, kit.Measure{Name: of, Value: fmt.Sprintf(text.In(l), kit.Seconds(part.Last)), Bad: part.Without > 0})
+		return fmt.Sprintf(kit.T("slots %s: %s", "槽 %s：%s").In(l), part.Slots, text)
 	}
-	return append(list, kit.Measure{Name: name.longest, Value: kit.Seconds(s.LongestNothing)}, kit.Measure{Name: name.errors, Value: errorList(s.Errors)})
+	return text
 }
 
 func tell(r *kit.Run, s lab.LoadStatus) {
@@ -120,10 +139,14 @@ func tell(r *kit.Run, s lab.LoadStatus) {
 	}
 }
 
-func errorList(errors map[string]int) string {
+// failures returns how many requests failed, and with which errors: "45 (CLUSTERDOWN 7, refused 38)".
+func failures(s lab.LoadStatus) string {
 	var parts []string
-	for _, kind := range slices.Sorted(maps.Keys(errors)) {
-		parts = append(parts, fmt.Sprintf("%s %d", kind, errors[kind]))
+	for _, kind := range slices.Sorted(maps.Keys(s.Errors)) {
+		parts = append(parts, fmt.Sprintf("%s %d", kind, s.Errors[kind]))
 	}
-	return cmp.Or(strings.Join(parts, ", "), "0")
+	if len(parts) == 0 {
+		return "0"
+	}
+	return fmt.Sprintf("%d (%s)", s.Failed(), strings.Join(parts, ", "))
 }

@@ -303,17 +303,17 @@ func compare(t *testing.T, what string, l *lab.Lab, w *witness, began time.Time)
 	}
 	same := func(name string, want ...time.Duration) {
 		t.Helper()
-		text := strings.NewReplacer("back after ", "", " ", "").Replace(cmp.Or(figures[name], "0s"))
+		text := strings.NewReplacer("back after ", "", "ok", "0s", " ", "").Replace(cmp.Or(figures[name], "0s"))
 		if got, err := time.ParseDuration(text); err != nil || !slices.ContainsFunc(want, func(d time.Duration) bool { return (got - d).Abs() <= near }) {
 			t.Errorf("%s: %s: the screen says %q, the witness %s", what, name, figures[name], want)
 		}
 	}
-	without, longest := "Cannot write for", "Longest time without writing"
-	if len(w.parts) > 1 {
-		without, longest = "All slots: cannot write for", "All slots: longest write gap"
+	if len(w.parts) == 1 {
+		same("No writes for", 0)
 	}
-	same(without, 0)
-	same(longest, w.nothing(began))
+	if got, want := l.Loads()[0].LongestNothing, w.nothing(began); (got - want).Abs() > near {
+		t.Errorf("%s: no write at all worked for %s, the witness says %s", what, got, want)
+	}
 	var known []time.Duration
 	for _, p := range w.parts {
 		all := p.all()
@@ -324,6 +324,7 @@ func compare(t *testing.T, what string, l *lab.Lab, w *witness, began time.Time)
 			same("Slots "+p.slots, p.lastOutages(what, known[len(known)-len(all):])...)
 		}
 	}
+	same("Longest write outage", slices.Max(append(known, 0)))
 	for _, f := range append(lab.Failovers(l.Events(), lab.MyMaster), lab.Elections(l.Events())...) {
 		out, back, lasts, ok := f.Outage()
 		if took := back.At.Sub(out.At); ok && (lasts || !slices.ContainsFunc(known, func(d time.Duration) bool { return (took - d).Abs() <= near })) {

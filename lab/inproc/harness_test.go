@@ -88,7 +88,7 @@ func TestFailureNamesTheCause(t *testing.T) {
 		r.failed = true
 		told := r.end()
 		for _, want := range []string{
-			"node-1 is killed", "sentinel-1 does not replace mymaster: agree that the master is down: 1, needed: 2", " node-1 killed\n",
+			"node-1 is killed", "sentinel-1 does not replace mymaster: sentinels that consider the master down: 1 (2 needed)", " node-1 killed\n",
 			"sentinel-1 +sdown sentinel sentinel-2", " times)",
 		} {
 			if !strings.Contains(told, want) {

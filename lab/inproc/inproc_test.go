@@ -223,7 +223,7 @@ func TestWaitsEnd(t *testing.T) {
 			t.Fatal(err)
 		}
 		for name, why := range map[string]string{
-			lab.MyMaster: "sentinel-1 is down itself",
+			lab.MyMaster: "sentinel-1 does not respond either",
 			"another":    `no living sentinel tells of a master "another"`,
 		} {
 			if _, err := l.WaitFailover(t.Context(), name, old.Addr()); err == nil || !strings.Contains(err.Error(), why) {

@@ -2,7 +2,7 @@
 // reasons, and whoever shows them puts them in words.
 //
 //	for _, r := range view.Masters[0].Why {
-//		fmt.Println(r.Rule, r) // not-down the master is not s_down: it owes an answer for 0.1s (down-after 30.0s)
+//		fmt.Println(r.Rule, r) // not-down no reply for 0.1s; the master counts as down after 30.0s
 //	}
 package why
 

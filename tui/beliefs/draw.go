@@ -154,6 +154,8 @@ func (d drawer) cell(n lab.NodeView, about string, level int) string {
 		word, mark, style = "ok", "·", d.theme.Faint // faint, so that deviations stand out
 	case m.Health == lab.HealthFail:
 		word, mark, style = string(m.Health), "✗", d.theme.Bad
+	case m.Health == lab.HealthPFail:
+		word, mark = "fail?", "?" // as in CLUSTER NODES
 	default:
 		word, mark = string(m.Health), string(m.Health)[:1]
 	}

@@ -18,16 +18,16 @@ type FaultWords struct {
 func faultKinds(l Lang) map[netfault.Kind]FaultWords {
 	return choose(l, map[netfault.Kind][2]FaultWords{
 		netfault.Cut: {
-			{Name: "cut", Note: "a link; connections stay open"},
+			{Name: "cut", Note: "a link; its connections stay open"},
 			{Name: "切断", Note: "双向；连接不关闭"},
 		},
 		netfault.Delay: {
-			{Name: "delay", Note: "every byte arrives later", Size: "How much later?"},
+			{Name: "delay", Note: "every byte arrives later", Size: "How long is the delay?"},
 			{Name: "延迟", Note: "每个字节都晚到", Size: "延迟多久？"},
 		},
 		netfault.Drop: {
-			{Name: "drop", Note: "packets; TCP has to send again", Size: "How many are lost?"},
-			{Name: "丢包", Note: "TCP 需要重传", Size: "丢多少？"},
+			{Name: "drop", Note: "packets; TCP resends them", Size: "What share of packets is lost?"},
+			{Name: "丢包", Note: "TCP 需要重传", Size: "丢包率是多少？"},
 		},
 	})
 }
@@ -40,15 +40,15 @@ func needs(l Lang) map[lab.Capability]string {
 		lab.CanDelay:      {"to delay and drop packets", "延迟和丢包"},
 		lab.CanPause:      {"to freeze a node", "暂停节点"},
 		lab.CanClock:      {"to stop the clock", "控制时钟"},
-		lab.CanEvents:     {"nodes that tell what happens", "节点报告事件"},
+		lab.CanEvents:     {"nodes that report events", "节点报告事件"},
 		lab.CanSim:        {"simulated time", "模拟时间"},
 		lab.CanRealRedis:  {"real redis-server", "真实的 redis-server"},
 		lab.CanCluster:    {"cluster mode", "集群模式"},
 		lab.CanRecord:     {"to record the nodes' messages", "记录节点间的消息"},
-		lab.CanAnswer:     {"nodes that answer wrongly when told to", "让节点给出错误的响应"},
+		lab.CanAnswer:     {"nodes that can fake replies", "让节点给出错误的响应"},
 		lab.CanShareFiles: {"nodes that share a folder", "节点共用文件夹"},
 		lab.CanShell:      {"a shell", "shell"},
-		lab.CanHosts:      {"more loopback addresses than 127.0.0.1, as on Linux", "127.0.0.1 以外的回环地址（Linux 上有）"},
+		lab.CanHosts:      {"loopback addresses besides 127.0.0.1, as on Linux", "127.0.0.1 以外的回环地址（Linux 上有）"},
 	})
 }
 
@@ -73,15 +73,15 @@ func nodeStates(l Lang) map[lab.NodeState]string {
 // rules returns the name of each rule that prevents a failover.
 func rules(l Lang) map[string]string {
 	return choose(l, map[string][2]string{
-		why.RuleTilt:       {"tilt", "tilt 模式"},
+		why.RuleTilt:       {"TILT", "TILT 模式"},
 		why.RuleInProgress: {"under way", "正在进行"},
-		why.RuleElection:   {"votes missing", "票数不够"},
-		why.RuleNotDown:    {"not down", "未判下线"},
+		why.RuleElection:   {"election", "选举中"},
+		why.RuleNotDown:    {"no suspicion", "尚未怀疑"},
 		why.RuleNoQuorum:   {"quorum too high", "quorum 过高"},
-		why.RuleNotAgreed:  {"not agreed", "未达成一致"},
-		why.RuleCooldown:   {"too soon", "间隔不够"},
+		why.RuleNotAgreed:  {"too few agree", "同意的太少"},
+		why.RuleCooldown:   {"cooldown", "冷却中"},
 		why.RuleNoMajority: {"no majority", "不足多数"},
-		why.RuleNoReplica:  {"no replica", "没有可用的从节点"},
+		why.RuleNoReplica:  {"no replica", "缺少从节点"},
 		why.RuleOldData:    {"data too old", "数据太旧"},
 	})
 }

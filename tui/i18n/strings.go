@@ -77,11 +77,14 @@ type Strings struct {
 	TimePause, TimeResume, TimeStep, TimeSpeed, TimeNormal, TimeNotHere, TimePausedMark, TimeMenuHint string
 
 	// The lanes of a failover.
-	Failovers, LanesView, ListView, NoFailovers, NoSentinels, LanesHelp                                                                                                                                                              string
-	LaneVote, LaneElected, LaneSelected, LanePromoted, LaneSwitch, LaneWrites, LaneFailing, LaneNoReason                                                                                                                             string
-	LaneSinceOf, LaneDownAfterOf, LaneTookOf, LaneRunsOf, LaneNoWritesOf, ShardNoWritesOf, LaneAbortOf, LaneBackOf                                                                                                                   string
-	NowDown, NowAgreed, NowVotes, NowLeads, NowSelected, NowPromoted, NowTells, NowHearsNothing, NowMostAgree, NowAsks                                                                                                               string
-	LaneDemotedOf, LaneReconfOf, LaneWhyOf, LaneWhyElectionOf, LaneAsks, Wall, WallNoWritesOf, WallWroteAgain, LaneLeftOf, LaneSeveral, LaneCloser, LaneZoom, LaneMove, LaneSDownInOf, LanePFailInOf, LaneDownInOf, LaneUnknownFault string
+	Failovers, LanesView, ListView, NoFailovers, NoSentinels, LanesHelp                                                                                                                                string
+	LaneVote, LaneElected, LaneSelected, LanePromoted, LaneSwitch, LaneWrites, LaneFailing, LaneNoReason                                                                                               string
+	LaneSinceOf, LaneDownAfterOf, LaneTookOf, LaneRunsOf, LaneNoWritesOf, ShardNoWritesOf, LaneAbortOf, LaneBackOf                                                                                     string
+	NowDown, NowAgreed, NowVotes, NowLeads, NowSelected, NowPromoted, NowTells, NowHearsNothing, NowMostAgree, NowAsks                                                                                 string
+	LaneDemotedOf, LaneReconfOf, LaneAsks, Wall, WallNoWritesOf, WallWroteAgain, LaneLeftOf, LaneSeveral, LaneCloser, LaneZoom, LaneMove, LaneSDownInOf, LanePFailInOf, LaneDownInOf, LaneUnknownFault string
+
+	// What is true of a master, and what follows from it.
+	LaneDownOf, LaneSilentOf, LaneNoSentinelsOf, LaneNoMastersOf, LaneSuspectedOf, LaneWhy, LaneElecting, NowVotesReplica string
 
 	// The stream of changes and its replicas.
 	Flow, FlowView, FlowHelp, FlowNone, FlowNoBacklog, FlowKeptOf, FlowRateOf, FlowHasAll, FlowBehindOf, FlowFullCopy string

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/node/why"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
@@ -17,11 +16,11 @@ import (
 func Draw(fs []lab.Failover, v lab.View, t *widget.Theme, w *i18n.Strings, width int) []string {
 	d := drawer{v, t, w, width}
 	var lines []string
-	for i, f := range fs {
+	for i, s := range stories(fs, v) {
 		if i > 0 {
 			lines = append(lines, "")
 		}
-		lines = append(lines, d.failover(newStory(f, v))...)
+		lines = append(lines, d.failover(s)...)
 	}
 	return lines
 }
@@ -39,7 +38,7 @@ func (d drawer) failover(s story) []string {
 func (d drawer) title(s story) string {
 	mark, style := "…", d.theme.Warn
 	switch {
-	case s.Done:
+	case s.Replaced():
 		mark, style = "✓", d.theme.Good
 	case ended(s):
 		mark, style = "✗", d.theme.Bad
@@ -60,6 +59,9 @@ func (d drawer) title(s story) string {
 
 // ended reports whether the failover was given up or was no longer needed.
 func ended(s story) bool {
+	if s.underWay() {
+		return false
+	}
 	for _, st := range slices.Backward(s.Stages) {
 		switch st.Name {
 		case lab.StageAbort, lab.StageBack:
@@ -140,18 +142,19 @@ func (d drawer) notes(s story) []string {
 	add := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
 	downAfter, timeout := s.limits()
 	if down, ok := s.First(lab.StageSDown); ok && downAfter > 0 {
-		add(d.words.LaneDownAfterOf, ago(down.After), downAfter)
+		add(d.words.LaneDownAfterOf, brief(down.After), downAfter)
 	}
-	try, tried := s.First(lab.StageTry)
-	done, ok := s.First(lab.StageSwitch)
+	done, switched := s.First(lab.StageSwitch)
+	try, tried := s.last(lab.StageTry)
 	switch {
-	case tried && ok && timeout > 0:
+	case tried && switched && timeout > 0:
 		add(d.words.LaneTookOf, brief(done.At.Sub(try.At)), timeout)
-	case tried && !ended(s) && timeout > 0 && !d.view.At.IsZero():
-		add(d.words.LaneRunsOf, brief(max(0, d.view.At.Sub(lastTry(s).At))), timeout)
+	case tried && s.underWay() && timeout > 0 && !d.view.At.IsZero():
+		add(d.words.LaneRunsOf, brief(max(0, d.view.At.Sub(try.At))), timeout)
 	}
 	if out, back, lasts, ok := s.Outage(); ok && !lasts {
-		if took := brief(back.At.Sub(out.At)); d.view.IsCluster() { // the other masters may have taken writes meanwhile
+		took := fmt.Sprintf("%.1f", back.At.Sub(out.At).Seconds()) // as precise as in the Program pane
+		if d.view.IsCluster() {                                    // the other masters may have taken writes meanwhile
 			add(d.words.ShardNoWritesOf, s.from, took)
 		} else {
 			add(d.words.LaneNoWritesOf, took)
@@ -163,7 +166,7 @@ func (d drawer) notes(s story) []string {
 			name, _, _ := strings.Cut(st.Text, " ")
 			add(d.words.LaneAbortOf, ago(st.After), name)
 		case lab.StageBack:
-			if !s.Done && s.to == "" {
+			if first, _ := s.First(lab.StageBack); !s.Done && s.to == "" && st == first {
 				add(d.words.LaneBackOf, ago(st.After))
 			}
 		case lab.StageReconf:
@@ -173,113 +176,6 @@ func (d drawer) notes(s story) []string {
 		}
 	}
 	return slices.Compact(notes)
-}
-
-func lastTry(s story) lab.Stage {
-	var last lab.Stage
-	for _, st := range s.Stages {
-		if st.Name == lab.StageTry {
-			last = st
-		}
-	}
-	return last
-}
-
-// Why lists, for every watched master that is down and not being replaced, which rule keeps each sentinel from a failover.
-func Why(v lab.View, t *widget.Theme, w *i18n.Strings, width int) []string {
-	d := drawer{v, t, w, width}
-	var lines []string
-	for _, k := range v.Watched() {
-		if v.Missed(k) && !v.Replacing(k.Name) {
-			lines = append(lines, t.Warn.Render(widget.Cut(fmt.Sprintf(w.LaneWhyOf, k.Name), width)))
-			lines = append(lines, d.reasons(k.Name)...)
-		}
-	}
-	return append(lines, d.whyNoElection()...)
-}
-
-func (d drawer) reasons(name string) []string {
-	var nodes, texts []string
-	for _, n := range d.view.Nodes {
-		if w := n.Sentinel.Master(name); w != nil {
-			nodes, texts = append(nodes, n.ID), append(texts, d.reason(n, w))
-		}
-	}
-	return d.beside(nodes, texts)
-}
-
-// beside writes each text beside the name of its node.
-func (d drawer) beside(nodes, texts []string) []string {
-	width := 0
-	for _, id := range nodes {
-		width = max(width, widget.Width(id))
-	}
-	var lines []string
-	for i, text := range texts {
-		head := d.theme.Bold.Render(widget.Fit(nodes[i], width)) + "  "
-		for _, l := range widget.WrapLines(text, max(8, d.width-width-2)) {
-			lines = append(lines, widget.Cut(head+l, d.width))
-			head = strings.Repeat(" ", width+2)
-		}
-	}
-	return lines
-}
-
-// reason says what keeps a sentinel from a failover now. For a sentinel that does not answer, it returns the sentinel's state.
-func (d drawer) reason(n lab.NodeView, w *lab.WatchView) string {
-	switch {
-	case n.State != lab.StateUp:
-		return d.theme.Accent.Render(d.words.States[n.State])
-	case n.Silent:
-		return d.theme.Accent.Render(d.words.TopoUnknown)
-	case len(w.Why) == 0:
-		return d.words.LaneNoReason
-	}
-	return d.rule(w.Why[0])
-}
-
-// rule describes one reason: its rule, how long it still applies, and the details. If a node is about to be considered down, it only
-// says when.
-func (d drawer) rule(r lab.Reason) string {
-	left := r.Until.Sub(d.view.At)
-	if down := d.downIn(r); down != "" && left > 0 {
-		return d.meter(r) + " " + d.theme.Warn.Render(fmt.Sprintf(down, left.Seconds()))
-	}
-	parts := []string{d.theme.Accent.Render(d.words.Rules[r.Rule])}
-	switch {
-	case left > 0 && len(r.Parts) > 0 && r.Parts[0].Code == why.TooSoon: // this reason's text contains the time
-		if bar := d.meter(r); bar != "" {
-			parts = append(parts, bar)
-		}
-	case left > 0:
-		parts = append(parts, strings.TrimSpace(d.meter(r)+" "+d.theme.Warn.Render(fmt.Sprintf(d.words.LaneLeftOf, left.Round(time.Second)))))
-	}
-	if text := r.In(d.words.Reasons); text != "" {
-		parts = append(parts, text)
-	}
-	return strings.Join(parts, " · ")
-}
-
-// downIn returns the format that says when a node will be considered down, or "" if r is another reason.
-func (d drawer) downIn(r lab.Reason) string {
-	if r.Rule != lab.RuleNotDown || r.Until.IsZero() {
-		return ""
-	}
-	if r.Parts[0].Code == why.OwesAnswer {
-		return d.words.LanePFailInOf
-	}
-	return d.words.LaneSDownInOf
-}
-
-// meterWidth is the width of the bar that fills up until a reason ends.
-const meterWidth = 12
-
-// meter shows how much of a reason's time has passed. It returns "" if that is unknown.
-func (d drawer) meter(r lab.Reason) string {
-	if r.Since.IsZero() || !r.Since.Before(r.Until) {
-		return ""
-	}
-	return widget.Meter(d.theme, float64(d.view.At.Sub(r.Since))/float64(r.Until.Sub(r.Since)), meterWidth)
 }
 
 // ago formats a time after the fault with at most five digits.

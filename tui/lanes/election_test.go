@@ -42,7 +42,7 @@ func TestElection(t *testing.T) {
 	}), six(), golden.Theme(), english, 80), "\n")
 	want := `
 ✓ node-1 → node-4  seconds since: lab.killed
-        pfail  fail   asks   vote   elect  writes
+        fail?  fail   ask    vote   elect  writes
 node-1  ✗ lab.killed
 node-2  +1.10                +1.80
 node-3         +1.20         +1.80
@@ -55,8 +55,8 @@ node-4                +1.80         +1.80`
 func TestWhyNoElection(t *testing.T) {
 	v := six(lab.Reason{Rule: lab.RuleNotAgreed, Parts: []why.Phrase{why.Say(why.TooFewReport, 1, 2)}})
 	got := strings.Join(Why(v, golden.Theme(), english, 80), "\n")
-	want := "node-1 is down. Why has no replica taken its place?\n" +
-		"node-2  not agreed · 1 of 2 masters needed report that it does not answer\n"
+	want := "node-1 is down. Why no failover yet?\n" +
+		"node-2  too few agree · failure reports from masters: 1 (2 needed)\n"
 	if !strings.HasPrefix(got, want) || strings.Contains(got, "node-1  ") {
 		t.Errorf("got\n%s\nwant\n%s…", got, want)
 	}
@@ -68,13 +68,26 @@ func TestWhyNoElection(t *testing.T) {
 	}
 }
 
+// A replica that asks for votes is an election under way, not a reason why there is none.
+func TestNoWhyDuringAnElection(t *testing.T) {
+	v := six()
+	votes := why.Say(why.VotesMissing, 1, 2, 7)
+	votes.Of = "node-4"
+	m := &v.Nodes[3].Cluster.Members[0]
+	m.Health, m.Why = lab.HealthFail, []lab.Reason{{Rule: lab.RuleElection, Parts: []why.Phrase{votes}}}
+	const want = "node-1 is down. An election is under way.\nnode-4  election · votes in epoch 7: 1 (2 needed)"
+	if got := strings.Join(Why(v, golden.Theme(), english, 80), "\n"); got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
 // The outage of an election is that of one master's slots, not of the whole program.
 func TestAnElectionNamesWhoseWritesFailed(t *testing.T) {
 	f := lab.Failover{Master: "node-1", Done: true, Stages: []lab.Stage{
 		{Name: lab.StageOutage, Node: "client", At: start},
 		{Name: lab.StageWrites, Node: "client", At: start.Add(7 * time.Second), After: 7 * time.Second},
 	}}
-	const want = "no writes to the slots of node-1 for 7.00s"
+	const want = "no writes to the slots of node-1 for 7.0"
 	if got := strings.Join(Draw([]lab.Failover{f}, six(), golden.Theme(), english, 80), "\n"); !strings.Contains(got, want) {
 		t.Errorf("got\n%s\nwant %q", got, want)
 	}

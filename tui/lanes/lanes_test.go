@@ -87,8 +87,8 @@ sentinel-2  +1.11           +13.20    +13.30
 sentinel-3                  +13.20→2
 node-2                                        +13.40  +14.40
 client      ✗ writes fail +0.00                                        +15.00
-s_down +1.10s (down-after 1s) · failover took 13.30s (failover-timeout 6s) · no writes for 15.00s ·
-given up +7.30s: -failover-abort-not-elected · node-1 is back, now a replica +60.00s`
+s_down after 1.10 s (down-after 1s) · failover took 1.30 s (failover-timeout 6s) · no writes for
+15.0 s · aborted at +7.30 (-failover-abort-not-elected) · node-1 rejoined as a replica at +60.00`
 	if got := "\n" + drawn; got != want {
 		t.Errorf("got%s\nwant%s", got, want)
 	}
@@ -98,28 +98,34 @@ given up +7.30s: -failover-abort-not-elected · node-1 is back, now a replica +6
 func TestUnderWay(t *testing.T) {
 	lines := []string{"0 node-1 node-1 killed", "1100 sentinel-1 +sdown master mymaster 127.0.0.1 9001", "1200 sentinel-1 +odown master mymaster 127.0.0.1 9001",
 		"1201 sentinel-1 +try-failover master mymaster 127.0.0.1 9001"}
-	if got := strings.Join(Draw(failovers(lines...), view(3201*time.Millisecond), golden.Theme(), english, 80), "\n"); !strings.Contains(got, "under way for 2.00s (failover-timeout") || !strings.HasPrefix(got, "… ") {
+	v := view(3201 * time.Millisecond)
+	v.Nodes[3].Sentinel.Masters[0].Failover = "wait_start"
+	if got := strings.Join(Draw(failovers(lines...), v, golden.Theme(), english, 100), "\n"); !strings.Contains(got, "under way for 2.00 s (failover-timeout") || !strings.HasPrefix(got, "… ") {
 		t.Errorf("under way:\n%s", got)
+	}
+	v.Nodes[3].State = lab.StateKilled
+	if got := strings.Join(Draw(failovers(lines...), v, golden.Theme(), english, 100), "\n"); strings.Contains(got, "under way") {
+		t.Errorf("after the candidate has died:\n%s", got)
 	}
 	lines = append(lines, "3000 sentinel-1 -failover-abort-no-good-slave master mymaster 127.0.0.1 9001")
 	if got := strings.Join(Draw(failovers(lines...), view(3201*time.Millisecond), golden.Theme(), english, 80), "\n"); strings.Contains(got, "under way") || !strings.HasPrefix(got, "✗ ") {
 		t.Errorf("given up:\n%s", got)
 	}
 	lines = append(lines[:2], "1500 sentinel-1 -odown master mymaster 127.0.0.1 9001")
-	if got := strings.Join(Draw(failovers(lines...), view(2*time.Second), golden.Theme(), english, 80), "\n"); !strings.Contains(got, "answers again +1.50s") {
+	if got := strings.Join(Draw(failovers(lines...), view(2*time.Second), golden.Theme(), english, 80), "\n"); !strings.Contains(got, "responded again at +1.50") {
 		t.Errorf("not needed:\n%s", got)
 	}
 }
 
 func TestWhy(t *testing.T) {
-	soon := lab.Reason{Rule: lab.RuleElection, Parts: []why.Phrase{why.Say(why.VotedFor, "sentinel-3", 1)}, Until: start.Add(80 * time.Second)}
+	soon := lab.Reason{Rule: lab.RuleCooldown, Parts: []why.Phrase{why.Say(why.VotedFor, "sentinel-3", 1)}, Until: start.Add(80 * time.Second)}
 	v := view(70*time.Second, soon, lab.Reason{Rule: lab.RuleNotAgreed, Parts: []why.Phrase{why.Say(why.TooFewAgree, 1, 2)}}, lab.Reason{})
-	v.Nodes[5].State = lab.StateKilled
-	want := "mymaster is down. Why is no failover under way?\n" +
-		"sentinel-1  votes missing · 10s left · it voted for sentinel-3 in epoch 1\n" +
-		"sentinel-2  not agreed · agree that the master is down: 1, needed: 2\n" +
+	v.Nodes[0].State, v.Nodes[5].State = lab.StateKilled, lab.StateKilled
+	want := "node-1 is down. Why no failover yet?\n" +
+		"sentinel-1  cooldown · 10s left · it voted for sentinel-3 in epoch 1\n" +
+		"sentinel-2  too few agree · sentinels that consider the master down: 1 (2 needed)\n" +
 		"sentinel-3  killed"
-	if got := strings.Join(Why(v, golden.Theme(), english, 80), "\n"); got != want {
+	if got := strings.Join(Why(v, golden.Theme(), english, 100), "\n"); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 	v.Nodes[3].Sentinel.Masters[0].Failover = "select_slave"
@@ -137,8 +143,8 @@ func TestReasonsAreTold(t *testing.T) {
 	priority.Of = "node-2"
 	none := lab.Reason{Rule: lab.RuleNoReplica, Parts: []why.Phrase{why.Say(why.NoReplica), priority, why.Say(why.PeerSaysUp, "sentinel-2")}}
 	for l, want := range map[kit.Lang]string{
-		kit.En: "no replica · no replica can be promoted: node-2: its priority is 0; sentinel-2 says it is up",
-		kit.Zh: "没有可用的从节点 · 没有可以提升的从节点：node-2：优先级为 0；sentinel-2 认为它正常",
+		kit.En: "no replica · no replica can be promoted: node-2: its priority is 0; sentinel-2 considers it up",
+		kit.Zh: "缺少从节点 · 没有可以提升的从节点：node-2：优先级为 0；sentinel-2 认为它正常",
 	} {
 		if got := Why(view(0, none), golden.Theme(), i18n.For(l), 140)[1]; got != "sentinel-1  "+want {
 			t.Errorf("got %q, want %q", got, want)

@@ -11,17 +11,41 @@ import (
 // Now says in plain words how far the latest failover has got, for learners who don't know its stages yet. It returns "" if the
 // failover is over or there was none.
 func Now(fs []lab.Failover, v lab.View, w *i18n.Strings) string {
-	if len(fs) == 0 {
-		return ""
+	for _, s := range slices.Backward(stories(fs, v)) {
+		if text := s.now(w); text != "" {
+			return text
+		}
 	}
-	s := newStory(fs[len(fs)-1], v)
-	_, _, _, failed := s.Outage()
-	if _, again := s.writes(); again || ended(s) || s.Done && !failed {
+	return ""
+}
+
+// detection is the number of columns that come before the election.
+const detection = 2
+
+// now describes the furthest stage that the view still bears out.
+func (s story) now(w *i18n.Strings) string {
+	x, suspected := s.suspect()
+	_, _, lasts, _ := s.Outage()
+	try, _ := s.last(lab.StageTry)
+	columns := s.columns
+	switch {
+	case s.Replaced():
+		serves := slices.ContainsFunc(s.view.Nodes, func(n lab.NodeView) bool { return n.ID == s.to && n.State == lab.StateUp && n.Role == lab.Master })
+		if !s.latest || !serves || !lasts && (s.Done || !x.Replacing()) {
+			return ""
+		}
+	case !suspected:
 		return ""
+	case !x.Replacing():
+		columns = columns[:detection]
 	}
-	for _, c := range slices.Backward(s.columns) {
+	for i, c := range slices.Backward(columns) {
 		for _, st := range slices.Backward(s.Stages) {
-			if st.Name == c.stage && c.now != nil {
+			holds := slices.Contains(x.By, st.Node) // the node still thinks so
+			if i >= detection {
+				holds = s.Replaced() || !st.At.Before(try.At) // it belongs to this attempt
+			}
+			if st.Name == c.stage && c.now != nil && holds {
 				return fmt.Sprintf(c.now(w), c.lane(s, st))
 			}
 		}

@@ -17,22 +17,61 @@ type story struct {
 	view     lab.View
 	columns  []column
 	from, to string // the old and the new master; "" if unknown
+	latest   bool   // there is no later failover of the same master
+}
+
+func stories(fs []lab.Failover, v lab.View) (all []story) {
+	for i, f := range fs {
+		s := newStory(f, v)
+		s.latest = !slices.ContainsFunc(fs[i+1:], func(later lab.Failover) bool { return later.Master == f.Master })
+		all = append(all, s)
+	}
+	return all
+}
+
+// suspect returns the state of the master in the view; false if all is well with it, or the failover is an earlier one.
+func (s story) suspect() (lab.Suspect, bool) {
+	for _, x := range s.view.Suspects() {
+		if s.latest && (x.Name == s.Master || x.Node == s.Master) {
+			return x, true
+		}
+	}
+	return lab.Suspect{}, false
+}
+
+// underWay reports whether a node works on the failover now. Events cannot tell: a candidate that dies reports nothing.
+func (s story) underWay() bool {
+	x, _ := s.suspect()
+	return x.Replacing()
+}
+
+// last returns the latest stage with the given name; false if there is none.
+func (s story) last(name string) (lab.Stage, bool) {
+	for _, st := range slices.Backward(s.Stages) {
+		if st.Name == name {
+			return st, true
+		}
+	}
+	return lab.Stage{}, false
 }
 
 func newStory(f lab.Failover, v lab.View) story {
 	if i := slices.IndexFunc(v.Nodes, func(n lab.NodeView) bool { return n.ID == f.Master }); i >= 0 && v.IsCluster() {
 		return newElection(f, v)
 	}
-	s := story{Failover: f, view: v, columns: columns()}
-	if down, ok := f.First(lab.StageSDown); ok {
-		s.from = s.instance(down.Text)
-	}
+	s := story{Failover: f, view: v, columns: columns(), latest: true}
 	for _, st := range f.Stages {
 		switch st.Name {
+		case lab.StageSDown, lab.StageTry: // SENTINEL FAILOVER needs no s_down
+			s.from = s.instance(st.Text)
+		case lab.StageAbort:
+			if !f.Replaced() {
+				s.to = ""
+			}
 		case lab.StageSelected:
 			s.to = s.instance(st.Text)
 		case lab.StageSwitch: // "+switch-master mymaster 127.0.0.1 9001 127.0.0.1 9002"
-			if words := strings.Fields(st.Text); len(words) == 6 {
+			if words := strings.Fields(st.Text); len(words) == 6 && s.to == "" {
 				s.to = s.view.NodeAt(net.JoinHostPort(words[4], words[5]))
 			}
 		}
@@ -79,23 +118,10 @@ func (s story) candidate(text string) string {
 	return s.view.Sentinel(words[1])
 }
 
-// writes returns when clients could write again: after the longest outage, or else after the promotion.
+// writes returns when clients could write again after the longest outage.
 func (s story) writes() (lab.Stage, bool) {
-	if _, back, lasts, ok := s.Outage(); ok {
-		return back, !lasts
-	}
-	after := time.Duration(-1)
-	if p, ok := s.First(lab.StagePromoted); ok {
-		after = p.After
-	}
-	var found lab.Stage
-	ok := false
-	for _, st := range s.Stages {
-		if st.Name == lab.StageWrites && (!ok || found.After < after) {
-			found, ok = st, true
-		}
-	}
-	return found, ok
+	_, back, lasts, ok := s.Outage()
+	return back, ok && !lasts
 }
 
 // lane is one row of the table.

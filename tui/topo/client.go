@@ -3,7 +3,10 @@ package topo
 import (
 	"fmt"
 
+	"redislab/exercises/kit"
+	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/say"
 	"redislab/tui/widget"
 )
 
@@ -31,6 +34,16 @@ func (d drawer) client(c lab.ClientView, p pulse) string {
 		arrow, style, text = "╌╌╌╌╳", d.theme.Bad, fmt.Sprintf(d.words.TopoTriesOf, lasts, c.Tries)
 		if c.Slots != "" {
 			text = fmt.Sprintf(d.words.TopoSlotsTriesOf, c.Slots, lasts, c.Tries)
+		}
+	}
+	for _, s := range d.view.Loads {
+		if s.Kind != c.Load {
+			continue
+		}
+		arrow, style = p.on("────")+"▶", d.theme.Good // a program's line has the figures of the Program pane
+		text = d.words.Text(say.Text{En: play.Summary(s, kit.En), Zh: play.Summary(s, kit.Zh)})
+		if s.Without > 0 {
+			arrow, style = "╌╌╌╌╳", d.theme.Bad
 		}
 	}
 	return d.theme.Bold.Render("["+c.Name+"]") + " " + style.Render(arrow) + " " + to + "  " + text

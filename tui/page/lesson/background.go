@@ -54,7 +54,8 @@ type (
 	}
 	viewMsg struct {
 		view    lab.View
-		poll    bool // schedule the next view
+		events  []lab.Event // up to the moment of the view
+		poll    bool        // schedule the next view
 		trouble kit.Trouble
 		seen    moment // when the view was requested
 	}
@@ -69,6 +70,7 @@ type (
 const (
 	lookEvery = 400 * time.Millisecond // time between two views of the topology
 	calmEvery = time.Second            // the same while nothing happens
+	gatherFor = 80 * time.Millisecond  // the least time between two views that events cause
 	spinEvery = 120 * time.Millisecond
 	lookLimit = 2 * time.Second
 )
@@ -107,7 +109,6 @@ func (m *Model) started(msg startedMsg) tea.Cmd {
 	m.session.Pace(m.pace.wait)
 	events, unsub := m.session.Subscribe()
 	m.unsub = unsub
-	m.happened(m.session.Events())
 	go m.inbox.follow(events)
 	m.tellContainer()
 	if m.inCluster() {
@@ -179,18 +180,23 @@ func (m *Model) look(poll bool) tea.Cmd {
 	return func() tea.Msg {
 		ctx, cancel := context.WithTimeout(life, lookLimit)
 		defer cancel()
-		return stamped{gen, viewMsg{s.View(ctx), poll, s.Trouble(), now}}
+		v := s.View(ctx)
+		return stamped{gen, viewMsg{v, v.Reflected(s.Events()), poll, s.Trouble(), now}}
 	}
 }
 
+// viewed takes the next snapshot. Only here do the view and the events change, so all panes of a frame show the same moment.
 func (m *Model) viewed(msg viewMsg) tea.Cmd {
 	if m.session == nil || m.phase == closing { // the lab is closing
 		return nil
 	}
 	first := len(m.view.Nodes) == 0
-	m.view = keepLastKnown(msg.view, m.view)
-	m.trace.Add(m.view)
-	m.moves.Add(m.view)
+	if overtaken := msg.view.Seq > 0 && (msg.view.Seq < m.view.Seq || msg.view.At.Before(m.view.At)); !overtaken {
+		m.view = keepLastKnown(msg.view, m.view)
+		m.happened(msg.events)
+		m.trace.Add(m.view)
+		m.moves.Add(m.view)
+	}
 	m.troubled(msg.trouble, msg.seen)
 	m.slots.SetView(m.view)
 	if m.phase == playing {
@@ -273,10 +279,10 @@ func (m *Model) turn(msg spinner.TickMsg) tea.Cmd {
 // batch is what has arrived since the page last looked.
 type batch struct {
 	progress []kit.Progress
-	events   []lab.Event
+	events   bool // the events themselves come with the next view
 }
 
-// inbox collects events and progress. It never blocks their senders.
+// inbox collects progress and notices events. It never blocks their senders.
 type inbox struct {
 	mu    sync.Mutex
 	batch batch
@@ -293,9 +299,9 @@ func (b *inbox) progress(p kit.Progress) {
 }
 
 func (b *inbox) follow(events <-chan lab.Event) {
-	for e := range events {
+	for range events {
 		b.mu.Lock()
-		b.batch.events = append(b.batch.events, e)
+		b.batch.events = true
 		b.mu.Unlock()
 		b.wake()
 	}
@@ -316,10 +322,14 @@ func (b *inbox) take() batch {
 	return out
 }
 
-// listen waits for the next batch.
+// listen waits for the next batch. It first lets a burst of events gather, because each batch with events costs a view.
 func (m *Model) listen() tea.Cmd {
 	gen, in, life := m.gen, m.inbox, m.life
 	return m.common.Later(func() tea.Msg {
+		select {
+		case <-time.After(gatherFor):
+		case <-life.Done():
+		}
 		select {
 		case <-in.ring:
 			return stamped{gen, inboxMsg{}}
@@ -329,13 +339,17 @@ func (m *Model) listen() tea.Cmd {
 	})
 }
 
-// Receive handles everything in the inbox. Update calls it when something has arrived.
-func (m *Model) Receive() {
+// Receive handles everything in the inbox. Update calls it when something has arrived. It returns the command that fetches new events,
+// if there are any.
+func (m *Model) Receive() tea.Cmd {
 	news := m.inbox.take()
-	m.happened(news.events)
 	for _, p := range news.progress {
 		m.progressed(p)
 	}
+	if !news.events && !m.calm() { // the next view comes soon anyway
+		return nil
+	}
+	return m.look(false)
 }
 
 func (m *Model) progressed(p kit.Progress) {

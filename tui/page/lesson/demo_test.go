@@ -22,7 +22,7 @@ func newDemoDriver(t *testing.T, lang kit.Lang, w, h int) *driver {
 		s.Picture = healthy()
 		s.Known = strings.NewReplacer("{val:outage}", "3.8 s", "{val:cut-off}", "node-2", "{val:others}", "node-3,sentinel-1,sentinel-2,sentinel-3", "{val:lost}", "86")
 		s.Answers = map[string]*kit.Outcome{"dies": {Guess: 1, Correct: 1, Right: true}, "split": {Guess: 0, Correct: 1}}
-		s.Taken = map[string][]fake.Measure{"dies": {{Name: kit.T("Cannot write for", "已无法写入"), Value: "30.9 s", Bad: true}}}
+		s.Taken = map[string][]fake.Measure{"dies": {{Name: kit.T("No writes for", "写入已中断"), Value: "30.9 s", Bad: true}}}
 	}).says("dies")
 }
 
@@ -92,5 +92,5 @@ func TestKeysWhileTheLabTypes(t *testing.T) {
 func TestDemoTellsWhatHappens(t *testing.T) {
 	d := newDemoDriver(t, kit.En, 80, 24)
 	d.s.Prepared = told(midTold)
-	d.start().midway().wantText("[Failovers 1]", "Cannot write for: 30.9 s · node-2 will be the master")
+	d.start().midway().wantText("[Failovers 0]", "No writes for: 30.9 s · node-2 is being promoted")
 }

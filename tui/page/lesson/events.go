@@ -3,26 +3,29 @@ package lesson
 import (
 	"fmt"
 	"maps"
-	"slices"
 	"sort"
 	"strings"
 
 	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/node/event"
 	"redislab/tui/widget"
 )
 
-// maxEvents limits the memory of a long session.
-const maxEvents = 1000
+// These limit the memory of a long session.
+const (
+	maxEvents = 1000
+	maxOlder  = 10_000 // enough for about 200 failovers
+)
 
 // timeline holds the latest events.
 type timeline struct {
 	events []lab.Event
-	gone   int // number of older events that were dropped
+	gone   int         // number of older events that were dropped
+	older  []lab.Event // those of them that failovers are read from
 }
 
-// add appends an event and reports whether it was new. An event can arrive twice: in the list of
-// earlier events and from the subscription.
+// add appends an event and reports whether it was new. Each view comes with all events so far.
 func (t *timeline) add(e lab.Event) bool {
 	if n := len(t.events); n > 0 && e.Seq <= t.events[n-1].Seq {
 		return false
@@ -34,7 +37,13 @@ func (t *timeline) add(e lab.Event) bool {
 // trim drops the oldest events and returns how many.
 func (t *timeline) trim() int {
 	n := max(0, len(t.events)-maxEvents)
-	t.events = slices.Delete(t.events, 0, n)
+	for _, e := range t.events[:n] {
+		if !strings.HasPrefix(e.Kind, "repl.") && e.Kind != event.ClusterSlots && e.Kind != event.ClusterOpen { // these come by the thousand
+			t.older = append(t.older, e)
+		}
+	}
+	t.older = t.older[max(0, len(t.older)-maxOlder):]
+	t.events = t.events[n:]
 	t.gone += n
 	return n
 }

@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/node/event"
 	"redislab/tui/golden"
 	"redislab/tui/page"
 	"redislab/tui/widget"
@@ -67,3 +68,31 @@ func TestEventsInChinese(t *testing.T) {
 		}
 	})
 }
+
+// A failover still counts when its events have left the list.
+func TestOldFailoversStillCount(t *testing.T) {
+	m := New(page.NewCommon(golden.Theme(), kit.En), kit.Exercise{Topology: lab.Single, Steps: make([]kit.Step, 1)}, 0, nil, nil)
+	events := []lab.Event{{Seq: 1, Node: "node-4", Kind: event.ClusterElection, Fields: map[string]string{"master": "node-1"}}, {Seq: 2, Node: "node-4", Kind: event.ClusterWon}}
+	for range maxEvents {
+		events = append(events, lab.Event{Seq: uint64(len(events) + 1), Kind: event.LinkFailed})
+	}
+	if m.happened(events); m.timeline.gone != 2 || m.failoverCount() != 1 {
+		t.Errorf("after %d events were dropped, %d failovers count, want 2 and 1", m.timeline.gone, m.failoverCount())
+	}
+}
+
+// Views are taken side by side, so an older one may arrive last. The page must not go back to it.
+func TestAnOvertakenViewIsDropped(t *testing.T) {
+	m := New(page.NewCommon(golden.Theme(), kit.En), kit.Exercise{Topology: lab.Single, Steps: make([]kit.Step, 1)}, 0, nil, nil)
+	m.session = noSession{}
+	events := []lab.Event{{Seq: 1}, {Seq: 2}, {Seq: 3}}
+	for _, v := range []lab.View{{Seq: 2}, {Seq: 1}} {
+		m.viewed(viewMsg{view: v, events: v.Reflected(events)})
+	}
+	if m.view.Seq != 2 || len(m.timeline.events) != 2 {
+		t.Errorf("the view reaches event %d and the list has %d, want 2 and 2", m.view.Seq, len(m.timeline.events))
+	}
+}
+
+// noSession is a session whose methods must not be called.
+type noSession struct{ Session }

@@ -1,6 +1,38 @@
 package lesson
 
-import tea "github.com/charmbracelet/bubbletea"
+import (
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/lab"
+)
 
 // TimeToCheck returns the message that the page gets when it is time to repeat the checks.
 func (m *Model) TimeToCheck() tea.Msg { return stamped{m.gen, checkAgainMsg{m.checks.round}} }
+
+// Look returns the command that takes a new view of the lab.
+func (m *Model) Look() tea.Cmd { return m.look(false) }
+
+// Frame is what the panes say at one moment, whatever the layout.
+type Frame struct {
+	View                        lab.View
+	LastEvent                   lab.Event
+	Title, Status               string // the title of the pane with the failovers
+	Failovers, Program, Picture []string
+}
+
+// Frame draws the panes, each with room for all its lines.
+func (m *Model) Frame() Frame {
+	const w, h = 200, 60
+	shown := *m
+	shown.form = failoverLanes
+	f := Frame{View: m.view, Title: shown.formTitle(), Program: m.programLines(w), Picture: m.topology(w, h)}
+	f.Status, _, _ = m.status()
+	b := m.failoverBody(w, h)
+	for i := range b.total {
+		f.Failovers = append(f.Failovers, b.line(i))
+	}
+	if events := m.timeline.events; len(events) > 0 {
+		f.LastEvent = events[len(events)-1]
+	}
+	return f
+}

@@ -14,20 +14,21 @@ import (
 
 // lanesMatter reports whether the lanes have something to show: a failover, or a failed master without one.
 func (m *Model) lanesMatter() bool {
-	return m.failsOver() && (m.failing() || m.focus == eventsPane || m.failoverCount() > 0)
+	return m.failsOver() && (m.failing() || m.focus == eventsPane || len(m.failovers()) > 0)
 }
 
-// failing reports whether sentinels or the cluster miss a master.
-func (m *Model) failing() bool {
-	return slices.ContainsFunc(m.view.Watched(), m.view.Missed) ||
-		slices.ContainsFunc(m.view.Nodes, func(n lab.NodeView) bool { return len(m.view.WhyNoElection(n.ID)) > 0 })
-}
+// failing reports whether a master is lost or suspected.
+func (m *Model) failing() bool { return len(m.view.Suspects()) > 0 }
 
 // failovers returns the failovers in the events, of all watched masters and of the cluster, in order of time.
 func (m *Model) failovers() []lab.Failover {
-	all := lab.Elections(m.timeline.events)
+	events := m.timeline.events
+	if len(m.timeline.older) > 0 {
+		events = slices.Concat(m.timeline.older, events)
+	}
+	all := lab.Elections(events)
 	for _, k := range m.view.Watched() {
-		all = append(all, lab.Failovers(m.timeline.events, k.Name)...)
+		all = append(all, lab.Failovers(events, k.Name)...)
 	}
 	slices.SortStableFunc(all, func(a, b lab.Failover) int { return began(a).Compare(began(b)) })
 	return all
@@ -40,7 +41,10 @@ func began(f lab.Failover) time.Time {
 	return f.Stages[0].At
 }
 
-func (m *Model) failoverCount() int { return len(m.failovers()) }
+// failoverCount returns how many failovers took place. One that is under way or came to nothing is listed, but does not count.
+func (m *Model) failoverCount() int {
+	return len(slices.DeleteFunc(m.failovers(), func(f lab.Failover) bool { return !f.Replaced() }))
+}
 
 // turnToFailover shows the lanes when a master begins to be missed. They show what happens, or why nothing happens yet. It does not
 // interrupt a learner who types, chooses or answers, and it does not replace another form. The first view never counts as a
@@ -107,7 +111,7 @@ func (m *Model) axisKey(pressed string) bool {
 func (m *Model) axisHints() []key.Binding {
 	s := m.common.S
 	switch {
-	case m.form != failoverLanes || m.focus != eventsPane || m.failoverCount() == 0:
+	case m.form != failoverLanes || m.focus != eventsPane || len(m.failovers()) == 0:
 		return nil
 	case m.axis.Cell == 0:
 		return []key.Binding{widget.Hint("+", s.LaneCloser)}

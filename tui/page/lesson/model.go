@@ -330,13 +330,9 @@ func (m *Model) handle(msg tea.Msg) tea.Cmd {
 	case viewMsg:
 		return m.viewed(msg)
 	case inboxMsg:
-		calm := m.calm()
-		m.Receive()
+		look := m.Receive()
 		m.news = true
-		if calm { // otherwise the next look is still some time away
-			return tea.Batch(m.listen(), m.look(false))
-		}
-		return m.listen()
+		return tea.Batch(m.listen(), look)
 	case pollMsg:
 		return m.look(true)
 	case namesMsg:

@@ -29,7 +29,7 @@ func newPlayDriver(t *testing.T, lang kit.Lang, w, h int) *driver {
 			s.Prosa[l] = p.Steps["play"].Body
 		}
 		s.Taken = map[string][]fake.Measure{"play": {
-			{Name: kit.T("Writes acknowledged", "已确认的写入"), Value: "1204"}, {Name: kit.T("Cannot write for", "已无法写入"), Value: "0.0 s"},
+			{Name: kit.T("Writes acknowledged", "已确认的写入"), Value: "1204"}, {Name: kit.T("No writes for", "写入已中断"), Value: "0.0 s"},
 		}}
 	})
 }
@@ -49,8 +49,8 @@ func TestPlayScreens(t *testing.T) {
 func TestPlayTurnsToTheFailover(t *testing.T) {
 	d := newPlayDriver(t, kit.En, 80, 24).start()
 	d.s.Picture = masterGone(healthy())
-	d.s.Taken["play"][1] = fake.Measure{Name: kit.T("Cannot write for", "已无法写入"), Value: "3.1 s", Bad: true}
-	d.press("enter", "k", "1").wantText("[Failovers", "Cannot write for: 3.1 s")
+	d.s.Taken["play"][1] = fake.Measure{Name: kit.T("No writes for", "写入已中断"), Value: "3.1 s", Bad: true}
+	d.press("enter", "k", "1").wantText("[Failovers", "No writes for: 3.1 s")
 	d.press("v").look().wantText("Events 0") // the page does not switch again after the learner has switched back
 	if !slices.Contains(d.s.Calls(), "line kill node-1") {
 		t.Error("enter does not open the faults: ", d.s.Calls())
@@ -138,6 +138,6 @@ func TestFiguresAreNotCut(t *testing.T) {
 		if d.start(); size[0] == page.MinWidth {
 			d.press("tab")
 		}
-		d.wantText("  no writes for 12.0 s", "All slots: longest write gap", "Write errors", "CLUSTERDOWN 7, refused 38")
+		d.wantText("  no writes for 12.0 s", "Longest write outage", "Writes failed", "45 (CLUSTERDOWN 7, refused 38)")
 	}
 }

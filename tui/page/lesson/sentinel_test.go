@@ -221,10 +221,10 @@ func TestSentinelScreens(t *testing.T) {
 // The key switches between the two forms of the pane. If there is nothing to switch to, it says so.
 func TestLanesKey(t *testing.T) {
 	d := newSentinelDriver(t, kit.En, 80, 24, midFailover(), midTold).start()
-	d.press("v").wantText("[Failovers 1]", "v event list")
+	d.press("v").wantText("[Failovers 0]", "v event list")
 	d.press("v").wantText("[Events 17]", "v failover lanes", "+selected-slave slave")
 	d.press("tab").wantText("v failover lanes") // from every pane, while there is a failover to see
-	newDriver(t, kit.Watch, kit.En, 80, 24).start().press("enter", "v").wantText("This lesson has neither sentinels nor a cluster")
+	newDriver(t, kit.Watch, kit.En, 80, 24).start().press("enter", "v").wantText("Failovers need sentinels or a cluster")
 }
 
 // A dead sentinel no longer reports its run ID, so the page remembers the name that belongs to it.

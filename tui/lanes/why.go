@@ -1,0 +1,170 @@
+package lanes
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"redislab/lab"
+	"redislab/node/why"
+	"redislab/tui/i18n"
+	"redislab/tui/widget"
+)
+
+// Why explains each master that is lost or suspected. The heading states what is true, and the lines below it say what each node waits
+// for. Mere suspicions come first, because a pane that is too small shows its last lines.
+func Why(v lab.View, t *widget.Theme, w *i18n.Strings, width int) []string {
+	d := drawer{v, t, w, width}
+	var beliefs []lab.Suspect
+	var facts []string
+	for _, s := range v.Suspects() {
+		switch {
+		case s.Leader != "": // the lanes show how far it has got
+		case s.Replacing():
+			facts = append(facts, d.explain(d.fact(s)+w.LaneElecting, s, s.Candidates)...)
+		case s.Condition == lab.ConditionRunning:
+			beliefs = append(beliefs, s)
+		default:
+			facts = append(facts, d.explain(d.fact(s)+w.LaneWhy, s, nil)...)
+		}
+	}
+	return append(d.beliefs(beliefs), facts...)
+}
+
+// fact says in one sentence what is true of a master.
+func (d drawer) fact(s lab.Suspect) string {
+	switch {
+	case s.Condition == lab.ConditionDown:
+		return fmt.Sprintf(d.words.LaneDownOf, s.Node)
+	case s.Condition == lab.ConditionSilent:
+		return fmt.Sprintf(d.words.LaneSilentOf, s.Node)
+	case s.Condition == lab.ConditionCutOff && s.Name != "":
+		return fmt.Sprintf(d.words.LaneNoSentinelsOf, s.Node)
+	case s.Condition == lab.ConditionCutOff:
+		return fmt.Sprintf(d.words.LaneNoMastersOf, s.Node)
+	case len(s.By) == 0:
+		return ""
+	}
+	return fmt.Sprintf(d.words.LaneSuspectedOf, s.Node, strings.Join(s.By, d.words.Comma))
+}
+
+// beliefs explains suspicions about running masters. A node that is cut off suspects all of them, so they share a heading.
+func (d drawer) beliefs(all []lab.Suspect) (lines []string) {
+	for len(all) > 0 {
+		s := all[0]
+		var masters []string
+		all = slices.DeleteFunc(all, func(o lab.Suspect) bool {
+			same := slices.Equal(o.By, s.By)
+			if same {
+				masters = append(masters, o.Node)
+			}
+			return same
+		})
+		head := fmt.Sprintf(d.words.LaneSuspectedOf, strings.Join(masters, d.words.Comma), strings.Join(s.By, d.words.Comma))
+		lines = append(lines, d.explain(head, s, s.By)...)
+	}
+	return lines
+}
+
+// explain returns a heading, and below it what the given nodes wait for; nil stands for all nodes that have a say.
+func (d drawer) explain(head string, s lab.Suspect, only []string) []string {
+	var nodes, texts, lines []string
+	inCluster := d.view.WhyNoElection(s.Node)
+	for _, n := range d.view.Nodes {
+		reasons, w := inCluster[n.ID], n.Sentinel.Master(s.Name)
+		if w != nil {
+			reasons = w.Why
+		}
+		if (w != nil || len(reasons) > 0) && (only == nil || slices.Contains(only, n.ID)) {
+			nodes, texts = append(nodes, n.ID), append(texts, d.reason(n, reasons))
+		}
+	}
+	for _, l := range widget.WrapLines(strings.TrimSpace(head), d.width) {
+		lines = append(lines, d.theme.Warn.Render(l))
+	}
+	return append(lines, d.beside(nodes, texts)...)
+}
+
+// beside writes each text beside the name of its node.
+func (d drawer) beside(nodes, texts []string) []string {
+	width := 0
+	for _, id := range nodes {
+		width = max(width, widget.Width(id))
+	}
+	var lines []string
+	for i, text := range texts {
+		head := d.theme.Bold.Render(widget.Fit(nodes[i], width)) + "  "
+		for _, l := range widget.WrapLines(text, max(8, d.width-width-2)) {
+			lines = append(lines, widget.Cut(head+l, d.width))
+			head = strings.Repeat(" ", width+2)
+		}
+	}
+	return lines
+}
+
+// reason says what keeps a node from a failover now. For a node that does not answer, it returns the node's state.
+func (d drawer) reason(n lab.NodeView, reasons []lab.Reason) string {
+	switch {
+	case n.State != lab.StateUp:
+		return d.theme.Accent.Render(d.words.States[n.State])
+	case n.Silent:
+		return d.theme.Accent.Render(d.words.TopoUnknown)
+	case len(reasons) == 0:
+		return d.words.LaneNoReason
+	}
+	r := reasons[0]
+	if i := slices.IndexFunc(reasons, func(r lab.Reason) bool { return r.Rule == lab.RuleNoMajority }); i > 0 && r.Rule == lab.RuleElection {
+		r.Parts = slices.Concat(r.Parts, reasons[i].Parts) // it waits in vain
+	}
+	if len(r.Parts) > 0 && r.Parts[0].Of == n.ID { // the line begins with this name
+		r.Parts = slices.Clone(r.Parts)
+		r.Parts[0].Of = ""
+	}
+	return d.rule(r)
+}
+
+// rule describes one reason: its rule, how long it still applies, and the details. If a node is about to be considered down, it only
+// says when.
+func (d drawer) rule(r lab.Reason) string {
+	left := r.Until.Sub(d.view.At)
+	if down := d.downIn(r); down != "" && left > 0 {
+		return d.meter(r) + " " + d.theme.Warn.Render(fmt.Sprintf(down, left.Seconds()))
+	}
+	timed := []why.Code{why.TooSoon, why.Tilt, why.ElectionSoon, why.ElectionLost, why.VotedForMaster} // their texts contain the time
+	parts := []string{d.theme.Accent.Render(d.words.Rules[r.Rule])}
+	switch {
+	case left > 0 && len(r.Parts) > 0 && slices.Contains(timed, r.Parts[0].Code):
+		if bar := d.meter(r); bar != "" {
+			parts = append(parts, bar)
+		}
+	case left > 0:
+		parts = append(parts, strings.TrimSpace(d.meter(r)+" "+d.theme.Warn.Render(fmt.Sprintf(d.words.LaneLeftOf, left.Round(time.Second)))))
+	}
+	if text := r.In(d.words.Reasons); text != "" {
+		parts = append(parts, text)
+	}
+	return strings.Join(parts, " · ")
+}
+
+// downIn returns the format that says when a node will be considered down, or "" if r is another reason.
+func (d drawer) downIn(r lab.Reason) string {
+	if r.Rule != lab.RuleNotDown || r.Until.IsZero() {
+		return ""
+	}
+	if r.Parts[0].Code == why.OwesAnswer {
+		return d.words.LanePFailInOf
+	}
+	return d.words.LaneSDownInOf
+}
+
+// meterWidth is the width of the bar that fills up until a reason ends.
+const meterWidth = 12
+
+// meter shows how much of a reason's time has passed. It returns "" if that is unknown.
+func (d drawer) meter(r lab.Reason) string {
+	if r.Since.IsZero() || !r.Since.Before(r.Until) {
+		return ""
+	}
+	return widget.Meter(d.theme, float64(d.view.At.Sub(r.Since))/float64(r.Until.Sub(r.Since)), meterWidth)
+}

@@ -1,0 +1,177 @@
+package lesson_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/exercises/kit"
+	"redislab/exercises/play"
+	"redislab/lab"
+	"redislab/lab/inproc"
+	"redislab/node/testset"
+	"redislab/tui/golden"
+	"redislab/tui/page"
+	"redislab/tui/page/lesson"
+	"redislab/tui/session"
+)
+
+// Whatever breaks in a playground, every frame agrees with the lab and with itself. truth_rules_test.go has the rules.
+func TestScreenNeverLies(t *testing.T) {
+	testset.All.Only(t)
+	checked := map[string]int{}
+	for seed := range uint64(200) {
+		playSeed(t, seed, checked)
+	}
+	wantAllRules(t, checked)
+}
+
+// The same for a few seeds that together put every rule to work.
+func TestScreenNeverLiesInBrief(t *testing.T) {
+	checked := map[string]int{}
+	for _, seed := range []uint64{0, 1} {
+		playSeed(t, seed, checked)
+	}
+	wantAllRules(t, checked)
+}
+
+// wantAllRules fails if a rule found nothing to check, as after a change of the words that it looks for.
+func wantAllRules(t *testing.T, checked map[string]int) {
+	t.Helper()
+	t.Logf("checked: %v", checked)
+	for _, rule := range []string{ruleMoment, ruleDown, ruleListed, ruleWhy, ruleCount, ruleFailed, ruleOutage} {
+		if checked[rule] == 0 {
+			t.Errorf("no frame had anything for the rule %q", rule)
+		}
+	}
+}
+
+// playSeed breaks a playground three times at random, repairs it, and checks every frame on the way.
+func playSeed(t *testing.T, seed uint64, checked map[string]int) {
+	kind := []string{"sentinel", "cluster", "sentinel", "cluster", "one-to-many"}[seed%5]
+	t.Run(fmt.Sprint(kind, "-", seed), func(t *testing.T) {
+		inproc.Bubble(t, func(t *testing.T) {
+			p := newPlayer(t, kind, seed, checked)
+			random := rand.New(rand.NewPCG(seed, 0))
+			p.watch(time.Second)
+			for range 3 {
+				p.do(p.breakage(random))
+				p.watch(time.Duration(300+random.IntN(9000)) * time.Millisecond)
+			}
+			for _, line := range p.repairs() {
+				p.do(line)
+			}
+			p.watch(4 * time.Second)
+		})
+	})
+}
+
+// player runs the real page on a real playground in simulated time.
+type player struct {
+	*driver
+	truth
+	news <-chan lab.Event
+}
+
+func newPlayer(t *testing.T, kind string, seed uint64, checked map[string]int) *player {
+	t.Helper()
+	topology, err := lab.ParseTopology(strings.Replace(play.Lively(kind), "=5000", fmt.Sprint("=", downAfter.Milliseconds()), 1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := page.NewCommon(golden.Theme(), kit.En)
+	c.SetSize(120, 40)
+	c.Later = func(tea.Cmd) tea.Cmd { return nil }
+	ex := play.On(topology, lab.Scenario{})
+	s := session.NewRegistry().Open(ex, inproc.Sim(inproc.Seed(seed+1)), kit.Do, kit.En)
+	d := &driver{t: t, common: c, rec: &recorder{}}
+	d.m = lesson.New(c, ex, 0, func(kit.Exercise) (lesson.Session, error) { return s, nil }, d.rec)
+	t.Cleanup(func() {
+		d.m.Abandon()
+		if err := s.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	if d.start(); s.Lab() == nil {
+		t.Fatalf("the lab did not start:\n%s", d.m.View())
+	}
+	news, _ := s.Subscribe() // ends with the lab
+	return &player{d, newTruth(t, s.Lab(), checked), news}
+}
+
+func (p *player) do(line string) {
+	p.t.Helper()
+	p.t.Logf("%s %s", time.Now().Format("04:05.000"), line)
+	if err := p.lab.Do(p.t.Context(), line); err != nil {
+		p.t.Fatalf("%s: %v", line, err)
+	}
+}
+
+// watch lets time pass. It checks a frame after each view, and another whenever events have arrived before the next view.
+func (p *player) watch(d time.Duration) {
+	for end := time.Now().Add(d); time.Now().Before(end); {
+		select {
+		case <-time.After(min(400*time.Millisecond, time.Until(end))):
+		case <-p.news:
+			synctest.Wait()
+			for len(p.news) > 0 {
+				<-p.news
+			}
+			p.m.Receive()
+			p.checkMoment(p.m.Frame())
+		}
+		synctest.Wait()
+		p.run(p.m.Look())
+		p.check(p.m.Frame())
+	}
+}
+
+// breakage returns a line for the lab that breaks or repairs something. Half of them hit a master.
+func (p *player) breakage(random *rand.Rand) string {
+	var all, up, masters []string
+	for _, n := range p.lab.Nodes() {
+		all = append(all, n.ID())
+		if n.State() != lab.StateUp {
+			continue
+		}
+		if up = append(up, n.ID()); p.masters[n.ID()] {
+			masters = append(masters, n.ID())
+		}
+	}
+	if repairs := p.repairs(); len(repairs) > 0 && (len(up) == 0 || random.IntN(3) == 0) {
+		return repairs[random.IntN(len(repairs))]
+	}
+	if len(masters) > 0 && random.IntN(2) == 0 {
+		up = masters
+	}
+	node := up[random.IntN(len(up))]
+	others := slices.DeleteFunc(all, func(id string) bool { return id == node })
+	random.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
+	with := random.IntN(len(others))
+	return []string{
+		"kill " + node,
+		"pause " + node,
+		"isolate " + node,
+		"partition " + strings.Join(append([]string{node}, others[:with]...), ",") + " " + strings.Join(others[with:], ","),
+		"cut-one-way " + node + " " + others[0],
+	}[random.IntN(5)]
+}
+
+// repairs returns the lines that repair everything.
+func (p *player) repairs() (lines []string) {
+	for _, n := range p.lab.Nodes() {
+		if verb := map[lab.NodeState]string{lab.StateKilled: "restart ", lab.StatePaused: "resume "}[n.State()]; verb != "" {
+			lines = append(lines, verb+n.ID())
+		}
+	}
+	if len(p.lab.Faults()) > 0 {
+		lines = append(lines, "heal")
+	}
+	return lines
+}
