@@ -26,7 +26,7 @@ type Suspect struct {
 	Condition  Condition
 	By         []string // the nodes that consider it down, or are counting down to that
 	Candidates []string // the sentinels or replicas that stand for election now
-	Leader     string   // the sentinel that leads its failover now; "" for none
+	Leader     string   // the sentinel that is promoting a replica in its place; "" for none
 }
 
 // Replacing reports whether an election or a failover is under way.
@@ -60,6 +60,9 @@ func (v View) watchedSuspect(k Watched) Suspect {
 	for _, n := range v.Nodes {
 		if w := n.Sentinel.Master(k.Name); w != nil && !n.Ended() && w.ConfigEpoch > epoch {
 			s.Node, epoch = w.Gives(), w.ConfigEpoch
+			if w.hasPromoted() { // SENTINEL MASTER has the old address until all replicas follow
+				s.Node = cmp.Or(w.Promoted, s.Node)
+			}
 		}
 	}
 	s.Condition = v.condition(s.Node, v.watchers(k.Name), SentinelLink)
@@ -72,7 +75,7 @@ func (v View) watchedSuspect(k Watched) Suspect {
 			s.By = append(s.By, n.ID)
 		}
 		switch {
-		case w.Leads():
+		case w.Leads() && !w.hasPromoted():
 			s.Leader = n.ID
 		case w.Candidate():
 			s.Candidates = append(s.Candidates, n.ID)

@@ -13,6 +13,11 @@ const waitStart = "wait_start"
 // Leads reports whether the sentinel leads a failover.
 func (w WatchView) Leads() bool { return w.Failover != "" && w.Failover != waitStart }
 
+// hasPromoted reports whether the sentinel leads a failover in which the new master is already in office.
+func (w WatchView) hasPromoted() bool {
+	return w.Failover == "reconf_slaves" || w.Failover == "update_config"
+}
+
 // Candidate reports whether the sentinel wants to lead and waits for votes.
 func (w WatchView) Candidate() bool { return w.Failover == waitStart }
 

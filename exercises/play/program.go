@@ -121,14 +121,11 @@ func Summary(s lab.LoadStatus, l kit.Lang) string {
 		return fmt.Sprintf(name.counts.In(l), s.Done, s.Failed())
 	}
 	text := fmt.Sprintf(name.off.In(l), kit.Seconds(s.Without))
-	for _, part := range s.Shards {
-		if part.Without != s.Without {
-			continue
-		}
-		if s.Failing > 1 {
-			return fmt.Sprintf(kit.T("%d of %d shards fail; slots %s: %s", "%d/%d 个分片不可用；槽 %s：%s").In(l), s.Failing, s.Keys, part.Slots, text)
-		}
-		return fmt.Sprintf(kit.T("slots %s: %s", "槽 %s：%s").In(l), part.Slots, text)
+	if i := slices.IndexFunc(s.Shards, func(part lab.ShardStatus) bool { return part.Without == s.Without }); i >= 0 {
+		text = fmt.Sprintf(kit.T("slots %s: %s", "槽 %s：%s").In(l), s.Shards[i].Slots, text)
+	}
+	if s.Failing > 1 {
+		text += fmt.Sprintf(kit.T(" (%d of %d shards fail)", "（%d/%d 个分片不可用）").In(l), s.Failing, s.Keys)
 	}
 	return text
 }

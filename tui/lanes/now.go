@@ -31,7 +31,7 @@ func (s story) now(w *i18n.Strings) string {
 	switch {
 	case s.Replaced():
 		serves := slices.ContainsFunc(s.view.Nodes, func(n lab.NodeView) bool { return n.ID == s.to && n.State == lab.StateUp && n.Role == lab.Master })
-		if !s.latest || !serves || !lasts && (s.Done || !x.Replacing()) {
+		if !s.latest || !serves || s.Done && !lasts {
 			return ""
 		}
 	case !suspected:

@@ -17,19 +17,26 @@ import (
 func Why(v lab.View, t *widget.Theme, w *i18n.Strings, width int) []string {
 	d := drawer{v, t, w, width}
 	var beliefs []lab.Suspect
-	var facts []string
+	var facts [][]string
 	for _, s := range v.Suspects() {
 		switch {
 		case s.Leader != "": // the lanes show how far it has got
 		case s.Replacing():
-			facts = append(facts, d.explain(d.fact(s)+w.LaneElecting, s, s.Candidates)...)
+			facts = append(facts, d.explain(d.fact(s)+w.LaneElecting, s, s.Candidates))
 		case s.Condition == lab.ConditionRunning:
 			beliefs = append(beliefs, s)
 		default:
-			facts = append(facts, d.explain(d.fact(s)+w.LaneWhy, s, nil)...)
+			facts = append(facts, d.explain(d.fact(s)+w.LaneWhy, s, nil))
 		}
 	}
-	return append(d.beliefs(beliefs), facts...)
+	var lines []string
+	for i, section := range append(d.beliefs(beliefs), facts...) {
+		if i > 0 {
+			lines = append(lines, "")
+		}
+		lines = append(lines, section...)
+	}
+	return lines
 }
 
 // fact says in one sentence what is true of a master.
@@ -50,7 +57,7 @@ func (d drawer) fact(s lab.Suspect) string {
 }
 
 // beliefs explains suspicions about running masters. A node that is cut off suspects all of them, so they share a heading.
-func (d drawer) beliefs(all []lab.Suspect) (lines []string) {
+func (d drawer) beliefs(all []lab.Suspect) (sections [][]string) {
 	for len(all) > 0 {
 		s := all[0]
 		var masters []string
@@ -62,9 +69,9 @@ func (d drawer) beliefs(all []lab.Suspect) (lines []string) {
 			return same
 		})
 		head := fmt.Sprintf(d.words.LaneSuspectedOf, strings.Join(masters, d.words.Comma), strings.Join(s.By, d.words.Comma))
-		lines = append(lines, d.explain(head, s, s.By)...)
+		sections = append(sections, d.explain(head, s, s.By))
 	}
-	return lines
+	return sections
 }
 
 // explain returns a heading, and below it what the given nodes wait for; nil stands for all nodes that have a say.

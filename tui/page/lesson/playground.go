@@ -41,19 +41,17 @@ func (m *Model) programLines(w int) []string {
 	return lines
 }
 
-// told returns the latest value of each figure. The figures of programs come from the view, so that they tell the same as the picture.
-func (m *Model) told() (last []kit.Measure) {
+// told returns the latest value of each figure. The figures of programs come from the view, so that they agree with the picture.
+func (m *Model) told() []kit.Measure {
+	var figures []kit.Measure
 	for _, s := range m.view.Loads {
-		last = append(last, play.Figures(s, m.common.Lang)...)
+		figures = append(figures, play.Figures(s, m.common.Lang)...)
 	}
-	shown := len(last)
+	last := slices.Clone(figures)
 	for _, x := range m.session.Measures() {
-		same := func(y kit.Measure) bool { return y.Name == x.Name }
-		if slices.ContainsFunc(last[:shown], same) {
-			continue
+		if same := func(y kit.Measure) bool { return y.Name == x.Name }; !slices.ContainsFunc(figures, same) {
+			last = append(slices.DeleteFunc(last, same), x) // the program may have reported it in an earlier step, too
 		}
-		last = append(last[:shown], slices.DeleteFunc(last[shown:], same)...) // the program may have reported it in an earlier step, too
-		last = append(last, x)
 	}
 	return last
 }
@@ -75,8 +73,14 @@ func (m *Model) writesOn() string {
 // suffering returns the program's current problems in one line, or "".
 func (m *Model) suffering() string {
 	var parts []string
+	var summed []kit.Measure // an outage of several shards has several figures, but one summary
+	for _, s := range m.view.Loads {
+		if s.Without > 0 {
+			parts, summed = append(parts, play.Summary(s, m.common.Lang)), append(summed, play.Figures(s, m.common.Lang)...)
+		}
+	}
 	for _, x := range m.told() {
-		if x.Bad {
+		if x.Bad && !slices.Contains(summed, x) {
 			parts = append(parts, fmt.Sprintf(m.common.S.MeasureOf, x.Name.In(m.common.Lang), x.Value))
 		}
 	}

@@ -121,7 +121,7 @@ func (x *truth) readEvents() {
 			x.elections[e.Node] = candidacy{}
 		case e.Kind == event.ClusterElection:
 			x.elections[e.Node] = candidacy{x.follows[e.Node], e.At.Add(2 * downAfter)}
-		case name == "+switch-master", strings.HasPrefix(name, "-failover-abort"), e.Kind == event.ClusterWon, e.Kind == event.ClusterFollow,
+		case name == "+promoted-slave", name == "+switch-master", strings.HasPrefix(name, "-failover-abort"), e.Kind == event.ClusterWon, e.Kind == event.ClusterFollow,
 			e.Kind == lab.EventKilled, e.Kind == event.ClusterBack && e.Fields["node"] == x.elections[e.Node].master:
 			delete(x.elections, e.Node)
 		case name == "+odown": // reports stay valid for a while, so they can add up although a majority was never cut off at once
@@ -201,7 +201,8 @@ func (x *truth) checkListed(f lesson.Frame) {
 	if e.Fields["name"] == "+sdown" {
 		about = x.nodeAt(e.Fields["addr"])
 	}
-	if (e.Kind == event.ClusterPFail || e.Fields["name"] == "+sdown") && e.At.Equal(f.View.At) && x.masters[about] && !x.runs(about) {
+	suspects := (e.Kind == event.ClusterPFail || e.Fields["name"] == "+sdown") && e.Fields["role"] == "master"
+	if suspects && e.At.Equal(f.View.At) && x.masters[about] && !x.runs(about) {
 		x.want(slices.Contains(masters, about), ruleListed, f, "%s has noticed that %s is down", e.Node, about)
 	}
 }
@@ -245,7 +246,7 @@ var (
 	clientOutage = regexp.MustCompile(`\[client\].*no writes for ([\d.]+) s`)
 	paneFailed   = regexp.MustCompile(`(?m)^Writes failed  (\d+)`)
 	paneDone     = regexp.MustCompile(`(?m)^Writes acknowledged  (\d+)`)
-	paneOutage   = regexp.MustCompile(`(?:[Nn]o writes for ?|back after) ([\d.]+) s`)
+	paneOutage   = regexp.MustCompile(`(?:[Nn]o writes for|back after) +([\d.]+) s`)
 	paneLongest  = regexp.MustCompile(`Longest write outage  ([\d.]+) s`)
 	laneOutage   = regexp.MustCompile(`no writes (?:to the slots of \S+ )?for ([\d.]+) ?s`)
 )
@@ -273,8 +274,8 @@ func (x *truth) checkFigures(f lesson.Frame) {
 	outages, longest := figures(paneOutage, f.Program), figures(paneLongest, f.Program)
 	x.want(len(outages) == 0 || len(longest) == 1 && longest[0] >= slices.Max(outages), ruleOutage, f, "an outage is longer than the longest")
 	x.want(len(figures(clientDone, f.Picture))+len(figures(clientOutage, f.Picture)) == 1, ruleFailed, f, "the picture has no line for the program")
-	for _, n := range figures(clientOutage, f.Picture) {
-		x.want(slices.Contains(outages, n), ruleOutage, f, "only the picture has an outage of %.1f s", n)
+	for _, n := range append(figures(clientOutage, f.Picture), figures(paneOutage, []string{f.Status})...) {
+		x.want(slices.Contains(outages, n), ruleOutage, f, "the Program pane has no outage of %.1f s", n)
 	}
 	for _, n := range figures(laneOutage, f.Failovers) {
 		had := slices.ContainsFunc(x.lab.Events(), func(e lab.Event) bool {
