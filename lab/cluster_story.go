@@ -109,7 +109,9 @@ func (r *electionReader) readHealth(e Event) {
 		r.beliefs = append(r.beliefs, e)
 	default:
 		e.Node = cmp.Or(e.Fields["by"], e.Node)
-		r.of(master).addOnce(StagePFail, e)
+		if f = r.of(master); !f.has(StageFail, e.Node) { // otherwise its report has arrived late
+			f.addOnce(StagePFail, e)
+		}
 	}
 }
 

@@ -89,6 +89,7 @@
 //
 // [Ledger] knows which acknowledged writes were lost. [Failovers] returns the stages of each failover and how long they took, and
 // [Lab.WhyNoFailover] the rules that prevent one. For a cluster, use [Elections] and [Lab.WhyNoElection].
+// [View.Suspects] tells the masters that are really lost from those that some nodes only suspect.
 //
 // A check for leaked goroutines must run after the lab has closed. Run closes the lab in a clean-up of the test, so either call
 // t.Cleanup(func() { goleak.VerifyNone(t) }) before Run, or use goleak.VerifyTestMain.

@@ -27,7 +27,7 @@ type Event struct {
 func (e Event) In(l say.Lang) string { return say.Text{En: e.Text, Zh: e.zh}.In(l) }
 
 // The kinds of the lab's own events. Those of nodes are in package redislab/node/event. For real Redis, the lab reports what lab/proc
-// finds in its log.
+// finds in its log. When a node considers a master down or up again, the lab adds the field condition: see [Condition].
 const (
 	EventStarted = "lab.started" // a node was launched; fields addr
 	EventKilled  = "lab.killed"

@@ -98,20 +98,20 @@ func Figures(s lab.LoadStatus, l kit.Lang) []kit.Measure {
 		{Name: name.failed, Value: failures(s)},
 	}
 	if len(s.Shards) == 0 {
-		list = append(list, kit.Measure{Name: name.without, Value: kit.Seconds(s.Without), Bad: s.Without > 0})
+		list = append(list, kit.Measure{Name: name.without, Value: seconds(s.Without, l), Bad: s.Without > 0})
 	}
 	for _, part := range s.Shards {
 		value := kit.T("ok", "正常").In(l)
 		switch {
 		case part.Without > 0:
-			value = fmt.Sprintf(name.off.In(l), kit.Seconds(part.Without))
+			value = fmt.Sprintf(name.off.In(l), seconds(part.Without, l))
 		case part.Last > 0:
-			value = fmt.Sprintf(kit.T("back after %s", "中断 %s 后恢复").In(l), kit.Seconds(part.Last))
+			value = fmt.Sprintf(kit.T("back after %s", "中断 %s后恢复").In(l), seconds(part.Last, l))
 		}
 		of := kit.T(fmt.Sprintf(name.slots.En, part.Slots), fmt.Sprintf(name.slots.Zh, part.Slots))
 		list = append(list, kit.Measure{Name: of, Value: value, Bad: part.Without > 0})
 	}
-	return append(list, kit.Measure{Name: name.longest, Value: kit.Seconds(s.Longest)})
+	return append(list, kit.Measure{Name: name.longest, Value: seconds(s.Longest, l)})
 }
 
 // Summary returns the main figures of a program in one line: its current outage, or else how many requests worked and failed.
@@ -120,7 +120,7 @@ func Summary(s lab.LoadStatus, l kit.Lang) string {
 	if s.Without == 0 {
 		return fmt.Sprintf(name.counts.In(l), s.Done, s.Failed())
 	}
-	text := fmt.Sprintf(name.off.In(l), kit.Seconds(s.Without))
+	text := fmt.Sprintf(name.off.In(l), seconds(s.Without, l))
 	if i := slices.IndexFunc(s.Shards, func(part lab.ShardStatus) bool { return part.Without == s.Without }); i >= 0 {
 		text = fmt.Sprintf(kit.T("slots %s: %s", "槽 %s：%s").In(l), s.Shards[i].Slots, text)
 	}
@@ -146,4 +146,8 @@ func failures(s lab.LoadStatus) string {
 		return "0"
 	}
 	return fmt.Sprintf("%d (%s)", s.Failed(), strings.Join(parts, ", "))
+}
+
+func seconds(d time.Duration, l kit.Lang) string {
+	return fmt.Sprintf(kit.T("%.1f s", "%.1f 秒").In(l), d.Seconds())
 }
