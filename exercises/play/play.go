@@ -9,6 +9,7 @@ import (
 	"context"
 	"embed"
 	"errors"
+	"io/fs"
 	"slices"
 	"strings"
 	"time"
@@ -18,7 +19,7 @@ import (
 	"redislab/lab/say"
 )
 
-//go:embed *.md
+//go:embed *.md single
 var prose embed.FS
 
 // Chapter returns the chapter with one playground of each kind.
@@ -122,7 +123,11 @@ func hurried(s lab.Scenario) lab.Scenario {
 }
 
 func on(t lab.Topology, begin func(context.Context, *kit.Run) error) kit.Exercise {
-	return kit.Bind(prose, kit.Exercise{
+	texts := fs.FS(prose)
+	if len(t.Nodes) == 1 && kindOf(t) == "replicas" { // a single node has its own text under the same ID
+		texts, _ = fs.Sub(prose, "single") // fails only for an invalid name
+	}
+	return kit.Bind(texts, kit.Exercise{
 		ID: "play/" + kindOf(t), Chapter: "play", Free: true,
 		Topology: func() lab.Topology { return t },
 		Again:    func(s lab.Scenario) kit.Exercise { return after(t, s) },
