@@ -26,9 +26,7 @@ func Demo() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill node-1")},
 				Solve: expect.Sequence(
 					typed("kill node-1"),
-					expect.Await(failovers(1, lab.StageSDown).In(patience)),
-					inSlowMotion(slowest, failovers(1, lab.StageSelected)),
-					inSlowMotion(slow, writesAgain()),
+					expect.Await(failovers(1, lab.StageSwitch).In(patience)),
 					expect.Await(writesAgain()),
 					noteSides, look,
 				),
@@ -52,11 +50,8 @@ func demoTopology() lab.Topology {
 }
 
 const (
-	slowest    = 0.04                    // of the clock's normal speed: sentinels agree, vote and choose within a fifth of a second
-	slow       = 0.15                    // sentinels need up to another second to learn that the replica is a master
-	slowFor    = 1200 * time.Millisecond // at most, on the lab's clock
-	fast       = 4                       // while there is nothing to see
-	patience   = 40 * time.Second        // enough for a failover that needs a second election
+	fast       = 4                // while there is nothing to see
+	patience   = 40 * time.Second // enough for a failover that needs a second election
 	partition  = "partition {val:cut-off} {val:others}"
 	cutOff     = kit.Key[string]("cut-off")
 	others     = kit.Key[string]("others")
@@ -83,19 +78,6 @@ func at(r *kit.Run, speed float64, f func() error) error {
 		clock.SetSpeed(speed)
 	}
 	return f()
-}
-
-// inSlowMotion waits until a check holds. If that takes longer than slowFor, the demonstration goes on at full speed.
-func inSlowMotion(speed float64, c kit.Check) expect.Action {
-	return func(ctx context.Context, r *kit.Run) error {
-		return at(r, speed, func() error {
-			_ = r.Until(ctx, slowFor, "", func(ctx context.Context) error {
-				_, err := c.Probe(ctx, r)
-				return err
-			})
-			return ctx.Err()
-		})
-	}
 }
 
 // failovers expects this many failovers, and the last one to have reached a stage.

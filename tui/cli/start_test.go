@@ -62,22 +62,26 @@ func TestKeysFromAnEmptyHome(t *testing.T) {
 		return []cue{{s.StartCluster, "4"}, {label, key}, predict[0], predict[1], {"[enter] " + s.RunStep, "enter"}}
 	}
 	for _, c := range []struct {
-		name, lesson, step, shows string
-		cues                      []cue
-		maxKeys                   int
+		name, lesson, step string
+		shows              []string
+		cues               []cue
+		maxKeys            int
 	}{
-		{"a failover", play.Demo().ID, "dies", s.States[lab.StateKilled], append([]cue{{s.StartDemo, "enter"}}, predict...), 3},
-		{"hash tags", exercises.TourID, "tags", "CROSSSLOT", scene(s.SceneTags, "1"), 6},
-		{"kill a master and the election", exercises.TourID, "kill", s.States[lab.StateKilled], scene(s.SceneKill, "2"), 6},
-		{"reshard", exercises.TourID, "reshard", "reshard", scene(s.SceneReshard, "3"), 6},
+		{"a failover", play.Demo().ID, "dies", []string{"✗ killed", "▶promotion"}, append([]cue{{s.StartDemo, "enter"}}, predict...), 3},
+		{"hash tags", exercises.TourID, "tags", []string{"▲ 9744  CROSSSLOT", "CRC16(user:48)"}, scene(s.SceneTags, "1"), 6},
+		{"kill a master and the election", exercises.TourID, "kill", []string{"✗ killed", "▶fail?", "votes 1/2", "▶client"}, scene(s.SceneKill, "2"), 6},
+		{"reshard", exercises.TourID, "reshard", []string{"node-2 → node-1", "slots moved: "}, scene(s.SceneReshard, "3"), 6},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if len(c.cues) > c.maxKeys {
 				t.Errorf("%d keys, want at most %d", len(c.cues), c.maxKeys)
 			}
 			inproc.Bubble(t, func(t *testing.T) {
-				if frames := followCues(t, c.cues, c.lesson, c.step); !strings.Contains(frames, c.shows) {
-					t.Errorf("no frame shows %q", c.shows)
+				frames := followCues(t, c.cues, c.lesson, c.step)
+				for _, text := range c.shows {
+					if !strings.Contains(frames, text) {
+						t.Errorf("no frame shows %q", text)
+					}
 				}
 			})
 		})

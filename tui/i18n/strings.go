@@ -12,7 +12,7 @@ type Strings struct {
 	// The curriculum.
 	LangName, Curriculum, Mode, Watch, Do, Goal, WatchHint, DoHint, GoalHint, ChallengeHint, LessonsDone, StepsCount, NodesCount, After string
 	Start, Help, Quit, Back, Language, Reset, Move, OtherChapter, Select, ResetAsk, ResetDone, Yes, No, LeaveAsk                        string
-	Demo, DemoNext, DemoWrites, DemoGoOn, DemoDone, StartTitle, PathDone, LangKey, ClaimsKey                                            string
+	Demo, DemoNext, DemoGoOn, DemoDone, StartTitle, PathDone, LangKey, ClaimsKey                                                        string
 	Search, EndSearch, NothingFound, Closest, GoesOn                                                                                    string
 	RestartAsk, TooSmall, TooSmallHint, Steps, NeedsMissing, NeedsMissingHere, NotKept                                                  string
 
@@ -80,11 +80,10 @@ type Strings struct {
 	Failovers, LanesView, ListView, NoFailovers, NoSentinels, LanesHelp                                                                                                                                string
 	LaneVote, LaneElected, LaneSelected, LanePromoted, LaneSwitch, LaneWrites, LaneFailing, LaneNoReason                                                                                               string
 	LaneSinceOf, LaneDownAfterOf, LaneTookOf, LaneRunsOf, LaneNoWritesOf, ShardNoWritesOf, LaneAbortOf, LaneBackOf                                                                                     string
-	NowDown, NowAgreed, NowVotes, NowLeads, NowSelected, NowPromoted, NowTells, NowHearsNothing, NowMostAgree, NowAsks                                                                                 string
 	LaneDemotedOf, LaneReconfOf, LaneAsks, Wall, WallNoWritesOf, WallWroteAgain, LaneLeftOf, LaneSeveral, LaneCloser, LaneZoom, LaneMove, LaneSDownInOf, LanePFailInOf, LaneDownInOf, LaneUnknownFault string
 
 	// What is true of a master, and what follows from it.
-	LaneDownOf, LaneSilentOf, LaneNoSentinelsOf, LaneNoMastersOf, LaneSuspectedOf, LaneWhy, LaneElecting, NowVotesReplica string
+	LaneDownOf, LaneSilentOf, LaneNoSentinelsOf, LaneNoMastersOf, LaneSuspectedOf, LaneWhy, LaneElecting string
 
 	// The stream of changes and its replicas.
 	Flow, FlowView, FlowHelp, FlowNone, FlowNoBacklog, FlowKeptOf, FlowRateOf, FlowHasAll, FlowBehindOf, FlowFullCopy string
@@ -94,10 +93,19 @@ type Strings struct {
 	Beliefs, BeliefsView, BeliefsHelp, NoCluster, NoBeliefs, BeliefSees, BeliefUnknown, BeliefState, BeliefDown, BeliefMost, BeliefReplicaOf, BeliefSlotsOf, BeliefLegend string
 
 	// The drawing.
-	TopoMaster, TopoReplica, TopoOffset, TopoLag, TopoLink, TopoKeys, TopoSync, TopoUp, TopoDown                                                                                              string
-	TopoUnknown, TopoFaults, TopoRedirected                                                                                                                                                   string
-	TopoIsolated, TopoReplicas, TopoAll, TopoSentinels, TopoSlots, TopoServedOf, TopoAgreeOf, TopoMoving, TopoQuorumOf, TopoQuorumsOf, TopoRefuseOf, TopoEpoch, TopoConfig                    string
-	TopoSayDownOf, TopoCluster, TopoSentOf, TopoRetriedOf, TopoTriesOf, TopoSlotsTriesOf, TopoIslandOf, TopoWritesOf, TopoNoMaster, TopoLeader, TopoCandidate, TopoVotes, TopoVoted, TopoTilt string
+	TopoMaster, TopoReplica, TopoOffset, TopoLag, TopoKeys, TopoSync, TopoDown                                                                                      string
+	TopoUnknown, TopoFaults                                                                                                                                         string
+	TopoIsolated, TopoReplicas, TopoAll, TopoSentinels, TopoSlots, TopoAgreeOf, TopoQuorumOf, TopoQuorumsOf, TopoRefuseOf, TopoEpoch, TopoConfig                    string
+	TopoSayDownOf, TopoCluster, TopoSentOf, TopoTriesOf, TopoSlotsTriesOf, TopoIslandOf, TopoWritesOf, TopoNoMaster, TopoLeader, TopoCandidate, TopoVoted, TopoTilt string
+
+	// The stage: nodes, keys on the slot bar, a reshard, and the beats of an election.
+	StageMaster, StageReplicaOf, StageKeysOf, StageOneKey, StageSlotsOf, StageNoSlots, StageUnowned, StageMoreOf, StageTwoMastersOf  string
+	StageCountOf, StageVotesOf, StageVotedOf, StagePromoted, StageChosen, StageMovedOf, StageMovingOf, StageTimedOut, StageWatchesOf string
+	StageMovedToOf, StageAskToOf, StageWholeKey, StageTagOnly, StageSameSlot                                                         string
+	PhaseSilence, PhaseRequest, PhaseVotes, PhaseLeader, PhasePromotion, PhaseSlots, PhaseAnnounce, PhaseClient                      string
+	BeatSilentOf, BeatSuspectOf, BeatFailOf, BeatAskOf, BeatVoteOf, BeatWonOf, BeatSlotsOf, BeatClientOf, BeatMovedOf                string
+	BeatSDownOf, BeatODownOf, BeatStandsOf, BeatLeadsOf, BeatChosenOf, BeatPromotedOf, BeatSwitchOf, BeatFoundOf                     string
+	BeatAbortOf, BeatBackOf, BeatAtOf, SlowMotion, Replay, ReplaySteps, ReplaySkip, ReplayEnd, ReplayHelp, EventsHelp                string
 
 	// The slots of a cluster.
 	Slots, SlotsHelp, SlotsView, SlotsNone, SlotsNobody, SlotsListed, SlotsMapOf, SlotsWhole, SlotsHalf, SlotsSigns, SlotsOne, SlotsPrompt, SlotsTagOf string
@@ -156,6 +164,6 @@ func (s *Strings) words() [][]word {
 		s.start(), s.recap(),
 		s.curriculum(), s.handout(), s.challenge(), s.help(), s.lesson(), s.actions(), s.panes(),
 		s.console(), s.faults(), s.times(), s.lanes(), s.flow(), s.beliefs(), s.drawing(), s.slots(), s.run(), s.class(), s.teacher(), s.report(),
-		s.container(),
+		s.container(), s.stage(), s.beats(),
 	}
 }

@@ -6,7 +6,7 @@ func (s *Strings) lesson() []word {
 		{&s.Checks, "Checks", "检查"},
 		{&s.Console, "Console", "控制台"},
 		{&s.Events, "Events", "事件"},
-		{&s.ShardNoWritesOf, "no writes to the slots of %s for %ss", "%s 的槽有 %s 秒无法写入"},
+		{&s.ShardNoWritesOf, "no writes to the slots of %s for %s s", "%s 的槽有 %s 秒无法写入"},
 		{&s.Topology, "Topology", "拓扑"},
 		{&s.StepOf, "step %d/%d", "第 %d/%d 步"},
 		{&s.Starting, "Starting the nodes (%d) …", "正在启动 %d 个节点 …"},

@@ -31,7 +31,6 @@ func (s *Strings) curriculum() []word {
 		{&s.No, "no", "否"},
 		{&s.Demo, "demo", "演示"},
 		{&s.DemoGoOn, "That was a failover. Press enter to see how one can lose data.", "这就是故障转移。按 enter，看看它为什么会丢数据。"},
-		{&s.DemoWrites, "The program is writing to the new master.", "程序正在向新的主节点写入。"},
 		{&s.DemoNext, "what next?", "接下来"},
 		{&s.DemoDone, "All of that ran on live nodes on this machine. Press enter to continue.", "刚才一切都真实发生在本机的节点上。按 enter 继续。"},
 		{&s.StartTitle, "Welcome", "欢迎"},
@@ -72,10 +71,9 @@ func (s *Strings) help() []word {
 // The signs in the pictures, one per line: the sign, at least two spaces, and its meaning. The smallest screen has room for 20 lines of
 // 76 cells.
 const (
-	signsEn = `● ✗ ■ ‖        running; killed; stopped; paused
-○ ? ⊘          not started yet; no answer; cut off from all others
-master         accepts writes
-replica        keeps a copy of its master's data
+	signsEn = `╔═╗ ★          a master: it accepts writes. Red with ⚠: one of two masters
+╭─╮ ○          a replica, which copies its master; or a sentinel
+✗ ■ ‖ ? ⊘      killed; stopped; paused; no answer; cut off from all others
 offset         how many bytes of the replication stream a node has
 lag            how many bytes a replica is behind (INFO gives seconds)
 ─◆─▶           a command, a change or a vote on its way
@@ -83,16 +81,15 @@ lag            how many bytes a replica is behind (INFO gives seconds)
 mymaster       the sentinels' name for whichever node is the master
 quorum 2 of 3  how many sentinels must agree that the master is down
 s_down         this sentinel has had no reply from the master for too long
-o_down 3/2     enough sentinels agree: 3, and 2 are needed
+o_down         enough sentinels agree that the master is down
 epoch, config  number of the latest election; of the one the master won
-☆ ★            wants to lead the failover; was elected, and leads it
+votes 1/2      a candidate has one vote and needs two
 +3.15→2        a vote for sentinel-2, 3.15 seconds after the fault
-slots          16384 parts of a cluster's keys, divided among the masters
-pfail, fail    one node suspects this node; most masters agree`
-	signsZh = `● ✗ ■ ‖      运行；被杀死；已停止；已暂停
-○ ? ⊘        还没启动；没有响应；与其他所有节点断开
-主节点       接受写入
-从节点       保存主节点数据的副本
+the bar        a cluster's 16384 slots, in the colours of their shards
+fail?, fail    one node suspects this node; most masters agree`
+	signsZh = `╔═╗ ★        主节点，接受写入。红色并带 ⚠：同时有两个主节点
+╭─╮ ○        从节点（复制主节点的数据），或者哨兵
+✗ ■ ‖ ? ⊘    被杀死；已停止；已暂停；没有响应；与其他所有节点断开
 偏移量       节点已有多少字节的复制流
 落后         从节点比主节点少多少字节（INFO 里的 lag 是秒数）
 ─◆─▶         传输中的命令、变更或投票
@@ -100,10 +97,10 @@ pfail, fail    one node suspects this node; most masters agree`
 mymaster     哨兵对主节点的称呼；等号后面是现在的主节点
 quorum 2     判定主节点下线需要几个哨兵同意
 s_down       这个哨兵太久没有收到主节点的响应
-o_down 3/2   这样认为的哨兵足够多：有 3 个，需要 2 个
+o_down       认为主节点已下线的哨兵足够多
 纪元、配置   最近一次选举的编号；选出当前主节点的那次的编号
-☆ ★          竞选领头哨兵；已当选，正在执行故障转移
+得票 1/2     候选者已得一票，需要两票
 +3.15→2      故障后 3.15 秒投票给 sentinel-2
-槽           集群的键分成 16384 个槽，每个主节点负责一部分
-pfail、fail  某个节点怀疑它已下线；多数主节点已确认`
+槽位条       集群的 16384 个槽，颜色与所属的分片相同
+fail?、fail  某个节点怀疑它已下线；多数主节点已确认`
 )

@@ -18,7 +18,6 @@ type column struct {
 	head  func(*i18n.Strings) string
 	lane  func(f story, s lab.Stage) string // returns whose row the stage belongs to
 	last  bool                              // if the stage occurs several times, show the last one, because attempts may be repeated
-	now   func(*i18n.Strings) string        // says what is going on after this stage; nil if nothing is
 }
 
 // columns returns the stages of Sentinel's failovers that have a column, in their usual order.
@@ -26,14 +25,14 @@ func columns() []column {
 	own := func(_ story, s lab.Stage) string { return s.Node }
 	replica := func(f story, s lab.Stage) string { return f.instance(s.Text) }
 	return []column{
-		{lab.StageSDown, func(*i18n.Strings) string { return "s_down" }, own, false, func(s *i18n.Strings) string { return s.NowDown }},
-		{lab.StageODown, func(*i18n.Strings) string { return "o_down" }, own, false, func(s *i18n.Strings) string { return s.NowAgreed }},
-		{lab.StageVote, func(s *i18n.Strings) string { return s.LaneVote }, own, true, func(s *i18n.Strings) string { return s.NowVotes }},
-		{lab.StageElected, func(s *i18n.Strings) string { return s.LaneElected }, own, true, func(s *i18n.Strings) string { return s.NowLeads }},
-		{lab.StageSelected, func(s *i18n.Strings) string { return s.LaneSelected }, replica, true, func(s *i18n.Strings) string { return s.NowSelected }},
-		{lab.StagePromoted, func(s *i18n.Strings) string { return s.LanePromoted }, replica, true, func(s *i18n.Strings) string { return s.NowPromoted }},
-		{lab.StageSwitch, func(s *i18n.Strings) string { return s.LaneSwitch }, own, false, func(s *i18n.Strings) string { return s.NowTells }},
-		{lab.StageWrites, func(s *i18n.Strings) string { return s.LaneWrites }, own, true, nil},
+		{lab.StageSDown, func(*i18n.Strings) string { return "s_down" }, own, false},
+		{lab.StageODown, func(*i18n.Strings) string { return "o_down" }, own, false},
+		{lab.StageVote, func(s *i18n.Strings) string { return s.LaneVote }, own, true},
+		{lab.StageElected, func(s *i18n.Strings) string { return s.LaneElected }, own, true},
+		{lab.StageSelected, func(s *i18n.Strings) string { return s.LaneSelected }, replica, true},
+		{lab.StagePromoted, func(s *i18n.Strings) string { return s.LanePromoted }, replica, true},
+		{lab.StageSwitch, func(s *i18n.Strings) string { return s.LaneSwitch }, own, false},
+		{lab.StageWrites, func(s *i18n.Strings) string { return s.LaneWrites }, own, true},
 	}
 }
 

@@ -9,12 +9,12 @@ import (
 func electionColumns() []column {
 	own := func(_ story, s lab.Stage) string { return s.Node }
 	return []column{
-		{lab.StagePFail, func(*i18n.Strings) string { return "fail?" }, own, false, func(s *i18n.Strings) string { return s.NowHearsNothing }},
-		{lab.StageFail, func(*i18n.Strings) string { return "fail" }, own, false, func(s *i18n.Strings) string { return s.NowMostAgree }},
-		{lab.StageTry, func(s *i18n.Strings) string { return s.LaneAsks }, own, true, func(s *i18n.Strings) string { return s.NowAsks }},
-		{lab.StageVote, func(s *i18n.Strings) string { return s.LaneVote }, own, true, func(s *i18n.Strings) string { return s.NowVotesReplica }},
-		{lab.StageElected, func(s *i18n.Strings) string { return s.LaneElected }, own, true, func(s *i18n.Strings) string { return s.NowPromoted }},
-		{lab.StageWrites, func(s *i18n.Strings) string { return s.LaneWrites }, own, true, nil},
+		{lab.StagePFail, func(*i18n.Strings) string { return "fail?" }, own, false},
+		{lab.StageFail, func(*i18n.Strings) string { return "fail" }, own, false},
+		{lab.StageTry, func(s *i18n.Strings) string { return s.LaneAsks }, own, true},
+		{lab.StageVote, func(s *i18n.Strings) string { return s.LaneVote }, own, true},
+		{lab.StageElected, func(s *i18n.Strings) string { return s.LaneElected }, own, true},
+		{lab.StageWrites, func(s *i18n.Strings) string { return s.LaneWrites }, own, true},
 	}
 }
 

@@ -11,20 +11,24 @@ import (
 // Soon draws a bar that is full when the first node considers an unresponsive master down. It returns "" if no node is
 // about to.
 func Soon(v lab.View, t *widget.Theme, w *i18n.Strings, width int) string {
-	d := drawer{v, t, w, width}
-	var first lab.Reason
-	for _, n := range v.Nodes {
-		for _, r := range ownReasons(n) {
-			if d.downIn(r) != "" && r.Until.After(v.At) && (first.Until.IsZero() || r.Until.Before(first.Until)) {
-				first = r
-			}
-		}
-	}
+	d, first := drawer{v, t, w, width}, soonest(v)
 	if first.Until.IsZero() {
 		return ""
 	}
 	share := float64(v.At.Sub(first.Since)) / float64(first.Until.Sub(first.Since))
 	return widget.Meter(t, share, width/2) + " " + t.Warn.Render(fmt.Sprintf(d.downIn(first), first.Until.Sub(v.At).Seconds()))
+}
+
+// soonest returns the timeout for a silent master that ends first, or the zero Reason.
+func soonest(v lab.View) (first lab.Reason) {
+	for _, n := range v.Nodes {
+		for _, r := range ownReasons(n) {
+			if r.Rule == lab.RuleNotDown && r.Until.After(v.At) && (first.Until.IsZero() || r.Until.Before(first.Until)) {
+				first = r
+			}
+		}
+	}
+	return first
 }
 
 // ownReasons lists a running node's reasons not to replace a master, for all masters.

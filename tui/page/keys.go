@@ -56,6 +56,7 @@ const (
 	ToggleFlow
 	ToggleWall
 	SearchFaults
+	ToggleEvents
 )
 
 // Binding is one line of a key map: keys, how they are shown, and what they do. Label is a function because the
@@ -185,6 +186,7 @@ func LessonKeys() KeyMap {
 		bind(ToggleBeliefs, "b", func(s *i18n.Strings) string { return s.BeliefsHelp }, "b"),
 		bind(ToggleSlots, "z", func(s *i18n.Strings) string { return s.SlotsHelp }, "z"),
 		bind(ToggleFlow, "d", func(s *i18n.Strings) string { return s.FlowHelp }, "d"),
+		bind(ToggleEvents, "e", func(s *i18n.Strings) string { return s.EventsHelp }, "e"),
 		bind(ToggleWall, "p", func(s *i18n.Strings) string { return s.Wall }, "p"),
 		bind(SolveStep, "s", func(s *i18n.Strings) string { return s.Solve }, "s"),
 		bind(Up, "↑↓", func(s *i18n.Strings) string { return s.ScrollKeys }, "up", "k"),
@@ -193,6 +195,8 @@ func LessonKeys() KeyMap {
 		bind(PageDown, "pgdn", func(s *i18n.Strings) string { return s.ScrollKeys }, "pgdown", "ctrl+d", " "),
 		bind(Earlier, "←", func(s *i18n.Strings) string { return s.EarlierSteps }, "left", "h", "["),
 		bind(Later, "→", func(s *i18n.Strings) string { return s.EarlierSteps }, "right", "l", "]"),
+		bind(NoAction, "space", func(s *i18n.Strings) string { return s.ReplayHelp }, " "),
+		bind(NoAction, "←→", func(s *i18n.Strings) string { return s.ReplaySteps }, "left", "right"),
 		bind(RestartLesson, "r", func(s *i18n.Strings) string { return s.Restart }, "r"),
 		bind(GoBack, "q", func(s *i18n.Strings) string { return s.Back }, "q"),
 	}, shared()...)

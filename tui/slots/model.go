@@ -8,6 +8,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/lab"
+	"redislab/tui/topo"
 )
 
 // level says how much of the cluster the pane shows.
@@ -23,6 +24,7 @@ const (
 type Model struct {
 	width, height int
 	view          lab.View
+	stage         topo.Stage
 	owned         []lab.Owned
 	moving        []lab.Moving
 
@@ -43,8 +45,10 @@ func New() Model { return Model{input: newInput()} }
 // SetSize sets the size of the pane.
 func (m *Model) SetSize(width, height int) { m.width, m.height = width, height }
 
-// SetView applies a new view of the lab.
-func (m *Model) SetView(v lab.View) { m.view, m.owned, m.moving = v, v.SlotMap(), v.Moving() }
+// SetView applies a new view of the lab. Masters get the colours that they have on the stage.
+func (m *Model) SetView(v lab.View, s topo.Stage) {
+	m.view, m.stage, m.owned, m.moving = v, s, v.SlotMap(), v.Moving()
+}
 
 // Typing reports whether the learner is typing, so that letters are text.
 func (m *Model) Typing() bool { return m.typing }

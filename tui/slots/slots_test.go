@@ -14,6 +14,7 @@ import (
 	"redislab/node/resp"
 	"redislab/tui/golden"
 	"redislab/tui/i18n"
+	"redislab/tui/topo"
 )
 
 // user presses keys in a pane on a running cluster. It does for the pane what the lesson page would
@@ -44,7 +45,7 @@ func (u *user) press(keys ...string) *user {
 }
 
 func (u *user) look() *user {
-	u.m.SetView(u.l.View(u.Context()))
+	u.m.SetView(u.l.View(u.Context()), topo.Stage{})
 	if q, ok := u.m.Question(false); ok {
 		u.m.Take(q.Ask(u.Context(), func(ctx context.Context, node string, commands ...[]string) ([]resp.Value, error) {
 			return u.l.MustNode(node).Probe(ctx, commands...)

@@ -12,7 +12,6 @@ import (
 	"redislab/node/resp"
 	"redislab/node/slot"
 	"redislab/tui/i18n"
-	"redislab/tui/topo"
 	"redislab/tui/widget"
 )
 
@@ -66,7 +65,7 @@ func (d drawer) letter(owner string) string {
 	return "?"
 }
 
-func (d drawer) style(owner string) lipgloss.Style { return topo.OwnerStyle(d.view, d.theme, owner) }
+func (d drawer) style(owner string) lipgloss.Style { return d.stage.Colour(d.theme, owner) }
 
 // legend lists the masters with their letters and the numbers of their slots.
 func (d drawer) legend() string {

@@ -25,10 +25,7 @@ func (d drawer) client(c lab.ClientView, p pulse) string {
 	if to == "" {
 		to = d.words.TopoCluster
 	}
-	arrow, style, text := p.on("────")+"▶", d.theme.Good, fmt.Sprintf(d.words.TopoSentOf, c.Sent, c.Failed)
-	if c.Failed > 0 { // the program sees fewer errors, because go-redis repeats a command first
-		text = fmt.Sprintf(d.words.TopoRetriedOf, c.Sent, c.Failed)
-	}
+	arrow, style, text := p.on("────")+"▶", d.theme.Good, fmt.Sprintf(d.words.TopoSentOf, c.Sent)
 	if !c.Since.IsZero() {
 		lasts := max(0, d.view.At.Sub(c.Since).Seconds())
 		arrow, style, text = "╌╌╌╌╳", d.theme.Bad, fmt.Sprintf(d.words.TopoTriesOf, lasts, c.Tries)

@@ -1,13 +1,12 @@
-// Package topo draws a lab's topology as boxes and links. It picks the most detailed form that fits: tall boxes, flat boxes, or
-// one row per node. Sentinels are below the nodes that keep data, in a table that shows where they disagree. The table has a
-// frame, no frame, or several sentinels in a row. Votes, commands and writes are drawn while they travel.
+// Package topo draws a lab's topology: the stage on which failovers, reshards and keys are shown. Nodes keep their places while roles and
+// arrows change. A cluster's shards stand side by side above the slot bar; other nodes stand in a row, with their sentinels below. Each
+// picture has several forms, from tall boxes down to a line or two, and the largest that fits is drawn.
 //
-//	lines := topo.Draw(l.View(ctx), theme, i18n.For(kit.En), 78, 8)
-//	lines = topo.Draw(lab.Sentinel(3, 2).View(), theme, i18n.For(kit.En), 78, 8) // before it runs
+//	lines := topo.Draw(lab.Sentinel(3, 2).View(), theme, i18n.For(kit.En), 78, 8) // before it runs
 //
-//	var t topo.Traffic
-//	t.Add(view) // each picture of the lab
-//	lines = t.Draw(view, theme, i18n.For(kit.En), 78, 8)
+//	var s topo.Stage
+//	s.Add(view) // each view of the lab
+//	lines = s.Draw(topo.Scene{View: view}, theme, i18n.For(kit.En), 78, 11)
 package topo
 
 import (
@@ -19,10 +18,15 @@ import (
 
 // drawer carries what every part of a drawing needs.
 type drawer struct {
-	view    lab.View
-	theme   *widget.Theme
-	words   *i18n.Strings
-	traffic Traffic
+	Scene
+	Stage
+	view  lab.View
+	theme *widget.Theme
+	words *i18n.Strings
+
+	owned  []lab.Owned       // the cluster's slots
+	marks  map[string]string // each node's part in the election
+	rivals []string          // the masters of a split brain
 }
 
 // linkState is the state of a replica's link to its master.

@@ -1,241 +1,162 @@
 package topo
 
 import (
-	"fmt"
 	"slices"
-	"strconv"
 	"strings"
-
-	"github.com/charmbracelet/lipgloss"
 
 	"redislab/lab"
 	"redislab/tui/i18n"
+	"redislab/tui/lanes"
 	"redislab/tui/widget"
 )
 
-// Draw draws the view in at most height lines of width cells.
-func Draw(v lab.View, t *widget.Theme, words *i18n.Strings, width, height int) []string {
-	return Traffic{}.Draw(v, t, words, width, height)
+// Scene is everything that one picture shows.
+type Scene struct {
+	View     lab.View
+	Election lanes.Election // up to the beat to show; without beats if there is none
+	Progress float64        // how much of that beat's time has passed, from 0 to 1; 1 if the picture has caught up with the lab
+	Keys     Landing
+	Cluster  bool // the nodes are in cluster mode, even if none has said so yet
+	Discreet bool // leave out the settings that would solve a challenge
+
+	sketch bool // of a topology that will not run here, so that it has nothing to show in tall boxes or below them
 }
 
-// Draw is like the function Draw. It also puts a sign on each link on which something has just moved.
-func (traffic Traffic) Draw(v lab.View, t *widget.Theme, words *i18n.Strings, width, height int) []string {
-	if len(v.Nodes) == 0 || height < 1 || width < 1 {
+// Draw draws a view in at most height lines of width cells.
+func Draw(v lab.View, t *widget.Theme, words *i18n.Strings, width, height int) []string {
+	var s Stage
+	s.Add(v)
+	return s.Draw(Scene{View: v, sketch: len(v.Nodes) > 0 && v.Nodes[0].State == lab.StatePlanned}, t, words, width, height)
+}
+
+// Draw draws a scene in at most height lines of width cells.
+func (s Stage) Draw(scene Scene, t *widget.Theme, words *i18n.Strings, width, height int) []string {
+	if len(scene.View.Nodes) == 0 || height < 1 || width < 1 {
 		return nil
 	}
-	d := drawer{v, t, words, traffic}
-	faults := append(d.redirects(width), d.faultLines(width)...)
-	data, sentinels := apart(v)
-	most := max(1, height/4)
-	if (len(sentinels) > 0 || v.IsCluster()) && len(v.Nodes)+most >= height { // the nodes are more important than the last faults
-		most = 1
+	d := s.drawer(scene, t, words)
+	forms := d.forms(width)
+	f := forms[len(forms)-1]
+	if i := slices.IndexFunc(forms, func(f form) bool { return f.height+f.foot <= height }); i >= 0 {
+		f = forms[i]
 	}
-	if len(faults) > most {
-		faults = append(faults[:most-1], widget.Cut(strings.Join(faults[most-1:], " "), width))
+	lines, split := d.islands(width, min(height, max(f.height, height-2, 5)))
+	if !split {
+		lines = f.draw()
 	}
-	if lines, ok := d.islands(width, height-min(1, len(faults))); ok {
-		lines = append(lines, faults[:min(len(faults), height-len(lines))]...)
-		return append(lines, d.clients(width, height-len(lines))...)
-	}
-	room := height - len(faults)
-	if height >= 5 { // reserve a line for faults, so that the boxes keep their size when a fault appears
-		room = height - max(1, len(faults))
-	}
-	lines, whole := d.both(data, sentinels, width, room)
-	if !whole && room+len(faults) < height { // showing all nodes is more important than the reserved line
-		lines, _ = d.both(data, sentinels, width, height-len(faults))
-	}
-	lines = append(lines, faults...)
-	return append(lines, d.clients(width, height-len(lines))...)
-}
-
-// both draws the nodes that keep data, and below them the sentinels or the slots. It tries the most detailed form of the
-// sentinels or slots first, because they matter most. whole is false if there was not enough room for all of them and all
-// nodes.
-func (d drawer) both(data, sentinels []lab.NodeView, width, room int) (lines []string, whole bool) {
-	forms := slices.Values(d.slotForms(width))
-	if len(sentinels) > 0 {
-		forms = d.sentinelForms(sentinels, width)
-	}
-	var last []string
-	for form := range forms {
-		last = form
-		if lines, ok := d.data(data, width, room-len(form), false); ok {
-			return append(lines, form...), true
-		}
-	}
-	if last == nil {
-		return d.data(data, width, room, true)
-	}
-	left := max(0, room-len(last))
-	lines, _ = d.data(data, width, left, true)
-	return append(lines, last[:min(len(last), room-len(lines))]...), false
-}
-
-// data draws the nodes that keep data. If they don't fit and cut is set, it drops the last rows and says how many.
-func (d drawer) data(nodes []lab.NodeView, width, room int, cut bool) (lines []string, ok bool) {
-	if len(nodes) == 0 {
-		return nil, room >= 0
-	}
-	if !cut && room < len(nodes) || room < 1 {
-		return nil, false
-	}
-	roots, columns, slots := forest(nodes)
-	if columns == 1 && len(roots) > 1 {
-		columns, slots = abreast(roots, width)
-	}
-	heights := []int{5, 4, 3}
-	if nodes[0].State == lab.StatePlanned { // planned nodes have nothing to show in tall boxes
-		heights = heights[2:]
-	}
-	if g, ok := fitBoxes(columns, slots, width, room, heights...); ok {
-		return d.boxes(roots, g), true
-	}
-	return d.rows(roots, width, room), true
-}
-
-func (d drawer) boxes(roots []*placed, g geometry) []string {
-	c := newCanvas(g)
-	for _, r := range roots {
-		r.walk(func(p *placed) {
-			d.box(c, p)
-			d.links(c, p)
-		})
-	}
-	return c.lines()
-}
-
-func (d drawer) box(c *canvas, p *placed) {
-	glyph, style, word := d.state(p.NodeView)
-	b := widget.Box{Title: p.ID, Note: style.Render(strings.TrimSpace(glyph + " " + word)), Width: c.box, Height: c.height}
-	inner, _ := b.Inner()
-	if widget.Width(p.ID)+widget.Width(word)+10 > c.box { // next to a long name, only the sign of the state fits
-		b.Note = style.Render(glyph)
-	}
-	for i, line := range b.Render(d.theme, d.facts(p.NodeView, inner, c.height-2)) {
-		c.rows[p.slot*c.height+i][2*p.column] = line
-	}
-}
-
-// state returns how to show a node's state. It never depends on colour alone.
-func (d drawer) state(n lab.NodeView) (glyph string, style lipgloss.Style, word string) {
-	t := d.theme
-	word = d.words.States[n.State]
-	switch {
-	case n.State == lab.StateUp && n.Silent:
-		return "?", t.Warn, d.words.TopoUnknown
-	case n.State == lab.StateUp && d.isolated(n):
-		return "⊘", t.Warn, d.words.TopoIsolated
-	case n.State == lab.StateUp:
-		return "●", t.Good, word
-	case n.State == lab.StateKilled:
-		return "✗", t.Bad, word
-	case n.State == lab.StateStopped:
-		return "■", t.Bad, word
-	case n.State == lab.StatePaused:
-		return "‖", t.Warn, word
-	}
-	return "○", t.Faint, "" // planned
-}
-
-// facts returns the lines inside a box, as many as fit into rows of width cells.
-func (d drawer) facts(n lab.NodeView, width, rows int) []string {
-	role := d.role(n)
-	offset := d.words.TopoOffset + " " + strconv.FormatInt(n.Offset, 10)
-	if own := ranges(n); own != "" { // for a master in a cluster, its slots matter most
-		offset = widget.Cut(own, max(8, width-len(shortAddr(n.Addr))-1))
-	}
-	if ballot := d.ballot(n); ballot != "" {
-		offset = ballot
-	}
-	switch {
-	case n.State == lab.StatePlanned:
-		return []string{role}
-	case n.Ended() && rows == 1:
-		return []string{longest(width, n.Addr+"  "+role, shortAddr(n.Addr)+" "+role)}
-	case n.Ended():
-		return []string{n.Addr, role}
-	case rows == 1 && n.Role == lab.Replica && n.MasterID == "": // no arrow shows that this is a replica
-		return []string{longest(width, shortAddr(n.Addr)+" "+role+" "+offset+d.lag(n, " "), shortAddr(n.Addr)+" "+role+" "+offset, shortAddr(n.Addr)+" "+role)}
-	case rows == 1:
-		return []string{longest(width,
-			shortAddr(n.Addr)+" "+role+" "+offset+d.lag(n, " "),
-			shortAddr(n.Addr)+" "+offset+d.lag(n, " "), // the arrow shows that this is a replica
-			shortAddr(n.Addr)+" "+role+" "+offset,
-			shortAddr(n.Addr)+" "+offset,
-			shortAddr(n.Addr)+" @"+strconv.FormatInt(n.Offset, 10))}
-	}
-	lines := []string{
-		longest(width, n.Addr+"  "+role, shortAddr(n.Addr)+" "+role),
-		longest(width, offset+d.lag(n, "  ")+d.keys(n), offset+d.lag(n, "  "), offset),
-	}
-	if rows > 2 {
-		keys := "" // how many there are matters more than the process
-		if !strings.Contains(lines[1], d.keys(n)) && n.Role == lab.Replica {
-			keys = d.keys(n)
-		}
-		lines = append(lines, longest(width, d.relation(n)+keys+d.pid(n), d.relation(n)+keys, d.relation(n)))
+	lines = lines[:min(len(lines), height)]
+	lines = append(lines, d.foot(width, height-len(lines))...)
+	for i := range lines {
+		lines[i] = widget.Cut(lines[i], width)
 	}
 	return lines
 }
 
-func (d drawer) role(n lab.NodeView) string {
-	switch n.Role {
-	case lab.Master:
-		return d.words.TopoMaster
-	case lab.Replica:
-		return d.words.TopoReplica
+// Heights returns the heights at which the picture has another form, the largest first.
+func (s Stage) Heights(scene Scene, t *widget.Theme, words *i18n.Strings, width int) (heights []int) {
+	for _, f := range s.drawer(scene, t, words).forms(width) {
+		heights = append(heights, f.height+f.foot)
 	}
-	return "?" // the node has not reported its role yet
+	return heights
 }
 
-func (d drawer) lag(n lab.NodeView, sep string) string {
-	if n.Role != lab.Replica || n.Lag < 0 {
-		return ""
+func (s Stage) drawer(scene Scene, t *widget.Theme, words *i18n.Strings) drawer {
+	v := scene.View
+	if slices.ContainsFunc(v.Nodes, func(n lab.NodeView) bool { _, known := s.shard[n.ID]; return !known && n.Role != lab.SentinelRole }) {
+		s.group(v)
 	}
-	return sep + d.words.TopoLag + " " + strconv.FormatInt(n.Lag, 10)
+	d := drawer{Scene: scene, Stage: s, view: v, theme: t, words: words, owned: v.SlotMap(), rivals: s.rivals(v)}
+	d.Cluster = d.Cluster || v.IsCluster() || d.plannedShards()
+	d.marks = d.electionMarks()
+	return d
 }
 
-func (d drawer) keys(n lab.NodeView) string {
-	return "  " + d.words.TopoKeys + " " + strconv.FormatInt(n.Keys, 10)
+// plannedShards reports whether a sketch looks like a cluster: several masters with replicas, and no sentinels.
+func (d drawer) plannedShards() bool {
+	shards := d.shards(d.view)
+	_, sentinels := apart(d.view)
+	return d.sketch && len(sentinels) == 0 && len(shards) > 2 && len(shards[0]) > 1
 }
 
-func (d drawer) pid(n lab.NodeView) string {
-	if n.PID == 0 {
-		return ""
-	}
-	return "  pid " + strconv.Itoa(n.PID)
+// form is one way to draw the nodes. Its height never depends on their state, so that nothing jumps.
+type form struct {
+	height int
+	foot   int // lines to keep free below it, for captions and notes
+	draw   func() []string
 }
 
-// relation returns the state of a replica's link, or how many replicas a master has.
-func (d drawer) relation(n lab.NodeView) string {
-	if n.Role != lab.Replica {
-		return fmt.Sprintf("%s %d", d.words.TopoReplicas, n.Replicas)
-	}
-	s := d.words.TopoLink + " " + d.linkWord(linkOf(n))
-	if n.MasterID == "" && n.MasterAddr != "" {
-		s += " ← " + n.MasterAddr
-	}
-	return s
+// above returns the form of one part above another.
+func (f form) above(below form, foot int) form {
+	return form{f.height + below.height, foot, func() []string { return append(f.draw(), below.draw()...) }}
 }
 
-func (d drawer) linkWord(l linkState) string {
-	switch l {
-	case linkUp:
-		return d.words.TopoUp
-	case linkSync:
-		return d.words.TopoSync
-	case linkDown:
-		return d.words.TopoDown
+// with returns the form with another foot.
+func (f form) with(foot int) form { return form{f.height, foot, f.draw} }
+
+// forms returns the ways to draw the nodes, the largest first. There is at least one.
+func (d drawer) forms(width int) []form {
+	data, sentinels := apart(d.view)
+	var all []form
+	switch {
+	case d.Cluster:
+		all = d.clusterForms(width)
+	case len(sentinels) > 0:
+		all = d.sentinelForms(data, sentinels, width)
+	default:
+		for _, size := range d.sizes([][3]int{{5, 0, 2}, {4, 0, 2}, {4, 0, 1}, {3, 0, 1}, {3, 0, 0}}) {
+			if row, ok := d.row(data, width, size[0]); ok {
+				all = append(all, row.with(size[2]))
+			}
+		}
+		all = append(all, d.list(data, width, 1).with(1), d.packed(data, width).with(1), d.packed(data, width))
 	}
-	return "-"
+	forms := all[:1:1]
+	for _, f := range all[1:] {
+		if last := forms[len(forms)-1]; f.height+f.foot < last.height+last.foot {
+			forms = append(forms, f)
+		}
+	}
+	return forms
 }
 
-func shortAddr(addr string) string {
-	if i := strings.LastIndexByte(addr, ':'); i >= 0 {
-		return addr[i:]
+// sizes returns those sizes of boxes that the scene may use. A size is the height of a box, that of what follows it, and the foot.
+func (d drawer) sizes(all [][3]int) [][3]int {
+	if d.sketch {
+		return all[len(all)-1:]
 	}
-	return addr
+	return all
+}
+
+// foot returns the lines below the nodes, at most room. The most urgent come first.
+func (d drawer) foot(width, room int) []string {
+	var lines []string
+	if len(d.rivals) > 0 {
+		lines = append(lines, center(d.theme.Bad.Reverse(true).Render(" ⚠ "+d.splitBrain()+" "), width))
+	}
+	switch {
+	case len(d.Keys.Keys) > 0 && len(d.owned) > 0:
+		lines = append(lines, d.landing(width, room-len(lines))...)
+	case len(d.Election.Beats) > 0:
+		lines = append(lines, d.electionLines(width, room-len(lines))...)
+	default:
+		lines = append(lines, d.reshard(width)...)
+	}
+	lines = append(append(lines, d.clusterState()...), d.redirects()...)
+	faults := d.faultLines(width)
+	if left := max(1, room-len(lines)-len(d.view.Clients)); len(faults) > left {
+		faults = append(faults[:left-1], strings.Join(faults[left-1:], " "))
+	}
+	lines = append(lines, faults...)
+	clients := d.clients(width, room-len(lines))
+	if len(clients) > 0 { // they keep their place at the bottom
+		lines = append(lines, make([]string, max(0, min(room, 6)-len(lines)-len(clients)))...)
+	}
+	lines = append(lines, clients...)
+	return lines[:max(0, min(room, len(lines)))]
+}
+
+func center(line string, width int) string {
+	return strings.Repeat(" ", max(0, (width-widget.Width(line))/2)) + line
 }
 
 // longest returns the first text that fits, or the last one if none does. Callers list the longest text first.
@@ -246,4 +167,12 @@ func longest(width int, texts ...string) string {
 		}
 	}
 	return texts[len(texts)-1]
+}
+
+// spread returns a line of width cells with a text at each end. If both don't fit, it has the first.
+func spread(first, last string, width int) string {
+	if gap := width - widget.Width(first) - widget.Width(last); gap > 0 {
+		return first + strings.Repeat(" ", gap) + last
+	}
+	return widget.Fit(first, width)
 }

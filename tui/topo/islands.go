@@ -3,7 +3,6 @@ package topo
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"redislab/lab"
 	"redislab/lab/netfault"
@@ -11,7 +10,7 @@ import (
 )
 
 // islandMin is the least width for a node's line in an island.
-const islandMin = 24
+const islandMin = 22
 
 // islands draws the parts of a split network side by side. Each shows how much its masters have written since the split. ok is false
 // if there is no split or not enough room.
@@ -20,46 +19,99 @@ func (d drawer) islands(width, height int) (lines []string, ok bool) {
 	if len(list) < 2 {
 		return nil, false
 	}
-	sea := " " + d.theme.Bad.Render("╳") + " "
-	each := (width - 3*(len(list)-1)) / len(list)
-	clients := d.islandClients()
-	tallest, withClients := 0, 0
-	for i, is := range list {
-		tallest, withClients = max(tallest, len(is.Nodes)), max(withClients, len(is.Nodes)+len(clients[i]))
-	}
-	if each < islandMin || tallest+2 > height {
-		return nil, false
-	}
-	tallest = min(withClients, height-2) // clients get the room that the nodes leave
-	lines = make([]string, tallest+2)
-	for i, is := range list {
-		for y, l := range d.island(i, is, clients[i], each, tallest+2) {
-			if i > 0 {
-				lines[y] += sea
+	widths, clients := d.islandWidths(width-3*(len(list)-1)), d.islandClients()
+	bar := d.Cluster && len(d.owned) > 0
+	for _, tall := range []int{4, 3, 0} {
+		contents, nodes, all := make([][]string, len(list)), 0, 0
+		for i, is := range list {
+			if widths[i] < islandMin {
+				return nil, false
 			}
-			lines[y] += widget.Fit(l, each)
+			contents[i] = d.islanders(is, widths[i]-4, tall)
+			nodes = max(nodes, len(contents[i]))
+			for _, name := range clients[i] {
+				contents[i] = append(contents[i], d.theme.Bold.Render("["+name+"]"))
+			}
+			all = max(all, len(contents[i]))
 		}
+		if nodes+2 > height || all+2 > height && tall > 0 {
+			continue
+		}
+		lines = make([]string, min(all+2, height)) // clients get the room that the nodes leave
+		for i, is := range list {
+			for y, l := range d.island(i, is, widths[i], len(lines)).Render(d.theme, contents[i]) {
+				if i > 0 {
+					lines[y] += " " + d.theme.Bad.Render("╳") + " "
+				}
+				lines[y] += l
+			}
+		}
+		if bar && len(lines) < height {
+			lines = append(lines, d.slotBar(width))
+		}
+		return lines, true
 	}
-	return lines, true
+	return nil, false
 }
 
-// island draws one part with a frame. Its name and its writes are in the top edge.
-func (d drawer) island(i int, is lab.Island, clients []string, width, height int) []string {
-	name := fmt.Sprintf(d.words.TopoIslandOf, i+1)
-	note := d.words.TopoNoMaster
-	if slices.ContainsFunc(is.Nodes, func(id string) bool { return d.node(id).Role == lab.Master && runs(d.node(id)) }) {
-		note = d.theme.Warn.Render(fmt.Sprintf(d.words.TopoWritesOf, is.Writes))
+// islandWidths shares a width among the islands, by how many boxes stand side by side on each. Each gets at least islandMin if there is room.
+func (d drawer) islandWidths(width int) []int {
+	list := d.view.Islands
+	widths, all := make([]int, len(list)), 0
+	for i, is := range list {
+		data, _ := apart(d.part(is))
+		widths[i] = max(1, len(data))
+		if d.Cluster {
+			widths[i] = len(d.shards(d.part(is)))
+		}
+		all += widths[i]
 	}
-	box := widget.Box{Title: name, Note: note, Width: width, Height: height}
-	inner, _ := box.Inner()
-	var rows []string
-	for _, id := range is.Nodes {
-		rows = append(rows, widget.Cut(d.islander(d.node(id), inner), inner))
+	const frame = 4 - boxGap
+	spare, rest := width-frame*len(list), width
+	for i := range widths {
+		if widths[i] = frame + spare*widths[i]/all; spare/all+frame < islandMin {
+			widths[i] = width / len(list)
+		}
+		rest -= widths[i]
 	}
-	for _, name := range clients[:min(len(clients), height-2-len(rows))] {
-		rows = append(rows, widget.Cut(d.theme.Bold.Render("["+name+"]"), inner))
+	widths[len(widths)-1] += rest
+	return widths
+}
+
+// part returns the view with only the nodes of an island.
+func (d drawer) part(is lab.Island) lab.View {
+	v := d.view
+	v.Nodes = slices.DeleteFunc(slices.Clone(v.Nodes), func(n lab.NodeView) bool { return !slices.Contains(is.Nodes, n.ID) })
+	return v
+}
+
+// island returns the frame of one part. Its name and its writes are in the top edge.
+func (d drawer) island(i int, is lab.Island, width, height int) widget.Box {
+	box := widget.Box{Title: fmt.Sprintf(d.words.TopoIslandOf, i+1), Note: d.words.TopoNoMaster, Width: width, Height: height}
+	if slices.ContainsFunc(d.part(is).Nodes, leads) {
+		box.Note = d.theme.Warn.Bold(true).Render(fmt.Sprintf(d.words.TopoWritesOf, is.Writes))
 	}
-	return box.Render(d.theme, rows)
+	if widget.Width(box.Title+box.Note)+8 > width { // the writes matter more
+		box.Title = ""
+	}
+	return box
+}
+
+// islanders draws the nodes of an island: those that keep data as boxes of a height if they fit, and otherwise as lines.
+func (d drawer) islanders(is lab.Island, width, tall int) []string {
+	d.view.Faults = nil // the island already shows that its nodes are cut off
+	data, sentinels := apart(d.part(is))
+	f, ok := d.row(data, width, tall)
+	if shards := d.shards(d.part(is)); d.Cluster {
+		_, _, ok = columns(len(shards), width)
+		deepest := deepest(shards)
+		f.draw = func() []string { return d.shardBoxes(shards, width, deepest*(tall+1)-1, tall, 1) }
+		ok = ok && deepest <= 2
+	}
+	if !ok || tall == 0 {
+		f = d.list(data, width, 1)
+	}
+	return append(f.draw(), d.list(sentinels, width, 1).draw()...)
 }
 
 // islandClients returns the names of the clients on each island. A client that reaches several islands, or none, is on no island.
@@ -84,48 +136,4 @@ func (d drawer) reaches(client, node string) bool {
 	return !slices.ContainsFunc(d.view.Faults, func(f lab.Fault) bool {
 		return f.Kind == netfault.Cut && f.Touches(client, node, netfault.Client)
 	})
-}
-
-func (d drawer) node(id string) lab.NodeView {
-	i := slices.IndexFunc(d.view.Nodes, func(n lab.NodeView) bool { return n.ID == id })
-	return d.view.Nodes[i]
-}
-
-// islander returns a node's line: its role and, for a sentinel, which master it names.
-func (d drawer) islander(n lab.NodeView, width int) string {
-	glyph, style, word := d.state(n)
-	if n.State == lab.StateUp && !n.Silent { // the island already shows that the node is cut off
-		glyph, style = "●", d.theme.Good
-	}
-	head := style.Render(glyph) + " " + d.theme.Bold.Render(n.ID) + " "
-	room := width - widget.Width(head)
-	vote, votes := d.given(n.ID)
-	switch {
-	case !runs(n):
-		return head + style.Render(word)
-	case votes:
-		return head + d.theme.Accent.Render(d.voted(n.ID, vote.To, d.words.TopoVoted+" "+vote.To))
-	case n.Sentinel != nil:
-		return head + d.names(n, room)
-	case n.Role == lab.Replica:
-		return head + longest(room, strings.TrimSpace(d.role(n)+" "+n.MasterID+d.cutLink(n)), d.role(n))
-	}
-	return head + longest(room, d.role(n)+"  "+shortAddr(n.Addr)+"  "+ranges(n), d.role(n)+" "+shortAddr(n.Addr), d.role(n))
-}
-
-// cutLink returns the mark for a replica whose link is down, usually because its master is on another island.
-func (d drawer) cutLink(n lab.NodeView) string {
-	if linkOf(n) == linkDown {
-		return " ╳"
-	}
-	return ""
-}
-
-// names returns which node a sentinel considers the master, and whether it considers that node down.
-func (d drawer) names(n lab.NodeView, width int) string {
-	var parts []string
-	for _, w := range n.Sentinel.Masters {
-		parts = append(parts, longest(width, d.judges(n, w, allWords, w.Gives()), d.judges(n, w, noNames, w.Gives()), d.judges(n, w, noCounts, w.Gives())))
-	}
-	return strings.Join(parts, " ")
 }

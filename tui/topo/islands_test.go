@@ -16,8 +16,8 @@ func TestAClientStandsOnItsIsland(t *testing.T) {
 		island  int // 0 for none
 	}{
 		{"with the master", []string{"node-2", "node-3"}, 5, 1},
-		{"with the replicas", []string{"node-1"}, 6, 2},
-		{"no room beside the replicas", []string{"node-1"}, 5, 0},
+		{"with the replicas", []string{"node-1"}, 7, 2},
+		{"no room beside the replicas", []string{"node-1"}, 4, 0},
 		{"reaches both", []string{"node-2"}, 9, 0},
 		{"reaches neither", []string{"*"}, 9, 0},
 	} {
@@ -36,7 +36,7 @@ func TestAClientStandsOnItsIsland(t *testing.T) {
 				island = 1 + strings.Count(left, "╳")
 			}
 		}
-		if drawn := strings.Join(lines, "\n"); island != c.island || len(lines) > c.height || !strings.Contains(drawn, "│ ● node-3") {
+		if drawn := strings.Join(lines, "\n"); island != c.island || len(lines) > c.height || !strings.Contains(drawn, " node-3 ") {
 			t.Errorf("%s: the client is on island %d, want %d, with all nodes in %d lines:\n%s", c.name, island, c.island, c.height, drawn)
 		}
 	}

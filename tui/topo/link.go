@@ -12,60 +12,28 @@ import (
 	"redislab/tui/widget"
 )
 
-// links draws the lines from a node to its replicas, each with its state or fault.
-func (d drawer) links(c *canvas, p *placed) {
-	if len(p.children) == 0 {
-		return
-	}
-	mid, x := (c.height-1)/2, 2*p.column+1
-	last := p.children[len(p.children)-1]
-	for y := p.slot*c.height + mid + 1; y < last.slot*c.height+mid; y++ {
-		c.rows[y][x] = widget.Fit(" "+d.theme.Border.Render("│"), c.gap)
-	}
-	for i, child := range p.children {
-		joint := " ├"
-		switch {
-		case len(p.children) == 1:
-			joint = "──"
-		case i == 0:
-			joint = "─┬"
-		case child == last:
-			joint = " └"
-		}
-		c.rows[child.slot*c.height+mid][x] = d.theme.Border.Render(joint) + d.line(p.ID, child.NodeView, c.gap-2)
-	}
+// link is how the replication link to a replica looks.
+type link struct {
+	style       lipgloss.Style
+	broken      bool
+	label, sign string // what is wrong with it, for much and for little room
 }
 
-// line draws one link from master to replica, width cells long.
-func (d drawer) line(from string, to lab.NodeView, width int) string {
-	body, label, style := "─", "", d.theme.Good
+func (d drawer) link(to lab.NodeView) link {
+	k := link{style: d.colour(to.ID)}
 	switch {
+	case to.State == lab.StatePlanned:
 	case to.Ended():
-		body, style = "╌", d.theme.Faint
-	case linkOf(to) == linkDown:
-		body, label, style = "╌", d.words.TopoDown, d.theme.Bad
+		k = link{style: d.theme.Faint, broken: true}
 	case linkOf(to) == linkSync:
-		body, label, style = "═", d.words.TopoSync, d.theme.Warn
+		k = link{style: d.theme.Warn, label: d.words.TopoSync, sign: "…"}
+	case linkOf(to) == linkDown:
+		k = link{d.theme.Bad, true, "╳ " + d.words.TopoDown, "╳"}
 	}
-	short := label
-	if long, mark, ok := d.mark(from, to.ID); ok {
-		label, short, style = long, mark, d.theme.Warn
+	if long, short, ok := d.mark(to.MasterID, to.ID); ok {
+		k.style, k.label, k.sign = d.theme.Warn, long, short
 	}
-	if widget.Width(label)+4 > width {
-		label = short
-	}
-	if label != "" && widget.Width(label)+4 <= width {
-		label = " " + label + " "
-	}
-	fill := max(0, width-1-widget.Width(label))
-	return renderLine(style, d.traffic.links[to.ID].on(strings.Repeat(body, fill)), label)
-}
-
-// renderLine draws a link with a label in the middle of its cells.
-func renderLine(style lipgloss.Style, cells, label string) string {
-	signs := []rune(cells)
-	left := len(signs) / 2
-	return style.Render(string(signs[:left]) + label + string(signs[left:]) + "▶")
+	return k
 }
 
 // mark returns the fault on a link: a label for a long line and a sign for a short one.

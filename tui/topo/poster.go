@@ -12,7 +12,7 @@ import (
 
 // Poster draws the nodes for a wall: large boxes with a name, a role and a state, without small print.
 func Poster(v lab.View, t *widget.Theme, words *i18n.Strings, width, height int) []string {
-	d := drawer{view: v, theme: t, words: words}
+	d := Stage{}.drawer(Scene{View: v}, t, words)
 	data, sentinels := apart(v)
 	abreast := min(len(data), max(1, width/posterMin))
 	if abreast == 0 {
@@ -50,11 +50,11 @@ func (d drawer) board(n lab.NodeView, width, height int) []string {
 	glyph, style, word := d.state(n)
 	box := widget.Box{Title: n.ID, Width: width, Height: height, Focused: n.Role == lab.Master && runs(n)}
 	w, h := box.Inner()
-	text := []string{d.theme.Bold.Render(strings.ToUpper(d.role(n)))}
+	text := []string{d.role(n)}
 	if !runs(n) || d.isolated(n) {
 		text = []string{style.Render(glyph + " " + strings.ToUpper(word))}
 	} else if linkOf(n) != linkUp && n.Role == lab.Replica {
-		text = append(text, d.theme.Warn.Render(d.words.TopoLink+" "+d.linkWord(linkOf(n))))
+		text = append(text, d.theme.Warn.Render(d.link(n).label))
 	}
 	text = text[:min(len(text), h)]
 	lines := make([]string, (h-len(text))/2, h)
@@ -76,8 +76,4 @@ func (d drawer) opinion(sentinels []lab.NodeView) string {
 		text += "  " + style.Render(glyph)
 	}
 	return text + "   " + d.theme.Bold.Render(fmt.Sprintf(d.words.TopoSayDownOf, down, len(sentinels)))
-}
-
-func center(line string, width int) string {
-	return strings.Repeat(" ", max(0, (width-widget.Width(line))/2)) + line
 }

@@ -1,8 +1,9 @@
 package topo
 
 import (
+	"cmp"
 	"fmt"
-	"iter"
+	"image"
 	"strings"
 
 	"github.com/charmbracelet/lipgloss"
@@ -18,9 +19,9 @@ const (
 	shortAddrs        // only ports
 	fewWords          // one letter for an epoch, one space between columns
 	noAddrs
-	noTarget // without the replica that a leader promotes
+	noTarget // without the state of a failover and the epoch of a vote
 	noNames  // without the master's name if all sentinels agree on it
-	noCounts // without the number that consider a master down, and without what a leader does
+	noCounts // without the number that consider a master down, and without votes
 	noEpoch
 	levels
 )
@@ -28,38 +29,86 @@ const (
 // maxTouched is how many faults are named beside a sentinel.
 const maxTouched = 2
 
-// maxAbreast is the most sentinels in one row.
-const maxAbreast = 4
-
-// sentinelForms yields the ways to draw the sentinels, the most detailed first: a table with a frame, one below a heading, then with
-// more and more sentinels in a row, and finally without the heading. It draws a form only when the caller asks for it, because usually
-// the first one fits.
-func (d drawer) sentinelForms(nodes []lab.NodeView, width int) iter.Seq[[]string] {
-	return func(yield func([]string) bool) {
-		if rows, ok := d.sentinelRows(nodes, 1, width-4); ok {
-			box := widget.Box{Title: d.words.TopoSentinels, Note: d.watchedText(width - widget.Width(d.words.TopoSentinels) - 10), Width: width, Height: len(rows) + 2}
-			if !yield(box.Render(d.theme, rows)) {
-				return
-			}
-		}
-		heading := d.heading(width)
-		var bare [][]string
-		for abreast := 1; abreast <= min(maxAbreast, len(nodes)); abreast++ {
-			rows, ok := d.sentinelRows(nodes, abreast, width)
-			if !ok && abreast > 1 {
-				break
-			}
-			if !yield(append([]string{heading}, rows...)) {
-				return
-			}
-			bare = append(bare, rows)
-		}
-		for _, rows := range bare {
-			if !yield(rows) {
-				return
-			}
+// sentinelForms returns the ways to draw nodes with their sentinels: both as boxes, then the sentinels as a table, then both as lines.
+func (d drawer) sentinelForms(data, sentinels []lab.NodeView, width int) (forms []form) {
+	_, _, boxes := columns(len(sentinels), width)
+	boxes = boxes && len(d.view.Watched()) <= 1 // several masters need a table
+	for _, size := range d.sizes([][3]int{{5, 4, 6}, {4, 4, 5}, {4, 3, 3}, {3, 3, 2}, {3, 3, 1}, {3, 3, 0}}) {
+		if row, ok := d.row(data, width, size[0]); ok && boxes {
+			forms = append(forms, row.above(d.sentinelBoxes(sentinels, width, size[1]), size[2]))
 		}
 	}
+	table := func(abreast int) form {
+		return form{height: (len(sentinels)+abreast-1)/abreast + 1, draw: func() []string {
+			return append([]string{d.heading(width)}, d.sentinelRows(sentinels, abreast, width)...)
+		}}
+	}
+	abreast := min(len(sentinels), max(1, width/(14+12*len(d.view.Watched()))))
+	if row, ok := d.row(data, width, 3); ok {
+		forms = append(forms, row.above(table(1), 2), row.above(table(abreast), 2))
+	}
+	packed := d.packed(data, width)
+	forms = append(forms, d.list(data, width, 1).above(table(1), 2), packed.above(table(1), 2), packed.above(table(abreast), 2), packed.above(table(abreast), 1))
+	return append(forms, packed.above(d.packed(sentinels, width), 0))
+}
+
+// sentinelBoxes returns the sentinels side by side. Below them is the lane for votes, which otherwise names the master.
+func (d drawer) sentinelBoxes(nodes []lab.NodeView, width, tall int) form {
+	return form{height: tall + 1, draw: func() []string {
+		starts, each, _ := columns(len(nodes), width)
+		c, boxes := newCanvas(width, tall+1), map[string]image.Rectangle{}
+		for i, n := range nodes {
+			boxes[n.ID] = image.Rect(starts[i], 0, starts[i]+each, tall)
+			d.box(c, boxes[n.ID], n, d.opinions(n, each-4))
+		}
+		d.messages(c, boxes, tall)
+		lines := c.lines()
+		if !d.staged() {
+			lines[tall] = center(d.watchedText(width), width)
+		}
+		return lines
+	}}
+}
+
+// opinions returns the lines in a sentinel's box: what it thinks of the master, and its part in a failover.
+func (d drawer) opinions(n lab.NodeView, width int) []string {
+	if !runs(n) && n.State != lab.StatePlanned || n.Sentinel == nil || len(n.Sentinel.Masters) == 0 {
+		return []string{d.trouble(n)}
+	}
+	w := n.Sentinel.Masters[0]
+	if n.State == lab.StatePlanned {
+		return []string{fmt.Sprintf(d.words.StageWatchesOf, w.Gives())}
+	}
+	epoch := d.theme.Faint.Render(longest(width, d.epoch(n.Sentinel, allWords), d.epoch(n.Sentinel, shortAddrs)))
+	if d.staged() {
+		master := map[bool]string{false: d.Election.From, true: d.Election.To}[d.Election.Has(lab.StageSwitch)]
+		return []string{cmp.Or(d.marks[n.ID], d.theme.Faint.Render(fmt.Sprintf(d.words.StageWatchesOf, master)))}
+	}
+	_, style, word := d.state(n)
+	does, matter := d.does(n, w, noTarget, n.Sentinel.Epoch), d.matter(n, word, style, allWords)
+	first := d.names(n, width)
+	if w.Leads() || w.Candidate() {
+		first, does = does, first
+	}
+	if matter != "" {
+		first = longest(width, first+" "+matter, d.names(n, width-widget.Width(matter)-1)+" "+matter)
+	}
+	return []string{first, longest(width, strings.TrimSpace(does+"  "+epoch), cmp.Or(does, epoch))}
+}
+
+// names returns which node a sentinel considers the master, and whether it considers that node down.
+func (d drawer) names(n lab.NodeView, width int) string {
+	var parts []string
+	for _, w := range n.Sentinel.Masters {
+		agreed := w.Gives()
+		for _, k := range d.view.Watched() {
+			if k.Name == w.Name {
+				agreed = k.Agreed()
+			}
+		}
+		parts = append(parts, longest(width, d.judges(n, w, allWords, agreed), d.judges(n, w, noNames, agreed), d.judges(n, w, noCounts, agreed)))
+	}
+	return strings.Join(parts, " ")
 }
 
 // heading returns the line above the table.
@@ -75,7 +124,7 @@ func (d drawer) watchedText(width int) string {
 		parts := make([]string, len(list))
 		for i, k := range list {
 			parts[i] = d.namedText(k)
-			if quorum && k.Quorum > 0 {
+			if quorum && k.Quorum > 0 && !d.Discreet {
 				parts[i] += "  " + d.quorumText(k)
 			}
 		}
@@ -119,13 +168,12 @@ func (d drawer) namedText(k lab.Watched) string {
 }
 
 // sentinelRows returns the table at the most detailed level that fits, with this many sentinels in a row.
-func (d drawer) sentinelRows(nodes []lab.NodeView, abreast, width int) (rows []string, ok bool) {
+func (d drawer) sentinelRows(nodes []lab.NodeView, abreast, width int) (rows []string) {
 	cell := (width - 3*(abreast-1)) / abreast
 	var table []string
 	for level := range levels {
 		var w int
 		if table, w = d.table(nodes, level); w <= cell {
-			ok = true
 			break
 		}
 	}
@@ -136,7 +184,7 @@ func (d drawer) sentinelRows(nodes []lab.NodeView, abreast, width int) (rows []s
 		}
 		rows = append(rows, widget.Cut(strings.Join(row, " "+d.theme.Border.Render("│")+" "), width))
 	}
-	return rows, ok
+	return rows
 }
 
 // table returns one line per sentinel with aligned columns, and the width of the widest line.
@@ -178,7 +226,7 @@ func (d drawer) table(nodes []lab.NodeView, level int) (lines []string, width in
 // columns returns the cells of a sentinel's row: its name and epoch; then for each watched master which node it names, whether that is
 // down, and what the sentinel does about it; and finally problems of the sentinel itself.
 func (d drawer) columns(n lab.NodeView, level int, list []lab.Watched, agreed map[string]string) []string {
-	glyph, style, word := d.state(n)
+	_, style, word := d.state(n)
 	addr, epoch := n.Addr, ""
 	if level >= shortAddrs {
 		addr = shortAddr(addr)
@@ -192,7 +240,7 @@ func (d drawer) columns(n lab.NodeView, level int, list []lab.Watched, agreed ma
 	} else if knows.Epoch > 0 || n.State != lab.StatePlanned {
 		epoch = d.epoch(knows, level)
 	}
-	row := []string{style.Render(glyph) + " " + d.theme.Bold.Render(n.ID), d.theme.Faint.Render(addr), epoch}
+	row := []string{d.name(n), d.theme.Faint.Render(addr), epoch}
 	for _, k := range list {
 		var w lab.WatchView
 		for _, x := range knows.Masters {
@@ -203,6 +251,10 @@ func (d drawer) columns(n lab.NodeView, level int, list []lab.Watched, agreed ma
 		name := ""
 		if len(list) > 1 && w.Name != "" {
 			name = d.theme.Faint.Render(w.Name + ":")
+		}
+		if d.staged() && len(list) == 1 {
+			row = append(row, d.marks[n.ID])
+			continue
 		}
 		row = append(row, name, d.judges(n, w, level, agreed[k.Name]), d.does(n, w, level, knows.Epoch))
 	}
@@ -248,8 +300,8 @@ func (d drawer) judges(n lab.NodeView, w lab.WatchView, level int, agreed string
 	case soon:
 		style, text = d.theme.Warn, fmt.Sprintf(d.words.LaneDownInOf, left.Seconds())
 	}
-	if (w.SDown || w.ODown) && level < noCounts {
-		text += fmt.Sprintf(" %d/%d", w.Agree, w.Quorum)
+	if (w.SDown || w.ODown) && level < noCounts && !d.Discreet {
+		text += " " + fmt.Sprintf(d.words.StageCountOf, w.Agree, w.Quorum)
 	}
 	return who + style.Render(text)
 }
@@ -259,29 +311,21 @@ func (d drawer) does(n lab.NodeView, w lab.WatchView, level int, epoch uint64) s
 	words, style, text := d.words, d.theme.Accent, ""
 	switch {
 	case w.Leads():
-		text = "★ "
-		if level < fewWords {
-			text += words.TopoLeader + words.Reasons.Colon
+		text = words.TopoLeader
+		if level < noTarget {
+			text += words.Reasons.Colon + w.Failover
 		}
-		if level < noCounts {
-			text += w.Failover
-		}
-		if level < noTarget && w.Promoted != "" {
+		if level < noCounts && w.Promoted != "" {
 			text += " → " + w.Promoted
 		}
+	case w.Candidate() && d.Discreet:
+		text = words.TopoCandidate
 	case w.Candidate():
-		text = "☆ "
-		if level < fewWords {
-			text += words.TopoCandidate + words.Reasons.Colon
-		}
-		if level < noTarget {
-			text += words.TopoVotes + " "
-		}
-		text += fmt.Sprintf("%d/%d", votes(n, w), max(w.Majority, w.Quorum))
+		text = fmt.Sprintf(words.StageVotesOf, votes(n, w), max(w.Majority, w.Quorum))
 	case w.VotedFor != "" && level < noTarget:
-		text = d.voted(n.ID, w.VotedFor, fmt.Sprintf("%s %s @%d", words.TopoVoted, w.VotedFor, w.VotedEpoch))
+		text = fmt.Sprintf(words.StageVotedOf+" @%d", w.VotedFor, w.VotedEpoch)
 	case w.VotedFor != "" && level < noCounts:
-		text = d.voted(n.ID, w.VotedFor, words.TopoVoted+" "+w.VotedFor)
+		text = fmt.Sprintf(words.StageVotedOf, w.VotedFor)
 	}
 	if !w.Leads() && !w.Candidate() && w.VotedEpoch < epoch { // the vote is from an earlier epoch
 		style = d.theme.Faint

@@ -2,10 +2,8 @@ package topo
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"redislab/exercises/kit"
 	"redislab/lab"
@@ -14,10 +12,10 @@ import (
 	"redislab/tui/widget"
 )
 
-// The sentinels' view, at the two sizes that lesson pages use for it.
+// The sentinels' view, at the sizes that lesson pages use for it.
 func TestSentinelGolden(t *testing.T) {
 	for name, v := range sentinelViews() {
-		for _, size := range [][2]int{{78, 8}, {69, 16}} {
+		for _, size := range [][2]int{{78, 7}, {78, 11}, {118, 16}} {
 			file := fmt.Sprintf("sentinels-%s-%dx%d", name, size[0], size[1])
 			t.Run(file, func(t *testing.T) {
 				golden.Text(t, file, strings.Join(Draw(v, golden.Theme(), words, size[0], size[1]), "\n")+"\n")
@@ -102,12 +100,6 @@ func sentinelViews() map[string]lab.View {
 	split[3].Sentinel.Masters[0] = with(down, func(w *lab.WatchView) { w.Failover, w.VotedFor, w.VotedEpoch = "wait_start", "sentinel-1", 3 })
 	split[4].Sentinel.Masters[0] = with(down, func(w *lab.WatchView) { w.Failover, w.VotedFor, w.VotedEpoch = "wait_start", "sentinel-2", 3 })
 	split[5].Sentinel.Masters[0] = with(down, func(w *lab.WatchView) { w.ODown, w.Agree = false, 1 })
-	voting := lab.View{At: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Nodes: slices.Clone(mid)}
-	voting.Nodes[1] = replica("node-2", "node-1", 9002)
-	voting.Nodes[3] = sentinelNode(1, with(down, func(w *lab.WatchView) { w.Failover, w.VotedFor, w.VotedEpoch = "wait_start", "sentinel-1", 3 }))
-	for i, ago := range []int{1000, 900, 100} { // the first is the candidate's vote for itself
-		voting.Votes = append(voting.Votes, lab.Vote{From: fmt.Sprintf("sentinel-%d", i+1), To: "sentinel-1", At: voting.At.Add(-time.Duration(ago) * time.Millisecond)})
-	}
 	apart := group(3)
 	apart[4].Sentinel.Masters[0].NodeID = "node-2"
 	apart[4].Sentinel.Tilt = true
@@ -134,7 +126,7 @@ func sentinelViews() map[string]lab.View {
 		planned[i].State = lab.StatePlanned
 	}
 	return map[string]lab.View{
-		"voting": voting, "parted": parted, "healthy": {Nodes: group(3)}, "mid": {Nodes: mid}, "split": {Nodes: split}, "two": {Nodes: two},
+		"parted": parted, "healthy": {Nodes: group(3)}, "mid": {Nodes: mid}, "split": {Nodes: split}, "two": {Nodes: two},
 		"apart": {Nodes: apart, Faults: []lab.Fault{{From: "sentinel-1", To: "*", Kind: "cut"}, {From: "sentinel-2", To: "node-1", Kind: "cut", Class: "sentinel"}}},
 		"one":   {Nodes: group(1)}, "pair": {Nodes: group(2)}, "five": {Nodes: group(5)}, "seven": {Nodes: group(7)}, "planned": {Nodes: planned},
 	}

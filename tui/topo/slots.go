@@ -1,162 +1,192 @@
 package topo
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/charmbracelet/lipgloss"
+	"time"
 
 	"redislab/lab"
+	"redislab/tui/lanes"
 	"redislab/tui/widget"
 )
 
-// slotForms returns the ways to draw the owners of all slots, the most detailed first. The last is only the bar.
-func (d drawer) slotForms(width int) [][]string {
-	owned := d.view.SlotMap()
-	if len(owned) == 0 || width < 20 {
-		return nil
+// owner returns the master of a slot. While an election is shown, the slots stay with the old master until their beat.
+func (d drawer) owner(slot int) string {
+	i := slices.IndexFunc(d.owned, func(o lab.Owned) bool { return o.Last >= slot })
+	if e := d.Election; d.staged() && d.owned[i].Node == e.To && e.To != "" && !e.Has(lanes.Slots) {
+		return e.From
 	}
-	bar := d.slotBar(owned, width)
-	full := []string{d.slotHeading(owned, width), bar}
-	forms := [][]string{full, {bar}}
-	if open := d.openSlots(width); open != "" {
-		forms = [][]string{append(full, open), {bar, open}, {bar}}
-	}
-	return forms
+	return d.owned[i].Node
 }
 
-// slotHeading says how many slots have a running master, and how many nodes agree with the drawing.
-func (d drawer) slotHeading(owned []lab.Owned, width int) string {
-	served, agree, of := 0, owned[0].Agree, owned[0].Of
-	for _, o := range owned {
-		if d.serves(o.Node) {
-			served += o.Last - o.First + 1
-		}
-		agree = min(agree, o.Agree)
-	}
-	mark := func(ok bool, text string) string {
-		if ok {
-			return text
-		}
-		return d.theme.Warn.Render(text)
-	}
-	state := mark(agree == of, fmt.Sprintf(d.words.TopoAgreeOf, agree, of))
-	if down, running := d.refusing(); down > 0 { // a running master doesn't help then
-		state = d.theme.Bad.Render(fmt.Sprintf(d.words.TopoRefuseOf, down, running))
-	}
-	return widget.Cut(d.theme.Bold.Render(d.words.TopoSlots)+"  "+
-		mark(served == lab.SlotCount, fmt.Sprintf(d.words.TopoServedOf, served, lab.SlotCount))+" · "+state, width)
-}
+// slotAt returns the slot in the middle of a cell of the bar, and cellOf the cell of a slot.
+func slotAt(cell, width int) int { return (2*cell + 1) * lab.SlotCount / (2 * width) }
+func cellOf(slot, width int) int { return slot * width / lab.SlotCount }
 
-// refusing returns how many of the cluster's running nodes consider it down. Nodes that have not joined don't count.
-func (d drawer) refusing() (down, running int) {
-	for _, n := range d.view.Nodes {
-		if n.Cluster != nil && runs(n) && len(n.Cluster.Members) > 1 {
-			if running++; !n.Cluster.OK {
-				down++
-			}
+// slotBar draws all slots side by side, in the colours of their shards. Each part names its owner and its slots, so that the bar is
+// readable without colour. Dots are slots that nobody serves.
+func (d drawer) slotBar(width int) string {
+	if shards := d.shards(d.view); d.sketch {
+		bar := ""
+		for i, shard := range shards {
+			bar += d.colour(shard[0].ID).Render(strings.Repeat("▄", width*(i+1)/len(shards)-width*i/len(shards)))
 		}
+		return bar
 	}
-	return down, running
-}
-
-// serves reports whether a node runs and can therefore serve its slots.
-func (d drawer) serves(owner string) bool {
-	return slices.ContainsFunc(d.view.Nodes, func(n lab.NodeView) bool { return n.ID == owner && runs(n) })
-}
-
-// slotBar draws all slots side by side. Each cell stands for an equal share of them. The owner's name is written into its
-// part, so that the bar is readable without colour. Dots are slots that nobody serves.
-func (d drawer) slotBar(owned []lab.Owned, width int) string {
-	cells := make([]string, width)
-	at := 0
-	for i := range cells {
-		middle := (2*i + 1) * lab.SlotCount / (2 * width)
-		for owned[at].Last < middle {
-			at++
-		}
-		cells[i] = owned[at].Node
+	if len(d.owned) == 0 {
+		return d.theme.Faint.Render(strings.Repeat("·", width))
 	}
 	var bar strings.Builder
 	for from := 0; from < width; {
-		to := from + 1
-		for to < width && cells[to] == cells[from] {
+		to, owner := from+1, d.owner(slotAt(from, width))
+		for to < width && d.owner(slotAt(to, width)) == owner {
 			to++
 		}
-		style, text := OwnerStyle(d.view, d.theme, cells[from]), stretch(cells[from], to-from)
-		if !d.serves(cells[from]) {
-			style, text = d.theme.Bad, strings.NewReplacer("░", "·", "█", "·").Replace(text)
-		}
-		bar.WriteString(style.Render(text))
+		bar.WriteString(d.stretch(owner, d.rangeAround(slotAt(from, width)), to-from))
 		from = to
 	}
 	return bar.String()
 }
 
-// stretch fills a part of the bar with its owner's name, or with the end of the name if there is less room.
-func stretch(owner string, width int) string {
-	if owner == "" {
-		return strings.Repeat("·", width)
+// rangeAround returns the slots that have the same owner as this one, without a gap.
+func (d drawer) rangeAround(slot int) lab.Slots {
+	first := slices.IndexFunc(d.owned, func(o lab.Owned) bool { return o.Last >= slot })
+	last, node := first, d.owned[first].Node
+	for first > 0 && d.owned[first-1].Node == node {
+		first--
 	}
-	if short := owner[strings.LastIndexByte(owner, '-')+1:]; widget.Width(owner)+2 > width {
-		owner = short
+	for last+1 < len(d.owned) && d.owned[last+1].Node == node {
+		last++
 	}
-	if widget.Width(owner)+2 > width {
-		return "▐" + strings.Repeat("█", width-1)
-	}
-	left := (width - 2 - widget.Width(owner)) / 2
-	right := width - 2 - widget.Width(owner) - left
-	return "▐" + strings.Repeat("░", left) + owner + strings.Repeat("░", right) + "▌"
+	return lab.Slots{First: d.owned[first].First, Last: d.owned[last].Last}
 }
 
-// OwnerStyle returns the colour of a master's slots. Neighbours in the list of nodes have different colours.
-func OwnerStyle(v lab.View, t *widget.Theme, owner string) lipgloss.Style {
-	if owner == "" {
-		return t.Bad
+// stretch draws one owner's part of the bar.
+func (d drawer) stretch(owner string, slots lab.Slots, width int) string {
+	style, fill, name := d.colour(owner).Reverse(true), " ", cmp.Or(owner, d.words.StageUnowned)
+	if d.theme.Plain {
+		fill = "░"
 	}
-	styles := []lipgloss.Style{t.Good, t.Accent, t.Warn}
-	at := slices.IndexFunc(v.Nodes, func(n lab.NodeView) bool { return n.ID == owner })
-	return styles[max(at, 0)%len(styles)]
+	if !slices.ContainsFunc(d.view.Nodes, func(n lab.NodeView) bool { return n.ID == owner && runs(n) }) {
+		style, fill = d.theme.Bad, "·"
+	}
+	label := longest(width-2, " "+name+" "+slots.String()+" ", " "+name+" ", name[strings.LastIndexByte(name, '-')+1:], "")
+	before := max(0, (width-widget.Width(label))/2-1)
+	after := max(0, width-1-before-widget.Width(label))
+	return style.Render(map[bool]string{true: "▏", false: fill}[d.theme.Plain] + strings.Repeat(fill, before) + label + strings.Repeat(fill, after))
 }
 
-// openSlots names the slots that are being moved.
-func (d drawer) openSlots(width int) string {
-	var texts []string
-	for _, o := range d.view.Moving() {
-		texts = append(texts, fmt.Sprintf("%s: %s → %s", o.Slots, o.From, o.To))
-	}
-	if len(texts) == 0 {
-		return ""
-	}
-	return widget.Cut(d.theme.Warn.Render(d.words.TopoMoving+"  "+strings.Join(texts, " · ")), width)
-}
-
-// redirects returns a line that says which nodes have just redirected a client.
-func (d drawer) redirects(width int) []string {
-	var texts []string
-	for _, r := range d.view.Redirects {
-		times := ""
-		if r.Count > 1 {
-			times = fmt.Sprintf(" ×%d", r.Count)
+// clusterState returns a line if nodes refuse commands or disagree about the slots.
+func (d drawer) clusterState() []string {
+	down, running := 0, 0
+	for _, n := range d.view.Nodes {
+		if n.Cluster != nil && runs(n) && len(n.Cluster.Members) > 1 { // nodes that have not joined don't count
+			if running++; !n.Cluster.OK {
+				down++
+			}
 		}
-		texts = append(texts, fmt.Sprintf("%s %d %s → %s%s", r.Kind(), r.Slot, r.From, r.To, times))
 	}
-	if len(texts) == 0 {
+	if down > 0 && !d.staged() {
+		return []string{d.theme.Bad.Render("⚠ " + fmt.Sprintf(d.words.TopoRefuseOf, down, running))}
+	}
+	for _, o := range d.owned {
+		if o.Agree < o.Of && !d.staged() && !d.Moving(d.view) {
+			return []string{d.theme.Warn.Render("≠ " + d.words.TopoSlots + " " + o.String() + d.words.Reasons.Colon + fmt.Sprintf(d.words.TopoAgreeOf, o.Agree, o.Of))}
+		}
+	}
+	return nil
+}
+
+// redirects returns a line for the latest ASK and one for the latest MOVED that a client got.
+func (d drawer) redirects() (lines []string) {
+	for _, ask := range []bool{true, false} {
+		i := slices.IndexFunc(d.view.Redirects, func(r lab.Redirect) bool { return r.Ask == ask })
+		if i < 0 {
+			continue
+		}
+		r := d.view.Redirects[i]
+		badge := map[bool]string{true: d.theme.Warn.Reverse(true).Render(" ASK   "), false: d.theme.Accent.Reverse(true).Render(" MOVED ")}[ask]
+		says := map[bool]string{true: d.words.StageAskToOf, false: d.words.StageMovedToOf}[ask]
+		lines = append(lines, fmt.Sprintf("%s %-5d ", badge, r.Slot)+fmt.Sprintf(says, r.From, r.To))
+	}
+	return lines
+}
+
+// move is a reshard as the views have shown it so far.
+type move struct {
+	from, to string
+	moved    int            // slots
+	at       time.Time      // when something last moved
+	step     int            // counts the views in which something moved
+	slots    map[string]int // of each master, in the last view
+}
+
+// moveShown is how long a reshard stays on the stage after its last slot.
+const moveShown = 3 * time.Second
+
+// follow looks for slots that are open, or have gone from one shard to another since the last view.
+func (s *Stage) follow(v lab.View) {
+	slots, from, to, moved := map[string]int{}, "", "", 0
+	for _, n := range v.Nodes {
+		if !leads(n) || n.Cluster == nil {
+			continue
+		}
+		slots[n.ID] = count(claims(n))
+		switch before, known := s.move.slots[n.ID]; {
+		case known && slots[n.ID] < before:
+			from = n.ID
+		case known && slots[n.ID] > before:
+			to, moved = n.ID, slots[n.ID]-before
+		}
+	}
+	if open := v.Moving(); len(open) > 0 {
+		from, to = open[0].From, open[0].To
+	}
+	same := s.Moving(v) && cmp.Or(from, s.move.from) == s.move.from && cmp.Or(to, s.move.to) == s.move.to // the two may answer at different times
+	switch {
+	case same && from+to != "":
+		s.move.moved, s.move.at, s.move.step = s.move.moved+moved, v.At, s.move.step+min(1, moved)
+	case from != "" && to != "":
+		s.move = move{from: from, to: to, moved: moved, at: v.At}
+	}
+	s.move.slots = slots
+}
+
+// Moving reports whether slots are moving, or have just moved.
+func (s Stage) Moving(v lab.View) bool {
+	return s.move.to != "" && !v.At.Before(s.move.at) && v.At.Sub(s.move.at) < moveShown
+}
+
+// reshard returns a line that points at the moving boundary of the slot bar.
+func (d drawer) reshard(width int) []string {
+	if !d.Moving(d.view) {
 		return nil
 	}
-	return []string{d.theme.Accent.Render(widget.Cut("↪ "+d.words.TopoRedirected+d.words.Reasons.Colon+strings.Join(texts, " · "), width))}
+	m, at := d.move, -1
+	parts := []string{d.colour(m.from).Render(m.from) + " → " + d.colour(m.to).Render(m.to)}
+	for i := 1; i < len(d.owned) && at < 0; i++ {
+		if pair := []string{d.owned[i-1].Node, d.owned[i].Node}; slices.Contains(pair, m.from) && slices.Contains(pair, m.to) {
+			at = d.owned[i].First
+		}
+	}
+	if m.moved > 0 {
+		parts = append(parts, d.theme.Bold.Render(fmt.Sprintf(d.words.StageMovedOf, m.moved)))
+	}
+	if open := d.view.Moving(); len(open) > 0 && m.moved == 0 {
+		at, parts = open[0].First, append(parts, d.theme.Warn.Render(fmt.Sprintf(d.words.StageMovingOf, open[0].Slots)))
+	}
+	if at < 0 {
+		return []string{center(strings.Join(parts, " · "), width)}
+	}
+	return []string{pointAt(cellOf(at, width), d.theme.Bold.Render("▲"), strings.Join(parts, " · "), width)}
 }
 
-// ranges lists the slots that a cluster node claims to own. It returns "" if the node has none or is in no cluster.
-func ranges(n lab.NodeView) string {
-	me := n.Cluster.Me()
-	if me == nil {
-		return ""
+// pointAt returns a line with a mark at cell x, and a text on the side of the mark that has room.
+func pointAt(x int, mark, text string, width int) string {
+	if w := widget.Width(text); x+2+w > width && x > w {
+		return strings.Repeat(" ", x-w-1) + text + " " + mark
 	}
-	words := make([]string, len(me.Slots))
-	for i, r := range me.Slots {
-		words[i] = r.String()
-	}
-	return strings.Join(words, " ")
+	return strings.Repeat(" ", x) + mark + " " + text
 }

@@ -3,7 +3,6 @@ package topo
 import (
 	"fmt"
 	"testing"
-	"time"
 
 	"redislab/lab"
 	"redislab/lab/netfault"
@@ -47,20 +46,16 @@ func TestSlotMap(t *testing.T) {
 	for _, n := range parted.Nodes[1:] {
 		parted.Faults = append(parted.Faults, lab.Fault{Kind: netfault.Cut, From: "node-1", To: n.ID, Class: lab.BusLink})
 	}
-	voting := cluster([]lab.Slots{first}, []lab.Slots{second}, []lab.Slots{third})
-	voting.At = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	voting.Nodes[0].State, voting.Nodes[3].LinkStatus = lab.StateKilled, "down"
-	voting.Votes = []lab.Vote{{From: "node-2", To: "node-4", At: voting.At.Add(-2 * time.Second)}, {From: "node-3", To: "node-4", At: voting.At.Add(-time.Second)}}
 	down := cluster([]lab.Slots{first}, []lab.Slots{second}, []lab.Slots{third})
 	down.Nodes[0].State, down.Nodes[1].State = lab.StateKilled, lab.StateKilled
 	for _, n := range down.Nodes {
 		n.Cluster.OK = false
 	}
 	for name, v := range map[string]lab.View{
-		"cluster down":   down,
-		"cluster voting": voting, "cluster sending": sending, "cluster parted": parted,
+		"cluster down":    down,
+		"cluster sending": sending, "cluster parted": parted,
 		"cluster": whole, "cluster moving": moving, "cluster with a gap": cluster([]lab.Slots{first}, nil, []lab.Slots{third}),
 	} {
-		compare(t, name, v, [][2]int{{78, 8}, {60, 12}, {70, 20}, {40, 8}})
+		compare(t, name, v, [][2]int{{78, 12}, {78, 6}, {118, 16}, {40, 8}})
 	}
 }

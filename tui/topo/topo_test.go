@@ -97,7 +97,7 @@ func TestNoNodeIsLost(t *testing.T) {
 // Learners compare how many keys the nodes have, also when the offset is long.
 func TestKeysAreShown(t *testing.T) {
 	v := lab.View{Nodes: []lab.NodeView{master(), replica("node-2", "node-1", 7002)}}
-	if drawn := strings.Join(Draw(v, golden.Theme(), words, 76, 12), "\n"); !strings.Contains(drawn, "keys 12") || !strings.Contains(drawn, "keys 11") {
+	if drawn := strings.Join(Draw(v, golden.Theme(), words, 76, 12), "\n"); !strings.Contains(drawn, "12 keys") || !strings.Contains(drawn, "11 keys") {
 		t.Errorf("a number of keys is missing:\n%s", drawn)
 	}
 }

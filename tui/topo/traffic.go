@@ -7,8 +7,11 @@ import (
 	"redislab/lab"
 )
 
-// Traffic records what moves along the links from one view of the lab to the next. The zero value shows no movement.
-type Traffic struct{ links map[string]pulse }
+// moving is the sign for something that travels along a link.
+const moving = '◆'
+
+// traffic records what moves along the links from one view of the lab to the next. The zero value shows no movement.
+type traffic struct{ links map[string]pulse }
 
 // pulse is the moving sign on a link. It moves one step with each view in which the count has grown.
 type pulse struct {
@@ -21,8 +24,8 @@ type pulse struct {
 // glow is how long a sign stays if nothing follows. Without it, a second view right after the first would remove the sign.
 const glow = 300 * time.Millisecond
 
-// Add evaluates the next view: the commands that nodes answered to clients, and the writes that replicas received.
-func (t *Traffic) Add(v lab.View) {
+// add evaluates the next view: the commands that nodes answered to clients, and the writes that replicas received.
+func (t *traffic) add(v lab.View) {
 	next := map[string]pulse{}
 	for i, c := range v.Clients {
 		next[clientLink(i, c)] = t.links[clientLink(i, c)].to(int64(c.Sent-c.Failed), v.At)
@@ -62,4 +65,12 @@ func (p pulse) on(cells string) string {
 		signs[at] = moving
 	}
 	return string(signs)
+}
+
+// share returns how far along its link the sign is, from 0 to 1; less than 0 if there is no sign.
+func (p pulse) share() float64 {
+	if !p.shown {
+		return -1
+	}
+	return float64(p.step%5+1) / 6
 }

@@ -13,7 +13,7 @@ import (
 func TestTraffic(t *testing.T) {
 	v := lab.View{At: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Nodes: []lab.NodeView{master(), replica("node-2", "node-1", 7002)},
 		Clients: []lab.ClientView{{Name: "client", NodeID: "node-1"}}}
-	var traffic Traffic
+	var stage Stage
 	var drawn []string
 	for _, step := range []struct {
 		what          string
@@ -27,9 +27,9 @@ func TestTraffic(t *testing.T) {
 		v.At = v.At.Add(step.after)
 		v.Clients[0].Sent += step.sent
 		v.Nodes[1].Changes += int64(step.changes)
-		traffic.Add(v)
-		drawn = append(append(drawn, step.what), traffic.Draw(v, golden.Theme(), words, 78, 5)...)
-		drawn = append(drawn, traffic.Draw(v, golden.Theme(), words, 40, 3)...)
+		stage.Add(v)
+		drawn = append(append(drawn, step.what), stage.Draw(Scene{View: v}, golden.Theme(), words, 78, 6)...)
+		drawn = append(drawn, stage.Draw(Scene{View: v}, golden.Theme(), words, 40, 3)...)
 	}
 	golden.Text(t, "traffic", strings.Join(drawn, "\n")+"\n")
 }

@@ -7,6 +7,7 @@ import (
 
 // drawn has the characters of the screen's frames, pictures and signs, each with the ASCII character that replaces it.
 const drawn = "─-━-═-╌-│|┃|‖|┌+┐+└+┘+┏+┓+┗+┛+├+┤+┬+┴+┼+╳X×x" +
+	"▀'╔#╗#╚#╝#║#╤+╧+╟+╭+╮+╰+╯+╎:" +
 	"█#░.▐|▌|▏|▁_▂_▃-▄-▅=▆=▇#" +
 	"●O○o◐%◆*★*☆.✓+✗x⚠!⊘/•-·." +
 	"▶>▸>›>→>◀<←<▲^↑^⇧^▼v↓v⇄=↻@↪>" +

@@ -13,6 +13,8 @@ type Theme struct {
 
 	Title, Faint, Bold, Accent, Key, Primary lipgloss.Style
 	Good, Bad, Warn, Selected, Border, Focus lipgloss.Style
+
+	Shards []lipgloss.Style // a colour for each group of a master and its replicas; none of them means good or bad
 }
 
 // NewTheme returns the styles for a renderer. It mostly uses the terminal's sixteen base colours, which follow the
@@ -20,12 +22,18 @@ type Theme struct {
 func NewTheme(r *lipgloss.Renderer, dark, plain bool) *Theme {
 	base := r.NewStyle()
 	colour := func(c string) lipgloss.Style { return base.Foreground(lipgloss.Color(c)) }
-	accent, faint, title := "6", "8", "5"
+	accent, faint, title, warn := "30", "243", "5", "130" // cyan and yellow are too pale on white
+	hues := []string{"26", "127", "29", "94", "55", "24"}
 	if dark {
-		accent, faint, title = "14", "245", "13"
+		accent, faint, title, warn = "14", "245", "13", "3"
+		hues = []string{"75", "176", "79", "216", "141", "152"}
+	}
+	var shards []lipgloss.Style
+	for _, hue := range hues {
+		shards = append(shards, colour(hue))
 	}
 	return &Theme{
-		Dark: dark, Plain: plain,
+		Dark: dark, Plain: plain, Shards: shards,
 		Title:    colour(title).Bold(true), // not red, which stands for errors
 		Faint:    colour(faint),
 		Bold:     base.Bold(true),
@@ -34,7 +42,7 @@ func NewTheme(r *lipgloss.Renderer, dark, plain bool) *Theme {
 		Primary:  base.Reverse(true).Bold(true),
 		Good:     colour("2"),
 		Bad:      colour("1").Bold(true),
-		Warn:     colour("3"),
+		Warn:     colour(warn),
 		Selected: colour(accent).Bold(true),
 		Border:   colour(faint),
 		Focus:    colour(accent),

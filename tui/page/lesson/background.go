@@ -144,6 +144,7 @@ func (m *Model) run(op operation, f func(ctx context.Context, s Session) doneMsg
 		checked = m.endChecks()
 		m.state().seeing = ""
 	}
+	m.pace.send(kit.Cmd{})
 	m.opGen++
 	ctx, cancel := context.WithCancel(m.life)
 	m.cancel = cancel
@@ -195,10 +196,11 @@ func (m *Model) viewed(msg viewMsg) tea.Cmd {
 		m.view = keepLastKnown(msg.view, m.view)
 		m.happened(msg.events)
 		m.trace.Add(m.view)
-		m.moves.Add(m.view)
+		m.stage.Add(m.view)
 	}
 	m.troubled(msg.trouble, msg.seen)
-	m.slots.SetView(m.view)
+	m.slots.SetView(m.view, m.stage)
+	show := m.direct(first)
 	if m.phase == playing {
 		m.played()
 	}
@@ -213,19 +215,19 @@ func (m *Model) viewed(msg viewMsg) tea.Cmd {
 	}
 	m.console.SetTargets(append(targets, console.Target{ID: kit.LabNode, Line: m.session.Line}))
 	if !msg.poll { // something was done that may have changed what nodes answer
-		return m.lookAtSlots(true, false)
+		return tea.Batch(show, m.lookAtSlots(true, false))
 	}
 	gen, next := m.gen, lookEvery
 	m.news = false
 	if m.calm() {
 		next = calmEvery
 	}
-	return m.common.Later(tea.Tick(next, func(time.Time) tea.Msg { return stamped{gen, pollMsg{}} }))
+	return tea.Batch(show, m.common.Later(tea.Tick(next, func(time.Time) tea.Msg { return stamped{gen, pollMsg{}} })))
 }
 
 // calm reports whether nothing happens that needs frequent looks. Every action causes a look of its own anyway.
 func (m *Model) calm() bool {
-	return !m.news && !m.busy() && !m.failing() && len(m.view.Faults) == 0
+	return !m.news && !m.busy() && !m.failing() && len(m.view.Faults) == 0 && !m.stage.Moving(m.view)
 }
 
 // keepLastKnown returns the view with the last known state of ended nodes. The lab only knows their planned role. But a
@@ -355,6 +357,8 @@ func (m *Model) Receive() tea.Cmd {
 func (m *Model) progressed(p kit.Progress) {
 	switch {
 	case p.Typed != nil:
+		m.landing.typed = p.Typed
+		m.pace.send(kit.Cmd{})
 		m.console.Print(p.Typed.Cmd.Node + "> " + p.Typed.Cmd.Line + "\n" + p.Typed.Reply)
 		if r, ok := lab.ParseRedirect(strings.TrimPrefix(p.Typed.Reply, "(error) ")); ok && m.session != nil {
 			r.From = p.Typed.Cmd.Node
@@ -376,8 +380,9 @@ func (m *Model) progressed(p kit.Progress) {
 // stop shuts the lab down in the background.
 func (m *Model) stop(next tea.Msg) tea.Cmd {
 	m.phase, m.op, m.menus = closing, opClose, nil // a menu may refer to the old lab's clock
-	m.opGen++                                      // the cancelled operation must not change the phase any more
-	m.endChecks()                                  // nor may the checks
+	m.release()
+	m.opGen++     // the cancelled operation must not change the phase any more
+	m.endChecks() // nor may the checks
 	if m.cancel != nil {
 		m.cancel()
 	}
@@ -409,7 +414,7 @@ func (m *Model) closed(msg closedMsg) tea.Cmd {
 	}
 	if again, ok := next.(restartMsg); ok {
 		if again.ex != nil {
-			m.ex, m.plan, m.heights, m.rewound = *again.ex, again.ex.Topology(), map[room]int{}, true
+			m.ex, m.plan, m.rewound = *again.ex, again.ex.Topology(), true
 		}
 		return m.restart(again.whole)
 	}

@@ -124,18 +124,12 @@ func batched(cmd tea.Cmd) tea.Msg {
 	return msg
 }
 
-// On a small screen a lesson opens with what it is about. The arrows scroll the text, and reach the choices at its end.
+// A lesson opens with what it is about, unless the step's text needs the room. The arrows then scroll up to it.
 func TestTheIntroductionComesFirst(t *testing.T) {
 	const about = "Writes go to the master; what happens"
+	newDriver(t, kit.Watch, kit.En, 100, 32).start().wantText(about, "Try it.", "▸ 1. OK")
 	d := newDriver(t, kit.Watch, kit.En, 80, 24).start()
-	d.wantText(about, "▸ 1. OK", "press ↓ to read on")
-	for n := 0; strings.Contains(d.m.View(), "press ↓ to read on"); n++ {
-		if n > 20 {
-			t.Fatalf("the text has no end:\n%s", d.m.View())
-		}
-		d.press("down").wantText("▸ 1. OK")
-	}
-	d.wantText("Try it.", "Predict first: choose")
+	d.wantText("Try it.", "▸ 1. OK", "Predict first: choose")
 	d.press("down").wantText("▸ 2. an error")
 	d.press("up").wantText("▸ 1. OK")
 	for range 20 {

@@ -66,9 +66,9 @@ func TestClusterScreens(t *testing.T) {
 func TestBeliefsKey(t *testing.T) {
 	d := newClusterDriver(t, kit.En, 80, 24, deadMaster()).start()
 	d.wantText("b beliefs")
-	d.press("b").wantText("[Who believes what]", "b event list", "v failover lanes")
-	d.press("v").wantText("[Failovers 0]", "b beliefs", "v event list")
-	d.press("b", "b").wantText("[Events 0]", "b beliefs")
+	d.press("b").wantText("[Who believes what]", "b close", "v failover lanes")
+	d.press("v").wantText("[Failovers 0]", "b beliefs", "v close")
+	d.press("b", "b").wantText("[Step]", "b beliefs")
 	newDriver(t, kit.Watch, kit.En, 80, 24).start().press("enter", "b").wantText("This lesson has no cluster")
 }
 
@@ -83,9 +83,9 @@ func TestRedirectsOfTheConsole(t *testing.T) {
 		return reply
 	}
 	d.start().press("c").wantText("After redis-cli -c, it follows them")
-	d.press("GET foo", "enter").wantText("(error) MOVED 12182 127.0.0.1:7003", "↪ redirected: MOVED 12182 127.0.0.1:7001 → 127.0.0.1:7003")
+	d.press("GET foo", "enter").wantText("(error) MOVED 12182 127.0.0.1:7003", "MOVED  12182 127.0.0.1:7001: the slot is on 127.0.0.1:7003")
 	d.press("redis-cli -c", "enter", "GET foo", "enter")
-	d.wantText("-> Redirected to slot [12182] located at 127.0.0.1:7002", `"bar"`, "node-2 127.0.0.1:7002> ", "ASK 12182 127.0.0.1:7001 → ")
+	d.wantText("-> Redirected to slot [12182] located at 127.0.0.1:7002", `"bar"`, "node-2 127.0.0.1:7002> ", "ASK    12182 127.0.0.1:7001: try 127.0.0.1:7002")
 }
 
 // A reply may arrive after the learner has left or restarted the lesson.
@@ -99,7 +99,7 @@ func TestLateRedirect(t *testing.T) {
 func TestRedirectsOfTheLab(t *testing.T) {
 	d := newClusterDriver(t, kit.En, 80, 24, golden.Cluster())
 	d.s.Printed = "(error) MOVED 12182 127.0.0.1:7003"
-	d.start().press("enter").wantText("↪ redirected: MOVED 12182 lab → 127.0.0.1:7003")
+	d.start().press("enter").wantText("MOVED  12182 lab: the slot is on 127.0.0.1:7003")
 }
 
 // In a cluster, a fault can affect the bus alone, either between two nodes or around one node.

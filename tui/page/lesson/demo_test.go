@@ -88,9 +88,9 @@ func TestKeysWhileTheLabTypes(t *testing.T) {
 	}
 }
 
-// The status line describes the failover in plain words, next to the program's problem.
+// The caption describes the failover in plain words, and the status line the program's problem.
 func TestDemoTellsWhatHappens(t *testing.T) {
 	d := newDemoDriver(t, kit.En, 80, 24)
 	d.s.Prepared = told(midTold)
-	d.start().midway().wantText("[Failovers 0]", "No writes for: 30.9 s · node-2 is being promoted")
+	d.start().midway().wantText("No writes for: 30.9 s", "sentinel-1 picks node-2 and sends it REPLICAOF NO ONE.")
 }

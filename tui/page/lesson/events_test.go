@@ -84,7 +84,7 @@ func TestOldFailoversStillCount(t *testing.T) {
 // Views are taken side by side, so an older one may arrive last. The page must not go back to it.
 func TestAnOvertakenViewIsDropped(t *testing.T) {
 	m := New(page.NewCommon(golden.Theme(), kit.En), kit.Exercise{Topology: lab.Single, Steps: make([]kit.Step, 1)}, 0, nil, nil)
-	m.session = noSession{}
+	m.session = reader{}
 	events := []lab.Event{{Seq: 1}, {Seq: 2}, {Seq: 3}}
 	for _, v := range []lab.View{{Seq: 2}, {Seq: 1}} {
 		m.viewed(viewMsg{view: v, events: v.Reflected(events)})
@@ -93,6 +93,3 @@ func TestAnOvertakenViewIsDropped(t *testing.T) {
 		t.Errorf("the view reaches event %d and the list has %d, want 2 and 2", m.view.Seq, len(m.timeline.events))
 	}
 }
-
-// noSession is a session whose methods must not be called.
-type noSession struct{ Session }

@@ -23,6 +23,9 @@ type Frame struct {
 // Frame draws the panes, each with room for all its lines.
 func (m *Model) Frame() Frame {
 	const w, h = 200, 60
+	now := *m
+	now.director.held = false // the present, also during slow motion
+	m = &now
 	shown := *m
 	shown.form = failoverLanes
 	f := Frame{View: m.view, Title: shown.formTitle(), Program: m.programLines(w), Picture: m.topology(w, h)}
@@ -36,3 +39,6 @@ func (m *Model) Frame() Frame {
 	}
 	return f
 }
+
+// NextPicture returns the message that the page gets when it is time for the next picture of an election.
+func (m *Model) NextPicture() tea.Msg { return stamped{m.gen, beatMsg{}} }

@@ -46,18 +46,21 @@ func (m *Model) failoverCount() int {
 	return len(slices.DeleteFunc(m.failovers(), func(f lab.Failover) bool { return !f.Replaced() }))
 }
 
-// turnToFailover shows the lanes when a master begins to be missed. They show what happens, or why nothing happens yet. It does not
-// interrupt a learner who types, chooses or answers, and it does not replace another form. The first view never counts as a
-// beginning. In a challenge, the learner finds out why nothing happens.
+// stalledAfter is how long an election may make no progress before the page says why.
+const stalledAfter = 3 * time.Second
+
+// turnToFailover shows the lanes when a master is down and its failover has stalled, because they say why. It does not interrupt a
+// learner who types, chooses or answers, and it does not replace another form. The first view never counts. In a challenge, the learner
+// finds out why nothing happens.
 func (m *Model) turnToFailover(first bool) {
-	failing := m.failing()
-	begins := failing && !m.turned && !first
-	m.turned = failing
+	d := m.director
+	stalled := m.failing() && !d.held && len(d.frames) > 0 && !d.now.Promoted() && m.view.At.Sub(d.frames[len(d.frames)-1].view.At) > stalledAfter
+	begins := stalled && !m.turned && !first
+	m.turned = stalled || m.turned && m.failing()
 	if !begins || m.ex.Challenge || m.focus == consolePane && !m.lookingOn() || len(m.menus) > 0 || m.phase == predicting || m.reading != m.at {
 		return
 	}
-	if m.form == eventList || m.form == failoverLanes && !m.sideBySide() {
-		m.form = eventList
+	if m.form == noForm || m.form == failoverLanes && !m.formVisible() {
 		m.toggle(failoverLanes, true, "")
 	}
 }

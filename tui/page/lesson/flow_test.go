@@ -271,7 +271,7 @@ func TestEventsKeepTheirPlace(t *testing.T) {
 	for i := range 60 {
 		d.s.Prepared = append(d.s.Prepared, lab.Event{Seq: uint64(i + 1), Kind: "k", Text: fmt.Sprintf("event-%d.", i)})
 	}
-	d.start().press("tab", "tab", "tab").wantText("Events 60", "event-59.", "▲ more")
+	d.start().press("e").wantText("Events 60", "event-59.", "▲ more")
 	d.press("pgup").wantText("▼ more")
 	if strings.Contains(d.m.View(), "event-59.") {
 		t.Error("the newest event is still shown after scrolling up")

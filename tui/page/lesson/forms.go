@@ -13,26 +13,30 @@ import (
 	"redislab/tui/widget"
 )
 
-// form is what the events pane shows. Each form has a key that switches to it and back to the list.
+// form is what the events pane shows. Each form has a key that opens and closes it.
 type form int
 
 const (
-	eventList form = iota
+	noForm form = iota
+	eventList
 	failoverLanes
 	beliefGrid // which node believes what in a cluster
 	slotMap    // has keys of its own
 	streams    // the flow of changes from masters to replicas
 )
 
-// toggle switches the events pane to a form, or back to the list. If the pane is not visible, toggle shows it first. If
-// the lesson has nothing to show in this form, it says why instead.
+// toggle opens a form in the events pane, or closes it if it is visible. If the lesson has nothing to show in this form, it says why
+// instead.
 func (m *Model) toggle(f form, possible bool, why string) {
 	if !possible {
 		m.say(why)
 		return
 	}
-	if m.form == f && !m.large && (m.focus == eventsPane || m.sideBySide()) { // the form is visible already
-		f = eventList
+	if m.form == f && !m.large && m.formVisible() {
+		if m.form = noForm; m.focus == eventsPane {
+			m.setFocus(stepPane)
+		}
+		return
 	}
 	m.form = f
 	m.show(eventsPane)
@@ -41,6 +45,11 @@ func (m *Model) toggle(f form, possible bool, why string) {
 		m.offsets[eventsPane] = 0
 	}
 	m.SetSize()
+}
+
+// formVisible reports whether the events pane is on the screen. On most wide screens it shares its place with the console.
+func (m *Model) formVisible() bool {
+	return m.form != noForm && (m.focus == eventsPane || m.bothBelow() || m.sideBySide() && m.focus != consolePane)
 }
 
 func (m *Model) formBody(w, h int) body {
@@ -80,13 +89,14 @@ func (m *Model) formHints() []key.Binding {
 	}
 	hints = append(hints, m.axisHints()...)
 	add := func(a page.Action, f form, matters bool, label string) {
-		if m.form == f {
+		if m.form == f && m.formVisible() {
 			label = m.common.S.ListView
 		}
 		if matters {
 			hints = append(hints, m.keys.Hint(m.common.S, a, label))
 		}
 	}
+	add(page.ToggleEvents, eventList, m.form == eventList, m.common.S.EventsHelp)
 	add(page.ToggleLanes, failoverLanes, m.lanesMatter(), m.common.S.LanesView)
 	add(page.ToggleBeliefs, beliefGrid, m.inCluster() && (m.focus == eventsPane || beliefs.Matter(m.view)), m.common.S.BeliefsView)
 	add(page.ToggleFlow, streams, m.form == streams, m.common.S.FlowView)

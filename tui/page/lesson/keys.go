@@ -26,6 +26,11 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 		return m.pagerKey(msg)
 	case len(m.menus) > 0:
 		return m.menuKey(msg)
+	}
+	if cmd, taken := m.electionKey(msg.String()); taken {
+		return cmd
+	}
+	switch {
 	case (m.focus != consolePane || m.console.Empty()) && m.paceKey(msg.String()):
 		return nil
 	case m.slotsFocused():
@@ -49,7 +54,7 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 	case "l":
 		at := m.reading
 		cmd := m.sideways(tea.KeyMsg{Type: tea.KeyRight})
-		if m.reading == at && m.form == eventList && m.focus != eventsPane {
+		if m.reading == at && m.focus != eventsPane {
 			m.say(m.common.S.LangKey) // l had this meaning in older versions
 		}
 		return cmd
@@ -91,10 +96,10 @@ func (m *Model) consoleKey(msg tea.KeyMsg) tea.Cmd {
 		if !m.console.Empty() {
 			return m.stamp(m.console.Complete())
 		}
-		m.setFocus((m.focus + 1) % paneCount)
+		m.nextPane(1)
 		return nil
 	case "shift+tab":
-		m.setFocus((m.focus + paneCount - 1) % paneCount)
+		m.nextPane(-1)
 		return nil
 	case "f1":
 		return page.Send(page.ToggleHelp{})
@@ -150,7 +155,7 @@ func (m *Model) choiceKey(key string) bool {
 }
 
 func (m *Model) act(a page.Action) tea.Cmd {
-	panes := []page.Action{page.NextPane, page.PrevPane, page.ToggleLanes, page.ToggleBeliefs, page.ToggleSlots, page.ToggleFlow}
+	panes := []page.Action{page.NextPane, page.PrevPane, page.ToggleLanes, page.ToggleBeliefs, page.ToggleSlots, page.ToggleFlow, page.ToggleEvents}
 	if slices.Contains(panes, a) {
 		defer func() { m.large = false }() // the learner wants to see the pane
 	}
@@ -158,9 +163,9 @@ func (m *Model) act(a page.Action) tea.Cmd {
 	case page.Primary:
 		return m.primary()
 	case page.NextPane:
-		m.setFocus((m.focus + 1) % paneCount)
+		m.nextPane(1)
 	case page.PrevPane:
-		m.setFocus((m.focus + paneCount - 1) % paneCount)
+		m.nextPane(-1)
 	case page.OpenConsole:
 		m.setFocus(consolePane)
 		m.openedByC = m.console.Empty()
@@ -186,6 +191,8 @@ func (m *Model) act(a page.Action) tea.Cmd {
 		m.openTime()
 	case page.ToggleLanes:
 		m.toggle(failoverLanes, m.failsOver(), m.common.S.NoSentinels)
+	case page.ToggleEvents:
+		m.toggle(eventList, true, "")
 	case page.ToggleBeliefs:
 		m.toggle(beliefGrid, m.inCluster(), m.common.S.NoCluster)
 	case page.ToggleSlots:
@@ -216,6 +223,16 @@ func (m *Model) act(a page.Action) tea.Cmd {
 	}
 	return nil
 }
+
+// panes returns how many panes there are. The last one exists only while it has a form.
+func (m *Model) panes() pane {
+	if m.form == noForm {
+		return eventsPane
+	}
+	return paneCount
+}
+
+func (m *Model) nextPane(by pane) { m.setFocus((m.focus + m.panes() + by) % m.panes()) }
 
 func (m *Model) setFocus(p pane) {
 	m.focus, m.watching = p, false

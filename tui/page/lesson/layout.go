@@ -4,9 +4,8 @@ import (
 	"slices"
 
 	"redislab/lab"
-	"redislab/tui/i18n"
+	"redislab/tui/lanes"
 	"redislab/tui/page"
-	"redislab/tui/topo"
 )
 
 // rect is the size of a pane including its frame.
@@ -14,12 +13,13 @@ type rect struct{ w, h int }
 
 func (r rect) inner() (w, h int) { return max(0, r.w-4), max(0, r.h-2) }
 
-// layout has the size of everything on the page. It depends only on the terminal's size, the lesson, which form the events pane has
-// and which pane has the focus, so that nothing jumps while the lesson runs. Only a playground's figures and focused checks grow with their
-// content.
+// layout has the size of everything on the page. The stage is on top. On a wide screen the step and the checks stand below it, and below
+// them the console or a form; a pane that is not shown has the size that it would get. Otherwise one pane fills the rest of the screen.
+//
+// Room goes to what is being read: the stage folds if the step's text needs its lines, unless something is happening on it.
 type layout struct {
 	wide                          bool
-	topo                          rect // has a frame only when wide
+	topo                          rect
 	step, checks, console, events rect
 }
 
@@ -33,87 +33,132 @@ const (
 	chromeBottom = 2 // status, footer
 )
 
-// Panes stand side by side only where each shows at least as much as it does alone on the smallest screen.
 const (
-	leastLeft     = 40            // enough for a step's text, because the column is high
-	leastRight    = page.MinWidth // pictures and tables
-	leastHeight   = 40
-	enoughFocused = 16 // height with which a focused pane shows that much
-	leastPane     = 5  // height of a pane beside a focused one
+	wideWidth, wideHeight = 120, 40 // from this size on, several panes are visible
+	textWidth             = 100     // of the step's pane at most: longer lines are hard to read
+	checksWidth           = 40      // at least
+	leastPane             = 9       // height of a pane that has the focus
+	leastBeside           = 4       // height of one that hasn't
 )
 
-// sideBySide reports whether panes stand side by side. Otherwise one pane fills the screen below the topology.
+// sideBySide reports whether several panes are visible.
 func (m *Model) sideBySide() bool {
-	return m.common.Width >= leastLeft+leastRight && m.common.Height >= leastHeight
+	return m.common.Width >= wideWidth && m.common.Height >= wideHeight
+}
+
+// bothBelow reports whether the console and a form stand side by side.
+func (m *Model) bothBelow() bool {
+	return m.sideBySide() && m.form != noForm && m.common.Width >= 2*page.MinWidth
 }
 
 func (m *Model) layout() layout {
-	w, h := m.common.Width, m.common.Height-chromeTop-chromeBottom
-	if !m.sideBySide() {
-		top := m.topoHeight(8*h/21, 4, 3)
-		if m.failsOver() {
-			top = m.drawnHeight(w-2, 8*h/21)
+	if m.sideBySide() {
+		return m.wideLayout(m.common.Width, m.common.Height-chromeTop-chromeBottom)
+	}
+	return m.narrowLayout(m.common.Width, m.common.Height-chromeTop-chromeBottom)
+}
+
+func (m *Model) heights(w int) []int {
+	return m.stage.Heights(m.onStage(), m.common.Theme, m.common.S, stageWidth(w))
+}
+
+// boxesHeight returns the least height with which the stage draws a usual topology as boxes.
+func (m *Model) boxesHeight() int { return map[bool]int{false: 5, true: 8}[m.failsOver()] }
+
+func (m *Model) narrowLayout(w, h int) layout {
+	heights := m.heights(w)
+	top := largest(heights, min(h*3/5, max(12, h-13)))
+	with := func(need int) rect { return rect{w, h - min(top, largest(heights, max(h-need, slices.Min(heights))))} }
+	l := layout{step: with(0), checks: with(0), console: with(0), events: with(h * 2 / 3)}
+	if !m.eventful() {
+		l.step = with(m.textHeight(w))
+		if all := m.textHeight(w) + len(m.about(w-4)); h-all >= min(top, m.boxesHeight()) && !m.answered() { // the introduction is not worth more
+			l.step = with(all)
 		}
-		if m.inCluster() { // a moving slot replaces the line with the number of served slots; the step's text needs the space
-			top = min(top, len(m.plan.Nodes)+slotRows)
+	}
+	if m.focus == checksPane && (m.ex.Free || !m.eventful()) {
+		l.checks = with(len(m.checkLines(w-4)) + 2)
+	}
+	l.topo = rect{w, h - l.of(m.focus).h}
+	return l
+}
+
+func (m *Model) wideLayout(w, h int) layout {
+	heights, left := m.heights(w), min(textWidth, w-checksWidth)
+	text, below := max(leastPane, m.textHeight(left), min(len(m.checkLines(w-left-4))+2, h*2/5)), leastBeside
+	small := m.narrowLayout(page.MinWidth, page.MinHeight-chromeTop-chromeBottom) // a larger screen never shows less
+	switch {
+	case m.focus == consolePane:
+		below = small.console.h
+	case m.focus == eventsPane:
+		below = small.events.h
+	case m.form != noForm:
+		below = leastPane
+	}
+	top := largest(heights, min(h*9/20, h-below-leastPane+2))
+	if !m.eventful() {
+		top = min(top, largest(heights, max(h-below-text, small.topo.h)))
+	}
+	extra := 0 // lines that are useful, but not worth a smaller stage
+	for _, more := range []int{len(m.about(left - 4)), len(m.lookAt(left - 4))} {
+		if all := m.textHeight(left) + extra + more; all <= h-top-below {
+			text, extra = max(text, all), extra+more
 		}
-		r := rect{w, h - top}
-		return layout{topo: rect{w, top}, step: r, checks: r, console: r, events: r}
 	}
-	left := min(w*48/100, w-leastRight)
-	right := w - left
-	checks := max(8, min(2*m.mostChecks()+3, h*2/5))
-	if m.ex.Free || m.focus == checksPane { // the narrow column needs more lines than a small screen does
-		checks = max(checks, min(len(m.checkLines(left-4))+2, h/2))
-	}
-	top := m.topoHeight(h*2/5-2, 5, 4, 3) + 2
-	if m.failsOver() {
-		top = m.drawnHeight(right-4, h/2-2) + 2
-	}
-	room := h - top
-	events := max(7, room*2/5)
-	if m.form != eventList { // the other forms are tables of all nodes
-		events = max(events, room-6)
-	}
-	switch m.focus {
-	case consolePane:
-		events = max(leastPane, min(events, room-enoughFocused))
-	case eventsPane:
-		events = max(events, min(room-leastPane, enoughFocused))
+	text = max(leastBeside, min(text, h-top-below))
+	low := rect{w, h - top - text}
+	if m.bothBelow() {
+		low.w = w / 2
 	}
 	return layout{
-		wide: true,
-		topo: rect{right, top},
-		step: rect{left, h - checks}, checks: rect{left, checks},
-		console: rect{right, room - events}, events: rect{right, events},
+		wide: true, topo: rect{w, top}, step: rect{left, text}, checks: rect{w - left, text},
+		console: low, events: rect{max(low.w, w-low.w), low.h},
 	}
 }
 
-// topoHeight returns the height of the drawing, at most h. It tries boxes of each height in boxRows and takes the first that
-// fits, with one line for faults. If none fits, each node gets one row.
-func (m *Model) topoHeight(h int, boxRows ...int) int {
-	nodes := m.plan.Nodes
-	followed := map[string]bool{}
-	for _, n := range nodes {
-		followed[n.Follows] = true
+// largest returns the first of the stage's heights that is at most limit, or else limit.
+func largest(heights []int, limit int) int {
+	if i := slices.IndexFunc(heights, func(h int) bool { return h <= limit }); i >= 0 {
+		return heights[i]
 	}
-	leaves, linked := 0, false
-	for _, n := range nodes {
-		if !followed[n.ID] {
-			leaves++
-		}
-		linked = linked || n.Follows != ""
-	}
-	if !linked { // nodes without links stand side by side
-		leaves = (leaves + 1) / 2
-	}
-	for _, rows := range boxRows {
-		if want := max(5, rows*leaves+1); want <= h {
-			return want
-		}
-	}
-	return max(5, min(h, len(nodes)+1))
+	return limit
 }
+
+// eventful reports whether the learner watches the stage.
+func (m *Model) eventful() bool {
+	switch {
+	case m.director.held || m.ex.Free || m.op == opRun || m.op == opSolve:
+		return true
+	case m.phase == predicting || m.phase == passed || m.phase == finished:
+		return false
+	}
+	_, counts := lanes.Waiting(m.view)
+	return counts || m.stage.Moving(m.view) && m.phase != ready && m.focus != stepPane
+}
+
+// textHeight returns the height with which the step's pane of a width shows what must be read now.
+func (m *Model) textHeight(width int) int {
+	w, _ := rect{width, 0}.inner()
+	if m.session == nil || m.unbroken() || m.phase == unstarted {
+		return 0
+	}
+	prose, task := m.prose(w), m.task(w)
+	switch {
+	case len(task) == 0:
+		return len(prose) + 2
+	case m.answered() && !m.sideBySide(): // the text has been read
+		return len(task) + 2
+	}
+	return len(prose) + 1 + len(task) + 2
+}
+
+// answered reports whether the step that is shown is passed.
+func (m *Model) answered() bool {
+	return m.reading == m.at && (m.phase == passed || m.phase == finished)
+}
+
+// textIsCut reports whether the step's pane has the focus and more to show.
+func (m *Model) textIsCut() bool { return m.focus == stepPane && !m.eventful() && m.textBelow() }
 
 // watched reports whether the lesson has sentinels.
 func (m *Model) watched() bool {
@@ -127,42 +172,3 @@ func (m *Model) inCluster() bool {
 
 // failsOver reports whether sentinels or the cluster replace a failed master.
 func (m *Model) failsOver() bool { return m.watched() || m.inCluster() }
-
-// slotRows is the number of lines about slots: how many are served, the bar, and the moving ones.
-const slotRows = 3
-
-// drawnHeight returns the height of a drawing with sentinels or slots, at most h, including a line for faults. With
-// sentinels the height depends on what fits side by side. So it draws nodes that are up, once for each size and language,
-// and measures the result.
-func (m *Model) drawnHeight(w, h int) int {
-	if m.inCluster() {
-		return min(h, len(m.plan.Nodes)+slotRows+1)
-	}
-	of := room{w, h, m.common.Lang}
-	if m.heights[of] == 0 {
-		m.heights[of] = m.tryHeight(w, h)
-	}
-	return m.heights[of]
-}
-
-// room is what the height of a drawing depends on.
-type room struct {
-	w, h int
-	lang i18n.Lang
-}
-
-func (m *Model) tryHeight(w, h int) int {
-	v := m.plan.View()
-	for i := range v.Nodes {
-		v.Nodes[i].State = lab.StateUp
-	}
-	return min(h, len(topo.Draw(v, m.common.Theme, m.common.S, w, h))+1)
-}
-
-func (m *Model) mostChecks() int {
-	n := 0
-	for _, s := range m.ex.Steps {
-		n = max(n, len(s.Checks))
-	}
-	return n
-}

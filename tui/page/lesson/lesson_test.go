@@ -183,7 +183,7 @@ func (d *driver) press(keys ...string) *driver {
 
 func keyMsg(k string) tea.KeyMsg {
 	named := map[string]tea.KeyType{"enter": tea.KeyEnter, "tab": tea.KeyTab, "shift+tab": tea.KeyShiftTab, "esc": tea.KeyEsc, "up": tea.KeyUp,
-		"down": tea.KeyDown, "right": tea.KeyRight, "pgdown": tea.KeyPgDown, "pgup": tea.KeyPgUp, "ctrl+t": tea.KeyCtrlT}
+		"down": tea.KeyDown, "left": tea.KeyLeft, "right": tea.KeyRight, "pgdown": tea.KeyPgDown, "pgup": tea.KeyPgUp, "ctrl+t": tea.KeyCtrlT}
 	if t, ok := named[k]; ok {
 		return tea.KeyMsg{Type: t}
 	}
@@ -231,7 +231,7 @@ func TestScreens(t *testing.T) {
 			{"acting", kit.Do, kit.En, nil, []string{"2", "enter"}},
 			{"console", kit.Do, kit.En, nil, []string{"2", "enter", "c", "right", "enter"}},
 			{"failed", kit.Do, kit.En, func(d *driver) { d.s.Fail(1, "node-2: city = \"Paris\"") }, []string{"2", "enter", "enter"}},
-			{"events", kit.Watch, kit.En, nil, []string{"tab", "tab", "tab"}},
+			{"events", kit.Watch, kit.En, nil, []string{"e"}},
 			{"faults", kit.Watch, kit.En, nil, []string{"enter", "f"}},
 			{"faults-link", kit.Watch, kit.En, nil, []string{"enter", "f", "d"}},
 			{"time", kit.Watch, kit.En, nil, []string{"enter", "t"}},

@@ -125,11 +125,12 @@ type Model struct {
 	steps   []stepState
 	cursor  int // in the choices of a prediction
 
-	heights   map[room]int // of the topology's drawing, by room
 	view      lab.View
 	news      bool // something has happened since the last view
 	trace     flow.Trace
-	moves     topo.Traffic
+	stage     topo.Stage
+	director  director
+	landing   landing
 	axis      lanes.Axis // of the latest failover
 	timeline  timeline
 	large     bool // the view for a wall is on
@@ -139,6 +140,7 @@ type Model struct {
 	zero      time.Time // the time of the first event on the lab's clock; the timeline counts from there
 	focus     pane
 	offsets   [paneCount]int // the first line shown, atStart or atEnd; the console scrolls itself
+	fitted    [2]rect        // the sizes that the console and the slot map know
 	console   console.Model
 	menus     []openMenu
 	pager     *widget.Pager                   // shows a long reply; nil if there is none
@@ -151,7 +153,7 @@ type Model struct {
 
 // New returns the page. Init then starts the lab at the given step of the lesson.
 func New(c *page.Common, ex kit.Exercise, step int, open func(kit.Exercise) (Session, error), r Recorder) *Model {
-	m := &Model{common: c, keys: keysFor(c, ex, c.ModeFor(ex)), ex: ex, open: open, record: r, mode: c.ModeFor(ex), heights: map[room]int{}, plan: ex.Topology()}
+	m := &Model{common: c, keys: keysFor(c, ex, c.ModeFor(ex)), ex: ex, open: open, record: r, mode: c.ModeFor(ex), plan: ex.Topology()}
 	m.reset()
 	m.at, m.reading, m.back = step, step, step > 0 && !c.Scene
 	return m
@@ -183,7 +185,9 @@ func (m *Model) reset() {
 	for i := range m.steps {
 		m.steps[i].guess = -1
 	}
-	m.view, m.trace, m.moves, m.axis, m.zero, m.focus = lab.View{}, flow.Trace{}, topo.Traffic{}, lanes.Axis{}, time.Time{}, stepPane
+	m.view, m.trace, m.stage, m.axis, m.zero, m.focus = lab.View{}, flow.Trace{}, topo.Stage{}, lanes.Axis{}, time.Time{}, stepPane
+	m.director, m.landing = director{}, landing{}
+	m.stage.Add(m.plan.View()) // the plan decides the shards' places and colours
 	m.offsets, m.timeline, m.spin = [paneCount]int{stepPane: atStart, eventsPane: atEnd}, timeline{}, newSpinner()
 	m.inbox, m.pace, m.slots = newInbox(), newPacer(), slotPane{Model: slots.New()}
 	m.console = console.New(m.dial, m.consoleWords())
@@ -211,11 +215,19 @@ func (m *Model) Typing() bool {
 
 // SetSize applies a new size, which it reads from the Common.
 func (m *Model) SetSize() {
-	r := m.layout()
-	m.console.SetSize(r.console.inner())
-	m.slots.SetSize(r.events.inner())
+	m.fitted = [2]rect{}
+	m.fit()
 	if m.pager != nil {
 		m.pager.SetSize(m.common.Width, m.common.Height-chromeTop-chromeBottom)
+	}
+}
+
+// fit tells the panes that keep their own size if it has changed.
+func (m *Model) fit() {
+	if r := m.layout(); m.fitted != [2]rect{r.console, r.events} {
+		m.fitted = [2]rect{r.console, r.events}
+		m.console.SetSize(r.console.inner())
+		m.slots.SetSize(r.events.inner())
 	}
 }
 
@@ -255,6 +267,7 @@ func (m *Model) Abandon() {
 	if m.life.Err() == nil {
 		m.left()
 	}
+	m.release()
 	m.end()
 	m.console.Close()
 	if m.unsub != nil { // the lab may keep running, and nobody would read its events
@@ -265,6 +278,7 @@ func (m *Model) Abandon() {
 // Update handles messages. It drops those of older sessions.
 func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	defer m.note()
+	defer m.fit() // what is read decides the layout
 	switch msg := msg.(type) {
 	case tea.KeyMsg:
 		return m.key(msg)
@@ -278,7 +292,7 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		cmd := m.updateConsole(msg)
 		m.countTypos(msg)
 		m.openPager(msg)
-		return tea.Batch(cmd, m.look(false), m.checkAgain())
+		return tea.Batch(cmd, m.land(msg.Target, msg.Line(), msg.Output), m.look(false), m.checkAgain())
 	case page.Resumed:
 		m.excuse(msg.After)
 		return nil
@@ -289,6 +303,9 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	case stamped:
 		if msg.gen != m.gen {
 			return Orphan(msg)
+		}
+		if m.tooSoon(msg.msg) {
+			return nil
 		}
 		return m.handle(msg.msg)
 	}
@@ -329,10 +346,14 @@ func (m *Model) handle(msg tea.Msg) tea.Cmd {
 		}
 	case viewMsg:
 		return m.viewed(msg)
+	case beatMsg:
+		return m.tick()
+	case landing:
+		m.landed(msg)
 	case inboxMsg:
 		look := m.Receive()
 		m.news = true
-		return tea.Batch(m.listen(), look)
+		return tea.Batch(m.listen(), m.landTyped(), look)
 	case pollMsg:
 		return m.look(true)
 	case namesMsg:

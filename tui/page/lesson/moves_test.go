@@ -48,37 +48,7 @@ func behind() lab.View {
 	return v
 }
 
-// voting returns a view in which two sentinels have just voted for the third.
-func voting() lab.View {
-	v := midFailover()
-	w := &v.Nodes[3].Sentinel.Masters[0]
-	w.Failover, w.Promoted = "wait_start", ""
-	for i, after := range []time.Duration{40171, 40180, 40600} {
-		v.Votes = append(v.Votes, lab.Vote{From: v.Nodes[3+i].ID, To: "sentinel-1", At: sentinelStart.Add(after * time.Millisecond)})
-	}
-	return v
-}
-
-// electing returns a view in which two masters of a cluster have just voted for the replica of the third.
-func electing() lab.View {
-	v := deadMaster()
-	v.At = sentinelStart
-	for i, ago := range []time.Duration{1000, 200} {
-		v.Votes = append(v.Votes, lab.Vote{From: v.Nodes[1+i].ID, To: "node-5", At: v.At.Add(-ago * time.Millisecond)})
-	}
-	return v
-}
-
-// The votes of a cluster's masters, at all sizes.
-func TestElectingScreens(t *testing.T) {
-	for _, size := range lookedAt {
-		for _, lang := range kit.Langs() {
-			newClusterDriver(t, lang, size[0], size[1], electing()).start().screen("moves-electing-" + string(lang))
-		}
-	}
-}
-
-// The parts of the picture that move: timeouts that run down, a split network, votes, and a replica that the backlog has left
+// The parts of the picture that move: timeouts that run down, a split network, and a replica that the backlog has left
 // behind.
 func TestMovingScreens(t *testing.T) {
 	for _, size := range lookedAt {
@@ -91,7 +61,6 @@ func TestMovingScreens(t *testing.T) {
 			}{
 				{"countdown", countingDown(), healthyTold, []string{"v"}},
 				{"split", split(), healthyTold, nil},
-				{"votes", voting(), midTold, nil},
 				{"streams", behind(), healthyTold, []string{"d"}},
 				{"wall", midFailover(), midTold, []string{"p"}},
 				{"wall-soon", countingDown(), healthyTold, []string{"p"}},

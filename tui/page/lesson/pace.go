@@ -27,7 +27,9 @@ func readingTime(c kit.Cmd) time.Duration {
 type pacer struct {
 	mu     sync.Mutex
 	next   *kit.Cmd // the line to be typed next
+	sent   string   // the lab's own command that is being carried out; some take long
 	paused bool
+	held   bool          // an election is being shown
 	keys   chan struct{} // wakes wait, to check goOn and paused again
 	goOn   bool
 	waited bool // the last line was a "wait" command
@@ -57,12 +59,24 @@ func (p *pacer) wait(ctx context.Context, c kit.Cmd) error {
 			return ctx.Err()
 		}
 		p.mu.Lock()
-		done := p.goOn || read && !p.paused
+		done := p.goOn || read && !p.paused && !p.held
 		p.mu.Unlock()
 		if done {
+			p.send(c)
 			return nil
 		}
 	}
+}
+
+// send records which line is being carried out; the zero Cmd means none.
+func (p *pacer) send(c kit.Cmd) {
+	p.set(func() { p.sent = map[bool]string{true: "@" + c.Node + " " + c.Line}[c.Node == kit.LabNode] })
+}
+
+// running returns the lab's own command that is being carried out, or "".
+func (p *pacer) running() (line string) {
+	p.set(func() { line = p.sent })
+	return line
 }
 
 func (p *pacer) set(f func()) {
@@ -81,6 +95,7 @@ func (p *pacer) press(f func()) {
 }
 
 func (p *pacer) togglePause() { p.press(func() { p.paused = !p.paused }) }
+func (p *pacer) hold(on bool) { p.press(func() { p.held = on }) }
 func (p *pacer) skip()        { p.press(func() { p.goOn = true }) }
 
 // state returns the line to be typed next, or nil, and whether the lab waits for a key.

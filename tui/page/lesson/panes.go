@@ -68,6 +68,7 @@ func (m *Model) textAndTask(prose []string, before, w, h int) body {
 	if len(look) > 0 && len(prose)-hidden+len(task)+len(look)+1 <= h {
 		task, look = append(task, look...), nil
 	}
+	text := len(prose)
 	if len(look) > 0 { // these lines are useful, but prose and task come first
 		prose = append(prose, "")
 		if len(prose)-before == roomAbove(task, h)-1 { // a heading must not stand alone at the bottom
@@ -78,8 +79,9 @@ func (m *Model) textAndTask(prose []string, before, w, h int) body {
 	if len(task) == 0 {
 		return scrolling(prose, h)
 	}
-	if room := roomAbove(task, h); len(prose) <= room || room >= 3 {
+	if room := roomAbove(task, h); text-hidden <= room && room > 0 || room >= 3 && !m.answered() {
 		b := scrolling(prose, room)
+		b.optional = len(prose) - text
 		b.stay = append([]string{""}, task...)
 		return b
 	}

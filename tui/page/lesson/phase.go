@@ -20,9 +20,6 @@ import (
 // enter begins the current step.
 func (m *Model) enter() tea.Cmd {
 	m.offsets[stepPane] = atStart
-	if m.at == 0 && !m.ex.Free && m.state().help.began.IsZero() {
-		m.offsets[stepPane] = 0 // what the lesson is about comes first, even if the text then has to scroll
-	}
 	m.offsets[checksPane] = 0
 	m.cursor, m.reading = 0, m.at
 	m.err, m.trouble = nil, kit.Trouble{}
@@ -513,7 +510,7 @@ func (m *Model) stepStatus() (text string, good, bad bool) {
 		}
 		return s.LessonDone, true, false
 	case playing:
-		if bad := m.program(); bad != "" {
+		if bad := m.suffering(); bad != "" {
 			return bad, false, true
 		}
 		return s.PlayStatus, false, false
@@ -535,12 +532,9 @@ func (m *Model) busyText() string {
 		text = s.Checking
 	}
 	if m.ex.Shown && m.op == opRun {
-		text = cmp.Or(m.program(), m.writesOn(), text)
+		text = cmp.Or(m.suffering(), text)
 	}
-	if next := m.paceText(); next != "" {
-		text = next
-	}
-	return m.spin.View() + " " + text + m.standstill()
+	return m.spin.View() + " " + cmp.Or(m.paceText(), m.pace.running(), text) + m.standstill()
 }
 
 // standstill returns a note if the lab's clock is paused, because nothing that waits can finish then.

@@ -10,7 +10,6 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
-	"redislab/tui/lanes"
 	"redislab/tui/widget"
 )
 
@@ -54,20 +53,6 @@ func (m *Model) told() []kit.Measure {
 		}
 	}
 	return last
-}
-
-// program says which problem the program has now, and how far the failover that will solve it has got. It returns "" if all is well.
-func (m *Model) program() string {
-	parts := []string{m.suffering(), lanes.Now(m.failovers(), m.view, m.common.S)}
-	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " · ")
-}
-
-// writesOn says that the program can write to a new master. It returns "" if there is none.
-func (m *Model) writesOn() string {
-	if fs := m.failovers(); len(fs) > 0 && fs[len(fs)-1].Done {
-		return m.common.S.DemoWrites
-	}
-	return ""
 }
 
 // suffering returns the program's current problems in one line, or "".

@@ -45,13 +45,12 @@ func TestPlayScreens(t *testing.T) {
 	}
 }
 
-// When the master dies, the page switches to the failover and names the program's problem.
-func TestPlayTurnsToTheFailover(t *testing.T) {
+// When the master dies, the page names the program's problem.
+func TestPlayShowsTheOutage(t *testing.T) {
 	d := newPlayDriver(t, kit.En, 80, 24).start()
 	d.s.Picture = masterGone(healthy())
 	d.s.Taken["play"][1] = fake.Measure{Name: kit.T("No writes for", "写入已中断"), Value: "3.1 s", Bad: true}
-	d.press("enter", "k", "1").wantText("[Failovers", "No writes for: 3.1 s")
-	d.press("v").look().wantText("Events 0") // the page does not switch again after the learner has switched back
+	d.press("enter", "k", "1").wantText("✗ killed", "No writes for: 3.1 s")
 	if !slices.Contains(d.s.Calls(), "line kill node-1") {
 		t.Error("enter does not open the faults: ", d.s.Calls())
 	}

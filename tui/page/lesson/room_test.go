@@ -7,6 +7,7 @@ import (
 
 	"redislab/exercises"
 	"redislab/exercises/kit"
+	"redislab/lab"
 	"redislab/tui/golden"
 	"redislab/tui/page"
 )
@@ -15,10 +16,21 @@ import (
 type reader struct {
 	Session
 	page map[kit.Lang]kit.Page
-	step string
+	step kit.Step
 }
 
-func (r reader) Prose(l kit.Lang) string { return r.Expand(r.page[l].Steps[r.step].Body) }
+func (r reader) Prose(l kit.Lang) string         { return r.Expand(r.page[l].Steps[r.step.Name].Body) }
+func (r reader) Commands() []kit.Cmd             { return r.expanded(r.step.Commands) }
+func (r reader) Look() []kit.Cmd                 { return r.expanded(r.step.Look) }
+func (r reader) Measures() []kit.Measure         { return nil }
+func (r reader) Clock() (lab.ControlClock, bool) { return nil, false }
+
+func (r reader) expanded(cmds []kit.Cmd) (out []kit.Cmd) {
+	for _, c := range cmds {
+		out = append(out, kit.At(r.Expand(c.Node), r.Expand(c.Line)))
+	}
+	return out
+}
 
 func (r reader) Expand(text string) string {
 	return regexp.MustCompile(`\{(\w+):[^}]*\}`).ReplaceAllStringFunc(text, func(hole string) string {
@@ -33,39 +45,56 @@ func (r reader) Expand(text string) string {
 	})
 }
 
-// On the smallest screen, with and without columns, a question and the text above it must be visible together.
-func TestQuestionsHaveRoom(t *testing.T) {
-	for _, size := range [][2]int{{page.MinWidth, page.MinHeight}, {leastLeft + leastRight, leastHeight}} {
-		questionsHaveRoom(t, size)
+// Every step shows its whole text, together with its question or with all commands to type, and then its whole answer.
+func TestEveryStepIsVisible(t *testing.T) {
+	for _, lang := range kit.Langs() {
+		c := page.NewCommon(golden.Theme(), lang)
+		c.Mode = kit.Do
+		for _, ex := range exercises.All() {
+			prose, err := ex.Page(lang)
+			if err != nil {
+				t.Fatal(err)
+			}
+			m := New(c, ex, 0, nil, nil)
+			for i, step := range ex.Steps {
+				m.session, m.at, m.reading = reader{page: map[kit.Lang]kit.Page{lang: prose}, step: step}, i, i
+				m.state().prepared = true
+				for _, size := range [][2]int{{page.MinWidth, page.MinHeight}, {wideWidth, wideHeight}} {
+					c.SetSize(size[0], size[1])
+					for _, m.phase = range []phase{acting, predicting, passed} {
+						if m.state().outcome = nil; m.phase != acting && step.Question == nil {
+							continue
+						}
+						if m.offsets[stepPane] = atStart; m.phase == passed {
+							m.state().outcome, m.offsets[stepPane] = &kit.Outcome{Correct: 1}, atEnd
+						}
+						if missing := m.unseen(); missing != "" {
+							t.Errorf("%v: %s, step %s: %q is not on the screen", size, kit.ProseFile(ex.ID, lang), step.Name, missing)
+						}
+					}
+				}
+			}
+		}
 	}
 }
 
-func questionsHaveRoom(t *testing.T, size [2]int) {
-	t.Helper()
-	for _, ex := range exercises.All() {
-		pages := map[kit.Lang]kit.Page{}
-		for _, lang := range kit.Langs() {
-			var err error
-			if pages[lang], err = ex.Page(lang); err != nil {
-				t.Fatal(err)
-			}
-		}
-		for _, lang := range kit.Langs() {
-			c := page.NewCommon(golden.Theme(), lang)
-			c.SetSize(size[0], size[1])
-			m := New(c, ex, 0, nil, nil)
-			for i, step := range ex.Steps {
-				if step.Question == nil {
-					continue
-				}
-				m.session, m.phase, m.at, m.reading = reader{page: pages, step: step.Name}, predicting, i, i
-				w, h := m.layout().step.inner()
-				if b := m.stepBody(w, h); b.total-b.before > b.rows {
-					t.Errorf("%v: %s, step %s: %d lines too many above the question", size, kit.ProseFile(ex.ID, lang), step.Name, b.total-b.before-b.rows)
-				}
-			}
+// unseen returns a line of the step's text, question or commands that the screen lacks, or "".
+func (m *Model) unseen() string {
+	screen := m.View()
+	w, _ := m.layout().step.inner()
+	lines := append(m.prose(w), m.task(w)...)
+	if m.phase == passed { // the text has been read
+		lines = m.task(w)
+	}
+	if m.phase == acting && !m.hidden() {
+		lines = append(lines, m.commands(nil, "", m.session.Commands(), w)...)
+	}
+	for _, l := range lines {
+		if !strings.Contains(screen, strings.TrimSpace(l)) {
+			return l
 		}
 	}
+	return ""
 }
 
 // A larger screen never shows less: pictures, tables and replies have at least as much room as on the smallest screen, once their pane
@@ -74,9 +103,9 @@ func TestALargerScreenShowsNoLess(t *testing.T) {
 	for _, ex := range exercises.All() {
 		c := page.NewCommon(golden.Theme(), kit.En)
 		m := New(c, ex, 0, nil, nil)
-		for _, size := range [][2]int{{100, 32}, {119, 50}, {120, 30}, {leastLeft + leastRight, leastHeight}, {120, 40}, {140, 40}, {160, 45}, {200, 60}} {
+		for _, size := range [][2]int{{100, 32}, {119, 50}, {120, 30}, {120, 40}, {140, 40}, {160, 45}, {200, 60}} {
 			for _, focus := range []pane{consolePane, eventsPane} {
-				for form := range streams + 1 {
+				for form := eventList; form <= streams; form++ {
 					m.focus, m.form = focus, form
 					c.SetSize(page.MinWidth, page.MinHeight)
 					small := m.layout()
@@ -84,7 +113,7 @@ func TestALargerScreenShowsNoLess(t *testing.T) {
 					large := m.layout()
 					w, h := large.of(focus).inner()
 					least, low := small.of(focus).inner()
-					if w < least || h < low || large.topo.h < small.topo.h {
+					if w < least || h < low || large.topo.h < small.topo.h && m.named(large.topo) < m.named(small.topo) {
 						t.Fatalf("%s: pane %d, form %d has %d×%d cells at %v, %d×%d on the smallest screen; topology %+v, %+v",
 							ex.ID, focus, form, w, h, size, least, low, large.topo, small.topo)
 					}
@@ -92,4 +121,13 @@ func TestALargerScreenShowsNoLess(t *testing.T) {
 			}
 		}
 	}
+}
+
+// named returns how many nodes a stage of this size names. A wider stage may need fewer lines for them.
+func (m *Model) named(size rect) (n int) {
+	picture := strings.Join(m.picture(size), "\n")
+	for _, node := range m.plan.Nodes {
+		n += min(1, strings.Count(picture, node.ID))
+	}
+	return n
 }

@@ -12,8 +12,9 @@ type body struct {
 	rows  int                // height of the part that scrolls
 	stay  []string
 
-	before int // lines at the top that may be hidden at first
-	ending int // where the last item begins, such as an answer; 0 if the last lines are all alike
+	optional int // lines at the end that are not part of the text
+	before   int // lines at the top that may be hidden at first
+	ending   int // where the last item begins, such as an answer; 0 if the last lines are all alike
 }
 
 func scrolling(lines []string, rows int) body {
@@ -50,7 +51,7 @@ func (b body) shown(offset int) (lines []string, note string) {
 	lines = append(lines, b.stay...)
 	if to < b.total && b.rows > 0 {
 		note += "▼"
-		if b.stay != nil { // the blank line above the fixed part shows that the text goes on, possibly in the middle of a sentence
+		if b.stay != nil && to < b.total-b.optional { // the blank line above the fixed part shows that the text goes on, possibly in the middle of a sentence
 			lines[to-from] = "…"
 		}
 	}

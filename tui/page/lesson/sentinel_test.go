@@ -11,7 +11,6 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/node/why"
-	"redislab/tui/console"
 	"redislab/tui/page/lesson/fake"
 )
 
@@ -199,7 +198,7 @@ func TestSentinelScreens(t *testing.T) {
 			keys   []string
 		}{
 			{"sentinel-healthy", kit.En, healthy(), healthyTold, nil},
-			{"sentinel-events", kit.En, midFailover(), midTold, []string{"tab", "tab", "tab"}},
+			{"sentinel-events", kit.En, midFailover(), midTold, []string{"e"}},
 			{"sentinel-mid", kit.En, midFailover(), midTold, []string{"v"}},
 			{"sentinel-after", kit.En, afterFailover(), afterTold, []string{"v"}},
 			{"sentinel-why-not", kit.En, noFailover(), abortedTold, []string{"v"}},
@@ -221,8 +220,9 @@ func TestSentinelScreens(t *testing.T) {
 // The key switches between the two forms of the pane. If there is nothing to switch to, it says so.
 func TestLanesKey(t *testing.T) {
 	d := newSentinelDriver(t, kit.En, 80, 24, midFailover(), midTold).start()
-	d.press("v").wantText("[Failovers 0]", "v event list")
-	d.press("v").wantText("[Events 17]", "v failover lanes", "+selected-slave slave")
+	d.press("v").wantText("[Failovers 0]", "v close")
+	d.press("v").wantText("[Step]", "v failover lanes")
+	d.press("e").wantText("[Events 17]", "e close", "+selected-slave slave")
 	d.press("tab").wantText("v failover lanes") // from every pane, while there is a failover to see
 	newDriver(t, kit.Watch, kit.En, 80, 24).start().press("enter", "v").wantText("Failovers need sentinels or a cluster")
 }
@@ -234,7 +234,7 @@ func TestDeadSentinelKeepsItsName(t *testing.T) {
 	gone := midFailover()
 	gone.Nodes[3].State, gone.Nodes[3].Sentinel = lab.StateKilled, nil
 	d.s.Picture = gone
-	d.press("enter", "v").wantText("sentinel-2 +30.08        +30.18→1")
+	d.press("enter", "v").wantText("sentinel-2  +30.08          +30.18→1")
 }
 
 // If a promoted replica dies, the page still shows it as a master, although the lesson planned it as a replica.
@@ -243,7 +243,7 @@ func TestDeadMasterStaysAMaster(t *testing.T) {
 	gone := afterFailover()
 	gone.Nodes[1].State, gone.Nodes[1].Role, gone.Nodes[1].MasterID = lab.StateKilled, "replica", "node-1"
 	d.s.Picture = gone
-	d.press("enter").wantText("✗ node-2      127.0.0.1:9002  master")
+	d.press("enter").wantText("╎ ✗ killed      master ╎   ╎ ✗ killed      master ╎")
 }
 
 // With sentinels, a fault can affect a single kind of traffic. Sentinels can fail like other nodes and be part of a
@@ -276,12 +276,18 @@ func TestSentinelFaultMenus(t *testing.T) {
 	}
 }
 
-// When a master dies, the page switches to the failover, unless the learner is typing or in a menu.
+// When a failover stalls, the page switches to the reasons, unless the learner is typing or in a menu. It does so only once.
 func TestTurnsToTheFailover(t *testing.T) {
 	for keys, want := range map[string]string{"": "[Failovers 0]", "c": "[Console]", "f": "Kill"} {
-		d := newSentinelDriver(t, kit.En, 80, 24, healthy(), healthyTold).start().press(strings.Fields(keys)...)
-		d.s.Picture = masterGone(healthy())
-		d.run(d.m.Update(console.DoneMsg{}))
-		d.wantText(want)
+		d := newSentinelDriver(t, kit.En, 80, 24, midFailover(), abortedTold).start().press(strings.Fields(keys)...)
+		if d.run(d.m.Look()); strings.Contains(d.m.View(), "[Failovers") {
+			t.Errorf("after %q the page has switched too early", keys)
+		}
+		d.s.Picture = noFailover()
+		d.run(d.m.Look())
+		if d.wantText(want); keys == "" {
+			d.press("v").run(d.m.Look())
+			d.wantText("[Step]")
+		}
 	}
 }

@@ -85,7 +85,7 @@ func (m *Model) lookAtSlots(fresh, poll bool) tea.Cmd {
 		return nil
 	}
 	q, ask := m.slots.Question(fresh)
-	ask = ask && (m.focus == eventsPane || m.sideBySide())
+	ask = ask && m.formVisible()
 	if !ask && !poll {
 		return nil
 	}

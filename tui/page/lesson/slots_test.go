@@ -18,7 +18,7 @@ func TestSlotsKeys(t *testing.T) {
 	d.press("/", "q", "u", "i", "t", "enter").wantText("new: quit")
 	d.press("v").wantText("[Failovers 0]", "z slot map")
 	d.press("z", "esc", "esc").wantText("[Slots]")
-	d.press("esc").wantText("[Step]", "Events 0")
+	d.press("esc").wantText("[Step]", "━ Console ━━")
 	if calls := d.s.Calls(); calls[len(calls)-1] != "line open-slot 0 node-3" {
 		t.Errorf("keys for the slots did something else: %q", calls)
 	}

@@ -70,7 +70,11 @@ func (m *Model) clockMark() string {
 		return ""
 	}
 	clock, ok := m.session.Clock()
-	switch {
+	switch d := m.director; {
+	case d.held && d.skipped:
+		return m.common.S.Replay
+	case d.held && !d.paused:
+		return m.common.S.SlowMotion
 	case !ok:
 		return ""
 	case clock.Paused():

@@ -170,7 +170,9 @@ var (
 	calledDown = regexp.MustCompile(`(?m)^(\S+) is (down|cut off|not responding)`)
 	askedWhy   = regexp.MustCompile(`(?m)^(\S+) is .* Why `)
 	listed     = regexp.MustCompile(`(?m)^[…✓✗] (?:mymaster: )?(node-\d)`)
-	underWay   = regexp.MustCompile(`under way for|won the election|votes for a leader|asks the masters`)
+	underWay   = regexp.MustCompile(`under way for|▶(request|votes|leader)`)
+	silent     = regexp.MustCompile(`(\S+) has stopped replying`)
+	flagged    = regexp.MustCompile(`▶(?:fail\??|[so]_down) .*\n.* (?:suspects|so) (\S+)`)
 )
 
 // named returns the node that a pane means by a name.
@@ -185,7 +187,8 @@ func (x *truth) named(name string) string {
 
 // checkDown allows no time for detection: what the panes state as a fact comes from the lab, which knows at once.
 func (x *truth) checkDown(f lesson.Frame) {
-	for _, m := range calledDown.FindAllStringSubmatch(text(f.Failovers), -1) {
+	picture := text(f.Picture)
+	for _, m := range slices.Concat(calledDown.FindAllStringSubmatch(text(f.Failovers), -1), silent.FindAllStringSubmatch(picture, -1), flagged.FindAllStringSubmatch(picture, -1)) {
 		x.want(!x.reached(x.named(m[1])), ruleDown, f, "a majority reaches %s", m[1])
 	}
 }
@@ -218,7 +221,7 @@ func (x *truth) checkWhy(f lesson.Frame) {
 			x.want(x.masters[master] || !x.successorRuns(master), ruleWhy, f, "%s has been replaced", master)
 			continue
 		}
-		said := underWay.FindString(text(f.Failovers) + f.Status)
+		said := underWay.FindString(text(f.Failovers) + text(f.Picture))
 		x.want(said == "", ruleWhy, f, "the same frame says %q", said)
 	}
 }

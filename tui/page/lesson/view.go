@@ -15,6 +15,7 @@ import (
 func (m *Model) View() string {
 	c := m.common
 	r := m.layout()
+	m = m.asShown()
 	lines := []string{m.header()}
 	if m.pager != nil {
 		lines = append(lines, m.pager.View(c.Theme)...)
@@ -37,33 +38,42 @@ func (m *Model) View() string {
 	return strings.Join(widget.FitBlock(lines, c.Width, c.Height), "\n")
 }
 
-func (m *Model) narrow(r layout) []string {
-	var lines []string
-	for _, l := range widget.FitBlock(m.topology(r.topo.w-2, r.topo.h), r.topo.w-1, r.topo.h) {
-		lines = append(lines, " "+l)
+// stageWidth returns how many of the screen's cells the stage takes. On a very wide screen its parts would be too far apart.
+func stageWidth(screen int) int { return min(screen-2, 150) }
+
+// picture returns the stage in the middle of its room.
+func (m *Model) picture(r rect) (lines []string) {
+	w := stageWidth(r.w)
+	for _, l := range widget.FitBlock(m.topology(w, r.h), w, r.h) {
+		lines = append(lines, strings.Repeat(" ", (r.w-w)/2)+l)
 	}
-	box := widget.Box{Width: r.step.w, Height: r.step.h, Focused: true}
+	return lines
+}
+
+func (m *Model) narrow(r layout) []string {
+	size := r.of(m.focus)
+	box := widget.Box{Width: size.w, Height: size.h, Focused: true}
 	body, note := m.pane(m.focus, box)
 	drawn := box.Render(m.common.Theme, body)
-	drawn[0] = m.tabs(r.step.w, note)
-	return append(lines, drawn...)
+	drawn[0] = m.tabs(size.w, note)
+	return append(m.picture(r.topo), drawn...)
 }
 
 func (m *Model) wide(r layout) []string {
-	t := m.common.Theme
-	framed := func(p pane, size rect) []string {
-		box := widget.Box{Title: m.title(p), Width: size.w, Height: size.h, Focused: m.focus == p}
+	framed := func(p pane) []string {
+		box := widget.Box{Title: m.title(p), Width: r.of(p).w, Height: r.of(p).h, Focused: m.focus == p}
 		body, note := m.pane(p, box)
 		box.Note = note
-		return box.Render(t, body)
+		return box.Render(m.common.Theme, body)
 	}
-	topoBox := widget.Box{Title: m.common.S.Topology, Note: m.plan.Name, Width: r.topo.w, Height: r.topo.h}
-	w, h := topoBox.Inner()
-	left := append(framed(stepPane, r.step), framed(checksPane, r.checks)...)
-	right := topoBox.Render(t, m.topology(w, h))
-	right = append(right, framed(consolePane, r.console)...)
-	right = append(right, framed(eventsPane, r.events)...)
-	return widget.Beside(left, right)
+	lines := append(m.picture(r.topo), widget.Beside(framed(stepPane), framed(checksPane))...)
+	switch {
+	case m.bothBelow():
+		return append(lines, widget.Beside(framed(consolePane), framed(eventsPane))...)
+	case m.formVisible():
+		return append(lines, framed(eventsPane)...)
+	}
+	return append(lines, framed(consolePane)...)
 }
 
 // title returns a pane's name, with a count if it has one.
@@ -107,7 +117,7 @@ func (m *Model) tally() string {
 func (m *Model) tabs(width int, note string) string {
 	t := m.common.Theme
 	line, cells := t.Focus.Render("┏"), 1
-	for p := range paneCount {
+	for p := range m.panes() {
 		name := " " + m.title(p) + " "
 		if p == m.focus {
 			line += t.Focus.Render("━") + t.Selected.Render("["+m.title(p)+"]")
@@ -122,14 +132,6 @@ func (m *Model) tabs(width int, note string) string {
 		return line + t.Focus.Render(strings.Repeat("━", fill)) + " " + note + " " + t.Focus.Render("━┓")
 	}
 	return line + t.Focus.Render(strings.Repeat("━", max(0, width-cells-1))+"┓")
-}
-
-func (m *Model) topology(w, h int) []string {
-	v := m.view
-	if len(v.Nodes) == 0 {
-		v = m.plan.View()
-	}
-	return m.moves.Draw(v, m.common.Theme, m.common.S, w, h)
 }
 
 func (m *Model) header() string {
@@ -166,8 +168,16 @@ func (m *Model) footer() string {
 	if m.pager != nil {
 		return m.common.Footer(m.pagerHints()...)
 	}
+	election := m.electionHints()
+	if m.director.held && len(m.menus) == 0 && m.console.Empty() {
+		return m.common.Footer(election...)
+	}
 	if m.focus == consolePane && len(m.menus) == 0 && !m.lookingOn() {
-		return m.common.Footer(m.consoleHints()...)
+		hints := m.consoleHints()
+		if m.console.Empty() {
+			hints = slices.Insert(hints, 1, election...)
+		}
+		return m.common.Footer(hints...)
 	}
 	if len(m.menus) > 0 {
 		return m.common.Footer(widget.Hint("enter", s.Select), widget.Hint("↑↓", s.Move), widget.Hint("esc", s.Cancel))
@@ -176,13 +186,14 @@ func (m *Model) footer() string {
 		return m.common.Footer(m.slotHints()...)
 	}
 	if m.busy() {
-		return m.common.Footer(slices.Concat(m.busyHints(), m.formHints(), m.slotsHint(), []key.Binding{help})...) // a failover is best watched while it happens
+		return m.common.Footer(slices.Concat(m.busyHints(), election, m.formHints(), m.slotsHint(), []key.Binding{help})...) // a failover is best watched while it happens
 	}
 	if m.phase == unstarted {
 		return m.common.Footer(k.Hint(s, page.Primary, s.Retry), k.Hint(s, page.GoBack, ""), help)
 	}
 	if m.ex.Shown { // keep the footer short, so that the learner watches the picture
-		return m.common.Footer(k.Hint(s, page.Primary, m.primaryLabel()), k.Hint(s, page.GoBack, s.EndSearch), k.Hint(s, page.ToggleLang, ""), help)
+		return m.common.Footer(slices.Concat([]key.Binding{k.Hint(s, page.Primary, m.primaryLabel())}, election,
+			[]key.Binding{k.Hint(s, page.GoBack, s.EndSearch), k.Hint(s, page.ToggleLang, ""), help})...)
 	}
 	hints := []key.Binding{}
 	if m.phase == playing {
@@ -194,7 +205,7 @@ func (m *Model) footer() string {
 	if m.phase == predicting && m.reading == m.at && m.focus == stepPane {
 		hints = append(hints, widget.Hint("↑↓", map[bool]string{true: s.ScrollKeys, false: s.Choose}[m.textBelow()]))
 	}
-	hints = append(hints, m.formHints()...)
+	hints = slices.Concat(hints, election, m.formHints())
 	if _, more := m.console.Next(); more && m.phase == acting && !m.mustReset() { // there is still something to type first
 		hints = append([]key.Binding{k.Hint(s, page.OpenConsole, "")}, hints...)
 	} else {

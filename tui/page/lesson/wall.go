@@ -1,7 +1,6 @@
 package lesson
 
 import (
-	"cmp"
 	"fmt"
 
 	"redislab/tui/lanes"
@@ -31,8 +30,8 @@ func (m *Model) wall() []string {
 	if soon := lanes.Soon(m.view, c.Theme, c.S, w); soon != "" {
 		below = append(below, "", soon)
 	}
-	if now := cmp.Or(lanes.Now(m.failovers(), m.view, c.S), m.writesOn()); now != "" {
-		below = append(below, "", c.Theme.Title.Render(now))
+	if e, _ := m.election(); len(e.Beats) > 0 {
+		below = append(below, "", c.Theme.Title.Render(e.Caption(c.S)))
 	}
 	lines := append([]string{""}, topo.Poster(v, c.Theme, c.S, w, h-len(below)-1)...)
 	lines = widget.FitBlock(append(lines, below...), w, h)

@@ -1,0 +1,240 @@
+package lanes
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"redislab/lab"
+	"redislab/tui/i18n"
+)
+
+// The beats that are not stages of a lab.Failover.
+const (
+	Silence = "silence" // the master has stopped replying, and the timeout runs
+	Slots   = "slots"   // the cluster knows the new owner of the slots
+)
+
+// Beat is one moment of an election that a viewer should see on its own.
+type Beat struct {
+	lab.Stage        // Node is who acts
+	To        string // the candidate that gets a vote, or the node that a client was redirected from
+	Votes     int    // that the candidate has by now
+}
+
+// Election is a failover told as a sequence of beats.
+type Election struct {
+	Beats    []Beat
+	From, To string // the old and the new master; To is "" until a replica is chosen
+	Cluster  bool
+	Needed   int  // votes
+	Client   bool // a client has noticed the outage
+	Over     bool // no more beats will follow
+}
+
+// Tell returns the beats that a failover has reached in the view.
+func Tell(f lab.Failover, v lab.View) Election {
+	s := newStory(f, v)
+	e := Election{From: s.from, To: s.to, Cluster: v.IsCluster(), Needed: s.votesNeeded(), Over: ended(s)}
+	_, _, _, e.Client = s.Outage()
+	votes := map[string]int{}
+	for _, st := range f.Stages {
+		b := Beat{Stage: st}
+		switch st.Name {
+		case lab.StagePFail, lab.StageSDown:
+			if len(e.Beats) > 0 {
+				continue
+			}
+			e.Beats = append(e.Beats, Beat{Stage: lab.Stage{Name: Silence, Node: e.From}})
+		case lab.StageFail, lab.StageODown, lab.StageSwitch, lab.StageBack:
+			if e.Has(st.Name) || st.Name == lab.StageBack && (f.Done || s.to != "") {
+				continue
+			}
+		case lab.StageTry:
+			votes[st.Node] = map[bool]int{false: 1}[e.Cluster] // a sentinel votes for itself
+			b.Votes = votes[st.Node]
+		case lab.StageVote:
+			if b.To = s.votedFor(st, e); b.To == "" || b.To == st.Node || e.won() {
+				continue
+			}
+			votes[b.To]++
+			b.Votes = votes[b.To]
+		case lab.StageElected, lab.StageSelected, lab.StagePromoted, lab.StageAbort:
+		default:
+			continue
+		}
+		if e.Promotes(b) && !s.isMaster(s.to) { // the view must show what the beat says
+			return e
+		}
+		e.Beats = append(e.Beats, b)
+	}
+	if f.Done && len(e.Beats) > 0 {
+		s.finish(&e)
+	}
+	return e
+}
+
+// finish adds what follows the promotion: the slots change their owner, and clients find it.
+func (s story) finish(e *Election) {
+	if e.Cluster {
+		if !slices.ContainsFunc(s.view.SlotMap(), func(o lab.Owned) bool { return o.Node == s.to }) {
+			return
+		}
+		e.Beats = append(e.Beats, Beat{Stage: lab.Stage{Name: Slots, Node: s.to}})
+	}
+	back, writes := s.writes()
+	if e.Over = writes || !e.Client; !writes || !e.Client {
+		return
+	}
+	b := Beat{Stage: back}
+	if i := slices.IndexFunc(s.view.Redirects, func(r lab.Redirect) bool { return !r.Ask && r.To == s.to && !r.At.After(back.At) }); i >= 0 {
+		b.To = s.view.Redirects[i].From
+	}
+	e.Beats = append(e.Beats, b)
+}
+
+// Current returns the election as far as the view still bears it out: without an attempt that nobody pursues any more, and without
+// any beats if the master is no longer lost.
+func (e Election) Current(v lab.View) Election {
+	suspects := v.Suspects()
+	i := slices.IndexFunc(suspects, func(s lab.Suspect) bool { return s.Node == e.From })
+	switch {
+	case e.Promoted() && (e.Over || slices.ContainsFunc(v.Nodes, func(n lab.NodeView) bool { return n.ID == e.To && n.State == lab.StateUp })):
+	case e.Over && len(e.Beats) > 0 && e.Beats[len(e.Beats)-1].Name == lab.StageBack:
+	case i < 0 || suspects[i].Condition == lab.ConditionRunning && !(suspects[i].Replacing() && e.Has(lab.StageTry)):
+		e.Beats = nil
+	case !suspects[i].Replacing():
+		if try := slices.IndexFunc(e.Beats, func(b Beat) bool { return b.Name == lab.StageTry }); try >= 0 {
+			e.Beats, e.Over = e.Beats[:try], false
+		}
+	}
+	return e
+}
+
+// Has reports whether the election has reached a beat.
+func (e Election) Has(name string) bool {
+	return slices.ContainsFunc(e.Beats, func(b Beat) bool { return b.Name == name })
+}
+
+// Promotes reports whether the replica becomes a master in this beat.
+func (e Election) Promotes(b Beat) bool {
+	return b.Name == lab.StagePromoted || e.Cluster && b.Name == lab.StageElected
+}
+
+// Promoted reports whether the replica has become a master.
+func (e Election) Promoted() bool { return slices.ContainsFunc(e.Beats, e.Promotes) }
+
+// won reports whether the latest attempt has a winner. Votes that arrive later change nothing.
+func (e Election) won() bool {
+	for _, b := range slices.Backward(e.Beats) {
+		if b.Name == lab.StageElected || b.Name == lab.StageAbort {
+			return b.Name == lab.StageElected
+		}
+	}
+	return false
+}
+
+// votedFor returns who gets a vote. In a cluster that is the replica that has asked last.
+func (s story) votedFor(vote lab.Stage, e Election) string {
+	if !e.Cluster {
+		return s.candidate(vote.Text)
+	}
+	for _, b := range slices.Backward(e.Beats) {
+		if b.Name == lab.StageTry {
+			return b.Node
+		}
+	}
+	return ""
+}
+
+// votesNeeded returns how many votes win the election: a majority of the masters with slots, or of the sentinels but at least the quorum.
+func (s story) votesNeeded() (needed int) {
+	masters := map[string]bool{}
+	for _, o := range s.view.SlotMap() {
+		if o.Node != "" {
+			masters[o.Node] = true
+			needed = len(masters)/2 + 1
+		}
+	}
+	for _, n := range s.view.Nodes {
+		if w := n.Sentinel.Master(s.Master); w != nil {
+			needed = max(needed, w.Majority, w.Quorum)
+		}
+	}
+	return needed
+}
+
+// isMaster reports whether a node says that it is a master, or can no longer say anything.
+func (s story) isMaster(id string) bool {
+	return slices.ContainsFunc(s.view.Nodes, func(n lab.NodeView) bool {
+		return n.ID == id && (n.Role == lab.Master || n.State != lab.StateUp || n.Silent)
+	})
+}
+
+// Phase is a part of every election, which consists of beats with one of these names.
+type Phase struct {
+	Label string
+	Names []string
+}
+
+// Phases returns the parts of the election in their order, including those that it has not reached.
+func (e Election) Phases(w *i18n.Strings) []Phase {
+	of := func(label string, names ...string) Phase { return Phase{label, names} }
+	silence, request, votes := of(w.PhaseSilence, Silence), of(w.PhaseRequest, lab.StageTry), of(w.PhaseVotes, lab.StageVote)
+	list := []Phase{
+		silence, of("s_down", lab.StageSDown), of("o_down", lab.StageODown), request, votes, of(w.PhaseLeader, lab.StageElected),
+		of(w.PhasePromotion, lab.StageSelected, lab.StagePromoted), of(w.PhaseAnnounce, lab.StageSwitch),
+	}
+	if e.Cluster {
+		list = []Phase{
+			silence, of("fail?", lab.StagePFail), of("fail", lab.StageFail), request, votes,
+			of(w.PhasePromotion, lab.StageElected), of(w.PhaseSlots, Slots),
+		}
+	}
+	if e.Client {
+		list = append(list, of(w.PhaseClient, lab.StageWrites))
+	}
+	return list
+}
+
+// Caption says in one line what happens in the last beat.
+func (e Election) Caption(w *i18n.Strings) string {
+	b, say := e.Beats[len(e.Beats)-1], fmt.Sprintf
+	_, reason, _ := strings.Cut(strings.Fields(b.Text + " -")[0], "-abort-")
+	caption := map[string]string{
+		Silence:           say(w.BeatSilentOf, e.From),
+		lab.StageSDown:    say(w.BeatSDownOf, b.Node, e.From),
+		lab.StageODown:    say(w.BeatODownOf, e.From),
+		lab.StageTry:      say(w.BeatStandsOf, b.Node, e.Needed),
+		lab.StageVote:     say(w.BeatVoteOf, b.Node, b.To, b.Votes, e.Needed),
+		lab.StageElected:  say(w.BeatLeadsOf, b.Node),
+		lab.StageSelected: say(w.BeatChosenOf, b.Node, e.To),
+		lab.StagePromoted: say(w.BeatPromotedOf, e.To),
+		lab.StageSwitch:   say(w.BeatSwitchOf, e.To),
+		lab.StageWrites:   say(w.BeatFoundOf, e.To),
+		lab.StageAbort:    say(w.BeatAbortOf, b.Node, reason),
+		lab.StageBack:     say(w.BeatBackOf, e.From),
+		lab.StagePFail:    say(w.BeatSuspectOf, b.Node, e.From),
+		lab.StageFail:     say(w.BeatFailOf, e.From),
+		Slots:             say(w.BeatSlotsOf, e.To, e.From),
+	}
+	if e.Cluster {
+		caption[lab.StageTry], caption[lab.StageElected] = say(w.BeatAskOf, b.Node, e.Needed), say(w.BeatWonOf, b.Node)
+		if caption[lab.StageWrites] = say(w.BeatClientOf, e.To); b.To != "" {
+			caption[lab.StageWrites] = say(w.BeatMovedOf, b.To, e.To)
+		}
+	}
+	return caption[b.Name]
+}
+
+// Waiting returns the election that will begin if a master stays silent. ok is false if no timeout is running.
+func Waiting(v lab.View) (e Election, ok bool) {
+	for _, s := range v.Suspects() {
+		if s.Condition != lab.ConditionRunning && len(s.By) > 0 {
+			e.From, e.Cluster = s.Node, s.Name == ""
+		}
+	}
+	e.Beats = []Beat{{Stage: lab.Stage{Name: Silence, Node: e.From}}}
+	e.Client = slices.ContainsFunc(v.Clients, func(c lab.ClientView) bool { return !c.Since.IsZero() })
+	return e, e.From != "" && !soonest(v).Until.IsZero()
+}

@@ -1,0 +1,153 @@
+package lesson_test
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"redislab/exercises/kit"
+	"redislab/lab/inproc"
+	"redislab/tui/page/lesson/fake"
+	"redislab/tui/widget"
+)
+
+var (
+	currentPhase = regexp.MustCompile(`▶([a-z_?]+) `)
+	boxName      = regexp.MustCompile(`[═─╌▼╭╔┌] ((node|sentinel)-\d) [═─╌: ]`)
+)
+
+// places returns the line and the cell of each box.
+func places(screen string) map[string][2]int {
+	found := map[string][2]int{}
+	for y, line := range strings.Split(screen, "\n") {
+		for _, at := range boxName.FindAllStringSubmatchIndex(line, -1) {
+			found[line[at[2]:at[3]]] = [2]int{y, widget.Width(line[:at[2]])}
+		}
+	}
+	return found
+}
+
+// The phases come in their order, the replica wins only after the votes, and no box moves. Afterwards the arrow keys show the same again.
+func TestAnElectionIsASequence(t *testing.T) {
+	for kind, c := range map[string]struct {
+		phases  string
+		masters int // that run during the election
+	}{
+		"cluster":  {"silence fail? fail request votes promotion slots client", 2},
+		"sentinel": {"silence s_down o_down request votes leader promotion switch client", 0},
+	} {
+		inproc.Bubble(t, func(t *testing.T) {
+			p := newPlayer(t, kind, 1, map[string]int{})
+			p.common.SetSize(80, 24)
+			p.watch(time.Second)
+			home, want := places(p.m.View()), strings.Fields(c.phases)
+			var seen []string
+			note := func() {
+				screen := p.m.View()
+				if m := currentPhase.FindStringSubmatch(screen); m != nil {
+					seen = slices.Compact(append(seen, m[1]))
+					if n := strings.Count(screen, " MASTER "); slices.Index(want, m[1]) < slices.Index(want, "promotion") && n != c.masters {
+						t.Errorf("%s: %d masters during %s, want %d:\n%s", kind, n, m[1], c.masters, screen)
+					}
+				}
+				for id, at := range places(screen) {
+					if len(home) != 6 || at != home[id] {
+						t.Fatalf("%s: %s is at %v, was at %v:\n%s", kind, id, at, home[id], screen)
+					}
+				}
+			}
+			p.do("kill node-1")
+			for range 60 {
+				<-time.After(200 * time.Millisecond)
+				synctest.Wait()
+				p.run(p.m.Look())
+				note()
+				p.pictures(5)
+			}
+			if !slices.Equal(seen, want) {
+				t.Fatalf("%s: phases %v, want %v", kind, seen, want)
+			}
+			seen = nil
+			for range 14 {
+				p.press("left")
+				note()
+			}
+			if slices.Reverse(seen); !slices.Equal(seen, want) {
+				t.Errorf("%s: the arrow shows %v, want %v", kind, seen, want)
+			}
+			p.wantText("replay")
+			p.press("enter").wantText("✓client", "← replay")
+		})
+	}
+}
+
+// pictures lets the time for n pictures of an election pass.
+func (d *driver) pictures(n int) *driver {
+	for range n {
+		d.run(d.m.Update(d.m.NextPicture()))
+	}
+	return d
+}
+
+// electing returns a lesson in which a whole failover has just happened, faster than anybody could watch.
+func electing(t *testing.T) (*driver, *fake.Clock) {
+	d := newSentinelDriver(t, kit.En, 80, 24, masterGone(healthy()), healthyTold).start()
+	d.s.Picture, d.s.Prepared = afterFailover(), told(afterTold)
+	d.run(d.m.Look())
+	return d, d.s.Ticker
+}
+
+func TestTheLabWaitsForTheElection(t *testing.T) {
+	d, clock := electing(t)
+	d.wantText("▶s_down", "slow motion")
+	if clock.Speed() >= 0.1 {
+		t.Errorf("speed = %v during the election", clock.Speed())
+	}
+	d.press(" ").pictures(100).wantText("▶s_down")
+	if !clock.Paused() {
+		t.Error("space does not pause the lab")
+	}
+	d.press("right").wantText("▶o_down")
+	d.press(" ").pictures(200).wantText("✓client")
+	if clock.Paused() || clock.Speed() != 1 {
+		t.Errorf("afterwards paused = %v, speed = %v", clock.Paused(), clock.Speed())
+	}
+}
+
+func TestLeavingAnElectionFreesTheClock(t *testing.T) {
+	for name, leave := range map[string]func(*driver){"enter": func(d *driver) { d.press("enter") }, "program ends": func(d *driver) { d.m.Abandon() }} {
+		d, clock := electing(t)
+		if leave(d.press(" ")); clock.Paused() || clock.Speed() != 1 {
+			t.Errorf("%s: paused = %v, speed = %v", name, clock.Paused(), clock.Speed())
+		}
+	}
+}
+
+// The lab's checks hold long before the picture has caught up. The verdict must not tell the end.
+func TestTheVerdictWaitsForTheElection(t *testing.T) {
+	d := newSentinelDriver(t, kit.En, 80, 24, masterGone(healthy()), healthyTold).start()
+	step := d.m.Update(keyMsg("enter"))
+	d.s.Picture, d.s.Prepared = afterFailover(), told(afterTold)
+	d.run(d.m.Look())
+	d.run(step)
+	if d.wantText("▶s_down", "Checks 0/1"); len(d.rec.notes) > 0 {
+		t.Errorf("the step is over already: %v", d.rec.notes)
+	}
+	d.pictures(200).wantText("Checks 1/1 ✓")
+}
+
+// The page asks the node which arguments are keys.
+func TestTypedKeysLand(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		p := newPlayer(t, "cluster", 1, map[string]int{})
+		p.press("c", "MSET foo 1 bar 2", "enter").wantText("▲ 5061 ╌", "CROSSSLOT ╌", "╌ 12182 ▲")
+		p.press(`EVAL "return 1" 1 {user:7}:a foo`, "enter").wantText("{user:7}:a  CRC16(user:7)", "▲ 2780")
+		p.press("CLUSTER KEYSLOT foo", "enter").wantText("CRC16(foo) = 44950")
+		if p.press("PING", "enter"); strings.Contains(p.m.View(), "CRC16") {
+			t.Errorf("the keys of an earlier command are still shown:\n%s", p.m.View())
+		}
+	})
+}

@@ -1,0 +1,110 @@
+package topo
+
+import (
+	"image"
+	"strings"
+
+	"github.com/charmbracelet/lipgloss"
+
+	"redislab/tui/widget"
+)
+
+// canvas is a grid of cells, in which lines can cross and join.
+type canvas [][]cell
+
+type cell struct {
+	text  string
+	style *lipgloss.Style // nil if text brings its own
+	ways  int             // in which directions a wire leaves the cell
+}
+
+const (
+	up = 1 << iota
+	down
+	left
+	right
+)
+
+func newCanvas(width, height int) canvas {
+	c := make(canvas, height)
+	for y := range c {
+		c[y] = make([]cell, width)
+		for x := range c[y] {
+			c[y][x].text = " "
+		}
+	}
+	return c
+}
+
+// put writes signs that are one cell wide.
+func (c canvas) put(x, y int, signs string, style *lipgloss.Style) {
+	for i, r := range []rune(signs) {
+		c[y][x+i] = cell{text: string(r), style: style}
+	}
+}
+
+// write writes any text with its styles. Nothing may be drawn over it afterwards.
+func (c canvas) write(x, y int, text string) {
+	text = widget.Cut(text, len(c[y])-x)
+	if width := widget.Width(text); width > 0 {
+		clear(c[y][x : x+width])
+		c[y][x].text = text
+	}
+}
+
+// wire draws a line through corners, and joins it with the lines that it meets. It leaves out the first and the last cell, which belong
+// to boxes, and returns the others.
+func (c canvas) wire(style *lipgloss.Style, broken bool, corners ...image.Point) []image.Point {
+	path := corners[:1:1]
+	for _, to := range corners[1:] {
+		for at := path[len(path)-1]; at != to; path = append(path, at) {
+			at = at.Add(image.Pt(sign(to.X-at.X), sign(to.Y-at.Y)))
+		}
+	}
+	signs := []rune(" │││─╯╮┤─╰╭├─┴┬┼")
+	if broken {
+		signs[up|down], signs[left|right] = '╎', '╌'
+	}
+	for i := 1; i < len(path)-1; i++ {
+		at, ways := &c[path[i].Y][path[i].X], way(path[i], path[i-1])|way(path[i], path[i+1])
+		if at.ways == up|down && ways == left|right { // it passes behind the other line
+			continue
+		}
+		ways |= at.ways
+		*at = cell{string(signs[ways]), style, ways}
+	}
+	return path[1 : len(path)-1]
+}
+
+// travel puts the moving sign on a wire, at a share of its way from 0 to 1. Any other share draws nothing.
+func (c canvas) travel(wire []image.Point, share float64, style *lipgloss.Style) {
+	if share >= 0 && share < 1 && len(wire) > 0 {
+		at := wire[int(share*float64(len(wire)))]
+		c[at.Y][at.X].text, c[at.Y][at.X].style = string(moving), style
+	}
+}
+
+func sign(n int) int { return max(-1, min(1, n)) }
+
+func way(from, to image.Point) int {
+	return map[image.Point]int{{0, -1}: up, {0, 1}: down, {-1, 0}: left, {1, 0}: right}[to.Sub(from)]
+}
+
+func (c canvas) lines() []string {
+	out := make([]string, len(c))
+	for y, row := range c {
+		var line strings.Builder
+		for x := 0; x < len(row); {
+			style, run := row[x].style, ""
+			for ; x < len(row) && row[x].style == style; x++ {
+				run += row[x].text
+			}
+			if style != nil {
+				run = style.Render(run)
+			}
+			line.WriteString(run)
+		}
+		out[y] = strings.TrimRight(line.String(), " ")
+	}
+	return out
+}

@@ -1,0 +1,157 @@
+package topo
+
+import (
+	"fmt"
+	"image"
+	"slices"
+	"strings"
+
+	"redislab/lab"
+	"redislab/tui/widget"
+)
+
+// clusterForms returns the ways to draw a cluster: shards side by side as boxes, then as lines, then as one line each.
+func (d drawer) clusterForms(width int) (forms []form) {
+	shards := d.shards(d.view)
+	bar := form{height: 1, draw: func() []string { return []string{d.slotBar(width)} }}
+	deepest := deepest(shards)
+	if _, _, ok := columns(len(shards), width); ok {
+		for _, size := range d.sizes([][3]int{{5, 3, 6}, {4, 2, 5}, {3, 1, 4}, {3, 1, 3}, {3, 1, 2}, {3, 1, 1}, {3, 1, 0}}) {
+			tall, lane := size[0], size[1]
+			if deepest > 2 {
+				lane = 0
+			}
+			height := deepest*tall + (deepest-1)*lane
+			boxes := form{height: height, draw: func() []string { return d.shardBoxes(shards, width, height, tall, lane) }}
+			forms = append(forms, boxes.above(bar, size[2]))
+		}
+	}
+	abreast := max(1, min(len(shards), (width+boxGap)/(boxMin+boxGap)))
+	bands := (len(shards) + abreast - 1) / abreast
+	abreast = (len(shards) + bands - 1) / bands
+	lines := form{height: bands * deepest, draw: func() []string { return d.shardLines(shards, width, abreast, deepest) }}
+	forms = append(forms, lines.above(bar, 3), lines.above(bar, 2), lines.above(bar, 1), lines.above(bar, 0))
+	for _, height := range []int{8, 5, 2} {
+		height = min(height, bands)
+		forms = append(forms, form{height: height, draw: func() []string { return d.folded(shards, width, abreast, height) }}.above(bar, min(2, height-1)))
+	}
+	return forms
+}
+
+// deepest returns how many nodes the largest shard has.
+func deepest(shards [][]lab.NodeView) (n int) {
+	for _, shard := range shards {
+		n = max(n, len(shard))
+	}
+	return n
+}
+
+// shardBoxes draws each shard as a column of boxes. A pair has a lane between its boxes; larger shards have their links on the left.
+func (d drawer) shardBoxes(shards [][]lab.NodeView, width, height, tall, lane int) []string {
+	c := newCanvas(width, height)
+	starts, each, _ := columns(len(shards), width)
+	boxes := map[string]image.Rectangle{}
+	for i, shard := range shards {
+		for j, n := range shard {
+			box := image.Rect(starts[i], j*(tall+lane), starts[i]+each, j*(tall+lane)+tall)
+			if lane == 0 && len(shard) > 1 {
+				box.Min.X += railWidth
+			}
+			boxes[n.ID] = box
+			d.box(c, box, n, d.facts(n, box.Dx()-4))
+		}
+		if lane == 0 {
+			d.rail(c, shard, starts[i], func(j int) int { return j*tall + 1 })
+		} else if len(shard) > 1 {
+			d.pair(c, shard, boxes)
+		}
+	}
+	if lane > 0 {
+		d.messages(c, boxes, tall+lane/2)
+	}
+	return c.lines()
+}
+
+// pair draws the link between the two nodes of a shard. It points up after a failover.
+func (d drawer) pair(c canvas, shard []lab.NodeView, boxes map[string]image.Rectangle) {
+	upper, lower := boxes[shard[0].ID], boxes[shard[1].ID]
+	ends := []image.Point{{upper.Min.X + portInset - 1, upper.Max.Y - 1}, {upper.Min.X + portInset - 1, lower.Min.Y}}
+	for i, n := range shard {
+		if n.MasterID != shard[1-i].ID {
+			continue
+		}
+		k := d.link(n)
+		wire := c.wire(&k.style, k.broken, ends[1-i], ends[i])
+		d.port(c, ends[1-i], i == 0, nil)
+		d.port(c, ends[i], i == 1, &k.style)
+		if p := d.traffic.links[n.ID]; !d.staged() && (len(wire) > 1 || p.step%2 == 0) { // on a single cell the sign blinks
+			c.travel(wire, p.share(), &k.style)
+		}
+		if k.label != "" && !d.staged() && !d.Moving(d.view) { // otherwise messages need the lane
+			c.write(ends[0].X+2, ends[0].Y+1, k.style.Render(longest(upper.Dx()-portInset-2, k.label, k.sign)))
+		}
+		return
+	}
+}
+
+const railWidth = 2
+
+// rail draws the links of a shard along column x. line returns where the shard's nodes are.
+func (d drawer) rail(c canvas, shard []lab.NodeView, x int, line func(i int) int) {
+	for i, n := range shard {
+		master := slices.IndexFunc(shard, func(o lab.NodeView) bool { return o.ID == n.MasterID && o.ID != n.ID })
+		if master < 0 {
+			continue
+		}
+		k := d.link(n)
+		c.wire(&k.style, k.broken, image.Pt(x+1, line(master)), image.Pt(x, line(master)), image.Pt(x, line(i)), image.Pt(x+1, line(i)))
+		c.put(x+1, line(master), "─", &k.style)
+		c.put(x+1, line(i), map[bool]string{true: "╳", false: "▶"}[k.broken], &k.style)
+	}
+}
+
+// shardLines draws each shard as a column with a line for each node.
+func (d drawer) shardLines(shards [][]lab.NodeView, width, abreast, deepest int) (lines []string) {
+	starts, each, _ := columns(abreast, width)
+	for band := range slices.Chunk(shards, abreast) {
+		c := newCanvas(width, deepest)
+		for i, shard := range band {
+			indent := railWidth * min(1, deepest-1, each/boxMin)
+			if indent > 0 {
+				d.rail(c, shard, starts[i], func(j int) int { return j })
+			}
+			for j, n := range shard {
+				c.write(starts[i]+indent, j, widget.Cut(d.chip(n, each-indent), each-indent))
+			}
+		}
+		lines = append(lines, c.lines()...)
+	}
+	return lines
+}
+
+// folded draws each shard as its master and a sign for each other node. If even those don't fit, it leaves out healthy shards.
+func (d drawer) folded(shards [][]lab.NodeView, width, abreast, height int) []string {
+	starts, each, _ := columns(abreast, width)
+	c, more := newCanvas(width, height), 0
+	if room := abreast * height; len(shards) > room {
+		shards, more = slices.Clone(shards), len(shards)-room+1
+		for i := len(shards) - 1; i >= 0 && len(shards) >= room; i-- {
+			if !slices.ContainsFunc(shards[i], func(n lab.NodeView) bool { return d.trouble(n) != "" }) {
+				shards = slices.Delete(shards, i, i+1)
+			}
+		}
+		shards = shards[:room-1]
+		c.write(starts[abreast-1], height-1, d.theme.Faint.Render(fmt.Sprintf(d.words.StageMoreOf, more)))
+	}
+	for i, shard := range shards {
+		master := max(0, slices.IndexFunc(shard, leads))
+		var signs strings.Builder
+		for j, n := range shard {
+			if j != master {
+				signs.WriteString(d.sign(n))
+			}
+		}
+		c.write(starts[i%abreast], i/abreast, spread(d.name(shard[master])+" "+signs.String(), d.keys(shard[master]), each))
+	}
+	return c.lines()
+}

@@ -1,0 +1,151 @@
+package topo
+
+import (
+	"fmt"
+	"image"
+	"slices"
+	"strings"
+
+	"redislab/lab"
+	"redislab/tui/lanes"
+	"redislab/tui/widget"
+)
+
+// staged reports whether the picture shows a beat of an election instead of the present. Views are too far apart to show each vote, so
+// the beats then say what the nodes believe.
+func (d drawer) staged() bool { return len(d.Election.Beats) > 0 && d.Progress < 1 }
+
+func (d drawer) beat() lanes.Beat { return d.Election.Beats[len(d.Election.Beats)-1] }
+
+// electionMarks returns each node's part in the election so far.
+func (d drawer) electionMarks() map[string]string {
+	marks, e, t, w := map[string]string{}, d.Election, d.theme, d.words
+	if !d.staged() {
+		return marks
+	}
+	votes := func(n int) string { return t.Selected.Render(fmt.Sprintf(w.StageVotesOf, n, e.Needed)) }
+	for _, b := range e.Beats {
+		switch b.Name {
+		case lab.StagePFail:
+			marks[e.From], marks[b.Node] = t.Warn.Bold(true).Render("fail?"), t.Warn.Render(w.StageTimedOut)
+		case lab.StageSDown:
+			marks[e.From], marks[b.Node] = t.Warn.Bold(true).Render("s_down"), t.Warn.Render(w.StageTimedOut)
+		case lab.StageFail, lab.StageODown:
+			marks = map[string]string{e.From: t.Bad.Render(b.Name)}
+		case lab.StageTry:
+			marks[b.Node] = votes(b.Votes)
+		case lab.StageVote:
+			marks[b.Node], marks[b.To] = t.Accent.Render(w.TopoVoted), votes(b.Votes)
+			if !e.Cluster {
+				marks[b.Node] = t.Accent.Render(fmt.Sprintf(w.StageVotedOf, b.To))
+			}
+		case lab.StageElected:
+			marks = map[string]string{e.From: marks[e.From], b.Node: t.Selected.Render(w.TopoLeader)}
+		case lab.StageSelected:
+			marks[e.To] = t.Selected.Render(w.StageChosen)
+		case lab.StageAbort:
+			marks = map[string]string{e.From: marks[e.From]}
+		case lab.StageBack:
+			clear(marks)
+		}
+		if e.Promotes(b) {
+			marks[e.To] = t.Good.Bold(true).Render(w.StagePromoted)
+		}
+	}
+	return marks
+}
+
+// message is something that travels from one node to another.
+type message struct {
+	from, to string
+	share    float64 // of its way
+}
+
+// underWay returns the messages of the present beat, or the keys of a reshard.
+func (d drawer) underWay() (list []message) {
+	if !d.staged() {
+		if m := d.move; d.Moving(d.view) && m.moved > 0 {
+			list = append(list, message{m.from, m.to, float64(m.step%6) / 6})
+		}
+		return list
+	}
+	b, share := d.beat(), d.Progress/0.7 // a message arrives before its beat ends
+	for _, n := range d.view.Nodes {
+		votes := n.Role == lab.SentinelRole || n.Role == lab.Master && len(claims(n)) > 0
+		switch {
+		case b.Name == lab.StageVote && n.ID == b.To:
+			list = append(list, message{b.Node, n.ID, share})
+		case (b.Name == lab.StageTry || b.Name == lanes.Slots) && votes && runs(n) && n.ID != b.Node && n.ID != d.Election.From:
+			list = append(list, message{b.Node, n.ID, share})
+		}
+	}
+	return list
+}
+
+// messages draws what is under way between boxes, along line y.
+func (d drawer) messages(c canvas, boxes map[string]image.Rectangle, y int) {
+	port := func(id string) image.Point {
+		box := boxes[id]
+		if box.Min.Y > y {
+			return image.Pt(box.Max.X-portInset, box.Min.Y)
+		}
+		return image.Pt(box.Max.X-portInset, box.Max.Y-1)
+	}
+	var signs []func()
+	for _, m := range d.underWay() {
+		if boxes[m.from].Empty() || boxes[m.to].Empty() {
+			continue
+		}
+		from, to, style := port(m.from), port(m.to), d.theme.Selected
+		wire := c.wire(&d.theme.Accent, false, from, image.Pt(from.X, y), image.Pt(to.X, y), to)
+		d.port(c, from, from.Y > y, nil)
+		d.port(c, to, to.Y > y, &style)
+		signs = append(signs, func() {
+			c.travel(wire, m.share, &style)
+			for more := 1.0; more < 3 && !d.staged(); more++ { // a reshard is a stream of keys
+				c.travel(wire, m.share+more/3-float64(int(m.share+more/3)), &style)
+			}
+		})
+	}
+	for _, draw := range signs {
+		draw()
+	}
+}
+
+// electionLines returns the phases of the election with the present one marked, and its caption. With room for one line, that is the caption.
+func (d drawer) electionLines(width, room int) []string {
+	caption := d.theme.Bold.Render(d.Election.Caption(d.words))
+	if b := d.beat(); b.After > 0 {
+		caption = longest(width, d.theme.Faint.Render(fmt.Sprintf(d.words.BeatAtOf, b.After.Seconds()))+" "+caption, caption)
+	}
+	lines := []string{center(d.phases(width), width), center(caption, width)}
+	if soon := lanes.Soon(d.view, d.theme, d.words, min(width, 72)); soon != "" && d.beat().Name == lanes.Silence {
+		lines = append(lines, center(soon, width))
+		if room < 3 {
+			lines = slices.Delete(lines, 1, 2)
+		}
+	}
+	if room >= 4 && d.Cluster { // apart from the slot bar
+		return append([]string{""}, lines...)
+	}
+	return lines[max(0, len(lines)-max(1, room)):]
+}
+
+func (d drawer) phases(width int) string {
+	var parts []string
+	for _, p := range d.Election.Phases(d.words) {
+		switch {
+		case slices.Contains(p.Names, d.beat().Name) && (d.staged() || !d.Election.Over):
+			parts = append(parts, d.theme.Selected.Reverse(true).Render("▶"+p.Label+" "))
+		case slices.ContainsFunc(p.Names, d.Election.Has):
+			parts = append(parts, d.theme.Good.Render("✓"+p.Label))
+		default:
+			parts = append(parts, d.theme.Faint.Render("○"+p.Label))
+		}
+	}
+	gap := (width - widget.Width(strings.Join(parts, ""))) / (len(parts) - 1)
+	if gap < 3 {
+		return strings.Join(parts, strings.Repeat(" ", max(1, gap)))
+	}
+	return strings.Join(parts, " "+d.theme.Border.Render(strings.Repeat("─", min(gap-2, 4)))+" ")
+}

@@ -1,0 +1,291 @@
+package topo
+
+import (
+	"cmp"
+	"fmt"
+	"image"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/charmbracelet/lipgloss"
+
+	"redislab/lab"
+	"redislab/tui/widget"
+)
+
+const (
+	boxMin, boxMax = 18, 42
+	boxGap         = 2
+)
+
+// columns returns where n boxes begin that stand side by side in the middle of width cells, and how wide each is. ok is false if they don't fit.
+func columns(n, width int) (starts []int, each int, ok bool) {
+	each = min(boxMax, (width+boxGap)/max(1, n)-boxGap)
+	gap := min(boxGap+each/4, (width-n*each)/max(1, n-1))
+	for i := range n {
+		starts = append(starts, (width-n*each-(n-1)*gap)/2+i*(each+gap))
+	}
+	return starts, each, n > 0 && each >= boxMin
+}
+
+// colour returns the colour of a node's shard.
+func (d drawer) colour(id string) lipgloss.Style {
+	if number, ok := d.shard[id]; ok {
+		return d.theme.Shards[number%len(d.theme.Shards)]
+	}
+	return d.theme.Border
+}
+
+// Colour returns the colour of a node's shard, or that for trouble if the node is "".
+func (s Stage) Colour(t *widget.Theme, id string) lipgloss.Style {
+	if id == "" {
+		return t.Bad
+	}
+	return drawer{Stage: s, theme: t}.colour(id)
+}
+
+// frame returns the corners and edges of a node's box, and their style. A master has a double frame, and a dead node a broken one.
+func (d drawer) frame(n lab.NodeView) ([]rune, lipgloss.Style) {
+	switch {
+	case n.Ended():
+		return []rune("┌┐└┘╌╎"), d.theme.Bad.Bold(false)
+	case slices.Contains(d.rivals, n.ID):
+		return []rune("╔╗╚╝═║"), d.theme.Bad
+	case n.Role == lab.Master:
+		return []rune("╔╗╚╝═║"), d.colour(n.ID).Bold(true)
+	case n.Role == lab.SentinelRole && d.marks[n.ID] != "":
+		return []rune("╭╮╰╯─│"), d.theme.Accent
+	}
+	return []rune("╭╮╰╯─│"), d.colour(n.ID)
+}
+
+// box draws a node with its name and address in the top edge.
+func (d drawer) box(c canvas, at image.Rectangle, n lab.NodeView, lines []string) {
+	f, style := d.frame(n)
+	w, last := at.Dx(), at.Max.Y-1
+	edge := strings.Repeat(string(f[4]), w-2)
+	c.put(at.Min.X, at.Min.Y, string(f[0])+edge+string(f[1]), &style)
+	c.put(at.Min.X, last, string(f[2])+edge+string(f[3]), &style)
+	for i, line := range widget.FitBlock(lines, w-4, at.Dy()-2) {
+		y := at.Min.Y + 1 + i
+		c.put(at.Min.X, y, string(f[5]), &style)
+		c.put(at.Max.X-1, y, string(f[5]), &style)
+		c.write(at.Min.X+2, y, line)
+	}
+	d.title(c, at, n)
+}
+
+// title writes a node's name and address into the top edge of its box. If there is little room, the address gives way to a cluster's wires.
+func (d drawer) title(c canvas, at image.Rectangle, n lab.NodeView) {
+	inset, addr := portInset, " "+shortAddr(n.Addr)+" "
+	name := " " + d.theme.Bold.Render(widget.Cut(n.ID, at.Dx()-2*inset-2)) + " "
+	if !d.Cluster && widget.Width(name+addr)+2*inset > at.Dx() {
+		inset, addr = 1, addr[1:]
+	}
+	c.write(at.Min.X+inset, at.Min.Y, name)
+	if addr = longest(at.Dx()-2*inset-widget.Width(name), " "+n.Addr+" ", addr, ""); n.Addr != "" {
+		c.write(at.Max.X-inset-widget.Width(addr), at.Min.Y, d.theme.Faint.Render(addr))
+	}
+}
+
+// portInset is how many cells at each end of a box's top edge stay free for wires.
+const portInset = 3
+
+// port draws where a wire leaves a box, or the arrow where it arrives.
+func (d drawer) port(c canvas, at image.Point, top bool, arrow *lipgloss.Style) {
+	edge := &c[at.Y][at.X]
+	signs := map[bool]string{true: "▼╧┴", false: "▲╤┬"}[top]
+	switch {
+	case arrow != nil:
+		edge.text, edge.style = string([]rune(signs)[0]), arrow
+	case edge.text == "═":
+		edge.text = string([]rune(signs)[1])
+	case edge.text == "─" || edge.text == "╌":
+		edge.text = string([]rune(signs)[2])
+	}
+}
+
+// state returns how to show a node's state. It never depends on colour alone.
+func (d drawer) state(n lab.NodeView) (glyph string, style lipgloss.Style, word string) {
+	t := d.theme
+	word = d.words.States[n.State]
+	switch {
+	case n.State == lab.StateUp && n.Silent:
+		return "?", t.Warn, d.words.TopoUnknown
+	case n.State == lab.StateUp && d.isolated(n):
+		return "⊘", t.Warn, d.words.TopoIsolated
+	case n.State == lab.StateUp:
+		return "●", t.Good, word
+	case n.State == lab.StateKilled:
+		return "✗", t.Bad, word
+	case n.State == lab.StateStopped:
+		return "■", t.Bad, word
+	case n.State == lab.StatePaused:
+		return "‖", t.Warn, word
+	}
+	return "○", t.Faint, "" // planned
+}
+
+// trouble returns a node's state if it is not simply running, or else "".
+func (d drawer) trouble(n lab.NodeView) string {
+	if n.State == lab.StatePlanned || runs(n) && !d.isolated(n) {
+		return ""
+	}
+	glyph, style, word := d.state(n)
+	return style.Render(glyph + " " + word)
+}
+
+// role returns a node's role. A master's is a badge.
+func (d drawer) role(n lab.NodeView) string {
+	switch {
+	case slices.Contains(d.rivals, n.ID):
+		return d.theme.Bad.Reverse(true).Render(" ⚠ " + d.words.StageMaster + " ")
+	case n.Role == lab.Master && n.Ended():
+		return d.theme.Faint.Render(d.words.TopoMaster)
+	case n.Role == lab.Master:
+		return d.colour(n.ID).Reverse(true).Bold(true).Render(" " + d.words.StageMaster + " ")
+	case n.Role == lab.Replica:
+		return d.words.TopoReplica
+	}
+	return "?" // the node has not reported its role yet
+}
+
+// headline returns what matters most about a node that keeps data: its role, and its part in an election, its trouble or its keys.
+func (d drawer) headline(n lab.NodeView, width int) string {
+	role, trouble, mark := d.role(n), d.trouble(n), cmp.Or(d.marks[n.ID], d.verdict(n))
+	if n.Ended() || trouble != "" && mark != "" {
+		return spread(trouble, cmp.Or(mark, role), width)
+	}
+	last := cmp.Or(mark, trouble, d.keys(n))
+	if widget.Width(role+last) >= width { // the frame shows the role too
+		role = longest(width-widget.Width(last)-1, d.sign(n), "")
+	}
+	return spread(role, last, width)
+}
+
+// facts returns the lines inside the box of a node that keeps data.
+func (d drawer) facts(n lab.NodeView, width int) []string {
+	lines := []string{d.headline(n, width)}
+	if n.Ended() || n.State == lab.StatePlanned {
+		return lines
+	}
+	offset := d.words.TopoOffset + " " + strconv.FormatInt(n.Offset, 10)
+	if n.Role == lab.Replica && n.Lag >= 0 {
+		offset = spread(offset, d.words.TopoLag+" "+strconv.FormatInt(n.Lag, 10), width)
+	}
+	relation := fmt.Sprintf("%s %d", d.words.TopoReplicas, n.Replicas)
+	switch {
+	case n.Role == lab.Replica:
+		relation = fmt.Sprintf(d.words.StageReplicaOf, cmp.Or(n.MasterID, n.MasterAddr))
+	case d.Cluster:
+		relation = d.words.StageNoSlots
+		if slots := count(claims(n)); slots > 0 {
+			relation = fmt.Sprintf(d.words.StageSlotsOf, slots)
+		}
+	}
+	if d.Cluster || n.Role == lab.Replica && n.MasterID == "" { // no arrow shows a master outside the lab
+		offset, relation = relation, offset
+	}
+	return append(lines, d.theme.Faint.Render(offset), d.theme.Faint.Render(relation))
+}
+
+// keys returns how many keys a node has, and whether a reshard makes them more or fewer.
+func (d drawer) keys(n lab.NodeView) string {
+	text := fmt.Sprintf(d.words.StageKeysOf, n.Keys)
+	switch {
+	case n.Ended() || n.State == lab.StatePlanned:
+		return ""
+	case n.Keys == 1:
+		text = d.words.StageOneKey
+	}
+	if m := d.move; d.Moving(d.view) && m.moved > 0 && (n.ID == m.from || n.ID == m.to) {
+		return d.theme.Bold.Render(map[bool]string{true: "▼", false: "▲"}[n.ID == m.from] + text)
+	}
+	return text
+}
+
+// verdict returns how a cluster has flagged a node that is lost: fail once most nodes say so, and fail? before.
+func (d drawer) verdict(n lab.NodeView) string {
+	said, others := map[lab.Health]int{}, 0
+	for _, o := range d.view.Nodes {
+		if m := o.Cluster.Member(n.ID); m != nil && o.ID != n.ID && runs(o) {
+			said[m.Health]++
+			others++
+		}
+	}
+	switch suspect := said[lab.HealthPFail] + said[lab.HealthFail]; {
+	case d.staged() || d.trouble(n) == "" && len(d.view.Islands) == 0: // beliefs about a healthy node have a pane of their own
+	case 2*said[lab.HealthFail] > others:
+		return d.theme.Bad.Render("fail")
+	case 2*suspect > others || suspect > 0 && !runs(n):
+		return d.theme.Warn.Render("fail?")
+	}
+	return ""
+}
+
+// chip returns a node as one line of width cells, with as many facts as fit.
+func (d drawer) chip(n lab.NodeView, width int) string {
+	name := d.name(n)
+	rest := width - widget.Width(name) - 1
+	last := cmp.Or(d.marks[n.ID], strings.TrimSpace(d.stateWord(n)+" "+d.verdict(n)))
+	switch k := d.link(n); {
+	case n.Sentinel != nil:
+		last = cmp.Or(last, d.names(n, rest))
+	case last == "" && n.Role == lab.Replica && k.label != "":
+		last = k.style.Render(longest(rest, k.label, k.sign))
+	case last == "" && (n.Role == lab.Master || rest > 24):
+		last = d.keys(n)
+	}
+	if n.Role == lab.SentinelRole {
+		return widget.Fit(name+" "+last, width)
+	}
+	port, role := d.theme.Faint.Render(shortAddr(n.Addr)), d.role(n)
+	follows := role
+	if master := cmp.Or(n.MasterID, n.MasterAddr); n.Role == lab.Replica && master != "" {
+		follows = fmt.Sprintf(d.words.StageReplicaOf, master)
+	}
+	middle := longest(rest-widget.Width(last)-1, port+" "+follows, port+" "+role, port, "")
+	return spread(strings.TrimSpace(name+" "+middle), last, width)
+}
+
+// sign returns a sign for a node's trouble or its role.
+func (d drawer) sign(n lab.NodeView) string {
+	glyph, style, _ := d.state(n)
+	switch {
+	case slices.Contains(d.rivals, n.ID):
+		return d.theme.Bad.Render("⚠")
+	case d.trouble(n) != "":
+		return style.Render(glyph)
+	case n.Role == lab.Master:
+		return d.colour(n.ID).Bold(true).Render("★")
+	}
+	return d.colour(n.ID).Render("○")
+}
+
+// name returns a node's name behind its sign. A master's name is bold and has its shard's colour.
+func (d drawer) name(n lab.NodeView) string {
+	if _, style := d.frame(n); n.Role == lab.Master {
+		return d.sign(n) + " " + style.Render(n.ID)
+	}
+	return d.sign(n) + " " + n.ID
+}
+
+// stateWord is like trouble, without the sign.
+func (d drawer) stateWord(n lab.NodeView) string {
+	if _, style, word := d.state(n); d.trouble(n) != "" {
+		return style.Render(word)
+	}
+	return ""
+}
+
+func (d drawer) splitBrain() string {
+	return fmt.Sprintf(d.words.StageTwoMastersOf, strings.Join(d.rivals, " + "))
+}
+
+func shortAddr(addr string) string {
+	if i := strings.LastIndexByte(addr, ':'); i >= 0 {
+		return addr[i:]
+	}
+	return addr
+}

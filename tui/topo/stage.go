@@ -1,0 +1,120 @@
+package topo
+
+import (
+	"maps"
+	"slices"
+
+	"redislab/lab"
+)
+
+// Stage remembers what no single view shows: which nodes belong together, and what moves. The zero value is ready to use.
+type Stage struct {
+	traffic traffic
+	// shard numbers the groups of nodes that hold the same data. A node keeps its number when its master dies or it becomes one, so the
+	// number decides its place and its colour.
+	shard map[string]int
+	move  move
+}
+
+// Add takes the next view of the lab.
+func (s *Stage) Add(v lab.View) {
+	s.traffic.add(v)
+	s.group(v)
+	s.follow(v)
+}
+
+// group updates the shards.
+func (s *Stage) group(v lab.View) {
+	data, _ := apart(v)
+	before := s.shard
+	s.shard = map[string]int{} // copies of the Stage keep theirs
+	for _, n := range data {
+		if number, known := before[n.ID]; known {
+			s.shard[n.ID] = number
+		}
+	}
+	for _, n := range data {
+		if _, known := s.shard[n.ID]; !known && n.MasterID == "" || known && s.left(n, data) {
+			s.shard[n.ID] = s.unused()
+		}
+	}
+	for range data { // once for each link of a chain
+		for _, n := range data {
+			_, known := s.shard[n.ID]
+			if number, ok := s.shard[n.MasterID]; ok && (!known || runs(n)) {
+				s.shard[n.ID] = number
+			}
+		}
+	}
+	for _, n := range data {
+		if _, known := s.shard[n.ID]; !known { // nodes that follow each other in a circle
+			s.shard[n.ID] = s.unused()
+		}
+	}
+}
+
+// left reports whether a master of a cluster no longer belongs to its shard: another one has the shard's slots, and it claims none of them.
+func (s *Stage) left(n lab.NodeView, nodes []lab.NodeView) bool {
+	return n.Cluster != nil && n.Role == lab.Master && runs(n) && slices.ContainsFunc(nodes, func(o lab.NodeView) bool {
+		number, known := s.shard[o.ID]
+		return known && number == s.shard[n.ID] && o.ID != n.ID && runs(o) && len(claims(o)) > 0 && !overlap(claims(o), claims(n))
+	})
+}
+
+func (s *Stage) unused() (number int) {
+	for used := slices.Collect(maps.Values(s.shard)); slices.Contains(used, number); {
+		number++
+	}
+	return number
+}
+
+// shards returns the nodes that keep data, grouped and in the order in which they are drawn.
+func (s Stage) shards(v lab.View) [][]lab.NodeView {
+	data, _ := apart(v)
+	groups := map[int][]lab.NodeView{}
+	for _, n := range data {
+		groups[s.shard[n.ID]] = append(groups[s.shard[n.ID]], n)
+	}
+	var out [][]lab.NodeView
+	for _, number := range slices.Sorted(maps.Keys(groups)) {
+		out = append(out, groups[number])
+	}
+	return out
+}
+
+// rivals returns the masters that hold the same data as another master, and run.
+func (s Stage) rivals(v lab.View) (ids []string) {
+	for _, shard := range s.shards(v) {
+		for _, n := range shard {
+			if slices.ContainsFunc(shard, func(o lab.NodeView) bool {
+				return o.ID != n.ID && leads(n) && leads(o) && (n.Cluster == nil || overlap(claims(n), claims(o)))
+			}) {
+				ids = append(ids, n.ID)
+			}
+		}
+	}
+	return ids
+}
+
+func leads(n lab.NodeView) bool { return n.Role == lab.Master && runs(n) }
+
+// claims returns the slots that a node of a cluster says it owns.
+func claims(n lab.NodeView) []lab.Slots {
+	if me := n.Cluster.Me(); me != nil {
+		return me.Slots
+	}
+	return nil
+}
+
+func overlap(a, b []lab.Slots) bool {
+	return slices.ContainsFunc(a, func(x lab.Slots) bool {
+		return slices.ContainsFunc(b, func(y lab.Slots) bool { return x.First <= y.Last && y.First <= x.Last })
+	})
+}
+
+func count(slots []lab.Slots) (n int) {
+	for _, r := range slots {
+		n += r.Last - r.First + 1
+	}
+	return n
+}

@@ -1,0 +1,167 @@
+package topo
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"redislab/exercises/kit"
+	"redislab/lab"
+	"redislab/tui/golden"
+	"redislab/tui/i18n"
+	"redislab/tui/widget"
+)
+
+func thirds() lab.View {
+	return cluster([]lab.Slots{{First: 0, Last: 5460}}, []lab.Slots{{First: 5461, Last: 10922}}, []lab.Slots{{First: 10923, Last: 16383}})
+}
+
+func drawn(s Stage, scene Scene, width, height int) string {
+	return strings.Join(s.Draw(scene, golden.Theme(), words, width, height), "\n")
+}
+
+func wantText(t *testing.T, picture string, parts ...string) {
+	t.Helper()
+	for _, p := range parts {
+		if !strings.Contains(picture, p) {
+			t.Errorf("the picture lacks %q:\n%s", p, picture)
+		}
+	}
+}
+
+// promoted returns the cluster after node-4 has replaced node-1, which still claims its slots.
+func promoted() lab.View {
+	v := cluster(nil, []lab.Slots{{First: 5461, Last: 10922}}, []lab.Slots{{First: 10923, Last: 16383}}, []lab.Slots{{First: 0, Last: 5460}})
+	v.Nodes[0] = thirds().Nodes[0]
+	v.Nodes[3].Role, v.Nodes[3].MasterID = lab.Master, ""
+	return v
+}
+
+func TestAShardKeepsItsColour(t *testing.T) {
+	var s Stage
+	s.Add(thirds())
+	before := s.shard
+	s.Add(promoted())
+	for id, number := range before {
+		if s.shard[id] != number {
+			t.Errorf("%s is in shard %d, was in %d", id, s.shard[id], number)
+		}
+	}
+	reset := thirds() // node-6 leaves its master
+	reset.Nodes[5].Role, reset.Nodes[5].MasterID = lab.Master, ""
+	if s.Add(reset); s.shard["node-6"] != 3 || len(s.rivals(reset)) > 0 {
+		t.Errorf("shards = %v, rivals = %v; want node-6 on its own", s.shard, s.rivals(reset))
+	}
+}
+
+func TestTwoMastersAreAlarming(t *testing.T) {
+	pair := lab.View{Nodes: []lab.NodeView{master(), replica("node-2", "node-1", 7002)}}
+	two := lab.View{Nodes: slices.Clone(pair.Nodes)}
+	two.Nodes[1].Role, two.Nodes[1].MasterID = lab.Master, ""
+	dead := promoted()
+	dead.Nodes[0].State = lab.StateKilled
+	for name, c := range map[string]struct {
+		before, now lab.View
+		want        string
+	}{
+		"a promoted replica":        {pair, two, "SPLIT BRAIN: node-1 + node-2"},
+		"nodes that never met":      {two, two, ""},
+		"a cluster's old master":    {thirds(), promoted(), "SPLIT BRAIN: node-1 + node-4"},
+		"an old master that's dead": {thirds(), dead, ""},
+	} {
+		var s Stage
+		s.Add(c.before)
+		s.Add(c.now)
+		if got := drawn(s, Scene{View: c.now}, 78, 12); !strings.Contains(got, c.want) || c.want == "" && strings.Contains(got, "⚠") {
+			t.Errorf("%s: want %q in\n%s", name, c.want, got)
+		}
+	}
+}
+
+// The slots are those of CLUSTER KEYSLOT on real Redis; 12739 is the check value of CRC16/XMODEM.
+func TestKeysLand(t *testing.T) {
+	var all []string
+	for _, c := range []struct {
+		keys Landing
+		want []string
+	}{
+		{Landing{Keys: []string{"123456789"}}, []string{"CRC16(123456789) = 12739  mod 16384 = 12739 → node-3"}},
+		{Landing{Keys: []string{"foo"}}, []string{"▲ 12182", "CRC16(foo) = 44950  mod 16384 = 12182 → node-3"}},
+		{Landing{Keys: []string{"{user:7}:a", "{user:7}:b"}}, []string{"▲ 2780 2 keys, one slot", "{user:7}:b  CRC16(user:7)"}},
+		{Landing{Keys: []string{"foo", "{foo}", "bar"}, CrossSlot: true}, []string{"▲ 5061 ╌", " CROSSSLOT ", "╌ 12182 ▲", "CRC16(bar)"}},
+		{Landing{Keys: []string{"a", "foo"}, CrossSlot: true}, []string{"CROSSSLOT  12182 ≠ 15495 ▲╌"}},
+		{Landing{Keys: []string{"user:48:name", "user:48:city"}, CrossSlot: true}, []string{"7265 ▲╌╌╌╌╌╌╌╌╌╌╌▲ 9744  CROSSSLOT"}},
+		{Landing{Keys: []string{"{}\x1b" + strings.Repeat("x", 200)}}, []string{`"{}\x1bxx`, "mod 16384"}},
+	} {
+		got := drawn(Stage{}, Scene{View: thirds(), Keys: c.keys}, 78, 12)
+		wantText(t, got, c.want...)
+		all = append(all, strings.Split(got, "\n")[7:]...)
+	}
+	golden.Text(t, "keys", strings.Join(all, "\n")+"\n")
+}
+
+func TestAReshardIsWatched(t *testing.T) {
+	var s Stage
+	var v lab.View
+	for i := range 4 {
+		v = cluster([]lab.Slots{{First: 0, Last: 5460 + 700*i}}, []lab.Slots{{First: 5461 + 700*i, Last: 10922}}, []lab.Slots{{First: 10923, Last: 16383}})
+		v.At = time.Unix(int64(i), 0)
+		v.Nodes[0].Keys, v.Nodes[1].Keys = int64(1000+120*i), int64(1000-120*i)
+		s.Add(v)
+	}
+	got := drawn(s, Scene{View: v}, 78, 12)
+	wantText(t, got, "▲1360 keys", "▼640 keys", "node-2 → node-1", "slots moved: 2100", "node-1 0-7560")
+	golden.Text(t, "reshard", got+"\n")
+	v.At = v.At.Add(moveShown)
+	if s.Add(v); s.Moving(v) {
+		t.Error("the reshard is still shown after its end")
+	}
+}
+
+func TestAChallengeIsNotGivenAway(t *testing.T) {
+	v := lab.View{Nodes: group(3)}
+	for _, n := range v.Nodes[3:] {
+		n.Sentinel.Masters[0].Quorum, n.Sentinel.Masters[0].SDown, n.Sentinel.Masters[0].Agree = 4, true, 3
+	}
+	for height := range 20 {
+		if got := drawn(Stage{}, Scene{View: v, Discreet: true}, 118, height); strings.Contains(got, "quorum") || strings.Contains(got, "needed") {
+			t.Errorf("the picture names the quorum:\n%s", got)
+		}
+	}
+	wantText(t, drawn(Stage{}, Scene{View: v}, 118, 16), "quorum 4 of 3", "3 (4 needed)")
+}
+
+// running returns a view of a cluster with these many masters, and replicas of each.
+func running(masters, replicas int) lab.View {
+	specs := lab.Cluster(masters, replicas).Nodes
+	var members []lab.Member
+	for _, s := range specs {
+		members = append(members, lab.Member{NodeID: s.ID, Slots: s.Slots})
+	}
+	v := lab.Cluster(masters, replicas).View()
+	for i := range v.Nodes {
+		n := &v.Nodes[i]
+		n.State, n.LinkStatus, n.Addr, n.Keys = lab.StateUp, "up", fmt.Sprint("127.0.0.1:", 7001+i), 1000
+		n.Cluster = &lab.ClusterView{OK: true, Members: slices.Clone(members)}
+		n.Cluster.Members[i].Me = true
+	}
+	return v
+}
+
+// However large a cluster is, it fits, and a dead master is among the nodes that are shown.
+func TestLargeClustersFold(t *testing.T) {
+	for _, size := range [][2]int{{3, 0}, {3, 2}, {4, 1}, {6, 1}, {12, 2}, {24, 1}} {
+		v := running(size[0], size[1])
+		v.Nodes[size[0]-1].State = lab.StateKilled
+		compare(t, fmt.Sprintf("cluster of %d by %d", size[0], size[1]), v, [][2]int{{78, 12}, {118, 16}})
+		for _, room := range [][2]int{{30, 3}, {56, 7}, {78, 3}, {198, 21}} {
+			lines := Draw(v, golden.Theme(), i18n.For(kit.Zh), room[0], room[1])
+			if len(lines) > room[1] || slices.ContainsFunc(lines, func(l string) bool { return widget.Width(l) > room[0] }) {
+				t.Errorf("%v does not fit into %v:\n%s", size, room, strings.Join(lines, "\n"))
+			}
+			wantText(t, strings.Join(lines, "\n"), "✗")
+		}
+	}
+}
