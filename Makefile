@@ -48,7 +48,7 @@ PACKAGES = ./... ./.ci ./.ci/dist
 RACE_PACKAGES = ./exercises ./node ./node/host ./node/link ./node/transport ./node/persist ./lab/... \
 	./exercises/kit ./tui/session
 
-.PHONY: help lab test test-all test-release one-address picture check manifests race race-build bench compat lives explore fuzz mutants build image systems dist module release
+.PHONY: help lab test test-all test-release one-address picture screens check manifests race race-build bench compat lives explore fuzz mutants build image systems dist module release
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -88,8 +88,12 @@ race: ## run the tests of what is concurrent under the race detector
 race-build: # compiles what make race needs, so that .ci/run can do it while other tests wait
 	@CGO_ENABLED=1 $(GO) list -race -test -deps -export $(RACE_PACKAGES) >/dev/null
 
-picture: ## take the README's picture of the running program anew (a minute)
+picture: ## film the tour for the README's animated picture (two minutes)
 	$(GO) test ./tui/cli -count=1 -run TestPicture -picture ../screen.svg
+
+screens: ## write screenshots of an election, a split brain, a reshard and hash tags to bin/screens (ten minutes)
+	mkdir -p bin/screens
+	$(GO) test ./tui/cli -count=1 -timeout 30m -run TestScreenshots -screens ../../bin/screens
 
 bench: ## measure against redis-server in one interleaved run (ARGS=--help)
 	@$(GO) run ./node/bench $(ARGS)
