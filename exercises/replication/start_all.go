@@ -81,7 +81,7 @@ func listening(want int) kit.Check {
 					return "", err
 				}
 				addrs[n.Addr()] = true
-				rows = append(rows, fmt.Sprintf("%s pid %d %s", n.Addr(), n.PID(), role))
+				rows = append(rows, fmt.Sprint(n.Addr(), " ", role))
 			}
 			var err error
 			if len(addrs) != want {

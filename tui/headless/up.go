@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -191,7 +192,11 @@ func printNodes(w io.Writer, l *lab.Lab, lang kit.Lang) error {
 			}
 			role += fmt.Sprintf("%s %s (%s, quorum %d)", sep, w.Name, w.Master, w.Quorum)
 		}
-		fmt.Fprintf(t, "%s\t%s\t%s\tpid %d\t%s\n", n.ID, role, n.Addr, n.PID, container.Exec(within, n.CLI))
+		pid := fmt.Sprintf("pid %d\t", n.PID)
+		if n.PID == os.Getpid() { // killing it would end the whole lab, not this node
+			pid = ""
+		}
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s%s\n", n.ID, role, n.Addr, pid, container.Exec(within, n.CLI))
 	}
 	if err := t.Flush(); err != nil {
 		return err
