@@ -289,7 +289,7 @@ func epochRisen() kit.Check {
 					epochs[e.Fields["payload"]] = true
 				}
 			}
-			seen := r.Say("config-epoch %d before, %d now, after %d elections in all", "config-epoch 之前是 %d，现在是 %d，共选举 %d 次", before, now, len(epochs))
+			seen := r.Say("config-epoch %d before, %d now; elections: %d", "config-epoch 之前是 %d，现在是 %d，共选举 %d 次", before, now, len(epochs))
 			if now <= before {
 				return seen, r.Errorf("it has not risen", "它没有增大")
 			}

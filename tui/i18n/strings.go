@@ -105,6 +105,7 @@ type Strings struct {
 	PhaseSilence, PhaseRequest, PhaseVotes, PhaseLeader, PhasePromotion, PhaseSlots, PhaseAnnounce, PhaseClient                      string
 	BeatSilentOf, BeatSuspectOf, BeatFailOf, BeatAskOf, BeatVoteOf, BeatWonOf, BeatSlotsOf, BeatClientOf, BeatMovedOf                string
 	BeatSDownOf, BeatODownOf, BeatStandsOf, BeatLeadsOf, BeatChosenOf, BeatPromotedOf, BeatSwitchOf, BeatFoundOf                     string
+	BeatForcedOf, BeatNoQuorumOf, BeatNoMajorityOf, StageAgrees, StageWasMaster, HintBreak                                           string
 	BeatAbortOf, BeatBackOf, BeatAtOf, SlowMotion, Replay, ReplaySteps, ReplaySkip, ReplayEnd, ReplayHelp, EventsHelp                string
 
 	// The slots of a cluster.

@@ -66,7 +66,7 @@ func (s *Strings) actions() []word {
 		{&s.Comma, ", ", "，"},
 		{&s.GivenUp, "Cancelled.", "已取消。"},
 		{&s.Failed, "Failed: %s", "执行失败：%s"},
-		{&s.Passed, "✓ All checks passed (%d). Press enter for the next step.", "✓ %d 项检查全部通过。按 enter 进入下一步。"},
+		{&s.Passed, "✓ All checks passed (%d). Press enter for the next step.", "✓ 检查通过（共 %d 项）。按 enter 进入下一步。"},
 		{&s.NotYet, "✗ %d of %d checks failed. The Checks pane says why.", "✗ %d 项检查未通过（共 %d 项），原因见检查面板。"},
 		{&s.NotDone, "Waiting for: %s", "尚未满足：%s"},
 		{&s.KeepsChecking, "The lab keeps checking, and this turns green when it passes.", "实验环境会继续检查，通过后自动变绿。"},
@@ -86,9 +86,9 @@ func (s *Strings) actions() []word {
 
 func (s *Strings) panes() []word {
 	return []word{
-		{&s.TypeThese, "Type:", "请输入："},
+		{&s.TypeThese, "Type, with the @name that says where it goes:", "请输入（开头的 @名字 表示发给谁）："},
 		{&s.LabTypes, "The lab types:", "实验环境会输入："},
-		{&s.LookAt, "Also try:", "还可以试试："},
+		{&s.LookAt, "Commands to try:", "可以试试："},
 		{&s.LookAfter, "Afterwards, try:", "做完后可以试试："},
 		{&s.SolveHint, "Use the console (c) or the faults menu (f). Press s to see the lab's solution.", "可以使用控制台（c）或故障菜单（f）。按 s 查看参考解法。"},
 		{&s.Measured, "Measured:", "测量结果："},
@@ -121,7 +121,7 @@ func (s *Strings) panes() []word {
 		{&s.Playground, "Playground", "试验场"},
 		{&s.Program, "Program", "程序"},
 		{&s.PlayStatus, "Press f to break something. The Program pane shows how the client is affected.", "按 f 制造故障。“程序”面板会显示客户端受到的影响。"},
-		{&s.PlayLeave, "Leave? The playground stops, and its data is lost.", "离开吗？试验场会关闭，其中的数据不会保留。"},
+		{&s.PlayLeave, "Leave? The playground stops, and its data is lost.", "确定离开？试验场会关闭，其中的数据不会保留。"},
 		{&s.PlayAgain, "Start over from the beginning?", "恢复原样，从头开始？"},
 		{&s.Programs, "programs", "程序"},
 		{&s.ProgramsTitle, "Client programs", "客户端程序"},

@@ -17,9 +17,11 @@ const (
 
 // Beat is one moment of an election that a viewer should see on its own.
 type Beat struct {
-	lab.Stage        // Node is who acts
-	To        string // the candidate that gets a vote, or the node that a client was redirected from
-	Votes     int    // that the candidate has by now
+	lab.Stage          // Node is who acts
+	To        string   // the candidate that gets a vote, or the node that a client was redirected from
+	Votes     int      // that the candidate has by now
+	Needed    int      // votes that the candidate needs
+	Agree     []string // the nodes that suspect the master by now
 }
 
 // Election is a failover told as a sequence of beats.
@@ -27,7 +29,7 @@ type Election struct {
 	Beats    []Beat
 	From, To string // the old and the new master; To is "" until a replica is chosen
 	Cluster  bool
-	Needed   int  // votes
+	Manual   bool // somebody has asked for it, so the master was never suspected
 	Client   bool // a client has noticed the outage
 	Over     bool // no more beats will follow
 }
@@ -35,14 +37,14 @@ type Election struct {
 // Tell returns the beats that a failover has reached in the view.
 func Tell(f lab.Failover, v lab.View) Election {
 	s := newStory(f, v)
-	e := Election{From: s.from, To: s.to, Cluster: v.IsCluster(), Needed: s.votesNeeded(), Over: ended(s)}
+	e := Election{From: s.from, To: s.to, Cluster: v.IsCluster(), Over: ended(s)}
 	_, _, _, e.Client = s.Outage()
-	votes := map[string]int{}
+	votes, agree := map[string]int{}, []string(nil)
 	for _, st := range f.Stages {
 		b := Beat{Stage: st}
 		switch st.Name {
 		case lab.StagePFail, lab.StageSDown:
-			if len(e.Beats) > 0 {
+			if agree = append(agree, st.Node); len(e.Beats) > 0 {
 				continue
 			}
 			e.Beats = append(e.Beats, Beat{Stage: lab.Stage{Name: Silence, Node: e.From}})
@@ -51,18 +53,25 @@ func Tell(f lab.Failover, v lab.View) Election {
 				continue
 			}
 		case lab.StageTry:
+			e.Manual = e.Manual || len(e.Beats) == 0
 			votes[st.Node] = map[bool]int{false: 1}[e.Cluster] // a sentinel votes for itself
-			b.Votes = votes[st.Node]
+			b.Votes, b.Needed = votes[st.Node], s.votesNeeded(st.Node)
 		case lab.StageVote:
-			if b.To = s.votedFor(st, e); b.To == "" || b.To == st.Node || e.won() {
+			b.To = s.votedFor(st, e)
+			if b.Needed = s.votesNeeded(b.To); b.To == "" || b.To == st.Node || votes[b.To] >= b.Needed || e.won() {
 				continue
 			}
 			votes[b.To]++
 			b.Votes = votes[b.To]
-		case lab.StageElected, lab.StageSelected, lab.StagePromoted, lab.StageAbort:
+		case lab.StageElected:
+			if e.Forced() {
+				continue
+			}
+		case lab.StageSelected, lab.StagePromoted, lab.StageAbort:
 		default:
 			continue
 		}
+		b.Agree = slices.Clip(agree)
 		if e.Promotes(b) && !s.isMaster(s.to) { // the view must show what the beat says
 			return e
 		}
@@ -87,6 +96,9 @@ func (s story) finish(e *Election) {
 		return
 	}
 	b := Beat{Stage: back}
+	if slices.ContainsFunc(e.Beats, func(o Beat) bool { return o.After > b.After }) { // the nodes' reports came later than the client's
+		b.After = 0
+	}
 	if i := slices.IndexFunc(s.view.Redirects, func(r lab.Redirect) bool { return !r.Ask && r.To == s.to && !r.At.After(back.At) }); i >= 0 {
 		b.To = s.view.Redirects[i].From
 	}
@@ -107,9 +119,28 @@ func (e Election) Current(v lab.View) Election {
 		if try := slices.IndexFunc(e.Beats, func(b Beat) bool { return b.Name == lab.StageTry }); try >= 0 {
 			e.Beats, e.Over = e.Beats[:try], false
 		}
+		if n := len(e.Beats); n == 2 { // more nodes may have come to suspect it
+			e.Beats = slices.Clone(e.Beats)
+			e.Beats[1].Agree = suspecting(v, e.From)
+		}
 	}
 	return e
 }
+
+// suspecting returns the running nodes whose timeout for a master has passed.
+func suspecting(v lab.View, master string) (ids []string) {
+	for _, n := range v.Nodes {
+		m := n.Cluster.Member(master)
+		if n.State == lab.StateUp && (m != nil && m.Health == lab.HealthPFail ||
+			n.Sentinel != nil && slices.ContainsFunc(n.Sentinel.Masters, func(w lab.WatchView) bool { return w.SDown && w.Gives() == master })) {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}
+
+// Forced reports whether a sentinel was told to fail over. It then asks nobody.
+func (e Election) Forced() bool { return e.Manual && !e.Cluster }
 
 // Has reports whether the election has reached a beat.
 func (e Election) Has(name string) bool {
@@ -147,8 +178,8 @@ func (s story) votedFor(vote lab.Stage, e Election) string {
 	return ""
 }
 
-// votesNeeded returns how many votes win the election: a majority of the masters with slots, or of the sentinels but at least the quorum.
-func (s story) votesNeeded() (needed int) {
+// votesNeeded returns how many votes a candidate needs: a majority of the masters with slots, or of the sentinels but at least its own quorum.
+func (s story) votesNeeded(candidate string) (needed int) {
 	masters := map[string]bool{}
 	for _, o := range s.view.SlotMap() {
 		if o.Node != "" {
@@ -157,8 +188,8 @@ func (s story) votesNeeded() (needed int) {
 		}
 	}
 	for _, n := range s.view.Nodes {
-		if w := n.Sentinel.Master(s.Master); w != nil {
-			needed = max(needed, w.Majority, w.Quorum)
+		if w := n.Sentinel.Master(s.Master); w != nil && n.ID == candidate {
+			needed = max(w.Majority, w.Quorum)
 		}
 	}
 	return needed
@@ -191,6 +222,12 @@ func (e Election) Phases(w *i18n.Strings) []Phase {
 			of(w.PhasePromotion, lab.StageElected), of(w.PhaseSlots, Slots),
 		}
 	}
+	switch {
+	case e.Forced():
+		list = slices.Concat([]Phase{of("SENTINEL FAILOVER", lab.StageTry)}, list[len(list)-2:])
+	case e.Manual:
+		list = list[slices.IndexFunc(list, func(p Phase) bool { return p.Label == request.Label }):]
+	}
 	if e.Client {
 		list = append(list, of(w.PhaseClient, lab.StageWrites))
 	}
@@ -205,8 +242,8 @@ func (e Election) Caption(w *i18n.Strings) string {
 		Silence:           say(w.BeatSilentOf, e.From),
 		lab.StageSDown:    say(w.BeatSDownOf, b.Node, e.From),
 		lab.StageODown:    say(w.BeatODownOf, e.From),
-		lab.StageTry:      say(w.BeatStandsOf, b.Node, e.Needed),
-		lab.StageVote:     say(w.BeatVoteOf, b.Node, b.To, b.Votes, e.Needed),
+		lab.StageTry:      say(w.BeatStandsOf, b.Node, b.Needed),
+		lab.StageVote:     say(w.BeatVoteOf, b.Node, b.To, b.Votes, b.Needed),
 		lab.StageElected:  say(w.BeatLeadsOf, b.Node),
 		lab.StageSelected: say(w.BeatChosenOf, b.Node, e.To),
 		lab.StagePromoted: say(w.BeatPromotedOf, e.To),
@@ -219,10 +256,16 @@ func (e Election) Caption(w *i18n.Strings) string {
 		Slots:             say(w.BeatSlotsOf, e.To, e.From),
 	}
 	if e.Cluster {
-		caption[lab.StageTry], caption[lab.StageElected] = say(w.BeatAskOf, b.Node, e.Needed), say(w.BeatWonOf, b.Node)
+		caption[lab.StageTry], caption[lab.StageElected] = say(w.BeatAskOf, b.Node, b.Needed), say(w.BeatWonOf, b.Node)
 		if caption[lab.StageWrites] = say(w.BeatClientOf, e.To); b.To != "" {
 			caption[lab.StageWrites] = say(w.BeatMovedOf, b.To, e.To)
 		}
+	}
+	if e.Forced() {
+		caption[lab.StageTry] = say(w.BeatForcedOf, b.Node)
+	}
+	if n := len(b.Agree); n > 1 {
+		caption[lab.StageSDown], caption[lab.StagePFail] = say(w.BeatNoQuorumOf, n, e.From), say(w.BeatNoMajorityOf, n, e.From)
 	}
 	return caption[b.Name]
 }

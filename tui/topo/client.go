@@ -2,6 +2,7 @@ package topo
 
 import (
 	"fmt"
+	"slices"
 
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
@@ -14,7 +15,11 @@ import (
 // go.
 func (d drawer) clients(width, room int) []string {
 	var lines []string
-	for i, c := range d.view.Clients[:min(len(d.view.Clients), max(0, room))] {
+	for i, c := range d.view.Clients {
+		twin := slices.ContainsFunc(d.view.Clients, func(o lab.ClientView) bool { return o.Name == c.Name && o.NodeID == c.NodeID && o.Sent > c.Sent })
+		if len(lines) >= room || twin && c.Load == "" && c.Since.IsZero() { // a second line of the same name, such as a check's, would say nothing new
+			continue
+		}
 		lines = append(lines, widget.Cut(d.client(c, d.traffic.links[clientLink(i, c)]), width))
 	}
 	return lines

@@ -3,6 +3,7 @@ package topo
 import (
 	"fmt"
 	"image"
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,6 +16,14 @@ import (
 // the beats then say what the nodes believe.
 func (d drawer) staged() bool { return len(d.Election.Beats) > 0 && d.Progress < 1 }
 
+// node returns the node with an ID, or the zero value.
+func (d drawer) node(id string) (n lab.NodeView) {
+	if i := slices.IndexFunc(d.view.Nodes, func(n lab.NodeView) bool { return n.ID == id }); i >= 0 {
+		n = d.view.Nodes[i]
+	}
+	return n
+}
+
 func (d drawer) beat() lanes.Beat { return d.Election.Beats[len(d.Election.Beats)-1] }
 
 // electionMarks returns each node's part in the election so far.
@@ -23,7 +32,7 @@ func (d drawer) electionMarks() map[string]string {
 	if !d.staged() {
 		return marks
 	}
-	votes := func(n int) string { return t.Selected.Render(fmt.Sprintf(w.StageVotesOf, n, e.Needed)) }
+	votes := func(b lanes.Beat) string { return t.Selected.Render(fmt.Sprintf(w.StageVotesOf, b.Votes, b.Needed)) }
 	for _, b := range e.Beats {
 		switch b.Name {
 		case lab.StagePFail:
@@ -32,10 +41,18 @@ func (d drawer) electionMarks() map[string]string {
 			marks[e.From], marks[b.Node] = t.Warn.Bold(true).Render("s_down"), t.Warn.Render(w.StageTimedOut)
 		case lab.StageFail, lab.StageODown:
 			marks = map[string]string{e.From: t.Bad.Render(b.Name)}
+			for _, id := range b.Agree {
+				if !e.Cluster || len(claims(d.node(id))) > 0 { // in a cluster, only masters count
+					marks[id] = t.Warn.Render(w.StageAgrees)
+				}
+			}
 		case lab.StageTry:
-			marks[b.Node] = votes(b.Votes)
+			maps.DeleteFunc(marks, func(_, mark string) bool { return mark == t.Warn.Render(w.StageAgrees) })
+			if marks[b.Node] = votes(b); e.Forced() {
+				marks[b.Node] = t.Selected.Render(w.TopoLeader)
+			}
 		case lab.StageVote:
-			marks[b.Node], marks[b.To] = t.Accent.Render(w.TopoVoted), votes(b.Votes)
+			marks[b.Node], marks[b.To] = t.Accent.Render(w.TopoVoted), votes(b)
 			if !e.Cluster {
 				marks[b.Node] = t.Accent.Render(fmt.Sprintf(w.StageVotedOf, b.To))
 			}
@@ -73,6 +90,7 @@ func (d drawer) underWay() (list []message) {
 	for _, n := range d.view.Nodes {
 		votes := n.Role == lab.SentinelRole || n.Role == lab.Master && len(claims(n)) > 0
 		switch {
+		case d.Election.Forced():
 		case b.Name == lab.StageVote && n.ID == b.To:
 			list = append(list, message{b.Node, n.ID, share})
 		case (b.Name == lab.StageTry || b.Name == lanes.Slots) && votes && runs(n) && n.ID != b.Node && n.ID != d.Election.From:

@@ -142,7 +142,7 @@ func (d drawer) role(n lab.NodeView) string {
 	case slices.Contains(d.rivals, n.ID):
 		return d.theme.Bad.Reverse(true).Render(" ⚠ " + d.words.StageMaster + " ")
 	case n.Role == lab.Master && n.Ended():
-		return d.theme.Faint.Render(d.words.TopoMaster)
+		return d.theme.Faint.Render(d.words.StageWasMaster)
 	case n.Role == lab.Master:
 		return d.colour(n.ID).Reverse(true).Bold(true).Render(" " + d.words.StageMaster + " ")
 	case n.Role == lab.Replica:

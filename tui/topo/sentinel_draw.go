@@ -176,6 +176,11 @@ func (d drawer) sentinelRows(nodes []lab.NodeView, abreast, width int) (rows []s
 		if table, w = d.table(nodes, level); w <= cell {
 			break
 		}
+		if level == levels-1 { // aligned columns would cut off what matters
+			for i, n := range nodes {
+				table[i] = d.chip(n, cell)
+			}
+		}
 	}
 	for i := 0; i < len(table); i += abreast {
 		row := table[i:min(i+abreast, len(table))]

@@ -154,7 +154,7 @@ func TestNodesComeBeforeTheKeptLine(t *testing.T) {
 func TestQuorumsThatDiffer(t *testing.T) {
 	v := lab.View{Nodes: group(3)}
 	v.Nodes[4].Sentinel.Masters[0].Quorum = 4
-	if got := strings.Join(Draw(v, golden.Theme(), words, 110, 20), "\n"); !strings.Contains(got, "quorum 2 ≠ 4 of 3") {
+	if got := strings.Join(Draw(v, golden.Theme(), words, 110, 20), "\n"); !strings.Contains(got, "quorums differ: 2 to 4 of 3") {
 		t.Error(got)
 	}
 }

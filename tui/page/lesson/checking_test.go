@@ -103,12 +103,12 @@ func TestNothingToTypeBeforeTheStepBegins(t *testing.T) {
 	d.s.Block = make(chan struct{})
 	cmd, result := d.m.Update(keyMsg("enter")), make(chan tea.Msg, 1)
 	go func() { result <- batched(cmd) }()
-	if view := d.m.View(); strings.Contains(view, "SET city Paris") || strings.Contains(view, "Also try") {
+	if view := d.m.View(); strings.Contains(view, "SET city Paris") || strings.Contains(view, "Commands to try") {
 		t.Errorf("there is something to type:\n%s", view)
 	}
 	close(d.s.Block)
 	d.run(d.m.Update(<-result))
-	d.wantText("Your turn", "Type:", "@node-2  SET city Paris")
+	d.wantText("Your turn", "Type, with", "@node-2  SET city Paris")
 }
 
 // batched returns the first message of a command that may be a batch.

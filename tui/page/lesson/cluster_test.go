@@ -82,7 +82,7 @@ func TestRedirectsOfTheConsole(t *testing.T) {
 		replies = replies[1:]
 		return reply
 	}
-	d.start().press("c").wantText("After redis-cli -c, it follows them")
+	d.start().press("c").wantText("To follow them, type redis-cli -c")
 	d.press("GET foo", "enter").wantText("(error) MOVED 12182 127.0.0.1:7003", "MOVED  12182 127.0.0.1:7001: the slot is on 127.0.0.1:7003")
 	d.press("redis-cli -c", "enter", "GET foo", "enter")
 	d.wantText("-> Redirected to slot [12182] located at 127.0.0.1:7002", `"bar"`, "node-2 127.0.0.1:7002> ", "ASK    12182 127.0.0.1:7001: try 127.0.0.1:7002")

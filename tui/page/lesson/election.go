@@ -70,7 +70,7 @@ func (m *Model) direct(first bool) tea.Cmd {
 	if ok {
 		if f.Master != d.master || !began(f).Equal(d.began) {
 			again := len(d.frames) > 0 && d.step == m.at && !m.ex.Free // a step with many failovers would take too long
-			d.show = show{master: f.Master, began: began(f), step: m.at, skipped: first || again || m.hurried()}
+			d.show = show{master: f.Master, began: began(f), step: m.at, at: -1, skipped: first || again || m.hurried()}
 			if m.landing = (landing{}); first && m.at > 0 { // it belongs to a step that the lab has skipped
 				d.step = -1
 			}
@@ -91,7 +91,13 @@ func (m *Model) direct(first bool) tea.Cmd {
 	} else if len(d.silence) < maxEvents {
 		d.silence = append(d.silence, present)
 	}
-	if !d.held && !d.skipped && d.at+1 < len(d.frames) { // the first beat is the silence, which was shown as it happened
+	if d.at < 0 && d.now.Has(lanes.Silence) { // it was shown as it happened
+		d.at = 0
+	}
+	if m.mustReset() && !d.skipped { // the learner needs to read why
+		d.held, d.paused, d.skipped = false, false, true
+	}
+	if !d.held && !d.skipped && d.at+1 < len(d.frames) {
 		d.at, d.ticks, d.held = d.at+1, 0, true
 	}
 	if m.electing() {
@@ -226,10 +232,15 @@ func (m *Model) replayable() bool {
 	return len(m.director.frames) > 0 && m.director.step == m.at && m.reading == m.at
 }
 
+// formTakesArrows reports whether the arrows to the left and right belong to the events pane.
+func (m *Model) formTakesArrows() bool {
+	return m.focus == eventsPane && (m.form == eventList || m.form == slotMap || m.form == failoverLanes && m.axis.Cell > 0)
+}
+
 // electionKey handles the keys that pause an election, step through it, and return to the present.
 func (m *Model) electionKey(pressed string) (tea.Cmd, bool) {
 	d := &m.director
-	if m.session == nil || m.focus == consolePane && !m.console.Empty() || m.focus == eventsPane && !d.held && pressed != " " {
+	if m.session == nil || m.focus == consolePane && !m.console.Empty() || m.formTakesArrows() && !d.held && pressed != " " {
 		return nil, false
 	}
 	switch last := len(d.frames) - 1; {
@@ -241,8 +252,7 @@ func (m *Model) electionKey(pressed string) (tea.Cmd, bool) {
 		d.at, d.ticks, d.paused = max(0, d.at-1), 0, true
 	case pressed == "right" && d.held && d.at < last:
 		d.at, d.ticks = d.at+1, 0
-	case pressed == "right" && d.held:
-		d.held, d.paused = false, false
+	case pressed == "right" && (d.held || d.paused): // nothing later has happened yet
 	case (pressed == "enter" || pressed == "esc") && d.held:
 		d.held, d.paused, d.skipped = false, false, true
 	default:
@@ -260,7 +270,7 @@ func (m *Model) electionHints() []key.Binding {
 		return []key.Binding{pause, widget.Hint("←→", s.ReplaySteps), widget.Hint("enter", map[bool]string{false: s.ReplaySkip, true: s.ReplayEnd}[d.skipped])}
 	case d.paused || m.electing() && !m.textIsCut():
 		return []key.Binding{pause}
-	case m.replayable() && m.focus != eventsPane:
+	case m.replayable() && !m.formTakesArrows():
 		return []key.Binding{widget.Hint("←", s.Replay)}
 	}
 	return nil

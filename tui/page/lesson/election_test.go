@@ -151,3 +151,28 @@ func TestTypedKeysLand(t *testing.T) {
 		}
 	})
 }
+
+// Sentinels may have different quorums, and only the candidate's own counts. A vote that it doesn't need is left out.
+func TestTheCandidatesQuorumCounts(t *testing.T) {
+	v := afterFailover()
+	v.Nodes[5].Sentinel.Masters[0].Quorum = 5
+	late := strings.Replace(afterTold, "40.203 sentinel-3", "40.190 sentinel-3 +vote-for-leader "+runIDs[0]+" 1\n40.203 sentinel-3", 1)
+	d := newSentinelDriver(t, kit.En, 80, 24, v, late).start()
+	for i := 0; i < 20 && !strings.Contains(d.m.View(), "▶votes"); i++ {
+		d.press("left")
+	}
+	d.wantText("sentinel-2 votes for sentinel-1, which now has 2 of the 2 it needs.")
+}
+
+func TestAForcedFailoverHasNoVotes(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		p := newPlayer(t, "sentinel", 1, map[string]int{})
+		p.press("c", "@sentinel-1 SENTINEL FAILOVER mymaster", "enter")
+		<-time.After(500 * time.Millisecond)
+		synctest.Wait()
+		p.run(p.m.Look())
+		if p.wantText("▶SENTINEL FAILOVER", "it needs no agreement or vote"); strings.Contains(p.m.View(), "votes") {
+			t.Errorf("the screen tells of votes:\n%s", p.m.View())
+		}
+	})
+}

@@ -248,7 +248,7 @@ func TestModeAtRuntime(t *testing.T) {
 		t.Fatalf("m sent %#v", d.sent)
 	}
 	d.wantText("[enter] begin step") // not yet begun, so that m can be pressed again
-	d.press("enter").wantText("Your turn: press c", "Type:")
+	d.press("enter").wantText("Your turn: press c", "Type, with")
 }
 
 func TestConsoleKeepsLettersToItself(t *testing.T) {

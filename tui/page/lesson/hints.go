@@ -89,6 +89,9 @@ func (m *Model) riddle(w int) (lines []string) {
 		if m.goalOnly() {
 			next = s.HintGoal
 		}
+		if m.ex.Searchable {
+			next = s.HintBreak
+		}
 		if told == len(hints) {
 			next = s.HintLast
 		}

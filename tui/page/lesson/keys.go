@@ -74,7 +74,7 @@ func (m *Model) sideways(msg tea.KeyMsg) tea.Cmd {
 	return m.act(m.keys.Match(msg))
 }
 
-// escape cancels the current operation, or else moves the focus out of the console. It never leaves a running lesson, because one
+// escape cancels the current operation, or else leaves the console or closes the form. It never leaves a running lesson, because one
 // press too many would then cost the lab. It returns false if there was nothing to end.
 func (m *Model) escape() bool {
 	switch {
@@ -85,6 +85,9 @@ func (m *Model) escape() bool {
 		return true
 	case m.focus == consolePane:
 		m.setFocus(stepPane)
+		return true
+	case m.focus == eventsPane && !m.large:
+		m.toggle(m.form, true, "")
 		return true
 	}
 	return false

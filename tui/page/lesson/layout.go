@@ -62,8 +62,8 @@ func (m *Model) heights(w int) []int {
 	return m.stage.Heights(m.onStage(), m.common.Theme, m.common.S, stageWidth(w))
 }
 
-// boxesHeight returns the least height with which the stage draws a usual topology as boxes.
-func (m *Model) boxesHeight() int { return map[bool]int{false: 5, true: 8}[m.failsOver()] }
+// keptHeight returns how many lines the stage keeps beside a lesson's introduction. A cluster says little without its boxes.
+func (m *Model) keptHeight() int { return map[bool]int{false: 2, true: 8}[m.inCluster()] }
 
 func (m *Model) narrowLayout(w, h int) layout {
 	heights := m.heights(w)
@@ -72,7 +72,7 @@ func (m *Model) narrowLayout(w, h int) layout {
 	l := layout{step: with(0), checks: with(0), console: with(0), events: with(h * 2 / 3)}
 	if !m.eventful() {
 		l.step = with(m.textHeight(w))
-		if all := m.textHeight(w) + len(m.about(w-4)); h-all >= min(top, m.boxesHeight()) && !m.answered() { // the introduction is not worth more
+		if all := m.textHeight(w) + len(m.about(w-4)); h-all >= min(top, m.keptHeight()) && !m.answered() && !m.ex.Shown {
 			l.step = with(all)
 		}
 	}
@@ -97,7 +97,7 @@ func (m *Model) wideLayout(w, h int) layout {
 	}
 	top := largest(heights, min(h*9/20, h-below-leastPane+2))
 	if !m.eventful() {
-		top = min(top, largest(heights, max(h-below-text, small.topo.h)))
+		top = min(top, largest(heights, max(h-below-text-len(m.about(left-4)), small.topo.h)))
 	}
 	extra := 0 // lines that are useful, but not worth a smaller stage
 	for _, more := range []int{len(m.about(left - 4)), len(m.lookAt(left - 4))} {

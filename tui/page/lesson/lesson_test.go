@@ -259,7 +259,9 @@ func TestScreens(t *testing.T) {
 
 // Drawing must not change the page: the scroll position survives a drawing at a size where everything fits.
 func TestViewChangesNothing(t *testing.T) {
-	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("pgdown")
+	d := newDriver(t, kit.Watch, kit.En, 80, 24)
+	d.s.Prosa[kit.En] += "\n\nA text that is longer.\n\nLonger than the screen.\n\nMuch longer."
+	d.start().press("pgdown")
 	before := d.m.View()
 	if !strings.Contains(before, "▲") {
 		t.Fatalf("nothing is scrolled:\n%s", before)

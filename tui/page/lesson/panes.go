@@ -74,7 +74,7 @@ func (m *Model) textAndTask(prose []string, before, w, h int) body {
 		if len(prose)-before == roomAbove(task, h)-1 { // a heading must not stand alone at the bottom
 			prose = append(prose, "")
 		}
-		prose = append(prose, look...)
+		prose = append(append(prose, m.common.Theme.Bold.Render(m.common.S.LookAt)), look[1:]...) // above the task, "afterwards" would mislead
 	}
 	if len(task) == 0 {
 		return scrolling(prose, h)
@@ -230,7 +230,7 @@ func (m *Model) lookAt(w int) []string {
 		return nil
 	}
 	head := m.common.S.LookAt
-	if len(m.session.Commands()) > 0 {
+	if len(m.session.Commands()) > 0 && !m.puzzling() {
 		head = m.common.S.LookAfter
 	}
 	return m.commands(nil, head, m.session.Look(), w)

@@ -243,7 +243,7 @@ func TestDeadMasterStaysAMaster(t *testing.T) {
 	gone := afterFailover()
 	gone.Nodes[1].State, gone.Nodes[1].Role, gone.Nodes[1].MasterID = lab.StateKilled, "replica", "node-1"
 	d.s.Picture = gone
-	d.press("enter").wantText("╎ ✗ killed      master ╎   ╎ ✗ killed      master ╎")
+	d.press("enter").wantText("╎ ✗ killed  was master ╎   ╎ ✗ killed  was master ╎")
 }
 
 // With sentinels, a fault can affect a single kind of traffic. Sentinels can fail like other nodes and be part of a

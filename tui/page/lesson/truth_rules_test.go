@@ -172,7 +172,7 @@ var (
 	listed     = regexp.MustCompile(`(?m)^[…✓✗] (?:mymaster: )?(node-\d)`)
 	underWay   = regexp.MustCompile(`under way for|▶(request|votes|leader)`)
 	silent     = regexp.MustCompile(`(\S+) has stopped replying`)
-	flagged    = regexp.MustCompile(`▶(?:fail\??|[so]_down) .*\n.* (?:suspects|so) (\S+)`)
+	flagged    = regexp.MustCompile(`▶(?:fail\??|[so]_down) .*\n.* (?:suspects?|so) (node-\d)`)
 )
 
 // named returns the node that a pane means by a name.

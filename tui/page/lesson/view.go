@@ -195,7 +195,12 @@ func (m *Model) footer() string {
 		return m.common.Footer(slices.Concat([]key.Binding{k.Hint(s, page.Primary, m.primaryLabel())}, election,
 			[]key.Binding{k.Hint(s, page.GoBack, s.EndSearch), k.Hint(s, page.ToggleLang, ""), help})...)
 	}
-	hints := []key.Binding{}
+	return m.common.Footer(append(m.stepHints(election), help)...)
+}
+
+// stepHints returns the keys that matter while the learner reads or decides.
+func (m *Model) stepHints(election []key.Binding) (hints []key.Binding) {
+	s, k := m.common.S, m.keys
 	if m.phase == playing {
 		hints = append(hints, k.Hint(s, page.OpenFaults, ""), k.Hint(s, page.OpenTime, ""))
 	}
@@ -232,7 +237,7 @@ func (m *Model) footer() string {
 	if m.phase != playing && !m.ex.Searchable {
 		hints = append(hints, k.Hint(s, page.OpenFaults, ""), k.Hint(s, page.OpenTime, ""))
 	}
-	return m.common.Footer(append(hints, help)...)
+	return hints
 }
 
 // busyHints returns the keys that matter while the lab works. They apply in the console too.

@@ -31,7 +31,7 @@ func (m *Model) View() string {
 		box.Title = fmt.Sprintf(c.S.QuizOf, q.at+1, len(q.questions))
 	}
 	body := slices.Concat([]string{m.tabs()}, box.Render(c.Theme, lines[first:]), m.noticeLines())
-	out := []string{c.Header([]string{c.S.RecapTitle}, m.score(), c.S.LangName)}
+	out := []string{c.Header([]string{c.S.RecapTitle}, m.score())}
 	out = append(out, widget.Overlay(make([]string, c.Height-2), body, c.Width)...)
 	return strings.Join(widget.FitBlock(append(out, m.footer(first+h >= len(lines))), c.Width, c.Height), "\n")
 }
