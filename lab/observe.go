@@ -176,10 +176,15 @@ func (o *Observer) noteSent(cmd redis.Cmder, _ time.Time, err error) {
 }
 
 // noteResult keeps track of the outages, by what callers get. A write that was refused for its own sake (wrong type, syntax) did find a
-// master. A write that its caller gave up says nothing.
+// master. A write that its caller gave up says nothing, nor does an error that no node has sent.
 func (o *Observer) noteResult(cmd redis.Cmder, sent time.Time, err error) {
-	if isWrite(cmd.Name()) && o.load == "" && !errors.Is(err, context.Canceled) {
-		o.wrote(o.lab.shardOf(cmd.Args()), sent, err, err != nil && unavailable(ErrorKind(err)))
+	if !isWrite(cmd.Name()) || o.load != "" || errors.Is(err, context.Canceled) {
+		return
+	}
+	kind := ErrorKind(err)
+	failed := unavailable(kind) || kind == "other" && strings.HasPrefix(err.Error(), "redis: cluster ") // go-redis knows no master for the slot
+	if failed || kind != "other" {
+		o.wrote(o.lab.shardOf(cmd.Args()), sent, err, failed)
 	}
 }
 
