@@ -16,8 +16,8 @@ const Count = 16384
 // Of returns the slot of a key.
 func Of(key []byte) int { return int(crc16(Tag(key))) & (Count - 1) }
 
-// Checksum returns the CRC16 of the key's Tag. Its remainder by Count is the slot.
-func Checksum(key []byte) int { return int(crc16(Tag(key))) }
+// Checksum returns the CRC16 of a key's tag. Its remainder by Count is the slot.
+func Checksum(tag []byte) int { return int(crc16(tag)) }
 
 // Tag returns the part of a key that decides its slot: the text between the first { and the next }. If there is no such text, or it is
 // empty, that is the whole key.

@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -25,12 +26,12 @@ import (
 // cue is a key, and the text that a newcomer must see before pressing it.
 type cue struct{ sees, key string }
 
-// newcomer follows cues, and then only watches until a step is passed.
+// newcomer follows cues, and then only watches until a step is passed and all texts were on the screen.
 type newcomer struct {
 	*app.Model
 	cues   []cue
 	passed func() bool
-	frames strings.Builder // since the last key
+	unseen []string // since the last key
 }
 
 func (n *newcomer) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
@@ -46,7 +47,8 @@ func (n *newcomer) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	if len(n.cues) > 0 {
 		return n, cmd
 	}
-	if n.frames.WriteString(n.View()); n.passed() {
+	screen := n.View()
+	if n.unseen = slices.DeleteFunc(n.unseen, func(text string) bool { return strings.Contains(screen, text) }); len(n.unseen) == 0 && n.passed() {
 		return n, tea.Quit
 	}
 	return n, cmd
@@ -76,39 +78,31 @@ func TestKeysFromAnEmptyHome(t *testing.T) {
 			if len(c.cues) > c.maxKeys {
 				t.Errorf("%d keys, want at most %d", len(c.cues), c.maxKeys)
 			}
-			inproc.Bubble(t, func(t *testing.T) {
-				frames := followCues(t, c.cues, c.lesson, c.step)
-				for _, text := range c.shows {
-					if !strings.Contains(frames, text) {
-						t.Errorf("no frame shows %q", text)
-					}
-				}
-			})
+			inproc.Bubble(t, func(t *testing.T) { followCues(t, c.cues, c.lesson, c.step, c.shows) })
 		})
 	}
 }
 
-// followCues runs the program in simulated time until a step is passed, and returns the frames after the last key.
-func followCues(t *testing.T, cues []cue, lesson, step string) string {
+// followCues runs the program in simulated time until a step is passed and the screen has shown some texts.
+func followCues(t *testing.T, cues []cue, lesson, step string, shows []string) {
 	sim := backend{name: "sim", open: func(settings) (lab.Backend, error) { return inproc.Sim(), nil }}
 	cfg, reg, err := configureOn(sim, settings{backend: "inproc", ports: "free", lang: "en", stateDir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}
 	cfg.Theme = golden.Theme()
-	n := &newcomer{Model: app.New(cfg), cues: cues, passed: func() bool { return cfg.Store.Passed(lesson, string(kit.Watch), step) }}
+	n := &newcomer{Model: app.New(cfg), cues: cues, unseen: shows, passed: func() bool { return cfg.Store.Passed(lesson, string(kit.Watch), step) }}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	p := tea.NewProgram(n, tea.WithInput(nil), tea.WithOutput(io.Discard), tea.WithoutRenderer(), tea.WithoutSignalHandler(), tea.WithContext(ctx))
 	go p.Send(tea.WindowSizeMsg{Width: 80, Height: 24})
 	if _, err := p.Run(); err != nil {
-		t.Errorf("%v with the keys %v left, at\n%s", err, n.cues, n.View())
+		t.Errorf("%v with the keys %v left and %q not shown, at\n%s", err, n.cues, n.unseen, n.View())
 	}
 	n.Abandon()
 	if err := reg.CloseAll(); err != nil {
 		t.Error(err)
 	}
-	return n.frames.String()
 }
 
 func TestSummaryNeverOverwrites(t *testing.T) {

@@ -95,7 +95,7 @@ func (d drawer) arithmetic(k string, widest, width int) string {
 		note, style = d.words.StageWholeKey, d.theme.Bold
 	}
 	head := widget.Fit(d.key(k), widest) + "  "
-	tail := fmt.Sprintf(" = %d  mod %d = ", slot.Checksum([]byte(k)), slot.Count) + d.colour(owner).Bold(true).Render(fmt.Sprint(at, " → ", owner))
+	tail := fmt.Sprintf(" = %d  mod %d = ", slot.Checksum([]byte(tag)), slot.Count) + d.colour(owner).Bold(true).Render(fmt.Sprint(at, " → ", owner))
 	if owner == "" {
 		tail += d.words.StageUnowned
 	}
