@@ -46,7 +46,7 @@ func TestPicture(t *testing.T) {
 		testset.Release.Only(t)
 		*pictureFile = filepath.Join(t.TempDir(), "screen.svg")
 	}
-	shots := film(t, exercises.TourID, display{100, 30, true, kit.En})
+	shots := film(t, exercises.TourID, display{80, 24, true, kit.En})
 	first := find(t, shots, "▶silence")[0]
 	shots = slices.Concat(shots[first:], shots[find(t, shots, " keys ")[0]:first])
 	save(t, *pictureFile, golden.SVG(true, middle(find(t, shots, "votes 1/2")), shots...))
@@ -76,7 +76,7 @@ func screenshots(t *testing.T, on display, name string) {
 	shots := append(film(t, exercises.TourID, on), film(t, play.Demo().ID, on)...)
 	begin := func(format string) string { before, _, _ := strings.Cut(format, "%"); return before }
 	for i, scene := range [][2]string{
-		{"crossslot", "(error) CROSSSLOT"}, {"tag", "CRC16(user:48)"}, {"silence", "▶" + s.PhaseSilence}, {"pfail", "▶fail? "}, {"fail", "▶fail "},
+		{"crossslot", "CRC16(user:48:name)"}, {"tag", "CRC16(user:48)"}, {"silence", "▶" + s.PhaseSilence}, {"pfail", "▶fail? "}, {"fail", "▶fail "},
 		{"request", "▶" + s.PhaseRequest}, {"vote", fmt.Sprintf(s.StageVotesOf, 1, 2)}, {"promotion", "▶" + s.PhasePromotion},
 		{"slots", "▶" + s.PhaseSlots}, {"client", "▶" + s.PhaseClient}, {"ask", " ASK   "}, {"reshard", begin(s.StageMovedOf)},
 		{"sentinels", "▶" + s.PhaseLeader}, {"split-brain", begin(s.StageTwoMastersOf)},

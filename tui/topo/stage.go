@@ -82,12 +82,12 @@ func (s Stage) shards(v lab.View) [][]lab.NodeView {
 	return out
 }
 
-// rivals returns the masters that hold the same data as another master, and run.
+// rivals returns the masters that take writes to the same data as another master. A cluster's node that answers CLUSTERDOWN takes none.
 func (s Stage) rivals(v lab.View) (ids []string) {
 	for _, shard := range s.shards(v) {
 		for _, n := range shard {
 			if slices.ContainsFunc(shard, func(o lab.NodeView) bool {
-				return o.ID != n.ID && leads(n) && leads(o) && (n.Cluster == nil || overlap(claims(n), claims(o)))
+				return o.ID != n.ID && leads(n) && leads(o) && (n.Cluster == nil || n.Cluster.OK && o.Cluster != nil && o.Cluster.OK && overlap(claims(n), claims(o)))
 			}) {
 				ids = append(ids, n.ID)
 			}

@@ -62,6 +62,8 @@ func TestTwoMastersAreAlarming(t *testing.T) {
 	two.Nodes[1].Role, two.Nodes[1].MasterID = lab.Master, ""
 	dead := promoted()
 	dead.Nodes[0].State = lab.StateKilled
+	refusing := promoted()
+	refusing.Nodes[0].Cluster.OK = false
 	for name, c := range map[string]struct {
 		before, now lab.View
 		want        string
@@ -69,12 +71,13 @@ func TestTwoMastersAreAlarming(t *testing.T) {
 		"a promoted replica":        {pair, two, "SPLIT BRAIN: node-1 + node-2"},
 		"nodes that never met":      {two, two, ""},
 		"a cluster's old master":    {thirds(), promoted(), "SPLIT BRAIN: node-1 + node-4"},
+		"one that refuses writes":   {thirds(), refusing, ""},
 		"an old master that's dead": {thirds(), dead, ""},
 	} {
 		var s Stage
 		s.Add(c.before)
 		s.Add(c.now)
-		if got := drawn(s, Scene{View: c.now}, 78, 12); !strings.Contains(got, c.want) || c.want == "" && strings.Contains(got, "⚠") {
+		if got := drawn(s, Scene{View: c.now}, 78, 12); !strings.Contains(got, c.want) || c.want == "" && strings.Contains(got, "SPLIT BRAIN") {
 			t.Errorf("%s: want %q in\n%s", name, c.want, got)
 		}
 	}
