@@ -1,4 +1,4 @@
-// Package cli is the redis-cli of the image. It follows redis-cli 7.0 in what containers use it for: single commands and health checks,
+// Package cli is the redis-cli of the image. It covers what containers use redis-cli for: single commands and health checks,
 // commands from standard input, a prompt, --pipe, --scan, --eval, and --cluster create, check and info. It refuses all other options.
 //
 //	os.Exit(cli.Main(os.Args[1:], os.Stdin, os.Stdout, os.Stderr, os.Getenv))
@@ -21,6 +21,7 @@ import (
 // program is one run of redis-cli.
 type program struct {
 	options
+	version        string // the line of --version
 	stdin          *bufio.Reader
 	stdout, stderr io.Writer
 	typed          bool // stdin is a terminal
@@ -37,6 +38,7 @@ var errReported = errors.New("reported")
 // Main runs redis-cli and returns its exit status. args are without the program's name.
 func Main(args []string, stdin io.Reader, stdout, stderr io.Writer, getenv func(string) string) int {
 	p := &program{stdin: bufio.NewReader(stdin), stdout: stdout, stderr: stderr, typed: isTerminal(stdin), watched: isTerminal(stdout)}
+	p.version = versionLine(getenv)
 	defer p.disconnect()
 	var err error
 	if p.options, err = parseOptions(args, getenv, p.watched); err == nil {

@@ -116,7 +116,7 @@ func TestLeftOutIsRefused(t *testing.T) {
 		w.expect(call{line: line}, result{1, "", leftOut(what).Error() + "\n"})
 	}
 	for _, line := range []string{"--help", "-h"} {
-		w.expect(call{line: line}, result{0, version + usage, ""})
+		w.expect(call{line: line}, result{0, "redis-cli 7.4.1\n" + usage, ""})
 	}
 	w.expect(call{line: "--cluster help"}, result{1, clusterUsage, ""})
 }
@@ -125,8 +125,8 @@ func TestLeftOutIsRefused(t *testing.T) {
 func TestEveryOptionIsKnown(t *testing.T) {
 	testset.Peer(t, "redis-cli")
 	w := newWorld(t)
-	if got := w.runReal(call{line: "--version"}).stdout; got != version {
-		t.Skipf("the options are those of %s, not of %s", version, got)
+	if got := w.runReal(call{line: "--version"}).stdout; !strings.HasPrefix(got, "redis-cli 7.") {
+		t.Skipf("the options are those of Redis 7, not of %s", got)
 	}
 	help := w.runReal(call{line: "--help"}).stdout + w.runReal(call{line: "--cluster help"}).stdout
 	found := regexp.MustCompile(`(?m)^ +(--?\w[\w-]*)`).FindAllStringSubmatch(help, -1)
@@ -140,5 +140,23 @@ func TestEveryOptionIsKnown(t *testing.T) {
 		if documented != parsed || parsed == isLeftOut(name) {
 			t.Errorf("%s: in the help %t, parsed %t, refused %t", name, documented, parsed, isLeftOut(name))
 		}
+	}
+}
+
+// The results are those of redis-cli 7.4.1.
+func TestOptionsAfterRedis70(t *testing.T) {
+	w := newWorld(t)
+	w.node("a", "")
+	for line, want := range map[string]result{
+		"-p {a} -t 60.5 -4 ping":        {0, "PONG\n", ""},
+		"-p {a} -6 ping":                {0, "PONG\n", ""},
+		"-p {a} --scan --count 5":       {0, "", ""},
+		"-p {a} --scan --count 0":       {1, "", "SCAN error: ERR syntax error\n"},
+		"-t -1 ping":                    {1, "", "Invalid connection timeout for -t.\n"},
+		"-4 -6 ping":                    {1, "", "Options -4 and -6 are mutually exclusive.\n"},
+		"-p {a} -t 0.000000001 ping":    {1, "", "Could not connect to Redis at 127.0.0.1:{a}: Connection timed out\n"},
+		"REDISLAB_SPEAKS=7.2 --version": {0, "redis-cli 7.2.6\n", ""},
+	} {
+		w.expect(call{line: line}, want)
 	}
 }

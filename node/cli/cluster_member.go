@@ -36,7 +36,7 @@ func (e *entry) has(flags ...string) bool {
 
 // open connects to a node, logs in and reads its view of the cluster.
 func (m *manager) open(at address) (*member, error) {
-	c, err := dial(at, m.tls)
+	c, err := m.dial(at)
 	if err != nil {
 		return nil, err
 	}

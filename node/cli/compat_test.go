@@ -16,7 +16,8 @@ func TestCommandsAsRealCLI(t *testing.T) {
 		t.Fatal(err)
 	}
 	calls := slices.Concat(
-		lines("", "--version", "-v", "--bogus", "-a", "-- ping", "-2 -3 ping", "-c -s {dir}/none ping", "-u foo://x", "-u redis://%zz@127.0.0.1",
+		lines("REDISLAB_SPEAKS=7.0", "--version", "-v"),
+		lines("", "--bogus", "-a", "-- ping", "-2 -3 ping", "-c -s {dir}/none ping", "-u foo://x", "-u redis://%zz@127.0.0.1",
 			"ping", "", "--scan", "--pipe", "--eval {dir}/s.lua", "-s {dir}/none ping", "-u redis://127.0.0.1:{a}/3 get k"),
 		lines("-p {a}", "ping", "-h localhost ping", "-2 quit", "-n 3 get k", "-n 99 ping", "-n 99 --scan", "-r 0 ping", "-r 2 -i 0.001 ping",
 			"-r 2 get", "-r 2 -e get", "-e --no-raw get", "-e ping", "-e subscribe", "--no-raw subscribe", "monitor x", "unsubscribe a b",

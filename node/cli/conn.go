@@ -61,16 +61,15 @@ type conn struct {
 }
 
 // dial connects to a server, without logging in.
-func dial(a address, secured tlsOptions) (*conn, error) {
-	network, addr := a.endpoint()
-	c, err := net.Dial(network, addr)
+func (o *options) dial(a address) (*conn, error) {
+	c, err := o.dialSocket(a)
 	if err != nil {
 		return nil, fmt.Errorf("Could not connect to Redis at %s: %w", a, syserr.Plain(err))
 	}
-	if !secured.on {
+	if !o.tls.on {
 		return &conn{Conn: c}, nil
 	}
-	config, err := secured.config()
+	config, err := o.tls.config()
 	if err != nil {
 		_ = c.Close() // nothing was sent
 		return nil, fmt.Errorf("Could not negotiate a TLS connection: %w", err)
@@ -81,6 +80,25 @@ func dial(a address, secured tlsOptions) (*conn, error) {
 		return nil, fmt.Errorf("Could not connect to Redis at %s: SSL_connect failed: %w", a, syserr.Say(err, reason(err)))
 	}
 	return &conn{Conn: inner}, nil
+}
+
+// dialSocket opens the connection as -t, -4 and -6 say. The other family is used only if the host has no address of the preferred one.
+func (o *options) dialSocket(a address) (net.Conn, error) {
+	network, addr := a.endpoint()
+	dialer, preferred := net.Dialer{Timeout: o.connectTimeout}, network
+	if network == "tcp" && o.ipv4 {
+		preferred = "tcp4"
+	} else if network == "tcp" && o.ipv6 {
+		preferred = "tcp6"
+	}
+	c, err := dialer.Dial(preferred, addr)
+	if preferred != network && (errors.As(err, new(*net.AddrError)) || errors.As(err, new(*net.DNSError))) {
+		c, err = dialer.Dial(network, addr)
+	}
+	if timeout := net.Error(nil); errors.As(err, &timeout) && timeout.Timeout() {
+		return nil, syserr.Say(err, "Connection timed out")
+	}
+	return c, err
 }
 
 // do sends a command and returns the next reply. An error reply is no error.

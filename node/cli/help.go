@@ -8,7 +8,7 @@ import (
 	"redislab/node/resp"
 )
 
-const promptHelp = version + `  help COMMAND       says how a command is written
+const promptHelp = `  help COMMAND       says how a command is written
   help @GROUP        does so for a group of commands, such as @list
   COUNT COMMAND      repeats a command
   connect HOST PORT  goes to another server
@@ -18,7 +18,7 @@ const promptHelp = version + `  help COMMAND       says how a command is written
 // help describes a command with its subcommands, or a group of commands. The texts are the server's.
 func (p *program) help(topic []string) error {
 	if len(topic) == 0 {
-		return p.print(promptHelp)
+		return p.print(p.version + promptHelp)
 	}
 	if err := p.ensureConnection(); err != nil {
 		return err

@@ -13,7 +13,7 @@ import (
 // connection stays open: redis-cli sends the command all the same.
 func (p *program) connect() (err error) {
 	p.disconnect()
-	if p.conn, err = dial(p.server, p.tls); err != nil {
+	if p.conn, err = p.dial(p.server); err != nil {
 		return err
 	}
 	if p.password != nil {

@@ -17,6 +17,8 @@ type options struct {
 	db             int
 	resp2, resp3   bool
 	tls            tlsOptions
+	connectTimeout time.Duration // 0 leaves it to the system
+	ipv4, ipv6     bool          // preferred among the addresses of a name
 
 	repeat        int // for ever if negative
 	interval      time.Duration
@@ -30,6 +32,7 @@ type options struct {
 
 	pipe, scan bool
 	pattern    *string
+	count      string // for SCAN
 	script     string
 	cluster    clusterOptions
 
@@ -58,11 +61,11 @@ func parseOptions(args []string, getenv func(string) string, terminal bool) (opt
 		case !strings.HasPrefix(name, "-"):
 			o.words = append(o.words, name)
 		case name == "--help", name == "-h" && last:
-			return options{answer: version + usage}, nil
+			return options{answer: versionLine(getenv) + usage}, nil
 		case name == "--version", name == "-v":
-			return options{answer: version}, nil
+			return options{answer: versionLine(getenv)}, nil
 		case name == "--cluster" && last:
-			return o, errors.New(version + strings.TrimSuffix(usage, "\n"))
+			return o, errors.New(versionLine(getenv) + strings.TrimSuffix(usage, "\n"))
 		case isLeftOut(name):
 			return o, leftOut("the option " + name)
 		case o.setFlag(name):
@@ -86,8 +89,9 @@ func (o *options) setFlag(name string) bool {
 		return true
 	}
 	flag := map[string]*bool{
-		"-2": &o.resp2, "-3": &o.resp3, "-c": &o.follow, "-e": &o.failOnError, "-x": &o.lastFromStdin, "--no-auth-warning": &o.noWarning,
-		"--tls": &o.tls.on, "--insecure": &o.tls.insecure, "--pipe": &o.pipe, "--scan": &o.scan, "--cluster-yes": &o.cluster.yes,
+		"-2": &o.resp2, "-3": &o.resp3, "-4": &o.ipv4, "-6": &o.ipv6, "-c": &o.follow, "-e": &o.failOnError, "-x": &o.lastFromStdin,
+		"--no-auth-warning": &o.noWarning, "--tls": &o.tls.on, "--insecure": &o.tls.insecure,
+		"--pipe": &o.pipe, "--scan": &o.scan, "--cluster-yes": &o.cluster.yes,
 	}[name]
 	if flag != nil {
 		*flag = true
@@ -99,7 +103,7 @@ func (o *options) setFlag(name string) bool {
 func (o *options) setValue(name, value string) (err error) {
 	text := map[string]*string{
 		"-h": &o.server.host, "-s": &o.server.socket, "-d": &o.delimiter, "--eval": &o.script, "--cluster": &o.cluster.command,
-		"--cacert": &o.tls.authority, "--cert": &o.tls.cert, "--key": &o.tls.key, "--sni": &o.tls.serverName,
+		"--cacert": &o.tls.authority, "--cert": &o.tls.cert, "--key": &o.tls.key, "--sni": &o.tls.serverName, "--count": &o.count,
 	}[name]
 	number := map[string]*int{"-p": &o.server.port, "-n": &o.db, "-r": &o.repeat, "--cluster-replicas": &o.cluster.replicas}[name]
 	switch {
@@ -113,6 +117,12 @@ func (o *options) setValue(name, value string) (err error) {
 		var seconds float64
 		seconds, err = strconv.ParseFloat(value, 64)
 		o.interval = time.Duration(seconds * float64(time.Second))
+	case name == "-t":
+		seconds, err := strconv.ParseFloat(value, 64)
+		if err != nil || !(seconds >= 0) {
+			return errors.New("Invalid connection timeout for -t.")
+		}
+		o.connectTimeout = time.Duration(min(seconds, 1e9) * float64(time.Second))
 	case name == "-a", name == "--pass":
 		o.password = &value
 	case name == "--user":
@@ -179,6 +189,8 @@ func (o *options) finish(getenv func(string) string) error {
 		return errors.New("Options -c and -s are mutually exclusive.")
 	case o.resp2 && o.resp3:
 		return errors.New("Options -2 and -3 are mutually exclusive.")
+	case o.ipv4 && o.ipv6:
+		return errors.New("Options -4 and -6 are mutually exclusive.")
 	}
 	o.warn = o.password != nil && !o.noWarning
 	if password := getenv("REDISCLI_AUTH"); password != "" && o.password == nil {

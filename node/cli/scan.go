@@ -15,6 +15,9 @@ func (p *program) runScan() error {
 	if p.pattern != nil {
 		args = append(args, "MATCH", *p.pattern)
 	}
+	if p.count != "" {
+		args = append(args, "COUNT", p.count)
+	}
 	for {
 		page, err := p.conn.do(args...)
 		switch {

@@ -1,6 +1,12 @@
 package cli
 
-const version = "redis-cli 7.0.15\n"
+import "redislab/node/version"
+
+// versionLine returns the answer to --version. It names the release that a server in the same environment reports.
+func versionLine(getenv func(string) string) string {
+	v, _ := version.FromEnvironment(getenv) // a wrong name is for the server to report
+	return "redis-cli " + v.RedisRelease() + "\n"
+}
 
 const usage = `
 Usage: redis-cli [OPTIONS] [cmd [arg [arg ...]]]
@@ -12,6 +18,8 @@ Connection:
   -h HOST            Host of the server (127.0.0.1).
   -p PORT            Port of the server (6379).
   -s PATH            Unix socket, instead of host and port.
+  -t SECONDS         Give up connecting after this time, for example 0.5.
+  -4, -6             Prefer the IPv4 or the IPv6 addresses of the host.
   -u URI             redis://USER:PASSWORD@HOST:PORT/DB, or rediss:// for TLS.
   -a, --pass WORD    Password. REDISCLI_AUTH keeps it off the command line.
   --user NAME        ACL user that the password belongs to.
@@ -40,6 +48,7 @@ Other modes:
   --pipe             Send standard input as it is, and count the replies.
   --scan             List the keys with SCAN.
   --pattern GLOB     List only the keys that match.
+  --count N          Ask SCAN for about N keys at a time (10).
   --eval FILE        Run a Lua script: --eval FILE key1 key2 , arg1 arg2
   --version          Print the version of Redis that this program follows.
   --help             Print this text.
