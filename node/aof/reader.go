@@ -6,6 +6,7 @@ import (
 	"io"
 	"iter"
 	"math"
+	"strconv"
 )
 
 var (
@@ -13,6 +14,8 @@ var (
 	ErrTruncated = errors.New("Unexpected end of file")
 	// ErrFormat means that a file contains something other than commands.
 	ErrFormat = errors.New("Bad file format")
+	// ErrAfterLimit means that the next commands were written after the time given to StopAfter.
+	ErrAfterLimit = errors.New("written after the time limit")
 )
 
 // Magic is the beginning of a base that is an RDB file.
@@ -35,6 +38,7 @@ type Reader struct {
 	offset int64 // in the file, of the next byte to parse
 	sound  int64
 	multi  bool
+	limit  int64 // see StopAfter
 }
 
 // NewReader returns a Reader for a file, from its start.
@@ -42,6 +46,9 @@ func NewReader(r io.Reader) *Reader { return &Reader{r: r} }
 
 // Sound returns the offset after the last complete command or transaction. In a truncated file, everything after it can be cut off.
 func (r *Reader) Sound() int64 { return r.sound }
+
+// StopAfter makes Read return ErrAfterLimit at the first annotation with a later Unix time. 0 means no limit.
+func (r *Reader) StopAfter(seconds int64) { r.limit = seconds }
 
 // InMulti reports whether a transaction is open at the current position.
 func (r *Reader) InMulti() bool { return r.multi }
@@ -130,6 +137,11 @@ func (r *Reader) parse(b *Batch) (used int, err error) {
 			end := r.line(b.buf, used)
 			if end < 0 || b.buf[end-1] != '\n' && end == len(b.buf) {
 				return used, nil
+			}
+			if digits, ok := bytes.CutPrefix(b.buf[used:end], []byte("#TS:")); ok && r.limit != 0 {
+				if seconds, _ := strconv.ParseInt(string(bytes.TrimSpace(digits)), 10, 64); seconds > r.limit {
+					return used, ErrAfterLimit
+				}
 			}
 			used = end
 			r.reach(used)
