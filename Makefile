@@ -16,6 +16,8 @@ LDFLAGS = -s -w -X redislab/node/product.Stamp=$(if $(VERSION),$(VERSION)+)$(COM
 # Images get this tag beside latest. What stands before their names: make image IMAGE_PREFIX=registry.example.com/team/
 IMAGE_TAG = $(subst +,-,$(or $(VERSION),$(COMMIT),devel))
 IMAGE_PREFIX ?=
+# What the images are built on, instead of Debian's slim image: make image BASE=ubuntu:24.04
+BASE ?=
 
 # Systems other than Linux that the code is made for.
 SYSTEMS ?= windows darwin
@@ -121,23 +123,22 @@ fuzz: ## run every fuzz target for FUZZTIME (5s)
 mutants: ## run every fuzz target on damaged copies of the inputs it begins with, MUTANTS (100000) of each: ten times as fast
 	REDISLAB_TESTS=all $(GO) test -run '^Fuzz' -timeout 0 -v $(sort $(dir $(shell grep -rl --include='*_test.go' 'mutate[.]Fuzz' $(CODE) | sed 's|^|./|'))) -args -mutants $(MUTANTS)
 
-build: ## build bin/redislab, bin/redislab-node, and for containers bin/redislab-relay and bin/redislab-shell
+build: ## build bin/redislab, bin/redislab-node, and for containers bin/redislab-relay
 	CGO_ENABLED=0 $(FEWER_COLLECTIONS) $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab ./tui/redislab
 	CGO_ENABLED=0 $(FEWER_COLLECTIONS) $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab-node ./node/cmd/redislab-node
 	CGO_ENABLED=0 GOOS=linux $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab-relay ./docker/relay/redislab-relay
-	CGO_ENABLED=0 GOOS=linux $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab-shell ./docker/shell/redislab-shell
+	cp docker/docker-entrypoint.sh bin/
 
 # $(call build-image,STAGE,NAME)
-build-image = docker build --target $1 -t $(IMAGE_PREFIX)$2 -t $(IMAGE_PREFIX)$2:$(IMAGE_TAG) -f docker/Dockerfile \
+build-image = docker build --target $1 -t $(IMAGE_PREFIX)$2 -t $(IMAGE_PREFIX)$2:$(IMAGE_TAG) -f docker/Dockerfile --build-arg BASE=$$base \
 	$(addprefix --label org.opencontainers.image.,title=$2 version=$(IMAGE_TAG) revision=$(COMMIT)) bin
 
 # Containers run programs for Linux, whatever this machine runs.
 image: export GOOS = linux
 image: build ## build the Docker images redislab, redislab-node and redislab-redis: make image VERSION=v0.3.0
 	env -u GOOS $(GO) run ./.ci/dist -licences bin
-	$(call build-image,node,redislab-node)
-	$(call build-image,redis,redislab-redis)
-	$(call build-image,redislab,redislab)
+	base=$$(docker/base-image $(BASE)) && $(call build-image,node,redislab-node) && \
+		$(call build-image,redis,redislab-redis) && $(call build-image,redislab,redislab)
 	@[ "$$(env -u GOOS $(GO) env GOOS)" = linux ] || env -u GOOS $(MAKE) --no-print-directory build
 
 systems: ## let go vet check the code for Windows and macOS

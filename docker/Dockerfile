@@ -1,48 +1,51 @@
-# `make image` builds three images from the programs that `make build` puts into bin/, the build context. Nothing is pulled.
+# `make image` builds three images from the files that it puts into bin/, the build context. docker/base-image provides the base.
 #
 #   docker run redislab-node [redis-server's arguments]
 #   docker run redislab-redis redis-server --maxmemory 10mb
 #   docker run -it redislab
+ARG BASE=debian:bookworm-slim
 
-# A folder that the user will own. A new volume takes content and owner from the image.
-FROM scratch AS folder
-WORKDIR /own/data
+# Debian, with the tools that health checks and start scripts use beyond its essential packages. A base without apt is taken as it is.
+FROM $BASE AS system
+USER root
+ARG TOOLS="gosu netcat-openbsd procps"
+RUN set -e; if command -v apt-get && ! dpkg -s $TOOLS >/dev/null 2>&1; then \
+        apt-get update; apt-get install -y --no-install-recommends $TOOLS; rm -rf /var/lib/apt/lists/*; fi; \
+    command -v ash || ln -s sh /bin/ash
 
-# /bin/sh and the utilities that health checks and start scripts use: one program with many names.
-FROM scratch AS shell
-COPY redislab-shell /bin/
-RUN ["/bin/redislab-shell", "--install", "/bin"]
-
-# A server, sentinel or cluster node. The program comes last, so that a new one is all there is to build.
-FROM shell AS node
+# What both server images have.
+FROM system AS server
 # Any user may create files in these folders, because compose files choose their own user and write sentinel.conf as if they were root.
-RUN set -e; writable="/data /etc /etc/redis /tmp /usr/local/etc/redis"; mkdir -p $writable /usr/local/bin; \
-    chown 1000:1000 /data; chmod 1777 $writable; ln -s /bin /usr/bin; \
-    for name in redis-server redis-sentinel redis-cli docker-entrypoint.sh; do ln -s /redislab-node /usr/local/bin/$name; done; \
-    printf '%s\n' root:x:0:0::/:/bin/sh redis:x:1000:1000::/data:/bin/sh > /etc/passwd; printf '%s\n' root:x:0: redis:x:1000: > /etc/group
-USER 1000:1000
+# That must not lead to root: no program is setuid, and the list of preloaded libraries already exists.
+RUN set -e; writable="/data /etc /etc/redis /usr/local/etc/redis"; mkdir -p $writable /usr/local/bin; chmod 1777 $writable; \
+    find / -xdev -type f -perm /6000 -exec chmod a-s {} +; touch /etc/ld.so.preload; \
+    for name in server sentinel cli check-aof check-rdb; do ln -sf /redislab-node /usr/local/bin/redis-$name; done
 WORKDIR /data
-VOLUME /data
 EXPOSE 6379
 # In an image, the program runs commands such as `sh -c …`, and protected mode is off. -e REDISLAB_CONF_<DIRECTIVE>=value sets any directive.
 ENV REDISLAB_IN_IMAGE=yes REDISLAB_STARTED=/dev/shm/redislab
 HEALTHCHECK --interval=5s --timeout=4s --retries=3 --start-period=60s CMD ["/redislab-node", "--health"]
-ENTRYPOINT ["/redislab-node"]
+COPY docker-entrypoint.sh /usr/local/bin/
 COPY redislab-node *LICENSE* /
 
-# The same, but it starts as root like the official Redis image. For redis-server it gives /data to user 1000 and becomes that user.
-FROM node AS redis
-USER root
+# A server, sentinel or cluster node that is never root.
+FROM server AS node
+RUN echo redis:x:1000:1000::/data:/bin/sh >>/etc/passwd && echo redis:x:1000: >>/etc/group && chown 1000:1000 /data
+USER 1000:1000
+VOLUME /data
+ENTRYPOINT ["/redislab-node"]
+
+# The replacement for the official image: it starts as root, and has the same user.
+FROM server AS redis
+RUN echo redis:x:999:999::/data:/bin/sh >>/etc/passwd && echo redis:x:999: >>/etc/group && chown 999:999 /data
+VOLUME /data
 ENTRYPOINT ["docker-entrypoint.sh"]
 CMD ["redis-server"]
 
 # The terminal program, which runs the nodes of its lessons inside its own container.
-FROM scratch AS redislab
-COPY --from=folder --chown=1000:1000 /own/ /
-COPY --from=folder --chown=1000:1000 /own/ /tmp/
-COPY --from=shell /bin/ /bin/
-# For docker exec. There must be no redis-server, which the lab would take for real Redis.
-RUN ["/bin/ln", "-s", "/redislab-node", "/bin/redis-cli"]
+FROM system AS redislab
+# redis-cli is for docker exec. There must be no redis-server, which the lab would take for real Redis.
+RUN mkdir -p /data /tmp/data && chown 1000:1000 /data /tmp/data && ln -sf /redislab-node /bin/redis-cli
 USER 1000:1000
 WORKDIR /data
 VOLUME /data

@@ -9,6 +9,9 @@ import (
 // ReaperImage exports reaperImage for tests.
 func ReaperImage() string { return reaperImage() }
 
+// BuildErrors exports buildErrors for tests.
+var BuildErrors = buildErrors
+
 // BuildImage makes an image of files on top of base, which is "scratch" or an image's ID. It maps paths in the image to paths here.
 func BuildImage(ctx context.Context, base string, f map[string]string) (string, error) {
 	engine, err := openEngine(ctx)

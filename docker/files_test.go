@@ -31,12 +31,12 @@ func found(pattern, text string) []string {
 	return out
 }
 
-// TestDockerfile checks what the images promise: nothing is pulled, the user is not root except in redislab-redis, and data has a volume.
+// TestDockerfile checks what the images promise: there is one base, the user is not root except in redislab-redis, and data has a volume.
 func TestDockerfile(t *testing.T) {
 	text := read(t, "Dockerfile")
-	built := append(found(`-o bin/(\S+)`, read(t, "../Makefile")), found(`^\t.* -(licences) bin$`, read(t, "../Makefile"))...)
+	built := append(found(`(?:-o bin|cp docker)/(\S+)`, read(t, "../Makefile")), found(`^\t.* -(licences) bin$`, read(t, "../Makefile"))...)
 	stages := strings.Split(text, "\nFROM ")[1:]
-	bases := []string{"scratch"}
+	bases := []string{"$BASE"}
 	for _, stage := range stages {
 		words := strings.Fields(stage) // BASE AS NAME
 		if !slices.Contains(bases, words[0]) {

@@ -3,6 +3,7 @@ package docker
 import (
 	"archive/tar"
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -85,14 +86,17 @@ func findImage(ctx context.Context, c client.APIClient, name string) (client.Ima
 // buildErrors reads the engine's messages about a build or a pull, and returns the first error among them.
 func buildErrors(r io.Reader) error {
 	for d := json.NewDecoder(r); ; {
-		var line struct{ Error string }
+		var line struct {
+			ErrorDetail struct{ Message string }
+			Error       string // deprecated, but all that some engines send
+		}
 		if err := d.Decode(&line); errors.Is(err, io.EOF) {
 			return nil
 		} else if err != nil {
 			return err
 		}
-		if line.Error != "" {
-			return errors.New(line.Error)
+		if text := cmp.Or(line.ErrorDetail.Message, line.Error); text != "" {
+			return errors.New(text)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/docker"
 	"redislab/node/testset"
 )
 
@@ -71,23 +72,28 @@ func engineAnswers(ctx context.Context) error {
 func buildImage(t *testing.T, names ...string) {
 	t.Helper()
 	dir := t.TempDir()
-	build := exec.Command("go", "build", "-ldflags", "-s -w", "-o", dir, "../node/cmd/redislab-node", "./shell/redislab-shell")
+	build := exec.Command("go", "build", "-ldflags", "-s -w", "-o", dir, "../node/cmd/redislab-node")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	if err := os.WriteFile(filepath.Join(dir, "LICENSE"), []byte(read(t, "../LICENSE")), 0o644); err != nil {
-		t.Fatal(err)
+	for _, file := range []string{"../LICENSE", "docker-entrypoint.sh"} {
+		if err := os.WriteFile(filepath.Join(dir, filepath.Base(file)), []byte(read(t, file)), 0o755); err != nil {
+			t.Fatal(err)
+		}
 	}
+	findBase := exec.CommandContext(t.Context(), "./base-image", os.Getenv("BASE"))
+	findBase.Stderr = t.Output()
+	base := "BASE=" + strings.TrimSpace(string(must(findBase.Output())(t)))
 	for i, name := range names {
 		stage := []string{"node", "redis"}[i]
-		out, err := cli(t.Context(), "build", "--force-rm", "--target", stage, "-t", name, "-f", "Dockerfile", dir)
+		out, err := exec.CommandContext(t.Context(), "docker", "build", "--force-rm", "--build-arg", base, "--target", stage, "-t", name, "-f", "Dockerfile", dir).CombinedOutput()
 		t.Cleanup(func() {
 			_, _ = cli(context.Background(), "rmi", name)
-			removeLayers(out)
+			removeLayers(string(out))
 		})
 		if err != nil {
-			t.Fatal(err)
+			t.Fatalf("%v: %s", err, out)
 		}
 	}
 }
@@ -103,6 +109,14 @@ func removeLayers(log string) {
 	}
 }
 
+func TestEngineReportsErrorsInEitherField(t *testing.T) {
+	for _, line := range []string{`{"errorDetail":{"message":"denied"}}`, `{"error":"denied"}`} {
+		if err := docker.BuildErrors(strings.NewReader(`{"status":"Pulling"}` + line)); err == nil || err.Error() != "denied" {
+			t.Errorf("%s: error = %v, want denied", line, err)
+		}
+	}
+}
+
 // TestImage builds the server's images once, for all that is tried with them.
 func TestImage(t *testing.T) {
 	needEngine(t)
@@ -112,6 +126,8 @@ func TestImage(t *testing.T) {
 	for title, try := range map[string]func(*testing.T){
 		"server":         func(t *testing.T) { serverInContainer(t, name, images[0]) },
 		"folder of root": func(t *testing.T) { folderOfRoot(t, images[0], images[1]) },
+		"other users":    func(t *testing.T) { volumesOfOtherUsers(t, images[0], images[1]) },
+		"start scripts":  func(t *testing.T) { startScripts(t, images[1]) },
 		"memory limit":   func(t *testing.T) { memoryLimit(t, name+"-memory", images[0]) },
 		"official":       func(t *testing.T) { officialExamples(t, images) },
 	} {
@@ -124,17 +140,12 @@ func TestImage(t *testing.T) {
 
 // folderOfRoot mounts a folder that belongs to root. The image without root must warn, and the other one must take the folder over.
 func folderOfRoot(t *testing.T, withoutRoot, withRoot string) {
-	volume := strings.ReplaceAll(withRoot, ":", "-")
-	t.Cleanup(func() { _, _ = cli(context.Background(), "volume", "rm", volume) })
-	run := func(args ...string) string {
-		out, _ := cli(t.Context(), append([]string{"run", "--rm", "--network", "none", "--volume", volume + ":/data"}, args...)...)
-		return out
-	}
+	run := onVolume(t, withRoot)
 	if out := run(withRoot, "sh", "-c", "touch old && chown -R root . && chmod 755 . && head -1 /LICENSE"); !strings.HasPrefix(read(t, "../LICENSE"), out) || out == "" {
 		t.Fatal(out)
 	}
 	// Without a port, the server ends by itself.
-	if out := run(withoutRoot, "redis-server", "--port", "0"); !strings.Contains(out, "user 1000 cannot write to /data") || !strings.Contains(out, "chown 1000:1000") {
+	if out := run(withoutRoot, "redis-server", "--port", "0"); !strings.Contains(out, "user 1000 cannot write to /data") || !strings.Contains(out, "chown -R 1000:1000") {
 		t.Errorf("no warning with the cure:\n%s", out)
 	}
 	if out := run(withRoot, "sh", "-c", "docker-entrypoint.sh --port 0; ls -l old"); strings.Contains(out, "cannot write") || !strings.Contains(out, " redis ") {

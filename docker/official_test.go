@@ -36,7 +36,7 @@ func tryCache(e example) {
 	e.await("redis", "redis-cli -a secret --no-auth-warning get warm-ups", "1")
 	e.await("redis", "redis-cli ping", "NOAUTH Authentication required.")
 	e.await("redis", "REDISCLI_AUTH=secret redis-cli config get maxmemory | tail -1", "10485760")
-	e.await("redis", "grep Uid /proc/1/status | cut -f2", "1000")
+	e.await("redis", "grep Uid /proc/1/status | cut -f2", e.uid())
 	e.compose("stop", "--timeout", "60")
 	e.compose("rm", "--force", "-v") // named volumes stay
 	e.compose("up", "--detach")
@@ -47,7 +47,7 @@ func tryReplication(e example) {
 	e.await("master", "redis-cli set k v", "OK")
 	for _, replica := range []string{"replica-1", "replica-2"} {
 		e.await(replica, "redis-cli get k", "v")
-		e.await(replica, "grep Uid /proc/1/status | cut -f2", "1000")
+		e.await(replica, "grep Uid /proc/1/status | cut -f2", e.uid())
 		awaitOutput(e.t, "healthy", "inspect", "--format", "{{.State.Health.Status}}", e.container(replica))
 	}
 }
@@ -113,6 +113,14 @@ func (e example) compose(args ...string) string {
 		e.t.Errorf("docker-compose %v: %v: %s", args, err, out)
 	}
 	return string(out)
+}
+
+// uid returns the user that the server has in the example's image.
+func (e example) uid() string {
+	if strings.HasSuffix(e.image, ":redis") {
+		return "999"
+	}
+	return "1000"
 }
 
 func (e example) container(service string) string {

@@ -54,7 +54,8 @@ func SetWatched(name, value string) Option {
 func RealRedis() Option { return func(s *settings) { s.real, s.image = true, "" } }
 
 // Image runs the nodes in an image that has redis-server or valkey-server on its PATH: Image("valkey/valkey:8"). If the engine lacks the
-// image, it is pulled, from the mirror of testcontainers-go's settings if there is one. The image's entrypoint is not used.
+// image, it is pulled, from the mirror of testcontainers-go's settings if there is one. The image's entrypoint is not used,
+// so the modules that it loads in redis:8 need one [Set] each: Set("loadmodule", "/usr/local/lib/redis/modules/rejson.so").
 func Image(name string) Option { return func(s *settings) { s.real, s.image = false, name } }
 
 // WithNetwork lets containers in an ordinary Docker network reach the nodes. Each node has its name as an alias there, with the default port

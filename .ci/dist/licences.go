@@ -10,12 +10,9 @@ import (
 	"strings"
 )
 
-// shell is the program that images have and archives don't.
-const shell = "./docker/shell/redislab-shell"
-
 // writeLicences writes the licences of the programs for a target into a folder: our own, and those of others.
-func writeLicences(t target, folder string, more ...string) error {
-	others, err := thirdParty(t, more...)
+func writeLicences(t target, folder string) error {
+	others, err := thirdParty(t)
 	if err != nil {
 		return err
 	}
@@ -26,9 +23,9 @@ func writeLicences(t target, folder string, more ...string) error {
 	return errors.Join(os.WriteFile(filepath.Join(folder, "LICENSE"), own, 0o644), os.WriteFile(filepath.Join(folder, "THIRD-PARTY-LICENSES"), others, 0o644))
 }
 
-// thirdParty returns the licences of everything that is compiled into the programs for a target, and into more programs.
-func thirdParty(t target, more ...string) ([]byte, error) {
-	modules, err := t.modules(append([]string{"./tui/redislab", "./node/cmd/redislab-node"}, more...)...)
+// thirdParty returns the licences of everything that is compiled into the programs for a target.
+func thirdParty(t target) ([]byte, error) {
+	modules, err := t.modules("./tui/redislab", "./node/cmd/redislab-node")
 	if err != nil {
 		return nil, err
 	}

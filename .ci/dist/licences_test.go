@@ -27,8 +27,8 @@ func TestLicencesOfEachSystem(t *testing.T) {
 
 func TestLicencesOfImages(t *testing.T) {
 	t.Chdir("../..")
-	text, err := thirdParty(target{"linux", "amd64"}, shell)
-	for _, module := range []string{"mvdan.cc/sh/v3 ", "github.com/u-root/u-root ", "github.com/yuin/gopher-lua "} {
+	text, err := thirdParty(target{"linux", "amd64"})
+	for _, module := range []string{"github.com/charmbracelet/bubbletea ", "github.com/yuin/gopher-lua "} {
 		if !strings.Contains(string(text), "\n"+module) {
 			t.Errorf("no licence of %s: %v", module, err)
 		}

@@ -48,7 +48,7 @@ func main() {
 	}
 	var err error
 	if *licences {
-		err = writeLicences(target{"linux", "amd64"}, flag.Arg(0), shell)
+		err = writeLicences(target{"linux", "amd64"}, flag.Arg(0))
 	} else {
 		err = run(release{version: *version, ldflags: *ldflags, out: flag.Arg(0)}, *only)
 	}

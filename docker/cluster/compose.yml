@@ -6,7 +6,7 @@
 # "Pool overlaps" means that the subnet is taken: put REDISLAB_NET=10.99.3 into .env here. `docker/up cluster` does both for you.
 x-node: &node
   image: redislab-node
-  build: {context: ../../bin, dockerfile: ../docker/Dockerfile, target: node}
+  build: {context: ../../bin, dockerfile: ../docker/Dockerfile, target: node, args: [BASE]}
   command: [--cluster-enabled, "yes", --cluster-node-timeout, "5000", --repl-diskless-sync-delay, "0"]
   healthcheck: {test: [CMD, /redislab-node, --ready, --replicas, "1"], interval: 2s}
 

@@ -4,7 +4,7 @@
 # "Pool overlaps" means that the subnet is taken: put REDISLAB_NET=10.99.1 into .env here. `docker/up replicated` does both for you.
 x-node: &node
   image: redislab-node
-  build: {context: ../../bin, dockerfile: ../docker/Dockerfile, target: node}
+  build: {context: ../../bin, dockerfile: ../docker/Dockerfile, target: node, args: [BASE]}
   healthcheck: {test: [CMD, /redislab-node, --ready, --replicas, "1"], interval: 2s}
 
 services:

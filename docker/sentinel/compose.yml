@@ -10,7 +10,7 @@
 # "Pool overlaps" means that the subnet is taken: put REDISLAB_NET=10.99.2 into .env here. `docker/up sentinel` does both for you.
 x-node: &node
   image: redislab-node
-  build: {context: ../../bin, dockerfile: ../docker/Dockerfile, target: node}
+  build: {context: ../../bin, dockerfile: ../docker/Dockerfile, target: node, args: [BASE]}
   command: [redis.conf]
   healthcheck: {test: [CMD, /redislab-node, --ready, --replicas, "2", --sentinels, "3"], interval: 2s}
 

@@ -5,7 +5,7 @@
 services:
   node-1:
     image: redislab-node
-    build: {context: ../../bin, dockerfile: ../docker/Dockerfile, target: node}
+    build: {context: ../../bin, dockerfile: ../docker/Dockerfile, target: node, args: [BASE]}
     ports: ["127.0.0.1:${REDISLAB_PORT:-6379}:6379"]
     volumes: ["node-1:/data"]
 

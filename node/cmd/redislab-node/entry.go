@@ -8,18 +8,19 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
 
+	"redislab/node/check"
 	"redislab/node/cli"
 )
 
 // inImage is the environment variable that the server's images set. There, the program is also the entrypoint that runs other commands.
 const inImage = "REDISLAB_IN_IMAGE"
 
-// entrypointName is the name under which the program behaves like the entrypoint of the official Redis image.
-const entrypointName = "docker-entrypoint.sh"
+const elfMagic = "\x7fELF"
 
 // enter does what the program's name and its first argument ask for, unless that is a server. Then done is false.
 func enter(program string, args []string) (status int, done bool) {
@@ -27,12 +28,16 @@ func enter(program string, args []string) (status int, done bool) {
 	switch {
 	case name == "redis-cli":
 		return cli.Main(args, os.Stdin, os.Stdout, os.Stderr, os.Getenv), true
+	case name == "redis-check-aof":
+		return check.AOF(args, os.Stdin, os.Stdout), true
+	case name == "redis-check-rdb":
+		return check.RDB(args, os.Stdout, os.Stderr, os.Getenv), true
 	case os.Getenv(inImage) == "" || os.Getenv(daemonMark) != "":
 		return 0, false
-	case name == entrypointName:
-		return enterAsOfficial(args), true
+	case len(args) > 0 && args[0] == "--entrypoint":
+		return enterAsOfficial(args[1:]), true
 	case name == "redislab-node" && len(args) > 0 && isProgram(args[0]):
-		return become(args), true
+		return runCommand(args), true
 	case len(args) > 0 && slices.Contains([]string{"-v", "--version", "-h", "--help", "--health", "--ready", "--hand-over", "--create-cluster", "--keep-cluster"}, args[0]):
 		return 0, false
 	}
@@ -49,12 +54,12 @@ func enterAsOfficial(command []string) int {
 		command = append([]string{"redis-server"}, command...)
 	}
 	if command[0] == "redis-server" && os.Geteuid() == 0 {
-		if err := leaveRoot("/data"); err != nil {
-			fmt.Fprintf(os.Stderr, "# Cannot change to user %[1]d: %[2]v. Run the container with --user %[1]d:%[1]d, or leave it the capabilities SETUID and SETGID\n", imageUser, err)
+		if err := dropRoot("redis", ".", "/data"); err != nil {
+			fmt.Fprintf(os.Stderr, "# Cannot change to user redis: %v. Run the container with --user redis, or leave it the capabilities SETUID and SETGID\n", err)
 			return 1
 		}
 	}
-	return become(command)
+	return runCommand(command)
 }
 
 func isServerArgument(word string) bool {
@@ -71,28 +76,59 @@ func isProgram(word string) bool {
 	if info, err := os.Stat(word); err == nil && info.Mode().IsRegular() {
 		path = word
 	}
-	file, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer file.Close()
-	start, _ := io.ReadAll(io.LimitReader(file, 4))
-	return bytes.HasPrefix(start, []byte("#!")) || string(start) == "\x7fELF" || strings.HasSuffix(word, ".sh")
+	start := head(path, 4)
+	return bytes.HasPrefix(start, []byte("#!")) || string(start) == elfMagic || strings.HasSuffix(word, ".sh")
 }
 
-// become replaces this process with a command. It returns an exit status only if that fails.
-func become(command []string) int {
+// head returns the first n bytes of a file, or nil if it cannot be read.
+func head(path string, n int64) []byte {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil
+	}
+	defer file.Close()
+	text, _ := io.ReadAll(io.LimitReader(file, n))
+	return text
+}
+
+// runCommand replaces this process with a command, or supervises the command if it needs that. It returns the exit status.
+func runCommand(command []string) int {
+	run := func(path string, argv []string) (int, error) { return 0, syscall.Exec(path, argv, os.Environ()) }
+	status := 0
 	path, err := exec.LookPath(command[0])
 	if err == nil {
-		err = syscall.Exec(path, command, os.Environ())
+		if os.Getpid() == 1 && needsInit(path, command[1:]) {
+			run = runAsInit
+		}
+		status, err = run(path, command)
 	}
 	if errors.Is(err, syscall.ENOEXEC) { // a script without #!
-		err = syscall.Exec("/bin/sh", append([]string{"sh", path}, command[1:]...), os.Environ())
+		status, err = run("/bin/sh", append([]string{"sh", path}, command[1:]...))
 	}
-	if errors.Is(err, exec.ErrNotFound) {
-		fmt.Fprintf(os.Stderr, "# %s: not found. This image has redis-server, redis-sentinel, redis-cli, and what ls /bin lists\n", command[0])
+	switch {
+	case err == nil:
+		return status
+	case errors.Is(err, exec.ErrNotFound):
+		fmt.Fprintf(os.Stderr, "# %s: not found. This image has the programs in /usr/local/bin and /usr/bin\n", command[0])
 		return 127
 	}
 	fmt.Fprintf(os.Stderr, "# Cannot run %s: %v\n", command[0], err)
 	return 126
+}
+
+// needsInit reports whether a program with these arguments is a shell script that stays in front of the server, because it has no exec.
+// As process 1, such a shell would ignore docker stop, and the server would be killed without saving.
+func needsInit(path string, args []string) bool {
+	if !slices.Contains([]string{"sh", "ash", "dash", "bash"}, filepath.Base(path)) {
+		args = []string{path}
+	}
+	i := slices.IndexFunc(args, func(arg string) bool { return !strings.HasPrefix(arg, "-") })
+	if i < 0 {
+		return false // an interactive shell
+	}
+	script := []byte(args[i])
+	if info, err := os.Stat(args[i]); err == nil && info.Mode().IsRegular() {
+		script = head(args[i], 1<<16)
+	}
+	return !bytes.HasPrefix(script, []byte(elfMagic)) && !regexp.MustCompile(`(?m)(^|[;&|{]|\b(then|else|do))\s*exec +[^\s<>\d]`).Match(script)
 }

@@ -4,23 +4,88 @@ import (
 	"cmp"
 	"io/fs"
 	"os"
+	"os/signal"
+	"os/user"
+	"path/filepath"
+	"strconv"
 	"syscall"
+
+	"golang.org/x/sys/unix"
 )
 
-// leaveRoot gives a folder and all that is in it to imageUser, and becomes that user.
-func leaveRoot(folder string) error {
-	if root, err := os.OpenRoot(folder); err == nil {
-		defer root.Close()
-		// Errors don't matter here: a file may be mounted read-only, and the server warns if it cannot save.
-		_ = fs.WalkDir(root.FS(), ".", func(path string, _ fs.DirEntry, _ error) error {
-			if info, err := root.Lstat(path); err == nil && info.Sys().(*syscall.Stat_t).Uid != imageUser {
-				_ = root.Lchown(path, imageUser, -1)
-			}
-			return nil
-		})
-	}
-	if err := cmp.Or(syscall.Setgroups(nil), syscall.Setgid(imageUser)); err != nil {
+// dropRoot gives folders and all that is in them to a user, and becomes that user. It never gives away the root folder.
+func dropRoot(name string, folders ...string) error {
+	u, err := user.Lookup(name)
+	if err != nil {
 		return err
 	}
-	return syscall.Setuid(imageUser)
+	uid, _ := strconv.Atoi(u.Uid) // always numbers on Linux
+	gid, _ := strconv.Atoi(u.Gid)
+	for _, folder := range folders {
+		if path, _ := filepath.Abs(folder); path != "/" {
+			chownAll(folder, uid)
+		}
+	}
+	if err := cmp.Or(syscall.Setgroups(nil), syscall.Setgid(gid)); err != nil {
+		return err
+	}
+	return syscall.Setuid(uid)
+}
+
+// chownAll follows no links, and ignores errors: a file may be mounted read-only, and the server warns if it cannot save.
+func chownAll(folder string, uid int) {
+	root, err := os.OpenRoot(folder)
+	if err != nil {
+		return
+	}
+	defer root.Close()
+	_ = fs.WalkDir(root.FS(), ".", func(path string, _ fs.DirEntry, _ error) error {
+		if info, err := root.Lstat(path); err == nil && owner(info) != uid {
+			_ = root.Lchown(path, uid, -1)
+		}
+		return nil
+	})
+}
+
+func owner(info fs.FileInfo) int { return int(info.Sys().(*syscall.Stat_t).Uid) }
+
+// canReplace reports false if a file is in a sticky folder, such as the images' /data, and neither belongs to this user.
+func canReplace(path string) bool {
+	file, err := os.Lstat(path)
+	dir, dirErr := os.Stat(filepath.Dir(path))
+	me := os.Geteuid()
+	return err != nil || dirErr != nil || dir.Mode()&fs.ModeSticky == 0 || me == 0 || owner(file) == me || owner(dir) == me
+}
+
+// runAsInit runs a script as the child of process 1, passes signals on to it, and returns its exit status. If a signal ends the script,
+// the processes that it leaves behind get SIGTERM and time to save.
+func runAsInit(path string, argv []string) (int, error) {
+	signals := make(chan os.Signal, 8)
+	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP, syscall.SIGQUIT, syscall.SIGUSR1, syscall.SIGUSR2)
+	_, noTerminal := unix.IoctlGetInt(0, unix.TIOCGPGRP)
+	group := &syscall.SysProcAttr{Foreground: noTerminal == nil} // or Ctrl-C would reach the script twice
+	script, err := syscall.ForkExec(path, argv, &syscall.ProcAttr{Env: os.Environ(), Files: []uintptr{0, 1, 2}, Sys: group})
+	if err != nil {
+		return 0, err
+	}
+	go func() {
+		for s := range signals {
+			if s == syscall.SIGINT { // a shell acts on it only once its command has ended
+				s = syscall.SIGTERM
+			}
+			_ = syscall.Kill(script, s.(syscall.Signal)) // it may have ended
+		}
+	}()
+	for result := 0; ; {
+		var status syscall.WaitStatus
+		switch pid, err := syscall.Wait4(-1, &status, 0, nil); {
+		case err == syscall.ECHILD:
+			return result, nil
+		case pid == script && !status.Signaled():
+			return status.ExitStatus(), nil
+		case pid == script:
+			result = 128 + int(status.Signal())
+			_ = syscall.Kill(-1, syscall.SIGTERM) // there may be none
+		}
+	}
 }

@@ -4,5 +4,8 @@ package main
 
 import "errors"
 
-// leaveRoot is for images, which run on Linux.
-func leaveRoot(string) error { return errors.ErrUnsupported }
+// These are for images, which run on Linux.
+
+func dropRoot(string, ...string) error        { return errors.ErrUnsupported }
+func canReplace(string) bool                  { return true }
+func runAsInit(string, []string) (int, error) { return 0, errors.ErrUnsupported }

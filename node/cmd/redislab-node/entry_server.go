@@ -16,9 +16,6 @@ import (
 	"redislab/node/files"
 )
 
-// imageUser is the user and the group that the server has in the images.
-const imageUser = 1000
-
 const protectedMode = directivePrefix + "PROTECTED_MODE"
 
 // prepareServer turns protected mode off for a server in an image, since its clients never come from loopback. It also warns if the server
@@ -98,19 +95,30 @@ func cannotSave(set *config.Set) string {
 		return ""
 	}
 	dir := set.String("dir")
-	probe, err := os.CreateTemp(dir, ".writable-")
-	if err == nil {
-		_ = errors.Join(probe.Close(), files.Remove(probe.Name())) // an empty file does no harm
-		return ""
+	err := canWrite(dir)
+	if logDir := filepath.Join(dir, set.String("appenddirname")); err == nil && set.Bool("appendonly") {
+		dir, err = logDir, canWrite(logDir)
+	}
+	if snapshot := filepath.Join(set.String("dir"), set.String("dbfilename")); (err == nil || os.IsNotExist(err)) && !canReplace(snapshot) {
+		dir, err = snapshot, &os.PathError{Err: syscall.EPERM}
 	}
 	var cure string
 	switch {
 	case errors.Is(err, syscall.EROFS):
 		cure = "Mount a volume there, without :ro"
 	case errors.Is(err, os.ErrPermission):
-		cure = fmt.Sprintf("Run chown %d:%d on the host's folder, or use a named volume. The image redislab-redis takes /data over by itself, unless you set a user", os.Geteuid(), os.Getegid())
+		cure = fmt.Sprintf("Run chown -R %d:%d on the folder or volume. Started without a user, the image redislab-redis gives the folder to user 999 by itself", os.Geteuid(), os.Getegid())
 	default:
 		return ""
 	}
 	return fmt.Sprintf("# WARNING: user %d cannot write to %s (%v), so nothing is saved and the data is lost when the container stops. %s.", os.Geteuid(), dir, errors.Unwrap(err), cure)
+}
+
+// canWrite returns the error of creating a file in a folder.
+func canWrite(dir string) error {
+	probe, err := os.CreateTemp(dir, ".writable-")
+	if err == nil {
+		_ = errors.Join(probe.Close(), files.Remove(probe.Name())) // an empty file does no harm
+	}
+	return err
 }

@@ -94,3 +94,20 @@ func TestConfigurationIsNoProgram(t *testing.T) {
 		}
 	}
 }
+
+func TestNeedsInit(t *testing.T) {
+	for script, want := range map[string]bool{
+		"redis-server --port $PORT": true, "exec 2>&1; redis-cli exec x; redis-server": true,
+		"exec redis-server": false, "mkdir x && exec redis-server": false, "if true; then exec $0; fi": false, "true\n  exec redis-server": false,
+	} {
+		file := filepath.Join(t.TempDir(), "start")
+		if err := os.WriteFile(file, []byte(script), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		for _, command := range [][]string{{"/bin/sh", "-ec", script}, {"/bin/bash", file}, {file, "x"}} {
+			if got := needsInit(command[0], command[1:]); got != want {
+				t.Errorf("needsInit(%q) = %t for %q, want %t", command, got, script, want)
+			}
+		}
+	}
+}

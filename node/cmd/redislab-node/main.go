@@ -9,7 +9,9 @@
 //
 // Under the names valkey-server and valkey-sentinel, it speaks valkey-8.0 unless it is told another version.
 //
-// A container without a shell needs more. An environment variable sets a directive, as in REDISLAB_CONF_MAXMEMORY=100mb. REDISLAB_CONF is
+// Under the names redis-cli, redis-check-aof and redis-check-rdb, it acts as these programs.
+//
+// Containers need more. An environment variable sets a directive, as in REDISLAB_CONF_MAXMEMORY=100mb. REDISLAB_CONF is
 // the text of a configuration file that does not exist yet. --health checks the server that was started with the arguments after it.
 // --ready also waits until that server could play its part in a failover. --create-cluster makes a cluster of nodes. --keep-cluster also
 // maintains the cluster afterwards: nodes that come back at other addresses, or without their data, are found by their names and
@@ -228,7 +230,7 @@ In containers:
        ./redislab-node --health --port 7777 (status 0 if the server with these arguments answers; in the images it needs none)
        ./redislab-node --ready [--replicas N] [--sentinels N] (the same, but only after the server has been ready for a failover)
        ./redislab-node --create-cluster REPLICAS HOST:PORT... (masters first; an existing cluster stays as it is; REDISLAB_CONF_REQUIREPASS has the password)
-       ./redislab-node --keep-cluster REPLICAS HOST:PORT... (the same, and takes in again who comes back elsewhere or empty)
+       ./redislab-node --keep-cluster REPLICAS HOST:PORT... (the same, and adds nodes again that come back at another address or empty)
        ./redislab-node --hand-over (before a cluster's master stops: its best replica takes over; arguments as for --health)
 `
 
