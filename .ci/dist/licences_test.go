@@ -17,20 +17,10 @@ func TestLicencesOfEachSystem(t *testing.T) {
 			t.Errorf("%s: %v", system, err)
 			continue
 		}
-		for _, module := range []string{"Go and its standard library", "github.com/charmbracelet/bubbletea ", "github.com/redis/go-redis/v9 "} {
+		for _, module := range []string{"Go and its standard library", "github.com/charmbracelet/bubbletea ", "github.com/redis/go-redis/v9 ", "github.com/yuin/gopher-lua "} {
 			if !strings.Contains(string(text), "\n"+module) {
 				t.Errorf("%s: no licence of %s", system, module)
 			}
-		}
-	}
-}
-
-func TestLicencesOfImages(t *testing.T) {
-	t.Chdir("../..")
-	text, err := thirdParty(target{"linux", "amd64"})
-	for _, module := range []string{"github.com/charmbracelet/bubbletea ", "github.com/yuin/gopher-lua "} {
-		if !strings.Contains(string(text), "\n"+module) {
-			t.Errorf("no licence of %s: %v", module, err)
 		}
 	}
 }

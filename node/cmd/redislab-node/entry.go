@@ -34,8 +34,8 @@ func enter(program string, args []string) (status int, done bool) {
 		return check.RDB(args, os.Stdout, os.Stderr, os.Getenv), true
 	case os.Getenv(inImage) == "" || os.Getenv(daemonMark) != "":
 		return 0, false
-	case len(args) > 0 && args[0] == "--entrypoint":
-		return enterAsOfficial(args[1:]), true
+	case len(args) > 1 && args[0] == "--run": // for docker-entrypoint.sh
+		return runCommand(args[1:]), true
 	case name == "redislab-node" && len(args) > 0 && isProgram(args[0]):
 		return runCommand(args), true
 	case len(args) > 0 && slices.Contains([]string{"-v", "--version", "-h", "--help", "--health", "--ready", "--hand-over", "--create-cluster", "--keep-cluster"}, args[0]):
@@ -47,30 +47,11 @@ func enter(program string, args []string) (status int, done bool) {
 	return 0, false
 }
 
-// enterAsOfficial runs a command as the official image does. Options or a configuration file stand for redis-server, and only that
-// command gives up root: compose files rely on redis-sentinel and scripts writing to files that belong to root.
-func enterAsOfficial(command []string) int {
-	if len(command) == 0 || isServerArgument(command[0]) {
-		command = append([]string{"redis-server"}, command...)
-	}
-	if command[0] == "redis-server" && os.Geteuid() == 0 {
-		if err := dropRoot("redis", ".", "/data"); err != nil {
-			fmt.Fprintf(os.Stderr, "# Cannot change to user redis: %v. Run the container with --user redis, or leave it the capabilities SETUID and SETGID\n", err)
-			return 1
-		}
-	}
-	return runCommand(command)
-}
-
-func isServerArgument(word string) bool {
-	return strings.HasPrefix(word, "-") || strings.HasSuffix(word, ".conf")
-}
-
 // isProgram reports whether a first argument names a program. A configuration file may have any name, and on a volume from Windows it
 // is executable too.
 func isProgram(word string) bool {
 	path, err := exec.LookPath(word)
-	if isServerArgument(word) || err != nil {
+	if strings.HasPrefix(word, "-") || strings.HasSuffix(word, ".conf") || err != nil {
 		return false
 	}
 	if info, err := os.Stat(word); err == nil && info.Mode().IsRegular() {

@@ -1,51 +1,14 @@
 package main
 
 import (
-	"cmp"
 	"io/fs"
 	"os"
 	"os/signal"
-	"os/user"
 	"path/filepath"
-	"strconv"
 	"syscall"
 
 	"golang.org/x/sys/unix"
 )
-
-// dropRoot gives folders and all that is in them to a user, and becomes that user. It never gives away the root folder.
-func dropRoot(name string, folders ...string) error {
-	u, err := user.Lookup(name)
-	if err != nil {
-		return err
-	}
-	uid, _ := strconv.Atoi(u.Uid) // always numbers on Linux
-	gid, _ := strconv.Atoi(u.Gid)
-	for _, folder := range folders {
-		if path, _ := filepath.Abs(folder); path != "/" {
-			chownAll(folder, uid)
-		}
-	}
-	if err := cmp.Or(syscall.Setgroups(nil), syscall.Setgid(gid)); err != nil {
-		return err
-	}
-	return syscall.Setuid(uid)
-}
-
-// chownAll follows no links, and ignores errors: a file may be mounted read-only, and the server warns if it cannot save.
-func chownAll(folder string, uid int) {
-	root, err := os.OpenRoot(folder)
-	if err != nil {
-		return
-	}
-	defer root.Close()
-	_ = fs.WalkDir(root.FS(), ".", func(path string, _ fs.DirEntry, _ error) error {
-		if info, err := root.Lstat(path); err == nil && owner(info) != uid {
-			_ = root.Lchown(path, uid, -1)
-		}
-		return nil
-	})
-}
 
 func owner(info fs.FileInfo) int { return int(info.Sys().(*syscall.Stat_t).Uid) }
 
