@@ -45,7 +45,7 @@ func open(ctx context.Context, s settings) (*Backend, error) {
 		err = b.makeImages(ctx, s)
 	}
 	if err == nil && s.network != nil { // the nodes' addresses depend on the relay's
-		_, err = p.toRelay(ctx)
+		_, err = p.relayWay(ctx)
 	}
 	if err != nil {
 		return nil, errors.Join(err, p.Close())
@@ -73,11 +73,11 @@ func (b *Backend) makeImages(ctx context.Context, s settings) error {
 	if s.image != "" {
 		return p.useImage(ctx, s.image, f)
 	}
-	alike := runtime.GOOS == "linux" && version.Arch == runtime.GOARCH // programs of this machine run in containers
-	if err := p.addServer(ctx, f, s.real, alike, version.Arch); err != nil {
+	samePlatform := runtime.GOOS == "linux" && version.Arch == runtime.GOARCH // programs of this machine run in containers
+	if err := p.addServer(ctx, f, s.real, samePlatform, version.Arch); err != nil {
 		return err
 	}
-	if alike && lab.HasShell() { // only scripts that sentinels call need it, so a machine without ldd does without
+	if samePlatform && lab.HasShell() { // only scripts that sentinels call need it, so a machine without ldd does without
 		shell, err := withLibraries(ctx, "/bin/sh", "/bin/sh")
 		b.shell = err == nil
 		maps.Copy(f, shell)
@@ -88,13 +88,13 @@ func (b *Backend) makeImages(ctx context.Context, s settings) error {
 }
 
 // addServer adds our server or the real one to the files, and makes it the pod's program.
-func (p *pod) addServer(ctx context.Context, f files, real, alike bool, arch string) (err error) {
+func (p *pod) addServer(ctx context.Context, f files, real, samePlatform bool, arch string) (err error) {
 	if !real {
 		p.program = nodePath
 		f[nodePath], err = findProgram(ctx, nodeProgram, arch)
 		return err
 	}
-	if !alike {
+	if !samePlatform {
 		return errors.New(`this machine's redis-server cannot run in the engine's containers: name an image instead, as in docker.Image("redis:8")`)
 	}
 	program, err := proc.FindServer()
@@ -160,7 +160,7 @@ func (b *Backend) Dial(ctx context.Context, from, addr string) (net.Conn, error)
 	if err != nil || local == addr {
 		return c, err
 	}
-	return dialledAs(c, addr), nil
+	return withRemoteAddr(c, addr), nil
 }
 
 // CopyFiles implements lab.FileCopier.
@@ -170,7 +170,7 @@ func (b *Backend) CopyFiles() { b.pod.disk.sync() }
 // on this machine. Use it in the HostConfig of your container, or for docker run --network. Such a container cannot publish ports: see
 // [WithNetwork] for that.
 func (b *Backend) NetworkMode(ctx context.Context) (string, error) {
-	if _, err := b.pod.toRelay(ctx); err != nil {
+	if _, err := b.pod.relayWay(ctx); err != nil {
 		return "", err
 	}
 	return b.pod.shared(), nil

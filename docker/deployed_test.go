@@ -15,21 +15,21 @@ import (
 	"redislab/node/testset"
 )
 
-var ups = flag.Int("ups", 0, "start each compose and stack file so many times, with the image of make image; stacks need a swarm")
+var startCount = flag.Int("ups", 0, "start each compose and stack file so many times, with the image of make image; stacks need a swarm")
 
 // deployedFile is a compose or stack file. master and heirs match the names of containers.
 type deployedFile struct {
-	file          string
-	healthy       int // containers
-	master, heirs string
+	file               string
+	healthy            int // containers
+	master, candidates string
 }
 
 // TestDeployed starts each file, kills the master as soon as all containers are healthy, and expects that a replica takes over. It logs how
 // long that took: REDISLAB_TESTS=all go test ./docker -run TestDeployed -ups 20 -v -timeout 0
 func TestDeployed(t *testing.T) {
-	if *ups == 0 {
+	if *startCount == 0 {
 		testset.Release.Only(t)
-		*ups = 1
+		*startCount = 1
 	}
 	needEngine(t)
 	for i, d := range []deployedFile{
@@ -42,7 +42,7 @@ func TestDeployed(t *testing.T) {
 	} {
 		t.Run(strings.TrimSuffix(d.file, "/compose.yml"), func(t *testing.T) {
 			t.Parallel()
-			for n := range *ups {
+			for n := range *startCount {
 				t.Run(fmt.Sprint(n), func(t *testing.T) { d.failsOver(t, fmt.Sprintf("redislab-up-%d-%d-%03d", os.Getpid(), i, n), 100+i) })
 			}
 		})
@@ -57,7 +57,7 @@ func (d deployedFile) failsOver(t *testing.T, project string, subnet int) {
 		composeUp(t, d.file, project, subnet)
 	}
 	var names []string
-	eventually(t, 3*patience, func() string {
+	eventually(t, 3*testTimeout, func() string {
 		names = strings.Fields(mustDocker(t, "ps", "--filter", "name="+project, "--filter", "health=healthy", "--format", "{{.Names}}"))
 		return unless(len(names) == d.healthy, fmt.Sprint("healthy are only ", names))
 	})
@@ -67,26 +67,26 @@ func (d deployedFile) failsOver(t *testing.T, project string, subnet int) {
 	matching := func(pattern string) []string {
 		return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !regexp.MustCompile(pattern).MatchString(name) })
 	}
-	healthy, master, heirs := time.Since(began), matching(d.master)[0], matching(d.heirs)
+	healthy, master, candidates := time.Since(began), matching(d.master)[0], matching(d.candidates)
 	mustDocker(t, "kill", master)
 	if strings.HasPrefix(d.file, "replicated") { // nobody promotes a replica there, but it must have had its first sync
-		if info := mustDocker(t, "exec", heirs[0], "redis-cli", "info", "replication"); strings.Contains(info, "master_link_down_since_seconds:-1") {
-			t.Fatal(info)
+		if info := mustDocker(t, "exec", candidates[0], "redis-cli", "info", "replication"); strings.Contains(info, "master_link_down_since_seconds:-1") {
+			t.Fatalf("the replica has never synced, want a first sync:\n%s", info)
 		}
 		return
 	}
-	var heir, promoted string
-	eventually(t, patience, func() string {
-		for _, heir = range heirs {
-			if times := found(`^(\S+) .*(?:MASTER MODE enabled|Failover election won)`, mustDocker(t, "logs", "--timestamps", heir)); times != nil {
+	var candidate, promoted string
+	eventually(t, testTimeout, func() string {
+		for _, candidate = range candidates {
+			if times := found(`^(\S+) .*(?:MASTER MODE enabled|Failover election won)`, mustDocker(t, "logs", "--timestamps", candidate)); times != nil {
 				promoted = times[0]
 				return ""
 			}
 		}
 		return "no replica has taken over"
 	})
-	if role := mustDocker(t, "exec", heir, "redis-cli", "role"); !strings.HasPrefix(role, "master") {
-		t.Errorf("%s says that it is a %s", heir, role)
+	if role := mustDocker(t, "exec", candidate, "redis-cli", "role"); !strings.HasPrefix(role, "master") {
+		t.Errorf("%s says that it is a %s", candidate, role)
 	}
 	// The engine's times are right even if the docker program is slow.
 	died := mustDocker(t, "inspect", "--format", "{{.State.FinishedAt}}", master)
@@ -135,7 +135,7 @@ func deployStack(t *testing.T, file, name string) {
 	}
 	t.Cleanup(func() {
 		_, _ = cli(context.Background(), "stack", "rm", name) // what it leaves is found below
-		eventually(t, 2*patience, func() string {
+		eventually(t, 2*testTimeout, func() string {
 			volumes, _ := cli(context.Background(), "volume", "ls", "--quiet", "--filter", "name="+name)
 			if volumes != "" {
 				_, _ = cli(context.Background(), append([]string{"volume", "rm"}, strings.Fields(volumes)...)...) // in use until the tasks have ended

@@ -38,8 +38,8 @@ type disk struct {
 	work   sync.WaitGroup
 }
 
-// copyPace is how often changes are copied while nobody asks for them. A lab reads the events of nodes at the same pace.
-const copyPace = 50 * time.Millisecond
+// copyInterval is how often changes are copied while nobody asks for them. A lab reads the events of nodes at the same pace.
+const copyInterval = 50 * time.Millisecond
 
 // mirrorAddr is where the volume's keeper listens, in the relay's network.
 const mirrorAddr = loopback + ":8"
@@ -52,7 +52,7 @@ func (p *pod) prepareDisk(ctx context.Context, spec lab.LaunchSpec) error {
 	if d.folder == "" {
 		mountable := make(chan bool, 1)
 		go func() { mountable <- !d.alwaysCopy && p.canMount(ctx, spec.Dir) }()
-		_, err := p.toRelay(ctx)
+		_, err := p.relayWay(ctx)
 		if !<-mountable && err == nil {
 			err = p.startMirror(ctx, filepath.Dir(spec.Dir))
 		}
@@ -81,14 +81,14 @@ func (p *pod) prepareDisk(ctx context.Context, spec lab.LaunchSpec) error {
 func (p *pod) canMount(ctx context.Context, dir string) bool {
 	probe := filepath.Join(dir, ".probe-"+rand.Text())
 	c, err := p.runHelper(ctx, []string{"touch", probe}, testcontainers.WithNoStart(),
-		testcontainers.WithConfigModifier(func(c *container.Config) { c.User = ownUser() }),
+		testcontainers.WithConfigModifier(func(c *container.Config) { c.User = currentUser() }),
 		testcontainers.WithHostConfigModifier(func(h *container.HostConfig) {
 			h.NetworkMode, h.Mounts = "none", bind(filepath.Dir(dir))
 		}))
 	if err != nil {
 		return false // the engine has no such folder
 	}
-	ctx, cancel := context.WithTimeout(ctx, slowPatience)
+	ctx, cancel := context.WithTimeout(ctx, startupTimeout)
 	defer cancel()
 	end := p.engine.ContainerWait(ctx, c.GetContainerID(), client.ContainerWaitOptions{Condition: container.WaitConditionNextExit})
 	if _, err := p.engine.ContainerStart(ctx, c.GetContainerID(), client.ContainerStartOptions{}); err != nil {
@@ -127,12 +127,12 @@ func (p *pod) startMirror(ctx context.Context, folder string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.keeper, d.mirror, d.stop = keeper.GetContainerID(), m, make(chan struct{})
-	d.work.Go(d.keepCopying)
+	d.work.Go(d.copyLoop)
 	return nil
 }
 
-func (d *disk) keepCopying() {
-	pause := time.NewTicker(copyPace)
+func (d *disk) copyLoop() {
+	pause := time.NewTicker(copyInterval)
 	defer pause.Stop()
 	for {
 		select {
@@ -181,7 +181,7 @@ func (d *disk) user() string {
 	if d.keeper != "" {
 		return "0:0"
 	}
-	return ownUser()
+	return currentUser()
 }
 
-func ownUser() string { return fmt.Sprintf("%d:%d", max(os.Getuid(), 0), max(os.Getgid(), 0)) }
+func currentUser() string { return fmt.Sprintf("%d:%d", max(os.Getuid(), 0), max(os.Getgid(), 0)) }

@@ -21,8 +21,8 @@
 //		checkMyService(t, client)
 //	}
 //
-// By default, the cluster client of go-redis reloads its slot map once a minute, or when a node redirects it. A dead master redirects
-// nobody, so without ClusterStateReloadInterval the client goes on dialling it for up to a minute, with real Redis too.
+// By default, the cluster client of go-redis reloads its slot map once a minute, or when a node redirects it. A dead master sends no
+// redirections, so without ClusterStateReloadInterval the client keeps dialling it for up to a minute. The same happens with real Redis.
 //
 // Redis nodes tell clients and each other the addresses of nodes, so the same addresses must work on this machine and in the containers.
 // Therefore the containers of a lab share a network, in which each node has a loopback address of its own, and the lab opens the nodes'
@@ -30,8 +30,8 @@
 // Docker Desktop. A container of your own reaches the nodes through [WithNetwork], or joins their network with [Deployment.NetworkMode].
 // All connections between the two sides, and between nodes, go through the lab, which can break them.
 //
-// Nothing is pulled but an [Image] that you name. The lab's images contain only the programs, which are found next to this program or on
-// PATH, or built by the Go compiler. All containers end with this process, however it ends.
+// Only an [Image] that you name is ever pulled. The lab's images contain only the programs, which are found next to this program or on
+// PATH, or built by the Go compiler. All containers stop when this process exits, even if it is killed.
 //
 // Containers mount the lab's folder if they can. Otherwise they get a volume, and the lab copies changes both ways: every 50 ms, before a
 // node starts, after it ends, and whenever you ask a lab or node for a path.

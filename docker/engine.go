@@ -20,23 +20,23 @@ import (
 // ErrNoEngine is wrapped in the error when no Docker engine answers.
 var ErrNoEngine = errors.New("no Docker engine answers")
 
-// enginePatience is how long an engine may take to answer at all. For anything else it may take slowPatience, since the machine may be
+// engineTimeout is how long an engine may take to answer at all. For anything else it may take startupTimeout, since the machine may be
 // busy.
 const (
-	enginePatience = 10 * time.Second
-	slowPatience   = 2 * time.Minute
+	engineTimeout  = 10 * time.Second
+	startupTimeout = 2 * time.Minute
 )
 
 // openEngine connects to the Docker engine that testcontainers-go chooses.
 func openEngine(ctx context.Context) (c *testcontainers.DockerClient, err error) {
-	ctx, cancel := context.WithTimeout(ctx, slowPatience)
+	ctx, cancel := context.WithTimeout(ctx, startupTimeout)
 	defer cancel()
 	defer func() {
 		if trouble := recover(); trouble != nil { // testcontainers-go panics when the engine does not answer in time
 			err = fmt.Errorf("%w: %v", ErrNoEngine, trouble)
 		}
 	}()
-	if err := settle(ctx); err != nil {
+	if err := configureReaper(ctx); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNoEngine, err)
 	}
 	if c, err = testcontainers.NewDockerClientWithOpts(ctx); err != nil {
@@ -56,11 +56,11 @@ func reaperImage() string {
 	return testcontainers.ReaperDefaultImage //lint:ignore SA1019 there is no other way to know it
 }
 
-// settle turns the reaper off if its image is missing and the user has not chosen. The reaper removes what a killed program has left, but
+// configureReaper turns the reaper off if its image is missing and the user has not chosen. The reaper removes what a killed program has left, but
 // our containers end with their lab in any case.
 //
-// testcontainers-go reads its settings once, when it looks for the engine. So settle has to find the engine without it.
-func settle(ctx context.Context) error {
+// testcontainers-go reads its settings once, when it looks for the engine. So configureReaper has to find the engine without it.
+func configureReaper(ctx context.Context) error {
 	chosen := userSettings()
 	c, err := findEngine(ctx, chosen)
 	if err != nil {
@@ -71,7 +71,7 @@ func settle(ctx context.Context) error {
 	if _, inFile := chosen.Get("ryuk.disabled"); inEnvironment || inFile {
 		return nil
 	}
-	if _, err := c.ImageInspect(ctx, mirrored(reaperImage(), chosen)); errdefs.IsNotFound(err) {
+	if _, err := c.ImageInspect(ctx, mirrorName(reaperImage(), chosen)); errdefs.IsNotFound(err) {
 		return os.Setenv(noReaper, "true")
 	}
 	return nil
@@ -97,7 +97,7 @@ func findEngine(ctx context.Context, chosen *properties.Properties) (*client.Cli
 		}
 		c, err := client.New(opts...)
 		if err == nil {
-			alive, cancel := context.WithTimeout(ctx, enginePatience)
+			alive, cancel := context.WithTimeout(ctx, engineTimeout)
 			_, err = c.Ping(alive, client.PingOptions{})
 			if cancel(); err == nil {
 				return c, nil
@@ -121,8 +121,8 @@ func engineHosts(chosen *properties.Properties) []string {
 	return slices.DeleteFunc(hosts, func(host string) bool { return host == "" })
 }
 
-// mirrored returns the name under which an image of Docker Hub is pulled from the user's mirror, if there is one.
-func mirrored(image string, chosen *properties.Properties) string {
+// mirrorName returns the name under which an image of Docker Hub is pulled from the user's mirror, if there is one.
+func mirrorName(image string, chosen *properties.Properties) string {
 	prefix := os.Getenv(mirrorPrefix)
 	if prefix == "" {
 		prefix = chosen.GetString("hub.image.name.prefix", "")

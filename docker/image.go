@@ -23,9 +23,9 @@ import (
 // imageName is the name of the images that labs make. The tag of an image is derived from its contents.
 const imageName = "redislab-lab"
 
-// nowhere is a registry that cannot exist. The lab's images have a second name in it, since testcontainers-go looks for an image without
+// invalidRegistry is a registry that cannot exist. The lab's images have a second name in it, since testcontainers-go looks for an image without
 // a registry only in the user's mirror.
-const nowhere = "redislab.invalid/"
+const invalidRegistry = "redislab.invalid/"
 
 // scratch is the empty image.
 const scratch = "scratch"
@@ -40,11 +40,11 @@ func buildImage(ctx context.Context, c client.APIClient, base string, f files) (
 		return "", fmt.Errorf("packing an image: %w", err)
 	}
 	name := fmt.Sprintf("%s:%x", imageName, sha256.Sum256(archive))[:len(imageName)+13]
-	if _, err := c.ImageInspect(ctx, nowhere+name); err == nil {
-		return nowhere + name, nil
+	if _, err := c.ImageInspect(ctx, invalidRegistry+name); err == nil {
+		return invalidRegistry + name, nil
 	}
 	built, err := c.ImageBuild(ctx, bytes.NewReader(archive), client.ImageBuildOptions{
-		Tags: []string{name, nowhere + name}, Remove: true, ForceRemove: true, Labels: map[string]string{imageName: "true"},
+		Tags: []string{name, invalidRegistry + name}, Remove: true, ForceRemove: true, Labels: map[string]string{imageName: "true"},
 	})
 	if err != nil {
 		return "", fmt.Errorf("building an image: %w", err)
@@ -56,13 +56,13 @@ func buildImage(ctx context.Context, c client.APIClient, base string, f files) (
 	// Remove unused images that are older than a day: their programs have probably changed. Whoever needs one makes it again.
 	old := make(client.Filters).Add("label", imageName).Add("until", "24h").Add("dangling", "false")
 	_, _ = c.ImagePrune(ctx, client.ImagePruneOptions{Filters: old})
-	return nowhere + name, nil
+	return invalidRegistry + name, nil
 }
 
 // findImage returns an image that the user has named. If the engine has none of that name, findImage pulls it, from the user's mirror if
 // there is one.
 func findImage(ctx context.Context, c client.APIClient, name string) (client.ImageInspectResult, error) {
-	source := mirrored(name, userSettings())
+	source := mirrorName(name, userSettings())
 	for _, local := range []string{name, source} {
 		if found, err := c.ImageInspect(ctx, local); !errdefs.IsNotFound(err) {
 			return found, err

@@ -18,11 +18,11 @@ import (
 	"redislab/node/testset"
 )
 
-const patience = time.Minute
+const testTimeout = time.Minute
 
 // cli runs the docker program and returns its output.
 func cli(ctx context.Context, args ...string) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, testTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "docker", args...)
 	cmd.Env = append(os.Environ(), "DOCKER_CLI_HINTS=false")
@@ -142,7 +142,7 @@ func TestImage(t *testing.T) {
 func folderOfRoot(t *testing.T, withoutRoot, withRoot string) {
 	run := onVolume(t, withRoot)
 	if out := run(withRoot, "sh", "-c", "touch old && chown -R root . && chmod 755 . && head -1 /LICENSE"); !strings.HasPrefix(read(t, "../LICENSE"), out) || out == "" {
-		t.Fatal(out)
+		t.Fatalf("output = %q, want the first line of LICENSE", out)
 	}
 	// Without a port, the server ends by itself.
 	if out := run(withoutRoot, "redis-server", "--port", "0"); !strings.Contains(out, "user 1000 cannot write to /data") || !strings.Contains(out, "chown -R 1000:1000") {
@@ -187,7 +187,7 @@ func serverInContainer(t *testing.T, name, image string) {
 // connect waits until the container is healthy, and connects to the port that it has now.
 func connect(t *testing.T, name string) *redis.Client {
 	t.Helper()
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(testTimeout)
 	for {
 		state := mustDocker(t, "inspect", "--format", "{{.State.Status}} {{.State.Health.Status}}", name)
 		if state == "running healthy" {
@@ -197,7 +197,7 @@ func connect(t *testing.T, name string) *redis.Client {
 			t.Fatalf("the container is %s:\n%s", state, mustDocker(t, "logs", name))
 		}
 	}
-	c := redis.NewClient(&redis.Options{Addr: mustDocker(t, "port", name, "6379/tcp"), ReadTimeout: patience})
+	c := redis.NewClient(&redis.Options{Addr: mustDocker(t, "port", name, "6379/tcp"), ReadTimeout: testTimeout})
 	t.Cleanup(func() { c.Close() })
 	return c
 }

@@ -52,7 +52,7 @@ func TestKilled(t *testing.T) {
 			t.Error(err)
 		}
 		// The engine removes containers that have ended by itself, but it takes its time.
-		for deadline := time.Now().Add(patience); containersOf(t, pid) != ""; {
+		for deadline := time.Now().Add(testTimeout); containersOf(t, pid) != ""; {
 			if time.Now().After(deadline) {
 				t.Fatalf("killed after %v of %v; the next start has left %s", after, whole, containersOf(t, pid))
 			}

@@ -12,8 +12,8 @@ import (
 	"redislab/lab"
 )
 
-// logPace is how often WithLogs looks for new lines.
-const logPace = 100 * time.Millisecond
+// logInterval is how often WithLogs looks for new lines.
+const logInterval = 100 * time.Millisecond
 
 // copyLogs copies the lines of the nodes' logs to w. The function that it returns copies the last lines and stops.
 func copyLogs(l *lab.Lab, w io.Writer) (stop func()) {
@@ -29,7 +29,7 @@ func copyLogs(l *lab.Lab, w io.Writer) (stop func()) {
 	}
 	go func() {
 		defer close(stopped)
-		pause := time.NewTicker(logPace)
+		pause := time.NewTicker(logInterval)
 		defer pause.Stop()
 		for {
 			select {

@@ -90,25 +90,25 @@ func (p *pod) addAlias(ctx context.Context, s lab.NodeSpec, addr string) error {
 	return nil
 }
 
-// dialledAs returns a connection whose remote address is addr. go-redis drops connections to any other address than the master's when
+// withRemoteAddr returns a connection whose remote address is addr. go-redis drops connections to any other address than the master's when
 // sentinels announce one.
-func dialledAs(c net.Conn, addr string) net.Conn {
+func withRemoteAddr(c net.Conn, addr string) net.Conn {
 	ap, err := netip.ParseAddrPort(addr)
 	if err != nil {
 		return c
 	}
-	return renamed{c, net.TCPAddrFromAddrPort(ap)}
+	return remoteAddrConn{c, net.TCPAddrFromAddrPort(ap)}
 }
 
-type renamed struct {
+type remoteAddrConn struct {
 	net.Conn
 	remote net.Addr
 }
 
-func (c renamed) RemoteAddr() net.Addr { return c.remote }
+func (c remoteAddrConn) RemoteAddr() net.Addr { return c.remote }
 
-// merged accepts the connections of several listeners.
-type merged struct {
+// mergedListener accepts the connections of several listeners.
+type mergedListener struct {
 	all      []net.Listener
 	accepted chan accepted
 	closed   chan struct{}
@@ -122,14 +122,14 @@ type accepted struct {
 }
 
 func merge(all ...net.Listener) net.Listener {
-	m := &merged{all: all, accepted: make(chan accepted), closed: make(chan struct{})}
+	m := &mergedListener{all: all, accepted: make(chan accepted), closed: make(chan struct{})}
 	for _, l := range all {
 		m.work.Go(func() { m.acceptFrom(l) })
 	}
 	return m
 }
 
-func (m *merged) acceptFrom(l net.Listener) {
+func (m *mergedListener) acceptFrom(l net.Listener) {
 	for {
 		c, err := l.Accept()
 		select {
@@ -143,7 +143,7 @@ func (m *merged) acceptFrom(l net.Listener) {
 	}
 }
 
-func (m *merged) Accept() (net.Conn, error) {
+func (m *mergedListener) Accept() (net.Conn, error) {
 	select {
 	case a := <-m.accepted:
 		return a.conn, a.err
@@ -152,9 +152,9 @@ func (m *merged) Accept() (net.Conn, error) {
 	}
 }
 
-func (m *merged) Addr() net.Addr { return m.all[0].Addr() }
+func (m *mergedListener) Addr() net.Addr { return m.all[0].Addr() }
 
-func (m *merged) Close() (err error) {
+func (m *mergedListener) Close() (err error) {
 	m.once.Do(func() { close(m.closed) })
 	for _, l := range m.all {
 		err = errors.Join(err, l.Close())

@@ -57,7 +57,7 @@ func (n *node) Kill() error            { return n.signal("KILL") }
 func (n *node) Terminate() error       { return n.signal("TERM") }
 
 func (n *node) signal(name string) error {
-	ctx, cancel := context.WithTimeout(context.Background(), removalLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), removeTimeout)
 	defer cancel()
 	_, err := n.engine.ContainerKill(ctx, n.id, client.ContainerKillOptions{Signal: name})
 	if err != nil && !isGone(err) {
@@ -67,7 +67,7 @@ func (n *node) signal(name string) error {
 }
 
 func (n *node) Pause() error {
-	ctx, cancel := context.WithTimeout(context.Background(), removalLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), removeTimeout)
 	defer cancel()
 	_, err := n.engine.ContainerPause(ctx, n.id, client.ContainerPauseOptions{})
 	if err != nil {
@@ -79,9 +79,9 @@ func (n *node) Pause() error {
 // Resume tries for a while. The engine learns from events whether a container is paused. Until it has heard of the latest pause, it
 // refuses to resume the container.
 func (n *node) Resume() error {
-	ctx, cancel := context.WithTimeout(context.Background(), removalLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), removeTimeout)
 	defer cancel()
-	for deadline := time.Now().Add(enginePatience); ; time.Sleep(resumeEvery) {
+	for deadline := time.Now().Add(engineTimeout); ; time.Sleep(resumeInterval) {
 		_, err := n.engine.ContainerUnpause(ctx, n.id, client.ContainerUnpauseOptions{})
 		switch {
 		case err == nil:
@@ -92,7 +92,7 @@ func (n *node) Resume() error {
 	}
 }
 
-const resumeEvery = 20 * time.Millisecond
+const resumeInterval = 20 * time.Millisecond
 
 // isGone reports whether an error means that a container has ended or no longer exists.
 func isGone(err error) bool { return errdefs.IsNotFound(err) || errdefs.IsConflict(err) }

@@ -103,7 +103,7 @@ func startExample(t *testing.T, folder, image string) example {
 
 func (e example) compose(args ...string) string {
 	e.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 3*patience) // it also cleans up
+	ctx, cancel := context.WithTimeout(context.Background(), 3*testTimeout) // it also cleans up
 	defer cancel()
 	files := []string{"--project-name", e.project, "--file", "compose.yml", "--file", "../internal.yml"}
 	cmd := exec.CommandContext(ctx, "docker-compose", slices.Concat(files, args)...)
@@ -138,7 +138,7 @@ func (e example) await(service, script, want string) {
 // awaitOutput runs the docker program until it prints what is wanted.
 func awaitOutput(t *testing.T, want string, args ...string) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); ; {
+	for deadline := time.Now().Add(testTimeout); ; {
 		got, _ := cli(t.Context(), args...)
 		if got == want {
 			return

@@ -50,7 +50,7 @@ func TestOptions(t *testing.T) {
 	}
 	c, n := client(t, d), d.MustNode("node-1")
 	if got := must(c.ConfigGet(t.Context(), "maxmemory").Result())(t); got["maxmemory"] != "10485760" {
-		t.Error(got)
+		t.Errorf("CONFIG GET = %v, want maxmemory 10485760", got)
 	}
 	must(c.Save(t.Context()).Result())(t)
 	must(os.Stat(filepath.Join(n.Dir(), "dump.rdb")))(t)

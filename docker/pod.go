@@ -39,9 +39,9 @@ type pod struct {
 	tunnel   *relay.Tunnel
 	way      *relay.Way
 
-	mu    sync.Mutex
-	made  []string         // the IDs of all containers
-	nodes map[string]*node // the latest container of each node
+	mu           sync.Mutex
+	containerIDs []string         // the IDs of all containers
+	nodes        map[string]*node // the latest container of each node
 }
 
 func newPod(engine *testcontainers.DockerClient, s settings) *pod {
@@ -76,7 +76,7 @@ func (p *pod) run(ctx context.Context, image string, args []string, opts ...test
 	c, err := testcontainers.Run(ctx, image, all...)
 	if c != nil {
 		p.mu.Lock()
-		p.made = append(p.made, c.GetContainerID())
+		p.containerIDs = append(p.containerIDs, c.GetContainerID())
 		p.mu.Unlock()
 	}
 	return c, err
@@ -94,8 +94,8 @@ func (p *pod) runServer(ctx context.Context, args []string, opts ...testcontaine
 			h.PidMode = container.PidMode(p.shared())
 			h.LogConfig.Type = "json-file" // the engine's own choice may be one that cannot be read
 		}),
-		testcontainers.WithWaitStrategyAndDeadline(slowPatience,
-			wait.ForLog(relay.Listening).WithPollInterval(10*time.Millisecond).WithStartupTimeout(slowPatience)))...)
+		testcontainers.WithWaitStrategyAndDeadline(startupTimeout,
+			wait.ForLog(relay.Listening).WithPollInterval(10*time.Millisecond).WithStartupTimeout(startupTimeout)))...)
 }
 
 // Start implements proc.Machine. It runs the node in a container, where the lab's folder has the same path as on this machine.
@@ -133,7 +133,7 @@ func (p *pod) Way() netfault.Way { return p }
 
 // Dial implements netfault.Way.
 func (p *pod) Dial(ctx context.Context, source netip.Addr, addr string) (*net.TCPConn, error) {
-	w, err := p.toRelay(ctx)
+	w, err := p.relayWay(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -142,7 +142,7 @@ func (p *pod) Dial(ctx context.Context, source netip.Addr, addr string) (*net.TC
 
 // Listen implements netfault.Way.
 func (p *pod) Listen(addr string) (net.Listener, error) {
-	w, err := p.toRelay(context.Background())
+	w, err := p.relayWay(context.Background())
 	if err != nil {
 		return nil, err
 	}
@@ -162,23 +162,23 @@ func (p *pod) Close() error {
 	errs := []error{p.disk.close(), p.releaseRelay()}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, id := range slices.Backward(p.made) {
+	for _, id := range slices.Backward(p.containerIDs) {
 		errs = append(errs, remove(p.engine, id))
 	}
 	// When this lab began, the engine may still have been making containers for a process that was killed just before.
-	ctx, cancel := context.WithTimeout(context.Background(), removalLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), removeTimeout)
 	defer cancel()
 	_ = sweep(ctx, p.engine) // the next lab tries again
 	return errors.Join(append(errs, p.engine.Close())...)
 }
 
-// removalLimit is how long an engine may take to end, pause or remove a container. The engine writes to the disk, which others may keep
+// removeTimeout is how long an engine may take to end, pause or remove a container. The engine writes to the disk, which others may keep
 // busy.
-const removalLimit = time.Minute
+const removeTimeout = time.Minute
 
 // remove returns when a container is gone. The container may be removing itself.
 func remove(c client.APIClient, id string) error {
-	ctx, cancel := context.WithTimeout(context.Background(), removalLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), removeTimeout)
 	defer cancel()
 	wait := c.ContainerWait(ctx, id, client.ContainerWaitOptions{Condition: container.WaitConditionRemoved})
 	_, refused := c.ContainerRemove(ctx, id, client.ContainerRemoveOptions{Force: true, RemoveVolumes: true})

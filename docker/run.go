@@ -43,13 +43,13 @@ func RunCluster(ctx context.Context, opts ...Option) (*Deployment, error) {
 	return run(ctx, opts, func(s settings) lab.Topology { return lab.Cluster(s.masters, s.replicas, s.directives...) })
 }
 
-// startLimit is how long a start may take if its context has no deadline. The first start may have to compile the lab's programs.
-const startLimit = 5 * time.Minute
+// startTimeout is how long a start may take if its context has no deadline. The first start may have to compile the lab's programs.
+const startTimeout = 5 * time.Minute
 
 func run(ctx context.Context, opts []Option, topology func(settings) lab.Topology) (*Deployment, error) {
 	if _, bounded := ctx.Deadline(); !bounded {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, startLimit)
+		ctx, cancel = context.WithTimeout(ctx, startTimeout)
 		defer cancel()
 	}
 	s := settings{masters: 3, replicas: 1, sentinels: 3}

@@ -64,7 +64,7 @@ func survives(t *testing.T, d *docker.Deployment, old *lab.Node) {
 	if err := old.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
 	for {
 		err := c.Set(ctx, "k", "after", 0).Err()

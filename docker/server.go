@@ -25,7 +25,7 @@ func (p *pod) askServer(ctx context.Context) (s proc.Server, err error) {
 			h.AutoRemove, h.NetworkMode = false, "none" // its output must outlast it
 			h.LogConfig.Type = "json-file"
 		}),
-		testcontainers.WithWaitStrategyAndDeadline(slowPatience, wait.ForExit().WithExitTimeout(slowPatience)))
+		testcontainers.WithWaitStrategyAndDeadline(startupTimeout, wait.ForExit().WithExitTimeout(startupTimeout)))
 	if c != nil {
 		defer func() { err = errors.Join(err, remove(p.engine, c.GetContainerID())) }()
 	}

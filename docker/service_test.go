@@ -101,7 +101,7 @@ func withCluster(t *testing.T, program string) {
 // counts expects that a client of the lab finds the new master too. The node that it asks may hear of the failover later than others.
 func counts(t *testing.T, c redis.UniversalClient) {
 	t.Helper()
-	eventually(t, patience, func() string {
+	eventually(t, testTimeout, func() string {
 		got := c.Incr(t.Context(), "visits")
 		return unless(got.Err() == nil, got.String())
 	})
@@ -152,7 +152,7 @@ func (s *service) survives(t *testing.T, d *docker.Deployment, alias string, mas
 // answers visits the service until it answers with its count.
 func (s *service) answers(t *testing.T) {
 	t.Helper()
-	eventually(t, patience, func() string {
+	eventually(t, testTimeout, func() string {
 		_, out, err := s.c.Exec(t.Context(), []string{"/service", "visit"}, tcexec.Multiplexed())
 		got := string(must(io.ReadAll(must(out, err)(t)))(t))
 		return unless(strings.HasPrefix(got, "visits: "), "the service says: "+got)

@@ -1,11 +1,11 @@
-// Package mirror keeps a folder on this machine and one in a container equal, where the container cannot mount the folder itself.
+// Package mirror keeps a folder on this machine in sync with one in a container, for when the container cannot mount the folder itself.
 //
 //	go mirror.Serve(listener, "/volume") // in the container
 //	m, err := mirror.New(conn, "/tmp/lab")
 //	err = m.Sync()                       // as often as needed
 //
-// Both sides may change files. If both have changed one since the last Sync, this machine's wins. Only folders and regular files are
-// copied, and not the temporary files of Redis.
+// Both sides may change files. If both have changed one since the last Sync, this machine's copy wins. Only folders and regular files are
+// copied; Redis's temporary files are skipped.
 package mirror
 
 import (
@@ -67,7 +67,7 @@ func (s side) update(to side, logs bool) error {
 		if now.Entries[name] == s.known[name] {
 			continue
 		}
-		if err := s.copy(to, name, logs && grows(name)); err != nil && !errors.Is(err, fs.ErrNotExist) { // else it was removed meanwhile
+		if err := s.copy(to, name, logs && isAppendOnly(name)); err != nil && !errors.Is(err, fs.ErrNotExist) { // else it was removed meanwhile
 			return fmt.Errorf("%s: %w", name, err)
 		}
 	}
@@ -84,8 +84,8 @@ func (s side) update(to side, logs bool) error {
 	return nil
 }
 
-// grows reports whether a node only appends to a file. Readers keep such a file open, and it may be too large to be copied again and again.
-func grows(name string) bool {
+// isAppendOnly reports whether a node only appends to a file. Readers keep such a file open, and it may be too large to be copied again and again.
+func isAppendOnly(name string) bool {
 	return slices.Contains([]string{".log", ".events", ".aof"}, path.Ext(name))
 }
 

@@ -47,15 +47,15 @@ func Serve(l net.Listener, dir string) error {
 	}
 }
 
-// patience is how long one request may take.
-const patience = time.Minute
+// timeout is how long one request may take.
+const timeout = time.Minute
 
 // remote returns a function that has [Serve] carry out a request.
 func remote(conn net.Conn) func(request) (reply, error) {
 	in, out := gob.NewDecoder(conn), gob.NewEncoder(conn)
 	return func(r request) (reply, error) {
 		var a answer
-		err := conn.SetDeadline(time.Now().Add(patience))
+		err := conn.SetDeadline(time.Now().Add(timeout))
 		if err == nil {
 			err = out.Encode(r)
 		}

@@ -7,14 +7,14 @@ import (
 	"sync"
 )
 
-// halves is a connection whose writing side can be closed separately.
-type halves interface {
+// halfCloser is a connection whose writing side can be closed separately.
+type halfCloser interface {
 	io.ReadWriteCloser
 	CloseWrite() error
 }
 
 // join passes bytes between two connections until both directions have ended, one is broken, or ctx ends. Then it closes both.
-func join(ctx context.Context, a, b halves) {
+func join(ctx context.Context, a, b halfCloser) {
 	end := func() {
 		a.Close()
 		b.Close()
@@ -22,14 +22,14 @@ func join(ctx context.Context, a, b halves) {
 	defer end()
 	defer context.AfterFunc(ctx, end)()
 	var back sync.WaitGroup
-	back.Go(func() { pass(a, b) })
-	pass(b, a)
+	back.Go(func() { copyHalf(a, b) })
+	copyHalf(b, a)
 	back.Wait()
 }
 
-// pass copies until the source ends, and then tells the other end. If the other end is gone, pass closes both, so that the source
+// copyHalf copies until the source ends, and then tells the other end. If the other end is gone, pass closes both, so that the source
 // notices.
-func pass(to, from halves) {
+func copyHalf(to, from halfCloser) {
 	if _, err := io.Copy(to, from); err != nil {
 		to.Close()
 		from.Close()
@@ -40,10 +40,10 @@ func pass(to, from halves) {
 
 // Forward passes each connection that l accepts on to an address, until l is closed. If nobody listens there, it closes the connection.
 func Forward(l net.Listener, addr string) error {
-	return forward(l, func(ctx context.Context) (halves, error) { return dialTCP(ctx, addr) })
+	return forward(l, func(ctx context.Context) (halfCloser, error) { return dialTCP(ctx, addr) })
 }
 
-func dialTCP(ctx context.Context, addr string) (halves, error) {
+func dialTCP(ctx context.Context, addr string) (halfCloser, error) {
 	c, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
 	if err != nil {
 		return nil, err
@@ -52,7 +52,7 @@ func dialTCP(ctx context.Context, addr string) (halves, error) {
 }
 
 // forward joins each connection that l accepts with one from open. It returns when l is closed and all of them have ended.
-func forward(l net.Listener, open func(context.Context) (halves, error)) error {
+func forward(l net.Listener, open func(context.Context) (halfCloser, error)) error {
 	var work sync.WaitGroup
 	defer work.Wait()
 	ctx, cancel := context.WithCancel(context.Background())

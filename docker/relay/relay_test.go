@@ -114,13 +114,13 @@ func TestTunnel(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	nobody, err := net.Listen("tcp", "127.0.0.1:0")
+	idleTimer, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer nobody.Close()
-	go func() { _ = forward(nobody, func(context.Context) (halves, error) { return nil, io.EOF }) }()
-	w, err := tunnel.Connect(t.Context(), nobody.Addr().String())
+	defer idleTimer.Close()
+	go func() { _ = forward(idleTimer, func(context.Context) (halfCloser, error) { return nil, io.EOF }) }()
+	w, err := tunnel.Connect(t.Context(), idleTimer.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,16 +14,16 @@ import (
 
 // The first line of a connection is a request: one of these words with its arguments.
 const (
-	askHold   = "hold"   // the relay runs for as long as this connection is open
-	askListen = "listen" // ADDR: the port is open for as long as this connection is
-	askAccept = "accept" // ADDR: answers with the address of the next client that connects there; the client's bytes follow
-	askDial   = "dial"   // ADDR SOURCE: connects from SOURCE to ADDR; the bytes from there follow the answer
-	answerOK  = "ok"
-	noAnswer  = "error " // begins the answer to a request that has failed
+	requestHold   = "hold"   // the relay runs for as long as this connection is open
+	requestListen = "listen" // ADDR: the port is open for as long as this connection is
+	requestAccept = "accept" // ADDR: answers with the address of the next client that connects there; the client's bytes follow
+	requestDial   = "dial"   // ADDR SOURCE: connects from SOURCE to ADDR; the bytes from there follow the answer
+	answerOK      = "ok"
+	answerError   = "error " // begins the answer to a request that has failed
 )
 
-// unused is how long a relay runs while nobody holds it.
-const unused = time.Minute
+// idleTimeout is how long a relay runs while nobody holds it.
+const idleTimeout = time.Minute
 
 // server is the side of a relay that runs in the other network.
 type server struct {
@@ -43,7 +43,7 @@ var errReleased = errors.New("nobody holds the relay any more")
 func Serve(l net.Listener) error {
 	ctx, end := context.WithCancelCause(context.Background())
 	s := &server{ctx: ctx, end: end, listeners: map[string]net.Listener{}}
-	nobody := time.AfterFunc(unused, func() { end(errReleased) })
+	idleTimer := time.AfterFunc(idleTimeout, func() { end(errReleased) })
 	defer context.AfterFunc(ctx, func() { l.Close() })()
 	for {
 		c, err := l.Accept()
@@ -54,8 +54,8 @@ func Serve(l net.Listener) error {
 		s.work.Go(func() {
 			defer c.Close()
 			defer context.AfterFunc(ctx, func() { c.Close() })()
-			if err := s.answer(c.(*net.TCPConn), nobody); err != nil {
-				_, _ = io.WriteString(c, noAnswer+err.Error()+"\n") // the client may be gone
+			if err := s.answer(c.(*net.TCPConn), idleTimer); err != nil {
+				_, _ = io.WriteString(c, answerError+err.Error()+"\n") // the client may be gone
 			}
 		})
 	}
@@ -66,31 +66,31 @@ func Serve(l net.Listener) error {
 	return nil
 }
 
-func (s *server) answer(c *net.TCPConn, nobody *time.Timer) error {
+func (s *server) answer(c *net.TCPConn, idleTimer *time.Timer) error {
 	line, err := readLine(c)
 	if err != nil {
 		return err
 	}
 	words := strings.Fields(line)
 	switch {
-	case len(words) == 1 && words[0] == askHold:
-		if !nobody.Stop() { // another client that comes and goes must not end the relay
+	case len(words) == 1 && words[0] == requestHold:
+		if !idleTimer.Stop() { // another client that comes and goes must not end the relay
 			return errors.New("the relay is held already")
 		}
 		defer s.end(errReleased)
-		return untilClosed(c)
-	case len(words) == 2 && words[0] == askListen:
+		return answerAndWait(c)
+	case len(words) == 2 && words[0] == requestListen:
 		return s.listen(c, words[1])
-	case len(words) == 2 && words[0] == askAccept:
+	case len(words) == 2 && words[0] == requestAccept:
 		return s.accept(c, words[1])
-	case len(words) == 3 && words[0] == askDial:
+	case len(words) == 3 && words[0] == requestDial:
 		return s.dial(c, words[1], words[2])
 	}
 	return fmt.Errorf("%q is no request", line)
 }
 
-// untilClosed answers that the request has succeeded, and returns when the other side is gone.
-func untilClosed(c net.Conn) error {
+// answerAndWait answers that the request has succeeded, and returns when the other side is gone.
+func answerAndWait(c net.Conn) error {
 	if _, err := io.WriteString(c, answerOK+"\n"); err != nil {
 		return nil
 	}
@@ -120,7 +120,7 @@ func (s *server) listen(c net.Conn, addr string) error {
 		s.mu.Unlock()
 		l.Close()
 	}()
-	return untilClosed(c)
+	return answerAndWait(c)
 }
 
 func (s *server) accept(c *net.TCPConn, addr string) error {
@@ -130,15 +130,15 @@ func (s *server) accept(c *net.TCPConn, addr string) error {
 	if l == nil {
 		return fmt.Errorf("nobody listens on %s", addr)
 	}
-	visitor, err := l.Accept()
+	incoming, err := l.Accept()
 	if err != nil {
 		return err
 	}
-	defer visitor.Close()
-	if _, err := fmt.Fprintln(c, visitor.RemoteAddr()); err != nil {
+	defer incoming.Close()
+	if _, err := fmt.Fprintln(c, incoming.RemoteAddr()); err != nil {
 		return nil
 	}
-	join(s.ctx, c, visitor.(*net.TCPConn))
+	join(s.ctx, c, incoming.(*net.TCPConn))
 	return nil
 }
 
@@ -172,13 +172,13 @@ func loopback(addr string) error {
 	return err
 }
 
-// longestLine limits the length of a request or an answer, in bytes.
-const longestLine = 500
+// maxLineLen limits the length of a request or an answer, in bytes.
+const maxLineLen = 500
 
 // readLine reads byte by byte, since it must not read what follows the line.
 func readLine(r io.Reader) (string, error) {
 	var line []byte
-	for b := make([]byte, 1); len(line) < longestLine; {
+	for b := make([]byte, 1); len(line) < maxLineLen; {
 		if _, err := io.ReadFull(r, b); err != nil {
 			return "", err
 		}

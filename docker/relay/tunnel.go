@@ -18,9 +18,9 @@ import (
 //
 // The protocol is SSH, only for its channels. Neither side checks who the other one is: nobody else has the stream.
 type Tunnel struct {
-	conn  ssh.Conn
-	mouth net.Listener // on this machine: what connects here comes out at the relay
-	work  sync.WaitGroup
+	conn          ssh.Conn
+	localListener net.Listener // on this machine: what connects here comes out at the relay
+	work          sync.WaitGroup
 }
 
 // channelType is the name of the tunnel's SSH channels.
@@ -70,17 +70,17 @@ func OpenTunnel(ctx context.Context, s io.ReadWriteCloser) (*Tunnel, error) {
 	if err != nil {
 		return nil, fmt.Errorf("tunnel: %w", errors.Join(err, ctx.Err()))
 	}
-	mouth, err := net.Listen("tcp", "127.0.0.1:0")
+	localListener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		conn.Close()
 		return nil, fmt.Errorf("tunnel: %w", err)
 	}
-	t := &Tunnel{conn: conn, mouth: mouth}
-	t.work.Go(func() { _ = forward(mouth, t.open) }) // ends with Close
+	t := &Tunnel{conn: conn, localListener: localListener}
+	t.work.Go(func() { _ = forward(localListener, t.open) }) // ends with Close
 	return t, nil
 }
 
-func (t *Tunnel) open(context.Context) (halves, error) {
+func (t *Tunnel) open(context.Context) (halfCloser, error) {
 	c, requests, err := t.conn.OpenChannel(channelType, nil)
 	if err != nil {
 		return nil, err
@@ -89,26 +89,26 @@ func (t *Tunnel) open(context.Context) (halves, error) {
 	return c, nil
 }
 
-// shortcutPatience is how long a relay that is known to listen may take to answer at its published port.
-const shortcutPatience = 5 * time.Second
+// directDialTimeout is how long a relay that is known to listen may take to answer at its published port.
+const directDialTimeout = 5 * time.Second
 
 // Connect is like the function [Connect]. If shortcut is not empty, it is an address that may lead to the relay without the tunnel, which
 // is faster. Connect tries it once.
 func (t *Tunnel) Connect(ctx context.Context, shortcut string) (*Way, error) {
 	if shortcut != "" {
-		soon, cancel := context.WithTimeout(ctx, shortcutPatience)
+		soon, cancel := context.WithTimeout(ctx, directDialTimeout)
 		defer cancel()
 		if w, err := hold(soon, shortcut); err == nil {
 			return w, nil
 		}
 	}
-	return hold(ctx, t.mouth.Addr().String())
+	return hold(ctx, t.localListener.Addr().String())
 }
 
 // Close ends the tunnel and all connections in it.
 func (t *Tunnel) Close() error {
 	_ = t.conn.Close() // the other side may have closed it first
-	err := t.mouth.Close()
+	err := t.localListener.Close()
 	t.work.Wait()
 	return err
 }

@@ -17,12 +17,12 @@ type Way struct {
 	hold net.Conn
 }
 
-// connectPace is the pause between two attempts to reach a relay that is just starting.
-const connectPace = 5 * time.Millisecond
+// connectInterval is the pause between two attempts to reach a relay that is just starting.
+const connectInterval = 5 * time.Millisecond
 
 // Connect waits until a relay answers at the address, and keeps it running until the Way is closed.
 func Connect(ctx context.Context, addr string) (*Way, error) {
-	pause := time.NewTicker(connectPace)
+	pause := time.NewTicker(connectInterval)
 	defer pause.Stop()
 	for {
 		w, err := hold(ctx, addr)
@@ -40,7 +40,7 @@ func Connect(ctx context.Context, addr string) (*Way, error) {
 // hold makes one attempt to reach a relay.
 func hold(ctx context.Context, addr string) (*Way, error) {
 	w := &Way{addr: addr}
-	c, answer, err := w.ask(ctx, askHold)
+	c, answer, err := w.ask(ctx, requestHold)
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +79,7 @@ func request(conn net.Conn, words []string) (string, error) {
 		return "", err
 	}
 	answer, err := readLine(conn)
-	if problem, found := strings.CutPrefix(answer, noAnswer); found {
+	if problem, found := strings.CutPrefix(answer, answerError); found {
 		return "", errors.New(problem)
 	}
 	return answer, err
@@ -87,14 +87,14 @@ func request(conn net.Conn, words []string) (string, error) {
 
 // Dial connects to an address in the relay's network. The connection comes from source, another address there.
 func (w *Way) Dial(ctx context.Context, source netip.Addr, addr string) (*net.TCPConn, error) {
-	conn, _, err := w.ask(ctx, askDial, addr, source.String())
+	conn, _, err := w.ask(ctx, requestDial, addr, source.String())
 	return conn, err
 }
 
 // Listen opens a port in the relay's network. Its Accept returns connections of type [Visitor].
 func (w *Way) Listen(addr string) (net.Listener, error) {
 	ctx, stop := context.WithCancel(context.Background())
-	open, _, err := w.ask(ctx, askListen, addr)
+	open, _, err := w.ask(ctx, requestListen, addr)
 	if err != nil {
 		stop()
 		return nil, fmt.Errorf("listening on %s: %w", addr, err)
@@ -115,7 +115,7 @@ type listener struct {
 func (l *listener) Addr() net.Addr { return l.addr }
 
 func (l *listener) Accept() (net.Conn, error) {
-	conn, from, err := l.way.ask(l.ctx, askAccept, l.addr.String())
+	conn, from, err := l.way.ask(l.ctx, requestAccept, l.addr.String())
 	if l.ctx.Err() != nil {
 		return nil, net.ErrClosed
 	}

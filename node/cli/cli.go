@@ -21,11 +21,11 @@ import (
 // program is one run of redis-cli.
 type program struct {
 	options
-	version        string // the line of --version
-	stdin          *bufio.Reader
-	stdout, stderr io.Writer
-	typed          bool // stdin is a terminal
-	watched        bool // stdout is a terminal
+	version          string // the line of --version
+	stdin            *bufio.Reader
+	stdout, stderr   io.Writer
+	stdinIsTerminal  bool // stdin is a terminal
+	stdoutIsTerminal bool // stdout is a terminal
 
 	conn        *conn // nil while there is no connection
 	state       dialog.State
@@ -37,11 +37,11 @@ var errReported = errors.New("reported")
 
 // Main runs redis-cli and returns its exit status. args are without the program's name.
 func Main(args []string, stdin io.Reader, stdout, stderr io.Writer, getenv func(string) string) int {
-	p := &program{stdin: bufio.NewReader(stdin), stdout: stdout, stderr: stderr, typed: isTerminal(stdin), watched: isTerminal(stdout)}
+	p := &program{stdin: bufio.NewReader(stdin), stdout: stdout, stderr: stderr, stdinIsTerminal: isTerminal(stdin), stdoutIsTerminal: isTerminal(stdout)}
 	p.version = versionLine(getenv)
 	defer p.disconnect()
 	var err error
-	if p.options, err = parseOptions(args, getenv, p.watched); err == nil {
+	if p.options, err = parseOptions(args, getenv, p.stdoutIsTerminal); err == nil {
 		err = p.run()
 	}
 	if err != nil {
@@ -61,19 +61,19 @@ func (p *program) run() error {
 	case p.cluster.command != "":
 		return p.manageCluster()
 	case p.pipe:
-		return p.connected(p.runPipe)
+		return p.withConnection(p.runPipe)
 	case p.scan:
-		return p.connected(p.runScan)
+		return p.withConnection(p.runScan)
 	case p.script != "":
-		return p.connected(p.runScript)
+		return p.withConnection(p.runScript)
 	case len(p.words) == 0:
 		return p.runLines()
 	}
 	return p.runCommand()
 }
 
-// connected calls mode if the server accepts the connection and the login.
-func (p *program) connected(mode func() error) error {
+// withConnection calls mode if the server accepts the connection and the login.
+func (p *program) withConnection(mode func() error) error {
 	if err := p.connect(); err != nil {
 		return err
 	}
@@ -90,7 +90,7 @@ func (p *program) runCommand() error {
 		}
 		args = append(slices.Clip(args), string(last))
 	}
-	return p.issue(args, p.repeat)
+	return p.sendRepeated(args, p.repeat)
 }
 
 // runScript sends the file of --eval. A comma separates its keys from its arguments.
@@ -103,7 +103,7 @@ func (p *program) runScript() error {
 	if comma := slices.Index(keys, ","); comma >= 0 {
 		keys, rest = keys[:comma], keys[comma+1:]
 	}
-	return p.issue(slices.Concat([]string{"EVAL", string(text), strconv.Itoa(len(keys))}, keys, rest), p.repeat)
+	return p.sendRepeated(slices.Concat([]string{"EVAL", string(text), strconv.Itoa(len(keys))}, keys, rest), p.repeat)
 }
 
 // print writes to stdout. A failure is fatal, so that streams and repetitions end when nobody reads them.

@@ -40,7 +40,7 @@ func TestPromptOnTerminal(t *testing.T) {
 	}
 }
 
-func TestNullDeviceIsNoTerminal(t *testing.T) {
+func TestNullDeviceIsNotATerminal(t *testing.T) {
 	null, err := os.Open(os.DevNull)
 	if err != nil {
 		t.Fatal(err)
@@ -56,7 +56,7 @@ func TestPushOnTerminal(t *testing.T) {
 	w.mocks(map[string]map[string]string{"a": {"ping": ">2\r\n$10\r\ninvalidate\r\n*2\r\n$1\r\nk\r\n$1\r\nl\r\n+PONG\r\n"}})
 	var tty terminal
 	if w.runWith("-p {a} ping", nil, &tty); tty.String() != "-> invalidate: 'k', 'l'\nPONG\n" {
-		t.Errorf("%q", tty.String())
+		t.Errorf("output = %q, want the invalidation of k and l, then PONG", tty.String())
 	}
 }
 
@@ -107,13 +107,13 @@ func TestBrokenStreams(t *testing.T) {
 	}
 }
 
-func TestLeftOutIsRefused(t *testing.T) {
+func TestUnsupportedIsRefused(t *testing.T) {
 	w := newWorld(t)
 	for line, what := range map[string]string{
 		"--bigkeys": "the option --bigkeys", "--rdb x": "the option --rdb", "--cluster fix x": "--cluster fix",
 		"--cluster check x --cluster-timeout 1": "the option --cluster-timeout", "sync": "the replication stream that follows SYNC",
 	} {
-		w.expect(call{line: line}, result{1, "", leftOut(what).Error() + "\n"})
+		w.expect(call{line: line}, result{1, "", unsupported(what).Error() + "\n"})
 	}
 	for _, line := range []string{"--help", "-h"} {
 		w.expect(call{line: line}, result{0, "redis-cli 7.4.1\n" + usage, ""})
@@ -137,8 +137,8 @@ func TestEveryOptionIsKnown(t *testing.T) {
 		name := o[1]
 		documented := regexp.MustCompile(" " + name + "[ ,]").MatchString(usage)
 		parsed := new(options).setFlag(name) || new(options).setValue(name, "1") == nil || name == "-u" || name == "--help" || name == "--version"
-		if documented != parsed || parsed == isLeftOut(name) {
-			t.Errorf("%s: in the help %t, parsed %t, refused %t", name, documented, parsed, isLeftOut(name))
+		if documented != parsed || parsed == isUnsupported(name) {
+			t.Errorf("%s: in the help %t, parsed %t, refused %t", name, documented, parsed, isUnsupported(name))
 		}
 	}
 }

@@ -33,7 +33,7 @@ func (p *program) manageCluster() error {
 	case "check", "info":
 		return m.inspect(name == "check")
 	case "fix", "reshard", "rebalance", "add-node", "del-node", "call", "set-timeout", "import", "backup":
-		return leftOut("--cluster " + name)
+		return unsupported("--cluster " + name)
 	}
 	return errors.New("Unknown --cluster subcommand")
 }
@@ -47,8 +47,8 @@ const (
 	warning = "33"
 )
 
-// say prints a line. Like redis-cli, it takes TERM as the sign for colours, even if stdout is not a terminal.
-func (m *manager) say(color, format string, args ...any) {
+// printColored prints a line. Like redis-cli, it takes TERM as the sign for colours, even if stdout is not a terminal.
+func (m *manager) printColored(color, format string, args ...any) {
 	line := fmt.Sprintf(format+"\n", args...)
 	if m.cluster.color && color != plain {
 		line = "\x1b[" + color + ";1m" + line + "\x1b[0m"
@@ -58,7 +58,7 @@ func (m *manager) say(color, format string, args ...any) {
 
 // fail prints an error to stdout, where redis-cli has those of the manager.
 func (m *manager) fail(format string, args ...any) error {
-	m.say(bad, format, args...)
+	m.printColored(bad, format, args...)
 	return errReported
 }
 

@@ -43,7 +43,7 @@ func (m *manager) discover(at address) ([]*member, error) {
 	}
 	for _, n := range nodes {
 		if n.master != "" && !slices.ContainsFunc(nodes, func(o *member) bool { return o.id == n.master }) {
-			m.say(warning, "*** WARNING: %s claims to be slave of unknown node ID %s.", n.at, n.master)
+			m.printColored(warning, "*** WARNING: %s claims to be slave of unknown node ID %s.", n.at, n.master)
 		}
 	}
 	return nodes, nil
@@ -60,21 +60,21 @@ func (m *manager) showKeys(nodes []*member) error {
 		if err != nil {
 			return err
 		}
-		m.say(plain, "%s (%.8s...) -> %d keys | %d slots | %d slaves.", n.at, n.id, size.Int, n.slots.Len(), countReplicas(nodes, n))
+		m.printColored(plain, "%s (%.8s...) -> %d keys | %d slots | %d slaves.", n.at, n.id, size.Int, n.slots.Len(), countReplicas(nodes, n))
 		masters, keys = masters+1, keys+size.Int
 	}
-	m.say(good, "[OK] %d keys in %d masters.", keys, masters)
-	m.say(plain, "%.2f keys per slot on average.", float64(keys)/slot.Count)
+	m.printColored(good, "[OK] %d keys in %d masters.", keys, masters)
+	m.printColored(plain, "%.2f keys per slot on average.", float64(keys)/slot.Count)
 	return nil
 }
 
 // check prints the nodes and all that is wrong with their slots.
 func (m *manager) check(nodes []*member) error {
-	m.say(heading, ">>> Performing Cluster Check (using node %s)", nodes[0].at)
+	m.printColored(heading, ">>> Performing Cluster Check (using node %s)", nodes[0].at)
 	for _, n := range nodes {
 		m.showMember(n)
 		if count := countReplicas(nodes, n); count > 0 {
-			m.say(plain, "   %d additional replica(s)", count)
+			m.printColored(plain, "   %d additional replica(s)", count)
 		}
 	}
 	return errors.Join(m.checkAgreement(nodes), m.checkOpenSlots(nodes), m.checkCoverage(nodes))
@@ -84,19 +84,19 @@ func (m *manager) checkAgreement(nodes []*member) error {
 	if !agree(nodes) {
 		return m.fail("[ERR] Nodes don't agree about configuration!")
 	}
-	m.say(good, "[OK] All nodes agree about slots configuration.")
+	m.printColored(good, "[OK] All nodes agree about slots configuration.")
 	return nil
 }
 
 func (m *manager) checkOpenSlots(nodes []*member) error {
-	m.say(heading, ">>> Check for open slots...")
+	m.printColored(heading, ">>> Check for open slots...")
 	var open []int
 	for _, n := range nodes {
 		if len(n.migrating) > 0 {
-			m.say(bad, "[WARNING] Node %s has slots in migrating state %s.", n.at, commas(n.migrating))
+			m.printColored(bad, "[WARNING] Node %s has slots in migrating state %s.", n.at, joinInts(n.migrating))
 		}
 		if len(n.importing) > 0 {
-			m.say(bad, "[WARNING] Node %s has slots in importing state %s.", n.at, commas(n.importing))
+			m.printColored(bad, "[WARNING] Node %s has slots in importing state %s.", n.at, joinInts(n.importing))
 		}
 		open = slices.Concat(open, n.migrating, n.importing)
 	}
@@ -104,11 +104,11 @@ func (m *manager) checkOpenSlots(nodes []*member) error {
 		return nil
 	}
 	slices.Sort(open)
-	return m.fail("[WARNING] The following slots are open: %s.", commas(slices.Compact(open)))
+	return m.fail("[WARNING] The following slots are open: %s.", joinInts(slices.Compact(open)))
 }
 
 func (m *manager) checkCoverage(nodes []*member) error {
-	m.say(heading, ">>> Check slots coverage...")
+	m.printColored(heading, ">>> Check slots coverage...")
 	var covered slot.Set
 	for _, n := range nodes {
 		for _, r := range n.slots.Ranges() {
@@ -118,11 +118,11 @@ func (m *manager) checkCoverage(nodes []*member) error {
 	if covered.Len() < slot.Count {
 		return m.fail("[ERR] Not all %d slots are covered by nodes.\n", slot.Count)
 	}
-	m.say(good, "[OK] All %d slots covered.", slot.Count)
+	m.printColored(good, "[OK] All %d slots covered.", slot.Count)
 	return nil
 }
 
-func commas(numbers []int) string {
+func joinInts(numbers []int) string {
 	words := make([]string, len(numbers))
 	for i, n := range numbers {
 		words[i] = strconv.Itoa(n)

@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	leastMasters = 3
-	joinPatience = 2 * time.Minute // for each thing that new nodes must learn from each other
-	joinPoll     = 50 * time.Millisecond
+	minMasters  = 3
+	joinTimeout = 2 * time.Minute // for each thing that new nodes must learn from each other
+	joinPoll    = 50 * time.Millisecond
 )
 
 // create makes a cluster of empty nodes. It returns when all of them serve it, so the next line of a script can use the cluster.
@@ -26,16 +26,16 @@ func (m *manager) create() error {
 	if err != nil {
 		return err
 	}
-	if len(nodes)/(replicas+1) < leastMasters {
+	if len(nodes)/(replicas+1) < minMasters {
 		return m.fail("*** ERROR: Invalid configuration for cluster creation.\n*** Redis Cluster requires at least %d master nodes.\n"+
 			"*** This is not possible with %d nodes and %d replicas per node.\n*** At least %d nodes are required.",
-			leastMasters, len(nodes), replicas, leastMasters*(replicas+1))
+			minMasters, len(nodes), replicas, minMasters*(replicas+1))
 	}
 	p := m.propose(nodes)
 	if !m.confirmed() {
 		return nil
 	}
-	if err := m.introduce(nodes, p); err != nil {
+	if err := m.assignAndMeet(nodes, p); err != nil {
 		return err
 	}
 	if err := m.join(nodes, p); err != nil {
@@ -76,31 +76,31 @@ func (m *manager) openEmpty() (nodes []*member, err error) {
 // propose makes a plan and prints it.
 func (m *manager) propose(nodes []*member) plan {
 	p := newPlan(nodes, m.cluster.replicas)
-	m.say(heading, ">>> Performing hash slots allocation on %d nodes...", len(nodes))
+	m.printColored(heading, ">>> Performing hash slots allocation on %d nodes...", len(nodes))
 	for i, r := range p.slots {
-		m.say(plain, "Master[%d] -> Slots %d - %d", i, r.First, r.Last)
+		m.printColored(plain, "Master[%d] -> Slots %d - %d", i, r.First, r.Last)
 		p.masters[i].slots.Add(r.First, r.Last)
 	}
 	for i, r := range p.replicas {
 		if i == p.regular {
-			m.say(plain, "Adding extra replicas...")
+			m.printColored(plain, "Adding extra replicas...")
 		}
-		m.say(plain, "Adding replica %s to %s", r.replica.at, r.master.at)
+		m.printColored(plain, "Adding replica %s to %s", r.replica.at, r.master.at)
 	}
 	if p.cost() > 0 {
-		m.say(heading, ">>> Trying to optimize slaves allocation for anti-affinity")
+		m.printColored(heading, ">>> Trying to optimize slaves allocation for anti-affinity")
 		switch cost := p.spread(); {
 		case cost == 0:
-			m.say(good, "[OK] Perfect anti-affinity obtained!")
+			m.printColored(good, "[OK] Perfect anti-affinity obtained!")
 		case cost >= withMaster:
-			m.say(warning, "[WARNING] Some slaves are in the same host as their master")
+			m.printColored(warning, "[WARNING] Some slaves are in the same host as their master")
 		default:
-			m.say(warning, "[WARNING] Some slaves of the same master are in the same host")
+			m.printColored(warning, "[WARNING] Some slaves of the same master are in the same host")
 		}
 	}
 	for _, n := range nodes {
 		if i := slices.IndexFunc(p.replicas, func(r pairing) bool { return r.replica == n }); i >= 0 {
-			m.say(plain, "S: %s %s\n   replicates %s", n.id, n.at, p.replicas[i].master.id)
+			m.printColored(plain, "S: %s %s\n   replicates %s", n.id, n.at, p.replicas[i].master.id)
 		} else {
 			m.showMember(n)
 		}
@@ -117,8 +117,8 @@ func (m *manager) confirmed() bool {
 	return strings.TrimSpace(line) == "yes"
 }
 
-// introduce gives the nodes their slots and epochs, and makes each of them meet the first one.
-func (m *manager) introduce(nodes []*member, p plan) error {
+// assignAndMeet gives the nodes their slots and epochs, and makes each of them meet the first one.
+func (m *manager) assignAndMeet(nodes []*member, p plan) error {
 	for i, r := range p.slots {
 		args := []string{"CLUSTER", "ADDSLOTS"} // servers before 7.0 have no ADDSLOTSRANGE
 		for s := r.First; s <= r.Last; s++ {
@@ -128,15 +128,15 @@ func (m *manager) introduce(nodes []*member, p plan) error {
 			return err
 		}
 	}
-	m.say(heading, ">>> Nodes configuration updated")
-	m.say(heading, ">>> Assign a different config epoch to each node")
+	m.printColored(heading, ">>> Nodes configuration updated")
+	m.printColored(heading, ">>> Assign a different config epoch to each node")
 	for i, n := range nodes {
 		// A node that was reset refuses this, because it has kept its epoch. The cluster resolves equal epochs by itself.
 		if _, err := n.conn.do("CLUSTER", "SET-CONFIG-EPOCH", strconv.Itoa(i+1)); err != nil {
 			return fmt.Errorf("Node %s: %w", n.at, err)
 		}
 	}
-	m.say(heading, ">>> Sending CLUSTER MEET messages to join the cluster")
+	m.printColored(heading, ">>> Sending CLUSTER MEET messages to join the cluster")
 	ip, port, err := net.SplitHostPort(nodes[0].conn.RemoteAddr().String()) // MEET takes no host names
 	if err != nil {
 		return err
@@ -151,7 +151,7 @@ func (m *manager) introduce(nodes []*member, p plan) error {
 
 // join waits until the nodes know each other, attaches the replicas, and waits until all nodes serve.
 func (m *manager) join(nodes []*member, p plan) error {
-	m.say(plain, "Waiting for the cluster to join")
+	m.printColored(plain, "Waiting for the cluster to join")
 	err := m.await(nodes, "has not met all other nodes; check that they can reach each other's bus ports", func(n *member) (bool, error) {
 		err := m.refresh(n)
 		return len(n.known) == len(nodes) && !slices.ContainsFunc(n.known, func(e entry) bool { return e.has("handshake") }), err
@@ -172,7 +172,7 @@ func (m *manager) join(nodes []*member, p plan) error {
 		return strings.Contains(info.Text, "cluster_state:ok") && n.owners() == p.owners(), err
 	})
 	if err == nil {
-		m.say(plain, "")
+		m.printColored(plain, "")
 	}
 	return err
 }
@@ -189,7 +189,7 @@ func (m *manager) await(nodes []*member, problem string, ready func(*member) (bo
 		case ok:
 			nodes = nodes[1:]
 			continue
-		case waited > joinPatience:
+		case waited > joinTimeout:
 			return m.fail("\n[ERR] Node %s %s.", nodes[0].at, problem)
 		case dots < int(waited.Seconds()):
 			dots++

@@ -150,12 +150,12 @@ func countReplicas(nodes []*member, master *member) (count int) {
 // showMember prints a node's role, address and slots.
 func (m *manager) showMember(n *member) {
 	if n.master != "" {
-		m.say(plain, "S: %s %s\n   slots: (0 slots) slave\n   replicates %s", n.id, n.at, n.master)
+		m.printColored(plain, "S: %s %s\n   slots: (0 slots) slave\n   replicates %s", n.id, n.at, n.master)
 		return
 	}
 	var ranges []string
 	for _, r := range n.slots.Ranges() {
 		ranges = append(ranges, "["+r.String()+"]")
 	}
-	m.say(plain, "M: %s %s\n   slots:%s (%d slots) master", n.id, n.at, strings.Join(ranges, ","), n.slots.Len())
+	m.printColored(plain, "M: %s %s\n   slots:%s (%d slots) master", n.id, n.at, strings.Join(ranges, ","), n.slots.Len())
 }

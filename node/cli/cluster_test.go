@@ -69,7 +69,7 @@ func TestClusterCheckAsRealCLI(t *testing.T) {
 		lines("TERM=xterm-256color --cluster check", "127.0.0.1:{a}", "127.0.0.1:{d}"),
 	))
 	if got := w.run(call{line: "--cluster check 127.0.0.1:{odd}"}); got.status != 1 || !strings.Contains(got.stdout, "an invalid slot") {
-		t.Error(got)
+		t.Errorf("got %v, want status 1 and a report of an invalid slot", got)
 	}
 }
 
@@ -79,7 +79,7 @@ func TestClusterCreate(t *testing.T) {
 	create := call{line: "REDISCLI_AUTH=pw --cluster create " + strings.Join(n, " ") + " --cluster-replicas 1 --cluster-yes"}
 	got := w.run(create)
 	if got.status != 0 || strings.Count(got.stdout, "1 additional replica(s)") != 3 || !strings.HasSuffix(got.stdout, "[OK] All 16384 slots covered.\n") {
-		t.Fatal(got)
+		t.Fatalf("got %v, want status 0, three replicas and all slots covered", got)
 	}
 	for i := range n { // at once, and through every node
 		w.expect(call{line: fmt.Sprintf("REDISCLI_AUTH=pw -p {n%d} -c incr foo", i)}, result{0, fmt.Sprintln(i + 1), ""})

@@ -11,13 +11,13 @@ import (
 	"redislab/node/resp"
 )
 
-// issue sends a command so many times, and prints the replies. It connects if there is no connection.
-func (p *program) issue(args []string, times int) error {
+// sendRepeated sends a command so many times, and prints the replies. It connects if there is no connection.
+func (p *program) sendRepeated(args []string, times int) error {
 	switch name := strings.ToLower(args[0]); name {
 	case "help", "?":
 		return p.help(args[1:])
 	case "sync", "psync":
-		return leftOut("the replication stream that follows " + strings.ToUpper(name))
+		return unsupported("the replication stream that follows " + strings.ToUpper(name))
 	}
 	if err := p.ensureConnection(); err != nil {
 		return err
@@ -68,7 +68,7 @@ func (p *program) exchange(args []string) error {
 	if dialog.Streams(args[0]) && reply.Err() == nil {
 		return p.stream()
 	}
-	p.note(args, reply)
+	p.trackState(args, reply)
 	return nil
 }
 
@@ -102,7 +102,7 @@ func (p *program) ask(args []string) (resp.Value, error) {
 	repliesByPush := strings.HasSuffix(strings.ToLower(args[0]), "subscribe") // so do the commands that unsubscribe
 	reply, err := p.conn.do(args...)
 	for err == nil && reply.Kind == resp.Push && !repliesByPush {
-		if p.watched {
+		if p.stdoutIsTerminal {
 			if err := p.print(p.formatPush(reply)); err != nil {
 				return reply, err
 			}
@@ -115,7 +115,7 @@ func (p *program) ask(args []string) (resp.Value, error) {
 // stream prints what arrives after SUBSCRIBE or MONITOR, until the connection ends. At a prompt, Ctrl-C ends only the stream.
 func (p *program) stream() error {
 	c, interrupted := p.conn, context.Background()
-	if p.interactive && p.typed {
+	if p.interactive && p.stdinIsTerminal {
 		var stop context.CancelFunc
 		interrupted, stop = signal.NotifyContext(interrupted, os.Interrupt)
 		defer stop()

@@ -54,10 +54,10 @@ func (a address) endpoint() (network, addr string) {
 // conn is a connection to a server. Unlike resp.ReadValue, it takes replies with any number of items.
 type conn struct {
 	net.Conn
-	parser   resp.Parser
-	buf      []byte
-	used     int          // bytes of buf that were returned as replies
-	patience atomic.Int64 // how long the server may be silent, as a time.Duration; 0 means for ever
+	parser      resp.Parser
+	buf         []byte
+	used        int          // bytes of buf that were returned as replies
+	readTimeout atomic.Int64 // how long the server may be silent, as a time.Duration; 0 means for ever
 }
 
 // dial connects to a server, without logging in.
@@ -111,7 +111,7 @@ func (c *conn) do(args ...string) (resp.Value, error) {
 
 func (c *conn) send(args []string) error {
 	if _, err := c.Write(resp.AppendCommand(nil, args...)); err != nil {
-		return broken(err)
+		return connError(err)
 	}
 	return nil
 }
@@ -127,7 +127,7 @@ func (c *conn) receive() (resp.Value, error) {
 			return v, nil
 		}
 		if err := c.fill(); err != nil {
-			return v, broken(err)
+			return v, connError(err)
 		}
 	}
 }
@@ -138,8 +138,8 @@ func (c *conn) fill() error {
 		c.buf, c.used = c.buf[:copy(c.buf, c.buf[c.used:])], 0
 	}
 	c.buf = slices.Grow(c.buf, 16<<10)
-	if d := c.patience.Load(); d > 0 {
-		c.limitSilence(time.Duration(d))
+	if d := c.readTimeout.Load(); d > 0 {
+		c.setReadTimeout(time.Duration(d))
 	}
 	n, err := c.Read(c.buf[len(c.buf):cap(c.buf)])
 	if c.buf = c.buf[:len(c.buf)+n]; n > 0 {
@@ -148,14 +148,14 @@ func (c *conn) fill() error {
 	return err
 }
 
-// limitSilence makes receive fail when nothing arrives for d. Another goroutine may call it while receive waits.
-func (c *conn) limitSilence(d time.Duration) {
-	c.patience.Store(int64(d))
+// setReadTimeout makes receive fail when nothing arrives for d. Another goroutine may call it while receive waits.
+func (c *conn) setReadTimeout(d time.Duration) {
+	c.readTimeout.Store(int64(d))
 	_ = c.SetReadDeadline(time.Now().Add(d)) // it fails only on a closed connection, which the next read reports
 }
 
-// broken words the error of a read or a write.
-func broken(err error) error {
+// connError words the error of a read or a write.
+func connError(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return syserr.Say(err, "Error: Server closed the connection")
 	}

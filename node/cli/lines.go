@@ -21,7 +21,7 @@ func (p *program) runLines() error {
 	p.interactive = true
 	p.report(p.connect())
 	for {
-		if p.typed {
+		if p.stdinIsTerminal {
 			if err := p.print(p.prompt()); err != nil {
 				return err
 			}
@@ -85,7 +85,7 @@ func (p *program) runLine(args []string) error {
 		times, args = n, args[1:]
 	}
 	start := time.Now()
-	err := p.issue(args, times)
+	err := p.sendRepeated(args, times)
 	if took := time.Since(start); err == nil && took >= slowCommand && p.format == formatted {
 		return p.print(fmt.Sprintf("(%.2fs)\n", took.Seconds()))
 	}

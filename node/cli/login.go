@@ -65,8 +65,8 @@ func (p *program) prepare(step string, args ...string) error {
 	return nil
 }
 
-// note records what a command has changed. The database that it leaves selected is also the one for the next connection.
-func (p *program) note(args []string, reply resp.Value) {
+// trackState records what a command has changed. The database that it leaves selected is also the one for the next connection.
+func (p *program) trackState(args []string, reply resp.Value) {
 	before := p.state.Committed()
 	p.state.Note(args, reply)
 	name, ok := strings.ToLower(args[0]), reply.Err() == nil

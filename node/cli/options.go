@@ -66,8 +66,8 @@ func parseOptions(args []string, getenv func(string) string, terminal bool) (opt
 			return options{answer: versionLine(getenv)}, nil
 		case name == "--cluster" && last:
 			return o, errors.New(versionLine(getenv) + strings.TrimSuffix(usage, "\n"))
-		case isLeftOut(name):
-			return o, leftOut("the option " + name)
+		case isUnsupported(name):
+			return o, unsupported("the option " + name)
 		case o.setFlag(name):
 		case last:
 			return o, unrecognized(name)
@@ -205,13 +205,13 @@ func unrecognized(name string) error {
 	return fmt.Errorf("Unrecognized option or bad number of args for: '%s'", name)
 }
 
-// leftOut is the error for something that only the real redis-cli can do.
-func leftOut(what string) error {
+// unsupported is the error for something that only the real redis-cli can do.
+func unsupported(what string) error {
 	return fmt.Errorf("Redis Lab's redis-cli does not support %s. See --help, or use the redis-cli that comes with Redis.", what)
 }
 
-// isLeftOut reports whether an option is one that only the real redis-cli has.
-func isLeftOut(name string) bool {
+// isUnsupported reports whether an option is one that only the real redis-cli has.
+func isUnsupported(name string) bool {
 	return slices.Contains(strings.Fields(`-X -D --askpass --cacertdir --tls-ciphers --tls-ciphersuites --quoted-input --json --quoted-json
 		--show-pushes --stat --latency --latency-history --latency-dist --mono --lru-test --replica --slave --rdb --functions-rdb
 		--pipe-timeout --bigkeys --memkeys --memkeys-samples --hotkeys --quoted-pattern --intrinsic-latency --ldb --ldb-sync-mode --verbose

@@ -13,8 +13,8 @@ import (
 	"redislab/node/syserr"
 )
 
-// pipePatience is how long the server may be silent after all data has been sent.
-const pipePatience = 30 * time.Second
+// pipeTimeout is how long the server may be silent after all data has been sent.
+const pipeTimeout = 30 * time.Second
 
 // transfer is a run of --pipe. It does not parse the input: an ECHO after the data shows which reply is the last one.
 type transfer struct {
@@ -41,7 +41,7 @@ func (p *program) runPipe() error {
 	case t.sendErr != nil:
 		return t.sendErr
 	case errors.Is(err, os.ErrDeadlineExceeded):
-		p.report(fmt.Errorf("No replies for %.0f seconds: exiting.", pipePatience.Seconds()))
+		p.report(fmt.Errorf("No replies for %.0f seconds: exiting.", pipeTimeout.Seconds()))
 		last, failed = "", failed+1
 	case err != nil:
 		return err
@@ -70,7 +70,7 @@ func (t *transfer) send() {
 		}
 	}
 	t.locked(func() { fmt.Fprintln(t.p.stdout, "All data transferred. Waiting for the last reply...") })
-	t.conn.limitSilence(pipePatience)
+	t.conn.setReadTimeout(pipeTimeout)
 	_, _ = t.conn.Write(resp.AppendCommand([]byte("\r\n"), "ECHO", t.mark)) // the input may lack its last line end
 }
 

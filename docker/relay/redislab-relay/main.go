@@ -40,7 +40,7 @@ func run(args []string) error {
 	case len(args) == 2 && args[0] == "tunnel":
 		return listen(args[1], tunnel)
 	case len(args) >= 4 && args[0] == "exec":
-		return become(args[1], args[2], args[3], args[4:])
+		return execProgram(args[1], args[2], args[3], args[4:])
 	case len(args) == 3 && args[0] == "forward":
 		return listen(args[1], func(l net.Listener) error { return relay.Forward(l, args[2]) })
 	case len(args) == 2 && args[0] == "touch":
@@ -72,9 +72,9 @@ func tunnel(l net.Listener) error {
 	return <-ended
 }
 
-// become replaces this process by the first of the programs, separated by commas, that exists. What the program prints before it has read
+// execProgram replaces this process by the first of the programs, separated by commas, that exists. What the program prints before it has read
 // its configuration also goes to the log.
-func become(log, name, programs string, args []string) error {
+func execProgram(log, name, programs string, args []string) error {
 	file, err := os.OpenFile(log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return err

@@ -17,19 +17,19 @@ import (
 	"redislab/node/slot"
 )
 
-// createPatience is how long the nodes may take to start, meet and agree.
-const createPatience = time.Minute
+// createTimeout is how long the nodes may take to start, meet and agree.
+const createTimeout = time.Minute
 
-const ready = "The cluster is ready."
+const readyMessage = "The cluster is ready."
 
 // createCluster makes a cluster of the nodes at the addresses (HOST:PORT, masters first), and returns the exit status. With keep, it then
 // maintains the cluster until a signal arrives.
 func createCluster(args, environment []string, keep bool) int {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
-	p, err := planned(args, environment)
+	p, err := planFromArgs(args, environment)
 	if err == nil && keep {
-		startNote{Keeper: true}.note()
+		startRecord{Keeper: true}.save()
 		_ = p.create(ctx) // it tries more often than keep, which says what is missing
 		p.keep(ctx)
 		return 0
@@ -41,12 +41,12 @@ func createCluster(args, environment []string, keep bool) int {
 		fmt.Fprintln(os.Stderr, "creating the cluster:", err)
 		return 1
 	}
-	fmt.Println(ready)
+	fmt.Println(readyMessage)
 	return 0
 }
 
-// planned parses the arguments. It takes the nodes' password from the environment, which they share.
-func planned(args, environment []string) (plan, error) {
+// planFromArgs parses the arguments. It takes the nodes' password from the environment, which they share.
+func planFromArgs(args, environment []string) (plan, error) {
 	directives, err := withEnvironment(nil, environment)
 	if err != nil {
 		return plan{}, err
@@ -80,12 +80,12 @@ func newPlan(args []string, dial func(addr string) (*client, error)) (plan, erro
 
 // create works until the cluster is complete. It leaves an existing cluster as it is, and completes one that was left half-made.
 func (p plan) create(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, createPatience)
+	ctx, cancel := context.WithTimeout(ctx, createTimeout)
 	defer cancel()
 	pause := time.NewTicker(50 * time.Millisecond)
 	defer pause.Stop()
 	for {
-		err := p.round()
+		err := p.reconcile()
 		if err == nil {
 			return nil
 		}
@@ -97,20 +97,20 @@ func (p plan) create(ctx context.Context) error {
 	}
 }
 
-// keepEvery is how often keep checks the nodes of a cluster.
-const keepEvery = time.Second
+// keepInterval is how often keep checks the nodes of a cluster.
+const keepInterval = time.Second
 
 // keep maintains a cluster whose nodes may come back at other addresses, or without their data. Redis knows its nodes by IP address: if all
 // of them change, no node finds another. Their names stay the same, so keep introduces the nodes behind these names again.
 func (p plan) keep(ctx context.Context) {
-	pause := time.NewTicker(keepEvery)
+	pause := time.NewTicker(keepInterval)
 	defer pause.Stop()
 	var said string
 	for {
-		say := ready
-		err := p.round()
+		say := readyMessage
+		err := p.reconcile()
 		if err == nil {
-			err = noteReady()
+			err = markReady()
 		}
 		if err != nil {
 			say = "The cluster is not ready: " + err.Error()
@@ -127,8 +127,8 @@ func (p plan) keep(ctx context.Context) {
 	}
 }
 
-// round does what can be done now with the nodes that answer, and returns what is still missing.
-func (p plan) round() error {
+// reconcile does what can be done now with the nodes that answer, and returns what is still missing.
+func (p plan) reconcile() error {
 	var missing error
 	var nodes []*member
 	for i, addr := range p.addrs {
@@ -148,22 +148,22 @@ func (p plan) round() error {
 			return missing // a cluster begins with all of its nodes
 		}
 	}
-	for _, step := range []func([]*member) error{introduce, follow, agree} {
+	for _, step := range []func([]*member) error{meetAll, attachReplicas, checkAgreement} {
 		missing = cmp.Or(missing, step(nodes))
 	}
 	if missing == nil {
-		missing = forget(nodes)
+		missing = forgetStale(nodes)
 	}
 	if missing == nil {
-		missing = inSync(nodes)
+		missing = checkInSync(nodes)
 	}
 	return missing
 }
 
-// inSync returns an error unless all replicas have their data, and all nodes know whose replicas they are.
-func inSync(nodes []*member) error {
+// checkInSync returns an error unless all replicas have their data, and all nodes know whose replicas they are.
+func checkInSync(nodes []*member) error {
 	for _, n := range nodes {
-		if err := (expected{}).of(n.client); err != nil {
+		if err := (readyTarget{}).checkServer(n.client); err != nil {
 			return fmt.Errorf("%s: %w", n.addr, err)
 		}
 		for _, o := range nodes {
@@ -180,12 +180,12 @@ type member struct {
 	*client
 	addr  string
 	shard int
-	self  entry
-	known map[string]entry // by ID, itself included
+	self  nodeLine
+	known map[string]nodeLine // by ID, itself included
 }
 
-// entry is a line of CLUSTER NODES.
-type entry struct {
+// nodeLine is a line of CLUSTER NODES.
+type nodeLine struct {
 	id, addr      string
 	master        string // "" for a master
 	linked, slots bool
@@ -197,7 +197,7 @@ func (p plan) ask(addr string, shard int) (*member, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := &member{client: c, addr: addr, shard: shard, known: map[string]entry{}}
+	n := &member{client: c, addr: addr, shard: shard, known: map[string]nodeLine{}}
 	now, err1 := c.do("TIME")
 	nodes, err2 := c.do("CLUSTER", "NODES")
 	if err := errors.Join(err1, err2); err != nil {
@@ -208,7 +208,7 @@ func (p plan) ask(addr string, shard int) (*member, error) {
 	seconds, _ := strconv.ParseInt(first, 10, 64)
 	for line := range strings.Lines(nodes.Text) {
 		if f := strings.Fields(line); len(f) >= 8 {
-			e := readEntry(f, seconds)
+			e := parseNodeLine(f, seconds)
 			n.known[e.id] = e
 			if strings.Contains(f[2], "myself") {
 				n.self = e
@@ -218,12 +218,12 @@ func (p plan) ask(addr string, shard int) (*member, error) {
 	return n, nil
 }
 
-// readEntry parses the fields of a line. A connection counts only while the node at its other end answers, because one that is being made
+// parseNodeLine parses the fields of a line. A connection counts only while the node at its other end answers, because one that is being made
 // to an address that nobody has any more is "connected", too.
-func readEntry(f []string, now int64) entry {
+func parseNodeLine(f []string, now int64) nodeLine {
 	at, _, _ := strings.Cut(f[1], ",") // the host name comes after it
 	asked, _ := strconv.ParseInt(f[4], 10, 64)
-	return entry{
+	return nodeLine{
 		id:     f[0],
 		addr:   at,
 		master: strings.TrimPrefix(f[3], "-"),
@@ -233,8 +233,8 @@ func readEntry(f []string, now int64) entry {
 	}
 }
 
-// tell sends a CLUSTER command.
-func (n *member) tell(words ...string) error {
+// clusterCommand sends a CLUSTER command.
+func (n *member) clusterCommand(words ...string) error {
 	if _, err := n.do(append([]string{"CLUSTER"}, words...)...); err != nil {
 		return fmt.Errorf("%s: CLUSTER %s: %w", n.addr, strings.Join(words, " "), err)
 	}
@@ -248,19 +248,19 @@ func shareSlots(nodes []*member, masters int) error {
 			continue
 		}
 		first, last := i*slot.Count/masters, (i+1)*slot.Count/masters-1
-		if err := n.tell("ADDSLOTSRANGE", strconv.Itoa(first), strconv.Itoa(last)); err != nil {
+		if err := n.clusterCommand("ADDSLOTSRANGE", strconv.Itoa(first), strconv.Itoa(last)); err != nil {
 			return err
 		}
-		if err := n.tell("SET-CONFIG-EPOCH", strconv.Itoa(i+1)); err != nil {
+		if err := n.clusterCommand("SET-CONFIG-EPOCH", strconv.Itoa(i+1)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// introduce makes nodes meet that have no connection. Gossip would take seconds, and does not help if all nodes have moved. A node also
+// meetAll makes nodes meet that have no connection. Gossip would take seconds, and does not help if all nodes have moved. A node also
 // learns its own address from the nodes that it meets.
-func introduce(nodes []*member) (missing error) {
+func meetAll(nodes []*member) (missing error) {
 	for _, n := range nodes {
 		for _, o := range nodes {
 			e := n.known[o.self.id]
@@ -272,7 +272,7 @@ func introduce(nodes []*member) (missing error) {
 				return err
 			}
 			_, busPort, _ := strings.Cut(o.self.addr, "@")
-			if err := n.tell("MEET", host, port, busPort); err != nil {
+			if err := n.clusterCommand("MEET", host, port, busPort); err != nil {
 				return err
 			}
 			if !e.linked {
@@ -283,8 +283,8 @@ func introduce(nodes []*member) (missing error) {
 	return missing
 }
 
-// follow makes nodes without slots replicate a master: new nodes, and those that came back without their data.
-func follow(nodes []*member) (missing error) {
+// attachReplicas makes nodes without slots replicate a master: new nodes, and those that came back without their data.
+func attachReplicas(nodes []*member) (missing error) {
 	for _, n := range nodes {
 		if n.self.master != "" || n.self.slots {
 			continue
@@ -292,15 +292,15 @@ func follow(nodes []*member) (missing error) {
 		missing = cmp.Or(missing, fmt.Errorf("%s is neither a master with slots nor a replica", n.addr))
 		for _, o := range nodes {
 			if o.shard == n.shard && o.self.slots && n.known[o.self.id].linked {
-				missing = cmp.Or(n.tell("REPLICATE", o.self.id), missing)
+				missing = cmp.Or(n.clusterCommand("REPLICATE", o.self.id), missing)
 			}
 		}
 	}
 	return missing
 }
 
-// agree returns an error unless every node considers the cluster complete.
-func agree(nodes []*member) error {
+// checkAgreement returns an error unless every node considers the cluster complete.
+func checkAgreement(nodes []*member) error {
 	for _, n := range nodes {
 		v, err := n.do("CLUSTER", "INFO")
 		if err != nil {
@@ -313,15 +313,15 @@ func agree(nodes []*member) error {
 	return nil
 }
 
-// forget removes failed nodes that have no slots and are not among the planned ones, all of which must answer. A node that came back
+// forgetStale removes failed nodes that have no slots and are not among the planned ones, all of which must answer. A node that came back
 // without its data has a new ID, and its old ID will never be seen again.
-func forget(nodes []*member) error {
+func forgetStale(nodes []*member) error {
 	for _, n := range nodes {
 		for _, e := range n.known {
 			if !e.failed || e.slots || slices.ContainsFunc(nodes, func(o *member) bool { return o.self.id == e.id }) {
 				continue
 			}
-			if err := n.tell("FORGET", e.id); err != nil {
+			if err := n.clusterCommand("FORGET", e.id); err != nil {
 				return err
 			}
 		}

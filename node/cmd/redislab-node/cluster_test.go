@@ -101,7 +101,7 @@ func shards(p plan) ([]string, error) {
 		}
 		masters[i] = master.addr
 	}
-	return masters, agree(nodes)
+	return masters, checkAgreement(nodes)
 }
 
 // TestKeepCluster makes a cluster of nodes that start one after the other, and finds it complete when it is asked again. Then all nodes
@@ -120,7 +120,7 @@ func TestKeepCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, dir := range dirs {
-		if err := p.round(); err == nil {
+		if err := p.reconcile(); err == nil {
 			t.Errorf("the cluster is complete without %s", name)
 		}
 		c.start(name, dir)
@@ -188,13 +188,13 @@ func TestPlanNeedsWholeShards(t *testing.T) {
 }
 
 func TestReadEntry(t *testing.T) {
-	for line, want := range map[string]entry{
+	for line, want := range map[string]nodeLine{
 		"a 10.0.0.1:1@2,name myself,master - 0 5000 1 connected 0-5": {id: "a", addr: "10.0.0.1:1@2", linked: true, slots: true},
 		"b 10.0.0.1:1@2 slave,fail? a 8000 5000 1 connected":         {id: "b", addr: "10.0.0.1:1@2", master: "a"},
 		"c 10.0.0.1:1@2 master,fail - 9000 5000 1 connected":         {id: "c", addr: "10.0.0.1:1@2", linked: true, failed: true},
 		"d 10.0.0.1:1@2 master - 0 5000 1 disconnected":              {id: "d", addr: "10.0.0.1:1@2"},
 	} {
-		if got := readEntry(strings.Fields(line), 10); got != want {
+		if got := parseNodeLine(strings.Fields(line), 10); got != want {
 			t.Errorf("%s:\n%+v, want\n%+v", line, got, want)
 		}
 	}

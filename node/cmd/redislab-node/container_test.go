@@ -55,7 +55,7 @@ func TestTextsInTheEnvironment(t *testing.T) {
 	} {
 		got, err := withEnvironment(nil, []string{directivePrefix + variable})
 		if err != nil || !slices.Equal(got[1:], want) {
-			t.Errorf("%s: %q, %v", variable, got, err)
+			t.Errorf("%s: got %q, %v; want %q", variable, got, err, want)
 		}
 	}
 }
@@ -149,7 +149,7 @@ func TestHealthWithTLS(t *testing.T) {
 func TestFirstConfKeepsWhatIsThere(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "redis.conf")
 	for _, text := range []string{"port 1", "port 2"} {
-		if err := writeFirstConf([]string{file}, text); err != nil {
+		if err := writeInitialConf([]string{file}, text); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -14,8 +14,8 @@ import (
 // A crash ends the process as it ends redis-server: with a report in the log, by SIGSEGV or SIGABRT. For what Go's runtime calls a fatal
 // error, such as a stack overflow, only the runtime itself can report something. Its message goes to the log too.
 
-// watchFaults makes the node write a report for the signals that Redis treats as a crash. The node is nil until it has started.
-func watchFaults(running *atomic.Pointer[node.Node]) {
+// catchFaultSignals makes the node write a report for the signals that Redis treats as a crash. The node is nil until it has started.
+func catchFaultSignals(running *atomic.Pointer[node.Node]) {
 	faults := make(chan os.Signal, 1)
 	signal.Notify(faults, syscall.SIGSEGV, syscall.SIGBUS, syscall.SIGFPE, syscall.SIGILL, syscall.SIGABRT)
 	go func() {
@@ -23,7 +23,7 @@ func watchFaults(running *atomic.Pointer[node.Node]) {
 		if n := running.Load(); n != nil {
 			n.Abort(fault)
 		}
-		endBy(fault)
+		exitBySignal(fault)
 	}()
 }
 
@@ -32,7 +32,7 @@ func crash(c *node.Crash) {
 	if c.Signal == 0 {
 		os.Exit(1)
 	}
-	endBy(c.Signal)
+	exitBySignal(c.Signal)
 }
 
 // logFatal makes Go's runtime also write to the log file why it ends the process.

@@ -10,8 +10,8 @@ import (
 	"redislab/node/config"
 )
 
-// daemonMark distinguishes the second start, in the background, from the first.
-const daemonMark = "REDISLAB_NODE_DAEMON"
+// daemonEnv distinguishes the second start, in the background, from the first.
+const daemonEnv = "REDISLAB_NODE_DAEMON"
 
 // daemonize starts the server again in a session of its own, and returns. Go programs cannot fork, but the outcome is the same: the parent
 // ends at once, and the child has no terminal.
@@ -27,12 +27,12 @@ func daemonize(set *config.Set, args []string, stdin []byte) error {
 	defer null.Close()
 	cmd := exec.Command(exe, args...)
 	cmd.Args[0] = filepath.Base(os.Args[0])
-	cmd.Env = append(os.Environ(), daemonMark+"=1")
+	cmd.Env = append(os.Environ(), daemonEnv+"=1")
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = null, null, null
 	if len(stdin) > 0 {
 		cmd.Stdin = strings.NewReader(string(stdin))
 	}
-	cmd.SysProcAttr = ownSession()
+	cmd.SysProcAttr = newSessionAttr()
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("daemonize: %w", err)
 	}

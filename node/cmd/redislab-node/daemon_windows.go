@@ -2,6 +2,6 @@ package main
 
 import "syscall"
 
-func ownSession() *syscall.SysProcAttr {
+func newSessionAttr() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{CreationFlags: syscall.CREATE_NEW_PROCESS_GROUP}
 }

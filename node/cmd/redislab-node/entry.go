@@ -17,13 +17,13 @@ import (
 	"redislab/node/cli"
 )
 
-// inImage is the environment variable that the server's images set. There, the program is also the entrypoint that runs other commands.
-const inImage = "REDISLAB_IN_IMAGE"
+// inImageEnv is the environment variable that the server's images set. There, the program is also the entrypoint that runs other commands.
+const inImageEnv = "REDISLAB_IN_IMAGE"
 
 const elfMagic = "\x7fELF"
 
-// enter does what the program's name and its first argument ask for, unless that is a server. Then done is false.
-func enter(program string, args []string) (status int, done bool) {
+// runTool does what the program's name and its first argument ask for, unless that is a server. Then done is false.
+func runTool(program string, args []string) (status int, done bool) {
 	name := strings.TrimSuffix(filepath.Base(program), ".exe")
 	switch {
 	case name == "redis-cli":
@@ -32,7 +32,7 @@ func enter(program string, args []string) (status int, done bool) {
 		return check.AOF(args, os.Stdin, os.Stdout), true
 	case name == "redis-check-rdb":
 		return check.RDB(args, os.Stdout, os.Stderr, os.Getenv), true
-	case os.Getenv(inImage) == "" || os.Getenv(daemonMark) != "":
+	case os.Getenv(inImageEnv) == "" || os.Getenv(daemonEnv) != "":
 		return 0, false
 	case len(args) > 1 && args[0] == "--run": // for docker-entrypoint.sh
 		return runCommand(args[1:]), true

@@ -36,15 +36,15 @@ func TestProtectedModeInImages(t *testing.T) {
 		{command: "/redislab-node", variable: "yes", want: true},
 	} {
 		t.Run(c.command, func(t *testing.T) {
-			t.Setenv(inImage, "yes")
-			if t.Setenv(protectedMode, c.variable); c.variable == "" {
-				os.Unsetenv(protectedMode)
+			t.Setenv(inImageEnv, "yes")
+			if t.Setenv(protectedModeEnv, c.variable); c.variable == "" {
+				os.Unsetenv(protectedModeEnv)
 			}
 			if c.stdin != "" {
 				setStdin(t, c.stdin)
 			}
 			words := strings.Fields(c.command)
-			if status, done := enter(words[0], words[1:]); done {
+			if status, done := runTool(words[0], words[1:]); done {
 				t.Fatalf("no server, but status %d", status)
 			}
 			args, err := withEnvironment(words[1:], os.Environ())
@@ -74,8 +74,8 @@ func setStdin(t *testing.T, name string) {
 	})
 }
 
-// TestConfigurationIsNoProgram checks that a file that was a configuration in the first release still is one.
-func TestConfigurationIsNoProgram(t *testing.T) {
+// TestConfigurationIsNotAProgram checks that a file that was a configuration in the first release still is one.
+func TestConfigurationIsNotAProgram(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("images run on Linux")
 	}

@@ -16,12 +16,12 @@ import (
 // directivePrefix is the prefix of environment variables that set a directive: REDISLAB_CONF_MAXMEMORY=100mb.
 const directivePrefix = "REDISLAB_CONF_"
 
-// firstConf is the environment variable with the text of a configuration file that does not exist yet.
-const firstConf = "REDISLAB_CONF"
+// initialConfEnv is the environment variable with the text of a configuration file that does not exist yet.
+const initialConfEnv = "REDISLAB_CONF"
 
-// writeFirstConf writes the configuration file that args name, unless it exists. Replicas and sentinels store in that file whom they
+// writeInitialConf writes the configuration file that args name, unless it exists. Replicas and sentinels store in that file whom they
 // follow. So it must be in the container's volume, which is empty before the first start.
-func writeFirstConf(args []string, text string) error {
+func writeInitialConf(args []string, text string) error {
 	if text == "" || len(args) == 0 || strings.HasPrefix(args[0], "-") {
 		return nil
 	}
@@ -30,17 +30,17 @@ func writeFirstConf(args []string, text string) error {
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("%s: %w", firstConf, err)
+		return fmt.Errorf("%s: %w", initialConfEnv, err)
 	}
 	_, err = file.WriteString(text)
 	return errors.Join(err, file.Close())
 }
 
-// wordsOf splits a value as redis.conf does, and reports whether its quotes are balanced. The value of a directive that accepts any text,
+// splitValue splits a value as redis.conf does, and reports whether its quotes are balanced. The value of a directive that accepts any text,
 // such as a password, is not split, because it may contain blanks and quotes. Only quotes around all of it are removed.
-func wordsOf(directive, value string) (words []string, ok bool) {
+func splitValue(directive, value string) (words []string, ok bool) {
 	words, ok = resp.SplitArgs(value)
-	if takesText(directive) {
+	if isStringDirective(directive) {
 		value = strings.TrimRight(value, "\r\n") // a secret that is mounted as a file usually ends with a line break
 		quoted := len(words) == 1 && len(value) > 1 && strings.ContainsAny(value[:1], `"'`) && value[0] == value[len(value)-1]
 		if !ok || !quoted {
@@ -53,8 +53,8 @@ func wordsOf(directive, value string) (words []string, ok bool) {
 	return words, ok
 }
 
-// takesText reports whether the value of a directive is a single text.
-func takesText(directive string) bool {
+// isStringDirective reports whether the value of a directive is a single text.
+func isStringDirective(directive string) bool {
 	return directive == "dir" || slices.ContainsFunc(config.Table(version.All), func(i config.Info) bool {
 		return i.Kind == "string" && (i.Name == directive || slices.Contains(i.Aliases, directive))
 	})
@@ -63,7 +63,7 @@ func takesText(directive string) bool {
 // withEnvironment adds the directives from the environment to the command line. They come after the configuration file and before the
 // arguments, because the last one wins.
 func withEnvironment(args, environment []string) ([]string, error) {
-	if os.Getenv(daemonMark) != "" {
+	if os.Getenv(daemonEnv) != "" {
 		return args, nil // the process that started the daemon has added them
 	}
 	var directives []string
@@ -74,7 +74,7 @@ func withEnvironment(args, environment []string) ([]string, error) {
 			continue
 		}
 		directive = strings.ReplaceAll(strings.ToLower(directive), "_", "-")
-		words, ok := wordsOf(directive, value)
+		words, ok := splitValue(directive, value)
 		if !ok {
 			return nil, fmt.Errorf("%s: unbalanced quotes", name) // the value may hold a password
 		}

@@ -8,9 +8,9 @@ import (
 	"redislab/node"
 )
 
-// eventsFile is the environment variable that names a file for the node's events, each a JSON object on a line of its own. A lab reads
+// eventsFileEnv is the environment variable that names a file for the node's events, each a JSON object on a line of its own. A lab reads
 // there what is in no log.
-const eventsFile = "REDISLAB_EVENTS"
+const eventsFileEnv = "REDISLAB_EVENTS"
 
 // observer returns a function that writes events to the file, or nil if path is empty.
 func observer(path string) (func(node.Event), error) {
@@ -19,7 +19,7 @@ func observer(path string) (func(node.Event), error) {
 	}
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", eventsFile, err)
+		return nil, fmt.Errorf("%s: %w", eventsFileEnv, err)
 	}
 	return func(e node.Event) {
 		if line, err := json.Marshal(e); err == nil {

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// handOverPatience allows two attempts if cluster-node-timeout is 5 seconds. A container's grace period must be longer.
-	handOverPatience = 40 * time.Second
+	// handOverTimeout allows two attempts if cluster-node-timeout is 5 seconds. A container's grace period must be longer.
+	handOverTimeout = 40 * time.Second
 
 	// manualFailoverTime is how long Redis tries to carry out CLUSTER FAILOVER. The master's writes are paused meanwhile.
 	manualFailoverTime = 5 * time.Second
@@ -30,7 +30,7 @@ func handOver(args []string) int {
 	if err != nil {
 		return fail(err)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), handOverPatience)
+	ctx, cancel := context.WithTimeout(context.Background(), handOverTimeout)
 	defer cancel()
 	outcome, err := newHandover(set).run(ctx)
 	if err != nil {
@@ -125,7 +125,7 @@ func (h *handover) step(now time.Time) (outcome string, err error) {
 		return nothingToHandOver("this node is a replica"), nil
 	case me.self.master != "":
 		h.yieldTurn()
-		if err := h.othersKnow(me); err != nil {
+		if err := h.checkOthersAgree(me); err != nil {
 			return "", err
 		}
 		return "Handed over to " + clientAddress(me.known[me.self.master]) + ".", nil
@@ -164,7 +164,7 @@ func (h *handover) attempt(me *member, replica *client, now time.Time) error {
 func (h *handover) view(addr string) (*member, error) { return plan{dial: h.dial}.ask(addr, 0) }
 
 // clientAddress returns a node's HOST:PORT. CLUSTER NODES writes IPv6 addresses without brackets.
-func clientAddress(e entry) string {
+func clientAddress(e nodeLine) string {
 	addr, _, _ := strings.Cut(e.addr, "@")
 	colon := strings.LastIndexByte(addr, ':')
 	return net.JoinHostPort(addr[:max(colon, 0)], addr[colon+1:])
@@ -183,7 +183,7 @@ func (h *handover) bestReplica(me *member) (best *client, outcome string, err er
 		if len(f) < 8 || strings.Contains(f[2], "fail") { // fail, fail? and nofailover
 			continue
 		}
-		addr := clientAddress(readEntry(f, 0))
+		addr := clientAddress(parseNodeLine(f, 0))
 		c, offset, problem := h.replicaOffset(addr)
 		switch {
 		case isDialError(problem): // it has stopped, as when the whole cluster is stopped
@@ -269,8 +269,8 @@ func (h *handover) yieldTurn() {
 	}
 }
 
-// othersKnow returns an error while a node that answers still takes this one for a master, and so might send clients here.
-func (h *handover) othersKnow(me *member) error {
+// checkOthersAgree returns an error while a node that answers still takes this one for a master, and so might send clients here.
+func (h *handover) checkOthersAgree(me *member) error {
 	for _, e := range me.known {
 		if e.id == me.self.id || !e.linked {
 			continue

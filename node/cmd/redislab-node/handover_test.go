@@ -327,7 +327,7 @@ func TestNothingToHandOver(t *testing.T) {
 
 func TestClientAddress(t *testing.T) {
 	for addr, want := range map[string]string{"10.0.0.1:1@2": "10.0.0.1:1", "fd00::1:6379@16379": "[fd00::1]:6379", "": ":"} {
-		if got := clientAddress(entry{addr: addr}); got != want {
+		if got := clientAddress(nodeLine{addr: addr}); got != want {
 			t.Errorf("%q: %q, want %q", addr, got, want)
 		}
 	}
@@ -419,7 +419,7 @@ func awaitShard(cluster plan, name, sibling string) error {
 		if info, err := n.do("INFO", "persistence"); !strings.Contains(info.Text, "aof_rewrite_in_progress:0\r\naof_rewrite_scheduled:0") {
 			return errors.Join(err, fmt.Errorf("%s is writing its append-only file", name))
 		}
-		return agree([]*member{n})
+		return checkAgreement([]*member{n})
 	})
 }
 

@@ -18,13 +18,13 @@ import (
 	"redislab/node/resp"
 )
 
-// healthPatience is how long a healthy server may take to answer.
-const healthPatience = 3 * time.Second
+// healthTimeout is how long a healthy server may take to answer.
+const healthTimeout = 3 * time.Second
 
 // health asks the server for a PONG, and returns the exit status. A server that is still loading its data is not healthy yet; a replica
 // without its master is.
 //
-// With ready, the server must also have been ready for a failover once since its start. It need not stay so, if its start is noted: a swarm ends
+// With ready, the server must also have been ready for a failover once since its start. It need not stay so, if its start is recorded: a swarm ends
 // containers that turn unhealthy, and would end all replicas and sentinels when their master dies.
 func health(args []string, ready bool) int {
 	if err := checkHealth(args, ready); err != nil {
@@ -34,15 +34,15 @@ func health(args []string, ready bool) int {
 }
 
 func checkHealth(args []string, ready bool) (err error) {
-	var want expected
+	var want readyTarget
 	if ready {
-		if want, args, err = cutExpected(args); err != nil {
+		if want, args, err = parseReadyTarget(args); err != nil {
 			return err
 		}
 	}
-	var last startNote
+	var last startRecord
 	if len(args) == 0 { // arguments may mean another server
-		last, _ = noted()
+		last, _ = loadStartRecord()
 	}
 	ready = ready && !last.wasReady
 	if last.Keeper {
@@ -61,13 +61,13 @@ func checkHealth(args []string, ready bool) (err error) {
 	if err := want.check(set); err != nil || len(args) > 0 {
 		return err
 	}
-	return noteReady()
+	return markReady()
 }
 
 // localServer returns the directives of the server that was started with these arguments and this environment. Without arguments, it
-// prefers the note that the server has left.
+// prefers the record that the server has left.
 func localServer(args []string) (*config.Set, error) {
-	if last, found := noted(); found && len(args) == 0 {
+	if last, found := loadStartRecord(); found && len(args) == 0 {
 		if err := os.Chdir(last.Dir); err != nil { // for relative paths
 			return nil, err
 		}
@@ -118,7 +118,7 @@ type client struct {
 }
 
 func dial(addr string) (*client, error) {
-	conn, err := net.DialTimeout("tcp", addr, healthPatience)
+	conn, err := net.DialTimeout("tcp", addr, healthTimeout)
 	if err != nil {
 		return nil, err
 	}
@@ -161,7 +161,7 @@ func login(set *config.Set, addr string) (*client, error) {
 
 // do sends a command and returns its reply. It returns an error reply as an error.
 func (c *client) do(words ...string) (resp.Value, error) {
-	if err := c.SetDeadline(time.Now().Add(healthPatience)); err != nil {
+	if err := c.SetDeadline(time.Now().Add(healthTimeout)); err != nil {
 		return resp.Value{}, err
 	}
 	if _, err := c.Write(resp.AppendCommand(nil, words...)); err != nil {

@@ -163,7 +163,7 @@ func (h *hostile) step() {
 // a connection that was reset would depend on the moment.
 func (h *hostile) leaveUnread(c *conn) {
 	data := bytes.Repeat([]byte("LRANGE list0 0 -1\r\nkeys *\r\nHGETALL hash0\r\nGET string0\r\nPING\r\n"), 1+h.r.IntN(100))
-	h.note("%d < %d bytes of questions", h.number(c), len(data))
+	h.save("%d < %d bytes of questions", h.number(c), len(data))
 	for _, e := range c.ends {
 		_ = e.SetWriteDeadline(time.Now().Add(patience))
 		_, _ = e.Write(data) // it may be closed already
@@ -276,9 +276,9 @@ func TestHostilePeer(t *testing.T) {
 		if time.Since(begun) > 10*time.Second { // before a master that the client has added can count as down
 			begun = time.Now()
 			for _, name := range strings.Fields(values["name"]) {
-				h.tell("SENTINEL", "REMOVE", name)
+				h.clusterCommand("SENTINEL", "REMOVE", name)
 			}
-			h.tell("SENTINEL", "MONITOR", "mymaster", "127.0.0.1", freeport.Unused(1), "1")
+			h.clusterCommand("SENTINEL", "MONITOR", "mymaster", "127.0.0.1", freeport.Unused(1), "1")
 		}
 	})
 	sameConf(t, sides)

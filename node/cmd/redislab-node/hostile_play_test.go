@@ -44,8 +44,8 @@ type end struct {
 	closed bool
 }
 
-// tell sends one of the test's own commands to all servers.
-func (d *duel) tell(argv ...string) {
+// clusterCommand sends one of the test's own commands to all servers.
+func (d *duel) clusterCommand(argv ...string) {
 	d.t.Helper()
 	for _, s := range d.sides {
 		s.ask(d.t, argv...)
@@ -56,7 +56,7 @@ func (d *duel) tell(argv ...string) {
 func (d *duel) fence(rounds int) {
 	d.t.Helper()
 	for range rounds {
-		d.tell("PING", fenceWord)
+		d.clusterCommand("PING", fenceWord)
 	}
 }
 
@@ -92,7 +92,7 @@ func (d *duel) open() *conn {
 
 // cut closes a connection on both sides. With reset, it does so as the system does for a program that was killed.
 func (d *duel) cut(c *conn, reset bool) {
-	d.note("cut %d, reset %v", d.number(c), reset)
+	d.save("cut %d, reset %v", d.number(c), reset)
 	for i, other := range d.conns {
 		if other == c {
 			d.conns = append(d.conns[:i], d.conns[i+1:]...)
@@ -123,8 +123,8 @@ var lengths = regexp.MustCompile(`(\\r\\n)?([$*]\d+\\r\\n)+|(long ){2,}`)
 // words returns what was sent, in a readable form.
 func words(data []byte) string { return lengths.ReplaceAllString(fmt.Sprintf("%q", data), " ") }
 
-// note records a step for the report of a difference.
-func (d *duel) note(format string, args ...any) {
+// save records a step for the report of a difference.
+func (d *duel) save(format string, args ...any) {
 	if len(d.trace) >= 60 {
 		d.trace = d.trace[1:]
 	}
@@ -134,7 +134,7 @@ func (d *duel) note(format string, args ...any) {
 // send writes the same to both servers. It returns when they have processed it and their replies were compared.
 func (d *duel) send(c *conn, data []byte, r rule) {
 	d.t.Helper()
-	d.note("%d < %.3000s", d.number(c), words(data))
+	d.save("%d < %.3000s", d.number(c), words(data))
 	if c.answered && c.rule != deaf {
 		c.rule = c.least
 	}

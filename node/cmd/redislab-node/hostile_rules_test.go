@@ -104,8 +104,8 @@ func isAge(items []resp.Value, i int) bool {
 	if i == 0 || items[i].Kind != resp.Integer {
 		return false
 	}
-	entry := i == len(items)-2 && i < 3 && entryID.MatchString(items[0].Text)
-	return entry || slices.Contains([]string{"idle", "seen-time"}, items[i-1].Text)
+	nodeLine := i == len(items)-2 && i < 3 && entryID.MatchString(items[0].Text)
+	return nodeLine || slices.Contains([]string{"idle", "seen-time"}, items[i-1].Text)
 }
 
 var entryID = regexp.MustCompile(`^\d+-\d+$`)

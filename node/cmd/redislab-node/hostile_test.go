@@ -129,7 +129,7 @@ func TestScriptsLeaveNoMemoryBehind(t *testing.T) {
 	c := awaitPong(t, port)
 	const size = 250_000_000
 	if n, err := c.Eval(t.Context(), "return #string.rep('x', ARGV[1])", nil, size).Int(); n != size || err != nil {
-		t.Fatal(n, err)
+		t.Fatalf("length = %d, %v; want %d", n, err, size)
 	}
 	for deadline := time.Now().Add(patience); resident(t, cmd.Process.Pid) > size/2; time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(deadline) {

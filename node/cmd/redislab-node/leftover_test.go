@@ -27,9 +27,9 @@ func start(t *testing.T, cmd *exec.Cmd) {
 	})
 }
 
-// TestFilesOfAKilledSaveGo starts a server in a directory where a process with the same ID was killed during a save, as happens in
+// TestFilesOfAKilledSaveAreRemoved starts a server in a directory where a process with the same ID was killed during a save, as happens in
 // containers.
-func TestFilesOfAKilledSaveGo(t *testing.T) {
+func TestFilesOfAKilledSaveAreRemoved(t *testing.T) {
 	sh, err := exec.LookPath("sh")
 	if err != nil {
 		t.Skip(err)
@@ -46,8 +46,8 @@ func TestFilesOfAKilledSaveGo(t *testing.T) {
 	}
 }
 
-// TestMemoryGoesBack checks that the memory for unread output is returned to the system when the client disconnects.
-func TestMemoryGoesBack(t *testing.T) {
+// TestMemoryIsReturned checks that the memory for unread output is returned to the system when the client disconnects.
+func TestMemoryIsReturned(t *testing.T) {
 	port := freePort(t)
 	cmd, _ := command(t, t.TempDir(), "--port", port, "--bind", "127.0.0.1", "--save", "")
 	start(t, cmd)

@@ -49,9 +49,9 @@ import (
 func main() { os.Exit(run()) }
 
 func run() int {
-	setTitle := takeTitle() // before anything keeps a part of the command line
-	speakByName(os.Args[0])
-	if status, done := enter(os.Args[0], os.Args[1:]); done {
+	setTitle := prepareTitle() // before anything keeps a part of the command line
+	setVersionByName(os.Args[0])
+	if status, done := runTool(os.Args[0], os.Args[1:]); done {
 		return status
 	}
 	args := os.Args[1:]
@@ -73,11 +73,11 @@ func run() int {
 	if len(args) > 0 && (args[0] == "--health" || args[0] == "--ready") {
 		return health(args[1:], args[0] == "--ready")
 	}
-	moreProcessors()
+	raiseMaxProcs()
 	if args = node.SentinelArgs(args); isSentinel(os.Args[0]) && !slices.Contains(args, "--sentinel") {
 		args = append(args, "--sentinel")
 	}
-	if err := errors.Join(writeFirstConf(args, os.Getenv(firstConf)), followSubnet(args, os.Getenv(subnet))); err != nil {
+	if err := errors.Join(writeInitialConf(args, os.Getenv(initialConfEnv)), rewriteSubnet(args, os.Getenv(subnetEnv))); err != nil {
 		return fail(err)
 	}
 	args, err := withEnvironment(args, os.Environ())
@@ -89,8 +89,8 @@ func run() int {
 	if err != nil {
 		return fail(err)
 	}
-	startNote{Args: args, Stdin: stdin}.note()
-	if set.Bool("daemonize") && os.Getenv(daemonMark) == "" && node.Supervisor(set) == "no" {
+	startRecord{Args: args, Stdin: stdin}.save()
+	if set.Bool("daemonize") && os.Getenv(daemonEnv) == "" && node.Supervisor(set) == "no" {
 		if err := daemonize(set, args, stdin); err != nil {
 			return fail(err)
 		}
@@ -100,16 +100,16 @@ func run() int {
 	return serve(args, stdin, setTitle)
 }
 
-// moreProcessors lets more goroutines run at once than there are cores. With two cores, the event loop would otherwise queue behind a
+// raiseMaxProcs lets more goroutines run at once than there are cores. With two cores, the event loop would otherwise queue behind a
 // snapshot and the garbage collector for many milliseconds after each wait. With more threads, the kernel shares the cores fairly.
-func moreProcessors() {
+func raiseMaxProcs() {
 	if os.Getenv("GOMAXPROCS") == "" {
 		runtime.GOMAXPROCS(max(4, runtime.NumCPU()+2))
 	}
 }
 
-// crashed is the exit status of a sentinel that simulated a crash.
-const crashed = 99
+// exitCrashed is the exit status of a sentinel that simulated a crash.
+const exitCrashed = 99
 
 // isSentinel reports whether the program was started under the name redis-sentinel or valkey-sentinel.
 func isSentinel(program string) bool {
@@ -117,8 +117,8 @@ func isSentinel(program string) bool {
 	return strings.Contains(name, "redis-sentinel") || strings.Contains(name, "valkey-sentinel")
 }
 
-// speakByName makes Valkey the usual version under the names valkey-server and valkey-sentinel, unless the environment names one.
-func speakByName(program string) {
+// setVersionByName makes Valkey the usual version under the names valkey-server and valkey-sentinel, unless the environment names one.
+func setVersionByName(program string) {
 	if strings.HasPrefix(filepath.Base(program), "valkey-") && os.Getenv(version.Variable) == "" {
 		_ = os.Setenv(version.Variable, version.Valkey80.String())
 	}
@@ -141,7 +141,7 @@ func fail(err error) int {
 
 func serve(args []string, stdin []byte, setTitle func(string)) int {
 	exe, _ := os.Executable()
-	observe, err := observer(os.Getenv(eventsFile))
+	observe, err := observer(os.Getenv(eventsFileEnv))
 	if err != nil {
 		return fail(err)
 	}
@@ -149,12 +149,12 @@ func serve(args []string, stdin []byte, setTitle func(string)) int {
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
 	signal.Ignore(syscall.SIGHUP, syscall.SIGPIPE)
 	var running atomic.Pointer[node.Node]
-	watchFaults(&running)
+	catchFaultSignals(&running)
 	// A signal cancels a start that is still loading. Signals that arrive later are in signals as well.
 	starting, started := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	n, err := node.Start(starting, node.Config{
 		Args: args, Stdin: strings.NewReader(string(stdin)), OwnProcess: true, Executable: exe, SetTitle: setTitle,
-		Daemon: os.Getenv(daemonMark) != "", Observe: observe, Crashed: crash,
+		Daemon: os.Getenv(daemonEnv) != "", Observe: observe, Crashed: crash,
 	})
 	started()
 	if errors.Is(err, context.Canceled) {
@@ -170,7 +170,7 @@ func serve(args []string, stdin []byte, setTitle func(string)) int {
 		case <-n.Done():
 			switch err := n.Err(); {
 			case errors.Is(err, node.ErrSimulatedCrash):
-				return crashed
+				return exitCrashed
 			case errors.Is(err, node.ErrInsisted):
 				return 1
 			case err != nil:

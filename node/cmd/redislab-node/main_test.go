@@ -144,21 +144,21 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// TestLifeOfADropIn does what scripts that start redis-server do: it reads the log, sends an inline PING, ends the server by SIGTERM, and
+// TestRunsInPlaceOfRedisServer does what scripts that start redis-server do: it reads the log, sends an inline PING, ends the server by SIGTERM, and
 // starts it again with its data.
-func TestLifeOfADropIn(t *testing.T) {
+func TestRunsInPlaceOfRedisServer(t *testing.T) {
 	dir, port := t.TempDir(), freePort(t)
 	conf := fmt.Sprintf("bind 127.0.0.1\nport %s\nlogfile \"node.log\"\npidfile node.pid\ndbfilename \"dump-x.rdb\"\nrdbcompression yes\nsave 3600 1\n", port)
 	if err := os.WriteFile(filepath.Join(dir, "redis.conf"), []byte(conf), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	for round := range 2 {
+	for reconcile := range 2 {
 		cmd, out := command(t, dir, "redis.conf")
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
 		c := awaitPong(t, port)
-		if round == 1 {
+		if reconcile == 1 {
 			if got := c.Get(context.Background(), "k").Val(); got != "v" {
 				t.Errorf("after the restart k is %q", got)
 			}
@@ -346,7 +346,7 @@ func TestVersionHelpAndStdin(t *testing.T) {
 	for arg, want := range map[string]string{"--version": "Redis server v=7.0.15", "-v": "v=7.0.15", "--help": "Usage:", "-h": "Examples:"} {
 		cmd, out := command(t, t.TempDir(), arg)
 		if err := cmd.Run(); err != nil || !strings.Contains(out.String(), want) {
-			t.Errorf("%s: %v, %s", arg, err, out)
+			t.Errorf("%s: got %s, %v; want %q", arg, out, err, want)
 		}
 	}
 	port := freePort(t)

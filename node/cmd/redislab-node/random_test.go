@@ -96,8 +96,8 @@ var thresholds = [][]string{
 // begin deletes all data.
 func (r *randomRun) begin() {
 	r.dirty, r.past = false, nil
-	r.tell("SELECT", "0")
-	r.tell("FLUSHALL")
+	r.clusterCommand("SELECT", "0")
+	r.clusterCommand("FLUSHALL")
 }
 
 // configure saves the data and loads them again. It also chooses other thresholds and one of the protocols.
@@ -106,14 +106,14 @@ func (r *randomRun) configure() {
 	for _, of := range thresholds {
 		set = append(set, of[0], of[1+r.author.r.IntN(len(of)-1)])
 	}
-	r.tell("DEBUG", "RELOAD")
-	r.tell(set...)
+	r.clusterCommand("DEBUG", "RELOAD")
+	r.clusterCommand(set...)
 	r.past = append(r.past, randomLine{words: set})
-	r.tell("HELLO", strconv.Itoa(2+r.author.r.IntN(2)))
+	r.clusterCommand("HELLO", strconv.Itoa(2+r.author.r.IntN(2)))
 }
 
-// tell sends both servers a command that must succeed.
-func (r *randomRun) tell(argv ...string) {
+// clusterCommand sends both servers a command that must succeed.
+func (r *randomRun) clusterCommand(argv ...string) {
 	r.t.Helper()
 	for _, s := range r.sides {
 		if got := s.work.ask(r.t, argv...); got.Err() != nil {

@@ -13,14 +13,14 @@ import (
 	"redislab/node/resp"
 )
 
-// expected is what --ready waits for, besides what a node can find out itself: a node cannot know of others that have not started yet.
-type expected struct {
+// readyTarget is what --ready waits for, besides what a node can find out itself: a node cannot know of others that have not started yet.
+type readyTarget struct {
 	replicas  int // of each master
 	sentinels int // of each master, including this one
 }
 
-// cutExpected takes --replicas N and --sentinels N from the front of the arguments.
-func cutExpected(args []string) (e expected, rest []string, err error) {
+// parseReadyTarget takes --replicas N and --sentinels N from the front of the arguments.
+func parseReadyTarget(args []string) (e readyTarget, rest []string, err error) {
 	for len(args) > 0 {
 		n := map[string]*int{"--replicas": &e.replicas, "--sentinels": &e.sentinels}[args[0]]
 		if n == nil {
@@ -38,16 +38,16 @@ func cutExpected(args []string) (e expected, rest []string, err error) {
 }
 
 // check returns what a server still lacks to play its part in a failover.
-func (e expected) check(set *config.Set) error {
+func (e readyTarget) check(set *config.Set) error {
 	c, err := login(set, localAddress(set))
 	if err != nil {
 		return err
 	}
 	defer c.Close()
-	return e.of(c)
+	return e.checkServer(c)
 }
 
-func (e expected) of(c *client) error {
+func (e readyTarget) checkServer(c *client) error {
 	reply, err := c.do("INFO")
 	if err != nil {
 		return err
@@ -58,7 +58,7 @@ func (e expected) of(c *client) error {
 	case info["sentinel_tilt"] == "1":
 		return errors.New("the sentinel is in tilt mode")
 	case mode == "sentinel":
-		return e.ofSentinel(c)
+		return e.checkSentinel(c)
 	case info["loading"] == "1":
 		return errors.New("the server is loading its data")
 	case info["role"] == "slave" && info["master_link_status"] != "up":
@@ -70,7 +70,7 @@ func (e expected) of(c *client) error {
 		return fmt.Errorf("the master has %d of %d replicas", online, e.replicas)
 	}
 	if mode == "cluster" {
-		return e.ofCluster(c)
+		return e.checkCluster(c)
 	}
 	return nil
 }
@@ -85,8 +85,8 @@ func infoFields(text string) map[string]string {
 	return fields
 }
 
-// ofCluster checks that a node knows the replicas of all masters. A master does not vote for a node that it doesn't know as a replica.
-func (e expected) ofCluster(c *client) error {
+// checkCluster checks that a node knows the replicas of all masters. A master does not vote for a node that it doesn't know as a replica.
+func (e readyTarget) checkCluster(c *client) error {
 	state, err1 := c.do("CLUSTER", "INFO")
 	nodes, err2 := c.do("CLUSTER", "NODES")
 	if err := errors.Join(err1, err2); err != nil {
@@ -95,11 +95,11 @@ func (e expected) ofCluster(c *client) error {
 	if infoFields(state.Text)["cluster_state"] != "ok" {
 		return errors.New("the cluster's state is not ok")
 	}
-	var masters []entry
+	var masters []nodeLine
 	replicas := map[string]int{}
 	for line := range strings.Lines(nodes.Text) {
 		if f := strings.Fields(line); len(f) >= 8 {
-			n := readEntry(f, 0)
+			n := parseNodeLine(f, 0)
 			if replicas[n.master]++; n.slots {
 				masters = append(masters, n)
 			}
@@ -113,21 +113,21 @@ func (e expected) ofCluster(c *client) error {
 	return nil
 }
 
-func (e expected) ofSentinel(c *client) error {
+func (e readyTarget) checkSentinel(c *client) error {
 	masters, err := instances(c, "MASTERS")
 	if err == nil && len(masters) == 0 {
 		err = errors.New("the sentinel monitors no master")
 	}
 	for _, m := range masters {
-		if err := e.watches(c, m); err != nil {
+		if err := e.checkMonitored(c, m); err != nil {
 			return fmt.Errorf("%s: %w", m["name"], err)
 		}
 	}
 	return err
 }
 
-// watches checks that a sentinel could replace a master. A replica or sentinel that is down counts as known, but not as usable.
-func (e expected) watches(c *client, master instance) error {
+// checkMonitored checks that a sentinel could replace a master. A replica or sentinel that is down counts as known, but not as usable.
+func (e readyTarget) checkMonitored(c *client, master instance) error {
 	replicas, err1 := instances(c, "REPLICAS", master["name"])
 	sentinels, err2 := instances(c, "SENTINELS", master["name"])
 	switch err := errors.Join(err1, err2); {

@@ -16,7 +16,7 @@ import (
 )
 
 // serving starts a node in this process, and returns it with a function that says what it lacks.
-func serving(t *testing.T, args ...string) (*node.Node, func(expected) error) {
+func serving(t *testing.T, args ...string) (*node.Node, func(readyTarget) error) {
 	t.Helper()
 	args = append(args, "--bind", "127.0.0.1", "--port", freePort(t), "--dir", t.TempDir())
 	n, err := node.Start(t.Context(), node.Config{Logger: slog.New(slog.DiscardHandler), Args: args})
@@ -24,13 +24,13 @@ func serving(t *testing.T, args ...string) (*node.Node, func(expected) error) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = n.Stop(context.Background()) })
-	return n, func(e expected) error {
+	return n, func(e readyTarget) error {
 		c, err := dial(n.Addr().String())
 		if err != nil {
 			return err
 		}
 		defer c.Close()
-		return e.of(c)
+		return e.checkServer(c)
 	}
 }
 
@@ -55,7 +55,7 @@ func TestReadySentinels(t *testing.T) {
 	t.Parallel()
 	master, masterLacks := serving(t, "--repl-diskless-sync-delay", "0")
 	host, port, _ := net.SplitHostPort(master.Addr().String())
-	sentinel := func(more ...string) func(expected) error {
+	sentinel := func(more ...string) func(readyTarget) error {
 		file := filepath.Join(t.TempDir(), "sentinel.conf")
 		if err := os.WriteFile(file, []byte("sentinel monitor m "+host+" "+port+" 2\n"+strings.Join(more, "\n")), 0o644); err != nil {
 			t.Fatal(err)
@@ -63,19 +63,19 @@ func TestReadySentinels(t *testing.T) {
 		_, lacks := serving(t, file, "--sentinel")
 		return lacks
 	}
-	until(t, "the master has 0 of 1 replicas", func() error { return masterLacks(expected{replicas: 1}) })
+	until(t, "the master has 0 of 1 replicas", func() error { return masterLacks(readyTarget{replicas: 1}) })
 	_, orphanLacks := serving(t, "--replicaof", host, freePort(t))
-	until(t, "not in sync with its master", func() error { return orphanLacks(expected{}) })
+	until(t, "not in sync with its master", func() error { return orphanLacks(readyTarget{}) })
 	early := sentinel()
-	until(t, "knows 0 of 1 replicas", func() error { return early(expected{}) })
+	until(t, "knows 0 of 1 replicas", func() error { return early(readyTarget{}) })
 
 	_, replicaLacks := serving(t, "--replicaof", host, port)
-	until(t, "<nil>", func() error { return replicaLacks(expected{replicas: 1}) })
-	until(t, "<nil>", func() error { return masterLacks(expected{replicas: 1}) })
+	until(t, "<nil>", func() error { return replicaLacks(readyTarget{replicas: 1}) })
+	until(t, "<nil>", func() error { return masterLacks(readyTarget{replicas: 1}) })
 	late := sentinel()
-	until(t, "<nil>", func() error { return late(expected{replicas: 1, sentinels: 2}) })
-	until(t, "knows 1 of 2 replicas", func() error { return late(expected{replicas: 2}) })
-	until(t, "knows 2 of 3 sentinels", func() error { return late(expected{sentinels: 3}) })
+	until(t, "<nil>", func() error { return late(readyTarget{replicas: 1, sentinels: 2}) })
+	until(t, "knows 1 of 2 replicas", func() error { return late(readyTarget{replicas: 2}) })
+	until(t, "knows 2 of 3 sentinels", func() error { return late(readyTarget{sentinels: 3}) })
 
 	withAbsent := func(peer string) func() error {
 		lines := []string{"sentinel resolve-hostnames yes", "sentinel announce-hostnames yes", "sentinel down-after-milliseconds m 1000"}
@@ -83,7 +83,7 @@ func TestReadySentinels(t *testing.T) {
 			lines = append(lines, fmt.Sprintf("sentinel known-sentinel m %s %s %040d", peer, freePort(t), i))
 		}
 		lacks := sentinel(lines...)
-		return func() error { return lacks(expected{}) }
+		return func() error { return lacks(readyTarget{}) }
 	}
 	byAddress, byName := withAbsent("127.0.0.1"), withAbsent("localhost")
 	until(t, "NOQUORUM", byAddress)
@@ -94,19 +94,19 @@ func TestReadyCluster(t *testing.T) {
 	testset.All.Only(t)
 	t.Parallel()
 	var addrs []string
-	var lacks []func(expected) error
+	var lacks []func(readyTarget) error
 	for range 2 {
 		n, check := serving(t, "--cluster-enabled", "yes", "--cluster-port", freePort(t), "--repl-diskless-sync-delay", "0")
 		addrs, lacks = append(addrs, n.Addr().String()), append(lacks, check)
 	}
-	until(t, "state is not ok", func() error { return lacks[0](expected{}) })
+	until(t, "state is not ok", func() error { return lacks[0](readyTarget{}) })
 	if err := (plan{addrs, 1, dial}).create(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if err := lacks[1](expected{replicas: 1}); err != nil {
+	if err := lacks[1](readyTarget{replicas: 1}); err != nil {
 		t.Errorf("the replica of a cluster that was just made: %v", err)
 	}
-	until(t, "knows 1 of 2 replicas", func() error { return lacks[1](expected{replicas: 2}) })
+	until(t, "knows 1 of 2 replicas", func() error { return lacks[1](readyTarget{replicas: 2}) })
 }
 
 // Checks without arguments must find a server that has its port and password from anywhere. A server that was ready stays so until its
@@ -115,13 +115,13 @@ func TestChecksFindTheServer(t *testing.T) {
 	t.Parallel()
 	master, _ := serving(t, "--repl-diskless-sync-delay", "0")
 	host, masterPort, _ := net.SplitHostPort(master.Addr().String())
-	dir, port, note := t.TempDir(), freePort(t), startedFile+"="+filepath.Join(t.TempDir(), "started")
+	dir, port, save := t.TempDir(), freePort(t), startRecordEnv+"="+filepath.Join(t.TempDir(), "started")
 	if err := os.WriteFile(filepath.Join(dir, "redis.conf"), []byte("requirepass \"a b\"\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	start := func() (kill func()) {
 		server, _ := command(t, dir, "redis.conf", "--port", port, "--replicaof", host, masterPort)
-		server.Env = append(server.Env, note, "REDISLAB_CONF_BIND=127.0.0.1")
+		server.Env = append(server.Env, save, "REDISLAB_CONF_BIND=127.0.0.1")
 		if err := server.Start(); err != nil {
 			t.Fatal(err)
 		}
@@ -133,7 +133,7 @@ func TestChecksFindTheServer(t *testing.T) {
 	check := func(args ...string) func() error {
 		return func() error {
 			cmd, out := command(t, t.TempDir(), args...)
-			cmd.Env = append(cmd.Env, note)
+			cmd.Env = append(cmd.Env, save)
 			if err := cmd.Run(); err != nil {
 				return fmt.Errorf("%w: %s", err, out)
 			}
@@ -156,7 +156,7 @@ func TestChecksFindTheServer(t *testing.T) {
 	until(t, "<nil>", check("--health"))
 }
 
-func TestFollowSubnet(t *testing.T) {
+func TestRewriteSubnet(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "sentinel.conf")
 	conf := func(ours string) string {
 		return strings.ReplaceAll(`sentinel monitor mymaster N.12 6379 2
@@ -171,7 +171,7 @@ masterauth 10.77.2.1
 		t.Fatal(err)
 	}
 	for _, now := range []string{"10.99.2", "10.99.2", "172.30.200", "10.77.2"} {
-		err := followSubnet([]string{file, "--sentinel"}, now)
+		err := rewriteSubnet([]string{file, "--sentinel"}, now)
 		if got, _ := os.ReadFile(file); string(got) != conf(now) || err != nil {
 			t.Fatalf("in %s: %v\n%s", now, err, got)
 		}
@@ -180,7 +180,7 @@ masterauth 10.77.2.1
 	if err := os.WriteFile(file, []byte(elsewhere), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	err := followSubnet([]string{file}, "10.99.2")
+	err := rewriteSubnet([]string{file}, "10.99.2")
 	if got, _ := os.ReadFile(file); string(got) != elsewhere || err != nil {
 		t.Errorf("a master outside of the subnet: %q, %v", got, err)
 	}

@@ -31,7 +31,7 @@ func TestNameAndEnvironmentChooseTheVersion(t *testing.T) {
 func TestReadyKnowsTheModeOfEachVersion(t *testing.T) {
 	for _, v := range []version.Version{version.All, version.Valkey80} {
 		_, check := serving(t, "--speaks", v.String(), "--cluster-enabled", "yes", "--cluster-port", freePort(t))
-		if err := check(expected{}); err == nil || !strings.Contains(err.Error(), "cluster") {
+		if err := check(readyTarget{}); err == nil || !strings.Contains(err.Error(), "cluster") {
 			t.Errorf("%v: a node without slots: %v", v, err)
 		}
 	}

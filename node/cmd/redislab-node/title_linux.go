@@ -7,11 +7,11 @@ import (
 	"unsafe"
 )
 
-// takeTitle returns a function that changes what ps shows for the process, or nil if that is not possible.
+// prepareTitle returns a function that changes what ps shows for the process, or nil if that is not possible.
 //
 // ps reads the memory in which the kernel left the command line and, when that is full to its end, the environment after it. Go's os.Args
 // point there, so they are copied before anything is written. So is the environment that a C library reads.
-func takeTitle() (set func(title string)) {
+func prepareTitle() (set func(title string)) {
 	space, arguments := commandLine()
 	if arguments == 0 {
 		return nil

@@ -65,7 +65,7 @@ func TestTitleLeavesTheRestAlone(t *testing.T) {
 			words[i] = strings.Clone(words[i])
 		}
 	}
-	set := takeTitle()
+	set := prepareTitle()
 	set(strings.Repeat("x", 1<<20)) // more than fits
 	set("redislab-node.test")
 	if diff := cmp.Diff(arguments, os.Args); diff != "" {

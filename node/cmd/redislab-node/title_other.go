@@ -2,5 +2,5 @@
 
 package main
 
-// takeTitle returns nil: the title of the process stays as it is.
-func takeTitle() (set func(title string)) { return nil }
+// prepareTitle returns nil: the title of the process stays as it is.
+func prepareTitle() (set func(title string)) { return nil }

@@ -16,7 +16,7 @@ import (
 	"redislab/node/files"
 )
 
-const protectedMode = directivePrefix + "PROTECTED_MODE"
+const protectedModeEnv = directivePrefix + "PROTECTED_MODE"
 
 // prepareServer turns protected mode off for a server in an image, since its clients never come from loopback. It also warns if the server
 // cannot save.
@@ -27,7 +27,7 @@ func prepareServer(program string, args []string) error {
 	if args = node.SentinelArgs(args); isSentinel(program) {
 		args = append(slices.Clone(args), "--sentinel")
 	}
-	if err := writeFirstConf(args, os.Getenv(firstConf)); err != nil {
+	if err := writeInitialConf(args, os.Getenv(initialConfEnv)); err != nil {
 		return err
 	}
 	stdin, err := peekStdin(args)
@@ -38,13 +38,13 @@ func prepareServer(program string, args []string) error {
 	if err != nil {
 		return nil // the server reports it, with the right line number
 	}
-	if warning := cannotSave(set); warning != "" {
+	if warning := saveWarning(set); warning != "" {
 		fmt.Fprintln(os.Stderr, warning)
 	}
-	if _, given := os.LookupEnv(protectedMode); given || set.Bool("protected-mode") && filepath.Base(program) != "redislab-node" {
+	if _, given := os.LookupEnv(protectedModeEnv); given || set.Bool("protected-mode") && filepath.Base(program) != "redislab-node" {
 		return nil
 	}
-	return os.Setenv(protectedMode, "no")
+	return os.Setenv(protectedModeEnv, "no")
 }
 
 // peekStdin returns the configuration on standard input, if args ask for it, and leaves it there for the server.
@@ -88,8 +88,8 @@ func parseUnprotected(args []string, stdin []byte) (*config.Set, error) {
 	})
 }
 
-// cannotSave returns a warning with the cure if the server needs its folder and cannot write to it, and "" otherwise.
-func cannotSave(set *config.Set) string {
+// saveWarning returns a warning with the cure if the server needs its folder and cannot write to it, and "" otherwise.
+func saveWarning(set *config.Set) string {
 	_, _, replica := set.ReplicaOf()
 	if set.Sentinel() || len(set.SavePoints()) == 0 && !set.Bool("appendonly") && !set.Bool("cluster-enabled") && !replica {
 		return ""

@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// endBy ends the process by a signal, so that its parent sees the same status as for redis-server.
-func endBy(s syscall.Signal) {
+// exitBySignal ends the process by a signal, so that its parent sees the same status as for redis-server.
+func exitBySignal(s syscall.Signal) {
 	var byDefault [4]uintptr // the kernel's struct sigaction, with SIG_DFL: Go's runtime would print and exit with status 2
 	const maskSize = 8
 	_, _, _ = syscall.RawSyscall6(syscall.SYS_RT_SIGACTION, uintptr(s), uintptr(unsafe.Pointer(&byDefault)), 0, maskSize, 0, 0)

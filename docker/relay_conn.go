@@ -21,14 +21,14 @@ import (
 // relayPort is the relay's port in its container.
 const relayPort = "7"
 
-// toRelay returns the way into the containers' network. The first call starts the relay.
-func (p *pod) toRelay(ctx context.Context) (*relay.Way, error) {
+// relayWay returns the way into the containers' network. The first call starts the relay.
+func (p *pod) relayWay(ctx context.Context) (*relay.Way, error) {
 	p.starting.Lock()
 	defer p.starting.Unlock()
 	if p.way != nil {
 		return p.way, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, slowPatience)
+	ctx, cancel := context.WithTimeout(ctx, startupTimeout)
 	defer cancel()
 	c, err := p.makeRelay(ctx)
 	if err != nil {

@@ -11,16 +11,16 @@ import (
 	"redislab/node/files"
 )
 
-// subnet is the environment variable with the first three numbers of the addresses of all nodes, as in 10.77.2. The compose files set it.
-const subnet = "REDISLAB_NET"
+// subnetEnv is the environment variable with the first three numbers of the addresses of all nodes, as in 10.77.2. The compose files set it.
+const subnetEnv = "REDISLAB_NET"
 
-// peerLines matches the lines in which replicas and sentinels store whom they know. Its second group is the subnet of that address. It is
+// peerLinePattern matches the lines in which replicas and sentinels store whom they know. Its second group is the subnet of that address. It is
 // compiled only when it is needed, because that takes 2 % of a start.
-const peerLines = `(?m)^((?:replicaof|slaveof|sentinel (?:monitor|known-\w+) \S+) )(\d+\.\d+\.\d+)(\.\d+ )`
+const peerLinePattern = `(?m)^((?:replicaof|slaveof|sentinel (?:monitor|known-\w+) \S+) )(\d+\.\d+\.\d+)(\.\d+ )`
 
-// followSubnet updates the addresses in the configuration file that args name, if the topology has moved to another subnet since the last
+// rewriteSubnet updates the addresses in the configuration file that args name, if the topology has moved to another subnet since the last
 // start. Otherwise every node would look for the others at their old addresses for ever. Addresses in other subnets stay.
-func followSubnet(args []string, now string) error {
+func rewriteSubnet(args []string, now string) error {
 	if now == "" || len(args) == 0 || strings.HasPrefix(args[0], "-") {
 		return nil
 	}
@@ -29,7 +29,7 @@ func followSubnet(args []string, now string) error {
 	if err != nil {
 		return nil // the server says why it cannot read its file
 	}
-	peerLine := regexp.MustCompile(peerLines)
+	peerLine := regexp.MustCompile(peerLinePattern)
 	before, err := os.ReadFile(memo)
 	if first := peerLine.FindSubmatch(text); errors.Is(err, fs.ErrNotExist) && first != nil {
 		before = first[2]
@@ -49,9 +49,9 @@ func followSubnet(args []string, now string) error {
 			err = files.Rename(file+".moved", file)
 		}
 		if err != nil {
-			return fmt.Errorf("%s has changed from %s to %s, but the addresses in %s cannot be updated: %w", subnet, before, now, file, err)
+			return fmt.Errorf("%s has changed from %s to %s, but the addresses in %s cannot be updated: %w", subnetEnv, before, now, file, err)
 		}
-		fmt.Printf("%s has changed from %s to %s: updated the addresses in %s\n", subnet, before, now, file)
+		fmt.Printf("%s has changed from %s to %s: updated the addresses in %s\n", subnetEnv, before, now, file)
 	}
 	_ = os.WriteFile(memo, []byte(now), 0o644) // without it, the first address in the file tells the old subnet
 	return nil
