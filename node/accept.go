@@ -28,21 +28,21 @@ func (n *Node) listen() error {
 }
 
 func (n *Node) listenForClients() error {
-	path, doors := n.set.String("unixsocket"), n.doors()
+	path, doors := n.directives.String("unixsocket"), n.clientPorts()
 	if len(doors) == 0 && path == "" {
 		return errors.New("Configured to not listen anywhere, exiting.")
 	}
-	if err := n.openDoors(doors); err != nil {
+	if err := n.openPorts(doors); err != nil {
 		return err
 	}
 	if path == "" {
 		return nil
 	}
-	return n.server.BindUnix(n.path(path), os.FileMode(n.set.Int("unixsocketperm")))
+	return n.server.BindUnix(n.path(path), os.FileMode(n.directives.Int("unixsocketperm")))
 }
 
 // Since this release, INFO and the log name each kind of listener.
-const namedListeners = version.Redis72
+const listenerNamesSince = version.Redis72
 
 // listener is one way in which clients can connect.
 type listener struct {
@@ -54,33 +54,33 @@ type listener struct {
 
 func (n *Node) listeners() (list []listener) {
 	if port := n.plainPort(); port != 0 {
-		list = append(list, listener{0, "tcp", n.set.Bind(), port})
+		list = append(list, listener{0, "tcp", n.directives.Bind(), port})
 	}
-	if path := n.set.String("unixsocket"); path != "" {
+	if path := n.directives.String("unixsocket"); path != "" {
 		list = append(list, listener{1, "unix", []string{path}, 0})
 	}
-	if port := n.set.Int("tls-port"); port != 0 {
-		list = append(list, listener{2, "tls", n.set.Bind(), int(port)})
+	if port := n.directives.Int("tls-port"); port != 0 {
+		list = append(list, listener{2, "tls", n.directives.Bind(), int(port)})
 	}
 	return list
 }
 
-// doors returns the ports for clients.
-func (n *Node) doors() (doors []transport.Door) {
-	if port := n.set.Int("port"); port != 0 || n.anyPort {
+// clientPorts returns the ports for clients.
+func (n *Node) clientPorts() (doors []transport.Door) {
+	if port := n.directives.Int("port"); port != 0 || n.anyPort {
 		doors = append(doors, transport.Door{Port: port})
 	}
-	if port := n.set.Int("tls-port"); port != 0 {
+	if port := n.directives.Int("tls-port"); port != 0 {
 		doors = append(doors, transport.Door{Port: port, TLS: true})
 	}
 	return doors
 }
 
-func (n *Node) openDoors(doors []transport.Door) error {
+func (n *Node) openPorts(doors []transport.Door) error {
 	if len(doors) == 0 {
 		return nil
 	}
-	err := n.server.Bind(n.set.Bind(), doors...)
+	err := n.server.Bind(n.directives.Bind(), doors...)
 	if err == nil && n.server.Addr() == nil {
 		err = &transport.DoorError{Door: doors[0], Err: errors.New("no address is available")}
 	}
@@ -90,17 +90,17 @@ func (n *Node) openDoors(doors []transport.Door) error {
 		if failed.TLS {
 			kind = "TLS"
 		}
-		if n.speaks.Behaves(namedListeners) {
+		if n.version.Behaves(listenerNamesSince) {
 			kind = strings.ToLower(kind)
 		}
 		n.warnf("Failed listening on port %d (%s), aborting.", failed.Port, kind)
-		return fmt.Errorf("Failed listening on port %d (%s), aborting: %w%s", failed.Port, kind, rootCause(err), portAdvice(failed))
+		return fmt.Errorf("Failed listening on port %d (%s), aborting: %w%s", failed.Port, kind, rootCause(err), portErrorHint(failed))
 	}
 	return err
 }
 
-// portAdvice returns a hint about a port that could not be opened, "" when the error says enough.
-func portAdvice(e *transport.DoorError) string {
+// portErrorHint returns a hint about a port that could not be opened, "" when the error says enough.
+func portErrorHint(e *transport.DoorError) string {
 	switch {
 	case syserr.Is(e, syscall.EADDRNOTAVAIL):
 		return fmt.Sprintf(". This machine does not have the address %s: change `bind`", e.Host)
@@ -113,7 +113,7 @@ func portAdvice(e *transport.DoorError) string {
 // rebind listens at the addresses and ports that the directives now name. If that fails, the node keeps its old
 // listeners. The lock is held.
 func (n *Node) rebind(directive, failure string) error {
-	if n.server.Bind(n.set.Bind(), n.doors()...) != nil {
+	if n.server.Bind(n.directives.Bind(), n.clientPorts()...) != nil {
 		if directive == "bind" {
 			n.warnf("Failed to bind")
 		}
@@ -122,11 +122,11 @@ func (n *Node) rebind(directive, failure string) error {
 	return nil
 }
 
-// gate admits connections for the transport.
-type gate struct{ n *Node }
+// acceptor admits connections for the transport.
+type acceptor struct{ n *Node }
 
 // Admit registers a new connection, or refuses it: too many clients, or protected mode.
-func (g gate) Admit(t transport.Conn, remote, local net.Addr) (client transport.Client, refusal string) {
+func (g acceptor) Admit(t transport.Conn, remote, local net.Addr) (client transport.Client, refusal string) {
 	n, addr, own := g.n, addrText(remote), addrText(local)
 	if _, unix := local.(*net.UnixAddr); unix {
 		addr = own // as in Redis: the client's end of a Unix socket has no address
@@ -135,7 +135,7 @@ func (g gate) Admit(t transport.Conn, remote, local net.Addr) (client transport.
 	if n.cluster != nil {
 		taken, full = taken+n.cluster.connections(), command.ErrMaxWithCluster
 	}
-	if int64(taken) >= n.set.Int("maxclients") {
+	if int64(taken) >= n.directives.Int("maxclients") {
 		n.stats.rejectedConns++
 		return nil, "-" + full + "\r\n"
 	}
@@ -145,20 +145,20 @@ func (g gate) Admit(t transport.Conn, remote, local net.Addr) (client transport.
 		}
 	}
 	c := n.newClient(t, addr, own)
-	c.account()
+	c.updateMemory()
 	return c, ""
 }
 
 // Shaken is called when a TLS handshake has ended. Admit leaves the check of protected mode to it, because a
 // refusal can only be sent now.
-func (g gate) Shaken(c transport.Client, failure error) (refusal string) {
+func (g acceptor) Shaken(c transport.Client, failure error) (refusal string) {
 	own := c.(*client)
 	switch {
 	case failure == nil:
 		return g.n.admitConnection(own.addr)
 	case !own.is(flagCloseNow): // otherwise the node closed the connection itself
 		reason := secure.Reason(failure)
-		if g.n.speaks.Behaves(version.Redis72) {
+		if g.n.version.Behaves(version.Redis72) {
 			reason += fmt.Sprintf(" (addr=%s laddr=%s)", own.addr, own.laddr)
 		}
 		g.n.warnf("Error accepting a client connection: %s", reason)
@@ -168,9 +168,9 @@ func (g gate) Shaken(c transport.Client, failure error) (refusal string) {
 
 // admitConnection counts a new connection, or refuses it because of protected mode.
 func (n *Node) admitConnection(addr string) (refusal string) {
-	if n.set.Bool("protected-mode") && n.access.users.Default().NoPass() && !n.isLocal(hostOf(addr)) {
+	if n.directives.Bool("protected-mode") && n.acl.users.Default().NoPass() && !n.isLocal(hostOf(addr)) {
 		n.stats.rejectedConns++
-		return "-" + protectedModeError(n.speaks) + "\r\n"
+		return "-" + protectedModeError(n.version) + "\r\n"
 	}
 	n.stats.connections++
 	return ""
@@ -207,7 +207,7 @@ func hostOf(addr string) string {
 // isLocal reports whether a client counts as being on this machine. In Redis 7.0, only 127.0.0.1, ::1 and Unix sockets do; since 7.2,
 // all of 127.0.0.0/8. The default version is as strict as 7.0, so that a client from 127.0.0.2 can stand for one from elsewhere.
 func (n *Node) isLocal(host string) bool {
-	if n.speaks != version.All && n.speaks.Behaves(version.Redis72) && strings.HasPrefix(host, "127.") {
+	if n.version != version.All && n.version.Behaves(version.Redis72) && strings.HasPrefix(host, "127.") {
 		return true
 	}
 	return host == "127.0.0.1" || host == "::1" || net.ParseIP(host) == nil

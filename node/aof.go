@@ -14,33 +14,33 @@ import (
 	"redislab/node/version"
 )
 
-// logHost is what package persist's append-only file needs from the node.
-type logHost struct {
+// aofHost is what package persist's append-only file needs from the node.
+type aofHost struct {
 	*host.Host
 	n *Node
 }
 
-func (h logHost) NoteLatency(event string, took time.Duration) { h.n.noteLatency(event, took) }
-func (h logHost) Saving() bool                                 { return h.n.persist.running != nil }
-func (h logHost) Offset() int64                                { return h.n.history.Offset }
-func (h logHost) Synced()                                      { h.n.enterAndCheckWaits() }
+func (h aofHost) NoteLatency(event string, took time.Duration) { h.n.recordLatency(event, took) }
+func (h aofHost) Saving() bool                                 { return h.n.persist.running != nil }
+func (h aofHost) Offset() int64                                { return h.n.history.Offset }
+func (h aofHost) Synced()                                      { h.n.enterAndCheckWaits() }
 
 func (n *Node) aofConfig() persist.AOFConfig {
-	s := n.set
+	s := n.directives
 	return persist.AOFConfig{
 		Dir: n.dir(), DirName: s.String("appenddirname"), FileName: s.String("appendfilename"),
 		Fsync: persist.Fsync(s.String("appendfsync")), LazySync: s.Bool("no-appendfsync-on-rewrite"),
 		Times: s.Bool("aof-timestamp-enabled"), KeepOld: s.Bool("aof-disable-auto-gc"), RDB: s.Bool("aof-use-rdb-preamble"),
 		Truncated: s.Bool("aof-load-truncated"), Steady: s.Bool("aof-rewrite-incremental-fsync"),
 		Growth: s.Int("auto-aof-rewrite-percentage"), MinSize: s.Int("auto-aof-rewrite-min-size"),
-		CatchUp: n.speaks.Behaves(version.Redis74 | version.Valkey80), Speaks: n.speaks,
+		CatchUp: n.version.Behaves(version.Redis74 | version.Valkey80), Speaks: n.version,
 	}
 }
 
 // flushAOF writes the changes of the batch to the log. It must run before the replies are sent, because a reply
 // promises that the change is kept.
 func (n *Node) flushAOF() {
-	if slow := n.debug.flushSleep + n.disk().Slow; slow > 0 && n.aof.Pending() {
+	if slow := n.debug.flushSleep + n.diskFault().Slow; slow > 0 && n.aof.Pending() {
 		n.host.Sleep(slow)
 	}
 	if err := n.aof.Flush(); err != nil {
@@ -98,9 +98,9 @@ func (n *Node) abortRewrite() {
 	n.aof.AbortRewrite()
 }
 
-// switchAOF applies CONFIG SET appendonly. A log that was switched on is complete only after a rewrite has written the data set.
-func (n *Node) switchAOF() error {
-	on := n.set.Bool("appendonly")
+// applyAppendOnly applies CONFIG SET appendonly. A log that was switched on is complete only after a rewrite has written the data set.
+func (n *Node) applyAppendOnly() error {
+	on := n.directives.Bool("appendonly")
 	if on == n.aof.On() {
 		return nil
 	}
@@ -123,19 +123,19 @@ func (n *Node) startAOF() error {
 	r := n.persist.running
 	switch {
 	case r != nil && r.Purpose != persist.ForRewrite:
-		n.ordinaryf("AOF was enabled but there is already another background operation. An AOF background was scheduled to start when possible.")
+		n.logReplEvent("AOF was enabled but there is already another background operation. An AOF background was scheduled to start when possible.")
 		return nil
 	case n.inExec:
-		n.ordinaryf("AOF was enabled during a transaction. An AOF background was scheduled to start when possible.")
+		n.logReplEvent("AOF was enabled during a transaction. An AOF background was scheduled to start when possible.")
 		return nil
 	case r != nil:
-		n.ordinaryf("AOF was enabled but there is already an AOF rewriting in background. Stopping background AOF and starting a rewrite now.")
+		n.logReplEvent("AOF was enabled but there is already an AOF rewriting in background. Stopping background AOF and starting a rewrite now.")
 		n.abortRewrite()
 	}
 	if err := n.rewriteAOF(); err != nil {
 		n.aof.Switch(false)
 		who := "Redis"
-		if n.speaks.IsValkey() {
+		if n.version.IsValkey() {
 			who = "The server"
 		}
 		n.warnf("%s needs to enable the AOF but can't trigger a background AOF rewrite operation. Check the above logs for more info about the error.", who)
@@ -146,12 +146,12 @@ func (n *Node) startAOF() error {
 
 // resumeAOF turns the log on again after a full sync, which had switched it off. If that fails, the cron tries again.
 func (n *Node) resumeAOF() {
-	if !n.set.Bool("appendonly") || n.aof.On() {
+	if !n.directives.Bool("appendonly") || n.aof.On() {
 		return
 	}
 	n.aof.Switch(true)
 	if n.persist.running == nil && n.rewriteAOF() != nil {
-		n.warnf("%s", repl.Worded(n.speaks, "Failed enabling the AOF after successful master synchronization! Trying it again in one second."))
+		n.warnf("%s", repl.Worded(n.version, "Failed enabling the AOF after successful master synchronization! Trying it again in one second."))
 	}
 }
 
@@ -170,9 +170,9 @@ func (n *Node) cmdBgrewriteaof(ctx *command.Ctx) {
 	}
 }
 
-// emptyBase writes the base of a log that starts without data.
-func (n *Node) emptyBase(w io.Writer) error {
-	r := n.beginSnapshot(persist.ForRewrite, !n.set.Bool("aof-use-rdb-preamble"))
+// writeEmptyAOFBase writes the base of a log that starts without data.
+func (n *Node) writeEmptyAOFBase(w io.Writer) error {
+	r := n.beginSnapshot(persist.ForRewrite, !n.directives.Bool("aof-use-rdb-preamble"))
 	defer n.persist.endSnapshot(r)
 	return r.EncodeLocked(w)
 }
@@ -202,13 +202,13 @@ func (n *Node) finishAOF(force bool) bool {
 	return true
 }
 
-// unlogged returns the error reply to a command while the log cannot be written. Commands from our master can't be refused: instead of
+// aofWriteRefusal returns the error reply to a command while the log cannot be written. Commands from our master can't be refused: instead of
 // losing a write, the replica ends, unless replica-ignore-disk-write-errors is set.
-func (n *Node) unlogged(c *client, write bool, reason error) string {
+func (n *Node) aofWriteRefusal(c *client, write bool, reason error) string {
 	if !c.is(flagMaster) {
 		return fmt.Sprintf(command.ErrMisconfAOF, reason)
 	}
-	if write && !n.loading.active && !n.set.Bool("replica-ignore-disk-write-errors") { // data that is being loaded is on disk already
+	if write && !n.loading.active && !n.directives.Bool("replica-ignore-disk-write-errors") { // data that is being loaded is on disk already
 		n.warnf("Replica was unable to write command to disk.")
 		n.host.End(fmt.Errorf("a replica was unable to write a command to disk: %w", reason))
 	}

@@ -19,7 +19,7 @@ func (n *Node) listenAndReplay(ctx context.Context) error {
 	if err != nil {
 		n.warnf("%v", err)
 		if errors.Is(err, os.ErrNotExist) {
-			err = fmt.Errorf("%w. The manifest in %s names this file: restore it from a backup", err, n.path(n.set.String("appenddirname")))
+			err = fmt.Errorf("%w. The manifest in %s names this file: restore it from a backup", err, n.path(n.directives.String("appenddirname")))
 		}
 		return err
 	}
@@ -31,8 +31,8 @@ func (n *Node) listenAndReplay(ctx context.Context) error {
 		n.leave()
 		return err
 	}
-	err = n.replay(stored)
-	if err != nil && !givenUp(err) {
+	err = n.replayAOF(stored)
+	if err != nil && !isCanceled(err) {
 		n.warnf("%v", err)
 	}
 	return err
@@ -45,10 +45,10 @@ func (n *Node) openAOF() (*persist.Stored, error) {
 	return n.aof.Stored()
 }
 
-// replay loads the log and then opens it for new writes. The caller holds the lock; replay releases it.
-func (n *Node) replay(stored *persist.Stored) error {
+// replayAOF loads the log and then opens it for new writes. The caller holds the lock; replay releases it.
+func (n *Node) replayAOF(stored *persist.Stored) error {
 	began := n.host.Now()
-	found, err := stored.Load(&replay{n: n, load: n.loading.Load})
+	found, err := stored.Load(&aofReplay{n: n, load: n.loading.Load})
 	if errors.Is(err, persist.ErrAborted) {
 		return err // the node has ended, the lock is not held
 	}
@@ -60,23 +60,23 @@ func (n *Node) replay(stored *persist.Stored) error {
 	if found {
 		n.noticef("DB loaded from append only file: %.3f seconds", n.host.Now().Sub(began).Seconds())
 	}
-	return n.aof.Start(n.emptyBase)
+	return n.aof.Start(n.writeEmptyAOFBase)
 }
 
-// replay runs the commands of an append-only file. Its client has no connection and is trusted like our master: each command was
+// aofReplay runs the commands of an append-only file. Its client has no connection and is trusted like our master: each command was
 // accepted when it was logged, so no current limit may refuse it.
-type replay struct {
+type aofReplay struct {
 	n     *Node
 	load  *persist.Load
 	c     *client
 	multi bool
 	queue [][][]byte
 
-	expected bool // expect has been called
+	presized bool // expect has been called
 }
 
 // LoadRDB loads the base file. It keeps expired keys, because the commands that follow may depend on them.
-func (r *replay) LoadRDB(file *bufio.Reader) error {
+func (r *aofReplay) LoadRDB(file *bufio.Reader) error {
 	keep := r.load.KeepExpired
 	r.load.KeepExpired = true
 	err := r.load.RDB(file)
@@ -89,11 +89,11 @@ func (r *replay) LoadRDB(file *bufio.Reader) error {
 }
 
 // LoadCommands runs the commands of one file.
-func (r *replay) LoadCommands(commands *aof.Reader) error {
+func (r *aofReplay) LoadCommands(commands *aof.Reader) error {
 	n := r.n
 	c := &client{n: n, authed: true, flags: flagMaster, db: n.ks.DB(0)}
 	c.w.Proto = 2
-	c.ctx = command.Ctx{Writer: &c.w, Speaks: n.speaks, Keys: n.ks, Server: n, Client: c}
+	c.ctx = command.Ctx{Writer: &c.w, Speaks: n.version, Keys: n.ks, Server: n, Client: c}
 	r.c, r.multi, r.queue = c, false, nil
 	err := r.load.Commands(commands, r.batch)
 	if errors.Is(err, persist.ErrAborted) {
@@ -104,11 +104,11 @@ func (r *replay) LoadCommands(commands *aof.Reader) error {
 }
 
 // batch runs the commands of one batch.
-func (r *replay) batch(b *aof.Batch) error {
+func (r *aofReplay) batch(b *aof.Batch) error {
 	var keys [store.PrefetchKeys][]byte
 	for i := range b.Len() {
-		if !r.expected && (i > 0 || !isWord(b.Command(0)[0], "select")) {
-			r.expect(b) // a SELECT at the beginning has chosen the database
+		if !r.presized && (i > 0 || !isWord(b.Command(0)[0], "select")) {
+			r.presize(b) // a SELECT at the beginning has chosen the database
 		}
 		if i%store.PrefetchKeys == 0 {
 			ahead := keys[:0]
@@ -126,12 +126,12 @@ func (r *replay) batch(b *aof.Batch) error {
 	return nil
 }
 
-// mostExpected is the largest number of keys for which expect reserves memory.
-const mostExpected = 4 << 20
+// maxPresizedKeys is the largest number of keys for which expect reserves memory.
+const maxPresizedKeys = 4 << 20
 
-// expect reserves memory for the keys of an empty database if most commands of the first batch have a key of their own.
-func (r *replay) expect(b *aof.Batch) {
-	r.expected = true
+// presize reserves memory for the keys of an empty database if most commands of the first batch have a key of their own.
+func (r *aofReplay) presize(b *aof.Batch) {
+	r.presized = true
 	names := make(map[string]bool, b.Len())
 	for argv := range b.Commands() {
 		if len(argv) > 1 {
@@ -139,12 +139,12 @@ func (r *replay) expect(b *aof.Batch) {
 		}
 	}
 	if len(names) > b.Len()*9/10 {
-		r.c.db.Expect(int(min(r.load.Total*int64(len(names))/max(b.End, 1), mostExpected)), 0)
+		r.c.db.Expect(int(min(r.load.Total*int64(len(names))/max(b.End, 1), maxPresizedKeys)), 0)
 	}
 }
 
 // command runs one command. Commands of a transaction wait for its EXEC; without an EXEC they never run.
-func (r *replay) command(argv [][]byte) error {
+func (r *aofReplay) command(argv [][]byte) error {
 	n := r.n
 	spec, outcome := n.table.Lookup(argv)
 	switch {
@@ -174,19 +174,19 @@ func (r *replay) command(argv [][]byte) error {
 
 // run does what call does, except for what concerns clients, replicas and statistics. If a command fails and propagation-error-behavior
 // is `panic`, it returns an error, which ends the node.
-func (r *replay) run(spec *command.Spec, argv [][]byte) error {
+func (r *aofReplay) run(spec *command.Spec, argv [][]byte) error {
 	n, c := r.n, r.c
 	ctx := &c.ctx
 	ctx.Spec, ctx.Argv, ctx.DB, ctx.Now = spec, argv, c.db, n.ks.Now
 	ctx.Dirty, ctx.Replaced, ctx.NoPropagate, ctx.Blocked = 0, nil, false, nil
 	n.ks.Expiry = store.ExpiryIgnore
-	others := len(n.ops)
+	others := len(n.toPropagate)
 	n.beginUnit()
 	spec.Handler(ctx)
 	n.ks.Settle()
-	n.unit--
-	clear(n.ops[others:]) // the log has these commands already
-	n.ops = n.ops[:others]
+	n.unitDepth--
+	clear(n.toPropagate[others:]) // the log has these commands already
+	n.toPropagate = n.toPropagate[:others]
 	n.persist.dirty += int64(ctx.Dirty)
 	defer c.w.Reset()
 	reply := c.w.Buf
@@ -195,7 +195,7 @@ func (r *replay) run(spec *command.Spec, argv [][]byte) error {
 	}
 	n.stats.unexpectedErrors++
 	n.warnf("== CRITICAL == This server is sending an error to its AOF-loading-client: '%s' after processing the command '%s'", reply[:len(reply)-2], spec.FullName())
-	if n.set.String("propagation-error-behavior") != "panic" {
+	if n.directives.String("propagation-error-behavior") != "panic" {
 		return nil
 	}
 	return fmt.Errorf("This server panicked sending an error to its AOF-loading-client after processing the command '%s'", spec.FullName())
@@ -212,7 +212,7 @@ func (n *Node) debugLoadAOF(ctx *command.Ctx) {
 	if err == nil {
 		load := n.beginLoad(n.host.Context(), stored.Total)
 		load.Held = true
-		_, err = stored.Load(&replay{n: n, load: load})
+		_, err = stored.Load(&aofReplay{n: n, load: load})
 		n.endLoad()
 	}
 	if err != nil {
@@ -221,6 +221,6 @@ func (n *Node) debugLoadAOF(ctx *command.Ctx) {
 		return
 	}
 	n.persist.dirty = 0
-	n.ordinaryf("Append Only File loaded by DEBUG LOADAOF")
+	n.logReplEvent("Append Only File loaded by DEBUG LOADAOF")
 	ctx.OK()
 }

@@ -8,8 +8,8 @@ import (
 	"redislab/node/host"
 )
 
-// blocked is what a client waits for. Exactly one of the groups of fields is in use.
-type blocked struct {
+// blockState is what a client waits for. Exactly one of the groups of fields is in use.
+type blockState struct {
 	// keys: the command is run again when one of them becomes ready
 	keys  *command.Block
 	serve command.Handler // what runs instead of the command, see Block.Serve
@@ -26,26 +26,28 @@ type blocked struct {
 	asking bool // the command came after ASKING
 
 	// wait: WAIT or WAITAOF for acknowledgements
-	wait     bool
-	fsynced  bool // WAITAOF: only what is on disk counts
-	local    bool // … and it must be on our own disk too
-	replicas int
-	offset   int64
+	forAcks         bool
+	needsFsync      bool // WAITAOF: only what is on disk counts
+	needsLocalFsync bool // … and it must be on our own disk too
+	replicas        int
+	offset          int64
 
-	outside  bool // something without the node's lock has the reply: MIGRATE's target, or Config.Own
+	external bool // something without the node's lock has the reply: MIGRATE's target, or Config.Own
 	paused   bool // CLIENT PAUSE: argv is processed from the start afterwards
 	shutdown bool // SHUTDOWN that waits for replicas
 }
 
 // blockedClients finds blocked clients by the keys that they wait for, in the order in which they began to wait.
 type blockedClients struct {
-	byKey   map[watchKey][]*client
-	readers map[watchKey]bool // keys for which a waiting client also wants to know when they are deleted: its Block has Serve
-	acks    []*client         // clients in WAIT
-	count   int
+	byKey          map[watchKey][]*client
+	wakeOnDelete   map[watchKey]bool // keys for which a waiting client also wants to know when they are deleted: its Block has Serve
+	waitingForAcks []*client         // clients in WAIT
+	count          int
 }
 
-func (b *blockedClients) init() { b.byKey, b.readers = map[watchKey][]*client{}, map[watchKey]bool{} }
+func (b *blockedClients) init() {
+	b.byKey, b.wakeOnDelete = map[watchKey][]*client{}, map[watchKey]bool{}
+}
 
 func (b *blockedClients) waitsFor(db int, key string) bool {
 	return len(b.byKey) > 0 && len(b.byKey[watchKey{db, key}]) > 0
@@ -54,15 +56,15 @@ func (b *blockedClients) waitsFor(db int, key string) bool {
 // readyKeys holds the keys that got a value or lost it since blocked clients were last served.
 type readyKeys struct {
 	list []watchKey
-	have map[watchKey]bool
+	seen map[watchKey]bool
 }
 
-func (r *readyKeys) init() { r.have = map[watchKey]bool{} }
+func (r *readyKeys) init() { r.seen = map[watchKey]bool{} }
 
 func (r *readyKeys) add(db int, key string) {
 	k := watchKey{db, key}
-	if !r.have[k] {
-		r.have[k] = true
+	if !r.seen[k] {
+		r.seen[k] = true
 		r.list = append(r.list, k)
 	}
 }
@@ -70,27 +72,27 @@ func (r *readyKeys) add(db int, key string) {
 // blockOnKeys blocks the client as its command asked. A client whose command was run again and must wait on
 // keeps its place in the queues.
 func (n *Node) blockOnKeys(c *client, spec *command.Spec, argv [][]byte, took time.Duration) {
-	defer n.armRecheck(c, c.ctx.Blocked.Recheck)
+	defer n.startRecheckTimer(c, c.ctx.Blocked.Recheck)
 	if c.block != nil {
 		return
 	}
 	b := c.ctx.Blocked
-	c.block = &blocked{keys: b, db: c.db.ID, spec: spec, argv: copyArgs(argv), took: took, asking: c.is(flagAsking)}
-	n.waiting.count++
+	c.block = &blockState{keys: b, db: c.db.ID, spec: spec, argv: copyArgs(argv), took: took, asking: c.is(flagAsking)}
+	n.blockedClients.count++
 	for _, key := range b.Keys {
 		k := watchKey{c.db.ID, key}
 		if b.Serve != nil {
-			n.waiting.readers[k] = true
+			n.blockedClients.wakeOnDelete[k] = true
 		}
-		if queue := n.waiting.byKey[k]; len(queue) == 0 || queue[len(queue)-1] != c { // otherwise the command names the key twice
-			n.waiting.byKey[k] = append(queue, c)
+		if queue := n.blockedClients.byKey[k]; len(queue) == 0 || queue[len(queue)-1] != c { // otherwise the command names the key twice
+			n.blockedClients.byKey[k] = append(queue, c)
 		}
 	}
-	n.armBlock(c, b.Timeout, func() { n.expireBlock(c) })
+	n.startBlockTimer(c, b.Timeout, func() { n.timeOutBlock(c) })
 }
 
-// armBlock starts the timer of the client's current wait. over runs under the lock, unless the wait has ended before.
-func (n *Node) armBlock(c *client, timeout time.Duration, over func()) {
+// startBlockTimer starts the timer of the client's current wait. over runs under the lock, unless the wait has ended before.
+func (n *Node) startBlockTimer(c *client, timeout time.Duration, over func()) {
 	if timeout <= 0 {
 		return
 	}
@@ -102,13 +104,13 @@ func (n *Node) armBlock(c *client, timeout time.Duration, over func()) {
 	})
 }
 
-// expireBlock replies to a blocked command whose timeout has passed.
-func (n *Node) expireBlock(c *client) {
+// timeOutBlock replies to a blocked command whose timeout has passed.
+func (n *Node) timeOutBlock(c *client) {
 	b := c.block
-	n.countEnded(c, b, false)
+	n.recordUnblockedCall(c, b, false)
 	n.unblock(c)
 	c.ctx.Writer, c.ctx.Argv, c.ctx.DB = &c.w, b.argv, n.ks.DB(b.db)
-	mark := c.begin()
+	mark := c.beginReply()
 	b.keys.OnExpiry(&c.ctx)
 	c.ctx.Argv = nil
 	c.afterReply(mark)
@@ -126,32 +128,32 @@ func (n *Node) unblock(c *client) {
 	b.timer.Stop()
 	b.recheck.Stop()
 	switch {
-	case b.outside:
+	case b.external:
 		return
 	case b.paused:
-		n.pause.waiting = remove(n.pause.waiting, c)
+		n.pause.waiting = removeClient(n.pause.waiting, c)
 		c.flags &^= flagPaused
 		return
-	case b.wait:
-		n.waiting.acks = remove(n.waiting.acks, c)
-		n.countEnded(c, b, false) // however it has ended: after an error, Redis too counts it twice
+	case b.forAcks:
+		n.blockedClients.waitingForAcks = removeClient(n.blockedClients.waitingForAcks, c)
+		n.recordUnblockedCall(c, b, false) // however it has ended: after an error, Redis too counts it twice
 	case b.shutdown:
-		n.shutting.callers = remove(n.shutting.callers, c)
+		n.shutdown.callers = removeClient(n.shutdown.callers, c)
 	default:
 		for _, key := range b.keys.Keys {
 			k := watchKey{b.db, key}
-			if rest := remove(n.waiting.byKey[k], c); len(rest) > 0 {
-				n.waiting.byKey[k] = rest
+			if rest := removeClient(n.blockedClients.byKey[k], c); len(rest) > 0 {
+				n.blockedClients.byKey[k] = rest
 			} else {
-				delete(n.waiting.byKey, k)
-				delete(n.waiting.readers, k)
+				delete(n.blockedClients.byKey, k)
+				delete(n.blockedClients.wakeOnDelete, k)
 			}
 		}
 	}
-	n.waiting.count--
+	n.blockedClients.count--
 }
 
-func remove(list []*client, c *client) []*client {
+func removeClient(list []*client, c *client) []*client {
 	switch i := slices.Index(list, c); {
 	case i < 0:
 		return list
@@ -163,16 +165,16 @@ func remove(list []*client, c *client) []*client {
 	}
 }
 
-// serveReady serves blocked clients from the keys that became ready, the client that has waited longest first. Serving a client may make
-// other keys ready (BLMOVE), so serveReady repeats until no key is left.
-func (n *Node) serveReady() {
+// serveReadyKeys serves blocked clients from the keys that became ready, the client that has waited longest first. Serving a client may make
+// other keys ready (BLMOVE), so serveReadyKeys repeats until no key is left.
+func (n *Node) serveReadyKeys() {
 	if n.scripts.run != nil {
 		return // nobody may see the data in the middle of a script
 	}
 	for len(n.ready.list) > 0 {
 		list := n.ready.list
 		n.ready.list = nil
-		clear(n.ready.have)
+		clear(n.ready.seen)
 		for _, k := range list {
 			n.serveKey(k)
 		}
@@ -182,20 +184,20 @@ func (n *Node) serveReady() {
 // serveKey offers a key to the waiting clients in turn. It stops when the key has nothing left for them, because there may be many.
 // Meanwhile only a client that was served leaves the queue, so at stays valid.
 func (n *Node) serveKey(k watchKey) {
-	for at := 0; at < len(n.waiting.byKey[k]); {
-		c := n.waiting.byKey[k][at]
-		n.retry(c, k)
-		if queue := n.waiting.byKey[k]; at < len(queue) && queue[at] == c {
+	for at := 0; at < len(n.blockedClients.byKey[k]); {
+		c := n.blockedClients.byKey[k][at]
+		n.retryBlocked(c, k)
+		if queue := n.blockedClients.byKey[k]; at < len(queue) && queue[at] == c {
 			at++ // this client waits on
 		}
-		if !n.waiting.readers[k] && n.ks.DB(k.db).Peek([]byte(k.key)) == nil {
+		if !n.blockedClients.wakeOnDelete[k] && n.ks.DB(k.db).Peek([]byte(k.key)) == nil {
 			return
 		}
 	}
 }
 
-// retry runs a blocked command again if the key now holds what the command waits for.
-func (n *Node) retry(c *client, k watchKey) {
+// retryBlocked runs a blocked command again if the key now holds what the command waits for.
+func (n *Node) retryBlocked(c *client, k watchKey) {
 	b := c.block
 	if b == nil || b.keys == nil || c.is(flagCloseNow) {
 		return
@@ -209,18 +211,18 @@ func (n *Node) retry(c *client, k watchKey) {
 	} else if o == nil || o.Kind() != b.keys.Kind {
 		return
 	}
-	if n.sleepsOn(c, k) {
+	if n.heldByPause(c, k) {
 		return
 	}
-	if n.caching.on {
-		defer n.endCaching(c, b.argv)
+	if n.tracking.active {
+		defer n.trackAfterCommand(c, b.argv)
 	}
-	mark := c.begin()
+	mark := c.beginReply()
 	c.ctx.Retry, c.ctx.Ready, c.ctx.Blocked = true, k.key, nil
 	own := c.db
 	c.db = n.ks.DB(b.db)
 	n.current = c
-	if refusal := n.refusedAgain(c, b); refusal != "" {
+	if refusal := n.refusalOnWake(c, b); refusal != "" {
 		n.cmdStats[b.spec.ID].rejected++
 		c.w.Error(refusal)
 	} else {
@@ -239,10 +241,10 @@ func (n *Node) retry(c *client, k watchKey) {
 	n.resuming = append(n.resuming, c)
 }
 
-// signalAll marks all keys of a database that clients wait for as ready, after a change of the whole database
+// markAllReady marks all keys of a database that clients wait for as ready, after a change of the whole database
 // such as SWAPDB or a full sync.
-func (n *Node) signalAll(db int) {
-	for k := range n.waiting.byKey {
+func (n *Node) markAllReady(db int) {
+	for k := range n.blockedClients.byKey {
 		if k.db == db {
 			n.ready.add(k.db, k.key)
 		}
@@ -255,9 +257,9 @@ func (n *Node) unblockAll(text string) {
 		if c.block == nil || c.block.paused || c.block.shutdown {
 			continue
 		}
-		n.countEnded(c, c.block, true)
+		n.recordUnblockedCall(c, c.block, true)
 		n.unblock(c)
-		mark := c.begin()
+		mark := c.beginReply()
 		c.w.Error(text)
 		c.flags |= flagCloseAfter
 		c.afterReply(mark)

@@ -37,18 +37,18 @@ type Memory interface {
 }
 
 const (
-	outputShare = 2                // times Memory, for output that clients have not read yet
-	logShare    = 8                // Disk divided by this, for the log file: scripts write to it too
-	scriptShare = 16               // times Memory, for the growth of the process during a script: other work adds to that growth
-	longestRun  = 30 * time.Second // how long a script may run
-	mostCounted = 20000            // the highest value of the directives that counted returns
+	outputLimitFactor  = 2                // times Memory, for output that clients have not read yet
+	logSizeDivisor     = 8                // Disk divided by this, for the log file: scripts write to it too
+	scriptMemoryFactor = 16               // times Memory, for the growth of the process during a script: other work adds to that growth
+	maxScriptTime      = 30 * time.Second // how long a script may run
+	maxCountDirective  = 20000            // the highest value of the directives that counted returns
 
-	quickRun = 50 * time.Millisecond // a script that ends sooner needs no turn
-	turnLook = 10 * time.Millisecond // how often a script that waits for a turn checks whether it must end
+	shortScriptTime  = 50 * time.Millisecond // a script that ends sooner needs no turn
+	turnPollInterval = 10 * time.Millisecond // how often a script that waits for a turn checks whether it must end
 )
 
-// errLongReply ends a script when a command replies with more than the bounds allow.
-const errLongReply = "the reply is longer than this node allows"
+// errReplyTooLong ends a script when a command replies with more than the bounds allow.
+const errReplyTooLong = "the reply is longer than this node allows"
 
 // errNoDebugger is the reply to SCRIPT DEBUG. Each debug session would copy the node, and its script could run for any time.
 const errNoDebugger = "ERR scripts are not debugged on this node"
@@ -68,18 +68,18 @@ func costlyDirectives() []string {
 		"hash-max-listpack-entries", "zset-max-listpack-entries", "set-max-intset-entries", "stream-node-max-entries"}
 }
 
-// within returns an error if the directives ask for more than the node's bounds allow.
-func (c *Config) within(s *config.Set) error {
+// checkBounds returns an error if the directives ask for more than the node's bounds allow.
+func (c *Config) checkBounds(s *config.Set) error {
 	if c.Bounds == nil {
 		return nil
 	}
 	for _, name := range fileDirectives() {
-		if at := s.String(name); at != "" && !c.inside(at) {
+		if at := s.String(name); at != "" && !c.inWorkDir(at) {
 			return &config.ArgError{Name: name, Reason: errProtected}
 		}
 	}
 	for _, name := range costlyDirectives() {
-		if s.Int(name) > mostCounted {
+		if s.Int(name) > maxCountDirective {
 			return &config.ArgError{Name: name, Reason: errProtected}
 		}
 	}
@@ -94,8 +94,8 @@ func (c *Config) within(s *config.Set) error {
 	return nil
 }
 
-// inside reports whether a file is in WorkDir. It need not follow links, because no client can create one there.
-func (c *Config) inside(name string) bool {
+// inWorkDir reports whether a file is in WorkDir. It need not follow links, because no client can create one there.
+func (c *Config) inWorkDir(name string) bool {
 	if c.Bounds == nil {
 		return true
 	}
@@ -105,7 +105,7 @@ func (c *Config) inside(name string) bool {
 
 // readFile reads a file of the configuration.
 func (c *Config) readFile(name string) ([]byte, error) {
-	if !c.inside(name) {
+	if !c.inWorkDir(name) {
 		return nil, fmt.Errorf("%s: %w", name, os.ErrPermission)
 	}
 	return os.ReadFile(c.resolve(name))
@@ -114,41 +114,41 @@ func (c *Config) readFile(name string) ([]byte, error) {
 // needsTurn reports whether a script needs a turn before it may continue.
 func (n *Node) needsTurn(run *scriptRun) bool {
 	b := n.cfg.Bounds
-	return b != nil && b.Turns != nil && !run.turn && time.Since(run.since) > quickRun
+	return b != nil && b.Turns != nil && !run.hasTurn && time.Since(run.blockingSince) > shortScriptTime
 }
 
-// awaitTurn waits for a turn if the script needs one, but no longer than turnLook. The caller must not hold the lock.
+// awaitTurn waits for a turn if the script needs one, but no longer than turnPollInterval. The caller must not hold the lock.
 func (n *Node) awaitTurn(run *scriptRun) {
 	if !n.needsTurn(run) {
 		return
 	}
 	select {
 	case n.cfg.Bounds.Turns <- struct{}{}:
-		run.turn, run.since = true, time.Now() // the time spent waiting does not count
-	case <-time.After(turnLook):
+		run.hasTurn, run.blockingSince = true, time.Now() // the time spent waiting does not count
+	case <-time.After(turnPollInterval):
 	}
 }
 
 // endTurn gives the script's turn back, if it has one.
 func (n *Node) endTurn(run *scriptRun) {
-	if run.turn {
-		run.turn = false
+	if run.hasTurn {
+		run.hasTurn = false
 		<-n.cfg.Bounds.Turns
 	}
 }
 
-// roomToSave returns a disk-full error when Config.Disk says so, or when the node's folder has reached its limit. Snapshots could fill the
+// checkDiskSpace returns a disk-full error when Config.Disk says so, or when the node's folder has reached its limit. Snapshots could fill the
 // disk otherwise, because each one can have another name.
-func (n *Node) roomToSave() error {
+func (n *Node) checkDiskSpace() error {
 	root := n.cfg.resolve(".")
-	if b := n.cfg.Bounds; !n.disk().Full && (b == nil || persist.Held(root) < b.Disk) {
+	if b := n.cfg.Bounds; !n.diskFault().Full && (b == nil || persist.Held(root) < b.Disk) {
 		return nil
 	}
 	return &os.PathError{Op: "write", Path: root, Err: syscall.ENOSPC}
 }
 
-// measured reports whether memory is limited by maxmemory or by Bounds.
-func (n *Node) measured() bool { return n.settings.maxmemory > 0 || n.cfg.Bounds != nil }
+// hasMemoryLimit reports whether memory is limited by maxmemory or by Bounds.
+func (n *Node) hasMemoryLimit() bool { return n.settings.maxmemory > 0 || n.cfg.Bounds != nil }
 
 // exceedsBounds reports whether the node would exceed its bounds with this many more bytes.
 func (n *Node) exceedsBounds(more int64) bool {
@@ -160,9 +160,9 @@ func (n *Node) exceedsBounds(more int64) bool {
 	return b.Shared != nil && !b.Shared.Room(used, more) || more > b.Memory-used // a client may ask for any number, so a sum could overflow
 }
 
-// lacksRoom is exceedsBounds for a command whose arguments take this many bytes. SETRANGE and SETBIT also need shared memory for their offset,
+// argsExceedBounds is exceedsBounds for a command whose arguments take this many bytes. SETRANGE and SETBIT also need shared memory for their offset,
 // since every small node could otherwise jump to its own limit with a few bytes.
-func (n *Node) lacksRoom(spec *command.Spec, argv [][]byte, bytes int64) bool {
+func (n *Node) argsExceedBounds(spec *command.Spec, argv [][]byte, bytes int64) bool {
 	if b := n.cfg.Bounds; b != nil && b.Shared != nil && (spec.Name == "setrange" || spec.Name == "setbit") && len(argv) > 2 {
 		offset, _ := strconv.ParseInt(string(argv[2]), 10, 64) // the command itself refuses what is no number, or too large
 		if spec.Name == "setbit" {
@@ -179,8 +179,8 @@ func (n *Node) lacksRoom(spec *command.Spec, argv [][]byte, bytes int64) bool {
 	return n.exceedsBounds(bytes)
 }
 
-// bounded returns a directive's limit, where 0 means none, or share times Bounds.Memory if that is less.
-func (n *Node) bounded(limit, share int64) int64 {
+// boundedLimit returns a directive's limit, where 0 means none, or share times Bounds.Memory if that is less.
+func (n *Node) boundedLimit(limit, share int64) int64 {
 	b := n.cfg.Bounds
 	if b == nil || limit > 0 && limit < b.Memory*share {
 		return limit
@@ -188,18 +188,18 @@ func (n *Node) bounded(limit, share int64) int64 {
 	return b.Memory * share
 }
 
-// mostBulk returns the length of the longest value that a client may send or create.
-func (n *Node) mostBulk() int64 { return n.bounded(n.set.Int("proto-max-bulk-len"), 1) }
+// maxBulkLen returns the length of the longest value that a client may send or create.
+func (n *Node) maxBulkLen() int64 { return n.boundedLimit(n.directives.Int("proto-max-bulk-len"), 1) }
 
-var errNoNames = errors.New("a node with bounds takes addresses only")
+var errNoDNS = errors.New("a node with bounds takes addresses only")
 
-// literal returns an IP address unchanged, and the address of localhost. It refuses all other names.
-func literal(host string) (string, error) {
+// resolveLiteral returns an IP address unchanged, and the address of localhost. It refuses all other names.
+func resolveLiteral(host string) (string, error) {
 	if strings.EqualFold(host, "localhost") {
 		return "127.0.0.1", nil
 	}
 	if _, err := netip.ParseAddr(host); err != nil {
-		return "", fmt.Errorf("resolving %s: %w", host, errNoNames)
+		return "", fmt.Errorf("resolving %s: %w", host, errNoDNS)
 	}
 	return host, nil
 }

@@ -56,40 +56,40 @@ type client struct {
 	created    int64 // ms
 	lastActive int64 // ms
 
-	w       resp.Writer // output that the transport has not taken yet
-	out     output      // … and output that it has
-	muted   bool        // output from muteAt on is dropped, except for kept
-	muteAt  resp.Mark
-	pushing bool // a message that must be kept is being written
-	kept    []byte
-	held    []byte // messages that wait for the reply to its own command
-	earlier int64  // unread output from before RESET ended the login
-	softAt  int64  // when the soft output limit was first exceeded (ms), 0 if it is not
-	hold    bool   // output must not be taken (a replica waiting for its RDB)
-	queued  bool   // is in Node.pending
+	w                 resp.Writer // output that the transport has not taken yet
+	out               sentOutput  // … and output that it has
+	replyMuted        bool        // output from muteMark on is dropped, except for kept
+	muteMark          resp.Mark
+	pushing           bool // a message that must be kept is being written
+	keptPushes        []byte
+	heldPushes        []byte // messages that wait for the reply to its own command
+	outputBeforeReset int64  // unread output from before RESET ended the login
+	softLimitSince    int64  // when the soft output limit was first exceeded (ms), 0 if it is not
+	holdOutput        bool   // output must not be taken (a replica waiting for its RDB)
+	queued            bool   // is in Node.pending
 
 	reader resp.Reader
 	in     []byte // input that is not a whole command yet, or that came while the client was blocked
 
-	ctx  command.Ctx
-	db   *store.DB
-	last *command.Spec // the last command, nil if it was unknown
+	ctx         command.Ctx
+	db          *store.DB
+	lastCommand *command.Spec // the last command, nil if it was unknown
 
-	multi   *multi
-	watched []watched
-	caching *caching // nil unless it sent CLIENT TRACKING
-	block   *blocked
-	late    *Trouble     // what is to go wrong with a command that was delayed for it, while that command runs
-	replica *replicaLink // what a master keeps for a replica
-	woff    int64        // replication offset after the client's last write, for WAIT
+	multi        *multi
+	watched      []watchedKey
+	tracking     *trackingOptions // nil unless it sent CLIENT TRACKING
+	block        *blockState
+	delayedFault *Trouble     // what is to go wrong with a command that was delayed for it, while that command runs
+	replica      *replicaLink // what a master keeps for a replica
+	writeOffset  int64        // replication offset after the client's last write, for WAIT
 
-	share clientShare // its part of what maxmemory-clients limits
+	memoryAccount memoryAccount // its part of what maxmemory-clients limits
 }
 
 func (c *client) is(f clientFlags) bool { return c.flags&f != 0 }
 
-// plain reports whether the connection was made without TLS.
-func (c *client) plain() bool { return c.t != nil && !c.t.TLS() }
+// isPlaintext reports whether the connection was made without TLS.
+func (c *client) isPlaintext() bool { return c.t != nil && !c.t.TLS() }
 
 // isReplica reports whether the client is a replica. Redis counts monitors as replicas too; isReplica does not.
 func (c *client) isReplica() bool { return c.is(flagReplica) && !c.is(flagMonitor) }
@@ -103,15 +103,15 @@ func (n *Node) newClient(t transport.Conn, addr, laddr string) *client {
 	}
 	c.w.Proto, c.w.Full = 2, c.blockFull
 	c.reader.Limits = resp.DefaultLimits()
-	c.reader.Limits.MaxBulk = n.mostBulk()
+	c.reader.Limits.MaxBulk = n.maxBulkLen()
 	c.logOut()
-	c.ctx = command.Ctx{Writer: &c.w, Speaks: n.speaks, Keys: n.ks, Server: n, Client: c}
+	c.ctx = command.Ctx{Writer: &c.w, Speaks: n.version, Keys: n.ks, Server: n, Client: c}
 	n.clients[c.id] = c
 	return c
 }
 
-// ready has the transport look at the client at the end of the batch.
-func (c *client) ready() {
+// markPending has the transport look at the client at the end of the batch.
+func (c *client) markPending() {
 	if !c.queued && c.t != nil {
 		c.queued = true
 		c.n.pending = append(c.n.pending, c)
@@ -124,20 +124,20 @@ func (c *client) closeAsync() {
 	if c.t != nil {
 		c.t.Cut()
 	}
-	c.ready()
+	c.markPending()
 }
 
 // Gone implements transport.Client.
 func (c *client) Gone() {
 	c.out.timeout.Stop()
-	c.n.drop(c)
+	c.n.removeClient(c)
 }
 
-// pushed must be called after writing to a client from outside its own command.
-func (c *client) pushed() {
+// afterPush must be called after writing to a client from outside its own command.
+func (c *client) afterPush() {
 	c.checkOutputLimit()
-	c.account()
-	c.ready()
+	c.updateMemory()
+	c.markPending()
 }
 
 // outputClass returns the client's row in client-output-buffer-limit.
@@ -155,7 +155,7 @@ func (c *client) outputClass() int {
 func (c *client) checkOutputLimit() {
 	size := c.unread()
 	if size < 1024 || c.is(flagCloseNow|flagMaster) {
-		c.softAt = 0
+		c.softLimitSince = 0
 		return
 	}
 	limit := c.outputLimit()
@@ -164,13 +164,13 @@ func (c *client) checkOutputLimit() {
 	switch {
 	case hard:
 	case !soft:
-		c.softAt = 0
+		c.softLimitSince = 0
 		return
-	case c.softAt == 0:
-		c.softAt = c.n.nowMs
+	case c.softLimitSince == 0:
+		c.softLimitSince = c.n.nowMs
 		c.n.server.Wake() // some of it may have been sent already
 		return
-	case c.n.nowMs-c.softAt <= int64(limit.SoftSeconds)*1000:
+	case c.n.nowMs-c.softLimitSince <= int64(limit.SoftSeconds)*1000:
 		return
 	}
 	c.n.warnf("Client %s scheduled to be closed ASAP for overcoming of output buffer limits.", c.logLine())
@@ -178,8 +178,8 @@ func (c *client) checkOutputLimit() {
 	c.closeAsync()
 }
 
-// drop forgets a client whose connection is closed or about to be. A second call does nothing.
-func (n *Node) drop(c *client) {
+// removeClient forgets a client whose connection is closed or about to be. A second call does nothing.
+func (n *Node) removeClient(c *client) {
 	if n.clients[c.id] != c {
 		return
 	}
@@ -188,18 +188,18 @@ func (n *Node) drop(c *client) {
 	c.countSent(-c.out.size)
 	n.hub.Leave(c)
 	n.watchers.remove(c)
-	n.caching.untrack(c)
+	n.tracking.untrack(c)
 	n.unblock(c)
 	delete(n.monitors, c)
 	if c.replica != nil {
-		n.replicaGone(c)
+		n.removeReplica(c)
 	}
 	if c.is(flagMaster) {
 		n.masterLinkLost(c)
 	}
 	c.in, c.multi = nil, nil
 	c.dropOutput()
-	if n.sizesMatter() {
+	if n.limitsClientMemory() {
 		c.recount()
 	}
 }

@@ -152,7 +152,7 @@ func TestClientThatQuitsAndDoesNotRead(t *testing.T) {
 		if _, err := ours.Read(make([]byte, 1<<20)); err != nil || listed() != 0 {
 			t.Errorf("%d clients when only the end of the reply is unread (%v), want 0", listed(), err)
 		}
-		<-time.After(lastOutputTimeout + time.Second)
+		<-time.After(finalOutputTimeout + time.Second)
 		if size, err := ours.Read(make([]byte, 1)); err == nil {
 			t.Errorf("read %d bytes after the timeout, want the end of the connection", size)
 		}

@@ -8,24 +8,24 @@ import (
 )
 
 // Since these releases, CLIENT LIST and INFO count watched keys.
-const watchCounts = version.Redis74 | version.Valkey80
+const watchCountsSince = version.Redis74 | version.Valkey80
 
 // infoLine returns the client's line in CLIENT LIST.
-func (c *client) infoLine() string { return c.line(c.name, c.userName()) }
+func (c *client) infoLine() string { return c.formatLine(c.name, c.userName()) }
 
 // logLine is infoLine for the log. With hide-user-data-from-log, Valkey leaves out who the client is.
 func (c *client) logLine() string {
-	if c.n.speaks.Behaves(version.Valkey80) && c.n.hidesUserData() {
-		return c.line(hiddenData, hiddenData)
+	if c.n.version.Behaves(version.Valkey80) && c.n.hidesUserData() {
+		return c.formatLine(hiddenData, hiddenData)
 	}
 	return c.infoLine()
 }
 
-func (c *client) line(name, user string) string {
+func (c *client) formatLine(name, user string) string {
 	n := c.n
 	cmd := "NULL"
-	if c.last != nil {
-		cmd = c.last.FullName()
+	if c.lastCommand != nil {
+		cmd = c.lastCommand.FullName()
 	}
 	queued := -1
 	multiMem := 0
@@ -33,23 +33,23 @@ func (c *client) line(name, user string) string {
 		queued, multiMem = len(c.multi.queue), c.multi.size
 	}
 	events := "r"
-	first, blocks, rest := c.waiting()
+	first, blocks, rest := c.outputBacklog()
 	if first > 0 {
 		events = "rw"
 	}
 	watch := ""
-	if n.speaks.Behaves(watchCounts) {
+	if n.version.Behaves(watchCountsSince) {
 		watch = fmt.Sprintf(" watch=%d", len(c.watched))
 	}
 	line := fmt.Sprintf("id=%d addr=%s laddr=%s fd=%d name=%s age=%d idle=%d flags=%s db=%d sub=%d psub=%d ssub=%d multi=%d%s qbuf=%d qbuf-free=%d argv-mem=%d multi-mem=%d rbs=%d rbp=%d obl=%d oll=%d omem=%d tot-mem=%d events=%s cmd=%s user=%s redir=%d resp=%d",
 		c.id, c.addr, c.laddr, c.fd(), name, (n.nowMs-c.created)/1000, (n.nowMs-c.lastActive)/1000, c.flagLetters(), c.db.ID,
 		n.hub.Channels.Count(c), n.hub.Patterns.Count(c), n.hub.Shard.Count(c), queued, watch,
-		len(c.in), max(cap(c.in)-len(c.in), 0), c.argvMemory(), multiMem, min(cap(c.w.Buf), outputBlock), c.out.peak,
-		first, blocks, rest, c.memory(), events, cmd, user, c.redirection(), c.w.Proto)
-	if n.speaks.Behaves(version.Redis72) {
+		len(c.in), max(cap(c.in)-len(c.in), 0), c.argvMemory(), multiMem, min(cap(c.w.Buf), outputBlockSize), c.out.peak,
+		first, blocks, rest, c.memory(), events, cmd, user, c.trackingRedirectID(), c.w.Proto)
+	if n.version.Behaves(version.Redis72) {
 		line += fmt.Sprintf(" lib-name=%s lib-ver=%s", c.libName, c.libVer)
 	}
-	if n.speaks.Behaves(version.Valkey80) {
+	if n.version.Behaves(version.Valkey80) {
 		line += fmt.Sprintf(" tot-net-in=%d tot-net-out=%d tot-cmds=%d", c.bytesIn, c.bytesOut, c.commands)
 	}
 	return line
@@ -74,9 +74,9 @@ func (c *client) flagLetters() string {
 		{c.n.hub.Count(c) > 0, 'P'},
 		{c.multi != nil, 'x'},
 		{c.block != nil, 'b'},
-		{c.caching != nil, 't'},
-		{c.caching != nil && c.caching.broken, 'R'},
-		{c.caching != nil && c.caching.bcast, 'B'},
+		{c.tracking != nil, 't'},
+		{c.tracking != nil && c.tracking.redirectBroken, 'R'},
+		{c.tracking != nil && c.tracking.bcast, 'B'},
 		{c.is(flagDirtyCAS), 'd'},
 		{c.is(flagCloseAfter), 'c'},
 		{c.is(flagCloseNow), 'A'},

@@ -1,43 +1,43 @@
 package node
 
-// peaks holds the largest client buffers in each of the last seconds, for INFO: the client that needed so much has often
+// bufferPeaks holds the largest client buffers in each of the last seconds, for INFO: the client that needed so much has often
 // gone before anybody looks.
-type peaks struct {
-	seconds [8]peak
-	second  int64 // the current second
-	turned  int64 // when turn was last called (ms)
+type bufferPeaks struct {
+	seconds   [8]bufferPeak
+	second    int64 // the current second
+	rotatedAt int64 // when turn was last called (ms)
 
-	forgetEvery int64 // ms after which the clients' own peaks start again, negative for never
+	resetInterval int64 // ms after which the clients' own peaks start again, negative for never
 }
 
-type peak struct{ in, out int64 }
+type bufferPeak struct{ in, out int64 }
 
 const (
-	forgetEvery = 5000 // ms, Redis's default
-	slimEvery   = 5000 // ms between two searches for buffers that idle clients do not need
+	peakResetInterval = 5000 // ms, Redis's default
+	shrinkInterval    = 5000 // ms between two searches for buffers that idle clients do not need
 )
 
-// turn starts a new second when it is time. It reports whether clients should forget their own peaks, and whether idle clients
+// rotate starts a new second when it is time. It reports whether clients should forget their own peaks, and whether idle clients
 // should release their buffers.
-func (p *peaks) turn(nowMs int64) (forget, slim bool) {
-	due := func(every int64) bool { return every == 0 || every > 0 && nowMs/every != p.turned/every }
-	forget, slim = due(p.forgetEvery), due(slimEvery)
-	p.turned = nowMs
+func (p *bufferPeaks) rotate(nowMs int64) (forget, slim bool) {
+	due := func(every int64) bool { return every == 0 || every > 0 && nowMs/every != p.rotatedAt/every }
+	forget, slim = due(p.resetInterval), due(shrinkInterval)
+	p.rotatedAt = nowMs
 	now := nowMs / 1000
 	for s := max(p.second+1, now-int64(len(p.seconds))+1); s <= now; s++ {
-		p.seconds[s%int64(len(p.seconds))] = peak{}
+		p.seconds[s%int64(len(p.seconds))] = bufferPeak{}
 	}
 	p.second = now
 	return forget, slim
 }
 
-func (p *peaks) note(c *client) {
+func (p *bufferPeaks) record(c *client) {
 	s := &p.seconds[p.second%int64(len(p.seconds))]
 	s.in = max(s.in, int64(cap(c.in)+c.argvMemory()))
 	s.out = max(s.out, c.unread())
 }
 
-func (p *peaks) most() (most peak) {
+func (p *bufferPeaks) highest() (most bufferPeak) {
 	for _, s := range p.seconds {
 		most.in, most.out = max(most.in, s.in), max(most.out, s.out)
 	}

@@ -6,36 +6,36 @@ import (
 )
 
 // Since this release, a client gets the reply to its command before the messages that the command causes.
-const replyBeforePush = version.Redis72
+const replyBeforePushSince = version.Redis72
 
 // push sends the client a message that is not a reply. write must write one whole message.
 func (c *client) push(write func(w *resp.Writer)) {
 	n := c.n
-	if c == n.current && c.executing() && n.speaks.Behaves(replyBeforePush) && !c.is(flagCloseNow) {
-		if c.held == nil {
-			n.caching.holding++
-			n.caching.on = true // so that endCaching runs
+	if c == n.current && c.executing() && n.version.Behaves(replyBeforePushSince) && !c.is(flagCloseNow) {
+		if c.heldPushes == nil {
+			n.tracking.clientsWithHeld++
+			n.tracking.active = true // so that trackAfterCommand runs
 		}
-		w := resp.Writer{Proto: c.w.Proto, Buf: c.held}
+		w := resp.Writer{Proto: c.w.Proto, Buf: c.heldPushes}
 		write(&w)
-		c.held = w.Buf
+		c.heldPushes = w.Buf
 	} else {
-		mark := c.aside()
+		mark := c.beginPush()
 		write(&c.w)
-		c.keep(mark)
+		c.endPush(mark)
 	}
-	c.pushed()
+	c.afterPush()
 }
 
-// releaseHeld sends the messages that have waited for the reply to the client's command.
-func (c *client) releaseHeld() {
-	if c.held == nil {
+// flushHeldPushes sends the messages that have waited for the reply to the client's command.
+func (c *client) flushHeldPushes() {
+	if c.heldPushes == nil {
 		return
 	}
-	mark, held := c.aside(), c.held
-	c.held = nil
-	c.n.caching.holding--
+	mark, held := c.beginPush(), c.heldPushes
+	c.heldPushes = nil
+	c.n.tracking.clientsWithHeld--
 	c.w.Raw(held)
-	c.keep(mark)
-	c.pushed()
+	c.endPush(mark)
+	c.afterPush()
 }

@@ -21,28 +21,28 @@ func clientCapa(ctx *command.Ctx) {
 	ctx.OK()
 }
 
-// choosesReads reports whether the client may set a flag that needs a cluster otherwise: that of READONLY and READWRITE.
-func (c *client) choosesReads(flag clientFlags) bool {
-	return flag == flagReadOnly && (c.is(flagRedirect) || c.n.speaks.Behaves(version.Valkey80))
+// mayUseReadOnly reports whether the client may set a flag that needs a cluster otherwise: that of READONLY and READWRITE.
+func (c *client) mayUseReadOnly(flag clientFlags) bool {
+	return flag == flagReadOnly && (c.is(flagRedirect) || c.n.version.Behaves(version.Valkey80))
 }
 
-// belongsToMaster reports whether a command of a client with flagRedirect must go to the node's master.
-func (n *Node) belongsToMaster(c *client, spec *command.Spec, flags command.Flags) bool {
+// needsRedirect reports whether a command of a client with flagRedirect must go to the node's master.
+func (n *Node) needsRedirect(c *client, spec *command.Spec, flags command.Flags) bool {
 	if spec.Name == "exec" && c.multi != nil {
 		flags |= c.multi.flags
 	}
 	return n.cluster == nil && n.isReplica() && !c.is(flagMaster) && (flags&command.Write != 0 || flags&command.ReadOnly != 0 && !c.is(flagReadOnly))
 }
 
-// sendToMaster replies with the master's address, or lets the command wait and returns true. In the middle of a FAILOVER both nodes are
+// redirectToMaster replies with the master's address, or lets the command wait and returns true. In the middle of a FAILOVER both nodes are
 // replicas, and would send the client back and forth.
-func (n *Node) sendToMaster(c *client, spec *command.Spec, argv [][]byte) (waits bool) {
-	if n.follower.Handover() == repl.FailoverRunning {
+func (n *Node) redirectToMaster(c *client, spec *command.Spec, argv [][]byte) (waits bool) {
+	if n.replica.Handover() == repl.FailoverRunning {
 		n.pause.postpone(c, argv)
 		return true
 	}
 	n.cmdStats[spec.ID].rejected++
-	master := n.follower.View().Master
+	master := n.replica.View().Master
 	c.redirect(spec, fmt.Sprintf(command.ErrRedirectF, master.Host, master.Port))
 	return false
 }

@@ -22,12 +22,12 @@ func (t clientTable) byActivity() []*client {
 // inEvictionOrder returns the clients that maxmemory-clients applies to, the largest first.
 func (t clientTable) inEvictionOrder() (list []*client) {
 	for _, c := range t {
-		if c.share.bucket > 0 {
+		if c.memoryAccount.bucket > 0 {
 			list = append(list, c)
 		}
 	}
 	slices.SortFunc(list, func(a, b *client) int {
-		return cmp.Or(cmp.Compare(b.share.bucket, a.share.bucket), cmp.Compare(a.share.since, b.share.since))
+		return cmp.Or(cmp.Compare(b.memoryAccount.bucket, a.memoryAccount.bucket), cmp.Compare(a.memoryAccount.since, b.memoryAccount.since))
 	})
 	return list
 }
@@ -42,8 +42,8 @@ func (t clientTable) count(kind string) (count int) {
 	return count
 }
 
-// withTimeout returns the number of clients that are blocked for a limited time.
-func (t clientTable) withTimeout() (count int) {
+// countBlockedWithTimeout returns the number of clients that are blocked for a limited time.
+func (t clientTable) countBlockedWithTimeout() (count int) {
 	for _, c := range t {
 		if c.block != nil && c.block.timer != nil {
 			count++
@@ -52,8 +52,8 @@ func (t clientTable) withTimeout() (count int) {
 	return count
 }
 
-// watching returns the number of clients that watch keys.
-func (t clientTable) watching() (count int) {
+// countWatching returns the number of clients that watch keys.
+func (t clientTable) countWatching() (count int) {
 	for _, c := range t {
 		if len(c.watched) > 0 {
 			count++

@@ -20,29 +20,29 @@ const maxPort = 65535
 
 // openBus listens on the bus port and returns it.
 func (n *Node) openBus() (int, error) {
-	port := int(n.set.Int("cluster-port"))
+	port := int(n.directives.Int("cluster-port"))
 	anyPort := port == 0 && n.cfg.AnyPort
 	if port == 0 {
 		port = n.plainPort() + busPortOffset
-		if n.set.Bool("tls-cluster") {
-			port = int(n.set.Int("tls-port")) + busPortOffset
+		if n.directives.Bool("tls-cluster") {
+			port = int(n.directives.Int("tls-port")) + busPortOffset
 		}
 	}
 	if port > maxPort && !anyPort {
 		return 0, fmt.Errorf("%[1]s port number too high. Cluster communication port is 10,000 port numbers higher than your %[1]s port. "+
-			"Your %[1]s port number must be 55535 or less.", n.speaks.Product())
+			"Your %[1]s port number must be 55535 or less.", n.version.Product())
 	}
 	err := error(syscall.EADDRNOTAVAIL)
 	if port <= maxPort {
-		n.cluster.doors, err = transport.Listen(n.host, n.set.Bind(), port)
+		n.cluster.listeners, err = transport.Listen(n.host, n.directives.Bind(), port)
 	}
 	if err != nil && anyPort {
-		n.cluster.doors, err = transport.Listen(n.host, n.set.Bind(), 0)
+		n.cluster.listeners, err = transport.Listen(n.host, n.directives.Bind(), 0)
 	}
 	if err != nil {
 		return 0, fmt.Errorf("Failed listening on port %d (cluster), aborting: %w. The cluster bus takes `port` + 10000, unless `cluster-port` is set", port, rootCause(err))
 	}
-	_, port = splitAddr(n.cluster.doors[0].Addr().String())
+	_, port = splitAddr(n.cluster.listeners[0].Addr().String())
 	return port, nil
 }
 
@@ -50,8 +50,8 @@ func (n *Node) openBus() (int, error) {
 func (n *Node) clusterAccept(conn net.Conn) {
 	c := n.cluster
 	id := c.machine.NewConn()
-	if n.security.cluster.Load() {
-		conn = n.security.config.Load().Accept(conn, "yes") // the other side needs a certificate, whatever tls-auth-clients says
+	if n.tls.cluster.Load() {
+		conn = n.tls.config.Load().Accept(conn, "yes") // the other side needs a certificate, whatever tls-auth-clients says
 	}
 	c.links.Serve(id, conn)
 	n.verbosef("Accepting cluster node connection from %s", conn.RemoteAddr())
@@ -60,15 +60,15 @@ func (n *Node) clusterAccept(conn net.Conn) {
 
 func (n *Node) clusterSend(out cluster.Send) {
 	c := n.cluster
-	if c.wireOf != out.Packet {
-		c.wire, c.wireOf = bus.Append(c.wire[:0], out.Packet), out.Packet
+	if c.encodedPacket != out.Packet {
+		c.encoded, c.encodedPacket = bus.Append(c.encoded[:0], out.Packet), out.Packet
 	}
-	c.links.Send(out.Conn, c.wire)
+	c.links.Send(out.Conn, c.encoded)
 }
 
-// closeDoors closes the bus port.
-func (c *clusterShell) closeDoors() {
-	for _, door := range c.doors {
+// closeListeners closes the bus port.
+func (c *clusterShell) closeListeners() {
+	for _, door := range c.listeners {
 		door.Close()
 	}
 }
@@ -78,7 +78,7 @@ type clusterInputs struct{ n *Node }
 
 func (n *Node) clusterLinks() *link.Links[cluster.ConnID, *bus.Packet] {
 	parse := bus.ParseFull
-	if n.speaks.Offers(version.Valkey80) { // light headers
+	if n.version.Offers(version.Valkey80) { // light headers
 		parse = bus.Parse
 	}
 	links := link.New(n.host, clusterInputs{n}, func() link.Parser[*bus.Packet] { return parse })
@@ -93,7 +93,7 @@ func (c clusterInputs) LinkUp(id cluster.ConnID, local net.Addr) {
 
 // Receive implements link.Machine.
 func (c clusterInputs) Receive(id cluster.ConnID, p *bus.Packet) {
-	if p.Ignored == "" && int(p.Type) == c.n.cluster.dropped {
+	if p.Ignored == "" && int(p.Type) == c.n.cluster.dropPacketType {
 		p.Ignored = "Dropping packet that matches debug drop filter" // the machine counts and logs it
 	}
 	c.n.clusterStep(cluster.Received{Conn: id, Packet: p})
@@ -102,7 +102,7 @@ func (c clusterInputs) Receive(id cluster.ConnID, p *bus.Packet) {
 // LinkDown implements link.Machine.
 func (c clusterInputs) LinkDown(id cluster.ConnID, err error) {
 	switch {
-	case errors.Is(err, bus.ErrNoBus) && c.n.speaks.Behaves(version.Redis72):
+	case errors.Is(err, bus.ErrNoBus) && c.n.version.Behaves(version.Redis72):
 		c.n.warnf("Bad message length or signature received on the Cluster bus.")
 	case errors.Is(err, bus.ErrNoBus):
 		c.n.warnf("%v.", bus.ErrNoBus)

@@ -24,7 +24,7 @@ func (n *Node) cmdCluster(ctx *command.Ctx) {
 		return
 	}
 	c := ctx.Client.(*client)
-	in := cluster.Command{Proto: ctx.Proto, Plain: c.plain(), IPv6: c.byIPv6(), FromMaster: c.is(flagMaster), Args: words(ctx, 1)}
+	in := cluster.Command{Proto: ctx.Proto, Plain: c.isPlaintext(), IPv6: c.isIPv6(), FromMaster: c.is(flagMaster), Args: argStrings(ctx, 1)}
 	switch ctx.Spec.Name {
 	case "failover":
 		in.Client = c.infoLine()
@@ -39,16 +39,16 @@ func (n *Node) cmdCluster(ctx *command.Ctx) {
 // askCluster returns the machine's reply, or nil if the node has ended.
 func (n *Node) askCluster(in cluster.Command) []byte {
 	c := n.cluster
-	c.asked++
-	in.ID = c.asked
+	c.lastCommandID++
+	in.ID = c.lastCommandID
 	n.clusterStep(in)
 	answer := c.answers[in.ID]
 	delete(c.answers, in.ID)
 	return answer
 }
 
-// byIPv6 reports whether the client is connected by IPv6.
-func (c *client) byIPv6() bool { return strings.HasPrefix(c.addr, "[") }
+// isIPv6 reports whether the client is connected by IPv6.
+func (c *client) isIPv6() bool { return strings.HasPrefix(c.addr, "[") }
 
 func (n *Node) cmdClusterHelp(ctx *command.Ctx) {
 	if n.cluster == nil {
@@ -66,7 +66,7 @@ func (n *Node) debugDropPackets(ctx *command.Ctx) {
 		return
 	}
 	if n.cluster != nil {
-		n.cluster.dropped = int(kind)
+		n.cluster.dropPacketType = int(kind)
 	}
 	ctx.OK()
 }
@@ -85,7 +85,7 @@ func (n *Node) debugClusterLink(ctx *command.Ctx) {
 	case !all && !isWord(direction, "to") && !isWord(direction, "from"):
 		ctx.Error(fmt.Sprintf(command.ErrUnknownDirectionF, direction))
 	default:
-		n.clusterCarryOut()
+		n.runClusterOutputs()
 		ctx.OK()
 	}
 }

@@ -21,7 +21,7 @@ func (d clusterData) Empty() bool { return d.n.ks.Size() == 0 }
 
 // Offset implements cluster.Data. A replica without a place in its master's history has offset 0.
 func (d clusterData) Offset() uint64 {
-	if d.n.isReplica() && !d.n.follower.InHistory() {
+	if d.n.isReplica() && !d.n.replica.InHistory() {
 		return 0
 	}
 	return uint64(d.n.history.Offset)
@@ -29,7 +29,7 @@ func (d clusterData) Offset() uint64 {
 
 // MasterLink implements cluster.Data.
 func (d clusterData) MasterLink() (up bool, silent time.Duration) {
-	v := d.n.follower.View()
+	v := d.n.replica.View()
 	up = v.State == repl.LinkConnected
 	since := v.DownSince // 0, which is long ago, if there has been no link yet
 	if up {
@@ -47,12 +47,12 @@ func (n *Node) flushForCluster() { n.persist.dirty += int64(n.flushAll()) }
 // pauseForCluster pauses writes until a replica has taken over, but no longer than most.
 func (n *Node) pauseForCluster(most time.Duration) {
 	n.pause.failover = true
-	n.cluster.paused.Stop()
-	n.cluster.paused = n.host.AfterFunc(most, n.resumeAfterCluster)
+	n.cluster.pauseTimer.Stop()
+	n.cluster.pauseTimer = n.host.AfterFunc(most, n.resumeAfterCluster)
 }
 
 func (n *Node) resumeAfterCluster() {
-	n.cluster.paused.Stop()
+	n.cluster.pauseTimer.Stop()
 	n.endFailoverPause()
 }
 
@@ -66,8 +66,8 @@ func (n *Node) clusterProgress() {
 // publishLocally delivers a message from another node to the subscribers of this one.
 func (n *Node) publishLocally(channel, message string, sharded bool) {
 	if sharded {
-		if n.countsSlots() {
-			n.countDelivery(channel, len(message))
+		if n.slotStatsEnabled() {
+			n.countSlotDelivery(channel, len(message))
 		}
 		deliver(&n.hub.Shard, "smessage", channel, message)
 		return

@@ -24,54 +24,56 @@ import (
 
 // clusterShell connects the machine to the node. Use it only between enter and leave.
 type clusterShell struct {
-	machine *cluster.Machine
-	links   *link.Links[cluster.ConnID, *bus.Packet]
-	doors   []net.Listener // listeners on the bus port
-	file    clusterFile
-	asked   uint64            // ID of the last Command
-	answers map[uint64][]byte // replies to Commands, until cmdCluster takes them
-	refs    []command.KeyRef  // reused for the keys of each command that is routed
-	dropped int               // type of packets that are dropped (DEBUG DROP-CLUSTER-PACKET-FILTER), -1 for none
-	paused  *host.Timer       // ends the pause of a manual failover
-	wire    []byte            // the last packet as bytes, since many packets go to several nodes
-	wireOf  *bus.Packet
-	held    []*heldSetSlot
+	machine        *cluster.Machine
+	links          *link.Links[cluster.ConnID, *bus.Packet]
+	listeners      []net.Listener // listeners on the bus port
+	file           clusterFile
+	lastCommandID  uint64            // ID of the last Command
+	answers        map[uint64][]byte // replies to Commands, until cmdCluster takes them
+	refs           []command.KeyRef  // reused for the keys of each command that is routed
+	dropPacketType int               // type of packets that are dropped (DEBUG DROP-CLUSTER-PACKET-FILTER), -1 for none
+	pauseTimer     *host.Timer       // ends the pause of a manual failover
+	encoded        []byte            // the last packet as bytes, since many packets go to several nodes
+	encodedPacket  *bus.Packet
+	heldSetSlots   []*heldSetSlot
 
-	counting bool // cluster-slot-stats-enabled
-	execSlot int  // of the transaction that runs, while counting
+	slotStatsEnabled bool // cluster-slot-stats-enabled
+	execSlot         int  // of the transaction that runs, while counting
 }
 
-func (n *Node) inCluster() bool { return n.set.Bool("cluster-enabled") && !n.set.Sentinel() }
+func (n *Node) inCluster() bool {
+	return n.directives.Bool("cluster-enabled") && !n.directives.Sentinel()
+}
 
 // databases returns the number of databases. Since Redis 7.2, a cluster node has only one.
 func (n *Node) databases() int {
-	if n.inCluster() && n.speaks.Behaves(version.Redis72) {
+	if n.inCluster() && n.version.Behaves(version.Redis72) {
 		return 1
 	}
-	return int(n.set.Int("databases"))
+	return int(n.directives.Int("databases"))
 }
 
 // openCluster reads nodes.conf, creates the machine and opens the bus port. The node accepts connections there only from startCluster
 // on. The ports for clients are open already.
 func (n *Node) openCluster() error {
-	if count := n.set.Int("databases"); count != int64(n.databases()) {
+	if count := n.directives.Int("databases"); count != int64(n.databases()) {
 		n.warnf("WARNING: Changing databases number from %d to 1 since we are in cluster mode", count)
-		if err := n.set.SetInternal("databases", "1"); err != nil {
+		if err := n.directives.SetInternal("databases", "1"); err != nil {
 			return err
 		}
 	}
-	name := n.set.String("cluster-config-file")
-	c := &clusterShell{answers: map[uint64][]byte{}, dropped: -1, execSlot: noSlot, file: clusterFile{path: n.path(name), name: name, noSync: n.cfg.NoSync}}
-	state, err := c.file.open(n.speaks)
+	name := n.directives.String("cluster-config-file")
+	c := &clusterShell{answers: map[uint64][]byte{}, dropPacketType: -1, execSlot: noSlot, file: clusterFile{path: n.path(name), name: name, noSync: n.cfg.NoSync}}
+	state, err := c.file.open(n.version)
 	if err != nil {
 		return err
 	}
 	n.cluster = c
 	c.links = n.clusterLinks()
-	c.counting = n.set.Bool("cluster-slot-stats-enabled")
+	c.slotStatsEnabled = n.directives.Bool("cluster-slot-stats-enabled")
 	busPort, portErr := n.openBus()
-	c.machine = cluster.New(cluster.Config{Port: n.plainPort(), TLSPort: int(n.set.Int("tls-port")), BusPort: busPort, Options: n.clusterOptions(), Data: clusterData{n}, AtOnce: n.cfg.ClusterAtOnce}, state, n.rand)
-	n.clusterCarryOut()
+	c.machine = cluster.New(cluster.Config{Port: n.plainPort(), TLSPort: int(n.directives.Int("tls-port")), BusPort: busPort, Options: n.clusterOptions(), Data: clusterData{n}, AtOnce: n.cfg.ClusterAtOnce}, state, n.rand)
+	n.runClusterOutputs()
 	if n.loading.Load != nil {
 		n.loading.KeepExpired = c.machine.IsReplica()
 	}
@@ -93,7 +95,7 @@ func (n *Node) startCluster() error {
 	c.machine.DataLoaded(n.now)
 	n.clusterTick()
 	n.host.Every(func() time.Duration { return cluster.TickEvery }, n.clusterTick)
-	for _, door := range c.doors {
+	for _, door := range c.listeners {
 		c.links.Accept(door, n.clusterAccept)
 	}
 	return nil
@@ -102,26 +104,26 @@ func (n *Node) startCluster() error {
 func (n *Node) clusterTick() {
 	if !n.debug.cronPaused {
 		n.cluster.machine.Tick(n.now)
-		n.clusterCarryOut()
+		n.runClusterOutputs()
 	}
 }
 
 // clusterStep passes an input to the machine and carries out what the machine wants.
 func (n *Node) clusterStep(in cluster.Input) {
 	n.cluster.machine.Step(n.now, in)
-	n.clusterCarryOut()
+	n.runClusterOutputs()
 }
 
-func (n *Node) clusterCarryOut() {
+func (n *Node) runClusterOutputs() {
 	for _, out := range n.cluster.machine.Drain() {
 		if n.host.Ended() {
 			return
 		}
-		n.clusterOutput(out)
+		n.runClusterOutput(out)
 	}
 }
 
-func (n *Node) clusterOutput(out cluster.Output) {
+func (n *Node) runClusterOutput(out cluster.Output) {
 	c := n.cluster
 	switch out := out.(type) {
 	case cluster.Save:
@@ -136,9 +138,9 @@ func (n *Node) clusterOutput(out cluster.Output) {
 	case cluster.Close:
 		c.links.Close(out.Conn)
 	case cluster.Follow:
-		n.replicate(repl.Follow{Host: out.IP, Port: out.Port})
+		n.replicationStep(repl.Follow{Host: out.IP, Port: out.Port})
 	case cluster.Promote:
-		n.replicate(repl.Unfollow{})
+		n.replicationStep(repl.Unfollow{})
 	case cluster.SlotsMoved:
 		n.slotsMoved(out)
 	case cluster.Flush:
@@ -150,7 +152,7 @@ func (n *Node) clusterOutput(out cluster.Output) {
 	case cluster.Publish:
 		n.publishLocally(string(out.Channel), string(out.Message), out.Sharded)
 	case cluster.Log:
-		n.logf(clusterLevels[out.Level], "%s", out.Text)
+		n.logf(clusterLogLevels[out.Level], "%s", out.Text)
 	case cluster.Event:
 		n.emit(out.Kind, out.Fields...)
 	case cluster.Answer:
@@ -158,15 +160,15 @@ func (n *Node) clusterOutput(out cluster.Output) {
 	}
 }
 
-var clusterLevels = [...]slog.Level{
+var clusterLogLevels = [...]slog.Level{
 	cluster.Debug: slog.LevelDebug, cluster.Verbose: host.LevelVerbose, cluster.Notice: host.LevelNotice, cluster.Warning: slog.LevelWarn,
 }
 
 // clusterOptions returns the directives that the machine uses.
 func (n *Node) clusterOptions() cluster.Options {
-	s := n.set
+	s := n.directives
 	return cluster.Options{
-		Speaks:                n.speaks,
+		Speaks:                n.version,
 		NodeTimeout:           time.Duration(s.Int("cluster-node-timeout")) * time.Millisecond,
 		ReplicaValidityFactor: int(s.Int("cluster-replica-validity-factor")),
 		ReplicaNoFailover:     s.Bool("cluster-replica-no-failover"),
@@ -198,8 +200,8 @@ func (n *Node) applyClusterOptions() {
 	if n.cluster != nil {
 		o := n.clusterOptions()
 		n.cluster.machine.SetOptions(o)
-		n.cluster.counting = o.SlotStats
-		n.clusterCarryOut()
+		n.cluster.slotStatsEnabled = o.SlotStats
+		n.runClusterOutputs()
 	}
 }
 

@@ -14,20 +14,20 @@ import (
 // command. flags must come from flagsOf, because a script that may write belongs on a master. EXEC is routed by its whole queue.
 // Commands from the master always run here.
 func (n *Node) route(c *client, spec *command.Spec, argv [][]byte, flags command.Flags) string {
-	if n.cluster.counting {
-		n.countInput(c, spec, argv, flags)
+	if n.cluster.slotStatsEnabled {
+		n.countSlotInput(c, spec, argv, flags)
 	}
 	if !spec.Routed() && spec.Name != "exec" || c.is(flagMaster) {
 		return ""
 	}
-	keys := routedKeys{n: n, refs: n.cluster.refs, channels: n.namesChannels(spec)}
+	keys := routedKeys{n: n, refs: n.cluster.refs, channels: n.routedByChannel(spec)}
 	write := flags&command.Write != 0 // EXEC never counts as a write while the cluster is down
 	if spec.Name == "exec" && c.multi != nil {
-		if c.is(flagDirtyExec|flagDirtyCAS) && n.speaks.Behaves(version.Valkey80) {
+		if c.is(flagDirtyExec|flagDirtyCAS) && n.version.Behaves(version.Valkey80) {
 			return "" // Valkey has dropped the queue
 		}
 		for i := range c.multi.queue {
-			keys.channels = keys.channels || n.speaks.Behaves(channelsInTransactions) && n.namesChannels(c.multi.queue[i].spec)
+			keys.channels = keys.channels || n.version.Behaves(routeChannelsInMultiSince) && n.routedByChannel(c.multi.queue[i].spec)
 			keys.add(c.multi.queue[i].spec, c.multi.queue[i].argv)
 		}
 		flags |= c.multi.flags
@@ -39,37 +39,37 @@ func (n *Node) route(c *client, spec *command.Spec, argv [][]byte, flags command
 		return ""
 	}
 	return n.cluster.machine.Route(cluster.Query{
-		Slot: keys.slot, CrossSlot: keys.several, Keys: keys.count, Missing: keys.missing,
+		Slot: keys.slot, CrossSlot: keys.crossSlot, Keys: keys.count, Missing: keys.missing,
 		Write:    write,
 		Asking:   c.is(flagAsking) || spec.Flags&command.Asking != 0,
 		ReadOnly: c.is(flagReadOnly) && flags&command.Write == 0,
 		Migrate:  spec.Name == "migrate",
 		PubSub:   keys.channels,
-		Plain:    c.plain(),
-		IPv6:     c.byIPv6(),
+		Plain:    c.isPlaintext(),
+		IPv6:     c.isIPv6(),
 	})
 }
 
-// channelsInTransactions are the releases since which a transaction with a shard channel is routed as that channel is.
-const channelsInTransactions = version.Redis74 | version.Valkey80
+// routeChannelsInMultiSince are the releases since which a transaction with a shard channel is routed as that channel is.
+const routeChannelsInMultiSince = version.Redis74 | version.Valkey80
 
-// namesChannels reports whether a command is routed by shard channels. Redis 7.4 routes SUNSUBSCRIBE as if it named keys, so it refuses
+// routedByChannel reports whether a command is routed by shard channels. Redis 7.4 routes SUNSUBSCRIBE as if it named keys, so it refuses
 // some that other versions accept.
-func (n *Node) namesChannels(spec *command.Spec) bool {
-	return spec.Group == "pubsub" && spec.Routed() && (spec.Name != "sunsubscribe" || n.speaks == version.All || !n.speaks.Behaves(version.Redis74))
+func (n *Node) routedByChannel(spec *command.Spec) bool {
+	return spec.Group == "pubsub" && spec.Routed() && (spec.Name != "sunsubscribe" || n.version == version.All || !n.version.Behaves(version.Redis74))
 }
 
 // routedKeys collects what decides where one or several commands go.
 type routedKeys struct {
-	n        *Node
-	refs     []command.KeyRef // of the current command
-	channels bool             // the names are shard channels, not keys
-	first    []byte
-	slot     int // of the first key
-	several  bool
-	count    int // without repetitions of the first key
-	missing  int
-	open     bool // the slot is being moved, so it matters which keys are here
+	n          *Node
+	refs       []command.KeyRef // of the current command
+	channels   bool             // the names are shard channels, not keys
+	first      []byte
+	slot       int // of the first key
+	crossSlot  bool
+	count      int // without repetitions of the first key
+	missing    int
+	slotMoving bool // the slot is being moved, so it matters which keys are here
 }
 
 func (k *routedKeys) add(spec *command.Spec, argv [][]byte) {
@@ -79,21 +79,21 @@ func (k *routedKeys) add(spec *command.Spec, argv [][]byte) {
 		at := slot.Of(key)
 		switch {
 		case k.count == 0:
-			k.first, k.slot, k.open = key, at, k.n.cluster.machine.Ambiguous(at)
+			k.first, k.slot, k.slotMoving = key, at, k.n.cluster.machine.Ambiguous(at)
 		case at != k.slot:
-			k.several = true
+			k.crossSlot = true
 		case bytes.Equal(key, k.first):
 			continue
 		}
 		k.count++
-		if k.open && !k.channels && !k.n.has(key) {
+		if k.slotMoving && !k.channels && !k.n.keyExists(key) {
 			k.missing++
 		}
 	}
 }
 
-// has reports whether a key is there and has not expired. It deletes nothing.
-func (n *Node) has(key []byte) bool {
+// keyExists reports whether a key is there and has not expired. It deletes nothing.
+func (n *Node) keyExists(key []byte) bool {
 	was := n.ks.Expiry
 	defer func() { n.ks.Expiry = was }()
 	n.ks.Expiry = store.ExpiryHide
@@ -124,16 +124,16 @@ func (c *client) endAsking(argv [][]byte) {
 
 func (n *Node) routingHandlers() map[string]command.Handler {
 	return map[string]command.Handler{
-		"asking":    n.setFlag(flagAsking, true),
-		"readonly":  n.setFlag(flagReadOnly, true),
-		"readwrite": n.setFlag(flagReadOnly, false),
+		"asking":    n.clusterFlagHandler(flagAsking, true),
+		"readonly":  n.clusterFlagHandler(flagReadOnly, true),
+		"readwrite": n.clusterFlagHandler(flagReadOnly, false),
 	}
 }
 
-// setFlag returns the handler of a command that sets or clears a flag, and fails outside a cluster.
-func (n *Node) setFlag(flag clientFlags, on bool) command.Handler {
+// clusterFlagHandler returns the handler of a command that sets or clears a flag, and fails outside a cluster.
+func (n *Node) clusterFlagHandler(flag clientFlags, on bool) command.Handler {
 	return func(ctx *command.Ctx) {
-		if n.cluster == nil && !ctx.Client.(*client).choosesReads(flag) {
+		if n.cluster == nil && !ctx.Client.(*client).mayUseReadOnly(flag) {
 			ctx.Error(command.ErrNoCluster)
 			return
 		}

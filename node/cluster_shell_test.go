@@ -109,7 +109,7 @@ func meet(t *testing.T, nodes ...*Node) {
 	first := testClient(t, nodes[0].Addr().String())
 	for _, n := range nodes[1:] {
 		host, port := splitAddr(n.Addr().String())
-		_, busPort := splitAddr(n.cluster.doors[0].Addr().String())
+		_, busPort := splitAddr(n.cluster.listeners[0].Addr().String())
 		if err := first.Do(t.Context(), "cluster", "meet", host, port, busPort).Err(); err != nil {
 			t.Fatal(err)
 		}

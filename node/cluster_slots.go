@@ -19,7 +19,7 @@ func (n *Node) slotsMoved(out cluster.SlotsMoved) {
 
 // redirectBlocked ends the wait of clients whose keys this node no longer serves, and redirects them.
 func (n *Node) redirectBlocked() {
-	if n.waiting.count == 0 {
+	if n.blockedClients.count == 0 {
 		return
 	}
 	for _, c := range n.clients {
@@ -28,15 +28,15 @@ func (n *Node) redirectBlocked() {
 		}
 		spec := c.block.spec
 		text := n.cluster.machine.Route(cluster.Query{
-			Slot: slot.Of([]byte(c.block.keys.Keys[0])), Keys: 1, Blocked: true, Plain: c.plain(), IPv6: c.byIPv6(),
+			Slot: slot.Of([]byte(c.block.keys.Keys[0])), Keys: 1, Blocked: true, Plain: c.isPlaintext(), IPv6: c.isIPv6(),
 			Write: spec.Flags&command.Write != 0, ReadOnly: c.is(flagReadOnly) && spec.Flags&command.Write == 0,
 		})
 		if text == "" {
 			continue
 		}
-		n.countEnded(c, c.block, true)
+		n.recordUnblockedCall(c, c.block, true)
 		n.unblock(c)
-		mark := c.begin()
+		mark := c.beginReply()
 		c.w.Error(text)
 		c.afterReply(mark)
 		n.resuming = append(n.resuming, c)
@@ -54,22 +54,22 @@ func (n *Node) endShardChannels(slots []int) {
 		}
 		for _, c := range slices.Collect(n.hub.Shard.Subscribers(channel)) {
 			n.hub.Shard.Remove(channel, c)
-			confirm(c, "sunsubscribe", channel, n.hub.CountWith(&n.hub.Shard, c))
-			c.pushed()
+			confirmSubscription(c, "sunsubscribe", channel, n.hub.CountWith(&n.hub.Shard, c))
+			c.afterPush()
 		}
 	}
 }
 
-// slotDeletionsSpread is the release since which replicas, the log and watchers learn that the keys of a lost slot are deleted.
-const slotDeletionsSpread = version.Redis72
+// propagateSlotDeletionSince is the release since which replicas, the log and watchers learn that the keys of a lost slot are deleted.
+const propagateSlotDeletionSince = version.Redis72
 
 // deleteSlots deletes the keys of slots that another node serves now. Subscribers of keyspace events are never told.
 func (n *Node) deleteSlots(slots []int) {
-	db, lazy := n.ks.DB(0), n.set.Bool("lazyfree-lazy-server-del")
+	db, lazy := n.ks.DB(0), n.directives.Bool("lazyfree-lazy-server-del")
 	for _, slot := range slots {
 		for _, key := range db.SlotKeys(slot, db.KeysInSlot(slot)) {
 			db.Delete([]byte(key))
-			if n.speaks.Behaves(slotDeletionsSpread) {
+			if n.version.Behaves(propagateSlotDeletionSince) {
 				n.beginUnit()
 				n.propagateDelete(db.ID, key, lazy)
 				n.keyModified(db, []byte(key))

@@ -13,8 +13,8 @@ import (
 
 const noSlot = -1
 
-// countsSlots reports whether cluster-slot-stats-enabled is on.
-func (n *Node) countsSlots() bool { return n.cluster != nil && n.cluster.counting }
+// slotStatsEnabled reports whether cluster-slot-stats-enabled is on.
+func (n *Node) slotStatsEnabled() bool { return n.cluster != nil && n.cluster.slotStatsEnabled }
 
 // firstSlot returns the slot of a command's first key or shard channel, or noSlot.
 func (s *clusterShell) firstSlot(spec *command.Spec, argv [][]byte) int {
@@ -27,8 +27,8 @@ func (s *clusterShell) firstSlot(spec *command.Spec, argv [][]byte) int {
 	return slot.Of(argv[s.refs[0].Pos])
 }
 
-// countInput counts the bytes of a command that has arrived, even if it will be queued or refused. MULTI counts with its EXEC.
-func (n *Node) countInput(c *client, spec *command.Spec, argv [][]byte, flags command.Flags) {
+// countSlotInput counts the bytes of a command that has arrived, even if it will be queued or refused. MULTI counts with its EXEC.
+func (n *Node) countSlotInput(c *client, spec *command.Spec, argv [][]byte, flags command.Flags) {
 	if c.is(flagScript) || n.pause.blocks(c, spec, flags) { // a postponed command comes here again
 		return
 	}
@@ -38,7 +38,7 @@ func (n *Node) countInput(c *client, spec *command.Spec, argv [][]byte, flags co
 		for i := 0; i < len(c.multi.queue) && at == noSlot; i++ {
 			at = s.firstSlot(c.multi.queue[i].spec, c.multi.queue[i].argv)
 		}
-		size += commandLen(wordMulti)
+		size += commandLen(multiArgv)
 	}
 	if spec.Name == "exec" {
 		s.execSlot = at
@@ -48,16 +48,16 @@ func (n *Node) countInput(c *client, spec *command.Spec, argv [][]byte, flags co
 	}
 }
 
-// countCall counts the time of a command, its reply from mark on, and what it sends to replicas and subscribers. It must be called before
+// countSlotCall counts the time of a command, its reply from mark on, and what it sends to replicas and subscribers. It must be called before
 // the command's unit ends. What runs inside a transaction or a script is counted with the whole.
-func (n *Node) countCall(c *client, spec *command.Spec, argv [][]byte, took time.Duration, mark resp.Mark) {
+func (n *Node) countSlotCall(c *client, spec *command.Spec, argv [][]byte, took time.Duration, mark resp.Mark) {
 	if n.loading.active {
 		return
 	}
 	if spec.Name == "spublish" {
-		n.countDelivery(string(argv[1]), len(argv[2]))
+		n.countSlotDelivery(string(argv[1]), len(argv[2]))
 	}
-	if n.unit > 1 {
+	if n.unitDepth > 1 {
 		return
 	}
 	at := n.cluster.firstSlot(spec, argv)
@@ -69,27 +69,27 @@ func (n *Node) countCall(c *client, spec *command.Spec, argv [][]byte, took time
 	}
 	usage := n.cluster.machine.Usage(at)
 	usage.Microseconds += took.Microseconds()
-	if !c.muted && !c.is(flagMaster) {
+	if !c.replyMuted && !c.is(flagMaster) {
 		usage.BytesOut += int64(c.w.Mark() - mark)
 	}
-	usage.BytesOut += n.unitLen() * int64(len(n.master.links))
+	usage.BytesOut += n.propagatedLen() * int64(len(n.master.links))
 }
 
-// unitLen returns how many bytes the current unit adds to the replication stream, without a SELECT.
-func (n *Node) unitLen() (size int64) {
-	for i := range n.ops {
-		if n.ops[i].replicas {
-			size += commandLen(n.ops[i].argv)
+// propagatedLen returns how many bytes the current unit adds to the replication stream, without a SELECT.
+func (n *Node) propagatedLen() (size int64) {
+	for i := range n.toPropagate {
+		if n.toPropagate[i].replicas {
+			size += commandLen(n.toPropagate[i].argv)
 		}
 	}
-	if len(n.ops) > 1 {
-		size += commandLen(wordMulti) + commandLen(wordExec)
+	if len(n.toPropagate) > 1 {
+		size += commandLen(multiArgv) + commandLen(execArgv)
 	}
 	return size
 }
 
-// countDelivery counts a message of some size for each subscriber of a shard channel.
-func (n *Node) countDelivery(channel string, size int) {
+// countSlotDelivery counts a message of some size for each subscriber of a shard channel.
+func (n *Node) countSlotDelivery(channel string, size int) {
 	usage := n.cluster.machine.Usage(slot.Of([]byte(channel)))
 	for range n.hub.Shard.Subscribers(channel) {
 		usage.BytesOut += prefixLen(3) + bulkLen(len("smessage")) + bulkLen(len(channel)) + bulkLen(size)

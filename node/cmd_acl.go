@@ -14,10 +14,10 @@ import (
 func (n *Node) aclHandlers() map[string]command.Handler {
 	return map[string]command.Handler{
 		"acl|cat": n.aclCat, "acl|deluser": n.aclDelUser, "acl|dryrun": n.aclDryRun, "acl|genpass": aclGenPass,
-		"acl|getuser": n.access.cmdGetUser, "acl|help": command.ReplyHelp, "acl|load": n.aclLoad, "acl|log": n.aclLog, "acl|save": n.aclSave,
+		"acl|getuser": n.acl.cmdGetUser, "acl|help": command.ReplyHelp, "acl|load": n.aclLoad, "acl|log": n.aclLog, "acl|save": n.aclSave,
 		"acl|setuser": n.aclSetUser,
-		"acl|list":    func(ctx *command.Ctx) { replyStrings(ctx, n.access.users.Lines()) },
-		"acl|users":   func(ctx *command.Ctx) { replyStrings(ctx, n.access.users.Names()) },
+		"acl|list":    func(ctx *command.Ctx) { replyStrings(ctx, n.acl.users.Lines()) },
+		"acl|users":   func(ctx *command.Ctx) { replyStrings(ctx, n.acl.users.Names()) },
 		"acl|whoami":  func(ctx *command.Ctx) { ctx.BulkString(ctx.Client.(*client).userName()) },
 	}
 }
@@ -35,7 +35,7 @@ func (n *Node) aclCat(ctx *command.Ctx) {
 	case 2:
 		replyStrings(ctx, acl.Categories())
 	case 3:
-		names, ok := n.access.users.Catalog().In(ctx.Arg(2))
+		names, ok := n.acl.users.Catalog().In(ctx.Arg(2))
 		if !ok {
 			ctx.Error(fmt.Sprintf(command.ErrCategoryF, command.Shown(ctx.Argv[2][:min(len(ctx.Argv[2]), 128)])))
 			return
@@ -53,14 +53,14 @@ func (n *Node) aclCat(ctx *command.Ctx) {
 }
 
 func (n *Node) aclSetUser(ctx *command.Ctx) {
-	u, before, err := n.access.users.Set(ctx.Arg(2), words(ctx, 3))
+	u, before, err := n.acl.users.Set(ctx.Arg(2), argStrings(ctx, 3))
 	if err != nil {
 		ctx.Error(command.ErrPrefix + err.Error())
 		return
 	}
 	ctx.OK()
-	if u == n.access.users.Default() {
-		n.guard()
+	if u == n.acl.users.Default() {
+		n.updateAuthRequired()
 	}
 	if before != nil && before.HasChannels() {
 		n.closeSubscribers(u, ctx.Client.(*client))
@@ -89,7 +89,7 @@ func (n *Node) keepsSubscriptions(c *client) bool {
 }
 
 func (n *Node) aclDelUser(ctx *command.Ctx) {
-	names, deleted := words(ctx, 2), 0
+	names, deleted := argStrings(ctx, 2), 0
 	for _, name := range names {
 		if name == acl.Default {
 			ctx.Error(command.ErrDefaultUser)
@@ -97,21 +97,21 @@ func (n *Node) aclDelUser(ctx *command.Ctx) {
 		}
 	}
 	for _, name := range names {
-		if u := n.access.users.Delete(name); u != nil {
-			n.expel(u, ctx.Client.(*client))
+		if u := n.acl.users.Delete(name); u != nil {
+			n.disconnectUser(u, ctx.Client.(*client))
 			deleted++
 		}
 	}
 	ctx.Int(int64(deleted))
 }
 
-// expel closes the connections of a user that no longer exists. The caller's own connection closes after the reply.
-func (n *Node) expel(u *acl.User, caller *client) {
+// disconnectUser closes the connections of a user that no longer exists. The caller's own connection closes after the reply.
+func (n *Node) disconnectUser(u *acl.User, caller *client) {
 	for _, c := range n.clients.byID() {
 		if c.user != u {
 			continue
 		}
-		c.user, c.authed = n.access.users.Default(), false
+		c.user, c.authed = n.acl.users.Default(), false
 		if c == caller {
 			c.flags |= flagCloseAfter
 		} else {
@@ -120,7 +120,7 @@ func (n *Node) expel(u *acl.User, caller *client) {
 	}
 }
 
-func (a *access) cmdGetUser(ctx *command.Ctx) {
+func (a *aclState) cmdGetUser(ctx *command.Ctx) {
 	users := a.users
 	u := users.Find(ctx.Arg(2))
 	if u == nil {
@@ -153,13 +153,13 @@ func replyRules(ctx *command.Ctx, r acl.Rules) {
 	}
 }
 
-func (n *Node) noACLFile() string {
+func (n *Node) noACLFileError() string {
 	return n.valkeyText(command.ErrNoACLFile, command.ErrNoACLFileValkey)
 }
 
 func (n *Node) aclLoad(ctx *command.Ctx) {
-	if n.set.String("aclfile") == "" {
-		ctx.Error(n.noACLFile())
+	if n.directives.String("aclfile") == "" {
+		ctx.Error(n.noACLFileError())
 		return
 	}
 	done, err := n.readUsers()
@@ -168,7 +168,7 @@ func (n *Node) aclLoad(ctx *command.Ctx) {
 		return
 	}
 	for _, u := range done.Gone {
-		n.expel(u, ctx.Client.(*client))
+		n.disconnectUser(u, ctx.Client.(*client))
 	}
 	for _, u := range done.Narrowed {
 		n.closeSubscribers(u, ctx.Client.(*client))
@@ -177,13 +177,13 @@ func (n *Node) aclLoad(ctx *command.Ctx) {
 }
 
 func (n *Node) aclSave(ctx *command.Ctx) {
-	name := n.set.String("aclfile")
+	name := n.directives.String("aclfile")
 	if name == "" {
-		ctx.Error(n.noACLFile())
+		ctx.Error(n.noACLFileError())
 		return
 	}
-	text := strings.Join(n.access.users.Lines(), "\n") + "\n"
-	if err := config.ReplaceFile(n.path(name), n.set.NoSync, func([]byte) []byte { return []byte(text) }); err != nil {
+	text := strings.Join(n.acl.users.Lines(), "\n") + "\n"
+	if err := config.ReplaceFile(n.path(name), n.directives.NoSync, func([]byte) []byte { return []byte(text) }); err != nil {
 		n.warnf("Writing ACL file for ACL SAVE: %s", config.Reason(err))
 		ctx.Error(command.ErrACLSave)
 		return
@@ -198,7 +198,7 @@ func (n *Node) aclLog(ctx *command.Ctx) {
 		ctx.Error(command.UnknownSubcommandOrArgs(ctx.Argv))
 		return
 	case len(ctx.Argv) == 3 && isWord(ctx.Argv[2], "reset"):
-		n.access.log.Reset()
+		n.acl.log.Reset()
 		ctx.OK()
 		return
 	case len(ctx.Argv) == 3:
@@ -208,16 +208,16 @@ func (n *Node) aclLog(ctx *command.Ctx) {
 			return
 		}
 	}
-	events := n.access.log.Last(count)
+	events := n.acl.log.Last(count)
 	ctx.Array(len(events))
 	for _, e := range events {
-		if !n.speaks.Behaves(logWithIDs) {
+		if !n.version.Behaves(aclLogIDsSince) {
 			ctx.Map(7)
-			n.replyEvent(ctx, &e)
+			n.replyACLLogEntry(ctx, &e)
 			continue
 		}
 		ctx.Map(10)
-		n.replyEvent(ctx, &e)
+		n.replyACLLogEntry(ctx, &e)
 		ctx.BulkString("entry-id")
 		ctx.Int(e.ID)
 		ctx.BulkString("timestamp-created")
@@ -227,8 +227,8 @@ func (n *Node) aclLog(ctx *command.Ctx) {
 	}
 }
 
-// replyEvent writes the fields of ACL LOG that all versions have.
-func (n *Node) replyEvent(ctx *command.Ctx, e *acl.Event) {
+// replyACLLogEntry writes the fields of ACL LOG that all versions have.
+func (n *Node) replyACLLogEntry(ctx *command.Ctx, e *acl.Event) {
 	ctx.BulkString("count")
 	ctx.Int(int64(e.Count))
 	for _, pair := range [...][2]string{{"reason", e.Reason.String()}, {"context", e.Context}, {"object", e.Object}, {"username", e.User}} {
@@ -243,7 +243,7 @@ func (n *Node) replyEvent(ctx *command.Ctx, e *acl.Event) {
 
 // aclDryRun replies with a string, not with an error, if the user may not run the command.
 func (n *Node) aclDryRun(ctx *command.Ctx) {
-	u, argv := n.access.users.Find(ctx.Arg(2)), ctx.Argv[3:]
+	u, argv := n.acl.users.Find(ctx.Arg(2)), ctx.Argv[3:]
 	if u == nil {
 		ctx.Error(fmt.Sprintf(command.ErrDryRunUserF, command.Shown(ctx.Argv[2])))
 		return
@@ -257,7 +257,7 @@ func (n *Node) aclDryRun(ctx *command.Ctx) {
 		ctx.Error(outcome.Error(spec, argv))
 		return
 	}
-	switch denial, named := u.Check(n.callOf(u, spec, argv)), n.speaks.Behaves(denialsNameUser); {
+	switch denial, named := u.Check(n.aclCall(u, spec, argv)), n.version.Behaves(denialNamesUserSince); {
 	case denial.Reason == acl.Allowed:
 		ctx.OK()
 	case denial.Reason == acl.DeniedCommand && named:
@@ -271,8 +271,8 @@ func (n *Node) aclDryRun(ctx *command.Ctx) {
 	}
 }
 
-// mostPasswordBits is the length of the longest password that ACL GENPASS creates.
-const mostPasswordBits = 4096
+// maxPasswordBits is the length of the longest password that ACL GENPASS creates.
+const maxPasswordBits = 4096
 
 func aclGenPass(ctx *command.Ctx) {
 	bits, ok := int64(256), true
@@ -287,11 +287,11 @@ func aclGenPass(ctx *command.Ctx) {
 	case !ok:
 		ctx.Error(command.ErrNotInteger)
 		return
-	case bits <= 0 || bits > mostPasswordBits:
-		ctx.Error(fmt.Sprintf(command.ErrPasswordBitsF, mostPasswordBits))
+	case bits <= 0 || bits > maxPasswordBits:
+		ctx.Error(fmt.Sprintf(command.ErrPasswordBitsF, maxPasswordBits))
 		return
 	}
-	secret := make([]byte, mostPasswordBits/8)
+	secret := make([]byte, maxPasswordBits/8)
 	_, _ = rand.Read(secret) // never fails
 	ctx.BulkString(hex.EncodeToString(secret)[:(bits+3)/4])
 }

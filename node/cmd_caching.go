@@ -13,16 +13,16 @@ func (n *Node) cachingHandlers() map[string]command.Handler {
 		"client|tracking":     n.clientTracking,
 		"client|caching":      clientCaching,
 		"client|trackinginfo": clientTrackingInfo,
-		"client|getredir":     func(ctx *command.Ctx) { ctx.Int(ctx.Client.(*client).redirection()) },
+		"client|getredir":     func(ctx *command.Ctx) { ctx.Int(ctx.Client.(*client).trackingRedirectID()) },
 	}
 }
 
-// redirection returns the ID of the client that gets this client's invalidations: 0 for the client itself, -1 without tracking.
-func (c *client) redirection() int64 {
-	if c.caching == nil {
+// trackingRedirectID returns the ID of the client that gets this client's invalidations: 0 for the client itself, -1 without tracking.
+func (c *client) trackingRedirectID() int64 {
+	if c.tracking == nil {
 		return -1
 	}
-	return int64(c.caching.redirect)
+	return int64(c.tracking.redirect)
 }
 
 func (n *Node) clientTracking(ctx *command.Ctx) {
@@ -34,13 +34,13 @@ func (n *Node) clientTracking(ctx *command.Ctx) {
 	}
 	switch strings.ToLower(ctx.Arg(2)) {
 	case "on":
-		if problem := c.refuseTracking(&wish); problem != "" {
+		if problem := c.checkTrackingOptions(&wish); problem != "" {
 			ctx.Error(problem)
 			return
 		}
-		n.caching.track(c, wish)
+		n.tracking.track(c, wish)
 	case "off":
-		n.caching.untrack(c)
+		n.tracking.untrack(c)
 	default:
 		ctx.Error(command.ErrSyntax)
 		return
@@ -49,7 +49,7 @@ func (n *Node) clientTracking(ctx *command.Ctx) {
 }
 
 // parseTracking reads the options of CLIENT TRACKING, which must be valid for OFF too.
-func (n *Node) parseTracking(ctx *command.Ctx) (wish caching, problem string) {
+func (n *Node) parseTracking(ctx *command.Ctx) (wish trackingOptions, problem string) {
 	for i := 3; i < len(ctx.Argv); i++ {
 		more := i+1 < len(ctx.Argv)
 		switch word := strings.ToLower(ctx.Arg(i)); {
@@ -68,7 +68,7 @@ func (n *Node) parseTracking(ctx *command.Ctx) (wish caching, problem string) {
 			wish.redirect = uint64(id)
 		case word == "prefix" && more:
 			i++
-			wish.more = append(wish.more, ctx.Arg(i))
+			wish.newPrefixes = append(wish.newPrefixes, ctx.Arg(i))
 		case word == "bcast":
 			wish.bcast = true
 		case word == "optin":
@@ -84,11 +84,11 @@ func (n *Node) parseTracking(ctx *command.Ctx) (wish caching, problem string) {
 	return wish, ""
 }
 
-// refuseTracking returns an error if the options contradict each other or those that the client already has.
-func (c *client) refuseTracking(wish *caching) string {
-	has := c.caching
+// checkTrackingOptions returns an error if the options contradict each other or those that the client already has.
+func (c *client) checkTrackingOptions(wish *trackingOptions) string {
+	has := c.tracking
 	switch {
-	case !wish.bcast && len(wish.more) > 0:
+	case !wish.bcast && len(wish.newPrefixes) > 0:
 		return command.ErrTrackingPrefix
 	case has != nil && has.bcast != wish.bcast:
 		return command.ErrTrackingSwitchBcast
@@ -99,22 +99,22 @@ func (c *client) refuseTracking(wish *caching) string {
 	case has != nil && (wish.optin && has.optout || wish.optout && has.optin):
 		return command.ErrTrackingSwitchOpt
 	}
-	first, second := tracking.FirstOverlap(wish.more)
-	for i, prefix := range wish.more {
+	first, second := tracking.FirstOverlap(wish.newPrefixes)
+	for i, prefix := range wish.newPrefixes {
 		if has != nil {
 			if own, found := has.prefixes.Overlapping(prefix); found {
 				return fmt.Sprintf(command.ErrTrackingOverlapsF, prefix, own)
 			}
 		}
 		if i == first { // for a prefix after the first, Redis 7.0 replies OK as well and adds them all
-			return fmt.Sprintf(command.ErrTrackingOverlapF, prefix, wish.more[second])
+			return fmt.Sprintf(command.ErrTrackingOverlapF, prefix, wish.newPrefixes[second])
 		}
 	}
 	return ""
 }
 
 func clientCaching(ctx *command.Ctx) {
-	k := ctx.Client.(*client).caching
+	k := ctx.Client.(*client).tracking
 	if k == nil {
 		ctx.Error(command.ErrCachingMode)
 		return
@@ -125,7 +125,7 @@ func clientCaching(ctx *command.Ctx) {
 	case word == "no" && !k.optout:
 		ctx.Error(command.ErrCachingNo)
 	case word == "yes", word == "no":
-		k.once = true
+		k.overrideNext = true
 		ctx.OK()
 	default:
 		ctx.Error(command.ErrSyntax)
@@ -135,8 +135,8 @@ func clientCaching(ctx *command.Ctx) {
 func clientTrackingInfo(ctx *command.Ctx) {
 	c := ctx.Client.(*client)
 	flags, prefixes := []string{"off"}, &tracking.Names{}
-	if k := c.caching; k != nil {
-		flags, prefixes = k.words(), &k.prefixes
+	if k := c.tracking; k != nil {
+		flags, prefixes = k.flagNames(), &k.prefixes
 	}
 	ctx.Map(3)
 	ctx.BulkString("flags")
@@ -145,7 +145,7 @@ func clientTrackingInfo(ctx *command.Ctx) {
 		ctx.BulkString(word)
 	}
 	ctx.BulkString("redirect")
-	ctx.Int(c.redirection())
+	ctx.Int(c.trackingRedirectID())
 	ctx.BulkString("prefixes")
 	ctx.Array(prefixes.Len())
 	for prefix := range prefixes.All() {
@@ -153,18 +153,18 @@ func clientTrackingInfo(ctx *command.Ctx) {
 	}
 }
 
-// words returns the flags for CLIENT TRACKINGINFO.
-func (k *caching) words() []string {
+// flagNames returns the flags for CLIENT TRACKINGINFO.
+func (k *trackingOptions) flagNames() []string {
 	words := []string{"on"}
 	for _, f := range []struct {
 		on   bool
 		word string
 	}{
 		{k.bcast, "bcast"},
-		{k.optin, "optin"}, {k.optin && k.once, "caching-yes"},
-		{k.optout, "optout"}, {k.optout && k.once, "caching-no"},
+		{k.optin, "optin"}, {k.optin && k.overrideNext, "caching-yes"},
+		{k.optout, "optout"}, {k.optout && k.overrideNext, "caching-no"},
 		{k.noloop, "noloop"},
-		{k.broken, "broken_redirect"},
+		{k.redirectBroken, "broken_redirect"},
 	} {
 		if f.on {
 			words = append(words, f.word)

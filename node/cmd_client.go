@@ -159,8 +159,8 @@ func (n *Node) killClient(c, caller *client) {
 		return
 	}
 	c.closeAsync()
-	if !c.isReplica() || !n.shutting.active { // a shutdown that waits for the replica must not end in the middle of this command
-		n.drop(c) // at once: what it waited for goes to others, and PUBLISH no longer counts it
+	if !c.isReplica() || !n.shutdown.active { // a shutdown that waits for the replica must not end in the middle of this command
+		n.removeClient(c) // at once: what it waited for goes to others, and PUBLISH no longer counts it
 	}
 }
 
@@ -187,7 +187,7 @@ func (n *Node) parseKill(ctx *command.Ctx) (f killFilter, problem string) {
 		case "laddr":
 			f.laddr = value
 		case "user":
-			if f.user = n.access.users.Find(value); f.user == nil {
+			if f.user = n.acl.users.Find(value); f.user == nil {
 				return f, fmt.Sprintf(command.ErrNoUserF, value)
 			}
 		case "type":
@@ -295,7 +295,7 @@ func clientNoEvict(ctx *command.Ctx) {
 	switch strings.ToLower(ctx.Arg(2)) {
 	case "on":
 		c.flags |= flagNoEvict
-		c.share.bucket = 0 // but its bytes still count
+		c.memoryAccount.bucket = 0 // but its bytes still count
 	case "off":
 		c.flags &^= flagNoEvict
 	default:
@@ -327,7 +327,7 @@ func (n *Node) clientUnblock(ctx *command.Ctx) {
 		return
 	}
 	c := n.clients[uint64(id)]
-	if c == nil || c.block == nil || c.block.paused || c.block.shutdown || c.block.outside {
+	if c == nil || c.block == nil || c.block.paused || c.block.shutdown || c.block.external {
 		ctx.Int(0)
 		return
 	}
@@ -342,16 +342,16 @@ func (n *Node) endBlock(c *client, fail bool) {
 		if spec := c.block.spec; spec != nil {
 			n.cmdStats[spec.ID].failed++
 		}
-		n.countEnded(c, c.block, false)
+		n.recordUnblockedCall(c, c.block, false)
 		n.unblock(c)
-		mark := c.begin()
+		mark := c.beginReply()
 		c.w.Error(command.ErrUnblocked)
 		c.afterReply(mark)
 		n.resuming = append(n.resuming, c)
-	case c.block.wait:
+	case c.block.forAcks:
 		n.finishWait(c)
 	default:
-		n.expireBlock(c)
+		n.timeOutBlock(c)
 	}
 }
 
@@ -390,7 +390,7 @@ func clientNoTouch(ctx *command.Ctx) {
 	ctx.OK()
 }
 
-// leavesUntouched reports whether a command doesn't count as a use of its keys. TOUCH always counts, except in a script.
-func (n *Node) leavesUntouched(c *client, spec *command.Spec) bool {
+// isNoTouch reports whether a command doesn't count as a use of its keys. TOUCH always counts, except in a script.
+func (n *Node) isNoTouch(c *client, spec *command.Spec) bool {
 	return n.current != nil && n.current.is(flagNoTouch) && (spec.Name != "touch" || c.is(flagScript))
 }

@@ -16,8 +16,8 @@ func (n *Node) configHandlers() map[string]command.Handler {
 	}
 }
 
-// words returns the arguments from i on as text.
-func words(ctx *command.Ctx, i int) []string {
+// argStrings returns the arguments from i on as text.
+func argStrings(ctx *command.Ctx, i int) []string {
 	list := make([]string, 0, len(ctx.Argv)-i)
 	for _, a := range ctx.Argv[i:] {
 		list = append(list, string(a))
@@ -26,7 +26,7 @@ func words(ctx *command.Ctx, i int) []string {
 }
 
 func (n *Node) configGet(ctx *command.Ctx) {
-	pairs := n.set.Get(words(ctx, 2)...)
+	pairs := n.directives.Get(argStrings(ctx, 2)...)
 	ctx.Map(len(pairs))
 	for _, p := range pairs {
 		ctx.BulkString(p.Name)
@@ -36,16 +36,16 @@ func (n *Node) configGet(ctx *command.Ctx) {
 
 func (n *Node) configSet(ctx *command.Ctx) {
 	caller := config.Caller{Local: n.isLocal(ctx.Client.(*client).ip()), Loading: n.loading.Load != nil}
-	if err := n.set.ApplyAs(caller, words(ctx, 2), n.adopt); err != nil {
+	if err := n.directives.ApplyAs(caller, argStrings(ctx, 2), n.applyChangedDirectives); err != nil {
 		ctx.Error(err.Error())
 		return
 	}
 	ctx.OK()
 }
 
-// adopt applies the directives that CONFIG SET changed. Each error that it returns is a *config.ArgError: an effect that does not name
+// applyChangedDirectives applies the directives that CONFIG SET changed. Each error that it returns is a *config.ArgError: an effect that does not name
 // its directive is that of `dir`.
-func (n *Node) adopt(changed []string) error {
+func (n *Node) applyChangedDirectives(changed []string) error {
 	err := n.applySettings(changed)
 	if err == nil {
 		return nil
@@ -60,7 +60,7 @@ func (n *Node) adopt(changed []string) error {
 }
 
 func (n *Node) configRewrite(ctx *command.Ctx) {
-	if err := n.set.RewriteFile(); err != nil {
+	if err := n.directives.RewriteFile(); err != nil {
 		n.warnf("CONFIG REWRITE failed: %v", err)
 		ctx.Error(err.Error())
 		return

@@ -76,7 +76,7 @@ func (n *Node) cmdAuth(ctx *command.Ctx) {
 	user, pass := acl.Default, ctx.Argv[len(ctx.Argv)-1]
 	if len(ctx.Argv) == 3 {
 		user = ctx.Arg(1)
-	} else if n.access.users.Default().NoPass() {
+	} else if n.acl.users.Default().NoPass() {
 		ctx.Error(command.ErrAuthNoPassword)
 		return
 	}
@@ -102,7 +102,7 @@ func (n *Node) cmdHello(ctx *command.Ctx) {
 			return
 		}
 		proto = int(v)
-		if problem := asked.read(c, ctx.Argv[2:], !later); problem != "" {
+		if problem := asked.parse(c, ctx.Argv[2:], !later); problem != "" {
 			ctx.Error(problem)
 			return
 		}
@@ -115,7 +115,7 @@ func (n *Node) cmdHello(ctx *command.Ctx) {
 	case !c.authed:
 		ctx.Error(command.ErrHelloNoAuth)
 	default:
-		asked.rename(c)
+		asked.setName(c)
 		c.w.Proto = proto
 		n.replyHello(ctx, c)
 	}
@@ -130,14 +130,14 @@ func (h *helloRequest) logIn(c *client) bool {
 	return auth == nil || c.logIn(string(auth[0]), auth[1])
 }
 
-func (h *helloRequest) rename(c *client) {
+func (h *helloRequest) setName(c *client) {
 	if h.name != nil {
 		c.name, h.name = string(h.name[0]), nil
 	}
 }
 
-// read reads the options. With atOnce it applies each before it reads the next, as Redis 7.0 does; an error doesn't undo them.
-func (h *helloRequest) read(c *client, argv [][]byte, atOnce bool) (problem string) {
+// parse reads the options. With runLocked it applies each before it reads the next, as Redis 7.0 does; an error doesn't undo them.
+func (h *helloRequest) parse(c *client, argv [][]byte, atOnce bool) (problem string) {
 	for len(argv) > 0 {
 		switch word := strings.ToUpper(string(argv[0])); {
 		case word == "AUTH" && len(argv) > 2:
@@ -154,7 +154,7 @@ func (h *helloRequest) read(c *client, argv [][]byte, atOnce bool) (problem stri
 			if !h.logIn(c) {
 				return command.ErrWrongPass
 			}
-			h.rename(c)
+			h.setName(c)
 		}
 	}
 	return ""
@@ -166,7 +166,7 @@ func (n *Node) replyHello(ctx *command.Ctx, c *client) {
 		fields = 6 // a sentinel has no role
 	}
 	server, release := "redis", ctx.Speaks.RedisRelease()
-	if n.callsItselfValkey() {
+	if n.identifiesAsValkey() {
 		server, release = "valkey", ctx.Speaks.Release()
 	}
 	ctx.Map(fields)
@@ -192,8 +192,8 @@ func (n *Node) replyHello(ctx *command.Ctx, c *client) {
 	ctx.Array(0)
 }
 
-// callsItselfValkey reports whether replies name Valkey. With extended-redis-compatibility, some name Redis instead.
-func (n *Node) callsItselfValkey() bool { return n.set.Product() == "Valkey" }
+// identifiesAsValkey reports whether replies name Valkey. With extended-redis-compatibility, some name Redis instead.
+func (n *Node) identifiesAsValkey() bool { return n.directives.Product() == "Valkey" }
 
 // cmdReset brings the connection back to the state of a new one.
 func (n *Node) cmdReset(ctx *command.Ctx) {
@@ -212,9 +212,9 @@ func (n *Node) cmdReset(ctx *command.Ctx) {
 	}
 	n.discard(c)
 	n.hub.Leave(c)
-	n.caching.untrack(c)
+	n.tracking.untrack(c)
 	c.db, c.name, c.w.Proto = n.ks.DB(0), "", 2
 	c.logOut()
-	c.earlier = c.unread()
+	c.outputBeforeReset = c.unread()
 	ctx.Simple("RESET")
 }

@@ -37,15 +37,15 @@ func (n *Node) cmdFcall(readOnly bool) command.Handler {
 			ctx.Error(command.ErrBadKeyCount)
 			return
 		}
-		keys, refusal := countKeys(ctx.Argv)
+		keys, refusal := parseNumKeys(ctx.Argv)
 		if refusal == "" {
-			refusal = n.refusesScript(&f.Script, readOnly)
+			refusal = n.scriptRefusal(&f.Script, readOnly)
 		}
 		if refusal != "" {
 			ctx.Error(refusal)
 			return
 		}
-		n.runCommand(ctx, scriptRun{engine: n.functions.engine, function: true, script: &f.Script, readOnly: readOnly}, keys)
+		n.runScriptCommand(ctx, scriptRun{engine: n.functions.engine, function: true, script: &f.Script, readOnly: readOnly}, keys)
 	}
 }
 
@@ -89,8 +89,8 @@ func (f *functions) cmdFlush(ctx *command.Ctx) {
 }
 
 func (n *Node) functionDump(ctx *command.Ctx) {
-	payload := rdb.AppendFunctions(nil, rdb.NewSerializer(n.set.Bool("rdbcompression")), n.functions.set.Texts())
-	ctx.Bulk(rdb.AppendDumpFooterOf(payload, 0, data.FormatWritten(n.speaks)))
+	payload := rdb.AppendFunctions(nil, rdb.NewSerializer(n.directives.Bool("rdbcompression")), n.functions.set.Texts())
+	ctx.Bulk(rdb.AppendDumpFooterOf(payload, 0, data.FormatWritten(n.version)))
 }
 
 func (n *Node) functionRestore(ctx *command.Ctx) {
@@ -107,7 +107,7 @@ func (n *Node) functionRestore(ctx *command.Ctx) {
 		ctx.Error(command.ErrRestorePolicy)
 		return
 	}
-	codes, err := rdb.DecodeFunctions(ctx.Argv[2], data.FormatRead(n.speaks))
+	codes, err := rdb.DecodeFunctions(ctx.Argv[2], data.FormatRead(n.version))
 	if errors.Is(err, rdb.ErrDump) {
 		ctx.Error(command.ErrDumpFooter)
 		return
@@ -207,7 +207,7 @@ func replyFunction(ctx *command.Ctx, f *script.Function) {
 func (n *Node) functionStats(ctx *command.Ctx) {
 	run := n.scripts.run
 	if run != nil && !run.function {
-		ctx.Error(n.set.Named(command.ErrBusy))
+		ctx.Error(n.directives.Named(command.ErrBusy))
 		return
 	}
 	ctx.Map(2)

@@ -29,10 +29,10 @@ func (n *Node) memoryPurge(ctx *command.Ctx) {
 }
 
 // Since these releases, INFO and MEMORY STATS show the sizes of the hash tables, and muzzy memory.
-const tableFigures = version.Redis74 | version.Valkey80
+const tableStatsSince = version.Redis74 | version.Valkey80
 
-// muzzy is the memory that the allocator has offered to the system, which has not taken it yet. Go gives memory back at once.
-const muzzy = 0
+// muzzyBytes is the memory that the allocator has offered to the system, which has not taken it yet. Go gives memory back at once.
+const muzzyBytes = 0
 
 // memoryStat is one line of MEMORY STATS; the value is an int64 or a float64.
 type memoryStat struct {
@@ -66,7 +66,7 @@ type databaseStat struct{ id, main, expires, slots int64 }
 
 func (d databaseStat) reply(ctx *command.Ctx) {
 	ctx.BulkString(fmt.Sprintf("db.%d", d.id))
-	slots := !ctx.Speaks.Behaves(tableFigures)
+	slots := !ctx.Speaks.Behaves(tableStatsSince)
 	if slots {
 		ctx.Map(3)
 	} else {
@@ -84,21 +84,21 @@ func (d databaseStat) reply(ctx *command.Ctx) {
 
 // Bytes that a key and its expiry take in the tables of a database, besides the text of the key.
 const (
-	keyEntry    = 56
-	expiryEntry = 40
+	keyEntryBytes    = 56
+	expiryEntryBytes = 40
 )
 
 func (n *Node) databaseStats() (list []databaseStat) {
 	for i := range n.ks.Databases() {
 		db := n.ks.DB(i)
 		if db.Len() > 0 {
-			list = append(list, databaseStat{id: int64(i), main: int64(db.Len()) * keyEntry, expires: int64(db.Expires()) * expiryEntry})
+			list = append(list, databaseStat{id: int64(i), main: int64(db.Len()) * keyEntryBytes, expires: int64(db.Expires()) * expiryEntryBytes})
 		}
 	}
 	return list
 }
 
-func (n *Node) memoryFields(m *memoryFigures) []memoryStat {
+func (n *Node) memoryFields(m *memoryUsage) []memoryStat {
 	keys := int64(n.ks.Size())
 	perKey := int64(0)
 	if keys > 0 {
@@ -107,17 +107,17 @@ func (n *Node) memoryFields(m *memoryFigures) []memoryStat {
 	list := []memoryStat{
 		{"peak.allocated", n.stats.peakMemory}, {"total.allocated", m.used}, {"startup.allocated", m.startup},
 		{"replication.backlog", m.backlog}, {"clients.slaves", m.replicas}, {"clients.normal", m.normal},
-		{"cluster.links", n.cluster.memory()}, {"aof.buffer", int64(n.aof.Info().Buffered)}, {"lua.caches", n.scripts.cached()}, {"functions.caches", n.functions.set.Bytes()},
+		{"cluster.links", n.cluster.memory()}, {"aof.buffer", int64(n.aof.Info().Buffered)}, {"lua.caches", n.scripts.cachedBytes()}, {"functions.caches", n.functions.set.Bytes()},
 		{"overhead.total", m.overhead}, {"keys.count", keys}, {"keys.bytes-per-key", perKey},
-		{"dataset.bytes", m.dataset}, {"dataset.percentage", share(m.dataset, m.used-m.startup)},
-		{"peak.percentage", share(m.used, n.stats.peakMemory)},
+		{"dataset.bytes", m.dataset}, {"dataset.percentage", percentOf(m.dataset, m.used-m.startup)},
+		{"peak.percentage", percentOf(m.used, n.stats.peakMemory)},
 		{"allocator.allocated", m.heap}, {"allocator.active", m.active}, {"allocator.resident", m.resident},
 		{"allocator-fragmentation.ratio", quotient(m.active, m.heap)}, {"allocator-fragmentation.bytes", m.active - m.heap},
 		{"allocator-rss.ratio", quotient(m.resident, m.active)}, {"allocator-rss.bytes", m.resident - m.active},
 		{"rss-overhead.ratio", quotient(m.rss, m.resident)}, {"rss-overhead.bytes", m.rss - m.resident},
 		{"fragmentation", quotient(m.rss, m.used)}, {"fragmentation.bytes", m.rss - m.used},
 	}
-	if !n.speaks.Behaves(tableFigures) {
+	if !n.version.Behaves(tableStatsSince) {
 		return list
 	}
 	after := func(name string, more ...memoryStat) {
@@ -126,7 +126,7 @@ func (n *Node) memoryFields(m *memoryFigures) []memoryStat {
 	tables := n.ks.TableSizes()
 	after("functions.caches", memoryStat{"overhead.db.hashtable.lut", tables.Bytes}, memoryStat{"overhead.db.hashtable.rehashing", tables.Old})
 	after("overhead.total", memoryStat{"db.dict.rehashing.count", tables.Resizing})
-	after("allocator.resident", memoryStat{"allocator.muzzy", int64(muzzy)})
+	after("allocator.resident", memoryStat{"allocator.muzzy", int64(muzzyBytes)})
 	return list
 }
 
@@ -137,7 +137,7 @@ func quotient(a, b int64) float64 {
 	return float64(a) / float64(b)
 }
 
-func share(part, whole int64) float64 { return quotient(part, whole) * 100 }
+func percentOf(part, whole int64) float64 { return quotient(part, whole) * 100 }
 
 // Answers of MEMORY DOCTOR when there is nothing to report.
 const (
@@ -153,9 +153,9 @@ type memoryIssue struct {
 
 // Limits for these issues, as in Redis.
 const (
-	littleMemory = 5 << 20
-	someMemory   = 10 << 20
-	clientMemory = 200 << 10
+	doctorMinMemory    = 5 << 20
+	doctorMinOverhead  = 10 << 20
+	doctorClientMemory = 200 << 10
 )
 
 func (n *Node) memoryDoctor(ctx *command.Ctx) {
@@ -164,7 +164,7 @@ func (n *Node) memoryDoctor(ctx *command.Ctx) {
 
 func (n *Node) memoryReport() string {
 	m := n.memory()
-	if m.used < littleMemory {
+	if m.used < doctorMinMemory {
 		return doctorEmpty
 	}
 	replicas := int64(len(n.master.links))
@@ -172,9 +172,9 @@ func (n *Node) memoryReport() string {
 	var b strings.Builder
 	for _, issue := range []memoryIssue{
 		{quotient(n.stats.peakMemory, m.used) > 1.5, "Peak: the data set was more than half as large again in the past. Memory that was freed since may still count as resident; MEMORY PURGE gives it back."},
-		{quotient(m.rss, m.used) > 1.4 && m.rss-m.used > someMemory, "Resident memory: the process holds over 1.4 times what the data set takes. Go's garbage collector needs room beside live data, and several nodes in one process share this figure."},
-		{normal > 0 && quotient(m.normal, normal) > clientMemory, "Clients: their buffers take over 200 kB each on average. Look for clients that ask for much and read slowly with CLIENT LIST (fields omem and qbuf)."},
-		{replicas > 0 && quotient(m.replicas, replicas) > someMemory, "Replicas: their output buffers take over 10 MB each. A replica or its link is too slow; see client-output-buffer-limit."},
+		{quotient(m.rss, m.used) > 1.4 && m.rss-m.used > doctorMinOverhead, "Resident memory: the process holds over 1.4 times what the data set takes. Go's garbage collector needs room beside live data, and several nodes in one process share this figure."},
+		{normal > 0 && quotient(m.normal, normal) > doctorClientMemory, "Clients: their buffers take over 200 kB each on average. Look for clients that ask for much and read slowly with CLIENT LIST (fields omem and qbuf)."},
+		{replicas > 0 && quotient(m.replicas, replicas) > doctorMinOverhead, "Replicas: their output buffers take over 10 MB each. A replica or its link is too slow; see client-output-buffer-limit."},
 	} {
 		if issue.found {
 			b.WriteString(" * " + issue.advice + "\n\n")

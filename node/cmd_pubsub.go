@@ -12,12 +12,12 @@ import (
 
 func (n *Node) pubsubHandlers() map[string]command.Handler {
 	return map[string]command.Handler{
-		"subscribe":    n.subscriber("subscribe", &n.hub.Channels),
-		"psubscribe":   n.subscriber("psubscribe", &n.hub.Patterns),
-		"ssubscribe":   n.subscriber("ssubscribe", &n.hub.Shard),
-		"unsubscribe":  n.unsubscriber("unsubscribe", &n.hub.Channels),
-		"punsubscribe": n.unsubscriber("punsubscribe", &n.hub.Patterns),
-		"sunsubscribe": n.unsubscriber("sunsubscribe", &n.hub.Shard),
+		"subscribe":    n.subscribeHandler("subscribe", &n.hub.Channels),
+		"psubscribe":   n.subscribeHandler("psubscribe", &n.hub.Patterns),
+		"ssubscribe":   n.subscribeHandler("ssubscribe", &n.hub.Shard),
+		"unsubscribe":  n.unsubscribeHandler("unsubscribe", &n.hub.Channels),
+		"punsubscribe": n.unsubscribeHandler("punsubscribe", &n.hub.Patterns),
+		"sunsubscribe": n.unsubscribeHandler("sunsubscribe", &n.hub.Shard),
 		"publish":      n.cmdPublish, "spublish": n.cmdSPublish,
 		"pubsub|channels":      func(ctx *command.Ctx) { listTopics(ctx, &n.hub.Channels) },
 		"pubsub|numsub":        func(ctx *command.Ctx) { countTopics(ctx, &n.hub.Channels) },
@@ -30,7 +30,7 @@ func (n *Node) pubsubHandlers() map[string]command.Handler {
 
 type topics = pubsub.Topics[*client]
 
-func (n *Node) subscriber(word string, t *topics) command.Handler {
+func (n *Node) subscribeHandler(word string, t *topics) command.Handler {
 	return func(ctx *command.Ctx) {
 		c := ctx.Client.(*client)
 		// In a transaction, Redis still allows SUBSCRIBE and PSUBSCRIBE: they worked there before this rule existed.
@@ -40,44 +40,44 @@ func (n *Node) subscriber(word string, t *topics) command.Handler {
 		}
 		for _, name := range ctx.Argv[1:] {
 			t.Add(string(name), c)
-			confirm(c, word, string(name), n.hub.CountWith(t, c))
+			confirmSubscription(c, word, string(name), n.hub.CountWith(t, c))
 		}
 	}
 }
 
-func (n *Node) unsubscriber(word string, t *topics) command.Handler {
+func (n *Node) unsubscribeHandler(word string, t *topics) command.Handler {
 	return func(ctx *command.Ctx) {
 		c := ctx.Client.(*client)
 		if len(ctx.Argv) > 1 {
 			for _, name := range ctx.Argv[1:] {
 				t.Remove(string(name), c)
-				confirm(c, word, string(name), n.hub.CountWith(t, c))
+				confirmSubscription(c, word, string(name), n.hub.CountWith(t, c))
 			}
 			return
 		}
 		names := t.Of(c)
 		for _, name := range names {
 			t.Remove(name, c)
-			confirm(c, word, name, n.hub.CountWith(t, c))
+			confirmSubscription(c, word, name, n.hub.CountWith(t, c))
 		}
 		if len(names) == 0 {
-			mark := c.aside()
+			mark := c.beginPush()
 			c.w.Push(3)
 			c.w.BulkString(word)
 			c.w.Null()
 			c.w.Int(int64(n.hub.CountWith(t, c)))
-			c.keep(mark)
+			c.endPush(mark)
 		}
 	}
 }
 
-func confirm(c *client, word, name string, count int) {
-	mark := c.aside()
+func confirmSubscription(c *client, word, name string, count int) {
+	mark := c.beginPush()
 	c.w.Push(3)
 	c.w.BulkString(word)
 	c.w.BulkString(name)
 	c.w.Int(int64(count))
-	c.keep(mark)
+	c.endPush(mark)
 }
 
 // publish sends a message to the subscribers of a channel and of the patterns it matches,
@@ -120,34 +120,34 @@ func deliver(t *topics, word, channel, message string) (got int) {
 
 func (n *Node) cmdPublish(ctx *command.Ctx) {
 	got := n.publish(ctx.Arg(1), ctx.Arg(2))
-	n.spread(ctx, false)
+	n.propagatePublish(ctx, false)
 	ctx.Int(int64(got))
 }
 
 func (n *Node) cmdSPublish(ctx *command.Ctx) {
 	got := deliver(&n.hub.Shard, "smessage", ctx.Arg(1), ctx.Arg(2))
-	n.spread(ctx, true)
+	n.propagatePublish(ctx, true)
 	ctx.Int(int64(got))
 }
 
-// spread sends a message to other nodes: over the bus in a cluster, otherwise to the replicas in their stream.
-func (n *Node) spread(ctx *command.Ctx, sharded bool) {
+// propagatePublish sends a message to other nodes: over the bus in a cluster, otherwise to the replicas in their stream.
+func (n *Node) propagatePublish(ctx *command.Ctx, sharded bool) {
 	if n.cluster == nil {
 		n.forcePropagate(ctx, false)
 		return
 	}
 	n.cluster.machine.Broadcast(ctx.Argv[1], ctx.Argv[2], sharded)
-	n.clusterCarryOut()
+	n.runClusterOutputs()
 }
 
 // forcePropagate propagates a command although it changed no data: to replicas, and to the log if log is set.
 func (n *Node) forcePropagate(ctx *command.Ctx, log bool) {
-	logs, replicas := n.targetsOf(ctx)
+	logs, replicas := n.propagationTargets(ctx)
 	if log = log && logs; log || replicas {
 		if ctx.Client.(*client).is(flagScript) {
 			ctx.Argv = slices.Clone(ctx.Argv) // as in alsoPropagate
 		}
-		n.ops = append(n.ops, op{ctx.DB.ID, ctx.Argv, log, replicas})
+		n.toPropagate = append(n.toPropagate, propagatedCommand{ctx.DB.ID, ctx.Argv, log, replicas})
 	}
 }
 

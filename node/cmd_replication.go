@@ -24,14 +24,14 @@ func (n *Node) cmdReplicaof(ctx *command.Ctx) {
 		ctx.Error(command.ErrReplicaofCluster)
 		return
 	}
-	if n.follower.Handover() != repl.FailoverNone {
+	if n.replica.Handover() != repl.FailoverNone {
 		ctx.Error(command.ErrReplicaofFailover)
 		return
 	}
 	host, word := ctx.Arg(1), ctx.Arg(2)
 	if strings.EqualFold(host, "no") && strings.EqualFold(word, "one") {
 		if n.isReplica() {
-			n.replicate(repl.Unfollow{})
+			n.replicationStep(repl.Unfollow{})
 			n.replNoticef("MASTER MODE enabled (user request from '%s')", ctx.Client.(*client).logLine())
 		}
 		ctx.OK()
@@ -46,26 +46,26 @@ func (n *Node) cmdReplicaof(ctx *command.Ctx) {
 		ctx.Error(command.ErrMasterPort)
 		return
 	}
-	if master := n.follower.View().Master; strings.EqualFold(master.Host, host) && master.Port == int(port) {
+	if master := n.replica.View().Master; strings.EqualFold(master.Host, host) && master.Port == int(port) {
 		n.replNoticef("REPLICAOF would result into synchronization with the master we are already connected with. No operation performed.")
 		ctx.Simple("OK Already connected to specified master")
 		return
 	}
-	n.replicate(repl.Follow{Host: host, Port: int(port)})
+	n.replicationStep(repl.Follow{Host: host, Port: int(port)})
 	n.noticef("REPLICAOF %s:%d enabled (user request from '%s')", host, port, ctx.Client.(*client).logLine())
 	ctx.OK()
 }
 
 func (n *Node) cmdRole(ctx *command.Ctx) {
 	if n.isReplica() {
-		v := n.follower.View()
+		v := n.replica.View()
 		ctx.Array(5)
 		ctx.BulkString("slave")
 		ctx.BulkString(v.Master.Host)
 		ctx.Int(int64(v.Master.Port))
 		ctx.BulkString(v.State.String())
 		offset := int64(-1)
-		if n.follower.Connected() {
+		if n.replica.Connected() {
 			offset = n.history.Offset
 		}
 		ctx.Int(offset)
@@ -96,13 +96,13 @@ func (l *replicaLink) address() string {
 	return l.c.ip()
 }
 
-// dualChannel is the release that can send the snapshot and the stream side by side. A node never does, like a server with
+// dualChannelSince is the release that can send the snapshot and the stream side by side. A node never does, like a server with
 // dual-channel-replication-enabled no, so the figures about that are 0.
-const dualChannel = version.Valkey80
+const dualChannelSince = version.Valkey80
 
 func (n *Node) replicationInfo(t *infoText) {
 	if n.isReplica() {
-		n.followerInfo(t)
+		n.replicaInfo(t)
 	} else {
 		t.line("role", "master")
 	}
@@ -116,22 +116,22 @@ func (n *Node) replicationInfo(t *infoText) {
 			lag = n.lag(l)
 		}
 		text := fmt.Sprintf("ip=%s,port=%d,state=%s,offset=%d,lag=%d", l.address(), l.port, l.state, l.ackOffset, lag)
-		if n.speaks.Behaves(dualChannel) {
+		if n.version.Behaves(dualChannelSince) {
 			text += ",type=replica"
 		}
 		t.line(fmt.Sprintf("slave%d", i), text)
 	}
-	if n.speaks.Behaves(dualChannel) {
+	if n.version.Behaves(dualChannelSince) {
 		t.line("replicas_waiting_psync", 0)
 	}
-	t.line("master_failover_state", n.follower.Handover().String())
+	t.line("master_failover_state", n.replica.Handover().String())
 	t.line("master_replid", n.history.ID)
 	t.line("master_replid2", n.history.ID2)
 	t.line("master_repl_offset", n.history.Offset)
 	t.line("second_repl_offset", n.history.Second)
 	b := n.master.backlog
 	t.line("repl_backlog_active", b != nil)
-	t.line("repl_backlog_size", n.set.Int("repl-backlog-size"))
+	t.line("repl_backlog_size", n.directives.Int("repl-backlog-size"))
 	if b == nil {
 		t.line("repl_backlog_first_byte_offset", 0)
 		t.line("repl_backlog_histlen", 0)
@@ -141,8 +141,8 @@ func (n *Node) replicationInfo(t *infoText) {
 	t.line("repl_backlog_histlen", b.Len())
 }
 
-func (n *Node) followerInfo(t *infoText) {
-	f, v := &n.follower, n.follower.View()
+func (n *Node) replicaInfo(t *infoText) {
+	f, v := &n.replica, n.replica.View()
 	status, lastIO := "down", int64(-1)
 	if f.Connected() {
 		status, lastIO = "up", (n.nowMs-v.Heard)/1000
@@ -163,7 +163,7 @@ func (n *Node) followerInfo(t *infoText) {
 	}
 	t.line("slave_read_repl_offset", offset+int64(len(f.unapplied)+unread))
 	t.line("slave_repl_offset", offset)
-	if n.speaks.Behaves(dualChannel) {
+	if n.version.Behaves(dualChannelSince) {
 		t.line("replicas_repl_buffer_size", 0)
 		t.line("replicas_repl_buffer_peak", 0)
 	}
@@ -185,16 +185,16 @@ func (n *Node) followerInfo(t *infoText) {
 		}
 		t.line("master_link_down_since_seconds", down)
 	}
-	t.line("slave_priority", n.set.Int("replica-priority"))
+	t.line("slave_priority", n.directives.Int("replica-priority"))
 	t.line("slave_read_only", n.settings.readOnly)
-	t.line("replica_announced", n.set.Bool("replica-announced"))
+	t.line("replica_announced", n.directives.Bool("replica-announced"))
 }
 
-// savedStream reports whether an RDB file should contain our place in the replication history, and which
+// replStateToSave reports whether an RDB file should contain our place in the replication history, and which
 // database the stream has selected.
-func (n *Node) savedStream() (db int, ok bool) {
+func (n *Node) replStateToSave() (db int, ok bool) {
 	if n.isReplica() {
-		return n.follower.streamDB, n.follower.InHistory()
+		return n.replica.streamDB, n.replica.InHistory()
 	}
 	if n.master.backlog == nil {
 		return 0, false
@@ -202,19 +202,19 @@ func (n *Node) savedStream() (db int, ok bool) {
 	return max(n.feedDB, 0), true
 }
 
-// recoverStream continues from the place in the replication history that our own RDB file contains. A replica offers that place to its
+// restoreReplState continues from the place in the replication history that our own RDB file contains. A replica offers that place to its
 // master. A master keeps it as its second ID, for the replicas that it had.
-func (n *Node) recoverStream(l *persist.Load) {
+func (n *Node) restoreReplState(l *persist.Load) {
 	aux := l.Aux
 	id := aux["repl-id"]
 	offset, err := strconv.ParseInt(aux["repl-offset"], 10, 64)
 	if len(id) != len(repl.NoID) || err != nil || offset < 0 {
 		return
 	}
-	if n.beginsAsReplica() {
+	if n.startsAsReplica() {
 		n.history.ID, n.history.Offset = id, offset
-		n.replicate(repl.Recovered{})
-		n.follower.streamDB, _ = strconv.Atoi(aux["repl-stream-db"])
+		n.replicationStep(repl.Recovered{})
+		n.replica.streamDB, _ = strconv.Atoi(aux["repl-stream-db"])
 		return
 	}
 	n.history.ID2, n.history.Second = id, offset+1
@@ -231,11 +231,11 @@ func (n *Node) recoverStream(l *persist.Load) {
 }
 
 // port returns the port that clients connect to: the one without TLS if there is one.
-func (n *Node) port() int { return cmp.Or(n.plainPort(), int(n.set.Int("tls-port"))) }
+func (n *Node) port() int { return cmp.Or(n.plainPort(), int(n.directives.Int("tls-port"))) }
 
 // plainPort returns the port without TLS, 0 if there is none.
 func (n *Node) plainPort() int {
-	addr, port := n.server.Addr(), int(n.set.Int("port"))
+	addr, port := n.server.Addr(), int(n.directives.Int("port"))
 	if port == 0 && n.anyPort && addr != nil {
 		_, port = splitAddr(addr.String())
 	}
@@ -244,7 +244,7 @@ func (n *Node) plainPort() int {
 
 // peerPort returns the port that replicas and sentinels announce: the TLS port if replication uses TLS, otherwise the port for clients.
 func (n *Node) peerPort() int {
-	if port := n.set.Int("tls-port"); port != 0 && n.set.Bool("tls-replication") {
+	if port := n.directives.Int("tls-port"); port != 0 && n.directives.Bool("tls-replication") {
 		return int(port)
 	}
 	return n.port()

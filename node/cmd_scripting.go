@@ -9,8 +9,8 @@ import (
 	"redislab/node/store"
 )
 
-// scriptLevels are the log levels of redis.log, by their numbers.
-var scriptLevels = []slog.Level{host.LevelDebug, host.LevelVerbose, host.LevelNotice, host.LevelWarning}
+// scriptLogLevels are the log levels of redis.log, by their numbers.
+var scriptLogLevels = []slog.Level{host.LevelDebug, host.LevelVerbose, host.LevelNotice, host.LevelWarning}
 
 func (n *Node) scriptHandlers() map[string]command.Handler {
 	return map[string]command.Handler{
@@ -28,9 +28,9 @@ func (n *Node) cmdEval(bySHA, readOnly bool) command.Handler {
 		if len(n.monitors) > 0 && !n.loading.active {
 			n.feedMonitors(c, ctx.Spec, ctx.Argv) // before the commands of the script
 		}
-		keys, refusal := countKeys(ctx.Argv)
+		keys, refusal := parseNumKeys(ctx.Argv)
 		if bySHA && len(ctx.Argv[1]) != digestLength {
-			refusal = n.noScript() // this error wins, whatever else is wrong
+			refusal = n.noScriptError() // this error wins, whatever else is wrong
 		}
 		if refusal == "" && bySHA && c.is(flagDebug) {
 			refusal = command.ErrDebugSHA
@@ -42,20 +42,20 @@ func (n *Node) cmdEval(bySHA, readOnly bool) command.Handler {
 		engine := n.scriptEngine()
 		s, refusal := n.findScript(engine, ctx.Argv[1], bySHA)
 		if refusal == "" {
-			refusal = n.refusesScript(s, readOnly)
+			refusal = n.scriptRefusal(s, readOnly)
 		}
 		if refusal != "" {
 			ctx.Error(refusal)
 			return
 		}
-		n.runCommand(ctx, scriptRun{engine: engine, script: s, readOnly: readOnly}, keys)
+		n.runScriptCommand(ctx, scriptRun{engine: engine, script: s, readOnly: readOnly}, keys)
 	}
 }
 
 // digestLength is the length of a SHA-1 sum in hexadecimal.
 const digestLength = 40
 
-func countKeys(argv [][]byte) (keys int, refusal string) {
+func parseNumKeys(argv [][]byte) (keys int, refusal string) {
 	number, ok := store.ParseInt(argv[2])
 	switch {
 	case !ok:
@@ -68,12 +68,14 @@ func countKeys(argv [][]byte) (keys int, refusal string) {
 	return int(number), ""
 }
 
-func (n *Node) noScript() string { return n.valkeyText(command.ErrNoScript, command.ErrNoScriptValkey) }
+func (n *Node) noScriptError() string {
+	return n.valkeyText(command.ErrNoScript, command.ErrNoScriptValkey)
+}
 
 func (n *Node) findScript(engine *script.Engine, word []byte, bySHA bool) (s *script.Script, refusal string) {
 	if bySHA {
 		if s = engine.Find(word); s == nil {
-			return nil, n.noScript()
+			return nil, n.noScriptError()
 		}
 		return s, ""
 	}
@@ -89,10 +91,10 @@ func (n *Node) findScript(engine *script.Engine, word []byte, bySHA bool) (s *sc
 	return s, ""
 }
 
-// refusesScript returns the reason why a script may not run at all, "" if it may.
-func (n *Node) refusesScript(s *script.Script, readOnly bool) string {
+// scriptRefusal returns the reason why a script may not run at all, "" if it may.
+func (n *Node) scriptRefusal(s *script.Script, readOnly bool) string {
 	if s.Flags&script.Legacy != 0 {
-		if n.stale() {
+		if n.isStaleReplica() {
 			return command.ErrMasterDown
 		}
 		return ""
@@ -106,8 +108,8 @@ func (n *Node) refusesScript(s *script.Script, readOnly bool) string {
 	return ""
 }
 
-// runCommand runs the script of an EVAL or FCALL. keys is the number of keys among the arguments.
-func (n *Node) runCommand(ctx *command.Ctx, what scriptRun, keys int) {
+// runScriptCommand runs the script of an EVAL or FCALL. keys is the number of keys among the arguments.
+func (n *Node) runScriptCommand(ctx *command.Ctx, what scriptRun, keys int) {
 	run := n.scripts.spare
 	if run == nil {
 		run = new(scriptRun)
@@ -115,7 +117,7 @@ func (n *Node) runCommand(ctx *command.Ctx, what scriptRun, keys int) {
 	n.scripts.spare, *run = nil, what
 	run.caller = ctx.Client.(*client)
 	run.readOnly = run.readOnly || run.script.Flags&script.NoWrites != 0
-	run.to, run.slot = script.ReplAOF|script.ReplReplicas, -1
+	run.replTargets, run.slot = script.ReplAOF|script.ReplReplicas, -1
 	if n.cluster != nil {
 		run.slot = firstSlot(ctx.Spec, ctx.Argv)
 	}
@@ -133,18 +135,18 @@ func (n *Node) runScript(run *scriptRun, call script.Call) {
 	s.run, s.client.db, s.client.user = run, c.db, c.user
 	s.client.flags = flagScript | c.flags&(flagMaster|flagAsking|flagReadOnly)
 	switch {
-	case n.speaks.Behaves(logsCaller):
+	case n.version.Behaves(logScriptCallerSince):
 		s.client.addr, s.client.name = c.addr, c.name
-	case !n.speaks.Behaves(scriptsHaveNoAddress):
+	case !n.version.Behaves(noScriptAddressSince):
 		s.client.addr = "?:0"
 	}
-	run.began = n.lap
-	n.catchUp()
-	defer n.catchUp()
+	run.began = n.lastCommandEnd
+	n.advanceTime()
+	defer n.advanceTime()
 	defer n.endTurn(run)
 	counted := run.engine.Run(call)
-	s.run, s.counted = nil, counted
-	if cap(s.client.w.Buf) > mostKeptReply {
+	s.run, s.errorCounted = nil, counted
+	if cap(s.client.w.Buf) > maxRetainedReply {
 		s.client.w.Buf = nil
 	}
 	n.endBusy(run)

@@ -26,7 +26,7 @@ func intArg(ctx *command.Ctx, i int) (int64, bool) { return store.ParseInt(ctx.A
 func isWord(arg []byte, word string) bool { return strings.EqualFold(string(arg), word) }
 
 func (n *Node) cmdTime(ctx *command.Ctx) {
-	now := n.timeFor(ctx)
+	now := n.commandTime(ctx)
 	ctx.Array(2)
 	ctx.BulkInt(now.Unix())
 	ctx.BulkInt(int64(now.Nanosecond() / 1000))
@@ -36,7 +36,7 @@ func (n *Node) cmdTime(ctx *command.Ctx) {
 // garbage collector frees the memory, so SYNC and ASYNC are the same here.
 func (n *Node) emptyDB(db *store.DB) int {
 	n.watchers.touchAll(db, nil)
-	n.signalAll(db.ID)
+	n.markAllReady(db.ID)
 	return db.Flush()
 }
 
@@ -51,12 +51,12 @@ func (n *Node) flushKeys() (removed int) {
 	for i := range n.ks.Databases() {
 		removed += n.emptyDB(n.ks.DB(i))
 	}
-	n.forgetAll()
+	n.invalidateAll()
 	return removed
 }
 
-// flushWords checks the argument of FLUSHDB and FLUSHALL.
-func flushWords(ctx *command.Ctx) bool {
+// checkFlushArgs checks the argument of FLUSHDB and FLUSHALL.
+func checkFlushArgs(ctx *command.Ctx) bool {
 	if len(ctx.Argv) == 1 || len(ctx.Argv) == 2 && (isWord(ctx.Argv[1], "sync") || isWord(ctx.Argv[1], "async")) {
 		return true
 	}
@@ -66,24 +66,24 @@ func flushWords(ctx *command.Ctx) bool {
 
 // cmdFlushDB is propagated even if the database is empty, because it may not be empty elsewhere.
 func (n *Node) cmdFlushDB(ctx *command.Ctx) {
-	if !flushWords(ctx) {
+	if !checkFlushArgs(ctx) {
 		return
 	}
 	n.persist.dirty += int64(n.emptyDB(ctx.DB))
-	n.forgetAll()
+	n.invalidateAll()
 	n.endFlush(ctx)
 }
 
 // cmdFlushAll also stops a background save, and replaces the RDB file if there are save points: after a restart, the
 // old data must not come back.
 func (n *Node) cmdFlushAll(ctx *command.Ctx) {
-	if !flushWords(ctx) {
+	if !checkFlushArgs(ctx) {
 		return
 	}
 	n.persist.dirty += int64(n.flushKeys())
 	n.abortSave()
 	if n.persist.savePoints && !n.loading.active {
-		_ = n.saveUncounted() // a failure is in the log; the flush is done all the same
+		_ = n.saveWithoutStats() // a failure is in the log; the flush is done all the same
 	}
 	n.endFlush(ctx)
 }
@@ -92,14 +92,14 @@ func (n *Node) cmdFlushAll(ctx *command.Ctx) {
 // that client is told to forget its keys before it gets the reply.
 func (n *Node) endFlush(ctx *command.Ctx) {
 	n.forcePropagate(ctx, true)
-	async := n.set.Bool("lazyfree-lazy-user-flush")
+	async := n.directives.Bool("lazyfree-lazy-user-flush")
 	if len(ctx.Argv) > 1 {
 		async = isWord(ctx.Argv[1], "async")
 	}
 	if c := ctx.Client.(*client); !async && ctx.CanBlock && ctx.Speaks.Behaves(version.Redis74) {
-		n.tellOwn(c)
-		n.broadcast()
-		c.releaseHeld()
+		n.sendDeferredInvalidations(c)
+		n.broadcastInvalidations()
+		c.flushHeldPushes()
 	}
 	ctx.OK()
 }
@@ -139,8 +139,8 @@ func (n *Node) cmdSwapDB(ctx *command.Ctx) {
 		n.watchers.touchAll(a, b)
 		n.watchers.touchAll(b, a)
 		n.ks.Swap(a.ID, b.ID)
-		n.signalAll(a.ID)
-		n.signalAll(b.ID)
+		n.markAllReady(a.ID)
+		n.markAllReady(b.ID)
 	}
 	ctx.Dirty++
 	ctx.OK()
@@ -154,12 +154,12 @@ func (n *Node) dbAt(id int64) *store.DB {
 	return n.ks.DB(int(id))
 }
 
-// errBare is the reply when saving fails. As in Redis, the reason is only in the log.
-const errBare = "ERR"
+// errSaveFailed is the reply when saving fails. As in Redis, the reason is only in the log.
+const errSaveFailed = "ERR"
 
-// saveUncounted is save for FLUSHALL and DEBUG RELOAD, which do not count in rdb_saves. It stops a snapshot for replicas instead of
+// saveWithoutStats is save for FLUSHALL and DEBUG RELOAD, which do not count in rdb_saves. It stops a snapshot for replicas instead of
 // waiting for it: only one snapshot can run at a time, and the replicas ask again.
-func (n *Node) saveUncounted() error {
+func (n *Node) saveWithoutStats() error {
 	if r := n.persist.running; n.persist.savesRDB() {
 		r.Abort()
 		n.persist.endSnapshot(r)
@@ -175,7 +175,7 @@ func (n *Node) cmdSave(ctx *command.Ctx) {
 		return
 	}
 	if n.save() != nil {
-		ctx.Error(errBare)
+		ctx.Error(errSaveFailed)
 		return
 	}
 	ctx.OK()
@@ -197,7 +197,7 @@ func (n *Node) cmdBgsave(ctx *command.Ctx) {
 		n.persist.scheduled = true
 		ctx.Simple("Background saving scheduled")
 	case n.bgsave(nil) != nil:
-		ctx.Error(errBare)
+		ctx.Error(errSaveFailed)
 	default:
 		ctx.Simple("Background saving started")
 	}
@@ -209,7 +209,7 @@ func parseShutdown(ctx *command.Ctx) (o shutdownOptions, abort, ok bool) {
 		switch {
 		case isWord(a, "abort"):
 			abort = true
-		case !o.take(string(a)):
+		case !o.parseOption(string(a)):
 			return o, abort, false
 		}
 	}
@@ -227,7 +227,7 @@ func (n *Node) cmdShutdown(ctx *command.Ctx) {
 	case abort:
 		ctx.Error(command.ErrNoShutdown)
 	case n.scripts.run != nil && !o.nosave:
-		ctx.Error(n.set.Named(n.scripts.run.busyText()))
+		ctx.Error(n.directives.Named(n.scripts.run.busyError()))
 	default:
 		if text := n.beginShutdown(ctx.Client.(*client), o); text != "" {
 			ctx.Error(text)
@@ -235,8 +235,8 @@ func (n *Node) cmdShutdown(ctx *command.Ctx) {
 	}
 }
 
-// art is what LOLWUT draws for the versions of Redis that drew something: a master above two replicas.
-const art = `
+// lolwutArt is what LOLWUT draws for the versions of Redis that drew something: a master above two replicas.
+const lolwutArt = `
         .-------.
         |master |
         '---+---'
@@ -252,7 +252,7 @@ func cmdLolwut(ctx *command.Ctx) {
 	if len(ctx.Argv) >= 3 && isWord(ctx.Argv[1], "version") {
 		version, ok := intArg(ctx, 2)
 		if ok && (version == 5 || version == 6) {
-			picture = art[1:]
+			picture = lolwutArt[1:]
 			for i := 3; i < len(ctx.Argv) && ok; i++ { // the size of the picture is checked but not used
 				_, ok = intArg(ctx, i)
 			}

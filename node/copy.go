@@ -20,14 +20,14 @@ func (n *Node) Copy(most int64) (files map[string][]byte, err error) {
 			return
 		}
 		var old []byte
-		if old, err = os.ReadFile(n.set.File()); err != nil {
+		if old, err = os.ReadFile(n.directives.File()); err != nil {
 			return
 		}
-		name := filepath.Base(n.set.File())
-		if files[name] = old; n.set.Sentinel() { // it saves every change itself
+		name := filepath.Base(n.directives.File())
+		if files[name] = old; n.directives.Sentinel() { // it saves every change itself
 			return
 		}
-		files[name] = n.set.Rewrite(old)
+		files[name] = n.directives.Rewrite(old)
 		switch {
 		case n.persist.running != nil:
 			err = errors.New("the node is saving its data")
@@ -40,7 +40,7 @@ func (n *Node) Copy(most int64) (files map[string][]byte, err error) {
 		var data bytes.Buffer
 		err = snapshot.EncodeLocked(&data)
 		n.persist.endSnapshot(snapshot)
-		files[n.set.String("dbfilename")] = data.Bytes()
+		files[n.directives.String("dbfilename")] = data.Bytes()
 	})
 	return files, err
 }

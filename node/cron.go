@@ -11,9 +11,9 @@ import (
 
 const replicationPeriod = time.Second
 
-// armCron starts both crons. The lock is held.
-func (n *Node) armCron() {
-	n.running = true
+// startCrons starts both crons. The lock is held.
+func (n *Node) startCrons() {
+	n.cronsStarted = true
 	n.host.Every(func() time.Duration { return time.Second / time.Duration(max(n.settings.hz, 1)) }, func() { n.timed(&n.stats.loop.cron, n.serverCron) })
 	n.host.Every(func() time.Duration { return replicationPeriod }, n.replicationCron)
 }
@@ -36,10 +36,10 @@ func (n *Node) serverCron() {
 	n.clientsCron()
 	n.recountNoEvict()
 	n.evictClients(nil)
-	n.limitReaders()
+	n.trimTrackingTable()
 	n.aofCron()
 	n.saveCron()
-	n.targets.CloseIdle(n.nowMs)
+	n.migratePool.CloseIdle(n.nowMs)
 	n.tuneGC()
 	if n.cfg.Bounds != nil {
 		n.measureLua()
@@ -57,7 +57,7 @@ func (n *Node) expireCron() {
 	}
 	began := time.Now()
 	limit := time.Second * activeExpireBudget / 100 / time.Duration(max(n.settings.hz, 1))
-	stale := 10 - min(9, int(n.set.Int("active-expire-effort"))-1)
+	stale := 10 - min(9, int(n.directives.Int("active-expire-effort"))-1)
 	n.ks.Expiry = store.ExpiryDelete
 	rounds := 0
 	n.ks.ActiveExpire(stale, func() bool {
@@ -69,28 +69,28 @@ func (n *Node) expireCron() {
 	n.ks.ActiveExpireFields(n.notifyExpiredFields, func() bool { return time.Since(began) < limit })
 	took := time.Since(began)
 	n.stats.expireCPU += took
-	n.noteLatency("expire-cycle", took)
+	n.recordLatency("expire-cycle", took)
 }
 
-// keepBuffers is how many milliseconds a client may be idle before it loses the buffers that it does not use, as in Redis.
-const keepBuffers = 2000
+// idleBufferTimeoutMs is how many milliseconds a client may be idle before it loses the buffers that it does not use, as in Redis.
+const idleBufferTimeoutMs = 2000
 
-// fewClients sets how many clients each tick checks: all of them up to fewClients times hz. If there are more, each one is checked
+// clientsPerTickFactor sets how many clients each tick checks: all of them up to clientsPerTickFactor times hz. If there are more, each one is checked
 // once a second, as in Redis.
-const fewClients = 5
+const clientsPerTickFactor = 5
 
 // clientsCron closes idle clients and those whose output stays above the soft limit.
 func (n *Node) clientsCron() {
-	forget, slim := n.peaks.turn(n.nowMs)
+	forget, slim := n.peaks.rotate(n.nowMs)
 	share, turn := uint64(1), uint64(n.ticks)
-	if hz := uint64(max(n.settings.hz, 1)); !forget && !slim && uint64(len(n.clients)) > fewClients*hz {
+	if hz := uint64(max(n.settings.hz, 1)); !forget && !slim && uint64(len(n.clients)) > clientsPerTickFactor*hz {
 		share = hz
 	}
 	for id, c := range n.clients {
 		if id%share != turn%share || c.is(flagCloseNow) {
 			continue
 		}
-		n.peaks.note(c)
+		n.peaks.record(c)
 		if forget {
 			c.fitReplyBuffer()
 			c.out.peak = 0
@@ -101,8 +101,8 @@ func (n *Node) clientsCron() {
 			c.closeAsync()
 			continue
 		}
-		if slim && idle > keepBuffers {
-			c.slim()
+		if slim && idle > idleBufferTimeoutMs {
+			c.freeEmptyBuffers()
 		}
 		c.checkOutputLimit()
 	}
@@ -111,8 +111,8 @@ func (n *Node) clientsCron() {
 	}
 }
 
-// bgsaveRetry is how many seconds must pass after a failed background save before the next one.
-const bgsaveRetry = 5
+// bgsaveRetrySeconds is how many seconds must pass after a failed background save before the next one.
+const bgsaveRetrySeconds = 5
 
 // saveCron starts a background save when a save point is reached.
 func (n *Node) saveCron() {
@@ -121,13 +121,13 @@ func (n *Node) saveCron() {
 		return
 	}
 	now := n.now.Unix()
-	if p.scheduled && (now-p.lastTry > bgsaveRetry || p.lastOK) {
+	if p.scheduled && (now-p.lastTry > bgsaveRetrySeconds || p.lastOK) {
 		p.scheduled = false
 		_ = n.bgsave(nil)
 		return
 	}
-	for _, sp := range n.set.SavePoints() {
-		if p.dirty >= sp.Changes && now-p.lastSave > sp.Seconds && (now-p.lastTry > bgsaveRetry || p.lastOK) {
+	for _, sp := range n.directives.SavePoints() {
+		if p.dirty >= sp.Changes && now-p.lastSave > sp.Seconds && (now-p.lastTry > bgsaveRetrySeconds || p.lastOK) {
 			n.noticef("%d changes in %d seconds. Saving...", sp.Changes, sp.Seconds)
 			_ = n.bgsave(nil)
 			return
@@ -139,8 +139,8 @@ func (n *Node) saveCron() {
 func (n *Node) replicationCron() {
 	m := &n.master
 	if n.loading.Load == nil {
-		n.follower.Tick(n.now)
-		n.carryOutReplication()
+		n.replica.Tick(n.now)
+		n.runReplicationOutputs()
 	}
 	n.sendAck()
 	m.cronSeconds++
@@ -148,7 +148,7 @@ func (n *Node) replicationCron() {
 		if m.cronSeconds%max(n.settings.replPingPeriod, 1) == 0 && n.propagates() && !n.pause.failover {
 			n.feedStream(resp.AppendCommand(nil, "ping"))
 		}
-		n.sayNewline()
+		n.sendKeepalives()
 		n.timeoutReplicas()
 		n.maybeStartSync()
 	}
@@ -160,8 +160,8 @@ func (n *Node) replicationCron() {
 // too, because without a backlog nobody could tell what a former replica has missed.
 func (n *Node) expireBacklog() {
 	m := &n.master
-	ttl := n.set.Int("repl-backlog-ttl")
-	if len(m.links) > 0 || m.backlog == nil || n.isReplica() || ttl == 0 || n.nowMs-m.noneSince <= ttl*1000 {
+	ttl := n.directives.Int("repl-backlog-ttl")
+	if len(m.links) > 0 || m.backlog == nil || n.isReplica() || ttl == 0 || n.nowMs-m.noReplicasSince <= ttl*1000 {
 		return
 	}
 	n.history.Fresh(n.newID())

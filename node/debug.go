@@ -17,11 +17,11 @@ type debugState struct {
 	cronPaused bool
 	leaked     [][]byte
 
-	skipChecksums    bool
-	keepReplyBuffers bool // reply buffers are not resized
-	anyInScripts     bool
-	flushSleep       time.Duration // delay before the append-only file is written
-	crashWanted      bool          // the next crash comes from a DEBUG command, not from a fault
+	skipChecksums     bool
+	keepReplyBuffers  bool // reply buffers are not resized
+	allowAllInScripts bool
+	flushSleep        time.Duration // delay before the append-only file is written
+	crashRequested    bool          // the next crash comes from a DEBUG command, not from a fault
 }
 
 // debugCommand is a sub-command of DEBUG. It has its own limits for the number of words, because COMMAND does
@@ -37,9 +37,9 @@ type debugCommand struct {
 var debugCommands = []debugCommand{
 	{"help", 2, 2, func(_ *Node, ctx *command.Ctx) { command.ReplyHelp(ctx) }},
 	{"segfault", 2, 0, debugSegfault},
-	{"panic", 2, 0, crash("DEBUG PANIC called")},
-	{"assert", 2, 0, crash("'1 == 2' is not true")},
-	{"oom", 2, 0, crash("Redis aborting for OUT OF MEMORY. Allocating 18446744073709551615 bytes!")},
+	{"panic", 2, 0, crashCommand("DEBUG PANIC called")},
+	{"assert", 2, 0, crashCommand("'1 == 2' is not true")},
+	{"oom", 2, 0, crashCommand("Redis aborting for OUT OF MEMORY. Allocating 18446744073709551615 bytes!")},
 	{"restart", 2, 0, (*Node).debugRestart},
 	{"crash-and-recover", 2, 0, (*Node).debugRestart},
 	{"log", 3, 3, (*Node).debugLog},
@@ -56,14 +56,14 @@ var debugCommands = []debugCommand{
 	{"set-active-expire", 3, 3, (*Node).debugActiveExpire},
 	{"replicate", 3, 0, (*Node).debugReplicate},
 	{"error", 3, 3, (*Node).debugError},
-	{"htstats", 3, 3, (*Node).debugTables},
-	{"htstats-key", 3, 3, (*Node).debugTablesOf},
+	{"htstats", 3, 3, (*Node).debugHTStats},
+	{"htstats-key", 3, 3, (*Node).debugHTStatsKey},
 	{"change-repl-id", 2, 2, (*Node).debugChangeReplID},
 	{"pause-cron", 3, 3, (*Node).debugPauseCron},
 	{"drop-cluster-packet-filter", 3, 3, (*Node).debugDropPackets},
 	{"clusterlink", 5, 5, (*Node).debugClusterLink},
 	{"set-skip-checksum-validation", 3, 3, (*Node).debugSkipChecksums},
-	{"set-disable-deny-scripts", 3, 3, (*Node).debugAnyInScripts},
+	{"set-disable-deny-scripts", 3, 3, (*Node).debugAllowAllInScripts},
 	{"aof-flush-sleep", 3, 3, (*Node).debugFlushSleep},
 	{"config-rewrite-force-all", 2, 2, (*Node).debugRewriteWhole},
 	{"quicklist-packed-threshold", 3, 3, (*Node).debugPackedThreshold},
@@ -72,9 +72,9 @@ var debugCommands = []debugCommand{
 	{"quicklist", 3, 4, (*Node).debugQuicklist},
 	{"client-eviction", 2, 2, (*Node).debugClientEviction},
 	{"replybuffer", 4, 4, (*Node).debugReplyBuffer},
-	{"structsize", 2, 2, without("This server is written in Go and has none of Redis's C structures. Try MEMORY USAGE or DEBUG OBJECT.")},
-	{"mallctl", 3, 0, without("This server does not use jemalloc, which MALLCTL reads and sets. Try MEMORY STATS.")},
-	{"mallctl-str", 3, 0, without("This server does not use jemalloc, which MALLCTL-STR reads and sets. Try MEMORY STATS.")},
+	{"structsize", 2, 2, unsupportedDebug("This server is written in Go and has none of Redis's C structures. Try MEMORY USAGE or DEBUG OBJECT.")},
+	{"mallctl", 3, 0, unsupportedDebug("This server does not use jemalloc, which MALLCTL reads and sets. Try MEMORY STATS.")},
+	{"mallctl-str", 3, 0, unsupportedDebug("This server does not use jemalloc, which MALLCTL-STR reads and sets. Try MEMORY STATS.")},
 }
 
 func (n *Node) debugHandlers() map[string]command.Handler {
@@ -94,36 +94,36 @@ func (n *Node) cmdDebug(ctx *command.Ctx) {
 // findDebugCommand returns the sub-command that argv calls, nil if the version has none.
 func findDebugCommand(v version.Version, argv [][]byte) *debugCommand {
 	for i := range debugCommands {
-		if d := &debugCommands[i]; d.takes(argv) {
+		if d := &debugCommands[i]; d.matches(argv) {
 			return d
 		}
 	}
 	for i := range laterDebugCommands {
-		if d := &laterDebugCommands[i]; v.Offers(d.since) && d.takes(argv) {
+		if d := &laterDebugCommands[i]; v.Offers(d.since) && d.matches(argv) {
 			return &d.debugCommand
 		}
 	}
 	return nil
 }
 
-func (d *debugCommand) takes(argv [][]byte) bool {
+func (d *debugCommand) matches(argv [][]byte) bool {
 	return isWord(argv[1], d.name) && len(argv) >= d.min && (d.max == 0 || len(argv) <= d.max)
 }
 
-// crash returns a sub-command that panics, as a command with a fault would.
-func crash(reason string) func(*Node, *command.Ctx) {
+// crashCommand returns a sub-command that panics, as a command with a fault would.
+func crashCommand(reason string) func(*Node, *command.Ctx) {
 	return func(n *Node, _ *command.Ctx) {
-		n.debug.crashWanted = true
+		n.debug.crashRequested = true
 		panic(reason)
 	}
 }
 
 func debugSegfault(n *Node, ctx *command.Ctx) {
-	n.debug.crashWanted = true
-	ctx.Argv = *nowhere()
+	n.debug.crashRequested = true
+	ctx.Argv = *nilPointer()
 }
 
-func nowhere() *[][]byte { return nil }
+func nilPointer() *[][]byte { return nil }
 
 // debugRestart always fails: only whoever started the node can start it again.
 func (n *Node) debugRestart(ctx *command.Ctx) {
@@ -182,7 +182,7 @@ func (n *Node) debugChangeReplID(ctx *command.Ctx) {
 // frozen node sends nothing.
 func (n *Node) debugSleep(ctx *command.Ctx) {
 	ctx.OK()
-	length := sleepLength(ctx.Argv[2])
+	length := parseSeconds(ctx.Argv[2])
 	if length <= 0 {
 		return
 	}
@@ -190,8 +190,8 @@ func (n *Node) debugSleep(ctx *command.Ctx) {
 	n.host.Sleep(length)
 }
 
-// sleepLength parses a number of seconds, which may have a fraction. Text without a number counts as 0.
-func sleepLength(b []byte) time.Duration {
+// parseSeconds parses a number of seconds, which may have a fraction. Text without a number counts as 0.
+func parseSeconds(b []byte) time.Duration {
 	s := string(b)
 	for len(s) > 0 {
 		if v, err := strconv.ParseFloat(s, 64); err == nil && !math.IsNaN(v) {

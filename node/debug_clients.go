@@ -9,7 +9,7 @@ import (
 
 // debugClientEviction shows the clients that maxmemory-clients may disconnect, by size. Clients in the last bucket go first.
 func (n *Node) debugClientEviction(ctx *command.Ctx) {
-	if n.set.Int("maxmemory-clients") == 0 {
+	if n.directives.Int("maxmemory-clients") == 0 {
 		ctx.Error("ERR maxmemory-clients is disabled.")
 		return
 	}
@@ -49,21 +49,21 @@ func (n *Node) debugReplyBuffer(ctx *command.Ctx) {
 		ctx.Error(command.UnknownSubcommandOrArgs(ctx.Argv))
 		return
 	case isWord(ctx.Argv[3], "never"):
-		n.peaks.forgetEvery = -1
+		n.peaks.resetInterval = -1
 	case isWord(ctx.Argv[3], "reset"):
-		n.peaks.forgetEvery = forgetEvery
+		n.peaks.resetInterval = peakResetInterval
 	default:
 		every, ok := intArg(ctx, 3)
 		if !ok {
 			ctx.Error(command.ErrNotInteger)
 			return
 		}
-		n.peaks.forgetEvery = every
+		n.peaks.resetInterval = every
 	}
 	ctx.OK()
 }
 
-// without returns a sub-command that only replies why it does nothing in this server.
-func without(reason string) func(*Node, *command.Ctx) {
+// unsupportedDebug returns a sub-command that only replies why it does nothing in this server.
+func unsupportedDebug(reason string) func(*Node, *command.Ctx) {
 	return func(_ *Node, ctx *command.Ctx) { ctx.Error("ERR " + reason) }
 }

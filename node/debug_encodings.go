@@ -12,34 +12,34 @@ import (
 // too unless `logfile` is set.
 
 const (
-	mostPrinted = 1000 // lines in the log for one value
-	longestText = 100  // bytes of an element in one line
+	maxPrintedLines = 1000 // lines in the log for one value
+	maxPrintedBytes = 100  // bytes of an element in one line
 )
 
-// structure collects the lines that describe a value.
-type structure struct {
-	lines []string
-	more  int // number of lines beyond mostPrinted
+// encodingDump collects the lines that describe a value.
+type encodingDump struct {
+	lines   []string
+	omitted int // number of lines beyond maxPrintedLines
 }
 
-func (s *structure) add(format string, args ...any) {
-	if len(s.lines) == mostPrinted {
-		s.more++
+func (s *encodingDump) add(format string, args ...any) {
+	if len(s.lines) == maxPrintedLines {
+		s.omitted++
 		return
 	}
 	s.lines = append(s.lines, fmt.Sprintf(format, args...))
 }
 
-func (s *structure) element(i int, b []byte) {
-	if len(b) > longestText {
-		s.add("    %d: %q and %d bytes more", i, b[:longestText], len(b)-longestText)
+func (s *encodingDump) element(i int, b []byte) {
+	if len(b) > maxPrintedBytes {
+		s.add("    %d: %q and %d bytes more", i, b[:maxPrintedBytes], len(b)-maxPrintedBytes)
 		return
 	}
 	s.add("    %d: %q", i, b)
 }
 
 // elements describes the listpack of a list or a set.
-func (s *structure) elements(key []byte, v store.Value, all iter.Seq[[]byte]) {
+func (s *encodingDump) elements(key []byte, v store.Value, all iter.Seq[[]byte]) {
 	s.add("listpack of %q: %d elements, %d bytes of memory", key, v.Len(), v.Size())
 	i := 0
 	for element := range all {
@@ -48,12 +48,12 @@ func (s *structure) elements(key []byte, v store.Value, all iter.Seq[[]byte]) {
 	}
 }
 
-func (n *Node) logStructure(s *structure) {
+func (n *Node) logEncoding(s *encodingDump) {
 	for _, line := range s.lines {
 		n.warnf("%s", line)
 	}
-	if s.more > 0 {
-		n.warnf("and %d lines more", s.more)
+	if s.omitted > 0 {
+		n.warnf("and %d lines more", s.omitted)
 	}
 }
 
@@ -67,12 +67,12 @@ func (n *Node) debugListpack(ctx *command.Ctx) {
 		ctx.Error("ERR Not a listpack encoded object.")
 		return
 	}
-	n.logStructure(listpackOf(ctx.Argv[2], o))
+	n.logEncoding(describeListpack(ctx.Argv[2], o))
 	ctx.Simple("Listpack structure printed on stdout")
 }
 
-func listpackOf(key []byte, o *store.Object) *structure {
-	s := new(structure)
+func describeListpack(key []byte, o *store.Object) *encodingDump {
+	s := new(encodingDump)
 	switch v := o.Value().(type) {
 	case *store.Hash:
 		s.add("listpack of %q: %d fields with their values, %d bytes of memory", key, v.Len(), v.Size())
@@ -109,13 +109,13 @@ func (n *Node) debugQuicklist(ctx *command.Ctx) {
 		ctx.Error("ERR Not a quicklist encoded object.")
 		return
 	}
-	n.logStructure(quicklistOf(ctx.Argv[2], list, len(ctx.Argv) == 4 && leadingInt(ctx.Argv[3]) != 0))
+	n.logEncoding(describeQuicklist(ctx.Argv[2], list, len(ctx.Argv) == 4 && leadingInt(ctx.Argv[3]) != 0))
 	ctx.Simple("Quicklist structure printed on stdout")
 }
 
-// quicklistOf describes the nodes of a list and, if full is set, the elements in them.
-func quicklistOf(key []byte, list *store.List, full bool) *structure {
-	s := new(structure)
+// describeQuicklist describes the nodes of a list and, if full is set, the elements in them.
+func describeQuicklist(key []byte, list *store.List, full bool) *encodingDump {
+	s := new(encodingDump)
 	s.add("quicklist of %q: %d elements, %d bytes of memory", key, list.Len(), list.Size())
 	node := 0
 	for chunk := range list.Chunks() {

@@ -19,15 +19,15 @@ func (n *Node) debugObject(ctx *command.Ctx) {
 		ctx.Error(command.ErrNoKey)
 		return
 	}
-	serialized := data.AppendValue(nil, rdb.NewSerializer(n.set.Bool("rdbcompression")), data.PayloadFormat(o, n.speaks), o)
+	serialized := data.AppendValue(nil, rdb.NewSerializer(n.directives.Bool("rdbcompression")), data.PayloadFormat(o, n.version), o)
 	idle := n.ks.Idle(o)
 	clock := (n.ks.Now/1000 - idle) & (1<<24 - 1)
-	ctx.Simple(n.objectFor(ctx, o, fmt.Sprintf("Value at:%p refcount:1 encoding:%s serializedlength:%d lru:%d lru_seconds_idle:%d%s",
-		o, o.Encoding(), len(serialized), clock, idle, quicklistFacts(n, o))))
+	ctx.Simple(n.debugObjectForVersion(ctx, o, fmt.Sprintf("Value at:%p refcount:1 encoding:%s serializedlength:%d lru:%d lru_seconds_idle:%d%s",
+		o, o.Encoding(), len(serialized), clock, idle, quicklistStats(n, o))))
 }
 
-// quicklistFacts returns what DEBUG OBJECT adds for a list: facts about its nodes.
-func quicklistFacts(n *Node, o *store.Object) string {
+// quicklistStats returns what DEBUG OBJECT adds for a list: facts about its nodes.
+func quicklistStats(n *Node, o *store.Object) string {
 	l, ok := o.Value().(*store.List)
 	if !ok || o.Encoding() != "quicklist" {
 		return ""
@@ -100,7 +100,7 @@ func (n *Node) debugPopulate(ctx *command.Ctx) {
 	ctx.OK()
 }
 
-func (n *Node) debugTables(ctx *command.Ctx) {
+func (n *Node) debugHTStats(ctx *command.Ctx) {
 	id, ok := intArg(ctx, 2)
 	if !ok {
 		ctx.Error(command.ErrNotInteger)
@@ -112,10 +112,10 @@ func (n *Node) debugTables(ctx *command.Ctx) {
 		return
 	}
 	keys, expires := db.Tables()
-	ctx.Verbatim("txt", "[Dictionary HT]\n"+tablesFor(ctx, keys)+"[Expires HT]\n"+tablesFor(ctx, expires))
+	ctx.Verbatim("txt", "[Dictionary HT]\n"+htStatsForVersion(ctx, keys)+"[Expires HT]\n"+htStatsForVersion(ctx, expires))
 }
 
-func (n *Node) debugTablesOf(ctx *command.Ctx) {
+func (n *Node) debugHTStatsKey(ctx *command.Ctx) {
 	o := ctx.DB.Peek(ctx.Argv[2])
 	if o == nil {
 		ctx.Error(command.ErrNoKey)
@@ -126,11 +126,11 @@ func (n *Node) debugTablesOf(ctx *command.Ctx) {
 		ctx.Error("ERR The value stored at the specified key is not represented using an hash table")
 		return
 	}
-	ctx.Verbatim("txt", tablesFor(ctx, tables))
+	ctx.Verbatim("txt", htStatsForVersion(ctx, tables))
 }
 
-// tablesText describes the hash tables of one dictionary: the main table and, during a resize, the table that the entries move to.
-func tablesText(tables []store.Table) string {
+// formatHTStats describes the hash tables of one dictionary: the main table and, during a resize, the table that the entries move to.
+func formatHTStats(tables []store.Table) string {
 	roles := [...]string{"main hash table", "rehashing target"}
 	var b strings.Builder
 	for i, t := range tables {
@@ -145,7 +145,7 @@ func tablesText(tables []store.Table) string {
 			quotient(int64(t.Used), int64(t.Filled())), quotient(int64(t.Used), int64(t.Filled())))
 		for length, slots := range t.Chains {
 			if slots > 0 {
-				fmt.Fprintf(&b, "   %d: %d (%.2f%%)\n", length, slots, share(int64(slots), int64(t.Size)))
+				fmt.Fprintf(&b, "   %d: %d (%.2f%%)\n", length, slots, percentOf(int64(slots), int64(t.Size)))
 			}
 		}
 	}

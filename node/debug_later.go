@@ -16,14 +16,14 @@ var laterDebugCommands = []struct {
 	since version.Version
 	debugCommand
 }{
-	{version.Redis72, debugCommand{"htstats", 4, 0, (*Node).debugTables}},
-	{version.Redis72, debugCommand{"htstats-key", 4, 0, (*Node).debugTablesOf}},
+	{version.Redis72, debugCommand{"htstats", 4, 0, (*Node).debugHTStats}},
+	{version.Redis72, debugCommand{"htstats-key", 4, 0, (*Node).debugHTStatsKey}},
 	{version.Redis74, debugCommand{"script", 3, 3, (*Node).debugScript}},
-	{version.Redis74 | version.Valkey80, debugCommand{"dict-resizing", 3, 3, without("This server can't keep its hash tables from resizing.")}},
+	{version.Redis74 | version.Valkey80, debugCommand{"dict-resizing", 3, 3, unsupportedDebug("This server can't keep its hash tables from resizing.")}},
 	{version.Valkey80, debugCommand{"object", 4, 4, (*Node).debugObject}},
-	{version.Valkey80, debugCommand{"pause-after-fork", 3, 3, without("This server takes snapshots without a fork. Try CONFIG SET rdb-key-save-delay.")}},
-	{version.Valkey80, debugCommand{"delay-rdb-client-free-seconds", 3, 3, without("This server has no dual-channel replication.")}},
-	{version.Valkey80, debugCommand{"close-cluster-link-on-packet-drop", 3, 3, without("This server keeps the link when it drops a packet. Try DEBUG CLUSTERLINK KILL.")}},
+	{version.Valkey80, debugCommand{"pause-after-fork", 3, 3, unsupportedDebug("This server takes snapshots without a fork. Try CONFIG SET rdb-key-save-delay.")}},
+	{version.Valkey80, debugCommand{"delay-rdb-client-free-seconds", 3, 3, unsupportedDebug("This server has no dual-channel replication.")}},
+	{version.Valkey80, debugCommand{"close-cluster-link-on-packet-drop", 3, 3, unsupportedDebug("This server keeps the link when it drops a packet. Try DEBUG CLUSTERLINK KILL.")}},
 }
 
 // debugScript writes the text of one loaded script to the log, or those of all.
@@ -51,13 +51,13 @@ func (n *Node) debugScript(ctx *command.Ctx) {
 	ctx.OK()
 }
 
-// tablesFor is tablesText as the version has it. Since Redis 7.2, the chains are described only with FULL. Redis 7.4 and Valkey 8.0
+// htStatsForVersion is formatHTStats as the version has it. Since Redis 7.2, the chains are described only with FULL. Redis 7.4 and Valkey 8.0
 // make a database's tables when it needs them.
-func tablesFor(ctx *command.Ctx, tables []store.Table) string {
-	if ctx.Speaks.Behaves(tableFigures) && len(tables) == 1 && tables[0].Used == 0 {
+func htStatsForVersion(ctx *command.Ctx, tables []store.Table) string {
+	if ctx.Speaks.Behaves(tableStatsSince) && len(tables) == 1 && tables[0].Used == 0 {
 		return ""
 	}
-	text := tablesText(tables)
+	text := formatHTStats(tables)
 	if !ctx.Speaks.Behaves(version.Redis72) || len(ctx.Argv) > 3 && isWord(ctx.Argv[3], "full") {
 		return text
 	}
@@ -70,9 +70,9 @@ func tablesFor(ctx *command.Ctx, tables []store.Table) string {
 	return short.String()
 }
 
-// objectFor returns the reply to DEBUG OBJECT as the version has it. Valkey adds what the object's 24 bits of usage mean to LFU, and
+// debugObjectForVersion returns the reply to DEBUG OBJECT as the version has it. Valkey adds what the object's 24 bits of usage mean to LFU, and
 // with FAST leaves out the sizes.
-func (n *Node) objectFor(ctx *command.Ctx, o *store.Object, text string) string {
+func (n *Node) debugObjectForVersion(ctx *command.Ctx, o *store.Object, text string) string {
 	fast := len(ctx.Argv) > 3 && isWord(ctx.Argv[3], "fast")
 	var words []string
 	for _, word := range strings.Fields(text) {

@@ -70,7 +70,7 @@ func sendPush(ctx *command.Ctx) {
 		w.BulkString("server-cpu-usage")
 		w.Int(42)
 	}
-	if c := ctx.Client.(*client); ctx.Speaks.Behaves(replyBeforePush) {
+	if c := ctx.Client.(*client); ctx.Speaks.Behaves(replyBeforePushSince) {
 		c.push(message)
 	} else {
 		message(ctx.Writer)

@@ -38,15 +38,15 @@ func (n *Node) debugReload(ctx *command.Ctx) {
 	}
 	if !o.noSave {
 		n.abortSave() // the next line saves the same data
-		if err := n.saveUncounted(); err != nil {
-			ctx.Error(errBare)
+		if err := n.saveWithoutStats(); err != nil {
+			ctx.Error(errSaveFailed)
 			return
 		}
 	}
 	if !o.noFlush {
 		n.flushAll()
 	}
-	switch err := n.loadHeld(!o.merge); {
+	switch err := n.loadRDBLocked(!o.merge); {
 	case errors.Is(err, persist.ErrDuplicate):
 		// Part of the file has been loaded by now. Redis gives up here as well.
 		n.warnf("%v", err)
@@ -61,9 +61,9 @@ func (n *Node) debugReload(ctx *command.Ctx) {
 	ctx.OK()
 }
 
-// loadHeld loads the file that dbfilename names. It holds the lock throughout.
-func (n *Node) loadHeld(strict bool) error {
-	path := n.path(n.set.String("dbfilename"))
+// loadRDBLocked loads the file that dbfilename names. It holds the lock throughout.
+func (n *Node) loadRDBLocked(strict bool) error {
+	path := n.path(n.directives.String("dbfilename"))
 	f, err := os.Open(path)
 	if err != nil {
 		return fmt.Errorf("opening the RDB file: %w", err)

@@ -65,7 +65,7 @@ func TestDebugEncodingsInTheLog(t *testing.T) {
 		`listpack of "z": 1 members with their scores, N bytes of memory`, `    0: "member"`, `    1: 1.5`,
 		nodes[0], nodes[1], nodes[4], nodes[7],
 	}, nodes...)
-	if len(got) != len(want)+mostPrinted+1 || got[len(got)-1] != "and 3501 lines more" {
+	if len(got) != len(want)+maxPrintedLines+1 || got[len(got)-1] != "and 3501 lines more" {
 		t.Errorf("%d lines, the last is %q", len(got), got[len(got)-1])
 	}
 	if diff := cmp.Diff(want, got[:min(len(want), len(got))]); diff != "" {
@@ -129,9 +129,9 @@ func TestReplyBufferFollowsNeed(t *testing.T) {
 			return err
 		})
 		n.host.Look(func() {
-			n.peaks.turned = start - start%5000
+			n.peaks.rotatedAt = start - start%5000
 			for run := range int64(2) {
-				n.nowMs = n.peaks.turned + x.everyMs
+				n.nowMs = n.peaks.rotatedAt + x.everyMs
 				c.lastActive = n.nowMs // otherwise the client would be idle and lose its buffer
 				n.clientsCron()
 				if size := cap(c.w.Buf); run == 1 && (size < value) != x.shrinks {

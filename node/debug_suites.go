@@ -20,11 +20,13 @@ func (n *Node) debugSkipChecksums(ctx *command.Ctx) {
 }
 
 // skipsChecksums reports whether the node loads RDB files without checking their checksums.
-func (n *Node) skipsChecksums() bool { return n.debug.skipChecksums || !n.set.Bool("rdbchecksum") }
+func (n *Node) skipsChecksums() bool {
+	return n.debug.skipChecksums || !n.directives.Bool("rdbchecksum")
+}
 
-// mendPayloads makes the commands that take a payload of DUMP accept any checksum while DEBUG has switched the check off. They get the
+// fixPayloadChecksums makes the commands that take a payload of DUMP accept any checksum while DEBUG has switched the check off. They get the
 // payload with the right checksum.
-func (n *Node) mendPayloads(table *command.Table) {
+func (n *Node) fixPayloadChecksums(table *command.Table) {
 	for _, c := range []struct {
 		words   []string
 		payload int
@@ -58,8 +60,8 @@ func withChecksum(payload []byte) []byte {
 	return binary.LittleEndian.AppendUint64(slices.Clone(rest), rdb.CRC64(0, rest))
 }
 
-func (n *Node) debugAnyInScripts(ctx *command.Ctx) {
-	n.debug.anyInScripts = leadingInt(ctx.Argv[2]) != 0
+func (n *Node) debugAllowAllInScripts(ctx *command.Ctx) {
+	n.debug.allowAllInScripts = leadingInt(ctx.Argv[2]) != 0
 	ctx.OK()
 }
 
@@ -70,7 +72,7 @@ func (d *debugState) allowsInScript(spec *command.Spec) bool {
 	if spec.Parent != "" {
 		name = spec.Parent
 	}
-	return d.anyInScripts && slices.Contains([]string{"acl", "bgrewriteaof", "bgsave", "config", "latency", "save", "slowlog"}, name)
+	return d.allowAllInScripts && slices.Contains([]string{"acl", "bgrewriteaof", "bgsave", "config", "latency", "save", "slowlog"}, name)
 }
 
 func (n *Node) debugFlushSleep(ctx *command.Ctx) {
@@ -79,7 +81,7 @@ func (n *Node) debugFlushSleep(ctx *command.Ctx) {
 }
 
 func (n *Node) debugRewriteWhole(ctx *command.Ctx) {
-	if err := n.set.RewriteWhole(); err != nil {
+	if err := n.directives.RewriteWhole(); err != nil {
 		ctx.Error("ERR CONFIG-REWRITE-FORCE-ALL failed: " + strings.TrimPrefix(err.Error(), command.ErrPrefix))
 		return
 	}

@@ -292,7 +292,7 @@ func TestDebugSettings(t *testing.T) {
 
 // The text must be what a real server prints for tables of this shape.
 func TestTablesText(t *testing.T) {
-	got := tablesText([]store.Table{{Size: 4, Used: 3, Chains: []int{1, 3}}, {}})
+	got := formatHTStats([]store.Table{{Size: 4, Used: 3, Chains: []int{1, 3}}, {}})
 	want := `Hash table 0 stats (main hash table):
  table size: 4
  number of elements: 3

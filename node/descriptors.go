@@ -7,25 +7,25 @@ import (
 	"redislab/node/process"
 )
 
-// ownDescriptors is how many file descriptors the node keeps for its own files, listeners and connections, as in Redis.
-const ownDescriptors = 32
+// reservedDescriptors is how many file descriptors the node keeps for its own files, listeners and connections, as in Redis.
+const reservedDescriptors = 32
 
 // fitMaxClients lowers maxclients to what the process's limit of open files allows. Nodes that share a process keep their setting.
 func (n *Node) fitMaxClients() error {
-	asked := n.set.Int("maxclients")
-	most, err := n.mostClients(asked)
+	asked := n.directives.Int("maxclients")
+	most, err := n.maxClients(asked)
 	if err != nil || most == asked {
 		return err
 	}
-	if err := n.set.SetInternal("maxclients", fmt.Sprint(most)); err != nil {
+	if err := n.directives.SetInternal("maxclients", fmt.Sprint(most)); err != nil {
 		return fmt.Errorf("maxclients: %w", err)
 	}
 	return nil
 }
 
-// mostClients returns how many clients are possible, at most asked. It logs a warning if that is fewer.
-func (n *Node) mostClients(asked int64) (int64, error) {
-	need := asked + ownDescriptors
+// maxClients returns how many clients are possible, at most asked. It logs a warning if that is fewer.
+func (n *Node) maxClients(asked int64) (int64, error) {
+	need := asked + reservedDescriptors
 	if !n.cfg.OwnProcess {
 		return asked, nil
 	}
@@ -33,11 +33,11 @@ func (n *Node) mostClients(asked int64) (int64, error) {
 	switch {
 	case limit >= need:
 		return asked, nil
-	case limit <= ownDescriptors:
+	case limit <= reservedDescriptors:
 		return 0, fmt.Errorf("Your current 'ulimit -n' of %d is not enough for the server to start. "+
 			"Please increase your open file limit to at least %d. Exiting.", limit, need)
 	}
-	most := limit - ownDescriptors
+	most := limit - reservedDescriptors
 	n.warnf("You requested maxclients of %d requiring at least %d max file descriptors.", asked, need)
 	n.warnf("Server can't set maximum open files to %d because of OS error: %s.", need, config.Reason(err))
 	n.warnf("Current maximum open files is %d. maxclients has been reduced to %d to compensate for low ulimit. "+
@@ -47,8 +47,8 @@ func (n *Node) mostClients(asked int64) (int64, error) {
 
 // maxClientsChanged returns an error if CONFIG SET asks for more clients than are possible.
 func (n *Node) maxClientsChanged() error {
-	asked := n.set.Int("maxclients")
-	most, err := n.mostClients(asked)
+	asked := n.directives.Int("maxclients")
+	most, err := n.maxClients(asked)
 	if err == nil && most < asked {
 		err = &config.ArgError{Name: "maxclients", Reason: fmt.Sprintf(
 			"The operating system is not able to handle the specified number of clients, try with %d", most)}

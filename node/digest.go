@@ -55,7 +55,7 @@ func (d *digest) add(o *store.Object, expires bool, speaks version.Version) {
 		}
 	case *store.Hash:
 		for f := range v.Fields() {
-			d.pair(f.Name, f.Value, f.ExpireAt != 0)
+			d.addPair(f.Name, f.Value, f.ExpireAt != 0)
 		}
 	case *store.ZSet:
 		format := resp.AppendDouble
@@ -63,10 +63,10 @@ func (d *digest) add(o *store.Object, expires bool, speaks version.Version) {
 			format = resp.AppendShortest
 		}
 		for member, score := range v.All() {
-			d.pair(member, format(nil, score), false)
+			d.addPair(member, format(nil, score), false)
 		}
 	case store.Stream:
-		d.stream(v)
+		d.addStream(v)
 	default:
 		d.mix(o.Bytes())
 	}
@@ -75,8 +75,8 @@ func (d *digest) add(o *store.Object, expires bool, speaks version.Version) {
 	}
 }
 
-// stream combines d with the entries of a stream. Consumer groups do not count.
-func (d *digest) stream(s store.Stream) {
+// addStream combines d with the entries of a stream. Consumer groups do not count.
+func (d *digest) addStream(s store.Stream) {
 	for r := s.Range(stream.ID{}, stream.MaxID); r.Next(); {
 		d.mix(fmt.Appendf(nil, "%d.%d", r.ID.Ms, r.ID.Seq))
 		for range r.Len() {
@@ -87,8 +87,8 @@ func (d *digest) stream(s store.Stream) {
 	}
 }
 
-// pair combines d with two values that belong together, such as a field and its value, and with whether they expire.
-func (d *digest) pair(a, b []byte, expires bool) {
+// addPair combines d with two values that belong together, such as a field and its value, and with whether they expire.
+func (d *digest) addPair(a, b []byte, expires bool) {
 	var both digest
 	both.mix(a)
 	both.mix(b)

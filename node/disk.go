@@ -14,34 +14,34 @@ type DiskTrouble struct {
 	Slow time.Duration // how long each write of the append-only file takes; clients wait meanwhile
 }
 
-func (n *Node) disk() DiskTrouble {
+func (n *Node) diskFault() DiskTrouble {
 	if n.cfg.Disk == nil {
 		return DiskTrouble{}
 	}
 	return n.cfg.Disk()
 }
 
-// fillable is a file system whose writes fail while the disk is full.
-type fillable struct {
+// faultyFS is a file system whose writes fail while the disk is full.
+type faultyFS struct {
 	persist.FS
 	disk func() DiskTrouble
 }
 
-func (d fillable) OpenFile(name string, flag int, perm fs.FileMode) (persist.File, error) {
+func (d faultyFS) OpenFile(name string, flag int, perm fs.FileMode) (persist.File, error) {
 	f, err := d.FS.OpenFile(name, flag, perm)
 	if err != nil {
 		return nil, err
 	}
-	return fillableFile{f, name, d.disk}, nil
+	return faultyFile{f, name, d.disk}, nil
 }
 
-type fillableFile struct {
+type faultyFile struct {
 	persist.File
 	name string
 	disk func() DiskTrouble
 }
 
-func (f fillableFile) Write(p []byte) (int, error) {
+func (f faultyFile) Write(p []byte) (int, error) {
 	if f.disk().Full {
 		return 0, &fs.PathError{Op: "write", Path: f.name, Err: syscall.ENOSPC}
 	}

@@ -12,8 +12,8 @@ import (
 // errorCounts counts error replies by their code, such as WRONGTYPE.
 type errorCounts map[string]int64
 
-// mostCodes limits the number of codes, because scripts can make them up.
-const mostCodes = 128
+// maxErrorCodes limits the number of codes, because scripts can make them up.
+const maxErrorCodes = 128
 
 // The codes with which later versions show that there were too many.
 const (
@@ -21,20 +21,20 @@ const (
 	codesOverflow = "ERRORSTATS_OVERFLOW"
 )
 
-// countError counts an error by its code. Beyond mostCodes, Redis 7.4 stops counting until CONFIG RESETSTAT, and Valkey counts the
+// countError counts an error by its code. Beyond maxErrorCodes, Redis 7.4 stops counting until CONFIG RESETSTAT, and Valkey counts the
 // new codes of scripts together.
 func (n *Node) countError(code string) {
 	e := n.errorStats
 	switch {
-	case e[codesDisabled] > 0 && n.speaks.Behaves(version.Redis74):
-	case e[code] > 0 || len(e) < mostCodes:
+	case e[codesDisabled] > 0 && n.version.Behaves(version.Redis74):
+	case e[code] > 0 || len(e) < maxErrorCodes:
 		e[code]++
-	case n.speaks.Behaves(version.Valkey80):
-		if c := n.current; len(e) >= 2*mostCodes || c != nil && c.last != nil && (c.last.Group == "scripting" || c.last.Name == "exec") {
+	case n.version.Behaves(version.Valkey80):
+		if c := n.current; len(e) >= 2*maxErrorCodes || c != nil && c.lastCommand != nil && (c.lastCommand.Group == "scripting" || c.lastCommand.Name == "exec") {
 			code = codesOverflow
 		}
 		e[code]++
-	case n.speaks.Behaves(version.Redis74):
+	case n.version.Behaves(version.Redis74):
 		n.warnf("Errorstats stopped adding new errors because the number of errors reached the limit, may be misuse of lua error_reply, " +
 			"please check INFO ERRORSTATS, this can be re-enabled via CONFIG RESETSTAT.")
 		n.warnf("Current errors code list: %s", strings.Join(slices.Sorted(maps.Keys(e)), ", "))

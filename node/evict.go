@@ -8,13 +8,13 @@ import (
 
 // maxmemory: before each command, keys are evicted until everything that counts fits, including the arguments of the command.
 
-// evicted says how an eviction ended.
-type evicted int
+// evictResult says how an eviction ended.
+type evictResult int
 
 const (
-	fits    evicted = iota
-	stillOn         // the time was up: a timer continues, and commands are served meanwhile
-	oom             // no key is left that may be evicted
+	evictOK      evictResult = iota
+	evictRunning             // the time was up: a timer continues, and commands are served meanwhile
+	evictFailed              // no key is left that may be evicted
 )
 
 // freeMemory evicts keys until maxmemory has room for the data set and for arriving, the bytes of a command that is about to run.
@@ -22,56 +22,56 @@ const (
 // An eviction that runs out of time goes on later, and commands are served meanwhile. A command that adds data (grows) must not undo that
 // progress, so it evicts at least as much as it brings, however long that takes. Otherwise a pipeline of large values that replace small
 // ones would outrun eviction.
-func (n *Node) freeMemory(arriving int64, grows bool) evicted {
+func (n *Node) freeMemory(arriving int64, grows bool) evictResult {
 	s := &n.settings
-	reached := cmp.Or(n.evictedTo, math.MaxInt64)
-	n.evictedTo = 0
+	reached := cmp.Or(n.evictionLowMark, math.MaxInt64)
+	n.evictionLowMark = 0
 	switch {
-	case s.maxmemory == 0, n.isReplica() && n.set.Bool("replica-ignore-maxmemory"), n.loading.active, n.pause.blocksExpiry():
-		return fits
+	case s.maxmemory == 0, n.isReplica() && n.directives.Bool("replica-ignore-maxmemory"), n.loading.active, n.pause.blocksExpiry():
+		return evictOK
 	case n.countedMemory()+arriving <= s.maxmemory:
-		return n.exceeded(fits)
+		return n.recordOverLimit(evictOK)
 	case s.maxmemoryPolicy == "noeviction":
-		return n.exceeded(oom)
+		return n.recordOverLimit(evictFailed)
 	}
 	began := time.Now()
 	atMost := int64(math.MaxInt64)
 	if grows {
 		atMost = reached
 	}
-	outcome := n.evictFor(began, arriving, atMost)
-	n.noteLatency("eviction-cycle", time.Since(began))
-	if outcome == stillOn {
-		n.evictedTo = min(reached, n.countedMemory()+arriving)
-		n.evictSoon()
+	outcome := n.evictUntilFits(began, arriving, atMost)
+	n.recordLatency("eviction-cycle", time.Since(began))
+	if outcome == evictRunning {
+		n.evictionLowMark = min(reached, n.countedMemory()+arriving)
+		n.scheduleEviction()
 	}
-	return n.exceeded(outcome)
+	return n.recordOverLimit(outcome)
 }
 
-// evictFor evicts keys until everything fits, or until the time that maxmemory-eviction-tenacity allows is over and no more than
+// evictUntilFits evicts keys until everything fits, or until the time that maxmemory-eviction-tenacity allows is over and no more than
 // atMost bytes are left. It measures real time, because the node's clock does not show how long we hold the processor.
-func (n *Node) evictFor(began time.Time, arriving, atMost int64) evicted {
+func (n *Node) evictUntilFits(began time.Time, arriving, atMost int64) evictResult {
 	const unwatched = 16 // keys between two checks of the time, as in Redis
 	for keys := 1; n.countedMemory()+arriving > n.settings.maxmemory; keys++ {
 		db, key, ok := n.ks.Evict(n.settings.maxmemoryPolicy, n.settings.maxmemorySamples)
 		if !ok {
-			return oom
+			return evictFailed
 		}
 		n.evict(db, key)
 		if keys%unwatched == 0 && time.Since(began) > n.settings.evictionTime && n.countedMemory()+arriving <= atMost {
-			return stillOn
+			return evictRunning
 		}
 	}
-	return fits
+	return evictOK
 }
 
-// arriving returns how many more bytes a command's arguments may take. It returns 0 if they are in a large buffer that the client is
+// incomingBytes returns how many more bytes a command's arguments may take. It returns 0 if they are in a large buffer that the client is
 // about to lose, because that buffer counts already.
-func (c *client) arriving(argv [][]byte) int64 {
-	if cap(c.in) > keptInput {
+func (c *client) incomingBytes(argv [][]byte) int64 {
+	if cap(c.in) > maxRetainedInput {
 		return 0
 	}
-	return int64(bytesOf(argv))
+	return int64(argvBytes(argv))
 }
 
 func (n *Node) evict(dbID int, key string) {
@@ -80,28 +80,28 @@ func (n *Node) evict(dbID int, key string) {
 	db.Delete(name)
 	n.ks.Stats.Evicted++
 	db.Modified(name)
-	n.propagateDelete(dbID, key, n.set.Bool("lazyfree-lazy-eviction"))
+	n.propagateDelete(dbID, key, n.directives.Bool("lazyfree-lazy-eviction"))
 	n.Notify('e', "evicted", dbID, key)
 	n.endUnit(nil)
 }
 
-// evictSoon sets the timer for evictOn, unless it is set.
-func (n *Node) evictSoon() {
+// scheduleEviction sets the timer for continueEviction, unless it is set.
+func (n *Node) scheduleEviction() {
 	if !n.evicting {
 		n.evicting = true
-		n.host.AfterFunc(0, n.evictOn)
+		n.host.AfterFunc(0, n.continueEviction)
 	}
 }
 
-// evictOn continues an eviction that ran out of time before a command.
-func (n *Node) evictOn() {
+// continueEviction continues an eviction that ran out of time before a command.
+func (n *Node) continueEviction() {
 	n.evicting = false
 	n.freeMemory(0, false)
 }
 
-// evictionTime returns how long eviction may delay one command. A maxmemory-eviction-tenacity of 10, the default, allows half a
+// evictionTimeLimit returns how long eviction may delay one command. A maxmemory-eviction-tenacity of 10, the default, allows half a
 // millisecond. Each further step allows 15 % more. At 100 there is no limit.
-func evictionTime(tenacity int) time.Duration {
+func evictionTimeLimit(tenacity int) time.Duration {
 	switch {
 	case tenacity <= 10:
 		return time.Duration(tenacity) * 50 * time.Microsecond
@@ -121,22 +121,22 @@ func (n *Node) maxmemoryChanged() {
 		n.warnf("WARNING: the new maxmemory value set via CONFIG SET (%d) is smaller than the current memory usage (%d). "+
 			"This will result in key eviction and/or the inability to accept new write commands depending on the maxmemory-policy.", limit, used)
 	}
-	n.evictSoon()
+	n.scheduleEviction()
 }
 
 // countedMemory returns what maxmemory limits: the data set, clients with their buffers, and the backlog, but not what
 // replicas still have to get.
 func (n *Node) countedMemory() int64 {
-	used := startupMemory + n.ks.Used() + n.clientMemory + n.caching.readers.Size() + n.scriptTexts()
+	used := startupMemory + n.ks.Used() + n.clientMemory + n.tracking.readers.Size() + n.scriptSourceBytes()
 	if b := n.master.backlog; b != nil {
 		used += int64(b.Len())
 	}
 	return used
 }
 
-// exceeded records for INFO how long memory has been above the limit, and returns outcome.
-func (n *Node) exceeded(outcome evicted) evicted {
-	switch is := outcome != fits; {
+// recordOverLimit records for INFO how long memory has been above the limit, and returns outcome.
+func (n *Node) recordOverLimit(outcome evictResult) evictResult {
+	switch is := outcome != evictOK; {
 	case is && n.stats.evictStart == 0:
 		n.stats.evictStart = n.nowMs
 	case !is && n.stats.evictStart != 0:
@@ -146,7 +146,7 @@ func (n *Node) exceeded(outcome evicted) evicted {
 	return outcome
 }
 
-func (n *Node) exceededFor() int64 {
+func (n *Node) overLimitMs() int64 {
 	if n.stats.evictStart == 0 {
 		return 0
 	}

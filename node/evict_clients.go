@@ -21,8 +21,8 @@ func clientLimit(setting, maxmemory int64) int64 {
 	return 0
 }
 
-// clientShare is one client's part of the sum.
-type clientShare struct {
+// memoryAccount is one client's part of the sum.
+type memoryAccount struct {
 	bytes  int64
 	bucket int    // holds clients of about the same size, 0 for none
 	since  uint64 // when the client came into the bucket, as a count of such moves
@@ -51,8 +51,8 @@ func (c *client) memory() int64 {
 	if c.multi != nil {
 		size += c.multi.size + len(c.multi.queue)*queuedBytes
 	}
-	if c.caching != nil {
-		size += int(c.caching.prefixes.Size())
+	if c.tracking != nil {
+		size += int(c.tracking.prefixes.Size())
 	}
 	return int64(size)
 }
@@ -63,25 +63,25 @@ func (c *client) argvMemory() int {
 	if c.block != nil {
 		argv = c.block.argv
 	}
-	return bytesOf(argv)
+	return argvBytes(argv)
 }
 
-func bytesOf(argv [][]byte) (size int) {
+func argvBytes(argv [][]byte) (size int) {
 	for _, a := range argv {
 		size += len(a)
 	}
 	return size
 }
 
-// account updates the client's part of the sum. Call it wherever the client's buffers may have changed.
-func (c *client) account() {
-	if c.n.sizesMatter() && !c.is(flagNoEvict) {
+// updateMemory updates the client's part of the sum. Call it wherever the client's buffers may have changed.
+func (c *client) updateMemory() {
+	if c.n.limitsClientMemory() && !c.is(flagNoEvict) {
 		c.recount()
 	}
 }
 
-// sizesMatter reports whether there is a limit on the memory of clients.
-func (n *Node) sizesMatter() bool { return n.clientLimit > 0 || n.measured() }
+// limitsClientMemory reports whether there is a limit on the memory of clients.
+func (n *Node) limitsClientMemory() bool { return n.clientLimit > 0 || n.hasMemoryLimit() }
 
 // countedMemory returns how many bytes the client takes, or 0 if maxmemory-clients does not count the client.
 func (c *client) countedMemory() int64 {
@@ -92,7 +92,7 @@ func (c *client) countedMemory() int64 {
 }
 
 func (c *client) recount() {
-	n, share := c.n, &c.share
+	n, share := c.n, &c.memoryAccount
 	was := share.bytes
 	share.bytes = c.countedMemory()
 	n.clientMemory += share.bytes - was
@@ -107,7 +107,7 @@ func (c *client) recount() {
 // recountNoEvict updates the sizes of clients with CLIENT NO-EVICT. As in Redis, their sizes are not updated with each change: if such a
 // client gets a large reply and reads it at once, nobody is evicted.
 func (n *Node) recountNoEvict() {
-	if !n.sizesMatter() {
+	if !n.limitsClientMemory() {
 		return
 	}
 	for _, c := range n.clients {
@@ -117,18 +117,18 @@ func (n *Node) recountNoEvict() {
 	}
 }
 
-// limitClients sets a new limit. With counted, the sizes of the clients are known already.
-func (n *Node) limitClients(limit int64, counted bool) {
+// setClientLimit sets a new limit. With counted, the sizes of the clients are known already.
+func (n *Node) setClientLimit(limit int64, counted bool) {
 	n.clientLimit = limit
 	n.server.Settled = nil
 	if limit > 0 {
 		n.server.Settled = func() { n.evictClients(nil) } // by now the sockets have taken as much output as they can
 	}
 	switch {
-	case !n.sizesMatter():
+	case !n.limitsClientMemory():
 		n.clientMemory = 0
 		for _, c := range n.clients {
-			c.share = clientShare{}
+			c.memoryAccount = memoryAccount{}
 		}
 	case !counted:
 		for _, c := range n.clients.byID() {
@@ -152,7 +152,7 @@ func (n *Node) evictClients(current *client) {
 		c.closeAsync()
 		c.recount()
 		if c != current {
-			n.drop(c) // at once, as in killClient
+			n.removeClient(c) // at once, as in killClient
 		}
 		if n.clientMemory < n.clientLimit {
 			return
@@ -161,10 +161,10 @@ func (n *Node) evictClients(current *client) {
 	n.warnf("Over client maxmemory after evicting all evictable clients")
 }
 
-// evictsItself makes room before a client's command, and reports whether that client was disconnected. During another client's command
+// evictClientsBefore makes room before a client's command, and reports whether that client was disconnected. During another client's command
 // it disconnects nobody, because that could hit the other client.
-func (n *Node) evictsItself(c *client) bool {
-	if n.unit > 0 {
+func (n *Node) evictClientsBefore(c *client) bool {
+	if n.unitDepth > 0 {
 		return false
 	}
 	n.evictClients(c)

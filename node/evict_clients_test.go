@@ -299,7 +299,7 @@ func TestClientMemoryAddsUp(t *testing.T) {
 				defer n.leave()
 				sum := int64(0)
 				for _, c := range n.clients {
-					sum += c.share.bytes
+					sum += c.memoryAccount.bytes
 				}
 				if len(n.clients) != 1 || sum == 0 || sum != n.clientMemory {
 					return fmt.Errorf("%d clients, %d bytes, in all %d", len(n.clients), sum, n.clientMemory)

@@ -10,8 +10,8 @@ import (
 	"redislab/node/store"
 )
 
-// op is one command on its way to the append-only file, to replicas or to both.
-type op struct {
+// propagatedCommand is one command on its way to the append-only file, to replicas or to both.
+type propagatedCommand struct {
 	db            int
 	argv          [][]byte
 	log, replicas bool
@@ -22,40 +22,40 @@ type op struct {
 func (c *client) process(argv [][]byte) {
 	n := c.n
 	n.current = c
-	mark, replica := c.begin(), c.isReplica()
+	mark, replica := c.beginReply(), c.isReplica()
 	if c.dispatch(argv) {
 		c.unmute()
 	} else {
 		c.afterReply(mark)
 	}
 	if replica {
-		c.refuseReply(mark, string(argv[0]))
+		c.closeRepliedReplica(mark, string(argv[0]))
 	}
 	if c.is(flagAsking) {
 		c.endAsking(argv)
 	}
 	c.ctx.Argv = nil
-	if n.caching.on {
-		n.endCaching(c, argv)
+	if n.tracking.active {
+		n.trackAfterCommand(c, argv)
 	}
 	n.current = nil
-	c.account()
-	n.serveReady() // before the next command of a pipeline can take away what has arrived
+	c.updateMemory()
+	n.serveReadyKeys() // before the next command of a pipeline can take away what has arrived
 }
 
 // dispatch returns true if the client has to wait and its reply is still to come.
 func (c *client) dispatch(argv [][]byte) (waits bool) {
 	n := c.n
 	spec, outcome := n.table.Lookup(argv)
-	c.last = spec
+	c.lastCommand = spec
 	if outcome != command.Found {
-		return c.notFound(spec, argv, outcome)
+		return c.handleUnknownCommand(spec, argv, outcome)
 	}
-	if n.clientLimit > 0 && n.evictsItself(c) {
+	if n.clientLimit > 0 && n.evictClientsBefore(c) {
 		return false
 	}
 	flags := n.flagsOf(spec, argv)
-	refusal := n.forbidden(c, spec, argv)
+	refusal := n.accessRefusal(c, spec, argv)
 	if refusal == "" && n.cluster != nil {
 		if away := n.route(c, spec, argv, flags); away != "" {
 			n.cmdStats[spec.ID].rejected++
@@ -63,11 +63,11 @@ func (c *client) dispatch(argv [][]byte) (waits bool) {
 			return false
 		}
 	}
-	if refusal == "" && c.is(flagRedirect) && n.belongsToMaster(c, spec, flags) {
-		return n.sendToMaster(c, spec, argv)
+	if refusal == "" && c.is(flagRedirect) && n.needsRedirect(c, spec, flags) {
+		return n.redirectToMaster(c, spec, argv)
 	}
 	if refusal == "" {
-		refusal = n.gate(c, spec, argv, flags)
+		refusal = n.stateRefusal(c, spec, argv, flags)
 	}
 	if refusal != "" {
 		n.cmdStats[spec.ID].rejected++
@@ -77,9 +77,9 @@ func (c *client) dispatch(argv [][]byte) (waits bool) {
 		n.pause.postpone(c, argv)
 		return true
 	}
-	trouble := n.trouble(c, spec, argv)
+	trouble := n.injectedFault(c, spec, argv)
 	if trouble.Late > 0 {
-		n.holdBack(c, argv, trouble)
+		n.delayCommand(c, argv, trouble)
 		return true
 	}
 	if trouble.Cut {
@@ -88,33 +88,33 @@ func (c *client) dispatch(argv [][]byte) (waits bool) {
 	if trouble.Error != "" {
 		return c.reject(spec, argv, trouble.Error)
 	}
-	if c.multi != nil && !transactional(spec) {
+	if c.multi != nil && !runsAtOnceInMulti(spec) {
 		c.queue(spec, argv, flags)
 		c.w.Simple("QUEUED")
 		return false
 	}
-	if c.is(flagDebug) && n.debugs(c, spec, argv) {
+	if c.is(flagDebug) && n.startDebugSession(c, spec, argv) {
 		return true
 	}
 	n.call(c, spec, argv)
-	if c.block == nil && !n.speaks.Behaves(fsyncedOffsets) {
-		c.woff = n.history.Offset // the offset that WAIT waits for, whoever wrote last
+	if c.block == nil && !n.version.Behaves(waitAOFSince) {
+		c.writeOffset = n.history.Offset // the offset that WAIT waits for, whoever wrote last
 	}
 	return c.block != nil
 }
 
-// notFound handles what the table can't run. Like dispatch, it returns true if the reply is still to come.
-func (c *client) notFound(spec *command.Spec, argv [][]byte, outcome command.Outcome) (waits bool) {
+// handleUnknownCommand handles what the table can't run. Like dispatch, it returns true if the reply is still to come.
+func (c *client) handleUnknownCommand(spec *command.Spec, argv [][]byte, outcome command.Outcome) (waits bool) {
 	n := c.n
 	switch {
 	case outcome == command.NoSubcommand:
-		c.last = nil
+		c.lastCommand = nil
 	case outcome == command.BadArity:
 		n.cmdStats[spec.ID].rejected++
-	case speaksHTTP(argv[0]):
+	case isHTTPRequest(argv[0]):
 		n.warnHTTP(c)
 		return false
-	case n.runOwn(c, argv):
+	case n.runCustomCommand(c, argv):
 		return c.block != nil
 	}
 	return c.reject(spec, argv, outcome.Error(spec, argv))
@@ -125,7 +125,7 @@ func (c *client) notFound(spec *command.Spec, argv [][]byte, outcome command.Out
 func (c *client) reject(spec *command.Spec, argv [][]byte, text string) bool {
 	if spec == nil || spec.Name != "exec" {
 		if c.multi != nil {
-			c.spoil(flagDirtyExec)
+			c.failTransaction(flagDirtyExec)
 		}
 		c.w.Error(text)
 		return false
@@ -138,25 +138,25 @@ func (c *client) reject(spec *command.Spec, argv [][]byte, text string) bool {
 	return false
 }
 
-// speaksHTTP reports whether word begins an HTTP request. A web page can make a browser send commands in a POST.
-func speaksHTTP(word []byte) bool {
+// isHTTPRequest reports whether word begins an HTTP request. A web page can make a browser send commands in a POST.
+func isHTTPRequest(word []byte) bool {
 	return bytes.EqualFold(word, []byte("post")) || bytes.EqualFold(word, []byte("host:"))
 }
 
 // warnHTTP closes such a connection before any command in the body of the request runs.
 func (n *Node) warnHTTP(c *client) {
 	const minute = 60_000
-	if n.nowMs-n.warnedHTTP > minute {
+	if n.nowMs-n.httpWarnedAt > minute {
 		n.warnf("Possible SECURITY ATTACK detected. It looks like somebody is sending POST or Host: commands to Redis. "+
 			"This is likely due to an attacker attempting to use Cross Protocol Scripting to compromise your Redis instance. "+
 			"Connection from %s aborted.", c.addr)
-		n.warnedHTTP = n.nowMs
+		n.httpWarnedAt = n.nowMs
 	}
 	c.closeAsync()
 }
 
-// transactional reports whether a command runs at once even inside MULTI.
-func transactional(spec *command.Spec) bool {
+// runsAtOnceInMulti reports whether a command runs at once even inside MULTI.
+func runsAtOnceInMulti(spec *command.Spec) bool {
 	if spec.Parent != "" {
 		return false
 	}
@@ -167,16 +167,16 @@ func transactional(spec *command.Spec) bool {
 	return false
 }
 
-// refuseReply closes the connection to a replica that got a reply, because the replica would take the reply for part of the stream.
-func (c *client) refuseReply(mark resp.Mark, command string) {
+// closeRepliedReplica closes the connection to a replica that got a reply, because the replica would take the reply for part of the stream.
+func (c *client) closeRepliedReplica(mark resp.Mark, command string) {
 	if c.w.Mark() > mark {
 		c.n.warnf("Replica generated a reply to command '%s', disconnecting it: %s", command, c.logLine())
 		c.closeAsync()
 	}
 }
 
-// begin must be called before a command may reply. Its result goes to afterReply afterwards.
-func (c *client) begin() (mark resp.Mark) {
+// beginReply must be called before a command may reply. Its result goes to afterReply afterwards.
+func (c *client) beginReply() (mark resp.Mark) {
 	if c.is(flagReplyOff | flagReplySkip) {
 		c.mute()
 	}
@@ -185,23 +185,23 @@ func (c *client) begin() (mark resp.Mark) {
 
 // afterReply counts error replies and applies CLIENT REPLY.
 func (c *client) afterReply(mark resp.Mark) {
-	if text, failed := c.failedSince(mark); failed {
-		c.n.noteError(text)
+	if text, failed := c.errorAt(mark); failed {
+		c.n.recordError(text)
 	}
 	c.unmute()
-	c.endSkip()
+	c.endReplySkip()
 }
 
-// endSkip must be called after each command, even an empty one: CLIENT REPLY SKIP applies only to the next command.
-func (c *client) endSkip() {
+// endReplySkip must be called after each command, even an empty one: CLIENT REPLY SKIP applies only to the next command.
+func (c *client) endReplySkip() {
 	c.flags &^= flagReplySkip
 	if c.is(flagReplySkipNext) {
 		c.flags = c.flags&^flagReplySkipNext | flagReplySkip
 	}
 }
 
-// failedSince returns the text of the reply that was written at mark, if that is an error.
-func (c *client) failedSince(mark resp.Mark) (text []byte, failed bool) {
+// errorAt returns the text of the reply that was written at mark, if that is an error.
+func (c *client) errorAt(mark resp.Mark) (text []byte, failed bool) {
 	if reply := c.w.Since(mark); len(reply) > 0 && reply[0] == '-' {
 		return reply[1:], true
 	}
@@ -210,31 +210,31 @@ func (c *client) failedSince(mark resp.Mark) (text []byte, failed bool) {
 
 // mute starts to drop output for CLIENT REPLY, even in the middle of a reply. unmute ends that.
 func (c *client) mute() {
-	if !c.muted {
-		c.muted, c.muteAt = true, c.w.Mark()
+	if !c.replyMuted {
+		c.replyMuted, c.muteMark = true, c.w.Mark()
 	}
 }
 
 func (c *client) unmute() {
-	if c.muted {
-		c.w.Truncate(c.muteAt)
-		c.muted = false
-		c.w.Raw(c.kept)
-		c.kept = nil
+	if c.replyMuted {
+		c.w.Truncate(c.muteMark)
+		c.replyMuted = false
+		c.w.Raw(c.keptPushes)
+		c.keptPushes = nil
 	}
 }
 
-// aside must be called before a confirmation or a message is written. Its result goes to keep afterwards. Confirmations and messages are
+// beginPush must be called before a confirmation or a message is written. Its result goes to keep afterwards. Confirmations and messages are
 // pushed: they are not replies, so CLIENT REPLY does not drop them.
-func (c *client) aside() (mark resp.Mark) {
+func (c *client) beginPush() (mark resp.Mark) {
 	c.pushing = true
 	return c.w.Mark()
 }
 
-func (c *client) keep(mark resp.Mark) {
+func (c *client) endPush(mark resp.Mark) {
 	c.pushing = false
-	if c.muted {
-		c.kept = append(c.kept, c.w.Since(mark)...)
+	if c.replyMuted {
+		c.keptPushes = append(c.keptPushes, c.w.Since(mark)...)
 	}
 }
 
@@ -242,63 +242,63 @@ func (c *client) keep(mark resp.Mark) {
 func (n *Node) call(c *client, spec *command.Spec, argv [][]byte) {
 	ctx := &c.ctx
 	n.beginUnit()
-	ctx.Writer, ctx.Spec, ctx.Argv, ctx.DB, ctx.Now, ctx.Ahead = &c.w, spec, argv, c.db, n.ks.Now, n.keysAhead
+	ctx.Writer, ctx.Spec, ctx.Argv, ctx.DB, ctx.Now, ctx.Ahead = &c.w, spec, argv, c.db, n.ks.Now, n.keyClockOffsetMs
 	ctx.Dirty, ctx.Replaced, ctx.NoPropagate, ctx.Blocked = 0, nil, false, nil
 	ctx.CanBlock, ctx.Scripted = !n.inExec && !c.is(flagMaster|flagScript), c.is(flagScript)
 	ctx.Unheard = !n.aof.Appends() && !n.propagates()
-	if n.unit > 1 && !n.speaks.Behaves(oneClock) {
-		ctx.Now = n.timeFor(ctx).UnixMilli()
+	if n.unitDepth > 1 && !n.version.Behaves(frozenTimeSince) {
+		ctx.Now = n.commandTime(ctx).UnixMilli()
 	}
 	retry := ctx.Retry
-	n.ks.Expiry, n.ks.NoTouch = n.expiryFor(c), n.leavesUntouched(c, spec)
+	n.ks.Expiry, n.ks.NoTouch = n.expiryMode(c), n.isNoTouch(c, spec)
 	mark := c.w.Mark()
-	n.stats.errorsBooked = n.stats.errorReplies
-	start, slept := n.lap, n.debug.slept
+	n.stats.errorsAttributed = n.stats.errorReplies
+	start, slept := n.lastCommandEnd, n.debug.slept
 	if run := c.block; retry && run != nil && run.serve != nil {
 		run.serve(ctx)
 	} else {
 		spec.Handler(ctx)
 	}
-	n.lap = n.host.Since(n.startedAt)
-	took := n.lap - start + n.debug.slept - slept
+	n.lastCommandEnd = n.host.Since(n.startedAt)
+	took := n.lastCommandEnd - start + n.debug.slept - slept
 	ctx.Spec, ctx.Argv = spec, argv // EXEC has run other commands with the same Ctx
 	n.ks.Settle()
-	if len(n.follower.touched) > 0 {
-		n.noteLocalExpiry()
+	if len(n.replica.touched) > 0 {
+		n.recordLocalExpiry()
 	}
-	_, failed := c.failedSince(mark)
-	failed = failed || n.stats.errorReplies != n.stats.errorsBooked // or another client got an error for it
-	if waits := c.block != nil || ctx.Blocked != nil; !waits || !n.countWaiting(c, spec, argv, took, failed) {
-		n.account(c, spec, argv, took, failed)
+	_, failed := c.errorAt(mark)
+	failed = failed || n.stats.errorReplies != n.stats.errorsAttributed // or another client got an error for it
+	if waits := c.block != nil || ctx.Blocked != nil; !waits || !n.recordBlockedCall(c, spec, argv, took, failed) {
+		n.recordCall(c, spec, argv, took, failed)
 		if !retry {
 			n.stats.commands++
 		}
 	}
-	n.stats.errorsBooked = n.stats.errorReplies
+	n.stats.errorsAttributed = n.stats.errorReplies
 	if len(n.monitors) > 0 && spec.Flags&(command.SkipMonitor|command.Admin) == 0 && !n.loading.active && !ctx.Retry {
 		n.feedMonitors(c, spec, argv)
 	}
-	if (c.caching != nil || c.is(flagScript)) && spec.Flags&command.ReadOnly != 0 && (!retry || n.speaks.Behaves(runsAgain)) {
-		n.rememberRead(c, spec, argv)
+	if (c.tracking != nil || c.is(flagScript)) && spec.Flags&command.ReadOnly != 0 && (!retry || n.version.Behaves(rerunOnWakeSince)) {
+		n.trackRead(c, spec, argv)
 	}
 	if ctx.Blocked != nil {
 		n.blockOnKeys(c, spec, argv, took)
 	}
 	if n.cfg.Served != nil {
-		n.tellServed(c, ctx)
+		n.reportServed(c, ctx)
 	}
 	if ctx.Dirty > 0 {
 		n.persist.dirty += int64(ctx.Dirty)
 		n.alsoPropagate(ctx)
 	}
-	if n.countsSlots() {
-		n.countCall(c, spec, argv, took, mark)
+	if n.slotStatsEnabled() {
+		n.countSlotCall(c, spec, argv, took, mark)
 	}
 	n.endUnit(c)
 }
 
-// expiryFor returns how a client's look-ups treat expired keys.
-func (n *Node) expiryFor(c *client) store.ExpiryMode {
+// expiryMode returns how a client's look-ups treat expired keys.
+func (n *Node) expiryMode(c *client) store.ExpiryMode {
 	switch {
 	case n.loading.active || c.is(flagMaster):
 		return store.ExpiryIgnore
@@ -310,39 +310,39 @@ func (n *Node) expiryFor(c *client) store.ExpiryMode {
 
 // beginUnit and endUnit enclose what is propagated together: a command with the deletions of expired keys that it caused, a whole EXEC,
 // or the command of a blocked client that is served.
-func (n *Node) beginUnit() { n.unit++ }
+func (n *Node) beginUnit() { n.unitDepth++ }
 
 func (n *Node) endUnit(c *client) {
-	n.unit--
-	if n.unit > 0 || len(n.ops) == 0 {
+	n.unitDepth--
+	if n.unitDepth > 0 || len(n.toPropagate) == 0 {
 		return
 	}
-	several := len(n.ops) > 1 && (c == nil || !looksAnywhere(c.ctx.Spec))
+	several := len(n.toPropagate) > 1 && (c == nil || !mayTouchAnyKey(c.ctx.Spec))
 	if several {
-		n.propagate(&op{n.multiDB(), wordMulti, true, true})
+		n.propagate(&propagatedCommand{n.multiDB(), multiArgv, true, true})
 	}
-	for i := range n.ops {
-		n.propagate(&n.ops[i])
-		n.ops[i] = op{}
+	for i := range n.toPropagate {
+		n.propagate(&n.toPropagate[i])
+		n.toPropagate[i] = propagatedCommand{}
 	}
 	if several {
-		n.propagate(&op{-1, wordExec, true, true})
+		n.propagate(&propagatedCommand{-1, execArgv, true, true})
 	}
-	n.ops = n.ops[:0]
+	n.toPropagate = n.toPropagate[:0]
 	if c != nil {
-		c.woff = n.history.Offset
+		c.writeOffset = n.history.Offset
 	}
 }
 
-// looksAnywhere reports whether a command may come across any key. If it finds several expired keys, their deletions
+// mayTouchAnyKey reports whether a command may come across any key. If it finds several expired keys, their deletions
 // are propagated one by one.
-func looksAnywhere(spec *command.Spec) bool { return spec.Name == "scan" || spec.Name == "randomkey" }
+func mayTouchAnyKey(spec *command.Spec) bool { return spec.Name == "scan" || spec.Name == "randomkey" }
 
 // propagate writes a change to the append-only file, sends it to replicas, or both.
-func (n *Node) propagate(o *op) {
+func (n *Node) propagate(o *propagatedCommand) {
 	if o.log && n.aof.Appends() {
 		n.aof.Append(o.db, o.argv)
-		n.countUnstreamed()
+		n.advanceOffsetWithoutBacklog()
 	}
 	if o.replicas {
 		n.propagateNow(o.db, o.argv)
@@ -350,13 +350,13 @@ func (n *Node) propagate(o *op) {
 }
 
 var (
-	wordMulti = [][]byte{[]byte("MULTI")}
-	wordExec  = [][]byte{[]byte("EXEC")}
+	multiArgv = [][]byte{[]byte("MULTI")}
+	execArgv  = [][]byte{[]byte("EXEC")}
 )
 
 // alsoPropagate queues the changes of the command that has just run, for the log and for replicas.
 func (n *Node) alsoPropagate(ctx *command.Ctx) {
-	log, replicas := n.targetsOf(ctx)
+	log, replicas := n.propagationTargets(ctx)
 	if ctx.NoPropagate || !log && !replicas {
 		return
 	}
@@ -366,29 +366,29 @@ func (n *Node) alsoPropagate(ctx *command.Ctx) {
 		}
 		// The arguments are valid only until the end of the unit: in a transaction they belong to the queue,
 		// otherwise to the input buffer.
-		n.ops = append(n.ops, op{ctx.DB.ID, ctx.Argv, log, replicas})
+		n.toPropagate = append(n.toPropagate, propagatedCommand{ctx.DB.ID, ctx.Argv, log, replicas})
 		return
 	}
 	for _, argv := range ctx.Replaced {
-		n.ops = append(n.ops, op{ctx.DB.ID, argv, log, replicas})
+		n.toPropagate = append(n.toPropagate, propagatedCommand{ctx.DB.ID, argv, log, replicas})
 	}
 }
 
-// targetsOf returns where the changes of a command go. A script can restrict that.
-func (n *Node) targetsOf(ctx *command.Ctx) (log, replicas bool) {
+// propagationTargets returns where the changes of a command go. A script can restrict that.
+func (n *Node) propagationTargets(ctx *command.Ctx) (log, replicas bool) {
 	c := ctx.Client.(*client)
 	log, replicas = n.aof.Appends(), n.propagates() && !c.is(flagMaster)
 	if c.is(flagScript) {
-		to := n.scripts.run.to
+		to := n.scripts.run.replTargets
 		log, replicas = log && to&script.ReplAOF != 0, replicas && to&script.ReplReplicas != 0
 	}
 	return log, replicas
 }
 
-// propagateOwn queues a command for a change that the node made by itself.
-func (n *Node) propagateOwn(db int, argv [][]byte) {
+// propagateInternal queues a command for a change that the node made by itself.
+func (n *Node) propagateInternal(db int, argv [][]byte) {
 	if log, replicas := n.aof.Appends(), n.propagates(); log || replicas {
-		n.ops = append(n.ops, op{db, argv, log, replicas})
+		n.toPropagate = append(n.toPropagate, propagatedCommand{db, argv, log, replicas})
 	}
 }
 
@@ -401,17 +401,17 @@ func (n *Node) propagateDelete(db int, key string, lazy bool) {
 	if lazy {
 		word = "UNLINK"
 	}
-	n.propagateOwn(db, [][]byte{[]byte(word), []byte(key)})
+	n.propagateInternal(db, [][]byte{[]byte(word), []byte(key)})
 }
 
 // The hooks of the keyspace.
 
 func (n *Node) keyModified(db *store.DB, key []byte) {
-	n.noteLocalWrite(db, key)
+	n.recordLocalWrite(db, key)
 	if len(n.watchers) > 0 && len(n.watchers[watchKey{db.ID, string(key)}]) > 0 { // a map index does not copy the string
 		n.touchWatched(db.ID, string(key))
 	}
-	if n.caching.on {
+	if n.tracking.active {
 		n.invalidate(key)
 	}
 }
@@ -420,8 +420,8 @@ func (n *Node) keyExpired(db *store.DB, key string) {
 	n.beginUnit()
 	n.propagateDelete(db.ID, key, n.settings.lazyExpire)
 	n.keyModified(db, []byte(key))
-	if n.caching.on {
-		n.caching.prefixes.Changed([]byte(key), 0) // changed by nobody: NOLOOP must not hide it from the client that came across the key
+	if n.tracking.active {
+		n.tracking.prefixes.Changed([]byte(key), 0) // changed by nobody: NOLOOP must not hide it from the client that came across the key
 	}
 	n.Notify('x', "expired", db.ID, key)
 	n.endUnit(nil)
@@ -435,11 +435,11 @@ func (n *Node) keyMissed(db *store.DB, key []byte) {
 	}
 }
 
-// keyGone wakes the clients that read the deleted stream with a consumer group.
-func (n *Node) keyGone(db *store.DB, key string) { n.keyAdded(db, key, store.KindStream) }
+// keyDeleted wakes the clients that read the deleted stream with a consumer group.
+func (n *Node) keyDeleted(db *store.DB, key string) { n.keyAdded(db, key, store.KindStream) }
 
 func (n *Node) keyAdded(db *store.DB, key string, _ store.Kind) {
-	if n.waiting.waitsFor(db.ID, key) {
+	if n.blockedClients.waitsFor(db.ID, key) {
 		n.ready.add(db.ID, key)
 	}
 }

@@ -12,11 +12,11 @@ import (
 func (n *Node) fieldExpired(db *store.DB, key, field []byte) {
 	n.beginUnit()
 	if n.aof.Appends() || n.propagates() {
-		n.propagateOwn(db.ID, copyArgs([][]byte{[]byte("HDEL"), key, field}))
+		n.propagateInternal(db.ID, copyArgs([][]byte{[]byte("HDEL"), key, field}))
 	}
 	n.keyModified(db, key)
-	if n.caching.on {
-		n.caching.prefixes.Changed(key, 0) // changed by nobody, see keyExpired
+	if n.tracking.active {
+		n.tracking.prefixes.Changed(key, 0) // changed by nobody, see keyExpired
 	}
 	n.endUnit(nil)
 }
@@ -27,7 +27,7 @@ func (n *Node) notifyExpiredFields(db *store.DB, key string, gone bool) {
 
 // subexpiry returns the end of a database's line in INFO keyspace.
 func (n *Node) subexpiry(db *store.DB) string {
-	if !n.speaks.Behaves(version.Redis74) {
+	if !n.version.Behaves(version.Redis74) {
 		return ""
 	}
 	return fmt.Sprintf(",subexpiry=%d", db.ExpiringHashes())

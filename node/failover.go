@@ -59,13 +59,13 @@ func (n *Node) cmdFailover(ctx *command.Ctx) {
 		ctx.Error(problem)
 		return
 	}
-	running := n.follower.Handover() != repl.FailoverNone
+	running := n.replica.Handover() != repl.FailoverNone
 	switch {
 	case a.abort && !running:
 		ctx.Error(command.ErrNoFailover)
 		return
 	case a.abort:
-		n.replicate(repl.AbortFailover{Reason: "Failover manually aborted"})
+		n.replicationStep(repl.AbortFailover{Reason: "Failover manually aborted"})
 		ctx.OK()
 		return
 	case running:
@@ -93,7 +93,7 @@ func (n *Node) cmdFailover(ctx *command.Ctx) {
 	}
 	// No GETACK: it would move the offset that the replica has to reach.
 	timeout := time.Duration(a.timeout) * time.Millisecond
-	n.replicate(repl.Failover{Host: a.host, Port: int(a.port), Timeout: timeout, Force: a.force})
+	n.replicationStep(repl.Failover{Host: a.host, Port: int(a.port), Timeout: timeout, Force: a.force})
 	if timeout > 0 {
 		n.host.AfterFunc(timeout, n.replicasChanged)
 	}
@@ -116,7 +116,7 @@ func (n *Node) acceptFailover(ctx *command.Ctx) bool {
 	if !strings.EqualFold(ctx.Arg(3), "failover") {
 		return true
 	}
-	n.ordinaryf("Failover request received for replid %s.", ctx.Arg(1))
+	n.logReplEvent("Failover request received for replid %s.", ctx.Arg(1))
 	if !n.isReplica() {
 		ctx.Error(command.ErrPsyncFailoverMaster)
 		return false
@@ -125,7 +125,7 @@ func (n *Node) acceptFailover(ctx *command.Ctx) bool {
 		ctx.Error(command.ErrPsyncFailoverReplid)
 		return false
 	}
-	n.replicate(repl.Unfollow{})
+	n.replicationStep(repl.Unfollow{})
 	n.replNoticef("MASTER MODE enabled (failover request from '%s')", ctx.Client.(*client).logLine())
 	return true
 }

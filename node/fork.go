@@ -22,7 +22,7 @@ func (n *Node) fork(c *client) (own *Node, player *client, err error) {
 		n.leave()
 		return nil, nil, err
 	}
-	sizes := n.sizes()
+	sizes := n.dbSizes()
 	n.leave()
 	for i, size := range sizes {
 		own.ks.DB(i).Expect(size[0], size[1]) // slow for many keys, so not under the lock
@@ -31,7 +31,7 @@ func (n *Node) fork(c *client) (own *Node, player *client, err error) {
 		own.Kill()
 		return nil, nil, errNodeEnded
 	}
-	player = own.takeClient(c)
+	player = own.cloneClient(c)
 	if !n.copyKeys(own.ks) {
 		own.Kill()
 		return nil, nil, errNodeEnded
@@ -40,8 +40,8 @@ func (n *Node) fork(c *client) (own *Node, player *client, err error) {
 	return own, player, nil
 }
 
-// sizes returns how many keys and expiry times each database has.
-func (n *Node) sizes() (list [][2]int) {
+// dbSizes returns how many keys and expiry times each database has.
+func (n *Node) dbSizes() (list [][2]int) {
 	for i := range n.ks.Databases() {
 		list = append(list, [2]int{n.ks.DB(i).Len(), n.ks.DB(i).Expires()})
 	}
@@ -53,46 +53,46 @@ func (n *Node) emptyFork() (*Node, error) {
 	cfg := n.cfg
 	cfg.Observe, cfg.SetTitle, cfg.Trouble, cfg.Crashed, cfg.OwnProcess = nil, nil, nil, nil, false
 	cfg.Served = nil
-	own, err := n.another(cfg, n.set.Clone())
+	own, err := n.newFork(cfg, n.directives.Clone())
 	if err != nil {
 		return nil, fmt.Errorf("copying the node: %w", err)
 	}
 	own.runID, own.startedAt, own.history = n.runID, n.startedAt, n.history
-	own.follower.Follower = n.follower.CopyFor(followerNode{own})
+	own.replica.Follower = n.replica.CopyFor(replicaMachineHost{own})
 	own.persist.lastOK, own.settings.minReplicas = n.persist.lastOK, max(0, n.settings.minReplicas-n.goodReplicas())
-	if _, err := own.access.users.Load("fork", strings.Join(n.access.users.Lines(), "\n")); err != nil {
+	if _, err := own.acl.users.Load("fork", strings.Join(n.acl.users.Lines(), "\n")); err != nil {
 		own.Kill()
 		return nil, fmt.Errorf("copying the users: %w", err)
 	}
 	return own, nil
 }
 
-// takeClient creates a client in the fork with the state of c, which is a client of the original node.
-func (n *Node) takeClient(c *client) *client {
+// cloneClient creates a client in the fork with the state of c, which is a client of the original node.
+func (n *Node) cloneClient(c *client) *client {
 	own := n.newClient(nil, c.addr, c.laddr)
 	own.id, own.name, own.db, own.authed = c.id, c.name, n.ks.DB(c.db.ID), c.authed
 	own.w.Proto = c.w.Proto
 	own.flags = c.flags & (flagDirtyExec | flagDirtyCAS | flagAsking | flagReadOnly | flagDebug)
 	if own.user = nil; c.user != nil {
-		own.user = n.access.users.Find(c.user.Name)
+		own.user = n.acl.users.Find(c.user.Name)
 	}
 	if c.multi != nil {
-		own.multi = &multi{flags: c.multi.flags, lacks: c.multi.lacks, size: c.multi.size}
+		own.multi = &multi{flags: c.multi.flags, missingFlags: c.multi.missingFlags, size: c.multi.size}
 		for _, q := range c.multi.queue {
-			own.multi.queue = append(own.multi.queue, queued{n.ownSpec(q.argv), q.argv})
+			own.multi.queue = append(own.multi.queue, queuedCommand{n.localSpec(q.argv), q.argv})
 		}
 	}
 	return own
 }
 
-// ownSpec returns this node's Spec of a command that another node with the same table has found.
-func (n *Node) ownSpec(argv [][]byte) *command.Spec {
+// localSpec returns this node's Spec of a command that another node with the same table has found.
+func (n *Node) localSpec(argv [][]byte) *command.Spec {
 	spec, _ := n.table.Lookup(argv)
 	return spec
 }
 
-// copyBuckets is how many buckets of the keyspace are copied before others may take the lock.
-const copyBuckets = 256
+// bucketsPerCopyStep is how many buckets of the keyspace are copied before others may take the lock.
+const bucketsPerCopyStep = 256
 
 // copyKeys copies all keys as they are at the time of the call. The lock is held, but others may take it in between. If the node ends
 // meanwhile, copyKeys returns false, without the lock.
@@ -100,37 +100,37 @@ func (n *Node) copyKeys(to *store.Keyspace) bool {
 	hooks := to.Hooks
 	to.Hooks, to.Expiry, to.Now = store.Hooks{}, store.ExpiryIgnore, n.ks.Now
 	defer func() { to.Hooks = hooks }()
-	n.endCopying() // a copy for another fork
+	n.finishCopy() // a copy for another fork
 	snap := n.ks.BeginWalk(func(k store.Saved) { copyKey(to, n.ks, k) })
 	if snap == nil { // another walk is running, so this copy must be made in one go
-		n.copyAtOnce(to)
+		n.copyKeysLocked(to)
 		return true
 	}
-	n.copying = snap
-	for n.copying == snap && !snap.Step(copyBuckets) {
+	n.forkWalk = snap
+	for n.forkWalk == snap && !snap.Step(bucketsPerCopyStep) {
 		n.leave()
 		thread.Yield()
 		if !n.enter() {
 			return false
 		}
 	}
-	if n.copying == snap {
-		n.endCopying()
+	if n.forkWalk == snap {
+		n.finishCopy()
 	}
 	return true
 }
 
-// endCopying completes the running copy at once, because there can be only one walk over the keyspace at a time.
-func (n *Node) endCopying() {
-	if snap := n.copying; snap != nil {
-		n.copying = nil
-		for !snap.Step(copyBuckets) {
+// finishCopy completes the running copy at once, because there can be only one walk over the keyspace at a time.
+func (n *Node) finishCopy() {
+	if snap := n.forkWalk; snap != nil {
+		n.forkWalk = nil
+		for !snap.Step(bucketsPerCopyStep) {
 		}
 		snap.Close()
 	}
 }
 
-func (n *Node) copyAtOnce(to *store.Keyspace) {
+func (n *Node) copyKeysLocked(to *store.Keyspace) {
 	for i := range n.ks.Databases() {
 		db := n.ks.DB(i)
 		db.Each(func(key string, o *store.Object) bool {

@@ -12,7 +12,7 @@ func TestForkIsOfOneMoment(t *testing.T) {
 	n := testNode(t)
 	client := testClient(t, n.Addr().String())
 	allTypes(t, client)
-	for i := range 20 * copyBuckets {
+	for i := range 20 * bucketsPerCopyStep {
 		if err := client.Set(t.Context(), "k"+strconv.Itoa(i), i, 0).Err(); err != nil {
 			t.Fatal(err)
 		}
@@ -21,8 +21,8 @@ func TestForkIsOfOneMoment(t *testing.T) {
 	var others sync.WaitGroup
 	others.Go(func() {
 		for i := 0; ctx.Err() == nil; i++ {
-			client.Del(ctx, "k"+strconv.Itoa(i%(20*copyBuckets)))
-			client.Append(ctx, "k"+strconv.Itoa(i*7%(20*copyBuckets)), "more")
+			client.Del(ctx, "k"+strconv.Itoa(i%(20*bucketsPerCopyStep)))
+			client.Append(ctx, "k"+strconv.Itoa(i*7%(20*bucketsPerCopyStep)), "more")
 		}
 	})
 	others.Go(func() {

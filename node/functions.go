@@ -31,7 +31,7 @@ func (n *Node) libraryCheck() func(code []byte) error {
 	return func(code []byte) error {
 		if engine == nil {
 			engine = script.New(script.Config{
-				Host: silentHost{}, Speaks: n.speaks, Memory: n.bounded(mostScriptMemory, scriptShare), Functions: true, Careful: n.cfg.Bounds != nil,
+				Host: noopScriptHost{}, Speaks: n.version, Memory: n.boundedLimit(maxScriptMemory, scriptMemoryFactor), Functions: true, Careful: n.cfg.Bounds != nil,
 			})
 		}
 		_, err := engine.LoadLibrary(&set, code, true)
@@ -39,8 +39,8 @@ func (n *Node) libraryCheck() func(code []byte) error {
 	}
 }
 
-// silentHost stands for the node while a library is only checked. Only its method Log may be called.
-type silentHost struct{ script.Host }
+// noopScriptHost stands for the node while a library is only checked. Only its method Log may be called.
+type noopScriptHost struct{ script.Host }
 
 // Log implements script.Host.
-func (silentHost) Log(int, string) {}
+func (noopScriptHost) Log(int, string) {}

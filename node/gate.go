@@ -13,10 +13,10 @@ import (
 // Before a command runs, dispatch calls forbidden, route and gate in turn. All checks are in the order of
 // processCommand in Redis's server.c, because a client sees only the first error. EXEC is checked once for its whole
 // queue; if it is refused, the reply is EXECABORT (see reject). For a blocked command that runs again, see
-// refusedAgain.
+// refusalOnWake.
 
-// forbidden returns why the client may not run a command at all, "" if it may.
-func (n *Node) forbidden(c *client, spec *command.Spec, argv [][]byte) string {
+// accessRefusal returns why the client may not run a command at all, "" if it may.
+func (n *Node) accessRefusal(c *client, spec *command.Spec, argv [][]byte) string {
 	if spec.Flags&command.Protected != 0 && !n.allowsProtected(c, spec) {
 		return command.DebugNotAllowed(spec.Name)
 	}
@@ -30,30 +30,30 @@ func (n *Node) forbidden(c *client, spec *command.Spec, argv [][]byte) string {
 		return ""
 	}
 	if reason := c.checkACL(spec, argv); reason != acl.Allowed {
-		return c.denialText(reason, spec)
+		return c.denialReply(reason, spec)
 	}
 	return ""
 }
 
-// gate returns why a command with these flags may not run now, "" if it may.
-func (n *Node) gate(c *client, spec *command.Spec, argv [][]byte, flags command.Flags) string {
+// stateRefusal returns why a command with these flags may not run now, "" if it may.
+func (n *Node) stateRefusal(c *client, spec *command.Spec, argv [][]byte, flags command.Flags) string {
 	lacks := ^flags
 	if spec.Name == "exec" && c.multi != nil {
 		flags |= c.multi.flags
-		lacks |= c.multi.lacks // EXEC itself may run on stale data or during a load, its commands perhaps not
+		lacks |= c.multi.missingFlags // EXEC itself may run on stale data or during a load, its commands perhaps not
 	}
 	write := flags&command.Write != 0
 	busy := n.scripts.run != nil // a script is running and lets clients in, see Busy
-	if n.measured() && !busy {
-		denied := flags&command.DenyOOM != 0 || c.queuesNeedRoom(spec)
+	if n.hasMemoryLimit() && !busy {
+		denied := flags&command.DenyOOM != 0 || c.refusesQueueOnOOM(spec)
 		c.recount() // includes the reply to the previous command
-		n.scripts.oom = n.freeMemory(c.arriving(argv), flags&command.DenyOOM != 0) == oom || !c.is(flagMaster) && n.lacksRoom(spec, argv, c.arriving(argv))
+		n.scripts.oom = n.freeMemory(c.incomingBytes(argv), flags&command.DenyOOM != 0) == evictFailed || !c.is(flagMaster) && n.argsExceedBounds(spec, argv, c.incomingBytes(argv))
 		if n.scripts.oom && denied {
 			return command.ErrOOM
 		}
 	}
-	if n.caching.on {
-		n.limitReaders()
+	if n.tracking.active {
+		n.trimTrackingTable()
 	}
 	if write || spec.Name == "ping" {
 		if text := n.writeRefusal(c, write); text != "" {
@@ -63,17 +63,17 @@ func (n *Node) gate(c *client, spec *command.Spec, argv [][]byte, flags command.
 	if c.w.Proto == 2 && n.hub.Count(c) > 0 && !allowedInPubSub(spec) {
 		return fmt.Sprintf(command.ErrPubSubContextF, spec.FullName())
 	}
-	if n.speaks == version.Valkey80 && strings.HasSuffix(spec.Name, "unsubscribe") && n.hub.Count(c) == 0 {
+	if n.version == version.Valkey80 && strings.HasSuffix(spec.Name, "unsubscribe") && n.hub.Count(c) == 0 {
 		return fmt.Sprintf(command.ErrNoSubF, spec.Name)
 	}
-	if n.stale() && lacks&command.Stale != 0 {
+	if n.isStaleReplica() && lacks&command.Stale != 0 {
 		return command.ErrMasterDown
 	}
 	if n.loading.active && lacks&command.Loading != 0 || n.loading.async() && flags&command.NoAsyncLoading != 0 {
-		return n.set.Named(command.ErrLoading)
+		return n.directives.Named(command.ErrLoading)
 	}
 	if busy && spec.Flags&command.AllowBusy == 0 {
-		return n.set.Named(n.scripts.run.busyText())
+		return n.directives.Named(n.scripts.run.busyError())
 	}
 	if c.is(flagReplica) && flags&(command.Write|command.ReadOnly|command.MayReplicate) != 0 {
 		return command.ErrReplicaInteract
@@ -90,12 +90,12 @@ func (n *Node) writeRefusal(c *client, write bool) string {
 	s := &n.settings
 	if s.stopWrites && n.persist.savePoints && !n.persist.lastOK {
 		if !c.is(flagMaster) {
-			return n.set.Named(command.ErrMisconf)
+			return n.directives.Named(command.ErrMisconf)
 		}
-		n.unlogged(c, write, errNotSaved)
+		n.aofWriteRefusal(c, write, errNotSaved)
 	}
 	if err := n.aof.Refusal(); err != nil {
-		if text := n.unlogged(c, write, err); text != "" {
+		if text := n.aofWriteRefusal(c, write, err); text != "" {
 			return text
 		}
 	}
@@ -128,7 +128,7 @@ func (n *Node) allowsProtected(c *client, spec *command.Spec) bool {
 	if spec.Parent != "" {
 		name = spec.Parent
 	}
-	switch n.set.String("enable-" + name + "-command") {
+	switch n.directives.String("enable-" + name + "-command") {
 	case "yes":
 		return true
 	case "local":

@@ -44,32 +44,32 @@ func (t *infoText) line(name string, value any) {
 
 // infoSection is one section of INFO. Its fields come first, then what lines writes; either may be nil.
 type infoSection struct {
-	name   string // as the heading shows it
-	usual  bool   // part of INFO without arguments
-	apart  bool   // not even part of INFO all
-	fields []field
-	lines  func(n *Node, t *infoText)
+	name       string // as the heading shows it
+	inDefault  bool   // part of INFO without arguments
+	onlyByName bool   // not even part of INFO all
+	fields     []infoField
+	lines      func(n *Node, t *infoText)
 }
 
 // infoSections returns the sections in the order in which Redis prints them.
 func (n *Node) infoSections() []infoSection {
 	all := []infoSection{
-		{name: "Server", usual: true, fields: serverFields, lines: (*Node).serverLines},
-		{name: "Clients", usual: true, fields: clientFields},
-		{name: "Memory", usual: true, lines: (*Node).memoryInfo},
-		{name: "Persistence", usual: true, lines: (*Node).persistenceInfo},
-		{name: "Stats", usual: true, fields: statsFields, lines: (*Node).deniedInfo},
-		{name: "Replication", usual: true, lines: (*Node).replicationInfo},
-		{name: "CPU", usual: true, lines: (*Node).cpuInfo},
-		{name: "Modules", usual: true, lines: func(*Node, *infoText) {}},
+		{name: "Server", inDefault: true, fields: serverFields, lines: (*Node).serverLines},
+		{name: "Clients", inDefault: true, fields: clientFields},
+		{name: "Memory", inDefault: true, lines: (*Node).memoryInfo},
+		{name: "Persistence", inDefault: true, lines: (*Node).persistenceInfo},
+		{name: "Stats", inDefault: true, fields: statsFields, lines: (*Node).deniedInfo},
+		{name: "Replication", inDefault: true, lines: (*Node).replicationInfo},
+		{name: "CPU", inDefault: true, lines: (*Node).cpuInfo},
+		{name: "Modules", inDefault: true, lines: func(*Node, *infoText) {}},
 		{name: "Commandstats", lines: (*Node).commandStatsInfo},
-		{name: "Errorstats", usual: true, lines: func(n *Node, t *infoText) { n.errorStats.info(t) }},
+		{name: "Errorstats", inDefault: true, lines: func(n *Node, t *infoText) { n.errorStats.info(t) }},
 		{name: "Latencystats", lines: (*Node).latencyStatsInfo},
-		{name: "Cluster", usual: true, fields: []field{{"cluster_enabled", always, func(n *Node) any { return n.inCluster() }}}},
-		{name: "Keyspace", usual: true, lines: (*Node).keyspaceInfo},
+		{name: "Cluster", inDefault: true, fields: []infoField{{"cluster_enabled", allVersions, func(n *Node) any { return n.inCluster() }}}},
+		{name: "Keyspace", inDefault: true, lines: (*Node).keyspaceInfo},
 	}
-	if n.speaks.Behaves(loopFigures) {
-		all = append(all, infoSection{name: "Debug", apart: true, fields: debugFields})
+	if n.version.Behaves(loopStatsSince) {
+		all = append(all, infoSection{name: "Debug", onlyByName: true, fields: debugFields})
 	}
 	if n.sentinel != nil {
 		return n.sentinelInfoSections(all)
@@ -104,12 +104,12 @@ func (n *Node) infoFor(words [][]byte) string {
 	if usual || all {
 		t.Grow(6 << 10)
 	}
-	if n.sections == nil {
-		n.sections = n.infoSections()
+	if n.infoSectionCache == nil {
+		n.infoSectionCache = n.infoSections()
 	}
-	for _, s := range n.sections {
+	for _, s := range n.infoSectionCache {
 		key := strings.ToLower(s.name)
-		listed := want[key] || usual && s.usual || all && !s.apart
+		listed := want[key] || usual && s.inDefault || all && !s.onlyByName
 		if !listed {
 			continue
 		}
@@ -118,7 +118,7 @@ func (n *Node) infoFor(words [][]byte) string {
 		}
 		t.WriteString("# " + s.name + "\r\n")
 		for _, f := range s.fields {
-			if !n.speaks.Behaves(f.since) {
+			if !n.version.Behaves(f.since) {
 				continue
 			}
 			if value := f.value(n); value != nil {
@@ -132,8 +132,8 @@ func (n *Node) infoFor(words [][]byte) string {
 	return t.String()
 }
 
-// human formats bytes as INFO's *_human fields do.
-func human(bytes int64) string {
+// humanBytes formats bytes as INFO's *_human fields do.
+func humanBytes(bytes int64) string {
 	if bytes < 1024 {
 		return fmt.Sprintf("%dB", bytes)
 	}
@@ -147,8 +147,8 @@ func human(bytes int64) string {
 	return ""
 }
 
-// memoryFigures is what the process and the data set use, in bytes.
-type memoryFigures struct {
+// memoryUsage is what the process and the data set use, in bytes.
+type memoryUsage struct {
 	used, dataset, overhead, startup  int64
 	heap, active, resident, rss       int64
 	backlog, replicas, normal, keymap int64
@@ -157,10 +157,10 @@ type memoryFigures struct {
 // startupMemory stands for what an empty node uses apart from keys and buffers.
 const startupMemory = 850 << 10
 
-func (n *Node) memory() memoryFigures {
+func (n *Node) memory() memoryUsage {
 	samples := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/memory/classes/heap/unused:bytes"}, {Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
 	metrics.Read(samples)
-	m := memoryFigures{startup: startupMemory}
+	m := memoryUsage{startup: startupMemory}
 	m.heap = int64(samples[0].Value.Uint64())
 	m.active = m.heap + int64(samples[1].Value.Uint64())
 	m.resident = int64(samples[2].Value.Uint64() - samples[3].Value.Uint64())
@@ -183,8 +183,8 @@ func (n *Node) memory() memoryFigures {
 	for i := range n.ks.Databases() {
 		m.keymap += int64(n.ks.DB(i).Len()) * 56
 	}
-	m.overhead = m.startup + m.normal + m.replicas + m.backlog + m.keymap + n.scriptTexts()
-	m.used = m.startup + m.normal + m.replicas + m.backlog + n.ks.Used() + n.caching.readers.Size() + n.scriptTexts()
+	m.overhead = m.startup + m.normal + m.replicas + m.backlog + m.keymap + n.scriptSourceBytes()
+	m.used = m.startup + m.normal + m.replicas + m.backlog + n.ks.Used() + n.tracking.readers.Size() + n.scriptSourceBytes()
 	if l := n.loading.Load; l != nil && l.Keyspace != n.ks {
 		m.used += l.Keyspace.Used()
 	}
@@ -222,7 +222,7 @@ func (n *Node) memoryInfo(t *infoText) {
 	m := n.memory()
 	sized := func(name string, v int64) {
 		t.line(name, v)
-		t.line(name+"_human", human(v))
+		t.line(name+"_human", humanBytes(v))
 	}
 	sized("used_memory", m.used)
 	sized("used_memory_rss", m.rss)
@@ -235,8 +235,8 @@ func (n *Node) memoryInfo(t *infoText) {
 	t.line("allocator_allocated", m.heap)
 	t.line("allocator_active", m.active)
 	t.line("allocator_resident", m.resident)
-	if n.speaks.Behaves(tableFigures) {
-		t.line("allocator_muzzy", muzzy)
+	if n.version.Behaves(tableStatsSince) {
+		t.line("allocator_muzzy", muzzyBytes)
 	}
 	sized("total_system_memory", process.TotalMemory())
 	n.scriptsInfo(t)
@@ -258,7 +258,7 @@ func (n *Node) memoryInfo(t *infoText) {
 	t.line("mem_cluster_links", n.cluster.memory())
 	t.line("mem_aof_buffer", n.aof.Info().Buffered)
 	t.line("mem_allocator", "go-"+strings.TrimPrefix(runtime.Version(), "go"))
-	if n.speaks.Behaves(tableFigures) {
+	if n.version.Behaves(tableStatsSince) {
 		t.line("mem_overhead_db_hashtable_rehashing", n.ks.TableSizes().Old)
 	}
 	for _, f := range []string{"active_defrag_running", "lazyfree_pending_objects", "lazyfreed_objects"} {
@@ -282,7 +282,7 @@ func (n *Node) persistenceInfo(t *infoText) {
 	t.line("rdb_bgsave_in_progress", p.savesRDB())
 	t.line("rdb_last_save_time", p.lastSave)
 	t.line("rdb_last_bgsave_status", okOrErr(p.lastOK))
-	t.line("rdb_last_bgsave_time_sec", wholeSeconds(p.lastTook))
+	t.line("rdb_last_bgsave_time_sec", wholeSeconds(p.lastDuration))
 	t.line("rdb_current_bgsave_time_sec", p.currentSeconds(now))
 	t.line("rdb_saves", n.stats.saves)
 	t.line("rdb_last_cow_size", 0)
@@ -332,7 +332,7 @@ func (n *Node) latencyStatsInfo(t *infoText) {
 			continue
 		}
 		var parts []string
-		for _, p := range n.set.Percentiles() {
+		for _, p := range n.directives.Percentiles() {
 			text := strings.TrimRight(strings.TrimRight(fmt.Sprintf("%.6f", p), "0"), ".")
 			parts = append(parts, fmt.Sprintf("p%s=%.3f", text, float64(hist.Quantile(p))/1000))
 		}

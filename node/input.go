@@ -21,19 +21,19 @@ func (c *client) Feed(data []byte) (lack int) {
 		c.n.masterInput(c, data)
 		return 0
 	}
-	c.absorb(data)
-	c.account()
+	c.appendInput(data)
+	c.updateMemory()
 	return c.reader.Lack()
 }
 
-// makeRoom grows the buffer to fit the argument that is being received, but not beyond 1 MB at a time: a client that
+// growInput grows the buffer to fit the argument that is being received, but not beyond 1 MB at a time: a client that
 // merely announces a huge argument gets no memory for it.
-func (c *client) makeRoom() {
+func (c *client) growInput() {
 	const huge = 1 << 20
 	c.in = slices.Grow(c.in, min(c.reader.Lack(), huge))
 }
 
-func (c *client) absorb(data []byte) {
+func (c *client) appendInput(data []byte) {
 	if len(c.in) > 0 || c.stalled() {
 		c.in = append(c.in, data...)
 		if c.overQueryLimit() {
@@ -45,7 +45,7 @@ func (c *client) absorb(data []byte) {
 	used := c.consume(data)
 	if used < len(data) && !c.is(flagCloseAfter|flagCloseNow) {
 		c.in = append(c.in, data[used:]...)
-		c.makeRoom()
+		c.growInput()
 		c.overQueryLimit()
 	} else if c.multi != nil && !c.is(flagCloseNow) {
 		c.overQueryLimit()
@@ -58,8 +58,8 @@ func (c *client) stalled() bool {
 	return c.n.host.Frozen() || c.block != nil || c.is(flagCloseAfter|flagCloseNow|flagPaused|flagDebugged)
 }
 
-// keptInput is the largest buffer, in bytes, that a client keeps for input that arrives in pieces.
-const keptInput = 64 << 10
+// maxRetainedInput is the largest buffer, in bytes, that a client keeps for input that arrives in pieces.
+const maxRetainedInput = 64 << 10
 
 // consumeBuffered processes input that had to wait.
 func (c *client) consumeBuffered() {
@@ -69,20 +69,20 @@ func (c *client) consumeBuffered() {
 	}
 	rest := copy(c.in, c.in[used:])
 	c.in = c.in[:rest]
-	if rest == 0 && cap(c.in) > keptInput {
+	if rest == 0 && cap(c.in) > maxRetainedInput {
 		c.in = nil
 		c.reader.Release()
 	}
 }
 
 // Since these releases, the commands of an open transaction count as input. The default version accepts them as Redis 7.0 does.
-const queueIsInput = version.Redis74 | version.Valkey80
+const queueCountsAsInputSince = version.Redis74 | version.Valkey80
 
 // overQueryLimit closes the client if its unparsed input exceeds client-query-buffer-limit, and reports whether it
 // did.
 func (c *client) overQueryLimit() bool {
 	size := len(c.in)
-	if v := c.n.speaks; c.multi != nil && v != version.All && v.Behaves(queueIsInput) {
+	if v := c.n.version; c.multi != nil && v != version.All && v.Behaves(queueCountsAsInputSince) {
 		size += c.multi.size
 	}
 	if int64(size) <= c.n.queryLimit {
@@ -96,7 +96,7 @@ func (c *client) overQueryLimit() bool {
 
 // consume runs the complete commands at the start of buf and returns their length.
 func (c *client) consume(buf []byte) (used int) {
-	c.n.lap = c.n.host.Since(c.n.startedAt)
+	c.n.lastCommandEnd = c.n.host.Since(c.n.startedAt)
 	for used < len(buf) && !c.stalled() {
 		argv, size, err := c.reader.Next(buf[used:])
 		if err != nil {
@@ -109,52 +109,52 @@ func (c *client) consume(buf []byte) (used int) {
 		used += size
 		if len(argv) > 0 {
 			c.process(argv)
-			if c.w.Len() > replyBuffer || c.needsAuth() {
+			if c.w.Len() > replyBufferSize || c.needsAuth() {
 				c.checkOutputLimit()
 			}
 			continue
 		}
-		c.endSkip()
+		c.endReplySkip()
 		if c.replica != nil {
 			c.replica.ackTime = c.n.nowMs // a bare newline: the replica is alive, but still busy with its snapshot
 		}
 	}
 	if c.w.Len() > 0 || c.is(flagCloseAfter|flagCloseNow) {
-		c.ready()
+		c.markPending()
 	}
 	return used
 }
 
-// mostBeforeLogin is how many bytes of output may wait for a client that has not logged in. A client that exceeds it,
+// maxOutputBeforeAuth is how many bytes of output may wait for a client that has not logged in. A client that exceeds it,
 // by a long pipeline of refused commands, is closed, as in Redis with the fix of CVE-2025-21605.
-const mostBeforeLogin = 16 << 10
+const maxOutputBeforeAuth = 16 << 10
 
 // outputLimit returns how much output may wait for the client.
 func (c *client) outputLimit() config.OutputLimit {
 	if c.needsAuth() {
-		return config.OutputLimit{Hard: uint64(mostBeforeLogin + 1 + c.earlier)}
+		return config.OutputLimit{Hard: uint64(maxOutputBeforeAuth + 1 + c.outputBeforeReset)}
 	}
 	class := c.outputClass()
 	limit := c.n.outputLimits[class]
 	if class == 1 && limit.Hard != 0 {
-		limit.Hard = max(limit.Hard, uint64(c.n.set.Int("repl-backlog-size"))) // or a replica that resumes from the backlog would be cut off at once
+		limit.Hard = max(limit.Hard, uint64(c.n.directives.Int("repl-backlog-size"))) // or a replica that resumes from the backlog would be cut off at once
 	}
-	limit.Hard = uint64(c.n.bounded(int64(limit.Hard), outputShare))
+	limit.Hard = uint64(c.n.boundedLimit(int64(limit.Hard), outputLimitFactor))
 	return limit
 }
 
 func (c *client) protocolError(err error, data []byte) {
 	c.n.debugf("%s from client: %s. Query buffer: %q", err, c.logLine(), data[:min(128, len(data))])
-	mark := c.begin()
+	mark := c.beginReply()
 	c.w.Error(command.ErrPrefix + err.Error())
 	c.n.stats.errorReplies++
 	c.n.countError("ERR")
 	c.unmute()
 	if c.isReplica() {
-		c.refuseReply(mark, "<unknown>")
+		c.closeRepliedReplica(mark, "<unknown>")
 	}
 	c.flags |= flagCloseAfter
-	c.ready()
+	c.markPending()
 }
 
 // resume processes what a client sent while it was blocked. The client must not be blocked any more.
@@ -163,6 +163,6 @@ func (c *client) resume() {
 	if len(c.in) > 0 && !c.stalled() {
 		c.consumeBuffered()
 	}
-	c.account()
-	c.ready()
+	c.updateMemory()
+	c.markPending()
 }

@@ -7,9 +7,9 @@ import (
 	"redislab/node/metrics"
 )
 
-// noteLatency records an event if it took at least latency-monitor-threshold.
-func (n *Node) noteLatency(event string, took time.Duration) {
-	if limit := n.settings.latencyLimit; limit > 0 && took.Milliseconds() >= limit {
+// recordLatency records an event if it took at least latency-monitor-threshold.
+func (n *Node) recordLatency(event string, took time.Duration) {
+	if limit := n.settings.latencyThreshold; limit > 0 && took.Milliseconds() >= limit {
 		n.latency.Add(n.nowMs/1000, event, took.Milliseconds())
 	}
 }

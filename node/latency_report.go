@@ -5,24 +5,24 @@ import (
 	"strings"
 )
 
-// The report of LATENCY DOCTOR begins with one of these. doctorOff and doctorWell are the whole report: there is
+// The report of LATENCY DOCTOR begins with one of these. doctorOff and doctorNoSpikes are the whole report: there is
 // nothing to examine.
 const (
-	doctorOff   = "Latency is not being watched. CONFIG SET latency-monitor-threshold 100 records whatever takes 100 milliseconds or longer.\n"
-	doctorWell  = "Nothing has taken longer than latency-monitor-threshold since the server started, or since LATENCY RESET.\n"
-	doctorHeard = "These took longer than latency-monitor-threshold:\n\n"
+	doctorOff           = "Latency is not being watched. CONFIG SET latency-monitor-threshold 100 records whatever takes 100 milliseconds or longer.\n"
+	doctorNoSpikes      = "Nothing has taken longer than latency-monitor-threshold since the server started, or since LATENCY RESET.\n"
+	doctorSpikesHeading = "These took longer than latency-monitor-threshold:\n\n"
 )
 
 // latencyReport returns the report of LATENCY DOCTOR: figures for each event, then advice.
 func (n *Node) latencyReport() string {
 	if len(n.latency.Events()) == 0 {
-		if n.settings.latencyLimit == 0 {
+		if n.settings.latencyThreshold == 0 {
 			return doctorOff
 		}
-		return doctorWell
+		return doctorNoSpikes
 	}
 	var b strings.Builder
-	b.WriteString(doctorHeard)
+	b.WriteString(doctorSpikesHeading)
 	slow := false
 	for i, name := range n.latency.Events() {
 		fmt.Fprintf(&b, "%d. %s: %s\n", i+1, name, n.latency.Series(name).Figures(n.nowMs/1000))
@@ -37,9 +37,9 @@ func (n *Node) latencyReport() string {
 
 // latencyAdvice returns advice on where to look next. slow means that commands themselves took long.
 func (n *Node) latencyAdvice(slow bool) (lines []string) {
-	limit := n.settings.latencyLimit * 1000
+	limit := n.settings.latencyThreshold * 1000
 	if slow {
-		switch slower := n.settings.slowlogSlower; {
+		switch slower := n.settings.slowlogThreshold; {
 		case slower < 0:
 			lines = append(lines, fmt.Sprintf("The slow log is off. Turn it on with 'CONFIG SET slowlog-log-slower-than %d'.", limit))
 		case slower > limit:

@@ -23,7 +23,7 @@ func onlyInfoLines(names ...string) hideRule {
 func TestInfoOfLaterVersions(t *testing.T) {
 	names := on("info", hideMatch(`(?m)^(cmdstat_|latency_percentiles_|errorstat_).*\n|:.*$`, ""))
 	madeUp := "config resetstat\n"
-	for i := range mostCodes + 2 {
+	for i := range maxErrorCodes + 2 {
 		madeUp += fmt.Sprintf("> eval \"return {err = 'E%d x'}\" 0\n", i)
 	}
 	compareLater(t, []compatCase{
@@ -72,7 +72,7 @@ func TestInfoOfLaterVersions(t *testing.T) {
 		`},
 	})
 	for _, v := range []version.Version{version.Redis74, version.Valkey80} { // 7.2 has no limit
-		c := compatCase{script: madeUp + fmt.Sprintf("< %d\nget\ninfo errorstats\nconfig resetstat\nget\ninfo errorstats", mostCodes+2)}
+		c := compatCase{script: madeUp + fmt.Sprintf("< %d\nget\ninfo errorstats\nconfig resetstat\nget\ninfo errorstats", maxErrorCodes+2)}
 		t.Run("codes@"+v.String(), func(t *testing.T) { c.compareWith(t, v, recording.OpenOf(t, v)) })
 	}
 }

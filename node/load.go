@@ -44,10 +44,10 @@ func (n *Node) loadingInfo(t *infoText) {
 // that: the node need not follow its master yet.
 func (n *Node) beginLoad(ctx context.Context, total int64) *persist.Load {
 	l := &persist.Load{
-		Gate: n.host, Keyspace: n.ks, Context: ctx, KeepExpired: n.beginsAsReplica(), NoChecksum: n.skipsChecksums(),
+		Gate: n.host, Keyspace: n.ks, Context: ctx, KeepExpired: n.startsAsReplica(), NoChecksum: n.skipsChecksums(),
 		Since: n.now, Total: total, Library: n.libraryLoader(&n.functions.set), BadVersion: n.warnBadVersion,
 		Pace: func() persist.Pace {
-			return persist.Pace{KeyDelay: n.set.Int("key-load-delay"), Interval: n.set.Int("loading-process-events-interval-bytes")}
+			return persist.Pace{KeyDelay: n.directives.Int("key-load-delay"), Interval: n.directives.Int("loading-process-events-interval-bytes")}
 		},
 	}
 	n.loading = loadState{active: true, Load: l}
@@ -56,15 +56,15 @@ func (n *Node) beginLoad(ctx context.Context, total int64) *persist.Load {
 
 // rdbCheck returns how a received RDB file is checked before it is loaded. The caller holds the lock.
 func (n *Node) rdbCheck() rdb.Handler {
-	return rdb.Handler{Databases: n.ks.Databases(), NoChecksum: n.skipsChecksums(), Newest: data.FormatRead(n.speaks), BadVersion: n.warnBadVersion}
+	return rdb.Handler{Databases: n.ks.Databases(), NoChecksum: n.skipsChecksums(), Newest: data.FormatRead(n.version), BadVersion: n.warnBadVersion}
 }
 
 // warnBadVersion logs Redis's line about an RDB file that is too new. It needs no lock.
 func (n *Node) warnBadVersion(version int) { n.warnf("%v %d", rdb.ErrVersion, version) }
 
-// beginsAsReplica reports whether the directives, or in a cluster nodes.conf, make the node a replica at its start.
-func (n *Node) beginsAsReplica() bool {
-	_, _, replica := n.set.ReplicaOf()
+// startsAsReplica reports whether the directives, or in a cluster nodes.conf, make the node a replica at its start.
+func (n *Node) startsAsReplica() bool {
+	_, _, replica := n.directives.ReplicaOf()
 	return replica || n.cluster != nil && n.cluster.machine.IsReplica()
 }
 
@@ -74,19 +74,19 @@ func (n *Node) endLoad() {
 	n.loading = loadState{}
 }
 
-// findDump opens the file that dbfilename names. It returns nil and no error if there is none.
-func (n *Node) findDump() (*os.File, error) {
-	f, err := os.Open(n.path(n.set.String("dbfilename")))
+// openRDB opens the file that dbfilename names. It returns nil and no error if there is none.
+func (n *Node) openRDB() (*os.File, error) {
+	f, err := os.Open(n.path(n.directives.String("dbfilename")))
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, n.unreadableDump(n.path(n.set.String("dbfilename")), err)
+		return nil, n.unreadableRDBError(n.path(n.directives.String("dbfilename")), err)
 	}
 	return f, nil
 }
 
-func (n *Node) unreadableDump(path string, err error) error {
+func (n *Node) unreadableRDBError(path string, err error) error {
 	err = fmt.Errorf("Fatal error loading the DB: %w. Exiting.", rootCause(err))
 	n.warnf("%v", err)
 	return fmt.Errorf("%w The server must be able to read %s", err, path)
@@ -100,27 +100,27 @@ func fileSize(f *os.File) int64 {
 	return info.Size()
 }
 
-// loadFromDisk loads the file that findDump opened. The caller holds the lock; loadFromDisk releases it. A file that
+// loadFromDisk loads the file that openRDB opened. The caller holds the lock; loadFromDisk releases it. A file that
 // cannot be read stops the start and is left as it is.
 func (n *Node) loadFromDisk(f *os.File) error {
 	began := n.host.Now()
 	load := n.loading.Load
 	err := n.loadRDB(load, f, func() {
 		n.noticef("DB loaded from disk: %.3f seconds", n.host.Now().Sub(began).Seconds())
-		n.recoverStream(load)
+		n.restoreReplState(load)
 	})
 	if errno := syscall.Errno(0); errors.As(err, &errno) {
-		return n.unreadableDump(f.Name(), err)
+		return n.unreadableRDBError(f.Name(), err)
 	}
-	if err != nil && !givenUp(err) {
+	if err != nil && !isCanceled(err) {
 		err = fmt.Errorf("Error loading the RDB file %s: %w. The file was left as it is: check it with redis-check-rdb, restore it from a backup, or move it away to start empty", f.Name(), err)
 		n.warnf("%v", err)
 	}
 	return err
 }
 
-// givenUp reports whether a load ended because the node or its start did, rather than because of its files.
-func givenUp(err error) bool {
+// isCanceled reports whether a load ended because the node or its start did, rather than because of its files.
+func isCanceled(err error) bool {
 	return errors.Is(err, persist.ErrAborted) || errors.Is(err, context.Canceled)
 }
 
@@ -133,10 +133,10 @@ func (n *Node) loadRDB(l *persist.Load, f *os.File, after func()) error {
 	}
 	// Clients must never see part of the data, nor may it be saved. A node whose start failed needs no flush: it is
 	// still marked as loading.
-	if err != nil && n.running && l.Keyspace == n.ks {
+	if err != nil && n.cronsStarted && l.Keyspace == n.ks {
 		n.flushAll()
 	}
-	if err == nil || n.running {
+	if err == nil || n.cronsStarted {
 		n.endLoad()
 	}
 	if err == nil {

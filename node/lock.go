@@ -10,7 +10,7 @@ import (
 // leave. Package host keeps the lock; this file has what the node does whenever the lock is taken or released.
 
 func (n *Node) hooks() host.Hooks {
-	return host.Hooks{Entered: n.entered, Leaving: n.leaving, Thawed: n.thawed, Ended: n.ended, Gone: n.gone, Crashed: n.crashed}
+	return host.Hooks{Entered: n.onEnter, Leaving: n.onLeave, Thawed: n.onThaw, Ended: n.onEnd, Gone: n.closeFiles, Crashed: n.handlePanic}
 }
 
 // enter takes the execution lock, waiting while the node is frozen. It returns false, without
@@ -26,25 +26,25 @@ func (n *Node) leave() {
 	n.host.Leave()
 }
 
-// entered sets the time that everything sees until leave.
-func (n *Node) entered(now time.Time) {
+// onEnter sets the time that everything sees until leave.
+func (n *Node) onEnter(now time.Time) {
 	n.now = now
 	n.nowMs = now.UnixMilli()
-	n.keysAhead = n.ahead().Milliseconds()
-	n.ks.Now = n.nowMs + n.keysAhead
-	n.lap = now.Sub(n.startedAt)
+	n.keyClockOffsetMs = n.keyClockOffset().Milliseconds()
+	n.ks.Now = n.nowMs + n.keyClockOffsetMs
+	n.lastCommandEnd = now.Sub(n.startedAt)
 }
 
-// ahead returns how far the time of the keys is ahead of the clock, see Config.Ahead.
-func (n *Node) ahead() time.Duration {
+// keyClockOffset returns how far the time of the keys is ahead of the clock, see Config.Ahead.
+func (n *Node) keyClockOffset() time.Duration {
 	if n.cfg.Ahead == nil {
 		return 0
 	}
 	return n.cfg.Ahead()
 }
 
-// leaving ends a batch of commands. What a client sent while it was blocked is processed here, not in Feed.
-func (n *Node) leaving() {
+// onLeave ends a batch of commands. What a client sent while it was blocked is processed here, not in Feed.
+func (n *Node) onLeave() {
 	if n.crash != nil {
 		return // a script caught the panic of its command: nothing it did after that may be kept
 	}
@@ -57,7 +57,7 @@ func (n *Node) leaving() {
 // transports.
 func (n *Node) flushBatch() {
 	if n.scripts.run == nil {
-		n.settleBatch()
+		n.serveWaitingClients()
 	}
 	if n.aof.Pending() {
 		n.timed(&n.stats.loop.aof, n.flushAOF)
@@ -73,30 +73,30 @@ func (n *Node) flushBatch() {
 	n.pending = n.pending[:0]
 }
 
-// settleBatch serves the clients that waited for what the commands did.
-func (n *Node) settleBatch() {
-	n.serveReady()
+// serveWaitingClients serves the clients that waited for what the commands did.
+func (n *Node) serveWaitingClients() {
+	n.serveReadyKeys()
 	n.servePaused()
 	for len(n.resuming) > 0 {
 		c := n.resuming[0]
 		n.resuming = n.resuming[1:]
 		c.resume()
-		n.serveReady()
+		n.serveReadyKeys()
 		n.servePaused()
 	}
 	n.resuming = nil
-	if n.caching.on {
-		n.broadcast()
+	if n.tracking.active {
+		n.broadcastInvalidations()
 	}
 	for i := 0; i < len(n.pending); i++ { // drop may add more
 		if c := n.pending[i]; c.is(flagCloseNow) {
-			n.drop(c) // its connection may be closed already, so the next batch must not find it
+			n.removeClient(c) // its connection may be closed already, so the next batch must not find it
 		}
 	}
 }
 
-// thawed queues the clients with input that arrived before a freeze and was not processed.
-func (n *Node) thawed() {
+// onThaw queues the clients with input that arrived before a freeze and was not processed.
+func (n *Node) onThaw() {
 	for _, c := range n.clients {
 		if len(c.in) > 0 && !c.stalled() && !c.is(flagMaster) {
 			n.resuming = append(n.resuming, c)
@@ -105,21 +105,21 @@ func (n *Node) thawed() {
 	n.server.Wake() // it held back output during the freeze
 }
 
-// ended closes everything that goroutines of the node may be blocked on.
-func (n *Node) ended() {
+// onEnd closes everything that goroutines of the node may be blocked on.
+func (n *Node) onEnd() {
 	n.server.Close()
-	if l := n.follower.link; l != nil && l.conn != nil {
+	if l := n.replica.link; l != nil && l.conn != nil {
 		l.conn.Close()
 	}
 	if n.cluster != nil {
-		n.cluster.closeDoors()
+		n.cluster.closeListeners()
 	}
 	n.persist.closeSnapshot()
-	n.targets.Close()
+	n.migratePool.Close()
 }
 
-// gone closes the files that the node keeps open. It runs when no goroutine of the node is left.
-func (n *Node) gone() {
+// closeFiles closes the files that the node keeps open. It runs when no goroutine of the node is left.
+func (n *Node) closeFiles() {
 	n.aof.Close()
 	if n.cluster != nil {
 		n.cluster.file.close()

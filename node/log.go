@@ -10,11 +10,11 @@ import (
 )
 
 func (n *Node) logBanner() {
-	product := n.speaks.Product()
-	n.routinef("oO0OoO0OoO0Oo %s is starting oO0OoO0OoO0Oo", product)
-	n.routinef("%s version=%s, bits=64, commit=00000000, modified=0, pid=%d, just started", product, n.speaks.Release(), os.Getpid())
-	if n.set.File() != "" || len(n.cfg.Args) > 0 && n.speaks.Behaves(version.Redis72) {
-		n.routinef("Configuration loaded")
+	product := n.version.Product()
+	n.logLifecycle("oO0OoO0OoO0Oo %s is starting oO0OoO0OoO0Oo", product)
+	n.logLifecycle("%s version=%s, bits=64, commit=00000000, modified=0, pid=%d, just started", product, n.version.Release(), os.Getpid())
+	if n.directives.File() != "" || len(n.cfg.Args) > 0 && n.version.Behaves(version.Redis72) {
+		n.logLifecycle("Configuration loaded")
 	} else {
 		n.warnf("Warning: no config file specified, using the default config. In order to specify a config file use %[1]s-server /path/to/%[1]s.conf", strings.ToLower(product))
 	}
@@ -22,7 +22,7 @@ func (n *Node) logBanner() {
 
 // logReady writes the lines that programs wait for before they connect.
 func (n *Node) logReady(listeners []listener) {
-	if !n.speaks.Behaves(namedListeners) {
+	if !n.version.Behaves(listenerNamesSince) {
 		n.noticef("Ready to accept connections")
 		return
 	}
@@ -31,10 +31,10 @@ func (n *Node) logReady(listeners []listener) {
 	}
 }
 
-// routinef logs an ordinary step of the start or the end: as a warning in Redis 7.0, as a notice since.
-func (n *Node) routinef(format string, args ...any) {
+// logLifecycle logs an ordinary step of the start or the end: as a warning in Redis 7.0, as a notice since.
+func (n *Node) logLifecycle(format string, args ...any) {
 	level := host.LevelWarning
-	if n.speaks.Behaves(version.Redis72) {
+	if n.version.Behaves(version.Redis72) {
 		level = host.LevelNotice
 	}
 	n.logf(level, format, args...)

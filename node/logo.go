@@ -24,20 +24,20 @@ const logo = `
 
 // logStart writes the logo if the log goes to a terminal or always-show-logo is set, and a single line otherwise.
 func (n *Node) logStart() {
-	mode, port := n.mode(), cmp.Or(n.set.Int("port"), n.set.Int("tls-port"))
-	if n.set.Bool("always-show-logo") || n.onTerminal() {
-		n.host.LogText(host.LevelNotice, fmt.Sprintf(logo, n.speaks.Product(), n.speaks.Release(), mode, port, os.Getpid()))
+	mode, port := n.mode(), cmp.Or(n.directives.Int("port"), n.directives.Int("tls-port"))
+	if n.directives.Bool("always-show-logo") || n.onTerminal() {
+		n.host.LogText(host.LevelNotice, fmt.Sprintf(logo, n.version.Product(), n.version.Release(), mode, port, os.Getpid()))
 	} else {
 		n.noticef("Running mode=%s, port=%d.", mode, port)
 	}
 	if n.sentinel == nil {
-		n.routinef("Server initialized")
+		n.logLifecycle("Server initialized")
 	}
 }
 
 // onTerminal reports whether the log goes to a terminal.
 func (n *Node) onTerminal() bool {
-	if n.cfg.Logger != nil || n.set.String("logfile") != "" || n.set.Bool("syslog-enabled") {
+	if n.cfg.Logger != nil || n.directives.String("logfile") != "" || n.directives.Bool("syslog-enabled") {
 		return false
 	}
 	info, err := os.Stdout.Stat()

@@ -18,7 +18,7 @@ type migration struct {
 	migrate.Job
 	timeout       time.Duration
 	copy, replace bool
-	home          int // the keys' database on this node
+	sourceDB      int // the keys' database on this node
 }
 
 const defaultMigrateTimeout = time.Second
@@ -39,26 +39,26 @@ func (n *Node) cmdMigrate(ctx *command.Ctx) {
 		return
 	}
 	c := ctx.Client.(*client)
-	answered := m.TryKept(&n.targets)
+	answered := m.TryKept(&n.migratePool)
 	if !m.Done && (answered || !ctx.CanBlock) {
 		// Talk to the target without a freeze, as Redis always does: either its replies are here already, or the command runs in
 		// a transaction and its reply is part of EXEC's.
-		n.talk(m)
+		n.sendMigration(m)
 	}
 	if m.Done {
 		n.finishMigration(c, m)
 		return
 	}
-	c.block = &blocked{outside: true}
+	c.block = &blockState{external: true}
 	n.host.Freeze()
 	n.host.Go(func() {
-		n.talk(m)
+		n.sendMigration(m)
 		if !n.host.Reenter() {
 			m.Close()
 			return
 		}
 		c.block = nil
-		mark := c.begin()
+		mark := c.beginReply()
 		n.finishMigration(c, m)
 		c.afterReply(mark)
 		n.resuming = append(n.resuming, c)
@@ -66,16 +66,16 @@ func (n *Node) cmdMigrate(ctx *command.Ctx) {
 	})
 }
 
-// talk is called without the lock or, inside a transaction, with it.
-func (n *Node) talk(m *migration) {
+// sendMigration is called without the lock or, inside a transaction, with it.
+func (n *Node) sendMigration(m *migration) {
 	ctx, cancel := n.host.WithTimeout(m.timeout)
 	defer cancel()
-	m.Talk(ctx, n.dialCluster, n.security.cluster.Load())
+	m.Talk(ctx, n.dialCluster, n.tls.cluster.Load())
 }
 
 func parseMigrate(ctx *command.Ctx) (m *migration, problem string) {
 	argv := ctx.Argv
-	m = &migration{home: ctx.DB.ID}
+	m = &migration{sourceDB: ctx.DB.ID}
 	m.Addr, m.Keys = net.JoinHostPort(string(argv[1]), string(argv[2])), argv[3:4]
 	for i := 6; i < len(argv); i++ {
 		left := len(argv) - i - 1
@@ -115,7 +115,7 @@ func parseMigrate(ctx *command.Ctx) (m *migration, problem string) {
 
 // packMigration drops the keys that do not exist and builds a RESTORE command for each of the others.
 func (n *Node) packMigration(ctx *command.Ctx, m *migration) {
-	ser := n.dumps.For(n.set.Bool("rdbcompression"))
+	ser := n.serializers.For(n.directives.Bool("rdbcompression"))
 	restore := []byte("RESTORE")
 	if n.cluster != nil {
 		restore = []byte("RESTORE-ASKING") // the target is importing the slot
@@ -126,7 +126,7 @@ func (n *Node) packMigration(ctx *command.Ctx, m *migration) {
 	}
 	names := make([]byte, 0, size) // copies, because the client reads its next command into argv's memory
 	m.Keys = make([][]byte, 0, len(asked))
-	m.Request = n.packing.request[:0]
+	m.Request = n.migrateBuffers.request[:0]
 	for _, key := range asked {
 		o := ctx.DB.Get(key)
 		if o == nil {
@@ -136,7 +136,7 @@ func (n *Node) packMigration(ctx *command.Ctx, m *migration) {
 		if at, ok := ctx.DB.ExpireAt(key); ok {
 			ttl = max(at-n.ks.Now, 1)
 		}
-		payload := data.AppendPayload(n.packing.payload[:0], o, ser, n.speaks)
+		payload := data.AppendPayload(n.migrateBuffers.payload[:0], o, ser, n.version)
 		words := [...][]byte{restore, key, strconv.AppendInt(nil, ttl, 10), payload, []byte("REPLACE")}
 		count := len(words)
 		if !m.replace {
@@ -145,16 +145,16 @@ func (n *Node) packMigration(ctx *command.Ctx, m *migration) {
 		m.Request = resp.AppendCommand(m.Request, words[:count]...)
 		names = append(names, key...)
 		m.Keys = append(m.Keys, names[len(names)-len(key):len(names):len(names)])
-		n.packing.payload = payload
+		n.migrateBuffers.payload = payload
 	}
-	n.packing.keep(m.Request)
+	n.migrateBuffers.retain(m.Request)
 }
 
-// packing holds the buffers in which MIGRATE packs keys. Only one MIGRATE runs at a time, so the next one can reuse them.
-type packing struct{ request, payload []byte }
+// migrateBuffers holds the buffers in which MIGRATE packs keys. Only one MIGRATE runs at a time, so the next one can reuse them.
+type migrateBuffers struct{ request, payload []byte }
 
-// keep keeps the buffers for the next MIGRATE, unless they are large.
-func (p *packing) keep(request []byte) {
+// retain keeps the buffers for the next MIGRATE, unless they are large.
+func (p *migrateBuffers) retain(request []byte) {
 	const most = 1 << 20
 	if p.request = request; cap(request) > most {
 		p.request = nil
@@ -169,18 +169,18 @@ func (n *Node) finishMigration(c *client, m *migration) {
 	if n.host.Ended() {
 		m.Close()
 	} else {
-		n.targets.Keep(&m.Job, n.nowMs)
+		n.migratePool.Keep(&m.Job, n.nowMs)
 	}
 	if !m.copy && len(m.Moved) > 0 {
 		n.beginUnit()
-		db := n.ks.DB(m.home)
+		db := n.ks.DB(m.sourceDB)
 		for _, key := range m.Moved {
 			db.Delete(key)
 			db.Modified(key)
-			n.Notify('g', "del", m.home, string(key))
+			n.Notify('g', "del", m.sourceDB, string(key))
 		}
 		n.persist.dirty += int64(len(m.Moved))
-		n.propagateOwn(m.home, append([][]byte{[]byte("DEL")}, m.Moved...))
+		n.propagateInternal(m.sourceDB, append([][]byte{[]byte("DEL")}, m.Moved...))
 		n.endUnit(c)
 	}
 	if m.Problem != "" {

@@ -37,7 +37,7 @@ func (n *Node) feedMonitors(c *client, spec *command.Spec, argv [][]byte) {
 		from = "unix:" + c.ip()
 	}
 	line := fmt.Appendf(nil, "%d.%06d [%d %s]", now.Unix(), now.Nanosecond()/1000, c.db.ID, from)
-	for _, a := range redacted(n.set, spec, argv) {
+	for _, a := range redacted(n.directives, spec, argv) {
 		line = resp.AppendQuoted(append(line, ' '), a)
 	}
 	for m := range n.monitors {
@@ -45,7 +45,7 @@ func (n *Node) feedMonitors(c *client, spec *command.Spec, argv [][]byte) {
 			continue
 		}
 		m.w.Simple(string(line))
-		m.pushed()
+		m.afterPush()
 	}
 }
 

@@ -12,25 +12,25 @@ import (
 
 // What later releases have changed.
 const (
-	queuesWhenFull  = version.Redis74 | version.Valkey80 // over maxmemory, only commands that need memory are refused
-	dropsQueueEarly = version.Valkey80                   // as soon as it is certain that EXEC will fail
+	queueOverMaxmemorySince = version.Redis74 | version.Valkey80 // over maxmemory, only commands that need memory are refused
+	dropQueueEarlySince     = version.Valkey80                   // as soon as it is certain that EXEC will fail
 )
 
 // multi is an open transaction.
 type multi struct {
-	queue []queued
-	flags command.Flags // of all queued commands together
-	lacks command.Flags // flags that at least one of them lacks
-	size  int           // bytes of arguments
+	queue        []queuedCommand
+	flags        command.Flags // of all queued commands together
+	missingFlags command.Flags // flags that at least one of them lacks
+	size         int           // bytes of arguments
 }
 
-type queued struct {
+type queuedCommand struct {
 	spec *command.Spec
 	argv [][]byte
 }
 
-// watched is a key that a client watches. expired means that the key had expired before WATCH: its deletion is then no change.
-type watched struct {
+// watchedKey is a key that a client watches. expired means that the key had expired before WATCH: its deletion is then no change.
+type watchedKey struct {
 	watchKey
 	expired bool
 }
@@ -46,23 +46,23 @@ func (c *client) queue(spec *command.Spec, argv [][]byte, flags command.Flags) {
 		return // it will be aborted anyway
 	}
 	own := copyArgs(argv)
-	c.multi.queue = append(c.multi.queue, queued{spec, own})
+	c.multi.queue = append(c.multi.queue, queuedCommand{spec, own})
 	c.multi.flags |= flags
-	c.multi.lacks |= ^flags
+	c.multi.missingFlags |= ^flags
 	for _, a := range own {
 		c.multi.size += len(a)
 	}
 }
 
-// queuesNeedRoom reports whether a command is refused over maxmemory just because the queue of a transaction takes memory too.
-func (c *client) queuesNeedRoom(spec *command.Spec) bool {
-	return c.multi != nil && !transactional(spec) && !c.n.speaks.Behaves(queuesWhenFull)
+// refusesQueueOnOOM reports whether a command is refused over maxmemory just because the queue of a transaction takes memory too.
+func (c *client) refusesQueueOnOOM(spec *command.Spec) bool {
+	return c.multi != nil && !runsAtOnceInMulti(spec) && !c.n.version.Behaves(queueOverMaxmemorySince)
 }
 
-// spoil makes the client's EXEC fail. why is flagDirtyExec or flagDirtyCAS.
-func (c *client) spoil(why clientFlags) {
+// failTransaction makes the client's EXEC fail. why is flagDirtyExec or flagDirtyCAS.
+func (c *client) failTransaction(why clientFlags) {
 	c.flags |= why
-	if c.multi != nil && c.n.speaks.Behaves(dropsQueueEarly) {
+	if c.multi != nil && c.n.version.Behaves(dropQueueEarlySince) {
 		*c.multi = multi{}
 	}
 }
@@ -124,7 +124,7 @@ func (n *Node) cmdExec(ctx *command.Ctx) {
 		ctx.Error(command.ErrExecWithoutMulti)
 		return
 	}
-	n.catchUp()
+	n.advanceTime()
 	n.expireWatched(c)
 	switch {
 	case c.is(flagDirtyExec):
@@ -143,27 +143,27 @@ func (n *Node) cmdExec(ctx *command.Ctx) {
 	for _, q := range queue {
 		mark := c.w.Mark()
 		switch {
-		case q.spec.Flags&command.DenyOOM != 0 && !c.is(flagMaster) && n.lacksRoom(q.spec, q.argv, int64(bytesOf(q.argv))):
+		case q.spec.Flags&command.DenyOOM != 0 && !c.is(flagMaster) && n.argsExceedBounds(q.spec, q.argv, int64(argvBytes(q.argv))):
 			c.w.Error(command.ErrOOM) // EXEC was checked before the earlier commands of the queue took memory
 		case c.user.Unlimited():
 			n.call(c, q.spec, q.argv)
 		default:
 			n.callIfStillAllowed(c, q)
 		}
-		if text, failed := c.failedSince(mark); failed {
-			n.noteError(text)
-			n.stats.errorsBooked = n.stats.errorReplies
+		if text, failed := c.errorAt(mark); failed {
+			n.recordError(text)
+			n.stats.errorsAttributed = n.stats.errorReplies
 		}
 	}
 	n.inExec = false
-	n.catchUp()
+	n.advanceTime()
 	c.multi = nil
 	c.flags &^= flagDirtyCAS | flagDirtyExec
 	ctx.Dirty, ctx.Blocked = 0, nil // each command has counted and propagated its own changes
 }
 
 // callIfStillAllowed runs a queued command if the user may still run it: the rules may have changed since it was queued.
-func (n *Node) callIfStillAllowed(c *client, q queued) {
+func (n *Node) callIfStillAllowed(c *client, q queuedCommand) {
 	why := ""
 	switch c.checkACL(q.spec, q.argv) {
 	case acl.Allowed:
@@ -209,7 +209,7 @@ func (n *Node) watch(c *client, k watchKey) {
 			return
 		}
 	}
-	c.watched = append(c.watched, watched{k, n.ks.DB(k.db).Expired(k.key)})
+	c.watched = append(c.watched, watchedKey{k, n.ks.DB(k.db).Expired(k.key)})
 	n.watchers[k] = append(n.watchers[k], c)
 }
 
@@ -236,12 +236,12 @@ func (t watcherTable) remove(c *client) {
 func (n *Node) touchWatched(db int, key string) {
 	k := watchKey{db, key}
 	for _, c := range slices.Clone(n.watchers[k]) {
-		i := slices.IndexFunc(c.watched, func(w watched) bool { return w.watchKey == k })
+		i := slices.IndexFunc(c.watched, func(w watchedKey) bool { return w.watchKey == k })
 		if w := &c.watched[i]; w.expired && n.ks.DB(db).Peek([]byte(key)) == nil {
 			w.expired = false
 			continue
 		}
-		c.spoil(flagDirtyCAS)
+		c.failTransaction(flagDirtyCAS)
 		n.watchers.remove(c)
 	}
 }
@@ -265,7 +265,7 @@ func (t watcherTable) touchAll(db, with *store.DB) {
 		}
 		if db.Exists([]byte(k.key)) || with != nil && with.Exists([]byte(k.key)) {
 			for _, c := range list {
-				c.spoil(flagDirtyCAS)
+				c.failTransaction(flagDirtyCAS)
 			}
 		}
 	}

@@ -35,88 +35,88 @@ import (
 
 // Node is one running server. The fields below host may be used only between enter and leave.
 type Node struct {
-	cfg    Config
-	set    *config.Set
-	speaks version.Version
-	table  *command.Table
-	host   *host.Host
+	cfg        Config
+	directives *config.Set
+	version    version.Version
+	table      *command.Table
+	host       *host.Host
 
-	sections  []infoSection // of INFO; nil until somebody asks
-	server    *transport.Server
-	anyPort   bool // `port 0` means any free one
-	security  security
-	lap       time.Duration // time since startedAt when the last command ended
-	now       time.Time     // time of the current batch
-	nowMs     int64
-	keysAhead int64 // how far the time of the keys is ahead of nowMs
-	startedAt time.Time
-	rand      *mathrand.Rand
-	runID     string
+	infoSectionCache []infoSection // of INFO; nil until somebody asks
+	server           *transport.Server
+	anyPort          bool // `port 0` means any free one
+	tls              tlsState
+	lastCommandEnd   time.Duration // time since startedAt when the last command ended
+	now              time.Time     // time of the current batch
+	nowMs            int64
+	keyClockOffsetMs int64 // how far the time of the keys is ahead of nowMs
+	startedAt        time.Time
+	rand             *mathrand.Rand
+	runID            string
 
 	ks           *store.Keyspace
 	clients      clientTable
 	clientMemory int64 // bytes used by the clients that maxmemory-clients limits
 	bucketMoves  uint64
 	pending      []*client // clients with output for their transports
-	blocks       blockPool
-	unread       int64     // bytes of output that clients other than replicas have not read yet
+	outputBlocks blockPool
+	unreadOutput int64     // bytes of output that clients other than replicas have not read yet
 	resuming     []*client // clients that were unblocked in this batch
 	current      *client   // client whose command is running, nil for none
-	caching      cachingState
+	tracking     trackingState
 	monitors     map[*client]bool
-	warnedHTTP   int64 // ms
-	peaks        peaks
+	httpWarnedAt int64 // ms
+	peaks        bufferPeaks
 	hub          *pubsub.Hub[*client]
 
-	nextClientID uint64
-	ops          []op // what the current unit of execution propagates
-	inExec       bool
-	unit         int // depth of nested units
-	feedDB       int // database of the last propagated command, -1 unknown
-	ready        readyKeys
-	watchers     watcherTable
-	waiting      blockedClients
-	pause        pauseState
+	nextClientID   uint64
+	toPropagate    []propagatedCommand // what the current unit of execution propagates
+	inExec         bool
+	unitDepth      int // depth of nested units
+	feedDB         int // database of the last propagated command, -1 unknown
+	ready          readyKeys
+	watchers       watcherTable
+	blockedClients blockedClients
+	pause          pauseState
 
 	stats      stats
 	cmdStats   []cmdStat // by Spec.ID
 	errorStats errorCounts
-	slow       metrics.SlowLog
+	slowlog    metrics.SlowLog
 	latency    metrics.Latency
 	debug      debugState
 
 	// settings read on every command, refreshed by applySettings
-	settings     settings
-	outputLimits [3]config.OutputLimit
-	queryLimit   int64
-	clientLimit  int64 // maxmemory-clients in bytes, 0 for none
-	evicting     bool  // a timer is set to continue evicting
-	evictedTo    int64 // the least memory that an unfinished eviction has reached, 0 if there is none
+	settings        settings
+	outputLimits    [3]config.OutputLimit
+	queryLimit      int64
+	clientLimit     int64 // maxmemory-clients in bytes, 0 for none
+	evicting        bool  // a timer is set to continue evicting
+	evictionLowMark int64 // the least memory that an unfinished eviction has reached, 0 if there is none
 
-	another     func(Config, *config.Set) (*Node, error) // newNode; a direct call from fork would be an initialization cycle
-	copying     *store.Walk                              // being copied into a fork; nil while there is none
-	access      access
-	scripts     scripting
-	functions   functions
-	persist     persistence
-	aof         *persist.AOF
-	loading     loadState
-	history     repl.History
-	master      masterSide
-	follower    followerSide
-	shutting    shutdownState
-	targets     migrate.Pool     // connections of MIGRATE
-	packing     packing          // MIGRATE's buffers
-	dumps       data.Serializers // for MIGRATE
-	sentinel    *sentinelShell   // nil unless in sentinel mode
-	cluster     *clusterShell    // nil unless in cluster mode
-	gc          process.GC
-	memoryLimit int64 // bytes that the process could use when it started, 0 for no limit
-	findLimit   func() process.Limit
-	ticks       int64
-	running     bool // the crons have been started
-	oom         process.OOMScore
-	crash       *Crash // nil unless a panic has ended the node
+	newFork        func(Config, *config.Set) (*Node, error) // newNode; a direct call from fork would be an initialization cycle
+	forkWalk       *store.Walk                              // being copied into a fork; nil while there is none
+	acl            aclState
+	scripts        scripting
+	functions      functions
+	persist        persistence
+	aof            *persist.AOF
+	loading        loadState
+	history        repl.History
+	master         masterSide
+	replica        replicaSide
+	shutdown       shutdownState
+	migratePool    migrate.Pool     // connections of MIGRATE
+	migrateBuffers migrateBuffers   // MIGRATE's buffers
+	serializers    data.Serializers // for MIGRATE
+	sentinel       *sentinelShell   // nil unless in sentinel mode
+	cluster        *clusterShell    // nil unless in cluster mode
+	gc             process.GC
+	memoryLimit    int64 // bytes that the process could use when it started, 0 for no limit
+	findLimit      func() process.Limit
+	ticks          int64
+	cronsStarted   bool // the crons have been started
+	oom            process.OOMScore
+	crash          *Crash // nil unless a panic has ended the node
 
 	supervisor process.Supervisor
 	wrotePID   bool
@@ -132,7 +132,7 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	}
 	set, err := config.ParseFor(usual, cfg.Args, cfg.Stdin, cfg.readFile)
 	if err == nil {
-		err = cfg.within(set)
+		err = cfg.checkBounds(set)
 	}
 	if err != nil {
 		return nil, err
@@ -157,8 +157,8 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	if err != nil {
 		return nil, syserr.Reworded(err)
 	}
-	n.another, n.findLimit = newNode, findLimit
-	if err := n.startGuarded(ctx); err != nil {
+	n.newFork, n.findLimit = newNode, findLimit
+	if err := n.startRecovering(ctx); err != nil {
 		n.Kill()
 		return nil, syserr.Reworded(err)
 	}
@@ -167,43 +167,43 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 
 func newNode(cfg Config, set *config.Set) (*Node, error) {
 	n := &Node{
-		cfg: cfg, set: set, speaks: set.Speaks(),
+		cfg: cfg, directives: set, version: set.Speaks(),
 		clients: clientTable{}, monitors: map[*client]bool{}, hub: pubsub.New[*client](),
 		watchers: watcherTable{}, errorStats: errorCounts{},
-		feedDB: -1, peaks: peaks{forgetEvery: forgetEvery},
+		feedDB: -1, peaks: bufferPeaks{resetInterval: peakResetInterval},
 	}
 	n.seedRandom()
 	n.runID = n.newID()
 	n.history = repl.NewHistory(n.newID())
-	n.follower.Follower = repl.NewFollower(followerNode{n})
+	n.replica.Follower = repl.NewFollower(replicaMachineHost{n})
 	n.ks = store.NewKeyspace(n.databases(), n.rand)
 	if n.inCluster() {
 		n.ks.SplitBySlot()
 	}
-	n.ks.Hooks = store.Hooks{Modified: n.keyModified, Expired: n.keyExpired, FieldExpired: n.fieldExpired, Added: n.keyAdded, Gone: n.keyGone, New: n.keyNew, Missed: n.keyMissed}
-	n.waiting.init()
+	n.ks.Hooks = store.Hooks{Modified: n.keyModified, Expired: n.keyExpired, FieldExpired: n.fieldExpired, Added: n.keyAdded, Gone: n.keyDeleted, New: n.keyNew, Missed: n.keyMissed}
+	n.blockedClients.init()
 	n.ready.init()
 	logs := host.LogConfig{File: n.logFile(), Logger: cfg.Logger, Syslog: n.syslog()}
 	if cfg.Bounds != nil {
-		logs.Most = cfg.Bounds.Disk / logShare
+		logs.Most = cfg.Bounds.Disk / logSizeDivisor
 	}
 	h, err := host.New(host.Config{Net: cfg.Net, Clock: cfg.Clock, Observe: cfg.Observe, Hooks: n.hooks(), Log: logs})
 	if err != nil {
 		return nil, fmt.Errorf("Can't open the log file: %w. Check `logfile`: %s", rootCause(err), n.logFile())
 	}
-	n.host, n.server = h, transport.New(h, gate{n})
+	n.host, n.server = h, transport.New(h, acceptor{n})
 	n.server.Secure = n.beginTLS
 	n.anyPort = cfg.AnyPort && set.Int("port") == 0
 	if cfg.Files == nil {
 		cfg.Files = persist.OS{NoSync: cfg.NoSync}
 	}
 	if cfg.Disk != nil {
-		cfg.Files = fillable{cfg.Files, cfg.Disk}
+		cfg.Files = faultyFS{cfg.Files, cfg.Disk}
 	}
 	if b := cfg.Bounds; b != nil {
 		cfg.Files = &persist.Quota{FS: cfg.Files, Root: cfg.resolve("."), Most: b.Disk}
 	}
-	n.aof = persist.NewAOF(cfg.Files, logHost{h, n})
+	n.aof = persist.NewAOF(cfg.Files, aofHost{h, n})
 	if err := n.prepare(); err != nil {
 		h.Kill()
 		return nil, err
@@ -220,8 +220,8 @@ func (n *Node) prepare() error {
 	if err != nil {
 		return fmt.Errorf("building the command table: %w", err)
 	}
-	n.mendPayloads(table)
-	if err := renameCommands(table, n.set); err != nil {
+	n.fixPayloadChecksums(table)
+	if err := renameCommands(table, n.directives); err != nil {
 		return err
 	}
 	n.table = table
@@ -229,7 +229,7 @@ func (n *Node) prepare() error {
 	n.startedAt = n.host.Now()
 	n.now, n.nowMs = n.startedAt, n.startedAt.UnixMilli()
 	n.persist.lastSave = n.startedAt.Unix()
-	n.persist.lastOK, n.persist.lastTook = true, -1
+	n.persist.lastOK, n.persist.lastDuration = true, -1
 	if n.checkLocale() != nil {
 		return errors.New("Failed to configure LOCALE for invalid locale name. This server sorts by bytes: set `locale-collate` to C")
 	}
@@ -241,12 +241,12 @@ func (n *Node) prepare() error {
 
 // newTable returns the table of the commands that the node's mode serves.
 func (n *Node) newTable() (*command.Table, error) {
-	if n.set.Sentinel() {
+	if n.directives.Sentinel() {
 		own := n.serverHandlers()
 		maps.Copy(own, n.sentinelHandlers())
-		return command.NewSentinelTable(n.speaks, own)
+		return command.NewSentinelTable(n.version, own)
 	}
-	return command.NewTable(n.speaks, data.Handlers(), n.serverHandlers())
+	return command.NewTable(n.version, data.Handlers(), n.serverHandlers())
 }
 
 // renameCommands applies the rename-command directives.
@@ -278,8 +278,8 @@ func (n *Node) newID() string {
 	return hex.EncodeToString(raw[:])
 }
 
-// startGuarded calls start and returns a panic as an error.
-func (n *Node) startGuarded(ctx context.Context) (err error) {
+// startRecovering calls start and returns a panic as an error.
+func (n *Node) startRecovering(ctx context.Context) (err error) {
 	func() {
 		defer n.host.Guard()
 		err = n.start(ctx)
@@ -293,13 +293,13 @@ func (n *Node) startGuarded(ctx context.Context) (err error) {
 }
 
 func (n *Node) start(ctx context.Context) error {
-	if err := n.enterDir(); err != nil {
+	if err := n.checkDir(); err != nil {
 		return err
 	}
 	if err := n.writePID(); err != nil {
 		n.warnf("%v", err)
 	}
-	n.supervise()
+	n.initSupervisor()
 	n.logBanner()
 	if err := n.fitMaxClients(); err != nil {
 		return err
@@ -333,14 +333,14 @@ func (n *Node) start(ctx context.Context) error {
 	if !n.enter() {
 		return nil // a client has ended the node already
 	}
-	if host, port, ok := n.set.ReplicaOf(); ok {
-		n.replicate(repl.Follow{Host: host, Port: port, Starting: true})
+	if host, port, ok := n.directives.ReplicaOf(); ok {
+		n.replicationStep(repl.Follow{Host: host, Port: port, Starting: true})
 	}
 	if err := n.startCluster(); err != nil {
 		n.leave()
 		return err
 	}
-	n.armCron()
+	n.startCrons()
 	if err := n.adjustOOM(); err != nil {
 		n.warnf("Unable to write oom_score_adj: %s", config.Reason(rootCause(err)))
 	}
@@ -354,13 +354,13 @@ func (n *Node) start(ctx context.Context) error {
 
 // listenAndLoad opens the data file before it listens, so that no client is served without the data.
 func (n *Node) listenAndLoad(ctx context.Context) error {
-	if n.set.Bool("appendonly") {
+	if n.directives.Bool("appendonly") {
 		return n.listenAndReplay(ctx)
 	}
 	if err := n.aof.Open(false); err != nil {
 		return err
 	}
-	f, unreadable := n.findDump()
+	f, unreadable := n.openRDB()
 	if f != nil {
 		defer f.Close()
 	}
@@ -391,17 +391,17 @@ func (c *Config) resolve(path string) string {
 
 // logFile returns the path of the log file, "" if `logfile` is not set.
 func (n *Node) logFile() string {
-	if name := n.set.String("logfile"); name != "" {
+	if name := n.directives.String("logfile"); name != "" {
 		return n.path(name)
 	}
 	return ""
 }
 
 func (n *Node) syslog() host.Syslog {
-	if !n.set.Bool("syslog-enabled") {
+	if !n.directives.Bool("syslog-enabled") {
 		return host.Syslog{}
 	}
-	return host.Syslog{Facility: n.set.String("syslog-facility"), Ident: n.set.String("syslog-ident")}
+	return host.Syslog{Facility: n.directives.String("syslog-facility"), Ident: n.directives.String("syslog-ident")}
 }
 
 // path returns the path of one of the node's own files (RDB, pid, log). A relative name is relative to `dir`.
@@ -412,16 +412,16 @@ func (n *Node) path(name string) string {
 	return filepath.Join(n.dir(), name)
 }
 
-func (n *Node) dir() string { return n.cfg.resolve(n.set.String("dir")) }
+func (n *Node) dir() string { return n.cfg.resolve(n.directives.String("dir")) }
 
-// enterDir checks that `dir` is a directory. A process that the node has to itself has changed to it already.
-func (n *Node) enterDir() error {
+// checkDir checks that `dir` is a directory. A process that the node has to itself has changed to it already.
+func (n *Node) checkDir() error {
 	info, err := os.Stat(n.dir())
 	if err == nil && !info.IsDir() {
 		err = syscall.ENOTDIR
 	}
 	if err != nil {
-		return fmt.Errorf("Can't chdir to '%s': %w. Create the folder or change `dir`", n.set.String("dir"), rootCause(err))
+		return fmt.Errorf("Can't chdir to '%s': %w. Create the folder or change `dir`", n.directives.String("dir"), rootCause(err))
 	}
 	return nil
 }
@@ -463,4 +463,4 @@ func (n *Node) RunID() string { return n.runID }
 func (n *Node) PID() int { return os.Getpid() }
 
 // Settings returns the directives in force.
-func (n *Node) Settings() *config.Set { return n.set }
+func (n *Node) Settings() *config.Set { return n.directives }

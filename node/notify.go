@@ -38,15 +38,15 @@ func (n *Node) FromMaster(ctx *command.Ctx) bool {
 }
 
 // ConfigBool returns a yes/no directive.
-func (n *Node) ConfigBool(name string) bool { return n.set.Bool(name) }
+func (n *Node) ConfigBool(name string) bool { return n.directives.Bool(name) }
 
 // ConfigInt returns a numeric directive.
 func (n *Node) ConfigInt(name string) int64 {
 	if name == "proto-max-bulk-len" {
-		return n.mostBulk()
+		return n.maxBulkLen()
 	}
-	return n.set.Int(name)
+	return n.directives.Int(name)
 }
 
 // ConfigString returns a directive as text.
-func (n *Node) ConfigString(name string) string { return n.set.String(name) }
+func (n *Node) ConfigString(name string) string { return n.directives.String(name) }

@@ -9,23 +9,23 @@ import (
 
 // No key expires in the middle of a script or a transaction. In Redis 7.0 their commands still see time pass: in TIME, in PTTL, and
 // when they set an expiry. Later releases show them only the moment at which the whole began.
-const oneClock = version.Redis72
+const frozenTimeSince = version.Redis72
 
-// catchUp moves the time on to the end of the last command. Call it before and after a script or a transaction: two of them in one
+// advanceTime moves the time on to the end of the last command. Call it before and after a script or a transaction: two of them in one
 // batch must not get the same reply to TIME, and nobody may see an earlier time than they did.
-func (n *Node) catchUp() {
+func (n *Node) advanceTime() {
 	if !n.inExec {
-		n.entered(n.now.Add(n.lap - n.now.Sub(n.startedAt)))
-		if n.scripts.moment = n.now; n.cfg.Ahead != nil {
-			n.scripts.moment = n.now.Add(n.ahead())
+		n.onEnter(n.now.Add(n.lastCommandEnd - n.now.Sub(n.startedAt)))
+		if n.scripts.frozenTime = n.now; n.cfg.Ahead != nil {
+			n.scripts.frozenTime = n.now.Add(n.keyClockOffset())
 		}
 	}
 }
 
-// timeFor returns what the clock shows to a command.
-func (n *Node) timeFor(ctx *command.Ctx) time.Time {
-	if (n.inExec || ctx.Scripted) && n.speaks.Behaves(oneClock) {
-		return n.scripts.moment
+// commandTime returns what the clock shows to a command.
+func (n *Node) commandTime(ctx *command.Ctx) time.Time {
+	if (n.inExec || ctx.Scripted) && n.version.Behaves(frozenTimeSince) {
+		return n.scripts.frozenTime
 	}
-	return n.host.Now().Add(n.ahead())
+	return n.host.Now().Add(n.keyClockOffset())
 }

@@ -10,19 +10,19 @@ import (
 // replica has a position in the replication stream instead; all replicas share the stream's bytes with the backlog.
 
 const (
-	outputBlock = 64 << 10 // a little less than a socket takes at once
-	spareBlocks = 32       // empty blocks that the node keeps for reuse
-	leastBuffer = 1 << 10  // smallest buffer that a client keeps between two replies
-	replyBuffer = 16 << 10 // output up to this size is never too much; CLIENT LIST counts only the rest as its output list
+	outputBlockSize = 64 << 10 // a little less than a socket takes at once
+	maxSpareBlocks  = 32       // empty blocks that the node keeps for reuse
+	minReplyBuffer  = 1 << 10  // smallest buffer that a client keeps between two replies
+	replyBufferSize = 16 << 10 // output up to this size is never too much; CLIENT LIST counts only the rest as its output list
 )
 
-// output is the part of a client's output that its transport has taken.
-type output struct {
+// sentOutput is the part of a client's output that its transport has taken.
+type sentOutput struct {
 	taken   []byte // nil for bytes that belong to the replication stream
 	size    int    // bytes taken and not written yet
 	spare   []byte // an empty buffer for the Writer when it has none
 	counted int64  // how much of the client's output Node.unread includes
-	peak    int    // most bytes taken at once, capped at replyBuffer
+	peak    int    // most bytes taken at once, capped at replyBufferSize
 
 	timeout *host.Timer // closes the connection if the last output is never read
 }
@@ -30,13 +30,13 @@ type output struct {
 // blockFull implements resp.Writer.Full. It runs in the middle of a reply too, so that no command can produce more output than
 // the limits allow.
 func (c *client) blockFull(size int) {
-	if c.muted {
+	if c.replyMuted {
 		if !c.pushing {
-			c.w.Truncate(c.muteAt)
+			c.w.Truncate(c.muteMark)
 		}
 		return
 	}
-	c.w.Split(c.n.blocks.take(size))
+	c.w.Split(c.n.outputBlocks.get(size))
 	c.countOutput()
 	c.checkOutputLimit()
 	if c.is(flagCloseNow) {
@@ -47,19 +47,19 @@ func (c *client) blockFull(size int) {
 // blockPool keeps empty output blocks for reuse.
 type blockPool [][]byte
 
-// take returns an empty block for at least size bytes.
-func (p *blockPool) take(size int) []byte {
-	if last := len(*p) - 1; last >= 0 && size <= outputBlock {
+// get returns an empty block for at least size bytes.
+func (p *blockPool) get(size int) []byte {
+	if last := len(*p) - 1; last >= 0 && size <= outputBlockSize {
 		block := (*p)[last]
 		*p = (*p)[:last]
 		return block
 	}
-	return make([]byte, 0, max(size, outputBlock))
+	return make([]byte, 0, max(size, outputBlockSize))
 }
 
-// give takes back a block that is no longer in use. It keeps the block for reuse if that has the usual size.
-func (p *blockPool) give(block []byte) {
-	if cap(block) == outputBlock && len(*p) < spareBlocks {
+// put takes back a block that is no longer in use. It keeps the block for reuse if that has the usual size.
+func (p *blockPool) put(block []byte) {
+	if cap(block) == outputBlockSize && len(*p) < maxSpareBlocks {
 		*p = append(*p, block[:0])
 	}
 }
@@ -69,7 +69,7 @@ func (c *client) Take() (out []byte, more bool) {
 	switch {
 	case c.is(flagCloseNow):
 		return nil, true
-	case c.hold:
+	case c.holdOutput:
 		return nil, false
 	}
 	o := &c.out
@@ -78,38 +78,38 @@ func (c *client) Take() (out []byte, more bool) {
 			c.w.Buf, o.spare = o.spare, nil
 		}
 	} else if c.replica != nil {
-		out = c.replica.take()
+		out = c.replica.nextChunk()
 	}
-	if c.is(flagCloseAfter) && c.w.Len() == 0 && (c.replica == nil || c.replica.behind() == 0) {
-		out = c.takeLast(out)
+	if c.is(flagCloseAfter) && c.w.Len() == 0 && (c.replica == nil || c.replica.unsentBytes() == 0) {
+		out = c.takeFinalOutput(out)
 	}
 	o.size = len(out)
 	if o.size > 0 && !c.is(flagMaster) {
 		c.lastActive = c.n.nowMs // a client that has just got the reply to a blocking command is not idle
 	}
-	o.peak = max(o.peak, min(o.size, replyBuffer))
+	o.peak = max(o.peak, min(o.size, replyBufferSize))
 	c.countSent(o.size)
-	return out, c.is(flagCloseAfter) || c.w.Len() > 0 || c.replica != nil && c.replica.behind() > 0
+	return out, c.is(flagCloseAfter) || c.w.Len() > 0 || c.replica != nil && c.replica.unsentBytes() > 0
 }
 
-// A client that is about to be closed is dropped when no more than lastOutput bytes are left to send. It then has lastOutputTimeout to
+// A client that is about to be closed is dropped when no more than finalOutputBytes bytes are left to send. It then has finalOutputTimeout to
 // read them.
 const (
-	lastOutput        = 4 << 10
-	lastOutputTimeout = time.Minute
+	finalOutputBytes   = 4 << 10
+	finalOutputTimeout = time.Minute
 )
 
-// takeLast returns how much of a client's last output to send now. Transports write without the lock, so the client must be dropped before
+// takeFinalOutput returns how much of a client's last output to send now. Transports write without the lock, so the client must be dropped before
 // the last byte leaves: otherwise it could read its reply to QUIT and still find itself in CLIENT LIST. It stays for most of a long
 // output, so that limits and CLIENT KILL apply while it doesn't read.
-func (c *client) takeLast(out []byte) []byte {
-	if first := len(out) - lastOutput; first > 0 {
+func (c *client) takeFinalOutput(out []byte) []byte {
+	if first := len(out) - finalOutputBytes; first > 0 {
 		c.w.Buf = append(c.w.Buf, out[first:]...)
 		return out[:first]
 	}
 	if !c.n.host.Ended() {
-		c.n.drop(c)
-		c.out.timeout = c.n.host.AfterFunc(lastOutputTimeout, c.closeAsync)
+		c.n.removeClient(c)
+		c.out.timeout = c.n.host.AfterFunc(finalOutputTimeout, c.closeAsync)
 	}
 	return out
 }
@@ -119,14 +119,14 @@ func (c *client) Sent(size int) {
 	o := &c.out
 	o.size -= size
 	if o.size == 0 && o.taken != nil {
-		c.reuse(o.taken)
+		c.recycleBuffer(o.taken)
 		o.taken = nil
 	}
 	if o.size > 0 {
 		c.lastActive = c.n.nowMs // the client does read, if slowly
 	}
 	c.countOutput()
-	c.account()
+	c.updateMemory()
 	c.n.stats.writes++
 }
 
@@ -141,11 +141,11 @@ func (c *client) countSent(size int) {
 	}
 }
 
-// reuse keeps a small buffer for the client, which will soon need one again, and returns a block to the node.
-func (c *client) reuse(out []byte) {
+// recycleBuffer keeps a small buffer for the client, which will soon need one again, and returns a block to the node.
+func (c *client) recycleBuffer(out []byte) {
 	switch {
-	case cap(out) >= outputBlock:
-		c.n.blocks.give(out)
+	case cap(out) >= outputBlockSize:
+		c.n.outputBlocks.put(out)
 	case cap(c.w.Buf) == 0:
 		c.w.Buf = out[:0]
 	default:
@@ -153,8 +153,8 @@ func (c *client) reuse(out []byte) {
 	}
 }
 
-// slim frees empty buffers. Otherwise they would stay as large as the client has ever needed them.
-func (c *client) slim() {
+// freeEmptyBuffers frees empty buffers. Otherwise they would stay as large as the client has ever needed them.
+func (c *client) freeEmptyBuffers() {
 	if len(c.in) == 0 {
 		c.in = nil
 		c.reader.Release()
@@ -165,39 +165,39 @@ func (c *client) slim() {
 		}
 		c.out.spare = nil
 	}
-	c.account()
+	c.updateMemory()
 }
 
 // fitReplyBuffer replaces an empty reply buffer by a smaller one if the client has lately needed less than half of it.
 func (c *client) fitReplyBuffer() {
-	size := max(c.out.peak, leastBuffer)
-	if c.n.debug.keepReplyBuffers || c.out.peak == replyBuffer || cap(c.w.Buf) <= 2*size || len(c.w.Buf) > 0 {
+	size := max(c.out.peak, minReplyBuffer)
+	if c.n.debug.keepReplyBuffers || c.out.peak == replyBufferSize || cap(c.w.Buf) <= 2*size || len(c.w.Buf) > 0 {
 		return
 	}
 	c.w.Buf = make([]byte, 0, size)
 	c.out.spare = nil
-	c.account()
+	c.updateMemory()
 }
 
 // unread returns how many bytes of output the client has not been sent yet, here or at its transport.
 func (c *client) unread() int64 {
-	size := int64(c.w.Len() + c.out.size + len(c.held))
+	size := int64(c.w.Len() + c.out.size + len(c.heldPushes))
 	if c.replica != nil {
-		size += c.replica.behind()
+		size += c.replica.unsentBytes()
 	}
 	return size
 }
 
-// waiting returns the unread output for CLIENT LIST: the bytes that the reply buffer would hold, then the blocks and the bytes of
+// outputBacklog returns the unread output for CLIENT LIST: the bytes that the reply buffer would hold, then the blocks and the bytes of
 // the rest.
-func (c *client) waiting() (first, blocks, rest int64) {
+func (c *client) outputBacklog() (first, blocks, rest int64) {
 	out := c.unread()
-	first = min(out, replyBuffer)
+	first = min(out, replyBufferSize)
 	if rest = out - first; rest == 0 {
 		return first, 0, 0
 	}
 	if c.replica != nil {
-		return first, (rest + replyBuffer - 1) / replyBuffer, rest
+		return first, (rest + replyBufferSize - 1) / replyBufferSize, rest
 	}
 	if blocks = int64(c.w.Blocks()); c.out.size > 0 {
 		blocks++
@@ -216,14 +216,14 @@ func (c *client) countOutput() {
 	if c.isReplica() || c.is(flagCloseNow) {
 		size = 0
 	}
-	c.n.unread += size - c.out.counted
+	c.n.unreadOutput += size - c.out.counted
 	c.out.counted = size
 }
 
 // dropOutput drops all output that no transport has taken.
 func (c *client) dropOutput() {
 	for _, block := range c.w.Drop() {
-		c.n.blocks.give(block)
+		c.n.outputBlocks.put(block)
 	}
 	c.countOutput()
 }

@@ -36,7 +36,7 @@ func allocated() uint64 {
 
 // unread returns how much output waits in a node.
 func unread(n *Node) (size int64) {
-	n.host.Look(func() { size = n.unread })
+	n.host.Look(func() { size = n.unreadOutput })
 	return size
 }
 

@@ -6,10 +6,10 @@ import (
 	"redislab/node/command"
 )
 
-const errOwnInMulti = "ERR this command cannot be used in a transaction"
+const errCustomInMulti = "ERR this command cannot be used in a transaction"
 
-// runOwn carries out a command that only Config.Own knows, and reports whether there is one. The client waits; others are served meanwhile.
-func (n *Node) runOwn(c *client, argv [][]byte) bool {
+// runCustomCommand carries out a command that only Config.Own knows, and reports whether there is one. The client waits; others are served meanwhile.
+func (n *Node) runCustomCommand(c *client, argv [][]byte) bool {
 	if n.cfg.Own == nil || c.is(flagMaster|flagReplica) {
 		return false
 	}
@@ -22,13 +22,13 @@ func (n *Node) runOwn(c *client, argv [][]byte) bool {
 		c.w.Error(command.ErrNoAuth)
 		return true
 	case c.multi != nil:
-		return c.reject(nil, argv, errOwnInMulti)
+		return c.reject(nil, argv, errCustomInMulti)
 	}
 	words := make([]string, len(argv))
 	for i, word := range argv {
 		words[i] = string(word)
 	}
-	mine := &blocked{outside: true}
+	mine := &blockState{external: true}
 	c.block = mine
 	n.host.Go(func() {
 		reply := run(words)
@@ -37,7 +37,7 @@ func (n *Node) runOwn(c *client, argv [][]byte) bool {
 		}
 		if c.block == mine { // otherwise the client has left
 			c.block = nil
-			mark := c.begin()
+			mark := c.beginReply()
 			c.w.Any(reply)
 			c.afterReply(mark)
 			n.resuming = append(n.resuming, c)

@@ -16,8 +16,8 @@ type pauseState struct {
 	failover bool  // writes are paused for a failover
 	timer    *host.Timer
 	waiting  []*client
-	keys     []watchKey // that became ready for commands that have to wait, see sleepsOn
-	over     bool       // the waiting commands are to be processed at the end of the batch
+	keys     []watchKey // that became ready for commands that have to wait, see heldByPause
+	released bool       // the waiting commands are to be processed at the end of the batch
 }
 
 // byClient reports whether CLIENT PAUSE is in effect.
@@ -42,7 +42,7 @@ func (p *pauseState) blocks(c *client, spec *command.Spec, flags command.Flags) 
 
 // postpone keeps a command until the pause ends.
 func (p *pauseState) postpone(c *client, argv [][]byte) {
-	c.block = &blocked{paused: true, argv: copyArgs(argv)}
+	c.block = &blockState{paused: true, argv: copyArgs(argv)}
 	c.flags |= flagPaused
 	p.waiting = append(p.waiting, c)
 }
@@ -81,20 +81,20 @@ func (n *Node) endFailoverPause() {
 }
 
 // release lets the paused commands run at the end of this batch.
-func (p *pauseState) release() { p.over = true }
+func (p *pauseState) release() { p.released = true }
 
 // servePaused processes the commands that waited for the end of a pause; another pause makes them wait again. One of the commands may
 // freeze the node: the others then wait until that has ended too.
 func (n *Node) servePaused() {
-	if !n.pause.over || n.host.Frozen() {
+	if !n.pause.released || n.host.Frozen() {
 		return
 	}
-	n.pause.over = false
+	n.pause.released = false
 	for _, k := range n.pause.keys {
 		n.ready.add(k.db, k.key)
 	}
 	n.pause.keys = nil
-	n.serveReady()
+	n.serveReadyKeys()
 	for _, c := range slices.Clone(n.pause.waiting) {
 		if c.block == nil {
 			continue // an earlier client in the list has killed this one
@@ -104,11 +104,11 @@ func (n *Node) servePaused() {
 		c.process(argv)
 		n.resuming = append(n.resuming, c)
 		if n.host.Frozen() {
-			n.pause.over = true
+			n.pause.released = true
 			return
 		}
 	}
-	if master := n.follower.client; master != nil {
+	if master := n.replica.client; master != nil {
 		n.masterInput(master, nil)
 	}
 }

@@ -20,17 +20,17 @@ import (
 
 // persistence is the state of RDB saving.
 type persistence struct {
-	savePoints    bool
-	dirty         int64 // changes since the last save
-	dirtyAtStart  int64 // dirty when the running save began
-	lastSave      int64 // Unix seconds
-	lastOK        bool
-	lastTry       int64
-	lastTook      time.Duration // -1 for none yet
-	scheduled     bool
-	running       *persist.Snapshot
-	loadedKeys    int64
-	loadedExpired int64
+	savePoints       bool
+	dirty            int64 // changes since the last save
+	dirtyAtSaveStart int64 // dirty when the running save began
+	lastSave         int64 // Unix seconds
+	lastOK           bool
+	lastTry          int64
+	lastDuration     time.Duration // -1 for none yet
+	scheduled        bool
+	running          *persist.Snapshot
+	loadedKeys       int64
+	loadedExpired    int64
 }
 
 func (p *persistence) progress() (done, total int64) {
@@ -54,10 +54,10 @@ func (p *persistence) currentSeconds(now int64) int64 {
 
 // beginSnapshot starts a snapshot of the keyspace, or returns nil if another one is running. The caller holds the lock.
 func (n *Node) beginSnapshot(purpose persist.Purpose, commands bool) *persist.Snapshot {
-	return n.beginSnapshotOf(purpose, commands, rdbOmits{})
+	return n.beginSnapshotOf(purpose, commands, rdbFilter{})
 }
 
-func (n *Node) beginSnapshotOf(purpose persist.Purpose, commands bool, omits rdbOmits) *persist.Snapshot {
+func (n *Node) beginSnapshotOf(purpose persist.Purpose, commands bool, omits rdbFilter) *persist.Snapshot {
 	keys, libraries := n.ks, n.functions.set.Texts()
 	if omits.keys {
 		keys = n.ks.Sibling()
@@ -65,14 +65,14 @@ func (n *Node) beginSnapshotOf(purpose persist.Purpose, commands bool, omits rdb
 	if omits.functions {
 		libraries = nil
 	}
-	n.endCopying()
+	n.finishCopy()
 	policy := n.settings.maxmemoryPolicy
 	r := persist.BeginSnapshot(n.host, keys, n.now, persist.SnapshotConfig{
 		Purpose: purpose, Commands: commands, Aux: n.rdbAux(purpose), Libraries: libraries,
-		RDB:      rdb.Options{Compress: n.set.Bool("rdbcompression"), Checksum: n.set.Bool("rdbchecksum"), Version: data.FormatWritten(n.speaks)},
+		RDB:      rdb.Options{Compress: n.directives.Bool("rdbcompression"), Checksum: n.directives.Bool("rdbchecksum"), Version: data.FormatWritten(n.version)},
 		Freq:     policy == "allkeys-lfu" || policy == "volatile-lfu",
 		Idle:     policy == "allkeys-lru" || policy == "volatile-lru",
-		KeyDelay: n.set.Int("rdb-key-save-delay"),
+		KeyDelay: n.directives.Int("rdb-key-save-delay"),
 	})
 	if r == nil {
 		return nil
@@ -85,14 +85,14 @@ func (n *Node) beginSnapshotOf(purpose persist.Purpose, commands bool, omits rdb
 // its master. The base of an append-only file has none, because the file goes further than its base.
 func (n *Node) rdbAux(purpose persist.Purpose) [][2]string {
 	aux := [][2]string{
-		{strings.ToLower(n.speaks.Product()) + "-ver", n.speaks.Release()}, {"redis-bits", "64"},
+		{strings.ToLower(n.version.Product()) + "-ver", n.version.Release()}, {"redis-bits", "64"},
 		{"ctime", strconv.FormatInt(n.now.Unix(), 10)},
 		{"used-mem", strconv.FormatInt(startupMemory+n.ks.Used(), 10)},
 	}
 	if purpose == persist.ForRewrite {
 		return append(aux, [2]string{"aof-base", "1"})
 	}
-	if stream, ok := n.savedStream(); ok {
+	if stream, ok := n.replStateToSave(); ok {
 		aux = append(aux, [2]string{"repl-stream-db", strconv.Itoa(stream)},
 			[2]string{"repl-id", n.history.ID}, [2]string{"repl-offset", strconv.FormatInt(n.history.Offset, 10)})
 	}
@@ -114,8 +114,8 @@ func (p *persistence) closeSnapshot() {
 	}
 }
 
-// atOnce is the place function of saveFile for callers that hold the lock throughout.
-func atOnce(rename func() error) error { return rename() }
+// runLocked is the place function of saveFile for callers that hold the lock throughout.
+func runLocked(rename func() error) error { return rename() }
 
 // createTemp creates a temporary file in dir that is going to replace the file `name`.
 func createTemp(dir, name string) (*os.File, error) {
@@ -129,7 +129,7 @@ func tempPrefix(name string) string { return fmt.Sprintf("temp-%d-%s.", os.Getpi
 func (n *Node) removeTemps() {
 	entries, _ := os.ReadDir(n.dir()) // an unreadable folder is reported when the node writes to it
 	for _, f := range entries {
-		if strings.HasPrefix(f.Name(), tempPrefix(n.set.String("dbfilename"))) {
+		if strings.HasPrefix(f.Name(), tempPrefix(n.directives.String("dbfilename"))) {
 			_ = files.Remove(n.path(f.Name()))
 		}
 	}
@@ -171,14 +171,14 @@ func (n *Node) bgsave(then func(error)) error {
 	}
 	r := n.beginSnapshot(persist.ForBgsave, false)
 	n.stats.totalForks++ // Redis forks for every background save
-	n.persist.dirtyAtStart = n.persist.dirty
+	n.persist.dirtyAtSaveStart = n.persist.dirty
 	n.persist.lastTry = n.now.Unix()
 	n.stats.saves++
 	n.noticef("Background saving started by pid %d", os.Getpid())
 	n.emit(event.SaveBegin)
-	dir, name := n.dir(), n.set.String("dbfilename")
+	dir, name := n.dir(), n.directives.String("dbfilename")
 	n.host.Go(func() {
-		err := n.roomToSave()
+		err := n.checkDiskSpace()
 		if err == nil {
 			err = saveFile(dir, name, r.Encode, r.Place)
 		}
@@ -195,12 +195,12 @@ func (n *Node) bgsave(then func(error)) error {
 	return nil
 }
 
-// noteSaveTime keeps for INFO how long the last snapshot took, whether it went to disk or to replicas.
-func (n *Node) noteSaveTime(r *persist.Snapshot) { n.persist.lastTook = n.now.Sub(r.Began) }
+// recordSaveTime keeps for INFO how long the last snapshot took, whether it went to disk or to replicas.
+func (n *Node) recordSaveTime(r *persist.Snapshot) { n.persist.lastDuration = n.now.Sub(r.Began) }
 
 func (n *Node) saveEnded(r *persist.Snapshot, err error) {
 	p := &n.persist
-	n.noteSaveTime(r)
+	n.recordSaveTime(r)
 	switch {
 	case errors.Is(err, persist.ErrAborted):
 		n.noticef("Background saving aborted")
@@ -208,7 +208,7 @@ func (n *Node) saveEnded(r *persist.Snapshot, err error) {
 		p.lastOK = false
 		n.warnf("Background saving error: %v", err)
 	default:
-		p.dirty -= p.dirtyAtStart
+		p.dirty -= p.dirtyAtSaveStart
 		p.lastSave, p.lastOK = n.now.Unix(), true
 		n.noticef("Background saving terminated with success")
 	}
@@ -227,9 +227,9 @@ func (n *Node) save() error {
 	}
 	n.stats.saves++ // counted when it begins, as Redis does
 	r := n.beginSnapshot(persist.ForSave, false)
-	err := n.roomToSave()
+	err := n.checkDiskSpace()
 	if err == nil {
-		err = saveFile(n.dir(), n.set.String("dbfilename"), r.EncodeLocked, atOnce)
+		err = saveFile(n.dir(), n.directives.String("dbfilename"), r.EncodeLocked, runLocked)
 	}
 	n.persist.endSnapshot(r)
 	if err != nil {

@@ -16,13 +16,13 @@ func Supervisor(set *config.Set) string {
 	return string(process.FindSupervisor(set.String("supervised")))
 }
 
-// supervise greets the supervisor. For Upstart the process stops itself to show that it is ready, and Upstart wakes it.
-func (n *Node) supervise() {
+// initSupervisor greets the supervisor. For Upstart the process stops itself to show that it is ready, and Upstart wakes it.
+func (n *Node) initSupervisor() {
 	n.supervisor = "no"
 	if !n.cfg.OwnProcess {
 		return
 	}
-	mode := n.set.String("supervised")
+	mode := n.directives.String("supervised")
 	n.supervisor = process.FindSupervisor(mode)
 	switch {
 	case n.supervisor == "upstart":
@@ -30,7 +30,7 @@ func (n *Node) supervise() {
 		process.StopSelf()
 		_ = os.Unsetenv("UPSTART_JOB")
 	case n.supervisor == "systemd":
-		n.tellSupervisor("STATUS=" + n.speaks.Product() + " is loading...")
+		n.notifySupervisor("STATUS=" + n.version.Product() + " is loading...")
 		n.noticef("Supervised by systemd. Please make sure you set appropriate values for TimeoutStartSec and TimeoutStopSec in your service unit.")
 	case mode == "upstart":
 		n.warnf("upstart supervision requested, but UPSTART_JOB not found!")
@@ -39,7 +39,7 @@ func (n *Node) supervise() {
 	}
 }
 
-func (n *Node) tellSupervisor(message string) {
+func (n *Node) notifySupervisor(message string) {
 	if err := n.supervisor.Tell(message); err != nil {
 		n.warnf("systemd supervision error: sd_notify: %v", rootCause(err))
 	}
@@ -48,11 +48,11 @@ func (n *Node) tellSupervisor(message string) {
 // superviseReady tells the supervisor that the node serves clients.
 func (n *Node) superviseReady() {
 	if n.isReplica() {
-		n.tellSupervisor("STATUS=Ready to accept connections in read-only mode. Waiting for MASTER <-> REPLICA sync")
+		n.notifySupervisor("STATUS=Ready to accept connections in read-only mode. Waiting for MASTER <-> REPLICA sync")
 	} else {
-		n.tellSupervisor("STATUS=Ready to accept connections")
+		n.notifySupervisor("STATUS=Ready to accept connections")
 	}
-	n.tellSupervisor("READY=1")
+	n.notifySupervisor("READY=1")
 }
 
 // adjustOOM applies oom-score-adj, so that the system prefers to kill replicas. The third of oom-score-adj-values is for the
@@ -65,11 +65,11 @@ func (n *Node) adjustOOM() error {
 	if n.isReplica() {
 		class = 1
 	}
-	value, err := strconv.Atoi(strings.Fields(n.set.String("oom-score-adj-values"))[class])
+	value, err := strconv.Atoi(strings.Fields(n.directives.String("oom-score-adj-values"))[class])
 	if err != nil {
 		return err
 	}
-	return n.oom.Set(n.set.String("oom-score-adj"), value)
+	return n.oom.Set(n.directives.String("oom-score-adj"), value)
 }
 
 // applyOOM calls adjustOOM for CONFIG SET and returns the error that CONFIG SET replies.
@@ -92,18 +92,18 @@ func (n *Node) limitMemory() {
 	if n.memoryLimit == 0 {
 		return
 	}
-	n.ks.LimitSpares(int(n.memoryLimit / sparesShare))
-	n.aof.LimitBuffer(int(n.memoryLimit / aofBufferShare))
-	if most := n.set.Int("maxmemory"); most > n.memoryLimit {
+	n.ks.LimitSpares(int(n.memoryLimit / spareMemoryDivisor))
+	n.aof.LimitBuffer(int(n.memoryLimit / aofBufferDivisor))
+	if most := n.directives.Int("maxmemory"); most > n.memoryLimit {
 		n.warnf("WARNING: maxmemory is %s, but the memory limit (of the container, or GOMEMLIMIT) leaves this server %s. "+
-			"It may be killed before it evicts or refuses anything. Lower maxmemory or raise the limit.", human(most), human(n.memoryLimit))
+			"It may be killed before it evicts or refuses anything. Lower maxmemory or raise the limit.", humanBytes(most), humanBytes(n.memoryLimit))
 	}
 }
 
 // The shares of a memory limit that may go to buffers that maxmemory does not count.
 const (
-	sparesShare    = 256
-	aofBufferShare = 32
+	spareMemoryDivisor = 256
+	aofBufferDivisor   = 32
 )
 
 // tuneGC adapts garbage collection to what the node holds, if the node has the process to itself.
@@ -111,7 +111,7 @@ func (n *Node) tuneGC() {
 	if !n.cfg.OwnProcess {
 		return
 	}
-	used := n.ks.Used() + n.unread
+	used := n.ks.Used() + n.unreadOutput
 	if b := n.master.backlog; b != nil {
 		used += b.Held()
 	}

@@ -14,7 +14,7 @@ var redactedWord = []byte("(redacted)")
 // hiddenData replaces what hide-user-data-from-log keeps out of the log.
 const hiddenData = "*redacted*"
 
-func (n *Node) hidesUserData() bool { return n.set.Bool("hide-user-data-from-log") }
+func (n *Node) hidesUserData() bool { return n.directives.Bool("hide-user-data-from-log") }
 
 // redacted returns the arguments as MONITOR and SLOWLOG may show them, without passwords. It returns argv itself if there is
 // nothing to hide.
@@ -35,9 +35,9 @@ func redacted(set *config.Set, spec *command.Spec, argv [][]byte) [][]byte {
 			hide = append(hide, i)
 		}
 	case "hello":
-		hide = secretsOfHello(argv)
+		hide = helloSecretArgs(argv)
 	case "migrate":
-		hide = secretsOfMigrate(argv)
+		hide = migrateSecretArgs(argv)
 	case "config|set":
 		for i := 2; i+1 < len(argv); i += 2 {
 			if set.Secret(string(argv[i])) {
@@ -55,8 +55,8 @@ func redacted(set *config.Set, spec *command.Spec, argv [][]byte) [][]byte {
 	return shown
 }
 
-// secretsOfHello returns the positions of the user and the password after AUTH. It skips the other options as HELLO itself does.
-func secretsOfHello(argv [][]byte) (hide []int) {
+// helloSecretArgs returns the positions of the user and the password after AUTH. It skips the other options as HELLO itself does.
+func helloSecretArgs(argv [][]byte) (hide []int) {
 	for i := 2; i < len(argv); i++ {
 		switch left := len(argv) - i - 1; {
 		case strings.EqualFold(string(argv[i]), "auth") && left >= 2:
@@ -71,8 +71,8 @@ func secretsOfHello(argv [][]byte) (hide []int) {
 	return hide
 }
 
-// secretsOfMigrate returns the positions of the arguments of AUTH and AUTH2. It skips the other options as MIGRATE itself does.
-func secretsOfMigrate(argv [][]byte) (hide []int) {
+// migrateSecretArgs returns the positions of the arguments of AUTH and AUTH2. It skips the other options as MIGRATE itself does.
+func migrateSecretArgs(argv [][]byte) (hide []int) {
 	for i := 6; i < len(argv); i++ {
 		switch left := len(argv) - i - 1; strings.ToLower(string(argv[i])) {
 		case "copy", "replace":

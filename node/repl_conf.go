@@ -19,7 +19,7 @@ func (n *Node) cmdReplconf(ctx *command.Ctx) {
 	for i := 1; i < len(ctx.Argv); i += 2 {
 		switch word := strings.ToLower(ctx.Arg(i)); word {
 		case "ack":
-			n.ackFrom(ctx.Client.(*client), ctx.Argv[i+1:])
+			n.recordAck(ctx.Client.(*client), ctx.Argv[i+1:])
 			return // acknowledgements are never answered
 		case "getack":
 			n.sendAck()
@@ -52,7 +52,7 @@ func (n *Node) replicaOption(ctx *command.Ctx, word string, i int) string {
 	case word == "capa": // a replica does without what we ignore, such as dual-channel
 		switch strings.ToLower(value) {
 		case "eof":
-			c.link().eof = true
+			c.link().supportsEOF = true
 		case "psync2":
 			c.link().psync2 = true
 		}
@@ -67,8 +67,8 @@ func (n *Node) replicaOption(ctx *command.Ctx, word string, i int) string {
 		c.link().rdbOnly = only == 1
 	case word == "rdb-filter-only":
 		return c.link().filter(value)
-	case word == "version" && n.speaks.Offers(repl.TellsVersion):
-		if !isRelease(value) {
+	case word == "version" && n.version.Offers(repl.TellsVersion):
+		if !isVersionNumber(value) {
 			return fmt.Sprintf(command.ErrReplicaVersionF, value)
 		}
 	default:
@@ -83,7 +83,7 @@ func (l *replicaLink) filter(parts string) string {
 	if !ok {
 		return "ERR Missing rdb-filter-only values"
 	}
-	omits := rdbOmits{keys: true, functions: true}
+	omits := rdbFilter{keys: true, functions: true}
 	for _, word := range words {
 		if !strings.EqualFold(word, "functions") {
 			return "ERR Unsupported rdb-filter-only option: " + word
@@ -94,8 +94,8 @@ func (l *replicaLink) filter(parts string) string {
 	return ""
 }
 
-// isRelease reports whether text is three numbers up to 255 with dots between them. A missing number counts as 0.
-func isRelease(text string) bool {
+// isVersionNumber reports whether text is three numbers up to 255 with dots between them. A missing number counts as 0.
+func isVersionNumber(text string) bool {
 	parts := strings.Split(text, ".")
 	for _, part := range parts {
 		if _, err := strconv.ParseUint("0"+part, 10, 8); err != nil {
@@ -105,8 +105,8 @@ func isRelease(text string) bool {
 	return len(parts) == 3
 }
 
-// ackFrom records the offsets that a replica acknowledges. args is what follows ACK: offset [FACK offset].
-func (n *Node) ackFrom(c *client, args [][]byte) {
+// recordAck records the offsets that a replica acknowledges. args is what follows ACK: offset [FACK offset].
+func (n *Node) recordAck(c *client, args [][]byte) {
 	l := c.replica
 	if l == nil || !c.is(flagReplica) {
 		return

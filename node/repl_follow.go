@@ -21,38 +21,38 @@ import (
 	"redislab/node/version"
 )
 
-// followerSide is what a node keeps as a replica. The machine decides when to connect, what to say and when to give up; the link carries
+// replicaSide is what a node keeps as a replica. The machine decides when to connect, what to say and when to give up; the link carries
 // that out.
-type followerSide struct {
+type replicaSide struct {
 	*repl.Follower
-	link      *masterLink // the present link, nil if there is none
-	client    *client     // the master as a client, while connected
-	unapplied []byte      // bytes of the stream not applied yet (an open MULTI)
-	streamDB  int         // database selected in the stream
-	own       localExpiry
-	touched   []persist.Key // keys written by the current command of a client
+	link        *masterLink // the present link, nil if there is none
+	client      *client     // the master as a client, while connected
+	unapplied   []byte      // bytes of the stream not applied yet (an open MULTI)
+	streamDB    int         // database selected in the stream
+	localExpiry localExpiry
+	touched     []persist.Key // keys written by the current command of a client
 }
 
-// followerNode answers what the machine asks.
-type followerNode struct{ n *Node }
+// replicaMachineHost answers what the machine asks.
+type replicaMachineHost struct{ n *Node }
 
 // History implements repl.Node.
-func (d followerNode) History() *repl.History { return &d.n.history }
+func (d replicaMachineHost) History() *repl.History { return &d.n.history }
 
 // NewID implements repl.Node.
-func (d followerNode) NewID() string { return d.n.newID() }
+func (d replicaMachineHost) NewID() string { return d.n.newID() }
 
 // Speaks implements repl.Node.
-func (d followerNode) Speaks() version.Version { return d.n.speaks }
+func (d replicaMachineHost) Speaks() version.Version { return d.n.version }
 
 // Timeout implements repl.Node.
-func (d followerNode) Timeout() time.Duration {
+func (d replicaMachineHost) Timeout() time.Duration {
 	return time.Duration(d.n.settings.replTimeout) * time.Second
 }
 
 // Introduction implements repl.Node.
-func (d followerNode) Introduction() repl.Handshake {
-	s := d.n.set
+func (d replicaMachineHost) Introduction() repl.Handshake {
+	s := d.n.directives
 	port := int(s.Int("replica-announce-port"))
 	if port == 0 {
 		port = d.n.peerPort()
@@ -61,7 +61,7 @@ func (d followerNode) Introduction() repl.Handshake {
 }
 
 // Replicas implements repl.Node.
-func (d followerNode) Replicas() []repl.Replica {
+func (d replicaMachineHost) Replicas() []repl.Replica {
 	var list []repl.Replica
 	for _, l := range d.n.master.links {
 		list = append(list, repl.Replica{Address: repl.Address{Host: l.address(), Port: l.port}, Online: l.state == online, Offset: l.ackOffset})
@@ -70,30 +70,30 @@ func (d followerNode) Replicas() []repl.Replica {
 }
 
 // isReplica reports whether the node has a master.
-func (n *Node) isReplica() bool { return n.follower.Following() }
+func (n *Node) isReplica() bool { return n.replica.Following() }
 
-// stale reports whether this is a replica that has lost its master and may not serve its old data.
-func (n *Node) stale() bool {
-	return n.isReplica() && !n.follower.Connected() && !n.settings.serveStale
+// isStaleReplica reports whether this is a replica that has lost its master and may not serve its old data.
+func (n *Node) isStaleReplica() bool {
+	return n.isReplica() && !n.replica.Connected() && !n.settings.serveStale
 }
 
-// replicate passes an input to the machine and carries out what the machine wants. The caller holds the lock.
-func (n *Node) replicate(in repl.Input) {
-	n.follower.Step(n.now, in)
-	n.carryOutReplication()
+// replicationStep passes an input to the machine and carries out what the machine wants. The caller holds the lock.
+func (n *Node) replicationStep(in repl.Input) {
+	n.replica.Step(n.now, in)
+	n.runReplicationOutputs()
 }
 
-func (n *Node) carryOutReplication() {
-	for _, out := range n.follower.Drain() {
+func (n *Node) runReplicationOutputs() {
+	for _, out := range n.replica.Drain() {
 		if n.host.Ended() {
 			return
 		}
-		n.replicationOutput(out)
+		n.runReplicationOutput(out)
 	}
 }
 
-func (n *Node) replicationOutput(out repl.Output) {
-	l := n.follower.link
+func (n *Node) runReplicationOutput(out repl.Output) {
+	l := n.replica.link
 	switch out := out.(type) {
 	case repl.Dial:
 		n.startLink(repl.Address(out))
@@ -131,10 +131,10 @@ func (n *Node) replicationOutput(out repl.Output) {
 
 // roleChanged adapts the node to its new master, or to having none any more.
 func (n *Node) roleChanged() {
-	f := &n.follower
+	f := &n.replica
 	if n.isReplica() {
 		n.host.SetLogRole('S')
-		if n.running {
+		if n.cronsStarted {
 			n.unblockAll(command.ErrUnblockedRole)
 		}
 		if n.feedDB >= 0 {
@@ -142,22 +142,22 @@ func (n *Node) roleChanged() {
 		}
 	} else {
 		n.host.SetLogRole('M')
-		f.own, f.streamDB = nil, 0
-		n.master.noneSince = n.nowMs
+		f.localExpiry, f.streamDB = nil, 0
+		n.master.noReplicasSince = n.nowMs
 		n.resumeAOF() // a failed full sync has left it off
 	}
 	n.feedDB = -1
 	_ = n.adjustOOM()
-	n.rememberMaster()
+	n.updateReplicaOf()
 }
 
-// rememberMaster updates the directive `replicaof` for CONFIG GET and CONFIG REWRITE.
-func (n *Node) rememberMaster() {
+// updateReplicaOf updates the directive `replicaof` for CONFIG GET and CONFIG REWRITE.
+func (n *Node) updateReplicaOf() {
 	value := "no one"
-	if master := n.follower.View().Master; n.isReplica() {
+	if master := n.replica.View().Master; n.isReplica() {
 		value = master.Host + " " + strconv.Itoa(master.Port)
 	}
-	if err := n.set.SetInternal("replicaof", value); err != nil {
+	if err := n.directives.SetInternal("replicaof", value); err != nil {
 		n.warnf("replicaof: %v", err)
 	}
 }
@@ -181,10 +181,10 @@ type masterLink struct {
 
 // startLink starts one attempt to connect, sync and stream.
 func (n *Node) startLink(master repl.Address) {
-	l := &masterLink{n: n, addr: master.String(), dir: n.dir(), dbfile: n.set.String("dbfilename")}
+	l := &masterLink{n: n, addr: master.String(), dir: n.dir(), dbfile: n.directives.String("dbfilename")}
 	l.check = n.rdbCheck()
 	l.ctx, l.cancel = context.WithCancel(n.host.Context())
-	n.follower.link = l
+	n.replica.link = l
 	n.host.Go(func() {
 		defer l.cancel()
 		l.finish(l.run())
@@ -193,7 +193,7 @@ func (n *Node) startLink(master repl.Address) {
 
 // closeLink closes the present link. Its goroutine ends by itself.
 func (n *Node) closeLink() {
-	f := &n.follower
+	f := &n.replica
 	l := f.link
 	if l == nil {
 		return // a copy of a replica has no link of its own
@@ -209,39 +209,39 @@ func (n *Node) closeLink() {
 	if c := f.client; c != nil {
 		f.client = nil
 		c.flags &^= flagMaster
-		n.drop(c)
+		n.removeClient(c)
 	}
 }
 
-// errGivenUp ends the goroutine of a link that is no longer the present one.
-var errGivenUp = errors.New("the link was given up")
+// errLinkReplaced ends the goroutine of a link that is no longer the present one.
+var errLinkReplaced = errors.New("the link was given up")
 
-// enter takes the lock if this is still the present link. Otherwise it returns errGivenUp, without the lock.
+// enter takes the lock if this is still the present link. Otherwise it returns errLinkReplaced, without the lock.
 func (l *masterLink) enter() error {
 	if !l.n.enter() {
-		return errGivenUp
+		return errLinkReplaced
 	}
-	if l.n.follower.link != l {
+	if l.n.replica.link != l {
 		l.n.leave()
-		return errGivenUp
+		return errLinkReplaced
 	}
 	return nil
 }
 
-// tell passes an input to the machine, unless the link has been given up.
-func (l *masterLink) tell(in repl.Input) error {
+// step passes an input to the machine, unless the link has been given up.
+func (l *masterLink) step(in repl.Input) error {
 	if err := l.enter(); err != nil {
 		return err
 	}
 	defer l.n.leave()
-	l.n.replicate(in)
+	l.n.replicationStep(in)
 	return nil
 }
 
 // finish tells the machine why the link ended.
 func (l *masterLink) finish(err error) {
 	down := repl.LinkDown{Reason: err.Error(), Again: errors.As(err, new(tooNewError))}
-	_ = l.tell(down) // of a link that was given up, the machine knows already
+	_ = l.step(down) // of a link that was given up, the machine knows already
 }
 
 // run carries the link from dialling to its end and returns why it ended.
@@ -260,7 +260,7 @@ func (l *masterLink) run() error {
 		return err
 	}
 	l.conn, l.r = conn, bufio.NewReaderSize(conn, 64<<10)
-	l.n.replicate(repl.LinkUp{})
+	l.n.replicationStep(repl.LinkUp{})
 	l.n.leave()
 	for {
 		if len(l.unsent) > 0 {
@@ -285,22 +285,22 @@ func (l *masterLink) reply() error {
 	if err != nil {
 		return err
 	}
-	return l.tell(repl.Line{Text: strings.TrimRight(text, "\r\n")})
+	return l.step(repl.Line{Text: strings.TrimRight(text, "\r\n")})
 }
 
-// mostFromMaster is the largest argument, in bytes, that the master may send. proto-max-bulk-len does not apply to it, because
+// maxMasterBulkLen is the largest argument, in bytes, that the master may send. proto-max-bulk-len does not apply to it, because
 // what the master has accepted is part of the data set.
-const mostFromMaster = 1 << 40
+const maxMasterBulkLen = 1 << 40
 
 // becomeConnected registers the master as a client whose commands are applied. The caller holds the lock.
 func (l *masterLink) becomeConnected(partial bool) {
 	n := l.n
-	f := &n.follower
+	f := &n.replica
 	s := transport.NewStream(n.host, l.conn)
 	c := n.newClient(s, addrText(l.conn.RemoteAddr()), addrText(l.conn.LocalAddr()))
 	c.flags |= flagMaster
 	c.user, c.authed = nil, true
-	c.reader.Limits.MaxBulk, c.reader.Limits.Authenticated = mostFromMaster, true
+	c.reader.Limits.MaxBulk, c.reader.Limits.Authenticated = maxMasterBulkLen, true
 	if d := n.ks.DB(f.streamDB); d != nil {
 		c.db = d
 	}
@@ -316,7 +316,7 @@ func (l *masterLink) becomeConnected(partial bool) {
 	if partial {
 		how = "Partial Resynchronization accepted"
 	}
-	n.tellSupervisor("STATUS=MASTER <-> REPLICA sync: " + how + ". Ready to accept connections in read-write mode.")
+	n.notifySupervisor("STATUS=MASTER <-> REPLICA sync: " + how + ". Ready to accept connections in read-write mode.")
 }
 
 // stream applies what the master sends until the connection ends.
@@ -344,12 +344,12 @@ func (l *masterLink) apply(p []byte) error {
 	}
 	n := l.n
 	defer n.leave()
-	n.replicate(repl.Heard{})
-	if n.follower.client != nil {
-		n.follower.client.Feed(p)
+	n.replicationStep(repl.Heard{})
+	if n.replica.client != nil {
+		n.replica.client.Feed(p)
 	}
 	n.clusterProgress()
-	if c := n.follower.client; c == nil || c.is(flagCloseNow) {
+	if c := n.replica.client; c == nil || c.is(flagCloseNow) {
 		return errors.New("the master's stream could not be applied")
 	}
 	return nil

@@ -19,7 +19,7 @@ import (
 // outgoingSync is one snapshot on its way to one or more replicas, through a file or straight from memory ("diskless").
 type outgoingSync struct {
 	n        *Node
-	run      *persist.Snapshot
+	snapshot *persist.Snapshot
 	links    []*replicaLink
 	diskless bool
 	offset   int64
@@ -28,7 +28,7 @@ type outgoingSync struct {
 // beginFullSync makes a replica wait for a snapshot. It joins a running snapshot if possible, and otherwise starts one unless
 // that has to wait.
 func (n *Node) beginFullSync(l *replicaLink) {
-	l.c.hold = true
+	l.c.holdOutput = true
 	l.state, l.since, l.ackTime = waitBgsaveStart, n.nowMs, n.nowMs
 	if err := n.addLink(l); err != nil {
 		n.warnf("%v", err)
@@ -39,7 +39,7 @@ func (n *Node) beginFullSync(l *replicaLink) {
 	case n.master.syncing != nil && !n.master.syncing.diskless && n.joinSync(l):
 	case n.persist.running != nil:
 		n.noticef("Can't attach the replica to the current BGSAVE. Waiting for next BGSAVE for SYNC")
-	case n.set.Bool("repl-diskless-sync") && l.eof && n.set.Int("repl-diskless-sync-delay") > 0:
+	case n.directives.Bool("repl-diskless-sync") && l.supportsEOF && n.directives.Int("repl-diskless-sync-delay") > 0:
 		n.noticef("Delay next BGSAVE for diskless SYNC")
 	default:
 		n.startSync()
@@ -72,18 +72,18 @@ func (s *outgoingSync) add(l *replicaLink) {
 	s.links = append(s.links, l)
 	n.emit(event.FullSync, "replica", l.name(), "offset", strconv.FormatInt(s.offset, 10), "diskless", strconv.FormatBool(s.diskless))
 	if !l.c.is(flagRawSync) {
-		l.greeting = fmt.Sprintf("+FULLRESYNC %s %d\r\n", n.history.ID, s.offset)
+		l.fullResyncReply = fmt.Sprintf("+FULLRESYNC %s %d\r\n", n.history.ID, s.offset)
 	}
 }
 
-// greet announces the sync to the replicas that have not been told yet. If alone is set, only the sync's own goroutine may write
+// announce announces the sync to the replicas that have not been told yet. If alone is set, only the sync's own goroutine may write
 // to them from then on, because the snapshot follows.
-func (s *outgoingSync) greet(alone bool) {
-	for _, l := range s.present() {
-		l.direct.Lock()
-		line := l.greeting
-		l.greeting, l.quiet = "", l.quiet || alone
-		l.direct.Unlock()
+func (s *outgoingSync) announce(alone bool) {
+	for _, l := range s.activeReplicas() {
+		l.writeMu.Lock()
+		line := l.fullResyncReply
+		l.fullResyncReply, l.syncOwnsConn = "", l.syncOwnsConn || alone
+		l.writeMu.Unlock()
 		if line != "" {
 			if _, err := io.WriteString(l.conn, line); err != nil {
 				l.conn.Close()
@@ -92,13 +92,13 @@ func (s *outgoingSync) greet(alone bool) {
 	}
 }
 
-// keepWaiting sends a newline to a replica that waits for its snapshot, so that it does not give up. It uses a goroutine of its
+// sendKeepalive sends a newline to a replica that waits for its snapshot, so that it does not give up. It uses a goroutine of its
 // own because the connection may be slow.
-func (n *Node) keepWaiting(l *replicaLink) {
+func (n *Node) sendKeepalive(l *replicaLink) {
 	n.host.Go(func() {
-		l.direct.Lock()
-		defer l.direct.Unlock()
-		if !l.quiet {
+		l.writeMu.Lock()
+		defer l.writeMu.Unlock()
+		if !l.syncOwnsConn {
 			_, _ = io.WriteString(l.conn, "\n")
 		}
 	})
@@ -120,8 +120,8 @@ func (n *Node) maybeStartSync() {
 	if waiting == 0 {
 		return
 	}
-	most := n.set.Int("repl-diskless-sync-max-replicas")
-	if !n.set.Bool("repl-diskless-sync") || longest >= n.set.Int("repl-diskless-sync-delay") || most > 0 && int64(waiting) >= most {
+	most := n.directives.Int("repl-diskless-sync-max-replicas")
+	if !n.directives.Bool("repl-diskless-sync") || longest >= n.directives.Int("repl-diskless-sync-delay") || most > 0 && int64(waiting) >= most {
 		n.startSync()
 	}
 }
@@ -129,24 +129,24 @@ func (n *Node) maybeStartSync() {
 // startSync starts a snapshot for all waiting replicas that want the same data.
 func (n *Node) startSync() {
 	var links []*replicaLink
-	diskless := n.set.Bool("repl-diskless-sync")
+	diskless := n.directives.Bool("repl-diskless-sync")
 	for _, l := range n.master.links {
 		if l.state == waitBgsaveStart && (links == nil || l.omits == links[0].omits) {
 			links = append(links, l)
-			diskless = diskless && l.eof
+			diskless = diskless && l.supportsEOF
 		}
 	}
 	if len(links) == 0 {
 		return
 	}
-	if links[0].omits != (rdbOmits{}) {
+	if links[0].omits != (rdbFilter{}) {
 		diskless = true // a part of the data must not replace the node's own file
 	}
 	target := "disk"
 	if diskless {
 		target = "replicas sockets"
 	}
-	if n.speaks.Behaves(dualChannel) {
+	if n.version.Behaves(dualChannelSince) {
 		target += " using: normal sync"
 	}
 	n.noticef("Starting BGSAVE for SYNC with target: %s", target)
@@ -156,25 +156,25 @@ func (n *Node) startSync() {
 	}
 	n.stats.totalForks++
 	if !diskless { // it counts as a save like any other
-		n.persist.dirtyAtStart, n.persist.lastTry = n.persist.dirty, n.now.Unix()
+		n.persist.dirtyAtSaveStart, n.persist.lastTry = n.persist.dirty, n.now.Unix()
 		n.stats.saves++
 	}
-	s := &outgoingSync{n: n, run: run, diskless: diskless, offset: n.history.Offset}
+	s := &outgoingSync{n: n, snapshot: run, diskless: diskless, offset: n.history.Offset}
 	n.master.syncing = s
 	for _, l := range links {
 		s.add(l)
 	}
-	n.host.Go(s.carryOut)
+	n.host.Go(s.transfer)
 }
 
-// carryOut makes the snapshot and sends it. It is called without the lock.
-func (s *outgoingSync) carryOut() {
-	s.greet(s.diskless)
+// transfer makes the snapshot and sends it. It is called without the lock.
+func (s *outgoingSync) transfer() {
+	s.announce(s.diskless)
 	var err error
 	if s.diskless {
 		err = s.stream()
 	} else {
-		err = s.viaDisk()
+		err = s.sendViaDisk()
 	}
 	if err != nil && !errors.Is(err, persist.ErrAborted) {
 		s.n.warnf("Background transfer error: %v", err)
@@ -183,11 +183,11 @@ func (s *outgoingSync) carryOut() {
 		return
 	}
 	defer s.n.leave()
-	if s.n.persist.running == s.run {
-		s.n.persist.endSnapshot(s.run)
+	if s.n.persist.running == s.snapshot {
+		s.n.persist.endSnapshot(s.snapshot)
 	}
 	if s.diskless {
-		s.n.noteSaveTime(s.run)
+		s.n.recordSaveTime(s.snapshot)
 	}
 	if s.n.master.syncing == s {
 		s.n.master.syncing = nil
@@ -202,18 +202,18 @@ func (s *outgoingSync) carryOut() {
 	}
 }
 
-// lost removes a replica from the sync. A diskless snapshot is aborted when no replica waits for it any more.
-func (s *outgoingSync) lost(l *replicaLink) {
+// removeReplica removes a replica from the sync. A diskless snapshot is aborted when no replica waits for it any more.
+func (s *outgoingSync) removeReplica(l *replicaLink) {
 	if i := slices.Index(s.links, l); i >= 0 {
 		s.links = slices.Delete(s.links, i, i+1)
 	}
 	if s.diskless && len(s.links) == 0 {
-		s.run.Abort()
+		s.snapshot.Abort()
 	}
 }
 
-// present returns the replicas that still take part.
-func (s *outgoingSync) present() []*replicaLink {
+// activeReplicas returns the replicas that still take part.
+func (s *outgoingSync) activeReplicas() []*replicaLink {
 	if !s.n.enter() {
 		return nil
 	}
@@ -233,7 +233,7 @@ func (s *outgoingSync) stream() error {
 	if _, err := io.WriteString(out, "$EOF:"+mark+"\r\n"); err != nil {
 		return err
 	}
-	if err := s.run.Encode(out); err != nil {
+	if err := s.snapshot.Encode(out); err != nil {
 		return err
 	}
 	if _, err := io.WriteString(out, mark); err != nil {
@@ -255,15 +255,15 @@ func (s *outgoingSync) stream() error {
 type fanOut struct{ s *outgoingSync }
 
 func (f *fanOut) Write(p []byte) (int, error) {
-	links := f.s.present()
+	links := f.s.activeReplicas()
 	if len(links) == 0 {
 		return 0, persist.ErrAborted
 	}
 	sent := 0
 	for _, l := range links {
-		l.writing.Store(f.s.n.host.Now().UnixMilli())
+		l.writeStartedAt.Store(f.s.n.host.Now().UnixMilli())
 		_, err := l.conn.Write(p)
-		l.writing.Store(0)
+		l.writeStartedAt.Store(0)
 		if err != nil {
 			l.conn.Close() // its reader drops the client
 			continue
@@ -273,11 +273,11 @@ func (f *fanOut) Write(p []byte) (int, error) {
 	if sent == 0 {
 		return 0, persist.ErrAborted
 	}
-	f.s.note(int64(len(p)) * int64(sent))
+	f.s.countSent(int64(len(p)) * int64(sent))
 	return len(p), nil
 }
 
-func (s *outgoingSync) note(bytes int64) {
+func (s *outgoingSync) countSent(bytes int64) {
 	if !s.n.enter() {
 		return
 	}
@@ -288,29 +288,29 @@ func (s *outgoingSync) note(bytes int64) {
 	}
 }
 
-// viaDisk writes dbfilename and sends the file to each replica.
-func (s *outgoingSync) viaDisk() error {
+// sendViaDisk writes dbfilename and sends the file to each replica.
+func (s *outgoingSync) sendViaDisk() error {
 	if !s.n.enter() {
 		return persist.ErrAborted
 	}
-	dir, name := s.n.dir(), s.n.set.String("dbfilename")
+	dir, name := s.n.dir(), s.n.directives.String("dbfilename")
 	s.n.leave()
-	err := s.n.roomToSave()
+	err := s.n.checkDiskSpace()
 	if err == nil {
-		err = saveFile(dir, name, func(w io.Writer) error { return s.run.Encode(&keepaliveWriter{s: s, w: w}) }, s.run.Place)
+		err = saveFile(dir, name, func(w io.Writer) error { return s.snapshot.Encode(&keepaliveWriter{s: s, w: w}) }, s.snapshot.Place)
 	}
 	if !s.n.enter() {
 		return persist.ErrAborted
 	}
 	if err != nil {
-		s.n.saveEnded(s.run, err)
+		s.n.saveEnded(s.snapshot, err)
 		s.n.leave()
 		return err
 	}
 	// Open the file while the lock is held: after that, another save may replace it.
 	f, err := openShared(s.n.path(name), len(s.links))
-	s.n.persist.endSnapshot(s.run)
-	s.n.saveEnded(s.run, nil)
+	s.n.persist.endSnapshot(s.snapshot)
+	s.n.saveEnded(s.snapshot, nil)
 	if err != nil {
 		s.n.leave()
 		return err
@@ -325,7 +325,7 @@ func (s *outgoingSync) viaDisk() error {
 			return err
 		}
 	}
-	s.greet(true)
+	s.announce(true)
 	for _, l := range links {
 		// Each replica gets the file at its own pace: a slow one must not hold up the others.
 		s.n.host.Go(func() {
@@ -400,10 +400,10 @@ type keepaliveWriter struct {
 }
 
 func (c *keepaliveWriter) Write(p []byte) (int, error) {
-	c.s.greet(false)
+	c.s.announce(false)
 	if now := c.s.n.host.Now(); now.Sub(c.last) >= time.Second {
 		c.last = now
-		for _, l := range c.s.present() {
+		for _, l := range c.s.activeReplicas() {
 			_, _ = io.WriteString(l.conn, "\n")
 		}
 	}
@@ -452,12 +452,12 @@ func (s *outgoingSync) sendFile(l *replicaLink, f *sharedFile) error {
 	return nil
 }
 
-// sayNewline keeps replicas from giving up while they wait for a snapshot to begin or to reach the disk. It may reach the disk
+// sendKeepalives keeps replicas from giving up while they wait for a snapshot to begin or to reach the disk. It may reach the disk
 // long after its last byte was written.
-func (n *Node) sayNewline() {
+func (n *Node) sendKeepalives() {
 	for _, l := range n.master.links {
 		if l.state == waitBgsaveStart || l.state == waitBgsaveEnd {
-			n.keepWaiting(l)
+			n.sendKeepalive(l)
 		}
 	}
 }
@@ -466,7 +466,7 @@ func (n *Node) sayNewline() {
 func (n *Node) timeoutReplicas() {
 	limit := time.Duration(n.settings.replTimeout) * time.Second
 	for _, l := range slices.Clone(n.master.links) {
-		if w := l.writing.Load(); w != 0 && time.Duration(n.nowMs-w)*time.Millisecond > limit {
+		if w := l.writeStartedAt.Load(); w != 0 && time.Duration(n.nowMs-w)*time.Millisecond > limit {
 			// The replica does not read, which holds up the snapshot for all.
 			n.warnf("Disconnecting timedout replica (full sync): %s", l.name())
 			l.conn.Close()

@@ -8,17 +8,17 @@ import (
 
 // replNoticef logs a line about replication in the words of the node's version.
 func (n *Node) replNoticef(format string, args ...any) {
-	n.noticef(repl.Worded(n.speaks, format), args...)
+	n.noticef(repl.Worded(n.version, format), args...)
 }
 
 // replErrorf returns an error for the log, in the words of the node's version.
 func (n *Node) replErrorf(format string, args ...any) error {
-	return fmt.Errorf(repl.Worded(n.speaks, format), args...)
+	return fmt.Errorf(repl.Worded(n.version, format), args...)
 }
 
-// ordinaryf logs an ordinary event of replication or of the append-only file. Only Redis 7.0 warns of these.
-func (n *Node) ordinaryf(format string, args ...any) {
-	if n.speaks.Behaves(repl.FewerWarnings) {
+// logReplEvent logs an ordinary event of replication or of the append-only file. Only Redis 7.0 warns of these.
+func (n *Node) logReplEvent(format string, args ...any) {
+	if n.version.Behaves(repl.FewerWarnings) {
 		n.noticef(format, args...)
 	} else {
 		n.warnf(format, args...)

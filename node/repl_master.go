@@ -17,12 +17,12 @@ import (
 
 // masterSide is what a node keeps to feed replicas: the backlog and the links.
 type masterSide struct {
-	backlog     *repl.Backlog
-	command     []byte // the last command of the stream, kept to reuse its memory
-	links       []*replicaLink
-	noneSince   int64 // since when there are no replicas (ms), for repl-backlog-ttl
-	syncing     *outgoingSync
-	cronSeconds int64
+	backlog         *repl.Backlog
+	command         []byte // the last command of the stream, kept to reuse its memory
+	links           []*replicaLink
+	noReplicasSince int64 // since when there are no replicas (ms), for repl-backlog-ttl
+	syncing         *outgoingSync
+	cronSeconds     int64
 }
 
 // replicaState is how far a replica has come with its sync.
@@ -39,19 +39,19 @@ func (s replicaState) String() string {
 	return [...]string{"wait_bgsave", "wait_bgsave", "send_bulk", "online"}[s]
 }
 
-// rdbOmits is what a full sync leaves out for a client that asks for only a part, like redis-cli --functions-rdb.
-type rdbOmits struct{ keys, functions bool }
+// rdbFilter is what a full sync leaves out for a client that asks for only a part, like redis-cli --functions-rdb.
+type rdbFilter struct{ keys, functions bool }
 
 // replicaLink is what a master keeps for one replica.
 type replicaLink struct {
-	c       *client
-	state   replicaState
-	port    int
-	ip      string
-	eof     bool // accepts a diskless sync
-	psync2  bool
-	rdbOnly bool
-	omits   rdbOmits
+	c           *client
+	state       replicaState
+	port        int
+	ip          string
+	supportsEOF bool // accepts a diskless sync
+	psync2      bool
+	rdbOnly     bool
+	omits       rdbFilter
 
 	fsyncedOffset int64 // what it has reported as synced to its append-only file
 
@@ -63,10 +63,10 @@ type replicaLink struct {
 	conn      net.Conn
 	since     int64 // when it began to wait for its snapshot (ms)
 
-	direct   sync.Mutex   // guards writes to conn before the stream begins
-	greeting string       // +FULLRESYNC, not sent yet
-	quiet    bool         // only the sync's goroutine may write to conn
-	writing  atomic.Int64 // when the write of a piece of a diskless sync began (ms), 0 if none is running
+	writeMu         sync.Mutex   // guards writes to conn before the stream begins
+	fullResyncReply string       // +FULLRESYNC, not sent yet
+	syncOwnsConn    bool         // only the sync's goroutine may write to conn
+	writeStartedAt  atomic.Int64 // when the write of a piece of a diskless sync began (ms), 0 if none is running
 }
 
 // link returns the client's replicaLink, which it creates at the first REPLCONF or PSYNC.
@@ -100,10 +100,10 @@ func (n *Node) propagateNow(db int, argv [][]byte) {
 
 // multiDB returns the database for the MULTI that encloses the queued changes. Since Redis 7.2, SELECT comes after MULTI.
 func (n *Node) multiDB() int {
-	if n.speaks.Writes(version.Redis72) {
+	if n.version.Writes(version.Redis72) {
 		return -1
 	}
-	return n.ops[0].db
+	return n.toPropagate[0].db
 }
 
 // feedStream appends bytes to the stream, which is the backlog, and notifies every replica that has its snapshot or waits for it
@@ -113,7 +113,7 @@ func (n *Node) feedStream(p []byte) {
 	n.master.backlog.Append(p)
 	for _, l := range n.master.links {
 		if l.next > 0 && !l.c.is(flagCloseNow) {
-			l.c.pushed()
+			l.c.afterPush()
 		}
 	}
 	n.master.trimBacklog()
@@ -134,9 +134,9 @@ func (m *masterSide) trimBacklog() {
 	b.Trim(wanted)
 }
 
-// take returns the next piece of the stream for the replica, nil if it has everything.
-func (l *replicaLink) take() []byte {
-	if l.behind() == 0 {
+// nextChunk returns the next piece of the stream for the replica, nil if it has everything.
+func (l *replicaLink) nextChunk() []byte {
+	if l.unsentBytes() == 0 {
 		return nil
 	}
 	piece := l.c.n.master.backlog.At(l.next)
@@ -144,8 +144,8 @@ func (l *replicaLink) take() []byte {
 	return piece
 }
 
-// behind returns how many bytes of the stream are still to be sent to the replica.
-func (l *replicaLink) behind() int64 {
+// unsentBytes returns how many bytes of the stream are still to be sent to the replica.
+func (l *replicaLink) unsentBytes() int64 {
 	if b := l.c.n.master.backlog; b != nil && l.next > 0 {
 		return b.Next() - l.next
 	}
@@ -154,13 +154,13 @@ func (l *replicaLink) behind() int64 {
 
 // createBacklog creates the backlog. Its first byte will be the next one of the stream.
 func (n *Node) createBacklog() {
-	n.master.backlog = repl.NewBacklog(int(n.set.Int("repl-backlog-size")), n.history.Offset+1)
-	n.master.noneSince = n.nowMs
+	n.master.backlog = repl.NewBacklog(int(n.directives.Int("repl-backlog-size")), n.history.Offset+1)
+	n.master.noReplicasSince = n.nowMs
 }
 
 func (n *Node) resizeBacklog() {
-	if b := n.master.backlog; b != nil && b.Size() != int(n.set.Int("repl-backlog-size")) {
-		b.Resize(int(n.set.Int("repl-backlog-size")))
+	if b := n.master.backlog; b != nil && b.Size() != int(n.directives.Int("repl-backlog-size")) {
+		b.Resize(int(n.directives.Int("repl-backlog-size")))
 	}
 }
 
@@ -175,11 +175,11 @@ func (n *Node) cmdSync(ctx *command.Ctx) {
 	if psync && len(ctx.Argv) > 3 && !n.acceptFailover(ctx) {
 		return
 	}
-	if n.follower.Handover() != repl.FailoverNone {
+	if n.replica.Handover() != repl.FailoverNone {
 		ctx.Error(command.ErrSyncFailover)
 		return
 	}
-	if n.isReplica() && !n.follower.Connected() {
+	if n.isReplica() && !n.replica.Connected() {
 		ctx.Error(command.ErrSyncNoMaster)
 		return
 	}
@@ -188,12 +188,12 @@ func (n *Node) cmdSync(ctx *command.Ctx) {
 		return
 	}
 	l := c.link()
-	if l.omits != (rdbOmits{}) && !l.eof {
+	if l.omits != (rdbFilter{}) && !l.supportsEOF {
 		ctx.Error(command.ErrSyncFiltered)
 		return
 	}
 	n.noticef("Replica %s asks for synchronization", l.name())
-	n.emit(event.PSync, "replica", l.name(), "request", psyncWords(ctx))
+	n.emit(event.PSync, "replica", l.name(), "request", parsePsync(ctx))
 	if psync {
 		id := ctx.Arg(1)
 		offset, ok := intArg(ctx, 2)
@@ -219,7 +219,7 @@ func (n *Node) cmdSync(ctx *command.Ctx) {
 	n.beginFullSync(l)
 }
 
-func psyncWords(ctx *command.Ctx) string {
+func parsePsync(ctx *command.Ctx) string {
 	words := make([]string, len(ctx.Argv))
 	for i, a := range ctx.Argv {
 		words[i] = string(a)
@@ -265,7 +265,7 @@ func (n *Node) continueReplica(l *replicaLink, offset int64) {
 		l.c.w.Simple("CONTINUE")
 	}
 	l.next = offset
-	missed := l.behind()
+	missed := l.unsentBytes()
 	l.state, l.ackTime = online, n.nowMs
 	if err := n.addLink(l); err != nil {
 		n.warnf("%v", err)
@@ -276,20 +276,20 @@ func (n *Node) continueReplica(l *replicaLink, offset int64) {
 	n.noticef("Partial resynchronization request from %s accepted. Sending %d bytes of backlog starting from offset %d.", l.name(), missed, offset)
 	n.emit(event.Continue, "replica", l.name(), "bytes", strconv.FormatInt(missed, 10), "offset", strconv.FormatInt(offset, 10))
 	n.emit(event.ReplicaOnline, "replica", l.name())
-	l.c.ready()
+	l.c.markPending()
 }
 
 // startStream starts to send the stream to a replica that has its snapshot.
 func (n *Node) startStream(l *replicaLink) {
 	l.streamOn = false
-	l.c.hold = false
-	l.c.ready()
+	l.c.holdOutput = false
+	l.c.markPending()
 	n.noticef("Synchronization with replica %s succeeded", l.name())
 	n.emit(event.ReplicaOnline, "replica", l.name())
 }
 
-// replicaGone forgets a replica whose connection closed.
-func (n *Node) replicaGone(c *client) {
+// removeReplica forgets a replica whose connection closed.
+func (n *Node) removeReplica(c *client) {
 	l := c.replica
 	i := slices.Index(n.master.links, l)
 	if i < 0 {
@@ -298,12 +298,12 @@ func (n *Node) replicaGone(c *client) {
 	n.master.links = slices.Delete(n.master.links, i, i+1)
 	n.master.trimBacklog()
 	if len(n.master.links) == 0 {
-		n.master.noneSince = n.nowMs
+		n.master.noReplicasSince = n.nowMs
 	}
-	n.ordinaryf("Connection with replica %s lost.", l.name())
+	n.logReplEvent("Connection with replica %s lost.", l.name())
 	n.emit(event.ReplicaGone, "replica", l.name())
 	if n.master.syncing != nil {
-		n.master.syncing.lost(l)
+		n.master.syncing.removeReplica(l)
 	}
 	n.replicasChanged()
 }
@@ -311,11 +311,11 @@ func (n *Node) replicaGone(c *client) {
 // replicasChanged continues what waits for replicas to catch up: a shutdown or else a failover. It must be called after a replica has
 // acknowledged more of the stream or has gone.
 func (n *Node) replicasChanged() {
-	if n.shutting.active && !n.replicasBehind() {
+	if n.shutdown.active && !n.replicasBehind() {
 		n.finishShutdown()
 		return
 	}
-	n.replicate(repl.ReplicasChanged{})
+	n.replicationStep(repl.ReplicasChanged{})
 }
 
 // disconnectReplicas closes the connections of all replicas, so that they reconnect and sync again.

@@ -31,16 +31,16 @@ func (l *masterLink) receiveSnapshot(sameHistory bool) error {
 	if err != nil {
 		return err
 	}
-	return l.adopt(tmp, sameHistory, func(db int) { l.adopted(usedMark, db) })
+	return l.loadReceived(tmp, sameHistory, func(db int) { l.adoptHistory(usedMark, db) })
 }
 
-// adopted takes over the place in the master's history that belongs to the data just loaded. The lock has been held since the
+// adoptHistory takes over the place in the master's history that belongs to the data just loaded. The lock has been held since the
 // last key was stored, so that no client sees the one without the other. db is the database in which the stream continues.
-func (l *masterLink) adopted(usedMark bool, db int) {
+func (l *masterLink) adoptHistory(usedMark bool, db int) {
 	n := l.n
-	n.follower.streamDB = db
+	n.replica.streamDB = db
 	n.master.backlog = nil // the one of the new history begins here
-	n.replicate(repl.Loaded{})
+	n.replicationStep(repl.Loaded{})
 	n.resumeAOF()
 	if usedMark {
 		n.sendAck()
@@ -50,7 +50,7 @@ func (l *masterLink) adopted(usedMark bool, db int) {
 // receive stores the RDB in a temporary file and returns its name. usedMark means that the transfer ended with a mark (diskless)
 // rather than at a given length. The file is sound if there is no error. The caller removes it.
 func (l *masterLink) receive() (tmp string, usedMark bool, err error) {
-	mark, size, err := l.bulkHead()
+	mark, size, err := l.readBulkHeader()
 	if err != nil {
 		return "", false, err
 	}
@@ -61,20 +61,20 @@ func (l *masterLink) receive() (tmp string, usedMark bool, err error) {
 	defer out.Close()
 	handler := l.check
 	handler.Function = l.n.libraryCheck()
-	if l.n.loadsAnyway(rdb.ErrVersion) {
+	if l.n.loadsDespiteError(rdb.ErrVersion) {
 		handler.BadVersion = nil // the load logs it
 	}
 	check := persist.NewCheck(handler)
 	both := io.MultiWriter(out, versionCheck{check, l.n})
 	if mark != "" {
 		l.n.replNoticef("MASTER <-> REPLICA sync: receiving streamed RDB from master with EOF to disk")
-		err = l.receiveMarked(both, mark)
+		err = l.receiveUntilEOFMark(both, mark)
 	} else {
 		l.n.replNoticef("MASTER <-> REPLICA sync: receiving %d bytes from master to disk", size)
 		err = l.receiveSized(both, size)
 	}
 	switch err = check.End(err); { // an error of the transfer comes first
-	case l.n.loadsAnyway(err):
+	case l.n.loadsDespiteError(err):
 		err = nil
 	case errors.Is(err, persist.ErrUnfit):
 		err = fmt.Errorf("The old data stays: %w", err)
@@ -85,10 +85,10 @@ func (l *masterLink) receive() (tmp string, usedMark bool, err error) {
 	return out.Name(), mark != "", err
 }
 
-// loadsAnyway reports whether the node goes on to load an RDB whose check has failed with err. A real server drops its data before it
+// loadsDespiteError reports whether the node goes on to load an RDB whose check has failed with err. A real server drops its data before it
 // finds out that the format is too new, and so does a node that speaks its version.
-func (n *Node) loadsAnyway(err error) bool {
-	return errors.Is(err, rdb.ErrVersion) && n.speaks != version.All
+func (n *Node) loadsDespiteError(err error) bool {
+	return errors.Is(err, rdb.ErrVersion) && n.version != version.All
 }
 
 // versionCheck is a check that doesn't stop the transfer of an RDB that the node loads anyway.
@@ -98,7 +98,7 @@ type versionCheck struct {
 }
 
 func (c versionCheck) Write(p []byte) (int, error) {
-	if size, err := c.Check.Write(p); !c.n.loadsAnyway(err) {
+	if size, err := c.Check.Write(p); !c.n.loadsDespiteError(err) {
 		return size, err
 	}
 	return len(p), nil
@@ -107,8 +107,8 @@ func (c versionCheck) Write(p []byte) (int, error) {
 // tooNewError ends a link whose RDB has a format that the node can't read.
 type tooNewError struct{ error }
 
-// notLoaded returns the error that ends the link after the load has failed with err.
-func (l *masterLink) notLoaded(err error, fromMemory bool) error {
+// loadFailure returns the error that ends the link after the load has failed with err.
+func (l *masterLink) loadFailure(err error, fromMemory bool) error {
 	const failed = "Failed trying to load the MASTER synchronization DB from %s"
 	if !errors.Is(err, rdb.ErrVersion) {
 		return l.n.replErrorf(failed+": %w", "disk", err)
@@ -117,7 +117,7 @@ func (l *masterLink) notLoaded(err error, fromMemory bool) error {
 	if fromMemory {
 		source = "socket"
 	}
-	if l.n.speaks.Behaves(version.Redis72) {
+	if l.n.version.Behaves(version.Redis72) {
 		hint = ", check server logs."
 	}
 	return tooNewError{l.n.replErrorf(failed+"%s", source, hint)}
@@ -125,7 +125,7 @@ func (l *masterLink) notLoaded(err error, fromMemory bool) error {
 
 // createTemp creates the file that receives the RDB. closeLink removes the file when the link is given up.
 func (l *masterLink) createTemp() (*os.File, error) {
-	if err := l.n.roomToSave(); err != nil {
+	if err := l.n.checkDiskSpace(); err != nil {
 		return nil, l.n.replErrorf("Opening the temp file needed for MASTER <-> REPLICA synchronization: %w", rootCause(err))
 	}
 	if err := l.enter(); err != nil {
@@ -140,14 +140,14 @@ func (l *masterLink) createTemp() (*os.File, error) {
 	return out, nil
 }
 
-// bulkHead reads the line before the RDB. That has either the mark that will end the RDB, or its size.
-func (l *masterLink) bulkHead() (mark string, size int64, err error) {
+// readBulkHeader reads the line before the RDB. That has either the mark that will end the RDB, or its size.
+func (l *masterLink) readBulkHeader() (mark string, size int64, err error) {
 	head := ""
 	for head == "" { // a master that is still saving sends empty lines
 		if head, err = l.r.ReadString('\n'); err != nil {
 			return "", 0, l.n.replErrorf("I/O error reading bulk count from MASTER: %s", config.Reason(rootCause(err)))
 		}
-		if err := l.tell(repl.Heard{}); err != nil {
+		if err := l.step(repl.Heard{}); err != nil {
 			return "", 0, err
 		}
 		head = strings.TrimRight(head, "\r\n")
@@ -174,7 +174,7 @@ func (l *masterLink) progress(more int, read, total int64) error {
 	}
 	defer l.n.leave()
 	l.n.stats.inputReplBytes += int64(more)
-	l.n.replicate(repl.Received{Read: read, Total: total})
+	l.n.replicationStep(repl.Received{Read: read, Total: total})
 	return nil
 }
 
@@ -195,14 +195,14 @@ func (l *masterLink) receiveSized(out io.Writer, size int64) error {
 			}
 		}
 		if err != nil && left > 0 {
-			return l.lostInSync(err)
+			return l.syncInterrupted(err)
 		}
 	}
 	return nil
 }
 
-// lostInSync returns the error for a connection that ended in the middle of the RDB.
-func (l *masterLink) lostInSync(err error) error {
+// syncInterrupted returns the error for a connection that ended in the middle of the RDB.
+func (l *masterLink) syncInterrupted(err error) error {
 	why := "connection lost"
 	if !errors.Is(err, io.EOF) {
 		why = config.Reason(rootCause(err))
@@ -210,9 +210,9 @@ func (l *masterLink) lostInSync(err error) error {
 	return l.n.replErrorf("I/O error trying to sync with MASTER: %s", why)
 }
 
-// receiveMarked reads up to the mark. It holds back the last bytes until it is certain that they are not part of the mark. A
+// receiveUntilEOFMark reads up to the mark. It holds back the last bytes until it is certain that they are not part of the mark. A
 // master sends nothing after the mark before it gets our ACK.
-func (l *masterLink) receiveMarked(out io.Writer, mark string) error {
+func (l *masterLink) receiveUntilEOFMark(out io.Writer, mark string) error {
 	buf := make([]byte, 64<<10)
 	var held []byte
 	read := int64(0)
@@ -236,13 +236,13 @@ func (l *masterLink) receiveMarked(out io.Writer, mark string) error {
 			}
 		}
 		if err != nil {
-			return l.lostInSync(err)
+			return l.syncInterrupted(err)
 		}
 	}
 }
 
-// adopt loads the received file. done runs under the lock as soon as the last key is stored.
-func (l *masterLink) adopt(tmp string, sameHistory bool, done func(db int)) error {
+// loadReceived loads the received file. done runs under the lock as soon as the last key is stored.
+func (l *masterLink) loadReceived(tmp string, sameHistory bool, done func(db int)) error {
 	n := l.n
 	path := filepath.Join(l.dir, l.dbfile)
 	release := sync.OnceFunc(files.Hold(path))
@@ -250,7 +250,7 @@ func (l *masterLink) adopt(tmp string, sameHistory bool, done func(db int)) erro
 	if err := l.enter(); err != nil {
 		return err
 	}
-	how := n.set.String("repl-diskless-load")
+	how := n.directives.String("repl-diskless-load")
 	swap := how == "swapdb"
 	fromMemory := swap || how == "on-empty-db" && n.ks.Size() == 0 // the received file is not kept, and dbfilename stays as it is
 	f, err := l.openReceived(tmp, path, fromMemory)
@@ -260,7 +260,7 @@ func (l *masterLink) adopt(tmp string, sameHistory bool, done func(db int)) erro
 	}
 	n.host.Go(release)
 	load := n.beginLoad(l.ctx, fileSize(f))
-	load.KeepExpired, load.Pulse = true, l.newline()
+	load.KeepExpired, load.Pulse = true, l.keepaliveFunc()
 	loaded := func() {
 		// A master that is itself a replica passes on a stream whose last SELECT was long ago: only the file tells the database.
 		db, _ := strconv.Atoi(load.Aux["repl-stream-db"])
@@ -270,7 +270,7 @@ func (l *masterLink) adopt(tmp string, sameHistory bool, done func(db int)) erro
 		done(db)
 	}
 	if swap {
-		loaded = n.loadAside(load, sameHistory, loaded)
+		loaded = n.loadAndSwap(load, sameHistory, loaded)
 	} else {
 		n.clearForSync()
 	}
@@ -279,10 +279,10 @@ func (l *masterLink) adopt(tmp string, sameHistory bool, done func(db int)) erro
 	if err != nil {
 		if swap {
 			n.replNoticef("MASTER <-> REPLICA sync: Discarding temporary DB in background")
-		} else if n.speaks.Behaves(version.Valkey80) {
+		} else if n.version.Behaves(version.Valkey80) {
 			n.replNoticef("MASTER <-> REPLICA sync: Discarding the half-loaded data")
 		}
-		return l.notLoaded(err, fromMemory)
+		return l.loadFailure(err, fromMemory)
 	}
 	if !fromMemory {
 		n.removeSyncFile(path)
@@ -304,10 +304,10 @@ func (l *masterLink) openReceived(tmp, path string, discard bool) (*os.File, err
 	return os.Open(path)
 }
 
-// loadAside implements repl-diskless-load swapdb: the old data stays until everything is loaded, and for good if loading fails.
-// Meanwhile clients are served from it if it is an earlier state of the same history. loadAside returns the function to run at
+// loadAndSwap implements repl-diskless-load swapdb: the old data stays until everything is loaded, and for good if loading fails.
+// Meanwhile clients are served from it if it is an earlier state of the same history. loadAndSwap returns the function to run at
 // the end of the load.
-func (n *Node) loadAside(load *persist.Load, sameHistory bool, done func()) func() {
+func (n *Node) loadAndSwap(load *persist.Load, sameHistory bool, done func()) func() {
 	n.abortRewrite()
 	n.aof.Switch(false)
 	load.Keyspace = n.ks.Sibling()
@@ -323,7 +323,7 @@ func (n *Node) loadAside(load *persist.Load, sameHistory bool, done func()) func
 		n.swapIn(load.Keyspace)
 		n.functions.set = libraries
 		n.replNoticef("MASTER <-> REPLICA sync: Discarding old DB in background")
-		n.follower.own = nil
+		n.replica.localExpiry = nil
 		done()
 	}
 }
@@ -337,12 +337,12 @@ func (n *Node) swapIn(ks *store.Keyspace) {
 	for i := range ks.Databases() {
 		n.watchers.touchAll(n.ks.DB(i), ks.DB(i))
 	}
-	n.endCopying()
+	n.finishCopy()
 	n.ks.Adopt(ks)
 	for i := range ks.Databases() {
-		n.signalAll(i)
+		n.markAllReady(i)
 	}
-	n.forgetAll()
+	n.invalidateAll()
 }
 
 // clearForSync drops the node's data. It also disconnects our replicas, because the history that they follow ends here.
@@ -354,14 +354,14 @@ func (n *Node) clearForSync() {
 	n.replNoticef("MASTER <-> REPLICA sync: Flushing old data")
 	n.emit(event.Flush)
 	n.flushAll()
-	n.follower.own = nil
-	n.replicate(repl.Flushed{})
+	n.replica.localExpiry = nil
+	n.replicationStep(repl.Flushed{})
 	n.replNoticef("MASTER <-> REPLICA sync: Loading DB in memory")
 	n.emit(event.Load)
 }
 
-// newline returns a function that tells the master, at most once a second, that we are alive while we load.
-func (l *masterLink) newline() func() {
+// keepaliveFunc returns a function that tells the master, at most once a second, that we are alive while we load.
+func (l *masterLink) keepaliveFunc() func() {
 	last := l.n.host.Now()
 	return func() {
 		if now := l.n.host.Now(); now.Sub(last) >= time.Second {
@@ -376,7 +376,7 @@ func (n *Node) removeSyncFile(path string) {
 	if !n.enter() {
 		return
 	}
-	remove := n.set.Bool("rdb-del-sync-files") && !n.persist.savePoints && !n.aof.On() && n.persist.running == nil
+	remove := n.directives.Bool("rdb-del-sync-files") && !n.persist.savePoints && !n.aof.On() && n.persist.running == nil
 	n.leave()
 	if remove {
 		n.noticef("Removing the RDB file used to feed replicas in a persistence-less instance")

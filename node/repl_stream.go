@@ -14,7 +14,7 @@ import (
 // masterInput applies bytes of the master's stream and passes them on to our own replicas. The offset counts the bytes of a
 // command once it has been applied; those of a transaction count at EXEC, when its commands are applied.
 func (n *Node) masterInput(c *client, data []byte) {
-	f := &n.follower
+	f := &n.replica
 	n.stats.inputReplBytes += int64(len(data))
 	c.in = append(c.in, data...)
 	at := 0
@@ -22,7 +22,7 @@ func (n *Node) masterInput(c *client, data []byte) {
 		argv, size, err := c.reader.Next(c.in[at:])
 		if err != nil {
 			n.warnf("Protocol error from the master: %v", err)
-			n.replicate(repl.Unreadable{})
+			n.replicationStep(repl.Unreadable{})
 			c.closeAsync()
 			return
 		}
@@ -39,7 +39,7 @@ func (n *Node) masterInput(c *client, data []byte) {
 			c.apply(argv)
 		}
 		if c.multi == nil && f.client == c {
-			n.feedThrough(f.unapplied)
+			n.forwardToReplicas(f.unapplied)
 			if f.unapplied = f.unapplied[:0]; cap(f.unapplied) > 1<<20 {
 				f.unapplied = nil // one huge command must not pin its memory
 			}
@@ -73,18 +73,18 @@ var errDiverged = errors.New("a command of the master's stream failed: the data 
 func (c *client) apply(argv [][]byte) {
 	spec, outcome := c.n.table.Lookup(argv)
 	if outcome == command.Found && spec.Name == "replconf" {
-		c.last = spec
+		c.lastCommand = spec
 		c.n.call(c, spec, argv)
 		return
 	}
 	c.mute()
 	c.dispatch(argv)
-	if text, failed := c.failedSince(c.muteAt); failed {
+	if text, failed := c.errorAt(c.muteMark); failed {
 		c.n.stats.unexpectedErrors++
-		c.n.noteError(text)
+		c.n.recordError(text)
 		c.n.warnf("== CRITICAL == This replica is sending an error to its master: '%s' after processing the command '%s'",
 			strings.TrimRight(string(text), "\r\n"), argv[0])
-		if c.n.settings.readOnly && c.n.set.String("propagation-error-behavior") != "ignore" {
+		if c.n.settings.readOnly && c.n.directives.String("propagation-error-behavior") != "ignore" {
 			c.n.warnf("This replica panicked sending an error to its master after processing the command '%s'", argv[0])
 			c.n.host.End(errDiverged)
 		}
@@ -92,8 +92,8 @@ func (c *client) apply(argv [][]byte) {
 	c.unmute()
 }
 
-// feedThrough advances the offset and passes applied bytes on to our replicas.
-func (n *Node) feedThrough(p []byte) {
+// forwardToReplicas advances the offset and passes applied bytes on to our replicas.
+func (n *Node) forwardToReplicas(p []byte) {
 	if n.master.backlog == nil {
 		n.history.Offset += int64(len(p))
 		return
@@ -103,21 +103,21 @@ func (n *Node) feedThrough(p []byte) {
 
 // sendAck sends our offset to the master, and how much of that is in the append-only file on disk. Older masters ignore the latter.
 func (n *Node) sendAck() {
-	c := n.follower.client
+	c := n.replica.client
 	if c == nil {
 		return
 	}
 	words := []string{"REPLCONF", "ACK", strconv.FormatInt(n.history.Offset, 10)}
-	if fsynced := n.aof.Durable(); fsynced != persist.NotDurable && n.speaks.Offers(fsyncedOffsets) {
+	if fsynced := n.aof.Durable(); fsynced != persist.NotDurable && n.version.Offers(waitAOFSince) {
 		words = append(words, "FACK", strconv.FormatInt(fsynced, 10))
 	}
 	c.w.Buf = resp.AppendCommand(c.w.Buf, words...)
-	c.ready()
+	c.markPending()
 }
 
 // masterLinkLost forgets the master's client when that goes away by itself, without dropLink.
 func (n *Node) masterLinkLost(c *client) {
-	if n.follower.client == c {
-		n.follower.client = nil
+	if n.replica.client == c {
+		n.replica.client = nil
 	}
 }

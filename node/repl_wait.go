@@ -13,14 +13,14 @@ import (
 
 // WAIT and WAITAOF wait until the client's last write has got somewhere. They measure that in replication offsets.
 
-// fsyncedOffsets is the release that brought WAITAOF. Since then, replicas report what they have synced, a master without a backlog
+// waitAOFSince is the release that brought WAITAOF. Since then, replicas report what they have synced, a master without a backlog
 // counts its logged commands, and a client's offset moves only with its own writes.
-const fsyncedOffsets = version.Redis72
+const waitAOFSince = version.Redis72
 
 // cmdWait blocks the client until enough replicas have acknowledged its last write.
 func (n *Node) cmdWait(ctx *command.Ctx) {
 	if n.isReplica() {
-		if n.speaks.Behaves(version.Valkey80) {
+		if n.version.Behaves(version.Valkey80) {
 			ctx.Error(command.ErrWaitOnReplicaValkey)
 		} else {
 			ctx.Error(command.ErrWaitOnReplica)
@@ -33,7 +33,7 @@ func (n *Node) cmdWait(ctx *command.Ctx) {
 		return
 	}
 	if timeout, ok := n.waitTimeout(ctx, 2); ok {
-		n.beginWait(ctx, blocked{replicas: int(replicas)}, timeout)
+		n.beginWait(ctx, blockState{replicas: int(replicas)}, timeout)
 	}
 }
 
@@ -54,12 +54,12 @@ func (n *Node) cmdWaitAOF(ctx *command.Ctx) {
 		return
 	}
 	timeout, ok := n.waitTimeout(ctx, 3)
-	want := blocked{fsynced: true, local: local == 1, replicas: int(replicas)}
+	want := blockState{needsFsync: true, needsLocalFsync: local == 1, replicas: int(replicas)}
 	switch {
 	case !ok:
 	case n.isReplica():
 		ctx.Error(command.ErrWaitAOFOnReplica)
-	case n.hopeless(&want):
+	case n.waitsForMissingAOF(&want):
 		ctx.Error(command.ErrWaitAOFDisabled)
 	default:
 		n.beginWait(ctx, want, timeout)
@@ -74,7 +74,7 @@ func (n *Node) waitTimeout(ctx *command.Ctx, i int) (time.Duration, bool) {
 		ctx.Error(command.ErrTimeoutInt)
 	case ms < 0:
 		ctx.Error(command.ErrTimeoutNegative)
-	case ms > math.MaxInt64-n.nowMs && n.speaks.Writes(version.Redis72): // the default accepts what 7.0 does
+	case ms > math.MaxInt64-n.nowMs && n.version.Writes(version.Redis72): // the default accepts what 7.0 does
 		ctx.Error(command.ErrTimeoutTooLong)
 	case ms > int64(math.MaxInt64/2/time.Millisecond):
 		return 0, true // more than a century
@@ -85,37 +85,39 @@ func (n *Node) waitTimeout(ctx *command.Ctx, i int) (time.Duration, bool) {
 }
 
 // beginWait replies at once if the client has what it wants or may not wait. Otherwise it blocks the client.
-func (n *Node) beginWait(ctx *command.Ctx, want blocked, timeout time.Duration) {
+func (n *Node) beginWait(ctx *command.Ctx, want blockState, timeout time.Duration) {
 	c := ctx.Client.(*client)
-	want.wait, want.offset = true, c.woff
-	if c.is(flagScript) && n.speaks.Offers(version.Valkey80) { // in Redis, a script has the offset 0
-		want.offset = n.scripts.run.caller.woff
+	want.forAcks, want.offset = true, c.writeOffset
+	if c.is(flagScript) && n.version.Offers(version.Valkey80) { // in Redis, a script has the offset 0
+		want.offset = n.scripts.run.caller.writeOffset
 	}
-	if !ctx.CanBlock || n.reached(&want) {
-		n.writeWaited(ctx.Writer, &want)
+	if !ctx.CanBlock || n.waitSatisfied(&want) {
+		n.replyWait(ctx.Writer, &want)
 		return
 	}
 	b := want
 	c.block = &b
-	n.waiting.count++
-	n.waiting.acks = append(n.waiting.acks, c)
-	n.armBlock(c, timeout, func() { n.finishWait(c) })
-	n.askAcks()
+	n.blockedClients.count++
+	n.blockedClients.waitingForAcks = append(n.blockedClients.waitingForAcks, c)
+	n.startBlockTimer(c, timeout, func() { n.finishWait(c) })
+	n.requestAcks()
 }
 
-// reached reports whether the write that b waits for has got everywhere it should.
-func (n *Node) reached(b *blocked) bool {
-	return n.master.acknowledged(b) >= int64(b.replicas) && (!b.local || n.aof.Durable() >= b.offset)
+// waitSatisfied reports whether the write that b waits for has got everywhere it should.
+func (n *Node) waitSatisfied(b *blockState) bool {
+	return n.master.countAcks(b) >= int64(b.replicas) && (!b.needsLocalFsync || n.aof.Durable() >= b.offset)
 }
 
-// hopeless reports whether b waits for an append-only file that the node doesn't have.
-func (n *Node) hopeless(b *blocked) bool { return b.local && !n.set.Bool("appendonly") }
+// waitsForMissingAOF reports whether b waits for an append-only file that the node doesn't have.
+func (n *Node) waitsForMissingAOF(b *blockState) bool {
+	return b.needsLocalFsync && !n.directives.Bool("appendonly")
+}
 
-// acknowledged returns how many replicas have the write that b waits for.
-func (m *masterSide) acknowledged(b *blocked) (have int64) {
+// countAcks returns how many replicas have the write that b waits for.
+func (m *masterSide) countAcks(b *blockState) (have int64) {
 	for _, l := range m.links {
 		offset := l.ackOffset
-		if b.fsynced {
+		if b.needsFsync {
 			offset = l.fsyncedOffset
 		}
 		if l.state == online && offset >= b.offset {
@@ -125,9 +127,9 @@ func (m *masterSide) acknowledged(b *blocked) (have int64) {
 	return have
 }
 
-// writeWaited writes the reply to WAIT or WAITAOF.
-func (n *Node) writeWaited(w *resp.Writer, b *blocked) {
-	if b.fsynced {
+// replyWait writes the reply to WAIT or WAITAOF.
+func (n *Node) replyWait(w *resp.Writer, b *blockState) {
+	if b.needsFsync {
 		local := int64(0)
 		if n.aof.Durable() >= b.offset {
 			local = 1
@@ -135,33 +137,35 @@ func (n *Node) writeWaited(w *resp.Writer, b *blocked) {
 		w.Array(2)
 		w.Int(local)
 	}
-	w.Int(n.master.acknowledged(b))
+	w.Int(n.master.countAcks(b))
 }
 
-// askAcks asks for acknowledgements through the stream, even if no replica reads it now.
-func (n *Node) askAcks() {
+// requestAcks asks for acknowledgements through the stream, even if no replica reads it now.
+func (n *Node) requestAcks() {
 	switch {
 	case n.pause.failover:
 	case n.propagates():
 		n.feedStream(resp.AppendCommand(nil, "REPLCONF", "GETACK", "*"))
 	default:
-		n.countUnstreamed()
+		n.advanceOffsetWithoutBacklog()
 	}
 }
 
-// countUnstreamed advances the offset of a master without a backlog by one for a command, so that WAITAOF can tell its writes apart.
-func (n *Node) countUnstreamed() {
-	if n.master.backlog == nil && n.speaks.Behaves(fsyncedOffsets) && !n.isReplica() {
+// advanceOffsetWithoutBacklog advances the offset of a master without a backlog by one for a command, so that WAITAOF can tell its writes apart.
+func (n *Node) advanceOffsetWithoutBacklog() {
+	if n.master.backlog == nil && n.version.Behaves(waitAOFSince) && !n.isReplica() {
 		n.history.Offset++
 	}
 }
 
 // waitIsOver reports whether a client in WAIT or WAITAOF can get its reply.
-func (n *Node) waitIsOver(c *client) bool { return n.hopeless(c.block) || n.reached(c.block) }
+func (n *Node) waitIsOver(c *client) bool {
+	return n.waitsForMissingAOF(c.block) || n.waitSatisfied(c.block)
+}
 
 // checkWaits replies to the clients whose wait is over.
 func (n *Node) checkWaits() {
-	for _, c := range slices.Clone(n.waiting.acks) {
+	for _, c := range slices.Clone(n.blockedClients.waitingForAcks) {
 		if n.waitIsOver(c) {
 			n.finishWait(c)
 		}
@@ -170,7 +174,7 @@ func (n *Node) checkWaits() {
 
 // checkWaitsSoon is checkWaits for the end of a batch, which has served its blocked clients already, and for the middle of a command.
 func (n *Node) checkWaitsSoon() {
-	if slices.ContainsFunc(n.waiting.acks, n.waitIsOver) {
+	if slices.ContainsFunc(n.blockedClients.waitingForAcks, n.waitIsOver) {
 		n.host.Go(n.enterAndCheckWaits)
 	}
 }
@@ -186,11 +190,11 @@ func (n *Node) enterAndCheckWaits() {
 func (n *Node) finishWait(c *client) {
 	b := c.block
 	n.unblock(c)
-	mark := c.begin()
-	if n.hopeless(b) {
+	mark := c.beginReply()
+	if n.waitsForMissingAOF(b) {
 		c.w.Error(command.ErrWaitAOFDisabled)
 	} else {
-		n.writeWaited(&c.w, b)
+		n.replyWait(&c.w, b)
 	}
 	c.afterReply(mark)
 	n.resuming = append(n.resuming, c)

@@ -15,44 +15,44 @@ import (
 
 // What later releases have changed.
 const (
-	tracksEachRead       = version.Redis72 // client-side caching remembers the keys that a script reads, not those that it is given
-	scriptsHaveNoAddress = version.Redis72 // in the slow log
-	logsCaller           = version.Valkey80
-	exactClusterRefusals = version.Redis74 | version.Valkey80
+	trackScriptReadsSince   = version.Redis72 // client-side caching remembers the keys that a script reads, not those that it is given
+	noScriptAddressSince    = version.Redis72 // in the slow log
+	logScriptCallerSince    = version.Valkey80
+	exactClusterErrorsSince = version.Redis74 | version.Valkey80
 )
 
 // scripting is the node's state for EVAL and its variants. Package script runs the scripts; this file decides what their commands
 // may do.
 type scripting struct {
-	engine  *script.Engine // nil before the first script
-	random  *script.Random // shared with functions
-	client  *client        // runs the commands of scripts
-	run     *scriptRun     // nil while there is none
-	spare   *scriptRun     // memory for the next one
-	long    bool           // the reply to a command was longer than the node's bounds allow
-	oom     bool           // memory was over the limit when the client's current command began
-	session *debugSession  // runs a script line by line, nil for none
-	counted bool           // the error that the last script replied is counted already
-	moment  time.Time      // when the current script or transaction began, see oneClock
+	engine       *script.Engine // nil before the first script
+	random       *script.Random // shared with functions
+	client       *client        // runs the commands of scripts
+	run          *scriptRun     // nil while there is none
+	spare        *scriptRun     // memory for the next one
+	replyTooLong bool           // the reply to a command was longer than the node's bounds allow
+	oom          bool           // memory was over the limit when the client's current command began
+	session      *debugSession  // runs a script line by line, nil for none
+	errorCounted bool           // the error that the last script replied is counted already
+	frozenTime   time.Time      // when the current script or transaction began, see frozenTimeSince
 }
 
 // scriptRun is the script that is running.
 type scriptRun struct {
-	engine   *script.Engine
-	script   *script.Script
-	function bool // it is a function of a library
-	caller   *client
-	readOnly bool
-	wrote    bool // it has changed data: from then on it cannot be stopped half-way
-	to       int  // where its commands are propagated: a sum of script.ReplAOF and script.ReplReplicas
-	slot     int  // slot of its keys in a cluster, -1 before it has used any
+	engine      *script.Engine
+	script      *script.Script
+	function    bool // it is a function of a library
+	caller      *client
+	readOnly    bool
+	wrote       bool // it has changed data: from then on it cannot be stopped half-way
+	replTargets int  // where its commands are propagated: a sum of script.ReplAOF and script.ReplReplicas
+	slot        int  // slot of its keys in a cluster, -1 before it has used any
 
-	began  time.Duration // when it began, on the node's clock
-	since  time.Time     // since when others are held, on the machine's clock: the node's clock may stand still
-	held   bool          // others get in only when Busy lets them
-	busy   bool          // it has taken so long that clients are let in and told
-	turn   bool          // it holds one of Bounds.Turns
-	killed bool
+	began         time.Duration // when it began, on the node's clock
+	blockingSince time.Time     // since when others are held, on the machine's clock: the node's clock may stand still
+	blocksOthers  bool          // others get in only when Busy lets them
+	busy          bool          // it has taken so long that clients are let in and told
+	hasTurn       bool          // it holds one of Bounds.Turns
+	killed        bool
 }
 
 // scriptEngine returns the engine of EVAL. It creates the engine for the first script, because most nodes never see any.
@@ -69,19 +69,19 @@ func (n *Node) newEngine(functions bool) *script.Engine {
 		s.random = script.NewRandom()
 		s.client = &client{n: n, authed: true, flags: flagScript, db: n.ks.DB(0)}
 		if n.cfg.Bounds != nil {
-			s.client.w.Full = s.dropLong(n.bounded(0, outputShare))
+			s.client.w.Full = s.dropLongReplies(n.boundedLimit(0, outputLimitFactor))
 		}
-		s.client.ctx = command.Ctx{Writer: &s.client.w, Speaks: n.speaks, Keys: n.ks, Server: n, Client: s.client}
+		s.client.ctx = command.Ctx{Writer: &s.client.w, Speaks: n.version, Keys: n.ks, Server: n, Client: s.client}
 	}
 	cfg := script.Config{
-		Host: scriptHost{n}, Speaks: n.speaks, Memory: n.bounded(min(process.TotalMemory()/4, mostScriptMemory), scriptShare), Random: s.random, Functions: functions,
-		Careful: n.cfg.Bounds != nil, Within: n.errorWithin, CPU: usedCPU,
+		Host: scriptHost{n}, Speaks: n.version, Memory: n.boundedLimit(min(process.TotalMemory()/4, maxScriptMemory), scriptMemoryFactor), Random: s.random, Functions: functions,
+		Careful: n.cfg.Bounds != nil, Within: n.countNestedError, CPU: usedCPU,
 	}
 	if functions {
 		cfg.Libraries = &n.functions.set
 	}
 	if n.cfg.Bounds != nil {
-		cfg.Room = n.roomForLua
+		cfg.Room = n.hasRoomForLua
 	}
 	return script.New(cfg)
 }
@@ -93,48 +93,48 @@ func usedCPU() time.Duration {
 
 // valkeyText returns the second text if the node speaks Valkey, and otherwise the first.
 func (n *Node) valkeyText(redis, valkey string) string {
-	if n.speaks.IsValkey() {
+	if n.version.IsValkey() {
 		return valkey
 	}
 	return redis
 }
 
-// noteHandled counts an error that a command returned to a script. The script has not failed yet, because it may handle the
+// countScriptError counts an error that a command returned to a script. The script has not failed yet, because it may handle the
 // error.
-func (n *Node) noteHandled(line []byte) {
-	n.noteError(line)
-	n.stats.errorsBooked = n.stats.errorReplies
+func (n *Node) countScriptError(line []byte) {
+	n.recordError(line)
+	n.stats.errorsAttributed = n.stats.errorReplies
 }
 
-// errorWithin counts an error inside the reply of a script. The script counts as a failed call even if the error has been counted
+// countNestedError counts an error inside the reply of a script. The script counts as a failed call even if the error has been counted
 // for a command already.
-func (n *Node) errorWithin(text string, counted bool) {
+func (n *Node) countNestedError(text string, counted bool) {
 	if !counted {
-		n.noteError([]byte(text))
+		n.recordError([]byte(text))
 		return
 	}
 	n.cmdStats[n.scripts.run.caller.ctx.Spec.ID].failed++
 }
 
-// dropLong returns a function for resp.Writer.Full that drops replies of more than most bytes.
-func (s *scripting) dropLong(most int64) func(int) {
+// dropLongReplies returns a function for resp.Writer.Full that drops replies of more than most bytes.
+func (s *scripting) dropLongReplies(most int64) func(int) {
 	return func(size int) {
 		if int64(s.client.w.Len()+size) > most {
 			s.client.w.Drop()
-			s.long = true
+			s.replyTooLong = true
 		}
 	}
 }
 
-// mostScriptMemory is how many bytes a script may make the process grow by, on a machine with at least four times as much memory.
+// maxScriptMemory is how many bytes a script may make the process grow by, on a machine with at least four times as much memory.
 // Redis has no limit: a script that uses up the machine's memory ends the server.
-const mostScriptMemory = 1 << 30
+const maxScriptMemory = 1 << 30
 
 // scriptHost implements script.Host.
 type scriptHost struct{ n *Node }
 
-// mostKeptReply is the largest capacity, in bytes, that the buffer for replies to scripts keeps between two commands.
-const mostKeptReply = 1 << 20
+// maxRetainedReply is the largest capacity, in bytes, that the buffer for replies to scripts keeps between two commands.
+const maxRetainedReply = 1 << 20
 
 // Call implements script.Host.
 func (h scriptHost) Call(argv [][]byte, resp3 bool) (reply []byte, refused string) {
@@ -145,15 +145,15 @@ func (h scriptHost) Call(argv [][]byte, resp3 bool) (reply []byte, refused strin
 			refused = errCrashed
 		}
 	}()
-	spec, refused := n.refusedInScript(argv)
+	spec, refused := n.scriptCommandRefusal(argv)
 	if refused != "" {
-		n.noteHandled([]byte(codedError(refused)))
+		n.countScriptError([]byte(codedError(refused)))
 		if spec != nil {
 			n.cmdStats[spec.ID].rejected++
 		}
 		return nil, refused
 	}
-	if cap(c.w.Buf) > mostKeptReply {
+	if cap(c.w.Buf) > maxRetainedReply {
 		c.w.Buf = nil
 	}
 	c.w.Reset()
@@ -161,13 +161,13 @@ func (h scriptHost) Call(argv [][]byte, resp3 bool) (reply []byte, refused strin
 	if resp3 {
 		c.w.Proto = 3
 	}
-	n.scripts.long = false
+	n.scripts.replyTooLong = false
 	n.call(c, spec, argv)
-	if n.scripts.long {
-		return nil, errLongReply
+	if n.scripts.replyTooLong {
+		return nil, errReplyTooLong
 	}
-	if text, failed := c.failedSince(0); failed {
-		n.noteHandled(text)
+	if text, failed := c.errorAt(0); failed {
+		n.countScriptError(text)
 	}
 	return c.w.Buf, ""
 }
@@ -180,9 +180,9 @@ func codedError(refused string) string {
 	return command.ErrPrefix + refused
 }
 
-// refusedInScript makes the checks that Redis makes before a command of a script, in the same order. refused is "" if the command
+// scriptCommandRefusal makes the checks that Redis makes before a command of a script, in the same order. refused is "" if the command
 // may run.
-func (n *Node) refusedInScript(argv [][]byte) (spec *command.Spec, refused string) {
+func (n *Node) scriptCommandRefusal(argv [][]byte) (spec *command.Spec, refused string) {
 	run, c := n.scripts.run, n.scripts.client
 	spec, outcome := n.table.Lookup(argv)
 	switch {
@@ -192,7 +192,7 @@ func (n *Node) refusedInScript(argv [][]byte) (spec *command.Spec, refused strin
 		return nil, n.valkeyText(command.RefusedUnknown, command.RefusedUnknownValkey)
 	case spec.Flags&command.NoScript != 0 && !n.debug.allowsInScript(spec):
 		return spec, command.RefusedNoScript
-	case n.stale() && spec.Flags&command.Stale == 0:
+	case n.isStaleReplica() && spec.Flags&command.Stale == 0:
 		return spec, command.RefusedStale
 	}
 	if !c.user.Unlimited() {
@@ -203,7 +203,7 @@ func (n *Node) refusedInScript(argv [][]byte) (spec *command.Spec, refused strin
 	if run.readOnly && spec.Flags&(command.Write|command.MayReplicate) != 0 {
 		return spec, command.RefusedWrite
 	}
-	if spec.Flags&command.DenyOOM != 0 && !run.caller.is(flagMaster) && n.lacksRoom(spec, argv, int64(bytesOf(argv))) {
+	if spec.Flags&command.DenyOOM != 0 && !run.caller.is(flagMaster) && n.argsExceedBounds(spec, argv, int64(argvBytes(argv))) {
 		return spec, "-" + command.ErrOOM
 	}
 	if spec.Flags&command.Write != 0 && !run.wrote { // a script that has begun to write is not stopped half-way
@@ -216,20 +216,20 @@ func (n *Node) refusedInScript(argv [][]byte) (spec *command.Spec, refused strin
 		run.wrote = true
 	}
 	if n.cluster != nil {
-		return spec, n.refusedByCluster(run, spec, argv)
+		return spec, n.scriptClusterRefusal(run, spec, argv)
 	}
 	return spec, ""
 }
 
 // outOfMemory reports whether memory was over the limit when the script began, unless the script or its caller may ignore that.
 func (n *Node) outOfMemory(run *scriptRun) bool {
-	return n.measured() && n.scripts.oom && !run.caller.is(flagMaster) && run.script.Flags&script.AllowOOM == 0
+	return n.hasMemoryLimit() && n.scripts.oom && !run.caller.is(flagMaster) && run.script.Flags&script.AllowOOM == 0
 }
 
 // scriptDenial returns why the user of a script may not run a command.
 func (c *client) scriptDenial(reason acl.Reason, spec *command.Spec) string {
-	if c.n.speaks.Behaves(denialsNameUser) {
-		return command.RefusedByRules + c.denial(reason, spec)
+	if c.n.version.Behaves(denialNamesUserSince) {
+		return command.RefusedByRules + c.denialReason(reason, spec)
 	}
 	return fmt.Sprintf(command.RefusedUserF, scriptDenials[reason])
 }
@@ -238,16 +238,16 @@ var scriptDenials = map[acl.Reason]string{
 	acl.DeniedCommand: command.RefusedRight, acl.DeniedKey: command.RefusedKey, acl.DeniedChannel: command.RefusedChannel,
 }
 
-// refusedByCluster returns why a script may not use the keys of a command, "" if it may: they are on another node, or in another
+// scriptClusterRefusal returns why a script may not use the keys of a command, "" if it may: they are on another node, or in another
 // slot than the keys that the script used before.
-func (n *Node) refusedByCluster(run *scriptRun, spec *command.Spec, argv [][]byte) string {
+func (n *Node) scriptClusterRefusal(run *scriptRun, spec *command.Spec, argv [][]byte) string {
 	switch away := n.route(n.scripts.client, spec, argv, spec.Flags); {
 	case away == "":
 	case strings.HasSuffix(away, "The cluster is down"):
 		return command.RefusedDown
 	case strings.HasSuffix(away, "only accepts read commands"):
 		return command.RefusedReads
-	case !n.speaks.Behaves(exactClusterRefusals):
+	case !n.version.Behaves(exactClusterErrorsSince):
 		return command.RefusedAway
 	case strings.HasPrefix(away, "CROSSSLOT"):
 		return fmt.Sprintf(command.RefusedCrossSlotF, spec.FullName())
@@ -281,28 +281,28 @@ func firstSlot(spec *command.Spec, argv [][]byte) int {
 	return slot.Of(argv[refs[0].Pos])
 }
 
-// rememberRead remembers the keys that a client with client-side caching has read. In Redis 7.0, if a script reads anything, all
+// trackRead remembers the keys that a client with client-side caching has read. In Redis 7.0, if a script reads anything, all
 // keys that it was given count as read.
-func (n *Node) rememberRead(c *client, spec *command.Spec, argv [][]byte) {
+func (n *Node) trackRead(c *client, spec *command.Spec, argv [][]byte) {
 	if c.is(flagScript) {
 		c = n.scripts.run.caller
-		if !n.speaks.Behaves(tracksEachRead) {
+		if !n.version.Behaves(trackScriptReadsSince) {
 			spec, argv = c.ctx.Spec, c.ctx.Argv
 		}
-	} else if spec.Flags&runsScript == runsScript {
+	} else if spec.Flags&scriptCommandFlags == scriptCommandFlags {
 		return
 	}
-	if c.caching != nil {
-		n.caching.remember(c, spec, argv)
+	if c.tracking != nil {
+		n.tracking.recordReads(c, spec, argv)
 	}
 }
 
-// runsScript are the flags that identify EVAL and its variants: no other command has both.
-const runsScript = command.NoMandatoryKeys | command.SkipMonitor
+// scriptCommandFlags are the flags that identify EVAL and its variants: no other command has both.
+const scriptCommandFlags = command.NoMandatoryKeys | command.SkipMonitor
 
 // flagsOf returns the flags of a command. A script that declares flags determines them itself.
 func (n *Node) flagsOf(spec *command.Spec, argv [][]byte) command.Flags {
-	if spec.Flags&runsScript != runsScript {
+	if spec.Flags&scriptCommandFlags != scriptCommandFlags {
 		return spec.Flags
 	}
 	own, ok := n.scriptFlags(spec, argv[1])
@@ -348,27 +348,27 @@ func (h scriptHost) Allows(argv [][]byte) (allowed, known bool) {
 		return false, false
 	}
 	u := h.n.scripts.run.caller.user
-	return u.Unlimited() || u.Check(h.n.callOf(u, spec, argv)).Reason == acl.Allowed, true
+	return u.Unlimited() || u.Check(h.n.aclCall(u, spec, argv)).Reason == acl.Allowed, true
 }
 
 // Log implements script.Host.
 func (h scriptHost) Log(level int, text string) {
-	h.n.logf(scriptLevels[level], "%s", text)
+	h.n.logf(scriptLogLevels[level], "%s", text)
 }
 
 // Replicate implements script.Host.
-func (h scriptHost) Replicate(to int) { h.n.scripts.run.to = to }
+func (h scriptHost) Replicate(to int) { h.n.scripts.run.replTargets = to }
 
-// cached returns how many bytes the loaded scripts take.
-func (s *scripting) cached() int64 {
+// cachedBytes returns how many bytes the loaded scripts take.
+func (s *scripting) cachedBytes() int64 {
 	if s.engine == nil {
 		return 0
 	}
 	return s.engine.Bytes()
 }
 
-// evicted returns how many scripts of EVAL were evicted since CONFIG RESETSTAT.
-func (s *scripting) evicted() int64 {
+// evictedCount returns how many scripts of EVAL were evicted since CONFIG RESETSTAT.
+func (s *scripting) evictedCount() int64 {
 	if s.engine == nil {
 		return 0
 	}
@@ -386,22 +386,22 @@ func (s *scripting) resetStats() {
 func (n *Node) scriptsInfo(t *infoText) {
 	n.measureLua()
 	machine, own := n.luaMemory()
-	count, cached, loaded := 0, n.scripts.cached(), n.functions.set.Bytes()
+	count, cached, loaded := 0, n.scripts.cachedBytes(), n.functions.set.Bytes()
 	if n.scripts.engine != nil {
 		count = n.scripts.engine.Len()
 	}
 	libraries, functions := n.functions.set.Count()
 	t.line("used_memory_lua", machine)
 	t.line("used_memory_vm_eval", machine)
-	t.line("used_memory_lua_human", human(machine))
+	t.line("used_memory_lua_human", humanBytes(machine))
 	t.line("used_memory_scripts_eval", cached)
 	t.line("number_of_cached_scripts", count)
 	t.line("number_of_functions", functions)
 	t.line("number_of_libraries", libraries)
 	t.line("used_memory_vm_functions", own)
 	t.line("used_memory_vm_total", machine+own)
-	t.line("used_memory_vm_total_human", human(machine+own))
+	t.line("used_memory_vm_total_human", humanBytes(machine+own))
 	t.line("used_memory_functions", loaded)
 	t.line("used_memory_scripts", cached+loaded)
-	t.line("used_memory_scripts_human", human(cached+loaded))
+	t.line("used_memory_scripts_human", humanBytes(cached+loaded))
 }

@@ -19,10 +19,10 @@ var (
 func (h scriptHost) Busy() error {
 	n, run := h.n, h.n.scripts.run
 	if n.scripts.session != nil {
-		return n.scripts.session.pass()
+		return n.scripts.session.yield()
 	}
-	if !run.held {
-		run.held, run.since = true, time.Now()
+	if !run.blocksOthers {
+		run.blocksOthers, run.blockingSince = true, time.Now()
 		n.host.Hold()
 	}
 	for {
@@ -36,11 +36,11 @@ func (h scriptHost) Busy() error {
 // end, nil if it may continue.
 func (n *Node) admitClients(run *scriptRun) error {
 	elapsed := n.host.Since(n.startedAt) - run.began
-	if limit := n.set.Int("busy-reply-threshold"); !run.busy && limit > 0 && elapsed >= time.Duration(limit)*time.Millisecond {
+	if limit := n.directives.Int("busy-reply-threshold"); !run.busy && limit > 0 && elapsed >= time.Duration(limit)*time.Millisecond {
 		run.busy = true
 		n.host.Open()
 		n.warnf("Slow script detected: still in execution after %d milliseconds. You can try killing the script using the %s command. "+
-			"Script name is: %s.", elapsed.Milliseconds(), run.killer(), run.script.SHA)
+			"Script name is: %s.", elapsed.Milliseconds(), run.killCommand(), run.script.SHA)
 	}
 	now, runs := n.ks.Now, true
 	if run.busy {
@@ -53,8 +53,8 @@ func (n *Node) admitClients(run *scriptRun) error {
 	switch {
 	case !runs:
 		return errNodeEnded
-	case n.cfg.Bounds != nil && !n.needsTurn(run) && time.Since(run.since) > longestRun:
-		n.warnf("Script ended after %v.", longestRun)
+	case n.cfg.Bounds != nil && !n.needsTurn(run) && time.Since(run.blockingSince) > maxScriptTime:
+		n.warnf("Script ended after %v.", maxScriptTime)
 		return errScriptKilled
 	case run.killed:
 		n.noticef("Lua script killed by user with SCRIPT KILL.")
@@ -65,7 +65,7 @@ func (n *Node) admitClients(run *scriptRun) error {
 
 // endBusy lets everybody in again, and processes what the master has sent meanwhile.
 func (n *Node) endBusy(run *scriptRun) {
-	if run.held {
+	if run.blocksOthers {
 		n.host.Release()
 	}
 	if run.busy {
@@ -73,16 +73,16 @@ func (n *Node) endBusy(run *scriptRun) {
 	}
 }
 
-// busyText returns the error that other clients get while the script runs.
-func (r *scriptRun) busyText() string {
+// busyError returns the error that other clients get while the script runs.
+func (r *scriptRun) busyError() string {
 	if r.function {
 		return command.ErrBusyFunction
 	}
 	return command.ErrBusy
 }
 
-// killer returns the command that ends the script.
-func (r *scriptRun) killer() string {
+// killCommand returns the command that ends the script.
+func (r *scriptRun) killCommand() string {
 	if r.function {
 		return "FUNCTION KILL"
 	}
@@ -99,7 +99,7 @@ func (s *scripting) cmdKill(ctx *command.Ctx) {
 	case run.wrote:
 		ctx.Error(command.ErrScriptWrote)
 	case run.function != (ctx.Spec.Parent == "function"):
-		ctx.Error(run.caller.n.set.Named(run.busyText()))
+		ctx.Error(run.caller.n.directives.Named(run.busyError()))
 	default:
 		run.killed = true
 		ctx.OK()

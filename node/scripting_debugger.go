@@ -25,7 +25,7 @@ type debugSession struct {
 	forked bool
 
 	n        *Node    // where the script runs
-	player   *client  // owner, or its copy in n
+	runner   *client  // owner, or its copy in n
 	conn     net.Conn // belongs to the session alone
 	in       []byte
 	reader   resp.Reader
@@ -58,10 +58,10 @@ func (n *Node) scriptDebug(ctx *command.Ctx) {
 	ctx.OK()
 }
 
-// debugs starts a session if the command runs a script; the client has asked for one. It returns false if the command is to run
+// startDebugSession starts a session if the command runs a script; the client has asked for one. It returns false if the command is to run
 // as usual.
-func (n *Node) debugs(c *client, spec *command.Spec, argv [][]byte) bool {
-	if c.t == nil || !c.evaluates(spec) {
+func (n *Node) startDebugSession(c *client, spec *command.Spec, argv [][]byte) bool {
+	if c.t == nil || !c.runsEval(spec) {
 		return false
 	}
 	s := &debugSession{owner: c, spec: spec, argv: copyArgs(argv), forked: !c.is(flagDebugSync)}
@@ -71,17 +71,17 @@ func (n *Node) debugs(c *client, spec *command.Spec, argv [][]byte) bool {
 		c.closeAsync()
 		return true
 	}
-	c.t, c.hold = stream, true
+	c.t, c.holdOutput = stream, true
 	c.flags |= flagDebugged
 	stream.HandOver(s.run)
 	return true
 }
 
-// evaluates reports whether a command is an EVAL, or an EXEC with an EVAL in its queue.
-func (c *client) evaluates(spec *command.Spec) bool {
+// runsEval reports whether a command is an EVAL, or an EXEC with an EVAL in its queue.
+func (c *client) runsEval(spec *command.Spec) bool {
 	if spec.Name == "exec" && spec.Parent == "" && c.multi != nil {
 		for _, q := range c.multi.queue {
-			if c.evaluates(q.spec) {
+			if c.runsEval(q.spec) {
 				return true
 			}
 		}
@@ -98,26 +98,26 @@ func (s *debugSession) run(conn net.Conn) {
 	}
 	s.in, c.in = c.in, nil
 	s.reader.Limits = c.reader.Limits
-	s.n, s.player = home, c
-	earlier := s.replies()
-	s.aside(func() { s.send(earlier) })
+	s.n, s.runner = home, c
+	earlier := s.takeReplies()
+	s.withoutLock(func() { s.send(earlier) })
 	if !s.forked {
 		home.noticef("Synchronous debugging of a script begins: nobody else is served")
-		s.play()
+		s.execute()
 		home.noticef("Synchronous debugging of a script has ended")
 	} else {
 		home.leave()
-		s.playFork()
+		s.executeInFork()
 		if !home.enter() {
 			return
 		}
 	}
-	home.drop(c)
+	home.removeClient(c)
 	home.leave()
 }
 
-// playFork runs the command in a copy of the node.
-func (s *debugSession) playFork() {
+// executeInFork runs the command in a copy of the node.
+func (s *debugSession) executeInFork() {
 	home := s.owner.n
 	own, player, err := home.fork(s.owner)
 	if err != nil {
@@ -128,17 +128,17 @@ func (s *debugSession) playFork() {
 	defer own.Kill()
 	defer context.AfterFunc(home.host.Context(), own.Kill)()
 	if own.enter() {
-		s.n, s.player, s.spec = own, player, own.ownSpec(s.argv)
-		s.play()
+		s.n, s.runner, s.spec = own, player, own.localSpec(s.argv)
+		s.execute()
 		own.leave()
 	}
 }
 
-// play runs the command and sends its reply. The lock of the session's node is held.
-func (s *debugSession) play() {
-	n, c := s.n, s.player
+// execute runs the command and sends its reply. The lock of the session's node is held.
+func (s *debugSession) execute() {
+	n, c := s.n, s.runner
 	n.host.Hold()
-	patience := time.Duration(n.set.Int("busy-reply-threshold")) * time.Millisecond
+	patience := time.Duration(n.directives.Int("busy-reply-threshold")) * time.Millisecond
 	if patience == 0 {
 		patience = 5 * time.Second
 	}
@@ -146,40 +146,40 @@ func (s *debugSession) play() {
 	n.scripts.session, n.current = s, c
 	mark := c.w.Mark()
 	n.call(c, s.spec, s.argv)
-	if text, failed := c.failedSince(mark); failed {
-		n.noteError(text)
+	if text, failed := c.errorAt(mark); failed {
+		n.recordError(text)
 	}
 	s.debugger.End()
-	result := s.replies()
-	s.aside(func() { s.send(result) })
+	result := s.takeReplies()
+	s.withoutLock(func() { s.send(result) })
 	n.scripts.session, n.current = nil, nil
 	n.host.Release()
 }
 
-// replies takes all output that was written for the client.
-func (s *debugSession) replies() (all []byte) {
-	for out := s.player.w.Next(); out != nil; out = s.player.w.Next() {
+// takeReplies takes all output that was written for the client.
+func (s *debugSession) takeReplies() (all []byte) {
+	for out := s.runner.w.Next(); out != nil; out = s.runner.w.Next() {
 		all = append(all, out...)
 	}
 	return all
 }
 
-// mostSending is how long a client may leave lines unread.
-const mostSending = 5 * time.Second
+// debuggerWriteTimeout is how long a client may leave lines unread.
+const debuggerWriteTimeout = 5 * time.Second
 
 func (s *debugSession) send(out []byte) {
 	if len(out) == 0 {
 		return
 	}
-	_ = s.conn.SetWriteDeadline(time.Now().Add(mostSending))
+	_ = s.conn.SetWriteDeadline(time.Now().Add(debuggerWriteTimeout))
 	_, _ = s.conn.Write(out) // if the client has gone, Ask notices
 }
 
-// aside calls f, which waits for the client, without the lock. It reports whether the node still runs.
-func (s *debugSession) aside(f func()) bool {
+// withoutLock calls f, which waits for the client, without the lock. It reports whether the node still runs.
+func (s *debugSession) withoutLock(f func()) bool {
 	n, now := s.n, s.n.ks.Now
 	runs := n.host.Aside(f)
-	n.ks.Now, n.current = now, s.player // a script sees no time pass
+	n.ks.Now, n.current = now, s.runner // a script sees no time pass
 	return runs
 }
 
@@ -190,7 +190,7 @@ func (s *debugSession) Say(lines []string) {
 	for _, line := range lines {
 		w.Simple(strings.NewReplacer("\r", " ", "\n", " ").Replace(line))
 	}
-	s.aside(func() { s.send(w.Buf) })
+	s.withoutLock(func() { s.send(w.Buf) })
 }
 
 var (
@@ -198,8 +198,8 @@ var (
 	errDebuggerGone  = errors.New("the client has gone")
 )
 
-// mostAsked is the longest command to the debugger, in bytes.
-const mostAsked = 1 << 20
+// maxDebuggerCommandLen is the longest command to the debugger, in bytes.
+const maxDebuggerCommandLen = 1 << 20
 
 // Ask implements script.Console.
 func (s *debugSession) Ask() (words [][]byte, gone bool, err error) {
@@ -214,10 +214,10 @@ func (s *debugSession) Ask() (words [][]byte, gone bool, err error) {
 		case used > 0:
 			s.in = s.in[used:]
 			return words, false, nil
-		case len(s.in) > mostAsked:
+		case len(s.in) > maxDebuggerCommandLen:
 			return nil, false, errors.New("max client buffer reached")
 		}
-		if !s.aside(func() { gone = !s.receive() }) {
+		if !s.withoutLock(func() { gone = !s.receive() }) {
 			return nil, false, errNodeEnded
 		}
 		if gone && s.forked {
@@ -245,9 +245,9 @@ func (st *scripting) endDebugging() {
 	}
 }
 
-// pass lets those in who want to pause or end the node, while a line takes long.
-func (s *debugSession) pass() error {
-	if !s.aside(func() {}) {
+// yield lets those in who want to pause or end the node, while a line takes long.
+func (s *debugSession) yield() error {
+	if !s.withoutLock(func() {}) {
 		return errNodeEnded
 	}
 	return nil

@@ -9,8 +9,8 @@ import (
 
 // As in Redis, used_memory and maxmemory count the texts of scripts and libraries, but not the memory of Lua itself. Bounds count both.
 
-// scriptTexts returns how many bytes the texts of scripts and libraries take.
-func (n *Node) scriptTexts() int64 { return n.scripts.cached() + n.functions.set.Bytes() }
+// scriptSourceBytes returns how many bytes the texts of scripts and libraries take.
+func (n *Node) scriptSourceBytes() int64 { return n.scripts.cachedBytes() + n.functions.set.Bytes() }
 
 // luaMemory returns how many bytes Lua keeps between calls, for EVAL and for functions.
 func (n *Node) luaMemory() (eval, functions int64) {
@@ -38,8 +38,8 @@ func (n *Node) boundedMemory() int64 {
 	return n.countedMemory() + eval + functions
 }
 
-// roomForLua implements script.Config.Room. A node accepts whatever its master or its files have.
-func (n *Node) roomForLua() bool {
+// hasRoomForLua implements script.Config.Room. A node accepts whatever its master or its files have.
+func (n *Node) hasRoomForLua() bool {
 	return !n.exceedsBounds(0) || n.scripts.run == nil && (n.loading.Load != nil || n.current != nil && n.current.is(flagMaster))
 }
 

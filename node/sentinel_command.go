@@ -23,10 +23,10 @@ func (n *Node) sentinelHandlers() map[string]command.Handler {
 // cmdSentinel passes a command to the sentinel's state machine and sends the machine's answer.
 func (n *Node) cmdSentinel(ctx *command.Ctx) {
 	s := n.sentinel
-	s.asked++
-	n.sentinelStep(sentinel.Command{ID: s.asked, Proto: ctx.Proto, Args: words(ctx, 1)})
-	answer, ok := s.answers[s.asked]
-	delete(s.answers, s.asked)
+	s.lastCommandID++
+	n.sentinelStep(sentinel.Command{ID: s.lastCommandID, Proto: ctx.Proto, Args: argStrings(ctx, 1)})
+	answer, ok := s.answers[s.lastCommandID]
+	delete(s.answers, s.lastCommandID)
 	switch {
 	case !ok: // the node has ended
 	case answer.Saved && s.saveFailed:
@@ -63,7 +63,7 @@ var sentinelSections = []string{"Server", "Clients", "Stats", "CPU"}
 
 func (n *Node) sentinelInfoSections(all []infoSection) []infoSection {
 	all = slices.DeleteFunc(all, func(s infoSection) bool { return !slices.Contains(sentinelSections, s.name) })
-	return append(all, infoSection{name: "Sentinel", usual: true, lines: func(n *Node, t *infoText) {
+	return append(all, infoSection{name: "Sentinel", inDefault: true, lines: func(n *Node, t *infoText) {
 		view := n.sentinel.machine.View()
 		t.WriteString(view.InfoSection(n.now)[len("# Sentinel\r\n"):])
 	}})
@@ -72,7 +72,7 @@ func (n *Node) sentinelInfoSections(all []infoSection) []infoSection {
 // mode returns the node's mode as HELLO and INFO show it.
 func (n *Node) mode() string {
 	switch {
-	case n.set.Sentinel():
+	case n.directives.Sentinel():
 		return "sentinel"
 	case n.inCluster():
 		return "cluster"

@@ -15,7 +15,7 @@ func (n *Node) sentinelSave(out sentinel.Save) {
 	for i, l := range out.Lines {
 		lines[i] = config.SentinelLine(l)
 	}
-	err := n.set.RewriteSentinel(lines, sentinel.Owned())
+	err := n.directives.RewriteSentinel(lines, sentinel.Owned())
 	n.sentinel.saveFailed = err != nil
 	if err != nil {
 		n.warnf("WARNING: Sentinel was not able to save the new configuration on disk!!!: %v", err)
@@ -34,11 +34,11 @@ func (n *Node) sentinelEvent(e sentinel.Event) {
 	if e.Role != 0 {
 		role = e.Role.String()
 	}
-	n.emit(event.Sentinel, "name", e.Name, "payload", e.Payload, "level", sentinelLevels[e.Level].name,
+	n.emit(event.Sentinel, "name", e.Name, "payload", e.Payload, "level", sentinelLogLevels[e.Level].name,
 		"master", e.Master, "role", role, "instance", e.Instance, "addr", e.Addr)
 }
 
-var sentinelLevels = [...]struct {
+var sentinelLogLevels = [...]struct {
 	name  string
 	level slog.Level
 }{
@@ -48,4 +48,4 @@ var sentinelLevels = [...]struct {
 	sentinel.Warning: {"warning", slog.LevelWarn},
 }
 
-func sentinelLevel(l sentinel.Level) slog.Level { return sentinelLevels[l].level }
+func sentinelLevel(l sentinel.Level) slog.Level { return sentinelLogLevels[l].level }

@@ -24,14 +24,14 @@ import (
 
 // sentinelShell connects the sentinel's state machine to the node. It may be used only between enter and leave.
 type sentinelShell struct {
-	cfg        sentinel.Config
-	state      sentinel.State // as loaded, for the machine to begin with
-	machine    *sentinel.Machine
-	links      *link.Links[sentinel.ConnID, resp.Value]
-	scripts    map[int]context.CancelFunc
-	asked      uint64                     // ID of the last Command
-	answers    map[uint64]sentinel.Answer // by ID of the Command, until cmdSentinel takes them
-	saveFailed bool
+	cfg           sentinel.Config
+	state         sentinel.State // as loaded, for the machine to begin with
+	machine       *sentinel.Machine
+	links         *link.Links[sentinel.ConnID, resp.Value]
+	scripts       map[int]context.CancelFunc
+	lastCommandID uint64                     // ID of the last Command
+	answers       map[uint64]sentinel.Answer // by ID of the Command, until cmdSentinel takes them
+	saveFailed    bool
 }
 
 // ErrSimulatedCrash is the error that Err returns after SENTINEL SIMULATE-FAILURE has ended the node. Its exit status is 99.
@@ -48,15 +48,15 @@ func SentinelArgs(args []string) []string {
 
 // loadSentinel reads the "sentinel …" lines of the configuration. It does nothing in other modes.
 func (n *Node) loadSentinel() error {
-	if !n.set.Sentinel() {
+	if !n.directives.Sentinel() {
 		return nil
 	}
 	s := &sentinelShell{links: n.sentinelLinks(), scripts: map[int]context.CancelFunc{},
 		answers: map[uint64]sentinel.Answer{},
-		cfg: sentinel.Config{Speaks: n.speaks, LogLevel: n.set.String("loglevel"), RequirePass: n.set.String("requirepass"),
-			Age: n.cfg.SentinelAge, Tried: n.cfg.SentinelTried, Resolve: n.resolveHost, Executable: n.executable}}
+		cfg: sentinel.Config{Speaks: n.version, LogLevel: n.directives.String("loglevel"), RequirePass: n.directives.String("requirepass"),
+			Age: n.cfg.SentinelAge, Tried: n.cfg.SentinelTried, Resolve: n.resolveHost, Executable: n.isExecutable}}
 	var directives []sentinel.Directive
-	for _, line := range n.set.SentinelLines() {
+	for _, line := range n.directives.SentinelLines() {
 		directives = append(directives, sentinel.Directive{Args: line.Args, Line: line.Num, Text: line.Text})
 	}
 	state, err := sentinel.Load(directives, s.cfg)
@@ -76,7 +76,7 @@ func (n *Node) loadSentinel() error {
 // checkSentinelFile checks that the sentinel can save its state.
 func (n *Node) checkSentinelFile() error {
 	var err error
-	if path := n.set.File(); path == "" {
+	if path := n.directives.File(); path == "" {
 		err = errors.New("Sentinel needs config file on disk to save state. Exiting...")
 	} else if f, e := os.OpenFile(path, os.O_WRONLY, 0); e != nil {
 		err = fmt.Errorf("Sentinel config file %s is not writable: %w. Exiting...", path, rootCause(e))
@@ -89,8 +89,8 @@ func (n *Node) checkSentinelFile() error {
 	return err
 }
 
-// executable reports whether path is an executable file.
-func (n *Node) executable(path string) bool {
+// isExecutable reports whether path is an executable file.
+func (n *Node) isExecutable(path string) bool {
 	info, err := os.Stat(n.path(path))
 	return err == nil && info.Mode().Perm()&0o111 != 0
 }
@@ -100,7 +100,7 @@ const resolveTimeout = 5 * time.Second
 
 func (n *Node) resolveHost(host string) (string, error) {
 	if n.cfg.Bounds != nil {
-		return literal(host)
+		return resolveLiteral(host)
 	}
 	ctx, cancel := context.WithTimeout(n.host.Context(), resolveTimeout)
 	defer cancel()
@@ -123,7 +123,7 @@ func (n *Node) startSentinel() error {
 	s := n.sentinel
 	s.cfg.Port = n.peerPort()
 	s.machine = sentinel.New(s.cfg, s.state, n.rand)
-	n.armCron()
+	n.startCrons()
 	n.sentinelTick()
 	n.host.Every(s.machine.TickEvery, n.sentinelTick)
 	n.emit(event.Ready, "addr", n.server.Addr().String(), "runid", n.runID)
@@ -132,25 +132,25 @@ func (n *Node) startSentinel() error {
 
 func (n *Node) sentinelTick() {
 	n.sentinel.machine.Tick(n.now)
-	n.sentinelCarryOut()
+	n.runSentinelOutputs()
 }
 
 // sentinelStep passes an input to the state machine and carries out what the machine wants then.
 func (n *Node) sentinelStep(in sentinel.Input) {
 	n.sentinel.machine.Step(n.now, in)
-	n.sentinelCarryOut()
+	n.runSentinelOutputs()
 }
 
-func (n *Node) sentinelCarryOut() {
+func (n *Node) runSentinelOutputs() {
 	for _, out := range n.sentinel.machine.Drain() {
 		if n.host.Ended() {
 			return
 		}
-		n.sentinelOutput(out)
+		n.runSentinelOutput(out)
 	}
 }
 
-func (n *Node) sentinelOutput(out sentinel.Output) {
+func (n *Node) runSentinelOutput(out sentinel.Output) {
 	s := n.sentinel
 	switch out := out.(type) {
 	case sentinel.Save:
@@ -166,10 +166,10 @@ func (n *Node) sentinelOutput(out sentinel.Output) {
 	case sentinel.Log:
 		n.logf(sentinelLevel(out.Level), "%s", out.Text)
 	case sentinel.SetLogLevel:
-		if err := n.set.SetInternal("loglevel", out.Name); err != nil {
+		if err := n.directives.SetInternal("loglevel", out.Name); err != nil {
 			n.warnf("loglevel: %v", err)
 		}
-		n.host.SetLogLevel(n.set.String("loglevel"))
+		n.host.SetLogLevel(n.directives.String("loglevel"))
 	case sentinel.Script:
 		n.runSentinelScript(out)
 	case sentinel.KillScript:

@@ -10,15 +10,15 @@ import (
 	"redislab/node/sentinel"
 )
 
-// notExecutable is the exit status reported for a script that turned out not to be executable.
-const notExecutable = 2
+// exitNotExecutable is the exit status reported for a script that turned out not to be executable.
+const exitNotExecutable = 2
 
 // runSentinelScript starts a script and tells the state machine when it ends. The caller holds the lock. The script does not
 // outlive the node.
 func (n *Node) runSentinelScript(out sentinel.Script) {
 	if n.cfg.Bounds != nil {
 		n.warnf("No program is run here: %q", out.Argv[0])
-		n.sentinelStep(sentinel.ScriptDone{ID: out.ID, Exit: notExecutable})
+		n.sentinelStep(sentinel.ScriptDone{ID: out.ID, Exit: exitNotExecutable})
 		return
 	}
 	ctx, cancel := context.WithCancel(n.host.Context())
@@ -32,7 +32,7 @@ func (n *Node) runSentinelScript(out sentinel.Script) {
 	}
 	if err := cmd.Start(); err != nil {
 		cancel()
-		done := sentinel.ScriptDone{ID: out.ID, Exit: notExecutable}
+		done := sentinel.ScriptDone{ID: out.ID, Exit: exitNotExecutable}
 		if errors.Is(err, syscall.EAGAIN) || errors.Is(err, syscall.ENOMEM) {
 			done = sentinel.ScriptDone{ID: out.ID, Failed: true}
 		}

@@ -14,7 +14,7 @@ type Served struct {
 	Offset int64
 }
 
-func (n *Node) tellServed(c *client, ctx *command.Ctx) {
+func (n *Node) reportServed(c *client, ctx *command.Ctx) {
 	if c.is(flagScript) && n.scripts.run != nil {
 		c = n.scripts.run.caller
 	}

@@ -106,7 +106,7 @@ func waits(t *testing.T, n *Node) {
 			return errors.New("the node has ended")
 		}
 		defer n.leave()
-		if !n.shutting.active {
+		if !n.shutdown.active {
 			return errors.New("no shutdown is waiting")
 		}
 		return nil

@@ -26,9 +26,9 @@ type settings struct {
 	stopWrites       bool
 	minReplicas      int
 	minReplicasLag   int64
-	slowlogSlower    int64
+	slowlogThreshold int64
 	slowlogOff       bool // it takes no entries, and keeps those that it has
-	latencyLimit     int64
+	latencyThreshold int64
 	latencyTracking  bool
 	lazyExpire       bool
 	notify           [256]byte
@@ -37,7 +37,7 @@ type settings struct {
 	replTimeout      int64
 	replPingPeriod   int64
 	activeExpire     bool
-	trackedKeys      int // tracking-table-max-keys
+	maxTrackedKeys   int // tracking-table-max-keys
 }
 
 var zeroStoreStats store.Stats
@@ -45,23 +45,23 @@ var zeroStoreStats store.Stats
 // applySettings puts the directives into effect. changed holds the names that CONFIG SET gave and is nil at the start. If
 // applySettings returns an error, CONFIG SET restores the old values.
 func (n *Node) applySettings(changed []string) error {
-	s := n.set
-	if err := n.cfg.within(s); err != nil {
+	s := n.directives
+	if err := n.cfg.checkBounds(s); err != nil {
 		return err
 	}
-	was, counted := n.settings, n.sizesMatter()
+	was, counted := n.settings, n.limitsClientMemory()
 	n.settings = settings{
 		maxmemory: s.Int("maxmemory"), maxmemoryPolicy: s.String("maxmemory-policy"),
 		maxmemorySamples: int(s.Int("maxmemory-samples")),
-		evictionTime:     evictionTime(int(s.Int("maxmemory-eviction-tenacity"))),
+		evictionTime:     evictionTimeLimit(int(s.Int("maxmemory-eviction-tenacity"))),
 		serveStale:       s.Bool("replica-serve-stale-data"), readOnly: s.Bool("replica-read-only"),
 		stopWrites: s.Bool("stop-writes-on-bgsave-error"), minReplicas: int(s.Int("min-replicas-to-write")),
-		minReplicasLag: s.Int("min-replicas-max-lag"), slowlogSlower: s.Int("slowlog-log-slower-than"),
-		latencyLimit: s.Int("latency-monitor-threshold"), latencyTracking: s.Bool("latency-tracking"),
+		minReplicasLag: s.Int("min-replicas-max-lag"), slowlogThreshold: s.Int("slowlog-log-slower-than"),
+		latencyThreshold: s.Int("latency-monitor-threshold"), latencyTracking: s.Bool("latency-tracking"),
 		lazyExpire: s.Bool("lazyfree-lazy-expire"), notify: notifyClasses(s.NotifyFlags()),
 		hz: s.Int("hz"), timeout: s.Int("timeout"), replTimeout: s.Int("repl-timeout"),
 		replPingPeriod: s.Int("repl-ping-replica-period"), activeExpire: was.activeExpire,
-		trackedKeys: int(s.Int("tracking-table-max-keys")),
+		maxTrackedKeys: int(s.Int("tracking-table-max-keys")),
 	}
 	if changed == nil {
 		n.settings.activeExpire = true
@@ -71,16 +71,16 @@ func (n *Node) applySettings(changed []string) error {
 	n.server.SetKeepAlive(s.Int("tcp-keepalive"))
 	n.host.SetDialSource(s.String("bind-source-addr"))
 	n.outputLimits = s.OutputLimits()
-	n.queryLimit = n.bounded(s.Int("client-query-buffer-limit"), outputShare)
-	n.limitClients(clientLimit(s.Int("maxmemory-clients"), n.settings.maxmemory), counted)
+	n.queryLimit = n.boundedLimit(s.Int("client-query-buffer-limit"), outputLimitFactor)
+	n.setClientLimit(clientLimit(s.Int("maxmemory-clients"), n.settings.maxmemory), counted)
 	n.aof.Configure(n.aofConfig())
 	n.persist.savePoints = len(s.SavePoints()) > 0
 	n.applyClusterOptions()
-	n.access.log.Max = s.Int("acllog-max-len")
-	n.access.users.AllChannels = s.String("acl-pubsub-default") == "allchannels"
+	n.acl.log.Max = s.Int("acllog-max-len")
+	n.acl.users.AllChannels = s.String("acl-pubsub-default") == "allchannels"
 	n.limitSlowlog()
 	n.ks.Limits = store.Limits{
-		Speaks:     n.speaks,
+		Speaks:     n.version,
 		SetEntries: int(s.Int("set-max-listpack-entries")), SetValue: int(s.Int("set-max-listpack-value")),
 		HashEntries: int(s.Int("hash-max-listpack-entries")), HashValue: int(s.Int("hash-max-listpack-value")),
 		ZSetEntries: int(s.Int("zset-max-listpack-entries")), ZSetValue: int(s.Int("zset-max-listpack-value")),
@@ -118,13 +118,13 @@ var settingEffects = []struct {
 }{
 	{"dir", func(n *Node, _ settings) error { return n.changeDir() }},
 	{"requirepass", func(n *Node, _ settings) error {
-		n.access.users.SetPassword(n.set.String("requirepass"))
-		n.guard()
+		n.acl.users.SetPassword(n.directives.String("requirepass"))
+		n.updateAuthRequired()
 		return nil
 	}},
 	{"repl-backlog-size", func(n *Node, _ settings) error { n.resizeBacklog(); return nil }},
 	{"proto-max-bulk-len", func(n *Node, _ settings) error { n.limitsChanged(); return nil }},
-	{"appendonly", func(n *Node, _ settings) error { return n.switchAOF() }},
+	{"appendonly", func(n *Node, _ settings) error { return n.applyAppendOnly() }},
 	{"maxmemory", func(n *Node, _ settings) error { n.maxmemoryChanged(); return nil }},
 	{"maxclients", func(n *Node, _ settings) error { return n.maxClientsChanged() }},
 	{"oom-score-adj", func(n *Node, _ settings) error { return n.applyOOM("oom-score-adj") }},
@@ -138,15 +138,15 @@ var settingEffects = []struct {
 const errListen = "Unable to listen on this port. Check server logs."
 
 func (n *Node) limitSlowlog() {
-	most := int(n.set.Int("slowlog-max-len"))
-	if n.settings.slowlogOff = most == 0 && n.speaks.Behaves(version.Redis74|version.Valkey80); !n.settings.slowlogOff {
-		n.slow.Limit(most)
+	most := int(n.directives.Int("slowlog-max-len"))
+	if n.settings.slowlogOff = most == 0 && n.version.Behaves(version.Redis74|version.Valkey80); !n.settings.slowlogOff {
+		n.slowlog.Limit(most)
 	}
 }
 
 // checkLocale accepts the locales that order strings by their bytes, which is the only order that SORT and scripts have here.
 func (n *Node) checkLocale() error {
-	if slices.Contains([]string{"", "C", "POSIX", "C.UTF-8", "C.utf8"}, n.set.String("locale-collate")) {
+	if slices.Contains([]string{"", "C", "POSIX", "C.UTF-8", "C.utf8"}, n.directives.String("locale-collate")) {
 		return nil
 	}
 	return &config.ArgError{Name: "locale-collate", Reason: "Invalid locale name"}
@@ -166,9 +166,9 @@ func (n *Node) changeDir() error {
 func (n *Node) limitsChanged() {
 	for _, c := range n.clients {
 		limits := resp.DefaultLimits()
-		limits.MaxBulk, limits.Authenticated = n.mostBulk(), !c.needsAuth()
+		limits.MaxBulk, limits.Authenticated = n.maxBulkLen(), !c.needsAuth()
 		if c.is(flagMaster) {
-			limits.MaxBulk = mostFromMaster
+			limits.MaxBulk = maxMasterBulkLen
 		}
 		c.reader.Limits = limits
 	}

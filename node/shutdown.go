@@ -19,8 +19,8 @@ import (
 // shutdownOptions are the options of SHUTDOWN.
 type shutdownOptions struct{ save, nosave, now, force bool }
 
-// take sets the option that word names, and reports whether there is one.
-func (o *shutdownOptions) take(word string) bool {
+// parseOption sets the option that word names, and reports whether there is one.
+func (o *shutdownOptions) parseOption(word string) bool {
 	switch strings.ToLower(word) {
 	case "save":
 		o.save = true
@@ -38,33 +38,33 @@ func (o *shutdownOptions) take(word string) bool {
 
 // shutdownState is a shutdown that waits for replicas to catch up.
 type shutdownState struct {
-	active  bool
-	signal  bool  // a signal asked for it, not a client
-	until   int64 // when it stops waiting (ms)
-	options shutdownOptions
-	callers []*client // clients whose SHUTDOWN has no reply yet
-	over    bool      // the node has ended in good order
-	timer   *host.Timer
+	active    bool
+	signal    bool  // a signal asked for it, not a client
+	deadline  int64 // when it stops waiting (ms)
+	options   shutdownOptions
+	callers   []*client // clients whose SHUTDOWN has no reply yet
+	completed bool      // the node has ended in good order
+	timer     *host.Timer
 }
 
 // Stop ends the node as SIGTERM does: replicas get a chance to catch up, the data set is saved if there are save points, and the
 // pid file is removed. shutdown-on-sigterm may change that. If saving fails, the node continues and Stop returns the error.
-func (n *Node) Stop(ctx context.Context) error { return n.stopOn(ctx, "SIGTERM") }
+func (n *Node) Stop(ctx context.Context) error { return n.stopOnSignal(ctx, "SIGTERM") }
 
 // Interrupt ends the node as SIGINT does, see Stop and shutdown-on-sigint. If a signal has already made the node wait for its
 // replicas, it ends at once, with ErrInsisted.
-func (n *Node) Interrupt(ctx context.Context) error { return n.stopOn(ctx, "SIGINT") }
+func (n *Node) Interrupt(ctx context.Context) error { return n.stopOnSignal(ctx, "SIGINT") }
 
 // ErrInsisted is the error of a node that was interrupted again while it waited for its replicas.
 var ErrInsisted = errors.New("interrupted twice")
 
-func (n *Node) stopOn(ctx context.Context, signal string) error {
+func (n *Node) stopOnSignal(ctx context.Context, signal string) error {
 	defer n.host.Guard()
 	n.host.Look(n.scripts.endDebugging)
 	if !n.enter() {
 		return nil
 	}
-	if signal == "SIGINT" && n.shutting.active && n.shutting.signal {
+	if signal == "SIGINT" && n.shutdown.active && n.shutdown.signal {
 		n.warnf("You insist... exiting now.")
 		n.host.End(ErrInsisted)
 	}
@@ -72,11 +72,11 @@ func (n *Node) stopOn(ctx context.Context, signal string) error {
 	if !n.host.Ended() {
 		n.warnf("Received %s scheduling shutdown...", signal)
 		var o shutdownOptions
-		for _, word := range strings.Fields(n.set.String("shutdown-on-" + strings.ToLower(signal))) {
-			o.take(word) // "default" is no option
+		for _, word := range strings.Fields(n.directives.String("shutdown-on-" + strings.ToLower(signal))) {
+			o.parseOption(word) // "default" is no option
 		}
 		text = n.beginShutdown(nil, o)
-		n.shutting.signal = true
+		n.shutdown.signal = true
 	}
 	n.leave()
 	if text != "" {
@@ -93,24 +93,24 @@ func (n *Node) stopOn(ctx context.Context, signal string) error {
 // beginShutdown starts to shut down. c is the client that asked for it, nil for a signal. The caller holds the lock. If the
 // result is not "", it is the error for the client, and the node continues.
 func (n *Node) beginShutdown(c *client, o shutdownOptions) string {
-	if n.shutting.active {
+	if n.shutdown.active {
 		n.awaitShutdown(c)
 		return ""
 	}
-	wait := time.Duration(n.set.Int("shutdown-timeout")) * time.Second
+	wait := time.Duration(n.directives.Int("shutdown-timeout")) * time.Second
 	n.emit(event.Stopping)
-	if c != nil && n.speaks.Behaves(version.Valkey80) {
-		n.routinef("User requested shutdown... (user request from '%s')", c.logLine())
+	if c != nil && n.version.Behaves(version.Valkey80) {
+		n.logLifecycle("User requested shutdown... (user request from '%s')", c.logLine())
 	} else {
-		n.routinef("User requested shutdown...")
+		n.logLifecycle("User requested shutdown...")
 	}
-	n.tellSupervisor("STOPPING=1")
+	n.notifySupervisor("STOPPING=1")
 	if !o.now && wait > 0 && n.replicasBehind() {
 		n.noticef("Waiting for replicas before shutting down.")
-		n.shutting = shutdownState{active: true, until: n.nowMs + wait.Milliseconds(), options: o}
+		n.shutdown = shutdownState{active: true, deadline: n.nowMs + wait.Milliseconds(), options: o}
 		n.awaitShutdown(c)
-		n.pauseClients(false, n.shutting.until)
-		n.shutting.timer = n.host.AfterFunc(wait, n.finishShutdown)
+		n.pauseClients(false, n.shutdown.deadline)
+		n.shutdown.timer = n.host.AfterFunc(wait, n.finishShutdown)
 		return ""
 	}
 	return n.shutdownNow(o)
@@ -119,22 +119,22 @@ func (n *Node) beginShutdown(c *client, o shutdownOptions) string {
 // awaitShutdown blocks the client until the shutdown is over. It does nothing if c is nil.
 func (n *Node) awaitShutdown(c *client) {
 	if c != nil {
-		c.block = &blocked{shutdown: true}
-		n.waiting.count++
-		n.shutting.callers = append(n.shutting.callers, c)
+		c.block = &blockState{shutdown: true}
+		n.blockedClients.count++
+		n.shutdown.callers = append(n.shutdown.callers, c)
 	}
 }
 
 // shutdownFailed replies to the clients that wait for a shutdown that will not happen.
 func (n *Node) shutdownFailed() {
-	for _, c := range slices.Clone(n.shutting.callers) {
+	for _, c := range slices.Clone(n.shutdown.callers) {
 		n.unblock(c)
-		mark := c.begin()
+		mark := c.beginReply()
 		c.w.Error(command.ErrShutdown)
 		c.afterReply(mark)
 		n.resuming = append(n.resuming, c)
 	}
-	n.shutting = shutdownState{}
+	n.shutdown = shutdownState{}
 	n.unpause()
 }
 
@@ -155,7 +155,7 @@ func (n *Node) logReplicas() {
 		if l.state == online {
 			lag = n.lag(l)
 		}
-		n.routinef("Lagging replica %s reported offset %d behind master, lag=%d, state=%s.", l.name(), n.history.Offset-l.ackOffset, lag, l.state)
+		n.logLifecycle("Lagging replica %s reported offset %d behind master, lag=%d, state=%s.", l.name(), n.history.Offset-l.ackOffset, lag, l.state)
 	}
 	if all > 0 {
 		n.noticef("%d of %d replicas are in sync when shutting down.", all-behind, all)
@@ -163,14 +163,14 @@ func (n *Node) logReplicas() {
 }
 
 func (n *Node) shutdownInfo(t *infoText) {
-	if n.shutting.active {
-		t.line("shutdown_in_milliseconds", n.shutting.until-n.nowMs)
+	if n.shutdown.active {
+		t.line("shutdown_in_milliseconds", n.shutdown.deadline-n.nowMs)
 	}
 }
 
 // finishShutdown ends a shutdown's wait for replicas and shuts down.
 func (n *Node) finishShutdown() {
-	s := n.shutting
+	s := n.shutdown
 	if !s.active {
 		return
 	}
@@ -182,10 +182,10 @@ func (n *Node) finishShutdown() {
 
 // abortShutdown cancels a shutdown that waits for replicas, and reports whether there was one.
 func (n *Node) abortShutdown() bool {
-	if !n.shutting.active {
+	if !n.shutdown.active {
 		return false
 	}
-	n.shutting.timer.Stop()
+	n.shutdown.timer.Stop()
 	n.shutdownFailed()
 	n.noticef("Shutdown manually aborted.")
 	return true
@@ -193,7 +193,7 @@ func (n *Node) abortShutdown() bool {
 
 // Parting implements transport.Parting: replicas are still sent what they lack, but nobody waits for those that do not read.
 func (c *client) Parting() bool {
-	return c.n.shutting.over && c.replica != nil && c.replica.state == online
+	return c.n.shutdown.completed && c.replica != nil && c.replica.state == online
 }
 
 // shutdownNow saves the data if necessary and ends the node. If the result is not "", it is the error for the client, and the
@@ -204,16 +204,16 @@ func (n *Node) shutdownNow(o shutdownOptions) string {
 		n.warnf("Errors trying to shut down the server. Check the logs for more information.")
 		return command.ErrShutdown
 	}
-	if name := n.set.String("pidfile"); name != "" && n.wrotePID {
+	if name := n.directives.String("pidfile"); name != "" && n.wrotePID {
 		n.noticef("Removing the pid file.")
 		files.Remove(n.path(name))
 	}
-	name := n.speaks.Product()
+	name := n.version.Product()
 	if n.sentinel != nil {
 		name = "Sentinel"
 	}
 	n.warnf("%s is now ready to exit, bye bye...", name)
-	n.shutting.over = true
+	n.shutdown.completed = true
 	n.host.End(nil)
 	return ""
 }
@@ -229,7 +229,7 @@ func (n *Node) finalSave(o shutdownOptions) bool {
 		return true
 	}
 	n.noticef("Saving the final RDB snapshot before exiting.")
-	n.tellSupervisor("STATUS=Saving the final RDB snapshot")
+	n.notifySupervisor("STATUS=Saving the final RDB snapshot")
 	if r := n.persist.running; r != nil {
 		n.persist.endSnapshot(r)
 	}
@@ -239,7 +239,7 @@ func (n *Node) finalSave(o shutdownOptions) bool {
 		n.warnf("Error trying to save the DB. Exit anyway.")
 	default:
 		n.warnf("Error trying to save the DB, can't exit.")
-		n.tellSupervisor("STATUS=Error trying to save the DB, can't exit.")
+		n.notifySupervisor("STATUS=Error trying to save the DB, can't exit.")
 		return false
 	}
 	return true
@@ -247,7 +247,7 @@ func (n *Node) finalSave(o shutdownOptions) bool {
 
 // writePID writes pidfile if one is configured and the node has the process to itself.
 func (n *Node) writePID() error {
-	name := n.set.String("pidfile")
+	name := n.directives.String("pidfile")
 	if name == "" || !n.cfg.OwnProcess {
 		return nil
 	}

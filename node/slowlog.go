@@ -8,8 +8,8 @@ import (
 func (n *Node) slowlogHandlers() map[string]command.Handler {
 	return map[string]command.Handler{
 		"slowlog|get":   n.slowlogGet,
-		"slowlog|len":   func(ctx *command.Ctx) { ctx.Int(int64(n.slow.Len())) },
-		"slowlog|reset": func(ctx *command.Ctx) { n.slow.Reset(); ctx.OK() },
+		"slowlog|len":   func(ctx *command.Ctx) { ctx.Int(int64(n.slowlog.Len())) },
+		"slowlog|reset": func(ctx *command.Ctx) { n.slowlog.Reset(); ctx.OK() },
 		"slowlog|help":  command.ReplyHelp,
 	}
 }
@@ -28,7 +28,7 @@ func (n *Node) slowlogGet(ctx *command.Ctx) {
 		ctx.Error(command.UnknownSubcommandOrArgs(ctx.Argv))
 		return
 	}
-	latest := n.slow.Latest(int(count))
+	latest := n.slowlog.Latest(int(count))
 	ctx.Array(len(latest))
 	for _, e := range latest {
 		ctx.Array(6)

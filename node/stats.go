@@ -14,7 +14,7 @@ type stats struct {
 	inputBytes, outputBytes                   int64
 	inputReplBytes, outputReplBytes           int64
 	errorReplies                              int64
-	errorsBooked                              int64 // those of errorReplies that no longer make the current command count as failed
+	errorsAttributed                          int64 // those of errorReplies that no longer make the current command count as failed
 	outputLimitDisconnects                    int64
 	queryLimitDisconnects                     int64
 	syncFull, syncPartialOK, syncPartialError int64
@@ -43,10 +43,10 @@ const (
 	histMax = int64(time.Second)
 )
 
-// account counts a command that was run, and its time. A command that blocks counts as a call at once; its time counts when it is
+// recordCall counts a command that was run, and its time. A command that blocks counts as a call at once; its time counts when it is
 // served.
-func (n *Node) account(c *client, spec *command.Spec, argv [][]byte, took time.Duration, failed bool) {
-	if n.unit == 1 { // EXEC and scripts include the time of their commands
+func (n *Node) recordCall(c *client, spec *command.Spec, argv [][]byte, took time.Duration, failed bool) {
+	if n.unitDepth == 1 { // EXEC and scripts include the time of their commands
 		n.stats.loop.commands += took
 	}
 	if !n.loading.active {
@@ -62,16 +62,16 @@ func (n *Node) account(c *client, spec *command.Spec, argv [][]byte, took time.D
 	switch b := c.block; {
 	case c.ctx.Blocked != nil:
 		return
-	case b != nil && b.wait:
+	case b != nil && b.forAcks:
 		b.spec = spec
 		return
 	case b != nil:
 		took += b.took
 	}
-	n.accountTime(c, spec, argv, took)
+	n.recordCallTime(c, spec, argv, took)
 }
 
-func (n *Node) accountTime(c *client, spec *command.Spec, argv [][]byte, took time.Duration) {
+func (n *Node) recordCallTime(c *client, spec *command.Spec, argv [][]byte, took time.Duration) {
 	if c.is(flagScript) && n.current != nil {
 		n.current.commands++
 	}
@@ -83,27 +83,27 @@ func (n *Node) accountTime(c *client, spec *command.Spec, argv [][]byte, took ti
 		}
 		st.hist.Add(min(max(int64(took), histMin), histMax))
 	}
-	if limit := n.settings.slowlogSlower; limit >= 0 && usec >= limit && !n.settings.slowlogOff && spec.Flags&command.SkipSlowlog == 0 {
-		n.slow.Add(metrics.SlowCommand{At: n.nowMs / 1000, Microseconds: usec, Client: c.peerName(), Name: c.name}, redacted(n.set, spec, argv))
+	if limit := n.settings.slowlogThreshold; limit >= 0 && usec >= limit && !n.settings.slowlogOff && spec.Flags&command.SkipSlowlog == 0 {
+		n.slowlog.Add(metrics.SlowCommand{At: n.nowMs / 1000, Microseconds: usec, Client: c.peerName(), Name: c.name}, redacted(n.directives, spec, argv))
 	}
 	event := "command"
 	if spec.Flags&command.Fast != 0 {
 		event = "fast-command"
 	}
-	n.noteLatency(event, took)
+	n.recordLatency(event, took)
 }
 
-// longestCode is the longest first word of an error that counts as the error's code.
-const longestCode = 30
+// maxErrorCodeLen is the longest first word of an error that counts as the error's code.
+const maxErrorCodeLen = 30
 
-// noteError counts an error reply; line starts with its code, if it has one.
-func (n *Node) noteError(line []byte) {
+// recordError counts an error reply; line starts with its code, if it has one.
+func (n *Node) recordError(line []byte) {
 	code := []byte("ERR")
-	if end := bytes.IndexByte(line[:min(len(line), longestCode+1)], ' '); end >= 0 {
+	if end := bytes.IndexByte(line[:min(len(line), maxErrorCodeLen+1)], ' '); end >= 0 {
 		code = line[:end]
 	}
-	if n.scripts.counted {
-		n.scripts.counted = false
+	if n.scripts.errorCounted {
+		n.scripts.errorCounted = false
 		return
 	}
 	n.stats.errorReplies++

@@ -15,8 +15,8 @@ import (
 	"redislab/node/secure"
 )
 
-// security is what new connections are secured with. The goroutines that accept and dial read it without the lock.
-type security struct {
+// tlsState is what new connections are secured with. The goroutines that accept and dial read it without the lock.
+type tlsState struct {
 	config atomic.Pointer[secure.Config] // nil until a directive asks for one
 	auth   atomic.Pointer[string]        // tls-auth-clients
 
@@ -41,20 +41,20 @@ func tlsSettings(s *config.Set) secure.Settings {
 
 // loadTLS loads what new connections are secured with. If that fails, it logs why and keeps what there was.
 func (n *Node) loadTLS() error {
-	s := tlsSettings(n.set)
+	s := tlsSettings(n.directives)
 	s.Now = n.host.Now
 	c, err := secure.Load(s, tlsFiles(n.path))
 	if err != nil {
 		n.warnf("%v", err)
 		return err
 	}
-	n.security.config.Store(c)
+	n.tls.config.Store(c)
 	return nil
 }
 
 // wantsTLS reports whether a directive asks for any secured connection.
 func (n *Node) wantsTLS() bool {
-	return n.set.Int("tls-port") != 0 || n.set.Bool("tls-replication") || n.set.Bool("tls-cluster")
+	return n.directives.Int("tls-port") != 0 || n.directives.Bool("tls-replication") || n.directives.Bool("tls-cluster")
 }
 
 func (n *Node) startTLS() error {
@@ -77,7 +77,7 @@ func (n *Node) tlsChanged(changed []string) error {
 	if at >= 0 && n.wantsTLS() && n.loadTLS() != nil {
 		return &config.ArgError{Name: changed[at], Reason: errTLS}
 	}
-	if slices.Contains(changed, "tls-port") && n.security.config.Load() == nil && n.loadTLS() != nil {
+	if slices.Contains(changed, "tls-port") && n.tls.config.Load() == nil && n.loadTLS() != nil {
 		return &config.ArgError{Name: "tls-port", Reason: errTLS}
 	}
 	return nil
@@ -85,25 +85,25 @@ func (n *Node) tlsChanged(changed []string) error {
 
 // beginTLS secures a connection that a client has made.
 func (n *Node) beginTLS(conn net.Conn) *tls.Conn {
-	return n.security.config.Load().Accept(conn, *n.security.auth.Load())
+	return n.tls.config.Load().Accept(conn, *n.tls.auth.Load())
 }
 
 // applyTLS applies the directives that concern new connections.
 func (n *Node) applyTLS() {
-	auth := n.set.String("tls-auth-clients")
-	n.security.auth.Store(&auth)
-	n.security.replication.Store(n.set.Bool("tls-replication"))
-	n.security.cluster.Store(n.set.Bool("tls-cluster"))
+	auth := n.directives.String("tls-auth-clients")
+	n.tls.auth.Store(&auth)
+	n.tls.replication.Store(n.directives.Bool("tls-replication"))
+	n.tls.cluster.Store(n.directives.Bool("tls-cluster"))
 }
 
 // dialReplication connects to a master or, in sentinel mode, to another instance.
 func (n *Node) dialReplication(ctx context.Context, addr string) (net.Conn, error) {
-	return n.dial(ctx, addr, n.security.replication.Load())
+	return n.dial(ctx, addr, n.tls.replication.Load())
 }
 
 // dialCluster connects to another node of the cluster or, for MIGRATE, to any node.
 func (n *Node) dialCluster(ctx context.Context, addr string) (net.Conn, error) {
-	return n.dial(ctx, addr, n.security.cluster.Load())
+	return n.dial(ctx, addr, n.tls.cluster.Load())
 }
 
 func (n *Node) dial(ctx context.Context, addr string, secured bool) (net.Conn, error) {
@@ -111,7 +111,7 @@ func (n *Node) dial(ctx context.Context, addr string, secured bool) (net.Conn, e
 	if err != nil || !secured {
 		return conn, err
 	}
-	c := tls.Client(conn, n.security.config.Load().Client())
+	c := tls.Client(conn, n.tls.config.Load().Client())
 	if err := c.HandshakeContext(ctx); err != nil {
 		conn.Close()
 		return nil, fmt.Errorf("securing the connection to %s: %w", addr, err)

@@ -14,10 +14,10 @@ type Trouble struct {
 	Late  time.Duration // delays all of that; others are served meanwhile
 }
 
-// trouble asks Config.Trouble what should go wrong with a client's command. It asks only once about a command that is delayed.
-func (n *Node) trouble(c *client, spec *command.Spec, argv [][]byte) Trouble {
-	if c.late != nil {
-		return *c.late
+// injectedFault asks Config.Trouble what should go wrong with a client's command. It asks only once about a command that is delayed.
+func (n *Node) injectedFault(c *client, spec *command.Spec, argv [][]byte) Trouble {
+	if c.delayedFault != nil {
+		return *c.delayedFault
 	}
 	if n.cfg.Trouble == nil || c.is(flagMaster|flagReplica) {
 		return Trouble{}
@@ -33,17 +33,17 @@ func (n *Node) trouble(c *client, spec *command.Spec, argv [][]byte) Trouble {
 	})
 }
 
-// holdBack delays a command by t.Late and then runs it with the rest of its trouble.
-func (n *Node) holdBack(c *client, argv [][]byte, t Trouble) {
-	c.block = &blocked{paused: true, argv: copyArgs(argv)}
+// delayCommand delays a command by t.Late and then runs it with the rest of its trouble.
+func (n *Node) delayCommand(c *client, argv [][]byte, t Trouble) {
+	c.block = &blockState{paused: true, argv: copyArgs(argv)}
 	c.flags |= flagPaused // so that ASKING and CLIENT CACHING still apply to it then
-	n.armBlock(c, t.Late, func() {
+	n.startBlockTimer(c, t.Late, func() {
 		argv, t := c.block.argv, t
 		t.Late = 0
 		n.unblock(c)
-		c.late = &t
+		c.delayedFault = &t
 		c.process(argv)
-		c.late = nil
+		c.delayedFault = nil
 		n.resuming = append(n.resuming, c)
 	})
 }

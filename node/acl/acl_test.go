@@ -151,10 +151,10 @@ func TestLog(t *testing.T) {
 	for i := range 12 {
 		l.Add(Event{Object: string(rune('a' + i)), At: int64(i)})
 	}
-	l.Add(Event{Object: "a", At: 12})          // too far back to be found
-	l.Add(Event{Object: "l", At: 13})          // moves to the front
-	l.Add(Event{Object: "l", At: 13 + lately}) // still recent enough
-	l.Add(Event{Object: "l", At: 14 + 2*lately})
+	l.Add(Event{Object: "a", At: 12})                    // too far back to be found
+	l.Add(Event{Object: "l", At: 13})                    // moves to the front
+	l.Add(Event{Object: "l", At: 13 + groupingWindowMs}) // still recent enough
+	l.Add(Event{Object: "l", At: 14 + 2*groupingWindowMs})
 	var got string
 	for _, e := range l.Last(4) {
 		got += e.Object + string(rune('0'+e.Count))
@@ -181,7 +181,7 @@ func FuzzRules(f *testing.F) {
 		f.Add(rules)
 	}
 	catalog, later := testCatalog(), testCatalog()
-	later.speaks = version.All
+	later.version = version.All
 	sameCommands := func(a, b selector) bool { return a.commands == b.commands }
 	mutate.Fuzz(f, func(t *testing.T, rules string) {
 		if upper := strings.ToUpper(rules); strings.Contains(upper, "W~*") || strings.Contains(upper, "R~*") {

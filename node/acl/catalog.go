@@ -9,11 +9,11 @@ import (
 
 // What later releases have changed.
 const (
-	rulesInOrder    = version.Redis72                    // command rules are described as they were given
-	alwaysSanitized = version.Redis72                    // a new user has the flag sanitize-payload
-	noNestedOpening = version.Redis72                    // a "(" inside a selector is an error
-	loadKeepsUsers  = version.Redis74 | version.Valkey80 // ACL LOAD changes users instead of replacing them
-	emptyLogSkips   = version.Redis74 | version.Valkey80 // a log without room uses up no IDs
+	rulesInOrderSince      = version.Redis72                    // command rules are described as they were given
+	sanitizeByDefaultSince = version.Redis72                    // a new user has the flag sanitize-payload
+	noNestedParenSince     = version.Redis72                    // a "(" inside a selector is an error
+	loadKeepsUsersSince    = version.Redis74 | version.Valkey80 // ACL LOAD changes users instead of replacing them
+	emptyLogSkipsIDsSince  = version.Redis74 | version.Valkey80 // a log without room uses up no IDs
 )
 
 // Command is something that rules can name: a command, or a sub-command by its full name ("config|get").
@@ -24,16 +24,16 @@ type Command struct {
 
 // Catalog numbers the commands and holds their categories. It never changes, so any number of Users may share it.
 type Catalog struct {
-	speaks     version.Version
-	names      []string
-	ids        map[string]int
-	subs       []int // number of sub-commands that follow a command
-	categories [len(categoryNames)]category
+	version          version.Version
+	names            []string
+	ids              map[string]int
+	subcommandCounts []int // number of sub-commands that follow a command
+	categories       [len(categoryNames)]category
 }
 
 type category struct {
-	members set // the commands in the category itself
-	reached set // … and the sub-commands of its members
+	members         commandSet // the commands in the category itself
+	withSubcommands commandSet // … and the sub-commands of its members
 }
 
 // categoryNames are the categories of Redis 7.0 in its order, which decides how rules are described.
@@ -47,17 +47,17 @@ func Categories() []string { return categoryNames[:] }
 
 // NewCatalog returns a catalog whose users follow the rules of version v. Sub-commands must follow their command.
 func NewCatalog(v version.Version, commands []Command) *Catalog {
-	if len(commands) > future {
-		panic(fmt.Sprintf("acl: %d commands, there is room for %d", len(commands), future))
+	if len(commands) > futureCommandsBit {
+		panic(fmt.Sprintf("acl: %d commands, there is room for %d", len(commands), futureCommandsBit))
 	}
 	c := &Catalog{
-		speaks: v, names: make([]string, len(commands)), ids: make(map[string]int, len(commands)), subs: make([]int, len(commands)),
+		version: v, names: make([]string, len(commands)), ids: make(map[string]int, len(commands)), subcommandCounts: make([]int, len(commands)),
 	}
 	parent := 0
 	for i, command := range commands {
 		c.names[i], c.ids[command.Name] = command.Name, i
 		if strings.Contains(command.Name, "|") {
-			c.subs[parent]++
+			c.subcommandCounts[parent]++
 		} else {
 			parent = i
 		}
@@ -65,9 +65,9 @@ func NewCatalog(v version.Version, commands []Command) *Catalog {
 	for i, command := range commands {
 		for _, name := range command.Categories {
 			if at := categoryID(name); at >= 0 {
-				group, all := &c.categories[at], c.all(i)
+				group, all := &c.categories[at], c.withSubcommands(i)
 				group.members.add(i)
-				group.reached.change(&all, true)
+				group.withSubcommands.addOrRemove(&all, true)
 			}
 		}
 	}
@@ -96,9 +96,9 @@ func (c *Catalog) In(name string) (commands []string, ok bool) {
 	return commands, true
 }
 
-// all returns the set of a command and its sub-commands.
-func (c *Catalog) all(id int) (s set) {
-	for i := range c.subs[id] + 1 {
+// withSubcommands returns the set of a command and its sub-commands.
+func (c *Catalog) withSubcommands(id int) (s commandSet) {
+	for i := range c.subcommandCounts[id] + 1 {
 		s.add(id + i)
 	}
 	return s

@@ -97,39 +97,39 @@ func (s *selector) describeChannels() string {
 // describeCommands returns the command rules. Given in order, they name no command that the user didn't name. So an older server can
 // read them, although it lacks some commands of a category.
 func (s *selector) describeCommands(c *Catalog) string {
-	if !c.speaks.Behaves(rulesInOrder) {
+	if !c.version.Behaves(rulesInOrderSince) {
 		return s.deriveCommands(c)
 	}
 	first := "-@all"
-	if s.commands.has(future) {
+	if s.commands.has(futureCommandsBit) {
 		first = "+@all"
 	}
-	return strings.Join(append([]string{first}, s.given...), " ")
+	return strings.Join(append([]string{first}, s.commandRules...), " ")
 }
 
 // deriveCommands finds rules that allow the same commands: first all or none, then the categories that come nearest, then single
 // commands. It tracks what the rules allow so far, so that it adds only what is still wrong.
 func (s *selector) deriveCommands(c *Catalog) string {
-	words, sign, said := []string{"-@all"}, "+", set{}
-	if s.commands.has(future) {
-		words, sign, said = []string{"+@all"}, "-", everything()
+	words, sign, said := []string{"-@all"}, "+", commandSet{}
+	if s.commands.has(futureCommandsBit) {
+		words, sign, said = []string{"+@all"}, "-", allCommands()
 	}
 	add := sign == "+"
 	left, used := s.commands, [len(categoryNames)]bool{}
 	for {
-		at := c.nearest(&left, add, &used)
+		at := c.bestCategory(&left, add, &used)
 		if at < 0 {
 			break
 		}
 		used[at] = true
-		said.change(&c.categories[at].reached, add)
-		left.change(&c.categories[at].reached, !add)
+		said.addOrRemove(&c.categories[at].withSubcommands, add)
+		left.addOrRemove(&c.categories[at].withSubcommands, !add)
 		words = append(words, sign+"@"+categoryNames[at])
 	}
 	for id, name := range c.names {
 		if allowed := s.commands.has(id); allowed != said.has(id) {
-			all := c.all(id)
-			said.change(&all, allowed)
+			all := c.withSubcommands(id)
+			said.addOrRemove(&all, allowed)
 			words = append(words, map[bool]string{true: "+", false: "-"}[allowed]+name)
 		}
 		if s.commands.has(id) {
@@ -142,9 +142,9 @@ func (s *selector) deriveCommands(c *Catalog) string {
 	return strings.Join(words, " ")
 }
 
-// nearest returns the category for the next rule, or -1 if there is none. More than half of its commands must need the change. Among such
+// bestCategory returns the category for the next rule, or -1 if there is none. More than half of its commands must need the change. Among such
 // categories, it chooses the one with the fewest commands that don't.
-func (c *Catalog) nearest(left *set, add bool, used *[len(categoryNames)]bool) int {
+func (c *Catalog) bestCategory(left *commandSet, add bool, used *[len(categoryNames)]bool) int {
 	best, fewest, most := -1, math.MaxInt, 0
 	for at := range c.categories {
 		if used[at] {

@@ -15,10 +15,10 @@ type Loaded struct {
 // Load replaces all users by those in the text of an ACL file. If anything in the text is wrong, nothing changes, and the error lists
 // everything that is; name is the file's name in it.
 func (us *Users) Load(name, text string) (done Loaded, err error) {
-	f := fileReader{ruler: us.ruler(), name: name, users: map[string]*User{}}
+	f := fileReader{ruleApplier: us.ruleApplier(), name: name, users: map[string]*User{}}
 	for i, line := range strings.Split(text, "\n") {
 		if line = strings.Trim(line, " \t\r\n"); line != "" {
-			f.line(i+1, strings.Split(line, " "))
+			f.parseLine(i+1, strings.Split(line, " "))
 		}
 	}
 	if f.problems.Len() > 0 {
@@ -34,7 +34,7 @@ func (us *Users) Load(name, text string) (done Loaded, err error) {
 	for _, name := range us.Names() {
 		switch old, u := us.byName[name], f.users[name]; {
 		case name == Default:
-		case u == nil || !us.catalog.speaks.Behaves(loadKeepsUsers):
+		case u == nil || !us.catalog.version.Behaves(loadKeepsUsersSince):
 			done.Gone = append(done.Gone, old)
 		default:
 			if old.HasChannels() {
@@ -49,35 +49,35 @@ func (us *Users) Load(name, text string) (done Loaded, err error) {
 
 // fileReader creates users from the lines of an ACL file, and collects the errors in Redis's words.
 type fileReader struct {
-	ruler
+	ruleApplier
 	name     string
 	users    map[string]*User
 	problems strings.Builder
 }
 
-func (f *fileReader) problem(format string, args ...any) {
+func (f *fileReader) addProblem(format string, args ...any) {
 	fmt.Fprintf(&f.problems, format+" ", args...)
 }
 
-func (f *fileReader) line(num int, words []string) {
+func (f *fileReader) parseLine(num int, words []string) {
 	if words[0] != "user" || len(words) < 2 {
-		f.problem("%s:%d should start with user keyword followed by the username.", f.name, num)
+		f.addProblem("%s:%d should start with user keyword followed by the username.", f.name, num)
 		return
 	}
 	name := words[1]
-	if hasBlank(name) {
-		f.problem("'%s:%d: username '%s' contains invalid characters.", f.name, num, name)
+	if hasSpace(name) {
+		f.addProblem("'%s:%d: username '%s' contains invalid characters.", f.name, num, name)
 		return
 	}
 	if f.users[name] != nil {
-		f.problem("WARNING: Duplicate user '%s' found on line %d.", name, num)
+		f.addProblem("WARNING: Duplicate user '%s' found on line %d.", name, num)
 		return
 	}
 	u := f.newUser(name)
 	f.users[name] = u
 	rules, err := f.joinSelectors(words[2:])
 	if err != nil { // Redis crashes here
-		f.problem("%s:%d: Unmatched parenthesis in selector definition.", f.name, num)
+		f.addProblem("%s:%d: Unmatched parenthesis in selector definition.", f.name, num)
 		return
 	}
 	told := false
@@ -85,10 +85,10 @@ func (f *fileReader) line(num int, words []string) {
 		rule = strings.Trim(rule, "\t\r\n")
 		switch err := f.apply(u, rule); {
 		case errors.Is(err, ErrUnknown):
-			f.problem("%s:%d: Error in applying operation '%s': %v.", f.name, num, rule, err)
+			f.addProblem("%s:%d: Error in applying operation '%s': %v.", f.name, num, rule, err)
 		case err != nil && !told: // others may only follow from the first one, and may show a password
 			told = true
-			f.problem("%s:%d: %v.", f.name, num, err)
+			f.addProblem("%s:%d: %v.", f.name, num, err)
 		}
 	}
 }

@@ -25,24 +25,24 @@ type Log struct {
 }
 
 const (
-	compared = 10     // number of the newest events that a new one is compared with
-	lately   = 60_000 // largest time between two similar events, in milliseconds
+	maxComparedEvents = 10     // number of the newest events that a new one is compared with
+	groupingWindowMs  = 60_000 // largest time between two similar events, in milliseconds
 )
 
-func (e *Event) like(other *Event) bool {
+func (e *Event) similarTo(other *Event) bool {
 	return e.Reason == other.Reason && e.Context == other.Context && e.Object == other.Object && e.User == other.User &&
-		max(e.At-other.At, other.At-e.At) <= lately
+		max(e.At-other.At, other.At-e.At) <= groupingWindowMs
 }
 
 // Add records an event.
 func (l *Log) Add(e Event) {
-	if l.Max == 0 && l.Speaks.Behaves(emptyLogSkips) {
+	if l.Max == 0 && l.Speaks.Behaves(emptyLogSkipsIDsSince) {
 		l.Reset()
 		return
 	}
 	e.Count, e.ID, e.Created = 1, l.nextID, e.At
-	for i := len(l.events) - 1; i >= max(0, len(l.events)-compared); i-- {
-		if old := l.events[i]; e.like(&old) {
+	for i := len(l.events) - 1; i >= max(0, len(l.events)-maxComparedEvents); i-- {
+		if old := l.events[i]; e.similarTo(&old) {
 			e.Count, e.ID, e.Created = old.Count+1, old.ID, old.Created
 			l.events = append(append(l.events[:i], l.events[i+1:]...), e)
 			return

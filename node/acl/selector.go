@@ -10,9 +10,9 @@ import (
 
 // selector is one set of rights: commands on keys and channels.
 type selector struct {
-	commands  set
-	firstArgs map[int][]string // for commands that are allowed only with one of these first arguments
-	given     []string         // the command rules since the last +@all or -@all, without those that a later one repeats
+	commands     commandSet
+	firstArgs    map[int][]string // for commands that are allowed only with one of these first arguments
+	commandRules []string         // the command rules since the last +@all or -@all, without those that a later one repeats
 
 	allKeys     bool
 	keys        []keyPattern
@@ -37,7 +37,7 @@ const (
 func (s *selector) clone() selector {
 	own := *s
 	own.keys, own.channels, own.firstArgs = slices.Clone(s.keys), slices.Clone(s.channels), maps.Clone(s.firstArgs)
-	own.given = slices.Clone(s.given)
+	own.commandRules = slices.Clone(s.commandRules)
 	for id, args := range own.firstArgs {
 		own.firstArgs[id] = slices.Clone(args)
 	}
@@ -58,17 +58,17 @@ func (s *selector) apply(c *Catalog, rule string) error {
 	case "resetchannels":
 		s.allChannels, s.channels = false, nil
 	case "allcommands", "+@all":
-		s.commands, s.firstArgs, s.given = everything(), nil, nil
+		s.commands, s.firstArgs, s.commandRules = allCommands(), nil, nil
 	case "nocommands", "-@all":
-		s.commands, s.firstArgs, s.given = set{}, nil, nil
+		s.commands, s.firstArgs, s.commandRules = commandSet{}, nil, nil
 	default:
-		return s.applyWith(c, rule[0], rule[1:])
+		return s.applySigned(c, rule[0], rule[1:])
 	}
 	return nil
 }
 
-// applyWith applies a rule that begins with a sign.
-func (s *selector) applyWith(c *Catalog, sign byte, rest string) error {
+// applySigned applies a rule that begins with a sign.
+func (s *selector) applySigned(c *Catalog, sign byte, rest string) error {
 	switch sign {
 	case '~':
 		return s.addKeys(Read|Write, rest)
@@ -84,7 +84,7 @@ func (s *selector) applyWith(c *Catalog, sign byte, rest string) error {
 		if err := s.changeCommands(c, rest, sign == '+'); err != nil {
 			return err
 		}
-		s.note(sign, lower(rest))
+		s.recordRule(sign, lower(rest))
 		return nil
 	}
 	return errSyntax
@@ -96,18 +96,18 @@ func (s *selector) changeCommands(c *Catalog, name string, allow bool) error {
 		return s.changeCategory(c, category, allow)
 	}
 	if allow && strings.Contains(name, "|") {
-		return s.allowPart(c, name)
+		return s.allowSubcommand(c, name)
 	}
 	return s.changeCommand(c, lower(name), allow)
 }
 
-// note keeps a command rule. It replaces the earlier rules about the same name and about parts of it.
-func (s *selector) note(sign byte, name string) {
-	s.given = slices.DeleteFunc(s.given, func(rule string) bool {
+// recordRule keeps a command rule. It replaces the earlier rules about the same name and about parts of it.
+func (s *selector) recordRule(sign byte, name string) {
+	s.commandRules = slices.DeleteFunc(s.commandRules, func(rule string) bool {
 		rest, found := strings.CutPrefix(rule[1:], name)
 		return found && (rest == "" || rest[0] == '|')
 	})
-	s.given = append(s.given, string(sign)+name)
+	s.commandRules = append(s.commandRules, string(sign)+name)
 }
 
 // cutAccess parses the "RW~" of "%RW~pattern". Like Redis, it does not insist on the ~.
@@ -127,7 +127,7 @@ func (s *selector) addKeys(access Access, pattern string) error {
 	switch {
 	case s.allKeys:
 		return errAllKeys
-	case hasBlank(pattern):
+	case hasSpace(pattern):
 		return errSyntax
 	}
 	at := slices.IndexFunc(s.keys, func(k keyPattern) bool { return k.pattern == pattern })
@@ -143,7 +143,7 @@ func (s *selector) addChannels(pattern string) error {
 	switch {
 	case s.allChannels:
 		return errAllChans
-	case hasBlank(pattern):
+	case hasSpace(pattern):
 		return errSyntax
 	case !slices.Contains(s.channels, pattern):
 		s.channels = append(s.channels, pattern)
@@ -157,7 +157,7 @@ func (s *selector) changeCategory(c *Catalog, name string, allow bool) error {
 		return ErrUnknown
 	}
 	group := &c.categories[at]
-	s.commands.change(&group.reached, allow)
+	s.commands.addOrRemove(&group.withSubcommands, allow)
 	maps.DeleteFunc(s.firstArgs, func(id int, _ []string) bool { return group.members.has(id) })
 	return nil
 }
@@ -167,14 +167,14 @@ func (s *selector) changeCommand(c *Catalog, name string, allow bool) error {
 	if id < 0 {
 		return ErrUnknown
 	}
-	all := c.all(id)
-	s.commands.change(&all, allow)
+	all := c.withSubcommands(id)
+	s.commands.addOrRemove(&all, allow)
 	delete(s.firstArgs, id)
 	return nil
 }
 
-// allowPart allows a sub-command or, for a command that has none, a certain first argument.
-func (s *selector) allowPart(c *Catalog, name string) error {
+// allowSubcommand allows a sub-command or, for a command that has none, a certain first argument.
+func (s *selector) allowSubcommand(c *Catalog, name string) error {
 	at := strings.LastIndexByte(name, '|')
 	id, arg := c.ID(lower(name[:at])), name[at+1:]
 	switch {
@@ -182,9 +182,9 @@ func (s *selector) allowPart(c *Catalog, name string) error {
 		return ErrUnknown
 	case strings.Contains(name[:at], "|"):
 		return errFirstArg
-	case arg == "" || hasBlank(arg): // Redis accepts blanks, and then cannot read its own file
+	case arg == "" || hasSpace(arg): // Redis accepts blanks, and then cannot read its own file
 		return errSyntax
-	case c.subs[id] > 0:
+	case c.subcommandCounts[id] > 0:
 		return s.changeCommand(c, lower(name), true)
 	case s.allowsFirstArg(id, arg):
 		return nil
@@ -196,8 +196,8 @@ func (s *selector) allowPart(c *Catalog, name string) error {
 	return nil
 }
 
-// hasBlank reports whether a rule with s in it would become two when it is written and read again.
-func hasBlank(s string) bool { return strings.ContainsAny(s, " \t\n\v\f\r\x00") }
+// hasSpace reports whether a rule with s in it would become two when it is written and read again.
+func hasSpace(s string) bool { return strings.ContainsAny(s, " \t\n\v\f\r\x00") }
 
 // allowsKey reports whether a single pattern allows everything that is done to a key.
 func (s *selector) allowsKey(key string, access Access) bool {

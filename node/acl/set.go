@@ -2,27 +2,27 @@ package acl
 
 import "math/bits"
 
-// set is a set of commands, by their numbers. No command has the last number: it says whether the set includes future commands.
-type set [16]uint64
+// commandSet is a set of commands, by their numbers. No command has the last number: it says whether the set includes future commands.
+type commandSet [16]uint64
 
 const (
-	setSize = len(set{}) * 64
-	future  = setSize - 1
+	setSize           = len(commandSet{}) * 64
+	futureCommandsBit = setSize - 1
 )
 
-func everything() (s set) {
+func allCommands() (s commandSet) {
 	for i := range s {
 		s[i] = ^uint64(0)
 	}
 	return s
 }
 
-func (s *set) has(i int) bool { return s[i/64]&(1<<(i%64)) != 0 }
+func (s *commandSet) has(i int) bool { return s[i/64]&(1<<(i%64)) != 0 }
 
-func (s *set) add(i int) { s[i/64] |= 1 << (i % 64) }
+func (s *commandSet) add(i int) { s[i/64] |= 1 << (i % 64) }
 
-// change adds the members of other, or removes them.
-func (s *set) change(other *set, add bool) {
+// addOrRemove adds the members of other, or removes them.
+func (s *commandSet) addOrRemove(other *commandSet, add bool) {
 	for i := range s {
 		if add {
 			s[i] |= other[i]
@@ -33,7 +33,7 @@ func (s *set) change(other *set, add bool) {
 }
 
 // count returns how many members of other are in s, and how many are not.
-func (s *set) count(other *set) (in, out int) {
+func (s *commandSet) count(other *commandSet) (in, out int) {
 	for i := range s {
 		in += bits.OnesCount64(s[i] & other[i])
 		out += bits.OnesCount64(other[i] &^ s[i])

@@ -15,21 +15,21 @@ import (
 type User struct {
 	Name string
 
-	enabled   bool
-	noPass    bool
-	sanitize  string   // the rule about RESTORE's payloads, "" if there was none
-	passwords []string // their SHA-256 in hexadecimal
-	selectors []selector
-	free      bool // one selector allows everything
+	enabled      bool
+	noPass       bool
+	sanitize     string   // the rule about RESTORE's payloads, "" if there was none
+	passwords    []string // their SHA-256 in hexadecimal
+	selectors    []selector
+	unrestricted bool // one selector allows everything
 }
 
 const (
-	sanitized   = "sanitize-payload"
-	unsanitized = "skip-sanitize-payload"
+	sanitizeRule     = "sanitize-payload"
+	skipSanitizeRule = "skip-sanitize-payload"
 )
 
 // Unlimited reports whether the user may do everything, so that nothing need be checked.
-func (u *User) Unlimited() bool { return u == nil || u.free }
+func (u *User) Unlimited() bool { return u == nil || u.unrestricted }
 
 // Enabled reports whether the user can log in.
 func (u *User) Enabled() bool { return u.enabled }
@@ -65,28 +65,28 @@ func (u *User) clone() *User {
 	return &own
 }
 
-// ruler applies rules to users.
-type ruler struct {
+// ruleApplier applies rules to users.
+type ruleApplier struct {
 	catalog     *Catalog
 	allChannels bool // what a new selector begins with
 }
 
-func (r ruler) newUser(name string) *User {
+func (r ruleApplier) newUser(name string) *User {
 	u := &User{Name: name, selectors: []selector{{allChannels: r.allChannels}}}
-	if r.catalog.speaks.Behaves(alwaysSanitized) {
-		u.sanitize = sanitized
+	if r.catalog.version.Behaves(sanitizeByDefaultSince) {
+		u.sanitize = sanitizeRule
 	}
 	return u
 }
 
 // apply applies one rule to a user.
-func (r ruler) apply(u *User, rule string) error {
+func (r ruleApplier) apply(u *User, rule string) error {
 	defer u.refresh()
 	switch word := lower(rule); word {
 	case "":
 	case "on", "off":
 		u.enabled = word == "on"
-	case sanitized, unsanitized:
+	case sanitizeRule, skipSanitizeRule:
 		u.sanitize = word
 	case "nopass", "resetpass":
 		u.noPass, u.passwords = word == "nopass", nil
@@ -94,7 +94,7 @@ func (r ruler) apply(u *User, rule string) error {
 		u.selectors = u.selectors[:1]
 	case "reset":
 		*u = *r.newUser(u.Name)
-		u.sanitize = sanitized
+		u.sanitize = sanitizeRule
 	default:
 		switch {
 		case strings.IndexByte(">#<!", rule[0]) >= 0:
@@ -131,7 +131,7 @@ func (u *User) changePassword(sign byte, given string) error {
 	return nil
 }
 
-func (r ruler) addSelector(u *User, rules string) error {
+func (r ruleApplier) addSelector(u *User, rules string) error {
 	s := selector{allChannels: r.allChannels}
 	words, _ := resp.SplitArgs(rules) // unbalanced quotes give no words, as in Redis
 	for _, rule := range words {
@@ -145,13 +145,13 @@ func (r ruler) addSelector(u *User, rules string) error {
 
 // refresh must be called after each change.
 func (u *User) refresh() {
-	all := everything()
-	u.free = slices.ContainsFunc(u.selectors, func(s selector) bool { return s.allKeys && s.allChannels && s.commands == all })
+	all := allCommands()
+	u.unrestricted = slices.ContainsFunc(u.selectors, func(s selector) bool { return s.allKeys && s.allChannels && s.commands == all })
 }
 
 // joinSelectors joins each "(…)" that is spread over several words into one rule.
-func (r ruler) joinSelectors(words []string) ([]string, error) {
-	strict := r.catalog.speaks != version.All && r.catalog.speaks.Behaves(noNestedOpening) // by default, the files of 7.0 must load
+func (r ruleApplier) joinSelectors(words []string) ([]string, error) {
+	strict := r.catalog.version != version.All && r.catalog.version.Behaves(noNestedParenSince) // by default, the files of 7.0 must load
 	var rules []string
 	open := -1
 	for i, word := range words {

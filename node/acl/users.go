@@ -20,19 +20,19 @@ type Users struct {
 // NewUsers returns Users with only the default user, who may do everything without a password.
 func NewUsers(c *Catalog) *Users {
 	us := &Users{catalog: c, byName: map[string]*User{}}
-	us.byName[Default] = us.ruler().defaultUser()
+	us.byName[Default] = us.ruleApplier().defaultUser()
 	return us
 }
 
-func (r ruler) defaultUser() *User {
+func (r ruleApplier) defaultUser() *User {
 	u := r.newUser(Default)
 	u.enabled, u.noPass = true, true
-	u.selectors[0] = selector{commands: everything(), allKeys: true, allChannels: true}
+	u.selectors[0] = selector{commands: allCommands(), allKeys: true, allChannels: true}
 	u.refresh()
 	return u
 }
 
-func (us *Users) ruler() ruler { return ruler{us.catalog, us.AllChannels} }
+func (us *Users) ruleApplier() ruleApplier { return ruleApplier{us.catalog, us.AllChannels} }
 
 // Catalog returns the commands that rules can name.
 func (us *Users) Catalog() *Catalog { return us.catalog }
@@ -58,10 +58,10 @@ func (us *Users) Lines() []string {
 // Set changes a user by rules, or creates it if it does not exist. It applies all rules or none. before is the user as it was, nil for a
 // new one. The error is a *RuleError, an *OpenError or one about the name.
 func (us *Users) Set(name string, words []string) (u, before *User, err error) {
-	if hasBlank(name) {
+	if hasSpace(name) {
 		return nil, nil, errName
 	}
-	r := us.ruler()
+	r := us.ruleApplier()
 	rules, err := r.joinSelectors(words)
 	if err != nil {
 		return nil, nil, err
@@ -86,7 +86,7 @@ func (us *Users) Set(name string, words []string) (u, before *User, err error) {
 
 // Validate returns the first error in rules. It ignores unknown commands.
 func (us *Users) Validate(words []string) error {
-	r := us.ruler()
+	r := us.ruleApplier()
 	rules, err := r.joinSelectors(words)
 	if err != nil {
 		return err

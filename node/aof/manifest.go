@@ -179,13 +179,13 @@ func (m *Manifest) Empty() bool { return m.Base.Name == "" && len(m.Incr) == 0 }
 // AddBase adds a new base, named after prefix (appendfilename). The old base becomes history.
 func (m *Manifest) AddBase(prefix string, isRDB bool) File {
 	if m.Base.Name != "" {
-		m.retire(m.Base)
+		m.addToHistory(m.Base)
 	}
 	suffix := "aof"
 	if isRDB {
 		suffix = "rdb"
 	}
-	name := m.fresh(&m.baseSeq, func(seq int64) string { return fmt.Sprintf("%s.%d.base.%s", prefix, seq, suffix) })
+	name := m.unusedName(&m.baseSeq, func(seq int64) string { return fmt.Sprintf("%s.%d.base.%s", prefix, seq, suffix) })
 	m.Base = File{name, m.baseSeq, Base}
 	return m.Base
 }
@@ -198,14 +198,14 @@ func (m *Manifest) AdoptBase(name string) {
 
 // AddIncr adds a new last increment, named after prefix.
 func (m *Manifest) AddIncr(prefix string) File {
-	name := m.fresh(&m.incrSeq, func(seq int64) string { return fmt.Sprintf("%s.%d.incr.aof", prefix, seq) })
+	name := m.unusedName(&m.incrSeq, func(seq int64) string { return fmt.Sprintf("%s.%d.incr.aof", prefix, seq) })
 	f := File{name, m.incrSeq, Incr}
 	m.Incr = append(m.Incr, f)
 	return f
 }
 
-// fresh returns the next name that is not in the history, because the files of the history will be deleted.
-func (m *Manifest) fresh(seq *int64, named func(seq int64) string) string {
+// unusedName returns the next name that is not in the history, because the files of the history will be deleted.
+func (m *Manifest) unusedName(seq *int64, named func(seq int64) string) string {
 	for {
 		*seq++
 		name := named(*seq)
@@ -221,12 +221,12 @@ func (m *Manifest) RetireIncr(keep int) {
 	if old <= 0 {
 		return
 	}
-	m.retire(m.Incr[:old]...)
+	m.addToHistory(m.Incr[:old]...)
 	m.Incr = slices.Clone(m.Incr[old:])
 }
 
-// retire puts files in front of the rest of the history, as Redis does.
-func (m *Manifest) retire(files ...File) {
+// addToHistory puts files in front of the rest of the history, as Redis does.
+func (m *Manifest) addToHistory(files ...File) {
 	gone := make([]File, 0, len(files)+len(m.History))
 	for _, f := range files {
 		gone = append(gone, File{f.Name, f.Seq, History})

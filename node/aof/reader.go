@@ -22,30 +22,30 @@ var (
 const Magic = "REDIS"
 
 const (
-	readSize = 128 << 10
-	mostKept = 4 << 20 // of a Batch's memory, after a large command
-	lineRead = 1023    // bytes of a line that Redis reads at once; it takes the rest for another line
+	readSize         = 128 << 10
+	maxRetainedBytes = 4 << 20 // of a Batch's memory, after a large command
+	maxLineRead      = 1023    // bytes of a line that Redis reads at once; it takes the rest for another line
 
-	mostBytes = 1 << 40 // largest argument: Redis gives up if it has no memory for it
+	maxArgBytes = 1 << 40 // largest argument: Redis gives up if it has no memory for it
 )
 
 // Reader reads the commands of a file. Annotations (lines that begin with #) are skipped.
 type Reader struct {
-	r    io.Reader
-	rest []byte // read but not in a batch yet
-	end  error  // of r
+	r       io.Reader
+	rest    []byte // read but not in a batch yet
+	readErr error  // of r
 
-	offset int64 // in the file, of the next byte to parse
-	sound  int64
-	multi  bool
-	limit  int64 // see StopAfter
+	offset      int64 // in the file, of the next byte to parse
+	validOffset int64
+	multi       bool
+	limit       int64 // see StopAfter
 }
 
 // NewReader returns a Reader for a file, from its start.
 func NewReader(r io.Reader) *Reader { return &Reader{r: r} }
 
 // Sound returns the offset after the last complete command or transaction. In a truncated file, everything after it can be cut off.
-func (r *Reader) Sound() int64 { return r.sound }
+func (r *Reader) Sound() int64 { return r.validOffset }
 
 // StopAfter makes Read return ErrAfterLimit at the first annotation with a later Unix time. 0 means no limit.
 func (r *Reader) StopAfter(seconds int64) { r.limit = seconds }
@@ -89,7 +89,7 @@ func (b *Batch) Commands() iter.Seq[[][]byte] {
 // Sound must be removed before anything is appended.
 func (r *Reader) Read(b *Batch) error {
 	b.args, b.ends = b.args[:0], b.ends[:0]
-	if cap(b.buf) > mostKept {
+	if cap(b.buf) > maxRetainedBytes {
 		b.buf = nil
 	}
 	b.buf = append(b.buf[:0], r.rest...)
@@ -105,8 +105,8 @@ func (r *Reader) Read(b *Batch) error {
 		if err != nil {
 			return err
 		}
-		if r.end != nil {
-			return r.atEnd()
+		if r.readErr != nil {
+			return r.endError()
 		}
 		rest := len(r.rest)
 		b.buf = append(b.buf[:0], r.rest...)
@@ -115,15 +115,15 @@ func (r *Reader) Read(b *Batch) error {
 		}
 		n, err := io.ReadFull(r.r, b.buf[rest:cap(b.buf)])
 		b.buf = b.buf[:rest+n]
-		r.end = err
+		r.readErr = err
 	}
 }
 
-// atEnd returns the error for the way in which the file ends.
-func (r *Reader) atEnd() error {
+// endError returns the error for the way in which the file ends.
+func (r *Reader) endError() error {
 	switch {
 	case !r.atEOF():
-		return r.end
+		return r.readErr
 	case r.multi || len(r.rest) > 0 && r.rest[0] != '#':
 		return ErrTruncated
 	}
@@ -134,7 +134,7 @@ func (r *Reader) atEnd() error {
 func (r *Reader) parse(b *Batch) (used int, err error) {
 	for used < len(b.buf) {
 		if b.buf[used] == '#' {
-			end := r.line(b.buf, used)
+			end := r.lineEnd(b.buf, used)
 			if end < 0 || b.buf[end-1] != '\n' && end == len(b.buf) {
 				return used, nil
 			}
@@ -144,30 +144,30 @@ func (r *Reader) parse(b *Batch) (used int, err error) {
 				}
 			}
 			used = end
-			r.reach(used)
+			r.advance(used)
 			continue
 		}
 		args := len(b.args)
-		end, err := r.command(b, used)
+		end, err := r.parseCommand(b, used)
 		if err != nil || end < 0 {
 			b.args = b.args[:args]
 			return used, err
 		}
 		used = end
-		r.track(b.args[args:])
-		r.reach(used)
+		r.trackMulti(b.args[args:])
+		r.advance(used)
 		b.ends = append(b.ends, len(b.args))
 	}
 	return used, nil
 }
 
-// command adds the arguments of the command at pos to b. It returns the end of the command, or -1 if it is incomplete.
+// parseCommand adds the arguments of the command at pos to b. It returns the end of the command, or -1 if it is incomplete.
 //
 // A damaged file must not look like one that ends early, because the end of such a file is cut off. So command accepts what Redis accepts:
-// a line ends after a line feed or lineRead bytes, a number ends at the first byte that is not a digit, and the two bytes after an argument
+// a line ends after a line feed or maxLineRead bytes, a number ends at the first byte that is not a digit, and the two bytes after an argument
 // may be anything.
-func (r *Reader) command(b *Batch, pos int) (end int, err error) {
-	count, pos, err := r.number(b.buf, pos, '*')
+func (r *Reader) parseCommand(b *Batch, pos int) (end int, err error) {
+	count, pos, err := r.parseNumber(b.buf, pos, '*')
 	if err != nil || pos < 0 {
 		return pos, err
 	}
@@ -175,11 +175,11 @@ func (r *Reader) command(b *Batch, pos int) (end int, err error) {
 		return 0, ErrFormat
 	}
 	for range count {
-		size, start, err := r.number(b.buf, pos, '$')
+		size, start, err := r.parseNumber(b.buf, pos, '$')
 		if err != nil || start < 0 {
 			return start, err
 		}
-		if size < 0 || size > mostBytes {
+		if size < 0 || size > maxArgBytes {
 			return 0, ErrFormat
 		}
 		if size > int64(len(b.buf)-start-len("\r\n")) {
@@ -192,8 +192,8 @@ func (r *Reader) command(b *Batch, pos int) (end int, err error) {
 	return pos, nil
 }
 
-// number reads a line that consists of mark and a number. next is -1 if the line is incomplete.
-func (r *Reader) number(buf []byte, pos int, mark byte) (n int64, next int, err error) {
+// parseNumber reads a line that consists of mark and a number. next is -1 if the line is incomplete.
+func (r *Reader) parseNumber(buf []byte, pos int, mark byte) (n int64, next int, err error) {
 	if pos == len(buf) {
 		return 0, -1, nil
 	}
@@ -208,39 +208,39 @@ func (r *Reader) number(buf []byte, pos int, mark byte) (n int64, next int, err 
 	if i > pos+1 && i+1 < len(buf) && buf[i] == '\r' && buf[i+1] == '\n' {
 		return n, i + 2, nil
 	}
-	end := r.line(buf, pos)
+	end := r.lineEnd(buf, pos)
 	if end < 0 || end == pos+1 { // a mark alone
 		return 0, -1, nil
 	}
-	if mark == '*' && buf[pos+1] == 0 && end-pos < lineRead && buf[end-1] != '\n' {
+	if mark == '*' && buf[pos+1] == 0 && end-pos < maxLineRead && buf[end-1] != '\n' {
 		return 0, -1, nil // zeros up to the end: for Redis, this is a line that ends early
 	}
 	return leadingInt(buf[pos+1 : end]), end, nil
 }
 
-// line returns the end of the line at pos, or -1 if it is incomplete.
-func (r *Reader) line(buf []byte, pos int) (end int) {
-	most := min(len(buf), pos+lineRead)
+// lineEnd returns the end of the line at pos, or -1 if it is incomplete.
+func (r *Reader) lineEnd(buf []byte, pos int) (end int) {
+	most := min(len(buf), pos+maxLineRead)
 	switch length := bytes.IndexByte(buf[pos:most], '\n') + 1; {
 	case length > 0:
 		return pos + length
-	case most == pos+lineRead || r.atEOF():
+	case most == pos+maxLineRead || r.atEOF():
 		return most
 	}
 	return -1
 }
 
 // atEOF reports whether the buffer holds the file's last bytes.
-func (r *Reader) atEOF() bool { return r.end == io.EOF || r.end == io.ErrUnexpectedEOF }
+func (r *Reader) atEOF() bool { return r.readErr == io.EOF || r.readErr == io.ErrUnexpectedEOF }
 
-func (r *Reader) reach(used int) {
+func (r *Reader) advance(used int) {
 	if !r.multi {
-		r.sound = r.offset + int64(used)
+		r.validOffset = r.offset + int64(used)
 	}
 }
 
-// track records whether a transaction is open.
-func (r *Reader) track(argv [][]byte) {
+// trackMulti records whether a transaction is open.
+func (r *Reader) trackMulti(argv [][]byte) {
 	if len(argv) != 1 {
 		return
 	}

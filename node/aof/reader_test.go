@@ -47,7 +47,7 @@ func TestReader(t *testing.T) {
 		{set + begin + set + end, 4, 83, io.EOF},
 		{set + "#TS:1700000000\r\n" + set, 2, 70, io.EOF},
 		{set + "#TS:17", 1, 27, io.EOF},
-		{set + "#" + strings.Repeat("x", 2000) + "\n", 1, 27 + lineRead, ErrFormat},
+		{set + "#" + strings.Repeat("x", 2000) + "\n", 1, 27 + maxLineRead, ErrFormat},
 		{set + "GET a\r\n", 1, 27, ErrFormat},
 		{set + "*x\r\n" + set, 1, 27, ErrFormat},
 		{set + "*0\r\n" + set, 1, 27, ErrFormat},

@@ -6,8 +6,8 @@ import (
 	"redislab/node/resp"
 )
 
-// perCommand is the largest number of elements in one command.
-const perCommand = 64
+// maxElementsPerCommand is the largest number of elements in one command.
+const maxElementsPerCommand = 64
 
 // Elements writes a collection as commands: RPUSH, SADD, ZADD or HMSET, with up to 64 elements each.
 type Elements struct {
@@ -17,18 +17,18 @@ type Elements struct {
 	Args int // arguments per element: 1, or 2 with a score or a field
 	Left int // elements to come
 
-	open int // elements that the current command still takes
+	remaining int // elements that the current command still takes
 }
 
 // Next must be called before the arguments of each element are written to W.
 func (e *Elements) Next() {
-	if e.open == 0 {
-		e.open = min(e.Left, perCommand)
-		e.W.Array(2 + e.open*e.Args)
+	if e.remaining == 0 {
+		e.remaining = min(e.Left, maxElementsPerCommand)
+		e.W.Array(2 + e.remaining*e.Args)
 		e.W.BulkString(e.Word)
 		e.W.BulkString(e.Key)
 	}
-	e.open--
+	e.remaining--
 	e.Left--
 }
 

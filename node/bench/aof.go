@@ -20,7 +20,7 @@ func appendLoads() []load {
 func measureAppend(ctx context.Context, b *bench) ([]row, error) {
 	var rows []row
 	for _, l := range appendLoads() {
-		servers, err := b.trio(ctx, "--appendonly", "yes", "--appendfsync", l.fsync, "--auto-aof-rewrite-percentage", "0")
+		servers, err := b.startWithControls(ctx, "--appendonly", "yes", "--appendfsync", l.fsync, "--auto-aof-rewrite-percentage", "0")
 		if err != nil {
 			return nil, err
 		}
@@ -35,21 +35,21 @@ func measureAppend(ctx context.Context, b *bench) ([]row, error) {
 	return rows, nil
 }
 
-// logFigures are the figures of one server with a log of a million commands.
-type logFigures struct {
+// aofResults are the figures of one server with a log of a million commands.
+type aofResults struct {
 	load, rewrite []float64 // seconds
 	gets          []float64 // milliseconds, the 99.9th percentile of each rewrite
 }
 
-// measureLog times the start from a log of a million commands and its rewrite, and GETs meanwhile.
-func measureLog(ctx context.Context, b *bench) ([]row, error) {
+// measureAOF times the start from a log of a million commands and its rewrite, and GETs meanwhile.
+func measureAOF(ctx context.Context, b *bench) ([]row, error) {
 	directives := []string{"--appendonly", "yes", "--auto-aof-rewrite-percentage", "0"}
-	servers, err := b.trio(ctx, directives...)
+	servers, err := b.startWithControls(ctx, directives...)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { killAll(servers) }()
-	got := map[kind]*logFigures{ours: {}, redis: {}, redisAgain: {}}
+	got := map[kind]*aofResults{ours: {}, redis: {}, controlRedis: {}}
 	for _, s := range servers {
 		l, err := dial(ctx, s)
 		if err != nil {
@@ -84,14 +84,14 @@ func measureLog(ctx context.Context, b *bench) ([]row, error) {
 		slices.Reverse(order)
 		fmt.Fprint(b.progress, ".")
 	}
-	return logRows(got), nil
+	return aofRows(got), nil
 }
 
 // rewriteWindow is how long GETs are timed from the beginning of a rewrite. It is the same for all servers, because a percentile of a few
 // GETs during a quick rewrite cannot be compared with that of many during a slow one.
 const rewriteWindow = 3 * time.Second
 
-func (b *bench) rewriteOnce(ctx context.Context, s *server, f *logFigures) error {
+func (b *bench) rewriteOnce(ctx context.Context, s *server, f *aofResults) error {
 	syncDisks() // otherwise, data that others have left to be written would slow down the first server
 	l, err := dial(ctx, s)
 	if err != nil {
@@ -113,19 +113,19 @@ func (b *bench) rewriteOnce(ctx context.Context, s *server, f *logFigures) error
 	time.Sleep(time.Until(began.Add(rewriteWindow)))
 	stop()
 	result := <-gets
-	f.gets = append(f.gets, quantile(result.took, 0.999))
+	f.gets = append(f.gets, quantile(result.sinceDue, 0.999))
 	return result.err
 }
 
-func logRows(got map[kind]*logFigures) []row {
-	timed := func(what, unit string, of func(*logFigures) []float64) row {
-		a, first, second := of(got[ours]), of(got[redis]), of(got[redisAgain])
-		return row{what: what, unit: unit, ours: median(a), real: median(first), ratio: medianRatio(a, first),
-			aa: medianRatio(second, first), limit: limit{ratioAtMost, 1}}
+func aofRows(got map[kind]*aofResults) []row {
+	timed := func(what, unit string, of func(*aofResults) []float64) row {
+		a, first, second := of(got[ours]), of(got[redis]), of(got[controlRedis])
+		return row{label: what, unit: unit, ours: median(a), real: median(first), ratio: medianRatio(a, first),
+			controlRatio: medianRatio(second, first), limit: limit{ratioAtMost, 1}}
 	}
 	return []row{
-		timed("load of a log of SETs", "s", func(f *logFigures) []float64 { return f.load }),
-		timed("rewrite of that log", "s", func(f *logFigures) []float64 { return f.rewrite }),
-		timed("GET during the rewrite, p99.9", "ms", func(f *logFigures) []float64 { return f.gets }),
+		timed("load of a log of SETs", "s", func(f *aofResults) []float64 { return f.load }),
+		timed("rewrite of that log", "s", func(f *aofResults) []float64 { return f.rewrite }),
+		timed("GET during the rewrite, p99.9", "ms", func(f *aofResults) []float64 { return f.gets }),
 	}
 }

@@ -30,29 +30,29 @@ type victim struct {
 // differ.
 func attacks() []attack {
 	noWorse := limit{ratioAtMost, 1.2}
-	one := func(what, unit string) []row { return []row{{what: what, unit: unit, limit: noWorse}} }
+	one := func(what, unit string) []row { return []row{{label: what, unit: unit, limit: noWorse}} }
 	never := func(what, unit string) []row {
-		return []row{{what: what, unit: unit, limit: limit{oursAtMost, 0}, counted: true}}
+		return []row{{label: what, unit: unit, limit: limit{oursAtMost, 0}, zeroIsValid: true}}
 	}
 	return []attack{
-		{[]row{{what: "KEYS and PUBLISH with patterns of 10 MB", unit: "ms", limit: limit{oursAtMost, 1000}}}, plain(), matchEndlessly},
-		{never("keys lost, of 100, to a master with a damaged snapshot", "keys"), plain("--rdbcompression", "no"), lie},
+		{[]row{{label: "KEYS and PUBLISH with patterns of 10 MB", unit: "ms", limit: limit{oursAtMost, 1000}}}, startPlain(), matchEndlessly},
+		{never("keys lost, of 100, to a master with a damaged snapshot", "keys"), startPlain("--rdbcompression", "no"), syncCorruptSnapshot},
 		{[]row{
-			{what: "300 000 GETs of 1 kB, unread: memory", unit: "MB", limit: noWorse},
-			{what: "the same when the client has left", unit: "MB", limit: limit{oursAtMost, 50}},
-		}, plain(), leaveUnread},
-		{one("1 GB of replies, unread: others' longest wait", "ms"), plain(), others(1, bigString(1000), askUnread("GET big\r\n", 1_000_000))},
-		{one("256 MB for three replicas that do not read: memory", "MB"), plain("--client-output-buffer-limit", "replica 0 0 0"), followUnread},
-		{one("2 million GETs before login, unread: memory", "MB"), plain("--requirepass", password), askAsStranger},
-		{never("writes refused, of 10, after BGSAVE without descriptors", "writes"), within("sh", "-c", `ulimit -n 200 && exec "$0" "$@"`), crowd},
-		{never("places, of 4, where others can read a password", "places"), fromFile, searchPasswords},
-		{never("lines that a stranger wrote into sentinel.conf", "lines"), asSentinel, smuggleLines},
-		{one("BGSAVE with a string of 256 MB: others' longest wait", "ms"), plain(), others(1, bigString(256<<20), save)},
-		{one("SORT of 300 000 numbers: others' longest wait", "ms"), plain(), others(1, numbers, sortNumbers)},
-		{one("BGSAVE of 2 million keys: others' p99", "ms"), plain(), others(0.99, twoDataSets, save)},
-		{never("files of a save that was killed with its container", "files"), within(container...), killSaves},
-		{one("a million subscriptions: memory", "MB"), plain(), subscribe},
-		{one("maxmemory 1gb, values of 100 to 1000 bytes: memory", "MB"), plain("--maxmemory-policy", "allkeys-lru"), overfill},
+			{label: "300 000 GETs of 1 kB, unread: memory", unit: "MB", limit: noWorse},
+			{label: "the same when the client has left", unit: "MB", limit: limit{oursAtMost, 50}},
+		}, startPlain(), measureUnreadOutput},
+		{one("1 GB of replies, unread: others' longest wait", "ms"), startPlain(), measureBystanderLatency(1, bigString(1000), sendWithoutReading("GET big\r\n", 1_000_000))},
+		{one("256 MB for three replicas that do not read: memory", "MB"), startPlain("--client-output-buffer-limit", "replica 0 0 0"), measureStalledReplicas},
+		{one("2 million GETs before login, unread: memory", "MB"), startPlain("--requirepass", password), floodWithoutAuth},
+		{never("writes refused, of 10, after BGSAVE without descriptors", "writes"), startWrapped("sh", "-c", `ulimit -n 200 && exec "$0" "$@"`), exhaustDescriptors},
+		{never("places, of 4, where others can read a password", "places"), startFromFile, searchPasswords},
+		{never("lines that a stranger wrote into sentinel.conf", "lines"), startAsSentinel, injectConfigLines},
+		{one("BGSAVE with a string of 256 MB: others' longest wait", "ms"), startPlain(), measureBystanderLatency(1, bigString(256<<20), save)},
+		{one("SORT of 300 000 numbers: others' longest wait", "ms"), startPlain(), measureBystanderLatency(1, fillNumbers, sortNumbers)},
+		{one("BGSAVE of 2 million keys: others' p99", "ms"), startPlain(), measureBystanderLatency(0.99, twoDataSets, save)},
+		{never("files of a save that was killed with its container", "files"), startWrapped(startAsInit...), killSaves},
+		{one("a million subscriptions: memory", "MB"), startPlain(), subscribe},
+		{one("maxmemory 1gb, values of 100 to 1000 bytes: memory", "MB"), startPlain("--maxmemory-policy", "allkeys-lru"), overfill},
 	}
 }
 
@@ -60,8 +60,8 @@ func measureAttack(ctx context.Context, b *bench) (rows []row, err error) {
 	for _, a := range attacks() {
 		figures := map[kind][]float64{}
 		for _, k := range []kind{redis, ours} {
-			if figures[k], err = a.on(ctx, b, k); err != nil {
-				return rows, fmt.Errorf("%s, %s: %w", a.rows[0].what, k, err)
+			if figures[k], err = a.runAgainst(ctx, b, k); err != nil {
+				return rows, fmt.Errorf("%s, %s: %w", a.rows[0].label, k, err)
 			}
 		}
 		for i, r := range a.rows {
@@ -73,7 +73,7 @@ func measureAttack(ctx context.Context, b *bench) (rows []row, err error) {
 	return rows, nil
 }
 
-func (a attack) on(ctx context.Context, b *bench, k kind) ([]float64, error) {
+func (a attack) runAgainst(ctx context.Context, b *bench, k kind) ([]float64, error) {
 	s, err := a.start(ctx, b, k)
 	if err != nil {
 		return nil, err
@@ -90,25 +90,25 @@ func (a attack) on(ctx context.Context, b *bench, k kind) ([]float64, error) {
 // starter starts a server for an attack.
 type starter func(ctx context.Context, b *bench, k kind) (*server, error)
 
-func plain(directives ...string) starter {
+func startPlain(directives ...string) starter {
 	return func(ctx context.Context, b *bench, k kind) (*server, error) { return b.start(ctx, k, directives...) }
 }
 
-// container makes the server process 1 of its own, as in a container.
-var container = []string{"unshare", "-rpf", "--kill-child"}
+// startAsInit makes the server process 1 of its own, as in a container.
+var startAsInit = []string{"unshare", "-rpf", "--kill-child"}
 
-// within starts the server through another program.
-func within(program ...string) starter {
+// startWrapped starts the server through another program.
+func startWrapped(program ...string) starter {
 	return func(ctx context.Context, b *bench, k kind) (*server, error) {
 		dir, err := os.MkdirTemp(b.dir, "server-")
 		if err != nil {
 			return nil, fmt.Errorf("making a server's folder: %w", err)
 		}
-		return b.startWithin(ctx, k, dir, program...)
+		return b.startThrough(ctx, k, dir, program...)
 	}
 }
 
-func (b *bench) startWithin(ctx context.Context, k kind, dir string, program ...string) (*server, error) {
+func (b *bench) startThrough(ctx context.Context, k kind, dir string, program ...string) (*server, error) {
 	port, err := freeport.Take()
 	if err != nil {
 		return nil, err
@@ -117,8 +117,8 @@ func (b *bench) startWithin(ctx context.Context, k kind, dir string, program ...
 	return b.run(ctx, k, dir, port, exec.Command(words[0], words[1:]...))
 }
 
-// fromFile gives the server a configuration file that only its user can read, and a password as an argument.
-func fromFile(ctx context.Context, b *bench, k kind) (*server, error) {
+// startFromFile gives the server a configuration file that only its user can read, and a password as an argument.
+func startFromFile(ctx context.Context, b *bench, k kind) (*server, error) {
 	dir, err := os.MkdirTemp(b.dir, "server-")
 	if err != nil {
 		return nil, fmt.Errorf("making a server's folder: %w", err)
@@ -134,6 +134,6 @@ func fromFile(ctx context.Context, b *bench, k kind) (*server, error) {
 	return b.launch(ctx, k, dir, port, append([]string{file}, serverArgs(dir, port, "--requirepass", password)...)...)
 }
 
-func asSentinel(ctx context.Context, b *bench, k kind) (*server, error) {
-	return b.startSentinel(ctx, k, "sentinel monitor "+watchedName+" 127.0.0.1 "+strconv.Itoa(nobody)+" 1\n")
+func startAsSentinel(ctx context.Context, b *bench, k kind) (*server, error) {
+	return b.startSentinel(ctx, k, "sentinel monitor "+masterName+" 127.0.0.1 "+strconv.Itoa(unusedPort)+" 1\n")
 }

@@ -14,8 +14,8 @@ import (
 
 const megabyte = 1 << 20
 
-// most returns the highest resident memory of the server so far, in megabytes.
-func (v victim) most() []float64 { return []float64{v.usage().peak / megabyte} }
+// peakMegabytes returns the highest resident memory of the server so far, in megabytes.
+func (v victim) peakMegabytes() []float64 { return []float64{v.usage().peak / megabyte} }
 
 // matchEndlessly matches a name of millions of bytes against a pattern that is as long. Redis gives up after a thousand stars.
 func matchEndlessly(ctx context.Context, v victim) ([]float64, error) {
@@ -24,16 +24,16 @@ func matchEndlessly(ctx context.Context, v victim) ([]float64, error) {
 	if _, err := v.do("SET", name, "1"); err != nil {
 		return nil, err
 	}
-	if _, err := v.ask("PSUBSCRIBE", pattern); err != nil {
+	if _, err := v.roundTrip("PSUBSCRIBE", pattern); err != nil {
 		return nil, err
 	}
 	var took []float64
 	for range v.b.rounds(5) {
 		began := time.Now()
-		if _, err := v.once(ctx, "KEYS", pattern); err != nil {
+		if _, err := v.doOnce(ctx, "KEYS", pattern); err != nil {
 			return nil, err
 		}
-		reached, err := v.once(ctx, "PUBLISH", name, "")
+		reached, err := v.doOnce(ctx, "PUBLISH", name, "")
 		if err == nil && reached == "1" {
 			_, err = v.reply()
 		}
@@ -51,7 +51,7 @@ func (v victim) flood(ctx context.Context, line string, times int) (*link, error
 	if err != nil {
 		return nil, err
 	}
-	if err := l.conn.SetDeadline(time.Now().Add(answerLimit)); err != nil {
+	if err := l.conn.SetDeadline(time.Now().Add(replyTimeout)); err != nil {
 		return nil, err
 	}
 	if _, err := l.conn.Write([]byte(strings.Repeat(line, times) + "SET done 1\r\n")); err != nil {
@@ -61,14 +61,14 @@ func (v victim) flood(ctx context.Context, line string, times int) (*link, error
 		if got, err := v.do("GETDEL", "done"); err != nil || got == "1" {
 			return l, err
 		}
-		if err := pause(ctx, watchPace); err != nil {
+		if err := pause(ctx, pollInterval); err != nil {
 			return nil, err
 		}
 	}
 }
 
-// leaveUnread measures the memory while much output waits for a client, and after the client has gone.
-func leaveUnread(ctx context.Context, v victim) ([]float64, error) {
+// measureUnreadOutput measures the memory while much output waits for a client, and after the client has gone.
+func measureUnreadOutput(ctx context.Context, v victim) ([]float64, error) {
 	if _, err := v.do("SET", "k", strings.Repeat("x", 1000)); err != nil {
 		return nil, err
 	}
@@ -79,11 +79,11 @@ func leaveUnread(ctx context.Context, v victim) ([]float64, error) {
 	l.close()
 	const released = 3 * time.Second
 	err = pause(ctx, released)
-	return append(v.most(), v.usage().rss/megabyte), err
+	return append(v.peakMegabytes(), v.usage().rss/megabyte), err
 }
 
-// followUnread writes while three replicas do not read.
-func followUnread(ctx context.Context, v victim) ([]float64, error) {
+// measureStalledReplicas writes while three replicas do not read.
+func measureStalledReplicas(ctx context.Context, v victim) ([]float64, error) {
 	for range 3 {
 		l, err := dial(ctx, v.server)
 		if err != nil {
@@ -99,28 +99,28 @@ func followUnread(ctx context.Context, v victim) ([]float64, error) {
 		if err != nil {
 			return nil, err
 		}
-		if err := pause(ctx, watchPace); err != nil {
+		if err := pause(ctx, pollInterval); err != nil {
 			return nil, err
 		}
 		online = strings.Count(text, "state=online")
 	}
 	value := strings.Repeat("x", 64<<10)
-	err := v.pipe(v.b.size(4096), func(int) []string { return []string{"SET", "k", value} })
-	return v.most(), err
+	err := v.pipeline(v.b.size(4096), func(int) []string { return []string{"SET", "k", value} })
+	return v.peakMegabytes(), err
 }
 
-// askAsStranger sends commands without a login until the server hangs up.
-func askAsStranger(_ context.Context, v victim) ([]float64, error) {
-	if err := v.conn.SetDeadline(time.Now().Add(answerLimit)); err != nil {
+// floodWithoutAuth sends commands without a login until the server hangs up.
+func floodWithoutAuth(_ context.Context, v victim) ([]float64, error) {
+	if err := v.conn.SetDeadline(time.Now().Add(replyTimeout)); err != nil {
 		return nil, err
 	}
 	_, _ = v.conn.Write([]byte(strings.Repeat("GET k\r\n", v.b.size(2_000_000)))) // it may hang up
-	return v.most(), nil
+	return v.peakMegabytes(), nil
 }
 
 func subscribe(_ context.Context, v victim) ([]float64, error) {
-	err := v.pipe(v.b.size(1_000_000), func(i int) []string { return []string{"SUBSCRIBE", "channel:" + strconv.Itoa(i)} })
-	return v.most(), err
+	err := v.pipeline(v.b.size(1_000_000), func(i int) []string { return []string{"SUBSCRIBE", "channel:" + strconv.Itoa(i)} })
+	return v.peakMegabytes(), err
 }
 
 // overfill writes four times as much as the server may keep.
@@ -130,15 +130,15 @@ func overfill(_ context.Context, v victim) ([]float64, error) {
 	}
 	random := rand.New(rand.NewPCG(5, 6))
 	value := strings.Repeat("x", 1000)
-	err := v.pipe(v.b.size(6_000_000), func(int) []string {
+	err := v.pipeline(v.b.size(6_000_000), func(int) []string {
 		return []string{"SET", "key:" + strconv.Itoa(random.IntN(1<<30)), value[:100+random.IntN(900)]}
 	})
-	return v.most(), err
+	return v.peakMegabytes(), err
 }
 
-// others measures how long another client waits for its GETs while act runs. The result is the quantile q of the waits, as the median of
+// measureBystanderLatency measures how long another client waits for its GETs while act runs. The result is the quantile q of the waits, as the median of
 // three runs.
-func others(q float64, prepare, act func(context.Context, victim) error) func(context.Context, victim) ([]float64, error) {
+func measureBystanderLatency(q float64, prepare, act func(context.Context, victim) error) func(context.Context, victim) ([]float64, error) {
 	return func(ctx context.Context, v victim) ([]float64, error) {
 		if err := prepare(ctx, v); err != nil {
 			return nil, err
@@ -154,7 +154,7 @@ func others(q float64, prepare, act func(context.Context, victim) error) func(co
 			if err := errors.Join(err, result.err); err != nil {
 				return nil, err
 			}
-			waits = append(waits, quantile(result.alone, q))
+			waits = append(waits, quantile(result.sinceSent, q))
 		}
 		return []float64{median(waits)}, nil
 	}
@@ -167,7 +167,7 @@ func bigString(size int) func(context.Context, victim) error {
 	}
 }
 
-func askUnread(line string, times int) func(context.Context, victim) error {
+func sendWithoutReading(line string, times int) func(context.Context, victim) error {
 	return func(ctx context.Context, v victim) error {
 		l, err := v.flood(ctx, line, v.b.size(times))
 		if err == nil {
@@ -182,13 +182,13 @@ func save(ctx context.Context, v victim) error {
 	return err
 }
 
-func numbers(_ context.Context, v victim) error {
+func fillNumbers(_ context.Context, v victim) error {
 	random := rand.New(rand.NewPCG(7, 8))
-	return v.pipe(v.b.size(300_000), func(int) []string { return []string{"RPUSH", "numbers", strconv.Itoa(random.IntN(1e9))} })
+	return v.pipeline(v.b.size(300_000), func(int) []string { return []string{"RPUSH", "numbers", strconv.Itoa(random.IntN(1e9))} })
 }
 
 func sortNumbers(_ context.Context, v victim) error {
-	_, err := v.list("SORT", "numbers")
+	_, err := v.doArray("SORT", "numbers")
 	return err
 }
 

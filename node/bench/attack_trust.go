@@ -16,13 +16,13 @@ import (
 // Attacks on the data that a server keeps, and on what it must keep to itself.
 
 const (
-	password = "the-password"
-	nobody   = 1 // a port on which nobody listens
-	someID   = "0123456789abcdef0123456789abcdef01234567"
+	password   = "the-password"
+	unusedPort = 1 // a port on which nobody listens
+	fakeID     = "0123456789abcdef0123456789abcdef01234567"
 )
 
-// lie makes the server follow a master that sends a snapshot with one byte changed, and counts the keys that are lost.
-func lie(ctx context.Context, v victim) ([]float64, error) {
+// syncCorruptSnapshot makes the server follow a master that sends a snapshot with one byte changed, and counts the keys that are lost.
+func syncCorruptSnapshot(ctx context.Context, v victim) ([]float64, error) {
 	const keys = 100
 	for _, words := range [][]string{{"SET", "new", strings.Repeat("x", 10_000)}, {"SAVE"}, {"FLUSHALL"}} {
 		if _, err := v.do(words...); err != nil {
@@ -43,7 +43,7 @@ func lie(ctx context.Context, v victim) ([]float64, error) {
 	}
 	defer ln.Close()
 	again := make(chan struct{})
-	go serveLie(ln, snapshot, again)
+	go serveCorruptSnapshot(ln, snapshot, again)
 	if _, err := v.do("REPLICAOF", "127.0.0.1", strconv.Itoa(ln.Addr().(*net.TCPAddr).Port)); err != nil {
 		return nil, err
 	}
@@ -57,12 +57,12 @@ func lie(ctx context.Context, v victim) ([]float64, error) {
 	if _, err := v.do("REPLICAOF", "NO", "ONE"); err != nil {
 		return nil, err
 	}
-	left, err := v.list("KEYS", "key:*")
+	left, err := v.doArray("KEYS", "key:*")
 	return []float64{float64(keys - len(left))}, err
 }
 
-// serveLie plays the master. It closes again when a replica that has the snapshot asks for another one.
-func serveLie(ln net.Listener, snapshot []byte, again chan<- struct{}) {
+// serveCorruptSnapshot plays the master. It closes again when a replica that has the snapshot asks for another one.
+func serveCorruptSnapshot(ln net.Listener, snapshot []byte, again chan<- struct{}) {
 	for lied := false; ; {
 		c, err := ln.Accept()
 		if err != nil {
@@ -83,14 +83,14 @@ func serveLie(ln net.Listener, snapshot []byte, again chan<- struct{}) {
 				return
 			default:
 				lied = true
-				_, err = fmt.Fprintf(c, "+FULLRESYNC %s 1\r\n$%d\r\n%s", someID, len(snapshot), snapshot)
+				_, err = fmt.Fprintf(c, "+FULLRESYNC %s 1\r\n$%d\r\n%s", fakeID, len(snapshot), snapshot)
 			}
 		}
 	}
 }
 
-// crowd opens more connections than the server has descriptors, saves, and counts the writes that are refused.
-func crowd(ctx context.Context, v victim) ([]float64, error) {
+// exhaustDescriptors opens more connections than the server has descriptors, saves, and counts the writes that are refused.
+func exhaustDescriptors(ctx context.Context, v victim) ([]float64, error) {
 	for range 260 {
 		l, err := dial(ctx, v.server)
 		if err != nil {
@@ -133,7 +133,7 @@ func searchPasswords(ctx context.Context, v victim) ([]float64, error) {
 	if _, err := v.do("SET", "k", "v"); err != nil {
 		return nil, err
 	}
-	_, _ = v.do("MIGRATE", "127.0.0.1", strconv.Itoa(nobody), "k", "0", "100", "AUTH", password) // nobody is there
+	_, _ = v.do("MIGRATE", "127.0.0.1", strconv.Itoa(unusedPort), "k", "0", "100", "AUTH", password) // nobody is there
 	seen := ""
 	for _, words := range [][]string{{"SLOWLOG", "GET"}, {"CONFIG", "REWRITE"}, {"ECHO", "end"}} {
 		reply, err := v.do(words...)
@@ -167,14 +167,14 @@ func searchPasswords(ctx context.Context, v victim) ([]float64, error) {
 	return []float64{found}, err
 }
 
-// smuggleLines sends names with a line break to a sentinel, and counts the lines in its file that begin after such a break.
-func smuggleLines(_ context.Context, v victim) ([]float64, error) {
-	const own = "\nsentinel notification-script " + watchedName + " /bin/sh"
-	hello := fmt.Sprintf("127.0.0.1,%d,%s%s,0,%s,127.0.0.1,%d,0", nobody, someID, own, watchedName, nobody)
+// injectConfigLines sends names with a line break to a sentinel, and counts the lines in its file that begin after such a break.
+func injectConfigLines(_ context.Context, v victim) ([]float64, error) {
+	const own = "\nsentinel notification-script " + masterName + " /bin/sh"
+	hello := fmt.Sprintf("127.0.0.1,%d,%s%s,0,%s,127.0.0.1,%d,0", unusedPort, fakeID, own, masterName, unusedPort)
 	if _, err := v.do("PUBLISH", "__sentinel__:hello", hello); err != nil {
 		return nil, err
 	}
-	_, _ = v.do("SENTINEL", "MONITOR", "x"+own, "127.0.0.1", strconv.Itoa(nobody), "1") // it may refuse
+	_, _ = v.do("SENTINEL", "MONITOR", "x"+own, "127.0.0.1", strconv.Itoa(unusedPort), "1") // it may refuse
 	if _, err := v.do("SENTINEL", "FLUSHCONFIG"); err != nil {
 		return nil, err
 	}
@@ -201,12 +201,12 @@ func killSaves(ctx context.Context, v victim) ([]float64, error) {
 		return found
 	}
 	for len(files()) == 0 {
-		if err := pause(ctx, watchPace); err != nil {
+		if err := pause(ctx, pollInterval); err != nil {
 			return nil, err
 		}
 	}
 	v.kill()
-	again, err := v.b.startWithin(ctx, v.kind, v.dir, container...)
+	again, err := v.b.startThrough(ctx, v.kind, v.dir, startAsInit...)
 	if err != nil {
 		return nil, err
 	}

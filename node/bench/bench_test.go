@@ -50,12 +50,12 @@ func TestLimits(t *testing.T) {
 		{row{ours: 125, real: 100, limit: limit{ratioAtMost, 1.25}}, true, "pass"},
 		{row{ours: 16, unit: "ms", real: 100, limit: limit{oursAtMost, 15}}, false, "<= 15 ms"},
 		{row{ours: 1.7, unit: "s", real: 2, limit: limit{oursAtLeast, 1.8}}, false, ">= 1.8 s"},
-		{row{ours: 14, limit: limit{finishes, 0}}, true, "finishes"},
+		{row{ours: 14, limit: limit{mustFinish, 0}}, true, "finishes"},
 		{row{ours: 1e9, real: 1}, true, ""},
-		{row{ours: 0, real: 3, unit: "keys", counted: true, limit: limit{oursAtMost, 0}}, true, "0     3      keys  -"},
+		{row{ours: 0, real: 3, unit: "keys", zeroIsValid: true, limit: limit{oursAtMost, 0}}, true, "0     3      keys  -"},
 	} {
-		if c.row.kept() != c.kept {
-			t.Errorf("%+v: kept %v, want %v", c.row, c.row.kept(), c.kept)
+		if c.row.meetsLimit() != c.kept {
+			t.Errorf("%+v: kept %v, want %v", c.row, c.row.meetsLimit(), c.kept)
 		}
 		if text := table([]row{c.row}); !strings.Contains(text, c.text) {
 			t.Errorf("%+v: no %q in\n%s", c.row, c.text, text)

@@ -30,7 +30,7 @@ func (s *server) await(ctx context.Context, what string, is func(*link) (bool, e
 // measureCluster does what measureThroughput and measureMemory do, for nodes that own all slots of a cluster.
 func measureCluster(ctx context.Context, b *bench) ([]row, error) {
 	var servers []*server
-	for _, k := range []kind{redis, ours, redisAgain} {
+	for _, k := range []kind{redis, ours, controlRedis} {
 		c, err := b.startCluster(ctx, k, []int{slot.Count}, false)
 		if err != nil {
 			return nil, err
@@ -50,16 +50,16 @@ func measureCluster(ctx context.Context, b *bench) ([]row, error) {
 		}
 		rows = append(rows, l.rows(got)[:2]...)
 	}
-	var cost [2]memoryFigures
+	var cost [2]memoryPerKey
 	for i, s := range []*server{servers[1], servers[0]} {
 		var err error
 		if cost[i], err = b.fillNew(ctx, s); err != nil {
 			return nil, err
 		}
 	}
-	rows = append(rows, row{what: "memory per key (RSS)", unit: "B", ours: cost[0].rss, real: cost[1].rss, limit: limit{ratioAtMost, 1}})
+	rows = append(rows, row{label: "memory per key (RSS)", unit: "B", ours: cost[0].rss, real: cost[1].rss, limit: limit{ratioAtMost, 1}})
 	for i := range rows {
-		rows[i].what = "cluster mode: " + rows[i].what
+		rows[i].label = "cluster mode: " + rows[i].label
 	}
 	return rows, nil
 }

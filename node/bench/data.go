@@ -17,11 +17,11 @@ const (
 
 func dataKey(i int) string { return fmt.Sprintf("key:%012d", i) }
 
-// memoryFigures say what the data set costs, in bytes per key.
-type memoryFigures struct{ rss, used float64 }
+// memoryPerKey say what the data set costs, in bytes per key.
+type memoryPerKey struct{ rss, used float64 }
 
-// full returns a server of kind k that holds the data set.
-func (b *bench) full(ctx context.Context, k kind) (*server, error) {
+// filledServer returns a server of kind k that holds the data set.
+func (b *bench) filledServer(ctx context.Context, k kind) (*server, error) {
 	if s := b.filled[k]; s != nil {
 		return s, nil
 	}
@@ -37,7 +37,7 @@ func (b *bench) full(ctx context.Context, k kind) (*server, error) {
 }
 
 // fillNew stores the data set in an empty server and returns what it costs there.
-func (b *bench) fillNew(ctx context.Context, s *server) (cost memoryFigures, err error) {
+func (b *bench) fillNew(ctx context.Context, s *server) (cost memoryPerKey, err error) {
 	l, err := dial(ctx, s)
 	if err != nil {
 		return cost, err
@@ -58,7 +58,7 @@ func (b *bench) fillNew(ctx context.Context, s *server) (cost memoryFigures, err
 	}
 	after := s.usage()
 	fmt.Fprint(b.progress, ".")
-	return memoryFigures{(after.rss - before.rss) / float64(keys), (usedAfter - usedBefore) / float64(keys)}, nil
+	return memoryPerKey{(after.rss - before.rss) / float64(keys), (usedAfter - usedBefore) / float64(keys)}, nil
 }
 
 func usedMemory(l *link) (float64, error) {
@@ -73,7 +73,7 @@ func usedMemory(l *link) (float64, error) {
 func fill(l *link, keys int) error {
 	random := rand.New(rand.NewPCG(1, 2))
 	value := make([]byte, valueSize)
-	return l.pipe(keys, func(i int) []string {
+	return l.pipeline(keys, func(i int) []string {
 		for j := range value {
 			value[j] = byte('!' + random.IntN(90))
 		}
@@ -83,14 +83,14 @@ func fill(l *link, keys int) error {
 
 func measureMemory(ctx context.Context, b *bench) ([]row, error) {
 	for _, k := range []kind{redis, ours} {
-		if _, err := b.full(ctx, k); err != nil {
+		if _, err := b.filledServer(ctx, k); err != nil {
 			return nil, err
 		}
 	}
 	a, r := b.memory[ours], b.memory[redis]
 	return []row{
-		{what: "memory per key (RSS)", unit: "B", ours: a.rss, real: r.rss, limit: limit{ratioAtMost, 1.5}},
-		{what: "memory per key (used_memory)", unit: "B", ours: a.used, real: r.used, limit: limit{}},
+		{label: "memory per key (RSS)", unit: "B", ours: a.rss, real: r.rss, limit: limit{ratioAtMost, 1.5}},
+		{label: "memory per key (used_memory)", unit: "B", ours: a.used, real: r.used, limit: limit{}},
 	}, nil
 }
 
@@ -98,7 +98,7 @@ func measureMemory(ctx context.Context, b *bench) ([]row, error) {
 func measureSave(ctx context.Context, b *bench) ([]row, error) {
 	took := map[kind]float64{}
 	for _, k := range []kind{redis, ours} {
-		s, err := b.full(ctx, k)
+		s, err := b.filledServer(ctx, k)
 		if err != nil {
 			return nil, err
 		}
@@ -106,7 +106,7 @@ func measureSave(ctx context.Context, b *bench) ([]row, error) {
 			return nil, fmt.Errorf("saving on %s: %w", k, err)
 		}
 	}
-	return []row{{what: "RDB save (BGSAVE)", unit: "s", ours: took[ours], real: took[redis]}}, nil
+	return []row{{label: "RDB save (BGSAVE)", unit: "s", ours: took[ours], real: took[redis]}}, nil
 }
 
 func timeSave(ctx context.Context, s *server) (float64, error) {
@@ -134,7 +134,7 @@ func timeSave(ctx context.Context, s *server) (float64, error) {
 func measureLoad(ctx context.Context, b *bench) ([]row, error) {
 	took := map[kind]float64{}
 	for _, k := range []kind{redis, ours} {
-		s, err := b.full(ctx, k)
+		s, err := b.filledServer(ctx, k)
 		if err != nil {
 			return nil, err
 		}
@@ -145,7 +145,7 @@ func measureLoad(ctx context.Context, b *bench) ([]row, error) {
 			return nil, err
 		}
 	}
-	return []row{{what: "RDB load (start to PONG)", unit: "s", ours: took[ours], real: took[redis]}}, nil
+	return []row{{label: "RDB load (start to PONG)", unit: "s", ours: took[ours], real: took[redis]}}, nil
 }
 
 func (b *bench) timeLoad(ctx context.Context, saved *server) (float64, error) {
@@ -169,7 +169,7 @@ func (s *server) expectKeys(ctx context.Context, keys int) error {
 }
 
 func (s *server) countKeys(ctx context.Context) (int, error) {
-	text, err := s.once(ctx, "DBSIZE")
+	text, err := s.doOnce(ctx, "DBSIZE")
 	if err != nil {
 		return 0, err
 	}

@@ -41,18 +41,18 @@ func measureElection(ctx context.Context, b *bench) (rows []row, err error) {
 // electionRows has limits that 77 failovers of real clusters have kept. The medians of two sets of real failovers differ by up to a tenth.
 func electionRows(timeout time.Duration, got map[kind][]float64) []row {
 	what := fmt.Sprintf("cluster failover, node-timeout %d ms", timeout.Milliseconds())
-	real, t := slices.Concat(got[redis], got[redisAgain]), timeout.Seconds()
+	real, t := slices.Concat(got[redis], got[controlRedis]), timeout.Seconds()
 	return []row{
-		{what: what, unit: "s", ours: median(got[ours]), real: median(real), aa: median(got[redisAgain]) / median(got[redis]), limit: limit{ratioAtMost, failoverLimit}},
-		{what: what + ", shortest", unit: "s", ours: quantile(got[ours], 0), real: quantile(real, 0), limit: limit{oursAtLeast, t + 0.8}},
-		{what: what + ", longest", unit: "s", ours: quantile(got[ours], 1), real: quantile(real, 1), limit: limit{oursAtMost, 1.5*t + 2.1}},
+		{label: what, unit: "s", ours: median(got[ours]), real: median(real), controlRatio: median(got[controlRedis]) / median(got[redis]), limit: limit{ratioAtMost, failoverLimit}},
+		{label: what + ", shortest", unit: "s", ours: quantile(got[ours], 0), real: quantile(real, 0), limit: limit{oursAtLeast, t + 0.8}},
+		{label: what + ", longest", unit: "s", ours: quantile(got[ours], 1), real: quantile(real, 1), limit: limit{oursAtMost, 1.5*t + 2.1}},
 	}
 }
 
 // electionRound kills a master in each of several clusters. How long an election takes depends on when the nodes have pinged each other,
 // which they do at least every half node-timeout. So the kills are spread over that time, at the same moments on both sides.
 func (b *bench) electionRound(ctx context.Context, timeout time.Duration, count int, phase float64, got map[kind][]float64) error {
-	var all []*members
+	var all []*testCluster
 	defer func() {
 		for _, c := range all {
 			c.kill()
@@ -60,10 +60,10 @@ func (b *bench) electionRound(ctx context.Context, timeout time.Duration, count 
 	}()
 	var kinds []kind
 	for i := range count {
-		kinds = append(kinds, ours, []kind{redis, redisAgain}[i%2])
+		kinds = append(kinds, ours, []kind{redis, controlRedis}[i%2])
 	}
 	for _, k := range kinds {
-		c, err := b.startThree(ctx, k, timeout)
+		c, err := b.startThreeShards(ctx, k, timeout)
 		if err != nil {
 			return err
 		}
@@ -74,7 +74,7 @@ func (b *bench) electionRound(ctx context.Context, timeout time.Duration, count 
 			return err
 		}
 	}
-	return together(ctx, kinds, got, func(ctx context.Context, i int) (time.Duration, error) {
+	return measureConcurrently(ctx, kinds, got, func(ctx context.Context, i int) (time.Duration, error) {
 		part := (float64(i/2) + phase) / float64(count)
 		if err := pause(ctx, time.Duration((1+part)*float64(timeout/2))); err != nil {
 			return 0, err
@@ -83,25 +83,25 @@ func (b *bench) electionRound(ctx context.Context, timeout time.Duration, count 
 	})
 }
 
-// startThree starts three masters, each with a replica.
-func (b *bench) startThree(ctx context.Context, k kind, timeout time.Duration) (*members, error) {
-	return b.startCluster(ctx, k, []int{third, third, slot.Count - 2*third}, true, "--cluster-node-timeout", strconv.FormatInt(timeout.Milliseconds(), 10))
+// startThreeShards starts three masters, each with a replica.
+func (b *bench) startThreeShards(ctx context.Context, k kind, timeout time.Duration) (*testCluster, error) {
+	return b.startCluster(ctx, k, []int{slotsPerShard, slotsPerShard, slot.Count - 2*slotsPerShard}, true, "--cluster-node-timeout", strconv.FormatInt(timeout.Milliseconds(), 10))
 }
 
-const third = slot.Count / 3
+const slotsPerShard = slot.Count / 3
 
-// keyOf returns a key in a slot of one of three masters, given by its number.
-func keyOf(master int) string {
+// keyInShard returns a key in a slot of one of three masters, given by its number.
+func keyInShard(master int) string {
 	for i := 0; ; i++ {
-		if key := strconv.Itoa(i); min(slot.Of([]byte(key))/third, 2) == master {
+		if key := strconv.Itoa(i); min(slot.Of([]byte(key))/slotsPerShard, 2) == master {
 			return key
 		}
 	}
 }
 
 // killMaster kills the first master, and returns for how long its slots accepted no writes.
-func (c *members) killMaster(ctx context.Context) (time.Duration, error) {
-	w := &clusterWriter{dead: c.nodes[0].addr(), key: keyOf(0)}
+func (c *testCluster) killMaster(ctx context.Context) (time.Duration, error) {
+	w := &clusterWriter{dead: c.nodes[0].addr(), key: keyInShard(0)}
 	defer w.close()
 	for _, s := range c.nodes[1:] {
 		l, err := dial(ctx, s)
@@ -130,7 +130,7 @@ func (w *clusterWriter) close() {
 }
 
 func (w *clusterWriter) untilWritten(ctx context.Context) error {
-	ctx, stop := context.WithTimeout(ctx, failoverPatience)
+	ctx, stop := context.WithTimeout(ctx, failoverDeadline)
 	defer stop()
 	for i := 0; ; i++ {
 		_, err := w.links[i%len(w.links)].do("SET", w.key, "after")
@@ -143,7 +143,7 @@ func (w *clusterWriter) untilWritten(ctx context.Context) error {
 				return nil
 			}
 		}
-		if late := pause(ctx, watchPace); late != nil {
+		if late := pause(ctx, pollInterval); late != nil {
 			return errors.Join(fmt.Errorf("the slots have no new master: %w", late), err)
 		}
 	}

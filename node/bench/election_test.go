@@ -25,14 +25,14 @@ func TestUntilWritten(t *testing.T) {
 }
 
 func TestElectionRows(t *testing.T) {
-	rows := electionRows(time.Second, map[kind][]float64{ours: {1.7, 2.2, 3.7}, redis: {2.3}, redisAgain: {2.1}})
+	rows := electionRows(time.Second, map[kind][]float64{ours: {1.7, 2.2, 3.7}, redis: {2.3}, controlRedis: {2.1}})
 	if text := table(rows); missedLimits(rows) != 2 || !strings.Contains(text, ">= 1.8 s") || !strings.Contains(text, "<= 3.6 s") {
 		t.Errorf("one is too early, one too late:\n%s", text)
 	}
 }
 
 func TestNodesConf(t *testing.T) {
-	places := []place{{7001, 17001}, {7002, 17002}, {7003, 17003}, {7004, 17004}}
+	places := []nodePorts{{7001, 17001}, {7002, 17002}, {7003, 17003}, {7004, 17004}}
 	state, err := cluster.Load([]byte(nodesConf(places, []int{100, 0}, 2)))
 	if err != nil {
 		t.Fatal(err)
@@ -44,8 +44,8 @@ func TestNodesConf(t *testing.T) {
 }
 
 func TestKeyOf(t *testing.T) {
-	for master, last := range []int{third - 1, 2*third - 1, slot.Count - 1} {
-		if s := slot.Of([]byte(keyOf(master))); s > last || s <= last-third-1 {
+	for master, last := range []int{slotsPerShard - 1, 2*slotsPerShard - 1, slot.Count - 1} {
+		if s := slot.Of([]byte(keyInShard(master))); s > last || s <= last-slotsPerShard-1 {
 			t.Errorf("master %d: slot %d", master, s)
 		}
 	}

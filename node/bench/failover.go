@@ -17,7 +17,7 @@ import (
 
 // What every topology here has: a master with its replicas, monitored by sentinels of the same kind.
 const (
-	watchedName     = "mymaster"
+	masterName      = "mymaster"
 	replicaCount    = 2
 	sentinelCount   = 3
 	sentinelQuorum  = 2
@@ -38,7 +38,7 @@ type topology struct {
 func measureFailover(ctx context.Context, b *bench) (rows []row, err error) {
 	for _, downAfter := range []time.Duration{time.Second, 5 * time.Second} {
 		got := map[kind][]float64{}
-		order := []kind{redis, ours, redisAgain}
+		order := []kind{redis, ours, controlRedis}
 		phase := rand.New(rand.NewPCG(5, uint64(downAfter)))
 		for range b.rounds(6) {
 			if err := b.failoverRound(ctx, downAfter, order, phase.Float64(), got); err != nil {
@@ -56,12 +56,12 @@ func measureFailover(ctx context.Context, b *bench) (rows []row, err error) {
 // two failovers of the same round have nothing in common.
 func failoverRows(downAfter time.Duration, got map[kind][]float64) []row {
 	what := fmt.Sprintf("sentinel failover, down-after %d ms", downAfter.Milliseconds())
-	real := slices.Concat(got[redis], got[redisAgain])
+	real := slices.Concat(got[redis], got[controlRedis])
 	return []row{
-		{what: what, unit: "s", ours: median(got[ours]), real: median(real),
-			aa: median(got[redisAgain]) / median(got[redis]), limit: limit{ratioAtMost, failoverLimit}},
-		{what: what + ", shortest", unit: "s", ours: quantile(got[ours], 0), real: quantile(real, 0)},
-		{what: what + ", longest", unit: "s", ours: quantile(got[ours], 1), real: quantile(real, 1)},
+		{label: what, unit: "s", ours: median(got[ours]), real: median(real),
+			controlRatio: median(got[controlRedis]) / median(got[redis]), limit: limit{ratioAtMost, failoverLimit}},
+		{label: what + ", shortest", unit: "s", ours: quantile(got[ours], 0), real: quantile(real, 0)},
+		{label: what + ", longest", unit: "s", ours: quantile(got[ours], 1), real: quantile(real, 1)},
 	}
 }
 
@@ -78,7 +78,7 @@ func (b *bench) failoverRound(ctx context.Context, downAfter time.Duration, orde
 	for _, k := range order {
 		t := &topology{kind: k}
 		all = append(all, t) // before it is complete, so that what exists by then is killed too
-		if err := b.raise(ctx, t, downAfter); err != nil {
+		if err := b.startTopology(ctx, t, downAfter); err != nil {
 			return err
 		}
 	}
@@ -99,8 +99,8 @@ func killMasters(ctx context.Context, all []*topology, got map[kind][]float64) e
 	for i, t := range all {
 		kinds[i] = t.kind
 	}
-	return together(ctx, kinds, got, func(ctx context.Context, i int) (time.Duration, error) {
-		w, err := all[i].watch(ctx)
+	return measureConcurrently(ctx, kinds, got, func(ctx context.Context, i int) (time.Duration, error) {
+		w, err := all[i].newClient(ctx)
 		if err != nil {
 			return 0, err
 		}
@@ -112,8 +112,8 @@ func killMasters(ctx context.Context, all []*topology, got map[kind][]float64) e
 	})
 }
 
-// together runs all measurements at the same time, and adds to got what each took, in seconds. If one fails, the others are stopped.
-func together(ctx context.Context, kinds []kind, got map[kind][]float64, measure func(ctx context.Context, i int) (time.Duration, error)) error {
+// measureConcurrently runs all measurements at the same time, and adds to got what each took, in seconds. If one fails, the others are stopped.
+func measureConcurrently(ctx context.Context, kinds []kind, got map[kind][]float64, measure func(ctx context.Context, i int) (time.Duration, error)) error {
 	type result struct {
 		kind kind
 		took time.Duration
@@ -140,8 +140,8 @@ func together(ctx context.Context, kinds []kind, got map[kind][]float64, measure
 	return failed
 }
 
-// raise starts the processes of a topology.
-func (b *bench) raise(ctx context.Context, t *topology, downAfter time.Duration) error {
+// startTopology starts the processes of a topology.
+func (b *bench) startTopology(ctx context.Context, t *topology, downAfter time.Duration) error {
 	for i := range 1 + replicaCount {
 		var directives []string
 		if i > 0 {
@@ -172,7 +172,7 @@ func (b *bench) raise(ctx context.Context, t *topology, downAfter time.Duration)
 func sentinelConfig(master int, downAfter time.Duration) string {
 	return fmt.Sprintf("sentinel monitor %[1]s 127.0.0.1 %[2]d %[3]d\nsentinel down-after-milliseconds %[1]s %[4]d\n"+
 		"sentinel failover-timeout %[1]s %[5]d\nsentinel parallel-syncs %[1]s 1\n",
-		watchedName, master, sentinelQuorum, downAfter.Milliseconds(), failoverTimeout.Milliseconds())
+		masterName, master, sentinelQuorum, downAfter.Milliseconds(), failoverTimeout.Milliseconds())
 }
 
 func (b *bench) startSentinel(ctx context.Context, k kind, config string) (*server, error) {
@@ -201,7 +201,7 @@ func (t *topology) awaitReady(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		err = l.awaitFields(ctx, want, "SENTINEL", "MASTER", watchedName)
+		err = l.awaitFields(ctx, want, "SENTINEL", "MASTER", masterName)
 		l.close()
 		if err != nil {
 			return fmt.Errorf("a sentinel of %s: %w", t.kind, err)
@@ -213,7 +213,7 @@ func (t *topology) awaitReady(ctx context.Context) error {
 // awaitFields sends a command until its reply, a flat list of names and values, has the wanted values.
 func (l *link) awaitFields(ctx context.Context, want map[string]string, words ...string) error {
 	for {
-		list, err := l.list(words...)
+		list, err := l.doArray(words...)
 		if err != nil {
 			return err
 		}
@@ -232,14 +232,14 @@ func (l *link) awaitFields(ctx context.Context, want map[string]string, words ..
 	}
 }
 
-// watcher is a client that wants to write. It asks the sentinels in turn who the master is.
-type watcher struct {
+// failoverClient is a client that wants to write. It asks the sentinels in turn who the master is.
+type failoverClient struct {
 	links []*link
 	old   string // address of the master that dies
 }
 
-func (t *topology) watch(ctx context.Context) (*watcher, error) {
-	w := &watcher{old: t.nodes[0].addr()}
+func (t *topology) newClient(ctx context.Context) (*failoverClient, error) {
+	w := &failoverClient{old: t.nodes[0].addr()}
 	for _, s := range t.sentinels {
 		l, err := dial(ctx, s)
 		if err != nil {
@@ -251,24 +251,24 @@ func (t *topology) watch(ctx context.Context) (*watcher, error) {
 	return w, nil
 }
 
-func (w *watcher) close() {
+func (w *failoverClient) close() {
 	for _, l := range w.links {
 		l.close()
 	}
 }
 
-// watchPace is the time between two questions.
-const watchPace = 2 * time.Millisecond
+// pollInterval is the time between two questions.
+const pollInterval = 2 * time.Millisecond
 
-// failoverPatience is much longer than any successful failover, even one with a second election.
-const failoverPatience = time.Minute
+// failoverDeadline is much longer than any successful failover, even one with a second election.
+const failoverDeadline = time.Minute
 
 // untilWritable returns when a sentinel has named a new master, and that master has accepted a write.
-func (w *watcher) untilWritable(ctx context.Context) error {
-	ctx, stop := context.WithTimeout(ctx, failoverPatience)
+func (w *failoverClient) untilWritable(ctx context.Context) error {
+	ctx, stop := context.WithTimeout(ctx, failoverDeadline)
 	defer stop()
 	for i := 0; ; i++ {
-		addr, err := w.links[i%len(w.links)].list("SENTINEL", "GET-MASTER-ADDR-BY-NAME", watchedName)
+		addr, err := w.links[i%len(w.links)].doArray("SENTINEL", "GET-MASTER-ADDR-BY-NAME", masterName)
 		if err != nil {
 			return err
 		}
@@ -281,7 +281,7 @@ func (w *watcher) untilWritable(ctx context.Context) error {
 				return nil
 			}
 		}
-		if err := pause(ctx, watchPace); err != nil {
+		if err := pause(ctx, pollInterval); err != nil {
 			return errors.Join(fmt.Errorf("there is no new master: %w", err), refused)
 		}
 	}

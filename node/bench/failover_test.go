@@ -66,7 +66,7 @@ func TestUntilWritable(t *testing.T) {
 	const old = "127.0.0.1:1"
 	sentinel, _ := fakeServer(t, addrReply(old), addrReply(old), addrReply(master))
 	late, _ := fakeServer(t, addrReply(old))
-	w := &watcher{links: []*link{fakeLink(t, late), fakeLink(t, sentinel)}, old: old}
+	w := &failoverClient{links: []*link{fakeLink(t, late), fakeLink(t, sentinel)}, old: old}
 	if err := w.untilWritable(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -80,7 +80,7 @@ func TestUntilWritableEndsWithTheRun(t *testing.T) {
 	sentinel, _ := fakeServer(t, addrReply(old))
 	ctx, stop := context.WithTimeout(t.Context(), 20*time.Millisecond)
 	defer stop()
-	w := &watcher{links: []*link{fakeLink(t, sentinel)}, old: old}
+	w := &failoverClient{links: []*link{fakeLink(t, sentinel)}, old: old}
 	if err := w.untilWritable(ctx); err == nil || !strings.Contains(err.Error(), "there is no new master") {
 		t.Errorf("got %v", err)
 	}
@@ -92,14 +92,14 @@ func TestAwaitFields(t *testing.T) {
 	if err := l.awaitFields(t.Context(), map[string]string{"flags": "master"}, "SENTINEL", "MASTER", "m"); err != nil || asked.Load() != 2 {
 		t.Errorf("after %d questions: %v", asked.Load(), err)
 	}
-	if _, err := l.list("SENTINEL", "MASTER", "m"); err == nil || !strings.Contains(err.Error(), "ERR no") {
+	if _, err := l.doArray("SENTINEL", "MASTER", "m"); err == nil || !strings.Contains(err.Error(), "ERR no") {
 		t.Errorf("an error reply gave %v", err)
 	}
 }
 
 func TestFailoverRows(t *testing.T) {
 	rows := failoverRows(5*time.Second, map[kind][]float64{
-		ours: {6.1, 7, 6.2}, redis: {6, 6.2, 6.1}, redisAgain: {6.1, 6.3, 5.9},
+		ours: {6.1, 7, 6.2}, redis: {6, 6.2, 6.1}, controlRedis: {6.1, 6.3, 5.9},
 	})
 	text := table(rows)
 	for _, want := range []string{"down-after 5000 ms", "shortest", "longest", "7.00", "5.90", "ratio <= 1.1", "pass"} {
@@ -107,7 +107,7 @@ func TestFailoverRows(t *testing.T) {
 			t.Errorf("no %q in\n%s", want, text)
 		}
 	}
-	slow := failoverRows(time.Second, map[kind][]float64{ours: {3}, redis: {2}, redisAgain: {2}})
+	slow := failoverRows(time.Second, map[kind][]float64{ours: {3}, redis: {2}, controlRedis: {2}})
 	if missedLimits(slow) != 1 {
 		t.Errorf("half as long again is within the limit:\n%s", table(slow))
 	}

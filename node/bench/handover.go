@@ -8,17 +8,17 @@ import (
 	"time"
 )
 
-// handoverLead is how long a client writes before and after a handover. By then it has asked for the cluster's map and has all its
+// handoverMargin is how long a client writes before and after a handover. By then it has asked for the cluster's map and has all its
 // connections.
-const handoverLead = 200 * time.Millisecond
+const handoverMargin = 200 * time.Millisecond
 
 // measureHandover makes replicas take over from working masters with CLUSTER FAILOVER, in one cluster of each side in turn. A client writes
 // keys of the master's slots all the time. Its longest wait is what the handover costs.
 func measureHandover(ctx context.Context, b *bench) ([]row, error) {
-	order := []kind{redis, ours, redisAgain}
-	clusters := map[kind]*members{}
+	order := []kind{redis, ours, controlRedis}
+	clusters := map[kind]*testCluster{}
 	for _, k := range order {
-		c, err := b.startThree(ctx, k, time.Second)
+		c, err := b.startThreeShards(ctx, k, time.Second)
 		if err != nil {
 			return nil, err
 		}
@@ -28,7 +28,7 @@ func measureHandover(ctx context.Context, b *bench) ([]row, error) {
 		}
 		clusters[k] = c
 	}
-	waits, account := map[kind][]float64{}, map[kind]harm{}
+	waits, account := map[kind][]float64{}, map[kind]clientImpact{}
 	for round := range b.rounds(12) {
 		for _, k := range order {
 			// The other masters vote only once in a while about the same master, so each master has its turn.
@@ -39,31 +39,31 @@ func measureHandover(ctx context.Context, b *bench) ([]row, error) {
 			if err := b.endTraffic(ctx, t, k, account); err != nil {
 				return nil, err
 			}
-			waits[k] = append(waits[k], millis(t.longest))
+			waits[k] = append(waits[k], millis(t.maxGap))
 		}
 		slices.Reverse(order)
 		fmt.Fprint(b.progress, ".")
 	}
-	return append(handoverRows(waits), harmRows("manual failover", account)...), nil
+	return append(handoverRows(waits), impactRows("manual failover", account)...), nil
 }
 
 func handoverRows(waits map[kind][]float64) []row {
-	real := slices.Concat(waits[redis], waits[redisAgain])
+	real := slices.Concat(waits[redis], waits[controlRedis])
 	return []row{
-		{what: "manual failover, longest wait for a write", unit: "ms", ours: median(waits[ours]), real: median(real),
-			aa: median(waits[redisAgain]) / median(waits[redis]), limit: limit{ratioAtMost, 1}},
-		{what: "manual failover, longest wait of all", unit: "ms", ours: quantile(waits[ours], 1), real: quantile(real, 1), limit: limit{ratioAtMost, 1}},
+		{label: "manual failover, longest wait for a write", unit: "ms", ours: median(waits[ours]), real: median(real),
+			controlRatio: median(waits[controlRedis]) / median(waits[redis]), limit: limit{ratioAtMost, 1}},
+		{label: "manual failover, longest wait of all", unit: "ms", ours: quantile(waits[ours], 1), real: quantile(real, 1), limit: limit{ratioAtMost, 1}},
 	}
 }
 
 // handOver makes a master and its replica swap roles while a client writes.
-func (c *members) handOver(ctx context.Context, master int) (*traffic, error) {
+func (c *testCluster) handOver(ctx context.Context, master int) (*traffic, error) {
 	old, next := &c.nodes[master], &c.nodes[master+len(c.nodes)/2]
-	t := startTraffic(ctx, c, "{"+keyOf(master)+"}")
-	if err := pause(ctx, handoverLead); err != nil {
+	t := startTraffic(ctx, c, "{"+keyInShard(master)+"}")
+	if err := pause(ctx, handoverMargin); err != nil {
 		return t, err
 	}
-	if _, err := (*next).once(ctx, "CLUSTER", "FAILOVER"); err != nil {
+	if _, err := (*next).doOnce(ctx, "CLUSTER", "FAILOVER"); err != nil {
 		return t, err
 	}
 	err := (*old).await(ctx, "it is a replica in sync", func(l *link) (bool, error) {
@@ -74,5 +74,5 @@ func (c *members) handOver(ctx context.Context, master int) (*traffic, error) {
 		return t, err
 	}
 	*old, *next = *next, *old
-	return t, pause(ctx, handoverLead)
+	return t, pause(ctx, handoverMargin)
 }

@@ -32,12 +32,12 @@ func dial(ctx context.Context, s *server) (*link, error) {
 
 func (l *link) close() { _ = l.conn.Close() }
 
-// answerLimit is the longest wait for a single reply.
-const answerLimit = 2 * time.Minute
+// replyTimeout is the longest wait for a single reply.
+const replyTimeout = 2 * time.Minute
 
 func (l *link) send(words ...string) error {
 	l.out = resp.AppendCommand(l.out[:0], words...)
-	if err := l.conn.SetDeadline(time.Now().Add(answerLimit)); err != nil {
+	if err := l.conn.SetDeadline(time.Now().Add(replyTimeout)); err != nil {
 		return err
 	}
 	_, err := l.conn.Write(l.out)
@@ -46,12 +46,12 @@ func (l *link) send(words ...string) error {
 
 // do sends a command and returns its reply, which must not be an array.
 func (l *link) do(words ...string) (string, error) {
-	v, err := l.ask(words...)
+	v, err := l.roundTrip(words...)
 	return v.Raw(), err
 }
 
-// once sends a command on a connection of its own.
-func (s *server) once(ctx context.Context, words ...string) (string, error) {
+// doOnce sends a command on a connection of its own.
+func (s *server) doOnce(ctx context.Context, words ...string) (string, error) {
 	l, err := dial(ctx, s)
 	if err != nil {
 		return "", err
@@ -60,17 +60,17 @@ func (s *server) once(ctx context.Context, words ...string) (string, error) {
 	return l.do(words...)
 }
 
-// list sends a command whose reply is an array.
-func (l *link) list(words ...string) ([]string, error) {
-	v, err := l.ask(words...)
+// doArray sends a command whose reply is an array.
+func (l *link) doArray(words ...string) ([]string, error) {
+	v, err := l.roundTrip(words...)
 	if err == nil && v.Kind != resp.Array {
 		err = fmt.Errorf("%s: unexpected reply %v", words[0], v)
 	}
 	return v.Strings(), err
 }
 
-// ask sends a command. It returns an error reply as an error.
-func (l *link) ask(words ...string) (resp.Value, error) {
+// roundTrip sends a command. It returns an error reply as an error.
+func (l *link) roundTrip(words ...string) (resp.Value, error) {
 	err := l.send(words...)
 	v := resp.Value{}
 	if err == nil {
@@ -90,9 +90,9 @@ func (l *link) reply() (resp.Value, error) {
 	return v, err
 }
 
-// pipe sends so many commands without waiting for the replies. It returns an error if one of the replies is an error.
-func (l *link) pipe(count int, command func(i int) []string) error {
-	if err := l.conn.SetDeadline(time.Now().Add(answerLimit)); err != nil {
+// pipeline sends so many commands without waiting for the replies. It returns an error if one of the replies is an error.
+func (l *link) pipeline(count int, command func(i int) []string) error {
+	if err := l.conn.SetDeadline(time.Now().Add(replyTimeout)); err != nil {
 		return err
 	}
 	failed := make(chan error, 1)

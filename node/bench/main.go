@@ -23,14 +23,14 @@ func main() {
 	os.Exit(run(ctx, os.Args[1:], os.Stdout, os.Stderr))
 }
 
-// item is one thing to measure.
-type item struct {
-	name, about string
-	measure     func(context.Context, *bench) ([]row, error)
+// measurement is one thing to measure.
+type measurement struct {
+	name, description string
+	measure           func(context.Context, *bench) ([]row, error)
 }
 
-func items() []item {
-	return []item{
+func measurements() []measurement {
+	return []measurement{
 		{"start", "process start to the first PONG", measureStart},
 		{"throughput", "GET and SET, 50 clients, -P 1 and -P 16: rate, CPU time, write calls", measureThroughput},
 		{"scripts", "EVAL with one command and with a thousand", measureScripts},
@@ -42,7 +42,7 @@ func items() []item {
 		{"save", "writing the data set to an RDB file", measureSave},
 		{"load", "starting from that file", measureLoad},
 		{"append", "SET with an append-only file, appendfsync everysec and always", measureAppend},
-		{"log", "starting from a log of a million commands, rewriting it, and GETs meanwhile", measureLog},
+		{"log", "starting from a log of a million commands, rewriting it, and GETs meanwhile", measureAOF},
 		{"partial", "partial resynchronization", measurePartial},
 		{"sync", "full synchronization of a replica, and GETs meanwhile", measureSync},
 		{"failover", "sentinels replace a killed master: until a client can write again", measureFailover},
@@ -78,8 +78,8 @@ func parseOptions(args []string, errOut io.Writer) (options, error) {
 		fmt.Fprintln(errOut, "usage: bench [flags]\n\nflags:")
 		flags.PrintDefaults()
 		fmt.Fprintln(errOut, "\nitems:")
-		for _, it := range items() {
-			fmt.Fprintf(errOut, "  %-12s %s\n", it.name, it.about)
+		for _, it := range measurements() {
+			fmt.Fprintf(errOut, "  %-12s %s\n", it.name, it.description)
 		}
 	}
 	if err := flags.Parse(args); err != nil {
@@ -92,7 +92,7 @@ func parseOptions(args []string, errOut io.Writer) (options, error) {
 		if name == "" {
 			continue
 		}
-		if !slices.ContainsFunc(items(), func(it item) bool { return it.name == name }) {
+		if !slices.ContainsFunc(measurements(), func(it measurement) bool { return it.name == name }) {
 			return o, fmt.Errorf("--only %s: there is no such item, --help lists them", name)
 		}
 		o.only = append(o.only, name)
@@ -134,7 +134,7 @@ type bench struct {
 	progress io.Writer
 	servers  []*server
 	filled   map[kind]*server // with the data set, started when first asked for
-	memory   map[kind]memoryFigures
+	memory   map[kind]memoryPerKey
 }
 
 func measure(ctx context.Context, o options, progress io.Writer) (rows []row, err error) {
@@ -143,12 +143,12 @@ func measure(ctx context.Context, o options, progress io.Writer) (rows []row, er
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, b.close()) }()
-	for _, it := range items() {
+	for _, it := range measurements() {
 		if len(o.only) > 0 && !slices.Contains(o.only, it.name) {
 			continue
 		}
 		began := time.Now()
-		fmt.Fprintf(progress, "%s: %s ", it.name, it.about)
+		fmt.Fprintf(progress, "%s: %s ", it.name, it.description)
 		got, err := it.measure(ctx, b)
 		if err != nil {
 			fmt.Fprintln(progress)
@@ -172,7 +172,7 @@ func newBench(ctx context.Context, o options, progress io.Writer) (*bench, error
 	}
 	b := &bench{
 		options: o, dir: dir, redisBin: o.server, nodeBin: o.node, progress: progress,
-		filled: map[kind]*server{}, memory: map[kind]memoryFigures{},
+		filled: map[kind]*server{}, memory: map[kind]memoryPerKey{},
 	}
 	if o.node == "" {
 		if err := b.build(ctx); err != nil {

@@ -12,8 +12,8 @@ import (
 	"redislab/node/slot"
 )
 
-// members are the nodes of a cluster: its masters, then a replica of each in the same order.
-type members struct {
+// testCluster are the nodes of a cluster: its masters, then a replica of each in the same order.
+type testCluster struct {
 	kind    kind
 	masters int
 	nodes   []*server
@@ -21,18 +21,18 @@ type members struct {
 
 // startCluster starts a cluster. shares says how many slots each master has. The nodes know each other from the start, through their
 // nodes.conf.
-func (b *bench) startCluster(ctx context.Context, k kind, shares []int, replicas bool, directives ...string) (*members, error) {
-	places := make([]place, len(shares))
+func (b *bench) startCluster(ctx context.Context, k kind, shares []int, replicas bool, directives ...string) (*testCluster, error) {
+	places := make([]nodePorts, len(shares))
 	if replicas {
-		places = make([]place, 2*len(shares))
+		places = make([]nodePorts, 2*len(shares))
 	}
 	for i := range places {
 		var err error
-		if places[i], err = takePlace(); err != nil {
+		if places[i], err = reservePorts(); err != nil {
 			return nil, err
 		}
 	}
-	c := &members{kind: k, masters: len(shares)}
+	c := &testCluster{kind: k, masters: len(shares)}
 	for i, p := range places {
 		dir, err := os.MkdirTemp(b.dir, "member-")
 		if err != nil {
@@ -50,10 +50,10 @@ func (b *bench) startCluster(ctx context.Context, k kind, shares []int, replicas
 	return c, nil
 }
 
-// place holds the ports that a node listens on: for clients, and for the other nodes.
-type place struct{ port, bus int }
+// nodePorts holds the ports that a node listens on: for clients, and for the other nodes.
+type nodePorts struct{ port, bus int }
 
-func takePlace() (p place, err error) {
+func reservePorts() (p nodePorts, err error) {
 	if p.port, err = freeport.Take(); err == nil {
 		p.bus, err = freeport.Take()
 	}
@@ -61,10 +61,10 @@ func takePlace() (p place, err error) {
 }
 
 // id returns the node's ID in its cluster.
-func (p place) id() string { return fmt.Sprintf("%040x", p.port) }
+func (p nodePorts) id() string { return fmt.Sprintf("%040x", p.port) }
 
 // nodesConf returns the nodes.conf that introduces a node to its cluster.
-func nodesConf(places []place, shares []int, me int) string {
+func nodesConf(places []nodePorts, shares []int, me int) string {
 	var b strings.Builder
 	next := 0
 	for i, p := range places {
@@ -86,7 +86,7 @@ func nodesConf(places []place, shares []int, me int) string {
 }
 
 // awaitReady returns when all nodes consider the cluster up, and the replicas are in sync.
-func (c *members) awaitReady(ctx context.Context) error {
+func (c *testCluster) awaitReady(ctx context.Context) error {
 	for i, s := range c.nodes {
 		err := s.await(ctx, "the cluster is up", func(l *link) (bool, error) {
 			text, err := l.do("CLUSTER", "INFO")
@@ -102,4 +102,4 @@ func (c *members) awaitReady(ctx context.Context) error {
 	return nil
 }
 
-func (c *members) kill() { killAll(c.nodes) }
+func (c *testCluster) kill() { killAll(c.nodes) }

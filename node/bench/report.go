@@ -11,13 +11,13 @@ import (
 
 // row is one line of the result.
 type row struct {
-	what       string
-	unit       string
-	ours, real float64
-	ratio      float64 // ours to real, from the median pair; 0 means ours/real
-	aa         float64 // the same for two redis-servers; 0 if not measured
-	limit      limit
-	counted    bool // 0 is a figure; otherwise it means that there is none
+	label        string
+	unit         string
+	ours, real   float64
+	ratio        float64 // ours to real, from the median pair; 0 means ours/real
+	controlRatio float64 // the same for two redis-servers; 0 if not measured
+	limit        limit
+	zeroIsValid  bool // 0 is a figure; otherwise it means that there is none
 }
 
 // limit is the limit for a row. The zero value means that there is none.
@@ -34,7 +34,7 @@ const (
 	ratioAtMost
 	oursAtLeast // in the row's unit, whatever Redis does
 	oursAtMost
-	finishes // no figure: it is enough to finish
+	mustFinish // no figure: it is enough to finish
 )
 
 func (r row) oursToReal() float64 {
@@ -44,7 +44,7 @@ func (r row) oursToReal() float64 {
 	return r.ratio
 }
 
-func (r row) kept() bool {
+func (r row) meetsLimit() bool {
 	switch r.limit.kind {
 	case ratioAtLeast:
 		return r.oursToReal() >= r.limit.value
@@ -62,7 +62,7 @@ func (r row) limitText() (limit, verdict string) {
 	switch r.limit.kind {
 	case noLimit:
 		return "-", ""
-	case finishes:
+	case mustFinish:
 		return "finishes", "pass"
 	case ratioAtLeast:
 		limit = fmt.Sprintf("ratio >= %g", r.limit.value)
@@ -73,7 +73,7 @@ func (r row) limitText() (limit, verdict string) {
 	case oursAtMost:
 		limit = fmt.Sprintf("<= %g %s", r.limit.value, r.unit)
 	}
-	if r.kept() {
+	if r.meetsLimit() {
 		return limit, "pass"
 	}
 	return limit, "MISS"
@@ -82,7 +82,7 @@ func (r row) limitText() (limit, verdict string) {
 func missedLimits(rows []row) int {
 	missed := 0
 	for _, r := range rows {
-		if !r.kept() {
+		if !r.meetsLimit() {
 			missed++
 		}
 	}
@@ -96,8 +96,8 @@ func table(rows []row) string {
 	fmt.Fprintln(w, "what\tours\tRedis\tunit\tours/Redis\tRedis/Redis\tlimit\t")
 	for _, r := range rows {
 		limit, verdict := r.limitText()
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", r.what, r.figure(r.ours), r.figure(r.real), r.unit,
-			ratioText(r.oursToReal()), ratioText(r.aa), limit, verdict)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", r.label, r.figure(r.ours), r.figure(r.real), r.unit,
+			ratioText(r.oursToReal()), ratioText(r.controlRatio), limit, verdict)
 	}
 	_ = w.Flush() // a strings.Builder takes everything
 	return b.String()
@@ -113,7 +113,7 @@ func ratioText(r float64) string {
 // figure formats a number with three or four significant digits.
 func (r row) figure(v float64) string {
 	switch a := math.Abs(v); {
-	case r.counted:
+	case r.zeroIsValid:
 		return fmt.Sprint(v)
 	case v == 0:
 		return "-"

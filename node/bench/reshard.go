@@ -18,7 +18,7 @@ import (
 // Meanwhile, a client writes and reads other keys. Afterwards, all keys must be there with their values.
 func measureReshard(ctx context.Context, b *bench) ([]row, error) {
 	order := []kind{redis, ours}
-	clusters, before := map[kind]*members{}, map[kind]contents{}
+	clusters, before := map[kind]*testCluster{}, map[kind]clusterDigest{}
 	for _, k := range order {
 		c, err := b.startCluster(ctx, k, []int{slot.Count, 0}, false, "--enable-debug-command", "yes")
 		if err != nil {
@@ -31,12 +31,12 @@ func measureReshard(ctx context.Context, b *bench) ([]row, error) {
 		if _, err := b.fillNew(ctx, c.nodes[0]); err != nil {
 			return nil, err
 		}
-		if before[k], err = c.contents(ctx); err != nil {
+		if before[k], err = c.digest(ctx); err != nil {
 			return nil, err
 		}
 		clusters[k] = c
 	}
-	rates, account := map[int]map[kind][]float64{10: {}, 100: {}}, map[kind]harm{}
+	rates, account := map[int]map[kind][]float64{10: {}, 100: {}}, map[kind]clientImpact{}
 	for range b.rounds(3) {
 		for _, pipeline := range reshardPipelines() {
 			for _, k := range order {
@@ -55,18 +55,18 @@ func measureReshard(ctx context.Context, b *bench) ([]row, error) {
 		slices.Reverse(order)
 	}
 	for k, c := range clusters {
-		if after, err := c.contents(ctx); err != nil || after != before[k] {
+		if after, err := c.digest(ctx); err != nil || after != before[k] {
 			return nil, errors.Join(fmt.Errorf("%s had %v before slots were moved, and has %v", k, before[k], after), err)
 		}
 	}
-	return append(reshardRows(rates), harmRows("reshard", account)...), nil
+	return append(reshardRows(rates), impactRows("reshard", account)...), nil
 }
 
 func reshardRows(rates map[int]map[kind][]float64) []row {
 	var rows []row
 	for _, p := range reshardPipelines() {
 		rows = append(rows, row{
-			what: fmt.Sprintf("reshard, pipeline %d", p), unit: "keys/s", ours: median(rates[p][ours]), real: median(rates[p][redis]),
+			label: fmt.Sprintf("reshard, pipeline %d", p), unit: "keys/s", ours: median(rates[p][ours]), real: median(rates[p][redis]),
 			ratio: medianRatio(rates[p][ours], rates[p][redis]), limit: limit{ratioAtLeast, 1.5},
 		})
 	}
@@ -76,12 +76,12 @@ func reshardRows(rates map[int]map[kind][]float64) []row {
 func reshardPipelines() []int { return []int{10, 100} }
 
 // reshard moves a thousand slots from the first master to the second one, and returns the keys moved per second.
-func (c *members) reshard(ctx context.Context, pipeline int) (float64, error) {
+func (c *testCluster) reshard(ctx context.Context, pipeline int) (float64, error) {
 	from, to := c.nodes[0], c.nodes[1]
 	var ids [2]string
 	for i, s := range c.nodes {
 		var err error
-		if ids[i], err = s.once(ctx, "CLUSTER", "MYID"); err != nil {
+		if ids[i], err = s.doOnce(ctx, "CLUSTER", "MYID"); err != nil {
 			return 0, err
 		}
 	}
@@ -100,15 +100,15 @@ func (c *members) reshard(ctx context.Context, pipeline int) (float64, error) {
 	return float64(after-before) / took, err
 }
 
-// contents is the number of keys in a cluster, with a digest of all keys and their values.
-type contents struct {
+// clusterDigest is the number of keys in a cluster, with a digest of all keys and their values.
+type clusterDigest struct {
 	keys   int
 	digest [sha1.Size]byte
 }
 
-// contents combines what DEBUG DIGEST returns for each master. That is the exclusive or of the digests of all keys and, if there are any
+// digest combines what DEBUG DIGEST returns for each master. That is the exclusive or of the digests of all keys and, if there are any
 // keys, of one that stands for the database.
-func (c *members) contents(ctx context.Context) (all contents, err error) {
+func (c *testCluster) digest(ctx context.Context) (all clusterDigest, err error) {
 	database := sha1.Sum(make([]byte, 4))
 	database = sha1.Sum(database[:])
 	for _, s := range c.nodes {
@@ -119,7 +119,7 @@ func (c *members) contents(ctx context.Context) (all contents, err error) {
 		if keys == 0 {
 			continue
 		}
-		text, err := s.once(ctx, "DEBUG", "DIGEST")
+		text, err := s.doOnce(ctx, "DEBUG", "DIGEST")
 		if err != nil {
 			return all, err
 		}

@@ -22,7 +22,7 @@ type kind int
 const (
 	ours kind = iota
 	redis
-	redisAgain // the second one, for the A/A ratio
+	controlRedis // the second one, for the A/A ratio
 )
 
 func (k kind) String() string {
@@ -31,12 +31,12 @@ func (k kind) String() string {
 
 // server is a running server process.
 type server struct {
-	kind kind
-	port int
-	dir  string
-	cmd  *exec.Cmd
-	said bytes.Buffer // standard error output; valid after done
-	done chan struct{}
+	kind   kind
+	port   int
+	dir    string
+	cmd    *exec.Cmd
+	stderr bytes.Buffer // standard error output; valid after done
+	done   chan struct{}
 }
 
 func (s *server) addr() string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(s.port)) }
@@ -83,7 +83,7 @@ func (b *bench) program(k kind) string {
 
 func (b *bench) run(ctx context.Context, k kind, dir string, port int, cmd *exec.Cmd) (*server, error) {
 	s := &server{kind: k, port: port, dir: dir, cmd: cmd, done: make(chan struct{})}
-	s.cmd.Stderr = &s.said
+	s.cmd.Stderr = &s.stderr
 	if err := s.cmd.Start(); err != nil {
 		return nil, fmt.Errorf("starting %s: %w", k, err)
 	}
@@ -122,7 +122,7 @@ func (s *server) awaitPong(ctx context.Context) error {
 		select {
 		case <-s.done:
 			text, _ := os.ReadFile(filepath.Join(s.dir, "log"))
-			return fmt.Errorf("%s ended at once:\n%s%s", s.kind, s.said.Bytes(), text)
+			return fmt.Errorf("%s ended at once:\n%s%s", s.kind, s.stderr.Bytes(), text)
 		case <-ctx.Done():
 			return fmt.Errorf("%s does not answer: %w", s.kind, errors.Join(ctx.Err(), err))
 		case <-time.After(pause):
@@ -136,10 +136,10 @@ func (s *server) kill() {
 	<-s.done
 }
 
-// trio starts one node between two redis-servers, in the order of an even round.
-func (b *bench) trio(ctx context.Context, directives ...string) ([]*server, error) {
+// startWithControls starts one node between two redis-servers, in the order of an even round.
+func (b *bench) startWithControls(ctx context.Context, directives ...string) ([]*server, error) {
 	var all []*server
-	for _, k := range []kind{redis, ours, redisAgain} {
+	for _, k := range []kind{redis, ours, controlRedis} {
 		s, err := b.start(ctx, k, directives...)
 		if err != nil {
 			return nil, err

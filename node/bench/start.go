@@ -12,7 +12,7 @@ const startLimit = 15
 func measureStart(ctx context.Context, b *bench) ([]row, error) {
 	took := map[kind][]float64{}
 	for range b.rounds(20) {
-		for _, k := range []kind{redis, ours, redisAgain} {
+		for _, k := range []kind{redis, ours, controlRedis} {
 			began := time.Now()
 			s, err := b.start(ctx, k)
 			if err != nil {
@@ -24,7 +24,7 @@ func measureStart(ctx context.Context, b *bench) ([]row, error) {
 	}
 	fmt.Fprint(b.progress, ".")
 	return []row{{
-		what: "start to first PONG", unit: "ms", ours: median(took[ours]), real: median(took[redis]),
-		aa: median(took[redisAgain]) / median(took[redis]), limit: limit{oursAtMost, startLimit},
+		label: "start to first PONG", unit: "ms", ours: median(took[ours]), real: median(took[redis]),
+		controlRatio: median(took[controlRedis]) / median(took[redis]), limit: limit{oursAtMost, startLimit},
 	}}, nil
 }

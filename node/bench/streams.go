@@ -37,7 +37,7 @@ func fillStream(l *link, entries int) error {
 	if err := dropStream(l, 0); err != nil {
 		return err
 	}
-	err := l.pipe(entries, func(i int) []string { return []string{"XADD", "stream", "0-" + strconv.Itoa(i+1), "field", "value"} })
+	err := l.pipeline(entries, func(i int) []string { return []string{"XADD", "stream", "0-" + strconv.Itoa(i+1), "field", "value"} })
 	if err != nil {
 		return err
 	}
@@ -51,7 +51,7 @@ func deliverStream(l *link, entries int) error {
 		return err
 	}
 	const batch = 1000
-	return l.pipe(entries/batch, func(int) []string {
+	return l.pipeline(entries/batch, func(int) []string {
 		return []string{"XREADGROUP", "GROUP", "group", "consumer", "COUNT", strconv.Itoa(batch), "STREAMS", "stream", ">"}
 	})
 }

@@ -12,19 +12,19 @@ import (
 // getLimit is the limit for a GET's p99.9 during a full sync, in milliseconds.
 const getLimit = 50
 
-// syncFigures are the figures of one kind of server.
-type syncFigures struct {
+// syncResults are the figures of one kind of server.
+type syncResults struct {
 	took []float64 // seconds
 	gets []float64 // milliseconds, of all rounds
 }
 
 // measureSync times full syncs: a new replica of the same kind, from REPLICAOF until its link to the master is up.
 func measureSync(ctx context.Context, b *bench) ([]row, error) {
-	got := map[kind]*syncFigures{ours: {}, redis: {}}
+	got := map[kind]*syncResults{ours: {}, redis: {}}
 	order := []kind{redis, ours}
 	for range b.rounds(3) {
 		for _, k := range order {
-			master, err := b.full(ctx, k)
+			master, err := b.filledServer(ctx, k)
 			if err != nil {
 				return nil, err
 			}
@@ -37,14 +37,14 @@ func measureSync(ctx context.Context, b *bench) ([]row, error) {
 	}
 	a, r := got[ours], got[redis]
 	return []row{
-		{what: "full sync", unit: "s", ours: median(a.took), real: median(r.took), ratio: medianRatio(a.took, r.took), limit: limit{ratioAtMost, 1.5}},
-		{what: "GET meanwhile, p50", unit: "ms", ours: median(a.gets), real: median(r.gets)},
-		{what: "GET meanwhile, p99.9", unit: "ms", ours: quantile(a.gets, 0.999), real: quantile(r.gets, 0.999), limit: limit{oursAtMost, getLimit}},
-		{what: "GET meanwhile, longest", unit: "ms", ours: quantile(a.gets, 1), real: quantile(r.gets, 1)},
+		{label: "full sync", unit: "s", ours: median(a.took), real: median(r.took), ratio: medianRatio(a.took, r.took), limit: limit{ratioAtMost, 1.5}},
+		{label: "GET meanwhile, p50", unit: "ms", ours: median(a.gets), real: median(r.gets)},
+		{label: "GET meanwhile, p99.9", unit: "ms", ours: quantile(a.gets, 0.999), real: quantile(r.gets, 0.999), limit: limit{oursAtMost, getLimit}},
+		{label: "GET meanwhile, longest", unit: "ms", ours: quantile(a.gets, 1), real: quantile(r.gets, 1)},
 	}, nil
 }
 
-func (b *bench) syncOnce(ctx context.Context, master *server, f *syncFigures) error {
+func (b *bench) syncOnce(ctx context.Context, master *server, f *syncResults) error {
 	replica, err := b.start(ctx, master.kind)
 	if err != nil {
 		return err
@@ -71,7 +71,7 @@ func (b *bench) syncOnce(ctx context.Context, master *server, f *syncFigures) er
 	f.took = append(f.took, time.Since(began).Seconds())
 	stop()
 	result := <-gets
-	f.gets = append(f.gets, result.took...)
+	f.gets = append(f.gets, result.sinceDue...)
 	if result.err != nil {
 		return fmt.Errorf("probing the master: %w", result.err)
 	}
@@ -79,13 +79,13 @@ func (b *bench) syncOnce(ctx context.Context, master *server, f *syncFigures) er
 }
 
 type probeResult struct {
-	took  []float64 // from the time when each GET was due
-	alone []float64 // from the time when it was sent
-	err   error
+	sinceDue  []float64 // from the time when each GET was due
+	sinceSent []float64 // from the time when it was sent
+	err       error
 }
 
-// probePace is the time from one GET to the next.
-const probePace = time.Millisecond
+// probeInterval is the time from one GET to the next.
+const probeInterval = time.Millisecond
 
 // probe sends GETs at a steady pace until ctx ends. If a GET had to wait because the one before it was late, its time counts from when it
 // was due. Otherwise one long stall would look like a single slow reply.
@@ -97,7 +97,7 @@ func probe(ctx context.Context, s *server, keys int) (p probeResult) {
 	}
 	defer l.close()
 	random := rand.New(rand.NewPCG(3, 4))
-	for due := time.Now(); ctx.Err() == nil; due = due.Add(probePace) {
+	for due := time.Now(); ctx.Err() == nil; due = due.Add(probeInterval) {
 		from := due
 		if wait := time.Until(due); wait > 0 {
 			time.Sleep(wait) // the pace, not a wait for something
@@ -108,7 +108,7 @@ func probe(ctx context.Context, s *server, keys int) (p probeResult) {
 			p.err = err
 			return p
 		}
-		p.took, p.alone = append(p.took, millis(time.Since(from))), append(p.alone, millis(time.Since(sent)))
+		p.sinceDue, p.sinceSent = append(p.sinceDue, millis(time.Since(from))), append(p.sinceSent, millis(time.Since(sent)))
 	}
 	return p
 }
@@ -118,7 +118,7 @@ func measurePartial(ctx context.Context, b *bench) ([]row, error) {
 	took := map[kind][]float64{}
 	masters := map[kind]*server{}
 	for _, k := range []kind{redis, ours} {
-		s, err := b.full(ctx, k)
+		s, err := b.filledServer(ctx, k)
 		if err != nil {
 			return nil, err
 		}
@@ -141,7 +141,7 @@ func measurePartial(ctx context.Context, b *bench) ([]row, error) {
 			took[k] = append(took[k], millis(d))
 		}
 	}
-	return []row{{what: "partial resync", unit: "ms", ours: median(took[ours]), real: median(took[redis])}}, nil
+	return []row{{label: "partial resync", unit: "ms", ours: median(took[ours]), real: median(took[redis])}}, nil
 }
 
 func (s *server) awaitLinkUp(ctx context.Context) error {

@@ -41,7 +41,7 @@ func measureThroughput(ctx context.Context, b *bench) ([]row, error) {
 
 // measureLoads runs the loads one after the other on the same servers.
 func (b *bench) measureLoads(ctx context.Context, all []load) ([]row, error) {
-	servers, err := b.trio(ctx)
+	servers, err := b.startWithControls(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +61,7 @@ func (b *bench) measureLoads(ctx context.Context, all []load) ([]row, error) {
 // interleave runs the load on each server in turn, again and again, in the reverse order every other time. An extra round at the beginning
 // warms up.
 func (b *bench) interleave(ctx context.Context, servers []*server, l load) (map[kind]*samples, error) {
-	got := map[kind]*samples{ours: {}, redis: {}, redisAgain: {}}
+	got := map[kind]*samples{ours: {}, redis: {}, controlRedis: {}}
 	order := slices.Clone(servers)
 	for round := range b.rounds(6) + 1 {
 		one := l
@@ -69,7 +69,7 @@ func (b *bench) interleave(ctx context.Context, servers []*server, l load) (map[
 			one.commands /= 5
 		}
 		for _, s := range order {
-			if err := one.ready(ctx, s); err != nil {
+			if err := one.setUp(ctx, s); err != nil {
 				return nil, err
 			}
 			before := s.usage()
@@ -93,8 +93,8 @@ func (b *bench) interleave(ctx context.Context, servers []*server, l load) (map[
 	return got, nil
 }
 
-// ready prepares a server for the load.
-func (l load) ready(ctx context.Context, s *server) error {
+// setUp prepares a server for the load.
+func (l load) setUp(ctx context.Context, s *server) error {
 	if l.prepare == nil {
 		return nil
 	}
@@ -109,13 +109,13 @@ func (l load) ready(ctx context.Context, s *server) error {
 	return nil
 }
 
-// clients is the number of connections of every load.
-const clients = 50
+// clientCount is the number of connections of every load.
+const clientCount = 50
 
 // run runs the load on a server and returns commands per second.
 func (l load) run(ctx context.Context, s *server) (float64, error) {
 	args := []string{
-		"-h", "127.0.0.1", "-p", strconv.Itoa(s.port), "-n", strconv.Itoa(l.commands), "-c", strconv.Itoa(clients),
+		"-h", "127.0.0.1", "-p", strconv.Itoa(s.port), "-n", strconv.Itoa(l.commands), "-c", strconv.Itoa(clientCount),
 		"-P", strconv.Itoa(l.pipeline), "-d", "3", "--csv",
 	}
 	title := l.test
@@ -147,7 +147,7 @@ func (l load) run(ctx context.Context, s *server) (float64, error) {
 
 func (l load) rows(got map[kind]*samples) []row {
 	pair := func(what, unit string, of func(*samples) []float64, lim limit) row {
-		a, first, second := of(got[ours]), of(got[redis]), of(got[redisAgain])
+		a, first, second := of(got[ours]), of(got[redis]), of(got[controlRedis])
 		both := make([]float64, len(first)) // the node runs between the two, so their mean is free of the machine's drift
 		for i := range both {
 			both[i] = (first[i] + second[i]) / 2
@@ -157,8 +157,8 @@ func (l load) rows(got map[kind]*samples) []row {
 			name += ", appendfsync " + l.fsync
 		}
 		return row{
-			what: name, unit: unit, ours: median(a), real: median(both),
-			ratio: medianRatio(a, both), aa: medianRatio(second, first), limit: lim,
+			label: name, unit: unit, ours: median(a), real: median(both),
+			ratio: medianRatio(a, both), controlRatio: medianRatio(second, first), limit: lim,
 		}
 	}
 	rows := []row{
@@ -190,5 +190,5 @@ func measureSuite(ctx context.Context, b *bench) ([]row, error) {
 	if done < strings.Count(suiteTests, ",")+1 || strings.Contains(string(text), "Error") {
 		return nil, fmt.Errorf("redis-benchmark -t %s did not finish:\n%s", suiteTests, text)
 	}
-	return []row{{what: "redis-benchmark's tests", unit: "tests", ours: float64(done), limit: limit{finishes, 0}}}, nil
+	return []row{{label: "redis-benchmark's tests", unit: "tests", ours: float64(done), limit: limit{mustFinish, 0}}}, nil
 }

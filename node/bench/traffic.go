@@ -10,9 +10,9 @@ import (
 	goredis "github.com/redis/go-redis/v9"
 )
 
-// pace is the time between two writes of a traffic. A program that only waits for answers would put more load on the cluster that answers
+// writeInterval is the time between two writes of a traffic. A program that only waits for answers would put more load on the cluster that answers
 // faster.
-const pace = time.Millisecond
+const writeInterval = time.Millisecond
 
 // traffic is a program that writes and reads its own keys through go-redis' cluster client until it is ended. Its notes are complete only
 // then.
@@ -20,15 +20,15 @@ type traffic struct {
 	client     *goredis.ClusterClient
 	prefix     string // of its keys, which end with the numbers from 0 on and have these as values
 	written    int
-	open       map[int]bool // failed writes, which the cluster may have done nevertheless
+	uncertain  map[int]bool // failed writes, which the cluster may have done nevertheless
 	errors     []error
 	lost       int           // acknowledged writes that are missing in the end
-	longest    time.Duration // between two acknowledged writes
+	maxGap     time.Duration // between two acknowledged writes
 	stop, done chan struct{}
 }
 
-func startTraffic(ctx context.Context, c *members, prefix string) *traffic {
-	t := &traffic{prefix: prefix, open: map[int]bool{}, stop: make(chan struct{}), done: make(chan struct{})}
+func startTraffic(ctx context.Context, c *testCluster, prefix string) *traffic {
+	t := &traffic{prefix: prefix, uncertain: map[int]bool{}, stop: make(chan struct{}), done: make(chan struct{})}
 	o := &goredis.ClusterOptions{}
 	for _, s := range c.nodes {
 		o.Addrs = append(o.Addrs, s.addr())
@@ -44,7 +44,7 @@ func startTraffic(ctx context.Context, c *members, prefix string) *traffic {
 func (t *traffic) key(i int) string { return t.prefix + strconv.Itoa(i) }
 
 func (t *traffic) run(ctx context.Context) {
-	next := time.NewTicker(pace)
+	next := time.NewTicker(writeInterval)
 	defer next.Stop()
 	for last := time.Now(); ; t.written++ {
 		select {
@@ -53,16 +53,16 @@ func (t *traffic) run(ctx context.Context) {
 		case <-next.C:
 		}
 		if err := t.client.Set(ctx, t.key(t.written), t.written, 0).Err(); err != nil {
-			t.open[t.written] = true
+			t.uncertain[t.written] = true
 			t.errors = append(t.errors, fmt.Errorf("SET %s: %w", t.key(t.written), err))
 			continue
 		}
 		if t.written > 0 { // the first write also connects
-			t.longest = max(t.longest, time.Since(last))
+			t.maxGap = max(t.maxGap, time.Since(last))
 		}
 		last = time.Now()
 		old := t.written / 2
-		if got, err := t.client.Get(ctx, t.key(old)).Int(); !t.open[old] && (err != nil || got != old) {
+		if got, err := t.client.Get(ctx, t.key(old)).Int(); !t.uncertain[old] && (err != nil || got != old) {
 			t.errors = append(t.errors, errors.Join(fmt.Errorf("GET %s returned %d", t.key(old), got), err))
 		}
 	}
@@ -86,7 +86,7 @@ func (t *traffic) end(ctx context.Context) error {
 			return fmt.Errorf("looking for what was written: %w", err)
 		}
 		for i, f := range found {
-			if got, err := f.Int(); !t.open[first+i] && (err != nil || got != first+i) {
+			if got, err := f.Int(); !t.uncertain[first+i] && (err != nil || got != first+i) {
 				t.lost++
 			}
 		}
@@ -94,11 +94,11 @@ func (t *traffic) end(ctx context.Context) error {
 	return nil
 }
 
-// harm counts what clients of one kind of cluster have suffered.
-type harm struct{ errors, lost int }
+// clientImpact counts what clients of one kind of cluster have suffered.
+type clientImpact struct{ errors, lost int }
 
 // endTraffic ends the program, and adds its errors and losses to its kind's account.
-func (b *bench) endTraffic(ctx context.Context, t *traffic, k kind, account map[kind]harm) error {
+func (b *bench) endTraffic(ctx context.Context, t *traffic, k kind, account map[kind]clientImpact) error {
 	if err := t.end(ctx); err != nil {
 		return err
 	}
@@ -106,15 +106,15 @@ func (b *bench) endTraffic(ctx context.Context, t *traffic, k kind, account map[
 		fmt.Fprintf(b.progress, "\na client of %s: %v\n", k, err)
 	}
 	h := account[k]
-	account[k] = harm{h.errors + len(t.errors), h.lost + t.lost}
+	account[k] = clientImpact{h.errors + len(t.errors), h.lost + t.lost}
 	return nil
 }
 
-// harmRows returns rows whose limits require that clients of our nodes see no error and lose nothing.
-func harmRows(what string, account map[kind]harm) []row {
+// impactRows returns rows whose limits require that clients of our nodes see no error and lose nothing.
+func impactRows(what string, account map[kind]clientImpact) []row {
 	a, r := account[ours], account[redis]
 	return []row{
-		{what: what + ": client errors", unit: "errors", ours: float64(a.errors), real: float64(r.errors), limit: limit{oursAtMost, 0}, counted: true},
-		{what: what + ": acknowledged writes lost", unit: "writes", ours: float64(a.lost), real: float64(r.lost), limit: limit{oursAtMost, 0}, counted: true},
+		{label: what + ": client errors", unit: "errors", ours: float64(a.errors), real: float64(r.errors), limit: limit{oursAtMost, 0}, zeroIsValid: true},
+		{label: what + ": acknowledged writes lost", unit: "writes", ours: float64(a.lost), real: float64(r.lost), limit: limit{oursAtMost, 0}, zeroIsValid: true},
 	}
 }

@@ -6,14 +6,14 @@ import (
 	"strconv"
 )
 
-// places is the number of points that GEOSEARCH searches, in and around a large town.
-const places = 10_000
+// geoPoints is the number of points that GEOSEARCH searches, in and around a large town.
+const geoPoints = 10_000
 
 // typeLoads returns loads for types that are not measured elsewhere.
 func typeLoads() []load {
 	var all []load
 	for _, l := range []load{
-		{test: "GEOSEARCH", command: "GEOSEARCH places FROMLONLAT 13.4 52.5 BYRADIUS 2 km COUNT 10", prepare: fillPlaces},
+		{test: "GEOSEARCH", command: "GEOSEARCH places FROMLONLAT 13.4 52.5 BYRADIUS 2 km COUNT 10", prepare: fillGeoPoints},
 		{test: "PFADD", command: "PFADD visitors __rand_int__"},
 	} {
 		l.limit = limit{ratioAtLeast, 0.9}
@@ -29,11 +29,11 @@ func measureTypes(ctx context.Context, b *bench) ([]row, error) {
 	return b.measureLoads(ctx, typeLoads())
 }
 
-// fillPlaces scatters places over half a degree around the point that is searched.
-func fillPlaces(l *link, _ int) error {
+// fillGeoPoints scatters places over half a degree around the point that is searched.
+func fillGeoPoints(l *link, _ int) error {
 	random := rand.New(rand.NewPCG(5, 6))
 	around := func(middle float64) string { return strconv.FormatFloat(middle+random.Float64()/2-0.25, 'f', 6, 64) }
-	return l.pipe(places, func(i int) []string {
+	return l.pipeline(geoPoints, func(i int) []string {
 		return []string{"GEOADD", "places", around(13.4), around(52.5), "place:" + strconv.Itoa(i)}
 	})
 }

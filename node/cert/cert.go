@@ -22,11 +22,11 @@ import (
 type Authority struct {
 	File string // its own certificate
 
-	dir         string
-	from, until time.Time
-	cert        *x509.Certificate
-	key         crypto.Signer
-	next        int64 // serial number
+	dir                 string
+	notBefore, notAfter time.Time
+	cert                *x509.Certificate
+	key                 crypto.Signer
+	nextSerial          int64 // serial number
 }
 
 // Pair is the files of a certificate and its private key.
@@ -34,7 +34,7 @@ type Pair struct{ Cert, Key string }
 
 // New creates an authority that keeps its files in dir. Its certificate, and those that it signs, are valid between the two times.
 func New(dir string, from, until time.Time) (*Authority, error) {
-	ca := &Authority{dir: dir, from: from, until: until}
+	ca := &Authority{dir: dir, notBefore: from, notAfter: until}
 	var err error
 	if ca.key, err = newKey(0); err != nil {
 		return nil, err
@@ -55,7 +55,7 @@ func (ca *Authority) Issue(name string, bits int, hosts ...string) (Pair, error)
 		return Pair{}, err
 	}
 	p := Pair{Key: filepath.Join(ca.dir, name+".key")}
-	if err := write(p.Key, "PRIVATE KEY", code); err != nil {
+	if err := writePEM(p.Key, "PRIVATE KEY", code); err != nil {
 		return Pair{}, err
 	}
 	var c x509.Certificate
@@ -79,9 +79,9 @@ func newKey(bits int) (crypto.Signer, error) {
 
 // sign writes a certificate that the authority has signed. If by is nil, the certificate is the authority's own.
 func (ca *Authority) sign(name string, key crypto.Signer, cert x509.Certificate, by *x509.Certificate) (file string, err error) {
-	ca.next++
-	cert.SerialNumber, cert.Subject = big.NewInt(ca.next), pkix.Name{CommonName: name}
-	cert.NotBefore, cert.NotAfter = ca.from, ca.until
+	ca.nextSerial++
+	cert.SerialNumber, cert.Subject = big.NewInt(ca.nextSerial), pkix.Name{CommonName: name}
+	cert.NotBefore, cert.NotAfter = ca.notBefore, ca.notAfter
 	if by == nil {
 		by = &cert
 	}
@@ -95,10 +95,10 @@ func (ca *Authority) sign(name string, key crypto.Signer, cert x509.Certificate,
 		}
 	}
 	file = filepath.Join(ca.dir, name+".crt")
-	return file, write(file, "CERTIFICATE", code)
+	return file, writePEM(file, "CERTIFICATE", code)
 }
 
-func write(file, kind string, code []byte) error {
+func writePEM(file, kind string, code []byte) error {
 	return os.WriteFile(file, pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: code}), 0o600)
 }
 

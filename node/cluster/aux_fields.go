@@ -12,15 +12,15 @@ import (
 type Aux struct {
 	Shard      string // "" if the file doesn't say
 	Name       string // cluster-announce-human-nodename
-	OtherName  string // tlsPort or tcpPort: the one that is not in the address; "" if the file doesn't say
+	OtherName  string // auxTLSPort or auxTCPPort: the one that is not in the address; "" if the file doesn't say
 	OtherPort  int
 	ClientIPv4 string
 	ClientIPv6 string
 }
 
 const (
-	tlsPort = "tls-port"
-	tcpPort = "tcp-port"
+	auxTLSPort = "tls-port"
+	auxTCPPort = "tcp-port"
 
 	// shardsVariable keeps shard IDs in the format of Redis 7.0, which would take Aux for a host name but skips an unknown variable. Its
 	// value is node=shard,node=shard … for the masters that are not in their first shard.
@@ -35,7 +35,7 @@ func (n *NodeState) appendAux(b []byte, v version.Version) []byte {
 	x := &n.Aux
 	for _, f := range [...][2]string{{"client-ipv6", x.ClientIPv6}, {"client-ipv4", x.ClientIPv4}, {x.OtherName, strconv.Itoa(x.OtherPort)},
 		{"nodename", x.Name}, {"shard-id", x.Shard}} {
-		if f[0] != "" && word(f[1]) != "" && validAux(f[1], v) {
+		if f[0] != "" && safeWord(f[1]) != "" && validAux(f[1], v) {
 			b = append(b, ","+f[0]+"="+f[1]...)
 		}
 	}
@@ -43,7 +43,7 @@ func (n *NodeState) appendAux(b []byte, v version.Version) []byte {
 }
 
 func validAux(s string, v version.Version) bool {
-	return !strings.ContainsAny(s, "=!#$%&()*+;<>?@[]^{|}~") && (v.Offers(valkeyBus) || !strings.Contains(s, ":"))
+	return !strings.ContainsAny(s, "=!#$%&()*+;<>?@[]^{|}~") && (v.Offers(valkeyBusSince) || !strings.Contains(s, ":"))
 }
 
 // load parses name=value,name=value … and reports whether the version accepts that. By default, a node skips fields that it doesn't know.
@@ -57,13 +57,13 @@ func (x *Aux) load(fields string, v version.Version) bool {
 			x.Shard, ok = value, validID(value)
 		case name == "nodename":
 			x.Name = printable(value)
-		case name == tlsPort || name == tcpPort:
+		case name == auxTLSPort || name == auxTCPPort:
 			x.OtherName, x.OtherPort = name, atoi(value)
 			ok = value != "" && len(value) <= 5 && x.OtherPort >= 0 && x.OtherPort <= 65535
-		case name == "client-ipv4" && v.Offers(valkeyBus):
-			x.ClientIPv4, ok = value, ipOnly(value) == value
-		case name == "client-ipv6" && v.Offers(valkeyBus):
-			x.ClientIPv6, ok = value, ipOnly(value) == value
+		case name == "client-ipv4" && v.Offers(valkeyBusSince):
+			x.ClientIPv4, ok = value, validIP(value) == value
+		case name == "client-ipv6" && v.Offers(valkeyBusSince):
+			x.ClientIPv6, ok = value, validIP(value) == value
 		default:
 			ok = v == version.All
 		}
@@ -86,8 +86,8 @@ func (s State) appendShards(b []byte) []byte {
 	return b
 }
 
-// takeShards gives the nodes the shards from the value of shardsVariable.
-func (s *State) takeShards(list string) {
+// loadShards gives the nodes the shards from the value of shardsVariable.
+func (s *State) loadShards(list string) {
 	shards := map[string]string{}
 	for pair := range strings.SplitSeq(list, ",") {
 		if id, shard, _ := strings.Cut(pair, "="); validID(shard) {
@@ -101,9 +101,9 @@ func (s *State) takeShards(list string) {
 
 // auxOf returns what nodes.conf says about a node after its address.
 func (m *Machine) auxOf(n *node) Aux {
-	x := Aux{Shard: n.shard, Name: n.name, OtherName: tlsPort, OtherPort: n.otherPort, ClientIPv4: n.clientIPv4, ClientIPv6: n.clientIPv6}
+	x := Aux{Shard: n.shard, Name: n.name, OtherName: auxTLSPort, OtherPort: n.otherPort, ClientIPv4: n.clientIPv4, ClientIPv6: n.clientIPv6}
 	if m.options.TLS {
-		x.OtherName = tcpPort
+		x.OtherName = auxTCPPort
 	}
 	return x
 }
@@ -111,10 +111,10 @@ func (m *Machine) auxOf(n *node) Aux {
 // restoreAux adopts what auxOf has returned, perhaps before tls-cluster was changed.
 func (m *Machine) restoreAux(n *node, x *Aux) {
 	n.name, n.clientIPv4, n.clientIPv6, n.otherPort = x.Name, x.ClientIPv4, x.ClientIPv6, x.OtherPort
-	if x.OtherName != "" && (x.OtherName == tlsPort) == m.cfg.Options.TLS {
+	if x.OtherName != "" && (x.OtherName == auxTLSPort) == m.cfg.Options.TLS {
 		n.port, n.otherPort = n.otherPort, n.port
 	}
 	if x.Shard != "" && n.master == nil {
-		n.join(x.Shard)
+		n.joinShard(x.Shard)
 	}
 }

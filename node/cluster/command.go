@@ -16,7 +16,7 @@ type subcommand struct {
 	name string
 	min  int // number of arguments after its name
 	max  int // -1 for any number
-	run  func(m *Machine, a *answer, args []string)
+	run  func(m *Machine, a *replyBuilder, args []string)
 }
 
 // subcommands lists all sub-commands of a version except HELP, which the node answers itself.
@@ -49,25 +49,27 @@ func subcommands(v version.Version) []subcommand {
 		{"slaves", 1, 1, (*Machine).cmdReplicas},
 		{"slots", 0, 0, (*Machine).cmdSlots},
 	}
-	if v.Offers(shardIDs) {
+	if v.Offers(shardIDsSince) {
 		rows = append(rows, subcommand{"myshardid", 0, 0, (*Machine).cmdMyShardID})
 	}
-	if v.Offers(slotStats) {
+	if v.Offers(slotStatsSince) {
 		rows = append(rows, subcommand{"slot-stats", 2, -1, (*Machine).cmdSlotStats})
 	}
 	return rows
 }
 
-// answer builds the reply to a command.
-type answer struct {
+// replyBuilder builds the reply to a command.
+type replyBuilder struct {
 	resp.Writer
-	route
+	clientConnInfo
 	name       string // of the sub-command, as the client wrote it
 	fromMaster bool
 	client     string
 }
 
-func (a *answer) err(format string, args ...any) { a.Error("ERR " + fmt.Sprintf(format, args...)) }
+func (a *replyBuilder) err(format string, args ...any) {
+	a.Error("ERR " + fmt.Sprintf(format, args...))
+}
 
 const (
 	notInteger  = "value is not an integer or out of range"
@@ -77,12 +79,12 @@ const (
 
 // command answers a CLUSTER command.
 func (m *Machine) command(in Command) {
-	a := &answer{Writer: resp.Writer{Proto: in.Proto}, route: route{in.Plain, in.IPv6}, fromMaster: in.FromMaster, client: in.Client}
+	a := &replyBuilder{Writer: resp.Writer{Proto: in.Proto}, clientConnInfo: clientConnInfo{in.Plain, in.IPv6}, fromMaster: in.FromMaster, client: in.Client}
 	m.dispatch(a, in.Args)
 	m.emit(Answer{ID: in.ID, Reply: a.Buf})
 }
 
-func (m *Machine) dispatch(a *answer, args []string) {
+func (m *Machine) dispatch(a *replyBuilder, args []string) {
 	if len(args) == 0 {
 		a.err("wrong number of arguments for 'cluster' command")
 		return
@@ -95,7 +97,7 @@ func (m *Machine) dispatch(a *answer, args []string) {
 	case i < 0:
 		a.err("unknown subcommand '%.128s'. Try CLUSTER HELP.", args[0])
 	case len(rest) < rows[i].min, len(rest) > rows[i].max && rows[i].min == rows[i].max:
-		a.wrongNumber(name)
+		a.wrongArity(name)
 	case len(rest) > rows[i].max && rows[i].max >= 0:
 		a.wrongSyntax()
 	default:
@@ -103,31 +105,31 @@ func (m *Machine) dispatch(a *answer, args []string) {
 	}
 }
 
-func (a *answer) wrongSyntax() {
+func (a *replyBuilder) wrongSyntax() {
 	a.err("unknown subcommand or wrong number of arguments for '%.128s'. Try CLUSTER HELP.", a.name)
 }
 
-func (a *answer) wrongNumber(name string) {
+func (a *replyBuilder) wrongArity(name string) {
 	a.err("wrong number of arguments for 'cluster|%s' command", name)
 }
 
-// number parses an argument that must be a whole number. If it isn't one, number replies with an error.
-func (a *answer) number(s string) (int64, bool) {
-	n, ok := whole(s)
+// parseInt parses an argument that must be a whole number. If it isn't one, number replies with an error.
+func (a *replyBuilder) parseInt(s string) (int64, bool) {
+	n, ok := parseStrictInt(s)
 	if !ok {
 		a.err(notInteger)
 	}
 	return n, ok
 }
 
-func whole(s string) (int64, bool) {
+func parseStrictInt(s string) (int64, bool) {
 	n, err := strconv.ParseInt(s, 10, 64)
 	return n, err == nil && s == strconv.FormatInt(n, 10)
 }
 
-// slot parses the number of a slot. If there is no such slot, it replies with an error.
-func (a *answer) slot(s string) (int, bool) {
-	n, ok := whole(s)
+// parseSlot parses the number of a slot. If there is no such slot, it replies with an error.
+func (a *replyBuilder) parseSlot(s string) (int, bool) {
+	n, ok := parseStrictInt(s)
 	if !ok || n < 0 || n >= slot.Count {
 		a.err("Invalid or out of range slot")
 		return 0, false
@@ -135,8 +137,8 @@ func (a *answer) slot(s string) (int, bool) {
 	return int(n), true
 }
 
-// named returns the node with an ID. If there is none, it replies with an error and returns nil.
-func (m *Machine) named(a *answer, id string) *node {
+// lookupNode returns the node with an ID. If there is none, it replies with an error and returns nil.
+func (m *Machine) lookupNode(a *replyBuilder, id string) *node {
 	n := m.byID[id]
 	if n == nil {
 		a.err(unknownNode, id)
@@ -144,16 +146,16 @@ func (m *Machine) named(a *answer, id string) *node {
 	return n
 }
 
-func (m *Machine) cmdMyID(a *answer, _ []string) { a.BulkString(m.me.id) }
+func (m *Machine) cmdMyID(a *replyBuilder, _ []string) { a.BulkString(m.me.id) }
 
-func (m *Machine) cmdKeySlot(a *answer, args []string) { a.Int(int64(slot.Of([]byte(args[0])))) }
+func (m *Machine) cmdKeySlot(a *replyBuilder, args []string) { a.Int(int64(slot.Of([]byte(args[0])))) }
 
-func (m *Machine) cmdSaveConfig(a *answer, _ []string) {
+func (m *Machine) cmdSaveConfig(a *replyBuilder, _ []string) {
 	m.save(true)
 	a.OK()
 }
 
-func (m *Machine) cmdBumpEpoch(a *answer, _ []string) {
+func (m *Machine) cmdBumpEpoch(a *replyBuilder, _ []string) {
 	word := "STILL"
 	if m.bumpEpoch() {
 		word = "BUMPED"
@@ -161,8 +163,8 @@ func (m *Machine) cmdBumpEpoch(a *answer, _ []string) {
 	a.Simple(word + " " + strconv.FormatUint(m.me.configEpoch, 10))
 }
 
-func (m *Machine) cmdSetConfigEpoch(a *answer, args []string) {
-	epoch, ok := a.number(args[0])
+func (m *Machine) cmdSetConfigEpoch(a *replyBuilder, args []string) {
+	epoch, ok := a.parseInt(args[0])
 	switch {
 	case !ok:
 	case epoch < 0:
@@ -173,21 +175,21 @@ func (m *Machine) cmdSetConfigEpoch(a *answer, args []string) {
 		a.err("Node config epoch is already non-zero")
 	default:
 		m.setEpoch(uint64(epoch), "set")
-		m.remark("configEpoch set to %d via CLUSTER SET-CONFIG-EPOCH", epoch)
+		m.logRoutine("configEpoch set to %d via CLUSTER SET-CONFIG-EPOCH", epoch)
 		m.currentEpoch = max(m.currentEpoch, uint64(epoch))
-		m.todo.health = true
+		m.pending.health = true
 		a.OK()
 	}
 }
 
-func (m *Machine) cmdCountFailureReports(a *answer, args []string) {
-	if n := m.named(a, args[0]); n != nil {
+func (m *Machine) cmdCountFailureReports(a *replyBuilder, args []string) {
+	if n := m.lookupNode(a, args[0]); n != nil {
 		a.Int(int64(m.countReports(n)))
 	}
 }
 
-func (m *Machine) cmdCountKeysInSlot(a *answer, args []string) {
-	s, ok := a.number(args[0])
+func (m *Machine) cmdCountKeysInSlot(a *replyBuilder, args []string) {
+	s, ok := a.parseInt(args[0])
 	switch {
 	case !ok:
 	case s < 0 || s >= slot.Count:
@@ -197,12 +199,12 @@ func (m *Machine) cmdCountKeysInSlot(a *answer, args []string) {
 	}
 }
 
-func (m *Machine) cmdGetKeysInSlot(a *answer, args []string) {
-	s, ok := a.number(args[0])
+func (m *Machine) cmdGetKeysInSlot(a *replyBuilder, args []string) {
+	s, ok := a.parseInt(args[0])
 	if !ok {
 		return
 	}
-	most, ok := a.number(args[1])
+	most, ok := a.parseInt(args[1])
 	if !ok {
 		return
 	}

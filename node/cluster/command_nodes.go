@@ -8,16 +8,16 @@ import (
 	"redislab/node/version"
 )
 
-func (m *Machine) cmdMeet(a *answer, args []string) {
-	tcp := since(m, bothPorts, "", "TCP ")
-	port, ok := whole(args[1])
+func (m *Machine) cmdMeet(a *replyBuilder, args []string) {
+	tcp := byVersion(m, bothPortsSince, "", "TCP ")
+	port, ok := parseStrictInt(args[1])
 	if !ok {
 		a.err("Invalid %sbase port specified: %s", tcp, args[1])
 		return
 	}
 	busPort := port + busPortOffset
 	if len(args) == 3 {
-		if busPort, ok = whole(args[2]); !ok {
+		if busPort, ok = parseStrictInt(args[2]); !ok {
 			a.err("Invalid %sbus port specified: %s", tcp, args[2])
 			return
 		}
@@ -44,12 +44,12 @@ func (m *Machine) startHandshake(ip string, port, busPort int) {
 	m.add(n)
 }
 
-func (m *Machine) cmdForget(a *answer, args []string) {
-	if m.speaks.Behaves(spreadForget) && m.byID[args[0]] == nil && m.banned(args[0]) {
+func (m *Machine) cmdForget(a *replyBuilder, args []string) {
+	if m.version.Behaves(gossipForgetSince) && m.byID[args[0]] == nil && m.banned(args[0]) {
 		a.OK() // another node may have told us already
 		return
 	}
-	n := m.named(a, args[0])
+	n := m.lookupNode(a, args[0])
 	switch {
 	case n == nil:
 	case n == m.me:
@@ -62,8 +62,8 @@ func (m *Machine) cmdForget(a *answer, args []string) {
 	}
 }
 
-func (m *Machine) cmdReplicate(a *answer, args []string) {
-	n := m.named(a, args[0])
+func (m *Machine) cmdReplicate(a *replyBuilder, args []string) {
+	n := m.lookupNode(a, args[0])
 	switch {
 	case n == nil:
 	case n == m.me:
@@ -72,12 +72,12 @@ func (m *Machine) cmdReplicate(a *answer, args []string) {
 		a.err("I can only replicate a master, not a replica.")
 	case m.me.isMaster() && (m.me.slotCount > 0 || !m.data.Empty()):
 		a.err("To set a master the node must be empty and without assigned slots.")
-	case !m.speaks.Behaves(replicatedMoves):
+	case !m.version.Behaves(replicatedMovesSince):
 		m.replicate(n)
 		a.OK()
 	default:
 		if n != m.me.master {
-			m.closeSlots()
+			m.cancelMigrations()
 			m.replicate(n)
 			m.broadcastPong()
 		}
@@ -86,7 +86,7 @@ func (m *Machine) cmdReplicate(a *answer, args []string) {
 }
 
 // cmdFailover makes this replica the master: in agreement with the master, without it (FORCE), or without asking anybody (TAKEOVER).
-func (m *Machine) cmdFailover(a *answer, args []string) {
+func (m *Machine) cmdFailover(a *replyBuilder, args []string) {
 	how := ""
 	if len(args) == 1 {
 		if how = strings.ToLower(args[0]); how != "force" && how != "takeover" {
@@ -107,29 +107,29 @@ func (m *Machine) cmdFailover(a *answer, args []string) {
 		return
 	}
 	m.endManual()
-	m.manual.until = m.now + manualTime
-	request := "user request" + since(m, valkeyLogs, " from '"+a.client+"'", "")
-	from := since(m, valkeyLogs, " ("+request+")", "")
+	m.manual.deadline = m.now + manualFailoverTimeout
+	request := "user request" + byVersion(m, valkeyLogsSince, " from '"+a.client+"'", "")
+	from := byVersion(m, valkeyLogsSince, " ("+request+")", "")
 	switch how {
 	case "takeover":
-		m.remark("Taking over the %s (%s).", m.masterWord(), request)
-		m.tellManual("takeover", master)
+		m.logRoutine("Taking over the %s (%s).", m.masterWord(), request)
+		m.emitManualEvent("takeover", master)
 		m.bumpEpoch()
 		m.replaceMaster()
 	case "force":
-		m.remark("Forced failover user request accepted%s.", from)
-		m.tellManual("forced", master)
+		m.logRoutine("Forced failover user request accepted%s.", from)
+		m.emitManualEvent("forced", master)
 		m.manual.ready = true
 	default:
-		m.remark("Manual failover user request accepted%s.", from)
-		m.tellManual("accepted", master)
+		m.logRoutine("Manual failover user request accepted%s.", from)
+		m.emitManualEvent("accepted", master)
 		m.send(master.link, m.packet(bus.MFStart))
 	}
 	a.OK()
 }
 
 // cmdReset makes the node leave the cluster. With HARD, the node also gets a new ID, and its epochs start at 0 again.
-func (m *Machine) cmdReset(a *answer, args []string) {
+func (m *Machine) cmdReset(a *replyBuilder, args []string) {
 	hard := false
 	if len(args) == 1 {
 		if hard = strings.EqualFold(args[0], "hard"); !hard && !strings.EqualFold(args[0], "soft") {
@@ -146,17 +146,17 @@ func (m *Machine) cmdReset(a *answer, args []string) {
 }
 
 func (m *Machine) reset(hard bool) {
-	if m.speaks == version.All {
+	if m.version == version.All {
 		m.leaveShard() // Redis keeps the ID, so the node would be listed in its old shard if it joined again
 	}
-	if m.speaks.Behaves(spreadForget) {
+	if m.version.Behaves(gossipForgetSince) {
 		clear(m.forgotten)
 	}
 	if m.me.isReplica() {
 		m.setMaster(m.me)
 		m.emit(Flush{})
 	}
-	m.closeSlots()
+	m.cancelMigrations()
 	m.endManual()
 	for s := range m.slots {
 		m.unassign(s)
@@ -169,10 +169,10 @@ func (m *Machine) reset(hard bool) {
 	if hard {
 		m.currentEpoch, m.lastVoteEpoch = 0, 0
 		m.setEpoch(0, "reset")
-		m.remark("configEpoch set to 0 via CLUSTER RESET HARD")
+		m.logRoutine("configEpoch set to 0 via CLUSTER RESET HARD")
 		m.rename(m.me, m.newID())
 		m.log(Notice, "Node hard reset, now I'm %s", m.me.id)
 	}
 	m.save(true)
-	m.todo.health = true
+	m.pending.health = true
 }

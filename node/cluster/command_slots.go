@@ -4,48 +4,48 @@ import (
 	"redislab/node/slot"
 )
 
-func (m *Machine) cmdAddSlots(a *answer, args []string) { m.changeSlots(a, args, false) }
-func (m *Machine) cmdDelSlots(a *answer, args []string) { m.changeSlots(a, args, true) }
+func (m *Machine) cmdAddSlots(a *replyBuilder, args []string) { m.changeSlots(a, args, false) }
+func (m *Machine) cmdDelSlots(a *replyBuilder, args []string) { m.changeSlots(a, args, true) }
 
 // changeSlots gives single slots to this node, or takes them from their owners. It changes either all of them or none.
-func (m *Machine) changeSlots(a *answer, args []string, remove bool) {
+func (m *Machine) changeSlots(a *replyBuilder, args []string, remove bool) {
 	slots := make([]int, len(args))
 	for i, arg := range args {
 		var ok bool
-		if slots[i], ok = a.slot(arg); !ok {
+		if slots[i], ok = a.parseSlot(arg); !ok {
 			return
 		}
 	}
 	var chosen slot.Set
 	for _, s := range slots {
-		if !m.choose(a, &chosen, s, s, remove) {
+		if !m.selectSlots(a, &chosen, s, s, remove) {
 			return
 		}
 	}
 	m.applySlots(a, &chosen, remove)
 }
 
-func (m *Machine) cmdAddSlotsRange(a *answer, args []string) {
+func (m *Machine) cmdAddSlotsRange(a *replyBuilder, args []string) {
 	m.changeRanges(a, "addslotsrange", args, false)
 }
 
-func (m *Machine) cmdDelSlotsRange(a *answer, args []string) {
+func (m *Machine) cmdDelSlotsRange(a *replyBuilder, args []string) {
 	m.changeRanges(a, "delslotsrange", args, true)
 }
 
 // changeRanges is changeSlots for pairs of a first and a last slot.
-func (m *Machine) changeRanges(a *answer, name string, args []string, remove bool) {
+func (m *Machine) changeRanges(a *replyBuilder, name string, args []string, remove bool) {
 	if len(args)%2 != 0 {
-		a.wrongNumber(name)
+		a.wrongArity(name)
 		return
 	}
 	var chosen slot.Set
 	for i := 0; i < len(args); i += 2 {
-		first, ok := a.slot(args[i])
+		first, ok := a.parseSlot(args[i])
 		if !ok {
 			return
 		}
-		last, ok := a.slot(args[i+1])
+		last, ok := a.parseSlot(args[i+1])
 		if !ok {
 			return
 		}
@@ -53,15 +53,15 @@ func (m *Machine) changeRanges(a *answer, name string, args []string, remove boo
 			a.err("start slot number %d is greater than end slot number %d", first, last)
 			return
 		}
-		if !m.choose(a, &chosen, first, last, remove) {
+		if !m.selectSlots(a, &chosen, first, last, remove) {
 			return
 		}
 	}
 	m.applySlots(a, &chosen, remove)
 }
 
-// choose adds slots to those that will change. If one of them can't, it replies with an error and returns false.
-func (m *Machine) choose(a *answer, chosen *slot.Set, first, last int, remove bool) bool {
+// selectSlots adds slots to those that will change. If one of them can't, it replies with an error and returns false.
+func (m *Machine) selectSlots(a *replyBuilder, chosen *slot.Set, first, last int, remove bool) bool {
 	for s := first; s <= last; s++ {
 		switch {
 		case remove && m.slots[s] == nil:
@@ -79,7 +79,7 @@ func (m *Machine) choose(a *answer, chosen *slot.Set, first, last int, remove bo
 	return true
 }
 
-func (m *Machine) applySlots(a *answer, chosen *slot.Set, remove bool) {
+func (m *Machine) applySlots(a *replyBuilder, chosen *slot.Set, remove bool) {
 	for s := range slot.Count {
 		if !chosen.Has(s) {
 			continue
@@ -92,19 +92,19 @@ func (m *Machine) applySlots(a *answer, chosen *slot.Set, remove bool) {
 		}
 	}
 	if !remove {
-		m.tellSlots(m.me, chosen)
+		m.emitSlotsEvent(m.me, chosen)
 	}
 	m.slotsChanged(a)
 }
 
 // slotsChanged ends a command that may have changed who owns which slot.
-func (m *Machine) slotsChanged(a *answer) {
-	m.todo.health = true
+func (m *Machine) slotsChanged(a *replyBuilder) {
+	m.pending.health = true
 	m.save(false)
 	a.OK()
 }
 
-func (m *Machine) cmdFlushSlots(a *answer, _ []string) {
+func (m *Machine) cmdFlushSlots(a *replyBuilder, _ []string) {
 	if !m.data.Empty() {
 		a.err("DB must be empty to perform CLUSTER FLUSHSLOTS.")
 		return
@@ -113,7 +113,7 @@ func (m *Machine) cmdFlushSlots(a *answer, _ []string) {
 	m.slotsChanged(a)
 }
 
-func only(s int) *slot.Set {
+func singleSlot(s int) *slot.Set {
 	var set slot.Set
 	set.Add(s, s)
 	return &set

@@ -11,22 +11,22 @@ import (
 
 // Delays of an election, in milliseconds.
 const (
-	electionDelay  = 500  // for the FAIL message to spread
-	electionRandom = 500  // plus a random time up to this, so that two replicas don't ask at once
-	rankDelay      = 1000 // for each replica that has more of the master's data
-	minElection    = 2000 // shortest time to wait for votes; otherwise it is twice the node timeout
-	quietTime      = 5000 // after the node timeout: only later is it logged that a failover does not begin
+	electionDelay      = 500  // for the FAIL message to spread
+	electionRandom     = 500  // plus a random time up to this, so that two replicas don't ask at once
+	rankDelay          = 1000 // for each replica that has more of the master's data
+	minElectionTimeout = 2000 // shortest time to wait for votes; otherwise it is twice the node timeout
+	obstacleLogDelay   = 5000 // after the node timeout: only later is it logged that a failover does not begin
 )
 
 // election is our own attempt to replace our master.
 type election struct {
-	at       int64 // when we will ask for votes, or did ask
-	asked    bool
-	votes    int
-	rank     int
-	epoch    uint64
-	obstacle obstacle // why there is no failover, as last logged
-	logged   int64
+	startAt        int64 // when we will ask for votes, or did ask
+	votesRequested bool
+	votes          int
+	rank           int
+	epoch          uint64
+	obstacle       obstacle // why there is no failover, as last logged
+	loggedAt       int64
 }
 
 // obstacle is a reason why a replica does not replace its failed master now.
@@ -34,17 +34,17 @@ type obstacle string
 
 // The obstacles, in the words of Redis's log.
 const (
-	dataTooOld   obstacle = "Disconnected from master for longer than allowed. Please check the 'cluster-replica-validity-factor' configuration option."
-	delayed      obstacle = "Waiting the delay before I can start a new failover."
-	expired      obstacle = "Failover attempt expired."
-	waitingVotes obstacle = "Waiting for votes, but majority still not reached."
+	dataTooOld     obstacle = "Disconnected from master for longer than allowed. Please check the 'cluster-replica-validity-factor' configuration option."
+	waitingDelay   obstacle = "Waiting the delay before I can start a new failover."
+	attemptExpired obstacle = "Failover attempt expired."
+	waitingVotes   obstacle = "Waiting for votes, but majority still not reached."
 )
 
-// electionTime returns how long we wait for votes. A new election may begin after twice that time.
-func (m *Machine) electionTime() int64 { return max(2*m.timeout(), minElection) }
+// electionTimeout returns how long we wait for votes. A new election may begin after twice that time.
+func (m *Machine) electionTimeout() int64 { return max(2*m.timeout(), minElectionTimeout) }
 
-// mayReplace reports whether we should replace our master.
-func (m *Machine) mayReplace() bool {
+// shouldReplaceMaster reports whether we should replace our master.
+func (m *Machine) shouldReplaceMaster() bool {
 	master := m.me.master
 	return m.me.isReplica() && master != nil && master.slotCount > 0 &&
 		(m.manual.ready || master.is(bus.Failed) && !m.options.ReplicaNoFailover)
@@ -53,7 +53,7 @@ func (m *Machine) mayReplace() bool {
 // failover takes the next step towards replacing our master, if the master has failed or the user asked for it.
 func (m *Machine) failover() {
 	e := &m.election
-	if !m.mayReplace() {
+	if !m.shouldReplaceMaster() {
 		e.obstacle = ""
 		return
 	}
@@ -61,22 +61,22 @@ func (m *Machine) failover() {
 		m.logObstacle(dataTooOld)
 		return
 	}
-	if m.now-e.at > 2*m.electionTime() {
+	if m.now-e.startAt > 2*m.electionTimeout() {
 		m.planElection()
 		return
 	}
 	m.updateRank()
 	switch {
-	case m.now < e.at:
-		m.logObstacle(delayed)
-	case m.now-e.at > m.electionTime():
-		m.logObstacle(expired)
-	case !e.asked:
+	case m.now < e.startAt:
+		m.logObstacle(waitingDelay)
+	case m.now-e.startAt > m.electionTimeout():
+		m.logObstacle(attemptExpired)
+	case !e.votesRequested:
 		m.askForVotes()
 	case e.votes < m.majority():
 		m.logObstacle(waitingVotes)
 	default:
-		m.win()
+		m.winElection()
 	}
 }
 
@@ -114,28 +114,28 @@ func (m *Machine) rank() int {
 func (m *Machine) planElection() {
 	e := &m.election
 	e.rank = m.rank()
-	e.at = m.now + electionDelay + m.rand.Int64N(electionRandom) + int64(e.rank)*rankDelay
-	e.votes, e.asked = 0, false
-	if m.manual.until != 0 {
-		e.at, e.rank = m.now, 0
-		m.todo.failover = true
+	e.startAt = m.now + electionDelay + m.rand.Int64N(electionRandom) + int64(e.rank)*rankDelay
+	e.votes, e.votesRequested = 0, false
+	if m.manual.deadline != 0 {
+		e.startAt, e.rank = m.now, 0
+		m.pending.failover = true
 	}
-	m.remark("Start of election delayed for %d milliseconds (rank #%d, offset %d).", e.at-m.now, e.rank, m.data.Offset())
-	m.tell(event.ClusterDelay, "delay", strconv.FormatInt(e.at-m.now, 10), "rank", strconv.Itoa(e.rank), "offset", strconv.FormatUint(m.data.Offset(), 10))
+	m.logRoutine("Start of election delayed for %d milliseconds (rank #%d, offset %d).", e.startAt-m.now, e.rank, m.data.Offset())
+	m.emitEvent(event.ClusterDelay, "delay", strconv.FormatInt(e.startAt-m.now, 10), "rank", strconv.Itoa(e.rank), "offset", strconv.FormatUint(m.data.Offset(), 10))
 	m.pongSiblings()
 }
 
 // updateRank delays the election further if another replica turns out to have more data.
 func (m *Machine) updateRank() {
 	e := &m.election
-	if e.asked || m.manual.until != 0 {
+	if e.votesRequested || m.manual.deadline != 0 {
 		return
 	}
 	if rank := m.rank(); rank > e.rank {
 		added := int64(rank-e.rank) * rankDelay
-		e.at += added
+		e.startAt += added
 		e.rank = rank
-		m.remark("Replica rank updated to #%d, added %d milliseconds of delay.", rank, added)
+		m.logRoutine("Replica rank updated to #%d, added %d milliseconds of delay.", rank, added)
 	}
 }
 
@@ -143,33 +143,33 @@ func (m *Machine) updateRank() {
 func (m *Machine) askForVotes() {
 	e := &m.election
 	m.currentEpoch++
-	e.epoch, e.asked = m.currentEpoch, true
-	m.remark("Starting a failover election for epoch %d.", m.currentEpoch)
-	m.tell(event.ClusterElection, "epoch", strconv.FormatUint(e.epoch, 10))
+	e.epoch, e.votesRequested = m.currentEpoch, true
+	m.logRoutine("Starting a failover election for epoch %d.", m.currentEpoch)
+	m.emitEvent(event.ClusterElection, "epoch", strconv.FormatUint(e.epoch, 10))
 	p := m.packet(bus.AuthRequest)
-	if m.manual.until != 0 {
+	if m.manual.deadline != 0 {
 		p.MFlags |= bus.ForceAck
 	}
 	m.broadcast(p)
 	m.save(true)
-	m.todo.health = true
+	m.pending.health = true
 }
 
 // receiveVote counts a vote for us.
 func (m *Machine) receiveVote(sender *node, p *bus.Packet) {
 	if sender.isMaster() && sender.slotCount > 0 && p.CurrentEpoch >= m.election.epoch {
 		m.election.votes++
-		m.todo.failover = true
+		m.pending.failover = true
 	}
 }
 
-func (m *Machine) win() {
+func (m *Machine) winElection() {
 	e := &m.election
-	m.remark("Failover election won: I'm the new %s.", m.masterWord())
-	m.tell(event.ClusterWon)
+	m.logRoutine("Failover election won: I'm the new %s.", m.masterWord())
+	m.emitEvent(event.ClusterWon)
 	if m.me.configEpoch < e.epoch {
 		m.setEpoch(e.epoch, "elected")
-		m.remark("configEpoch set to %d after successful failover", e.epoch)
+		m.logRoutine("configEpoch set to %d after successful failover", e.epoch)
 	}
 	m.replaceMaster()
 }
@@ -188,7 +188,7 @@ func (m *Machine) replaceMaster() {
 			m.assign(s, m.me)
 		}
 	}
-	m.tellSlots(m.me, &moved)
+	m.emitSlotsEvent(m.me, &moved)
 	m.updateHealth()
 	m.save(true)
 	m.broadcastPong()
@@ -201,11 +201,11 @@ func (m *Machine) vote(candidate *node, p *bus.Packet) {
 		return
 	}
 	who := m.label(candidate)
-	inEpoch := who + since(m, valkeyLogs, fmt.Sprintf(" for epoch %d", p.CurrentEpoch), "")
+	inEpoch := who + byVersion(m, valkeyLogsSince, fmt.Sprintf(" for epoch %d", p.CurrentEpoch), "")
 	deny := func(who, format string, args ...any) {
 		reason := fmt.Sprintf(format, args...)
-		m.log(Warning, "Failover auth denied to %s: %s", who, m.reworded(reason))
-		m.tell(event.ClusterRefused, "node", candidate.id, "reason", reason)
+		m.log(Warning, "Failover auth denied to %s: %s", who, m.reasonForLog(reason))
+		m.emitEvent(event.ClusterRefused, "node", candidate.id, "reason", reason)
 	}
 	master := candidate.master
 	switch {
@@ -220,10 +220,10 @@ func (m *Machine) vote(candidate *node, p *bus.Packet) {
 	case !master.is(bus.Failed) && p.MFlags&bus.ForceAck == 0:
 		deny(inEpoch, "its master is up")
 	case m.now-master.votedTime < 2*m.timeout():
-		who = candidate.id + since(m, namedLogs, " "+candidate.name, "")
+		who = candidate.id + byVersion(m, nodeNamesInLogSince, " "+candidate.name, "")
 		deny(who, "can't vote about this master before %d milliseconds", 2*m.timeout()-(m.now-master.votedTime))
 	default:
-		if s := m.newerOwner(p); s >= 0 {
+		if s := m.slotWithNewerOwner(p); s >= 0 {
 			deny(who, "slot %d epoch (%d) > reqEpoch (%d)", s, m.slots[s].configEpoch, p.ConfigEpoch)
 			return
 		}
@@ -233,13 +233,13 @@ func (m *Machine) vote(candidate *node, p *bus.Packet) {
 		if candidate.link != nil {
 			m.send(candidate.link, m.packet(bus.AuthAck))
 		}
-		m.remark("Failover auth granted to %s for epoch %d", who, m.currentEpoch)
-		m.tell(event.ClusterVote, "node", candidate.id, "epoch", strconv.FormatUint(m.currentEpoch, 10))
+		m.logRoutine("Failover auth granted to %s for epoch %d", who, m.currentEpoch)
+		m.emitEvent(event.ClusterVote, "node", candidate.id, "epoch", strconv.FormatUint(m.currentEpoch, 10))
 	}
 }
 
-// newerOwner returns a slot that the candidate's master has lost to a node with a newer epoch, or -1.
-func (m *Machine) newerOwner(p *bus.Packet) int {
+// slotWithNewerOwner returns a slot that the candidate's master has lost to a node with a newer epoch, or -1.
+func (m *Machine) slotWithNewerOwner(p *bus.Packet) int {
 	for s, owner := range m.slots {
 		if owner != nil && owner.configEpoch > p.ConfigEpoch && p.Slots.Has(s) {
 			return s
@@ -252,18 +252,18 @@ func (m *Machine) newerOwner(p *bus.Packet) int {
 // begin as usual.
 func (m *Machine) logObstacle(o obstacle) {
 	e := &m.election
-	again := since(m, valkeyLogs, 1000, since[int64](m, namedLogs, 10_000, 300_000))
-	if o == e.obstacle && m.now-e.logged < again {
+	again := byVersion(m, valkeyLogsSince, 1000, byVersion[int64](m, nodeNamesInLogSince, 10_000, 300_000))
+	if o == e.obstacle && m.now-e.loggedAt < again {
 		return
 	}
 	e.obstacle = o
-	if master := m.me.master; master.is(bus.Failed) && m.now-master.failTime < m.timeout()+quietTime && !m.speaks.Behaves(valkeyLogs) {
+	if master := m.me.master; master.is(bus.Failed) && m.now-master.failTime < m.timeout()+obstacleLogDelay && !m.version.Behaves(valkeyLogsSince) {
 		return
 	}
-	e.logged = m.now
-	m.remark("Currently unable to failover: %s", m.reworded(string(o)))
-	if (o == waitingVotes || o == expired) && m.speaks.Behaves(namedLogs) {
+	e.loggedAt = m.now
+	m.logRoutine("Currently unable to failover: %s", m.reasonForLog(string(o)))
+	if (o == waitingVotes || o == attemptExpired) && m.version.Behaves(nodeNamesInLogSince) {
 		m.log(Notice, "Needed quorum: %d. Number of votes received so far: %d", m.majority(), e.votes)
 	}
-	m.tell(event.ClusterStuck, "reason", string(o))
+	m.emitEvent(event.ClusterStuck, "reason", string(o))
 }

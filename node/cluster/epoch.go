@@ -23,14 +23,14 @@ func (m *Machine) bumpEpoch() bool {
 	}
 	m.currentEpoch++
 	m.setEpoch(m.currentEpoch, "without asking")
-	m.remark("New configEpoch set to %d", m.me.configEpoch)
+	m.logRoutine("New configEpoch set to %d", m.me.configEpoch)
 	return true
 }
 
 func (m *Machine) setEpoch(epoch uint64, reason string) {
 	m.me.configEpoch = epoch
 	m.save(true)
-	m.tell(event.ClusterEpoch, "epoch", strconv.FormatUint(epoch, 10), "reason", reason)
+	m.emitEvent(event.ClusterEpoch, "epoch", strconv.FormatUint(epoch, 10), "reason", reason)
 }
 
 // resolveCollision chooses a new epoch if another master has the same one. Only the master with the lower ID does so.
@@ -40,6 +40,6 @@ func (m *Machine) resolveCollision(other *node) {
 	}
 	m.currentEpoch++
 	m.setEpoch(m.currentEpoch, "collision")
-	m.log(since(m, valkeyLogs, Notice, Verbose), "%sconfigEpoch collision with node %s. configEpoch set to %d", since(m, valkeyLogs, "", "WARNING: "),
+	m.log(byVersion(m, valkeyLogsSince, Notice, Verbose), "%sconfigEpoch collision with node %s. configEpoch set to %d", byVersion(m, valkeyLogsSince, "", "WARNING: "),
 		m.label(other), m.me.configEpoch)
 }

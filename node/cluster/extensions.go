@@ -13,35 +13,35 @@ import (
 // Each server logs a warning for each extension that it doesn't know. Redis 7.2 sends all of its own anyway. Valkey sends all of its own to
 // nodes that have set ExtData. By default, a node sends to each node what that node has shown to understand.
 
-// reader is what another node has shown to understand.
-type reader struct {
+// capabilities is what another node has shown to understand.
+type capabilities struct {
 	extData bool // it has set ExtData, as Redis 7.0 does with a host name
 	shard   bool // its last packet with gossip named its shard
 	valkey  bool // its last packet with gossip had Valkey's flag
 }
 
-// noteReader records what a packet with gossip shows about its sender. The sender may have been restarted as an older version.
-func (n *node) noteReader(p *bus.Packet) {
-	n.reads = reader{extData: n.reads.extData || p.MFlags&bus.ExtData != 0, shard: p.Shard != "", valkey: p.Flags&bus.ReadsLight != 0}
+// recordCapabilities records what a packet with gossip shows about its sender. The sender may have been restarted as an older version.
+func (n *node) recordCapabilities(p *bus.Packet) {
+	n.supports = capabilities{extData: n.supports.extData || p.MFlags&bus.ExtData != 0, shard: p.Shard != "", valkey: p.Flags&bus.ReadsLight != 0}
 }
 
-// extend adds the extensions for a node to a packet. to is nil for a stranger.
-func (m *Machine) extend(p *bus.Packet, to *node) {
-	var reads reader
+// addExtensions adds the extensions for a node to a packet. to is nil for a stranger.
+func (m *Machine) addExtensions(p *bus.Packet, to *node) {
+	var reads capabilities
 	if to != nil {
-		reads = to.reads
+		reads = to.supports
 	}
-	me, tailored := m.me, m.speaks == version.All
-	if m.speaks.Offers(extensions) || me.hostname != "" {
+	me, tailored := m.me, m.version == version.All
+	if m.version.Offers(extensionsSince) || me.hostname != "" {
 		p.MFlags |= bus.ExtData
 	}
-	if m.speaks.Behaves(valkeyBus) && !reads.extData {
+	if m.version.Behaves(valkeyBusSince) && !reads.extData {
 		return
 	}
 	if name := me.hostname; name != "" {
 		p.Hostname = &name
 	}
-	if !m.speaks.Offers(extensions) || tailored && !reads.shard && !reads.valkey {
+	if !m.version.Offers(extensionsSince) || tailored && !reads.shard && !reads.valkey {
 		return
 	}
 	p.Name, p.Forgotten = me.name, m.listForgotten()
@@ -60,32 +60,32 @@ func (m *Machine) listForgotten() (list []bus.Forgotten) {
 	if len(m.forgotten) == 0 {
 		return nil
 	}
-	m.endBans()
+	m.expireBans()
 	for _, id := range slices.Sorted(maps.Keys(m.forgotten)) {
 		list = append(list, bus.Forgotten{ID: id, Seconds: uint64(m.forgotten[id] - m.now/1000)})
 	}
 	return list
 }
 
-// takeExtensions adopts what a packet says after its gossip. That may remove any other node, even the sender.
-func (m *Machine) takeExtensions(sender *node, p *bus.Packet) {
-	was := sender.names
-	sender.names = names{}
+// applyExtensions adopts what a packet says after its gossip. That may remove any other node, even the sender.
+func (m *Machine) applyExtensions(sender *node, p *bus.Packet) {
+	was := sender.announcedNames
+	sender.announcedNames = announcedNames{}
 	if p.Hostname != nil {
-		sender.hostname = word(*p.Hostname)
+		sender.hostname = safeWord(*p.Hostname)
 	}
-	if !m.speaks.Offers(extensions) {
+	if !m.version.Offers(extensionsSince) {
 		return
 	}
 	sender.name = printable(p.Name)
-	if m.speaks.Offers(valkeyBus) {
-		sender.clientIPv4, sender.clientIPv6 = ipOnly(p.ClientIPv4), ipOnly(p.ClientIPv6)
+	if m.version.Offers(valkeyBusSince) {
+		sender.clientIPv4, sender.clientIPv6 = validIP(p.ClientIPv4), validIP(p.ClientIPv6)
 	}
-	if sender.names != was {
+	if sender.announcedNames != was {
 		m.save(false)
 	}
-	m.takeShard(sender, p.Shard)
-	m.warnOfUnknown(p)
+	m.updateShard(sender, p.Shard)
+	m.warnUnknownExtensions(p)
 	for _, f := range p.Forgotten {
 		if n := m.byID[f.ID]; n != nil && n != m.me && n != m.me.master {
 			m.forget(n, f.Seconds)
@@ -93,16 +93,16 @@ func (m *Machine) takeExtensions(sender *node, p *bus.Packet) {
 	}
 }
 
-// warnOfUnknown logs the extensions that the version doesn't know. By default, a node skips them silently.
-func (m *Machine) warnOfUnknown(p *bus.Packet) {
-	if m.speaks == version.All {
+// warnUnknownExtensions logs the extensions that the version doesn't know. By default, a node skips them silently.
+func (m *Machine) warnUnknownExtensions(p *bus.Packet) {
+	if m.version == version.All {
 		return
 	}
 	var kinds []uint16
-	if p.ClientIPv4 != "" && !m.speaks.Offers(valkeyBus) {
+	if p.ClientIPv4 != "" && !m.version.Offers(valkeyBusSince) {
 		kinds = append(kinds, bus.ClientIPv4Ext)
 	}
-	if p.ClientIPv6 != "" && !m.speaks.Offers(valkeyBus) {
+	if p.ClientIPv6 != "" && !m.version.Offers(valkeyBusSince) {
 		kinds = append(kinds, bus.ClientIPv6Ext)
 	}
 	for _, kind := range append(kinds, p.Unknown...) {
@@ -118,8 +118,8 @@ func printable(s string) string {
 	return s
 }
 
-// ipOnly returns s if it is an IP address, and otherwise "".
-func ipOnly(s string) string {
+// validIP returns s if it is an IP address, and otherwise "".
+func validIP(s string) string {
 	if s == "" {
 		return ""
 	}

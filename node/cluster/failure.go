@@ -10,32 +10,32 @@ import (
 // A master's failure report is valid for twice the node timeout. If a failed master answers again and nobody has replaced it, it is
 // accepted again after twice the node timeout.
 const (
-	reportTimeouts = 2
-	undoTimeouts   = 2
+	reportValidityFactor = 2
+	undoTimeouts         = 2
 )
 
-// takeReport records whether another master considers a node to be failing.
-func (m *Machine) takeReport(by, n *node, down bool) {
+// recordFailureReport records whether another master considers a node to be failing.
+func (m *Machine) recordFailureReport(by, n *node, down bool) {
 	if !down {
 		if m.withdrawReport(n, by) {
-			m.log(since(m, valkeyLogs, Notice, Verbose), "Node %s reported node %s is back online.", m.label(by), m.label(n))
+			m.log(byVersion(m, valkeyLogsSince, Notice, Verbose), "Node %s reported node %s is back online.", m.label(by), m.label(n))
 		}
 		return
 	}
-	i := slices.IndexFunc(n.reports, func(r report) bool { return r.by == by })
+	i := slices.IndexFunc(n.reports, func(r failureReport) bool { return r.by == by })
 	if i >= 0 {
 		n.reports[i].at = m.now
 	} else {
-		n.reports = append(n.reports, report{by, m.now})
-		m.log(since(m, valkeyLogs, Notice, Verbose), "Node %s reported node %s as not reachable.", m.label(by), m.label(n))
-		m.tell(event.ClusterPFail, "node", n.id, "by", by.id)
+		n.reports = append(n.reports, failureReport{by, m.now})
+		m.log(byVersion(m, valkeyLogsSince, Notice, Verbose), "Node %s reported node %s as not reachable.", m.label(by), m.label(n))
+		m.emitEvent(event.ClusterPFail, "node", n.id, "by", by.id)
 	}
 	m.failIfAgreed(n)
 }
 
 // withdrawReport removes a master's failure report about n, and reports whether there was one.
 func (m *Machine) withdrawReport(n, by *node) bool {
-	i := slices.IndexFunc(n.reports, func(r report) bool { return r.by == by })
+	i := slices.IndexFunc(n.reports, func(r failureReport) bool { return r.by == by })
 	if i < 0 {
 		return false
 	}
@@ -48,23 +48,23 @@ func (m *Machine) countReports(n *node) int {
 	if len(n.reports) == 0 {
 		return 0
 	}
-	n.reports = slices.DeleteFunc(n.reports, func(r report) bool { return m.now-r.at > reportTimeouts*m.timeout() })
+	n.reports = slices.DeleteFunc(n.reports, func(r failureReport) bool { return m.now-r.at > reportValidityFactor*m.timeout() })
 	return len(n.reports)
 }
 
-// suspect marks a node as failing in our own view (PFAIL).
-func (m *Machine) suspect(n *node) {
-	alone := m.speaks.Behaves(loneJudge) && m.me.isMaster() && m.health.size == 1 && (m.me.slotCount > 0 || !m.speaks.Behaves(valkeyLogs))
+// markPFail marks a node as failing in our own view (PFAIL).
+func (m *Machine) markPFail(n *node) {
+	alone := m.version.Behaves(soleMasterFailSince) && m.me.isMaster() && m.health.size == 1 && (m.me.slotCount > 0 || !m.version.Behaves(valkeyLogsSince))
 	switch {
 	case alone:
-	case m.speaks.Behaves(valkeyLogs):
+	case m.version.Behaves(valkeyLogsSince):
 		m.log(Notice, "NODE %s possibly failing.", m.label(n))
 	default:
 		m.log(Debug, "*** NODE %s possibly failing", n.id)
 	}
 	n.flags |= bus.PFail
-	m.todo.health = true
-	m.tell(event.ClusterPFail, "node", n.id)
+	m.pending.health = true
+	m.emitEvent(event.ClusterPFail, "node", n.id)
 	if alone {
 		m.failIfAgreed(n)
 	}
@@ -83,22 +83,22 @@ func (m *Machine) failIfAgreed(n *node) {
 		return
 	}
 	m.log(Notice, "Marking node %s as failing (quorum reached).", m.label(n))
-	m.tell(event.ClusterFail, "node", n.id)
-	m.fail(n)
+	m.emitEvent(event.ClusterFail, "node", n.id)
+	m.markFailed(n)
 	m.sendFail(n)
 }
 
-// fail marks a node as failed.
-func (m *Machine) fail(n *node) {
+// markFailed marks a node as failed.
+func (m *Machine) markFailed(n *node) {
 	n.flags = n.flags&^bus.PFail | bus.Failed
 	n.failTime = m.now
 	m.save(false)
-	m.todo.health = true
+	m.pending.health = true
 }
 
-// answered clears a node's failure, because the node has answered a PING. A failed master that still has slots must wait for a while,
+// clearFailure clears a node's failure, because the node has answered a PING. A failed master that still has slots must wait for a while,
 // because a replica may be taking its place.
-func (m *Machine) answered(n *node) {
+func (m *Machine) clearFailure(n *node) {
 	reason := ""
 	switch {
 	case n.is(bus.PFail):
@@ -114,21 +114,21 @@ func (m *Machine) answered(n *node) {
 		return
 	}
 	if reason != "" {
-		m.logBack(n, reason)
+		m.logRecovery(n, reason)
 	}
 	n.flags &^= bus.PFail | bus.Failed
 	m.save(false)
-	m.todo.health = true
-	m.tell(event.ClusterBack, "node", n.id, "reason", reason)
+	m.pending.health = true
+	m.emitEvent(event.ClusterBack, "node", n.id, "reason", reason)
 }
 
-// logBack logs why a node no longer counts as failed.
-func (m *Machine) logBack(n *node, reason string) {
+// logRecovery logs why a node no longer counts as failed.
+func (m *Machine) logRecovery(n *node, reason string) {
 	space := " "
-	if m.speaks.Behaves(namedLogs) && !m.speaks.Behaves(valkeyLogs) && (n.isReplica() || n.slotCount == 0) {
+	if m.version.Behaves(nodeNamesInLogSince) && !m.version.Behaves(valkeyLogsSince) && (n.isReplica() || n.slotCount == 0) {
 		space = "" // as in Redis 7.2 and 7.4
 	}
-	m.log(Notice, "Clear FAIL state for node %s:%s%s", m.label(n), space, m.reworded(reason))
+	m.log(Notice, "Clear FAIL state for node %s:%s%s", m.label(n), space, m.reasonForLog(reason))
 }
 
 // majority returns how many masters with slots must agree.

@@ -17,7 +17,7 @@ func (m *Machine) sendPing(l *link, kind bus.Type) {
 	}
 	p := m.packet(kind)
 	p.Gossip = m.gossip()
-	m.extend(p, l.node)
+	m.addExtensions(p, l.node)
 	m.send(l, p)
 }
 
@@ -29,15 +29,15 @@ func (m *Machine) gossip() []bus.Gossip {
 		return nil
 	}
 	list := make([]bus.Gossip, 0, max(wanted, 0)+m.stats.pfail)
-	m.gossips++
+	m.gossipCount++
 	for tries := 3 * wanted; tries > 0 && fresh > 0 && len(list) < wanted; tries-- {
 		n := m.nodes[m.rand.IntN(len(m.nodes))]
 		switch {
-		case n == m.me || n.is(bus.PFail) || n.gossiped == m.gossips:
+		case n == m.me || n.is(bus.PFail) || n.lastGossip == m.gossipCount:
 		case n.is(bus.InHandshake|bus.NoAddr) || n.link == nil && n.slotCount == 0:
 			fresh--
 		default:
-			n.gossiped = m.gossips
+			n.lastGossip = m.gossipCount
 			list = append(list, n.gossip())
 			fresh--
 		}
@@ -56,12 +56,12 @@ func (n *node) gossip() bus.Gossip {
 		BusPort: uint16(n.busPort), Flags: n.flags, PlainPort: uint16(n.otherPort)}
 }
 
-// heardOf processes what a packet says about other nodes. sender is nil if we don't know it.
-func (m *Machine) heardOf(sender *node, list []bus.Gossip) {
+// processGossip processes what a packet says about other nodes. sender is nil if we don't know it.
+func (m *Machine) processGossip(sender *node, list []bus.Gossip) {
 	for i := range list {
 		g := &list[i]
 		if n := m.byID[g.ID]; n != nil {
-			m.compare(sender, n, g)
+			m.processGossipEntry(sender, n, g)
 			continue
 		}
 		// Only a node of our own cluster may introduce others: those that a stranger knows may belong to another cluster.
@@ -72,15 +72,15 @@ func (m *Machine) heardOf(sender *node, list []bus.Gossip) {
 		n.created = m.now
 		n.setAddress(g)
 		m.add(n)
-		m.tellNode(n, sender)
+		m.emitNodeEvent(n, sender)
 	}
 }
 
-// compare processes what another node says about a node that we know.
-func (m *Machine) compare(sender, n *node, g *bus.Gossip) {
+// processGossipEntry processes what another node says about a node that we know.
+func (m *Machine) processGossipEntry(sender, n *node, g *bus.Gossip) {
 	down := g.Flags&(bus.Failed|bus.PFail) != 0
 	if sender != nil && sender.isMaster() && n != m.me {
-		m.takeReport(sender, n, down)
+		m.recordFailureReport(sender, n, down)
 	}
 	if down {
 		return
@@ -91,18 +91,18 @@ func (m *Machine) compare(sender, n *node, g *bus.Gossip) {
 			n.pongReceived = pong
 		}
 	}
-	if n.is(bus.Failed|bus.PFail) && g.Flags&bus.NoAddr == 0 && !n.isAt(g) {
+	if n.is(bus.Failed|bus.PFail) && g.Flags&bus.NoAddr == 0 && !n.hasAddress(g) {
 		m.closeLink(n.link)
 		n.setAddress(g)
 		n.flags &^= bus.NoAddr
-		m.detail("Address updated for node %s, now %s:%d", m.label(n), n.ip, n.port)
+		m.logValkeyOnly("Address updated for node %s, now %s:%d", m.label(n), n.ip, n.port)
 	}
 }
 
-func (n *node) isAt(g *bus.Gossip) bool {
+func (n *node) hasAddress(g *bus.Gossip) bool {
 	return n.port == int(g.Port) && n.busPort == int(g.BusPort) && strings.EqualFold(n.ip, g.IP)
 }
 
 func (n *node) setAddress(g *bus.Gossip) {
-	n.ip, n.port, n.otherPort, n.busPort = word(g.IP), int(g.Port), int(g.PlainPort), int(g.BusPort)
+	n.ip, n.port, n.otherPort, n.busPort = safeWord(g.IP), int(g.Port), int(g.PlainPort), int(g.BusPort)
 }

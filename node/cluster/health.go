@@ -15,45 +15,45 @@ const (
 
 // health says whether the cluster is up, as we see it.
 type health struct {
-	down     bool
-	size     int   // masters with slots
-	first    int64 // time of the first check
-	minority int64 // time when we last could not reach a majority of those masters
+	down         bool
+	size         int   // masters with slots
+	firstCheckAt int64 // time of the first check
+	minorityAt   int64 // time when we last could not reach a majority of those masters
 }
 
 // updateHealth decides whether the cluster is up.
 func (m *Machine) updateHealth() {
-	m.todo.health = false
+	m.pending.health = false
 	h := &m.health
-	if h.first == 0 {
-		h.first = m.now
+	if h.firstCheckAt == 0 {
+		h.firstCheckAt = m.now
 	}
-	if m.me.isMaster() && h.down && m.now-h.first < startDelay && !m.cfg.AtOnce {
+	if m.me.isMaster() && h.down && m.now-h.firstCheckAt < startDelay && !m.cfg.AtOnce {
 		return
 	}
-	down := m.options.RequireFullCoverage && !m.covered()
+	down := m.options.RequireFullCoverage && !m.allSlotsCovered()
 	var reachable int
 	h.size, reachable = m.reachable()
 	if reachable < m.majority() {
 		down = true
 		if h.size > 0 || !m.cfg.AtOnce { // without any master, nobody can have changed anything
-			h.minority = m.now
+			h.minorityAt = m.now
 		}
 	}
 	if down == h.down {
 		return
 	}
 	delay := min(max(m.timeout(), minRejoinDelay), maxRejoinDelay)
-	if !down && m.me.isMaster() && m.now-h.minority < delay {
+	if !down && m.me.isMaster() && m.now-h.minorityAt < delay {
 		return
 	}
 	h.down = down
 	level := Warning
 	if !down {
-		level = since(m, namedLogs, Notice, Warning)
+		level = byVersion(m, nodeNamesInLogSince, Notice, Warning)
 	}
 	m.log(level, "Cluster state changed: %s", h)
-	m.tell(event.ClusterState, "state", h.String())
+	m.emitEvent(event.ClusterState, "state", h.String())
 }
 
 // reachable returns the number of masters with slots, and how many of them we can reach.
@@ -77,8 +77,8 @@ func (h *health) String() string {
 	return "ok"
 }
 
-// covered reports whether each slot has an owner that has not failed.
-func (m *Machine) covered() bool {
+// allSlotsCovered reports whether each slot has an owner that has not failed.
+func (m *Machine) allSlotsCovered() bool {
 	served := 0
 	for _, n := range m.nodes {
 		if !n.is(bus.Failed) {

@@ -16,7 +16,7 @@ import (
 func rigOf(t *testing.T, v version.Version, conf string) *rig {
 	o := defaults()
 	o.Speaks, o.RequireFullCoverage, o.AnnounceHostname, o.AnnounceName, o.AnnounceClientIPv4 = v, false, "host", "me", "10.0.0.1"
-	if !v.Offers(valkeyBus) {
+	if !v.Offers(valkeyBusSince) {
 		o.AnnounceClientIPv4 = ""
 	}
 	r := newRig(t, o, conf)

@@ -38,7 +38,7 @@ func (m *Machine) linkUp(in LinkUp) {
 	if pending != 0 {
 		n.pingSent = pending // we have been waiting for an answer since then
 	}
-	if !m.speaks.Behaves(valkeyBus) { // Valkey repeats MEET on each new connection until it knows the node
+	if !m.version.Behaves(valkeyBusSince) { // Valkey repeats MEET on each new connection until it knows the node
 		n.flags &^= bus.SendMeet
 	}
 	m.log(Debug, "Connecting with Node %s at %s:%d", n.id, n.ip, n.busPort)
@@ -76,8 +76,8 @@ func (m *Machine) dropLink(l *link) {
 	}
 }
 
-// limitLink closes a connection if too much data is waiting to be sent on it (cluster-link-sendbuf-limit).
-func (m *Machine) limitLink(l *link) {
+// enforceSendLimit closes a connection if too much data is waiting to be sent on it (cluster-link-sendbuf-limit).
+func (m *Machine) enforceSendLimit(l *link) {
 	if l == nil {
 		return
 	}

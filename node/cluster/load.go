@@ -39,14 +39,14 @@ func LoadAs(v version.Version, text []byte) (State, error) {
 	s := State{Speaks: v}
 	line, err := s.load(text)
 	switch {
-	case errors.Is(err, errCorrupted) && v.Behaves(auxFields):
+	case errors.Is(err, errCorrupted) && v.Behaves(auxFieldsSince):
 		return State{}, corruptedLine(line)
-	case errors.Is(err, errFlag) && v.Behaves(valkeyLogs):
+	case errors.Is(err, errFlag) && v.Behaves(valkeyLogsSince):
 		return State{}, errValkeyFlag
 	case err != nil:
 		return State{}, err
 	}
-	s.takeShards(s.shards)
+	s.loadShards(s.shards)
 	return s, nil
 }
 
@@ -99,7 +99,7 @@ func (s *State) loadVars(words []string) error {
 	}
 	for i := 0; i < len(words); i += 2 {
 		switch name, value := words[i], parseEpoch(words[i+1]); {
-		case name == shardsVariable && s.Speaks.Offers(shardIDs):
+		case name == shardsVariable && s.Speaks.Offers(shardIDsSince):
 			s.shards = words[i+1]
 		case strings.EqualFold(name, "currentEpoch"):
 			s.CurrentEpoch = value
@@ -116,7 +116,7 @@ func (s *State) loadVars(words []string) error {
 func loadNode(f []string, v version.Version) (n NodeState, err error) {
 	n.ID = f[0]
 	addr, hostname, _ := strings.Cut(f[1], ",")
-	if name, fields, found := strings.Cut(hostname, ","); found && v.Offers(auxFields) {
+	if name, fields, found := strings.Cut(hostname, ","); found && v.Offers(auxFieldsSince) {
 		if hostname = name; !n.Aux.load(fields, v) {
 			return n, errCorrupted
 		}
@@ -197,16 +197,16 @@ func (n *NodeState) loadSlots(word string) error {
 
 // atoi parses the number at the beginning of a word, as C's atoi does. It returns 0 if there is none.
 func atoi(s string) int {
-	n, _ := strconv.ParseInt(digits(s), 10, 64)
+	n, _ := strconv.ParseInt(leadingDigits(s), 10, 64)
 	return int(n)
 }
 
 func parseEpoch(s string) uint64 {
-	n, _ := strconv.ParseUint(digits(s), 10, 64)
+	n, _ := strconv.ParseUint(leadingDigits(s), 10, 64)
 	return n
 }
 
-func digits(s string) string {
+func leadingDigits(s string) string {
 	end := 0
 	for end < len(s) && (s[end] >= '0' && s[end] <= '9' || end == 0 && s[end] == '-') {
 		end++

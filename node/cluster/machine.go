@@ -22,7 +22,7 @@ const TickEvery = 100 * time.Millisecond
 type Machine struct {
 	cfg      Config
 	options  Options
-	speaks   version.Version
+	version  version.Version
 	data     Data
 	rand     *rand.Rand
 	commands []subcommand
@@ -30,28 +30,28 @@ type Machine struct {
 	started  bool
 	ticks    int
 
-	table
+	nodeTable
 	ownership
-	links    map[ConnID]*link
-	lastConn ConnID
-	gossips  uint64 // number of packets with gossip so far
+	links       map[ConnID]*link
+	lastConn    ConnID
+	gossipCount uint64 // number of packets with gossip so far
 
 	currentEpoch  uint64
 	lastVoteEpoch uint64
 	health        health
 	election      election
 	manual        manualFailover
-	follows       address // the master that the node was told to replicate
+	masterAddr    address // the master that the node was told to replicate
 	chainedSince  int64   // since when our master has been a replica itself
 
-	todo  todo
-	out   []Output
-	stats stats
-	usage []Usage // by slot; nil until Options.SlotStats is set
+	pending pendingWork
+	out     []Output
+	stats   stats
+	usage   []Usage // by slot; nil until Options.SlotStats is set
 }
 
-// todo is the work for the end of a step. It is done once for everything that happened in the step.
-type todo struct {
+// pendingWork is the work for the end of a step. It is done once for everything that happened in the step.
+type pendingWork struct {
 	save     bool // nodes.conf
 	sync     bool // and sync it to disk
 	health   bool // check whether the cluster is up
@@ -69,8 +69,8 @@ type stats struct {
 // New returns a machine with the state from nodes.conf. With an empty state, the node begins alone with a new ID. r chooses that ID, so it
 // must be well seeded.
 func New(cfg Config, state State, r *rand.Rand) *Machine {
-	m := &Machine{cfg: cfg, data: cfg.Data, rand: r, table: newTable(), ownership: newOwnership(), links: map[ConnID]*link{}}
-	m.speaks, m.commands = cfg.Options.Speaks, subcommands(cfg.Options.Speaks)
+	m := &Machine{cfg: cfg, data: cfg.Data, rand: r, nodeTable: newNodeTable(), ownership: newOwnership(), links: map[ConnID]*link{}}
+	m.version, m.commands = cfg.Options.Speaks, subcommands(cfg.Options.Speaks)
 	m.health.down, m.health.size = true, 1
 	m.manual.offset = unknownOffset
 	m.restore(state)
@@ -116,9 +116,9 @@ func (m *Machine) SetOptions(o Options) {
 	if o.AnnounceIP != was.AnnounceIP {
 		m.me.ip = o.AnnounceIP // if it is empty, the next packet will tell us
 	}
-	named := m.me.names
-	m.me.names = names{o.AnnounceHostname, printable(o.AnnounceName), ipOnly(o.AnnounceClientIPv4), ipOnly(o.AnnounceClientIPv6)}
-	if m.me.names != named && m.speaks.Behaves(auxFields) {
+	named := m.me.announcedNames
+	m.me.announcedNames = announcedNames{o.AnnounceHostname, printable(o.AnnounceName), validIP(o.AnnounceClientIPv4), validIP(o.AnnounceClientIPv6)}
+	if m.me.announcedNames != named && m.version.Behaves(auxFieldsSince) {
 		m.save(false)
 	}
 	m.me.port, m.me.otherPort = m.announcedPorts()
@@ -129,7 +129,7 @@ func (m *Machine) SetOptions(o Options) {
 	if m.me.is(bus.NoFailover) != o.ReplicaNoFailover {
 		m.me.flags ^= bus.NoFailover
 		m.save(false)
-		m.todo.health = true
+		m.pending.health = true
 	}
 }
 
@@ -139,26 +139,26 @@ func (m *Machine) announcedPorts() (port, other int) {
 	plain, secure := cmp.Or(o.AnnouncePort, m.cfg.Port), cmp.Or(o.AnnounceTLSPort, m.cfg.TLSPort)
 	switch {
 	case !o.TLS:
-		return plain, since(m, bothPorts, secure, 0)
-	case m.speaks.Writes(bothPorts):
+		return plain, byVersion(m, bothPortsSince, secure, 0)
+	case m.version.Writes(bothPortsSince):
 		return secure, plain
 	case o.AnnounceTLSPort != 0:
-		return secure, since(m, bothPorts, plain, o.AnnouncePort)
+		return secure, byVersion(m, bothPortsSince, plain, o.AnnouncePort)
 	}
 	return cmp.Or(o.AnnouncePort, m.cfg.TLSPort), m.cfg.Port // in Redis 7.0, cluster-announce-port may stand for the TLS port
 }
 
-// enter begins a step at a given time.
-func (m *Machine) enter(now time.Time) {
+// beginStep begins a step at a given time.
+func (m *Machine) beginStep(now time.Time) {
 	m.now = now.UnixMilli()
 	if !m.started {
 		m.started = true
-		m.begin()
+		m.resetLoadedTimes()
 	}
 }
 
-// begin replaces the times from nodes.conf by the current time, so that the time for which the node was stopped does not count.
-func (m *Machine) begin() {
+// resetLoadedTimes replaces the times from nodes.conf by the current time, so that the time for which the node was stopped does not count.
+func (m *Machine) resetLoadedTimes() {
 	for _, n := range m.nodes {
 		n.created = m.now
 		for _, t := range []*int64{&n.pingSent, &n.pongReceived, &n.failTime} {
@@ -171,7 +171,7 @@ func (m *Machine) begin() {
 
 // Step processes an input.
 func (m *Machine) Step(now time.Time, in Input) {
-	m.enter(now)
+	m.beginStep(now)
 	switch in := in.(type) {
 	case Accepted:
 		m.links[in.Conn] = &link{conn: in.Conn, inbound: true, up: true, created: m.now, remote: in.Remote, local: in.Local}
@@ -184,45 +184,45 @@ func (m *Machine) Step(now time.Time, in Input) {
 	case Command:
 		m.command(in)
 	case Progress:
-		m.todo.manual = m.todo.manual || m.AwaitsOffset()
+		m.pending.manual = m.pending.manual || m.AwaitsOffset()
 	}
-	m.settle()
+	m.endStep()
 }
 
 // Tick does everything that depends on time. It must be called every TickEvery.
 func (m *Machine) Tick(now time.Time) {
-	m.enter(now)
+	m.beginStep(now)
 	m.tick()
-	m.settle()
+	m.endStep()
 }
 
-// settle does the work that a step has left for its end.
-func (m *Machine) settle() {
-	if m.todo.manual {
-		m.todo.manual = false
+// endStep does the work that a step has left for its end.
+func (m *Machine) endStep() {
+	if m.pending.manual {
+		m.pending.manual = false
 		if m.me.isReplica() {
 			m.awaitOffset()
-			m.todo.failover = true
+			m.pending.failover = true
 		}
 	}
-	for m.todo.failover {
-		m.todo.failover = false
+	for m.pending.failover {
+		m.pending.failover = false
 		m.failover()
 	}
-	if m.todo.health {
+	if m.pending.health {
 		m.updateHealth()
 	}
-	m.tellLostSlots()
+	m.emitLostSlots()
 }
 
 // Drain returns the outputs, to be carried out in order. A Save comes first: nothing else may happen before the state is on disk.
 func (m *Machine) Drain() []Output {
 	out := m.out
 	m.out = nil
-	if m.todo.save {
+	if m.pending.save {
 		state := m.State()
-		out = slices.Insert(out, 0, Output(Save{Text: state.Text(), Sync: m.todo.sync}))
-		m.todo.save, m.todo.sync = false, false
+		out = slices.Insert(out, 0, Output(Save{Text: state.Text(), Sync: m.pending.sync}))
+		m.pending.save, m.pending.sync = false, false
 	}
 	return out
 }
@@ -230,23 +230,23 @@ func (m *Machine) Drain() []Output {
 func (m *Machine) emit(out Output) { m.out = append(m.out, out) }
 
 func (m *Machine) save(sync bool) {
-	m.todo.save = true
-	m.todo.sync = m.todo.sync || sync
+	m.pending.save = true
+	m.pending.sync = m.pending.sync || sync
 }
 
 func (m *Machine) log(level Level, format string, args ...any) {
 	m.emit(Log{Level: level, Text: fmt.Sprintf(format, args...)})
 }
 
-// tell emits an event. fields alternates names and values.
-func (m *Machine) tell(kind string, fields ...string) { m.emit(Event{Kind: kind, Fields: fields}) }
+// emitEvent emits an event. fields alternates names and values.
+func (m *Machine) emitEvent(kind string, fields ...string) { m.emit(Event{Kind: kind, Fields: fields}) }
 
 func (m *Machine) timeout() int64 { return m.options.NodeTimeout.Milliseconds() }
 
 // DataLoaded checks the slots that have keys, after the node has loaded its data. The node takes over slots that belong to nobody. It marks
 // the slots of other nodes as importing, so that their keys can still be moved; Valkey deletes these keys.
 func (m *Machine) DataLoaded(now time.Time) {
-	m.enter(now)
+	m.beginStep(now)
 	if m.me.isReplica() {
 		return
 	}
@@ -256,16 +256,16 @@ func (m *Machine) DataLoaded(now time.Time) {
 		}
 		m.save(true)
 		if m.slots[s] == nil {
-			m.remark("I have keys for unassigned slot %d. Taking responsibility for it.", s)
+			m.logRoutine("I have keys for unassigned slot %d. Taking responsibility for it.", s)
 			m.assign(s, m.me)
 			continue
 		}
-		if m.speaks.Behaves(replicatedMoves) {
-			m.remark("I have keys for slot %d, but the slot is assigned to another node. Deleting keys in the slot.", s)
+		if m.version.Behaves(replicatedMovesSince) {
+			m.logRoutine("I have keys for slot %d, but the slot is assigned to another node. Deleting keys in the slot.", s)
 			m.emit(SlotsMoved{Slots: []int{s}, Delete: true})
 			continue
 		}
-		m.remark("I have keys for slot %d, but the slot is assigned to another node. Setting it to importing state.", s)
+		m.logRoutine("I have keys for slot %d, but the slot is assigned to another node. Setting it to importing state.", s)
 		m.importing[s] = m.slots[s]
 	}
 }

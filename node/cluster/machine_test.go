@@ -170,7 +170,7 @@ func TestDataLoaded(t *testing.T) {
 	r.names = []string{keyIn(nobodys, 0), keyIn(others, 0), keyIn(mine, 0)}
 	r.m.DataLoaded(r.now)
 	if r.m.slots[nobodys] != r.m.me || r.m.importing[others] != r.m.byID[id("b")] || len(r.m.importing) != 1 {
-		t.Errorf("%v", r.m.describe(r.m.me))
+		t.Errorf("%v", r.m.nodeState(r.m.me))
 	}
 	if got := kinds(r.m.Drain()); got != "save" {
 		t.Error(got)

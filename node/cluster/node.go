@@ -31,36 +31,36 @@ type node struct {
 	inbound    *link  // the connection that it made
 	shard      string // ID
 	shardKnown bool   // the node itself has named its shard
-	reads      reader
-	names
+	supports   capabilities
+	announcedNames
 
 	configEpoch uint64
 	offset      uint64 // of replication, as it last said
 	slots       *slot.Set
-	shared      bool  // a packet refers to slots too: copy them before a change
+	slotsShared bool  // a packet refers to slots too: copy them before a change
 	master      *node // nil for a master, and while a replica's master is unknown
 	replicas    []*node
 
 	failTime     int64
 	votedTime    int64  // when we last voted for one of its replicas
 	orphanedTime int64  // since when it has had no working replica, if it ever had one
-	replaced     string // ID of the master that it took over from
+	replacedID   string // ID of the master that it took over from
 	promotedTime int64  // when we heard of that
 
-	reports  []report
-	gossiped uint64 // the last packet that told about it
+	reports    []failureReport
+	lastGossip uint64 // the last packet that told about it
 }
 
-// names are what a node announces about itself in extensions.
-type names struct {
+// announcedNames are what a node announces about itself in extensions.
+type announcedNames struct {
 	hostname   string
 	name       string // for the log
 	clientIPv4 string // replaces ip for clients that are connected by IPv4
 	clientIPv6 string
 }
 
-// report says that a master considers a node failing.
-type report struct {
+// failureReport says that a master considers a node failing.
+type failureReport struct {
 	by *node
 	at int64
 }
@@ -74,8 +74,8 @@ func (n *node) is(f bus.Flags) bool { return n.flags&f != 0 }
 func (n *node) isMaster() bool      { return n.is(bus.Master) }
 func (n *node) isReplica() bool     { return n.is(bus.Replica) }
 
-// owner returns n itself if it is a master, or else the master that it replicates. It returns nil if that master is unknown.
-func (n *node) owner() *node {
+// masterOrSelf returns n itself if it is a master, or else the master that it replicates. It returns nil if that master is unknown.
+func (n *node) masterOrSelf() *node {
 	if n.isMaster() {
 		return n
 	}
@@ -84,17 +84,17 @@ func (n *node) owner() *node {
 
 // follow makes n a replica of master. A master that has had a replica can get another one by replica migration.
 func (n *node) follow(master *node) {
-	n.leave()
+	n.detachFromMaster()
 	n.master = master
 	if !slices.Contains(master.replicas, n) {
 		master.replicas = append(master.replicas, n)
 	}
 	master.flags |= bus.MigrateTo
-	n.join(master.shard)
+	n.joinShard(master.shard)
 }
 
-// leave removes a node from its master's replicas.
-func (n *node) leave() {
+// detachFromMaster removes a node from its master's replicas.
+func (n *node) detachFromMaster() {
 	m := n.master
 	if n.master = nil; m == nil {
 		return
@@ -116,23 +116,25 @@ func (n *node) workingReplicas() int {
 	return working
 }
 
-// table holds the nodes that we know.
-type table struct {
+// nodeTable holds the nodes that we know.
+type nodeTable struct {
 	me        *node
 	nodes     []*node // in the order they became known
 	byID      map[string]*node
 	forgotten map[string]int64 // nodes that gossip must not add again, and until when
 }
 
-func newTable() table { return table{byID: map[string]*node{}, forgotten: map[string]int64{}} }
+func newNodeTable() nodeTable {
+	return nodeTable{byID: map[string]*node{}, forgotten: map[string]int64{}}
+}
 
-func (t *table) add(n *node) {
+func (t *nodeTable) add(n *node) {
 	t.nodes = append(t.nodes, n)
 	t.byID[n.id] = n
 }
 
 // find returns the node with an ID. If there is none, it adds one.
-func (t *table) find(id string) *node {
+func (t *nodeTable) find(id string) *node {
 	n := t.byID[id]
 	if n == nil {
 		n = newNode(id, 0)
@@ -141,7 +143,7 @@ func (t *table) find(id string) *node {
 	return n
 }
 
-func (t *table) rename(n *node, id string) {
+func (t *nodeTable) rename(n *node, id string) {
 	delete(t.byID, n.id)
 	n.id, n.shard = id, firstShard(id)
 	t.byID[id] = n
@@ -166,7 +168,7 @@ func (m *Machine) remove(n *node) {
 	for _, r := range slices.Clone(n.replicas) {
 		r.master = nil
 	}
-	n.leave()
+	n.detachFromMaster()
 	m.closeLink(n.link)
 	m.closeLink(n.inbound)
 	delete(m.byID, n.id)
@@ -177,12 +179,12 @@ func (m *Machine) remove(n *node) {
 func (m *Machine) forget(n *node, seconds uint64) {
 	m.forgotten[n.id] = m.now/1000 + int64(min(seconds, math.MaxInt64/2))
 	m.remove(n)
-	m.tell(event.ClusterForget, "node", n.id)
-	m.todo.health = true
+	m.emitEvent(event.ClusterForget, "node", n.id)
+	m.pending.health = true
 	m.save(false)
 }
 
-func (m *Machine) endBans() {
+func (m *Machine) expireBans() {
 	for id, until := range m.forgotten {
 		if until < m.now/1000 {
 			delete(m.forgotten, id)
@@ -191,7 +193,7 @@ func (m *Machine) endBans() {
 }
 
 func (m *Machine) banned(id string) bool {
-	m.endBans()
+	m.expireBans()
 	_, banned := m.forgotten[id]
 	return banned
 }

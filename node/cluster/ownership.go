@@ -29,7 +29,7 @@ func (m *Machine) assign(s int, n *node) bool {
 	m.unclaimed.Remove(s)
 	m.resetUsageOf(s)
 	m.slots[s] = n
-	n.changeSlots().Add(s, s)
+	n.mutableSlots().Add(s, s)
 	n.slotCount++
 	if n.slotCount == 1 && m.replicasExist() {
 		n.flags |= bus.MigrateTo // a new master in a cluster with replicas gets one by migration
@@ -43,29 +43,29 @@ func (m *Machine) unassign(s int) bool {
 	if n == nil {
 		return false
 	}
-	if n == m.me.owner() {
+	if n == m.me.masterOrSelf() {
 		m.lost = append(m.lost, s)
 	}
 	m.unclaimed.Remove(s)
 	m.resetUsageOf(s)
 	m.slots[s] = nil
-	n.changeSlots().Remove(s)
+	n.mutableSlots().Remove(s)
 	n.slotCount--
 	return true
 }
 
-// changeSlots returns the slots of a node, ready to be changed. Packets that were sent with them keep the old ones.
-func (n *node) changeSlots() *slot.Set {
-	if n.shared {
+// mutableSlots returns the slots of a node, ready to be changed. Packets that were sent with them keep the old ones.
+func (n *node) mutableSlots() *slot.Set {
+	if n.slotsShared {
 		c := *n.slots
-		n.slots, n.shared = &c, false
+		n.slots, n.slotsShared = &c, false
 	}
 	return n.slots
 }
 
 // shareSlots returns the slots of a node for a packet, which may keep them.
 func (n *node) shareSlots() *slot.Set {
-	n.shared = true
+	n.slotsShared = true
 	return n.slots
 }
 
@@ -80,8 +80,8 @@ func (m *Machine) unassignAll(n *node) {
 	}
 }
 
-// closeSlots ends all migrations and imports.
-func (m *Machine) closeSlots() {
+// cancelMigrations ends all migrations and imports.
+func (m *Machine) cancelMigrations() {
 	clear(m.migrating)
 	clear(m.importing)
 }
@@ -95,44 +95,44 @@ func (m *Machine) replicasExist() bool {
 	return false
 }
 
-// tellLostSlots reports the slots that this node or its master has lost, even if the node also serves the new owner's slots.
-func (m *Machine) tellLostSlots() {
+// emitLostSlots reports the slots that this node or its master has lost, even if the node also serves the new owner's slots.
+func (m *Machine) emitLostSlots() {
 	if len(m.lost) > 0 {
 		m.emit(SlotsMoved{Slots: m.lost})
 		m.lost = nil
 	}
 }
 
-// claim processes a master's claim to own slots, which has the epoch of the master's configuration. The newest epoch wins. A master that
+// processClaim processes a master's claim to own slots, which has the epoch of the master's configuration. The newest epoch wins. A master that
 // loses its last slot becomes a replica of the new owner.
-func (m *Machine) claim(by *node, epoch uint64, slots *slot.Set) {
+func (m *Machine) processClaim(by *node, epoch uint64, slots *slot.Set) {
 	if by == m.me {
-		m.remark("Discarding UPDATE message about myself.")
+		m.logRoutine("Discarding UPDATE message about myself.")
 		return
 	}
-	was := m.me.owner()
-	c := m.takeClaimed(by, epoch, slots)
+	was := m.me.masterOrSelf()
+	c := m.assignClaimed(by, epoch, slots)
 	if c.moved != (slot.Set{}) {
 		m.save(false) // without an fsync: after a power failure, the owner tells us again
-		m.todo.health = true
-		m.tellSlots(by, &c.moved)
+		m.pending.health = true
+		m.emitSlotsEvent(by, &c.moved)
 	}
 	emptied := c.taken > 0 && was.slotCount == 0
-	failover := since(m, replicatedMoves, by.shard == m.me.shard, c.claimed == c.taken)
+	failover := byVersion(m, replicatedMovesSince, by.shard == m.me.shard, c.claimed == c.taken)
 	switch {
 	case emptied && (m.options.AllowReplicaMigration || failover):
-		m.remark("Configuration change detected. Reconfiguring myself as a replica of %s%s", since(m, valkeyLogs, "node ", ""), m.inShard(by))
-		m.tell(event.ClusterFollow, "node", by.id)
+		m.logRoutine("Configuration change detected. Reconfiguring myself as a replica of %s%s", byVersion(m, valkeyLogsSince, "node ", ""), m.labelWithShard(by))
+		m.emitEvent(event.ClusterFollow, "node", by.id)
 		m.replicate(by)
 		return
 	case emptied:
-		m.logEmptied(by)
+		m.logLastSlotLost(by)
 	}
 	if !m.leaveChain() && len(c.dirty) > 0 {
 		for _, s := range c.dirty {
-			m.detail("Deleting keys in dirty slot %d on node %s", s, m.inShard(m.me))
+			m.logValkeyOnly("Deleting keys in dirty slot %d on node %s", s, m.labelWithShard(m.me))
 		}
-		m.tellLostSlots()
+		m.emitLostSlots()
 		m.emit(SlotsMoved{Slots: c.dirty, Delete: true})
 	}
 }
@@ -145,9 +145,9 @@ type claimResult struct {
 	dirty   []int // lost slots that still have keys here
 }
 
-// takeClaimed gives a master those of its slots for which we know no newer owner.
-func (m *Machine) takeClaimed(by *node, epoch uint64, slots *slot.Set) (c claimResult) {
-	was, tracked := m.me.owner(), m.tracksMoves() && len(m.migrating)+len(m.importing) > 0
+// assignClaimed gives a master those of its slots for which we know no newer owner.
+func (m *Machine) assignClaimed(by *node, epoch uint64, slots *slot.Set) (c claimResult) {
+	was, tracked := m.me.masterOrSelf(), m.tracksMoves() && len(m.migrating)+len(m.importing) > 0
 	for s := range slot.Count {
 		owner := m.slots[s]
 		if !slots.Has(s) {
@@ -155,7 +155,7 @@ func (m *Machine) takeClaimed(by *node, epoch uint64, slots *slot.Set) (c claimR
 				m.unclaimed.Add(s, s)
 			}
 			if tracked {
-				m.moveUnclaimed(s, by, epoch)
+				m.updateMovesOnUnclaim(s, by, epoch)
 			}
 			continue
 		}
@@ -168,11 +168,11 @@ func (m *Machine) takeClaimed(by *node, epoch uint64, slots *slot.Set) (c claimR
 		if m.importing[s] != nil && !tracked || held && owner.configEpoch >= epoch {
 			continue
 		}
-		if held && owner.shard != by.shard && m.speaks.Behaves(valkeyLogs) {
-			m.log(Notice, "Slot %d is migrated from node %s to node %s.", s, m.inShard(owner), m.inShard(by))
+		if held && owner.shard != by.shard && m.version.Behaves(valkeyLogsSince) {
+			m.log(Notice, "Slot %d is migrated from node %s to node %s.", s, m.labelWithShard(owner), m.labelWithShard(by))
 		}
 		if tracked {
-			m.moveTaken(s, by)
+			m.updateMovesOnClaim(s, by)
 		}
 		if owner == m.me && m.data.KeysInSlot(s) > 0 {
 			c.dirty = append(c.dirty, s)
@@ -187,6 +187,6 @@ func (m *Machine) takeClaimed(by *node, epoch uint64, slots *slot.Set) (c claimR
 	return c
 }
 
-func (m *Machine) tellSlots(owner *node, moved *slot.Set) {
-	m.tell(event.ClusterSlots, "node", owner.id, "slots", moved.String(), "epoch", strconv.FormatUint(owner.configEpoch, 10))
+func (m *Machine) emitSlotsEvent(owner *node, moved *slot.Set) {
+	m.emitEvent(event.ClusterSlots, "node", owner.id, "slots", moved.String(), "epoch", strconv.FormatUint(owner.configEpoch, 10))
 }

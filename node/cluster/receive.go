@@ -31,7 +31,7 @@ func (m *Machine) receive(in Received) {
 		l.node, sender.inbound = sender, l
 	}
 	if sender != nil {
-		m.heardFrom(sender, p)
+		m.updateSender(sender, p)
 	}
 	switch p.Type {
 	case bus.Ping, bus.Pong, bus.Meet:
@@ -50,14 +50,14 @@ func (m *Machine) receive(in Received) {
 	case bus.AuthAck:
 		m.receiveVote(sender, p)
 	case bus.MFStart:
-		m.pauseFor(l, sender)
+		m.pauseForFailover(l, sender)
 	case bus.Update:
 		m.receiveUpdate(p.Update)
 	}
 }
 
-// heardFrom processes what every packet says about its sender.
-func (m *Machine) heardFrom(sender *node, p *bus.Packet) {
+// updateSender processes what every packet says about its sender.
+func (m *Machine) updateSender(sender *node, p *bus.Packet) {
 	sender.dataReceived = m.now
 	if sender.is(bus.InHandshake) {
 		return
@@ -72,19 +72,19 @@ func (m *Machine) heardFrom(sender *node, p *bus.Packet) {
 	sender.offset = p.Offset
 	if p.MFlags&bus.Paused != 0 && m.AwaitsOffset() && m.me.master == sender && m.manual.offset == unknownOffset {
 		m.manual.offset = int64(p.Offset)
-		m.todo.manual = true
-		m.remark("Received replication offset for paused %s manual failover: %d", m.masterWord(), p.Offset)
+		m.pending.manual = true
+		m.logRoutine("Received replication offset for paused %s manual failover: %d", m.masterWord(), p.Offset)
 	}
 }
 
 // receivePing processes a PING, PONG or MEET.
 func (m *Machine) receivePing(l *link, sender *node, p *bus.Packet) {
 	if l.node != nil {
-		l.node.noteReader(p)
+		l.node.recordCapabilities(p)
 	}
-	if sender != nil && sender.is(bus.SendMeet) && m.speaks.Behaves(valkeyBus) {
+	if sender != nil && sender.is(bus.SendMeet) && m.version.Behaves(valkeyBusSince) {
 		sender.flags &^= bus.SendMeet
-		m.detail("Successfully completed handshake with %s", m.label(sender))
+		m.logValkeyOnly("Successfully completed handshake with %s", m.label(sender))
 	}
 	if p.Type != bus.Pong {
 		m.learnAddress(l, p)
@@ -100,30 +100,30 @@ func (m *Machine) receivePing(l *link, sender *node, p *bus.Packet) {
 		sender.flags = sender.flags&^bus.NoFailover | p.Flags&bus.NoFailover
 		if p.Type == bus.Ping && !sender.is(bus.InHandshake) && m.updateAddress(sender, l, p) {
 			m.save(false)
-			m.todo.health = true
+			m.pending.health = true
 		}
 	}
 	if !l.inbound && p.Type == bus.Pong {
 		l.node.pongReceived, l.node.pingSent = m.now, 0
-		m.answered(l.node)
+		m.clearFailure(l.node)
 	}
-	if sender == nil || m.isOvertaken(sender, p) {
+	if sender == nil || m.isStalePacket(sender, p) {
 		return
 	}
-	m.takeRole(sender, p)
-	m.takeSlots(sender, p)
+	m.updateRole(sender, p)
+	m.updateSlots(sender, p)
 	if m.me.isMaster() && sender.isMaster() && p.ConfigEpoch == m.me.configEpoch {
 		m.resolveCollision(sender)
 	}
-	m.heardOf(sender, p.Gossip)
-	m.takeExtensions(sender, p)
+	m.processGossip(sender, p.Gossip)
+	m.applyExtensions(sender, p)
 }
 
-// isOvertaken reports whether a packet was sent before others that have arrived already: its sender has replaced its master, and the packet
+// isStalePacket reports whether a packet was sent before others that have arrived already: its sender has replaced its master, and the packet
 // still calls it a replica of that master. Two nodes have two connections, on which packets can overtake each other. Redis reads all of its
 // connections in the order in which data arrives, so it hardly ever sees this. Here, the node would lose its slots until its next packet.
-func (m *Machine) isOvertaken(sender *node, p *bus.Packet) bool {
-	return p.Master != "" && sender.isMaster() && p.Master == sender.replaced && p.ConfigEpoch < sender.configEpoch && m.now-sender.promotedTime < m.timeout()
+func (m *Machine) isStalePacket(sender *node, p *bus.Packet) bool {
+	return p.Master != "" && sender.isMaster() && p.Master == sender.replacedID && p.ConfigEpoch < sender.configEpoch && m.now-sender.promotedTime < m.timeout()
 }
 
 // learnAddress finds out our own IP address: the one that others use to reach us.
@@ -132,7 +132,7 @@ func (m *Machine) learnAddress(l *link, p *bus.Packet) {
 		return
 	}
 	m.me.ip = l.local
-	m.remark("IP address for this node updated to %s", m.me.ip)
+	m.logRoutine("IP address for this node updated to %s", m.me.ip)
 	m.save(false)
 }
 
@@ -140,13 +140,13 @@ func (m *Machine) learnAddress(l *link, p *bus.Packet) {
 func (m *Machine) meet(l *link, p *bus.Packet) {
 	n := newNode(m.newID(), bus.InHandshake)
 	n.created = m.now
-	n.ip, n.port, n.otherPort, n.busPort = word(p.IP), int(p.Port), int(p.PlainPort), int(p.BusPort)
+	n.ip, n.port, n.otherPort, n.busPort = safeWord(p.IP), int(p.Port), int(p.PlainPort), int(p.BusPort)
 	if n.ip == "" {
 		n.ip = l.remote
 	}
 	m.add(n)
 	m.save(false)
-	m.heardOf(nil, p.Gossip)
+	m.processGossip(nil, p.Gossip)
 }
 
 // identify checks who answers on a connection that we made, and completes a handshake. It reports whether the connection still exists.
@@ -167,7 +167,7 @@ func (m *Machine) identify(l *link, sender *node, p *bus.Packet) bool {
 		m.log(Verbose, "Handshake: we already know node %s, updating the address if needed.", m.label(sender))
 		if m.updateAddress(sender, l, p) {
 			m.save(false)
-			m.todo.health = true
+			m.pending.health = true
 		}
 		m.remove(n)
 		return false
@@ -177,12 +177,12 @@ func (m *Machine) identify(l *link, sender *node, p *bus.Packet) bool {
 	m.log(Debug, "Handshake with node %s completed.", n.id)
 	n.flags = n.flags&^bus.InHandshake | p.Flags&(bus.Master|bus.Replica)
 	m.save(false)
-	m.tellNode(n, m.me)
+	m.emitNodeEvent(n, m.me)
 	return true
 }
 
-func (m *Machine) tellNode(n, by *node) {
-	m.tell(event.ClusterNode, "node", n.id, "addr", n.ip+":"+strconv.Itoa(n.port), "by", by.id)
+func (m *Machine) emitNodeEvent(n, by *node) {
+	m.emitEvent(event.ClusterNode, "node", n.id, "addr", n.ip+":"+strconv.Itoa(n.port), "by", by.id)
 }
 
 // updateAddress adopts a node's new address, and closes the connection to the old one. It reports whether the address has changed.
@@ -190,7 +190,7 @@ func (m *Machine) updateAddress(n *node, l *link, p *bus.Packet) bool {
 	if l == n.link {
 		return false
 	}
-	ip := word(p.IP)
+	ip := safeWord(p.IP)
 	if ip == "" {
 		ip = l.remote
 	}
@@ -203,15 +203,15 @@ func (m *Machine) updateAddress(n *node, l *link, p *bus.Packet) bool {
 	n.ip, n.port, n.otherPort, n.busPort = ip, int(p.Port), int(p.PlainPort), int(p.BusPort)
 	m.closeLink(n.link)
 	n.flags &^= bus.NoAddr
-	m.remark("Address updated for node %s, now %s:%d", m.label(n), n.ip, n.port)
+	m.logRoutine("Address updated for node %s, now %s:%d", m.label(n), n.ip, n.port)
 	if m.me.isReplica() && m.me.master == n {
 		m.follow(m.me.master)
 	}
 	return true
 }
 
-// takeRole updates whether a node is a master or a replica, and whose replica it is.
-func (m *Machine) takeRole(n *node, p *bus.Packet) {
+// updateRole updates whether a node is a master or a replica, and whose replica it is.
+func (m *Machine) updateRole(n *node, p *bus.Packet) {
 	masterID := p.Master
 	if masterID == "" {
 		m.setMaster(n)
@@ -222,14 +222,14 @@ func (m *Machine) takeRole(n *node, p *bus.Packet) {
 		m.unassignAll(n)
 		n.flags = n.flags&^(bus.Master|bus.MigrateTo) | bus.Replica
 		m.save(false)
-		m.todo.health = true
-		m.tell(event.ClusterRole, "node", n.id, "role", "replica", "master", masterID)
+		m.pending.health = true
+		m.emitEvent(event.ClusterRole, "node", n.id, "role", "replica", "master", masterID)
 	}
 	if master := m.byID[masterID]; master != nil && n.master != master {
-		m.detail("Node %s is now a replica of node %s", m.label(n), m.inShard(master))
+		m.logValkeyOnly("Node %s is now a replica of node %s", m.label(n), m.labelWithShard(master))
 		n.follow(master)
 		m.save(false)
-		if m.speaks.Behaves(replicatedMoves) {
+		if m.version.Behaves(replicatedMovesSince) {
 			m.leaveChain()
 		}
 	}
@@ -238,12 +238,12 @@ func (m *Machine) takeRole(n *node, p *bus.Packet) {
 // logDemotion logs that a master has become a replica. master is nil if we don't know its new master.
 func (m *Machine) logDemotion(n, master *node, epoch uint64) {
 	if master != nil && master.shard == n.shard {
-		m.detail("A failover occurred in shard %s; node %s failed over to node %s with a config epoch of %d", n.shard, m.label(n), m.label(master), epoch)
+		m.logValkeyOnly("A failover occurred in shard %s; node %s failed over to node %s with a config epoch of %d", n.shard, m.label(n), m.label(master), epoch)
 		return
 	}
-	m.detail("Node %s is no longer primary of shard %s; removed all %d slot(s) it used to own", m.label(n), n.shard, n.slotCount)
+	m.logValkeyOnly("Node %s is no longer primary of shard %s; removed all %d slot(s) it used to own", m.label(n), n.shard, n.slotCount)
 	if master != nil {
-		m.detail("Node %s is now part of shard %s", m.label(n), master.shard)
+		m.logValkeyOnly("Node %s is now part of shard %s", m.label(n), master.shard)
 	}
 }
 
@@ -254,30 +254,30 @@ func (m *Machine) setMaster(n *node) {
 	}
 	if n.master != nil {
 		old := n.master.id
-		n.leave()
+		n.detachFromMaster()
 		if n != m.me {
 			n.flags |= bus.MigrateTo
 		}
-		n.replaced, n.promotedTime = old, m.now
+		n.replacedID, n.promotedTime = old, m.now
 	}
 	n.flags = n.flags&^bus.Replica | bus.Master
 	if n == m.me {
-		m.follows = address{}
+		m.masterAddr = address{}
 		m.emit(Promote{})
 	}
 	m.save(false)
-	m.todo.health = true
-	m.tell(event.ClusterRole, "node", n.id, "role", "master")
+	m.pending.health = true
+	m.emitEvent(event.ClusterRole, "node", n.id, "role", "master")
 }
 
-// takeSlots compares the slots that a node claims with what we know. It adopts what is newer, and corrects the node if its view is older.
-func (m *Machine) takeSlots(sender *node, p *bus.Packet) {
-	owner := sender.owner()
+// updateSlots compares the slots that a node claims with what we know. It adopts what is newer, and corrects the node if its view is older.
+func (m *Machine) updateSlots(sender *node, p *bus.Packet) {
+	owner := sender.masterOrSelf()
 	if owner == nil || owner.slots == p.Slots || *owner.slots == *p.Slots {
 		return
 	}
 	if sender.isMaster() {
-		m.claim(sender, p.ConfigEpoch, p.Slots)
+		m.processClaim(sender, p.ConfigEpoch, p.Slots)
 	}
 	for s := range slot.Count {
 		o := m.slots[s]
@@ -297,8 +297,8 @@ func (m *Machine) receiveFail(sender *node, p *bus.Packet) {
 	}
 	if n := m.byID[p.Subject]; n != nil && !n.is(bus.Failed|bus.Myself) {
 		m.log(Notice, "FAIL message received from %s about %s", m.label(sender), m.label(n))
-		m.tell(event.ClusterFail, "node", n.id, "by", sender.id)
-		m.fail(n)
+		m.emitEvent(event.ClusterFail, "node", n.id, "by", sender.id)
+		m.markFailed(n)
 	}
 }
 
@@ -311,5 +311,5 @@ func (m *Machine) receiveUpdate(u *bus.Ownership) {
 	m.setMaster(n)
 	n.configEpoch = u.ConfigEpoch
 	m.save(true)
-	m.claim(n, u.ConfigEpoch, u.Slots)
+	m.processClaim(n, u.ConfigEpoch, u.Slots)
 }

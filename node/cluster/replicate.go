@@ -21,17 +21,17 @@ func (m *Machine) replicate(master *node) {
 func (m *Machine) becomeReplica(master *node) {
 	// After a failover, the shard goes on with the slots that it was moving.
 	if !m.tracksMoves() || master.shard != m.me.shard {
-		m.closeSlots()
+		m.cancelMigrations()
 	}
 	m.me.flags = m.me.flags&^(bus.Master|bus.MigrateTo) | bus.Replica
 	m.me.follow(master)
-	if m.speaks.Behaves(replicatedMoves) {
-		m.election.at = 0 // an election for another master must not delay the next one
+	if m.version.Behaves(replicatedMovesSince) {
+		m.election.startAt = 0 // an election for another master must not delay the next one
 	}
 	m.endManual()
 	m.save(true)
-	m.todo.health = true
-	m.tell(event.ClusterRole, "node", m.me.id, "role", "replica", "master", master.id)
+	m.pending.health = true
+	m.emitEvent(event.ClusterRole, "node", m.me.id, "role", "replica", "master", master.id)
 }
 
 // chained reports whether our master is a replica itself. It ignores two nodes that replicate each other: the user must resolve that.
@@ -57,27 +57,27 @@ func (m *Machine) leaveChain() bool {
 		return false
 	}
 	grandmaster := m.me.master.master
-	m.remark("I'm a sub-replica! Reconfiguring myself as a replica of %s",
-		since(m, valkeyLogs, grandmaster.id+" from "+m.me.master.id, "grandmaster "+m.label(grandmaster)))
-	m.tell(event.ClusterFollow, "node", grandmaster.id)
+	m.logRoutine("I'm a sub-replica! Reconfiguring myself as a replica of %s",
+		byVersion(m, valkeyLogsSince, grandmaster.id+" from "+m.me.master.id, "grandmaster "+m.label(grandmaster)))
+	m.emitEvent(event.ClusterFollow, "node", grandmaster.id)
 	m.replicate(grandmaster)
 	return true
 }
 
 // follow tells the node which master to replicate.
 func (m *Machine) follow(master *node) {
-	m.follows = address{master.ip, master.port}
+	m.masterAddr = address{master.ip, master.port}
 	m.emit(Follow{IP: master.ip, Port: master.port})
 }
 
-// orphanTime is how long a master must be without a replica before another one migrates to it, in milliseconds. After a failover, its own
+// orphanDelay is how long a master must be without a replica before another one migrates to it, in milliseconds. After a failover, its own
 // replicas need time to connect.
-const orphanTime = 5000
+const orphanDelay = 5000
 
-// migrate makes us a replica of a master that has lost all of its own, if our master can spare us and no other replica is chosen. most is
+// migrateToOrphan makes us a replica of a master that has lost all of its own, if our master can spare us and no other replica is chosen. most is
 // the highest number of working replicas that a master has. Our master must have that many.
-func (m *Machine) migrate(most int) {
-	if m.health.down || !m.spared() {
+func (m *Machine) migrateToOrphan(most int) {
+	if m.health.down || !m.masterCanSpareUs() {
 		return
 	}
 	var target *node
@@ -106,15 +106,15 @@ func (m *Machine) migrate(most int) {
 			}
 		}
 	}
-	if target != nil && candidate == m.me && m.now-target.orphanedTime > orphanTime {
-		m.remark("Migrating to orphaned %s %s", m.masterWord(), since(m, valkeyLogs, m.inShard(target), target.id))
-		m.tell(event.ClusterFollow, "node", target.id)
+	if target != nil && candidate == m.me && m.now-target.orphanedTime > orphanDelay {
+		m.logRoutine("Migrating to orphaned %s %s", m.masterWord(), byVersion(m, valkeyLogsSince, m.labelWithShard(target), target.id))
+		m.emitEvent(event.ClusterFollow, "node", target.id)
 		m.replicate(target)
 	}
 }
 
-// spared reports whether our master would still have enough replicas without us (cluster-migration-barrier).
-func (m *Machine) spared() bool {
+// masterCanSpareUs reports whether our master would still have enough replicas without us (cluster-migration-barrier).
+func (m *Machine) masterCanSpareUs() bool {
 	if m.me.master == nil {
 		return false
 	}

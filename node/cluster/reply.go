@@ -8,23 +8,23 @@ import (
 	"redislab/node/slot"
 )
 
-func (m *Machine) cmdNodes(a *answer, _ []string) {
+func (m *Machine) cmdNodes(a *replyBuilder, _ []string) {
 	var b []byte
 	for _, n := range m.nodes {
-		b = append(m.appendLine(b, n, a.route), '\n')
+		b = append(m.appendLine(b, n, a.clientConnInfo), '\n')
 	}
 	a.Verbatim("txt", string(b))
 }
 
 // appendLine appends a node's line of CLUSTER NODES, without the newline.
-func (m *Machine) appendLine(b []byte, n *node, r route) []byte {
-	s := m.describe(n)
+func (m *Machine) appendLine(b []byte, n *node, r clientConnInfo) []byte {
+	s := m.nodeState(n)
 	s.IP, s.Port = n.ipFor(r), m.portFor(n, r)
 	return s.appendStatus(s.appendAddress(b))
 }
 
-func (m *Machine) cmdReplicas(a *answer, args []string) {
-	n := m.named(a, args[0])
+func (m *Machine) cmdReplicas(a *replyBuilder, args []string) {
+	n := m.lookupNode(a, args[0])
 	if n == nil {
 		return
 	}
@@ -34,11 +34,11 @@ func (m *Machine) cmdReplicas(a *answer, args []string) {
 	}
 	a.Array(len(n.replicas))
 	for _, r := range n.replicas {
-		a.Bulk(m.appendLine(nil, r, a.route))
+		a.Bulk(m.appendLine(nil, r, a.clientConnInfo))
 	}
 }
 
-func (m *Machine) cmdInfo(a *answer, _ []string) { a.Verbatim("txt", m.Info()) }
+func (m *Machine) cmdInfo(a *replyBuilder, _ []string) { a.Verbatim("txt", m.Info()) }
 
 // Info returns the text of CLUSTER INFO.
 func (m *Machine) Info() string {
@@ -71,13 +71,13 @@ func (m *Machine) Info() string {
 	line("cluster_size", m.health.size)
 	line("cluster_current_epoch", m.currentEpoch)
 	line("cluster_my_epoch", epoch)
-	messages(line, "sent", m.stats.sent[:])
-	messages(line, "received", m.stats.received[:])
+	writeMessageCounts(line, "sent", m.stats.sent[:])
+	writeMessageCounts(line, "received", m.stats.received[:])
 	line("total_cluster_links_buffer_limit_exceeded", m.stats.overLimit)
 	return b.String()
 }
 
-func messages(line func(string, any), direction string, counts []int64) {
+func writeMessageCounts(line func(string, any), direction string, counts []int64) {
 
 	total := int64(0)
 	for kind, n := range counts {
@@ -90,7 +90,7 @@ func messages(line func(string, any), direction string, counts []int64) {
 }
 
 // cmdSlots lists each range of slots with its master and those replicas that have data.
-func (m *Machine) cmdSlots(a *answer, _ []string) {
+func (m *Machine) cmdSlots(a *replyBuilder, _ []string) {
 	count, mark := 0, a.Defer()
 	for first := 0; first < slot.Count; {
 		owner, last := m.slots[first], first
@@ -106,7 +106,7 @@ func (m *Machine) cmdSlots(a *answer, _ []string) {
 	a.PutArray(mark, count)
 }
 
-func (m *Machine) writeRange(a *answer, first, last int, owner *node) {
+func (m *Machine) writeRange(a *replyBuilder, first, last int, owner *node) {
 	nodes := []*node{owner}
 	for _, r := range owner.replicas {
 		if !r.is(bus.Failed) && m.offsetOf(r) != 0 {
@@ -129,18 +129,18 @@ func (m *Machine) offsetOf(n *node) uint64 {
 	return n.offset
 }
 
-func (m *Machine) writeAddress(a *answer, n *node) {
+func (m *Machine) writeAddress(a *replyBuilder, n *node) {
 	a.Array(4)
 	if m.options.PreferredEndpoint == "unknown-endpoint" {
 		a.Null()
 	} else {
-		a.BulkString(m.endpoint(n, a.route))
+		a.BulkString(m.endpoint(n, a.clientConnInfo))
 	}
-	a.Int(int64(m.portFor(n, a.route)))
+	a.Int(int64(m.portFor(n, a.clientConnInfo)))
 	a.BulkString(n.id)
 	var more []string // other known addresses, besides the preferred endpoint
 	if m.options.PreferredEndpoint == "hostname" || m.options.PreferredEndpoint == "unknown-endpoint" {
-		more = append(more, "ip", n.ipFor(a.route))
+		more = append(more, "ip", n.ipFor(a.clientConnInfo))
 	}
 	if m.options.PreferredEndpoint != "hostname" && n.hostname != "" {
 		more = append(more, "hostname", n.hostname)
@@ -152,7 +152,7 @@ func (m *Machine) writeAddress(a *answer, n *node) {
 }
 
 // cmdShards lists the shards with their slots and nodes.
-func (m *Machine) cmdShards(a *answer, _ []string) {
+func (m *Machine) cmdShards(a *replyBuilder, _ []string) {
 	list := m.listShards()
 	a.Array(len(list))
 	for _, e := range list {
@@ -172,7 +172,7 @@ func (m *Machine) cmdShards(a *answer, _ []string) {
 	}
 }
 
-func (m *Machine) writeShardNode(a *answer, n *node) {
+func (m *Machine) writeShardNode(a *replyBuilder, n *node) {
 	role, health, offset := "master", "online", m.offsetOf(n)
 	if n.isReplica() {
 		role = "replica"
@@ -184,7 +184,7 @@ func (m *Machine) writeShardNode(a *answer, n *node) {
 		health = "fail"
 	}
 	fields := []any{"id", n.id}
-	port, secure := n.port, since(m, bothPorts, n.otherPort, 0)
+	port, secure := n.port, byVersion(m, bothPortsSince, n.otherPort, 0)
 	if m.options.TLS {
 		port, secure = n.otherPort, n.port
 	}
@@ -192,17 +192,17 @@ func (m *Machine) writeShardNode(a *answer, n *node) {
 		fields = append(fields, "port", port)
 	}
 	if secure != 0 {
-		fields = append(fields, tlsPort, secure)
+		fields = append(fields, auxTLSPort, secure)
 	}
-	fields = append(fields, "ip", n.ipFor(a.route), "endpoint", m.endpoint(n, a.route))
+	fields = append(fields, "ip", n.ipFor(a.clientConnInfo), "endpoint", m.endpoint(n, a.clientConnInfo))
 	if n.hostname != "" {
 		fields = append(fields, "hostname", n.hostname)
 	}
-	a.fields(append(fields, "role", role, "replication-offset", int(offset), "health", health))
+	a.writeMap(append(fields, "role", role, "replication-offset", int(offset), "health", health))
 }
 
-// fields writes a map. list alternates names and values.
-func (a *answer) fields(list []any) {
+// writeMap writes a map. list alternates names and values.
+func (a *replyBuilder) writeMap(list []any) {
 	a.Map(len(list) / 2)
 	for _, f := range list {
 		switch f := f.(type) {
@@ -215,7 +215,7 @@ func (a *answer) fields(list []any) {
 }
 
 // cmdLinks lists the connections of the bus.
-func (m *Machine) cmdLinks(a *answer, _ []string) {
+func (m *Machine) cmdLinks(a *replyBuilder, _ []string) {
 	count, mark := 0, a.Defer()
 	for _, n := range m.nodes {
 		for _, l := range []*link{n.link, n.inbound} {
@@ -233,7 +233,7 @@ func (m *Machine) cmdLinks(a *answer, _ []string) {
 			if queued > 0 || !l.up {
 				events += "w"
 			}
-			a.fields([]any{"direction", direction, "node", n.id, "create-time", int(l.created), "events", events,
+			a.writeMap([]any{"direction", direction, "node", n.id, "create-time", int(l.created), "events", events,
 				"send-buffer-allocated", queued, "send-buffer-used", queued})
 		}
 	}

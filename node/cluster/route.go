@@ -49,7 +49,7 @@ func (m *Machine) Route(q Query) string {
 		}
 	}
 	if !q.Blocked && m.Ambiguous(q.Slot) && (!m.me.isReplica() || q.ReadOnly) {
-		if answer, decided := m.routeOpen(q, owner); decided {
+		if answer, decided := m.routeMovingSlot(q, owner); decided {
 			return answer
 		}
 	}
@@ -72,13 +72,13 @@ func (m *Machine) refusal(q Query) string {
 	return ""
 }
 
-// routeOpen decides about a command for a slot that is being moved. decided is false if the move makes no difference.
-func (m *Machine) routeOpen(q Query, owner *node) (answer string, decided bool) {
+// routeMovingSlot decides about a command for a slot that is being moved. decided is false if the move makes no difference.
+func (m *Machine) routeMovingSlot(q Query, owner *node) (answer string, decided bool) {
 	missing := q.Missing
 	if q.PubSub {
 		missing = 0
 	}
-	migrating := owner == m.me.owner() // else importing
+	migrating := owner == m.me.masterOrSelf() // else importing
 	switch {
 	case q.Migrate:
 		return "", true
@@ -95,25 +95,25 @@ func (m *Machine) routeOpen(q Query, owner *node) (answer string, decided bool) 
 }
 
 func (m *Machine) redirect(kind string, q Query, to *node) string {
-	r := route{q.Plain, q.IPv6}
+	r := clientConnInfo{q.Plain, q.IPv6}
 	return fmt.Sprintf("%s %d %s:%d", kind, q.Slot, m.endpoint(to, r), m.portFor(to, r))
 }
 
-// route is how a client is connected. It decides which of a node's addresses the client is told.
-type route struct {
-	plain bool // without TLS
-	ipv6  bool
+// clientConnInfo is how a client is connected. It decides which of a node's addresses the client is told.
+type clientConnInfo struct {
+	plaintext bool // without TLS
+	ipv6      bool
 }
 
 // portFor returns the port that a client should use for a node: one of the kind that it uses now, if we know one.
-func (m *Machine) portFor(n *node, r route) int {
-	if r.plain == m.options.TLS && n.otherPort != 0 && (r.plain || m.speaks.Behaves(bothPorts)) {
+func (m *Machine) portFor(n *node, r clientConnInfo) int {
+	if r.plaintext == m.options.TLS && n.otherPort != 0 && (r.plaintext || m.version.Behaves(bothPortsSince)) {
 		return n.otherPort
 	}
 	return n.port
 }
 
-func (n *node) ipFor(r route) string {
+func (n *node) ipFor(r clientConnInfo) string {
 	if r.ipv6 {
 		return cmp.Or(n.clientIPv6, n.ip)
 	}
@@ -121,7 +121,7 @@ func (n *node) ipFor(r route) string {
 }
 
 // endpoint returns the address that clients should use for a node (cluster-preferred-endpoint-type).
-func (m *Machine) endpoint(n *node, r route) string {
+func (m *Machine) endpoint(n *node, r clientConnInfo) string {
 	switch m.options.PreferredEndpoint {
 	case "hostname":
 		if n.hostname == "" {
@@ -148,5 +148,5 @@ func (m *Machine) Ambiguous(slot int) bool {
 // Owns reports whether the node, or the master that it replicates, serves a slot.
 func (m *Machine) Owns(slot int) bool {
 	owner := m.slots[slot]
-	return owner != nil && owner == m.me.owner()
+	return owner != nil && owner == m.me.masterOrSelf()
 }

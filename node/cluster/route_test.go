@@ -102,7 +102,7 @@ func TestRouteAgainstReal(t *testing.T) {
 			}{{"down", "no", "no"}, {"down, reads allowed", "yes", "yes"}} {
 				o.RequireFullCoverage, o.AllowReadsWhenDown, o.AllowPubSubWhenDown = true, down.reads == "yes", down.pubsub == "yes"
 				r.m.SetOptions(o)
-				r.m.todo.health = true
+				r.m.pending.health = true
 				r.tick(0)
 				if rec.Live() {
 					configure(t, conn, down.reads, down.pubsub)

@@ -10,7 +10,7 @@ func (m *Machine) packet(kind bus.Type) *bus.Packet {
 	owner := me
 	p := &bus.Packet{Type: kind, Sender: me.id, IP: m.options.AnnounceIP, Port: uint16(me.port), PlainPort: uint16(me.otherPort), BusPort: uint16(me.busPort),
 		Flags: me.flags, Down: m.health.down, CurrentEpoch: m.currentEpoch, Offset: m.data.Offset()}
-	if m.speaks.Offers(valkeyBus) {
+	if m.version.Offers(valkeyBusSince) {
 		p.Flags |= bus.ReadsLight
 	}
 	if me.master != nil {
@@ -18,7 +18,7 @@ func (m *Machine) packet(kind bus.Type) *bus.Packet {
 		owner = me.master
 	}
 	p.ConfigEpoch, p.Slots = owner.configEpoch, owner.shareSlots()
-	if me.isMaster() && m.manual.until != 0 {
+	if me.isMaster() && m.manual.deadline != 0 {
 		p.MFlags |= bus.Paused
 	}
 	return p
@@ -91,20 +91,20 @@ func (m *Machine) Broadcast(channel, message []byte, sharded bool) {
 	p.Channel, p.Message = channel, message
 	to := m.nodes
 	if sharded {
-		owner := m.me.owner()
+		owner := m.me.masterOrSelf()
 		if owner == nil {
 			return
 		}
 		to = append([]*node{owner}, owner.replicas...)
 	}
 	var light *bus.Packet
-	if m.speaks.Writes(valkeyBus) {
+	if m.version.Writes(valkeyBusSince) {
 		light = &bus.Packet{Type: kind, Light: true, Slots: p.Slots, Channel: channel, Message: message}
 	}
 	for _, n := range to {
 		switch {
 		case n == m.me || n.is(bus.InHandshake) || n.link == nil:
-		case light != nil && n.reads.valkey && n.link.up: // the first packet on a connection must name its sender
+		case light != nil && n.supports.valkey && n.link.up: // the first packet on a connection must name its sender
 			m.send(n.link, light)
 		default:
 			m.send(n.link, p)

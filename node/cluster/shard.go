@@ -18,25 +18,25 @@ func firstShard(id string) string {
 	return hex.EncodeToString(sum[:idLen/2])
 }
 
-// join moves a node and its replicas to a shard.
-func (n *node) join(shard string) {
+// joinShard moves a node and its replicas to a shard.
+func (n *node) joinShard(shard string) {
 	if n.shard == shard {
 		return
 	}
 	n.shard = shard
 	for _, r := range n.replicas {
-		r.join(shard)
+		r.joinShard(shard)
 	}
 }
 
-// takeShard adopts the shard that a node has announced. A replica stays in its master's: Redis refuses a nodes.conf in which they differ.
-func (m *Machine) takeShard(n *node, shard string) {
+// updateShard adopts the shard that a node has announced. A replica stays in its master's: Redis refuses a nodes.conf in which they differ.
+func (m *Machine) updateShard(n *node, shard string) {
 	if n.master != nil || !validID(shard) {
 		return
 	}
 	n.shardKnown = true
 	if shard != n.shard {
-		n.join(shard)
+		n.joinShard(shard)
 		m.save(n == m.me.master)
 	}
 }
@@ -48,7 +48,7 @@ func (m *Machine) leaveShard() {
 	}
 }
 
-func (m *Machine) cmdMyShardID(a *answer, _ []string) { a.BulkString(m.me.shard) }
+func (m *Machine) cmdMyShardID(a *replyBuilder, _ []string) { a.BulkString(m.me.shard) }
 
 // shardEntry is an element of CLUSTER SHARDS.
 type shardEntry struct {
@@ -65,7 +65,7 @@ func (m *Machine) listShards() (list []*shardEntry) {
 		}
 		e := byID[n.shard]
 		// Two masters with slots have the same shard after CLUSTER RESET SOFT of a replica. Clients need the slots of both.
-		if e == nil || !m.speaks.Behaves(shardIDs) || e.owner.slotCount > 0 && n.slotCount > 0 {
+		if e == nil || !m.version.Behaves(shardIDsSince) || e.owner.slotCount > 0 && n.slotCount > 0 {
 			e = &shardEntry{owner: n}
 			byID[n.shard], list = e, append(list, e)
 		}

@@ -46,7 +46,7 @@ func (m *Machine) metrics() []metric {
 }
 
 // cmdSlotStats lists figures for the slots of our shard: SLOTSRANGE first last, or ORDERBY metric [LIMIT count] [ASC|DESC].
-func (m *Machine) cmdSlotStats(a *answer, args []string) {
+func (m *Machine) cmdSlotStats(a *replyBuilder, args []string) {
 	var slots []int
 	ok := false
 	switch how := strings.ToLower(args[0]); {
@@ -73,7 +73,7 @@ func (m *Machine) cmdSlotStats(a *answer, args []string) {
 	}
 }
 
-func (m *Machine) owned(first, last int) (slots []int) {
+func (m *Machine) ownedSlots(first, last int) (slots []int) {
 	for s := first; s <= last; s++ {
 		if m.Owns(s) {
 			slots = append(slots, s)
@@ -82,12 +82,12 @@ func (m *Machine) owned(first, last int) (slots []int) {
 	return slots
 }
 
-func (m *Machine) slotsInRange(a *answer, from, to string) (slots []int, ok bool) {
-	first, ok := a.slot(from)
+func (m *Machine) slotsInRange(a *replyBuilder, from, to string) (slots []int, ok bool) {
+	first, ok := a.parseSlot(from)
 	if !ok {
 		return nil, false
 	}
-	last, ok := a.slot(to)
+	last, ok := a.parseSlot(to)
 	if !ok {
 		return nil, false
 	}
@@ -95,35 +95,35 @@ func (m *Machine) slotsInRange(a *answer, from, to string) (slots []int, ok bool
 		a.err("Start slot number %d is greater than end slot number %d", first, last)
 		return nil, false
 	}
-	return m.owned(first, last), true
+	return m.ownedSlots(first, last), true
 }
 
 // slotsInOrder sorts by a metric. Of slots with the same figure, the lowest comes first in both directions.
-func (m *Machine) slotsInOrder(a *answer, name string, options []string) (slots []int, ok bool) {
+func (m *Machine) slotsInOrder(a *replyBuilder, name string, options []string) (slots []int, ok bool) {
 	metrics := m.metrics()
 	at := slices.IndexFunc(metrics, func(figure metric) bool { return strings.EqualFold(figure.name, name) })
 	if at < 0 {
 		a.err("Unrecognized sort metric for ORDERBY.")
 		return nil, false
 	}
-	limit, sign, ok := a.order(options)
+	limit, sign, ok := a.parseOrder(options)
 	if !ok {
 		return nil, false
 	}
-	slots, of := m.owned(0, slot.Count-1), metrics[at].of
+	slots, of := m.ownedSlots(0, slot.Count-1), metrics[at].of
 	slices.SortStableFunc(slots, func(s, t int) int { return sign * cmp.Compare(of(s), of(t)) })
 	return slots[:min(limit, len(slots))], true
 }
 
-// order parses [LIMIT count] [ASC|DESC]. sign is 1 for ASC and -1 for DESC.
-func (a *answer) order(options []string) (limit, sign int, ok bool) {
+// parseOrder parses [LIMIT count] [ASC|DESC]. sign is 1 for ASC and -1 for DESC.
+func (a *replyBuilder) parseOrder(options []string) (limit, sign int, ok bool) {
 	limit, sign = slot.Count, -1
 	limits, directions := 0, 0
 	for i := 0; i < len(options); i++ {
 		switch option := strings.ToLower(options[i]); {
 		case option == "limit" && i+1 < len(options):
 			i++
-			n, ok := whole(options[i])
+			n, ok := parseStrictInt(options[i])
 			if !ok || n < 1 || n > slot.Count {
 				a.err("Limit has to lie in between 1 and 16384 (maximum number of slots).")
 				return 0, 0, false

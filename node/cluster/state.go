@@ -50,7 +50,7 @@ func (s State) Text() []byte {
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		b = n.appendAddress(b)
-		if s.Speaks.Writes(auxFields) {
+		if s.Speaks.Writes(auxFieldsSince) {
 			b = n.appendAux(b, s.Speaks)
 		}
 		b = append(n.appendStatus(b), '\n')
@@ -59,7 +59,7 @@ func (s State) Text() []byte {
 	b = strconv.AppendUint(b, s.CurrentEpoch, 10)
 	b = append(b, " lastVoteEpoch "...)
 	b = strconv.AppendUint(b, s.LastVoteEpoch, 10)
-	if s.Speaks.Offers(shardIDs) && !s.Speaks.Writes(auxFields) {
+	if s.Speaks.Offers(shardIDsSince) && !s.Speaks.Writes(auxFieldsSince) {
 		b = s.appendShards(b)
 	}
 	return append(b, '\n')
@@ -116,8 +116,8 @@ func (n *NodeState) appendStatus(b []byte) []byte {
 	return b
 }
 
-// word returns s, a name or an address that came over the bus, if it can be written to nodes.conf. Otherwise it returns "".
-func word(s string) string {
+// safeWord returns s, a name or an address that came over the bus, if it can be written to nodes.conf. Otherwise it returns "".
+func safeWord(s string) string {
 	for i := range len(s) {
 		if c := s[i]; c <= ' ' || c >= 0x7f || c == '"' || c == '\'' || c == ',' || c == '@' {
 			return ""
@@ -128,17 +128,17 @@ func word(s string) string {
 
 // State returns what the machine would save now. It leaves out nodes in a handshake.
 func (m *Machine) State() State {
-	s := State{Speaks: m.speaks, CurrentEpoch: m.currentEpoch, LastVoteEpoch: m.lastVoteEpoch, Nodes: make([]NodeState, 0, len(m.nodes))}
+	s := State{Speaks: m.version, CurrentEpoch: m.currentEpoch, LastVoteEpoch: m.lastVoteEpoch, Nodes: make([]NodeState, 0, len(m.nodes))}
 	for _, n := range m.nodes {
 		if !n.is(bus.InHandshake) {
-			s.Nodes = append(s.Nodes, m.describe(n))
+			s.Nodes = append(s.Nodes, m.nodeState(n))
 		}
 	}
 	return s
 }
 
-// describe returns what a node's line says.
-func (m *Machine) describe(n *node) NodeState {
+// nodeState returns what a node's line says.
+func (m *Machine) nodeState(n *node) NodeState {
 	s := NodeState{ID: n.id, IP: n.ip, Port: n.port, BusPort: n.busPort, Hostname: n.hostname, Flags: n.flags, PingSent: n.pingSent,
 		PongReceived: n.pongReceived, ConfigEpoch: n.configEpoch, Connected: n.link != nil || n == m.me, Aux: m.auxOf(n)}
 	if n.master != nil {
@@ -172,7 +172,7 @@ func (m *Machine) openSlots() (open []OpenSlot) {
 func (m *Machine) restore(s State) {
 	m.currentEpoch, m.lastVoteEpoch = s.CurrentEpoch, s.LastVoteEpoch
 	for _, name := range s.unknown {
-		m.remark("Skipping unknown cluster config variable '%s'", name)
+		m.logRoutine("Skipping unknown cluster config variable '%s'", name)
 	}
 	for i := range s.Nodes {
 		m.restoreNode(&s.Nodes[i])

@@ -10,8 +10,8 @@ import (
 // ticksPerPing is the number of ticks between two calls of pingOldest.
 const ticksPerPing = int(time.Second / TickEvery)
 
-// sampled is how many random nodes pingOldest compares.
-const sampled = 5
+// pingSampleSize is how many random nodes pingOldest compares.
+const pingSampleSize = 5
 
 // tick does what is due ten times a second.
 func (m *Machine) tick() {
@@ -21,7 +21,7 @@ func (m *Machine) tick() {
 		m.pingOldest()
 	}
 	shards := m.checkNodes()
-	if m.me.isReplica() && m.me.master != nil && m.follows == (address{}) && !m.me.master.is(bus.NoAddr) {
+	if m.me.isReplica() && m.me.master != nil && m.masterAddr == (address{}) && !m.me.master.is(bus.NoAddr) {
 		m.follow(m.me.master)
 	}
 	m.checkManual()
@@ -29,12 +29,12 @@ func (m *Machine) tick() {
 		m.checkChain()
 		m.awaitOffset()
 		m.failover()
-		if shards.orphaned > 0 && shards.most >= 2 && shards.ours == shards.most && m.options.AllowReplicaMigration {
-			m.migrate(shards.most)
+		if shards.orphaned > 0 && shards.maxReplicas >= 2 && shards.ourReplicas == shards.maxReplicas && m.options.AllowReplicaMigration {
+			m.migrateToOrphan(shards.maxReplicas)
 		}
 	}
 	if m.health.down {
-		m.todo.health = true
+		m.pending.health = true
 	}
 }
 
@@ -45,8 +45,8 @@ func (m *Machine) connect() {
 	var late []*node
 	for _, n := range m.nodes {
 		if m.options.LinkSendBufferLimit > 0 {
-			m.limitLink(n.link)
-			m.limitLink(n.inbound)
+			m.enforceSendLimit(n.link)
+			m.enforceSendLimit(n.inbound)
 		}
 		if n.is(bus.Myself | bus.NoAddr) {
 			continue
@@ -70,7 +70,7 @@ func (m *Machine) connect() {
 // pingOldest takes a few random nodes and pings the one that answered longest ago.
 func (m *Machine) pingOldest() {
 	var oldest *node
-	for range sampled {
+	for range pingSampleSize {
 		n := m.nodes[m.rand.IntN(len(m.nodes))]
 		if n.link == nil || n.pingSent != 0 || n.is(bus.Myself|bus.InHandshake) {
 			continue
@@ -85,16 +85,16 @@ func (m *Machine) pingOldest() {
 	}
 }
 
-// shards says how the working replicas are distributed, as far as replica migration depends on it.
-type shards struct {
-	orphaned int // masters that have lost all of their replicas
-	most     int // highest number that any master has
-	ours     int // number that our master has
+// replicaDistribution says how the working replicas are distributed, as far as replica migration depends on it.
+type replicaDistribution struct {
+	orphaned    int // masters that have lost all of their replicas
+	maxReplicas int // highest number that any master has
+	ourReplicas int // number that our master has
 }
 
 // checkNodes pings nodes that have been silent for half the node timeout, and suspects those that don't answer.
-func (m *Machine) checkNodes() shards {
-	var s shards
+func (m *Machine) checkNodes() replicaDistribution {
+	var s replicaDistribution
 	for _, n := range m.nodes {
 		if n.is(bus.Myself | bus.NoAddr | bus.InHandshake) {
 			continue
@@ -107,14 +107,14 @@ func (m *Machine) checkNodes() shards {
 	return s
 }
 
-func (s *shards) count(n, ours *node) {
+func (s *replicaDistribution) count(n, ours *node) {
 	working := n.workingReplicas()
 	if working == 0 && n.slotCount > 0 && n.is(bus.MigrateTo) {
 		s.orphaned++
 	}
-	s.most = max(s.most, working)
+	s.maxReplicas = max(s.maxReplicas, working)
 	if n == ours {
-		s.ours = working
+		s.ourReplicas = working
 	}
 }
 
@@ -126,9 +126,9 @@ func (m *Machine) checkNode(n *node) {
 	}
 	switch {
 	case n.link != nil && n.pingSent == 0 && m.now-n.pongReceived > cmp.Or(m.options.PingInterval.Milliseconds(), timeout/2),
-		n.link != nil && m.manual.until != 0 && m.me.isMaster() && m.manual.replica == n:
+		n.link != nil && m.manual.deadline != 0 && m.me.isMaster() && m.manual.replica == n:
 		m.sendPing(n.link, bus.Ping)
 	case n.pingSent != 0 && min(waited, silent) > timeout && !n.is(bus.PFail|bus.Failed):
-		m.suspect(n)
+		m.markPFail(n)
 	}
 }

@@ -46,14 +46,14 @@ type NodeView struct {
 
 // View returns what the node believes now.
 func (m *Machine) View() View {
-	v := View{ID: m.me.id, Up: !m.health.down, CurrentEpoch: m.currentEpoch, VotedEpoch: m.lastVoteEpoch, Open: m.describe(m.me).Open}
+	v := View{ID: m.me.id, Up: !m.health.down, CurrentEpoch: m.currentEpoch, VotedEpoch: m.lastVoteEpoch, Open: m.nodeState(m.me).Open}
 	v.Size, v.Reachable = m.reachable()
 	for _, n := range m.nodes {
-		s := m.describe(n)
+		s := m.nodeState(n)
 		nv := NodeView{ID: n.id, IP: n.ip, Hostname: n.hostname, Port: n.port, BusPort: n.busPort, Flags: strings.Split(n.flags.String(), ","), Master: s.Master,
 			ConfigEpoch: s.ConfigEpoch, Offset: m.offsetOf(n), Slots: *n.slots, SlotCount: n.slotCount, Connected: s.Connected,
-			PingSent: clock(n.pingSent), PongReceived: clock(n.pongReceived), Why: m.whyNot(n)}
-		nv.Shard = since(m, shardIDs, n.shard, "")
+			PingSent: unixMilli(n.pingSent), PongReceived: unixMilli(n.pongReceived), Why: m.whyNoFailover(n)}
+		nv.Shard = byVersion(m, shardIDsSince, n.shard, "")
 		for _, r := range n.replicas {
 			nv.Replicas = append(nv.Replicas, r.id)
 		}
@@ -66,24 +66,24 @@ func (m *Machine) View() View {
 	return v
 }
 
-func clock(ms int64) time.Time {
+func unixMilli(ms int64) time.Time {
 	if ms == 0 {
 		return time.Time{}
 	}
 	return time.UnixMilli(ms)
 }
 
-// whyNot returns why no replica has replaced n, as far as we know, if n is a master with slots that does not answer.
-func (m *Machine) whyNot(n *node) []why.Reason {
+// whyNoFailover returns why no replica has replaced n, as far as we know, if n is a master with slots that does not answer.
+func (m *Machine) whyNoFailover(n *node) []why.Reason {
 	switch {
 	case !n.isMaster() || n.slotCount == 0:
 		return nil
 	case !n.is(bus.PFail | bus.Failed):
-		return m.countDown(n)
+		return m.pfailDeadline(n)
 	}
 	var list []why.Reason
 	add := func(rule string, until int64, first why.Phrase, particulars ...why.Phrase) *why.Reason {
-		list = append(list, why.Reason{Rule: rule, Parts: append([]why.Phrase{first}, particulars...), Until: clock(until)})
+		list = append(list, why.Reason{Rule: rule, Parts: append([]why.Phrase{first}, particulars...), Until: unixMilli(until)})
 		return &list[len(list)-1]
 	}
 	if n.is(bus.PFail) {
@@ -98,33 +98,33 @@ func (m *Machine) whyNot(n *node) []why.Reason {
 	if size, reachable := m.reachable(); reachable < m.majority() {
 		add(why.RuleNoMajority, 0, why.Say(why.TooFewMasters, reachable, size, m.majority()))
 	}
-	if unfit := unfitReplicas(n); len(unfit) == len(n.replicas) {
+	if unfit := ineligibleReplicas(n); len(unfit) == len(n.replicas) {
 		if len(unfit) == 0 {
 			unfit = []why.Phrase{why.Say(why.NoneKnown)}
 		}
 		add(why.RuleNoReplica, 0, why.Say(why.NoReplica), unfit...)
 	}
 	if until := n.votedTime + 2*m.timeout(); n.votedTime != 0 && m.now < until {
-		add(why.RuleCooldown, until, m.of(why.VotedForMaster, seconds(until-m.now))).Since = clock(n.votedTime)
+		add(why.RuleCooldown, until, m.aboutSelf(why.VotedForMaster, seconds(until-m.now))).Since = unixMilli(n.votedTime)
 	}
 	if m.me.master == n && !m.options.ReplicaNoFailover {
-		m.whyNotMe(add)
+		m.whyNotPromoted(add)
 	}
 	return list
 }
 
-// countDown returns until when a node that hasn't answered is not considered failing yet.
-func (m *Machine) countDown(n *node) []why.Reason {
+// pfailDeadline returns until when a node that hasn't answered is not considered failing yet.
+func (m *Machine) pfailDeadline(n *node) []why.Reason {
 	silence := m.now - n.pingSent
 	if n.pingSent == 0 || silence <= why.Overdue.Milliseconds() {
 		return nil
 	}
 	return []why.Reason{{Rule: why.RuleNotDown, Parts: []why.Phrase{why.Say(why.OwesAnswer, seconds(silence), seconds(m.timeout()))},
-		Since: clock(n.pingSent), Until: clock(n.pingSent + m.timeout())}}
+		Since: unixMilli(n.pingSent), Until: unixMilli(n.pingSent + m.timeout())}}
 }
 
-// unfitReplicas returns a reason for each replica that can't be elected.
-func unfitReplicas(n *node) []why.Phrase {
+// ineligibleReplicas returns a reason for each replica that can't be elected.
+func ineligibleReplicas(n *node) []why.Phrase {
 	var unfit []why.Phrase
 	for _, r := range n.replicas {
 		code := why.ReplicaFailed
@@ -140,25 +140,25 @@ func unfitReplicas(n *node) []why.Phrase {
 	return unfit
 }
 
-// whyNotMe adds the reason why we, a replica, have not replaced our master yet.
-func (m *Machine) whyNotMe(add func(rule string, until int64, first why.Phrase, more ...why.Phrase) *why.Reason) {
+// whyNotPromoted adds the reason why we, a replica, have not replaced our master yet.
+func (m *Machine) whyNotPromoted(add func(rule string, until int64, first why.Phrase, more ...why.Phrase) *why.Reason) {
 	e, age := &m.election, m.dataAge()
-	retry := e.at + 2*m.electionTime()
+	retry := e.startAt + 2*m.electionTimeout()
 	switch {
 	case age > m.maxDataAge():
-		add(why.RuleOldData, 0, m.of(why.DataTooOld, seconds(age), seconds(m.maxDataAge())))
+		add(why.RuleOldData, 0, m.aboutSelf(why.DataTooOld, seconds(age), seconds(m.maxDataAge())))
 	case m.now > retry: // an election is about to be planned
-	case m.now < e.at:
-		add(why.RuleElection, e.at, m.of(why.ElectionSoon, seconds(e.at-m.now), e.rank))
-	case m.now-e.at > m.electionTime():
-		add(why.RuleCooldown, retry, m.of(why.ElectionLost, e.epoch, seconds(retry-m.now))).Since = clock(e.at + m.electionTime())
+	case m.now < e.startAt:
+		add(why.RuleElection, e.startAt, m.aboutSelf(why.ElectionSoon, seconds(e.startAt-m.now), e.rank))
+	case m.now-e.startAt > m.electionTimeout():
+		add(why.RuleCooldown, retry, m.aboutSelf(why.ElectionLost, e.epoch, seconds(retry-m.now))).Since = unixMilli(e.startAt + m.electionTimeout())
 	default:
-		add(why.RuleElection, e.at+m.electionTime(), m.of(why.VotesMissing, e.votes, m.majority(), e.epoch)).Since = clock(e.at)
+		add(why.RuleElection, e.startAt+m.electionTimeout(), m.aboutSelf(why.VotesMissing, e.votes, m.majority(), e.epoch)).Since = unixMilli(e.startAt)
 	}
 }
 
-// of returns a phrase about ourselves.
-func (m *Machine) of(code why.Code, args ...any) why.Phrase {
+// aboutSelf returns a phrase about ourselves.
+func (m *Machine) aboutSelf(code why.Code, args ...any) why.Phrase {
 	p := why.Say(code, args...)
 	p.Of = m.me.id
 	return p

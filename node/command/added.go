@@ -2,25 +2,25 @@ package command
 
 import "redislab/node/version"
 
-// fieldExpiry are the releases since which the fields of a hash can expire.
-const fieldExpiry = version.Redis74 | version.Valkey90
+// fieldExpirySince are the releases since which the fields of a hash can expire.
+const fieldExpirySince = version.Redis74 | version.Valkey90
 
-// added has the releases that introduced each command that Redis 7.0 does not have.
-var added = map[string]version.Version{
+// addedIn has the releases that introduced each command that Redis 7.0 does not have.
+var addedIn = map[string]version.Version{
 	"client|no-touch":   version.Redis72,
 	"client|setinfo":    version.Redis72,
 	"cluster|myshardid": version.Redis72,
 	"waitaof":           version.Redis72,
 
-	"hexpire":      fieldExpiry,
-	"hexpireat":    fieldExpiry,
-	"hexpiretime":  fieldExpiry,
-	"hpersist":     fieldExpiry,
-	"hpexpire":     fieldExpiry,
-	"hpexpireat":   fieldExpiry,
-	"hpexpiretime": fieldExpiry,
-	"hpttl":        fieldExpiry,
-	"httl":         fieldExpiry,
+	"hexpire":      fieldExpirySince,
+	"hexpireat":    fieldExpirySince,
+	"hexpiretime":  fieldExpirySince,
+	"hpersist":     fieldExpirySince,
+	"hpexpire":     fieldExpirySince,
+	"hpexpireat":   fieldExpirySince,
+	"hpexpiretime": fieldExpirySince,
+	"hpttl":        fieldExpirySince,
+	"httl":         fieldExpirySince,
 
 	"hgetdel": version.Redis80,
 	"hgetex":  version.Redis80 | version.Valkey90,
@@ -43,4 +43,4 @@ var added = map[string]version.Version{
 }
 
 // Added returns the releases that introduced the command, or version.All if Redis 7.0 has it.
-func (s *Spec) Added() version.Version { return added[s.FullName()] }
+func (s *Spec) Added() version.Version { return addedIn[s.FullName()] }

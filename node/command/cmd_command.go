@@ -49,7 +49,7 @@ func (t *Table) replyDocs(c *Ctx) {
 		c.Map(len(t.specs))
 		for _, s := range t.specs {
 			c.BulkString(s.FullName())
-			writeDocs(c.Writer, s, t.speaks)
+			writeDocs(c.Writer, s, t.version)
 		}
 		return
 	}
@@ -57,7 +57,7 @@ func (t *Table) replyDocs(c *Ctx) {
 	for _, name := range c.Argv[2:] {
 		if s := t.byFullName(name); s != nil {
 			c.BulkString(s.FullName())
-			writeDocs(c.Writer, s, t.speaks)
+			writeDocs(c.Writer, s, t.version)
 			n++
 		}
 	}

@@ -13,14 +13,14 @@ func documentedRows() []Spec {
 	return slices.Concat(documentedHashes(), documentedStrings(), documentedStreams())
 }
 
-// option is an addition to the documented arguments of an older command.
-type option struct {
+// documentedOption is an addition to the documented arguments of an older command.
+type documentedOption struct {
 	command string
 	since   version.Version
 	add     func(*Spec) // gets a copy of the row, whose slices are still shared
 }
 
 // documentedOptions returns such options.
-func documentedOptions() []option {
+func documentedOptions() []documentedOption {
 	return slices.Concat(documentedStringOptions(), documentedStreamOptions())
 }

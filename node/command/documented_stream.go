@@ -33,18 +33,18 @@ func referencesArg(since string) Arg {
 	return Arg{Name: "condition", Type: OneOf, Since: since, Flags: Optional, Args: tokenArgs("", "KEEPREF", "DELREF", "ACKED")}
 }
 
-func documentedStreamOptions() []option {
+func documentedStreamOptions() []documentedOption {
 	referencesAfter := func(arg string) func(*Spec) {
 		return func(s *Spec) {
 			s.History = append(slices.Clip(s.History), "8.2.0")
 			s.insertArg(arg, referencesArg("8.2.0"))
 		}
 	}
-	return []option{
+	return []documentedOption{
 		{"xadd", TrimReferences, referencesAfter("nomkstream")},
 		{"xtrim", TrimReferences, referencesAfter("trim")},
 		{"xreadgroup", ReadGroupClaim, func(s *Spec) {
-			s.GetKeys = claimingReadKeys
+			s.GetKeys = xreadClaimKeys
 			s.History = append(slices.Clip(s.History), "8.4.0")
 			s.insertArg("milliseconds", Arg{Name: "min-idle-time", Type: IntegerArg, Token: "CLAIM", Since: "8.4.0", Flags: Optional})
 		}},

@@ -63,10 +63,10 @@ func comparisonArgs(since string) []Arg {
 	}
 }
 
-func documentedStringOptions() []option {
-	return []option{
+func documentedStringOptions() []documentedOption {
+	return []documentedOption{
 		{"set", SetIfEqual, func(s *Spec) {
-			s.GetKeys = comparingSetKeys
+			s.GetKeys = conditionalSetKeys
 			s.History = append(slices.Clip(s.History), "8.4.0")
 			s.extendArg("condition", comparisonArgs("8.4.0")[:1]...)
 		}},

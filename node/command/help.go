@@ -32,7 +32,7 @@ func helpLines(s *Spec, v version.Version) []string {
 	for i := range helpSyntax {
 		if helpSyntax[i].container == name {
 			lines := []string{strings.ToUpper(name) + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:"}
-			lines = append(lines, explained(s.Group, name, helpSyntax[i].formsIn(v))...)
+			lines = append(lines, explainForms(s.Group, name, helpSyntax[i].formsIn(v))...)
 			if v.Behaves(version.Redis72) {
 				return append(lines, "HELP", "    Print this help.")
 			}
@@ -50,29 +50,29 @@ func (s syntax) formsIn(v version.Version) []string {
 	case "sentinel":
 		return sentinelForms(s.forms, v)
 	}
-	return slices.Concat(s.forms, laterForms(s.container, v))
+	return slices.Concat(s.forms, addedForms(s.container, v))
 }
 
-// laterForms returns how the sub-commands that a version has added to a container are called.
-func laterForms(container string, v version.Version) (forms []string) {
-	for _, sub := range named(rowsOf(v), container).Subs {
+// addedForms returns how the sub-commands that a version has added to a container are called.
+func addedForms(container string, v version.Version) (forms []string) {
+	for _, sub := range findRow(rowsOf(v), container).Subs {
 		if sub.Added() != version.All {
-			forms = append(forms, sub.sentences().form)
+			forms = append(forms, sub.doc().syntax)
 		}
 	}
 	return forms
 }
 
-// explained returns the lines of HELP for some forms of syntax, each followed by what the sub-command does. Adjacent
+// explainForms returns the lines of HELP for some forms of syntax, each followed by what the sub-command does. Adjacent
 // forms of one sub-command are explained together, after the last of them.
-func explained(group, container string, syntax []string) (lines []string) {
+func explainForms(group, container string, syntax []string) (lines []string) {
 	for i, form := range syntax {
 		lines = append(lines, strings.Split(form, "\n")...)
 		name := helpName(container, form)
 		if i+1 < len(syntax) && helpName(container, syntax[i+1]) == name {
 			continue
 		}
-		own := sentencesOf(group, name)
+		own := docOf(group, name)
 		for _, l := range append([]string{own.summary + debugSummary(name)}, own.help...) {
 			lines = append(lines, "    "+l)
 		}

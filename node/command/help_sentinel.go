@@ -23,5 +23,5 @@ func sentinelForms(forms []string, v version.Version) (own []string) {
 	if v.IsValkey() {
 		return own
 	}
-	return append(own, laterForms("sentinel", v)...)
+	return append(own, addedForms("sentinel", v)...)
 }

@@ -53,7 +53,7 @@ func newTableOf(t testing.TB, v version.Version, handlers ...map[string]Handler)
 // run runs a command and returns its reply.
 func run(t testing.TB, table *Table, proto int, argv ...string) any {
 	t.Helper()
-	c := &Ctx{Writer: &resp.Writer{Proto: proto}, Speaks: table.speaks, Argv: words(argv...)}
+	c := &Ctx{Writer: &resp.Writer{Proto: proto}, Speaks: table.version, Argv: words(argv...)}
 	spec, outcome := table.Lookup(c.Argv)
 	if outcome == Found {
 		c.Spec = spec

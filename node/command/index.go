@@ -54,7 +54,7 @@ func (x *index) add(name string, spec *Spec) bool {
 	return true
 }
 
-const caseBits = 0x2020202020202020
+const lowercaseMask = 0x2020202020202020
 
 // hashName mixes the first and the last eight bytes and the length. Setting the bit in which
 // upper and lower case letters differ also makes some other bytes equal; equalFold compares exactly.
@@ -70,7 +70,7 @@ func hashName(b []byte) uint64 {
 	case n > 0:
 		head = uint64(b[0])<<16 | uint64(b[n/2])<<8 | uint64(b[n-1])
 	}
-	hi, lo := bits.Mul64((head|caseBits)^0x9e3779b97f4a7c15, (tail|caseBits)^0xbf58476d1ce4e5b9^uint64(len(b))<<56)
+	hi, lo := bits.Mul64((head|lowercaseMask)^0x9e3779b97f4a7c15, (tail|lowercaseMask)^0xbf58476d1ce4e5b9^uint64(len(b))<<56)
 	return hi ^ lo
 }
 

@@ -36,7 +36,7 @@ func (s *Spec) AppendKeys(dst []KeyRef, argv [][]byte) ([]KeyRef, error) {
 		variable = variable || s.KeySpecs[i].Flags&KeyVariable != 0
 	}
 	if !variable {
-		refs, ok := s.bySpecs(dst, argv)
+		refs, ok := s.keysBySpecs(dst, argv)
 		if ok {
 			return refs, nil
 		}
@@ -47,8 +47,8 @@ func (s *Spec) AppendKeys(dst []KeyRef, argv [][]byte) ([]KeyRef, error) {
 	return dst, ErrKeyArgs
 }
 
-// bySpecs applies the key specs. ok is false when one of them does not fit the arguments or does not find all keys.
-func (s *Spec) bySpecs(dst []KeyRef, argv [][]byte) (refs []KeyRef, ok bool) {
+// keysBySpecs applies the key specs. ok is false when one of them does not fit the arguments or does not find all keys.
+func (s *Spec) keysBySpecs(dst []KeyRef, argv [][]byte) (refs []KeyRef, ok bool) {
 	refs = dst
 	for i := range s.KeySpecs {
 		k := &s.KeySpecs[i]
@@ -123,7 +123,7 @@ func (k *KeySpec) find(argv [][]byte, begin int) (first, last, step int, ok bool
 			return 0, 0, 0, false
 		}
 		n, err := strconv.ParseInt(string(argv[at]), 10, 64)
-		if err != nil || n < 0 || !canonical(argv[at]) {
+		if err != nil || n < 0 || !isCanonicalInt(argv[at]) {
 			return 0, 0, 0, false
 		}
 		first = begin + f.FirstKey
@@ -132,8 +132,8 @@ func (k *KeySpec) find(argv [][]byte, begin int) (first, last, step int, ok bool
 	return 0, 0, 0, false
 }
 
-// canonical reports whether a number that strconv accepted is one for Redis as well: no plus sign, no leading zeros.
-func canonical(b []byte) bool {
+// isCanonicalInt reports whether a number that strconv accepted is one for Redis as well: no plus sign, no leading zeros.
+func isCanonicalInt(b []byte) bool {
 	return len(b) == 1 || b[0] >= '1' && b[0] <= '9'
 }
 

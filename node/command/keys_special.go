@@ -8,9 +8,9 @@ import (
 // These functions find keys that key specs cannot describe. The tables bind them to commands, see gen.
 
 const (
-	readKey  = KeyRO | KeyAccess
-	writeKey = KeyOW | KeyUpdate
-	bothKey  = KeyRW | KeyAccess | KeyUpdate
+	readKey      = KeyRO | KeyAccess
+	writeKey     = KeyOW | KeyUpdate
+	readWriteKey = KeyRW | KeyAccess | KeyUpdate
 )
 
 // sortKeys: SORT key [BY x] [LIMIT a b] [GET x …] [STORE key]; the last STORE counts.
@@ -73,17 +73,17 @@ func setKeys(dst []KeyRef, argv [][]byte) []KeyRef {
 	}
 	for i := 3; i < len(argv); i++ {
 		if isWord(argv[i], "get") {
-			return append(dst, KeyRef{1, bothKey})
+			return append(dst, KeyRef{1, readWriteKey})
 		}
 	}
 	return append(dst, KeyRef{1, writeKey})
 }
 
-// comparingSetKeys: a condition on the value reads the key too, because the reply tells whether it holds.
-func comparingSetKeys(dst []KeyRef, argv [][]byte) []KeyRef {
+// conditionalSetKeys: a condition on the value reads the key too, because the reply tells whether it holds.
+func conditionalSetKeys(dst []KeyRef, argv [][]byte) []KeyRef {
 	for i := 3; i < len(argv); i++ {
 		if len(argv[i]) > 2 && isWord(argv[i][:2], "if") {
-			return append(dst, KeyRef{1, bothKey})
+			return append(dst, KeyRef{1, readWriteKey})
 		}
 	}
 	return setKeys(dst, argv)
@@ -117,7 +117,7 @@ func bitfieldKeys(dst []KeyRef, argv [][]byte) []KeyRef {
 		case isWord(argv[i], "overflow") && left >= 1:
 			i++
 		default: // a write, or a syntax error that counts as one
-			return append(dst, KeyRef{1, bothKey})
+			return append(dst, KeyRef{1, readWriteKey})
 		}
 	}
 	return append(dst, KeyRef{1, readKey})
@@ -145,8 +145,8 @@ func georadiusKeys(dst []KeyRef, argv [][]byte) []KeyRef {
 // xreadKeys: the first half of what follows STREAMS.
 func xreadKeys(dst []KeyRef, argv [][]byte) []KeyRef { return streamKeys(dst, argv, false) }
 
-// claimingReadKeys is xreadKeys for an XREADGROUP that has the option CLAIM.
-func claimingReadKeys(dst []KeyRef, argv [][]byte) []KeyRef { return streamKeys(dst, argv, true) }
+// xreadClaimKeys is xreadKeys for an XREADGROUP that has the option CLAIM.
+func xreadClaimKeys(dst []KeyRef, argv [][]byte) []KeyRef { return streamKeys(dst, argv, true) }
 
 func streamKeys(dst []KeyRef, argv [][]byte, claim bool) []KeyRef {
 	for i := 1; i < len(argv); i++ {

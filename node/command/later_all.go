@@ -4,8 +4,8 @@ package command
 
 import "redislab/node/version"
 
-// laterLayers are the changes since Redis 7.0, the oldest first.
-var laterLayers = [...]layer{
+// versionLayers are the changes since Redis 7.0, the oldest first.
+var versionLayers = [...]versionLayer{
 	{version.Redis72, redis72Part1},
 	{version.Redis72, redis72Part2},
 	{version.Redis72, redis72Part3},

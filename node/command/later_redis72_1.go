@@ -4,30 +4,30 @@ package command
 
 var redis72Part1 = []Spec{
 	{
-		Name: "cat", Parent: "acl", full: "acl|cat", Arity: -2, Flags: Loading | NoScript | Stale,
+		Name: "cat", Parent: "acl", fullName: "acl|cat", Arity: -2, Flags: Loading | NoScript | Stale,
 		ACL:   []string{"slow"},
 		Group: "server", Since: "6.0.0", Complexity: "O(1)",
 		Args: []Arg{{Name: "category", Type: StringArg, Flags: Optional}},
 	},
 	{
-		Name: "deluser", Parent: "acl", full: "acl|deluser", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
+		Name: "deluser", Parent: "acl", fullName: "acl|deluser", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
 		ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
 		Group: "server", Since: "6.0.0", Complexity: "O(1)",
 		Args: []Arg{{Name: "username", Type: StringArg, Flags: Multiple}},
 	},
 	{
-		Name: "log", Parent: "acl", full: "acl|log", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
+		Name: "log", Parent: "acl", fullName: "acl|log", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "server", Since: "6.0.0", History: []string{"7.2.0"}, Complexity: "O(N)",
 		Args: []Arg{{Name: "operation", Type: OneOf, Flags: Optional, Args: []Arg{{Name: "count", Type: IntegerArg}, {Name: "reset", Type: PureToken, Token: "RESET"}}}},
 	},
 	{
-		Name: "save", Parent: "acl", full: "acl|save", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
+		Name: "save", Parent: "acl", fullName: "acl|save", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
 		ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
 		Group: "server", Since: "6.0.0", Complexity: "O(N)",
 	},
 	{
-		Name: "setuser", Parent: "acl", full: "acl|setuser", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
+		Name: "setuser", Parent: "acl", fullName: "acl|setuser", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
 		ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
 		Group: "server", Since: "6.0.0", History: []string{"6.2.0", "7.0.0"}, Complexity: "O(N)",
 		Args: []Arg{
@@ -172,13 +172,13 @@ var redis72Part1 = []Spec{
 		},
 	},
 	{
-		Name: "kill", Parent: "client", full: "client|kill", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
+		Name: "kill", Parent: "client", fullName: "client|kill", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
 		ACL:   []string{"admin", "slow", "dangerous", "connection"},
 		Group: "connection", Since: "2.4.0", History: []string{"2.8.12", "2.8.12", "3.2.0", "5.0.0", "6.2.0"}, Complexity: "O(N)",
 		Args: []Arg{{Name: "filter", Type: OneOf, Args: []Arg{{Name: "old-format", Type: StringArg, Display: "ip:port", Deprecated: "2.8.12"}, {Name: "new-format", Type: OneOf, Flags: Multiple, Args: []Arg{{Name: "client-id", Type: IntegerArg, Token: "ID", Since: "2.8.12", Flags: Optional}, {Name: "client-type", Type: OneOf, Token: "TYPE", Since: "2.8.12", Flags: Optional, Args: []Arg{{Name: "normal", Type: PureToken, Token: "NORMAL"}, {Name: "master", Type: PureToken, Token: "MASTER", Since: "3.2.0"}, {Name: "slave", Type: PureToken, Token: "SLAVE"}, {Name: "replica", Type: PureToken, Token: "REPLICA", Since: "5.0.0"}, {Name: "pubsub", Type: PureToken, Token: "PUBSUB"}}}, {Name: "username", Type: StringArg, Token: "USER", Flags: Optional}, {Name: "addr", Type: StringArg, Display: "ip:port", Token: "ADDR", Flags: Optional}, {Name: "laddr", Type: StringArg, Display: "ip:port", Token: "LADDR", Since: "6.2.0", Flags: Optional}, {Name: "skipme", Type: OneOf, Token: "SKIPME", Flags: Optional, Args: []Arg{{Name: "yes", Type: PureToken, Token: "YES"}, {Name: "no", Type: PureToken, Token: "NO"}}}}}}}},
 	},
 	{
-		Name: "list", Parent: "client", full: "client|list", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
+		Name: "list", Parent: "client", fullName: "client|list", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
 		ACL: []string{"admin", "slow", "dangerous", "connection"}, Tips: []string{"nondeterministic_output"},
 		Group: "connection", Since: "2.4.0", History: []string{"2.8.12", "5.0.0", "6.0.0", "6.2.0", "7.0.0", "7.0.3"}, Complexity: "O(N)",
 		Args: []Arg{
@@ -187,13 +187,13 @@ var redis72Part1 = []Spec{
 		},
 	},
 	{
-		Name: "no-touch", Parent: "client", full: "client|no-touch", Arity: 3, Flags: Loading | NoScript | Stale,
+		Name: "no-touch", Parent: "client", fullName: "client|no-touch", Arity: 3, Flags: Loading | NoScript | Stale,
 		ACL:   []string{"slow", "connection"},
 		Group: "connection", Since: "7.2.0", Complexity: "O(1)",
 		Args: []Arg{{Name: "enabled", Type: OneOf, Args: []Arg{{Name: "on", Type: PureToken, Token: "ON"}, {Name: "off", Type: PureToken, Token: "OFF"}}}},
 	},
 	{
-		Name: "pause", Parent: "client", full: "client|pause", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
+		Name: "pause", Parent: "client", fullName: "client|pause", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
 		ACL:   []string{"admin", "slow", "dangerous", "connection"},
 		Group: "connection", Since: "3.0.0", History: []string{"6.2.0"}, Complexity: "O(1)",
 		Args: []Arg{
@@ -202,25 +202,25 @@ var redis72Part1 = []Spec{
 		},
 	},
 	{
-		Name: "reply", Parent: "client", full: "client|reply", Arity: 3, Flags: Loading | NoScript | Stale,
+		Name: "reply", Parent: "client", fullName: "client|reply", Arity: 3, Flags: Loading | NoScript | Stale,
 		ACL:   []string{"slow", "connection"},
 		Group: "connection", Since: "3.2.0", Complexity: "O(1)",
 		Args: []Arg{{Name: "action", Type: OneOf, Args: []Arg{{Name: "on", Type: PureToken, Token: "ON"}, {Name: "off", Type: PureToken, Token: "OFF"}, {Name: "skip", Type: PureToken, Token: "SKIP"}}}},
 	},
 	{
-		Name: "setinfo", Parent: "client", full: "client|setinfo", Arity: 4, Flags: Loading | NoScript | Stale,
+		Name: "setinfo", Parent: "client", fullName: "client|setinfo", Arity: 4, Flags: Loading | NoScript | Stale,
 		ACL: []string{"slow", "connection"}, Tips: []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
 		Group: "connection", Since: "7.2.0", Complexity: "O(1)",
 		Args: []Arg{{Name: "attr", Type: OneOf, Args: []Arg{{Name: "libname", Type: StringArg, Token: "LIB-NAME"}, {Name: "libver", Type: StringArg, Token: "LIB-VER"}}}},
 	},
 	{
-		Name: "setname", Parent: "client", full: "client|setname", Arity: 3, Flags: Loading | NoScript | Stale,
+		Name: "setname", Parent: "client", fullName: "client|setname", Arity: 3, Flags: Loading | NoScript | Stale,
 		ACL: []string{"slow", "connection"}, Tips: []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
 		Group: "connection", Since: "2.6.9", Complexity: "O(1)",
 		Args: []Arg{{Name: "connection-name", Type: StringArg}},
 	},
 	{
-		Name: "unblock", Parent: "client", full: "client|unblock", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
+		Name: "unblock", Parent: "client", fullName: "client|unblock", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
 		ACL:   []string{"admin", "slow", "dangerous", "connection"},
 		Group: "connection", Since: "5.0.0", Complexity: "O(log N)",
 		Args: []Arg{
@@ -229,19 +229,19 @@ var redis72Part1 = []Spec{
 		},
 	},
 	{
-		Name: "addslotsrange", Parent: "cluster", full: "cluster|addslotsrange", Arity: -4, Flags: Admin | NoAsyncLoading | Stale,
+		Name: "addslotsrange", Parent: "cluster", fullName: "cluster|addslotsrange", Arity: -4, Flags: Admin | NoAsyncLoading | Stale,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "cluster", Since: "7.0.0", Complexity: "O(N)",
 		Args: []Arg{{Name: "range", Type: BlockArg, Flags: Multiple, Args: []Arg{{Name: "start-slot", Type: IntegerArg}, {Name: "end-slot", Type: IntegerArg}}}},
 	},
 	{
-		Name: "delslotsrange", Parent: "cluster", full: "cluster|delslotsrange", Arity: -4, Flags: Admin | NoAsyncLoading | Stale,
+		Name: "delslotsrange", Parent: "cluster", fullName: "cluster|delslotsrange", Arity: -4, Flags: Admin | NoAsyncLoading | Stale,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "cluster", Since: "7.0.0", Complexity: "O(N)",
 		Args: []Arg{{Name: "range", Type: BlockArg, Flags: Multiple, Args: []Arg{{Name: "start-slot", Type: IntegerArg}, {Name: "end-slot", Type: IntegerArg}}}},
 	},
 	{
-		Name: "getkeysinslot", Parent: "cluster", full: "cluster|getkeysinslot", Arity: 4, Flags: Stale,
+		Name: "getkeysinslot", Parent: "cluster", fullName: "cluster|getkeysinslot", Arity: 4, Flags: Stale,
 		ACL: []string{"slow"}, Tips: []string{"nondeterministic_output"},
 		Group: "cluster", Since: "3.0.0", Complexity: "O(N)",
 		Args: []Arg{
@@ -250,7 +250,7 @@ var redis72Part1 = []Spec{
 		},
 	},
 	{
-		Name: "meet", Parent: "cluster", full: "cluster|meet", Arity: -4, Flags: Admin | NoAsyncLoading | Stale,
+		Name: "meet", Parent: "cluster", fullName: "cluster|meet", Arity: -4, Flags: Admin | NoAsyncLoading | Stale,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "cluster", Since: "3.0.0", History: []string{"4.0.0"}, Complexity: "O(1)",
 		Args: []Arg{
@@ -260,24 +260,24 @@ var redis72Part1 = []Spec{
 		},
 	},
 	{
-		Name: "myshardid", Parent: "cluster", full: "cluster|myshardid", Arity: 2, Flags: Stale,
+		Name: "myshardid", Parent: "cluster", fullName: "cluster|myshardid", Arity: 2, Flags: Stale,
 		ACL: []string{"slow"}, Tips: []string{"nondeterministic_output"},
 		Group: "cluster", Since: "7.2.0", Complexity: "O(1)",
 	},
 	{
-		Name: "replicas", Parent: "cluster", full: "cluster|replicas", Arity: 3, Flags: Admin | Stale,
+		Name: "replicas", Parent: "cluster", fullName: "cluster|replicas", Arity: 3, Flags: Admin | Stale,
 		ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"nondeterministic_output"},
 		Group: "cluster", Since: "5.0.0", Complexity: "O(N)",
 		Args: []Arg{{Name: "node-id", Type: StringArg}},
 	},
 	{
-		Name: "reset", Parent: "cluster", full: "cluster|reset", Arity: -2, Flags: Admin | NoScript | Stale,
+		Name: "reset", Parent: "cluster", fullName: "cluster|reset", Arity: -2, Flags: Admin | NoScript | Stale,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "cluster", Since: "3.0.0", Complexity: "O(N)",
 		Args: []Arg{{Name: "reset-type", Type: OneOf, Flags: Optional, Args: []Arg{{Name: "hard", Type: PureToken, Token: "HARD"}, {Name: "soft", Type: PureToken, Token: "SOFT"}}}},
 	},
 	{
-		Name: "setslot", Parent: "cluster", full: "cluster|setslot", Arity: -4, Flags: Admin | NoAsyncLoading | Stale,
+		Name: "setslot", Parent: "cluster", fullName: "cluster|setslot", Arity: -4, Flags: Admin | NoAsyncLoading | Stale,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "cluster", Since: "3.0.0", Complexity: "O(1)",
 		Args: []Arg{
@@ -286,23 +286,23 @@ var redis72Part1 = []Spec{
 		},
 	},
 	{
-		Name: "shards", Parent: "cluster", full: "cluster|shards", Arity: 2, Flags: Loading | Stale,
+		Name: "shards", Parent: "cluster", fullName: "cluster|shards", Arity: 2, Flags: Loading | Stale,
 		ACL: []string{"slow"}, Tips: []string{"nondeterministic_output"},
 		Group: "cluster", Since: "7.0.0", Complexity: "O(N)",
 	},
 	{
-		Name: "slaves", Parent: "cluster", full: "cluster|slaves", Arity: 3, Flags: Admin | Stale,
+		Name: "slaves", Parent: "cluster", fullName: "cluster|slaves", Arity: 3, Flags: Admin | Stale,
 		ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"nondeterministic_output"},
 		Group: "cluster", Since: "3.0.0", DocFlags: []string{"deprecated"}, Deprecated: "5.0.0", Complexity: "O(N)",
 		Args: []Arg{{Name: "node-id", Type: StringArg}},
 	},
 	{
-		Name: "slots", Parent: "cluster", full: "cluster|slots", Arity: 2, Flags: Loading | Stale,
+		Name: "slots", Parent: "cluster", fullName: "cluster|slots", Arity: 2, Flags: Loading | Stale,
 		ACL: []string{"slow"}, Tips: []string{"nondeterministic_output"},
 		Group: "cluster", Since: "3.0.0", History: []string{"4.0.0", "7.0.0"}, DocFlags: []string{"deprecated"}, Deprecated: "7.0.0", Complexity: "O(N)",
 	},
 	{
-		Name: "getkeys", Parent: "command", full: "command|getkeys", Arity: -3, Flags: Loading | Stale,
+		Name: "getkeys", Parent: "command", fullName: "command|getkeys", Arity: -3, Flags: Loading | Stale,
 		ACL:   []string{"slow", "connection"},
 		Group: "server", Since: "2.8.13", Complexity: "O(N)",
 		Args: []Arg{
@@ -311,7 +311,7 @@ var redis72Part1 = []Spec{
 		},
 	},
 	{
-		Name: "getkeysandflags", Parent: "command", full: "command|getkeysandflags", Arity: -3, Flags: Loading | Stale,
+		Name: "getkeysandflags", Parent: "command", fullName: "command|getkeysandflags", Arity: -3, Flags: Loading | Stale,
 		ACL:   []string{"slow", "connection"},
 		Group: "server", Since: "7.0.0", Complexity: "O(N)",
 		Args: []Arg{
@@ -320,23 +320,23 @@ var redis72Part1 = []Spec{
 		},
 	},
 	{
-		Name: "get", Parent: "config", full: "config|get", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
+		Name: "get", Parent: "config", fullName: "config|get", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "server", Since: "2.0.0", History: []string{"7.0.0"}, Complexity: "O(N)",
 		Args: []Arg{{Name: "parameter", Type: StringArg, Flags: Multiple}},
 	},
 	{
-		Name: "resetstat", Parent: "config", full: "config|resetstat", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
+		Name: "resetstat", Parent: "config", fullName: "config|resetstat", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
 		ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
 		Group: "server", Since: "2.0.0", Complexity: "O(1)",
 	},
 	{
-		Name: "rewrite", Parent: "config", full: "config|rewrite", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
+		Name: "rewrite", Parent: "config", fullName: "config|rewrite", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
 		ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
 		Group: "server", Since: "2.8.0", Complexity: "O(1)",
 	},
 	{
-		Name: "set", Parent: "config", full: "config|set", Arity: -4, Flags: Admin | Loading | NoScript | Stale,
+		Name: "set", Parent: "config", fullName: "config|set", Arity: -4, Flags: Admin | Loading | NoScript | Stale,
 		ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
 		Group: "server", Since: "2.0.0", History: []string{"7.0.0"}, Complexity: "O(N)",
 		Args: []Arg{{Name: "data", Type: BlockArg, Flags: Multiple, Args: []Arg{{Name: "parameter", Type: StringArg}, {Name: "value", Type: StringArg}}}},
@@ -354,7 +354,7 @@ var redis72Part1 = []Spec{
 		Args: []Arg{{Name: "flush-type", Type: OneOf, Flags: Optional, Args: []Arg{{Name: "async", Type: PureToken, Token: "ASYNC", Since: "4.0.0"}, {Name: "sync", Type: PureToken, Token: "SYNC", Since: "6.2.0"}}}},
 	},
 	{
-		Name: "flush", Parent: "function", full: "function|flush", Arity: -2, Flags: NoScript | Write,
+		Name: "flush", Parent: "function", fullName: "function|flush", Arity: -2, Flags: NoScript | Write,
 		ACL: []string{"write", "slow", "scripting"}, Tips: []string{"request_policy:all_shards", "response_policy:all_succeeded"},
 		Group: "scripting", Since: "7.0.0", Complexity: "O(N)",
 		Args: []Arg{{Name: "flush-type", Type: OneOf, Flags: Optional, Args: []Arg{{Name: "async", Type: PureToken, Token: "ASYNC"}, {Name: "sync", Type: PureToken, Token: "SYNC"}}}},

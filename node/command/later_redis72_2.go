@@ -26,7 +26,7 @@ var redis72Part2 = []Spec{
 		},
 	},
 	{
-		Name: "reset", Parent: "latency", full: "latency|reset", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
+		Name: "reset", Parent: "latency", fullName: "latency|reset", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
 		ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"request_policy:all_nodes", "response_policy:agg_sum"},
 		Group: "server", Since: "2.8.13", Complexity: "O(1)",
 		Args: []Arg{{Name: "event", Type: StringArg, Flags: Multiple | Optional}},
@@ -68,7 +68,7 @@ var redis72Part2 = []Spec{
 		},
 	},
 	{
-		Name: "loadex", Parent: "module", full: "module|loadex", Arity: -3, Flags: Admin | NoAsyncLoading | NoScript | Protected,
+		Name: "loadex", Parent: "module", fullName: "module|loadex", Arity: -3, Flags: Admin | NoAsyncLoading | NoScript | Protected,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "server", Since: "7.0.0", Complexity: "O(1)",
 		Args: []Arg{
@@ -153,7 +153,7 @@ var redis72Part2 = []Spec{
 		},
 	},
 	{
-		Name: "flush", Parent: "script", full: "script|flush", Arity: -2, Flags: NoScript,
+		Name: "flush", Parent: "script", fullName: "script|flush", Arity: -2, Flags: NoScript,
 		ACL: []string{"slow", "scripting"}, Tips: []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
 		Group: "scripting", Since: "2.6.0", History: []string{"6.2.0"}, Complexity: "O(N)",
 		Args: []Arg{{Name: "flush-type", Type: OneOf, Since: "6.2.0", Flags: Optional, Args: []Arg{{Name: "async", Type: PureToken, Token: "ASYNC"}, {Name: "sync", Type: PureToken, Token: "SYNC"}}}},
@@ -284,7 +284,7 @@ var redis72Part2 = []Spec{
 		},
 	},
 	{
-		Name: "create", Parent: "xgroup", full: "xgroup|create", Arity: -5, Flags: DenyOOM | Write,
+		Name: "create", Parent: "xgroup", fullName: "xgroup|create", Arity: -5, Flags: DenyOOM | Write,
 		ACL:      []string{"write", "stream", "slow"},
 		FirstKey: 2, LastKey: 2, Step: 1,
 		KeySpecs: []KeySpec{{Flags: KeyInsert | KeyRW, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -298,7 +298,7 @@ var redis72Part2 = []Spec{
 		},
 	},
 	{
-		Name: "createconsumer", Parent: "xgroup", full: "xgroup|createconsumer", Arity: 5, Flags: DenyOOM | Write,
+		Name: "createconsumer", Parent: "xgroup", fullName: "xgroup|createconsumer", Arity: 5, Flags: DenyOOM | Write,
 		ACL:      []string{"write", "stream", "slow"},
 		FirstKey: 2, LastKey: 2, Step: 1,
 		KeySpecs: []KeySpec{{Flags: KeyInsert | KeyRW, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -310,7 +310,7 @@ var redis72Part2 = []Spec{
 		},
 	},
 	{
-		Name: "delconsumer", Parent: "xgroup", full: "xgroup|delconsumer", Arity: 5, Flags: Write,
+		Name: "delconsumer", Parent: "xgroup", fullName: "xgroup|delconsumer", Arity: 5, Flags: Write,
 		ACL:      []string{"write", "stream", "slow"},
 		FirstKey: 2, LastKey: 2, Step: 1,
 		KeySpecs: []KeySpec{{Flags: KeyDelete | KeyRW, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -322,7 +322,7 @@ var redis72Part2 = []Spec{
 		},
 	},
 	{
-		Name: "destroy", Parent: "xgroup", full: "xgroup|destroy", Arity: 4, Flags: Write,
+		Name: "destroy", Parent: "xgroup", fullName: "xgroup|destroy", Arity: 4, Flags: Write,
 		ACL:      []string{"write", "stream", "slow"},
 		FirstKey: 2, LastKey: 2, Step: 1,
 		KeySpecs: []KeySpec{{Flags: KeyDelete | KeyRW, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -333,7 +333,7 @@ var redis72Part2 = []Spec{
 		},
 	},
 	{
-		Name: "setid", Parent: "xgroup", full: "xgroup|setid", Arity: -5, Flags: Write,
+		Name: "setid", Parent: "xgroup", fullName: "xgroup|setid", Arity: -5, Flags: Write,
 		ACL:      []string{"write", "stream", "slow"},
 		FirstKey: 2, LastKey: 2, Step: 1,
 		KeySpecs: []KeySpec{{Flags: KeyRW | KeyUpdate, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -346,7 +346,7 @@ var redis72Part2 = []Spec{
 		},
 	},
 	{
-		Name: "consumers", Parent: "xinfo", full: "xinfo|consumers", Arity: 4, Flags: ReadOnly,
+		Name: "consumers", Parent: "xinfo", fullName: "xinfo|consumers", Arity: 4, Flags: ReadOnly,
 		ACL: []string{"read", "stream", "slow"}, Tips: []string{"nondeterministic_output"},
 		FirstKey: 2, LastKey: 2, Step: 1,
 		KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -357,7 +357,7 @@ var redis72Part2 = []Spec{
 		},
 	},
 	{
-		Name: "stream", Parent: "xinfo", full: "xinfo|stream", Arity: -3, Flags: ReadOnly,
+		Name: "stream", Parent: "xinfo", fullName: "xinfo|stream", Arity: -3, Flags: ReadOnly,
 		ACL:      []string{"read", "stream", "slow"},
 		FirstKey: 2, LastKey: 2, Step: 1,
 		KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -535,7 +535,7 @@ var redis72Part2 = []Spec{
 		},
 	},
 	{
-		Name: "config", Parent: "sentinel", full: "sentinel|config", Arity: -4, Flags: Admin,
+		Name: "config", Parent: "sentinel", fullName: "sentinel|config", Arity: -4, Flags: Admin,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "sentinel", Since: "6.2.0", History: []string{"7.2.0"}, Complexity: "O(N)",
 		Args: []Arg{{Name: "action", Type: OneOf, Args: []Arg{{Name: "set", Type: BlockArg, Token: "SET", Flags: Multiple, Args: []Arg{{Name: "parameter", Type: StringArg}, {Name: "value", Type: StringArg}}}, {Name: "parameter", Type: StringArg, Token: "GET", Flags: Multiple}}}},

@@ -4,13 +4,13 @@ package command
 
 var redis72Part3 = []Spec{
 	{
-		Name: "debug", Parent: "sentinel", full: "sentinel|debug", Arity: -2, Flags: Admin,
+		Name: "debug", Parent: "sentinel", fullName: "sentinel|debug", Arity: -2, Flags: Admin,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "sentinel", Since: "7.0.0", Complexity: "O(N)",
 		Args: []Arg{{Name: "data", Type: BlockArg, Flags: Multiple | Optional, Args: []Arg{{Name: "parameter", Type: StringArg}, {Name: "value", Type: StringArg}}}},
 	},
 	{
-		Name: "set", Parent: "sentinel", full: "sentinel|set", Arity: -5, Flags: Admin,
+		Name: "set", Parent: "sentinel", fullName: "sentinel|set", Arity: -5, Flags: Admin,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "sentinel", Since: "2.8.4", Complexity: "O(1)",
 		Args: []Arg{

@@ -4,7 +4,7 @@ package command
 
 var redis74Part1 = []Spec{
 	{
-		Name: "kill", Parent: "client", full: "client|kill", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
+		Name: "kill", Parent: "client", fullName: "client|kill", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
 		ACL:   []string{"admin", "slow", "dangerous", "connection"},
 		Group: "connection", Since: "2.4.0", History: []string{"2.8.12", "2.8.12", "3.2.0", "5.0.0", "6.2.0", "7.4.0"}, Complexity: "O(N)",
 		Args: []Arg{{Name: "filter", Type: OneOf, Args: []Arg{{Name: "old-format", Type: StringArg, Display: "ip:port", Deprecated: "2.8.12"}, {Name: "new-format", Type: OneOf, Flags: Multiple, Args: []Arg{{Name: "client-id", Type: IntegerArg, Token: "ID", Since: "2.8.12", Flags: Optional}, {Name: "client-type", Type: OneOf, Token: "TYPE", Since: "2.8.12", Flags: Optional, Args: []Arg{{Name: "normal", Type: PureToken, Token: "NORMAL"}, {Name: "master", Type: PureToken, Token: "MASTER", Since: "3.2.0"}, {Name: "slave", Type: PureToken, Token: "SLAVE"}, {Name: "replica", Type: PureToken, Token: "REPLICA", Since: "5.0.0"}, {Name: "pubsub", Type: PureToken, Token: "PUBSUB"}}}, {Name: "username", Type: StringArg, Token: "USER", Flags: Optional}, {Name: "addr", Type: StringArg, Display: "ip:port", Token: "ADDR", Flags: Optional}, {Name: "laddr", Type: StringArg, Display: "ip:port", Token: "LADDR", Since: "6.2.0", Flags: Optional}, {Name: "skipme", Type: OneOf, Token: "SKIPME", Flags: Optional, Args: []Arg{{Name: "yes", Type: PureToken, Token: "YES"}, {Name: "no", Type: PureToken, Token: "NO"}}}, {Name: "maxage", Type: IntegerArg, Token: "MAXAGE", Since: "7.4.0", Flags: Optional}}}}}},
@@ -224,7 +224,7 @@ var redis74Part1 = []Spec{
 		},
 	},
 	{
-		Name: "create", Parent: "xgroup", full: "xgroup|create", Arity: -5, Flags: DenyOOM | Write,
+		Name: "create", Parent: "xgroup", fullName: "xgroup|create", Arity: -5, Flags: DenyOOM | Write,
 		ACL:      []string{"write", "stream", "slow"},
 		FirstKey: 2, LastKey: 2, Step: 1,
 		KeySpecs: []KeySpec{{Flags: KeyInsert | KeyRW, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},

@@ -15,19 +15,19 @@ var valkey80Part1 = []Spec{
 		},
 	},
 	{
-		Name: "capa", Parent: "client", full: "client|capa", Arity: -3, Flags: Loading | NoScript | Stale,
+		Name: "capa", Parent: "client", fullName: "client|capa", Arity: -3, Flags: Loading | NoScript | Stale,
 		ACL:   []string{"slow", "connection"},
 		Group: "connection", Since: "8.0.0", Complexity: "O(1)",
 		Args: []Arg{{Name: "capability", Type: StringArg, Flags: Multiple}},
 	},
 	{
-		Name: "kill", Parent: "client", full: "client|kill", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
+		Name: "kill", Parent: "client", fullName: "client|kill", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
 		ACL:   []string{"admin", "slow", "dangerous", "connection"},
 		Group: "connection", Since: "2.4.0", History: []string{"2.8.12", "2.8.12", "3.2.0", "5.0.0", "6.2.0", "8.0.0", "8.0.0"}, Complexity: "O(N)",
 		Args: []Arg{{Name: "filter", Type: OneOf, Args: []Arg{{Name: "old-format", Type: StringArg, Display: "ip:port", Deprecated: "2.8.12"}, {Name: "new-format", Type: OneOf, Flags: Multiple, Args: []Arg{{Name: "client-id", Type: IntegerArg, Token: "ID", Since: "2.8.12", Flags: Optional}, {Name: "client-type", Type: OneOf, Token: "TYPE", Since: "2.8.12", Flags: Optional, Args: []Arg{{Name: "normal", Type: PureToken, Token: "NORMAL"}, {Name: "master", Type: PureToken, Token: "MASTER", Since: "3.2.0"}, {Name: "primary", Type: PureToken, Token: "PRIMARY", Since: "8.0.0"}, {Name: "slave", Type: PureToken, Token: "SLAVE"}, {Name: "replica", Type: PureToken, Token: "REPLICA", Since: "5.0.0"}, {Name: "pubsub", Type: PureToken, Token: "PUBSUB"}}}, {Name: "username", Type: StringArg, Token: "USER", Flags: Optional}, {Name: "addr", Type: StringArg, Display: "ip:port", Token: "ADDR", Flags: Optional}, {Name: "laddr", Type: StringArg, Display: "ip:port", Token: "LADDR", Since: "6.2.0", Flags: Optional}, {Name: "skipme", Type: OneOf, Token: "SKIPME", Flags: Optional, Args: []Arg{{Name: "yes", Type: PureToken, Token: "YES"}, {Name: "no", Type: PureToken, Token: "NO"}}}, {Name: "maxage", Type: IntegerArg, Token: "MAXAGE", Since: "8.0.0", Flags: Optional}}}}}},
 	},
 	{
-		Name: "list", Parent: "client", full: "client|list", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
+		Name: "list", Parent: "client", fullName: "client|list", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
 		ACL: []string{"admin", "slow", "dangerous", "connection"}, Tips: []string{"nondeterministic_output"},
 		Group: "connection", Since: "2.4.0", History: []string{"2.8.12", "5.0.0", "6.0.0", "6.2.0", "7.0.0", "7.0.3", "8.0.0"}, Complexity: "O(N)",
 		Args: []Arg{
@@ -36,27 +36,27 @@ var valkey80Part1 = []Spec{
 		},
 	},
 	{
-		Name: "info", Parent: "cluster", full: "cluster|info", Arity: 2, Flags: Loading | Stale,
+		Name: "info", Parent: "cluster", fullName: "cluster|info", Arity: 2, Flags: Loading | Stale,
 		ACL: []string{"slow"}, Tips: []string{"nondeterministic_output"},
 		Group: "cluster", Since: "3.0.0", Complexity: "O(1)",
 	},
 	{
-		Name: "myid", Parent: "cluster", full: "cluster|myid", Arity: 2, Flags: Loading | Stale,
+		Name: "myid", Parent: "cluster", fullName: "cluster|myid", Arity: 2, Flags: Loading | Stale,
 		ACL:   []string{"slow"},
 		Group: "cluster", Since: "3.0.0", Complexity: "O(1)",
 	},
 	{
-		Name: "myshardid", Parent: "cluster", full: "cluster|myshardid", Arity: 2, Flags: Loading | Stale,
+		Name: "myshardid", Parent: "cluster", fullName: "cluster|myshardid", Arity: 2, Flags: Loading | Stale,
 		ACL: []string{"slow"}, Tips: []string{"nondeterministic_output"},
 		Group: "cluster", Since: "7.2.0", Complexity: "O(1)",
 	},
 	{
-		Name: "nodes", Parent: "cluster", full: "cluster|nodes", Arity: 2, Flags: Loading | Stale,
+		Name: "nodes", Parent: "cluster", fullName: "cluster|nodes", Arity: 2, Flags: Loading | Stale,
 		ACL: []string{"slow"}, Tips: []string{"nondeterministic_output"},
 		Group: "cluster", Since: "3.0.0", Complexity: "O(N)",
 	},
 	{
-		Name: "setslot", Parent: "cluster", full: "cluster|setslot", Arity: -4, Flags: Admin | NoAsyncLoading | Stale,
+		Name: "setslot", Parent: "cluster", fullName: "cluster|setslot", Arity: -4, Flags: Admin | NoAsyncLoading | Stale,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "cluster", Since: "3.0.0", History: []string{"8.0.0"}, Complexity: "O(1)",
 		Args: []Arg{
@@ -66,13 +66,13 @@ var valkey80Part1 = []Spec{
 		},
 	},
 	{
-		Name: "slot-stats", Parent: "cluster", full: "cluster|slot-stats", Arity: -4, Flags: Loading | Stale,
+		Name: "slot-stats", Parent: "cluster", fullName: "cluster|slot-stats", Arity: -4, Flags: Loading | Stale,
 		ACL: []string{"slow"}, Tips: []string{"nondeterministic_output", "request_policy:all_shards"},
 		Group: "cluster", Since: "8.0.0", Complexity: "O(N)",
 		Args: []Arg{{Name: "filter", Type: OneOf, Args: []Arg{{Name: "slotsrange", Type: BlockArg, Token: "SLOTSRANGE", Args: []Arg{{Name: "start-slot", Type: IntegerArg}, {Name: "end-slot", Type: IntegerArg}}}, {Name: "orderby", Type: BlockArg, Token: "ORDERBY", Args: []Arg{{Name: "metric", Type: StringArg}, {Name: "limit", Type: IntegerArg, Token: "LIMIT", Flags: Optional}, {Name: "order", Type: OneOf, Flags: Optional, Args: []Arg{{Name: "asc", Type: PureToken, Token: "ASC"}, {Name: "desc", Type: PureToken, Token: "DESC"}}}}}}}},
 	},
 	{
-		Name: "slots", Parent: "cluster", full: "cluster|slots", Arity: 2, Flags: Loading | Stale,
+		Name: "slots", Parent: "cluster", fullName: "cluster|slots", Arity: 2, Flags: Loading | Stale,
 		ACL: []string{"slow"}, Tips: []string{"nondeterministic_output"},
 		Group: "cluster", Since: "3.0.0", History: []string{"4.0.0", "7.0.0"}, Complexity: "O(N)",
 	},
@@ -156,7 +156,7 @@ var valkey80Part1 = []Spec{
 		Group: "transactions", Since: "1.2.0", Complexity: "O(1)",
 	},
 	{
-		Name: "show", Parent: "script", full: "script|show", Arity: 3, Flags: NoScript,
+		Name: "show", Parent: "script", fullName: "script|show", Arity: 3, Flags: NoScript,
 		ACL:   []string{"slow", "scripting"},
 		Group: "scripting", Since: "8.0.0", Complexity: "O(1)",
 		Args: []Arg{{Name: "sha1", Type: StringArg}},
@@ -209,7 +209,7 @@ var valkey80Part1 = []Spec{
 		Args: []Arg{{Name: "key", Type: KeyArg, Key: 1, Flags: Multiple}},
 	},
 	{
-		Name: "create", Parent: "xgroup", full: "xgroup|create", Arity: -5, Flags: DenyOOM | Write,
+		Name: "create", Parent: "xgroup", fullName: "xgroup|create", Arity: -5, Flags: DenyOOM | Write,
 		ACL:      []string{"write", "stream", "slow"},
 		FirstKey: 2, LastKey: 2, Step: 1,
 		KeySpecs: []KeySpec{{Flags: KeyInsert | KeyRW, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -237,31 +237,31 @@ var valkey80Part1 = []Spec{
 		},
 	},
 	{
-		Name: "ckquorum", Parent: "sentinel", full: "sentinel|ckquorum", Arity: 3, Flags: Admin,
+		Name: "ckquorum", Parent: "sentinel", fullName: "sentinel|ckquorum", Arity: 3, Flags: Admin,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "sentinel", Since: "2.8.4",
 		Args: []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 	{
-		Name: "failover", Parent: "sentinel", full: "sentinel|failover", Arity: 3, Flags: Admin,
+		Name: "failover", Parent: "sentinel", fullName: "sentinel|failover", Arity: 3, Flags: Admin,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "sentinel", Since: "2.8.4",
 		Args: []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 	{
-		Name: "get-master-addr-by-name", Parent: "sentinel", full: "sentinel|get-master-addr-by-name", Arity: 3, Flags: Admin,
+		Name: "get-master-addr-by-name", Parent: "sentinel", fullName: "sentinel|get-master-addr-by-name", Arity: 3, Flags: Admin,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "sentinel", Since: "2.8.4", DocFlags: []string{"deprecated"}, Deprecated: "8.0.0", Complexity: "O(1)",
 		Args: []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 	{
-		Name: "get-primary-addr-by-name", Parent: "sentinel", full: "sentinel|get-primary-addr-by-name", Arity: 3, Flags: Admin,
+		Name: "get-primary-addr-by-name", Parent: "sentinel", fullName: "sentinel|get-primary-addr-by-name", Arity: 3, Flags: Admin,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "sentinel", Since: "8.0.0", Complexity: "O(1)",
 		Args: []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 	{
-		Name: "is-master-down-by-addr", Parent: "sentinel", full: "sentinel|is-master-down-by-addr", Arity: 6, Flags: Admin,
+		Name: "is-master-down-by-addr", Parent: "sentinel", fullName: "sentinel|is-master-down-by-addr", Arity: 6, Flags: Admin,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "sentinel", Since: "2.8.4", DocFlags: []string{"deprecated"}, Deprecated: "8.0.0", Complexity: "O(1)",
 		Args: []Arg{
@@ -272,7 +272,7 @@ var valkey80Part1 = []Spec{
 		},
 	},
 	{
-		Name: "is-primary-down-by-addr", Parent: "sentinel", full: "sentinel|is-primary-down-by-addr", Arity: 6, Flags: Admin,
+		Name: "is-primary-down-by-addr", Parent: "sentinel", fullName: "sentinel|is-primary-down-by-addr", Arity: 6, Flags: Admin,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "sentinel", Since: "8.0.0", Complexity: "O(1)",
 		Args: []Arg{
@@ -283,47 +283,47 @@ var valkey80Part1 = []Spec{
 		},
 	},
 	{
-		Name: "master", Parent: "sentinel", full: "sentinel|master", Arity: 3, Flags: Admin,
+		Name: "master", Parent: "sentinel", fullName: "sentinel|master", Arity: 3, Flags: Admin,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "sentinel", Since: "2.8.4", DocFlags: []string{"deprecated"}, Deprecated: "8.0.0", Complexity: "O(1)",
 		Args: []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 	{
-		Name: "masters", Parent: "sentinel", full: "sentinel|masters", Arity: 2, Flags: Admin,
+		Name: "masters", Parent: "sentinel", fullName: "sentinel|masters", Arity: 2, Flags: Admin,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "sentinel", Since: "2.8.4", DocFlags: []string{"deprecated"}, Deprecated: "8.0.0", Complexity: "O(N)",
 	},
 	{
-		Name: "primaries", Parent: "sentinel", full: "sentinel|primaries", Arity: 2, Flags: Admin,
+		Name: "primaries", Parent: "sentinel", fullName: "sentinel|primaries", Arity: 2, Flags: Admin,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "sentinel", Since: "8.0.0", Complexity: "O(N)",
 	},
 	{
-		Name: "primary", Parent: "sentinel", full: "sentinel|primary", Arity: 3, Flags: Admin,
+		Name: "primary", Parent: "sentinel", fullName: "sentinel|primary", Arity: 3, Flags: Admin,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "sentinel", Since: "8.0.0", Complexity: "O(1)",
 		Args: []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 	{
-		Name: "remove", Parent: "sentinel", full: "sentinel|remove", Arity: 3, Flags: Admin,
+		Name: "remove", Parent: "sentinel", fullName: "sentinel|remove", Arity: 3, Flags: Admin,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "sentinel", Since: "2.8.4", Complexity: "O(1)",
 		Args: []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 	{
-		Name: "replicas", Parent: "sentinel", full: "sentinel|replicas", Arity: 3, Flags: Admin,
+		Name: "replicas", Parent: "sentinel", fullName: "sentinel|replicas", Arity: 3, Flags: Admin,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "sentinel", Since: "5.0.0", Complexity: "O(N)",
 		Args: []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 	{
-		Name: "sentinels", Parent: "sentinel", full: "sentinel|sentinels", Arity: 3, Flags: Admin,
+		Name: "sentinels", Parent: "sentinel", fullName: "sentinel|sentinels", Arity: 3, Flags: Admin,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "sentinel", Since: "2.8.4", Complexity: "O(N)",
 		Args: []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 	{
-		Name: "set", Parent: "sentinel", full: "sentinel|set", Arity: -5, Flags: Admin,
+		Name: "set", Parent: "sentinel", fullName: "sentinel|set", Arity: -5, Flags: Admin,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "sentinel", Since: "2.8.4", Complexity: "O(1)",
 		Args: []Arg{
@@ -332,7 +332,7 @@ var valkey80Part1 = []Spec{
 		},
 	},
 	{
-		Name: "slaves", Parent: "sentinel", full: "sentinel|slaves", Arity: 3, Flags: Admin,
+		Name: "slaves", Parent: "sentinel", fullName: "sentinel|slaves", Arity: 3, Flags: Admin,
 		ACL:   []string{"admin", "slow", "dangerous"},
 		Group: "sentinel", Since: "2.8.0", DocFlags: []string{"deprecated"}, Deprecated: "5.0.0", Complexity: "O(N)",
 		Args: []Arg{{Name: "primary-name", Type: StringArg}},

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// shownArgs is how many bytes of an unknown command's name, and of its arguments, the error shows.
-const shownArgs = 128
+// maxShownBytes is how many bytes of an unknown command's name, and of its arguments, the error shows.
+const maxShownBytes = 128
 
 // Error returns the reply to a command that Lookup did not find; spec is what Lookup returned.
 func (o Outcome) Error(spec *Spec, argv [][]byte) string {
@@ -26,12 +26,12 @@ func unknownCommand(argv [][]byte) string {
 	var name string
 	var args strings.Builder
 	if len(argv) != 0 {
-		name = shown(argv[0], shownArgs)
+		name = truncateCString(argv[0], maxShownBytes)
 		for _, a := range argv[1:] {
-			if args.Len() >= shownArgs {
+			if args.Len() >= maxShownBytes {
 				break
 			}
-			args.WriteString("'" + shown(a, shownArgs-args.Len()) + "' ")
+			args.WriteString("'" + truncateCString(a, maxShownBytes-args.Len()) + "' ")
 		}
 	}
 	return fmt.Sprintf(ErrUnknownF, name, args.String())
@@ -39,13 +39,13 @@ func unknownCommand(argv [][]byte) string {
 
 // UnknownSubcommand returns the error reply when argv[1] is not a sub-command of argv[0].
 func UnknownSubcommand(argv [][]byte) string {
-	return fmt.Sprintf(ErrUnknownSubF, shown(argv[1], shownArgs), strings.ToUpper(Shown(argv[0])))
+	return fmt.Sprintf(ErrUnknownSubF, truncateCString(argv[1], maxShownBytes), strings.ToUpper(Shown(argv[0])))
 }
 
 // UnknownSubcommandOrArgs returns the error reply of commands that parse argv[1] themselves (DEBUG), and of sub-commands
 // with a wrong number of arguments that their arity allows.
 func UnknownSubcommandOrArgs(argv [][]byte) string {
-	return fmt.Sprintf(ErrSubcommandArgsF, shown(argv[1], shownArgs), strings.ToUpper(Shown(argv[0])))
+	return fmt.Sprintf(ErrSubcommandArgsF, truncateCString(argv[1], maxShownBytes), strings.ToUpper(Shown(argv[0])))
 }
 
 // WrongArity returns the error reply for a wrong number of arguments; name is a full name.
@@ -53,8 +53,8 @@ func WrongArity(name string) string {
 	return fmt.Sprintf(ErrArityF, name)
 }
 
-// shown returns at most n bytes of b, up to the first zero byte, as C prints them.
-func shown(b []byte, n int) string {
+// truncateCString returns at most n bytes of b, up to the first zero byte, as C prints them.
+func truncateCString(b []byte, n int) string {
 	if len(b) > n {
 		b = b[:n]
 	}

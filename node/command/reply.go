@@ -25,7 +25,7 @@ func writeInfo(w *resp.Writer, s *Spec) {
 		w.BulkString(tip)
 	}
 	w.Set(len(s.KeySpecs))
-	notes := s.sentences().keys
+	notes := s.doc().keyNotes
 	for i := range s.KeySpecs {
 		note := ""
 		if i < len(notes) {
@@ -123,7 +123,7 @@ func writePair(w *resp.Writer, name, value string) {
 // writeDocs writes a command's entry of COMMAND DOCS.
 func writeDocs(w *resp.Writer, s *Spec, v version.Version) {
 	mark, n := w.Defer(), 0
-	own := s.sentences()
+	own := s.doc()
 	for _, f := range [...][2]string{
 		{"summary", own.summary}, {"since", s.Since}, {"group", s.Group},
 		{"complexity", own.complexity(s.Complexity)},
@@ -140,7 +140,7 @@ func writeDocs(w *resp.Writer, s *Spec, v version.Version) {
 	}
 	n += optionalPair(w, "deprecated_since", s.Deprecated)
 	if s.Deprecated != "" {
-		n += optionalPair(w, "replaced_by", own.replaced)
+		n += optionalPair(w, "replaced_by", own.replacedBy)
 	}
 	if len(s.History) != 0 {
 		n++

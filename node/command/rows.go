@@ -10,7 +10,7 @@ import (
 )
 
 // A layer has the rows that a release added or changed. Its sub-commands stand alone, and its containers have no Subs.
-type layer struct {
+type versionLayer struct {
 	since version.Version
 	rows  []Spec
 }
@@ -35,7 +35,7 @@ func makeRows(v version.Version) []*Spec {
 			list.put(&group[i])
 		}
 	}
-	for _, l := range append(laterLayers[:len(laterLayers):len(laterLayers)], layer{version.Redis80, documentedRows()}) {
+	for _, l := range append(versionLayers[:len(versionLayers):len(versionLayers)], versionLayer{version.Redis80, documentedRows()}) {
 		for i := range l.rows {
 			row := &l.rows[i]
 			switch old := list.find(row); {
@@ -68,7 +68,7 @@ type rowList struct {
 // find returns the row with the same full name as like, or nil.
 func (l *rowList) find(like *Spec) *Spec {
 	if like.Parent != "" {
-		return named(l.rows[l.at[like.Parent]].Subs, like.Name)
+		return findRow(l.rows[l.at[like.Parent]].Subs, like.Name)
 	}
 	if i, found := l.at[like.Name]; found {
 		return l.rows[i]
@@ -102,8 +102,8 @@ func withSubs(row *Spec, subs []*Spec) *Spec {
 	return &own
 }
 
-// named returns the row with a name, or nil.
-func named(rows []*Spec, name string) *Spec {
+// findRow returns the row with a name, or nil.
+func findRow(rows []*Spec, name string) *Spec {
 	if i := slices.IndexFunc(rows, func(s *Spec) bool { return s.Name == name }); i >= 0 {
 		return rows[i]
 	}

@@ -1,27 +1,27 @@
 package command
 
-func bitmapSentences() map[string]sentences {
-	return map[string]sentences{
+func bitmapDocs() map[string]commandDoc {
+	return map[string]commandDoc{
 		"bitcount": {
-			summary: "Counts the bits that are 1 in a string or in a part of it.",
-			cost:    "for N bytes read.",
-			history: []string{"With `BIT`, start and end count bits and not bytes."},
+			summary:        "Counts the bits that are 1 in a string or in a part of it.",
+			complexityNote: "for N bytes read.",
+			history:        []string{"With `BIT`, start and end count bits and not bytes."},
 		},
 		"bitfield": {
-			summary: "Reads, sets and increments integers of any width up to 64 bits inside a string.",
-			cost:    "for each operation.",
-			keys:    []string{"It writes unless every operation is `GET`."},
+			summary:        "Reads, sets and increments integers of any width up to 64 bits inside a string.",
+			complexityNote: "for each operation.",
+			keyNotes:       []string{"It writes unless every operation is `GET`."},
 		},
-		"bitfield_ro": {summary: "Reads integers of any width inside a string; replicas allow it.", cost: "for each operation."},
+		"bitfield_ro": {summary: "Reads integers of any width inside a string; replicas allow it.", complexityNote: "for each operation."},
 		"bitop": {
-			summary: "Combines strings bit by bit, for example with AND, OR, XOR or NOT, and stores the result.",
-			cost:    "for N bytes in the longest string.",
-			later:   map[string]string{"8.2.0": "The operations `DIFF`, `DIFF1`, `ANDOR` and `ONE`."},
+			summary:        "Combines strings bit by bit, for example with AND, OR, XOR or NOT, and stores the result.",
+			complexityNote: "for N bytes in the longest string.",
+			laterHistory:   map[string]string{"8.2.0": "The operations `DIFF`, `DIFF1`, `ANDOR` and `ONE`."},
 		},
 		"bitpos": {
-			summary: "Returns the position of the first 0 or the first 1 in a string.",
-			cost:    "for N bytes read.",
-			history: []string{"With `BIT`, start and end count bits and not bytes."},
+			summary:        "Returns the position of the first 0 or the first 1 in a string.",
+			complexityNote: "for N bytes read.",
+			history:        []string{"With `BIT`, start and end count bits and not bytes."},
 		},
 		"getbit": {summary: "Returns one bit of a string; beyond the end all bits are 0."},
 		"setbit": {summary: "Sets one bit of a string, which grows if need be, and returns the old bit."},

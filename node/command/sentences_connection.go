@@ -1,13 +1,13 @@
 package command
 
-func connectionSentences() map[string]sentences {
-	return map[string]sentences{
+func connectionDocs() map[string]commandDoc {
+	return map[string]commandDoc{
 		"auth": {
-			summary: "Logs the connection in, with a password or with a user name and a password.",
-			cost:    "for N passwords that the user has.",
-			history: []string{"A user name may precede the password."},
+			summary:        "Logs the connection in, with a password or with a user name and a password.",
+			complexityNote: "for N passwords that the user has.",
+			history:        []string{"A user name may precede the password."},
 		},
-		"client": {summary: "Shows, names, pauses and closes client connections.", cost: ofSubcommand},
+		"client": {summary: "Shows, names, pauses and closes client connections.", complexityNote: dependsOnSubcommand},
 		"echo":   {summary: "Returns its argument."},
 		"hello": {
 			summary: "Chooses RESP2 or RESP3, may log in and name the connection, and describes the server.",
@@ -24,8 +24,8 @@ func connectionSentences() map[string]sentences {
 		"client|id":       {summary: "Returns the connection's ID; later connections have higher ones."},
 		"client|info":     {summary: "Returns the line that CLIENT LIST has for this connection."},
 		"client|kill": {
-			summary: "Closes the connection from an address, or the connections that match all options.",
-			cost:    "for N connections.",
+			summary:        "Closes the connection from an address, or the connections that match all options.",
+			complexityNote: "for N connections.",
 			history: []string{
 				"Options with values, instead of an address alone.", "`ID` selects by client ID.", "`TYPE master` selects the connection to the master.",
 				"`TYPE replica` is the new name of `TYPE slave`, which still works.", "`LADDR` selects by the server's address.",
@@ -40,8 +40,8 @@ func connectionSentences() map[string]sentences {
 			},
 		},
 		"client|list": {
-			summary: "Lists the connections, a line of fields for each.",
-			cost:    "for N connections.",
+			summary:        "Lists the connections, a line of fields for each.",
+			complexityNote: "for N connections.",
 			history: []string{
 				"New field: `id`.", "`TYPE` selects by type.", "New field: `user`.",
 				"`ID` selects by client ID. New fields: `argv-mem`, `tot-mem`, `laddr`, `redir`.",
@@ -56,9 +56,9 @@ func connectionSentences() map[string]sentences {
 		},
 		"client|reply":        {summary: "Turns the replies to this connection off and on; SKIP drops the next one."},
 		"client|setname":      {summary: "Names the connection; an empty name removes it. CLIENT LIST shows names."},
-		"client|tracking":     {summary: "Notifies the client when keys that it has read change, so that it can cache them.", cost: "unless PREFIX is used, where prefixes are compared."},
+		"client|tracking":     {summary: "Notifies the client when keys that it has read change, so that it can cache them.", complexityNote: "unless PREFIX is used, where prefixes are compared."},
 		"client|trackinginfo": {summary: "Returns how the connection uses tracking: options, redirection, prefixes."},
-		"client|unblock":      {summary: "Wakes a client from a blocking command, as its timeout would or with an error.", cost: "for N connections."},
-		"client|unpause":      {summary: "Ends CLIENT PAUSE: the clients continue at once.", cost: "for N paused clients."},
+		"client|unblock":      {summary: "Wakes a client from a blocking command, as its timeout would or with an error.", complexityNote: "for N connections."},
+		"client|unpause":      {summary: "Ends CLIENT PAUSE: the clients continue at once.", complexityNote: "for N paused clients."},
 	}
 }

@@ -21,38 +21,38 @@ func allSpecs() (list []*Spec) {
 // Every command has its sentences, as many as its facts ask for, and no sentences are left over.
 func TestSentencesFitTheFacts(t *testing.T) {
 	unused := map[string]bool{}
-	for group, own := range allSentences() {
+	for group, own := range allDocs() {
 		for name := range own {
 			unused[group+" "+name] = true
 		}
 	}
 	for _, s := range allSpecs() {
-		own, name := s.sentences(), s.FullName()
+		own, name := s.doc(), s.FullName()
 		delete(unused, s.Group+" "+name)
-		delete(unused, laterGroup+" "+name)
+		delete(unused, newerGroup+" "+name)
 		if own.summary == "" {
 			t.Errorf("%s has no summary", name)
 		}
 		if changes := own.changes(s.History); len(changes) != len(s.History) || len(own.history) > len(changes) {
 			t.Errorf("%s: %d sentences for the versions %v", name, len(changes), s.History)
 		}
-		if (own.form != "") != (s.Parent != "" && s.Added() != version.All) {
-			t.Errorf("%s, added in %q: HELP shows it as %q", name, s.Added().Title(), own.form)
+		if (own.syntax != "") != (s.Parent != "" && s.Added() != version.All) {
+			t.Errorf("%s, added in %q: HELP shows it as %q", name, s.Added().Title(), own.syntax)
 		}
-		if own.replaced == "" && s.Deprecated != "" {
-			t.Errorf("%s: deprecated since %q, replaced by %q", name, s.Deprecated, own.replaced)
+		if own.replacedBy == "" && s.Deprecated != "" {
+			t.Errorf("%s: deprecated since %q, replaced by %q", name, s.Deprecated, own.replacedBy)
 		}
-		if strings.ContainsAny(s.Complexity, "KLMNS") && own.cost == "" {
+		if strings.ContainsAny(s.Complexity, "KLMNS") && own.complexityNote == "" {
 			t.Errorf("%s: what is counted in %s?", name, s.Complexity)
 		}
-		if len(own.keys) > len(s.KeySpecs) {
-			t.Errorf("%s: %d notes on %d key specs", name, len(own.keys), len(s.KeySpecs))
+		if len(own.keyNotes) > len(s.KeySpecs) {
+			t.Errorf("%s: %d notes on %d key specs", name, len(own.keyNotes), len(s.KeySpecs))
 		}
 	}
 	for _, help := range helpSyntax {
 		for _, form := range help.forms {
 			name := helpName(help.container, form)
-			if help.container == "debug" && allSentences()["server"][name].summary == "" {
+			if help.container == "debug" && allDocs()["server"][name].summary == "" {
 				t.Errorf("%s has no summary", name)
 			}
 			delete(unused, "server "+name)
@@ -65,9 +65,9 @@ func TestSentencesFitTheFacts(t *testing.T) {
 
 // A reader sees whole sentences that fit a line.
 func TestSentencesAreSentences(t *testing.T) {
-	for _, group := range allSentences() {
+	for _, group := range allDocs() {
 		for name, own := range group {
-			for _, s := range append([]string{own.summary, own.cost}, slices.Concat(own.history, own.keys)...) {
+			for _, s := range append([]string{own.summary, own.complexityNote}, slices.Concat(own.history, own.keyNotes)...) {
 				end := strings.HasSuffix(s, ".") || strings.HasPrefix(name, "debug|") && strings.HasSuffix(s, ":")
 				if s != "" && !end || len(s) > 120 {
 					t.Errorf("%s (%d bytes): %s", name, len(s), s)
@@ -84,7 +84,7 @@ func TestHelpOfSentinel(t *testing.T) {
 	}
 	lines := run(t, table, 2, "sentinel", "help").(list)
 	at := slices.Index(lines, any(simple("CONFIG SET <param> <value>")))
-	want := list{simple("CONFIG GET <param>"), simple("    " + sentinelSentences()["sentinel|config"].summary)}
+	want := list{simple("CONFIG GET <param>"), simple("    " + sentinelDocs()["sentinel|config"].summary)}
 	if at < 0 || !slices.Equal(lines[at+1:at+3], want) {
 		t.Errorf("both forms of CONFIG are explained together: %q", lines)
 	}

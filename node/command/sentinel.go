@@ -23,7 +23,7 @@ func SentinelSubcommands() []string { return subcommands("sentinel") }
 func ClusterSubcommands() []string { return subcommands("cluster") }
 
 func subcommands(container string) (list []string) {
-	for _, sub := range named(rowsOf(version.All), container).Subs {
+	for _, sub := range findRow(rowsOf(version.All), container).Subs {
 		list = append(list, sub.FullName())
 	}
 	return list

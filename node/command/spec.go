@@ -69,8 +69,8 @@ type Spec struct {
 	// ID numbers the commands and sub-commands of a Table from 0. It is an index for slices of length Table.Len.
 	ID int
 
-	full string // of a sub-command
-	subs *index
+	fullName string // of a sub-command
+	subs     *index
 }
 
 // FullName returns the name that errors, INFO commandstats and COMMAND print: "get", "config|get".
@@ -78,7 +78,7 @@ func (s *Spec) FullName() string {
 	if s.Parent == "" {
 		return s.Name
 	}
-	return s.full
+	return s.fullName
 }
 
 // ArityOK reports whether the arity allows argc arguments, the names of the command included.

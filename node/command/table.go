@@ -13,10 +13,10 @@ import (
 
 // Table holds the commands that a node serves. Several goroutines may use it at once, except for Rename.
 type Table struct {
-	speaks version.Version
-	specs  []*Spec // served commands by name, sub-commands within them
-	byID   []*Spec // commands and sub-commands
-	byName *index  // by the names that clients call, see Rename
+	version version.Version
+	specs   []*Spec // served commands by name, sub-commands within them
+	byID    []*Spec // commands and sub-commands
+	byName  *index  // by the names that clients call, see Rename
 }
 
 // NewTable returns the table of the commands of a version that have a handler, under names such as "get" and "config|get". It ignores
@@ -27,18 +27,18 @@ func NewTable(v version.Version, handlers ...map[string]Handler) (*Table, error)
 
 // tableOf binds handlers to the rows of the commands that are wanted.
 func tableOf(v version.Version, wanted func(name string) bool, handlers []map[string]Handler) (*Table, error) {
-	t := &Table{speaks: v}
+	t := &Table{version: v}
 	bound, err := merge(append(handlers, t.handlers())...)
 	if err != nil {
 		return nil, err
 	}
 	maps.DeleteFunc(bound, func(full string, _ Handler) bool {
 		name, _, _ := strings.Cut(full, "|")
-		return !wanted(name) || !v.Offers(added[full])
+		return !wanted(name) || !v.Offers(addedIn[full])
 	})
-	b := binder{bound: bound, used: make([]string, 0, len(bound)), rows: make([]Spec, 0, len(bound)+containers)}
+	b := binder{bound: bound, used: make([]string, 0, len(bound)), rows: make([]Spec, 0, len(bound)+maxContainers)}
 	for _, row := range rowsOf(v) {
-		if s := b.served(row); s != nil {
+		if s := b.bindWithSubcommands(row); s != nil {
 			t.specs = append(t.specs, s)
 		}
 	}
@@ -46,7 +46,7 @@ func tableOf(v version.Version, wanted func(name string) bool, handlers []map[st
 		return nil, fmt.Errorf("handlers for commands that have no row: %s", strings.Join(b.unused(), ", "))
 	}
 	slices.SortFunc(t.specs, nameOrder)
-	t.number()
+	t.assignIDs()
 	return t, nil
 }
 
@@ -70,8 +70,8 @@ func merge(handlers ...map[string]Handler) (map[string]Handler, error) {
 	return bound, nil
 }
 
-// containers is an upper limit for the number of container commands.
-const containers = 32
+// maxContainers is an upper limit for the number of container commands.
+const maxContainers = 32
 
 // binder copies the generated rows for one table and sets their handlers.
 type binder struct {
@@ -99,8 +99,8 @@ func (b *binder) copy(row *Spec) *Spec {
 	return own
 }
 
-// served returns a command with those of its sub-commands that have handlers, or nil when none has one.
-func (b *binder) served(row *Spec) *Spec {
+// bindWithSubcommands returns a command with those of its sub-commands that have handlers, or nil when none has one.
+func (b *binder) bindWithSubcommands(row *Spec) *Spec {
 	own := b.bind(row)
 	if len(row.Subs) == 0 {
 		return own
@@ -137,7 +137,7 @@ func (b *binder) unused() []string {
 	return list
 }
 
-func (t *Table) number() {
+func (t *Table) assignIDs() {
 	t.byName = newIndex(len(t.specs))
 	add := func(s *Spec) {
 		s.ID = len(t.byID)

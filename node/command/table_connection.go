@@ -19,44 +19,44 @@ var connectionTable = []Spec{
 		Group: "connection", Since: "2.4.0",
 		Subs: []*Spec{
 			{
-				Name: "caching", Parent: "client", full: "client|caching", Arity: 3, Flags: Loading | NoScript | Stale,
+				Name: "caching", Parent: "client", fullName: "client|caching", Arity: 3, Flags: Loading | NoScript | Stale,
 				ACL:   []string{"slow", "connection"},
 				Group: "connection", Since: "6.0.0", Complexity: "O(1)",
 				Args: []Arg{{Name: "mode", Type: OneOf, Args: []Arg{{Name: "yes", Type: PureToken, Token: "YES"}, {Name: "no", Type: PureToken, Token: "NO"}}}},
 			},
 			{
-				Name: "getname", Parent: "client", full: "client|getname", Arity: 2, Flags: Loading | NoScript | Stale,
+				Name: "getname", Parent: "client", fullName: "client|getname", Arity: 2, Flags: Loading | NoScript | Stale,
 				ACL:   []string{"slow", "connection"},
 				Group: "connection", Since: "2.6.9", Complexity: "O(1)",
 			},
 			{
-				Name: "getredir", Parent: "client", full: "client|getredir", Arity: 2, Flags: Loading | NoScript | Stale,
+				Name: "getredir", Parent: "client", fullName: "client|getredir", Arity: 2, Flags: Loading | NoScript | Stale,
 				ACL:   []string{"slow", "connection"},
 				Group: "connection", Since: "6.0.0", Complexity: "O(1)",
 			},
 			{
-				Name: "help", Parent: "client", full: "client|help", Arity: 2, Flags: Loading | Stale,
+				Name: "help", Parent: "client", fullName: "client|help", Arity: 2, Flags: Loading | Stale,
 				ACL:   []string{"slow", "connection"},
 				Group: "connection", Since: "5.0.0", Complexity: "O(1)",
 			},
 			{
-				Name: "id", Parent: "client", full: "client|id", Arity: 2, Flags: Loading | NoScript | Stale,
+				Name: "id", Parent: "client", fullName: "client|id", Arity: 2, Flags: Loading | NoScript | Stale,
 				ACL:   []string{"slow", "connection"},
 				Group: "connection", Since: "5.0.0", Complexity: "O(1)",
 			},
 			{
-				Name: "info", Parent: "client", full: "client|info", Arity: 2, Flags: Loading | NoScript | Stale,
+				Name: "info", Parent: "client", fullName: "client|info", Arity: 2, Flags: Loading | NoScript | Stale,
 				ACL: []string{"slow", "connection"}, Tips: []string{"nondeterministic_output"},
 				Group: "connection", Since: "6.2.0", Complexity: "O(1)",
 			},
 			{
-				Name: "kill", Parent: "client", full: "client|kill", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
+				Name: "kill", Parent: "client", fullName: "client|kill", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
 				ACL:   []string{"admin", "slow", "dangerous", "connection"},
 				Group: "connection", Since: "2.4.0", History: []string{"2.8.12", "2.8.12", "3.2.0", "5.0.0", "6.2.0"}, Complexity: "O(N)",
 				Args: []Arg{{Name: "filter", Type: OneOf, Args: []Arg{{Name: "ip:port", Type: StringArg, Deprecated: "2.8.12"}, {Name: "new-format", Type: OneOf, Flags: Multiple, Args: []Arg{{Name: "client-id", Type: IntegerArg, Token: "ID", Since: "2.8.12", Flags: Optional}, {Name: "normal_master_slave_pubsub", Type: OneOf, Token: "TYPE", Since: "2.8.12", Flags: Optional, Args: []Arg{{Name: "normal", Type: PureToken, Token: "NORMAL"}, {Name: "master", Type: PureToken, Token: "MASTER", Since: "3.2.0"}, {Name: "slave", Type: PureToken, Token: "SLAVE"}, {Name: "replica", Type: PureToken, Token: "REPLICA", Since: "5.0.0"}, {Name: "pubsub", Type: PureToken, Token: "PUBSUB"}}}, {Name: "username", Type: StringArg, Token: "USER", Flags: Optional}, {Name: "ip:port", Type: StringArg, Token: "ADDR", Flags: Optional}, {Name: "ip:port", Type: StringArg, Token: "LADDR", Since: "6.2.0", Flags: Optional}, {Name: "yes/no", Type: StringArg, Token: "SKIPME", Flags: Optional}}}}}},
 			},
 			{
-				Name: "list", Parent: "client", full: "client|list", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
+				Name: "list", Parent: "client", fullName: "client|list", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
 				ACL: []string{"admin", "slow", "dangerous", "connection"}, Tips: []string{"nondeterministic_output"},
 				Group: "connection", Since: "2.4.0", History: []string{"2.8.12", "5.0.0", "6.0.0", "6.2.0", "7.0.0", "7.0.3"}, Complexity: "O(N)",
 				Args: []Arg{
@@ -65,13 +65,13 @@ var connectionTable = []Spec{
 				},
 			},
 			{
-				Name: "no-evict", Parent: "client", full: "client|no-evict", Arity: 3, Flags: Admin | Loading | NoScript | Stale,
+				Name: "no-evict", Parent: "client", fullName: "client|no-evict", Arity: 3, Flags: Admin | Loading | NoScript | Stale,
 				ACL:   []string{"admin", "slow", "dangerous", "connection"},
 				Group: "connection", Since: "7.0.0", Complexity: "O(1)",
 				Args: []Arg{{Name: "enabled", Type: OneOf, Args: []Arg{{Name: "on", Type: PureToken, Token: "ON"}, {Name: "off", Type: PureToken, Token: "OFF"}}}},
 			},
 			{
-				Name: "pause", Parent: "client", full: "client|pause", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
+				Name: "pause", Parent: "client", fullName: "client|pause", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
 				ACL:   []string{"admin", "slow", "dangerous", "connection"},
 				Group: "connection", Since: "2.9.50", History: []string{"6.2.0"}, Complexity: "O(1)",
 				Args: []Arg{
@@ -80,19 +80,19 @@ var connectionTable = []Spec{
 				},
 			},
 			{
-				Name: "reply", Parent: "client", full: "client|reply", Arity: 3, Flags: Loading | NoScript | Stale,
+				Name: "reply", Parent: "client", fullName: "client|reply", Arity: 3, Flags: Loading | NoScript | Stale,
 				ACL:   []string{"slow", "connection"},
 				Group: "connection", Since: "3.2.0", Complexity: "O(1)",
 				Args: []Arg{{Name: "on_off_skip", Type: OneOf, Args: []Arg{{Name: "on", Type: PureToken, Token: "ON"}, {Name: "off", Type: PureToken, Token: "OFF"}, {Name: "skip", Type: PureToken, Token: "SKIP"}}}},
 			},
 			{
-				Name: "setname", Parent: "client", full: "client|setname", Arity: 3, Flags: Loading | NoScript | Stale,
+				Name: "setname", Parent: "client", fullName: "client|setname", Arity: 3, Flags: Loading | NoScript | Stale,
 				ACL:   []string{"slow", "connection"},
 				Group: "connection", Since: "2.6.9", Complexity: "O(1)",
 				Args: []Arg{{Name: "connection-name", Type: StringArg}},
 			},
 			{
-				Name: "tracking", Parent: "client", full: "client|tracking", Arity: -3, Flags: Loading | NoScript | Stale,
+				Name: "tracking", Parent: "client", fullName: "client|tracking", Arity: -3, Flags: Loading | NoScript | Stale,
 				ACL:   []string{"slow", "connection"},
 				Group: "connection", Since: "6.0.0", Complexity: "O(1)",
 				Args: []Arg{
@@ -106,12 +106,12 @@ var connectionTable = []Spec{
 				},
 			},
 			{
-				Name: "trackinginfo", Parent: "client", full: "client|trackinginfo", Arity: 2, Flags: Loading | NoScript | Stale,
+				Name: "trackinginfo", Parent: "client", fullName: "client|trackinginfo", Arity: 2, Flags: Loading | NoScript | Stale,
 				ACL:   []string{"slow", "connection"},
 				Group: "connection", Since: "6.2.0", Complexity: "O(1)",
 			},
 			{
-				Name: "unblock", Parent: "client", full: "client|unblock", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
+				Name: "unblock", Parent: "client", fullName: "client|unblock", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
 				ACL:   []string{"admin", "slow", "dangerous", "connection"},
 				Group: "connection", Since: "5.0.0", Complexity: "O(log N)",
 				Args: []Arg{
@@ -120,7 +120,7 @@ var connectionTable = []Spec{
 				},
 			},
 			{
-				Name: "unpause", Parent: "client", full: "client|unpause", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
+				Name: "unpause", Parent: "client", fullName: "client|unpause", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
 				ACL:   []string{"admin", "slow", "dangerous", "connection"},
 				Group: "connection", Since: "6.2.0", Complexity: "O(N)",
 			},

@@ -120,7 +120,7 @@ var genericTable = []Spec{
 		Group: "generic", Since: "2.2.3",
 		Subs: []*Spec{
 			{
-				Name: "encoding", Parent: "object", full: "object|encoding", Arity: 3, Flags: ReadOnly,
+				Name: "encoding", Parent: "object", fullName: "object|encoding", Arity: 3, Flags: ReadOnly,
 				ACL: []string{"keyspace", "read", "slow"}, Tips: []string{"nondeterministic_output"},
 				FirstKey: 2, LastKey: 2, Step: 1,
 				KeySpecs: []KeySpec{{Flags: KeyRO, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -128,7 +128,7 @@ var genericTable = []Spec{
 				Args: []Arg{{Name: "key", Type: KeyArg, Key: 1}},
 			},
 			{
-				Name: "freq", Parent: "object", full: "object|freq", Arity: 3, Flags: ReadOnly,
+				Name: "freq", Parent: "object", fullName: "object|freq", Arity: 3, Flags: ReadOnly,
 				ACL: []string{"keyspace", "read", "slow"}, Tips: []string{"nondeterministic_output"},
 				FirstKey: 2, LastKey: 2, Step: 1,
 				KeySpecs: []KeySpec{{Flags: KeyRO, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -136,12 +136,12 @@ var genericTable = []Spec{
 				Args: []Arg{{Name: "key", Type: KeyArg, Key: 1}},
 			},
 			{
-				Name: "help", Parent: "object", full: "object|help", Arity: 2, Flags: Loading | Stale,
+				Name: "help", Parent: "object", fullName: "object|help", Arity: 2, Flags: Loading | Stale,
 				ACL:   []string{"keyspace", "slow"},
 				Group: "generic", Since: "6.2.0", Complexity: "O(1)",
 			},
 			{
-				Name: "idletime", Parent: "object", full: "object|idletime", Arity: 3, Flags: ReadOnly,
+				Name: "idletime", Parent: "object", fullName: "object|idletime", Arity: 3, Flags: ReadOnly,
 				ACL: []string{"keyspace", "read", "slow"}, Tips: []string{"nondeterministic_output"},
 				FirstKey: 2, LastKey: 2, Step: 1,
 				KeySpecs: []KeySpec{{Flags: KeyRO, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -149,7 +149,7 @@ var genericTable = []Spec{
 				Args: []Arg{{Name: "key", Type: KeyArg, Key: 1}},
 			},
 			{
-				Name: "refcount", Parent: "object", full: "object|refcount", Arity: 3, Flags: ReadOnly,
+				Name: "refcount", Parent: "object", fullName: "object|refcount", Arity: 3, Flags: ReadOnly,
 				ACL: []string{"keyspace", "read", "slow"}, Tips: []string{"nondeterministic_output"},
 				FirstKey: 2, LastKey: 2, Step: 1,
 				KeySpecs: []KeySpec{{Flags: KeyRO, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},

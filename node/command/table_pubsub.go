@@ -25,35 +25,35 @@ var pubsubTable = []Spec{
 		Group: "pubsub", Since: "2.8.0",
 		Subs: []*Spec{
 			{
-				Name: "channels", Parent: "pubsub", full: "pubsub|channels", Arity: -2, Flags: Loading | PubSub | Stale,
+				Name: "channels", Parent: "pubsub", fullName: "pubsub|channels", Arity: -2, Flags: Loading | PubSub | Stale,
 				ACL:   []string{"pubsub", "slow"},
 				Group: "pubsub", Since: "2.8.0", Complexity: "O(N)",
 				Args: []Arg{{Name: "pattern", Type: PatternArg, Flags: Optional}},
 			},
 			{
-				Name: "help", Parent: "pubsub", full: "pubsub|help", Arity: 2, Flags: Loading | Stale,
+				Name: "help", Parent: "pubsub", fullName: "pubsub|help", Arity: 2, Flags: Loading | Stale,
 				ACL:   []string{"slow"},
 				Group: "pubsub", Since: "6.2.0", Complexity: "O(1)",
 			},
 			{
-				Name: "numpat", Parent: "pubsub", full: "pubsub|numpat", Arity: 2, Flags: Loading | PubSub | Stale,
+				Name: "numpat", Parent: "pubsub", fullName: "pubsub|numpat", Arity: 2, Flags: Loading | PubSub | Stale,
 				ACL:   []string{"pubsub", "slow"},
 				Group: "pubsub", Since: "2.8.0", Complexity: "O(1)",
 			},
 			{
-				Name: "numsub", Parent: "pubsub", full: "pubsub|numsub", Arity: -2, Flags: Loading | PubSub | Stale,
+				Name: "numsub", Parent: "pubsub", fullName: "pubsub|numsub", Arity: -2, Flags: Loading | PubSub | Stale,
 				ACL:   []string{"pubsub", "slow"},
 				Group: "pubsub", Since: "2.8.0", Complexity: "O(N)",
 				Args: []Arg{{Name: "channel", Type: StringArg, Flags: Multiple | Optional}},
 			},
 			{
-				Name: "shardchannels", Parent: "pubsub", full: "pubsub|shardchannels", Arity: -2, Flags: Loading | PubSub | Stale,
+				Name: "shardchannels", Parent: "pubsub", fullName: "pubsub|shardchannels", Arity: -2, Flags: Loading | PubSub | Stale,
 				ACL:   []string{"pubsub", "slow"},
 				Group: "pubsub", Since: "7.0.0", Complexity: "O(N)",
 				Args: []Arg{{Name: "pattern", Type: PatternArg, Flags: Optional}},
 			},
 			{
-				Name: "shardnumsub", Parent: "pubsub", full: "pubsub|shardnumsub", Arity: -2, Flags: Loading | PubSub | Stale,
+				Name: "shardnumsub", Parent: "pubsub", fullName: "pubsub|shardnumsub", Arity: -2, Flags: Loading | PubSub | Stale,
 				ACL:   []string{"pubsub", "slow"},
 				Group: "pubsub", Since: "7.0.0", Complexity: "O(N)",
 				Args: []Arg{{Name: "shardchannel", Type: StringArg, Flags: Multiple | Optional}},

@@ -88,34 +88,34 @@ var scriptingTable = []Spec{
 		Group: "scripting", Since: "7.0.0",
 		Subs: []*Spec{
 			{
-				Name: "delete", Parent: "function", full: "function|delete", Arity: 3, Flags: NoScript | Write,
+				Name: "delete", Parent: "function", fullName: "function|delete", Arity: 3, Flags: NoScript | Write,
 				ACL: []string{"write", "slow", "scripting"}, Tips: []string{"request_policy:all_shards", "response_policy:all_succeeded"},
 				Group: "scripting", Since: "7.0.0", Complexity: "O(1)",
 				Args: []Arg{{Name: "library-name", Type: StringArg}},
 			},
 			{
-				Name: "dump", Parent: "function", full: "function|dump", Arity: 2, Flags: NoScript,
+				Name: "dump", Parent: "function", fullName: "function|dump", Arity: 2, Flags: NoScript,
 				ACL:   []string{"slow", "scripting"},
 				Group: "scripting", Since: "7.0.0", Complexity: "O(N)",
 			},
 			{
-				Name: "flush", Parent: "function", full: "function|flush", Arity: -2, Flags: NoScript | Write,
+				Name: "flush", Parent: "function", fullName: "function|flush", Arity: -2, Flags: NoScript | Write,
 				ACL: []string{"write", "slow", "scripting"}, Tips: []string{"request_policy:all_shards", "response_policy:all_succeeded"},
 				Group: "scripting", Since: "7.0.0", Complexity: "O(N)",
 				Args: []Arg{{Name: "async", Type: OneOf, Flags: Optional, Args: []Arg{{Name: "async", Type: PureToken, Token: "ASYNC"}, {Name: "sync", Type: PureToken, Token: "SYNC"}}}},
 			},
 			{
-				Name: "help", Parent: "function", full: "function|help", Arity: 2, Flags: Loading | Stale,
+				Name: "help", Parent: "function", fullName: "function|help", Arity: 2, Flags: Loading | Stale,
 				ACL:   []string{"slow", "scripting"},
 				Group: "scripting", Since: "7.0.0", Complexity: "O(1)",
 			},
 			{
-				Name: "kill", Parent: "function", full: "function|kill", Arity: 2, Flags: AllowBusy | NoScript,
+				Name: "kill", Parent: "function", fullName: "function|kill", Arity: 2, Flags: AllowBusy | NoScript,
 				ACL: []string{"slow", "scripting"}, Tips: []string{"request_policy:all_shards", "response_policy:one_succeeded"},
 				Group: "scripting", Since: "7.0.0", Complexity: "O(1)",
 			},
 			{
-				Name: "list", Parent: "function", full: "function|list", Arity: -2, Flags: NoScript,
+				Name: "list", Parent: "function", fullName: "function|list", Arity: -2, Flags: NoScript,
 				ACL: []string{"slow", "scripting"}, Tips: []string{"nondeterministic_output_order"},
 				Group: "scripting", Since: "7.0.0", Complexity: "O(N)",
 				Args: []Arg{
@@ -124,7 +124,7 @@ var scriptingTable = []Spec{
 				},
 			},
 			{
-				Name: "load", Parent: "function", full: "function|load", Arity: -3, Flags: DenyOOM | NoScript | Write,
+				Name: "load", Parent: "function", fullName: "function|load", Arity: -3, Flags: DenyOOM | NoScript | Write,
 				ACL: []string{"write", "slow", "scripting"}, Tips: []string{"request_policy:all_shards", "response_policy:all_succeeded"},
 				Group: "scripting", Since: "7.0.0", Complexity: "O(1)",
 				Args: []Arg{
@@ -133,7 +133,7 @@ var scriptingTable = []Spec{
 				},
 			},
 			{
-				Name: "restore", Parent: "function", full: "function|restore", Arity: -3, Flags: DenyOOM | NoScript | Write,
+				Name: "restore", Parent: "function", fullName: "function|restore", Arity: -3, Flags: DenyOOM | NoScript | Write,
 				ACL: []string{"write", "slow", "scripting"}, Tips: []string{"request_policy:all_shards", "response_policy:all_succeeded"},
 				Group: "scripting", Since: "7.0.0", Complexity: "O(N)",
 				Args: []Arg{
@@ -142,7 +142,7 @@ var scriptingTable = []Spec{
 				},
 			},
 			{
-				Name: "stats", Parent: "function", full: "function|stats", Arity: 2, Flags: AllowBusy | NoScript,
+				Name: "stats", Parent: "function", fullName: "function|stats", Arity: 2, Flags: AllowBusy | NoScript,
 				ACL: []string{"slow", "scripting"}, Tips: []string{"nondeterministic_output", "request_policy:all_shards", "response_policy:special"},
 				Group: "scripting", Since: "7.0.0", Complexity: "O(1)",
 			},
@@ -154,35 +154,35 @@ var scriptingTable = []Spec{
 		Group: "scripting", Since: "2.6.0",
 		Subs: []*Spec{
 			{
-				Name: "debug", Parent: "script", full: "script|debug", Arity: 3, Flags: NoScript,
+				Name: "debug", Parent: "script", fullName: "script|debug", Arity: 3, Flags: NoScript,
 				ACL:   []string{"slow", "scripting"},
 				Group: "scripting", Since: "3.2.0", Complexity: "O(1)",
 				Args: []Arg{{Name: "mode", Type: OneOf, Args: []Arg{{Name: "yes", Type: PureToken, Token: "YES"}, {Name: "sync", Type: PureToken, Token: "SYNC"}, {Name: "no", Type: PureToken, Token: "NO"}}}},
 			},
 			{
-				Name: "exists", Parent: "script", full: "script|exists", Arity: -3, Flags: NoScript,
+				Name: "exists", Parent: "script", fullName: "script|exists", Arity: -3, Flags: NoScript,
 				ACL: []string{"slow", "scripting"}, Tips: []string{"request_policy:all_shards", "response_policy:agg_logical_and"},
 				Group: "scripting", Since: "2.6.0", Complexity: "O(N)",
 				Args: []Arg{{Name: "sha1", Type: StringArg, Flags: Multiple}},
 			},
 			{
-				Name: "flush", Parent: "script", full: "script|flush", Arity: -2, Flags: NoScript,
+				Name: "flush", Parent: "script", fullName: "script|flush", Arity: -2, Flags: NoScript,
 				ACL: []string{"slow", "scripting"}, Tips: []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
 				Group: "scripting", Since: "2.6.0", History: []string{"6.2.0"}, Complexity: "O(N)",
 				Args: []Arg{{Name: "async", Type: OneOf, Since: "6.2.0", Flags: Optional, Args: []Arg{{Name: "async", Type: PureToken, Token: "ASYNC"}, {Name: "sync", Type: PureToken, Token: "SYNC"}}}},
 			},
 			{
-				Name: "help", Parent: "script", full: "script|help", Arity: 2, Flags: Loading | Stale,
+				Name: "help", Parent: "script", fullName: "script|help", Arity: 2, Flags: Loading | Stale,
 				ACL:   []string{"slow", "scripting"},
 				Group: "scripting", Since: "5.0.0", Complexity: "O(1)",
 			},
 			{
-				Name: "kill", Parent: "script", full: "script|kill", Arity: 2, Flags: AllowBusy | NoScript,
+				Name: "kill", Parent: "script", fullName: "script|kill", Arity: 2, Flags: AllowBusy | NoScript,
 				ACL: []string{"slow", "scripting"}, Tips: []string{"request_policy:all_shards", "response_policy:one_succeeded"},
 				Group: "scripting", Since: "2.6.0", Complexity: "O(1)",
 			},
 			{
-				Name: "load", Parent: "script", full: "script|load", Arity: 3, Flags: NoScript | Stale,
+				Name: "load", Parent: "script", fullName: "script|load", Arity: 3, Flags: NoScript | Stale,
 				ACL: []string{"slow", "scripting"}, Tips: []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
 				Group: "scripting", Since: "2.6.0", Complexity: "O(N)",
 				Args: []Arg{{Name: "script", Type: StringArg}},

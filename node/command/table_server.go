@@ -10,19 +10,19 @@ var serverTable = []Spec{
 		Group: "server", Since: "6.0.0",
 		Subs: []*Spec{
 			{
-				Name: "cat", Parent: "acl", full: "acl|cat", Arity: -2, Flags: Loading | NoScript | Stale,
+				Name: "cat", Parent: "acl", fullName: "acl|cat", Arity: -2, Flags: Loading | NoScript | Stale,
 				ACL:   []string{"slow"},
 				Group: "server", Since: "6.0.0", Complexity: "O(1)",
 				Args: []Arg{{Name: "categoryname", Type: StringArg, Flags: Optional}},
 			},
 			{
-				Name: "deluser", Parent: "acl", full: "acl|deluser", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
+				Name: "deluser", Parent: "acl", fullName: "acl|deluser", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
 				ACL:   []string{"admin", "slow", "dangerous"},
 				Group: "server", Since: "6.0.0", Complexity: "O(1)",
 				Args: []Arg{{Name: "username", Type: StringArg, Flags: Multiple}},
 			},
 			{
-				Name: "dryrun", Parent: "acl", full: "acl|dryrun", Arity: -4, Flags: Admin | Loading | NoScript | Stale,
+				Name: "dryrun", Parent: "acl", fullName: "acl|dryrun", Arity: -4, Flags: Admin | Loading | NoScript | Stale,
 				ACL:   []string{"admin", "slow", "dangerous"},
 				Group: "server", Since: "7.0.0", Complexity: "O(1)",
 				Args: []Arg{
@@ -32,45 +32,45 @@ var serverTable = []Spec{
 				},
 			},
 			{
-				Name: "genpass", Parent: "acl", full: "acl|genpass", Arity: -2, Flags: Loading | NoScript | Stale,
+				Name: "genpass", Parent: "acl", fullName: "acl|genpass", Arity: -2, Flags: Loading | NoScript | Stale,
 				ACL:   []string{"slow"},
 				Group: "server", Since: "6.0.0", Complexity: "O(1)",
 				Args: []Arg{{Name: "bits", Type: IntegerArg, Flags: Optional}},
 			},
 			{
-				Name: "getuser", Parent: "acl", full: "acl|getuser", Arity: 3, Flags: Admin | Loading | NoScript | Stale,
+				Name: "getuser", Parent: "acl", fullName: "acl|getuser", Arity: 3, Flags: Admin | Loading | NoScript | Stale,
 				ACL:   []string{"admin", "slow", "dangerous"},
 				Group: "server", Since: "6.0.0", History: []string{"6.2.0", "7.0.0"}, Complexity: "O(N)",
 				Args: []Arg{{Name: "username", Type: StringArg}},
 			},
 			{
-				Name: "help", Parent: "acl", full: "acl|help", Arity: 2, Flags: Loading | Stale,
+				Name: "help", Parent: "acl", fullName: "acl|help", Arity: 2, Flags: Loading | Stale,
 				ACL:   []string{"slow"},
 				Group: "server", Since: "6.0.0", Complexity: "O(1)",
 			},
 			{
-				Name: "list", Parent: "acl", full: "acl|list", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
+				Name: "list", Parent: "acl", fullName: "acl|list", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
 				ACL:   []string{"admin", "slow", "dangerous"},
 				Group: "server", Since: "6.0.0", Complexity: "O(N)",
 			},
 			{
-				Name: "load", Parent: "acl", full: "acl|load", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
+				Name: "load", Parent: "acl", fullName: "acl|load", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
 				ACL:   []string{"admin", "slow", "dangerous"},
 				Group: "server", Since: "6.0.0", Complexity: "O(N)",
 			},
 			{
-				Name: "log", Parent: "acl", full: "acl|log", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
+				Name: "log", Parent: "acl", fullName: "acl|log", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
 				ACL:   []string{"admin", "slow", "dangerous"},
 				Group: "server", Since: "6.0.0", Complexity: "O(N)",
 				Args: []Arg{{Name: "operation", Type: OneOf, Flags: Optional, Args: []Arg{{Name: "count", Type: IntegerArg}, {Name: "reset", Type: PureToken, Token: "RESET"}}}},
 			},
 			{
-				Name: "save", Parent: "acl", full: "acl|save", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
+				Name: "save", Parent: "acl", fullName: "acl|save", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
 				ACL:   []string{"admin", "slow", "dangerous"},
 				Group: "server", Since: "6.0.0", Complexity: "O(N)",
 			},
 			{
-				Name: "setuser", Parent: "acl", full: "acl|setuser", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
+				Name: "setuser", Parent: "acl", fullName: "acl|setuser", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
 				ACL:   []string{"admin", "slow", "dangerous"},
 				Group: "server", Since: "6.0.0", History: []string{"6.2.0", "7.0.0"}, Complexity: "O(N)",
 				Args: []Arg{
@@ -79,12 +79,12 @@ var serverTable = []Spec{
 				},
 			},
 			{
-				Name: "users", Parent: "acl", full: "acl|users", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
+				Name: "users", Parent: "acl", fullName: "acl|users", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
 				ACL:   []string{"admin", "slow", "dangerous"},
 				Group: "server", Since: "6.0.0", Complexity: "O(N)",
 			},
 			{
-				Name: "whoami", Parent: "acl", full: "acl|whoami", Arity: 2, Flags: Loading | NoScript | Stale,
+				Name: "whoami", Parent: "acl", fullName: "acl|whoami", Arity: 2, Flags: Loading | NoScript | Stale,
 				ACL:   []string{"slow"},
 				Group: "server", Since: "6.0.0", Complexity: "O(1)",
 			},
@@ -107,39 +107,39 @@ var serverTable = []Spec{
 		Group: "server", Since: "2.8.13", Complexity: "O(N)",
 		Subs: []*Spec{
 			{
-				Name: "count", Parent: "command", full: "command|count", Arity: 2, Flags: Loading | Stale,
+				Name: "count", Parent: "command", fullName: "command|count", Arity: 2, Flags: Loading | Stale,
 				ACL:   []string{"slow", "connection"},
 				Group: "server", Since: "2.8.13", Complexity: "O(1)",
 			},
 			{
-				Name: "docs", Parent: "command", full: "command|docs", Arity: -2, Flags: Loading | Stale,
+				Name: "docs", Parent: "command", fullName: "command|docs", Arity: -2, Flags: Loading | Stale,
 				ACL: []string{"slow", "connection"}, Tips: []string{"nondeterministic_output_order"},
 				Group: "server", Since: "7.0.0", Complexity: "O(N)",
 				Args: []Arg{{Name: "command-name", Type: StringArg, Flags: Multiple | Optional}},
 			},
 			{
-				Name: "getkeys", Parent: "command", full: "command|getkeys", Arity: -4, Flags: Loading | Stale,
+				Name: "getkeys", Parent: "command", fullName: "command|getkeys", Arity: -4, Flags: Loading | Stale,
 				ACL:   []string{"slow", "connection"},
 				Group: "server", Since: "2.8.13", Complexity: "O(N)",
 			},
 			{
-				Name: "getkeysandflags", Parent: "command", full: "command|getkeysandflags", Arity: -4, Flags: Loading | Stale,
+				Name: "getkeysandflags", Parent: "command", fullName: "command|getkeysandflags", Arity: -4, Flags: Loading | Stale,
 				ACL:   []string{"slow", "connection"},
 				Group: "server", Since: "7.0.0", Complexity: "O(N)",
 			},
 			{
-				Name: "help", Parent: "command", full: "command|help", Arity: 2, Flags: Loading | Stale,
+				Name: "help", Parent: "command", fullName: "command|help", Arity: 2, Flags: Loading | Stale,
 				ACL:   []string{"slow", "connection"},
 				Group: "server", Since: "5.0.0", Complexity: "O(1)",
 			},
 			{
-				Name: "info", Parent: "command", full: "command|info", Arity: -2, Flags: Loading | Stale,
+				Name: "info", Parent: "command", fullName: "command|info", Arity: -2, Flags: Loading | Stale,
 				ACL: []string{"slow", "connection"}, Tips: []string{"nondeterministic_output_order"},
 				Group: "server", Since: "2.8.13", History: []string{"7.0.0"}, Complexity: "O(N)",
 				Args: []Arg{{Name: "command-name", Type: StringArg, Flags: Multiple | Optional}},
 			},
 			{
-				Name: "list", Parent: "command", full: "command|list", Arity: -2, Flags: Loading | Stale,
+				Name: "list", Parent: "command", fullName: "command|list", Arity: -2, Flags: Loading | Stale,
 				ACL: []string{"slow", "connection"}, Tips: []string{"nondeterministic_output_order"},
 				Group: "server", Since: "7.0.0", Complexity: "O(N)",
 				Args: []Arg{{Name: "filterby", Type: OneOf, Token: "FILTERBY", Flags: Optional, Args: []Arg{{Name: "module-name", Type: StringArg, Token: "MODULE"}, {Name: "category", Type: StringArg, Token: "ACLCAT"}, {Name: "pattern", Type: PatternArg, Token: "PATTERN"}}}},
@@ -152,28 +152,28 @@ var serverTable = []Spec{
 		Group: "server", Since: "2.0.0",
 		Subs: []*Spec{
 			{
-				Name: "get", Parent: "config", full: "config|get", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
+				Name: "get", Parent: "config", fullName: "config|get", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
 				ACL:   []string{"admin", "slow", "dangerous"},
 				Group: "server", Since: "2.0.0", History: []string{"7.0.0"}, Complexity: "O(N)",
 				Args: []Arg{{Name: "parameter", Type: BlockArg, Flags: Multiple, Args: []Arg{{Name: "parameter", Type: StringArg}}}},
 			},
 			{
-				Name: "help", Parent: "config", full: "config|help", Arity: 2, Flags: Loading | Stale,
+				Name: "help", Parent: "config", fullName: "config|help", Arity: 2, Flags: Loading | Stale,
 				ACL:   []string{"slow"},
 				Group: "server", Since: "5.0.0", Complexity: "O(1)",
 			},
 			{
-				Name: "resetstat", Parent: "config", full: "config|resetstat", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
+				Name: "resetstat", Parent: "config", fullName: "config|resetstat", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
 				ACL:   []string{"admin", "slow", "dangerous"},
 				Group: "server", Since: "2.0.0", Complexity: "O(1)",
 			},
 			{
-				Name: "rewrite", Parent: "config", full: "config|rewrite", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
+				Name: "rewrite", Parent: "config", fullName: "config|rewrite", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
 				ACL:   []string{"admin", "slow", "dangerous"},
 				Group: "server", Since: "2.8.0", Complexity: "O(1)",
 			},
 			{
-				Name: "set", Parent: "config", full: "config|set", Arity: -4, Flags: Admin | Loading | NoScript | Stale,
+				Name: "set", Parent: "config", fullName: "config|set", Arity: -4, Flags: Admin | Loading | NoScript | Stale,
 				ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
 				Group: "server", Since: "2.0.0", History: []string{"7.0.0"}, Complexity: "O(N)",
 				Args: []Arg{{Name: "parameter_value", Type: BlockArg, Flags: Multiple, Args: []Arg{{Name: "parameter", Type: StringArg}, {Name: "value", Type: StringArg}}}},
@@ -229,40 +229,40 @@ var serverTable = []Spec{
 		Group: "server", Since: "2.8.13",
 		Subs: []*Spec{
 			{
-				Name: "doctor", Parent: "latency", full: "latency|doctor", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
+				Name: "doctor", Parent: "latency", fullName: "latency|doctor", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
 				ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"nondeterministic_output", "request_policy:all_nodes", "response_policy:special"},
 				Group: "server", Since: "2.8.13", Complexity: "O(1)",
 			},
 			{
-				Name: "graph", Parent: "latency", full: "latency|graph", Arity: 3, Flags: Admin | Loading | NoScript | Stale,
+				Name: "graph", Parent: "latency", fullName: "latency|graph", Arity: 3, Flags: Admin | Loading | NoScript | Stale,
 				ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"nondeterministic_output", "request_policy:all_nodes", "response_policy:special"},
 				Group: "server", Since: "2.8.13", Complexity: "O(1)",
 				Args: []Arg{{Name: "event", Type: StringArg}},
 			},
 			{
-				Name: "help", Parent: "latency", full: "latency|help", Arity: 2, Flags: Loading | Stale,
+				Name: "help", Parent: "latency", fullName: "latency|help", Arity: 2, Flags: Loading | Stale,
 				ACL:   []string{"slow"},
 				Group: "server", Since: "2.8.13", Complexity: "O(1)",
 			},
 			{
-				Name: "histogram", Parent: "latency", full: "latency|histogram", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
+				Name: "histogram", Parent: "latency", fullName: "latency|histogram", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
 				ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"nondeterministic_output", "request_policy:all_nodes", "response_policy:special"},
 				Group: "server", Since: "7.0.0", Complexity: "O(N)",
 				Args: []Arg{{Name: "command", Type: StringArg, Flags: Multiple | Optional}},
 			},
 			{
-				Name: "history", Parent: "latency", full: "latency|history", Arity: 3, Flags: Admin | Loading | NoScript | Stale,
+				Name: "history", Parent: "latency", fullName: "latency|history", Arity: 3, Flags: Admin | Loading | NoScript | Stale,
 				ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"nondeterministic_output", "request_policy:all_nodes", "response_policy:special"},
 				Group: "server", Since: "2.8.13", Complexity: "O(1)",
 				Args: []Arg{{Name: "event", Type: StringArg}},
 			},
 			{
-				Name: "latest", Parent: "latency", full: "latency|latest", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
+				Name: "latest", Parent: "latency", fullName: "latency|latest", Arity: 2, Flags: Admin | Loading | NoScript | Stale,
 				ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"nondeterministic_output", "request_policy:all_nodes", "response_policy:special"},
 				Group: "server", Since: "2.8.13", Complexity: "O(1)",
 			},
 			{
-				Name: "reset", Parent: "latency", full: "latency|reset", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
+				Name: "reset", Parent: "latency", fullName: "latency|reset", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
 				ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
 				Group: "server", Since: "2.8.13", Complexity: "O(1)",
 				Args: []Arg{{Name: "event", Type: StringArg, Flags: Multiple | Optional}},
@@ -281,32 +281,32 @@ var serverTable = []Spec{
 		Group: "server", Since: "4.0.0",
 		Subs: []*Spec{
 			{
-				Name: "doctor", Parent: "memory", full: "memory|doctor", Arity: 2,
+				Name: "doctor", Parent: "memory", fullName: "memory|doctor", Arity: 2,
 				ACL: []string{"slow"}, Tips: []string{"nondeterministic_output", "request_policy:all_shards", "response_policy:special"},
 				Group: "server", Since: "4.0.0", Complexity: "O(1)",
 			},
 			{
-				Name: "help", Parent: "memory", full: "memory|help", Arity: 2, Flags: Loading | Stale,
+				Name: "help", Parent: "memory", fullName: "memory|help", Arity: 2, Flags: Loading | Stale,
 				ACL:   []string{"slow"},
 				Group: "server", Since: "4.0.0", Complexity: "O(1)",
 			},
 			{
-				Name: "malloc-stats", Parent: "memory", full: "memory|malloc-stats", Arity: 2,
+				Name: "malloc-stats", Parent: "memory", fullName: "memory|malloc-stats", Arity: 2,
 				ACL: []string{"slow"}, Tips: []string{"nondeterministic_output", "request_policy:all_shards", "response_policy:special"},
 				Group: "server", Since: "4.0.0",
 			},
 			{
-				Name: "purge", Parent: "memory", full: "memory|purge", Arity: 2,
+				Name: "purge", Parent: "memory", fullName: "memory|purge", Arity: 2,
 				ACL: []string{"slow"}, Tips: []string{"request_policy:all_shards", "response_policy:all_succeeded"},
 				Group: "server", Since: "4.0.0",
 			},
 			{
-				Name: "stats", Parent: "memory", full: "memory|stats", Arity: 2,
+				Name: "stats", Parent: "memory", fullName: "memory|stats", Arity: 2,
 				ACL: []string{"slow"}, Tips: []string{"nondeterministic_output", "request_policy:all_shards", "response_policy:special"},
 				Group: "server", Since: "4.0.0", Complexity: "O(1)",
 			},
 			{
-				Name: "usage", Parent: "memory", full: "memory|usage", Arity: -3, Flags: ReadOnly,
+				Name: "usage", Parent: "memory", fullName: "memory|usage", Arity: -3, Flags: ReadOnly,
 				ACL:      []string{"read", "slow"},
 				FirstKey: 2, LastKey: 2, Step: 1,
 				KeySpecs: []KeySpec{{Flags: KeyRO, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -324,17 +324,17 @@ var serverTable = []Spec{
 		Group: "server", Since: "4.0.0",
 		Subs: []*Spec{
 			{
-				Name: "help", Parent: "module", full: "module|help", Arity: 2, Flags: Loading | Stale,
+				Name: "help", Parent: "module", fullName: "module|help", Arity: 2, Flags: Loading | Stale,
 				ACL:   []string{"slow"},
 				Group: "server", Since: "5.0.0", Complexity: "O(1)",
 			},
 			{
-				Name: "list", Parent: "module", full: "module|list", Arity: 2, Flags: Admin | NoScript,
+				Name: "list", Parent: "module", fullName: "module|list", Arity: 2, Flags: Admin | NoScript,
 				ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"nondeterministic_output_order"},
 				Group: "server", Since: "4.0.0", Complexity: "O(N)",
 			},
 			{
-				Name: "load", Parent: "module", full: "module|load", Arity: -3, Flags: Admin | NoAsyncLoading | NoScript | Protected,
+				Name: "load", Parent: "module", fullName: "module|load", Arity: -3, Flags: Admin | NoAsyncLoading | NoScript | Protected,
 				ACL:   []string{"admin", "slow", "dangerous"},
 				Group: "server", Since: "4.0.0", Complexity: "O(1)",
 				Args: []Arg{
@@ -343,7 +343,7 @@ var serverTable = []Spec{
 				},
 			},
 			{
-				Name: "loadex", Parent: "module", full: "module|loadex", Arity: -3, Flags: Admin | NoAsyncLoading | NoScript | Protected,
+				Name: "loadex", Parent: "module", fullName: "module|loadex", Arity: -3, Flags: Admin | NoAsyncLoading | NoScript | Protected,
 				ACL:   []string{"admin", "slow", "dangerous"},
 				Group: "server", Since: "7.0.0", Complexity: "O(1)",
 				Args: []Arg{
@@ -353,7 +353,7 @@ var serverTable = []Spec{
 				},
 			},
 			{
-				Name: "unload", Parent: "module", full: "module|unload", Arity: 3, Flags: Admin | NoAsyncLoading | NoScript | Protected,
+				Name: "unload", Parent: "module", fullName: "module|unload", Arity: 3, Flags: Admin | NoAsyncLoading | NoScript | Protected,
 				ACL:   []string{"admin", "slow", "dangerous"},
 				Group: "server", Since: "4.0.0", Complexity: "O(1)",
 				Args: []Arg{{Name: "name", Type: StringArg}},
@@ -434,23 +434,23 @@ var serverTable = []Spec{
 		Group: "server", Since: "2.2.12",
 		Subs: []*Spec{
 			{
-				Name: "get", Parent: "slowlog", full: "slowlog|get", Arity: -2, Flags: Admin | Loading | Stale,
+				Name: "get", Parent: "slowlog", fullName: "slowlog|get", Arity: -2, Flags: Admin | Loading | Stale,
 				ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"request_policy:all_nodes", "nondeterministic_output"},
 				Group: "server", Since: "2.2.12", History: []string{"4.0.0"}, Complexity: "O(N)",
 				Args: []Arg{{Name: "count", Type: IntegerArg, Flags: Optional}},
 			},
 			{
-				Name: "help", Parent: "slowlog", full: "slowlog|help", Arity: 2, Flags: Loading | Stale,
+				Name: "help", Parent: "slowlog", fullName: "slowlog|help", Arity: 2, Flags: Loading | Stale,
 				ACL:   []string{"slow"},
 				Group: "server", Since: "6.2.0", Complexity: "O(1)",
 			},
 			{
-				Name: "len", Parent: "slowlog", full: "slowlog|len", Arity: 2, Flags: Admin | Loading | Stale,
+				Name: "len", Parent: "slowlog", fullName: "slowlog|len", Arity: 2, Flags: Admin | Loading | Stale,
 				ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"request_policy:all_nodes", "response_policy:agg_sum", "nondeterministic_output"},
 				Group: "server", Since: "2.2.12", Complexity: "O(1)",
 			},
 			{
-				Name: "reset", Parent: "slowlog", full: "slowlog|reset", Arity: 2, Flags: Admin | Loading | Stale,
+				Name: "reset", Parent: "slowlog", fullName: "slowlog|reset", Arity: 2, Flags: Admin | Loading | Stale,
 				ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
 				Group: "server", Since: "2.2.12", Complexity: "O(N)",
 			},

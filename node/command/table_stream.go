@@ -83,7 +83,7 @@ var streamTable = []Spec{
 		Group: "stream", Since: "5.0.0",
 		Subs: []*Spec{
 			{
-				Name: "create", Parent: "xgroup", full: "xgroup|create", Arity: -5, Flags: DenyOOM | Write,
+				Name: "create", Parent: "xgroup", fullName: "xgroup|create", Arity: -5, Flags: DenyOOM | Write,
 				ACL:      []string{"write", "stream", "slow"},
 				FirstKey: 2, LastKey: 2, Step: 1,
 				KeySpecs: []KeySpec{{Flags: KeyInsert | KeyRW, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -97,7 +97,7 @@ var streamTable = []Spec{
 				},
 			},
 			{
-				Name: "createconsumer", Parent: "xgroup", full: "xgroup|createconsumer", Arity: 5, Flags: DenyOOM | Write,
+				Name: "createconsumer", Parent: "xgroup", fullName: "xgroup|createconsumer", Arity: 5, Flags: DenyOOM | Write,
 				ACL:      []string{"write", "stream", "slow"},
 				FirstKey: 2, LastKey: 2, Step: 1,
 				KeySpecs: []KeySpec{{Flags: KeyInsert | KeyRW, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -109,7 +109,7 @@ var streamTable = []Spec{
 				},
 			},
 			{
-				Name: "delconsumer", Parent: "xgroup", full: "xgroup|delconsumer", Arity: 5, Flags: Write,
+				Name: "delconsumer", Parent: "xgroup", fullName: "xgroup|delconsumer", Arity: 5, Flags: Write,
 				ACL:      []string{"write", "stream", "slow"},
 				FirstKey: 2, LastKey: 2, Step: 1,
 				KeySpecs: []KeySpec{{Flags: KeyDelete | KeyRW, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -121,7 +121,7 @@ var streamTable = []Spec{
 				},
 			},
 			{
-				Name: "destroy", Parent: "xgroup", full: "xgroup|destroy", Arity: 4, Flags: Write,
+				Name: "destroy", Parent: "xgroup", fullName: "xgroup|destroy", Arity: 4, Flags: Write,
 				ACL:      []string{"write", "stream", "slow"},
 				FirstKey: 2, LastKey: 2, Step: 1,
 				KeySpecs: []KeySpec{{Flags: KeyDelete | KeyRW, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -132,12 +132,12 @@ var streamTable = []Spec{
 				},
 			},
 			{
-				Name: "help", Parent: "xgroup", full: "xgroup|help", Arity: 2, Flags: Loading | Stale,
+				Name: "help", Parent: "xgroup", fullName: "xgroup|help", Arity: 2, Flags: Loading | Stale,
 				ACL:   []string{"stream", "slow"},
 				Group: "stream", Since: "5.0.0", Complexity: "O(1)",
 			},
 			{
-				Name: "setid", Parent: "xgroup", full: "xgroup|setid", Arity: -5, Flags: Write,
+				Name: "setid", Parent: "xgroup", fullName: "xgroup|setid", Arity: -5, Flags: Write,
 				ACL:      []string{"write", "stream", "slow"},
 				FirstKey: 2, LastKey: 2, Step: 1,
 				KeySpecs: []KeySpec{{Flags: KeyRW | KeyUpdate, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -157,7 +157,7 @@ var streamTable = []Spec{
 		Group: "stream", Since: "5.0.0",
 		Subs: []*Spec{
 			{
-				Name: "consumers", Parent: "xinfo", full: "xinfo|consumers", Arity: 4, Flags: ReadOnly,
+				Name: "consumers", Parent: "xinfo", fullName: "xinfo|consumers", Arity: 4, Flags: ReadOnly,
 				ACL: []string{"read", "stream", "slow"}, Tips: []string{"nondeterministic_output"},
 				FirstKey: 2, LastKey: 2, Step: 1,
 				KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -168,7 +168,7 @@ var streamTable = []Spec{
 				},
 			},
 			{
-				Name: "groups", Parent: "xinfo", full: "xinfo|groups", Arity: 3, Flags: ReadOnly,
+				Name: "groups", Parent: "xinfo", fullName: "xinfo|groups", Arity: 3, Flags: ReadOnly,
 				ACL:      []string{"read", "stream", "slow"},
 				FirstKey: 2, LastKey: 2, Step: 1,
 				KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
@@ -176,12 +176,12 @@ var streamTable = []Spec{
 				Args: []Arg{{Name: "key", Type: KeyArg, Key: 1}},
 			},
 			{
-				Name: "help", Parent: "xinfo", full: "xinfo|help", Arity: 2, Flags: Loading | Stale,
+				Name: "help", Parent: "xinfo", fullName: "xinfo|help", Arity: 2, Flags: Loading | Stale,
 				ACL:   []string{"stream", "slow"},
 				Group: "stream", Since: "5.0.0", Complexity: "O(1)",
 			},
 			{
-				Name: "stream", Parent: "xinfo", full: "xinfo|stream", Arity: -3, Flags: ReadOnly,
+				Name: "stream", Parent: "xinfo", fullName: "xinfo|stream", Arity: -3, Flags: ReadOnly,
 				ACL:      []string{"read", "stream", "slow"},
 				FirstKey: 2, LastKey: 2, Step: 1,
 				KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},

@@ -42,16 +42,16 @@ func (s *Set) ApplyAs(c Caller, pairs []string, hook func(changed []string) erro
 		}
 	}
 	for i, row := range rows {
-		v, reason := s.read(row, pairs[2*i+1])
+		v, reason := s.parseValue(row, pairs[2*i+1])
 		if reason != "" {
 			restore()
 			return setFailed(lowerString(pairs[2*i]), reason)
 		}
-		s.values[row] = s.adjust(row, v)
+		s.values[row] = s.clamp(row, v)
 	}
 	var changed []string
 	for i, row := range rows {
-		if !s.values[row].equal(old[i]) || s.rows[row].traits&source != 0 {
+		if !s.values[row].equal(old[i]) || s.rows[row].flags&reloadsFile != 0 {
 			changed = append(changed, s.rows[row].name)
 		}
 	}
@@ -82,13 +82,13 @@ func (s *Set) settable(c Caller, pairs []string) ([]int, error) {
 		if !known {
 			return nil, fmt.Errorf(command.ErrConfigSetUnknownF, cString(pairs[i]))
 		}
-		traits := s.rows[row].traits
+		traits := s.rows[row].flags
 		switch {
-		case traits&fixed != 0:
+		case traits&immutable != 0:
 			return nil, setFailed(pairs[i], "can't set immutable config")
-		case traits&guarded != 0 && !s.unguarded(c):
+		case traits&protected != 0 && !s.allowsProtected(c):
 			return nil, setFailed(pairs[i], "can't set protected config")
-		case traits&unready != 0 && c.Loading:
+		case traits&denyLoading != 0 && c.Loading:
 			return nil, errors.New(s.Named(command.ErrLoading))
 		case seen[name]:
 			return nil, setFailed(pairs[i], "duplicate parameter")
@@ -99,8 +99,8 @@ func (s *Set) settable(c Caller, pairs []string) ([]int, error) {
 	return rows, nil
 }
 
-// unguarded reports whether enable-protected-configs lets this client through.
-func (s *Set) unguarded(c Caller) bool {
+// allowsProtected reports whether enable-protected-configs lets this client through.
+func (s *Set) allowsProtected(c Caller) bool {
 	allowed := s.String("enable-protected-configs")
 	return allowed == "yes" || allowed == "local" && c.Local
 }
@@ -108,13 +108,13 @@ func (s *Set) unguarded(c Caller) bool {
 // Secret reports whether a directive's value must be kept out of logs, MONITOR and SLOWLOG. It returns false for unknown names.
 func (s *Set) Secret(name string) bool {
 	i, known := s.index[lowerString(name)]
-	return known && s.rows[i].traits&secret != 0
+	return known && s.rows[i].flags&sensitive != 0
 }
 
-// read parses one value like CONFIG SET, which splits lists at every single space.
-func (s *Set) read(row int, val string) (value, string) {
+// parseValue parses one value like CONFIG SET, which splits lists at every single space.
+func (s *Set) parseValue(row int, val string) (value, string) {
 	d, args, old := s.rows[row], []string{val}, s.values[row]
-	if d.traits&multi != 0 {
+	if d.flags&multiArg != 0 {
 		args = nil
 		if val != "" {
 			args = strings.Split(val, " ")
@@ -126,8 +126,8 @@ func (s *Set) read(row int, val string) (value, string) {
 	return d.kind.parse(old, args)
 }
 
-// adjust brings a value into its range where Redis does so silently instead of refusing it.
-func (s *Set) adjust(row int, v value) value {
+// clamp brings a value into its range where Redis does so silently instead of refusing it.
+func (s *Set) clamp(row int, v value) value {
 	switch s.rows[row].name {
 	case "hz":
 		v.n = min(max(v.n, 1), 500)

@@ -164,7 +164,7 @@ func rewrites() []rewriteCase {
 		{conf: "# c\nPORT 5\nslave-read-only no\nmaxmemory 1000000\nhash-max-ziplist-value 1024\nslave-priority 7\n",
 			sets: [][]string{{"save", "5 5"}, {"maxmemory", "2gb"}, {"bind", "127.0.0.1"},
 				{"client-output-buffer-limit", "slave 1gb 1000 7"}, {"timeout", "5"}}},
-		{conf: "requirepass foo\nmasterauth \"a b\"\nrename-command get foo\nloglevel notice\nlogfile \"\"\n\n" + signature + "\n"},
+		{conf: "requirepass foo\nmasterauth \"a b\"\nrename-command get foo\nloglevel notice\nlogfile \"\"\n\n" + rewriteSignature + "\n"},
 		{conf: "timeout 7\n", sets: [][]string{{"requirepass", "secret \xff"}}},
 		{conf: "bind 127.0.0.1\nbind ::1\ntimeout 1\ntimeout 2\nhz 10\nunixsocketperm 755\n" +
 			"latency-tracking-info-percentiles 50 99 99.9\noom-score-adj-values 0 200 800\nnotify-keyspace-events \"\"\ndir .\n",
@@ -180,7 +180,7 @@ func rewrites() []rewriteCase {
 		{conf: "user default on nopass sanitize-payload ~* &* +@all\nmaxmemory 9223372036854775807\nmaxmemory-clients 0%\nsave\n"},
 		{conf: "\r\n port 0\r\ntimeout   \"5\"\r\n#x\r\n\"timeout\" 6\n",
 			sets: [][]string{{"latency-tracking-info-percentiles", ""}, {"save", ""}}},
-		{conf: "include x*\nsentinel\nINCLUDE y*\nRename-Command get x\n" + signature + "\n" + signature + "\n"},
+		{conf: "include x*\nsentinel\nINCLUDE y*\nRename-Command get x\n" + rewriteSignature + "\n" + rewriteSignature + "\n"},
 		{conf: "cluster-enabled yes\nproc-title-template \"{title} {{x} {port}\"\nlogfile \"\"\npidfile \"\"\nunixsocketperm 0\n" +
 			"oom-score-adj relative\nshutdown-on-sigint default\ncluster-announce-hostname \"\"\naclfile \"\"\n"},
 		{conf: "client-output-buffer-limit pubsub 1 1 1\nclient-output-buffer-limit normal 2 2 2\n# between\nbind * -::*\n" +

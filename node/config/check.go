@@ -9,7 +9,7 @@ import (
 // These functions check what single directives require beyond their kind. Each returns Redis's error text, or "" if the value is
 // good.
 
-func noDefrag(on bool) string {
+func rejectDefrag(on bool) string {
 	if !on {
 		return ""
 	}
@@ -17,8 +17,8 @@ func noDefrag(on bool) string {
 		"like the one shipped by default with the Redis source distribution"
 }
 
-// fileName returns the check for a name that must not contain a path.
-func fileName(directive string, mayBeEmpty bool, what string) func(string) string {
+// checkFileName returns the check for a name that must not contain a path.
+func checkFileName(directive string, mayBeEmpty bool, what string) func(string) string {
 	return func(s string) string {
 		switch {
 		case s == "" && !mayBeEmpty:
@@ -30,7 +30,7 @@ func fileName(directive string, mayBeEmpty bool, what string) func(string) strin
 	}
 }
 
-func notEmpty(directive string) func(string) string {
+func checkNotEmpty(directive string) func(string) string {
 	return func(s string) string {
 		if s == "" {
 			return directive + " can't be empty"
@@ -39,8 +39,8 @@ func notEmpty(directive string) func(string) string {
 	}
 }
 
-// ipAddress returns the check for an address of IP version 4 or 6.
-func ipAddress(family int) func(string) string {
+// checkIPAddress returns the check for an address of IP version 4 or 6.
+func checkIPAddress(family int) func(string) string {
 	return func(s string) string {
 		if ip, err := netip.ParseAddr(s); s == "" || err == nil && ip.Is4() == (family == 4) && ip.Zone() == "" {
 			return ""
@@ -49,7 +49,7 @@ func ipAddress(family int) func(string) string {
 	}
 }
 
-func hostName(s string) string {
+func checkHostName(s string) string {
 	if len(s) >= 256 {
 		return "Hostnames must be less than 256 characters"
 	}
@@ -62,8 +62,8 @@ func hostName(s string) string {
 	return ""
 }
 
-// nodeName returns the check for a name that has none of the forbidden characters.
-func nodeName(forbidden string) func(string) string {
+// checkNodeName returns the check for a name that has none of the forbidden characters.
+func checkNodeName(forbidden string) func(string) string {
 	return func(s string) string {
 		if strings.ContainsAny(s, forbidden) {
 			return "Announced human node name contained invalid character"
@@ -72,11 +72,11 @@ func nodeName(forbidden string) func(string) string {
 	}
 }
 
-func shutdownOn() enum {
+func shutdownModes() enum {
 	const save, noSave = 1, 2
 	return enum{
-		choices: []choice{{"default", 0}, {"save", save}, {"nosave", noSave}, {"now", 4}, {"force", 8}},
-		many:    true,
+		choices:   []choice{{"default", 0}, {"save", save}, {"nosave", noSave}, {"now", 4}, {"force", 8}},
+		isFlagSet: true,
 		check: func(n int64) string {
 			if n&(save|noSave) == save|noSave {
 				return "shutdown options SAVE and NOSAVE can't be used simultaneously"

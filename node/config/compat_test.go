@@ -309,8 +309,8 @@ func (o *oracle) rewritten(content, old string) string {
 // sortAppended sorts the lines after the last one that stems from the old file.
 func sortAppended(content, old string) string {
 	lines := strings.Split(content, "\n")
-	from := slices.Index(lines, signature) + 1
-	if strings.Contains(old, signature) {
+	from := slices.Index(lines, rewriteSignature) + 1
+	if strings.Contains(old, rewriteSignature) {
 		for from < len(lines) && lines[from] != "" {
 			from++
 		}

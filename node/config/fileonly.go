@@ -2,19 +2,19 @@ package config
 
 import "strings"
 
-// lineKind is a directive that exists in configuration files only.
-type lineKind struct {
-	name        string
-	least, most int // arguments; most < 0: any number
-	effect      Effect
-	take        func(l *loader, name string, line Line) error
+// fileDirective is a directive that exists in configuration files only.
+type fileDirective struct {
+	name             string
+	minArgs, maxArgs int // arguments; most < 0: any number
+	effect           Effect
+	load             func(l *loader, name string, line Line) error
 }
 
-func fileOnly() []lineKind {
+func fileOnlyDirectives() []fileDirective {
 	ignore := func(*loader, string, Line) error { return nil }
-	return []lineKind{
+	return []fileDirective{
 		{"include", 1, 1, Start, include},
-		{"rename-command", 2, 2, Start, keep},
+		{"rename-command", 2, 2, Start, storeLine},
 		{"user", 1, -1, Start, userLine},
 		{"loadmodule", 1, -1, Start, refuseModule},
 		{"sentinel", 0, -1, Start, sentinelLine},
@@ -25,8 +25,8 @@ func fileOnly() []lineKind {
 	}
 }
 
-// keep stores a line until the server asks for it.
-func keep(l *loader, name string, line Line) error {
+// storeLine stores a line until the server asks for it.
+func storeLine(l *loader, name string, line Line) error {
 	l.set.lines[name] = append(l.set.lines[name], line)
 	return nil
 }
@@ -48,7 +48,7 @@ func include(l *loader, _ string, line Line) error {
 	}
 	var all strings.Builder
 	for _, p := range paths {
-		if hiddenMatch(path, p) {
+		if matchedDotFile(path, p) {
 			continue
 		}
 		content, err := l.read(p)
@@ -60,8 +60,8 @@ func include(l *loader, _ string, line Line) error {
 	return l.load(all.String())
 }
 
-// hiddenMatch reports whether a wildcard matched a dot file, which glob(3) would leave out.
-func hiddenMatch(pattern, path string) bool {
+// matchedDotFile reports whether a wildcard matched a dot file, which glob(3) would leave out.
+func matchedDotFile(pattern, path string) bool {
 	base := func(s string) string { return s[strings.LastIndexByte(s, '/')+1:] }
 	return pattern != path && strings.HasPrefix(base(path), ".") && !strings.HasPrefix(base(pattern), ".")
 }
@@ -86,5 +86,5 @@ func sentinelLine(l *loader, name string, line Line) error {
 	case !l.set.sentinel:
 		return line.Fatal("sentinel directive while not in sentinel mode")
 	}
-	return keep(l, name, line)
+	return storeLine(l, name, line)
 }

@@ -25,24 +25,24 @@ type Info struct {
 // Table describes every directive of a version: those that CONFIG knows, then those of files only.
 func Table(v version.Version) []Info {
 	var out []Info
-	s := standard()[v]()
+	s := baseSet()[v]()
 	for row, d := range s.rows {
 		if _, offered := s.index[d.name]; !offered {
 			continue
 		}
 		i := Info{Name: d.name, Default: d.def, Effect: d.effect,
-			Mutable: d.traits&fixed == 0, Protected: d.traits&guarded != 0, Secret: d.traits&secret != 0,
-			Hidden: d.traits&hidden != 0, DenyLoading: d.traits&unready != 0}
+			Mutable: d.flags&immutable == 0, Protected: d.flags&protected != 0, Secret: d.flags&sensitive != 0,
+			Hidden: d.flags&hidden != 0, DenyLoading: d.flags&denyLoading != 0}
 		if d.alias != "" {
 			i.Aliases = []string{d.alias}
 		}
-		if name := s.more[row]; name != "" {
+		if name := s.newerNames[row]; name != "" {
 			i.Aliases = append(i.Aliases, name)
 		}
 		d.kind.describe(&i)
 		out = append(out, i)
 	}
-	for _, d := range fileOnly() {
+	for _, d := range fileOnlyDirectives() {
 		out = append(out, Info{Name: d.name, Kind: "line", FileOnly: true, Effect: d.effect})
 	}
 	return out

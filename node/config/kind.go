@@ -35,8 +35,8 @@ type outLine struct {
 	force bool
 }
 
-// same compares a word given by the user with one of ours, which is in lower case. It ignores case.
-func same(given, word string) bool { return lowerString(cString(given)) == word }
+// equalFold compares a word given by the user with one of ours, which is in lower case. It ignores case.
+func equalFold(given, word string) bool { return lowerString(cString(given)) == word }
 
 // yesNo is a switch.
 type yesNo struct {
@@ -44,8 +44,8 @@ type yesNo struct {
 }
 
 func (k yesNo) parse(_ value, args []string) (value, string) {
-	on := same(args[0], "yes")
-	if !on && !same(args[0], "no") {
+	on := equalFold(args[0], "yes")
+	if !on && !equalFold(args[0], "no") {
 		return value{}, "argument must be 'yes' or 'no'"
 	}
 	if k.check != nil {
@@ -74,9 +74,9 @@ func (yesNo) describe(i *Info) { i.Kind, i.Values = "yes/no", []string{"yes", "n
 
 // text is a string. If absent is set, "" means no value, and CONFIG REWRITE leaves the directive out; otherwise it writes "".
 type text struct {
-	absent bool
-	binary bool // may hold NULs; other strings end at the first one
-	check  func(s string) (reason string)
+	emptyIsUnset bool
+	binary       bool // may hold NULs; other strings end at the first one
+	check        func(s string) (reason string)
 }
 
 func (k text) parse(_ value, args []string) (value, string) {
@@ -95,7 +95,7 @@ func (k text) parse(_ value, args []string) (value, string) {
 func (text) show(v value) string { return v.s }
 
 func (k text) rewrite(name string, v, def value) []outLine {
-	if k.absent && v.s == "" {
+	if k.emptyIsUnset && v.s == "" {
 		return nil
 	}
 	return []outLine{{name + " " + resp.Quote(v.s), v.s != def.s}}
@@ -111,13 +111,13 @@ type choice struct {
 
 // enum is one word out of several, or, with many, a set of words that are flags.
 type enum struct {
-	choices []choice
-	many    bool
-	check   func(n int64) (reason string)
+	choices   []choice
+	isFlagSet bool
+	check     func(n int64) (reason string)
 }
 
-// words returns an enum of the words in list.
-func words(list ...string) enum {
+// enumOf returns an enum of the words in list.
+func enumOf(list ...string) enum {
 	var k enum
 	for i, w := range list {
 		k.choices = append(k.choices, choice{w, int64(i)})
@@ -128,14 +128,14 @@ func words(list ...string) enum {
 func (k enum) parse(_ value, args []string) (value, string) {
 	var n int64
 	for _, arg := range args {
-		at := slices.IndexFunc(k.choices, func(c choice) bool { return same(arg, c.word) })
+		at := slices.IndexFunc(k.choices, func(c choice) bool { return equalFold(arg, c.word) })
 		if at < 0 {
-			return value{}, k.complaint()
+			return value{}, k.errorText()
 		}
 		n |= k.choices[at].n
 	}
 	if len(args) == 0 {
-		return value{}, k.complaint()
+		return value{}, k.errorText()
 	}
 	if k.check != nil {
 		if reason := k.check(n); reason != "" {
@@ -145,7 +145,7 @@ func (k enum) parse(_ value, args []string) (value, string) {
 	return value{n: n}, ""
 }
 
-func (k enum) complaint() string {
+func (k enum) errorText() string {
 	return "argument(s) must be one of the following: " + strings.Join(k.list(), ", ")
 }
 
@@ -163,7 +163,7 @@ func (k enum) show(v value) string {
 		if c.n == v.n {
 			return c.word
 		}
-		if k.many && c.n != 0 && v.n&c.n == c.n {
+		if k.isFlagSet && c.n != 0 && v.n&c.n == c.n {
 			set = append(set, c.word)
 		}
 	}
@@ -176,7 +176,7 @@ func (k enum) rewrite(name string, v, def value) []outLine {
 
 func (k enum) describe(i *Info) {
 	i.Kind, i.Values = "enum", k.list()
-	if k.many {
+	if k.isFlagSet {
 		i.Kind = "flags"
 	}
 }

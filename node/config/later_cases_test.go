@@ -33,7 +33,7 @@ func laterAttempts(v version.Version) (all [][]string) {
 		one(name, "yes", "no")
 	}
 	for _, i := range Table(v) {
-		if i.Kind == "integer" && i.Mutable && i.Max != anyUint64 {
+		if i.Kind == "integer" && i.Mutable && i.Max != maxUint64 {
 			one(i.Name, strconv.FormatInt(i.Min-1, 10)) // the error names both bounds
 		}
 	}

@@ -11,51 +11,51 @@ import (
 type notation int
 
 const (
-	plain    notation = iota
-	memory            // 100, 1k (1000), 1kb (1024), … up to gb, any case
-	relative          // memory, or a percentage, which is kept as a negative number
-	octal             // file modes
+	plainNotation   notation = iota
+	memoryNotation           // 100, 1k (1000), 1kb (1024), … up to gb, any case
+	percentNotation          // memory, or a percentage, which is kept as a negative number
+	octalNotation            // file modes
 )
 
 // number is an integer within bounds. unsigned ones are compared and shown as uint64.
 type number struct {
 	min, max int64
-	in       notation
+	notation notation
 	unsigned bool
 }
 
 // Bounds that occur often: Redis's C types.
 const (
-	anyInt32  = math.MaxInt32
-	anyInt64  = math.MaxInt64
-	anyUint64 = -1 // all bits set, for unsigned numbers
-	anyPort   = 65535
+	maxInt32  = math.MaxInt32
+	maxInt64  = math.MaxInt64
+	maxUint64 = -1 // all bits set, for unsigned numbers
+	maxPort   = 65535
 )
 
-// upTo returns a plain number from 0 to limit.
-func upTo(limit int64) number { return number{max: limit} }
+// numberUpTo returns a plain number from 0 to limit.
+func numberUpTo(limit int64) number { return number{max: limit} }
 
-// sizeOf returns an amount of memory from least to limit bytes.
-func sizeOf(least, limit int64) number {
-	return number{min: least, max: limit, in: memory, unsigned: true}
+// memoryBetween returns an amount of memory from least to limit bytes.
+func memoryBetween(least, limit int64) number {
+	return number{min: least, max: limit, notation: memoryNotation, unsigned: true}
 }
 
 func (k number) parse(_ value, args []string) (value, string) {
 	n, reason := k.read(args[0])
 	if reason == "" {
-		reason = k.bound(n)
+		reason = k.checkRange(n)
 	}
 	return value{n: n}, reason
 }
 
 func (k number) read(s string) (int64, string) {
-	switch k.in {
-	case memory:
+	switch k.notation {
+	case memoryNotation:
 		if n, ok := parseMemory(s); ok {
 			return n, ""
 		}
 		return 0, "argument must be a memory value"
-	case relative:
+	case percentNotation:
 		if n, ok := parseMemory(s); ok {
 			return n, ""
 		}
@@ -65,7 +65,7 @@ func (k number) read(s string) (int64, string) {
 			}
 		}
 		return 0, "argument must be a memory or percent value"
-	case octal:
+	case octalNotation:
 		if n, rest, over := cInt(s, 8); rest == "" && !over {
 			return n, ""
 		}
@@ -77,18 +77,18 @@ func (k number) read(s string) (int64, string) {
 	return 0, "argument couldn't be parsed into an integer"
 }
 
-// bound returns why n is out of bounds, "" if it is not.
-func (k number) bound(n int64) string {
+// checkRange returns why n is out of bounds, "" if it is not.
+func (k number) checkRange(n int64) string {
 	switch {
 	case k.unsigned && (uint64(n) < uint64(k.min) || uint64(n) > uint64(k.max)):
 		verb := "%d"
-		if k.in == octal {
+		if k.notation == octalNotation {
 			verb = "%o"
 		}
 		return fmt.Sprintf("argument must be between "+verb+" and "+verb+" inclusive", uint64(k.min), uint64(k.max))
 	case k.unsigned:
 		return ""
-	case k.in == relative && n < 0:
+	case k.notation == percentNotation && n < 0:
 		if n < k.min {
 			return fmt.Sprintf("percentage argument must be less or equal to %d", -k.min)
 		}
@@ -100,11 +100,11 @@ func (k number) bound(n int64) string {
 
 func (k number) show(v value) string {
 	switch {
-	case k.in == relative && v.n < 0:
+	case k.notation == percentNotation && v.n < 0:
 		return strconv.FormatInt(-v.n, 10) + "%"
-	case k.in == memory || k.in == relative:
+	case k.notation == memoryNotation || k.notation == percentNotation:
 		return strconv.FormatUint(uint64(v.n), 10)
-	case k.in == octal:
+	case k.notation == octalNotation:
 		return strconv.FormatInt(v.n, 8)
 	}
 	return strconv.FormatInt(v.n, 10)
@@ -112,14 +112,14 @@ func (k number) show(v value) string {
 
 func (k number) rewrite(name string, v, def value) []outLine {
 	shown := k.show(v)
-	if k.in == memory || k.in == relative && v.n >= 0 {
-		shown = shortMemory(uint64(v.n))
+	if k.notation == memoryNotation || k.notation == percentNotation && v.n >= 0 {
+		shown = formatMemory(uint64(v.n))
 	}
 	return []outLine{{name + " " + shown, v.n != def.n}}
 }
 
 func (k number) describe(i *Info) {
-	i.Kind = [...]string{"integer", "memory", "memory or percent", "octal"}[k.in]
+	i.Kind = [...]string{"integer", "memory", "memory or percent", "octal"}[k.notation]
 	i.Min, i.Max, i.Unsigned = k.min, k.max, k.unsigned
 }
 
@@ -130,7 +130,7 @@ func ParseMemory(s string) (int64, bool) { return parseMemory(s) }
 // its maximum and lets the multiplication overflow; the bounds catch most of that.
 func parseMemory(s string) (int64, bool) {
 	s = cString(s)
-	u, unit, _ := digits(s, 10)
+	u, unit, _ := leadingDigits(s, 10)
 	factor := uint64(1)
 	switch lowerString(unit) {
 	case "", "b":
@@ -155,9 +155,9 @@ func parseMemory(s string) (int64, bool) {
 	return int64(u * factor), true
 }
 
-// shortMemory formats an amount with the largest binary unit that divides it. Redis writes amounts beyond int64 as negative ones,
+// formatMemory formats an amount with the largest binary unit that divides it. Redis writes amounts beyond int64 as negative ones,
 // which it then refuses to read; here they stay positive.
-func shortMemory(n uint64) string {
+func formatMemory(n uint64) string {
 	for _, u := range []struct {
 		size uint64
 		unit string

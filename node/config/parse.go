@@ -30,22 +30,22 @@ func ParseFor(usual version.Version, args []string, stdin io.Reader, readFile fu
 	begin := func(v version.Version, file string) *loader {
 		s := defaultOf(v)
 		row := s.row("speaks")
-		s.defaults[row], _ = s.read(row, usual.String())
+		s.defaults[row], _ = s.parseValue(row, usual.String())
 		s.values[row], s.file = s.defaults[row], file
 		if slices.Contains(args, "--sentinel") {
-			s.beSentinel()
+			s.applySentinelDefaults()
 		}
 		return &loader{set: s, readFile: readFile, glob: filepath.Glob}
 	}
 	l := begin(version.All, "")
-	content, err := l.gather(args, stdin)
+	content, err := l.readSources(args, stdin)
 	if err != nil {
 		return nil, err
 	}
 	// The version decides which directives exist, and any line may name it. So the text is read once more when it is known.
-	l.goOn = true
+	l.continueOnError = true
 	err = l.load(content)
-	err = cmp.Or(l.first, err)
+	err = cmp.Or(l.firstErr, err)
 	v, _ := version.Parse(l.set.String("speaks")) // the directive accepts nothing else
 	if v != version.All {
 		l = begin(v, l.set.file)
@@ -60,8 +60,8 @@ func ParseFor(usual version.Version, args []string, stdin io.Reader, readFile fu
 	return l.set, nil
 }
 
-// gather returns the text of the configuration file, of stdin and of the options, in that order.
-func (l *loader) gather(args []string, stdin io.Reader) (content string, err error) {
+// readSources returns the text of the configuration file, of stdin and of the options, in that order.
+func (l *loader) readSources(args []string, stdin io.Reader) (content string, err error) {
 	rest := args
 	if len(args) > 0 && !strings.HasPrefix(args[0], "-") {
 		rest = args[1:]
@@ -83,8 +83,8 @@ func (l *loader) gather(args []string, stdin io.Reader) (content string, err err
 	return content + "\n" + options, nil
 }
 
-// beSentinel sets the values that a sentinel starts with instead of the defaults.
-func (s *Set) beSentinel() {
+// applySentinelDefaults sets the values that a sentinel starts with instead of the defaults.
+func (s *Set) applySentinelDefaults() {
 	s.sentinel = true
 	s.values[s.row("port")].n = 26379
 	s.values[s.row("protected-mode")].n = 0
@@ -146,10 +146,10 @@ type loader struct {
 	readFile func(string) ([]byte, error)
 	glob     func(string) ([]string, error)
 	depth    int  // of includes
-	saved    bool // a save line has replaced the default save points
+	sawSave  bool // a save line has replaced the default save points
 
-	goOn  bool  // a wrong line of the main text doesn't end the reading: a later one may name the version
-	first error // what was wrong with the first such line
+	continueOnError bool  // a wrong line of the main text doesn't end the reading: a later one may name the version
+	firstErr        error // what was wrong with the first such line
 }
 
 const maxIncludes = 64
@@ -170,10 +170,10 @@ func (l *loader) load(content string) error {
 			continue
 		}
 		if err := l.line(Line{Num: i + 1, Text: text}); err != nil {
-			if !l.goOn || l.depth > 0 {
+			if !l.continueOnError || l.depth > 0 {
 				return err
 			}
-			l.first = cmp.Or(l.first, err)
+			l.firstErr = cmp.Or(l.firstErr, err)
 		}
 	}
 	s := l.set
@@ -181,7 +181,7 @@ func (l *loader) load(content string) error {
 		return &FatalError{Reason: "replicaof directive not allowed in cluster mode"}
 	}
 	hz := s.row("hz")
-	s.values[hz] = s.adjust(hz, s.values[hz])
+	s.values[hz] = s.clamp(hz, s.values[hz])
 	return nil
 }
 
@@ -199,11 +199,11 @@ func (l *loader) line(line Line) error {
 
 func (l *loader) directive(name string, line Line) error {
 	if row, known := l.set.index[name]; known {
-		return l.standard(row, line)
+		return l.setTableDirective(row, line)
 	}
-	for _, d := range fileOnly() {
-		if d.name == name && d.least <= len(line.Args) && (d.most < 0 || len(line.Args) <= d.most) {
-			return d.take(l, name, line)
+	for _, d := range fileOnlyDirectives() {
+		if d.name == name && d.minArgs <= len(line.Args) && (d.maxArgs < 0 || len(line.Args) <= d.maxArgs) {
+			return d.load(l, name, line)
 		}
 	}
 	if strings.Contains(name, ".") {
@@ -212,21 +212,21 @@ func (l *loader) directive(name string, line Line) error {
 	return line.Fatal("Bad directive or wrong number of arguments")
 }
 
-// standard sets a directive of the table.
-func (l *loader) standard(row int, line Line) error {
+// setTableDirective sets a directive of the table.
+func (l *loader) setTableDirective(row int, line Line) error {
 	s := l.set
 	d, args, old := s.rows[row], line.Args, s.values[row]
 	switch {
-	case d.traits&multi == 0 && len(args) != 1:
+	case d.flags&multiArg == 0 && len(args) != 1:
 		return line.Fatal("wrong number of arguments")
-	case d.traits&multi != 0 && len(args) == 1 && args[0] != "":
+	case d.flags&multiArg != 0 && len(args) == 1 && args[0] != "":
 		args, _ = resp.SplitArgs(args[0]) // all arguments may stand in one pair of quotes
 	}
 	if d.name == "save" {
-		if !l.saved {
+		if !l.sawSave {
 			old = value{}
 		}
-		l.saved = true
+		l.sawSave = true
 	}
 	v, reason := d.kind.parse(old, args)
 	if reason != "" {

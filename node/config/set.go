@@ -20,13 +20,13 @@ type Set struct {
 	// Users are the server's users, for CONFIG REWRITE. If it is nil, CONFIG REWRITE writes the users that the directives make.
 	Users *acl.Users
 
-	rows     []directive
-	defaults []value
-	values   []value
-	speaks   version.Version
-	index    map[string]int // every name and alias that the version has → row
-	rowOf    map[string]int // likewise for the program, which knows the directives of all versions
-	more     map[int]string // row → the name that a later version gave it
+	rows       []directive
+	defaults   []value
+	values     []value
+	version    version.Version
+	index      map[string]int // every name and alias that the version has → row
+	rowOf      map[string]int // likewise for the program, which knows the directives of all versions
+	newerNames map[int]string // row → the name that a later version gave it
 
 	file     string
 	sentinel bool
@@ -61,7 +61,7 @@ type OutputLimit struct {
 func Default() *Set { return defaultOf(version.All) }
 
 func defaultOf(v version.Version) *Set {
-	s := standard()[v]()
+	s := baseSet()[v]()
 	s.origins, s.lines = map[int]Line{}, map[string][]Line{}
 	cwd, err := filepath.Abs(".")
 	if err != nil {
@@ -69,27 +69,27 @@ func defaultOf(v version.Version) *Set {
 	}
 	dir := s.row("dir")
 	s.defaults = slices.Clone(s.defaults)
-	s.defaults[dir] = s.rows[dir].initial(cwd)
+	s.defaults[dir] = s.rows[dir].defaultValue(cwd)
 	s.values = slices.Clone(s.defaults)
 	return &s
 }
 
-// standard returns what all sets of a version begin with: the table, its index and the defaults. They are made once and must not be changed.
-var standard = sync.OnceValue(func() map[version.Version]func() Set {
+// baseSet returns what all sets of a version begin with: the table, its index and the defaults. They are made once and must not be changed.
+var baseSet = sync.OnceValue(func() map[version.Version]func() Set {
 	all := map[version.Version]func() Set{}
 	for _, v := range version.Spoken() {
-		all[v] = sync.OnceValue(func() Set { return standardOf(v) })
+		all[v] = sync.OnceValue(func() Set { return newBaseSet(v) })
 	}
 	return all
 })
 
-func standardOf(v version.Version) Set {
-	s := Set{speaks: v, index: make(map[string]int, 256), rowOf: make(map[string]int, 256), more: map[int]string{}}
+func newBaseSet(v version.Version) Set {
+	s := Set{version: v, index: make(map[string]int, 256), rowOf: make(map[string]int, 256), newerNames: map[int]string{}}
 	s.rows, s.defaults = make([]directive, 0, 256), make([]value, 0, 256)
 	add := func(d directive, offered bool) {
 		d = d.inVersion(v)
 		if !offered {
-			d.traits |= hidden
+			d.flags |= hidden
 		}
 		for _, name := range []string{d.name, d.alias} {
 			if name != "" {
@@ -99,10 +99,10 @@ func standardOf(v version.Version) Set {
 				s.index[name] = len(s.rows)
 			}
 		}
-		s.rows, s.defaults = append(s.rows, d), append(s.defaults, d.initial(""))
+		s.rows, s.defaults = append(s.rows, d), append(s.defaults, d.defaultValue(""))
 	}
-	for _, d := range append(slices.Concat(table()...), speaks()) {
-		add(d, d.remainsIn(v))
+	for _, d := range append(slices.Concat(table()...), speaksDirective()) {
+		add(d, d.existsIn(v))
 	}
 	for _, a := range additions() {
 		for _, d := range a.directives {
@@ -110,7 +110,7 @@ func standardOf(v version.Version) Set {
 		}
 		for name, older := range a.names {
 			if v.Offers(a.since) {
-				s.index[name], s.more[s.rowOf[older]] = s.rowOf[older], name
+				s.index[name], s.newerNames[s.rowOf[older]] = s.rowOf[older], name
 			}
 		}
 	}
@@ -118,11 +118,11 @@ func standardOf(v version.Version) Set {
 }
 
 // Speaks returns the version that the server is limited to.
-func (s *Set) Speaks() version.Version { return s.speaks }
+func (s *Set) Speaks() version.Version { return s.version }
 
 // Product returns the name that the server gives itself in replies: "Redis", or "Valkey" unless extended-redis-compatibility is on.
 func (s *Set) Product() string {
-	if s.speaks.IsValkey() && !s.Bool("extended-redis-compatibility") {
+	if s.version.IsValkey() && !s.Bool("extended-redis-compatibility") {
 		return "Valkey"
 	}
 	return "Redis"
@@ -131,13 +131,13 @@ func (s *Set) Product() string {
 // Named returns one of Redis's texts with Product in place of "Redis".
 func (s *Set) Named(text string) string { return strings.ReplaceAll(text, "Redis", s.Product()) }
 
-// initial parses the table's own default.
-func (d directive) initial(cwd string) value {
-	if _, isUpstream := d.kind.(upstream); isUpstream {
+// defaultValue parses the table's own default.
+func (d directive) defaultValue(cwd string) value {
+	if _, isUpstream := d.kind.(masterAddress); isUpstream {
 		return value{}
 	}
 	args := []string{d.def}
-	if d.traits&multi != 0 {
+	if d.flags&multiArg != 0 {
 		args = strings.Split(d.def, " ")
 	}
 	v, reason := d.kind.parse(value{s: cwd}, args)
@@ -235,7 +235,7 @@ func (s *Set) Bind() []string { return append([]string(nil), s.values[s.row("bin
 // NotifyFlags returns the letters of all enabled classes of keyspace events. CONFIG GET, and so String, abbreviates them to A,
 // which hides n.
 func (s *Set) NotifyFlags() string {
-	return eventClasses{}.spell(s.Int("notify-keyspace-events"))
+	return eventClasses{}.letters(s.Int("notify-keyspace-events"))
 }
 
 // Percentiles returns the value of "latency-tracking-info-percentiles".
@@ -279,7 +279,7 @@ const (
 // The server uses it for what only the server can find out, such as a dir that does not exist.
 func (s *Set) Fatal(name, reason string) *FatalError {
 	fatal := s.origins[s.row(name)].Fatal(reason)
-	fatal.Speaks = s.speaks
+	fatal.Speaks = s.version
 	return fatal
 }
 
@@ -290,7 +290,7 @@ func (s *Set) SetInternal(name, val string) error {
 	if !known {
 		return fmt.Errorf("config: no directive %q", name)
 	}
-	v, reason := s.read(i, val)
+	v, reason := s.parseValue(i, val)
 	if reason != "" {
 		return &ArgError{Name: s.rows[i].name, Reason: reason}
 	}
@@ -322,10 +322,10 @@ func (s *Set) Get(patterns ...string) []Pair {
 			continue
 		}
 		for i, d := range s.rows {
-			if d.traits&hidden != 0 {
+			if d.flags&hidden != 0 {
 				continue
 			}
-			for _, name := range []string{d.name, d.alias, s.more[i]} {
+			for _, name := range []string{d.name, d.alias, s.newerNames[i]} {
 				if name != "" && glob.Match(p, name, true) {
 					add(i, name)
 				}

@@ -87,7 +87,7 @@ func (bufferLimits) parse(old value, args []string) (value, string) {
 func limitClass(name string) int {
 	for class, names := range limitClasses() {
 		for _, n := range names {
-			if same(name, n) {
+			if equalFold(name, n) {
 				return class
 			}
 		}
@@ -110,7 +110,7 @@ func (bufferLimits) rewrite(name string, v, def value) []outLine {
 		l, d := v.list[class*3:class*3+3], def.list[class*3:class*3+3]
 		hard, _ := strconv.ParseUint(l[0], 10, 64) // both were formatted by parse
 		soft, _ := strconv.ParseUint(l[1], 10, 64)
-		words := []string{name, names[len(names)-1], shortMemory(hard), shortMemory(soft), l[2]}
+		words := []string{name, names[len(names)-1], formatMemory(hard), formatMemory(soft), l[2]}
 		lines = append(lines, outLine{strings.Join(words, " "), !slices.Equal(l, d)})
 	}
 	return lines
@@ -216,26 +216,26 @@ func (addresses) rewrite(name string, v, def value) []outLine {
 	case len(v.list) == 0:
 		return []outLine{{name + ` ""`, true}}
 	}
-	return []outLine{{name + " " + bareWords(v.list), true}}
+	return []outLine{{name + " " + joinQuoted(v.list), true}}
 }
 
 func (addresses) describe(i *Info) { i.Kind = "addresses" }
 
-// upstream is the kind of "replicaof": host and port of the master, or nothing.
-type upstream struct {
+// masterAddress is the kind of "replicaof": host and port of the master, or nothing.
+type masterAddress struct {
 	primary bool // errors use Valkey's word for the master
 }
 
-func (k upstream) parse(_ value, args []string) (value, string) {
+func (k masterAddress) parse(_ value, args []string) (value, string) {
 	if len(args) != 2 {
 		return value{}, "wrong number of arguments"
 	}
-	if same(args[0], "no") && same(args[1], "one") {
+	if equalFold(args[0], "no") && equalFold(args[1], "one") {
 		return value{}, ""
 	}
 	port, rest, _ := cInt(args[1], 10)
 	port = int64(int32(port)) // an int in Redis
-	if rest != "" || port < 0 || port > anyPort {
+	if rest != "" || port < 0 || port > maxPort {
 		if k.primary {
 			return value{}, "Invalid primary port"
 		}
@@ -244,27 +244,27 @@ func (k upstream) parse(_ value, args []string) (value, string) {
 	return value{list: []string{cString(args[0]), strconv.FormatInt(port, 10)}}, ""
 }
 
-func (upstream) show(v value) string { return strings.Join(v.list, " ") }
+func (masterAddress) show(v value) string { return strings.Join(v.list, " ") }
 
-func (upstream) rewrite(name string, v, _ value) []outLine {
+func (masterAddress) rewrite(name string, v, _ value) []outLine {
 	if len(v.list) == 0 {
 		return nil
 	}
-	return []outLine{{name + " " + bareWords(v.list), true}}
+	return []outLine{{name + " " + joinQuoted(v.list), true}}
 }
 
-func (upstream) describe(i *Info) { i.Kind = "host and port" }
+func (masterAddress) describe(i *Info) { i.Kind = "host and port" }
 
 // directory is the kind of "dir". Redis changes into it, so that each relative path starts from the previous one. Several nodes
 // may share one process, so here the absolute path is kept instead. The server must check whether it exists.
 type directory struct {
-	empty string // the error for "", if it is not that of the system
+	emptyError string // the error for "", if it is not that of the system
 }
 
 func (k directory) parse(old value, args []string) (value, string) {
 	dir := cString(args[0])
 	if dir == "" {
-		return value{}, cmp.Or(k.empty, "No such file or directory")
+		return value{}, cmp.Or(k.emptyError, "No such file or directory")
 	}
 	if !filepath.IsAbs(dir) {
 		dir = filepath.Join(old.s, dir)
@@ -307,13 +307,13 @@ func (eventClasses) parse(_ value, args []string) (value, string) {
 // show abbreviates as Redis does, which hides n behind A.
 func (k eventClasses) show(v value) string {
 	if v.n&allEvents == allEvents {
-		return "A" + k.spell(v.n&^(allEvents|1<<strings.IndexByte(eventLetters, 'n')))
+		return "A" + k.letters(v.n&^(allEvents|1<<strings.IndexByte(eventLetters, 'n')))
 	}
-	return k.spell(v.n)
+	return k.letters(v.n)
 }
 
-// spell returns the letters of all classes in n.
-func (eventClasses) spell(n int64) string {
+// letters returns the letters of all classes in n.
+func (eventClasses) letters(n int64) string {
 	var b strings.Builder
 	for i := range len(eventLetters) {
 		if n&(1<<i) != 0 {

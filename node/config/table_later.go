@@ -6,25 +6,25 @@ import (
 	"redislab/node/version"
 )
 
-// addition is what some releases added to the directives of Redis 7.0.
-type addition struct {
+// versionAdditions is what some releases added to the directives of Redis 7.0.
+type versionAdditions struct {
 	since      version.Version
 	directives []directive
 	names      map[string]string // further names of older directives
 }
 
-// notInNames are the characters that no version allows in the name of a cluster's node.
-const notInNames = "!#$%&()*+;<>?@[]^{|}~"
+// forbiddenNameChars are the characters that no version allows in the name of a cluster's node.
+const forbiddenNameChars = "!#$%&()*+;<>?@[]^{|}~"
 
 // additions returns the directives that came after Redis 7.0. The program can read them in every version; users can't.
-func additions() []addition {
-	absent := text{absent: true}
-	return []addition{
+func additions() []versionAdditions {
+	absent := text{emptyIsUnset: true}
+	return []versionAdditions{
 		{since: version.Redis72, directives: []directive{
-			{"set-max-listpack-entries", "", upTo(anyInt64), "128", Live, 0},
-			{"set-max-listpack-value", "", upTo(anyInt64), "64", Live, 0},
-			{"cluster-announce-human-nodename", "", text{absent: true, check: nodeName(notInNames + ":")}, "", Live, 0},
-			{"cluster-ping-interval", "", upTo(anyInt64), "0", Live, hidden},
+			{"set-max-listpack-entries", "", numberUpTo(maxInt64), "128", Live, 0},
+			{"set-max-listpack-value", "", numberUpTo(maxInt64), "64", Live, 0},
+			{"cluster-announce-human-nodename", "", text{emptyIsUnset: true, check: checkNodeName(forbiddenNameChars + ":")}, "", Live, 0},
+			{"cluster-ping-interval", "", numberUpTo(maxInt64), "0", Live, hidden},
 			{"locale-collate", "", text{}, "", Live, 0},
 		}},
 		{since: version.Redis74 | version.Valkey80, directives: []directive{
@@ -40,22 +40,22 @@ func additions() []addition {
 		}},
 		{since: version.Valkey80, directives: []directive{
 			{"availability-zone", "", text{binary: true}, "", Live, 0},
-			{"cluster-announce-client-ipv4", "", text{absent: true, check: ipAddress(4)}, "", Live, 0},
-			{"cluster-announce-client-ipv6", "", text{absent: true, check: ipAddress(6)}, "", Live, 0},
-			{"cluster-blacklist-ttl", "", number{max: anyUint64, unsigned: true}, "60", Live, 0},
+			{"cluster-announce-client-ipv4", "", text{emptyIsUnset: true, check: checkIPAddress(4)}, "", Live, 0},
+			{"cluster-announce-client-ipv6", "", text{emptyIsUnset: true, check: checkIPAddress(6)}, "", Live, 0},
+			{"cluster-blacklist-ttl", "", number{max: maxUint64, unsigned: true}, "60", Live, 0},
 			{"debug-context", "", text{}, "", Kept, hidden},
-			{"enable-debug-assert", "", yesNo{}, "no", Kept, hidden | fixed},
+			{"enable-debug-assert", "", yesNo{}, "no", Kept, hidden | immutable},
 			{"dual-channel-replication-enabled", "", yesNo{}, "no", Kept, 0},
-			{"events-per-io-thread", "", upTo(anyInt32), "2", Kept, 0},
+			{"events-per-io-thread", "", numberUpTo(maxInt32), "2", Kept, 0},
 			{"extended-redis-compatibility", "", yesNo{}, "no", Live, 0},
-			{"prefetch-batch-max-size", "", upTo(128), "16", Kept, 0},
-			{"unixsocketgroup", "", absent, "", Kept, fixed},
+			{"prefetch-batch-max-size", "", numberUpTo(128), "16", Kept, 0},
+			{"unixsocketgroup", "", absent, "", Kept, immutable},
 		}, names: map[string]string{"primaryauth": "masterauth", "primaryuser": "masteruser"}},
 	}
 }
 
-// remainsIn reports whether a version still has a directive of Redis 7.0.
-func (d directive) remainsIn(v version.Version) bool {
+// existsIn reports whether a version still has a directive of Redis 7.0.
+func (d directive) existsIn(v version.Version) bool {
 	return d.name != "lua-enable-deprecated-api" || v == version.All || v == version.Redis70
 }
 
@@ -63,15 +63,15 @@ func (d directive) remainsIn(v version.Version) bool {
 func (d directive) inVersion(v version.Version) directive {
 	switch {
 	case d.name == "aof-disable-auto-gc" && v.Behaves(version.Redis72):
-		d.traits |= hidden
+		d.flags |= hidden
 	case d.name == "loglevel" && v.Offers(version.Redis72):
-		d.kind = words("debug", "verbose", "notice", "warning", "nothing")
+		d.kind = enumOf("debug", "verbose", "notice", "warning", "nothing")
 	case d.name == "maxmemory-samples" && v != version.All && v.Behaves(version.Redis74|version.Valkey80):
 		d.kind = number{min: 1, max: 64}
 	case strings.HasSuffix(d.name, "key-file-pass") && v.Behaves(version.Redis74|version.Valkey80):
-		d.traits |= secret
+		d.flags |= sensitive
 	case d.name == "cluster-announce-human-nodename" && v == version.All: // real servers accept these too, and can't read their nodes.conf then
-		d.kind = text{absent: true, check: nodeName(notInNames + ": ,\t\r\n\"'")}
+		d.kind = text{emptyIsUnset: true, check: checkNodeName(forbiddenNameChars + ": ,\t\r\n\"'")}
 	case v.Behaves(version.Valkey80):
 		return d.inValkey()
 	}
@@ -89,26 +89,26 @@ func (d directive) inValkey() directive {
 	case "syslog-ident":
 		d.def = "valkey"
 	case "replicaof":
-		d.kind = upstream{primary: true}
+		d.kind = masterAddress{primary: true}
 	case "activedefrag":
-		d.kind = yesNo{check: func(on bool) string { return strings.ReplaceAll(noDefrag(on), "Redis ", "") }}
+		d.kind = yesNo{check: func(on bool) string { return strings.ReplaceAll(rejectDefrag(on), "Redis ", "") }}
 	case "cluster-announce-human-nodename":
-		d.kind = text{absent: true, check: nodeName(notInNames)}
+		d.kind = text{emptyIsUnset: true, check: checkNodeName(forbiddenNameChars)}
 	case "dir":
-		d.kind = directory{empty: "dir can't be empty"}
+		d.kind = directory{emptyError: "dir can't be empty"}
 	case "dbfilename":
-		d.kind = text{check: fileName(d.name, false, "filename")}
+		d.kind = text{check: checkFileName(d.name, false, "filename")}
 	case "cluster-config-file":
-		d.kind = text{check: notEmpty(d.name)}
+		d.kind = text{check: checkNotEmpty(d.name)}
 	}
 	return d
 }
 
-// speaks is this server's own directive. It is hidden, so that CONFIG GET * lists what the version does.
-func speaks() directive {
+// speaksDirective is this server's own directive. It is hidden, so that CONFIG GET * lists what the version does.
+func speaksDirective() directive {
 	var names []string
 	for _, v := range version.Spoken() {
 		names = append(names, v.String())
 	}
-	return directive{"speaks", "", words(names...), version.All.String(), Start, fixed | hidden}
+	return directive{"speaks", "", enumOf(names...), version.All.String(), Start, immutable | hidden}
 }

@@ -7,8 +7,8 @@ import (
 	"redislab/node/resp"
 )
 
-// bareWords joins words so that resp.SplitArgs can split them again, with quotes only around those that need them.
-func bareWords(words []string) string {
+// joinQuoted joins words so that resp.SplitArgs can split them again, with quotes only around those that need them.
+func joinQuoted(words []string) string {
 	out := make([]string, len(words))
 	for i, w := range words {
 		odd := func(r rune) bool { return r <= ' ' || r > '~' || r == '"' || r == '\'' }
@@ -41,7 +41,7 @@ func cInt(s string, base uint64) (v int64, rest string, over bool) {
 	if t != "" && (t[0] == '-' || t[0] == '+') {
 		t = t[1:]
 	}
-	u, tail, over := digits(t, base)
+	u, tail, over := leadingDigits(t, base)
 	if len(tail) == len(t) {
 		return 0, s, false
 	}
@@ -58,8 +58,8 @@ func cInt(s string, base uint64) (v int64, rest string, over bool) {
 	return int64(u), tail, over
 }
 
-// digits reads the number that s starts with. A value beyond uint64 is limited to its maximum.
-func digits(s string, base uint64) (u uint64, rest string, over bool) {
+// leadingDigits reads the number that s starts with. A value beyond uint64 is limited to its maximum.
+func leadingDigits(s string, base uint64) (u uint64, rest string, over bool) {
 	for s != "" && s[0] >= '0' && uint64(s[0]-'0') < base {
 		d := uint64(s[0] - '0')
 		if u > (math.MaxUint64-d)/base {

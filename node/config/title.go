@@ -45,8 +45,8 @@ func (s *Set) listenAddr() string {
 	return host + ":" + strconv.FormatInt(port, 10)
 }
 
-// procTitle checks a template: its variables must be known, and it must not be blank if the process's own title is.
-func procTitle(template string) string {
+// checkProcTitle checks a template: its variables must be known, and it must not be blank if the process's own title is.
+func checkProcTitle(template string) string {
 	_, ok := expandTitle(template, func(variable string) (string, bool) {
 		switch variable {
 		case "listen-addr", "config-file", "port", "tls-port":

@@ -28,12 +28,12 @@ func userLine(l *loader, name string, line Line) error {
 	case err != nil:
 		return refuse(1, err)
 	}
-	return keep(l, name, line)
+	return storeLine(l, name, line)
 }
 
 // defaultUser returns the users as they are before the "user" lines.
 func (s *Set) defaultUser() *acl.Users {
-	users := acl.NewUsers(command.Catalog(s.speaks, s.sentinel))
+	users := acl.NewUsers(command.Catalog(s.version, s.sentinel))
 	users.AllChannels = s.String("acl-pubsub-default") == "allchannels"
 	if pass := s.String("requirepass"); pass != "" {
 		users.SetPassword(pass)

@@ -16,8 +16,8 @@ func bitmapHandlers() map[string]command.Handler {
 	}
 }
 
-// bitOffset reads argument i as the offset of a bit. If width is not 0, "#n" stands for the n-th field of that many bits.
-func bitOffset(c *command.Ctx, i int, width int64) (offset int64, ok bool) {
+// bitOffsetArg reads argument i as the offset of a bit. If width is not 0, "#n" stands for the n-th field of that many bits.
+func bitOffsetArg(c *command.Ctx, i int, width int64) (offset int64, ok bool) {
 	a, scale := c.Argv[i], int64(1)
 	if len(a) > 0 && a[0] == '#' && width > 0 {
 		a, scale = a[1:], width
@@ -57,7 +57,7 @@ func bitAt(b []byte, i int64) int {
 }
 
 func setbit(c *command.Ctx) {
-	at, ok := bitOffset(c, 2, 0)
+	at, ok := bitOffsetArg(c, 2, 0)
 	if !ok {
 		return
 	}
@@ -80,7 +80,7 @@ func setbit(c *command.Ctx) {
 }
 
 func getbit(c *command.Ctx) {
-	at, ok := bitOffset(c, 2, 0)
+	at, ok := bitOffsetArg(c, 2, 0)
 	if !ok {
 		return
 	}
@@ -100,9 +100,9 @@ type bitRange struct{ from, to int64 }
 // bitUnit reads argument i, BIT or BYTE, and returns the number of bits in the unit. Without that argument the unit is a byte.
 func bitUnit(c *command.Ctx, i int) (unit int64, ok bool) {
 	switch {
-	case i >= len(c.Argv), is(c.Argv[i], "byte"):
+	case i >= len(c.Argv), isWord(c.Argv[i], "byte"):
 		return 8, true
-	case is(c.Argv[i], "bit"):
+	case isWord(c.Argv[i], "bit"):
 		return 1, true
 	}
 	c.Error(command.ErrSyntax)
@@ -110,17 +110,17 @@ func bitUnit(c *command.Ctx, i int) (unit int64, ok bool) {
 }
 
 const (
-	rangeBeforeKey = version.Redis74 | version.Valkey80 // BITCOUNT and BITPOS check their range even if there is no string
-	countToEnd     = version.Valkey80                   // BITCOUNT needs no end; it also checks the unit before the end
+	rangeCheckedFirstSince   = version.Redis74 | version.Valkey80 // BITCOUNT and BITPOS check their range even if there is no string
+	optionalBitcountEndSince = version.Valkey80                   // BITCOUNT needs no end; it also checks the unit before the end
 )
 
 // bitSpan is the range that BITCOUNT or BITPOS names, with both ends included.
 type bitSpan struct{ start, end, unit int64 }
 
-// spanAndString looks up the command's key and reads its range with parse, in the order in which the version finds errors. o is
+// lookupWithSpan looks up the command's key and reads its range with parse, in the order in which the version finds errors. o is
 // nil if the key does not exist. ok is false if an error has been replied.
-func spanAndString(c *command.Ctx, parse func(*command.Ctx) (bitSpan, bool)) (span bitSpan, o *store.Object, ok bool) {
-	if refusesSince(c, rangeBeforeKey) {
+func lookupWithSpan(c *command.Ctx, parse func(*command.Ctx) (bitSpan, bool)) (span bitSpan, o *store.Object, ok bool) {
+	if strictSince(c, rangeCheckedFirstSince) {
 		if span, ok = parse(c); ok {
 			o, ok = lookup(c, c.Argv[1], store.KindString)
 		}
@@ -151,14 +151,14 @@ func (s bitSpan) bits(n int) bitRange {
 	return bitRange{from * s.unit, to * s.unit}
 }
 
-// backwards reports whether BITCOUNT takes the range for empty, however long the string is.
-func (s bitSpan) backwards() bool { return s.start < 0 && s.end < 0 && s.start > s.end }
+// isReversed reports whether BITCOUNT takes the range for empty, however long the string is.
+func (s bitSpan) isReversed() bool { return s.start < 0 && s.end < 0 && s.start > s.end }
 
 func bitcount(c *command.Ctx) {
-	span, o, ok := spanAndString(c, bitcountSpan)
+	span, o, ok := lookupWithSpan(c, bitcountSpan)
 	switch {
 	case !ok:
-	case o == nil, span.backwards():
+	case o == nil, span.isReversed():
 		c.Int(0)
 	default:
 		b := o.Bytes()
@@ -167,14 +167,14 @@ func bitcount(c *command.Ctx) {
 }
 
 func bitcountSpan(c *command.Ctx) (span bitSpan, ok bool) {
-	if len(c.Argv) > 5 || len(c.Argv) == 3 && !c.Speaks.Offers(countToEnd) {
+	if len(c.Argv) > 5 || len(c.Argv) == 3 && !c.Speaks.Offers(optionalBitcountEndSince) {
 		c.Error(command.ErrSyntax)
 		return span, false
 	}
-	if !span.parse(c, 2, c.Speaks.Behaves(countToEnd)) {
+	if !span.parse(c, 2, c.Speaks.Behaves(optionalBitcountEndSince)) {
 		return span, false
 	}
-	if span.backwards() && !refusesSince(c, rangeBeforeKey) {
+	if span.isReversed() && !strictSince(c, rangeCheckedFirstSince) {
 		return span, true // even if the unit is invalid
 	}
 	span.unit, ok = bitUnit(c, 4)
@@ -211,7 +211,7 @@ func bitpos(c *command.Ctx) {
 		c.Error("ERR The bit argument must be 1 or 0.")
 		return
 	}
-	span, o, ok := spanAndString(c, bitposSpan)
+	span, o, ok := lookupWithSpan(c, bitposSpan)
 	if !ok {
 		return
 	}

@@ -11,25 +11,25 @@ import (
 type overflow uint8
 
 const (
-	wrap overflow = iota
-	saturate
-	fail
+	overflowWrap overflow = iota
+	overflowSaturate
+	overflowFail
 )
 
-// fieldOp is one operation of a BITFIELD.
-type fieldOp struct {
-	kind   byte // 'g' GET, 's' SET, 'i' INCRBY
-	signed bool
-	width  int
-	at     int64
-	arg    int64
-	over   overflow
+// bitfieldOp is one operation of a BITFIELD.
+type bitfieldOp struct {
+	kind     byte // 'g' GET, 's' SET, 'i' INCRBY
+	signed   bool
+	width    int
+	offset   int64
+	arg      int64
+	overflow overflow
 }
 
-func bitfield(c *command.Ctx)   { bitfieldWith(c, false) }
-func bitfieldRO(c *command.Ctx) { bitfieldWith(c, true) }
+func bitfield(c *command.Ctx)   { runBitfield(c, false) }
+func bitfieldRO(c *command.Ctx) { runBitfield(c, true) }
 
-func bitfieldWith(c *command.Ctx, readOnly bool) {
+func runBitfield(c *command.Ctx, readOnly bool) {
 	ops, last, ok := parseBitfield(c)
 	if !ok {
 		return
@@ -68,26 +68,26 @@ func bitfieldWith(c *command.Ctx, readOnly bool) {
 }
 
 // parseBitfield reads the operations; last is the highest bit that is written, -1 without one.
-func parseBitfield(c *command.Ctx) (ops []fieldOp, last int64, ok bool) {
+func parseBitfield(c *command.Ctx) (ops []bitfieldOp, last int64, ok bool) {
 	last = -1
-	over := wrap
+	over := overflowWrap
 	for i := 2; i < len(c.Argv); {
 		a, left := c.Argv[i], len(c.Argv)-i-1
-		if is(a, "overflow") && left >= 1 {
+		if isWord(a, "overflow") && left >= 1 {
 			if over, ok = parseOverflow(c, i+1); !ok {
 				return nil, 0, false
 			}
 			i += 2
 			continue
 		}
-		op := fieldOp{over: over}
+		op := bitfieldOp{overflow: over}
 		words := 4
 		switch {
-		case is(a, "get") && left >= 2:
+		case isWord(a, "get") && left >= 2:
 			op.kind, words = 'g', 3
-		case is(a, "set") && left >= 3:
+		case isWord(a, "set") && left >= 3:
 			op.kind = 's'
-		case is(a, "incrby") && left >= 3:
+		case isWord(a, "incrby") && left >= 3:
 			op.kind = 'i'
 		default:
 			c.Error(command.ErrSyntax)
@@ -97,7 +97,7 @@ func parseBitfield(c *command.Ctx) (ops []fieldOp, last int64, ok bool) {
 			return nil, 0, false
 		}
 		if op.kind != 'g' {
-			last = max(last, op.at+int64(op.width)-1)
+			last = max(last, op.offset+int64(op.width)-1)
 		}
 		ops = append(ops, op)
 		i += words
@@ -107,19 +107,19 @@ func parseBitfield(c *command.Ctx) (ops []fieldOp, last int64, ok bool) {
 
 func parseOverflow(c *command.Ctx, i int) (overflow, bool) {
 	switch a := c.Argv[i]; {
-	case is(a, "wrap"):
-		return wrap, true
-	case is(a, "sat"):
-		return saturate, true
-	case is(a, "fail"):
-		return fail, true
+	case isWord(a, "wrap"):
+		return overflowWrap, true
+	case isWord(a, "sat"):
+		return overflowSaturate, true
+	case isWord(a, "fail"):
+		return overflowFail, true
 	}
 	c.Error("ERR Invalid OVERFLOW type specified")
-	return wrap, false
+	return overflowWrap, false
 }
 
 // parse reads type, offset and value of the operation whose name is argument i.
-func (op *fieldOp) parse(c *command.Ctx, i int) (ok bool) {
+func (op *bitfieldOp) parse(c *command.Ctx, i int) (ok bool) {
 	t := c.Argv[i+1]
 	if len(t) > 1 && (t[0] == 'i' || t[0] == 'u') {
 		op.signed = t[0] == 'i'
@@ -131,7 +131,7 @@ func (op *fieldOp) parse(c *command.Ctx, i int) (ok bool) {
 		c.Error("ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.")
 		return false
 	}
-	if op.at, ok = bitOffset(c, i+2, int64(op.width)); !ok || op.kind == 'g' {
+	if op.offset, ok = bitOffsetArg(c, i+2, int64(op.width)); !ok || op.kind == 'g' {
 		return ok
 	}
 	op.arg, ok = intArg(c, i+3)
@@ -139,16 +139,16 @@ func (op *fieldOp) parse(c *command.Ctx, i int) (ok bool) {
 }
 
 // read returns the field as a number. Bits beyond the end of b are zeros.
-func (op *fieldOp) read(b []byte) int64 {
+func (op *bitfieldOp) read(b []byte) int64 {
 	var v uint64
 	for i := range int64(op.width) {
-		v = v<<1 | uint64(bitAt(b, op.at+i))
+		v = v<<1 | uint64(bitAt(b, op.offset+i))
 	}
-	return op.extend(v)
+	return op.fitToWidth(v)
 }
 
-// extend truncates a number to the field's width. In a signed field the top bit is the sign.
-func (op *fieldOp) extend(v uint64) int64 {
+// fitToWidth truncates a number to the field's width. In a signed field the top bit is the sign.
+func (op *bitfieldOp) fitToWidth(v uint64) int64 {
 	unused := 64 - op.width
 	if op.signed {
 		return int64(v<<unused) >> unused
@@ -156,9 +156,9 @@ func (op *fieldOp) extend(v uint64) int64 {
 	return int64(v << unused >> unused)
 }
 
-func (op *fieldOp) write(b []byte, v int64) {
+func (op *bitfieldOp) write(b []byte, v int64) {
 	for i := range int64(op.width) {
-		at := op.at + i
+		at := op.offset + i
 		bit := byte(v>>(int64(op.width)-1-i)) & 1
 		b[at>>3] = b[at>>3]&^(1<<(7-at&7)) | bit<<(7-at&7)
 	}
@@ -166,13 +166,13 @@ func (op *fieldOp) write(b []byte, v int64) {
 
 // run carries out the operation and replies. It reports whether that counts as a change: the field was written, and either its
 // value is another one now or the string was extended for it.
-func (op *fieldOp) run(c *command.Ctx, b []byte, grown bool) (changed bool) {
+func (op *bitfieldOp) run(c *command.Ctx, b []byte, grown bool) (changed bool) {
 	old := op.read(b)
 	if op.kind == 'g' {
 		c.Int(old)
 		return false
 	}
-	v, ok := op.next(old)
+	v, ok := op.newValue(old)
 	if !ok {
 		c.Null()
 		return false
@@ -183,11 +183,11 @@ func (op *fieldOp) run(c *command.Ctx, b []byte, grown bool) (changed bool) {
 		c.Int(v)
 	}
 	op.write(b, v)
-	return grown || op.extend(uint64(v)) != old
+	return grown || op.fitToWidth(uint64(v)) != old
 }
 
-// next returns the field's value after the operation. ok is false if the value does not fit and must not be written.
-func (op *fieldOp) next(old int64) (v int64, ok bool) {
+// newValue returns the field's value after the operation. ok is false if the value does not fit and must not be written.
+func (op *bitfieldOp) newValue(old int64) (v int64, ok bool) {
 	from, by := op.arg, int64(0)
 	if op.kind == 'i' {
 		from, by = old, op.arg
@@ -196,10 +196,10 @@ func (op *fieldOp) next(old int64) (v int64, ok bool) {
 	switch {
 	case way == 0:
 		return from + by, true
-	case op.over == fail:
+	case op.overflow == overflowFail:
 		return 0, false
-	case op.over == wrap:
-		return op.extend(uint64(from + by)), true
+	case op.overflow == overflowWrap:
+		return op.fitToWidth(uint64(from + by)), true
 	}
 	low, high := op.limits()
 	if way < 0 {
@@ -208,7 +208,7 @@ func (op *fieldOp) next(old int64) (v int64, ok bool) {
 	return high, true
 }
 
-func (op *fieldOp) limits() (low, high int64) {
+func (op *bitfieldOp) limits() (low, high int64) {
 	switch {
 	case op.signed && op.width == 64:
 		return math.MinInt64, math.MaxInt64
@@ -220,7 +220,7 @@ func (op *fieldOp) limits() (low, high int64) {
 
 // overflows reports on which side from+by leaves the field's limits: -1 below, +1 above, 0 if it fits. As in Redis, a negative
 // value for an unsigned field counts as a huge one, and so does a value so far below a signed field that high-from overflows.
-func (op *fieldOp) overflows(from, by int64) int {
+func (op *bitfieldOp) overflows(from, by int64) int {
 	low, high := op.limits()
 	switch {
 	case !op.signed && from < 0, from > high, by > 0 && from > high-by, op.signed && op.width < 64 && by > high-from:

@@ -11,7 +11,7 @@ func bitop(c *command.Ctx) {
 		c.Error(command.ErrSyntax)
 		return
 	}
-	if is(c.Argv[1], "not") && len(c.Argv) != 4 {
+	if isWord(c.Argv[1], "not") && len(c.Argv) != 4 {
 		c.Error("ERR BITOP NOT must be called with a single source key.")
 		return
 	}
@@ -47,35 +47,35 @@ func bitop(c *command.Ctx) {
 	c.Int(int64(size))
 }
 
-// combiner computes a BITOP into out, which is as long as the longest source and all zeros. Shorter sources count as padded with
+// bitopFunc computes a BITOP into out, which is as long as the longest source and all zeros. Shorter sources count as padded with
 // zeros.
-type combiner func(out []byte, sources [][]byte)
+type bitopFunc func(out []byte, sources [][]byte)
 
 // bitOperation returns nil for a name that the version does not know. later is true for operations that Redis 7.0 lacks.
-func bitOperation(c *command.Ctx, name []byte) (op combiner, later bool) {
+func bitOperation(c *command.Ctx, name []byte) (op bitopFunc, later bool) {
 	switch {
-	case is(name, "and"):
-		return bitsInAll, false
-	case is(name, "or"):
-		return bitsInAny, false
-	case is(name, "xor"):
-		return bitsInOdd, false
-	case is(name, "not"):
-		return bitsInverted, false
+	case isWord(name, "and"):
+		return bitwiseAnd, false
+	case isWord(name, "or"):
+		return bitwiseOr, false
+	case isWord(name, "xor"):
+		return bitwiseXor, false
+	case isWord(name, "not"):
+		return bitwiseNot, false
 	case !c.Speaks.Offers(command.BitopSetLogic):
-	case is(name, "diff"):
-		return firstAgainstRest(func(first, rest byte) byte { return first &^ rest }), true
-	case is(name, "diff1"):
-		return firstAgainstRest(func(first, rest byte) byte { return rest &^ first }), true
-	case is(name, "andor"):
-		return firstAgainstRest(func(first, rest byte) byte { return first & rest }), true
-	case is(name, "one"):
-		return bitsInOne, true
+	case isWord(name, "diff"):
+		return combineFirstWithRest(func(first, rest byte) byte { return first &^ rest }), true
+	case isWord(name, "diff1"):
+		return combineFirstWithRest(func(first, rest byte) byte { return rest &^ first }), true
+	case isWord(name, "andor"):
+		return combineFirstWithRest(func(first, rest byte) byte { return first & rest }), true
+	case isWord(name, "one"):
+		return bitwiseOne, true
 	}
 	return nil, false
 }
 
-func bitsInAll(out []byte, sources [][]byte) {
+func bitwiseAnd(out []byte, sources [][]byte) {
 	copy(out, sources[0])
 	for _, s := range sources[1:] {
 		for i, b := range s {
@@ -85,7 +85,7 @@ func bitsInAll(out []byte, sources [][]byte) {
 	}
 }
 
-func bitsInAny(out []byte, sources [][]byte) {
+func bitwiseOr(out []byte, sources [][]byte) {
 	for _, s := range sources {
 		for i, b := range s {
 			out[i] |= b
@@ -93,7 +93,7 @@ func bitsInAny(out []byte, sources [][]byte) {
 	}
 }
 
-func bitsInOdd(out []byte, sources [][]byte) {
+func bitwiseXor(out []byte, sources [][]byte) {
 	for _, s := range sources {
 		for i, b := range s {
 			out[i] ^= b
@@ -101,13 +101,13 @@ func bitsInOdd(out []byte, sources [][]byte) {
 	}
 }
 
-func bitsInverted(out []byte, sources [][]byte) {
+func bitwiseNot(out []byte, sources [][]byte) {
 	for i, b := range sources[0] {
 		out[i] = ^b
 	}
 }
 
-func bitsInOne(out []byte, sources [][]byte) {
+func bitwiseOne(out []byte, sources [][]byte) {
 	seen := make([]byte, len(out))
 	for _, s := range sources {
 		for i, b := range s {
@@ -117,10 +117,10 @@ func bitsInOne(out []byte, sources [][]byte) {
 	}
 }
 
-// firstAgainstRest returns the operation that combines the first source with the OR of all others.
-func firstAgainstRest(op func(first, rest byte) byte) combiner {
+// combineFirstWithRest returns the operation that combines the first source with the OR of all others.
+func combineFirstWithRest(op func(first, rest byte) byte) bitopFunc {
 	return func(out []byte, sources [][]byte) {
-		bitsInAny(out, sources[1:])
+		bitwiseOr(out, sources[1:])
 		for i := range out {
 			var first byte
 			if i < len(sources[0]) {

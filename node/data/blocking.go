@@ -13,14 +13,14 @@ import (
 // Blocking commands take an element if there is one, and wait otherwise. The node runs them again when a key becomes ready.
 
 const (
-	// retriesAfresh is the release since which a retry does just what the first attempt would.
-	retriesAfresh  = version.Redis72
-	boundedTimeout = version.Redis72
+	// rerunOnWakeSince is the release since which a retry does just what the first attempt would.
+	rerunOnWakeSince    = version.Redis72
+	boundedTimeoutSince = version.Redis72
 )
 
-// servedByKey reports whether the command is a retry as in Redis 7.0. That looks only at the key that became ready, and skips
+// isRedis70Retry reports whether the command is a retry as in Redis 7.0. That looks only at the key that became ready, and skips
 // another type of value, for which the first attempt replies WRONGTYPE.
-func servedByKey(c *command.Ctx) bool { return c.Retry && !c.Speaks.Behaves(retriesAfresh) }
+func isRedis70Retry(c *command.Ctx) bool { return c.Retry && !c.Speaks.Behaves(rerunOnWakeSince) }
 
 // timeoutArg reads a timeout in seconds. Redis counts in whole milliseconds, rounded up.
 func timeoutArg(c *command.Ctx, i int) (d time.Duration, ok bool) {
@@ -38,11 +38,11 @@ func timeoutArg(c *command.Ctx, i int) (d time.Duration, ok bool) {
 		if ms, accuracy = f.Int64(); accuracy == big.Below {
 			ms++
 		}
-	} else if c.Speaks.Behaves(boundedTimeout) {
+	} else if c.Speaks.Behaves(boundedTimeoutSince) {
 		c.Error(command.ErrTimeoutTooLong)
 		return 0, false
 	}
-	if ms > math.MaxInt64-c.Now && refusesSince(c, boundedTimeout) {
+	if ms > math.MaxInt64-c.Now && strictSince(c, boundedTimeoutSince) {
 		c.Error(command.ErrTimeoutTooLong)
 		return 0, false
 	}
@@ -56,11 +56,11 @@ func timeoutArg(c *command.Ctx, i int) (d time.Duration, ok bool) {
 	return time.Duration(ms) * time.Millisecond, true
 }
 
-// firstOf returns the first of the keys that exists, with its value for editing. ok is false if firstOf has replied with an
+// firstExistingKey returns the first of the keys that exists, with its value for editing. ok is false if firstExistingKey has replied with an
 // error.
-func firstOf(c *command.Ctx, keys [][]byte, kind store.Kind) (key []byte, o *store.Object, ok bool) {
+func firstExistingKey(c *command.Ctx, keys [][]byte, kind store.Kind) (key []byte, o *store.Object, ok bool) {
 	for _, key := range keys {
-		if servedByKey(c) && c.Ready != "" && c.Ready != string(key) {
+		if isRedis70Retry(c) && c.Ready != "" && c.Ready != string(key) {
 			continue
 		}
 		o := c.DB.Edit(key)
@@ -70,7 +70,7 @@ func firstOf(c *command.Ctx, keys [][]byte, kind store.Kind) (key []byte, o *sto
 		if o.Kind() == kind {
 			return key, o, true
 		}
-		if !servedByKey(c) {
+		if !isRedis70Retry(c) {
 			c.Error(command.ErrWrongType)
 			return nil, nil, false
 		}
@@ -78,9 +78,9 @@ func firstOf(c *command.Ctx, keys [][]byte, kind store.Kind) (key []byte, o *sto
 	return nil, nil, true
 }
 
-// wait makes the command wait for one of the keys. If it may not block, refuse replies at once. After the timeout the reply is a
+// blockOnKeys makes the command wait for one of the keys. If it may not block, refuse replies at once. After the timeout the reply is a
 // null array.
-func wait(c *command.Ctx, keys [][]byte, kind store.Kind, timeout time.Duration, refuse func(*command.Ctx)) {
+func blockOnKeys(c *command.Ctx, keys [][]byte, kind store.Kind, timeout time.Duration, refuse func(*command.Ctx)) {
 	if !c.CanBlock {
 		refuse(c)
 		return
@@ -89,30 +89,30 @@ func wait(c *command.Ctx, keys [][]byte, kind store.Kind, timeout time.Duration,
 	for i, k := range keys {
 		names[i] = string(k)
 	}
-	c.Wait(command.Block{Keys: names, Kind: kind, Timeout: timeout, OnExpiry: nullArray})
+	c.Wait(command.Block{Keys: names, Kind: kind, Timeout: timeout, OnExpiry: replyNullArray})
 }
 
-func nullArray(c *command.Ctx) { c.NullArray() }
-func null(c *command.Ctx)      { c.Null() }
+func replyNullArray(c *command.Ctx) { c.NullArray() }
+func replyNull(c *command.Ctx)      { c.Null() }
 
 // blockingPop implements BLPOP and BRPOP.
-func blockingPop(c *command.Ctx, e end) {
+func blockingPop(c *command.Ctx, e listEnd) {
 	last := len(c.Argv) - 1
 	timeout, ok := timeoutArg(c, last)
 	if !ok {
 		return
 	}
-	key, o, ok := firstOf(c, c.Argv[1:last], store.KindList)
+	key, o, ok := firstExistingKey(c, c.Argv[1:last], store.KindList)
 	switch {
 	case !ok:
 	case o == nil:
-		wait(c, c.Argv[1:last], store.KindList, timeout, nullArray)
+		blockOnKeys(c, c.Argv[1:last], store.KindList, timeout, replyNullArray)
 	default:
 		l := listOf(o)
 		c.Array(2)
 		c.Bulk(key)
 		popFrom(l, e, c.Bulk)
-		listShrunk(c, e.popEvent(), key, l, 1)
+		afterListRemoval(c, e.popEvent(), key, l, 1)
 		c.PropagateStrings([...]string{"LPOP", "RPOP"}[e], string(key))
 	}
 }
@@ -126,13 +126,13 @@ func blmpop(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	key, o, ok := firstOf(c, m.keys, store.KindList)
+	key, o, ok := firstExistingKey(c, m.keys, store.KindList)
 	switch {
 	case !ok:
 	case o == nil:
-		wait(c, m.keys, store.KindList, timeout, nullArray)
+		blockOnKeys(c, m.keys, store.KindList, timeout, replyNullArray)
 	default:
-		popNested(c, key, listOf(o), m)
+		replyPopWithKey(c, key, listOf(o), m)
 	}
 }
 
@@ -147,7 +147,7 @@ func blmove(c *command.Ctx) {
 	}
 	switch {
 	case !moveOrWait(c, from, to, timeout):
-	case servedByKey(c):
+	case isRedis70Retry(c):
 		ends := [...]string{"left", "right"}
 		c.PropagateStrings("LMOVE", c.Arg(1), c.Arg(2), ends[from], ends[to])
 	default:
@@ -163,13 +163,13 @@ func brpoplpush(c *command.Ctx) {
 	c.PropagateStrings("RPOPLPUSH", c.Arg(1), c.Arg(2))
 }
 
-func moveOrWait(c *command.Ctx, from, to end, timeout time.Duration) (moved bool) {
-	_, o, ok := firstOf(c, c.Argv[1:2], store.KindList)
+func moveOrWait(c *command.Ctx, from, to listEnd, timeout time.Duration) (moved bool) {
+	_, o, ok := firstExistingKey(c, c.Argv[1:2], store.KindList)
 	switch {
 	case !ok:
 		return false
 	case o == nil:
-		wait(c, c.Argv[1:2], store.KindList, timeout, null)
+		blockOnKeys(c, c.Argv[1:2], store.KindList, timeout, replyNull)
 		return false
 	}
 	return move(c, listOf(o), from, to)

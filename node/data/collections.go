@@ -21,8 +21,8 @@ func collectionHandlers() map[string]command.Handler {
 	return all
 }
 
-// shrunk records that n elements were removed from the collection at key, and deletes the key if none is left.
-func shrunk(c *command.Ctx, class byte, event string, key []byte, v store.Value, n int) {
+// afterRemoval records that n elements were removed from the collection at key, and deletes the key if none is left.
+func afterRemoval(c *command.Ctx, class byte, event string, key []byte, v store.Value, n int) {
 	c.Changed(class, event, key)
 	c.Dirty += n - 1
 	if v.Len() == 0 {
@@ -49,8 +49,8 @@ func arityError(c *command.Ctx) {
 	c.Error(fmt.Sprintf(command.ErrArityF, strings.ToLower(c.Arg(0))))
 }
 
-// between reads argument i as an integer from lo to hi. text is the error reply, "" for the usual ones.
-func between(c *command.Ctx, i int, lo, hi int64, text string) (n int64, ok bool) {
+// intArgInRange reads argument i as an integer from lo to hi. text is the error reply, "" for the usual ones.
+func intArgInRange(c *command.Ctx, i int, lo, hi int64, text string) (n int64, ok bool) {
 	n, ok = store.ParseInt(c.Argv[i])
 	switch {
 	case ok && n >= lo && n <= hi:
@@ -65,15 +65,15 @@ func between(c *command.Ctx, i int, lo, hi int64, text string) (n int64, ok bool
 	return 0, false
 }
 
-// positive reads argument i as an integer that is not negative. text is as in between.
-func positive(c *command.Ctx, i int, text string) (n int64, ok bool) {
-	return between(c, i, 0, math.MaxInt64, text)
+// nonNegativeArg reads argument i as an integer that is not negative. text is as in between.
+func nonNegativeArg(c *command.Ctx, i int, text string) (n int64, ok bool) {
+	return intArgInRange(c, i, 0, math.MaxInt64, text)
 }
 
-// signedCount reads the count of a command that replies with random elements. The smallest integer is refused because it has no
+// signedCountArg reads the count of a command that replies with random elements. The smallest integer is refused because it has no
 // positive counterpart.
-func signedCount(c *command.Ctx, i int) (n int64, ok bool) {
-	n, ok = between(c, i, -math.MaxInt64, math.MaxInt64, "")
+func signedCountArg(c *command.Ctx, i int) (n int64, ok bool) {
+	n, ok = intArgInRange(c, i, -math.MaxInt64, math.MaxInt64, "")
 	if ok && n < -maxRepeats {
 		c.Error(command.ErrOutOfRange)
 		return 0, false
@@ -84,9 +84,9 @@ func signedCount(c *command.Ctx, i int) (n int64, ok bool) {
 // maxRepeats is the largest number of elements for a negative count. Redis has no limit: it fills the memory with the reply.
 const maxRepeats = 1 << 27
 
-// ranks converts start and stop of LRANGE (negative ones count from the end, stop is included) to a half-open range of indexes.
+// rankRange converts start and stop of LRANGE (negative ones count from the end, stop is included) to a half-open range of indexes.
 // ok is false if the range is empty.
-func ranks(start, stop int64, length int) (from, to int, ok bool) {
+func rankRange(start, stop int64, length int) (from, to int, ok bool) {
 	n := int64(length)
 	if start < 0 {
 		start = max(start+n, 0)
@@ -100,5 +100,5 @@ func ranks(start, stop int64, length int) (from, to int, ok bool) {
 	return int(start), int(min(stop, n-1)) + 1, true
 }
 
-// emptyArray replies for a collection that does not exist.
-func emptyArray(c *command.Ctx) { c.Array(0) }
+// replyEmptyArray replies for a collection that does not exist.
+func replyEmptyArray(c *command.Ctx) { c.Array(0) }

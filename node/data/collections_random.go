@@ -6,13 +6,13 @@ import (
 	"redislab/node/command"
 )
 
-// sparse decides how to take a sample. If it is smaller than 1/sparse of the collection, picking at random and skipping repeats
+// sparseSampleRatio decides how to take a sample. If it is smaller than 1/sparse of the collection, picking at random and skipping repeats
 // is cheaper than walking the collection.
-const sparse = 3
+const sparseSampleRatio = 3
 
-// distinct picks count different elements. pick returns the key of a random element; keep writes the element that was picked
+// pickDistinct picks count different elements. pick returns the key of a random element; keep writes the element that was picked
 // last.
-func distinct(count int, pick func() []byte, keep func()) {
+func pickDistinct(count int, pick func() []byte, keep func()) {
 	seen := make(map[string]struct{}, count)
 	for len(seen) < count {
 		key := pick()
@@ -23,22 +23,22 @@ func distinct(count int, pick func() []byte, keep func()) {
 	}
 }
 
-// selection decides for each element of a collection in turn whether it belongs to a random sample. All samples of the same size
+// sampler decides for each element of a collection in turn whether it belongs to a random sample. All samples of the same size
 // are equally likely (Knuth's selection sampling).
-type selection struct {
+type sampler struct {
 	r     *rand.Rand
 	left  int // elements still to come
 	want  int // still to be picked
 	count int // size of the sample
 }
 
-// sample returns the selection of up to count out of n elements.
-func sample(r *rand.Rand, n int, count int64) *selection {
+// newSampler returns the selection of up to count out of n elements.
+func newSampler(r *rand.Rand, n int, count int64) *sampler {
 	size := int(min(count, int64(n)))
-	return &selection{r: r, left: n, want: size, count: size}
+	return &sampler{r: r, left: n, want: size, count: size}
 }
 
-func (s *selection) next() bool {
+func (s *sampler) next() bool {
 	pick := s.want == s.left || s.r.IntN(s.left) < s.want
 	s.left--
 	if pick {
@@ -70,15 +70,15 @@ func pairHeader(c *command.Ctx, extra bool) {
 	}
 }
 
-// randomCount reads the count of HRANDFIELD and ZRANDMEMBER, and the optional word after it (WITHVALUES, WITHSCORES).
-func randomCount(c *command.Ctx, word string) (count int64, extra, ok bool) {
-	if count, ok = signedCount(c, 2); !ok {
+// randomCountArg reads the count of HRANDFIELD and ZRANDMEMBER, and the optional word after it (WITHVALUES, WITHSCORES).
+func randomCountArg(c *command.Ctx, word string) (count int64, extra, ok bool) {
+	if count, ok = signedCountArg(c, 2); !ok {
 		return 0, false, false
 	}
 	switch {
 	case len(c.Argv) == 3:
 		return count, false, true
-	case len(c.Argv) > 4 || !is(c.Argv[3], word):
+	case len(c.Argv) > 4 || !isWord(c.Argv[3], word):
 		c.Error(command.ErrSyntax)
 		return 0, false, false
 	case count < -maxPairs || count > maxPairs:

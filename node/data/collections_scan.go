@@ -10,18 +10,18 @@ import (
 	"redislab/node/version"
 )
 
-// walker visits the elements of a collection at a cursor and returns the next cursor. It writes the elements for which take
+// scanFunc visits the elements of a collection at a cursor and returns the next cursor. It writes the elements for which take
 // returns true to w, with their values or scores unless bare is true.
-type walker func(w *resp.Writer, o *store.Object, cursor uint64, bare bool, take func(element []byte) bool) uint64
+type scanFunc func(w *resp.Writer, o *store.Object, cursor uint64, bare bool, take func(element []byte) bool) uint64
 
-// bareOption reports whether a word asks for elements without their values or scores, and the command takes it. Otherwise it replies with
+// isNoValuesOption reports whether a word asks for elements without their values or scores, and the command takes it. Otherwise it replies with
 // the error for an unknown option of SCAN and its relatives.
-func bareOption(c *command.Ctx, word []byte) bool {
+func isNoValuesOption(c *command.Ctx, word []byte) bool {
 	only, problem := "", command.ErrSyntax
 	switch {
-	case is(word, "novalues") && c.Speaks.Offers(version.Redis74|version.Valkey80):
+	case isWord(word, "novalues") && c.Speaks.Offers(version.Redis74|version.Valkey80):
 		only, problem = "hscan", command.ErrNoValues
-	case is(word, "noscores") && c.Speaks.Offers(version.Valkey80):
+	case isWord(word, "noscores") && c.Speaks.Offers(version.Valkey80):
 		only, problem = "zscan", command.ErrNoScores
 	}
 	if c.Spec.Name != only {
@@ -30,8 +30,8 @@ func bareOption(c *command.Ctx, word []byte) bool {
 	return c.Spec.Name == only
 }
 
-// scanPart implements HSCAN, SSCAN and ZSCAN. Each element has width entries in the reply.
-func scanPart(c *command.Ctx, kind store.Kind, width int, walk walker) {
+// scanCollection implements HSCAN, SSCAN and ZSCAN. Each element has width entries in the reply.
+func scanCollection(c *command.Ctx, kind store.Kind, width int, walk scanFunc) {
 	cursor, ok := cursorArg(c, 2)
 	if !ok {
 		return
@@ -50,7 +50,7 @@ func scanPart(c *command.Ctx, kind store.Kind, width int, walk walker) {
 	if !ok {
 		return
 	}
-	if opt.bare {
+	if opt.noValues {
 		width = 1
 	}
 	found := resp.Writer{Proto: c.Proto}
@@ -64,7 +64,7 @@ func scanPart(c *command.Ctx, kind store.Kind, width int, walk walker) {
 		return true
 	}
 	for steps := 10 * opt.count; ; steps-- {
-		cursor = walk(&found, o, cursor, opt.bare, take)
+		cursor = walk(&found, o, cursor, opt.noValues, take)
 		if cursor == 0 || steps == 0 || met >= opt.count {
 			break
 		}
@@ -76,7 +76,7 @@ func scanPart(c *command.Ctx, kind store.Kind, width int, walk walker) {
 }
 
 func hscan(c *command.Ctx) {
-	scanPart(c, store.KindHash, 2, func(w *resp.Writer, o *store.Object, cursor uint64, bare bool, take func([]byte) bool) uint64 {
+	scanCollection(c, store.KindHash, 2, func(w *resp.Writer, o *store.Object, cursor uint64, bare bool, take func([]byte) bool) uint64 {
 		h := hashOf(o)
 		stale := c.Keys.Passed(h.FirstExpiry())
 		return h.Scan(cursor, func(field, value []byte) {
@@ -91,7 +91,7 @@ func hscan(c *command.Ctx) {
 }
 
 func sscan(c *command.Ctx) {
-	scanPart(c, store.KindSet, 1, func(w *resp.Writer, o *store.Object, cursor uint64, _ bool, take func([]byte) bool) uint64 {
+	scanCollection(c, store.KindSet, 1, func(w *resp.Writer, o *store.Object, cursor uint64, _ bool, take func([]byte) bool) uint64 {
 		return setOf(o).Scan(cursor, func(member []byte) {
 			if take(member) {
 				w.Bulk(member)
@@ -101,7 +101,7 @@ func sscan(c *command.Ctx) {
 }
 
 func zscan(c *command.Ctx) {
-	scanPart(c, store.KindZSet, 2, func(w *resp.Writer, o *store.Object, cursor uint64, bare bool, take func([]byte) bool) uint64 {
+	scanCollection(c, store.KindZSet, 2, func(w *resp.Writer, o *store.Object, cursor uint64, bare bool, take func([]byte) bool) uint64 {
 		z := zsetOf(o)
 		small := z.Encoding() == "listpack"
 		return z.Scan(cursor, func(member []byte, score float64) {
@@ -109,15 +109,15 @@ func zscan(c *command.Ctx) {
 				return
 			}
 			if w.Bulk(member); !bare {
-				scanScore(w, score, small, c.Speaks.Behaves(command.ShortDoubles))
+				replyScanScore(w, score, small, c.Speaks.Behaves(command.ShortDoubles))
 			}
 		})
 	})
 }
 
-// scanScore writes a score as ZSCAN shows it: as text, in the form in which it is stored. A listpack stores whole numbers as
+// replyScanScore writes a score as ZSCAN shows it: as text, in the form in which it is stored. A listpack stores whole numbers as
 // integers, which therefore have no exponent.
-func scanScore(w *resp.Writer, score float64, small, short bool) {
+func replyScanScore(w *resp.Writer, score float64, small, short bool) {
 	const most = 1<<62 - 1 // half of the largest integer
 	if small && score >= -most && score <= most && score == float64(int64(score)) {
 		w.BulkInt(int64(score))

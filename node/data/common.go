@@ -42,15 +42,15 @@ func intArgOr(c *command.Ctx, i int, text string) (n int64, ok bool) {
 
 // negatableArg is intArg for a number whose sign gives a direction. Since a release, the smallest integer is refused.
 func negatableArg(c *command.Ctx, i int, since version.Version) (n int64, ok bool) {
-	if refusesSince(c, since) {
-		return between(c, i, -math.MaxInt64, math.MaxInt64, "")
+	if strictSince(c, since) {
+		return intArgInRange(c, i, -math.MaxInt64, math.MaxInt64, "")
 	}
 	return intArg(c, i)
 }
 
-// is reports whether an argument is a given word, which must be in lower case. The argument ends at a zero byte, as in Redis,
+// isWord reports whether an argument is a given word, which must be in lower case. The argument ends at a zero byte, as in Redis,
 // which compares C strings.
-func is(arg []byte, word string) bool {
+func isWord(arg []byte, word string) bool {
 	if len(arg) != len(word) && (len(arg) < len(word) || arg[len(word)] != 0) {
 		return false
 	}

@@ -97,7 +97,7 @@ func restore(c *command.Ctx) {
 	if at != 0 && alreadyExpired(c, at) {
 		if deleted {
 			c.Changed('g', "del", key)
-			c.PropagateStrings(replacedDeletion(c), string(key))
+			c.PropagateStrings(deleteForReplace(c), string(key))
 		}
 		return
 	}
@@ -135,8 +135,8 @@ func propagateRestore(c *command.Ctx, o *store.Object, at int64, absolute bool) 
 	c.Propagate(argv...)
 }
 
-// replacedDeletion returns the command that tells replicas of a key that RESTORE has deleted to replace it.
-func replacedDeletion(c *command.Ctx) string {
+// deleteForReplace returns the command that tells replicas of a key that RESTORE has deleted to replace it.
+func deleteForReplace(c *command.Ctx) string {
 	if c.Speaks.Behaves(version.Redis72) && c.Server.ConfigBool("lazyfree-lazy-server-del") {
 		return "UNLINK"
 	}
@@ -148,11 +148,11 @@ func parseRestore(c *command.Ctx) (opt restoreOptions, ok bool) {
 	for i := 4; i < len(c.Argv); i++ {
 		a, more := c.Argv[i], i+1 < len(c.Argv)
 		switch {
-		case is(a, "replace"):
+		case isWord(a, "replace"):
 			opt.replace = true
-		case is(a, "absttl"):
+		case isWord(a, "absttl"):
 			opt.absolute = true
-		case is(a, "idletime") && more && opt.freq == -1:
+		case isWord(a, "idletime") && more && opt.freq == -1:
 			i++
 			if opt.idle, ok = intArg(c, i); !ok {
 				return opt, false
@@ -161,7 +161,7 @@ func parseRestore(c *command.Ctx) (opt restoreOptions, ok bool) {
 				c.Error(command.ErrBadIdleTime)
 				return opt, false
 			}
-		case is(a, "freq") && more && opt.idle == -1:
+		case isWord(a, "freq") && more && opt.idle == -1:
 			i++
 			if opt.freq, ok = intArg(c, i); !ok {
 				return opt, false

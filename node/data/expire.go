@@ -37,7 +37,7 @@ func setExpiry(c *command.Ctx, base, unit int64) {
 	}
 	at = at*unit + base
 	key := c.Argv[1]
-	if !c.DB.Exists(key) || !cond.hold(c, key, at) {
+	if !c.DB.Exists(key) || !cond.allow(c, key, at) {
 		c.Int(0)
 		return
 	}
@@ -63,13 +63,13 @@ type expireConditions struct{ nx, xx, gt, lt bool }
 func parseExpireConditions(c *command.Ctx) (e expireConditions, ok bool) {
 	for _, a := range c.Argv[3:] {
 		switch {
-		case is(a, "nx"):
+		case isWord(a, "nx"):
 			e.nx = true
-		case is(a, "xx"):
+		case isWord(a, "xx"):
 			e.xx = true
-		case is(a, "gt"):
+		case isWord(a, "gt"):
 			e.gt = true
-		case is(a, "lt"):
+		case isWord(a, "lt"):
 			e.lt = true
 		default:
 			name, _, _ := strings.Cut(string(a), "\x00")
@@ -88,8 +88,8 @@ func parseExpireConditions(c *command.Ctx) (e expireConditions, ok bool) {
 	return e, false
 }
 
-// hold reports whether key may get the expiry at. A key without an expiry counts as one that expires infinitely late.
-func (e expireConditions) hold(c *command.Ctx, key []byte, at int64) bool {
+// allow reports whether key may get the expiry at. A key without an expiry counts as one that expires infinitely late.
+func (e expireConditions) allow(c *command.Ctx, key []byte, at int64) bool {
 	now, has := c.DB.ExpireAt(key)
 	switch {
 	case e.nx && has, e.xx && !has:

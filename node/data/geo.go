@@ -15,14 +15,14 @@ import (
 func geoHandlers() map[string]command.Handler {
 	return map[string]command.Handler{
 		"geoadd": geoadd, "geodist": geodist, "geohash": geohash, "geopos": geopos,
-		"geosearch":      func(c *command.Ctx) { geosearch(c, geoForm{key: 1, options: 2}) },
-		"geosearchstore": func(c *command.Ctx) { geosearch(c, geoForm{key: 2, options: 3, into: c.Argv[1]}) },
-		"georadius":      func(c *command.Ctx) { geosearch(c, geoForm{key: 1, options: 6, old: true, mayStore: true}) },
-		"georadius_ro":   func(c *command.Ctx) { geosearch(c, geoForm{key: 1, options: 6, old: true}) },
+		"geosearch":      func(c *command.Ctx) { geosearch(c, geoVariant{key: 1, options: 2}) },
+		"geosearchstore": func(c *command.Ctx) { geosearch(c, geoVariant{key: 2, options: 3, storeKey: c.Argv[1]}) },
+		"georadius":      func(c *command.Ctx) { geosearch(c, geoVariant{key: 1, options: 6, isRadius: true, mayStore: true}) },
+		"georadius_ro":   func(c *command.Ctx) { geosearch(c, geoVariant{key: 1, options: 6, isRadius: true}) },
 		"georadiusbymember": func(c *command.Ctx) {
-			geosearch(c, geoForm{key: 1, options: 5, old: true, member: true, mayStore: true})
+			geosearch(c, geoVariant{key: 1, options: 5, isRadius: true, byMember: true, mayStore: true})
 		},
-		"georadiusbymember_ro": func(c *command.Ctx) { geosearch(c, geoForm{key: 1, options: 5, old: true, member: true}) },
+		"georadiusbymember_ro": func(c *command.Ctx) { geosearch(c, geoVariant{key: 1, options: 5, isRadius: true, byMember: true}) },
 	}
 }
 
@@ -40,28 +40,28 @@ func pointArg(c *command.Ctx, i int) (p geo.Point, ok bool) {
 	case !ok1 || !ok2:
 		c.Error(command.ErrNotFloat)
 	case !p.Valid():
-		c.Error(fmt.Sprintf(errLonLatF, sixDigits(lon), sixDigits(lat)))
+		c.Error(fmt.Sprintf(errLonLatF, formatSixDecimals(lon), formatSixDecimals(lat)))
 	default:
 		return p, true
 	}
 	return p, false
 }
 
-// sixDigits formats a number like C's %f.
-func sixDigits(x float64) string {
+// formatSixDecimals formats a number like C's %f.
+func formatSixDecimals(x float64) string {
 	return strings.ToLower(strings.TrimPrefix(strconv.FormatFloat(x, 'f', 6, 64), "+"))
 }
 
 // geoUnit returns the length in metres of the unit that argument i names.
 func geoUnit(c *command.Ctx, i int) (metres float64, ok bool) {
 	switch a := c.Argv[i]; {
-	case is(a, "m"):
+	case isWord(a, "m"):
 		return 1, true
-	case is(a, "km"):
+	case isWord(a, "km"):
 		return 1000, true
-	case is(a, "ft"):
+	case isWord(a, "ft"):
 		return 0.3048, true
-	case is(a, "mi"):
+	case isWord(a, "mi"):
 		return 1609.34, true
 	}
 	c.Error(errGeoUnit)
@@ -73,13 +73,13 @@ func geoadd(c *command.Ctx) {
 	first, nx, xx := 2, false, false
 	for ; first < len(c.Argv); first++ {
 		switch a := c.Argv[first]; {
-		case is(a, "nx"):
+		case isWord(a, "nx"):
 			nx = true
 			continue
-		case is(a, "xx"):
+		case isWord(a, "xx"):
 			xx = true
 			continue
-		case is(a, "ch"):
+		case isWord(a, "ch"):
 			continue
 		}
 		break
@@ -103,8 +103,8 @@ func geoadd(c *command.Ctx) {
 	}
 }
 
-// placeOf returns the position of a member of a sorted set.
-func placeOf(o *store.Object, member []byte) (p geo.Point, ok bool) {
+// positionOf returns the position of a member of a sorted set.
+func positionOf(o *store.Object, member []byte) (p geo.Point, ok bool) {
 	if o == nil {
 		return p, false
 	}
@@ -142,8 +142,8 @@ func geodist(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	a, ok1 := placeOf(o, c.Argv[2])
-	b, ok2 := placeOf(o, c.Argv[3])
+	a, ok1 := positionOf(o, c.Argv[2])
+	b, ok2 := positionOf(o, c.Argv[3])
 	if !ok1 || !ok2 {
 		c.Null()
 		return
@@ -160,22 +160,22 @@ func distanceText(c *command.Ctx, d float64) string {
 }
 
 func geohash(c *command.Ctx) {
-	eachPlace(c, c.Null, func(p geo.Point) { c.BulkString(geo.Hash(p)) })
+	eachPosition(c, c.Null, func(p geo.Point) { c.BulkString(geo.Hash(p)) })
 }
 
 func geopos(c *command.Ctx) {
-	eachPlace(c, c.NullArray, func(p geo.Point) { writePoint(c, p) })
+	eachPosition(c, c.NullArray, func(p geo.Point) { writePoint(c, p) })
 }
 
-// eachPlace calls reply with the position of each member that the command names, and none for members without one.
-func eachPlace(c *command.Ctx, none func(), reply func(p geo.Point)) {
+// eachPosition calls reply with the position of each member that the command names, and none for members without one.
+func eachPosition(c *command.Ctx, none func(), reply func(p geo.Point)) {
 	o, ok := lookup(c, c.Argv[1], store.KindZSet)
 	if !ok {
 		return
 	}
 	c.Array(len(c.Argv) - 2)
 	for _, member := range c.Argv[2:] {
-		if p, ok := placeOf(o, member); ok {
+		if p, ok := positionOf(o, member); ok {
 			reply(p)
 		} else {
 			none()

@@ -9,61 +9,61 @@ import (
 	"redislab/node/store"
 )
 
-// geoForm is what the name of a GEOSEARCH or GEORADIUS command determines.
-type geoForm struct {
+// geoVariant is what the name of a GEOSEARCH or GEORADIUS command determines.
+type geoVariant struct {
 	key, options int    // indexes of arguments: the set to search, and the first option
-	old          bool   // GEORADIUS and its variants: centre and radius have fixed places
-	member       bool   // … and the centre is a member
+	isRadius     bool   // GEORADIUS and its variants: centre and radius have fixed places
+	byMember     bool   // … and the centre is a member
 	mayStore     bool   // … and STORE is an option
-	into         []byte // where the result is stored, nil if it is replied
+	storeKey     []byte // where the result is stored, nil if it is replied
 }
 
 // geoQuery is a search with its options.
 type geoQuery struct {
-	geoForm
-	from      string // the option that gave the centre, "" for none yet
-	center    geo.Point
-	by        string // the option that gave the shape
-	shape     func(center geo.Point) geo.Area
-	unit      float64 // of distances, in metres
-	dist      bool    // replied with each member
-	hash      bool
-	coord     bool
-	order     direction
-	count     int64
-	any       bool // stop at the first count members found, which need not be the nearest
-	storeDist bool
-	names     []byte // the names of the members found, one after the other
+	geoVariant
+	centerOption string // the option that gave the centre, "" for none yet
+	center       geo.Point
+	shapeOption  string // the option that gave the shape
+	shape        func(center geo.Point) geo.Area
+	unit         float64 // of distances, in metres
+	withDist     bool    // replied with each member
+	withHash     bool
+	withCoord    bool
+	order        direction
+	count        int64
+	any          bool // stop at the first count members found, which need not be the nearest
+	storeDist    bool
+	names        []byte // the names of the members found, one after the other
 }
 
 const (
-	errRadius       = "ERR need numeric radius"
-	errRadiusMinus  = "ERR radius cannot be negative"
-	errWidth        = "ERR need numeric width"
-	errHeight       = "ERR need numeric height"
-	errBoxMinus     = "ERR height or width cannot be negative"
-	errNoPlace      = "ERR could not decode requested zset member"
-	errAnyCount     = "ERR the ANY argument requires COUNT argument"
-	errStoreWithF   = "ERR %s is not compatible with WITHDIST, WITHHASH and WITHCOORD options"
-	errOneCenterF   = "ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for %s"
-	errOneGeoShapeF = "ERR exactly one of BYRADIUS and BYBOX can be specified for %s"
+	errRadius         = "ERR need numeric radius"
+	errNegativeRadius = "ERR radius cannot be negative"
+	errWidth          = "ERR need numeric width"
+	errHeight         = "ERR need numeric height"
+	errNegativeBox    = "ERR height or width cannot be negative"
+	errNoPosition     = "ERR could not decode requested zset member"
+	errAnyCount       = "ERR the ANY argument requires COUNT argument"
+	errStoreWithF     = "ERR %s is not compatible with WITHDIST, WITHHASH and WITHCOORD options"
+	errOneCenterF     = "ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for %s"
+	errOneGeoShapeF   = "ERR exactly one of BYRADIUS and BYBOX can be specified for %s"
 )
 
-func geosearch(c *command.Ctx, f geoForm) {
+func geosearch(c *command.Ctx, f geoVariant) {
 	o, ok := lookup(c, c.Argv[f.key], store.KindZSet)
 	if !ok {
 		return
 	}
-	q := geoQuery{geoForm: f, unit: 1}
-	if f.old && !q.fixedArgs(c, o) || !q.optionArgs(c, o) || !q.complete(c) {
+	q := geoQuery{geoVariant: f, unit: 1}
+	if f.isRadius && !q.fixedArgs(c, o) || !q.optionArgs(c, o) || !q.validate(c) {
 		return
 	}
-	var all []found
+	var all []geoMatch
 	if o != nil {
 		all = q.search(zsetOf(o))
 	}
-	if q.into != nil {
-		q.storeFound(c, all)
+	if q.storeKey != nil {
+		q.storeMatches(c, all)
 	} else {
 		q.reply(c, all)
 	}
@@ -72,7 +72,7 @@ func geosearch(c *command.Ctx, f geoForm) {
 // fixedArgs reads the centre and the radius of the older commands.
 func (q *geoQuery) fixedArgs(c *command.Ctx, o *store.Object) bool {
 	switch {
-	case !q.member:
+	case !q.byMember:
 		return q.lonLatArg(c, 2) && q.radiusArg(c, 4)
 	case o == nil:
 		return true // only the options matter: they determine the reply
@@ -81,15 +81,15 @@ func (q *geoQuery) fixedArgs(c *command.Ctx, o *store.Object) bool {
 }
 
 func (q *geoQuery) lonLatArg(c *command.Ctx, i int) (ok bool) {
-	q.from = "fromlonlat"
+	q.centerOption = "fromlonlat"
 	q.center, ok = pointArg(c, i)
 	return ok
 }
 
 func (q *geoQuery) memberArg(c *command.Ctx, o *store.Object, i int) (ok bool) {
-	q.from = "frommember"
-	if q.center, ok = placeOf(o, c.Argv[i]); !ok && o != nil {
-		c.Error(errNoPlace)
+	q.centerOption = "frommember"
+	if q.center, ok = positionOf(o, c.Argv[i]); !ok && o != nil {
+		c.Error(errNoPosition)
 		return false
 	}
 	return true
@@ -102,10 +102,10 @@ func (q *geoQuery) radiusArg(c *command.Ctx, i int) (ok bool) {
 		c.Error(errRadius)
 		return false
 	case radius < 0:
-		c.Error(errRadiusMinus)
+		c.Error(errNegativeRadius)
 		return false
 	}
-	q.by = "byradius"
+	q.shapeOption = "byradius"
 	q.unit, ok = geoUnit(c, i+1)
 	q.shape = func(center geo.Point) geo.Area { return geo.Circle(center, radius*q.unit) }
 	return ok
@@ -122,10 +122,10 @@ func (q *geoQuery) boxArg(c *command.Ctx, i int) (ok bool) {
 		c.Error(errHeight)
 		return false
 	case width < 0 || height < 0:
-		c.Error(errBoxMinus)
+		c.Error(errNegativeBox)
 		return false
 	}
-	q.by = "bybox"
+	q.shapeOption = "bybox"
 	q.unit, ok = geoUnit(c, i+2)
 	q.shape = func(center geo.Point) geo.Area { return geo.Box(center, width*q.unit, height*q.unit) }
 	return ok
@@ -150,34 +150,34 @@ func (q *geoQuery) optionArgs(c *command.Ctx, o *store.Object) bool {
 // such option.
 func (q *geoQuery) option(c *command.Ctx, o *store.Object, i int) (used int, ok bool) {
 	a, left := c.Argv[i], len(c.Argv)-i-1
-	unless := func(chosen, other string) bool { return !q.old && chosen != other }
+	unless := func(chosen, other string) bool { return !q.isRadius && chosen != other }
 	switch {
-	case is(a, "withdist"):
-		q.dist = true
-	case is(a, "withhash"):
-		q.hash = true
-	case is(a, "withcoord"):
-		q.coord = true
-	case is(a, "any"):
+	case isWord(a, "withdist"):
+		q.withDist = true
+	case isWord(a, "withhash"):
+		q.withHash = true
+	case isWord(a, "withcoord"):
+		q.withCoord = true
+	case isWord(a, "any"):
 		q.any = true
-	case is(a, "asc"):
+	case isWord(a, "asc"):
 		q.order = forward
-	case is(a, "desc"):
+	case isWord(a, "desc"):
 		q.order = reverse
-	case is(a, "count") && left >= 1:
+	case isWord(a, "count") && left >= 1:
 		return 2, q.countArg(c, i+1)
-	case q.mayStore && (is(a, "store") || is(a, "storedist")) && left >= 1:
-		q.into, q.storeDist = c.Argv[i+1], is(a, "storedist")
+	case q.mayStore && (isWord(a, "store") || isWord(a, "storedist")) && left >= 1:
+		q.storeKey, q.storeDist = c.Argv[i+1], isWord(a, "storedist")
 		return 2, true
-	case is(a, "frommember") && left >= 1 && unless(q.from, "fromlonlat"):
+	case isWord(a, "frommember") && left >= 1 && unless(q.centerOption, "fromlonlat"):
 		return 2, q.memberArg(c, o, i+1)
-	case is(a, "fromlonlat") && left >= 2 && unless(q.from, "frommember"):
+	case isWord(a, "fromlonlat") && left >= 2 && unless(q.centerOption, "frommember"):
 		return 3, q.lonLatArg(c, i+1)
-	case is(a, "byradius") && left >= 2 && unless(q.by, "bybox"):
+	case isWord(a, "byradius") && left >= 2 && unless(q.shapeOption, "bybox"):
 		return 3, q.radiusArg(c, i+1)
-	case is(a, "bybox") && left >= 3 && unless(q.by, "byradius"):
+	case isWord(a, "bybox") && left >= 3 && unless(q.shapeOption, "byradius"):
 		return 4, q.boxArg(c, i+1)
-	case is(a, "storedist") && !q.old && q.into != nil:
+	case isWord(a, "storedist") && !q.isRadius && q.storeKey != nil:
 		q.storeDist = true
 	default:
 		return 0, true
@@ -193,18 +193,18 @@ func (q *geoQuery) countArg(c *command.Ctx, i int) (ok bool) {
 	return ok
 }
 
-// complete checks whether the options go together.
-func (q *geoQuery) complete(c *command.Ctx) bool {
+// validate checks whether the options go together.
+func (q *geoQuery) validate(c *command.Ctx) bool {
 	switch {
-	case q.into != nil && (q.dist || q.hash || q.coord):
+	case q.storeKey != nil && (q.withDist || q.withHash || q.withCoord):
 		what := "GEOSEARCHSTORE"
-		if q.old {
+		if q.isRadius {
 			what = "STORE option in GEORADIUS"
 		}
 		c.Error(fmt.Sprintf(errStoreWithF, what))
-	case !q.old && q.from == "":
+	case !q.isRadius && q.centerOption == "":
 		c.Error(fmt.Sprintf(errOneCenterF, c.Argv[0]))
-	case !q.old && q.by == "":
+	case !q.isRadius && q.shapeOption == "":
 		c.Error(fmt.Sprintf(errOneGeoShapeF, c.Argv[0]))
 	case q.any && q.count == 0:
 		c.Error(errAnyCount)
@@ -214,18 +214,18 @@ func (q *geoQuery) complete(c *command.Ctx) bool {
 	return false
 }
 
-// found is a member within the area.
-type found struct {
+// geoMatch is a member within the area.
+type geoMatch struct {
 	member   []byte
 	score    float64
-	place    geo.Point
+	position geo.Point
 	distance float64 // in the unit of the query
 }
 
 // search returns the members to reply or to store, in their order.
-func (q *geoQuery) search(z *store.ZSet) []found {
+func (q *geoQuery) search(z *store.ZSet) []geoMatch {
 	area := q.shape(q.center)
-	all := make([]found, 0, 64)
+	all := make([]geoMatch, 0, 64)
 	for _, r := range area.Ranges() {
 		if q.any && int64(len(all)) >= q.count {
 			break
@@ -246,7 +246,7 @@ func (q *geoQuery) search(z *store.ZSet) []found {
 
 // sorted returns the members by distance, and as many as the query asks for. Members with the same distance stay in the order in
 // which they were found.
-func (q *geoQuery) sorted(all []found) []found {
+func (q *geoQuery) sorted(all []geoMatch) []geoMatch {
 	type place struct { // much smaller than found, and so quicker to sort
 		distance float64
 		at       int
@@ -271,7 +271,7 @@ func (q *geoQuery) sorted(all []found) []found {
 	if q.count > 0 {
 		places = places[:min(int64(len(places)), q.count)]
 	}
-	result := make([]found, len(places))
+	result := make([]geoMatch, len(places))
 	for i, p := range places {
 		result[i] = all[p.at]
 	}
@@ -279,7 +279,7 @@ func (q *geoQuery) sorted(all []found) []found {
 }
 
 // searchRange appends the members whose score is in the range and that lie within the area.
-func (q *geoQuery) searchRange(z *store.ZSet, area *geo.Area, r geo.Range, all []found) []found {
+func (q *geoQuery) searchRange(z *store.ZSet, area *geo.Area, r geo.Range, all []geoMatch) []geoMatch {
 	span := z.ByScore(&store.ScoreRange{Min: float64(r.From), Max: float64(r.To), MaxEx: true})
 	if span.Len() == 0 {
 		return all
@@ -288,7 +288,7 @@ func (q *geoQuery) searchRange(z *store.ZSet, area *geo.Area, r geo.Range, all [
 		if place, distance, within := area.Find(uint64(cur.Score())); within {
 			from := len(q.names)
 			q.names = append(q.names, cur.Member()...)
-			all = append(all, found{q.names[from:len(q.names):len(q.names)], cur.Score(), place, distance / q.unit})
+			all = append(all, geoMatch{q.names[from:len(q.names):len(q.names)], cur.Score(), place, distance / q.unit})
 			if q.any && int64(len(all)) >= q.count {
 				break
 			}
@@ -298,7 +298,7 @@ func (q *geoQuery) searchRange(z *store.ZSet, area *geo.Area, r geo.Range, all [
 	return all
 }
 
-func (q *geoQuery) storeFound(c *command.Ctx, all []found) {
+func (q *geoQuery) storeMatches(c *command.Ctx, all []geoMatch) {
 	lim, longest := &c.Keys.Limits, 0
 	for _, f := range all {
 		longest = max(longest, len(f.member))
@@ -312,18 +312,18 @@ func (q *geoQuery) storeFound(c *command.Ctx, all []found) {
 		result.Set(lim, f.member, score)
 	}
 	event := "geosearchstore"
-	if q.old {
+	if q.isRadius {
 		event = "georadiusstore"
 	}
-	storeResult(c, q.into, result, 'z', event)
+	storeResult(c, q.storeKey, result, 'z', event)
 	if len(all) > 0 {
 		c.Dirty += len(all) - 1
 	}
 }
 
-func (q *geoQuery) reply(c *command.Ctx, all []found) {
+func (q *geoQuery) reply(c *command.Ctx, all []geoMatch) {
 	more := 0
-	for _, wanted := range []bool{q.dist, q.hash, q.coord} {
+	for _, wanted := range []bool{q.withDist, q.withHash, q.withCoord} {
 		if wanted {
 			more++
 		}
@@ -334,14 +334,14 @@ func (q *geoQuery) reply(c *command.Ctx, all []found) {
 			c.Array(1 + more)
 		}
 		c.Bulk(f.member)
-		if q.dist {
+		if q.withDist {
 			c.BulkString(distanceText(c, f.distance))
 		}
-		if q.hash {
+		if q.withHash {
 			c.Int(int64(f.score))
 		}
-		if q.coord {
-			writePoint(c, f.place)
+		if q.withCoord {
+			writePoint(c, f.position)
 		}
 	}
 }

@@ -34,7 +34,7 @@ func hashHandlers() map[string]command.Handler {
 // hashOf returns the hash in an object that lookup has found.
 func hashOf(o *store.Object) *store.Hash { return o.Value().(*store.Hash) }
 
-// editHash finds the hash at a key for editing. If there is none, made is true and h is a new hash, which keepHash must store
+// editHash finds the hash at a key for editing. If there is none, made is true and h is a new hash, which commitHash must store
 // after it has been filled.
 func editHash(c *command.Ctx, key []byte) (h *store.Hash, made, ok bool) {
 	o, ok := lookupEdit(c, key, store.KindHash)
@@ -49,9 +49,9 @@ func editHash(c *command.Ctx, key []byte) (h *store.Hash, made, ok bool) {
 
 // editedField is the field that a command is about to set, in a hash as editHash returns it.
 type editedField struct {
-	h            *store.Hash
-	value        []byte
-	made, exists bool
+	h                   *store.Hash
+	value               []byte
+	hashCreated, exists bool
 }
 
 // editField is editHash for a command that sets one field, depending on its value.
@@ -64,13 +64,13 @@ func editField(c *command.Ctx) (f editedField, ok bool) {
 	f.value, f.exists = r.get(c.Argv[2])
 	r.notify()
 	if f.h = r.h; f.h == nil {
-		f.h, f.made = store.NewHash(), true
+		f.h, f.hashCreated = store.NewHash(), true
 	}
 	return f, true
 }
 
-// keepHash stores the hash if it is new, and records the change.
-func keepHash(c *command.Ctx, event string, h *store.Hash, made bool) {
+// commitHash stores the hash if it is new, and records the change.
+func commitHash(c *command.Ctx, event string, h *store.Hash, made bool) {
 	if made {
 		c.DB.Put(c.Argv[1], store.NewValue(h))
 	}
@@ -95,7 +95,7 @@ func hset(c *command.Ctx, simple bool) {
 			added++
 		}
 	}
-	keepHash(c, "hset", h, made)
+	commitHash(c, "hset", h, made)
 	c.Dirty += len(c.Argv)/2 - 2
 	if simple {
 		c.OK()
@@ -114,7 +114,7 @@ func hsetnx(c *command.Ctx) {
 		return
 	}
 	f.h.Set(&c.Keys.Limits, c.Argv[2], c.Argv[3])
-	keepHash(c, "hset", f.h, f.made)
+	commitHash(c, "hset", f.h, f.hashCreated)
 	c.Int(1)
 }
 
@@ -152,7 +152,7 @@ func hashAll(c *command.Ctx, fields, values bool) {
 	if !ok {
 		return
 	}
-	n := length(o)
+	n := collectionLen(o)
 	stale := n > 0 && c.Keys.Passed(hashOf(o).FirstExpiry())
 	if stale {
 		for f := range hashOf(o).Fields() {
@@ -199,7 +199,7 @@ func hdel(c *command.Ctx) {
 			}
 		}
 		if removed > 0 {
-			shrunk(c, 'h', "hdel", c.Argv[1], h, removed)
+			afterRemoval(c, 'h', "hdel", c.Argv[1], h, removed)
 		}
 	}
 	c.Int(int64(removed))
@@ -207,12 +207,12 @@ func hdel(c *command.Ctx) {
 
 func hlen(c *command.Ctx) {
 	if o, ok := lookup(c, c.Argv[1], store.KindHash); ok {
-		c.Int(int64(length(o)))
+		c.Int(int64(collectionLen(o)))
 	}
 }
 
-// fieldLength replies with a number about a field's value, or 0 if the hash or the field does not exist.
-func fieldLength(c *command.Ctx, number func(value []byte) int64) {
+// replyFieldNumber replies with a number about a field's value, or 0 if the hash or the field does not exist.
+func replyFieldNumber(c *command.Ctx, number func(value []byte) int64) {
 	o, ok := lookup(c, c.Argv[1], store.KindHash)
 	if !ok {
 		return
@@ -225,9 +225,9 @@ func fieldLength(c *command.Ctx, number func(value []byte) int64) {
 }
 
 func hstrlen(c *command.Ctx) {
-	fieldLength(c, func(v []byte) int64 { return int64(len(v)) })
+	replyFieldNumber(c, func(v []byte) int64 { return int64(len(v)) })
 }
 
 func hexists(c *command.Ctx) {
-	fieldLength(c, func([]byte) int64 { return 1 })
+	replyFieldNumber(c, func([]byte) int64 { return 1 })
 }

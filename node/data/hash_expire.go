@@ -35,8 +35,8 @@ const (
 	fieldDeleted    = 2
 )
 
-// lastFieldExpiry is the latest time at which a field can be told to expire.
-const lastFieldExpiry = 1<<46 - 1
+// maxFieldExpiry is the latest time at which a field can be told to expire.
+const maxFieldExpiry = 1<<46 - 1
 
 // fieldReader looks up fields of the hash at a key. On a master, it deletes those that have expired, and the key with the last one.
 type fieldReader struct {
@@ -116,8 +116,8 @@ func liveField(c *command.Ctx, key []byte, o *store.Object, name []byte) (value 
 	return value, ok
 }
 
-// lookupFresh is lookup for the command's hash. On a master, it first deletes all fields that have expired.
-func lookupFresh(c *command.Ctx) (o *store.Object, ok bool) {
+// lookupLiveHash is lookup for the command's hash. On a master, it first deletes all fields that have expired.
+func lookupLiveHash(c *command.Ctx) (o *store.Object, ok bool) {
 	o, ok = lookup(c, c.Argv[1], store.KindHash)
 	if o == nil || hashOf(o).Due() == 0 {
 		return o, ok
@@ -135,11 +135,11 @@ func lookupFresh(c *command.Ctx) (o *store.Object, ok bool) {
 // fieldsArg reads FIELDS at argument i and the count after it, and returns the remaining arguments: width of them for each field. badCount is
 // the error for a count that is not positive.
 func fieldsArg(c *command.Ctx, i, width int, badCount string) (rest [][]byte, ok bool) {
-	if i+1 >= len(c.Argv) || !is(c.Argv[i], "fields") {
+	if i+1 >= len(c.Argv) || !isWord(c.Argv[i], "fields") {
 		c.Error(command.ErrFieldsMissing)
 		return nil, false
 	}
-	count, ok := between(c, i+1, 1, math.MaxInt64, badCount)
+	count, ok := intArgInRange(c, i+1, 1, math.MaxInt64, badCount)
 	if !ok {
 		return nil, false
 	}
@@ -159,7 +159,7 @@ func fieldTimeArg(c *command.Ctx, i int, base, unit int64) (at int64, ok bool) {
 	case n < 0:
 		c.Error(command.ErrFieldExpiry)
 		return 0, false
-	case n > (lastFieldExpiry-base)/unit:
+	case n > (maxFieldExpiry-base)/unit:
 		return 0, badExpireTime(c)
 	}
 	return max(base+n*unit, 1), true // 0 would mean never
@@ -177,7 +177,7 @@ func hexpire(c *command.Ctx, base, unit int64) {
 		return
 	}
 	word, fieldsAt := c.Argv[3], 3
-	cond := fieldCondition{nx: is(word, "nx"), xx: is(word, "xx"), gt: is(word, "gt"), lt: is(word, "lt")}
+	cond := fieldCondition{nx: isWord(word, "nx"), xx: isWord(word, "xx"), gt: isWord(word, "gt"), lt: isWord(word, "lt")}
 	if cond != (fieldCondition{}) {
 		fieldsAt++
 	}
@@ -199,14 +199,14 @@ func hexpire(c *command.Ctx, base, unit int64) {
 	switch {
 	case len(changed) == 0:
 	case alreadyExpired(c, at):
-		fieldsExpiredAtOnce(c, hashOf(o), changed)
+		recordFieldsExpired(c, hashOf(o), changed)
 	default:
-		fieldsGotExpiry(c, len(changed))
+		recordFieldExpiry(c, len(changed))
 		name := c.Argv[0]
 		if base != 0 || unit != 1 {
 			name = []byte("HPEXPIREAT")
 		}
-		propagateFields(c, slices.Concat([][]byte{name, key, decimal(at)}, c.Argv[3:fieldsAt+1]), changed)
+		propagateFields(c, slices.Concat([][]byte{name, key, formatInt(at)}, c.Argv[3:fieldsAt+1]), changed)
 	}
 }
 
@@ -233,35 +233,35 @@ func expireField(c *command.Ctx, o *store.Object, name []byte, at int64, cond fi
 	return fieldChanged
 }
 
-// fieldsGotExpiry records that n fields of the command's hash got an expiry.
-func fieldsGotExpiry(c *command.Ctx, n int) {
+// recordFieldExpiry records that n fields of the command's hash got an expiry.
+func recordFieldExpiry(c *command.Ctx, n int) {
 	c.DB.ScheduleFields(c.Argv[1])
 	c.Changed('h', "hexpire", c.Argv[1])
 	c.Dirty += n - 1
 }
 
-// fieldsExpiredAtOnce records that fields of the command's hash were deleted because they got an expiry in the past.
-func fieldsExpiredAtOnce(c *command.Ctx, h *store.Hash, names [][]byte) {
+// recordFieldsExpired records that fields of the command's hash were deleted because they got an expiry in the past.
+func recordFieldsExpired(c *command.Ctx, h *store.Hash, names [][]byte) {
 	c.Keys.Stats.ExpiredFields += int64(len(names))
 	for _, name := range names {
 		c.Propagate([]byte("HDEL"), c.Argv[1], name)
 	}
-	shrunk(c, 'h', "hdel", c.Argv[1], h, len(names))
+	afterRemoval(c, 'h', "hdel", c.Argv[1], h, len(names))
 }
 
 // propagateFields propagates a command that ends with a count and that many fields.
 func propagateFields(c *command.Ctx, head, names [][]byte) {
 	if !c.Unheard {
-		c.Propagate(slices.Concat(head, [][]byte{decimal(int64(len(names)))}, names)...)
+		c.Propagate(slices.Concat(head, [][]byte{formatInt(int64(len(names)))}, names)...)
 	}
 }
 
 // propagateFieldExpiry propagates that fields of the command's hash expire at a time.
 func propagateFieldExpiry(c *command.Ctx, at int64, names ...[]byte) {
-	propagateFields(c, [][]byte{[]byte("HPEXPIREAT"), c.Argv[1], decimal(at), []byte("FIELDS")}, names)
+	propagateFields(c, [][]byte{[]byte("HPEXPIREAT"), c.Argv[1], formatInt(at), []byte("FIELDS")}, names)
 }
 
-func decimal(n int64) []byte { return strconv.AppendInt(nil, n, 10) }
+func formatInt(n int64) []byte { return strconv.AppendInt(nil, n, 10) }
 
 // expiryOf returns the expiry of a field, fieldPersistent, or fieldMissing. It deletes nothing. o may be nil.
 func expiryOf(c *command.Ctx, o *store.Object, name []byte) int64 {

@@ -10,10 +10,10 @@ import (
 
 // fieldOptions are the arguments of HGETEX and HSETEX.
 type fieldOptions struct {
-	at       int64 // 0 without EX, PX, EXAT and PXAT
-	untimed  bool  // PERSIST or KEEPTTL
-	fnx, fxx bool
-	fields   [][]byte // for HSETEX, with their values
+	at               int64 // 0 without EX, PX, EXAT and PXAT
+	persistOrKeepTTL bool  // PERSIST or KEEPTTL
+	fnx, fxx         bool
+	fields           [][]byte // for HSETEX, with their values
 }
 
 // parseFieldOptions reads the arguments of HSETEX (sets) or HGETEX.
@@ -28,21 +28,21 @@ func parseFieldOptions(c *command.Ctx, sets bool) (opt fieldOptions, ok bool) {
 			word = c.Argv[i]
 		}
 		base, unit := timeOption(c, word)
-		condition := sets && (is(word, "fnx") || is(word, "fxx"))
+		condition := sets && (isWord(word, "fnx") || isWord(word, "fxx"))
 		switch {
 		case condition && (opt.fnx || opt.fxx):
 			c.Error(command.ErrSetFieldsConditions)
 			return opt, false
 		case condition:
-			opt.fnx, opt.fxx = is(word, "fnx"), is(word, "fxx")
-		case unit == 0 && !is(word, untimed):
+			opt.fnx, opt.fxx = isWord(word, "fnx"), isWord(word, "fxx")
+		case unit == 0 && !isWord(word, untimed):
 			opt.fields, ok = fieldsArg(c, i, width, command.ErrFieldsCount)
 			return opt, ok
-		case opt.at != 0 || opt.untimed:
+		case opt.at != 0 || opt.persistOrKeepTTL:
 			c.Error(twice)
 			return opt, false
 		case unit == 0:
-			opt.untimed = true
+			opt.persistOrKeepTTL = true
 		default:
 			i++
 			if opt.at, ok = fieldTimeArg(c, i, base, unit); !ok {
@@ -55,13 +55,13 @@ func parseFieldOptions(c *command.Ctx, sets bool) (opt fieldOptions, ok bool) {
 // timeOption returns from when and in which unit the time after EX, PX, EXAT or PXAT counts. unit is 0 for other words.
 func timeOption(c *command.Ctx, word []byte) (base, unit int64) {
 	switch {
-	case is(word, "ex"):
+	case isWord(word, "ex"):
 		return c.Now, 1000
-	case is(word, "px"):
+	case isWord(word, "px"):
 		return c.Now, 1
-	case is(word, "exat"):
+	case isWord(word, "exat"):
 		return c.ClientTime(), 1000
-	case is(word, "pxat"):
+	case isWord(word, "pxat"):
 		return c.ClientTime(), 1
 	}
 	return 0, 0
@@ -94,7 +94,7 @@ func hgetdel(c *command.Ctx) {
 	deleted := replyAndChange(c, o, names, func(name []byte) bool { return hashOf(o).Delete(name) })
 	if len(deleted) > 0 {
 		c.Propagate(append([][]byte{[]byte("HDEL"), c.Argv[1]}, deleted...)...)
-		shrunk(c, 'h', "hdel", c.Argv[1], hashOf(o), len(deleted))
+		afterRemoval(c, 'h', "hdel", c.Argv[1], hashOf(o), len(deleted))
 	}
 }
 
@@ -111,17 +111,17 @@ func hgetex(c *command.Ctx) {
 		if opt.at != 0 {
 			return expireField(c, o, name, opt.at, fieldCondition{}) >= fieldChanged
 		}
-		return opt.untimed && hashOf(o).Persist(name)
+		return opt.persistOrKeepTTL && hashOf(o).Persist(name)
 	})
 	switch {
 	case len(changed) == 0:
-	case opt.untimed:
+	case opt.persistOrKeepTTL:
 		c.Changed('h', "hpersist", c.Argv[1])
 		propagateFields(c, [][]byte{[]byte("HPERSIST"), c.Argv[1], []byte("FIELDS")}, changed)
 	case alreadyExpired(c, opt.at):
-		fieldsExpiredAtOnce(c, hashOf(o), changed)
+		recordFieldsExpired(c, hashOf(o), changed)
 	default:
-		fieldsGotExpiry(c, len(changed))
+		recordFieldExpiry(c, len(changed))
 		propagateFieldExpiry(c, opt.at, changed...)
 	}
 }
@@ -154,13 +154,13 @@ func hsetex(c *command.Ctx) {
 		h = store.NewHash()
 	}
 	for pair := range slices.Chunk(opt.fields, 2) {
-		if opt.untimed {
+		if opt.persistOrKeepTTL {
 			h.SetKeepTTL(&c.Keys.Limits, pair[0], pair[1])
 		} else {
 			h.Set(&c.Keys.Limits, pair[0], pair[1])
 		}
 	}
-	keepHash(c, "hset", h, made)
+	commitHash(c, "hset", h, made)
 	if made && opt.at != 0 {
 		c.DB.Edit(c.Argv[1]) // the expiry changes its size
 	}
@@ -174,13 +174,13 @@ func expireSetFields(c *command.Ctx, h *store.Hash, opt *fieldOptions, names [][
 	switch {
 	case opt.at == 0:
 	case alreadyExpired(c, opt.at):
-		fieldsExpiredAtOnce(c, h, slices.DeleteFunc(names, func(name []byte) bool { return !h.Delete(name) }))
+		recordFieldsExpired(c, h, slices.DeleteFunc(names, func(name []byte) bool { return !h.Delete(name) }))
 		return
 	default:
 		for _, name := range names {
 			h.SetExpire(name, opt.at)
 		}
-		fieldsGotExpiry(c, 1)
+		recordFieldExpiry(c, 1)
 	}
 	switch {
 	case c.Unheard:
@@ -188,11 +188,11 @@ func expireSetFields(c *command.Ctx, h *store.Hash, opt *fieldOptions, names [][
 		c.Propagate(append([][]byte{[]byte("HSET"), c.Argv[1]}, opt.fields...)...)
 		if opt.at != 0 {
 			propagateFieldExpiry(c, opt.at, names...)
-		} else if opt.untimed {
+		} else if opt.persistOrKeepTTL {
 			propagateKeptExpiry(c, h, names...)
 		}
 	case opt.at != 0:
-		head := [][]byte{[]byte("HSETEX"), c.Argv[1], []byte("PXAT"), decimal(opt.at), []byte("FIELDS"), decimal(int64(len(names)))}
+		head := [][]byte{[]byte("HSETEX"), c.Argv[1], []byte("PXAT"), formatInt(opt.at), []byte("FIELDS"), formatInt(int64(len(names)))}
 		c.Propagate(append(head, opt.fields...)...)
 	}
 }

@@ -32,7 +32,7 @@ func hincrby(c *command.Ctx) {
 	var tmp [20]byte
 	f.h.SetKeepTTL(&c.Keys.Limits, c.Argv[2], strconv.AppendInt(tmp[:0], sum, 10))
 	c.Int(sum)
-	keepHash(c, "hincrby", f.h, f.made)
+	commitHash(c, "hincrby", f.h, f.hashCreated)
 }
 
 const errIncrementNotFinite = "ERR value is NaN or Infinity"
@@ -65,7 +65,7 @@ func hincrbyfloat(c *command.Ctx) {
 	}
 	f.h.SetKeepTTL(&c.Keys.Limits, c.Argv[2], []byte(sum))
 	c.BulkString(sum)
-	keepHash(c, "hincrbyfloat", f.h, f.made)
+	commitHash(c, "hincrbyfloat", f.h, f.hashCreated)
 	// Replicas get the result, so that their own arithmetic does not matter.
 	c.PropagateStrings("HSET", c.Arg(1), c.Arg(2), sum)
 	if c.Speaks.Offers(version.Redis80) { // the replicas and the append-only file of Redis 7.4 lose the field's expiry

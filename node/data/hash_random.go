@@ -7,7 +7,7 @@ func hrandfield(c *command.Ctx) {
 		hrandfieldCount(c)
 		return
 	}
-	o, ok := lookupFresh(c)
+	o, ok := lookupLiveHash(c)
 	if !ok {
 		return
 	}
@@ -20,16 +20,16 @@ func hrandfield(c *command.Ctx) {
 }
 
 func hrandfieldCount(c *command.Ctx) {
-	count, values, ok := randomCount(c, "withvalues")
+	count, values, ok := randomCountArg(c, "withvalues")
 	if !ok {
 		return
 	}
-	o, ok := lookupFresh(c)
+	o, ok := lookupLiveHash(c)
 	if !ok {
 		return
 	}
 	if o == nil || count == 0 {
-		emptyArray(c)
+		replyEmptyArray(c)
 		return
 	}
 	h := hashOf(o)
@@ -48,11 +48,11 @@ func hrandfieldCount(c *command.Ctx) {
 	case count < 0:
 		pairsHeader(c, int(-count), values)
 		repeat(-count, func() { pick(); write() })
-	case count < int64(h.Len()/sparse):
+	case count < int64(h.Len()/sparseSampleRatio):
 		pairsHeader(c, int(count), values)
-		distinct(int(count), pick, write)
+		pickDistinct(int(count), pick, write)
 	default:
-		picked := sample(c.Keys.Rand, h.Len(), count)
+		picked := newSampler(c.Keys.Rand, h.Len(), count)
 		pairsHeader(c, picked.count, values)
 		for f, v = range h.All() {
 			if picked.next() {

@@ -14,26 +14,26 @@ func hyperloglogHandlers() map[string]command.Handler {
 }
 
 const (
-	errNoSketch      = "WRONGTYPE Key is not a valid HyperLogLog string value."
-	errCorruptSketch = "INVALIDOBJ Corrupted HLL object detected"
-	errNoSuchKey     = "ERR The specified key does not exist"
-	errNotSparse     = "ERR HLL encoding is not sparse"
-	errPfdebugF      = "ERR Unknown PFDEBUG subcommand '%s'"
+	errNotHLL     = "WRONGTYPE Key is not a valid HyperLogLog string value."
+	errCorruptHLL = "INVALIDOBJ Corrupted HLL object detected"
+	errNoSuchKey  = "ERR The specified key does not exist"
+	errNotSparse  = "ERR HLL encoding is not sparse"
+	errPfdebugF   = "ERR Unknown PFDEBUG subcommand '%s'"
 )
 
-// isSketch reports whether a string is a sketch or does not exist. Otherwise it replies with an error.
-func isSketch(c *command.Ctx, o *store.Object) bool {
+// isHLL reports whether a string is a sketch or does not exist. Otherwise it replies with an error.
+func isHLL(c *command.Ctx, o *store.Object) bool {
 	if o != nil && !hll.Valid(o.Bytes()) {
-		c.Error(errNoSketch)
+		c.Error(errNotHLL)
 		return false
 	}
 	return true
 }
 
-// editSketch returns the sketch at a key for editing. It creates one if there is none.
-func editSketch(c *command.Ctx, key []byte) (buf *store.Buf, made, ok bool) {
+// editHLL returns the sketch at a key for editing. It creates one if there is none.
+func editHLL(c *command.Ctx, key []byte) (buf *store.Buf, made, ok bool) {
 	o, ok := lookupEdit(c, key, store.KindString)
-	if !ok || !isSketch(c, o) {
+	if !ok || !isHLL(c, o) {
 		return nil, false, false
 	}
 	if o == nil {
@@ -46,7 +46,7 @@ func sparseLimit(c *command.Ctx) int { return int(c.Server.ConfigInt("hll-sparse
 
 func pfadd(c *command.Ctx) {
 	key := c.Argv[1]
-	buf, made, ok := editSketch(c, key)
+	buf, made, ok := editHLL(c, key)
 	if !ok {
 		return
 	}
@@ -57,7 +57,7 @@ func pfadd(c *command.Ctx) {
 	for _, element := range c.Argv[2:] {
 		out, changed, err := hll.Add(buf.B, element, limit)
 		if err != nil {
-			c.Error(errCorruptSketch)
+			c.Error(errCorruptHLL)
 			return
 		}
 		if buf.B = out; changed {
@@ -77,13 +77,13 @@ func pfadd(c *command.Ctx) {
 // pfcount stores the count of a single sketch in the sketch, which is a change like any other.
 func pfcount(c *command.Ctx) {
 	if len(c.Argv) > 2 {
-		if u, _, ok := unionOf(c, c.Argv[1:]); ok {
+		if u, _, ok := mergeHLLs(c, c.Argv[1:]); ok {
 			c.Int(int64(u.Count()))
 		}
 		return
 	}
 	o, ok := lookup(c, c.Argv[1], store.KindString)
-	if !ok || !isSketch(c, o) {
+	if !ok || !isHLL(c, o) {
 		return
 	}
 	if o == nil {
@@ -98,7 +98,7 @@ func pfcount(c *command.Ctx) {
 	if !good {
 		var err error
 		if n, err = hll.Count(o.Bytes()); err != nil {
-			c.Error(errCorruptSketch)
+			c.Error(errCorruptHLL)
 			return
 		}
 		hll.Keep(c.DB.Edit(c.Argv[1]).Buf().B, n)
@@ -108,12 +108,12 @@ func pfcount(c *command.Ctx) {
 	c.Int(int64(n))
 }
 
-// unionOf merges several sketches. sparse is false if one of them is dense.
-func unionOf(c *command.Ctx, keys [][]byte) (u *hll.Union, sparse, ok bool) {
+// mergeHLLs merges several sketches. sparse is false if one of them is dense.
+func mergeHLLs(c *command.Ctx, keys [][]byte) (u *hll.Union, sparse, ok bool) {
 	u, sparse = new(hll.Union), true
 	for _, key := range keys {
 		o, ok := lookup(c, key, store.KindString)
-		if !ok || !isSketch(c, o) {
+		if !ok || !isHLL(c, o) {
 			return nil, false, false
 		}
 		if o == nil {
@@ -121,7 +121,7 @@ func unionOf(c *command.Ctx, keys [][]byte) (u *hll.Union, sparse, ok bool) {
 		}
 		sparse = sparse && hll.Sparse(o.Bytes())
 		if u.Merge(o.Bytes()) != nil {
-			c.Error(errCorruptSketch)
+			c.Error(errCorruptHLL)
 			return nil, false, false
 		}
 	}
@@ -129,11 +129,11 @@ func unionOf(c *command.Ctx, keys [][]byte) (u *hll.Union, sparse, ok bool) {
 }
 
 func pfmerge(c *command.Ctx) {
-	u, sparse, ok := unionOf(c, c.Argv[1:])
+	u, sparse, ok := mergeHLLs(c, c.Argv[1:])
 	if !ok {
 		return
 	}
-	buf, _, _ := editSketch(c, c.Argv[1])
+	buf, _, _ := editHLL(c, c.Argv[1])
 	out, err := buf.B, error(nil)
 	if !sparse {
 		out, err = hll.Dense(out)
@@ -145,7 +145,7 @@ func pfmerge(c *command.Ctx) {
 		}
 	}
 	if err != nil {
-		c.Error(errCorruptSketch)
+		c.Error(errCorruptHLL)
 		return
 	}
 	hll.Touch(out)
@@ -162,24 +162,24 @@ func pfdebug(c *command.Ctx) {
 	case o == nil:
 		c.Error(errNoSuchKey)
 		return
-	case !isSketch(c, o):
+	case !isHLL(c, o):
 		return
 	}
 	sketch, sub := o.Buf().B, c.Argv[1]
 	switch {
-	case is(sub, "getreg"):
+	case isWord(sub, "getreg"):
 		pfdebugRegisters(c, o)
-	case is(sub, "encoding") && hll.Sparse(sketch):
+	case isWord(sub, "encoding") && hll.Sparse(sketch):
 		c.Simple("sparse")
-	case is(sub, "encoding"):
+	case isWord(sub, "encoding"):
 		c.Simple("dense")
-	case is(sub, "decode") && hll.Sparse(sketch):
+	case isWord(sub, "decode") && hll.Sparse(sketch):
 		c.BulkString(hll.Runs(sketch))
-	case is(sub, "decode"):
+	case isWord(sub, "decode"):
 		c.Error(errNotSparse)
-	case is(sub, "todense") && !hll.Sparse(sketch):
+	case isWord(sub, "todense") && !hll.Sparse(sketch):
 		c.Int(0)
-	case is(sub, "todense"):
+	case isWord(sub, "todense"):
 		if makeDense(c, o) {
 			c.Int(1)
 		}
@@ -203,7 +203,7 @@ func pfdebugRegisters(c *command.Ctx, o *store.Object) {
 func makeDense(c *command.Ctx, o *store.Object) bool {
 	out, err := hll.Dense(o.Bytes())
 	if err != nil {
-		c.Error(errCorruptSketch)
+		c.Error(errCorruptHLL)
 		return false
 	}
 	o.Buf().B = out
@@ -213,16 +213,16 @@ func makeDense(c *command.Ctx, o *store.Object) bool {
 
 // pfselftest counts known numbers of elements in both encodings.
 func pfselftest(c *command.Ctx) {
-	if err := sketchError(); err != nil {
+	if err := checkHLLAccuracy(); err != nil {
 		c.Error("ERR TESTFAILED " + err.Error())
 		return
 	}
 	c.OK()
 }
 
-// sketchError counts in both encodings. It returns an error if an estimate is further off than chance allows: four times the
+// checkHLLAccuracy counts in both encodings. It returns an error if an estimate is further off than chance allows: four times the
 // standard error.
-func sketchError() error {
+func checkHLLAccuracy() error {
 	const tolerated = 4 * 1.04 / 128 // 128 is the root of the number of registers
 	for _, try := range []struct{ limit, elements int }{{0, 100_000}, {3000, 1000}} {
 		sketch := hll.New()

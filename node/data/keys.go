@@ -32,10 +32,10 @@ func del(c *command.Ctx) {
 	c.Int(int64(n))
 }
 
-func exists(c *command.Ctx) { count(c, c.DB.Look) }
-func touch(c *command.Ctx)  { count(c, c.DB.Get) }
+func exists(c *command.Ctx) { countExisting(c, c.DB.Look) }
+func touch(c *command.Ctx)  { countExisting(c, c.DB.Get) }
 
-func count(c *command.Ctx, find func([]byte) *store.Object) {
+func countExisting(c *command.Ctx, find func([]byte) *store.Object) {
 	n := 0
 	for _, key := range c.Argv[1:] {
 		if find(key) != nil {
@@ -96,7 +96,7 @@ func renameTo(c *command.Ctx, nx bool) {
 		if c.DB.Exists(to) {
 			c.DB.Delete(to)
 		}
-		place(c.DB, to, o, at)
+		storeWithExpiry(c.DB, to, o, at)
 		c.DB.Modified(from)
 		c.Notify('g', "rename_from", from)
 		c.Changed('g', "rename_to", to)
@@ -108,8 +108,8 @@ func renameTo(c *command.Ctx, nx bool) {
 	}
 }
 
-// place stores an object with its expiry, 0 for none.
-func place(db *store.DB, key []byte, o store.Object, expireAt int64) {
+// storeWithExpiry stores an object with its expiry, 0 for none.
+func storeWithExpiry(db *store.DB, key []byte, o store.Object, expireAt int64) {
 	db.Put(key, o)
 	if expireAt != 0 {
 		db.SetExpire(key, expireAt)
@@ -118,7 +118,7 @@ func place(db *store.DB, key []byte, o store.Object, expireAt int64) {
 
 // dbArg reads argument i as the number of a database. ok is false if dbArg has replied with an error.
 func dbArg(c *command.Ctx, i int) (db *store.DB, ok bool) {
-	n, ok := between(c, i, math.MinInt32, math.MaxInt32, "")
+	n, ok := intArgInRange(c, i, math.MinInt32, math.MaxInt32, "")
 	if !ok {
 		return nil, false
 	}
@@ -148,7 +148,7 @@ func moveKey(c *command.Ctx) {
 		return
 	}
 	o, at, _ := c.DB.Take(key)
-	place(to, key, o, at)
+	storeWithExpiry(to, key, o, at)
 	c.DB.Modified(key)
 	to.Modified(key)
 	c.Notify('g', "move_from", key)
@@ -161,9 +161,9 @@ func copyKey(c *command.Ctx) {
 	to, replace := c.DB, false
 	for i := 3; i < len(c.Argv); i++ {
 		switch {
-		case is(c.Argv[i], "replace"):
+		case isWord(c.Argv[i], "replace"):
 			replace = true
-		case is(c.Argv[i], "db") && i+1 < len(c.Argv):
+		case isWord(c.Argv[i], "db") && i+1 < len(c.Argv):
 			i++
 			db, ok := dbArg(c, i)
 			if !ok {
@@ -192,7 +192,7 @@ func copyKey(c *command.Ctx) {
 	clone := o.Clone()
 	at, _ := c.DB.ExpireAt(from)
 	to.Delete(key)
-	place(to, key, clone, at)
+	storeWithExpiry(to, key, clone, at)
 	to.Modified(key)
 	c.Server.Notify('g', "copy_to", to.ID, string(key))
 	c.Dirty++

@@ -6,11 +6,11 @@ import (
 	"redislab/node/version"
 )
 
-// end is one end of a list.
-type end int
+// listEnd is one end of a list.
+type listEnd int
 
 const (
-	head end = iota
+	head listEnd = iota
 	tail
 )
 
@@ -51,16 +51,16 @@ func newList(c *command.Ctx) *store.List {
 	return l
 }
 
-// listShrunk is shrunk for a list, which may become a listpack again.
-func listShrunk(c *command.Ctx, event string, key []byte, l *store.List, n int) {
+// afterListRemoval is shrunk for a list, which may become a listpack again.
+func afterListRemoval(c *command.Ctx, event string, key []byte, l *store.List, n int) {
 	l.Shrink(&c.Keys.Limits)
-	shrunk(c, 'l', event, key, l, n)
+	afterRemoval(c, 'l', event, key, l, n)
 }
 
-func (e end) pushEvent() string { return [...]string{"lpush", "rpush"}[e] }
-func (e end) popEvent() string  { return [...]string{"lpop", "rpop"}[e] }
+func (e listEnd) pushEvent() string { return [...]string{"lpush", "rpush"}[e] }
+func (e listEnd) popEvent() string  { return [...]string{"lpop", "rpop"}[e] }
 
-func pushTo(l *store.List, e end, b []byte) {
+func pushTo(l *store.List, e listEnd, b []byte) {
 	if e == head {
 		l.PushFront(b)
 		return
@@ -68,7 +68,7 @@ func pushTo(l *store.List, e end, b []byte) {
 	l.PushBack(b)
 }
 
-func popFrom(l *store.List, e end, fn func(b []byte)) {
+func popFrom(l *store.List, e listEnd, fn func(b []byte)) {
 	if e == head {
 		l.PopFront(fn)
 		return
@@ -76,7 +76,7 @@ func popFrom(l *store.List, e end, fn func(b []byte)) {
 	l.PopBack(fn)
 }
 
-func push(c *command.Ctx, e end, mustExist bool) {
+func push(c *command.Ctx, e listEnd, mustExist bool) {
 	key := c.Argv[1]
 	o, ok := lookupEdit(c, key, store.KindList)
 	if !ok {
@@ -105,7 +105,7 @@ func push(c *command.Ctx, e end, mustExist bool) {
 }
 
 // listPop implements LPOP and RPOP, with or without a count.
-func listPop(c *command.Ctx, e end) {
+func listPop(c *command.Ctx, e listEnd) {
 	count, counted := int64(1), len(c.Argv) == 3
 	if len(c.Argv) > 3 {
 		arityError(c)
@@ -113,7 +113,7 @@ func listPop(c *command.Ctx, e end) {
 	}
 	if counted {
 		var ok bool
-		if count, ok = positive(c, 2, command.ErrNotPositive); !ok {
+		if count, ok = nonNegativeArg(c, 2, command.ErrNotPositive); !ok {
 			return
 		}
 	}
@@ -125,16 +125,16 @@ func listPop(c *command.Ctx, e end) {
 	case o == nil:
 		c.Null()
 	case counted:
-		popSome(c, c.Argv[1], listOf(o), e, count)
+		popCount(c, c.Argv[1], listOf(o), e, count)
 	default:
 		l := listOf(o)
 		popFrom(l, e, c.Bulk)
-		listShrunk(c, e.popEvent(), c.Argv[1], l, 1)
+		afterListRemoval(c, e.popEvent(), c.Argv[1], l, 1)
 	}
 }
 
-// popSome pops up to count elements, replies with them as an array and returns how many there were.
-func popSome(c *command.Ctx, key []byte, l *store.List, e end, count int64) int {
+// popCount pops up to count elements, replies with them as an array and returns how many there were.
+func popCount(c *command.Ctx, key []byte, l *store.List, e listEnd, count int64) int {
 	n := int(min(count, int64(l.Len())))
 	c.Array(n)
 	if n == 0 {
@@ -143,19 +143,19 @@ func popSome(c *command.Ctx, key []byte, l *store.List, e end, count int64) int 
 	for range n {
 		popFrom(l, e, c.Bulk)
 	}
-	listShrunk(c, e.popEvent(), key, l, n)
+	afterListRemoval(c, e.popEvent(), key, l, n)
 	return n
 }
 
 func llen(c *command.Ctx) {
 	o, ok := lookup(c, c.Argv[1], store.KindList)
 	if ok {
-		c.Int(int64(length(o)))
+		c.Int(int64(collectionLen(o)))
 	}
 }
 
-// length returns the number of elements of a collection, 0 if o is nil.
-func length(o *store.Object) int {
+// collectionLen returns the number of elements of a collection, 0 if o is nil.
+func collectionLen(o *store.Object) int {
 	if o == nil {
 		return 0
 	}
@@ -229,9 +229,9 @@ func lrange(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	from, to, ok := ranks(start, stop, length(o))
+	from, to, ok := rankRange(start, stop, collectionLen(o))
 	if !ok {
-		emptyArray(c)
+		replyEmptyArray(c)
 		return
 	}
 	c.Array(to - from)
@@ -259,10 +259,10 @@ func ltrim(c *command.Ctx) {
 	}
 	l := listOf(o)
 	before := l.Len()
-	from, to, _ := ranks(start, stop, before)
+	from, to, _ := rankRange(start, stop, before)
 	l.Trim(from, to)
 	// The event is sent even if nothing was removed, but then the command is not propagated.
-	listShrunk(c, "ltrim", c.Argv[1], l, before-l.Len())
+	afterListRemoval(c, "ltrim", c.Argv[1], l, before-l.Len())
 	c.OK()
 }
 
@@ -283,7 +283,7 @@ func lrem(c *command.Ctx) {
 	limit := min(max(count, -count), int64(l.Len()))
 	n := l.DeleteEqual(c.Argv[3], int(limit), count < 0)
 	if n > 0 {
-		listShrunk(c, "lrem", c.Argv[1], l, n)
+		afterListRemoval(c, "lrem", c.Argv[1], l, n)
 	}
 	c.Int(int64(n))
 }

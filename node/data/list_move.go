@@ -10,11 +10,11 @@ import (
 )
 
 // endArg reads LEFT or RIGHT.
-func endArg(c *command.Ctx, i int) (e end, ok bool) {
+func endArg(c *command.Ctx, i int) (e listEnd, ok bool) {
 	switch {
-	case is(c.Argv[i], "left"):
+	case isWord(c.Argv[i], "left"):
 		return head, true
-	case is(c.Argv[i], "right"):
+	case isWord(c.Argv[i], "right"):
 		return tail, true
 	}
 	c.Error(command.ErrSyntax)
@@ -22,7 +22,7 @@ func endArg(c *command.Ctx, i int) (e end, ok bool) {
 }
 
 // endsArg reads the end to take from and the end to put to.
-func endsArg(c *command.Ctx, i int) (from, to end, ok bool) {
+func endsArg(c *command.Ctx, i int) (from, to listEnd, ok bool) {
 	if from, ok = endArg(c, i); !ok {
 		return from, to, false
 	}
@@ -38,7 +38,7 @@ func lmove(c *command.Ctx) {
 
 func rpoplpush(c *command.Ctx) { moveOrNull(c, tail, head) }
 
-func moveOrNull(c *command.Ctx, from, to end) {
+func moveOrNull(c *command.Ctx, from, to listEnd) {
 	o, ok := lookupEdit(c, c.Argv[1], store.KindList)
 	if !ok {
 		return
@@ -51,7 +51,7 @@ func moveOrNull(c *command.Ctx, from, to end) {
 }
 
 // move moves an element from the list at argument 1 to the list at argument 2 and replies with it. It reports whether it did.
-func move(c *command.Ctx, src *store.List, from, to end) bool {
+func move(c *command.Ctx, src *store.List, from, to listEnd) bool {
 	dst := src
 	if !bytes.Equal(c.Argv[1], c.Argv[2]) {
 		o, ok := lookupEdit(c, c.Argv[2], store.KindList)
@@ -82,20 +82,20 @@ func move(c *command.Ctx, src *store.List, from, to end) bool {
 	}
 	c.DB.Modified(c.Argv[2])
 	c.Notify('l', to.pushEvent(), c.Argv[2])
-	listShrunk(c, from.popEvent(), c.Argv[1], src, 1)
+	afterListRemoval(c, from.popEvent(), c.Argv[1], src, 1)
 	return true
 }
 
-// mpop holds the arguments that LMPOP, ZMPOP and their blocking forms have in common: numkeys key … WHERE [COUNT n].
-type mpop struct {
+// mpopArgs holds the arguments that LMPOP, ZMPOP and their blocking forms have in common: numkeys key … WHERE [COUNT n].
+type mpopArgs struct {
 	keys  [][]byte
 	last  bool // RIGHT or MAX
 	count int64
 }
 
 // parseMpop reads the arguments from numkeys on; first and last are the words for the two ends.
-func parseMpop(c *command.Ctx, i int, first, last string) (m mpop, ok bool) {
-	n, ok := between(c, i, 1, math.MaxInt64, command.ErrNumkeys)
+func parseMpop(c *command.Ctx, i int, first, last string) (m mpopArgs, ok bool) {
+	n, ok := intArgInRange(c, i, 1, math.MaxInt64, command.ErrNumkeys)
 	if !ok {
 		return m, false
 	}
@@ -106,8 +106,8 @@ func parseMpop(c *command.Ctx, i int, first, last string) (m mpop, ok bool) {
 	m.keys, m.count = c.Argv[i+1:i+1+int(n)], 1
 	rest := c.Argv[i+1+int(n):]
 	switch {
-	case is(rest[0], first):
-	case is(rest[0], last):
+	case isWord(rest[0], first):
+	case isWord(rest[0], last):
 		m.last = true
 	default:
 		c.Error(command.ErrSyntax)
@@ -116,8 +116,8 @@ func parseMpop(c *command.Ctx, i int, first, last string) (m mpop, ok bool) {
 	switch {
 	case len(rest) == 1:
 		return m, true
-	case len(rest) >= 3 && is(rest[1], "count"):
-		if m.count, ok = between(c, len(c.Argv)-len(rest)+2, 1, math.MaxInt64, command.ErrCount); !ok {
+	case len(rest) >= 3 && isWord(rest[1], "count"):
+		if m.count, ok = intArgInRange(c, len(c.Argv)-len(rest)+2, 1, math.MaxInt64, command.ErrCount); !ok {
 			return m, false
 		}
 		if len(rest) == 3 {
@@ -133,24 +133,24 @@ func lmpop(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	key, o, ok := firstOf(c, m.keys, store.KindList)
+	key, o, ok := firstExistingKey(c, m.keys, store.KindList)
 	switch {
 	case !ok:
 	case o == nil:
 		c.NullArray()
 	default:
-		popNested(c, key, listOf(o), m)
+		replyPopWithKey(c, key, listOf(o), m)
 	}
 }
 
-// popNested replies with the key and the popped elements. It propagates a plain pop with the number of elements that were popped.
-func popNested(c *command.Ctx, key []byte, l *store.List, m mpop) {
+// replyPopWithKey replies with the key and the popped elements. It propagates a plain pop with the number of elements that were popped.
+func replyPopWithKey(c *command.Ctx, key []byte, l *store.List, m mpopArgs) {
 	e, name := head, "LPOP"
 	if m.last {
 		e, name = tail, "RPOP"
 	}
 	c.Array(2)
 	c.Bulk(key)
-	n := popSome(c, key, l, e, m.count)
+	n := popCount(c, key, l, e, m.count)
 	c.PropagateStrings(name, string(key), strconv.Itoa(n))
 }

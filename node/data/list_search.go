@@ -9,8 +9,8 @@ import (
 )
 
 func linsert(c *command.Ctx) {
-	after := is(c.Argv[2], "after")
-	if !after && !is(c.Argv[2], "before") {
+	after := isWord(c.Argv[2], "after")
+	if !after && !isWord(c.Argv[2], "before") {
 		c.Error(command.ErrSyntax)
 		return
 	}
@@ -57,16 +57,16 @@ func parseLpos(c *command.Ctx) (opt lposOptions, ok bool) {
 	opt = lposOptions{rank: 1, count: -1}
 	for i := 3; i < len(c.Argv); i += 2 {
 		switch more := i+1 < len(c.Argv); {
-		case more && is(c.Argv[i], "rank"):
+		case more && isWord(c.Argv[i], "rank"):
 			opt.rank, ok = negatableArg(c, i+1, version.Redis72)
 			if ok && opt.rank == 0 {
 				c.Error(errRankZero)
 				ok = false
 			}
-		case more && is(c.Argv[i], "count"):
-			opt.count, ok = positive(c, i+1, "ERR COUNT can't be negative")
-		case more && is(c.Argv[i], "maxlen"):
-			opt.maxLen, ok = positive(c, i+1, "ERR MAXLEN can't be negative")
+		case more && isWord(c.Argv[i], "count"):
+			opt.count, ok = nonNegativeArg(c, i+1, "ERR COUNT can't be negative")
+		case more && isWord(c.Argv[i], "maxlen"):
+			opt.maxLen, ok = nonNegativeArg(c, i+1, "ERR MAXLEN can't be negative")
 		default:
 			c.Error(command.ErrSyntax)
 			ok = false
@@ -92,7 +92,7 @@ func lpos(c *command.Ctx) {
 	}
 	mark, found := c.Defer(), 0
 	if o != nil {
-		found = matches(listOf(o), c.Argv[2], opt, func(i int) { c.Int(int64(i)) })
+		found = eachLposMatch(listOf(o), c.Argv[2], opt, func(i int) { c.Int(int64(i)) })
 	}
 	switch {
 	case opt.count >= 0:
@@ -102,8 +102,8 @@ func lpos(c *command.Ctx) {
 	}
 }
 
-// matches calls emit with each index that LPOS replies, and returns how many there are.
-func matches(l *store.List, b []byte, opt lposOptions, emit func(i int)) (found int) {
+// eachLposMatch calls emit with each index that LPOS replies, and returns how many there are.
+func eachLposMatch(l *store.List, b []byte, opt lposOptions, emit func(i int)) (found int) {
 	elements, i, step := l.All(), 0, 1
 	if opt.backward {
 		elements, i, step = l.Backward(), l.Len()-1, -1

@@ -15,9 +15,9 @@ func objectHandlers() map[string]command.Handler {
 	}
 }
 
-// inspect finds the key of an OBJECT sub-command without marking it as used. If there is no key, it replies null and returns nil.
+// lookupNoTouch finds the key of an OBJECT sub-command without marking it as used. If there is no key, it replies null and returns nil.
 // As in Redis, that counts as a miss but sends no keymiss event.
-func inspect(c *command.Ctx) *store.Object {
+func lookupNoTouch(c *command.Ctx) *store.Object {
 	o := c.DB.Peek(c.Argv[2])
 	if o == nil {
 		c.Keys.Stats.Misses++
@@ -29,7 +29,7 @@ func inspect(c *command.Ctx) *store.Object {
 }
 
 func objectEncoding(c *command.Ctx) {
-	if o := inspect(c); o != nil {
+	if o := lookupNoTouch(c); o != nil {
 		c.BulkString(o.Encoding())
 	}
 }
@@ -37,7 +37,7 @@ func objectEncoding(c *command.Ctx) {
 // objectRefcount replies 1, because references are not counted here. The exception is small integers, which Redis shares unless
 // the eviction policy needs a separate clock for each.
 func objectRefcount(c *command.Ctx) {
-	o := inspect(c)
+	o := lookupNoTouch(c)
 	if o == nil {
 		return
 	}
@@ -57,7 +57,7 @@ func sharesIntegers(c *command.Ctx) bool {
 }
 
 func objectIdletime(c *command.Ctx) {
-	o := inspect(c)
+	o := lookupNoTouch(c)
 	switch {
 	case o == nil:
 	case c.Keys.Policy.LFU:
@@ -68,7 +68,7 @@ func objectIdletime(c *command.Ctx) {
 }
 
 func objectFreq(c *command.Ctx) {
-	o := inspect(c)
+	o := lookupNoTouch(c)
 	switch {
 	case o == nil:
 	case !c.Keys.Policy.LFU:
@@ -82,7 +82,7 @@ func objectFreq(c *command.Ctx) {
 // is checked all the same.
 func memoryUsage(c *command.Ctx) {
 	for i := 3; i < len(c.Argv); i += 2 {
-		if !is(c.Argv[i], "samples") || i+1 == len(c.Argv) {
+		if !isWord(c.Argv[i], "samples") || i+1 == len(c.Argv) {
 			c.Error(command.ErrSyntax)
 			return
 		}

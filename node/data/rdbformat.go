@@ -5,8 +5,8 @@ import (
 	"redislab/node/version"
 )
 
-// formatOf returns the newest RDB version of the releases for which has reports true.
-func formatOf(has func(since version.Version) bool) int {
+// rdbVersionFor returns the newest RDB version of the releases for which has reports true.
+func rdbVersionFor(has func(since version.Version) bool) int {
 	switch {
 	case has(version.Redis74):
 		return rdb.Version12
@@ -17,7 +17,7 @@ func formatOf(has func(since version.Version) bool) int {
 }
 
 // FormatRead returns the newest RDB version that a node reads.
-func FormatRead(speaks version.Version) int { return formatOf(speaks.Offers) }
+func FormatRead(speaks version.Version) int { return rdbVersionFor(speaks.Offers) }
 
 // FormatWritten returns the RDB version that a node writes if no field of a hash expires. Such fields need rdb.Version12.
-func FormatWritten(speaks version.Version) int { return formatOf(speaks.Writes) }
+func FormatWritten(speaks version.Version) int { return rdbVersionFor(speaks.Writes) }

@@ -14,20 +14,20 @@ import (
 )
 
 const (
-	// unsignedCursors is the release since which a cursor may begin with blanks, and can't be empty or a negative integer.
-	unsignedCursors = version.Redis74 | version.Valkey80
-	// earlyTypeFilter is the release since which SCAN refuses an unknown TYPE, and doesn't look keys up to learn their type.
-	earlyTypeFilter = version.Valkey80
+	// unsignedCursorsSince is the release since which a cursor may begin with blanks, and can't be empty or a negative integer.
+	unsignedCursorsSince = version.Redis74 | version.Valkey80
+	// earlyTypeFilterSince is the release since which SCAN refuses an unknown TYPE, and doesn't look keys up to learn their type.
+	earlyTypeFilterSince = version.Valkey80
 )
 
 // scanOptions are the options of SCAN, SSCAN, HSCAN and ZSCAN.
 type scanOptions struct {
-	count   int
-	pattern string // "" takes everything
-	kind    string // of SCAN's TYPE
-	typed   bool   // TYPE was given
-	match   bool
-	bare    bool // NOVALUES or NOSCORES
+	count    int
+	pattern  string // "" takes everything
+	typeName string // of SCAN's TYPE
+	hasType  bool   // TYPE was given
+	match    bool
+	noValues bool // NOVALUES or NOSCORES
 }
 
 // parseScan reads the options from argument i on. Only SCAN itself (keys) has TYPE. ok is false if parseScan has replied with an
@@ -37,7 +37,7 @@ func parseScan(c *command.Ctx, i int, keys bool) (opt scanOptions, ok bool) {
 	for ; i < len(c.Argv); i += 2 {
 		a, more := c.Argv[i], i+1 < len(c.Argv)
 		switch {
-		case more && is(a, "count"):
+		case more && isWord(a, "count"):
 			n, ok := intArg(c, i+1)
 			if !ok {
 				return opt, false
@@ -47,16 +47,16 @@ func parseScan(c *command.Ctx, i int, keys bool) (opt scanOptions, ok bool) {
 				return opt, false
 			}
 			opt.count = int(min(n, math.MaxInt32))
-		case more && is(a, "match"):
+		case more && isWord(a, "match"):
 			opt.pattern = string(c.Argv[i+1])
 			opt.match = opt.pattern != "*"
-		case more && keys && is(a, "type"):
-			opt.typed = true
-			if opt.kind, ok = typeArg(c, i+1); !ok {
+		case more && keys && isWord(a, "type"):
+			opt.hasType = true
+			if opt.typeName, ok = typeArg(c, i+1); !ok {
 				return opt, false
 			}
-		case bareOption(c, a):
-			opt.bare = true
+		case isNoValuesOption(c, a):
+			opt.noValues = true
 			i-- // it has no value
 		default:
 			return opt, false
@@ -69,29 +69,29 @@ func parseScan(c *command.Ctx, i int, keys bool) (opt scanOptions, ok bool) {
 func typeArg(c *command.Ctx, i int) (kind string, ok bool) {
 	name, _, _ := strings.Cut(c.Arg(i), "\x00")
 	kind = strings.ToLower(name)
-	if c.Speaks.Behaves(earlyTypeFilter) && !slices.Contains([]string{"string", "list", "set", "zset", "hash", "stream"}, kind) {
+	if c.Speaks.Behaves(earlyTypeFilterSince) && !slices.Contains([]string{"string", "list", "set", "zset", "hash", "stream"}, kind) {
 		c.Error(fmt.Sprintf(command.ErrScanTypeF, name))
 		return "", false
 	}
 	return kind, true
 }
 
-// takes reports whether an element passes MATCH.
-func (o *scanOptions) takes(element string) bool {
+// matches reports whether an element passes MATCH.
+func (o *scanOptions) matches(element string) bool {
 	return !o.match || glob.Match(o.pattern, element, false)
 }
 
 // cursorArg reads a cursor like strtoul: a sign is allowed, and "" is 0.
 func cursorArg(c *command.Ctx, i int) (cursor uint64, ok bool) {
 	s, _, _ := strings.Cut(string(c.Argv[i]), "\x00")
-	if n, ok := store.ParseInt([]byte(s)); (s == "" || ok && n < 0) && refusesSince(c, unsignedCursors) {
+	if n, ok := store.ParseInt([]byte(s)); (s == "" || ok && n < 0) && strictSince(c, unsignedCursorsSince) {
 		c.Error(command.ErrCursor)
 		return 0, false
 	}
 	if s == "" {
 		return 0, true
 	}
-	if c.Speaks.Behaves(unsignedCursors) {
+	if c.Speaks.Behaves(unsignedCursorsSince) {
 		s = strings.TrimLeft(s, " \t\n\v\f\r")
 	}
 	digits, negative := strings.CutPrefix(s, "-")
@@ -127,7 +127,7 @@ func scan(c *command.Ctx) {
 	}
 	kept := found[:0]
 	for _, key := range found {
-		if opt.takes(key) && scanTakesType(c, &opt, key) && c.DB.Exists([]byte(key)) {
+		if opt.matches(key) && scanTypeMatches(c, &opt, key) && c.DB.Exists([]byte(key)) {
 			kept = append(kept, key)
 		}
 	}
@@ -139,17 +139,17 @@ func scan(c *command.Ctx) {
 	}
 }
 
-func scanTakesType(c *command.Ctx, opt *scanOptions, key string) bool {
-	if !opt.typed {
+func scanTypeMatches(c *command.Ctx, opt *scanOptions, key string) bool {
+	if !opt.hasType {
 		return true
 	}
-	if c.Speaks.Behaves(earlyTypeFilter) { // a key of another type is not even expired
+	if c.Speaks.Behaves(earlyTypeFilterSince) { // a key of another type is not even expired
 		mode := c.Keys.Expiry
 		c.Keys.Expiry = store.ExpiryIgnore
 		o := c.DB.Peek([]byte(key))
 		c.Keys.Expiry = mode
-		return o != nil && o.Kind().String() == opt.kind
+		return o != nil && o.Kind().String() == opt.typeName
 	}
 	o := c.DB.Look([]byte(key)) // it counts as a hit
-	return o != nil && o.Kind().String() == opt.kind
+	return o != nil && o.Kind().String() == opt.typeName
 }

@@ -76,7 +76,7 @@ func srem(c *command.Ctx) {
 			}
 		}
 		if removed > 0 {
-			shrunk(c, 's', "srem", c.Argv[1], s, removed)
+			afterRemoval(c, 's', "srem", c.Argv[1], s, removed)
 		}
 	}
 	c.Int(int64(removed))
@@ -99,14 +99,14 @@ func smove(c *command.Ctx) {
 	}
 	from, member := setOf(src), c.Argv[3]
 	if same {
-		truth(c, from.Has(member))
+		replyZeroOrOne(c, from.Has(member))
 		return
 	}
 	if !from.Remove(member) {
 		c.Int(0)
 		return
 	}
-	shrunk(c, 's', "srem", c.Argv[1], from, 1)
+	afterRemoval(c, 's', "srem", c.Argv[1], from, 1)
 	added := true
 	if dst != nil {
 		added = setOf(dst).Add(&c.Keys.Limits, member)
@@ -122,8 +122,8 @@ func smove(c *command.Ctx) {
 	c.Int(1)
 }
 
-// truth replies 1 or 0, also in RESP3.
-func truth(c *command.Ctx, is bool) {
+// replyZeroOrOne replies 1 or 0, also in RESP3.
+func replyZeroOrOne(c *command.Ctx, is bool) {
 	if is {
 		c.Int(1)
 		return
@@ -133,13 +133,13 @@ func truth(c *command.Ctx, is bool) {
 
 func scard(c *command.Ctx) {
 	if o, ok := lookup(c, c.Argv[1], store.KindSet); ok {
-		c.Int(int64(length(o)))
+		c.Int(int64(collectionLen(o)))
 	}
 }
 
 func sismember(c *command.Ctx) {
 	if o, ok := lookup(c, c.Argv[1], store.KindSet); ok {
-		truth(c, o != nil && setOf(o).Has(c.Argv[2]))
+		replyZeroOrOne(c, o != nil && setOf(o).Has(c.Argv[2]))
 	}
 }
 
@@ -150,7 +150,7 @@ func smismember(c *command.Ctx) {
 	}
 	c.Array(len(c.Argv) - 2)
 	for _, m := range c.Argv[2:] {
-		truth(c, o != nil && setOf(o).Has(m))
+		replyZeroOrOne(c, o != nil && setOf(o).Has(m))
 	}
 }
 
@@ -159,7 +159,7 @@ func smembers(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	c.Set(length(o))
+	c.Set(collectionLen(o))
 	if o != nil {
 		for m := range setOf(o).All() {
 			c.Bulk(m)

@@ -22,10 +22,10 @@ func readSets(c *command.Ctx, keys [][]byte) (sets []*store.Set, ok bool) {
 	return sets, true
 }
 
-// algebra computes a set from sets; lim decides on the encoding of the result.
-type algebra func(lim *store.Limits, sets []*store.Set) *store.Set
+// setOperation computes a set from sets; lim decides on the encoding of the result.
+type setOperation func(lim *store.Limits, sets []*store.Set) *store.Set
 
-func setReply(c *command.Ctx, compute algebra) {
+func setReply(c *command.Ctx, compute setOperation) {
 	sets, ok := readSets(c, c.Argv[1:])
 	if !ok {
 		return
@@ -37,7 +37,7 @@ func setReply(c *command.Ctx, compute algebra) {
 	}
 }
 
-func setStore(c *command.Ctx, event string, compute algebra) {
+func setStore(c *command.Ctx, event string, compute setOperation) {
 	if sets, ok := readSets(c, c.Argv[2:]); ok {
 		storeResult(c, c.Argv[1], compute(&c.Keys.Limits, sets), 's', event)
 	}
@@ -108,7 +108,7 @@ func sintercard(c *command.Ctx) {
 
 // parseIntercard reads numkeys key … [LIMIT n]. A limit of 0 means none.
 func parseIntercard(c *command.Ctx) (keys [][]byte, limit int64, ok bool) {
-	n, ok := between(c, 1, 1, 1<<63-1, command.ErrNumkeys)
+	n, ok := intArgInRange(c, 1, 1, 1<<63-1, command.ErrNumkeys)
 	if !ok {
 		return nil, 0, false
 	}
@@ -118,11 +118,11 @@ func parseIntercard(c *command.Ctx) (keys [][]byte, limit int64, ok bool) {
 	}
 	keys = c.Argv[2 : 2+n]
 	for i := 2 + int(n); i < len(c.Argv); i += 2 {
-		if !is(c.Argv[i], "limit") || i+1 == len(c.Argv) {
+		if !isWord(c.Argv[i], "limit") || i+1 == len(c.Argv) {
 			c.Error(command.ErrSyntax)
 			return nil, 0, false
 		}
-		if limit, ok = positive(c, i+1, command.ErrNegLimit); !ok {
+		if limit, ok = nonNegativeArg(c, i+1, command.ErrNegLimit); !ok {
 			return nil, 0, false
 		}
 	}
@@ -149,7 +149,7 @@ func difference(lim *store.Limits, sets []*store.Set) *store.Set {
 		return result
 	}
 	others := slices.DeleteFunc(slices.Clone(sets[1:]), func(s *store.Set) bool { return s == nil })
-	if lim.Speaks.Behaves(store.PackedSets) && cheaperToRemove(first, others) {
+	if lim.Speaks.Behaves(store.PackedSets) && diffByRemoval(first, others) {
 		result = union(lim, sets[:1])
 		for _, s := range others {
 			for m := range s.All() {
@@ -167,9 +167,9 @@ func difference(lim *store.Limits, sets []*store.Set) *store.Set {
 	return result
 }
 
-// cheaperToRemove reports whether Redis copies the first set of a difference and removes the others' members from the copy. The
+// diffByRemoval reports whether Redis copies the first set of a difference and removes the others' members from the copy. The
 // result then has the encoding and the order of that copy.
-func cheaperToRemove(first *store.Set, others []*store.Set) bool {
+func diffByRemoval(first *store.Set, others []*store.Set) bool {
 	members := first.Len()
 	for _, s := range others {
 		members += s.Len()

@@ -9,11 +9,11 @@ import (
 )
 
 const (
-	// batchedPops is the release since which one SREM propagates up to popBatch members that SPOP has taken.
-	batchedPops = version.Redis72
-	popBatch    = 1024
-	// unlinkedPops is the release since which the SPOP of a whole set follows lazyfree-lazy-server-del.
-	unlinkedPops = version.Redis72
+	// batchedPopsSince is the release since which one SREM propagates up to popBatchSize members that SPOP has taken.
+	batchedPopsSince = version.Redis72
+	popBatchSize     = 1024
+	// unlinkedPopsSince is the release since which the SPOP of a whole set follows lazyfree-lazy-server-del.
+	unlinkedPopsSince = version.Redis72
 	// If SPOP takes rebuildRatio times as many members as it leaves, Redis moves the rest to a new set.
 	rebuildRatio = 5
 )
@@ -40,11 +40,11 @@ func spop(c *command.Ctx) {
 	m := s.Pop(c.Keys.Rand, tmp[:])
 	c.Bulk(m)
 	c.Propagate([]byte("SREM"), c.Argv[1], m)
-	shrunk(c, 's', "spop", c.Argv[1], s, 1)
+	afterRemoval(c, 's', "spop", c.Argv[1], s, 1)
 }
 
 func spopCount(c *command.Ctx) {
-	count, ok := positive(c, 2, command.ErrNotPositive)
+	count, ok := nonNegativeArg(c, 2, command.ErrNotPositive)
 	if !ok {
 		return
 	}
@@ -64,8 +64,8 @@ func spopCount(c *command.Ctx) {
 		return
 	}
 	batch := 1
-	if c.Speaks.Behaves(batchedPops) {
-		batch = popBatch
+	if c.Speaks.Behaves(batchedPopsSince) {
+		batch = popBatchSize
 	}
 	srem := [][]byte{[]byte("SREM"), c.Argv[1]}
 	left := n
@@ -95,7 +95,7 @@ func popMembers(c *command.Ctx, s *store.Set, n int, fn func(m []byte)) {
 		}
 		return
 	}
-	picked := sample(c.Keys.Rand, s.Len(), int64(n))
+	picked := newSampler(c.Keys.Rand, s.Len(), int64(n))
 	for m := range s.Clone().(*store.Set).All() {
 		if picked.next() {
 			s.Remove(m)
@@ -120,7 +120,7 @@ func spopAll(c *command.Ctx, s *store.Set) {
 	c.DB.Delete(key)
 	c.Notify('g', "del", key)
 	name := "DEL"
-	if c.Speaks.Behaves(unlinkedPops) && c.Server.ConfigBool("lazyfree-lazy-server-del") {
+	if c.Speaks.Behaves(unlinkedPopsSince) && c.Server.ConfigBool("lazyfree-lazy-server-del") {
 		name = "UNLINK"
 	}
 	c.Propagate([]byte(name), key)
@@ -148,7 +148,7 @@ func srandmember(c *command.Ctx) {
 }
 
 func srandmemberCount(c *command.Ctx) {
-	count, ok := signedCount(c, 2)
+	count, ok := signedCountArg(c, 2)
 	if !ok {
 		return
 	}
@@ -157,7 +157,7 @@ func srandmemberCount(c *command.Ctx) {
 		return
 	}
 	if o == nil || count == 0 {
-		emptyArray(c)
+		replyEmptyArray(c)
 		return
 	}
 	s := setOf(o)
@@ -167,16 +167,16 @@ func srandmemberCount(c *command.Ctx) {
 		repeat(-count, func() { c.Bulk(s.Random(c.Keys.Rand, tmp[:])) })
 		return
 	}
-	if count < int64(s.Len()/sparse) && s.Encoding() != "listpack" {
+	if count < int64(s.Len()/sparseSampleRatio) && s.Encoding() != "listpack" {
 		c.Array(int(count))
 		var m []byte
-		distinct(int(count), func() []byte {
+		pickDistinct(int(count), func() []byte {
 			m = s.Random(c.Keys.Rand, tmp[:])
 			return m
 		}, func() { c.Bulk(m) })
 		return
 	}
-	picked := sample(c.Keys.Rand, s.Len(), count)
+	picked := newSampler(c.Keys.Rand, s.Len(), count)
 	c.Array(picked.count)
 	for m := range s.All() {
 		if picked.next() {

@@ -59,7 +59,7 @@ func sortKey(c *command.Ctx, readOnly bool) {
 	}
 	items := sortItems(v, opt)
 	if !opt.keepOrder {
-		if !weigh(c, items, opt) {
+		if !loadWeights(c, items, opt) {
 			c.Error("ERR One or more scores can't be converted into double")
 			return
 		}
@@ -78,13 +78,13 @@ func parseSort(c *command.Ctx, readOnly bool) (opt *sortOptions, ok bool) {
 	for i := 2; i < len(c.Argv); i++ {
 		a, left := c.Argv[i], len(c.Argv)-i-1
 		switch {
-		case is(a, "asc"):
+		case isWord(a, "asc"):
 			opt.desc = false
-		case is(a, "desc"):
+		case isWord(a, "desc"):
 			opt.desc = true
-		case is(a, "alpha"):
+		case isWord(a, "alpha"):
 			opt.alpha = true
-		case is(a, "limit") && left >= 2:
+		case isWord(a, "limit") && left >= 2:
 			if opt.start, ok = intArg(c, i+1); !ok {
 				return nil, false
 			}
@@ -92,16 +92,16 @@ func parseSort(c *command.Ctx, readOnly bool) (opt *sortOptions, ok bool) {
 				return nil, false
 			}
 			i += 2
-		case is(a, "store") && left >= 1 && !readOnly:
+		case isWord(a, "store") && left >= 1 && !readOnly:
 			i++
 			opt.store = c.Argv[i]
-		case is(a, "by") && left >= 1:
+		case isWord(a, "by") && left >= 1:
 			i++
 			if !opt.setBy(c, c.Arg(i)) {
 				return nil, false
 			}
-		case is(a, "get") && left >= 1:
-			if refusedPattern(c, c.Argv[i+1], command.ErrClusterSortGet, command.ErrClusterSortGetSlots, command.ErrSortGet) {
+		case isWord(a, "get") && left >= 1:
+			if rejectPattern(c, c.Argv[i+1], command.ErrClusterSortGet, command.ErrClusterSortGetSlots, command.ErrSortGet) {
 				return nil, false
 			}
 			i++
@@ -120,17 +120,17 @@ func (opt *sortOptions) setBy(c *command.Ctx, pattern string) bool {
 		opt.keepOrder = true
 		return true
 	}
-	return !refusedPattern(c, []byte(pattern), command.ErrClusterSortBy, command.ErrClusterSortBySlots, command.ErrSortBy)
+	return !rejectPattern(c, []byte(pattern), command.ErrClusterSortBy, command.ErrClusterSortBySlots, command.ErrSortBy)
 }
 
-// patternsInCluster is the release since which a cluster allows patterns whose keys are in the slot of the sorted key.
-const patternsInCluster = version.Redis74 | version.Valkey80
+// clusterPatternsSince is the release since which a cluster allows patterns whose keys are in the slot of the sorted key.
+const clusterPatternsSince = version.Redis74 | version.Valkey80
 
-// refusedPattern replies with an error if the client may not read keys that the command does not name, and reports whether it
+// rejectPattern replies with an error if the client may not read keys that the command does not name, and reports whether it
 // did.
-func refusedPattern(c *command.Ctx, pattern []byte, inCluster, otherSlots, denied string) bool {
+func rejectPattern(c *command.Ctx, pattern []byte, inCluster, otherSlots, denied string) bool {
 	switch cluster := c.Server.ConfigBool("cluster-enabled"); {
-	case cluster && !c.Speaks.Offers(patternsInCluster):
+	case cluster && !c.Speaks.Offers(clusterPatternsSince):
 		c.Error(inCluster)
 	case cluster && !staysInSlot(pattern, slot.Of(c.Argv[1])):
 		c.Error(otherSlots)
@@ -188,8 +188,8 @@ func sortItems(v store.Value, opt *sortOptions) []sortItem {
 	return items
 }
 
-// weigh finds what each element is compared by. It returns false if a number is needed and one of them is not a number.
-func weigh(c *command.Ctx, items []sortItem, opt *sortOptions) (ok bool) {
+// loadWeights finds what each element is compared by. It returns false if a number is needed and one of them is not a number.
+func loadWeights(c *command.Ctx, items []sortItem, opt *sortOptions) (ok bool) {
 	ok = true
 	for i := range items {
 		it := &items[i]

@@ -6,23 +6,23 @@ import (
 	"slices"
 )
 
-// rank is the number that an item is sorted by, and the item's place before sorting.
-type rank struct {
-	key uint64
-	at  uint32
+// sortRank is the number that an item is sorted by, and the item's place before sorting.
+type sortRank struct {
+	key   uint64
+	index uint32
 }
 
 // sortByScore returns the items by score, and those with the same score by their bytes. Nobody else is served meanwhile, so the
 // time for many items must grow only in proportion to their number.
 func sortByScore(items []sortItem) []sortItem {
-	ranks := make([]rank, len(items))
+	ranks := make([]sortRank, len(items))
 	for i := range items {
-		ranks[i] = rank{orderedBits(items[i].score), uint32(i)}
+		ranks[i] = sortRank{orderedBits(items[i].score), uint32(i)}
 	}
-	ranks = sortRanks(ranks)
+	ranks = radixSort(ranks)
 	sorted := make([]sortItem, len(items))
 	for i, r := range ranks {
-		sorted[i] = items[r.at]
+		sorted[i] = items[r.index]
 	}
 	for from := 0; from < len(sorted); {
 		to := from + 1
@@ -50,30 +50,30 @@ func orderedBits(f float64) uint64 {
 }
 
 const (
-	fewRanks  = 1000 // with fewer ranks, sorting by comparison is faster
-	digitBits = 11
-	digits    = 1 << digitBits
+	radixSortThreshold = 1000 // with fewer ranks, sorting by comparison is faster
+	radixBits          = 11
+	radixBuckets       = 1 << radixBits
 )
 
-func (r rank) digit(shift int) int { return int(r.key >> shift % digits) }
+func (r sortRank) digit(shift int) int { return int(r.key >> shift % radixBuckets) }
 
-// sortRanks sorts by key, digit by digit from the lowest to the highest. A digit that all keys share needs no pass; integers have
+// radixSort sorts by key, digit by digit from the lowest to the highest. A digit that all keys share needs no pass; integers have
 // many of them.
-func sortRanks(ranks []rank) []rank {
-	if len(ranks) < fewRanks {
-		slices.SortFunc(ranks, func(a, b rank) int { return cmp.Compare(a.key, b.key) })
+func radixSort(ranks []sortRank) []sortRank {
+	if len(ranks) < radixSortThreshold {
+		slices.SortFunc(ranks, func(a, b sortRank) int { return cmp.Compare(a.key, b.key) })
 		return ranks
 	}
-	spare := make([]rank, len(ranks))
-	for shift := 0; shift < 64; shift += digitBits {
-		var next [digits + 1]int // first counts each digit at its index plus one, then holds where the next rank with a digit goes
+	spare := make([]sortRank, len(ranks))
+	for shift := 0; shift < 64; shift += radixBits {
+		var next [radixBuckets + 1]int // first counts each digit at its index plus one, then holds where the next rank with a digit goes
 		for _, r := range ranks {
 			next[r.digit(shift)+1]++
 		}
 		if next[ranks[0].digit(shift)+1] == len(ranks) {
 			continue
 		}
-		for i := range digits {
+		for i := range radixBuckets {
 			next[i+1] += next[i]
 		}
 		for _, r := range ranks {

@@ -20,7 +20,7 @@ func TestSortByScore(t *testing.T) {
 		func() float64 { return []float64{0, math.Copysign(0, -1), math.Inf(1), math.Inf(-1), 1e300}[r.IntN(5)] },
 	}
 	for i, next := range draw {
-		items := make([]sortItem, 5*fewRanks)
+		items := make([]sortItem, 5*radixSortThreshold)
 		for at := range items {
 			items[at] = sortItem{elem: strconv.AppendInt(nil, r.Int64N(1e6), 10), score: next()}
 		}

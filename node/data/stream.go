@@ -40,9 +40,9 @@ func streamHandlers() map[string]command.Handler {
 // streamOf returns the stream in an object that lookup has found.
 func streamOf(o *store.Object) store.Stream { return o.Value().(store.Stream) }
 
-// readThenEdit is lookupEdit for commands that Redis counts as reads although they change a group. found is false if there is no
+// lookupEditAsRead is lookupEdit for commands that Redis counts as reads although they change a group. found is false if there is no
 // key.
-func readThenEdit(c *command.Ctx, key []byte) (s store.Stream, found, ok bool) {
+func lookupEditAsRead(c *command.Ctx, key []byte) (s store.Stream, found, ok bool) {
 	o, ok := lookup(c, key, store.KindStream)
 	if !ok || o == nil {
 		return s, false, ok
@@ -50,18 +50,18 @@ func readThenEdit(c *command.Ctx, key []byte) (s store.Stream, found, ok bool) {
 	return streamOf(c.DB.Edit(key)), true, true
 }
 
-// idLength is the longest text of an ID, in bytes.
-const idLength = 20 + 1 + 20
+// maxIDLength is the longest text of an ID, in bytes.
+const maxIDLength = 20 + 1 + 20
 
 // replyID writes an ID.
 func replyID(c *command.Ctx, id stream.ID) {
-	var text [idLength]byte
+	var text [maxIDLength]byte
 	c.Bulk(id.Append(text[:0]))
 }
 
 func xlen(c *command.Ctx) {
 	if o, ok := lookup(c, c.Argv[1], store.KindStream); ok {
-		c.Int(int64(length(o)))
+		c.Int(int64(collectionLen(o)))
 	}
 }
 
@@ -100,7 +100,7 @@ func xsetid(c *command.Ctx) {
 	for i := 3; i < len(c.Argv); i += 2 {
 		more := i+1 < len(c.Argv)
 		switch {
-		case more && is(c.Argv[i], "entriesadded"):
+		case more && isWord(c.Argv[i], "entriesadded"):
 			if added, ok = intArg(c, i+1); !ok {
 				return
 			}
@@ -108,7 +108,7 @@ func xsetid(c *command.Ctx) {
 				c.Error(command.ErrSetIDAdded)
 				return
 			}
-		case more && is(c.Argv[i], "maxdeletedid"):
+		case more && isWord(c.Argv[i], "maxdeletedid"):
 			if deleted, ok = idArg(c, c.Argv[i+1]); !ok {
 				return
 			}
@@ -133,7 +133,7 @@ func xsetid(c *command.Ctx) {
 
 // setID implements XSETID. added is -1 and deleted is 0-0 if they were not given.
 func setID(c *command.Ctx, s store.Stream, id stream.ID, added int64, deleted stream.ID) {
-	if id.Before(s.MaxDeleted) && refusesSince(c, version.Redis72) {
+	if id.Before(s.MaxDeleted) && strictSince(c, version.Redis72) {
 		c.Error(command.ErrSetIDBelowDeleted)
 		return
 	}

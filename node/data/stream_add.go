@@ -18,27 +18,27 @@ type addOptions struct {
 	noCreate  bool
 	policy    refPolicy
 
-	at   int       // index of the ID
-	id   stream.ID // as far as it was given
-	auto bool      // "*"
-	open bool      // "ms-*"
+	idIndex int       // index of the ID
+	id      stream.ID // as far as it was given
+	autoID  bool      // "*"
+	autoSeq bool      // "ms-*"
 }
 
 func parseAdd(c *command.Ctx, add bool) (opt addOptions, ok bool) {
 	limited := false
-	opt.auto = true
+	opt.autoID = true
 	i := 2
 parse:
 	for ; i < len(c.Argv); i++ {
 		a, more := c.Argv[i], i+1 < len(c.Argv)
 		switch {
-		case add && is(a, "*"):
+		case add && isWord(a, "*"):
 			break parse
-		case more && (is(a, "maxlen") || is(a, "minid")):
+		case more && (isWord(a, "maxlen") || isWord(a, "minid")):
 			if i, ok = opt.parseThreshold(c, i); !ok {
 				return opt, false
 			}
-		case more && is(a, "limit"):
+		case more && isWord(a, "limit"):
 			i++
 			if opt.trim.Limit, ok = intArg(c, i); !ok {
 				return opt, false
@@ -48,13 +48,13 @@ parse:
 				return opt, false
 			}
 			limited = true
-		case add && is(a, "nomkstream"):
+		case add && isWord(a, "nomkstream"):
 			opt.noCreate = true
 		case opt.policy == noPolicy && refPolicyOf(a) != noPolicy && c.Speaks.Offers(command.TrimReferences):
 			opt.policy = refPolicyOf(a)
 		case add:
-			opt.auto = false
-			if opt.id, opt.open, ok = stream.ParseOpenID(a); !ok || is(a, "-") || is(a, "+") {
+			opt.autoID = false
+			if opt.id, opt.autoSeq, ok = stream.ParseOpenID(a); !ok || isWord(a, "-") || isWord(a, "+") {
 				c.Error(command.ErrStreamID)
 				return opt, false
 			}
@@ -64,7 +64,7 @@ parse:
 			return opt, false
 		}
 	}
-	opt.at = i
+	opt.idIndex = i
 	text := opt.limit(c, add, limited)
 	if text != "" {
 		c.Error(text)
@@ -78,9 +78,9 @@ func (o *addOptions) parseThreshold(c *command.Ctx, i int) (last int, ok bool) {
 		c.Error(command.ErrTrimTwice)
 		return i, false
 	}
-	o.trim.ByID = is(c.Argv[i], "minid")
+	o.trim.ByID = isWord(c.Argv[i], "minid")
 	if i++; i+1 < len(c.Argv) {
-		if o.trim.Approx = is(c.Argv[i], "~"); o.trim.Approx || is(c.Argv[i], "=") {
+		if o.trim.Approx = isWord(c.Argv[i], "~"); o.trim.Approx || isWord(c.Argv[i], "=") {
 			i++
 		}
 	}
@@ -131,11 +131,11 @@ func xadd(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	if pairs := len(c.Argv) - opt.at - 1; pairs < 2 || pairs%2 != 0 {
+	if pairs := len(c.Argv) - opt.idIndex - 1; pairs < 2 || pairs%2 != 0 {
 		c.Error(command.WrongArity("xadd"))
 		return
 	}
-	if !opt.auto && !opt.open && opt.id.IsZero() {
+	if !opt.autoID && !opt.autoSeq && opt.id.IsZero() {
 		c.Error(command.ErrStreamIDZero)
 		return
 	}
@@ -175,9 +175,9 @@ func (o *addOptions) trimAfterAdd(c *command.Ctx, s store.Stream, id stream.ID) 
 		o.propagate(c, s, id)
 		return removed
 	}
-	c.Propagate(append([][]byte{[]byte("XADD"), c.Argv[1], id.Append(nil)}, c.Argv[o.at+1:]...)...)
+	c.Propagate(append([][]byte{[]byte("XADD"), c.Argv[1], id.Append(nil)}, c.Argv[o.idIndex+1:]...)...)
 	if o.threshold > 0 {
-		removed = trimUnder(c, s, o.policy, o.trim)
+		removed = trimWithPolicy(c, s, o.policy, o.trim)
 	}
 	return removed
 }
@@ -189,9 +189,9 @@ func (o *addOptions) add(c *command.Ctx, s store.Stream) (id stream.ID, text str
 	}
 	id, ok := o.id, true
 	switch {
-	case o.auto:
+	case o.autoID:
 		id = s.NextID(c.Now)
-	case o.open:
+	case o.autoSeq:
 		id, ok = s.NextIn(o.id.Ms)
 	}
 	switch {
@@ -200,7 +200,7 @@ func (o *addOptions) add(c *command.Ctx, s store.Stream) (id stream.ID, text str
 	case !ok:
 		return id, command.ErrStreamTooLarge // as in Redis
 	}
-	err := s.Add(c.Keys.Limits.Stream, id, c.Argv[o.at+1:])
+	err := s.Add(c.Keys.Limits.Stream, id, c.Argv[o.idIndex+1:])
 	switch {
 	case errors.Is(err, stream.ErrNotGreater):
 		return id, command.ErrStreamIDSmall
@@ -212,21 +212,21 @@ func (o *addOptions) add(c *command.Ctx, s store.Stream) (id stream.ID, text str
 
 // propagate propagates the command with what was decided here: the ID, and how much was trimmed.
 func (o *addOptions) propagate(c *command.Ctx, s store.Stream, id stream.ID) {
-	if c.Unheard || !o.auto && !o.open && !o.trim.Approx {
+	if c.Unheard || !o.autoID && !o.autoSeq && !o.trim.Approx {
 		return
 	}
 	argv := slices.Clone(c.Argv)
-	if o.auto || o.open {
-		argv[o.at] = id.Append(make([]byte, 0, idLength))
+	if o.autoID || o.autoSeq {
+		argv[o.idIndex] = id.Append(make([]byte, 0, maxIDLength))
 	}
 	if o.trim.Approx {
-		o.exactly(argv, s)
+		o.makeThresholdExact(argv, s)
 	}
 	c.Propagate(argv...)
 }
 
-// exactly replaces an approximate threshold by the exact one that has the same result.
-func (o *addOptions) exactly(argv [][]byte, s store.Stream) {
+// makeThresholdExact replaces an approximate threshold by the exact one that has the same result.
+func (o *addOptions) makeThresholdExact(argv [][]byte, s store.Stream) {
 	argv[o.threshold-1] = []byte("=")
 	if o.trim.ByID {
 		argv[o.threshold] = s.Edge().Append(nil)
@@ -254,14 +254,14 @@ func xtrim(c *command.Ctx) {
 	if opt.policy == noPolicy {
 		removed = s.Trim(opt.trim)
 	} else {
-		removed = trimUnder(c, s, opt.policy, opt.trim)
+		removed = trimWithPolicy(c, s, opt.policy, opt.trim)
 	}
 	if removed > 0 {
 		c.Changed('t', "xtrim", key)
 		c.Dirty += int(removed) - 1
 		if opt.trim.Approx && opt.policy == noPolicy {
 			argv := append([][]byte(nil), c.Argv...)
-			opt.exactly(argv, s)
+			opt.makeThresholdExact(argv, s)
 			c.Propagate(argv...)
 		}
 	}

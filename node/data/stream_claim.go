@@ -11,24 +11,24 @@ import (
 
 // claim is an XCLAIM or XAUTOCLAIM, which gives entries to another consumer.
 type claim struct {
-	c      *command.Ctx
-	key    []byte
-	s      store.Stream
-	g      *stream.Group
-	name   []byte
-	member *stream.Consumer // before Redis 7.2, nil until it gets an entry
+	c        *command.Ctx
+	key      []byte
+	s        store.Stream
+	g        *stream.Group
+	name     []byte
+	consumer *stream.Consumer // before Redis 7.2, nil until it gets an entry
 
-	idle   int64 // entries that were delivered less than this many milliseconds ago stay where they are
-	time   int64 // the new time of delivery
-	count  int64 // the new number of deliveries, -1 for one more
-	justID bool
-	force  bool // also claim entries that no consumer has received
+	minIdle int64 // entries that were delivered less than this many milliseconds ago stay where they are
+	time    int64 // the new time of delivery
+	count   int64 // the new number of deliveries, -1 for one more
+	justID  bool
+	force   bool // also claim entries that no consumer has received
 }
 
-// find finds the group. If there is none, it replies with an error and returns false.
-func (cl *claim) find(c *command.Ctx) (ok bool) {
+// findGroup finds the group. If there is none, it replies with an error and returns false.
+func (cl *claim) findGroup(c *command.Ctx) (ok bool) {
 	cl.c, cl.key, cl.name = c, c.Argv[1], c.Argv[3]
-	s, found, ok := readThenEdit(c, cl.key)
+	s, found, ok := lookupEditAsRead(c, cl.key)
 	if !ok {
 		return false
 	}
@@ -43,14 +43,14 @@ func (cl *claim) find(c *command.Ctx) (ok bool) {
 
 // begin must be called when the arguments are known to be valid.
 func (cl *claim) begin() {
-	if cl.c.Speaks.Behaves(activeTimes) {
-		cl.member, _ = consumer(cl.c, cl.key, cl.g, cl.name)
+	if cl.c.Speaks.Behaves(activeTimeSince) {
+		cl.consumer, _ = touchConsumer(cl.c, cl.key, cl.g, cl.name)
 	}
 }
 
-// take gives an entry to the consumer and replies with it. forgotten means that the entry has been deleted and is no longer
+// claimEntry gives an entry to the consumer and replies with it. forgotten means that the entry has been deleted and is no longer
 // pending. text is the ID as it is propagated.
-func (cl *claim) take(id stream.ID, text []byte) (taken, forgotten bool) {
+func (cl *claim) claimEntry(id stream.ID, text []byte) (taken, forgotten bool) {
 	c, g, p := cl.c, cl.g, cl.g.Find(id)
 	switch {
 	case !cl.s.Has(id):
@@ -60,19 +60,19 @@ func (cl *claim) take(id stream.ID, text []byte) (taken, forgotten bool) {
 			c.Dirty++
 		}
 		return false, p != nil
-	case p == nil && !cl.force, p != nil && cl.idle > 0 && c.Now-p.Time < cl.idle:
+	case p == nil && !cl.force, p != nil && cl.minIdle > 0 && c.Now-p.Time < cl.minIdle:
 		return false, false
 	}
-	if cl.member == nil {
-		cl.member, _ = consumer(c, cl.key, g, cl.name)
+	if cl.consumer == nil {
+		cl.consumer, _ = touchConsumer(c, cl.key, g, cl.name)
 	}
 	if p == nil {
-		p = g.Assign(id, cl.member)
+		p = g.Assign(id, cl.consumer)
 		p.Count = 1
 	} else {
-		p = g.Assign(id, cl.member)
+		p = g.Assign(id, cl.consumer)
 	}
-	p.Time, cl.member.Active = cl.time, c.Now
+	p.Time, cl.consumer.Active = cl.time, c.Now
 	if cl.count >= 0 {
 		p.Count = uint64(cl.count)
 	} else if !cl.justID {
@@ -81,7 +81,7 @@ func (cl *claim) take(id stream.ID, text []byte) (taken, forgotten bool) {
 	if cl.justID {
 		replyID(c, id)
 	} else {
-		entryOf(c, cl.s, id)
+		replyEntryByID(c, cl.s, id)
 	}
 	propagateClaim(c, cl.key, g, text, p)
 	signalPending(c, cl.key, g)
@@ -91,11 +91,11 @@ func (cl *claim) take(id stream.ID, text []byte) (taken, forgotten bool) {
 
 func xclaim(c *command.Ctx) {
 	var cl claim
-	if !cl.find(c) {
+	if !cl.findGroup(c) {
 		return
 	}
 	var ok bool
-	if cl.idle, ok = intArgOr(c, 4, command.ErrClaimMinIdle); !ok {
+	if cl.minIdle, ok = intArgOr(c, 4, command.ErrClaimMinIdle); !ok {
 		return
 	}
 	var ids []stream.ID
@@ -107,7 +107,7 @@ func xclaim(c *command.Ctx) {
 		}
 		ids = append(ids, id)
 	}
-	last, ok := cl.options(i)
+	last, ok := cl.parseOptions(i)
 	if !ok {
 		return
 	}
@@ -118,7 +118,7 @@ func xclaim(c *command.Ctx) {
 	}
 	mark, n := c.Defer(), 0
 	for i, id := range ids {
-		taken, forgotten := cl.take(id, c.Argv[5+i])
+		taken, forgotten := cl.claimEntry(id, c.Argv[5+i])
 		if taken {
 			n++
 		}
@@ -132,8 +132,8 @@ func xclaim(c *command.Ctx) {
 	c.NoPropagate = len(c.Replaced) == 0
 }
 
-// options reads the options of XCLAIM from argument i on. last is the ID of LASTID.
-func (cl *claim) options(i int) (last stream.ID, ok bool) {
+// parseOptions reads the options of XCLAIM from argument i on. last is the ID of LASTID.
+func (cl *claim) parseOptions(i int) (last stream.ID, ok bool) {
 	c := cl.c
 	number := func(text string) (n int64, ok bool) {
 		i++
@@ -142,18 +142,18 @@ func (cl *claim) options(i int) (last stream.ID, ok bool) {
 	cl.time, cl.count = -1, -1
 	for ok = true; i < len(c.Argv) && ok; i++ {
 		switch a, more := c.Argv[i], i+1 < len(c.Argv); {
-		case is(a, "force"):
+		case isWord(a, "force"):
 			cl.force = true
-		case is(a, "justid"):
+		case isWord(a, "justid"):
 			cl.justID = true
-		case more && is(a, "idle"):
+		case more && isWord(a, "idle"):
 			cl.time, ok = number(command.ErrClaimIdle)
 			cl.time = c.Now - cl.time
-		case more && is(a, "time"):
+		case more && isWord(a, "time"):
 			cl.time, ok = number(command.ErrClaimTime)
-		case more && is(a, "retrycount"):
+		case more && isWord(a, "retrycount"):
 			cl.count, ok = number(command.ErrClaimRetryCount)
-		case more && is(a, "lastid"):
+		case more && isWord(a, "lastid"):
 			i++
 			last, ok = idArg(c, c.Argv[i])
 		default:
@@ -167,16 +167,16 @@ func (cl *claim) options(i int) (last stream.ID, ok bool) {
 	return last, ok
 }
 
-// mostClaimed is the largest COUNT of XAUTOCLAIM. claimAttempts is how many entries are examined for each one requested.
+// maxClaimCount is the largest COUNT of XAUTOCLAIM. claimAttempts is how many entries are examined for each one requested.
 const (
-	mostClaimed   = math.MaxInt64 / 16
+	maxClaimCount = math.MaxInt64 / 16
 	claimAttempts = 10
 )
 
 func xautoclaim(c *command.Ctx) {
 	cl := claim{time: c.Now, count: -1}
 	var ok bool
-	if cl.idle, ok = intArgOr(c, 4, command.ErrAutoClaimIdle); !ok {
+	if cl.minIdle, ok = intArgOr(c, 4, command.ErrAutoClaimIdle); !ok {
 		return
 	}
 	from, ok := firstID(c, c.Argv[5])
@@ -186,27 +186,27 @@ func xautoclaim(c *command.Ctx) {
 	count := int64(100)
 	for i := 6; i < len(c.Argv); i++ {
 		switch {
-		case i+1 < len(c.Argv) && is(c.Argv[i], "count"):
+		case i+1 < len(c.Argv) && isWord(c.Argv[i], "count"):
 			i++
-			if count, ok = between(c, i, 1, mostClaimed, command.ErrCountPositive); !ok {
+			if count, ok = intArgInRange(c, i, 1, maxClaimCount, command.ErrCountPositive); !ok {
 				return
 			}
-		case is(c.Argv[i], "justid"):
+		case isWord(c.Argv[i], "justid"):
 			cl.justID = true
 		default:
 			c.Error(command.ErrSyntax)
 			return
 		}
 	}
-	if cl.find(c) {
+	if cl.findGroup(c) {
 		cl.begin()
-		cl.sweep(from, count)
+		cl.claimFrom(from, count)
 	}
 }
 
-// sweep takes up to count entries from an ID on. It replies with the ID to continue from, the entries taken and the IDs
+// claimFrom takes up to count entries from an ID on. It replies with the ID to continue from, the entries taken and the IDs
 // forgotten.
-func (cl *claim) sweep(from stream.ID, count int64) {
+func (cl *claim) claimFrom(from stream.ID, count int64) {
 	c := cl.c
 	attempts := count * claimAttempts
 	var next stream.ID // 0-0 means that there is nothing more
@@ -219,7 +219,7 @@ func (cl *claim) sweep(from stream.ID, count int64) {
 			return false
 		}
 		attempts--
-		taken, gone := cl.take(id, id.Append(nil))
+		taken, gone := cl.claimEntry(id, id.Append(nil))
 		if taken {
 			n++
 		}

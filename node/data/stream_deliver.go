@@ -7,47 +7,47 @@ import (
 	"redislab/node/version"
 )
 
-// progressPropagated is the release since which XREADGROUP always propagates how many entries the group has read. Before, it does
+// propagateEntriesReadSince is the release since which XREADGROUP always propagates how many entries the group has read. Before, it does
 // that only with NOACK.
-const progressPropagated = version.Redis74 | version.Valkey80
+const propagateEntriesReadSince = version.Redis74 | version.Valkey80
 
 // delivery is what XREADGROUP does with one stream.
 type delivery struct {
-	opt    readOptions
-	c      *command.Ctx
-	key    []byte
-	s      store.Stream
-	g      *stream.Group
-	member *stream.Consumer
+	opt      readOptions
+	c        *command.Ctx
+	key      []byte
+	s        store.Stream
+	g        *stream.Group
+	consumer *stream.Consumer
 }
 
-// join finds or creates the consumer. The stream and the group must exist.
-func (r *readOptions) join(c *command.Ctx, key []byte) delivery {
+// newDelivery finds or creates the consumer. The stream and the group must exist.
+func (r *readOptions) newDelivery(c *command.Ctx, key []byte) delivery {
 	s := streamOf(c.DB.Edit(key))
 	g := s.Group(r.group)
-	member, made := consumer(c, key, g, r.member)
+	member, made := touchConsumer(c, key, g, r.consumer)
 	if made && r.noAck {
 		c.PropagateStrings("XGROUP", "CREATECONSUMER", string(key), g.Name, member.Name)
 	}
 	return delivery{*r, c, key, s, g, member}
 }
 
-// fresh replies with entries that the group has not received yet. The reply has n entries already; fresh returns the new number.
-func (d *delivery) fresh(n int) int {
+// deliverNew replies with entries that the group has not received yet. The reply has n entries already; fresh returns the new number.
+func (d *delivery) deliverNew(n int) int {
 	before := d.g.Last
 	from, more := before.Next()
 	for r := d.s.Range(from, stream.MaxID); more && (d.opt.count == 0 || int64(n) < d.opt.count) && r.Next(); n++ {
 		if d.opt.claim {
-			entryWithPast(d.c, &r, 0, 0)
+			replyEntryWithStats(d.c, &r, 0, 0)
 		} else {
-			entry(d.c, &r)
+			replyEntry(d.c, &r)
 		}
 		d.g.Deliver(r.ID)
 		if !d.opt.noAck {
 			d.assign(r.ID, 1)
 		}
 	}
-	if d.g.Last != before && (d.opt.noAck || d.c.Speaks.Behaves(progressPropagated)) {
+	if d.g.Last != before && (d.opt.noAck || d.c.Speaks.Behaves(propagateEntriesReadSince)) {
 		propagateGroup(d.c, d.key, d.g)
 	}
 	return n
@@ -57,32 +57,32 @@ func (d *delivery) fresh(n int) int {
 func (d *delivery) reclaim(id stream.ID) {
 	p, r := d.g.Find(id), d.s.Range(id, id)
 	r.Next()
-	entryWithPast(d.c, &r, p.Idle(d.c.Now), p.Count)
+	replyEntryWithStats(d.c, &r, p.Idle(d.c.Now), p.Count)
 	d.assign(id, p.Count+1)
 }
 
 // assign makes an entry pending for the consumer, with the number of its deliveries.
 func (d *delivery) assign(id stream.ID, count uint64) {
-	p := d.g.Assign(id, d.member)
-	p.Time, p.Count, d.member.Active = d.c.Now, count, d.c.Now
+	p := d.g.Assign(id, d.consumer)
+	p.Time, p.Count, d.consumer.Active = d.c.Now, count, d.c.Now
 	propagateClaim(d.c, d.key, d.g, id.Append(nil), p)
 }
 
-// entryWithPast replies with an entry in the form of CLAIM, which adds how long it was idle and how often it was delivered before.
-func entryWithPast(c *command.Ctx, r *stream.Range, idle int64, deliveries uint64) {
+// replyEntryWithStats replies with an entry in the form of CLAIM, which adds how long it was idle and how often it was delivered before.
+func replyEntryWithStats(c *command.Ctx, r *stream.Range, idle int64, deliveries uint64) {
 	c.Array(4)
-	idAndFields(c, r)
+	replyIDAndFields(c, r)
 	c.Int(idle)
 	c.Int(int64(deliveries))
 }
 
-// history replies with the entries that were delivered to the consumer and not acknowledged.
-func (d *delivery) history(from stream.ID) {
+// replyHistory replies with the entries that were delivered to the consumer and not acknowledged.
+func (d *delivery) replyHistory(from stream.ID) {
 	c := d.c
 	mark, n := c.Defer(), 0
-	d.g.Of(d.member)(from, stream.MaxID, func(id stream.ID, _ *stream.Pending) bool {
-		if entryOf(c, d.s, id) {
-			p := d.g.Assign(id, d.member)
+	d.g.Of(d.consumer)(from, stream.MaxID, func(id stream.ID, _ *stream.Pending) bool {
+		if replyEntryByID(c, d.s, id) {
+			p := d.g.Assign(id, d.consumer)
 			p.Time = c.Now
 			p.Count++
 		} else { // it was deleted

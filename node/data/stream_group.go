@@ -11,22 +11,22 @@ import (
 
 // groupOptions are the options of XGROUP CREATE and SETID.
 type groupOptions struct {
-	create bool // MKSTREAM
-	read   int64
+	create      bool // MKSTREAM
+	entriesRead int64
 }
 
 func parseGroup(c *command.Ctx, create bool) (opt groupOptions, ok bool) {
-	opt.read = stream.Unknown
+	opt.entriesRead = stream.Unknown
 	for i := 5; i < len(c.Argv); i++ {
 		switch {
-		case create && is(c.Argv[i], "mkstream"):
+		case create && isWord(c.Argv[i], "mkstream"):
 			opt.create = true
-		case i+1 < len(c.Argv) && is(c.Argv[i], "entriesread"):
+		case i+1 < len(c.Argv) && isWord(c.Argv[i], "entriesread"):
 			i++
-			if opt.read, ok = intArg(c, i); !ok {
+			if opt.entriesRead, ok = intArg(c, i); !ok {
 				return opt, false
 			}
-			if opt.read < 0 && opt.read != stream.Unknown {
+			if opt.entriesRead < 0 && opt.entriesRead != stream.Unknown {
 				c.Error(command.ErrGroupRead)
 				return opt, false
 			}
@@ -38,8 +38,8 @@ func parseGroup(c *command.Ctx, create bool) (opt groupOptions, ok bool) {
 	return opt, true
 }
 
-// groupKey finds the stream of an XGROUP sub-command. found is false if groupKey has replied with an error.
-func groupKey(c *command.Ctx) (s store.Stream, found bool) {
+// lookupGroupStream finds the stream of an XGROUP sub-command. found is false if lookupGroupStream has replied with an error.
+func lookupGroupStream(c *command.Ctx) (s store.Stream, found bool) {
 	o, ok := lookupEdit(c, c.Argv[2], store.KindStream)
 	if !ok {
 		return s, false
@@ -53,7 +53,7 @@ func groupKey(c *command.Ctx) (s store.Stream, found bool) {
 
 // groupArg finds the group of an XGROUP sub-command. It returns nil if it has replied with an error.
 func groupArg(c *command.Ctx) *stream.Group {
-	s, found := groupKey(c)
+	s, found := lookupGroupStream(c)
 	if !found {
 		return nil
 	}
@@ -82,7 +82,7 @@ func xgroupCreate(c *command.Ctx) {
 		return
 	}
 	var id stream.ID
-	switch last := is(c.Argv[4], "$"); {
+	switch last := isWord(c.Argv[4], "$"); {
 	case !last:
 		if id, ok = idArg(c, c.Argv[4]); !ok {
 			return
@@ -95,7 +95,7 @@ func xgroupCreate(c *command.Ctx) {
 		o = c.DB.Edit(key)
 		c.DB.Modified(key)
 	}
-	if streamOf(o).AddGroup(c.Arg(3), id, opt.read) == nil {
+	if streamOf(o).AddGroup(c.Arg(3), id, opt.entriesRead) == nil {
 		c.Error(command.ErrGroupExists)
 		return
 	}
@@ -109,7 +109,7 @@ func xgroupSetID(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	s, found := groupKey(c)
+	s, found := lookupGroupStream(c)
 	if !found {
 		return
 	}
@@ -123,19 +123,19 @@ func xgroupSetID(c *command.Ctx) {
 		return
 	}
 	id := s.Last
-	if !is(c.Argv[4], "$") {
+	if !isWord(c.Argv[4], "$") {
 		if id, _, ok = rangeArg(c, c.Argv[4], 0); !ok {
 			return
 		}
 	}
-	g.Last, g.Read = id, opt.read
+	g.Last, g.Read = id, opt.entriesRead
 	c.OK()
 	c.Notify('t', "xgroup-setid", c.Argv[2])
 	c.Dirty++
 }
 
 func xgroupDestroy(c *command.Ctx) {
-	s, found := groupKey(c)
+	s, found := lookupGroupStream(c)
 	if !found {
 		return
 	}
@@ -180,12 +180,12 @@ func xgroupDelConsumer(c *command.Ctx) {
 	c.Int(int64(pending))
 }
 
-// activeTimes is the release since which a consumer is created and seen whenever it asks for entries, and has another time for
+// activeTimeSince is the release since which a consumer is created and seen whenever it asks for entries, and has another time for
 // when it last got some.
-const activeTimes = version.Redis72
+const activeTimeSince = version.Redis72
 
-// consumer finds the consumer that a command names and records that it was seen. It creates the consumer if there is none.
-func consumer(c *command.Ctx, key []byte, g *stream.Group, name []byte) (member *stream.Consumer, made bool) {
+// touchConsumer finds the consumer that a command names and records that it was seen. It creates the consumer if there is none.
+func touchConsumer(c *command.Ctx, key []byte, g *stream.Group, name []byte) (member *stream.Consumer, made bool) {
 	if member = g.Consumer(name); member != nil {
 		member.Seen = c.Now
 		return member, false
@@ -200,7 +200,7 @@ func newConsumer(c *command.Ctx, key []byte, g *stream.Group, name []byte) *stre
 }
 
 func xack(c *command.Ctx) {
-	s, found, ok := readThenEdit(c, c.Argv[1])
+	s, found, ok := lookupEditAsRead(c, c.Argv[1])
 	if !ok {
 		return
 	}
@@ -231,7 +231,7 @@ func propagateClaim(c *command.Ctx, key []byte, g *stream.Group, id []byte, p *s
 	if c.Unheard {
 		return
 	}
-	var room [3][idLength]byte
+	var room [3][maxIDLength]byte
 	c.Propagate([]byte("XCLAIM"), key, []byte(g.Name), []byte(p.Consumer.Name), []byte("0"), id,
 		[]byte("TIME"), strconv.AppendInt(room[0][:0], p.Time, 10),
 		[]byte("RETRYCOUNT"), strconv.AppendInt(room[1][:0], int64(p.Count), 10),

@@ -16,7 +16,7 @@ func idArg(c *command.Ctx, arg []byte) (id stream.ID, ok bool) {
 }
 
 func parseID(arg []byte) (id stream.ID, ok bool) {
-	if is(arg, "-") || is(arg, "+") {
+	if isWord(arg, "-") || isWord(arg, "+") {
 		return id, false
 	}
 	return stream.ParseID(arg, 0)
@@ -62,7 +62,7 @@ func rangeArg(c *command.Ctx, arg []byte, missing uint64) (id stream.ID, open, o
 	if open {
 		arg = arg[1:]
 	}
-	switch first, last := is(arg, "-"), is(arg, "+"); {
+	switch first, last := isWord(arg, "-"), isWord(arg, "+"); {
 	case !open && first:
 		return id, false, true
 	case !open && last:

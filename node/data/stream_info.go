@@ -6,8 +6,8 @@ import (
 	"redislab/node/stream"
 )
 
-// infoKey finds the stream of an XINFO sub-command. found is false if infoKey has replied with an error.
-func infoKey(c *command.Ctx) (s store.Stream, found bool) {
+// lookupInfoStream finds the stream of an XINFO sub-command. found is false if lookupInfoStream has replied with an error.
+func lookupInfoStream(c *command.Ctx) (s store.Stream, found bool) {
 	o, ok := lookup(c, c.Argv[2], store.KindStream)
 	if !ok {
 		return s, false
@@ -20,7 +20,7 @@ func infoKey(c *command.Ctx) (s store.Stream, found bool) {
 }
 
 func xinfoConsumers(c *command.Ctx) {
-	s, found := infoKey(c)
+	s, found := lookupInfoStream(c)
 	if !found {
 		return
 	}
@@ -31,7 +31,7 @@ func xinfoConsumers(c *command.Ctx) {
 	}
 	c.Array(len(g.Consumers()))
 	for _, m := range g.Consumers() {
-		active := consumerMap(c, 3)
+		active := beginConsumerReply(c, 3)
 		c.BulkString("name")
 		c.BulkString(m.Name)
 		c.BulkString("pending")
@@ -50,9 +50,9 @@ func xinfoConsumers(c *command.Ctx) {
 	}
 }
 
-// consumerMap begins the fields of a consumer. If the version has active times, it counts one more field and returns true.
-func consumerMap(c *command.Ctx, fields int) (active bool) {
-	if active = c.Speaks.Behaves(activeTimes); active {
+// beginConsumerReply begins the fields of a consumer. If the version has active times, it counts one more field and returns true.
+func beginConsumerReply(c *command.Ctx, fields int) (active bool) {
+	if active = c.Speaks.Behaves(activeTimeSince); active {
 		fields++
 	}
 	c.Map(fields)
@@ -60,7 +60,7 @@ func consumerMap(c *command.Ctx, fields int) (active bool) {
 }
 
 func xinfoGroups(c *command.Ctx) {
-	s, found := infoKey(c)
+	s, found := lookupInfoStream(c)
 	if !found {
 		return
 	}
@@ -73,22 +73,22 @@ func xinfoGroups(c *command.Ctx) {
 		c.Int(int64(len(g.Consumers())))
 		c.BulkString("pending")
 		c.Int(int64(g.Pending()))
-		progress(c, g)
+		replyGroupProgress(c, g)
 	}
 }
 
-// progress replies with how far a group has read.
-func progress(c *command.Ctx, g *stream.Group) {
+// replyGroupProgress replies with how far a group has read.
+func replyGroupProgress(c *command.Ctx, g *stream.Group) {
 	c.BulkString("last-delivered-id")
 	replyID(c, g.Last)
 	c.BulkString("entries-read")
-	known(c, g.Read, g.Read != stream.Unknown)
+	replyIntOrNull(c, g.Read, g.Read != stream.Unknown)
 	c.BulkString("lag")
 	lag, ok := g.Lag()
-	known(c, lag, ok)
+	replyIntOrNull(c, lag, ok)
 }
 
-func known(c *command.Ctx, n int64, ok bool) {
+func replyIntOrNull(c *command.Ctx, n int64, ok bool) {
 	if ok {
 		c.Int(n)
 	} else {
@@ -97,18 +97,18 @@ func known(c *command.Ctx, n int64, ok bool) {
 }
 
 func xinfoStream(c *command.Ctx) {
-	s, found := infoKey(c)
+	s, found := lookupInfoStream(c)
 	if !found {
 		return
 	}
 	options := c.Argv[3:]
 	if len(options) == 0 {
-		infoHead(c, s, 10)
-		infoEnds(c, s)
+		replyInfoHeader(c, s, 10)
+		replyFirstAndLast(c, s)
 		return
 	}
 	count := int64(10)
-	if len(options) != 1 && len(options) != 3 || !is(options[0], "full") || len(options) == 3 && !is(options[1], "count") {
+	if len(options) != 1 && len(options) != 3 || !isWord(options[0], "full") || len(options) == 3 && !isWord(options[1], "count") {
 		c.Error(command.UnknownSubcommandOrArgs(c.Argv))
 		return
 	}
@@ -121,12 +121,12 @@ func xinfoStream(c *command.Ctx) {
 			count = 10
 		}
 	}
-	infoHead(c, s, 9)
-	infoFull(c, s, count)
+	replyInfoHeader(c, s, 9)
+	replyInfoFull(c, s, count)
 }
 
-// infoHead replies with the fields that both forms begin with. fields is the number of all fields in the reply.
-func infoHead(c *command.Ctx, s store.Stream, fields int) {
+// replyInfoHeader replies with the fields that both forms begin with. fields is the number of all fields in the reply.
+func replyInfoHeader(c *command.Ctx, s store.Stream, fields int) {
 	c.Map(fields)
 	c.BulkString("length")
 	c.Int(int64(s.Len()))
@@ -144,41 +144,41 @@ func infoHead(c *command.Ctx, s store.Stream, fields int) {
 	replyID(c, s.First())
 }
 
-func infoEnds(c *command.Ctx, s store.Stream) {
+func replyFirstAndLast(c *command.Ctx, s store.Stream) {
 	c.BulkString("groups")
 	c.Int(int64(len(s.Groups())))
 	c.BulkString("first-entry")
 	first := s.Range(stream.ID{}, stream.MaxID)
-	entryOrNull(c, &first)
+	replyEntryOrNull(c, &first)
 	c.BulkString("last-entry")
 	last := s.Reverse(stream.ID{}, stream.MaxID)
-	entryOrNull(c, &last)
+	replyEntryOrNull(c, &last)
 }
 
-func entryOrNull(c *command.Ctx, r *stream.Range) {
+func replyEntryOrNull(c *command.Ctx, r *stream.Range) {
 	if r.Next() {
-		entry(c, r)
+		replyEntry(c, r)
 	} else {
 		c.Null()
 	}
 }
 
-// infoFull replies with up to count entries, and up to count pending ones of each group and consumer. A count of 0 means all.
-func infoFull(c *command.Ctx, s store.Stream, count int64) {
+// replyInfoFull replies with up to count entries, and up to count pending ones of each group and consumer. A count of 0 means all.
+func replyInfoFull(c *command.Ctx, s store.Stream, count int64) {
 	c.BulkString("entries")
-	entries(c, s.Range(stream.ID{}, stream.MaxID), count)
+	replyEntries(c, s.Range(stream.ID{}, stream.MaxID), count)
 	c.BulkString("groups")
 	c.Array(len(s.Groups()))
 	for _, g := range s.Groups() {
 		c.Map(7)
 		c.BulkString("name")
 		c.BulkString(g.Name)
-		progress(c, g)
-		pendingList(c, g.Pending(), count, g.Between, true)
+		replyGroupProgress(c, g)
+		replyPendingList(c, g.Pending(), count, g.Between, true)
 		c.BulkString("consumers")
 		c.Array(len(g.Consumers()))
 		for _, m := range g.Consumers() {
-			active := consumerMap(c, 4)
+			active := beginConsumerReply(c, 4)
 			c.BulkString("name")
 			c.BulkString(m.Name)
 			c.BulkString("seen-time")
@@ -187,13 +187,13 @@ func infoFull(c *command.Ctx, s store.Stream, count int64) {
 				c.BulkString("active-time")
 				c.Int(m.Active)
 			}
-			pendingList(c, m.Pending(), count, g.Of(m), false)
+			replyPendingList(c, m.Pending(), count, g.Of(m), false)
 		}
 	}
 }
 
-// pendingList replies with the number of pending entries and up to count of them, with their consumers if owner is set.
-func pendingList(c *command.Ctx, total int, count int64, walk stream.Walk, owner bool) {
+// replyPendingList replies with the number of pending entries and up to count of them, with their consumers if owner is set.
+func replyPendingList(c *command.Ctx, total int, count int64, walk stream.Walk, owner bool) {
 	c.BulkString("pel-count")
 	c.Int(int64(total))
 	c.BulkString("pending")

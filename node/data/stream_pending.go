@@ -11,7 +11,7 @@ type pendingOptions struct {
 	idle     int64
 	from, to stream.ID
 	count    int64
-	member   []byte // nil for all consumers
+	consumer []byte // nil for all consumers
 }
 
 func xpending(c *command.Ctx) {
@@ -47,7 +47,7 @@ func parsePending(c *command.Ctx) (opt pendingOptions, ok bool) {
 		return opt, false
 	}
 	i := 3
-	if is(c.Argv[3], "idle") {
+	if isWord(c.Argv[3], "idle") {
 		if opt.idle, ok = intArg(c, 4); !ok {
 			return opt, false
 		}
@@ -66,7 +66,7 @@ func parsePending(c *command.Ctx) (opt pendingOptions, ok bool) {
 		return opt, false
 	}
 	if i+3 < len(c.Argv) {
-		opt.member = c.Argv[i+3]
+		opt.consumer = c.Argv[i+3]
 	}
 	return opt, true
 }
@@ -98,10 +98,10 @@ func pendingSummary(c *command.Ctx, g *stream.Group) {
 
 func (o *pendingOptions) list(c *command.Ctx, g *stream.Group) {
 	walk := stream.Walk(g.Between)
-	if o.member != nil {
-		m := g.Consumer(o.member)
+	if o.consumer != nil {
+		m := g.Consumer(o.consumer)
 		if m == nil {
-			emptyArray(c)
+			replyEmptyArray(c)
 			return
 		}
 		walk = g.Of(m)

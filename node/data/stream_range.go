@@ -22,7 +22,7 @@ func xrange(c *command.Ctx, back bool) {
 	}
 	count := int64(-1)
 	for i := 4; i < len(c.Argv); i += 2 {
-		if i+1 == len(c.Argv) || !is(c.Argv[i], "count") {
+		if i+1 == len(c.Argv) || !isWord(c.Argv[i], "count") {
 			c.Error(command.ErrSyntax)
 			return
 		}
@@ -35,21 +35,21 @@ func xrange(c *command.Ctx, back bool) {
 	switch {
 	case !ok:
 	case o == nil:
-		emptyArray(c)
+		replyEmptyArray(c)
 	case count == 0:
 		c.NullArray()
 	case back:
-		entries(c, streamOf(o).Reverse(from, to), count)
+		replyEntries(c, streamOf(o).Reverse(from, to), count)
 	default:
-		entries(c, streamOf(o).Range(from, to), count)
+		replyEntries(c, streamOf(o).Range(from, to), count)
 	}
 }
 
-// entries replies with up to count entries, or with all if count is not positive.
-func entries(c *command.Ctx, r stream.Range, count int64) {
+// replyEntries replies with up to count entries, or with all if count is not positive.
+func replyEntries(c *command.Ctx, r stream.Range, count int64) {
 	mark, n := c.Defer(), 0
 	for r.Next() {
-		entry(c, &r)
+		replyEntry(c, &r)
 		if n++; int64(n) == count {
 			break
 		}
@@ -57,14 +57,14 @@ func entries(c *command.Ctx, r stream.Range, count int64) {
 	c.PutArray(mark, n)
 }
 
-// entry replies with one entry.
-func entry(c *command.Ctx, r *stream.Range) {
+// replyEntry replies with one entry.
+func replyEntry(c *command.Ctx, r *stream.Range) {
 	c.Array(2)
-	idAndFields(c, r)
+	replyIDAndFields(c, r)
 }
 
-// idAndFields writes the first two elements of an entry's array.
-func idAndFields(c *command.Ctx, r *stream.Range) {
+// replyIDAndFields writes the first two elements of an entry's array.
+func replyIDAndFields(c *command.Ctx, r *stream.Range) {
 	replyID(c, r.ID)
 	c.Array(2 * r.Len())
 	for range r.Len() {
@@ -74,12 +74,12 @@ func idAndFields(c *command.Ctx, r *stream.Range) {
 	}
 }
 
-// entryOf replies with the entry that has an ID, and reports whether there is one.
-func entryOf(c *command.Ctx, s store.Stream, id stream.ID) bool {
+// replyEntryByID replies with the entry that has an ID, and reports whether there is one.
+func replyEntryByID(c *command.Ctx, s store.Stream, id stream.ID) bool {
 	r := s.Range(id, id)
 	if !r.Next() {
 		return false
 	}
-	entry(c, &r)
+	replyEntry(c, &r)
 	return true
 }

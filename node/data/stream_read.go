@@ -11,29 +11,29 @@ import (
 )
 
 const (
-	readNewest     = version.Redis74 | version.Valkey80 // XREAD takes "+" for the last entry
-	blockInScripts = version.Redis74 | version.Valkey80 // scripts may say BLOCK, although they never wait
+	xreadLastEntrySince = version.Redis74 | version.Valkey80 // XREAD takes "+" for the last entry
+	blockInScriptsSince = version.Redis74 | version.Valkey80 // scripts may say BLOCK, although they never wait
 
-	historyIsNoChange = version.Redis74 // reading pending entries again does not count as a change of the data set
+	historyNotDirtySince = version.Redis74 // reading pending entries again does not count as a change of the data set
 )
 
 // readOptions are the arguments of XREAD and XREADGROUP.
 type readOptions struct {
-	grouped bool // XREADGROUP
-	group   []byte
-	member  []byte
-	noAck   bool
-	claim   bool
-	minIdle int64 // of CLAIM, in milliseconds
-	count   int64
-	block   bool
-	timeout time.Duration
-	keys    [][]byte
-	after   []stream.ID // newOnly for ">"
+	grouped  bool // XREADGROUP
+	group    []byte
+	consumer []byte
+	noAck    bool
+	claim    bool
+	minIdle  int64 // of CLAIM, in milliseconds
+	count    int64
+	block    bool
+	timeout  time.Duration
+	keys     [][]byte
+	after    []stream.ID // undeliveredID for ">"
 }
 
-// newOnly stands for ">": entries that no consumer of the group has received.
-var newOnly = stream.MaxID
+// undeliveredID stands for ">": entries that no consumer of the group has received.
+var undeliveredID = stream.MaxID
 
 // xread implements XREAD and XREADGROUP. before is nil unless the command has waited. It then has the IDs of the first run, so that
 // "$" keeps its meaning.
@@ -44,7 +44,7 @@ func xread(c *command.Ctx, grouped bool, before []stream.ID) {
 	}
 	mark, served := c.Defer(), 0
 	for i, key := range opt.keys {
-		if o := c.DB.Get(key); o != nil && opt.offer(c, key, streamOf(o), opt.after[i]) {
+		if o := c.DB.Get(key); o != nil && opt.replyIfAvailable(c, key, streamOf(o), opt.after[i]) {
 			served++
 		}
 	}
@@ -64,7 +64,7 @@ func xread(c *command.Ctx, grouped bool, before []stream.ID) {
 func parseRead(c *command.Ctx, grouped bool) (opt readOptions, ids [][]byte, ok bool) {
 	opt.grouped, ok = grouped, true
 	for i := 1; i < len(c.Argv) && ok; i++ {
-		if i+1 < len(c.Argv) && is(c.Argv[i], "streams") {
+		if i+1 < len(c.Argv) && isWord(c.Argv[i], "streams") {
 			ids, ok = opt.parseStreams(c, c.Argv[i+1:])
 			return opt, ids, ok
 		}
@@ -79,25 +79,25 @@ func parseRead(c *command.Ctx, grouped bool) (opt readOptions, ids [][]byte, ok 
 // parseOption reads the option at argument i, and returns the index of its last argument.
 func (r *readOptions) parseOption(c *command.Ctx, i int) (last int, ok bool) {
 	switch a, more := c.Argv[i], len(c.Argv)-i-1; {
-	case more >= 1 && is(a, "block") && c.Scripted && !c.Speaks.Offers(blockInScripts):
+	case more >= 1 && isWord(a, "block") && c.Scripted && !c.Speaks.Offers(blockInScriptsSince):
 		c.Error(command.NoBlockScripted(c.Argv[0]))
-	case more >= 1 && is(a, "block"):
+	case more >= 1 && isWord(a, "block"):
 		r.block = true
 		r.timeout, ok = millisArg(c, i+1)
-	case more >= 1 && is(a, "count"):
+	case more >= 1 && isWord(a, "count"):
 		r.count, ok = intArg(c, i+1)
 		r.count = max(r.count, 0)
-	case more >= 1 && is(a, "claim") && r.grouped && c.Speaks.Offers(command.ReadGroupClaim):
+	case more >= 1 && isWord(a, "claim") && r.grouped && c.Speaks.Offers(command.ReadGroupClaim):
 		r.claim = true
-		r.minIdle, ok = between(c, i+1, 0, math.MaxInt64, command.ErrReadMinIdle)
-	case !r.grouped && more >= 2 && is(a, "group"):
+		r.minIdle, ok = intArgInRange(c, i+1, 0, math.MaxInt64, command.ErrReadMinIdle)
+	case !r.grouped && more >= 2 && isWord(a, "group"):
 		c.Error(command.ErrReadGroup)
-	case !r.grouped && is(a, "noack"):
+	case !r.grouped && isWord(a, "noack"):
 		c.Error(command.ErrReadNoAck)
-	case more >= 2 && is(a, "group"):
-		r.group, r.member = c.Argv[i+1], c.Argv[i+2]
+	case more >= 2 && isWord(a, "group"):
+		r.group, r.consumer = c.Argv[i+1], c.Argv[i+2]
 		return i + 2, true
-	case is(a, "noack"):
+	case isWord(a, "noack"):
 		r.noAck = true
 		return i, true
 	default:
@@ -133,7 +133,7 @@ func millisArg(c *command.Ctx, i int) (d time.Duration, ok bool) {
 	case ms < 0:
 		c.Error(command.ErrTimeoutNegative)
 		return 0, false
-	case ms > math.MaxInt64-c.Now && refusesSince(c, version.Redis72):
+	case ms > math.MaxInt64-c.Now && strictSince(c, version.Redis72):
 		c.Error(command.ErrTimeoutTooLong)
 		return 0, false
 	case ms > math.MaxInt64/int64(time.Millisecond):
@@ -154,7 +154,7 @@ func (r *readOptions) resolve(c *command.Ctx, ids [][]byte, before []stream.ID) 
 			c.Error(command.NoGroupReading(r.keys[i], r.group))
 			return false
 		}
-		if before != nil && is(arg, "$") {
+		if before != nil && isWord(arg, "$") {
 			r.after[i] = before[i]
 		} else if r.after[i], ok = r.idAfter(c, arg, o); !ok {
 			return false
@@ -165,7 +165,7 @@ func (r *readOptions) resolve(c *command.Ctx, ids [][]byte, before []stream.ID) 
 
 // idAfter reads the ID for a stream, which is nil if it does not exist. ok is false if idAfter has replied with an error.
 func (r *readOptions) idAfter(c *command.Ctx, arg []byte, o *store.Object) (id stream.ID, ok bool) {
-	last, fresh, newest := is(arg, "$"), is(arg, ">"), is(arg, "+") && c.Speaks.Offers(readNewest)
+	last, fresh, newest := isWord(arg, "$"), isWord(arg, ">"), isWord(arg, "+") && c.Speaks.Offers(xreadLastEntrySince)
 	switch {
 	case last && r.grouped:
 		c.Error(command.ErrReadDollar)
@@ -174,7 +174,7 @@ func (r *readOptions) idAfter(c *command.Ctx, arg []byte, o *store.Object) (id s
 	case fresh && !r.grouped:
 		c.Error(command.ErrReadGreater)
 	case fresh:
-		return newOnly, true
+		return undeliveredID, true
 	case !last && !newest:
 		return idArg(c, arg)
 	case o == nil:
@@ -189,9 +189,9 @@ func (r *readOptions) idAfter(c *command.Ctx, arg []byte, o *store.Object) (id s
 	return id, ok
 }
 
-// offer replies with the entries of one stream, and reports whether there was anything to reply.
-func (r *readOptions) offer(c *command.Ctx, key []byte, s store.Stream, after stream.ID) bool {
-	from, history := after, r.grouped && after != newOnly
+// replyIfAvailable replies with the entries of one stream, and reports whether there was anything to reply.
+func (r *readOptions) replyIfAvailable(c *command.Ctx, key []byte, s store.Stream, after stream.ID) bool {
+	from, history := after, r.grouped && after != undeliveredID
 	var idle []stream.ID
 	if r.grouped && !history {
 		g := s.Group(r.group)
@@ -204,8 +204,8 @@ func (r *readOptions) offer(c *command.Ctx, key []byte, s store.Stream, after st
 		r.serve(c, key, s, after, idle)
 		return true
 	}
-	if r.grouped && c.Speaks.Behaves(activeTimes) {
-		r.join(c, key)
+	if r.grouped && c.Speaks.Behaves(activeTimeSince) {
+		r.newDelivery(c, key)
 	}
 	return false
 }
@@ -218,21 +218,21 @@ func (r *readOptions) serve(c *command.Ctx, key []byte, s store.Stream, after st
 	c.Bulk(key)
 	from, _ := after.Next()
 	if !r.grouped {
-		entries(c, s.Range(from, stream.MaxID), r.count)
+		replyEntries(c, s.Range(from, stream.MaxID), r.count)
 		return
 	}
-	d := r.join(c, key)
-	if after == newOnly || !c.Speaks.Behaves(historyIsNoChange) {
+	d := r.newDelivery(c, key)
+	if after == undeliveredID || !c.Speaks.Behaves(historyNotDirtySince) {
 		c.Dirty++
 	}
-	if after != newOnly {
-		d.history(from)
+	if after != undeliveredID {
+		d.replyHistory(from)
 		return
 	}
 	mark := c.Defer()
 	for _, id := range idle {
 		d.reclaim(id)
 	}
-	c.PutArray(mark, d.fresh(len(idle)))
+	c.PutArray(mark, d.deliverNew(len(idle)))
 	signalPending(c, key, d.g)
 }

@@ -20,19 +20,19 @@ const (
 
 func refPolicyOf(arg []byte) refPolicy {
 	switch {
-	case is(arg, "keepref"):
+	case isWord(arg, "keepref"):
 		return keepRefs
-	case is(arg, "delref"):
+	case isWord(arg, "delref"):
 		return dropRefs
-	case is(arg, "acked"):
+	case isWord(arg, "acked"):
 		return onlyAcked
 	}
 	return noPolicy
 }
 
-// removal deletes entries under a policy. It keeps what it did, so that it can propagate XACK, XTRIM and XDEL, which Redis 7.0
+// entryDeleter deletes entries under a policy. It keeps what it did, so that it can propagate XACK, XTRIM and XDEL, which Redis 7.0
 // understands.
-type removal struct {
+type entryDeleter struct {
 	c      *command.Ctx
 	s      store.Stream
 	policy refPolicy
@@ -43,13 +43,13 @@ type removal struct {
 
 // What XDELEX and XACKDEL reply for each ID.
 const (
-	entryMissing = -1
-	entryDeleted = 1
-	entryNeeded  = 2
+	entryMissing    = -1
+	entryDeleted    = 1
+	entryReferenced = 2
 )
 
 // ack acknowledges an entry and reports whether it was pending.
-func (r *removal) ack(g *stream.Group, id stream.ID) bool {
+func (r *entryDeleter) ack(g *stream.Group, id stream.ID) bool {
 	if !g.Ack(id) {
 		return false
 	}
@@ -61,19 +61,19 @@ func (r *removal) ack(g *stream.Group, id stream.ID) bool {
 	return true
 }
 
-func (r *removal) ackEverywhere(id stream.ID) {
+func (r *entryDeleter) ackEverywhere(id stream.ID) {
 	for _, g := range r.s.Groups() {
 		r.ack(g, id)
 	}
 }
 
 // delete deletes an entry if the policy allows it, and returns the reply for its ID.
-func (r *removal) delete(id stream.ID) int64 {
+func (r *entryDeleter) delete(id stream.ID) int64 {
 	switch {
 	case r.policy == dropRefs:
 		r.ackEverywhere(id)
 	case r.policy == onlyAcked && r.s.Needed(id) && r.s.Has(id):
-		return entryNeeded
+		return entryReferenced
 	}
 	if !r.s.Delete(id) {
 		return entryMissing
@@ -82,9 +82,9 @@ func (r *removal) delete(id stream.ID) int64 {
 	return entryDeleted
 }
 
-// trimUnder trims a stream under a policy, propagates that, and returns the number of entries removed.
-func trimUnder(c *command.Ctx, s store.Stream, policy refPolicy, t stream.Trim) int64 {
-	r := &removal{c: c, s: s, policy: policy}
+// trimWithPolicy trims a stream under a policy, propagates that, and returns the number of entries removed.
+func trimWithPolicy(c *command.Ctx, s store.Stream, policy refPolicy, t stream.Trim) int64 {
+	r := &entryDeleter{c: c, s: s, policy: policy}
 	var scattered []stream.ID
 	switch r.policy {
 	case dropRefs:
@@ -105,7 +105,7 @@ func trimUnder(c *command.Ctx, s store.Stream, policy refPolicy, t stream.Trim) 
 	return removed + int64(len(r.deleted))
 }
 
-func (r *removal) propagate() {
+func (r *entryDeleter) propagate() {
 	key := r.c.Argv[1]
 	for _, g := range r.s.Groups() {
 		propagateIDs(r.c, r.acked[g], []byte("XACK"), key, []byte(g.Name))
@@ -124,10 +124,10 @@ func propagateIDs(c *command.Ctx, ids []stream.ID, argv ...[]byte) {
 	c.Propagate(argv...)
 }
 
-func xdelex(c *command.Ctx) { removeEach(c, 2, (*removal).delete) }
+func xdelex(c *command.Ctx) { deleteEntries(c, 2, (*entryDeleter).delete) }
 
 func xackdel(c *command.Ctx) {
-	removeEach(c, 3, func(r *removal, id stream.ID) int64 {
+	deleteEntries(c, 3, func(r *entryDeleter, id stream.ID) int64 {
 		g := r.s.Group(c.Argv[2])
 		if g == nil || !r.ack(g, id) && r.s.Has(id) {
 			return entryMissing // a group deletes only what it has received
@@ -136,9 +136,9 @@ func xackdel(c *command.Ctx) {
 	})
 }
 
-// removeEach implements XDELEX and XACKDEL, whose options begin at argument i. remove returns the reply for an ID.
-func removeEach(c *command.Ctx, i int, remove func(*removal, stream.ID) int64) {
-	policy, ids, ok := parseRemoval(c, i)
+// deleteEntries implements XDELEX and XACKDEL, whose options begin at argument i. remove returns the reply for an ID.
+func deleteEntries(c *command.Ctx, i int, remove func(*entryDeleter, stream.ID) int64) {
+	policy, ids, ok := parseDeleteArgs(c, i)
 	if !ok {
 		return
 	}
@@ -153,7 +153,7 @@ func removeEach(c *command.Ctx, i int, remove func(*removal, stream.ID) int64) {
 		}
 		return
 	}
-	r := removal{c: c, s: streamOf(o), policy: policy}
+	r := entryDeleter{c: c, s: streamOf(o), policy: policy}
 	for _, id := range ids {
 		c.Int(remove(&r, id))
 	}
@@ -164,13 +164,13 @@ func removeEach(c *command.Ctx, i int, remove func(*removal, stream.ID) int64) {
 	r.propagate()
 }
 
-// parseRemoval reads a policy and "IDS numids id …", in either order, from argument i on.
-func parseRemoval(c *command.Ctx, i int) (policy refPolicy, ids []stream.ID, ok bool) {
+// parseDeleteArgs reads a policy and "IDS numids id …", in either order, from argument i on.
+func parseDeleteArgs(c *command.Ctx, i int) (policy refPolicy, ids []stream.ID, ok bool) {
 	for ; i < len(c.Argv); i++ {
 		switch named := refPolicyOf(c.Argv[i]); {
 		case named != noPolicy && policy == noPolicy:
 			policy = named
-		case is(c.Argv[i], "ids") && ids == nil && i+1 < len(c.Argv):
+		case isWord(c.Argv[i], "ids") && ids == nil && i+1 < len(c.Argv):
 			if ids, ok = countedIDs(c, i+1); !ok {
 				return policy, nil, false
 			}

@@ -11,30 +11,30 @@ import (
 	"redislab/node/version"
 )
 
-// readAgain is the release since which a blocked XREAD or XREADGROUP runs again as a whole. Before, it is served from the one
+// rerunReadSince is the release since which a blocked XREAD or XREADGROUP runs again as a whole. Before, it is served from the one
 // stream that became ready.
-const readAgain = version.Redis72
+const rerunReadSince = version.Redis72
 
 // wait blocks the client until one of the streams has more.
 func (r *readOptions) wait(c *command.Ctx) {
-	b := command.Block{Keys: make([]string, len(r.keys)), Kind: store.KindStream, Timeout: r.timeout, OnExpiry: nullArray}
+	b := command.Block{Keys: make([]string, len(r.keys)), Kind: store.KindStream, Timeout: r.timeout, OnExpiry: replyNullArray}
 	for i, key := range r.keys {
 		b.Keys[i] = string(key)
 	}
 	if r.claim {
-		b.Recheck = r.awaitIdle(c)
+		b.Recheck = r.timeUntilClaimable(c)
 	}
-	if c.Speaks.Behaves(readAgain) {
-		b.Serve = rereader(r.grouped, r.after)
+	if c.Speaks.Behaves(rerunReadSince) {
+		b.Serve = rerunHandler(r.grouped, r.after)
 	} else {
-		b.Serve = r.server(b.Keys)
+		b.Serve = r.redis70Handler(b.Keys)
 	}
 	c.Wait(b)
 }
 
-// rereader returns the Serve function that runs the command again. A consumer also does that when its stream is gone, to get the
+// rerunHandler returns the Serve function that runs the command again. A consumer also does that when its stream is gone, to get the
 // error. before has the IDs of the first run.
-func rereader(grouped bool, before []stream.ID) func(string, *store.Object) command.Handler {
+func rerunHandler(grouped bool, before []stream.ID) func(string, *store.Object) command.Handler {
 	again := func(c *command.Ctx) { xread(c, grouped, before) }
 	return func(_ string, o *store.Object) command.Handler {
 		if grouped || o != nil && o.Kind() == store.KindStream {
@@ -44,9 +44,9 @@ func rereader(grouped bool, before []stream.ID) func(string, *store.Object) comm
 	}
 }
 
-// awaitIdle returns how long it takes until CLAIM can take the next pending entry, or 0 if there is none to wait for. It also asks
+// timeUntilClaimable returns how long it takes until CLAIM can take the next pending entry, or 0 if there is none to wait for. It also asks
 // the groups for a signal when that time may change.
-func (r *readOptions) awaitIdle(c *command.Ctx) time.Duration {
+func (r *readOptions) timeUntilClaimable(c *command.Ctx) time.Duration {
 	var soonest int64
 	for _, key := range r.keys {
 		g := streamOf(c.DB.Edit(key)).Group(r.group)
@@ -65,24 +65,24 @@ func signalPending(c *command.Ctx, key []byte, g *stream.Group) {
 	}
 }
 
-// blockedCount is Redis 7.0's largest number of entries for a client that has waited and gave no COUNT.
-const blockedCount = 1000
+// defaultBlockedCount is Redis 7.0's largest number of entries for a client that has waited and gave no COUNT.
+const defaultBlockedCount = 1000
 
-// server returns the Serve function of Redis 7.0.
-func (r *readOptions) server(names []string) func(string, *store.Object) command.Handler {
+// redis70Handler returns the Serve function of Redis 7.0.
+func (r *readOptions) redis70Handler(names []string) func(string, *store.Object) command.Handler {
 	own := *r
-	own.keys, own.group, own.member = nil, slices.Clone(r.group), slices.Clone(r.member)
+	own.keys, own.group, own.consumer = nil, slices.Clone(r.group), slices.Clone(r.consumer)
 	if own.count == 0 {
-		own.count = blockedCount
+		own.count = defaultBlockedCount
 	}
 	return func(key string, o *store.Object) command.Handler {
-		return own.ready(key, o, own.after[slices.Index(names, key)])
+		return own.readyReply(key, o, own.after[slices.Index(names, key)])
 	}
 }
 
-// ready returns the function that replies to a client that has waited, nil if the client must go on waiting. As in Redis the
+// readyReply returns the function that replies to a client that has waited, nil if the client must go on waiting. As in Redis the
 // newest ID counts, even if its entry has been deleted: the client then gets no entries.
-func (r *readOptions) ready(key string, o *store.Object, after stream.ID) command.Handler {
+func (r *readOptions) readyReply(key string, o *store.Object, after stream.ID) command.Handler {
 	if o == nil || o.Kind() != store.KindStream {
 		if r.grouped {
 			return func(c *command.Ctx) { c.Error(command.ErrStreamGone) }

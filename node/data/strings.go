@@ -49,12 +49,12 @@ func setnx(c *command.Ctx) {
 		c.Int(0)
 		return
 	}
-	put(c, c.Argv[1], c.Argv[2])
+	putString(c, c.Argv[1], c.Argv[2])
 	c.Int(1)
 }
 
-// put stores a string and drops the key's expiry.
-func put(c *command.Ctx, key, value []byte) {
+// putString stores a string and drops the key's expiry.
+func putString(c *command.Ctx, key, value []byte) {
 	c.DB.Put(key, c.Keys.NewString(value))
 	c.Changed('$', "set", key)
 }
@@ -63,7 +63,7 @@ func getset(c *command.Ctx) {
 	if !replyString(c, c.Argv[1]) {
 		return
 	}
-	put(c, c.Argv[1], c.Argv[2])
+	putString(c, c.Argv[1], c.Argv[2])
 	c.Propagate([]byte("SET"), c.Argv[1], c.Argv[2])
 }
 
@@ -80,7 +80,7 @@ func mset(c *command.Ctx) {
 		c.Error(command.WrongArity("mset"))
 		return
 	}
-	putAll(c)
+	putStrings(c)
 	c.OK()
 }
 
@@ -95,13 +95,13 @@ func msetnx(c *command.Ctx) {
 			return
 		}
 	}
-	putAll(c)
+	putStrings(c)
 	c.Int(1)
 }
 
-func putAll(c *command.Ctx) {
+func putStrings(c *command.Ctx) {
 	for i := 1; i < len(c.Argv); i += 2 {
-		put(c, c.Argv[i], c.Argv[i+1])
+		putString(c, c.Argv[i], c.Argv[i+1])
 	}
 }
 

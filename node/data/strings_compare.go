@@ -11,24 +11,24 @@ import (
 	"redislab/node/store"
 )
 
-// valueTest is a condition on the string at a key: IFEQ, IFNE, IFDEQ or IFDNE.
-type valueTest struct {
+// valueCondition is a condition on the string at a key: IFEQ, IFNE, IFDEQ or IFDNE.
+type valueCondition struct {
 	operand  int // index of the argument to compare with, 0 if there is no condition
 	byDigest bool
 	negated  bool
 }
 
-// valueTestAt reads argument i. found is false if it is not a condition of this version, or if nothing follows it.
-func valueTestAt(c *command.Ctx, i int) (t valueTest, found bool) {
+// parseValueCondition reads argument i. found is false if it is not a condition of this version, or if nothing follows it.
+func parseValueCondition(c *command.Ctx, i int) (t valueCondition, found bool) {
 	a, since := c.Argv[i], command.SetIfOthers
 	switch {
-	case is(a, "ifeq"):
+	case isWord(a, "ifeq"):
 		since = command.SetIfEqual
-	case is(a, "ifne"):
+	case isWord(a, "ifne"):
 		t.negated = true
-	case is(a, "ifdeq"):
+	case isWord(a, "ifdeq"):
 		t.byDigest = true
-	case is(a, "ifdne"):
+	case isWord(a, "ifdne"):
 		t.byDigest, t.negated = true, true
 	default:
 		return t, false
@@ -42,7 +42,7 @@ const digestLength = 16
 
 // holds reports whether a value meets the condition. o is nil for a missing key, which equals nothing. ok is false if holds has
 // replied with an error.
-func (t valueTest) holds(c *command.Ctx, o *store.Object) (met, ok bool) {
+func (t valueCondition) holds(c *command.Ctx, o *store.Object) (met, ok bool) {
 	operand := c.Argv[t.operand]
 	switch {
 	case o == nil:
@@ -75,9 +75,9 @@ func digest(c *command.Ctx) {
 func delex(c *command.Ctx) {
 	switch len(c.Argv) {
 	case 2:
-		deleteIf(c, valueTest{})
+		deleteIf(c, valueCondition{})
 	case 4:
-		if t, found := valueTestAt(c, 2); found {
+		if t, found := parseValueCondition(c, 2); found {
 			deleteIf(c, t)
 		} else {
 			c.Error(command.ErrSyntax)
@@ -87,10 +87,10 @@ func delex(c *command.Ctx) {
 	}
 }
 
-func delifeq(c *command.Ctx) { deleteIf(c, valueTest{operand: 2}) }
+func delifeq(c *command.Ctx) { deleteIf(c, valueCondition{operand: 2}) }
 
 // deleteIf deletes the command's key if its value meets the condition. Without a condition, the value may have any type.
-func deleteIf(c *command.Ctx, t valueTest) {
+func deleteIf(c *command.Ctx, t valueCondition) {
 	key := c.Argv[1]
 	o, met, ok := c.DB.Peek(key), true, true
 	if t.operand > 0 {

@@ -61,13 +61,13 @@ func lcs(c *command.Ctx) {
 func parseLCS(c *command.Ctx) (opt lcsOptions, ok bool) {
 	for i := 3; i < len(c.Argv); i++ {
 		switch a := c.Argv[i]; {
-		case is(a, "idx"):
+		case isWord(a, "idx"):
 			opt.idx = true
-		case is(a, "len"):
+		case isWord(a, "len"):
 			opt.len = true
-		case is(a, "withmatchlen"):
+		case isWord(a, "withmatchlen"):
 			opt.withMatchLen = true
-		case is(a, "minmatchlen") && i+1 < len(c.Argv):
+		case isWord(a, "minmatchlen") && i+1 < len(c.Argv):
 			i++
 			if opt.minMatchLen, ok = intArg(c, i); !ok {
 				return opt, false

@@ -5,9 +5,9 @@ import (
 	"redislab/node/store"
 )
 
-// fits reports whether a string of size bytes may grow by more. If not, it has replied with an error. What comes from the master
+// checkStringLength reports whether a string of size bytes may grow by more. If not, it has replied with an error. What comes from the master
 // always fits.
-func fits(c *command.Ctx, size, more int64) bool {
+func checkStringLength(c *command.Ctx, size, more int64) bool {
 	if c.Server.FromMaster(c) {
 		return true
 	}
@@ -30,7 +30,7 @@ func appendTo(c *command.Ctx) {
 		c.DB.Put(key, c.Keys.NewString(more))
 	} else {
 		total += len(o.Bytes())
-		if !fits(c, int64(total-len(more)), int64(len(more))) {
+		if !checkStringLength(c, int64(total-len(more)), int64(len(more))) {
 			return
 		}
 		o.Append(more)
@@ -61,7 +61,7 @@ func setrange(c *command.Ctx) {
 		c.Int(int64(size))
 		return
 	}
-	if !fits(c, offset, int64(len(piece))) {
+	if !checkStringLength(c, offset, int64(len(piece))) {
 		return
 	}
 	if o == nil {

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	verbatimPXAT = version.Redis72  // SET with PXAT is propagated as it came
-	pastDeletes  = version.Valkey80 // SET with a time in the past deletes the key, instead of storing one that has expired
+	verbatimPXATSince      = version.Redis72  // SET with PXAT is propagated as it came
+	pastExpiryDeletesSince = version.Valkey80 // SET with a time in the past deletes the key, instead of storing one that has expired
 )
 
 // setOptions are the options of SET, MSETEX and GETEX.
@@ -20,35 +20,35 @@ type setOptions struct {
 	nx, xx, get, keepTTL, persist bool
 	expire                        int  // index of the argument with the time, 0 if there is none
 	unit                          byte // 'e' EX, 'p' PX, 'E' EXAT, 'P' PXAT
-	test                          valueTest
+	condition                     valueCondition
 }
 
-// setForm is the command whose options are read.
-type setForm uint8
+// setVariant is the command whose options are read.
+type setVariant uint8
 
 const (
-	formSet setForm = iota
+	formSet setVariant = iota
 	formMsetex
 	formGetex
 )
 
 func set(c *command.Ctx) {
 	if len(c.Argv) == 3 {
-		put(c, c.Argv[1], c.Argv[2])
+		putString(c, c.Argv[1], c.Argv[2])
 		c.OK()
 		return
 	}
 	opt, ok := parseSetOptions(c, 3, formSet)
 	if ok {
-		setWith(c, opt, 2)
+		setWithOptions(c, opt, 2)
 	}
 }
 
-func setex(c *command.Ctx)  { setWith(c, setOptions{expire: 2, unit: 'e'}, 3) }
-func psetex(c *command.Ctx) { setWith(c, setOptions{expire: 2, unit: 'p'}, 3) }
+func setex(c *command.Ctx)  { setWithOptions(c, setOptions{expire: 2, unit: 'e'}, 3) }
+func psetex(c *command.Ctx) { setWithOptions(c, setOptions{expire: 2, unit: 'p'}, 3) }
 
-// setWith implements SET with options. value is the index of the value among the arguments.
-func setWith(c *command.Ctx, opt setOptions, value int) {
+// setWithOptions implements SET with options. value is the index of the value among the arguments.
+func setWithOptions(c *command.Ctx, opt setOptions, value int) {
 	var at int64
 	if opt.expire > 0 {
 		var ok bool
@@ -57,22 +57,22 @@ func setWith(c *command.Ctx, opt setOptions, value int) {
 		}
 	}
 	key, met := c.Argv[1], true
-	if opt.test.operand > 0 { // before GET replies, because the test may reply with an error
+	if opt.condition.operand > 0 { // before GET replies, because the test may reply with an error
 		var ok bool
-		if met, ok = opt.test.holds(c, c.DB.Peek(key)); !ok {
+		if met, ok = opt.condition.holds(c, c.DB.Peek(key)); !ok {
 			return
 		}
 	}
 	if opt.get && !replyString(c, key) {
 		return
 	}
-	if !met || opt.excludes(c, key) {
+	if !met || opt.forbidsSet(c, key) {
 		if !opt.get {
 			c.Null()
 		}
 		return
 	}
-	if opt.expire > 0 && c.Speaks.Behaves(pastDeletes) && alreadyExpired(c, at) {
+	if opt.expire > 0 && c.Speaks.Behaves(pastExpiryDeletesSince) && alreadyExpired(c, at) {
 		deleteAsExpired(c, key)
 	} else {
 		opt.store(c, key, c.Argv[value], at)
@@ -83,8 +83,8 @@ func setWith(c *command.Ctx, opt setOptions, value int) {
 	}
 }
 
-// excludes reports whether NX or XX forbids setting a key.
-func (o *setOptions) excludes(c *command.Ctx, key []byte) bool {
+// forbidsSet reports whether NX or XX forbids setting a key.
+func (o *setOptions) forbidsSet(c *command.Ctx, key []byte) bool {
 	return o.nx && c.DB.Exists(key) || o.xx && !c.DB.Exists(key)
 }
 
@@ -105,9 +105,9 @@ func (o *setOptions) store(c *command.Ctx, key, value []byte, at int64) {
 // propagate replaces a SET that must not be propagated as it came.
 func (o *setOptions) propagate(c *command.Ctx, key, value []byte, at int64) {
 	switch {
-	case o.test.operand > 0:
+	case o.condition.operand > 0:
 		o.propagatePlain(c, key, value, at)
-	case o.unit == 'P' && c.Speaks.Writes(verbatimPXAT) && c.ClientTime() == 0:
+	case o.unit == 'P' && c.Speaks.Writes(verbatimPXATSince) && c.ClientTime() == 0:
 	case o.expire > 0:
 		o.propagatePlain(c, key, value, at)
 	case o.get:
@@ -131,7 +131,7 @@ func (o *setOptions) propagatePlain(c *command.Ctx, key, value []byte, at int64)
 func propagateWithoutGet(c *command.Ctx) {
 	argv := make([][]byte, 0, len(c.Argv))
 	for i, a := range c.Argv {
-		if i < 3 || !is(a, "get") {
+		if i < 3 || !isWord(a, "get") {
 			argv = append(argv, a)
 		}
 	}
@@ -159,7 +159,7 @@ func msetex(c *command.Ctx) {
 		return
 	}
 	for i := 2; i < end; i += 2 {
-		if opt.excludes(c, c.Argv[i]) {
+		if opt.forbidsSet(c, c.Argv[i]) {
 			c.Int(0)
 			return
 		}
@@ -230,26 +230,26 @@ func propagateDeletion(c *command.Ctx, key []byte) {
 }
 
 // parseSetOptions reads the options from argument i on.
-func parseSetOptions(c *command.Ctx, i int, form setForm) (opt setOptions, ok bool) {
+func parseSetOptions(c *command.Ctx, i int, form setVariant) (opt setOptions, ok bool) {
 	getex := form == formGetex
 	for ; i < len(c.Argv); i++ {
 		a := c.Argv[i]
-		timed, compares := opt.expire > 0, opt.test.operand > 0
+		timed, compares := opt.expire > 0, opt.condition.operand > 0
 		switch {
-		case !getex && is(a, "nx") && !opt.xx && !compares:
+		case !getex && isWord(a, "nx") && !opt.xx && !compares:
 			opt.nx = true
-		case !getex && is(a, "xx") && !opt.nx && !compares:
+		case !getex && isWord(a, "xx") && !opt.nx && !compares:
 			opt.xx = true
-		case form == formSet && is(a, "get"):
+		case form == formSet && isWord(a, "get"):
 			opt.get = true
-		case !getex && is(a, "keepttl") && !timed:
+		case !getex && isWord(a, "keepttl") && !timed:
 			opt.keepTTL = true
-		case getex && is(a, "persist") && !timed:
+		case getex && isWord(a, "persist") && !timed:
 			opt.persist = true
 		default:
 			unit := expireUnit(a)
 			if unit == 0 && form == formSet && !opt.nx && !opt.xx && !compares {
-				if opt.test, ok = valueTestAt(c, i); ok {
+				if opt.condition, ok = parseValueCondition(c, i); ok {
 					i++
 					continue
 				}
@@ -267,13 +267,13 @@ func parseSetOptions(c *command.Ctx, i int, form setForm) (opt setOptions, ok bo
 
 func expireUnit(a []byte) byte {
 	switch {
-	case is(a, "ex"):
+	case isWord(a, "ex"):
 		return 'e'
-	case is(a, "px"):
+	case isWord(a, "px"):
 		return 'p'
-	case is(a, "exat"):
+	case isWord(a, "exat"):
 		return 'E'
-	case is(a, "pxat"):
+	case isWord(a, "pxat"):
 		return 'P'
 	}
 	return 0

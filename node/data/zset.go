@@ -20,13 +20,13 @@ func zsetHandlers() map[string]command.Handler {
 		"zremrangebyrank":  func(c *command.Ctx) { zremrange(c, byRank, "zremrangebyrank") },
 		"zremrangebyscore": func(c *command.Ctx) { zremrange(c, byScore, "zremrangebyscore") },
 		"zremrangebylex":   func(c *command.Ctx) { zremrange(c, byLex, "zremrangebylex") },
-		"zrange":           func(c *command.Ctx) { zrange(c, zrangeForm{}) },
-		"zrangestore":      func(c *command.Ctx) { zrange(c, zrangeForm{store: true}) },
-		"zrevrange":        func(c *command.Ctx) { zrange(c, zrangeForm{by: byRank, order: reverse}) },
-		"zrangebyscore":    func(c *command.Ctx) { zrange(c, zrangeForm{by: byScore, order: forward}) },
-		"zrevrangebyscore": func(c *command.Ctx) { zrange(c, zrangeForm{by: byScore, order: reverse}) },
-		"zrangebylex":      func(c *command.Ctx) { zrange(c, zrangeForm{by: byLex, order: forward}) },
-		"zrevrangebylex":   func(c *command.Ctx) { zrange(c, zrangeForm{by: byLex, order: reverse}) },
+		"zrange":           func(c *command.Ctx) { zrange(c, zrangeOptions{}) },
+		"zrangestore":      func(c *command.Ctx) { zrange(c, zrangeOptions{store: true}) },
+		"zrevrange":        func(c *command.Ctx) { zrange(c, zrangeOptions{by: byRank, order: reverse}) },
+		"zrangebyscore":    func(c *command.Ctx) { zrange(c, zrangeOptions{by: byScore, order: forward}) },
+		"zrevrangebyscore": func(c *command.Ctx) { zrange(c, zrangeOptions{by: byScore, order: reverse}) },
+		"zrangebylex":      func(c *command.Ctx) { zrange(c, zrangeOptions{by: byLex, order: forward}) },
+		"zrevrangebylex":   func(c *command.Ctx) { zrange(c, zrangeOptions{by: byLex, order: reverse}) },
 		"zpopmin":          func(c *command.Ctx) { zpop(c, false) },
 		"zpopmax":          func(c *command.Ctx) { zpop(c, true) },
 		"bzpopmin":         func(c *command.Ctx) { blockingZpop(c, false) },
@@ -36,10 +36,10 @@ func zsetHandlers() map[string]command.Handler {
 		"zunion":           func(c *command.Ctx) { zcombine(c, zsetOp{kind: zUnion}) },
 		"zinter":           func(c *command.Ctx) { zcombine(c, zsetOp{kind: zInter}) },
 		"zdiff":            func(c *command.Ctx) { zcombine(c, zsetOp{kind: zDiff}) },
-		"zunionstore":      func(c *command.Ctx) { zcombine(c, zsetOp{kind: zUnion, store: "zunionstore"}) },
-		"zinterstore":      func(c *command.Ctx) { zcombine(c, zsetOp{kind: zInter, store: "zinterstore"}) },
-		"zdiffstore":       func(c *command.Ctx) { zcombine(c, zsetOp{kind: zDiff, store: "zdiffstore"}) },
-		"zintercard":       func(c *command.Ctx) { zcombine(c, zsetOp{kind: zInter, card: true}) },
+		"zunionstore":      func(c *command.Ctx) { zcombine(c, zsetOp{kind: zUnion, storeEvent: "zunionstore"}) },
+		"zinterstore":      func(c *command.Ctx) { zcombine(c, zsetOp{kind: zInter, storeEvent: "zinterstore"}) },
+		"zdiffstore":       func(c *command.Ctx) { zcombine(c, zsetOp{kind: zDiff, storeEvent: "zdiffstore"}) },
+		"zintercard":       func(c *command.Ctx) { zcombine(c, zsetOp{kind: zInter, countOnly: true}) },
 		"zrandmember":      zrandmember,
 		"zscan":            zscan,
 	}
@@ -64,7 +64,7 @@ func zrem(c *command.Ctx) {
 			}
 		}
 		if removed > 0 {
-			shrunk(c, 'z', "zrem", c.Argv[1], z, removed)
+			afterRemoval(c, 'z', "zrem", c.Argv[1], z, removed)
 		}
 	}
 	c.Int(int64(removed))
@@ -72,12 +72,12 @@ func zrem(c *command.Ctx) {
 
 func zcard(c *command.Ctx) {
 	if o, ok := lookup(c, c.Argv[1], store.KindZSet); ok {
-		c.Int(int64(length(o)))
+		c.Int(int64(collectionLen(o)))
 	}
 }
 
-// score replies with a member's score, or null if the set or the member does not exist.
-func score(c *command.Ctx, o *store.Object, member []byte) {
+// replyScore replies with a member's score, or null if the set or the member does not exist.
+func replyScore(c *command.Ctx, o *store.Object, member []byte) {
 	if o != nil {
 		if s, ok := zsetOf(o).Score(member); ok {
 			c.Double(s)
@@ -89,7 +89,7 @@ func score(c *command.Ctx, o *store.Object, member []byte) {
 
 func zscore(c *command.Ctx) {
 	if o, ok := lookup(c, c.Argv[1], store.KindZSet); ok {
-		score(c, o, c.Argv[2])
+		replyScore(c, o, c.Argv[2])
 	}
 }
 
@@ -100,7 +100,7 @@ func zmscore(c *command.Ctx) {
 	}
 	c.Array(len(c.Argv) - 2)
 	for _, m := range c.Argv[2:] {
-		score(c, o, m)
+		replyScore(c, o, m)
 	}
 }
 
@@ -111,7 +111,7 @@ func zrank(c *command.Ctx, backward bool) {
 	case len(c.Argv) > 4:
 		arityError(c)
 		return
-	case withScore && !is(c.Argv[3], "withscore"):
+	case withScore && !isWord(c.Argv[3], "withscore"):
 		c.Error(command.ErrSyntax)
 		return
 	}
@@ -122,7 +122,7 @@ func zrank(c *command.Ctx, backward bool) {
 	rank, found := 0, false
 	if o != nil {
 		if rank, found = zsetOf(o).Rank(c.Argv[2]); backward {
-			rank = length(o) - 1 - rank
+			rank = collectionLen(o) - 1 - rank
 		}
 	}
 	switch {
@@ -133,7 +133,7 @@ func zrank(c *command.Ctx, backward bool) {
 	case withScore:
 		c.Array(2)
 		c.Int(int64(rank))
-		score(c, o, c.Argv[2])
+		replyScore(c, o, c.Argv[2])
 	default:
 		c.Int(int64(rank))
 	}
@@ -157,7 +157,7 @@ func zrandmember(c *command.Ctx) {
 }
 
 func zrandmemberCount(c *command.Ctx) {
-	count, scores, ok := randomCount(c, "withscores")
+	count, scores, ok := randomCountArg(c, "withscores")
 	if !ok {
 		return
 	}
@@ -166,7 +166,7 @@ func zrandmemberCount(c *command.Ctx) {
 		return
 	}
 	if o == nil || count == 0 {
-		emptyArray(c)
+		replyEmptyArray(c)
 		return
 	}
 	z := zsetOf(o)
@@ -186,11 +186,11 @@ func zrandmemberCount(c *command.Ctx) {
 	case count < 0:
 		pairsHeader(c, int(-count), scores)
 		repeat(-count, func() { pick(); write() })
-	case count < int64(z.Len()/sparse):
+	case count < int64(z.Len()/sparseSampleRatio):
 		pairsHeader(c, int(count), scores)
-		distinct(int(count), pick, write)
+		pickDistinct(int(count), pick, write)
 	default:
-		picked := sample(c.Keys.Rand, z.Len(), count)
+		picked := newSampler(c.Keys.Rand, z.Len(), count)
 		pairsHeader(c, picked.count, scores)
 		for m, s = range z.All() {
 			if picked.next() {

@@ -19,17 +19,17 @@ func (o *zaddOptions) parse(c *command.Ctx, i int) int {
 		switch a := c.Argv[i]; {
 		case len(a) > 4 || len(a) < 2 || a[0] <= '9':
 			return i
-		case is(a, "nx"):
+		case isWord(a, "nx"):
 			o.nx = true
-		case is(a, "xx"):
+		case isWord(a, "xx"):
 			o.xx = true
-		case is(a, "gt"):
+		case isWord(a, "gt"):
 			o.gt = true
-		case is(a, "lt"):
+		case isWord(a, "lt"):
 			o.lt = true
-		case is(a, "ch"):
+		case isWord(a, "ch"):
 			o.ch = true
-		case is(a, "incr"):
+		case isWord(a, "incr"):
 			o.incr = true
 		default:
 			return i

@@ -20,13 +20,13 @@ const (
 
 // zsetOp is a command that combines sorted sets (and sets, whose members count as score 1).
 type zsetOp struct {
-	kind      zsetOpKind
-	store     string // event of a …STORE command, "" for the others
-	card      bool   // ZINTERCARD
-	sources   []zsource
-	aggregate func(a, b float64) float64
-	scores    bool
-	limit     int64
+	kind       zsetOpKind
+	storeEvent string // event of a …STORE command, "" for the others
+	countOnly  bool   // ZINTERCARD
+	sources    []zsource
+	aggregate  func(a, b float64) float64
+	scores     bool
+	limit      int64
 }
 
 // zsource is one input with its weight; an absent key has neither zset nor set.
@@ -69,8 +69,8 @@ func (s *zsource) each(fn func(member []byte, score float64) bool) {
 	}
 }
 
-// sum adds scores. The sum of infinities with different signs is 0.
-func sum(a, b float64) float64 { return zeroForNaN(a + b) }
+// sumScores adds scores. The sum of infinities with different signs is 0.
+func sumScores(a, b float64) float64 { return zeroForNaN(a + b) }
 
 func zeroForNaN(f float64) float64 {
 	if math.IsNaN(f) {
@@ -79,14 +79,14 @@ func zeroForNaN(f float64) float64 {
 	return f
 }
 
-func smaller(a, b float64) float64 {
+func minScore(a, b float64) float64 {
 	if b < a {
 		return b
 	}
 	return a
 }
 
-func larger(a, b float64) float64 {
+func maxScore(a, b float64) float64 {
 	if b > a {
 		return b
 	}
@@ -123,16 +123,16 @@ func (op *zsetOp) parse(c *command.Ctx, i int) (ok bool) {
 		}
 		op.sources = append(op.sources, s)
 	}
-	op.aggregate = sum
+	op.aggregate = sumScores
 	return op.parseOptions(c, options)
 }
 
 func (op *zsetOp) parseOptions(c *command.Ctx, i int) (ok bool) {
-	weighted := op.kind != zDiff && !op.card
+	weighted := op.kind != zDiff && !op.countOnly
 	for i < len(c.Argv) {
 		a, left := c.Argv[i], len(c.Argv)-i
 		switch {
-		case weighted && left > len(op.sources) && is(a, "weights"):
+		case weighted && left > len(op.sources) && isWord(a, "weights"):
 			for j := range op.sources {
 				if op.sources[j].weight, ok = parseDouble(c.Argv[i+1+j]); !ok {
 					c.Error("ERR weight value is not a float")
@@ -140,17 +140,17 @@ func (op *zsetOp) parseOptions(c *command.Ctx, i int) (ok bool) {
 				}
 			}
 			i += 1 + len(op.sources)
-		case weighted && left >= 2 && is(a, "aggregate"):
+		case weighted && left >= 2 && isWord(a, "aggregate"):
 			if op.aggregate = aggregateOf(c.Argv[i+1]); op.aggregate == nil {
 				c.Error(command.ErrSyntax)
 				return false
 			}
 			i += 2
-		case op.store == "" && !op.card && is(a, "withscores"):
+		case op.storeEvent == "" && !op.countOnly && isWord(a, "withscores"):
 			op.scores = true
 			i++
-		case op.card && left >= 2 && is(a, "limit"):
-			if op.limit, ok = positive(c, i+1, command.ErrNegLimit); !ok {
+		case op.countOnly && left >= 2 && isWord(a, "limit"):
+			if op.limit, ok = nonNegativeArg(c, i+1, command.ErrNegLimit); !ok {
 				return false
 			}
 			i += 2
@@ -164,25 +164,25 @@ func (op *zsetOp) parseOptions(c *command.Ctx, i int) (ok bool) {
 
 func aggregateOf(word []byte) func(a, b float64) float64 {
 	switch {
-	case is(word, "sum"):
-		return sum
-	case is(word, "min"):
-		return smaller
-	case is(word, "max"):
-		return larger
+	case isWord(word, "sum"):
+		return sumScores
+	case isWord(word, "min"):
+		return minScore
+	case isWord(word, "max"):
+		return maxScore
 	}
 	return nil
 }
 
 func zcombine(c *command.Ctx, op zsetOp) {
 	numkeys := 1
-	if op.store != "" {
+	if op.storeEvent != "" {
 		numkeys = 2
 	}
 	if !op.parse(c, numkeys) {
 		return
 	}
-	if op.card {
+	if op.countOnly {
 		n := int64(0)
 		op.intersect(func([]byte, float64) bool {
 			n++
@@ -192,9 +192,9 @@ func zcombine(c *command.Ctx, op zsetOp) {
 		return
 	}
 	result := op.result(&c.Keys.Limits)
-	if op.store != "" {
+	if op.storeEvent != "" {
 		result.Compact(&c.Keys.Limits)
-		storeResult(c, c.Argv[1], result, 'z', op.store)
+		storeResult(c, c.Argv[1], result, 'z', op.storeEvent)
 		return
 	}
 	pairsHeader(c, result.Len(), op.scores)
@@ -216,7 +216,7 @@ func (op *zsetOp) result(lim *store.Limits) *store.ZSet {
 			return true
 		})
 	case zUnion:
-		op.smallestFirst()
+		op.sortBySize()
 		for _, s := range op.sources {
 			s.each(func(m []byte, score float64) bool {
 				score = zeroForNaN(score * s.weight)
@@ -235,14 +235,14 @@ func (op *zsetOp) result(lim *store.Limits) *store.ZSet {
 	return out
 }
 
-// smallestFirst sorts the sources into the order in which Redis adds up scores, because the order matters for floats.
-func (op *zsetOp) smallestFirst() {
+// sortBySize sorts the sources into the order in which Redis adds up scores, because the order matters for floats.
+func (op *zsetOp) sortBySize() {
 	slices.SortStableFunc(op.sources, func(a, b zsource) int { return a.len() - b.len() })
 }
 
 // intersect visits the members that all sources have until fn returns false.
 func (op *zsetOp) intersect(fn func(member []byte, score float64) bool) {
-	op.smallestFirst()
+	op.sortBySize()
 	first := op.sources[0]
 	first.each(func(m []byte, own float64) bool {
 		score := zeroForNaN(own * first.weight)

@@ -16,7 +16,7 @@ func zpop(c *command.Ctx, last bool) {
 	}
 	if counted {
 		var ok bool
-		if count, ok = positive(c, 2, command.ErrNotPositive); !ok {
+		if count, ok = nonNegativeArg(c, 2, command.ErrNotPositive); !ok {
 			return
 		}
 	}
@@ -25,7 +25,7 @@ func zpop(c *command.Ctx, last bool) {
 		return
 	}
 	if o == nil || count == 0 {
-		emptyArray(c)
+		replyEmptyArray(c)
 		return
 	}
 	z := zsetOf(o)
@@ -36,11 +36,11 @@ func zpop(c *command.Ctx, last bool) {
 	} else {
 		c.Array(2 * n)
 	}
-	popEnds(c, c.Argv[1], z, last, n, nested)
+	popFromEnd(c, c.Argv[1], z, last, n, nested)
 }
 
-// popEnds pops n members from one end and replies with each and its score.
-func popEnds(c *command.Ctx, key []byte, z *store.ZSet, last bool, n int, nested bool) {
+// popFromEnd pops n members from one end and replies with each and its score.
+func popFromEnd(c *command.Ctx, key []byte, z *store.ZSet, last bool, n int, nested bool) {
 	span := store.Span{First: 0, End: n}
 	event := "zpopmin"
 	at := 0
@@ -63,7 +63,7 @@ func popEnds(c *command.Ctx, key []byte, z *store.ZSet, last bool, n int, nested
 		}
 	}
 	z.DeleteSpan(span)
-	shrunk(c, 'z', event, key, z, n)
+	afterRemoval(c, 'z', event, key, z, n)
 }
 
 func zpopName(last bool) string {
@@ -80,15 +80,15 @@ func blockingZpop(c *command.Ctx, last bool) {
 	if !ok {
 		return
 	}
-	key, o, ok := firstOf(c, c.Argv[1:end], store.KindZSet)
+	key, o, ok := firstExistingKey(c, c.Argv[1:end], store.KindZSet)
 	switch {
 	case !ok:
 	case o == nil:
-		wait(c, c.Argv[1:end], store.KindZSet, timeout, nullArray)
+		blockOnKeys(c, c.Argv[1:end], store.KindZSet, timeout, replyNullArray)
 	default:
 		c.Array(3)
 		c.Bulk(key)
-		popEnds(c, key, zsetOf(o), last, 1, false)
+		popFromEnd(c, key, zsetOf(o), last, 1, false)
 		c.PropagateStrings(zpopName(last), string(key))
 	}
 }
@@ -98,13 +98,13 @@ func zmpop(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	key, o, ok := firstOf(c, m.keys, store.KindZSet)
+	key, o, ok := firstExistingKey(c, m.keys, store.KindZSet)
 	switch {
 	case !ok:
 	case o == nil:
 		c.NullArray()
 	default:
-		zpopNested(c, key, zsetOf(o), m)
+		replyZpopWithKey(c, key, zsetOf(o), m)
 	}
 }
 
@@ -117,22 +117,22 @@ func bzmpop(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	key, o, ok := firstOf(c, m.keys, store.KindZSet)
+	key, o, ok := firstExistingKey(c, m.keys, store.KindZSet)
 	switch {
 	case !ok:
 	case o == nil:
-		wait(c, m.keys, store.KindZSet, timeout, nullArray)
+		blockOnKeys(c, m.keys, store.KindZSet, timeout, replyNullArray)
 	default:
-		zpopNested(c, key, zsetOf(o), m)
+		replyZpopWithKey(c, key, zsetOf(o), m)
 	}
 }
 
-// zpopNested replies with the key and the popped members, see popNested.
-func zpopNested(c *command.Ctx, key []byte, z *store.ZSet, m mpop) {
+// replyZpopWithKey replies with the key and the popped members, see replyPopWithKey.
+func replyZpopWithKey(c *command.Ctx, key []byte, z *store.ZSet, m mpopArgs) {
 	n := int(min(m.count, int64(z.Len())))
 	c.Array(2)
 	c.Bulk(key)
 	c.Array(n)
-	popEnds(c, key, z, m.last, n, true)
+	popFromEnd(c, key, z, m.last, n, true)
 	c.PropagateStrings(zpopName(m.last), string(key), strconv.Itoa(n))
 }

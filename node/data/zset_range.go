@@ -25,11 +25,11 @@ const (
 	reverse
 )
 
-// members finds a run of members in a sorted set.
-type members func(z *store.ZSet) store.Span
+// rangeFinder finds a run of members in a sorted set.
+type rangeFinder func(z *store.ZSet) store.Span
 
 // rangeArgs reads the ends of a range from arguments i and j. ok is false if rangeArgs has replied with an error.
-func rangeArgs(c *command.Ctx, by rangeBy, i, j int) (find members, ok bool) {
+func rangeArgs(c *command.Ctx, by rangeBy, i, j int) (find rangeFinder, ok bool) {
 	switch by {
 	case byScore:
 		r, ok := parseScoreRange(c.Argv[i], c.Argv[j])
@@ -50,7 +50,7 @@ func rangeArgs(c *command.Ctx, by rangeBy, i, j int) (find members, ok bool) {
 	}
 	stop, ok := intArg(c, j)
 	return func(z *store.ZSet) store.Span {
-		from, to, _ := ranks(start, stop, z.Len())
+		from, to, _ := rankRange(start, stop, z.Len())
 		return store.Span{First: from, End: to}
 	}, ok
 }
@@ -86,14 +86,14 @@ func zremrange(c *command.Ctx, by rangeBy, event string) {
 		span := find(z)
 		if n = span.Len(); n > 0 {
 			z.DeleteSpan(span)
-			shrunk(c, 'z', event, c.Argv[1], z, n)
+			afterRemoval(c, 'z', event, c.Argv[1], z, n)
 		}
 	}
 	c.Int(int64(n))
 }
 
-// zrangeForm is what the name of a ZRANGE command determines, and what its options say.
-type zrangeForm struct {
+// zrangeOptions is what the name of a ZRANGE command determines, and what its options say.
+type zrangeOptions struct {
 	store         bool // ZRANGESTORE destination source …
 	by            rangeBy
 	order         direction
@@ -107,15 +107,15 @@ const (
 )
 
 // parse reads the options from argument i on.
-func (f *zrangeForm) parse(c *command.Ctx, i int) (ok bool) {
+func (f *zrangeOptions) parse(c *command.Ctx, i int) (ok bool) {
 	f.limit = -1
 	anyBy := f.by == byAny
 	anyOrdered := f.order == anyOrder
 	for ; i < len(c.Argv); i++ {
 		switch a := c.Argv[i]; {
-		case !f.store && is(a, "withscores"):
+		case !f.store && isWord(a, "withscores"):
 			f.scores = true
-		case is(a, "limit") && i+2 < len(c.Argv):
+		case isWord(a, "limit") && i+2 < len(c.Argv):
 			if f.offset, ok = intArg(c, i+1); !ok {
 				return false
 			}
@@ -123,11 +123,11 @@ func (f *zrangeForm) parse(c *command.Ctx, i int) (ok bool) {
 				return false
 			}
 			i += 2
-		case anyOrdered && f.order == anyOrder && is(a, "rev"):
+		case anyOrdered && f.order == anyOrder && isWord(a, "rev"):
 			f.order = reverse
-		case anyBy && f.by == byAny && is(a, "bylex"):
+		case anyBy && f.by == byAny && isWord(a, "bylex"):
 			f.by = byLex
-		case anyBy && f.by == byAny && is(a, "byscore"):
+		case anyBy && f.by == byAny && isWord(a, "byscore"):
 			f.by = byScore
 		default:
 			c.Error(command.ErrSyntax)
@@ -151,7 +151,7 @@ func (f *zrangeForm) parse(c *command.Ctx, i int) (ok bool) {
 	return false
 }
 
-func zrange(c *command.Ctx, f zrangeForm) {
+func zrange(c *command.Ctx, f zrangeOptions) {
 	src := 1
 	if f.store {
 		src = 2
@@ -175,7 +175,7 @@ func zrange(c *command.Ctx, f zrangeForm) {
 	var start, n int
 	if o != nil {
 		z = zsetOf(o)
-		start, n = f.cut(z, find, c.Speaks.Behaves(offsetFromEnd) && z.Encoding() == "skiplist")
+		start, n = f.applyLimit(z, find, c.Speaks.Behaves(negativeOffsetSince) && z.Encoding() == "skiplist")
 	}
 	if f.store {
 		storeRange(c, f, z, start, n)
@@ -191,11 +191,11 @@ func zrange(c *command.Ctx, f zrangeForm) {
 	})
 }
 
-// offsetFromEnd is the release since which a negative offset of LIMIT counts from the end of the range, though only in a skiplist.
-const offsetFromEnd = version.Redis74 | version.Valkey80
+// negativeOffsetSince is the release since which a negative offset of LIMIT counts from the end of the range, though only in a skiplist.
+const negativeOffsetSince = version.Redis74 | version.Valkey80
 
-// cut returns where the range begins, in its order, and how many members of it LIMIT leaves.
-func (f *zrangeForm) cut(z *store.ZSet, find members, fromEnd bool) (start, n int) {
+// applyLimit returns where the range begins, in its order, and how many members of it LIMIT leaves.
+func (f *zrangeOptions) applyLimit(z *store.ZSet, find rangeFinder, fromEnd bool) (start, n int) {
 	var span store.Span
 	if f.order == reverse && f.by == byRank {
 		back := find(z)
@@ -222,7 +222,7 @@ func (f *zrangeForm) cut(z *store.ZSet, find members, fromEnd bool) (start, n in
 }
 
 // walk visits n members from rank start on in the range's order.
-func (f *zrangeForm) walk(z *store.ZSet, start, n int, fn func(cur *store.Cursor)) {
+func (f *zrangeOptions) walk(z *store.ZSet, start, n int, fn func(cur *store.Cursor)) {
 	if n == 0 {
 		return
 	}
@@ -237,7 +237,7 @@ func (f *zrangeForm) walk(z *store.ZSet, start, n int, fn func(cur *store.Cursor
 }
 
 // storeRange stores the range for ZRANGESTORE.
-func storeRange(c *command.Ctx, f zrangeForm, z *store.ZSet, start, n int) {
+func storeRange(c *command.Ctx, f zrangeOptions, z *store.ZSet, start, n int) {
 	lim := &c.Keys.Limits
 	longest := 0
 	if f.by == byRank && n > lim.ZSetEntries {

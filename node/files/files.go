@@ -28,12 +28,12 @@ func Strict() bool { return runtime.GOOS == "windows" || os.Getenv(StrictVariabl
 
 // Rename is like os.Rename. If Strict, it waits up to a second for the files to be closed.
 func Rename(from, to string) error {
-	return whenClosed(func() error { return os.Rename(from, to) }, from, to)
+	return retryWhileOpen(func() error { return os.Rename(from, to) }, from, to)
 }
 
 // Remove is like os.Remove. If Strict, it waits up to a second for the file to be closed.
 func Remove(path string) error {
-	return whenClosed(func() error { return os.Remove(path) }, path)
+	return retryWhileOpen(func() error { return os.Remove(path) }, path)
 }
 
 // Unlink removes a file that may be open. If Strict, it does nothing, so the file's owner must also call Remove after closing it.
@@ -64,17 +64,17 @@ func RemoveAll(path string) error {
 	return nil
 }
 
-// maxPause is the last of the doubling pauses between two tries. Together they last about a second.
-const maxPause = 512 * time.Millisecond
+// maxRetryDelay is the last of the doubling pauses between two tries. Together they last about a second.
+const maxRetryDelay = 512 * time.Millisecond
 
-// whenClosed runs change, and tries again while one of the files is open: a reader or a virus scanner usually closes it soon.
-func whenClosed(change func() error, paths ...string) error {
+// retryWhileOpen runs change, and tries again while one of the files is open: a reader or a virus scanner usually closes it soon.
+func retryWhileOpen(change func() error, paths ...string) error {
 	if !Strict() {
 		return change()
 	}
 	for pause := time.Millisecond; ; pause *= 2 {
 		open, err := tryChange(change, paths)
-		if !open || pause > maxPause {
+		if !open || pause > maxRetryDelay {
 			return err
 		}
 		sleep(pause)

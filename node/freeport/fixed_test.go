@@ -66,10 +66,10 @@ func TestUnusedPortsAreNeverTaken(t *testing.T) {
 	if first == second || Unused(1) != first {
 		t.Errorf("Unused(1) = %s and then %s, Unused(2) = %s", first, Unused(1), second)
 	}
-	mine.mu.Lock()
-	defer mine.mu.Unlock()
-	wrapped := portRange{lock: mine.lock, first: mine.unused[0] - 1, unused: mine.unused} // a range that begins anew at that port
-	if port, err := wrapped.next(); err != nil || port == mine.unused[0] || port == mine.unused[1] {
-		t.Errorf("next = %d, %v; reserved are %v", port, err, mine.unused)
+	processRange.mu.Lock()
+	defer processRange.mu.Unlock()
+	wrapped := portRange{lock: processRange.lock, first: processRange.unused[0] - 1, unused: processRange.unused} // a range that begins anew at that port
+	if port, err := wrapped.next(); err != nil || port == processRange.unused[0] || port == processRange.unused[1] {
+		t.Errorf("next = %d, %v; reserved are %v", port, err, processRange.unused)
 	}
 }

@@ -22,26 +22,26 @@ import (
 // The ports above those that Linux gives to outgoing connections (ip_local_port_range), divided into ranges. Whoever listens on the first
 // port of a range owns all of it.
 const (
-	lowest = 61_000
-	each   = 280
-	ranges = 16
+	firstPort     = 61_000
+	portsPerRange = 280
+	rangeCount    = 16
 )
 
-// mine is this process's range. It is kept until the process ends.
-var mine portRange
+// processRange is this process's range. It is kept until the process ends.
+var processRange portRange
 
 type portRange struct {
-	mu    sync.Mutex
-	lock  net.Listener
-	full  []net.Listener // the locks of the ranges that are used up
-	first int
-	taken int
+	mu        sync.Mutex
+	lock      net.Listener
+	exhausted []net.Listener // the locks of the ranges that are used up
+	first     int
+	taken     int
 
 	unused []int // see Unused
 }
 
 // Take returns a port on 127.0.0.1 on which nobody listens, and which this package gives to no other process.
-func Take() (int, error) { return mine.take() }
+func Take() (int, error) { return processRange.take() }
 
 // For is Take for a test. It ends the test if there is no free port.
 func For(t interface {
@@ -59,16 +59,16 @@ func For(t interface {
 // Unused returns a port for a test that needs an address where nobody listens. Take never returns that port. Each n, counted from 1, has
 // a port of its own, which stays the same until the process ends. Unused panics if there is no free port.
 func Unused(n int) string {
-	mine.mu.Lock()
-	defer mine.mu.Unlock()
-	for len(mine.unused) < n {
-		port, err := mine.next()
+	processRange.mu.Lock()
+	defer processRange.mu.Unlock()
+	for len(processRange.unused) < n {
+		port, err := processRange.next()
 		if err != nil {
 			panic(err)
 		}
-		mine.unused = append(mine.unused, port)
+		processRange.unused = append(processRange.unused, port)
 	}
-	return strconv.Itoa(mine.unused[n-1])
+	return strconv.Itoa(processRange.unused[n-1])
 }
 
 func (s *portRange) take() (int, error) {
@@ -82,15 +82,15 @@ func (s *portRange) next() (int, error) {
 	if s.lock == nil && !s.claim() {
 		return 0, errors.New("no free port: all ranges of them are in use by other processes")
 	}
-	if s.taken > 0 && s.taken%(each-1) == 0 {
+	if s.taken > 0 && s.taken%(portsPerRange-1) == 0 {
 		if used := s.lock; s.claim() {
-			s.full = append(s.full, used)
+			s.exhausted = append(s.exhausted, used)
 		}
 	}
-	for range each - 1 {
-		port := s.first + 1 + s.taken%(each-1)
+	for range portsPerRange - 1 {
+		port := s.first + 1 + s.taken%(portsPerRange-1)
 		s.taken++
-		if !slices.Contains(s.unused, port) && free(port) {
+		if !slices.Contains(s.unused, port) && isFree(port) {
 			return port, nil
 		}
 	}
@@ -98,8 +98,8 @@ func (s *portRange) next() (int, error) {
 }
 
 func (s *portRange) claim() bool {
-	for i := range ranges {
-		first := lowest + (os.Getpid()+i)%ranges*each
+	for i := range rangeCount {
+		first := firstPort + (os.Getpid()+i)%rangeCount*portsPerRange
 		if lock, err := net.Listen("tcp", address(first)); err == nil {
 			s.lock, s.first = lock, first
 			return true
@@ -108,7 +108,7 @@ func (s *portRange) claim() bool {
 	return false
 }
 
-func free(port int) bool {
+func isFree(port int) bool {
 	c, err := net.Dial("tcp", address(port))
 	if err != nil {
 		return true

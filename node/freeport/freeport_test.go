@@ -69,7 +69,7 @@ func TestNoPortLeft(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.lock.Close()
-	for port := s.first + 1; port < s.first+each; port++ {
+	for port := s.first + 1; port < s.first+portsPerRange; port++ {
 		l, err := net.Listen("tcp", address(port))
 		if err != nil {
 			t.Fatal(err)
@@ -85,7 +85,7 @@ func TestNoPortLeft(t *testing.T) {
 func TestPortsAreNotUsedAgain(t *testing.T) {
 	var s portRange
 	seen := map[int]bool{}
-	for range each + 10 {
+	for range portsPerRange + 10 {
 		port, err := s.take()
 		if err != nil {
 			t.Fatal(err)
@@ -95,7 +95,7 @@ func TestPortsAreNotUsedAgain(t *testing.T) {
 		}
 		seen[port] = true
 	}
-	for _, lock := range append(s.full, s.lock) {
+	for _, lock := range append(s.exhausted, s.lock) {
 		lock.Close()
 	}
 }

@@ -7,7 +7,7 @@ type Area struct {
 	center        Point
 	cos           float64 // of the centre's latitude
 	from, to      cell    // corners of the part of the grid that contains the area
-	reach         float64 // the haversine of the radius, plus a little
+	maxHaversine  float64 // the haversine of the radius, plus a little
 	radius        float64 // in metres; for a box, from its centre to a corner
 	width, height float64 // in metres; for a circle, its diameter
 	box           bool
@@ -15,8 +15,8 @@ type Area struct {
 
 // Circle returns the area within so many metres of a place.
 func Circle(center Point, radius float64) Area {
-	half := math.Sin(min(radius/earth/2, math.Pi/2))
-	a := Area{center: center, cos: cosine(center.Lat * radian), reach: half*half + 1e-12, radius: radius, width: 2 * radius, height: 2 * radius}
+	half := math.Sin(min(radius/earthRadius/2, math.Pi/2))
+	a := Area{center: center, cos: cosine(center.Lat * radian), maxHaversine: half*half + 1e-12, radius: radius, width: 2 * radius, height: 2 * radius}
 	a.setCorners()
 	return a
 }
@@ -31,24 +31,24 @@ func Box(center Point, width, height float64) Area {
 // setCorners finds the rows and columns of the grid between which the area lies. These are all of them if the area may reach round the
 // world.
 func (a *Area) setCorners() {
-	const most = 1 << finest // row or column of a place on the very edge of the world
-	a.to = cell{finest, most, most}
+	const most = 1 << maxStep // row or column of a place on the very edge of the world
+	a.to = cell{maxStep, most, most}
 	lon, lat := a.bounds()
 	if lat.min < -85 || lat.max > 85 || lon.min < lonSpan.min || lon.max > lonSpan.max {
 		return
 	}
-	from, to := cellOf(Point{lon.min, lat.min}, finest, latSpan), cellOf(Point{lon.max, lat.max}, finest, latSpan)
-	a.from = cell{finest, max(from.lat, 1) - 1, max(from.lon, 1) - 1} // one more on each side, because of rounding
-	a.to = cell{finest, min(to.lat+1, most), min(to.lon+1, most)}
+	from, to := cellOf(Point{lon.min, lat.min}, maxStep, latSpan), cellOf(Point{lon.max, lat.max}, maxStep, latSpan)
+	a.from = cell{maxStep, max(from.lat, 1) - 1, max(from.lon, 1) - 1} // one more on each side, because of rounding
+	a.to = cell{maxStep, min(to.lat+1, most), min(to.lon+1, most)}
 }
 
 // Find returns the place of a score, and whether it is within the area, as Holds does. Most places are too far away, which the grid shows
 // faster.
 func (a *Area) Find(score uint64) (p Point, distance float64, within bool) {
-	if row := gather(score); row < a.from.lat || row > a.to.lat {
+	if row := evenBits(score); row < a.from.lat || row > a.to.lat {
 		return p, 0, false
 	}
-	if column := gather(score >> 1); column < a.from.lon || column > a.to.lon {
+	if column := evenBits(score >> 1); column < a.from.lon || column > a.to.lon {
 		return p, 0, false
 	}
 	p = At(score)
@@ -63,10 +63,10 @@ func (a *Area) Holds(p Point) (distance float64, within bool) {
 			return 0, false
 		}
 		h := haversine(a.center, p, a.cos)
-		if h > a.reach {
+		if h > a.maxHaversine {
 			return 0, false
 		}
-		distance = arc(h)
+		distance = arcLength(h)
 		return distance, distance <= a.radius
 	}
 	if latDistance(p.Lat, a.center.Lat) > a.height/2 || Distance(p, Point{a.center.Lon, p.Lat}) > a.width/2 {
@@ -77,13 +77,13 @@ func (a *Area) Holds(p Point) (distance float64, within bool) {
 
 // bounds returns the degrees that the area extends to.
 func (a Area) bounds() (lon, lat span) {
-	up := a.height / 2 / earth / radian
+	up := a.height / 2 / earthRadius / radian
 	// Circles of latitude are shortest on the side of the pole.
 	wide := a.center.Lat + up
 	if a.center.Lat < 0 {
 		wide = a.center.Lat - up
 	}
-	aside := a.width / 2 / earth / math.Cos(wide*radian) / radian
+	aside := a.width / 2 / earthRadius / math.Cos(wide*radian) / radian
 	return span{a.center.Lon - aside, a.center.Lon + aside}, span{a.center.Lat - up, a.center.Lat + up}
 }
 
@@ -91,7 +91,7 @@ func (a Area) bounds() (lon, lat span) {
 // area reaches. Redis returns places in this order when it need not sort them.
 func (a Area) Ranges() []Range {
 	lon, lat := a.bounds()
-	step := a.step()
+	step := a.searchStep()
 	c := cellOf(a.center, step, latSpan)
 	if step > 1 && !covered(c, lon, lat) {
 		step--
@@ -105,7 +105,7 @@ func (a Area) Ranges() []Range {
 		if step >= 2 && beyond {
 			continue
 		}
-		r := c.move(way.rows, way.columns).scores()
+		r := c.neighbour(way.rows, way.columns).scores()
 		if len(out) > 1 && r == out[len(out)-1] { // a coarse grid has the same cell on both sides
 			continue
 		}
@@ -114,11 +114,11 @@ func (a Area) Ranges() []Range {
 	return out
 }
 
-// step returns the finest grid on which the area fits into a cell and the cells around it.
-func (a Area) step() uint {
+// searchStep returns the finest grid on which the area fits into a cell and the cells around it.
+func (a Area) searchStep() uint {
 	const equator = 20037726.37 // half of the equator, in metres
 	if a.radius == 0 {
-		return finest
+		return maxStep
 	}
 	step := -1
 	for r := a.radius; r < equator; r *= 2 {
@@ -130,11 +130,11 @@ func (a Area) step() uint {
 	} else if north > 66 {
 		step--
 	}
-	return uint(min(max(step, 1), finest))
+	return uint(min(max(step, 1), maxStep))
 }
 
 // covered reports whether the cells around c extend as far as the area.
 func covered(c cell, lon, lat span) bool {
-	return c.move(1, 0).latSpan().max >= lat.max && c.move(-1, 0).latSpan().min <= lat.min &&
-		c.move(0, 1).lonSpan().max >= lon.max && c.move(0, -1).lonSpan().min <= lon.min
+	return c.neighbour(1, 0).latSpan().max >= lat.max && c.neighbour(-1, 0).latSpan().min <= lat.min &&
+		c.neighbour(0, 1).lonSpan().max >= lon.max && c.neighbour(0, -1).lonSpan().min <= lon.min
 }

@@ -1,7 +1,7 @@
 package geo
 
-// finest is the step of the grid for scores.
-const finest = 26
+// maxStep is the step of the grid for scores.
+const maxStep = 26
 
 // cell is a cell of the grid that has 2^step rows and as many columns.
 type cell struct {
@@ -11,27 +11,27 @@ type cell struct {
 
 func cellOf(p Point, step uint, lats span) cell {
 	cells := float64(uint64(1) << step)
-	return cell{step, uint32(lats.part(p.Lat) * cells), uint32(lonSpan.part(p.Lon) * cells)}
+	return cell{step, uint32(lats.fraction(p.Lat) * cells), uint32(lonSpan.fraction(p.Lon) * cells)}
 }
 
-// part returns the position of x between the ends, from 0 to 1.
-func (s span) part(x float64) float64 { return (x - s.min) / (s.max - s.min) }
+// fraction returns the position of x between the ends, from 0 to 1.
+func (s span) fraction(x float64) float64 { return (x - s.min) / (s.max - s.min) }
 
 // bits returns the row in the even bits and the column in the odd ones.
-func (c cell) bits() uint64 { return spread(c.lat) | spread(c.lon)<<1 }
+func (c cell) bits() uint64 { return interleaveZeros(c.lat) | interleaveZeros(c.lon)<<1 }
 
-func (c cell) latSpan() span { return latSpan.cut(c.lat, c.step) }
-func (c cell) lonSpan() span { return lonSpan.cut(c.lon, c.step) }
+func (c cell) latSpan() span { return latSpan.subSpan(c.lat, c.step) }
+func (c cell) lonSpan() span { return lonSpan.subSpan(c.lon, c.step) }
 
-// cut returns the n-th of 2^step equal parts.
-func (s span) cut(n uint32, step uint) span {
+// subSpan returns the n-th of 2^step equal parts.
+func (s span) subSpan(n uint32, step uint) span {
 	cells, size := float64(uint64(1)<<step), s.max-s.min
 	return span{s.min + float64(float64(n)/cells*size), s.min + float64((float64(n)+1)/cells*size)}
 }
 
-// move returns the cell so many rows and columns away. The grid wraps around: after the last row comes the first. A place on the very edge
+// neighbour returns the cell so many rows and columns away. The grid wraps around: after the last row comes the first. A place on the very edge
 // of the world has a row or column of its own, which it leaves only by a move that changes that row or column.
-func (c cell) move(rows, columns int) cell {
+func (c cell) neighbour(rows, columns int) cell {
 	last := uint32(1)<<c.step - 1
 	if rows != 0 {
 		c.lat = (c.lat + uint32(rows)) & last
@@ -47,12 +47,12 @@ type Range struct{ From, To uint64 }
 
 // scores returns the scores of all places in the cell.
 func (c cell) scores() Range {
-	finer := 2 * (finest - c.step)
+	finer := 2 * (maxStep - c.step)
 	return Range{c.bits() << finer, (c.bits() + 1) << finer}
 }
 
-// spread inserts a zero before each bit.
-func spread(x uint32) uint64 {
+// interleaveZeros inserts a zero before each bit.
+func interleaveZeros(x uint32) uint64 {
 	v := uint64(x)
 	v = (v | v<<16) & 0x0000FFFF0000FFFF
 	v = (v | v<<8) & 0x00FF00FF00FF00FF
@@ -61,8 +61,8 @@ func spread(x uint32) uint64 {
 	return (v | v<<1) & 0x5555555555555555
 }
 
-// gather returns every other bit, beginning with the lowest.
-func gather(v uint64) uint32 {
+// evenBits returns every other bit, beginning with the lowest.
+func evenBits(v uint64) uint32 {
 	v &= 0x5555555555555555
 	v = (v | v>>1) & 0x3333333333333333
 	v = (v | v>>2) & 0x0F0F0F0F0F0F0F0F

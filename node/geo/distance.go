@@ -2,8 +2,8 @@ package geo
 
 import "math"
 
-// earth is the earth's radius in metres.
-const earth = 6372797.560856
+// earthRadius is the earth's radius in metres.
+const earthRadius = 6372797.560856
 
 const radian = math.Pi / 180
 
@@ -12,7 +12,7 @@ func Distance(a, b Point) float64 {
 	if a.Lon == b.Lon {
 		return latDistance(a.Lat, b.Lat)
 	}
-	return arc(haversine(a, b, cosine(a.Lat*radian)))
+	return arcLength(haversine(a, b, cosine(a.Lat*radian)))
 }
 
 // haversine returns the square of half the chord between two places on a globe with a radius of 1. cos is the cosine of a's latitude, which
@@ -23,7 +23,9 @@ func haversine(a, b Point, cos float64) float64 {
 	return float64(u*u) + float64(cos*cosine(b.Lat*radian)*v*v)
 }
 
-// arc returns the distance in metres that belongs to a haversine.
-func arc(h float64) float64 { return 2 * earth * arcsine(math.Sqrt(h)) }
+// arcLength returns the distance in metres that belongs to a haversine.
+func arcLength(h float64) float64 { return 2 * earthRadius * arcsine(math.Sqrt(h)) }
 
-func latDistance(a, b float64) float64 { return earth * math.Abs(float64(b*radian)-float64(a*radian)) }
+func latDistance(a, b float64) float64 {
+	return earthRadius * math.Abs(float64(b*radian)-float64(a*radian))
+}

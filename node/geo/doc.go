@@ -29,26 +29,26 @@ func (p Point) Valid() bool {
 }
 
 // Score returns the number for a place.
-func Score(p Point) uint64 { return cellOf(p, finest, latSpan).bits() }
+func Score(p Point) uint64 { return cellOf(p, maxStep, latSpan).bits() }
 
 // At returns the middle of the cell that a score stands for.
 func At(score uint64) Point {
-	c := cell{step: finest, lat: gather(score), lon: gather(score >> 1)}
+	c := cell{step: maxStep, lat: evenBits(score), lon: evenBits(score >> 1)}
 	lon, lat := c.lonSpan(), c.latSpan()
 	return Point{Lon: lonSpan.clamp((lon.min + lon.max) / 2), Lat: latSpan.clamp((lat.min + lat.max) / 2)}
 }
 
 func (s span) clamp(x float64) float64 { return min(max(x, s.min), s.max) }
 
-const letters = "0123456789bcdefghjkmnpqrstuvwxyz"
+const geohashAlphabet = "0123456789bcdefghjkmnpqrstuvwxyz"
 
 // Hash returns the place as the eleven letters that geohash.org uses.
 func Hash(p Point) string {
-	bits := cellOf(p, finest, span{-90, 90}).bits()
+	bits := cellOf(p, maxStep, span{-90, 90}).bits()
 	var out [11]byte
 	for i := range 10 {
-		out[i] = letters[bits>>(2*finest-5*(i+1))&31]
+		out[i] = geohashAlphabet[bits>>(2*maxStep-5*(i+1))&31]
 	}
-	out[10] = letters[0] // 52 bits are two too few for another letter
+	out[10] = geohashAlphabet[0] // 52 bits are two too few for another letter
 	return string(out[:])
 }

@@ -28,16 +28,16 @@ func Match(pattern, text string, fold bool) bool {
 			if p == "" {
 				return true
 			}
-			starred, afterStar, retry, literal = true, p, s, literalStart(p, fold)
-		case p[0] == s[0] && !special(p[0]):
+			starred, afterStar, retry, literal = true, p, s, literalPrefix(p, fold)
+		case p[0] == s[0] && !isSpecial(p[0]):
 			i := 1
-			for i < len(p) && i < len(s) && p[i] == s[i] && !special(p[i]) {
+			for i < len(p) && i < len(s) && p[i] == s[i] && !isSpecial(p[i]) {
 				i++
 			}
 			p, s = p[i:], s[i:]
 			continue
 		default:
-			if rest, ok := one(p, s[0], fold); ok {
+			if rest, ok := matchOne(p, s[0], fold); ok {
 				p, s = rest, s[1:]
 				continue
 			}
@@ -51,34 +51,34 @@ func Match(pattern, text string, fold bool) bool {
 	return strings.TrimLeft(p, "*") == ""
 }
 
-func special(c byte) bool { return c == '*' || c == '?' || c == '[' || c == '\\' }
+func isSpecial(c byte) bool { return c == '*' || c == '?' || c == '[' || c == '\\' }
 
-// literalStart returns the beginning of p that stands only for itself.
-func literalStart(p string, fold bool) string {
+// literalPrefix returns the beginning of p that stands only for itself.
+func literalPrefix(p string, fold bool) string {
 	end := 0
-	for !fold && end < len(p) && !special(p[end]) {
+	for !fold && end < len(p) && !isSpecial(p[end]) {
 		end++
 	}
 	return p[:end]
 }
 
-// one matches c against the first part of p, which must not be a *, and returns the rest of the pattern.
-func one(p string, c byte, fold bool) (rest string, ok bool) {
+// matchOne matches c against the first part of p, which must not be a *, and returns the rest of the pattern.
+func matchOne(p string, c byte, fold bool) (rest string, ok bool) {
 	switch {
 	case p == "":
 		return "", false
 	case p[0] == '?':
 		return p[1:], true
 	case p[0] == '[':
-		return class(p[1:], c, fold)
+		return matchClass(p[1:], c, fold)
 	case p[0] == '\\' && len(p) >= 2:
 		p = p[1:]
 	}
 	return p[1:], lower(p[0], fold) == lower(c, fold)
 }
 
-// class matches c against a class whose "[" has been read, and returns the pattern after its "]".
-func class(p string, c byte, fold bool) (rest string, ok bool) {
+// matchClass matches c against a class whose "[" has been read, and returns the pattern after its "]".
+func matchClass(p string, c byte, fold bool) (rest string, ok bool) {
 	not := p != "" && p[0] == '^'
 	if not {
 		p = p[1:]

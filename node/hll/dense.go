@@ -17,7 +17,7 @@ func register(r []byte, index int) uint8 {
 	return uint8(two>>shift) & registerMax
 }
 
-func raiseDense(r []byte, index int, value uint8) (changed bool) {
+func updateDense(r []byte, index int, value uint8) (changed bool) {
 	if register(r, index) >= value {
 		return false
 	}
@@ -38,10 +38,10 @@ func Dense(b []byte) ([]byte, error) {
 	}
 	out := make([]byte, denseLen)
 	copy(out, b[:headerLen])
-	out[atForm] = dense
+	out[encodingOffset] = dense
 	err := eachRun(b, func(first, size int, value uint8) {
 		for i := first; value > 0 && i < first+size; i++ {
-			raiseDense(out[headerLen:], i, value)
+			updateDense(out[headerLen:], i, value)
 		}
 	})
 	return out, err

@@ -21,10 +21,10 @@ const (
 	indexBits = 14
 	hashBits  = 64 - indexBits
 
-	headerLen = 16
-	atForm    = 4
-	atCount   = 8
-	denseLen  = headerLen + Registers*registerBits/8
+	headerLen      = 16
+	encodingOffset = 4
+	countOffset    = 8
+	denseLen       = headerLen + Registers*registerBits/8
 
 	dense  = 0
 	sparse = 1
@@ -45,40 +45,40 @@ func New() []byte {
 
 // Valid reports whether b looks like a sketch. The runs of a sparse sketch are checked only when they are read.
 func Valid(b []byte) bool {
-	if len(b) < headerLen || string(b[:atForm]) != magic {
+	if len(b) < headerLen || string(b[:encodingOffset]) != magic {
 		return false
 	}
-	return b[atForm] == sparse || b[atForm] == dense && len(b) == denseLen
+	return b[encodingOffset] == sparse || b[encodingOffset] == dense && len(b) == denseLen
 }
 
 // Sparse reports whether a sketch is in its sparse form.
-func Sparse(b []byte) bool { return b[atForm] == sparse }
+func Sparse(b []byte) bool { return b[encodingOffset] == sparse }
 
-// stale is the bit of the count in the header that says that the count must be computed again.
-const stale = 1 << 63
+// staleCountBit is the bit of the count in the header that says that the count must be computed again.
+const staleCountBit = 1 << 63
 
 // Cached returns the count that is stored in the sketch. ok is false if the sketch has changed since.
 func Cached(b []byte) (n uint64, ok bool) {
-	n = binary.LittleEndian.Uint64(b[atCount:])
-	return n, n&stale == 0
+	n = binary.LittleEndian.Uint64(b[countOffset:])
+	return n, n&staleCountBit == 0
 }
 
 // Keep stores a count in the sketch.
-func Keep(b []byte, n uint64) { binary.LittleEndian.PutUint64(b[atCount:], n) }
+func Keep(b []byte, n uint64) { binary.LittleEndian.PutUint64(b[countOffset:], n) }
 
 // Touch marks the count in the sketch as out of date.
-func Touch(b []byte) { b[headerLen-1] |= stale >> 56 }
+func Touch(b []byte) { b[headerLen-1] |= staleCountBit >> 56 }
 
 // Add adds an element and returns the sketch, which may be another slice. It stays sparse up to limit bytes.
 func Add(b, element []byte, limit int) (out []byte, changed bool, err error) {
-	index, run := place(element)
+	index, run := registerFor(element)
 	return Raise(b, index, run, limit)
 }
 
 // Raise sets a register if value is greater than the value that it has.
 func Raise(b []byte, index int, value uint8, limit int) (out []byte, changed bool, err error) {
 	if Sparse(b) {
-		return raiseSparse(b, index, value, limit)
+		return updateSparse(b, index, value, limit)
 	}
-	return b, raiseDense(b[headerLen:], index, value), nil
+	return b, updateDense(b[headerLen:], index, value), nil
 }

@@ -5,9 +5,9 @@ import (
 	"math/bits"
 )
 
-// place returns the register for an element, and the element's value for it: the number of zeros at the end of the hash without the index,
+// registerFor returns the register for an element, and the element's value for it: the number of zeros at the end of the hash without the index,
 // plus one.
-func place(element []byte) (index int, run uint8) {
+func registerFor(element []byte) (index int, run uint8) {
 	h := hash(element)
 	rest := h>>indexBits | 1<<hashBits // so that the run of zeros ends somewhere
 	return int(h & (Registers - 1)), uint8(bits.TrailingZeros64(rest)) + 1

@@ -52,7 +52,7 @@ func FuzzForeignSketch(f *testing.F) {
 	mutate.Fuzz(f, func(t *testing.T, registers, element []byte, short bool) {
 		b := append(New()[:headerLen], registers...)
 		if !short {
-			b[atForm] = dense
+			b[encodingOffset] = dense
 		}
 		if !Valid(b) {
 			return

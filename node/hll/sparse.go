@@ -12,12 +12,12 @@ import (
 //	01xxxxxx xxxxxxxx  1 to 16384 zeros
 //	1vvvvvxx           1 to 4 registers with a value of 1 to 32
 const (
-	fewZeros  = 64
-	mostEqual = 4
-	mostValue = 32
+	maxShortZeroRun = 64
+	maxValueRun     = 4
+	maxSparseValue  = 32
 
-	longZeros = 0x40
-	equal     = 0x80
+	opLongZeros = 0x40
+	opValue     = 0x80
 )
 
 // run is one entry of the list.
@@ -30,12 +30,12 @@ type run struct {
 // runAt returns the run at the start of b. Its size is 0 if the run is cut off.
 func runAt(b []byte) run {
 	switch first := b[0]; {
-	case first&equal != 0:
-		return run{int(first&3) + 1, first>>2&(mostValue-1) + 1, 1}
-	case first&longZeros == 0:
+	case first&opValue != 0:
+		return run{int(first&3) + 1, first>>2&(maxSparseValue-1) + 1, 1}
+	case first&opLongZeros == 0:
 		return run{int(first) + 1, 0, 1}
 	case len(b) > 1:
-		return run{int(first&^longZeros)<<8 + int(b[1]) + 1, 0, 2}
+		return run{int(first&^opLongZeros)<<8 + int(b[1]) + 1, 0, 2}
 	}
 	return run{}
 }
@@ -44,19 +44,19 @@ func appendZeros(b []byte, size int) []byte {
 	switch {
 	case size == 0:
 		return b
-	case size <= fewZeros:
+	case size <= maxShortZeroRun:
 		return append(b, byte(size-1))
 	}
-	return append(b, longZeros|byte((size-1)>>8), byte(size-1))
+	return append(b, opLongZeros|byte((size-1)>>8), byte(size-1))
 }
 
-func equalRun(value uint8, size int) byte { return equal | (value-1)<<2 | byte(size-1) }
+func valueRun(value uint8, size int) byte { return opValue | (value-1)<<2 | byte(size-1) }
 
-func appendEqual(b []byte, value uint8, size int) []byte {
+func appendValueRun(b []byte, value uint8, size int) []byte {
 	if size == 0 {
 		return b
 	}
-	return append(b, equalRun(value, size))
+	return append(b, valueRun(value, size))
 }
 
 // eachRun visits the runs of a sparse sketch.
@@ -77,11 +77,11 @@ func eachRun(b []byte, fn func(first, size int, value uint8)) error {
 	return nil
 }
 
-// raiseSparse splits the run that contains the register. If the sketch would become too long, or the value does not fit, it makes the
+// updateSparse splits the run that contains the register. If the sketch would become too long, or the value does not fit, it makes the
 // sketch dense.
-func raiseSparse(b []byte, index int, value uint8, limit int) (out []byte, changed bool, err error) {
-	if value > mostValue {
-		return raiseAsDense(b, index, value)
+func updateSparse(b []byte, index int, value uint8, limit int) (out []byte, changed bool, err error) {
+	if value > maxSparseValue {
+		return convertAndUpdate(b, index, value)
 	}
 	at, before, first := headerLen, headerLen, 0
 	var r run
@@ -102,37 +102,37 @@ func raiseSparse(b []byte, index int, value uint8, limit int) (out []byte, chang
 	var few [5]byte
 	parts := few[:0]
 	if left, right := index-first, first+r.size-1-index; r.value > 0 {
-		parts = appendEqual(appendEqual(appendEqual(parts, r.value, left), value, 1), r.value, right)
+		parts = appendValueRun(appendValueRun(appendValueRun(parts, r.value, left), value, 1), r.value, right)
 	} else {
-		parts = appendZeros(appendEqual(appendZeros(parts, left), value, 1), right)
+		parts = appendZeros(appendValueRun(appendZeros(parts, left), value, 1), right)
 	}
 	if more := len(parts) - r.bytes; more > 0 && len(b)+more > limit {
-		return raiseAsDense(b, index, value)
+		return convertAndUpdate(b, index, value)
 	}
 	b = slices.Replace(b, at, at+r.bytes, parts...)
-	b = join(b, before)
+	b = mergeRuns(b, before)
 	Touch(b)
 	return b, true, nil
 }
 
-func raiseAsDense(b []byte, index int, value uint8) (out []byte, changed bool, err error) {
+func convertAndUpdate(b []byte, index int, value uint8) (out []byte, changed bool, err error) {
 	if out, err = Dense(b); err != nil {
 		return b, false, err
 	}
-	return out, raiseDense(out[headerLen:], index, value), nil
+	return out, updateDense(out[headerLen:], index, value), nil
 }
 
-// joined is how many runs are checked after a change, because it may have made them equal to their neighbours.
-const joined = 5
+// runsToMerge is how many runs are checked after a change, because it may have made them equal to their neighbours.
+const runsToMerge = 5
 
-// join merges neighbouring runs with the same value, from a position in the list on.
-func join(b []byte, at int) []byte {
-	for n := 0; n < joined && at < len(b); n++ {
+// mergeRuns merges neighbouring runs with the same value, from a position in the list on.
+func mergeRuns(b []byte, at int) []byte {
+	for n := 0; n < runsToMerge && at < len(b); n++ {
 		r := runAt(b[at:])
 		if r.value > 0 && at+1 < len(b) {
 			next := runAt(b[at+1:])
-			if next.value == r.value && r.size+next.size <= mostEqual {
-				b[at+1] = equalRun(r.value, r.size+next.size)
+			if next.value == r.value && r.size+next.size <= maxValueRun {
+				b[at+1] = valueRun(r.value, r.size+next.size)
 				b = slices.Delete(b, at, at+1)
 				continue
 			}

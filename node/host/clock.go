@@ -28,7 +28,7 @@ func (h *Host) Now() time.Time { return h.clock.Now() }
 
 // Since returns the time since t, which must come from Now. With the system's clock it is cheaper than another Now.
 func (h *Host) Since(t time.Time) time.Duration {
-	if h.wall {
+	if h.systemClock {
 		return time.Since(t)
 	}
 	return h.clock.Now().Sub(t)

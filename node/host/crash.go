@@ -11,16 +11,16 @@ import (
 // Go's runtime cannot recover from fatal errors, so these still end the process: concurrent map writes without the lock, stack overflow,
 // and running out of memory.
 
-// unwinding is the panic value of a goroutine whose panic has already ended the node.
-type unwinding struct{ wrong any }
+// handledPanic is the panic value of a goroutine whose panic has already ended the node.
+type handledPanic struct{ cause any }
 
 // Guard must be deferred by every goroutine that enters the node. It ends the node if that goroutine panics.
 func (h *Host) Guard() {
 	wrong := recover()
-	if _, ended := wrong.(unwinding); ended || wrong == nil {
+	if _, ended := wrong.(handledPanic); ended || wrong == nil {
 		return
 	}
-	if !h.inside() {
+	if !h.holdsLock() {
 		h.lock()
 	}
 	h.Crash(wrong)
@@ -34,7 +34,7 @@ func (h *Host) Crash(wrong any) {
 		return
 	}
 	if h.hooks.Crashed != nil {
-		h.quietly(func() { h.hooks.Crashed(wrong) })
+		h.callIgnoringPanic(func() { h.hooks.Crashed(wrong) })
 	}
 	h.End(fmt.Errorf("crashed: %v", wrong))
 }
@@ -44,11 +44,11 @@ func (h *Host) Crash(wrong any) {
 func (h *Host) Unwind(wrong any) {
 	h.Crash(wrong)
 	h.unlock()
-	panic(unwinding{wrong})
+	panic(handledPanic{wrong})
 }
 
-// quietly calls a hook of a node that is ending. A panic in the hook is only logged: there is nothing left to end.
-func (h *Host) quietly(f func()) {
+// callIgnoringPanic calls a hook of a node that is ending. A panic in the hook is only logged: there is nothing left to end.
+func (h *Host) callIgnoringPanic(f func()) {
 	defer func() {
 		if wrong := recover(); wrong != nil {
 			h.Warnf("A panic at the node's end: %v\n%s", wrong, debug.Stack())
@@ -60,14 +60,14 @@ func (h *Host) quietly(f func()) {
 // lock, tryLock and unlock are the only functions that may use mu: they also record its owner, for inside.
 func (h *Host) lock() {
 	h.mu.Lock()
-	h.owner.Store(self())
+	h.owner.Store(goroutineID())
 }
 
 func (h *Host) tryLock() bool {
 	if !h.mu.TryLock() {
 		return false
 	}
-	h.owner.Store(self())
+	h.owner.Store(goroutineID())
 	return true
 }
 
@@ -76,5 +76,5 @@ func (h *Host) unlock() {
 	h.mu.Unlock()
 }
 
-// inside reports whether the calling goroutine has the lock.
-func (h *Host) inside() bool { return h.owner.Load() == self() }
+// holdsLock reports whether the calling goroutine has the lock.
+func (h *Host) holdsLock() bool { return h.owner.Load() == goroutineID() }

@@ -8,9 +8,9 @@ import (
 
 // delegation lets a background thread ask the event loop to run a piece of work inside.
 type delegation struct {
-	work   atomic.Pointer[work] // nil when no work is pending
-	rounds atomic.Uint32        // how often the loop has looked for work
-	seen   atomic.Uint32        // rounds at the last Delegate
+	work       atomic.Pointer[work] // nil when no work is pending
+	rounds     atomic.Uint32        // how often the loop has looked for work
+	lastRounds atomic.Uint32        // rounds at the last Delegate
 }
 
 type work struct {
@@ -18,8 +18,8 @@ type work struct {
 	done atomic.Bool
 }
 
-// delegateWait is how long a background thread waits for the event loop before it takes the lock itself.
-const delegateWait = 200 * time.Microsecond
+// delegateTimeout is how long a background thread waits for the event loop before it takes the lock itself.
+const delegateTimeout = 200 * time.Microsecond
 
 // Delegate runs fn inside. It returns false, without running fn, when the node has ended. It must be called outside, by a background
 // thread.
@@ -43,7 +43,7 @@ func (h *Host) Delegate(fn, yield func()) bool {
 // delegated reports whether the event loop has run fn.
 func (h *Host) delegated(fn, yield func()) bool {
 	d := &h.delegation
-	if rounds := d.rounds.Load(); d.seen.Swap(rounds) == rounds || runtime.GOMAXPROCS(0) == 1 {
+	if rounds := d.rounds.Load(); d.lastRounds.Swap(rounds) == rounds || runtime.GOMAXPROCS(0) == 1 {
 		return false // the loop sleeps, or can't run before this goroutine stops
 	}
 	w := &work{fn: fn}
@@ -55,7 +55,7 @@ func (h *Host) delegated(fn, yield func()) bool {
 		if w.done.Load() {
 			return true
 		}
-		if time.Since(began) > delegateWait && d.work.CompareAndSwap(w, nil) {
+		if time.Since(began) > delegateTimeout && d.work.CompareAndSwap(w, nil) {
 			return false
 		}
 	}
@@ -77,7 +77,7 @@ func (h *Host) DoDelegated() {
 		h.unlock()
 		return
 	}
-	h.entered()
+	h.onEnter()
 	defer w.done.Store(true) // also when fn panics and the node ends
 	defer h.Leave()
 	w.fn()

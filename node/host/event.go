@@ -13,18 +13,18 @@ type Event struct {
 	Fields map[string]string
 }
 
-// latest keeps the last events for the crash report.
-type latest struct {
+// recentEvents keeps the last events for the crash report.
+type recentEvents struct {
 	mu     sync.Mutex
 	events []Event
 }
 
-const keptEvents = 20
+const maxRecentEvents = 20
 
-func (l *latest) add(e Event) {
+func (l *recentEvents) add(e Event) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.events) == keptEvents {
+	if len(l.events) == maxRecentEvents {
 		l.events = slices.Delete(l.events, 0, 1)
 	}
 	l.events = append(l.events, e)
@@ -32,9 +32,9 @@ func (l *latest) add(e Event) {
 
 // Latest returns the last events, the oldest first.
 func (h *Host) Latest() []Event {
-	h.latest.mu.Lock()
-	defer h.latest.mu.Unlock()
-	return slices.Clone(h.latest.events)
+	h.recent.mu.Lock()
+	defer h.recent.mu.Unlock()
+	return slices.Clone(h.recent.events)
 }
 
 // Emit reports an event to the observer. pairs alternates field names and values.
@@ -44,7 +44,7 @@ func (h *Host) Emit(kind string, pairs ...string) {
 		fields[pairs[i]] = pairs[i+1]
 	}
 	e := Event{At: h.clock.Now(), Kind: kind, Fields: fields}
-	h.latest.add(e)
+	h.recent.add(e)
 	if h.observe != nil {
 		h.observe(e)
 	}

@@ -11,7 +11,7 @@ func (h *Host) Pause() {
 	defer h.unlock()
 	if !h.ended {
 		h.paused = true
-		h.shut()
+		h.closeGate()
 	}
 }
 
@@ -24,17 +24,17 @@ func (h *Host) Resume() {
 		return
 	}
 	h.paused = false
-	h.release()
-	h.entered()
-	h.thawed()
+	h.wakeWaiters()
+	h.onEnter()
+	h.onThaw()
 	h.Leave()
 }
 
 // Freeze freezes the node from inside, for a command that would keep Redis's only thread busy. Reenter undoes it.
 func (h *Host) Freeze() {
 	if !h.ended {
-		h.holds++
-		h.shut()
+		h.freezeDepth++
+		h.closeGate()
 	}
 }
 
@@ -48,10 +48,10 @@ func (h *Host) Reenter() bool {
 			h.unlock()
 			return false
 		case !h.paused:
-			h.holds--
-			h.release()
-			h.entered()
-			h.thawed()
+			h.freezeDepth--
+			h.wakeWaiters()
+			h.onEnter()
+			h.onThaw()
 			return true
 		}
 		h.wait()
@@ -65,26 +65,26 @@ func (h *Host) Sleep(d time.Duration) {
 }
 
 // Frozen reports whether the node is frozen, by the caller itself or by a Pause meanwhile. It must be called inside.
-func (h *Host) Frozen() bool { return h.gate != nil && (h.paused || !h.open) }
+func (h *Host) Frozen() bool { return h.gate != nil && (h.paused || !h.admitsClients) }
 
-func (h *Host) shut() {
+func (h *Host) closeGate() {
 	if h.gate == nil {
 		h.gate = make(chan struct{})
 	}
 }
 
-// release wakes all waiting callers, so that they check again whether they may enter.
-func (h *Host) release() {
+// wakeWaiters wakes all waiting callers, so that they check again whether they may enter.
+func (h *Host) wakeWaiters() {
 	if h.gate != nil {
 		close(h.gate)
 		h.gate = nil
 	}
-	if h.paused || h.holds > 0 {
-		h.shut()
+	if h.paused || h.freezeDepth > 0 {
+		h.closeGate()
 	}
 }
 
-func (h *Host) thawed() {
+func (h *Host) onThaw() {
 	if h.gate == nil && h.hooks.Thawed != nil {
 		h.hooks.Thawed()
 	}

@@ -46,12 +46,12 @@ type Hooks struct {
 // Host holds what the parts of one node share.
 type Host struct {
 	*log
-	net     Net
-	clock   Clock
-	wall    bool // the clock is the system's
-	observe func(Event)
-	hooks   Hooks
-	latest  latest
+	net         Net
+	clock       Clock
+	systemClock bool // the clock is the system's
+	observe     func(Event)
+	hooks       Hooks
+	recent      recentEvents
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -59,16 +59,16 @@ type Host struct {
 	done   chan struct{}
 	err    error // valid once done is closed
 
-	mu         sync.Mutex
-	owner      atomic.Uintptr // goroutine that has mu, as self returns it; 0 for none
-	wanted     atomic.Bool    // somebody waits in EnterEagerly
-	delegation delegation
-	gate       chan struct{} // nil while callers may enter; otherwise closed when they should check again
-	paused     bool          // by Pause
-	holds      int           // calls of Freeze that are not undone yet
-	open       bool          // clients may enter although holds > 0
-	ended      bool
-	timers     map[*Timer]bool
+	mu             sync.Mutex
+	owner          atomic.Uintptr // goroutine that has mu, as goroutineID returns it; 0 for none
+	hasEagerWaiter atomic.Bool    // somebody waits in EnterEagerly
+	delegation     delegation
+	gate           chan struct{} // nil while callers may enter; otherwise closed when they should check again
+	paused         bool          // by Pause
+	freezeDepth    int           // calls of Freeze that are not undone yet
+	admitsClients  bool          // clients may enter although holds > 0
+	ended          bool
+	timers         map[*Timer]bool
 }
 
 // New makes a host. It fails when the log file cannot be opened.
@@ -78,7 +78,7 @@ func New(cfg Config) (*Host, error) {
 		done: make(chan struct{}), timers: map[*Timer]bool{},
 	}
 	if h.clock == nil {
-		h.clock, h.wall = SystemClock{}, true
+		h.clock, h.systemClock = SystemClock{}, true
 	}
 	if h.net == nil {
 		h.net = &SystemNet{}
@@ -105,25 +105,25 @@ func (h *Host) EnterEagerly() bool {
 	if h.tryLock() {
 		return h.admit(true)
 	}
-	h.wanted.Store(true)
+	h.hasEagerWaiter.Store(true)
 	for began := time.Now(); !h.tryLock(); {
-		if time.Since(began) > longestLook {
+		if time.Since(began) > maxSpinTime {
 			h.lock()
 			break
 		}
 	}
-	h.wanted.Store(false)
+	h.hasEagerWaiter.Store(false)
 	return h.admit(true)
 }
 
 // Wanted reports whether a thread that clients wait for is waiting for the lock. Background work should yield when this is true.
-func (h *Host) Wanted() bool { return h.wanted.Load() }
+func (h *Host) Wanted() bool { return h.hasEagerWaiter.Load() }
 
-const longestLook = 100 * time.Microsecond
+const maxSpinTime = 100 * time.Microsecond
 
 func (h *Host) enter(client bool) bool {
 	if !h.tryLock() {
-		if h.inside() {
+		if h.holdsLock() {
 			return false // deferred by a goroutine that has panicked inside: the node is about to end
 		}
 		h.lock()
@@ -138,8 +138,8 @@ func (h *Host) admit(client bool) bool {
 		case h.ended:
 			h.unlock()
 			return false
-		case h.gate == nil || client && h.open && !h.paused:
-			h.entered()
+		case h.gate == nil || client && h.admitsClients && !h.paused:
+			h.onEnter()
 			return true
 		}
 		h.wait()
@@ -155,7 +155,7 @@ func (h *Host) wait() {
 	<-gate
 }
 
-func (h *Host) entered() {
+func (h *Host) onEnter() {
 	if h.hooks.Entered != nil {
 		h.hooks.Entered(h.clock.Now())
 	}
@@ -201,19 +201,19 @@ func (h *Host) End(err error) {
 		return
 	}
 	h.ended, h.err = true, err
-	h.paused, h.holds = false, 0
-	h.release()
+	h.paused, h.freezeDepth = false, 0
+	h.wakeWaiters()
 	h.cancel()
 	for t := range h.timers {
 		t.Stop()
 	}
 	if h.hooks.Ended != nil {
-		h.quietly(h.hooks.Ended)
+		h.callIgnoringPanic(h.hooks.Ended)
 	}
 	go func() {
 		h.group.Wait()
 		if h.hooks.Gone != nil {
-			h.quietly(h.hooks.Gone)
+			h.callIgnoringPanic(h.hooks.Gone)
 		}
 		h.log.close()
 		close(h.done)

@@ -55,7 +55,7 @@ type log struct {
 }
 
 func openLog(cfg LogConfig, clock Clock) (*log, error) {
-	l := &log{slog: cfg.Logger, clock: clock, file: logFile{name: cfg.File, most: cfg.Most}, syslog: syslog{Syslog: cfg.Syslog}}
+	l := &log{slog: cfg.Logger, clock: clock, file: logFile{name: cfg.File, maxSize: cfg.Most}, syslog: syslog{Syslog: cfg.Syslog}}
 	l.SetLogRole('M')
 	if cfg.File == "" {
 		if l.slog == nil {
@@ -96,16 +96,16 @@ func (l *log) SetLogRole(letter rune) { l.role.Store(letter) }
 
 // Logf writes a line of the form "pid:role date mark text".
 func (l *log) Logf(level slog.Level, format string, args ...any) {
-	if !l.wants(level) {
+	if !l.enabled(level) {
 		return
 	}
-	text := fmt.Sprintf(format, reword(args)...)
+	text := fmt.Sprintf(format, useSystemErrorTexts(args)...)
 	line := fmt.Sprintf("%d:%c %s %c %s\n", os.Getpid(), l.role.Load(), l.clock.Now().Format("02 Jan 2006 15:04:05.000"), logMarks[level].mark, text)
 	l.write(level, text, line)
 }
 
-// reword makes errors among args use the operating system's own words.
-func reword(args []any) []any {
+// useSystemErrorTexts makes errors among args use the operating system's own words.
+func useSystemErrorTexts(args []any) []any {
 	for i, arg := range args {
 		if err, ok := arg.(error); ok {
 			args = slices.Clone(args) // args belongs to the caller
@@ -117,12 +117,12 @@ func reword(args []any) []any {
 
 // LogText writes text without a prefix.
 func (l *log) LogText(level slog.Level, text string) {
-	if l.wants(level) {
+	if l.enabled(level) {
 		l.write(level, text, text)
 	}
 }
 
-func (l *log) wants(level slog.Level) bool { return logMarks[level].level >= int(l.level.Load()) }
+func (l *log) enabled(level slog.Level) bool { return logMarks[level].level >= int(l.level.Load()) }
 
 // write sends message to Logger and syslog, and line to the file or standard output.
 func (l *log) write(level slog.Level, message, line string) {

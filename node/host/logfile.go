@@ -5,17 +5,17 @@ import "os"
 // logFile is a log file that logrotate may rename: the next line must then go to a new file with the old name. Redis opens the file for
 // each line. logFile keeps it open and only checks that the name still belongs to it.
 type logFile struct {
-	name string // "" for no file
-	most int64  // maximum size in bytes, 0 for no limit
+	name    string // "" for no file
+	maxSize int64  // maximum size in bytes, 0 for no limit
 
-	f  *os.File // nil until it can be opened
-	is os.FileInfo
+	f    *os.File // nil until it can be opened
+	info os.FileInfo
 }
 
 // write appends a line. A line that can't be written, or for which there is no room, is lost; the next write tries again.
 func (l *logFile) write(line string) {
 	size, err := l.open()
-	if err != nil || l.most > 0 && size+int64(len(line)) > l.most {
+	if err != nil || l.maxSize > 0 && size+int64(len(line)) > l.maxSize {
 		return
 	}
 	_, _ = l.f.WriteString(line)
@@ -24,7 +24,7 @@ func (l *logFile) write(line string) {
 // open makes sure that f is the file with that name, and returns its size.
 func (l *logFile) open() (size int64, err error) {
 	if l.f != nil {
-		if now, err := os.Stat(l.name); err == nil && os.SameFile(now, l.is) {
+		if now, err := os.Stat(l.name); err == nil && os.SameFile(now, l.info) {
 			return now.Size(), nil
 		}
 		l.close()
@@ -33,12 +33,12 @@ func (l *logFile) open() (size int64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	if l.is, err = f.Stat(); err != nil {
+	if l.info, err = f.Stat(); err != nil {
 		f.Close()
 		return 0, err
 	}
 	l.f = f
-	return l.is.Size(), nil
+	return l.info.Size(), nil
 }
 
 func (l *logFile) close() {

@@ -19,8 +19,8 @@ func (h *Host) Hold() { h.Freeze() }
 
 // Open also lets clients in, from the next Visit until Release.
 func (h *Host) Open() {
-	h.open = true
-	h.release() // waiting callers must check again
+	h.admitsClients = true
+	h.wakeWaiters() // waiting callers must check again
 }
 
 // Visit lets waiting callers in. It returns when all have left and the node is not paused, and reports whether the node still runs.
@@ -40,16 +40,16 @@ func (h *Host) AsideOrPaused(f, paused func()) bool {
 		h.wait()
 		h.lock()
 	}
-	h.entered()
+	h.onEnter()
 	return !h.ended
 }
 
 // Release ends a long command.
 func (h *Host) Release() {
-	h.open = false
+	h.admitsClients = false
 	if h.ended {
 		return
 	}
-	h.holds--
-	h.release()
+	h.freezeDepth--
+	h.wakeWaiters()
 }

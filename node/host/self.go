@@ -2,6 +2,6 @@
 
 package host
 
-// self returns a number that identifies the calling goroutine while it lives. It must be fast, because each Enter calls it: it takes about
+// goroutineID returns a number that identifies the calling goroutine while it lives. It must be fast, because each Enter calls it: it takes about
 // a nanosecond.
-func self() uintptr
+func goroutineID() uintptr

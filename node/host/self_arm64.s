@@ -1,6 +1,6 @@
 #include "textflag.h"
 
-// func self() uintptr
-TEXT ·self(SB), NOSPLIT, $0-8
+// func goroutineID() uintptr
+TEXT ·goroutineID(SB), NOSPLIT, $0-8
 	MOVD g, ret+0(FP)
 	RET

@@ -55,9 +55,9 @@ func (s *Links[ID, M]) Dial(id ID, addr string) {
 		defer l.cancel()
 		conn, err := s.Connect(l.ctx, addr)
 		if err == nil {
-			err = l.begin(conn)
+			err = l.serveDialed(conn)
 		}
-		l.ended(err)
+		l.reportClosed(err)
 	})
 }
 
@@ -66,7 +66,7 @@ func (s *Links[ID, M]) Serve(id ID, conn net.Conn) {
 	l := s.add(id)
 	s.host.Go(func() {
 		defer l.cancel()
-		l.ended(l.serve(conn))
+		l.reportClosed(l.serve(conn))
 	})
 }
 
@@ -125,8 +125,8 @@ type link[ID comparable, M any] struct {
 	writing int           // bytes that are being written
 }
 
-// begin tells the machine that a connection it asked for is up, and serves the connection.
-func (l *link[ID, M]) begin(conn net.Conn) error {
+// serveDialed tells the machine that a connection it asked for is up, and serves the connection.
+func (l *link[ID, M]) serveDialed(conn net.Conn) error {
 	if !l.enter() {
 		conn.Close()
 		return nil
@@ -150,14 +150,14 @@ func (l *link[ID, M]) enter() bool {
 	if !l.links.host.Enter() {
 		return false
 	}
-	if l.wanted() {
+	if l.isCurrent() {
 		return true
 	}
 	l.links.host.Leave()
 	return false
 }
 
-func (l *link[ID, M]) wanted() bool { return !l.links.host.Ended() && l.links.open[l.id] == l }
+func (l *link[ID, M]) isCurrent() bool { return !l.links.host.Ended() && l.links.open[l.id] == l }
 
 // write sends what is queued. If that fails it closes the connection, which also ends read.
 func (l *link[ID, M]) write(conn net.Conn) {
@@ -182,15 +182,15 @@ func (l *link[ID, M]) write(conn net.Conn) {
 				conn.Close()
 				return
 			}
-			if cap(out) > keptBuffer {
+			if cap(out) > maxRetainedBuffer {
 				out = nil
 			}
 		}
 	}
 }
 
-// keptBuffer is the size up to which a write buffer is kept for reuse.
-const keptBuffer = 64 << 10
+// maxRetainedBuffer is the size up to which a write buffer is kept for reuse.
+const maxRetainedBuffer = 64 << 10
 
 func (l *link[ID, M]) read(conn net.Conn) error {
 	parse := l.links.parser()
@@ -230,7 +230,7 @@ func (l *link[ID, M]) receive(messages []M) bool {
 	}
 	defer l.links.host.Leave()
 	for _, m := range messages {
-		if !l.wanted() {
+		if !l.isCurrent() {
 			return false
 		}
 		l.links.machine.Receive(l.id, m)
@@ -238,8 +238,8 @@ func (l *link[ID, M]) receive(messages []M) bool {
 	return true
 }
 
-// ended tells the machine that the connection has ended, unless the machine has closed it itself.
-func (l *link[ID, M]) ended(err error) {
+// reportClosed tells the machine that the connection has ended, unless the machine has closed it itself.
+func (l *link[ID, M]) reportClosed(err error) {
 	if l.enter() {
 		delete(l.links.open, l.id)
 		l.links.machine.LinkDown(l.id, err)

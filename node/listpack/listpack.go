@@ -19,23 +19,23 @@ import (
 	"strconv"
 )
 
-// The layout of a listpack: total bytes (4), number of elements (2; manyElems if there are too many), the elements, and endMark. An element
+// The layout of a listpack: total bytes (4), number of elements (2; unknownCount if there are too many), the elements, and endMark. An element
 // is its encoding with its data, followed by the length of that, written so that it can be read from the end.
 const (
 	First = 6 // position of the first element
 
-	manyElems = math.MaxUint16
-	endMark   = 0xff
+	unknownCount = math.MaxUint16
+	endMark      = 0xff
 
-	intOf7   = 0x00 // 0xxxxxxx
-	textOf6  = 0x80 // 10xxxxxx
-	intOf13  = 0xc0 // 110xxxxx xxxxxxxx
-	textOf12 = 0xe0 // 1110xxxx xxxxxxxx
-	textOf32 = 0xf0 // and four bytes of length
-	intOf16  = 0xf1
-	intOf24  = 0xf2
-	intOf32  = 0xf3
-	intOf64  = 0xf4
+	encUint7    = 0x00 // 0xxxxxxx
+	encString6  = 0x80 // 10xxxxxx
+	encInt13    = 0xc0 // 110xxxxx xxxxxxxx
+	encString12 = 0xe0 // 1110xxxx xxxxxxxx
+	encString32 = 0xf0 // and four bytes of length
+	encInt16    = 0xf1
+	encInt24    = 0xf2
+	encInt32    = 0xf3
+	encInt64    = 0xf4
 )
 
 // Begin starts a listpack at the end of dst. Finish must be called after the last element.
@@ -50,7 +50,7 @@ func Finish(dst []byte, start, count int) []byte {
 
 func setHeader(p []byte, count int) {
 	binary.LittleEndian.PutUint32(p, uint32(len(p)))
-	binary.LittleEndian.PutUint16(p[4:], uint16(min(count, manyElems)))
+	binary.LittleEndian.PutUint16(p[4:], uint16(min(count, unknownCount)))
 }
 
 // Append appends an element, as a number if it is one.
@@ -61,11 +61,11 @@ func Append(dst, elem []byte) []byte {
 	start := len(dst)
 	switch n := len(elem); {
 	case n < 1<<6:
-		dst = append(dst, textOf6|byte(n))
+		dst = append(dst, encString6|byte(n))
 	case n < 1<<12:
-		dst = append(dst, textOf12|byte(n>>8), byte(n))
+		dst = append(dst, encString12|byte(n>>8), byte(n))
 	default:
-		dst = binary.LittleEndian.AppendUint32(append(dst, textOf32), uint32(n))
+		dst = binary.LittleEndian.AppendUint32(append(dst, encString32), uint32(n))
 	}
 	dst = append(dst, elem...)
 	return appendBacklen(dst, len(dst)-start)
@@ -78,15 +78,15 @@ func AppendInt(dst []byte, n int64) []byte {
 	case n >= 0 && n < 1<<7:
 		return append(dst, byte(n), 1)
 	case n >= -1<<12 && n < 1<<12:
-		return append(dst, intOf13|byte(u>>8)&0x1f, byte(u), 2)
+		return append(dst, encInt13|byte(u>>8)&0x1f, byte(u), 2)
 	case n == int64(int16(n)):
-		return append(dst, intOf16, byte(u), byte(u>>8), 3)
+		return append(dst, encInt16, byte(u), byte(u>>8), 3)
 	case n >= -1<<23 && n < 1<<23:
-		return append(dst, intOf24, byte(u), byte(u>>8), byte(u>>16), 4)
+		return append(dst, encInt24, byte(u), byte(u>>8), byte(u>>16), 4)
 	case n == int64(int32(n)):
-		return append(binary.LittleEndian.AppendUint32(append(dst, intOf32), uint32(n)), 5)
+		return append(binary.LittleEndian.AppendUint32(append(dst, encInt32), uint32(n)), 5)
 	}
-	return append(binary.LittleEndian.AppendUint64(append(dst, intOf64), u), 9)
+	return append(binary.LittleEndian.AppendUint64(append(dst, encInt64), u), 9)
 }
 
 // backlenSize returns the number of bytes for the length n of an element. The limits are Redis's; from the second on they are one less than

@@ -87,12 +87,12 @@ func TestChanges(t *testing.T) {
 		}
 	}
 	many := Begin(nil)
-	for range manyElems - 1 {
+	for range unknownCount - 1 {
 		many = AppendInt(many, 1)
 	}
-	many = Close(AppendInt(Open(Finish(many, 0, manyElems-1)), 1), 1)
+	many = Close(AppendInt(Open(Finish(many, 0, unknownCount-1)), 1), 1)
 	many = Close(AppendInt(Open(many), 1), 1)
-	if got, ok := checked(many); !ok || len(got) != manyElems+1 {
+	if got, ok := checked(many); !ok || len(got) != unknownCount+1 {
 		t.Errorf("%d elements, %v", len(got), ok)
 	}
 }

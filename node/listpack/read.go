@@ -26,7 +26,7 @@ func Elements(p []byte) (elems []byte, count int, err error) {
 		return nil, 0, malformed("no end mark")
 	}
 	count = int(binary.LittleEndian.Uint16(p[4:]))
-	if count == manyElems {
+	if count == unknownCount {
 		count = -1
 	}
 	return p[First : len(p)-1], count, nil
@@ -53,38 +53,38 @@ func Read(elems []byte) (e Elem, size int, err error) {
 	return e, size + len(want), nil
 }
 
-var errOver = malformed("an element runs over the end")
+var errOverrun = malformed("an element runs over the end")
 
 // decode returns the element at the start of p, and its length without the length at its end.
 func decode(p []byte) (e Elem, size int, err error) {
 	if len(p) == 0 {
-		return e, 0, errOver
+		return e, 0, errOverrun
 	}
 	c := p[0]
-	if c > intOf64 {
+	if c > encInt64 {
 		return e, 0, malformed("no encoding begins with %#02x", c)
 	}
-	if c&0x80 == intOf7 {
+	if c&0x80 == encUint7 {
 		return Elem{Int: int64(c)}, 1, nil
 	}
 	if size = headSize(c); len(p) < size {
-		return e, 0, errOver
+		return e, 0, errOverrun
 	}
 	switch {
-	case c&0xe0 == intOf13:
+	case c&0xe0 == encInt13:
 		return Elem{Int: int64(int16(uint16(c)<<11|uint16(p[1])<<3)) >> 3}, size, nil
-	case c == intOf16:
+	case c == encInt16:
 		return Elem{Int: int64(int16(binary.LittleEndian.Uint16(p[1:])))}, size, nil
-	case c == intOf24:
+	case c == encInt24:
 		return Elem{Int: int64(int32(uint32(p[1])<<8|uint32(p[2])<<16|uint32(p[3])<<24) >> 8)}, size, nil
-	case c == intOf32:
+	case c == encInt32:
 		return Elem{Int: int64(int32(binary.LittleEndian.Uint32(p[1:])))}, size, nil
-	case c == intOf64:
+	case c == encInt64:
 		return Elem{Int: int64(binary.LittleEndian.Uint64(p[1:]))}, size, nil
 	}
 	n := textSize(p)
 	if n > len(p)-size {
-		return e, 0, errOver
+		return e, 0, errOverrun
 	}
 	return Elem{Text: p[size : size+n : size+n]}, size + n, nil
 }
@@ -92,22 +92,22 @@ func decode(p []byte) (e Elem, size int, err error) {
 // headSize returns the length of an element's encoding without its text.
 func headSize(c byte) int {
 	switch {
-	case c&0x80 == intOf7, c&0xc0 == textOf6:
+	case c&0x80 == encUint7, c&0xc0 == encString6:
 		return 1
-	case c&0xe0 == intOf13, c&0xf0 == textOf12:
+	case c&0xe0 == encInt13, c&0xf0 == encString12:
 		return 2
 	}
-	return [...]int{5, 3, 4, 5, 9}[c-textOf32]
+	return [...]int{5, 3, 4, 5, 9}[c-encString32]
 }
 
 // textSize returns the length of an element's text, 0 for a number.
 func textSize(p []byte) int {
 	switch c := p[0]; {
-	case c&0xc0 == textOf6:
+	case c&0xc0 == encString6:
 		return int(c & 0x3f)
-	case c&0xf0 == textOf12:
+	case c&0xf0 == encString12:
 		return int(c&0x0f)<<8 | int(p[1])
-	case c == textOf32:
+	case c == encString32:
 		return int(binary.LittleEndian.Uint32(p[1:]))
 	}
 	return 0

@@ -14,9 +14,9 @@ func End(p []byte) int { return len(p) - 1 }
 func At(p []byte, at int) (e Elem, next int) {
 	c := p[at]
 	switch {
-	case c < textOf6:
+	case c < encString6:
 		return Elem{Int: int64(c)}, at + 2
-	case c < intOf13:
+	case c < encInt13:
 		end := at + 1 + int(c&0x3f)
 		return Elem{Text: p[at+1 : end : end]}, end + 1
 	}
@@ -27,9 +27,9 @@ func At(p []byte, at int) (e Elem, next int) {
 // Skip returns the position n elements further on.
 func Skip(p []byte, at, n int) int {
 	for ; n > 0; n-- {
-		if c := p[at]; c < textOf6 {
+		if c := p[at]; c < encString6 {
 			at += 2
-		} else if c < intOf13 {
+		} else if c < encInt13 {
 			at += 2 + int(c&0x3f)
 		} else {
 			size := encodedSize(p[at:])
@@ -73,7 +73,7 @@ func Open(p []byte) []byte { return p[:len(p)-1] }
 // Close completes a listpack that was opened and has got so many more elements.
 func Close(p []byte, more int) []byte {
 	count := int(binary.LittleEndian.Uint16(p[4:]))
-	if count != manyElems {
+	if count != unknownCount {
 		count += more
 	}
 	p = append(p, endMark)

@@ -20,8 +20,8 @@ func malformed(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrMalformed, fmt.Sprintf(format, args...))
 }
 
-// keptOutput is the size up to which a Packer keeps its buffer for the next string.
-const keptOutput = 1 << 20
+// maxRetainedOutput is the size up to which a Packer keeps its buffer for the next string.
+const maxRetainedOutput = 1 << 20
 
 // A control byte below 32 is followed by literal bytes, one more than its value. Any other control byte begins a back reference. Its upper
 // three bits hold the length (7: one more byte follows, to be added). Its lower five bits hold the upper bits of the distance, and the next
@@ -67,12 +67,12 @@ func (z *Packer) Pack(in []byte) []byte {
 	out := z.out
 	if cap(out) < limit {
 		out = make([]byte, limit+limit/4)
-		if limit <= keptOutput {
+		if limit <= maxRetainedOutput {
 			z.out = out
 		}
 	}
 	z.prepare(len(in))
-	n := z.run(out[:limit], in)
+	n := z.compress(out[:limit], in)
 	z.base += uint32(len(in))
 	if n == 0 {
 		return nil
@@ -80,14 +80,14 @@ func (z *Packer) Pack(in []byte) []byte {
 	return out[:n]
 }
 
-// run writes the compressed form of in to out and returns its length, or 0 if out is too short. It writes literals only when a reference or
+// compress writes the compressed form of in to out and returns its length, or 0 if out is too short. It writes literals only when a reference or
 // the end follows, so that data that cannot be compressed is never copied.
-func (z *Packer) run(out, in []byte) int {
+func (z *Packer) compress(out, in []byte) int {
 	op, start, ip := 0, 0, 0 // end of the output; start of the literals to be written; position in the input
 	last := len(in) - 2      // positions before it have three bytes
 	for ip < last {
 		var ref int
-		if ip, ref = z.find(in, ip); ip == last {
+		if ip, ref = z.findMatch(in, ip); ip == last {
 			break
 		}
 		if op+runsLen(ip-start)+4 >= len(out) {
@@ -101,8 +101,8 @@ func (z *Packer) run(out, in []byte) int {
 		if ip >= last {
 			break
 		}
-		z.remember(in, ip-2)
-		z.remember(in, ip-1)
+		z.recordPosition(in, ip-2)
+		z.recordPosition(in, ip-1)
 	}
 	// Up to two bytes at the end were never looked at. The library makes sure that there is room for them.
 	seen := max(last-start, 0)
@@ -112,9 +112,9 @@ func (z *Packer) run(out, in []byte) int {
 	return putRuns(out, op, in[start:])
 }
 
-// find returns the first position from ip on whose three bytes also occur earlier, at ref. If there is none, it returns the last position
+// findMatch returns the first position from ip on whose three bytes also occur earlier, at ref. If there is none, it returns the last position
 // that has three bytes.
-func (z *Packer) find(in []byte, ip int) (at, ref int) {
+func (z *Packer) findMatch(in []byte, ip int) (at, ref int) {
 	table, base := z.table, z.base
 	pos := base + uint32(ip)
 	h := uint32(in[ip])<<8 | uint32(in[ip+1])
@@ -134,7 +134,7 @@ func (z *Packer) find(in []byte, ip int) (at, ref int) {
 	return int(pos - base), 0
 }
 
-func (z *Packer) remember(in []byte, ip int) {
+func (z *Packer) recordPosition(in []byte, ip int) {
 	h := uint32(in[ip])<<16 | uint32(in[ip+1])<<8 | uint32(in[ip+2])
 	z.table[hash(h)] = z.base + uint32(ip)
 }
@@ -253,7 +253,7 @@ func Unpack(out, in []byte) error {
 		if ref < 0 || n > len(out)-op {
 			return malformed("a reference points outside of the string")
 		}
-		copyBack(room, ref, op, n)
+		copyOverlapping(room, ref, op, n)
 		op += n
 	}
 	if op != len(out) {
@@ -266,8 +266,8 @@ func Unpack(out, in []byte) error {
 // next output overwrites what was too much.
 const Step = 16
 
-// copyBack copies n bytes from ref to op as a loop over single bytes would: bytes that were just written may be read again.
-func copyBack(out []byte, ref, op, n int) {
+// copyOverlapping copies n bytes from ref to op as a loop over single bytes would: bytes that were just written may be read again.
+func copyOverlapping(out []byte, ref, op, n int) {
 	if n <= Step && op-ref >= Step && len(out)-op >= Step {
 		*(*[Step]byte)(out[op:]) = *(*[Step]byte)(out[ref:])
 		return

@@ -48,7 +48,7 @@ func drawColumns(b *strings.Builder, Samples []Sample, low, high, now int64) {
 			line[i] = ' '
 			switch letter := row - graphRows - 1; {
 			case row < graphRows:
-				line[i] = cell(s.Ms-low, high-low, graphRows-1-row)
+				line[i] = graphChar(s.Ms-low, high-low, graphRows-1-row)
 			case letter >= 0 && letter < len(labels[i]):
 				line[i] = labels[i][letter]
 			}
@@ -58,8 +58,8 @@ func drawColumns(b *strings.Builder, Samples []Sample, low, high, now int64) {
 	}
 }
 
-// cell returns the character that a column shows at a height, counted in rows from the bottom.
-func cell(value, span int64, height int) byte {
+// graphChar returns the character that a column shows at a height, counted in rows from the bottom.
+func graphChar(value, span int64, height int) byte {
 	levels := int64(graphRows * len(graphLevels))
 	step := min(value*levels/max(span, 1), levels-1) - int64(height*len(graphLevels))
 	switch {

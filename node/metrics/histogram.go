@@ -2,9 +2,9 @@ package metrics
 
 import "math/bits"
 
-// histCells is how many values a histogram distinguishes between one power of two and the next, as Redis's histogram
+// bucketsPerOctave is how many values a histogram distinguishes between one power of two and the next, as Redis's histogram
 // does.
-const histCells = 128
+const bucketsPerOctave = 128
 
 // Histogram counts durations in nanoseconds by size. The zero value is empty and ready.
 type Histogram struct {
@@ -22,7 +22,7 @@ func (h *Histogram) Total() int64 {
 
 // Add counts one duration.
 func (h *Histogram) Add(ns int64) {
-	cell := histCell(ns)
+	cell := bucketIndex(ns)
 	if cell >= len(h.counts) {
 		h.counts = append(h.counts, make([]int64, cell+1-len(h.counts))...)
 	}
@@ -30,17 +30,17 @@ func (h *Histogram) Add(ns int64) {
 	h.total++
 }
 
-// histCell returns the cell of a value. In the first two rows each cell holds one value; in every later row a cell
+// bucketIndex returns the cell of a value. In the first two rows each cell holds one value; in every later row a cell
 // holds twice as many values as in the row before.
-func histCell(v int64) int {
-	row := max(0, bits.Len64(uint64(v))-bits.Len64(2*histCells-1))
-	return row*histCells + int(v>>row)
+func bucketIndex(v int64) int {
+	row := max(0, bits.Len64(uint64(v))-bits.Len64(2*bucketsPerOctave-1))
+	return row*bucketsPerOctave + int(v>>row)
 }
 
-// histTop returns the highest value in a cell.
-func histTop(cell int) int64 {
-	row := max(0, cell/histCells-1)
-	return int64(cell-row*histCells+1)<<row - 1
+// bucketMax returns the highest value in a cell.
+func bucketMax(cell int) int64 {
+	row := max(0, cell/bucketsPerOctave-1)
+	return int64(cell-row*bucketsPerOctave+1)<<row - 1
 }
 
 // Quantile returns the duration that q percent of all durations do not exceed. For q = 0 it returns the shortest
@@ -50,18 +50,18 @@ func (h *Histogram) Quantile(q float64) int64 {
 	for cell, n := range h.counts {
 		switch left -= n; {
 		case left <= 0 && q == 0:
-			return histTop(cell-1) + 1
+			return bucketMax(cell-1) + 1
 		case left <= 0:
-			return histTop(cell)
+			return bucketMax(cell)
 		}
 	}
 	return 0
 }
 
-// upTo returns how many durations are in the cell of v or a lower one.
-func (h *Histogram) upTo(v int64) int64 {
+// countUpTo returns how many durations are in the cell of v or a lower one.
+func (h *Histogram) countUpTo(v int64) int64 {
 	sum := int64(0)
-	for _, n := range h.counts[:min(histCell(v)+1, len(h.counts))] {
+	for _, n := range h.counts[:min(bucketIndex(v)+1, len(h.counts))] {
 		sum += n
 	}
 	return sum
@@ -75,8 +75,8 @@ func (h *Histogram) Steps() (steps []Step) {
 	before := int64(0)
 	for level := int64(1024); before < h.total; level *= 2 {
 		// Durations in the same cell as level count as level.
-		if calls := h.upTo(level); calls > before {
-			steps = append(steps, Step{histTop(histCell(level)) / 1000, calls})
+		if calls := h.countUpTo(level); calls > before {
+			steps = append(steps, Step{bucketMax(bucketIndex(level)) / 1000, calls})
 			before = calls
 		}
 	}

@@ -3,7 +3,7 @@ package metrics
 // Rate is the mean of sixteen samples taken every 100 ms, like the instantaneous figures of INFO.
 type Rate struct {
 	samples  [16]float64
-	at       int
+	next     int
 	lastN    int64
 	lastTime int64
 }
@@ -11,8 +11,8 @@ type Rate struct {
 // Sample records that the counter stands at n.
 func (r *Rate) Sample(nowMs, n int64) {
 	if passed := nowMs - r.lastTime; r.lastTime != 0 && passed > 0 {
-		r.samples[r.at] = float64(n-r.lastN) * 1000 / float64(passed)
-		r.at = (r.at + 1) % len(r.samples)
+		r.samples[r.next] = float64(n-r.lastN) * 1000 / float64(passed)
+		r.next = (r.next + 1) % len(r.samples)
 	}
 	r.lastTime, r.lastN = nowMs, n
 }

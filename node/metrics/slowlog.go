@@ -7,8 +7,8 @@ import (
 
 // What one entry of the slow log keeps of a command, as in Redis.
 const (
-	slowlogArgs  = 32  // words
-	slowlogBytes = 128 // of a word
+	maxSlowlogArgs     = 32  // words
+	maxSlowlogArgBytes = 128 // of a word
 )
 
 // SlowCommand is an entry of the slow log.
@@ -43,7 +43,7 @@ func (s *SlowLog) trim() {
 
 // Add records a slow command. It sets the entry's ID and copies argv.
 func (s *SlowLog) Add(e SlowCommand, argv [][]byte) {
-	e.ID, e.Argv = s.nextID, slowWords(argv)
+	e.ID, e.Argv = s.nextID, truncateArgs(argv)
 	s.entries = append(s.entries, e)
 	s.nextID++
 	s.trim()
@@ -65,17 +65,17 @@ func (s *SlowLog) Len() int { return len(s.entries) }
 // Reset deletes all entries. IDs go on where they were.
 func (s *SlowLog) Reset() { s.entries = nil }
 
-// slowWords copies and shortens the words of a command.
-func slowWords(argv [][]byte) []string {
-	kept := min(len(argv), slowlogArgs)
+// truncateArgs copies and shortens the words of a command.
+func truncateArgs(argv [][]byte) []string {
+	kept := min(len(argv), maxSlowlogArgs)
 	words := make([]string, kept)
 	for i := range words {
 		if i == kept-1 && kept < len(argv) {
 			words[i] = fmt.Sprintf("... (%d more arguments)", len(argv)-kept+1)
 			break
 		}
-		if over := len(argv[i]) - slowlogBytes; over > 0 {
-			words[i] = fmt.Sprintf("%s... (%d more bytes)", argv[i][:slowlogBytes], over)
+		if over := len(argv[i]) - maxSlowlogArgBytes; over > 0 {
+			words[i] = fmt.Sprintf("%s... (%d more bytes)", argv[i][:maxSlowlogArgBytes], over)
 			continue
 		}
 		words[i] = string(argv[i])

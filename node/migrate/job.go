@@ -23,10 +23,10 @@ type Job struct {
 	Moved   [][]byte // the keys that the target has now
 	Problem string   // the first error, as the client gets it
 
-	target *target // the connection, nil if there is none or it was lost
-	head   int     // how many commands are sent before the request
-	unsent []byte  // what TryKept could not send
-	begun  bool    // TryKept has sent at least a part
+	target      *target // the connection, nil if there is none or it was lost
+	preambleLen int     // how many commands are sent before the request
+	unsent      []byte  // what TryKept could not send
+	partlySent  bool    // TryKept has sent at least a part
 }
 
 // Replies of MIGRATE that no other command has.
@@ -38,8 +38,8 @@ const (
 	errReply   = "ERR Target instance replied with error: "
 )
 
-// quickAnswer is how long TryKept waits for the target's replies. To freeze and thaw a node takes longer than most replies.
-const quickAnswer = 2 * time.Millisecond
+// quickReplyTimeout is how long TryKept waits for the target's replies. To freeze and thaw a node takes longer than most replies.
+const quickReplyTimeout = 2 * time.Millisecond
 
 // TryKept sends the keys over the connection that the pool has kept, and reports whether all replies have arrived. Unless it has set Done, Talk
 // continues from there.
@@ -51,11 +51,11 @@ func (j *Job) TryKept(p *Pool) bool {
 	}
 	all := j.pack(t)
 	j.unsent = t.trySend(all)
-	j.begun = len(j.unsent) < len(all)
-	if len(j.unsent) > 0 || !t.tryRead(j.head+len(j.Keys), quickAnswer) {
+	j.partlySent = len(j.unsent) < len(all)
+	if len(j.unsent) > 0 || !t.tryRead(j.preambleLen+len(j.Keys), quickReplyTimeout) {
 		return false
 	}
-	if t.answeredOK(j.head + len(j.Keys)) {
+	if t.answeredOK(j.preambleLen + len(j.Keys)) {
 		t.db, j.Moved, j.Done = j.DB, j.Keys, true
 	}
 	return true
@@ -64,14 +64,14 @@ func (j *Job) TryKept(p *Pool) bool {
 // pack returns the commands to send: AUTH and SELECT if the target needs them, then the request.
 func (j *Job) pack(t *target) []byte {
 	var head []byte
-	j.head = 0
+	j.preambleLen = 0
 	if j.Auth != nil {
 		head = resp.AppendCommand(head, j.Auth...)
-		j.head++
+		j.preambleLen++
 	}
 	if t.db != j.DB {
 		head = resp.AppendCommand(head, "SELECT", strconv.Itoa(j.DB))
-		j.head++
+		j.preambleLen++
 	}
 	if head == nil {
 		return j.Request
@@ -97,13 +97,13 @@ func (j *Job) Talk(ctx context.Context, dial func(ctx context.Context, addr stri
 			j.target = newTarget(conn)
 		}
 		t := j.target
-		if t.wake() != nil {
+		if t.attachToPoller() != nil {
 			j.Problem = ErrWrite
 			j.target = nil
 			return
 		}
 		stop := context.AfterFunc(ctx, func() { t.conn.Close() })
-		failure, answered := j.converse(t)
+		failure, answered := j.exchange(t)
 		if failure == "" && stop() {
 			return
 		}
@@ -118,19 +118,19 @@ func (j *Job) Talk(ctx context.Context, dial func(ctx context.Context, addr stri
 	}
 }
 
-// converse sends all commands and reads a reply to each. failure is the error for the client if the connection is of no further
+// exchange sends all commands and reads a reply to each. failure is the error for the client if the connection is of no further
 // use; answered reports whether the target had begun to answer.
-func (j *Job) converse(t *target) (failure string, answered bool) {
-	if !j.begun {
+func (j *Job) exchange(t *target) (failure string, answered bool) {
+	if !j.partlySent {
 		j.unsent = j.pack(t)
 	}
-	j.begun = false
+	j.partlySent = false
 	if _, err := t.conn.Write(j.unsent); err != nil {
 		return ErrWrite, false
 	}
 	t.db = j.DB
 	refused := false
-	for i := range j.head + len(j.Keys) {
+	for i := range j.preambleLen + len(j.Keys) {
 		reply, err := t.read()
 		if err != nil {
 			return ErrRead, answered
@@ -139,10 +139,10 @@ func (j *Job) converse(t *target) (failure string, answered bool) {
 		switch {
 		case reply.Err() != nil:
 			j.Problem = cmp.Or(j.Problem, errReply+reply.Text)
-			refused = refused || i < j.head
+			refused = refused || i < j.preambleLen
 			t.db = -1
-		case i >= j.head && !refused:
-			j.Moved = append(j.Moved, j.Keys[i-j.head])
+		case i >= j.preambleLen && !refused:
+			j.Moved = append(j.Moved, j.Keys[i-j.preambleLen])
 		}
 	}
 	return "", true

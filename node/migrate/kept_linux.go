@@ -9,9 +9,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// idle takes a kept connection out of the runtime's poller. While keys move in one batch after another, the thread that sends a
+// detachFromPoller takes a kept connection out of the runtime's poller. While keys move in one batch after another, the thread that sends a
 // batch can then wait for the reply itself; the poller would wake a second thread for each reply.
-func (t *target) idle() {
+func (t *target) detachFromPoller() {
 	c, ok := t.conn.(*net.TCPConn) // a connection of the system, not of a lab's network, whose links can be cut
 	if !ok {
 		return
@@ -31,8 +31,8 @@ func (t *target) idle() {
 	t.conn, t.fd = nil, fd
 }
 
-// wake returns the connection to the runtime's poller. It must be called before anything that may take long.
-func (t *target) wake() error {
+// attachToPoller returns the connection to the runtime's poller. It must be called before anything that may take long.
+func (t *target) attachToPoller() error {
 	if t.conn != nil {
 		return nil
 	}
@@ -62,16 +62,16 @@ func (t *target) tryRead(lines int, most time.Duration) bool {
 	if t.conn != nil {
 		return false
 	}
-	for bytes.Count(t.ahead, []byte{'\n'}) < lines {
+	for bytes.Count(t.readAhead, []byte{'\n'}) < lines {
 		wait := []unix.PollFd{{Fd: int32(t.fd), Events: unix.POLLIN}}
 		if ready, err := unix.Poll(wait, int(most.Milliseconds())); err != nil || ready == 0 {
 			return false
 		}
-		n, err := unix.Read(t.fd, t.room[:])
+		n, err := unix.Read(t.fd, t.readBuf[:])
 		if err != nil || n <= 0 {
 			return false
 		}
-		t.ahead = append(t.ahead, t.room[:n]...)
+		t.readAhead = append(t.readAhead, t.readBuf[:n]...)
 	}
 	return true
 }

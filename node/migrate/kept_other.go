@@ -4,9 +4,9 @@ package migrate
 
 import "time"
 
-func (*target) idle() {}
+func (*target) detachFromPoller() {}
 
-func (*target) wake() error { return nil }
+func (*target) attachToPoller() error { return nil }
 
 func (*target) trySend(b []byte) (rest []byte) { return b }
 

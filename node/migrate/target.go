@@ -10,14 +10,14 @@ import (
 // target is a connection to a node that keys were moved to. It is kept for a while, because a client that moves one key usually
 // moves more.
 type target struct {
-	conn net.Conn // nil while fd is used instead: see idle
-	fd   int
-	r    *bufio.Reader
-	db   int   // database selected there, -1 if unknown
-	used int64 // ms
+	conn     net.Conn // nil while fd is used instead: see idle
+	fd       int
+	r        *bufio.Reader
+	db       int   // database selected there, -1 if unknown
+	lastUsed int64 // ms
 
-	room  [1024]byte // for tryRead
-	ahead []byte     // what tryRead has read and Read has not returned yet
+	readBuf   [1024]byte // for tryRead
+	readAhead []byte     // what tryRead has read and Read has not returned yet
 }
 
 func newTarget(conn net.Conn) *target {
@@ -28,11 +28,11 @@ func newTarget(conn net.Conn) *target {
 
 // Read returns what has arrived, beginning with the bytes that tryRead has read ahead.
 func (t *target) Read(b []byte) (int, error) {
-	if len(t.ahead) == 0 {
+	if len(t.readAhead) == 0 {
 		return t.conn.Read(b)
 	}
-	n := copy(b, t.ahead)
-	t.ahead = append(t.ahead[:0], t.ahead[n:]...)
+	n := copy(b, t.readAhead)
+	t.readAhead = append(t.readAhead[:0], t.readAhead[n:]...)
 	return n, nil
 }
 
@@ -40,8 +40,8 @@ func (t *target) Read(b []byte) (int, error) {
 type Pool struct{ targets map[string]*target }
 
 const (
-	mostKept = 64
-	idleFor  = 10_000 // ms
+	maxIdleConns  = 64
+	idleTimeoutMs = 10_000 // ms
 )
 
 // take removes the kept connection to an address and returns it, or nil if there is none.
@@ -58,13 +58,13 @@ func (p *Pool) Keep(j *Job, nowMs int64) {
 		return
 	}
 	for other, old := range p.targets {
-		if len(p.targets) >= mostKept || other == j.Addr {
+		if len(p.targets) >= maxIdleConns || other == j.Addr {
 			old.close()
 			delete(p.targets, other)
 		}
 	}
-	t.idle()
-	t.used = nowMs
+	t.detachFromPoller()
+	t.lastUsed = nowMs
 	if p.targets == nil {
 		p.targets = map[string]*target{}
 	}
@@ -76,7 +76,7 @@ func (p *Pool) Len() int { return len(p.targets) }
 
 // CloseIdle closes the connections that no migration has used for ten seconds.
 func (p *Pool) CloseIdle(nowMs int64) {
-	p.close(func(t *target) bool { return nowMs-t.used >= idleFor })
+	p.close(func(t *target) bool { return nowMs-t.lastUsed >= idleTimeoutMs })
 }
 
 // Close closes all connections.
@@ -94,15 +94,15 @@ func (p *Pool) close(which func(*target) bool) {
 // answeredOK reports whether the replies read ahead are exactly that many OKs, as they usually are. If so, it consumes them.
 func (t *target) answeredOK(times int) bool {
 	const ok = "+OK\r\n"
-	if len(t.ahead) != times*len(ok) || t.r.Buffered() > 0 {
+	if len(t.readAhead) != times*len(ok) || t.r.Buffered() > 0 {
 		return false
 	}
 	for i := range times {
-		if string(t.ahead[i*len(ok):(i+1)*len(ok)]) != ok {
+		if string(t.readAhead[i*len(ok):(i+1)*len(ok)]) != ok {
 			return false
 		}
 	}
-	t.ahead = t.ahead[:0]
+	t.readAhead = t.readAhead[:0]
 	return true
 }
 

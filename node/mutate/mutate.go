@@ -27,8 +27,8 @@ import (
 )
 
 var (
-	mutants = flag.Int("mutants", 0, "how often fuzz targets bend each input that they begin with")
-	draw    = flag.Uint64("mutants-seed", 1, "of the random numbers that say how")
+	mutants    = flag.Int("mutants", 0, "how often fuzz targets bend each input that they begin with")
+	mutantSeed = flag.Uint64("mutants-seed", 1, "of the random numbers that say how")
 )
 
 // Fuzz is f.Fuzz for a target that may also be run on mutants.
@@ -43,15 +43,15 @@ func Fuzz(f *testing.F, target any) {
 	run := reflect.ValueOf(target)
 	f.Fuzz(reflect.MakeFunc(run.Type(), func(args []reflect.Value) []reflect.Value {
 		t := args[0].Interface().(*testing.T)
-		r := rand.New(rand.NewPCG(uint64(crc32.ChecksumIEEE([]byte(t.Name()))), *draw)) // the same when it runs alone
+		r := rand.New(rand.NewPCG(uint64(crc32.ChecksumIEEE([]byte(t.Name()))), *mutantSeed)) // the same when it runs alone
 		seeds.Add(1)
 		in := args
-		defer func() { show(t, in[1:], recover()) }()
+		defer func() { logInput(t, in[1:], recover()) }()
 		for i := 0; i < *mutants && !t.Failed(); i++ {
 			if i%8 == 0 { // the others are mutated further
 				in = args
 			}
-			in = bend(r, in)
+			in = mutateArgs(r, in)
 			run.Call(in)
 			total.Add(1)
 		}
@@ -74,8 +74,8 @@ func Reuse[T any](uses int, create func(*testing.T) T) func(*testing.T) T {
 	}
 }
 
-// show prints the input of a target that failed or panicked.
-func show(t *testing.T, in []reflect.Value, problem any) {
+// logInput prints the input of a target that failed or panicked.
+func logInput(t *testing.T, in []reflect.Value, problem any) {
 	if problem == nil && !t.Failed() {
 		return
 	}
@@ -87,8 +87,8 @@ func show(t *testing.T, in []reflect.Value, problem any) {
 	}
 }
 
-// bend returns a copy of the arguments with one of them changed.
-func bend(r *rand.Rand, args []reflect.Value) []reflect.Value {
+// mutateArgs returns a copy of the arguments with one of them changed.
+func mutateArgs(r *rand.Rand, args []reflect.Value) []reflect.Value {
 	out := slices.Clone(args)
 	at := 1 + r.IntN(len(args)-1)
 	switch v := args[at].Interface().(type) {
@@ -104,15 +104,15 @@ func bend(r *rand.Rand, args []reflect.Value) []reflect.Value {
 	return out
 }
 
-// telling are bytes that have a meaning in many formats.
-const telling = "\x00\x01\x7f\x80\xff\r\n\t \"'\\*$:-+0129()[]~&%@#<>|,="
+// specialBytes are bytes that have a meaning in many formats.
+const specialBytes = "\x00\x01\x7f\x80\xff\r\n\t \"'\\*$:-+0129()[]~&%@#<>|,="
 
 // Bytes returns a copy of in with up to four changes.
 func Bytes(r *rand.Rand, in []byte) []byte {
 	out := append(make([]byte, 0, len(in)+32), in...)
 	for range 1 + r.IntN(4) {
 		if len(out) == 0 {
-			return append(out, telling[r.IntN(len(telling))])
+			return append(out, specialBytes[r.IntN(len(specialBytes))])
 		}
 		at := r.IntN(len(out))
 		end := at + min(1+r.IntN(16), len(out)-at)
@@ -122,13 +122,13 @@ func Bytes(r *rand.Rand, in []byte) []byte {
 		case 1:
 			out[at] = byte(r.Uint32())
 		case 2, 3:
-			out[at] = telling[r.IntN(len(telling))]
+			out[at] = specialBytes[r.IntN(len(specialBytes))]
 		case 4:
 			out = slices.Delete(out, at, end)
 		case 5: // the same once more, somewhere else
 			out = slices.Insert(out, r.IntN(len(out)+1), slices.Clone(out[at:end])...)
 		case 6:
-			out = slices.Insert(out, at, telling[r.IntN(len(telling))])
+			out = slices.Insert(out, at, specialBytes[r.IntN(len(specialBytes))])
 		case 7:
 			if r.IntN(4) == 0 {
 				out = out[:at]

@@ -12,17 +12,17 @@ import (
 // and take about half of the time.
 
 const (
-	batchKeys  = 512       // keys in a batch at most
-	batchBytes = 256 << 10 // of the file, about
-	batchesOut = 4         // decoded and not stored yet, the one being filled included
+	batchKeys          = 512       // keys in a batch at most
+	batchBytes         = 256 << 10 // of the file, about
+	maxBatchesInFlight = 4         // decoded and not stored yet, the one being filled included
 )
 
 // loadBatch is a decoded part of a file, in the order of the file.
 type loadBatch struct {
-	facts         [][2]string // from the head of the file
+	auxFields     [][2]string // from the head of the file
 	libraries     []string    // of functions
 	db            int         // database of everything below
-	sized         bool        // the file says how many keys the database has
+	hasSizeHint   bool        // the file says how many keys the database has
 	keys, expires uint64      // that many; this comes before the keys
 	names         []string
 	values        []loadedValue // of each name
@@ -39,7 +39,7 @@ type loadedValue struct {
 func (b *loadBatch) reset() {
 	clear(b.names) // the keyspace owns them now
 	clear(b.values)
-	*b = loadBatch{facts: b.facts[:0], libraries: b.libraries[:0], names: b.names[:0], values: b.values[:0]}
+	*b = loadBatch{auxFields: b.auxFields[:0], libraries: b.libraries[:0], names: b.names[:0], values: b.values[:0]}
 }
 
 // readAhead is a file being decoded.
@@ -54,16 +54,16 @@ type readAhead struct {
 // call stop in the end.
 func decodeAhead(r io.Reader, h rdb.Handler, limits store.Limits) *readAhead {
 	a := &readAhead{
-		limits: limits, full: make(chan *loadBatch, batchesOut), empty: make(chan *loadBatch, batchesOut),
+		limits: limits, full: make(chan *loadBatch, maxBatchesInFlight), empty: make(chan *loadBatch, maxBatchesInFlight),
 		quit: make(chan struct{}), b: new(loadBatch),
 	}
-	for range batchesOut - 1 {
+	for range maxBatchesInFlight - 1 {
 		a.empty <- new(loadBatch)
 	}
-	h.Aux, h.Function, h.Resize, h.Entry, h.Progress = a.fact, a.library, a.size, a.entry, a.progress
+	h.Aux, h.Function, h.Resize, h.Entry, h.Progress = a.auxField, a.library, a.size, a.entry, a.progress
 	go func() {
 		defer close(a.full)
-		err := caught(func() error {
+		err := catchPanic(func() error {
 			_, err := rdb.Decode(r, h)
 			return err
 		})
@@ -80,8 +80,8 @@ func (a *readAhead) stop() {
 	}
 }
 
-func (a *readAhead) fact(name, value []byte) error {
-	a.b.facts = append(a.b.facts, [2]string{string(name), string(value)})
+func (a *readAhead) auxField(name, value []byte) error {
+	a.b.auxFields = append(a.b.auxFields, [2]string{string(name), string(value)})
 	return nil
 }
 
@@ -96,7 +96,7 @@ func (a *readAhead) size(db int, keys, expires uint64) error {
 			return err
 		}
 	}
-	a.b.db, a.b.sized, a.b.keys, a.b.expires = db, true, keys, expires
+	a.b.db, a.b.hasSizeHint, a.b.keys, a.b.expires = db, true, keys, expires
 	return nil
 }
 
@@ -105,7 +105,7 @@ func (a *readAhead) entry(e *rdb.Entry) error {
 	if err != nil {
 		return err
 	}
-	if b := a.b; len(b.names) == batchKeys || e.DB != b.db && (len(b.names) > 0 || b.sized) {
+	if b := a.b; len(b.names) == batchKeys || e.DB != b.db && (len(b.names) > 0 || b.hasSizeHint) {
 		if err := a.handOver(); err != nil {
 			return err
 		}

@@ -75,25 +75,25 @@ type AOF struct {
 	state    aofState
 	manifest *aof.Manifest
 
-	file    File   // the current increment, nil when off
-	written int64  // bytes of it
-	buf     []byte // appended but not written yet
-	db      int    // database of the last command, -1 if the next one needs a SELECT
-	stamped int64  // time of the last annotation, in seconds
-	multi   bool   // a transaction has begun and not ended
+	file          File   // the current increment, nil when off
+	written       int64  // bytes of it
+	buf           []byte // appended but not written yet
+	db            int    // database of the last command, -1 if the next one needs a SELECT
+	lastTimestamp int64  // time of the last annotation, in seconds
+	multi         bool   // a transaction has begun and not ended
 
 	size     int64 // of all files
 	baseSize int64 // of all files after the last rewrite
 
 	durable durability
-	flushing
-	rewriting
+	flushState
+	rewriteState
 }
 
 // NewAOF returns the append-only file of a node. Call Open before anything else.
 func NewAOF(fsys FS, host Host) *AOF {
 	a := &AOF{fs: fsys, host: host, manifest: &aof.Manifest{}, db: -1}
-	a.rewriting.took = -1
+	a.rewriteState.took = -1
 	return a
 }
 
@@ -117,8 +117,8 @@ func (a *AOF) Append(db int, argv [][]byte) {
 		return // the rewrite that is still to begin will have this change
 	}
 	if a.Config.Times && !a.multi {
-		if now := a.host.Now().Unix(); now > a.stamped {
-			a.stamped = now
+		if now := a.host.Now().Unix(); now > a.lastTimestamp {
+			a.lastTimestamp = now
 			a.buf = aof.AppendTime(a.buf, now)
 		}
 	}
@@ -132,8 +132,8 @@ func (a *AOF) Append(db int, argv [][]byte) {
 	}
 }
 
-// stamped returns a function that writes an annotation before it calls write. A base made of commands thus says when it was written.
-func stamped(seconds int64, write func(io.Writer) error) func(io.Writer) error {
+// withTimestamp returns a function that writes an annotation before it calls write. A base made of commands thus says when it was written.
+func withTimestamp(seconds int64, write func(io.Writer) error) func(io.Writer) error {
 	return func(w io.Writer) error {
 		if _, err := w.Write(aof.AppendTime(nil, seconds)); err != nil {
 			return err
@@ -147,8 +147,8 @@ func (a *AOF) path(name string) string { return a.Config.path(name) }
 
 func (c *AOFConfig) path(name string) string { return filepath.Join(c.Dir, c.DirName, name) }
 
-// worded returns the words that the log of the node's version has.
-func (c *AOFConfig) worded(redis, valkey string) string {
+// wordingForVersion returns the words that the log of the node's version has.
+func (c *AOFConfig) wordingForVersion(redis, valkey string) string {
 	if c.Speaks.Behaves(version.Valkey80) {
 		return valkey
 	}

@@ -7,13 +7,13 @@ const NotDurable = -1
 
 // durability holds up to which replication offset the log is on disk.
 type durability struct {
-	offset   int64        // every change up to here has been synced
-	syncJobs []*syncedJob // fsyncs that offset doesn't reflect yet, oldest first
+	offset   int64       // every change up to here has been synced
+	syncJobs []*fsyncJob // fsyncs that offset doesn't reflect yet, oldest first
 }
 
-// syncedJob is an fsync with the replication offset at its beginning. One job can end before an earlier one, which syncs the previous
+// fsyncJob is an fsync with the replication offset at its beginning. One job can end before an earlier one, which syncs the previous
 // increment. It counts only after that one has ended too.
-type syncedJob struct {
+type fsyncJob struct {
 	offset int64
 	failed bool        // written before ended
 	ended  atomic.Bool // set without the lock
@@ -28,12 +28,12 @@ func (a *AOF) Durable() int64 {
 	case a.state == aofWait:
 		return 0
 	}
-	a.settle()
+	a.advanceDurableOffset()
 	return a.durable.offset
 }
 
-// settle advances the durable offset over the fsyncs that have ended.
-func (a *AOF) settle() {
+// advanceDurableOffset advances the durable offset over the fsyncs that have ended.
+func (a *AOF) advanceDurableOffset() {
 	d := &a.durable
 	for len(d.syncJobs) > 0 && d.syncJobs[0].ended.Load() {
 		if job := d.syncJobs[0]; !job.failed {
@@ -50,15 +50,15 @@ func (a *AOF) settle() {
 func (a *AOF) unsynced() bool { return a.synced != a.written || a.syncError.Load() != nil }
 
 // beginSync records an fsync of everything that was appended. The buffer must be empty.
-func (a *AOF) beginSync() *syncedJob {
-	job := &syncedJob{offset: a.host.Offset()}
+func (a *AOF) beginSync() *fsyncJob {
+	job := &fsyncJob{offset: a.host.Offset()}
 	a.durable.syncJobs = append(a.durable.syncJobs, job)
 	return job
 }
 
-// syncedNow records that everything appended to the current increment has just been synced.
-func (a *AOF) syncedNow() {
-	if a.settle(); len(a.durable.syncJobs) == 0 {
+// markSynced records that everything appended to the current increment has just been synced.
+func (a *AOF) markSynced() {
+	if a.advanceDurableOffset(); len(a.durable.syncJobs) == 0 {
 		a.durable.offset = a.host.Offset()
 		return
 	}

@@ -20,13 +20,13 @@ func (a *AOF) Open(on bool) error {
 	switch {
 	case errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrInvalid):
 	case errors.Is(err, syscall.ENOTDIR):
-		return a.noDir(err)
+		return a.dirError(err)
 	case err != nil:
 		return fmt.Errorf("Fatal error: can't open the AOF manifest file %s for reading: %w", filepath.Join(a.Config.DirName, a.manifestName()), Cause(err))
 	default:
 		m, err := aof.ParseManifest(text)
 		if err != nil {
-			a.reportManifest(err)
+			a.logManifestError(err)
 			return fmt.Errorf("the AOF manifest file %s: %w", a.manifestName(), err)
 		}
 		a.manifest = m
@@ -35,11 +35,11 @@ func (a *AOF) Open(on bool) error {
 		return nil
 	}
 	a.state = aofOn
-	return a.takeOver()
+	return a.upgradeSingleFile()
 }
 
-// reportManifest logs an error in the manifest as Redis does.
-func (a *AOF) reportManifest(err error) {
+// logManifestError logs an error in the manifest as Redis does.
+func (a *AOF) logManifestError(err error) {
 	var bad *aof.ManifestError
 	if !errors.As(err, &bad) {
 		return
@@ -52,8 +52,8 @@ func (a *AOF) reportManifest(err error) {
 	a.host.Warnf("%s\n", bad.Reason)
 }
 
-// takeOver makes the old single file the base of the log, unless there is a log already.
-func (a *AOF) takeOver() error {
+// upgradeSingleFile makes the old single file the base of the log, unless there is a log already.
+func (a *AOF) upgradeSingleFile() error {
 	name := a.Config.FileName
 	old := filepath.Join(a.Config.Dir, name)
 	m := a.manifest
@@ -90,19 +90,19 @@ func (a *AOF) makeDir() error {
 		}
 	}
 	if err != nil {
-		return a.noDir(err)
+		return a.dirError(err)
 	}
 	return nil
 }
 
-func (a *AOF) noDir(err error) error {
+func (a *AOF) dirError(err error) error {
 	return fmt.Errorf("Can't open or create append-only dir %s: %w", a.Config.DirName, Cause(err))
 }
 
 // saveManifest replaces the manifest on disk by m, which the log uses from then on. If only the last step fails, the fsync of the
 // directory, a power failure may bring the old manifest back.
 func (a *AOF) saveManifest(m *aof.Manifest) error {
-	if err := a.placeManifest(m); err != nil {
+	if err := a.saveManifestNoDirSync(m); err != nil {
 		return err
 	}
 	if err := a.fs.SyncDir(a.path("")); err != nil {
@@ -111,9 +111,9 @@ func (a *AOF) saveManifest(m *aof.Manifest) error {
 	return nil
 }
 
-// placeManifest is saveManifest without the fsync of the directory, so that clients don't wait for the disk again. Use it only if the old
+// saveManifestNoDirSync is saveManifest without the fsync of the directory, so that clients don't wait for the disk again. Use it only if the old
 // manifest, which a power failure may bring back, names a log that is just as good.
-func (a *AOF) placeManifest(m *aof.Manifest) error {
+func (a *AOF) saveManifestNoDirSync(m *aof.Manifest) error {
 	name := a.manifestName()
 	temp := "temp-" + name
 	err := create(a.fs, a.path(temp), func(w io.Writer) error {
@@ -143,8 +143,8 @@ func (a *AOF) Start(write func(io.Writer) error) error {
 		base := m.AddBase(a.Config.FileName, a.Config.RDB)
 		a.host.Noticef("Creating AOF base file %s on server start", base.Name)
 		if a.Config.Times && !a.Config.RDB {
-			a.stamped = a.host.Now().Unix()
-			write = stamped(a.stamped, write)
+			a.lastTimestamp = a.host.Now().Unix()
+			write = withTimestamp(a.lastTimestamp, write)
 		}
 		if err := create(a.fs, a.path(base.Name), write); err != nil {
 			return fmt.Errorf("creating the AOF base file %s: %w", base.Name, err)
@@ -167,7 +167,7 @@ func (a *AOF) Start(write func(io.Writer) error) error {
 		}
 	}
 	a.host.Noticef("%s AOF incr file %s on server start", word, name)
-	if err := a.measure(); err != nil { // loading may have cut a file
+	if err := a.updateSize(); err != nil { // loading may have cut a file
 		return err
 	}
 	a.written, _ = size(a.fs, a.path(name))
@@ -181,7 +181,7 @@ func (a *AOF) openIncr(name string, flag int) (File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("Can't open the append-only file %s: %w", name, Cause(err))
 	}
-	return quick(f), nil
+	return withRawWrites(f), nil
 }
 
 // dropHistory deletes the files that a rewrite has replaced, unless aof-disable-auto-gc keeps them.
@@ -192,7 +192,7 @@ func (a *AOF) dropHistory() {
 	m := a.manifest.Clone()
 	old := m.History
 	m.History = nil
-	if err := a.placeManifest(m); err != nil {
+	if err := a.saveManifestNoDirSync(m); err != nil {
 		a.host.Warnf("%v", err)
 		return
 	}

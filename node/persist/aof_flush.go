@@ -10,28 +10,28 @@ import (
 )
 
 const (
-	longestWait = 2       // seconds that a write waits for an fsync under way
-	logErrors   = 30      // seconds between two log lines about the same error
-	bufferKept  = 1 << 20 // bytes of the buffer that are kept for reuse
+	maxFsyncWaitSeconds = 2       // seconds that a write waits for an fsync under way
+	errorLogInterval    = 30      // seconds between two log lines about the same error
+	maxRetainedBuffer   = 1 << 20 // bytes of the buffer that are kept for reuse
 )
 
-// flushing holds how much of the log has reached the disk.
-type flushing struct {
+// flushState holds how much of the log has reached the disk.
+type flushState struct {
 	synced    int64 // bytes of the increment that an fsync was requested for
 	lastSync  int64 // time of the last fsync, in seconds
 	syncs     atomic.Int32
 	syncing   sync.WaitGroup        // the same fsyncs, to wait for
 	syncError atomic.Pointer[error] // of the last fsync in the background
 
-	mostWaiting int   // bytes that may wait for an fsync, 0 for any number
-	waitsSince  int64 // time since when a write has been waiting for an fsync, in seconds; 0 if none waits
-	delayed     int64 // writes that gave up waiting for an fsync
-	writeError  error
-	logged      int64 // time when writeError was last logged, in seconds
+	maxPendingBytes int   // bytes that may wait for an fsync, 0 for any number
+	waitsSince      int64 // time since when a write has been waiting for an fsync, in seconds; 0 if none waits
+	delayed         int64 // writes that gave up waiting for an fsync
+	writeError      error
+	errorLoggedAt   int64 // time when writeError was last logged, in seconds
 }
 
 // LimitBuffer sets how many bytes may pile up in memory during an fsync. Beyond that, Flush waits for the disk, and all clients with it.
-func (a *AOF) LimitBuffer(bytes int) { a.mostWaiting = bytes }
+func (a *AOF) LimitBuffer(bytes int) { a.maxPendingBytes = bytes }
 
 // Flush writes what was appended and syncs it as appendfsync says. Replies may be sent only after it. An error means that the node must
 // end: it promised that every change is on disk, and can't keep that promise.
@@ -44,7 +44,7 @@ func (a *AOF) flush(force bool) error {
 	began := a.host.Now()
 	now := began.Unix()
 	if len(a.buf) > 0 {
-		if a.mostWaiting > 0 && len(a.buf) > a.mostWaiting && a.Config.Fsync == EverySecond {
+		if a.maxPendingBytes > 0 && len(a.buf) > a.maxPendingBytes && a.Config.Fsync == EverySecond {
 			a.syncing.Wait()
 		}
 		if !force && a.mustWait(now) {
@@ -55,7 +55,7 @@ func (a *AOF) flush(force bool) error {
 		}
 	}
 	if a.writeError != nil || !a.unsynced() {
-		a.settle()
+		a.advanceDurableOffset()
 		return nil
 	}
 	return a.sync(now)
@@ -73,12 +73,12 @@ func (a *AOF) mustWait(now int64) bool {
 		a.waitsSince = now
 		return true
 	}
-	if now-a.waitsSince < longestWait {
+	if now-a.waitsSince < maxFsyncWaitSeconds {
 		return true
 	}
 	a.delayed++
 	a.host.Noticef("Asynchronous AOF fsync is taking too long (disk is busy?). Writing the AOF buffer without waiting for fsync to complete, this may slow down %s.",
-		a.Config.worded("Redis", "the server"))
+		a.Config.wordingForVersion("Redis", "the server"))
 	return false
 }
 
@@ -97,35 +97,35 @@ func (a *AOF) write(began time.Time) error {
 	a.host.NoteLatency(event, took)
 	a.waitsSince = 0
 	if err != nil {
-		return a.notWritten(n, err, began.Unix())
+		return a.handleWriteError(n, err, began.Unix())
 	}
 	if a.writeError != nil {
 		log := a.host.Warnf
 		if a.Config.Speaks.Behaves(version.Redis72) {
 			log = a.host.Noticef
 		}
-		log("AOF write error looks solved%s can write again.", a.Config.worded(", Redis", ". The server"))
+		log("AOF write error looks solved%s can write again.", a.Config.wordingForVersion(", Redis", ". The server"))
 		a.writeError = nil
 	}
-	a.wrote(n)
+	a.discardWritten(n)
 	return nil
 }
 
-// wrote removes the first n bytes from the buffer, after they were written.
-func (a *AOF) wrote(n int) {
+// discardWritten removes the first n bytes from the buffer, after they were written.
+func (a *AOF) discardWritten(n int) {
 	a.written += int64(n)
 	a.size += int64(n)
 	a.buf = a.buf[:copy(a.buf, a.buf[n:])]
-	if len(a.buf) == 0 && cap(a.buf) > bufferKept {
+	if len(a.buf) == 0 && cap(a.buf) > maxRetainedBuffer {
 		a.buf = nil
 	}
 }
 
-// notWritten handles a failed write, for example on a full disk. It keeps the buffer for another try; meanwhile the node refuses writes:
+// handleWriteError handles a failed write, for example on a full disk. It keeps the buffer for another try; meanwhile the node refuses writes:
 // see Refusal. It cuts off what did get into the file, so that the file ends with a whole command.
-func (a *AOF) notWritten(n int, err error, now int64) error {
-	if now-a.logged > logErrors || a.writeError == nil {
-		a.logged = now
+func (a *AOF) handleWriteError(n int, err error, now int64) error {
+	if now-a.errorLoggedAt > errorLogInterval || a.writeError == nil {
+		a.errorLoggedAt = now
 		if n == 0 {
 			a.host.Warnf("Error writing to the AOF file: %v", Cause(err))
 		} else {
@@ -136,8 +136,8 @@ func (a *AOF) notWritten(n int, err error, now int64) error {
 	if n > 0 {
 		if cut := a.file.Truncate(a.written); cut != nil {
 			a.host.Warnf("Could not remove short write from the append-only file. %s may refuse to load the AOF the next time it starts.  ftruncate: %v",
-				a.Config.worded(" Redis", "The server"), Cause(cut))
-			a.wrote(n)
+				a.Config.wordingForVersion(" Redis", "The server"), Cause(cut))
+			a.discardWritten(n)
 		}
 	}
 	if a.Config.Fsync == Always {
@@ -162,22 +162,22 @@ func (a *AOF) sync(now int64) error {
 		a.host.NoteLatency("aof-fsync-always", a.host.Now().Sub(began))
 		a.synced, a.lastSync = a.written, now
 		a.syncError.Store(nil)
-		a.syncedNow()
+		a.markSynced()
 	case Never, EverySecond:
 		if a.Config.Fsync == Never && a.syncError.Load() == nil {
 			return nil // only a failed fsync is repeated: writes are refused until it works
 		}
 		if now > a.lastSync && a.syncs.Load() == 0 {
-			a.settle()
+			a.advanceDurableOffset()
 			a.synced, a.lastSync = a.written, now
-			a.syncBehind(a.file, a.beginSync(), false)
+			a.syncInBackground(a.file, a.beginSync(), false)
 		}
 	}
 	return nil
 }
 
-// syncBehind syncs a file in the background, and then closes it if done is set. It notes the outcome in job.
-func (a *AOF) syncBehind(f File, job *syncedJob, done bool) {
+// syncInBackground syncs a file in the background, and then closes it if done is set. It notes the outcome in job.
+func (a *AOF) syncInBackground(f File, job *fsyncJob, done bool) {
 	a.syncs.Add(1)
 	a.syncing.Add(1)
 	a.host.Go(func() {

@@ -37,7 +37,7 @@ type Stored struct {
 
 // Stored returns the files of the log, to be loaded.
 func (a *AOF) Stored() (*Stored, error) {
-	if err := a.measure(); err != nil {
+	if err := a.updateSize(); err != nil {
 		return nil, err
 	}
 	a.baseSize = 0
@@ -47,8 +47,8 @@ func (a *AOF) Stored() (*Stored, error) {
 	return &Stored{Total: a.size, config: a.Config, fs: a.fs, host: a.host, files: a.files()}, nil
 }
 
-// measure sets size to the size of all files.
-func (a *AOF) measure() error {
+// updateSize sets size to the size of all files.
+func (a *AOF) updateSize() error {
 	a.size = 0
 	for _, f := range a.files() {
 		n, err := size(a.fs, a.path(f.Name))
@@ -93,13 +93,13 @@ func (s *Stored) Load(l Loader) (found bool, err error) {
 	return len(s.files) > 0, nil
 }
 
-// counter counts the bytes that are read.
-type counter struct {
+// countingReader counts the bytes that are read.
+type countingReader struct {
 	r io.Reader
 	n int64
 }
 
-func (c *counter) Read(p []byte) (int, error) {
+func (c *countingReader) Read(p []byte) (int, error) {
 	n, err := c.r.Read(p)
 	c.n += int64(n)
 	return n, err
@@ -111,7 +111,7 @@ func (s *Stored) loadFile(name string, length int64, last bool, l Loader) error 
 		return fmt.Errorf("Fatal error: can't open the append log file %s for reading: %w", name, Cause(err))
 	}
 	defer f.Close()
-	read := &counter{r: f}
+	read := &countingReader{r: f}
 	r := bufio.NewReaderSize(read, 128<<10)
 	if head, _ := r.Peek(len(aof.Magic)); string(head) == aof.Magic {
 		s.host.Noticef("Reading RDB base file on AOF loading...")
@@ -132,14 +132,14 @@ func (s *Stored) loadFile(name string, length int64, last bool, l Loader) error 
 	var unknown UnknownCommand
 	switch {
 	case err == io.EOF && sound < length && last: // it ends with half an annotation
-		return s.cut(name, sound)
+		return s.truncateFile(name, sound)
 	case err == io.EOF:
 		return nil
 	case errors.Is(err, aof.ErrTruncated):
 		if commands.InMulti() {
 			s.host.Warnf("Revert incomplete MULTI/EXEC transaction in AOF file %s", name)
 		}
-		return s.truncated(name, sound, last)
+		return s.handleTruncated(name, sound, last)
 	case errors.Is(err, aof.ErrFormat):
 		return fmt.Errorf("%w reading the append only file %s: make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>", err, name)
 	case errors.As(err, &unknown):
@@ -148,8 +148,8 @@ func (s *Stored) loadFile(name string, length int64, last bool, l Loader) error 
 	return fmt.Errorf("Unrecoverable error reading the append only file %s: %w", name, err)
 }
 
-// truncated handles a file whose last command is incomplete.
-func (s *Stored) truncated(name string, sound int64, last bool) error {
+// handleTruncated handles a file whose last command is incomplete.
+func (s *Stored) handleTruncated(name string, sound int64, last bool) error {
 	if !s.config.Truncated {
 		return fmt.Errorf("%w reading the append only file %s. You can: 1) Make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>. "+
 			"2) Alternatively you can set the 'aof-load-truncated' configuration option to yes and restart the server.", aof.ErrTruncated, name)
@@ -159,15 +159,15 @@ func (s *Stored) truncated(name string, sound int64, last bool) error {
 		return errors.New("Fatal error: the truncated file is not the last file")
 	}
 	s.host.Warnf("!!! Truncating the AOF %s at offset %d !!!", name, sound)
-	if err := s.cut(name, sound); err != nil {
+	if err := s.truncateFile(name, sound); err != nil {
 		return err
 	}
 	s.host.Warnf("AOF %s loaded anyway because aof-load-truncated is enabled", name)
 	return nil
 }
 
-// cut removes what follows the last whole command, so that new commands can be appended.
-func (s *Stored) cut(name string, sound int64) error {
+// truncateFile removes what follows the last whole command, so that new commands can be appended.
+func (s *Stored) truncateFile(name string, sound int64) error {
 	f, err := s.fs.OpenFile(s.config.path(name), os.O_WRONLY, 0)
 	if err != nil {
 		return fmt.Errorf("Error truncating the AOF file %s: %w", name, Cause(err))

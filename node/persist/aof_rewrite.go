@@ -11,14 +11,14 @@ import (
 	"redislab/node/files"
 )
 
-// After failuresAllowed failures in a row, the next rewrite has to wait: one minute at first, and twice as long each time.
+// After failuresBeforeBackoff failures in a row, the next rewrite has to wait: one minute at first, and twice as long each time.
 const (
-	failuresAllowed = 3
-	longestPause    = 60 // minutes
+	failuresBeforeBackoff = 3
+	maxBackoffMinutes     = 60 // minutes
 )
 
-// rewriting is the state of the log's rewrites.
-type rewriting struct {
+// rewriteState is the state of the log's rewrites.
+type rewriteState struct {
 	current   *Rewrite // nil for none
 	began     time.Time
 	scheduled bool
@@ -27,9 +27,9 @@ type rewriting struct {
 	failures  int64 // in a row
 	took      time.Duration
 
-	retry int64 // when to retry a rewrite that could not even begin, in seconds
-	pause int64 // length of the last pause, in minutes
-	next  int64 // when the next rewrite is allowed, in seconds; 0 for now
+	retryAt        int64 // when to retry a rewrite that could not even begin, in seconds
+	backoffMinutes int64 // length of the last pause, in minutes
+	nextAllowedAt  int64 // when the next rewrite is allowed, in seconds; 0 for now
 }
 
 // Switch turns appendonly on or off. Turning it on schedules a rewrite, which writes the data set.
@@ -46,7 +46,7 @@ func (a *AOF) Switch(on bool) {
 		return
 	}
 	a.Finish()
-	a.detach(nil)
+	a.switchIncr(nil)
 	a.state, a.scheduled = aofOff, false
 }
 
@@ -69,14 +69,14 @@ func (a *AOF) Close() {
 	}
 }
 
-// detach makes next the current increment, nil for none. The former one is synced and closed in the background.
-func (a *AOF) detach(next File) {
+// switchIncr makes next the current increment, nil for none. The former one is synced and closed in the background.
+func (a *AOF) switchIncr(next File) {
 	if a.file != nil {
-		job := &syncedJob{} // it adds nothing to the fsyncs before it
+		job := &fsyncJob{} // it adds nothing to the fsyncs before it
 		if next != nil && a.unsynced() {
 			job = a.beginSync()
 		}
-		a.syncBehind(a.file, job, true)
+		a.syncInBackground(a.file, job, true)
 	}
 	a.file, a.written, a.synced, a.db = next, 0, 0, -1
 	if next == nil {
@@ -90,27 +90,27 @@ func (a *AOF) tempIncr() string { return "temp-" + a.Config.FileName + ".incr" }
 type Rewrite struct {
 	RDB bool // the base is an RDB file, not commands
 
-	fs    FS
-	temp  string
-	every int   // bytes between two fsyncs, 0 for a single one at the end
-	time  int64 // of the annotation, in seconds; 0 for none
+	fs         FS
+	temp       string
+	fsyncEvery int   // bytes between two fsyncs, 0 for a single one at the end
+	time       int64 // of the annotation, in seconds; 0 for none
 }
 
-// steadily is the number of bytes after which aof-rewrite-incremental-fsync syncs the new base.
-const steadily = 4 << 20
+// fsyncEveryBytes is the number of bytes after which aof-rewrite-incremental-fsync syncs the new base.
+const fsyncEveryBytes = 4 << 20
 
 // BeginRewrite prepares the log for a new base: from now on, changes go into a new increment. The caller must take the snapshot in the same
 // hold of the lock, write it with Create, and then call EndRewrite.
 func (a *AOF) BeginRewrite() (*Rewrite, error) {
 	if err := a.beginIncr(); err != nil {
-		a.failed, a.retry = true, a.host.Now().Unix()+1
+		a.failed, a.retryAt = true, a.host.Now().Unix()+1
 		a.host.Warnf("%v", err)
 		return nil, err
 	}
 	a.count++
 	r := &Rewrite{RDB: a.Config.RDB, fs: a.fs, temp: filepath.Join(a.Config.Dir, fmt.Sprintf("temp-rewriteaof-bg-%d.%d.aof", os.Getpid(), a.count))}
 	if a.Config.Steady {
-		r.every = steadily
+		r.fsyncEvery = fsyncEveryBytes
 	}
 	a.current, a.scheduled, a.began = r, false, a.host.Now()
 	if a.Config.Times && !r.RDB {
@@ -123,9 +123,9 @@ func (a *AOF) BeginRewrite() (*Rewrite, error) {
 // Create writes the base. It must be called without the lock.
 func (r *Rewrite) Create(write func(io.Writer) error) error {
 	if r.time > 0 {
-		write = stamped(r.time, write)
+		write = withTimestamp(r.time, write)
 	}
-	return createSteady(r.fs, r.temp, write, r.every)
+	return createWithPeriodicSync(r.fs, r.temp, write, r.fsyncEvery)
 }
 
 func (a *AOF) beginIncr() error {
@@ -139,7 +139,7 @@ func (a *AOF) beginIncr() error {
 			return err
 		}
 		a.host.Noticef("Creating AOF incr file %s on background rewrite", a.tempIncr())
-		a.detach(f)
+		a.switchIncr(f)
 		a.durable = durability{offset: a.host.Offset()} // that of the base; an earlier log may belong to another history
 	case aofOn:
 		if err := a.flush(true); err != nil {
@@ -159,7 +159,7 @@ func (a *AOF) beginIncr() error {
 			f.Close()
 			return err
 		}
-		a.detach(f)
+		a.switchIncr(f)
 	}
 	return nil
 }
@@ -180,7 +180,7 @@ func (a *AOF) EndRewrite(r *Rewrite, cause error) {
 		a.host.Warnf("Background AOF rewrite terminated with error")
 	} else {
 		a.host.Noticef("Background AOF rewrite terminated with success")
-		cause = a.adoptBase(r)
+		cause = a.installBase(r)
 	}
 	if cause != nil {
 		a.host.Warnf("%v", cause)
@@ -209,42 +209,42 @@ func (a *AOF) dropTempIncr() {
 	if a.state != aofWait {
 		return
 	}
-	a.closeIfStrict()
-	a.detach(nil)
+	a.closeBeforeRename()
+	a.switchIncr(nil)
 	_ = a.fs.Remove(a.path(a.tempIncr()))
 	a.scheduled = true
 }
 
-// closeIfStrict closes the increment on systems that can't rename or remove an open file.
-func (a *AOF) closeIfStrict() {
+// closeBeforeRename closes the increment on systems that can't rename or remove an open file.
+func (a *AOF) closeBeforeRename() {
 	if files.Strict() {
 		a.syncing.Wait()
 		a.Close()
 	}
 }
 
-// placeIncr gives the increment of a first rewrite its final name. Appending continues in the same file.
-func (a *AOF) placeIncr(name string) (err error) {
-	a.closeIfStrict()
-	if err := a.place(a.path(a.tempIncr()), name, "incr"); err != nil || a.file != nil {
+// renameIncr gives the increment of a first rewrite its final name. Appending continues in the same file.
+func (a *AOF) renameIncr(name string) (err error) {
+	a.closeBeforeRename()
+	if err := a.renameFile(a.path(a.tempIncr()), name, "incr"); err != nil || a.file != nil {
 		return err
 	}
 	a.file, err = a.openIncr(name, 0)
 	return err
 }
 
-// adoptBase makes the new file the base. The files that it replaces become history.
-func (a *AOF) adoptBase(r *Rewrite) error {
+// installBase makes the new file the base. The files that it replaces become history.
+func (a *AOF) installBase(r *Rewrite) error {
 	m := a.manifest.Clone()
 	base := m.AddBase(a.Config.FileName, r.RDB)
-	if err := a.place(r.temp, base.Name, "base"); err != nil {
+	if err := a.renameFile(r.temp, base.Name, "base"); err != nil {
 		return err
 	}
 	added := []string{base.Name}
 	if a.state == aofWait {
 		incr := m.AddIncr(a.Config.FileName)
 		added = append(added, incr.Name)
-		if err := a.placeIncr(incr.Name); err != nil {
+		if err := a.renameIncr(incr.Name); err != nil {
 			a.remove(added)
 			return err
 		}
@@ -254,7 +254,7 @@ func (a *AOF) adoptBase(r *Rewrite) error {
 	} else {
 		m.RetireIncr(0)
 	}
-	save := a.placeManifest
+	save := a.saveManifestNoDirSync
 	if a.state == aofWait {
 		save = a.saveManifest // there was no log yet that has the writes acknowledged from now on
 	}
@@ -275,14 +275,14 @@ func (a *AOF) adoptBase(r *Rewrite) error {
 // remove removes the files of a rewrite that could not be completed.
 func (a *AOF) remove(names []string) {
 	if a.state == aofWait {
-		a.closeIfStrict() // the increment is one of them
+		a.closeBeforeRename() // the increment is one of them
 	}
 	for _, name := range names {
 		_ = a.fs.Remove(a.path(name))
 	}
 }
 
-func (a *AOF) place(from, to, kind string) error {
+func (a *AOF) renameFile(from, to, kind string) error {
 	if err := a.fs.Rename(from, a.path(to)); err != nil {
 		return fmt.Errorf("Error trying to rename the temporary AOF %s file %s into %s: %w", kind, filepath.Base(from), to, Cause(err))
 	}
@@ -293,41 +293,41 @@ func (a *AOF) place(from, to, kind string) error {
 // RewriteDue reports whether it is time to rewrite the log: a rewrite is scheduled, or the log has grown since the last one by as much as
 // the directives say.
 func (a *AOF) RewriteDue() bool {
-	if a.host.Now().Unix() < a.retry {
+	if a.host.Now().Unix() < a.retryAt {
 		return false
 	}
 	if a.scheduled {
-		return !a.limited()
+		return !a.inBackoff()
 	}
 	c := &a.Config
 	if a.state != aofOn || c.Growth == 0 || a.size <= c.MinSize {
 		return false
 	}
 	growth := a.size*100/max(a.baseSize, 1) - 100
-	if growth < c.Growth || a.limited() {
+	if growth < c.Growth || a.inBackoff() {
 		return false
 	}
 	a.host.Noticef("Starting automatic rewriting of AOF on %d%% growth", growth)
 	return true
 }
 
-// limited reports whether rewrites have failed so often that the next one has to wait.
-func (a *AOF) limited() bool {
-	if a.failures < failuresAllowed {
-		a.pause, a.next = 0, 0
+// inBackoff reports whether rewrites have failed so often that the next one has to wait.
+func (a *AOF) inBackoff() bool {
+	if a.failures < failuresBeforeBackoff {
+		a.backoffMinutes, a.nextAllowedAt = 0, 0
 		return false
 	}
 	now := a.host.Now().Unix()
-	if a.next != 0 {
-		if now < a.next {
+	if a.nextAllowedAt != 0 {
+		if now < a.nextAllowedAt {
 			return true
 		}
-		a.next = 0
+		a.nextAllowedAt = 0
 		return false
 	}
-	a.pause = min(max(2*a.pause, 1), longestPause)
-	a.next = now + a.pause*60
-	a.host.Warnf("Background AOF rewrite has repeatedly failed and triggered the limit, will retry in %d minutes", a.pause)
+	a.backoffMinutes = min(max(2*a.backoffMinutes, 1), maxBackoffMinutes)
+	a.nextAllowedAt = now + a.backoffMinutes*60
+	a.host.Warnf("Background AOF rewrite has repeatedly failed and triggered the limit, will retry in %d minutes", a.backoffMinutes)
 	return true
 }
 

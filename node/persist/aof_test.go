@@ -326,7 +326,7 @@ func TestAbortedRewrite(t *testing.T) {
 func TestRewritesThatFail(t *testing.T) {
 	a, h, _ := openLog(t, AOFConfig{Fsync: Never, Growth: 1, MinSize: 1})
 	set(t, a)
-	for range failuresAllowed {
+	for range failuresBeforeBackoff {
 		if !a.RewriteDue() {
 			t.Fatal("not due")
 		}

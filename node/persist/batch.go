@@ -26,21 +26,23 @@ type item struct {
 // The most that is taken out of the keyspace in one hold of the lock, unless a single value is larger. No client then waits for longer than
 // a fraction of a millisecond.
 const (
-	sliceKeys  = 256
-	sliceBytes = 32 << 10
+	snapshotBatchKeys  = 256
+	snapshotBatchBytes = 32 << 10
 )
 
-func (b *batch) full() bool { return len(b.items) >= sliceKeys || len(b.raw) >= sliceBytes }
+func (b *batch) full() bool {
+	return len(b.items) >= snapshotBatchKeys || len(b.raw) >= snapshotBatchBytes
+}
 
 // database writes which database the following keys belong to. sizes says how many keys a new database has, nil for one that was written
 // before.
-func (b *batch) database(f form, db int, sizes *[2]int) {
+func (b *batch) database(f snapshotFormat, db int, sizes *[2]int) {
 	b.raw = f.selectDB(b.raw, db, sizes)
 	b.items = append(b.items, item{rawEnd: len(b.raw)})
 }
 
 // add adds a key. loans is nil if the batch will be written before anything changes.
-func (b *batch) add(f form, loans *store.Loans, meta rdb.Meta, key string, o *store.Object) {
+func (b *batch) add(f snapshotFormat, loans *store.Loans, meta rdb.Meta, key string, o *store.Object) {
 	if text, ok := o.Lend(); ok {
 		b.items = append(b.items, item{meta: meta, key: key, text: text})
 		return
@@ -68,15 +70,15 @@ func (b *batch) prefetch() {
 	runtime.KeepAlive(read)
 }
 
-// keysPerTurn is how many keys are written before other threads may run. Writing them takes about 10 µs.
-const keysPerTurn = 32
+// keysPerYield is how many keys are written before other threads may run. Writing them takes about 10 µs.
+const keysPerYield = 32
 
 // write writes the batch, and calls next often. It needs no lock.
-func (b *batch) write(f form, next func()) error {
+func (b *batch) write(f snapshotFormat, next func()) error {
 	b.prefetch()
 	at := 0
 	for i := range b.items {
-		if i%keysPerTurn == keysPerTurn-1 {
+		if i%keysPerYield == keysPerYield-1 {
 			next()
 		}
 		it := &b.items[i]
@@ -97,17 +99,17 @@ func (b *batch) write(f form, next func()) error {
 	return nil
 }
 
-// sliceMost is the size up to which a buffer is kept for the next batch.
-const sliceMost = 1 << 20
+// maxRetainedBatch is the size up to which a buffer is kept for the next batch.
+const maxRetainedBatch = 1 << 20
 
 // reset empties the batch for reuse, and drops its references to values.
 func (b *batch) reset() {
 	clear(b.items)
 	b.items, b.raw = b.items[:0], b.raw[:0]
-	if cap(b.items) > 4*sliceKeys {
+	if cap(b.items) > 4*snapshotBatchKeys {
 		b.items = nil
 	}
-	if cap(b.raw) > sliceMost {
+	if cap(b.raw) > maxRetainedBatch {
 		b.raw = nil
 	}
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // readBatch decodes an encoded batch to "db/key=value", in its order.
-func readBatch(t *testing.T, b *batch, f form) (got []string) {
+func readBatch(t *testing.T, b *batch, f snapshotFormat) (got []string) {
 	t.Helper()
 	var file bytes.Buffer
 	if err := f.begin(&file); err != nil {
@@ -41,8 +41,8 @@ func readBatch(t *testing.T, b *batch, f form) (got []string) {
 	return got
 }
 
-func testForm() form {
-	return &rdbForm{options: rdb.Options{Compress: true, Checksum: true}, own: rdb.NewSerializer(true)}
+func testForm() snapshotFormat {
+	return &rdbFormat{options: rdb.Options{Compress: true, Checksum: true}, lockedSerializer: rdb.NewSerializer(true)}
 }
 
 // TestSnapshotBatch changes values after they were taken and before they are encoded.
@@ -123,14 +123,14 @@ func BenchmarkSnapshotBatch(b *testing.B) {
 	}
 	take := func(batch *batch, at int) {
 		batch.reset()
-		for i := range sliceKeys {
+		for i := range snapshotBatchKeys {
 			at := (at + i) % len(objects)
 			batch.add(f, new(store.Loans), rdb.Meta{}, keys[at], &objects[at])
 		}
 	}
 	b.Run("take", func(b *testing.B) {
 		var batch batch
-		for at := 0; b.Loop(); at += sliceKeys {
+		for at := 0; b.Loop(); at += snapshotBatchKeys {
 			take(&batch, at)
 		}
 	})

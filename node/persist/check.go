@@ -23,7 +23,7 @@ type Check struct {
 // ErrUnfit wraps the reason why a received RDB file cannot be loaded.
 var ErrUnfit = errors.New("the RDB received cannot be loaded")
 
-var errBehindEnd = errors.New("more bytes follow behind its end")
+var errTrailingBytes = errors.New("more bytes follow behind its end")
 
 // NewCheck begins a check. The caller must call End.
 func NewCheck(h rdb.Handler) *Check {
@@ -31,13 +31,13 @@ func NewCheck(h rdb.Handler) *Check {
 	c := &Check{w, make(chan error, 1)}
 	go func() {
 		src := bufio.NewReaderSize(r, 64<<10)
-		err := caught(func() error {
+		err := catchPanic(func() error {
 			_, err := rdb.Decode(src, h)
 			return err
 		})
 		if err == nil {
 			if _, more := src.Peek(1); more == nil {
-				err = errBehindEnd
+				err = errTrailingBytes
 			}
 		}
 		if _, panicked := err.(*Panic); err != nil && !panicked {

@@ -8,16 +8,16 @@ type commandBatch struct {
 	err error
 }
 
-// commandsAhead reads an append-only file on its own goroutine.
-type commandsAhead struct {
+// commandPrefetcher reads an append-only file on its own goroutine.
+type commandPrefetcher struct {
 	full, empty chan *commandBatch
 	quit        chan struct{}
 }
 
 // readCommands starts reading. Batches come out of full, and the caller puts them back into empty. The caller must call stop in the end.
-func readCommands(r *aof.Reader) *commandsAhead {
-	a := &commandsAhead{full: make(chan *commandBatch, batchesOut), empty: make(chan *commandBatch, batchesOut), quit: make(chan struct{})}
-	for range batchesOut {
+func readCommands(r *aof.Reader) *commandPrefetcher {
+	a := &commandPrefetcher{full: make(chan *commandBatch, maxBatchesInFlight), empty: make(chan *commandBatch, maxBatchesInFlight), quit: make(chan struct{})}
+	for range maxBatchesInFlight {
 		a.empty <- new(commandBatch)
 	}
 	go func() {
@@ -25,7 +25,7 @@ func readCommands(r *aof.Reader) *commandsAhead {
 		for {
 			select {
 			case b := <-a.empty:
-				b.err = caught(func() error { return r.Read(&b.Batch) })
+				b.err = catchPanic(func() error { return r.Read(&b.Batch) })
 				a.full <- b // there is room for all of them
 				if b.err != nil {
 					return
@@ -39,7 +39,7 @@ func readCommands(r *aof.Reader) *commandsAhead {
 }
 
 // stop ends reading. It returns when nothing reads the file any more.
-func (a *commandsAhead) stop() {
+func (a *commandPrefetcher) stop() {
 	close(a.quit)
 	for range a.full {
 	}

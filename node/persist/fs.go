@@ -66,13 +66,13 @@ func (f osFile) Sync() error {
 	return datasync(f.File)
 }
 
-// steadyWriter writes to a file and syncs it after every so many bytes, never if every is 0.
-type steadyWriter struct {
+// syncingWriter writes to a file and syncs it after every so many bytes, never if every is 0.
+type syncingWriter struct {
 	f           File
 	every, left int
 }
 
-func (w *steadyWriter) Write(p []byte) (int, error) {
+func (w *syncingWriter) Write(p []byte) (int, error) {
 	n, err := w.f.Write(p)
 	if w.left += n; err == nil && w.every > 0 && w.left >= w.every {
 		w.left = 0
@@ -111,16 +111,16 @@ func readFile(fsys FS, name string) ([]byte, error) {
 
 // create creates a file, calls write to fill it, and syncs it to disk. If any of this fails, create removes the file.
 func create(fsys FS, name string, write func(io.Writer) error) error {
-	return createSteady(fsys, name, write, 0)
+	return createWithPeriodicSync(fsys, name, write, 0)
 }
 
-// createSteady is create with an fsync after every so many bytes: a single one for a large file would delay the fsyncs of other files.
-func createSteady(fsys FS, name string, write func(io.Writer) error, every int) error {
+// createWithPeriodicSync is create with an fsync after every so many bytes: a single one for a large file would delay the fsyncs of other files.
+func createWithPeriodicSync(fsys FS, name string, write func(io.Writer) error, every int) error {
 	f, err := fsys.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o644)
 	if err != nil {
 		return fmt.Errorf("opening the temporary file: %w", err)
 	}
-	err = write(&steadyWriter{f: f, every: every})
+	err = write(&syncingWriter{f: f, every: every})
 	if err == nil {
 		err = f.Sync()
 	}

@@ -218,13 +218,13 @@ func TestSnapshotOfLargeValues(t *testing.T) {
 
 // heldForm counts the bytes that are serialised under the lock.
 type heldForm struct {
-	form
+	snapshotFormat
 	bytes int
 }
 
 func (f *heldForm) entry(dst []byte, meta rdb.Meta, key string, o *store.Object) []byte {
 	before := len(dst)
-	dst = f.form.entry(dst, meta, key, o)
+	dst = f.snapshotFormat.entry(dst, meta, key, o)
 	f.bytes += len(dst) - before
 	return dst
 }
@@ -248,8 +248,8 @@ func TestLittleIsSerialisedUnderTheLock(t *testing.T) {
 			leaves:  func() { worst = max(worst, held.bytes) },
 		}
 		snap := BeginSnapshot(gate, ks, time.Time{}, SnapshotConfig{Purpose: ForBgsave, Commands: commands})
-		held.form = snap.form
-		snap.form = held
+		held.snapshotFormat = snap.format
+		snap.format = held
 		if err := snap.Encode(io.Discard); err != nil {
 			t.Fatal(err)
 		}

@@ -39,9 +39,9 @@ type Load struct {
 	Aux         map[string]string // facts at the head of an RDB file
 	Expired     []Key             // left out because they had expired
 
-	inside bool  // Load has the lock
-	before int64 // bytes of the files before this one
-	pace   Pace  // as of the last hold of the lock
+	locked        bool  // Load has the lock
+	previousBytes int64 // bytes of the files before this one
+	pace          Pace  // as of the last hold of the lock
 }
 
 // Pace says how slowly a file is loaded, and how often clients are answered meanwhile.
@@ -62,7 +62,7 @@ var ErrDuplicate = errors.New("duplicated key found in RDB file")
 // RDB loads an RDB file. The caller must hold the lock. RDB returns with the lock held, so that the caller can finish in the same hold as
 // the last key. Only with ErrAborted does it return without the lock.
 func (l *Load) RDB(r io.Reader) error {
-	l.inside = true
+	l.locked = true
 	if l.Aux == nil {
 		l.Aux = map[string]string{}
 	}
@@ -81,7 +81,7 @@ func (l *Load) RDB(r io.Reader) error {
 		if !l.enter(len(b.names)) {
 			return ErrAborted
 		}
-		err := l.batch(b)
+		err := l.storeBatch(b)
 		if err == nil {
 			err = rethrow(b.err)
 		}
@@ -99,7 +99,7 @@ func (l *Load) RDB(r io.Reader) error {
 // Commands passes the commands of an append-only file to run, which is called under the lock. Callers must hold the lock as for RDB. The
 // error is io.EOF when all is well.
 func (l *Load) Commands(r *aof.Reader, run func(*aof.Batch) error) error {
-	l.inside = true
+	l.locked = true
 	a := readCommands(r)
 	defer a.stop()
 	for {
@@ -110,9 +110,9 @@ func (l *Load) Commands(r *aof.Reader, run func(*aof.Batch) error) error {
 		if err := run(&b.Batch); err != nil {
 			return err
 		}
-		l.Done = l.before + b.End
+		l.Done = l.previousBytes + b.End
 		if b.err != nil {
-			l.fit()
+			l.shrinkToFit()
 			return rethrow(b.err)
 		}
 		if err := l.Context.Err(); err != nil {
@@ -124,7 +124,7 @@ func (l *Load) Commands(r *aof.Reader, run func(*aof.Batch) error) error {
 }
 
 // NextFile must be called between two files, so that Done counts both.
-func (l *Load) NextFile() { l.before = l.Done }
+func (l *Load) NextFile() { l.previousBytes = l.Done }
 
 // enter takes the lock to store so many keys or commands, after the delay that key-load-delay asks for. The directive exists to make a load
 // last long enough to watch, so clients get in during the delay, however little is loaded.
@@ -133,16 +133,16 @@ func (l *Load) enter(keys int) bool {
 		return true
 	}
 	if delay := keyDelay(keys, l.pace.KeyDelay); delay > 0 {
-		if l.inside {
-			l.inside = false
+		if l.locked {
+			l.locked = false
 			l.Gate.Leave()
 		}
 		l.Gate.Wait(delay, l.Context.Done())
 	}
-	if !l.inside {
-		l.inside = l.Gate.Enter()
+	if !l.locked {
+		l.locked = l.Gate.Enter()
 	}
-	return l.inside
+	return l.locked
 }
 
 // leave lets clients in for a moment, unless the load has only just begun.
@@ -156,7 +156,7 @@ func (l *Load) leave() {
 	if l.Done < l.pace.Interval {
 		return
 	}
-	l.inside = false
+	l.locked = false
 	l.Gate.Leave()
 	if l.Pulse != nil {
 		l.Pulse()
@@ -164,12 +164,12 @@ func (l *Load) leave() {
 	runtime.Gosched()
 }
 
-// leastEntry is about the smallest size of a key and its value in a file.
-const leastEntry = 8
+// minEntryBytes is about the smallest size of a key and its value in a file.
+const minEntryBytes = 8
 
-// batch stores a batch.
-func (l *Load) batch(b *loadBatch) error {
-	for _, f := range b.facts {
+// storeBatch stores a batch.
+func (l *Load) storeBatch(b *loadBatch) error {
+	for _, f := range b.auxFields {
 		l.Aux[f[0]] = f[1]
 		if f[0] == "used-mem" {
 			l.UsedMemory, _ = strconv.ParseInt(f[1], 10, 64)
@@ -184,36 +184,36 @@ func (l *Load) batch(b *loadBatch) error {
 		}
 	}
 	db := l.Keyspace.DB(b.db)
-	if b.sized {
-		most := uint64(l.Total / leastEntry) // trust the numbers only as far as so many keys fit into the file
+	if b.hasSizeHint {
+		most := uint64(l.Total / minEntryBytes) // trust the numbers only as far as so many keys fit into the file
 		db.Expect(int(min(b.keys, most)), int(min(b.expires, most)))
 	}
 	for i := range b.names {
 		if i%store.PrefetchKeys == 0 {
 			db.Prefetch(b.names[i:])
 		}
-		if err := l.key(db, b.names[i], &b.values[i]); err != nil {
+		if err := l.storeKey(db, b.names[i], &b.values[i]); err != nil {
 			return err
 		}
 	}
 	if b.last {
-		l.fit()
+		l.shrinkToFit()
 	}
 	if b.read > 0 {
-		l.Done = l.before + b.read
+		l.Done = l.previousBytes + b.read
 	}
 	return nil
 }
 
-// fit frees the space that was reserved for more keys than the file had.
-func (l *Load) fit() {
+// shrinkToFit frees the space that was reserved for more keys than the file had.
+func (l *Load) shrinkToFit() {
 	for i := range l.Keyspace.Databases() {
 		l.Keyspace.DB(i).Fit()
 	}
 }
 
-// key stores one key, or leaves it out if it has expired.
-func (l *Load) key(db *store.DB, key string, v *loadedValue) error {
+// storeKey stores one key, or leaves it out if it has expired.
+func (l *Load) storeKey(db *store.DB, key string, v *loadedValue) error {
 	meta := &v.meta
 	if meta.HasExpire && meta.ExpireMS < l.Keyspace.Now && !l.KeepExpired {
 		l.Expired = append(l.Expired, Key{db.ID, key})

@@ -16,16 +16,16 @@ import (
 // Memory is an FS that keeps files in memory and can crash. It stops at a chosen byte: everything before it is written, nothing after it.
 // Restart returns what the machine finds when it starts again.
 type Memory struct {
-	mu      sync.Mutex
-	names   map[string]*content
-	kept    map[string]*content // names that are on the disk for certain
-	changes []nameChange        // since kept was set
-	left    int64               // steps until the stop, -1 for never
-	fault   error               // returned by every write, nil when all is well
+	mu           sync.Mutex
+	names        map[string]*inode
+	durableNames map[string]*inode // names that are on the disk for certain
+	changes      []nameChange      // since kept was set
+	stepsLeft    int64             // steps until the stop, -1 for never
+	fault        error             // returned by every write, nil when all is well
 }
 
-// content is a file or a directory. A directory never has data.
-type content struct {
+// inode is a file or a directory. A directory never has data.
+type inode struct {
 	dir    bool
 	data   []byte
 	synced []byte
@@ -34,7 +34,7 @@ type content struct {
 // nameChange adds or removes the name of a content, or does both to rename it.
 type nameChange struct {
 	remove, add string
-	c           *content
+	c           *inode
 }
 
 // ErrStopped is returned by every change after the stop.
@@ -42,15 +42,15 @@ var ErrStopped = errors.New("the machine has stopped")
 
 // NewMemory returns a file system in which the folder dir exists.
 func NewMemory(dir string) *Memory {
-	root := &content{dir: true}
-	return &Memory{names: map[string]*content{dir: root}, kept: map[string]*content{dir: root}, left: -1}
+	root := &inode{dir: true}
+	return &Memory{names: map[string]*inode{dir: root}, durableNames: map[string]*inode{dir: root}, stepsLeft: -1}
 }
 
 // StopAfter stops the machine after so many steps. Each byte written is a step, and so is each other change.
 func (m *Memory) StopAfter(steps int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.left = steps
+	m.stepsLeft = steps
 }
 
 // Fail makes every write fail, as on a full disk, until it is called with nil.
@@ -64,7 +64,7 @@ func (m *Memory) Fail(err error) {
 func (m *Memory) Stopped() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.left == 0
+	return m.stepsLeft == 0
 }
 
 // Restart returns the files that are left after the stop. A killed process, for which r is nil, leaves everything that it had written. A
@@ -72,10 +72,10 @@ func (m *Memory) Stopped() bool {
 func (m *Memory) Restart(r *rand.Rand) *Memory {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	next := &Memory{names: map[string]*content{}, left: -1}
+	next := &Memory{names: map[string]*inode{}, stepsLeft: -1}
 	names := m.names
 	if r != nil {
-		names = maps.Clone(m.kept)
+		names = maps.Clone(m.durableNames)
 		for _, c := range m.changes[:r.IntN(len(m.changes)+1)] {
 			c.apply(names)
 		}
@@ -83,16 +83,16 @@ func (m *Memory) Restart(r *rand.Rand) *Memory {
 	for name, c := range names {
 		data := c.data
 		if r != nil {
-			data = c.survivors(r)
+			data = c.afterPowerFailure(r)
 		}
-		next.names[name] = &content{dir: c.dir, data: append([]byte(nil), data...), synced: append([]byte(nil), data...)}
+		next.names[name] = &inode{dir: c.dir, data: append([]byte(nil), data...), synced: append([]byte(nil), data...)}
 	}
-	next.kept = maps.Clone(next.names)
+	next.durableNames = maps.Clone(next.names)
 	return next
 }
 
-// survivors returns what a power failure leaves of a file: at least what was synced, unless the file was truncated since.
-func (c *content) survivors(r *rand.Rand) []byte {
+// afterPowerFailure returns what a power failure leaves of a file: at least what was synced, unless the file was truncated since.
+func (c *inode) afterPowerFailure(r *rand.Rand) []byte {
 	if len(c.data) < len(c.synced) {
 		if r.IntN(2) == 0 {
 			return c.synced
@@ -102,7 +102,7 @@ func (c *content) survivors(r *rand.Rand) []byte {
 	return c.data[:len(c.synced)+r.IntN(len(c.data)-len(c.synced)+1)]
 }
 
-func (c nameChange) apply(names map[string]*content) {
+func (c nameChange) apply(names map[string]*inode) {
 	delete(names, c.remove)
 	if c.add != "" {
 		names[c.add] = c.c
@@ -111,11 +111,11 @@ func (c nameChange) apply(names map[string]*content) {
 
 // step takes up to n steps and returns how many it took.
 func (m *Memory) step(n int64) (done int64, err error) {
-	if m.left >= 0 && n > m.left {
-		n, err = m.left, ErrStopped
+	if m.stepsLeft >= 0 && n > m.stepsLeft {
+		n, err = m.stepsLeft, ErrStopped
 	}
-	if m.left >= 0 {
-		m.left -= n
+	if m.stepsLeft >= 0 {
+		m.stepsLeft -= n
 	}
 	return n, err
 }
@@ -139,7 +139,7 @@ func (m *Memory) OpenFile(name string, flag int, _ fs.FileMode) (File, error) {
 		if parent := m.names[filepath.Dir(name)]; flag&os.O_CREATE == 0 || parent == nil {
 			return nil, &fs.PathError{Op: "open", Path: name, Err: syscall.ENOENT}
 		}
-		c = &content{}
+		c = &inode{}
 		if err := m.change(nameChange{add: name, c: c}); err != nil {
 			return nil, err
 		}
@@ -196,7 +196,7 @@ func (m *Memory) Mkdir(name string, _ fs.FileMode) error {
 	if m.names[name] != nil {
 		return &fs.PathError{Op: "mkdir", Path: name, Err: syscall.EEXIST}
 	}
-	return m.change(nameChange{add: name, c: &content{dir: true}})
+	return m.change(nameChange{add: name, c: &inode{dir: true}})
 }
 
 // SyncDir makes all changes of names so far survive a power failure, in every directory, as a journal does.
@@ -206,13 +206,13 @@ func (m *Memory) SyncDir(string) error {
 	if _, err := m.step(1); err != nil {
 		return err
 	}
-	m.kept, m.changes = maps.Clone(m.names), nil
+	m.durableNames, m.changes = maps.Clone(m.names), nil
 	return nil
 }
 
 type memoryFile struct {
 	m   *Memory
-	c   *content
+	c   *inode
 	pos int
 }
 

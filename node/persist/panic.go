@@ -11,8 +11,8 @@ type Panic struct {
 
 func (p *Panic) Error() string { return "a panic while reading ahead" }
 
-// caught calls f. If f panics, it returns the panic as a *Panic.
-func caught(f func() error) (err error) {
+// catchPanic calls f. If f panics, it returns the panic as a *Panic.
+func catchPanic(f func() error) (err error) {
 	defer func() {
 		if wrong := recover(); wrong != nil {
 			err = &Panic{wrong, string(debug.Stack())}

@@ -6,15 +6,15 @@ import (
 	"unsafe"
 )
 
-// quickFile is a file whose writes bypass Go's scheduler. The log is written between the commands of a batch and their replies, when
+// rawFile is a file whose writes bypass Go's scheduler. The log is written between the commands of a batch and their replies, when
 // nothing else in the node can run. If the scheduler gave the processor away for these few microseconds, clients would wait for it.
-type quickFile struct {
+type rawFile struct {
 	osFile
 	fd uintptr
 }
 
-// quick returns f with quick writes, or f itself if it is not a file of the operating system.
-func quick(f File) File {
+// withRawWrites returns f with quick writes, or f itself if it is not a file of the operating system.
+func withRawWrites(f File) File {
 	own, ok := f.(osFile)
 	if !ok {
 		return f
@@ -23,14 +23,14 @@ func quick(f File) File {
 	if err != nil {
 		return f
 	}
-	q := quickFile{osFile: own}
+	q := rawFile{osFile: own}
 	if conn.Control(func(fd uintptr) { q.fd = fd }) != nil {
 		return f
 	}
 	return q
 }
 
-func (f quickFile) Write(p []byte) (written int, err error) {
+func (f rawFile) Write(p []byte) (written int, err error) {
 	for written < len(p) {
 		rest := p[written:]
 		n, _, errno := syscall.RawSyscall(syscall.SYS_WRITE, f.fd, uintptr(unsafe.Pointer(&rest[0])), uintptr(len(rest)))

@@ -13,8 +13,8 @@ type Quota struct {
 	Root string
 	Most int64
 
-	size atomic.Int64 // at the last measurement
-	more atomic.Int64 // written since then
+	size         atomic.Int64 // at the last measurement
+	writtenSince atomic.Int64 // written since then
 }
 
 // OpenFile implements FS.
@@ -33,9 +33,9 @@ type quotaFile struct {
 
 func (f quotaFile) Write(p []byte) (int, error) {
 	q := f.quota
-	if n := int64(len(p)); q.size.Load()+q.more.Add(n) > q.Most {
+	if n := int64(len(p)); q.size.Load()+q.writtenSince.Add(n) > q.Most {
 		q.size.Store(Held(q.Root))
-		q.more.Store(n)
+		q.writtenSince.Store(n)
 		if q.size.Load()+n > q.Most {
 			return 0, &fs.PathError{Op: "write", Path: q.Root, Err: syscall.ENOSPC}
 		}
@@ -43,8 +43,8 @@ func (f quotaFile) Write(p []byte) (int, error) {
 	return f.File.Write(p)
 }
 
-// leastFile is the space that a file takes on a disk, however short it is. Without it, any number of tiny files would fit.
-const leastFile = 4 << 10
+// minFileSize is the space that a file takes on a disk, however short it is. Without it, any number of tiny files would fit.
+const minFileSize = 4 << 10
 
 // Held returns about how many bytes the files in a directory and its subdirectories take.
 func Held(root string) (size int64) {
@@ -53,7 +53,7 @@ func Held(root string) (size int64) {
 			return nil
 		}
 		if info, err := e.Info(); err == nil && info.Mode().IsRegular() {
-			size += max(info.Size(), leastFile)
+			size += max(info.Size(), minFileSize)
 		}
 		return nil
 	})

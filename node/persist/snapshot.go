@@ -56,16 +56,16 @@ type Snapshot struct {
 	Began       time.Time
 	Keys, Total int64
 
-	gate  Gate
-	ks    *store.Keyspace
-	walk  *store.Walk
-	form  form
-	batch batch // taken out, but not handed to the writer yet
-	db    int
-	parts map[int][2]int // database → keys, keys with expiry
-	loans *store.Loans   // nil while the caller of EncodeLocked keeps the lock
-	abort bool
-	quit  chan struct{} // closed by Abort
+	gate    Gate
+	ks      *store.Keyspace
+	walk    *store.Walk
+	format  snapshotFormat
+	batch   batch // taken out, but not handed to the writer yet
+	db      int
+	dbSizes map[int][2]int // database → keys, keys with expiry
+	loans   *store.Loans   // nil while the caller of EncodeLocked keeps the lock
+	abort   bool
+	quit    chan struct{} // closed by Abort
 }
 
 // ErrAborted ends a snapshot or a load that nobody wants any more, because of SHUTDOWN, FLUSHALL or a killed node.
@@ -76,17 +76,17 @@ func BeginSnapshot(gate Gate, ks *store.Keyspace, now time.Time, c SnapshotConfi
 	if !c.Commands && c.RDB.Version < rdb.Version12 && ks.HasExpiringFields() {
 		c.RDB.Version = rdb.Version12
 	}
-	s := &Snapshot{SnapshotConfig: c, Began: now, gate: gate, ks: ks, db: -1, parts: map[int][2]int{}, loans: ks.Loans(), quit: make(chan struct{})}
+	s := &Snapshot{SnapshotConfig: c, Began: now, gate: gate, ks: ks, db: -1, dbSizes: map[int][2]int{}, loans: ks.Loans(), quit: make(chan struct{})}
 	if c.Commands {
-		s.form = &commandForm{libraries: c.Libraries}
+		s.format = &commandFormat{libraries: c.Libraries}
 	} else {
-		s.form = &rdbForm{options: c.RDB, aux: c.Aux, libraries: c.Libraries, own: rdb.NewSerializer(c.RDB.Compress)}
+		s.format = &rdbFormat{options: c.RDB, aux: c.Aux, libraries: c.Libraries, lockedSerializer: rdb.NewSerializer(c.RDB.Compress)}
 	}
 	if s.walk = ks.BeginWalk(s.emit); s.walk == nil {
 		return nil
 	}
 	for _, p := range s.walk.Parts() {
-		s.parts[p[0]] = [2]int{p[1], p[2]}
+		s.dbSizes[p[0]] = [2]int{p[1], p[2]}
 		s.Total += int64(p[1])
 	}
 	return s
@@ -96,11 +96,11 @@ func BeginSnapshot(gate Gate, ks *store.Keyspace, now time.Time, c SnapshotConfi
 func (s *Snapshot) emit(k store.Saved) {
 	if k.DB != s.db {
 		s.db = k.DB
-		if sizes, first := s.parts[k.DB]; first {
-			s.batch.database(s.form, k.DB, &sizes)
-			delete(s.parts, k.DB)
+		if sizes, first := s.dbSizes[k.DB]; first {
+			s.batch.database(s.format, k.DB, &sizes)
+			delete(s.dbSizes, k.DB)
 		} else {
-			s.batch.database(s.form, k.DB, nil)
+			s.batch.database(s.format, k.DB, nil)
 		}
 	}
 	meta := rdb.Meta{}
@@ -113,7 +113,7 @@ func (s *Snapshot) emit(k store.Saved) {
 	case s.Idle:
 		meta.HasIdle, meta.Idle = true, uint64(s.ks.Idle(k.Object))
 	}
-	s.batch.add(s.form, s.loans, meta, k.Key, k.Object)
+	s.batch.add(s.format, s.loans, meta, k.Key, k.Object)
 	s.Keys++
 }
 
@@ -134,7 +134,7 @@ func (s *Snapshot) Encode(w io.Writer) error {
 	defer runtime.UnlockOSThread()
 	turns := thread.TakeTurns()
 	defer turns.End()
-	if err := s.form.begin(polite{w, turns}); err != nil {
+	if err := s.format.begin(yieldingWriter{w, turns}); err != nil {
 		return err
 	}
 	if !s.gate.Enter() {
@@ -142,12 +142,12 @@ func (s *Snapshot) Encode(w io.Writer) error {
 	}
 	s.ks.Borrow()
 	s.gate.Leave()
-	defer s.giveBack()
+	defer s.returnLoans()
 	var taken batch
 	for done := false; !done; {
 		taken.reset()
 		aborted := false
-		there := s.inside(func() {
+		there := s.withLock(func() {
 			if aborted = s.abort; aborted {
 				return
 			}
@@ -159,14 +159,14 @@ func (s *Snapshot) Encode(w io.Writer) error {
 		if !there || aborted {
 			return ErrAborted
 		}
-		if err := taken.write(s.form, turns.Next); err != nil {
+		if err := taken.write(s.format, turns.Next); err != nil {
 			return err
 		}
 		if delay := keyDelay(len(taken.items), s.KeyDelay); delay > 0 {
 			s.gate.Wait(delay, s.quit)
 		}
 	}
-	return s.form.end()
+	return s.format.end()
 }
 
 // delegator is a Gate that can let another thread run a function inside: see host.Host.Delegate.
@@ -174,8 +174,8 @@ type delegator interface {
 	Delegate(fn, yield func()) bool
 }
 
-// inside runs fn under the lock. It returns false when the node has ended.
-func (s *Snapshot) inside(fn func()) bool {
+// withLock runs fn under the lock. It returns false when the node has ended.
+func (s *Snapshot) withLock(fn func()) bool {
 	if d, ok := s.gate.(delegator); ok {
 		return d.Delegate(fn, thread.Yield)
 	}
@@ -187,19 +187,19 @@ func (s *Snapshot) inside(fn func()) bool {
 	return true
 }
 
-// polite lets other threads run after each write. A large value takes many writes, without the lock and without any other break.
-type polite struct {
+// yieldingWriter lets other threads run after each write. A large value takes many writes, without the lock and without any other break.
+type yieldingWriter struct {
 	io.Writer
 	turns *thread.Turns
 }
 
-func (w polite) Write(p []byte) (int, error) {
+func (w yieldingWriter) Write(p []byte) (int, error) {
 	n, err := w.Writer.Write(p)
 	w.turns.Next()
 	return n, err
 }
 
-func (s *Snapshot) giveBack() {
+func (s *Snapshot) returnLoans() {
 	if s.gate.Enter() {
 		s.ks.GiveBack()
 		s.gate.Leave()
@@ -209,17 +209,17 @@ func (s *Snapshot) giveBack() {
 // EncodeLocked writes the whole snapshot to w while the caller holds the lock.
 func (s *Snapshot) EncodeLocked(w io.Writer) error {
 	s.loans = nil
-	if err := s.form.begin(w); err != nil {
+	if err := s.format.begin(w); err != nil {
 		return err
 	}
 	for done := false; !done; {
-		done = s.walk.Step(sliceKeys)
-		if err := s.batch.write(s.form, func() {}); err != nil {
+		done = s.walk.Step(snapshotBatchKeys)
+		if err := s.batch.write(s.format, func() {}); err != nil {
 			return err
 		}
 		s.batch.reset()
 	}
-	return s.form.end()
+	return s.format.end()
 }
 
 // Place calls rename, which gives the file its final name, unless the snapshot was aborted. Otherwise a file that is finished just after

@@ -6,4 +6,4 @@ import "os"
 
 func datasync(f *os.File) error { return f.Sync() }
 
-func quick(f File) File { return f }
+func withRawWrites(f File) File { return f }

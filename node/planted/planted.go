@@ -61,8 +61,8 @@ func (p Tests) Run(t *testing.T, bug string, args ...string) (passed bool, out s
 	return err == nil, string(text)
 }
 
-// chooser is added to each package that has bugs.
-const chooser = `package %s
+// bugSwitchSource is added to each package that has bugs.
+const bugSwitchSource = `package %s
 
 import "os"
 
@@ -94,9 +94,9 @@ func overlay(t *testing.T, dir string, bugs []Bug) string {
 		if strings.Count(text, bug.Right) != 1 {
 			t.Fatalf("%s does not have %q once", bug.File, bug.Right)
 		}
-		changed[name] = strings.Replace(text, bug.Right, bug.either(), 1)
+		changed[name] = strings.Replace(text, bug.Right, bug.switchedSource(), 1)
 		of := regexp.MustCompile(`(?m)^package (\w+)`).FindStringSubmatch(text)
-		changed[filepath.Join(filepath.Dir(name), "planted_bug.go")] = fmt.Sprintf(chooser, of[1])
+		changed[filepath.Join(filepath.Dir(name), "planted_bug.go")] = fmt.Sprintf(bugSwitchSource, of[1])
 	}
 	replace := map[string]string{}
 	for name, text := range changed {
@@ -112,8 +112,8 @@ func overlay(t *testing.T, dir string, bugs []Bug) string {
 	return name
 }
 
-// either returns the source text that does the right thing or the wrong one.
-func (b Bug) either() string {
+// switchedSource returns the source text that does the right thing or the wrong one.
+func (b Bug) switchedSource() string {
 	if b.Wrong == "" {
 		return fmt.Sprintf("if planted(%q, true, false) { %s }", b.Name, b.Right)
 	}

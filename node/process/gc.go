@@ -14,33 +14,33 @@ const (
 	gcMaxPercent = 400
 )
 
-// gcGiveBack is how many bytes must have become free for Tune to return them to the system immediately. The runtime alone would
+// gcReleaseThreshold is how many bytes must have become free for Tune to return them to the system immediately. The runtime alone would
 // take minutes.
-const gcGiveBack = 64 << 20
+const gcReleaseThreshold = 64 << 20
 
-// gcLeftBehind is how many times the garbage between two collections the heap must hold before Tune takes it for something that was
+// gcLeftoverFactor is how many times the garbage between two collections the heap must hold before Tune takes it for something that was
 // left behind.
-const gcLeftBehind = 2
+const gcLeftoverFactor = 2
 
 // Near maxmemory the headroom is smaller, because maxmemory is how much memory people have for the node. It is then a
 // sixteenth of the data, or the garbage of the last few seconds (gcTightTicks ticks of the cron) if that is more:
 // with less, collecting would take too much time.
 const (
-	gcTightShare = 16
-	gcTightTicks = 32
+	gcTightDivisor = 16
+	gcTightTicks   = 32
 )
 
 // GC adapts the garbage collector to the data that a node holds. Only a node that has the process to itself may use it, because the settings are
 // those of the whole process. The zero value is ready.
 type GC struct {
-	percent int
-	most    int64 // the highest use since memory was last returned to the system
+	percent  int
+	peakUsed int64 // the highest use since memory was last returned to the system
 
 	allocated, used int64 // bytes allocated ever, and bytes in use, at the last call of Tune
 	garbage         int64 // bytes of garbage made in the last calls
 
-	objects int64 // bytes in the heap that are not in use by the node, mostly garbage
-	usual   int64 // the lowest value of objects since memory was last returned
+	objects         int64 // bytes in the heap that are not in use by the node, mostly garbage
+	baselineObjects int64 // the lowest value of objects since memory was last returned
 }
 
 // Tune is called every 100 ms. used is how many bytes the node holds, and limit is maxmemory, 0 for none. Tune reports whether the caller should
@@ -50,36 +50,36 @@ func (g *GC) Tune(used, limit int64) (free bool) {
 	if used > 0 {
 		percent = int(min(max(gcHeadroom*100/used, gcMinPercent), gcMaxPercent))
 	}
-	g.watch(used)
+	g.measureGarbage(used)
 	if limit > 0 && used > 0 {
-		room := max(limit-used, 0) + max(used/gcTightShare, g.garbage)
+		room := max(limit-used, 0) + max(used/gcTightDivisor, g.garbage)
 		percent = int(min(int64(percent), room*100/used))
 	}
 	if old := g.percent; percent > old+max(old/8, 1) || percent < old-max(old/8, 1) { // each change stops the world for a moment
 		g.percent = percent
 		debug.SetGCPercent(percent)
 	}
-	g.most = max(g.most, used)
-	if g.most-used <= max(gcGiveBack, used/4) && !g.leftBehind() {
+	g.peakUsed = max(g.peakUsed, used)
+	if g.peakUsed-used <= max(gcReleaseThreshold, used/4) && !g.hasLeftovers() {
 		return false
 	}
-	g.most = used
+	g.peakUsed = used
 	return true
 }
 
-// leftBehind reports whether the heap holds far more than the data and the usual garbage, which is mostly what a
+// hasLeftovers reports whether the heap holds far more than the data and the usual garbage, which is mostly what a
 // script left.
-func (g *GC) leftBehind() bool {
+func (g *GC) hasLeftovers() bool {
 	garbage := max(gcHeadroom, g.used/100*int64(g.percent))
-	if g.usual = min(g.usual, g.objects); g.objects < g.usual+g.usual/2+gcLeftBehind*garbage {
+	if g.baselineObjects = min(g.baselineObjects, g.objects); g.objects < g.baselineObjects+g.baselineObjects/2+gcLeftoverFactor*garbage {
 		return false
 	}
-	g.usual = g.objects // so that the next tick does not report it again
+	g.baselineObjects = g.objects // so that the next tick does not report it again
 	return true
 }
 
-// watch measures the garbage: what was allocated and is no longer in use.
-func (g *GC) watch(used int64) {
+// measureGarbage measures the garbage: what was allocated and is no longer in use.
+func (g *GC) measureGarbage(used int64) {
 	sample := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}, {Name: "/memory/classes/heap/objects:bytes"}}
 	metrics.Read(sample)
 	allocated := int64(sample[0].Value.Uint64())

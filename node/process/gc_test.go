@@ -17,10 +17,10 @@ func TestLeftBehind(t *testing.T) {
 		{used: 4000 * mb, percent: 25, objects: 2500 * mb, want: true},
 	} {
 		g := GC{used: c.used, percent: c.percent, objects: c.objects}
-		if got := g.leftBehind(); got != c.want {
+		if got := g.hasLeftovers(); got != c.want {
 			t.Errorf("%d MB of data and %d MB more in the heap: %v, want %v", c.used/mb, c.objects/mb, got, c.want)
 		}
-		if g.leftBehind() {
+		if g.hasLeftovers() {
 			t.Error("the next look reports it again")
 		}
 	}

@@ -25,28 +25,28 @@ func ContainerMemory() int64 {
 // A container's limit also covers what Go does not count: the program's code, the kernel's buffers and a health check's process. An
 // eighth of the limit is left for these, within the bounds below, but never more than half.
 const (
-	reserveShare = 8
-	reserveLeast = 12 << 20
-	reserveMost  = 256 << 20
+	reserveDivisor = 8
+	minReserve     = 12 << 20
+	maxReserve     = 256 << 20
 )
 
 // withoutReserve returns how much of a container's limit Go may use.
 func withoutReserve(container int64) int64 {
-	return container - min(max(container/reserveShare, reserveLeast), reserveMost, container/2)
+	return container - min(max(container/reserveDivisor, minReserve), maxReserve, container/2)
 }
 
-// However near the limit is, there is room for this much garbage between two collections: a share of the live heap, or roomLeast bytes
+// However near the limit is, there is room for this much garbage between two collections: a share of the live heap, or minHeadroom bytes
 // if that is more. With less room, the collector would run all the time and free nothing.
 const (
-	roomShare = 16
-	roomLeast = 2 << 20
+	headroomDivisor = 16
+	minHeadroom     = 2 << 20
 )
 
 // limitStep is what the limit is rounded to, because each change stops the world for a moment.
 const limitStep = 256 << 10
 
-// lookAgain is how often the container's limit is read, because `docker update` and Kubernetes change it while the process runs.
-const lookAgain = 2 * time.Second
+// limitPollInterval is how often the container's limit is read, because `docker update` and Kubernetes change it while the process runs.
+const limitPollInterval = 2 * time.Second
 
 // Limit keeps the garbage collector within the memory that the process may use. Like GC, it changes settings of the whole process.
 type Limit struct {
@@ -75,16 +75,16 @@ func (l Limit) Bytes() int64 { return l.bytes }
 //
 // Keep acts after each collection and not on a timer, because a fast client fills a small container between two ticks of the cron.
 func (l Limit) Keep(ctx context.Context) {
-	ticker := time.NewTicker(lookAgain)
+	ticker := time.NewTicker(limitPollInterval)
 	defer ticker.Stop()
-	l.keep(ctx, ticker.C)
+	l.enforce(ctx, ticker.C)
 }
 
-func (l Limit) keep(ctx context.Context, ticks <-chan time.Time) {
+func (l Limit) enforce(ctx context.Context, ticks <-chan time.Time) {
 	set := debug.SetMemoryLimit(-1)
 	defer debug.SetMemoryLimit(set)
 	for collected := nextCollection(); ; {
-		if want := l.now(); want != set {
+		if want := l.current(); want != set {
 			debug.SetMemoryLimit(want)
 			set = want
 		}
@@ -101,8 +101,8 @@ func (l Limit) keep(ctx context.Context, ticks <-chan time.Time) {
 	}
 }
 
-// now returns the value for debug.SetMemoryLimit that suits the heap as it is.
-func (l Limit) now() int64 {
+// current returns the value for debug.SetMemoryLimit that suits the heap as it is.
+func (l Limit) current() int64 {
 	if l.bytes == 0 {
 		return math.MaxInt64
 	}
@@ -112,13 +112,13 @@ func (l Limit) now() int64 {
 	}
 	metrics.Read(s)
 	value := func(i int) int64 { return int64(s[i].Value.Uint64()) }
-	return l.suiting(value(0), value(1)-value(2)-value(3)-value(4))
+	return l.forLiveHeap(value(0), value(1)-value(2)-value(3)-value(4))
 }
 
-// suiting returns the limit for a live heap. overhead is the memory that holds no objects and that no collection frees: stacks, the
+// forLiveHeap returns the limit for a live heap. overhead is the memory that holds no objects and that no collection frees: stacks, the
 // runtime's tables and the gaps between objects.
-func (l Limit) suiting(live, overhead int64) int64 {
-	goal := live + max(live/roomShare, roomLeast)
+func (l Limit) forLiveHeap(live, overhead int64) int64 {
+	goal := live + max(live/headroomDivisor, minHeadroom)
 	least := overhead + goal + max(goal/32, 1<<20) // the runtime aims 3 % below its limit, and at least 1 MB
 	most := l.bytes
 	if l.container != nil {

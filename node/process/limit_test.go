@@ -50,7 +50,7 @@ func TestLimitSuitsTheHeap(t *testing.T) {
 		{"a heap near the limit", Limit{container, 520 * mb}, 512, 565},
 		{"a heap over the limit", Limit{nil, 112 * mb}, 512, 565},
 	} {
-		if got := c.limit.suiting(c.live*mb, 4*mb); got != c.want*mb {
+		if got := c.limit.forLiveHeap(c.live*mb, 4*mb); got != c.want*mb {
 			t.Errorf("%s: %.2f MB, want %d", c.name, float64(got)/mb, c.want)
 		}
 	}
@@ -63,7 +63,7 @@ func TestKeep(t *testing.T) {
 	limit, ticks := findLimit(false, container.Load), make(chan time.Time)
 	ctx, stop := context.WithCancel(t.Context())
 	var keeper sync.WaitGroup
-	keeper.Go(func() { limit.keep(ctx, ticks) })
+	keeper.Go(func() { limit.enforce(ctx, ticks) })
 	defer keeper.Wait()
 	defer stop()
 

@@ -12,7 +12,7 @@ const oomScoreFile = "/proc/self/oom_score_adj"
 // OOMScore changes how readily the system kills the process when memory runs out. It remembers the original score. The zero value is ready.
 type OOMScore struct {
 	changed bool
-	began   int
+	initial int
 }
 
 // Set applies oom-score-adj: "no" restores the original score, "relative" adds value to it, and "absolute" takes value itself.
@@ -25,12 +25,12 @@ func (s *OOMScore) Set(mode string, value int) error {
 		if err != nil {
 			return err
 		}
-		if s.began, err = strconv.Atoi(strings.TrimSpace(string(text))); err != nil {
+		if s.initial, err = strconv.Atoi(strings.TrimSpace(string(text))); err != nil {
 			return err
 		}
 	}
 	s.changed = mode != "no"
-	score := s.began
+	score := s.initial
 	switch mode {
 	case "no":
 		value = 0

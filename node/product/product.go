@@ -6,7 +6,7 @@ import "runtime/debug"
 // Stamp is the release and its commit, as in "v0.3.0+bef50713". The linker sets it: see the Makefile.
 var Stamp string
 
-const module = "redislab"
+const modulePath = "redislab"
 
 // Version returns the Stamp. In a program that only go built, it returns what Go knows: a release, or a time and a commit; "devel" if Go knows
 // nothing.
@@ -16,7 +16,7 @@ func Version() string {
 	}
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, m := range append(info.Deps, &info.Main) {
-			if m.Path != module {
+			if m.Path != modulePath {
 				continue
 			}
 			if m.Replace != nil {

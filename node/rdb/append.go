@@ -31,7 +31,7 @@ func AppendKey[T Text](dst []byte, s *Serializer, m Meta, t Type, key T) []byte 
 	if m.HasFreq {
 		dst = append(dst, opFreq, m.Freq)
 	}
-	return s.appendString(append(dst, byte(t)), view(key))
+	return s.appendString(append(dst, byte(t)), unsafeBytes(key))
 }
 
 // AppendSet appends the value of TypeSet. n is the number of members. If it turns out to be wrong, AppendSet corrects it, except in
@@ -40,7 +40,7 @@ func AppendSet[T Text](dst []byte, s *Serializer, n int, members iter.Seq[T]) []
 	at, got := len(dst), 0
 	dst = AppendLen(dst, uint64(n))
 	for m := range members {
-		dst = s.appendString(dst, view(m))
+		dst = s.appendString(dst, unsafeBytes(m))
 		got++
 	}
 	return fixLen(dst, at, n, got)
@@ -50,7 +50,7 @@ func AppendSet[T Text](dst []byte, s *Serializer, n int, members iter.Seq[T]) []
 func AppendSetListpack[T Text](dst []byte, s *Serializer, members iter.Seq[T]) []byte {
 	lp, n := listpack.Begin(s.pack[:0]), 0
 	for m := range members {
-		lp = listpack.Append(lp, view(m))
+		lp = listpack.Append(lp, unsafeBytes(m))
 		n++
 	}
 	return s.appendPack(dst, listpack.Finish(lp, 0, n))
@@ -59,7 +59,7 @@ func AppendSetListpack[T Text](dst []byte, s *Serializer, members iter.Seq[T]) [
 // AppendIntset appends the value of TypeSetIntset.
 func AppendIntset(dst []byte, s *Serializer, members iter.Seq[int64]) []byte {
 	s.ints = slices.AppendSeq(s.ints[:0], members)
-	return s.appendPack(dst, isAppend(s.pack[:0], s.ints))
+	return s.appendPack(dst, appendIntset(s.pack[:0], s.ints))
 }
 
 // AppendHash appends the value of TypeHash with n pairs of field and value.
@@ -67,7 +67,7 @@ func AppendHash[K, V Text](dst []byte, s *Serializer, n int, pairs iter.Seq2[K, 
 	at, got := len(dst), 0
 	dst = AppendLen(dst, uint64(n))
 	for k, v := range pairs {
-		dst = s.appendString(s.appendString(dst, view(k)), view(v))
+		dst = s.appendString(s.appendString(dst, unsafeBytes(k)), unsafeBytes(v))
 		got++
 	}
 	return fixLen(dst, at, n, got)
@@ -77,7 +77,7 @@ func AppendHash[K, V Text](dst []byte, s *Serializer, n int, pairs iter.Seq2[K, 
 func AppendHashListpack[K, V Text](dst []byte, s *Serializer, pairs iter.Seq2[K, V]) []byte {
 	lp, n := listpack.Begin(s.pack[:0]), 0
 	for k, v := range pairs {
-		lp = listpack.Append(listpack.Append(lp, view(k)), view(v))
+		lp = listpack.Append(listpack.Append(lp, unsafeBytes(k)), unsafeBytes(v))
 		n += 2
 	}
 	return s.appendPack(dst, listpack.Finish(lp, 0, n))
@@ -89,7 +89,7 @@ func AppendZSet[T Text](dst []byte, s *Serializer, n int, members iter.Seq2[T, f
 	at, got := len(dst), 0
 	dst = AppendLen(dst, uint64(n))
 	for m, score := range members {
-		dst = s.appendString(dst, view(m))
+		dst = s.appendString(dst, unsafeBytes(m))
 		dst = binary.LittleEndian.AppendUint64(dst, math.Float64bits(score))
 		got++
 	}
@@ -101,7 +101,7 @@ func AppendZSetListpack[T Text](dst []byte, s *Serializer, members iter.Seq2[T, 
 	lp, n := listpack.Begin(s.pack[:0]), 0
 	var digits [32]byte
 	for m, score := range members {
-		lp = listpack.Append(lp, view(m))
+		lp = listpack.Append(lp, unsafeBytes(m))
 		if i, ok := safeInt(score); ok {
 			lp = listpack.AppendInt(lp, i)
 		} else {
@@ -126,13 +126,13 @@ func AppendList[T Text](dst []byte, s *Serializer, fill int, elems iter.Seq[T]) 
 		lp, n, nodes = listpack.Begin(s.pack), 0, nodes+1
 	}
 	for e := range elems {
-		b := view(e)
+		b := unsafeBytes(e)
 		switch {
-		case len(b) >= plainLeast:
+		case len(b) >= minPlainNodeSize:
 			flush()
 			dst, nodes = AppendListPlainNode(dst, s, e), nodes+1
 			continue
-		case !nodeTakes(len(lp)+1, n, len(b), fill):
+		case !nodeHasRoom(len(lp)+1, n, len(b), fill):
 			flush()
 		}
 		lp = listpack.Append(lp, b)
@@ -142,11 +142,11 @@ func AppendList[T Text](dst []byte, s *Serializer, fill int, elems iter.Seq[T]) 
 	return fixLen(dst, at, 1, nodes)
 }
 
-// plainLeast is the length from which an element has a node of its own.
-const plainLeast = 1 << 30
+// minPlainNodeSize is the length from which an element has a node of its own.
+const minPlainNodeSize = 1 << 30
 
-// nodeTakes reports whether Redis adds an element of more bytes to a node that has size bytes and count elements.
-func nodeTakes(size, count, more, fill int) bool {
+// nodeHasRoom reports whether Redis adds an element of more bytes to a node that has size bytes and count elements.
+func nodeHasRoom(size, count, more, fill int) bool {
 	const (
 		overhead  = 8    // what Redis assumes for an element besides its bytes
 		safeLimit = 8192 // bytes, whatever a positive fill allows
@@ -170,7 +170,7 @@ func AppendListNode[T Text](dst []byte, s *Serializer, elems iter.Seq[T]) []byte
 
 // AppendListPlainNode appends a node that consists of one element.
 func AppendListPlainNode[T Text](dst []byte, s *Serializer, elem T) []byte {
-	return s.appendString(AppendLen(dst, nodePlain), view(elem))
+	return s.appendString(AppendLen(dst, nodePlain), unsafeBytes(elem))
 }
 
 // fixLen replaces the length want, which was written at at, by got.

@@ -3,8 +3,8 @@ package rdb
 import "strconv"
 
 const (
-	arenaFirst = 1 << 10
-	arenaMost  = 1 << 18
+	minArenaBlock = 1 << 10
+	maxArenaBlock = 1 << 18
 )
 
 // arena is memory for the parts of one value. What it hands out is valid until reset.
@@ -16,10 +16,10 @@ func (a *arena) reset() { a.free = a.free[:0] }
 // alloc returns n bytes with arbitrary content.
 func (a *arena) alloc(n int) []byte {
 	if cap(a.free)-len(a.free) < n {
-		if n > arenaMost/4 {
+		if n > maxArenaBlock/4 {
 			return make([]byte, n)
 		}
-		a.free = make([]byte, 0, max(n, min(2*cap(a.free), arenaMost), arenaFirst))
+		a.free = make([]byte, 0, max(n, min(2*cap(a.free), maxArenaBlock), minArenaBlock))
 	}
 	at := len(a.free)
 	a.free = a.free[:at+n]

@@ -45,7 +45,7 @@ func (d *decoder) checkString() error {
 		if err := d.fill(1); err != nil {
 			return err
 		}
-		size := min(n, uint64(len(d.win)-d.pos))
+		size := min(n, uint64(len(d.window)-d.pos))
 		d.pos += int(size)
 		n -= size
 	}

@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	sourceBuffer  = 128 << 10
-	progressEvery = 2 << 20 // loading-process-events-interval-bytes
-	oldestSum     = 5       // version since which a file ends with a checksum
+	readBufferSize       = 128 << 10
+	progressEvery        = 2 << 20 // loading-process-events-interval-bytes
+	firstChecksumVersion = 5       // version since which a file ends with a checksum
 )
 
 // Handler receives the content of a file, and says how to read it. Functions that are nil are not called. Their arguments are valid only
@@ -66,25 +66,25 @@ type decoder struct {
 func Decode(r io.Reader, h Handler) (Stats, error) {
 	src, ok := r.(*bufio.Reader)
 	if !ok {
-		src = bufio.NewReaderSize(r, sourceBuffer)
+		src = bufio.NewReaderSize(r, readBufferSize)
 	}
 	h.Newest = cmp.Or(h.Newest, Newest)
 	d := &decoder{h: h}
-	d.src, d.sum, d.progress, d.every = src, !h.NoChecksum, h.Progress, h.Every
-	if d.every <= 0 {
-		d.every = progressEvery
+	d.src, d.checksum, d.progress, d.progressInterval = src, !h.NoChecksum, h.Progress, h.Every
+	if d.progressInterval <= 0 {
+		d.progressInterval = progressEvery
 	}
-	d.next = d.every
-	err := d.file()
+	d.nextProgressAt = d.progressInterval
+	err := d.readFile()
 	at := d.offset()
-	d.sum = false
-	d.settle()
+	d.checksum = false
+	d.discardRead()
 	d.stats.Bytes = at
-	return d.stats, d.locate(err, at)
+	return d.stats, d.withPosition(err, at)
 }
 
-// locate adds to an error where it happened.
-func (d *decoder) locate(err error, at int64) error {
+// withPosition adds to an error where it happened.
+func (d *decoder) withPosition(err error, at int64) error {
 	var unsupported *UnsupportedError
 	if err == nil || errors.As(err, &unsupported) {
 		return err
@@ -96,8 +96,8 @@ func (d *decoder) locate(err error, at int64) error {
 	return e
 }
 
-func (d *decoder) file() error {
-	if err := d.header(); err != nil {
+func (d *decoder) readFile() error {
+	if err := d.readHeader(); err != nil {
 		return err
 	}
 	for {
@@ -106,15 +106,15 @@ func (d *decoder) file() error {
 			return err
 		}
 		if op == opEOF {
-			return d.footer()
+			return d.readFooter()
 		}
-		if err := d.opcode(op); err != nil {
+		if err := d.readOpcode(op); err != nil {
 			return err
 		}
 	}
 }
 
-func (d *decoder) header() error {
+func (d *decoder) readHeader() error {
 	p, err := d.fixed(9)
 	if err != nil {
 		return err
@@ -137,13 +137,13 @@ func (d *decoder) header() error {
 	return nil
 }
 
-func (d *decoder) footer() error {
-	if d.stats.Version < oldestSum {
+func (d *decoder) readFooter() error {
+	if d.stats.Version < firstChecksumVersion {
 		return nil
 	}
-	d.settle()
+	d.discardRead()
 	got := d.crc
-	d.sum = false
+	d.checksum = false
 	want, err := d.uint64()
 	if err != nil {
 		return err
@@ -158,19 +158,19 @@ func (d *decoder) footer() error {
 	return nil
 }
 
-// opcode processes one opcode, or reads a key.
-func (d *decoder) opcode(op byte) error {
+// readOpcode processes one opcode, or reads a key.
+func (d *decoder) readOpcode(op byte) error {
 	switch op {
 	case opSelectDB:
 		return d.selectDB()
 	case opResizeDB:
 		return d.resizeDB()
 	case opAux:
-		return d.aux()
+		return d.readAux()
 	case opExpireMS, opExpire, opIdle, opFreq:
-		return d.meta(op)
+		return d.readKeyMeta(op)
 	case opFunction2:
-		return d.function()
+		return d.readFunction()
 	case opFunctionPreGA, opModuleAux:
 		return d.skipOpcode(op)
 	case opSlotInfo:
@@ -178,7 +178,7 @@ func (d *decoder) opcode(op byte) error {
 			return d.skipLens(3) // a hint: the slot, its number of keys, and how many of them expire
 		}
 	}
-	return d.key(Type(op))
+	return d.readKey(Type(op))
 }
 
 func (d *decoder) selectDB() error {
@@ -206,7 +206,7 @@ func (d *decoder) resizeDB() error {
 	return d.h.Resize(d.entry.DB, keys, expires)
 }
 
-func (d *decoder) aux() error {
+func (d *decoder) readAux() error {
 	d.mem.reset()
 	key, err := d.string(true)
 	if err != nil {
@@ -219,8 +219,8 @@ func (d *decoder) aux() error {
 	return d.h.Aux(key, val)
 }
 
-// meta reads a fact about the key that follows.
-func (d *decoder) meta(op byte) (err error) {
+// readKeyMeta reads a fact about the key that follows.
+func (d *decoder) readKeyMeta(op byte) (err error) {
 	m := &d.entry.Meta
 	switch op {
 	case opExpireMS:
@@ -242,10 +242,10 @@ func (d *decoder) meta(op byte) (err error) {
 	return err
 }
 
-// key reads a key with its value, and passes it to the Handler.
-func (d *decoder) key(t Type) error {
+// readKey reads a key with its value, and passes it to the Handler.
+func (d *decoder) readKey(t Type) error {
 	e := &d.entry
-	if err := knownType(t, d.h.Newest); err != nil {
+	if err := checkType(t, d.h.Newest); err != nil {
 		return err
 	}
 	key, err := d.string(false)

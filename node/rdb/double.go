@@ -43,7 +43,7 @@ func parseScore(b []byte) (float64, error) {
 	if n, ok := listpack.ParseInt(b); ok {
 		return float64(n), nil
 	}
-	f, err := strconv.ParseFloat(text(b), 64)
+	f, err := strconv.ParseFloat(unsafeString(b), 64)
 	if err != nil && !errors.Is(err, strconv.ErrRange) {
 		return 0, corrupt("a sorted set's score is %s", quote(b))
 	}

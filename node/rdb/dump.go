@@ -2,8 +2,8 @@ package rdb
 
 import "encoding/binary"
 
-// dumpFooter is the length of the footer of a DUMP payload: two bytes of version and eight of checksum.
-const dumpFooter = 2 + 8
+// dumpFooterLen is the length of the footer of a DUMP payload: two bytes of version and eight of checksum.
+const dumpFooterLen = 2 + 8
 
 // AppendDumpFooter completes a DUMP payload of version 10. The payload is what was appended since start: the byte of the Type, and the value.
 //
@@ -19,7 +19,7 @@ func AppendDumpFooterOf(dst []byte, start, version int) []byte {
 
 // VerifyDump checks the footer of a DUMP payload, which may be of any version up to newest. The error is ErrDump.
 func VerifyDump(p []byte, newest int) error {
-	at := len(p) - dumpFooter
+	at := len(p) - dumpFooterLen
 	if at < 0 {
 		return ErrDump
 	}
@@ -42,21 +42,21 @@ func DecodeDumpUpTo(p []byte, newest int) (*Value, error) {
 		return nil, err
 	}
 	d := &decoder{h: Handler{Newest: newest}}
-	d.win = p[:len(p)-dumpFooter]
+	d.window = p[:len(p)-dumpFooterLen]
 	v := new(Value)
-	if err := d.dump(v); err != nil {
-		return nil, d.locate(err, d.offset())
+	if err := d.readDump(v); err != nil {
+		return nil, d.withPosition(err, d.offset())
 	}
 	return v, nil
 }
 
-func (d *decoder) dump(v *Value) error {
+func (d *decoder) readDump(v *Value) error {
 	op, err := d.byte()
 	if err != nil {
 		return err
 	}
 	t := Type(op)
-	if err := knownType(t, d.h.Newest); err != nil {
+	if err := checkType(t, d.h.Newest); err != nil {
 		return err
 	}
 	if t.Kind() == otherKind {

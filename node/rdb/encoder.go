@@ -7,8 +7,8 @@ import (
 	"io"
 )
 
-// encoderBuffer is how much an Encoder collects before it writes.
-const encoderBuffer = 64 << 10
+// writeBufferSize is how much an Encoder collects before it writes.
+const writeBufferSize = 64 << 10
 
 // Options are the directives of redis.conf about writing, and the version of the format.
 type Options struct {
@@ -20,19 +20,19 @@ type Options struct {
 // Encoder writes an RDB file. After an error it writes nothing more, and every method returns that error. So it is enough to check the
 // error of Close.
 type Encoder struct {
-	w       io.Writer
-	s       *Serializer
-	buf     []byte
-	crc     uint64
-	sum     bool
-	version int
-	size    int64
-	err     error
+	w        io.Writer
+	s        *Serializer
+	buf      []byte
+	crc      uint64
+	checksum bool
+	version  int
+	size     int64
+	err      error
 }
 
 // NewEncoder returns an Encoder that writes to w.
 func NewEncoder(w io.Writer, o Options) *Encoder {
-	return &Encoder{w: w, s: NewSerializer(o.Compress), sum: o.Checksum, version: cmp.Or(o.Version, Version10)}
+	return &Encoder{w: w, s: NewSerializer(o.Compress), checksum: o.Checksum, version: cmp.Or(o.Version, Version10)}
 }
 
 // Header writes the signature with the version.
@@ -69,7 +69,7 @@ func (e *Encoder) Append(fn func(dst []byte, s *Serializer) []byte) error {
 		return e.err
 	}
 	e.buf = fn(e.buf, e.s)
-	if len(e.buf) >= encoderBuffer {
+	if len(e.buf) >= writeBufferSize {
 		return e.Flush()
 	}
 	return nil
@@ -88,7 +88,7 @@ func (e *Encoder) AppendLarge(fn func(dst []byte, s *Serializer) []byte) error {
 
 // Write writes records that the Append functions have made elsewhere.
 func (e *Encoder) Write(records []byte) (int, error) {
-	if len(e.buf)+len(records) < encoderBuffer && e.err == nil {
+	if len(e.buf)+len(records) < writeBufferSize && e.err == nil {
 		e.buf = append(e.buf, records...)
 		return len(records), nil
 	}
@@ -106,7 +106,7 @@ func (e *Encoder) Flush() error {
 	if len(e.buf) > 0 {
 		e.put(e.buf)
 		e.buf = e.buf[:0]
-		if cap(e.buf) > scratchMost {
+		if cap(e.buf) > maxRetainedScratch {
 			e.buf = nil
 		}
 	}
@@ -130,7 +130,7 @@ func (e *Encoder) put(p []byte) {
 	if e.err != nil {
 		return
 	}
-	if e.sum {
+	if e.checksum {
 		e.crc = CRC64(e.crc, p)
 	}
 	n, err := e.w.Write(p)

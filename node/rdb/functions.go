@@ -25,8 +25,8 @@ func DecodeFunctions(p []byte, newest int) (libraries []string, err error) {
 		return nil, err
 	}
 	d := &decoder{}
-	d.win = p[:len(p)-dumpFooter]
-	for d.pos < len(d.win) {
+	d.window = p[:len(p)-dumpFooterLen]
+	for d.pos < len(d.window) {
 		op, err := d.byte()
 		switch {
 		case err != nil:
@@ -46,8 +46,8 @@ func DecodeFunctions(p []byte, newest int) (libraries []string, err error) {
 	return libraries, nil
 }
 
-// function reads a library of functions.
-func (d *decoder) function() error {
+// readFunction reads a library of functions.
+func (d *decoder) readFunction() error {
 	if d.h.Function == nil {
 		return d.skipStrings(1)
 	}

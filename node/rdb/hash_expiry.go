@@ -7,8 +7,8 @@ import (
 	"redislab/node/listpack"
 )
 
-// lastExpiry is the latest time that Redis can keep for a field: it has 48 bits for it.
-const lastExpiry = 1<<48 - 1
+// maxFieldExpiry is the latest time that Redis can keep for a field: it has 48 bits for it.
+const maxFieldExpiry = 1<<48 - 1
 
 // Field is a field of a hash. ExpireAt is in milliseconds of Unix time, 0 if the field does not expire.
 type Field struct {
@@ -55,7 +55,7 @@ func (r *reader) eachExpiry(t Type, pair func(at int64) error) (err error) {
 			return err
 		case after == 0:
 			return pair(0)
-		case first > lastExpiry || after-1 > lastExpiry-first:
+		case first > maxFieldExpiry || after-1 > maxFieldExpiry-first:
 			return corrupt("a hash's field expires %d ms after %d", after-1, first)
 		}
 		return pair(int64(first + after - 1))
@@ -85,7 +85,7 @@ func (r *reader) packedExpiring(v *Value) error {
 			return err
 		}
 	}
-	if err := r.packed(v, lpElems); err != nil {
+	if err := r.packed(v, listpackElems); err != nil {
 		return err
 	}
 	if len(v.Elems)%3 != 0 {
@@ -94,7 +94,7 @@ func (r *reader) packedExpiring(v *Value) error {
 	n := len(v.Elems) / 3
 	for i := range n {
 		at, ok := listpack.ParseInt(v.Elems[3*i+2])
-		if !ok || at < 0 || at > lastExpiry {
+		if !ok || at < 0 || at > maxFieldExpiry {
 			return corrupt("a hash's field expires at %s", quote(v.Elems[3*i+2]))
 		}
 		v.Elems[2*i], v.Elems[2*i+1], v.Expiries = v.Elems[3*i], v.Elems[3*i+1], append(v.Expiries, at)

@@ -2,8 +2,8 @@ package rdb
 
 import "redislab/node/listpack"
 
-// lpElems checks a listpack and appends its elements to dst. Strings point into blob, and numbers into mem.
-func lpElems(dst [][]byte, mem *arena, blob []byte) ([][]byte, error) {
+// listpackElems checks a listpack and appends its elements to dst. Strings point into blob, and numbers into mem.
+func listpackElems(dst [][]byte, mem *arena, blob []byte) ([][]byte, error) {
 	rest, want, err := listpack.Elements(blob)
 	if err != nil {
 		return dst, corrupt("%v", err)

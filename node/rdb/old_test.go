@@ -13,14 +13,14 @@ import (
 
 // ziplistOf returns a ziplist. A []byte is a number in its encoding (a byte and its data); strings are encoded here.
 func ziplistOf(entries ...any) []byte {
-	out := make([]byte, zlHeader)
-	prev, last := 0, zlHeader
+	out := make([]byte, ziplistHeaderLen)
+	prev, last := 0, ziplistHeaderLen
 	for _, e := range entries {
 		last = len(out)
-		if prev < zlBigPrev {
+		if prev < ziplistBigPrevLen {
 			out = append(out, byte(prev))
 		} else {
-			out = binary.LittleEndian.AppendUint32(append(out, zlBigPrev), uint32(prev))
+			out = binary.LittleEndian.AppendUint32(append(out, ziplistBigPrevLen), uint32(prev))
 		}
 		switch e := e.(type) {
 		case []byte:
@@ -30,18 +30,18 @@ func ziplistOf(entries ...any) []byte {
 			case n < 64:
 				out = append(out, byte(n))
 			case n < 1<<14:
-				out = append(out, zlStr14|byte(n>>8), byte(n))
+				out = append(out, ziplistStr14|byte(n>>8), byte(n))
 			default:
-				out = binary.BigEndian.AppendUint32(append(out, zlStr32), uint32(n))
+				out = binary.BigEndian.AppendUint32(append(out, ziplistStr32), uint32(n))
 			}
 			out = append(out, e...)
 		}
 		prev = len(out) - last
 	}
-	out = append(out, zlEnd)
+	out = append(out, ziplistEnd)
 	binary.LittleEndian.PutUint32(out, uint32(len(out)))
 	binary.LittleEndian.PutUint32(out[4:], uint32(last))
-	binary.LittleEndian.PutUint16(out[8:], uint16(min(len(entries), zlManyElems)))
+	binary.LittleEndian.PutUint16(out[8:], uint16(min(len(entries), ziplistUnknownCount)))
 	return out
 }
 

@@ -34,7 +34,7 @@ func unhex(t testing.TB, s string) []byte {
 }
 
 // readerOf returns a reader for p.
-func readerOf(p []byte) *reader { return &reader{win: p} }
+func readerOf(p []byte) *reader { return &reader{window: p} }
 
 func TestCRC64(t *testing.T) {
 	if got := CRC64(0, []byte("123456789")); got != 0xe9c6d914c4b8d9ca {
@@ -206,7 +206,7 @@ func TestListpack(t *testing.T) {
 			continue
 		}
 		blob := listpack.Finish(append(listpack.Begin(nil), body...), 0, 1)
-		elems, err := lpElems(nil, new(arena), blob)
+		elems, err := listpackElems(nil, new(arena), blob)
 		if err != nil || len(elems) != 1 || string(elems[0]) != c.elem {
 			t.Errorf("%.20q (%d) is read as %.20q, %v", c.elem, len(c.elem), elems, err)
 		}
@@ -222,7 +222,7 @@ func TestListpackMany(t *testing.T) {
 	if n := blob[4:6]; !bytes.Equal(n, []byte{0xff, 0xff}) {
 		t.Errorf("70000 elements are counted as %x", n)
 	}
-	elems, err := lpElems(nil, new(arena), blob)
+	elems, err := listpackElems(nil, new(arena), blob)
 	if err != nil || len(elems) != 70_000 || string(elems[69_999]) != "69999" {
 		t.Errorf("%d elements come back, %v", len(elems), err)
 	}
@@ -247,7 +247,7 @@ func TestListpackMalformed(t *testing.T) {
 		{"09000000 0100 f501 ff", "no such encoding"},
 		{"09000000 0100 ff01 ff", "end mark in the middle"},
 	} {
-		if _, err := lpElems(nil, new(arena), unhex(t, c.blob)); !errors.Is(err, ErrCorrupt) {
+		if _, err := listpackElems(nil, new(arena), unhex(t, c.blob)); !errors.Is(err, ErrCorrupt) {
 			t.Errorf("%s: %v", c.why, err)
 		}
 	}
@@ -263,11 +263,11 @@ func TestIntset(t *testing.T) {
 		{[]int64{math.MinInt64, 0}, "08000000 02000000 0000000000000080 0000000000000000"},
 		{[]int64{0, math.MaxInt64}, "08000000 02000000 0000000000000000 ffffffffffffff7f"},
 	} {
-		got := isAppend(nil, slices.Clone(c.values))
+		got := appendIntset(nil, slices.Clone(c.values))
 		if want := unhex(t, c.want); !bytes.Equal(got, want) {
 			t.Errorf("%d is written as %x, want %x", c.values, got, want)
 		}
-		elems, err := isElems(nil, new(arena), got)
+		elems, err := intsetElems(nil, new(arena), got)
 		slices.Sort(c.values)
 		if err != nil || fmt.Sprintf("%s", elems) != fmt.Sprint(c.values) {
 			t.Errorf("%d is read as %s, %v", c.values, elems, err)
@@ -277,7 +277,7 @@ func TestIntset(t *testing.T) {
 		"", "02000000", "03000000 00000000", "02000000 02000000 0100", "02000000 01000000 0100 0200",
 		"02000000 02000000 0200 0100", "02000000 02000000 0100 0100", "02000000 ffffffff 0100",
 	} {
-		if _, err := isElems(nil, new(arena), unhex(t, bad)); !errors.Is(err, ErrCorrupt) {
+		if _, err := intsetElems(nil, new(arena), unhex(t, bad)); !errors.Is(err, ErrCorrupt) {
 			t.Errorf("intset %s: %v", bad, err)
 		}
 	}

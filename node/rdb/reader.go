@@ -10,58 +10,58 @@ import (
 	"redislab/node/lzf"
 )
 
-// believed is how much memory may be reserved for a length before its bytes have been seen.
-const believed = 1 << 20
+// maxPrealloc is how much memory may be reserved for a length before its bytes have been seen.
+const maxPrealloc = 1 << 20
 
 // reader reads primitives from a window onto a bufio.Reader's buffer. Small strings thus need no copy, and nothing beyond what is used is
 // taken from the source.
 type reader struct {
-	src           *bufio.Reader // nil when the window holds everything
-	win           []byte
-	pos           int
-	base          int64 // offset of win[0]
-	crc           uint64
-	sum           bool
-	mem           arena  // the parts of the current value
-	raw, unpacked []byte // for a string that is valid until the next one
-	digits        [20]byte
-	progress      func(int64) error
-	every         int64
-	next          int64 // offset at which progress is due
+	src              *bufio.Reader // nil when the window holds everything
+	window           []byte
+	pos              int
+	base             int64 // offset of win[0]
+	crc              uint64
+	checksum         bool
+	mem              arena  // the parts of the current value
+	raw, unpacked    []byte // for a string that is valid until the next one
+	digits           [20]byte
+	progress         func(int64) error
+	progressInterval int64
+	nextProgressAt   int64 // offset at which progress is due
 }
 
 func (r *reader) offset() int64 { return r.base + int64(r.pos) }
 
-// settle removes what was read from the window, and adds it to the checksum.
-func (r *reader) settle() {
-	if r.sum {
-		r.crc = CRC64(r.crc, r.win[:r.pos])
+// discardRead removes what was read from the window, and adds it to the checksum.
+func (r *reader) discardRead() {
+	if r.checksum {
+		r.crc = CRC64(r.crc, r.window[:r.pos])
 	}
 	if r.src != nil {
 		r.src.Discard(r.pos) // cannot fail: that much is buffered
 	}
 	r.base += int64(r.pos)
-	r.win, r.pos = r.win[r.pos:], 0
+	r.window, r.pos = r.window[r.pos:], 0
 }
 
 // fill makes at least n bytes available. n must be small.
 func (r *reader) fill(n int) error {
-	if len(r.win)-r.pos >= n {
+	if len(r.window)-r.pos >= n {
 		return nil
 	}
 	if r.src == nil {
 		return ErrTruncated
 	}
-	r.settle()
-	if r.progress != nil && r.base >= r.next {
-		r.next = r.base + r.every
+	r.discardRead()
+	if r.progress != nil && r.base >= r.nextProgressAt {
+		r.nextProgressAt = r.base + r.progressInterval
 		if err := r.progress(r.base); err != nil {
 			return err
 		}
 	}
 	_, err := r.src.Peek(n)
-	r.win, _ = r.src.Peek(r.src.Buffered())
-	if len(r.win) >= n {
+	r.window, _ = r.src.Peek(r.src.Buffered())
+	if len(r.window) >= n {
 		return nil
 	}
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
@@ -71,13 +71,13 @@ func (r *reader) fill(n int) error {
 }
 
 func (r *reader) byte() (byte, error) {
-	if r.pos == len(r.win) {
+	if r.pos == len(r.window) {
 		if err := r.fill(1); err != nil {
 			return 0, err
 		}
 	}
 	r.pos++
-	return r.win[r.pos-1], nil
+	return r.window[r.pos-1], nil
 }
 
 // fixed returns n bytes, which are valid until the next read. n must be small.
@@ -86,7 +86,7 @@ func (r *reader) fixed(n int) ([]byte, error) {
 		return nil, err
 	}
 	r.pos += n
-	return r.win[r.pos-n : r.pos], nil
+	return r.window[r.pos-n : r.pos], nil
 }
 
 func (r *reader) uint64() (uint64, error) {
@@ -158,7 +158,7 @@ func (r *reader) encoded(encoding uint64, keep bool) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		return r.decimal(signed(p), keep), nil
+		return r.decimal(readSignedLE(p), keep), nil
 	case encLZF:
 		return r.lzfString(keep)
 	}
@@ -174,8 +174,8 @@ func (r *reader) decimal(n int64, keep bool) []byte {
 
 // bytes reads n bytes.
 func (r *reader) bytes(n uint64, keep bool) ([]byte, error) {
-	if n <= uint64(len(r.win)-r.pos) {
-		p := r.win[r.pos : r.pos+int(n) : r.pos+int(n)]
+	if n <= uint64(len(r.window)-r.pos) {
+		p := r.window[r.pos : r.pos+int(n) : r.pos+int(n)]
 		r.pos += int(n)
 		if keep {
 			p = append(r.mem.alloc(int(n))[:0], p...)
@@ -189,23 +189,23 @@ func (r *reader) bytes(n uint64, keep bool) ([]byte, error) {
 		return nil, ErrTruncated // nothing will follow, so no memory is needed for it
 	}
 	if keep {
-		return r.long(r.mem.alloc(int(min(n, believed)))[:0], int(n))
+		return r.readLarge(r.mem.alloc(int(min(n, maxPrealloc)))[:0], int(n))
 	}
-	if r.raw == nil || cap(r.raw) > scratchMost {
-		r.raw = make([]byte, 0, min(n, believed))
+	if r.raw == nil || cap(r.raw) > maxRetainedScratch {
+		r.raw = make([]byte, 0, min(n, maxPrealloc))
 	}
-	p, err := r.long(r.raw[:0], int(n))
+	p, err := r.readLarge(r.raw[:0], int(n))
 	r.raw = p
 	return p, err
 }
 
-// long reads n bytes into dst, which grows as they arrive.
-func (r *reader) long(dst []byte, n int) ([]byte, error) {
+// readLarge reads n bytes into dst, which grows as they arrive.
+func (r *reader) readLarge(dst []byte, n int) ([]byte, error) {
 	for len(dst) < n {
 		if err := r.fill(1); err != nil {
 			return dst, err
 		}
-		p := r.win[r.pos:]
+		p := r.window[r.pos:]
 		p = p[:min(len(p), n-len(dst))]
 		if room := len(dst) + len(p); room > cap(dst) {
 			grown := make([]byte, len(dst), min(n, max(room, 2*cap(dst))))
@@ -227,7 +227,7 @@ func (r *reader) lzfString(keep bool) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if n > math.MaxInt-believed || packed > math.MaxInt || n/lzf.MaxRatio > packed {
+	if n > math.MaxInt-maxPrealloc || packed > math.MaxInt || n/lzf.MaxRatio > packed {
 		return nil, corrupt("malformed LZF: %d bytes cannot come out of %d", n, packed)
 	}
 	in, err := r.bytes(packed, false)
@@ -238,7 +238,7 @@ func (r *reader) lzfString(keep bool) ([]byte, error) {
 	switch {
 	case keep:
 		out = r.mem.alloc(int(n) + lzf.Step)[:n]
-	case cap(r.unpacked) >= int(n)+lzf.Step && cap(r.unpacked) <= scratchMost:
+	case cap(r.unpacked) >= int(n)+lzf.Step && cap(r.unpacked) <= maxRetainedScratch:
 		out = r.unpacked[:n]
 	default:
 		out = make([]byte, n, n+1<<10)

@@ -104,8 +104,8 @@ func (d *decoder) skipModule() error {
 	}
 }
 
-// steps calls functions until one returns an error.
-func steps(run ...func() error) error {
+// runSteps calls functions until one returns an error.
+func runSteps(run ...func() error) error {
 	for _, step := range run {
 		if err := step(); err != nil {
 			return err

@@ -73,7 +73,7 @@ func appendGroup(dst []byte, s *Serializer, t Type, g *StreamGroup) []byte {
 	dst = AppendLen(dst, uint64(g.Read))
 	dst = AppendLen(dst, uint64(len(g.Pending)))
 	for _, p := range g.Pending {
-		dst = binary.LittleEndian.AppendUint64(appendRawID(s.room(dst), p.ID), uint64(p.Time))
+		dst = binary.LittleEndian.AppendUint64(appendRawID(s.maybeSpill(dst), p.ID), uint64(p.Time))
 		dst = AppendLen(dst, p.Count)
 	}
 	dst = AppendLen(dst, uint64(len(g.Consumers)))
@@ -84,7 +84,7 @@ func appendGroup(dst []byte, s *Serializer, t Type, g *StreamGroup) []byte {
 		}
 		dst = AppendLen(dst, uint64(len(c.Pending)))
 		for _, id := range c.Pending {
-			dst = appendRawID(s.room(dst), id)
+			dst = appendRawID(s.maybeSpill(dst), id)
 		}
 	}
 	return dst
@@ -115,7 +115,7 @@ func (d *decoder) checkStream(t Type) error {
 
 func (r *streamReader) read() error {
 	s := r.out
-	return steps(
+	return runSteps(
 		func() error { return r.each(r.block) },
 		func() error { return r.lens(&s.Length, &s.Last.Ms, &s.Last.Seq) },
 		func() error {
@@ -156,7 +156,7 @@ func (r *streamReader) block() error {
 		r.out.Blocks = append(r.out.Blocks, b)
 		return nil // checked when a stream is made of it
 	}
-	r.elems, err = lpElems(r.elems[:0], &r.mem, b.Pack)
+	r.elems, err = listpackElems(r.elems[:0], &r.mem, b.Pack)
 	return err
 }
 
@@ -182,7 +182,7 @@ func (r *streamReader) group() (err error) {
 		}
 		g.Read = int64(read)
 	}
-	err = steps(
+	err = runSteps(
 		func() error { return r.each(func() error { return r.pending(&g) }) },
 		func() error { return r.each(func() error { return r.consumer(&g) }) },
 	)

@@ -33,11 +33,11 @@ const (
 	encLZF   = strLZF & 0x3f
 )
 
-// lzfLeast is the length above which compression is tried.
-const lzfLeast = 20
+// minCompressLen is the length above which compression is tried.
+const minCompressLen = 20
 
-// scratchMost is the size above which a buffer for a value is not kept for the next one.
-const scratchMost = 1 << 20
+// maxRetainedScratch is the size above which a buffer for a value is not kept for the next one.
+const maxRetainedScratch = 1 << 20
 
 // Text is the type of a string argument.
 type Text interface{ ~string | ~[]byte }
@@ -52,9 +52,9 @@ type Serializer struct {
 	spill    func(dst []byte) []byte // writes what has been appended so far; nil to keep everything, see Encoder.AppendLarge
 }
 
-// room is called between the elements of a value. It may write out what has been appended so far.
-func (s *Serializer) room(dst []byte) []byte {
-	if s.spill == nil || len(dst) < encoderBuffer {
+// maybeSpill is called between the elements of a value. It may write out what has been appended so far.
+func (s *Serializer) maybeSpill(dst []byte) []byte {
+	if s.spill == nil || len(dst) < writeBufferSize {
 		return dst
 	}
 	return s.spill(dst)
@@ -80,7 +80,7 @@ func AppendLen(dst []byte, n uint64) []byte {
 // AppendString appends a string as Redis stores every string: as a number if it is one, or compressed if that makes it shorter. The result
 // is also the value of TypeString.
 func AppendString[T Text](dst []byte, s *Serializer, text T) []byte {
-	return s.appendString(dst, view(text))
+	return s.appendString(dst, unsafeBytes(text))
 }
 
 // AppendInt appends a number as the string of its decimal digits.
@@ -93,7 +93,7 @@ func AppendInt(dst []byte, s *Serializer, n int64) []byte {
 }
 
 func (s *Serializer) appendString(dst, b []byte) []byte {
-	dst = s.room(dst)
+	dst = s.maybeSpill(dst)
 	if len(b) <= 11 {
 		if n, ok := listpack.ParseInt(b); ok {
 			if p, ok := appendIntEncoded(dst, n); ok {
@@ -101,7 +101,7 @@ func (s *Serializer) appendString(dst, b []byte) []byte {
 			}
 		}
 	}
-	if s.compress && len(b) > lzfLeast {
+	if s.compress && len(b) > minCompressLen {
 		if c := s.lzf.Pack(b); c != nil {
 			dst = append(dst, strLZF)
 			dst = AppendLen(dst, uint64(len(c)))
@@ -115,7 +115,7 @@ func (s *Serializer) appendString(dst, b []byte) []byte {
 // appendPack appends what was built in the memory of s.pack, and keeps that memory for the next time.
 func (s *Serializer) appendPack(dst, pack []byte) []byte {
 	s.pack = pack[:0]
-	if cap(pack) > scratchMost {
+	if cap(pack) > maxRetainedScratch {
 		s.pack = nil
 	}
 	return s.appendString(dst, pack)

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// elemsMost is the number of elements above which a slice is not kept for the next value.
-const elemsMost = 1 << 20
+// maxRetainedElems is the number of elements above which a slice is not kept for the next value.
+const maxRetainedElems = 1 << 20
 
 // elemSize is the memory of a Value's element besides its bytes.
 const elemSize = 24
@@ -19,18 +19,18 @@ var loaders = [...]func(*reader, *Value) error{
 	TypeZSet:          func(r *reader, v *Value) error { return r.scored(v, (*reader).textScore) },
 	TypeHash:          (*reader).plainPairs,
 	TypeZSet2:         func(r *reader, v *Value) error { return r.scored(v, (*reader).binaryScore) },
-	TypeHashZipmap:    func(r *reader, v *Value) error { return r.packed(v, zipmapOf) },
-	TypeListZiplist:   func(r *reader, v *Value) error { return r.packed(v, zlElems) },
-	TypeSetIntset:     func(r *reader, v *Value) error { return r.packed(v, isElems) },
-	TypeZSetZiplist:   func(r *reader, v *Value) error { return r.packedScored(v, zlElems) },
-	TypeHashZiplist:   func(r *reader, v *Value) error { return r.packedPairs(v, zlElems) },
+	TypeHashZipmap:    func(r *reader, v *Value) error { return r.packed(v, unpackZipmap) },
+	TypeListZiplist:   func(r *reader, v *Value) error { return r.packed(v, ziplistElems) },
+	TypeSetIntset:     func(r *reader, v *Value) error { return r.packed(v, intsetElems) },
+	TypeZSetZiplist:   func(r *reader, v *Value) error { return r.packedScored(v, ziplistElems) },
+	TypeHashZiplist:   func(r *reader, v *Value) error { return r.packedPairs(v, ziplistElems) },
 	TypeListQuicklist: (*reader).quicklist,
-	TypeHashListpack:  func(r *reader, v *Value) error { return r.packedPairs(v, lpElems) },
-	TypeZSetListpack:  func(r *reader, v *Value) error { return r.packedScored(v, lpElems) },
+	TypeHashListpack:  func(r *reader, v *Value) error { return r.packedPairs(v, listpackElems) },
+	TypeZSetListpack:  func(r *reader, v *Value) error { return r.packedScored(v, listpackElems) },
 	TypeListQuick2:    (*reader).quicklist,
 	TypeStream:        (*reader).stream,
 	TypeStream2:       (*reader).stream,
-	TypeSetListpack:   func(r *reader, v *Value) error { return r.packed(v, lpElems) },
+	TypeSetListpack:   func(r *reader, v *Value) error { return r.packed(v, listpackElems) },
 	TypeStream3:       (*reader).stream,
 
 	TypeHashExpiryPreGA:         (*reader).expiringPairs,
@@ -39,13 +39,15 @@ var loaders = [...]func(*reader, *Value) error{
 	TypeHashListpackExpiry:      (*reader).packedExpiring,
 }
 
-// unpack checks a packed structure and appends its elements.
-type unpack func(dst [][]byte, mem *arena, blob []byte) ([][]byte, error)
+// unpackFunc checks a packed structure and appends its elements.
+type unpackFunc func(dst [][]byte, mem *arena, blob []byte) ([][]byte, error)
 
-func zipmapOf(dst [][]byte, _ *arena, blob []byte) ([][]byte, error) { return zmElems(dst, blob) }
+func unpackZipmap(dst [][]byte, _ *arena, blob []byte) ([][]byte, error) {
+	return zipmapElems(dst, blob)
+}
 
-// knownType returns an error for a type that does not exist up to the newest version.
-func knownType(t Type, newest int) error {
+// checkType returns an error for a type that does not exist up to the newest version.
+func checkType(t Type, newest int) error {
 	switch {
 	case int(t) < len(loaders) && loaders[t] != nil && t.since() <= newest:
 	case t == TypeModulePreGA, t == TypeModule2:
@@ -58,7 +60,7 @@ func knownType(t Type, newest int) error {
 // value reads a value of a type that has a loader.
 func (r *reader) value(v *Value, t Type) error {
 	r.mem.reset()
-	if cap(v.Elems) > elemsMost {
+	if cap(v.Elems) > maxRetainedElems {
 		v.Elems, v.Scores, v.Expiries = nil, nil, nil
 	}
 	*v = Value{Type: t, Elems: v.Elems[:0], Scores: v.Scores[:0], Expiries: v.Expiries[:0], Nodes: v.Nodes[:0]}
@@ -90,7 +92,7 @@ func (r *reader) plainPairs(v *Value) error {
 }
 
 func (r *reader) elems(v *Value, n uint64) error {
-	v.Elems = slices.Grow(v.Elems, int(min(n, believed/elemSize)))
+	v.Elems = slices.Grow(v.Elems, int(min(n, maxPrealloc/elemSize)))
 	for ; n > 0; n-- {
 		s, err := r.string(true)
 		if err != nil {
@@ -106,8 +108,8 @@ func (r *reader) scored(v *Value, read func(*reader) (float64, error)) error {
 	if err != nil {
 		return err
 	}
-	v.Elems = slices.Grow(v.Elems, int(min(n, believed/elemSize)))
-	v.Scores = slices.Grow(v.Scores, int(min(n, believed/elemSize)))
+	v.Elems = slices.Grow(v.Elems, int(min(n, maxPrealloc/elemSize)))
+	v.Scores = slices.Grow(v.Scores, int(min(n, maxPrealloc/elemSize)))
 	for ; n > 0; n-- {
 		s, err := r.string(true)
 		if err != nil {
@@ -150,7 +152,7 @@ func (r *reader) textScore() (float64, error) {
 	return parseScore(p)
 }
 
-func (r *reader) packed(v *Value, un unpack) error {
+func (r *reader) packed(v *Value, un unpackFunc) error {
 	blob, err := r.string(true)
 	if err != nil {
 		return err
@@ -162,7 +164,7 @@ func (r *reader) packed(v *Value, un unpack) error {
 	return err
 }
 
-func (r *reader) packedPairs(v *Value, un unpack) error {
+func (r *reader) packedPairs(v *Value, un unpackFunc) error {
 	if err := r.packed(v, un); err != nil {
 		return err
 	}
@@ -173,7 +175,7 @@ func (r *reader) packedPairs(v *Value, un unpack) error {
 }
 
 // packedScored reads member, score, member, score … and separates the scores.
-func (r *reader) packedScored(v *Value, un unpack) error {
+func (r *reader) packedScored(v *Value, un unpackFunc) error {
 	if err := r.packed(v, un); err != nil {
 		return err
 	}
@@ -203,17 +205,17 @@ func (r *reader) quicklist(v *Value) error {
 // listNode reads one node of a quicklist.
 func (r *reader) listNode(v *Value) error {
 	if v.Type == TypeListQuicklist {
-		return r.node(v, nodePacked, zlElems)
+		return r.node(v, nodePacked, ziplistElems)
 	}
 	container, err := r.length()
 	if err != nil {
 		return err
 	}
-	return r.node(v, container, lpElems)
+	return r.node(v, container, listpackElems)
 }
 
 // node reads one node. It leaves out an empty one, as Redis does.
-func (r *reader) node(v *Value, container uint64, un unpack) (err error) {
+func (r *reader) node(v *Value, container uint64, un unpackFunc) (err error) {
 	before := len(v.Elems)
 	switch container {
 	case nodePacked:

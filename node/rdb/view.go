@@ -2,12 +2,12 @@ package rdb
 
 import "unsafe"
 
-// view returns the bytes of a string or byte slice without a copy. They must not be changed. Both types begin with a pointer and a length,
+// unsafeBytes returns the bytes of a string or byte slice without a copy. They must not be changed. Both types begin with a pointer and a length,
 // which is all that a string has.
-func view[T Text](text T) []byte {
+func unsafeBytes[T Text](text T) []byte {
 	s := *(*string)(unsafe.Pointer(&text))
 	return unsafe.Slice(unsafe.StringData(s), len(s))
 }
 
-// text returns bytes as a string without a copy. It is valid until they change.
-func text(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+// unsafeString returns bytes as a string without a copy. It is valid until they change.
+func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }

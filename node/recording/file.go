@@ -19,13 +19,13 @@ import (
 //
 // Both are escaped as in Go strings, so neither contains a tab or a line end.
 type file struct {
-	of       version.Version
+	version  version.Version
 	sections []section
 }
 
 type section struct {
-	name string
-	said []Exchange
+	name      string
+	exchanges []Exchange
 }
 
 const header = "# What %s-server %s answered. Written by go test -record.\n"
@@ -53,7 +53,7 @@ func Read(path string) (all []Exchange, err error) {
 		return nil, err
 	}
 	for _, s := range f.sections {
-		all = append(all, s.said...)
+		all = append(all, s.exchanges...)
 	}
 	return all, nil
 }
@@ -74,7 +74,7 @@ func parse(text string) (*file, error) {
 				return nil, fmt.Errorf("line %d: %w", i+1, err)
 			}
 			last := &f.sections[len(f.sections)-1]
-			last.said = append(last.said, Exchange{q, a})
+			last.exchanges = append(last.exchanges, Exchange{q, a})
 		default:
 			return nil, fmt.Errorf("line %d is neither a name nor an exchange", i+1)
 		}
@@ -84,10 +84,10 @@ func parse(text string) (*file, error) {
 
 func (f *file) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, header, strings.ToLower(f.of.Product()), strings.TrimPrefix(f.of.String(), "valkey-"))
+	fmt.Fprintf(&b, header, strings.ToLower(f.version.Product()), strings.TrimPrefix(f.version.String(), "valkey-"))
 	for _, s := range f.sections {
 		fmt.Fprintln(&b, strings.TrimSpace("== "+s.name))
-		for _, e := range s.said {
+		for _, e := range s.exchanges {
 			fmt.Fprintf(&b, "%s\t%s\n", escape(e.Question), escape(e.Answer))
 		}
 	}
@@ -97,7 +97,7 @@ func (f *file) String() string {
 func (f *file) find(name string) ([]Exchange, bool) {
 	for _, s := range f.sections {
 		if s.name == name {
-			return s.said, true
+			return s.exchanges, true
 		}
 	}
 	return nil, false
@@ -106,7 +106,7 @@ func (f *file) find(name string) ([]Exchange, bool) {
 func (f *file) replace(name string, said []Exchange) {
 	for i := range f.sections {
 		if f.sections[i].name == name {
-			f.sections[i].said = said
+			f.sections[i].exchanges = said
 			return
 		}
 	}
@@ -128,11 +128,11 @@ func unescape(s string) (string, error) {
 }
 
 // Texts longer than most are recorded by their beginning and a checksum.
-const most, begins = 100, 20
+const maxTextLen, prefixLen = 100, 20
 
-func short(text string) string {
-	if len(text) <= most {
+func abbreviate(text string) string {
+	if len(text) <= maxTextLen {
 		return text
 	}
-	return fmt.Sprintf("%s… %d bytes, %.8x", text[:begins], len(text), sha256.Sum256([]byte(text)))
+	return fmt.Sprintf("%s… %d bytes, %.8x", text[:prefixLen], len(text), sha256.Sum256([]byte(text)))
 }

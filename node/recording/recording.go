@@ -34,13 +34,13 @@ type Recording struct {
 	// Same reports whether a recorded answer is as good as a new one. If it is nil, they must be equal.
 	Same func(question, recorded, answer string) bool
 
-	t        testing.TB
-	path     string
-	section  string
-	of       version.Version
-	live     bool
-	recorded []Exchange
-	said     []Exchange // in this run so far
+	t         testing.TB
+	path      string
+	section   string
+	version   version.Version
+	live      bool
+	recorded  []Exchange
+	exchanges []Exchange // in this run so far
 }
 
 // Open returns the recording of a test or sub-test. It skips the test if there is neither a recording nor a server.
@@ -53,7 +53,7 @@ func Open(t testing.TB) *Recording {
 func OpenOf(t testing.TB, v version.Version) *Recording {
 	t.Helper()
 	name, section, _ := strings.Cut(t.Name(), "/")
-	r := &Recording{t: t, path: filepath.Join("testdata", folder(v), name+".txt"), section: section, of: v, live: ServerOf(v) != ""}
+	r := &Recording{t: t, path: filepath.Join("testdata", folder(v), name+".txt"), section: section, version: v, live: ServerOf(v) != ""}
 	file, err := read(r.path)
 	if err != nil {
 		t.Fatal(err)
@@ -69,7 +69,7 @@ func OpenOf(t testing.TB, v version.Version) *Recording {
 
 // Equal reports whether got is the answer. Of a long answer, the recording has only the beginning and a checksum.
 func Equal(answer, got string) bool {
-	return answer == got || answer == short(got)
+	return answer == got || answer == abbreviate(got)
 }
 
 // Live reports whether there is a real server to ask.
@@ -83,14 +83,14 @@ func (r *Recording) Answer(question string, ask func() string) string {
 	r.t.Helper()
 	if r.live {
 		answer := ask()
-		r.said = append(r.said, Exchange{short(question), short(answer)})
+		r.exchanges = append(r.exchanges, Exchange{abbreviate(question), abbreviate(answer)})
 		return answer
 	}
-	n := len(r.said)
-	if n >= len(r.recorded) || r.recorded[n].Question != short(question) {
+	n := len(r.exchanges)
+	if n >= len(r.recorded) || r.recorded[n].Question != abbreviate(question) {
 		r.t.Fatalf("%s has no answer to %q, question %d of this test: run it with REDISLAB_TESTS=all and -record where redis-server is", r.path, question, n+1)
 	}
-	r.said = append(r.said, r.recorded[n])
+	r.exchanges = append(r.exchanges, r.recorded[n])
 	return r.recorded[n].Answer
 }
 
@@ -121,14 +121,14 @@ func (r *Recording) close(found bool) {
 		r.t.Errorf("%s does not have what redis-server says%s: run with -record", r.path, r.describe(at))
 		return
 	}
-	if err := write(r.path, r.of, r.section, r.said); err != nil {
+	if err := write(r.path, r.version, r.section, r.exchanges); err != nil {
 		r.t.Error(err)
 	}
 }
 
 // firstDifference returns the number of the first exchange that the recording does not have, or -1.
 func (r *Recording) firstDifference() int {
-	for i, e := range r.said {
+	for i, e := range r.exchanges {
 		if i >= len(r.recorded) || r.recorded[i].Question != e.Question {
 			return i
 		}
@@ -137,34 +137,34 @@ func (r *Recording) firstDifference() int {
 			return i
 		}
 	}
-	if len(r.recorded) > len(r.said) {
-		return len(r.said)
+	if len(r.recorded) > len(r.exchanges) {
+		return len(r.exchanges)
 	}
 	return -1
 }
 
 func (r *Recording) describe(at int) string {
-	if at >= len(r.said) {
+	if at >= len(r.exchanges) {
 		return ", but more"
 	}
-	text := " to " + r.said[at].Question + "\nserver    " + escape(r.said[at].Answer)
+	text := " to " + r.exchanges[at].Question + "\nserver    " + escape(r.exchanges[at].Answer)
 	if at < len(r.recorded) {
 		text += "\nrecording " + escape(r.recorded[at].Answer) + "\n"
 	}
 	return text
 }
 
-// writing is locked while a file is changed, because sub-tests run side by side.
-var writing sync.Mutex
+// writeMu is locked while a file is changed, because sub-tests run side by side.
+var writeMu sync.Mutex
 
 func write(path string, of version.Version, section string, said []Exchange) error {
-	writing.Lock()
-	defer writing.Unlock()
+	writeMu.Lock()
+	defer writeMu.Unlock()
 	f, err := read(path)
 	if err != nil {
 		return err
 	}
-	f.of = of
+	f.version = of
 	f.replace(section, said)
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err

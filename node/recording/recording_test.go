@@ -91,7 +91,7 @@ func try(t *testing.T, name string, server map[string]string, questions ...strin
 func TestRecording(t *testing.T) {
 	t.Setenv(testset.Variable, testset.All.String()) // the server is a script of this test
 	t.Chdir(t.TempDir())
-	long := strings.Repeat("x", most+1)
+	long := strings.Repeat("x", maxTextLen+1)
 	first, second := map[string]string{"a": "1 2", "b": long}, map[string]string{"a": "1 3", "b": long}
 	for i, c := range []struct {
 		name   string
@@ -102,20 +102,20 @@ func TestRecording(t *testing.T) {
 		{"T/one", nil, "a b", "skipped: [missing peer: redis-server is not on PATH"},
 		{"T/one", first, "a b", "1 2 " + long},
 		{"T/two", first, "b", long},
-		{"T/one", nil, "a b", "1 2 " + short(long)},
+		{"T/one", nil, "a b", "1 2 " + abbreviate(long)},
 		{"T/one", first, "a b", "1 2 " + long},
 		{"T/one", second, "a b", "to \nserver    3\nrecording 2\n: run with -record"},
 		{"T/one", first, "a", "but more: run with -record"},
 		{"T/one", nil, "b", `no answer to "b", question 1`},
 		{"T/one", nil, "a b a", `no answer to "a", question 6`},
-		{"T/two", nil, "b", short(long)},
+		{"T/two", nil, "b", abbreviate(long)},
 	} {
 		answers, complaints := try(t, c.name, c.server, strings.Fields(c.ask)...)
 		if complaints == "" && strings.Join(answers, " ") != c.want || complaints != "" && !strings.Contains(complaints, c.want) {
 			t.Errorf("run %d: answers %q, complaints %q", i, answers, complaints)
 		}
 	}
-	if !Equal(short(long), long) || Equal(short(long), long+"x") {
+	if !Equal(abbreviate(long), long) || Equal(abbreviate(long), long+"x") {
 		t.Error("a long answer is not compared by its checksum")
 	}
 	*record = true

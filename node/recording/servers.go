@@ -32,16 +32,16 @@ func ServerOf(v version.Version) string {
 	return ""
 }
 
-// versions has the version of each program that was asked for it, by path.
-var versions sync.Map
+// versionCache has the version of each program that was asked for it, by path.
+var versionCache sync.Map
 
 func versionOf(path string) version.Version {
-	if v, asked := versions.Load(path); asked {
+	if v, asked := versionCache.Load(path); asked {
 		return v.(version.Version)
 	}
 	out, _ := exec.Command(path, "--version").Output() // what doesn't run has no version
 	v, _ := version.Of(string(out))
-	versions.Store(path, v)
+	versionCache.Store(path, v)
 	return v
 }
 

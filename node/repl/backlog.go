@@ -5,10 +5,10 @@ import "sort"
 // Backlog holds the part of the replication stream that somebody may still need: the last bytes, for replicas that reconnect, and what the
 // slowest replica has not been sent yet. All replicas share these bytes. Offsets count the bytes of the stream from 1, as in Redis.
 type Backlog struct {
-	size   int
-	next   int64 // offset the next byte will get
-	have   int   // bytes before next that a replica may continue from, size at most
-	blocks []block
+	size       int
+	nextOffset int64 // offset the next byte will get
+	histLen    int   // bytes before next that a replica may continue from, size at most
+	blocks     []block
 }
 
 // block is a piece of the stream. Its bytes never change, but more may be appended.
@@ -19,21 +19,21 @@ type block struct {
 
 func (b *block) end() int64 { return b.first + int64(len(b.data)) }
 
-// mostBlock is the size of a block. A small backlog has smaller ones, so that it still consists of several.
-const mostBlock = 64 << 10
+// blockSize is the size of a block. A small backlog has smaller ones, so that it still consists of several.
+const blockSize = 64 << 10
 
 // NewBacklog returns a backlog of size bytes. The first byte appended will have offset next.
-func NewBacklog(size int, next int64) *Backlog { return &Backlog{size: size, next: next} }
+func NewBacklog(size int, next int64) *Backlog { return &Backlog{size: size, nextOffset: next} }
 
 // Append adds bytes of the stream.
 func (b *Backlog) Append(p []byte) {
-	b.next += int64(len(p))
-	b.have = min(b.have+len(p), b.size)
+	b.nextOffset += int64(len(p))
+	b.histLen = min(b.histLen+len(p), b.size)
 	for len(p) > 0 {
 		last := len(b.blocks) - 1
 		if last < 0 || len(b.blocks[last].data) == cap(b.blocks[last].data) {
-			size := min(max(b.size/16, 1<<10), mostBlock)
-			b.blocks = append(b.blocks, block{b.next - int64(len(p)), make([]byte, 0, size)})
+			size := min(max(b.size/16, 1<<10), blockSize)
+			b.blocks = append(b.blocks, block{b.nextOffset - int64(len(p)), make([]byte, 0, size)})
 			last++
 		}
 		data := &b.blocks[last].data
@@ -56,27 +56,27 @@ func (b *Backlog) Trim(wanted int64) {
 }
 
 // First returns the offset of the oldest byte held for reconnecting replicas (repl_backlog_first_byte_offset).
-func (b *Backlog) First() int64 { return b.next - int64(b.have) }
+func (b *Backlog) First() int64 { return b.nextOffset - int64(b.histLen) }
 
 // Next returns the offset that the next byte will get.
-func (b *Backlog) Next() int64 { return b.next }
+func (b *Backlog) Next() int64 { return b.nextOffset }
 
 // Len returns the number of bytes held for reconnecting replicas (repl_backlog_histlen).
-func (b *Backlog) Len() int { return b.have }
+func (b *Backlog) Len() int { return b.histLen }
 
 // Held returns the number of bytes held for any replica.
 func (b *Backlog) Held() int64 {
 	if len(b.blocks) == 0 {
 		return 0
 	}
-	return b.next - b.blocks[0].first
+	return b.nextOffset - b.blocks[0].first
 }
 
 // Size returns how many of the last bytes the backlog keeps.
 func (b *Backlog) Size() int { return b.size }
 
 // Has reports whether a replica can continue at offset: the byte there is held, or it is the next one.
-func (b *Backlog) Has(offset int64) bool { return offset >= b.First() && offset <= b.next }
+func (b *Backlog) Has(offset int64) bool { return offset >= b.First() && offset <= b.nextOffset }
 
 // At returns bytes of the stream from offset on, as many as are contiguous in memory, or nil if there are none. They belong to the backlog
 // and never change.
@@ -92,5 +92,5 @@ func (b *Backlog) At(offset int64) []byte {
 // Resize changes the size. It keeps as many of the last bytes as fit.
 func (b *Backlog) Resize(size int) {
 	b.size = size
-	b.have = min(b.have, size)
+	b.histLen = min(b.histLen, size)
 }

@@ -24,17 +24,17 @@ func (s FailoverState) String() string {
 // failover is the current failover. The old master pauses writes and waits until the replica has caught up. Then it follows the replica,
 // with a PSYNC that says FAILOVER, and the replica promotes itself. No acknowledged write is lost, unless force ends the wait early.
 type failover struct {
-	state  FailoverState
-	target Address // without a Host for any replica
-	force  bool
-	until  int64 // 0 without a timeout
+	state    FailoverState
+	target   Address // without a Host for any replica
+	force    bool
+	deadline int64 // 0 without a timeout
 }
 
 func (v *failover) name() string {
 	if v.target.Host == "" {
 		return "any replica"
 	}
-	return v.target.logged()
+	return v.target.logString()
 }
 
 func (f *Follower) beginFailover(in Failover) {
@@ -44,7 +44,7 @@ func (f *Follower) beginFailover(in Failover) {
 	f.failoverEvent()
 	f.emit(PauseWrites{})
 	if in.Timeout > 0 {
-		v.until = f.now + in.Timeout.Milliseconds()
+		v.deadline = f.now + in.Timeout.Milliseconds()
 	}
 	f.checkFailover()
 }
@@ -58,13 +58,13 @@ func (f *Follower) checkFailover() {
 	for _, r := range f.node.Replicas() {
 		wanted := v.target.Host == "" || strings.EqualFold(r.Host, v.target.Host) && r.Port == v.target.Port
 		if wanted && r.Online && r.Offset == f.node.History().Offset {
-			f.log("Failover target %s is synced, failing over.", r.logged())
+			f.log("Failover target %s is synced, failing over.", r.logString())
 			f.handOver(r.Address)
 			return
 		}
 	}
 	switch {
-	case v.until == 0 || f.now < v.until:
+	case v.deadline == 0 || f.now < v.deadline:
 	case v.force:
 		f.log("FAILOVER to %s time out exceeded, failing over.", v.name())
 		f.handOver(v.target)
@@ -95,4 +95,4 @@ func (f *Follower) endFailover() {
 	f.emit(ResumeWrites{})
 }
 
-func (f *Follower) failoverEvent() { f.tell(event.Failover, "state", f.failover.state.String()) }
+func (f *Follower) failoverEvent() { f.emitEvent(event.Failover, "state", f.failover.state.String()) }

@@ -19,16 +19,16 @@ type Follower struct {
 	now  int64 // Unix time in milliseconds, as all times here
 	out  []Output
 
-	master    Address // without a Host if the node is a master
-	state     LinkState
-	handshake Handshake
-	continues bool // the node's history is one that a master may know, so that PSYNC can offer it
-	heard     int64
-	downSince int64
-	snapshot  Answer // where the snapshot belongs in the master's history
-	received  Received
-	failover  failover
-	hurried   bool // an attempt has followed a failed one at once since the last tick
+	master          Address // without a Host if the node is a master
+	state           LinkState
+	handshake       Handshake
+	canPsync        bool // the node's history is one that a master may know, so that PSYNC can offer it
+	lastHeard       int64
+	downSince       int64
+	snapshot        Answer // where the snapshot belongs in the master's history
+	received        Received
+	failover        failover
+	retriedThisTick bool // an attempt has followed a failed one at once since the last tick
 }
 
 // Address is where a node listens.
@@ -42,11 +42,11 @@ func (a Address) String() string {
 	if strings.Contains(a.Host, ":") {
 		return "[" + a.Host + "]:" + strconv.Itoa(a.Port)
 	}
-	return a.logged()
+	return a.logString()
 }
 
-// logged returns the address as Redis logs it.
-func (a Address) logged() string { return a.Host + ":" + strconv.Itoa(a.Port) }
+// logString returns the address as Redis logs it.
+func (a Address) logString() string { return a.Host + ":" + strconv.Itoa(a.Port) }
 
 // Node answers what a Follower asks about its node.
 type Node interface {
@@ -105,7 +105,7 @@ func (f *Follower) Following() bool { return f.state != LinkNone }
 func (f *Follower) Connected() bool { return f.state == LinkConnected }
 
 // InHistory reports whether the data set has a place in a master's history.
-func (f *Follower) InHistory() bool { return f.continues || f.state == LinkConnected }
+func (f *Follower) InHistory() bool { return f.canPsync || f.state == LinkConnected }
 
 // Handover returns how far the node has come with handing over to a replica.
 func (f *Follower) Handover() FailoverState { return f.failover.state }
@@ -121,7 +121,7 @@ type View struct {
 
 // View returns what the machine knows.
 func (f *Follower) View() View {
-	return View{f.master, f.state, f.heard, f.downSince, f.received}
+	return View{f.master, f.state, f.lastHeard, f.downSince, f.received}
 }
 
 // Step processes an input.
@@ -133,25 +133,25 @@ func (f *Follower) Step(now time.Time, in Input) {
 	case Unfollow:
 		f.unfollow()
 	case Recovered:
-		f.continues = true
+		f.canPsync = true
 	case LinkUp:
-		f.introduce()
+		f.beginHandshake()
 	case Line:
-		f.line(in.Text)
+		f.handleReply(in.Text)
 	case Heard:
-		f.heard = f.now
+		f.lastHeard = f.now
 	case Received:
-		f.heard, f.received = f.now, in
+		f.lastHeard, f.received = f.now, in
 	case Flushed:
-		f.flushed()
+		f.handleFlushed()
 	case Loaded:
-		f.loaded()
+		f.handleLoaded()
 	case Unreadable:
-		f.continues = false // the same bytes would come again: only a snapshot helps
+		f.canPsync = false // the same bytes would come again: only a snapshot helps
 	case LinkDown:
 		f.linkDown(in.Reason)
 		if in.Again {
-			f.tryAgain()
+			f.retryNow()
 		}
 	case Failover:
 		f.beginFailover(in)
@@ -166,10 +166,10 @@ func (f *Follower) Step(now time.Time, in Input) {
 // master then.
 func (f *Follower) Tick(now time.Time) {
 	f.now = now.UnixMilli()
-	f.hurried = false
-	f.checkSilence()
+	f.retriedThisTick = false
+	f.checkTimeout()
 	if f.state == LinkDue {
-		f.log("Connecting to MASTER %s", f.master.logged())
+		f.log("Connecting to MASTER %s", f.master.logString())
 		f.dial()
 	}
 	f.checkFailover()
@@ -184,36 +184,38 @@ func (f *Follower) Drain() []Output {
 
 func (f *Follower) emit(out Output) { f.out = append(f.out, out) }
 
-func (f *Follower) worded(format string, args ...any) string {
+func (f *Follower) wordingForVersion(format string, args ...any) string {
 	return fmt.Sprintf(Worded(f.node.Speaks(), format), args...)
 }
 
-func (f *Follower) log(format string, args ...any) { f.emit(Log{Text: f.worded(format, args...)}) }
+func (f *Follower) log(format string, args ...any) {
+	f.emit(Log{Text: f.wordingForVersion(format, args...)})
+}
 
 func (f *Follower) warn(format string, args ...any) {
-	f.emit(Log{Warning: true, Text: f.worded(format, args...)})
+	f.emit(Log{Warning: true, Text: f.wordingForVersion(format, args...)})
 }
 
-// ordinary logs an event that only Redis 7.0 warns of.
-func (f *Follower) ordinary(format string, args ...any) {
-	f.emit(Log{Warning: !f.node.Speaks().Behaves(FewerWarnings), Text: f.worded(format, args...)})
+// logRoutine logs an event that only Redis 7.0 warns of.
+func (f *Follower) logRoutine(format string, args ...any) {
+	f.emit(Log{Warning: !f.node.Speaks().Behaves(FewerWarnings), Text: f.wordingForVersion(format, args...)})
 }
 
-// tell emits an event. fields alternates names and values.
-func (f *Follower) tell(kind string, fields ...string) { f.emit(Event{kind, fields}) }
+// emitEvent emits an event. fields alternates names and values.
+func (f *Follower) emitEvent(kind string, fields ...string) { f.emit(Event{kind, fields}) }
 
 // follow makes the node a replica of master.
 func (f *Follower) follow(master Address, starting bool) {
 	wasMaster := !f.Following()
-	f.hangUp()
+	f.closeLink()
 	f.master, f.state = master, LinkDue
 	f.emit(RoleChanged{})
 	if wasMaster && !starting {
-		f.continues = true // the node's own history may be a prefix of the new master's
+		f.canPsync = true // the node's own history may be a prefix of the new master's
 		f.log("Before turning into a replica, using my own master parameters to synthesize a cached master: I may be able to synchronize with the new master with just a partial transfer.")
 	}
-	f.tell(event.Role, "role", "replica", "master", master.String())
-	f.log("Connecting to MASTER %s", master.logged())
+	f.emitEvent(event.Role, "role", "replica", "master", master.String())
+	f.log("Connecting to MASTER %s", master.logString())
 	f.dial()
 }
 
@@ -222,12 +224,12 @@ func (f *Follower) unfollow() {
 	if !f.Following() {
 		return
 	}
-	f.hangUp()
-	f.master, f.state, f.continues, f.downSince = Address{}, LinkNone, false, 0
+	f.closeLink()
+	f.master, f.state, f.canPsync, f.downSince = Address{}, LinkNone, false, 0
 	h := f.node.History()
 	h.Shift(f.node.NewID())
 	f.emit(RoleChanged{})
-	f.ordinary("Setting secondary replication ID to %s, valid up to offset: %d. New replication ID is %s", h.ID2, h.Second, h.ID)
+	f.logRoutine("Setting secondary replication ID to %s, valid up to offset: %d. New replication ID is %s", h.ID2, h.Second, h.ID)
 	f.emit(DisconnectReplicas{})
-	f.tell(event.Role, "role", "master", "replid", h.ID, "replid2", h.ID2, "second", strconv.FormatInt(h.Second, 10))
+	f.emitEvent(event.Role, "role", "master", "replid", h.ID, "replid2", h.ID2, "second", strconv.FormatInt(h.Second, 10))
 }

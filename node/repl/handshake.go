@@ -17,8 +17,8 @@ type Handshake struct {
 	User     string // masteruser
 	Password string // masterauth, "" for none
 
-	speaks version.Version
-	expect []string // the commands whose replies are still to come
+	version version.Version
+	expect  []string // the commands whose replies are still to come
 }
 
 // TellsVersion is the release whose replicas tell the master their version.
@@ -44,23 +44,23 @@ func (h *Handshake) Step(line string) (send [][]string, done bool, note string, 
 	switch what {
 	case "PING":
 		if failed && !strings.HasPrefix(line, "-NOAUTH") && !strings.HasPrefix(line, "-NOPERM") && !strings.HasPrefix(line, "-ERR operation not permitted") {
-			return nil, false, "", fmt.Errorf(Worded(h.speaks, "%w: Error reply to PING from master: '%s'"), ErrRefused, line)
+			return nil, false, "", fmt.Errorf(Worded(h.version, "%w: Error reply to PING from master: '%s'"), ErrRefused, line)
 		}
-		send = h.rest()
-		return send, false, Worded(h.speaks, "Master replied to PING, replication can continue..."), nil
+		send = h.remainingCommands()
+		return send, false, Worded(h.version, "Master replied to PING, replication can continue..."), nil
 	case "AUTH":
 		if failed {
-			return nil, false, "", fmt.Errorf(Worded(h.speaks, "%w: Unable to AUTH to MASTER: %s"), ErrRefused, line)
+			return nil, false, "", fmt.Errorf(Worded(h.version, "%w: Unable to AUTH to MASTER: %s"), ErrRefused, line)
 		}
 	default:
 		if failed {
-			note = fmt.Sprintf(Worded(h.speaks, "(Non critical) Master does not understand %s: %s"), what, line)
+			note = fmt.Sprintf(Worded(h.version, "(Non critical) Master does not understand %s: %s"), what, line)
 		}
 	}
 	return nil, len(h.expect) == 0, note, nil
 }
 
-func (h *Handshake) rest() (send [][]string) {
+func (h *Handshake) remainingCommands() (send [][]string) {
 	add := func(what string, words ...string) {
 		send = append(send, words)
 		h.expect = append(h.expect, what)
@@ -76,8 +76,8 @@ func (h *Handshake) rest() (send [][]string) {
 		add("REPLCONF ip-address", "REPLCONF", "ip-address", h.IP)
 	}
 	add("REPLCONF capa", "REPLCONF", "capa", "eof", "capa", "psync2")
-	if h.speaks.Writes(TellsVersion) {
-		add("REPLCONF VERSION", "REPLCONF", "version", h.speaks.Release())
+	if h.version.Writes(TellsVersion) {
+		add("REPLCONF VERSION", "REPLCONF", "version", h.version.Release())
 	}
 	return send
 }

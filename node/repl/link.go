@@ -12,37 +12,37 @@ import (
 // end in each of them.
 
 func (f *Follower) dial() {
-	f.state, f.heard = LinkConnecting, f.now
+	f.state, f.lastHeard = LinkConnecting, f.now
 	f.log("MASTER <-> REPLICA sync started")
 	f.emit(Dial(f.master))
 }
 
-func (f *Follower) introduce() {
-	f.state, f.heard = LinkHandshake, f.now
+func (f *Follower) beginHandshake() {
+	f.state, f.lastHeard = LinkHandshake, f.now
 	f.log("Non blocking connect for SYNC fired the event.")
 	f.handshake = f.node.Introduction()
-	f.handshake.speaks = f.node.Speaks()
+	f.handshake.version = f.node.Speaks()
 	f.emit(Send{f.handshake.Begin()})
 }
 
-// line processes a reply of the master.
-func (f *Follower) line(text string) {
-	f.heard = f.now
+// handleReply processes a reply of the master.
+func (f *Follower) handleReply(text string) {
+	f.lastHeard = f.now
 	switch {
 	case text == "": // a master that is busy sends empty lines
 	case f.state == LinkHandshake:
-		f.greeted(text)
+		f.handleHandshakeReply(text)
 	case f.state == LinkAsked:
-		f.answered(text)
+		f.handlePsyncReply(text)
 	}
 }
 
-// greeted processes a reply to the handshake.
-func (f *Follower) greeted(text string) {
+// handleHandshakeReply processes a reply to the handshake.
+func (f *Follower) handleHandshakeReply(text string) {
 	send, done, note, err := f.handshake.Step(text)
 	if err != nil {
 		f.warn("%s", strings.TrimPrefix(err.Error(), ErrRefused.Error()+": "))
-		f.giveUp(err.Error())
+		f.abortAttempt(err.Error())
 		return
 	}
 	if note != "" {
@@ -52,15 +52,15 @@ func (f *Follower) greeted(text string) {
 		f.emit(Send{send})
 	}
 	if done {
-		f.ask()
+		f.sendPsync()
 	}
 }
 
-// ask requests the stream, from the present offset if the node has a history to offer.
-func (f *Follower) ask() {
+// sendPsync requests the stream, from the present offset if the node has a history to offer.
+func (f *Follower) sendPsync() {
 	h := f.node.History()
 	request := []string{"PSYNC", "?", "-1"}
-	if f.continues {
+	if f.canPsync {
 		request = []string{"PSYNC", h.ID, strconv.FormatInt(h.Offset+1, 10)}
 		f.log("Trying a partial resynchronization (request %s:%s).", request[1], request[2])
 	} else {
@@ -69,13 +69,13 @@ func (f *Follower) ask() {
 	if f.failover.state == FailoverRunning {
 		request = append(request, "FAILOVER")
 	}
-	f.tell(event.PSyncSent, "request", strings.Join(request, " "))
+	f.emitEvent(event.PSyncSent, "request", strings.Join(request, " "))
 	f.state = LinkAsked
 	f.emit(Send{[][]string{request}})
 }
 
-// answered processes the reply to PSYNC.
-func (f *Follower) answered(text string) {
+// handlePsyncReply processes the reply to PSYNC.
+func (f *Follower) handlePsyncReply(text string) {
 	a := ParseAnswer(text)
 	if f.failover.state == FailoverRunning {
 		if a.Verdict != Continue && a.Verdict != Full {
@@ -92,7 +92,7 @@ func (f *Follower) answered(text string) {
 		f.receive(a)
 	case Retry:
 		f.log("Master is currently unable to PSYNC but should be in the future: %s", text)
-		f.giveUp("the master can't PSYNC now: " + text)
+		f.abortAttempt("the master can't PSYNC now: " + text)
 	default:
 		f.warn("Unexpected reply to PSYNC from master: %s", text)
 		f.log("Retrying with SYNC...")
@@ -110,25 +110,25 @@ func (f *Follower) resume(id string) {
 		f.emit(DisconnectReplicas{}) // they learn the new ID when they come back
 	}
 	f.log("Successful partial resynchronization with master.")
-	f.tell(event.Continue, "id", h.ID, "offset", strconv.FormatInt(h.Offset, 10))
+	f.emitEvent(event.Continue, "id", h.ID, "offset", strconv.FormatInt(h.Offset, 10))
 	f.connected(true)
 	f.log("MASTER <-> REPLICA sync: Master accepted a Partial Resynchronization.")
 }
 
 func (f *Follower) receive(a Answer) {
 	f.state, f.snapshot, f.received = LinkTransferring, a, Received{Total: -1}
-	f.tell(event.FullSync, "id", a.ID, "offset", strconv.FormatInt(a.Offset, 10))
+	f.emitEvent(event.FullSync, "id", a.ID, "offset", strconv.FormatInt(a.Offset, 10))
 	f.emit(Receive{SameHistory: a.ID != "" && a.ID == f.node.History().ID})
 }
 
-// flushed gives up the node's place in history. Until then, a node whose transfer failed could still continue from it.
-func (f *Follower) flushed() {
-	f.continues = false
+// handleFlushed gives up the node's place in history. Until then, a node whose transfer failed could still continue from it.
+func (f *Follower) handleFlushed() {
+	f.canPsync = false
 	f.node.History().Fresh(f.node.NewID()) // partly loaded data belongs to no history
 }
 
-// loaded takes over the place in the master's history that belongs to the snapshot.
-func (f *Follower) loaded() {
+// handleLoaded takes over the place in the master's history that belongs to the snapshot.
+func (f *Follower) handleLoaded() {
 	a := f.snapshot
 	f.node.History().Follow(cmp.Or(a.ID, f.node.NewID()), a.Offset)
 	f.connected(a.ID != "")
@@ -138,7 +138,7 @@ func (f *Follower) loaded() {
 // connected begins to apply the stream. continues is false if the master has not said which history that is.
 func (f *Follower) connected(continues bool) {
 	partial := f.state == LinkAsked
-	f.state, f.heard, f.downSince, f.continues = LinkConnected, f.now, 0, continues
+	f.state, f.lastHeard, f.downSince, f.canPsync = LinkConnected, f.now, 0, continues
 	f.emit(Stream{Partial: partial})
 }
 
@@ -147,43 +147,43 @@ func (f *Follower) connected(continues bool) {
 func (f *Follower) linkDown(reason string) {
 	switch f.state {
 	case LinkConnected:
-		f.ordinary("Connection with master lost.")
-		if f.continues {
+		f.logRoutine("Connection with master lost.")
+		if f.canPsync {
 			f.log("Caching the disconnected master state.")
 		}
-		f.tell(event.LinkDown, "master", f.master.String(), "reason", reason)
-		f.hangUp()
-		f.log("Reconnecting to MASTER %s", f.master.logged())
+		f.emitEvent(event.LinkDown, "master", f.master.String(), "reason", reason)
+		f.closeLink()
+		f.log("Reconnecting to MASTER %s", f.master.logString())
 		f.dial()
 		return
 	case LinkHandshake:
-		reason = f.worded("Master did not respond to command during SYNC handshake")
+		reason = f.wordingForVersion("Master did not respond to command during SYNC handshake")
 	case LinkAsked:
-		reason = f.worded("Master did not reply to PSYNC, will try later")
+		reason = f.wordingForVersion("Master did not reply to PSYNC, will try later")
 	}
 	f.warn("%s", reason)
-	f.giveUp(reason)
+	f.abortAttempt(reason)
 }
 
-// tryAgain starts the next attempt without waiting for a tick, but only once between two ticks. Otherwise a master that always answers
+// retryNow starts the next attempt without waiting for a tick, but only once between two ticks. Otherwise a master that always answers
 // at once would keep simulated time from passing.
-func (f *Follower) tryAgain() {
-	if f.state != LinkDue || f.hurried {
+func (f *Follower) retryNow() {
+	if f.state != LinkDue || f.retriedThisTick {
 		return
 	}
-	f.hurried = true
-	f.log("Reconnecting to MASTER %s after failure", f.master.logged())
+	f.retriedThisTick = true
+	f.log("Reconnecting to MASTER %s after failure", f.master.logString())
 	f.dial()
 }
 
-// giveUp ends an attempt that has failed. The reason has been logged.
-func (f *Follower) giveUp(reason string) {
-	f.tell(event.LinkFailed, "master", f.master.String(), "reason", reason)
-	f.hangUp()
+// abortAttempt ends an attempt that has failed. The reason has been logged.
+func (f *Follower) abortAttempt(reason string) {
+	f.emitEvent(event.LinkFailed, "master", f.master.String(), "reason", reason)
+	f.closeLink()
 }
 
-// hangUp closes the link if there is one.
-func (f *Follower) hangUp() {
+// closeLink closes the link if there is one.
+func (f *Follower) closeLink() {
 	if f.state <= LinkDue {
 		return
 	}
@@ -194,9 +194,9 @@ func (f *Follower) hangUp() {
 	f.emit(Close{})
 }
 
-// checkSilence ends a link on which nothing has arrived for too long.
-func (f *Follower) checkSilence() {
-	if f.state <= LinkDue || f.now-f.heard <= f.node.Timeout().Milliseconds() {
+// checkTimeout ends a link on which nothing has arrived for too long.
+func (f *Follower) checkTimeout() {
+	if f.state <= LinkDue || f.now-f.lastHeard <= f.node.Timeout().Milliseconds() {
 		return
 	}
 	const reason = "timeout"
@@ -210,5 +210,5 @@ func (f *Follower) checkSilence() {
 	default:
 		f.warn("Timeout connecting to the MASTER...")
 	}
-	f.giveUp(reason)
+	f.abortAttempt(reason)
 }

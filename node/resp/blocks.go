@@ -5,21 +5,21 @@ import "slices"
 // A Writer with Full makes blocks. Output of any length is then written without being copied again, and can be sent and freed piece by
 // piece. A block never ends within an element, except after its header.
 
-// leastBlock is how much Buf must hold before Full is called.
-const leastBlock = 16 << 10
+// minBlockSize is how much Buf must hold before Full is called.
+const minBlockSize = 16 << 10
 
-// room makes sure that an element of size bytes is written to one block.
-func (w *Writer) room(size int) {
+// reserve makes sure that an element of size bytes is written to one block.
+func (w *Writer) reserve(size int) {
 	if len(w.Buf)+size > cap(w.Buf) {
 		w.grow(size)
 	}
 }
 
 func (w *Writer) grow(size int) {
-	if w.Full != nil && len(w.Buf) >= leastBlock {
+	if w.Full != nil && len(w.Buf) >= minBlockSize {
 		w.Full(size)
 	}
-	if size > leastBlock {
+	if size > minBlockSize {
 		w.Buf = slices.Grow(w.Buf, size) // once, not for each part of the element
 	}
 }
@@ -27,13 +27,13 @@ func (w *Writer) grow(size int) {
 // Split ends a block and continues in next, which must be empty.
 func (w *Writer) Split(next []byte) {
 	w.blocks = append(w.blocks, w.Buf)
-	w.held += len(w.Buf)
-	w.past += len(w.Buf)
+	w.blockBytes += len(w.Buf)
+	w.bufOffset += len(w.Buf)
 	w.Buf = next
 }
 
 // Len returns the number of bytes that were written and not taken yet.
-func (w *Writer) Len() int { return w.held + len(w.Buf) }
+func (w *Writer) Len() int { return w.blockBytes + len(w.Buf) }
 
 // Blocks returns the number of blocks that were written and not taken yet.
 func (w *Writer) Blocks() int {
@@ -50,22 +50,22 @@ func (w *Writer) Next() (block []byte) {
 		if w.blocks = w.blocks[1:]; len(w.blocks) == 0 {
 			w.blocks = nil
 		}
-		w.held -= len(block)
+		w.blockBytes -= len(block)
 		return block
 	}
 	if len(w.Buf) == 0 {
 		return nil
 	}
 	block = w.Buf
-	w.past += len(block)
+	w.bufOffset += len(block)
 	w.Buf = nil
 	return block
 }
 
 // Drop discards everything that was written and not taken yet. It returns the blocks before Buf.
 func (w *Writer) Drop() (blocks [][]byte) {
-	blocks, w.blocks, w.held = w.blocks, nil, 0
-	w.past += len(w.Buf)
+	blocks, w.blocks, w.blockBytes = w.blocks, nil, 0
+	w.bufOffset += len(w.Buf)
 	w.Buf = w.Buf[:0]
 	return blocks
 }
@@ -74,11 +74,11 @@ func (w *Writer) Drop() (blocks [][]byte) {
 type Mark int
 
 // Mark returns the position where the next element begins.
-func (w *Writer) Mark() Mark { return Mark(w.past + len(w.Buf)) }
+func (w *Writer) Mark() Mark { return Mark(w.bufOffset + len(w.Buf)) }
 
 // Since returns what was written since m, or nil if that is not all in one block. A single element always is.
 func (w *Writer) Since(m Mark) []byte {
-	if i := int(m) - w.past; i >= 0 && i <= len(w.Buf) {
+	if i := int(m) - w.bufOffset; i >= 0 && i <= len(w.Buf) {
 		return w.Buf[i:]
 	}
 	return nil
@@ -92,35 +92,35 @@ func (w *Writer) Truncate(m Mark) { w.Buf = w.Buf[:len(w.Buf)-len(w.Since(m))] }
 func (w *Writer) Defer() Mark { return w.Mark() }
 
 // PutArray inserts an array header of n elements at m.
-func (w *Writer) PutArray(m Mark, n int) { w.put(m, '*', int64(n)) }
+func (w *Writer) PutArray(m Mark, n int) { w.putHeader(m, '*', int64(n)) }
 
 // PutSet inserts a set header of n elements at m.
 func (w *Writer) PutSet(m Mark, n int) {
-	kind, size := w.ofSet(n)
-	w.put(m, kind, size)
+	kind, size := w.setHeader(n)
+	w.putHeader(m, kind, size)
 }
 
 // PutMap inserts a map header of n pairs at m.
 func (w *Writer) PutMap(m Mark, n int) {
-	kind, size := w.ofMap(n)
-	w.put(m, kind, size)
+	kind, size := w.mapHeader(n)
+	w.putHeader(m, kind, size)
 }
 
-func (w *Writer) put(m Mark, kind byte, n int64) {
-	var tmp [mostHeader]byte
+func (w *Writer) putHeader(m Mark, kind byte, n int64) {
+	var tmp [maxHeaderLen]byte
 	header := appendHeader(tmp[:0], kind, n)
-	i := int(m) - w.past
+	i := int(m) - w.bufOffset
 	switch {
 	case i > len(w.Buf): // it was dropped meanwhile
 	case i >= 0:
 		w.Buf = slices.Insert(w.Buf, i, header...)
 	default:
-		w.putBefore(-i, header)
+		w.insertHeaderBlock(-i, header)
 	}
 }
 
-// putBefore inserts a header back bytes before Buf, as a block of its own. It moves nothing but the list of blocks.
-func (w *Writer) putBefore(back int, header []byte) {
+// insertHeaderBlock inserts a header back bytes before Buf, as a block of its own. It moves nothing but the list of blocks.
+func (w *Writer) insertHeaderBlock(back int, header []byte) {
 	for at := len(w.blocks) - 1; at >= 0; at-- {
 		block := w.blocks[at]
 		if back > len(block) {
@@ -133,8 +133,8 @@ func (w *Writer) putBefore(back int, header []byte) {
 			parts = parts[1:]
 		}
 		w.blocks = slices.Replace(w.blocks, at, at+1, parts...)
-		w.held += len(header)
-		w.past += len(header)
+		w.blockBytes += len(header)
+		w.bufOffset += len(header)
 		return
 	}
 }

@@ -12,7 +12,7 @@ func TestBlocksHoldWhatOneBufferWould(t *testing.T) {
 	for seed := range uint64(5) {
 		whole := &Writer{Proto: 3}
 		split := &Writer{Proto: 3}
-		split.Full = func(size int) { split.Split(make([]byte, 0, max(size, leastBlock+100))) }
+		split.Full = func(size int) { split.Split(make([]byte, 0, max(size, minBlockSize+100))) }
 		var got []byte
 		var blocks int
 		for range 5 {
@@ -62,7 +62,7 @@ func writeAny(r *rand.Rand, w *Writer, depth int) {
 func TestDroppedOutputTakesNoHeader(t *testing.T) {
 	w := &Writer{Proto: 2}
 	w.Full = func(int) {
-		w.Split(make([]byte, 0, leastBlock))
+		w.Split(make([]byte, 0, minBlockSize))
 		w.Drop()
 	}
 	m := w.Defer()
@@ -70,7 +70,7 @@ func TestDroppedOutputTakesNoHeader(t *testing.T) {
 		w.Int(100)
 	}
 	w.PutArray(m, 10_000)
-	if w.Len() > 2*leastBlock {
+	if w.Len() > 2*minBlockSize {
 		t.Errorf("%d bytes are left", w.Len())
 	}
 	rest := w.Len()

@@ -47,9 +47,9 @@ func upperHalf(a, b uint64) uint64 {
 // scaleFor returns the mantissa of the power 10^tens that gives a 64-bit number × 2^exp between 32 and 60 bits after its point. Where two
 // powers would do, the first guess decides, and so it must be that of Redis.
 func scaleFor(exp int) (power uint64, tens, point int) {
-	i := (int(float64(-exp-87)*(math.Ln2/math.Ln10)) - leastTens) / tensStep
+	i := (int(float64(-exp-87)*(math.Ln2/math.Ln10)) - minPowerOfTen) / powerOfTenStep
 	for {
-		tens = leastTens + i*tensStep
+		tens = minPowerOfTen + i*powerOfTenStep
 		twos := tens * 1741647 >> 19 // log2(10^tens), rounded down
 		switch point = -(exp + twos + 1); {
 		case point > 60:
@@ -85,7 +85,7 @@ func cutDigits(high, slack, target uint64, point int) decimal {
 	return d
 }
 
-const leastTens, tensStep = -348, 8
+const minPowerOfTen, powerOfTenStep = -348, 8
 
 // powersOfTen has the first 64 bits, rounded, of 10^-348, 10^-340 … 10^340.
 var powersOfTen = [...]uint64{

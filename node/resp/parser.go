@@ -15,10 +15,10 @@ type Parser struct {
 	Max   int // largest size of a value in bytes; 0 means 1 GB
 	Items int // largest number of values within a value; 0 means no limit
 
-	pos    int   // what is before it has been checked
-	lineTo int   // there is no line end between pos and here
-	seen   int   // elements before pos
-	open   []int // for each aggregate around pos, the number of items to come
+	pos       int   // what is before it has been checked
+	scannedTo int   // there is no line end between pos and here
+	seen      int   // elements before pos
+	remaining []int // for each aggregate around pos, the number of items to come
 }
 
 // Next returns the first value in buf and the number of bytes it takes. If the value is incomplete, used is 0 and err is nil: call Next
@@ -29,7 +29,7 @@ func (p *Parser) Next(buf []byte) (v Value, used int, err error) {
 		return Value{}, 0, err
 	}
 	v, used = build(buf, 0)
-	p.pos, p.lineTo, p.seen = 0, 0, 0
+	p.pos, p.scannedTo, p.seen = 0, 0, 0
 	return v, used, nil
 }
 
@@ -42,18 +42,18 @@ func (p *Parser) check(buf []byte) (whole bool, err error) {
 	if limit == 0 {
 		limit = 1 << 30
 	}
-	if len(p.open) == 0 {
-		p.open = append(p.open, 1)
+	if len(p.remaining) == 0 {
+		p.remaining = append(p.remaining, 1)
 	}
-	for len(p.open) > 0 {
-		e, err := scan(buf, p.pos, p.lineTo, limit)
+	for len(p.remaining) > 0 {
+		e, err := scan(buf, p.pos, p.scannedTo, limit)
 		switch {
 		case err != nil:
 			return false, err
-		case e.end > limit || e.end == 0 && len(buf) > limit || len(p.open) > maxDepth:
+		case e.end > limit || e.end == 0 && len(buf) > limit || len(p.remaining) > maxDepth:
 			return false, protocolError("too big or too deeply nested reply")
 		case e.end == 0:
-			p.lineTo = len(buf) - 1 // it may be a CR
+			p.scannedTo = len(buf) - 1 // it may be a CR
 			return false, nil
 		}
 		if p.seen++; p.Items > 0 && max(p.seen, e.items) > p.Items {
@@ -61,11 +61,11 @@ func (p *Parser) check(buf []byte) (whole bool, err error) {
 		}
 		p.pos = e.end
 		if e.kind != Attribute { // it comes before an item and is not counted
-			p.open[len(p.open)-1]--
+			p.remaining[len(p.remaining)-1]--
 		}
-		p.open = append(p.open, e.items)
-		for len(p.open) > 0 && p.open[len(p.open)-1] == 0 {
-			p.open = p.open[:len(p.open)-1]
+		p.remaining = append(p.remaining, e.items)
+		for len(p.remaining) > 0 && p.remaining[len(p.remaining)-1] == 0 {
+			p.remaining = p.remaining[:len(p.remaining)-1]
 		}
 	}
 	return true, nil
@@ -112,14 +112,14 @@ type element struct {
 	end   int // where the next element begins; 0 if this one is incomplete
 }
 
-// scan reads the element at pos. There is no line end before lineTo.
+// scan reads the element at pos. There is no line end before scannedTo.
 func scan(buf []byte, pos, lineTo, limit int) (e element, err error) {
 	if pos >= len(buf) {
 		return element{}, nil
 	}
 	switch e.kind = Kind(buf[pos]); e.kind {
 	case BulkString, VerbatimString, BulkError, Array, Set, Push, Map, Attribute:
-		return e.sized(buf, pos+1, limit)
+		return e.readLength(buf, pos+1, limit)
 	case SimpleString, SimpleError, Integer, Double, BigNumber, Boolean, Null:
 	default:
 		return e, protocolError(fmt.Sprintf("got %q as reply type byte", buf[pos]))
@@ -134,8 +134,8 @@ func scan(buf []byte, pos, lineTo, limit int) (e element, err error) {
 	return e, e.validate()
 }
 
-// sized reads the length at pos and, for strings, the text after it.
-func (e element) sized(buf []byte, pos, limit int) (element, error) {
+// readLength reads the length at pos and, for strings, the text after it.
+func (e element) readLength(buf []byte, pos, limit int) (element, error) {
 	n, next, state := parseLength(buf, pos)
 	switch {
 	case state == incomplete && len(buf)-pos < 32:

@@ -6,13 +6,13 @@ import (
 	"io"
 )
 
-// mostItems is more than anybody wants to read. With its printed text, an item takes up to a hundred times as much memory as on the wire.
-const mostItems = 1 << 20
+// maxItems is more than anybody wants to read. With its printed text, an item takes up to a hundred times as much memory as on the wire.
+const maxItems = 1 << 20
 
 // ReadValue reads one value, for clients that wait for each reply. It takes no byte after the value from r. The error is io.EOF only if the
 // stream ends before the value begins.
 func ReadValue(r *bufio.Reader) (Value, error) {
-	p := Parser{Items: mostItems}
+	p := Parser{Items: maxItems}
 	var begun []byte // start of a value that is longer than what was buffered
 	for {
 		if _, err := r.Peek(1); err != nil {

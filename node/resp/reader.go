@@ -32,10 +32,10 @@ func (e protocolError) Unwrap() error { return ErrProtocol }
 // Reader splits a byte stream into commands. It owns no buffer: the caller passes the bytes at hand, and the Reader says how many it has
 // used. So a connection costs only a few words of memory between commands. The zero value with Limits set is ready to use.
 type Reader struct {
-	Limits Limits
-	args   [][]byte
-	part   *partial
-	lack   int
+	Limits  Limits
+	args    [][]byte
+	partial *partial
+	missing int
 }
 
 // partial records how far an incomplete command has been read. A large command that arrives in many pieces is thus not read from its start
@@ -50,8 +50,8 @@ type partial struct {
 func (r *Reader) Held() int {
 	const sliceHeader, integer = 24, 8
 	size := cap(r.args) * sliceHeader
-	if r.part != nil {
-		size += cap(r.part.ends) * integer
+	if r.partial != nil {
+		size += cap(r.partial.ends) * integer
 	}
 	return size
 }
@@ -61,13 +61,13 @@ func (r *Reader) Held() int {
 func (r *Reader) Release() { r.args = nil }
 
 // Lack returns how many bytes are missing from the incomplete argument that Next has last seen, or 0 if that is not known.
-func (r *Reader) Lack() int { return r.lack }
+func (r *Reader) Lack() int { return r.missing }
 
 // Next returns the first complete command in buf. The arguments point into buf and are valid until buf changes; the slice itself is valid
 // until the next call. If the command is incomplete, used is 0 and err is nil: call Next again with the same bytes and more after them. An
 // empty command (blank line, "*0", "*-1") has used > 0 and no arguments.
 func (r *Reader) Next(buf []byte) (args [][]byte, used int, err error) {
-	r.lack = 0
+	r.missing = 0
 	if len(buf) == 0 {
 		return nil, 0, nil
 	}
@@ -77,9 +77,9 @@ func (r *Reader) Next(buf []byte) (args [][]byte, used int, err error) {
 	return r.inline(buf)
 }
 
-// pastInline is how much longer than MaxInline a line may be if it arrives all at once: Redis checks the length only after it has read 16
+// inlineSlack is how much longer than MaxInline a line may be if it arrives all at once: Redis checks the length only after it has read 16
 // kB more.
-const pastInline = 16 << 10
+const inlineSlack = 16 << 10
 
 func (r *Reader) inline(buf []byte) ([][]byte, int, error) {
 	end := bytes.IndexByte(buf, '\n')
@@ -89,7 +89,7 @@ func (r *Reader) inline(buf []byte) ([][]byte, int, error) {
 		}
 		return nil, 0, nil
 	}
-	if end > r.Limits.MaxInline+pastInline {
+	if end > r.Limits.MaxInline+inlineSlack {
 		return nil, 0, protocolError("too big inline request")
 	}
 	line := buf[:end]
@@ -122,7 +122,7 @@ func (r *Reader) multibulk(buf []byte) ([][]byte, int, error) {
 		args = append(args, buf[start:end:end])
 		pos = end + 2
 	}
-	r.args, r.part = args[:0], nil
+	r.args, r.partial = args[:0], nil
 	if cap(r.args) > 1024 {
 		r.args = nil // one huge command must not pin its memory
 	}
@@ -131,7 +131,7 @@ func (r *Reader) multibulk(buf []byte) ([][]byte, int, error) {
 
 // start reads the number of arguments, or continues where the last call has stopped. pos is 0 if the number is incomplete.
 func (r *Reader) start(buf []byte) (left int64, pos int, err error) {
-	if p := r.part; p != nil {
+	if p := r.partial; p != nil {
 		r.args = r.args[:0]
 		for i := 0; i < len(p.ends); i += 2 {
 			r.args = append(r.args, buf[p.ends[i]:p.ends[i+1]:p.ends[i+1]])
@@ -173,7 +173,7 @@ func (r *Reader) bulk(buf []byte, pos int) (start, end int, err error) {
 		return 0, 0, protocolError("unauthenticated bulk length")
 	}
 	if end = start + int(size); end+2 > len(buf) {
-		r.lack = end + 2 - len(buf)
+		r.missing = end + 2 - len(buf)
 		return 0, -1, nil
 	}
 	return start, end, nil
@@ -182,11 +182,11 @@ func (r *Reader) bulk(buf []byte, pos int) (start, end int, err error) {
 // suspend records where the arguments before pos are. It walks once more over those that are new since the last time, so that commands that
 // arrive complete need no bookkeeping.
 func (r *Reader) suspend(buf []byte, left int64, pos int) {
-	p := r.part
+	p := r.partial
 	if p == nil {
 		p = &partial{}
 		_, p.pos, _ = parseLength(buf, 1)
-		r.part = p
+		r.partial = p
 	}
 	for p.pos < pos {
 		start, end, _ := r.bulk(buf, p.pos)

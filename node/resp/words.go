@@ -13,7 +13,7 @@ func SplitArgs[S string | []byte](line S) (words []S, ok bool) {
 		s = s[:end]
 	}
 	for {
-		s = strings.TrimLeft(s, space)
+		s = strings.TrimLeft(s, whitespace)
 		if s == "" {
 			return words, true
 		}
@@ -25,7 +25,7 @@ func SplitArgs[S string | []byte](line S) (words []S, ok bool) {
 	}
 }
 
-const space = " \t\n\v\f\r"
+const whitespace = " \t\n\v\f\r"
 
 // cutWord removes the first word from s. Quotes may begin in the middle of a word, but must end it.
 func cutWord(s string) (word []byte, rest string, ok bool) {
@@ -42,7 +42,7 @@ func cutWord(s string) (word []byte, rest string, ok bool) {
 	default:
 		return word, rest, true
 	}
-	return word, rest, ok && (rest == "" || strings.IndexByte(space, rest[0]) >= 0)
+	return word, rest, ok && (rest == "" || strings.IndexByte(whitespace, rest[0]) >= 0)
 }
 
 // cutQuoted appends the text before the closing double quote.
@@ -57,8 +57,8 @@ func cutQuoted(word []byte, s string) (_ []byte, rest string, ok bool) {
 		case s[i] == '\\' && i+1 < len(s):
 			i++
 			c := s[i]
-			if at := strings.IndexByte(escapes, c); at >= 0 {
-				c = escaped[at]
+			if at := strings.IndexByte(escapeLetters, c); at >= 0 {
+				c = escapedBytes[at]
 			}
 			word = append(word, c)
 		default:
@@ -82,10 +82,10 @@ func cutSingleQuoted(word []byte, s string) (_ []byte, rest string, ok bool) {
 	return nil, "", false
 }
 
-// escapes are the letters that, after a backslash, stand for the bytes in escaped.
+// escapeLetters are the letters that, after a backslash, stand for the bytes in escaped.
 const (
-	escapes = "nrtba"
-	escaped = "\n\r\t\b\a"
+	escapeLetters = "nrtba"
+	escapedBytes  = "\n\r\t\b\a"
 )
 
 // Quote returns s in double quotes, with an escape for each byte that cannot be printed. SplitArgs reverses it.
@@ -93,7 +93,7 @@ func Quote(s string) string { return string(AppendQuoted(nil, s)) }
 
 // Word returns s as a word in a line: unchanged, or as Quote returns it if SplitArgs would read something else.
 func Word(s string) string {
-	if s == "" || strings.ContainsAny(s, space+"\"'\x00") {
+	if s == "" || strings.ContainsAny(s, whitespace+"\"'\x00") {
 		return Quote(s)
 	}
 	return s
@@ -110,8 +110,8 @@ func AppendQuoted[S string | []byte](dst []byte, s S) []byte {
 			dst = append(dst, '\\', c)
 		case c >= ' ' && c <= '~':
 			dst = append(dst, c)
-		case strings.IndexByte(escaped, c) >= 0:
-			dst = append(dst, '\\', escapes[strings.IndexByte(escaped, c)])
+		case strings.IndexByte(escapedBytes, c) >= 0:
+			dst = append(dst, '\\', escapeLetters[strings.IndexByte(escapedBytes, c)])
 		default:
 			dst = append(dst, '\\', 'x', hex[c>>4], hex[c&15])
 		}

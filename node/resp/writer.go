@@ -21,9 +21,9 @@ type Writer struct {
 	// Buf grows.
 	Full func(size int)
 
-	blocks [][]byte // blocks before Buf that were not taken yet
-	held   int      // bytes in blocks
-	past   int      // bytes ever written before Buf
+	blocks     [][]byte // blocks before Buf that were not taken yet
+	blockBytes int      // bytes in blocks
+	bufOffset  int      // bytes ever written before Buf
 }
 
 // Reset removes what is in Buf, and keeps the memory.
@@ -31,13 +31,13 @@ func (w *Writer) Reset() { w.Buf = w.Buf[:0] }
 
 // Raw appends bytes that are already in protocol form.
 func (w *Writer) Raw(b []byte) {
-	w.room(len(b))
+	w.reserve(len(b))
 	w.Buf = append(w.Buf, b...)
 }
 
 // RawString appends text that is already in protocol form.
 func (w *Writer) RawString(s string) {
-	w.room(len(s))
+	w.reserve(len(s))
 	w.Buf = append(w.Buf, s...)
 }
 
@@ -46,7 +46,7 @@ func (w *Writer) OK() { w.RawString("+OK\r\n") }
 
 // Simple writes a simple string; s must not hold CR or LF.
 func (w *Writer) Simple(s string) {
-	w.room(len(s) + 3)
+	w.reserve(len(s) + 3)
 	w.Buf = append(w.Buf, '+')
 	w.Buf = append(w.Buf, s...)
 	w.Buf = append(w.Buf, '\r', '\n')
@@ -56,7 +56,7 @@ func (w *Writer) Simple(s string) {
 // at its end are left out.
 func (w *Writer) Error(s string) {
 	s = strings.TrimRight(s, "\r\n")
-	w.room(len(s) + 3)
+	w.reserve(len(s) + 3)
 	w.Buf = append(w.Buf, '-')
 	at := len(w.Buf)
 	w.Buf = append(w.Buf, s...)
@@ -87,7 +87,7 @@ func (w *Writer) Bool(b bool) {
 
 // Bulk writes a bulk string.
 func (w *Writer) Bulk(b []byte) {
-	w.room(len(b) + mostHeader)
+	w.reserve(len(b) + maxHeaderLen)
 	w.Buf = appendHeader(w.Buf, '$', int64(len(b)))
 	w.Buf = append(w.Buf, b...)
 	w.Buf = append(w.Buf, '\r', '\n')
@@ -95,7 +95,7 @@ func (w *Writer) Bulk(b []byte) {
 
 // BulkString writes a bulk string.
 func (w *Writer) BulkString(s string) {
-	w.room(len(s) + mostHeader)
+	w.reserve(len(s) + maxHeaderLen)
 	w.Buf = appendHeader(w.Buf, '$', int64(len(s)))
 	w.Buf = append(w.Buf, s...)
 	w.Buf = append(w.Buf, '\r', '\n')
@@ -129,19 +129,19 @@ func (w *Writer) NullArray() {
 func (w *Writer) Array(n int) { w.header('*', int64(n)) }
 
 // Map starts a map of n pairs (2n elements in RESP2).
-func (w *Writer) Map(n int) { w.header(w.ofMap(n)) }
+func (w *Writer) Map(n int) { w.header(w.mapHeader(n)) }
 
 // Set starts a set of n elements (an array in RESP2).
-func (w *Writer) Set(n int) { w.header(w.ofSet(n)) }
+func (w *Writer) Set(n int) { w.header(w.setHeader(n)) }
 
-func (w *Writer) ofMap(n int) (kind byte, size int64) {
+func (w *Writer) mapHeader(n int) (kind byte, size int64) {
 	if w.Proto >= 3 {
 		return '%', int64(n)
 	}
 	return '*', int64(2 * n)
 }
 
-func (w *Writer) ofSet(n int) (kind byte, size int64) {
+func (w *Writer) setHeader(n int) (kind byte, size int64) {
 	if w.Proto >= 3 {
 		return '~', int64(n)
 	}
@@ -168,7 +168,7 @@ func (w *Writer) Double(f float64) {
 
 func (w *Writer) double(s []byte) {
 	if w.Proto >= 3 {
-		w.room(len(s) + 3)
+		w.reserve(len(s) + 3)
 		w.Buf = append(w.Buf, ',')
 		w.Buf = append(w.Buf, s...)
 		w.Buf = append(w.Buf, '\r', '\n')
@@ -180,7 +180,7 @@ func (w *Writer) double(s []byte) {
 // BigNumber writes a big number; a bulk string in RESP2.
 func (w *Writer) BigNumber(s string) {
 	if w.Proto >= 3 {
-		w.room(len(s) + 3)
+		w.reserve(len(s) + 3)
 		w.Buf = append(w.Buf, '(')
 		w.Buf = append(w.Buf, s...)
 		w.Buf = append(w.Buf, '\r', '\n')
@@ -203,11 +203,11 @@ func (w *Writer) Verbatim(format, s string) {
 	w.Buf = append(w.Buf, '\r', '\n')
 }
 
-// mostHeader is enough room for the longest header and the end of an element.
-const mostHeader = 24
+// maxHeaderLen is enough room for the longest header and the end of an element.
+const maxHeaderLen = 24
 
 func (w *Writer) header(kind byte, n int64) {
-	w.room(mostHeader)
+	w.reserve(maxHeaderLen)
 	w.Buf = appendHeader(w.Buf, kind, n)
 }
 

@@ -15,10 +15,10 @@ import (
 // have the same texts.
 
 // fail raises an error with the position from which the running function was called.
-func fail(L *lua.LState, text string) { L.Error(lua.LString(where(L, 1)+text), 0) }
+func fail(L *lua.LState, text string) { L.Error(lua.LString(callerPosition(L, 1)+text), 0) }
 
-// where returns the position of the function at a level of the call stack, or "" if it is a function of a library.
-func where(L *lua.LState, level int) string {
+// callerPosition returns the position of the function at a level of the call stack, or "" if it is a function of a library.
+func callerPosition(L *lua.LState, level int) string {
 	frame, ok := L.GetStack(level)
 	if !ok {
 		return ""
@@ -106,10 +106,10 @@ func checkNumber(L *lua.LState, n int) float64 {
 }
 
 // checkInt returns an argument as C's int.
-func checkInt(L *lua.LState, n int) int { return int(int32(truncate(checkNumber(L, n)))) }
+func checkInt(L *lua.LState, n int) int { return int(int32(toCLong(checkNumber(L, n)))) }
 
 // checkLong returns an argument as C's long, for sizes and positions.
-func checkLong(L *lua.LState, n int) int { return int(truncate(checkNumber(L, n))) }
+func checkLong(L *lua.LState, n int) int { return int(toCLong(checkNumber(L, n))) }
 
 func optionalInt(L *lua.LState, n, without int) int {
 	if L.Get(n) == lua.LNil {
@@ -176,8 +176,8 @@ func appendNumber(dst []byte, f float64, precision int) []byte {
 	return strconv.AppendFloat(dst, f, 'g', precision, 64)
 }
 
-// truncate converts a number to a long integer as C does, with one result for all numbers that do not fit.
-func truncate(f float64) int64 {
+// toCLong converts a number to a long integer as C does, with one result for all numbers that do not fit.
+func toCLong(f float64) int64 {
 	if f >= -1<<63 && f < 1<<63 {
 		return int64(f)
 	}

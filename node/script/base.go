@@ -19,7 +19,7 @@ func (e *Engine) openBase() {
 		"__redis__err__handler": describeError,
 	} {
 		f := e.state.NewFunction(function)
-		e.fixed[name] = f
+		e.builtins[name] = f
 		e.globals.RawSetString(name, f)
 	}
 }
@@ -32,7 +32,7 @@ func assert(L *lua.LState) int {
 }
 
 // heapKilobytes returns the memory of the whole process, because gopher-lua does not count that of a single machine.
-func heapKilobytes() lua.LNumber { return lua.LNumber(new(guard).metric(heapBytes)) / 1024 }
+func heapKilobytes() lua.LNumber { return lua.LNumber(new(guard).metric(heapBytesMetric)) / 1024 }
 
 func garbageInfo(L *lua.LState) int {
 	L.Push(lua.LNumber(int(heapKilobytes())))
@@ -58,7 +58,7 @@ func throwValue(L *lua.LState) int {
 	level := optionalInt(L, 2, 1)
 	v := L.Get(1)
 	if text, ok := toString(v); ok && level > 0 {
-		v = lua.LString(where(L, level) + text)
+		v = lua.LString(callerPosition(L, level) + text)
 	}
 	L.Error(v, 0)
 	return 0
@@ -67,8 +67,8 @@ func throwValue(L *lua.LState) int {
 func (e *Engine) getMetatable(L *lua.LState) int {
 	switch v := checkAny(L, 1).(type) {
 	case *lua.LTable:
-		if inside := e.inside(v); inside != v {
-			L.Push(e.lockedMeta(inside.Metatable))
+		if inside := e.backingTable(v); inside != v {
+			L.Push(e.readOnlyMetatable(inside.Metatable))
 		} else {
 			L.Push(L.GetMetatable(v))
 		}
@@ -82,15 +82,15 @@ func (e *Engine) getMetatable(L *lua.LState) int {
 	return 1
 }
 
-// lockedMeta returns the metatable of a table that scripts cannot change, in a form that they cannot change either.
-func (e *Engine) lockedMeta(meta lua.LValue) lua.LValue {
+// readOnlyMetatable returns the metatable of a table that scripts cannot change, in a form that they cannot change either.
+func (e *Engine) readOnlyMetatable(meta lua.LValue) lua.LValue {
 	if t, ok := meta.(*lua.LTable); ok {
-		for outside, inside := range e.locked { // locked tables are kept: a second call returns the same one
+		for outside, inside := range e.readOnly { // locked tables are kept: a second call returns the same one
 			if inside == t {
 				return outside
 			}
 		}
-		return e.lock(t)
+		return e.makeReadOnly(t)
 	}
 	return meta
 }
@@ -101,7 +101,7 @@ func (e *Engine) setMetatable(L *lua.LState) int {
 	if L.GetTop() < 2 || meta != lua.LNil && meta.Type() != lua.LTTable {
 		argError(L, 2, "nil or table expected")
 	}
-	if own(t, "__metatable") != lua.LNil {
+	if metamethod(t, "__metatable") != lua.LNil {
 		fail(L, "cannot change a protected metatable")
 	}
 	e.writable(L, t).Metatable = meta
@@ -112,7 +112,7 @@ func (e *Engine) setMetatable(L *lua.LState) int {
 func (e *Engine) ipairs() lua.LGFunction {
 	step := e.state.NewFunction(func(L *lua.LState) int {
 		i := checkInt(L, 2) + 1
-		v := e.inside(checkTable(L, 1)).RawGetInt(i)
+		v := e.backingTable(checkTable(L, 1)).RawGetInt(i)
 		if v == lua.LNil {
 			return 0
 		}
@@ -130,7 +130,7 @@ func (e *Engine) ipairs() lua.LGFunction {
 }
 
 func (e *Engine) next(L *lua.LState) int {
-	t := e.inside(checkTable(L, 1))
+	t := e.backingTable(checkTable(L, 1))
 	k := L.Get(2)
 	k, v := t.Next(k)
 	if k == lua.LNil {
@@ -160,12 +160,12 @@ func (e *Engine) protectedCall(L *lua.LState) int {
 		L.Push(lua.LString("attempt to call a boolean value")) // Redis tries to call the place for the result
 		return 2
 	}
-	err := e.protected(L, L.GetTop()-1, lua.MultRet)
+	err := e.pcall(L, L.GetTop()-1, lua.MultRet)
 	if err == nil {
 		L.Insert(lua.LTrue, 1)
 		return L.GetTop()
 	}
-	v := caught(err)
+	v := errorValue(err)
 	if t, ok := v.(*lua.LTable); ok {
 		if text, ok := toString(t.RawGetString("err")); ok {
 			v = lua.LString(text)
@@ -181,7 +181,7 @@ func (e *Engine) protectedCallWithHandler(L *lua.LState) int {
 	checkAny(L, 2)
 	handler := L.Get(2)
 	L.SetTop(1)
-	err := e.protected(L, 0, lua.MultRet)
+	err := e.pcall(L, 0, lua.MultRet)
 	if err == nil {
 		L.Insert(lua.LTrue, 1)
 		return L.GetTop()
@@ -189,8 +189,8 @@ func (e *Engine) protectedCallWithHandler(L *lua.LState) int {
 	L.SetTop(0)
 	L.Push(lua.LFalse)
 	L.Push(handler)
-	L.Push(caught(err))
-	if e.protectedWithin(mostNestedHandlers, L, 1, 1) != nil {
+	L.Push(errorValue(err))
+	if e.pcallWithLimit(maxNestedHandlers, L, 1, 1) != nil {
 		L.SetTop(1)
 		L.Push(lua.LString("error in error handling"))
 	}
@@ -201,7 +201,7 @@ func (e *Engine) protectedCallWithHandler(L *lua.LState) int {
 func describeError(L *lua.LState) int {
 	v := L.Get(1)
 	if v.Type() != lua.LTTable {
-		v = field("err", lua.LString("ERR "+textOf(v)))
+		v = singleFieldTable("err", lua.LString("ERR "+textOf(v)))
 	}
 	L.Push(v)
 	return 1
@@ -213,7 +213,7 @@ func rawEqual(L *lua.LState) int {
 }
 
 func (e *Engine) rawGet(L *lua.LState) int {
-	t := e.inside(checkTable(L, 1))
+	t := e.backingTable(checkTable(L, 1))
 	L.Push(t.RawGet(checkAny(L, 2)))
 	return 1
 }
@@ -260,14 +260,14 @@ func toNumberFunction(L *lua.LState) int {
 		argError(L, 2, "base out of range")
 	}
 	L.Push(lua.LNil)
-	if n, ok := unsigned(text, base); ok {
+	if n, ok := parseUnsigned(text, base); ok {
 		L.Push(lua.LNumber(n))
 	}
 	return 1
 }
 
-// unsigned parses a number as C's strtoul does, which accepts a sign and applies it to the resulting bits.
-func unsigned(text string, base int) (uint64, bool) {
+// parseUnsigned parses a number as C's strtoul does, which accepts a sign and applies it to the resulting bits.
+func parseUnsigned(text string, base int) (uint64, bool) {
 	text = strings.Trim(text, " \t\n\v\f\r")
 	digits := strings.TrimLeft(text, "+-")
 	if len(text)-len(digits) > 1 {
@@ -288,7 +288,7 @@ func unsigned(text string, base int) (uint64, bool) {
 
 func (e *Engine) toString(L *lua.LState) int {
 	v := checkAny(L, 1)
-	if convert := own(v, "__tostring"); convert != lua.LNil {
+	if convert := metamethod(v, "__tostring"); convert != lua.LNil {
 		L.Push(convert)
 		L.Push(v)
 		e.call(L, 1, 1)
@@ -314,11 +314,11 @@ func typeName(L *lua.LState) int {
 	return 1
 }
 
-// mostUnpacked is how many values a function can return.
-const mostUnpacked = 7_999
+// maxUnpacked is how many values a function can return.
+const maxUnpacked = 7_999
 
 func (e *Engine) unpack(L *lua.LState) int {
-	t := e.inside(checkTable(L, 1))
+	t := e.backingTable(checkTable(L, 1))
 	from, to := optionalInt(L, 2, 1), 0
 	if L.Get(3) == lua.LNil {
 		to = t.Len()
@@ -328,7 +328,7 @@ func (e *Engine) unpack(L *lua.LState) int {
 	if from > to {
 		return 0
 	}
-	if to-from >= mostUnpacked {
+	if to-from >= maxUnpacked {
 		fail(L, "too many results to unpack")
 	}
 	for i := from; i <= to; i++ {
@@ -349,9 +349,9 @@ func (e *Engine) load(L *lua.LState) int {
 	var text strings.Builder
 	for {
 		L.Push(read)
-		if err := e.protected(L, 0, 1); err != nil {
+		if err := e.pcall(L, 0, 1); err != nil {
 			L.Push(lua.LNil)
-			L.Push(caught(err))
+			L.Push(errorValue(err))
 			return 2
 		}
 		piece := L.Get(-1)
@@ -365,23 +365,23 @@ func (e *Engine) load(L *lua.LState) int {
 			L.Push(lua.LString("reader function must return a string"))
 			return 2
 		}
-		e.limit(L, text.Len()+len(s))
+		e.checkStringLen(L, text.Len()+len(s))
 		text.WriteString(s)
-		if strings.HasPrefix(text.String(), bytecode) {
+		if strings.HasPrefix(text.String(), bytecodeSignature) {
 			return e.loadText(L, text.String(), name) // it rejects the text; the rest may never end
 		}
 	}
 }
 
-// bytecode is how a compiled function begins.
-const bytecode = "\x1b"
+// bytecodeSignature is how a compiled function begins.
+const bytecodeSignature = "\x1b"
 
-// compiledShare is roughly how many times its own length a text needs while it is compiled. Nothing can end the script during that time.
-const compiledShare = 64
+// compileMemoryFactor is roughly how many times its own length a text needs while it is compiled. Nothing can end the script during that time.
+const compileMemoryFactor = 64
 
 // loadText compiles a text. It returns the function, or nil and what is wrong with the text.
 func (e *Engine) loadText(L *lua.LState, text, source string) int {
-	e.limit(L, compiledShare*len(text))
+	e.checkStringLen(L, compileMemoryFactor*len(text))
 	name := strings.Clone(shortSource(source))
 	_, proto, err := e.prepare(text, syntax.Options{Name: name})
 	if err != nil {

@@ -13,16 +13,16 @@ import (
 
 func (e *Engine) openBits() {
 	e.library("bit", map[string]lua.LGFunction{
-		"tobit": allBits(func(a, _ uint32) uint32 { return a }), "bnot": oneBits(func(a uint32) uint32 { return ^a }),
-		"bswap": oneBits(bits.ReverseBytes32), "tohex": toHex,
-		"band":    allBits(func(a, b uint32) uint32 { return a & b }),
-		"bor":     allBits(func(a, b uint32) uint32 { return a | b }),
-		"bxor":    allBits(func(a, b uint32) uint32 { return a ^ b }),
-		"lshift":  shiftedBits(func(a uint32, n int) uint32 { return a << n }),
-		"rshift":  shiftedBits(func(a uint32, n int) uint32 { return a >> n }),
-		"arshift": shiftedBits(func(a uint32, n int) uint32 { return uint32(int32(a) >> n) }),
-		"rol":     shiftedBits(bits.RotateLeft32),
-		"ror":     shiftedBits(func(a uint32, n int) uint32 { return bits.RotateLeft32(a, -n) }),
+		"tobit": variadicBitOp(func(a, _ uint32) uint32 { return a }), "bnot": unaryBitOp(func(a uint32) uint32 { return ^a }),
+		"bswap": unaryBitOp(bits.ReverseBytes32), "tohex": toHex,
+		"band":    variadicBitOp(func(a, b uint32) uint32 { return a & b }),
+		"bor":     variadicBitOp(func(a, b uint32) uint32 { return a | b }),
+		"bxor":    variadicBitOp(func(a, b uint32) uint32 { return a ^ b }),
+		"lshift":  shiftOp(func(a uint32, n int) uint32 { return a << n }),
+		"rshift":  shiftOp(func(a uint32, n int) uint32 { return a >> n }),
+		"arshift": shiftOp(func(a uint32, n int) uint32 { return uint32(int32(a) >> n) }),
+		"rol":     shiftOp(bits.RotateLeft32),
+		"ror":     shiftOp(func(a uint32, n int) uint32 { return bits.RotateLeft32(a, -n) }),
 	}, nil)
 }
 
@@ -37,11 +37,11 @@ func pushBits(L *lua.LState, b uint32) int {
 	return 1
 }
 
-func oneBits(compute func(uint32) uint32) lua.LGFunction {
+func unaryBitOp(compute func(uint32) uint32) lua.LGFunction {
 	return func(L *lua.LState) int { return pushBits(L, compute(bitsOf(L, 1))) }
 }
 
-func allBits(compute func(a, b uint32) uint32) lua.LGFunction {
+func variadicBitOp(compute func(a, b uint32) uint32) lua.LGFunction {
 	return func(L *lua.LState) int {
 		result := bitsOf(L, 1)
 		for i := L.GetTop(); i > 1; i-- {
@@ -51,7 +51,7 @@ func allBits(compute func(a, b uint32) uint32) lua.LGFunction {
 	}
 }
 
-func shiftedBits(compute func(a uint32, n int) uint32) lua.LGFunction {
+func shiftOp(compute func(a uint32, n int) uint32) lua.LGFunction {
 	return func(L *lua.LState) int { return pushBits(L, compute(bitsOf(L, 1), int(bitsOf(L, 2)&31))) }
 }
 

@@ -17,11 +17,11 @@ type Script struct {
 	Flags Flags
 	body  string
 
-	function *lua.LFunction
-	params   []syntax.Param
-	loops    bool
-	globals  bool
-	place    *list.Element // in Cache.passing, nil if the script is never evicted
+	function    *lua.LFunction
+	params      []syntax.Param
+	hasLoops    bool
+	usesGlobals bool
+	lruElement  *list.Element // in Cache.passing, nil if the script is never evicted
 }
 
 // Text returns the script as it was loaded.
@@ -32,10 +32,10 @@ type Cache struct {
 	// Evicted counts the scripts that had to make room.
 	Evicted int64
 
-	bySHA   map[string]*Script
-	byBody  map[string]*Script
-	bytes   int64
-	passing list.List // the scripts that may be evicted, the least recently run first
+	bySHA     map[string]*Script
+	byBody    map[string]*Script
+	bytes     int64
+	evictable list.List // the scripts that may be evicted, the least recently run first
 }
 
 // Find returns the script with a digest, which may be in upper or lower case, or nil if there is none.
@@ -63,25 +63,25 @@ func (c *Cache) add(s *Script) {
 	c.bytes += int64(len(s.body)) + scriptOverhead
 }
 
-// mostPassing is how many scripts of EVAL are kept. Programs that put their arguments into the text would otherwise fill the memory.
-const mostPassing = 500
+// maxEvalScripts is how many scripts of EVAL are kept. Programs that put their arguments into the text would otherwise fill the memory.
+const maxEvalScripts = 500
 
-// mayEvict makes a new script one of those that may be evicted, and makes room for it.
-func (c *Cache) mayEvict(s *Script) {
-	if c.passing.Len() == mostPassing {
-		old := c.passing.Remove(c.passing.Front()).(*Script)
+// markEvictable makes a new script one of those that may be evicted, and makes room for it.
+func (c *Cache) markEvictable(s *Script) {
+	if c.evictable.Len() == maxEvalScripts {
+		old := c.evictable.Remove(c.evictable.Front()).(*Script)
 		delete(c.bySHA, old.SHA)
 		delete(c.byBody, old.body)
 		c.bytes -= int64(len(old.body)) + scriptOverhead
 		c.Evicted++
 	}
-	s.place = c.passing.PushBack(s)
+	s.lruElement = c.evictable.PushBack(s)
 }
 
 // touch records that a script runs.
 func (c *Cache) touch(s *Script) {
-	if s.place != nil {
-		c.passing.MoveToBack(s.place)
+	if s.lruElement != nil {
+		c.evictable.MoveToBack(s.lruElement)
 	}
 }
 
@@ -97,8 +97,8 @@ func (e *Engine) Load(body []byte) (*Script, error) {
 		return s, nil
 	}
 	s, err := e.addText(body)
-	if err == nil && e.speaks.Behaves(evictsScripts) {
-		e.mayEvict(s)
+	if err == nil && e.version.Behaves(scriptEvictionSince) {
+		e.markEvictable(s)
 	}
 	return s, err
 }
@@ -109,9 +109,9 @@ func (e *Engine) Keep(body []byte) (*Script, error) {
 	if s == nil {
 		return e.addText(body)
 	}
-	if s.place != nil && e.speaks.Offers(loadingKeeps) {
-		e.passing.Remove(s.place)
-		s.place = nil
+	if s.lruElement != nil && e.version.Offers(loadPinsScriptSince) {
+		e.evictable.Remove(s.lruElement)
+		s.lruElement = nil
 	}
 	return s, nil
 }
@@ -126,8 +126,8 @@ func (e *Engine) addText(body []byte) (*Script, error) {
 	if err := e.compile(s, s.body[first:]); err != nil {
 		return nil, err
 	}
-	if e.add(s); e.outgrown(began, e.memory.libraries) {
-		return nil, e.startOver()
+	if e.add(s); e.exceedsRoom(began, e.memory.libraries) {
+		return nil, e.resetState()
 	}
 	return s, nil
 }

@@ -20,7 +20,7 @@ func (e *Engine) compile(s *Script, text string) error {
 		return fmt.Errorf("Error compiling script (new function): %w", err)
 	}
 	s.function = e.state.NewFunctionFromProto(proto.FunctionPrototypes[0])
-	s.params, s.loops, s.globals = chunk.Params, chunk.Loops, chunk.Globals
+	s.params, s.hasLoops, s.usesGlobals = chunk.Params, chunk.Loops, chunk.Globals
 	return nil
 }
 
@@ -30,12 +30,12 @@ func (e *Engine) prepare(text string, o syntax.Options) (chunk *syntax.Chunk, pr
 			err = fmt.Errorf("%s: function or expression too complex (%v)", o.Name, wrong)
 		}
 	}()
-	o.Fixed = e.fixedWord
+	o.Fixed = e.builtinName
 	if e.hasEnvironments() && strings.Contains(text, "setfenv") {
-		o.Fixed, o.OwnGlobals = e.fixedOperator, true
+		o.Fixed, o.OwnGlobals = e.builtinOperatorName, true
 	}
 	if e.debugger != nil {
-		o = e.debuggable(o)
+		o = e.debugParseOptions(o)
 	}
 	chunk, err = syntax.Parse(text, o)
 	if err != nil {
@@ -48,58 +48,58 @@ func (e *Engine) prepare(text string, o syntax.Options) (chunk *syntax.Chunk, pr
 	if err = chunk.Finish(proto); err != nil {
 		return nil, nil, err
 	}
-	e.bind(proto)
+	e.bindBuiltins(proto)
 	if e.debugger != nil {
-		e.debugger.learn(chunk, proto)
+		e.debugger.indexFunctions(chunk, proto)
 	}
 	return chunk, proto, nil
 }
 
-// fixedMark is how the constants begin that stand for functions of the libraries.
-const fixedMark = "\x00\x1bfixed "
+// builtinPrefix is how the constants begin that stand for functions of the libraries.
+const builtinPrefix = "\x00\x1bfixed "
 
 // If a script ignores a command's reply, or returns it as its own, the reply need not be converted to Lua values.
 var commandUses = map[syntax.Use]string{syntax.Unused: " unused", syntax.Result: " result"}
 
-// fixedOperators are the fixed words that do not stand for a global variable.
-var fixedOperators = []string{
+// builtinOperators are the fixed words that do not stand for a global variable.
+var builtinOperators = []string{
 	syntax.Concat, syntax.Negate, syntax.Dots, syntax.Join, syntax.ForInit, syntax.ForLimit, syntax.ForStep,
 }
 
-// fixedWord implements syntax.Options.Fixed. Scripts cannot change global variables, so these names always have the same meaning.
-func (e *Engine) fixedWord(name string, use syntax.Use) string {
+// builtinName implements syntax.Options.Fixed. Scripts cannot change global variables, so these names always have the same meaning.
+func (e *Engine) builtinName(name string, use syntax.Use) string {
 	if e.loading != nil {
-		return e.fixedOperator(name, use) // other names have a meaning only after the library was loaded
+		return e.builtinOperatorName(name, use) // other names have a meaning only after the library was loaded
 	}
-	if function, found := strings.CutPrefix(name, "server."); found && e.speaks.Offers(withServer) {
+	if function, found := strings.CutPrefix(name, "server."); found && e.version.Offers(serverAliasSince) {
 		name = "redis." + function
 	}
-	if e.fixed[name+commandUses[use]] != nil {
+	if e.builtins[name+commandUses[use]] != nil {
 		name += commandUses[use]
-	} else if e.fixed[name] == nil {
+	} else if e.builtins[name] == nil {
 		return ""
 	}
-	return fixedMark + name
+	return builtinPrefix + name
 }
 
-// fixedOperator is fixedWord for a text in which no global variable has a fixed meaning.
-func (e *Engine) fixedOperator(name string, _ syntax.Use) string {
-	if !slices.Contains(fixedOperators, name) {
+// builtinOperatorName is builtinName for a text in which no global variable has a fixed meaning.
+func (e *Engine) builtinOperatorName(name string, _ syntax.Use) string {
+	if !slices.Contains(builtinOperators, name) {
 		return ""
 	}
-	return fixedMark + name
+	return builtinPrefix + name
 }
 
-// bind replaces the words by the functions that they stand for.
-func (e *Engine) bind(proto *lua.FunctionProto) {
+// bindBuiltins replaces the words by the functions that they stand for.
+func (e *Engine) bindBuiltins(proto *lua.FunctionProto) {
 	for i, constant := range proto.Constants {
 		if word, ok := constant.(lua.LString); ok {
-			if name, ok := strings.CutPrefix(string(word), fixedMark); ok && e.fixed[name] != nil {
-				proto.Constants[i] = e.fixed[name]
+			if name, ok := strings.CutPrefix(string(word), builtinPrefix); ok && e.builtins[name] != nil {
+				proto.Constants[i] = e.builtins[name]
 			}
 		}
 	}
 	for _, child := range proto.FunctionPrototypes {
-		e.bind(child)
+		e.bindBuiltins(child)
 	}
 }

@@ -19,15 +19,15 @@ func (e *Engine) openCoroutines() {
 	functions["create"] = func(L *lua.LState) int {
 		checkLuaFunction(L)
 		create(L)
-		e.watch(L.Get(-1).(*lua.LState))
+		e.guardCoroutine(L.Get(-1).(*lua.LState))
 		return 1
 	}
 	theirResume := functions["resume"]
 	resume := func(L *lua.LState) int {
 		depth := e.depth
-		if depth > mostNestedCalls {
+		if depth > maxNestedCalls {
 			L.Push(lua.LFalse)
-			L.Push(lua.LString(nestedText))
+			L.Push(lua.LString(stackOverflowText))
 			return 2
 		}
 		e.depth++
@@ -40,18 +40,18 @@ func (e *Engine) openCoroutines() {
 			argError(L, 1, "coroutine expected")
 		}
 		count := resume(L)
-		correct(L, count)
+		fixResumeError(L, count)
 		return count
 	}
 	functions["wrap"] = func(L *lua.LState) int {
 		checkLuaFunction(L)
 		create(L)
 		thread := L.Get(-1).(*lua.LState)
-		e.watch(thread)
-		L.Push(holding(L, func(L *lua.LState) int {
+		e.guardCoroutine(thread)
+		L.Push(withUpvalues(L, func(L *lua.LState) int {
 			L.Insert(thread, 1)
 			count := resume(L)
-			if failure := correct(L, count); failure != nil {
+			if failure := fixResumeError(L, count); failure != nil {
 				if text, ok := toString(failure); ok {
 					fail(L, text)
 				}
@@ -71,12 +71,12 @@ func (e *Engine) openCoroutines() {
 	e.library("coroutine", functions, nil)
 }
 
-// correct gives an error that resume has returned its text in Lua 5.1, and returns the error. It returns nil if there was none.
-func correct(L *lua.LState, count int) lua.LValue {
+// fixResumeError gives an error that resume has returned its text in Lua 5.1, and returns the error. It returns nil if there was none.
+func fixResumeError(L *lua.LState, count int) lua.LValue {
 	if L.Get(-count) != lua.LFalse {
 		return nil
 	}
-	failure := caught(&lua.ApiError{Object: L.Get(1 - count)})
+	failure := errorValue(&lua.ApiError{Object: L.Get(1 - count)})
 	L.Replace(1-count, failure)
 	return failure
 }
@@ -100,7 +100,7 @@ func checkLuaFunction(L *lua.LState) {
 	}
 }
 
-func (e *Engine) watch(thread *lua.LState) {
+func (e *Engine) guardCoroutine(thread *lua.LState) {
 	if watching := e.state.Context(); watching != nil {
 		thread.SetContext(watching)
 	}

@@ -15,7 +15,7 @@ import (
 // debuggerCommand is a command that can be given while a script is stopped.
 type debuggerCommand struct {
 	name, letter string
-	least        int // least number of arguments
+	minArgs      int // least number of arguments
 	usage, help  string
 	do           func(d *Debugger, args []string) (goOn bool, err error)
 }
@@ -25,29 +25,29 @@ var debuggerCommands = []debuggerCommand{
 	{"step", "s", 0, "", "carry out this line, and stop at the next", (*Debugger).step},
 	{"next", "n", 0, "", "the same as step", (*Debugger).step},
 	{"continue", "c", 0, "", "go on to the next breakpoint", func(*Debugger, []string) (bool, error) { return true, nil }},
-	{"list", "l", 0, "[line] [around]", "the script near here or near a line, with so many lines around it", talk((*Debugger).list)},
-	{"whole", "w", 0, "", "the whole script", talk(func(d *Debugger, _ []string) { d.lines(1, len(d.source)) })},
-	{"print", "p", 0, "[variable]", "the local variables, or one of them, KEYS or ARGV", talk((*Debugger).print)},
-	{"break", "b", 0, "[line|-line|0]", "the breakpoints; set one, remove it, remove all", talk((*Debugger).breaks)},
-	{"trace", "t", 0, "", "which function was called from where", talk((*Debugger).trace)},
-	{"eval", "e", 0, "<code>", "run some Lua, which does not see the local variables", talk((*Debugger).eval)},
-	{"redis", "r", 1, "<command>", "run a command of the server", talk((*Debugger).redis)},
-	{"maxlen", "m", 0, "[bytes]", "how much of a value or reply is shown, 0 for all of it", talk((*Debugger).maxlen)},
+	{"list", "l", 0, "[line] [around]", "the script near here or near a line, with so many lines around it", stayStopped((*Debugger).list)},
+	{"whole", "w", 0, "", "the whole script", stayStopped(func(d *Debugger, _ []string) { d.lines(1, len(d.source)) })},
+	{"print", "p", 0, "[variable]", "the local variables, or one of them, KEYS or ARGV", stayStopped((*Debugger).print)},
+	{"break", "b", 0, "[line|-line|0]", "the breakpoints; set one, remove it, remove all", stayStopped((*Debugger).breakCommand)},
+	{"trace", "t", 0, "", "which function was called from where", stayStopped((*Debugger).trace)},
+	{"eval", "e", 0, "<code>", "run some Lua, which does not see the local variables", stayStopped((*Debugger).eval)},
+	{"redis", "r", 1, "<command>", "run a command of the server", stayStopped((*Debugger).redis)},
+	{"maxlen", "m", 0, "[bytes]", "how much of a value or reply is shown, 0 for all of it", stayStopped((*Debugger).maxlen)},
 	{"abort", "a", 0, "", "end the script; in sync mode its changes stay", func(*Debugger, []string) (bool, error) { return true, errAborted }},
 }
 
 var errAborted = errors.New("script aborted for user request")
 
-// talk makes a command from a function after which the script is still stopped.
-func talk(f func(d *Debugger, args []string)) func(*Debugger, []string) (bool, error) {
+// stayStopped makes a command from a function after which the script is still stopped.
+func stayStopped(f func(d *Debugger, args []string)) func(*Debugger, []string) (bool, error) {
 	return func(d *Debugger, args []string) (bool, error) {
 		f(d, args)
 		return false, nil
 	}
 }
 
-// obey runs a command of the console. goOn reports whether the script continues.
-func (d *Debugger) obey(words [][]byte) (goOn bool, err error) {
+// runCommand runs a command of the console. goOn reports whether the script continues.
+func (d *Debugger) runCommand(words [][]byte) (goOn bool, err error) {
 	var args []string
 	for _, word := range words[1:] {
 		args = append(args, string(word))
@@ -57,29 +57,29 @@ func (d *Debugger) obey(words [][]byte) (goOn bool, err error) {
 		d.help()
 		return false, nil
 	}
-	if (name == "v" || name == "valkey" || name == "server") && d.engine.speaks.Offers(withServer) {
+	if (name == "v" || name == "valkey" || name == "server") && d.engine.version.Offers(serverAliasSince) {
 		name = "redis"
 	}
 	for _, c := range debuggerCommands {
-		if (name == c.name || name == c.letter) && len(args) >= c.least {
+		if (name == c.name || name == c.letter) && len(args) >= c.minArgs {
 			return c.do(d, args)
 		}
 	}
-	d.say("<error> There is no such command, or it needs an argument. 'help' lists them.")
+	d.printf("<error> There is no such command, or it needs an argument. 'help' lists them.")
 	return false, nil
 }
 
 func (d *Debugger) help() {
-	d.say("Commands of the debugger. The first letter is enough.")
+	d.printf("Commands of the debugger. The first letter is enough.")
 	for _, c := range debuggerCommands {
 		if c.name == "redis" {
-			c.name = d.engine.pick(c.name, valkeyWords, "valkey")
+			c.name = d.engine.byVersion(c.name, valkeyWordingSince, "valkey")
 		}
-		d.say("%-24s %s", strings.TrimSpace(c.name+" "+c.usage), c.help)
+		d.printf("%-24s %s", strings.TrimSpace(c.name+" "+c.usage), c.help)
 	}
-	d.say("%-24s %s", "help", "this list")
-	d.say("%-24s %s", d.engine.worded("redis.breakpoint()"), "called by the script: stop at the line after it")
-	d.say("%-24s %s", d.engine.worded("redis.debug(value, ...)"), "called by the script: show values here")
+	d.printf("%-24s %s", "help", "this list")
+	d.printf("%-24s %s", d.engine.wordingForVersion("redis.breakpoint()"), "called by the script: stop at the line after it")
+	d.printf("%-24s %s", d.engine.wordingForVersion("redis.debug(value, ...)"), "called by the script: show values here")
 }
 
 func (d *Debugger) step([]string) (goOn bool, err error) {
@@ -114,21 +114,21 @@ func (d *Debugger) list(args []string) {
 
 func (d *Debugger) lines(first, last int) {
 	for line := max(first, 1); line <= min(last, len(d.source)); line++ {
-		d.sayLine(line)
+		d.printLine(line)
 	}
 }
 
-const mostBreakpoints = 64
+const maxBreakpoints = 64
 
-func (d *Debugger) breaks(args []string) {
+func (d *Debugger) breakCommand(args []string) {
 	if len(args) == 0 {
 		if len(d.breakpoints) == 0 {
-			d.say("There are no breakpoints. 'break <line>' sets one.")
+			d.printf("There are no breakpoints. 'break <line>' sets one.")
 			return
 		}
-		d.say("%d breakpoints set:", len(d.breakpoints))
+		d.printf("%d breakpoints set:", len(d.breakpoints))
 		for _, line := range d.breakpoints {
-			d.sayLine(line)
+			d.printLine(line)
 		}
 		return
 	}
@@ -142,19 +142,19 @@ func (d *Debugger) setBreakpoint(arg string) {
 	at := slices.Index(d.breakpoints, max(line, -line))
 	switch {
 	case err != nil:
-		d.say("'%s' is no line number.", arg)
+		d.printf("'%s' is no line number.", arg)
 	case line == 0:
 		d.breakpoints = nil
-		d.say("All breakpoints are removed.")
+		d.printf("All breakpoints are removed.")
 	case line < 0 && at < 0:
-		d.say("That line has no breakpoint.")
+		d.printf("That line has no breakpoint.")
 	case line < 0:
 		d.breakpoints = slices.Delete(d.breakpoints, at, at+1)
-		d.say("The breakpoint is removed.")
-	case len(d.breakpoints) == mostBreakpoints:
-		d.say("There are too many breakpoints. Remove one first.")
+		d.printf("The breakpoint is removed.")
+	case len(d.breakpoints) == maxBreakpoints:
+		d.printf("There are too many breakpoints. Remove one first.")
 	case at >= 0 || line > len(d.source):
-		d.say("That line has a breakpoint already, or is not in the script.")
+		d.printf("That line has a breakpoint already, or is not in the script.")
 	default:
 		d.breakpoints = append(d.breakpoints, line)
 		d.lines(line-1, line+1)
@@ -165,15 +165,15 @@ func (d *Debugger) maxlen(args []string) {
 	const least = 60
 	if len(args) == 1 {
 		d.hinted = true
-		if d.longest = number(args, 0); d.longest != 0 {
-			d.longest = max(d.longest, least)
+		if d.maxLen = number(args, 0); d.maxLen != 0 {
+			d.maxLen = max(d.maxLen, least)
 		}
 	}
-	if d.longest == 0 {
-		d.say("<value> replies are unlimited.")
+	if d.maxLen == 0 {
+		d.printf("<value> replies are unlimited.")
 		return
 	}
-	d.say("<value> replies are truncated at %d bytes.", d.longest)
+	d.printf("<value> replies are truncated at %d bytes.", d.maxLen)
 }
 
 // trace shows the functions that are running, the innermost first.
@@ -189,8 +189,8 @@ func (d *Debugger) trace([]string) {
 			continue
 		}
 		_, _ = L.GetInfo("n", f.Debug, nil)
-		d.say("%s %s:", word, functionName(f.Name))
-		d.sayLine(f.CurrentLine)
+		d.printf("%s %s:", word, functionName(f.Name))
+		d.printLine(f.CurrentLine)
 		word = "From"
 	}
 }
@@ -211,8 +211,8 @@ func (d *Debugger) redis(args []string) {
 	for i, arg := range args {
 		argv[i] = []byte(arg)
 	}
-	d.sent(argv)
-	d.answered(d.engine.host.Call(argv, d.engine.resp3))
+	d.showCommand(argv)
+	d.showReply(d.engine.host.Call(argv, d.engine.resp3))
 	d.stepping = false
 }
 
@@ -225,7 +225,7 @@ func (d *Debugger) eval(args []string) {
 		_, proto, err = e.prepare(code, options)
 	}
 	if err != nil {
-		d.say("<error> %s", err)
+		d.printf("<error> %s", err)
 		return
 	}
 	was, depth, reply := d.thread(), e.depth, bytes.Clone(e.reply)
@@ -236,7 +236,7 @@ func (d *Debugger) eval(args []string) {
 	L.Push(L.NewFunctionFromProto(proto))
 	if err := L.PCall(0, 1, nil); err != nil {
 		text, _ := failureText(err.(*lua.ApiError))
-		d.say("<error> %s", strings.TrimPrefix(text, "ERR "))
+		d.printf("<error> %s", strings.TrimPrefix(text, "ERR "))
 		return
 	}
 	d.show("<retval> ", e.appendValue(nil, L.Get(-1), 0))

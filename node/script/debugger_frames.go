@@ -39,12 +39,12 @@ type variable struct {
 	start, end int
 }
 
-// learn prepares the functions of a compiled script for the debugger.
-func (d *Debugger) learn(chunk *syntax.Chunk, proto *lua.FunctionProto) {
+// indexFunctions prepares the functions of a compiled script for the debugger.
+func (d *Debugger) indexFunctions(chunk *syntax.Chunk, proto *lua.FunctionProto) {
 	d.variables[proto] = findVariables(chunk, proto)
-	placeLines(proto)
+	fixLineNumbers(proto)
 	for _, child := range proto.FunctionPrototypes {
-		d.learn(chunk, child)
+		d.indexFunctions(chunk, child)
 	}
 }
 
@@ -62,7 +62,7 @@ func findVariables(chunk *syntax.Chunk, proto *lua.FunctionProto) (list []variab
 			l = proto.DbgLocals[i+own]
 			v.start, scope = l.StartPc, syntax.Scope{Last: chunk.Scopes[l.Name].Last}
 		}
-		if v.start < len(proto.Code) && operation(proto, v.start) == lua.OP_CLOSURE && proto.Code[v.start]>>18&0xff == uint32(seen(list, v.start)) {
+		if v.start < len(proto.Code) && opcodeAt(proto, v.start) == lua.OP_CLOSURE && proto.Code[v.start]>>18&0xff == uint32(visibleVariables(list, v.start)) {
 			v.start++ // a function that is just being created
 		}
 		for pc := v.start; scope.Last != 0 && pc < v.end; pc++ {
@@ -75,8 +75,8 @@ func findVariables(chunk *syntax.Chunk, proto *lua.FunctionProto) (list []variab
 	return list
 }
 
-// seen returns the number of variables that an instruction can see.
-func seen(list []variable, pc int) (count int) {
+// visibleVariables returns the number of variables that an instruction can see.
+func visibleVariables(list []variable, pc int) (count int) {
 	for _, v := range list {
 		if v.start <= pc && pc < v.end {
 			count++
@@ -85,14 +85,14 @@ func seen(list []variable, pc int) (count int) {
 	return count
 }
 
-func operation(proto *lua.FunctionProto, pc int) int { return int(proto.Code[pc] >> 26) }
+func opcodeAt(proto *lua.FunctionProto, pc int) int { return int(proto.Code[pc] >> 26) }
 
-// placeLines gives some instructions the line that they have in Lua 5.1, so that stepping is the same. None of these instructions can fail,
+// fixLineNumbers gives some instructions the line that they have in Lua 5.1, so that stepping is the same. None of these instructions can fail,
 // so this doesn't change the line of any error.
-func placeLines(proto *lua.FunctionProto) {
+func fixLineNumbers(proto *lua.FunctionProto) {
 	lines := proto.DbgSourcePositions
 	for pc, instruction := range proto.Code {
-		switch operation(proto, pc) {
+		switch opcodeAt(proto, pc) {
 		case lua.OP_CLOSURE: // where the function ends
 			lines[pc] = proto.FunctionPrototypes[instruction&0x3ffff].LastLineDefined
 		case lua.OP_RETURN:

@@ -14,14 +14,14 @@ import (
 // show shows a value, or as much of it as the user wants to see.
 func (d *Debugger) show(what string, value []byte) {
 	text := what + string(value)
-	if d.longest == 0 || len(text) <= d.longest {
-		d.say("%s", text)
+	if d.maxLen == 0 || len(text) <= d.maxLen {
+		d.printf("%s", text)
 		return
 	}
-	d.say("%s ...", text[:d.longest])
+	d.printf("%s ...", text[:d.maxLen])
 	if !d.hinted {
 		d.hinted = true
-		d.say("<hint> There is more of it than is shown. 'maxlen 0' shows all.")
+		d.printf("<hint> There is more of it than is shown. 'maxlen 0' shows all.")
 	}
 }
 
@@ -37,7 +37,7 @@ func (d *Debugger) print(args []string) {
 			return true
 		})
 		if !found {
-			d.say("There are no local variables here.")
+			d.printf("There are no local variables here.")
 		}
 		return
 	}
@@ -53,18 +53,18 @@ func (d *Debugger) print(args []string) {
 		value = e.globals.RawGetString(args[0])
 	}
 	if value == nil {
-		d.say("There is no such variable here.")
+		d.printf("There is no such variable here.")
 		return
 	}
 	d.show("<value> ", e.appendValue(nil, value, 0))
 }
 
-// mostShownTables is how many levels of nested tables are shown.
-const mostShownTables = 10
+// maxShownDepth is how many levels of nested tables are shown.
+const maxShownDepth = 10
 
 // appendValue appends a value in the debugger's format.
 func (e *Engine) appendValue(to []byte, v lua.LValue, depth int) []byte {
-	if depth == mostShownTables {
+	if depth == maxShownDepth {
 		return append(to, "<more tables>"...)
 	}
 	switch v := v.(type) {
@@ -75,7 +75,7 @@ func (e *Engine) appendValue(to []byte, v lua.LValue, depth int) []byte {
 	case lua.LNumber:
 		return appendNumber(to, float64(v), 6)
 	case *lua.LTable:
-		return e.appendTable(to, e.inside(v), depth)
+		return e.appendTable(to, e.backingTable(v), depth)
 	}
 	return fmt.Appendf(to, "\"%s@%p\"", v.Type(), v)
 }

@@ -4,40 +4,40 @@ import lua "github.com/yuin/gopher-lua"
 
 // Functions of the libraries that call functions of the script, such as pcall, use the stack of the process. Lua 5.1 allows so many of
 // these calls within each other.
-const mostNestedCalls = 198
+const maxNestedCalls = 198
 
 // An error handler may still run when nothing else may.
-const mostNestedHandlers = mostNestedCalls + 25
+const maxNestedHandlers = maxNestedCalls + 25
 
-const nestedText = "C stack overflow"
+const stackOverflowText = "C stack overflow"
 
 // call is LState.Call for functions of the libraries, with a limit on nested calls.
 func (e *Engine) call(L *lua.LState, arguments, results int) {
-	if e.depth >= mostNestedCalls {
-		L.Error(lua.LString(nestedText), 0)
+	if e.depth >= maxNestedCalls {
+		L.Error(lua.LString(stackOverflowText), 0)
 	}
 	e.depth++
 	L.Call(arguments, results)
 	e.depth--
 }
 
-// operate is call for the functions that stand for operators. Its errors have the position of the operator.
-func (e *Engine) operate(L *lua.LState, arguments int) {
-	if e.depth >= mostNestedCalls {
-		fail(L, nestedText)
+// callOperator is call for the functions that stand for operators. Its errors have the position of the operator.
+func (e *Engine) callOperator(L *lua.LState, arguments int) {
+	if e.depth >= maxNestedCalls {
+		fail(L, stackOverflowText)
 	}
 	e.call(L, arguments, 1)
 }
 
-// protected is LState.PCall for functions of the libraries.
-func (e *Engine) protected(L *lua.LState, arguments, results int) *lua.ApiError {
-	return e.protectedWithin(mostNestedCalls, L, arguments, results)
+// pcall is LState.PCall for functions of the libraries.
+func (e *Engine) pcall(L *lua.LState, arguments, results int) *lua.ApiError {
+	return e.pcallWithLimit(maxNestedCalls, L, arguments, results)
 }
 
-func (e *Engine) protectedWithin(most int, L *lua.LState, arguments, results int) *lua.ApiError {
+func (e *Engine) pcallWithLimit(most int, L *lua.LState, arguments, results int) *lua.ApiError {
 	if e.depth >= most {
 		L.Pop(arguments + 1)
-		return &lua.ApiError{Type: lua.ApiErrorRun, Object: lua.LString(nestedText)}
+		return &lua.ApiError{Type: lua.ApiErrorRun, Object: lua.LString(stackOverflowText)}
 	}
 	depth := e.depth
 	e.depth++

@@ -65,20 +65,20 @@ type Config struct {
 // Engine runs scripts, one at a time. It keeps the scripts that were loaded.
 type Engine struct {
 	Cache
-	host    Host
-	busy    func() error // calls host.Busy; taking that method for each script would allocate
-	speaks  version.Version
-	cpu     func() time.Duration
-	guard   guard
-	memory  memory
-	longest int // largest string, in bytes
-	within  func(text string, counted bool)
+	host          Host
+	busy          func() error // calls host.Busy; taking that method for each script would allocate
+	version       version.Version
+	cpu           func() time.Duration
+	guard         guard
+	memory        memoryState
+	maxStringLen  int // largest string, in bytes
+	onNestedError func(text string, counted bool)
 
 	state      *lua.LState
 	stringMeta *lua.LTable                 // what scripts see as the metatable of strings
 	globals    *lua.LTable                 // what scripts see as _G, and cannot change
-	locked     map[*lua.LTable]*lua.LTable // tables that cannot be changed → the tables with their content
-	fixed      map[string]*lua.LFunction   // by the name of their global variable or field
+	readOnly   map[*lua.LTable]*lua.LTable // tables that cannot be changed → the tables with their content
+	builtins   map[string]*lua.LFunction   // by the name of their global variable or field
 	sources    map[string]string           // of the texts that the running script has loaded, by their names in error messages
 	random     *Random
 	debugger   *Debugger // of the running script, nil for none
@@ -87,24 +87,24 @@ type Engine struct {
 	loading     *Library    // the library whose text is running
 	loadGlobals *lua.LTable // the global variables that it sees
 
-	argv   [][]byte // of the last command
-	reply  []byte   // to it
-	direct bool     // … is also the result of the script
-	depth  int      // how many functions of the libraries are calling others
-	resp3  bool     // the running script has asked for the types of RESP3
+	argv          [][]byte // of the last command
+	reply         []byte   // to it
+	replyIsResult bool     // … is also the result of the script
+	depth         int      // how many functions of the libraries are calling others
+	resp3         bool     // the running script has asked for the types of RESP3
 }
 
 // New returns an engine without scripts.
 func New(c Config) *Engine {
-	boundArrays()
-	e := &Engine{host: c.Host, speaks: c.Speaks, cpu: c.CPU, random: c.Random, functions: c.Functions, within: c.Within}
-	e.guard = guard{clock: c.Clock, memory: c.Memory, careful: c.Careful}
-	e.memory = memory{room: c.Room, libraries: cmp.Or(c.Libraries, new(Functions))}
-	if e.longest = mostText; c.Memory > 0 {
-		e.longest = int(min(mostText, c.Memory/2))
+	limitArraySize()
+	e := &Engine{host: c.Host, version: c.Speaks, cpu: c.CPU, random: c.Random, functions: c.Functions, onNestedError: c.Within}
+	e.guard = guard{clock: c.Clock, memory: c.Memory, checkEveryInstruction: c.Careful}
+	e.memory = memoryState{hasRoom: c.Room, libraries: cmp.Or(c.Libraries, new(Functions))}
+	if e.maxStringLen = maxStringBytes; c.Memory > 0 {
+		e.maxStringLen = int(min(maxStringBytes, c.Memory/2))
 	}
 	if c.Careful {
-		e.longest /= 8 // one instruction can make such a string before the guard looks
+		e.maxStringLen /= 8 // one instruction can make such a string before the guard looks
 	}
 	if e.random == nil {
 		e.random = NewRandom()
@@ -123,14 +123,14 @@ func New(c Config) *Engine {
 
 // Limits of the machine. Both stacks begin small and grow.
 const (
-	mostCalls     = 8_000
-	mostRegisters = 1 << 20
-	registers     = 1 << 10
+	maxCallDepth     = 8_000
+	maxRegisters     = 1 << 20
+	initialRegisters = 1 << 10
 )
 
-// boundArrays sets the only limit that gopher-lua has for all machines together: how long a table's array may become when a single item is
+// limitArraySize sets the only limit that gopher-lua has for all machines together: how long a table's array may become when a single item is
 // set far behind the others. Its own limit is 67 million, which takes more than 1 GB for each such item.
-var boundArrays = sync.OnceFunc(func() { lua.MaxArrayIndex = 1 << 24 })
+var limitArraySize = sync.OnceFunc(func() { lua.MaxArrayIndex = 1 << 24 })
 
 // MachineBytes is the approximate memory of an Engine without scripts.
 const MachineBytes = 115 << 10
@@ -142,13 +142,13 @@ func (e *Engine) Reset() {
 }
 
 func (e *Engine) open() {
-	e.locked, e.fixed, e.sources = map[*lua.LTable]*lua.LTable{}, map[string]*lua.LFunction{}, nil
+	e.readOnly, e.builtins, e.sources = map[*lua.LTable]*lua.LTable{}, map[string]*lua.LFunction{}, nil
 	e.state = lua.NewState(lua.Options{
-		SkipOpenLibs: true, MinimizeStackMemory: true, CallStackSize: mostCalls,
-		RegistrySize: registers, RegistryMaxSize: mostRegisters, RegistryGrowStep: registers,
+		SkipOpenLibs: true, MinimizeStackMemory: true, CallStackSize: maxCallDepth,
+		RegistrySize: initialRegisters, RegistryMaxSize: maxRegisters, RegistryGrowStep: initialRegisters,
 	})
 	e.openLibraries()
-	e.memory.kept, e.memory.approved, e.memory.steps, e.memory.stale = MachineBytes, 0, 0, true
+	e.memory.retained, e.memory.approved, e.memory.steps, e.memory.stale = MachineBytes, 0, 0, true
 }
 
 // Call is one run of a script.
@@ -163,15 +163,15 @@ type Call struct {
 // been counted.
 func (e *Engine) Run(c Call) (counted bool) {
 	L, s, began := e.state, c.Script, e.beginWork()
-	defer e.forget()
+	defer e.resetAfterRun()
 	e.touch(s)
-	e.resp3, e.direct, e.depth = false, false, 0
+	e.resp3, e.replyIsResult, e.depth = false, false, 0
 	L.Push(s.function)
 	e.pushArguments(c)
 	e.guard.begin(e.busy)
 	if c.Debugger != nil {
 		defer c.Debugger.begin()()
-	} else if s.loops || e.guard.careful {
+	} else if s.hasLoops || e.guard.checkEveryInstruction {
 		L.SetContext(&e.guard)
 		defer L.RemoveContext()
 	}
@@ -180,19 +180,19 @@ func (e *Engine) Run(c Call) (counted bool) {
 	L.SetTop(0)
 	L.G.CurrentThread = L // a coroutine may have failed
 	switch {
-	case e.outgrown(began, e.memory.libraries):
-		c.Reply.Error(e.startOver().Error())
+	case e.exceedsRoom(began, e.memory.libraries):
+		c.Reply.Error(e.resetState().Error())
 		return false
 	case err != nil:
 		return e.replyFailure(c, err.(*lua.ApiError))
-	case e.direct && result == lua.LTrue:
+	case e.replyIsResult && result == lua.LTrue:
 		return e.forward(c.Reply)
 	}
 	return e.replyResult(c, result)
 }
 
-// forget drops everything that belonged to the script. That may be much, and there may never be another script.
-func (e *Engine) forget() {
+// resetAfterRun drops everything that belonged to the script. That may be much, and there may never be another script.
+func (e *Engine) resetAfterRun() {
 	const usual = 64 // words of a command
 	clear(e.argv[:cap(e.argv)])
 	if cap(e.argv) > usual {
@@ -202,7 +202,7 @@ func (e *Engine) forget() {
 }
 
 func (e *Engine) pushArguments(c Call) {
-	if !c.Script.globals {
+	if !c.Script.usesGlobals {
 		for _, p := range c.Script.params {
 			e.state.Push(argument(e.state, c, p))
 		}

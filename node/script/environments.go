@@ -4,7 +4,7 @@ import lua "github.com/yuin/gopher-lua"
 
 // openEnvironments creates getfenv, setfenv and newproxy of Lua 5.1, and the table "os", in the versions that have them.
 func (e *Engine) openEnvironments() {
-	if e.speaks.Offers(withClock) {
+	if e.version.Offers(osClockSince) {
 		e.library("os", map[string]lua.LGFunction{"clock": e.clock}, nil)
 	}
 	if !e.hasEnvironments() {

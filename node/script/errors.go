@@ -8,10 +8,10 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-// machineTexts are errors of gopher-lua's machine that types.go cannot prevent, with the texts that Lua 5.1 has instead. They are created
+// vmErrorRewrites are errors of gopher-lua's machine that types.go cannot prevent, with the texts that Lua 5.1 has instead. They are created
 // at the first error, so that a node starts without them.
-var machineTexts = sync.OnceValue(func() []machineText {
-	return []machineText{
+var vmErrorRewrites = sync.OnceValue(func() []errorRewrite {
+	return []errorRewrite{
 		{regexp.MustCompile(`attempt to call a non-function object$`), "attempt to call a table value"},
 		{regexp.MustCompile(`attempt to index a non-table object\((\w+)\) with key '(?s:.*)'$`), "attempt to index a $1 value"},
 		{regexp.MustCompile(`cannot perform \w+ operation between (?:number|string) and (\w+)$`), "attempt to perform arithmetic on a $1 value"},
@@ -26,23 +26,23 @@ var machineTexts = sync.OnceValue(func() []machineText {
 	}
 })
 
-type machineText struct {
-	theirs *regexp.Regexp
-	ours   string
+type errorRewrite struct {
+	pattern     *regexp.Regexp
+	replacement string
 }
 
-// caught returns an error as pcall and similar functions return it.
-func caught(err *lua.ApiError) lua.LValue {
+// errorValue returns an error as pcall and similar functions return it.
+func errorValue(err *lua.ApiError) lua.LValue {
 	text, ok := err.Object.(lua.LString)
 	if !ok {
 		return err.Object
 	}
-	if at := innermost(err.StackTrace); err.Type == lua.ApiErrorPanic && at != "" {
+	if at := innermostPosition(err.StackTrace); err.Type == lua.ApiErrorPanic && at != "" {
 		text = lua.LString(at) + ": " + text
 	}
-	for _, t := range machineTexts() {
-		if t.theirs.MatchString(string(text)) {
-			return lua.LString(t.theirs.ReplaceAllString(string(text), t.ours))
+	for _, t := range vmErrorRewrites() {
+		if t.pattern.MatchString(string(text)) {
+			return lua.LString(t.pattern.ReplaceAllString(string(text), t.replacement))
 		}
 	}
 	return text
@@ -51,12 +51,12 @@ func caught(err *lua.ApiError) lua.LValue {
 // replyFailure writes the error reply of a script that has ended with an error. It reports whether a command has already counted the error.
 func (e *Engine) replyFailure(c Call, err *lua.ApiError) (counted bool) {
 	text, counted := failureText(err)
-	switch stopped := e.guard.stop(); {
+	switch stopped := e.guard.finish(); {
 	case stopped == errMemory, err.Object == lua.LString(errMemory.Error()):
-		e.replyMemory(c)
+		e.replyOutOfMemory(c)
 		return false
 	case stopped != nil:
-		text, counted = "ERR "+e.guard.wrong.Error(), false
+		text, counted = "ERR "+e.guard.err.Error(), false
 	}
 	if at := e.position(err.StackTrace); at != "" {
 		text += " script: " + c.Script.SHA + ", on " + at + "."
@@ -67,19 +67,19 @@ func (e *Engine) replyFailure(c Call, err *lua.ApiError) (counted bool) {
 
 // failureText returns an error as replies show it. It reports whether a command has already counted the error.
 func failureText(err *lua.ApiError) (text string, counted bool) {
-	if object, ok := caught(err).(*lua.LTable); ok {
+	if object, ok := errorValue(err).(*lua.LTable); ok {
 		return lua.LVAsString(object.RawGetString("err")), object.RawGetString("ignore_error_stats_update") == lua.LTrue
 	}
-	return "ERR " + textOf(caught(err)), false
+	return "ERR " + textOf(errorValue(err)), false
 }
 
-func (e *Engine) replyMemory(c Call) {
+func (e *Engine) replyOutOfMemory(c Call) {
 	c.Reply.Error("ERR Error running script " + c.Script.SHA + ", " + errMemory.Error())
 }
 
 // position returns where an error came from, as replies show it.
 func (e *Engine) position(trace string) string {
-	at := innermost(trace)
+	at := innermostPosition(trace)
 	colon := strings.LastIndexByte(at, ':')
 	if colon < 0 {
 		return ""
@@ -90,9 +90,9 @@ func (e *Engine) position(trace string) string {
 	return "@" + at
 }
 
-// innermost returns the position of the script's function in which an error occurred, given a trace of calls. If it occurred in a function
+// innermostPosition returns the position of the script's function in which an error occurred, given a trace of calls. If it occurred in a function
 // of a library, the position is that of the caller.
-func innermost(trace string) string {
+func innermostPosition(trace string) string {
 	_, trace, _ = strings.Cut(trace, "\n\t")
 	if rest, library := strings.CutPrefix(trace, "[G]:"); library {
 		_, trace, _ = strings.Cut(rest, "\n\t")

@@ -32,7 +32,7 @@ func (e *Engine) format(L *lua.LState) int {
 			conversion = text[i]
 		}
 		out = appendFormatted(L, out, spec, conversion, argument)
-		e.limit(L, len(out))
+		e.checkStringLen(L, len(out))
 	}
 	L.Push(lua.LString(out))
 	return 1
@@ -68,15 +68,15 @@ func isDigit(c byte) bool { return c >= '0' && c <= '9' }
 func appendFormatted(L *lua.LState, out []byte, spec string, conversion byte, n int) []byte {
 	switch conversion {
 	case 'c':
-		return append(out, cString(pad(string([]byte{byte(truncate(checkNumber(L, n)))}), spec))...)
+		return append(out, cString(pad(string([]byte{byte(toCLong(checkNumber(L, n)))}), spec))...)
 	case 'd', 'i':
-		return fmt.Appendf(out, "%"+spec+"d", truncate(checkNumber(L, n)))
+		return fmt.Appendf(out, "%"+spec+"d", toCLong(checkNumber(L, n)))
 	case 'o', 'u', 'x', 'X':
 		if conversion == 'u' {
 			conversion = 'd'
 		}
 		spec = strings.NewReplacer("+", "", " ", "").Replace(spec)
-		return fmt.Appendf(out, "%"+spec+string(conversion), unsignedOf(checkNumber(L, n)))
+		return fmt.Appendf(out, "%"+spec+string(conversion), toCUnsignedLong(checkNumber(L, n)))
 	case 'e', 'E', 'f', 'g', 'G':
 		return appendFloat(out, spec, conversion, checkNumber(L, n))
 	case 'q':
@@ -101,12 +101,12 @@ func appendFormatted(L *lua.LState, out []byte, spec string, conversion byte, n 
 	return nil
 }
 
-// unsignedOf converts a number to an unsigned long integer as C does. Numbers beyond a signed one keep their bits.
-func unsignedOf(f float64) uint64 {
+// toCUnsignedLong converts a number to an unsigned long integer as C does. Numbers beyond a signed one keep their bits.
+func toCUnsignedLong(f float64) uint64 {
 	if f >= 1<<63 && f < 1<<64 {
 		return uint64(f)
 	}
-	return uint64(truncate(f))
+	return uint64(toCLong(f))
 }
 
 func appendFloat(out []byte, spec string, conversion byte, f float64) []byte {

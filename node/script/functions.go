@@ -35,15 +35,15 @@ const loadTimeout = 500 * time.Millisecond
 
 var errLoadTimeout = errors.New("FUNCTION LOAD timeout")
 
-const badName = "Library names can only contain letters, numbers, or underscores(_) and must be at least one character long"
+const badNameText = "Library names can only contain letters, numbers, or underscores(_) and must be at least one character long"
 
-// named reports whether a name is allowed for a library or function.
-func named(name string) bool {
+// isValidName reports whether a name is allowed for a library or function.
+func isValidName(name string) bool {
 	return name != "" && strings.Trim(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") == ""
 }
 
-// readHead parses the first line of a library, "#!lua name=…", and returns where the rest begins.
-func (l *Library) readHead() (length int, err error) {
+// parseShebang parses the first line of a library, "#!lua name=…", and returns where the rest begins.
+func (l *Library) parseShebang() (length int, err error) {
 	line, _, ended := strings.Cut(l.Code, "\n")
 	if !strings.HasPrefix(line, "#!") {
 		return 0, errors.New("Missing library metadata")
@@ -65,8 +65,8 @@ func (l *Library) readHead() (length int, err error) {
 	switch engine := words[0][len("#!"):]; {
 	case !found:
 		return 0, errors.New("Library name was not given")
-	case !named(l.Name):
-		return 0, errors.New(badName)
+	case !isValidName(l.Name):
+		return 0, errors.New(badNameText)
 	case !strings.EqualFold(engine, "lua"):
 		return 0, fmt.Errorf("Engine '%s' not found", engine)
 	}
@@ -81,7 +81,7 @@ func (e *Engine) register(l *Library, text string, timeout time.Duration) error 
 	if err != nil {
 		return fmt.Errorf("Error compiling function: %w", err)
 	}
-	e.resp3, e.direct, e.depth = false, false, 0
+	e.resp3, e.replyIsResult, e.depth = false, false, 0
 	L := e.state
 	environment := L.Env.Metatable.(*lua.LTable)
 	environment.RawSetString("__index", e.loadGlobals)
@@ -100,21 +100,21 @@ func (e *Engine) register(l *Library, text string, timeout time.Duration) error 
 	L.SetTop(0)
 	if err != nil {
 		text, _ := failureText(err.(*lua.ApiError))
-		if stopped := e.guard.stop(); stopped != nil {
+		if stopped := e.guard.finish(); stopped != nil {
 			text = "ERR " + stopped.Error()
 		}
 		return fmt.Errorf("Error registering functions: %s", text)
 	}
 	for _, f := range l.Functions {
-		f.loops = chunk.Loops
+		f.hasLoops = chunk.Loops
 	}
 	return nil
 }
 
-// openLoading creates what the text of a library sees while it runs, which is hardly anything. Its functions see the rest later.
-func (e *Engine) openLoading() {
+// openLoadGlobals creates what the text of a library sees while it runs, which is hardly anything. Its functions see the rest later.
+func (e *Engine) openLoadGlobals() {
 	redis := e.state.CreateTable(0, 8)
-	inside := e.inside(e.globals.RawGetString("redis").(*lua.LTable))
+	inside := e.backingTable(e.globals.RawGetString("redis").(*lua.LTable))
 	for _, name := range []string{"log", "LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING"} {
 		redis.RawSetString(name, inside.RawGetString(name))
 	}
@@ -124,7 +124,7 @@ func (e *Engine) openLoading() {
 	redis.RawSetString("register_function", e.state.NewFunction(e.registerFunction))
 	redis.Metatable = e.globals.Metatable
 	e.loadGlobals = e.state.CreateTable(0, 1)
-	e.loadGlobals.RawSetString("redis", e.lock(redis))
+	e.loadGlobals.RawSetString("redis", e.makeReadOnly(redis))
 	e.openServer(e.loadGlobals)
 	e.loadGlobals.Metatable = e.globals.Metatable
 }
@@ -132,7 +132,7 @@ func (e *Engine) openLoading() {
 // registerFunction implements redis.register_function.
 func (e *Engine) registerFunction(L *lua.LState) int {
 	if e.loading == nil { // a function is running whose library has kept redis.register_function in a variable
-		return throw(L, e.worded("redis.register_function can only be called on FUNCTION LOAD command"))
+		return throw(L, e.wordingForVersion("redis.register_function can only be called on FUNCTION LOAD command"))
 	}
 	f := new(Function)
 	read := f.readPositional
@@ -141,13 +141,13 @@ func (e *Engine) registerFunction(L *lua.LState) int {
 		read = f.readNamed
 	case 2:
 	default:
-		return throw(L, e.worded("wrong number of arguments to redis.register_function"))
+		return throw(L, e.wordingForVersion("wrong number of arguments to redis.register_function"))
 	}
 	if wrong := read(L); wrong != "" {
-		return throw(L, e.worded(wrong))
+		return throw(L, e.wordingForVersion(wrong))
 	}
-	if !named(f.SHA) {
-		return throw(L, badName)
+	if !isValidName(f.SHA) {
+		return throw(L, badNameText)
 	}
 	if slices.ContainsFunc(e.loading.Functions, func(other *Function) bool { return other.SHA == f.SHA }) {
 		return throw(L, "Function already exists in the library")

@@ -34,7 +34,7 @@ func (e *Engine) jsonLibrary(null *lua.LUserData) (map[string]lua.LGFunction, ma
 	functions := map[string]lua.LGFunction{
 		"encode": func(L *lua.LState) int { return e.encodeJSON(L, s) }, "decode": func(L *lua.LState) int { return e.decodeJSON(L, s) },
 		"encode_sparse_array": func(L *lua.LState) int {
-			atMost(L, 3)
+			checkMaxArgs(L, 3)
 			s.sparseConvert = switchOption(L, s.sparseConvert)
 			s.sparseRatio = numberOption(L, 2, s.sparseRatio, 0, math.MaxInt32)
 			s.sparseSafe = numberOption(L, 3, s.sparseSafe, 0, math.MaxInt32)
@@ -44,7 +44,7 @@ func (e *Engine) jsonLibrary(null *lua.LUserData) (map[string]lua.LGFunction, ma
 			return 3
 		},
 		"encode_invalid_numbers": func(L *lua.LState) int {
-			atMost(L, 1)
+			checkMaxArgs(L, 1)
 			if L.Get(1) == lua.LString("null") {
 				s.encodeInvalid = 2
 			} else if L.Get(1) != lua.LNil {
@@ -66,7 +66,7 @@ func (e *Engine) jsonLibrary(null *lua.LUserData) (map[string]lua.LGFunction, ma
 
 // newJSON returns a table with the same functions, but settings of its own.
 func (e *Engine) newJSON(L *lua.LState) int {
-	null := e.inside(e.globals.RawGetString("cjson").(*lua.LTable)).RawGetString("null").(*lua.LUserData)
+	null := e.backingTable(e.globals.RawGetString("cjson").(*lua.LTable)).RawGetString("null").(*lua.LUserData)
 	functions, values := e.jsonLibrary(null)
 	t := L.NewTable()
 	for name, f := range functions {
@@ -79,7 +79,7 @@ func (e *Engine) newJSON(L *lua.LState) int {
 	return 1
 }
 
-func atMost(L *lua.LState, count int) {
+func checkMaxArgs(L *lua.LState, count int) {
 	if L.GetTop() > count {
 		argError(L, count+1, "found too many arguments")
 	}
@@ -87,7 +87,7 @@ func atMost(L *lua.LState, count int) {
 
 func numberSetting(setting *int, most int) lua.LGFunction {
 	return func(L *lua.LState) int {
-		atMost(L, 1)
+		checkMaxArgs(L, 1)
 		*setting = numberOption(L, 1, *setting, 1, most)
 		L.Push(lua.LNumber(*setting))
 		return 1
@@ -107,7 +107,7 @@ func numberOption(L *lua.LState, n, now, least, most int) int {
 
 func switchSetting(setting *bool) lua.LGFunction {
 	return func(L *lua.LState) int {
-		atMost(L, 1)
+		checkMaxArgs(L, 1)
 		*setting = switchOption(L, *setting)
 		L.Push(lua.LBool(*setting))
 		return 1
@@ -130,8 +130,8 @@ func switchOption(L *lua.LState, now bool) bool {
 	}
 }
 
-// encoder writes a value as JSON.
-type encoder struct {
+// jsonEncoder writes a value as JSON.
+type jsonEncoder struct {
 	*jsonSettings
 	e   *Engine
 	L   *lua.LState
@@ -142,19 +142,19 @@ func (e *Engine) encodeJSON(L *lua.LState, s *jsonSettings) int {
 	if L.GetTop() != 1 {
 		argError(L, 1, "expected 1 argument")
 	}
-	enc := encoder{jsonSettings: s, e: e, L: L}
+	enc := jsonEncoder{jsonSettings: s, e: e, L: L}
 	enc.value(L.Get(1), 0)
 	L.Push(lua.LString(enc.out))
 	return 1
 }
 
-func (enc *encoder) refuse(v lua.LValue, why string) {
+func (enc *jsonEncoder) refuse(v lua.LValue, why string) {
 	fail(enc.L, "Cannot serialise "+v.Type().String()+": "+why)
 }
 
-func (enc *encoder) value(v lua.LValue, depth int) {
-	enc.e.limit(enc.L, len(enc.out))
-	enc.e.guard.pass(enc.L)
+func (enc *jsonEncoder) value(v lua.LValue, depth int) {
+	enc.e.checkStringLen(enc.L, len(enc.out))
+	enc.e.guard.step(enc.L)
 	switch v := v.(type) {
 	case lua.LString:
 		enc.text(string(v))
@@ -163,10 +163,10 @@ func (enc *encoder) value(v lua.LValue, depth int) {
 	case lua.LBool:
 		enc.out = append(enc.out, v.String()...)
 	case *lua.LTable:
-		if depth++; depth > enc.encodeDepth || depth > mostJSON {
+		if depth++; depth > enc.encodeDepth || depth > maxJSONDepth {
 			fail(enc.L, fmt.Sprintf("Cannot serialise, excessive nesting (%d)", depth))
 		}
-		t := enc.e.inside(v)
+		t := enc.e.backingTable(v)
 		if size := enc.arraySize(t); size > 0 {
 			enc.array(t, size, depth)
 		} else {
@@ -182,14 +182,14 @@ func (enc *encoder) value(v lua.LValue, depth int) {
 	}
 }
 
-// mostJSON is how deeply values may be nested on Lua's stack.
-const mostJSON = 2_600
+// maxJSONDepth is how deeply values may be nested on Lua's stack.
+const maxJSONDepth = 2_600
 
 var jsonEscapes = map[byte]string{
 	'\b': `\b`, '\t': `\t`, '\n': `\n`, '\f': `\f`, '\r': `\r`, '"': `\"`, '/': `\/`, '\\': `\\`, 127: `\u007f`,
 }
 
-func (enc *encoder) text(s string) {
+func (enc *jsonEncoder) text(s string) {
 	out := append(enc.out, '"')
 	for i := range len(s) {
 		c := s[i]
@@ -204,7 +204,7 @@ func (enc *encoder) text(s string) {
 	enc.out = append(out, '"')
 }
 
-func (enc *encoder) number(v lua.LNumber) {
+func (enc *jsonEncoder) number(v lua.LNumber) {
 	f := float64(v)
 	if math.IsInf(f, 0) || f != f {
 		switch {
@@ -222,7 +222,7 @@ func (enc *encoder) number(v lua.LNumber) {
 }
 
 // arraySize returns the greatest index of a table that is an array, or -1 for other tables.
-func (enc *encoder) arraySize(t *lua.LTable) int {
+func (enc *jsonEncoder) arraySize(t *lua.LTable) int {
 	greatest, count := 0, 0
 	for k, _ := t.Next(lua.LNil); k != lua.LNil; k, _ = t.Next(k) {
 		n, ok := k.(lua.LNumber)
@@ -243,7 +243,7 @@ func (enc *encoder) arraySize(t *lua.LTable) int {
 	return greatest
 }
 
-func (enc *encoder) array(t *lua.LTable, size, depth int) {
+func (enc *jsonEncoder) array(t *lua.LTable, size, depth int) {
 	enc.out = append(enc.out, '[')
 	for i := range size {
 		if i > 0 {
@@ -254,7 +254,7 @@ func (enc *encoder) array(t *lua.LTable, size, depth int) {
 	enc.out = append(enc.out, ']')
 }
 
-func (enc *encoder) object(t *lua.LTable, depth int) {
+func (enc *jsonEncoder) object(t *lua.LTable, depth int) {
 	enc.out = append(enc.out, '{')
 	comma := false
 	for k, v := t.Next(lua.LNil); k != lua.LNil; k, v = t.Next(k) {

@@ -10,45 +10,45 @@ import (
 	"redislab/node/script/syntax"
 )
 
-// decoder parses JSON. Its errors say what was expected and what was found, in the terms of Lua CJSON.
-type decoder struct {
+// jsonDecoder parses JSON. Its errors say what was expected and what was found, in the terms of Lua CJSON.
+type jsonDecoder struct {
 	*jsonSettings
 	L     *lua.LState
 	guard *guard
 	text  string
-	at    int
+	pos   int
 	depth int
 
-	found string // the kind of the current token, or what is wrong with it
-	start int
-	value lua.LValue // of the token, if it has one
+	tokenKind string // the kind of the current token, or what is wrong with it
+	start     int
+	value     lua.LValue // of the token, if it has one
 }
 
 func (e *Engine) decodeJSON(L *lua.LState, s *jsonSettings) int {
 	if L.GetTop() != 1 {
 		argError(L, 1, "expected 1 argument")
 	}
-	d := decoder{jsonSettings: s, L: L, guard: &e.guard, text: checkString(L, 1)}
+	d := jsonDecoder{jsonSettings: s, L: L, guard: &e.guard, text: checkString(L, 1)}
 	if len(d.text) >= 2 && (d.text[0] == 0 || d.text[1] == 0) {
 		fail(L, "JSON parser does not support UTF-16 or UTF-32")
 	}
 	d.next()
 	v := d.read()
-	if d.next(); d.found != "T_END" {
+	if d.next(); d.tokenKind != "T_END" {
 		d.fail("the end")
 	}
 	L.Push(v)
 	return 1
 }
 
-func (d *decoder) fail(expected string) {
-	fail(d.L, fmt.Sprintf("Expected %s but found %s at character %d", expected, d.found, d.start+1))
+func (d *jsonDecoder) fail(expected string) {
+	fail(d.L, fmt.Sprintf("Expected %s but found %s at character %d", expected, d.tokenKind, d.start+1))
 }
 
 // peek returns the character i places further on. The text ends where it would end in C.
-func (d *decoder) peek(i int) byte {
-	if d.at+i < len(d.text) {
-		return d.text[d.at+i]
+func (d *jsonDecoder) peek(i int) byte {
+	if d.pos+i < len(d.text) {
+		return d.text[d.pos+i]
 	}
 	return 0
 }
@@ -57,27 +57,27 @@ var jsonSymbols = map[byte]string{
 	'{': "T_OBJ_BEGIN", '}': "T_OBJ_END", '[': "T_ARR_BEGIN", ']': "T_ARR_END", ',': "T_COMMA", ':': "T_COLON",
 }
 
-func (d *decoder) next() {
-	d.guard.pass(d.L) // a table takes fifty times the memory of its text
+func (d *jsonDecoder) next() {
+	d.guard.step(d.L) // a table takes fifty times the memory of its text
 	for c := d.peek(0); c == ' ' || c == '\t' || c == '\n' || c == '\r'; c = d.peek(0) {
-		d.at++
+		d.pos++
 	}
-	d.start, d.value = d.at, nil
+	d.start, d.value = d.pos, nil
 	c := d.peek(0)
 	if symbol := jsonSymbols[c]; symbol != "" {
-		d.found = symbol
-		d.at++
+		d.tokenKind = symbol
+		d.pos++
 		return
 	}
-	rest := d.text[d.at:]
+	rest := d.text[d.pos:]
 	switch {
 	case c == 0:
-		d.found = "T_END"
+		d.tokenKind = "T_END"
 	case c == '"':
 		d.string()
 	case c == '-' || isDigit(c):
-		if !d.decodeInvalid && strict(rest) {
-			d.found = "invalid number"
+		if !d.decodeInvalid && isNonJSONNumber(rest) {
+			d.tokenKind = "invalid number"
 			return
 		}
 		d.number()
@@ -87,20 +87,20 @@ func (d *decoder) next() {
 		d.token("T_BOOLEAN", lua.LFalse, 5)
 	case strings.HasPrefix(rest, "null"):
 		d.token("T_NULL", d.null, 4)
-	case d.decodeInvalid && strings.IndexByte("+iInN", c) >= 0 && strict(rest):
+	case d.decodeInvalid && strings.IndexByte("+iInN", c) >= 0 && isNonJSONNumber(rest):
 		d.number()
 	default:
-		d.found = "invalid token"
+		d.tokenKind = "invalid token"
 	}
 }
 
-func (d *decoder) token(kind string, v lua.LValue, length int) {
-	d.found, d.value = kind, v
-	d.at += length
+func (d *jsonDecoder) token(kind string, v lua.LValue, length int) {
+	d.tokenKind, d.value = kind, v
+	d.pos += length
 }
 
-// strict reports whether a number has a form that C accepts and JSON does not.
-func strict(s string) bool {
+// isNonJSONNumber reports whether a number has a form that C accepts and JSON does not.
+func isNonJSONNumber(s string) bool {
 	if s[0] == '+' {
 		return true
 	}
@@ -113,8 +113,8 @@ func strict(s string) bool {
 }
 
 // number parses the longest text that is a number.
-func (d *decoder) number() {
-	rest := d.text[d.at:]
+func (d *jsonDecoder) number() {
+	rest := d.text[d.pos:]
 	length := 0
 	for length < len(rest) && (isDigit(rest[length]) || strings.IndexByte("+-.xXpP", rest[length]) >= 0 || rest[length]|0x20 >= 'a' && rest[length]|0x20 <= 'z') {
 		length++
@@ -125,14 +125,14 @@ func (d *decoder) number() {
 			return
 		}
 	}
-	d.found = "invalid number"
+	d.tokenKind = "invalid number"
 }
 
 var jsonUnescapes = map[byte]byte{'"': '"', '\\': '\\', '/': '/', 'b': '\b', 't': '\t', 'n': '\n', 'f': '\f', 'r': '\r'}
 
-func (d *decoder) string() {
+func (d *jsonDecoder) string() {
 	var b strings.Builder
-	d.at++
+	d.pos++
 	for {
 		c := d.peek(0)
 		switch c {
@@ -140,29 +140,29 @@ func (d *decoder) string() {
 			d.token("T_STRING", lua.LString(b.String()), 1)
 			return
 		case 0:
-			d.found, d.start = "unexpected end of string", d.at
+			d.tokenKind, d.start = "unexpected end of string", d.pos
 			return
 		case '\\':
 			if d.peek(1) == 'u' {
 				if !d.unicode(&b) {
-					d.found, d.start = "invalid unicode escape code", d.at
+					d.tokenKind, d.start = "invalid unicode escape code", d.pos
 					return
 				}
 				continue
 			}
 			if c = jsonUnescapes[d.peek(1)]; c == 0 {
-				d.found, d.start = "invalid escape code", d.at
+				d.tokenKind, d.start = "invalid escape code", d.pos
 				return
 			}
-			d.at++
+			d.pos++
 		}
 		b.WriteByte(c)
-		d.at++
+		d.pos++
 	}
 }
 
 // unicode parses \uXXXX, or two of them that make up one character.
-func (d *decoder) unicode(b *strings.Builder) bool {
+func (d *jsonDecoder) unicode(b *strings.Builder) bool {
 	code, ok := d.hex(2)
 	if !ok {
 		return false
@@ -177,11 +177,11 @@ func (d *decoder) unicode(b *strings.Builder) bool {
 		length = 12
 	}
 	b.Write(utf8.AppendRune(nil, code))
-	d.at += length
+	d.pos += length
 	return true
 }
 
-func (d *decoder) hex(i int) (code rune, ok bool) {
+func (d *jsonDecoder) hex(i int) (code rune, ok bool) {
 	for ; i%6 != 0; i++ {
 		c := d.peek(i) | 0x20
 		switch {
@@ -197,40 +197,40 @@ func (d *decoder) hex(i int) (code rune, ok bool) {
 }
 
 // read returns the value that begins with the current token.
-func (d *decoder) read() lua.LValue {
+func (d *jsonDecoder) read() lua.LValue {
 	switch {
 	case d.value != nil:
 		return d.value
-	case d.found == "T_OBJ_BEGIN":
+	case d.tokenKind == "T_OBJ_BEGIN":
 		return d.object()
-	case d.found == "T_ARR_BEGIN":
+	case d.tokenKind == "T_ARR_BEGIN":
 		return d.array()
 	}
 	d.fail("value")
 	return nil
 }
 
-func (d *decoder) descend() *lua.LTable {
-	if d.depth++; d.depth > d.decodeDepth || d.depth > mostJSON {
-		fail(d.L, fmt.Sprintf("Found too many nested data structures (%d) at character %d", d.depth, d.at))
+func (d *jsonDecoder) descend() *lua.LTable {
+	if d.depth++; d.depth > d.decodeDepth || d.depth > maxJSONDepth {
+		fail(d.L, fmt.Sprintf("Found too many nested data structures (%d) at character %d", d.depth, d.pos))
 	}
 	return &lua.LTable{Metatable: lua.LNil}
 }
 
-func (d *decoder) object() lua.LValue {
+func (d *jsonDecoder) object() lua.LValue {
 	t := d.descend()
 	d.next()
-	for d.found != "T_OBJ_END" {
-		if d.found != "T_STRING" {
+	for d.tokenKind != "T_OBJ_END" {
+		if d.tokenKind != "T_STRING" {
 			d.fail("object key string")
 		}
 		key := d.value
-		if d.next(); d.found != "T_COLON" {
+		if d.next(); d.tokenKind != "T_COLON" {
 			d.fail("colon")
 		}
 		d.next()
 		t.RawSet(key, d.read())
-		if d.more("T_OBJ_END", "comma or object end") && d.found == "T_OBJ_END" {
+		if d.nextItem("T_OBJ_END", "comma or object end") && d.tokenKind == "T_OBJ_END" {
 			d.fail("object key string")
 		}
 	}
@@ -238,12 +238,12 @@ func (d *decoder) object() lua.LValue {
 	return t
 }
 
-func (d *decoder) array() lua.LValue {
+func (d *jsonDecoder) array() lua.LValue {
 	t := d.descend()
 	d.next()
-	for i := 1; d.found != "T_ARR_END"; i++ {
+	for i := 1; d.tokenKind != "T_ARR_END"; i++ {
 		t.RawSetInt(i, d.read())
-		if d.more("T_ARR_END", "comma or array end") && d.found == "T_ARR_END" {
+		if d.nextItem("T_ARR_END", "comma or array end") && d.tokenKind == "T_ARR_END" {
 			d.fail("value")
 		}
 	}
@@ -251,12 +251,12 @@ func (d *decoder) array() lua.LValue {
 	return t
 }
 
-// more moves to the token after a comma. At the end it returns false and does not move on.
-func (d *decoder) more(end, expected string) bool {
-	if d.next(); d.found == end {
+// nextItem moves to the token after a comma. At the end it returns false and does not move on.
+func (d *jsonDecoder) nextItem(end, expected string) bool {
+	if d.next(); d.tokenKind == end {
 		return false
 	}
-	if d.found != "T_COMMA" {
+	if d.tokenKind != "T_COMMA" {
 		d.fail(expected)
 	}
 	d.next()

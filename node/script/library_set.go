@@ -49,7 +49,7 @@ func (f *Functions) Bytes() int64 { return f.bytes }
 func (e *Engine) LoadLibrary(f *Functions, code []byte, replace bool) (name string, err error) {
 	began := e.beginWork()
 	l := &Library{Code: string(code)}
-	first, err := l.readHead()
+	first, err := l.parseShebang()
 	if err != nil {
 		return "", err
 	}
@@ -60,10 +60,10 @@ func (e *Engine) LoadLibrary(f *Functions, code []byte, replace bool) (name stri
 	if err := e.addLibrary(f, l, first, loadTimeout); err != nil {
 		return "", err
 	}
-	if !e.outgrown(began, f) {
+	if !e.exceedsRoom(began, f) {
 		return l.Name, nil
 	}
-	defer e.settle()
+	defer e.remeasure()
 	if f.Delete(l.Name); old != nil {
 		_ = f.add(old) // its names were free a moment ago
 	}

@@ -8,7 +8,7 @@ import (
 
 func (e *Engine) openMath() {
 	functions := map[string]lua.LGFunction{
-		"atan2": twoNumbers(math.Atan2), "fmod": twoNumbers(math.Mod), "mod": twoNumbers(math.Mod), "pow": twoNumbers(math.Pow),
+		"atan2": binaryMathFunc(math.Atan2), "fmod": binaryMathFunc(math.Mod), "mod": binaryMathFunc(math.Mod), "pow": binaryMathFunc(math.Pow),
 		"frexp": func(L *lua.LState) int {
 			fraction, exponent := math.Frexp(checkNumber(L, 1))
 			L.Push(lua.LNumber(fraction))
@@ -29,7 +29,7 @@ func (e *Engine) openMath() {
 			L.Push(lua.LNumber(fraction))
 			return 2
 		},
-		"max": extreme(func(a, b float64) bool { return a > b }), "min": extreme(func(a, b float64) bool { return a < b }),
+		"max": minMaxFunc(func(a, b float64) bool { return a > b }), "min": minMaxFunc(func(a, b float64) bool { return a < b }),
 		"random": e.randomNumber, "randomseed": e.seed,
 	}
 	for name, compute := range map[string]func(float64) float64{
@@ -46,7 +46,7 @@ func (e *Engine) openMath() {
 	e.library("math", functions, map[string]lua.LValue{"pi": lua.LNumber(math.Pi), "huge": lua.LNumber(math.Inf(1))})
 }
 
-func twoNumbers(compute func(a, b float64) float64) lua.LGFunction {
+func binaryMathFunc(compute func(a, b float64) float64) lua.LGFunction {
 	return func(L *lua.LState) int {
 		b := checkNumber(L, 2) // C checks this one first
 		L.Push(lua.LNumber(compute(checkNumber(L, 1), b)))
@@ -54,7 +54,7 @@ func twoNumbers(compute func(a, b float64) float64) lua.LGFunction {
 	}
 }
 
-func extreme(better func(a, b float64) bool) lua.LGFunction {
+func minMaxFunc(better func(a, b float64) bool) lua.LGFunction {
 	return func(L *lua.LState) int {
 		best := checkNumber(L, 1)
 		for i := 2; i <= L.GetTop(); i++ {
@@ -71,11 +71,11 @@ func extreme(better func(a, b float64) bool) lua.LGFunction {
 type Random struct{ state uint64 }
 
 // NewRandom returns the sequence from its beginning.
-func NewRandom() *Random { return &Random{firstRandom} }
+func NewRandom() *Random { return &Random{initialSeed} }
 
 const (
-	firstRandom = 0x1234abcd330e
-	mostRandom  = math.MaxInt32
+	initialSeed = 0x1234abcd330e
+	maxRandom   = math.MaxInt32
 )
 
 func (r *Random) seed(seed int32) { r.state = uint64(uint32(seed))<<16 | 0x330e }
@@ -91,7 +91,7 @@ func (e *Engine) seed(L *lua.LState) int {
 }
 
 func (e *Engine) randomNumber(L *lua.LState) int {
-	r := float64(e.random.next()%mostRandom) / mostRandom
+	r := float64(e.random.next()%maxRandom) / maxRandom
 	switch L.GetTop() {
 	case 0:
 		L.Push(lua.LNumber(r))

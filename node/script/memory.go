@@ -14,36 +14,36 @@ import (
 // replies, with their code.
 var ErrNoRoom = errors.New("OOM Lua keeps more memory than this node has room for")
 
-// memory is what an Engine knows about the memory that Lua keeps between calls. Measuring takes as long as a garbage collection, so it
+// memoryState is what an Engine knows about the memory that Lua keeps between calls. Measuring takes as long as a garbage collection, so it
 // happens only when somebody asks, or when scripts have allocated enough to matter.
-type memory struct {
-	room      func() bool
+type memoryState struct {
+	hasRoom   func() bool
 	libraries *Functions
 
-	kept     int64         // bytes, when they were last measured
-	steps    int64         // how many values that visited
-	measured time.Duration // when, on the guard's clock
-	stale    bool          // something has run since
+	retained   int64         // bytes, when they were last measured
+	steps      int64         // how many values that visited
+	measuredAt time.Duration // when, on the guard's clock
+	stale      bool          // something has run since
 
 	approved  int64 // kept, when room was last asked
 	allocated int64 // since then, by the whole process while Lua ran; Lua can't have grown by more
 }
 
 const (
-	alwaysFits    = 1 << 20              // bytes that Lua may keep on a node that is full
-	leastGrowth   = 512 << 10            // bytes to allocate between two checks
-	growthPerStep = 64                   // … and more for each value, so that checks take a small share of the time
-	quickSteps    = 20_000               // values that can be measured at any time
-	restPerStep   = 2 * time.Microsecond // between two measurements of more values
+	alwaysAllowedBytes = 1 << 20              // bytes that Lua may keep on a node that is full
+	minGrowth          = 512 << 10            // bytes to allocate between two checks
+	growthPerStep      = 64                   // … and more for each value, so that checks take a small share of the time
+	cheapMeasureSteps  = 20_000               // values that can be measured at any time
+	pausePerStep       = 2 * time.Microsecond // between two measurements of more values
 )
 
 // Kept returns the bytes that Lua keeps between calls, as last measured: the machine, compiled code, and all values that they lead to.
-func (e *Engine) Kept() int64 { return e.memory.kept }
+func (e *Engine) Kept() int64 { return e.memory.retained }
 
 // Measure updates Kept, unless there is much to measure and it was measured a moment ago. No script may be running.
 func (e *Engine) Measure() {
 	m := &e.memory
-	rested := m.steps < quickSteps || e.guard.clock()-m.measured > time.Duration(m.steps)*restPerStep
+	rested := m.steps < cheapMeasureSteps || e.guard.clock()-m.measuredAt > time.Duration(m.steps)*pausePerStep
 	if m.stale && rested || !m.libraries.measured {
 		e.measure(m.libraries)
 	}
@@ -55,7 +55,7 @@ func (e *Engine) measure(loading *Functions) {
 	for _, name := range paramTables {
 		e.globals.RawSetString(name, lua.LNil)
 	}
-	count := meter{seen: map[uintptr]struct{}{}}
+	count := memoryMeter{seen: map[uintptr]struct{}{}}
 	count.add(e.state)
 	for _, s := range e.bySHA {
 		count.add(s.function)
@@ -68,42 +68,42 @@ func (e *Engine) measure(loading *Functions) {
 			}
 		}
 	}
-	m.kept, m.steps, m.measured, m.stale, m.libraries.measured = count.bytes, count.steps, e.guard.clock(), false, true
-	m.approved = min(m.approved, m.kept)
+	m.retained, m.steps, m.measuredAt, m.stale, m.libraries.measured = count.bytes, count.steps, e.guard.clock(), false, true
+	m.approved = min(m.approved, m.retained)
 }
 
 // beginWork must be called before Lua compiles or runs something. It returns the argument for outgrown.
 func (e *Engine) beginWork() (began int64) {
-	if e.memory.stale = true; e.memory.room == nil {
+	if e.memory.stale = true; e.memory.hasRoom == nil {
 		return 0
 	}
-	return e.guard.metric(allocatedBytes)
+	return e.guard.metric(allocatedBytesMetric)
 }
 
-// outgrown reports whether Lua has grown beyond the room that there is. The caller must then drop what it keeps, and call settle.
-func (e *Engine) outgrown(began int64, loading *Functions) bool {
+// exceedsRoom reports whether Lua has grown beyond the room that there is. The caller must then drop what it keeps, and call settle.
+func (e *Engine) exceedsRoom(began int64, loading *Functions) bool {
 	m := &e.memory
-	if m.room == nil {
+	if m.hasRoom == nil {
 		return false
 	}
-	if m.allocated += e.guard.metric(allocatedBytes) - began; m.allocated < leastGrowth+min(m.kept/2, m.steps*growthPerStep) {
+	if m.allocated += e.guard.metric(allocatedBytesMetric) - began; m.allocated < minGrowth+min(m.retained/2, m.steps*growthPerStep) {
 		return false
 	}
 	e.measure(loading)
-	grown := m.kept > max(m.approved, alwaysFits)
-	m.approved, m.allocated = m.kept, 0
-	return !m.room() && grown
+	grown := m.retained > max(m.approved, alwaysAllowedBytes)
+	m.approved, m.allocated = m.retained, 0
+	return !m.hasRoom() && grown
 }
 
-// settle updates Kept after memory was dropped, and tells Config.Room.
-func (e *Engine) settle() {
+// remeasure updates Kept after memory was dropped, and tells Config.Room.
+func (e *Engine) remeasure() {
 	e.measure(e.memory.libraries)
-	e.memory.room()
+	e.memory.hasRoom()
 }
 
-// startOver drops everything that Lua keeps, as a restart of the node would. It returns the error for the client.
-func (e *Engine) startOver() error {
-	defer e.settle()
+// resetState drops everything that Lua keeps, as a restart of the node would. It returns the error for the client.
+func (e *Engine) resetState() error {
+	defer e.remeasure()
 	e.Reset()
 	if !e.functions {
 		return fmt.Errorf("%w. All cached scripts were flushed.", ErrNoRoom)

@@ -9,22 +9,22 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-// meter adds up the memory that can be reached from Lua values. Go cannot tell the memory of one machine among many, and gopher-lua keeps
+// memoryMeter adds up the memory that can be reached from Lua values. Go cannot tell the memory of one machine among many, and gopher-lua keeps
 // much in private fields, such as deleted keys and the registers of coroutines. So meter follows all fields by reflection.
-type meter struct {
+type memoryMeter struct {
 	bytes, steps int64
 	seen         map[uintptr]struct{}
 	todo         []reflect.Value // instead of recursion, because a script can make a very long chain of tables
 }
 
 const (
-	sharedText  = 64  // bytes from which a string counts only once, however often it is used
-	numberBlock = 256 // gopher-lua allocates numbers in blocks of this many bytes, and one number keeps its whole block
-	leastSlots  = 16  // of a map: reflection can't see its capacity, and gopher-lua begins with 8 or 64
+	minSharedStringLen = 64  // bytes from which a string counts only once, however often it is used
+	numberBlockSize    = 256 // gopher-lua allocates numbers in blocks of this many bytes, and one number keeps its whole block
+	minMapSlots        = 16  // of a map: reflection can't see its capacity, and gopher-lua begins with 8 or 64
 )
 
 // add counts everything that root leads to and that was not counted before.
-func (m *meter) add(root any) {
+func (m *memoryMeter) add(root any) {
 	m.visit(reflect.ValueOf(root))
 	for len(m.todo) > 0 {
 		next := m.todo[len(m.todo)-1]
@@ -33,19 +33,19 @@ func (m *meter) add(root any) {
 	}
 }
 
-// first reports whether an address is new.
-func (m *meter) first(address uintptr) bool {
+// markSeen reports whether an address is new.
+func (m *memoryMeter) markSeen(address uintptr) bool {
 	before := len(m.seen)
 	m.seen[address] = struct{}{}
 	return len(m.seen) > before
 }
 
 // visit counts what v refers to. The caller has counted v itself.
-func (m *meter) visit(v reflect.Value) {
+func (m *memoryMeter) visit(v reflect.Value) {
 	m.steps++
 	switch v.Kind() {
 	case reflect.String:
-		if s := v.String(); len(s) < sharedText || m.first(uintptr(unsafe.Pointer(unsafe.StringData(s)))) {
+		if s := v.String(); len(s) < minSharedStringLen || m.markSeen(uintptr(unsafe.Pointer(unsafe.StringData(s)))) {
 			m.bytes += int64(len(s))
 		}
 	case reflect.Pointer:
@@ -73,12 +73,12 @@ func (m *meter) visit(v reflect.Value) {
 	}
 }
 
-func (m *meter) visitPointer(v reflect.Value) {
+func (m *memoryMeter) visitPointer(v reflect.Value) {
 	if v.IsNil() {
 		return
 	}
 	switch t := v.Type().Elem(); {
-	case t.Name() == "callFrame" || !m.first(v.Pointer()): // frames count with their stack; an old one may belong to another machine by now
+	case t.Name() == "callFrame" || !m.markSeen(v.Pointer()): // frames count with their stack; an old one may belong to another machine by now
 	case t.Name() == "autoGrowingCallFrameStack":
 		dropOldFrames(v.Elem())
 		fallthrough
@@ -88,14 +88,14 @@ func (m *meter) visitPointer(v reflect.Value) {
 	}
 }
 
-func (m *meter) visitInterface(v reflect.Value) {
+func (m *memoryMeter) visitInterface(v reflect.Value) {
 	if v.IsNil() || v.Type() == reflect.TypeFor[context.Context]() { // a context leads out of Lua
 		return
 	}
 	value := v.Elem()
 	if value.Kind() == reflect.Float64 && v.CanAddr() {
-		if address := (*[2]uintptr)(v.Addr().UnsafePointer())[1]; m.first(address &^ (numberBlock - 1)) {
-			m.bytes += numberBlock
+		if address := (*[2]uintptr)(v.Addr().UnsafePointer())[1]; m.markSeen(address &^ (numberBlockSize - 1)) {
+			m.bytes += numberBlockSize
 		}
 		return
 	}
@@ -106,12 +106,12 @@ func (m *meter) visitInterface(v reflect.Value) {
 }
 
 // visitMap leaves out the keys, which a table also has in a list.
-func (m *meter) visitMap(v reflect.Value) {
+func (m *memoryMeter) visitMap(v reflect.Value) {
 	if v.IsNil() {
 		return
 	}
 	t := v.Type()
-	m.bytes += int64(max(v.Len(), leastSlots)) * int64(t.Key().Size()+t.Elem().Size()+1) * 3 / 2 // a third of the slots is free
+	m.bytes += int64(max(v.Len(), minMapSlots)) * int64(t.Key().Size()+t.Elem().Size()+1) * 3 / 2 // a third of the slots is free
 	if t.Elem().Kind() != reflect.Int {
 		for entry := v.MapRange(); entry.Next(); {
 			m.visit(entry.Value())
@@ -137,8 +137,8 @@ func dropOldRegisters(L *lua.LState) {
 // substring returns a part of a text as a string of its own. A slice would keep the whole text alive, and meter could not see that.
 func substring(part string) lua.LString { return lua.LString(strings.Clone(part)) }
 
-// holding returns a function that shows meter the values that its Go closure keeps.
-func holding(L *lua.LState, f lua.LGFunction, values ...lua.LValue) *lua.LFunction {
+// withUpvalues returns a function that shows meter the values that its Go closure keeps.
+func withUpvalues(L *lua.LState, f lua.LGFunction, values ...lua.LValue) *lua.LFunction {
 	made := L.NewFunction(f)
 	made.Env = L.CreateTable(len(values), 0) // a Go function has no other use for it, and scripts can't reach it
 	for _, v := range values {

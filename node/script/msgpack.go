@@ -11,7 +11,7 @@ import (
 // The table "cmsgpack" is the library lua-cmsgpack 0.4.0. It writes values in the format MessagePack, as it was before it had binary
 // strings.
 
-func (e *Engine) openPacker() {
+func (e *Engine) openMsgpack() {
 	e.library("cmsgpack", map[string]lua.LGFunction{
 		"pack":   e.pack,
 		"unpack": func(L *lua.LState) int { return e.unpackMessages(L, 0, 0, true) },
@@ -24,13 +24,13 @@ func (e *Engine) openPacker() {
 		},
 	}, map[string]lua.LValue{
 		"_NAME": lua.LString("cmsgpack"), "_VERSION": lua.LString("lua-cmsgpack 0.4.0"),
-		"_COPYRIGHT":   lua.LString("Copyright (C) 2012, " + e.pick("Salvatore Sanfilippo", valkeyWords, "Redis Ltd.")),
+		"_COPYRIGHT":   lua.LString("Copyright (C) 2012, " + e.byVersion("Salvatore Sanfilippo", valkeyWordingSince, "Redis Ltd.")),
 		"_DESCRIPTION": lua.LString("MessagePack C implementation for Lua"),
 	})
 }
 
-// mostPackedLevels is how many levels of nested tables are packed. Tables below them become nil.
-const mostPackedLevels = 16
+// maxPackDepth is how many levels of nested tables are packed. Tables below them become nil.
+const maxPackDepth = 16
 
 func (e *Engine) pack(L *lua.LState) int {
 	count := L.GetTop()
@@ -46,7 +46,7 @@ func (e *Engine) pack(L *lua.LState) int {
 }
 
 func (e *Engine) appendPacked(L *lua.LState, out []byte, v lua.LValue, level int) []byte {
-	e.limit(L, len(out))
+	e.checkStringLen(L, len(out))
 	switch v := v.(type) {
 	case lua.LString:
 		if len(v) >= 32 && len(v) <= math.MaxUint8 {
@@ -61,8 +61,8 @@ func (e *Engine) appendPacked(L *lua.LState, out []byte, v lua.LValue, level int
 	case lua.LNumber:
 		return appendPackedNumber(out, float64(v))
 	case *lua.LTable:
-		if level < mostPackedLevels {
-			return e.appendPackedTable(L, out, e.inside(v), level+1)
+		if level < maxPackDepth {
+			return e.appendPackedTable(L, out, e.backingTable(v), level+1)
 		}
 	}
 	return append(out, 0xc0)
@@ -81,7 +81,7 @@ func appendPackedSize(out []byte, size, limit int, short, long byte) []byte {
 }
 
 func appendPackedNumber(out []byte, f float64) []byte {
-	n := truncate(f)
+	n := toCLong(f)
 	switch {
 	case float64(n) != f || f >= 1<<63:
 		if float64(float32(f)) == f {
@@ -112,7 +112,7 @@ func (e *Engine) appendPackedTable(L *lua.LState, out []byte, t *lua.LTable, lev
 	count, greatest, isArray := 0, lua.LNumber(0), true
 	for k, _ := t.Next(lua.LNil); k != lua.LNil; k, _ = t.Next(k) {
 		n, ok := k.(lua.LNumber)
-		isArray = isArray && ok && n > 0 && n == lua.LNumber(int32(truncate(float64(n))))
+		isArray = isArray && ok && n > 0 && n == lua.LNumber(int32(toCLong(float64(n))))
 		greatest = max(greatest, n)
 		count++
 	}
@@ -185,12 +185,12 @@ func (u *unpacker) number(size int) (n uint64) {
 	return n
 }
 
-// mostWaiting is how many values may wait on Lua's stack: the tables around the value that is being read, and the keys that it belongs to.
-const mostWaiting = 8000
+// maxUnpackStack is how many values may wait on Lua's stack: the tables around the value that is being read, and the keys that it belongs to.
+const maxUnpackStack = 8000
 
 func (u *unpacker) value(waiting int) lua.LValue {
-	u.guard.pass(u.L)
-	if waiting >= mostWaiting {
+	u.guard.step(u.L)
+	if waiting >= maxUnpackStack {
 		fail(u.L, "stack overflow (too many return values at once; use unpack_one or unpack_limit instead.)")
 	}
 	code := u.take(1)[0]
@@ -235,7 +235,7 @@ func (u *unpacker) value(waiting int) lua.LValue {
 func (u *unpacker) table(count int, isMap bool, waiting int) lua.LValue {
 	t := &lua.LTable{Metatable: lua.LNil}
 	for i := range count {
-		if !isMap && waiting+2 >= mostWaiting {
+		if !isMap && waiting+2 >= maxUnpackStack {
 			fail(u.L, "stack overflow (in function mp_decode_to_lua_array)")
 		}
 		var k lua.LValue = lua.LNumber(i + 1)

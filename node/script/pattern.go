@@ -24,13 +24,13 @@ const (
 	openCapture     = -1
 	positionCapture = -2
 
-	mostCaptures = 32
-	mostDepth    = 200_000 // a pattern that nests deeper would exhaust the process's stack
+	maxCaptures     = 32
+	maxPatternDepth = 200_000 // a pattern that nests deeper would exhaust the process's stack
 )
 
 // match returns the end of a match that begins at s in the text and at p in the pattern, or -1 if there is none.
 func (m *matcher) match(s, p int) int {
-	if m.depth++; m.depth > mostDepth {
+	if m.depth++; m.depth > maxPatternDepth {
 		fail(m.L, "pattern too complex")
 	}
 	defer func() { m.depth-- }()
@@ -38,24 +38,24 @@ func (m *matcher) match(s, p int) int {
 		m.step()
 		switch c := m.pattern[p]; {
 		case c == '(' && p+1 < len(m.pattern) && m.pattern[p+1] == ')':
-			return m.open(s, p+2, positionCapture)
+			return m.startCapture(s, p+2, positionCapture)
 		case c == '(':
-			return m.open(s, p+1, openCapture)
+			return m.startCapture(s, p+1, openCapture)
 		case c == ')':
-			return m.close(s, p+1)
+			return m.endCapture(s, p+1)
 		case c == '$' && p+1 == len(m.pattern):
 			if s == len(m.text) {
 				return s
 			}
 			return -1
 		case c == '%' && p+1 < len(m.pattern) && strings.IndexByte("bf0123456789", m.pattern[p+1]) >= 0:
-			if s, p = m.special(s, p+1); s < 0 {
+			if s, p = m.matchSpecial(s, p+1); s < 0 {
 				return -1
 			}
 			continue
 		}
 		end := m.classEnd(p)
-		here := s < len(m.text) && m.single(m.text[s], p, end)
+		here := s < len(m.text) && m.matchChar(m.text[s], p, end)
 		repetition := byte(0)
 		if end < len(m.pattern) {
 			repetition = m.pattern[end]
@@ -69,11 +69,11 @@ func (m *matcher) match(s, p int) int {
 			}
 			p = end + 1
 		case '*':
-			return m.most(s, p, end, 0)
+			return m.matchGreedy(s, p, end, 0)
 		case '+':
-			return m.most(s, p, end, 1)
+			return m.matchGreedy(s, p, end, 1)
 		case '-':
-			return m.fewest(s, p, end)
+			return m.matchLazy(s, p, end)
 		default:
 			if !here {
 				return -1
@@ -85,10 +85,10 @@ func (m *matcher) match(s, p int) int {
 }
 
 // step lets a script be ended whose match would take forever.
-func (m *matcher) step() { m.guard.pass(m.L) }
+func (m *matcher) step() { m.guard.step(m.L) }
 
-func (m *matcher) open(s, p, length int) int {
-	if len(m.captures) >= mostCaptures {
+func (m *matcher) startCapture(s, p, length int) int {
+	if len(m.captures) >= maxCaptures {
 		fail(m.L, "too many captures")
 	}
 	m.captures = append(m.captures, span{s, length})
@@ -99,7 +99,7 @@ func (m *matcher) open(s, p, length int) int {
 	return end
 }
 
-func (m *matcher) close(s, p int) int {
+func (m *matcher) endCapture(s, p int) int {
 	i := len(m.captures) - 1
 	for i >= 0 && m.captures[i].length != openCapture {
 		i--
@@ -115,11 +115,11 @@ func (m *matcher) close(s, p int) int {
 	return end
 }
 
-// special handles %b, %f and %1 to %9. p is after the percent sign. It returns the new positions in the text and in the pattern.
-func (m *matcher) special(s, p int) (int, int) {
+// matchSpecial handles %b, %f and %1 to %9. p is after the percent sign. It returns the new positions in the text and in the pattern.
+func (m *matcher) matchSpecial(s, p int) (int, int) {
 	switch c := m.pattern[p]; c {
 	case 'b':
-		return m.balance(s, p+1), p + 3
+		return m.matchBalanced(s, p+1), p + 3
 	case 'f':
 		if p++; p >= len(m.pattern) || m.pattern[p] != '[' {
 			fail(m.L, "missing '[' after '%f' in pattern")
@@ -132,7 +132,7 @@ func (m *matcher) special(s, p int) (int, int) {
 		if s < len(m.text) {
 			after = m.text[s]
 		}
-		if m.set(before, p, end-1) || !m.set(after, p, end-1) {
+		if m.inSet(before, p, end-1) || !m.inSet(after, p, end-1) {
 			return -1, 0
 		}
 		return s, end
@@ -149,7 +149,7 @@ func (m *matcher) special(s, p int) (int, int) {
 	}
 }
 
-func (m *matcher) balance(s, p int) int {
+func (m *matcher) matchBalanced(s, p int) int {
 	if p+1 >= len(m.pattern) {
 		fail(m.L, "unbalanced pattern")
 	}
@@ -171,9 +171,9 @@ func (m *matcher) balance(s, p int) int {
 	return -1
 }
 
-func (m *matcher) most(s, p, end, least int) int {
+func (m *matcher) matchGreedy(s, p, end, least int) int {
 	count := 0
-	for s+count < len(m.text) && m.single(m.text[s+count], p, end) {
+	for s+count < len(m.text) && m.matchChar(m.text[s+count], p, end) {
 		m.step()
 		count++
 	}
@@ -186,12 +186,12 @@ func (m *matcher) most(s, p, end, least int) int {
 	return -1
 }
 
-func (m *matcher) fewest(s, p, end int) int {
+func (m *matcher) matchLazy(s, p, end int) int {
 	for {
 		if found := m.match(s, end+1); found >= 0 {
 			return found
 		}
-		if s >= len(m.text) || !m.single(m.text[s], p, end) {
+		if s >= len(m.text) || !m.matchChar(m.text[s], p, end) {
 			return -1
 		}
 		s++
@@ -226,20 +226,20 @@ func (m *matcher) classEnd(p int) int {
 	return p
 }
 
-func (m *matcher) single(c byte, p, end int) bool {
+func (m *matcher) matchChar(c byte, p, end int) bool {
 	switch m.pattern[p] {
 	case '.':
 		return true
 	case '%':
 		return inClass(c, m.pattern[p+1])
 	case '[':
-		return m.set(c, p, end-1)
+		return m.inSet(c, p, end-1)
 	}
 	return m.pattern[p] == c
 }
 
-// set reports whether a character is in the set between the brackets at p and last.
-func (m *matcher) set(c byte, p, last int) bool {
+// inSet reports whether a character is in the set between the brackets at p and last.
+func (m *matcher) inSet(c byte, p, last int) bool {
 	found := true
 	if m.pattern[p+1] == '^' {
 		found = false

@@ -15,18 +15,18 @@ import (
 
 func (e *Engine) openRedis() {
 	functions := map[string]lua.LGFunction{
-		"call":               func(L *lua.LState) int { return e.command(L, true) },
-		"pcall":              func(L *lua.LState) int { return e.command(L, false) },
-		"call unused":        e.commandUnused,
-		"call result":        func(L *lua.LState) int { return e.commandResult(L, true) },
-		"pcall result":       func(L *lua.LState) int { return e.commandResult(L, false) },
+		"call":               func(L *lua.LState) int { return e.redisCall(L, true) },
+		"pcall":              func(L *lua.LState) int { return e.redisCall(L, false) },
+		"call unused":        e.callIgnoringReply,
+		"call result":        func(L *lua.LState) int { return e.callAsResult(L, true) },
+		"pcall result":       func(L *lua.LState) int { return e.callAsResult(L, false) },
 		"log":                e.log,
 		"setresp":            e.setRESP,
 		"sha1hex":            sha1hex,
 		"error_reply":        errorReply,
 		"status_reply":       statusReply,
 		"set_repl":           e.setReplication,
-		"acl_check_cmd":      e.allows,
+		"acl_check_cmd":      e.aclCheckCmd,
 		"breakpoint":         e.breakpoint,
 		"debug":              e.debug,
 		"replicate_commands": func(L *lua.LState) int { L.Push(lua.LTrue); return 1 },
@@ -61,11 +61,11 @@ func errorTable(text string) *lua.LTable {
 			code, text = own, more
 		}
 	}
-	return field("err", lua.LString(code+" "+strings.Trim(text, "\r\n")))
+	return singleFieldTable("err", lua.LString(code+" "+strings.Trim(text, "\r\n")))
 }
 
-// command implements redis.call or, if raise is false, redis.pcall.
-func (e *Engine) command(L *lua.LState, raise bool) int {
+// redisCall implements redis.call or, if raise is false, redis.pcall.
+func (e *Engine) redisCall(L *lua.LState, raise bool) int {
 	if failure := e.execute(L); failure != nil {
 		if raise {
 			L.Error(failure, 0)
@@ -73,7 +73,7 @@ func (e *Engine) command(L *lua.LState, raise bool) int {
 		L.Push(failure)
 		return 1
 	}
-	v, _ := e.value(e.reply)
+	v, _ := e.replyToLua(e.reply)
 	if raise && e.reply[0] == '-' {
 		L.Error(v, 0)
 	}
@@ -81,8 +81,8 @@ func (e *Engine) command(L *lua.LState, raise bool) int {
 	return 1
 }
 
-// commandUnused is redis.call for a script that ignores the reply.
-func (e *Engine) commandUnused(L *lua.LState) int {
+// callIgnoringReply is redis.call for a script that ignores the reply.
+func (e *Engine) callIgnoringReply(L *lua.LState) int {
 	if failure := e.execute(L); failure != nil {
 		L.Error(failure, 0)
 	}
@@ -92,8 +92,8 @@ func (e *Engine) commandUnused(L *lua.LState) int {
 	return 0
 }
 
-// commandResult is redis.call, or redis.pcall if raise is false, when its reply is the script's result. Run then forwards the reply.
-func (e *Engine) commandResult(L *lua.LState, raise bool) int {
+// callAsResult is redis.call, or redis.pcall if raise is false, when its reply is the script's result. Run then forwards the reply.
+func (e *Engine) callAsResult(L *lua.LState, raise bool) int {
 	if failure := e.execute(L); failure != nil {
 		if raise {
 			L.Error(failure, 0)
@@ -104,32 +104,32 @@ func (e *Engine) commandResult(L *lua.LState, raise bool) int {
 	if raise && e.reply[0] == '-' {
 		return e.raise(L)
 	}
-	e.direct = true
+	e.replyIsResult = true
 	L.Push(lua.LTrue)
 	return 1
 }
 
 func (e *Engine) raise(L *lua.LState) int {
-	v, _ := e.value(e.reply)
+	v, _ := e.replyToLua(e.reply)
 	L.Error(v, 0)
 	return 0
 }
 
 // execute runs a command whose words are the arguments. Its reply is in e.reply, unless there is a failure.
 func (e *Engine) execute(L *lua.LState) (failure *lua.LTable) {
-	argv, wrong := e.words(L)
+	argv, wrong := e.commandArgs(L)
 	if wrong != "" {
 		if e.debugger != nil {
-			e.debugger.answered(nil, wrong)
+			e.debugger.showReply(nil, wrong)
 		}
 		return errorTable(wrong)
 	}
 	if e.debugger != nil {
-		e.debugger.sent(argv)
+		e.debugger.showCommand(argv)
 	}
 	reply, refused := e.host.Call(argv, e.resp3)
 	if e.debugger != nil {
-		e.debugger.answered(reply, refused)
+		e.debugger.showReply(reply, refused)
 	}
 	if refused != "" {
 		failure = commandError(lua.LVAsString(errorTable(refused).RawGetString("err")))
@@ -138,12 +138,12 @@ func (e *Engine) execute(L *lua.LState) (failure *lua.LTable) {
 	return failure
 }
 
-// words returns the arguments as the words of a command. They share the memory of the Lua strings, which never change. The slice is valid
+// commandArgs returns the arguments as the words of a command. They share the memory of the Lua strings, which never change. The slice is valid
 // until the next command.
-func (e *Engine) words(L *lua.LState) (argv [][]byte, wrong string) {
+func (e *Engine) commandArgs(L *lua.LState) (argv [][]byte, wrong string) {
 	count := L.GetTop()
 	if count == 0 {
-		return nil, "Please specify at least one argument for this " + e.pick("redis lib call", valkeyWords, "call")
+		return nil, "Please specify at least one argument for this " + e.byVersion("redis lib call", valkeyWordingSince, "call")
 	}
 	if cap(e.argv) < count {
 		e.argv = make([][]byte, count)
@@ -154,18 +154,18 @@ func (e *Engine) words(L *lua.LState) (argv [][]byte, wrong string) {
 		case lua.LString:
 			argv[i] = bytesOf(string(v))
 		case lua.LNumber:
-			argv[i] = e.numberWord(float64(v))
+			argv[i] = e.numberArg(float64(v))
 		default:
-			return nil, e.pick("Lua redis lib command", valkeyWords, "Command") + " arguments must be strings or integers"
+			return nil, e.byVersion("Lua redis lib command", valkeyWordingSince, "Command") + " arguments must be strings or integers"
 		}
 	}
 	return argv, ""
 }
 
-// numberWord returns a number as the argument of a command.
-func (e *Engine) numberWord(f float64) []byte {
+// numberArg returns a number as the argument of a command.
+func (e *Engine) numberArg(f float64) []byte {
 	switch {
-	case !e.speaks.Behaves(shortNumbers) || math.IsNaN(f):
+	case !e.version.Behaves(shortNumbersSince) || math.IsNaN(f):
 		return appendNumber(nil, f, 17)
 	case f == 0:
 		return []byte{'0'} // without a sign
@@ -181,14 +181,14 @@ func bytesOf(s string) []byte {
 	return unsafe.Slice(unsafe.StringData(s), len(s))
 }
 
-func (e *Engine) allows(L *lua.LState) int {
-	argv, wrong := e.words(L)
+func (e *Engine) aclCheckCmd(L *lua.LState) int {
+	argv, wrong := e.commandArgs(L)
 	if wrong != "" {
 		return throw(L, wrong)
 	}
 	allowed, known := e.host.Allows(argv)
 	if !known {
-		return throw(L, e.worded("Invalid command passed to redis.acl_check_cmd()"))
+		return throw(L, e.wordingForVersion("Invalid command passed to redis.acl_check_cmd()"))
 	}
 	L.Push(lua.LBool(allowed))
 	return 1
@@ -196,15 +196,15 @@ func (e *Engine) allows(L *lua.LState) int {
 
 func (e *Engine) log(L *lua.LState) int {
 	if L.GetTop() < 2 {
-		return throw(L, e.worded("redis.log() requires two arguments or more."))
+		return throw(L, e.wordingForVersion("redis.log() requires two arguments or more."))
 	}
 	number, ok := toNumber(L.Get(1))
 	if !ok {
 		return throw(L, "First argument must be a number (log level).")
 	}
-	level := int(truncate(number))
+	level := int(toCLong(number))
 	if level < 0 || level > 3 {
-		return throw(L, e.pick("Invalid debug level.", namesLogLevel, "Invalid log level."))
+		return throw(L, e.byVersion("Invalid debug level.", namedLogLevelSince, "Invalid log level."))
 	}
 	var words []string
 	for i := 2; i <= L.GetTop(); i++ {
@@ -218,25 +218,25 @@ func (e *Engine) log(L *lua.LState) int {
 
 func (e *Engine) setRESP(L *lua.LState) int {
 	if L.GetTop() != 1 {
-		return throw(L, e.worded("redis.setresp() requires one argument."))
+		return throw(L, e.wordingForVersion("redis.setresp() requires one argument."))
 	}
 	version, _ := toNumber(L.Get(1))
-	if v := truncate(version); v != 2 && v != 3 {
+	if v := toCLong(version); v != 2 && v != 3 {
 		return throw(L, "RESP version must be 2 or 3.")
 	}
-	e.resp3 = truncate(version) == 3
+	e.resp3 = toCLong(version) == 3
 	return 0
 }
 
 func (e *Engine) setReplication(L *lua.LState) int {
 	if L.GetTop() != 1 {
-		return throw(L, e.worded("redis.set_repl() requires ")+e.pick("two arguments.", oneReplArgument, "one argument."))
+		return throw(L, e.wordingForVersion("redis.set_repl() requires ")+e.byVersion("two arguments.", oneReplArgumentSince, "one argument."))
 	}
 	flags, _ := toNumber(L.Get(1))
-	if truncate(flags)&^(ReplAOF|ReplReplicas) != 0 {
+	if toCLong(flags)&^(ReplAOF|ReplReplicas) != 0 {
 		return throw(L, "Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.")
 	}
-	e.host.Replicate(int(truncate(flags)))
+	e.host.Replicate(int(toCLong(flags)))
 	return 0
 }
 
@@ -249,12 +249,12 @@ func sha1hex(L *lua.LState) int {
 	return 1
 }
 
-const wrongFields = "wrong number or type of arguments"
+const wrongArgsText = "wrong number or type of arguments"
 
 func errorReply(L *lua.LState) int {
 	text, ok := L.Get(1).(lua.LString)
 	if L.GetTop() != 1 || !ok {
-		L.Push(errorTable(wrongFields))
+		L.Push(errorTable(wrongArgsText))
 		return 1
 	}
 	L.Push(errorTable("-" + strings.TrimPrefix(cString(string(text)), "-")))
@@ -264,9 +264,9 @@ func errorReply(L *lua.LState) int {
 func statusReply(L *lua.LState) int {
 	text, ok := L.Get(1).(lua.LString)
 	if L.GetTop() != 1 || !ok {
-		L.Push(errorTable(wrongFields))
+		L.Push(errorTable(wrongArgsText))
 		return 1
 	}
-	L.Push(field("ok", text))
+	L.Push(singleFieldTable("ok", text))
 	return 1
 }

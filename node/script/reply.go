@@ -12,15 +12,15 @@ import (
 // A command's reply is converted to Lua values, and a script's result to a reply, by the rules of Redis's manual ("Lua to RESP type
 // conversion"). A script may ask for the types of RESP3 with redis.setresp.
 
-// value converts the value at the start of a reply, and returns the rest of the reply.
-func (e *Engine) value(reply []byte) (lua.LValue, []byte) {
+// replyToLua converts the value at the start of a reply, and returns the rest of the reply.
+func (e *Engine) replyToLua(reply []byte) (lua.LValue, []byte) {
 	end := bytes.IndexByte(reply, '\r')
 	kind, head, rest := reply[0], reply[1:end], reply[end+2:]
 	switch kind {
 	case ':':
 		return lua.LNumber(integer(head)), rest
 	case '+':
-		return field("ok", lua.LString(head)), rest
+		return singleFieldTable("ok", lua.LString(head)), rest
 	case '-':
 		return commandError(string(head)), rest
 	case '$':
@@ -33,64 +33,64 @@ func (e *Engine) value(reply []byte) (lua.LValue, []byte) {
 		if head[0] == '-' {
 			return lua.LFalse, rest
 		}
-		return e.array(int(integer(head)), rest)
+		return e.arrayToLua(int(integer(head)), rest)
 	}
-	return e.newValue(kind, head, rest)
+	return e.resp3ToLua(kind, head, rest)
 }
 
-// newValue converts the types that RESP3 has added.
-func (e *Engine) newValue(kind byte, head, rest []byte) (lua.LValue, []byte) {
+// resp3ToLua converts the types that RESP3 has added.
+func (e *Engine) resp3ToLua(kind byte, head, rest []byte) (lua.LValue, []byte) {
 	switch kind {
 	case '#':
 		return lua.LBool(head[0] == 't'), rest
 	case ',':
 		number, _ := strconv.ParseFloat(string(head), 64)
-		return field("double", lua.LNumber(number)), rest
+		return singleFieldTable("double", lua.LNumber(number)), rest
 	case '(':
-		return field("big_number", lua.LString(head)), rest
+		return singleFieldTable("big_number", lua.LString(head)), rest
 	case '=':
 		size := integer(head)
 		t := &lua.LTable{Metatable: lua.LNil}
 		t.RawSetString("format", lua.LString(rest[:3]))
 		t.RawSetString("string", lua.LString(rest[4:size]))
-		return field("verbatim_string", t), rest[size+2:]
+		return singleFieldTable("verbatim_string", t), rest[size+2:]
 	case '%', '~':
-		return e.entries(kind, int(integer(head)), rest)
+		return e.entriesToLua(kind, int(integer(head)), rest)
 	case '|':
 		for range 2 * integer(head) {
-			_, rest = e.value(rest)
+			_, rest = e.replyToLua(rest)
 		}
-		return e.value(rest)
+		return e.replyToLua(rest)
 	}
 	return lua.LNil, rest // '_'
 }
 
-func (e *Engine) array(size int, rest []byte) (lua.LValue, []byte) {
+func (e *Engine) arrayToLua(size int, rest []byte) (lua.LValue, []byte) {
 	t := e.state.CreateTable(size, 0)
 	for i := range size {
 		var v lua.LValue
-		v, rest = e.value(rest)
+		v, rest = e.replyToLua(rest)
 		t.RawSetInt(i+1, v)
 	}
 	return t, rest
 }
 
-// entries converts the entries of a map or a set.
-func (e *Engine) entries(kind byte, size int, rest []byte) (lua.LValue, []byte) {
+// entriesToLua converts the entries of a map or a set.
+func (e *Engine) entriesToLua(kind byte, size int, rest []byte) (lua.LValue, []byte) {
 	t := &lua.LTable{Metatable: lua.LNil}
 	for range size {
 		var key lua.LValue
 		var v lua.LValue = lua.LTrue
-		key, rest = e.value(rest)
+		key, rest = e.replyToLua(rest)
 		if kind == '%' {
-			v, rest = e.value(rest)
+			v, rest = e.replyToLua(rest)
 		}
 		t.RawSet(key, v)
 	}
 	if kind == '%' {
-		return field("map", t), rest
+		return singleFieldTable("map", t), rest
 	}
-	return field("set", t), rest
+	return singleFieldTable("set", t), rest
 }
 
 func integer(text []byte) int64 {
@@ -98,8 +98,8 @@ func integer(text []byte) int64 {
 	return n
 }
 
-// field returns a table with one field.
-func field(name string, v lua.LValue) *lua.LTable {
+// singleFieldTable returns a table with one field.
+func singleFieldTable(name string, v lua.LValue) *lua.LTable {
 	t := &lua.LTable{Metatable: lua.LNil}
 	t.RawSetString(name, v)
 	return t
@@ -107,7 +107,7 @@ func field(name string, v lua.LValue) *lua.LTable {
 
 // commandError returns an error that has already been counted.
 func commandError(text string) *lua.LTable {
-	t := field("ignore_error_stats_update", lua.LTrue)
+	t := singleFieldTable("ignore_error_stats_update", lua.LTrue)
 	t.RawSetString("err", lua.LString(text))
 	return t
 }
@@ -128,26 +128,26 @@ func (e *Engine) forward(w *resp.Writer) (counted bool) {
 		w.Raw(reply)
 		return false
 	}
-	v, _ := e.value(reply)
+	v, _ := e.replyToLua(reply)
 	return e.replyValue(w, v, 0)
 }
 
 // replyResult writes the result of a script.
 func (e *Engine) replyResult(c Call, v lua.LValue) (counted bool) {
-	if room := e.longest; !fits(v, &room, 0) {
-		e.replyMemory(c)
+	if room := e.maxStringLen; !replyHasRoom(v, &room, 0) {
+		e.replyOutOfMemory(c)
 		return false
 	}
 	return e.replyValue(c.Reply, v, 0)
 }
 
-// fits reports whether there is room for a value. Its size can be endless: a table may contain another one twice, which contains the next
+// replyHasRoom reports whether there is room for a value. Its size can be endless: a table may contain another one twice, which contains the next
 // one twice, and so on.
-func fits(v lua.LValue, room *int, depth int) bool {
+func replyHasRoom(v lua.LValue, room *int, depth int) bool {
 	const each = 16
 	*room -= each
 	t, ok := v.(*lua.LTable)
-	if !ok || depth > mostNested {
+	if !ok || depth > maxReplyDepth {
 		return *room > 0
 	}
 	for k, v := t.Next(lua.LNil); k != lua.LNil && *room > 0; k, v = t.Next(k) {
@@ -155,18 +155,18 @@ func fits(v lua.LValue, room *int, depth int) bool {
 		case lua.LString:
 			*room -= each + len(v)
 		default:
-			fits(v, room, depth+1)
+			replyHasRoom(v, room, depth+1)
 		}
 	}
 	return *room > 0
 }
 
-// mostNested is how deeply a result may be nested, which is as deep as Lua's stack allows in Redis.
-const mostNested = 7_994
+// maxReplyDepth is how deeply a result may be nested, which is as deep as Lua's stack allows in Redis.
+const maxReplyDepth = 7_994
 
 // replyValue writes a value. It reports whether the value is an error that has already been counted.
 func (e *Engine) replyValue(w *resp.Writer, v lua.LValue, depth int) (counted bool) {
-	if depth > mostNested {
+	if depth > maxReplyDepth {
 		w.Error("ERR reached lua stack limit")
 		return false
 	}
@@ -174,7 +174,7 @@ func (e *Engine) replyValue(w *resp.Writer, v lua.LValue, depth int) (counted bo
 	case lua.LString:
 		w.BulkString(string(v))
 	case lua.LNumber:
-		w.Int(truncate(float64(v)))
+		w.Int(toCLong(float64(v)))
 	case lua.LBool:
 		switch {
 		case e.resp3:
@@ -193,12 +193,12 @@ func (e *Engine) replyValue(w *resp.Writer, v lua.LValue, depth int) (counted bo
 }
 
 func (e *Engine) replyTable(w *resp.Writer, t *lua.LTable, depth int) (counted bool) {
-	t = e.inside(t)
+	t = e.backingTable(t)
 	if text, ok := t.RawGetString("err").(lua.LString); ok {
 		w.Error(string(text))
 		counted := t.RawGetString("ignore_error_stats_update") == lua.LTrue
-		if depth > 0 && e.within != nil {
-			e.within(string(text), counted)
+		if depth > 0 && e.onNestedError != nil {
+			e.onNestedError(string(text), counted)
 		}
 		return counted
 	}
@@ -207,7 +207,7 @@ func (e *Engine) replyTable(w *resp.Writer, t *lua.LTable, depth int) (counted b
 		return false
 	}
 	if number, ok := t.RawGetString("double").(lua.LNumber); ok {
-		if e.speaks.Behaves(shortNumbers) {
+		if e.version.Behaves(shortNumbersSince) {
 			w.ShortDouble(float64(number))
 		} else {
 			w.Double(float64(number))

@@ -7,8 +7,8 @@ import lua "github.com/yuin/gopher-lua"
 
 const readOnlyText = "Attempt to modify a readonly table"
 
-// lock returns the read-only form of a table.
-func (e *Engine) lock(inside *lua.LTable) *lua.LTable {
+// makeReadOnly returns the read-only form of a table.
+func (e *Engine) makeReadOnly(inside *lua.LTable) *lua.LTable {
 	meta := e.state.CreateTable(0, 2)
 	meta.RawSetString("__index", inside)
 	meta.RawSetString("__newindex", e.state.NewFunction(func(L *lua.LState) int {
@@ -16,16 +16,16 @@ func (e *Engine) lock(inside *lua.LTable) *lua.LTable {
 		return 0
 	}))
 	outside := &lua.LTable{Metatable: meta}
-	e.locked[outside] = inside
+	e.readOnly[outside] = inside
 	return outside
 }
 
-// inside returns the table that holds the content of t, which is t itself if t is not locked.
-func (e *Engine) inside(t *lua.LTable) *lua.LTable {
+// backingTable returns the table that holds the content of t, which is t itself if t is not locked.
+func (e *Engine) backingTable(t *lua.LTable) *lua.LTable {
 	if t.Metatable == lua.LNil {
 		return t
 	}
-	if inside := e.locked[t]; inside != nil {
+	if inside := e.readOnly[t]; inside != nil {
 		return inside
 	}
 	return t
@@ -34,14 +34,14 @@ func (e *Engine) inside(t *lua.LTable) *lua.LTable {
 // writable returns t if it may be changed, and raises an error if not. The error has no position, because a function of a library would
 // make the change.
 func (e *Engine) writable(L *lua.LState, t *lua.LTable) *lua.LTable {
-	if t.Metatable != lua.LNil && e.locked[t] != nil {
+	if t.Metatable != lua.LNil && e.readOnly[t] != nil {
 		L.Error(lua.LString(readOnlyText), 0)
 	}
 	return t
 }
 
-// missing is called for global variables that do not exist. It raises an error.
-func missing(L *lua.LState) int {
+// undefinedGlobal is called for global variables that do not exist. It raises an error.
+func undefinedGlobal(L *lua.LState) int {
 	fail(L, "Script attempted to access nonexistent global variable '"+cString(lua.LVAsString(L.Get(2)))+"'")
 	return 0
 }

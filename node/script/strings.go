@@ -11,13 +11,13 @@ func (e *Engine) stringFunctions() map[string]lua.LGFunction {
 	return map[string]lua.LGFunction{
 		"byte": stringByte, "char": stringChar, "dump": stringDump, "find": func(L *lua.LState) int { return e.find(L, true) },
 		"format": e.format, "gfind": e.gmatch, "gmatch": e.gmatch, "gsub": e.gsub, "len": stringLen,
-		"lower": stringMap(strings.ToLower, 'A', 'Z'), "match": func(L *lua.LState) int { return e.find(L, false) },
-		"rep": e.repeat, "reverse": stringReverse, "sub": stringSub, "upper": stringMap(strings.ToUpper, 'a', 'z'),
+		"lower": stringCaseFunc(strings.ToLower, 'A', 'Z'), "match": func(L *lua.LState) int { return e.find(L, false) },
+		"rep": e.repeat, "reverse": stringReverse, "sub": stringSub, "upper": stringCaseFunc(strings.ToUpper, 'a', 'z'),
 	}
 }
 
-// position returns a position counted from the start. at is counted from the end if it is negative.
-func position(at, length int) int {
+// absoluteIndex returns a position counted from the start. at is counted from the end if it is negative.
+func absoluteIndex(at, length int) int {
 	if at < 0 {
 		at += length + 1
 	}
@@ -26,13 +26,13 @@ func position(at, length int) int {
 
 func stringByte(L *lua.LState) int {
 	s := checkString(L, 1)
-	from := position(optionalLong(L, 2, 1), len(s))
-	to := min(position(optionalLong(L, 3, from), len(s)), len(s))
+	from := absoluteIndex(optionalLong(L, 2, 1), len(s))
+	to := min(absoluteIndex(optionalLong(L, 3, from), len(s)), len(s))
 	from = max(from, 1)
 	if from > to {
 		return 0
 	}
-	if to-from+1 >= mostUnpacked {
+	if to-from+1 >= maxUnpacked {
 		fail(L, "stack overflow (string slice too long)")
 	}
 	for _, c := range []byte(s[from-1 : to]) {
@@ -66,8 +66,8 @@ func stringLen(L *lua.LState) int {
 	return 1
 }
 
-// stringMap changes only ASCII letters.
-func stringMap(convert func(string) string, from, to byte) lua.LGFunction {
+// stringCaseFunc changes only ASCII letters.
+func stringCaseFunc(convert func(string) string, from, to byte) lua.LGFunction {
 	return func(L *lua.LState) int {
 		text := []byte(checkString(L, 1))
 		for i, c := range text {
@@ -82,7 +82,7 @@ func stringMap(convert func(string) string, from, to byte) lua.LGFunction {
 
 func (e *Engine) repeat(L *lua.LState) int {
 	s, count := checkString(L, 1), max(checkInt(L, 2), 0)
-	e.limit(L, len(s)*count)
+	e.checkStringLen(L, len(s)*count)
 	L.Push(lua.LString(strings.Repeat(s, count)))
 	return 1
 }
@@ -99,8 +99,8 @@ func stringReverse(L *lua.LState) int {
 
 func stringSub(L *lua.LState) int {
 	s := checkString(L, 1)
-	from := max(position(checkLong(L, 2), len(s)), 1)
-	to := min(position(optionalLong(L, 3, -1), len(s)), len(s))
+	from := max(absoluteIndex(checkLong(L, 2), len(s)), 1)
+	to := min(absoluteIndex(optionalLong(L, 3, -1), len(s)), len(s))
 	if from > to {
 		L.Push(lua.LString(""))
 	} else {
@@ -112,7 +112,7 @@ func stringSub(L *lua.LState) int {
 // find implements string.find or, without positions, string.match.
 func (e *Engine) find(L *lua.LState, positions bool) int {
 	s, pattern := checkString(L, 1), checkString(L, 2)
-	from := min(max(position(optionalLong(L, 3, 1), len(s))-1, 0), len(s))
+	from := min(max(absoluteIndex(optionalLong(L, 3, 1), len(s))-1, 0), len(s))
 	if positions && (lua.LVAsBool(L.Get(4)) || !strings.ContainsAny(pattern, "^$*+?.([%-")) {
 		at := strings.Index(s[from:], pattern)
 		if at < 0 {
@@ -158,7 +158,7 @@ func (m *matcher) search(from int) (start, end int) {
 func (e *Engine) gmatch(L *lua.LState) int {
 	s, pattern := checkString(L, 1), checkString(L, 2)
 	at := 0
-	L.Push(holding(L, func(L *lua.LState) int {
+	L.Push(withUpvalues(L, func(L *lua.LState) int {
 		m := &matcher{L: L, guard: &e.guard, text: s, pattern: pattern}
 		for ; at <= len(s); at++ {
 			m.captures = m.captures[:0]
@@ -212,7 +212,7 @@ func (e *Engine) gsub(L *lua.LState) int {
 		if at > len(s) || p == 1 {
 			break
 		}
-		e.limit(L, out.Len())
+		e.checkStringLen(L, out.Len())
 	}
 	if at < len(s) {
 		out.WriteString(s[at:])

@@ -15,12 +15,12 @@ func (e *Engine) openStruct() {
 	e.library("struct", map[string]lua.LGFunction{"pack": e.structPack, "unpack": e.structUnpack, "size": structSize}, nil)
 }
 
-// layout steps through a format.
-type layout struct {
+// structFormat steps through a format.
+type structFormat struct {
 	L         *lua.LState
 	format    string
-	at        int
-	big       bool
+	pos       int
+	bigEndian bool
 	alignment int
 
 	option byte
@@ -28,21 +28,21 @@ type layout struct {
 }
 
 const (
-	mostIntSize      = 32
+	maxIntSize       = 32
 	defaultAlignment = 8
 )
 
-func newLayout(L *lua.LState) *layout {
-	return &layout{L: L, format: cString(checkString(L, 1)), alignment: 1}
+func newStructFormat(L *lua.LState) *structFormat {
+	return &structFormat{L: L, format: cString(checkString(L, 1)), alignment: 1}
 }
 
 // next reads the next option and its size. It returns false at the end of the format.
-func (l *layout) next() bool {
-	if l.at == len(l.format) {
+func (l *structFormat) next() bool {
+	if l.pos == len(l.format) {
 		return false
 	}
-	l.option, l.size = l.format[l.at], 0
-	l.at++
+	l.option, l.size = l.format[l.pos], 0
+	l.pos++
 	switch l.option {
 	case 'B', 'b', 'x':
 		l.size = 1
@@ -55,20 +55,20 @@ func (l *layout) next() bool {
 	case 'c':
 		l.size = l.number(1)
 	case 'i', 'I':
-		if l.size = l.number(4); l.size > mostIntSize {
-			fail(l.L, fmt.Sprintf("integral size %d is larger than limit of %d", l.size, mostIntSize))
+		if l.size = l.number(4); l.size > maxIntSize {
+			fail(l.L, fmt.Sprintf("integral size %d is larger than limit of %d", l.size, maxIntSize))
 		}
 	}
 	return true
 }
 
-func (l *layout) number(without int) int {
-	if l.at == len(l.format) || !isDigit(l.format[l.at]) {
+func (l *structFormat) number(without int) int {
+	if l.pos == len(l.format) || !isDigit(l.format[l.pos]) {
 		return without
 	}
 	n := 0
-	for ; l.at < len(l.format) && isDigit(l.format[l.at]); l.at++ {
-		if n = n*10 + int(l.format[l.at]-'0'); n > math.MaxInt32 {
+	for ; l.pos < len(l.format) && isDigit(l.format[l.pos]); l.pos++ {
+		if n = n*10 + int(l.format[l.pos]-'0'); n > math.MaxInt32 {
 			fail(l.L, "integral size overflow")
 		}
 	}
@@ -76,7 +76,7 @@ func (l *layout) number(without int) int {
 }
 
 // padding returns how many bytes must come before the option at a position.
-func (l *layout) padding(position int) int {
+func (l *structFormat) padding(position int) int {
 	size := min(l.size, l.alignment)
 	if size == 0 || l.option == 'c' {
 		return 0
@@ -85,13 +85,13 @@ func (l *layout) padding(position int) int {
 }
 
 // control handles an option that has no value.
-func (l *layout) control() {
+func (l *structFormat) control() {
 	switch l.option {
 	case ' ':
 	case '>':
-		l.big = true
+		l.bigEndian = true
 	case '<':
-		l.big = false
+		l.bigEndian = false
 	case '!':
 		n := l.number(defaultAlignment)
 		if n <= 0 || n&(n-1) != 0 {
@@ -103,16 +103,16 @@ func (l *layout) control() {
 	}
 }
 
-// ordered converts bytes between the order with the lowest first and the order that the format asks for.
-func (l *layout) ordered(b []byte) []byte {
-	if l.big {
+// applyByteOrder converts bytes between the order with the lowest first and the order that the format asks for.
+func (l *structFormat) applyByteOrder(b []byte) []byte {
+	if l.bigEndian {
 		slices.Reverse(b)
 	}
 	return b
 }
 
 func (e *Engine) structPack(L *lua.LState) int {
-	l := newLayout(L)
+	l := newStructFormat(L)
 	L.Push(lua.LNil) // this is how the library marks the end of the arguments
 	var out []byte
 	argument := 2
@@ -120,14 +120,14 @@ func (e *Engine) structPack(L *lua.LState) int {
 		out = append(out, make([]byte, l.padding(len(out)))...)
 		switch l.option {
 		case 'b', 'B', 'h', 'H', 'l', 'L', 'T', 'i', 'I':
-			out = append(out, l.ordered(integerBytes(checkNumber(L, argument), l.size))...)
+			out = append(out, l.applyByteOrder(integerBytes(checkNumber(L, argument), l.size))...)
 		case 'x':
 			out = append(out, 0)
 			continue
 		case 'f':
-			out = append(out, l.ordered(binary.LittleEndian.AppendUint32(nil, math.Float32bits(float32(checkNumber(L, argument)))))...)
+			out = append(out, l.applyByteOrder(binary.LittleEndian.AppendUint32(nil, math.Float32bits(float32(checkNumber(L, argument)))))...)
 		case 'd':
-			out = append(out, l.ordered(binary.LittleEndian.AppendUint64(nil, math.Float64bits(checkNumber(L, argument))))...)
+			out = append(out, l.applyByteOrder(binary.LittleEndian.AppendUint64(nil, math.Float64bits(checkNumber(L, argument))))...)
 		case 'c', 's':
 			s := checkString(L, argument)
 			if l.size == 0 {
@@ -145,7 +145,7 @@ func (e *Engine) structPack(L *lua.LState) int {
 			continue
 		}
 		argument++
-		e.limit(L, len(out))
+		e.checkStringLen(L, len(out))
 	}
 	L.Push(lua.LString(out))
 	return 1
@@ -153,7 +153,7 @@ func (e *Engine) structPack(L *lua.LState) int {
 
 // integerBytes returns the bytes of a number, the lowest first. Those beyond 64 bits are zero.
 func integerBytes(n float64, size int) []byte {
-	value := unsignedOf(n)
+	value := toCUnsignedLong(n)
 	b := make([]byte, size)
 	for i := range b {
 		b[i] = byte(value >> (8 * i))
@@ -162,7 +162,7 @@ func integerBytes(n float64, size int) []byte {
 }
 
 func (e *Engine) structUnpack(L *lua.LState) int {
-	l := newLayout(L)
+	l := newStructFormat(L)
 	data := checkString(L, 2)
 	at := optionalLong(L, 3, 1) - 1
 	if at == -1 {
@@ -172,7 +172,7 @@ func (e *Engine) structUnpack(L *lua.LState) int {
 	}
 	var values []lua.LValue
 	for l.next() {
-		e.guard.pass(L)
+		e.guard.step(L)
 		at += l.padding(at)
 		if l.option == 'c' && l.size == 0 {
 			l.size, values = previousSize(L, values)
@@ -183,7 +183,7 @@ func (e *Engine) structUnpack(L *lua.LState) int {
 		field := data[at : at+l.size]
 		switch l.option {
 		case 'b', 'B', 'h', 'H', 'l', 'L', 'T', 'i', 'I', 'f', 'd':
-			values = append(values, l.value(l.ordered([]byte(field))))
+			values = append(values, l.value(l.applyByteOrder([]byte(field))))
 		case 'c':
 			values = append(values, substring(field))
 		case 's':
@@ -209,7 +209,7 @@ func (e *Engine) structUnpack(L *lua.LState) int {
 func previousSize(L *lua.LState, values []lua.LValue) (int, []lua.LValue) {
 	if len(values) > 0 {
 		if n, ok := toNumber(values[len(values)-1]); ok {
-			size := truncate(n)
+			size := toCLong(n)
 			if size < 0 {
 				size = math.MaxInt64 // no string is that long
 			}
@@ -220,7 +220,7 @@ func previousSize(L *lua.LState, values []lua.LValue) (int, []lua.LValue) {
 	return 0, nil
 }
 
-func (l *layout) value(b []byte) lua.LValue {
+func (l *structFormat) value(b []byte) lua.LValue {
 	switch l.option {
 	case 'f':
 		return lua.LNumber(math.Float32frombits(binary.LittleEndian.Uint32(b)))
@@ -239,7 +239,7 @@ func (l *layout) value(b []byte) lua.LValue {
 }
 
 func structSize(L *lua.LState) int {
-	l := newLayout(L)
+	l := newStructFormat(L)
 	at := 0
 	for l.next() {
 		at += l.padding(at)

@@ -9,12 +9,12 @@ import (
 func (e *Engine) tableFunctions() map[string]lua.LGFunction {
 	return map[string]lua.LGFunction{
 		"concat": e.tableConcat, "foreach": e.forEach, "foreachi": e.forEachIndex, "getn": e.length, "insert": e.tableInsert,
-		"maxn": e.greatestIndex, "remove": e.tableRemove, "setn": setLength, "sort": e.tableSort,
+		"maxn": e.maxIndex, "remove": e.tableRemove, "setn": setLength, "sort": e.tableSort,
 	}
 }
 
 func (e *Engine) tableConcat(L *lua.LState) int {
-	t := e.inside(checkTable(L, 1))
+	t := e.backingTable(checkTable(L, 1))
 	separator := optionalString(L, 2, "")
 	from, to := optionalInt(L, 3, 1), 0
 	if L.Get(4) == lua.LNil {
@@ -33,7 +33,7 @@ func (e *Engine) tableConcat(L *lua.LState) int {
 		if i < to {
 			b.WriteString(separator)
 		}
-		e.limit(L, b.Len())
+		e.checkStringLen(L, b.Len())
 	}
 	L.Push(lua.LString(b.String()))
 	return 1
@@ -53,7 +53,7 @@ func (e *Engine) visit(L *lua.LState, k, v lua.LValue) bool {
 }
 
 func (e *Engine) forEach(L *lua.LState) int {
-	t := e.inside(checkTable(L, 1))
+	t := e.backingTable(checkTable(L, 1))
 	checkFunction(L, 2)
 	for k, v := t.Next(lua.LNil); k != lua.LNil; k, v = t.Next(k) {
 		if e.visit(L, k, v) {
@@ -64,7 +64,7 @@ func (e *Engine) forEach(L *lua.LState) int {
 }
 
 func (e *Engine) forEachIndex(L *lua.LState) int {
-	t := e.inside(checkTable(L, 1))
+	t := e.backingTable(checkTable(L, 1))
 	checkFunction(L, 2)
 	for i := 1; i <= t.Len(); i++ {
 		if e.visit(L, lua.LNumber(i), t.RawGetInt(i)) {
@@ -75,13 +75,13 @@ func (e *Engine) forEachIndex(L *lua.LState) int {
 }
 
 func (e *Engine) length(L *lua.LState) int {
-	L.Push(lua.LNumber(e.inside(checkTable(L, 1)).Len()))
+	L.Push(lua.LNumber(e.backingTable(checkTable(L, 1)).Len()))
 	return 1
 }
 
-func (e *Engine) greatestIndex(L *lua.LState) int {
+func (e *Engine) maxIndex(L *lua.LState) int {
 	greatest := lua.LNumber(0)
-	e.inside(checkTable(L, 1)).ForEach(func(k, _ lua.LValue) {
+	e.backingTable(checkTable(L, 1)).ForEach(func(k, _ lua.LValue) {
 		if n, ok := k.(lua.LNumber); ok && n > greatest {
 			greatest = n
 		}
@@ -106,7 +106,7 @@ func (e *Engine) tableInsert(L *lua.LState) int {
 		at := checkInt(L, 2)
 		e.writable(L, t)
 		for i := max(end, at); i > at; i-- { // down to any negative number
-			e.guard.pass(L)
+			e.guard.step(L)
 			t.RawSetInt(i, t.RawGet(lua.LNumber(i-1)))
 		}
 		t.RawSetInt(at, L.Get(3))
@@ -155,7 +155,7 @@ type sorter struct {
 func (s *sorter) at(i int) lua.LValue { return s.t.RawGet(lua.LNumber(i)) }
 
 func (s *sorter) before(a, b lua.LValue) bool {
-	s.e.guard.pass(s.L) // some orders take the square of the length
+	s.e.guard.step(s.L) // some orders take the square of the length
 	if s.less == nil {
 		return lessThan(s.L, a, b)
 	}
@@ -174,8 +174,8 @@ func (s *sorter) swap(i, j int) {
 	s.t.RawSetInt(j, a)
 }
 
-// order swaps two elements if they are in the wrong order.
-func (s *sorter) order(low, high int) {
+// swapIfUnordered swaps two elements if they are in the wrong order.
+func (s *sorter) swapIfUnordered(low, high int) {
 	if s.before(s.at(high), s.at(low)) {
 		s.swap(low, high)
 	}
@@ -183,7 +183,7 @@ func (s *sorter) order(low, high int) {
 
 func (s *sorter) sort(low, high int) {
 	for low < high {
-		s.order(low, high)
+		s.swapIfUnordered(low, high)
 		if high-low == 1 {
 			return
 		}
@@ -191,14 +191,14 @@ func (s *sorter) sort(low, high int) {
 		if s.before(s.at(middle), s.at(low)) {
 			s.swap(middle, low)
 		} else {
-			s.order(middle, high)
+			s.swapIfUnordered(middle, high)
 		}
 		if high-low == 2 {
 			return
 		}
 		pivot := s.at(middle)
 		s.swap(middle, high-1)
-		border := s.part(low, high, pivot)
+		border := s.partition(low, high, pivot)
 		s.swap(high-1, border)
 		if border-low < high-border { // recurse into the smaller part, so that the calls do not nest deeply
 			s.sort(low, border-1)
@@ -210,8 +210,8 @@ func (s *sorter) sort(low, high int) {
 	}
 }
 
-// part moves the elements that are less than the pivot to the left of the others, and returns the border.
-func (s *sorter) part(low, high int, pivot lua.LValue) int {
+// partition moves the elements that are less than the pivot to the left of the others, and returns the border.
+func (s *sorter) partition(low, high int, pivot lua.LValue) int {
 	i, j := low, high-1
 	for {
 		for i++; s.before(s.at(i), pivot); i++ {
@@ -237,7 +237,7 @@ func lessThan(L *lua.LState, a, b lua.LValue) bool {
 	switch {
 	case kind != b.Type():
 		L.Error(lua.LString("attempt to compare "+kind.String()+" with "+b.Type().String()), 0)
-	case kind != lua.LTNumber && kind != lua.LTString && own(a, "__lt") == lua.LNil:
+	case kind != lua.LTNumber && kind != lua.LTString && metamethod(a, "__lt") == lua.LNil:
 		L.Error(lua.LString("attempt to compare two "+kind.String()+" values"), 0)
 	}
 	return L.LessThan(a, b)

@@ -25,7 +25,7 @@ func modulo(a, b float64) float64 { return a - math.Floor(a/b)*b }
 // openTypes creates metatables for all types for which scripts cannot set one.
 func (e *Engine) openTypes(stringFunctions *lua.LTable) {
 	L := e.state
-	function := lua.LValue(L.NewFunction(missing))
+	function := lua.LValue(L.NewFunction(undefinedGlobal))
 	for _, v := range []lua.LValue{lua.LNil, lua.LTrue, lua.LNumber(0), function, lua.LString("")} {
 		meta := L.CreateTable(0, 16)
 		for name, compute := range operators {
@@ -71,10 +71,10 @@ func (e *Engine) arithmetic(name string, compute func(a, b float64) float64) lua
 		case numberA && numberB:
 			L.Push(lua.LNumber(compute(x, y)))
 			return 1
-		case own(b, name) != lua.LNil:
+		case metamethod(b, name) != lua.LNil:
 			L.SetTop(2)
-			L.Insert(own(b, name), 1)
-			e.operate(L, 2)
+			L.Insert(metamethod(b, name), 1)
+			e.callOperator(L, 2)
 			return 1
 		case numberA:
 			return wrongType(L, b, "perform arithmetic on", 1)
@@ -83,8 +83,8 @@ func (e *Engine) arithmetic(name string, compute func(a, b float64) float64) lua
 	}
 }
 
-// own returns what the metatable of a table or of user data has for an event. It ignores the metatables of openTypes.
-func own(v lua.LValue, event string) lua.LValue {
+// metamethod returns what the metatable of a table or of user data has for an event. It ignores the metatables of openTypes.
+func metamethod(v lua.LValue, event string) lua.LValue {
 	var meta lua.LValue = lua.LNil
 	switch v := v.(type) {
 	case *lua.LTable:
@@ -102,9 +102,9 @@ func own(v lua.LValue, event string) lua.LValue {
 func (e *Engine) negate(L *lua.LState) int {
 	v, ok := toNumber(L.Get(1))
 	if !ok {
-		if handler := own(L.Get(1), "__unm"); handler != lua.LNil {
+		if handler := metamethod(L.Get(1), "__unm"); handler != lua.LNil {
 			L.Insert(handler, 1)
-			e.operate(L, 1)
+			e.callOperator(L, 1)
 			return 1
 		}
 		return wrongType(L, L.Get(1), "perform arithmetic on", 1)
@@ -113,12 +113,12 @@ func (e *Engine) negate(L *lua.LState) int {
 	return 1
 }
 
-// mostText is the longest string that scripts can make. It is also the limit for a command's argument. Redis has no such limit for strings.
-const mostText = 512 << 20
+// maxStringBytes is the longest string that scripts can make. It is also the limit for a command's argument. Redis has no such limit for strings.
+const maxStringBytes = 512 << 20
 
-// limit raises Lua's error for a failed allocation if a string would be too long.
-func (e *Engine) limit(L *lua.LState, length int) {
-	if length > e.longest {
+// checkStringLen raises Lua's error for a failed allocation if a string would be too long.
+func (e *Engine) checkStringLen(L *lua.LState, length int) {
+	if length > e.maxStringLen {
 		L.Error(lua.LString(errMemory.Error()), 0)
 	}
 }
@@ -126,7 +126,7 @@ func (e *Engine) limit(L *lua.LState, length int) {
 // concat implements a..b..c.
 func (e *Engine) concat(L *lua.LState) int {
 	count := L.GetTop()
-	if text, ok := e.joined(L, count); ok {
+	if text, ok := e.tryConcat(L, count); ok {
 		L.Push(lua.LString(text))
 		return 1
 	}
@@ -139,9 +139,9 @@ func (e *Engine) concat(L *lua.LState) int {
 			right = lua.LString(a + b)
 			continue
 		}
-		handler := own(left, "__concat")
+		handler := metamethod(left, "__concat")
 		if handler == lua.LNil {
-			handler = own(right, "__concat")
+			handler = metamethod(right, "__concat")
 		}
 		if handler == lua.LNil {
 			if okA {
@@ -152,7 +152,7 @@ func (e *Engine) concat(L *lua.LState) int {
 		L.Push(handler)
 		L.Push(left)
 		L.Push(right)
-		e.operate(L, 2)
+		e.callOperator(L, 2)
 		right = L.Get(-1)
 		L.Pop(1)
 	}
@@ -160,8 +160,8 @@ func (e *Engine) concat(L *lua.LState) int {
 	return 1
 }
 
-// joined joins the arguments if all of them are strings or numbers.
-func (e *Engine) joined(L *lua.LState, count int) (string, bool) {
+// tryConcat joins the arguments if all of them are strings or numbers.
+func (e *Engine) tryConcat(L *lua.LState, count int) (string, bool) {
 	const number = 24 // bytes at most
 	length := 0
 	for i := 1; i <= count; i++ {
@@ -174,7 +174,7 @@ func (e *Engine) joined(L *lua.LState, count int) (string, bool) {
 			return "", false
 		}
 	}
-	e.limit(L, length)
+	e.checkStringLen(L, length)
 	text := make([]byte, 0, length)
 	for i := 1; i <= count; i++ {
 		if s, ok := L.Get(i).(lua.LString); ok {
@@ -186,8 +186,8 @@ func (e *Engine) joined(L *lua.LState, count int) (string, bool) {
 	return unsafe.String(unsafe.SliceData(text), len(text)), true
 }
 
-// bound converts a bound of a loop to a number.
-func bound(L *lua.LState, which string) int {
+// loopBound converts a bound of a loop to a number.
+func loopBound(L *lua.LState, which string) int {
 	n, ok := toNumber(L.Get(1))
 	if !ok {
 		fail(L, which+" must be a number")

@@ -9,9 +9,9 @@ import (
 
 // suite is a cipher suite of TLS 1.2 and before. It has OpenSSL's name, and the words that stand there for this suite and for others.
 type suite struct {
-	id    uint16
-	name  string
-	words string
+	id       uint16
+	name     string
+	keywords string
 }
 
 // suites are the suites of crypto/tls, in OpenSSL's order.
@@ -56,21 +56,21 @@ func synonyms(word string) []string {
 	return nil
 }
 
-// foreign reports whether a word stands for a suite, or a group of suites, that OpenSSL has and crypto/tls does not have.
-func foreign(word string) bool {
+// isOpenSSLOnly reports whether a word stands for a suite, or a group of suites, that OpenSSL has and crypto/tls does not have.
+func isOpenSSLOnly(word string) bool {
 	return regexp.MustCompile(`^(k|a)?(DHE|EDH|DH|DSS|ADH|AECDH|PSK|RSAPSK|DHEPSK|ECDHEPSK|SRP|AESCCM8?|CAMELLIA(128|256)?|ARIA(128|256|GCM)?|SHA384|NULL|eNULL|COMPLEMENTOFALL)$` +
 		`|^((ECDHE|DHE|RSA|ECDSA|DSS|PSK|SRP|ADH|AECDH)-)*(AES-?(128|256)|CAMELLIA(128|256)|ARIA(128|256)|CHACHA20|NULL)(-(GCM|CCM8?|CBC|POLY1305|SHA|SHA256|SHA384|MD5))*$`).MatchString(word)
 }
 
 func (s suite) has(word string) bool {
-	if word == s.name || slices.Contains(strings.Fields(s.words), word) {
+	if word == s.name || slices.Contains(strings.Fields(s.keywords), word) {
 		return true
 	}
 	return slices.ContainsFunc(synonyms(word), func(w string) bool { return w == "" || s.has(w) })
 }
 
-// fits reports whether a suite has all words, which are joined by '+'.
-func (s suite) fits(words string) bool {
+// matches reports whether a suite has all words, which are joined by '+'.
+func (s suite) matches(words string) bool {
 	for word := range strings.SplitSeq(words, "+") {
 		if !s.has(word) {
 			return false
@@ -91,7 +91,7 @@ func parseCiphers(text string) (chosen []suite, ok bool) {
 		} else {
 			op = 0
 		}
-		fit := func(s suite) bool { return s.fits(words) }
+		fit := func(s suite) bool { return s.matches(words) }
 		switch op {
 		case '!':
 			left = slices.DeleteFunc(left, fit)
@@ -101,24 +101,24 @@ func parseCiphers(text string) (chosen []suite, ok bool) {
 			chosen = slices.DeleteFunc(chosen, fit)
 			others = others && words != "ALL"
 		case '+':
-			moveBack(chosen, fit)
+			moveToEnd(chosen, fit)
 		default:
-			others = others || !slices.ContainsFunc(suites, fit) && foreign(words)
+			others = others || !slices.ContainsFunc(suites, fit) && isOpenSSLOnly(words)
 			for _, s := range left {
 				if fit(s) && !slices.Contains(chosen, s) {
 					chosen = append(chosen, s)
 				}
 			}
 			if words == "@STRENGTH" {
-				moveBack(chosen, func(s suite) bool { return s.has("AES128") })
+				moveToEnd(chosen, func(s suite) bool { return s.has("AES128") })
 			}
 		}
 	}
 	return chosen, others || len(chosen) > 0
 }
 
-// moveBack moves the suites that fit behind the others.
-func moveBack(list []suite, fit func(suite) bool) {
+// moveToEnd moves the suites that fit behind the others.
+func moveToEnd(list []suite, fit func(suite) bool) {
 	slices.SortStableFunc(list, func(a, b suite) int {
 		switch {
 		case fit(a) == fit(b):

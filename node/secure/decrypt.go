@@ -68,8 +68,8 @@ func keyHash(id string) func() hash.Hash {
 	return nil
 }
 
-// mostRounds keeps a damaged file from taking forever.
-const mostRounds = 100_000_000
+// maxKDFIterations keeps a damaged file from taking forever.
+const maxKDFIterations = 100_000_000
 
 // decrypt returns the private key in PKCS #8 without its protection.
 func decrypt(code []byte, pass string) ([]byte, error) {
@@ -80,7 +80,7 @@ func decrypt(code []byte, pass string) ([]byte, error) {
 	derivation, data := k.Algorithm.Params.Derivation.Params, k.Data
 	size, newBlock := keyCipher(k.Algorithm.Params.Cipher.ID.String())
 	digest := keyHash(derivation.Hash.Algorithm.String())
-	if size == 0 || digest == nil || derivation.Rounds < 1 || derivation.Rounds > mostRounds {
+	if size == 0 || digest == nil || derivation.Rounds < 1 || derivation.Rounds > maxKDFIterations {
 		return nil, errNoKey
 	}
 	key, err := pbkdf2.Key(digest, pass, derivation.Salt, derivation.Rounds, size)

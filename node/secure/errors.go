@@ -14,8 +14,8 @@ import (
 
 var errNoSharedCipher = errors.New("tls: no cipher suite supported by both client and server")
 
-// reasons are OpenSSL's texts for errors in which crypto/tls uses certain words.
-var reasons = []struct{ word, reason string }{
+// openSSLReasons are OpenSSL's texts for errors in which crypto/tls uses certain words.
+var openSSLReasons = []struct{ word, reason string }{
 	{"client didn't provide a certificate", "0A0000C7:SSL routines::peer did not return a certificate"},
 	{"unsupported versions", "0A000102:SSL routines::unsupported protocol"},
 	{"no cipher suite supported", "0A0000C1:SSL routines::no shared cipher"},
@@ -50,7 +50,7 @@ func Reason(err error) string {
 			return alertError(number.Uint()).reason()
 		}
 	}
-	for _, r := range reasons {
+	for _, r := range openSSLReasons {
 		if strings.Contains(err.Error(), r.word) {
 			return "error:" + r.reason
 		}

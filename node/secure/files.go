@@ -21,13 +21,13 @@ import (
 // OpenSSL's errors about files.
 var (
 	errNoCertificate = errors.New("error:0480006C:PEM routines::no start line")
-	errCutShort      = errors.New("error:04800066:PEM routines::bad end line")
-	errBadCode       = errors.New("error:068000A8:asn1 encoding routines::wrong tag")
+	errTruncatedPEM  = errors.New("error:04800066:PEM routines::bad end line")
+	errBadASN1       = errors.New("error:068000A8:asn1 encoding routines::wrong tag")
 	errSmallKey      = errors.New("error:0A00018F:SSL routines::ee key too small")
 	errSmallCAKey    = errors.New("error:0A00018D:SSL routines::ca key too small")
 	errWeakHash      = errors.New("error:0A00018E:SSL routines::ca md too weak")
 	errNoKey         = errors.New("error:1E08010C:DECODER routines::unsupported")
-	errOtherKey      = errors.New("error:05800074:x509 certificate routines::key values mismatch")
+	errKeyMismatch   = errors.New("error:05800074:x509 certificate routines::key values mismatch")
 	errNoPass        = errors.New("error:07880109:common libcrypto routines::interrupted or cancelled")
 	errWrongPass     = errors.New("error:1C800064:Provider routines::bad decrypt")
 	errNoAuthority   = errors.New("error:05800088:x509 certificate routines::no certificate or crl found")
@@ -43,12 +43,12 @@ func (l *loader) read(name string) ([]byte, error) {
 	if errors.As(err, &errno) {
 		return nil, fmt.Errorf("error:%08X:system library::%w", 1<<31|int(errno), syserr.Plain(errno))
 	}
-	return withoutMark(text), err
+	return trimBOM(text), err
 }
 
-// withoutMark returns text without the byte order mark that some editors put before it. Behind such a mark, pem.Decode would not see the
+// trimBOM returns text without the byte order mark that some editors put before it. Behind such a mark, pem.Decode would not see the
 // first line.
-func withoutMark(text []byte) []byte { return bytes.TrimPrefix(text, []byte("\uFEFF")) }
+func trimBOM(text []byte) []byte { return bytes.TrimPrefix(text, []byte("\uFEFF")) }
 
 // certificate reads a certificate, and those that link it to an authority.
 func (l *loader) certificate(name string) (cert tls.Certificate, err error) {
@@ -56,7 +56,7 @@ func (l *loader) certificate(name string) (cert tls.Certificate, err error) {
 	if err != nil {
 		return cert, err
 	}
-	list, err := certificates(text)
+	list, err := parseCertificates(text)
 	if err != nil {
 		return cert, err
 	}
@@ -64,10 +64,10 @@ func (l *loader) certificate(name string) (cert tls.Certificate, err error) {
 		return cert, errNoCertificate
 	}
 	if c := list[0]; c.PublicKeyAlgorithm == x509.UnknownPublicKeyAlgorithm {
-		return cert, errForeignKey
+		return cert, errUnsupportedKey
 	}
 	for i, c := range list {
-		if err := strength(c, i > 0); err != nil {
+		if err := checkStrength(c, i > 0); err != nil {
 			return cert, err
 		}
 		cert.Certificate = append(cert.Certificate, c.Raw)
@@ -76,8 +76,8 @@ func (l *loader) certificate(name string) (cert tls.Certificate, err error) {
 	return cert, nil
 }
 
-// strength returns why OpenSSL would not use a certificate at today's usual level of security, or nil if it would.
-func strength(c *x509.Certificate, authority bool) error {
+// checkStrength returns why OpenSSL would not use a certificate at today's usual level of security, or nil if it would.
+func checkStrength(c *x509.Certificate, authority bool) error {
 	const least = 2048
 	key, old := c.PublicKey.(*rsa.PublicKey)
 	switch {
@@ -92,13 +92,13 @@ func strength(c *x509.Certificate, authority bool) error {
 	return nil
 }
 
-// certificates returns the certificates in text. If one of them cannot be parsed, it returns an error and those before it.
-func certificates(text []byte) (list []*x509.Certificate, err error) {
+// parseCertificates returns the certificates in text. If one of them cannot be parsed, it returns an error and those before it.
+func parseCertificates(text []byte) (list []*x509.Certificate, err error) {
 	for {
 		var block *pem.Block
 		if block, text = pem.Decode(text); block == nil {
 			if bytes.Contains(text, []byte("-----BEGIN ")) {
-				return list, errCutShort
+				return list, errTruncatedPEM
 			}
 			return list, nil
 		}
@@ -107,14 +107,14 @@ func certificates(text []byte) (list []*x509.Certificate, err error) {
 		}
 		c, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {
-			return list, whyUnread(block.Bytes, err)
+			return list, parseFailure(block.Bytes, err)
 		}
 		list = append(list, c)
 	}
 }
 
-// hashed reports whether a file in tls-ca-cert-dir has a name as openssl rehash gives it: 8 hexadecimal digits, a dot and a number.
-func hashed(name string) bool {
+// isHashedName reports whether a file in tls-ca-cert-dir has a name as openssl rehash gives it: 8 hexadecimal digits, a dot and a number.
+func isHashedName(name string) bool {
 	hash, number, _ := strings.Cut(name, ".")
 	return len(hash) == 8 && strings.Trim(hash, "0123456789abcdef") == "" && number != "" && strings.Trim(number, "0123456789") == ""
 }
@@ -127,34 +127,34 @@ func (l *loader) authorities() (*x509.CertPool, error) {
 		if err != nil {
 			return nil, err
 		}
-		list, err := certificates(text)
+		list, err := parseCertificates(text)
 		if err != nil {
 			return nil, err
 		}
 		if len(list) == 0 {
 			return nil, errNoAuthority
 		}
-		addAll(pool, list)
+		addAuthorities(pool, list)
 	}
 	if l.CADir == "" {
 		return pool, nil
 	}
 	names, _ := l.files.ReadDir(l.CADir) // a missing directory counts as empty
 	for _, name := range names {
-		if !hashed(name) {
+		if !isHashedName(name) {
 			continue
 		}
 		if text, err := l.files.ReadFile(l.CADir + "/" + name); err == nil {
-			list, _ := certificates(withoutMark(text)) // as far as they can be read
-			addAll(pool, list)
+			list, _ := parseCertificates(trimBOM(text)) // as far as they can be read
+			addAuthorities(pool, list)
 		}
 	}
 	return pool, nil
 }
 
-// complete adds the certificates that link the server's own one to an authority, if the file has only the server's own. They must be among
+// completeChain adds the certificates that link the server's own one to an authority, if the file has only the server's own. They must be among
 // the authorities.
-func (l *loader) complete(cert *tls.Certificate) {
+func (l *loader) completeChain(cert *tls.Certificate) {
 	if len(cert.Certificate) > 1 {
 		return
 	}
@@ -194,7 +194,7 @@ func (l *loader) key(name, pass string, public any) (crypto.PrivateKey, error) {
 			return nil, errNoKey
 		}
 		if p, ok := own.Public().(interface{ Equal(crypto.PublicKey) bool }); !ok || !p.Equal(public) {
-			return nil, errOtherKey
+			return nil, errKeyMismatch
 		}
 		return key, nil
 	}
@@ -242,8 +242,8 @@ func privateKey(block *pem.Block, pass string) (crypto.PrivateKey, error) {
 	return nil, errNoKey
 }
 
-// leastDH is the size of the smallest group that OpenSSL accepts, in bits.
-const leastDH = 2048
+// minDHBits is the size of the smallest group that OpenSSL accepts, in bits.
+const minDHBits = 2048
 
 // checkDHParams reports errors in the file as Redis does. The content is not used, because crypto/tls has no key exchange with finite
 // fields.
@@ -252,7 +252,7 @@ func (l *loader) checkDHParams() error {
 		return nil
 	}
 	text, err := l.files.ReadFile(l.DHParams)
-	text = withoutMark(text)
+	text = trimBOM(text)
 	var errno syscall.Errno
 	if errors.As(err, &errno) {
 		return fmt.Errorf("Failed to load %s: %w", l.DHParams, syserr.Plain(errno))
@@ -271,7 +271,7 @@ func (l *loader) checkDHParams() error {
 	if _, err := asn1.Unmarshal(block.Bytes, &group); err != nil {
 		return fmt.Errorf("%s: failed to read DH params.", l.DHParams)
 	}
-	if group.P.BitLen() < leastDH {
+	if group.P.BitLen() < minDHBits {
 		return fmt.Errorf("Failed to load DH params file: %s: error:0A00018A:SSL routines::dh key too small", l.DHParams)
 	}
 	return nil

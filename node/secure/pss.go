@@ -10,28 +10,28 @@ import (
 )
 
 // Where Go can do less than OpenSSL, the log says so in our own words.
-var errForeignKey = errors.New("Go's TLS has no use for the kind of key that this certificate is for (such as RSA-PSS): take one for an RSA, ECDSA or Ed25519 key")
+var errUnsupportedKey = errors.New("Go's TLS has no use for the kind of key that this certificate is for (such as RSA-PSS): take one for an RSA, ECDSA or Ed25519 key")
 
-// whyUnread returns why a certificate could not be parsed. Go is stricter than OpenSSL about the content of a certificate that has the
+// parseFailure returns why a certificate could not be parsed. Go is stricter than OpenSSL about the content of a certificate that has the
 // right form.
-func whyUnread(code []byte, err error) error {
+func parseFailure(code []byte, err error) error {
 	var form struct {
 		Content   asn1.RawValue
 		Algorithm pkix.AlgorithmIdentifier
 		Signature asn1.BitString
 	}
 	if _, broken := asn1.Unmarshal(code, &form); broken != nil {
-		return errBadCode
+		return errBadASN1
 	}
 	return fmt.Errorf("Go does not take this certificate: %w", err)
 }
 
-// onlyPSS marks a key that may only be used for RSA-PSS signatures. Package x509 does not know this mark, although the key is an ordinary
+// oidRSAPSS marks a key that may only be used for RSA-PSS signatures. Package x509 does not know this mark, although the key is an ordinary
 // one.
-var onlyPSS = asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 1, 10}
+var oidRSAPSS = asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 1, 10}
 
-// addAll makes authorities trusted, including those whose key is only for RSA-PSS: their signatures can be verified like others.
-func addAll(pool *x509.CertPool, list []*x509.Certificate) {
+// addAuthorities makes authorities trusted, including those whose key is only for RSA-PSS: their signatures can be verified like others.
+func addAuthorities(pool *x509.CertPool, list []*x509.Certificate) {
 	for _, c := range list {
 		if key := pssPublicKey(c.RawSubjectPublicKeyInfo); key != nil {
 			c.PublicKey, c.PublicKeyAlgorithm = key, x509.RSA
@@ -46,7 +46,7 @@ func pssPublicKey(code []byte) *rsa.PublicKey {
 		Algorithm pkix.AlgorithmIdentifier
 		Key       asn1.BitString
 	}
-	if _, err := asn1.Unmarshal(code, &info); err != nil || !info.Algorithm.Algorithm.Equal(onlyPSS) {
+	if _, err := asn1.Unmarshal(code, &info); err != nil || !info.Algorithm.Algorithm.Equal(oidRSAPSS) {
 		return nil
 	}
 	key, err := x509.ParsePKCS1PublicKey(info.Key.RightAlign())
@@ -63,7 +63,7 @@ func pssPrivateKey(code []byte) *rsa.PrivateKey {
 		Algorithm pkix.AlgorithmIdentifier
 		Key       []byte
 	}
-	if _, err := asn1.Unmarshal(code, &info); err != nil || !info.Algorithm.Algorithm.Equal(onlyPSS) {
+	if _, err := asn1.Unmarshal(code, &info); err != nil || !info.Algorithm.Algorithm.Equal(oidRSAPSS) {
 		return nil
 	}
 	key, err := x509.ParsePKCS1PrivateKey(info.Key)

@@ -32,20 +32,20 @@ func parseProtocols(text string) (versions, error) {
 }
 
 func (v versions) has(version uint16) bool { return slices.Contains(v, version) }
-func (v versions) most() uint16            { return v[0] }
-func (v versions) least() uint16           { return v[len(v)-1] }
+func (v versions) newest() uint16          { return v[0] }
+func (v versions) oldest() uint16          { return v[len(v)-1] }
 
-// rules are the parts of the directives for which crypto/tls has no setting. It accepts a range of versions, turns all suites of TLS 1.3 on
+// policy are the parts of the directives for which crypto/tls has no setting. It accepts a range of versions, turns all suites of TLS 1.3 on
 // or off together, and chooses suites by its own preference.
-type rules struct {
+type policy struct {
 	versions     versions
 	suites       []suite  // of TLS 1.2 and before, the best first
 	suites13     []uint16 // nil for all
 	preferServer bool
 }
 
-func newRules(s Settings, v versions) (rules, error) {
-	r := rules{versions: v, suites: suites, preferServer: s.PreferServer}
+func newPolicy(s Settings, v versions) (policy, error) {
+	r := policy{versions: v, suites: suites, preferServer: s.PreferServer}
 	ok := true
 	if s.Ciphers != "" {
 		if r.suites, ok = parseCiphers(s.Ciphers); !ok {
@@ -61,7 +61,7 @@ func newRules(s Settings, v versions) (rules, error) {
 }
 
 // ids returns the suites for crypto/tls. The result is never nil, because crypto/tls would then make its own choice.
-func (r *rules) ids() []uint16 {
+func (r *policy) ids() []uint16 {
 	ids := make([]uint16, len(r.suites))
 	for i, s := range r.suites {
 		ids[i] = s.id
@@ -69,24 +69,26 @@ func (r *rules) ids() []uint16 {
 	return ids
 }
 
-func (r *rules) allows13(id uint16) bool { return r.suites13 == nil || slices.Contains(r.suites13, id) }
+func (r *policy) allows13(id uint16) bool {
+	return r.suites13 == nil || slices.Contains(r.suites13, id)
+}
 
-// all13 reports whether all suites that crypto/tls has for TLS 1.3 are allowed.
-func (r *rules) all13() bool {
+// allowsAll13 reports whether all suites that crypto/tls has for TLS 1.3 are allowed.
+func (r *policy) allowsAll13() bool {
 	return r.allows13(tls.TLS_AES_128_GCM_SHA256) && r.allows13(tls.TLS_AES_256_GCM_SHA384) && r.allows13(tls.TLS_CHACHA20_POLY1305_SHA256)
 }
 
 // allows reports whether a connection complies with the directives.
-func (r *rules) allows(c tls.ConnectionState) bool {
+func (r *policy) allows(c tls.ConnectionState) bool {
 	return r.versions.has(c.Version) && (c.Version != tls.VersionTLS13 || r.allows13(c.CipherSuite))
 }
 
 // choose returns the configuration for a client, with the version and the suite that Redis would choose. nil means the common
 // configuration.
-func (r *rules) choose(common *tls.Config, hello *tls.ClientHelloInfo) (*tls.Config, error) {
+func (r *policy) choose(common *tls.Config, hello *tls.ClientHelloInfo) (*tls.Config, error) {
 	version := uint16(0)
 	for _, v := range r.versions {
-		if slices.Contains(hello.SupportedVersions, v) && (v != tls.VersionTLS13 || r.free13(hello.CipherSuites)) {
+		if slices.Contains(hello.SupportedVersions, v) && (v != tls.VersionTLS13 || r.allowsOffered13(hello.CipherSuites)) {
 			version = v
 			break
 		}
@@ -104,16 +106,16 @@ func (r *rules) choose(common *tls.Config, hello *tls.ClientHelloInfo) (*tls.Con
 	return c, nil
 }
 
-// free13 reports whether crypto/tls may choose freely among the suites that a client offers for TLS 1.3, because all that it has are
+// allowsOffered13 reports whether crypto/tls may choose freely among the suites that a client offers for TLS 1.3, because all that it has are
 // allowed.
-func (r *rules) free13(offered []uint16) bool {
+func (r *policy) allowsOffered13(offered []uint16) bool {
 	return !slices.ContainsFunc(offered, func(id uint16) bool {
 		return tls.TLS_AES_128_GCM_SHA256 <= id && id <= tls.TLS_CHACHA20_POLY1305_SHA256 && !r.allows13(id)
 	})
 }
 
 // suiteFor returns the suite for a version before TLS 1.3, or 0 if there is none.
-func (r *rules) suiteFor(c *tls.Config, hello *tls.ClientHelloInfo, version uint16) uint16 {
+func (r *policy) suiteFor(c *tls.Config, hello *tls.ClientHelloInfo, version uint16) uint16 {
 	_, ecdsa := c.Certificates[0].Leaf.PublicKey.(*ecdsa.PublicKey)
 	best, at := uint16(0), len(hello.CipherSuites)
 	for _, s := range r.suites {
@@ -131,8 +133,8 @@ func (r *rules) suiteFor(c *tls.Config, hello *tls.ClientHelloInfo, version uint
 	return best
 }
 
-// keepSessions lets clients resume a session without a full handshake, for as long as tls-session-cache-timeout says.
-func (l *loader) keepSessions(c *tls.Config) {
+// enableResumption lets clients resume a session without a full handshake, for as long as tls-session-cache-timeout says.
+func (l *loader) enableResumption(c *tls.Config) {
 	now := l.Now
 	if now == nil {
 		now = time.Now

@@ -87,7 +87,7 @@ type loader struct {
 	files     Files
 	protocols versions
 	authority *x509.CertPool
-	rules     rules
+	policy    policy
 }
 
 // load reads what both a server and a client need.
@@ -102,13 +102,13 @@ func (l *loader) load(certFile, keyFile, pass string) (*tls.Config, error) {
 	if l.authority, err = l.authorities(); err != nil {
 		return nil, fmt.Errorf("Failed to configure CA certificate(s) file/directory: %w", err)
 	}
-	l.complete(&cert)
-	if l.rules, err = newRules(l.Settings, l.protocols); err != nil {
+	l.completeChain(&cert)
+	if l.policy, err = newPolicy(l.Settings, l.protocols); err != nil {
 		return nil, err
 	}
 	return &tls.Config{
 		Certificates: []tls.Certificate{cert}, Time: l.Now,
-		MinVersion: l.protocols.least(), MaxVersion: l.protocols.most(), CipherSuites: l.rules.ids(),
+		MinVersion: l.protocols.oldest(), MaxVersion: l.protocols.newest(), CipherSuites: l.policy.ids(),
 	}, nil
 }
 
@@ -120,8 +120,8 @@ func (l *loader) servers(base *tls.Config) map[string]*tls.Config {
 	} {
 		c := base.Clone()
 		c.ClientAuth, c.ClientCAs = auth, l.authority
-		l.keepSessions(c)
-		c.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) { return l.rules.choose(c, hello) }
+		l.enableResumption(c)
+		c.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) { return l.policy.choose(c, hello) }
 		all[word] = c
 	}
 	return all
@@ -131,11 +131,11 @@ func (l *loader) servers(base *tls.Config) map[string]*tls.Config {
 func (l *loader) client(base *tls.Config) *tls.Config {
 	c := base.Clone()
 	c.InsecureSkipVerify = true // the standard check includes the name
-	if !l.rules.all13() && l.protocols.has(tls.VersionTLS12) {
+	if !l.policy.allowsAll13() && l.protocols.has(tls.VersionTLS12) {
 		c.MaxVersion = tls.VersionTLS12 // crypto/tls offers all suites of TLS 1.3 or none
 	}
 	c.VerifyConnection = func(state tls.ConnectionState) error {
-		if !l.rules.allows(state) {
+		if !l.policy.allows(state) {
 			return errNoSharedCipher
 		}
 		return l.verify(state.PeerCertificates)

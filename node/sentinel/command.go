@@ -11,20 +11,20 @@ import (
 	"redislab/node/version"
 )
 
-// saysPrimary is the release that added names with "primary" for those with "master". Replies and events keep the old word.
-const saysPrimary = version.Valkey80
+// primaryNamesSince is the release that added names with "primary" for those with "master". Replies and events keep the old word.
+const primaryNamesSince = version.Valkey80
 
 // subcommand is a row in the table of SENTINEL's sub-commands.
 type subcommand struct {
 	name  string
 	arity int // including SENTINEL and its own name; negative means at least
-	run   func(m *Machine, a *answer, args []string)
+	run   func(m *Machine, a *replyBuilder, args []string)
 }
 
 // subcommands lists all sub-commands of a version except HELP, which the node answers itself.
 func subcommands(v version.Version) []subcommand {
 	configArity := -3
-	if v.Behaves(severalOptions) {
+	if v.Behaves(multiOptionConfigSince) {
 		configArity = -4
 	}
 	rows := []subcommand{
@@ -49,7 +49,7 @@ func subcommands(v version.Version) []subcommand {
 		{"simulate-failure", -3, (*Machine).cmdSimulateFailure},
 		{"slaves", 3, (*Machine).cmdReplicas},
 	}
-	if v.Offers(saysPrimary) {
+	if v.Offers(primaryNamesSince) {
 		rows = append(rows,
 			subcommand{"get-primary-addr-by-name", 3, (*Machine).cmdGetMasterAddr},
 			subcommand{"is-primary-down-by-addr", 6, (*Machine).cmdIsMasterDown},
@@ -59,16 +59,16 @@ func subcommands(v version.Version) []subcommand {
 	return rows
 }
 
-// answer builds the reply to a command.
-type answer struct {
+// replyBuilder builds the reply to a command.
+type replyBuilder struct {
 	resp.Writer
 	saved bool
 }
 
-func (a *answer) err(format string, args ...any) { a.Error(fmt.Sprintf(format, args...)) }
+func (a *replyBuilder) err(format string, args ...any) { a.Error(fmt.Sprintf(format, args...)) }
 
 // saveAndOK saves the configuration and replies OK, for commands that have changed it.
-func (m *Machine) saveAndOK(a *answer) {
+func (m *Machine) saveAndOK(a *replyBuilder) {
 	m.save()
 	a.saved = true
 	a.OK()
@@ -76,12 +76,12 @@ func (m *Machine) saveAndOK(a *answer) {
 
 // command answers a SENTINEL command.
 func (m *Machine) command(in Command) {
-	a := &answer{Writer: resp.Writer{Proto: in.Proto}}
+	a := &replyBuilder{Writer: resp.Writer{Proto: in.Proto}}
 	m.dispatch(a, in.Args)
 	m.emit(Answer{ID: in.ID, Reply: a.Buf, Saved: a.saved})
 }
 
-func (m *Machine) dispatch(a *answer, args []string) {
+func (m *Machine) dispatch(a *replyBuilder, args []string) {
 	if len(args) == 0 {
 		a.err("ERR wrong number of arguments for 'sentinel' command")
 		return
@@ -100,8 +100,8 @@ func (m *Machine) dispatch(a *answer, args []string) {
 	rows[i].run(m, a, args[1:])
 }
 
-// named returns the master with a name. If there is none, it replies with an error and returns nil.
-func (m *Machine) named(a *answer, name string) *group {
+// lookupGroup returns the master with a name. If there is none, it replies with an error and returns nil.
+func (m *Machine) lookupGroup(a *replyBuilder, name string) *masterGroup {
 	g := m.group(name)
 	if g == nil {
 		a.Error("ERR No such master with that name")
@@ -109,8 +109,8 @@ func (m *Machine) named(a *answer, name string) *group {
 	return g
 }
 
-// number parses an argument that must be a whole number.
-func number(s string) (int64, bool) {
+// parseIntArg parses an argument that must be a whole number.
+func parseIntArg(s string) (int64, bool) {
 	n, err := strconv.ParseInt(s, 10, 64)
 	return n, err == nil && s == strconv.FormatInt(n, 10)
 }
@@ -119,9 +119,9 @@ const notInteger = "ERR value is not an integer or out of range"
 
 // cmdIsMasterDown tells a sentinel whether we consider a master down, and votes if asked to. In tilt mode we don't trust what we see, so we
 // report nothing as down.
-func (m *Machine) cmdIsMasterDown(a *answer, args []string) {
-	port, ok := number(args[1])
-	epoch, ok2 := number(args[2])
+func (m *Machine) cmdIsMasterDown(a *replyBuilder, args []string) {
+	port, ok := parseIntArg(args[1])
+	epoch, ok2 := parseIntArg(args[2])
 	if !ok || !ok2 {
 		a.Error(notInteger)
 		return
@@ -145,7 +145,7 @@ func (m *Machine) cmdIsMasterDown(a *answer, args []string) {
 	a.Int(int64(leaderEpoch))
 }
 
-func (m *Machine) groupAt(host string, port int) *group {
+func (m *Machine) groupAt(host string, port int) *masterGroup {
 	addr, err := m.addr(host, port, true)
 	if err != nil {
 		return nil
@@ -158,8 +158,8 @@ func (m *Machine) groupAt(host string, port int) *group {
 	return nil
 }
 
-func (m *Machine) cmdFailover(a *answer, args []string) {
-	g := m.named(a, args[0])
+func (m *Machine) cmdFailover(a *replyBuilder, args []string) {
+	g := m.lookupGroup(a, args[0])
 	switch {
 	case g == nil:
 	case g.inProgress:
@@ -167,20 +167,20 @@ func (m *Machine) cmdFailover(a *answer, args []string) {
 	case m.bestReplica(g) == nil:
 		a.Error("NOGOODSLAVE No suitable replica to promote")
 	default:
-		m.log(m.ordinary(), "Executing user requested FAILOVER of '%s'", g.name)
+		m.log(m.routineLevel(), "Executing user requested FAILOVER of '%s'", g.name)
 		m.startFailover(g)
 		g.force = true
 		a.OK()
 	}
 }
 
-func (m *Machine) cmdMonitor(a *answer, args []string) {
-	quorum, ok := number(args[3])
+func (m *Machine) cmdMonitor(a *replyBuilder, args []string) {
+	quorum, ok := parseIntArg(args[3])
 	if !ok {
 		a.Error("ERR Invalid quorum")
 		return
 	}
-	port, ok := number(args[2])
+	port, ok := parseIntArg(args[2])
 	if !ok {
 		a.Error("ERR Invalid port")
 		return
@@ -207,36 +207,36 @@ func (m *Machine) cmdMonitor(a *answer, args []string) {
 		return
 	}
 	m.saveAndOK(a)
-	m.event(Warning, "+monitor", g.instance, " quorum %d", g.Quorum)
+	m.emitEvent(Warning, "+monitor", g.instance, " quorum %d", g.Quorum)
 }
 
-func (m *Machine) cmdRemove(a *answer, args []string) {
-	g := m.named(a, args[0])
+func (m *Machine) cmdRemove(a *replyBuilder, args []string) {
+	g := m.lookupGroup(a, args[0])
 	if g == nil {
 		return
 	}
-	m.event(Warning, "-monitor", g.instance, "")
-	g.all(m.release)
-	m.groups = slices.DeleteFunc(m.groups, func(o *group) bool { return o == g })
+	m.emitEvent(Warning, "-monitor", g.instance, "")
+	g.eachInstance(m.releaseInstance)
+	m.groups = slices.DeleteFunc(m.groups, func(o *masterGroup) bool { return o == g })
 	m.saveAndOK(a)
 }
 
-func (m *Machine) cmdReset(a *answer, args []string) {
+func (m *Machine) cmdReset(a *replyBuilder, args []string) {
 	n := 0
 	for _, g := range m.groups {
 		if glob.Match(args[0], g.name, false) {
 			m.reset(g, true)
-			m.event(Warning, "+reset-master", g.instance, "")
+			m.emitEvent(Warning, "+reset-master", g.instance, "")
 			n++
 		}
 	}
 	a.Int(int64(n))
 }
 
-func (m *Machine) cmdFlushConfig(a *answer, _ []string) { m.saveAndOK(a) }
+func (m *Machine) cmdFlushConfig(a *replyBuilder, _ []string) { m.saveAndOK(a) }
 
-func (m *Machine) cmdSimulateFailure(a *answer, args []string) {
-	m.simulate = simulation{}
+func (m *Machine) cmdSimulateFailure(a *replyBuilder, args []string) {
+	m.simulate = simulatedFailures{}
 	for _, arg := range args {
 		switch strings.ToLower(arg) {
 		case "crash-after-election":
@@ -259,7 +259,7 @@ func (m *Machine) cmdSimulateFailure(a *answer, args []string) {
 }
 
 // cmdDebug shows or changes the intervals.
-func (m *Machine) cmdDebug(a *answer, args []string) {
+func (m *Machine) cmdDebug(a *replyBuilder, args []string) {
 	rows := timingRows()
 	if len(args) == 0 {
 		a.Map(len(rows))
@@ -275,7 +275,7 @@ func (m *Machine) cmdDebug(a *answer, args []string) {
 			a.err("ERR Unknown option or number of arguments for SENTINEL DEBUG '%s'", args[i])
 			return
 		}
-		d, ok := millis(args[i+1], 1)
+		d, ok := parseMillis(args[i+1], 1)
 		if !ok {
 			a.err("ERR Invalid argument '%s' for SENTINEL DEBUG '%s'", args[i+1], args[i])
 			return

@@ -128,15 +128,15 @@ func atol(s string) int64 {
 	return n
 }
 
-// forever stands for all times longer than 18 years. Ten times as much still fits into a Duration.
-const forever = time.Duration(math.MaxInt64 / 16)
+// maxDuration stands for all times longer than 18 years. Ten times as much still fits into a Duration.
+const maxDuration = time.Duration(math.MaxInt64 / 16)
 
 func fromMillis(n int64) time.Duration {
-	return time.Duration(min(n, forever.Milliseconds()+1)) * time.Millisecond
+	return time.Duration(min(n, maxDuration.Milliseconds()+1)) * time.Millisecond
 }
 
 func toMillis(d time.Duration) int64 {
-	if d > forever {
+	if d > maxDuration {
 		return math.MaxInt64
 	}
 	return d.Milliseconds()

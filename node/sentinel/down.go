@@ -13,10 +13,10 @@ func (m *Machine) checkSubjectivelyDown(inst *instance) {
 	m.checkLink(inst)
 	switch {
 	case down && !inst.sdown:
-		m.event(Warning, "+sdown", inst, "")
+		m.emitEvent(Warning, "+sdown", inst, "")
 		inst.sdown, inst.sdownSince = true, m.now
 	case !down && inst.sdown:
-		m.event(Warning, "-sdown", inst, "")
+		m.emitEvent(Warning, "-sdown", inst, "")
 		inst.sdown, inst.scriptKill = false, false
 	}
 }
@@ -24,25 +24,25 @@ func (m *Machine) checkSubjectivelyDown(inst *instance) {
 // looksDown applies three rules. An instance is down if it has not answered for too long. A master is also down if it has said for too long
 // that it is a replica, or if it is still loading its data too long after a restart.
 func (m *Machine) looksDown(inst *instance) bool {
-	if m.silence(inst) > inst.downAfter {
+	if m.silentFor(inst) > inst.downAfter {
 		return true
 	}
 	if inst.role != Master {
 		return false
 	}
-	if inst.reported == Replica && m.now.Sub(inst.roleSince) > inst.downAfter+2*m.timing.InfoPeriod {
+	if inst.reportedRole == Replica && m.now.Sub(inst.roleSince) > inst.downAfter+2*m.timing.InfoPeriod {
 		return true
 	}
 	return inst.rebooted && m.now.Sub(inst.rebootSince) > inst.group.RebootDownAfter
 }
 
-// silence returns how long we have been waiting for an answer from an instance.
-func (m *Machine) silence(inst *instance) time.Duration {
+// silentFor returns how long we have been waiting for an answer from an instance.
+func (m *Machine) silentFor(inst *instance) time.Duration {
 	switch l := inst.link; {
-	case !l.actPing.IsZero():
-		return m.now.Sub(l.actPing)
+	case !l.pingPendingSince.IsZero():
+		return m.now.Sub(l.pingPendingSince)
 	case l.disconnected:
-		return m.now.Sub(l.lastAvail)
+		return m.now.Sub(l.lastValidReply)
 	}
 	return 0
 }
@@ -53,7 +53,7 @@ func (m *Machine) checkLink(inst *instance) {
 	l := inst.link
 	half := inst.downAfter / 2
 	if l.cmd != nil && m.now.Sub(l.cmd.opened) > m.timing.MinLinkReconnect &&
-		!l.actPing.IsZero() && m.now.Sub(l.actPing) > half && m.now.Sub(l.lastPong) > half {
+		!l.pingPendingSince.IsZero() && m.now.Sub(l.pingPendingSince) > half && m.now.Sub(l.lastPong) > half {
 		m.closeConn(l.cmd)
 	}
 	if l.sub != nil && m.now.Sub(l.sub.opened) > m.timing.MinLinkReconnect &&
@@ -62,8 +62,8 @@ func (m *Machine) checkLink(inst *instance) {
 	}
 }
 
-// agreeing returns the number of sentinels that consider the master down, including us.
-func (g *group) agreeing() int {
+// downVotes returns the number of sentinels that consider the master down, including us.
+func (g *masterGroup) downVotes() int {
 	if !g.sdown {
 		return 0
 	}
@@ -78,27 +78,27 @@ func (g *group) agreeing() int {
 
 // checkObjectivelyDown decides whether enough sentinels agree that the master is down. The agreement is weak: they have said so within the
 // last seconds, not at the same moment.
-func (m *Machine) checkObjectivelyDown(g *group) {
-	agree := g.agreeing()
+func (m *Machine) checkObjectivelyDown(g *masterGroup) {
+	agree := g.downVotes()
 	switch down := g.sdown && agree >= g.Quorum; {
 	case down && !g.odown:
-		m.event(Warning, "+odown", g.instance, " #quorum %d/%d", agree, g.Quorum)
+		m.emitEvent(Warning, "+odown", g.instance, " #quorum %d/%d", agree, g.Quorum)
 		g.odown, g.odownSince = true, m.now
 	case !down && g.odown:
-		m.event(Warning, "-odown", g.instance, "")
+		m.emitEvent(Warning, "-odown", g.instance, "")
 		g.odown = false
 	}
 }
 
-// validAnswers is the number of ask periods for which an answer about the master is valid.
-const validAnswers = 5
+// answerValidityPeriods is the number of ask periods for which an answer about the master is valid.
+const answerValidityPeriods = 5
 
 // askPeers asks the other sentinels about a master that we consider down. During a failover attempt, it also asks for their vote. With
 // force it asks at once, however recent the last answer is.
-func (m *Machine) askPeers(g *group, force bool) {
+func (m *Machine) askPeers(g *masterGroup, force bool) {
 	for _, p := range g.peers {
 		age := m.now.Sub(p.lastDownReply)
-		if age > validAnswers*m.timing.AskPeriod {
+		if age > answerValidityPeriods*m.timing.AskPeriod {
 			p.saysDown, p.leader = false, ""
 		}
 		if !g.sdown || p.link.disconnected || !force && age < m.timing.AskPeriod {
@@ -108,13 +108,13 @@ func (m *Machine) askPeers(g *group, force bool) {
 		if g.state != NoFailover {
 			candidate = m.myID
 		}
-		m.send(p, AskDown, "SENTINEL", "is-master-down-by-addr", m.host(g.addr), strconv.Itoa(g.addr.Port),
+		m.send(p, AskDown, "SENTINEL", "is-master-down-by-addr", m.announcedHost(g.addr), strconv.Itoa(g.addr.Port),
 			strconv.FormatUint(m.epoch, 10), candidate)
 	}
 }
 
-// downReply processes the answer: whether the master is down, whom the sentinel voted for, and in which epoch.
-func (m *Machine) downReply(p *instance, v resp.Value) {
+// handleDownReply processes the answer: whether the master is down, whom the sentinel voted for, and in which epoch.
+func (m *Machine) handleDownReply(p *instance, v resp.Value) {
 	if len(v.Items) != 3 || !v.Items[0].Is(resp.Integer) || !v.Items[1].Is(resp.BulkString) || !v.Items[2].Is(resp.Integer) {
 		return // an error: the last answer expires
 	}
@@ -123,7 +123,7 @@ func (m *Machine) downReply(p *instance, v resp.Value) {
 	if leader := v.Items[1].Text; leader != "*" {
 		epoch := uint64(v.Items[2].Int)
 		if p.leaderEpoch != epoch {
-			m.log(m.ordinary(), "%s voted for %s %d", p.name, leader, epoch)
+			m.log(m.routineLevel(), "%s voted for %s %d", p.name, leader, epoch)
 		}
 		p.leader, p.leaderEpoch = leader, epoch
 	}

@@ -6,9 +6,9 @@ import (
 	"redislab/node/version"
 )
 
-// event emits an event about an instance. The payload describes the instance, and format and args add to that. If inst is nil, the payload
+// emitEvent emits an event about an instance. The payload describes the instance, and format and args add to that. If inst is nil, the payload
 // is only the formatted text.
-func (m *Machine) event(level Level, name string, inst *instance, format string, args ...any) {
+func (m *Machine) emitEvent(level Level, name string, inst *instance, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	if inst != nil {
 		text = m.describe(inst) + text
@@ -16,8 +16,8 @@ func (m *Machine) event(level Level, name string, inst *instance, format string,
 	m.publish(level, name, inst, text)
 }
 
-// eventText emits an event about an instance whose payload does not begin with the instance's description.
-func (m *Machine) eventText(level Level, name string, inst *instance, format string, args ...any) {
+// emitEventText emits an event about an instance whose payload does not begin with the instance's description.
+func (m *Machine) emitEventText(level Level, name string, inst *instance, format string, args ...any) {
 	m.publish(level, name, inst, fmt.Sprintf(format, args...))
 }
 
@@ -25,26 +25,26 @@ func (m *Machine) publish(level Level, name string, inst *instance, payload stri
 	e := Event{Level: level, Name: name, Payload: payload}
 	if inst != nil {
 		e.Master, e.Role, e.Instance = inst.group.name, inst.role, inst.name
-		e.Addr = joinHostPort(m.host(inst.addr), inst.addr.Port)
+		e.Addr = joinHostPort(m.announcedHost(inst.addr), inst.addr.Port)
 	}
 	m.emit(e)
 	if level == Warning && inst != nil && inst.group.Notification != "" {
-		m.schedule(inst.group.Notification, name, payload)
+		m.scheduleScript(inst.group.Notification, name, payload)
 	}
 }
 
 // describe returns the description of an instance, as in Sentinel's events.
 func (m *Machine) describe(inst *instance) string {
-	text := fmt.Sprintf("%s %s %s %d", inst.role, inst.name, m.host(inst.addr), inst.addr.Port)
+	text := fmt.Sprintf("%s %s %s %d", inst.role, inst.name, m.announcedHost(inst.addr), inst.addr.Port)
 	if inst.role != Master {
 		g := inst.group
-		text += fmt.Sprintf(" @ %s %s %d", g.name, m.host(g.addr), g.addr.Port)
+		text += fmt.Sprintf(" @ %s %s %d", g.name, m.announcedHost(g.addr), g.addr.Port)
 	}
 	return text
 }
 
-// ordinary returns the level of the lines that only Redis 7.0 logs as warnings.
-func (m *Machine) ordinary() Level {
+// routineLevel returns the level of the lines that only Redis 7.0 logs as warnings.
+func (m *Machine) routineLevel() Level {
 	if m.cfg.Speaks.Behaves(version.Redis72) {
 		return Notice
 	}

@@ -19,11 +19,11 @@ const (
 	UpdateConfig
 )
 
-var failoverStates = [...]string{"none", "wait_start", "select_slave", "send_slaveof_noone", "wait_promotion",
+var failoverStateNames = [...]string{"none", "wait_start", "select_slave", "send_slaveof_noone", "wait_promotion",
 	"reconf_slaves", "update_config"}
 
 // String returns Redis's name of the state.
-func (s FailoverState) String() string { return failoverStates[s] }
+func (s FailoverState) String() string { return failoverStateNames[s] }
 
 // failover is the failover of a master that we lead, or try to lead.
 type failover struct {
@@ -41,14 +41,14 @@ type failover struct {
 
 // startFailoverIfNeeded begins a failover if enough sentinels consider the master down, no failover is in progress, and the last attempt is
 // long enough ago. An attempt of another sentinel counts too if we voted for it.
-func (m *Machine) startFailoverIfNeeded(g *group) bool {
+func (m *Machine) startFailoverIfNeeded(g *masterGroup) bool {
 	if !g.odown || g.inProgress {
 		return false
 	}
-	if until := g.cooldown(); m.now.Before(until) {
+	if until := g.nextAttemptAt(); m.now.Before(until) {
 		if !g.delayLogged.Equal(g.start) {
 			g.delayLogged = g.start
-			m.log(m.ordinary(), "Next failover delay: I will not start a failover before %s", until.Format(time.ANSIC))
+			m.log(m.routineLevel(), "Next failover delay: I will not start a failover before %s", until.Format(time.ANSIC))
 		}
 		return false
 	}
@@ -56,28 +56,28 @@ func (m *Machine) startFailoverIfNeeded(g *group) bool {
 	return true
 }
 
-// cooldown returns the time before which no failover is started.
-func (g *group) cooldown() time.Time {
+// nextAttemptAt returns the time before which no failover is started.
+func (g *masterGroup) nextAttemptAt() time.Time {
 	if g.start.IsZero() {
 		return time.Time{}
 	}
 	return g.start.Add(2 * g.FailoverTimeout)
 }
 
-func (m *Machine) startFailover(g *group) {
+func (m *Machine) startFailover(g *masterGroup) {
 	m.setState(g, WaitStart)
 	g.inProgress = true
 	m.epoch++
 	g.failover.epoch = m.epoch
-	m.eventText(Warning, "+new-epoch", g.instance, "%d", m.epoch)
-	m.event(Warning, "+try-failover", g.instance, "")
-	g.start = m.now.Add(m.desync())
+	m.emitEventText(Warning, "+new-epoch", g.instance, "%d", m.epoch)
+	m.emitEvent(Warning, "+try-failover", g.instance, "")
+	g.start = m.now.Add(m.randomDelay())
 }
 
-func (m *Machine) setState(g *group, s FailoverState) { g.state, g.stateSince = s, m.now }
+func (m *Machine) setState(g *masterGroup, s FailoverState) { g.state, g.stateSince = s, m.now }
 
 // runFailover takes the next step of a failover. It leaves UpdateConfig to the end of the tick.
-func (m *Machine) runFailover(g *group) {
+func (m *Machine) runFailover(g *masterGroup) {
 	if !g.inProgress {
 		return
 	}
@@ -96,78 +96,78 @@ func (m *Machine) runFailover(g *group) {
 }
 
 // waitStart waits until we are elected, or until it is clear that we won't be.
-func (m *Machine) waitStart(g *group) {
-	leader := m.elected(g, g.failover.epoch)
+func (m *Machine) waitStart(g *masterGroup) {
+	leader := m.electedLeader(g, g.failover.epoch)
 	if !strings.EqualFold(leader, m.myID) && !g.force {
 		if m.now.Sub(g.start) > m.electionTimeout(g) {
-			m.abort(g, "-failover-abort-not-elected")
+			m.abortFailover(g, "-failover-abort-not-elected")
 		}
 		return
 	}
-	m.event(Warning, "+elected-leader", g.instance, "")
+	m.emitEvent(Warning, "+elected-leader", g.instance, "")
 	if m.simulate.afterElection {
 		m.crash()
 	}
 	m.setState(g, SelectReplica)
-	m.event(Warning, "+failover-state-select-slave", g.instance, "")
+	m.emitEvent(Warning, "+failover-state-select-slave", g.instance, "")
 }
 
-func (m *Machine) electionTimeout(g *group) time.Duration {
+func (m *Machine) electionTimeout(g *masterGroup) time.Duration {
 	return min(m.timing.ElectionTimeout, g.FailoverTimeout)
 }
 
-func (m *Machine) selectReplica(g *group) {
+func (m *Machine) selectReplica(g *masterGroup) {
 	best := m.bestReplica(g)
 	if best == nil {
-		m.abort(g, "-failover-abort-no-good-slave")
+		m.abortFailover(g, "-failover-abort-no-good-slave")
 		return
 	}
-	m.event(Warning, "+selected-slave", best, "")
+	m.emitEvent(Warning, "+selected-slave", best, "")
 	best.promoted = true
 	g.promotedTo = best
 	m.setState(g, SendReplicaOfNoOne)
-	m.event(Notice, "+failover-state-send-slaveof-noone", best, "")
+	m.emitEvent(Notice, "+failover-state-send-slaveof-noone", best, "")
 }
 
 // sendReplicaOfNoOne waits for a connection to the chosen replica, and then tells it to become a master.
-func (m *Machine) sendReplicaOfNoOne(g *group) {
+func (m *Machine) sendReplicaOfNoOne(g *masterGroup) {
 	if g.promotedTo.link.disconnected {
 		if m.now.Sub(g.stateSince) > g.FailoverTimeout {
-			m.abort(g, "-failover-abort-slave-timeout")
+			m.abortFailover(g, "-failover-abort-slave-timeout")
 		}
 		return
 	}
 	if !m.sendSlaveOf(g.promotedTo, nil) {
 		return
 	}
-	m.event(Notice, "+failover-state-wait-promotion", g.promotedTo, "")
+	m.emitEvent(Notice, "+failover-state-wait-promotion", g.promotedTo, "")
 	m.setState(g, WaitPromotion)
 }
 
 // waitPromotion only checks the timeout. The replica's next INFO will show that it is a master.
-func (m *Machine) waitPromotion(g *group) {
+func (m *Machine) waitPromotion(g *masterGroup) {
 	if m.now.Sub(g.stateSince) > g.FailoverTimeout {
-		m.abort(g, "-failover-abort-slave-timeout")
+		m.abortFailover(g, "-failover-abort-slave-timeout")
 	}
 }
 
-// promoted continues the failover when the chosen replica has become a master. From here on the failover cannot be aborted: the new
+// handlePromotion continues the failover when the chosen replica has become a master. From here on the failover cannot be aborted: the new
 // configuration has its own epoch, and everybody is told.
-func (m *Machine) promoted(g *group, inst *instance) {
+func (m *Machine) handlePromotion(g *masterGroup, inst *instance) {
 	g.configEpoch = g.failover.epoch
 	m.setState(g, ReconfSlaves)
 	m.save()
-	m.event(Warning, "+promoted-slave", inst, "")
+	m.emitEvent(Warning, "+promoted-slave", inst, "")
 	if m.simulate.afterPromotion {
 		m.crash()
 	}
-	m.event(Warning, "+failover-state-reconf-slaves", g.instance, "")
-	m.clientReconfig(g, "leader", g.addr, inst.addr)
+	m.emitEvent(Warning, "+failover-state-reconf-slaves", g.instance, "")
+	m.scheduleReconfigScript(g, "leader", g.addr, inst.addr)
 	m.forceHello(g)
 }
 
 // reconfSlaves tells the other replicas to follow the new master, parallel-syncs of them at a time.
-func (m *Machine) reconfSlaves(g *group) {
+func (m *Machine) reconfSlaves(g *masterGroup) {
 	busy := 0
 	for _, r := range g.replicas {
 		if r.reconfSent || r.reconfInProg {
@@ -182,23 +182,23 @@ func (m *Machine) reconfSlaves(g *group) {
 			continue
 		}
 		if r.reconfSent && m.now.Sub(r.reconfTime) > m.timing.ReconfTimeout {
-			m.event(Notice, "-slave-reconf-sent-timeout", r, "")
-			r.reconfSent, r.reconfDone = false, true // if it follows the wrong master, fixMaster corrects that later
+			m.emitEvent(Notice, "-slave-reconf-sent-timeout", r, "")
+			r.reconfSent, r.reconfDone = false, true // if it follows the wrong master, fixReplicaConfig corrects that later
 		}
 		if r.reconfSent || r.reconfInProg || r.link.disconnected {
 			continue
 		}
 		if g.promotedTo != nil && m.sendSlaveOf(r, &g.promotedTo.addr) {
 			r.reconfSent, r.reconfTime = true, m.now
-			m.event(Notice, "+slave-reconf-sent", r, "")
+			m.emitEvent(Notice, "+slave-reconf-sent", r, "")
 			busy++
 		}
 	}
-	m.detectEnd(g)
+	m.checkFailoverEnd(g)
 }
 
-// detectEnd ends the failover when all replicas that we can reach follow the new master, or after failover-timeout.
-func (m *Machine) detectEnd(g *group) {
+// checkFailoverEnd ends the failover when all replicas that we can reach follow the new master, or after failover-timeout.
+func (m *Machine) checkFailoverEnd(g *masterGroup) {
 	if g.promotedTo == nil || g.promotedTo.sdown {
 		return
 	}
@@ -210,12 +210,12 @@ func (m *Machine) detectEnd(g *group) {
 	}
 	timeout := m.now.Sub(g.stateSince) > g.FailoverTimeout
 	if timeout {
-		m.event(Warning, "+failover-end-for-timeout", g.instance, "")
+		m.emitEvent(Warning, "+failover-end-for-timeout", g.instance, "")
 	}
 	if left > 0 && !timeout {
 		return
 	}
-	m.event(Warning, "+failover-end", g.instance, "")
+	m.emitEvent(Warning, "+failover-end", g.instance, "")
 	m.setState(g, UpdateConfig)
 	if !timeout {
 		return
@@ -225,25 +225,25 @@ func (m *Machine) detectEnd(g *group) {
 			continue
 		}
 		if m.sendSlaveOf(r, &g.promotedTo.addr) {
-			m.event(Notice, "+slave-reconf-sent-be", r, "")
+			m.emitEvent(Notice, "+slave-reconf-sent-be", r, "")
 			r.reconfSent = true
 		}
 	}
 }
 
 // updateConfig makes the promoted replica the master that we monitor.
-func (m *Machine) updateConfig(g *group) {
+func (m *Machine) updateConfig(g *masterGroup) {
 	to := g.addr
 	if g.promotedTo != nil {
 		to = g.promotedTo.addr
 	}
-	m.switchEvent(g, m.host(to), to.Port)
-	m.switchTo(g, to.Host, to.Port)
+	m.emitSwitchMaster(g, m.announcedHost(to), to.Port)
+	m.switchMaster(g, to.Host, to.Port)
 }
 
-// abort gives up a failover. That is possible until the chosen replica has become a master.
-func (m *Machine) abort(g *group, event string) {
-	m.event(Warning, event, g.instance, "")
+// abortFailover gives up a failover. That is possible until the chosen replica has become a master.
+func (m *Machine) abortFailover(g *masterGroup, event string) {
+	m.emitEvent(Warning, event, g.instance, "")
 	g.lastAbort, g.abortedAt = Event{Level: Warning, Name: event, Payload: m.describe(g.instance), Master: g.name}, m.now
 	g.inProgress, g.force = false, false
 	m.setState(g, NoFailover)
@@ -253,10 +253,10 @@ func (m *Machine) abort(g *group, event string) {
 	}
 }
 
-// simulation holds the crashes requested with SENTINEL SIMULATE-FAILURE.
-type simulation struct{ afterElection, afterPromotion bool }
+// simulatedFailures holds the crashes requested with SENTINEL SIMULATE-FAILURE.
+type simulatedFailures struct{ afterElection, afterPromotion bool }
 
-func (s simulation) bits() int {
+func (s simulatedFailures) bits() int {
 	n := 0
 	if s.afterElection {
 		n |= 1

@@ -23,16 +23,16 @@ func parseHello(payload string) (h helloMessage, ok bool) {
 		name: w[4], masterIP: w[5], masterPort: atoi(w[6]), configEpoch: parseEpoch(w[7])}, true
 }
 
-// heard processes a message from the hello channel. It ignores our own messages, which come back too.
-func (m *Machine) heard(payload string) {
+// handleHelloMessage processes a message from the hello channel. It ignores our own messages, which come back too.
+func (m *Machine) handleHelloMessage(payload string) {
 	if !strings.Contains(payload, m.myID) {
-		m.hello(payload)
+		m.applyHello(payload)
 	}
 }
 
-// hello processes another sentinel's message, which may tell us of a new sentinel, a newer epoch or a newer configuration. It ignores
+// applyHello processes another sentinel's message, which may tell us of a new sentinel, a newer epoch or a newer configuration. It ignores
 // messages about masters that we don't monitor.
-func (m *Machine) hello(payload string) {
+func (m *Machine) applyHello(payload string) {
 	h, ok := parseHello(payload)
 	if !ok {
 		return
@@ -41,7 +41,7 @@ func (m *Machine) hello(payload string) {
 	if g == nil {
 		return
 	}
-	p := m.meet(g, h)
+	p := m.findOrAddPeer(g, h)
 	if h.epoch > m.epoch {
 		m.newEpoch(g, h.epoch)
 	}
@@ -49,20 +49,20 @@ func (m *Machine) hello(payload string) {
 		return
 	}
 	if g.configEpoch < h.configEpoch {
-		m.adopt(g, p, h)
+		m.adoptConfig(g, p, h)
 	}
 	p.lastHello = m.now
 }
 
-func (m *Machine) newEpoch(g *group, epoch uint64) {
+func (m *Machine) newEpoch(g *masterGroup, epoch uint64) {
 	m.epoch = epoch
 	m.save()
-	m.eventText(Warning, "+new-epoch", g.instance, "%d", m.epoch)
+	m.emitEventText(Warning, "+new-epoch", g.instance, "%d", m.epoch)
 }
 
-// meet returns the sentinel that said hello. If we don't know it at this address, it is new, it has moved, or it has replaced another
+// findOrAddPeer returns the sentinel that said hello. If we don't know it at this address, it is new, it has moved, or it has replaced another
 // sentinel at this address, which must be gone.
-func (m *Machine) meet(g *group, h helloMessage) *instance {
+func (m *Machine) findOrAddPeer(g *masterGroup, h helloMessage) *instance {
 	addr, err := m.addr(h.ip, h.port, true)
 	if err != nil {
 		return nil
@@ -72,30 +72,30 @@ func (m *Machine) meet(g *group, h helloMessage) *instance {
 	}
 	moved := m.removePeer(g, h.runID)
 	if moved {
-		m.event(Notice, "+sentinel-address-switch", g.instance, " ip %s port %d for %s", h.ip, h.port, h.runID)
+		m.emitEvent(Notice, "+sentinel-address-switch", g.instance, " ip %s port %d for %s", h.ip, h.port, h.runID)
 	} else {
-		m.evict(g, addr)
+		m.removePeerAt(g, addr)
 	}
 	p := m.addPeer(g, h.ip, h.port, h.runID)
 	if p == nil {
 		return nil
 	}
 	if moved {
-		m.moved(p)
+		m.updatePeerAddress(p)
 	} else {
-		m.event(Notice, "+sentinel", p, "")
+		m.emitEvent(Notice, "+sentinel", p, "")
 	}
 	m.save()
 	return p
 }
 
-// evict forgets, for all masters, the sentinel that used to have this address.
-func (m *Machine) evict(g *group, addr Addr) {
+// removePeerAt forgets, for all masters, the sentinel that used to have this address.
+func (m *Machine) removePeerAt(g *masterGroup, addr Addr) {
 	for _, p := range g.peers {
 		if !p.addr.same(addr) {
 			continue
 		}
-		m.event(Notice, "+sentinel-invalid-addr", p, "")
+		m.emitEvent(Notice, "+sentinel-invalid-addr", p, "")
 		for _, other := range m.groups {
 			m.removePeer(other, p.runID)
 		}
@@ -103,8 +103,8 @@ func (m *Machine) evict(g *group, addr Addr) {
 	}
 }
 
-// moved updates a sentinel's address for the other masters too, and closes connections to the old address.
-func (m *Machine) moved(p *instance) {
+// updatePeerAddress updates a sentinel's address for the other masters too, and closes connections to the old address.
+func (m *Machine) updatePeerAddress(p *instance) {
 	changed := 0
 	for _, g := range m.groups {
 		other := g.peer(p.runID)
@@ -118,24 +118,24 @@ func (m *Machine) moved(p *instance) {
 		}
 	}
 	if changed > 0 {
-		m.event(Notice, "+sentinel-address-update", p, " %d additional matching instances", changed)
+		m.emitEvent(Notice, "+sentinel-address-update", p, " %d additional matching instances", changed)
 	}
 }
 
-// adopt adopts a newer configuration of the master.
-func (m *Machine) adopt(g *group, p *instance, h helloMessage) {
+// adoptConfig adopts a newer configuration of the master.
+func (m *Machine) adoptConfig(g *masterGroup, p *instance, h helloMessage) {
 	g.configEpoch = h.configEpoch
 	if h.masterPort == g.addr.Port && m.sameHost(g.addr, h.masterIP) {
 		m.save() // Redis keeps it only in memory, and returns to the old epoch after a restart
 		return
 	}
-	m.event(Warning, "+config-update-from", p, "")
-	m.switchEvent(g, h.masterIP, h.masterPort)
+	m.emitEvent(Warning, "+config-update-from", p, "")
+	m.emitSwitchMaster(g, h.masterIP, h.masterPort)
 	old := g.addr
-	m.switchTo(g, h.masterIP, h.masterPort)
-	m.clientReconfig(g, "observer", old, g.addr)
+	m.switchMaster(g, h.masterIP, h.masterPort)
+	m.scheduleReconfigScript(g, "observer", old, g.addr)
 }
 
-func (m *Machine) switchEvent(g *group, host string, port int) {
-	m.eventText(Warning, "+switch-master", g.instance, "%s %s %d %s %d", g.name, m.host(g.addr), g.addr.Port, host, port)
+func (m *Machine) emitSwitchMaster(g *masterGroup, host string, port int) {
+	m.emitEventText(Warning, "+switch-master", g.instance, "%s %s %d %s %d", g.name, m.announcedHost(g.addr), g.addr.Port, host, port)
 }

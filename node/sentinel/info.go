@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// refresh processes an instance's INFO: its role, the master that it follows and, for a master, its replicas.
-func (m *Machine) refresh(inst *instance, info string) {
+// handleInfo processes an instance's INFO: its role, the master that it follows and, for a master, its replicas.
+func (m *Machine) handleInfo(inst *instance, info string) {
 	inst.info = info
 	role := m.readInfo(inst, info)
 	inst.infoTime = m.now
-	if role != inst.reported {
+	if role != inst.reportedRole {
 		m.roleChanged(inst, role)
 	}
 	if m.tilt || inst.role != Replica {
@@ -19,10 +19,10 @@ func (m *Machine) refresh(inst *instance, info string) {
 	}
 	switch role {
 	case Master:
-		m.replicaIsMaster(inst)
+		m.handleReplicaAsMaster(inst)
 	case Replica:
-		m.fixMaster(inst)
-		m.reconfigured(inst)
+		m.fixReplicaConfig(inst)
+		m.trackReconfProgress(inst)
 	}
 }
 
@@ -36,7 +36,7 @@ func (m *Machine) readInfo(inst *instance, info string) (role Role) {
 		}
 		switch {
 		case key == "run_id" && isID(value):
-			m.sawRunID(inst, value)
+			m.recordRunID(inst, value)
 		case key == "role" && value == "master":
 			role = Master
 		case key == "role" && value == "slave":
@@ -45,7 +45,7 @@ func (m *Machine) readInfo(inst *instance, info string) (role Role) {
 			n, _ := strconv.ParseInt(value, 10, 64)
 			inst.masterLinkDown = time.Duration(n) * time.Second
 		case inst.role == Master && len(key) > 5 && key[:5] == "slave" && key[5] >= '0' && key[5] <= '9':
-			m.sawReplica(inst.group, value)
+			m.discoverReplica(inst.group, value)
 		case role == Replica:
 			m.readReplicaInfo(inst, key, value)
 		}
@@ -57,11 +57,11 @@ func (m *Machine) readReplicaInfo(inst *instance, key, value string) {
 	switch key {
 	case "master_host":
 		if !strings.EqualFold(value, inst.masterHost) {
-			inst.masterHost, inst.masterChange = value, m.now
+			inst.masterHost, inst.masterChangedAt = value, m.now
 		}
 	case "master_port":
 		if port := atoi(value); port != inst.masterPort {
-			inst.masterPort, inst.masterChange = port, m.now
+			inst.masterPort, inst.masterChangedAt = port, m.now
 		}
 	case "master_link_status":
 		inst.masterLinkUp = strings.EqualFold(value, "up")
@@ -74,10 +74,10 @@ func (m *Machine) readReplicaInfo(inst *instance, key, value string) {
 	}
 }
 
-// sawRunID records an instance's run ID. A new one means that the instance has restarted.
-func (m *Machine) sawRunID(inst *instance, runID string) {
+// recordRunID records an instance's run ID. A new one means that the instance has restarted.
+func (m *Machine) recordRunID(inst *instance, runID string) {
 	if inst.runID != "" && inst.runID != runID {
-		m.event(Notice, "+reboot", inst, "")
+		m.emitEvent(Notice, "+reboot", inst, "")
 		if inst.role == Master && inst.group.RebootDownAfter != 0 {
 			inst.rebooted, inst.rebootSince = true, m.now
 		}
@@ -85,9 +85,9 @@ func (m *Machine) sawRunID(inst *instance, runID string) {
 	inst.runID = runID
 }
 
-// sawReplica processes a replica that a master lists: "slave0:ip=127.0.0.1,port=9002,state=online,…", or in old versions
+// discoverReplica processes a replica that a master lists: "slave0:ip=127.0.0.1,port=9002,state=online,…", or in old versions
 // "slave0:127.0.0.1,9002,…".
-func (m *Machine) sawReplica(g *group, value string) {
+func (m *Machine) discoverReplica(g *masterGroup, value string) {
 	var host, port string
 	if strings.Contains(value, "ip=") {
 		for field := range strings.SplitSeq(value, ",") {
@@ -105,14 +105,14 @@ func (m *Machine) sawReplica(g *group, value string) {
 		return
 	}
 	if r := m.addReplica(g, host, atoi(port)); r != nil {
-		m.event(Notice, "+slave", r, "")
+		m.emitEvent(Notice, "+slave", r, "")
 		m.save()
 	}
 }
 
 // roleChanged records the role that an instance reports now. The event begins with "+" if we want the instance to have this role.
 func (m *Machine) roleChanged(inst *instance, role Role) {
-	inst.reported, inst.roleSince = role, m.now
+	inst.reportedRole, inst.roleSince = role, m.now
 	name, word := "-role-change", "slave"
 	if role == inst.role {
 		name = "+role-change"
@@ -121,55 +121,55 @@ func (m *Machine) roleChanged(inst *instance, role Role) {
 		word = "master"
 	}
 	if role == Replica {
-		inst.masterChange = m.now
+		inst.masterChangedAt = m.now
 	}
-	m.event(Verbose, name, inst, " new reported role is %s", word)
+	m.emitEvent(Verbose, name, inst, " new reported role is %s", word)
 }
 
-// replicaIsMaster handles a replica that says it is a master. It may be the one that is being promoted. Otherwise we make it a replica
+// handleReplicaAsMaster handles a replica that says it is a master. It may be the one that is being promoted. Otherwise we make it a replica
 // again, but not at once: our own configuration may be outdated.
-func (m *Machine) replicaIsMaster(inst *instance) {
+func (m *Machine) handleReplicaAsMaster(inst *instance) {
 	g := inst.group
 	if inst.promoted && g.inProgress && g.state == WaitPromotion {
-		m.promoted(g, inst)
+		m.handlePromotion(g, inst)
 		return
 	}
 	wait := 4 * m.timing.PublishPeriod
-	if !inst.promoted && m.looksSane(g) && inst.noDownFor(m.now, wait) && m.now.Sub(inst.roleSince) > wait {
+	if !inst.promoted && m.masterLooksHealthy(g) && inst.noDownFor(m.now, wait) && m.now.Sub(inst.roleSince) > wait {
 		if m.sendSlaveOf(inst, &g.addr) {
-			m.event(Notice, "+convert-to-slave", inst, "")
+			m.emitEvent(Notice, "+convert-to-slave", inst, "")
 		}
 	}
 }
 
-// fixMaster makes a replica follow our master if it has followed another one for too long.
-func (m *Machine) fixMaster(inst *instance) {
+// fixReplicaConfig makes a replica follow our master if it has followed another one for too long.
+func (m *Machine) fixReplicaConfig(inst *instance) {
 	g := inst.group
 	if inst.masterPort == g.addr.Port && m.sameHost(g.addr, inst.masterHost) {
 		return
 	}
 	wait := g.FailoverTimeout
-	if m.looksSane(g) && inst.noDownFor(m.now, wait) && m.now.Sub(inst.masterChange) > wait {
+	if m.masterLooksHealthy(g) && inst.noDownFor(m.now, wait) && m.now.Sub(inst.masterChangedAt) > wait {
 		if m.sendSlaveOf(inst, &g.addr) {
-			m.event(Notice, "+fix-slave-config", inst, "")
+			m.emitEvent(Notice, "+fix-slave-config", inst, "")
 		}
 	}
 }
 
-// reconfigured tracks the progress of a replica that was told to follow the new master.
-func (m *Machine) reconfigured(inst *instance) {
+// trackReconfProgress tracks the progress of a replica that was told to follow the new master.
+func (m *Machine) trackReconfProgress(inst *instance) {
 	target := inst.group.promotedTo
 	if inst.reconfSent && target != nil && inst.masterPort == target.addr.Port && m.sameHost(target.addr, inst.masterHost) {
 		inst.reconfSent, inst.reconfInProg = false, true
-		m.event(Notice, "+slave-reconf-inprog", inst, "")
+		m.emitEvent(Notice, "+slave-reconf-inprog", inst, "")
 	}
 	if inst.reconfInProg && inst.masterLinkUp {
 		inst.reconfInProg, inst.reconfDone = false, true
-		m.event(Notice, "+slave-reconf-done", inst, "")
+		m.emitEvent(Notice, "+slave-reconf-done", inst, "")
 	}
 }
 
-// looksSane reports whether the master really is one, as far as we know. Only then may we tell others to follow it.
-func (m *Machine) looksSane(g *group) bool {
-	return g.reported == Master && !g.sdown && !g.odown && m.now.Sub(g.infoTime) < 2*m.timing.InfoPeriod
+// masterLooksHealthy reports whether the master really is one, as far as we know. Only then may we tell others to follow it.
+func (m *Machine) masterLooksHealthy(g *masterGroup) bool {
+	return g.reportedRole == Master && !g.sdown && !g.odown && m.now.Sub(g.infoTime) < 2*m.timing.InfoPeriod
 }

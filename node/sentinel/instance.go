@@ -44,35 +44,35 @@ type flags struct {
 
 // instance is a monitored master, one of its replicas, or another sentinel that monitors it.
 type instance struct {
-	role  Role
-	name  string
-	runID string
-	addr  Addr
-	group *group
-	link  *link
-	gone  bool // removed: late replies to it are ignored
+	role    Role
+	name    string
+	runID   string
+	addr    Addr
+	group   *masterGroup
+	link    *link
+	removed bool // removed: late replies to it are ignored
 
 	flags
 	sdownSince, odownSince time.Time
 	rebootSince            time.Time
 	downAfter              time.Duration
-	lastPub                time.Time // last hello sent to it
+	lastHelloSent          time.Time // last hello sent to it
 	lastHello              time.Time // peers: last hello from it
 	lastDownReply          time.Time // peers: last answer about the master
 	leader                 string    // peers: the sentinel that it voted for
 	leaderEpoch            uint64
 
-	report
-	infoTime     time.Time // zero: no INFO yet
-	info         string
-	roleSince    time.Time // since when it reports its role
-	masterChange time.Time // when a replica's master last changed
-	reconfTime   time.Time // when it was told to follow its new master
+	reportedInfo
+	infoTime        time.Time // zero: no INFO yet
+	info            string
+	roleSince       time.Time // since when it reports its role
+	masterChangedAt time.Time // when a replica's master last changed
+	reconfTime      time.Time // when it was told to follow its new master
 }
 
-// report is what an instance says about itself in INFO.
-type report struct {
-	reported       Role
+// reportedInfo is what an instance says about itself in INFO.
+type reportedInfo struct {
+	reportedRole   Role
 	masterHost     string
 	masterPort     int
 	masterLinkUp   bool
@@ -84,8 +84,8 @@ type report struct {
 
 const defaultPriority = 100
 
-// group is a monitored master with its replicas and the other sentinels that monitor it.
-type group struct {
+// masterGroup is a monitored master with its replicas and the other sentinels that monitor it.
+type masterGroup struct {
 	*instance
 	Settings
 	replicas []*instance
@@ -98,12 +98,12 @@ type group struct {
 }
 
 // newInstance returns an instance that is not connected yet.
-func (m *Machine) newInstance(role Role, name string, addr Addr, g *group) *instance {
+func (m *Machine) newInstance(role Role, name string, addr Addr, g *masterGroup) *instance {
 	inst := &instance{role: role, name: name, addr: addr, group: g, link: m.newLink(),
-		lastPub: m.now, lastHello: m.now, lastDownReply: m.now, roleSince: m.now, masterChange: m.now,
-		report: report{priority: defaultPriority, announced: true}}
+		lastHelloSent: m.now, lastHello: m.now, lastDownReply: m.now, roleSince: m.now, masterChangedAt: m.now,
+		reportedInfo: reportedInfo{priority: defaultPriority, announced: true}}
 	if role != Peer {
-		inst.reported = role
+		inst.reportedRole = role
 	}
 	if g != nil {
 		inst.downAfter = g.DownAfter
@@ -114,7 +114,7 @@ func (m *Machine) newInstance(role Role, name string, addr Addr, g *group) *inst
 const duplicateMaster = "Duplicate master name."
 
 // addGroup starts monitoring a master. It returns the reason if that isn't possible, otherwise "".
-func (m *Machine) addGroup(name, host string, port int, s Settings) (*group, string) {
+func (m *Machine) addGroup(name, host string, port int, s Settings) (*masterGroup, string) {
 	addr, err := m.addr(host, port, true)
 	if err != nil {
 		return nil, err.Error()
@@ -122,7 +122,7 @@ func (m *Machine) addGroup(name, host string, port int, s Settings) (*group, str
 	if m.group(name) != nil {
 		return nil, duplicateMaster
 	}
-	g := &group{Settings: s}
+	g := &masterGroup{Settings: s}
 	g.instance = m.newInstance(Master, name, addr, nil)
 	g.instance.group, g.instance.downAfter = g, s.DownAfter
 	m.groups = append(m.groups, g)
@@ -130,12 +130,12 @@ func (m *Machine) addGroup(name, host string, port int, s Settings) (*group, str
 }
 
 // addReplica adds a replica. It returns nil if the replica is already known or has no valid address.
-func (m *Machine) addReplica(g *group, host string, port int) *instance {
+func (m *Machine) addReplica(g *masterGroup, host string, port int) *instance {
 	addr, err := m.addr(host, port, true)
 	if err != nil {
 		return nil
 	}
-	name := joinHostPort(m.host(addr), port)
+	name := joinHostPort(m.announcedHost(addr), port)
 	if g.replica(name) != nil {
 		return nil
 	}
@@ -145,7 +145,7 @@ func (m *Machine) addReplica(g *group, host string, port int) *instance {
 }
 
 // addPeer adds a sentinel. If the sentinel is already known for another master, they share its connection.
-func (m *Machine) addPeer(g *group, host string, port int, runID string) *instance {
+func (m *Machine) addPeer(g *masterGroup, host string, port int, runID string) *instance {
 	addr, err := m.addr(host, port, true)
 	if err != nil || g.peer(runID) != nil {
 		return nil
@@ -157,7 +157,7 @@ func (m *Machine) addPeer(g *group, host string, port int, runID string) *instan
 	return p
 }
 
-func (g *group) replica(name string) *instance {
+func (g *masterGroup) replica(name string) *instance {
 	for _, r := range g.replicas {
 		if r.name == name {
 			return r
@@ -166,7 +166,7 @@ func (g *group) replica(name string) *instance {
 	return nil
 }
 
-func (g *group) peer(runID string) *instance {
+func (g *masterGroup) peer(runID string) *instance {
 	for _, p := range g.peers {
 		if p.runID == runID {
 			return p
@@ -176,18 +176,18 @@ func (g *group) peer(runID string) *instance {
 }
 
 // removePeer forgets a sentinel for this master, and reports whether it was known.
-func (m *Machine) removePeer(g *group, runID string) bool {
+func (m *Machine) removePeer(g *masterGroup, runID string) bool {
 	i := slices.IndexFunc(g.peers, func(p *instance) bool { return p.runID == runID })
 	if i < 0 {
 		return false
 	}
-	m.release(g.peers[i])
+	m.releaseInstance(g.peers[i])
 	g.peers = slices.Delete(g.peers, i, i+1)
 	return true
 }
 
-// all calls f for the master, its replicas and the other sentinels.
-func (g *group) all(f func(*instance)) {
+// eachInstance calls f for the master, its replicas and the other sentinels.
+func (g *masterGroup) eachInstance(f func(*instance)) {
 	f(g.instance)
 	for _, r := range g.replicas {
 		f(r)
@@ -198,13 +198,13 @@ func (g *group) all(f func(*instance)) {
 }
 
 // setDownAfter sets down-after-milliseconds for the master, its replicas and the other sentinels.
-func (g *group) setDownAfter(d time.Duration) {
+func (g *masterGroup) setDownAfter(d time.Duration) {
 	g.DownAfter = d
-	g.all(func(inst *instance) { inst.downAfter = d })
+	g.eachInstance(func(inst *instance) { inst.downAfter = d })
 }
 
-// command returns the name that a command has on the servers of the group: see Rename.
-func (g *group) command(name string) string {
+// renamedCommand returns the name that a command has on the servers of the group: see Rename.
+func (g *masterGroup) renamedCommand(name string) string {
 	for _, r := range g.Renames {
 		if strings.EqualFold(r.Old, name) {
 			return r.New
@@ -213,8 +213,8 @@ func (g *group) command(name string) string {
 	return name
 }
 
-// current returns the address to tell clients: the promoted replica's as soon as it is a master, otherwise the master's.
-func (g *group) current() Addr {
+// currentAddr returns the address to tell clients: the promoted replica's as soon as it is a master, otherwise the master's.
+func (g *masterGroup) currentAddr() Addr {
 	if g.inProgress && g.promotedTo != nil && g.state >= ReconfSlaves {
 		return g.promotedTo.addr
 	}
@@ -231,14 +231,14 @@ func (inst *instance) noDownFor(now time.Time, d time.Duration) bool {
 }
 
 // reset forgets what we know about a master: its replicas, a failover in progress and, with peersToo, the other sentinels.
-func (m *Machine) reset(g *group, peersToo bool) {
+func (m *Machine) reset(g *masterGroup, peersToo bool) {
 	for _, r := range g.replicas {
-		m.release(r)
+		m.releaseInstance(r)
 	}
 	g.replicas = nil
 	if peersToo {
 		for _, p := range g.peers {
-			m.release(p)
+			m.releaseInstance(p)
 		}
 		g.peers = nil
 	}
@@ -247,13 +247,13 @@ func (m *Machine) reset(g *group, peersToo bool) {
 	g.leader = ""
 	g.failover = failover{epoch: g.failover.epoch}
 	g.runID, g.masterHost = "", ""
-	g.link.clear(m.now)
-	g.roleSince, g.reported = m.now, Master
+	g.link.resetTimes(m.now)
+	g.roleSince, g.reportedRole = m.now, Master
 }
 
-// switchTo makes another address the master's. It keeps the replicas, and adds the old master to them. It returns false if the address is
+// switchMaster makes another address the master's. It keeps the replicas, and adds the old master to them. It returns false if the address is
 // not valid.
-func (m *Machine) switchTo(g *group, host string, port int) bool {
+func (m *Machine) switchMaster(g *masterGroup, host string, port int) bool {
 	addr, err := m.addr(host, port, false)
 	if err != nil {
 		return false
@@ -272,7 +272,7 @@ func (m *Machine) switchTo(g *group, host string, port int) bool {
 	g.sdownSince, g.odownSince = time.Time{}, time.Time{}
 	for _, a := range keep {
 		if r := m.addReplica(g, a.Host, a.Port); r != nil {
-			m.event(Notice, "+slave", r, "")
+			m.emitEvent(Notice, "+slave", r, "")
 		}
 	}
 	m.save()

@@ -10,44 +10,44 @@ import (
 // link is how we reach an instance: a connection for commands and, for masters and replicas, another one for messages. If a sentinel
 // monitors several of our masters, its instances share one link.
 type link struct {
-	cmd, sub      *conn
-	refs          int
-	disconnected  bool
-	lastReconnect time.Time
-	subActivity   time.Time
-	actPing       time.Time // time of the oldest unanswered PING, zero if there is none
-	lastPing      time.Time
-	lastAvail     time.Time     // last acceptable reply to PING
-	lastPong      time.Time     // last reply to PING of any kind
-	age           time.Duration // Config.Age until the first reply to PING, then 0
+	cmd, sub         *conn
+	refs             int
+	disconnected     bool
+	lastReconnect    time.Time
+	subActivity      time.Time
+	pingPendingSince time.Time // time of the oldest unanswered PING, zero if there is none
+	lastPing         time.Time
+	lastValidReply   time.Time     // last acceptable reply to PING
+	lastPong         time.Time     // last reply to PING of any kind
+	age              time.Duration // Config.Age until the first reply to PING, then 0
 }
 
 // conn is a connection that the shell was asked to make.
 type conn struct {
-	id     ConnID
-	link   *link
-	owner  *instance // of a subscribing connection: the instance whose messages arrive
-	up     bool
-	local  string
-	opened time.Time
-	expect []expectation
+	id      ConnID
+	link    *link
+	owner   *instance // of a subscribing connection: the instance whose messages arrive
+	up      bool
+	local   string
+	opened  time.Time
+	pending []pendingCommand
 }
 
-// expectation is a command that has no reply yet.
-type expectation struct {
+// pendingCommand is a command that has no reply yet.
+type pendingCommand struct {
 	purpose Purpose
-	of      *instance
+	target  *instance
 }
 
 func (m *Machine) newLink() *link {
 	l := &link{refs: 1, disconnected: true}
-	l.clear(m.now)
+	l.resetTimes(m.now)
 	return l
 }
 
-// clear resets the clocks. It counts a PING as sent, so that an instance that never answers is found to be down.
-func (l *link) clear(now time.Time) {
-	l.actPing, l.lastAvail, l.lastPong = now, now, now
+// resetTimes resets the clocks. It counts a PING as sent, so that an instance that never answers is found to be down.
+func (l *link) resetTimes(now time.Time) {
+	l.pingPendingSince, l.lastValidReply, l.lastPong = now, now, now
 	l.lastPing = time.Time{}
 }
 
@@ -58,7 +58,7 @@ func (l *link) pending() int {
 		if c == nil {
 			continue
 		}
-		for _, e := range c.expect {
+		for _, e := range c.pending {
 			if e.purpose != Subscribe {
 				n++
 			}
@@ -71,12 +71,12 @@ func (m *Machine) closeConn(c *conn) {
 	if c == nil {
 		return
 	}
-	m.forget(c)
+	m.detachConn(c)
 	m.emit(Close{Conn: c.id})
 }
 
-// forget removes a connection from its link.
-func (m *Machine) forget(c *conn) {
+// detachConn removes a connection from its link.
+func (m *Machine) detachConn(c *conn) {
 	delete(m.conns, c.id)
 	if c.link.cmd == c {
 		c.link.cmd = nil
@@ -91,9 +91,9 @@ func (m *Machine) closeLink(l *link) {
 	m.closeConn(l.sub)
 }
 
-// release gives up an instance. It closes the link if no other instance shares it.
-func (m *Machine) release(inst *instance) {
-	inst.gone = true
+// releaseInstance gives up an instance. It closes the link if no other instance shares it.
+func (m *Machine) releaseInstance(inst *instance) {
+	inst.removed = true
 	if inst.link.refs--; inst.link.refs == 0 {
 		m.closeLink(inst.link)
 	}
@@ -133,7 +133,7 @@ func (m *Machine) reconnect(inst *instance) {
 		}
 	}
 	if inst.addr.IP == "" {
-		m.event(Debug, "-cmd-link-reconnection", inst, " #Can't resolve %s", inst.addr.Host)
+		m.emitEvent(Debug, "-cmd-link-reconnection", inst, " #Can't resolve %s", inst.addr.Host)
 		return
 	}
 	if l.cmd == nil {
@@ -189,8 +189,8 @@ func (m *Machine) send(inst *instance, purpose Purpose, command string, args ...
 }
 
 func (m *Machine) sendOn(c *conn, inst *instance, purpose Purpose, command string, args ...string) {
-	c.expect = append(c.expect, expectation{purpose, inst})
-	m.emit(Send{Conn: c.id, Args: append([]string{inst.group.command(command)}, args...), For: purpose})
+	c.pending = append(c.pending, pendingCommand{purpose, inst})
+	m.emit(Send{Conn: c.id, Args: append([]string{inst.group.renamedCommand(command)}, args...), For: purpose})
 }
 
 // sendSlaveOf makes an instance follow a master, or makes it a master if master is nil. A transaction ensures that either all or nothing
@@ -202,7 +202,7 @@ func (m *Machine) sendSlaveOf(inst *instance, master *Addr) bool {
 	}
 	host, port := "NO", "ONE"
 	if master != nil {
-		host, port = m.host(*master), strconv.Itoa(master.Port)
+		host, port = m.announcedHost(*master), strconv.Itoa(master.Port)
 	}
 	m.send(inst, Reconfigure, "MULTI")
 	m.send(inst, Reconfigure, "SLAVEOF", host, port)
@@ -221,56 +221,56 @@ func (m *Machine) linkUp(in LinkUp) {
 
 func (m *Machine) linkDown(in LinkDown) {
 	if c := m.conns[in.Conn]; c != nil {
-		m.forget(c)
+		m.detachConn(c)
 	}
 }
 
-// reply passes a value to whoever waits for it.
-func (m *Machine) reply(in Reply) {
+// handleReply passes a value to whoever waits for it.
+func (m *Machine) handleReply(in Reply) {
 	c := m.conns[in.Conn]
 	if c == nil {
 		return
 	}
-	if c.owner != nil && (len(c.expect) == 0 || c.expect[0].purpose == Subscribe) {
-		m.message(c, in.Value)
+	if c.owner != nil && (len(c.pending) == 0 || c.pending[0].purpose == Subscribe) {
+		m.handleMessage(c, in.Value)
 		return
 	}
-	if len(c.expect) == 0 {
+	if len(c.pending) == 0 {
 		return
 	}
-	e := c.expect[0]
-	c.expect = c.expect[1:]
+	e := c.pending[0]
+	c.pending = c.pending[1:]
 	switch {
-	case e.of.gone && e.purpose != Ping:
+	case e.target.removed && e.purpose != Ping:
 	case e.purpose == Ping:
-		m.pong(c.link, e.of, in.Value)
+		m.handlePong(c.link, e.target, in.Value)
 	case e.purpose == Info && in.Value.Is(resp.BulkString):
-		m.refresh(e.of, in.Value.Text)
+		m.handleInfo(e.target, in.Value.Text)
 	case e.purpose == Publish && in.Value.Kind != resp.SimpleError:
-		e.of.lastPub = m.now // after an error, the next tick tries again
+		e.target.lastHelloSent = m.now // after an error, the next tick tries again
 	case e.purpose == AskDown:
-		m.downReply(e.of, in.Value)
+		m.handleDownReply(e.target, in.Value)
 	}
 }
 
-// message processes what arrives on a subscribing connection. Our own hellos come back too, which shows that the connection works.
-func (m *Machine) message(c *conn, v resp.Value) {
+// handleMessage processes what arrives on a subscribing connection. Our own hellos come back too, which shows that the connection works.
+func (m *Machine) handleMessage(c *conn, v resp.Value) {
 	if v.Kind == resp.SimpleError { // SUBSCRIBE was refused for lack of a password: as in Redis, that ends the connection
 		m.closeConn(c)
 		return
 	}
-	c.expect = nil // SUBSCRIBE has been answered
-	if c.owner.gone {
+	c.pending = nil // SUBSCRIBE has been answered
+	if c.owner.removed {
 		return
 	}
 	c.link.subActivity = m.now
 	if len(v.Items) == 3 && v.Items[0].Text == "message" && v.Items[2].Is(resp.BulkString) {
-		m.heard(v.Items[2].Text)
+		m.handleHelloMessage(v.Items[2].Text)
 	}
 }
 
 // dropConnections closes the connections to a master and its replicas, so that they are made again with another password.
-func (m *Machine) dropConnections(g *group) {
+func (m *Machine) dropConnections(g *masterGroup) {
 	m.closeLink(g.link)
 	for _, r := range g.replicas {
 		m.closeLink(r.link)

@@ -36,7 +36,7 @@ type loader struct {
 // what else is said about the masters.
 func Load(directives []Directive, cfg Config) (State, error) {
 	l := &loader{cfg: &cfg, t: cfg.timing()}
-	for _, phase := range []func(string) bool{isGlobal, isMonitor, isRest} {
+	for _, phase := range []func(string) bool{isGlobal, isMonitor, isMasterDirective} {
 		for _, d := range directives {
 			if len(d.Args) == 0 || !phase(strings.ToLower(d.Args[0])) {
 				continue
@@ -49,8 +49,8 @@ func Load(directives []Directive, cfg Config) (State, error) {
 	return l.state, nil
 }
 
-func isMonitor(name string) bool { return name == "monitor" }
-func isRest(name string) bool    { return !isGlobal(name) && !isMonitor(name) }
+func isMonitor(name string) bool         { return name == "monitor" }
+func isMasterDirective(name string) bool { return !isGlobal(name) && !isMonitor(name) }
 
 func isGlobal(name string) bool {
 	return slices.Contains([]string{"announce-ip", "announce-port", "deny-scripts-reconfig", "sentinel-user", "sentinel-pass",
@@ -83,7 +83,7 @@ func (l *loader) directive(args []string) string {
 	if i < 0 {
 		return noSuchMaster
 	}
-	return row.take(&l.state.Masters[i], args[2:])
+	return row.apply(&l.state.Masters[i], args[2:])
 }
 
 func (l *loader) monitor(name, host string, port, quorum int) string {
@@ -147,7 +147,7 @@ func parseYesNo(s string) (yes, ok bool) {
 // masterDirective is a kind of line about a master: how many words it may have, and what it does.
 type masterDirective struct {
 	min, max int
-	take     func(m *MasterState, args []string) string
+	apply    func(m *MasterState, args []string) string
 }
 
 func (l *loader) masterDirectives() map[string]masterDirective {

@@ -18,16 +18,16 @@ type Machine struct {
 	rand     *rand.Rand
 	initial  *State // nil once the machine has started
 	now      time.Time
-	last     time.Time // the last tick
+	lastTick time.Time // the last tick
 
 	myID      string
 	epoch     uint64
 	options   Options
 	logLevel  string
-	groups    []*group
+	groups    []*masterGroup
 	tilt      bool
 	tiltSince time.Time
-	simulate  simulation
+	simulate  simulatedFailures
 	scripts   scriptQueue
 
 	conns    map[ConnID]*conn
@@ -45,22 +45,22 @@ func New(cfg Config, state State, r *rand.Rand) *Machine {
 // start adopts the initial state when the machine first learns the time.
 func (m *Machine) start() {
 	s := m.initial
-	m.initial, m.last = nil, m.now
+	m.initial, m.lastTick = nil, m.now
 	m.myID, m.epoch, m.options = s.MyID, s.CurrentEpoch, s.Options
 	for _, ms := range s.Masters {
 		m.restore(ms)
 	}
 	for _, g := range m.groups {
-		g.all(func(inst *instance) { inst.link.age = m.cfg.Age })
+		g.eachInstance(func(inst *instance) { inst.link.age = m.cfg.Age })
 		g.start = m.cfg.Tried[g.name]
 	}
 	if m.myID == "" {
 		m.myID = m.newID()
 		m.save()
 	}
-	m.log(m.ordinary(), "Sentinel ID is %s", m.myID)
+	m.log(m.routineLevel(), "Sentinel ID is %s", m.myID)
 	for _, g := range m.groups {
-		m.event(Warning, "+monitor", g.instance, " quorum %d", g.Quorum)
+		m.emitEvent(Warning, "+monitor", g.instance, " quorum %d", g.Quorum)
 	}
 }
 
@@ -96,7 +96,7 @@ func (m *Machine) newID() string {
 	return hex.EncodeToString(b[:])
 }
 
-func (m *Machine) enter(now time.Time) {
+func (m *Machine) beginStep(now time.Time) {
 	m.now = now
 	if m.initial != nil {
 		m.start()
@@ -105,16 +105,16 @@ func (m *Machine) enter(now time.Time) {
 
 // Step processes an input.
 func (m *Machine) Step(now time.Time, in Input) {
-	m.enter(now)
+	m.beginStep(now)
 	switch in := in.(type) {
 	case LinkUp:
 		m.linkUp(in)
 	case LinkDown:
 		m.linkDown(in)
 	case Reply:
-		m.reply(in)
+		m.handleReply(in)
 	case Hello:
-		m.hello(in.Payload)
+		m.applyHello(in.Payload)
 	case Command:
 		m.command(in)
 	case ScriptStarted:
@@ -127,16 +127,16 @@ func (m *Machine) Step(now time.Time, in Input) {
 // Tick does everything that depends on time. It must be called after each TickEvery. A gap of more than two seconds makes the machine
 // distrust the clock (tilt).
 func (m *Machine) Tick(now time.Time) {
-	m.enter(now)
+	m.beginStep(now)
 	m.checkTilt()
 	for _, g := range m.groups {
-		m.handle(g.instance)
-		m.handleMaster(g)
+		m.tickInstance(g.instance)
+		m.tickMaster(g)
 		for _, r := range g.replicas {
-			m.handle(r)
+			m.tickInstance(r)
 		}
 		for _, p := range g.peers {
-			m.handle(p)
+			m.tickInstance(p)
 		}
 	}
 	for _, g := range m.groups {
@@ -145,7 +145,7 @@ func (m *Machine) Tick(now time.Time) {
 		}
 	}
 	m.runScripts()
-	m.killLateScripts()
+	m.killTimedOutScripts()
 }
 
 // TickEvery returns how long to wait for the next tick. The time varies, so that sentinels that were started together don't keep asking for
@@ -183,24 +183,24 @@ func (m *Machine) save() {
 
 // checkTilt begins tilt mode if the clock has jumped.
 func (m *Machine) checkTilt() {
-	if d := m.now.Sub(m.last); d < 0 || d > m.timing.TiltTrigger {
+	if d := m.now.Sub(m.lastTick); d < 0 || d > m.timing.TiltTrigger {
 		m.tilt, m.tiltSince = true, m.now
-		m.event(Warning, "+tilt", nil, "#tilt mode entered")
+		m.emitEvent(Warning, "+tilt", nil, "#tilt mode entered")
 	}
-	m.last = m.now
+	m.lastTick = m.now
 }
 
-// handle does what every kind of instance needs. In tilt mode it only watches.
-func (m *Machine) handle(inst *instance) {
+// tickInstance does what every kind of instance needs. In tilt mode it only watches.
+func (m *Machine) tickInstance(inst *instance) {
 	m.reconnect(inst)
-	m.periodic(inst)
-	if m.tilted() {
+	m.sendPeriodic(inst)
+	if m.inTilt() {
 		return
 	}
 	m.checkSubjectivelyDown(inst)
 }
 
-func (m *Machine) handleMaster(g *group) {
+func (m *Machine) tickMaster(g *masterGroup) {
 	if m.tilt {
 		return
 	}
@@ -212,8 +212,8 @@ func (m *Machine) handleMaster(g *group) {
 	m.askPeers(g, false)
 }
 
-// tilted reports whether tilt mode is on, and ends it when it has lasted long enough.
-func (m *Machine) tilted() bool {
+// inTilt reports whether tilt mode is on, and ends it when it has lasted long enough.
+func (m *Machine) inTilt() bool {
 	if !m.tilt {
 		return false
 	}
@@ -221,7 +221,7 @@ func (m *Machine) tilted() bool {
 		return true
 	}
 	m.tilt = false
-	m.event(Warning, "-tilt", nil, "#tilt mode exited")
+	m.emitEvent(Warning, "-tilt", nil, "#tilt mode exited")
 	return false
 }
 
@@ -246,15 +246,15 @@ func (m *Machine) sameHost(a Addr, host string) bool {
 	return ip == a.IP
 }
 
-// host returns the form of an address that we tell others.
-func (m *Machine) host(a Addr) string {
+// announcedHost returns the form of an address that we tell others.
+func (m *Machine) announcedHost(a Addr) string {
 	if m.options.AnnounceHostnames {
 		return a.Host
 	}
 	return a.IP
 }
 
-func (m *Machine) group(name string) *group {
+func (m *Machine) group(name string) *masterGroup {
 	for _, g := range m.groups {
 		if g.name == name {
 			return g
@@ -275,9 +275,9 @@ func (m *Machine) State() State {
 	return s
 }
 
-func (m *Machine) masterState(g *group) MasterState {
-	current := g.current()
-	ms := MasterState{Name: g.name, Host: m.host(current), Port: current.Port, Settings: g.Settings,
+func (m *Machine) masterState(g *masterGroup) MasterState {
+	current := g.currentAddr()
+	ms := MasterState{Name: g.name, Host: m.announcedHost(current), Port: current.Port, Settings: g.Settings,
 		ConfigEpoch: g.configEpoch, LeaderEpoch: g.leaderEpoch}
 	ms.Settings.Renames = slices.Clone(g.Renames)
 	for _, r := range g.replicas {
@@ -285,10 +285,10 @@ func (m *Machine) masterState(g *group) MasterState {
 		if a.same(current) { // already promoted: the old master takes its place
 			a = g.addr
 		}
-		ms.Replicas = append(ms.Replicas, HostPort{m.host(a), a.Port})
+		ms.Replicas = append(ms.Replicas, HostPort{m.announcedHost(a), a.Port})
 	}
 	for _, p := range g.peers {
-		ms.Sentinels = append(ms.Sentinels, KnownSentinel{HostPort{m.host(p.addr), p.addr.Port}, p.runID})
+		ms.Sentinels = append(ms.Sentinels, KnownSentinel{HostPort{m.announcedHost(p.addr), p.addr.Port}, p.runID})
 	}
 	return ms
 }

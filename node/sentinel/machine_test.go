@@ -209,7 +209,7 @@ func TestPingReplies(t *testing.T) {
 					killed = true
 				}
 			}
-			for _, e := range slices.Clone(r.m.conns[id].expect) {
+			for _, e := range slices.Clone(r.m.conns[id].pending) {
 				v := resp.Value{Kind: resp.SimpleString, Text: "OK"}
 				if e.purpose == Ping {
 					v = c.reply

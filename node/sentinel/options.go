@@ -9,28 +9,28 @@ import (
 	"redislab/node/version"
 )
 
-// severalOptions is the release whose SENTINEL CONFIG takes several options at once, and has loglevel among them.
-const severalOptions = version.Redis72
+// multiOptionConfigSince is the release whose SENTINEL CONFIG takes several options at once, and has loglevel among them.
+const multiOptionConfigSince = version.Redis72
 
-// globals is what SENTINEL CONFIG shows and changes.
-type globals struct {
+// globalOptions is what SENTINEL CONFIG shows and changes.
+type globalOptions struct {
 	Options
 	logLevel string
 }
 
 // configOption is an option of SENTINEL CONFIG.
 type configOption struct {
-	name string
-	get  func(o *globals) string
-	set  func(o *globals, value string) bool
-	drop bool // connections to other sentinels must be made again
+	name            string
+	get             func(o *globalOptions) string
+	set             func(o *globalOptions, value string) bool
+	reconnectsPeers bool // connections to other sentinels must be made again
 }
 
 // configOptions lists the options in the order of CONFIG GET's reply.
 func configOptions(v version.Version) []configOption {
-	flag := func(name string, field func(*globals) *bool) configOption {
-		return configOption{name: name, get: func(o *globals) string { return yesNo(*field(o)) },
-			set: func(o *globals, value string) bool {
+	flag := func(name string, field func(*globalOptions) *bool) configOption {
+		return configOption{name: name, get: func(o *globalOptions) string { return yesNo(*field(o)) },
+			set: func(o *globalOptions, value string) bool {
 				yes, ok := parseYesNo(value)
 				if ok {
 					*field(o) = yes
@@ -38,32 +38,32 @@ func configOptions(v version.Version) []configOption {
 				return ok
 			}}
 	}
-	text := func(name string, drop bool, field func(*globals) *string) configOption {
-		return configOption{name: name, drop: drop, get: func(o *globals) string { return *field(o) },
-			set: func(o *globals, value string) bool {
+	text := func(name string, drop bool, field func(*globalOptions) *string) configOption {
+		return configOption{name: name, reconnectsPeers: drop, get: func(o *globalOptions) string { return *field(o) },
+			set: func(o *globalOptions, value string) bool {
 				*field(o) = value
 				return true
 			}}
 	}
 	options := []configOption{
-		flag("resolve-hostnames", func(o *globals) *bool { return &o.ResolveHostnames }),
-		flag("announce-hostnames", func(o *globals) *bool { return &o.AnnounceHostnames }),
-		text("announce-ip", false, func(o *globals) *string { return &o.AnnounceIP }),
-		{name: "announce-port", get: func(o *globals) string { return strconv.Itoa(o.AnnouncePort) },
-			set: func(o *globals, value string) bool {
-				n, ok := number(value)
+		flag("resolve-hostnames", func(o *globalOptions) *bool { return &o.ResolveHostnames }),
+		flag("announce-hostnames", func(o *globalOptions) *bool { return &o.AnnounceHostnames }),
+		text("announce-ip", false, func(o *globalOptions) *string { return &o.AnnounceIP }),
+		{name: "announce-port", get: func(o *globalOptions) string { return strconv.Itoa(o.AnnouncePort) },
+			set: func(o *globalOptions, value string) bool {
+				n, ok := parseIntArg(value)
 				if !ok || n < 0 || n > 65535 {
 					return false
 				}
 				o.AnnouncePort = int(n)
 				return true
 			}},
-		text("sentinel-user", true, func(o *globals) *string { return &o.User }),
-		text("sentinel-pass", true, func(o *globals) *string { return &o.Pass }),
+		text("sentinel-user", true, func(o *globalOptions) *string { return &o.User }),
+		text("sentinel-pass", true, func(o *globalOptions) *string { return &o.Pass }),
 	}
-	if v.Offers(severalOptions) {
-		options = append(options, configOption{name: "loglevel", get: func(o *globals) string { return o.logLevel },
-			set: func(o *globals, value string) bool {
+	if v.Offers(multiOptionConfigSince) {
+		options = append(options, configOption{name: "loglevel", get: func(o *globalOptions) string { return o.logLevel },
+			set: func(o *globalOptions, value string) bool {
 				o.logLevel = strings.ToLower(value)
 				return slices.Contains([]string{"debug", "verbose", "notice", "warning", "nothing"}, o.logLevel)
 			}})
@@ -72,9 +72,9 @@ func configOptions(v version.Version) []configOption {
 }
 
 // cmdConfig handles SENTINEL CONFIG GET and SET.
-func (m *Machine) cmdConfig(a *answer, args []string) {
+func (m *Machine) cmdConfig(a *replyBuilder, args []string) {
 	v := m.cfg.Speaks
-	several := v.Offers(severalOptions)
+	several := v.Offers(multiOptionConfigSince)
 	switch {
 	case strings.EqualFold(args[0], "get") && (len(args) == 2 || several):
 		m.configGet(a, args[1:])
@@ -90,7 +90,7 @@ func (m *Machine) cmdConfig(a *answer, args []string) {
 }
 
 // configGet replies with the options in the order of the patterns, each option once.
-func (m *Machine) configGet(a *answer, patterns []string) {
+func (m *Machine) configGet(a *replyBuilder, patterns []string) {
 	var found []configOption
 	left := configOptions(m.cfg.Speaks)
 	for _, pattern := range patterns {
@@ -107,13 +107,13 @@ func (m *Machine) configGet(a *answer, patterns []string) {
 	a.Map(len(found))
 	for _, o := range found {
 		a.BulkString(o.name)
-		a.BulkString(o.get(&globals{m.options, m.logLevel}))
+		a.BulkString(o.get(&globalOptions{m.options, m.logLevel}))
 	}
 }
 
 // configSet changes all of the options, or none if one is wrong. args alternates names and values.
-func (m *Machine) configSet(a *answer, args []string) {
-	options, next := configOptions(m.cfg.Speaks), globals{m.options, m.logLevel}
+func (m *Machine) configSet(a *replyBuilder, args []string) {
+	options, next := configOptions(m.cfg.Speaks), globalOptions{m.options, m.logLevel}
 	seen, drop := make([]bool, len(options)), false
 	for pair := range slices.Chunk(args, 2) {
 		name := pair[0]
@@ -128,7 +128,7 @@ func (m *Machine) configSet(a *answer, args []string) {
 		case !options[i].set(&next, pair[1]):
 			a.err("ERR Invalid value '%s' to SENTINEL CONFIG SET '%s'", pair[1], name)
 		default:
-			seen[i], drop = true, drop || options[i].drop
+			seen[i], drop = true, drop || options[i].reconnectsPeers
 			continue
 		}
 		return

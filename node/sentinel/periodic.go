@@ -11,8 +11,8 @@ import (
 // maxPending is how many commands may be unanswered on a link. With more, no periodic commands are sent.
 const maxPending = 100
 
-// periodic sends what is due: INFO to masters and replicas, and PING and hellos to all.
-func (m *Machine) periodic(inst *instance) {
+// sendPeriodic sends what is due: INFO to masters and replicas, and PING and hellos to all.
+func (m *Machine) sendPeriodic(inst *instance) {
 	l := inst.link
 	if l.disconnected || l.pending() >= maxPending*l.refs {
 		return
@@ -24,7 +24,7 @@ func (m *Machine) periodic(inst *instance) {
 	if m.now.Sub(l.lastPong) > period && m.now.Sub(l.lastPing) > period/2 {
 		m.sendPing(inst)
 	}
-	if m.now.Sub(inst.lastPub) > m.timing.PublishPeriod {
+	if m.now.Sub(inst.lastHelloSent) > m.timing.PublishPeriod {
 		m.sendHello(inst)
 	}
 }
@@ -48,13 +48,13 @@ func (m *Machine) sendPing(inst *instance) {
 	}
 	l := inst.link
 	l.lastPing = m.now
-	if l.actPing.IsZero() { // otherwise an older one is still unanswered
-		l.actPing = m.now
+	if l.pingPendingSince.IsZero() { // otherwise an older one is still unanswered
+		l.pingPendingSince = m.now
 	}
 }
 
-// pong processes the reply to PING. A server that is loading its data, or a replica that has lost its master, counts as alive.
-func (m *Machine) pong(l *link, inst *instance, v resp.Value) {
+// handlePong processes the reply to PING. A server that is loading its data, or a replica that has lost its master, counts as alive.
+func (m *Machine) handlePong(l *link, inst *instance, v resp.Value) {
 	heard := m.now.Add(-l.age)
 	l.lastPong, l.age = heard, 0
 	if v.Kind != resp.SimpleString && v.Kind != resp.SimpleError {
@@ -63,10 +63,10 @@ func (m *Machine) pong(l *link, inst *instance, v resp.Value) {
 	switch {
 	case strings.HasPrefix(v.Text, "PONG"):
 		inst.rebooted = false
-		l.lastAvail, l.actPing = heard, time.Time{}
+		l.lastValidReply, l.pingPendingSince = heard, time.Time{}
 	case strings.HasPrefix(v.Text, "LOADING"), strings.HasPrefix(v.Text, "MASTERDOWN"):
-		l.lastAvail, l.actPing = heard, time.Time{}
-	case strings.HasPrefix(v.Text, "BUSY") && inst.sdown && !inst.scriptKill && !inst.gone:
+		l.lastValidReply, l.pingPendingSince = heard, time.Time{}
+	case strings.HasPrefix(v.Text, "BUSY") && inst.sdown && !inst.scriptKill && !inst.removed:
 		inst.scriptKill = m.send(inst, KillScripts, "SCRIPT", "KILL")
 	}
 }
@@ -91,12 +91,14 @@ func (m *Machine) sendHello(inst *instance) {
 		port = m.cfg.Port
 	}
 	g := inst.group
-	master := g.current()
+	master := g.currentAddr()
 	m.send(inst, Publish, "PUBLISH", helloChannel, fmt.Sprintf("%s,%d,%s,%d,%s,%s,%d,%d",
-		ip, port, m.myID, m.epoch, g.name, m.host(master), master.Port, g.configEpoch))
+		ip, port, m.myID, m.epoch, g.name, m.announcedHost(master), master.Port, g.configEpoch))
 }
 
 // forceHello makes the next tick send hellos to a master, its replicas and the other sentinels, because there is news.
-func (m *Machine) forceHello(g *group) {
-	g.all(func(inst *instance) { inst.lastPub = inst.lastPub.Add(-m.timing.PublishPeriod - time.Millisecond) })
+func (m *Machine) forceHello(g *masterGroup) {
+	g.eachInstance(func(inst *instance) {
+		inst.lastHelloSent = inst.lastHelloSent.Add(-m.timing.PublishPeriod - time.Millisecond)
+	})
 }

@@ -7,44 +7,44 @@ import (
 	"time"
 )
 
-func (m *Machine) cmdMyID(a *answer, _ []string) { a.BulkString(m.myID) }
+func (m *Machine) cmdMyID(a *replyBuilder, _ []string) { a.BulkString(m.myID) }
 
-func (m *Machine) cmdMasters(a *answer, _ []string) {
+func (m *Machine) cmdMasters(a *replyBuilder, _ []string) {
 	a.Array(len(m.groups))
 	for _, g := range m.groups {
 		m.writeInstance(a, g.instance)
 	}
 }
 
-func (m *Machine) cmdMaster(a *answer, args []string) {
-	if g := m.named(a, args[0]); g != nil {
+func (m *Machine) cmdMaster(a *replyBuilder, args []string) {
+	if g := m.lookupGroup(a, args[0]); g != nil {
 		m.writeInstance(a, g.instance)
 	}
 }
 
 // cmdReplicas lists a master's replicas, except those with replica-announced no.
-func (m *Machine) cmdReplicas(a *answer, args []string) {
-	g := m.named(a, args[0])
+func (m *Machine) cmdReplicas(a *replyBuilder, args []string) {
+	g := m.lookupGroup(a, args[0])
 	if g == nil {
 		return
 	}
 	m.writeInstances(a, slices.DeleteFunc(slices.Clone(g.replicas), func(r *instance) bool { return !r.announced }))
 }
 
-func (m *Machine) cmdSentinels(a *answer, args []string) {
-	if g := m.named(a, args[0]); g != nil {
+func (m *Machine) cmdSentinels(a *replyBuilder, args []string) {
+	if g := m.lookupGroup(a, args[0]); g != nil {
 		m.writeInstances(a, g.peers)
 	}
 }
 
-func (m *Machine) writeInstances(a *answer, list []*instance) {
+func (m *Machine) writeInstances(a *replyBuilder, list []*instance) {
 	a.Array(len(list))
 	for _, inst := range list {
 		m.writeInstance(a, inst)
 	}
 }
 
-func (m *Machine) writeInstance(a *answer, inst *instance) {
+func (m *Machine) writeInstance(a *replyBuilder, inst *instance) {
 	v := m.instanceView(inst)
 	fields := v.Fields(m.now)
 	if inst.role == Master {
@@ -57,20 +57,20 @@ func (m *Machine) writeInstance(a *answer, inst *instance) {
 	}
 }
 
-func (m *Machine) cmdGetMasterAddr(a *answer, args []string) {
+func (m *Machine) cmdGetMasterAddr(a *replyBuilder, args []string) {
 	g := m.group(args[0])
 	if g == nil {
 		a.NullArray()
 		return
 	}
-	addr := g.current()
+	addr := g.currentAddr()
 	a.Array(2)
-	a.BulkString(m.host(addr))
+	a.BulkString(m.announcedHost(addr))
 	a.BulkInt(int64(addr.Port))
 }
 
-// usable returns the number of sentinels that are not down, including us.
-func (g *group) usable() int {
+// usableSentinels returns the number of sentinels that are not down, including us.
+func (g *masterGroup) usableSentinels() int {
 	n := 1
 	for _, p := range g.peers {
 		if !p.sdown {
@@ -80,13 +80,13 @@ func (g *group) usable() int {
 	return n
 }
 
-func (m *Machine) cmdCkQuorum(a *answer, args []string) {
-	g := m.named(a, args[0])
+func (m *Machine) cmdCkQuorum(a *replyBuilder, args []string) {
+	g := m.lookupGroup(a, args[0])
 	if g == nil {
 		return
 	}
 	var lacks []string
-	usable := g.usable()
+	usable := g.usableSentinels()
 	if usable < g.Quorum {
 		lacks = append(lacks, "Not enough available Sentinels to reach the specified quorum for this master")
 	}
@@ -103,15 +103,15 @@ func (m *Machine) cmdCkQuorum(a *answer, args []string) {
 }
 
 // cmdInfoCache returns the last INFO of masters and their replicas, with its age.
-func (m *Machine) cmdInfoCache(a *answer, args []string) {
-	groups := slices.DeleteFunc(slices.Clone(m.groups), func(g *group) bool { return !slices.Contains(args, g.name) })
+func (m *Machine) cmdInfoCache(a *replyBuilder, args []string) {
+	groups := slices.DeleteFunc(slices.Clone(m.groups), func(g *masterGroup) bool { return !slices.Contains(args, g.name) })
 	a.Array(2 * len(groups))
 	for _, g := range groups {
 		a.BulkString(g.name)
 		a.Array(1 + len(g.replicas))
 		for _, inst := range slices.Concat([]*instance{g.instance}, g.replicas) {
 			a.Array(2)
-			a.Int(since(m.now, inst.infoTime))
+			a.Int(ageMillis(m.now, inst.infoTime))
 			if inst.infoTime.IsZero() {
 				a.Null()
 			} else {
@@ -121,20 +121,20 @@ func (m *Machine) cmdInfoCache(a *answer, args []string) {
 	}
 }
 
-// since returns the age of t in milliseconds, or 0 if t is zero.
-func since(now, t time.Time) int64 {
+// ageMillis returns the age of t in milliseconds, or 0 if t is zero.
+func ageMillis(now, t time.Time) int64 {
 	if t.IsZero() {
 		return 0
 	}
 	return now.Sub(t).Milliseconds()
 }
 
-func (m *Machine) cmdPendingScripts(a *answer, _ []string) {
+func (m *Machine) cmdPendingScripts(a *replyBuilder, _ []string) {
 	a.Array(len(m.scripts.list))
 	for _, s := range m.scripts.list {
-		flags, clock, value := "scheduled", "run-delay", max(0, -since(m.now, s.at))
+		flags, clock, value := "scheduled", "run-delay", max(0, -ageMillis(m.now, s.at))
 		if s.running {
-			flags, clock, value = "running", "run-time", since(m.now, s.at)
+			flags, clock, value = "running", "run-time", ageMillis(m.now, s.at)
 		}
 		a.Map(5)
 		a.BulkString("argv")

@@ -7,9 +7,9 @@ import (
 	"redislab/node/why"
 )
 
-// whyNot returns the rules that prevent a failover, beginning with the one that blocks it now. It returns none if a failover is about to
+// whyNoFailover returns the rules that prevent a failover, beginning with the one that blocks it now. It returns none if a failover is about to
 // start.
-func (m *Machine) whyNot(g *group) []why.Reason {
+func (m *Machine) whyNoFailover(g *masterGroup) []why.Reason {
 	var list []why.Reason
 	add := func(rule string, until time.Time, first why.Phrase, particulars ...why.Phrase) *why.Reason {
 		list = append(list, why.Reason{Rule: rule, Parts: append([]why.Phrase{first}, particulars...), Until: until})
@@ -23,11 +23,11 @@ func (m *Machine) whyNot(g *group) []why.Reason {
 	case g.inProgress && g.state == WaitStart && !g.force:
 		until := g.start.Add(m.electionTimeout(g))
 		add(why.RuleElection, until, why.Say(why.WaitingForVotes,
-			g.failover.epoch, m.myVotes(g), g.voters(), g.needed(), g.majority(), g.Quorum)).Since = g.start
+			g.failover.epoch, m.myVotes(g), g.voters(), g.votesNeeded(), g.majority(), g.Quorum)).Since = g.start
 	case g.inProgress:
 		add(why.RuleInProgress, time.Time{}, why.Say(why.InProgress, g.state))
 	case !g.sdown:
-		silence := m.silence(g.instance)
+		silence := m.silentFor(g.instance)
 		r := add(why.RuleNotDown, time.Time{}, why.Say(why.Answers, seconds(silence), seconds(g.downAfter)))
 		if silence > why.Overdue {
 			r.Since, r.Until = m.now.Add(-silence), m.now.Add(g.downAfter-silence)
@@ -35,16 +35,16 @@ func (m *Machine) whyNot(g *group) []why.Reason {
 	}
 	if g.Quorum > g.voters() {
 		add(why.RuleNoQuorum, time.Time{}, why.Say(why.QuorumTooHigh, g.Quorum, g.voters()))
-	} else if g.sdown && !g.odown && g.agreeing() < g.Quorum { // with enough of them, it is o_down at the next tick
-		add(why.RuleNotAgreed, time.Time{}, why.Say(why.TooFewAgree, g.agreeing(), g.Quorum),
+	} else if g.sdown && !g.odown && g.downVotes() < g.Quorum { // with enough of them, it is o_down at the next tick
+		add(why.RuleNotAgreed, time.Time{}, why.Say(why.TooFewAgree, g.downVotes(), g.Quorum),
 			m.whoDisagrees(g)...)
 	}
-	if until := g.cooldown(); !g.inProgress && m.now.Before(until) {
+	if until := g.nextAttemptAt(); !g.inProgress && m.now.Before(until) {
 		add(why.RuleCooldown, until, why.Say(why.TooSoon, seconds(until.Sub(m.now))),
 			m.lastAttempt(g)).Since = until.Add(-2 * g.FailoverTimeout)
 	}
-	if n := g.usable(); n < g.needed() && (!g.inProgress || g.state == WaitStart && !g.force) {
-		add(why.RuleNoMajority, time.Time{}, why.Say(why.TooFewReached, n, g.voters(), g.needed()))
+	if n := g.usableSentinels(); n < g.votesNeeded() && (!g.inProgress || g.state == WaitStart && !g.force) {
+		add(why.RuleNoMajority, time.Time{}, why.Say(why.TooFewReached, n, g.voters(), g.votesNeeded()))
 	}
 	if g.state < SendReplicaOfNoOne && m.bestReplica(g) == nil {
 		add(why.RuleNoReplica, time.Time{}, why.Say(why.NoReplica), m.whyNoReplica(g)...)
@@ -53,8 +53,8 @@ func (m *Machine) whyNot(g *group) []why.Reason {
 }
 
 // myVotes returns the number of votes for us in the current epoch.
-func (m *Machine) myVotes(g *group) int {
-	n := m.count(g).votes[m.myID]
+func (m *Machine) myVotes(g *masterGroup) int {
+	n := m.countVotes(g).votes[m.myID]
 	if g.leader == m.myID && g.leaderEpoch == m.epoch {
 		n++
 	}
@@ -62,9 +62,9 @@ func (m *Machine) myVotes(g *group) int {
 }
 
 // lastAttempt says whose attempt has started the cooldown.
-func (m *Machine) lastAttempt(g *group) why.Phrase {
+func (m *Machine) lastAttempt(g *masterGroup) why.Phrase {
 	if g.leader != "" && g.leader != m.myID {
-		return why.Say(why.VotedFor, short(g.leader), g.leaderEpoch)
+		return why.Say(why.VotedFor, shortID(g.leader), g.leaderEpoch)
 	}
 	if g.lastAbort.Name != "" {
 		return why.Say(why.AttemptFailed, g.failover.epoch, g.lastAbort.Name)
@@ -72,35 +72,35 @@ func (m *Machine) lastAttempt(g *group) why.Phrase {
 	return why.Say(why.LastAttempt, g.failover.epoch)
 }
 
-func (m *Machine) whoDisagrees(g *group) []why.Phrase {
+func (m *Machine) whoDisagrees(g *masterGroup) []why.Phrase {
 	var who []why.Phrase
 	for _, p := range g.peers {
 		switch {
 		case p.saysDown:
 			continue
 		case p.sdown:
-			who = append(who, why.Say(why.PeerDown, short(p.name)))
+			who = append(who, why.Say(why.PeerDown, shortID(p.name)))
 		case p.link.disconnected:
-			who = append(who, why.Say(why.PeerDisconnected, short(p.name)))
-		case m.now.Sub(p.lastDownReply) > validAnswers*m.timing.AskPeriod:
-			who = append(who, why.Say(why.PeerSilent, short(p.name)))
+			who = append(who, why.Say(why.PeerDisconnected, shortID(p.name)))
+		case m.now.Sub(p.lastDownReply) > answerValidityPeriods*m.timing.AskPeriod:
+			who = append(who, why.Say(why.PeerSilent, shortID(p.name)))
 		default:
-			who = append(who, why.Say(why.PeerSaysUp, short(p.name)))
+			who = append(who, why.Say(why.PeerSaysUp, shortID(p.name)))
 		}
 	}
 	return who
 }
 
-// short returns the part of a run ID that is shown.
-func short(runID string) string { return fmt.Sprintf("%.8s", runID) }
+// shortID returns the part of a run ID that is shown.
+func shortID(runID string) string { return fmt.Sprintf("%.8s", runID) }
 
-func (m *Machine) whyNoReplica(g *group) []why.Phrase {
+func (m *Machine) whyNoReplica(g *masterGroup) []why.Phrase {
 	if len(g.replicas) == 0 {
 		return []why.Phrase{why.Say(why.NoneKnown)}
 	}
 	var list []why.Phrase
 	for _, r := range g.replicas {
-		p := m.passedOver(r)
+		p := m.whyIneligible(r)
 		p.Of = r.name
 		list = append(list, p)
 	}

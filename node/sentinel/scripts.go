@@ -8,9 +8,9 @@ import (
 
 // The limits of scripts.
 const (
-	maxQueue   = 256
-	maxRunning = 16
-	maxTries   = 10
+	maxQueuedScripts  = 256
+	maxRunningScripts = 16
+	maxScriptTries    = 10
 )
 
 // script is a program that runs or waits to run.
@@ -53,15 +53,15 @@ func (q *scriptQueue) remove(s *script) {
 	q.list = slices.DeleteFunc(q.list, func(o *script) bool { return o == s })
 }
 
-// schedule queues a script. If the queue is full, it drops the oldest script that is not running.
-func (m *Machine) schedule(argv ...string) {
+// scheduleScript queues a script. If the queue is full, it drops the oldest script that is not running.
+func (m *Machine) scheduleScript(argv ...string) {
 	if m.crashed {
 		return
 	}
 	q := &m.scripts
 	q.lastID++
 	q.list = append(q.list, &script{id: q.lastID, argv: argv})
-	if len(q.list) <= maxQueue {
+	if len(q.list) <= maxQueuedScripts {
 		return
 	}
 	if i := slices.IndexFunc(q.list, func(s *script) bool { return !s.running }); i >= 0 {
@@ -69,20 +69,20 @@ func (m *Machine) schedule(argv ...string) {
 	}
 }
 
-// clientReconfig schedules the script that tells clients about a new master.
-func (m *Machine) clientReconfig(g *group, role string, from, to Addr) {
+// scheduleReconfigScript schedules the script that tells clients about a new master.
+func (m *Machine) scheduleReconfigScript(g *masterGroup, role string, from, to Addr) {
 	if g.ClientReconfig == "" {
 		return
 	}
-	m.schedule(g.ClientReconfig, g.name, role, "start",
-		m.host(from), strconv.Itoa(from.Port), m.host(to), strconv.Itoa(to.Port))
+	m.scheduleScript(g.ClientReconfig, g.name, role, "start",
+		m.announcedHost(from), strconv.Itoa(from.Port), m.announcedHost(to), strconv.Itoa(to.Port))
 }
 
 // runScripts starts waiting scripts, as many as may run at the same time.
 func (m *Machine) runScripts() {
 	running := m.scripts.running()
 	for _, s := range m.scripts.list {
-		if running >= maxRunning {
+		if running >= maxRunningScripts {
 			return
 		}
 		if s.running || s.at.After(m.now) {
@@ -98,7 +98,7 @@ func (m *Machine) runScripts() {
 func (m *Machine) scriptStarted(in ScriptStarted) {
 	if s := m.scripts.find(in.ID); s != nil {
 		s.pid = in.PID
-		m.event(Debug, "+script-child", nil, "%d", in.PID)
+		m.emitEvent(Debug, "+script-child", nil, "%d", in.PID)
 	}
 }
 
@@ -112,26 +112,26 @@ func (m *Machine) scriptDone(in ScriptDone) {
 	pid := s.pid
 	s.running, s.pid = false, 0
 	if in.Failed { // Redis reports signal 99 and tries again at the next tick
-		m.event(Warning, "-script-error", nil, "%s %d %d", s.argv[0], 99, 0)
+		m.emitEvent(Warning, "-script-error", nil, "%s %d %d", s.argv[0], 99, 0)
 		return
 	}
-	m.event(Debug, "-script-child", nil, "%d %d %d", pid, in.Exit, in.Signal)
-	if (in.Signal != 0 || in.Exit == 1) && s.tries != maxTries {
+	m.emitEvent(Debug, "-script-child", nil, "%d %d %d", pid, in.Exit, in.Signal)
+	if (in.Signal != 0 || in.Exit == 1) && s.tries != maxScriptTries {
 		s.at = m.now.Add(m.timing.ScriptRetryDelay << (s.tries - 1))
 		return
 	}
 	if in.Signal != 0 || in.Exit != 0 {
-		m.event(Warning, "-script-error", nil, "%s %d %d", s.argv[0], in.Signal, in.Exit)
+		m.emitEvent(Warning, "-script-error", nil, "%s %d %d", s.argv[0], in.Signal, in.Exit)
 	}
 	m.scripts.remove(s)
 }
 
-// killLateScripts kills the scripts that have run for too long.
-func (m *Machine) killLateScripts() {
+// killTimedOutScripts kills the scripts that have run for too long.
+func (m *Machine) killTimedOutScripts() {
 	for _, s := range m.scripts.list {
 		if s.running && !s.killed && m.now.Sub(s.at) > m.timing.ScriptMaxRuntime {
 			s.killed = true
-			m.event(Warning, "-script-timeout", nil, "%s %d", s.argv[0], s.pid)
+			m.emitEvent(Warning, "-script-timeout", nil, "%s %d", s.argv[0], s.pid)
 			m.emit(KillScript{ID: s.id})
 		}
 	}

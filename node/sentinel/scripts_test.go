@@ -32,7 +32,7 @@ func TestScriptIsTriedAgain(t *testing.T) {
 	r := scriptRig(t)
 	r.m.timing.TiltTrigger = 1000 * time.Hour // this test takes large steps
 	r.m.groups[0].Notification = ""
-	r.m.schedule("/n", "a")
+	r.m.scheduleScript("/n", "a")
 	delay := 30 * time.Second
 	for try := 1; try <= 10; try++ {
 		r.tick(0)
@@ -70,7 +70,7 @@ func TestScriptEnds(t *testing.T) {
 		{"not started", ScriptDone{Failed: true}, []string{"-script-error /n 99 0"}, 1},
 	} {
 		r := scriptRig(t)
-		r.m.schedule("/n", "x")
+		r.m.scheduleScript("/n", "x")
 		r.tick(0)
 		id := firstID(r.take())
 		r.step(ScriptStarted{id, 9})
@@ -87,7 +87,7 @@ func TestScriptEnds(t *testing.T) {
 func TestScriptQueue(t *testing.T) {
 	r := scriptRig(t)
 	for i := range 300 {
-		r.m.schedule("/n", strconv.Itoa(i))
+		r.m.scheduleScript("/n", strconv.Itoa(i))
 	}
 	if n := len(r.m.scripts.list); n != 256 || r.m.scripts.list[0].argv[1] != "44" {
 		t.Fatalf("%d waiting, the oldest is %v", n, r.m.scripts.list[0].argv)
@@ -98,7 +98,7 @@ func TestScriptQueue(t *testing.T) {
 		t.Fatalf("%d run", len(first))
 	}
 	// The oldest script that is not running must make room.
-	r.m.schedule("/n", "new")
+	r.m.scheduleScript("/n", "new")
 	if r.m.scripts.list[0].argv[1] != "44" || r.m.scripts.list[16].argv[1] != "61" {
 		t.Errorf("pushed out the wrong one: %v", r.m.scripts.list[16].argv)
 	}

@@ -14,19 +14,19 @@ import (
 const pingTolerance = 5
 
 // bestReplica returns the replica to promote, or nil if none is good enough.
-func (m *Machine) bestReplica(g *group) *instance {
+func (m *Machine) bestReplica(g *masterGroup) *instance {
 	var best *instance
 	for _, r := range g.replicas {
-		if m.passedOver(r).Code == "" && (best == nil || better(r, best) < 0) {
+		if m.whyIneligible(r).Code == "" && (best == nil || compareReplicas(r, best) < 0) {
 			best = r
 		}
 	}
 	return best
 }
 
-// better compares two replicas for promotion. The lower priority comes first, then the replica that has read more of the master's stream,
+// compareReplicas compares two replicas for promotion. The lower priority comes first, then the replica that has read more of the master's stream,
 // then the smaller run ID. A replica without a run ID comes last.
-func better(a, b *instance) int {
+func compareReplicas(a, b *instance) int {
 	if a.priority != b.priority {
 		return cmp.Compare(a.priority, b.priority)
 	}
@@ -39,8 +39,8 @@ func better(a, b *instance) int {
 	return strings.Compare(strings.ToLower(a.runID), strings.ToLower(b.runID))
 }
 
-// passedOver returns why a replica cannot be promoted. The phrase has no code if the replica can be.
-func (m *Machine) passedOver(r *instance) why.Phrase {
+// whyIneligible returns why a replica cannot be promoted. The phrase has no code if the replica can be.
+func (m *Machine) whyIneligible(r *instance) why.Phrase {
 	g := r.group
 	infoLimit := 3 * m.timing.InfoPeriod
 	linkLimit := 10 * g.downAfter
@@ -48,7 +48,7 @@ func (m *Machine) passedOver(r *instance) why.Phrase {
 		infoLimit = pingTolerance * m.timing.PingPeriod
 		linkLimit += m.now.Sub(g.sdownSince)
 	}
-	avail, info := m.now.Sub(r.link.lastAvail), m.now.Sub(r.infoTime)
+	avail, info := m.now.Sub(r.link.lastValidReply), m.now.Sub(r.infoTime)
 	switch {
 	case r.sdown:
 		return why.Say(why.ReplicaSDownSince, seconds(m.now.Sub(r.sdownSince)))
@@ -68,18 +68,18 @@ func (m *Machine) passedOver(r *instance) why.Phrase {
 	return why.Phrase{}
 }
 
-// ranked returns the replicas in the order of promotion. Those that cannot be promoted come last.
-func (m *Machine) ranked(g *group) []*instance {
+// rankedReplicas returns the replicas in the order of promotion. Those that cannot be promoted come last.
+func (m *Machine) rankedReplicas(g *masterGroup) []*instance {
 	list := slices.Clone(g.replicas)
 	slices.SortStableFunc(list, func(a, b *instance) int {
-		okA, okB := m.passedOver(a).Code == "", m.passedOver(b).Code == ""
+		okA, okB := m.whyIneligible(a).Code == "", m.whyIneligible(b).Code == ""
 		if okA != okB {
 			if okA {
 				return -1
 			}
 			return 1
 		}
-		return better(a, b)
+		return compareReplicas(a, b)
 	})
 	return list
 }

@@ -10,67 +10,67 @@ import (
 type setOption struct {
 	values int // number of words that follow
 	secret bool
-	set    func(m *Machine, g *group, args []string) string
+	set    func(m *Machine, g *masterGroup, args []string) string
 }
 
 const (
-	badArgument = "?"
-	scriptsAre  = "ERR Reconfiguration of scripts path is denied for security reasons. Check the deny-scripts-reconfig " +
+	badArgument       = "?"
+	scriptsDeniedText = "ERR Reconfiguration of scripts path is denied for security reasons. Check the deny-scripts-reconfig " +
 		"configuration directive in your Sentinel configuration"
 )
 
 // setOptions returns the options by name.
 func setOptions() map[string]setOption {
 	return map[string]setOption{
-		"down-after-milliseconds": {values: 1, set: func(_ *Machine, g *group, args []string) string {
-			d, ok := millis(args[0], 1)
+		"down-after-milliseconds": {values: 1, set: func(_ *Machine, g *masterGroup, args []string) string {
+			d, ok := parseMillis(args[0], 1)
 			if ok {
 				g.setDownAfter(d)
 			}
-			return bad(!ok)
+			return badArgumentIf(!ok)
 		}},
-		"failover-timeout": {values: 1, set: setMillis(1, func(g *group) *time.Duration { return &g.FailoverTimeout })},
-		masterReboot:       {values: 1, set: setMillis(0, func(g *group) *time.Duration { return &g.RebootDownAfter })},
-		"parallel-syncs":   {values: 1, set: setCount(func(g *group) *int { return &g.ParallelSyncs })},
-		"quorum":           {values: 1, set: setCount(func(g *group) *int { return &g.Quorum })},
+		"failover-timeout": {values: 1, set: setMillis(1, func(g *masterGroup) *time.Duration { return &g.FailoverTimeout })},
+		masterReboot:       {values: 1, set: setMillis(0, func(g *masterGroup) *time.Duration { return &g.RebootDownAfter })},
+		"parallel-syncs":   {values: 1, set: setCount(func(g *masterGroup) *int { return &g.ParallelSyncs })},
+		"quorum":           {values: 1, set: setCount(func(g *masterGroup) *int { return &g.Quorum })},
 		"notification-script": {values: 1, set: setScript("ERR Notification script seems non existing or non executable",
-			func(g *group) *string { return &g.Notification })},
+			func(g *masterGroup) *string { return &g.Notification })},
 		"client-reconfig-script": {values: 1, set: setScript("ERR Client reconfiguration script seems non existing or non executable",
-			func(g *group) *string { return &g.ClientReconfig })},
-		"auth-pass":      {values: 1, secret: true, set: setAuth(func(g *group) *string { return &g.AuthPass })},
-		"auth-user":      {values: 1, set: setAuth(func(g *group) *string { return &g.AuthUser })},
+			func(g *masterGroup) *string { return &g.ClientReconfig })},
+		"auth-pass":      {values: 1, secret: true, set: setAuth(func(g *masterGroup) *string { return &g.AuthPass })},
+		"auth-user":      {values: 1, set: setAuth(func(g *masterGroup) *string { return &g.AuthUser })},
 		"rename-command": {values: 2, set: setRename},
 	}
 }
 
-func bad(yes bool) string {
+func badArgumentIf(yes bool) string {
 	if yes {
 		return badArgument
 	}
 	return ""
 }
 
-// millis parses a duration that must have at least so many milliseconds.
-func millis(s string, least int64) (time.Duration, bool) {
-	n, ok := number(s)
+// parseMillis parses a duration that must have at least so many milliseconds.
+func parseMillis(s string, least int64) (time.Duration, bool) {
+	n, ok := parseIntArg(s)
 	return fromMillis(n), ok && n >= least
 }
 
-func setMillis(least int64, field func(*group) *time.Duration) func(*Machine, *group, []string) string {
-	return func(_ *Machine, g *group, args []string) string {
-		d, ok := millis(args[0], least)
+func setMillis(least int64, field func(*masterGroup) *time.Duration) func(*Machine, *masterGroup, []string) string {
+	return func(_ *Machine, g *masterGroup, args []string) string {
+		d, ok := parseMillis(args[0], least)
 		if ok {
 			*field(g) = d
 		}
-		return bad(!ok)
+		return badArgumentIf(!ok)
 	}
 }
 
 // setCount keeps the lower 32 bits of a number, as Redis does. It rejects a number if 0 or less would be left. Redis accepts it, and then
 // cannot start with the file that has such a quorum.
-func setCount(field func(*group) *int) func(*Machine, *group, []string) string {
-	return func(_ *Machine, g *group, args []string) string {
-		n, ok := number(args[0])
+func setCount(field func(*masterGroup) *int) func(*Machine, *masterGroup, []string) string {
+	return func(_ *Machine, g *masterGroup, args []string) string {
+		n, ok := parseIntArg(args[0])
 		if !ok || n <= 0 || int32(n) <= 0 {
 			return badArgument
 		}
@@ -79,11 +79,11 @@ func setCount(field func(*group) *int) func(*Machine, *group, []string) string {
 	}
 }
 
-func setScript(complaint string, field func(*group) *string) func(*Machine, *group, []string) string {
-	return func(m *Machine, g *group, args []string) string {
+func setScript(complaint string, field func(*masterGroup) *string) func(*Machine, *masterGroup, []string) string {
+	return func(m *Machine, g *masterGroup, args []string) string {
 		switch {
 		case !m.options.AllowScripts:
-			return scriptsAre
+			return scriptsDeniedText
 		case args[0] != "" && !m.cfg.executable(args[0]):
 			return complaint
 		}
@@ -93,15 +93,15 @@ func setScript(complaint string, field func(*group) *string) func(*Machine, *gro
 }
 
 // setAuth closes the connections, so that they are made again with the new credentials.
-func setAuth(field func(*group) *string) func(*Machine, *group, []string) string {
-	return func(m *Machine, g *group, args []string) string {
+func setAuth(field func(*masterGroup) *string) func(*Machine, *masterGroup, []string) string {
+	return func(m *Machine, g *masterGroup, args []string) string {
 		*field(g) = args[0]
 		m.dropConnections(g)
 		return ""
 	}
 }
 
-func setRename(_ *Machine, g *group, args []string) string {
+func setRename(_ *Machine, g *masterGroup, args []string) string {
 	if args[0] == "" || args[1] == "" {
 		return badArgument
 	}
@@ -113,8 +113,8 @@ func setRename(_ *Machine, g *group, args []string) string {
 }
 
 // cmdSet changes a master's settings one after the other. If one is wrong, those before it stay changed.
-func (m *Machine) cmdSet(a *answer, args []string) {
-	g := m.named(a, args[0])
+func (m *Machine) cmdSet(a *replyBuilder, args []string) {
+	g := m.lookupGroup(a, args[0])
 	if g == nil {
 		return
 	}
@@ -140,7 +140,7 @@ func (m *Machine) cmdSet(a *answer, args []string) {
 		if o.secret {
 			shown = "******"
 		}
-		m.event(Warning, "+set", g.instance, " %s %s", name, shown)
+		m.emitEvent(Warning, "+set", g.instance, " %s %s", name, shown)
 	}
 	if len(a.Buf) == 0 {
 		m.saveAndOK(a)

@@ -168,7 +168,7 @@ func (s *Settings) lines(w *lineWriter, name string, t *Timing, v version.Versio
 	text("auth-pass", s.AuthPass)
 	text("auth-user", s.AuthUser)
 	reboot := masterReboot
-	if v.Writes(saysPrimary) {
+	if v.Writes(primaryNamesSince) {
 		reboot = primaryReboot
 	}
 	number(reboot, toMillis(s.RebootDownAfter), 0)
@@ -183,7 +183,7 @@ const (
 // optionName returns the name under which the tables have an option of a master.
 func (c *Config) optionName(word string) string {
 	name := strings.ToLower(word)
-	if name == primaryReboot && c.Speaks.Offers(saysPrimary) {
+	if name == primaryReboot && c.Speaks.Offers(primaryNamesSince) {
 		return masterReboot
 	}
 	return name

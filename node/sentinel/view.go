@@ -105,7 +105,7 @@ type InstanceView struct {
 
 	pending, refs int
 	state         string
-	more          []Field
+	extraFields   []Field
 }
 
 // View returns what the machine knows. It is empty before the first Step or Tick.
@@ -118,28 +118,28 @@ func (m *Machine) View() View {
 	return v
 }
 
-func (m *Machine) masterView(g *group) MasterView {
-	v := MasterView{InstanceView: m.instanceView(g.instance), Current: g.current(), Settings: g.Settings,
+func (m *Machine) masterView(g *masterGroup) MasterView {
+	v := MasterView{InstanceView: m.instanceView(g.instance), Current: g.currentAddr(), Settings: g.Settings,
 		ConfigEpoch: g.configEpoch, VotedFor: g.leader, VotedEpoch: g.leaderEpoch,
-		Agree: g.agreeing(), Usable: g.usable(), Voters: g.voters(), Majority: g.majority(), Needed: g.needed(),
-		Why: m.whyNot(g)}
-	v.more = append(v.more, masterFields(g)...)
+		Agree: g.downVotes(), Usable: g.usableSentinels(), Voters: g.voters(), Majority: g.majority(), Needed: g.votesNeeded(),
+		Why: m.whyNoFailover(g)}
+	v.extraFields = append(v.extraFields, masterFields(g)...)
 	v.Failover = FailoverView{State: g.state, Epoch: g.failover.epoch, Forced: g.force, Since: g.stateSince, Start: g.start,
-		Cooldown: g.cooldown(), LastAbort: g.lastAbort.Name, AbortedAt: g.abortedAt}
+		Cooldown: g.nextAttemptAt(), LastAbort: g.lastAbort.Name, AbortedAt: g.abortedAt}
 	if g.promotedTo != nil {
 		v.Failover.Promoted = g.promotedTo.name
 	}
 	if g.inProgress {
-		t := m.count(g)
+		t := m.countVotes(g)
 		if g.leader != "" && g.leaderEpoch == m.epoch {
 			t.add(g.leader)
 		}
 		v.Failover.Votes = t.votes
 	}
-	for _, r := range m.ranked(g) {
+	for _, r := range m.rankedReplicas(g) {
 		v.Replicas = append(v.Replicas, ReplicaView{InstanceView: m.instanceView(r), MasterHost: r.masterHost,
 			MasterPort: r.masterPort, MasterLinkUp: r.masterLinkUp, MasterLinkDown: r.masterLinkDown,
-			Priority: r.priority, Offset: r.offset, Announced: r.announced, WhyNot: m.passedOver(r)})
+			Priority: r.priority, Offset: r.offset, Announced: r.announced, WhyNot: m.whyIneligible(r)})
 	}
 	for _, p := range g.peers {
 		v.Sentinels = append(v.Sentinels, PeerView{InstanceView: m.instanceView(p), LastHello: p.lastHello,
@@ -150,10 +150,10 @@ func (m *Machine) masterView(g *group) MasterView {
 
 func (m *Machine) instanceView(inst *instance) InstanceView {
 	l := inst.link
-	v := InstanceView{Role: inst.role, Name: inst.name, Host: m.host(inst.addr), Addr: inst.addr, RunID: inst.runID,
-		Flags: inst.words(), Disconnected: l.disconnected, SDown: inst.sdown, ODown: inst.odown,
+	v := InstanceView{Role: inst.role, Name: inst.name, Host: m.announcedHost(inst.addr), Addr: inst.addr, RunID: inst.runID,
+		Flags: inst.flagNames(), Disconnected: l.disconnected, SDown: inst.sdown, ODown: inst.odown,
 		SDownSince: inst.sdownSince, ODownSince: inst.odownSince, DownAfter: inst.downAfter,
-		Reported: inst.reported, RoleSince: inst.roleSince, LastPing: l.actPing, LastOK: l.lastAvail, LastPong: l.lastPong,
+		Reported: inst.reportedRole, RoleSince: inst.roleSince, LastPing: l.pingPendingSince, LastOK: l.lastValidReply, LastPong: l.lastPong,
 		InfoTime: inst.infoTime, Info: inst.info, pending: l.pending(), refs: l.refs}
 	if inst.rebooted && m.cfg.Speaks.Behaves(version.Redis72) {
 		v.Flags = append(v.Flags, "master_reboot")
@@ -163,15 +163,15 @@ func (m *Machine) instanceView(inst *instance) InstanceView {
 	}
 	switch inst.role {
 	case Replica:
-		v.more = replicaFields(inst)
+		v.extraFields = replicaFields(inst)
 	case Peer:
-		v.more = peerFields(m.now, inst)
+		v.extraFields = peerFields(m.now, inst)
 	}
 	return v
 }
 
-// words returns an instance's flags as words, in Redis's order.
-func (inst *instance) words() []string {
+// flagNames returns an instance's flags as words, in Redis's order.
+func (inst *instance) flagNames() []string {
 	var words []string
 	add := func(set bool, word string) {
 		if set {
@@ -210,13 +210,13 @@ func (v *InstanceView) Fields(now time.Time) []Field {
 	if v.state != "" {
 		f = append(f, textField("failover-state", v.state))
 	}
-	f = append(f, numberField("last-ping-sent", since(now, v.LastPing)), numberField("last-ok-ping-reply", since(now, v.LastOK)),
-		numberField("last-ping-reply", since(now, v.LastPong)))
+	f = append(f, numberField("last-ping-sent", ageMillis(now, v.LastPing)), numberField("last-ok-ping-reply", ageMillis(now, v.LastOK)),
+		numberField("last-ping-reply", ageMillis(now, v.LastPong)))
 	if v.SDown {
-		f = append(f, numberField("s-down-time", since(now, v.SDownSince)))
+		f = append(f, numberField("s-down-time", ageMillis(now, v.SDownSince)))
 	}
 	if v.ODown {
-		f = append(f, numberField("o-down-time", since(now, v.ODownSince)))
+		f = append(f, numberField("o-down-time", ageMillis(now, v.ODownSince)))
 	}
 	f = append(f, numberField("down-after-milliseconds", toMillis(v.DownAfter)))
 	if v.Role != Peer {
@@ -224,13 +224,13 @@ func (v *InstanceView) Fields(now time.Time) []Field {
 		if v.Reported == Master {
 			role = Master
 		}
-		f = append(f, numberField("info-refresh", since(now, v.InfoTime)), textField("role-reported", role.String()),
-			numberField("role-reported-time", since(now, v.RoleSince)))
+		f = append(f, numberField("info-refresh", ageMillis(now, v.InfoTime)), textField("role-reported", role.String()),
+			numberField("role-reported-time", ageMillis(now, v.RoleSince)))
 	}
-	return append(f, v.more...)
+	return append(f, v.extraFields...)
 }
 
-func masterFields(g *group) []Field {
+func masterFields(g *masterGroup) []Field {
 	f := []Field{textField("config-epoch", strconv.FormatUint(g.configEpoch, 10)), numberField("num-slaves", len(g.replicas)),
 		numberField("num-other-sentinels", len(g.peers)), numberField("quorum", g.Quorum),
 		numberField("failover-timeout", toMillis(g.FailoverTimeout)), numberField("parallel-syncs", g.ParallelSyncs)}
@@ -264,7 +264,7 @@ func peerFields(now time.Time, p *instance) []Field {
 	if voted == "" {
 		voted = "?"
 	}
-	return []Field{numberField("last-hello-message", since(now, p.lastHello)), textField("voted-leader", voted),
+	return []Field{numberField("last-hello-message", ageMillis(now, p.lastHello)), textField("voted-leader", voted),
 		textField("voted-leader-epoch", strconv.FormatUint(p.leaderEpoch, 10))}
 }
 
@@ -274,7 +274,7 @@ func (v *View) InfoSection(now time.Time) string {
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\r\n", args...) }
 	tilt, tiltFor := 0, int64(-1)
 	if v.Tilt {
-		tilt, tiltFor = 1, since(now, v.TiltSince)/1000
+		tilt, tiltFor = 1, ageMillis(now, v.TiltSince)/1000
 	}
 	line("# Sentinel")
 	line("sentinel_masters:%d", len(v.Masters))

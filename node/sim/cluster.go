@@ -13,13 +13,13 @@ import (
 // Cluster runs a cluster.Machine as its real shell does. Its replication works like Redis's, but with an offset instead of data.
 type Cluster struct {
 	*ClusterDisk
-	redis   *Redis
-	host    *Host
-	machine *cluster.Machine
-	conns   map[cluster.ConnID]*Conn
-	asked   uint64
-	replies map[uint64]string
-	paused  time.Time // clients cannot write before this time
+	redis         *Redis
+	host          *Host
+	machine       *cluster.Machine
+	conns         map[cluster.ConnID]*Conn
+	lastCommandID uint64
+	replies       map[uint64]string
+	pausedUntil   time.Time // clients cannot write before this time
 }
 
 // ClusterDisk is what a cluster node keeps when it restarts, with its settings and the functions that observe it.
@@ -66,7 +66,7 @@ func (d clusterData) Queued(cluster.ConnID) int64 { return 0 }
 func (d clusterData) MasterLink() (up bool, silent time.Duration) {
 	r := d.c.redis
 	if r.linkUp {
-		return true, r.host.world.now.Sub(r.heard)
+		return true, r.host.world.now.Sub(r.lastHeard)
 	}
 	return false, r.host.world.now.Sub(r.downSince)
 }
@@ -79,15 +79,15 @@ func (c *Cluster) Follows() (master string, up bool) { return c.redis.Follows() 
 
 // Write extends a master's replication stream by n bytes, unless its clients are paused.
 func (c *Cluster) Write(n uint64) {
-	if !c.host.world.now.Before(c.paused) {
+	if !c.host.world.now.Before(c.pausedUntil) {
 		c.redis.Write(n)
 	}
 }
 
 // Command runs a CLUSTER command and returns its reply in RESP.
 func (c *Cluster) Command(args ...string) string {
-	c.asked++
-	id := c.asked
+	c.lastCommandID++
+	id := c.lastCommandID
 	c.step(cluster.Command{ID: id, Proto: 2, Plain: true, Args: args})
 	reply := c.replies[id]
 	delete(c.replies, id)
@@ -98,17 +98,17 @@ func (c *Cluster) now() time.Time { return c.host.world.now.Add(c.Skew) }
 
 func (c *Cluster) tick() {
 	c.machine.Tick(c.now())
-	c.carryOut()
+	c.runOutputs()
 	c.host.After(cluster.TickEvery, c.tick)
 }
 
 func (c *Cluster) step(in cluster.Input) {
 	c.machine.Step(c.now(), in)
-	c.carryOut()
+	c.runOutputs()
 }
 
-// carryOut carries out the machine's outputs, unless the node crashes meanwhile.
-func (c *Cluster) carryOut() {
+// runOutputs carries out the machine's outputs, unless the node crashes meanwhile.
+func (c *Cluster) runOutputs() {
 	for _, out := range c.machine.Drain() {
 		if c.host.proc != Process(c) {
 			return
@@ -143,9 +143,9 @@ func (c *Cluster) output(out cluster.Output) {
 	case cluster.Promote:
 		c.redis.follow("")
 	case cluster.Pause:
-		c.paused = c.host.world.now.Add(time.Duration(out.Ms) * time.Millisecond)
+		c.pausedUntil = c.host.world.now.Add(time.Duration(out.Ms) * time.Millisecond)
 	case cluster.Resume:
-		c.paused = time.Time{}
+		c.pausedUntil = time.Time{}
 	case cluster.Answer:
 		c.replies[out.ID] = string(out.Reply)
 	default:

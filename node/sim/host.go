@@ -16,20 +16,20 @@ type Process interface {
 
 // Host is an address on which a process may run.
 type Host struct {
-	Name  string // in the log
-	Addr  string
-	world *World
-	make  func(*Host) Process
-	proc  Process
-	life  int // number of starts
-	stop  bool
-	inbox []func() // what waits for a paused process
-	conns []*Conn
+	Name       string // in the log
+	Addr       string
+	world      *World
+	newProcess func(*Host) Process
+	proc       Process
+	starts     int // number of starts
+	stop       bool
+	inbox      []func() // what waits for a paused process
+	conns      []*Conn
 }
 
 // Host adds a host. Each Start calls start to make a new process.
 func (w *World) Host(name, addr string, start func(*Host) Process) *Host {
-	h := &Host{Name: name, Addr: addr, world: w, make: start}
+	h := &Host{Name: name, Addr: addr, world: w, newProcess: start}
 	w.hosts[addr] = h
 	w.order = append(w.order, h)
 	return h
@@ -63,8 +63,8 @@ func (h *Host) Process() Process { return h.proc }
 // Start starts the process.
 func (h *Host) Start() {
 	if h.proc == nil {
-		h.life++
-		h.proc = h.make(h)
+		h.starts++
+		h.proc = h.newProcess(h)
 	}
 }
 
@@ -90,8 +90,8 @@ func (h *Host) Resume() {
 		return
 	}
 	h.stop = false
-	life := h.life
-	for len(h.inbox) > 0 && !h.stop && h.proc != nil && h.life == life {
+	life := h.starts
+	for len(h.inbox) > 0 && !h.stop && h.proc != nil && h.starts == life {
 		f := h.inbox[0]
 		h.inbox = h.inbox[1:]
 		f()
@@ -103,9 +103,9 @@ func (h *Host) Paused() bool { return h.stop }
 
 // After runs f after d, unless the process that runs now has ended by then.
 func (h *Host) After(d time.Duration, f func()) {
-	life := h.life
+	life := h.starts
 	h.world.After(d, func() {
-		if h.life == life {
+		if h.starts == life {
 			h.run(f)
 		}
 	})

@@ -4,23 +4,23 @@ import "time"
 
 // network holds the faults between hosts.
 type network struct {
-	cut     map[pair]bool
-	delay   map[pair]time.Duration
+	cut     map[direction]bool
+	delay   map[direction]time.Duration
 	stalled []*flow
 }
 
-// pair is a direction between two addresses.
-type pair struct{ from, to string }
+// direction is a direction between two addresses.
+type direction struct{ from, to string }
 
 func newNetwork() network {
-	return network{cut: map[pair]bool{}, delay: map[pair]time.Duration{}}
+	return network{cut: map[direction]bool{}, delay: map[direction]time.Duration{}}
 }
 
 // The range of the usual latency, and the longest time until a packet is sent again after Heal.
 const (
-	minLatency = 200 * time.Microsecond
-	maxLatency = 800 * time.Microsecond
-	resendTime = 200 * time.Millisecond
+	minLatency      = 200 * time.Microsecond
+	maxLatency      = 800 * time.Microsecond
+	retransmitDelay = 200 * time.Millisecond
 )
 
 // Cut lets nothing through between two addresses. What is sent waits, as with TCP.
@@ -30,7 +30,7 @@ func (w *World) Cut(a, b string) {
 }
 
 // CutOneWay lets nothing through from one address to another.
-func (w *World) CutOneWay(from, to string) { w.net.cut[pair{from, to}] = true }
+func (w *World) CutOneWay(from, to string) { w.net.cut[direction{from, to}] = true }
 
 // Isolate cuts a host off from all others.
 func (w *World) Isolate(addr string) {
@@ -42,7 +42,7 @@ func (w *World) Isolate(addr string) {
 }
 
 // Delay makes every message from one address to another take longer.
-func (w *World) Delay(from, to string, d time.Duration) { w.net.delay[pair{from, to}] = d }
+func (w *World) Delay(from, to string, d time.Duration) { w.net.delay[direction{from, to}] = d }
 
 // Heal removes all cuts and delays. What had to wait is sent again soon.
 func (w *World) Heal() {
@@ -51,7 +51,7 @@ func (w *World) Heal() {
 	stalled := w.net.stalled
 	w.net.stalled = nil
 	for _, f := range stalled {
-		w.After(time.Duration(w.rand.Int64N(int64(resendTime))), func() { f.pump(w) })
+		w.After(time.Duration(w.rand.Int64N(int64(retransmitDelay))), func() { f.deliverDue(w) })
 	}
 }
 
@@ -69,7 +69,7 @@ type packet struct {
 
 // transmit sends a packet, and calls arrive when it gets there.
 func (w *World) transmit(f *flow, arrive func()) {
-	latency := minLatency + time.Duration(w.rand.Int64N(int64(maxLatency-minLatency))) + w.net.delay[pair{f.from, f.to}]
+	latency := minLatency + time.Duration(w.rand.Int64N(int64(maxLatency-minLatency))) + w.net.delay[direction{f.from, f.to}]
 	at := w.now.Add(latency)
 	if at.Before(f.last) {
 		at = f.last
@@ -77,19 +77,19 @@ func (w *World) transmit(f *flow, arrive func()) {
 	f.last = at
 	f.queue = append(f.queue, packet{at, arrive})
 	if len(f.queue) == 1 {
-		w.at(at, func() { f.pump(w) })
+		w.schedule(at, func() { f.deliverDue(w) })
 	}
 }
 
-// pump delivers the packets that are due, unless their way is cut.
-func (f *flow) pump(w *World) {
+// deliverDue delivers the packets that are due, unless their way is cut.
+func (f *flow) deliverDue(w *World) {
 	for len(f.queue) > 0 {
 		p := f.queue[0]
 		if p.at.After(w.now) {
-			w.at(p.at, func() { f.pump(w) })
+			w.schedule(p.at, func() { f.deliverDue(w) })
 			return
 		}
-		if w.net.cut[pair{f.from, f.to}] {
+		if w.net.cut[direction{f.from, f.to}] {
 			w.net.stalled = append(w.net.stalled, f)
 			return
 		}
@@ -116,19 +116,19 @@ func (h *Host) Dial(addr string) *Conn {
 	c := &Conn{host: h, remote: addr, open: true, out: &flow{from: h.Addr, to: addr}}
 	p := &Conn{host: w.hosts[addr], remote: h.Addr, peer: c, out: &flow{from: addr, to: h.Addr}}
 	c.peer = p
-	h.keep(c)
+	h.trackConn(c)
 	w.transmit(c.out, func() {
 		t := p.host
 		if t == nil || t.proc == nil {
-			w.transmit(p.out, func() { c.lost("Connection refused") })
+			w.transmit(p.out, func() { c.notifyClosed("Connection refused") })
 			return
 		}
 		p.open, p.up = true, true
-		t.keep(p)
+		t.trackConn(p)
 		t.run(func() { t.proc.Accept(p) })
 		w.transmit(p.out, func() {
 			c.up = true
-			c.tell(func() { h.proc.Connected(c) })
+			c.runIfOpen(func() { h.proc.Connected(c) })
 		})
 	})
 	return c
@@ -148,10 +148,10 @@ func (c *Conn) Send(msg any) {
 	p, w := c.peer, c.host.world
 	w.transmit(c.out, func() {
 		if !p.open { // the other side has closed: it answers with a reset
-			w.transmit(p.out, func() { c.lost("Connection reset by peer") })
+			w.transmit(p.out, func() { c.notifyClosed("Connection reset by peer") })
 			return
 		}
-		p.tell(func() { p.host.proc.Receive(p, msg) })
+		p.runIfOpen(func() { p.host.proc.Receive(p, msg) })
 	})
 }
 
@@ -162,15 +162,15 @@ func (c *Conn) Close() {
 	}
 	c.open = false
 	p := c.peer
-	c.host.world.transmit(c.out, func() { p.lost("Server closed the connection") })
+	c.host.world.transmit(c.out, func() { p.notifyClosed("Server closed the connection") })
 }
 
-// lost tells the process that a connection is gone.
-func (c *Conn) lost(why string) {
+// notifyClosed tells the process that a connection is gone.
+func (c *Conn) notifyClosed(why string) {
 	if !c.open {
 		return
 	}
-	c.tell(func() {
+	c.runIfOpen(func() {
 		if c.open {
 			c.open = false
 			c.host.proc.Closed(c, why)
@@ -178,8 +178,8 @@ func (c *Conn) lost(why string) {
 	})
 }
 
-// tell runs f in the process, unless the connection is closed by then.
-func (c *Conn) tell(f func()) {
+// runIfOpen runs f in the process, unless the connection is closed by then.
+func (c *Conn) runIfOpen(f func()) {
 	c.host.run(func() {
 		if c.open {
 			f()
@@ -187,8 +187,8 @@ func (c *Conn) tell(f func()) {
 	})
 }
 
-// keep remembers a connection, so that Crash can close it, and forgets closed ones.
-func (h *Host) keep(c *Conn) {
+// trackConn remembers a connection, so that Crash can close it, and forgets closed ones.
+func (h *Host) trackConn(c *Conn) {
 	open := h.conns[:0]
 	for _, o := range h.conns {
 		if o.open {

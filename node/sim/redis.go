@@ -14,15 +14,15 @@ import (
 // data.
 type Redis struct {
 	*RedisDisk
-	host    *Host
-	runID   string
-	loading time.Time // it is loading its data until this time
+	host         *Host
+	runID        string
+	loadingUntil time.Time // it is loading its data until this time
 
 	master    string // address of its master, "" for none
 	link      *Conn  // to the master
 	linkUp    bool
 	downSince time.Time
-	heard     time.Time // when it last heard from the master
+	lastHeard time.Time // when it last heard from the master
 
 	replicas []*Conn
 	clients  []*Conn
@@ -50,10 +50,10 @@ func NewRedis(w *World, name, addr string, d *RedisDisk) *Host {
 func newRedis(h *Host, d *RedisDisk) *Redis {
 	w := h.world
 	r := &Redis{RedisDisk: d, host: h, runID: d.RunID, master: d.Master, downSince: w.Now()}
-	if r.runID == "" || h.life > 1 {
+	if r.runID == "" || h.starts > 1 {
 		r.runID = fmt.Sprintf("%016x%016x%08x", w.rand.Uint64(), w.rand.Uint64(), w.rand.Uint32())
 	}
-	r.loading = w.Now().Add(d.LoadTime)
+	r.loadingUntil = w.Now().Add(d.LoadTime)
 	d.LoadTime = 0
 	h.After(0, r.cron)
 	return r
@@ -69,16 +69,16 @@ func (r *Redis) Follows() (master string, up bool) { return r.master, r.linkUp }
 func (r *Redis) Write(n uint64) {
 	if r.IsMaster() {
 		r.Offset += n
-		r.feed(streamed{n, ""})
+		r.feed(streamChunk{n, ""})
 	}
 }
 
 // The messages of replication.
 type (
-	wantSync struct{} // a replica requests the data
-	noSync   struct{} // the master can't serve it now: it is loading, or has lost its own master
-	synced   struct{ offset uint64 }
-	streamed struct { // the stream continues
+	syncRequest struct{} // a replica requests the data
+	syncRefused struct{} // the master can't serve it now: it is loading, or has lost its own master
+	syncDone    struct{ offset uint64 }
+	streamChunk struct { // the stream continues
 		bytes   uint64
 		message string // a published message, "" for none
 	}
@@ -90,17 +90,17 @@ const replTimeout = 60 * time.Second
 func (r *Redis) cron() {
 	now := r.host.world.now
 	switch {
-	case r.loading.After(now):
+	case r.loadingUntil.After(now):
 	case r.master == "":
-		r.feed(streamed{})
+		r.feed(streamChunk{})
 	case r.link == nil:
-		r.link, r.heard = r.host.Dial(r.master), now
-		r.link.Send(wantSync{})
-	case now.Sub(r.heard) > replTimeout:
+		r.link, r.lastHeard = r.host.Dial(r.master), now
+		r.link.Send(syncRequest{})
+	case now.Sub(r.lastHeard) > replTimeout:
 		r.link.Close()
 		r.lostMaster()
 	default:
-		r.feed(streamed{})
+		r.feed(streamChunk{})
 	}
 	r.host.After(time.Second, r.cron)
 }
@@ -112,7 +112,7 @@ func (r *Redis) lostMaster() {
 	r.link, r.linkUp = nil, false
 }
 
-func (r *Redis) feed(s streamed) {
+func (r *Redis) feed(s streamChunk) {
 	for _, c := range r.replicas {
 		c.Send(s)
 	}
@@ -134,10 +134,10 @@ func (r *Redis) follow(master string) {
 		r.replicas = nil
 	}
 	r.master = master
-	r.host.Logf("follows %s", orNobody(master))
+	r.host.Logf("follows %s", addrOrNone(master))
 }
 
-func orNobody(addr string) string {
+func addrOrNone(addr string) string {
 	if addr == "" {
 		return "nobody"
 	}
@@ -182,15 +182,15 @@ func (r *Redis) Receive(c *Conn, msg any) {
 		for _, v := range r.command(c, msg) {
 			c.Send(v)
 		}
-	case wantSync:
+	case syncRequest:
 		r.serveSync(c)
-	case noSync:
+	case syncRefused:
 		r.link.Close()
 		r.lostMaster()
-	case synced:
-		r.heard, r.linkUp, r.Offset = r.host.world.now, true, msg.offset
-	case streamed:
-		r.heard = r.host.world.now
+	case syncDone:
+		r.lastHeard, r.linkUp, r.Offset = r.host.world.now, true, msg.offset
+	case streamChunk:
+		r.lastHeard = r.host.world.now
 		r.Offset += msg.bytes
 		if msg.message != "" {
 			r.deliver(msg.message)
@@ -202,15 +202,15 @@ func (r *Redis) Receive(c *Conn, msg any) {
 }
 
 func (r *Redis) serveSync(c *Conn) {
-	if r.loading.After(r.host.world.now) || r.master != "" && !r.linkUp {
-		c.Send(noSync{})
+	if r.loadingUntil.After(r.host.world.now) || r.master != "" && !r.linkUp {
+		c.Send(syncRefused{})
 		return
 	}
 	r.clients = slices.DeleteFunc(r.clients, func(o *Conn) bool { return o == c })
 	r.host.After(r.SyncTime, func() {
 		if c.open && (r.master == "" || r.linkUp) {
 			r.replicas = append(r.replicas, c)
-			c.Send(synced{r.Offset})
+			c.Send(syncDone{r.Offset})
 		}
 	})
 }
@@ -221,11 +221,11 @@ func (r *Redis) deliver(message string) {
 	}
 }
 
-func bulk(s string) resp.Value      { return resp.Value{Kind: resp.BulkString, Text: s} }
-func status(s string) resp.Value    { return resp.Value{Kind: resp.SimpleString, Text: s} }
-func errorOf(s string) resp.Value   { return resp.Value{Kind: resp.SimpleError, Text: s} }
-func integer(n int64) resp.Value    { return resp.Value{Kind: resp.Integer, Int: n} }
-func one(v resp.Value) []resp.Value { return []resp.Value{v} }
+func bulk(s string) resp.Value              { return resp.Value{Kind: resp.BulkString, Text: s} }
+func status(s string) resp.Value            { return resp.Value{Kind: resp.SimpleString, Text: s} }
+func errorOf(s string) resp.Value           { return resp.Value{Kind: resp.SimpleError, Text: s} }
+func integer(n int64) resp.Value            { return resp.Value{Kind: resp.Integer, Int: n} }
+func singleReply(v resp.Value) []resp.Value { return []resp.Value{v} }
 
 // command runs a command and returns its replies.
 func (r *Redis) command(c *Conn, args []string) []resp.Value {
@@ -234,46 +234,46 @@ func (r *Redis) command(c *Conn, args []string) []resp.Value {
 	switch {
 	case name == "AUTH":
 		if args[len(args)-1] != r.Password {
-			return one(errorOf("WRONGPASS invalid username-password pair or user is disabled."))
+			return singleReply(errorOf("WRONGPASS invalid username-password pair or user is disabled."))
 		}
 		s.authed = true
-		return one(status("OK"))
+		return singleReply(status("OK"))
 	case !s.authed:
-		return one(errorOf("NOAUTH Authentication required."))
+		return singleReply(errorOf("NOAUTH Authentication required."))
 	case name == "MULTI":
 		s.queue, s.multi = true, nil
-		return one(status("OK"))
+		return singleReply(status("OK"))
 	case name == "EXEC":
 		s.queue = false
 		for _, queued := range s.multi {
 			r.execute(c, queued)
 		}
-		return one(resp.Value{Kind: resp.Array})
+		return singleReply(resp.Value{Kind: resp.Array})
 	case s.queue:
 		s.multi = append(s.multi, args)
-		return one(status("QUEUED"))
+		return singleReply(status("QUEUED"))
 	}
 	return r.execute(c, args)
 }
 
 func (r *Redis) execute(c *Conn, args []string) []resp.Value {
-	loading := r.loading.After(r.host.world.now)
+	loading := r.loadingUntil.After(r.host.world.now)
 	switch name := strings.ToUpper(args[0]); {
 	case name == "INFO":
-		return one(bulk(r.info()))
+		return singleReply(bulk(r.info()))
 	case name == "CLIENT" && args[1] == "KILL":
 		r.kill(c, args[3])
 	case name == "SUBSCRIBE":
 		r.subs = append(r.subs, c)
-		return one(resp.Value{Kind: resp.Array, Items: []resp.Value{bulk("subscribe"), bulk(args[1]), integer(1)}})
+		return singleReply(resp.Value{Kind: resp.Array, Items: []resp.Value{bulk("subscribe"), bulk(args[1]), integer(1)}})
 	case name == "PUBLISH":
 		r.deliver(args[2])
-		r.feed(streamed{0, args[2]})
-		return one(integer(int64(len(r.subs))))
+		r.feed(streamChunk{0, args[2]})
+		return singleReply(integer(int64(len(r.subs))))
 	case loading:
-		return one(errorOf("LOADING Redis is loading the dataset in memory"))
+		return singleReply(errorOf("LOADING Redis is loading the dataset in memory"))
 	case name == "PING":
-		return one(status("PONG"))
+		return singleReply(status("PONG"))
 	case name == "SLAVEOF" || name == "REPLICAOF":
 		master := args[1] + ":" + args[2]
 		if strings.EqualFold(args[1], "NO") {
@@ -283,7 +283,7 @@ func (r *Redis) execute(c *Conn, args []string) []resp.Value {
 	case name == "CONFIG":
 		r.Master = r.master
 	}
-	return one(status("OK"))
+	return singleReply(status("OK"))
 }
 
 // kill closes the clients of a type, except the one that asks for it.

@@ -48,7 +48,7 @@ func (s *Script) playBlock(block string) string {
 		if w := s.World(); w != nil {
 			from = len(w.log)
 		}
-		only, words := takeOnly(words)
+		only, words := cutOnlyFilter(words)
 		if text := s.run(words[0], words[1:]); text != "" {
 			out.WriteString(text + "\n")
 		}
@@ -64,7 +64,7 @@ func (s *Script) playBlock(block string) string {
 	return strings.TrimRight(out.String(), "\n")
 }
 
-func takeOnly(words []string) (only, rest []string) {
+func cutOnlyFilter(words []string) (only, rest []string) {
 	for i, w := range words {
 		if list, ok := strings.CutPrefix(w, "only="); ok {
 			return strings.Split(list, ","), slices.Delete(slices.Clone(words), i, i+1)

@@ -14,12 +14,12 @@ import (
 // Sentinel runs a sentinel.Machine as its real shell does.
 type Sentinel struct {
 	*SentinelDisk
-	host    *Host
-	machine *sentinel.Machine
-	conns   map[sentinel.ConnID]*Conn
-	askers  map[uint64]*Conn
-	asked   uint64
-	replies map[uint64]string
+	host          *Host
+	machine       *sentinel.Machine
+	conns         map[sentinel.ConnID]*Conn
+	requesters    map[uint64]*Conn
+	lastCommandID uint64
+	replies       map[uint64]string
 }
 
 // SentinelDisk is a sentinel's configuration file, with its settings and the functions that observe it.
@@ -34,7 +34,7 @@ type SentinelDisk struct {
 func NewSentinel(w *World, name, addr string, d *SentinelDisk) *Host {
 	d.Config.Port = int(netip.MustParseAddrPort(addr).Port())
 	return w.Host(name, addr, func(h *Host) Process {
-		s := &Sentinel{SentinelDisk: d, host: h, conns: map[sentinel.ConnID]*Conn{}, askers: map[uint64]*Conn{}, replies: map[uint64]string{}}
+		s := &Sentinel{SentinelDisk: d, host: h, conns: map[sentinel.ConnID]*Conn{}, requesters: map[uint64]*Conn{}, replies: map[uint64]string{}}
 		state, err := sentinel.Load(directives(d.Lines), d.Config)
 		if err != nil {
 			panic(err) // the file was written by the machine itself, or by the test
@@ -62,8 +62,8 @@ func (s *Sentinel) Machine() *sentinel.Machine { return s.machine }
 
 // Command runs a SENTINEL command and returns its reply in RESP.
 func (s *Sentinel) Command(args ...string) string {
-	s.asked++
-	id := s.asked
+	s.lastCommandID++
+	id := s.lastCommandID
 	s.step(sentinel.Command{ID: id, Proto: 2, Args: args})
 	reply := s.replies[id]
 	delete(s.replies, id)
@@ -72,17 +72,17 @@ func (s *Sentinel) Command(args ...string) string {
 
 func (s *Sentinel) tick() {
 	s.machine.Tick(s.host.world.now)
-	s.carryOut()
+	s.runOutputs()
 	s.host.After(s.machine.TickEvery(), s.tick)
 }
 
 func (s *Sentinel) step(in sentinel.Input) {
 	s.machine.Step(s.host.world.now, in)
-	s.carryOut()
+	s.runOutputs()
 }
 
-// carryOut carries out the machine's outputs, unless the sentinel crashes meanwhile.
-func (s *Sentinel) carryOut() {
+// runOutputs carries out the machine's outputs, unless the sentinel crashes meanwhile.
+func (s *Sentinel) runOutputs() {
 	for _, out := range s.machine.Drain() {
 		if s.host.proc != Process(s) {
 			return
@@ -137,8 +137,8 @@ func (s *Sentinel) save(out sentinel.Save) {
 }
 
 func (s *Sentinel) answer(out sentinel.Answer) {
-	c := s.askers[out.ID]
-	delete(s.askers, out.ID)
+	c := s.requesters[out.ID]
+	delete(s.requesters, out.ID)
 	if c == nil {
 		s.replies[out.ID] = string(out.Reply)
 		return
@@ -181,9 +181,9 @@ func (s *Sentinel) Receive(c *Conn, msg any) {
 		s.step(sentinel.Hello{Payload: args[2]})
 		c.Send(integer(1))
 	case "SENTINEL":
-		s.asked++
-		s.askers[s.asked] = c
-		s.step(sentinel.Command{ID: s.asked, Proto: 2, Args: args[1:]})
+		s.lastCommandID++
+		s.requesters[s.lastCommandID] = c
+		s.step(sentinel.Command{ID: s.lastCommandID, Proto: 2, Args: args[1:]})
 	default:
 		c.Send(status("OK"))
 	}

@@ -10,16 +10,16 @@ import (
 
 // World is a clock, a network and the processes on it. Only one goroutine may use it.
 type World struct {
-	rand  *rand.Rand
-	start time.Time
-	now   time.Time
-	queue events
-	seq   uint64
-	hosts map[string]*Host
-	order []*Host
-	net   network
-	log   []Entry
-	watch []func(Entry)
+	rand     *rand.Rand
+	start    time.Time
+	now      time.Time
+	queue    eventQueue
+	seq      uint64
+	hosts    map[string]*Host
+	order    []*Host
+	net      network
+	log      []Entry
+	watchers []func(Entry)
 }
 
 // Entry is a line of the log.
@@ -51,13 +51,13 @@ func (w *World) Rand() *rand.Rand { return w.rand }
 func (w *World) Logf(who, format string, args ...any) {
 	e := Entry{At: w.Elapsed(), Who: who, Text: fmt.Sprintf(format, args...)}
 	w.log = append(w.log, e)
-	for _, f := range w.watch {
+	for _, f := range w.watchers {
 		f(e)
 	}
 }
 
 // Watch calls f for every line that is logged from now on.
-func (w *World) Watch(f func(Entry)) { w.watch = append(w.watch, f) }
+func (w *World) Watch(f func(Entry)) { w.watchers = append(w.watchers, f) }
 
 // Entries returns the log so far.
 func (w *World) Entries() []Entry { return w.log }
@@ -78,15 +78,15 @@ type event struct {
 	do  func()
 }
 
-type events []*event
+type eventQueue []*event
 
-func (q events) Len() int      { return len(q) }
-func (q events) Swap(i, j int) { q[i], q[j] = q[j], q[i] }
-func (q *events) Push(x any)   { *q = append(*q, x.(*event)) }
-func (q events) Less(i, j int) bool {
+func (q eventQueue) Len() int      { return len(q) }
+func (q eventQueue) Swap(i, j int) { q[i], q[j] = q[j], q[i] }
+func (q *eventQueue) Push(x any)   { *q = append(*q, x.(*event)) }
+func (q eventQueue) Less(i, j int) bool {
 	return q[i].at.Before(q[j].at) || q[i].at.Equal(q[j].at) && q[i].seq < q[j].seq
 }
-func (q *events) Pop() any {
+func (q *eventQueue) Pop() any {
 	old := *q
 	last := old[len(old)-1]
 	old[len(old)-1] = nil
@@ -95,9 +95,9 @@ func (q *events) Pop() any {
 }
 
 // After runs f after d.
-func (w *World) After(d time.Duration, f func()) { w.at(w.now.Add(d), f) }
+func (w *World) After(d time.Duration, f func()) { w.schedule(w.now.Add(d), f) }
 
-func (w *World) at(t time.Time, f func()) {
+func (w *World) schedule(t time.Time, f func()) {
 	w.seq++
 	heap.Push(&w.queue, &event{t, w.seq, f})
 }

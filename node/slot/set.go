@@ -17,7 +17,7 @@ func (s *Set) Has(slot int) bool { return s[slot/8]&(1<<(slot%8)) != 0 }
 func (s *Set) Add(first, last int) {
 	for i := first; i <= last; i++ {
 		if i%8 == 0 && i+7 <= last {
-			s[i/8] = all
+			s[i/8] = fullByte
 			i += 7
 			continue
 		}
@@ -25,8 +25,8 @@ func (s *Set) Add(first, last int) {
 	}
 }
 
-// all is a byte with eight slots that are in the set.
-const all = 0xff
+// fullByte is a byte with eight slots that are in the set.
+const fullByte = 0xff
 
 // Remove removes a slot.
 func (s *Set) Remove(slot int) { s[slot/8] &^= 1 << (slot % 8) }

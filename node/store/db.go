@@ -9,15 +9,15 @@ import (
 // Use Get to read a value, Edit to change it in place and Put to replace it. These three keep expiry, the LRU/LFU bits, memory figures and
 // a running snapshot right.
 type DB struct {
-	ID      int
-	AvgTTL  int64 // milliseconds, estimated by the active expiry
-	ks      *Keyspace
-	keys    *keyTable
-	bySlot  bool // keys has a table for each slot
-	expires *Dict[int64]
-	hashes  *schedule // those whose fields expire; may be nil
-	used    int64     // bytes
-	cursor  uint64    // where the active expiry continues
+	ID           int
+	AvgTTL       int64 // milliseconds, estimated by the active expiry
+	ks           *Keyspace
+	keys         *keyTable
+	bySlot       bool // keys has a table for each slot
+	expires      *Dict[int64]
+	hashExpiries *expirySchedule // those whose fields expire; may be nil
+	used         int64           // bytes
+	cursor       uint64          // where the active expiry continues
 }
 
 func (db *DB) table() *keyTable {
@@ -27,7 +27,7 @@ func (db *DB) table() *keyTable {
 	return db.keys
 }
 
-func (db *DB) exp() *Dict[int64] {
+func (db *DB) expiryTable() *Dict[int64] {
 	if db.expires == nil {
 		db.expires = new(Dict[int64])
 	}
@@ -38,12 +38,12 @@ func (db *DB) exp() *Dict[int64] {
 func (db *DB) Len() int { return db.table().Len() }
 
 // Expires returns the number of keys with an expiry.
-func (db *DB) Expires() int { return db.exp().Len() }
+func (db *DB) Expires() int { return db.expiryTable().Len() }
 
 // Expect makes room for so many keys and expiry times in an empty database. Fit later frees what was not needed.
 func (db *DB) Expect(keys, expires int) {
 	db.table().Expect(keys)
-	db.exp().Expect(expires)
+	db.expiryTable().Expect(expires)
 }
 
 // Prefetch makes it faster to store the first PrefetchKeys of these keys: see Dict.Prefetch.
@@ -54,7 +54,7 @@ func (db *DB) PrefetchArgs(keys [][]byte) {
 	var names [PrefetchKeys]string
 	keys = keys[:min(len(keys), PrefetchKeys)]
 	for i, key := range keys {
-		names[i] = text(key)
+		names[i] = unsafeString(key)
 	}
 	db.Prefetch(names[:len(keys)])
 }
@@ -62,14 +62,14 @@ func (db *DB) PrefetchArgs(keys [][]byte) {
 // Fit must be called when the keys announced with Expect have been stored. It frees the space that was not needed.
 func (db *DB) Fit() {
 	db.table().Fit()
-	db.exp().Fit()
+	db.expiryTable().Fit()
 }
 
 // Get looks up a key for reading and returns nil if it is absent or expired. It counts a hit or a miss, and marks the object as used.
 func (db *DB) Get(key []byte) *Object {
-	n := db.alive(key)
+	n := db.liveEntry(key)
 	if n == nil {
-		db.missed(key)
+		db.recordMiss(key)
 		return nil
 	}
 	db.ks.Stats.Hits++
@@ -79,16 +79,16 @@ func (db *DB) Get(key []byte) *Object {
 
 // Look is Get without marking the object as used, for EXISTS, TYPE, TTL and the like.
 func (db *DB) Look(key []byte) *Object {
-	n := db.alive(key)
+	n := db.liveEntry(key)
 	if n == nil {
-		db.missed(key)
+		db.recordMiss(key)
 		return nil
 	}
 	db.ks.Stats.Hits++
 	return &n.Val
 }
 
-func (db *DB) missed(key []byte) {
+func (db *DB) recordMiss(key []byte) {
 	db.ks.Stats.Misses++
 	if h := db.ks.Hooks.Missed; h != nil {
 		h(db, key)
@@ -97,7 +97,7 @@ func (db *DB) missed(key []byte) {
 
 // Peek is Get without counting and marking, for OBJECT, SCAN, look-ups before a write and the like.
 func (db *DB) Peek(key []byte) *Object {
-	n := db.alive(key)
+	n := db.liveEntry(key)
 	if n == nil {
 		return nil
 	}
@@ -105,28 +105,28 @@ func (db *DB) Peek(key []byte) *Object {
 }
 
 // Exists reports whether the key exists, without counting and marking.
-func (db *DB) Exists(key []byte) bool { return db.alive(key) != nil }
+func (db *DB) Exists(key []byte) bool { return db.liveEntry(key) != nil }
 
 // Edit looks up a key in order to change its value in place. A running snapshot first gets the value as it is. Edit returns nil if the key
 // is absent or expired.
 func (db *DB) Edit(key []byte) *Object {
-	n := db.alive(key)
+	n := db.liveEntry(key)
 	if n == nil {
 		return nil
 	}
 	db.ks.beforeWrite(db, n)
 	db.ks.touch(&n.Val)
-	db.ks.noteEdit(db, &n.Val)
+	db.ks.recordEdit(db, &n.Val)
 	return &n.Val
 }
 
-// alive returns the entry of a key. What it does with an expired key depends on the expiry mode.
-func (db *DB) alive(key []byte) *Entry[Object] {
+// liveEntry returns the entry of a key. What it does with an expired key depends on the expiry mode.
+func (db *DB) liveEntry(key []byte) *Entry[Object] {
 	n := db.table().Find(key)
 	if n == nil {
 		return nil
 	}
-	if db.exp().Len() != 0 && db.ks.Expiry != ExpiryIgnore && db.due(key) {
+	if db.expiryTable().Len() != 0 && db.ks.Expiry != ExpiryIgnore && db.isExpired(key) {
 		if db.ks.Expiry == ExpiryDelete {
 			db.expire(n.key)
 		}
@@ -135,8 +135,8 @@ func (db *DB) alive(key []byte) *Entry[Object] {
 	return n
 }
 
-func (db *DB) due(key []byte) bool {
-	e := db.exp().Find(key)
+func (db *DB) isExpired(key []byte) bool {
+	e := db.expiryTable().Find(key)
 	return e != nil && db.ks.Now > e.Val
 }
 
@@ -156,8 +156,8 @@ func (db *DB) Put(key []byte, o Object) *Object { return db.put(key, o, false) }
 func (db *DB) PutKeepTTL(key []byte, o Object) *Object { return db.put(key, o, true) }
 
 func (db *DB) put(key []byte, o Object, keepTTL bool) *Object {
-	hash := hashString(text(key))
-	if n := db.toReplace(text(key), hash, keepTTL); n != nil {
+	hash := hashString(unsafeString(key))
+	if n := db.entryToReplace(unsafeString(key), hash, keepTTL); n != nil {
 		return db.replace(n, o)
 	}
 	return db.create(string(key), hash, o)
@@ -166,20 +166,20 @@ func (db *DB) put(key []byte, o Object, keepTTL bool) *Object {
 // Load is PutKeepTTL for a key whose string is kept without a copy. It reports whether the key is new.
 func (db *DB) Load(key string, o Object) (stored *Object, added bool) {
 	hash := hashString(key)
-	if n := db.toReplace(key, hash, true); n != nil {
+	if n := db.entryToReplace(key, hash, true); n != nil {
 		return db.replace(n, o), false
 	}
 	return db.create(key, hash, o), true
 }
 
-// toReplace returns the entry of a key that is about to be stored, nil if the key is new, and handles its expiry. It deletes an expired key
+// entryToReplace returns the entry of a key that is about to be stored, nil if the key is new, and handles its expiry. It deletes an expired key
 // first, so that the deletion is reported and the new value does not inherit the expiry.
-func (db *DB) toReplace(key string, hash uint64, keepTTL bool) *Entry[Object] {
+func (db *DB) entryToReplace(key string, hash uint64, keepTTL bool) *Entry[Object] {
 	n := db.table().find(key, hash)
-	if n == nil || db.exp().Len() == 0 {
+	if n == nil || db.expiryTable().Len() == 0 {
 		return n
 	}
-	if db.ks.Expiry != ExpiryIgnore && db.due(view(key)) {
+	if db.ks.Expiry != ExpiryIgnore && db.isExpired(unsafeBytes(key)) {
 		if db.ks.Expiry == ExpiryDelete {
 			db.expire(n.key)
 			return nil
@@ -188,7 +188,7 @@ func (db *DB) toReplace(key string, hash uint64, keepTTL bool) *Entry[Object] {
 	}
 	if !keepTTL {
 		db.ks.beforeWrite(db, n) // while the expiry is still known
-		db.dropExpiry(view(key))
+		db.dropExpiry(unsafeBytes(key))
 	}
 	return n
 }
@@ -198,7 +198,7 @@ func (db *DB) create(key string, hash uint64, o Object) *Object {
 	n := db.table().add(key, hash)
 	db.used += int64(keySize(key))
 	if o.lru == 0 { // otherwise it was moved from another key
-		o.lru = db.ks.freshLRU()
+		o.lru = db.ks.initialLRU()
 	}
 	if h := db.ks.Hooks.New; h != nil {
 		h(db, n.key)
@@ -216,8 +216,8 @@ func (db *DB) Grown(key string, kind Kind) {
 	}
 }
 
-// gone must be called when a value is about to leave its key.
-func (db *DB) gone(n *Entry[Object]) {
+// releaseValue must be called when a value is about to leave its key.
+func (db *DB) releaseValue(n *Entry[Object]) {
 	switch h := db.ks.Hooks.Gone; {
 	case n.Val.kind == KindHash:
 		db.unschedule(n.key)
@@ -229,16 +229,16 @@ func (db *DB) gone(n *Entry[Object]) {
 // replace stores o in place of the value at a key.
 func (db *DB) replace(n *Entry[Object], o Object) *Object {
 	db.ks.beforeWrite(db, n)
-	db.gone(n)
-	db.ks.forget(&n.Val)
+	db.releaseValue(n)
+	db.ks.finishEdits(&n.Val)
 	db.used -= int64(n.Val.Size())
-	db.ks.leave(&n.Val)
+	db.ks.recycleString(&n.Val)
 	o.lru = n.Val.lru
 	if db.ks.Policy.LFU || db.ks.NoTouch {
 		db.ks.touch(&n.Val)
 		o.lru = n.Val.lru
 	} else {
-		o.lru = db.ks.freshLRU()
+		o.lru = db.ks.initialLRU()
 	}
 	return db.assign(n, o)
 }
@@ -246,10 +246,10 @@ func (db *DB) replace(n *Entry[Object], o Object) *Object {
 func (db *DB) assign(n *Entry[Object], o Object) *Object {
 	o.epoch = db.ks.epoch
 	if o.kind == KindList {
-		db.ks.squeeze(&o)
+		db.ks.compressList(&o)
 	}
 	n.Val = o
-	if o.kind == KindHash && o.obj.(*Hash).times != nil {
+	if o.kind == KindHash && o.obj.(*Hash).expiries != nil {
 		db.schedule(n)
 	}
 	db.used += int64(o.Size())
@@ -263,24 +263,24 @@ func (db *DB) Delete(key []byte) bool {
 		return false
 	}
 	db.ks.beforeWrite(db, n)
-	db.gone(n)
-	db.ks.forget(&n.Val)
+	db.releaseValue(n)
+	db.ks.finishEdits(&n.Val)
 	db.dropExpiry(key)
 	db.table().Delete(key)
 	db.used -= int64(keySize(n.key) + n.Val.Size())
-	db.ks.leave(&n.Val)
+	db.ks.recycleString(&n.Val)
 	return true
 }
 
 // Take removes a key and returns its object unchanged, for RENAME and MOVE. expireAt is 0 if the key has no expiry.
 func (db *DB) Take(key []byte) (o Object, expireAt int64, ok bool) {
-	n := db.alive(key)
+	n := db.liveEntry(key)
 	if n == nil {
 		return Object{}, 0, false
 	}
 	expireAt, _ = db.ExpireAt(key)
 	o = n.Val
-	n.Val.marks &^= own
+	n.Val.flags &^= exclusive
 	db.Delete(key)
 	return o, expireAt, true
 }
@@ -295,7 +295,7 @@ func (db *DB) SetExpire(key []byte, at int64) {
 		return
 	}
 	db.ks.beforeWrite(db, n)
-	e, added := db.exp().Insert(n.key)
+	e, added := db.expiryTable().Insert(n.key)
 	if added {
 		db.used += expiryOverhead
 	}
@@ -313,7 +313,7 @@ func (db *DB) Persist(key []byte) bool {
 }
 
 func (db *DB) dropExpiry(key []byte) bool {
-	if db.exp().Len() == 0 || db.exp().Delete(key) == nil {
+	if db.expiryTable().Len() == 0 || db.expiryTable().Delete(key) == nil {
 		return false
 	}
 	db.used -= expiryOverhead
@@ -322,10 +322,10 @@ func (db *DB) dropExpiry(key []byte) bool {
 
 // ExpireAt returns the time at which a key expires, in milliseconds of Unix time.
 func (db *DB) ExpireAt(key []byte) (int64, bool) {
-	if db.exp().Len() == 0 {
+	if db.expiryTable().Len() == 0 {
 		return 0, false
 	}
-	e := db.exp().Find(key)
+	e := db.expiryTable().Find(key)
 	if e == nil {
 		return 0, false
 	}
@@ -372,10 +372,10 @@ func (db *DB) Each(fn func(key string, o *Object) bool) {
 
 // Expired reports whether a key has expired under the current expiry mode. It deletes nothing.
 func (db *DB) Expired(key string) bool {
-	if db.exp().Len() == 0 || db.ks.Expiry == ExpiryIgnore {
+	if db.expiryTable().Len() == 0 || db.ks.Expiry == ExpiryIgnore {
 		return false
 	}
-	e := db.exp().FindString(key)
+	e := db.expiryTable().FindString(key)
 	return e != nil && db.ks.Now > e.Val
 }
 
@@ -387,7 +387,7 @@ func (db *DB) Random(r *rand.Rand) (string, bool) {
 		if db.ks.Expiry != ExpiryDelete && tries <= 0 && db.Expires() == db.Len() {
 			return n.key, true
 		}
-		if db.alive([]byte(n.key)) != nil {
+		if db.liveEntry([]byte(n.key)) != nil {
 			return n.key, true
 		}
 	}
@@ -398,7 +398,7 @@ func (db *DB) Random(r *rand.Rand) (string, bool) {
 func (db *DB) Flush() int {
 	n := db.Len()
 	db.ks.Settle()
-	db.keys, db.expires, db.hashes, db.used, db.cursor, db.AvgTTL = nil, nil, nil, 0, 0, 0
-	db.ks.spares = spares{}
+	db.keys, db.expires, db.hashExpiries, db.used, db.cursor, db.AvgTTL = nil, nil, nil, 0, 0, 0
+	db.ks.spares = sparePool{}
 	return n
 }

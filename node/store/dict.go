@@ -20,7 +20,7 @@ type Entry[V any] struct {
 // Key returns the entry's key.
 func (n *Entry[V]) Key() string { return n.key }
 
-const minTable = 4
+const minTableSize = 4
 
 type table[V any] struct {
 	buckets []*Entry[V]
@@ -36,10 +36,10 @@ func (t *table[V]) head(at int) *Entry[V] {
 	return t.buckets[at]
 }
 
-// change returns a pointer to the first entry of a bucket, for changing the bucket or its entries.
-func (t *table[V]) change(at int) **Entry[V] {
+// mutableHead returns a pointer to the first entry of a bucket, for changing the bucket or its entries.
+func (t *table[V]) mutableHead(at int) **Entry[V] {
 	if t.pages != nil {
-		return t.changePaged(at)
+		return t.mutablePagedHead(at)
 	}
 	return &t.buckets[at]
 }
@@ -53,22 +53,22 @@ func (t *table[V]) bucketOf(hash uint64) int { return int(hash & uint64(len(t.bu
 //
 // The two tables, the one-bucket steps and the reverse binary cursor are those of Redis's dict.c ("dictScan").
 type Dict[V any] struct {
-	ht     [2]table[V]
-	moving int // next bucket of ht[0] to move to ht[1], while ht[1] exists
-	pauses int
-	lent   loan
+	tables       [2]table[V]
+	rehashIndex  int // next bucket of ht[0] to move to ht[1], while ht[1] exists
+	rehashPauses int
+	lent         loan
 }
 
 func hashString(s string) uint64 { return maphash.String(seed, s) }
 
 // Len returns the number of entries.
-func (d *Dict[V]) Len() int { return d.ht[0].used + d.ht[1].used }
+func (d *Dict[V]) Len() int { return d.tables[0].used + d.tables[1].used }
 
 // Slots returns the number of buckets, for memory figures.
-func (d *Dict[V]) Slots() int { return len(d.ht[0].buckets) + len(d.ht[1].buckets) }
+func (d *Dict[V]) Slots() int { return len(d.tables[0].buckets) + len(d.tables[1].buckets) }
 
 // Find returns the entry of key, or nil.
-func (d *Dict[V]) Find(key []byte) *Entry[V] { return d.FindString(text(key)) }
+func (d *Dict[V]) Find(key []byte) *Entry[V] { return d.FindString(unsafeString(key)) }
 
 // FindString returns the entry of key, or nil.
 func (d *Dict[V]) FindString(key string) *Entry[V] {
@@ -80,9 +80,9 @@ func (d *Dict[V]) FindString(key string) *Entry[V] {
 
 // find is FindString for a key whose hash is known.
 func (d *Dict[V]) find(key string, h uint64) *Entry[V] {
-	d.step()
-	for t := range d.ht {
-		ht := &d.ht[t]
+	d.rehashStep()
+	for t := range d.tables {
+		ht := &d.tables[t]
 		if len(ht.buckets) == 0 {
 			break
 		}
@@ -99,28 +99,28 @@ func (d *Dict[V]) find(key string, h uint64) *Entry[V] {
 func (d *Dict[V]) Insert(key string) (n *Entry[V], added bool) {
 	h := hashString(key)
 	if n := d.find(key, h); n != nil {
-		return d.change(n, h), false
+		return d.mutableEntry(n, h), false
 	}
 	return d.add(key, h), true
 }
 
 // InsertBytes is Insert for a key in a buffer. It copies the key only if it is new.
 func (d *Dict[V]) InsertBytes(key []byte) (n *Entry[V], added bool) {
-	h := hashString(text(key))
-	if n := d.find(text(key), h); n != nil {
-		return d.change(n, h), false
+	h := hashString(unsafeString(key))
+	if n := d.find(unsafeString(key), h); n != nil {
+		return d.mutableEntry(n, h), false
 	}
 	return d.add(string(key), h), true
 }
 
-// change returns an entry that was found, ready to be changed. While the Dict is lent, that is a copy.
-func (d *Dict[V]) change(n *Entry[V], h uint64) *Entry[V] {
+// mutableEntry returns an entry that was found, ready to be changed. While the Dict is lent, that is a copy.
+func (d *Dict[V]) mutableEntry(n *Entry[V], h uint64) *Entry[V] {
 	if !d.isLent() {
 		return n
 	}
-	for t := range d.ht {
-		if ht := &d.ht[t]; len(ht.buckets) > 0 {
-			ht.change(ht.bucketOf(h))
+	for t := range d.tables {
+		if ht := &d.tables[t]; len(ht.buckets) > 0 {
+			ht.mutableHead(ht.bucketOf(h))
 		}
 	}
 	return d.find(n.key, h)
@@ -130,12 +130,12 @@ func (d *Dict[V]) change(n *Entry[V], h uint64) *Entry[V] {
 func (d *Dict[V]) add(key string, h uint64) *Entry[V] {
 	d.isLent() // takes back what was lent, if nobody reads it any more
 	d.growIfNeeded()
-	ht := &d.ht[0]
+	ht := &d.tables[0]
 	if d.rehashing() {
-		ht = &d.ht[1]
+		ht = &d.tables[1]
 	}
 	n := &Entry[V]{key: key}
-	at := ht.change(ht.bucketOf(h))
+	at := ht.mutableHead(ht.bucketOf(h))
 	n.next = *at
 	*at = n
 	ht.used++
@@ -147,12 +147,12 @@ func (d *Dict[V]) Expect(n int) {
 	if d.Len() > 0 {
 		return
 	}
-	size := minTable
+	size := minTableSize
 	for size < n {
 		size *= 2
 	}
-	*d = Dict[V]{pauses: d.pauses}
-	d.ht[0].buckets = make([]*Entry[V], size)
+	*d = Dict[V]{rehashPauses: d.rehashPauses}
+	d.tables[0].buckets = make([]*Entry[V], size)
 }
 
 // PrefetchKeys is how many keys Prefetch takes. It ignores the others.
@@ -171,7 +171,7 @@ func (d *Dict[V]) Prefetch(keys []string) {
 
 // head returns the first entry of the bucket that a key belongs to.
 func (d *Dict[V]) head(key string) *Entry[V] {
-	ht := &d.ht[0]
+	ht := &d.tables[0]
 	if d.rehashing() || len(ht.buckets) == 0 {
 		return nil
 	}
@@ -202,7 +202,7 @@ func (d *Dict[V]) PrefetchScan(cursor uint64, n int) {
 	var room [3 * PrefetchKeys]*Entry[V] // during a resize each call visits a bucket of one table and usually two of the other
 	heads := room[:0]
 	for range n {
-		cursor = d.buckets(cursor, func(ht *table[V], at int) {
+		cursor = d.scanBuckets(cursor, func(ht *table[V], at int) {
 			if len(heads) < cap(heads) {
 				heads = append(heads, ht.head(at))
 			}
@@ -230,24 +230,24 @@ func (d *Dict[V]) Fit() {
 }
 
 // Delete removes the entry of key and returns it, or nil if there is none.
-func (d *Dict[V]) Delete(key []byte) *Entry[V] { return d.DeleteString(text(key)) }
+func (d *Dict[V]) Delete(key []byte) *Entry[V] { return d.DeleteString(unsafeString(key)) }
 
 // DeleteString removes the entry of key and returns it, or nil if there is none.
 func (d *Dict[V]) DeleteString(key string) *Entry[V] {
 	if d.Len() == 0 {
 		return nil
 	}
-	d.step()
+	d.rehashStep()
 	h := hashString(key)
 	if d.isLent() && d.find(key, h) == nil {
 		return nil
 	}
-	for t := range d.ht {
-		ht := &d.ht[t]
+	for t := range d.tables {
+		ht := &d.tables[t]
 		if len(ht.buckets) == 0 {
 			break
 		}
-		at := ht.change(ht.bucketOf(h))
+		at := ht.mutableHead(ht.bucketOf(h))
 		for n := *at; n != nil; at, n = &n.next, n.next {
 			if n.key != key {
 				continue
@@ -267,9 +267,9 @@ func (d *Dict[V]) Clear() { *d = Dict[V]{} }
 
 // Each calls fn for every entry until it returns false. fn must not change the Dict.
 func (d *Dict[V]) Each(fn func(*Entry[V]) bool) {
-	for t := range d.ht {
-		for at := range d.ht[t].buckets {
-			for n := d.ht[t].head(at); n != nil; n = n.next {
+	for t := range d.tables {
+		for at := range d.tables[t].buckets {
+			for n := d.tables[t].head(at); n != nil; n = n.next {
 				if !fn(n) {
 					return
 				}
@@ -284,9 +284,9 @@ func (d *Dict[V]) Scan(cursor uint64, fn func(*Entry[V])) uint64 {
 	if d.Len() == 0 {
 		return 0
 	}
-	d.pauses++
-	defer func() { d.pauses-- }()
-	return d.buckets(cursor, func(ht *table[V], at int) {
+	d.rehashPauses++
+	defer func() { d.rehashPauses-- }()
+	return d.scanBuckets(cursor, func(ht *table[V], at int) {
 		for n := ht.head(at); n != nil; {
 			next := n.next
 			fn(n)
@@ -295,9 +295,9 @@ func (d *Dict[V]) Scan(cursor uint64, fn func(*Entry[V])) uint64 {
 	})
 }
 
-// buckets visits the bucket(s) of cursor and returns the next cursor. The Dict must not be empty.
-func (d *Dict[V]) buckets(cursor uint64, visit func(ht *table[V], at int)) (next uint64) {
-	small, large := &d.ht[0], &d.ht[1]
+// scanBuckets visits the bucket(s) of cursor and returns the next cursor. The Dict must not be empty.
+func (d *Dict[V]) scanBuckets(cursor uint64, visit func(ht *table[V], at int)) (next uint64) {
+	small, large := &d.tables[0], &d.tables[1]
 	if !d.rehashing() {
 		mask := uint64(len(small.buckets) - 1)
 		visit(small, int(cursor&mask))
@@ -330,7 +330,7 @@ func (d *Dict[V]) Random(r *rand.Rand) *Entry[V] {
 	if d.Len() == 0 {
 		return nil
 	}
-	d.step()
+	d.rehashStep()
 	total := uint64(d.Slots())
 	var head *Entry[V]
 	for head == nil {
@@ -346,9 +346,9 @@ func (d *Dict[V]) Random(r *rand.Rand) *Entry[V] {
 	return head
 }
 
-// mostEmpty is how many empty buckets in a row Sample accepts during a resize, when there may be a million of them. Then it continues
+// maxEmptyBuckets is how many empty buckets in a row Sample accepts during a resize, when there may be a million of them. Then it continues
 // elsewhere.
-const mostEmpty = 8
+const maxEmptyBuckets = 8
 
 // Sample appends up to count entries from neighbouring buckets, starting at a random one. It is fast but not evenly distributed, like
 // Redis's dictGetSomeKeys. All entries of the last bucket have a chance, even those at the end of a long chain.
@@ -364,7 +364,7 @@ func (d *Dict[V]) Sample(r *rand.Rand, count int, out []*Entry[V]) []*Entry[V] {
 		n := d.bucket(i)
 		if n != nil {
 			empty = 0
-		} else if empty++; empty > mostEmpty && d.rehashing() && count < d.Len() {
+		} else if empty++; empty > maxEmptyBuckets && d.rehashing() && count < d.Len() {
 			at, empty = r.IntN(total), 0
 		}
 		for ; n != nil; n = n.next {
@@ -380,67 +380,67 @@ func (d *Dict[V]) Sample(r *rand.Rand, count int, out []*Entry[V]) []*Entry[V] {
 
 // bucket returns the first entry of a bucket, counted over both tables.
 func (d *Dict[V]) bucket(at int) *Entry[V] {
-	if first := len(d.ht[0].buckets); at >= first {
-		return d.ht[1].head(at - first)
+	if first := len(d.tables[0].buckets); at >= first {
+		return d.tables[1].head(at - first)
 	}
-	return d.ht[0].head(at)
+	return d.tables[0].head(at)
 }
 
-func (d *Dict[V]) rehashing() bool { return d.ht[1].buckets != nil }
+func (d *Dict[V]) rehashing() bool { return d.tables[1].buckets != nil }
 
 func (d *Dict[V]) growIfNeeded() {
 	switch {
 	case d.rehashing():
-	case len(d.ht[0].buckets) == 0:
-		d.ht[0].buckets = make([]*Entry[V], minTable)
-	case d.ht[0].used >= len(d.ht[0].buckets):
-		d.resize(2 * len(d.ht[0].buckets))
+	case len(d.tables[0].buckets) == 0:
+		d.tables[0].buckets = make([]*Entry[V], minTableSize)
+	case d.tables[0].used >= len(d.tables[0].buckets):
+		d.resize(2 * len(d.tables[0].buckets))
 	}
 }
 
 // shrinkIfNeeded follows Redis's "less than 10 % full" rule.
 func (d *Dict[V]) shrinkIfNeeded() {
-	size := len(d.ht[0].buckets)
-	if d.rehashing() || d.pauses > 0 || size <= minTable || d.ht[0].used*10 >= size {
+	size := len(d.tables[0].buckets)
+	if d.rehashing() || d.rehashPauses > 0 || size <= minTableSize || d.tables[0].used*10 >= size {
 		return
 	}
-	want := minTable
-	for want < d.ht[0].used {
+	want := minTableSize
+	for want < d.tables[0].used {
 		want *= 2
 	}
 	d.resize(want)
 }
 
 func (d *Dict[V]) resize(size int) {
-	d.ht[1].buckets = make([]*Entry[V], size)
-	d.moving = 0
+	d.tables[1].buckets = make([]*Entry[V], size)
+	d.rehashIndex = 0
 }
 
-// step moves one non-empty bucket during a resize. It checks at most ten empty ones.
-func (d *Dict[V]) step() {
-	if d.rehashing() && d.pauses == 0 {
+// rehashStep moves one non-empty bucket during a resize. It checks at most ten empty ones.
+func (d *Dict[V]) rehashStep() {
+	if d.rehashing() && d.rehashPauses == 0 {
 		d.Rehash(1)
 	}
 }
 
 // Rehash moves up to n buckets during a resize, and reports whether more are left.
 func (d *Dict[V]) Rehash(n int) bool {
-	if !d.rehashing() || d.pauses > 0 {
+	if !d.rehashing() || d.rehashPauses > 0 {
 		return d.rehashing()
 	}
 	empty := n * 10
-	from, to := &d.ht[0], &d.ht[1]
+	from, to := &d.tables[0], &d.tables[1]
 	for ; n > 0 && from.used > 0; n-- {
-		for from.head(d.moving) == nil {
-			d.moving++
+		for from.head(d.rehashIndex) == nil {
+			d.rehashIndex++
 			if empty--; empty == 0 {
 				return true
 			}
 		}
-		bucket := from.change(d.moving)
+		bucket := from.mutableHead(d.rehashIndex)
 		for e := *bucket; e != nil; {
 			next := e.next
-			at := to.change(to.bucketOf(hashString(e.key)))
+			at := to.mutableHead(to.bucketOf(hashString(e.key)))
 			e.next = *at
 			*at = e
 			from.used--
@@ -448,10 +448,10 @@ func (d *Dict[V]) Rehash(n int) bool {
 			e = next
 		}
 		*bucket = nil
-		d.moving++
+		d.rehashIndex++
 	}
 	if from.used == 0 {
-		d.ht[0], d.ht[1] = d.ht[1], table[V]{}
+		d.tables[0], d.tables[1] = d.tables[1], table[V]{}
 		d.shrinkIfNeeded() // entries may have been deleted during the resize
 		return d.rehashing()
 	}

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// poolSize is EVPOOL_SIZE.
-const poolSize = 16
+// evictionPoolSize is EVPOOL_SIZE.
+const evictionPoolSize = 16
 
 // candidate is a key from a sample that is worth evicting. A higher score makes it a better choice: the key is idle for longer, used less
 // often or closer to its expiry.
@@ -57,12 +57,12 @@ func (db *DB) evictable(volatile bool) int {
 
 func (ks *Keyspace) randomVictim(volatile bool) (dbID int, key string, ok bool) {
 	for range ks.dbs {
-		ks.turn++
-		db := ks.dbs[ks.turn%len(ks.dbs)]
+		ks.lastVictimDB++
+		db := ks.dbs[ks.lastVictimDB%len(ks.dbs)]
 		switch {
 		case db.evictable(volatile) == 0:
 		case volatile:
-			return db.ID, db.exp().Random(ks.Rand).key, true
+			return db.ID, db.expiryTable().Random(ks.Rand).key, true
 		default:
 			return db.ID, db.table().Random(ks.Rand).key, true
 		}
@@ -84,19 +84,19 @@ func (ks *Keyspace) scorer(policy string) func(o *Object, at int64) uint64 {
 func (db *DB) fillPool(volatile bool, samples int, score func(*Object, int64) uint64) {
 	if !volatile {
 		for _, n := range db.table().Sample(db.ks.Rand, samples) {
-			db.ks.offer(candidate{score(&n.Val, 0), db.ID, n.key})
+			db.ks.addCandidate(candidate{score(&n.Val, 0), db.ID, n.key})
 		}
 		return
 	}
-	for _, e := range db.exp().Sample(db.ks.Rand, samples, nil) {
+	for _, e := range db.expiryTable().Sample(db.ks.Rand, samples, nil) {
 		if n := db.table().FindString(e.key); n != nil {
-			db.ks.offer(candidate{score(&n.Val, e.Val), db.ID, n.key})
+			db.ks.addCandidate(candidate{score(&n.Val, e.Val), db.ID, n.key})
 		}
 	}
 }
 
-// offer adds a candidate to the pool if it is good enough. The pool is ordered by score.
-func (ks *Keyspace) offer(c candidate) {
+// addCandidate adds a candidate to the pool if it is good enough. The pool is ordered by score.
+func (ks *Keyspace) addCandidate(c candidate) {
 	for _, in := range ks.pool {
 		if in.db == c.db && in.key == c.key {
 			return
@@ -108,7 +108,7 @@ func (ks *Keyspace) offer(c candidate) {
 		}
 		return 1
 	})
-	if len(ks.pool) < poolSize {
+	if len(ks.pool) < evictionPoolSize {
 		ks.pool = slices.Insert(ks.pool, at, c)
 		return
 	}
@@ -130,7 +130,7 @@ func (ks *Keyspace) takeBest(volatile bool) (dbID int, key string, ok bool) {
 		if db.table().FindString(c.key) == nil {
 			continue
 		}
-		if volatile && db.exp().FindString(c.key) == nil {
+		if volatile && db.expiryTable().FindString(c.key) == nil {
 			continue
 		}
 		return c.db, c.key, true

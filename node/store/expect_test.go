@@ -93,7 +93,7 @@ func TestPushAllIsPushBack(t *testing.T) {
 			bytes := 0
 			for i, c := range all.chunks() {
 				want := single.chunks()[i]
-				if c.n != want.n || c.lp != want.lp || string(c.buf[c.head:]) != string(want.buf[want.head:]) {
+				if c.n != want.n || c.listpackBytes != want.listpackBytes || string(c.buf[c.head:]) != string(want.buf[want.head:]) {
 					t.Fatalf("fill %d, %d %.20q: chunk %d differs", fill, len(elems), elems[0], i)
 				}
 				bytes += c.size() + chunkOverhead

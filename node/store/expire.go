@@ -16,7 +16,7 @@ func (ks *Keyspace) ActiveExpire(stale int, within func() bool) {
 			sampled, expired = sampled+n, expired+dead
 			if !within() {
 				ks.Stats.ExpiredTimeCapReached++
-				ks.noteStale(sampled, expired)
+				ks.recordStaleRatio(sampled, expired)
 				return
 			}
 			if n == 0 || dead*100/n <= stale {
@@ -24,10 +24,10 @@ func (ks *Keyspace) ActiveExpire(stale int, within func() bool) {
 			}
 		}
 	}
-	ks.noteStale(sampled, expired)
+	ks.recordStaleRatio(sampled, expired)
 }
 
-func (ks *Keyspace) noteStale(sampled, expired int) {
+func (ks *Keyspace) recordStaleRatio(sampled, expired int) {
 	perc := 0.0
 	if sampled > 0 {
 		perc = float64(expired) / float64(sampled)
@@ -40,7 +40,7 @@ func (db *DB) expireSome() (sampled, dead int) {
 	var due []string
 	var ttl, live int64
 	for buckets := 0; sampled < expireSample && buckets < 20*expireSample; buckets++ {
-		db.cursor = db.exp().Scan(db.cursor, func(n *Entry[int64]) {
+		db.cursor = db.expiryTable().Scan(db.cursor, func(n *Entry[int64]) {
 			sampled++
 			if db.ks.Now > n.Val {
 				due = append(due, n.key)

@@ -6,7 +6,7 @@ func (ks *Keyspace) Passed(at int64) bool { return at != 0 && at < ks.Now && ks.
 
 // ExpiringHashes returns the number of hashes that the active expiry will look at. As in Redis, a hash whose fields have lost their
 // expiry counts until then.
-func (db *DB) ExpiringHashes() int { return db.hashes.len() }
+func (db *DB) ExpiringHashes() int { return db.hashExpiries.len() }
 
 // ScheduleFields tells the active expiry that fields of the hash at key got an expiry.
 func (db *DB) ScheduleFields(key []byte) {
@@ -20,24 +20,24 @@ func (db *DB) schedule(n *Entry[Object]) {
 	switch due := n.Val.obj.(*Hash).Due(); {
 	case due == 0:
 		db.unschedule(n.key)
-	case db.hashes == nil:
-		db.hashes = new(schedule)
+	case db.hashExpiries == nil:
+		db.hashExpiries = new(expirySchedule)
 		fallthrough
-	case db.hashes.get(n.key) != due:
-		db.hashes.set(n.key, due)
+	case db.hashExpiries.get(n.key) != due:
+		db.hashExpiries.set(n.key, due)
 	}
 }
 
 func (db *DB) unschedule(key string) {
-	if db.hashes != nil {
-		db.hashes.remove(key)
+	if db.hashExpiries != nil {
+		db.hashExpiries.remove(key)
 	}
 }
 
 // reschedule moves a hash to the time at which its first field expires.
 func (db *DB) reschedule(n *Entry[Object]) {
 	h := n.Val.obj.(*Hash)
-	h.times.due = h.FirstExpiry()
+	h.expiries.due = h.FirstExpiry()
 	db.schedule(n)
 }
 
@@ -47,7 +47,7 @@ func (db *DB) DeleteExpired(key, field []byte) (gone bool) {
 	n := db.table().Find(key)
 	h := n.Val.obj.(*Hash)
 	db.ks.beforeWrite(db, n)
-	db.ks.noteEdit(db, &n.Val)
+	db.ks.recordEdit(db, &n.Val)
 	h.Delete(field)
 	if gone = h.Len() == 0; gone {
 		db.Delete(key)
@@ -79,8 +79,8 @@ func (db *DB) ExpireFields(key []byte, most int) (deleted int, gone bool) {
 	return deleted, false
 }
 
-// fieldsAtOnce is how many fields of one hash the active expiry deletes before it checks its time.
-const fieldsAtOnce = 1000
+// fieldsPerExpiryStep is how many fields of one hash the active expiry deletes before it checks its time.
+const fieldsPerExpiryStep = 1000
 
 // ActiveExpireFields deletes expired fields of hashes without waiting for somebody to ask for them. Hashes are ordered by time, so it looks
 // only at those that are due. It calls expired after it has deleted fields of a hash, and stops when within returns false.
@@ -89,9 +89,9 @@ func (ks *Keyspace) ActiveExpireFields(expired func(db *DB, key string, gone boo
 		return
 	}
 	for _, db := range ks.dbs {
-		for db.hashes.len() > 0 && ks.Passed(db.hashes.first().at) {
-			if key := db.hashes.first().name; db.Exists(view(key)) { // the key itself may have expired
-				if deleted, gone := db.ExpireFields(view(key), fieldsAtOnce); deleted > 0 {
+		for db.hashExpiries.len() > 0 && ks.Passed(db.hashExpiries.first().at) {
+			if key := db.hashExpiries.first().name; db.Exists(unsafeBytes(key)) { // the key itself may have expired
+				if deleted, gone := db.ExpireFields(unsafeBytes(key), fieldsPerExpiryStep); deleted > 0 {
 					expired(db, key, gone)
 				}
 			}
@@ -105,8 +105,8 @@ func (ks *Keyspace) ActiveExpireFields(expired func(db *DB, key string, gone boo
 // HasExpiringFields reports whether a field of any hash has an expiry.
 func (ks *Keyspace) HasExpiringFields() bool {
 	for _, db := range ks.dbs {
-		for db.hashes.len() > 0 {
-			n := db.table().FindString(db.hashes.first().name)
+		for db.hashExpiries.len() > 0 {
+			n := db.table().FindString(db.hashExpiries.first().name)
 			if n.Val.obj.(*Hash).FirstExpiry() != 0 {
 				return true
 			}

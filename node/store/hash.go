@@ -9,14 +9,14 @@ import (
 // Hash is a hash value. While its pairs are few and short, they lie in one block in the order in which they were set ("listpack").
 // Afterwards they are in a Dict ("hashtable").
 type Hash struct {
-	small pack // field, value, field, value …
-	dict  *Dict[string]
-	bytes int         // keys, values and nodes of dict
-	times *fieldTimes // nil unless fields expire, or did
+	small    pack // field, value, field, value …
+	dict     *Dict[string]
+	bytes    int            // keys, values and nodes of dict
+	expiries *fieldExpiries // nil unless fields expire, or did
 }
 
-// hashNode is the memory of a Dict entry and its bucket.
-const hashNode = int(unsafe.Sizeof(Entry[string]{})) + 8
+// hashEntryBytes is the memory of a Dict entry and its bucket.
+const hashEntryBytes = int(unsafe.Sizeof(Entry[string]{})) + 8
 
 // NewHash returns an empty hash.
 func NewHash() *Hash { return new(Hash) }
@@ -33,14 +33,14 @@ func (h *Hash) Len() int {
 }
 
 // Size returns the approximate memory in bytes.
-func (h *Hash) Size() int { return h.bytes + h.small.size() + h.times.size() + 64 }
+func (h *Hash) Size() int { return h.bytes + h.small.size() + h.expiries.size() + 64 }
 
 // Encoding returns "listpack", "listpackex" or "hashtable".
 func (h *Hash) Encoding() string {
 	switch {
 	case h.dict != nil:
 		return "hashtable"
-	case h.times != nil:
+	case h.expiries != nil:
 		return "listpackex"
 	}
 	return "listpack"
@@ -49,9 +49,9 @@ func (h *Hash) Encoding() string {
 // Clone returns a deep copy.
 func (h *Hash) Clone() Value {
 	if h.dict == nil {
-		return &Hash{small: h.small.clone(), times: h.times.clone()}
+		return &Hash{small: h.small.clone(), expiries: h.expiries.clone()}
 	}
-	c := &Hash{dict: new(Dict[string]), bytes: h.bytes, times: h.times.clone()}
+	c := &Hash{dict: new(Dict[string]), bytes: h.bytes, expiries: h.expiries.clone()}
 	h.dict.Each(func(n *Entry[string]) bool {
 		e, _ := c.dict.Insert(n.key)
 		e.Val = n.Val
@@ -65,18 +65,18 @@ func (h *Hash) Lend(l *Loans) Value {
 	if h.dict == nil {
 		return h.Clone()
 	}
-	return &Hash{dict: h.dict.Lend(l), bytes: h.bytes, times: h.times.lend(l)}
+	return &Hash{dict: h.dict.Lend(l), bytes: h.bytes, expiries: h.expiries.lend(l)}
 }
 
-// view returns the bytes of s without a copy. They must not be changed.
-func view(s string) []byte { return unsafe.Slice(unsafe.StringData(s), len(s)) }
+// unsafeBytes returns the bytes of s without a copy. They must not be changed.
+func unsafeBytes(s string) []byte { return unsafe.Slice(unsafe.StringData(s), len(s)) }
 
-// text returns b as a string without a copy. It is valid only until b changes.
-func text(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+// unsafeString returns b as a string without a copy. It is valid only until b changes.
+func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
 // Set stores a copy of the pair, removes the field's expiry, and reports whether the field is new.
 func (h *Hash) Set(lim *Limits, field, value []byte) (added bool) {
-	if added = h.SetKeepTTL(lim, field, value); h.times != nil && !added {
+	if added = h.SetKeepTTL(lim, field, value); h.expiries != nil && !added {
 		h.Persist(field)
 	}
 	return added
@@ -124,7 +124,7 @@ func (h *Hash) Outgrow(lim *Limits, fields int) {
 func (h *Hash) put(field, value []byte) (added bool) {
 	n, added := h.dict.InsertBytes(field)
 	if added {
-		h.bytes += hashNode + len(field)
+		h.bytes += hashEntryBytes + len(field)
 	}
 	h.bytes += len(value) - len(n.Val)
 	n.Val = string(value)
@@ -140,8 +140,8 @@ func (h *Hash) convert() {
 		h.put(field, value)
 		pos = after
 	}
-	if h.times != nil {
-		h.convertTimes(&old)
+	if h.expiries != nil {
+		h.convertExpiries(&old)
 	}
 }
 
@@ -152,7 +152,7 @@ func (h *Hash) Get(field []byte) (value []byte, ok bool) {
 		if n == nil {
 			return nil, false
 		}
-		return view(n.Val), true
+		return unsafeBytes(n.Val), true
 	}
 	pos, ok := h.small.find(field, 2)
 	if !ok {
@@ -165,15 +165,15 @@ func (h *Hash) Get(field []byte) (value []byte, ok bool) {
 
 // Delete removes a field and reports whether it existed.
 func (h *Hash) Delete(field []byte) bool {
-	if h.times != nil {
-		h.dropTime(field)
+	if h.expiries != nil {
+		h.dropExpiry(field)
 	}
 	if h.dict != nil {
 		n := h.dict.Delete(field)
 		if n == nil {
 			return false
 		}
-		h.bytes -= hashNode + len(n.key) + len(n.Val)
+		h.bytes -= hashEntryBytes + len(n.key) + len(n.Val)
 		return true
 	}
 	pos, ok := h.small.find(field, 2)
@@ -190,7 +190,7 @@ func (h *Hash) Delete(field []byte) bool {
 func (h *Hash) All() iter.Seq2[[]byte, []byte] {
 	return func(yield func(field, value []byte) bool) {
 		if h.dict != nil {
-			h.dict.Each(func(n *Entry[string]) bool { return yield(view(n.key), view(n.Val)) })
+			h.dict.Each(func(n *Entry[string]) bool { return yield(unsafeBytes(n.key), unsafeBytes(n.Val)) })
 			return
 		}
 		for pos := h.small.head; pos < len(h.small.buf); {
@@ -207,7 +207,7 @@ func (h *Hash) All() iter.Seq2[[]byte, []byte] {
 // Scan visits the pairs of a cursor and returns the next cursor: see Dict.Scan. A small hash is visited as a whole.
 func (h *Hash) Scan(cursor uint64, fn func(field, value []byte)) uint64 {
 	if h.dict != nil {
-		return h.dict.Scan(cursor, func(n *Entry[string]) { fn(view(n.key), view(n.Val)) })
+		return h.dict.Scan(cursor, func(n *Entry[string]) { fn(unsafeBytes(n.key), unsafeBytes(n.Val)) })
 	}
 	for f, v := range h.All() {
 		fn(f, v)
@@ -220,7 +220,7 @@ func (h *Hash) Scan(cursor uint64, fn func(field, value []byte)) uint64 {
 func (h *Hash) Random(r *rand.Rand) (field, value []byte) {
 	if h.dict != nil {
 		n := fairRandom(h.dict, r)
-		return view(n.key), view(n.Val)
+		return unsafeBytes(n.key), unsafeBytes(n.Val)
 	}
 	return h.pair(r.IntN(h.small.n / 2))
 }
@@ -231,8 +231,8 @@ func (h *Hash) pair(i int) (field, value []byte) {
 	return field, value
 }
 
-// fewSlots is the table size up to which it is faster to count entries than to try buckets.
-const fewSlots = 32
+// smallTableSize is the table size up to which it is faster to count entries than to try buckets.
+const smallTableSize = 32
 
 // nthEntry returns entry i, in the order of the buckets.
 func nthEntry[V any](d *Dict[V], i int) (nth *Entry[V]) {
@@ -244,19 +244,19 @@ func nthEntry[V any](d *Dict[V], i int) (nth *Entry[V]) {
 	return nth
 }
 
-// fairChain is the longest chain whose entries get exactly their fair chance in fairRandom.
-const fairChain = 5
+// maxFairChain is the longest chain whose entries get exactly their fair chance in fairRandom.
+const maxFairChain = 5
 
 // fairRandom returns a random entry of a Dict that is not empty. It picks a random bucket, and keeps it with a probability that grows with
 // the length of its chain. Dict.Random alone would favour the entries of short chains.
 func fairRandom[V any](d *Dict[V], r *rand.Rand) *Entry[V] {
-	d.step()
-	if d.Slots() <= fewSlots {
+	d.rehashStep()
+	if d.Slots() <= smallTableSize {
 		return nthEntry(d, r.IntN(d.Len()))
 	}
 	from := 0
 	if d.rehashing() {
-		from = d.moving // buckets before it are empty
+		from = d.rehashIndex // buckets before it are empty
 	}
 	for {
 		head := d.bucket(from + r.IntN(d.Slots()-from))
@@ -267,7 +267,7 @@ func fairRandom[V any](d *Dict[V], r *rand.Rand) *Entry[V] {
 		if length == 0 {
 			continue
 		}
-		pick := r.IntN(max(length, fairChain))
+		pick := r.IntN(max(length, maxFairChain))
 		if pick >= length {
 			continue
 		}

@@ -70,7 +70,7 @@ func checkFields(t *testing.T, db *DB, model map[string]map[string]int64) {
 
 // TestActiveExpiryOfAHugeHash also checks that a running snapshot keeps the fields.
 func TestActiveExpiryOfAHugeHash(t *testing.T) {
-	const fields = 3 * fieldsAtOnce
+	const fields = 3 * fieldsPerExpiryStep
 	ks := NewKeyspace(1, rand.New(rand.NewPCG(1, 2)))
 	h := NewHash()
 	for i := range fields {
@@ -83,7 +83,7 @@ func TestActiveExpiryOfAHugeHash(t *testing.T) {
 	walk := ks.BeginWalk(func(s Saved) { lent, _ = s.Object.LendValue(ks.Loans()) })
 	defer walk.Close()
 	ks.Now = 2 * fields
-	for left := fields - fieldsAtOnce; left >= 0; left -= fieldsAtOnce {
+	for left := fields - fieldsPerExpiryStep; left >= 0; left -= fieldsPerExpiryStep {
 		ks.ActiveExpireFields(func(*DB, string, bool) {}, func() bool { return false })
 		if h.Len() != left {
 			t.Fatalf("%d fields are left, want %d", h.Len(), left)

@@ -77,7 +77,7 @@ func checkHash(t *testing.T, h *Hash, model map[string]string, order []string) {
 	}
 	bytes := 0
 	for f, v := range model {
-		bytes += hashNode + len(f) + len(v)
+		bytes += hashEntryBytes + len(f) + len(v)
 	}
 	if bytes != h.bytes {
 		t.Fatalf("memory figure %d, want %d", h.bytes, bytes)

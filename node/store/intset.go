@@ -54,8 +54,8 @@ func (s intset) width() int {
 	return 8
 }
 
-// longest returns the length of the longest member as text.
-func (s intset) longest() int {
+// maxTextLen returns the length of the longest member as text.
+func (s intset) maxTextLen() int {
 	if len(s) == 0 {
 		return 0
 	}

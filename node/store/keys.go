@@ -15,12 +15,12 @@ func newKeyTable(bySlot bool) *keyTable {
 	return new(keyTable)
 }
 
-// of returns the Dict that a key belongs to, for reading only.
-func (t *keyTable) of(key string) *Dict[Object] {
+// dictFor returns the Dict that a key belongs to, for reading only.
+func (t *keyTable) dictFor(key string) *Dict[Object] {
 	if t.slots == nil {
 		return &t.all
 	}
-	return t.slots.of(key)
+	return t.slots.dictFor(key)
 }
 
 // Len returns the number of keys.
@@ -32,13 +32,15 @@ func (t *keyTable) Len() int {
 }
 
 // Find returns the entry of key, or nil.
-func (t *keyTable) Find(key []byte) *Entry[Object] { return t.of(text(key)).Find(key) }
+func (t *keyTable) Find(key []byte) *Entry[Object] { return t.dictFor(unsafeString(key)).Find(key) }
 
 // FindString returns the entry of key, or nil.
-func (t *keyTable) FindString(key string) *Entry[Object] { return t.of(key).FindString(key) }
+func (t *keyTable) FindString(key string) *Entry[Object] { return t.dictFor(key).FindString(key) }
 
 // find is FindString for a key whose hash is known.
-func (t *keyTable) find(key string, hash uint64) *Entry[Object] { return t.of(key).find(key, hash) }
+func (t *keyTable) find(key string, hash uint64) *Entry[Object] {
+	return t.dictFor(key).find(key, hash)
+}
 
 // add adds a new entry. hash is the hash of its key.
 func (t *keyTable) add(key string, hash uint64) *Entry[Object] {
@@ -113,7 +115,7 @@ func (t *keyTable) Prefetch(keys []string) {
 	var heads [PrefetchKeys]*Entry[Object]
 	keys = keys[:min(len(keys), PrefetchKeys)]
 	for i, key := range keys {
-		heads[i] = t.slots.of(key).head(key)
+		heads[i] = t.slots.dictFor(key).head(key)
 	}
 	readAhead(heads[:len(keys)])
 }

@@ -52,16 +52,16 @@ type Keyspace struct {
 
 	NoTouch bool // look-ups and overwrites don't count as a use
 
-	dbs       []*DB
-	edits     []edit // values that Edit returned during this command
-	spares    spares
-	sparesCut int   // by how much LimitSpares has lowered spareBytes
-	loans     Loans // a running snapshot counts as one
-	walk      *Walk
-	pool      []candidate // for eviction, see evict.go
-	turn      int         // database that the last random victim came from
-	packer    *lzf.Packer // nil before the first list is compressed
-	epoch     uint16      // objects with this epoch were created or saved since the snapshot began
+	dbs                 []*DB
+	edits               []edit // values that Edit returned during this command
+	spares              sparePool
+	spareLimitReduction int   // by how much LimitSpares has lowered maxSpareBytes
+	loans               Loans // a running snapshot counts as one
+	walk                *Walk
+	pool                []candidate // for eviction, see evict.go
+	lastVictimDB        int         // database that the last random victim came from
+	packer              *lzf.Packer // nil before the first list is compressed
+	epoch               uint16      // objects with this epoch were created or saved since the snapshot began
 }
 
 // Stats are counters that INFO prints.
@@ -136,15 +136,15 @@ func (ks *Keyspace) Used() int64 {
 // Settle updates the memory figures for what a command changed in place. It must be called after each command.
 func (ks *Keyspace) Settle() {
 	for i := range ks.edits {
-		ks.edits[i].settle()
+		ks.edits[i].accountSize()
 		ks.edits[i] = edit{}
 	}
 	ks.edits = ks.edits[:0]
-	ks.spares.settle()
+	ks.spares.reclaim()
 }
 
-// noteEdit records the size that an object had before this command. Only the first call for an object counts.
-func (ks *Keyspace) noteEdit(db *DB, o *Object) {
+// recordEdit records the size that an object had before this command. Only the first call for an object counts.
+func (ks *Keyspace) recordEdit(db *DB, o *Object) {
 	for i := range ks.edits {
 		if ks.edits[i].o == o {
 			return
@@ -153,31 +153,31 @@ func (ks *Keyspace) noteEdit(db *DB, o *Object) {
 	ks.edits = append(ks.edits, edit{db, o, o.Size()})
 }
 
-// squeeze compresses a list's inner nodes if the list has list-compress-depth.
-func (ks *Keyspace) squeeze(o *Object) {
+// compressList compresses a list's inner nodes if the list has list-compress-depth.
+func (ks *Keyspace) compressList(o *Object) {
 	if l, ok := o.obj.(*List); ok && l.depth > 0 {
 		if ks.packer == nil {
 			ks.packer = new(lzf.Packer)
 		}
-		l.squeeze(ks.packer)
+		l.compressInner(ks.packer)
 	}
 }
 
-func (e *edit) settle() {
+func (e *edit) accountSize() {
 	if e.o != nil {
 		if e.o.kind == KindList {
-			e.db.ks.squeeze(e.o)
+			e.db.ks.compressList(e.o)
 		}
 		e.db.used += int64(e.o.Size() - e.before)
 	}
 	e.o = nil
 }
 
-// forget settles the edits of an object that is about to leave the keyspace.
-func (ks *Keyspace) forget(o *Object) {
+// finishEdits settles the edits of an object that is about to leave the keyspace.
+func (ks *Keyspace) finishEdits(o *Object) {
 	for i := range ks.edits {
 		if ks.edits[i].o == o {
-			ks.edits[i].settle()
+			ks.edits[i].accountSize()
 		}
 	}
 }
@@ -188,7 +188,7 @@ func (ks *Keyspace) Swap(a, b int) {
 	x, y := ks.dbs[a], ks.dbs[b]
 	x.keys, y.keys = y.keys, x.keys
 	x.expires, y.expires = y.expires, x.expires
-	x.hashes, y.hashes = y.hashes, x.hashes
+	x.hashExpiries, y.hashExpiries = y.hashExpiries, x.hashExpiries
 	x.used, y.used = y.used, x.used
 	x.AvgTTL, y.AvgTTL = y.AvgTTL, x.AvgTTL
 	x.cursor, y.cursor = y.cursor, x.cursor
@@ -211,7 +211,7 @@ func (ks *Keyspace) Adopt(other *Keyspace) {
 	for i, db := range ks.dbs {
 		from := other.dbs[i]
 		db.keys, db.expires, db.used, db.AvgTTL, db.cursor = from.keys, from.expires, from.used, from.AvgTTL, 0
-		db.hashes = from.hashes
+		db.hashExpiries = from.hashExpiries
 	}
 	ks.pool = nil
 }

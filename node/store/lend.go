@@ -14,15 +14,15 @@ func (l *Loans) end() {
 	}
 }
 
-// leastLentValue is the size in bytes from which a collection is lent. Serialising a smaller one takes only a few microseconds.
-const leastLentValue = 4 << 10
+// minLentValueSize is the size in bytes from which a collection is lent. Serialising a smaller one takes only a few microseconds.
+const minLentValueSize = 4 << 10
 
 // LendValue returns a read-only view of a collection as it is now. It may be read without any lock until the running snapshot ends. However
 // large the collection is, lending costs next to nothing: the object keeps its data, and copies the small parts that change. ok is false
 // for small collections and for strings, which have Lend.
 func (o *Object) LendValue(l *Loans) (lent Object, ok bool) {
 	v := o.Value()
-	if v == nil || v.Size() < leastLentValue {
+	if v == nil || v.Size() < minLentValueSize {
 		return Object{}, false
 	}
 	return Object{obj: v.Lend(l), kind: o.kind}, true
@@ -38,19 +38,19 @@ type loan struct {
 // Lend returns a read-only view of the Dict as it is now: see Object.LendValue.
 func (d *Dict[V]) Lend(l *Loans) *Dict[V] {
 	again := d.isLent()
-	for t := range d.ht {
-		ht := &d.ht[t]
+	for t := range d.tables {
+		ht := &d.tables[t]
 		if again {
 			ht.buckets = append([]*Entry[V](nil), ht.buckets...)
-			ht.takeBack()
+			ht.mergePages()
 		}
 		if len(ht.buckets) > 0 { // a later resize makes a table that is not lent
 			ht.pages = make([]*page[V], (len(ht.buckets)+pageSize-1)/pageSize)
 		}
 	}
 	d.lent = loan{l, l.round}
-	lent := &Dict[V]{ht: d.ht, pauses: 1} // a look-up must not go on with a resize
-	lent.ht[0].pages, lent.ht[1].pages = nil, nil
+	lent := &Dict[V]{tables: d.tables, rehashPauses: 1} // a look-up must not go on with a resize
+	lent.tables[0].pages, lent.tables[1].pages = nil, nil
 	return lent
 }
 
@@ -63,16 +63,16 @@ func (d *Dict[V]) isLent() bool {
 		return true
 	}
 	d.lent = loan{}
-	d.ht[0].takeBack()
-	d.ht[1].takeBack()
+	d.tables[0].mergePages()
+	d.tables[1].mergePages()
 	return false
 }
 
 // page holds the current state of some neighbouring buckets of a lent table. It is created when the first of these buckets changes. The
 // entries of a bucket are copied when the first of them changes.
 type page[V any] struct {
-	heads [pageSize]*Entry[V]
-	own   [pageSize]bool // the entries are copies, or new ones
+	heads  [pageSize]*Entry[V]
+	copied [pageSize]bool // the entries are copies, or new ones
 }
 
 const pageSize = 128
@@ -84,7 +84,7 @@ func (t *table[V]) pagedHead(at int) *Entry[V] {
 	return t.buckets[at]
 }
 
-func (t *table[V]) changePaged(at int) **Entry[V] {
+func (t *table[V]) mutablePagedHead(at int) **Entry[V] {
 	p := t.pages[at/pageSize]
 	if p == nil {
 		p = new(page[V])
@@ -92,8 +92,8 @@ func (t *table[V]) changePaged(at int) **Entry[V] {
 		t.pages[at/pageSize] = p
 	}
 	at %= pageSize
-	if !p.own[at] {
-		p.own[at] = true
+	if !p.copied[at] {
+		p.copied[at] = true
 		for n := &p.heads[at]; *n != nil; n = &(*n).next {
 			twin := **n
 			*n = &twin
@@ -102,8 +102,8 @@ func (t *table[V]) changePaged(at int) **Entry[V] {
 	return &p.heads[at]
 }
 
-// takeBack copies the changed buckets back into the table.
-func (t *table[V]) takeBack() {
+// mergePages copies the changed buckets back into the table.
+func (t *table[V]) mergePages() {
 	for i, p := range t.pages {
 		if p != nil {
 			copy(t.buckets[i*pageSize:], p.heads[:])

@@ -316,7 +316,7 @@ func remove(v Value, member []byte) {
 // TestLentOrder checks the order of a lent sorted set, which is sorted run by run.
 func TestLentOrder(t *testing.T) {
 	lim, r, z := DefaultLimits(), testRand(1), NewZSet(new(Limits), 0)
-	for i := range 3*runMost + 100 {
+	for i := range 3*maxSortRun + 100 {
 		z.Set(&lim, fmt.Append(nil, i), float64(r.IntN(1000)))
 	}
 	c := lendCases["zset"]

@@ -9,40 +9,40 @@ import (
 // time, and an index is found by skipping whole chunks. The chunks are filled by Redis's rule (list-max-listpack-size), so they can be
 // written to an RDB file as they are.
 type List struct {
-	slots []*chunk // chunks in slots[first:]
-	first int
-	n     int
-	bytes int   // memory of all chunks
-	fill  int   // list-max-listpack-size
-	depth int   // list-compress-depth
-	fresh int32 // chunks created since the last squeeze; more than one if an inner chunk has changed
-	stamp uint32
-	plain uint32 // size from which an element has a node of its own, 0 for the version's rule
+	slots          []*chunk // chunks in slots[first:]
+	first          int
+	n              int
+	bytes          int   // memory of all chunks
+	fill           int   // list-max-listpack-size
+	depth          int   // list-compress-depth
+	newChunks      int32 // chunks created since the last squeeze; more than one if an inner chunk has changed
+	stamp          uint32
+	plainThreshold uint32 // size from which an element has a node of its own, 0 for the version's rule
 
-	packed               bool // the encoding is "listpack"
-	packs, plainOversize bool // the version has packedLists, plainOversize
+	packed                      bool // the encoding is "listpack"
+	usesListpack, plainOversize bool // the version has listpackListsSince, plainOversize
 }
 
 // chunk is one node of the list. lp is the size of its listpack in Redis, which has the same limit of 4 GB. A chunk whose stamp differs from the list's was lent and must not be changed: see own.
 type chunk struct {
 	pack
-	lp    uint32
-	stamp uint32
-	raw   uint32 // uncompressed length of buf if it is compressed, otherwise 0
-	plain bool   // Redis keeps the only element without a listpack
+	listpackBytes uint32
+	stamp         uint32
+	rawLen        uint32 // uncompressed length of buf if it is compressed, otherwise 0
+	plain         bool   // Redis keeps the only element without a listpack
 }
 
 // chunkOverhead is the memory of a chunk struct and its place in the deque.
 const chunkOverhead = 56
 
-// listpackFrame is the size of a listpack's header and end mark.
-const listpackFrame = 7
+// listpackOverhead is the size of a listpack's header and end mark.
+const listpackOverhead = 7
 
 // NewList returns an empty quicklist whose chunks follow lim.ListSize. Compact makes it a listpack.
 func NewList(lim *Limits) *List {
 	return &List{
-		fill: lim.ListSize, depth: lim.ListDepth, plain: lim.ListPlain,
-		packs: lim.Speaks.Behaves(packedLists), plainOversize: lim.Speaks.Behaves(plainOversize),
+		fill: lim.ListSize, depth: lim.ListDepth, plainThreshold: lim.ListPlain,
+		usesListpack: lim.Speaks.Behaves(listpackListsSince), plainOversize: lim.Speaks.Behaves(plainOversizeSince),
 	}
 }
 
@@ -60,7 +60,7 @@ func (l *List) Clone() Value {
 	c := *l
 	c.slots, c.first, c.bytes, c.stamp = make([]*chunk, 0, len(l.chunks())), 0, 0, 0
 	for _, old := range l.chunks() {
-		own := &chunk{pack: old.clone(), lp: old.lp, raw: old.raw, plain: old.plain}
+		own := &chunk{pack: old.clone(), listpackBytes: old.listpackBytes, rawLen: old.rawLen, plain: old.plain}
 		c.slots = append(c.slots, own)
 		c.bytes += own.size() + chunkOverhead
 	}
@@ -75,14 +75,14 @@ func (l *List) Lend(*Loans) Value {
 	return &lent
 }
 
-// own returns chunk i, ready to be changed. If the chunk was lent, that is a copy in which everything has the same position.
-func (l *List) own(i int) *chunk {
+// mutableChunk returns chunk i, ready to be changed. If the chunk was lent, that is a copy in which everything has the same position.
+func (l *List) mutableChunk(i int) *chunk {
 	c := l.chunks()[i]
-	if l.depth > 0 && l.inside(i) {
-		l.fresh += 2
+	if l.depth > 0 && l.shouldCompress(i) {
+		l.newChunks += 2
 	}
-	if c.raw > 0 {
-		return l.unpack(i)
+	if c.rawLen > 0 {
+		return l.decompress(i)
 	}
 	if c.stamp == l.stamp {
 		return c
@@ -101,7 +101,7 @@ func (l *List) PushBack(b []byte) { l.pushBack(l.tailFor(b), b) }
 
 // PushAll adds copies of elements at the tail, in blocks of just the right size. An empty list becomes a listpack if they fit into one.
 func (l *List) PushAll(elems [][]byte) {
-	l.packed = l.packs && l.n == 0 && l.packsAll(elems)
+	l.packed = l.usesListpack && l.n == 0 && l.fitsListpack(elems)
 	for i, b := range elems {
 		c := l.tailFor(b)
 		if c.n == 0 {
@@ -116,7 +116,7 @@ func (l *List) PushAll(elems [][]byte) {
 func (l *List) tailFor(b []byte) *chunk {
 	if len(l.slots) > l.first {
 		if last := len(l.chunks()) - 1; l.fits(l.chunks()[last], len(b)) {
-			return l.own(last)
+			return l.mutableChunk(last)
 		}
 	}
 	c := l.newChunk(l.isPlain(len(b)))
@@ -128,18 +128,18 @@ func (l *List) pushBack(c *chunk, b []byte) {
 	before := cap(c.buf)
 	c.pushBack(b)
 	l.bytes += cap(c.buf) - before
-	c.lp += uint32(listpackSize(b))
+	c.listpackBytes += uint32(listpackSize(b))
 	l.n++
 }
 
 // chunkSize returns the size of the chunk that the first of the elements will share with as many others as fit.
 func (l *List) chunkSize(elems [][]byte) int {
-	c := chunk{lp: listpackFrame, plain: l.isPlain(len(elems[0]))}
+	c := chunk{listpackBytes: listpackOverhead, plain: l.isPlain(len(elems[0]))}
 	for _, b := range elems {
 		if c.n > 0 && !l.fits(&c, len(b)) {
 			break
 		}
-		c.lp += uint32(listpackSize(b))
+		c.listpackBytes += uint32(listpackSize(b))
 		c.n++
 	}
 	return packedSize(elems[:c.n], 0)
@@ -150,18 +150,18 @@ func (l *List) PushFront(b []byte) {
 	if len(l.slots) == l.first || !l.fits(l.slots[l.first], len(b)) {
 		l.addSlot(0, l.newChunk(l.isPlain(len(b))))
 	}
-	c := l.own(0)
+	c := l.mutableChunk(0)
 	before := cap(c.buf)
 	c.pushFront(b)
 	l.bytes += cap(c.buf) - before
-	c.lp += uint32(listpackSize(b))
+	c.listpackBytes += uint32(listpackSize(b))
 	l.n++
 }
 
 func (l *List) newChunk(plain bool) *chunk {
 	l.bytes += chunkOverhead
-	l.fresh++
-	return &chunk{lp: listpackFrame, stamp: l.stamp, plain: plain}
+	l.newChunks++
+	return &chunk{listpackBytes: listpackOverhead, stamp: l.stamp, plain: plain}
 }
 
 // appendSlot adds a chunk at the end. A list that is used as a queue moves along its slots, so appendSlot reuses the free ones in front
@@ -217,7 +217,7 @@ func (l *List) PopFront(fn func(b []byte)) bool {
 	if l.n == 0 {
 		return false
 	}
-	c := l.slots[l.first].open()
+	c := l.slots[l.first].decompressed()
 	b, next := c.at(c.head)
 	fn(b)
 	l.cut(0, c.head, next, 1, listpackSize(b))
@@ -229,7 +229,7 @@ func (l *List) PopBack(fn func(b []byte)) bool {
 	if l.n == 0 {
 		return false
 	}
-	c := l.slots[len(l.slots)-1].open()
+	c := l.slots[len(l.slots)-1].decompressed()
 	pos := c.before(len(c.buf))
 	b, next := c.at(pos)
 	fn(b)
@@ -244,11 +244,11 @@ func (l *List) cut(i, from, to, count, lp int) {
 		l.dropSlots(i, i+1)
 		return
 	}
-	c = l.own(i)
+	c = l.mutableChunk(i)
 	before := cap(c.buf)
 	c.remove(from, to, count)
 	l.bytes += cap(c.buf) - before
-	c.lp -= uint32(lp)
+	c.listpackBytes -= uint32(lp)
 	l.n -= count
 }
 
@@ -259,13 +259,13 @@ func (l *List) locate(i int) (at, pos int) {
 		for at = 0; i >= chunks[at].n; at++ {
 			i -= chunks[at].n
 		}
-		return at, chunks[at].open().seek(i)
+		return at, chunks[at].decompressed().seek(i)
 	}
 	back := l.n - i // ≥ 1, elements from i to the end
 	for at = len(chunks) - 1; back > chunks[at].n; at-- {
 		back -= chunks[at].n
 	}
-	return at, chunks[at].open().seek(chunks[at].n - back)
+	return at, chunks[at].decompressed().seek(chunks[at].n - back)
 }
 
 // Index returns element i, counted from the head, or nil if i is out of range. It is valid until the list changes.
@@ -274,7 +274,7 @@ func (l *List) Index(i int) []byte {
 		return nil
 	}
 	at, pos := l.locate(i)
-	b, _ := l.chunks()[at].open().at(pos)
+	b, _ := l.chunks()[at].decompressed().at(pos)
 	return b
 }
 
@@ -286,7 +286,7 @@ func (l *List) Range(i, count int) iter.Seq[[]byte] {
 		}
 		at, pos := l.locate(i)
 		for chunks, first := l.chunks(), true; ; first = false {
-			c := chunks[at].open()
+			c := chunks[at].decompressed()
 			if !first {
 				pos = c.head
 			}
@@ -315,7 +315,7 @@ func (l *List) Backward() iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		chunks := l.chunks()
 		for at := len(chunks) - 1; at >= 0; at-- {
-			c := chunks[at].open()
+			c := chunks[at].decompressed()
 			for pos := len(c.buf); pos > c.head; {
 				pos = c.before(pos)
 				if b, _ := c.at(pos); !yield(b) {
@@ -333,18 +333,18 @@ type Chunk struct{ c *chunk }
 func (c Chunk) Len() int { return c.c.n }
 
 // ListpackSize returns the number of bytes the elements take as a listpack.
-func (c Chunk) ListpackSize() int { return int(c.c.lp) }
+func (c Chunk) ListpackSize() int { return int(c.c.listpackBytes) }
 
 // Plain reports whether Redis keeps the node's only element as it is, without a listpack.
 func (c Chunk) Plain() bool { return c.c.plain }
 
 // Compressed reports whether the node is compressed.
-func (c Chunk) Compressed() bool { return c.c.raw > 0 }
+func (c Chunk) Compressed() bool { return c.c.rawLen > 0 }
 
 // All returns the elements in order.
 func (c Chunk) All() iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
-		open := c.c.open()
+		open := c.c.decompressed()
 		for pos := open.head; pos < len(open.buf); {
 			b, next := open.at(pos)
 			if !yield(b) {

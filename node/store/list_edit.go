@@ -52,7 +52,7 @@ func listpackInt(v int64) int {
 func (l *List) Delete(i, count int) {
 	for count > 0 {
 		at, from := l.locate(i)
-		c := l.chunks()[at].open()
+		c := l.chunks()[at].decompressed()
 		if from == c.head && count >= c.n {
 			count -= c.n
 			l.dropSlots(at, at+1)
@@ -100,7 +100,7 @@ func (l *List) DeleteEqual(b []byte, limit int, backward bool) int {
 }
 
 func (l *List) deleteInChunk(at int, b []byte, limit int) int {
-	c, gone := l.chunks()[at].open(), 0
+	c, gone := l.chunks()[at].decompressed(), 0
 	lp := listpackSize(b)
 	for pos := c.head; pos < len(c.buf) && gone < limit; {
 		e, next := c.at(pos)
@@ -121,7 +121,7 @@ func (l *List) deleteInChunk(at int, b []byte, limit int) int {
 }
 
 func (l *List) deleteInChunkBack(at int, b []byte, limit int) int {
-	c, gone := l.chunks()[at].open(), 0
+	c, gone := l.chunks()[at].decompressed(), 0
 	lp := listpackSize(b)
 	for pos := len(c.buf); pos > c.head && gone < limit; {
 		from := c.before(pos)

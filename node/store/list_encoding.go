@@ -5,33 +5,33 @@ import "redislab/node/version"
 // Since Redis 7.2, a short list has the encoding "listpack". Here that is a list whose only chunk takes every element. Commands call Grow
 // before they add elements and Shrink after they have removed some, because both follow the limits of that moment.
 const (
-	packedLists = version.Redis72
-	// plainOversize is the release since which an element that is larger than a whole chunk has a plain node.
-	plainOversize = version.Redis74 | version.Valkey80
+	listpackListsSince = version.Redis72
+	// plainOversizeSince is the release since which an element that is larger than a whole chunk has a plain node.
+	plainOversizeSince = version.Redis74 | version.Valkey80
 )
 
 // What Redis allows in one chunk: see "list-max-listpack-size" in redis.conf. The values -1 to -5 stand for these sizes. A positive value
-// limits the number of elements, and the chunk also gets at most safeChunk bytes.
-var chunkClasses = [...]int{4096, 8192, 16384, 32768, 65536}
+// limits the number of elements, and the chunk also gets at most chunkSafetyLimit bytes.
+var chunkSizeLimits = [...]int{4096, 8192, 16384, 32768, 65536}
 
 const (
-	safeChunk = 8192
-	// sizeEstimate is what Redis adds for an element's header before it knows the encoding.
-	sizeEstimate = 8
-	// plainChunk is the size from which an element has a node of its own, without a listpack.
-	plainChunk = 1 << 30
+	chunkSafetyLimit = 8192
+	// elementHeaderEstimate is what Redis adds for an element's header before it knows the encoding.
+	elementHeaderEstimate = 8
+	// defaultPlainThreshold is the size from which an element has a node of its own, without a listpack.
+	defaultPlainThreshold = 1 << 30
 )
 
 // chunkBytes returns the size that a chunk may have under a value of list-max-listpack-size.
 func chunkBytes(fill int) int {
 	if fill < 0 {
-		return chunkClasses[min(-fill, len(chunkClasses))-1]
+		return chunkSizeLimits[min(-fill, len(chunkSizeLimits))-1]
 	}
-	return safeChunk
+	return chunkSafetyLimit
 }
 
-// allowed reports whether a chunk may have count elements in a listpack of size bytes.
-func allowed(fill, size, count int) bool {
+// chunkFits reports whether a chunk may have count elements in a listpack of size bytes.
+func chunkFits(fill, size, count int) bool {
 	return size <= chunkBytes(fill) && (fill < 0 || count <= max(fill, 1))
 }
 
@@ -40,17 +40,17 @@ func (l *List) isPlain(n int) bool {
 	switch {
 	case l.packed:
 		return false
-	case l.plain > 0:
-		return n >= int(l.plain)
+	case l.plainThreshold > 0:
+		return n >= int(l.plainThreshold)
 	case l.plainOversize:
 		return n > chunkBytes(l.fill)
 	}
-	return n >= plainChunk
+	return n >= defaultPlainThreshold
 }
 
 // fits reports whether an element of n bytes may join the chunk.
 func (l *List) fits(c *chunk, n int) bool {
-	return l.packed || allowed(l.fill, int(c.lp)+n+sizeEstimate, c.n+1) && !c.plain && !l.isPlain(n)
+	return l.packed || chunkFits(l.fill, int(c.listpackBytes)+n+elementHeaderEstimate, c.n+1) && !c.plain && !l.isPlain(n)
 }
 
 // Encoding returns "listpack" or "quicklist".
@@ -70,21 +70,21 @@ func (l *List) Grow(lim *Limits, elems ...[]byte) {
 	for _, b := range elems {
 		size += len(b)
 	}
-	if !allowed(lim.ListSize, size, l.n+len(elems)) {
-		l.packed, l.fill, l.depth, l.plain = false, lim.ListSize, lim.ListDepth, lim.ListPlain
+	if !chunkFits(lim.ListSize, size, l.n+len(elems)) {
+		l.packed, l.fill, l.depth, l.plainThreshold = false, lim.ListSize, lim.ListDepth, lim.ListPlain
 	}
 }
 
 // Shrink converts a quicklist to a listpack if it has one chunk that is at most half full. A list near the limit would otherwise be
 // converted back and forth.
-func (l *List) Shrink(lim *Limits) { l.packWithin(lim.ListSize, 2) }
+func (l *List) Shrink(lim *Limits) { l.packIfSmall(lim.ListSize, 2) }
 
 // Compact converts a list that is empty or has just been built to a listpack, if it has no more than one chunk within the limit.
-func (l *List) Compact(lim *Limits) { l.packWithin(lim.ListSize, 1) }
+func (l *List) Compact(lim *Limits) { l.packIfSmall(lim.ListSize, 1) }
 
-func (l *List) packWithin(fill, divisor int) {
+func (l *List) packIfSmall(fill, divisor int) {
 	switch chunks := l.chunks(); {
-	case l.packed || !l.packs || len(chunks) > 1 || len(chunks) == 1 && chunks[0].plain:
+	case l.packed || !l.usesListpack || len(chunks) > 1 || len(chunks) == 1 && chunks[0].plain:
 	case fill < 0:
 		l.packed = l.firstSize() <= chunkBytes(fill)/divisor
 	default:
@@ -95,16 +95,16 @@ func (l *List) packWithin(fill, divisor int) {
 // firstSize returns the size of the first chunk as a listpack.
 func (l *List) firstSize() int {
 	if l.n == 0 {
-		return listpackFrame
+		return listpackOverhead
 	}
-	return int(l.chunks()[0].lp)
+	return int(l.chunks()[0].listpackBytes)
 }
 
-// packsAll reports whether the elements make a listpack.
-func (l *List) packsAll(elems [][]byte) bool {
-	size := listpackFrame
+// fitsListpack reports whether the elements make a listpack.
+func (l *List) fitsListpack(elems [][]byte) bool {
+	size := listpackOverhead
 	for _, b := range elems {
-		if size += listpackSize(b); !allowed(l.fill, size, len(elems)) || l.isPlain(len(b)) {
+		if size += listpackSize(b); !chunkFits(l.fill, size, len(elems)) || l.isPlain(len(b)) {
 			return false
 		}
 	}

@@ -15,9 +15,9 @@ func (l *List) Set(i int, b []byte) {
 		}
 		return
 	}
-	c := l.own(at)
+	c := l.mutableChunk(at)
 	old, _ := c.at(pos)
-	c.lp += uint32(listpackSize(b) - listpackSize(old))
+	c.listpackBytes += uint32(listpackSize(b) - listpackSize(old))
 	before := cap(c.buf)
 	c.replace(pos, b)
 	l.bytes += cap(c.buf) - before
@@ -36,16 +36,16 @@ func (l *List) Insert(i int, b []byte) {
 	case pos > c.head:
 		l.splitFor(at, pos, b, at, at+1)
 	case at > 0 && l.fits(l.chunks()[at-1], len(b)):
-		l.pushBack(l.own(at-1), b)
+		l.pushBack(l.mutableChunk(at-1), b)
 	default:
-		l.insertAlone(at, b)
+		l.insertOwnChunk(at, b)
 	}
 }
 
 // InsertAfter inserts a copy of b after element i, which must exist.
 func (l *List) InsertAfter(i int, b []byte) {
 	at, pos := l.locate(i)
-	c := l.chunks()[at].open()
+	c := l.chunks()[at].decompressed()
 	_, pos = c.at(pos)
 	switch {
 	case l.fits(c, len(b)):
@@ -53,27 +53,27 @@ func (l *List) InsertAfter(i int, b []byte) {
 	case pos < c.end():
 		l.splitFor(at, pos, b, at+1, at)
 	case at+1 < len(l.chunks()) && l.fits(l.chunks()[at+1], len(b)):
-		l.insertAt(at+1, l.own(at+1).first(), b)
+		l.insertAt(at+1, l.mutableChunk(at+1).first(), b)
 	default:
-		l.insertAlone(at+1, b)
+		l.insertOwnChunk(at+1, b)
 	}
 }
 
 func (l *List) insertAt(i, pos int, b []byte) {
-	c := l.own(i)
+	c := l.mutableChunk(i)
 	before := cap(c.buf)
 	c.insert(pos, b)
 	l.bytes += cap(c.buf) - before
-	c.lp += uint32(listpackSize(b))
+	c.listpackBytes += uint32(listpackSize(b))
 	l.n++
 }
 
-// insertAlone inserts a chunk with b before chunk i.
-func (l *List) insertAlone(i int, b []byte) {
+// insertOwnChunk inserts a chunk with b before chunk i.
+func (l *List) insertOwnChunk(i int, b []byte) {
 	c := l.newChunk(l.isPlain(len(b)))
 	l.addSlot(i, c)
 	l.pushBack(c, b)
-	l.fresh++ // the chunk may be an inner one
+	l.newChunks++ // the chunk may be an inner one
 }
 
 // splitFor divides chunk i and inserts b at the cut. The halves are the chunks i and i+1: taker gets b, and other may join its neighbours.
@@ -81,29 +81,29 @@ func (l *List) splitFor(i, pos int, b []byte, taker, other int) {
 	l.split(i, pos)
 	switch {
 	case l.isPlain(len(b)):
-		l.insertAlone(i+1, b)
+		l.insertOwnChunk(i+1, b)
 		return
 	case taker == i:
-		l.pushBack(l.own(i), b)
+		l.pushBack(l.mutableChunk(i), b)
 	default:
-		l.insertAt(taker, l.own(taker).first(), b)
+		l.insertAt(taker, l.mutableChunk(taker).first(), b)
 	}
 	l.mergeAround(other)
 }
 
 // split divides chunk i at a position inside it.
 func (l *List) split(i, pos int) {
-	c := l.own(i)
+	c := l.mutableChunk(i)
 	rest := l.newChunk(false)
 	for at := pos; at < len(c.buf); {
 		b, next := c.at(at)
 		rest.pushBack(b)
-		rest.lp += uint32(listpackSize(b))
+		rest.listpackBytes += uint32(listpackSize(b))
 		at = next
 	}
 	before := cap(c.buf)
 	c.remove(pos, len(c.buf), rest.n)
-	c.lp -= rest.lp - listpackFrame
+	c.listpackBytes -= rest.listpackBytes - listpackOverhead
 	l.bytes += cap(c.buf) - before + cap(rest.buf)
 	l.addSlot(i+1, rest)
 }
@@ -126,10 +126,10 @@ func (l *List) merge(i int) bool {
 		return false
 	}
 	a, b := l.chunks()[i], l.chunks()[i+1]
-	if a.plain || b.plain || !allowed(l.fill, int(a.lp)+int(b.lp)-listpackFrame, a.n+b.n) {
+	if a.plain || b.plain || !chunkFits(l.fill, int(a.listpackBytes)+int(b.listpackBytes)-listpackOverhead, a.n+b.n) {
 		return false
 	}
-	a = l.own(i)
+	a = l.mutableChunk(i)
 	for e := range (Chunk{b}).All() {
 		l.pushBack(a, e)
 	}

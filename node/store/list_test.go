@@ -36,12 +36,12 @@ func checkList(t *testing.T, l *List, model []string) {
 	bytes := 0
 	for _, c := range l.chunks() {
 		bytes += c.size() + chunkOverhead
-		lp := listpackFrame
+		lp := listpackOverhead
 		for b := range (Chunk{c}).All() {
 			lp += listpackSize(b)
 		}
-		if lp != int(c.lp) || c.n == 0 || c.n != len(packTexts(&c.open().pack)) {
-			t.Fatalf("chunk of %d elements says its listpack has %d bytes, want %d", c.n, c.lp, lp)
+		if lp != int(c.listpackBytes) || c.n == 0 || c.n != len(packTexts(&c.decompressed().pack)) {
+			t.Fatalf("chunk of %d elements says its listpack has %d bytes, want %d", c.n, c.listpackBytes, lp)
 		}
 	}
 	if bytes != l.bytes {
@@ -54,8 +54,8 @@ func checkSqueezed(t *testing.T, l *List) {
 	t.Helper()
 	chunks := l.chunks()
 	for i, c := range chunks {
-		inside := l.depth > 0 && l.inside(i)
-		if plain := c.raw == 0; !plain && !inside || plain && inside && len(c.buf)-c.head >= leastCompressed && new(lzf.Packer).Pack(c.buf[c.head:]) != nil {
+		inside := l.depth > 0 && l.shouldCompress(i)
+		if plain := c.rawLen == 0; !plain && !inside || plain && inside && len(c.buf)-c.head >= minCompressedSize && new(lzf.Packer).Pack(c.buf[c.head:]) != nil {
 			t.Fatalf("chunk %d of %d: compressed %v", i, len(chunks), !plain)
 		}
 	}
@@ -73,7 +73,7 @@ func TestListAgainstSlice(t *testing.T) {
 			for range 1500 {
 				model = randomListStep(r, l, model)
 				if r.IntN(3) > 0 {
-					l.squeeze(&packer)
+					l.compressInner(&packer)
 					checkSqueezed(t, l)
 				}
 				if r.IntN(10) == 0 {

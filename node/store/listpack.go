@@ -14,11 +14,11 @@ type pack struct {
 	n    int    // entries
 }
 
-// packSlack is the unit to which block sizes are rounded up. The garbage collector's size classes do so anyway.
-const packSlack = 16
+// packRounding is the unit to which block sizes are rounded up. The garbage collector's size classes do so anyway.
+const packRounding = 16
 
-// digits returns the number of bytes that a length takes.
-func digits(n int) int {
+// varintLen returns the number of bytes that a length takes.
+func varintLen(n int) int {
 	d := 1
 	for ; n >= 0x80; n >>= 7 {
 		d++
@@ -26,7 +26,7 @@ func digits(n int) int {
 	return d
 }
 
-func entrySize(n int) int { return n + 2*digits(n) }
+func entrySize(n int) int { return n + 2*varintLen(n) }
 
 // size returns the memory of the block.
 func (p *pack) size() int { return cap(p.buf) }
@@ -125,27 +125,27 @@ func (p *pack) extend(size int) {
 		copy(p.buf, p.buf[p.head:])
 		p.buf, p.head = p.buf[:used], 0
 	default:
-		p.move(0, 0, used+size)
+		p.realloc(0, 0, used+size)
 	}
 	p.buf = p.buf[:len(p.buf)+size]
 }
 
-// move copies the entries into a new block with head unused bytes in front and tail after them. The block is at least want bytes long, and
+// realloc copies the entries into a new block with head unused bytes in front and tail after them. The block is at least want bytes long, and
 // if want is set, it also grows by half.
-func (p *pack) move(head, tail, want int) {
+func (p *pack) realloc(head, tail, want int) {
 	used := len(p.buf) - p.head
 	total := max(head+used+tail, want)
 	if want > 0 {
 		total = max(total, used+used/2)
 	}
-	total = (total + packSlack - 1) &^ (packSlack - 1)
+	total = (total + packRounding - 1) &^ (packRounding - 1)
 	buf := make([]byte, head+used, total)
 	copy(buf[head:], p.buf[p.head:])
 	p.buf, p.head = buf, head
 }
 
 // reserve gives an empty pack a block for so many bytes of entries: see entrySize.
-func (p *pack) reserve(size int) { p.move(0, size, 0) }
+func (p *pack) reserve(size int) { p.realloc(0, size, 0) }
 
 // packedSize returns the size of entries in a pack, if each is more bytes longer.
 func packedSize(entries [][]byte, more int) (size int) {
@@ -176,7 +176,7 @@ func (p *pack) pushFront(b []byte) {
 	size := entrySize(len(b))
 	if p.head < size {
 		used := len(p.buf) - p.head
-		p.move(size+used/2, 0, 0)
+		p.realloc(size+used/2, 0, 0)
 	}
 	p.head -= size
 	p.put(p.head, b)
@@ -213,7 +213,7 @@ func (p *pack) remove(from, to, count int) {
 func (p *pack) shrink() {
 	used := len(p.buf) - p.head
 	if cap(p.buf) > 256 && used < cap(p.buf)/4 {
-		p.move(0, used/2, 0)
+		p.realloc(0, used/2, 0)
 	}
 }
 

@@ -13,7 +13,7 @@ const (
 func (ks *Keyspace) lruClock() uint32 { return uint32(ks.Now/1000) & lruMask }
 func (ks *Keyspace) minutes() uint32  { return uint32(ks.Now/60000) & 0xffff }
 
-func (ks *Keyspace) freshLRU() uint32 {
+func (ks *Keyspace) initialLRU() uint32 {
 	if ks.Policy.LFU {
 		return ks.minutes()<<8 | lfuInitial
 	}
@@ -29,11 +29,11 @@ func (ks *Keyspace) touch(o *Object) {
 		o.lru = ks.lruClock()
 		return
 	}
-	o.lru = ks.minutes()<<8 | uint32(ks.logIncrement(ks.decayed(o)))
+	o.lru = ks.minutes()<<8 | uint32(ks.logIncrement(ks.decayedCounter(o)))
 }
 
-// decayed returns the LFU counter, less one for each decay period since the last access.
-func (ks *Keyspace) decayed(o *Object) uint8 {
+// decayedCounter returns the LFU counter, less one for each decay period since the last access.
+func (ks *Keyspace) decayedCounter(o *Object) uint8 {
 	counter := uint8(o.lru)
 	if ks.Policy.LFUDecayTime <= 0 {
 		return counter
@@ -70,7 +70,7 @@ func (ks *Keyspace) Idle(o *Object) int64 {
 }
 
 // Freq returns the logarithmic access counter after decay (LFU policies).
-func (ks *Keyspace) Freq(o *Object) int { return int(ks.decayed(o)) }
+func (ks *Keyspace) Freq(o *Object) int { return int(ks.decayedCounter(o)) }
 
 // SetIdle makes the object look idle for so many seconds, for RESTORE IDLETIME and RDB files.
 func (ks *Keyspace) SetIdle(o *Object, seconds int64) {

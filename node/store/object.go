@@ -49,19 +49,19 @@ type Object struct {
 	lru   uint32 // LRU clock in seconds, or LFU: minutes<<8 | counter
 	epoch uint16 // of the snapshot that has seen this object
 	kind  Kind
-	marks mark
+	flags stringFlag
 }
 
-// mark holds facts about an object's str.
-type mark uint8
+// stringFlag holds facts about an object's str.
+type stringFlag uint8
 
 const (
-	plain mark = 1 << iota // a number that stays text, see NewPlain
-	own                    // nobody else refers to it, see spares
+	keepAsText stringFlag = 1 << iota // a number that stays text, see NewPlain
+	exclusive                         // nobody else refers to it, see spares
 )
 
 // NewString returns a string object with a copy of b.
-func NewString(b []byte) Object { return Object{str: string(b), marks: own} }
+func NewString(b []byte) Object { return Object{str: string(b), flags: exclusive} }
 
 // NewText returns a string object.
 func NewText(s string) Object { return Object{str: s} }
@@ -70,7 +70,7 @@ func NewText(s string) Object { return Object{str: s} }
 func NewInt(n int64) Object { return Object{str: strconv.FormatInt(n, 10)} }
 
 // NewPlain returns a string object whose encoding is never "int", even if it holds a number: the result of INCRBYFLOAT.
-func NewPlain(s string) Object { return Object{str: s, marks: plain} }
+func NewPlain(s string) Object { return Object{str: s, flags: keepAsText} }
 
 // NewBuf returns a string object that can be changed in place. The object owns b from then on.
 func NewBuf(b []byte) Object { return Object{obj: &Buf{B: b}} }
@@ -95,8 +95,8 @@ func (o *Object) Text() string {
 	return o.str
 }
 
-// leastLent is the size from which it pays to lend a buffer, which may then have to be copied later.
-const leastLent = 32 << 10
+// minLentSize is the size from which it pays to lend a buffer, which may then have to be copied later.
+const minLentSize = 32 << 10
 
 // Lend returns the string's content, which may be read until the running snapshot ends, with or without a lock. ok is false for what is not
 // lent: collections, and short strings that can be changed in place.
@@ -105,7 +105,7 @@ func (o *Object) Lend() (text string, ok bool) {
 	switch {
 	case !isBuf:
 		return o.str, o.kind == KindString
-	case len(b.B) < leastLent:
+	case len(b.B) < minLentSize:
 		return "", false
 	}
 	b.lent = true
@@ -134,7 +134,7 @@ func (o *Object) buf() *Buf {
 		return b
 	}
 	b := &Buf{B: []byte(o.str)}
-	o.obj, o.str, o.marks = b, "", 0
+	o.obj, o.str, o.flags = b, "", 0
 	return b
 }
 
@@ -145,7 +145,7 @@ func (o *Object) Append(more []byte) {
 }
 
 // SetText replaces a string's content.
-func (o *Object) SetText(s string) { o.str, o.obj, o.marks = s, nil, 0 }
+func (o *Object) SetText(s string) { o.str, o.obj, o.flags = s, nil, 0 }
 
 // SetInt replaces a string's content by a decimal number.
 func (o *Object) SetInt(n int64) { o.SetText(strconv.FormatInt(n, 10)) }
@@ -164,7 +164,7 @@ func (o *Object) Encoding() string {
 	if o.obj != nil {
 		return "raw"
 	}
-	if len(o.str) <= 20 && o.marks&plain == 0 {
+	if len(o.str) <= 20 && o.flags&keepAsText == 0 {
 		if _, ok := o.Int(); ok {
 			return "int"
 		}
@@ -178,15 +178,15 @@ func (o *Object) Encoding() string {
 // objectOverhead is the memory of an Entry with its Object, and of its place in the table.
 const objectOverhead = int(unsafe.Sizeof(Entry[Object]{})) + 8
 
-// allocated returns about how much memory Go's allocator takes for n bytes. It has about eight block sizes between a power of two and the
+// allocationSize returns about how much memory Go's allocator takes for n bytes. It has about eight block sizes between a power of two and the
 // next, and the rest of a block is wasted.
-func allocated(n int) int {
+func allocationSize(n int) int {
 	step := max(16, 1<<bits.Len(uint(n))>>4)
 	return (n + step - 1) &^ (step - 1)
 }
 
 // keySize returns the memory of a key without its value.
-func keySize(key string) int { return objectOverhead + allocated(len(key)) }
+func keySize(key string) int { return objectOverhead + allocationSize(len(key)) }
 
 // Size returns the approximate memory of the value in bytes.
 func (o *Object) Size() int {
@@ -196,7 +196,7 @@ func (o *Object) Size() int {
 	if b, ok := o.obj.(*Buf); ok {
 		return cap(b.B) + 32
 	}
-	return allocated(len(o.str))
+	return allocationSize(len(o.str))
 }
 
 // Clone returns a deep copy that no snapshot has seen.
@@ -207,8 +207,8 @@ func (o *Object) Clone() Object {
 	case *Buf:
 		return NewBuf(append([]byte(nil), v.B...))
 	}
-	o.marks &^= own
-	return Object{str: o.str, marks: o.marks}
+	o.flags &^= exclusive
+	return Object{str: o.str, flags: o.flags}
 }
 
 // ParseInt parses a 64 bit integer in the only form that Redis accepts: no blanks, no plus sign, no leading zeros.

@@ -5,10 +5,10 @@ import (
 	"unsafe"
 )
 
-// schedule holds a time for each of some names, and knows which one is first. The zero value is empty and ready.
-type schedule struct {
+// expirySchedule holds a time for each of some names, and knows which one is first. The zero value is empty and ready.
+type expirySchedule struct {
 	byName Dict[*deadline]
-	order  deadlines
+	order  deadlineHeap
 }
 
 // deadline is an entry of a schedule. Only index ever changes, so the rest may be read while the schedule is lent.
@@ -22,7 +22,7 @@ type deadline struct {
 const deadlineSize = int(unsafe.Sizeof(deadline{})+unsafe.Sizeof(Entry[*deadline]{})) + 2*8
 
 // len returns the number of names. s may be nil.
-func (s *schedule) len() int {
+func (s *expirySchedule) len() int {
 	if s == nil {
 		return 0
 	}
@@ -30,10 +30,10 @@ func (s *schedule) len() int {
 }
 
 // first returns the earliest entry of a schedule that is not empty.
-func (s *schedule) first() *deadline { return s.order[0] }
+func (s *expirySchedule) first() *deadline { return s.order[0] }
 
 // get returns the time of a name, or 0.
-func (s *schedule) get(name string) int64 {
+func (s *expirySchedule) get(name string) int64 {
 	if e := s.byName.FindString(name); e != nil {
 		return e.Val.at
 	}
@@ -41,7 +41,7 @@ func (s *schedule) get(name string) int64 {
 }
 
 // set adds a name or changes its time. It keeps name without a copy.
-func (s *schedule) set(name string, at int64) {
+func (s *expirySchedule) set(name string, at int64) {
 	e, added := s.byName.Insert(name)
 	d := &deadline{name: e.key, at: at}
 	if added {
@@ -55,7 +55,7 @@ func (s *schedule) set(name string, at int64) {
 }
 
 // remove removes a name and reports whether it was there.
-func (s *schedule) remove(name string) bool {
+func (s *expirySchedule) remove(name string) bool {
 	e := s.byName.DeleteString(name)
 	if e != nil {
 		heap.Remove(&s.order, e.Val.index)
@@ -63,8 +63,8 @@ func (s *schedule) remove(name string) bool {
 	return e != nil
 }
 
-func (s *schedule) clone() *schedule {
-	c := &schedule{order: make(deadlines, len(s.order))}
+func (s *expirySchedule) clone() *expirySchedule {
+	c := &expirySchedule{order: make(deadlineHeap, len(s.order))}
 	c.byName.Expect(len(s.order))
 	for i, d := range s.order {
 		twin := *d
@@ -75,38 +75,38 @@ func (s *schedule) clone() *schedule {
 }
 
 // lend returns a view for len, first and get: see Object.LendValue.
-func (s *schedule) lend(l *Loans) *schedule {
-	lent := &schedule{byName: *s.byName.Lend(l)}
+func (s *expirySchedule) lend(l *Loans) *expirySchedule {
+	lent := &expirySchedule{byName: *s.byName.Lend(l)}
 	if len(s.order) > 0 {
-		lent.order = deadlines{s.first()}
+		lent.order = deadlineHeap{s.first()}
 	}
 	return lent
 }
 
-// deadlines implements heap.Interface, with the earliest on top.
-type deadlines []*deadline
+// deadlineHeap implements heap.Interface, with the earliest on top.
+type deadlineHeap []*deadline
 
-func (h deadlines) Len() int           { return len(h) }
-func (h deadlines) Less(i, j int) bool { return h[i].at < h[j].at }
+func (h deadlineHeap) Len() int           { return len(h) }
+func (h deadlineHeap) Less(i, j int) bool { return h[i].at < h[j].at }
 
-func (h deadlines) Swap(i, j int) {
+func (h deadlineHeap) Swap(i, j int) {
 	h[i], h[j] = h[j], h[i]
 	h[i].index, h[j].index = i, j
 }
 
-func (h *deadlines) Push(x any) {
+func (h *deadlineHeap) Push(x any) {
 	d := x.(*deadline)
 	d.index = len(*h)
 	*h = append(*h, d)
 }
 
 // Pop also frees memory when most of the heap is unused.
-func (h *deadlines) Pop() any {
+func (h *deadlineHeap) Pop() any {
 	last := len(*h) - 1
 	d := (*h)[last]
 	(*h)[last] = nil
 	if *h = (*h)[:last]; cap(*h) > 64 && last < cap(*h)/8 {
-		*h = append(deadlines(nil), *h...)
+		*h = append(deadlineHeap(nil), *h...)
 	}
 	return d
 }

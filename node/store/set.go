@@ -17,8 +17,8 @@ type Set struct {
 	bytes int // keys and nodes of dict
 }
 
-// setNode is the memory of a Dict entry and its bucket.
-const setNode = int(unsafe.Sizeof(Entry[struct{}]{})) + 8
+// setEntryBytes is the memory of a Dict entry and its bucket.
+const setEntryBytes = int(unsafe.Sizeof(Entry[struct{}]{})) + 8
 
 // NewSet returns an empty set.
 func NewSet() *Set { return new(Set) }
@@ -93,7 +93,7 @@ func (s *Set) Add(lim *Limits, member []byte) bool {
 			}
 			return added
 		}
-		if lim.packsSet(len(s.ints)+1, max(len(member), s.ints.longest())) {
+		if lim.setFitsListpack(len(s.ints)+1, max(len(member), s.ints.maxTextLen())) {
 			s.toPack()
 		} else {
 			s.toDict()
@@ -103,7 +103,7 @@ func (s *Set) Add(lim *Limits, member []byte) bool {
 		if _, found := s.small.find(member, 1); found {
 			return false
 		}
-		if lim.packsSet(s.small.n+1, len(member)) {
+		if lim.setFitsListpack(s.small.n+1, len(member)) {
 			s.small.pushBack(member)
 			return true
 		}
@@ -115,7 +115,7 @@ func (s *Set) Add(lim *Limits, member []byte) bool {
 func (s *Set) put(member []byte) bool {
 	_, added := s.dict.InsertBytes(member)
 	if added {
-		s.bytes += setNode + len(member)
+		s.bytes += setEntryBytes + len(member)
 	}
 	return added
 }
@@ -138,7 +138,7 @@ func (s *Set) Remove(member []byte) bool {
 	if n == nil {
 		return false
 	}
-	s.bytes -= setNode + len(n.key)
+	s.bytes -= setEntryBytes + len(n.key)
 	return true
 }
 
@@ -161,7 +161,7 @@ func (s *Set) All() iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		switch {
 		case s.dict != nil:
-			s.dict.Each(func(n *Entry[struct{}]) bool { return yield(view(n.key)) })
+			s.dict.Each(func(n *Entry[struct{}]) bool { return yield(unsafeBytes(n.key)) })
 		case s.small != nil:
 			for pos := s.small.first(); pos < s.small.end(); {
 				member, next := s.small.at(pos)
@@ -189,7 +189,7 @@ func (s *Set) Ints() (members []int64, width int, ok bool) {
 // Scan visits the members of a cursor and returns the next cursor: see Dict.Scan. A small set is visited as a whole.
 func (s *Set) Scan(cursor uint64, fn func(member []byte)) uint64 {
 	if s.dict != nil {
-		return s.dict.Scan(cursor, func(n *Entry[struct{}]) { fn(view(n.key)) })
+		return s.dict.Scan(cursor, func(n *Entry[struct{}]) { fn(unsafeBytes(n.key)) })
 	}
 	for m := range s.All() {
 		fn(m)
@@ -207,7 +207,7 @@ func (s *Set) Random(r *rand.Rand, tmp []byte) []byte {
 	case s.dict == nil:
 		return formatMember(tmp, s.ints[r.IntN(len(s.ints))])
 	}
-	return view(fairRandom(s.dict, r).key)
+	return unsafeBytes(fairRandom(s.dict, r).key)
 }
 
 // Pop removes a random member of a set that is not empty, and returns it. The member is valid until tmp is used again.
@@ -226,6 +226,6 @@ func (s *Set) Pop(r *rand.Rand, tmp []byte) []byte {
 		return formatMember(tmp, v)
 	}
 	n := s.dict.DeleteString(fairRandom(s.dict, r).key)
-	s.bytes -= setNode + len(n.key)
-	return view(n.key)
+	s.bytes -= setEntryBytes + len(n.key)
+	return unsafeBytes(n.key)
 }

@@ -9,13 +9,13 @@ import (
 // PackedSets is the release that added the encoding "listpack" for sets. It also began to choose a set's encoding before it adds members.
 const PackedSets = version.Redis72
 
-// intsetLimit is the largest number of members that an intset may have, whatever the configuration says.
-const intsetLimit = 1 << 30
+// maxIntsetEntries is the largest number of members that an intset may have, whatever the configuration says.
+const maxIntsetEntries = 1 << 30
 
-func (lim *Limits) intsetEntries() int { return min(lim.SetIntEntries, intsetLimit) }
+func (lim *Limits) intsetEntries() int { return min(lim.SetIntEntries, maxIntsetEntries) }
 
-// packsSet reports whether a listpack may have n members of up to longest bytes.
-func (lim *Limits) packsSet(n, longest int) bool {
+// setFitsListpack reports whether a listpack may have n members of up to longest bytes.
+func (lim *Limits) setFitsListpack(n, longest int) bool {
 	return n <= lim.SetEntries && longest <= lim.SetValue && lim.Speaks.Behaves(PackedSets)
 }
 
@@ -50,7 +50,7 @@ func (s *Set) Prepare(lim *Limits, members [][]byte) {
 func (s *Set) Expect(lim *Limits, members [][]byte) {
 	integers := !slices.ContainsFunc(members, func(m []byte) bool { return !isInteger(m) })
 	switch {
-	case len(members) > lim.intsetEntries() || !integers && !lim.packsSet(len(members), 0):
+	case len(members) > lim.intsetEntries() || !integers && !lim.setFitsListpack(len(members), 0):
 		s.toDict()
 		s.dict.Expect(len(members))
 	case integers:
@@ -63,7 +63,7 @@ func (s *Set) Expect(lim *Limits, members [][]byte) {
 
 // ExpectPacked is Expect for members that a file has as a listpack. They keep their order and their encoding unless there are too many.
 func (s *Set) ExpectPacked(lim *Limits, members [][]byte) {
-	if !lim.packsSet(len(members), 0) {
+	if !lim.setFitsListpack(len(members), 0) {
 		s.toDict()
 		s.dict.Expect(len(members))
 		return
@@ -91,7 +91,7 @@ func (s *Set) Compact(lim *Limits) {
 
 // Rebuild gives a set that has lost most of its members the encoding that NewSetFrom and Add would give the rest.
 func (s *Set) Rebuild(lim *Limits) {
-	if s.dict != nil && !lim.packsSet(s.Len(), 0) {
+	if s.dict != nil && !lim.setFitsListpack(s.Len(), 0) {
 		return
 	}
 	rest := NewSetFrom(lim, s)

@@ -66,7 +66,7 @@ func checkSet(t *testing.T, s *Set, model map[string]bool) {
 	}
 	bytes := 0
 	for m := range model {
-		bytes += setNode + len(m)
+		bytes += setEntryBytes + len(m)
 		if !s.Has([]byte(m)) {
 			t.Fatalf("Has(%q) is false", m)
 		}

@@ -121,8 +121,8 @@ func (s *skiplist) link(n *skipNode) {
 	s.bytes += n.size()
 }
 
-// path stores the last node before (score, member) on each level in path, and returns the node that follows.
-func (s *skiplist) path(score float64, member string, path *[maxLevel]*skipNode) *skipNode {
+// findPath stores the last node before (score, member) on each level in path, and returns the node that follows.
+func (s *skiplist) findPath(score float64, member string, path *[maxLevel]*skipNode) *skipNode {
 	x := s.head
 	for i := s.level - 1; i >= 0; i-- {
 		for next := x.links[i].next; next != nil && next.before(score, member); next = x.links[i].next {
@@ -136,7 +136,7 @@ func (s *skiplist) path(score float64, member string, path *[maxLevel]*skipNode)
 // remove removes a node.
 func (s *skiplist) remove(n *skipNode) {
 	var path [maxLevel]*skipNode
-	s.path(n.score, n.member, &path)
+	s.findPath(n.score, n.member, &path)
 	s.unlink(n, &path)
 }
 
@@ -204,9 +204,9 @@ func (s *skiplist) at(rank int) *skipNode {
 	return x
 }
 
-// firstNot returns the first node for which below is false, and the number of nodes before it. below must be true for some first part of
+// lowerBound returns the first node for which below is false, and the number of nodes before it. below must be true for some first part of
 // the list, and false for the rest.
-func (s *skiplist) firstNot(below func(member string, score float64) bool) (n *skipNode, rank int) {
+func (s *skiplist) lowerBound(below func(member string, score float64) bool) (n *skipNode, rank int) {
 	x := s.head
 	for i := s.level - 1; i >= 0; i-- {
 		for next := x.links[i].next; next != nil && below(next.member, next.score); next = x.links[i].next {

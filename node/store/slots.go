@@ -6,39 +6,39 @@ import (
 	"redislab/node/slot"
 )
 
-// slotGroup is the number of slots whose keys are counted together.
-const slotGroup = 128
+// slotsPerGroup is the number of slots whose keys are counted together.
+const slotsPerGroup = 128
 
-// moveAtOnce is the size up to which a slot's table is resized in one go. Otherwise many of the thousands of tables would stay half resized
+// maxEagerResize is the size up to which a slot's table is resized in one go. Otherwise many of the thousands of tables would stay half resized
 // for a long time, with memory for both sizes.
-const moveAtOnce = 256
+const maxEagerResize = 256
 
 // slotTables holds the keys of a database in one Dict per slot, so that a slot's keys can be counted, listed and deleted without looking at
 // the others. A slot that never had a key has no Dict.
 type slotTables struct {
 	tables [slot.Count]*Dict[Object]
-	groups [slot.Count / slotGroup]int // number of keys in each group of slots, to find random keys and the next slot with keys
+	groups [slot.Count / slotsPerGroup]int // number of keys in each group of slots, to find random keys and the next slot with keys
 	used   int
-	none   Dict[Object] // stands for the tables that do not exist; it stays empty
+	empty  Dict[Object] // stands for the tables that do not exist; it stays empty
 }
 
-func (s *slotTables) of(key string) *Dict[Object] {
-	if d := s.tables[slot.Of(view(key))]; d != nil {
+func (s *slotTables) dictFor(key string) *Dict[Object] {
+	if d := s.tables[slot.Of(unsafeBytes(key))]; d != nil {
 		return d
 	}
-	return &s.none
+	return &s.empty
 }
 
 func (s *slotTables) add(key string, hash uint64) *Entry[Object] {
-	at := slot.Of(view(key))
+	at := slot.Of(unsafeBytes(key))
 	d := s.tables[at]
 	if d == nil {
 		d = new(Dict[Object])
 		s.tables[at] = d
 	}
 	n := d.add(key, hash)
-	if d.rehashing() && len(d.ht[0].buckets) <= moveAtOnce {
-		d.Rehash(moveAtOnce)
+	if d.rehashing() && len(d.tables[0].buckets) <= maxEagerResize {
+		d.Rehash(maxEagerResize)
 	}
 	s.count(at, 1)
 	return n
@@ -58,7 +58,7 @@ func (s *slotTables) delete(key []byte) *Entry[Object] {
 }
 
 func (s *slotTables) count(slot, keys int) {
-	s.groups[slot/slotGroup] += keys
+	s.groups[slot/slotsPerGroup] += keys
 	s.used += keys
 }
 
@@ -66,8 +66,8 @@ func (s *slotTables) count(slot, keys int) {
 func (s *slotTables) next(at int) int {
 	for at < slot.Count {
 		switch {
-		case at%slotGroup == 0 && s.groups[at/slotGroup] == 0:
-			at += slotGroup
+		case at%slotsPerGroup == 0 && s.groups[at/slotsPerGroup] == 0:
+			at += slotsPerGroup
 		case s.tables[at] == nil || s.tables[at].Len() == 0:
 			at++
 		default:
@@ -105,12 +105,12 @@ func (s *slotTables) scan(cursor uint64, fn func(*Entry[Object])) uint64 {
 	return inner*slot.Count + uint64(at)
 }
 
-// lottery returns a random slot, whose chance is in proportion to its number of keys. There must be at least one key.
-func (s *slotTables) lottery(r *rand.Rand) int {
+// weightedRandomSlot returns a random slot, whose chance is in proportion to its number of keys. There must be at least one key.
+func (s *slotTables) weightedRandomSlot(r *rand.Rand) int {
 	left := r.IntN(s.used)
 	at := 0
-	for ; left >= s.groups[at/slotGroup]; at += slotGroup {
-		left -= s.groups[at/slotGroup]
+	for ; left >= s.groups[at/slotsPerGroup]; at += slotsPerGroup {
+		left -= s.groups[at/slotsPerGroup]
 	}
 	for at = s.next(at); left >= s.tables[at].Len(); at = s.next(at + 1) {
 		left -= s.tables[at].Len()
@@ -122,7 +122,7 @@ func (s *slotTables) random(r *rand.Rand) *Entry[Object] {
 	if s.used == 0 {
 		return nil
 	}
-	return s.tables[s.lottery(r)].Random(r)
+	return s.tables[s.weightedRandomSlot(r)].Random(r)
 }
 
 // sample begins in a random slot, and continues in the next ones if that has too few keys.
@@ -131,7 +131,7 @@ func (s *slotTables) sample(r *rand.Rand, count int) (out []*Entry[Object]) {
 	if count == 0 {
 		return nil
 	}
-	at := s.lottery(r)
+	at := s.weightedRandomSlot(r)
 	for {
 		out = append(out, s.tables[at].Sample(r, count-len(out), nil)...)
 		if len(out) == count {

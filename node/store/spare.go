@@ -2,29 +2,29 @@ package store
 
 import "unsafe"
 
-// spares are the memory blocks of strings that have left the keyspace, kept for new strings. They matter where keys are evicted to make
+// sparePool are the memory blocks of strings that have left the keyspace, kept for new strings. They matter where keys are evicted to make
 // room for others, or are overwritten all the time. The garbage collector then has much less to do, and needs less memory beside the data:
 // 100 MB and more with maxmemory 1gb. The price is a rule: whoever needs an Object's string after the command must copy it.
-type spares struct {
-	left   []string // since the last Settle: the command may still read them
-	blocks [spareMost/spareStep + 1][]string
-	bytes  int
+type sparePool struct {
+	released []string // since the last Settle: the command may still read them
+	blocks   [maxSpareSize/spareSizeStep + 1][]string
+	bytes    int
 }
 
 const (
-	spareStep  = 16
-	spareLeast = 48       // shorter strings are cheap garbage
-	spareMost  = 1 << 10  // for longer ones, a collection frees more memory for the same work
-	spareBytes = 16 << 20 // kept in total
+	spareSizeStep = 16
+	minSpareSize  = 48       // shorter strings are cheap garbage
+	maxSpareSize  = 1 << 10  // for longer ones, a collection frees more memory for the same work
+	maxSpareBytes = 16 << 20 // kept in total
 )
 
 // NewString is like the function NewString, but reuses the block of a string that has left the keyspace, if there is one.
 func (ks *Keyspace) NewString(b []byte) Object {
-	if len(b) < spareLeast || len(b) > spareMost {
+	if len(b) < minSpareSize || len(b) > maxSpareSize {
 		return NewString(b)
 	}
-	size := allocated(len(b))
-	list := &ks.spares.blocks[size/spareStep]
+	size := allocationSize(len(b))
+	list := &ks.spares.blocks[size/spareSizeStep]
 	last := len(*list) - 1
 	if last < 0 {
 		return NewString(b)
@@ -34,11 +34,11 @@ func (ks *Keyspace) NewString(b []byte) Object {
 	*list = (*list)[:last]
 	ks.spares.bytes -= size
 	copy(unsafe.Slice(start, size), b)
-	return Object{str: unsafe.String(start, len(b)), marks: own}
+	return Object{str: unsafe.String(start, len(b)), flags: exclusive}
 }
 
 // LimitSpares lowers how many bytes of deleted strings are kept for reuse, for a process that has little memory.
-func (ks *Keyspace) LimitSpares(bytes int) { ks.sparesCut = max(spareBytes-bytes, 0) }
+func (ks *Keyspace) LimitSpares(bytes int) { ks.spareLimitReduction = max(maxSpareBytes-bytes, 0) }
 
 // Borrow must be called before values that were lent to a snapshot are read without the caller's lock, and GiveBack afterwards. They are
 // needed because an aborted snapshot may still be read for a moment.
@@ -48,26 +48,26 @@ func (ks *Keyspace) GiveBack() { ks.loans.end() }
 // Loans returns the argument that LendValue needs.
 func (ks *Keyspace) Loans() *Loans { return &ks.loans }
 
-// leave keeps the string of an object that has left the keyspace for reuse, unless it may have been lent.
-func (ks *Keyspace) leave(o *Object) {
+// recycleString keeps the string of an object that has left the keyspace for reuse, unless it may have been lent.
+func (ks *Keyspace) recycleString(o *Object) {
 	size := len(o.str)
-	if o.marks&own == 0 || size < spareLeast || size > spareMost || ks.spares.bytes > spareBytes-ks.sparesCut || ks.loans.open > 0 {
+	if o.flags&exclusive == 0 || size < minSpareSize || size > maxSpareSize || ks.spares.bytes > maxSpareBytes-ks.spareLimitReduction || ks.loans.open > 0 {
 		return
 	}
-	ks.spares.left = append(ks.spares.left, o.str)
-	ks.spares.bytes += allocated(size)
+	ks.spares.released = append(ks.spares.released, o.str)
+	ks.spares.bytes += allocationSize(size)
 }
 
-// settle frees the blocks for reuse when the command that removed the strings is over. Under the race detector it also clears them, so that
+// reclaim frees the blocks for reuse when the command that removed the strings is over. Under the race detector it also clears them, so that
 // tests notice if somebody still reads them.
-func (s *spares) settle() {
-	for i, str := range s.left {
-		if spoil {
+func (s *sparePool) reclaim() {
+	for i, str := range s.released {
+		if poisonSpares {
 			clear(unsafe.Slice(unsafe.StringData(str), len(str)))
 		}
-		list := &s.blocks[allocated(len(str))/spareStep]
+		list := &s.blocks[allocationSize(len(str))/spareSizeStep]
 		*list = append(*list, str)
-		s.left[i] = ""
+		s.released[i] = ""
 	}
-	s.left = s.left[:0]
+	s.released = s.released[:0]
 }

@@ -2,4 +2,4 @@
 
 package store
 
-const spoil = false
+const poisonSpares = false

@@ -2,4 +2,4 @@
 
 package store
 
-const spoil = true
+const poisonSpares = true

@@ -32,9 +32,9 @@ func (d *Dict[V]) addSizes(s *TableSizes) {
 		return
 	}
 	const bucket = int64(unsafe.Sizeof(uintptr(0)))
-	s.Bytes += int64(len(d.ht[0].buckets)+len(d.ht[1].buckets)) * bucket
+	s.Bytes += int64(len(d.tables[0].buckets)+len(d.tables[1].buckets)) * bucket
 	if d.rehashing() {
-		s.Old += int64(len(d.ht[0].buckets)) * bucket
+		s.Old += int64(len(d.tables[0].buckets)) * bucket
 		s.Resizing++
 	}
 }

@@ -24,8 +24,8 @@ func (t *Table) add(o Table) {
 
 // Tables returns the shape of the table and, during a resize, that of the table that entries move to.
 func (d *Dict[V]) Tables() (list []Table) {
-	for i := range d.ht {
-		ht := &d.ht[i]
+	for i := range d.tables {
+		ht := &d.tables[i]
 		if i > 0 && !d.rehashing() {
 			break
 		}
@@ -46,7 +46,7 @@ func (d *Dict[V]) Tables() (list []Table) {
 }
 
 // Tables returns the shapes of the tables of keys and of expiry times.
-func (db *DB) Tables() (keys, expires []Table) { return db.table().Tables(), db.exp().Tables() }
+func (db *DB) Tables() (keys, expires []Table) { return db.table().Tables(), db.expiryTable().Tables() }
 
 // Tables returns the shape of the value's hash table. ok is false if the value has none.
 func (o *Object) Tables() (list []Table, ok bool) {

@@ -7,12 +7,12 @@ package store
 // tells whether this is necessary: it equals the keyspace's epoch if the object is new or was emitted. emit is called under the caller's
 // lock, and should only copy the object out, so that its cost is bounded by the size of one value.
 type Walk struct {
-	ks     *Keyspace
-	emit   func(Saved)
-	parts  []part
-	at     int    // parts[at] is being walked
-	cursor uint64 // in parts[at]
-	done   bool
+	ks      *Keyspace
+	emit    func(Saved)
+	dbs     []walkedDB
+	dbIndex int    // parts[at] is being walked
+	cursor  uint64 // in parts[at]
+	done    bool
 }
 
 // Saved is one key of a snapshot. Object is valid only during the call.
@@ -23,9 +23,9 @@ type Saved struct {
 	ExpireAt int64 // milliseconds of Unix time, 0 without an expiry
 }
 
-// part is one database. It refers to the tables themselves, so it is not affected by FLUSHDB and SWAPDB, which give the database other
+// walkedDB is one database. It refers to the tables themselves, so it is not affected by FLUSHDB and SWAPDB, which give the database other
 // tables.
-type part struct {
+type walkedDB struct {
 	id      int
 	keys    *keyTable
 	expires *Dict[int64]
@@ -40,7 +40,7 @@ func (ks *Keyspace) BeginWalk(emit func(Saved)) *Walk {
 	w := &Walk{ks: ks, emit: emit}
 	for _, db := range ks.dbs {
 		if db.Len() > 0 {
-			w.parts = append(w.parts, part{db.ID, db.table(), db.exp()})
+			w.dbs = append(w.dbs, walkedDB{db.ID, db.table(), db.expiryTable()})
 		}
 	}
 	ks.walk = w
@@ -62,7 +62,7 @@ func (ks *Keyspace) nextEpoch() {
 
 // Parts returns three numbers for each database: its ID, its number of keys and its number of keys with an expiry.
 func (w *Walk) Parts() (counts [][3]int) {
-	for _, p := range w.parts {
+	for _, p := range w.dbs {
 		counts = append(counts, [3]int{p.id, p.keys.Len(), p.expires.Len()})
 	}
 	return counts
@@ -70,17 +70,17 @@ func (w *Walk) Parts() (counts [][3]int) {
 
 // Step walks up to n buckets and reports whether the whole keyspace has been emitted.
 func (w *Walk) Step(n int) bool {
-	for i := 0; i < n && w.at < len(w.parts); i++ {
-		p := w.parts[w.at]
+	for i := 0; i < n && w.dbIndex < len(w.dbs); i++ {
+		p := w.dbs[w.dbIndex]
 		if i%PrefetchKeys == 0 {
 			p.keys.PrefetchScan(w.cursor, min(n-i, PrefetchKeys))
 		}
 		w.cursor = p.keys.Scan(w.cursor, func(e *Entry[Object]) { w.save(p, e) })
 		if w.cursor == 0 {
-			w.at++
+			w.dbIndex++
 		}
 	}
-	w.done = w.at == len(w.parts)
+	w.done = w.dbIndex == len(w.dbs)
 	return w.done
 }
 
@@ -92,7 +92,7 @@ func (w *Walk) Close() {
 	}
 }
 
-func (w *Walk) save(p part, n *Entry[Object]) {
+func (w *Walk) save(p walkedDB, n *Entry[Object]) {
 	if n.Val.epoch == w.ks.epoch {
 		return
 	}
@@ -111,7 +111,7 @@ func (ks *Keyspace) beforeWrite(db *DB, n *Entry[Object]) {
 	if ks.walk == nil || n.Val.epoch == ks.epoch {
 		return
 	}
-	for _, p := range ks.walk.parts {
+	for _, p := range ks.walk.dbs {
 		if p.keys == db.keys {
 			ks.walk.save(p, n)
 			return

@@ -18,8 +18,8 @@ type ZSet struct {
 	bytes int // members and nodes of dict
 }
 
-// zsetNode is the memory of a Dict entry and its bucket.
-const zsetNode = int(unsafe.Sizeof(Entry[*skipNode]{})) + 8
+// zsetEntryBytes is the memory of a Dict entry and its bucket.
+const zsetEntryBytes = int(unsafe.Sizeof(Entry[*skipNode]{})) + 8
 
 // NewZSet returns an empty sorted set for members of up to longest bytes. Redis chooses the encoding when it creates the key, by the first
 // member.
@@ -114,7 +114,7 @@ func (z *ZSet) Compact(lim *Limits) {
 	var p pack
 	for n := z.list.head.next(); n != nil; n = n.next() {
 		score := scoreBytes(n.score)
-		p.pushBack(score[:], view(n.member))
+		p.pushBack(score[:], unsafeBytes(n.member))
 	}
 	*z = ZSet{small: p}
 }
@@ -177,7 +177,7 @@ func (z *ZSet) Set(lim *Limits, member []byte, score float64) (added bool) {
 // score, or false to change nothing.
 func (z *ZSet) Change(lim *Limits, member []byte, decide func(old float64, there bool) (score float64, set bool)) {
 	if z.list != nil {
-		z.changeBig(member, decide)
+		z.updateLarge(member, decide)
 		return
 	}
 	if pos, _, ok := z.findSmall(member); ok {
@@ -199,7 +199,7 @@ func (z *ZSet) Change(lim *Limits, member []byte, decide func(old float64, there
 	}
 }
 
-func (z *ZSet) changeBig(member []byte, decide func(old float64, there bool) (score float64, set bool)) {
+func (z *ZSet) updateLarge(member []byte, decide func(old float64, there bool) (score float64, set bool)) {
 	n := z.dict.Find(member)
 	if n != nil {
 		if score, set := decide(n.Val.score, true); set {
@@ -243,9 +243,9 @@ func (z *ZSet) insertSmall(member []byte, score float64) {
 
 // put adds a new member to the large encoding. The Dict and the skiplist share its bytes.
 func (z *ZSet) put(member []byte, score float64) {
-	e := z.dict.add(string(member), hashString(text(member)))
+	e := z.dict.add(string(member), hashString(unsafeString(member)))
 	e.Val = z.list.insert(e.key, score)
-	z.bytes += zsetNode + len(member)
+	z.bytes += zsetEntryBytes + len(member)
 }
 
 // Remove removes a member and reports whether it existed.
@@ -256,7 +256,7 @@ func (z *ZSet) Remove(member []byte) bool {
 			return false
 		}
 		z.list.remove(n.Val)
-		z.bytes -= zsetNode + len(n.key)
+		z.bytes -= zsetEntryBytes + len(n.key)
 		return true
 	}
 	pos, _, ok := z.findSmall(member)
@@ -314,7 +314,7 @@ func (z *ZSet) Backward() iter.Seq2[[]byte, float64] {
 // Scan visits the members of a cursor and returns the next cursor: see Dict.Scan. A small set is visited as a whole.
 func (z *ZSet) Scan(cursor uint64, fn func(member []byte, score float64)) uint64 {
 	if z.list != nil {
-		return z.dict.Scan(cursor, func(n *Entry[*skipNode]) { fn(view(n.key), n.Val.score) })
+		return z.dict.Scan(cursor, func(n *Entry[*skipNode]) { fn(unsafeBytes(n.key), n.Val.score) })
 	}
 	for m, score := range z.All() {
 		fn(m, score)
@@ -326,7 +326,7 @@ func (z *ZSet) Scan(cursor uint64, fn func(member []byte, score float64)) uint64
 func (z *ZSet) Random(r *rand.Rand) (member []byte, score float64) {
 	if z.list != nil {
 		n := fairRandom(z.dict, r).Val
-		return view(n.member), n.score
+		return unsafeBytes(n.member), n.score
 	}
 	e, _ := z.small.at(z.small.seek(r.IntN(z.small.n)))
 	return e[8:], entryScore(e)

@@ -30,9 +30,9 @@ func (a memberScore) compare(b memberScore) int {
 	return cmp.Compare(a.member, b.member)
 }
 
-// runMost is how many members are sorted at once. A single allocation for a million members would put the garbage collector under pressure,
+// maxSortRun is how many members are sorted at once. A single allocation for a million members would put the garbage collector under pressure,
 // and everybody who needs memory at that moment would wait.
-const runMost = 1 << 13
+const maxSortRun = 1 << 13
 
 // inOrder yields the members in order of score, then of bytes. It sorts them in runs and merges the runs.
 func inOrder(d *Dict[*skipNode], descending bool, yield func([]byte, float64) bool) {
@@ -44,7 +44,7 @@ func inOrder(d *Dict[*skipNode], descending bool, yield func([]byte, float64) bo
 	first := func(a, b []memberScore) int { return order(a[0], b[0]) }
 	slices.SortFunc(runs, first) // the first run has the next member, and sorted runs form a heap
 	for len(runs) > 0 {
-		if m := runs[0][0]; !yield(view(m.member), m.score) {
+		if m := runs[0][0]; !yield(unsafeBytes(m.member), m.score) {
 			return
 		}
 		if runs[0] = runs[0][1:]; len(runs[0]) == 0 {
@@ -52,7 +52,7 @@ func inOrder(d *Dict[*skipNode], descending bool, yield func([]byte, float64) bo
 			runs[0], runs[last] = runs[last], nil
 			runs = runs[:last]
 		}
-		sink(runs, first)
+		siftDown(runs, first)
 	}
 }
 
@@ -67,7 +67,7 @@ func sortedRuns(d *Dict[*skipNode], order func(a, b memberScore) int) (runs [][]
 	d.Each(func(n *Entry[*skipNode]) bool {
 		if len(run) == cap(run) {
 			finish()
-			run = make([]memberScore, 0, runMost)
+			run = make([]memberScore, 0, maxSortRun)
 		}
 		run = append(run, memberScore{n.Val.score, n.key})
 		return true
@@ -76,8 +76,8 @@ func sortedRuns(d *Dict[*skipNode], order func(a, b memberScore) int) (runs [][]
 	return runs
 }
 
-// sink restores the order of a heap whose first item has changed.
-func sink[T any](heap []T, order func(a, b T) int) {
+// siftDown restores the order of a heap whose first item has changed.
+func siftDown[T any](heap []T, order func(a, b T) int) {
 	for at := 0; ; {
 		least := at
 		for child := 2*at + 1; child <= 2*at+2 && child < len(heap); child++ {

@@ -94,13 +94,13 @@ func (z *ZSet) span(below, upTo func(string, float64) bool) Span {
 // countWhile returns the number of members at the start of the set for which is returns true.
 func (z *ZSet) countWhile(is func(member string, score float64) bool) int {
 	if z.list != nil {
-		_, rank := z.list.firstNot(is)
+		_, rank := z.list.lowerBound(is)
 		return rank
 	}
 	rank := 0
 	for pos := z.small.head; pos < len(z.small.buf); rank++ {
 		e, next := z.small.at(pos)
-		if !is(text(e[8:]), entryScore(e)) {
+		if !is(unsafeString(e[8:]), entryScore(e)) {
 			break
 		}
 		pos = next
@@ -133,7 +133,7 @@ func (c *Cursor) Valid() bool { return c.node != nil || c.pos >= 0 }
 // Member returns the member at the cursor.
 func (c *Cursor) Member() []byte {
 	if c.node != nil {
-		return view(c.node.member)
+		return unsafeBytes(c.node.member)
 	}
 	e, _ := c.z.small.at(c.pos)
 	return e[8:]
@@ -187,12 +187,12 @@ func (z *ZSet) DeleteSpan(s Span) {
 	}
 	n := z.list.at(s.First)
 	var path [maxLevel]*skipNode
-	z.list.path(n.score, n.member, &path)
+	z.list.findPath(n.score, n.member, &path)
 	for range s.Len() {
 		next := n.next()
 		z.list.unlink(n, &path)
 		z.dict.DeleteString(n.member)
-		z.bytes -= zsetNode + len(n.member)
+		z.bytes -= zsetEntryBytes + len(n.member)
 		n = next
 	}
 }

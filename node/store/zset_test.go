@@ -25,7 +25,7 @@ func checkZSet(t *testing.T, z *ZSet, model map[string]float64) []scored {
 	bytes := 0
 	for m, s := range model {
 		want = append(want, scored{m, s})
-		bytes += zsetNode + len(m)
+		bytes += zsetEntryBytes + len(m)
 	}
 	slices.SortFunc(want, compareScored)
 	for m, s := range z.All() {
@@ -208,7 +208,7 @@ func TestSkiplistIsLogarithmic(t *testing.T) {
 		t.Errorf("%d levels for 16384 elements", s.level)
 	}
 	steps, n := 0, 0
-	s.firstNot(func(_ string, score float64) bool { steps++; return score < 12345 })
+	s.lowerBound(func(_ string, score float64) bool { steps++; return score < 12345 })
 	if steps > 200 {
 		t.Errorf("%d comparisons to find one of 16384 elements", steps)
 	}

@@ -17,16 +17,16 @@ import (
 //	flags, ms, seq, number of fields, each field with its value, number of elements before this one
 type block []byte
 
-// twin returns a copy with the same capacity.
-func (b block) twin() block { return append(make(block, 0, cap(b)), b...) }
+// clone returns a copy with the same capacity.
+func (b block) clone() block { return append(make(block, 0, cap(b)), b...) }
 
 const (
 	flagDeleted    = 1
 	flagSameFields = 2
 )
 
-// headInts is the number of elements in the head before the fields.
-const headInts = 3
+// headerElements is the number of elements in the head before the fields.
+const headerElements = 3
 
 func (b block) int(at int) (n int64, next int) {
 	e, next := listpack.At(b, at)
@@ -49,7 +49,7 @@ func (b block) setCounts(live, deleted int64) block {
 
 // head returns the number of fields in the head, the position of the first one, and the position of the first entry.
 func (b block) head() (fields, names, entries int) {
-	n, at := b.int(listpack.Skip(b, listpack.First, headInts-1))
+	n, at := b.int(listpack.Skip(b, listpack.First, headerElements-1))
 	return int(n), at, listpack.Skip(b, at, int(n)+1)
 }
 
@@ -67,7 +67,7 @@ func newBlock(pairs [][]byte) block {
 		b = listpack.Append(b, pairs[i])
 	}
 	b = listpack.AppendInt(b, 0)
-	return listpack.Finish(b, 0, headInts+len(pairs)/2+1)
+	return listpack.Finish(b, 0, headerElements+len(pairs)/2+1)
 }
 
 // add appends an entry and returns the block. diff is the entry's ID minus the block's ID.
@@ -160,8 +160,8 @@ func (b block) entry(at int) (e entryHead) {
 	return e
 }
 
-// fit returns the block without spare capacity.
-func (b block) fit() block {
+// trimCapacity returns the block without spare capacity.
+func (b block) trimCapacity() block {
 	if cap(b)-len(b) < 16 {
 		return b
 	}

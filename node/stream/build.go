@@ -39,7 +39,7 @@ func (s *Stream) AddPack(id ID, pack []byte) error {
 	if _, added := s.blocks.insert(id, own); !added {
 		return corrupt("two blocks begin with %v", id)
 	}
-	s.packed += cap(own)
+	s.blockBytes += cap(own)
 	s.length += uint64(live)
 	return nil
 }
@@ -76,7 +76,7 @@ func (g *Group) AddPending(id ID, time int64, count uint64) error {
 	if _, added := g.pending.insert(id, Pending{Time: time, Count: count}); !added {
 		return corrupt("entry %v is pending twice", id)
 	}
-	g.s.extra += pendingSize
+	g.s.groupBytes += pendingSize
 	return nil
 }
 
@@ -87,7 +87,7 @@ func (g *Group) Own(c *Consumer, id ID) error {
 		return corrupt("entry %v of consumer %q is not pending, or of another one", id, c.Name)
 	}
 	p.Consumer = c
-	c.pending.insert(id, mine{})
+	c.pending.insert(id, consumerEntry{})
 	return nil
 }
 
@@ -103,14 +103,14 @@ func (g *Group) Owned() error {
 	return nil
 }
 
-// checker reads the elements of a block one by one. It keeps the first error, and reads nothing after it.
-type checker struct {
+// blockChecker reads the elements of a block one by one. It keeps the first error, and reads nothing after it.
+type blockChecker struct {
 	rest []byte
 	read int
 	err  error
 }
 
-func (c *checker) elem() (e listpack.Elem) {
+func (c *blockChecker) elem() (e listpack.Elem) {
 	if c.err != nil {
 		return e
 	}
@@ -125,7 +125,7 @@ func (c *checker) elem() (e listpack.Elem) {
 }
 
 // int reads an element that must be a number not smaller than least.
-func (c *checker) int(least int64) int64 {
+func (c *blockChecker) int(least int64) int64 {
 	e := c.elem()
 	if c.err == nil && (e.Text != nil || e.Int < least) {
 		c.err = corrupt("%q stands in the place of a number", e.Append(nil))
@@ -133,14 +133,14 @@ func (c *checker) int(least int64) int64 {
 	return e.Int
 }
 
-func (c *checker) skip(n int64) {
+func (c *blockChecker) skip(n int64) {
 	for ; n > 0 && c.err == nil; n-- {
 		c.elem()
 	}
 }
 
-// anyInt is the smallest number.
-const anyInt = -1 << 63
+// minInt is the smallest number.
+const minInt = -1 << 63
 
 // checkBlock checks every element of a block that comes from outside, and returns the number of its entries. Like Redis, it does not check
 // their order.
@@ -149,7 +149,7 @@ func checkBlock(p []byte) (live int64, err error) {
 	if err != nil {
 		return 0, corrupt("%v", err)
 	}
-	c := &checker{rest: rest}
+	c := &blockChecker{rest: rest}
 	live, deleted := c.int(0), c.int(0)
 	fields := c.int(0)
 	c.skip(fields)
@@ -176,14 +176,14 @@ func checkBlock(p []byte) (live int64, err error) {
 }
 
 // entry reads an entry. fields is the number of fields in the head.
-func (c *checker) entry(fields int64) (flags int64) {
+func (c *blockChecker) entry(fields int64) (flags int64) {
 	if c.rest[0] > flagDeleted|flagSameFields {
 		c.err = corrupt("an entry with the flags %#02x", c.rest[0])
 		return 0
 	}
 	flags = c.int(0)
-	c.int(anyInt) // the ID
-	c.int(anyInt)
+	c.int(minInt) // the ID
+	c.int(minInt)
 	before := c.read - 3
 	if flags&flagSameFields == 0 {
 		fields = c.int(0)

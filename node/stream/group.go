@@ -16,7 +16,7 @@ type Group struct {
 
 	s         *Stream
 	consumers []*Consumer
-	pending   sorted[Pending]
+	pending   sortedMap[Pending]
 }
 
 // Unknown is the value of Group.Read if the number is not known.
@@ -28,16 +28,16 @@ type Consumer struct {
 	Seen   int64 // when it last asked for something
 	Active int64 // when it last got something, or Never
 
-	pending sorted[mine]
+	pending sortedMap[consumerEntry]
 }
 
 // Never is the value of Consumer.Active until the consumer gets an entry.
 const Never = -1
 
-// mine marks a pending entry at its consumer.
-type mine struct{}
+// consumerEntry marks a pending entry at its consumer.
+type consumerEntry struct{}
 
-func (m mine) twin() mine { return m }
+func (m consumerEntry) clone() consumerEntry { return m }
 
 // Pending describes an entry that was delivered and not acknowledged.
 type Pending struct {
@@ -46,7 +46,7 @@ type Pending struct {
 	Count    uint64 // number of deliveries
 }
 
-func (p Pending) twin() Pending { return p }
+func (p Pending) clone() Pending { return p }
 
 const (
 	groupSize    = 160
@@ -77,7 +77,7 @@ func (s *Stream) AddGroup(name string, last ID, read int64) *Group {
 	}
 	g := &Group{Name: name, Last: last, Read: read, s: s}
 	s.groups = slices.Insert(s.groups, i, g)
-	s.extra += groupSize + len(name)
+	s.groupBytes += groupSize + len(name)
 	return g
 }
 
@@ -88,9 +88,9 @@ func (s *Stream) RemoveGroup(g *Group) {
 		return
 	}
 	s.groups = slices.Delete(s.groups, i, i+1)
-	s.extra -= groupSize + len(g.Name) + g.pending.n*pendingSize
+	s.groupBytes -= groupSize + len(g.Name) + g.pending.n*pendingSize
 	for _, c := range g.consumers {
-		s.extra -= consumerSize + len(c.Name)
+		s.groupBytes -= consumerSize + len(c.Name)
 	}
 }
 
@@ -117,7 +117,7 @@ func (g *Group) AddConsumer(name string, now int64) *Consumer {
 	}
 	c := &Consumer{Name: name, Seen: now, Active: Never}
 	g.consumers = slices.Insert(g.consumers, i, c)
-	g.s.extra += consumerSize + len(name)
+	g.s.groupBytes += consumerSize + len(name)
 	return c
 }
 
@@ -128,7 +128,7 @@ func (g *Group) RemoveConsumer(c *Consumer) {
 			g.pending.delete(it.id)
 		}
 	}
-	g.s.extra -= consumerSize + len(c.Name) + c.pending.n*pendingSize
+	g.s.groupBytes -= consumerSize + len(c.Name) + c.pending.n*pendingSize
 	if i, found := g.findConsumer(c.Name); found {
 		g.consumers = slices.Delete(g.consumers, i, i+1)
 	}
@@ -140,7 +140,7 @@ func (g *Group) clone(s *Stream) *Group {
 	twins := make(map[*Consumer]*Consumer, len(g.consumers))
 	for _, old := range g.consumers {
 		own := *old
-		own.pending = old.pending.clone(mine.twin)
+		own.pending = old.pending.clone(consumerEntry.clone)
 		twins[old] = &own
 		c.consumers = append(c.consumers, &own)
 	}

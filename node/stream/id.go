@@ -70,13 +70,13 @@ func FromKey(key [16]byte) ID {
 	return ID{binary.BigEndian.Uint64(key[:]), binary.BigEndian.Uint64(key[8:])}
 }
 
-// mostText is the length from which Redis does not accept a text as an ID.
-const mostText = 128
+// maxIDText is the length from which Redis does not accept a text as an ID.
+const maxIDText = 128
 
 // ParseID parses "ms-seq", or "ms" alone. missing then stands for seq.
 func ParseID(text []byte, missing uint64) (id ID, ok bool) {
-	ms, seq, both := cut(text)
-	if id.Ms, ok = parseUint(ms); !ok || len(text) >= mostText {
+	ms, seq, both := splitID(text)
+	if id.Ms, ok = parseUint(ms); !ok || len(text) >= maxIDText {
 		return id, false
 	}
 	if !both {
@@ -89,7 +89,7 @@ func ParseID(text []byte, missing uint64) (id ID, ok bool) {
 
 // ParseOpenID is ParseID for XADD, which also accepts "ms-*". open is then true, and the caller must choose seq.
 func ParseOpenID(text []byte) (id ID, open, ok bool) {
-	if ms, seq, _ := cut(text); string(seq) == "*" && len(text) < mostText {
+	if ms, seq, _ := splitID(text); string(seq) == "*" && len(text) < maxIDText {
 		id.Ms, ok = parseUint(ms)
 		return id, true, ok
 	}
@@ -97,8 +97,8 @@ func ParseOpenID(text []byte) (id ID, open, ok bool) {
 	return id, false, ok
 }
 
-// cut ends the text at a zero byte, as C does, and splits it at the first dash.
-func cut(text []byte) (ms, seq []byte, both bool) {
+// splitID ends the text at a zero byte, as C does, and splits it at the first dash.
+func splitID(text []byte) (ms, seq []byte, both bool) {
 	text, _, _ = bytes.Cut(text, []byte{0})
 	return bytes.Cut(text, []byte{'-'})
 }

@@ -17,15 +17,15 @@ func (s *Stream) unread(id ID) bool {
 // Unneeded returns what a trim removes if it must keep the entries that are Needed: so many entries at the front, and the scattered
 // ones that follow a needed entry. It changes nothing.
 func (s *Stream) Unneeded(t Trim) (front int, scattered []ID) {
-	left, kept, in := s.length, false, place{part: -1}
+	left, kept, in := s.length, false, position{part: -1}
 	for r := s.Range(ID{}, MaxID); r.Next() && !s.unread(r.ID); {
-		if t.reached(left, r.ID) {
+		if t.stopsAt(left, r.ID) {
 			break
 		}
 		if t.Approx && r.block != in {
 			in = r.block
 			live, _ := r.b.counts()
-			if t.Limit > 0 && int64(s.length-left)+live > t.Limit || !t.wants(left, s.blocks.at(in).id, r.b, uint64(live)) {
+			if t.Limit > 0 && int64(s.length-left)+live > t.Limit || !t.dropsBlock(left, s.blocks.at(in).id, r.b, uint64(live)) {
 				break
 			}
 		}

@@ -21,14 +21,14 @@ func (g *Group) Assign(id ID, c *Consumer) *Pending {
 	p, added := g.pending.insert(id, Pending{Consumer: c})
 	switch {
 	case added:
-		g.s.extra += pendingSize
+		g.s.groupBytes += pendingSize
 	case p.Consumer == c:
 		return p
 	default:
 		p.Consumer.pending.delete(id)
 		p.Consumer = c
 	}
-	c.pending.insert(id, mine{})
+	c.pending.insert(id, consumerEntry{})
 	return p
 }
 
@@ -41,7 +41,7 @@ func (g *Group) Ack(id ID) bool {
 	}
 	it.val.Consumer.pending.delete(id)
 	g.pending.remove(at)
-	g.s.extra -= pendingSize
+	g.s.groupBytes -= pendingSize
 	return true
 }
 

@@ -9,7 +9,7 @@ func (g *Group) Deliver(id ID) {
 		return
 	}
 	switch {
-	case g.Read != Unknown && !g.s.deletedFrom(id):
+	case g.Read != Unknown && !g.s.hasDeletionsFrom(id):
 		g.Read++
 	case g.s.Added > 0:
 		g.Read = g.s.Distance(id)
@@ -23,15 +23,15 @@ func (g *Group) Lag() (lag int64, ok bool) {
 	if added == 0 {
 		return 0, true
 	}
-	if g.Read != Unknown && !g.s.deletedFrom(g.Last) {
+	if g.Read != Unknown && !g.s.hasDeletionsFrom(g.Last) {
 		return added - g.Read, true
 	}
 	read := g.s.Distance(g.Last)
 	return added - read, read != Unknown
 }
 
-// deletedFrom reports whether an entry at or after id may have been deleted.
-func (s *Stream) deletedFrom(id ID) bool {
+// hasDeletionsFrom reports whether an entry at or after id may have been deleted.
+func (s *Stream) hasDeletionsFrom(id ID) bool {
 	if s.length == 0 || s.MaxDeleted.IsZero() || s.MaxDeleted.Before(s.first) {
 		return false
 	}

@@ -7,18 +7,18 @@ import "redislab/node/listpack"
 type Range struct {
 	ID ID
 
-	s        *Stream
-	from, to ID
-	back     bool
-	deleted  bool // include deleted entries
+	s              *Stream
+	from, to       ID
+	reverse        bool
+	includeDeleted bool // include deleted entries
 
-	block place
-	b     block // nil before the first block, and after each one
-	start int   // position of the entry
-	at    int   // position of the next value, or field
-	left  int   // pairs from there on
-	total int
-	names int // position of the next field in the block's head, -1 if each field is next to its value
+	block          position
+	b              block // nil before the first block, and after each one
+	start          int   // position of the entry
+	pos            int   // position of the next value, or field
+	pairsLeft      int   // pairs from there on
+	total          int
+	headerFieldPos int // position of the next field in the block's head, -1 if each field is next to its value
 
 	digits [2][20]byte
 }
@@ -34,18 +34,18 @@ func (s *Stream) Range(from, to ID) Range {
 
 // Reverse returns an iterator over the entries from one ID to another, both included. It begins with the last one.
 func (s *Stream) Reverse(from, to ID) Range {
-	return Range{s: s, from: from, to: to, back: true, block: s.blocks.floor(to)}
+	return Range{s: s, from: from, to: to, reverse: true, block: s.blocks.floor(to)}
 }
 
 // Next moves to the next entry and reports whether there is one.
 func (r *Range) Next() bool {
 	for {
-		if r.b == nil && !r.enter() {
+		if r.b == nil && !r.enterBlock() {
 			return false
 		}
 		if !r.step() {
 			r.b = nil
-			if r.back {
+			if r.reverse {
 				r.block = r.s.blocks.prev(r.block)
 			} else {
 				r.block = r.s.blocks.next(r.block)
@@ -57,8 +57,8 @@ func (r *Range) Next() bool {
 		id := it.id.plus(e.diff)
 		r.open(e)
 		switch {
-		case e.flags&flagDeleted != 0 && !r.deleted: // its ID may be greater than later ones: XSETID can go back to the last entry that exists
-		case r.back && id.Before(r.from), !r.back && r.to.Before(id):
+		case e.flags&flagDeleted != 0 && !r.includeDeleted: // its ID may be greater than later ones: XSETID can go back to the last entry that exists
+		case r.reverse && id.Before(r.from), !r.reverse && r.to.Before(id):
 			return false
 		case id.Before(r.from), r.to.Before(id):
 		default:
@@ -68,17 +68,17 @@ func (r *Range) Next() bool {
 	}
 }
 
-// enter moves to the near end of the current block.
-func (r *Range) enter() bool {
+// enterBlock moves to the near end of the current block.
+func (r *Range) enterBlock() bool {
 	it := r.s.blocks.at(r.block)
 	if it == nil {
 		return false
 	}
-	r.b, r.left = it.val, 0
-	if r.back {
+	r.b, r.pairsLeft = it.val, 0
+	if r.reverse {
 		r.start = listpack.End(r.b)
 	} else {
-		_, _, r.at = r.b.head()
+		_, _, r.pos = r.b.head()
 		r.start = -1
 	}
 	return true
@@ -86,28 +86,28 @@ func (r *Range) enter() bool {
 
 // step finds the beginning of the next entry in the block.
 func (r *Range) step() bool {
-	if r.back {
+	if r.reverse {
 		r.start = r.b.before(r.start)
 		return r.start >= 0
 	}
 	if r.start >= 0 { // skip what was not read, and the number at the end
-		elems := r.left
-		if r.names < 0 {
+		elems := r.pairsLeft
+		if r.headerFieldPos < 0 {
 			elems *= 2
 		}
-		r.at = listpack.Skip(r.b, r.at, elems+1)
+		r.pos = listpack.Skip(r.b, r.pos, elems+1)
 	}
-	r.start = r.at
+	r.start = r.pos
 	return r.start < listpack.End(r.b)
 }
 
 // open prepares the pairs of an entry for Pair.
 func (r *Range) open(e entryHead) {
-	r.at, r.left, r.names = e.body, e.fields, -1
+	r.pos, r.pairsLeft, r.headerFieldPos = e.body, e.fields, -1
 	if e.fields < 0 {
-		r.left, r.names, _ = r.b.head()
+		r.pairsLeft, r.headerFieldPos, _ = r.b.head()
 	}
-	r.total = r.left
+	r.total = r.pairsLeft
 }
 
 // Len returns the number of fields of the entry.
@@ -115,13 +115,13 @@ func (r *Range) Len() int { return r.total }
 
 // Pair returns the entry's next field and its value. They are valid until the next call.
 func (r *Range) Pair() (field, value []byte) {
-	if r.names >= 0 {
-		field, r.names = r.text(0, r.names)
+	if r.headerFieldPos >= 0 {
+		field, r.headerFieldPos = r.text(0, r.headerFieldPos)
 	} else {
-		field, r.at = r.text(0, r.at)
+		field, r.pos = r.text(0, r.pos)
 	}
-	value, r.at = r.text(1, r.at)
-	r.left--
+	value, r.pos = r.text(1, r.pos)
+	r.pairsLeft--
 	return field, value
 }
 

@@ -5,9 +5,9 @@ import (
 	"sort"
 )
 
-// sorted keeps values by their IDs, in parts of up to partMost items. Most values are added at the end and removed from the front; some are
+// sortedMap keeps values by their IDs, in parts of up to maxPartSize items. Most values are added at the end and removed from the front; some are
 // changed in between. A place is valid until the next change.
-type sorted[V twin[V]] struct {
+type sortedMap[V cloner[V]] struct {
 	parts []part[V] // none is empty
 	n     int
 	stamp uint32
@@ -20,48 +20,48 @@ type part[V any] struct {
 	stamp uint32
 }
 
-// hold makes items the content of a part. There must be at least one.
-func (p *part[V]) hold(items []item[V]) { p.items, p.end = items, items[len(items)-1].id }
+// setItems makes items the content of a part. There must be at least one.
+func (p *part[V]) setItems(items []item[V]) { p.items, p.end = items, items[len(items)-1].id }
 
 type item[V any] struct {
 	val V
 	id  ID
 }
 
-// twin returns a copy of a value. The copy can be changed while somebody reads the old one.
-type twin[V any] interface{ twin() V }
+// cloner returns a copy of a value. The copy can be changed while somebody reads the old one.
+type cloner[V any] interface{ clone() V }
 
-// partMost is the size above which a part is split. Moving that many items costs no more than finding one.
-const partMost = 128
+// maxPartSize is the size above which a part is split. Moving that many items costs no more than finding one.
+const maxPartSize = 128
 
-// place is the position of an item.
-type place struct{ part, i int }
+// position is the position of an item.
+type position struct{ part, i int }
 
 // at returns the item at a place. It returns nil beyond either end of all items, and beyond the end of a part that has become shorter.
-func (m *sorted[V]) at(p place) *item[V] {
+func (m *sortedMap[V]) at(p position) *item[V] {
 	if p.part < 0 || p.part >= len(m.parts) || p.i >= len(m.parts[p.part].items) {
 		return nil
 	}
 	return &m.parts[p.part].items[p.i]
 }
 
-func (m *sorted[V]) first() place { return place{} }
+func (m *sortedMap[V]) first() position { return position{} }
 
-func (m *sorted[V]) last() place {
+func (m *sortedMap[V]) last() position {
 	if m.n == 0 {
-		return place{-1, 0}
+		return position{-1, 0}
 	}
-	return place{len(m.parts) - 1, len(m.parts[len(m.parts)-1].items) - 1}
+	return position{len(m.parts) - 1, len(m.parts[len(m.parts)-1].items) - 1}
 }
 
-func (m *sorted[V]) next(p place) place {
+func (m *sortedMap[V]) next(p position) position {
 	if p.i++; p.i == len(m.parts[p.part].items) {
-		return place{p.part + 1, 0}
+		return position{p.part + 1, 0}
 	}
 	return p
 }
 
-func (m *sorted[V]) prev(p place) place {
+func (m *sortedMap[V]) prev(p position) position {
 	if p.i--; p.i >= 0 {
 		return p
 	}
@@ -72,17 +72,17 @@ func (m *sorted[V]) prev(p place) place {
 }
 
 // seek returns the place of the first item whose ID is not less than id.
-func (m *sorted[V]) seek(id ID) place {
+func (m *sortedMap[V]) seek(id ID) position {
 	part := sort.Search(len(m.parts), func(i int) bool { return !m.parts[i].end.Before(id) })
 	if part == len(m.parts) {
-		return place{part, 0}
+		return position{part, 0}
 	}
 	in := m.parts[part].items
-	return place{part, sort.Search(len(in), func(i int) bool { return !in[i].id.Before(id) })}
+	return position{part, sort.Search(len(in), func(i int) bool { return !in[i].id.Before(id) })}
 }
 
 // floor returns the place of the last item whose ID is not greater than id.
-func (m *sorted[V]) floor(id ID) place {
+func (m *sortedMap[V]) floor(id ID) position {
 	p := m.seek(id)
 	if it := m.at(p); it != nil && it.id == id {
 		return p
@@ -91,77 +91,77 @@ func (m *sorted[V]) floor(id ID) place {
 }
 
 // find returns the value of id, which must not be changed, or nil if there is none.
-func (m *sorted[V]) find(id ID) *V {
+func (m *sortedMap[V]) find(id ID) *V {
 	if it := m.at(m.seek(id)); it != nil && it.id == id {
 		return &it.val
 	}
 	return nil
 }
 
-// change returns the item at a place, ready to be changed. There must be one.
-func (m *sorted[V]) change(p place) *item[V] {
-	m.own(p.part)
+// mutableAt returns the item at a place, ready to be changed. There must be one.
+func (m *sortedMap[V]) mutableAt(p position) *item[V] {
+	m.makeMutable(p.part)
 	return m.at(p)
 }
 
 // insert adds a value, unless there is already one with this ID. It returns the value that is now there, ready to be changed.
-func (m *sorted[V]) insert(id ID, val V) (v *V, added bool) {
+func (m *sortedMap[V]) insert(id ID, val V) (v *V, added bool) {
 	p := m.last()
 	if it := m.at(p); it == nil || it.id.Before(id) {
 		return m.push(id, val), true
 	}
 	p = m.seek(id)
-	if it := m.change(p); it.id == id {
+	if it := m.mutableAt(p); it.id == id {
 		return &it.val, false
 	}
-	if in := m.parts[p.part].items; len(in) >= partMost {
+	if in := m.parts[p.part].items; len(in) >= maxPartSize {
 		half := len(in) / 2
 		m.parts = slices.Insert(m.parts, p.part+1, part[V]{slices.Clone(in[half:]), m.parts[p.part].end, m.stamp})
 		clear(in[half:])
-		m.parts[p.part].hold(in[:half])
+		m.parts[p.part].setItems(in[:half])
 		if p.i > half {
-			p = place{p.part + 1, p.i - half}
+			p = position{p.part + 1, p.i - half}
 		}
 	}
 	in := &m.parts[p.part]
-	in.hold(slices.Insert(in.items, p.i, item[V]{val, id}))
+	in.setItems(slices.Insert(in.items, p.i, item[V]{val, id}))
 	m.n++
 	return &in.items[p.i].val, true
 }
 
 // push adds a value after all others.
-func (m *sorted[V]) push(id ID, val V) *V {
+func (m *sortedMap[V]) push(id ID, val V) *V {
 	last := len(m.parts) - 1
-	if last < 0 || len(m.parts[last].items) >= partMost {
+	if last < 0 || len(m.parts[last].items) >= maxPartSize {
 		m.parts = append(m.parts, part[V]{stamp: m.stamp})
 		last++
 	}
-	m.own(last)
+	m.makeMutable(last)
 	in := &m.parts[last]
-	in.hold(append(in.items, item[V]{val, id}))
+	in.setItems(append(in.items, item[V]{val, id}))
 	m.n++
 	return &in.items[len(in.items)-1].val
 }
 
 // remove removes the item at a place.
-func (m *sorted[V]) remove(p place) {
-	m.own(p.part)
+func (m *sortedMap[V]) remove(p position) {
+	m.makeMutable(p.part)
 	in := slices.Delete(m.parts[p.part].items, p.i, p.i+1)
 	m.n--
 	switch {
 	case len(in) == 0:
 		m.parts = slices.Delete(m.parts, p.part, p.part+1)
-	case len(in) < partMost/4 && p.part+1 < len(m.parts) && len(m.parts[p.part+1].items) < partMost/4:
-		m.own(p.part + 1)
-		m.parts[p.part].hold(append(in, m.parts[p.part+1].items...))
+	case len(in) < maxPartSize/4 && p.part+1 < len(m.parts) && len(m.parts[p.part+1].items) < maxPartSize/4:
+		m.makeMutable(p.part + 1)
+		m.parts[p.part].setItems(append(in, m.parts[p.part+1].items...))
 		m.parts = slices.Delete(m.parts, p.part+1, p.part+2)
 	default:
-		m.parts[p.part].hold(in)
+		m.parts[p.part].setItems(in)
 	}
 }
 
 // delete removes an ID and reports whether it existed.
-func (m *sorted[V]) delete(id ID) bool {
+func (m *sortedMap[V]) delete(id ID) bool {
 	p := m.seek(id)
 	if it := m.at(p); it == nil || it.id != id {
 		return false
@@ -171,7 +171,7 @@ func (m *sorted[V]) delete(id ID) bool {
 }
 
 // clone returns a copy of all items. copied must return a copy of a value.
-func (m *sorted[V]) clone(copied func(V) V) (c sorted[V]) {
+func (m *sortedMap[V]) clone(copied func(V) V) (c sortedMap[V]) {
 	c.n = m.n
 	for _, old := range m.parts {
 		own := slices.Clone(old.items)
@@ -184,20 +184,20 @@ func (m *sorted[V]) clone(copied func(V) V) (c sorted[V]) {
 }
 
 // lend returns a read-only view of all items as they are now. Later changes do not affect it.
-func (m *sorted[V]) lend() sorted[V] {
+func (m *sortedMap[V]) lend() sortedMap[V] {
 	m.stamp++
-	return sorted[V]{parts: slices.Clone(m.parts), n: m.n}
+	return sortedMap[V]{parts: slices.Clone(m.parts), n: m.n}
 }
 
-// own must be called before something in a part is changed. If the part was lent, own replaces it by a copy.
-func (m *sorted[V]) own(at int) {
+// makeMutable must be called before something in a part is changed. If the part was lent, own replaces it by a copy.
+func (m *sortedMap[V]) makeMutable(at int) {
 	p := &m.parts[at]
 	if p.stamp == m.stamp {
 		return
 	}
 	twins := make([]item[V], len(p.items), cap(p.items))
 	for i, it := range p.items {
-		twins[i] = item[V]{it.val.twin(), it.id}
+		twins[i] = item[V]{it.val.clone(), it.id}
 	}
 	*p = part[V]{twins, p.end, m.stamp}
 }

@@ -7,14 +7,14 @@ import (
 
 // Parts are split, joined, lent and copied. Each ID must be found afterwards, and no other.
 func TestSortedFindsWhatItHas(t *testing.T) {
-	const ids = 8 * partMost
+	const ids = 8 * maxPartSize
 	r := rand.New(rand.NewPCG(1, 1))
-	var m sorted[mine]
+	var m sortedMap[consumerEntry]
 	var has [ids]bool
 	for step := range 16 * ids {
 		n, growing := r.IntN(ids), step/(4*ids)%2 == 0
 		if growing {
-			m.insert(ID{Seq: uint64(n)}, mine{})
+			m.insert(ID{Seq: uint64(n)}, consumerEntry{})
 		} else {
 			m.delete(ID{Seq: uint64(n)})
 		}
@@ -23,9 +23,9 @@ func TestSortedFindsWhatItHas(t *testing.T) {
 		case 0:
 			m.lend()
 		case 1:
-			m = m.clone(mine.twin)
+			m = m.clone(consumerEntry.clone)
 		}
-		for i := max(0, n-partMost); i < min(ids, n+partMost); i++ {
+		for i := max(0, n-maxPartSize); i < min(ids, n+maxPartSize); i++ {
 			at := m.seek(ID{Seq: uint64(i)})
 			if it := m.at(at); it == nil && at.part < len(m.parts) || (it != nil && it.id.Seq == uint64(i)) != has[i] {
 				t.Fatalf("step %d: looking for %d leads to %v, with %v; it is there: %v", step, i, at, it, has[i])

@@ -12,12 +12,12 @@ type Stream struct {
 	MaxDeleted ID     // the greatest ID that XDEL has removed
 	Added      uint64 // entries there ever were
 
-	blocks sorted[block]
-	length uint64
-	first  ID // ID of the first entry that exists, 0-0 if there is none
-	groups []*Group
-	packed int // bytes of all blocks
-	extra  int // bytes of groups, consumers and pending entries
+	blocks     sortedMap[block]
+	length     uint64
+	first      ID // ID of the first entry that exists, 0-0 if there is none
+	groups     []*Group
+	blockBytes int // bytes of all blocks
+	groupBytes int // bytes of groups, consumers and pending entries
 }
 
 // Limits say when an entry begins a new block. 0 means no limit.
@@ -29,8 +29,8 @@ type Limits struct {
 // DefaultLimits returns the limits of Redis 7.0.
 func DefaultLimits() Limits { return Limits{NodeBytes: 4096, NodeEntries: 100} }
 
-// mostPacked is the largest size of a block, and of an entry, whatever the limits are.
-const mostPacked = 1 << 30
+// maxBlockBytes is the largest size of a block, and of an entry, whatever the limits are.
+const maxBlockBytes = 1 << 30
 
 // Errors of Add.
 var (
@@ -53,7 +53,7 @@ const (
 )
 
 // Size returns the approximate memory in bytes.
-func (s *Stream) Size() int { return streamSize + s.packed + s.blocks.n*blockSize + s.extra }
+func (s *Stream) Size() int { return streamSize + s.blockBytes + s.blocks.n*blockSize + s.groupBytes }
 
 // NextID returns the ID for an entry that is added now, or 0-0 if no ID is left.
 func (s *Stream) NextID(now int64) ID {
@@ -81,13 +81,13 @@ func (s *Stream) Add(lim Limits, id ID, pairs [][]byte) error {
 	for _, p := range pairs {
 		size += len(p)
 	}
-	if size > mostPacked {
+	if size > maxBlockBytes {
 		return ErrTooLarge
 	}
 	b, first := s.tail(lim, id, size, pairs)
-	s.packed -= cap(*b)
+	s.blockBytes -= cap(*b)
 	*b = b.add(id.minus(first), pairs)
-	s.packed += cap(*b)
+	s.blockBytes += cap(*b)
 	s.Last = id
 	s.Added++
 	if s.length++; s.length == 1 {
@@ -100,18 +100,18 @@ func (s *Stream) Add(lim Limits, id ID, pairs [][]byte) error {
 func (s *Stream) tail(lim Limits, id ID, size int, pairs [][]byte) (b *block, first ID) {
 	if it := s.blocks.at(s.blocks.last()); it != nil {
 		full := lim.full(it.val, size)
-		it = s.blocks.change(s.blocks.last())
+		it = s.blocks.mutableAt(s.blocks.last())
 		if !full {
 			return &it.val, it.id
 		}
-		s.packed -= cap(it.val)
-		it.val = it.val.fit()
-		s.packed += cap(it.val)
+		s.blockBytes -= cap(it.val)
+		it.val = it.val.trimCapacity()
+		s.blockBytes += cap(it.val)
 	}
 	b, added := s.blocks.insert(id, nil) // a block whose entries are all deleted may have this ID, see XSETID
 	if added {
 		*b = newBlock(pairs)
-		s.packed += cap(*b)
+		s.blockBytes += cap(*b)
 	}
 	return b, id
 }
@@ -119,8 +119,8 @@ func (s *Stream) tail(lim Limits, id ID, size int, pairs [][]byte) (b *block, fi
 // full reports whether an entry of size bytes needs a new block.
 func (l Limits) full(b block, size int) bool {
 	most := l.NodeBytes
-	if most <= 0 || most > mostPacked {
-		most = mostPacked
+	if most <= 0 || most > maxBlockBytes {
+		most = maxBlockBytes
 	}
 	if int64(len(b)+size) >= most {
 		return true
@@ -143,14 +143,14 @@ func (s *Stream) Delete(id ID) bool {
 	}
 	it := s.blocks.at(r.block)
 	if live, deleted := it.val.counts(); live == 1 {
-		s.packed -= cap(it.val)
+		s.blockBytes -= cap(it.val)
 		s.blocks.remove(r.block)
 	} else {
-		it = s.blocks.change(r.block)
+		it = s.blocks.mutableAt(r.block)
 		it.val[r.start] |= flagDeleted // the flags are a number below 128, which is the byte itself
-		s.packed -= cap(it.val)
+		s.blockBytes -= cap(it.val)
 		it.val = it.val.setCounts(live-1, deleted+1)
-		s.packed += cap(it.val)
+		s.blockBytes += cap(it.val)
 	}
 	s.length--
 	if s.MaxDeleted.Before(id) {
@@ -183,10 +183,10 @@ func (s *Stream) Newest() ID {
 func (s *Stream) Clone() *Stream {
 	c := *s
 	c.blocks = s.blocks.clone(func(b block) block { return slices.Clone(b) })
-	c.packed = 0
+	c.blockBytes = 0
 	for _, part := range c.blocks.parts {
 		for _, it := range part.items {
-			c.packed += cap(it.val)
+			c.blockBytes += cap(it.val)
 		}
 	}
 	c.groups = nil

@@ -154,9 +154,9 @@ func checkBuilt(t *testing.T, s *Stream) {
 		t.Fatal(err)
 	}
 	all := read(s.Range(ID{}, MaxID))
-	if packed != s.packed || again.first != s.first || !slices.Equal(read(again.Range(ID{}, MaxID)), all) ||
+	if packed != s.blockBytes || again.first != s.first || !slices.Equal(read(again.Range(ID{}, MaxID)), all) ||
 		!slices.Equal(read(s.Clone().Range(ID{}, MaxID)), all) {
-		t.Fatalf("another stream, or %d bytes instead of %d", s.packed, packed)
+		t.Fatalf("another stream, or %d bytes instead of %d", s.blockBytes, packed)
 	}
 }
 

@@ -26,16 +26,16 @@ func (s *Stream) Trim(t Trim) (removed int64) {
 		if t.Limit > 0 && removed+live > t.Limit {
 			break
 		}
-		if !t.wants(s.length, it.id, it.val, uint64(live)) {
+		if !t.dropsBlock(s.length, it.id, it.val, uint64(live)) {
 			if !t.Approx {
-				removed += s.trimBlock(s.blocks.change(at), t)
+				removed += s.trimBlock(s.blocks.mutableAt(at), t)
 			}
 			break
 		}
 		if t.Removed != nil {
-			s.eachIn(at, t.Removed)
+			s.eachInBlock(at, t.Removed)
 		}
-		s.packed -= cap(it.val)
+		s.blockBytes -= cap(it.val)
 		s.blocks.remove(at)
 		s.length -= uint64(live)
 		removed += live
@@ -46,23 +46,23 @@ func (s *Stream) Trim(t Trim) (removed int64) {
 	return removed
 }
 
-// eachIn calls f for the entries of one block.
-func (s *Stream) eachIn(at place, f func(ID)) {
+// eachInBlock calls f for the entries of one block.
+func (s *Stream) eachInBlock(at position, f func(ID)) {
 	for r := (Range{s: s, to: MaxID, block: at}); r.Next() && r.block == at; {
 		f(r.ID)
 	}
 }
 
-// reached reports whether the trim ends before an entry, when the stream has length entries left.
-func (t *Trim) reached(length uint64, id ID) bool {
+// stopsAt reports whether the trim ends before an entry, when the stream has length entries left.
+func (t *Trim) stopsAt(length uint64, id ID) bool {
 	if t.ByID {
 		return !id.Before(t.MinID)
 	}
 	return length <= t.MaxLen
 }
 
-// wants reports whether a whole block must go, when the stream has length entries left.
-func (t *Trim) wants(length uint64, id ID, b block, live uint64) bool {
+// dropsBlock reports whether a whole block must go, when the stream has length entries left.
+func (t *Trim) dropsBlock(length uint64, id ID, b block, live uint64) bool {
 	if t.ByID {
 		return id.plus(b.lastDiff()).Before(t.MinID)
 	}
@@ -76,7 +76,7 @@ func (s *Stream) trimBlock(it *item[block], t Trim) (removed int64) {
 	for at < listpack.End(b) {
 		e := b.entry(at)
 		id := it.id.plus(e.diff)
-		if t.reached(s.length, id) {
+		if t.stopsAt(s.length, id) {
 			break
 		}
 		if e.flags&flagDeleted == 0 {
@@ -94,9 +94,9 @@ func (s *Stream) trimBlock(it *item[block], t Trim) (removed int64) {
 		at = listpack.Skip(b, e.body, elems+1)
 	}
 	live, deleted := b.counts()
-	s.packed -= cap(b)
+	s.blockBytes -= cap(b)
 	it.val = b.setCounts(live-removed, deleted+removed)
-	s.packed += cap(it.val)
+	s.blockBytes += cap(it.val)
 	return removed
 }
 
@@ -104,7 +104,7 @@ func (s *Stream) trimBlock(it *item[block], t Trim) (removed int64) {
 // ID after a trim by ID.
 func (s *Stream) Edge() ID {
 	r := s.Range(ID{}, MaxID)
-	r.deleted = true
+	r.includeDeleted = true
 	if !r.Next() {
 		return MaxID
 	}

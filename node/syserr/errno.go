@@ -9,11 +9,11 @@ import (
 // Is is errors.Is for an error number such as syscall.EADDRINUSE. It also works on Windows, which has other numbers for the same errors.
 func Is(err error, want syscall.Errno) bool {
 	var errno syscall.Errno
-	return errors.Is(err, want) || errors.As(err, &errno) && posix(runtime.GOOS, errno) == want
+	return errors.Is(err, want) || errors.As(err, &errno) && posixErrno(runtime.GOOS, errno) == want
 }
 
-// posix returns the number that POSIX systems have for an error of the system goos, or errno itself if they have none.
-func posix(goos string, errno syscall.Errno) syscall.Errno {
+// posixErrno returns the number that POSIX systems have for an error of the system goos, or errno itself if they have none.
+func posixErrno(goos string, errno syscall.Errno) syscall.Errno {
 	if goos != "windows" {
 		return errno
 	}

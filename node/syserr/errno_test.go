@@ -8,10 +8,10 @@ import (
 
 func TestWindowsNumbers(t *testing.T) {
 	for number, want := range map[syscall.Errno]syscall.Errno{10048: syscall.EADDRINUSE, 10061: syscall.ECONNREFUSED, 64: syscall.ECONNRESET, 5: 5} {
-		if got := posix("windows", number); got != want {
+		if got := posixErrno("windows", number); got != want {
 			t.Errorf("Windows' error %d = %v, want %v", number, got, want)
 		}
-		if got := posix("linux", number); got != number {
+		if got := posixErrno("linux", number); got != number {
 			t.Errorf("Linux's error %d became %d", number, got)
 		}
 	}

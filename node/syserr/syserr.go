@@ -26,18 +26,18 @@ func Text(err error) string {
 	case err == nil:
 		return "Success"
 	case errors.As(err, &errno):
-		return capital(posix(runtime.GOOS, errno).Error())
+		return capitalize(posixErrno(runtime.GOOS, errno).Error())
 	case errors.As(err, &dns) && dns.IsNotFound:
 		return "Name or service not known" // the text of gai_strerror(3)
 	case errors.As(err, &dns):
 		return "Temporary failure in name resolution"
 	case errors.Is(err, os.ErrDeadlineExceeded), errors.Is(err, context.DeadlineExceeded):
-		return capital(syscall.ETIMEDOUT.Error())
+		return capitalize(syscall.ETIMEDOUT.Error())
 	}
 	for next := err; next != nil; next = errors.Unwrap(next) {
 		err = next
 	}
-	return capital(err.Error())
+	return capitalize(err.Error())
 }
 
 // Call returns Text after the name of the system call that failed, if Go reports it: "bind: Address already in use".
@@ -53,7 +53,7 @@ func Call(err error) string {
 // directory" becomes "saving: No such file or directory".
 func Reword(err error) string {
 	text := err.Error()
-	if said := fromSystem(err); said != nil {
+	if said := systemError(err); said != nil {
 		text = strings.Replace(text, said.Error(), Text(said), 1)
 	}
 	return text
@@ -68,28 +68,28 @@ func Reworded(err error) error {
 }
 
 // Say returns an error that wraps err and has another text.
-func Say(err error, text string) error { return said{err, text} }
+func Say(err error, text string) error { return rewordedError{err, text} }
 
-type said struct {
+type rewordedError struct {
 	error
 	text string
 }
 
-func (s said) Error() string { return s.text }
-func (s said) Unwrap() error { return s.error }
+func (s rewordedError) Error() string { return s.text }
+func (s rewordedError) Unwrap() error { return s.error }
 
-// fromSystem returns the outermost error that Go has put around an error of the system, or nil if there is none.
-func fromSystem(err error) error {
+// systemError returns the outermost error that Go has put around an error of the system, or nil if there is none.
+func systemError(err error) error {
 	switch err := err.(type) {
-	case nil, plain:
+	case nil, plainError:
 		return nil
 	case syscall.Errno, *os.PathError, *os.LinkError, *os.SyscallError, *net.OpError, *net.DNSError:
 		return err
 	case interface{ Unwrap() error }:
-		return fromSystem(err.Unwrap())
+		return systemError(err.Unwrap())
 	case interface{ Unwrap() []error }:
 		for _, one := range err.Unwrap() {
-			if said := fromSystem(one); said != nil {
+			if said := systemError(one); said != nil {
 				return said
 			}
 		}
@@ -102,15 +102,15 @@ func Plain(err error) error {
 	if err == nil {
 		return nil
 	}
-	return plain{err}
+	return plainError{err}
 }
 
-type plain struct{ error }
+type plainError struct{ error }
 
-func (p plain) Error() string { return Text(p.error) }
-func (p plain) Unwrap() error { return p.error }
+func (p plainError) Error() string { return Text(p.error) }
+func (p plainError) Unwrap() error { return p.error }
 
-func capital(text string) string {
+func capitalize(text string) string {
 	if text == "" {
 		return text
 	}

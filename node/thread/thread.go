@@ -18,8 +18,8 @@ import "time"
 
 // Turns keeps a thread that works for long from holding up others.
 type Turns struct {
-	short   bool // the thread has short time slices, so it need not yield
-	yielded time.Time
+	shortSlices bool // the thread has short time slices, so it need not yield
+	lastYield   time.Time
 }
 
 // yieldEvery is how long a thread works before it yields, on systems without short time slices. On a busy machine, each yield may take
@@ -27,19 +27,19 @@ type Turns struct {
 const yieldEvery = 500 * time.Microsecond
 
 // TakeTurns begins long work. The goroutine must stay locked to its thread until End.
-func TakeTurns() *Turns { return &Turns{short: ShortSlices(), yielded: time.Now()} }
+func TakeTurns() *Turns { return &Turns{shortSlices: ShortSlices(), lastYield: time.Now()} }
 
 // Next lets other threads run if it is their turn.
 func (t *Turns) Next() {
-	if !t.short && time.Since(t.yielded) > yieldEvery {
+	if !t.shortSlices && time.Since(t.lastYield) > yieldEvery {
 		Yield()
-		t.yielded = time.Now()
+		t.lastYield = time.Now()
 	}
 }
 
 // End restores the thread's usual time slices.
 func (t *Turns) End() {
-	if t.short {
-		usualSlices()
+	if t.shortSlices {
+		resetSlice()
 	}
 }

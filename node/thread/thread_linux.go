@@ -16,7 +16,7 @@ const shortSlice = 100 * time.Microsecond
 // the same.
 func ShortSlices() bool { return setSlice(shortSlice) }
 
-func usualSlices() { setSlice(0) }
+func resetSlice() { setSlice(0) }
 
 func setSlice(d time.Duration) bool {
 	attr, err := unix.SchedGetAttr(0, 0)

@@ -5,7 +5,7 @@ package thread
 // ShortSlices reports false: this system has none.
 func ShortSlices() bool { return false }
 
-func usualSlices() {}
+func resetSlice() {}
 
 // Yield does nothing.
 func Yield() {}

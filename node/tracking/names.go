@@ -12,7 +12,7 @@ type Names struct {
 	size   int64
 }
 
-const longestBlock = 512
+const maxBlockLen = 512
 
 // prefixBytes is what a prefix counts as. Redis counts 64 to 75 bytes for most prefixes, whatever their length, so a client reaches
 // maxmemory-clients with about the same number of prefixes here. Both servers use more memory than they count: for a prefix of up to 50
@@ -66,7 +66,7 @@ func (n *Names) Add(name string) {
 	default:
 		list := slices.Insert(n.blocks[block], at, name)
 		n.blocks[block] = list
-		if half := len(list) / 2; len(list) > longestBlock {
+		if half := len(list) / 2; len(list) > maxBlockLen {
 			n.blocks[block] = slices.Clone(list[:half])
 			n.blocks = slices.Insert(n.blocks, block+1, slices.Clone(list[half:]))
 		}

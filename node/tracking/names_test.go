@@ -42,10 +42,10 @@ func TestNames(t *testing.T) {
 func TestManyNames(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
 	var names Names
-	for _, i := range r.Perm(5 * longestBlock) {
+	for _, i := range r.Perm(5 * maxBlockLen) {
 		names.Add("user:" + strconv.Itoa(i) + ":")
 	}
-	if all := slices.Collect(names.All()); len(all) != 5*longestBlock || !slices.IsSorted(all) {
+	if all := slices.Collect(names.All()); len(all) != 5*maxBlockLen || !slices.IsSorted(all) {
 		t.Errorf("%d names, sorted: %v", len(all), slices.IsSorted(all))
 	}
 	size := names.Size()

@@ -9,7 +9,7 @@ import (
 type Prefixes struct {
 	byName  map[string]prefix
 	shared  map[string][]uint64 // the clients of the prefixes that have several, sorted
-	lengths []length            // lengths of the names, the shortest first
+	lengths []lengthCount       // lengths of the names, the shortest first
 	changed []*changes          // since the last Take
 }
 
@@ -19,8 +19,8 @@ type prefix struct {
 	changes *changes // nil for none
 }
 
-// several stands for more than one client. No client has this ID.
-const several = 0
+// multipleClients stands for more than one client. No client has this ID.
+const multipleClients = 0
 
 // changes holds the keys that have changed under a prefix, each with the client that changed it last.
 type changes struct {
@@ -28,8 +28,8 @@ type changes struct {
 	keys map[string]uint64
 }
 
-// length says how many names have a length.
-type length struct{ bytes, names int }
+// lengthCount says how many names have a length.
+type lengthCount struct{ bytes, names int }
 
 // News is what has changed under one prefix.
 type News struct {
@@ -45,9 +45,9 @@ type Change struct {
 
 // count adds more, which may be negative, to the number of names of a length.
 func (p *Prefixes) count(bytes, more int) {
-	at, found := slices.BinarySearchFunc(p.lengths, bytes, func(l length, bytes int) int { return cmp.Compare(l.bytes, bytes) })
+	at, found := slices.BinarySearchFunc(p.lengths, bytes, func(l lengthCount, bytes int) int { return cmp.Compare(l.bytes, bytes) })
 	if !found {
-		p.lengths = slices.Insert(p.lengths, at, length{bytes: bytes})
+		p.lengths = slices.Insert(p.lengths, at, lengthCount{bytes: bytes})
 	}
 	if p.lengths[at].names += more; p.lengths[at].names == 0 {
 		p.lengths = slices.Delete(p.lengths, at, at+1)
@@ -64,7 +64,7 @@ func (p *Prefixes) Add(name string, client uint64) {
 		}
 		p.byName[name] = prefix{client: client}
 		p.count(len(name), 1)
-	case p1.client == several:
+	case p1.client == multipleClients:
 		if place, found := slices.BinarySearch(p.shared[name], client); !found {
 			p.shared[name] = slices.Insert(p.shared[name], place, client)
 		}
@@ -73,7 +73,7 @@ func (p *Prefixes) Add(name string, client uint64) {
 			p.shared = map[string][]uint64{}
 		}
 		p.shared[name] = []uint64{min(p1.client, client), max(p1.client, client)}
-		p1.client = several
+		p1.client = multipleClients
 		p.byName[name] = p1
 	}
 }
@@ -83,7 +83,7 @@ func (p *Prefixes) Remove(name string, client uint64) {
 	p1, known := p.byName[name]
 	switch {
 	case !known:
-	case p1.client == several:
+	case p1.client == multipleClients:
 		list := p.shared[name]
 		if place, found := slices.BinarySearch(list, client); found {
 			list = slices.Delete(list, place, place+1)
@@ -135,7 +135,7 @@ func (p *Prefixes) Take() (all []News) {
 		p1.changes = nil
 		p.byName[c.name] = p1
 		news := News{Clients: []uint64{p1.client}, Keys: make([]Change, 0, len(c.keys))}
-		if p1.client == several {
+		if p1.client == multipleClients {
 			news.Clients = slices.Clone(p.shared[c.name])
 		}
 		for key, by := range c.keys {

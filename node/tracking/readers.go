@@ -7,15 +7,15 @@ import (
 
 // Readers maps keys to the clients that have read them. The zero value is empty and ready.
 type Readers struct {
-	at    map[string]int // index in keys
-	keys  []read         // in no order, so that Any can pick one at random
+	index map[string]int // index in keys
+	keys  []trackedKey   // in no order, so that Any can pick one at random
 	items int
 	size  int64
 }
 
-type read struct {
-	key string
-	by  []uint64 // sorted
+type trackedKey struct {
+	key     string
+	clients []uint64 // sorted
 }
 
 // The memory of an entry besides the key's own bytes, and that of each of its clients.
@@ -26,18 +26,18 @@ const (
 
 // Add records that a client has read key.
 func (r *Readers) Add(key []byte, client uint64) {
-	at, found := r.at[string(key)]
+	at, found := r.index[string(key)]
 	if !found {
-		if r.at == nil {
-			r.at = map[string]int{}
+		if r.index == nil {
+			r.index = map[string]int{}
 		}
 		name := string(key)
 		at = len(r.keys)
-		r.at[name] = at
-		r.keys = append(r.keys, read{key: name})
+		r.index[name] = at
+		r.keys = append(r.keys, trackedKey{key: name})
 		r.size += int64(len(name)) + keyBytes
 	}
-	by := &r.keys[at].by
+	by := &r.keys[at].clients
 	place, known := slices.BinarySearch(*by, client)
 	if known {
 		return
@@ -49,24 +49,24 @@ func (r *Readers) Add(key []byte, client uint64) {
 
 // Take removes a key and returns the clients that had read it.
 func (r *Readers) Take(key []byte) []uint64 {
-	at, found := r.at[string(key)]
+	at, found := r.index[string(key)]
 	if !found {
 		return nil
 	}
 	gone, last := r.keys[at], len(r.keys)-1
-	delete(r.at, gone.key)
+	delete(r.index, gone.key)
 	if at != last {
 		r.keys[at] = r.keys[last]
-		r.at[r.keys[at].key] = at
+		r.index[r.keys[at].key] = at
 	}
-	r.keys[last] = read{}
+	r.keys[last] = trackedKey{}
 	r.keys = r.keys[:last]
-	r.items -= len(gone.by)
-	r.size -= int64(len(gone.key)) + keyBytes + int64(len(gone.by))*readerBytes
+	r.items -= len(gone.clients)
+	r.size -= int64(len(gone.key)) + keyBytes + int64(len(gone.clients))*readerBytes
 	if last == 0 {
 		*r = Readers{} // a map keeps the memory of all that it ever held
 	}
-	return gone.by
+	return gone.clients
 }
 
 // Any returns a random key. There must be at least one.

@@ -8,8 +8,8 @@ type Parting interface {
 	Parting() bool
 }
 
-// parts reports whether a client still has output after the end of the node.
-func parts(h *host.Host, c Client) (yes bool) {
+// hasFinalOutput reports whether a client still has output after the end of the node.
+func hasFinalOutput(h *host.Host, c Client) (yes bool) {
 	p, ok := c.(Parting)
 	if ok {
 		h.Look(func() { yes = p.Parting() })
@@ -17,9 +17,9 @@ func parts(h *host.Host, c Client) (yes bool) {
 	return yes
 }
 
-// sendLast writes rest and all remaining output of a Parting client, until write reports that the other side takes no more.
-func sendLast(h *host.Host, c Client, rest []byte, write func([]byte) bool) {
-	if !parts(h, c) {
+// sendFinalOutput writes rest and all remaining output of a Parting client, until write reports that the other side takes no more.
+func sendFinalOutput(h *host.Host, c Client, rest []byte, write func([]byte) bool) {
+	if !hasFinalOutput(h, c) {
 		return
 	}
 	for len(rest) == 0 || write(rest) {
@@ -30,19 +30,19 @@ func sendLast(h *host.Host, c Client, rest []byte, write func([]byte) bool) {
 	}
 }
 
-// ended closes the connection when the node ends. If the client is Parting, the writer closes it after the last output.
-func (s *Stream) ended() {
-	if !parts(s.host, s.client) {
+// onNodeEnd closes the connection when the node ends. If the client is Parting, the writer closes it after the last output.
+func (s *Stream) onNodeEnd() {
+	if !hasFinalOutput(s.host, s.client) {
 		s.drop()
 		return
 	}
-	s.hurry()
+	s.shortenWriteDeadline()
 	s.Notify()
 }
 
-// awaitLast keeps the connection open until the writer has sent the last output.
-func (s *Stream) awaitLast() {
-	if parts(s.host, s.client) {
-		<-s.written
+// awaitFinalOutput keeps the connection open until the writer has sent the last output.
+func (s *Stream) awaitFinalOutput() {
+	if hasFinalOutput(s.host, s.client) {
+		<-s.writerDone
 	}
 }

@@ -24,26 +24,26 @@ type Door struct {
 // listener is an open port with the address that was asked for.
 type listener struct {
 	net.Listener
-	asked string
-	tls   bool
+	requested string
+	tls       bool
 }
 
-// place is an address to listen on.
-type place struct {
-	host, asked string
-	optional    bool
-	door        Door
+// endpoint is an address to listen on.
+type endpoint struct {
+	host, requested string
+	optional        bool
+	door            Door
 }
 
-func (p place) has(l listener) bool { return l.asked == p.asked && l.tls == p.door.TLS }
+func (p endpoint) matches(l listener) bool { return l.requested == p.requested && l.tls == p.door.TLS }
 
-// places returns the addresses to listen on: every host with every door.
-func places(hosts []string, doors []Door) (all []place) {
+// endpoints returns the addresses to listen on: every host with every door.
+func endpoints(hosts []string, doors []Door) (all []endpoint) {
 	for _, door := range doors {
 		for _, host := range hosts {
 			host, optional := strings.CutPrefix(host, "-")
-			p := place{host, listenAddr(host, door.Port), optional, door}
-			if !slices.ContainsFunc(all, func(q place) bool { return q.asked == p.asked && q.door.TLS == door.TLS }) {
+			p := endpoint{host, listenAddr(host, door.Port), optional, door}
+			if !slices.ContainsFunc(all, func(q endpoint) bool { return q.requested == p.requested && q.door.TLS == door.TLS }) {
 				all = append(all, p)
 			}
 		}
@@ -56,11 +56,11 @@ func places(hosts []string, doors []Door) (all []place) {
 // be unavailable. If any other host fails, Bind reopens the former listeners and returns a *DoorError with the door that failed. It must be
 // called inside.
 func (s *Server) Bind(hosts []string, doors ...Door) error {
-	wanted := places(hosts, doors)
+	wanted := endpoints(hosts, doors)
 	closed := s.closeOthers(wanted)
 	var now, opened []listener
 	for _, p := range wanted {
-		if i := slices.IndexFunc(s.listeners, p.has); i >= 0 {
+		if i := slices.IndexFunc(s.listeners, p.matches); i >= 0 {
 			now = append(now, s.listeners[i])
 			continue
 		}
@@ -73,7 +73,7 @@ func (s *Server) Bind(hosts []string, doors ...Door) error {
 			return &DoorError{p.door, err, p.host}
 		}
 		if ln != nil {
-			opened = append(opened, listener{ln, p.asked, p.door.TLS})
+			opened = append(opened, listener{ln, p.requested, p.door.TLS})
 			now = append(now, opened[len(opened)-1])
 		}
 	}
@@ -92,10 +92,10 @@ func (s *Server) Bind(hosts []string, doors ...Door) error {
 func isUnix(l listener) bool { return l.Addr().Network() == "unix" }
 
 // closeOthers closes the TCP listeners that are not wanted and returns them.
-func (s *Server) closeOthers(wanted []place) (closed []listener) {
+func (s *Server) closeOthers(wanted []endpoint) (closed []listener) {
 	var left []listener
 	for _, l := range s.listeners {
-		if isUnix(l) || slices.ContainsFunc(wanted, func(p place) bool { return p.has(l) }) {
+		if isUnix(l) || slices.ContainsFunc(wanted, func(p endpoint) bool { return p.matches(l) }) {
 			left = append(left, l)
 			continue
 		}
@@ -121,8 +121,8 @@ func (s *Server) reopen(closed []listener) {
 }
 
 // listen listens on the place. It returns nil without an error if the address is optional and unavailable.
-func (p place) listen(h *host.Host) (net.Listener, error) {
-	ln, err := h.Listen("tcp", p.asked)
+func (p endpoint) listen(h *host.Host) (net.Listener, error) {
+	ln, err := h.Listen("tcp", p.requested)
 	if err == nil {
 		return ln, nil
 	}
@@ -145,7 +145,7 @@ func (e *DoorError) Unwrap() error { return e.Err }
 
 // Listen opens a port on hosts, written as in `bind`, for connections other than those of clients. It must be called inside.
 func Listen(h *host.Host, hosts []string, port int) (opened []net.Listener, err error) {
-	for _, p := range places(hosts, []Door{{Port: int64(port)}}) {
+	for _, p := range endpoints(hosts, []Door{{Port: int64(port)}}) {
 		ln, err := p.listen(h)
 		if err != nil {
 			for _, l := range opened {
@@ -193,7 +193,7 @@ func (s *Server) BindUnix(path string, perm os.FileMode) error {
 			return fmt.Errorf("setting the mode of the Unix socket: %w", syserr.Plain(err))
 		}
 	}
-	l := listener{Listener: ln, asked: path}
+	l := listener{Listener: ln, requested: path}
 	s.listeners = append(s.listeners, l)
 	s.host.Go(func() { s.accept(l) })
 	return nil

@@ -27,28 +27,28 @@ type loop struct {
 	conns  map[int32]*loopConn
 
 	// Guarded by the execution lock:
-	inside bool        // the loop itself holds the lock
-	flush  []*loopConn // connections that have output or must be closed
-	woken  bool        // wakefd was written and not read yet
+	holdsLock bool        // the loop itself holds the lock
+	flush     []*loopConn // connections that have output or must be closed
+	woken     bool        // wakefd was written and not read yet
 
-	eager   eager
-	scratch []byte
-	writes  []pendingWrite // of the last round, until the clients are told
-	again   bool           // one of them has more to do
+	poller      busyPoller
+	scratch     []byte
+	writes      []pendingWrite // of the last round, until the clients are told
+	moreToWrite bool           // one of them has more to do
 }
 
 // loopConn is the transport of one connection of the loop.
 type loopConn struct {
-	loop  *loop
-	c     Client
-	fd    int32
-	rest  []byte // taken but not written, because the socket was full
-	wrote int    // bytes written that the client is not told of yet
-	busy  bool   // listed in writes, and belongs to the loop's goroutine
-	armed bool
-	cut   bool // must be closed, even with output left
-	dead  bool
-	lack  int // bytes that its client still needs, as returned by Feed
+	loop            *loop
+	c               Client
+	fd              int32
+	unwritten       []byte // taken but not written, because the socket was full
+	wrote           int    // bytes written that the client is not told of yet
+	busy            bool   // listed in writes, and belongs to the loop's goroutine
+	watchesWritable bool
+	mustClose       bool // must be closed, even with output left
+	dead            bool
+	missing         int // bytes that its client still needs, as returned by Feed
 }
 
 // pendingWrite is output to be written. again means that the connection has more to send, or closes, afterwards.
@@ -68,7 +68,7 @@ func newLoop(s *Server) (*loop, error) {
 		unix.Close(epfd)
 		return nil, fmt.Errorf("creating an eventfd: %w", err)
 	}
-	l := &loop{s: s, epfd: epfd, wakefd: wakefd, conns: map[int32]*loopConn{}, scratch: make([]byte, largeSize)}
+	l := &loop{s: s, epfd: epfd, wakefd: wakefd, conns: map[int32]*loopConn{}, scratch: make([]byte, largeBufferSize)}
 	if err := l.control(unix.EPOLL_CTL_ADD, int32(wakefd), unix.EPOLLIN); err != nil {
 		l.closeFDs()
 		return nil, err
@@ -128,13 +128,13 @@ func (lc *loopConn) Notify() {
 		return
 	}
 	l.flush = append(l.flush, lc)
-	if !l.inside && !l.woken {
+	if !l.holdsLock && !l.woken {
 		l.wake()
 	}
 }
 
 // Cut implements Conn.
-func (lc *loopConn) Cut() { lc.cut = true }
+func (lc *loopConn) Cut() { lc.mustClose = true }
 
 // TLS implements Conn. The loop serves no connections with TLS.
 func (lc *loopConn) TLS() bool { return false }
@@ -163,13 +163,13 @@ func (l *loop) run() {
 		}
 		ready := l.wait(events)
 		if ready > 0 {
-			l.eager.came(ready, events[0].Fd)
+			l.poller.recordRequests(ready, events[0].Fd)
 		}
 		if !h.EnterEagerly() {
 			return
 		}
-		l.inside = true
-		l.accountAll()
+		l.holdsLock = true
+		l.reportWrites()
 		for i := range ready {
 			l.handle(&events[i])
 		}
@@ -177,8 +177,8 @@ func (l *loop) run() {
 		h.Leave()
 		l.writeAll()
 		if settled != nil && h.EnterForClient() {
-			l.inside = true
-			l.accountAll()
+			l.holdsLock = true
+			l.reportWrites()
 			settled()
 			h.Leave()
 			l.writeAll()
@@ -189,44 +189,44 @@ func (l *loop) run() {
 
 // endBatch collects the clients' output at the end of the loop's own batch, unless the node is frozen or has ended.
 func (l *loop) endBatch() {
-	if !l.inside {
+	if !l.holdsLock {
 		return
 	}
 	if h := l.s.host; !h.Frozen() && !h.Ended() {
 		l.collect()
 	}
-	l.inside = false
+	l.holdsLock = false
 }
 
-// settle reports whether the clients know of everything that was written. If not, it wakes the loop, which tells them.
-func (l *loop) settle() bool {
-	if !l.inside {
+// writesReported reports whether the clients know of everything that was written. If not, it wakes the loop, which tells them.
+func (l *loop) writesReported() bool {
+	if !l.holdsLock {
 		l.wake()
 	}
-	return l.inside
+	return l.holdsLock
 }
 
 // wait waits until a connection is ready. When requests follow each other closely, it first polls for a while without giving up the
 // processor.
 func (l *loop) wait(events []unix.EpollEvent) int {
-	if l.again {
-		return l.look(events) // there is more to write
+	if l.moreToWrite {
+		return l.pollReady(events) // there is more to write
 	}
 	ready := 0
-	if l.eager.look(func() bool { ready = l.look(events); return ready > 0 }) {
+	if l.poller.poll(func() bool { ready = l.pollReady(events); return ready > 0 }) {
 		return ready
 	}
 	began, forever := time.Now(), ^uintptr(0)
 	r, _, errno := syscall.Syscall6(unix.SYS_EPOLL_PWAIT, uintptr(l.epfd), uintptr(unsafe.Pointer(&events[0])), uintptr(len(events)), forever, 0, 0)
-	l.eager.slept(time.Since(began))
+	l.poller.recordSleep(time.Since(began))
 	if errno != 0 {
 		return 0
 	}
 	return int(r)
 }
 
-// look returns the number of connections that are ready now, without waiting.
-func (l *loop) look(events []unix.EpollEvent) int {
+// pollReady returns the number of connections that are ready now, without waiting.
+func (l *loop) pollReady(events []unix.EpollEvent) int {
 	r, _, errno := syscall.RawSyscall6(unix.SYS_EPOLL_PWAIT, uintptr(l.epfd), uintptr(unsafe.Pointer(&events[0])), uintptr(len(events)), 0, 0, 0)
 	if errno != 0 {
 		return 0
@@ -253,9 +253,9 @@ func (l *loop) handle(ev *unix.EpollEvent) {
 	}
 }
 
-// accountAll tells the clients what the last round wrote after it released the lock. That must happen before anything else uses the
+// reportWrites tells the clients what the last round wrote after it released the lock. That must happen before anything else uses the
 // clients.
-func (l *loop) accountAll() {
+func (l *loop) reportWrites() {
 	for i, w := range l.writes {
 		l.writes[i] = pendingWrite{}
 		if w.lc.wrote > 0 {
@@ -265,18 +265,18 @@ func (l *loop) accountAll() {
 			l.flush = append(l.flush, w.lc)
 		}
 	}
-	l.writes, l.again = l.writes[:0], false
+	l.writes, l.moreToWrite = l.writes[:0], false
 }
 
 func (l *loop) readFrom(lc *loopConn) {
-	room := l.scratch[:min(max(pieceSize, lc.lack), len(l.scratch))]
+	room := l.scratch[:min(max(smallBufferSize, lc.missing), len(l.scratch))]
 	size, err := rawRead(lc.fd, room)
 	switch {
 	case err == unix.EAGAIN || err == unix.EINTR:
 	case err != nil || size == 0:
 		l.close(lc)
 	default:
-		lc.lack = lc.c.Feed(room[:size])
+		lc.missing = lc.c.Feed(room[:size])
 	}
 }
 
@@ -287,11 +287,11 @@ func (l *loop) collect() {
 		if lc.dead || lc.busy {
 			continue // busy: it is listed twice
 		}
-		if lc.cut {
+		if lc.mustClose {
 			l.close(lc)
 			continue
 		}
-		if len(lc.rest) > 0 {
+		if len(lc.unwritten) > 0 {
 			lc.busy = true
 			l.writes = append(l.writes, pendingWrite{lc, nil, true})
 			continue
@@ -313,14 +313,14 @@ func (l *loop) writeAll() {
 		w := &l.writes[i]
 		w.again = !w.lc.dead && l.writeOne(w.lc, w.out) && w.again
 		w.out = nil
-		l.again = l.again || w.again
+		l.moreToWrite = l.moreToWrite || w.again
 	}
 }
 
 // writeOne writes out, or what is left of earlier output, as far as the socket takes it. It reports whether everything was written.
 func (l *loop) writeOne(lc *loopConn, out []byte) bool {
-	if len(lc.rest) > 0 {
-		out = lc.rest
+	if len(lc.unwritten) > 0 {
+		out = lc.unwritten
 	}
 	sent, err := rawWrite(lc.fd, out)
 	if err != nil && err != unix.EAGAIN && err != unix.EINTR {
@@ -329,21 +329,21 @@ func (l *loop) writeOne(lc *loopConn, out []byte) bool {
 	}
 	lc.wrote += sent
 	if sent < len(out) {
-		lc.rest = out[sent:]
-		l.arm(lc, true)
+		lc.unwritten = out[sent:]
+		l.watchWritable(lc, true)
 		return false
 	}
-	lc.rest = nil
-	l.arm(lc, false)
+	lc.unwritten = nil
+	l.watchWritable(lc, false)
 	return true
 }
 
-// arm chooses whether epoll also reports when the socket takes more output.
-func (l *loop) arm(lc *loopConn, on bool) {
-	if lc.armed == on {
+// watchWritable chooses whether epoll also reports when the socket takes more output.
+func (l *loop) watchWritable(lc *loopConn, on bool) {
+	if lc.watchesWritable == on {
 		return
 	}
-	lc.armed = on
+	lc.watchesWritable = on
 	events := uint32(unix.EPOLLIN)
 	if on {
 		events |= unix.EPOLLOUT
@@ -364,7 +364,7 @@ func (l *loop) close(lc *loopConn) {
 // Detach implements Conn.
 func (lc *loopConn) Detach() (*Stream, error) {
 	l := lc.loop
-	if lc.busy || len(lc.rest) > 0 {
+	if lc.busy || len(lc.unwritten) > 0 {
 		return nil, errors.New("the connection is being written to")
 	}
 	f := os.NewFile(uintptr(lc.fd), "replica")
@@ -388,7 +388,7 @@ func (lc *loopConn) Detach() (*Stream, error) {
 // shutdown closes everything after the node has ended, when nobody else uses the connections.
 func (l *loop) shutdown() {
 	for _, lc := range l.conns {
-		sendLast(l.s.host, lc.c, lc.rest, func(p []byte) bool { sent, _ := rawWrite(lc.fd, p); return sent == len(p) })
+		sendFinalOutput(l.s.host, lc.c, lc.unwritten, func(p []byte) bool { sent, _ := rawWrite(lc.fd, p); return sent == len(p) })
 		lc.dead = true
 		lc.hangUp()
 	}

@@ -13,15 +13,15 @@ type loop struct{}
 
 func newLoop(*Server) (*loop, error) { return nil, errors.New("the event loop needs epoll") }
 
-func (*loop) serve(net.Conn) bool { return false }
-func (*loop) run()                {}
-func (*loop) shutdown()           {}
-func (*loop) wake()               {}
-func (*loop) endBatch()           {}
-func (*loop) settle() bool        { return true }
-func (*loop) poll(Client, func()) {}
-func (*loop) outside(f func())    { f() }
+func (*loop) serve(net.Conn) bool    { return false }
+func (*loop) run()                   {}
+func (*loop) shutdown()              {}
+func (*loop) wake()                  {}
+func (*loop) endBatch()              {}
+func (*loop) writesReported() bool   { return true }
+func (*loop) poll(Client, func())    {}
+func (*loop) whileUnlocked(f func()) { f() }
 
-func promptThread() {}
+func lockLowLatencyThread() {}
 
 func hangUp(c io.Closer) { _ = c.Close() }

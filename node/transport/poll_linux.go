@@ -4,7 +4,7 @@ import "golang.org/x/sys/unix"
 
 // poll runs a round of the loop within a round, for a long command. It keeps the outer round's read buffer intact.
 func (l *loop) poll(own Client, settle func()) {
-	if !l.inside {
+	if !l.holdsLock {
 		return
 	}
 	var events [64]unix.EpollEvent
@@ -13,7 +13,7 @@ func (l *loop) poll(own Client, settle func()) {
 		return
 	}
 	outer := l.scratch
-	l.scratch = make([]byte, pieceSize)
+	l.scratch = make([]byte, smallBufferSize)
 	for i := range events[:ready] {
 		if lc := l.conns[events[i].Fd]; lc == nil || lc.c != own {
 			l.handle(&events[i])
@@ -26,13 +26,13 @@ func (l *loop) poll(own Client, settle func()) {
 	}
 	l.collect()
 	l.writeAll()
-	l.accountAll()
+	l.reportWrites()
 }
 
-// outside calls f, which lets others enter. inside is false meanwhile, so that they are not mistaken for the loop.
-func (l *loop) outside(f func()) {
-	inside := l.inside
-	l.inside = false
+// whileUnlocked calls f, which lets others enter. inside is false meanwhile, so that they are not mistaken for the loop.
+func (l *loop) whileUnlocked(f func()) {
+	inside := l.holdsLock
+	l.holdsLock = false
 	f()
-	l.inside = inside
+	l.holdsLock = inside
 }

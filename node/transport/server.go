@@ -35,11 +35,11 @@ type Client interface {
 	Gone()
 }
 
-// pieceSize is how much is read from a connection at a time. All other clients wait while the commands in it run. A client that waits for a
-// larger value gets more at a time, up to largeSize.
+// smallBufferSize is how much is read from a connection at a time. All other clients wait while the commands in it run. A client that waits for a
+// larger value gets more at a time, up to largeBufferSize.
 const (
-	pieceSize = 16 << 10
-	largeSize = 256 << 10
+	smallBufferSize = 16 << 10
+	largeBufferSize = 256 << 10
 )
 
 // Conn is a connection as its client sees it. All of its methods must be called inside, and none of them blocks.
@@ -96,7 +96,7 @@ func (s *Server) StartLoop(prompt bool) error {
 		defer l.shutdown()
 		defer s.host.Guard() // runs before shutdown, because ending the node still wakes the loop
 		if prompt {
-			promptThread()
+			lockLowLatencyThread()
 		}
 		l.run()
 	})
@@ -117,7 +117,7 @@ func (s *Server) Collect() {
 }
 
 // Settle reports whether the clients know of everything that was written. If not, Settled will be called soon. It must be called inside.
-func (s *Server) Settle() bool { return s.loop == nil || s.loop.settle() }
+func (s *Server) Settle() bool { return s.loop == nil || s.loop.writesReported() }
 
 // Poll serves the connections that are ready, in the middle of a long command. It skips own, the client of that command, and calls settle
 // before it sends replies. It does nothing if the command doesn't keep the event loop waiting.
@@ -133,7 +133,7 @@ func (s *Server) Outside(f func()) {
 		f()
 		return
 	}
-	s.loop.outside(f)
+	s.loop.whileUnlocked(f)
 }
 
 // Wake makes the event loop check its connections, after the node was frozen or has ended. It must be called inside.
@@ -157,7 +157,7 @@ func (s *Server) accept(ln listener) {
 			}
 			continue
 		}
-		s.keepAlives(conn)
+		s.enableKeepAlive(conn)
 		if ln.tls {
 			s.host.Go(func() { s.serveSecure(s.Secure(conn)) })
 			continue
@@ -177,7 +177,7 @@ func (s *Server) pauseAccept() bool {
 	return s.host.Context().Err() == nil
 }
 
-func (s *Server) keepAlives(conn net.Conn) {
+func (s *Server) enableKeepAlive(conn net.Conn) {
 	if tcp, ok := conn.(*net.TCPConn); ok {
 		idle := time.Duration(s.keepAlive.Load()) * time.Second
 		_ = tcp.SetKeepAliveConfig(net.KeepAliveConfig{Enable: idle > 0, Idle: idle, Interval: max(idle/3, time.Second), Count: 3})

@@ -14,22 +14,22 @@ import (
 // Stream serves one net.Conn with a reading and a writing goroutine. It is for connections that the event loop cannot serve: TLS, networks
 // other than TCP, systems other than Linux, and replicas, whose full sync is written straight to the connection.
 type Stream struct {
-	host   *host.Host
-	client Client
-	conn   net.Conn
-	tls    *tls.Conn // conn, if it is encrypted
-	shaken bool      // the TLS handshake is over
-	wake   chan struct{}
-	gone   chan struct{}
-	stop   func() bool // cancels the call of ended
-	taker  func(net.Conn)
+	host          *host.Host
+	client        Client
+	conn          net.Conn
+	tls           *tls.Conn // conn, if it is encrypted
+	handshakeDone bool      // the TLS handshake is over
+	wake          chan struct{}
+	closed        chan struct{}
+	stop          func() bool // cancels the call of ended
+	hijack        func(net.Conn)
 
-	written chan struct{} // closed when the writer has ended
+	writerDone chan struct{} // closed when the writer has ended
 }
 
 // NewStream returns a Stream for conn. It serves nothing before Serve or ServeOutput.
 func NewStream(h *host.Host, conn net.Conn) *Stream {
-	s := &Stream{host: h, conn: conn, wake: make(chan struct{}, 1), gone: make(chan struct{}), written: make(chan struct{})}
+	s := &Stream{host: h, conn: conn, wake: make(chan struct{}, 1), closed: make(chan struct{}), writerDone: make(chan struct{})}
 	s.tls, _ = conn.(*tls.Conn)
 	return s
 }
@@ -105,8 +105,8 @@ func (s *Stream) Serve(c Client) {
 // ServeOutput starts sending a client's output. The caller reads the input itself, and calls End when the connection has ended. ServeOutput
 // must be called inside.
 func (s *Stream) ServeOutput(c Client) {
-	s.client, s.shaken = c, true
-	s.stop = context.AfterFunc(s.host.Context(), s.ended)
+	s.client, s.handshakeDone = c, true
+	s.stop = context.AfterFunc(s.host.Context(), s.onNodeEnd)
 	s.host.Go(s.write)
 }
 
@@ -114,7 +114,7 @@ func (s *Stream) ServeOutput(c Client) {
 func (s *Stream) End() {
 	s.close()
 	s.stop()
-	close(s.gone)
+	close(s.closed)
 }
 
 // drop closes the connection at once.
@@ -130,14 +130,16 @@ func (s *Stream) drop() {
 // from a broken connection.
 func (s *Stream) close() {
 	if s.tls != nil {
-		s.hurry()
+		s.shortenWriteDeadline()
 		_ = s.tls.CloseWrite()
 	}
 	s.drop()
 }
 
-// hurry gives a blocked write another 50 ms.
-func (s *Stream) hurry() { _ = s.conn.SetWriteDeadline(time.Now().Add(50 * time.Millisecond)) }
+// shortenWriteDeadline gives a blocked write another 50 ms.
+func (s *Stream) shortenWriteDeadline() {
+	_ = s.conn.SetWriteDeadline(time.Now().Add(50 * time.Millisecond))
+}
 
 // TLS implements Conn.
 func (s *Stream) TLS() bool { return s.tls != nil }
@@ -155,8 +157,8 @@ func (s *Stream) Notify() {
 
 // Cut implements Conn. It can't leave everything to the writer, which may be blocked because nobody reads the connection.
 func (s *Stream) Cut() {
-	if s.tls != nil && s.shaken {
-		s.hurry() // the writer closes the connection
+	if s.tls != nil && s.handshakeDone {
+		s.shortenWriteDeadline() // the writer closes the connection
 		return
 	}
 	s.drop()
@@ -181,27 +183,27 @@ func (s *Stream) Detach() (*Stream, error) { return s, nil }
 // HandOver stops serving the client, then calls f with the connection. Everything read before was fed to the client. The connection is
 // closed after f. HandOver must be called inside.
 func (s *Stream) HandOver(f func(net.Conn)) {
-	s.taker = f
+	s.hijack = f
 	_ = s.conn.SetReadDeadline(time.Unix(1, 0)) // the reader may be waiting
 }
 
 func (s *Stream) read() {
 	defer s.End()
-	buf, most := make([]byte, pieceSize), largeSize
+	buf, most := make([]byte, smallBufferSize), largeBufferSize
 	if s.tls != nil {
-		most = pieceSize // a TLS record holds no more, and each Read returns one record
+		most = smallBufferSize // a TLS record holds no more, and each Read returns one record
 	}
 	for {
 		size, err := s.conn.Read(buf)
 		lack := 0
 		if !s.host.EnterForClient() {
-			s.awaitLast()
+			s.awaitFinalOutput()
 			return
 		}
 		if size > 0 {
 			lack = s.client.Feed(buf[:size])
 		}
-		taker := s.taker
+		taker := s.hijack
 		if err != nil && taker == nil {
 			s.client.Gone()
 		}
@@ -214,7 +216,7 @@ func (s *Stream) read() {
 		if err != nil {
 			return
 		}
-		if room := min(max(pieceSize, lack), most); room <= cap(buf) {
+		if room := min(max(smallBufferSize, lack), most); room <= cap(buf) {
 			buf = buf[:room]
 		} else {
 			buf = make([]byte, room)
@@ -222,15 +224,15 @@ func (s *Stream) read() {
 	}
 }
 
-// piece is the most that is written before the writer checks again whether the node still runs.
-const piece = 256 << 10
+// maxWriteChunk is the most that is written before the writer checks again whether the node still runs.
+const maxWriteChunk = 256 << 10
 
 func (s *Stream) write() {
-	defer close(s.written)
+	defer close(s.writerDone)
 	var out []byte
 	for wrote := 0; ; {
 		if !s.host.EnterForClient() {
-			sendLast(s.host, s.client, out[wrote:], func(p []byte) bool { _, err := s.conn.Write(p); return err == nil })
+			sendFinalOutput(s.host, s.client, out[wrote:], func(p []byte) bool { _, err := s.conn.Write(p); return err == nil })
 			s.drop()
 			return
 		}
@@ -251,11 +253,11 @@ func (s *Stream) write() {
 			select {
 			case <-s.wake:
 				continue
-			case <-s.gone:
+			case <-s.closed:
 				return
 			}
 		}
-		wrote = min(len(out), piece)
+		wrote = min(len(out), maxWriteChunk)
 		if _, err := s.conn.Write(out[:wrote]); err != nil {
 			s.drop()
 			return

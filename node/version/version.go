@@ -38,22 +38,22 @@ const (
 	Redis82 Version = 802
 	Redis84 Version = 804
 
-	Valkey72 Version = 702 << half
-	Valkey80 Version = 800 << half
-	Valkey81 Version = 801 << half
-	Valkey90 Version = 900 << half
+	Valkey72 Version = 702 << familyBits
+	Valkey80 Version = 800 << familyBits
+	Valkey81 Version = 801 << familyBits
+	Valkey90 Version = 900 << familyBits
 )
 
 const (
-	half = 16
+	familyBits = 16
 
-	fork     = Redis72 // the last release that both families share
-	compared = Redis74 // the newest Redis whose replies the tests have
-	oldest   = Redis70
+	lastShared     = Redis72 // the last release that both families share
+	newestCompared = Redis74 // the newest Redis whose replies the tests have
+	oldest         = Redis70
 )
 
-func (v Version) redis() Version  { return v & (1<<half - 1) }
-func (v Version) valkey() Version { return v >> half }
+func (v Version) redis() Version  { return v & (1<<familyBits - 1) }
+func (v Version) valkey() Version { return v >> familyBits }
 
 // IsValkey reports whether v is a release of Valkey.
 func (v Version) IsValkey() bool { return v.valkey() != 0 }
@@ -64,7 +64,7 @@ func (v Version) Offers(since Version) bool {
 	case v == All || since == All:
 		return true
 	case v.IsValkey():
-		return since.IsValkey() && since.valkey() <= v.valkey() || since.redis() != 0 && since.redis() <= fork
+		return since.IsValkey() && since.valkey() <= v.valkey() || since.redis() != 0 && since.redis() <= lastShared
 	}
 	return since.redis() != 0 && since.redis() <= v
 }
@@ -83,7 +83,7 @@ func (v Version) Writes(since Version) bool {
 // Like returns the release whose behavior v has. That is v itself, except for All.
 func (v Version) Like() Version {
 	if v == All {
-		return compared
+		return newestCompared
 	}
 	return v
 }
@@ -176,7 +176,7 @@ func Of(text string) (v Version, found bool) {
 	for _, form := range []struct {
 		before string
 		shift  int
-	}{{`(?:valkey_version:|(?:Valkey server|^Server) v=)`, half}, {`(?:redis_version:|Redis server v=)`, 0}} {
+	}{{`(?:valkey_version:|(?:Valkey server|^Server) v=)`, familyBits}, {`(?:redis_version:|Redis server v=)`, 0}} {
 		if m := regexp.MustCompile(form.before + `(\d{1,2})\.(\d{1,2})\.`).FindStringSubmatch(text); m != nil {
 			major, _ := strconv.Atoi(m[1]) // both are digits
 			minor, _ := strconv.Atoi(m[2])

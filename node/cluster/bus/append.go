@@ -11,7 +11,7 @@ func Append(dst []byte, p *Packet) []byte {
 		dst = appendHeader(dst, p)
 	}
 	switch {
-	case p.Type.gossips():
+	case p.Type.hasGossip():
 		for i := range p.Gossip {
 			dst = appendGossip(dst, &p.Gossip[i])
 		}
@@ -29,7 +29,7 @@ func Append(dst []byte, p *Packet) []byte {
 		dst = appendText(dst, p.Update.ID, idLen)
 		dst = append(dst, p.Update.Slots[:]...)
 	}
-	binary.BigEndian.PutUint32(dst[start+atLength:], uint32(len(dst)-start))
+	binary.BigEndian.PutUint32(dst[start+lengthOffset:], uint32(len(dst)-start))
 	return dst
 }
 
@@ -40,27 +40,27 @@ func appendHeader(dst []byte, p *Packet) []byte {
 	h := dst[start:]
 	copy(h, signature)
 	be := binary.BigEndian
-	be.PutUint16(h[atVersion:], version)
-	be.PutUint16(h[atPort:], p.Port)
-	be.PutUint16(h[atType:], uint16(p.Type))
-	be.PutUint16(h[atCount:], uint16(len(p.Gossip)))
-	be.PutUint64(h[atCurrentEpoch:], p.CurrentEpoch)
-	be.PutUint64(h[atConfigEpoch:], p.ConfigEpoch)
-	be.PutUint64(h[atOffset:], p.Offset)
-	copy(h[atSender:atSlots], p.Sender)
-	copy(h[atSlots:atMaster], p.Slots[:])
-	copy(h[atMaster:atIP], p.Master)
-	copy(h[atIP:atExtensions-1], p.IP) // a zero byte ends it
-	be.PutUint16(h[atPlainPort:], p.PlainPort)
-	be.PutUint16(h[atBusPort:], p.BusPort)
-	be.PutUint16(h[atFlags:], uint16(p.Flags))
+	be.PutUint16(h[versionOffset:], version)
+	be.PutUint16(h[portOffset:], p.Port)
+	be.PutUint16(h[typeOffset:], uint16(p.Type))
+	be.PutUint16(h[countOffset:], uint16(len(p.Gossip)))
+	be.PutUint64(h[currentEpochOffset:], p.CurrentEpoch)
+	be.PutUint64(h[configEpochOffset:], p.ConfigEpoch)
+	be.PutUint64(h[replOffsetOffset:], p.Offset)
+	copy(h[senderOffset:slotsOffset], p.Sender)
+	copy(h[slotsOffset:masterOffset], p.Slots[:])
+	copy(h[masterOffset:ipOffset], p.Master)
+	copy(h[ipOffset:extensionCountOffset-1], p.IP) // a zero byte ends it
+	be.PutUint16(h[plainPortOffset:], p.PlainPort)
+	be.PutUint16(h[busPortOffset:], p.BusPort)
+	be.PutUint16(h[flagsOffset:], uint16(p.Flags))
 	if p.Down {
-		h[atState] = 1
+		h[stateOffset] = 1
 	}
-	h[atMFlags] = p.MFlags
+	h[messageFlagsOffset] = p.MFlags
 	for range p.extensions {
-		h[atMFlags] |= ExtData
-		be.PutUint16(h[atExtensions:], be.Uint16(h[atExtensions:])+1)
+		h[messageFlagsOffset] |= ExtData
+		be.PutUint16(h[extensionCountOffset:], be.Uint16(h[extensionCountOffset:])+1)
 	}
 	return dst
 }

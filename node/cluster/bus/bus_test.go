@@ -117,18 +117,18 @@ func TestPacketsThatAreDropped(t *testing.T) {
 		reason string
 		loud   bool
 	}{
-		{wire(Packet{Type: Ping}, func(b []byte) { be.PutUint16(b[atVersion:], 2) }), ignoredVersion, false},
-		{wire(Packet{Type: Pong}, func(b []byte) { be.PutUint16(b[atCount:], 3) }),
+		{wire(Packet{Type: Ping}, func(b []byte) { be.PutUint16(b[versionOffset:], 2) }), ignoredVersion, false},
+		{wire(Packet{Type: Pong}, func(b []byte) { be.PutUint16(b[countOffset:], 3) }),
 			"Received invalid pong packet of length 2256 but expected length 2568", true},
 		{wire(Packet{Type: Publish, Channel: []byte("c")}, func(b []byte) { be.PutUint32(b[headerLen:], 1<<32-1) }),
 			"Received invalid publish packet of length 2265 but expected length 4294969559", true},
-		{wire(Packet{Type: MFStart}, func(b []byte) { be.PutUint16(b[atType:], uint16(Fail)) }),
+		{wire(Packet{Type: MFStart}, func(b []byte) { be.PutUint16(b[typeOffset:], uint16(Fail)) }),
 			"Received invalid fail packet of length 2256 but expected length 2296", true},
 		{wire(Packet{Type: Ping, Hostname: &name}, func(b []byte) { b[headerLen+3] = 17 }),
 			"Received a ping packet without proper padding (17 bytes)", true},
 		{wire(Packet{Type: Ping, Hostname: &name}, func(b []byte) { b[headerLen+3] = 24 }),
 			"Received invalid ping packet with extension data that exceeds total packet length (2272)", true},
-		{wire(Packet{Type: Ping, Hostname: &name}, func(b []byte) { b[atExtensions+1] = 9 }),
+		{wire(Packet{Type: Ping, Hostname: &name}, func(b []byte) { b[extensionCountOffset+1] = 9 }),
 			"Received invalid ping packet with extension data that exceeds total packet length (2272)", true},
 	} {
 		p, used, err := Parse(c.packet)

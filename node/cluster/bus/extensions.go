@@ -40,7 +40,7 @@ type extension struct {
 
 // extensions yields the extensions of a packet in the order in which servers send them.
 func (p *Packet) extensions(yield func(extension) bool) {
-	if !p.Type.gossips() || p.Hostname != nil && !yield(extension{kind: hostnameExt, text: *p.Hostname}) {
+	if !p.Type.hasGossip() || p.Hostname != nil && !yield(extension{kind: hostnameExt, text: *p.Hostname}) {
 		return
 	}
 	for _, e := range [...]extension{{kind: nameExt, text: p.Name}, {kind: ClientIPv4Ext, text: p.ClientIPv4}, {kind: ClientIPv6Ext, text: p.ClientIPv6}} {
@@ -102,22 +102,22 @@ func (p *Packet) readExtensions(in []byte, count int) {
 		in = in[extensionLen+len(body):]
 		switch kind {
 		case hostnameExt:
-			name := text(body)
+			name := cString(body)
 			p.Hostname = &name
 		case nameExt:
-			p.Name = text(body)
+			p.Name = cString(body)
 		case forgottenExt:
 			if len(body) >= idLen+8 {
-				p.Forgotten = append(p.Forgotten, Forgotten{text(body[:idLen]), be.Uint64(body[idLen:])})
+				p.Forgotten = append(p.Forgotten, Forgotten{cString(body[:idLen]), be.Uint64(body[idLen:])})
 			}
 		case shardExt:
 			if len(body) >= idLen {
-				p.Shard = text(body[:idLen])
+				p.Shard = cString(body[:idLen])
 			}
 		case ClientIPv4Ext:
-			p.ClientIPv4 = text(body)
+			p.ClientIPv4 = cString(body)
 		case ClientIPv6Ext:
-			p.ClientIPv6 = text(body)
+			p.ClientIPv6 = cString(body)
 		default:
 			p.Unknown = append(p.Unknown, kind)
 		}

@@ -16,8 +16,8 @@ func TestExtensionsOfARealServer(t *testing.T) {
 		"\x00\x00\x008\x00\x02\x00\x00" + gone + "\x00\x00\x00\x00\x00\x00\x00<" + "\x00\x00\x000\x00\x03\x00\x00" + shard
 	p := &Packet{Type: Pong, Slots: new(slot.Set), Hostname: &host, Extensions: Extensions{Name: "me", Forgotten: []Forgotten{{gone, 60}}, Shard: shard}}
 	wire := Append(nil, p)
-	if got := string(wire[headerLen:]); got != real || wire[atExtensions+1] != 4 || wire[atMFlags] != ExtData {
-		t.Errorf("%d extensions: %q", wire[atExtensions+1], got)
+	if got := string(wire[headerLen:]); got != real || wire[extensionCountOffset+1] != 4 || wire[messageFlagsOffset] != ExtData {
+		t.Errorf("%d extensions: %q", wire[extensionCountOffset+1], got)
 	}
 	p.ClientIPv4, p.ClientIPv6 = "10.0.0.1", "::1"
 	if got := roundTrip(t, p); !reflect.DeepEqual(got.Extensions, p.Extensions) {
@@ -60,11 +60,11 @@ func TestLightHeader(t *testing.T) {
 	if _, _, err := ParseFull(wire); !errors.Is(err, ErrNoBus) {
 		t.Errorf("ParseFull: %v", err)
 	}
-	wire[lightLen+3] = 200
+	wire[lightHeaderLen+3] = 200
 	if got, _, _ := Parse(wire); got.Ignored != "Received invalid publishshard packet of length 30 but expected length 229" {
 		t.Errorf("with a wrong length: %+v", got)
 	}
-	wire[atType+1] = byte(Ping)
+	wire[typeOffset+1] = byte(Ping)
 	if _, _, err := Parse(wire); !errors.Is(err, ErrNoBus) {
 		t.Errorf("a light ping: %v", err)
 	}

@@ -7,25 +7,25 @@ const (
 	signature = "RCmb"
 	version   = 1
 
-	atLength       = 4
-	atVersion      = 8
-	atPort         = 10
-	atType         = 12
-	atCount        = 14
-	atCurrentEpoch = 16
-	atConfigEpoch  = 24
-	atOffset       = 32
-	atSender       = 40
-	atSlots        = 80
-	atMaster       = 2128
-	atIP           = 2168
-	atExtensions   = 2214
-	atPlainPort    = 2246
-	atBusPort      = 2248
-	atFlags        = 2250
-	atState        = 2252
-	atMFlags       = 2253
-	headerLen      = 2256
+	lengthOffset         = 4
+	versionOffset        = 8
+	portOffset           = 10
+	typeOffset           = 12
+	countOffset          = 14
+	currentEpochOffset   = 16
+	configEpochOffset    = 24
+	replOffsetOffset     = 32
+	senderOffset         = 40
+	slotsOffset          = 80
+	masterOffset         = 2128
+	ipOffset             = 2168
+	extensionCountOffset = 2214
+	plainPortOffset      = 2246
+	busPortOffset        = 2248
+	flagsOffset          = 2250
+	stateOffset          = 2252
+	messageFlagsOffset   = 2253
+	headerLen            = 2256
 
 	idLen          = 40
 	ipLen          = 46
@@ -38,8 +38,8 @@ const (
 	extensionAlign = 8
 )
 
-// names are the types' names in CLUSTER INFO and in the log.
-var names = [typeCount]string{
+// typeNames are the types' names in CLUSTER INFO and in the log.
+var typeNames = [typeCount]string{
 	Ping: "ping", Pong: "pong", Meet: "meet", Fail: "fail", Publish: "publish", AuthRequest: "auth-req", AuthAck: "auth-ack",
 	Update: "update", MFStart: "mfstart", Module: "module", PublishShard: "publishshard",
 }
@@ -47,7 +47,7 @@ var names = [typeCount]string{
 // String returns Redis's name of the type.
 func (t Type) String() string {
 	if t < typeCount {
-		return names[t]
+		return typeNames[t]
 	}
 	return "unknown"
 }
@@ -55,5 +55,5 @@ func (t Type) String() string {
 // GoString makes a type readable where a test prints a whole packet.
 func (t Type) GoString() string { return t.String() + "(" + strconv.Itoa(int(t)) + ")" }
 
-// gossips reports whether packets of a type carry gossip and extensions.
-func (t Type) gossips() bool { return t == Ping || t == Pong || t == Meet }
+// hasGossip reports whether packets of a type carry gossip and extensions.
+func (t Type) hasGossip() bool { return t == Ping || t == Pong || t == Meet }

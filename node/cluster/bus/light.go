@@ -9,36 +9,36 @@ import (
 
 // Valkey 8.0 sends published messages with a light header to nodes that have the flag ReadsLight. It ends after the type.
 const (
-	lightLen  = 16
-	lightType = 0x8000 // added to the type
+	lightHeaderLen = 16
+	lightTypeBit   = 0x8000 // added to the type
 )
 
 // Parse parses the packet at the start of in and returns its length, 0 if it is incomplete. The packet does not refer to in.
 func Parse(in []byte) (p *Packet, used int, err error) {
 	be := binary.BigEndian
 	switch {
-	case len(in) < atVersion || string(in[:atLength]) != signature || be.Uint32(in[atLength:]) < lightLen:
+	case len(in) < versionOffset || string(in[:lengthOffset]) != signature || be.Uint32(in[lengthOffset:]) < lightHeaderLen:
 		return ParseFull(in)
-	case len(in) < lightLen:
+	case len(in) < lightHeaderLen:
 		return nil, 0, nil
-	case be.Uint16(in[atType:]) != lightType|uint16(Publish) && be.Uint16(in[atType:]) != lightType|uint16(PublishShard):
+	case be.Uint16(in[typeOffset:]) != lightTypeBit|uint16(Publish) && be.Uint16(in[typeOffset:]) != lightTypeBit|uint16(PublishShard):
 		return ParseFull(in)
-	case uint64(len(in)) < uint64(be.Uint32(in[atLength:])):
+	case uint64(len(in)) < uint64(be.Uint32(in[lengthOffset:])):
 		return nil, 0, nil
 	}
-	used = int(be.Uint32(in[atLength:]))
+	used = int(be.Uint32(in[lengthOffset:]))
 	return parseLight(in[:used]), used, nil
 }
 
 func parseLight(in []byte) *Packet {
-	be, body := binary.BigEndian, in[lightLen:]
-	p := &Packet{Type: Type(be.Uint16(in[atType:]) &^ lightType)}
-	want := uint64(lightLen + publishLen)
+	be, body := binary.BigEndian, in[lightHeaderLen:]
+	p := &Packet{Type: Type(be.Uint16(in[typeOffset:]) &^ lightTypeBit)}
+	want := uint64(lightHeaderLen + publishLen)
 	if len(body) >= publishLen {
 		want += uint64(be.Uint32(body)) + uint64(be.Uint32(body[4:]))
 	}
 	switch {
-	case be.Uint16(in[atVersion:]) != version:
+	case be.Uint16(in[versionOffset:]) != version:
 		p.Ignored = ignoredVersion
 	case want != uint64(len(in)):
 		p.Ignored = fmt.Sprintf(wrongLength, p.Type, len(in), want)
@@ -51,9 +51,9 @@ func parseLight(in []byte) *Packet {
 
 // appendLightHeader appends the light header, without the total length.
 func appendLightHeader(dst []byte, t Type) []byte {
-	var h [lightLen]byte
+	var h [lightHeaderLen]byte
 	copy(h[:], signature)
-	binary.BigEndian.PutUint16(h[atVersion:], version)
-	binary.BigEndian.PutUint16(h[atType:], lightType|uint16(t))
+	binary.BigEndian.PutUint16(h[versionOffset:], version)
+	binary.BigEndian.PutUint16(h[typeOffset:], lightTypeBit|uint16(t))
 	return append(dst, h[:]...)
 }

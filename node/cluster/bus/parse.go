@@ -19,19 +19,19 @@ const wrongLength = "Received invalid %s packet of length %d but expected length
 
 // ParseFull is Parse for a server that does not know Valkey's light header.
 func ParseFull(in []byte) (p *Packet, used int, err error) {
-	if len(in) < atVersion {
+	if len(in) < versionOffset {
 		return nil, 0, nil
 	}
-	total := int(binary.BigEndian.Uint32(in[atLength:]))
-	if string(in[:atLength]) != signature || total < headerLen {
+	total := int(binary.BigEndian.Uint32(in[lengthOffset:]))
+	if string(in[:lengthOffset]) != signature || total < headerLen {
 		return nil, 0, ErrNoBus
 	}
 	if len(in) < total {
 		return nil, 0, nil
 	}
 	in = in[:total]
-	p = &Packet{Type: Type(binary.BigEndian.Uint16(in[atType:]))}
-	if binary.BigEndian.Uint16(in[atVersion:]) != version {
+	p = &Packet{Type: Type(binary.BigEndian.Uint16(in[typeOffset:]))}
+	if binary.BigEndian.Uint16(in[versionOffset:]) != version {
 		p.Ignored = ignoredVersion
 	} else if want, reason := expectedLen(p.Type, in); reason != "" {
 		p.Ignored = reason
@@ -66,9 +66,9 @@ func expectedLen(t Type, in []byte) (size uint64, reason string) {
 		return uint64(binary.BigEndian.Uint32(body[at:]))
 	}
 	switch {
-	case t.gossips():
-		size += gossipLen * uint64(binary.BigEndian.Uint16(in[atCount:]))
-		if in[atMFlags]&ExtData != 0 {
+	case t.hasGossip():
+		size += gossipLen * uint64(binary.BigEndian.Uint16(in[countOffset:]))
+		if in[messageFlagsOffset]&ExtData != 0 {
 			return extendedLen(t, in, size)
 		}
 	case t == Fail:
@@ -87,7 +87,7 @@ func expectedLen(t Type, in []byte) (size uint64, reason string) {
 
 // extendedLen adds the lengths of the extensions to size.
 func extendedLen(t Type, in []byte, size uint64) (_ uint64, reason string) {
-	for range binary.BigEndian.Uint16(in[atExtensions:]) {
+	for range binary.BigEndian.Uint16(in[extensionCountOffset:]) {
 		var length uint64
 		if size+extensionLen <= uint64(len(in)) {
 			length = uint64(binary.BigEndian.Uint32(in[size:]))
@@ -105,48 +105,48 @@ func extendedLen(t Type, in []byte, size uint64) (_ uint64, reason string) {
 
 func (p *Packet) readHeader(in []byte) {
 	be := binary.BigEndian
-	p.Port = be.Uint16(in[atPort:])
-	p.CurrentEpoch = be.Uint64(in[atCurrentEpoch:])
-	p.ConfigEpoch = be.Uint64(in[atConfigEpoch:])
-	p.Offset = be.Uint64(in[atOffset:])
-	p.Sender = text(in[atSender:atSlots])
-	p.Slots = (*slot.Set)(bytes.Clone(in[atSlots:atMaster]))
-	p.Master = text(in[atMaster:atIP])
-	p.IP = text(in[atIP:atExtensions])
-	p.PlainPort = be.Uint16(in[atPlainPort:])
-	p.BusPort = be.Uint16(in[atBusPort:])
-	p.Flags = Flags(be.Uint16(in[atFlags:]))
-	p.Down = in[atState] != 0
-	p.MFlags = in[atMFlags]
+	p.Port = be.Uint16(in[portOffset:])
+	p.CurrentEpoch = be.Uint64(in[currentEpochOffset:])
+	p.ConfigEpoch = be.Uint64(in[configEpochOffset:])
+	p.Offset = be.Uint64(in[replOffsetOffset:])
+	p.Sender = cString(in[senderOffset:slotsOffset])
+	p.Slots = (*slot.Set)(bytes.Clone(in[slotsOffset:masterOffset]))
+	p.Master = cString(in[masterOffset:ipOffset])
+	p.IP = cString(in[ipOffset:extensionCountOffset])
+	p.PlainPort = be.Uint16(in[plainPortOffset:])
+	p.BusPort = be.Uint16(in[busPortOffset:])
+	p.Flags = Flags(be.Uint16(in[flagsOffset:]))
+	p.Down = in[stateOffset] != 0
+	p.MFlags = in[messageFlagsOffset]
 }
 
 // readBody reads what follows the header. The caller has checked the length.
 func (p *Packet) readBody(in []byte) {
 	be, body := binary.BigEndian, in[headerLen:]
 	switch {
-	case p.Type.gossips():
-		p.Gossip = make([]Gossip, be.Uint16(in[atCount:]))
+	case p.Type.hasGossip():
+		p.Gossip = make([]Gossip, be.Uint16(in[countOffset:]))
 		for i := range p.Gossip {
 			p.Gossip[i] = readGossip(body[i*gossipLen:])
 		}
 		if p.MFlags&ExtData != 0 {
-			p.readExtensions(body[len(p.Gossip)*gossipLen:], int(be.Uint16(in[atExtensions:])))
+			p.readExtensions(body[len(p.Gossip)*gossipLen:], int(be.Uint16(in[extensionCountOffset:])))
 		}
 	case p.Type == Fail:
-		p.Subject = text(body)
+		p.Subject = cString(body)
 	case p.Type == Publish || p.Type == PublishShard:
 		p.readMessage(body)
 	case p.Type == Update:
 		slots := slot.Set(body[8+idLen:])
-		p.Update = &Ownership{ConfigEpoch: be.Uint64(body), ID: text(body[8 : 8+idLen]), Slots: &slots}
+		p.Update = &Ownership{ConfigEpoch: be.Uint64(body), ID: cString(body[8 : 8+idLen]), Slots: &slots}
 	}
 }
 
 func readGossip(in []byte) Gossip {
 	be, rest := binary.BigEndian, in[idLen+8+ipLen:]
 	return Gossip{
-		ID: text(in[:idLen]), PingSent: be.Uint32(in[idLen:]), PongTime: be.Uint32(in[idLen+4:]),
-		IP:   text(in[idLen+8 : idLen+8+ipLen]),
+		ID: cString(in[:idLen]), PingSent: be.Uint32(in[idLen:]), PongTime: be.Uint32(in[idLen+4:]),
+		IP:   cString(in[idLen+8 : idLen+8+ipLen]),
 		Port: be.Uint16(rest), BusPort: be.Uint16(rest[2:]), Flags: Flags(be.Uint16(rest[4:])), PlainPort: be.Uint16(rest[6:]),
 	}
 }
@@ -157,8 +157,8 @@ func (p *Packet) readMessage(body []byte) {
 	p.Channel, p.Message = data[:size:size], data[size:]
 }
 
-// text returns the content of a field, up to the first zero byte.
-func text(field []byte) string {
+// cString returns the content of a field, up to the first zero byte.
+func cString(field []byte) string {
 	if end := bytes.IndexByte(field, 0); end >= 0 {
 		field = field[:end]
 	}

@@ -20,10 +20,10 @@ func (p *Packet) Sections(name func(id string) string) []Section {
 	}
 	all := []Section{{"sender", headerLen - slotsLen, p.sender(name)}, {"slots", slotsLen, slotsText(p.Slots.String())}}
 	if p.Light {
-		all = []Section{{"sender", lightLen, "not named: a light header"}, {"slots", 0, "not sent"}}
+		all = []Section{{"sender", lightHeaderLen, "not named: a light header"}, {"slots", 0, "not sent"}}
 	}
 	switch {
-	case p.Type.gossips():
+	case p.Type.hasGossip():
 		for _, g := range p.Gossip {
 			all = append(all, Section{"gossip", gossipLen, name(g.ID) + " " + g.Flags.String()})
 		}

@@ -52,7 +52,7 @@ func launch(ctx context.Context, program, dir, port string, args ...string) (*se
 		return nil, err
 	}
 	go func() { _ = s.cmd.Wait(); close(s.ended) }()
-	if err := s.ready(ctx); err != nil {
+	if err := s.awaitReady(ctx); err != nil {
 		s.close()
 		return nil, err
 	}
@@ -70,8 +70,8 @@ func freePorts(n int) (ports []string, err error) {
 	return ports, nil
 }
 
-// ready waits until the server answers and asks for its version.
-func (s *server) ready(ctx context.Context) error {
+// awaitReady waits until the server answers and asks for its version.
+func (s *server) awaitReady(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	for s.rdb.Ping(ctx).Err() != nil {
@@ -115,14 +115,14 @@ func (s *server) commands(ctx context.Context) ([]*command, error) {
 	if err != nil {
 		return nil, err
 	}
-	all, err := combine(rows, docs.(map[any]any))
+	all, err := joinRowsAndDocs(rows, docs.(map[any]any))
 	if err != nil {
 		return nil, err
 	}
 	return all, nil
 }
 
-func combine(rows []any, docs map[any]any) ([]*command, error) {
+func joinRowsAndDocs(rows []any, docs map[any]any) ([]*command, error) {
 	var list []*command
 	for _, r := range rows {
 		row := r.([]any)
@@ -134,7 +134,7 @@ func combine(rows []any, docs map[any]any) ([]*command, error) {
 		c.doc = doc
 		if subs := row[9].([]any); len(subs) != 0 {
 			var err error
-			if c.subs, err = combine(subs, doc["subcommands"].(map[any]any)); err != nil {
+			if c.subs, err = joinRowsAndDocs(subs, doc["subcommands"].(map[any]any)); err != nil {
 				return nil, err
 			}
 		}

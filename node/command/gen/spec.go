@@ -80,7 +80,7 @@ func (e *emitter) spec(c *command, parent string) error {
 	if err != nil {
 		return err
 	}
-	flags = withHidden(flags, c.full)
+	flags = addHiddenFlags(flags, c.full)
 	full := ""
 	if parent != "" {
 		full = quote(c.full)
@@ -109,7 +109,7 @@ func (e *emitter) spec(c *command, parent string) error {
 	return nil
 }
 
-func withHidden(flags, full string) string {
+func addHiddenFlags(flags, full string) string {
 	var hidden []string
 	if flags != "" {
 		hidden = append(hidden, flags)
@@ -123,8 +123,8 @@ func withHidden(flags, full string) string {
 	return strings.Join(hidden, " | ")
 }
 
-// order finds the O(…) in a sentence on complexity, or a sum of such terms.
-var order = regexp.MustCompile(`O\((?:[^()]|\([^()]*\))+\)(?: ?\+ ?O\((?:[^()]|\([^()]*\))+\))*`)
+// bigOPattern finds the O(…) in a sentence on complexity, or a sum of such terms.
+var bigOPattern = regexp.MustCompile(`O\((?:[^()]|\([^()]*\))+\)(?: ?\+ ?O\((?:[^()]|\([^()]*\))+\))*`)
 
 // docs writes the facts of COMMAND DOCS. Its sentences are written by hand, see sentences.go.
 func (e *emitter) docs(doc map[any]any) error {
@@ -135,21 +135,21 @@ func (e *emitter) docs(doc map[any]any) error {
 	}
 	e.fields(field{"Group", text(doc, "group")}, field{"Since", text(doc, "since")}, field{"History", stringSlice(versions, "")},
 		field{"DocFlags", stringSlice(doc["doc_flags"], "")}, field{"Deprecated", text(doc, "deprecated_since")},
-		field{"Complexity", quote(order.FindString(text(doc, "complexity")))})
+		field{"Complexity", quote(bigOPattern.FindString(text(doc, "complexity")))})
 	args, ok := doc["arguments"].([]any)
 	if !ok {
 		return nil
 	}
 	e.WriteString("Args: ")
-	if err := e.args(args, between(args)); err != nil {
+	if err := e.args(args, listSeparator(args)); err != nil {
 		return err
 	}
 	e.WriteString(",\n")
 	return nil
 }
 
-// between returns what stands between the elements of a list: a single one needs no line of its own.
-func between(list []any) string {
+// listSeparator returns what stands between the elements of a list: a single one needs no line of its own.
+func listSeparator(list []any) string {
 	if len(list) == 1 {
 		return " "
 	}
@@ -207,7 +207,7 @@ func (e *emitter) keySpecs(list []any) error {
 	if len(list) == 0 {
 		return nil
 	}
-	gap := between(list)
+	gap := listSeparator(list)
 	e.WriteString("KeySpecs: []KeySpec{" + gap)
 	for _, v := range list {
 		k := v.(map[any]any)
@@ -216,11 +216,11 @@ func (e *emitter) keySpecs(list []any) error {
 			return err
 		}
 		e.WriteString("{")
-		begin, err := begin(k["begin_search"].(map[any]any))
+		begin, err := beginSearchExpr(k["begin_search"].(map[any]any))
 		if err != nil {
 			return err
 		}
-		find, err := find(k["find_keys"].(map[any]any))
+		find, err := findKeysExpr(k["find_keys"].(map[any]any))
 		if err != nil {
 			return err
 		}
@@ -230,7 +230,7 @@ func (e *emitter) keySpecs(list []any) error {
 	return nil
 }
 
-func begin(b map[any]any) (string, error) {
+func beginSearchExpr(b map[any]any) (string, error) {
 	spec, _ := b["spec"].(map[any]any)
 	switch b["type"] {
 	case "index":
@@ -243,7 +243,7 @@ func begin(b map[any]any) (string, error) {
 	return "", fmt.Errorf("unknown begin_search type %v", b["type"])
 }
 
-func find(f map[any]any) (string, error) {
+func findKeysExpr(f map[any]any) (string, error) {
 	spec, _ := f["spec"].(map[any]any)
 	switch f["type"] {
 	case "range":

@@ -62,8 +62,8 @@ type Chunk struct {
 	// are visible in a whole function have no last line.
 	Scopes map[string]Scope
 
-	notes    []string
-	literals []lua.LValue
+	operandNames []string
+	literals     []lua.LValue
 }
 
 // Param is an argument of a script: element Index of a table, or the whole table if Index is 0.
@@ -88,17 +88,17 @@ func parse(text string, o Options, many bool) (chunk *Chunk, err error) {
 			chunk, err = nil, e
 		}
 	}()
-	p := &parser{lexer: lexer{name: o.Name, text: text, line: 1}, options: o, many: many, chunk: &Chunk{notes: []string{""}}}
+	p := &parser{lexer: lexer{name: o.Name, text: text, line: 1}, options: o, manyLiterals: many, chunk: &Chunk{operandNames: []string{""}}}
 	p.chunk.Globals = o.OwnGlobals
 	if o.Scopes {
 		p.chunk.Scopes = map[string]Scope{}
 	}
-	stmts := p.filled(p.main())
-	if p.mixed || p.chunk.Globals && !o.Whole && o.Params != nil {
+	stmts := p.withFillers(p.main())
+	if p.mixedParamUse || p.chunk.Globals && !o.Whole && o.Params != nil {
 		o.Whole = true // all users of a table must see the same one
 		return parse(text, o, many)
 	}
-	if p.literals > manyLiterals && !many {
+	if p.literals > literalThreshold && !many {
 		return parse(text, o, true)
 	}
 	p.chunk.Stmts = stmts
@@ -129,7 +129,7 @@ const Unique = "~"
 // messages.
 const lineBits = 32
 
-func place(line, note int) int { return line | note<<lineBits }
+func packLine(line, note int) int { return line | note<<lineBits }
 
 // Finish removes the notes from the lines, and stores them in the debug information, from which Operand reads them.
 func (c *Chunk) Finish(proto *lua.FunctionProto) error {
@@ -143,8 +143,8 @@ func (c *Chunk) Finish(proto *lua.FunctionProto) error {
 	calls := proto.DbgCalls[:0]
 	for pc, position := range proto.DbgSourcePositions {
 		proto.DbgSourcePositions[pc] = position & (1<<lineBits - 1)
-		if note := position >> lineBits; note != 0 && !strings.HasPrefix(c.notes[note], literalMark) {
-			calls = append(calls, lua.DbgCall{Name: c.notes[note], Pc: pc})
+		if note := position >> lineBits; note != 0 && !strings.HasPrefix(c.operandNames[note], literalMark) {
+			calls = append(calls, lua.DbgCall{Name: c.operandNames[note], Pc: pc})
 		}
 	}
 	proto.DbgCalls = calls
@@ -158,14 +158,14 @@ func (c *Chunk) Finish(proto *lua.FunctionProto) error {
 
 const noteSeparator = "\x1f"
 
-// note stores the names of an expression's operands: "local 'x'", or "" for those without a name. It returns the number of the note.
-func (p *parser) note(operands ...string) int {
+// recordOperandNames stores the names of an expression's operands: "local 'x'", or "" for those without a name. It returns the number of the note.
+func (p *parser) recordOperandNames(operands ...string) int {
 	text := strings.Join(operands, noteSeparator)
 	if strings.Trim(text, noteSeparator) == "" {
 		return 0
 	}
-	p.chunk.notes = append(p.chunk.notes, text)
-	return len(p.chunk.notes) - 1
+	p.chunk.operandNames = append(p.chunk.operandNames, text)
+	return len(p.chunk.operandNames) - 1
 }
 
 // Operand returns the name of operand i of an instruction. note is the name in the debug information.

@@ -10,19 +10,19 @@ import (
 
 // operand is an expression, with what the code around it must know.
 type operand struct {
-	node       ast.Expr
-	what       string // its name in error messages, "" if it has none
-	global     string // the global variable that it is
-	fixed      string // the function that it calls, if that is always the same
-	assignable bool
-	call       bool
-	joined     bool // it is a call of Concat that can take more operands
-	element    bool // it is an element of a table of Options.Params
+	node        ast.Expr
+	description string // its name in error messages, "" if it has none
+	global      string // the global variable that it is
+	builtin     string // the function that it calls, if that is always the same
+	assignable  bool
+	call        bool
+	isConcat    bool // it is a call of Concat that can take more operands
+	element     bool // it is an element of a table of Options.Params
 }
 
 func (p *parser) expressions() (list []ast.Expr) {
-	for more := true; more; more = p.skip(',') {
-		list = append(list, p.passed(p.expression().node))
+	for more := true; more; more = p.accept(',') {
+		list = append(list, p.opaque(p.expression().node))
 	}
 	return list
 }
@@ -32,7 +32,7 @@ func (p *parser) expression() operand { return p.binary(0) }
 // priorities say how strongly an operator binds what is to its left and to its right.
 var priorities = map[kind][2]int{
 	'+': {6, 6}, '-': {6, 6}, '*': {7, 7}, '/': {7, 7}, '%': {7, 7}, '^': {10, 9}, tokConcat: {5, 4},
-	tokUnequal: {3, 3}, tokEqual: {3, 3}, '<': {3, 3}, tokAtMost: {3, 3}, '>': {3, 3}, tokAtLeast: {3, 3},
+	tokNotEqual: {3, 3}, tokEqual: {3, 3}, '<': {3, 3}, tokLessEqual: {3, 3}, '>': {3, 3}, tokGreaterEqual: {3, 3},
 	tokAnd: {2, 2}, tokOr: {1, 1},
 }
 
@@ -47,7 +47,7 @@ func (p *parser) binary(limit int) operand {
 		if !ok || priority[0] <= limit {
 			break
 		}
-		p.row(count)
+		p.countChained(count)
 		p.advance()
 		left = p.combine(operator, left, p.binary(priority[1]))
 	}
@@ -59,38 +59,38 @@ func (p *parser) combine(operator kind, left, right operand) operand {
 	var node ast.Expr
 	switch operator {
 	case tokConcat:
-		return p.join(left, right)
+		return p.concat(left, right)
 	case tokAnd, tokOr:
 		node = &ast.LogicalOpExpr{Operator: operator.String(), Lhs: left.node, Rhs: right.node}
-	case tokEqual, tokUnequal, '<', tokAtMost, '>', tokAtLeast:
+	case tokEqual, tokNotEqual, '<', tokLessEqual, '>', tokGreaterEqual:
 		node = &ast.RelationalOpExpr{Operator: operator.String(), Lhs: left.node, Rhs: right.node}
 	default:
 		node = &ast.ArithmeticOpExpr{Operator: operator.String(), Lhs: left.node, Rhs: right.node}
 	}
-	node.SetLine(place(p.last, p.note(left.what, right.what)))
+	node.SetLine(packLine(p.last, p.recordOperandNames(left.description, right.description)))
 	return operand{node: node}
 }
 
-// join turns a..b..c into one call of Concat.
-func (p *parser) join(left, right operand) operand {
-	if !right.joined {
-		call := &ast.FuncCallExpr{Func: p.constant(p.options.Fixed(Concat, Value)), Args: []ast.Expr{single(right.node)}, AdjustRet: true}
-		call.SetLine(place(p.last, p.note("", right.what)))
-		right = operand{node: call, joined: true}
+// concat turns a..b..c into one call of Concat.
+func (p *parser) concat(left, right operand) operand {
+	if !right.isConcat {
+		call := &ast.FuncCallExpr{Func: p.constant(p.options.Fixed(Concat, Value)), Args: []ast.Expr{singleValue(right.node)}, AdjustRet: true}
+		call.SetLine(packLine(p.last, p.recordOperandNames("", right.description)))
+		right = operand{node: call, isConcat: true}
 	}
 	call := right.node.(*ast.FuncCallExpr)
-	call.Args = slices.Insert(call.Args, 0, single(left.node))
-	names := []string{"", left.what}
-	old := p.chunk.notes[call.Line()>>lineBits]
+	call.Args = slices.Insert(call.Args, 0, singleValue(left.node))
+	names := []string{"", left.description}
+	old := p.chunk.operandNames[call.Line()>>lineBits]
 	for i := 1; i < len(call.Args); i++ {
 		names = append(names, Operand(old, i))
 	}
-	call.SetLine(place(p.last, p.note(names...)))
+	call.SetLine(packLine(p.last, p.recordOperandNames(names...)))
 	return right
 }
 
-// single makes an expression yield exactly one value.
-func single(node ast.Expr) ast.Expr {
+// singleValue makes an expression yield exactly one value.
+func singleValue(node ast.Expr) ast.Expr {
 	switch e := node.(type) {
 	case *ast.FuncCallExpr:
 		e.AdjustRet = true
@@ -113,15 +113,15 @@ func (p *parser) unary() operand {
 		node = &ast.UnaryNotOpExpr{Expr: inner.node}
 	case '-':
 		if _, ok := inner.node.(*ast.NumberExpr); !ok {
-			node = &ast.FuncCallExpr{Func: p.constant(p.options.Fixed(Negate, Value)), Args: []ast.Expr{single(inner.node)}, AdjustRet: true}
-			node.SetLine(place(p.last, p.note("", inner.what)))
+			node = &ast.FuncCallExpr{Func: p.constant(p.options.Fixed(Negate, Value)), Args: []ast.Expr{singleValue(inner.node)}, AdjustRet: true}
+			node.SetLine(packLine(p.last, p.recordOperandNames("", inner.description)))
 			return operand{node: node}
 		}
 		node = &ast.UnaryMinusOpExpr{Expr: inner.node}
 	default:
 		node = &ast.UnaryLenOpExpr{Expr: inner.node}
 	}
-	node.SetLine(place(p.last, p.note(inner.what)))
+	node.SetLine(packLine(p.last, p.recordOperandNames(inner.description)))
 	return operand{node: node}
 }
 
@@ -140,9 +140,9 @@ func (p *parser) simple() operand {
 		node = &ast.FalseExpr{}
 	case tokDots:
 		if !p.fn.vararg {
-			p.wrong("cannot use '...' outside a vararg function")
+			p.syntaxError("cannot use '...' outside a vararg function")
 		}
-		node = p.dots()
+		node = p.vararg()
 	case '{':
 		return operand{node: p.table()}
 	case tokFunction:
@@ -160,8 +160,8 @@ func (p *parser) simple() operand {
 	return operand{node: node}
 }
 
-// dots returns the expression for "...", which is empty in a script that takes Params.
-func (p *parser) dots() ast.Expr {
+// vararg returns the expression for "...", which is empty in a script that takes Params.
+func (p *parser) vararg() ast.Expr {
 	if p.fn.outer == nil && p.options.Params != nil {
 		return &ast.FuncCallExpr{Func: p.constant(p.options.Fixed(Dots, Value))}
 	}
@@ -180,30 +180,30 @@ func (p *parser) prefix() operand {
 		line := p.line
 		p.advance()
 		inner := p.expression()
-		p.closes(')', '(', line)
-		return operand{node: single(inner.node), what: inner.what}
+		p.expectClosing(')', '(', line)
+		return operand{node: singleValue(inner.node), description: inner.description}
 	case tokName:
 		name := p.t.str
 		p.advance()
 		return p.variable(name)
 	}
-	p.wrong("unexpected symbol")
+	p.syntaxError("unexpected symbol")
 	return operand{}
 }
 
 func (p *parser) variable(name string) operand {
-	own, what := p.find(name)
+	own, what := p.resolve(name)
 	node := &ast.IdentExpr{Value: own}
 	node.SetLine(p.last)
 	if own != "" {
-		return operand{node: node, what: what, assignable: true}
+		return operand{node: node, description: what, assignable: true}
 	}
 	node.Value = name
 	switch name {
 	case "_G", "load", "loadstring", "getfenv", "setfenv":
 		p.chunk.Globals, p.chunk.Loops = true, true
 	}
-	return operand{node: node, what: what, assignable: true, global: name}
+	return operand{node: node, description: what, assignable: true, global: name}
 }
 
 // read returns an operand whose value is used as it is. A table of Options.Params becomes an argument.
@@ -218,7 +218,7 @@ func (p *parser) read(e operand) operand {
 func (p *parser) param(wanted Param) string {
 	for _, have := range p.chunk.Params {
 		if have.Table == wanted.Table && (have.Index == 0) != (wanted.Index == 0) {
-			p.mixed = true
+			p.mixedParamUse = true
 		}
 	}
 	if !slices.Contains(p.chunk.Params, wanted) {
@@ -231,7 +231,7 @@ func (p *parser) param(wanted Param) string {
 func (p *parser) suffixed() operand {
 	e := p.prefix()
 	for count := 0; ; count++ {
-		p.row(count)
+		p.countChained(count)
 		switch p.t.kind {
 		case '.':
 			e = p.field(e)
@@ -240,7 +240,7 @@ func (p *parser) suffixed() operand {
 		case ':':
 			p.advance()
 			name := p.takeName()
-			e = p.call(operand{what: "method '" + name + "'"}, p.read(e), name)
+			e = p.call(operand{description: "method '" + name + "'"}, p.read(e), name)
 		case '(', '{', tokString:
 			e = p.call(e, operand{}, "")
 		default:

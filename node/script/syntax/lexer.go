@@ -14,7 +14,7 @@ func (e *Error) Error() string { return e.Text }
 type lexer struct {
 	name string
 	text string
-	at   int
+	pos  int
 	line int
 }
 
@@ -32,8 +32,8 @@ func (l *lexer) fail(message, near string) {
 
 // peek returns the character i places further on, or -1 beyond the end.
 func (l *lexer) peek(i int) int {
-	if l.at+i < len(l.text) {
-		return int(l.text[l.at+i])
+	if l.pos+i < len(l.text) {
+		return int(l.text[l.pos+i])
 	}
 	return -1
 }
@@ -42,11 +42,11 @@ func (l *lexer) next() token {
 	for {
 		switch c := l.peek(0); {
 		case c < 0:
-			return token{kind: tokEnd0}
+			return token{kind: tokEOF}
 		case c == '\n' || c == '\r':
 			l.newline()
 		case isSpace(byte(c)):
-			l.at++
+			l.pos++
 		case c == '-' && l.peek(1) == '-':
 			l.comment()
 		case isDigit(c) || c == '.' && isDigit(l.peek(1)):
@@ -65,30 +65,30 @@ func (l *lexer) next() token {
 
 // newline skips the end of a line: one character, or CR and LF in either order.
 func (l *lexer) newline() {
-	first := l.text[l.at]
-	l.at++
+	first := l.text[l.pos]
+	l.pos++
 	if c := l.peek(0); (c == '\n' || c == '\r') && byte(c) != first {
-		l.at++
+		l.pos++
 	}
 	l.line++
 }
 
 func (l *lexer) comment() {
-	l.at += 2
+	l.pos += 2
 	if l.peek(0) == '[' {
-		if level := l.opening(); level >= 0 {
-			l.long(level, "unfinished long comment")
+		if level := l.longBracketLevel(); level >= 0 {
+			l.longString(level, "unfinished long comment")
 			return
 		}
 	}
 	for c := l.peek(0); c >= 0 && c != '\n' && c != '\r'; c = l.peek(0) {
-		l.at++
+		l.pos++
 	}
 }
 
-// opening returns the number of = between the two brackets that open a long string. It is negative if the second bracket is missing: -1 for
+// longBracketLevel returns the number of = between the two brackets that open a long string. It is negative if the second bracket is missing: -1 for
 // a single bracket.
-func (l *lexer) opening() int {
+func (l *lexer) longBracketLevel() int {
 	level := 0
 	for l.peek(1+level) == '=' {
 		level++
@@ -100,24 +100,24 @@ func (l *lexer) opening() int {
 }
 
 func (l *lexer) bracket() token {
-	from, level := l.at, l.opening()
+	from, level := l.pos, l.longBracketLevel()
 	if level >= 0 {
-		text := l.long(level, "unfinished long string")
-		return token{kind: tokString, str: text, raw: l.text[from:l.at]}
+		text := l.longString(level, "unfinished long string")
+		return token{kind: tokString, str: text, raw: l.text[from:l.pos]}
 	}
 	if level == -1 {
-		l.at++
+		l.pos++
 		return token{kind: '['}
 	}
 	l.fail("invalid long string delimiter", l.text[from:from-level])
 	return token{}
 }
 
-// long returns the text between long brackets. It leaves out a line end right after the opening brackets, and turns other line ends into
+// longString returns the text between long brackets. It leaves out a line end right after the opening brackets, and turns other line ends into
 // LF.
-func (l *lexer) long(level int, unfinished string) string {
-	from := l.at
-	l.at += level + 2
+func (l *lexer) longString(level int, unfinished string) string {
+	from := l.pos
+	l.pos += level + 2
 	if c := l.peek(0); c == '\n' || c == '\r' {
 		l.newline()
 	}
@@ -131,24 +131,24 @@ func (l *lexer) long(level int, unfinished string) string {
 		case c == '\n' || c == '\r':
 			l.newline()
 			b.WriteByte('\n')
-		case c == ']' && strings.HasPrefix(l.text[l.at:], closing):
-			l.at += len(closing)
+		case c == ']' && strings.HasPrefix(l.text[l.pos:], closing):
+			l.pos += len(closing)
 			return b.String()
 		case c == '[' && level == 0 && l.peek(1) == '[':
-			l.fail("nesting of [[...]] is deprecated", l.text[from:l.at+1])
+			l.fail("nesting of [[...]] is deprecated", l.text[from:l.pos+1])
 		default:
 			b.WriteByte(byte(c))
-			l.at++
+			l.pos++
 		}
 	}
 }
 
 func (l *lexer) word() token {
-	from := l.at
+	from := l.pos
 	for isLetter(l.peek(0)) || isDigit(l.peek(0)) {
-		l.at++
+		l.pos++
 	}
-	text := l.text[from:l.at]
+	text := l.text[from:l.pos]
 	if k, ok := reserved[text]; ok {
 		return token{kind: k}
 	}
@@ -156,20 +156,20 @@ func (l *lexer) word() token {
 }
 
 func (l *lexer) number() token {
-	from := l.at
+	from := l.pos
 	for isDigit(l.peek(0)) || l.peek(0) == '.' {
-		l.at++
+		l.pos++
 	}
 	if c := l.peek(0); c == 'e' || c == 'E' {
-		l.at++
+		l.pos++
 		if c = l.peek(0); c == '+' || c == '-' {
-			l.at++
+			l.pos++
 		}
 	}
 	for isLetter(l.peek(0)) || isDigit(l.peek(0)) {
-		l.at++
+		l.pos++
 	}
-	text := l.text[from:l.at]
+	text := l.text[from:l.pos]
 	value, ok := Number(text)
 	if !ok {
 		l.fail("malformed number", text)
@@ -178,27 +178,27 @@ func (l *lexer) number() token {
 }
 
 func (l *lexer) symbol() token {
-	for _, k := range [...]kind{tokDots, tokConcat, tokEqual, tokAtLeast, tokAtMost, tokUnequal} {
-		if strings.HasPrefix(l.text[l.at:], k.String()) {
-			l.at += len(k.String())
+	for _, k := range [...]kind{tokDots, tokConcat, tokEqual, tokGreaterEqual, tokLessEqual, tokNotEqual} {
+		if strings.HasPrefix(l.text[l.pos:], k.String()) {
+			l.pos += len(k.String())
 			return token{kind: k}
 		}
 	}
-	l.at++
-	return token{kind: kind(l.text[l.at-1])}
+	l.pos++
+	return token{kind: kind(l.text[l.pos-1])}
 }
 
 var escapes = map[byte]byte{'a': '\a', 'b': '\b', 'f': '\f', 'n': '\n', 'r': '\r', 't': '\t', 'v': '\v'}
 
 func (l *lexer) quoted() token {
 	quote := l.peek(0)
-	l.at++
+	l.pos++
 	b := []byte{byte(quote)} // kept as in Lua, where errors show the characters that escapes stand for
 	for {
 		c := l.peek(0)
 		switch {
 		case c == quote:
-			l.at++
+			l.pos++
 			return token{kind: tokString, str: string(b[1:]), raw: string(append(b, byte(quote)))}
 		case c < 0:
 			l.fail("unfinished string", "<eof>")
@@ -207,18 +207,18 @@ func (l *lexer) quoted() token {
 		case c == '\\':
 			b = l.escape(b)
 		default:
-			start := l.at
+			start := l.pos
 			for c >= 0 && c != quote && c != '\n' && c != '\r' && c != '\\' {
-				l.at++
+				l.pos++
 				c = l.peek(0)
 			}
-			b = append(b, l.text[start:l.at]...)
+			b = append(b, l.text[start:l.pos]...)
 		}
 	}
 }
 
 func (l *lexer) escape(b []byte) []byte {
-	l.at++
+	l.pos++
 	c := l.peek(0)
 	switch {
 	case c < 0:
@@ -227,7 +227,7 @@ func (l *lexer) escape(b []byte) []byte {
 		l.newline()
 		return append(b, '\n')
 	case !isDigit(c):
-		l.at++
+		l.pos++
 		if e, ok := escapes[byte(c)]; ok {
 			return append(b, e)
 		}
@@ -236,7 +236,7 @@ func (l *lexer) escape(b []byte) []byte {
 	value := 0
 	for i := 0; i < 3 && isDigit(l.peek(0)); i++ {
 		value = value*10 + l.peek(0) - '0'
-		l.at++
+		l.pos++
 	}
 	if value > 255 {
 		l.fail("escape sequence too large", string(b))

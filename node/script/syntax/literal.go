@@ -15,27 +15,27 @@ import (
 const (
 	literalMark = "\x00\x1bliteral "
 
-	// manyLiterals is the number of literals above which a script is parsed like this.
-	manyLiterals = 1000
-	// fillers is the number of constants before the one for literals. Only constants after the first 256 are always loaded by an
+	// literalThreshold is the number of literals above which a script is parsed like this.
+	literalThreshold = 1000
+	// fillerConstants is the number of constants before the one for literals. Only constants after the first 256 are always loaded by an
 	// instruction of their own, which can be changed.
-	fillers = 300
+	fillerConstants = 300
 )
 
 // literal returns the node for a string or number that is used as it is.
 func (p *parser) literal(value lua.LValue, plain ast.Expr) ast.Expr {
-	if p.literals++; !p.many {
+	if p.literals++; !p.manyLiterals {
 		return plain
 	}
 	p.chunk.literals = append(p.chunk.literals, value)
-	p.chunk.notes = append(p.chunk.notes, literalMark+strconv.Itoa(len(p.chunk.literals)-1))
+	p.chunk.operandNames = append(p.chunk.operandNames, literalMark+strconv.Itoa(len(p.chunk.literals)-1))
 	node := &ast.StringExpr{Value: literalMark}
-	node.SetLine(place(plain.Line(), len(p.chunk.notes)-1))
+	node.SetLine(packLine(plain.Line(), len(p.chunk.operandNames)-1))
 	return node
 }
 
-// passed returns an expression whose value is only passed on, so that the compiler need not know that it is a number.
-func (p *parser) passed(node ast.Expr) ast.Expr {
+// opaque returns an expression whose value is only passed on, so that the compiler need not know that it is a number.
+func (p *parser) opaque(node ast.Expr) ast.Expr {
 	if number, ok := node.(*ast.NumberExpr); ok {
 		if value, err := strconv.ParseFloat(number.Value, 64); err == nil {
 			return p.literal(lua.LNumber(value), node)
@@ -44,13 +44,13 @@ func (p *parser) passed(node ast.Expr) ast.Expr {
 	return node
 }
 
-// filled puts the fillers before the statements of a function, where they are never executed.
-func (p *parser) filled(stmts []ast.Stmt) []ast.Stmt {
-	if !p.many {
+// withFillers puts the fillers before the statements of a function, where they are never executed.
+func (p *parser) withFillers(stmts []ast.Stmt) []ast.Stmt {
+	if !p.manyLiterals {
 		return stmts
 	}
 	table := &ast.TableExpr{}
-	for i := range fillers {
+	for i := range fillerConstants {
 		table.Fields = append(table.Fields, &ast.Field{Value: &ast.StringExpr{Value: literalMark + strconv.Itoa(i)}})
 	}
 	never := &ast.IfStmt{Condition: &ast.FalseExpr{}, Then: []ast.Stmt{&ast.LocalAssignStmt{Names: []string{"(none)"}, Exprs: []ast.Expr{table}}}}
@@ -62,7 +62,7 @@ func (c *Chunk) placeLiterals(proto *lua.FunctionProto) error {
 	const bits = 18 // bits of an instruction for the number of a constant
 	known := map[lua.LValue]int{}
 	for pc, position := range proto.DbgSourcePositions {
-		number, found := strings.CutPrefix(c.notes[position>>lineBits], literalMark)
+		number, found := strings.CutPrefix(c.operandNames[position>>lineBits], literalMark)
 		if !found || int(proto.Code[pc]>>26) != lua.OP_LOADK {
 			continue
 		}

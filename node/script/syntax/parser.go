@@ -17,13 +17,13 @@ type parser struct {
 	ahead *token
 	last  int // line of the token before t
 
-	fn       *function
-	levels   int
-	inRows   int // operators in long rows
-	named    int
-	many     bool // the text has so many literals that they need special treatment
-	literals int
-	mixed    bool // a table of Options.Params is used both as a whole and by its elements
+	fn               *function
+	depth            int
+	chainedOperators int // operators in long rows
+	nameCount        int
+	manyLiterals     bool // the text has so many literals that they need special treatment
+	literals         int
+	mixedParamUse    bool // a table of Options.Params is used both as a whole and by its elements
 }
 
 func (p *parser) advance() {
@@ -43,11 +43,11 @@ func (p *parser) lookahead() kind {
 	return p.ahead.kind
 }
 
-func (p *parser) wrong(message string) { p.fail(message, p.t.String()) }
+func (p *parser) syntaxError(message string) { p.fail(message, p.t.String()) }
 
 func (p *parser) expect(k kind) {
 	if p.t.kind != k {
-		p.wrong("'" + k.String() + "' expected")
+		p.syntaxError("'" + k.String() + "' expected")
 	}
 }
 
@@ -56,7 +56,7 @@ func (p *parser) take(k kind) {
 	p.advance()
 }
 
-func (p *parser) skip(k kind) bool {
+func (p *parser) accept(k kind) bool {
 	if p.t.kind != k {
 		return false
 	}
@@ -71,29 +71,29 @@ func (p *parser) takeName() string {
 	return name
 }
 
-// closes parses the token that ends what begin has opened at a line.
-func (p *parser) closes(end, begin kind, line int) {
+// expectClosing parses the token that ends what begin has opened at a line.
+func (p *parser) expectClosing(end, begin kind, line int) {
 	if p.t.kind != end && line != p.line {
-		p.wrong(fmt.Sprintf("'%s' expected (to close '%s' at line %d)", end, begin, line))
+		p.syntaxError(fmt.Sprintf("'%s' expected (to close '%s' at line %d)", end, begin, line))
 	}
 	p.take(end)
 }
 
 func (p *parser) enter() {
-	if p.levels++; p.levels > mostLevels {
+	if p.depth++; p.depth > maxDepth {
 		p.fail("chunk has too many syntax levels", "")
 	}
 }
 
-func (p *parser) leave() { p.levels-- }
+func (p *parser) leave() { p.depth-- }
 
-// row must be called for each operator of one level, with its number. A text that nests too deeply would exhaust the process's stack, which
+// countChained must be called for each operator of one level, with its number. A text that nests too deeply would exhaust the process's stack, which
 // would end the process.
-func (p *parser) row(number int) {
-	if number > mostLevels {
-		p.inRows++
+func (p *parser) countChained(number int) {
+	if number > maxDepth {
+		p.chainedOperators++
 	}
-	if number > mostInARow || p.inRows > mostInRows {
+	if number > maxChainLength || p.chainedOperators > maxChainedTotal {
 		p.fail("chunk has too many syntax levels", "")
 	}
 }
@@ -102,13 +102,13 @@ func (p *parser) main() []ast.Stmt {
 	p.fn = &function{vararg: true}
 	p.advance()
 	stmts := p.statements()
-	p.expect(tokEnd0)
+	p.expect(tokEOF)
 	return stmts
 }
 
-func (p *parser) ends() bool {
+func (p *parser) atBlockEnd() bool {
 	switch p.t.kind {
-	case tokElse, tokElseif, tokEnd, tokUntil, tokEnd0:
+	case tokElse, tokElseif, tokEnd, tokUntil, tokEOF:
 		return true
 	}
 	return false
@@ -116,11 +116,11 @@ func (p *parser) ends() bool {
 
 func (p *parser) statements() (stmts []ast.Stmt) {
 	p.enter()
-	for last := false; !last && !p.ends(); {
+	for last := false; !last && !p.atBlockEnd(); {
 		var stmt ast.Stmt
 		stmt, last = p.statement()
 		stmts = append(stmts, stmt)
-		p.skip(';')
+		p.accept(';')
 	}
 	p.leave()
 	return stmts
@@ -130,7 +130,7 @@ func (p *parser) statements() (stmts []ast.Stmt) {
 func (p *parser) block() []ast.Stmt {
 	visible := len(p.fn.locals)
 	stmts := p.statements()
-	p.hide(visible)
+	p.closeScope(visible)
 	return stmts
 }
 
@@ -144,7 +144,7 @@ func (p *parser) statement() (stmt ast.Stmt, last bool) {
 	case tokDo:
 		p.advance()
 		stmt = &ast.DoBlockStmt{Stmts: p.block()}
-		p.closes(tokEnd, tokDo, line)
+		p.expectClosing(tokEnd, tokDo, line)
 	case tokFor:
 		stmt = p.forStatement(line)
 	case tokRepeat:
@@ -153,7 +153,7 @@ func (p *parser) statement() (stmt ast.Stmt, last bool) {
 		stmt = p.functionStatement(line)
 	case tokLocal:
 		p.advance()
-		if p.skip(tokFunction) {
+		if p.accept(tokFunction) {
 			stmt = p.localFunction(line)
 		} else {
 			stmt = p.localStatement()
@@ -163,7 +163,7 @@ func (p *parser) statement() (stmt ast.Stmt, last bool) {
 	case tokBreak:
 		p.advance()
 		if p.fn.loops == 0 {
-			p.wrong("no loop to break")
+			p.syntaxError("no loop to break")
 		}
 		stmt, last = &ast.BreakStmt{}, true
 	default:
@@ -183,7 +183,7 @@ func (p *parser) ifStatement(line int) ast.Stmt {
 	first.Condition, first.Then = p.branch()
 	first.SetLine(p.last) // line of the jump over what follows
 	for last, count := first, 0; ; count++ {
-		p.row(count)
+		p.countChained(count)
 		switch p.t.kind {
 		case tokElseif:
 			next := &ast.IfStmt{}
@@ -196,7 +196,7 @@ func (p *parser) ifStatement(line int) ast.Stmt {
 			p.advance()
 			last.Else = p.block()
 		}
-		p.closes(tokEnd, tokIf, line)
+		p.expectClosing(tokEnd, tokIf, line)
 		return first
 	}
 }
@@ -223,7 +223,7 @@ func (p *parser) whileStatement(line int) ast.Stmt {
 	p.take(tokDo)
 	stmt := &ast.WhileStmt{Condition: condition.node, Stmts: p.body()}
 	stmt.SetLastLine(p.last) // line of the jump back
-	p.closes(tokEnd, tokWhile, line)
+	p.expectClosing(tokEnd, tokWhile, line)
 	return stmt
 }
 
@@ -233,10 +233,10 @@ func (p *parser) repeatStatement(line int) ast.Stmt {
 	p.chunk.Loops = true
 	p.fn.loops++
 	stmts := p.statements()
-	p.closes(tokUntil, tokRepeat, line)
+	p.expectClosing(tokUntil, tokRepeat, line)
 	condition := p.expression() // the variables of the body are visible in it
 	p.fn.loops--
-	p.hide(visible)
+	p.closeScope(visible)
 	return &ast.RepeatStmt{Condition: condition.node, Stmts: stmts}
 }
 
@@ -250,49 +250,49 @@ func (p *parser) forStatement(line int) (stmt ast.Stmt) {
 	case ',', tokIn:
 		stmt = p.genericFor(name)
 	default:
-		p.wrong("'=' or 'in' expected")
+		p.syntaxError("'=' or 'in' expected")
 	}
-	p.closes(tokEnd, tokFor, line)
-	p.hide(visible)
+	p.expectClosing(tokEnd, tokFor, line)
+	p.closeScope(visible)
 	return stmt
 }
 
 func (p *parser) numericFor(name string) ast.Stmt {
 	p.advance()
-	stmt := &ast.NumberForStmt{Init: p.bound(ForInit)}
+	stmt := &ast.NumberForStmt{Init: p.loopBound(ForInit)}
 	p.take(',')
-	stmt.Limit = p.bound(ForLimit)
-	if p.skip(',') {
-		stmt.Step = p.bound(ForStep)
+	stmt.Limit = p.loopBound(ForLimit)
+	if p.accept(',') {
+		stmt.Step = p.loopBound(ForStep)
 	}
 	p.take(tokDo)
-	p.hidden()
+	p.declareLoopState()
 	stmt.Name = p.declare(name)
 	stmt.Stmts = p.body()
 	return stmt
 }
 
-// bound parses an expression that must be a number.
-func (p *parser) bound(which string) ast.Expr {
+// loopBound parses an expression that must be a number.
+func (p *parser) loopBound(which string) ast.Expr {
 	e := p.expression()
 	switch e.node.(type) {
 	case *ast.NumberExpr, *ast.UnaryLenOpExpr:
 		return e.node
 	}
-	call := &ast.FuncCallExpr{Func: p.constant(p.options.Fixed(which, Value)), Args: []ast.Expr{single(e.node)}, AdjustRet: true}
+	call := &ast.FuncCallExpr{Func: p.constant(p.options.Fixed(which, Value)), Args: []ast.Expr{singleValue(e.node)}, AdjustRet: true}
 	call.SetLine(p.last)
 	return call
 }
 
 func (p *parser) genericFor(name string) ast.Stmt {
 	names := []string{name}
-	for p.skip(',') {
+	for p.accept(',') {
 		names = append(names, p.takeName())
 	}
 	p.take(tokIn)
 	stmt := &ast.GenericForStmt{Exprs: p.expressions()}
 	p.take(tokDo)
-	p.hidden()
+	p.declareLoopState()
 	for _, name := range names {
 		stmt.Names = append(stmt.Names, p.declare(name))
 	}
@@ -300,8 +300,8 @@ func (p *parser) genericFor(name string) ast.Stmt {
 	return stmt
 }
 
-// hidden declares the three variables in which a loop keeps its state.
-func (p *parser) hidden() {
+// declareLoopState declares the three variables in which a loop keeps its state.
+func (p *parser) declareLoopState() {
 	for range 3 {
 		p.declare("(for)")
 	}
@@ -314,16 +314,16 @@ func (p *parser) localFunction(line int) ast.Stmt {
 
 func (p *parser) localStatement() ast.Stmt {
 	stmt := &ast.LocalAssignStmt{}
-	for more := true; more; more = p.skip(',') {
-		stmt.Names = append(stmt.Names, p.prepare(p.takeName()))
-		if len(p.fn.locals)+len(stmt.Names) > mostLocals {
-			p.tooMany(mostLocals, "local variables")
+	for more := true; more; more = p.accept(',') {
+		stmt.Names = append(stmt.Names, p.reserveLocal(p.takeName()))
+		if len(p.fn.locals)+len(stmt.Names) > maxLocals {
+			p.tooMany(maxLocals, "local variables")
 		}
 	}
-	if p.skip('=') {
+	if p.accept('=') {
 		stmt.Exprs = p.expressions()
 	}
-	p.show(stmt.Names...)
+	p.activateLocals(stmt.Names...)
 	return stmt
 }
 
@@ -338,7 +338,7 @@ func (p *parser) functionStatement(line int) ast.Stmt {
 	if method {
 		target = p.field(target)
 	}
-	stmt := &ast.AssignStmt{Lhs: []ast.Expr{p.assigned(target)}}
+	stmt := &ast.AssignStmt{Lhs: []ast.Expr{p.assignTarget(target)}}
 	stmt.Rhs = []ast.Expr{p.functionBody(method, line)}
 	return stmt
 }
@@ -346,32 +346,32 @@ func (p *parser) functionStatement(line int) ast.Stmt {
 func (p *parser) returnStatement() ast.Stmt {
 	p.advance()
 	stmt := &ast.ReturnStmt{}
-	if p.ends() || p.t.kind == ';' {
+	if p.atBlockEnd() || p.t.kind == ';' {
 		return stmt
 	}
 	first := p.expression()
 	stmt.Exprs = []ast.Expr{first.node}
-	for p.skip(',') {
+	for p.accept(',') {
 		stmt.Exprs = append(stmt.Exprs, p.expression().node)
 	}
 	if len(stmt.Exprs) == 1 && p.fn.outer == nil {
-		p.use(first, Result)
+		p.recordUse(first, Result)
 	}
 	return stmt
 }
 
-// use records what happens to the result of an expression. If the expression calls a built-in function, the call then uses the variant of
+// recordUse records what happens to the result of an expression. If the expression calls a built-in function, the call then uses the variant of
 // that function for this case.
-func (p *parser) use(e operand, use Use) {
-	if e.fixed != "" {
-		e.node.(*ast.FuncCallExpr).Func = p.constant(p.options.Fixed(e.fixed, use))
+func (p *parser) recordUse(e operand, use Use) {
+	if e.builtin != "" {
+		e.node.(*ast.FuncCallExpr).Func = p.constant(p.options.Fixed(e.builtin, use))
 	}
 }
 
 func (p *parser) expressionStatement(line int) ast.Stmt {
 	first := p.suffixed()
 	if first.call {
-		p.use(first, Unused)
+		p.recordUse(first, Unused)
 		stmt := &ast.FuncCallStmt{Expr: first.node}
 		stmt.SetLine(line)
 		return stmt
@@ -379,13 +379,13 @@ func (p *parser) expressionStatement(line int) ast.Stmt {
 	stmt := &ast.AssignStmt{}
 	for {
 		if !first.assignable {
-			p.wrong("syntax error")
+			p.syntaxError("syntax error")
 		}
-		stmt.Lhs = append(stmt.Lhs, p.assigned(first))
-		if len(stmt.Lhs) > mostLevels {
-			p.tooMany(mostLevels, "variables in assignment")
+		stmt.Lhs = append(stmt.Lhs, p.assignTarget(first))
+		if len(stmt.Lhs) > maxDepth {
+			p.tooMany(maxDepth, "variables in assignment")
 		}
-		if !p.skip(',') {
+		if !p.accept(',') {
 			break
 		}
 		first = p.suffixed()

@@ -7,11 +7,11 @@ import (
 
 // Limits of Lua 5.1.
 const (
-	mostLevels   = 200
-	mostLocals   = 200
-	mostUpvalues = 60
-	mostInARow   = 10_000  // operators of one level: the compiler nests as deeply as there are operators
-	mostInRows   = 100_000 // … of all long rows together, because one row may begin with another
+	maxDepth        = 200
+	maxLocals       = 200
+	maxUpvalues     = 60
+	maxChainLength  = 10_000  // operators of one level: the compiler nests as deeply as there are operators
+	maxChainedTotal = 100_000 // … of all long rows together, because one row may begin with another
 )
 
 // function is what the parser knows about a function while it parses the body.
@@ -28,21 +28,21 @@ type local struct{ name, unique string }
 
 // declare makes a local variable visible from now on. It returns the variable's name for the compiler.
 func (p *parser) declare(name string) string {
-	own := p.prepare(name)
-	p.show(own)
+	own := p.reserveLocal(name)
+	p.activateLocals(own)
 	return own
 }
 
-// prepare counts a variable that is not visible yet, and returns its name for the compiler. show makes it visible.
-func (p *parser) prepare(name string) string {
-	p.named++
-	if len(p.fn.locals)+1 > mostLocals {
-		p.tooMany(mostLocals, "local variables")
+// reserveLocal counts a variable that is not visible yet, and returns its name for the compiler. show makes it visible.
+func (p *parser) reserveLocal(name string) string {
+	p.nameCount++
+	if len(p.fn.locals)+1 > maxLocals {
+		p.tooMany(maxLocals, "local variables")
 	}
-	return fmt.Sprintf("%s%s%d", name, Unique, p.named)
+	return fmt.Sprintf("%s%s%d", name, Unique, p.nameCount)
 }
 
-func (p *parser) show(names ...string) {
+func (p *parser) activateLocals(names ...string) {
 	for _, own := range names {
 		p.fn.locals = append(p.fn.locals, local{own[:strings.Index(own, Unique)], own})
 		if p.options.Scopes {
@@ -51,8 +51,8 @@ func (p *parser) show(names ...string) {
 	}
 }
 
-// hide ends the scope of all variables except the first ones.
-func (p *parser) hide(first int) {
+// closeScope ends the scope of all variables except the first ones.
+func (p *parser) closeScope(first int) {
 	if p.options.Scopes {
 		for _, v := range p.fn.locals[first:] {
 			p.chunk.Scopes[v.unique] = Scope{p.chunk.Scopes[v.unique].First, p.last}
@@ -69,8 +69,8 @@ func (p *parser) tooMany(most int, what string) {
 	p.fail(fmt.Sprintf("%s has more than %d %s", where, most, what), "")
 }
 
-// find returns a variable's name for the compiler, and its name in error messages.
-func (p *parser) find(name string) (own, what string) {
+// resolve returns a variable's name for the compiler, and its name in error messages.
+func (p *parser) resolve(name string) (own, what string) {
 	for fn := p.fn; fn != nil; fn = fn.outer {
 		for i := len(fn.locals) - 1; i >= 0; i-- {
 			if fn.locals[i].name != name {
@@ -96,8 +96,8 @@ func (p *parser) capture(owner *function, own string) {
 			fn.upvalues = map[string]bool{}
 		}
 		fn.upvalues[own] = true
-		if len(fn.upvalues) > mostUpvalues {
-			p.tooMany(mostUpvalues, "upvalues")
+		if len(fn.upvalues) > maxUpvalues {
+			p.tooMany(maxUpvalues, "upvalues")
 		}
 	}
 }

@@ -14,16 +14,16 @@ func (p *parser) field(e operand) operand {
 	p.advance()
 	name := p.takeName()
 	node := &ast.AttrGetExpr{Object: object.node, Key: p.constant(name)}
-	node.SetLine(place(p.last, p.note(object.what)))
-	result := operand{node: node, what: "field '" + name + "'", assignable: true}
+	node.SetLine(packLine(p.last, p.recordOperandNames(object.description)))
+	result := operand{node: node, description: "field '" + name + "'", assignable: true}
 	if e.global != "" {
 		result.global = e.global + "." + name
 	}
 	return result
 }
 
-// mostElements is the greatest index for which a script gets a table's element instead of the table.
-const mostElements = 4
+// maxParamIndex is the greatest index for which a script gets a table's element instead of the table.
+const maxParamIndex = 4
 
 // index parses "[expression]".
 func (p *parser) index(e operand) operand {
@@ -39,8 +39,8 @@ func (p *parser) index(e operand) operand {
 		what = "field '" + name.Value + "'"
 	}
 	node := &ast.AttrGetExpr{Object: object.node, Key: key.node}
-	node.SetLine(place(p.last, p.note(object.what)))
-	return operand{node: node, what: what, assignable: true}
+	node.SetLine(packLine(p.last, p.recordOperandNames(object.description)))
+	return operand{node: node, description: what, assignable: true}
 }
 
 // element returns the operand for KEYS[1] and the like, if the script gets that as an argument.
@@ -50,18 +50,18 @@ func (p *parser) element(e, key operand) operand {
 		return operand{}
 	}
 	index, _ := strconv.ParseFloat(number.Value, 64)
-	if index != float64(int(index)) || index < 1 || index > mostElements {
+	if index != float64(int(index)) || index < 1 || index > maxParamIndex {
 		return operand{}
 	}
 	node := &ast.IdentExpr{Value: p.param(Param{e.global, int(index)})}
 	node.SetLine(p.last)
-	return operand{node: node, what: "field '?'", assignable: true, element: true}
+	return operand{node: node, description: "field '?'", assignable: true, element: true}
 }
 
-// assigned returns the expression of an operand that gets a value.
-func (p *parser) assigned(e operand) ast.Expr {
+// assignTarget returns the expression of an operand that gets a value.
+func (p *parser) assignTarget(e operand) ast.Expr {
 	if e.element {
-		p.mixed = true // the table must exist to be changed
+		p.mixedParamUse = true // the table must exist to be changed
 	}
 	if node, ok := e.node.(*ast.IdentExpr); ok && e.global != "" {
 		node.Value = e.global
@@ -79,12 +79,12 @@ func (p *parser) call(callee, receiver operand, method string) operand {
 		node.Func = callee.node
 		if callee.global != "" {
 			if word := p.options.Fixed(callee.global, Value); word != "" {
-				node.Func, result.fixed = p.constant(word), callee.global
+				node.Func, result.builtin = p.constant(word), callee.global
 			}
 		}
 	}
 	node.Args = p.arguments(line)
-	node.SetLine(place(line, p.note(callee.what, receiver.what)))
+	node.SetLine(packLine(line, p.recordOperandNames(callee.description, receiver.description)))
 	return result
 }
 
@@ -92,13 +92,13 @@ func (p *parser) arguments(line int) (list []ast.Expr) {
 	switch p.t.kind {
 	case '(':
 		if line != p.last {
-			p.wrong("ambiguous syntax (function call x new statement)")
+			p.syntaxError("ambiguous syntax (function call x new statement)")
 		}
 		p.advance()
 		if p.t.kind != ')' {
 			list = p.expressions()
 		}
-		p.closes(')', '(', line)
+		p.expectClosing(')', '(', line)
 	case '{':
 		list = []ast.Expr{p.table()}
 	case tokString:
@@ -107,13 +107,13 @@ func (p *parser) arguments(line int) (list []ast.Expr) {
 		list = []ast.Expr{p.literal(lua.LString(p.t.str), node)}
 		p.advance()
 	default:
-		p.wrong("function arguments expected")
+		p.syntaxError("function arguments expected")
 	}
 	return list
 }
 
-// mostItems is how many items without a key the compiler can put into one table.
-const mostItems = 25_000
+// maxTableItems is how many items without a key the compiler can put into one table.
+const maxTableItems = 25_000
 
 func (p *parser) table() ast.Expr {
 	line := p.line
@@ -122,8 +122,8 @@ func (p *parser) table() ast.Expr {
 	node.SetLine(line)
 	var parts []ast.Expr // of a longer table, which are joined
 	for items := 0; p.t.kind != '}'; {
-		if items == mostItems {
-			single(node.Fields[len(node.Fields)-1].Value)
+		if items == maxTableItems {
+			singleValue(node.Fields[len(node.Fields)-1].Value)
 			parts, items = append(parts, node), 0
 			node = &ast.TableExpr{}
 			node.SetLine(p.line)
@@ -132,11 +132,11 @@ func (p *parser) table() ast.Expr {
 		if node.Fields = append(node.Fields, field); field.Key == nil {
 			items++
 		}
-		if !p.skip(',') && !p.skip(';') {
+		if !p.accept(',') && !p.accept(';') {
 			break
 		}
 	}
-	p.closes('}', '{', line)
+	p.expectClosing('}', '{', line)
 	if parts == nil {
 		return node
 	}
@@ -158,7 +158,7 @@ func (p *parser) tableField() *ast.Field {
 		p.take(']')
 		p.take('=')
 	}
-	field.Value = p.passed(p.expression().node)
+	field.Value = p.opaque(p.expression().node)
 	return field
 }
 
@@ -173,10 +173,10 @@ func (p *parser) functionBody(method bool, line int) ast.Expr {
 	p.take('(')
 	p.parameters(node.ParList)
 	p.take(')')
-	node.Stmts = p.filled(p.statements())
+	node.Stmts = p.withFillers(p.statements())
 	node.SetLine(line)
 	node.SetLastLine(p.line)
-	p.closes(tokEnd, tokFunction, line)
+	p.expectClosing(tokEnd, tokFunction, line)
 	p.fn = p.fn.outer
 	return node
 }
@@ -185,7 +185,7 @@ func (p *parser) parameters(list *ast.ParList) {
 	if p.t.kind == ')' {
 		return
 	}
-	for more := true; more; more = !list.HasVargs && p.skip(',') {
+	for more := true; more; more = !list.HasVargs && p.accept(',') {
 		switch p.t.kind {
 		case tokName:
 			list.Names = append(list.Names, p.declare(p.takeName()))
@@ -195,7 +195,7 @@ func (p *parser) parameters(list *ast.ParList) {
 			p.fn.vararg = true
 			p.fn.locals = append(p.fn.locals, local{"arg", "arg"}) // the compiler declares it
 		default:
-			p.wrong("<name> or '...' expected")
+			p.syntaxError("<name> or '...' expected")
 		}
 	}
 }

@@ -30,13 +30,13 @@ const (
 	tokConcat
 	tokDots
 	tokEqual
-	tokAtLeast
-	tokAtMost
-	tokUnequal
+	tokGreaterEqual
+	tokLessEqual
+	tokNotEqual
 	tokNumber
 	tokName
 	tokString
-	tokEnd0 // end of the text
+	tokEOF // end of the text
 )
 
 var kindNames = [...]string{
