@@ -28,11 +28,11 @@ func (n *Node) listen() error {
 }
 
 func (n *Node) listenForClients() error {
-	path, doors := n.directives.String("unixsocket"), n.clientPorts()
-	if len(doors) == 0 && path == "" {
+	path, ports := n.directives.String("unixsocket"), n.clientPorts()
+	if len(ports) == 0 && path == "" {
 		return errors.New("Configured to not listen anywhere, exiting.")
 	}
-	if err := n.openPorts(doors); err != nil {
+	if err := n.openPorts(ports); err != nil {
 		return err
 	}
 	if path == "" {
@@ -66,23 +66,23 @@ func (n *Node) listeners() (list []listener) {
 }
 
 // clientPorts returns the ports for clients.
-func (n *Node) clientPorts() (doors []transport.Door) {
+func (n *Node) clientPorts() (ports []transport.Door) {
 	if port := n.directives.Int("port"); port != 0 || n.anyPort {
-		doors = append(doors, transport.Door{Port: port})
+		ports = append(ports, transport.Door{Port: port})
 	}
 	if port := n.directives.Int("tls-port"); port != 0 {
-		doors = append(doors, transport.Door{Port: port, TLS: true})
+		ports = append(ports, transport.Door{Port: port, TLS: true})
 	}
-	return doors
+	return ports
 }
 
-func (n *Node) openPorts(doors []transport.Door) error {
-	if len(doors) == 0 {
+func (n *Node) openPorts(ports []transport.Door) error {
+	if len(ports) == 0 {
 		return nil
 	}
-	err := n.server.Bind(n.directives.Bind(), doors...)
+	err := n.server.Bind(n.directives.Bind(), ports...)
 	if err == nil && n.server.Addr() == nil {
-		err = &transport.DoorError{Door: doors[0], Err: errors.New("no address is available")}
+		err = &transport.DoorError{Door: ports[0], Err: errors.New("no address is available")}
 	}
 	var failed *transport.DoorError
 	if errors.As(err, &failed) {

@@ -96,9 +96,9 @@ func (n *Node) startBlockTimer(c *client, timeout time.Duration, over func()) {
 	if timeout <= 0 {
 		return
 	}
-	mine := c.block
-	mine.timer = n.host.AfterFunc(timeout, func() {
-		if c.block == mine {
+	block := c.block
+	block.timer = n.host.AfterFunc(timeout, func() {
+		if c.block == block {
 			over()
 		}
 	})

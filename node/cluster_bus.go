@@ -68,8 +68,8 @@ func (n *Node) clusterSend(out cluster.Send) {
 
 // closeListeners closes the bus port.
 func (c *clusterShell) closeListeners() {
-	for _, door := range c.listeners {
-		door.Close()
+	for _, listener := range c.listeners {
+		listener.Close()
 	}
 }
 

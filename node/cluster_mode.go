@@ -95,8 +95,8 @@ func (n *Node) startCluster() error {
 	c.machine.DataLoaded(n.now)
 	n.clusterTick()
 	n.host.Every(func() time.Duration { return cluster.TickEvery }, n.clusterTick)
-	for _, door := range c.listeners {
-		c.links.Accept(door, n.clusterAccept)
+	for _, listener := range c.listeners {
+		c.links.Accept(listener, n.clusterAccept)
 	}
 	return nil
 }

@@ -248,11 +248,11 @@ const lolwutArt = `
 `
 
 func cmdLolwut(ctx *command.Ctx) {
-	picture := ""
+	drawing := ""
 	if len(ctx.Argv) >= 3 && isWord(ctx.Argv[1], "version") {
 		version, ok := intArg(ctx, 2)
 		if ok && (version == 5 || version == 6) {
-			picture = lolwutArt[1:]
+			drawing = lolwutArt[1:]
 			for i := 3; i < len(ctx.Argv) && ok; i++ { // the size of the picture is checked but not used
 				_, ok = intArg(ctx, i)
 			}
@@ -262,5 +262,5 @@ func cmdLolwut(ctx *command.Ctx) {
 			return
 		}
 	}
-	ctx.Verbatim("txt", picture+"Redis ver. "+ctx.Speaks.Release()+"\n")
+	ctx.Verbatim("txt", drawing+"Redis ver. "+ctx.Speaks.Release()+"\n")
 }

@@ -44,18 +44,18 @@ const (
 )
 
 // handlePanic ends the node because of a panic. The lock is held. The panic may have left the node's state half changed.
-func (n *Node) handlePanic(wrong any) {
+func (n *Node) handlePanic(panicValue any) {
 	stack := stackOfPanic()
-	if carried, ok := wrong.(*persist.Panic); ok {
-		wrong, stack = carried.Value, carried.Stack+"\n"+stack
+	if carried, ok := panicValue.(*persist.Panic); ok {
+		panicValue, stack = carried.Value, carried.Stack+"\n"+stack
 	}
-	c := &Crash{Reason: fmt.Sprint(wrong), Command: safeString(n.currentCommand), Signal: n.signalForPanic(wrong)}
-	doing := "No command was being carried out."
+	c := &Crash{Reason: fmt.Sprint(panicValue), Command: safeString(n.currentCommand), Signal: n.signalForPanic(panicValue)}
+	activity := "No command was being carried out."
 	if c.Command != "" {
-		doing = "While carrying out: " + c.Command
+		activity = "While carrying out: " + c.Command
 	}
 	events := safeString(n.latestEvents)
-	c.Report = fmt.Sprintf("%s\n%s\n\nLast events:\n%s\nLast commands of clients:\n%s\n%s", c.Reason, doing, events, safeString(n.latestCommands), stack)
+	c.Report = fmt.Sprintf("%s\n%s\n\nLast events:\n%s\nLast commands of clients:\n%s\n%s", c.Reason, activity, events, safeString(n.latestCommands), stack)
 	n.crash = c
 	headline := fmt.Sprintf("Guru Meditation: %s %s", c.Reason, panicLocation())
 	if c.Signal == syscall.SIGSEGV {
@@ -79,8 +79,8 @@ func stackOfPanic() string {
 }
 
 // signalForPanic returns the signal that would have ended Redis after the same fault.
-func (n *Node) signalForPanic(wrong any) syscall.Signal {
-	err, ok := wrong.(runtime.Error)
+func (n *Node) signalForPanic(panicValue any) syscall.Signal {
+	err, ok := panicValue.(runtime.Error)
 	switch {
 	case ok && strings.Contains(err.Error(), "invalid memory address"):
 		return syscall.SIGSEGV
@@ -111,8 +111,8 @@ func panicLocation() string {
 // safeString returns what f says, or a note if f panics, because anything in the node may be broken.
 func safeString(f func() string) (text string) {
 	defer func() {
-		if wrong := recover(); wrong != nil {
-			text = fmt.Sprintf("(not to be told: %v)", wrong)
+		if panicValue := recover(); panicValue != nil {
+			text = fmt.Sprintf("(not to be told: %v)", panicValue)
 		}
 	}()
 	return f()
@@ -199,12 +199,12 @@ func (n *Node) Abort(signal syscall.Signal) {
 	stacks := string(buf[:runtime.Stack(buf, true)])
 	headline := n.signalHeadline(signal)
 	entered := make(chan func(), 1)
-	told := make(chan struct{})
+	reported := make(chan struct{})
 	go n.host.Look(func() {
 		entered <- func() { n.logState(safeString(n.latestEvents)) }
-		<-told // keeps the lock, so that the state does not change
+		<-reported // keeps the lock, so that the state does not change
 	})
-	defer close(told)
+	defer close(reported)
 	select {
 	case state := <-entered:
 		if n.directives.Bool("crash-log-enabled") {

@@ -81,9 +81,9 @@ const clientsPerTickFactor = 5
 
 // clientsCron closes idle clients and those whose output stays above the soft limit.
 func (n *Node) clientsCron() {
-	forget, slim := n.peaks.rotate(n.nowMs)
+	forget, shrink := n.peaks.rotate(n.nowMs)
 	share, turn := uint64(1), uint64(n.ticks)
-	if hz := uint64(max(n.settings.hz, 1)); !forget && !slim && uint64(len(n.clients)) > clientsPerTickFactor*hz {
+	if hz := uint64(max(n.settings.hz, 1)); !forget && !shrink && uint64(len(n.clients)) > clientsPerTickFactor*hz {
 		share = hz
 	}
 	for id, c := range n.clients {
@@ -101,7 +101,7 @@ func (n *Node) clientsCron() {
 			c.closeAsync()
 			continue
 		}
-		if slim && idle > idleBufferTimeoutMs {
+		if shrink && idle > idleBufferTimeoutMs {
 			c.freeEmptyBuffers()
 		}
 		c.checkOutputLimit()

@@ -1,18 +1,99 @@
-// Package node is a Redis-compatible server: everything that clients, masters and replicas see of it. It connects parts that do not know
-// each other.
+// Package node is a Redis-compatible server. It wires together sub-packages that are largely independent of each other, and implements
+// everything that clients, masters and replicas can observe.
 //
 //	n, err := node.Start(ctx, node.Config{Args: []string{"--port", "0", "--bind", "127.0.0.1"}})
 //	if err != nil { … }
 //	defer n.Kill()
 //	fmt.Println(n.Addr())
 //
-// Every command goes the same way. Package transport reads the input and enters the node, which takes the lock of package host.
-// input.go splits the input into commands. For each command, exec.go finds the Spec, asks the gates (gate.go), runs the handler
-// (package data) and propagates the changes to the append-only file and to replicas. The replies of a batch leave in one write, after
-// the append-only file has been written.
+// # Life of a command
 //
-// The parts are host (lock, clock, timers, log, events), transport (client connections), persist (snapshots and the append-only file on
-// disk; their formats are rdb and aof), store (the keyspace), command (command table and texts), data (handlers), config (directives),
-// repl and sentinel (the decisions of replication and failover), pubsub, resp and glob. In this package, a file's name begins with its
-// subject: cmd_ (handlers that need the server), repl_, sentinel_, debug_, aof.
+// Every command takes the same path. Package transport reads the input and takes the execution lock of package host. input.go splits
+// the input into commands. For each one, exec.go looks up the Spec, checks that the command may run (command_checks.go), calls the handler
+// (usually in package data) and propagates the changes to the append-only file and to replicas. A batch's replies are sent in one write,
+// after the append-only file has been written.
+//
+// File names in this package start with their subject: client_, cluster_, cmd_ (handlers that need the server), debug_, repl_, scripting_,
+// sentinel_ and aof.
+//
+// # Sub-packages
+//
+// Formats and codecs:
+//
+//	resp               the client protocol, RESP2 and RESP3
+//	rdb                snapshot files and DUMP payloads
+//	aof                the append-only file's manifest and commands
+//	cluster/bus        cluster bus packets
+//	listpack           the compact encoding of small collections and streams
+//	lzf                compression
+//	hll                HyperLogLog
+//	geo                geohashes and distances
+//	slot               hash slots
+//	glob               the patterns of KEYS and PSUBSCRIBE
+//
+// State machines, which make decisions but do no I/O:
+//
+//	repl               replication and FAILOVER
+//	sentinel           monitoring, elections and failover
+//	cluster            membership, slot ownership and elections
+//
+// Storage:
+//
+//	store              the keyspace and its value types
+//	stream             streams and consumer groups
+//	persist            saving and loading snapshots and the append-only file
+//
+// Commands and features:
+//
+//	command            command metadata, error replies and the handler context
+//	data               handlers of the commands that read and modify keys
+//	config             redis.conf directives
+//	acl                users and permissions
+//	script             Lua scripts and functions
+//	script/syntax      the Lua 5.1 parser
+//	pubsub             subscriptions
+//	tracking           client-side caching
+//	metrics            histograms, the latency monitor and the slow log
+//	version            the features of each Redis and Valkey release
+//
+// Networking:
+//
+//	transport          client connections and the event loop
+//	link               connections of the state machines
+//	migrate            connections of MIGRATE
+//	secure             TLS configuration
+//
+// Process and operating system:
+//
+//	host               the execution lock, clock, timers and log
+//	process            memory limits, file descriptors and the supervisor
+//	thread             thread scheduling
+//	files              portable renaming and removal
+//	syserr             system errors in strerror's words
+//	product            this program's version
+//
+// Vocabulary shared with the lab and the terminal program:
+//
+//	event              the kinds of events that a node reports
+//	why                reasons why no failover happens
+//	dialog             redis-cli's prompt, redirects and reply modes
+//
+// Programs:
+//
+//	cmd/redislab-node  the server
+//	cli                redis-cli
+//	check              redis-check-aof and redis-check-rdb
+//	bench              benchmarks against a real redis-server
+//	command/gen        the generator of the command tables
+//
+// Test tools:
+//
+//	sim                a deterministic network simulator
+//	recording          recorded replies of real servers
+//	planted            deliberate bugs that tests must catch
+//	mutate             fast fuzzing without coverage
+//	testset            which tests run under which make target
+//	freeport           free ports for child processes
+//	cert               certificates for labs and tests
+//	testcert           certificates in a test's temporary directory
 package node

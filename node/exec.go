@@ -77,16 +77,16 @@ func (c *client) dispatch(argv [][]byte) (waits bool) {
 		n.pause.postpone(c, argv)
 		return true
 	}
-	trouble := n.injectedFault(c, spec, argv)
-	if trouble.Late > 0 {
-		n.delayCommand(c, argv, trouble)
+	fault := n.injectedFault(c, spec, argv)
+	if fault.Late > 0 {
+		n.delayCommand(c, argv, fault)
 		return true
 	}
-	if trouble.Cut {
+	if fault.Cut {
 		defer c.closeAsync()
 	}
-	if trouble.Error != "" {
-		return c.reject(spec, argv, trouble.Error)
+	if fault.Error != "" {
+		return c.reject(spec, argv, fault.Error)
 	}
 	if c.multi != nil && !runsAtOnceInMulti(spec) {
 		c.queue(spec, argv, flags)

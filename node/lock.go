@@ -20,8 +20,8 @@ func (n *Node) enter() bool { return n.host.Enter() }
 // leave serves the clients that the commands made ready, hands output to the transports and unlocks. It may be
 // deferred.
 func (n *Node) leave() {
-	if wrong := recover(); wrong != nil {
-		n.host.Unwind(wrong)
+	if panicValue := recover(); panicValue != nil {
+		n.host.Unwind(panicValue)
 	}
 	n.host.Leave()
 }

@@ -155,11 +155,11 @@ type migrateBuffers struct{ request, payload []byte }
 
 // retain keeps the buffers for the next MIGRATE, unless they are large.
 func (p *migrateBuffers) retain(request []byte) {
-	const most = 1 << 20
-	if p.request = request; cap(request) > most {
+	const limit = 1 << 20
+	if p.request = request; cap(request) > limit {
 		p.request = nil
 	}
-	if cap(p.payload) > most {
+	if cap(p.payload) > limit {
 		p.payload = nil
 	}
 }

@@ -94,9 +94,9 @@ func (n *Node) limitMemory() {
 	}
 	n.ks.LimitSpares(int(n.memoryLimit / spareMemoryDivisor))
 	n.aof.LimitBuffer(int(n.memoryLimit / aofBufferDivisor))
-	if most := n.directives.Int("maxmemory"); most > n.memoryLimit {
+	if limit := n.directives.Int("maxmemory"); limit > n.memoryLimit {
 		n.warnf("WARNING: maxmemory is %s, but the memory limit (of the container, or GOMEMLIMIT) leaves this server %s. "+
-			"It may be killed before it evicts or refuses anything. Lower maxmemory or raise the limit.", humanBytes(most), humanBytes(n.memoryLimit))
+			"It may be killed before it evicts or refuses anything. Lower maxmemory or raise the limit.", humanBytes(limit), humanBytes(n.memoryLimit))
 	}
 }
 

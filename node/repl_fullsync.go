@@ -120,8 +120,8 @@ func (n *Node) maybeStartSync() {
 	if waiting == 0 {
 		return
 	}
-	most := n.directives.Int("repl-diskless-sync-max-replicas")
-	if !n.directives.Bool("repl-diskless-sync") || longest >= n.directives.Int("repl-diskless-sync-delay") || most > 0 && int64(waiting) >= most {
+	limit := n.directives.Int("repl-diskless-sync-max-replicas")
+	if !n.directives.Bool("repl-diskless-sync") || longest >= n.directives.Int("repl-diskless-sync-delay") || limit > 0 && int64(waiting) >= limit {
 		n.startSync()
 	}
 }

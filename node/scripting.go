@@ -116,10 +116,10 @@ func (n *Node) countNestedError(text string, counted bool) {
 	n.cmdStats[n.scripts.run.caller.ctx.Spec.ID].failed++
 }
 
-// dropLongReplies returns a function for resp.Writer.Full that drops replies of more than most bytes.
-func (s *scripting) dropLongReplies(most int64) func(int) {
+// dropLongReplies returns a function for resp.Writer.Full that drops replies of more than limit bytes.
+func (s *scripting) dropLongReplies(limit int64) func(int) {
 	return func(size int) {
-		if int64(s.client.w.Len()+size) > most {
+		if int64(s.client.w.Len()+size) > limit {
 			s.client.w.Drop()
 			s.replyTooLong = true
 		}
@@ -140,8 +140,8 @@ const maxRetainedReply = 1 << 20
 func (h scriptHost) Call(argv [][]byte, resp3 bool) (reply []byte, refused string) {
 	n, c := h.n, h.n.scripts.client
 	defer func() {
-		if wrong := recover(); wrong != nil { // otherwise Lua would treat it as an error of the script
-			n.host.Crash(wrong)
+		if panicValue := recover(); panicValue != nil { // otherwise Lua would treat it as an error of the script
+			n.host.Crash(panicValue)
 			refused = errCrashed
 		}
 	}()

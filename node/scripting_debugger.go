@@ -138,11 +138,11 @@ func (s *debugSession) executeInFork() {
 func (s *debugSession) execute() {
 	n, c := s.n, s.runner
 	n.host.Hold()
-	patience := time.Duration(n.directives.Int("busy-reply-threshold")) * time.Millisecond
-	if patience == 0 {
-		patience = 5 * time.Second
+	timeout := time.Duration(n.directives.Int("busy-reply-threshold")) * time.Millisecond
+	if timeout == 0 {
+		timeout = 5 * time.Second
 	}
-	s.debugger = script.NewDebugger(s, patience)
+	s.debugger = script.NewDebugger(s, timeout)
 	n.scripts.session, n.current = s, c
 	mark := c.w.Mark()
 	n.call(c, s.spec, s.argv)

@@ -138,9 +138,9 @@ var settingEffects = []struct {
 const errListen = "Unable to listen on this port. Check server logs."
 
 func (n *Node) limitSlowlog() {
-	most := int(n.directives.Int("slowlog-max-len"))
-	if n.settings.slowlogOff = most == 0 && n.version.Behaves(version.Redis74|version.Valkey80); !n.settings.slowlogOff {
-		n.slowlog.Limit(most)
+	limit := int(n.directives.Int("slowlog-max-len"))
+	if n.settings.slowlogOff = limit == 0 && n.version.Behaves(version.Redis74|version.Valkey80); !n.settings.slowlogOff {
+		n.slowlog.Limit(limit)
 	}
 }
 

@@ -110,9 +110,9 @@ func (s *selector) describeCommands(c *Catalog) string {
 // deriveCommands finds rules that allow the same commands: first all or none, then the categories that come nearest, then single
 // commands. It tracks what the rules allow so far, so that it adds only what is still wrong.
 func (s *selector) deriveCommands(c *Catalog) string {
-	words, sign, said := []string{"-@all"}, "+", commandSet{}
+	words, sign, described := []string{"-@all"}, "+", commandSet{}
 	if s.commands.has(futureCommandsBit) {
-		words, sign, said = []string{"+@all"}, "-", allCommands()
+		words, sign, described = []string{"+@all"}, "-", allCommands()
 	}
 	add := sign == "+"
 	left, used := s.commands, [len(categoryNames)]bool{}
@@ -122,14 +122,14 @@ func (s *selector) deriveCommands(c *Catalog) string {
 			break
 		}
 		used[at] = true
-		said.addOrRemove(&c.categories[at].withSubcommands, add)
+		described.addOrRemove(&c.categories[at].withSubcommands, add)
 		left.addOrRemove(&c.categories[at].withSubcommands, !add)
 		words = append(words, sign+"@"+categoryNames[at])
 	}
 	for id, name := range c.names {
-		if allowed := s.commands.has(id); allowed != said.has(id) {
+		if allowed := s.commands.has(id); allowed != described.has(id) {
 			all := c.withSubcommands(id)
-			said.addOrRemove(&all, allowed)
+			described.addOrRemove(&all, allowed)
 			words = append(words, map[bool]string{true: "+", false: "-"}[allowed]+name)
 		}
 		if s.commands.has(id) {
@@ -145,7 +145,7 @@ func (s *selector) deriveCommands(c *Catalog) string {
 // bestCategory returns the category for the next rule, or -1 if there is none. More than half of its commands must need the change. Among such
 // categories, it chooses the one with the fewest commands that don't.
 func (c *Catalog) bestCategory(left *commandSet, add bool, used *[len(categoryNames)]bool) int {
-	best, fewest, most := -1, math.MaxInt, 0
+	best, minWrong, maxRight := -1, math.MaxInt, 0
 	for at := range c.categories {
 		if used[at] {
 			continue
@@ -154,8 +154,8 @@ func (c *Catalog) bestCategory(left *commandSet, add bool, used *[len(categoryNa
 		if !add {
 			right, wrong = wrong, right
 		}
-		if right > wrong && (wrong < fewest || wrong == fewest && right > most) {
-			best, fewest, most = at, wrong, right
+		if right > wrong && (wrong < minWrong || wrong == minWrong && right > maxRight) {
+			best, minWrong, maxRight = at, wrong, right
 		}
 	}
 	return best

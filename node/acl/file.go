@@ -80,14 +80,14 @@ func (f *fileReader) parseLine(num int, words []string) {
 		f.addProblem("%s:%d: Unmatched parenthesis in selector definition.", f.name, num)
 		return
 	}
-	told := false
+	reported := false
 	for _, rule := range rules {
 		rule = strings.Trim(rule, "\t\r\n")
 		switch err := f.apply(u, rule); {
 		case errors.Is(err, ErrUnknown):
 			f.addProblem("%s:%d: Error in applying operation '%s': %v.", f.name, num, rule, err)
-		case err != nil && !told: // others may only follow from the first one, and may show a password
-			told = true
+		case err != nil && !reported: // others may only follow from the first one, and may show a password
+			reported = true
 			f.addProblem("%s:%d: %v.", f.name, num, err)
 		}
 	}

@@ -1,5 +1,5 @@
-// Package aof reads and writes the parts of an append-only file as it is since Redis 7: the manifest that names the files, the commands in
-// them, and values written as commands. It knows nothing about file systems and clocks.
+// Package aof reads and writes the multi-part append-only file of Redis 7: the manifest that lists the files, the commands in those files, and values
+// encoded as commands. It uses neither the file system nor a clock.
 //
 //	m, err := aof.ParseManifest(text)
 //	r := aof.NewReader(f)

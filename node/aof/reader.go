@@ -200,9 +200,9 @@ func (r *Reader) parseNumber(buf []byte, pos int, mark byte) (n int64, next int,
 	if buf[pos] != mark {
 		return 0, 0, ErrFormat
 	}
-	const most = 18 // digits that do not overflow
+	const limit = 18 // digits that do not overflow
 	i := pos + 1
-	for ; i < len(buf) && i-pos <= most && buf[i] >= '0' && buf[i] <= '9'; i++ {
+	for ; i < len(buf) && i-pos <= limit && buf[i] >= '0' && buf[i] <= '9'; i++ {
 		n = n*10 + int64(buf[i]-'0')
 	}
 	if i > pos+1 && i+1 < len(buf) && buf[i] == '\r' && buf[i+1] == '\n' {
@@ -220,12 +220,12 @@ func (r *Reader) parseNumber(buf []byte, pos int, mark byte) (n int64, next int,
 
 // lineEnd returns the end of the line at pos, or -1 if it is incomplete.
 func (r *Reader) lineEnd(buf []byte, pos int) (end int) {
-	most := min(len(buf), pos+maxLineRead)
-	switch length := bytes.IndexByte(buf[pos:most], '\n') + 1; {
+	limit := min(len(buf), pos+maxLineRead)
+	switch length := bytes.IndexByte(buf[pos:limit], '\n') + 1; {
 	case length > 0:
 		return pos + length
-	case most == pos+maxLineRead || r.atEOF():
-		return most
+	case limit == pos+maxLineRead || r.atEOF():
+		return limit
 	}
 	return -1
 }

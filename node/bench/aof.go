@@ -98,10 +98,10 @@ func (b *bench) rewriteOnce(ctx context.Context, s *server, f *aofResults) error
 		return err
 	}
 	defer l.close()
-	probing, stop := context.WithCancel(ctx)
+	probeCtx, stop := context.WithCancel(ctx)
 	defer stop()
 	gets := make(chan probeResult, 1)
-	go func() { gets <- probe(probing, s, b.size(dataKeys)) }()
+	go func() { gets <- probe(probeCtx, s, b.size(dataKeys)) }()
 	began := time.Now()
 	if _, err := l.do("BGREWRITEAOF"); err != nil {
 		return err

@@ -145,9 +145,9 @@ func measureBystanderLatency(q float64, prepare, act func(context.Context, victi
 		}
 		var waits []float64
 		for range v.b.rounds(3) {
-			probing, stop := context.WithCancel(ctx)
+			probeCtx, stop := context.WithCancel(ctx)
 			gets := make(chan probeResult, 1)
-			go func() { gets <- probe(probing, v.server, 1) }()
+			go func() { gets <- probe(probeCtx, v.server, 1) }()
 			err := act(ctx, v)
 			stop()
 			result := <-gets

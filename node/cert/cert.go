@@ -1,4 +1,4 @@
-// Package cert creates certificates for labs and tests: an authority, and what it signs, as PEM files.
+// Package cert creates a certificate authority and the certificates that it signs, as PEM files for labs and tests.
 package cert
 
 import (

@@ -204,15 +204,15 @@ func (m *Machine) cmdGetKeysInSlot(a *replyBuilder, args []string) {
 	if !ok {
 		return
 	}
-	most, ok := a.parseInt(args[1])
+	limit, ok := a.parseInt(args[1])
 	if !ok {
 		return
 	}
-	if s < 0 || s >= slot.Count || most < 0 {
+	if s < 0 || s >= slot.Count || limit < 0 {
 		a.err("Invalid slot or number of keys")
 		return
 	}
-	keys := m.data.Keys(int(s), int(min(most, 1<<31-1)))
+	keys := m.data.Keys(int(s), int(min(limit, 1<<31-1)))
 	a.Array(len(keys))
 	for _, k := range keys {
 		a.BulkString(k)

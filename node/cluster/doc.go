@@ -1,6 +1,6 @@
-// Package cluster makes all decisions of a Redis Cluster node: who is a member, who is down, who owns which slot and who is elected. It
-// is a pure state machine: it opens no connection, writes no file and reads no clock. A shell around it does that. The pattern is that of
-// etcd's raft: each step takes the time and what happened, and then the caller drains the outputs and carries them out in order.
+// Package cluster makes all the decisions of a Redis Cluster node: membership, failure detection, slot ownership and elections. It is a pure state
+// machine that opens no connections, writes no files and reads no clock; the caller (the "shell") does all that. It follows the pattern of etcd's
+// raft: each step takes the current time and an input, and the caller then drains the outputs and executes them in order.
 //
 //	state, err := cluster.Load(text)                 // of nodes.conf, nil for a node without one
 //	m := cluster.New(cfg, state, rand)
@@ -17,12 +17,12 @@
 //			case cluster.Dial:    // connect; queue packets until the connection is up
 //			case cluster.Send:    // a packet for a connection that either side has opened
 //			case cluster.Close:   // nothing more about this connection is expected
-//			case cluster.Follow:  // replicate that master; Promote: become a master with the node's present data
+//			case cluster.Follow:  // replicate that master; Promote: become a master with the node's current data
 //			case cluster.Answer:  // the RESP reply to a Command
 //			}
 //		}
 //	}
 //
-// Route says whether a command on keys is served here. View returns what the node believes about every other node, and why no replica of a
-// failed master is elected. versions.go lists what differs between the versions that a node can speak.
+// Route decides whether this node serves a command's keys. View returns what the node believes about every other node, and why no replica of a failed
+// master has been elected. versions.go lists the differences between the versions that a node can speak.
 package cluster

@@ -31,7 +31,7 @@ func (m *Machine) addExtensions(p *bus.Packet, to *node) {
 	if to != nil {
 		reads = to.supports
 	}
-	me, tailored := m.me, m.version == version.All
+	me, perPeer := m.me, m.version == version.All
 	if m.version.Offers(extensionsSince) || me.hostname != "" {
 		p.MFlags |= bus.ExtData
 	}
@@ -41,16 +41,16 @@ func (m *Machine) addExtensions(p *bus.Packet, to *node) {
 	if name := me.hostname; name != "" {
 		p.Hostname = &name
 	}
-	if !m.version.Offers(extensionsSince) || tailored && !reads.shard && !reads.valkey {
+	if !m.version.Offers(extensionsSince) || perPeer && !reads.shard && !reads.valkey {
 		return
 	}
 	p.Name, p.Forgotten = me.name, m.listForgotten()
-	if !tailored || reads.valkey {
+	if !perPeer || reads.valkey {
 		p.ClientIPv4, p.ClientIPv6 = me.clientIPv4, me.clientIPv6
 	}
 	// Each node guesses the shard of a master that has not named it, as 7.0 never does. If we told our guess, Redis 7.2 would put us in
 	// another shard than our master: it would not send us sharded messages, and would refuse its own nodes.conf at its next start.
-	if !tailored || me.master == nil || me.master.shardKnown {
+	if !perPeer || me.master == nil || me.master.shardKnown {
 		p.Shard = me.shard
 	}
 }

@@ -74,9 +74,9 @@ func (m *Machine) follow(master *node) {
 // replicas need time to connect.
 const orphanDelay = 5000
 
-// migrateToOrphan makes us a replica of a master that has lost all of its own, if our master can spare us and no other replica is chosen. most is
+// migrateToOrphan makes us a replica of a master that has lost all of its own, if our master can spare us and no other replica is chosen. limit is
 // the highest number of working replicas that a master has. Our master must have that many.
-func (m *Machine) migrateToOrphan(most int) {
+func (m *Machine) migrateToOrphan(limit int) {
 	if m.health.down || !m.masterCanSpareUs() {
 		return
 	}
@@ -97,7 +97,7 @@ func (m *Machine) migrateToOrphan(most int) {
 				n.orphanedTime = m.now
 			}
 		}
-		if working != most {
+		if working != limit {
 			continue
 		}
 		for _, r := range n.replicas {

@@ -98,11 +98,11 @@ func (m *Machine) whyNoFailover(n *node) []why.Reason {
 	if size, reachable := m.reachable(); reachable < m.majority() {
 		add(why.RuleNoMajority, 0, why.Say(why.TooFewMasters, reachable, size, m.majority()))
 	}
-	if unfit := ineligibleReplicas(n); len(unfit) == len(n.replicas) {
-		if len(unfit) == 0 {
-			unfit = []why.Phrase{why.Say(why.NoneKnown)}
+	if ineligible := ineligibleReplicas(n); len(ineligible) == len(n.replicas) {
+		if len(ineligible) == 0 {
+			ineligible = []why.Phrase{why.Say(why.NoneKnown)}
 		}
-		add(why.RuleNoReplica, 0, why.Say(why.NoReplica), unfit...)
+		add(why.RuleNoReplica, 0, why.Say(why.NoReplica), ineligible...)
 	}
 	if until := n.votedTime + 2*m.timeout(); n.votedTime != 0 && m.now < until {
 		add(why.RuleCooldown, until, m.aboutSelf(why.VotedForMaster, seconds(until-m.now))).Since = unixMilli(n.votedTime)
@@ -125,7 +125,7 @@ func (m *Machine) pfailDeadline(n *node) []why.Reason {
 
 // ineligibleReplicas returns a reason for each replica that can't be elected.
 func ineligibleReplicas(n *node) []why.Phrase {
-	var unfit []why.Phrase
+	var ineligible []why.Phrase
 	for _, r := range n.replicas {
 		code := why.ReplicaFailed
 		switch {
@@ -135,9 +135,9 @@ func ineligibleReplicas(n *node) []why.Phrase {
 		default:
 			continue
 		}
-		unfit = append(unfit, why.Phrase{Of: r.id, Code: code})
+		ineligible = append(ineligible, why.Phrase{Of: r.id, Code: code})
 	}
-	return unfit
+	return ineligible
 }
 
 // whyNotPromoted adds the reason why we, a replica, have not replaced our master yet.

@@ -47,9 +47,9 @@ func TestErrorTextsAreRedis(t *testing.T) {
 	inPrograms(t, texts, version.Redis70)
 }
 
-// laterErrors returns the whole replies in errors_later.go, without the parts of replies.
+// laterErrors returns the whole replies in errors_versions.go, without the parts of replies.
 func laterErrors(t *testing.T) map[string]string {
-	texts := errorTexts(t, "errors_later.go")
+	texts := errorTexts(t, "errors_versions.go")
 	maps.DeleteFunc(texts, func(name, _ string) bool { return !strings.HasPrefix(name, "Err") })
 	return texts
 }

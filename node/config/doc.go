@@ -1,5 +1,5 @@
-// Package config is redis.conf as data: one table of every directive that Redis 7.0 knows, and what follows from it —
-// reading a configuration file or redis-server's command line, CONFIG GET, CONFIG SET and CONFIG REWRITE.
+// Package config models redis.conf as data. One table lists every directive of Redis 7.0, and drives the parsing of configuration files and of
+// redis-server's command line as well as CONFIG GET, CONFIG SET and CONFIG REWRITE.
 //
 //	set, err := config.Parse(os.Args[1:], os.Stdin, os.ReadFile)
 //	var fatal *config.FatalError
@@ -15,7 +15,6 @@
 //	})
 //	content := set.Rewrite(old) // what CONFIG REWRITE writes over the file's old content
 //
-// A Set is plain data without a lock: its owner guards it like the rest of its state. Sets share nothing, so any number
-// of nodes can live in one process. The package does no I/O but through the reader and the function given to Parse, and
-// the expansion of wildcards in include.
+// A Set is plain data and has no lock, so its owner must guard it like the rest of its state. Sets share nothing, which lets any number of nodes run
+// in one process. Apart from expanding wildcards in include, the package does I/O only through the reader and the function passed to Parse.
 package config

@@ -35,9 +35,9 @@ const (
 // numberUpTo returns a plain number from 0 to limit.
 func numberUpTo(limit int64) number { return number{max: limit} }
 
-// memoryBetween returns an amount of memory from least to limit bytes.
-func memoryBetween(least, limit int64) number {
-	return number{min: least, max: limit, notation: memoryNotation, unsigned: true}
+// memoryBetween returns an amount of memory from low to limit bytes.
+func memoryBetween(low, limit int64) number {
+	return number{min: low, max: limit, notation: memoryNotation, unsigned: true}
 }
 
 func (k number) parse(_ value, args []string) (value, string) {

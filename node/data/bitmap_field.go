@@ -192,9 +192,9 @@ func (op *bitfieldOp) newValue(old int64) (v int64, ok bool) {
 	if op.kind == 'i' {
 		from, by = old, op.arg
 	}
-	way := op.overflows(from, by)
+	side := op.overflows(from, by)
 	switch {
-	case way == 0:
+	case side == 0:
 		return from + by, true
 	case op.overflow == overflowFail:
 		return 0, false
@@ -202,7 +202,7 @@ func (op *bitfieldOp) newValue(old int64) (v int64, ok bool) {
 		return op.fitToWidth(uint64(from + by)), true
 	}
 	low, high := op.limits()
-	if way < 0 {
+	if side < 0 {
 		return low, true
 	}
 	return high, true

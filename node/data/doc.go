@@ -1,8 +1,7 @@
-// Package data implements the commands that read and change keys: one file and one table of handlers for each type, plus the
-// generic commands.
+// Package data implements the commands that read and modify keys. Each data type has its own files and table of handlers, as do the generic commands.
 //
-// A handler gets its arguments, the keyspace and the reply; it knows nothing of connections, logs or replicas. It reports its
-// changes through the Ctx, and the node propagates them:
+// A handler receives its arguments, the keyspace and a reply writer; it never sees connections, logs or replicas. It reports its changes through the
+// Ctx, and the node propagates them:
 //
 //	table, err := command.NewTable(version.All, data.Handlers())
 //	…
@@ -14,6 +13,5 @@
 //		c.Int(int64(o.Len()))
 //	}
 //
-// Replies, error texts, keyspace events and propagated commands are those of Redis 7.0; oracle_test.go compares all four with a
-// real server.
+// Replies, error messages, keyspace events and propagated commands match Redis 7.0; oracle_test.go compares all four with a real server.
 package data

@@ -124,7 +124,7 @@ func TestGeo(t *testing.T) {
 }
 
 // TestStoredDistances compares distances to the last digit. For these places all C libraries and processors agree, which they do
-// not quite always: see geo/rounded.go.
+// not quite always: see geo/trig.go.
 func TestStoredDistances(t *testing.T) {
 	steps := []string{`GEOADD g 13.361389 38.115556 Palermo 15.087269 37.502669 Catania 12.4964 41.9028 Rome -0.1276 51.5072 London 2.3522 48.8566 Paris 13.405 52.52 Berlin ` +
 		`-74.006 40.7128 New-York -118.2437 34.0522 Los-Angeles 139.6503 35.6762 Tokyo 121.4737 31.2304 Shanghai 116.4074 39.9042 Beijing 151.2093 -33.8688 Sydney ` +

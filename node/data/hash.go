@@ -121,7 +121,7 @@ func hsetnx(c *command.Ctx) {
 func hget(c *command.Ctx) {
 	if o, ok := lookup(c, c.Argv[1], store.KindHash); ok {
 		r := readFields(c, c.Argv[1], o)
-		if value, there := r.get(c.Argv[2]); there {
+		if value, exists := r.get(c.Argv[2]); exists {
 			c.Bulk(value)
 			return
 		}

@@ -219,7 +219,7 @@ func expireField(c *command.Ctx, o *store.Object, name []byte, at int64, cond fi
 		return fieldMissing
 	}
 	h := hashOf(o)
-	if _, there := h.Get(name); !there {
+	if _, exists := h.Get(name); !exists {
 		return fieldMissing
 	}
 	switch old := h.ExpireAt(name); {
@@ -269,7 +269,7 @@ func expiryOf(c *command.Ctx, o *store.Object, name []byte) int64 {
 		return fieldMissing
 	}
 	at := hashOf(o).ExpireAt(name)
-	if _, there := hashOf(o).Get(name); !there || c.Keys.Passed(at) {
+	if _, exists := hashOf(o).Get(name); !exists || c.Keys.Passed(at) {
 		return fieldMissing
 	}
 	if at == 0 {

@@ -140,7 +140,7 @@ func hsetex(c *command.Ctx) {
 	existing := 0
 	for pair := range slices.Chunk(opt.fields, 2) {
 		names = append(names, pair[0])
-		if _, there := r.get(pair[0]); there {
+		if _, exists := r.get(pair[0]); exists {
 			existing++
 		}
 	}

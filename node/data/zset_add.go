@@ -121,8 +121,8 @@ func zaddPairs(c *command.Ctx, z *store.ZSet, opt zaddOptions, first int, scores
 	}
 	for i, given := range scores {
 		s, sum := given, true
-		z.Change(&c.Keys.Limits, c.Argv[first+2*i+1], func(old float64, there bool) (float64, bool) {
-			if !there {
+		z.Change(&c.Keys.Limits, c.Argv[first+2*i+1], func(old float64, exists bool) (float64, bool) {
+			if !exists {
 				if !opt.xx {
 					r.score, r.done = s, true
 					r.added++

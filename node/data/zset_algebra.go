@@ -220,8 +220,8 @@ func (op *zsetOp) result(lim *store.Limits) *store.ZSet {
 		for _, s := range op.sources {
 			s.each(func(m []byte, score float64) bool {
 				score = zeroForNaN(score * s.weight)
-				out.Change(lim, m, func(old float64, there bool) (float64, bool) {
-					if there {
+				out.Change(lim, m, func(old float64, exists bool) (float64, bool) {
+					if exists {
 						score = op.aggregate(old, score)
 					}
 					return score, true
@@ -247,11 +247,11 @@ func (op *zsetOp) intersect(fn func(member []byte, score float64) bool) {
 	first.each(func(m []byte, own float64) bool {
 		score := zeroForNaN(own * first.weight)
 		for _, s := range op.sources[1:] {
-			other, there := own, true
+			other, exists := own, true
 			if s.value != first.value { // a value must not be read while it is being walked
-				other, there = s.score(m)
+				other, exists = s.score(m)
 			}
-			if !there {
+			if !exists {
 				return true
 			}
 			score = op.aggregate(score, other*s.weight)
@@ -267,7 +267,7 @@ func (op *zsetOp) subtract(fn func(member []byte, score float64)) {
 		return
 	}
 	first.each(func(m []byte, score float64) bool {
-		if !slices.ContainsFunc(others, func(s zsource) bool { _, there := s.score(m); return there }) {
+		if !slices.ContainsFunc(others, func(s zsource) bool { _, exists := s.score(m); return exists }) {
 			fn(m, score)
 		}
 		return true

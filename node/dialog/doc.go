@@ -1,5 +1,5 @@
-// Package dialog is what redis-cli knows about commands and their replies: which replies are text, which commands start a stream, what
-// the prompt shows, and where a reply redirects. The console of the terminal program and package cli share it. It does no I/O.
+// Package dialog holds redis-cli's knowledge of commands and replies: which replies are plain text, which commands start streaming, what the prompt
+// shows, and where a reply redirects to. The terminal program's console and package cli both use it. It does no I/O.
 //
 //	var s dialog.State
 //	s.Note([]string{"SELECT", "2"}, reply)

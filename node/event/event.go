@@ -1,5 +1,5 @@
-// Package event names the events that a node reports to its observer (node.Config.Observe). The comment on each kind says when the event
-// comes and which fields it has; all values are text. The lab's own events are in package lab.
+// Package event names the events that a node reports to its observer (node.Config.Observe). The comment on each kind says when the event occurs and
+// which fields it has; all values are strings. The lab's own events are in package lab.
 //
 //	Observe: func(e node.Event) {
 //		if e.Kind == event.ReplicaOnline {

@@ -1,13 +1,13 @@
-// Package files renames and removes files in a way that works on every system.
+// Package files renames and removes files portably.
 //
-// Windows refuses to rename, replace or remove a file that is open. Code that would like to keep a file open meanwhile asks Strict first:
+// Windows refuses to rename, replace or remove an open file. Code that wants to keep a file open during such an operation must check Strict first:
 //
 //	if files.Strict() {
 //		f.Close()
 //	}
 //	err := files.Rename(f.Name(), "nodes.conf")
 //
-// Tests get the same rule on Linux with t.Setenv(files.StrictVariable, "1").
+// Tests can enforce the same rule on Linux with t.Setenv(files.StrictVariable, "1").
 package files
 
 import (

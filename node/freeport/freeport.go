@@ -1,10 +1,10 @@
-// Package freeport finds free ports for servers that tests and measurements start as separate processes.
+// Package freeport finds free ports for servers that tests and benchmarks start as separate processes.
 //
-// The usual way is to listen on port 0 and to close the listener again. That port is free now, but the server needs it a moment later. By
-// then the kernel may have given it to an outgoing connection, another test may have found the same port, or a program that is just being
-// started may still hold a copy of the listener. This package takes ports above those of outgoing connections, from a range that belongs to
-// this process alone. It checks a port by connecting to it, which leaves nothing behind. A process that has used up its range takes another
-// one: its earlier ports may belong to servers that are down for a moment.
+// The usual trick is to listen on port 0 and close the listener again, but the server needs the port a moment later. By then the kernel may have
+// assigned it to an outgoing connection, another test may have picked it too, or a starting child process may still hold a copy of the listener. This
+// package instead takes ports above the ephemeral range, from a block reserved for this process. It tests a port by connecting to it, which leaves
+// nothing behind. A process that exhausts its block reserves another rather than reusing ports, because those may belong to servers that are
+// temporarily down.
 //
 //	port := freeport.For(t)
 //	cmd := exec.Command("redis-server", "--port", strconv.Itoa(port))

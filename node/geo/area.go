@@ -83,8 +83,8 @@ func (a Area) bounds() (lon, lat span) {
 	if a.center.Lat < 0 {
 		wide = a.center.Lat - up
 	}
-	aside := a.width / 2 / earthRadius / math.Cos(wide*radian) / radian
-	return span{a.center.Lon - aside, a.center.Lon + aside}, span{a.center.Lat - up, a.center.Lat + up}
+	halfWidth := a.width / 2 / earthRadius / math.Cos(wide*radian) / radian
+	return span{a.center.Lon - halfWidth, a.center.Lon + halfWidth}, span{a.center.Lat - up, a.center.Lat + up}
 }
 
 // Ranges returns the scores that all places of the area are among: those of the cell with its centre, and of the cells around it that the
@@ -99,13 +99,13 @@ func (a Area) Ranges() []Range {
 	}
 	own := struct{ lon, lat span }{c.lonSpan(), c.latSpan()}
 	var out []Range
-	for _, way := range [...]struct{ rows, columns int }{{0, 0}, {1, 0}, {-1, 0}, {0, 1}, {0, -1}, {1, 1}, {1, -1}, {-1, 1}, {-1, -1}} {
-		beyond := way.rows < 0 && own.lat.min < lat.min || way.rows > 0 && own.lat.max > lat.max ||
-			way.columns < 0 && own.lon.min < lon.min || way.columns > 0 && own.lon.max > lon.max
+	for _, offset := range [...]struct{ rows, columns int }{{0, 0}, {1, 0}, {-1, 0}, {0, 1}, {0, -1}, {1, 1}, {1, -1}, {-1, 1}, {-1, -1}} {
+		beyond := offset.rows < 0 && own.lat.min < lat.min || offset.rows > 0 && own.lat.max > lat.max ||
+			offset.columns < 0 && own.lon.min < lon.min || offset.columns > 0 && own.lon.max > lon.max
 		if step >= 2 && beyond {
 			continue
 		}
-		r := c.neighbour(way.rows, way.columns).scores()
+		r := c.neighbour(offset.rows, offset.columns).scores()
 		if len(out) > 1 && r == out[len(out)-1] { // a coarse grid has the same cell on both sides
 			continue
 		}

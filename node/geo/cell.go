@@ -47,8 +47,8 @@ type Range struct{ From, To uint64 }
 
 // scores returns the scores of all places in the cell.
 func (c cell) scores() Range {
-	finer := 2 * (maxStep - c.step)
-	return Range{c.bits() << finer, (c.bits() + 1) << finer}
+	shift := 2 * (maxStep - c.step)
+	return Range{c.bits() << shift, (c.bits() + 1) << shift}
 }
 
 // interleaveZeros inserts a zero before each bit.

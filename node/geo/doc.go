@@ -1,14 +1,15 @@
-// Package geo represents places on the earth by single numbers, so that a sorted set can hold them as Redis does.
+// Package geo encodes geographic positions as single numbers (geohashes), so that a sorted set can store them as Redis does.
 //
 //	rome := geo.Point{Lon: 12.4964, Lat: 41.9028}
-//	score := geo.Score(rome)           // 52 bits, which are the place's cell on the finest grid
+//	score := geo.Score(rome)           // 52 bits, which identify the position's cell on the finest grid
 //	around := geo.Circle(rome, 50_000) // metres
 //	for _, r := range around.Ranges() {
-//		// the places with r.From <= score < r.To may lie within
+//		// positions with r.From <= score < r.To may be inside the circle
 //	}
 //	distance, within := around.Holds(geo.At(score))
 //
-// Longitude and latitude are halved in turn, and each half gives a bit. Places with the same first bits are near each other.
+// The longitude and latitude ranges are halved alternately, and each halving yields one bit. Positions that share their leading bits are close
+// together.
 package geo
 
 // Point is a place, in degrees.

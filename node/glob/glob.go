@@ -1,5 +1,5 @@
-// Package glob matches names against patterns as in KEYS, SCAN, PSUBSCRIBE and CONFIG GET: * matches any run, ? one byte, [a-c] and [^a-c]
-// are classes, and \ takes the next byte literally.
+// Package glob matches names against the patterns of KEYS, SCAN, PSUBSCRIBE and CONFIG GET: * matches any sequence of bytes, ? matches one byte,
+// [a-c] and [^a-c] are character classes, and \ escapes the next byte.
 //
 //	glob.Match("user:[0-9]*", "user:17", false) // true
 package glob

@@ -1,12 +1,12 @@
-// Package hll counts different elements in little memory. It implements a HyperLogLog as Redis keeps it in a string, byte for byte.
+// Package hll estimates the number of distinct elements using little memory. Its HyperLogLog is byte-for-byte the one that Redis stores in a string.
 //
 //	sketch := hll.New()
 //	sketch, changed, err := hll.Add(sketch, []byte("alice"), 3000)
 //	n, err := hll.Count(sketch) // 1
 //
-// An element is hashed. The low bits of the hash choose one of 16384 registers, which keeps the longest run of zeros seen in the other
-// bits. A sketch begins in a sparse form, as runs of equal registers. It becomes dense, with 6 bits for each register, when that is shorter
-// or a register's value becomes too large.
+// Each element is hashed. The low bits of the hash select one of 16384 registers, which records the longest run of zeros seen in the remaining bits.
+// A sketch starts out sparse, as runs of equal registers. It switches to the dense encoding, with 6 bits per register, when that is shorter or a
+// register's value grows too large.
 package hll
 
 import (

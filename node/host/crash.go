@@ -16,42 +16,42 @@ type handledPanic struct{ cause any }
 
 // Guard must be deferred by every goroutine that enters the node. It ends the node if that goroutine panics.
 func (h *Host) Guard() {
-	wrong := recover()
-	if _, ended := wrong.(handledPanic); ended || wrong == nil {
+	panicValue := recover()
+	if _, ended := panicValue.(handledPanic); ended || panicValue == nil {
 		return
 	}
 	if !h.holdsLock() {
 		h.lock()
 	}
-	h.Crash(wrong)
+	h.Crash(panicValue)
 	h.unlock()
 }
 
 // Crash ends the node because of a panic. It must be called inside, by a deferred function, so that the stack can still be reported.
-func (h *Host) Crash(wrong any) {
+func (h *Host) Crash(panicValue any) {
 	if h.ended {
-		h.Warnf("A panic after the node's end: %v\n%s", wrong, debug.Stack())
+		h.Warnf("A panic after the node's end: %v\n%s", panicValue, debug.Stack())
 		return
 	}
 	if h.hooks.Crashed != nil {
-		h.callIgnoringPanic(func() { h.hooks.Crashed(wrong) })
+		h.callIgnoringPanic(func() { h.hooks.Crashed(panicValue) })
 	}
-	h.End(fmt.Errorf("crashed: %v", wrong))
+	h.End(fmt.Errorf("crashed: %v", panicValue))
 }
 
 // Unwind ends the node after a panic and releases the lock, for callers that recovered the panic themselves. It then panics again, so that
 // the goroutine unwinds up to its Guard.
-func (h *Host) Unwind(wrong any) {
-	h.Crash(wrong)
+func (h *Host) Unwind(panicValue any) {
+	h.Crash(panicValue)
 	h.unlock()
-	panic(handledPanic{wrong})
+	panic(handledPanic{panicValue})
 }
 
 // callIgnoringPanic calls a hook of a node that is ending. A panic in the hook is only logged: there is nothing left to end.
 func (h *Host) callIgnoringPanic(f func()) {
 	defer func() {
-		if wrong := recover(); wrong != nil {
-			h.Warnf("A panic at the node's end: %v\n%s", wrong, debug.Stack())
+		if panicValue := recover(); panicValue != nil {
+			h.Warnf("A panic at the node's end: %v\n%s", panicValue, debug.Stack())
 		}
 	}()
 	f()

@@ -1,20 +1,20 @@
-// Package host is the base of every part of a node: the execution lock, freezing and ending, clock and timers, goroutines, log, network and
-// events.
+// Package host provides what every part of a node builds on: the execution lock, freezing and shutdown, the clock and timers, goroutines, logging,
+// the network and events.
 //
-// A node is logically single-threaded, like Redis. Code that acts on it (a transport with input, a timer, a piece of a snapshot, a reply
-// from another server) runs "inside": it holds the execution lock, between Enter and Leave.
+// Like Redis, a node is logically single-threaded. Any code that acts on it (a transport with input, a timer, a snapshot step, a reply from another
+// server) runs "inside", which means that it holds the execution lock between Enter and Leave.
 //
 //	h, err := host.New(host.Config{Net: network, Clock: clock, Hooks: host.Hooks{…}})
 //	h.Go(func() {
-//		answer := ask(h.Context()) // outside: it may take its time
+//		answer := ask(h.Context()) // outside: may block
 //		if !h.Enter() {
 //			return // the node has ended
 //		}
 //		defer h.Leave()
-//		use(answer) // inside: nobody else runs, and nothing may wait
+//		use(answer) // inside: nothing else runs, so this must not block
 //	})
 //
-// There is no other way in, so a node freezes or ends for all of its parts at once.
+// This is the only way in, so all parts of a node freeze or stop at the same time.
 package host
 
 import (
@@ -35,12 +35,12 @@ type Config struct {
 
 // Hooks are called when somebody enters or leaves the node, and when it ends. All but Gone run inside. Each may be nil.
 type Hooks struct {
-	Entered func(now time.Time) // runs first; until Leave, everything happens at this time
-	Leaving func()              // runs last
-	Thawed  func()              // the node is no longer frozen: postponed work must be done before Leave
-	Ended   func()              // runs once; closes what goroutines of the node may be waiting for
-	Gone    func()              // after the end, when no goroutine is left; it runs outside
-	Crashed func(wrong any)     // a goroutine of the node has panicked, and the node ends; see Crash
+	Entered func(now time.Time)  // runs first; until Leave, everything happens at this time
+	Leaving func()               // runs last
+	Thawed  func()               // the node is no longer frozen: postponed work must be done before Leave
+	Ended   func()               // runs once; closes what goroutines of the node may be waiting for
+	Gone    func()               // after the end, when no goroutine is left; it runs outside
+	Crashed func(panicValue any) // a goroutine of the node has panicked, and the node ends; see Crash
 }
 
 // Host holds what the parts of one node share.
@@ -163,8 +163,8 @@ func (h *Host) onEnter() {
 
 // Leave releases the lock. It may be deferred: if the caller panics, the node ends before anybody else enters.
 func (h *Host) Leave() {
-	if wrong := recover(); wrong != nil {
-		h.Unwind(wrong)
+	if panicValue := recover(); panicValue != nil {
+		h.Unwind(panicValue)
 	}
 	if h.hooks.Leaving != nil {
 		h.hooks.Leaving()
@@ -177,8 +177,8 @@ func (h *Host) Look(fn func()) {
 	h.lock()
 	defer h.unlock()
 	defer func() {
-		if wrong := recover(); wrong != nil {
-			h.Crash(wrong)
+		if panicValue := recover(); panicValue != nil {
+			h.Crash(panicValue)
 		}
 	}()
 	fn()

@@ -1,14 +1,14 @@
-// Package link manages the connections of a machine, those that it opens and those that others open to it. A machine decides and does no
-// I/O. It asks for a connection, and is told when the connection is up, which messages arrive and when it is down, each once and in order.
+// Package link manages a state machine's outbound and inbound connections, since the machine itself does no I/O. The machine requests a connection
+// and is then notified when it is up, when messages arrive and when it goes down. Each notification is delivered once and in order.
 //
 //	links := link.New(h, machine, func() link.Parser[resp.Value] { return new(resp.Parser).Next })
 //	links.Dial(7, "127.0.0.1:6379") // machine.LinkUp(7, …), or LinkDown(7, err)
 //	links.Send(7, request)          // machine.Receive(7, reply)
-//	links.Close(7)                  // the machine hears no more of it
+//	links.Close(7)                  // no further notifications
 //
 //	links.Accept(listener, func(conn net.Conn) { links.Serve(8, conn) }) // machine.Receive(8, request)
 //
-// All of these must be called inside, as defined by package host. A frozen node neither sends nor receives anything.
+// All of these methods must be called with the execution lock held ("inside", see package host). A frozen node neither sends nor receives.
 package link
 
 import (

@@ -1,6 +1,6 @@
-// Package listpack reads and writes Redis's listpack: strings and numbers in one block of memory. Each element has its length before and
-// after it, so a listpack can be walked both ways. RDB files store small hashes, sorted sets and lists like this, and streams are in this
-// form in memory, too.
+// Package listpack reads and writes Redis's listpack, which packs strings and numbers into one block of memory. Each element's length is stored both
+// before and after it, so a listpack can be traversed in either direction. RDB files store small hashes, sorted sets and lists this way, and streams
+// use the format in memory too.
 //
 //	p := listpack.Begin(nil)
 //	p = listpack.Append(p, []byte("colour"))

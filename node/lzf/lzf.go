@@ -1,4 +1,4 @@
-// Package lzf implements the compression of Redis. Its output is the same, byte for byte, as that of the library in Redis.
+// Package lzf implements the LZF compression that Redis uses. Its output is byte-for-byte identical to Redis's.
 //
 //	var p lzf.Packer
 //	packed := p.Pack(text) // nil if it is not worth it

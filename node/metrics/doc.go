@@ -1,4 +1,4 @@
-// Package metrics keeps what a node measures about itself, for INFO, LATENCY and SLOWLOG. Nothing in it locks.
+// Package metrics stores a node's own measurements for INFO, LATENCY and SLOWLOG. It does no locking.
 //
 //	var took metrics.Histogram
 //	took.Add(1500) // nanoseconds

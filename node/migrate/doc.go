@@ -1,4 +1,4 @@
-// Package migrate talks to the server that MIGRATE moves keys to.
+// Package migrate handles the connection to the target server of MIGRATE.
 //
 //	job := &migrate.Job{Addr: "127.0.0.1:7001", Keys: keys, Request: restoreCommands}
 //	if !job.TryKept(pool) { // over the connection of the last migration

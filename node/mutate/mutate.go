@@ -1,16 +1,16 @@
-// Package mutate runs fuzz targets on many mutated inputs in a plain loop. That is about ten times as fast as go test -fuzz, which tracks
-// the code that an input reaches, and gets to ten million inputs in minutes.
+// Package mutate runs fuzz targets on many mutated inputs in a plain loop. Without coverage tracking it is about ten times as fast as go test -fuzz,
+// and gets through ten million inputs in minutes.
 //
 //	func FuzzParse(f *testing.F) {
 //		f.Add([]byte("an input to begin with"))
 //		mutate.Fuzz(f, func(t *testing.T, in []byte) { … })
 //	}
 //
-// Without flags, and with -fuzz, Fuzz is f.Fuzz. With -mutants N, each seed input is mutated N times:
+// Without flags, or with -fuzz, Fuzz behaves like f.Fuzz. With -mutants N, it mutates each seed input N times:
 //
 //	go test ./node/rdb -run FuzzDecode -mutants 1000000
 //
-// With -mutants-seed 2, the mutations are others than before.
+// Pass -mutants-seed 2 to get a different set of mutations.
 //
 // Only tests import it.
 package mutate

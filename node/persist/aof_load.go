@@ -128,18 +128,18 @@ func (s *Stored) loadFile(name string, length int64, last bool, l Loader) error 
 	}
 	commands := aof.NewReader(r)
 	err = l.LoadCommands(commands)
-	sound := start + commands.Sound()
+	validLen := start + commands.Sound()
 	var unknown UnknownCommand
 	switch {
-	case err == io.EOF && sound < length && last: // it ends with half an annotation
-		return s.truncateFile(name, sound)
+	case err == io.EOF && validLen < length && last: // it ends with half an annotation
+		return s.truncateFile(name, validLen)
 	case err == io.EOF:
 		return nil
 	case errors.Is(err, aof.ErrTruncated):
 		if commands.InMulti() {
 			s.host.Warnf("Revert incomplete MULTI/EXEC transaction in AOF file %s", name)
 		}
-		return s.handleTruncated(name, sound, last)
+		return s.handleTruncated(name, validLen, last)
 	case errors.Is(err, aof.ErrFormat):
 		return fmt.Errorf("%w reading the append only file %s: make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>", err, name)
 	case errors.As(err, &unknown):
@@ -149,7 +149,7 @@ func (s *Stored) loadFile(name string, length int64, last bool, l Loader) error 
 }
 
 // handleTruncated handles a file whose last command is incomplete.
-func (s *Stored) handleTruncated(name string, sound int64, last bool) error {
+func (s *Stored) handleTruncated(name string, validLen int64, last bool) error {
 	if !s.config.Truncated {
 		return fmt.Errorf("%w reading the append only file %s. You can: 1) Make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>. "+
 			"2) Alternatively you can set the 'aof-load-truncated' configuration option to yes and restart the server.", aof.ErrTruncated, name)
@@ -158,8 +158,8 @@ func (s *Stored) handleTruncated(name string, sound int64, last bool) error {
 	if !last {
 		return errors.New("Fatal error: the truncated file is not the last file")
 	}
-	s.host.Warnf("!!! Truncating the AOF %s at offset %d !!!", name, sound)
-	if err := s.truncateFile(name, sound); err != nil {
+	s.host.Warnf("!!! Truncating the AOF %s at offset %d !!!", name, validLen)
+	if err := s.truncateFile(name, validLen); err != nil {
 		return err
 	}
 	s.host.Warnf("AOF %s loaded anyway because aof-load-truncated is enabled", name)
@@ -167,13 +167,13 @@ func (s *Stored) handleTruncated(name string, sound int64, last bool) error {
 }
 
 // truncateFile removes what follows the last whole command, so that new commands can be appended.
-func (s *Stored) truncateFile(name string, sound int64) error {
+func (s *Stored) truncateFile(name string, validLen int64) error {
 	f, err := s.fs.OpenFile(s.config.path(name), os.O_WRONLY, 0)
 	if err != nil {
 		return fmt.Errorf("Error truncating the AOF file %s: %w", name, Cause(err))
 	}
 	defer f.Close()
-	if err := f.Truncate(sound); err != nil {
+	if err := f.Truncate(validLen); err != nil {
 		return fmt.Errorf("Error truncating the AOF file %s: %w", name, Cause(err))
 	}
 	return f.Sync()

@@ -185,8 +185,8 @@ func (l *Load) storeBatch(b *loadBatch) error {
 	}
 	db := l.Keyspace.DB(b.db)
 	if b.hasSizeHint {
-		most := uint64(l.Total / minEntryBytes) // trust the numbers only as far as so many keys fit into the file
-		db.Expect(int(min(b.keys, most)), int(min(b.expires, most)))
+		limit := uint64(l.Total / minEntryBytes) // trust the numbers only as far as so many keys fit into the file
+		db.Expect(int(min(b.keys, limit)), int(min(b.expires, limit)))
 	}
 	for i := range b.names {
 		if i%store.PrefetchKeys == 0 {

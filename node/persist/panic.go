@@ -14,8 +14,8 @@ func (p *Panic) Error() string { return "a panic while reading ahead" }
 // catchPanic calls f. If f panics, it returns the panic as a *Panic.
 func catchPanic(f func() error) (err error) {
 	defer func() {
-		if wrong := recover(); wrong != nil {
-			err = &Panic{wrong, string(debug.Stack())}
+		if panicValue := recover(); panicValue != nil {
+			err = &Panic{panicValue, string(debug.Stack())}
 		}
 	}()
 	return f()

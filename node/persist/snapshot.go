@@ -147,7 +147,7 @@ func (s *Snapshot) Encode(w io.Writer) error {
 	for done := false; !done; {
 		taken.reset()
 		aborted := false
-		there := s.withLock(func() {
+		running := s.withLock(func() {
 			if aborted = s.abort; aborted {
 				return
 			}
@@ -156,7 +156,7 @@ func (s *Snapshot) Encode(w io.Writer) error {
 			}
 			taken, s.batch = s.batch, taken
 		})
-		if !there || aborted {
+		if !running || aborted {
 			return ErrAborted
 		}
 		if err := taken.write(s.format, turns.Next); err != nil {

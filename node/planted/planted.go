@@ -1,5 +1,5 @@
-// Package planted runs the tests of a package on a program with a deliberate mistake, to see whether they find it. The program is built
-// once with all mistakes in it, and makes one of them at a time. The files of the module are not changed.
+// Package planted injects deliberate bugs to check that a package's tests catch them. The test binary is built once with all the bugs compiled in,
+// and each run enables one of them. The module's source files are not modified.
 //
 //	tests := planted.Build(t, []planted.Bug{{
 //		Name: "one vote is enough", File: "node/cluster/election.go", Right: "e.votes < m.majority()", Wrong: "e.votes < 1",

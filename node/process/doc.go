@@ -1,5 +1,4 @@
-// Package process is about the operating system's process that a server runs in: its memory, its open files, its supervisor, and the machine
-// below it.
+// Package process deals with the server's operating-system process: its memory, its open files, its supervisor and the machine it runs on.
 //
-//	limit, err := process.AllowFiles(10_032) // as maxclients needs them
+//	limit, err := process.AllowFiles(10_032) // enough for maxclients
 package process

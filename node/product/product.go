@@ -1,4 +1,4 @@
-// Package product knows the version of the program that it is part of.
+// Package product reports the version of the program that it is linked into.
 package product
 
 import "runtime/debug"

@@ -1,5 +1,5 @@
-// Package pubsub holds the subscriptions to channels, patterns and shard channels. It knows subscribers only by identity. Whoever publishes
-// a message also writes it to them.
+// Package pubsub tracks subscriptions to channels, patterns and shard channels. Subscribers are opaque values, so the publisher must deliver messages
+// to them itself.
 //
 //	h := pubsub.New[*conn]()
 //	h.Channels.Add("news", c)

@@ -1,9 +1,9 @@
-// Package rdb reads and writes Redis's snapshot format: whole RDB files, and the payloads of DUMP and RESTORE. It is a pure codec over
-// io.Reader, io.Writer and []byte. What a key means to a server (expiry, eviction, databases) is up to the caller.
+// Package rdb reads and writes Redis's snapshot format, both whole RDB files and the payloads of DUMP and RESTORE. It is a pure codec over io.Reader,
+// io.Writer and []byte; expiry, eviction and databases are left to the caller.
 //
-// Files are written in version 10, 11 or 12, with functions that append to a byte slice. A caller can thus copy single keys quickly
-// while it holds a lock, and pass them to the file later. The caller chooses types that its version has. A Serializer holds what these
-// functions need between calls (the compressor's table):
+// Files are written in version 10, 11 or 12, using functions that append to a byte slice. This lets a caller serialize individual keys quickly while
+// holding a lock and write them to the file later. The caller must choose types that its version supports. A Serializer holds the state that these
+// functions reuse between calls (the compressor's table):
 //
 //	s := rdb.NewSerializer(true)
 //	rec := rdb.AppendKey(nil, s, rdb.Meta{}, rdb.TypeSet, "colours")
@@ -15,9 +15,9 @@
 //	e.SelectDB(0)
 //	e.ResizeDB(1, 0)
 //	e.Write(rec)
-//	err := e.Close() // every earlier error comes out here, too
+//	err := e.Close() // also returns any earlier error
 //
-// Files of versions 1 to 12 can be read, with every encoding in them. A callback gets each key:
+// The decoder reads versions 1 to 12 with all their encodings, and passes each key to a callback:
 //
 //	stats, err := rdb.Decode(file, rdb.Handler{
 //		Entry: func(e *rdb.Entry) error {
@@ -26,6 +26,6 @@
 //		},
 //	})
 //
-// The input is not trusted. Lengths are believed only as far as bytes follow, packed structures are checked to the last byte, and every
-// error says where it is and why.
+// The input is untrusted. A declared length counts only as far as the bytes actually arrive, packed structures are validated in full, and every error
+// reports its position and cause.
 package rdb

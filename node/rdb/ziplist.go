@@ -55,12 +55,12 @@ func ziplistElems(dst [][]byte, mem *arena, blob []byte) ([][]byte, error) {
 
 // ziplistElem reads the entry at the start of p. The entry before it has prev bytes.
 func ziplistElem(mem *arena, p []byte, prev int) (elem []byte, size int, err error) {
-	said, head := int(p[0]), 1
-	if said == ziplistBigPrevLen && len(p) >= 5 {
-		said, head = int(binary.LittleEndian.Uint32(p[1:])), 5
+	declared, head := int(p[0]), 1
+	if declared == ziplistBigPrevLen && len(p) >= 5 {
+		declared, head = int(binary.LittleEndian.Uint32(p[1:])), 5
 	}
-	if said != prev {
-		return nil, 0, corrupt("malformed ziplist: an entry says %d bytes are before it, it is %d", said, prev)
+	if declared != prev {
+		return nil, 0, corrupt("malformed ziplist: an entry says %d bytes are before it, it is %d", declared, prev)
 	}
 	elem, size, err = ziplistData(mem, p[head:])
 	return elem, size + head, err

@@ -1,14 +1,14 @@
-// Package recording keeps the answers of a real Redis in a test, so that the test can compare with them where there is no redis-server.
-// Only tests import it.
+// Package recording records the replies of a real Redis during a test, so that the test can still compare against them when no redis-server is
+// installed. Only tests import it.
 //
 //	rec := recording.Open(t)
 //	want := rec.Answer("get k", func() string { return askRealServer("get k") })
 //
-// In make test, and without redis-server, the answers come from testdata/redis. In make test-all the test asks the redis-server on PATH,
-// and fails if its recording no longer has the same answers; -record writes a new one. A test that is not recorded yet is recorded when
-// it runs with redis-server, and skipped otherwise. See package testset.
+// Under make test, or without redis-server, the replies come from testdata/redis. Under make test-all, the test queries the redis-server on PATH and
+// fails if the recording is out of date; -record writes a new one. A test without a recording is recorded if redis-server is available, and skipped
+// otherwise. See package testset.
 //
-// That server is Redis 7.0. [OpenOf] does the same for later versions, each with a folder of its own.
+// The server on PATH is Redis 7.0. [OpenOf] does the same for later versions, each in its own folder.
 package recording
 
 import (

@@ -1,7 +1,6 @@
-// Package resp implements the Redis serialization protocol, versions 2 and 3, for both sides of a connection. It works on buffers and knows
-// nothing about connections.
+// Package resp implements versions 2 and 3 of the Redis serialization protocol, for both clients and servers. It works on buffers, not connections.
 //
-// A server uses the [Reader], which splits what clients send into commands, and the [Writer], which appends replies. A client uses
-// [AppendCommand], and for replies the [Parser] if it has the bytes in a buffer, or [ReadValue] if it waits for them. A [Value] prints
-// itself as redis-cli does. [SplitArgs] splits a typed line into words, and [Quote] is its inverse.
+// A server uses a [Reader] to split client input into commands and a [Writer] to append replies. A client encodes commands with [AppendCommand], and
+// decodes replies with a [Parser] if they are already buffered or with [ReadValue] if it has to wait for them. A [Value] prints the way redis-cli
+// does. [SplitArgs] splits a command line into words, and [Quote] is its inverse.
 package resp

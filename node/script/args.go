@@ -111,23 +111,23 @@ func checkInt(L *lua.LState, n int) int { return int(int32(toCLong(checkNumber(L
 // checkLong returns an argument as C's long, for sizes and positions.
 func checkLong(L *lua.LState, n int) int { return int(toCLong(checkNumber(L, n))) }
 
-func optionalInt(L *lua.LState, n, without int) int {
+func optionalInt(L *lua.LState, n, def int) int {
 	if L.Get(n) == lua.LNil {
-		return without
+		return def
 	}
 	return checkInt(L, n)
 }
 
-func optionalLong(L *lua.LState, n, without int) int {
+func optionalLong(L *lua.LState, n, def int) int {
 	if L.Get(n) == lua.LNil {
-		return without
+		return def
 	}
 	return checkLong(L, n)
 }
 
-func optionalString(L *lua.LState, n int, without string) string {
+func optionalString(L *lua.LState, n int, def string) string {
 	if L.Get(n) == lua.LNil {
-		return without
+		return def
 	}
 	return checkString(L, n)
 }

@@ -26,8 +26,8 @@ func (e *Engine) compile(s *Script, text string) error {
 
 func (e *Engine) prepare(text string, o syntax.Options) (chunk *syntax.Chunk, proto *lua.FunctionProto, err error) {
 	defer func() {
-		if wrong := recover(); wrong != nil { // the compiler is not ours: a script that it can't handle must not end the node
-			err = fmt.Errorf("%s: function or expression too complex (%v)", o.Name, wrong)
+		if panicValue := recover(); panicValue != nil { // the compiler is not ours: a script that it can't handle must not end the node
+			err = fmt.Errorf("%s: function or expression too complex (%v)", o.Name, panicValue)
 		}
 	}()
 	o.Fixed = e.builtinName

@@ -131,9 +131,9 @@ func (d *Debugger) entersLine() bool {
 		return false
 	}
 	here, now := frameID{L, f.depth}, instructionPos{f.next, f.CurrentLine}
-	last, been := d.last[here]
+	last, visited := d.last[here]
 	d.last[here], d.line = now, now.line
-	return !been || now.number <= last.number || now.line != last.line
+	return !visited || now.number <= last.number || now.line != last.line
 }
 
 func (d *Debugger) thread() *lua.LState { return d.engine.state.G.CurrentThread }
@@ -169,7 +169,7 @@ func (d *Debugger) maybeStop() error {
 func (d *Debugger) commandLoop() (gone bool, err error) {
 	d.busy = true
 	defer func() { d.busy = false }()
-	for goOn := false; !goOn; {
+	for resume := false; !resume; {
 		d.Flush()
 		words, gone, err := d.console.Ask()
 		if gone {
@@ -178,7 +178,7 @@ func (d *Debugger) commandLoop() (gone bool, err error) {
 		if gone || err != nil {
 			return gone, err
 		}
-		if goOn, err = d.runCommand(words); err != nil {
+		if resume, err = d.runCommand(words); err != nil {
 			return false, err
 		}
 	}

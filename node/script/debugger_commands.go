@@ -17,7 +17,7 @@ type debuggerCommand struct {
 	name, letter string
 	minArgs      int // least number of arguments
 	usage, help  string
-	do           func(d *Debugger, args []string) (goOn bool, err error)
+	do           func(d *Debugger, args []string) (resume bool, err error)
 }
 
 // debuggerCommands are the commands that Redis has. redis-cli has two more of its own, restart and quit.
@@ -46,8 +46,8 @@ func stayStopped(f func(d *Debugger, args []string)) func(*Debugger, []string) (
 	}
 }
 
-// runCommand runs a command of the console. goOn reports whether the script continues.
-func (d *Debugger) runCommand(words [][]byte) (goOn bool, err error) {
+// runCommand runs a command of the console. resume reports whether the script continues.
+func (d *Debugger) runCommand(words [][]byte) (resume bool, err error) {
 	var args []string
 	for _, word := range words[1:] {
 		args = append(args, string(word))
@@ -82,7 +82,7 @@ func (d *Debugger) help() {
 	d.printf("%-24s %s", d.engine.wordingForVersion("redis.debug(value, ...)"), "called by the script: show values here")
 }
 
-func (d *Debugger) step([]string) (goOn bool, err error) {
+func (d *Debugger) step([]string) (resume bool, err error) {
 	d.stepping = true
 	return true, nil
 }

@@ -8,7 +8,7 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-// vmErrorRewrites are errors of gopher-lua's machine that types.go cannot prevent, with the texts that Lua 5.1 has instead. They are created
+// vmErrorRewrites are errors of gopher-lua's machine that metamethods.go cannot prevent, with the texts that Lua 5.1 has instead. They are created
 // at the first error, so that a node starts without them.
 var vmErrorRewrites = sync.OnceValue(func() []errorRewrite {
 	return []errorRewrite{

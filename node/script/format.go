@@ -87,8 +87,8 @@ func appendFormatted(L *lua.LState, out []byte, spec string, conversion byte, n 
 			return append(out, s...) // too long for a width to matter
 		}
 		s = cString(s)
-		if _, most, found := strings.Cut(spec, "."); found {
-			precision, _ := strconv.Atoi(most)
+		if _, precision, found := strings.Cut(spec, "."); found {
+			precision, _ := strconv.Atoi(precision)
 			s = s[:min(precision, len(s))]
 		}
 		return append(out, pad(s, spec)...)

@@ -143,8 +143,8 @@ func (e *Engine) registerFunction(L *lua.LState) int {
 	default:
 		return throw(L, e.wordingForVersion("wrong number of arguments to redis.register_function"))
 	}
-	if wrong := read(L); wrong != "" {
-		return throw(L, e.wordingForVersion(wrong))
+	if problem := read(L); problem != "" {
+		return throw(L, e.wordingForVersion(problem))
 	}
 	if !isValidName(f.SHA) {
 		return throw(L, badNameText)
@@ -157,7 +157,7 @@ func (e *Engine) registerFunction(L *lua.LState) int {
 	return 0
 }
 
-func (f *Function) readPositional(L *lua.LState) (wrong string) {
+func (f *Function) readPositional(L *lua.LState) (problem string) {
 	var ok bool
 	if f.SHA, ok = toString(L.Get(1)); !ok {
 		return "first argument to redis.register_function must be a string"
@@ -168,49 +168,49 @@ func (f *Function) readPositional(L *lua.LState) (wrong string) {
 	return ""
 }
 
-func (f *Function) readNamed(L *lua.LState) (wrong string) {
+func (f *Function) readNamed(L *lua.LState) (problem string) {
 	t, ok := L.Get(1).(*lua.LTable)
 	if !ok {
 		return "calling redis.register_function with a single argument is only applicable to Lua table (representing named arguments)."
 	}
 	hasName := false
 	t.ForEach(func(key, v lua.LValue) {
-		if wrong != "" {
+		if problem != "" {
 			return
 		}
 		name, ok := toString(key)
 		switch {
 		case !ok:
-			wrong = "named argument key given to redis.register_function is not a string"
+			problem = "named argument key given to redis.register_function is not a string"
 		case strings.EqualFold(name, "function_name"):
 			if f.SHA, hasName = toString(v); !hasName {
-				wrong = "function_name argument given to redis.register_function must be a string"
+				problem = "function_name argument given to redis.register_function must be a string"
 			}
 		case strings.EqualFold(name, "description"):
 			if f.Description, f.HasDescription = toString(v); !f.HasDescription {
-				wrong = "description argument given to redis.register_function must be a string"
+				problem = "description argument given to redis.register_function must be a string"
 			}
 		case strings.EqualFold(name, "callback"):
 			if f.function, ok = v.(*lua.LFunction); !ok {
-				wrong = "callback argument given to redis.register_function must be a function"
+				problem = "callback argument given to redis.register_function must be a function"
 			}
 		case strings.EqualFold(name, "flags"):
-			wrong = f.readFlags(v)
+			problem = f.readFlags(v)
 		default:
-			wrong = "unknown argument given to redis.register_function"
+			problem = "unknown argument given to redis.register_function"
 		}
 	})
 	switch {
-	case wrong != "":
+	case problem != "":
 	case !hasName:
-		wrong = "redis.register_function must get a function name argument"
+		problem = "redis.register_function must get a function name argument"
 	case f.function == nil:
-		wrong = "redis.register_function must get a callback argument"
+		problem = "redis.register_function must get a callback argument"
 	}
-	return wrong
+	return problem
 }
 
-func (f *Function) readFlags(v lua.LValue) (wrong string) {
+func (f *Function) readFlags(v lua.LValue) (problem string) {
 	list, ok := v.(*lua.LTable)
 	if !ok {
 		return "flags argument to redis.register_function must be a table representing function flags"

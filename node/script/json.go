@@ -85,22 +85,22 @@ func checkMaxArgs(L *lua.LState, count int) {
 	}
 }
 
-func numberSetting(setting *int, most int) lua.LGFunction {
+func numberSetting(setting *int, high int) lua.LGFunction {
 	return func(L *lua.LState) int {
 		checkMaxArgs(L, 1)
-		*setting = numberOption(L, 1, *setting, 1, most)
+		*setting = numberOption(L, 1, *setting, 1, high)
 		L.Push(lua.LNumber(*setting))
 		return 1
 	}
 }
 
-func numberOption(L *lua.LState, n, now, least, most int) int {
+func numberOption(L *lua.LState, n, now, low, high int) int {
 	if L.Get(n) == lua.LNil {
 		return now
 	}
 	value := checkInt(L, n)
-	if value < least || value > most {
-		argError(L, 1, fmt.Sprintf("expected integer between %d and %d", least, most))
+	if value < low || value > high {
+		argError(L, 1, fmt.Sprintf("expected integer between %d and %d", low, high))
 	}
 	return value
 }

@@ -96,17 +96,17 @@ func (e *Engine) randomNumber(L *lua.LState) int {
 	case 0:
 		L.Push(lua.LNumber(r))
 	case 1:
-		most := checkInt(L, 1)
-		if most < 1 {
+		high := checkInt(L, 1)
+		if high < 1 {
 			argError(L, 1, "interval is empty")
 		}
-		L.Push(lua.LNumber(math.Floor(r*float64(most)) + 1))
+		L.Push(lua.LNumber(math.Floor(r*float64(high)) + 1))
 	case 2:
-		least, most := checkInt(L, 1), checkInt(L, 2)
-		if least > most {
+		low, high := checkInt(L, 1), checkInt(L, 2)
+		if low > high {
 			argError(L, 2, "interval is empty")
 		}
-		L.Push(lua.LNumber(math.Floor(r*float64(most-least+1)) + float64(least)))
+		L.Push(lua.LNumber(math.Floor(r*float64(high-low+1)) + float64(low)))
 	default:
 		fail(L, "wrong number of arguments")
 	}

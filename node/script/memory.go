@@ -43,8 +43,8 @@ func (e *Engine) Kept() int64 { return e.memory.retained }
 // Measure updates Kept, unless there is much to measure and it was measured a moment ago. No script may be running.
 func (e *Engine) Measure() {
 	m := &e.memory
-	rested := m.steps < cheapMeasureSteps || e.guard.clock()-m.measuredAt > time.Duration(m.steps)*pausePerStep
-	if m.stale && rested || !m.libraries.measured {
+	due := m.steps < cheapMeasureSteps || e.guard.clock()-m.measuredAt > time.Duration(m.steps)*pausePerStep
+	if m.stale && due || !m.libraries.measured {
 		e.measure(m.libraries)
 	}
 }

@@ -117,12 +117,12 @@ func (e *Engine) raise(L *lua.LState) int {
 
 // execute runs a command whose words are the arguments. Its reply is in e.reply, unless there is a failure.
 func (e *Engine) execute(L *lua.LState) (failure *lua.LTable) {
-	argv, wrong := e.commandArgs(L)
-	if wrong != "" {
+	argv, problem := e.commandArgs(L)
+	if problem != "" {
 		if e.debugger != nil {
-			e.debugger.showReply(nil, wrong)
+			e.debugger.showReply(nil, problem)
 		}
-		return errorTable(wrong)
+		return errorTable(problem)
 	}
 	if e.debugger != nil {
 		e.debugger.showCommand(argv)
@@ -140,7 +140,7 @@ func (e *Engine) execute(L *lua.LState) (failure *lua.LTable) {
 
 // commandArgs returns the arguments as the words of a command. They share the memory of the Lua strings, which never change. The slice is valid
 // until the next command.
-func (e *Engine) commandArgs(L *lua.LState) (argv [][]byte, wrong string) {
+func (e *Engine) commandArgs(L *lua.LState) (argv [][]byte, problem string) {
 	count := L.GetTop()
 	if count == 0 {
 		return nil, "Please specify at least one argument for this " + e.byVersion("redis lib call", valkeyWordingSince, "call")
@@ -182,9 +182,9 @@ func bytesOf(s string) []byte {
 }
 
 func (e *Engine) aclCheckCmd(L *lua.LState) int {
-	argv, wrong := e.commandArgs(L)
-	if wrong != "" {
-		return throw(L, wrong)
+	argv, problem := e.commandArgs(L)
+	if problem != "" {
+		return throw(L, problem)
 	}
 	allowed, known := e.host.Allows(argv)
 	if !known {

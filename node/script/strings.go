@@ -185,7 +185,7 @@ func (e *Engine) gsub(L *lua.LState) int {
 	default:
 		argError(L, 3, "string/function/table expected")
 	}
-	most, count := optionalInt(L, 4, len(s)+1), 0
+	limit, count := optionalInt(L, 4, len(s)+1), 0
 	p := 0
 	if strings.HasPrefix(pattern, "^") {
 		p = 1
@@ -193,7 +193,7 @@ func (e *Engine) gsub(L *lua.LState) int {
 	var out bytes.Buffer
 	m := &matcher{L: L, guard: &e.guard, text: s, pattern: pattern}
 	at := 0
-	for count < most {
+	for count < limit {
 		m.captures = m.captures[:0]
 		end := m.match(at, p)
 		if end >= 0 {

@@ -62,9 +62,9 @@ func (l *structFormat) next() bool {
 	return true
 }
 
-func (l *structFormat) number(without int) int {
+func (l *structFormat) number(def int) int {
 	if l.pos == len(l.format) || !isDigit(l.format[l.pos]) {
-		return without
+		return def
 	}
 	n := 0
 	for ; l.pos < len(l.format) && isDigit(l.format[l.pos]); l.pos++ {

@@ -1,4 +1,4 @@
-// Package secure turns Redis's tls-* directives into configurations for crypto/tls. Its errors are worded like those of Redis with OpenSSL.
+// Package secure turns Redis's tls-* directives into crypto/tls configurations. Its error messages match those of Redis built with OpenSSL.
 //
 //	c, err := secure.Load(secure.Settings{Cert: "server.crt", Key: "server.key", CAFile: "ca.crt"}, files)
 //	if err != nil {
@@ -7,8 +7,8 @@
 //	conn := c.Accept(accepted, "yes")
 //	conn = tls.Client(dialled, c.Client())
 //
-// It reads files only through the Files that it is given, and does no other I/O. A Config never changes. After a change of directives, load
-// another one and use it for new connections.
+// Its only I/O is reading through the Files passed to it. A Config is immutable: when the directives change, load a new one and use it for new
+// connections.
 package secure
 
 import (

@@ -1,7 +1,7 @@
-// Package sentinel makes all decisions of Redis 7.0 Sentinel: who is down, who is asked, who gets a vote, which replica is promoted and how
-// the others follow. It is a pure state machine: it opens no connection, writes no file and reads no clock. A shell around it does that.
-// The pattern is that of etcd's raft: each step takes the time and what happened, and then the caller drains the outputs and carries them
-// out in order.
+// Package sentinel makes all the decisions of Redis 7.0 Sentinel: failure detection, queries to other sentinels, voting, choosing the replica to
+// promote and reconfiguring the rest. It is a pure state machine that opens no connections, writes no files and reads no clock; the caller (the
+// "shell") does all that. It follows the pattern of etcd's raft: each step takes the current time and an input, and the caller then drains the
+// outputs and executes them in order.
 //
 //	state, err := sentinel.Load(directives, cfg)          // the "sentinel …" lines of sentinel.conf
 //	m := sentinel.New(cfg, state, rand)
@@ -29,9 +29,8 @@
 //
 // The first Step or Tick starts the machine. It chooses an ID if the state has none, and reports what it monitors.
 //
-// A ConnID identifies a connection. Each reply that arrives on a connection must be passed on as a Reply, in order. This includes the
-// messages pushed on subscribing connections: the machine knows what it is waiting for. It ignores inputs about connections that it has
-// closed.
+// A ConnID identifies a connection. Everything that arrives on a connection must be passed in as a Reply, in order. That includes messages pushed on
+// subscriber connections, because the machine keeps track of what it expects. It ignores inputs for connections that it has closed.
 //
-// View returns everything that the machine knows, and for each master why no failover is happening right now.
+// View returns everything that the machine knows, including why no failover is currently happening for each master.
 package sentinel

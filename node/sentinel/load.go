@@ -106,10 +106,10 @@ func defaultSettings(t *Timing, quorum int) Settings {
 
 func (l *loader) global(name, value string) string {
 	o := &l.state.Options
-	flag := func(to *bool, invert bool, complaint string) string {
+	flag := func(to *bool, invert bool, errorText string) string {
 		yes, ok := parseYesNo(value)
 		if !ok {
-			return complaint
+			return errorText
 		}
 		*to = yes != invert
 		return ""
@@ -151,11 +151,11 @@ type masterDirective struct {
 }
 
 func (l *loader) masterDirectives() map[string]masterDirective {
-	millis := func(field func(*Settings) *time.Duration, least int64, complaint string) masterDirective {
+	millis := func(field func(*Settings) *time.Duration, minimum int64, errorText string) masterDirective {
 		return masterDirective{3, 3, func(m *MasterState, args []string) string {
 			n := atol(args[0]) // Redis reads only 32 bits, so it may not start with a file that it wrote itself
-			if n < least {
-				return complaint
+			if n < minimum {
+				return errorText
 			}
 			*field(&m.Settings) = fromMillis(n)
 			return ""
@@ -167,10 +167,10 @@ func (l *loader) masterDirectives() map[string]masterDirective {
 			return ""
 		}}
 	}
-	script := func(complaint string, field func(*Settings) *string) masterDirective {
+	script := func(errorText string, field func(*Settings) *string) masterDirective {
 		return masterDirective{3, 3, func(m *MasterState, args []string) string {
 			if !l.cfg.executable(args[0]) {
-				return complaint
+				return errorText
 			}
 			*field(&m.Settings) = args[0]
 			return ""

@@ -65,8 +65,8 @@ func (m *Machine) electedLeader(g *masterGroup, epoch uint64) string {
 	if candidate == "" {
 		candidate = m.myID
 	}
-	if mine, at := m.vote(g, epoch, candidate); mine != "" && at == epoch {
-		t.add(mine)
+	if ourVote, at := m.vote(g, epoch, candidate); ourVote != "" && at == epoch {
+		t.add(ourVote)
 	}
 	if t.maxVotes < g.votesNeeded() {
 		return ""

@@ -1,5 +1,5 @@
-// Package sim is a small simulated world for tests: a clock that jumps from event to event, a network that delays, holds back and cuts, and
-// processes that crash, pause and restart. Everything comes from one seed, so a run can be repeated to the last event.
+// Package sim is a small deterministic simulator for tests. Its clock jumps from event to event, its network can delay, stall and cut traffic, and
+// its processes can crash, pause and restart. All randomness comes from one seed, so every run is exactly reproducible.
 //
 //	w := sim.New(7)
 //	a := w.Host("a", "127.0.0.1:9001", func(h *sim.Host) sim.Process { return newServer(h) })
@@ -8,6 +8,6 @@
 //	w.Run(10 * time.Second)
 //	fmt.Println(w.Log())
 //
-// The machines of this module run in it with the same inputs and outputs as in a real shell: Sentinel runs a sentinel.Machine, and Cluster
-// a cluster.Machine. Redis stands in for the servers that a sentinel monitors.
+// The state machines run here with the same inputs and outputs as in a real node: Sentinel wraps a sentinel.Machine, and Cluster wraps a
+// cluster.Machine. Redis stands in for the servers that a sentinel monitors.
 package sim

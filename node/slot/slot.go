@@ -1,7 +1,7 @@
-// Package slot maps keys to the 16384 hash slots of a cluster, and keeps sets of slots.
+// Package slot maps keys to a cluster's 16384 hash slots and provides a set type for slots.
 //
 //	slot.Of([]byte("user:7"))          // 2780
-//	slot.Of([]byte("{user:7}:orders")) // the same: only what stands in braces counts
+//	slot.Of([]byte("{user:7}:orders")) // the same: only the part in braces is hashed
 //
 //	var own slot.Set
 //	own.Add(0, 5460)

@@ -1,5 +1,5 @@
-// Package store is the keyspace: numbered databases, their keys with expiry, and the value types. It does no I/O and reads no clock. Only
-// one goroutine at a time may use it.
+// Package store implements the keyspace: numbered databases, keys with expiry times, and the value types. It does no I/O and reads no clock. It is
+// not safe for concurrent use.
 //
 //	ks := store.NewKeyspace(16, rand.New(rand.NewPCG(1, 2)))
 //	ks.Now = 1_000 // milliseconds of Unix time

@@ -59,9 +59,9 @@ func (db *DB) DeleteExpired(key, field []byte) (gone bool) {
 	return gone
 }
 
-// ExpireFields calls DeleteExpired for up to most expired fields of the hash at key, the earliest first. It does nothing unless the expiry
+// ExpireFields calls DeleteExpired for up to limit expired fields of the hash at key, the earliest first. It does nothing unless the expiry
 // mode is ExpiryDelete.
-func (db *DB) ExpireFields(key []byte, most int) (deleted int, gone bool) {
+func (db *DB) ExpireFields(key []byte, limit int) (deleted int, gone bool) {
 	if db.ks.Expiry != ExpiryDelete {
 		return 0, false
 	}
@@ -70,7 +70,7 @@ func (db *DB) ExpireFields(key []byte, most int) (deleted int, gone bool) {
 	if !db.ks.Passed(h.Due()) {
 		return 0, false
 	}
-	for ; deleted < most && db.ks.Passed(h.FirstExpiry()); deleted++ {
+	for ; deleted < limit && db.ks.Passed(h.FirstExpiry()); deleted++ {
 		if db.DeleteExpired(key, h.firstToExpire()) {
 			return deleted + 1, true
 		}

@@ -87,11 +87,11 @@ func (l *List) mutableChunk(i int) *chunk {
 	if c.stamp == l.stamp {
 		return c
 	}
-	twin := *c
-	twin.buf = append(make([]byte, 0, cap(c.buf)), c.buf...)
-	twin.stamp = l.stamp
-	l.chunks()[i] = &twin
-	return &twin
+	clone := *c
+	clone.buf = append(make([]byte, 0, cap(c.buf)), c.buf...)
+	clone.stamp = l.stamp
+	l.chunks()[i] = &clone
+	return &clone
 }
 
 func (l *List) chunks() []*chunk { return l.slots[l.first:] }

@@ -168,18 +168,18 @@ func (db *DB) KeysInSlot(slot int) int {
 	return 0
 }
 
-// SlotKeys returns up to most keys of a slot, including expired ones. The database must be split by slot.
-func (db *DB) SlotKeys(slot, most int) []string {
+// SlotKeys returns up to limit keys of a slot, including expired ones. The database must be split by slot.
+func (db *DB) SlotKeys(slot, limit int) []string {
 	d := db.table().slots.tables[slot]
-	if d == nil || most <= 0 {
+	if d == nil || limit <= 0 {
 		return nil
 	}
-	keys := make([]string, 0, min(most, d.Len()))
+	keys := make([]string, 0, min(limit, d.Len()))
 	d.Each(func(n *Entry[Object]) bool {
-		if len(keys) < most {
+		if len(keys) < limit {
 			keys = append(keys, n.key)
 		}
-		return len(keys) < most
+		return len(keys) < limit
 	})
 	return keys
 }

@@ -166,16 +166,16 @@ func (z *ZSet) findSmall(member []byte) (pos, rank int, ok bool) {
 
 // Set sets a member's score and reports whether the member is new. It copies a new member.
 func (z *ZSet) Set(lim *Limits, member []byte, score float64) (added bool) {
-	z.Change(lim, member, func(old float64, there bool) (float64, bool) {
-		added = !there
-		return score, !there || score != old
+	z.Change(lim, member, func(old float64, exists bool) (float64, bool) {
+		added = !exists
+		return score, !exists || score != old
 	})
 	return added
 }
 
 // Change looks up a member and calls decide with its present score. there is false if the member does not exist. decide returns the new
 // score, or false to change nothing.
-func (z *ZSet) Change(lim *Limits, member []byte, decide func(old float64, there bool) (score float64, set bool)) {
+func (z *ZSet) Change(lim *Limits, member []byte, decide func(old float64, exists bool) (score float64, set bool)) {
 	if z.list != nil {
 		z.updateLarge(member, decide)
 		return
@@ -199,7 +199,7 @@ func (z *ZSet) Change(lim *Limits, member []byte, decide func(old float64, there
 	}
 }
 
-func (z *ZSet) updateLarge(member []byte, decide func(old float64, there bool) (score float64, set bool)) {
+func (z *ZSet) updateLarge(member []byte, decide func(old float64, exists bool) (score float64, set bool)) {
 	n := z.dict.Find(member)
 	if n != nil {
 		if score, set := decide(n.Val.score, true); set {

@@ -124,10 +124,10 @@ func (c *blockChecker) elem() (e listpack.Elem) {
 	return e
 }
 
-// int reads an element that must be a number not smaller than least.
-func (c *blockChecker) int(least int64) int64 {
+// int reads an element that must be a number not smaller than minimum.
+func (c *blockChecker) int(minimum int64) int64 {
 	e := c.elem()
-	if c.err == nil && (e.Text != nil || e.Int < least) {
+	if c.err == nil && (e.Text != nil || e.Int < minimum) {
 		c.err = corrupt("%q stands in the place of a number", e.Append(nil))
 	}
 	return e.Int

@@ -1,5 +1,5 @@
-// Package stream implements Redis's stream type: entries in the order of their IDs, and the consumer groups that read them. It knows
-// nothing about keys, clients or clocks. Times are arguments, in milliseconds of Unix time.
+// Package stream implements Redis's stream type: entries ordered by ID, and the consumer groups that read them. It has no notion of keys, clients or
+// clocks; times are passed as arguments, in Unix milliseconds.
 //
 //	s := stream.New()
 //	id, err := s.Add(stream.DefaultLimits(), s.NextID(now), [][]byte{[]byte("colour"), []byte("red")})
@@ -10,5 +10,5 @@
 //		}
 //	}
 //
-// Entries are kept in blocks of about a hundred. Each block is a listpack with Redis's layout, which RDB files hold as it is.
+// Entries are stored in blocks of about a hundred. Each block is a listpack in Redis's layout, which is written to RDB files unchanged.
 package stream

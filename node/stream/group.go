@@ -137,15 +137,15 @@ func (g *Group) RemoveConsumer(c *Consumer) {
 func (g *Group) clone(s *Stream) *Group {
 	c := *g
 	c.s, c.consumers = s, nil
-	twins := make(map[*Consumer]*Consumer, len(g.consumers))
+	clones := make(map[*Consumer]*Consumer, len(g.consumers))
 	for _, old := range g.consumers {
 		own := *old
 		own.pending = old.pending.clone(consumerEntry.clone)
-		twins[old] = &own
+		clones[old] = &own
 		c.consumers = append(c.consumers, &own)
 	}
 	c.pending = g.pending.clone(func(p Pending) Pending {
-		p.Consumer = twins[p.Consumer]
+		p.Consumer = clones[p.Consumer]
 		return p
 	})
 	return &c
@@ -157,10 +157,10 @@ func (g *Group) lend(s *Stream) *Group {
 	c := *g
 	c.s, c.pending = s, g.pending.lend()
 	c.consumers = make([]*Consumer, len(g.consumers))
-	twins := make([]Consumer, len(g.consumers))
+	clones := make([]Consumer, len(g.consumers))
 	for i, old := range g.consumers {
-		twins[i] = Consumer{Name: old.Name, Seen: old.Seen, Active: old.Active, pending: old.pending.lend()}
-		c.consumers[i] = &twins[i]
+		clones[i] = Consumer{Name: old.Name, Seen: old.Seen, Active: old.Active, pending: old.pending.lend()}
+		c.consumers[i] = &clones[i]
 	}
 	return &c
 }

@@ -118,11 +118,11 @@ func (s *Stream) tail(lim Limits, id ID, size int, pairs [][]byte) (b *block, fi
 
 // full reports whether an entry of size bytes needs a new block.
 func (l Limits) full(b block, size int) bool {
-	most := l.NodeBytes
-	if most <= 0 || most > maxBlockBytes {
-		most = maxBlockBytes
+	limit := l.NodeBytes
+	if limit <= 0 || limit > maxBlockBytes {
+		limit = maxBlockBytes
 	}
-	if int64(len(b)+size) >= most {
+	if int64(len(b)+size) >= limit {
 		return true
 	}
 	live, deleted := b.counts()

@@ -1,4 +1,4 @@
-// Package syserr words errors of the operating system as strerror(3) does. Redis prints them like that, and people search for these words.
+// Package syserr formats operating-system errors as strerror(3) does. Redis prints them that way, so those are the words that people search for.
 //
 //	_, err := os.Open("/x/temp-123.rdb")
 //	err.Error()      // open /x/temp-123.rdb: no such file or directory
@@ -53,8 +53,8 @@ func Call(err error) string {
 // directory" becomes "saving: No such file or directory".
 func Reword(err error) string {
 	text := err.Error()
-	if said := systemError(err); said != nil {
-		text = strings.Replace(text, said.Error(), Text(said), 1)
+	if sysErr := systemError(err); sysErr != nil {
+		text = strings.Replace(text, sysErr.Error(), Text(sysErr), 1)
 	}
 	return text
 }
@@ -89,8 +89,8 @@ func systemError(err error) error {
 		return systemError(err.Unwrap())
 	case interface{ Unwrap() []error }:
 		for _, one := range err.Unwrap() {
-			if said := systemError(one); said != nil {
-				return said
+			if sysErr := systemError(one); sysErr != nil {
+				return sysErr
 			}
 		}
 	}

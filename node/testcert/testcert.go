@@ -1,4 +1,4 @@
-// Package testcert creates certificates for tests, in a directory of the test.
+// Package testcert creates certificates in a test's temporary directory.
 //
 //	ca := testcert.New(t)
 //	server := ca.Issue("server")

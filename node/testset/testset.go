@@ -4,7 +4,7 @@
 //	make test-all      adds tests that take long or need another program
 //	make test-release  adds tests that take too long for every CI run
 //
-// The environment variable REDISLAB_TESTS chooses the set: empty, "all" or "release". A test names its set in its first line:
+// The environment variable REDISLAB_TESTS selects the set: empty, "all" or "release". A test declares its set on its first line:
 //
 //	func TestSoak(t *testing.T) {
 //		testset.All.Only(t)

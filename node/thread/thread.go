@@ -1,6 +1,6 @@
-// Package thread tells the operating system how to share the processors between the calling thread and others.
+// Package thread tells the operating system how to schedule the calling thread relative to others.
 //
-// A node has a thread that clients wait for, and threads that work for seconds, such as the one that writes a snapshot:
+// A node has one thread that clients wait on, and background threads that run for seconds, such as the one that writes a snapshot:
 //
 //	runtime.LockOSThread()
 //	defer runtime.UnlockOSThread()
@@ -11,7 +11,7 @@
 //		turns.Next()
 //	}
 //
-// On systems other than Linux, all of this does nothing.
+// On systems other than Linux, these scheduling hints have no effect.
 package thread
 
 import "time"

@@ -1,9 +1,9 @@
-// Package tracking remembers which clients have which keys in their caches, for CLIENT TRACKING. It knows clients only by their IDs.
-// The caller must notify them.
+// Package tracking records which clients have cached which keys, for CLIENT TRACKING. It identifies clients only by ID, and leaves notifying them to
+// the caller.
 //
 //	var readers tracking.Readers
 //	readers.Add([]byte("k"), 7)                // client 7 has read k
-//	tell := readers.Take([]byte("k"))          // k has changed: notify client 7, once
+//	ids := readers.Take([]byte("k"))           // k has changed: notify client 7, once
 //
 //	var prefixes tracking.Prefixes
 //	prefixes.Add("user:", 8)                   // client 8 wants to know when such a key changes

@@ -182,8 +182,8 @@ func (s *Server) BindUnix(path string, perm os.FileMode) error {
 	ln, err := s.host.Listen("unix", path)
 	if err != nil {
 		reason := "bind: " + syserr.Text(err)
-		if most := len(syscall.RawSockaddrUnix{}.Path); errors.Is(err, syscall.EINVAL) && len(path) >= most {
-			reason = fmt.Sprintf("unix socket path too long (%d), must be under %d", len(path), most)
+		if limit := len(syscall.RawSockaddrUnix{}.Path); errors.Is(err, syscall.EINVAL) && len(path) >= limit {
+			reason = fmt.Sprintf("unix socket path too long (%d), must be under %d", len(path), limit)
 		}
 		s.host.Warnf("Failed opening Unix socket: %s", reason)
 		return syserr.Say(err, fmt.Sprintf("Failed opening Unix socket: %s. Check `unixsocket`: %s", reason, path))

@@ -1,12 +1,12 @@
-// Package transport carries bytes between connections and clients. It feeds each client what arrives, and takes from it what it wants to
-// send. A client knows nothing about sockets.
+// Package transport moves bytes between connections and clients. It feeds each client its input and collects its output, so a client never deals with
+// sockets.
 //
 //	s := transport.New(h, node)  // node.Admit accepts or refuses clients
 //	s.StartLoop(false)           // TCP on Linux: all connections in one goroutine; others have two each
 //	s.Bind([]string{"127.0.0.1"}, transport.Door{Port: 6379})
 //
-// All clients that sent something are served under one hold of the execution lock. Work that must be done before their replies leave, such
-// as writing the append-only file, belongs in the node's Leaving hook, before it calls Notify and Collect.
+// All clients with pending input are served under a single acquisition of the execution lock. Work that must happen before their replies are sent,
+// such as writing the append-only file, belongs in the node's Leaving hook, before it calls Notify and Collect.
 package transport
 
 import (
@@ -25,7 +25,7 @@ import (
 type Client interface {
 	// Feed takes bytes that have arrived. data belongs to the transport, so Feed must not keep it. Feed returns the least number of bytes
 	// that it still needs to go on, 0 if it doesn't know.
-	Feed(data []byte) (lack int)
+	Feed(data []byte) (missing int)
 	// Take returns the next output, nil if there is none now. It is called only after all earlier output has left. more reports whether
 	// something follows: another Take or, if out is nil, the end of the connection.
 	Take() (out []byte, more bool)

@@ -189,19 +189,19 @@ func (s *Stream) HandOver(f func(net.Conn)) {
 
 func (s *Stream) read() {
 	defer s.End()
-	buf, most := make([]byte, smallBufferSize), largeBufferSize
+	buf, limit := make([]byte, smallBufferSize), largeBufferSize
 	if s.tls != nil {
-		most = smallBufferSize // a TLS record holds no more, and each Read returns one record
+		limit = smallBufferSize // a TLS record holds no more, and each Read returns one record
 	}
 	for {
 		size, err := s.conn.Read(buf)
-		lack := 0
+		missing := 0
 		if !s.host.EnterForClient() {
 			s.awaitFinalOutput()
 			return
 		}
 		if size > 0 {
-			lack = s.client.Feed(buf[:size])
+			missing = s.client.Feed(buf[:size])
 		}
 		taker := s.hijack
 		if err != nil && taker == nil {
@@ -216,7 +216,7 @@ func (s *Stream) read() {
 		if err != nil {
 			return
 		}
-		if room := min(max(smallBufferSize, lack), most); room <= cap(buf) {
+		if room := min(max(smallBufferSize, missing), limit); room <= cap(buf) {
 			buf = buf[:room]
 		} else {
 			buf = make([]byte, room)

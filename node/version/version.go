@@ -1,16 +1,16 @@
-// Package version names the releases of Redis and Valkey, and tells which of them has what.
+// Package version names the releases of Redis and Valkey and reports which features each one has.
 //
-// A constant stands for a server, and also for "since that release". What came with a different release in each family is the two
-// constants joined by |:
+// A constant identifies a server version and also means "since that release". For a feature that arrived in a different release of each family, join
+// the two constants with |:
 //
 //	const fieldExpiry = version.Redis74 | version.Valkey90
 //	if speaks.Offers(fieldExpiry) { … }
 //
-// Valkey began as a copy of Redis 7.2, so it has all that Redis had until then.
+// Valkey was forked from Redis 7.2, so it has everything that Redis had up to then.
 //
-// A node that is not limited to a version speaks [All]. It has every addition, behaves as the newest Redis that it was compared with,
-// and writes what Redis 7.0 can read. So there are three questions: [Version.Offers], [Version.Behaves] and [Version.Writes]. For
-// any other version, they have the same answer.
+// A node that is not restricted to one version speaks [All]. It offers every feature, behaves like the newest Redis that it was compared with, and
+// writes data that Redis 7.0 can read. That is why there are three checks: [Version.Offers], [Version.Behaves] and [Version.Writes]. For any other
+// version, all three give the same answer.
 package version
 
 import (

@@ -8,7 +8,7 @@
 //	// err != nil: this is not the cluster bus; close the connection
 //	// packet.Ignored != "": Redis drops such a packet, and so must the caller
 //
-// All numbers are big-endian. A packet is a header of 2256 bytes, then what its type needs:
+// All numbers are big-endian. A packet is a 2256-byte header followed by a body that depends on its type. The header's fields are at these offsets:
 //
 //	0 "RCmb"   4 total length   8 version   10 port   12 type   14 gossip entries
 //	16 current epoch   24 config epoch   32 replication offset   40 sender   80 slots   2128 its master

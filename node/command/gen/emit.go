@@ -101,7 +101,7 @@ func writeGo(path string, src []byte) error {
 }
 
 // writeHelp writes the lines of the HELP replies that show how sub-commands are called, but for HELP itself. The lines
-// that explain them are written by hand, see sentences.go.
+// that explain them are written by hand, see docs.go.
 func writeHelp(dir string, help map[string][]string) error {
 	names := make([]string, 0, len(help))
 	for n := range help {

@@ -1,9 +1,9 @@
-// Command gen writes the tables of package command (table_*.go) with the facts that a real redis-server 7.0 reports about
-// its commands. redis-server must be on PATH:
+// Command gen generates the tables of package command (table_*.go) from the metadata that a real redis-server 7.0 reports about its commands.
+// redis-server must be on PATH:
 //
 //	go generate ./node/command
 //
-// With the paths of Redis 7.2, Redis 7.4 and Valkey 8.0 as arguments, it also writes what they changed (later_*.go):
+// Given the paths of Redis 7.2, Redis 7.4 and Valkey 8.0 as arguments, it also generates their changes (changes_*.go):
 //
 //	go run ./node/command/gen -dir node/command 7.2/redis-server 7.4/redis-server valkey-server
 package main
@@ -44,7 +44,7 @@ func run(ctx context.Context, dir string, later ...string) error {
 		return errors.New("the redis-server on PATH is not version 7.0")
 	}
 	if len(later) > 0 {
-		if err := writeLater(ctx, dir, append(later, redis70)); err != nil {
+		if err := writeChanges(ctx, dir, append(later, redis70)); err != nil {
 			return err
 		}
 	}

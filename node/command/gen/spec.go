@@ -126,7 +126,7 @@ func addHiddenFlags(flags, full string) string {
 // bigOPattern finds the O(…) in a sentence on complexity, or a sum of such terms.
 var bigOPattern = regexp.MustCompile(`O\((?:[^()]|\([^()]*\))+\)(?: ?\+ ?O\((?:[^()]|\([^()]*\))+\))*`)
 
-// docs writes the facts of COMMAND DOCS. Its sentences are written by hand, see sentences.go.
+// docs writes the facts of COMMAND DOCS. Its sentences are written by hand, see docs.go.
 func (e *emitter) docs(doc map[any]any) error {
 	var versions []any
 	history, _ := doc["history"].([]any)

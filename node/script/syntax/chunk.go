@@ -80,10 +80,10 @@ func Parse(text string, o Options) (chunk *Chunk, err error) { return parse(text
 
 func parse(text string, o Options, many bool) (chunk *Chunk, err error) {
 	defer func() {
-		if wrong := recover(); wrong != nil {
-			e, ok := wrong.(*Error)
+		if panicValue := recover(); panicValue != nil {
+			e, ok := panicValue.(*Error)
 			if !ok {
-				panic(wrong)
+				panic(panicValue)
 			}
 			chunk, err = nil, e
 		}

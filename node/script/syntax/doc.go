@@ -1,10 +1,10 @@
-// Package syntax parses Lua 5.1 for the compiler of gopher-lua. gopher-lua has a parser of its own, but for a later version of the
-// language. This one has the grammar, the limits and the error texts of the Lua in Redis, because programs can see them:
+// Package syntax parses Lua 5.1 for gopher-lua's compiler. gopher-lua's own parser targets a later version of the language. This one follows the
+// grammar, limits and error messages of Redis's Lua, because scripts can observe them:
 //
 //	chunk, err := syntax.Parse("return redis.call('get', KEYS[1])", syntax.Options{Name: "user_script"})
 //	proto, err := lua.Compile(chunk.Stmts, "user_script")
 //	err = chunk.Finish(proto)
 //
-// The parser also resolves what cannot change while a script runs, so that it need not be looked up again and again: the functions that
-// global names stand for, and where a script finds its arguments.
+// To avoid repeated lookups at run time, the parser also resolves whatever cannot change while a script runs: the functions behind global names, and
+// the location of the script's arguments.
 package syntax

@@ -61,12 +61,12 @@ func (p *parser) closeScope(first int) {
 	p.fn.locals = p.fn.locals[:first]
 }
 
-func (p *parser) tooMany(most int, what string) {
+func (p *parser) tooMany(limit int, what string) {
 	where := "main function"
 	if p.fn.line != 0 {
 		where = fmt.Sprintf("function at line %d", p.fn.line)
 	}
-	p.fail(fmt.Sprintf("%s has more than %d %s", where, most, what), "")
+	p.fail(fmt.Sprintf("%s has more than %d %s", where, limit, what), "")
 }
 
 // resolve returns a variable's name for the compiler, and its name in error messages.

@@ -99,8 +99,8 @@ func (c *Config) inWorkDir(name string) bool {
 	if c.Bounds == nil {
 		return true
 	}
-	way, err := filepath.Rel(c.WorkDir, c.resolve(name))
-	return err == nil && filepath.IsLocal(way)
+	rel, err := filepath.Rel(c.WorkDir, c.resolve(name))
+	return err == nil && filepath.IsLocal(rel)
 }
 
 // readFile reads a file of the configuration.

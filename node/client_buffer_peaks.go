@@ -19,16 +19,16 @@ const (
 
 // rotate starts a new second when it is time. It reports whether clients should forget their own peaks, and whether idle clients
 // should release their buffers.
-func (p *bufferPeaks) rotate(nowMs int64) (forget, slim bool) {
+func (p *bufferPeaks) rotate(nowMs int64) (forget, shrink bool) {
 	due := func(every int64) bool { return every == 0 || every > 0 && nowMs/every != p.rotatedAt/every }
-	forget, slim = due(p.resetInterval), due(shrinkInterval)
+	forget, shrink = due(p.resetInterval), due(shrinkInterval)
 	p.rotatedAt = nowMs
 	now := nowMs / 1000
 	for s := max(p.second+1, now-int64(len(p.seconds))+1); s <= now; s++ {
 		p.seconds[s%int64(len(p.seconds))] = bufferPeak{}
 	}
 	p.second = now
-	return forget, slim
+	return forget, shrink
 }
 
 func (p *bufferPeaks) record(c *client) {
@@ -37,9 +37,9 @@ func (p *bufferPeaks) record(c *client) {
 	s.out = max(s.out, c.unread())
 }
 
-func (p *bufferPeaks) highest() (most bufferPeak) {
+func (p *bufferPeaks) highest() (limit bufferPeak) {
 	for _, s := range p.seconds {
-		most.in, most.out = max(most.in, s.in), max(most.out, s.out)
+		limit.in, limit.out = max(limit.in, s.in), max(limit.out, s.out)
 	}
-	return most
+	return limit
 }

@@ -34,8 +34,8 @@ func (e *Engine) pcall(L *lua.LState, arguments, results int) *lua.ApiError {
 	return e.pcallWithLimit(maxNestedCalls, L, arguments, results)
 }
 
-func (e *Engine) pcallWithLimit(most int, L *lua.LState, arguments, results int) *lua.ApiError {
-	if e.depth >= most {
+func (e *Engine) pcallWithLimit(limit int, L *lua.LState, arguments, results int) *lua.ApiError {
+	if e.depth >= limit {
 		L.Pop(arguments + 1)
 		return &lua.ApiError{Type: lua.ApiErrorRun, Object: lua.LString(stackOverflowText)}
 	}

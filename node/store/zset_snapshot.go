@@ -79,16 +79,16 @@ func sortedRuns(d *Dict[*skipNode], order func(a, b memberScore) int) (runs [][]
 // siftDown restores the order of a heap whose first item has changed.
 func siftDown[T any](heap []T, order func(a, b T) int) {
 	for at := 0; ; {
-		least := at
+		smallest := at
 		for child := 2*at + 1; child <= 2*at+2 && child < len(heap); child++ {
-			if order(heap[child], heap[least]) < 0 {
-				least = child
+			if order(heap[child], heap[smallest]) < 0 {
+				smallest = child
 			}
 		}
-		if least == at {
+		if smallest == at {
 			return
 		}
-		heap[at], heap[least] = heap[least], heap[at]
-		at = least
+		heap[at], heap[smallest] = heap[smallest], heap[at]
+		at = smallest
 	}
 }

@@ -39,21 +39,21 @@ type deferredInvalidation struct {
 	keys []byte
 }
 
-func (s *trackingState) track(c *client, wish trackingOptions) {
+func (s *trackingState) track(c *client, opts trackingOptions) {
 	if c.tracking == nil {
 		c.tracking = &trackingOptions{}
 		s.clients++
 	}
-	if wish.bcast && len(wish.newPrefixes) == 0 {
-		wish.newPrefixes = []string{""}
+	if opts.bcast && len(opts.newPrefixes) == 0 {
+		opts.newPrefixes = []string{""}
 	}
-	wish.prefixes, wish.overrideNext = c.tracking.prefixes, c.tracking.overrideNext
-	for _, prefix := range wish.newPrefixes {
+	opts.prefixes, opts.overrideNext = c.tracking.prefixes, c.tracking.overrideNext
+	for _, prefix := range opts.newPrefixes {
 		s.prefixes.Add(prefix, c.id)
-		wish.prefixes.Add(prefix)
+		opts.prefixes.Add(prefix)
 	}
-	wish.newPrefixes = nil
-	*c.tracking = wish
+	opts.newPrefixes = nil
+	*c.tracking = opts
 	s.active = true
 }
 
@@ -135,17 +135,17 @@ func (c *client) executing() bool { return c.ctx.Argv != nil }
 const invalidationChannel = "__redis__:invalidate"
 
 // sendInvalidation sends a list of keys to the client, or to the client that it redirects to. keys is encoded; nil stands for all keys.
-func (n *Node) sendInvalidation(c *client, wish *trackingOptions, keys []byte) {
+func (n *Node) sendInvalidation(c *client, opts *trackingOptions, keys []byte) {
 	to := c
-	if wish.redirect != 0 {
-		to = n.clients[wish.redirect]
+	if opts.redirect != 0 {
+		to = n.clients[opts.redirect]
 	}
 	if to == nil {
-		wish.redirectBroken = true
-		sendRedirectBroken(c, wish.redirect)
+		opts.redirectBroken = true
+		sendRedirectBroken(c, opts.redirect)
 		return
 	}
-	if to.w.Proto < 3 && (wish.redirect == 0 || n.hub.Count(to) == 0) {
+	if to.w.Proto < 3 && (opts.redirect == 0 || n.hub.Count(to) == 0) {
 		return // a RESP2 connection can only get replies and channel messages
 	}
 	if keys == nil {
@@ -216,11 +216,11 @@ func (n *Node) broadcastInvalidations() {
 	}
 }
 
-// encodeKeyList encodes the keys that clients other than but have changed, nil if there are none. With but 0 it takes all keys.
-func encodeKeyList(changes []tracking.Change, but uint64) []byte {
+// encodeKeyList encodes the keys that clients other than except have changed, or returns nil if there are none. If except is 0, it encodes all keys.
+func encodeKeyList(changes []tracking.Change, except uint64) []byte {
 	w, count := resp.Writer{}, 0
 	for _, change := range changes {
-		if but == 0 || change.By != but {
+		if except == 0 || change.By != except {
 			count++
 		}
 	}
@@ -229,7 +229,7 @@ func encodeKeyList(changes []tracking.Change, but uint64) []byte {
 	}
 	w.Array(count)
 	for _, change := range changes {
-		if but == 0 || change.By != but {
+		if except == 0 || change.By != except {
 			w.BulkString(change.Key)
 		}
 	}

@@ -195,9 +195,9 @@ func (m *sortedMap[V]) makeMutable(at int) {
 	if p.stamp == m.stamp {
 		return
 	}
-	twins := make([]item[V], len(p.items), cap(p.items))
+	clones := make([]item[V], len(p.items), cap(p.items))
 	for i, it := range p.items {
-		twins[i] = item[V]{it.val.clone(), it.id}
+		clones[i] = item[V]{it.val.clone(), it.id}
 	}
-	*p = part[V]{twins, p.end, m.stamp}
+	*p = part[V]{clones, p.end, m.stamp}
 }

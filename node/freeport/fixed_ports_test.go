@@ -20,18 +20,18 @@ var neverDialled = map[string]string{
 	"node/bench/failover_test.go":              "expected text",
 	"node/cluster":                             "no sockets; a real server gets recording.ReservePorts",
 	"node/cluster_compat_test.go":              "refused in cluster mode",
-	"node/cluster_shell_test.go":               "refused in cluster mode",
+	"node/cluster_mode_test.go":                "refused in cluster mode",
 	"node/cmd/redislab-node/sentinel_test.go":  "refused file",
 	"node/cmd/redislab-node/supervise_test.go": "recording.ReservePorts",
 	"node/compat_acl_test.go":                  "MIGRATE without keys",
 	"node/compat_server_test.go":               "MIGRATE without keys",
 	"node/config":                              "no sockets; a real server gets recording.ReservePorts",
-	"node/replication_compare_test.go":         "port out of range",
+	"node/replication_compat_test.go":          "port out of range",
 	"node/replication_failover_test.go":        "not a replica's address",
 	"node/replication_loading_test.go":         "refused while loading",
 	"node/sentinel":                            "no sockets; a real server gets recording.ReservePorts",
 	"node/sentinel_compat_test.go":             "recording.ReservePorts",
-	"node/sentinel_shell_test.go":              "refused file",
+	"node/sentinel_mode_test.go":               "refused file",
 }
 
 // Somebody else's server may listen on any port that a test or lesson has not reserved.

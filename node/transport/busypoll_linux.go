@@ -22,8 +22,8 @@ const shortSleep = 50 * time.Microsecond
 // maxBackoff limits the cost of polling in vain: it happens in one of so many rounds.
 const maxBackoff = 63
 
-// poll calls there until it returns true, as long as that promises to be faster than a sleep. It reports whether there returned true.
-func (e *busyPoller) poll(there func() bool) bool {
+// poll calls ready until it returns true, as long as that promises to be faster than a sleep. It reports whether ready returned true.
+func (e *busyPoller) poll(ready func() bool) bool {
 	if !e.lastSleepShort || e.singleClient {
 		return false
 	}
@@ -32,7 +32,7 @@ func (e *busyPoller) poll(there func() bool) bool {
 		return false
 	}
 	for began := time.Now(); ; {
-		if there() { // checks at least once: the thread may have lost the processor for longer than patience
+		if ready() { // checks at least once: the thread may have lost the processor for longer than patience
 			e.backoff = 0
 			return true
 		}

@@ -13,11 +13,11 @@ const reservedDescriptors = 32
 // fitMaxClients lowers maxclients to what the process's limit of open files allows. Nodes that share a process keep their setting.
 func (n *Node) fitMaxClients() error {
 	asked := n.directives.Int("maxclients")
-	most, err := n.maxClients(asked)
-	if err != nil || most == asked {
+	limit, err := n.maxClients(asked)
+	if err != nil || limit == asked {
 		return err
 	}
-	if err := n.directives.SetInternal("maxclients", fmt.Sprint(most)); err != nil {
+	if err := n.directives.SetInternal("maxclients", fmt.Sprint(limit)); err != nil {
 		return fmt.Errorf("maxclients: %w", err)
 	}
 	return nil
@@ -48,10 +48,10 @@ func (n *Node) maxClients(asked int64) (int64, error) {
 // maxClientsChanged returns an error if CONFIG SET asks for more clients than are possible.
 func (n *Node) maxClientsChanged() error {
 	asked := n.directives.Int("maxclients")
-	most, err := n.maxClients(asked)
-	if err == nil && most < asked {
+	limit, err := n.maxClients(asked)
+	if err == nil && limit < asked {
 		err = &config.ArgError{Name: "maxclients", Reason: fmt.Sprintf(
-			"The operating system is not able to handle the specified number of clients, try with %d", most)}
+			"The operating system is not able to handle the specified number of clients, try with %d", limit)}
 	}
 	return err
 }

@@ -95,8 +95,8 @@ func (t *table[V]) mutablePagedHead(at int) **Entry[V] {
 	if !p.copied[at] {
 		p.copied[at] = true
 		for n := &p.heads[at]; *n != nil; n = &(*n).next {
-			twin := **n
-			*n = &twin
+			clone := **n
+			*n = &clone
 		}
 	}
 	return &p.heads[at]

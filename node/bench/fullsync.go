@@ -56,10 +56,10 @@ func (b *bench) syncOnce(ctx context.Context, master *server, f *syncResults) er
 	}
 	defer l.close()
 
-	probing, stop := context.WithCancel(ctx)
+	probeCtx, stop := context.WithCancel(ctx)
 	defer stop()
 	gets := make(chan probeResult, 1)
-	go func() { gets <- probe(probing, master, b.size(dataKeys)) }()
+	go func() { gets <- probe(probeCtx, master, b.size(dataKeys)) }()
 
 	began := time.Now()
 	if _, err := l.do("REPLICAOF", "127.0.0.1", strconv.Itoa(master.port)); err != nil {

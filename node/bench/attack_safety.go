@@ -63,7 +63,7 @@ func syncCorruptSnapshot(ctx context.Context, v victim) ([]float64, error) {
 
 // serveCorruptSnapshot plays the master. It closes again when a replica that has the snapshot asks for another one.
 func serveCorruptSnapshot(ln net.Listener, snapshot []byte, again chan<- struct{}) {
-	for lied := false; ; {
+	for corrupted := false; ; {
 		c, err := ln.Accept()
 		if err != nil {
 			return
@@ -78,11 +78,11 @@ func serveCorruptSnapshot(ln net.Listener, snapshot []byte, again chan<- struct{
 			switch {
 			case len(words) == 0 || words[0] != "PSYNC":
 				_, err = c.Write([]byte("+OK\r\n"))
-			case lied:
+			case corrupted:
 				close(again)
 				return
 			default:
-				lied = true
+				corrupted = true
 				_, err = fmt.Fprintf(c, "+FULLRESYNC %s 1\r\n$%d\r\n%s", fakeID, len(snapshot), snapshot)
 			}
 		}

@@ -67,9 +67,9 @@ func (s *expirySchedule) clone() *expirySchedule {
 	c := &expirySchedule{order: make(deadlineHeap, len(s.order))}
 	c.byName.Expect(len(s.order))
 	for i, d := range s.order {
-		twin := *d
+		clone := *d
 		e, _ := c.byName.Insert(d.name)
-		e.Val, c.order[i] = &twin, &twin
+		e.Val, c.order[i] = &clone, &clone
 	}
 	return c
 }

@@ -50,15 +50,15 @@ func badArgumentIf(yes bool) string {
 	return ""
 }
 
-// parseMillis parses a duration that must have at least so many milliseconds.
-func parseMillis(s string, least int64) (time.Duration, bool) {
+// parseMillis parses a duration that must be at least minimum milliseconds.
+func parseMillis(s string, minimum int64) (time.Duration, bool) {
 	n, ok := parseIntArg(s)
-	return fromMillis(n), ok && n >= least
+	return fromMillis(n), ok && n >= minimum
 }
 
-func setMillis(least int64, field func(*masterGroup) *time.Duration) func(*Machine, *masterGroup, []string) string {
+func setMillis(minimum int64, field func(*masterGroup) *time.Duration) func(*Machine, *masterGroup, []string) string {
 	return func(_ *Machine, g *masterGroup, args []string) string {
-		d, ok := parseMillis(args[0], least)
+		d, ok := parseMillis(args[0], minimum)
 		if ok {
 			*field(g) = d
 		}
@@ -79,13 +79,13 @@ func setCount(field func(*masterGroup) *int) func(*Machine, *masterGroup, []stri
 	}
 }
 
-func setScript(complaint string, field func(*masterGroup) *string) func(*Machine, *masterGroup, []string) string {
+func setScript(errorText string, field func(*masterGroup) *string) func(*Machine, *masterGroup, []string) string {
 	return func(m *Machine, g *masterGroup, args []string) string {
 		switch {
 		case !m.options.AllowScripts:
 			return scriptsDeniedText
 		case args[0] != "" && !m.cfg.executable(args[0]):
-			return complaint
+			return errorText
 		}
 		*field(g) = args[0]
 		return ""

@@ -27,18 +27,18 @@ func (c *client) trackingRedirectID() int64 {
 
 func (n *Node) clientTracking(ctx *command.Ctx) {
 	c := ctx.Client.(*client)
-	wish, problem := n.parseTracking(ctx)
+	opts, problem := n.parseTracking(ctx)
 	if problem != "" {
 		ctx.Error(problem)
 		return
 	}
 	switch strings.ToLower(ctx.Arg(2)) {
 	case "on":
-		if problem := c.checkTrackingOptions(&wish); problem != "" {
+		if problem := c.checkTrackingOptions(&opts); problem != "" {
 			ctx.Error(problem)
 			return
 		}
-		n.tracking.track(c, wish)
+		n.tracking.track(c, opts)
 	case "off":
 		n.tracking.untrack(c)
 	default:
@@ -49,65 +49,65 @@ func (n *Node) clientTracking(ctx *command.Ctx) {
 }
 
 // parseTracking reads the options of CLIENT TRACKING, which must be valid for OFF too.
-func (n *Node) parseTracking(ctx *command.Ctx) (wish trackingOptions, problem string) {
+func (n *Node) parseTracking(ctx *command.Ctx) (opts trackingOptions, problem string) {
 	for i := 3; i < len(ctx.Argv); i++ {
 		more := i+1 < len(ctx.Argv)
 		switch word := strings.ToLower(ctx.Arg(i)); {
 		case word == "redirect" && more:
 			i++
-			if wish.redirect != 0 {
-				return wish, command.ErrTrackingRedirects
+			if opts.redirect != 0 {
+				return opts, command.ErrTrackingRedirects
 			}
 			id, ok := intArg(ctx, i)
 			if !ok {
-				return wish, command.ErrNotInteger
+				return opts, command.ErrNotInteger
 			}
 			if n.clients[uint64(id)] == nil {
-				return wish, command.ErrTrackingNoClient
+				return opts, command.ErrTrackingNoClient
 			}
-			wish.redirect = uint64(id)
+			opts.redirect = uint64(id)
 		case word == "prefix" && more:
 			i++
-			wish.newPrefixes = append(wish.newPrefixes, ctx.Arg(i))
+			opts.newPrefixes = append(opts.newPrefixes, ctx.Arg(i))
 		case word == "bcast":
-			wish.bcast = true
+			opts.bcast = true
 		case word == "optin":
-			wish.optin = true
+			opts.optin = true
 		case word == "optout":
-			wish.optout = true
+			opts.optout = true
 		case word == "noloop":
-			wish.noloop = true
+			opts.noloop = true
 		default:
-			return wish, command.ErrSyntax
+			return opts, command.ErrSyntax
 		}
 	}
-	return wish, ""
+	return opts, ""
 }
 
 // checkTrackingOptions returns an error if the options contradict each other or those that the client already has.
-func (c *client) checkTrackingOptions(wish *trackingOptions) string {
+func (c *client) checkTrackingOptions(opts *trackingOptions) string {
 	has := c.tracking
 	switch {
-	case !wish.bcast && len(wish.newPrefixes) > 0:
+	case !opts.bcast && len(opts.newPrefixes) > 0:
 		return command.ErrTrackingPrefix
-	case has != nil && has.bcast != wish.bcast:
+	case has != nil && has.bcast != opts.bcast:
 		return command.ErrTrackingSwitchBcast
-	case wish.bcast && (wish.optin || wish.optout):
+	case opts.bcast && (opts.optin || opts.optout):
 		return command.ErrTrackingBcastOpt
-	case wish.optin && wish.optout:
+	case opts.optin && opts.optout:
 		return command.ErrTrackingBothOpt
-	case has != nil && (wish.optin && has.optout || wish.optout && has.optin):
+	case has != nil && (opts.optin && has.optout || opts.optout && has.optin):
 		return command.ErrTrackingSwitchOpt
 	}
-	first, second := tracking.FirstOverlap(wish.newPrefixes)
-	for i, prefix := range wish.newPrefixes {
+	first, second := tracking.FirstOverlap(opts.newPrefixes)
+	for i, prefix := range opts.newPrefixes {
 		if has != nil {
 			if own, found := has.prefixes.Overlapping(prefix); found {
 				return fmt.Sprintf(command.ErrTrackingOverlapsF, prefix, own)
 			}
 		}
 		if i == first { // for a prefix after the first, Redis 7.0 replies OK as well and adds them all
-			return fmt.Sprintf(command.ErrTrackingOverlapF, prefix, wish.newPrefixes[second])
+			return fmt.Sprintf(command.ErrTrackingOverlapF, prefix, opts.newPrefixes[second])
 		}
 	}
 	return ""

@@ -12,7 +12,7 @@ import (
 // Copy returns what another node needs in its folder to go on from here: the configuration file and the data, by the names of the files.
 // It changes nothing here, not even the counters of saves, and works on a frozen node too. Clients wait meanwhile, so it refuses data that
 // takes more than the given number of bytes of memory.
-func (n *Node) Copy(most int64) (files map[string][]byte, err error) {
+func (n *Node) Copy(limit int64) (files map[string][]byte, err error) {
 	files = map[string][]byte{}
 	n.host.Look(func() {
 		if n.host.Ended() {
@@ -32,7 +32,7 @@ func (n *Node) Copy(most int64) (files map[string][]byte, err error) {
 		case n.persist.running != nil:
 			err = errors.New("the node is saving its data")
 			return
-		case n.ks.Used() > most:
+		case n.ks.Used() > limit:
 			err = errors.New("the node has too much data")
 			return
 		}

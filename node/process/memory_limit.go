@@ -119,14 +119,14 @@ func (l Limit) current() int64 {
 // runtime's tables and the gaps between objects.
 func (l Limit) forLiveHeap(live, overhead int64) int64 {
 	goal := live + max(live/headroomDivisor, minHeadroom)
-	least := overhead + goal + max(goal/32, 1<<20) // the runtime aims 3 % below its limit, and at least 1 MB
-	most := l.bytes
+	lower := overhead + goal + max(goal/32, 1<<20) // the runtime aims 3 % below its limit, and at least 1 MB
+	upper := l.bytes
 	if l.container != nil {
 		// Go's limit is soft and the container's is not. Garbage gets half of what is free, so that the other half absorbs what is
 		// allocated during a collection.
-		most = (live + overhead + l.bytes) / 2
+		upper = (live + overhead + l.bytes) / 2
 	}
-	return (max(least, most) + limitStep - 1) / limitStep * limitStep
+	return (max(lower, upper) + limitStep - 1) / limitStep * limitStep
 }
 
 // nextCollection returns a channel that is closed after the next garbage collection.

@@ -28,14 +28,14 @@ func (n *Node) runCustomCommand(c *client, argv [][]byte) bool {
 	for i, word := range argv {
 		words[i] = string(word)
 	}
-	mine := &blockState{external: true}
-	c.block = mine
+	block := &blockState{external: true}
+	c.block = block
 	n.host.Go(func() {
 		reply := run(words)
 		if !n.host.Reenter() {
 			return
 		}
-		if c.block == mine { // otherwise the client has left
+		if c.block == block { // otherwise the client has left
 			c.block = nil
 			mark := c.beginReply()
 			c.w.Any(reply)

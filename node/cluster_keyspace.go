@@ -14,7 +14,7 @@ type clusterData struct{ n *Node }
 func (d clusterData) KeysInSlot(slot int) int { return d.n.ks.DB(0).KeysInSlot(slot) }
 
 // Keys implements cluster.Data.
-func (d clusterData) Keys(slot, most int) []string { return d.n.ks.DB(0).SlotKeys(slot, most) }
+func (d clusterData) Keys(slot, limit int) []string { return d.n.ks.DB(0).SlotKeys(slot, limit) }
 
 // Empty implements cluster.Data.
 func (d clusterData) Empty() bool { return d.n.ks.Size() == 0 }
@@ -45,10 +45,10 @@ func (d clusterData) Queued(id cluster.ConnID) int64 { return int64(d.n.cluster.
 func (n *Node) flushForCluster() { n.persist.dirty += int64(n.flushAll()) }
 
 // pauseForCluster pauses writes until a replica has taken over, but no longer than most.
-func (n *Node) pauseForCluster(most time.Duration) {
+func (n *Node) pauseForCluster(limit time.Duration) {
 	n.pause.failover = true
 	n.cluster.pauseTimer.Stop()
-	n.cluster.pauseTimer = n.host.AfterFunc(most, n.resumeAfterCluster)
+	n.cluster.pauseTimer = n.host.AfterFunc(limit, n.resumeAfterCluster)
 }
 
 func (n *Node) resumeAfterCluster() {
