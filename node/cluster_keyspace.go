@@ -44,7 +44,7 @@ func (d clusterData) Queued(id cluster.ConnID) int64 { return int64(d.n.cluster.
 // flushForCluster deletes all keys of a replica that leaves its master.
 func (n *Node) flushForCluster() { n.persist.dirty += int64(n.flushAll()) }
 
-// pauseForCluster pauses writes until a replica has taken over, but no longer than most.
+// pauseForCluster pauses writes until a replica has taken over, but no longer than limit.
 func (n *Node) pauseForCluster(limit time.Duration) {
 	n.pause.failover = true
 	n.cluster.pauseTimer.Stop()

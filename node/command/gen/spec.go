@@ -86,7 +86,7 @@ func (e *emitter) spec(c *command, parent string) error {
 		full = quote(c.full)
 	}
 	e.WriteString("{\n")
-	e.fields(field{"Name", quote(name)}, field{"Parent", quote(parent)}, field{"full", full}, field{"Arity", number(c.row[1])}, field{"Flags", flags})
+	e.fields(field{"Name", quote(name)}, field{"Parent", quote(parent)}, field{"fullName", full}, field{"Arity", number(c.row[1])}, field{"Flags", flags})
 	e.fields(field{"ACL", stringSlice(c.row[6], "@")}, field{"Tips", stringSlice(c.row[7], "")})
 	e.fields(field{"FirstKey", number(c.row[3])}, field{"LastKey", number(c.row[4])}, field{"Step", number(c.row[5])}, field{"GetKeys", getKeys[c.full]})
 	if err := e.keySpecs(c.row[8].([]any)); err != nil {
