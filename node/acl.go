@@ -163,7 +163,7 @@ func (n *Node) deniedInfo(t *infoText) {
 // aclCall describes a command for package acl. The result is valid until the next call.
 func (n *Node) aclCall(u *acl.User, spec *command.Spec, argv [][]byte) *acl.Call {
 	call := &acl.Call{Command: n.acl.ruleIDs[spec.ID], Public: spec.Flags&command.NoAuth != 0, Args: argv}
-	if spec.HasKeys() && u.LooksAtKeys() {
+	if spec.HasKeys() && u.NeedsKeys() {
 		a := &n.acl
 		a.refs, _ = spec.AppendKeys(a.refs[:0], argv) // with wrong arguments there are no keys: the command itself replies with the error
 		a.keys = a.keys[:0]

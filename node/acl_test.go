@@ -16,8 +16,8 @@ import (
 // aclErrors finds the errors that a real server logs before it gives up.
 var aclErrors = regexp.MustCompile(`(?m)# (Error loading ACL rule.*|Spaces not allowed.*|Aborting Redis startup.*|Configuring Redis with users.*)$`)
 
-// TestWrongUsersStopTheStart compares the errors about users that cannot be loaded.
-func TestWrongUsersStopTheStart(t *testing.T) {
+// TestInvalidUsersFailStartup compares the errors about users that cannot be loaded.
+func TestInvalidUsersFailStartup(t *testing.T) {
 	said := recording.Open(t)
 	for _, c := range []struct{ conf, users string }{
 		{"user a on +nosuch", ""},
@@ -35,7 +35,7 @@ func TestWrongUsersStopTheStart(t *testing.T) {
 			Logger: slog.New(slog.DiscardHandler)})
 		if err == nil {
 			n.Kill()
-			t.Errorf("%q starts", c)
+			t.Errorf("%q starts, want an error", c)
 			continue
 		}
 		want := said.Answer(c.conf+"\n"+c.users, func() string {
@@ -44,7 +44,7 @@ func TestWrongUsersStopTheStart(t *testing.T) {
 			out, _ := cmd.CombinedOutput() // it fails and prints the reason
 			found := aclErrors.FindSubmatch(out)
 			if found == nil {
-				t.Fatalf("%q: %s", c, out)
+				t.Fatalf("%q: %s; want the output to give the reason", c, out)
 			}
 			return string(found[1])
 		})
@@ -55,8 +55,8 @@ func TestWrongUsersStopTheStart(t *testing.T) {
 	}
 }
 
-// TestWhereRedisCrashes sends commands that crash a real server.
-func TestWhereRedisCrashes(t *testing.T) {
+// TestACLRulesThatCrashRedis sends commands that crash a real server.
+func TestACLRulesThatCrashRedis(t *testing.T) {
 	c := compatCase{files: map[string]string{"users.acl": "user default on nopass ~* &* +@all\n", "open/users.acl": "user a on (+get ~a*\nuser b on"}}
 	dir := c.dir(t)
 	n := testNodeIn(t, dir, "--aclfile", "users.acl", "--enable-protected-configs", "yes")
@@ -92,14 +92,14 @@ func TestFailedSaveKeepsTheFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := conn.step(t, "acl save", nil); !strings.HasPrefix(got, "- ERR There was an error trying to save the ACLs") {
-		t.Error(got)
+		t.Errorf("got %q, want the prefix %q", got, "- ERR There was an error trying to save the ACLs")
 	}
 	conn.step(t, "config set dir "+dir, nil)
 	if got := conn.step(t, "acl save", nil); got != "+ OK\n" {
-		t.Error(got)
+		t.Errorf("got %q, want %q", got, "+ OK\n")
 	}
 	saved, err := os.ReadFile(filepath.Join(dir, "users.acl"))
 	if want := "user a on resetchannels -@all\n" + text; err != nil || string(saved) != want {
-		t.Errorf("%q, %v", saved, err)
+		t.Errorf("got %q, %v; want %q", saved, err, want)
 	}
 }

@@ -29,7 +29,7 @@ func sortWords(_ []string, r *reply) {
 	r.text = strings.Join(slices.Sorted(strings.FieldsSeq(r.text)), " ")
 }
 
-func TestLaterUsers(t *testing.T) {
+func TestACLOfNewerVersions(t *testing.T) {
 	hide := []hideRule{on("acl log", hideLogTimes), infoLines("stats",
 		"acl_access_denied_auth", "acl_access_denied_cmd", "acl_access_denied_key", "acl_access_denied_channel")}
 	compareLater(t, []compatCase{
@@ -92,15 +92,15 @@ func TestLaterUsers(t *testing.T) {
 	})
 }
 
-// TestUserFileOfTheDefault saves users with the default version, and has 7.0 read them.
-func TestUserFileOfTheDefault(t *testing.T) {
+// TestACLFileOfDefaultVersion saves users with the default version, and has 7.0 read them.
+func TestACLFileOfDefaultVersion(t *testing.T) {
 	const old = "user default on nopass ~* &* +@all\nuser u on nopass ~* (+del (+get ~a) +@read -@hash +hget\n"
 	c := compatCase{files: map[string]string{"users.acl": old}, script: "acl save"}
 	dir := c.dir(t)
 	c.hold(t, nodeOf(t, version.All, dir, "--aclfile", "users.acl").Addr().String())
 	saved, err := os.ReadFile(filepath.Join(dir, "users.acl"))
 	if err != nil || !strings.Contains(string(saved), " -@all +@read -@hash +hget (~a ") {
-		t.Fatalf("%q, %v", saved, err)
+		t.Fatalf("got %q, %v; want it to contain %q", saved, err, " -@all +@read -@hash +hget (~a ")
 	}
 	c = compatCase{files: map[string]string{"users.acl": string(saved)}, script: "acl dryrun u hget h f\nacl dryrun u hlen h"}
 	got := c.hold(t, nodeOf(t, version.Redis70, c.dir(t), "--aclfile", "users.acl").Addr().String())

@@ -151,7 +151,7 @@ func (n *Node) resumeAOF() {
 	}
 	n.aof.Switch(true)
 	if n.persist.running == nil && n.rewriteAOF() != nil {
-		n.warnf("%s", repl.Worded(n.version, "Failed enabling the AOF after successful master synchronization! Trying it again in one second."))
+		n.warnf("%s", repl.WordingFor(n.version, "Failed enabling the AOF after successful master synchronization! Trying it again in one second."))
 	}
 }
 

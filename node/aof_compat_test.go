@@ -114,8 +114,8 @@ func (a *actor) log(dir string) {
 	}
 }
 
-// TestWhatIsAppended compares the log of many commands byte for byte.
-func TestWhatIsAppended(t *testing.T) {
+// TestAOFContents compares the log of many commands byte for byte.
+func TestAOFContents(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m := p.start("m", "--appendonly", "yes")
 		m.fields("persistence", aofFields...)
@@ -168,8 +168,8 @@ SORT none STORE dst
 SELECT 0
 SET last 1`
 
-// TestTransactionsInTheLog runs a transaction over several databases, and one that changes nothing.
-func TestTransactionsInTheLog(t *testing.T) {
+// TestTransactionsInAOF runs a transaction over several databases, and one that changes nothing.
+func TestTransactionsInAOF(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m := p.start("m", "--appendonly", "yes", "--aof-timestamp-enabled", "yes")
 		conn := m.pretend()
@@ -186,8 +186,8 @@ func TestTransactionsInTheLog(t *testing.T) {
 	})
 }
 
-// TestRewritesAsTheRealOne switches the log on and off, rewrites it, and compares the replies to BGREWRITEAOF.
-func TestRewritesAsTheRealOne(t *testing.T) {
+// TestAOFRewriteLikeRedis switches the log on and off, rewrites it, and compares the replies to BGREWRITEAOF.
+func TestAOFRewriteLikeRedis(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m := p.start("m")
 		m.do("SET", "k", "v")
@@ -236,8 +236,8 @@ func TestRewritesAsTheRealOne(t *testing.T) {
 	})
 }
 
-// TestOldLogIsTakenOver starts with the single file that Redis used before version 7.
-func TestOldLogIsTakenOver(t *testing.T) {
+// TestSingleFileAOFIsUpgraded starts with the single file that Redis used before version 7.
+func TestSingleFileAOFIsUpgraded(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		dir := p.t.TempDir()
 		if err := os.WriteFile(filepath.Join(dir, "old.aof"), []byte("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n"), 0o644); err != nil {
@@ -257,9 +257,9 @@ func TestOldLogIsTakenOver(t *testing.T) {
 	})
 }
 
-// TestCutLogsAsTheRealOne cuts a log after each of its bytes and starts with it: both servers must have the same data. The files may
+// TestTruncatedAOFLikeRedis cuts a log after each of its bytes and starts with it: both servers must have the same data. The files may
 // differ afterwards where Redis would lose later writes: Redis keeps half a transaction, or half an annotation, and appends to that.
-func TestCutLogsAsTheRealOne(t *testing.T) {
+func TestTruncatedAOFLikeRedis(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m := p.start("m", "--appendonly", "yes")
 		const set = "*3\r\n$3\r\nSET\r\n$1\r\n%s\r\n$2\r\n12\r\n"
@@ -276,9 +276,9 @@ func TestCutLogsAsTheRealOne(t *testing.T) {
 	})
 }
 
-// TestLogsBothWays has each server load what the other one has written, with and without RDB preamble, after rewrites
+// TestAOFFilesAreInterchangeable has each server load what the other one has written, with and without RDB preamble, after rewrites
 // while clients were writing.
-func TestLogsBothWays(t *testing.T) {
+func TestAOFFilesAreInterchangeable(t *testing.T) {
 	t.Parallel()
 	for _, preamble := range []string{"yes", "no"} {
 		t.Run("preamble "+preamble, func(t *testing.T) {
@@ -371,8 +371,8 @@ func checkLog(t *testing.T, dir string) {
 	}
 }
 
-// TestReplicasKeepALog has a replica write its own log after a full sync, and restart from that log.
-func TestReplicasKeepALog(t *testing.T) {
+// TestReplicasWriteAOF has a replica write its own log after a full sync, and restart from that log.
+func TestReplicasWriteAOF(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m, r := p.start("m"), p.start("r", "--appendonly", "yes")
 		r.do("SET", "old", "1")
@@ -400,8 +400,8 @@ func TestReplicasKeepALog(t *testing.T) {
 	})
 }
 
-// TestInfoOfTheLog compares the names of all fields and their order.
-func TestInfoOfTheLog(t *testing.T) {
+// TestAOFInfo compares the names of all fields and their order.
+func TestAOFInfo(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m := p.start("m", "--appendonly", "yes")
 		text := fmt.Sprint(m.quietly("INFO", "persistence"))

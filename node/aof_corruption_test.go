@@ -140,8 +140,8 @@ func (w *warningLog) Handle(_ context.Context, r slog.Record) error {
 	return nil
 }
 
-// TestDamagedLogsAsTheRealOne starts with damaged logs. Only a log that simply ends too early may be cut off.
-func TestDamagedLogsAsTheRealOne(t *testing.T) {
+// TestCorruptAOFLikeRedis starts with damaged logs. Only a log that simply ends too early may be cut off.
+func TestCorruptAOFLikeRedis(t *testing.T) {
 	t.Parallel()
 	said := recording.Open(t)
 	for _, d := range damagedLogs() {

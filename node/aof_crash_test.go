@@ -59,11 +59,11 @@ func (l *deafListener) Accept() (net.Conn, error) { <-l.closed; return nil, net.
 func (l *deafListener) Close() error              { l.once.Do(func() { close(l.closed) }); return nil }
 func (l *deafListener) Addr() net.Addr            { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
 
-// deaf is the transport of a client whose output the test reads itself.
-type deaf struct{ transport.Conn }
+// noopTransport is the transport of a client whose output the test reads itself.
+type noopTransport struct{ transport.Conn }
 
-func (deaf) Notify() {}
-func (deaf) Cut()    {}
+func (noopTransport) Notify() {}
+func (noopTransport) Cut()    {}
 
 // crashRun is a node on a disk that stops again and again. Its commands append 0, 1, 2 … to a list and store the last number in other
 // keys, so that the remaining data shows which commands it comes from.
@@ -98,7 +98,7 @@ func (c *crashRun) start() (*Node, *client) {
 		return nil, nil
 	}
 	defer n.leave()
-	return n, n.newClient(deaf{}, "?:0", "?:0")
+	return n, n.newClient(noopTransport{}, "?:0", "?:0")
 }
 
 // do sends commands and returns the replies, "" when the node has ended.
@@ -176,7 +176,7 @@ func (c *crashRun) check(n *Node, from *client, least int) {
 	count := (len(list) - 1) / 2
 	for i := range count {
 		if list[2+2*i] != fmt.Sprint(i) {
-			c.t.Fatalf("%s: start %d: element %d is %s", c.name, c.starts, i, list[2+2*i])
+			c.t.Fatalf("%s: start %d: element %d is %s; want %d", c.name, c.starts, i, list[2+2*i], i)
 		}
 	}
 	if count < least || count > c.next {
@@ -186,7 +186,7 @@ func (c *crashRun) check(n *Node, from *client, least int) {
 		want := fmt.Sprintf("%d", count-1)
 		got := strings.Fields(c.do(n, from, "GET last", fmt.Sprintf("HGET h f%d", (count-1)%5)))
 		if len(got) != 4 || got[1] != want || got[3] != want {
-			c.t.Fatalf("%s: start %d: after %d commands the other keys are %q", c.name, c.starts, count, got)
+			c.t.Fatalf("%s: start %d: after %d commands the other keys are %q; want 4 values, the second and fourth being %v", c.name, c.starts, count, got, want)
 		}
 	}
 	c.next = count

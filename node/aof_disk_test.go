@@ -58,14 +58,14 @@ func TestFullDisk(t *testing.T) {
 	const refusal = "MISCONF Errors writing to the AOF file: No space left on device"
 	for _, words := range [][]any{{"SET", "b", "1"}, {"PING"}} {
 		if err := c.Do(t.Context(), words...).Err(); err == nil || err.Error() != refusal {
-			t.Errorf("%v on a full disk: %v", words, err)
+			t.Errorf("%v on a full disk: %v; want %v", words, err, refusal)
 		}
 	}
 	if got := c.Get(t.Context(), "a").Val(); got != "1" {
-		t.Errorf("GET a: %q", got)
+		t.Errorf("GET a: got %q, want %q", got, "1")
 	}
 	if got := info(t, c, "persistence"); got["aof_last_write_status"] != "err" || got["aof_buffer_length"] == "0" {
-		t.Errorf("INFO: %v", got)
+		t.Errorf("INFO: got %v, want aof_last_write_status err and a buffer that is not empty", got)
 	}
 	disk.Fail(nil)
 	eventually(t, "writes work again", func() error { return c.Set(t.Context(), "c", "1", 0).Err() })
@@ -74,7 +74,7 @@ func TestFullDisk(t *testing.T) {
 	n = start("always")
 	c = testClient(t, n.Addr().String())
 	if got := c.Exists(t.Context(), "a", "c").Val(); got != 2 {
-		t.Errorf("%d of the two keys are there after a restart", got)
+		t.Errorf("%d of the two keys are there after a restart, want 2", got)
 	}
 	disk.Fail(syscall.EROFS)
 	if err := c.Set(t.Context(), "d", "1", 0).Err(); err == nil {
@@ -136,16 +136,16 @@ func TestFailedFsyncInBatch(t *testing.T) {
 		t.Cleanup(n.Kill)
 		disk.broken.Store(true)
 		n.enter()
-		c := n.newClient(deaf{}, "?:0", "?:0")
+		c := n.newClient(noopTransport{}, "?:0", "?:0")
 		c.Feed([]byte("SET a 1\r\n" + next + "\r\n"))
 		ended := n.host.Ended()
 		n.leave()
 		if !ended {
-			t.Errorf("%s: the node goes on", next)
+			t.Errorf("%s: the node is still running, want it to exit", next)
 			continue
 		}
 		if <-n.Done(); n.Err() == nil {
-			t.Errorf("%s: the node ended without a reason", next)
+			t.Errorf("%s: the node ended without a reason; want an error", next)
 		}
 	}
 }
@@ -160,12 +160,12 @@ func TestShutdownBeforeFirstRewrite(t *testing.T) {
 		t.Error("refused while nothing is written")
 	}
 	if err := n.rewriteAOF(); err != nil || n.finishAOF(false) {
-		t.Errorf("not refused while the data set is written: %v", err)
+		t.Errorf("rewriteAOF = %v; want no error, and finishAOF to refuse while the data set is written", err)
 	}
 }
 
-// TestDamagedLogs checks the words in which redis-server 7.0.15 refuses to start. The files must stay unchanged.
-func TestDamagedLogs(t *testing.T) {
+// TestCorruptAOF checks the words in which redis-server 7.0.15 refuses to start. The files must stay unchanged.
+func TestCorruptAOF(t *testing.T) {
 	const set = "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n"
 	const check = "Bad file format reading the append only file f1: make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>"
 	const incr = "file f1 seq 1 type i\n"
@@ -207,7 +207,7 @@ func TestDamagedLogs(t *testing.T) {
 		}
 		for name, text := range files {
 			if got, err := os.ReadFile(filepath.Join(dir, "appendonlydir", name)); err != nil || string(got) != text {
-				t.Errorf("%q with %q: %s has changed to %q, %v", c.manifest, c.first, name, got, err)
+				t.Errorf("%q with %q: %s has changed to %q, %v; want %q", c.manifest, c.first, name, got, err, text)
 			}
 		}
 	}

@@ -48,8 +48,8 @@ func TestTrimmedStreamsSurvive(t *testing.T) {
 	})
 }
 
-// TestLogBreaksLimits loads commands that a client could not send under the current directives.
-func TestLogBreaksLimits(t *testing.T) {
+// TestAOFReplayIgnoresLimits loads commands that a client could not send under the current directives.
+func TestAOFReplayIgnoresLimits(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		dir := p.t.TempDir()
 		writeLog(p.t, dir,
@@ -73,9 +73,9 @@ func TestLogBreaksLimits(t *testing.T) {
 	})
 }
 
-// TestScriptsInTheLog loads EVAL commands, which Redis logged unchanged up to version 4. There is nothing to compare with: Redis 7.0
+// TestScriptsInAOF loads EVAL commands, which Redis logged unchanged up to version 4. There is nothing to compare with: Redis 7.0
 // refuses some of their writes or crashes.
-func TestScriptsInTheLog(t *testing.T) {
+func TestScriptsInAOF(t *testing.T) {
 	for _, args := range []string{
 		"--min-replicas-to-write 2", "--maxmemory 1", "--replicaof 127.0.0.1 " + unusedPort(), "--cluster-enabled yes", "--user default on nopass ~none +@all",
 	} {
@@ -83,7 +83,7 @@ func TestScriptsInTheLog(t *testing.T) {
 		writeLog(t, dir, "SET before 1", `EVAL "redis.call('SET', 'k', 'v') redis.call('XADD', 's', 'MAXLEN', '=', '5', 'LIMIT', '3', '1-1', 'f', 'v')" 0`, "SET after 1")
 		n := testNodeIn(t, dir, append([]string{"--appendonly", "yes"}, strings.Fields(args)...)...)
 		if got := testClient(t, n.Addr().String()).DBSize(t.Context()).Val(); got != 4 {
-			t.Errorf("%s: %d of 4 keys", args, got)
+			t.Errorf("%s: %d of 4 keys; want 4", args, got)
 		}
 	}
 }

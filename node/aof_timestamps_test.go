@@ -12,8 +12,8 @@ import (
 	"redislab/node/testset"
 )
 
-// TestTimesInTheLog compares the places where a log has time annotations.
-func TestTimesInTheLog(t *testing.T) {
+// TestAOFTimestamps compares the places where a log has time annotations.
+func TestAOFTimestamps(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m := p.start("m", "--appendonly", "yes", "--aof-timestamp-enabled", "yes", "--aof-use-rdb-preamble", "no")
 		m.log("")
@@ -24,8 +24,8 @@ func TestTimesInTheLog(t *testing.T) {
 	})
 }
 
-// TestBackToATime uses redis-check-aof to cut a log off at a given time.
-func TestBackToATime(t *testing.T) {
+// TestAOFPointInTimeRestore uses redis-check-aof to cut a log off at a given time.
+func TestAOFPointInTimeRestore(t *testing.T) {
 	recording.Need(t)
 	tool := testset.Peer(t, "redis-check-aof")
 	const start = 1_700_000_000
@@ -39,7 +39,7 @@ func TestBackToATime(t *testing.T) {
 			}
 			defer n.Kill()
 			n.enter()
-			from := n.newClient(deaf{}, "?:0", "?:0")
+			from := n.newClient(noopTransport{}, "?:0", "?:0")
 			n.leave()
 			commands(func(lines ...string) string { return new(crashRun).do(n, from, lines...) })
 		}

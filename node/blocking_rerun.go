@@ -8,7 +8,7 @@ import (
 	"redislab/node/version"
 )
 
-// rerunOnWakeSince is the release since which a woken command starts over. It has to pass the gates again, and it counts as a call only when
+// rerunOnWakeSince is the release since which a woken command starts over. It has to pass the checks again, and it counts as a call only when
 // its wait has ended.
 const rerunOnWakeSince = version.Redis72
 
@@ -43,7 +43,7 @@ func (n *Node) heldByPause(c *client, k watchKey) bool {
 	return true
 }
 
-// requeue puts a client that was woken in vain last in the queues of its other keys. The queue of ready keeps its order, because all
+// requeue moves a client that was woken for nothing to the back of the queues of its other keys. The queue of ready keeps its order, because all
 // clients in it are woken in turn.
 func (n *Node) requeue(c *client, ready watchKey) {
 	if !n.version.Behaves(rerunOnWakeSince) {

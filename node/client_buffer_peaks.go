@@ -5,7 +5,7 @@ package node
 type bufferPeaks struct {
 	seconds   [8]bufferPeak
 	second    int64 // the current second
-	rotatedAt int64 // when turn was last called (ms)
+	rotatedAt int64 // when rotate was last called (ms)
 
 	resetInterval int64 // ms after which the clients' own peaks start again, negative for never
 }

@@ -11,33 +11,33 @@ import (
 	"redislab/node/host"
 )
 
-// lateNet is a network on which a node notices the end of a connection only when the test is over.
-type lateNet struct {
+// delayedNet is a network on which a node notices the end of a connection only when the test is over.
+type delayedNet struct {
 	host.SystemNet
 	over <-chan struct{}
 }
 
-func (l *lateNet) Listen(network, address string) (net.Listener, error) {
+func (l *delayedNet) Listen(network, address string) (net.Listener, error) {
 	ln, err := l.SystemNet.Listen(network, address)
-	return lateListener{ln, l.over}, err
+	return delayedListener{ln, l.over}, err
 }
 
-type lateListener struct {
+type delayedListener struct {
 	net.Listener
 	over <-chan struct{}
 }
 
-func (l lateListener) Accept() (net.Conn, error) {
+func (l delayedListener) Accept() (net.Conn, error) {
 	conn, err := l.Listener.Accept()
-	return lateConn{conn, l.over}, err
+	return delayedConn{conn, l.over}, err
 }
 
-type lateConn struct {
+type delayedConn struct {
 	net.Conn
 	over <-chan struct{}
 }
 
-func (c lateConn) Read(p []byte) (int, error) {
+func (c delayedConn) Read(p []byte) (int, error) {
 	size, err := c.Conn.Read(p)
 	if err != nil {
 		<-c.over
@@ -56,7 +56,7 @@ func nodeOn(t *testing.T, network Net, args ...string) *Node {
 }
 
 // A client is gone for everybody as soon as it has its last reply or sees its connection close.
-func TestClientIsGoneBeforeItCanTell(t *testing.T) {
+func TestClientIsRemovedBeforeItSeesTheClose(t *testing.T) {
 	large := strings.Repeat("x", 100_000)
 	for _, c := range []struct {
 		name, send string
@@ -74,7 +74,7 @@ func TestClientIsGoneBeforeItCanTell(t *testing.T) {
 		{name: "user deleted", other: []any{"ACL", "DELUSER", "ann"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			for _, network := range []Net{nil, &lateNet{over: t.Context().Done()}} {
+			for _, network := range []Net{nil, &delayedNet{over: t.Context().Done()}} {
 				n := nodeOn(t, network)
 				other := testClient(t, n.Addr().String())
 				mustDo(t, other, "SET", "large", large)

@@ -129,7 +129,7 @@ func (n *Node) sendOrDeferInvalidation(c *client, keys []byte) {
 	n.sendInvalidation(c, c.tracking, keys)
 }
 
-// executing reports whether a command of the client has passed the gates and is running.
+// executing reports whether a command of the client has passed the checks and is running.
 func (c *client) executing() bool { return c.ctx.Argv != nil }
 
 const invalidationChannel = "__redis__:invalidate"
@@ -236,7 +236,7 @@ func encodeKeyList(changes []tracking.Change, except uint64) []byte {
 	return w.Buf
 }
 
-// trimTrackingTable forgets keys until at most tracking-table-max-keys are left, as if they had changed. One call removes only so many keys;
+// trimTrackingTable forgets keys until at most tracking-table-max-keys are left, as if they had changed. One call removes a limited number of keys;
 // if that was not enough, the next call removes more.
 func (n *Node) trimTrackingTable() {
 	s, limit := &n.tracking, n.settings.maxTrackedKeys

@@ -22,7 +22,7 @@ import (
 //	b> blpop q 0        b waits after this one, until somebody gives it what it waits for
 //	gone k              wait until a key's time is over
 //	close b
-type party struct {
+type clientGroup struct {
 	t       *testing.T
 	addr    string
 	control *compatConn // not part of the party: finds out whether everything is done
@@ -38,8 +38,8 @@ const (
 	fence      = "that is all"
 )
 
-func newParty(t *testing.T, addr string) *party {
-	p := &party{t: t, addr: addr, conns: map[byte]*compatConn{}, waiting: map[byte]bool{}}
+func newClientGroup(t *testing.T, addr string) *clientGroup {
+	p := &clientGroup{t: t, addr: addr, conns: map[byte]*compatConn{}, waiting: map[byte]bool{}}
 	for i := range len(partyNames) {
 		c := dialCompat(t, addr)
 		for c.step(t, "client id", nil) < fmt.Sprintf(": %d\n", firstID+i) {
@@ -53,7 +53,7 @@ func newParty(t *testing.T, addr string) *party {
 }
 
 // step runs one line and returns what each connection got.
-func (p *party) step(line string) string {
+func (p *clientGroup) step(line string) string {
 	who, rest := byte('a'), line
 	if len(line) > 2 && (line[1] == '|' || line[1] == '>') {
 		who, rest = line[0], strings.TrimSpace(line[2:])
@@ -112,7 +112,7 @@ func texts(argv [][]byte) (all []string) {
 var figures = regexp.MustCompile(`tracking_\w+:\d+|\bflags=\w+|\bredir=\S+`)
 
 // collect writes to b what a connection gets before the reply to a PING.
-func (p *party) collect(b *strings.Builder, name byte) {
+func (p *clientGroup) collect(b *strings.Builder, name byte) {
 	c := p.conns[name]
 	if _, err := c.Write(resp.AppendCommand(nil, "ping", fence)); err != nil {
 		p.t.Fatal(err)
@@ -157,7 +157,7 @@ func TestCachingLikeRedis(t *testing.T) {
 	for name, script := range cachingScripts {
 		t.Run(name, func(t *testing.T) {
 			hold := func(addr string) (log []exchange) {
-				p := newParty(t, addr)
+				p := newClientGroup(t, addr)
 				for line := range strings.Lines(script) {
 					if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
 						log = append(log, exchange{line, p.step(line)})
@@ -177,7 +177,7 @@ func TestRandomCachingLikeRedis(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(seed, 11))
-			ours, real := newParty(t, testNode(t).Addr().String()), newParty(t, redisPeer(t, t.TempDir()))
+			ours, real := newClientGroup(t, testNode(t).Addr().String()), newClientGroup(t, redisPeer(t, t.TempDir()))
 			ours.anyOrder, real.anyOrder = true, true
 			var steps []string
 			for range 1500 {

@@ -65,7 +65,7 @@ func newCachingReader(t *testing.T, addr, mode string) *cachingReader {
 	c := &cachingReader{compatConn: dialCompat(t, addr), cache: map[string]int{}}
 	c.step(t, "hello 3", nil)
 	if got := c.step(t, "client tracking "+mode, nil); got != "+ OK\n" {
-		t.Fatal(got)
+		t.Fatalf("got %q, want %q", got, "+ OK\n")
 	}
 	return c
 }
@@ -158,10 +158,10 @@ func TestPrefixOverlapsLikeRedis(t *testing.T) {
 func TestLateOverlap(t *testing.T) {
 	conn := dialCompat(t, testNode(t).Addr().String())
 	if got := conn.step(t, "client tracking on bcast prefix a prefix b prefix bb", nil); !strings.Contains(got, "'b' overlaps with another provided prefix 'bb'") {
-		t.Error(got)
+		t.Errorf("got %q, want it to contain %q", got, "'b' overlaps with another provided prefix 'bb'")
 	}
 	if got := conn.step(t, "client getredir", nil); got != ": -1\n" {
-		t.Errorf("the client tracks after the error: %s", got)
+		t.Errorf("the client tracks after the error: %s; want %q", got, ": -1\n")
 	}
 }
 
@@ -217,16 +217,16 @@ func TestManyPrefixes(t *testing.T) {
 	}
 	for _, got := range []string{track(0, count/2), track(count/2, count)} {
 		if got != "OK" {
-			t.Fatal(got)
+			t.Fatalf("got %q, want %q", got, "OK")
 		}
 	}
 	if got := track(count-1, count+1); !strings.Contains(got, "overlaps") {
-		t.Errorf("a prefix for the second time: %s", got)
+		t.Errorf("a prefix for the second time: %s; want it to contain %q", got, "overlaps")
 	}
 	conn.cache["user:123456:name"], conn.cache["other"] = 1, 1
 	conn.ask(t, "mset", "user:123456:name", "2", "other", "2")
 	conn.ask(t, "ping") // also reads the invalidations that the server has sent before
 	if len(conn.cache) != 1 || conn.cache["other"] != 1 {
-		t.Errorf("after a write the cache has %v", conn.cache)
+		t.Errorf("after a write the cache has %v, want only other = 1", conn.cache)
 	}
 }

@@ -18,8 +18,8 @@ import (
 	"redislab/node/slot"
 )
 
-// stranger is an unknown peer that talks to a bus port.
-type stranger struct {
+// unknownPeer is an unknown peer that talks to a bus port.
+type unknownPeer struct {
 	t    testing.TB
 	conn net.Conn
 	in   []byte
@@ -31,7 +31,7 @@ func unusedBusPort() uint16 {
 	return uint16(port)
 }
 
-func dialBus(t testing.TB, port int) *stranger {
+func dialBus(t testing.TB, port int) *unknownPeer {
 	t.Helper()
 	conn, err := net.Dial("tcp", fmt.Sprintf("127.0.0.1:%d", port))
 	if err != nil {
@@ -39,11 +39,11 @@ func dialBus(t testing.TB, port int) *stranger {
 	}
 	t.Cleanup(func() { conn.Close() })
 	_ = conn.SetDeadline(time.Now().Add(patience))
-	return &stranger{t: t, conn: conn}
+	return &unknownPeer{t: t, conn: conn}
 }
 
-// hears returns the type of the next packet, or "closed".
-func (s *stranger) hears() string {
+// nextPacketType returns the type of the next packet, or "closed".
+func (s *unknownPeer) nextPacketType() string {
 	s.t.Helper()
 	if p := s.next(); p != nil {
 		return p.Type.String()
@@ -52,7 +52,7 @@ func (s *stranger) hears() string {
 }
 
 // next returns the next packet, or nil when the connection is closed.
-func (s *stranger) next() *bus.Packet {
+func (s *unknownPeer) next() *bus.Packet {
 	s.t.Helper()
 	buf := make([]byte, 4096)
 	for {
@@ -89,7 +89,7 @@ func packetOf(kind bus.Type, change func(wire []byte)) []byte {
 }
 
 // A stranger gets the same answers from our node as from a real one, and changes nothing in either.
-func TestStrangersOnTheBus(t *testing.T) {
+func TestUnknownNodesOnTheBus(t *testing.T) {
 	t.Parallel()
 	cases := []struct {
 		name   string
@@ -117,13 +117,13 @@ func TestStrangersOnTheBus(t *testing.T) {
 		for _, c := range cases {
 			s := dialBus(t, m.busPort)
 			_, _ = s.conn.Write(append(c.packet, packetOf(bus.Ping, nil)...))
-			if got := s.hears(); got != c.want {
+			if got := s.nextPacketType(); got != c.want {
 				t.Errorf("%v: %s: hears %s, want %s", m, c.name, got, c.want)
 			}
 			s.conn.Close()
 		}
 		if view := m.c.ClusterNodes(t.Context()).Val(); !strings.HasSuffix(view, " connected 1-3\n") || strings.Count(view, "\n") != 1 {
-			t.Errorf("%v was changed: %s", m, view)
+			t.Errorf("%v was changed: %s; want a single node with slots 1-3", m, view)
 		}
 		_, messages, _ := strings.Cut(m.c.ClusterInfo(t.Context()).Val(), "cluster_my_epoch")
 		figures = append(figures, messages) // how many packets of each type were sent and received
@@ -158,7 +158,7 @@ func TestUpdateLeavesOutUnclaimedSlots(t *testing.T) {
 		}
 		t.Cleanup(func() { conn.Close() })
 		_ = conn.SetDeadline(time.Now().Add(patience))
-		called := &stranger{t: t, conn: conn}
+		called := &unknownPeer{t: t, conn: conn}
 
 		says := func(id string, busPort int, epoch uint64, first, last int) {
 			var own slot.Set
@@ -166,8 +166,8 @@ func TestUpdateLeavesOutUnclaimedSlots(t *testing.T) {
 			s := dialBus(t, m.busPort)
 			_, _ = s.conn.Write(bus.Append(nil, &bus.Packet{Type: bus.Ping, Sender: id, Flags: bus.Master | bus.Myself, Port: unusedBusPort(), BusPort: uint16(busPort),
 				Slots: &own, CurrentEpoch: 5, ConfigEpoch: epoch}))
-			if got := s.hears(); got != "pong" {
-				t.Fatalf("%v: %s is answered with %s", m, id, got)
+			if got := s.nextPacketType(); got != "pong" {
+				t.Fatalf("%v: %s is answered with %s; want %q", m, id, got, "pong")
 			}
 		}
 		says(owner, int(unusedBusPort()), 3, 1, 2)
@@ -193,21 +193,21 @@ func TestSecondConnectionOfANode(t *testing.T) {
 			t.Fatal(err)
 		}
 		m.start("--cluster-node-timeout", "60000")
-		call := func() *stranger {
+		call := func() *unknownPeer {
 			s := dialBus(t, m.busPort)
 			_, _ = s.conn.Write(bus.Append(nil, &bus.Packet{Type: bus.Ping, Sender: known, Flags: bus.Master | bus.Myself, Port: unusedBusPort(), BusPort: unusedBusPort(), Slots: &slot.Set{}}))
-			if got := s.hears(); got != "pong" {
-				t.Fatalf("%v: a known node is answered with %s", m, got)
+			if got := s.nextPacketType(); got != "pong" {
+				t.Fatalf("%v: a known node is answered with %s; want %q", m, got, "pong")
 			}
 			return s
 		}
 		first, second := call(), call()
-		if got := first.hears(); got != "closed" {
-			t.Errorf("%v: on its first connection it hears %s", m, got)
+		if got := first.nextPacketType(); got != "closed" {
+			t.Errorf("%v: on its first connection it hears %s; want %q", m, got, "closed")
 		}
 		from := func() int { return strings.Count(fmt.Sprint(m.do("cluster", "links")), "from") }
 		if n := from(); n != 1 {
-			t.Errorf("%v lists %d connections from it", m, n)
+			t.Errorf("%v lists %d connections from it, want 1", m, n)
 		}
 		second.conn.Close()
 		for deadline := time.Now().Add(patience); from() != 0; {
@@ -219,7 +219,7 @@ func TestSecondConnectionOfANode(t *testing.T) {
 }
 
 // Whatever arrives on the bus port, the node keeps running and keeps its state.
-func TestNoiseOnTheBus(t *testing.T) {
+func TestGarbageOnTheBus(t *testing.T) {
 	t.Parallel()
 	m := startMembers(t, "o")[0]
 	m.do("cluster", "addslots", 1, 2, 3)
@@ -250,7 +250,7 @@ func TestNoiseOnTheBus(t *testing.T) {
 		}
 	}
 	if view := m.c.ClusterNodes(t.Context()).Val(); !strings.HasSuffix(view, " connected 1-3\n") || strings.Count(view, "\n") != 1 {
-		t.Errorf("the node has changed: %s", view)
+		t.Errorf("the node has changed: %s; want a single node with slots 1-3", view)
 	}
 }
 

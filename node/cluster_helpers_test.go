@@ -127,7 +127,7 @@ func (m *member) healthy(nodes int) error {
 	}
 	view := m.c.ClusterNodes(m.t.Context()).Val()
 	up := strings.Count(view, " connected")
-	role, err := tellsOf(m.c)
+	role, err := replicationInfo(m.c)
 	switch {
 	case !strings.Contains(state, "cluster_state:ok") || up != nodes || strings.Contains(view, "fail"):
 		return fmt.Errorf("%v sees\n%s%s", m, state, view)
@@ -168,7 +168,7 @@ func (m *member) view() string {
 func (m *member) awaitRole(master *member) {
 	m.t.Helper()
 	await(m.t, "roles change", func() error {
-		role, err := tellsOf(m.c)
+		role, err := replicationInfo(m.c)
 		switch {
 		case err != nil:
 			return err

@@ -124,7 +124,7 @@ func TestClusterTool(t *testing.T) {
 	folder := t.TempDir()
 	clusterTool(t, "Backup created", "backup", addr, folder)
 	if files, _ := filepath.Glob(filepath.Join(folder, "*.rdb")); len(files) != 3 {
-		t.Errorf("the backup has %v", files)
+		t.Errorf("the backup has %v, want 3 files", files)
 	}
 	other := testNode(t)
 	if err := testClient(t, other.Addr().String()).MSet(t.Context(), "a", 1, "b", 2, "c", 3).Err(); err != nil {
@@ -132,7 +132,7 @@ func TestClusterTool(t *testing.T) {
 	}
 	clusterTool(t, "Migrating", "import", addr, "--cluster-from", other.Addr().String(), "--cluster-copy")
 	if got := client.c.Get(t.Context(), "c").Val(); got != "3" {
-		t.Errorf("an imported key has %q", got)
+		t.Errorf("an imported key has %q, want %q", got, "3")
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()

@@ -96,10 +96,10 @@ func TestNodesConfIsLocked(t *testing.T) {
 		t.Errorf("the node was %v, and is %v after its restart", id, got)
 	}
 	if got := c.ClusterNodes(t.Context()).Val(); !strings.HasSuffix(got, "connected 1-3\n") {
-		t.Errorf("it has lost its slots: %s", got)
+		t.Errorf("it has lost its slots: %s; want the suffix %q", got, "connected 1-3\n")
 	}
 	if left, _ := filepath.Glob(filepath.Join(dir, "*.tmp*")); len(left) > 0 {
-		t.Errorf("files are left: %v", left)
+		t.Errorf("files are left: %v, want none", left)
 	}
 }
 
@@ -160,7 +160,7 @@ func TestClusterMode(t *testing.T) {
 	`}
 	n := testNode(t, "--cluster-enabled", "yes")
 	if title := n.Settings().ProcTitle("redis-server"); !strings.HasSuffix(title, " [cluster]") {
-		t.Errorf("ps shows %q", title)
+		t.Errorf("ps shows %q, want the suffix %q", title, " [cluster]")
 	}
 	got := script.hold(t, counted(t, n.Addr().String()))
 	sameAnswers(t, got, func() []exchange {
@@ -215,7 +215,7 @@ func TestClusterNodeStartsWithData(t *testing.T) {
 		n.Kill()
 	}
 	if !errors.Is(err, errOtherDatabases) {
-		t.Errorf("with keys in another database: %v", err)
+		t.Errorf("with keys in another database: %v; want %v", err, errOtherDatabases)
 	}
 }
 
@@ -240,7 +240,7 @@ func TestClusterReplicaResumes(t *testing.T) {
 		replica.start()
 		sameKeys(t, master, replica)
 		if stats := info(t, master.c, "stats"); stats["sync_full"] != "1" || stats["sync_partial_ok"] != "1" {
-			t.Errorf("%v has sent everything %s times, the rest %s times", master, stats["sync_full"], stats["sync_partial_ok"])
+			t.Errorf("%v has sent everything %s times, the rest %s times; want 1 full and 1 partial sync", master, stats["sync_full"], stats["sync_partial_ok"])
 		}
 	}
 }

@@ -79,7 +79,7 @@ func (k *routedKeys) add(spec *command.Spec, argv [][]byte) {
 		at := slot.Of(key)
 		switch {
 		case k.count == 0:
-			k.first, k.slot, k.slotMoving = key, at, k.n.cluster.machine.Ambiguous(at)
+			k.first, k.slot, k.slotMoving = key, at, k.n.cluster.machine.SlotMoving(at)
 		case at != k.slot:
 			k.crossSlot = true
 		case bytes.Equal(key, k.first):

@@ -125,12 +125,12 @@ func TestSlotUsageOfScriptsAndTransactions(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, in, out := m.usageOf("b"); in != 15+27+14 || out != int64(len("*1\r\n+OK\r\n")) {
-		t.Errorf("a transaction: %d bytes in, %d out", in, out)
+		t.Errorf("a transaction: %d bytes in, %d out; want %d in and 9 out", in, out, 15+27+14)
 	}
 	const script = "for i = 1, 1000 do redis.call('get', KEYS[1]) end return 1"
 	m.do("eval", script, 1, "a")
 	if usec, in, out := m.usageOf("a"); usec == 0 || in != int64(len(resp.AppendCommand(nil, "eval", script, "1", "a"))) || out != int64(len(":1\r\n")) {
-		t.Errorf("a script: %d µs, %d bytes in, %d out", usec, in, out)
+		t.Errorf("a script: %d µs, %d bytes in, %d out; want some time, the command's length in and 4 out", usec, in, out)
 	}
 }
 
@@ -150,7 +150,7 @@ func TestSetSlotIsReplicated(t *testing.T) {
 			master.awaitText("2", "wait", 2, 100)
 			const set, ok = 27, 5
 			if _, in, out := master.usageOf("b"); in != set || out != ok+2*set {
-				t.Errorf("%d bytes in, %d out", in, out)
+				t.Errorf("%d bytes in, %d out; want %d and %d", in, out, set, ok+2*set)
 			}
 			master.do("cluster", "setslot", 3300, "migrating", target.id, "timeout", 0)
 			for _, m := range []*member{master, replica, ours} {
@@ -180,7 +180,7 @@ func checkSetSlotTimeout(t *testing.T, master, replica, target *member) {
 	defer replica.node.Resume()
 	err := master.c.Do(t.Context(), "cluster", "setslot", 1, "migrating", target.id, "timeout", 20).Err()
 	if nodes := master.do("cluster", "nodes").(string); err == nil || !strings.HasPrefix(err.Error(), "NOREPLICAS") || strings.Contains(nodes, "[1->") {
-		t.Errorf("%v\n%s", err, nodes)
+		t.Errorf("%v\n%s\nwant NOREPLICAS and slot 1 not migrating", err, nodes)
 	}
 }
 
@@ -235,7 +235,7 @@ func TestClusterOfAllVersions(t *testing.T) {
 			way[0].do("xadd", tag+"stream", "1-1", "f", "v")
 			moveSlot(t, tag, way[0], way[1], members)
 			if got := fmt.Sprintln(way[1].do("get", tag+"string"), way[1].do("scard", tag+"set"), way[1].do("xlen", tag+"stream")); got != "v 2 1\n" {
-				t.Errorf("from %v to %v: %s", way[0], way[1], got)
+				t.Errorf("from %v to %v: %s; want %q", way[0], way[1], got, "v 2 1\n")
 			}
 		}
 		master.do("cluster", "failover")
@@ -271,7 +271,7 @@ func checkWarnings(t testing.TB, members []*member) {
 		for line := range strings.Lines(string(log)) {
 			fromRedis74 := m.speaks == version.Redis70 && strings.Contains(line, "extension type 3")
 			if strings.Contains(line, "# Received") && !strings.Contains(line, "replication offset") && !fromRedis74 || strings.Contains(line, "Bad message") {
-				t.Fatalf("%v: %s", m, line)
+				t.Fatalf("%v: %s; want no complaint about a packet", m, line)
 			}
 		}
 	}
@@ -291,6 +291,6 @@ func TestRedis70GetsNoExtensions(t *testing.T) {
 	replica.awaitText("cluster_known_nodes:3", "cluster", "info")
 	old.awaitText("cluster_known_nodes:4", "cluster", "info")
 	if log, err := os.ReadFile(filepath.Join(old.dir, "log")); err != nil || strings.Contains(string(log), "extension") {
-		t.Errorf("%v\n%s", err, log)
+		t.Errorf("%v\n%s\nwant a log that mentions no extension", err, log)
 	}
 }

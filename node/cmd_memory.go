@@ -154,7 +154,7 @@ type memoryIssue struct {
 // Limits for these issues, as in Redis.
 const (
 	doctorMinMemory    = 5 << 20
-	doctorMinOverhead  = 10 << 20
+	doctorMinExcess    = 10 << 20
 	doctorClientMemory = 200 << 10
 )
 
@@ -172,9 +172,9 @@ func (n *Node) memoryReport() string {
 	var b strings.Builder
 	for _, issue := range []memoryIssue{
 		{quotient(n.stats.peakMemory, m.used) > 1.5, "Peak: the data set was more than half as large again in the past. Memory that was freed since may still count as resident; MEMORY PURGE gives it back."},
-		{quotient(m.rss, m.used) > 1.4 && m.rss-m.used > doctorMinOverhead, "Resident memory: the process holds over 1.4 times what the data set takes. Go's garbage collector needs room beside live data, and several nodes in one process share this figure."},
+		{quotient(m.rss, m.used) > 1.4 && m.rss-m.used > doctorMinExcess, "Resident memory: the process holds over 1.4 times what the data set takes. Go's garbage collector needs room beside live data, and several nodes in one process share this figure."},
 		{normal > 0 && quotient(m.normal, normal) > doctorClientMemory, "Clients: their buffers take over 200 kB each on average. Look for clients that ask for much and read slowly with CLIENT LIST (fields omem and qbuf)."},
-		{replicas > 0 && quotient(m.replicas, replicas) > doctorMinOverhead, "Replicas: their output buffers take over 10 MB each. A replica or its link is too slow; see client-output-buffer-limit."},
+		{replicas > 0 && quotient(m.replicas, replicas) > doctorMinExcess, "Replicas: their output buffers take over 10 MB each. A replica or its link is too slow; see client-output-buffer-limit."},
 	} {
 		if issue.found {
 			b.WriteString(" * " + issue.advice + "\n\n")

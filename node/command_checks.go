@@ -10,7 +10,7 @@ import (
 	"redislab/node/version"
 )
 
-// Before a command runs, dispatch calls forbidden, route and gate in turn. All checks are in the order of
+// Before a command runs, dispatch calls accessRefusal, route and stateRefusal in turn. All checks are in the order of
 // processCommand in Redis's server.c, because a client sees only the first error. EXEC is checked once for its whole
 // queue; if it is refused, the reply is EXECABORT (see reject). For a blocked command that runs again, see
 // refusalOnWake.
@@ -81,7 +81,7 @@ func (n *Node) stateRefusal(c *client, spec *command.Spec, argv [][]byte, flags 
 	return ""
 }
 
-// errNotSaved is why a replica ends when its master sends a write after a failed save, see unlogged.
+// errNotSaved is why a replica ends when its master sends a write after a failed save, see aofWriteRefusal.
 var errNotSaved = errors.New("the last background save failed")
 
 // writeRefusal returns why a write is refused, "" if it is not: the last save or write to the append-only file

@@ -394,9 +394,9 @@ func TestUserFilesLikeRedis(t *testing.T) {
 		hide: aclRules(), script: script}})
 }
 
-// TestBentUserFilesLikeRedis loads a file that is cut after each of its bytes, and one in which each byte in turn is changed. The line
+// TestMutatedACLFilesLikeRedis loads a file that is cut after each of its bytes, and one in which each byte in turn is changed. The line
 // of the default user stays whole, so that the test can go on. An open parenthesis and a lone % are left out: they crash real servers.
-func TestBentUserFilesLikeRedis(t *testing.T) {
+func TestMutatedACLFilesLikeRedis(t *testing.T) {
 	const begin, text = "user default on nopass ~* &* +@all\n", "user a on >p ~k* %R~r &c +get (~* +set)\n\nuser b off #x -@all +config|get\n"
 	r := rand.New(rand.NewPCG(1, 0))
 	files, script := map[string]string{"users.acl": begin}, ""

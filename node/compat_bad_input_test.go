@@ -82,7 +82,7 @@ func TestGarbageEndsTheConnection(t *testing.T) {
 				t.Fatal(err)
 			}
 			if got, err := io.ReadAll(conn); strings.Contains(string(got), "Protocol error") || err != nil {
-				t.Errorf("got %q, %v", got, err)
+				t.Errorf("got %q, %v; want no protocol error", got, err)
 			}
 		})
 	}

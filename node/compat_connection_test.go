@@ -21,7 +21,7 @@ func TestLastRepliesAfterASleep(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got, err := io.ReadAll(conn); string(got) != "+OK\r\n+OK\r\n" || err != nil {
-		t.Errorf("got %q, %v", got, err)
+		t.Errorf("got %q, %v; want %q", got, err, "+OK\r\n+OK\r\n")
 	}
 }
 
@@ -52,9 +52,9 @@ func TestProtocolLikeRedis(t *testing.T) {
 	})
 }
 
-// TestStrangersLikeRedis checks that clients which have not authenticated are limited in what they may send and in how
+// TestUnauthenticatedClientsLikeRedis checks that clients which have not authenticated are limited in what they may send and in how
 // much output waits for them. 7.2.6, 7.4.1 and Valkey 8.0.1 lack the fix of CVE-2025-21605; a node has it in every version.
-func TestStrangersLikeRedis(t *testing.T) {
+func TestUnauthenticatedClientsLikeRedis(t *testing.T) {
 	refused := func(count int) string { return `! "` + strings.Repeat(`get a\r\n`, count) + "\"\n" }
 	compare(t, []compatCase{{name: "before login", only70: true, script: "z| config set requirepass secret\n" +
 		refused(481) + "< 481\n" + refused(481) + "< 481\n" + refused(482) + "< 1\n" + `

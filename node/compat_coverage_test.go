@@ -60,7 +60,7 @@ func recordedCommands(t *testing.T) map[string]bool {
 				t.Fatal(err)
 			}
 			for _, e := range all {
-				for _, line := range carriedOut(e) {
+				for _, line := range executed(e) {
 					if folder == "cluster/" {
 						line = "cluster " + line
 					}
@@ -79,8 +79,8 @@ var (
 	before  = regexp.MustCompile(`^(\w\| |> |[a-z]+> |RESP\d )+`)        // prefixes that say how a command is sent
 )
 
-// carriedOut returns the command lines of an exchange, nil if the reply is an error.
-func carriedOut(e recording.Exchange) []string {
+// executed returns the command lines of an exchange, nil if the reply is an error.
+func executed(e recording.Exchange) []string {
 	question, answer := e.Question, e.Answer
 	if said := inPlay.FindStringSubmatch(answer); said != nil {
 		question, answer = said[1]+said[2], said[3]

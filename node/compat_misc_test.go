@@ -61,8 +61,8 @@ func TestUnblockLikeRedis(t *testing.T) {
 	})
 }
 
-// TestLonelyClusterNodeLikeRedis runs the commands that an administrator uses on a cluster node before there are other nodes.
-func TestLonelyClusterNodeLikeRedis(t *testing.T) {
+// TestSingleClusterNodeLikeRedis runs the commands that an administrator uses on a cluster node before there are other nodes.
+func TestSingleClusterNodeLikeRedis(t *testing.T) {
 	t.Parallel()
 	script := compatCase{script: `
 		cluster set-config-epoch 5

@@ -84,7 +84,7 @@ func TestScatteredDeletions(t *testing.T) {
 			for command, whole := range map[string]bool{"scan 0 count 1000": false, "randomkey": false, "mget a b": true, `eval "return redis.call('scan', '0')" 0`: true} {
 				c := compatCase{script: "flushall\ndebug set-active-expire 0\nset a 1 pxat 5\nset b 1 pxat 5\n" + command}
 				if got := c.streamOf(t, addr); slices.Contains(got, `"MULTI"`) != whole || !slices.Contains(got, `"DEL" "a"`) || !slices.Contains(got, `"DEL" "b"`) {
-					t.Errorf("%s propagates %q", command, got)
+					t.Errorf("%s propagates %q, want DEL a and DEL b, in a transaction: %v", command, got, whole)
 				}
 			}
 		})

@@ -215,22 +215,22 @@ func dialCompat(t testing.TB, addr string) *compatConn {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { conn.Close() })
-	conn = patientConn{conn}
+	conn = readDeadlineConn{conn}
 	return &compatConn{Conn: conn, r: bufio.NewReader(conn)}
 }
 
-// patientConn applies the time limit of the tests to each read. A limit for the whole connection would end long
+// readDeadlineConn applies the time limit of the tests to each read. A limit for the whole connection would end long
 // conversations on a busy machine.
-type patientConn struct{ net.Conn }
+type readDeadlineConn struct{ net.Conn }
 
-func (c patientConn) Read(p []byte) (int, error) {
+func (c readDeadlineConn) Read(p []byte) (int, error) {
 	if err := c.SetReadDeadline(time.Now().Add(patience)); err != nil {
 		return 0, err
 	}
 	return c.Conn.Read(p)
 }
 
-func (c patientConn) Write(p []byte) (int, error) {
+func (c readDeadlineConn) Write(p []byte) (int, error) {
 	if err := c.SetWriteDeadline(time.Now().Add(patience)); err != nil {
 		return 0, err
 	}

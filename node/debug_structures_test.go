@@ -66,7 +66,7 @@ func TestDebugEncodingsInTheLog(t *testing.T) {
 		nodes[0], nodes[1], nodes[4], nodes[7],
 	}, nodes...)
 	if len(got) != len(want)+maxPrintedLines+1 || got[len(got)-1] != "and 3501 lines more" {
-		t.Errorf("%d lines, the last is %q", len(got), got[len(got)-1])
+		t.Errorf("%d lines, the last is %q; want %d lines that end with \"and 3501 lines more\"", len(got), got[len(got)-1], len(want)+maxPrintedLines+1)
 	}
 	if diff := cmp.Diff(want, got[:min(len(want), len(got))]); diff != "" {
 		t.Errorf("(- wanted, + logged)\n%s", diff)
@@ -82,7 +82,7 @@ func TestDebugClientEviction(t *testing.T) {
 		c.fill("large", 3_000_000)
 		filled := regexp.MustCompile(`bucket +(\d+) .* clients: ([1-9])`).FindAllStringSubmatch(c.do("debug client-eviction"), -1)
 		if len(filled) != 2 || filled[0][1] != "0" || filled[0][2] != "1" || filled[1][1] != "2097152" || filled[1][2] != "1" {
-			t.Errorf("with a limit of %s: %q", limit, filled)
+			t.Errorf("with a limit of %s: %q; want the buckets 0 and 2097152 with one client each", limit, filled)
 		}
 	}
 	for size, want := range map[int64]int{0: 1, smallestBucket - 1: 1, smallestBucket: 2, 4<<30 - 1: 18, 4 << 30: 19, 1 << 40: 19} {
@@ -135,7 +135,7 @@ func TestReplyBufferFollowsNeed(t *testing.T) {
 				c.lastActive = n.nowMs // otherwise the client would be idle and lose its buffer
 				n.clientsCron()
 				if size := cap(c.w.Buf); run == 1 && (size < value) != x.shrinks {
-					t.Errorf("%s: a buffer of %d bytes after %d ms", x.debug, size, 2*x.everyMs)
+					t.Errorf("%s: a buffer of %d bytes after %d ms; want it to shrink: %v", x.debug, size, 2*x.everyMs, x.shrinks)
 				}
 				if got := c.out.peak; got < x.peak || x.peak == 0 && got > 0 {
 					t.Errorf("%s: a peak of %d bytes after %d ms, want %d", x.debug, got, x.everyMs, x.peak)

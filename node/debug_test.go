@@ -71,7 +71,7 @@ func debugSleepFreezes(t *testing.T, n *Node) {
 		t.Errorf("another client was answered after %d µs, want at least 200000", got)
 	}
 	if got := sleeper.step(t, "< 2", nil); got != "+ OK\n+ OK\n" {
-		t.Errorf("SET and DEBUG SLEEP answered %q", got)
+		t.Errorf("SET and DEBUG SLEEP answered %q, want %q", got, "+ OK\n+ OK\n")
 	}
 	if got := sleeper.readMicros(t) - before; got < 200_000 {
 		t.Errorf("the command after DEBUG SLEEP ran after %d µs, want at least 200000", got)
@@ -89,7 +89,7 @@ func (c *compatConn) readMicros(t *testing.T) int64 {
 	t.Helper()
 	r, err := readReply(c.r)
 	if err != nil || len(r.items) != 2 {
-		t.Fatalf("no answer to TIME: %v, %v", r, err)
+		t.Fatalf("no answer to TIME: %v, %v; want two items", r, err)
 	}
 	seconds, _ := strconv.ParseInt(r.items[0].text, 10, 64)
 	micros, _ := strconv.ParseInt(r.items[1].text, 10, 64)
@@ -106,7 +106,7 @@ func TestDebugSleepInATransaction(t *testing.T) {
 	`}
 	log := script.hold(t, n.Addr().String())
 	if got := log[len(log)-1].text; got != "* 2\n  + OK\n  + OK\n" {
-		t.Errorf("EXEC with DEBUG SLEEP answered\n%s", got)
+		t.Errorf("EXEC with DEBUG SLEEP answered\n%s\nwant %q", got, "* 2\n  + OK\n  + OK\n")
 	}
 }
 
@@ -133,10 +133,10 @@ func TestPauseLeavesDebugSleepAlone(t *testing.T) {
 		n.Pause()
 		n.Resume()
 		if got, err := bufio.NewReader(conn).ReadString('\n'); got != "+OK\r\n" || err != nil {
-			t.Errorf("DEBUG SLEEP answered %q, %v", got, err)
+			t.Errorf("DEBUG SLEEP answered %q, %v; want %q", got, err, "+OK\r\n")
 		}
 		if took := time.Since(began); took != 20*time.Second {
-			t.Errorf("the node slept for %s", took)
+			t.Errorf("the node slept for %s, want %v", took, 20*time.Second)
 		}
 	})
 }
@@ -148,7 +148,7 @@ func TestKillEndsDebugSleep(t *testing.T) {
 	eventually(t, "the node sleeps", func() error { return frozenNow(n) })
 	n.Kill()
 	if got := c.step(t, "< 1", nil); got != "closed\n" {
-		t.Errorf("got %q from a killed node", got)
+		t.Errorf("got %q from a killed node, want %q", got, "closed\n")
 	}
 }
 
@@ -178,7 +178,7 @@ func TestDebugReloadKeepsTheNodeItself(t *testing.T) {
 	}
 	inSync(t, mc, rc)
 	if full := info(t, mc, "stats")["sync_full"]; full != "1" {
-		t.Errorf("sync_full is %s: the replica had to start anew", full)
+		t.Errorf("sync_full is %s: the replica had to start anew; want %q", full, "1")
 	}
 }
 
@@ -245,7 +245,7 @@ func TestDebugCrashesEndTheNode(t *testing.T) {
 			c := compatCase{script: "set a 1\ndebug " + word}
 			log := c.hold(t, n.Addr().String())
 			if got := log[1].text; got != "closed\n" {
-				t.Errorf("answered %q", got)
+				t.Errorf("answered %q, want %q", got, "closed\n")
 			}
 			<-n.Done()
 			if n.Err() == nil {
@@ -286,12 +286,12 @@ func TestDebugSettings(t *testing.T) {
 	id := info(t, c, "replication")["master_replid"]
 	do("debug", "change-repl-id")
 	if now := info(t, c, "replication")["master_replid"]; now == id || len(now) != 40 {
-		t.Errorf("the replication ID was %s, is %s", id, now)
+		t.Errorf("the replication ID was %s, is %s; want a new ID of 40 characters", id, now)
 	}
 }
 
 // The text must be what a real server prints for tables of this shape.
-func TestTablesText(t *testing.T) {
+func TestFormatHTStats(t *testing.T) {
 	got := formatHTStats([]store.Table{{Size: 4, Used: 3, Chains: []int{1, 3}}, {}})
 	want := `Hash table 0 stats (main hash table):
  table size: 4
@@ -311,7 +311,7 @@ No stats available for empty dictionaries
 	}
 }
 
-func TestTablesCountEverything(t *testing.T) {
+func TestHTStatsCountEverything(t *testing.T) {
 	var d store.Dict[int]
 	for i := range 1000 {
 		d.Insert(strconv.Itoa(i))
@@ -324,7 +324,7 @@ func TestTablesCountEverything(t *testing.T) {
 			}
 		}
 		if used != 0 || slots != d.Slots() {
-			t.Fatalf("after %d entries: chains miss %d entries, %d of %d buckets counted", i+1, used, slots, d.Slots())
+			t.Fatalf("after %d entries: chains miss %d entries, %d of %d buckets counted; want none missed and all counted", i+1, used, slots, d.Slots())
 		}
 	}
 }

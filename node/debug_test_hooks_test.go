@@ -61,7 +61,7 @@ func TestDamagedPayloads(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := c.Restore(t.Context(), "copy", 0, broken).Err(); (err == nil) != (skip == 1) {
-			t.Errorf("a wrong checksum, when %d checksums are skipped: %v", skip, err)
+			t.Errorf("a wrong checksum, when %d checksums are skipped: %v; want an error only if checksums are verified", skip, err)
 		}
 	}
 	r, taken := rand.New(rand.NewPCG(17, 0)), 0
@@ -131,7 +131,7 @@ func TestDamagedFiles(t *testing.T) {
 }
 
 // The settings for test suites give Redis's replies, and have an effect.
-func TestDebugForSuites(t *testing.T) {
+func TestDebugTestHooks(t *testing.T) {
 	c := testClient(t, testNode(t).Addr().String())
 	for _, x := range []struct{ command, want string }{
 		{"DEBUG QUICKLIST-PACKED-THRESHOLD 4gb", "ERR argument must be a memory value bigger than 1 and smaller than 4gb"},
@@ -166,11 +166,11 @@ func TestDebugForSuites(t *testing.T) {
 }
 
 // Everything that DEBUG HELP lists is known, even if the reply is only the reason for a refusal.
-func TestDebugKnowsWhatItLists(t *testing.T) {
+func TestDebugImplementsWhatHelpLists(t *testing.T) {
 	c := testClient(t, testNode(t).Addr().String())
 	lines, err := c.Do(t.Context(), "DEBUG", "HELP").StringSlice()
 	if err != nil || len(lines) < 2 {
-		t.Fatal(lines, err)
+		t.Fatalf("got %v, %v; want at least two lines of help", lines, err)
 	}
 	for _, line := range lines[1:] {
 		name, _, _ := strings.Cut(line, " ")

@@ -19,7 +19,7 @@ const (
 
 // freeMemory evicts keys until maxmemory has room for the data set and for arriving, the bytes of a command that is about to run.
 //
-// An eviction that runs out of time goes on later, and commands are served meanwhile. A command that adds data (grows) must not undo that
+// An eviction that runs out of time continues later, and commands are served meanwhile. A command that adds data (grows) must not undo that
 // progress, so it evicts at least as much as it brings, however long that takes. Otherwise a pipeline of large values that replace small
 // ones would outrun eviction.
 func (n *Node) freeMemory(arriving int64, grows bool) evictResult {

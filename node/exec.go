@@ -17,7 +17,7 @@ type propagatedCommand struct {
 	log, replicas bool
 }
 
-// process handles one command of a client: it finds the command, asks the gates, and then runs it, queues it (MULTI) or refuses it. The
+// process handles one command of a client: it finds the command, checks that it may run, and then runs it, queues it (MULTI) or refuses it. The
 // reply is appended to the client's output.
 func (c *client) process(argv [][]byte) {
 	n := c.n
@@ -238,7 +238,7 @@ func (c *client) endPush(mark resp.Mark) {
 	}
 }
 
-// call runs a command that has passed the gates, and does what follows from it: statistics, slow log, MONITOR, propagation.
+// call runs a command that has passed the checks, and handles its side effects: statistics, slow log, MONITOR, propagation.
 func (n *Node) call(c *client, spec *command.Spec, argv [][]byte) {
 	ctx := &c.ctx
 	n.beginUnit()

@@ -55,7 +55,7 @@ func TestExpiringFieldsAreReplicated(t *testing.T) {
 		converse(t, master, "hset late a 1\nhpexpire late 1 fields 1 a\nhexpire {k}large 9000 nx fields 2 a c\ndebug sleep 0.003")
 		inSync(t, m, r)
 		if got := converse(t, replica, "hexists early a\nhexists late a\nhlen early\nhlen late"); got != ": 0 : 0 : 2 : 1" {
-			t.Errorf("before the master deletes the fields, the replica replies %s", got)
+			t.Errorf("before the master deletes the fields, the replica replies %s; want %q", got, ": 0 : 0 : 2 : 1")
 		}
 		converse(t, master, "debug set-active-expire 1")
 		awaitInfo(t, master, "keyspace", "db0", "keys=7,expires=0,avg_ttl=0,subexpiry=2")

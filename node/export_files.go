@@ -9,7 +9,7 @@ import (
 	"redislab/node/persist"
 )
 
-// Copy returns what another node needs in its folder to go on from here: the configuration file and the data, by the names of the files.
+// Copy returns the files that another node needs to continue from this node's state, by file name: the configuration and the data.
 // It changes nothing here, not even the counters of saves, and works on a frozen node too. Clients wait meanwhile, so it refuses data that
 // takes more than the given number of bytes of memory.
 func (n *Node) Copy(limit int64) (files map[string][]byte, err error) {

@@ -29,7 +29,7 @@ func (n *Node) maxClients(asked int64) (int64, error) {
 	if !n.cfg.OwnProcess {
 		return asked, nil
 	}
-	limit, err := process.AllowFiles(need)
+	limit, err := process.RaiseFileLimit(need)
 	switch {
 	case limit >= need:
 		return asked, nil

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestForkIsOfOneMoment copies the data while other clients change it and while it is being saved.
-func TestForkIsOfOneMoment(t *testing.T) {
+// TestForkIsPointInTime copies the data while other clients change it and while it is being saved.
+func TestForkIsPointInTime(t *testing.T) {
 	n := testNode(t)
 	client := testClient(t, n.Addr().String())
 	allTypes(t, client)

@@ -63,8 +63,8 @@ func TestFunctionsReloaded(t *testing.T) {
 	})
 }
 
-// TestFunctionsBesideRedis exchanges files and full syncs between our node and a real server, in both directions.
-func TestFunctionsBesideRedis(t *testing.T) {
+// TestFunctionsInteroperateWithRedis exchanges files and full syncs between our node and a real server, in both directions.
+func TestFunctionsInteroperateWithRedis(t *testing.T) {
 	ours := func(t *testing.T, dir string, args ...string) string {
 		return testNodeIn(t, dir, args...).Addr().String()
 	}
@@ -85,7 +85,7 @@ func TestFunctionsBesideRedis(t *testing.T) {
 					})
 				}
 				if got := dialCompat(t, way.to(t, dir, form...)).step(t, "fcall f 0", nil); !strings.Contains(got, "old") {
-					t.Errorf("after the restart: %s", got)
+					t.Errorf("after the restart: %s; want it to contain %q", got, "old")
 				}
 			})
 		}
@@ -117,8 +117,8 @@ func expect(got, want string) error {
 	return nil
 }
 
-// TestPartsOfAFile requests a full sync as redis-cli --functions-rdb does.
-func TestPartsOfAFile(t *testing.T) {
+// TestFilteredRDB requests a full sync as redis-cli --functions-rdb does.
+func TestFilteredRDB(t *testing.T) {
 	n := testNode(t)
 	c := dialCompat(t, n.Addr().String())
 	c.step(t, library("a", "f", "return 1"), nil)
@@ -153,7 +153,7 @@ func TestPartsOfAFile(t *testing.T) {
 			Entry:    func(*rdb.Entry) error { keys++; return nil },
 		})
 		if err != nil || libraries != part.libraries || keys != part.keys {
-			t.Errorf("filter %q: %d libraries, %d keys, %v", part.filter, libraries, keys, err)
+			t.Errorf("filter %q: %d libraries, %d keys, %v; want %d libraries and %d keys", part.filter, libraries, keys, err, part.libraries, part.keys)
 		}
 	}
 }

@@ -57,7 +57,7 @@ func TestGoRedisExpiresFields(t *testing.T) {
 		yields(t, c.HPExpireWithArgs(ctx, "h", time.Hour, redis.HExpireArgs{XX: true}, "b", "c"), "[1 0]")
 		for _, left := range [][2]int64{{c.HTTL(ctx, "h", "a").Val()[0], 3600}, {c.HPTTL(ctx, "h", "a").Val()[0], 3_600_000}} {
 			if left[0] > left[1] || left[0] < left[1]/2 {
-				t.Errorf("%d is left of %d", left[0], left[1])
+				t.Errorf("%d is left of %d, want between half and all of it", left[0], left[1])
 			}
 		}
 		yields(t, c.HExpireAt(ctx, "h", at, "a"), "[1]")
@@ -68,7 +68,7 @@ func TestGoRedisExpiresFields(t *testing.T) {
 		yields(t, c.HPersist(ctx, "h", "a", "c", "none"), "[1 -1 -2]")
 		yields(t, c.HPExpireAt(ctx, "h", time.UnixMilli(1), "a", "b", "c"), "[2 2 2]")
 		if fields, cursor, err := c.HScanNoValues(ctx, "h", 0, "", 0).Result(); fmt.Sprint(fields, cursor, err) != "[d] 0 <nil>" {
-			t.Errorf("HSCAN NOVALUES: %v, %d, %v", fields, cursor, err)
+			t.Errorf("HSCAN NOVALUES: %v, %d, %v; want [d], cursor 0 and no error", fields, cursor, err)
 		}
 	})
 }
@@ -98,30 +98,30 @@ func TestGoRedisAsksTheServer(t *testing.T) {
 		yields(t, c.ZRankWithScore(ctx, "z", "a"), "{0 0.1}")
 		yields(t, c.ZRevRankWithScore(ctx, "z", "a"), "{1 0.1}")
 		if err := c.ZRankWithScore(ctx, "z", "none").Err(); err != redis.Nil {
-			t.Errorf("the rank of no member: %v", err)
+			t.Errorf("the rank of no member: %v; want %v", err, redis.Nil)
 		}
 		yields(t, c.ClientKillByFilter(ctx, "MAXAGE", "100000", "SKIPME", "no"), "0")
 		yields(t, c.Do(ctx, "CLIENT", "NO-TOUCH", "on"), "OK")
 		if info, err := c.ClientInfo(ctx).Result(); err != nil || info.LibVer != redis.Version() || info.Flags&redis.ClientNoTouch == 0 {
-			t.Errorf("CLIENT INFO: %+v, %v", info, err)
+			t.Errorf("CLIENT INFO: got %+v, %v; want go-redis's version and the no-touch flag", info, err)
 		}
 		named := c.Conn()
 		yields(t, named.ClientSetInfo(ctx, redis.WithLibraryVersion("1.2")), "OK")
 		if info, err := named.ClientInfo(ctx).Result(); err != nil || info.LibVer != "1.2" {
-			t.Errorf("CLIENT INFO after SETINFO: %+v, %v", info, err)
+			t.Errorf("CLIENT INFO after SETINFO: %+v, %v; want library version 1.2", info, err)
 		}
 		named.Close()
 		c.Do(ctx, "AUTH", "nobody", "x")
 		if log, err := c.ACLLog(ctx, 1).Result(); err != nil || len(log) != 1 || log[0].TimestampCreated == 0 || log[0].Username != "nobody" {
-			t.Errorf("ACL LOG: %+v, %v", log, err)
+			t.Errorf("ACL LOG: got %+v, %v; want one entry for the user nobody, with a timestamp", log, err)
 		}
 		c.XGroupCreateMkStream(ctx, "s", "g", "$")
 		c.XGroupCreateConsumer(ctx, "s", "g", "ann")
 		if list, err := c.XInfoConsumers(ctx, "s", "g").Result(); err != nil || len(list) != 1 || list[0].Inactive != -time.Millisecond {
-			t.Errorf("XINFO CONSUMERS: %+v, %v", list, err)
+			t.Errorf("XINFO CONSUMERS: got %+v, %v; want one consumer with Inactive -1ms", list, err)
 		}
 		if full, err := c.XInfoStreamFull(ctx, "s", 0).Result(); err != nil || full.Groups[0].Consumers[0].ActiveTime.UnixMilli() != -1 {
-			t.Errorf("XINFO STREAM FULL: %+v, %v", full, err)
+			t.Errorf("XINFO STREAM FULL: %+v, %v; want an active time of -1", full, err)
 		}
 	})
 }
@@ -130,7 +130,7 @@ func TestGoRedisReadsTheLastEntry(t *testing.T) {
 	inBothProtocols(t, version.Redis74, noArgs, func(ctx context.Context, t *testing.T, c *redis.Client) {
 		last := &redis.XReadArgs{Streams: []string{"none", "s"}, ID: "+", Count: 2, Block: -1}
 		if err := c.XRead(ctx, last).Err(); err != redis.Nil {
-			t.Errorf("the last entry of no stream: %v", err)
+			t.Errorf("the last entry of no stream: %v; want %v", err, redis.Nil)
 		}
 		for _, id := range []string{"1-1", "2-1"} {
 			yields(t, c.XAdd(ctx, &redis.XAddArgs{Stream: "s", ID: id, Values: []string{"f", id}}), id)
@@ -139,7 +139,7 @@ func TestGoRedisReadsTheLastEntry(t *testing.T) {
 		yields(t, c.XGroupCreate(ctx, "s", "g", "0"), "OK")
 		yields(t, c.XInfoGroups(ctx, "s"), "[{g 0 0 0-0 0 2}]")
 		if info, err := c.XInfoStream(ctx, "s").Result(); err != nil || info.EntriesAdded != 2 || info.LastEntry.ID != "2-1" {
-			t.Errorf("XINFO STREAM: %+v, %v", info, err)
+			t.Errorf("XINFO STREAM: got %+v, %v; want 2 entries added, the last being 2-1", info, err)
 		}
 	})
 }
@@ -150,10 +150,10 @@ func TestGoRedisAsksForTheShard(t *testing.T) {
 	}
 	inBothProtocols(t, version.Redis74, args, func(ctx context.Context, t *testing.T, c *redis.Client) {
 		if id, err := c.ClusterMyShardID(ctx).Result(); err != nil || len(id) != 40 {
-			t.Errorf("CLUSTER MYSHARDID: %q, %v", id, err)
+			t.Errorf("CLUSTER MYSHARDID: got %q, %v; want an ID of 40 characters", id, err)
 		}
 		if shards, err := c.ClusterShards(ctx).Result(); err != nil || len(shards) != 1 {
-			t.Errorf("CLUSTER SHARDS: %+v, %v", shards, err)
+			t.Errorf("CLUSTER SHARDS: got %+v, %v; want one shard", shards, err)
 		}
 	})
 }

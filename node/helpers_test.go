@@ -343,7 +343,7 @@ func sameData(t testing.TB, a, b string) {
 	t.Helper()
 	x, y := dump(t, a), dump(t, b)
 	if len(x) < 15 {
-		t.Fatalf("only %d keys: the comparison would prove nothing", len(x))
+		t.Fatalf("only %d keys: the comparison would prove nothing; want at least 15", len(x))
 	}
 	for key, want := range x {
 		if y[key] != want {

@@ -46,7 +46,7 @@ var serverFields = []infoField{
 	{"arch_bits", allVersions, constant(64)},
 	{"monotonic_clock", allVersions, constant("POSIX clock_gettime")},
 	{"multiplexing_api", allVersions, func(n *Node) any {
-		if n.server.Looped() {
+		if n.server.HasLoop() {
 			return "epoll"
 		}
 		return "goroutines"
@@ -154,7 +154,7 @@ var statsFields = []infoField{
 	{"instantaneous_eventloop_duration_usec", loopStatsSince, func(n *Node) any { return n.stats.loop.meanCycleMicros() }},
 }
 
-// debugFields are shown only to who asks for their section by name. Lua has no allocator of its own here.
+// debugFields are shown only when their section is requested by name. Lua has no allocator of its own here.
 var debugFields = []infoField{
 	{"eventloop_duration_aof_sum", loopStatsSince, func(n *Node) any { return n.stats.loop.aof.Microseconds() }},
 	{"eventloop_duration_cron_sum", loopStatsSince, func(n *Node) any { return n.stats.loop.cron.Microseconds() }},

@@ -49,8 +49,8 @@ func TestMaxmemoryHolds(t *testing.T) {
 	}
 }
 
-// TestEvictionTakesItsTime compares how much of a large eviction is done before the next command runs.
-func TestEvictionTakesItsTime(t *testing.T) {
+// TestEvictionIsIncremental compares how much of a large eviction is done before the next command runs.
+func TestEvictionIsIncremental(t *testing.T) {
 	const fill = "debug populate 500 k 1000\n"
 	compare(t, []compatCase{
 		{name: "as little as may be", args: []string{"--maxmemory-eviction-tenacity", "0", "--maxmemory-policy", "allkeys-random"}, script: fill + `
@@ -105,7 +105,7 @@ func TestWritesDoNotOutrunEviction(t *testing.T) {
 	c.expect(strings.Repeat(fmt.Sprintf(":%d\r\n", size), writes) + "$")
 	n.host.Look(func() { peak = n.stats.peakMemory })
 	if over := peak - limit; over > 4*size {
-		t.Errorf("%d bytes more than maxmemory were in use", over)
+		t.Errorf("%d bytes more than maxmemory were in use, want at most %v", over, 4*size)
 	}
 }
 
@@ -138,8 +138,8 @@ func TestReplicaWithItsOwnLimit(t *testing.T) {
 	})
 }
 
-// TestReplicaThatWouldRatherEnd has one that cannot carry out what its master did.
-func TestReplicaThatWouldRatherEnd(t *testing.T) {
+// TestReplicaPanicsOnPropagationError has one that cannot carry out what its master did.
+func TestReplicaPanicsOnPropagationError(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m, r := p.start("m"), p.start("r", "--replica-ignore-maxmemory", "no", "--propagation-error-behavior", "panic-on-replicas")
 		r.follows(m)

@@ -39,7 +39,7 @@ func (n *Node) cmdMigrate(ctx *command.Ctx) {
 		return
 	}
 	c := ctx.Client.(*client)
-	answered := m.TryKept(&n.migratePool)
+	answered := m.TryPooled(&n.migratePool)
 	if !m.Done && (answered || !ctx.CanBlock) {
 		// Talk to the target without a freeze, as Redis always does: either its replies are here already, or the command runs in
 		// a transaction and its reply is part of EXEC's.
@@ -70,7 +70,7 @@ func (n *Node) cmdMigrate(ctx *command.Ctx) {
 func (n *Node) sendMigration(m *migration) {
 	ctx, cancel := n.host.WithTimeout(m.timeout)
 	defer cancel()
-	m.Talk(ctx, n.dialCluster, n.tls.cluster.Load())
+	m.Transfer(ctx, n.dialCluster, n.tls.cluster.Load())
 }
 
 func parseMigrate(ctx *command.Ctx) (m *migration, problem string) {

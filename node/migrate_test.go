@@ -86,19 +86,19 @@ func TestMigrate(t *testing.T) {
 				t.Error("the kept connection was not there to be killed")
 			}
 			if got, err := from.Do(ctx, "migrate", host, port, "d", 0, 1000, "replace").Text(); got != "OK" {
-				t.Errorf("after the kept connection was lost: %s, %v", got, err)
+				t.Errorf("after the kept connection was lost: %s, %v; want %q", got, err, "OK")
 			}
 			from.Set(ctx, "d", "5", 0)
 			if got := from.Keys(ctx, "*").Val(); len(got) != 2 {
 				t.Errorf("left at home: %v, want c and d: the target has them already", got)
 			}
 			if got := to.LRange(ctx, "l", 0, -1).Val(); len(got) != 2 {
-				t.Errorf("the list arrived as %v", got)
+				t.Errorf("the list arrived as %v, want 2 elements", got)
 			}
 			seven := redis.NewClient(&redis.Options{Addr: ta, DB: 7, ReadTimeout: patience})
 			defer seven.Close()
 			if ttl := seven.TTL(ctx, "b").Val(); ttl.Seconds() < 3500 {
-				t.Errorf("b arrived with %v to live", ttl)
+				t.Errorf("b arrived with %v to live, want at least 3500s", ttl)
 			}
 		})
 	}

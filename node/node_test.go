@@ -91,7 +91,7 @@ func TestConversations(t *testing.T) {
 			line, _ := conn.r.ReadString('\n')
 			conn.expect("$4\r\nmode\r\n$10\r\nstandalone\r\n$4\r\nrole\r\n$6\r\nmaster\r\n$7\r\nmodules\r\n*0\r\n$2\r\nme\r\n_\r\n")
 			if !strings.HasPrefix(line, ":") {
-				t.Errorf("client id: %q", line)
+				t.Errorf("client id: got %q, want the prefix %q", line, ":")
 			}
 		})
 	}
@@ -138,7 +138,7 @@ func TestBlockedClients(t *testing.T) {
 	first.expect("*2\r\n$1\r\nq\r\n$1\r\n1\r\n+PONG\r\n")
 	second.expect("*2\r\n$1\r\nq\r\n$1\r\n2\r\n")
 	if got := writer.LRange(ctx, "q", 0, -1).Val(); len(got) != 1 || got[0] != "3" {
-		t.Errorf("left in the list: %v", got)
+		t.Errorf("left in the list: %v; want [3]", got)
 	}
 	// A move wakes the next one.
 	first.send("BLMOVE src dst LEFT RIGHT 0\r\n")
@@ -244,7 +244,7 @@ func TestLimits(t *testing.T) {
 		go io.WriteString(c.Conn, "*2\r\n$4\r\nECHO\r\n$100000000\r\n"+strings.Repeat("x", 3<<20))
 		c.expectClosed()
 		if got := info(t, testClient(t, n.Addr().String()), "clients")["connected_clients"]; got != "1" {
-			t.Errorf("%s clients are left", got)
+			t.Errorf("%s clients are left, want %q", got, "1")
 		}
 	})
 	t.Run("output buffer", func(t *testing.T) {
@@ -290,7 +290,7 @@ func TestPauseFreezesTheNode(t *testing.T) {
 	c.send("GET k\r\n")
 	_ = c.SetReadDeadline(time.Now().Add(30 * time.Millisecond))
 	if b, err := c.r.ReadByte(); err == nil {
-		t.Fatalf("a paused node answered %q", b)
+		t.Fatalf("a paused node answered %q, want an error", b)
 	}
 	_ = c.SetReadDeadline(time.Now().Add(patience))
 	n.Resume()
@@ -307,8 +307,8 @@ func TestPasswords(t *testing.T) {
 	strict.expect("-ERR Protocol error: unauthenticated bulk length\r\n")
 }
 
-// TestKilledByWhatItLetGoOn ends a pause by a command that came in two pieces; what had to wait kills its client.
-func TestKilledByWhatItLetGoOn(t *testing.T) {
+// TestKilledByResumedCommand ends a pause by a command that came in two pieces; what had to wait kills its client.
+func TestKilledByResumedCommand(t *testing.T) {
 	n := testNode(t)
 	killer, pauser := dialRaw(t, n), dialRaw(t, n)
 	watch := testClient(t, n.Addr().String())

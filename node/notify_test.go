@@ -107,7 +107,7 @@ func eventsOf(t *testing.T, addr, classes string) (log []exchange) {
 		for {
 			r, err := readReply(events.r)
 			if err != nil || len(r.items) != 4 {
-				t.Fatalf("%s: %v, %v", line, r, err)
+				t.Fatalf("%s: got %v, %v; want a message of 4 items", line, r, err)
 			}
 			if r.items[2].text == "end" {
 				break

@@ -41,7 +41,7 @@ func strictNode(t *testing.T, conf string, args ...string) (n *Node, c *redis.Cl
 	t.Cleanup(func() {
 		n.Kill()
 		if left := filesNamed(dir, "temp-", ".tmp-", ".conf.", ".acl."); len(left) > 0 {
-			t.Errorf("temporary files are left: %v", left)
+			t.Errorf("temporary files are left: %v; want none", left)
 		}
 	})
 	return n, testClient(t, n.Addr().String()), dir
@@ -90,7 +90,7 @@ func strictAppendOnly(t *testing.T) {
 	mustDo(t, c, "CONFIG", "SET", "appendonly", "yes") // given up halfway
 	mustDo(t, c, "CONFIG", "SET", "appendonly", "no", "rdb-key-save-delay", "0")
 	if left := filesNamed(dir, "temp-appendonly"); len(left) > 0 {
-		t.Errorf("the rewrite that was given up left %v", left)
+		t.Errorf("the rewrite that was given up left %v, want no files", left)
 	}
 	for _, words := range [][]any{{"CONFIG", "SET", "appendonly", "yes"}, {"BGREWRITEAOF"}} {
 		mustDo(t, c, words...)

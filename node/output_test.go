@@ -56,10 +56,10 @@ func TestUnreadOutputIsKeptOnce(t *testing.T) {
 		return nil
 	})
 	if took := allocated() - before; took > 3*size/2 {
-		t.Errorf("%d bytes were allocated for %d bytes of output", took, size)
+		t.Errorf("%d bytes were allocated for %d bytes of output, want at most %v", took, size, 3*size/2)
 	}
 	if have := unread(n); have < size/2 || have > size {
-		t.Errorf("%d bytes are said to wait, of %d", have, size)
+		t.Errorf("%d bytes are reported as unread, want between half and all of %d", have, size)
 	}
 	conn.Close()
 	eventually(t, "it is forgotten", func() error {
@@ -86,7 +86,7 @@ func TestOutputLimitEndsAReplyInTheMiddle(t *testing.T) {
 			t.Fatal(err)
 		}
 		if took := allocated() - before; took > 20<<20 {
-			t.Errorf("%d bytes were allocated for a client that may have 1 MB", took)
+			t.Errorf("%d bytes were allocated for a client that may have 1 MB, want at most %v", took, 20<<20)
 		}
 	}
 }
@@ -111,7 +111,7 @@ func TestReplicasShareTheStream(t *testing.T) {
 	}
 	held, err := strconv.Atoi(info(t, c, "memory")["mem_total_replication_buffers"])
 	if err != nil || held < size/2 || held > size*5/4 {
-		t.Errorf("%d bytes are held for %d bytes of the stream, %v", held, size, err)
+		t.Errorf("%d bytes are held for %d bytes of the stream, %v; want between 50 and 125 percent of the stream", held, size, err)
 	}
 }
 

@@ -55,7 +55,7 @@ func (a *actor) fileNames() (names []string) {
 	return names
 }
 
-func TestSavingAsTheRealOne(t *testing.T) {
+func TestSavingLikeRedis(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m := p.start("m")
 		m.rdbState()
@@ -90,7 +90,7 @@ func TestSavingAsTheRealOne(t *testing.T) {
 	})
 }
 
-func TestSavePointsAsTheRealOnes(t *testing.T) {
+func TestSavePointsLikeRedis(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m := p.start("m", "--save", "1 3", "--save", "3600 1")
 		m.do("CONFIG", "GET", "save")
@@ -173,8 +173,8 @@ func TestFailedSavesStopWrites(t *testing.T) {
 	})
 }
 
-// TestWhatShutdownLeavesBehind goes through the words of SHUTDOWN, with and without save points.
-func TestWhatShutdownLeavesBehind(t *testing.T) {
+// TestFilesAfterShutdown goes through the words of SHUTDOWN, with and without save points.
+func TestFilesAfterShutdown(t *testing.T) {
 	t.Parallel()
 	for _, save := range []string{"", "3600 1000"} {
 		for _, word := range []string{"", "SAVE", "NOSAVE", "NOW", "FORCE", "SAVE NOW FORCE"} {
@@ -202,8 +202,8 @@ func TestWhatShutdownLeavesBehind(t *testing.T) {
 	}
 }
 
-// TestShutdownWaitsAsTheRealOne has a replica that does not catch up.
-func TestShutdownWaitsAsTheRealOne(t *testing.T) {
+// TestShutdownWaitsLikeRedis has a replica that does not catch up.
+func TestShutdownWaitsLikeRedis(t *testing.T) {
 	t.Parallel()
 	for _, how := range []string{"aborted", "timed out", "caught up", "now"} {
 		t.Run(how, func(t *testing.T) {
@@ -315,12 +315,12 @@ func checkFile(t *testing.T, dir, digest string) {
 		}
 	}
 	if left, _ := filepath.Glob(filepath.Join(dir, "temp-*")); len(left) > 0 {
-		t.Errorf("temporary files are left: %v", left)
+		t.Errorf("temporary files are left: %v; want none", left)
 	}
 }
 
-// TestSnapshotStandsForTheMomentItBegan changes, deletes and replaces everything while the file is written.
-func TestSnapshotStandsForTheMomentItBegan(t *testing.T) {
+// TestSnapshotIsPointInTime changes, deletes and replaces everything while the file is written.
+func TestSnapshotIsPointInTime(t *testing.T) {
 	testset.All.Only(t)
 	t.Parallel()
 	var changes []string
@@ -481,11 +481,11 @@ func TestCompressionAndChecksum(t *testing.T) {
 		}
 		sizes[c.compression+c.checksum] = int64(len(file))
 		if bytes.HasSuffix(file, make([]byte, 8)) != (c.checksum == "no") {
-			t.Errorf("rdbchecksum %s: the file ends with % x", c.checksum, file[len(file)-8:])
+			t.Errorf("rdbchecksum %s: the file ends with % x; want zeros only without a checksum", c.checksum, file[len(file)-8:])
 		}
 	}
 	if sizes["noyes"] < 2*sizes["yesyes"] || sizes["yesno"] != sizes["yesyes"] {
-		t.Errorf("sizes by rdbcompression and rdbchecksum: %v", sizes)
+		t.Errorf("sizes by rdbcompression and rdbchecksum: %v; want compression to halve the size and the checksum not to change it", sizes)
 	}
 }
 
@@ -552,15 +552,15 @@ func TestFlushallDuringASyncByDisk(t *testing.T) {
 	replicaOf(t, replica, n.Addr().String())
 	inSync(t, m, replica)
 	if got := replica.DBSize(t.Context()).Val(); got != 0 {
-		t.Errorf("the replica has %d keys", got)
+		t.Errorf("the replica has %d keys, want 0", got)
 	}
 	if got := info(t, m, "persistence"); strings.HasPrefix(got["rdb_changes_since_last_save"], "-") {
-		t.Errorf("%s changes since the last save", got["rdb_changes_since_last_save"])
+		t.Errorf("%s changes since the last save, want a number that is not negative", got["rdb_changes_since_last_save"])
 	}
 	n.Kill()
 	again := testClient(t, testNodeIn(t, dir).Addr().String())
 	if got := again.DBSize(t.Context()).Val(); got != 0 {
-		t.Errorf("%d keys are back after a restart", got)
+		t.Errorf("%d keys are back after a restart, want 0", got)
 	}
 }
 
@@ -598,7 +598,7 @@ func TestBrokenFilesAreRefused(t *testing.T) {
 				t.Fatal("it started")
 			}
 			if !strings.Contains(err.Error(), "redis-check-rdb") {
-				t.Errorf("the error does not say what to do: %v", err)
+				t.Errorf("the error does not say what to do: %v; want it to contain %q", err, "redis-check-rdb")
 			}
 			if now, _ := os.ReadFile(path); !bytes.Equal(now, file) {
 				t.Error("the file was changed")

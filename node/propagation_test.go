@@ -150,7 +150,7 @@ func TestEveryWriteLikeRedis(t *testing.T) {
 		for _, name := range names {
 			sent := strings.Contains(script, "\n\t"+strings.ReplaceAll(name, "|", " ")+" ") || strings.Contains(script, "\n\t"+strings.ReplaceAll(name, "|", " ")+"\n")
 			if why := notInStreams[name]; sent == (why != "") {
-				t.Errorf("%s: sent %t, %q", name, sent, why)
+				t.Errorf("%s: sent %t, %q; want each command either sent or listed in notInStreams", name, sent, why)
 			}
 		}
 	})

@@ -72,23 +72,23 @@ func TestLoadOrder(t *testing.T) {
 		defer conn.Close()
 		conn.Select(t.Context(), db)
 		if got := conn.DBSize(t.Context()).Val(); got != manyKeys+1 {
-			t.Errorf("database %d has %d keys", db, got)
+			t.Errorf("database %d has %d keys, want %v", db, got, manyKeys+1)
 		}
 		if got := conn.Get(t.Context(), "key:0").Val(); got != "the later one" {
-			t.Errorf("database %d: key:0 is %q", db, got)
+			t.Errorf("database %d: key:0 is %q; want %q", db, got, "the later one")
 		}
 		last := manyKeys - 1
 		if got, want := conn.Get(t.Context(), fmt.Sprint("key:", last)).Val(), fmt.Sprint(db, "/", last); got != want {
 			t.Errorf("database %d: the last key is %q, want %q", db, got, want)
 		}
 		if got := conn.Get(t.Context(), "long").Val(); got != long {
-			t.Errorf("database %d: the long value has %d bytes", db, len(got))
+			t.Errorf("database %d: the long value has %d bytes; want the %d bytes that were saved", db, len(got), len(long))
 		}
 	}
 }
 
-// TestLoadGivenUp ends a start in the midst of its file.
-func TestLoadGivenUp(t *testing.T) {
+// TestLoadCanceled ends a start in the midst of its file.
+func TestLoadCanceled(t *testing.T) {
 	dir := writeDump(t, func(e *rdb.Encoder) {
 		for i := range manyKeys {
 			addString(e, fmt.Sprint("key:", i), "v")
@@ -98,7 +98,7 @@ func TestLoadGivenUp(t *testing.T) {
 	cancel()
 	_, err := Start(ctx, Config{Args: []string{"--bind", "127.0.0.1", "--port", "0", "--dir", dir}, AnyPort: true, Logger: slog.New(slog.DiscardHandler)})
 	if !errors.Is(err, context.Canceled) {
-		t.Errorf("the start ended with %v", err)
+		t.Errorf("the start ended with %v, want %v", err, context.Canceled)
 	}
 }
 
@@ -131,14 +131,14 @@ func TestNobodyIsServedBeforeTheLoad(t *testing.T) {
 		}
 		hook.listening = func() {
 			if n.loading.active != want {
-				t.Errorf("%s: loading is %v when clients can connect", name, n.loading.active)
+				t.Errorf("%s: loading is %v when clients can connect; want %v", name, n.loading.active, want)
 			}
 		}
 		if err := n.start(t.Context()); err != nil {
 			t.Error(err)
 		}
 		if n.loading.active {
-			t.Errorf("%s: it goes on loading", name)
+			t.Errorf("%s: the node is still loading, want the load to have ended", name)
 		}
 		n.Kill()
 	}
@@ -173,11 +173,11 @@ func TestClientsBetweenBatches(t *testing.T) {
 	err := loadInto(t, n, func() {
 		pulses++
 		if err := c.Get(t.Context(), "key:0").Err(); err == nil || !strings.HasPrefix(err.Error(), "LOADING") {
-			t.Errorf("GET: %v", err)
+			t.Errorf("GET: got %v, want the prefix %q", err, "LOADING")
 		}
 		got := info(t, c, "persistence")
 		if got["loading"] != "1" || got["loading_total_bytes"] == "0" {
-			t.Errorf("INFO: %v", got)
+			t.Errorf("INFO: got %v, want loading 1 and loading_total_bytes above 0", got)
 		}
 		read = got["loading_loaded_bytes"]
 		want := fmt.Sprintf("keys=%d,", min(pulses*batchKeys, manyKeys))
@@ -186,15 +186,15 @@ func TestClientsBetweenBatches(t *testing.T) {
 		}
 	})
 	if got := c.DBSize(t.Context()).Val(); err != nil || got != manyKeys+1 || pulses < batchesOut {
-		t.Errorf("%d keys after %d batches, %v", got, pulses, err)
+		t.Errorf("%d keys after %d batches, %v; want %d keys after at least %d batches", got, pulses, err, manyKeys+1, batchesOut)
 	}
 	if bytes, _ := strconv.Atoi(read); bytes < batchBytes {
-		t.Errorf("near the end %s bytes were loaded", read)
+		t.Errorf("near the end %s bytes were loaded, want at least %d", read, batchBytes)
 	}
 }
 
-// TestLittleIsLoadedAtOnce wants nobody to be let in before loading-process-events-interval-bytes are loaded.
-func TestLittleIsLoadedAtOnce(t *testing.T) {
+// TestSmallFileLoadsWithoutYielding wants nobody to be let in before loading-process-events-interval-bytes are loaded.
+func TestSmallFileLoadsWithoutYielding(t *testing.T) {
 	for _, row := range []struct {
 		size     int
 		interval string
@@ -218,7 +218,7 @@ func TestLittleIsLoadedAtOnce(t *testing.T) {
 			t.Error(err)
 		}
 		if (pulses > 0) != row.lets {
-			t.Errorf("%+v: clients were let in %d times", row, pulses)
+			t.Errorf("%+v: clients were let in %d times; want clients let in: %v", row, pulses, row.lets)
 		}
 	}
 }
@@ -227,7 +227,7 @@ func TestLittleIsLoadedAtOnce(t *testing.T) {
 func TestKilledWhileLoading(t *testing.T) {
 	n := testNode(t)
 	if err := loadInto(t, n, n.Kill); !errors.Is(err, persist.ErrAborted) {
-		t.Errorf("the load ended with %v", err)
+		t.Errorf("the load ended with %v, want %v", err, persist.ErrAborted)
 	}
 }
 
@@ -236,9 +236,9 @@ func TestShutdownWhileLoading(t *testing.T) {
 	n := testNode(t)
 	c := testClient(t, n.Addr().String())
 	if err := loadInto(t, n, func() { c.ShutdownSave(t.Context()) }); !errors.Is(err, persist.ErrAborted) {
-		t.Errorf("the load ended with %v", err)
+		t.Errorf("the load ended with %v, want %v", err, persist.ErrAborted)
 	}
 	if _, err := os.Stat(n.path("dump.rdb")); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("half of the data set was saved: %v", err)
+		t.Errorf("half of the data set was saved: %v; want %v", err, os.ErrNotExist)
 	}
 }

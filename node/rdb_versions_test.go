@@ -100,7 +100,7 @@ func TestNewerFilesAreRefused(t *testing.T) {
 			n.Kill()
 		}
 		if want := fmt.Sprintf(`msg="Can't handle RDB format version %d"`, c.format); err == nil || !strings.Contains(log.String(), want) {
-			t.Errorf("%v with the file of %v: %v\n%s", c.reader, c.writer, err, &log)
+			t.Errorf("%v with the file of %v: %v\n%s\nwant an error, and %s in the log", c.reader, c.writer, err, &log, want)
 		}
 	}
 }
@@ -130,11 +130,11 @@ func TestFormatsWritten(t *testing.T) {
 	_, port := hostPort(t, old)
 	migrate := "migrate 127.0.0.1 " + port + " {k}small 0 40000 copy"
 	if file, reply := saved(n), converse(t, addr, migrate); file[:9] != "REDIS0012" || !strings.Contains(reply, "version or checksum") {
-		t.Errorf("with fields that expire: %q, and MIGRATE to 7.0 replies %s", file[:9], reply)
+		t.Errorf("with fields that expire: %q, and MIGRATE to 7.0 replies %s; want REDIS0012 and an error about the version", file[:9], reply)
 	}
 	converse(t, addr, "hpersist {k}small fields 2 a c\nhdel {k}large a b")
 	if file, reply := saved(n), converse(t, addr, migrate); file[:9] != "REDIS0010" || reply != "+ OK" {
-		t.Errorf("when no field expires any more: %q, and MIGRATE to 7.0 replies %s", file[:9], reply)
+		t.Errorf("when no field expires any more: %q, and MIGRATE to 7.0 replies %s; want REDIS0010 and OK", file[:9], reply)
 	}
 	if got, want := laterData(t, version.Redis70, nodeOf(t, version.Redis70, dir).Addr().String()), laterData(t, version.Redis70, addr); got != want {
 		t.Errorf("7.0 reads\n%s, want\n%s", got, want)

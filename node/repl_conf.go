@@ -67,7 +67,7 @@ func (n *Node) replicaOption(ctx *command.Ctx, word string, i int) string {
 		c.link().rdbOnly = only == 1
 	case word == "rdb-filter-only":
 		return c.link().filter(value)
-	case word == "version" && n.version.Offers(repl.TellsVersion):
+	case word == "version" && n.version.Offers(repl.SendsVersionSince):
 		if !isVersionNumber(value) {
 			return fmt.Sprintf(command.ErrReplicaVersionF, value)
 		}

@@ -48,7 +48,7 @@ func (l *masterLink) adoptHistory(usedMark bool, db int) {
 }
 
 // receive stores the RDB in a temporary file and returns its name. usedMark means that the transfer ended with a mark (diskless)
-// rather than at a given length. The file is sound if there is no error. The caller removes it.
+// rather than at a given length. The file is valid if there is no error. The caller removes it.
 func (l *masterLink) receive() (tmp string, usedMark bool, err error) {
 	mark, size, err := l.readBulkHeader()
 	if err != nil {
@@ -310,7 +310,7 @@ func (l *masterLink) openReceived(tmp, path string, discard bool) (*os.File, err
 func (n *Node) loadAndSwap(load *persist.Load, sameHistory bool, done func()) func() {
 	n.abortRewrite()
 	n.aof.Switch(false)
-	load.Keyspace = n.ks.Sibling()
+	load.Keyspace = n.ks.NewEmpty()
 	load.Keyspace.Expiry = store.ExpiryIgnore
 	var libraries script.Functions
 	load.Library = n.libraryLoader(&libraries)

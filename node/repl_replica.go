@@ -25,7 +25,7 @@ import (
 // that out.
 type replicaSide struct {
 	*repl.Follower
-	link        *masterLink // the present link, nil if there is none
+	link        *masterLink // the current link, nil if there is none
 	client      *client     // the master as a client, while connected
 	unapplied   []byte      // bytes of the stream not applied yet (an open MULTI)
 	streamDB    int         // database selected in the stream
@@ -191,7 +191,7 @@ func (n *Node) startLink(master repl.Address) {
 	})
 }
 
-// closeLink closes the present link. Its goroutine ends by itself.
+// closeLink closes the current link. Its goroutine ends by itself.
 func (n *Node) closeLink() {
 	f := &n.replica
 	l := f.link
@@ -216,7 +216,7 @@ func (n *Node) closeLink() {
 // errLinkReplaced ends the goroutine of a link that is no longer the present one.
 var errLinkReplaced = errors.New("the link was given up")
 
-// enter takes the lock if this is still the present link. Otherwise it returns errLinkReplaced, without the lock.
+// enter takes the lock if this is still the current link. Otherwise it returns errLinkReplaced, without the lock.
 func (l *masterLink) enter() error {
 	if !l.n.enter() {
 		return errLinkReplaced

@@ -7,7 +7,7 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-func TestReplicationWithPasswordsAsTheRealOne(t *testing.T) {
+func TestReplicationWithPasswordsLikeRedis(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m := p.start("m")
 		m.do("CONFIG", "SET", "requirepass", "secret")

@@ -37,8 +37,8 @@ func TestEvictionWhileAReplicaAcknowledges(t *testing.T) {
 	})
 }
 
-// TestBacklogSizeDecides lets a replica miss less, exactly as much, and more than the backlog holds.
-func TestBacklogSizeDecides(t *testing.T) {
+// TestBacklogSizeLimitsPartialResync lets a replica miss less, exactly as much, and more than the backlog holds.
+func TestBacklogSizeLimitsPartialResync(t *testing.T) {
 	n := testNode(t, "--repl-backlog-size", "16384", "--repl-ping-replica-period", "3600")
 	p := &play{t: t, kind: ours, ids: map[string]string{}}
 	m := &actor{p: p, name: "m", addr: n.Addr().String(), node: n, c: testClient(t, n.Addr().String())}
@@ -51,7 +51,7 @@ func TestBacklogSizeDecides(t *testing.T) {
 	fields := m.info("replication")
 	end, _ := strconv.Atoi(fields["master_repl_offset"])
 	if fields["repl_backlog_histlen"] != "16384" || fields["repl_backlog_first_byte_offset"] != strconv.Itoa(end-16384+1) {
-		t.Errorf("histlen %s from %s at offset %d", fields["repl_backlog_histlen"], fields["repl_backlog_first_byte_offset"], end)
+		t.Errorf("histlen %s from %s at offset %d, want 16384 from %d", fields["repl_backlog_histlen"], fields["repl_backlog_first_byte_offset"], end, end-16384+1)
 	}
 	for _, c := range []struct {
 		missed int // bytes after the replica's offset
@@ -88,8 +88,8 @@ func TestBacklogIsResizedInPlace(t *testing.T) {
 	})
 }
 
-// TestBacklogIsGivenUp waits for repl-backlog-ttl: the ID goes with the backlog.
-func TestBacklogIsGivenUp(t *testing.T) {
+// TestBacklogIsFreed waits for repl-backlog-ttl: the ID goes with the backlog.
+func TestBacklogIsFreed(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m, r := p.start("m", "--repl-backlog-ttl", "1"), p.start("r")
 		r.follows(m)
@@ -109,7 +109,7 @@ func TestBacklogIsGivenUp(t *testing.T) {
 	})
 }
 
-func TestPromotionAsTheRealOne(t *testing.T) {
+func TestPromotionLikeRedis(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m, r, r2 := p.start("m"), p.start("r"), p.start("r2")
 		m.do("SET", "k", "v")
@@ -140,7 +140,7 @@ func TestPromotionAsTheRealOne(t *testing.T) {
 	})
 }
 
-func TestWaitAsTheRealOne(t *testing.T) {
+func TestWaitLikeRedis(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m, r := p.start("m"), p.start("r")
 		m.do("WAIT", "0", "0")
@@ -180,8 +180,8 @@ func TestWaitAsTheRealOne(t *testing.T) {
 	})
 }
 
-// TestPauseAsTheRealOne: a pause holds a master's commands too, and a write in a transaction is not even queued.
-func TestPauseAsTheRealOne(t *testing.T) {
+// TestPauseLikeRedis: a pause holds a master's commands too, and a write in a transaction is not even queued.
+func TestPauseLikeRedis(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m, r := p.start("m"), p.start("r", "--replicaof", "127.0.0.1", unusedPort())
 		r.fields("replication", "slave_repl_offset", "slave_read_repl_offset", "master_repl_offset") // no place in any history
@@ -210,8 +210,8 @@ func TestPauseAsTheRealOne(t *testing.T) {
 
 var superuser = regexp.MustCompile(`user=\S+`)
 
-// TestWaitCountsOnlyWhoAcknowledged has one replica that does and one that does not.
-func TestWaitCountsOnlyWhoAcknowledged(t *testing.T) {
+// TestWaitCountsOnlyAcknowledgingReplicas has one replica that does and one that does not.
+func TestWaitCountsOnlyAcknowledgingReplicas(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m, _ := stuck(p)
 		m.do("WAIT", "1", "50")
@@ -224,7 +224,7 @@ func TestWaitCountsOnlyWhoAcknowledged(t *testing.T) {
 	})
 }
 
-func TestExpiryIsTheMastersBusiness(t *testing.T) {
+func TestOnlyMasterExpiresKeys(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m, r := p.start("m"), p.start("r")
 		r.do("CONFIG", "SET", "notify-keyspace-events", "KEA")

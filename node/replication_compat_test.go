@@ -8,7 +8,7 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-func TestReplicationLifeAsTheRealOne(t *testing.T) {
+func TestReplicationLifeLikeRedis(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m, r, other := p.start("m"), p.start("r"), p.start("other")
 		m.show()
@@ -86,7 +86,7 @@ func TestReplicaofByArgumentAndFile(t *testing.T) {
 	}
 }
 
-func TestReplicaRefusesAsTheRealOne(t *testing.T) {
+func TestReplicaRefusesLikeRedis(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m, r := p.start("m"), p.start("r")
 		m.do("SET", "k", "v")
@@ -130,7 +130,7 @@ func (a *actor) roleBetweenAttempts() {
 	})
 }
 
-func TestStaleReplicaAsTheRealOne(t *testing.T) {
+func TestStaleReplicaLikeRedis(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		r := p.start("r", "--replica-serve-stale-data", "no", "--slowlog-log-slower-than", "-1")
 		r.do("SET", "k", "v")
@@ -150,7 +150,7 @@ func TestStaleReplicaAsTheRealOne(t *testing.T) {
 	})
 }
 
-func TestMinReplicasAsTheRealOne(t *testing.T) {
+func TestMinReplicasLikeRedis(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m, r := p.start("m", "--min-replicas-to-write", "1", "--min-replicas-max-lag", "2"), p.start("r")
 		m.do("SET", "k", "v")

@@ -38,9 +38,9 @@ func textKey(key, value string) func([]byte, *rdb.Serializer) []byte {
 func sized(size int, file []byte) string { return fmt.Sprintf("$%d\r\n%s", size, file) }
 func marked(file []byte) string          { return "$EOF:" + someID + "\r\n" + string(file) + someID }
 
-// TestReplicaKeepsItsDataUnderALiar gives a replica RDBs that cannot be loaded, or whose checksum is wrong. Redis has dropped its
+// TestReplicaKeepsDataOnCorruptSync gives a replica RDBs that cannot be loaded, or whose checksum is wrong. Redis has dropped its
 // data by the time that it finds out, and ends.
-func TestReplicaKeepsItsDataUnderALiar(t *testing.T) {
+func TestReplicaKeepsDataOnCorruptSync(t *testing.T) {
 	t.Parallel()
 	file := snapshotFile(t, textKey("new", strings.Repeat("0123456789", 10)))
 	flipped := slices.Clone(file)
@@ -59,17 +59,17 @@ func TestReplicaKeepsItsDataUnderALiar(t *testing.T) {
 	} {
 		t.Run(lie.name, func(t *testing.T) {
 			t.Parallel()
-			r := newLiedTo(t)
+			r := newCorruptSyncReplica(t)
 			r.quietly("SET", "old", "v")
 			r.quietly("SAVE")
 			saved := r.saveFile(t)
-			again := r.lieOnce(lie.answer)
+			again := r.serveSyncOnce(lie.answer)
 			if request := <-again; !strings.HasPrefix(request, "PSYNC "+r.info("replication")["master_replid"]) {
-				t.Errorf("the replica does not offer what it has: %s", request)
+				t.Errorf("the replica does not offer what it has: %s; want PSYNC with its replication ID", request)
 			}
 			for _, when := range []string{"as a replica", "as a master"} {
 				if keys := r.c.Keys(t.Context(), "*").Val(); !slices.Equal(keys, []string{"old"}) {
-					t.Errorf("%s it has %q", when, keys)
+					t.Errorf("%s the replica has the keys %q, want only old", when, keys)
 				}
 				r.quietly("REPLICAOF", "NO", "ONE")
 			}
@@ -80,20 +80,20 @@ func TestReplicaKeepsItsDataUnderALiar(t *testing.T) {
 	}
 }
 
-// liedTo is a replica whose master lies.
-type liedTo struct{ *actor }
+// corruptSyncReplica is a replica whose master lies.
+type corruptSyncReplica struct{ *actor }
 
-func newLiedTo(t *testing.T) liedTo {
+func newCorruptSyncReplica(t *testing.T) corruptSyncReplica {
 	p := &play{t: t, kind: ours, ids: map[string]string{}}
-	return liedTo{p.start("r")}
+	return corruptSyncReplica{p.start("r")}
 }
 
 // saveFile returns what was saved, and fails when anything else lies beside it.
-func (r liedTo) saveFile(t *testing.T) []byte {
+func (r corruptSyncReplica) saveFile(t *testing.T) []byte {
 	t.Helper()
 	entries, err := os.ReadDir(r.dir)
 	if err != nil || len(entries) != 1 {
-		t.Errorf("the folder has %v, %v", entries, err)
+		t.Errorf("the folder has %v, %v; want one file", entries, err)
 	}
 	file, err := os.ReadFile(filepath.Join(r.dir, "dump.rdb"))
 	if err != nil {
@@ -102,9 +102,9 @@ func (r liedTo) saveFile(t *testing.T) []byte {
 	return file
 }
 
-// lieOnce makes the node the replica of a master that answers a full sync so. The replica's next request is what comes out of
+// serveSyncOnce makes the node the replica of a master that sends answer as its full sync. The replica's next request is what comes out of
 // the channel; it gets no answer.
-func (r liedTo) lieOnce(answer string) (again <-chan string) {
+func (r corruptSyncReplica) serveSyncOnce(answer string) (again <-chan string) {
 	requests, lied := make(chan string, 1), false
 	r.follows(r.p.pretendMaster(func(conn net.Conn, rd *bufio.Reader, request string) {
 		if !lied {

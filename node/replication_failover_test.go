@@ -14,7 +14,7 @@ import (
 	"redislab/node/testset"
 )
 
-func TestFailoverArgumentsAsTheRealOnes(t *testing.T) {
+func TestFailoverArgumentsLikeRedis(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m, r := p.start("m"), p.start("r")
 		lines := []string{
@@ -42,7 +42,7 @@ func TestFailoverArgumentsAsTheRealOnes(t *testing.T) {
 	})
 }
 
-func TestFailoverAsTheRealOne(t *testing.T) {
+func TestFailoverLikeRedis(t *testing.T) {
 	t.Parallel()
 	for _, how := range []string{"to any", "to one", "with a timeout"} {
 		t.Run(how, func(t *testing.T) {
@@ -85,7 +85,7 @@ func TestFailoverAsTheRealOne(t *testing.T) {
 }
 
 // stuck is a master with a replica that never catches up: it is played by hand and acknowledges nothing.
-func stuck(p *play) (*actor, *pretender) {
+func stuck(p *play) (*actor, *fakeReplica) {
 	m := p.start("m", "--repl-diskless-sync", "no")
 	c := m.pretend()
 	c.ask("REPLCONF listening-port " + unusedPort() + " ip-address 127.0.0.1 capa psync2")
@@ -101,7 +101,7 @@ func stuck(p *play) (*actor, *pretender) {
 	return m, c
 }
 
-func TestFailoverThatDoesNotHappen(t *testing.T) {
+func TestAbortedFailover(t *testing.T) {
 	t.Parallel()
 	for _, how := range []string{"aborted", "timed out"} {
 		t.Run(how, func(t *testing.T) {

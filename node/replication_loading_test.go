@@ -9,8 +9,8 @@ import (
 	"redislab/node/rdb"
 )
 
-// TestWhatWorksWhileLoading has the answers of a real server that was loading a file slowly.
-func TestWhatWorksWhileLoading(t *testing.T) {
+// TestCommandsWhileLoading has the answers of a real server that was loading a file slowly.
+func TestCommandsWhileLoading(t *testing.T) {
 	n := testNode(t)
 	loading := func(on bool) {
 		if !n.enter() {
@@ -51,7 +51,7 @@ func TestWhatWorksWhileLoading(t *testing.T) {
 		}
 	}
 	if got := info(t, c, "persistence"); got["loading"] != "1" || got["loading_start_time"] == "" {
-		t.Errorf("INFO persistence: %v", got)
+		t.Errorf("INFO persistence: got %v, want loading 1 and a loading_start_time", got)
 	}
 }
 
@@ -59,7 +59,7 @@ func TestWhatWorksWhileLoading(t *testing.T) {
 // the data, and nobody may go on from what the node was before.
 func TestFlushedReplicaHasNoHistory(t *testing.T) {
 	t.Parallel()
-	r := newLiedTo(t)
+	r := newCorruptSyncReplica(t)
 	sub := r.pretend()
 	id := strings.Fields(sub.ask("PSYNC ? -1"))[1]
 	sub.takeRDB()
@@ -72,14 +72,14 @@ func TestFlushedReplicaHasNoHistory(t *testing.T) {
 		dst = textKey("new", "v")(dst, s)
 		return rdb.AppendSet(rdb.AppendKey(dst, s, rdb.Meta{}, rdb.TypeSet, "s"), s, 2, slices.Values([]string{"twice", "twice"}))
 	})
-	if request := <-r.lieOnce(sized(len(file), file)); request != "PSYNC ? -1" {
-		t.Errorf("the replica offers what it has dropped: %s", request)
+	if request := <-r.serveSyncOnce(sized(len(file), file)); request != "PSYNC ? -1" {
+		t.Errorf("the replica offers what it has dropped: %s; want %q", request, "PSYNC ? -1")
 	}
 	r.quietly("REPLICAOF", "NO", "ONE")
 	if keys := r.c.Keys(t.Context(), "*").Val(); len(keys) != 0 {
-		t.Errorf("it has %q", keys)
+		t.Errorf("the replica has the keys %q, want none", keys)
 	}
 	if got := r.pretend().ask(fmt.Sprintf("PSYNC %s %d", id, gone+1)); !strings.HasPrefix(got, "+FULLRESYNC") {
-		t.Errorf("a replica with the old data is told %q", got)
+		t.Errorf("a replica with the old data is told %q, want the prefix %q", got, "+FULLRESYNC")
 	}
 }

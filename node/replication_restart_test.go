@@ -4,9 +4,9 @@ import (
 	"testing"
 )
 
-// TestRestartedReplicaGoesOn restarts a replica that was stopped cleanly, or killed: the place in history is in
+// TestRestartedReplicaResumes restarts a replica that was stopped cleanly, or killed: the place in history is in
 // its file, the rest is in the master's backlog.
-func TestRestartedReplicaGoesOn(t *testing.T) {
+func TestRestartedReplicaResumes(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name string

@@ -120,7 +120,7 @@ func TestLateReplicaWaitsForTheNextSnapshot(t *testing.T) {
 		m.fields("persistence", "rdb_bgsave_in_progress")
 		// A word now and then keeps it from giving up.
 		if b, err := two.r.ReadByte(); b != '\n' || err != nil {
-			p.t.Errorf("got %q, %v where a newline belongs", b, err)
+			p.t.Errorf("got %q, %v, want a newline", b, err)
 		}
 		m.quietly("SET", "meanwhile", "1")
 		first := len(one.takeRDB())
@@ -133,7 +133,7 @@ func TestLateReplicaWaitsForTheNextSnapshot(t *testing.T) {
 	})
 }
 
-func TestReplicaThatGoesAwayDuringItsSync(t *testing.T) {
+func TestReplicaDisconnectsDuringSync(t *testing.T) {
 	t.Parallel()
 	for _, diskless := range []string{"yes", "no"} {
 		t.Run("diskless "+diskless, func(t *testing.T) {
@@ -189,7 +189,7 @@ func TestSlowReplicaOverItsLimit(t *testing.T) {
 	}
 }
 
-func TestSilentLinksAreGivenUp(t *testing.T) {
+func TestSilentLinksTimeOut(t *testing.T) {
 	t.Parallel()
 	t.Run("by the replica", func(t *testing.T) {
 		comparePlays(t, func(p *play) {
@@ -345,8 +345,8 @@ func TestSubReplicasDuringASync(t *testing.T) {
 	})
 }
 
-// TestAcknowledgementsByHand asks a replica how far it is.
-func TestAcknowledgementsByHand(t *testing.T) {
+// TestRawAcknowledgements asks a replica how far it is.
+func TestRawAcknowledgements(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		source, r := p.start("source"), p.start("r")
 		source.do("SET", "k", "v")
@@ -445,8 +445,8 @@ func TestUnusualAnswersToPsync(t *testing.T) {
 	}
 }
 
-// TestLogOfFailedSyncsAsTheRealOne wants the words in the log that people look for.
-func TestLogOfFailedSyncsAsTheRealOne(t *testing.T) {
+// TestLogOfFailedSyncsLikeRedis wants the words in the log that people look for.
+func TestLogOfFailedSyncsLikeRedis(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ answer, want string }{
 		{"", "Master did not reply to PSYNC, will try later"},

@@ -129,7 +129,7 @@ func TestPromotedReplicaServesPartialResync(t *testing.T) {
 			sameData(t, fa, sa)
 			got := info(t, first, "replication")
 			if got["master_replid2"] != old || got["master_replid"] == old {
-				t.Errorf("IDs after the promotion: %s and %s, the old one was %s", got["master_replid"], got["master_replid2"], old)
+				t.Errorf("IDs after the promotion: %s and %s, the old one was %s; want a new ID and then the old one", got["master_replid"], got["master_replid2"], old)
 			}
 			if st := info(t, first, "stats"); st["sync_partial_ok"] != "1" || st["sync_full"] != "0" {
 				t.Errorf("the promoted node served %s partial and %s full resyncs, want 1 and 0", st["sync_partial_ok"], st["sync_full"])

@@ -123,7 +123,7 @@ func replicateBetween(t *testing.T, m, r *replEnd) {
 		for _, line := range logLinesIn(t, e.dir) {
 			warning := line[0] == '#' && !strings.Contains(line, "Diskless rdb transfer, done") // until 7.0, a warning with any replica
 			if warning || m.speaks == version.All && strings.Contains(line, "Non critical") {
-				t.Errorf("%s logs %q", e, line)
+				t.Errorf("%s logs %q, want no warning", e, line)
 			}
 		}
 	}
@@ -344,7 +344,7 @@ func TestTooNewMaster(t *testing.T) {
 
 // answerPsync agrees to a replica's handshake and then sends answer. It returns the words of the handshake.
 func answerPsync(t testing.TB, conn net.Conn, answer string) (words []string) {
-	for r, asked := bufio.NewReader(patientConn{conn}), false; !asked; {
+	for r, asked := bufio.NewReader(readDeadlineConn{conn}), false; !asked; {
 		v, err := resp.ReadValue(r)
 		if err != nil {
 			t.Fatal(err)

@@ -15,15 +15,15 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// pretender is a replica played by hand.
-type pretender struct {
+// fakeReplica is a replica whose side of the protocol the test plays itself.
+type fakeReplica struct {
 	*rawConn
 	p       *play
 	a       *actor
 	waiting bool // for the stream, which an acknowledgement begins
 }
 
-func (a *actor) pretend() *pretender {
+func (a *actor) pretend() *fakeReplica {
 	a.p.t.Helper()
 	conn, err := net.Dial("tcp", a.addr)
 	if err != nil {
@@ -31,11 +31,11 @@ func (a *actor) pretend() *pretender {
 	}
 	a.p.t.Cleanup(func() { conn.Close() })
 	_ = conn.SetDeadline(time.Now().Add(patience))
-	return &pretender{rawConn: &rawConn{a.p.t, conn, bufio.NewReader(conn)}, p: a.p, a: a}
+	return &fakeReplica{rawConn: &rawConn{a.p.t, conn, bufio.NewReader(conn)}, p: a.p, a: a}
 }
 
 // line reads a line that says something.
-func (c *pretender) line() string {
+func (c *fakeReplica) line() string {
 	c.t.Helper()
 	for {
 		text, err := c.r.ReadString('\n')
@@ -49,7 +49,7 @@ func (c *pretender) line() string {
 }
 
 // ask sends an inline command and writes the reply's line down.
-func (c *pretender) ask(text string) string {
+func (c *fakeReplica) ask(text string) string {
 	c.t.Helper()
 	c.send(text + "\r\n")
 	reply := c.line()
@@ -58,7 +58,7 @@ func (c *pretender) ask(text string) string {
 }
 
 // takeRDB reads the payload of a full sync.
-func (c *pretender) takeRDB() []byte {
+func (c *fakeReplica) takeRDB() []byte {
 	c.t.Helper()
 	head := c.line()
 	if mark, ok := strings.CutPrefix(head, "$EOF:"); ok {
@@ -89,7 +89,7 @@ func (c *pretender) takeRDB() []byte {
 
 // awaitStream acknowledges until the stream begins, as replicas do once a second: an acknowledgement that comes before
 // the master has seen its own child end counts for nothing.
-func (c *pretender) awaitStream() {
+func (c *fakeReplica) awaitStream() {
 	c.t.Helper()
 	if !c.waiting {
 		return
@@ -105,7 +105,7 @@ func (c *pretender) awaitStream() {
 }
 
 // streamUntil returns the stream up to a word, as text.
-func (c *pretender) streamUntil(word string) string {
+func (c *fakeReplica) streamUntil(word string) string {
 	c.t.Helper()
 	var all []byte
 	c.awaitStream()
@@ -119,7 +119,7 @@ func (c *pretender) streamUntil(word string) string {
 	return string(all)
 }
 
-func TestSyncByHandAsTheRealOne(t *testing.T) {
+func TestRawSyncLikeRedis(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m := p.start("m", "--repl-diskless-sync", "yes")
 		m.do("SET", "k", "v")
@@ -149,7 +149,7 @@ func TestSyncByHandAsTheRealOne(t *testing.T) {
 	})
 }
 
-func TestPartialSyncByHandAsTheRealOne(t *testing.T) {
+func TestRawPartialSyncLikeRedis(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m := p.start("m", "--repl-backlog-size", "16384")
 		first := m.pretend()
@@ -211,8 +211,8 @@ func TestSyncOnAReplicaWithoutLink(t *testing.T) {
 	})
 }
 
-// TestReplicaThatTalks sends commands on the replication link: a replica has no business doing so.
-func TestReplicaThatTalks(t *testing.T) {
+// TestReplicaSendsCommands sends commands on the replication link: a replica has no business doing so.
+func TestReplicaSendsCommands(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		word    string
@@ -416,8 +416,8 @@ var propagated = []string{
 	"CLIENT NO-EVICT ON",
 }
 
-// TestStreamIsWordForWordTheRealOne compares what replicas get for every kind of write.
-func TestStreamIsWordForWordTheRealOne(t *testing.T) {
+// TestReplicationStreamLikeRedis compares what replicas get for every kind of write.
+func TestReplicationStreamLikeRedis(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m := p.start("m")
 		c := m.pretend()

@@ -41,7 +41,7 @@ const (
 	logSizeDivisor     = 8                // Disk divided by this, for the log file: scripts write to it too
 	scriptMemoryFactor = 16               // times Memory, for the growth of the process during a script: other work adds to that growth
 	maxScriptTime      = 30 * time.Second // how long a script may run
-	maxCountDirective  = 20000            // the highest value of the directives that counted returns
+	maxCountDirective  = 20000            // the highest value of the directives that costlyDirectives returns
 
 	shortScriptTime  = 50 * time.Millisecond // a script that ends sooner needs no turn
 	turnPollInterval = 10 * time.Millisecond // how often a script that waits for a turn checks whether it must end
@@ -164,7 +164,7 @@ func (n *Node) exceedsBounds(more int64) bool {
 // since every small node could otherwise jump to its own limit with a few bytes.
 func (n *Node) argsExceedBounds(spec *command.Spec, argv [][]byte, bytes int64) bool {
 	if b := n.cfg.Bounds; b != nil && b.Shared != nil && (spec.Name == "setrange" || spec.Name == "setbit") && len(argv) > 2 {
-		offset, _ := strconv.ParseInt(string(argv[2]), 10, 64) // the command itself refuses what is no number, or too large
+		offset, _ := strconv.ParseInt(string(argv[2]), 10, 64) // the command itself rejects an offset that is not a number or is too large
 		if spec.Name == "setbit" {
 			offset /= 8
 		}

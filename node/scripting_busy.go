@@ -46,8 +46,8 @@ func (n *Node) admitClients(run *scriptRun) error {
 	if run.busy {
 		n.server.Poll(run.caller, n.flushBatch)
 	}
-	n.server.Outside(func() {
-		runs = n.host.AsideOrPaused(func() { n.awaitTurn(run) }, func() { n.endTurn(run) })
+	n.server.WhileUnlocked(func() {
+		runs = n.host.RunUnlockedOrPause(func() { n.awaitTurn(run) }, func() { n.endTurn(run) })
 	})
 	n.ks.Now, n.current = now, run.caller // a script sees no time pass
 	switch {

@@ -14,7 +14,7 @@ import (
 func TestScriptsLikeRedis(t *testing.T) {
 	files, err := filepath.Glob("testdata/lua/*.txt")
 	if err != nil || len(files) == 0 {
-		t.Fatal("no scripts", err)
+		t.Fatalf("found no scripts (%v), want some", err)
 	}
 	var cases []compatCase
 	for _, file := range files {

@@ -178,7 +178,7 @@ func (s *debugSession) send(out []byte) {
 // withoutLock calls f, which waits for the client, without the lock. It reports whether the node still runs.
 func (s *debugSession) withoutLock(f func()) bool {
 	n, now := s.n, s.n.ks.Now
-	runs := n.host.Aside(f)
+	runs := n.host.RunUnlocked(f)
 	n.ks.Now, n.current = now, s.runner // a script sees no time pass
 	return runs
 }

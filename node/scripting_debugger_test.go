@@ -265,11 +265,11 @@ func TestDebuggerNodeEnds(t *testing.T) {
 		c := dialCompat(t, n.Addr().String())
 		c.step(t, "script debug "+mode, nil)
 		if said := c.step(t, `eval "return 1" 0`, nil); !strings.Contains(said, "Stopped at 1") {
-			t.Errorf("%s: %s", mode, said)
+			t.Errorf("%s: %s; want it to contain %q", mode, said, "Stopped at 1")
 		}
 		n.Kill()
 		if said := c.step(t, "s", nil); said != "closed\n" {
-			t.Errorf("%s: the session goes on: %s", mode, said)
+			t.Errorf("%s: the session goes on: %s; want %q", mode, said, "closed\n")
 		}
 	}
 }

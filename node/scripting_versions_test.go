@@ -113,8 +113,8 @@ func TestLaterScriptsInACluster(t *testing.T) {
 	}
 }
 
-// TestOneClock has a script work for some milliseconds between two looks at the time.
-func TestOneClock(t *testing.T) {
+// TestFrozenTime has a script work for some milliseconds between two looks at the time.
+func TestFrozenTime(t *testing.T) {
 	const looks = `local function now() local t = redis.call('time') return t[1] * 1e6 + t[2] end redis.call('set', 'k', 1, 'px', 1) ` +
 		`local began = now() for i = 1, 1e6 do if now() > began + 3000 or i > tonumber(ARGV[1]) then break end end ` +
 		`return {now() == began and 'frozen' or 'moves', redis.call('pttl', 'k'), redis.call('get', 'k')}`
@@ -136,6 +136,6 @@ func TestScriptsOfABatchSeeTimePass(t *testing.T) {
 	const slow = `EVAL \"for i = 1, 1e4 do end return server.call('time')\" 0\r\n`
 	conn.step(t, `! "`+slow+slow+`"`, nil)
 	if first, second := conn.step(t, "< 1", nil), conn.step(t, "< 1", nil); first == second || !strings.HasPrefix(first, "* 2") {
-		t.Errorf("got %q and %q", first, second)
+		t.Errorf("got %q and %q, want two different times", first, second)
 	}
 }

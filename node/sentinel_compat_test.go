@@ -49,7 +49,7 @@ func newSentinelPair(t *testing.T, proto int) *sentinelPair {
 		t.Cleanup(func() { c.Close() })
 		id, err := c.Do(context.Background(), "SENTINEL", "MYID").Text()
 		if err != nil || len(id) != 40 {
-			t.Fatalf("MYID %q, %v", id, err)
+			t.Fatalf("MYID %q, %v; want an ID of 40 characters", id, err)
 		}
 		words = append(words, id, "<id>", strconv.Itoa(port), "<port>")
 		p.ws, p.clients = append(p.ws, w), append(p.clients, c)

@@ -63,7 +63,7 @@ func TestSentinelDoesNotStart(t *testing.T) {
 	}
 	_, err := Start(context.Background(), Config{Args: []string{filepath.Join(dir, "none"), "--sentinel"}})
 	if err == nil || !strings.Contains(err.Error(), "can't open config file") {
-		t.Errorf("a missing file: %v", err)
+		t.Errorf("a missing file: got %v, want it to contain %q", err, "can't open config file")
 	}
 	if _, ok := testNode(t).SentinelView(); ok {
 		t.Error("a server has the view of a sentinel")
@@ -177,7 +177,7 @@ func TestSentinelSimulatesACrash(t *testing.T) {
 		t.Fatal("it does not crash")
 	}
 	if !errors.Is(n.Err(), ErrSimulatedCrash) {
-		t.Errorf("it ended with %v", n.Err())
+		t.Errorf("it ended with %v, want %v", n.Err(), ErrSimulatedCrash)
 	}
 }
 
@@ -226,7 +226,7 @@ func TestSentinelKeepsItsState(t *testing.T) {
 		n := ourSentinel(t, file)
 		c := redis.NewClient(&redis.Options{Addr: n.Addr().String(), Password: "pw", MaxRetries: -1, ReadTimeout: patience})
 		if err := testClient(t, n.Addr().String()).Do(context.Background(), "SENTINEL", "MYID").Err(); err == nil || !strings.HasPrefix(err.Error(), "NOAUTH") {
-			t.Errorf("without a password: %v", err)
+			t.Errorf("without a password: got %v, want the prefix %q", err, "NOAUTH")
 		}
 		id, err := c.Do(context.Background(), "SENTINEL", "MYID").Text()
 		if err != nil {
@@ -240,13 +240,13 @@ func TestSentinelKeepsItsState(t *testing.T) {
 				}
 			}
 		} else if names, err := c.Do(context.Background(), "ROLE").Slice(); err != nil || len(names[1].([]any)) != 2 {
-			t.Errorf("ROLE: %v, %v", names, err)
+			t.Errorf("ROLE: got %v, %v; want two masters", names, err)
 		}
 		c.Close()
 		n.Kill()
 	}
 	if ids[0] != ids[1] {
-		t.Errorf("IDs %v", ids)
+		t.Errorf("IDs %v, want the same ID twice", ids)
 	}
 	text, err := os.ReadFile(file)
 	if err != nil {

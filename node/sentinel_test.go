@@ -43,8 +43,8 @@ func await(t testing.TB, what string, check func() error) {
 	}
 }
 
-// tellsOf is the section replication of INFO. Sentinels throw clients out, so an error is no failure.
-func tellsOf(c *redis.Client) (map[string]string, error) {
+// replicationInfo returns INFO replication. Sentinels disconnect clients, so an error is not a failure.
+func replicationInfo(c *redis.Client) (map[string]string, error) {
 	text, err := c.Info(context.Background(), "replication").Result()
 	fields := map[string]string{}
 	for line := range strings.SplitSeq(text, "\r\n") {
@@ -192,7 +192,7 @@ func replicated(t testing.TB, kind server) (addrs []string) {
 	for _, a := range addrs[1:] {
 		c := testClient(t, a)
 		await(t, "the replica is online", func() error {
-			if r, err := tellsOf(c); err != nil || r["master_link_status"] != "up" {
+			if r, err := replicationInfo(c); err != nil || r["master_link_status"] != "up" {
 				return fmt.Errorf("link %s, %v", r["master_link_status"], err)
 			}
 			return nil
@@ -292,12 +292,12 @@ func TestSentinelLogLevel(t *testing.T) {
 	mustDo(t, c, "SENTINEL", "FLUSHCONFIG")
 	const notice = "configuration saved"
 	if after, _ := os.ReadFile(log); err != nil || strings.Count(string(after), notice) != strings.Count(string(before), notice) {
-		t.Errorf("%v, the log has\n%s", err, after)
+		t.Errorf("%v, the log has\n%s\nwant no new %q", err, after, notice)
 	}
 	n.Kill()
 	c = testClient(t, ourSentinel(t, file, "--speaks", "all").Addr().String())
 	if got := c.Do(t.Context(), "SENTINEL", "CONFIG", "GET", "log*"); !strings.Contains(fmt.Sprint(got.Val()), "warning") {
-		t.Errorf("after a restart: %v", got)
+		t.Errorf("after a restart: got %v, want the level warning", got)
 	}
 }
 
@@ -355,7 +355,7 @@ func failOver(t *testing.T, kinds string, servers []string, more ...string) {
 		}
 		words := strings.Fields(m.Payload)
 		if len(words) != 5 || words[0] != "mymaster" || !slices.Contains(servers[1:], net.JoinHostPort(words[3], words[4])) {
-			t.Fatalf("+switch-master says %q", m.Payload)
+			t.Fatalf("+switch-master says %q, want mymaster and the address of a former replica", m.Payload)
 		}
 	}
 	promoted := agree(t, ws)
@@ -364,7 +364,7 @@ func failOver(t *testing.T, kinds string, servers []string, more ...string) {
 	}
 	at := slices.Index(servers, promoted)
 	if at < 1 {
-		t.Fatalf("the sentinels' master is %s, servers are %s", promoted, servers)
+		t.Fatalf("the sentinels' master is %s, servers are %s; want one of the replicas", promoted, servers)
 	}
 	await(t, "the client writes to the new master", func() error { return app.Set(ctx, "k", "after", 0).Err() })
 	direct := testClient(t, promoted)
@@ -377,7 +377,7 @@ func failOver(t *testing.T, kinds string, servers []string, more ...string) {
 	})
 	other := testClient(t, servers[3-at])
 	await(t, "the other replica follows", func() error {
-		r, err := tellsOf(other)
+		r, err := replicationInfo(other)
 		if err != nil || net.JoinHostPort(r["master_host"], r["master_port"]) != promoted || r["master_link_status"] != "up" {
 			return fmt.Errorf("it follows %s:%s, link %s, %v", r["master_host"], r["master_port"], r["master_link_status"], err)
 		}
@@ -472,7 +472,7 @@ func TestOldMasterComesBackAsReplica(t *testing.T) {
 	_, port := hostPort(t, servers[0])
 	back := testClient(t, testNode(t, "--port", port).Addr().String())
 	await(t, "the old master follows the new one", func() error {
-		r, err := tellsOf(back)
+		r, err := replicationInfo(back)
 		of := net.JoinHostPort(r["master_host"], r["master_port"])
 		if err != nil || r["role"] != "slave" || !slices.Contains(servers[1:], of) || r["master_link_status"] != "up" {
 			return fmt.Errorf("role %s, master %s, %v", r["role"], of, err)

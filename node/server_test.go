@@ -91,7 +91,7 @@ func TestShutdownEndsWhenReplicasHaveEverything(t *testing.T) {
 	<-master.Done()
 	conn.expectClosed()
 	if got := rc.Get(context.Background(), "last").Val(); got != "write" {
-		t.Errorf("the replica has %q", got)
+		t.Errorf("the replica has %q, want %q", got, "write")
 	}
 	if _, err := os.Stat(filepath.Join(dir, "dump.rdb")); err != nil {
 		t.Errorf("SHUTDOWN SAVE left no file: %v", err)

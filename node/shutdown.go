@@ -73,7 +73,7 @@ func (n *Node) stopOnSignal(ctx context.Context, signal string) error {
 		n.warnf("Received %s scheduling shutdown...", signal)
 		var o shutdownOptions
 		for _, word := range strings.Fields(n.directives.String("shutdown-on-" + strings.ToLower(signal))) {
-			o.parseOption(word) // "default" is no option
+			o.parseOption(word) // "default" is not an option
 		}
 		text = n.beginShutdown(nil, o)
 		n.shutdown.signal = true
@@ -191,8 +191,8 @@ func (n *Node) abortShutdown() bool {
 	return true
 }
 
-// Parting implements transport.Parting: replicas are still sent what they lack, but nobody waits for those that do not read.
-func (c *client) Parting() bool {
+// FinalSender implements transport.FinalSender: replicas are still sent what they lack, but nobody waits for those that do not read.
+func (c *client) FinalSender() bool {
 	return c.n.shutdown.completed && c.replica != nil && c.replica.state == online
 }
 

@@ -160,7 +160,7 @@ func TestReadGroupClaimWaits(t *testing.T) {
 	waitBlocked(t, c.Options().Addr, "1")
 	wantResult(t, doLine(t, c, "xclaim s g old 0 1-1 idle 3599980 justid"), "[1-1]")
 	if got := <-got; got != "1-1 1 1" {
-		t.Errorf("got %q", got)
+		t.Errorf("got %q, want %q", got, "1-1 1 1")
 	}
 }
 

@@ -192,7 +192,7 @@ func TestNewStringsAndStreamsAreRefusedByOlderVersions(t *testing.T) {
 		for _, test := range newStringsAndStreams {
 			text := fmt.Sprint(doLine(t, c, test.line).Err())
 			if !strings.HasPrefix(text, "ERR unknown command") && text != "ERR syntax error" && !strings.HasPrefix(text, "ERR Invalid stream ID") {
-				t.Errorf("%s under %s: %s", test.line, v, text)
+				t.Errorf("%s under %s: %s; want an error for an unknown command or option", test.line, v, text)
 			}
 		}
 	}

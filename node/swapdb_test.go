@@ -61,21 +61,21 @@ func anyWords(line string) (words []any) {
 // TestSwapKeepsOldData gives a replica an RDB that looks sound and cannot be loaded.
 func TestSwapKeepsOldData(t *testing.T) {
 	t.Parallel()
-	r := newLiedTo(t)
+	r := newCorruptSyncReplica(t)
 	r.quietly("CONFIG", "SET", "repl-diskless-load", "swapdb")
 	r.quietly("SET", "old", "v")
 	file := snapshotFile(t, func(dst []byte, s *rdb.Serializer) []byte {
 		dst = textKey("new", "v")(dst, s)
 		return rdb.AppendSet(rdb.AppendKey(dst, s, rdb.Meta{}, rdb.TypeSet, "s"), s, 2, slices.Values([]string{"twice", "twice"}))
 	})
-	if request := <-r.lieOnce(sized(len(file), file)); !strings.HasPrefix(request, "PSYNC "+r.info("replication")["master_replid"]) {
-		t.Errorf("the replica does not offer what it has: %s", request)
+	if request := <-r.serveSyncOnce(sized(len(file), file)); !strings.HasPrefix(request, "PSYNC "+r.info("replication")["master_replid"]) {
+		t.Errorf("the replica does not offer what it has: %s; want PSYNC with its replication ID", request)
 	}
 	r.quietly("REPLICAOF", "NO", "ONE")
 	if keys := r.c.Keys(t.Context(), "*").Val(); !slices.Equal(keys, []string{"old"}) {
-		t.Errorf("it has %q", keys)
+		t.Errorf("the replica has the keys %q, want only old", keys)
 	}
 	if p := r.info("persistence"); p["loading"] != "0" || p["async_loading"] != "0" {
-		t.Errorf("it still loads: %v", p)
+		t.Errorf("it still loads: %v, want loading and async_loading 0", p)
 	}
 }

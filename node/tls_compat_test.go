@@ -52,8 +52,8 @@ func warnings(log []byte) string {
 	return b.String()
 }
 
-// TestWrongTLSStopsTheStart compares what is in the log then.
-func TestWrongTLSStopsTheStart(t *testing.T) {
+// TestInvalidTLSFailsStartup compares what is in the log then.
+func TestInvalidTLSFailsStartup(t *testing.T) {
 	said := recording.Open(t)
 	c := compatCase{files: certFiles(t)}
 	const good = "--tls-cert-file a.crt --tls-key-file a.key --tls-ca-cert-file ca.crt "
@@ -71,7 +71,7 @@ func TestWrongTLSStopsTheStart(t *testing.T) {
 		n, err := Start(context.Background(), Config{Args: append(words, "--dir", dir), WorkDir: dir, Logger: slog.New(slog.DiscardHandler)})
 		if err == nil {
 			n.Kill()
-			t.Errorf("%s: the node starts", args)
+			t.Errorf("%s: the node starts; want an error", args)
 			continue
 		}
 		log, err := os.ReadFile(filepath.Join(dir, "log"))
@@ -137,8 +137,8 @@ func TestTLSDirectivesLikeRedis(t *testing.T) {
 // acceptErrors finds why a client with TLS was not let in. Redis adds the connection when it finds that out at once.
 var acceptErrors = regexp.MustCompile(`Error accepting a client connection: (.*?)(?: \(conn: .*\))?\n`)
 
-// TestWhyTLSFailsLikeRedis compares what both write to the log for clients that do not get through the handshake.
-func TestWhyTLSFailsLikeRedis(t *testing.T) {
+// TestTLSErrorsLikeRedis compares what both write to the log for clients that do not get through the handshake.
+func TestTLSErrorsLikeRedis(t *testing.T) {
 	t.Parallel()
 	said, ca := recording.Open(t), testcert.New(t)
 	server := ca.IssueRSA("server", 2048)
@@ -152,7 +152,7 @@ func TestWhyTLSFailsLikeRedis(t *testing.T) {
 	if said.Live() {
 		real = start(func(dir string, args ...string) { redisPeer(t, dir, args...) })
 	}
-	for _, s := range outsiders(t, ca) {
+	for _, s := range rejectedClients(t, ca) {
 		want := said.Answer(s.name, func() string { return real.complaint(t, s) })
 		if got := ours.complaint(t, s); !recording.Equal(want, got) {
 			t.Errorf("%s:\nredis %s\nours  %s", s.name, want, got)
@@ -160,13 +160,13 @@ func TestWhyTLSFailsLikeRedis(t *testing.T) {
 	}
 }
 
-// outsider is a client that does not get in.
-type outsider struct {
+// rejectedClient is a client that does not get in.
+type rejectedClient struct {
 	name  string
 	visit func(net.Conn)
 }
 
-func outsiders(t *testing.T, ca *testcert.Authority) []outsider {
+func rejectedClients(t *testing.T, ca *testcert.Authority) []rejectedClient {
 	others := testcert.New(t)
 	with := func(change func(*tls.Config)) func(net.Conn) {
 		return func(c net.Conn) {
@@ -184,7 +184,7 @@ func outsiders(t *testing.T, ca *testcert.Authority) []outsider {
 			_, _ = io.Copy(io.Discard, c)
 		}
 	}
-	return []outsider{
+	return []rejectedClient{
 		{"no certificate", with(func(c *tls.Config) { c.Certificates = nil })},
 		{"no certificate, TLS 1.2", with(func(c *tls.Config) { c.Certificates, c.MaxVersion = nil, tls.VersionTLS12 })},
 		{"a certificate of others", with(func(c *tls.Config) { c.Certificates = others.Issue("x").Config().Certificates })},
@@ -204,7 +204,7 @@ func outsiders(t *testing.T, ca *testcert.Authority) []outsider {
 type logged struct{ addr, log string }
 
 // complaint is what the server writes down when one comes.
-func (l logged) complaint(t *testing.T, s outsider) string {
+func (l logged) complaint(t *testing.T, s rejectedClient) string {
 	t.Helper()
 	before := len(acceptErrors.FindAll(read(t, l.log), -1))
 	conn, err := net.Dial("tcp", l.addr)

@@ -96,7 +96,7 @@ func TestRedisCLIWithTLS(t *testing.T) {
 		cmd.Stdin = strings.NewReader(c.say)
 		out, err := cmd.CombinedOutput()
 		if err != nil || !strings.HasPrefix(string(out), c.want) {
-			t.Errorf("%s: %q, %v", c.say, out, err)
+			t.Errorf("%s: got %q, %v; want the prefix %q", c.say, out, err, c.want)
 		}
 	}
 }
@@ -167,7 +167,7 @@ func migrateWithTLS(t *testing.T, from, to *member, tlsPorts map[string]int) {
 	to.do("cluster", "setslot", at, "importing", from.id)
 	from.do("cluster", "setslot", at, "migrating", to.id)
 	if got := from.do("migrate", "127.0.0.1", tlsPorts[to.id], key, 0, 5000); got != "OK" {
-		t.Errorf("MIGRATE from %v: %v", from, got)
+		t.Errorf("MIGRATE from %v: got %v, want %q", from, got, "OK")
 	}
 	for _, m := range []*member{to, from} {
 		m.do("cluster", "setslot", at, "node", to.id)
@@ -211,12 +211,12 @@ func TestSentinelsWithTLS(t *testing.T) {
 	promoted := agree(t, ws)
 	at := slices.Index(secured, promoted)
 	if at < 1 {
-		t.Fatalf("the sentinels' master is %s, servers are %s", promoted, secured)
+		t.Fatalf("the sentinels' master is %s, servers are %s; want one of the replicas", promoted, secured)
 	}
 	_, port := hostPort(t, promoted)
 	other := testClient(t, plain[3-at])
 	await(t, "the other replica follows", func() error {
-		if r, err := tellsOf(other); err != nil || r["master_port"] != port || r["master_link_status"] != "up" {
+		if r, err := replicationInfo(other); err != nil || r["master_port"] != port || r["master_link_status"] != "up" {
 			return fmt.Errorf("it follows %s, link %s, %v", r["master_port"], r["master_link_status"], err)
 		}
 		return nil

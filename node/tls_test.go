@@ -42,7 +42,7 @@ func TestClientsWithTLS(t *testing.T) {
 	}
 	for _, c := range []*redis.Client{plain, secured} {
 		if got, err := c.Get(ctx, "k").Result(); err != nil || got != long {
-			t.Errorf("%d bytes, %v", len(got), err)
+			t.Errorf("%d bytes, %v; want the %d bytes that were set", len(got), err, len(long))
 		}
 	}
 	sub := secured.Subscribe(ctx, "news")
@@ -52,7 +52,7 @@ func TestClientsWithTLS(t *testing.T) {
 	}
 	plain.Publish(ctx, "news", "hello")
 	if m, err := sub.ReceiveMessage(ctx); err != nil || m.Payload != "hello" {
-		t.Errorf("%v, %v", m, err)
+		t.Errorf("got %v, %v; want the message hello", m, err)
 	}
 	_, own := splitAddr(n.Addr().String())
 	if got := info(t, secured, "server")["tcp_port"]; got != strconv.Itoa(own) {
@@ -60,8 +60,8 @@ func TestClientsWithTLS(t *testing.T) {
 	}
 }
 
-// TestWhoMayComeInByTLS goes through tls-auth-clients, which counts from the next connection on.
-func TestWhoMayComeInByTLS(t *testing.T) {
+// TestTLSAuthClients goes through tls-auth-clients, which counts from the next connection on.
+func TestTLSAuthClients(t *testing.T) {
 	t.Parallel()
 	ctx, ca, port := context.Background(), testcert.New(t), freeport.For(t)
 	n := testNode(t, tlsArgs(ca, ca.Issue("server"), port)...)
@@ -84,7 +84,7 @@ func TestWhoMayComeInByTLS(t *testing.T) {
 		}{{"a client with a certificate", known, c.known}, {"one without", nobody, c.nobody}, {"one with a certificate of others", stranger, c.stranger}} {
 			client := testTLSClient(t, local(port), who.conf)
 			if err := client.Ping(ctx).Err(); (err == nil) != who.want {
-				t.Errorf("tls-auth-clients %s, %s: %v", c.auth, who.name, err)
+				t.Errorf("tls-auth-clients %s, %s: %v; want success: %v", c.auth, who.name, err, who.want)
 			}
 			client.Close()
 		}
@@ -120,16 +120,16 @@ func TestNewCertificates(t *testing.T) {
 	set := func(pairs ...any) error { return plain.Do(ctx, append([]any{"config", "set"}, pairs...)...).Err() }
 	const failed = "ERR CONFIG SET failed (possibly related to argument 'tls-cert-file') - Unable to update TLS configuration. Check server logs."
 	if err := set("tls-cert-file", second.Cert); err == nil || err.Error() != failed {
-		t.Errorf("a certificate without its key: %v", err)
+		t.Errorf("a certificate without its key: %v; want %v", err, failed)
 	}
 	if got := shown(); got != "first" {
-		t.Errorf("after the failure clients see %q", got)
+		t.Errorf("after the failure clients see %q, want %q", got, "first")
 	}
 	if err := set("tls-cert-file", second.Cert, "tls-key-file", second.Key); err != nil {
 		t.Error(err)
 	}
 	if got := shown(); got != "second" {
-		t.Errorf("clients see %q", got)
+		t.Errorf("clients see %q, want %q", got, "second")
 	}
 	// The same names, with other content.
 	for from, to := range map[string]string{first.Cert: second.Cert, first.Key: second.Key} {
@@ -141,7 +141,7 @@ func TestNewCertificates(t *testing.T) {
 		t.Error(err)
 	}
 	if got := shown(); got != "first" {
-		t.Errorf("after the files have changed clients see %q", got)
+		t.Errorf("after the files have changed clients see %q, want %q", got, "first")
 	}
 	if err := before.Ping(ctx).Err(); err != nil {
 		t.Errorf("a connection from before: %v", err)

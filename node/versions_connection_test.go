@@ -235,7 +235,7 @@ func TestHeldMessagesAreLimited(t *testing.T) {
 	c.step(t, "hello 3", nil)
 	c.step(t, "subscribe a", nil)
 	if got := c.step(t, `eval "for i = 1, 200 do redis.call('publish', 'a', string.rep('x', 1000)) end" 0`, nil); got != "closed\n" {
-		t.Errorf("got %.100q", got)
+		t.Errorf("got %.100q, want %q", got, "closed\n")
 	}
 }
 
@@ -267,14 +267,14 @@ func TestProtectedModeOfLaterVersions(t *testing.T) {
 		})
 	}
 	if got := callFrom(t, "127.0.0.2", nodeOf(t, version.All, t.TempDir()).Addr().String()); got != "-"+protectedModeError(version.All)+"\r\n" {
-		t.Errorf("by default, a client from 127.0.0.2 gets %q", got)
+		t.Errorf("by default, a client from 127.0.0.2 gets %q; want the error of protected mode", got)
 	}
 }
 
 func TestCachingOfLaterVersions(t *testing.T) {
 	for name, script := range cachingScripts {
 		inLaterVersions(t, name, func(t *testing.T, addr string) (log []exchange) {
-			p := newParty(t, addr)
+			p := newClientGroup(t, addr)
 			for line := range strings.Lines(strings.ReplaceAll(script, "dump k", "strlen k")) { // a dump has the version of its format
 				if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
 					log = append(log, exchange{line, p.step(line)})
@@ -291,8 +291,8 @@ func TestRandomPushesOfLaterVersions(t *testing.T) {
 		"hello 3|hello 3|client no-touch on|client no-evict on|readonly|watch a1|pubsub numsub x|subscribe __redis__:invalidate|unsubscribe x", "|")
 	for _, v := range recording.Later() {
 		t.Run(v.String(), func(t *testing.T) {
-			real := newParty(t, peerOf(t, v, t.TempDir()))
-			ours, r := newParty(t, nodeOf(t, v, t.TempDir()).Addr().String()), rand.New(rand.NewPCG(1, 11))
+			real := newClientGroup(t, peerOf(t, v, t.TempDir()))
+			ours, r := newClientGroup(t, nodeOf(t, v, t.TempDir()).Addr().String()), rand.New(rand.NewPCG(1, 11))
 			ours.anyOrder, real.anyOrder = true, true
 			var steps []string
 			for range 1500 {

@@ -80,15 +80,15 @@ func TestInfoOfLaterVersions(t *testing.T) {
 func TestInfoByDefault(t *testing.T) {
 	c := testClient(t, nodeOf(t, version.All, t.TempDir()).Addr().String())
 	if got := info(t, c, "server"); got["redis_version"] != "7.4.1" || got["redis_mode"] != "standalone" || len(got) != 25 {
-		t.Errorf("%d fields: %v", len(got), got)
+		t.Errorf("%d fields: got %v, want 25 fields, version 7.4.1 and mode standalone", len(got), got)
 	}
 	c.ConfigSet(t.Context(), "availability-zone", "east")
 	if got := info(t, c, "server")["availability_zone"]; got != "east" {
-		t.Errorf("the zone is %q", got)
+		t.Errorf("the zone is %q, want %q", got, "east")
 	}
 }
 
-func TestFiguresOfTheLoop(t *testing.T) {
+func TestEventLoopStats(t *testing.T) {
 	addr := nodeOf(t, version.All, t.TempDir()).Addr().String()
 	c, batch := testClient(t, addr), dialCompat(t, addr)
 	figure := func(section, name string) int {
@@ -100,10 +100,10 @@ func TestFiguresOfTheLoop(t *testing.T) {
 	batch.step(t, "< 50", nil)
 	commands, all := figure("stats", "eventloop_duration_cmd_sum"), figure("stats", "eventloop_duration_sum")
 	if figure("stats", "eventloop_cycles") <= before || commands == 0 || all == 0 || figure("debug", "eventloop_cmd_per_cycle_max") != 50 {
-		t.Errorf("%v\n%v", info(t, c, "stats"), info(t, c, "debug"))
+		t.Errorf("%v\n%v\nwant growing event loop figures and at most 50 commands per cycle", info(t, c, "stats"), info(t, c, "debug"))
 	}
 	if got := c.Do(t.Context(), "MEMORY", "STATS").Val().(map[any]any)["overhead.db.hashtable.lut"].(int64); got < 1000*4 {
-		t.Errorf("the tables of 1000 keys take %d bytes", got)
+		t.Errorf("the tables of 1000 keys take %d bytes, want at least %v", got, 1000*4)
 	}
 }
 
@@ -170,7 +170,7 @@ func TestErrorsNameTheProduct(t *testing.T) {
 		n.leave()
 		got := c.step(t, "set a 1", nil) + c.step(t, "get a", nil)
 		if !strings.HasPrefix(got, "- MISCONF "+name+" is") || !strings.Contains(got, "- LOADING "+name+" is") || strings.Count(got, name) != 3 {
-			t.Errorf("got %q", got)
+			t.Errorf("got %q, want MISCONF and LOADING errors that name %s", got, name)
 		}
 	}
 }
@@ -221,7 +221,7 @@ func TestUserDataInTheLog(t *testing.T) {
 		text, _ := os.ReadFile(filepath.Join(dir, "log"))
 		for _, part := range slices.Concat(c.want, c.absent) {
 			if has := strings.Contains(string(text)+n.Err().Error(), part); has != slices.Contains(c.want, part) {
-				t.Errorf("%v, %s: the log has %q: %v", c.speaks, c.hide, part, has)
+				t.Errorf("%v, %s: the log has %q: %v; want %v", c.speaks, c.hide, part, has, !has)
 			}
 		}
 	}
@@ -230,7 +230,7 @@ func TestUserDataInTheLog(t *testing.T) {
 func TestVersionFromTheEnvironment(t *testing.T) {
 	t.Setenv(version.Variable, "7.2")
 	if got := info(t, testClient(t, testNode(t).Addr().String()), "server")["redis_version"]; got != "7.2.6" {
-		t.Errorf("the version is %s", got)
+		t.Errorf("the version is %s, want %q", got, "7.2.6")
 	}
 	t.Setenv(version.Variable, "9")
 	_, err := Start(t.Context(), Config{Args: []string{"--port", "0"}, WorkDir: t.TempDir(), Logger: slog.New(slog.DiscardHandler)})

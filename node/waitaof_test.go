@@ -243,7 +243,7 @@ func TestWaitAOFConfirmsOnlyWhatIsOnDisk(t *testing.T) {
 			began := time.Now()
 			d.say("SET k 1\r\nWAITAOF 1 0 0", "+ OK")
 			if r, err := readReply(d.r); err != nil || r.items[0].text != "1" || time.Since(began) > 0 {
-				d.t.Errorf("%v, %v after %v", r, err, time.Since(began))
+				d.t.Errorf("%v, %v after %v; want an immediate reply that starts with 1", r, err, time.Since(began))
 			}
 		}},
 		{"slow disk", "", func(d *durableNode) { d.heldUp(".incr", nil, "SET k 1") }},

@@ -43,7 +43,7 @@ func TestDescribe(t *testing.T) {
 		u, _, err := users.Set("u", strings.Fields(rules))
 		if err != nil {
 			if want != "" || users.Find("u") != nil {
-				t.Errorf("%s: %v", rules, err)
+				t.Errorf("%s: got %v, want %q", rules, err, want)
 			}
 			continue
 		}
@@ -108,7 +108,7 @@ func TestPasswords(t *testing.T) {
 	}{{"off", "", "one"}, {"on", "one", "three"}, {"<one", "two", "one"}, {"nopass", "x", ""}, {"resetpass", "", "two"}} {
 		mustSet(t, users, "u", c.rules)
 		if c.right != "" && !u.Accepts([]byte(c.right)) || c.wrong != "" && u.Accepts([]byte(c.wrong)) {
-			t.Errorf("after %s: %+v", c.rules, u)
+			t.Errorf("after %s: got %+v, want %q accepted and %q rejected", c.rules, u, c.right, c.wrong)
 		}
 	}
 	if users.Find("nobody").Accepts(nil) {
@@ -122,14 +122,14 @@ func TestFailedRulesChangeNothing(t *testing.T) {
 	before := users.Lines()
 	for _, rules := range []string{"+get off nonsense", "clearselectors resetkeys +nosuch", "+select|2 (+get", "<y", "~c +select|3 #1"} {
 		if _, _, err := users.Set("u", strings.Fields(rules)); err == nil {
-			t.Errorf("%s: no error", rules)
+			t.Errorf("%s: no error; want an error", rules)
 		}
 	}
 	if _, err := users.Load("f", "user v on\nuser u +nosuch"); err == nil {
 		t.Error("a wrong file is loaded")
 	}
 	if after := users.Lines(); !slices.Equal(before, after) || users.Find("u") != u {
-		t.Errorf("%q became %q", before, after)
+		t.Errorf("%q became %q, want no change", before, after)
 	}
 }
 
@@ -139,10 +139,10 @@ func TestLoad(t *testing.T) {
 	users.SetPassword("secret")
 	replaced, err := users.Load("f", "user new on\n")
 	if err != nil || !slices.Equal(replaced.Gone, []*User{old}) || users.Default() != def || !def.Unlimited() || !def.NoPass() {
-		t.Errorf("%v, %v, %+v", replaced, err, def)
+		t.Errorf("%v, %v, %+v; want the old user gone and an unrestricted default user", replaced, err, def)
 	}
 	if names := users.Names(); !slices.Equal(names, []string{"default", "new"}) {
-		t.Error(names)
+		t.Errorf("got %v, want [default new]", names)
 	}
 }
 
@@ -160,12 +160,12 @@ func TestLog(t *testing.T) {
 		got += e.Object + string(rune('0'+e.Count))
 	}
 	if got != "l1l3a1k1" || len(l.Last(100)) != 14 || len(l.Last(-1)) != 0 {
-		t.Errorf("%s, %d events", got, len(l.Last(100)))
+		t.Errorf("%s, %d events; want l1l3a1k1, 14 events", got, len(l.Last(100)))
 	}
 	l.Max = 2
 	l.Add(Event{Object: "z"})
 	if list := l.Last(10); len(list) != 2 || list[0].Object != "z" || list[1].Count != 1 {
-		t.Error(list)
+		t.Errorf("got %v, want 2 events: z, and one with count 1", list)
 	}
 }
 
@@ -193,7 +193,7 @@ func FuzzRules(f *testing.F) {
 		var open *OpenError
 		if err != nil {
 			if !errors.As(err, &rule) && !errors.As(err, &open) || users.Find("u") != nil {
-				t.Fatalf("%q: %v", rules, err)
+				t.Fatalf("%q: got %v, want a RuleError or OpenError and no new user", rules, err)
 			}
 			return
 		}
@@ -227,10 +227,10 @@ func FuzzFile(f *testing.F) {
 			t.Fatal("the default user is another one")
 		}
 		if err != nil && (!slices.Equal(users.Lines(), before) || replaced.Gone != nil) {
-			t.Fatalf("%q: %v, but users are %q", text, err, users.Lines())
+			t.Fatalf("%q: %v, but users are %q; want no change after an error", text, err, users.Lines())
 		}
 		if err == nil && len(replaced.Gone) != 1 {
-			t.Fatalf("%q: replaced %v", text, replaced)
+			t.Fatalf("%q: replaced %v; want one user gone", text, replaced)
 		}
 	})
 }

@@ -5,7 +5,7 @@ type Call struct {
 	Command int  // its ID in the Catalog
 	Public  bool // allowed without a login
 	Args    [][]byte
-	Keys    []Key // may be left out if User.LooksAtKeys is false
+	Keys    []Key // may be left out if User.NeedsKeys is false
 
 	// FirstChannel and LastChannel are the positions of the arguments that are channels, 0 for none. Patterns reports whether they are
 	// patterns.
@@ -42,8 +42,8 @@ type Denial struct {
 	At     int
 }
 
-// LooksAtKeys reports whether Check needs the keys of a Call.
-func (u *User) LooksAtKeys() bool {
+// NeedsKeys reports whether Check needs the keys of a Call.
+func (u *User) NeedsKeys() bool {
 	for i := range u.selectors {
 		if !u.selectors[i].allKeys {
 			return true

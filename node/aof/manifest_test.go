@@ -92,11 +92,11 @@ func TestManifestThroughRewrites(t *testing.T) {
 		t.Fatalf("after the third:\n%swant\n%s", got, want)
 	}
 	if len(before.Incr) != 6 || before.Base.Seq != 3 {
-		t.Errorf("the copy changed: %+v", before)
+		t.Errorf("the copy changed: %+v, want 6 increments and base 3", before)
 	}
 	m.RetireIncr(0)
 	if len(m.Incr) != 0 || m.AddIncr("a").Seq != 9 {
-		t.Errorf("the numbers do not go on: %+v", m)
+		t.Errorf("the numbers do not go on: %+v; want no increments, and 9 as the next number", m)
 	}
 }
 

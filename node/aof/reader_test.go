@@ -81,10 +81,10 @@ func TestReaderCut(t *testing.T) {
 	for size := range len(text) + 1 {
 		_, sound, err := readAll(strings.NewReader(text[:size]))
 		if errors.Is(err, ErrFormat) || sound < last || sound > int64(size) {
-			t.Fatalf("cut at %d: sound to %d after %d, %v", size, sound, last, err)
+			t.Fatalf("cut at %d: sound to %d after %d, %v; want no format error and a valid length that grows within the file", size, sound, last, err)
 		}
 		if _, again, err := readAll(strings.NewReader(text[:sound])); err != io.EOF || again != sound {
-			t.Fatalf("cut at %d and again at %d: %v", size, sound, err)
+			t.Fatalf("cut at %d and again at %d: %v; want io.EOF and the same valid length", size, sound, err)
 		}
 		last = sound
 	}
@@ -96,7 +96,7 @@ func TestReaderCut(t *testing.T) {
 func TestReaderError(t *testing.T) {
 	gone := errors.New("disk gone")
 	if commands, _, err := readAll(io.MultiReader(strings.NewReader(set+"*1"), iotest.ErrReader(gone))); commands != 1 || err != gone {
-		t.Errorf("%d commands, %v", commands, err)
+		t.Errorf("%d commands, %v; want 1 command and %v", commands, err, gone)
 	}
 }
 
@@ -106,7 +106,7 @@ func FuzzReader(f *testing.F) {
 	mutate.Fuzz(f, func(t *testing.T, text []byte, cut int) {
 		commands, sound, err := readInto(batch, bytes.NewReader(text))
 		if sound > int64(len(text)) {
-			t.Fatalf("sound to %d of %d", sound, len(text))
+			t.Fatalf("valid length = %d, want at most %d", sound, len(text))
 		}
 		if cut < 0 || cut > len(text) {
 			return

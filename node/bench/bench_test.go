@@ -33,7 +33,7 @@ func TestMedianRatioIsOfPairs(t *testing.T) {
 		t.Errorf("got %g, want 0.8", got)
 	}
 	if got := medianRatio([]float64{80}, []float64{0}); got != 0 {
-		t.Errorf("a pair without a figure gave %g", got)
+		t.Errorf("a pair without a figure gave %g, want 0", got)
 	}
 }
 
@@ -98,6 +98,6 @@ func TestProcFiles(t *testing.T) {
 		t.Errorf("VmRSS %g, want 2048", got)
 	}
 	if got := procField(filepath.Join(dir, "none"), "VmRSS:"); got != 0 {
-		t.Errorf("a missing file gave %g", got)
+		t.Errorf("a missing file gave %g, want 0", got)
 	}
 }

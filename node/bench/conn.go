@@ -90,7 +90,7 @@ func (l *link) reply() (resp.Value, error) {
 	return v, err
 }
 
-// pipeline sends so many commands without waiting for the replies. It returns an error if one of the replies is an error.
+// pipeline sends count commands without waiting for the replies. It returns an error if one of the replies is an error.
 func (l *link) pipeline(count int, command func(i int) []string) error {
 	if err := l.conn.SetDeadline(time.Now().Add(replyTimeout)); err != nil {
 		return err

@@ -27,7 +27,7 @@ func TestUntilWritten(t *testing.T) {
 func TestElectionRows(t *testing.T) {
 	rows := electionRows(time.Second, map[kind][]float64{ours: {1.7, 2.2, 3.7}, redis: {2.3}, controlRedis: {2.1}})
 	if text := table(rows); missedLimits(rows) != 2 || !strings.Contains(text, ">= 1.8 s") || !strings.Contains(text, "<= 3.6 s") {
-		t.Errorf("one is too early, one too late:\n%s", text)
+		t.Errorf("one is too early, one too late:\n%s\nwant 2 missed limits", text)
 	}
 }
 
@@ -39,14 +39,14 @@ func TestNodesConf(t *testing.T) {
 	}
 	me := state.Nodes[2]
 	if me.Master != places[0].id() || me.ConfigEpoch != 1 || state.CurrentEpoch != 2 || state.Nodes[0].Slots.String() != "0-99" {
-		t.Errorf("got %+v", state)
+		t.Errorf("got %+v, want a replica of the first node, epochs 1 and 2, and slots 0-99", state)
 	}
 }
 
-func TestKeyOf(t *testing.T) {
+func TestKeyInShard(t *testing.T) {
 	for master, last := range []int{slotsPerShard - 1, 2*slotsPerShard - 1, slot.Count - 1} {
 		if s := slot.Of([]byte(keyInShard(master))); s > last || s <= last-slotsPerShard-1 {
-			t.Errorf("master %d: slot %d", master, s)
+			t.Errorf("master %d: slot %d; want one of the %d slots up to %d", master, s, slotsPerShard, last)
 		}
 	}
 }

@@ -82,7 +82,7 @@ func TestUntilWritableEndsWithTheRun(t *testing.T) {
 	defer stop()
 	w := &failoverClient{links: []*link{fakeLink(t, sentinel)}, old: old}
 	if err := w.untilWritable(ctx); err == nil || !strings.Contains(err.Error(), "there is no new master") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want it to contain %q", err, "there is no new master")
 	}
 }
 
@@ -90,10 +90,10 @@ func TestAwaitFields(t *testing.T) {
 	addr, asked := fakeServer(t, "*2\r\n$5\r\nflags\r\n$6\r\ns_down\r\n", "*4\r\n$1\r\nx\r\n$1\r\ny\r\n$5\r\nflags\r\n$6\r\nmaster\r\n", "-ERR no\r\n")
 	l := fakeLink(t, addr)
 	if err := l.awaitFields(t.Context(), map[string]string{"flags": "master"}, "SENTINEL", "MASTER", "m"); err != nil || asked.Load() != 2 {
-		t.Errorf("after %d questions: %v", asked.Load(), err)
+		t.Errorf("after %d questions: got %v, want no error after 2", asked.Load(), err)
 	}
 	if _, err := l.doArray("SENTINEL", "MASTER", "m"); err == nil || !strings.Contains(err.Error(), "ERR no") {
-		t.Errorf("an error reply gave %v", err)
+		t.Errorf("an error reply gave %v, want it to contain %q", err, "ERR no")
 	}
 }
 
@@ -104,7 +104,7 @@ func TestFailoverRows(t *testing.T) {
 	text := table(rows)
 	for _, want := range []string{"down-after 5000 ms", "shortest", "longest", "7.00", "5.90", "ratio <= 1.1", "pass"} {
 		if !strings.Contains(text, want) {
-			t.Errorf("no %q in\n%s", want, text)
+			t.Errorf("want %q in\n%s", want, text)
 		}
 	}
 	slow := failoverRows(time.Second, map[kind][]float64{ours: {3}, redis: {2}, controlRedis: {2}})
@@ -120,6 +120,6 @@ sentinel failover-timeout mymaster 10000
 sentinel parallel-syncs mymaster 1
 `
 	if got := sentinelConfig(7000, time.Second); got != want {
-		t.Errorf("got\n%s", got)
+		t.Errorf("got\n%s\nwant %v", got, want)
 	}
 }

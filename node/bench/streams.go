@@ -32,7 +32,7 @@ func dropStream(l *link, _ int) error {
 	return err
 }
 
-// fillStream creates a stream with so many entries, none of which the group has received.
+// fillStream creates a stream with the given number of entries, none of which the group has received.
 func fillStream(l *link, entries int) error {
 	if err := dropStream(l, 0); err != nil {
 		return err

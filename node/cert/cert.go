@@ -43,8 +43,8 @@ func New(dir string, from, until time.Time) (*Authority, error) {
 	return ca, err
 }
 
-// Issue creates a certificate for a server or a client on this machine, with an RSA key of so many bits or, if bits is 0, a key of an
-// elliptic curve. Its files are name.crt and name.key. hosts are more names or IP addresses for which it is valid.
+// Issue creates a certificate for a server or a client on this machine, with an RSA key of the given size or, if bits is 0, an
+// elliptic-curve key. Its files are name.crt and name.key. It is also valid for the names or IP addresses in hosts.
 func (ca *Authority) Issue(name string, bits int, hosts ...string) (Pair, error) {
 	key, err := newKey(bits)
 	if err != nil {

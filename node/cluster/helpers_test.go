@@ -35,8 +35,8 @@ func (k *keys) Offset() uint64                              { return k.offset }
 func (k *keys) MasterLink() (up bool, silent time.Duration) { return k.silent == 0, k.silent }
 func (k *keys) Queued(c ConnID) int64                       { return k.queued[c] }
 
-// rig is a machine whose surroundings are the test.
-type rig struct {
+// fixture is a machine whose surroundings are the test.
+type fixture struct {
 	t   testing.TB
 	m   *Machine
 	now time.Time
@@ -49,20 +49,20 @@ func defaults() Options {
 		RequireFullCoverage: true, AllowPubSubWhenDown: true, PreferredEndpoint: "ip", ReplPingPeriod: 10 * time.Second}
 }
 
-// newRig loads a nodes.conf and starts the machine.
-func newRig(t testing.TB, o Options, conf string, names ...string) *rig {
+// newFixture loads a nodes.conf and starts the machine.
+func newFixture(t testing.TB, o Options, conf string, names ...string) *fixture {
 	t.Helper()
 	state, err := LoadAs(o.Speaks, []byte(conf))
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &rig{t: t, now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), keys: &keys{names: names}}
+	r := &fixture{t: t, now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), keys: &keys{names: names}}
 	r.m = New(Config{Port: 7000, BusPort: 17000, Options: o, Data: r.keys}, state, rand.New(rand.NewPCG(1, 1)))
 	r.tick(0)
 	return r
 }
 
-func (r *rig) tick(d time.Duration) {
+func (r *fixture) tick(d time.Duration) {
 	for end := r.now.Add(d); ; r.now = r.now.Add(TickEvery) {
 		r.m.Tick(r.now)
 		r.drain()
@@ -72,13 +72,13 @@ func (r *rig) tick(d time.Duration) {
 	}
 }
 
-func (r *rig) step(in Input) {
+func (r *fixture) step(in Input) {
 	r.m.Step(r.now, in)
 	r.drain()
 }
 
 // drain keeps the outputs. All connections that the machine tries to make are refused.
-func (r *rig) drain() {
+func (r *fixture) drain() {
 	for _, out := range r.m.Drain() {
 		r.out = append(r.out, out)
 		if d, ok := out.(Dial); ok {
@@ -88,14 +88,14 @@ func (r *rig) drain() {
 }
 
 // take returns the outputs since the last call.
-func (r *rig) take() []Output {
+func (r *fixture) take() []Output {
 	out := r.out
 	r.out = nil
 	return out
 }
 
 // ask sends a CLUSTER command and returns the reply in RESP.
-func (r *rig) ask(proto int, args ...string) string {
+func (r *fixture) ask(proto int, args ...string) string {
 	r.t.Helper()
 	r.step(Command{ID: 77, Proto: proto, Plain: true, Args: args})
 	i := slices.IndexFunc(r.out, func(o Output) bool { _, is := o.(Answer); return is })

@@ -47,12 +47,12 @@ func confCases() map[string]string {
 	}
 }
 
-// TestLoadTwoOfMyself loads files that make a real server fail with an assertion.
-func TestLoadTwoOfMyself(t *testing.T) {
+// TestLoadDuplicateMyself loads files that make a real server fail with an assertion.
+func TestLoadDuplicateMyself(t *testing.T) {
 	me := " 127.0.0.1:7000@17000 myself,master - 0 0 5 connected\n"
 	for _, second := range []string{"b", "c"} {
 		if _, err := Load([]byte(id("c") + me + id(second) + me)); !errors.Is(err, errCorrupted) {
-			t.Errorf("c and %s: %v", second, err)
+			t.Errorf("c and %s: got %v, want %v", second, err, errCorrupted)
 		}
 	}
 }
@@ -108,7 +108,7 @@ func startOn(t *testing.T, v version.Version, conf string) string {
 		return string(reason)
 	}
 	if !strings.Contains(string(log), "Node configuration loaded") {
-		t.Fatalf("%s", log)
+		t.Fatalf("got %s, want it to contain %q", log, "Node configuration loaded")
 	}
 	return "taken"
 }
@@ -123,20 +123,20 @@ func sorted(cases map[string]string) []string {
 }
 
 func TestEmptyConfIsANewNode(t *testing.T) {
-	r := newRig(t, defaults(), "")
+	r := newFixture(t, defaults(), "")
 	saved, err := Load(r.out[0].(Save).Text)
 	if err != nil || len(saved.Nodes) != 1 || saved.Nodes[0].ID != r.m.MyID() || saved.Nodes[0].Flags != bus.Myself|bus.Master {
-		t.Errorf("%+v, %v", saved, err)
+		t.Errorf("got %+v, %v; want a single master that is myself", saved, err)
 	}
 }
 
 // A restarted node must begin with what was saved.
 func TestStateSurvives(t *testing.T) {
-	r := newRig(t, defaults(), oracleConf(7000, 17000))
+	r := newFixture(t, defaults(), oracleConf(7000, 17000))
 	r.ask(2, "SETSLOT", "5", "MIGRATING", id("b"))
 	r.ask(2, "BUMPEPOCH")
 	before := r.m.State()
-	again := newRig(t, defaults(), string(before.Text())).m.State()
+	again := newFixture(t, defaults(), string(before.Text())).m.State()
 	for i := range before.Nodes {
 		before.Nodes[i].PingSent, again.Nodes[i].PingSent = 0, 0
 	}
@@ -157,7 +157,7 @@ func FuzzLoad(f *testing.F) {
 		}
 		o := defaults()
 		o.Speaks = version.All
-		newRig(t, o, conf)
+		newFixture(t, o, conf)
 		if _, err := Load(state.Text()); err != nil {
 			t.Errorf("%q is written as %q: %v", conf, state.Text(), err)
 		}

@@ -14,7 +14,7 @@ import (
 )
 
 // from returns a packet of one of oracleConf's nodes, with what the machine knows of that node.
-func (r *rig) from(letter string, kind bus.Type) *bus.Packet {
+func (r *fixture) from(letter string, kind bus.Type) *bus.Packet {
 	n := r.m.byID[id(letter)]
 	p := &bus.Packet{Type: kind, Sender: id(letter), IP: "127.0.0.1", Flags: bus.Master, Slots: new(slot.Set)}
 	if n != nil {
@@ -27,7 +27,7 @@ func (r *rig) from(letter string, kind bus.Type) *bus.Packet {
 }
 
 // hear passes a packet to the machine, on the connection that its sender has made or makes now.
-func (r *rig) hear(p *bus.Packet) []Output {
+func (r *fixture) hear(p *bus.Packet) []Output {
 	var conn ConnID
 	if n := r.m.byID[p.Sender]; n != nil && n.inbound != nil {
 		conn = n.inbound.conn
@@ -41,7 +41,7 @@ func (r *rig) hear(p *bus.Packet) []Output {
 }
 
 // reach makes the machine connect to a node, successfully.
-func (r *rig) reach(letter string) ConnID {
+func (r *fixture) reach(letter string) ConnID {
 	n := r.m.byID[id(letter)]
 	r.m.dial(n)
 	conn := n.link.conn
@@ -66,39 +66,39 @@ func kinds(list []Output) string {
 	return strings.Join(words, " ")
 }
 
-func steadyRig(t testing.TB) *rig {
+func steadyFixture(t testing.TB) *fixture {
 	o := defaults()
 	o.NodeTimeout = time.Second
-	r := newRig(t, o, oracleConf(7000, 17000))
+	r := newFixture(t, o, oracleConf(7000, 17000))
 	r.take()
 	return r
 }
 
 // A vote must be on disk before the replica gets it, and there must be only one in an epoch.
 func TestVoteIsSavedFirst(t *testing.T) {
-	r := steadyRig(t)
+	r := steadyFixture(t)
 	r.reach("a")
 	ask := r.from("a", bus.AuthRequest)
 	ask.CurrentEpoch, ask.MFlags = 6, bus.ForceAck
 	if got := kinds(r.hear(ask)); got != "save auth-ack" {
-		t.Error(got)
+		t.Errorf("got %q, want %q", got, "save auth-ack")
 	}
 	if got := kinds(r.hear(ask)); got != "" {
-		t.Error("a second vote: ", got)
+		t.Errorf("a second vote: got %q, want no output", got)
 	}
 	ask.CurrentEpoch = 7
 	if got := kinds(r.hear(ask)); got != "" {
-		t.Error("a vote for the same master too soon: ", got)
+		t.Errorf("a vote for the same master too soon: got %q, want no output", got)
 	}
 	r.now = r.now.Add(3 * time.Second)
 	if got := kinds(r.hear(ask)); got != "save auth-ack" {
-		t.Error(got)
+		t.Errorf("got %q, want %q", got, "save auth-ack")
 	}
 }
 
 // Packets of an unknown node must change nothing, but a PING gets an answer.
-func TestStrangers(t *testing.T) {
-	r := steadyRig(t)
+func TestUnknownNodes(t *testing.T) {
+	r := steadyFixture(t)
 	before := string(r.m.State().Text())
 	for kind, want := range map[bus.Type]string{bus.Ping: "pong", bus.Pong: "", bus.Fail: "", bus.AuthRequest: "", bus.AuthAck: "", bus.Publish: "", bus.Update: "", bus.MFStart: ""} {
 		p := r.from("f", kind)
@@ -110,26 +110,26 @@ func TestStrangers(t *testing.T) {
 		}
 	}
 	if now := string(r.m.State().Text()); now != before {
-		t.Errorf("it became\n%s", now)
+		t.Errorf("it became\n%s\nwant %v", now, before)
 	}
 }
 
 // If another node answers at a node's address, that address must not be used any more.
 func TestWrongNodeAtAddress(t *testing.T) {
-	r := steadyRig(t)
+	r := steadyFixture(t)
 	conn := r.reach("d")
 	r.step(Received{Conn: conn, Packet: r.from("f", bus.Pong)})
 	if got := kinds(r.take()); got != "save close" {
-		t.Error(got)
+		t.Errorf("got %q, want %q", got, "save close")
 	}
 	if got := r.ask(2, "NODES"); !strings.Contains(got, id("d")+" :0@0 master,noaddr") {
-		t.Error(got)
+		t.Errorf("CLUSTER NODES = %q, want node d as a master without an address", got)
 	}
 }
 
 // Messages must go to all nodes, or to those that serve the same slots.
 func TestBroadcast(t *testing.T) {
-	r := steadyRig(t)
+	r := steadyFixture(t)
 	to := map[ConnID]string{}
 	for _, letter := range []string{"a", "b", "d", "e"} {
 		to[r.reach(letter)] = letter
@@ -144,14 +144,14 @@ func TestBroadcast(t *testing.T) {
 		}
 		slices.Sort(got)
 		if strings.Join(got, "") != want {
-			t.Errorf("sharded %v: %v", sharded, got)
+			t.Errorf("sharded %v: got %v, want %q", sharded, got, want)
 		}
 	}
 }
 
 // A connection with too much unsent output must be closed and made again.
 func TestLinkLimit(t *testing.T) {
-	r := steadyRig(t)
+	r := steadyFixture(t)
 	o := r.m.options
 	o.LinkSendBufferLimit = 100
 	r.m.SetOptions(o)
@@ -166,20 +166,20 @@ func TestLinkLimit(t *testing.T) {
 
 // If there are keys in slots that this node does not own, it must take the slot or mark it as importing.
 func TestDataLoaded(t *testing.T) {
-	r := steadyRig(t)
+	r := steadyFixture(t)
 	r.names = []string{keyIn(nobodys, 0), keyIn(others, 0), keyIn(mine, 0)}
 	r.m.DataLoaded(r.now)
 	if r.m.slots[nobodys] != r.m.me || r.m.importing[others] != r.m.byID[id("b")] || len(r.m.importing) != 1 {
-		t.Errorf("%v", r.m.nodeState(r.m.me))
+		t.Errorf("got %v, want the unowned slot taken and only b's slot importing", r.m.nodeState(r.m.me))
 	}
 	if got := kinds(r.m.Drain()); got != "save" {
-		t.Error(got)
+		t.Errorf("got %q, want %q", got, "save")
 	}
 }
 
 // The keys in lost slots must be deleted as long as the node has some slots left.
 func TestLostSlotsAreEmptied(t *testing.T) {
-	r := steadyRig(t)
+	r := steadyFixture(t)
 	r.names = []string{keyIn(100, 0)}
 	r.reach("b")
 	p := r.from("b", bus.Ping)
@@ -193,13 +193,13 @@ func TestLostSlotsAreEmptied(t *testing.T) {
 		}
 	}
 	if want := []SlotsMoved{{Slots: []int{99, 100}}, {Slots: []int{100}, Delete: true}}; !reflect.DeepEqual(moved, want) {
-		t.Errorf("%+v", moved)
+		t.Errorf("got %+v, want %+v", moved, want)
 	}
 }
 
 // A packet that a new master sent when it was a replica may arrive late, on the other connection. Later, the same packet is news.
-func TestOvertakenPacket(t *testing.T) {
-	r := steadyRig(t)
+func TestStalePacket(t *testing.T) {
+	r := steadyFixture(t)
 	a := r.m.byID[id("a")]
 	old, slots := r.from("a", bus.Ping), *a.master.slots
 	won := r.from("a", bus.Pong)
@@ -207,7 +207,7 @@ func TestOvertakenPacket(t *testing.T) {
 	r.hear(won)
 	r.hear(old)
 	if a.isReplica() || *a.slots != slots {
-		t.Errorf("the new master is a replica again: %v, with %d slots", a.isReplica(), a.slotCount)
+		t.Errorf("the new master is a replica again: %v, with %d slots; want a master with its slots", a.isReplica(), a.slotCount)
 	}
 	r.now = r.now.Add(2 * time.Second)
 	r.hear(old)
@@ -218,7 +218,7 @@ func TestOvertakenPacket(t *testing.T) {
 
 // FuzzPackets passes any two packets to the machine, from nodes that it knows and from others.
 func FuzzPackets(f *testing.F) {
-	r := steadyRig(f)
+	r := steadyFixture(f)
 	for kind := bus.Ping; kind <= bus.PublishShard; kind++ {
 		for _, letter := range []string{"a", "b", "c", "f"} {
 			p := r.from(letter, kind)
@@ -227,8 +227,8 @@ func FuzzPackets(f *testing.F) {
 			f.Add(bus.Append(nil, p), bus.Append(nil, r.from("b", bus.Ping)))
 		}
 	}
-	rigs := mutate.Reuse(64, func(t *testing.T) *rig {
-		r := steadyRig(t)
+	rigs := mutate.Reuse(64, func(t *testing.T) *fixture {
+		r := steadyFixture(t)
 		r.reach("b")
 		return r
 	})

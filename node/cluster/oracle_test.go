@@ -207,7 +207,7 @@ func compareReplies(t *testing.T, v version.Version, conf func(port, busPort int
 			o := defaults()
 			o.Speaks = v
 			o.NodeTimeout, o.PreferredEndpoint, o.RequireFullCoverage = time.Hour, endpoint, false
-			r := newRig(t, o, conf(port, busPort), "foo")
+			r := newFixture(t, o, conf(port, busPort), "foo")
 			r.m.cfg.Port, r.m.cfg.BusPort = port, busPort
 			r.m.SetOptions(o)
 			r.tick(3 * time.Second)

@@ -30,7 +30,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 			t.Parallel()
 			passed, out := tests.Run(t, bug.name, "-test.run", "^TestChaos$", "-first", strconv.Itoa(bug.first), "-seeds", "500")
 			if passed || !strings.Contains(out, bug.found) {
-				t.Errorf("not found:\n%.2000s", out)
+				t.Errorf("not found:\n%.2000s\nwant the tests to fail with %q", out, bug.found)
 			}
 		})
 	}

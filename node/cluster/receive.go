@@ -16,7 +16,7 @@ func (m *Machine) receive(in Received) {
 	}
 	m.stats.received[p.Type]++
 	if p.Ignored != "" {
-		if p.Loud() {
+		if p.LogsWarning() {
 			m.log(Warning, "%s", p.Ignored)
 		}
 		return

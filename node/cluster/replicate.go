@@ -19,7 +19,7 @@ func (m *Machine) replicate(master *node) {
 
 // becomeReplica is replicate without telling the node.
 func (m *Machine) becomeReplica(master *node) {
-	// After a failover, the shard goes on with the slots that it was moving.
+	// After a failover, the shard continues its slot migrations.
 	if !m.tracksMoves() || master.shard != m.me.shard {
 		m.cancelMigrations()
 	}

@@ -10,7 +10,7 @@ type Query struct {
 	Slot      int  // of its first key
 	CrossSlot bool // its keys are in several slots
 	Keys      int  // number of keys, not counting repetitions of the first one
-	Missing   int  // number of keys that are not here; needed only if Ambiguous(Slot)
+	Missing   int  // number of keys that are not here; needed only if SlotMoving(Slot)
 	Write     bool // it may change data; for EXEC, only ReadOnly says whether the queue does
 	Asking    bool // the client has sent ASKING, or the command has the flag
 	ReadOnly  bool // the client has sent READONLY, and the command only reads
@@ -48,7 +48,7 @@ func (m *Machine) Route(q Query) string {
 			return refusal
 		}
 	}
-	if !q.Blocked && m.Ambiguous(q.Slot) && (!m.me.isReplica() || q.ReadOnly) {
+	if !q.Blocked && m.SlotMoving(q.Slot) && (!m.me.isReplica() || q.ReadOnly) {
 		if answer, decided := m.routeMovingSlot(q, owner); decided {
 			return answer
 		}
@@ -134,8 +134,8 @@ func (m *Machine) endpoint(n *node, r clientConnInfo) string {
 	return n.ipFor(r)
 }
 
-// Ambiguous reports whether a slot is being moved from or to this node or its master. Routing then depends on which keys are here.
-func (m *Machine) Ambiguous(slot int) bool {
+// SlotMoving reports whether a slot is being moved from or to this node or its master. Routing then depends on which keys are here.
+func (m *Machine) SlotMoving(slot int) bool {
 	if len(m.migrating)+len(m.importing) == 0 {
 		return false
 	}

@@ -78,13 +78,13 @@ func TestRouteAgainstReal(t *testing.T) {
 				conn = startRedis(t, version.Redis70, oracleConf(port, busPort), port, busPort, endpoint)
 				for _, line := range []string{"SET " + keyIn(migrating, 0) + " v", "CLUSTER SETSLOT 5 MIGRATING " + id("b"), "CLUSTER SETSLOT 16001 IMPORTING " + id("b")} {
 					if reply := recording.Talk(t, conn, 2, strings.Fields(line)); reply != "+OK\r\n" {
-						t.Fatal(line, reply)
+						t.Fatalf("got %v, %v; want %q", line, reply, "+OK\r\n")
 					}
 				}
 			}
 			o := defaults()
 			o.NodeTimeout, o.PreferredEndpoint, o.RequireFullCoverage = time.Hour, endpoint, false
-			r := newRig(t, o, oracleConf(port, busPort))
+			r := newFixture(t, o, oracleConf(port, busPort))
 			r.tick(3 * time.Second)
 			r.ask(2, "SETSLOT", "5", "MIGRATING", id("b"))
 			r.ask(2, "SETSLOT", "16001", "IMPORTING", id("b"))
@@ -148,7 +148,7 @@ func refusalOf(t *testing.T, conn net.Conn, line string) string {
 
 // A replica must serve reads of clients that sent READONLY. Clients that wait for a key must be redirected when its slot moves.
 func TestRouteOnReplica(t *testing.T) {
-	r := newRig(t, defaults(), strings.Replace(strings.Replace(oracleConf(7000, 17000), "myself,master - 0 0 5 connected 0-16000 16002", "myself,slave "+id("b")+" 0 0 3 connected", 1),
+	r := newFixture(t, defaults(), strings.Replace(strings.Replace(oracleConf(7000, 17000), "myself,master - 0 0 5 connected 0-16000 16002", "myself,slave "+id("b")+" 0 0 3 connected", 1),
 		"16001 16003-16005", "0-16383", 1))
 	r.tick(3 * time.Second)
 	const moved = "MOVED 5 127.0.0.1:1"
@@ -167,7 +167,7 @@ func TestRouteOnReplica(t *testing.T) {
 			t.Errorf("%+v: %q, want %q", c.q, got, c.want)
 		}
 	}
-	if !r.m.Owns(5) || r.m.Ambiguous(5) {
+	if !r.m.Owns(5) || r.m.SlotMoving(5) {
 		t.Error("a replica serves its master's slots")
 	}
 }

@@ -148,6 +148,6 @@ func TestCreate(t *testing.T) {
 	}
 	await("it does not come up", func() bool { return w.allSay("cluster_state:ok") })
 	if took := w.Elapsed(); took > 5*time.Second {
-		t.Errorf("it took %v", took)
+		t.Errorf("it took %v, want at most %v", took, 5*time.Second)
 	}
 }

@@ -13,13 +13,13 @@ import (
 	"redislab/node/version"
 )
 
-func rigOf(t *testing.T, v version.Version, conf string) *rig {
+func fixtureOf(t *testing.T, v version.Version, conf string) *fixture {
 	o := defaults()
 	o.Speaks, o.RequireFullCoverage, o.AnnounceHostname, o.AnnounceName, o.AnnounceClientIPv4 = v, false, "host", "me", "10.0.0.1"
 	if !v.Offers(valkeyBusSince) {
 		o.AnnounceClientIPv4 = ""
 	}
-	r := newRig(t, o, conf)
+	r := newFixture(t, o, conf)
 	r.take()
 	return r
 }
@@ -30,7 +30,7 @@ func replicaConf() string {
 }
 
 // answerTo returns the names of the extensions in the answer to a packet.
-func (r *rig) answerTo(p *bus.Packet) string {
+func (r *fixture) answerTo(p *bus.Packet) string {
 	var names []string
 	for _, out := range r.hear(p) {
 		if send, ok := out.(Send); ok {
@@ -55,7 +55,7 @@ func logOf(list []Output) (text string) {
 }
 
 // One node pings as Redis 7.0, as 7.0 with a host name, as 7.2, as Valkey, and as 7.0 again.
-func TestWhoGetsWhichExtensions(t *testing.T) {
+func TestExtensionsPerPeer(t *testing.T) {
 	const old, redis, valkey = "hostname", "hostname nodename shard", "hostname nodename client-ipv4 shard"
 	host := "b"
 	for v, want := range map[version.Version][]string{
@@ -64,7 +64,7 @@ func TestWhoGetsWhichExtensions(t *testing.T) {
 		version.Redis74:  {redis, redis, redis, redis, redis},
 		version.Valkey80: {"", valkey, valkey, valkey, valkey},
 	} {
-		r := rigOf(t, v, oracleConf(7000, 17000))
+		r := fixtureOf(t, v, oracleConf(7000, 17000))
 		for i, change := range []func(p *bus.Packet){
 			func(*bus.Packet) {},
 			func(p *bus.Packet) { p.MFlags, p.Hostname = bus.ExtData, &host },
@@ -83,23 +83,23 @@ func TestWhoGetsWhichExtensions(t *testing.T) {
 
 // A replica has its master's shard, and tells it only when the master has one of its own.
 func TestShardOfAReplica(t *testing.T) {
-	r := rigOf(t, version.All, replicaConf())
+	r := fixtureOf(t, version.All, replicaConf())
 	other, master := r.from("c", bus.Ping), r.from("b", bus.Ping)
 	other.Shard, master.Shard = id("1"), id("2")
 	if got := r.answerTo(other); strings.Contains(got, "shard") {
-		t.Errorf("with a master of 7.0: %s", got)
+		t.Errorf("with a master of 7.0: %s; want no shard extension", got)
 	}
 	if got := r.answerTo(master); strings.Contains(got, "shard") {
 		t.Errorf("the answer is sent before the master's shard is adopted: %s", got)
 	}
 	if got := r.answerTo(other); !strings.Contains(got, "shard") {
-		t.Errorf("with a later master: %s", got)
+		t.Errorf("with a later master: %s; want it to contain %q", got, "shard")
 	}
 	r.ask(2, "FAILOVER", "TAKEOVER")
 	saved := string(r.m.State().Text())
-	r = rigOf(t, version.All, saved)
+	r = fixtureOf(t, version.All, saved)
 	if got := r.ask(2, "MYSHARDID"); !strings.Contains(got, id("2")) {
-		t.Errorf("after a failover and a restart: %q", got)
+		t.Errorf("after a failover and a restart: %q; want shard %s", got, id("2"))
 	}
 	if shards := r.m.listShards(); len(shards) != 3 || !slices.ContainsFunc(shards, func(e *shardEntry) bool { return e.owner == r.m.me && len(e.nodes) == 2 }) {
 		t.Errorf("the old master is not in our shard: %s", r.ask(2, "SHARDS"))
@@ -117,29 +117,29 @@ func TestShardOfAReplica(t *testing.T) {
 func TestDefaultReadsEveryConf(t *testing.T) {
 	for _, v := range recording.Later() {
 		conf := laterConf(v, 7000, 17000)
-		r := rigOf(t, version.All, strings.Replace(conf, ",nodename", ",colour=red,nodename", 1))
+		r := fixtureOf(t, version.All, strings.Replace(conf, ",nodename", ",colour=red,nodename", 1))
 		if b := r.m.byID[id("b")]; b.hostname != "host.b" || b.name != "bee" || b.otherPort != 11 || b.shard != id("2") || r.m.me.shard != id("1") {
-			t.Errorf("%v: %+v", v, b)
+			t.Errorf("%v: got %+v, want host.b, bee, port 11 and shard 2", v, b)
 		}
-		if want, got := id("b")+strings.Split(conf, id("b"))[1][:90], string(rigOf(t, v, conf).m.State().Text()); !strings.Contains(got, want) {
-			t.Errorf("%v: no %q in\n%s", v, want, got)
+		if want, got := id("b")+strings.Split(conf, id("b"))[1][:90], string(fixtureOf(t, v, conf).m.State().Text()); !strings.Contains(got, want) {
+			t.Errorf("%v: want %q in\n%s", v, want, got)
 		}
 	}
 }
 
 func TestForgetSpreads(t *testing.T) {
 	for v, spreads := range map[version.Version]bool{version.All: true, version.Redis70: false, version.Redis72: true, version.Valkey80: true} {
-		r := rigOf(t, v, replicaConf())
+		r := fixtureOf(t, v, replicaConf())
 		p := r.from("c", bus.Ping)
 		p.MFlags, p.Shard = bus.ExtData, id("1")
 		p.Forgotten = []bus.Forgotten{{ID: id("a"), Seconds: 9}, {ID: id("b"), Seconds: 9}, {ID: id("d"), Seconds: 9}}
 		r.hear(p)
 		if gone := r.m.byID[id("d")] == nil; gone != spreads || r.m.byID[id("a")] == nil || r.m.byID[id("b")] == nil {
-			t.Errorf("%v knows %s", v, r.ask(2, "NODES"))
+			t.Errorf("%v knows %s, want a and b, and d forgotten: %v", v, r.ask(2, "NODES"), spreads)
 		}
 		p.Forgotten = nil
 		if got := r.answerTo(p); strings.Contains(got, "forgotten") != spreads {
-			t.Errorf("%v tells others: %s", v, got)
+			t.Errorf("%v tells others: %s; want the forgotten node gossiped: %v", v, got, spreads)
 		}
 		r.tick(10 * time.Second)
 		if got := r.answerTo(p); strings.Contains(got, "forgotten") {
@@ -150,24 +150,24 @@ func TestForgetSpreads(t *testing.T) {
 
 func TestPingInterval(t *testing.T) {
 	for interval, want := range map[time.Duration]string{0: "", 50 * time.Millisecond: "ping"} {
-		r := rigOf(t, version.All, oracleConf(7000, 17000))
+		r := fixtureOf(t, version.All, oracleConf(7000, 17000))
 		r.m.options.PingInterval = interval
 		r.step(Received{Conn: r.reach("b"), Packet: r.from("b", bus.Pong)})
 		r.take()
 		r.tick(TickEvery)
 		if got := kinds(r.take()); strings.Contains(got, "ping") != (want != "") {
-			t.Errorf("every %v: %s", interval, got)
+			t.Errorf("every %v: %s; want a ping: %v", interval, got, want != "")
 		}
 	}
 }
 
 func TestOnlyMasterDecidesAlone(t *testing.T) {
 	for v, want := range map[version.Version]bus.Flags{version.Redis70: bus.PFail, version.Redis72: bus.Failed} {
-		r := rigOf(t, v, strings.Replace(oracleConf(7000, 17000), " 16001 16003-16005", "", 1))
+		r := fixtureOf(t, v, strings.Replace(oracleConf(7000, 17000), " 16001 16003-16005", "", 1))
 		r.reach("b")
 		r.tick(20 * time.Second)
 		if b := r.m.byID[id("b")]; !b.is(want) {
-			t.Errorf("%v: %v", v, b.flags)
+			t.Errorf("%v: got %v, want %v", v, b.flags, want)
 		}
 	}
 }
@@ -178,12 +178,12 @@ func TestLogByVersion(t *testing.T) {
 		version.All:      "* FAIL message received from B (bee) about D ()\n# Failover auth denied to A (): its master is up\n",
 		version.Valkey80: "* FAIL message received from B (bee) about D ()\n# Failover auth denied to A () for epoch 5: its primary is up\n",
 	} {
-		r := rigOf(t, v, oracleConf(7000, 17000))
+		r := fixtureOf(t, v, oracleConf(7000, 17000))
 		ping, fail := r.from("b", bus.Ping), r.from("b", bus.Fail)
 		ping.Name, fail.Subject = "bee", id("d")
 		r.hear(ping)
 		if got := logOf(append(r.hear(fail), r.hear(r.from("a", bus.AuthRequest))...)); got != want {
-			t.Errorf("%v:\n%s", v, got)
+			t.Errorf("%v:\n%s\nwant %v", v, got, want)
 		}
 	}
 }
@@ -191,7 +191,7 @@ func TestLogByVersion(t *testing.T) {
 // A replica of Valkey knows which slots its master moves, and goes on with them after a failover on either side.
 func TestMoveOutlastsFailovers(t *testing.T) {
 	for _, v := range []version.Version{version.All, version.Valkey80} {
-		r := rigOf(t, v, replicaConf())
+		r := fixtureOf(t, v, replicaConf())
 		r.step(Command{Proto: 2, FromMaster: true, Args: []string{"SETSLOT", "16001", "MIGRATING", id("c"), "TIMEOUT", "5"}})
 		r.step(Command{Proto: 2, FromMaster: true, Args: []string{"SETSLOT", "7", "IMPORTING", id("c")}})
 		r.take()
@@ -201,7 +201,7 @@ func TestMoveOutlastsFailovers(t *testing.T) {
 			{Slot: 7, Keys: 1, Missing: 1, Asking: true, Write: true}: "MOVED 7",
 		} {
 			if got := r.m.Route(q); !strings.HasPrefix(got, want) {
-				t.Errorf("%v: %+v: %q", v, q, got)
+				t.Errorf("%v: %+v: %q; want the prefix %q", v, q, got, want)
 			}
 		}
 		won := r.from("e", bus.Pong)
@@ -210,7 +210,7 @@ func TestMoveOutlastsFailovers(t *testing.T) {
 		r.hear(won)
 		r.ask(2, "FAILOVER", "TAKEOVER")
 		if got, want := r.m.openSlots(), []OpenSlot{{7, true, id("e")}, {16001, false, id("e")}}; !slices.Equal(got, want) {
-			t.Errorf("%v: %+v", v, got)
+			t.Errorf("%v: got %+v, want %+v", v, got, want)
 		}
 	}
 }
@@ -220,11 +220,11 @@ func TestBothPorts(t *testing.T) {
 	for _, tls := range []bool{false, true} {
 		o := defaults()
 		o.Speaks, o.TLS, o.RequireFullCoverage = version.Redis72, tls, false
-		r := newRig(t, o, laterConf(version.Redis72, 7000, 17000))
+		r := newFixture(t, o, laterConf(version.Redis72, 7000, 17000))
 		r.tick(3 * time.Second)
 		plain, secure := r.m.Route(Query{Slot: 16001, Plain: true}), r.m.Route(Query{Slot: 16001})
 		if plain != "MOVED 16001 127.0.0.1:1" || secure != "MOVED 16001 127.0.0.1:11" {
-			t.Errorf("tls-cluster %v: %q without TLS, %q with it", tls, plain, secure)
+			t.Errorf("tls-cluster %v: %q without TLS, %q with it; want redirects to ports 1 and 11", tls, plain, secure)
 		}
 	}
 }

@@ -87,7 +87,7 @@ type Block struct {
 	Recheck  time.Duration // if not 0, the first key counts as ready after this time; each new wait of the command sets it anew
 
 	// Serve is called when a key becomes ready or is deleted, with the key's present value: of any kind, or nil. It returns the
-	// function that writes the reply, or nil to go on waiting. Without Serve the command runs again when there is a value of
+	// function that writes the reply, or nil to keep waiting. Without Serve the command runs again when there is a value of
 	// Kind.
 	Serve func(key string, o *store.Object) Handler
 }

@@ -19,7 +19,7 @@ func allSpecs() (list []*Spec) {
 }
 
 // Every command has its sentences, as many as its facts ask for, and no sentences are left over.
-func TestSentencesFitTheFacts(t *testing.T) {
+func TestDocsMatchSpecs(t *testing.T) {
 	unused := map[string]bool{}
 	for group, own := range allDocs() {
 		for name := range own {
@@ -37,10 +37,10 @@ func TestSentencesFitTheFacts(t *testing.T) {
 			t.Errorf("%s: %d sentences for the versions %v", name, len(changes), s.History)
 		}
 		if (own.syntax != "") != (s.Parent != "" && s.Added() != version.All) {
-			t.Errorf("%s, added in %q: HELP shows it as %q", name, s.Added().Title(), own.syntax)
+			t.Errorf("%s, added in %q: HELP shows it as %q; want a syntax exactly for sub-commands that came after 7.0", name, s.Added().Title(), own.syntax)
 		}
 		if own.replacedBy == "" && s.Deprecated != "" {
-			t.Errorf("%s: deprecated since %q, replaced by %q", name, s.Deprecated, own.replacedBy)
+			t.Errorf("%s: deprecated since %q, replaced by %q; want a replacement", name, s.Deprecated, own.replacedBy)
 		}
 		if strings.ContainsAny(s.Complexity, "KLMNS") && own.complexityNote == "" {
 			t.Errorf("%s: what is counted in %s?", name, s.Complexity)
@@ -64,13 +64,13 @@ func TestSentencesFitTheFacts(t *testing.T) {
 }
 
 // A reader sees whole sentences that fit a line.
-func TestSentencesAreSentences(t *testing.T) {
+func TestDocsAreFullSentences(t *testing.T) {
 	for _, group := range allDocs() {
 		for name, own := range group {
 			for _, s := range append([]string{own.summary, own.complexityNote}, slices.Concat(own.history, own.keyNotes)...) {
 				end := strings.HasSuffix(s, ".") || strings.HasPrefix(name, "debug|") && strings.HasSuffix(s, ":")
 				if s != "" && !end || len(s) > 120 {
-					t.Errorf("%s (%d bytes): %s", name, len(s), s)
+					t.Errorf("%s (%d bytes): %s; want a full sentence of at most 120 bytes", name, len(s), s)
 				}
 			}
 		}
@@ -86,6 +86,6 @@ func TestHelpOfSentinel(t *testing.T) {
 	at := slices.Index(lines, any(simple("CONFIG SET <param> <value>")))
 	want := list{simple("CONFIG GET <param>"), simple("    " + sentinelDocs()["sentinel|config"].summary)}
 	if at < 0 || !slices.Equal(lines[at+1:at+3], want) {
-		t.Errorf("both forms of CONFIG are explained together: %q", lines)
+		t.Errorf("both forms of CONFIG are explained together: %q; want %q", lines, want)
 	}
 }

@@ -42,7 +42,7 @@ func errorTexts(t *testing.T, name string) map[string]string {
 func TestErrorTextsAreRedis(t *testing.T) {
 	texts := errorTexts(t, "errors.go")
 	if len(texts) < 100 {
-		t.Fatalf("found only %d texts", len(texts))
+		t.Fatalf("found only %d texts, want at least 100", len(texts))
 	}
 	inPrograms(t, texts, version.Redis70)
 }
@@ -202,7 +202,7 @@ func TestRefusals(t *testing.T) {
 		{fmt.Sprintf(ErrPubSubContextF, "get"), "ERR Can't execute 'get': only (P|S)SUBSCRIBE"},
 	} {
 		if !strings.HasPrefix(test[0], test[1]) {
-			t.Errorf("%q does not begin with %q", test[0], test[1])
+			t.Errorf("got %q, want the prefix %q", test[0], test[1])
 		}
 	}
 }

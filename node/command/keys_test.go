@@ -56,7 +56,7 @@ func TestKeys(t *testing.T) {
 		}
 		spec, outcome := table.Lookup(argv)
 		if outcome != Found {
-			t.Fatalf("%s: %s", test.line, outcome.Error(spec, argv))
+			t.Fatalf("%s: %s; want the command to be found", test.line, outcome.Error(spec, argv))
 		}
 		keys, err := spec.Keys(argv)
 		var got []string
@@ -178,17 +178,17 @@ func FuzzKeys(f *testing.F) {
 		spec, outcome := table.Lookup(argv)
 		if outcome != Found {
 			if text := outcome.Error(spec, argv); !strings.HasPrefix(text, "ERR ") {
-				t.Fatalf("error %q", text)
+				t.Fatalf("error %q, want the prefix %q", text, "ERR ")
 			}
 			return
 		}
 		keys, err := spec.Keys(argv)
 		if err != nil && len(keys) != 0 {
-			t.Fatalf("keys with an error: %v, %v", keys, err)
+			t.Fatalf("keys with an error: %v, %v; want no keys", keys, err)
 		}
 		for _, k := range keys {
 			if k.Pos < 1 || k.Pos >= len(argv) {
-				t.Fatalf("key at %d of %d words", k.Pos, len(argv))
+				t.Fatalf("key at %d of %d words, want a position among the arguments", k.Pos, len(argv))
 			}
 		}
 	})

@@ -74,7 +74,7 @@ func TestOnlyServedCommandsAreKnown(t *testing.T) {
 	}
 }
 
-func TestTablesStayApart(t *testing.T) {
+func TestTablesAreIndependent(t *testing.T) {
 	a := newTable(t, map[string]Handler{"get": nothing, "config|get": nothing})
 	b := newTable(t, map[string]Handler{"set": nothing, "config|set": nothing})
 	if a.Find("set") != nil || a.Find("config|set") != nil || b.Find("get") != nil || b.Find("config|get") != nil {
@@ -93,12 +93,12 @@ func TestIDs(t *testing.T) {
 	for id := range table.Len() {
 		s := table.ByID(id)
 		if s.ID != id || seen[s.FullName()] {
-			t.Errorf("id %d: %s with ID %d", id, s.FullName(), s.ID)
+			t.Errorf("id %d: %s with ID %d; want its index as its ID, and a unique name", id, s.FullName(), s.ID)
 		}
 		seen[s.FullName()] = true
 	}
 	if !seen["client|setinfo"] || !seen["config|get"] || !seen["config"] || !seen["get"] {
-		t.Errorf("IDs are missing: %v", seen)
+		t.Errorf("IDs are missing: %v, want client|setinfo, config|get, config and get", seen)
 	}
 }
 
@@ -112,7 +112,7 @@ func TestRename(t *testing.T) {
 	} {
 		err := table.Rename(step.from, step.to)
 		if (err == nil) != (step.wrong == "") || err != nil && !strings.Contains(err.Error(), step.wrong) {
-			t.Fatalf("rename %s to %q: %v", step.from, step.to, err)
+			t.Fatalf("rename %s to %q: %v; want the error %q", step.from, step.to, err, step.wrong)
 		}
 	}
 	for line, want := range map[string]Outcome{"config get x": NoCommand, "SECRET get x": Found, "set k v": NoCommand, "get k": Found} {
@@ -124,7 +124,7 @@ func TestRename(t *testing.T) {
 		t.Errorf("COMMAND COUNT is %v, want 3", got)
 	}
 	if got := table.Find("secret|get").FullName(); got != "config|get" {
-		t.Errorf("the renamed command calls itself %s", got)
+		t.Errorf("the renamed command calls itself %s, want %q", got, "config|get")
 	}
 }
 
@@ -134,7 +134,7 @@ func TestLookupOfEveryName(t *testing.T) {
 	for _, s := range table.Specs() {
 		for _, name := range []string{s.Name, strings.ToUpper(s.Name), strings.ToUpper(s.Name[:1]) + s.Name[1:]} {
 			if got := table.Find(name); got != s {
-				t.Errorf("%s finds %v", name, got)
+				t.Errorf("%s finds %v, want %v", name, got, s)
 			}
 		}
 		for i := range s.Name {
@@ -142,7 +142,7 @@ func TestLookupOfEveryName(t *testing.T) {
 				b := []byte(s.Name)
 				b[i] ^= bit
 				if got := table.Find(string(b)); got != nil && !strings.EqualFold(got.Name, string(b)) {
-					t.Errorf("%q finds %s", b, got.Name)
+					t.Errorf("%q finds %s, want nothing or that name", b, got.Name)
 				}
 			}
 		}
@@ -158,7 +158,7 @@ func TestLookupMakesNoGarbage(t *testing.T) {
 		table.Lookup(sub)
 		keys, _ = spec.AppendKeys(keys[:0], argv)
 	}); n != 0 {
-		t.Errorf("%v allocations", n)
+		t.Errorf("%v allocations, want 0", n)
 	}
 }
 
@@ -169,7 +169,7 @@ func BenchmarkLookup(b *testing.B) {
 		b.Run(strings.Fields(line)[0], func(b *testing.B) {
 			for b.Loop() {
 				if _, outcome := table.Lookup(argv); outcome != Found {
-					b.Fatal(outcome)
+					b.Fatalf("got %v, want %v", outcome, Found)
 				}
 			}
 		})

@@ -68,7 +68,7 @@ func compareDefaults(t *testing.T, v version.Version, said *recording.Recording)
 	adoptOracle(t, s, o)
 	sameValues(t, said, o, s, "CONFIG GET * without configuration", "*")
 	if shown := len(s.Get("*")); shown < 190 {
-		t.Errorf("%d directives only", shown)
+		t.Errorf("%d directives only, want at least 190", shown)
 	}
 	hiddenNames := []string{}
 	for _, i := range Table(version.All) {
@@ -285,14 +285,14 @@ func (o *oracle) rewrite(t *testing.T, c rewriteCase, pass string) string {
 	}
 	for _, pairs := range c.sets {
 		if reply := o.do(t, append([]string{"CONFIG", "SET"}, pairs...)...); reply != "OK" {
-			t.Fatalf("CONFIG SET %q: %v", pairs, reply)
+			t.Fatalf("CONFIG SET %q: got %v, want %q", pairs, reply, "OK")
 		}
 	}
 	if c.replicaOf != "" {
 		o.do(t, append([]string{"REPLICAOF"}, recording.ReservePortsIn(strings.Fields(c.replicaOf))...)...)
 	}
 	if reply := o.do(t, "CONFIG", "REWRITE"); reply != "OK" {
-		t.Fatalf("CONFIG REWRITE: %v", reply)
+		t.Fatalf("CONFIG REWRITE: got %v, want %q", reply, "OK")
 	}
 	file, err := os.ReadFile(filepath.Join(o.dir, "redis.conf"))
 	if err != nil {

@@ -140,7 +140,7 @@ func (o *oracle) get(t *testing.T, patterns ...string) map[string]string {
 	t.Helper()
 	v := o.ask(t, append([]string{"CONFIG", "GET"}, patterns...)...)
 	if !v.Is(resp.Array) {
-		t.Fatalf("CONFIG GET %q: %v", patterns, v)
+		t.Fatalf("CONFIG GET %q: got %v, want an array", patterns, v)
 	}
 	return v.Fields()
 }

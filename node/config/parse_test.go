@@ -57,7 +57,7 @@ func TestRefused(t *testing.T) {
 		_, err := parseText("timeout 1\n" + c.line + "\n")
 		var fatal *FatalError
 		if !errors.As(err, &fatal) || !strings.Contains(fatal.Reason, c.reason) || fatal.Line != 2 {
-			t.Errorf("%s: got %v", c.line, err)
+			t.Errorf("%s: got %v, want a FatalError in line 2 with %q", c.line, err, c.reason)
 		}
 	}
 }
@@ -88,10 +88,10 @@ func TestSeeds(t *testing.T) {
 		"sentinel parallel-syncs mymaster 1 \nsentinel failover-timeout mymaster 180000\n"
 	s := mustParse(t, sentinel, "--sentinel")
 	if got := len(s.SentinelLines()); got != 4 || !s.Sentinel() {
-		t.Errorf("%d sentinel lines, sentinel %v", got, s.Sentinel())
+		t.Errorf("%d sentinel lines, sentinel %v; want 4 and true", got, s.Sentinel())
 	}
 	if _, err := parseText(sentinel); err == nil || !strings.Contains(err.Error(), "sentinel directive while not in sentinel mode") {
-		t.Errorf("sentinel lines without --sentinel: %v", err)
+		t.Errorf("sentinel lines without --sentinel: %v; want it to contain %q", err, "sentinel directive while not in sentinel mode")
 	}
 }
 
@@ -115,7 +115,7 @@ func TestShippedFiles(t *testing.T) {
 		testset.Uses(t, "the files of Debian's redis packages", err)
 		s := mustParse(t, string(content), args...)
 		if len(args) == 0 && s.String("client-output-buffer-limit") != Default().String("client-output-buffer-limit") {
-			t.Errorf("%s: client-output-buffer-limit %s", file, s.String("client-output-buffer-limit"))
+			t.Errorf("%s: client-output-buffer-limit %s; want the default", file, s.String("client-output-buffer-limit"))
 		}
 		for _, line := range strings.Split(string(content), "\n") {
 			words := strings.Fields(strings.TrimPrefix(line, "# "))
@@ -153,7 +153,7 @@ func TestInclude(t *testing.T) {
 		t.Error(diff)
 	}
 	if s.File() != filepath.Join(dir, "main.conf") {
-		t.Errorf("File() = %s", s.File())
+		t.Errorf("File() = %s, want main.conf in %s", s.File(), dir)
 	}
 	for args, reason := range map[string]string{
 		"bad.conf":     "Reading the configuration file, at line 3\n>>> 'port x'",
@@ -161,7 +161,7 @@ func TestInclude(t *testing.T) {
 		"missing.conf": "Fatal error, can't open config file '" + dir + "/missing.conf': No such file or directory",
 	} {
 		if _, err := Parse([]string{"--include", filepath.Join(dir, args)}, nil, nil); err == nil || !strings.Contains(err.Error(), reason) {
-			t.Errorf("include %s: %v", args, err)
+			t.Errorf("include %s: got %v, want it to contain %q", args, err, reason)
 		}
 	}
 }
@@ -183,7 +183,7 @@ func TestStdin(t *testing.T) {
 		t.Fatal(err)
 	}
 	if s.Int("timeout") != 7 || s.Int("hz") != 20 || s.File() != "" {
-		t.Errorf("timeout %d, hz %d, file %q", s.Int("timeout"), s.Int("hz"), s.File())
+		t.Errorf("timeout %d, hz %d, file %q; want 7, 20 and no file", s.Int("timeout"), s.Int("hz"), s.File())
 	}
 	if _, err := Parse([]string{"-"}, nil, nil); err != nil {
 		t.Errorf("without stdin: %v", err)
@@ -209,15 +209,15 @@ func TestKeptLines(t *testing.T) {
 	want := "\n*** FATAL CONFIG FILE ERROR (Redis 7.4.1) ***\nReading the configuration file, at line 2\n" +
 		">>> 'rename-command get \"a b\"'\nNo such command in rename-command\n"
 	if got := s.RenamedCommands()[1].Fatal(NoSuchCommand).Error(); got != want {
-		t.Errorf("got %s", got)
+		t.Errorf("got %s, want %v", got, want)
 	}
 	want = "\n*** FATAL CONFIG FILE ERROR (Redis 7.4.1) ***\nReading the configuration file, at line 3\n>>> 'dir /nowhere'\n" +
 		"No such file or directory\n"
 	if got := s.Fatal("dir", "No such file or directory").Error(); got != want {
-		t.Errorf("got %s", got)
+		t.Errorf("got %s, want %v", got, want)
 	}
 	if got := s.Fatal("logfile", "Can't open the log file: x").Error(); got != "\n*** FATAL CONFIG FILE ERROR (Redis 7.4.1) ***\nCan't open the log file: x\n" {
-		t.Errorf("a directive that no line set: %s", got)
+		t.Errorf("a directive that no line set: %s; want the error without a line", got)
 	}
 }
 

@@ -26,7 +26,7 @@ func TestRewriteKeepsTheMode(t *testing.T) {
 			}
 			info, statErr := os.Stat(path)
 			if err != nil || statErr != nil || info.Mode() != mode {
-				t.Errorf("%v became %v: %v, %v", mode, info.Mode(), err, statErr)
+				t.Errorf("%v became %v: %v, %v; want the same mode", mode, info.Mode(), err, statErr)
 			}
 		}
 		if err := os.Remove(path); err != nil {

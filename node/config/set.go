@@ -51,7 +51,7 @@ type SavePoint struct {
 	Seconds, Changes int64
 }
 
-// OutputLimit bounds the replies waiting for one client: Hard bytes at once, or Soft bytes for SoftSeconds; 0 is no limit.
+// OutputLimit bounds the replies waiting for one client: Hard bytes at once, or Soft bytes for SoftSeconds; 0 means no limit.
 type OutputLimit struct {
 	Hard, Soft  uint64
 	SoftSeconds int64

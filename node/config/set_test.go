@@ -30,7 +30,7 @@ func TestAccessors(t *testing.T) {
 	}
 	for in, want := range map[string]string{"/a/b": "/a/b", "b": "/srv/b"} {
 		if err := s.SetInternal("dir", "/srv/"); err != nil || s.InDir(in) != want {
-			t.Errorf("InDir(%q) = %q, %v", in, s.InDir(in), err)
+			t.Errorf("InDir(%q) = %q, %v; want %v", in, s.InDir(in), err, want)
 		}
 	}
 	defer func() {
@@ -47,12 +47,12 @@ func TestSetInternal(t *testing.T) {
 		{"replicaof", "::1 7000", "::1 7000"}, {"SLAVEOF", "no one", ""}, {"databases", "4", "4"},
 	} {
 		if err := s.SetInternal(c.name, c.value); err != nil || s.Get(c.name)[0].Value != c.want {
-			t.Errorf("%s %s: %v, %v", c.name, c.value, s.Get(c.name), err)
+			t.Errorf("%s %s: %v, %v; want %v", c.name, c.value, s.Get(c.name), err, c.want)
 		}
 	}
 	for name, value := range map[string]string{"nosuch": "1", "replicaof": "x", "port": "y"} {
 		if err := s.SetInternal(name, value); err == nil {
-			t.Errorf("%s %s is taken", name, value)
+			t.Errorf("%s %s is taken, want an error", name, value)
 		}
 	}
 }
@@ -76,7 +76,7 @@ func TestApplyHook(t *testing.T) {
 	}
 	want := [][]string{{"timeout", "replica-priority"}} // what changed, by current names; no change, no call
 	if diff := cmp.Diff(want, calls); diff != "" || !slices.Equal(seen, []int64{5}) {
-		t.Errorf("calls %v, timeout seen %v", calls, seen)
+		t.Errorf("calls %v, timeout seen %v; want calls %v and timeout [5]", calls, seen, want)
 	}
 	for _, c := range []struct {
 		fail error
@@ -95,7 +95,7 @@ func TestApplyHook(t *testing.T) {
 			t.Errorf("the hook must be called again after the values are set back: %v saw timeouts %v", calls, seen)
 		}
 		if s.Int("timeout") != 5 || s.Int("port") != 6379 || s.Int("replica-priority") != 7 {
-			t.Errorf("not set back: %v", s.Get("timeout", "port", "replica-priority"))
+			t.Errorf("not set back: %v, want 5, 6379 and 7", s.Get("timeout", "port", "replica-priority"))
 		}
 	}
 }
@@ -103,7 +103,7 @@ func TestApplyHook(t *testing.T) {
 func TestApplyWhileLoading(t *testing.T) {
 	err := Default().ApplyAs(Caller{Loading: true}, []string{"timeout", "1", "appendonly", "no"}, nil)
 	if err == nil || err.Error() != "LOADING Redis is loading the dataset in memory" {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want %q", err, "LOADING Redis is loading the dataset in memory")
 	}
 }
 
@@ -113,7 +113,7 @@ func TestSetsShareNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := b.String("save"); got != "3600 1 300 100 60 10000" || b.Int("timeout") != 0 {
-		t.Errorf("another Set changed too: save %s", got)
+		t.Errorf("another Set changed too: save %s; want the default", got)
 	}
 }
 
@@ -128,7 +128,7 @@ func TestTable(t *testing.T) {
 			names[name] = true
 		}
 		if i.Kind == "" || i.Effect != Live && i.Effect != Start && i.Effect != Kept {
-			t.Errorf("%s: kind %q, effect %q", i.Name, i.Kind, i.Effect)
+			t.Errorf("%s: kind %q, effect %q; want a kind and a known effect", i.Name, i.Kind, i.Effect)
 		}
 		if i.FileOnly {
 			continue
@@ -154,7 +154,7 @@ func TestRewriteGolden(t *testing.T) {
 
 func TestRewriteFile(t *testing.T) {
 	if err := Default().RewriteFile(); err == nil || err.Error() != "ERR The server is running without a config file" {
-		t.Errorf("without a file: %v", err)
+		t.Errorf("without a file: got %v, want %q", err, "ERR The server is running without a config file")
 	}
 	dir := t.TempDir()
 	path := filepath.Join(dir, "redis.conf")
@@ -173,12 +173,12 @@ func TestRewriteFile(t *testing.T) {
 		t.Errorf("%v\n%s", err, cmp.Diff(want, string(got)))
 	}
 	if left, err := os.ReadDir(dir); err != nil || len(left) != 1 {
-		t.Errorf("files left: %v, %v", left, err)
+		t.Errorf("files left: got %v, %v; want only the configuration file", left, err)
 	}
 	if err := os.RemoveAll(dir); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.RewriteFile(); err == nil || err.Error() != "ERR Rewriting config file: No such file or directory" {
-		t.Errorf("into a folder that is gone: %v", err)
+		t.Errorf("into a folder that is gone: %v; want %q", err, "ERR Rewriting config file: No such file or directory")
 	}
 }

@@ -21,7 +21,7 @@ func parseAs(usual version.Version, content string, args ...string) (*Set, error
 	})
 }
 
-func TestWhatNamesTheVersion(t *testing.T) {
+func TestVersionSelection(t *testing.T) {
 	for _, c := range []struct {
 		usual   version.Version
 		content string
@@ -72,10 +72,10 @@ func TestErrorsOfTheVersion(t *testing.T) {
 func TestSpeaksIsHiddenAndFixed(t *testing.T) {
 	s := mustParse(t, "speaks 7.2")
 	if got := s.Get("spe*", "SPEAKS"); len(got) != 1 || got[0] != (Pair{"SPEAKS", "7.2"}) {
-		t.Errorf("CONFIG GET: %v", got)
+		t.Errorf("CONFIG GET: got %v, want [{SPEAKS 7.2}]", got)
 	}
 	if err := s.Apply([]string{"speaks", "7.4"}, nil); err == nil || !strings.Contains(err.Error(), "immutable") {
-		t.Errorf("CONFIG SET: %v", err)
+		t.Errorf("CONFIG SET: got %v, want it to contain %q", err, "immutable")
 	}
 }
 
@@ -98,7 +98,7 @@ func TestRewriteKeepsTheVersion(t *testing.T) {
 		text := string(s.Rewrite([]byte(c.content)))
 		again, err := parseAs(version.Redis72, text)
 		if err != nil || again.Speaks() != s.Speaks() || strings.Contains(text, "speaks") != c.written {
-			t.Errorf("%q %q became %q: %v", c.content, c.args, text, err)
+			t.Errorf("%q %q became %q: %v; want the same version, and speaks written: %v", c.content, c.args, text, err, c.written)
 		}
 	}
 }
@@ -109,6 +109,6 @@ func TestDefaultStaysWithFilesOf70(t *testing.T) {
 	s := mustParse(t, old, "--primaryuser", "u")
 	text := string(s.Rewrite([]byte(old)))
 	if again, err := parseAs(version.Redis70, text); err != nil || again.String("masteruser") != "u" {
-		t.Errorf("%q: %v", text, err)
+		t.Errorf("%q: got %v, want masteruser u under Redis 7.0", text, err)
 	}
 }

@@ -37,7 +37,7 @@ func (p *peer) attempt(line, ready string) (reply string, block *command.Block) 
 	p.ks.Settle()
 	p.keep(c, argv)
 	if c.Blocked != nil && len(c.Buf) > 0 {
-		p.t.Errorf("%s: waits and replies %q", line, c.Buf)
+		p.t.Errorf("%s: waits and replies %q; want no reply yet", line, c.Buf)
 	}
 	return string(c.Buf), c.Blocked
 }
@@ -95,7 +95,7 @@ func (c served) compare(t *testing.T, v version.Version, real *oracle) {
 		ours.run(line)
 	}
 	if _, block := ours.attempt(c.block, ""); block == nil || block.Timeout != 0 || !slices.Contains(block.Keys, c.ready) {
-		t.Fatalf("does not wait for %s: %+v", c.ready, block)
+		t.Fatalf("does not wait for %s: %+v; want a block without a timeout", c.ready, block)
 	}
 	for _, line := range c.push {
 		ours.run(line)
@@ -156,7 +156,7 @@ func TestTimedOutLikeRedis(t *testing.T) {
 			p := newPeer(t, proto)
 			_, block := p.attempt(line, "")
 			if block == nil || block.Timeout != time.Millisecond {
-				t.Fatalf("%s: %+v", line, block)
+				t.Fatalf("%s: got %+v, want a block with a timeout of 1ms", line, block)
 			}
 			c := &command.Ctx{Writer: &resp.Writer{Proto: proto}}
 			block.OnExpiry(c)
@@ -186,14 +186,14 @@ func TestRetryThatFindsNothing(t *testing.T) {
 		"BLPOP k 0", "BLMOVE k m LEFT LEFT 0", "BLMPOP 0 1 k LEFT",
 	} {
 		if reply, block := p.attempt(line, "k"); block == nil || reply != "" {
-			t.Errorf("%s with no key: replies %q", line, reply)
+			t.Errorf("%s with no key: replies %q; want it to keep waiting", line, reply)
 		}
 		p.run("ZADD k 1 a")
 		if reply, block := p.attempt(line, "k"); block == nil || reply != "" {
-			t.Errorf("%s with a key of another kind: replies %q", line, reply)
+			t.Errorf("%s with a key of another kind: replies %q; want it to keep waiting", line, reply)
 		}
 		if reply, _ := p.attempt(line, ""); reply != "-"+command.ErrWrongType+"\r\n" {
-			t.Errorf("%s at first: replies %q", line, reply)
+			t.Errorf("%s at first: replies %q; want WRONGTYPE", line, reply)
 		}
 		p.run("DEL k")
 	}
@@ -205,7 +205,7 @@ func TestRetryServesFromReadyKey(t *testing.T) {
 	p.run("RPUSH a 1")
 	p.run("RPUSH b 2")
 	if reply, _ := p.attempt("BLPOP a b 0", "b"); reply != "*2\r\n$1\r\nb\r\n$1\r\n2\r\n" {
-		t.Errorf("replies %q", reply)
+		t.Errorf("replies %q, want %q", reply, "*2\r\n$1\r\nb\r\n$1\r\n2\r\n")
 	}
 }
 

@@ -52,7 +52,7 @@ func checkSample(t *testing.T, p *peer, ask string, count, size int) {
 	average := rounds * want / size
 	for m, n := range seen {
 		if n < average/2 || n > average*2 {
-			t.Errorf("%s %d gives %s %d times, %d on average", ask, count, m, n, average)
+			t.Errorf("%s %d gives %s %d times, %d on average; want between half and twice the average", ask, count, m, n, average)
 		}
 	}
 }
@@ -77,7 +77,7 @@ func TestScanSeesAll(t *testing.T) {
 			}
 		}
 		if len(seen) != 700 || steps < 5 {
-			t.Errorf("%s sees %d of 700 elements in %d steps", c.scan, len(seen), steps)
+			t.Errorf("%s sees %d of 700 elements in %d steps, want all of them in at least 5 steps", c.scan, len(seen), steps)
 		}
 	}
 }
@@ -92,12 +92,12 @@ func TestSetWithItself(t *testing.T) {
 		want := fmt.Sprintf(":%d\r\n", n)
 		for _, line := range []string{"SINTERCARD 2 s s", "ZINTERCARD 2 s s", "SINTERSTORE d s s", "ZINTERSTORE d 2 s s", "SUNIONSTORE d s s"} {
 			if got := p.run(line); got != want {
-				t.Fatalf("%s of a set of %d: %q", line, n, got)
+				t.Fatalf("%s of a set of %d: %q; want %v", line, n, got, want)
 			}
 		}
 		for _, line := range []string{"SDIFFSTORE d s s", "ZDIFFSTORE d 2 s s"} {
 			if got := p.run(line); got != ":0\r\n" {
-				t.Fatalf("%s of a set of %d: %q", line, n, got)
+				t.Fatalf("%s of a set of %d: %q; want %q", line, n, got, ":0\r\n")
 			}
 		}
 	}

@@ -142,7 +142,7 @@ func TestLaterScans(t *testing.T) {
 }
 
 // Since 7.2, a blocked command simply runs again.
-func TestServedAfresh(t *testing.T) {
+func TestBlockedCommandReruns(t *testing.T) {
 	for _, v := range recording.Later() {
 		real := startOracle(t, v)
 		for i, c := range []served{

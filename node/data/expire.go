@@ -21,7 +21,7 @@ func pexpire(c *command.Ctx)   { setExpiry(c, c.Now, 1) }
 func expireat(c *command.Ctx)  { setExpiry(c, c.ClientTime(), 1000) }
 func pexpireat(c *command.Ctx) { setExpiry(c, c.ClientTime(), 1) }
 
-// setExpiry implements EXPIRE and its variants. The time argument counts from base, in units of so many milliseconds.
+// setExpiry implements EXPIRE and its variants. The time argument is relative to base, and unit is the length of its unit in milliseconds.
 func setExpiry(c *command.Ctx, base, unit int64) {
 	cond, ok := parseExpireConditions(c)
 	if !ok {

@@ -150,7 +150,7 @@ func fieldsArg(c *command.Ctx, i, width int, badCount string) (rest [][]byte, ok
 	return rest, true
 }
 
-// fieldTimeArg reads argument i as a time that counts from base, in units of so many milliseconds.
+// fieldTimeArg reads argument i as a time relative to base. unit is the length of its unit in milliseconds.
 func fieldTimeArg(c *command.Ctx, i int, base, unit int64) (at int64, ok bool) {
 	n, ok := intArg(c, i)
 	switch {

@@ -170,7 +170,7 @@ func TestGetAndSetWithExpiry(t *testing.T) {
 			t.Errorf("%s\n got %s\nwant %s", c.commands, got, c.want)
 		}
 		if p.tell("DEL h n"); p.ks.Used() != 0 {
-			t.Errorf("%s: %d bytes are counted without a key", c.commands, p.ks.Used())
+			t.Errorf("%s: %d bytes are counted without a key; want 0", c.commands, p.ks.Used())
 		}
 	}
 	const want = ":1; HSETEX h PXAT 1001000 FIELDS 1 a 1; hset h; hexpire h"

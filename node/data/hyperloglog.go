@@ -141,7 +141,7 @@ func pfmerge(c *command.Ctx) {
 	limit := sparseLimit(c)
 	for i := 0; i < len(u) && err == nil; i++ {
 		if u[i] > 0 {
-			out, _, err = hll.Raise(out, i, u[i], limit)
+			out, _, err = hll.UpdateRegister(out, i, u[i], limit)
 		}
 	}
 	if err != nil {

@@ -497,7 +497,7 @@ func TestScanComplete(t *testing.T) {
 		p.run(fmt.Sprintf("SET other:%d v", len(seen)+1))
 	}
 	if len(seen) != 500 {
-		t.Fatalf("saw %d of 500 keys", len(seen))
+		t.Fatalf("saw %d of 500 keys, want 500", len(seen))
 	}
 }
 
@@ -507,6 +507,6 @@ func TestKeysPatternOrder(t *testing.T) {
 	_, keys := elements([]byte(p.run("KEYS *")))
 	slices.Sort(keys)
 	if got := strings.Join(keys, ""); got != "$1\r\na\r\n$1\r\nb\r\n$1\r\nc\r\n" {
-		t.Fatalf("%q", got)
+		t.Fatalf("got %q, want %q", got, "$1\r\na\r\n$1\r\nb\r\n$1\r\nc\r\n")
 	}
 }

@@ -2,5 +2,5 @@ package data
 
 import "syscall"
 
-// diesWithUs ends the server also when the tests are cut short (a time-out panics past Cleanup).
-func diesWithUs() *syscall.SysProcAttr { return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }
+// killOnParentExit ends the server also when the tests are cut short (a time-out panics past Cleanup).
+func killOnParentExit() *syscall.SysProcAttr { return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }

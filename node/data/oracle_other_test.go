@@ -4,5 +4,5 @@ package data
 
 import "syscall"
 
-// diesWithUs has no counterpart here: a server may outlive tests that are cut short.
-func diesWithUs() *syscall.SysProcAttr { return nil }
+// killOnParentExit has no counterpart here: a server may outlive tests that are cut short.
+func killOnParentExit() *syscall.SysProcAttr { return nil }

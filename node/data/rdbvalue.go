@@ -138,7 +138,7 @@ func ObjectOf(v *rdb.Value, lim *store.Limits) (store.Object, error) {
 		made = h
 	case rdb.ZSet:
 		z := store.NewZSet(lim, 0)
-		z.Expect(lim, v.Elems)
+		z.Reserve(lim, v.Elems)
 		for i, e := range v.Elems {
 			if !z.Set(lim, e, v.Scores[i]) {
 				return store.Object{}, fmt.Errorf("the sorted set has the member %q twice", e)
@@ -160,9 +160,9 @@ func ObjectOf(v *rdb.Value, lim *store.Limits) (store.Object, error) {
 func setFrom(v *rdb.Value, lim *store.Limits) (*store.Set, error) {
 	set := store.NewSet()
 	if v.Type == rdb.TypeSetListpack {
-		set.ExpectPacked(lim, v.Elems)
+		set.ReservePacked(lim, v.Elems)
 	} else {
-		set.Expect(lim, v.Elems)
+		set.Reserve(lim, v.Elems)
 	}
 	for _, e := range v.Elems {
 		if !set.Add(lim, e) {

@@ -45,8 +45,8 @@ func TestExpiryOnReplica(t *testing.T) {
 	p.expect("DBSIZE", ":0\r\n")
 }
 
-// TestMasterIsObeyed: the limits for clients do not hold for what the master sends.
-func TestMasterIsObeyed(t *testing.T) {
+// TestMasterCommandsBypassChecks: the limits for clients do not hold for what the master sends.
+func TestMasterCommandsBypassChecks(t *testing.T) {
 	p := fixed(t)
 	p.set("proto-max-bulk-len", "100")
 	p.expect("SETRANGE k 100 x", "-ERR string exceeds maximum allowed size (proto-max-bulk-len)\r\n")

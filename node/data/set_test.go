@@ -305,12 +305,12 @@ func TestSetPopReplicates(t *testing.T) {
 		p.run("SPOP s 4")
 		p.run("SPOP s")
 		if len(p.propagated) != 5 {
-			t.Fatalf("5 pops propagate %q", p.propagated)
+			t.Fatalf("5 pops propagate %q, want 5 commands", p.propagated)
 		}
 		for _, line := range p.propagated {
 			word := strings.Split(line, "|")
 			if word[1] != "SREM" || p.run("SISMEMBER s "+word[3]) != ":0\r\n" || p.run("SADD s "+word[3]) != ":1\r\n" {
-				t.Errorf("popping propagates %q", line)
+				t.Errorf("popping propagates %q, want SREM of a popped member", line)
 			}
 		}
 	}

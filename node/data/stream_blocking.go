@@ -61,7 +61,7 @@ func (r *readOptions) timeUntilClaimable(c *command.Ctx) time.Duration {
 // signalPending must be called after a group got pending entries, or their times changed.
 func signalPending(c *command.Ctx, key []byte, g *stream.Group) {
 	if g.Awaited {
-		c.DB.Grown(string(key), store.KindStream)
+		c.DB.SignalReady(string(key), store.KindStream)
 	}
 }
 
@@ -80,7 +80,7 @@ func (r *readOptions) redis70Handler(names []string) func(string, *store.Object)
 	}
 }
 
-// readyReply returns the function that replies to a client that has waited, nil if the client must go on waiting. As in Redis the
+// readyReply returns the function that replies to a client that has waited, nil if the client must keep waiting. As in Redis the
 // newest ID counts, even if its entry has been deleted: the client then gets no entries.
 func (r *readOptions) readyReply(key string, o *store.Object, after stream.ID) command.Handler {
 	if o == nil || o.Kind() != store.KindStream {

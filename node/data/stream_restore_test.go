@@ -79,9 +79,9 @@ func TestRestoredStreams(t *testing.T) {
 // recorded is what XINFO tells out of the payload there, and out of the entries here.
 var recorded = regexp.MustCompile(`(recorded-first-entry-id|lag)\r\n(\$-1|:-?\d+|\$\d+\r\n[^\r]*)\r\n`)
 
-// TestBentStreamPayloads changes each byte of a payload. What a real server that looks closely refuses is refused here with the
+// TestMutatedStreamPayloads changes each byte of a payload. What a real server that looks closely refuses is refused here with the
 // same words, and what both take is the same stream.
-func TestBentStreamPayloads(t *testing.T) {
+func TestMutatedStreamPayloads(t *testing.T) {
 	recording.Need(t)
 	real := startOracle(t, version.Redis70)
 	real.reset(t, 2)

@@ -36,7 +36,7 @@ func TestReadRedirect(t *testing.T) {
 	} {
 		got, ok := ReadRedirect(resp.Value{Kind: resp.SimpleError, Text: text}, "a:1")
 		if ok != (want != Redirect{}) || ok && got != want {
-			t.Errorf("%s: %+v, %t", text, got, ok)
+			t.Errorf("%s: %+v, %t; want %+v", text, got, ok, want)
 		}
 	}
 	if _, ok := ReadRedirect(resp.Value{Kind: resp.BulkString, Text: "MOVED 7 b:2"}, "a:1"); ok {

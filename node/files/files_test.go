@@ -36,7 +36,7 @@ func TestStrictRefusesOpenFiles(t *testing.T) {
 		}
 		f.Close()
 		if open, err := tryChange(rename, []string{from, to}); open || err != nil {
-			t.Errorf("renaming after %s was closed = %t, %v", path, open, err)
+			t.Errorf("renaming after %s was closed = %t, %v; want false, nil", path, open, err)
 		}
 	}
 }
@@ -53,7 +53,7 @@ func TestStrictRemoveAllDoesNotFollowLinks(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := os.Lstat(tree); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("the tree is still there: %v", err)
+		t.Errorf("the tree is still there: %v; want %v", err, fs.ErrNotExist)
 	}
 	if _, err := os.Stat(filepath.Join(outside, "file")); err != nil {
 		t.Errorf("a file behind a link was removed: %v", err)

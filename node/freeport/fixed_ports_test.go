@@ -64,12 +64,12 @@ func TestNoFixedPortIsDialled(t *testing.T) {
 func TestUnusedPortsAreNeverTaken(t *testing.T) {
 	first, second := Unused(1), Unused(2)
 	if first == second || Unused(1) != first {
-		t.Errorf("Unused(1) = %s and then %s, Unused(2) = %s", first, Unused(1), second)
+		t.Errorf("Unused(1) = %s and then %s, Unused(2) = %s; want stable and distinct ports", first, Unused(1), second)
 	}
 	processRange.mu.Lock()
 	defer processRange.mu.Unlock()
 	wrapped := portRange{lock: processRange.lock, first: processRange.unused[0] - 1, unused: processRange.unused} // a range that begins anew at that port
 	if port, err := wrapped.next(); err != nil || port == processRange.unused[0] || port == processRange.unused[1] {
-		t.Errorf("next = %d, %v; reserved are %v", port, err, processRange.unused)
+		t.Errorf("next = %d, %v; reserved are %v; want a port that is not reserved", port, err, processRange.unused)
 	}
 }

@@ -26,7 +26,7 @@ func TestPortsAreFreeAndDifferent(t *testing.T) {
 			mu.Lock()
 			defer mu.Unlock()
 			if seen[port] {
-				t.Errorf("port %d twice", port)
+				t.Errorf("got port %d twice, want distinct ports", port)
 			}
 			seen[port] = true
 		})
@@ -35,7 +35,7 @@ func TestPortsAreFreeAndDifferent(t *testing.T) {
 }
 
 // Two processes reserve different ranges. Their ports must differ, and ports in use must be left out.
-func TestStretchesAreApart(t *testing.T) {
+func TestRangesDoNotOverlap(t *testing.T) {
 	var a, b portRange
 	first, err := a.take()
 	if err != nil {
@@ -48,10 +48,10 @@ func TestStretchesAreApart(t *testing.T) {
 	}
 	defer b.lock.Close()
 	if a.first == b.first {
-		t.Errorf("both have the ports from %d", a.first)
+		t.Errorf("both have the ports from %d, want separate ranges", a.first)
 	}
 	if first == other {
-		t.Errorf("both got port %d", first)
+		t.Errorf("both got port %d, want distinct ports", first)
 	}
 	busy, err := net.Listen("tcp", address(a.first+2))
 	if err != nil {
@@ -77,7 +77,7 @@ func TestNoPortLeft(t *testing.T) {
 		defer l.Close()
 	}
 	if port, err := s.take(); err == nil {
-		t.Errorf("got port %d of a portRange in use", port)
+		t.Errorf("got port %d of a portRange in use, want an error", port)
 	}
 }
 
@@ -91,7 +91,7 @@ func TestPortsAreNotUsedAgain(t *testing.T) {
 			t.Fatal(err)
 		}
 		if seen[port] {
-			t.Fatalf("port %d twice", port)
+			t.Fatalf("got port %d twice, want distinct ports", port)
 		}
 		seen[port] = true
 	}

@@ -13,7 +13,7 @@ type Area struct {
 	box           bool
 }
 
-// Circle returns the area within so many metres of a place.
+// Circle returns the area within radius metres of center.
 func Circle(center Point, radius float64) Area {
 	half := math.Sin(min(radius/earthRadius/2, math.Pi/2))
 	a := Area{center: center, cos: cosine(center.Lat * radian), maxHaversine: half*half + 1e-12, radius: radius, width: 2 * radius, height: 2 * radius}
@@ -21,7 +21,7 @@ func Circle(center Point, radius float64) Area {
 	return a
 }
 
-// Box returns an area so many metres wide and high, with its sides along the compass directions.
+// Box returns an area of the given width and height in metres, with its sides along the compass directions.
 func Box(center Point, width, height float64) Area {
 	a := Area{center: center, radius: math.Sqrt(float64(width/2*(width/2)) + float64(height/2*(height/2))), width: width, height: height, box: true}
 	a.setCorners()
@@ -42,7 +42,7 @@ func (a *Area) setCorners() {
 	a.to = cell{maxStep, min(to.lat+1, most), min(to.lon+1, most)}
 }
 
-// Find returns the place of a score, and whether it is within the area, as Holds does. Most places are too far away, which the grid shows
+// Find returns the place of a score, and whether it is within the area, as Contains does. Most places are too far away, which the grid shows
 // faster.
 func (a *Area) Find(score uint64) (p Point, distance float64, within bool) {
 	if row := evenBits(score); row < a.from.lat || row > a.to.lat {
@@ -52,12 +52,12 @@ func (a *Area) Find(score uint64) (p Point, distance float64, within bool) {
 		return p, 0, false
 	}
 	p = At(score)
-	distance, within = a.Holds(p)
+	distance, within = a.Contains(p)
 	return p, distance, within
 }
 
-// Holds reports whether a place is within the area and, if so, how far it is from the centre.
-func (a *Area) Holds(p Point) (distance float64, within bool) {
+// Contains reports whether a place is within the area and, if so, how far it is from the centre.
+func (a *Area) Contains(p Point) (distance float64, within bool) {
 	if !a.box {
 		if latDistance(a.center.Lat, p.Lat) > a.radius*1.000001 {
 			return 0, false

@@ -29,7 +29,7 @@ func (s span) subSpan(n uint32, step uint) span {
 	return span{s.min + float64(float64(n)/cells*size), s.min + float64((float64(n)+1)/cells*size)}
 }
 
-// neighbour returns the cell so many rows and columns away. The grid wraps around: after the last row comes the first. A place on the very edge
+// neighbour returns the cell at an offset of rows and columns. The grid wraps around: after the last row comes the first. A place on the very edge
 // of the world has a row or column of its own, which it leaves only by a move that changes that row or column.
 func (c cell) neighbour(rows, columns int) cell {
 	last := uint32(1)<<c.step - 1

@@ -24,6 +24,6 @@ func BenchmarkHolds(b *testing.B) {
 	}
 	area := Circle(Point{12.5, 41.5}, 60_000)
 	for i := 0; b.Loop(); i++ {
-		area.Holds(places[i%1024])
+		area.Contains(places[i%1024])
 	}
 }

@@ -13,7 +13,7 @@ func Example() {
 	fmt.Println(Score(palermo), Hash(palermo))
 	fmt.Printf("%.0f km\n", Distance(palermo, catania)/1000)
 	near := Circle(palermo, 200_000)
-	_, within := near.Holds(catania)
+	_, within := near.Contains(catania)
 	fmt.Println(within)
 	// Output:
 	// 3479099956230698 sqc8b49rny0
@@ -35,7 +35,7 @@ func TestRangesHoldTheArea(t *testing.T) {
 		for range 50 {
 			near := Point{center.Lon + r.NormFloat64()*size/100_000, center.Lat + r.NormFloat64()*size/100_000}
 			score := Score(near)
-			if _, within := area.Holds(At(score)); !near.Valid() || !within {
+			if _, within := area.Contains(At(score)); !near.Valid() || !within {
 				continue
 			}
 			in := func(r Range) bool { return r.From <= score && score < r.To }
@@ -47,7 +47,7 @@ func TestRangesHoldTheArea(t *testing.T) {
 }
 
 // What the grid excludes must really be too far away.
-func TestAreasLoseNobody(t *testing.T) {
+func TestAreasMissNoPoints(t *testing.T) {
 	random := rand.New(rand.NewPCG(7, 8))
 	for range 200_000 {
 		center := Point{random.Float64()*360 - 180, random.Float64()*170 - 85}
@@ -57,9 +57,9 @@ func TestAreasLoseNobody(t *testing.T) {
 		}
 		place := At(Score(Point{near(center.Lon, 180), near(center.Lat, 85)}))
 		for _, a := range []Area{Circle(center, size), Box(center, size, size/2)} {
-			distance, within := a.Holds(place)
+			distance, within := a.Contains(place)
 			if p, d, found := a.Find(Score(place)); found != within || found && (d != distance || p != place) {
-				t.Fatalf("%v, %v m from %v: found is %v in %+v", place, Distance(center, place), center, found, a)
+				t.Fatalf("%v, %v m from %v: found is %v in %+v; want %v", place, Distance(center, place), center, found, a, within)
 			}
 		}
 	}

@@ -82,6 +82,6 @@ func TestRoundingAtTheEnds(t *testing.T) {
 		}
 	}
 	if x := arcsine(math.Nextafter(1, 2)); !math.IsNaN(x) {
-		t.Errorf("the arcsine of more than 1 is %v", x)
+		t.Errorf("the arcsine of more than 1 is %v, want NaN", x)
 	}
 }

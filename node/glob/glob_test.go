@@ -26,7 +26,7 @@ func TestMatch(t *testing.T) {
 	}
 	for _, r := range rows {
 		if got := Match(r.pattern, r.text, r.fold); got != r.want {
-			t.Errorf("Match(%q, %q, %v) = %v", r.pattern, r.text, r.fold, got)
+			t.Errorf("Match(%q, %q, %v) = %v; want %v", r.pattern, r.text, r.fold, got, r.want)
 		}
 	}
 }
@@ -39,7 +39,7 @@ func TestMatchManyStars(t *testing.T) {
 		{strings.Repeat("*a", 5_000_000) + "b", strings.Repeat("a", 5_000_001)},
 	} {
 		if Match(c.pattern, c.text, false) {
-			t.Errorf("%.20q… matches %.20q…", c.pattern, c.text)
+			t.Errorf("%.20q… matches %.20q…, want no match", c.pattern, c.text)
 		}
 	}
 	if !Match(strings.Repeat("*?", 5_000_000), strings.Repeat("a", 5_000_000), false) {
@@ -56,7 +56,7 @@ func FuzzMatch(f *testing.F) {
 		}
 		Match(pattern, text, true)
 		if !strings.ContainsAny(pattern, "*?[\\") && Match(pattern, text, false) != (pattern == text) {
-			t.Fatalf("Match(%q, %q)", pattern, text)
+			t.Fatalf("Match(%q, %q); want a match only if both are equal", pattern, text)
 		}
 	})
 }

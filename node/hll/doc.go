@@ -72,11 +72,11 @@ func Touch(b []byte) { b[headerLen-1] |= staleCountBit >> 56 }
 // Add adds an element and returns the sketch, which may be another slice. It stays sparse up to limit bytes.
 func Add(b, element []byte, limit int) (out []byte, changed bool, err error) {
 	index, run := registerFor(element)
-	return Raise(b, index, run, limit)
+	return UpdateRegister(b, index, run, limit)
 }
 
-// Raise sets a register if value is greater than the value that it has.
-func Raise(b []byte, index int, value uint8, limit int) (out []byte, changed bool, err error) {
+// UpdateRegister sets a register if value is greater than the value that it has.
+func UpdateRegister(b []byte, index int, value uint8, limit int) (out []byte, changed bool, err error) {
 	if Sparse(b) {
 		return updateSparse(b, index, value, limit)
 	}

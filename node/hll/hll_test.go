@@ -18,7 +18,7 @@ func Example() {
 }
 
 // Both forms must have the same registers, whatever is added in whatever order.
-func TestFormsAgree(t *testing.T) {
+func TestEncodingsAgree(t *testing.T) {
 	short, long := New(), New()
 	for i := range 5000 {
 		element := fmt.Append(nil, i*i)
@@ -27,20 +27,20 @@ func TestFormsAgree(t *testing.T) {
 		short, changed1, err1 = Add(short, element, 1<<20)
 		long, changed2, err2 = Add(long, element, 0)
 		if err1 != nil || err2 != nil || changed1 != changed2 {
-			t.Fatalf("element %d: %v %v, %v %v", i, changed1, changed2, err1, err2)
+			t.Fatalf("element %d: %v %v, %v %v; want the same result from both encodings", i, changed1, changed2, err1, err2)
 		}
 	}
 	var u, v Union
 	if err := u.Merge(short); err != nil || !Sparse(short) || Sparse(long) {
-		t.Fatal(err, Sparse(short), Sparse(long))
+		t.Fatalf("Merge = %v, sparse: %v and %v; want nil, true and false", err, Sparse(short), Sparse(long))
 	}
 	_ = v.Merge(long)
 	n, _ := Count(short)
 	if m, _ := Count(long); u != v || n != m || n != u.Count() {
-		t.Errorf("registers equal: %v; counts %d, %d and %d", u == v, n, m, u.Count())
+		t.Errorf("registers equal: %v; counts %d, %d and %d; want equal registers and counts", u == v, n, m, u.Count())
 	}
 	if n < 4800 || n > 5200 {
-		t.Errorf("5000 elements are counted as %d", n)
+		t.Errorf("5000 elements are counted as %d, want 4800 to 5200", n)
 	}
 }
 
@@ -60,7 +60,7 @@ func FuzzForeignSketch(f *testing.F) {
 		_ = Runs(b)
 		_, err := Count(b)
 		if merged := new(Union).Merge(b); (merged == nil) != (err == nil) {
-			t.Fatalf("counting gives %v, merging %v", err, merged)
+			t.Fatalf("counting gives %v, merging %v; want both to fail or neither", err, merged)
 		}
 		out, _, added := Add(b, element, 3000)
 		if err == nil && added != nil {

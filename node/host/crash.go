@@ -57,7 +57,7 @@ func (h *Host) callIgnoringPanic(f func()) {
 	f()
 }
 
-// lock, tryLock and unlock are the only functions that may use mu: they also record its owner, for inside.
+// lock, tryLock and unlock are the only functions that may use mu: they also record its owner, for holdsLock.
 func (h *Host) lock() {
 	h.mu.Lock()
 	h.owner.Store(goroutineID())

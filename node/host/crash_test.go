@@ -46,7 +46,7 @@ func TestPanicEndsTheNode(t *testing.T) {
 				before := left
 				<-h.Done()
 				if len(told) != 1 || told[0] != "planted" || h.Err() == nil || left != before {
-					t.Errorf("told %v, ended with %v, left %d times", told, h.Err(), left-before)
+					t.Errorf("reported %v, ended with %v, left %d times; want [planted], an error and 0", told, h.Err(), left-before)
 				}
 				if h.Enter() {
 					t.Error("somebody got into a node that has ended")

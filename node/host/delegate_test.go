@@ -53,7 +53,7 @@ func TestDelegatedWorkOfAPausedOrEndedNode(t *testing.T) {
 		rounds++
 	})
 	if there || rounds == 0 {
-		t.Errorf("after %d rounds the node is there: %v", rounds, there)
+		t.Errorf("after %d rounds, the node is running: %v; want false after at least one round", rounds, there)
 	}
 	h.DoDelegated()
 }
@@ -68,7 +68,7 @@ func TestDelegatedWorkThatPanicsEndsTheNode(t *testing.T) {
 	})
 	<-h.Done()
 	if err := h.Err(); err == nil || err.Error() != "crashed: planted" {
-		t.Errorf("the node ended with %v", err)
+		t.Errorf("the node ended with %v, want %q", err, "crashed: planted")
 	}
 	if h.Delegate(func() { t.Error("somebody got in") }, func() {}) {
 		t.Error("the node is still there")

@@ -131,7 +131,7 @@ func (h *Host) enter(client bool) bool {
 	return h.admit(client)
 }
 
-// admit blocks the caller, who holds the lock, while the node is frozen. It returns false, without the lock, when the node has ended.
+// admit blocks while the node is frozen. The caller must hold the lock. It returns false, without the lock, when the node has ended.
 func (h *Host) admit(client bool) bool {
 	for {
 		switch {

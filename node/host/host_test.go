@@ -43,7 +43,7 @@ func visit(h *host.Host) (done func() bool) {
 	}
 }
 
-func TestAPausedNodeKeepsEverybodyOutside(t *testing.T) {
+func TestPausedNodeBlocksEnter(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := start(t, host.Hooks{})
 		h.Pause()
@@ -71,8 +71,8 @@ func TestAPausedNodeKeepsEverybodyOutside(t *testing.T) {
 	})
 }
 
-// TestWhoFrozeItComesFirst pauses a frozen node. The command that froze it must be the first to get in afterwards.
-func TestWhoFrozeItComesFirst(t *testing.T) {
+// TestFreezerReentersFirst pauses a frozen node. The command that froze it must be the first to get in afterwards.
+func TestFreezerReentersFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var order []string
 		note := func(what string) func() { return func() { order = append(order, what) } }
@@ -123,20 +123,20 @@ func TestTimersRunInside(t *testing.T) {
 		synctest.Wait()
 		h.Look(func() {
 			if rounds != 4 || stopped {
-				t.Errorf("%d rounds of 4, stopped timer ran: %v", rounds, stopped)
+				t.Errorf("%d rounds of 4, stopped timer ran: %v; want 4 rounds and false", rounds, stopped)
 			}
 		})
 		h.Pause()
 		time.Sleep(time.Minute)
 		h.Look(func() {
 			if rounds != 4 {
-				t.Errorf("a paused node's timer ran %d times", rounds-4)
+				t.Errorf("a paused node's timer ran %d times, want 0", rounds-4)
 			}
 		})
 		h.Kill()
 		time.Sleep(time.Minute)
 		if rounds != 4 {
-			t.Errorf("after the end a timer ran %d times", rounds-4)
+			t.Errorf("after the end a timer ran %d times, want 0", rounds-4)
 		}
 		h.Look(func() { h.AfterFunc(time.Second, func() { t.Error("a node that has ended starts a timer") }).Stop() })
 	})
@@ -168,7 +168,7 @@ func TestEnterEagerlyWaitsAsLongAsItTakes(t *testing.T) {
 	}
 }
 
-func TestTheEnd(t *testing.T) {
+func TestEndStopsTheHost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ends := 0
 		h := start(t, host.Hooks{Ended: func() { ends++ }})
@@ -184,7 +184,7 @@ func TestTheEnd(t *testing.T) {
 		h.Leave()
 		<-h.Done()
 		if !errors.Is(h.Err(), os.ErrInvalid) || ends != 1 || last.IsZero() {
-			t.Errorf("error %v, %d ends, last goroutine at %v", h.Err(), ends, last)
+			t.Errorf("error %v, %d ends, last goroutine at %v; want os.ErrInvalid, 1 end and a time", h.Err(), ends, last)
 		}
 	})
 }
@@ -228,7 +228,7 @@ func TestALongCommandLetsOthersIn(t *testing.T) {
 	})
 	h.Open()
 	for served := false; !served; {
-		if !h.Visit() {
+		if !h.AdmitWaiters() {
 			t.Fatal("the node has ended")
 		}
 		select {

@@ -21,7 +21,7 @@ func TestShortLog(t *testing.T) {
 		l.close()
 	}
 	if text, err := os.ReadFile(file); err != nil || string(text) != "fourfour" {
-		t.Errorf("%q, %v", text, err)
+		t.Errorf("got %q, %v; want %q", text, err, "fourfour")
 	}
 }
 
@@ -34,7 +34,7 @@ func TestLogIsFoundByName(t *testing.T) {
 		t.Helper()
 		l.LogText(LevelNotice, line)
 		if text, err := os.ReadFile(name); err != nil || string(text) != want {
-			t.Errorf("after %q %s has %q, %v", line, filepath.Base(name), text, err)
+			t.Errorf("after %q %s has %q, %v; want %q", line, filepath.Base(name), text, err, want)
 		}
 	}
 	says("a", file, "a")

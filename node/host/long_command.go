@@ -8,7 +8,7 @@ package host
 //		if late() {
 //			h.Open()
 //		}
-//		if !h.Visit() {
+//		if !h.AdmitWaiters() {
 //			break // the node has ended
 //		}
 //	}
@@ -17,21 +17,21 @@ package host
 // Hold begins a long command. Like the methods below, it must be called inside.
 func (h *Host) Hold() { h.Freeze() }
 
-// Open also lets clients in, from the next Visit until Release.
+// Open also lets clients in, from the next AdmitWaiters until Release.
 func (h *Host) Open() {
 	h.admitsClients = true
 	h.wakeWaiters() // waiting callers must check again
 }
 
-// Visit lets waiting callers in. It returns when all have left and the node is not paused, and reports whether the node still runs.
-func (h *Host) Visit() bool { return h.Aside(func() {}) }
+// AdmitWaiters lets waiting callers in. It returns when all have left and the node is not paused, and reports whether the node still runs.
+func (h *Host) AdmitWaiters() bool { return h.RunUnlocked(func() {}) }
 
-// Aside is like Visit, but runs f without the lock meanwhile. f may block.
-func (h *Host) Aside(f func()) bool { return h.AsideOrPaused(f, func() {}) }
+// RunUnlocked is like AdmitWaiters, but runs f without the lock meanwhile. f may block.
+func (h *Host) RunUnlocked(f func()) bool { return h.RunUnlockedOrPause(f, func() {}) }
 
-// AsideOrPaused is like Aside, but calls paused inside before it waits for the end of a pause. A pause may last forever, so paused must
+// RunUnlockedOrPause is like RunUnlocked, but calls paused inside before it waits for the end of a pause. A pause may last forever, so paused must
 // release whatever others wait for.
-func (h *Host) AsideOrPaused(f, paused func()) bool {
+func (h *Host) RunUnlockedOrPause(f, paused func()) bool {
 	h.unlock() // a caller that has waited for a millisecond gets the lock before us
 	f()
 	h.lock()

@@ -51,7 +51,7 @@ func TestSyslog(t *testing.T) {
 	conn = listen()
 	l.Noticef("again")
 	if got := read(conn); got != fmt.Sprintf("<157>Dec  3 12:00:00 me[%d]: again", os.Getpid()) {
-		t.Errorf("a log that was started anew hears %q", got)
+		t.Errorf("a log that was started anew hears %q, want the line \"again\"", got)
 	}
 }
 

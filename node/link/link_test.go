@@ -32,12 +32,12 @@ func (p peers) Dial(_ context.Context, _, address string) (net.Conn, error) {
 	return mine, nil
 }
 
-// diary is a machine that records its inputs.
-type diary []string
+// recorder is a machine that records its inputs.
+type recorder []string
 
-func (d *diary) LinkUp(id int, _ net.Addr)   { *d = append(*d, fmt.Sprint(id, " up")) }
-func (d *diary) Receive(id int, line string) { *d = append(*d, fmt.Sprint(id, " ", line)) }
-func (d *diary) LinkDown(id int, err error)  { *d = append(*d, fmt.Sprint(id, " down: ", err)) }
+func (d *recorder) LinkUp(id int, _ net.Addr)   { *d = append(*d, fmt.Sprint(id, " up")) }
+func (d *recorder) Receive(id int, line string) { *d = append(*d, fmt.Sprint(id, " ", line)) }
+func (d *recorder) LinkDown(id int, err error)  { *d = append(*d, fmt.Sprint(id, " down: ", err)) }
 
 // lines parses text line by line. An empty line is an error.
 func lines() link.Parser[string] {
@@ -66,9 +66,9 @@ func (c callers) Accept() (net.Conn, error) {
 func (c callers) Close() error { close(c); return nil }
 func (callers) Addr() net.Addr { return &net.TCPAddr{} }
 
-func TestConnectionsThatOthersMake(t *testing.T) {
+func TestInboundConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		told, door := &diary{}, make(callers)
+		told, door := &recorder{}, make(callers)
 		h, err := host.New(host.Config{Log: host.LogConfig{Logger: slog.New(slog.DiscardHandler)}})
 		if err != nil {
 			t.Fatal(err)
@@ -127,9 +127,9 @@ func TestConnectionsThatOthersMake(t *testing.T) {
 	})
 }
 
-func TestAMachinesConnections(t *testing.T) {
+func TestOutboundConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network, told := peers{make(chan net.Conn, 1)}, &diary{}
+		network, told := peers{make(chan net.Conn, 1)}, &recorder{}
 		h, err := host.New(host.Config{Net: network, Log: host.LogConfig{Logger: slog.New(slog.DiscardHandler)}})
 		if err != nil {
 			t.Fatal(err)
@@ -159,7 +159,7 @@ func TestAMachinesConnections(t *testing.T) {
 		inside(func() { links.Send(1, []byte("hel")); links.Send(1, []byte("lo\n")); links.Send(2, []byte("lost\n")) })
 		r := bufio.NewReader(peer)
 		if got, err := r.ReadString('\n'); got != "hello\n" || err != nil {
-			t.Errorf("%q, %v arrived", got, err)
+			t.Errorf("%q, %v arrived; want %q", got, err, "hello\n")
 		}
 		_, _ = io.WriteString(peer, "one\ntwo\nth")
 		hears("1 one", "1 two")
@@ -177,7 +177,7 @@ func TestAMachinesConnections(t *testing.T) {
 		hears("3 hear me")
 		inside(func() { links.Close(3) })
 		if _, err := peer.Read(make([]byte, 1)); err != io.EOF {
-			t.Errorf("a closed connection gives %v", err)
+			t.Errorf("a closed connection gives %v, want %v", err, io.EOF)
 		}
 		hears()
 	})

@@ -83,7 +83,7 @@ func TestChanges(t *testing.T) {
 		p = SetInt(p, First, n)
 		p = Close(Append(Open(p), []byte("b")), 1)
 		if got, ok := checked(p); !ok || got[0] != strconv.FormatInt(n, 10) || got[1] != "a" {
-			t.Fatalf("after %d: %q, %v", n, got, ok)
+			t.Fatalf("after %d: got %q, %v; want that number and a", n, got, ok)
 		}
 	}
 	many := Begin(nil)
@@ -93,7 +93,7 @@ func TestChanges(t *testing.T) {
 	many = Close(AppendInt(Open(Finish(many, 0, unknownCount-1)), 1), 1)
 	many = Close(AppendInt(Open(many), 1), 1)
 	if got, ok := checked(many); !ok || len(got) != unknownCount+1 {
-		t.Errorf("%d elements, %v", len(got), ok)
+		t.Errorf("%d elements, %v; want %d", len(got), ok, unknownCount+1)
 	}
 }
 
@@ -107,14 +107,14 @@ func FuzzListpack(f *testing.F) {
 			return
 		}
 		if got := walked(t, p); !slices.Equal(got, elems) {
-			t.Fatalf("%q, walked %q", elems, got)
+			t.Fatalf("%q, walked %q; want the same elements", elems, got)
 		}
 		if again, ok := checked(pack(elems)); !ok || !slices.Equal(again, elems) {
-			t.Fatalf("%q, written again %q", elems, again)
+			t.Fatalf("%q, written again %q; want the same elements", elems, again)
 		}
 		if len(elems) > 0 {
 			if changed, ok := checked(SetInt(bytes.Clone(p), First, 300)); !ok || changed[0] != "300" || !slices.Equal(changed[1:], elems[1:]) {
-				t.Fatalf("%q, with 300 in front %q", elems, changed)
+				t.Fatalf("%q, with 300 in front %q; want only the first element changed", elems, changed)
 			}
 		}
 	})

@@ -70,7 +70,7 @@ func SetInt(p []byte, at int, n int64) []byte {
 // Open removes the end mark, so that elements can be appended. Close must be called afterwards.
 func Open(p []byte) []byte { return p[:len(p)-1] }
 
-// Close completes a listpack that was opened and has got so many more elements.
+// Close completes a listpack that was reopened; more is the number of elements added since.
 func Close(p []byte, more int) []byte {
 	count := int(binary.LittleEndian.Uint16(p[4:]))
 	if count != unknownCount {

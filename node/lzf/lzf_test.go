@@ -19,6 +19,6 @@ func TestTableWraps(t *testing.T) {
 		}
 	}
 	if z.base > 1000 {
-		t.Errorf("base %d has not been set back", z.base)
+		t.Errorf("base %d has not been set back, want at most 1000", z.base)
 	}
 }

@@ -67,7 +67,7 @@ func (h *Histogram) countUpTo(v int64) int64 {
 	return sum
 }
 
-// Step says how many calls took at most so many microseconds.
+// Step holds the number of calls that took at most a given number of microseconds.
 type Step struct{ Microseconds, Calls int64 }
 
 // Steps reads the histogram at 1024, 2048, 4096 … ns and returns the steps at which the number of calls grows.

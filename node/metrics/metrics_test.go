@@ -23,7 +23,7 @@ func TestLatencySeries(t *testing.T) {
 	}
 	s := l.events["command"]
 	if len(s.Samples) != 160 || s.Samples[0].At != 1000+500-160 || s.Worst != 9 {
-		t.Errorf("%d samples from %d on, worst %d", len(s.Samples), s.Samples[0].At, s.Worst)
+		t.Errorf("%d samples from %d on, worst %d; want 160 from 1340 on, worst 9", len(s.Samples), s.Samples[0].At, s.Worst)
 	}
 }
 
@@ -89,7 +89,7 @@ func TestQuantiles(t *testing.T) {
 		}
 	}
 	if got := (&Histogram{}).Quantile(50); got != 0 {
-		t.Errorf("an empty one says %d", got)
+		t.Errorf("an empty one says %d, want 0", got)
 	}
 }
 

@@ -62,7 +62,7 @@ func (s *SlowLog) Latest(count int) []SlowCommand {
 // Len returns the number of entries.
 func (s *SlowLog) Len() int { return len(s.entries) }
 
-// Reset deletes all entries. IDs go on where they were.
+// Reset deletes all entries. IDs keep counting from their current value.
 func (s *SlowLog) Reset() { s.entries = nil }
 
 // truncateArgs copies and shortens the words of a command.

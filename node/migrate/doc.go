@@ -1,8 +1,8 @@
 // Package migrate handles the connection to the target server of MIGRATE.
 //
 //	job := &migrate.Job{Addr: "127.0.0.1:7001", Keys: keys, Request: restoreCommands}
-//	if !job.TryKept(pool) { // over the connection of the last migration
-//		job.Talk(ctx, dial, false)
+//	if !job.TryPooled(pool) { // over the connection of the last migration
+//		job.Transfer(ctx, dial, false)
 //	}
 //	pool.Keep(job, now)
 package migrate

@@ -56,7 +56,7 @@ func (t *target) trySend(b []byte) (rest []byte) {
 	return b[n:]
 }
 
-// tryRead reads until so many lines have arrived, waiting at most that long for each piece, and reports whether they have. Read
+// tryRead reads until the given number of lines has arrived, with a timeout for each read, and reports whether it has. Read
 // returns the same bytes again.
 func (t *target) tryRead(lines int, most time.Duration) bool {
 	if t.conn != nil {

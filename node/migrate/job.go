@@ -10,7 +10,7 @@ import (
 	"redislab/node/resp"
 )
 
-// Job moves keys to another server. The caller fills in the exported fields of the first group, and calls TryKept, then Talk unless Done is set.
+// Job moves keys to another server. The caller fills in the exported fields of the first group, and calls TryPooled, then Transfer unless Done is set.
 type Job struct {
 	Addr    string
 	DB      int      // on the target
@@ -25,8 +25,8 @@ type Job struct {
 
 	target      *target // the connection, nil if there is none or it was lost
 	preambleLen int     // how many commands are sent before the request
-	unsent      []byte  // what TryKept could not send
-	partlySent  bool    // TryKept has sent at least a part
+	unsent      []byte  // what TryPooled could not send
+	partlySent  bool    // TryPooled has sent at least a part
 }
 
 // Replies of MIGRATE that no other command has.
@@ -38,12 +38,12 @@ const (
 	errReply   = "ERR Target instance replied with error: "
 )
 
-// quickReplyTimeout is how long TryKept waits for the target's replies. To freeze and thaw a node takes longer than most replies.
+// quickReplyTimeout is how long TryPooled waits for the target's replies. To freeze and thaw a node takes longer than most replies.
 const quickReplyTimeout = 2 * time.Millisecond
 
-// TryKept sends the keys over the connection that the pool has kept, and reports whether all replies have arrived. Unless it has set Done, Talk
+// TryPooled sends the keys over the connection that the pool has kept, and reports whether all replies have arrived. Unless it has set Done, Transfer
 // continues from there.
-func (j *Job) TryKept(p *Pool) bool {
+func (j *Job) TryPooled(p *Pool) bool {
 	j.target = p.take(j.Addr)
 	t := j.target
 	if t == nil {
@@ -79,9 +79,9 @@ func (j *Job) pack(t *target) []byte {
 	return append(head, j.Request...)
 }
 
-// Talk moves the keys over the kept connection or a new one, until ctx ends. The target may have closed a kept connection long ago; Talk then
+// Transfer moves the keys over the kept connection or a new one, until ctx ends. The target may have closed a kept connection long ago; Transfer then
 // tries again with a new one. tls says that dial also greets the target, so that a failure counts as one to connect.
-func (j *Job) Talk(ctx context.Context, dial func(ctx context.Context, addr string) (net.Conn, error), tls bool) {
+func (j *Job) Transfer(ctx context.Context, dial func(ctx context.Context, addr string) (net.Conn, error), tls bool) {
 	defer func() { j.Done = true }()
 	kept := j.target != nil
 	for {

@@ -10,7 +10,7 @@ import (
 // target is a connection to a node that keys were moved to. It is kept for a while, because a client that moves one key usually
 // moves more.
 type target struct {
-	conn     net.Conn // nil while fd is used instead: see idle
+	conn     net.Conn // nil while fd is used instead: see detachFromPoller
 	fd       int
 	r        *bufio.Reader
 	db       int   // database selected there, -1 if unknown

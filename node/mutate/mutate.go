@@ -59,7 +59,7 @@ func Fuzz(f *testing.F, target any) {
 	}).Interface())
 }
 
-// Reuse returns a function that returns the result of create, for things that take long to create. On mutants, so many inputs in a row
+// Reuse returns a function that returns the result of create, for things that take long to create. On mutants, a given number of inputs in a row
 // share one result. Without -mutants, each input gets a new one, so that an input that fails also fails alone.
 func Reuse[T any](uses int, create func(*testing.T) T) func(*testing.T) T {
 	var last T

@@ -85,12 +85,12 @@ func TestWritesWaitForTheDisk(t *testing.T) {
 	for seconds, want := range []bool{true, true, false} {
 		set(t, a)
 		if i := a.Info(); i.Buffered > 0 != want || i.PendingSyncs != 1 {
-			t.Errorf("after %d s %d bytes wait for %d fsyncs", seconds, i.Buffered, i.PendingSyncs)
+			t.Errorf("after %d s %d bytes wait for %d fsyncs, want bytes waiting: %v, for 1 fsync", seconds, i.Buffered, i.PendingSyncs, want)
 		}
 		h.pass(1)
 	}
 	if a.Info().PostponedSyncs != 1 || !h.logged("Asynchronous AOF fsync is taking too long") {
-		t.Errorf("%d delayed, log %q", a.Info().PostponedSyncs, h.lines)
+		t.Errorf("%d delayed, log %q; want 1 and a line about the slow fsync", a.Info().PostponedSyncs, h.lines)
 	}
 	h.catchUp()
 	if set(t, a); a.Info().Buffered != 0 {
@@ -116,7 +116,7 @@ func TestFullBufferWaitsForTheDisk(t *testing.T) {
 		}
 		h.catchUp()
 		if err := <-flushed; err != nil || a.Info().Buffered != 0 {
-			t.Errorf("after the fsync %d bytes wait: %v", a.Info().Buffered, err)
+			t.Errorf("after the fsync %d bytes wait: %v; want 0", a.Info().Buffered, err)
 		}
 	})
 }
@@ -131,7 +131,7 @@ func TestNoFsyncOnRewrite(t *testing.T) {
 	}
 	h.saving = false
 	if err := a.Flush(); err != nil || a.Info().PendingSyncs != 1 {
-		t.Errorf("afterwards %d fsyncs, %v", a.Info().PendingSyncs, err)
+		t.Errorf("afterwards %d fsyncs, %v; want 1", a.Info().PendingSyncs, err)
 	}
 }
 
@@ -173,11 +173,11 @@ func TestRewriteOfUnwritten(t *testing.T) {
 	a.file = fullFile{file}
 	set(t, a)
 	if _, err := a.BeginRewrite(); !errors.Is(err, syscall.ENOSPC) {
-		t.Errorf("a rewrite began with %d bytes that the snapshot has too: %v", a.Info().Buffered, err)
+		t.Errorf("a rewrite began with %d bytes that the snapshot has too: %v; want %v", a.Info().Buffered, err, syscall.ENOSPC)
 	}
 	a.file = file
 	if _, err := a.BeginRewrite(); err != nil || a.Info().Buffered != 0 {
-		t.Errorf("once there is room: %v, %d bytes wait", err, a.Info().Buffered)
+		t.Errorf("once there is room: %v, %d bytes wait; want 0", err, a.Info().Buffered)
 	}
 }
 
@@ -189,7 +189,7 @@ func TestSwitchedOffOnFullDisk(t *testing.T) {
 		t.Error("nothing was said about the full disk")
 	}
 	if a.Switch(false); a.Refusal() != nil {
-		t.Errorf("without a log: %v", a.Refusal())
+		t.Errorf("without a log: got %v, want nil", a.Refusal())
 	}
 }
 
@@ -201,7 +201,7 @@ func TestLeftoverIncrement(t *testing.T) {
 		t.Fatal(err)
 	}
 	if a, _ = openLogOn(t, disk, AOFConfig{Fsync: Never}); a.written != 0 {
-		t.Errorf("the new log begins with %d bytes of another", a.written)
+		t.Errorf("the new log begins with %d bytes of another, want 0", a.written)
 	}
 }
 
@@ -252,10 +252,10 @@ func TestLoadWithoutTheLock(t *testing.T) {
 	}})
 	<-done
 	if !found || err != nil {
-		t.Errorf("loaded %v, %v", found, err)
+		t.Errorf("loaded %v, %v; want true, nil", found, err)
 	}
 	if err := a.Start(nil); err != nil || a.Info().Size != a.written || a.written != stored.Total-2 {
-		t.Errorf("%d bytes after a cut, of %d: %v", a.Info().Size, stored.Total, err)
+		t.Errorf("%d bytes after a cut, of %d: %v; want 2 bytes less", a.Info().Size, stored.Total, err)
 	}
 }
 
@@ -264,17 +264,17 @@ func TestAutomaticRewrite(t *testing.T) {
 	a, h, _ := openLog(t, AOFConfig{Fsync: Never, Growth: 100, MinSize: 100})
 	for due := false; !due; due = a.RewriteDue() {
 		if set(t, a); a.Info().Size > 200 {
-			t.Fatalf("not due at %d bytes", a.Info().Size)
+			t.Fatalf("not due at %d bytes, want at most 200", a.Info().Size)
 		}
 	}
 	rewrite(t, a, h, strings.Repeat("x", 300), nil)
 	for due := false; !due; due = a.RewriteDue() {
 		if set(t, a); a.Info().Size > 700 {
-			t.Fatalf("not due at %d bytes after a rewrite to 300", a.Info().Size)
+			t.Fatalf("not due at %d bytes after a rewrite to 300, want at most 700", a.Info().Size)
 		}
 	}
 	if size := a.Info().Size; size < 600 {
-		t.Errorf("due at %d bytes after a rewrite to 300", size)
+		t.Errorf("due at %d bytes after a rewrite to 300, want at least 600", size)
 	}
 }
 
@@ -318,7 +318,7 @@ func TestAbortedRewrite(t *testing.T) {
 	a.EndRewrite(next, next.Create(write))
 	h.catchUp()
 	if _, err := disk.Stat(old.temp); !a.Complete() || err == nil {
-		t.Errorf("complete %v; the old file: %v", a.Complete(), err)
+		t.Errorf("complete %v; the old file: %v; want true and the file removed", a.Complete(), err)
 	}
 }
 
@@ -348,7 +348,7 @@ func TestRewritesThatFail(t *testing.T) {
 	}
 	rewrite(t, a, h, "base", nil)
 	if i := a.Info(); i.Failures != 0 || !i.LastOK || i.Size != 4 {
-		t.Errorf("after one that worked: %+v", i)
+		t.Errorf("after one that worked: %+v; want no failures, LastOK and size 4", i)
 	}
 }
 
@@ -367,7 +367,7 @@ func timeline(t *testing.T, a *AOF, name string) string {
 func TestTimes(t *testing.T) {
 	a, h, _ := openLog(t, AOFConfig{Fsync: Never, Times: true})
 	if got := timeline(t, a, "a.1.base.aof"); got != "#TS:1000000" {
-		t.Errorf("the first base has %s", got)
+		t.Errorf("the first base has %s, want %q", got, "#TS:1000000")
 	}
 	for _, line := range []string{"SET a 1", "SET b 1", "MULTI", "SET c 1", "FLUSHALL", "EXEC", "SET d 1"} {
 		a.Append(0, bytes.Fields([]byte(line)))
@@ -382,6 +382,6 @@ func TestTimes(t *testing.T) {
 	}
 	rewrite(t, a, h, "SET d 1", nil)
 	if got := timeline(t, a, "a.2.base.aof"); got != "#TS:1000007 SET d 1" {
-		t.Errorf("the next base has %s", got)
+		t.Errorf("the next base has %s, want %q", got, "#TS:1000007 SET d 1")
 	}
 }

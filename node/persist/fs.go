@@ -66,7 +66,7 @@ func (f osFile) Sync() error {
 	return datasync(f.File)
 }
 
-// syncingWriter writes to a file and syncs it after every so many bytes, never if every is 0.
+// syncingWriter writes to a file and syncs it periodically. every is the number of bytes between syncs, or 0 for none.
 type syncingWriter struct {
 	f           File
 	every, left int
@@ -114,7 +114,7 @@ func create(fsys FS, name string, write func(io.Writer) error) error {
 	return createWithPeriodicSync(fsys, name, write, 0)
 }
 
-// createWithPeriodicSync is create with an fsync after every so many bytes: a single one for a large file would delay the fsyncs of other files.
+// createWithPeriodicSync is create with periodic fsyncs: a single one for a large file would delay the fsyncs of other files.
 func createWithPeriodicSync(fsys FS, name string, write func(io.Writer) error, every int) error {
 	f, err := fsys.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o644)
 	if err != nil {

@@ -126,7 +126,7 @@ func (l *Load) Commands(r *aof.Reader, run func(*aof.Batch) error) error {
 // NextFile must be called between two files, so that Done counts both.
 func (l *Load) NextFile() { l.previousBytes = l.Done }
 
-// enter takes the lock to store so many keys or commands, after the delay that key-load-delay asks for. The directive exists to make a load
+// enter takes the lock to store a number of keys or commands, after the delay that key-load-delay asks for. The directive exists to make a load
 // last long enough to watch, so clients get in during the delay, however little is loaded.
 func (l *Load) enter(keys int) bool {
 	if l.Held {
@@ -185,8 +185,8 @@ func (l *Load) storeBatch(b *loadBatch) error {
 	}
 	db := l.Keyspace.DB(b.db)
 	if b.hasSizeHint {
-		limit := uint64(l.Total / minEntryBytes) // trust the numbers only as far as so many keys fit into the file
-		db.Expect(int(min(b.keys, limit)), int(min(b.expires, limit)))
+		limit := uint64(l.Total / minEntryBytes) // trust the numbers only up to what the file can hold
+		db.Reserve(int(min(b.keys, limit)), int(min(b.expires, limit)))
 	}
 	for i := range b.names {
 		if i%store.PrefetchKeys == 0 {

@@ -46,7 +46,7 @@ func NewMemory(dir string) *Memory {
 	return &Memory{names: map[string]*inode{dir: root}, durableNames: map[string]*inode{dir: root}, stepsLeft: -1}
 }
 
-// StopAfter stops the machine after so many steps. Each byte written is a step, and so is each other change.
+// StopAfter stops the machine after the given number of steps. Each byte written is a step, and so is each other change.
 func (m *Memory) StopAfter(steps int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -11,10 +11,10 @@ import (
 	"redislab/node/thread"
 )
 
-// StepAside lets other threads run.
+// Yield lets other threads run.
 //
 // Deprecated: use thread.Yield.
-func StepAside() { thread.Yield() }
+func Yield() { thread.Yield() }
 
 // Gate is the execution lock of a node. Enter returns false, without the lock, when the node has ended. Wanted reports whether a thread
 // that clients wait for is waiting for the lock; background work should then leave. Wait waits without the lock, on the node's clock, until
@@ -49,7 +49,7 @@ type SnapshotConfig struct {
 	KeyDelay  int64       // rdb-key-save-delay; it does not delay what is written under the lock
 }
 
-// Snapshot is one walk over the keyspace while commands go on. There is only one at a time, as Redis has only one child process. The fields
+// Snapshot is one walk over the keyspace while commands keep running. There is only one at a time, as Redis has only one child process. The fields
 // belong to whoever holds the lock.
 type Snapshot struct {
 	SnapshotConfig
@@ -201,7 +201,7 @@ func (w yieldingWriter) Write(p []byte) (int, error) {
 
 func (s *Snapshot) returnLoans() {
 	if s.gate.Enter() {
-		s.ks.GiveBack()
+		s.ks.EndBorrow()
 		s.gate.Leave()
 	}
 }
@@ -235,7 +235,7 @@ func (s *Snapshot) Place(rename func() error) error {
 	return rename()
 }
 
-// keyDelay returns how long a directive delays so many keys. The directive is in microseconds per key; -n stands for 1/n.
+// keyDelay returns how long a directive delays the given number of keys. The directive is in microseconds per key; -n stands for 1/n.
 func keyDelay(keys int, directive int64) time.Duration {
 	if directive < 0 {
 		return time.Duration(keys) * time.Microsecond / time.Duration(-directive)

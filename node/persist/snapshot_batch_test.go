@@ -77,7 +77,7 @@ func TestSnapshotBatch(t *testing.T) {
 	again := store.NewText("again")
 	b.add(f, new(store.Loans), rdb.Meta{}, "k", &again)
 	if got := readBatch(t, b, f); !slices.Equal(got, []string{"0/k=again"}) {
-		t.Errorf("after a reset: %q", got)
+		t.Errorf("after a reset: got %q, want [0/k=again]", got)
 	}
 }
 
@@ -97,7 +97,7 @@ func TestLargeStringsAreLent(t *testing.T) {
 		before := len(b.raw)
 		b.add(f, new(store.Loans), rdb.Meta{}, "k", &o)
 		if took := len(b.raw) - before; took > 0 {
-			t.Errorf("%s: %d bytes were serialised on the spot", name, took)
+			t.Errorf("%s: %d bytes were serialised on the spot; want at most 0", name, took)
 		}
 		change(&o)
 		if o.Text() == string(first) {

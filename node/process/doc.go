@@ -1,4 +1,4 @@
 // Package process deals with the server's operating-system process: its memory, its open files, its supervisor and the machine it runs on.
 //
-//	limit, err := process.AllowFiles(10_032) // enough for maxclients
+//	limit, err := process.RaiseFileLimit(10_032) // enough for maxclients
 package process

@@ -2,4 +2,4 @@
 
 package process
 
-func AllowFiles(need int64) (limit int64, err error) { return need, nil }
+func RaiseFileLimit(need int64) (limit int64, err error) { return need, nil }

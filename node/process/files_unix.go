@@ -7,8 +7,8 @@ import (
 	"syscall"
 )
 
-// AllowFiles tries to let the process open need files. It returns how many it may open, and the reason if that is fewer.
-func AllowFiles(need int64) (limit int64, err error) {
+// RaiseFileLimit tries to let the process open need files. It returns how many it may open, and the reason if that is fewer.
+func RaiseFileLimit(need int64) (limit int64, err error) {
 	var now syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &now); err != nil {
 		return need, err // the limit is unknown: assume that it is high enough

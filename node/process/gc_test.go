@@ -2,9 +2,9 @@ package process
 
 import "testing"
 
-// TestLeftBehind tells what a script left in the heap from the garbage of a node that is written to all the time. A collection
+// TestHasLeftovers tells what a script left in the heap from the garbage of a node that is written to all the time. A collection
 // takes seconds when there is much data.
-func TestLeftBehind(t *testing.T) {
+func TestHasLeftovers(t *testing.T) {
 	const mb = 1 << 20
 	for _, c := range []struct {
 		used, objects int64

@@ -56,8 +56,8 @@ func TestLimitSuitsTheHeap(t *testing.T) {
 	}
 }
 
-// TestKeep changes the container's limit under a running process, and then holds more than the limit allows.
-func TestKeep(t *testing.T) {
+// TestLimitIsEnforced changes the container's limit under a running process, and then holds more than the limit allows.
+func TestLimitIsEnforced(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(math.MaxInt64))
 	var container atomic.Int64
 	limit, ticks := findLimit(false, container.Load), make(chan time.Time)
@@ -72,7 +72,7 @@ func TestKeep(t *testing.T) {
 	ticks <- time.Time{}
 	ticks <- time.Time{} // the first one has been acted on
 	if got := debug.SetMemoryLimit(-1); got > 20*mb {
-		t.Fatalf("in a container of 32 MB the limit is %d MB", got/mb)
+		t.Fatalf("in a container of 32 MB the limit is %d MB, want at most 20", got/mb)
 	}
 
 	data := make([]byte, 64*mb)

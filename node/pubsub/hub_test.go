@@ -26,7 +26,7 @@ func TestSubscriptionsAreSmall(t *testing.T) {
 		topics.Add(name, 1)
 	}
 	if each := (held() - before) / channels; each > 200 {
-		t.Errorf("a subscription takes %d bytes", each)
+		t.Errorf("a subscription takes %d bytes, want at most 200", each)
 	}
 	runtime.KeepAlive(&topics)
 }
@@ -48,17 +48,17 @@ func TestTopics(t *testing.T) {
 			do = topics.Add
 		}
 		if got := do(s.name, s.who); got != s.want {
-			t.Fatalf("%+v: got %v", s, got)
+			t.Fatalf("%+v: got %v, want %v", s, got, s.want)
 		}
 	}
 	if got := slices.Collect(topics.Subscribers("a")); !slices.Equal(got, []int{1, 3}) {
 		t.Errorf("subscribers of a: %v, want them in order of arrival: [1 3]", got)
 	}
 	if got := topics.Of(1); !slices.Equal(got, []string{"a", "b"}) {
-		t.Errorf("names of 1: %v", got)
+		t.Errorf("names of 1: got %v, want [a b]", got)
 	}
 	topics.Remove("b", 1)
 	if topics.Len() != 1 || topics.NumSub("b") != 0 || topics.Count(1) != 1 {
-		t.Errorf("after the last subscriber left: %v", topics.Names())
+		t.Errorf("after the last subscriber left: %v; want one topic", topics.Names())
 	}
 }

@@ -84,7 +84,7 @@ func BenchmarkDecode1M(b *testing.B) {
 				for b.Loop() {
 					st, err := Decode(bytes.NewReader(file.Bytes()), Handler{Entry: entry})
 					if err != nil || st.Keys != benchKeys {
-						b.Fatal(st, err)
+						b.Fatalf("Decode = %+v, %v, want %d keys", st, err, benchKeys)
 					}
 				}
 			})

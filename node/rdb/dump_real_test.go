@@ -113,7 +113,7 @@ func TestDumpEqualsReal(t *testing.T) {
 			}
 			got := dumpOf(s, v)
 			if !bytes.Equal(got, want) {
-				t.Fatalf("payloads differ from byte %d of %d (ours has %d)", commonPrefix2(got, want), len(want), len(got))
+				t.Fatalf("payloads differ from byte %d of %d (ours has %d)", commonPrefixLen(got, want), len(want), len(got))
 			}
 			o.send("RESTORE", key+":copy", 0, got)
 			if again := o.dump(key + ":copy"); !slices.Contains([]Type{TypeSet, TypeHash}, c.typ) && !bytes.Equal(again, want) {
@@ -123,7 +123,7 @@ func TestDumpEqualsReal(t *testing.T) {
 	}
 }
 
-func commonPrefix2(a, b []byte) int {
+func commonPrefixLen(a, b []byte) int {
 	n := 0
 	for n < min(len(a), len(b)) && a[n] == b[n] {
 		n++
@@ -170,15 +170,15 @@ func TestLZFEqualsReal(t *testing.T) {
 		}
 		if !bytes.Equal(got, want) {
 			differ++
-			t.Logf("string %d of %d bytes: differs from byte %d", i, len(text), commonPrefix2(got, want))
+			t.Logf("string %d of %d bytes: differs from byte %d", i, len(text), commonPrefixLen(got, want))
 		}
 	}
 	if packed < rounds/4 {
-		t.Errorf("only %d of %d strings were compressed: the test shows nothing", packed, rounds)
+		t.Errorf("only %d of %d strings were compressed: the test shows nothing; want at least %v", packed, rounds, rounds/4)
 	}
 	// The real server does not clear its table. What an earlier string left there may by chance be a better match than ours.
 	if differ > rounds/100 {
-		t.Errorf("%d of %d strings differ", differ, rounds)
+		t.Errorf("%d of %d strings differ, want at most %v", differ, rounds, rounds/100)
 	}
 }
 

@@ -75,7 +75,7 @@ func TestLoadsRealFile(t *testing.T) {
 						t.Errorf("%s expires at %d (%v), in the server at %d", e.Key, e.ExpireMS, e.HasExpire, at)
 					}
 					if e.HasIdle != (policy == "allkeys-lru") || e.HasFreq != (policy == "allkeys-lfu") {
-						t.Errorf("%s: %+v", e.Key, e.Meta)
+						t.Errorf("%s: got %+v, want the idle time under LRU and the frequency under LFU", e.Key, e.Meta)
 					}
 					return nil
 				},
@@ -84,7 +84,7 @@ func TestLoadsRealFile(t *testing.T) {
 				t.Errorf("%+v, %v; want %d keys", st, err, want)
 			}
 			if !strings.HasPrefix(aux["redis-ver"], "7.") || sizes[0] != uint64(want/2) || sizes[5] != uint64(want/2) {
-				t.Errorf("facts %q, sizes %v", aux, sizes)
+				t.Errorf("facts %q, sizes %v; want Redis 7 and %d keys in each of databases 0 and 5", aux, sizes, want/2)
 			}
 		})
 	}
@@ -204,7 +204,7 @@ func TestStreamsAndFunctionsOfReal(t *testing.T) {
 			Function: func(code []byte) error { got = append(got, string(code[:len("#!lua name=lib")])); return nil },
 		})
 		if err != nil || !st.Checksum || st.Keys != 4 {
-			t.Errorf("%+v, %v", st, err)
+			t.Errorf("got %+v, %v; want 4 keys and a checksum", st, err)
 		}
 	}
 	slices.Sort(got)
@@ -217,9 +217,9 @@ func TestStreamsAndFunctionsOfReal(t *testing.T) {
 		t.Fatal(err)
 	}
 	if s := v.Stream; s.Length != 300 || len(s.Groups) != 2 || len(s.Groups[0].Pending) != 25 || len(s.Groups[0].Consumers) != 2 {
-		t.Errorf("%d entries, groups %+v", s.Length, s.Groups)
+		t.Errorf("%d entries, groups %+v; want 300 entries and 2 groups, the first with 25 pending entries and 2 consumers", s.Length, s.Groups)
 	}
 	if ours := dumpOf(NewSerializer(true), v); !bytes.Equal(ours, dump) {
-		t.Errorf("written again it differs from byte %d on", commonPrefix2(ours, dump))
+		t.Errorf("written again it differs from byte %d on", commonPrefixLen(ours, dump))
 	}
 }

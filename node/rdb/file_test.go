@@ -124,7 +124,7 @@ func randomFile(t testing.TB, seed uint64, n, most int, o Options) (file []byte,
 		t.Fatal(err)
 	}
 	if e.Size() != int64(out.Len()) {
-		t.Fatalf("Size is %d of %d", e.Size(), out.Len())
+		t.Fatalf("Size = %d, want %d", e.Size(), out.Len())
 	}
 	return out.Bytes(), want
 }
@@ -138,7 +138,7 @@ func TestRoundTrip(t *testing.T) {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 		if st.Keys != 80 || st.Checksum != o.Checksum || st.Version != 10 || st.Bytes != int64(len(file)) {
-			t.Errorf("seed %d: %+v of %d bytes", seed, st, len(file))
+			t.Errorf("seed %d: %+v of %d bytes; want 80 keys, version 10, all bytes and checksum %v", seed, st, len(file), o.Checksum)
 		}
 		for i := range want {
 			if !reflect.DeepEqual(got[i], want[i]) {
@@ -158,7 +158,7 @@ func TestSmallReads(t *testing.T) {
 	} {
 		got, st, err := decodeAll(r)
 		if err != nil || !reflect.DeepEqual(got, want) || !st.Checksum {
-			t.Errorf("%s: %d keys, %+v, %v", name, len(got), st, err)
+			t.Errorf("%s: %d keys, %+v, %v; want the %d keys that were written, and a checksum", name, len(got), st, err, len(want))
 		}
 	}
 }
@@ -172,7 +172,7 @@ func TestTakesNoMoreThanTheFile(t *testing.T) {
 			t.Fatal(err)
 		}
 		if rest, err := io.ReadAll(br); string(rest) != behind || err != nil {
-			t.Errorf("buffer of %d: %q is left, %v", size, rest, err)
+			t.Errorf("buffer of %d: %q is left, %v; want %q", size, rest, err, behind)
 		}
 	}
 }
@@ -183,7 +183,7 @@ func TestTruncatedAnywhere(t *testing.T) {
 		_, _, err := decodeAll(bufio.NewReaderSize(bytes.NewReader(file[:cut]), 512))
 		var where *Error
 		if !errors.Is(err, ErrTruncated) || !errors.As(err, &where) || where.Offset > int64(cut) {
-			t.Fatalf("cut after %d of %d: %v", cut, len(file), err)
+			t.Fatalf("cut after %d of %d: %v; want ErrTruncated at or before the cut", cut, len(file), err)
 		}
 	}
 }
@@ -195,7 +195,7 @@ func TestChangedAnywhere(t *testing.T) {
 			bad := bytes.Clone(file)
 			bad[at] ^= flip
 			if _, _, err := decodeAll(bufio.NewReaderSize(bytes.NewReader(bad), 512)); err == nil {
-				t.Fatalf("byte %d of %d changed from %#x to %#x: no error", at, len(file), file[at], bad[at])
+				t.Fatalf("byte %d of %d changed from %#x to %#x: no error; want an error", at, len(file), file[at], bad[at])
 			}
 		}
 	}
@@ -245,10 +245,10 @@ func TestChecksumNotWanted(t *testing.T) {
 	file, _ := randomFile(t, 5, 8, 2048, Options{Checksum: true})
 	file[len(file)-1] ^= 1
 	if _, err := Decode(bytes.NewReader(file), Handler{}); !errors.Is(err, ErrChecksum) {
-		t.Errorf("checked: %v", err)
+		t.Errorf("checked: got %v, want %v", err, ErrChecksum)
 	}
 	if st, err := Decode(bytes.NewReader(file), Handler{NoChecksum: true}); err != nil || st.Checksum || st.Keys != 8 {
-		t.Errorf("unchecked: %+v, %v", st, err)
+		t.Errorf("unchecked: got %+v, %v; want 8 keys and no checksum", st, err)
 	}
 }
 
@@ -262,7 +262,7 @@ func TestFactsAndSizes(t *testing.T) {
 	e.ResizeDB(100000, 70)
 	rec := AppendString(AppendKey(nil, NewSerializer(true), Meta{Freq: 7, HasFreq: true}, TypeString, "k"), NewSerializer(true), "v")
 	if n, err := e.Write(rec); n != len(rec) || err != nil {
-		t.Fatal(n, err)
+		t.Fatalf("got %v, %v; want %v", n, err, len(rec))
 	}
 	if err := e.Close(); err != nil {
 		t.Fatal(err)
@@ -286,7 +286,7 @@ func TestEmptyCollectionsAreLeftOut(t *testing.T) {
 	file := body(t, "02 01 's' 00 fc 0100000000000000 04 01 'h' 00 12 01 'l' 01 02 07 07000000 0000 ff 00 01 'k' 01 'v'")
 	got, st, err := decodeAll(bytes.NewReader(file))
 	if err != nil || st.Keys != 1 || st.EmptyKeys != 3 || len(got) != 1 || got[0].Key != "k" || got[0].Meta.HasExpire {
-		t.Errorf("%v, %+v, %v", got, st, err)
+		t.Errorf("%v, %+v, %v; want only k, without an expiry, and 3 empty keys", got, st, err)
 	}
 }
 
@@ -299,34 +299,34 @@ func TestProgress(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(at) < len(file)/16_000 || !slices.IsSorted(at) {
-		t.Errorf("%d bytes were reported at %v", len(file), at)
+		t.Errorf("%d bytes were reported at %v, want increasing offsets about every 16 kB", len(file), at)
 	}
 	h.Progress = func(int64) error { return stop }
 	if _, err := Decode(bufio.NewReaderSize(bytes.NewReader(file), 4096), h); !errors.Is(err, stop) {
-		t.Errorf("stopped by the handler: %v", err)
+		t.Errorf("stopped by the handler: %v; want %v", err, stop)
 	}
 }
 
-func TestErrorsOfOthers(t *testing.T) {
+func TestCallbackAndIOErrors(t *testing.T) {
 	file, _ := randomFile(t, 7, 8, 2048, Options{Checksum: true})
 	broken := errors.New("broken")
 	if _, _, err := decodeAll(io.MultiReader(bytes.NewReader(file[:100]), iotest.ErrReader(broken))); !errors.Is(err, broken) {
-		t.Errorf("a reader's error: %v", err)
+		t.Errorf("a reader's error: got %v, want %v", err, broken)
 	}
 	_, err := Decode(bytes.NewReader(file), Handler{Entry: func(*Entry) error { return broken }})
 	if !errors.Is(err, broken) || !strings.Contains(err.Error(), `in key "key:0" of database 0`) {
-		t.Errorf("a handler's error: %v", err)
+		t.Errorf("a handler's error: got %v, want the handler's error with its key and database", err)
 	}
 	e := NewEncoder(failing{broken}, Options{})
 	e.Header()
 	if err := e.Flush(); !errors.Is(err, broken) {
-		t.Errorf("a writer's error: %v", err)
+		t.Errorf("a writer's error: got %v, want %v", err, broken)
 	}
 	if _, err := e.Write(make([]byte, 1<<20)); !errors.Is(err, broken) {
-		t.Errorf("Write after an error: %v", err)
+		t.Errorf("Write after an error: %v; want %v", err, broken)
 	}
 	if err := e.Close(); !errors.Is(err, broken) {
-		t.Errorf("Close after an error: %v", err)
+		t.Errorf("Close after an error: %v; want %v", err, broken)
 	}
 }
 
@@ -334,8 +334,8 @@ type failing struct{ err error }
 
 func (f failing) Write([]byte) (int, error) { return 0, f.err }
 
-// TestLengthsThatWereWrong gives numbers of elements that differ from the actual ones.
-func TestLengthsThatWereWrong(t *testing.T) {
+// TestWrongLengthsAreFixed gives numbers of elements that differ from the actual ones.
+func TestWrongLengthsAreFixed(t *testing.T) {
 	s := NewSerializer(false)
 	elems := slices.Repeat([]string{"x"}, 100)
 	for _, n := range []int{0, 1, 63, 64, 99, 100, 101, 1 << 20} {
@@ -349,7 +349,7 @@ func TestLengthsThatWereWrong(t *testing.T) {
 func TestDumpFooter(t *testing.T) {
 	good := AppendDumpFooter([]byte("\x00\x01v"), 0)
 	if v, err := DecodeDump(good); err != nil || string(v.Str) != "v" {
-		t.Fatal(v, err)
+		t.Fatalf("DecodeDump = %+v, %v, want the string v", v, err)
 	}
 	older := binary.LittleEndian.AppendUint16([]byte("\x00\x01v"), 6)
 	older = binary.LittleEndian.AppendUint64(older, CRC64(0, older))
@@ -362,14 +362,14 @@ func TestDumpFooter(t *testing.T) {
 	bad[2] ^= 1
 	for name, p := range map[string][]byte{"empty": nil, "9 bytes": good[:9], "newer": newer, "changed": bad, "cut": good[:len(good)-1]} {
 		if _, err := DecodeDump(p); !errors.Is(err, ErrDump) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: got %v, want %v", name, err, ErrDump)
 		}
 	}
 	for name, p := range map[string]string{"no value": "", "no string": "\x00", "cut string": "\x00\x05v", "empty set": "\x02\x00", "type": "\x14"} {
 		_, err := DecodeDump(AppendDumpFooter([]byte(p), 0))
 		var where *Error
 		if !errors.As(err, &where) || where.Key != nil {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: got %v, want an error with a position and no key", name, err)
 		}
 	}
 }
@@ -388,7 +388,7 @@ func TestDuplicate(t *testing.T) {
 			v.Elems = append(v.Elems, []byte(e))
 		}
 		if got, found := v.Duplicate(); string(got) != c.dup || found != (c.dup != "") {
-			t.Errorf("%s %s: %q", v.Kind(), c.elems, got)
+			t.Errorf("%s %s: %q; want %q", v.Kind(), c.elems, got, c.dup)
 		}
 	}
 }
@@ -409,12 +409,12 @@ func TestDecodeAllocatesLittle(t *testing.T) {
 		return testing.AllocsPerRun(3, func() { Decode(bytes.NewReader(p), Handler{Entry: func(*Entry) error { return nil }}) })
 	}
 	if few, many := allocs(file(10)), allocs(file(10_000)); many > few+20 {
-		t.Errorf("%v allocations for 10 keys, %v for 10000", few, many)
+		t.Errorf("%v allocations for 10 keys, %v for 10000; want at most %v", few, many, few+20)
 	}
 }
 
-// TestLiesAboutSize reads lengths and counts that are far greater than the file.
-func TestLiesAboutSize(t *testing.T) {
+// TestFalseLengths reads lengths and counts that are far greater than the file.
+func TestFalseLengths(t *testing.T) {
 	for name, value := range map[string]string{
 		"string":    "00 01 'k' 81 000000ffffffffff",
 		"set":       "02 01 'k' 80 ffffffff 81 000000ffffffffff",
@@ -430,10 +430,10 @@ func TestLiesAboutSize(t *testing.T) {
 		_, err := Decode(bytes.NewReader(file), Handler{})
 		runtime.ReadMemStats(&after)
 		if err == nil {
-			t.Errorf("%s: no error", name)
+			t.Errorf("%s: no error; want an error", name)
 		}
 		if took := after.TotalAlloc - before.TotalAlloc; took > 8<<20 {
-			t.Errorf("%s: %d bytes of memory for a file of %d", name, took, len(file))
+			t.Errorf("%s: %d bytes of memory for a file of %d; want at most %v", name, took, len(file), 8<<20)
 		}
 	}
 }
@@ -454,7 +454,7 @@ func TestNewestVersion(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 		if _, err := Decode(bytes.NewReader(c.file), Handler{Newest: c.since - 1}); !errors.Is(err, c.want) {
-			t.Errorf("%s, for version %d: %v", name, c.since-1, err)
+			t.Errorf("%s, for version %d: %v; want %v", name, c.since-1, err, c.want)
 		}
 	}
 }

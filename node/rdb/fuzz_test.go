@@ -45,7 +45,7 @@ func FuzzDecode(f *testing.F) {
 		var where *Error
 		var unsupported *UnsupportedError
 		if err != nil && !errors.As(err, &where) && !errors.As(err, &unsupported) {
-			t.Errorf("error of type %T: %v", err, err)
+			t.Errorf("error of type %T: %v; want an error with a position, or an UnsupportedError", err, err)
 		}
 	})
 }

@@ -169,7 +169,7 @@ func TestOldMalformed(t *testing.T) {
 	} {
 		p := AppendDumpFooter(appendPlain([]byte{byte(c.typ)}, c.blob), 0)
 		if v, err := DecodeDump(p); !errors.Is(err, ErrCorrupt) {
-			t.Errorf("%s: %v, %v", c.why, v, err)
+			t.Errorf("%s: got %v, %v; want %v", c.why, v, err, ErrCorrupt)
 		}
 	}
 }

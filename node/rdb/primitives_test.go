@@ -38,7 +38,7 @@ func readerOf(p []byte) *reader { return &reader{window: p} }
 
 func TestCRC64(t *testing.T) {
 	if got := CRC64(0, []byte("123456789")); got != 0xe9c6d914c4b8d9ca {
-		t.Errorf("the check value is %x", got)
+		t.Errorf("the check value is %x, want e9c6d914c4b8d9ca", got)
 	}
 	p := []byte(noise(1000))
 	for _, cut := range []int{0, 1, 7, 8, 9, 500, 999, 1000} {
@@ -72,17 +72,17 @@ func TestLengths(t *testing.T) {
 			t.Errorf("%d is written as %x, want %s", c.n, got, c.want)
 		}
 		if back, err := readerOf(got).length(); err != nil || back != c.n {
-			t.Errorf("%d is read as %d, %v", c.n, back, err)
+			t.Errorf("%d is read as %d, %v; want the same number", c.n, back, err)
 		}
 		for cut := range got {
 			if _, err := readerOf(got[:cut]).length(); !errors.Is(err, ErrTruncated) {
-				t.Errorf("%x cut after %d: %v", got, cut, err)
+				t.Errorf("%x cut after %d: %v; want %v", got, cut, err, ErrTruncated)
 			}
 		}
 	}
 	for _, bad := range []string{"82", "bf", "c0 00", "ff"} {
 		if _, err := readerOf(unhex(t, bad)).length(); !errors.Is(err, ErrCorrupt) {
-			t.Errorf("length %s: %v", bad, err)
+			t.Errorf("length %s: got %v, want %v", bad, err, ErrCorrupt)
 		}
 	}
 }
@@ -106,13 +106,13 @@ func TestStrings(t *testing.T) {
 		}
 		for _, keep := range []bool{true, false} {
 			if back, err := readerOf(got).string(keep); err != nil || string(back) != c.text {
-				t.Errorf("%q is read as %q, %v", c.text, back, err)
+				t.Errorf("%q is read as %q, %v; want the same string", c.text, back, err)
 			}
 		}
 	}
 	for _, bad := range []string{"c4", "c3 01 7f ff", "c3 05 10 00 00 00 00 00", "81 ffffffffffffffff 00"} {
 		if _, err := readerOf(unhex(t, bad)).string(true); err == nil {
-			t.Errorf("string %s is taken", bad)
+			t.Errorf("string %s is taken, want an error", bad)
 		}
 	}
 }
@@ -131,7 +131,7 @@ func TestParseInt(t *testing.T) {
 		"0": 0, "-1": -1, "9223372036854775807": math.MaxInt64, "-9223372036854775808": math.MinInt64,
 	} {
 		if n, ok := listpack.ParseInt([]byte(text)); !ok || n != want {
-			t.Errorf("%q: %d, %v", text, n, ok)
+			t.Errorf("%q: %d, %v; want %d, true", text, n, ok, want)
 		}
 	}
 	for _, text := range []string{
@@ -139,7 +139,7 @@ func TestParseInt(t *testing.T) {
 		"-9223372036854775809", "18446744073709551616", "99999999999999999999", "1e3", "--1", "/", ":",
 	} {
 		if n, ok := listpack.ParseInt([]byte(text)); ok {
-			t.Errorf("%q is taken for %d", text, n)
+			t.Errorf("%q is taken for %d, want it rejected", text, n)
 		}
 	}
 }
@@ -156,7 +156,7 @@ func TestLZFRoundTrip(t *testing.T) {
 		}
 		packed++
 		if len(c) > len(in)-4 {
-			t.Fatalf("%d bytes became %d", len(in), len(c))
+			t.Fatalf("%d bytes became %d, want at least 4 bytes saved", len(in), len(c))
 		}
 		out := make([]byte, len(in))
 		if err := lzf.Unpack(out, c); err != nil || !bytes.Equal(out, in) {
@@ -164,7 +164,7 @@ func TestLZFRoundTrip(t *testing.T) {
 		}
 	}
 	if packed < 500 {
-		t.Errorf("only %d strings were compressed: the test shows nothing", packed)
+		t.Errorf("only %d strings were compressed: the test shows nothing; want at least 500", packed)
 	}
 }
 
@@ -179,7 +179,7 @@ func TestLZFMalformed(t *testing.T) {
 		{"03 'abcd'", "too few bytes come out"},
 	} {
 		if err := lzf.Unpack(make([]byte, 8), unhex(t, c.in)); !errors.Is(err, lzf.ErrMalformed) {
-			t.Errorf("%s: %v", c.why, err)
+			t.Errorf("%s: got %v, want %v", c.why, err, lzf.ErrMalformed)
 		}
 	}
 }
@@ -208,7 +208,7 @@ func TestListpack(t *testing.T) {
 		blob := listpack.Finish(append(listpack.Begin(nil), body...), 0, 1)
 		elems, err := listpackElems(nil, new(arena), blob)
 		if err != nil || len(elems) != 1 || string(elems[0]) != c.elem {
-			t.Errorf("%.20q (%d) is read as %.20q, %v", c.elem, len(c.elem), elems, err)
+			t.Errorf("%.20q (%d) is read as %.20q, %v; want the same element", c.elem, len(c.elem), elems, err)
 		}
 	}
 }
@@ -220,11 +220,11 @@ func TestListpackMany(t *testing.T) {
 	}
 	blob = listpack.Finish(blob, 0, 70_000)
 	if n := blob[4:6]; !bytes.Equal(n, []byte{0xff, 0xff}) {
-		t.Errorf("70000 elements are counted as %x", n)
+		t.Errorf("70000 elements are counted as %x, want ffff", n)
 	}
 	elems, err := listpackElems(nil, new(arena), blob)
 	if err != nil || len(elems) != 70_000 || string(elems[69_999]) != "69999" {
-		t.Errorf("%d elements come back, %v", len(elems), err)
+		t.Errorf("%d elements come back, %v; want 70000", len(elems), err)
 	}
 }
 
@@ -248,7 +248,7 @@ func TestListpackMalformed(t *testing.T) {
 		{"09000000 0100 ff01 ff", "end mark in the middle"},
 	} {
 		if _, err := listpackElems(nil, new(arena), unhex(t, c.blob)); !errors.Is(err, ErrCorrupt) {
-			t.Errorf("%s: %v", c.why, err)
+			t.Errorf("%s: got %v, want %v", c.why, err, ErrCorrupt)
 		}
 	}
 }
@@ -270,7 +270,7 @@ func TestIntset(t *testing.T) {
 		elems, err := intsetElems(nil, new(arena), got)
 		slices.Sort(c.values)
 		if err != nil || fmt.Sprintf("%s", elems) != fmt.Sprint(c.values) {
-			t.Errorf("%d is read as %s, %v", c.values, elems, err)
+			t.Errorf("%d is read as %s, %v; want the same numbers", c.values, elems, err)
 		}
 	}
 	for _, bad := range []string{
@@ -278,7 +278,7 @@ func TestIntset(t *testing.T) {
 		"02000000 02000000 0200 0100", "02000000 02000000 0100 0100", "02000000 ffffffff 0100",
 	} {
 		if _, err := intsetElems(nil, new(arena), unhex(t, bad)); !errors.Is(err, ErrCorrupt) {
-			t.Errorf("intset %s: %v", bad, err)
+			t.Errorf("intset %s: got %v, want %v", bad, err, ErrCorrupt)
 		}
 	}
 }
@@ -289,12 +289,12 @@ func TestScores(t *testing.T) {
 		"9223372036854775807": 1 << 63, "0.10000000000000001": 0.1, "1e999": math.Inf(1),
 	} {
 		if got, err := parseScore([]byte(text)); err != nil || got != want {
-			t.Errorf("%q: %v, %v", text, got, err)
+			t.Errorf("%q: got %v, %v; want %v", text, got, err, want)
 		}
 	}
 	for _, text := range []string{"", "nan", "-nan", "x", "1.5x", "1 "} {
 		if got, err := parseScore([]byte(text)); !errors.Is(err, ErrCorrupt) {
-			t.Errorf("%q is taken for %v, %v", text, got, err)
+			t.Errorf("%q is taken for %v, %v; want %v", text, got, err, ErrCorrupt)
 		}
 	}
 	for f, want := range map[float64]string{

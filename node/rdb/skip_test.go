@@ -34,7 +34,7 @@ func TestUnsupported(t *testing.T) {
 			Entry:       func(e *Entry) error { got = append(got, string(e.Key)); return nil },
 		})
 		if c.known != (err == nil) || c.known && !slices.Equal(got, []string{"after"}) {
-			t.Errorf("%s, going on: %q, %v", c.name, got, err)
+			t.Errorf("%s, going on: %q, %v; want only the key after, if the layout is known: %v", c.name, got, err, c.known)
 		}
 	}
 }
@@ -45,12 +45,12 @@ func TestUnsupportedTruncated(t *testing.T) {
 		for cut := 9; c.known && cut < len(file); cut++ {
 			_, err := Decode(bytes.NewReader(file[:cut]), Handler{Unsupported: func(*UnsupportedError) error { return nil }})
 			if !errors.Is(err, ErrTruncated) {
-				t.Errorf("%s cut after %d of %d: %v", c.name, cut, len(file), err)
+				t.Errorf("%s cut after %d of %d: %v; want %v", c.name, cut, len(file), err, ErrTruncated)
 			}
 		}
 	}
 	file := body(t, "07 01 'k' 01 09 00")
 	if _, err := Decode(bytes.NewReader(file), Handler{}); !errors.Is(err, ErrCorrupt) {
-		t.Errorf("an unknown part of a module's data: %v", err)
+		t.Errorf("an unknown part of a module's data: %v; want %v", err, ErrCorrupt)
 	}
 }

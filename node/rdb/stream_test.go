@@ -44,17 +44,17 @@ func TestStreamFiles(t *testing.T) {
 			s := e.Value.Stream
 			g := s.Groups[0]
 			if entries++; s.Length != 1 || s.Last != (StreamID{5, 1}) || s.Added != uint64(i) || g.Pending[0].Count != 3 || len(g.Consumers) != 2 {
-				t.Errorf("file %d: %+v", i, s)
+				t.Errorf("file %d: got %+v, want one entry 5-1, delivered 3 times, and 2 consumers", i, s)
 			}
 			return nil
 		}})
 		if err != nil || entries != 1 {
-			t.Errorf("file %d: %d entries, %v", i, entries, err)
+			t.Errorf("file %d: %d entries, %v; want 1", i, entries, err)
 		}
 		for cut := 9; cut < len(file)-9; cut++ {
 			for _, h := range []Handler{{}, {Entry: func(*Entry) error { return nil }}} {
 				if _, err := Decode(bytes.NewReader(file[:cut]), h); !errors.Is(err, ErrTruncated) {
-					t.Fatalf("file %d cut after %d of %d: %v", i, cut, len(file), err)
+					t.Fatalf("file %d cut after %d of %d: %v; want %v", i, cut, len(file), err, ErrTruncated)
 				}
 			}
 		}

@@ -27,7 +27,7 @@ func FuzzFile(f *testing.F) {
 		}
 		said, _ := again.find("a")
 		if _, found := again.find("b"); !found || len(said) != 2 || said[0] != (Exchange{question, answer}) || again.String() != file.String() {
-			t.Errorf("%q became %q", file, again)
+			t.Errorf("%q became %q, want no change", file, again)
 		}
 	})
 }
@@ -35,7 +35,7 @@ func FuzzFile(f *testing.F) {
 func TestWrongFiles(t *testing.T) {
 	for _, text := range []string{"get k\tv", "== a\nget k", "== a\nget \\k\tv"} {
 		if f, err := parse(text); err == nil {
-			t.Errorf("%q is read as %+v", text, f)
+			t.Errorf("%q is read as %+v, want an error", text, f)
 		}
 	}
 }
@@ -112,7 +112,7 @@ func TestRecording(t *testing.T) {
 	} {
 		answers, complaints := try(t, c.name, c.server, strings.Fields(c.ask)...)
 		if complaints == "" && strings.Join(answers, " ") != c.want || complaints != "" && !strings.Contains(complaints, c.want) {
-			t.Errorf("run %d: answers %q, complaints %q", i, answers, complaints)
+			t.Errorf("run %d: answers %q, complaints %q; want %q", i, answers, complaints, c.want)
 		}
 	}
 	if !Equal(abbreviate(long), long) || Equal(abbreviate(long), long+"x") {
@@ -121,9 +121,9 @@ func TestRecording(t *testing.T) {
 	*record = true
 	defer func() { *record = false }()
 	if _, complaints := try(t, "T/one", second, "a", "b"); complaints != "" {
-		t.Error(complaints)
+		t.Errorf("got the complaints %q, want none", complaints)
 	}
 	if answers, _ := try(t, "T/one", nil, "a"); strings.Join(answers, " ") != "1 3" {
-		t.Errorf("-record did not write: %q", answers)
+		t.Errorf("-record did not write: %q; want 1 and 3", answers)
 	}
 }

@@ -185,7 +185,7 @@ func (f *Follower) Drain() []Output {
 func (f *Follower) emit(out Output) { f.out = append(f.out, out) }
 
 func (f *Follower) wordingForVersion(format string, args ...any) string {
-	return fmt.Sprintf(Worded(f.node.Speaks(), format), args...)
+	return fmt.Sprintf(WordingFor(f.node.Speaks(), format), args...)
 }
 
 func (f *Follower) log(format string, args ...any) {
@@ -198,7 +198,7 @@ func (f *Follower) warn(format string, args ...any) {
 
 // logRoutine logs an event that only Redis 7.0 warns of.
 func (f *Follower) logRoutine(format string, args ...any) {
-	f.emit(Log{Warning: !f.node.Speaks().Behaves(FewerWarnings), Text: f.wordingForVersion(format, args...)})
+	f.emit(Log{Warning: !f.node.Speaks().Behaves(FewerWarningsSince), Text: f.wordingForVersion(format, args...)})
 }
 
 // emitEvent emits an event. fields alternates names and values.

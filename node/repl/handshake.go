@@ -21,8 +21,8 @@ type Handshake struct {
 	expect  []string // the commands whose replies are still to come
 }
 
-// TellsVersion is the release whose replicas tell the master their version.
-const TellsVersion = version.Valkey80
+// SendsVersionSince is the release whose replicas tell the master their version.
+const SendsVersionSince = version.Valkey80
 
 // ErrRefused is wrapped by the errors for a master that replied with an error.
 var ErrRefused = errors.New("the master refused")
@@ -44,17 +44,17 @@ func (h *Handshake) Step(line string) (send [][]string, done bool, note string, 
 	switch what {
 	case "PING":
 		if failed && !strings.HasPrefix(line, "-NOAUTH") && !strings.HasPrefix(line, "-NOPERM") && !strings.HasPrefix(line, "-ERR operation not permitted") {
-			return nil, false, "", fmt.Errorf(Worded(h.version, "%w: Error reply to PING from master: '%s'"), ErrRefused, line)
+			return nil, false, "", fmt.Errorf(WordingFor(h.version, "%w: Error reply to PING from master: '%s'"), ErrRefused, line)
 		}
 		send = h.remainingCommands()
-		return send, false, Worded(h.version, "Master replied to PING, replication can continue..."), nil
+		return send, false, WordingFor(h.version, "Master replied to PING, replication can continue..."), nil
 	case "AUTH":
 		if failed {
-			return nil, false, "", fmt.Errorf(Worded(h.version, "%w: Unable to AUTH to MASTER: %s"), ErrRefused, line)
+			return nil, false, "", fmt.Errorf(WordingFor(h.version, "%w: Unable to AUTH to MASTER: %s"), ErrRefused, line)
 		}
 	default:
 		if failed {
-			note = fmt.Sprintf(Worded(h.version, "(Non critical) Master does not understand %s: %s"), what, line)
+			note = fmt.Sprintf(WordingFor(h.version, "(Non critical) Master does not understand %s: %s"), what, line)
 		}
 	}
 	return nil, len(h.expect) == 0, note, nil
@@ -76,7 +76,7 @@ func (h *Handshake) remainingCommands() (send [][]string) {
 		add("REPLCONF ip-address", "REPLCONF", "ip-address", h.IP)
 	}
 	add("REPLCONF capa", "REPLCONF", "capa", "eof", "capa", "psync2")
-	if h.version.Writes(TellsVersion) {
+	if h.version.Writes(SendsVersionSince) {
 		add("REPLCONF VERSION", "REPLCONF", "version", h.version.Release())
 	}
 	return send

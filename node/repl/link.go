@@ -56,7 +56,7 @@ func (f *Follower) handleHandshakeReply(text string) {
 	}
 }
 
-// sendPsync requests the stream, from the present offset if the node has a history to offer.
+// sendPsync requests the stream, from the current offset if the node has a history to offer.
 func (f *Follower) sendPsync() {
 	h := f.node.History()
 	request := []string{"PSYNC", "?", "-1"}

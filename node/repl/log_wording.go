@@ -6,12 +6,12 @@ import (
 	"redislab/node/version"
 )
 
-// FewerWarnings is the release that turned the warnings about ordinary events, such as a lost link, into notices.
-const FewerWarnings = version.Redis72
+// FewerWarningsSince is the release that turned the warnings about ordinary events, such as a lost link, into notices.
+const FewerWarningsSince = version.Redis72
 
-// Worded returns the format of a log line in the words of a version: Valkey says primary. Pass the format, not the finished line,
+// WordingFor returns the format of a log line in the words of a version: Valkey says primary. Pass the format, not the finished line,
 // because a host may be named "master" too.
-func Worded(v version.Version, format string) string {
+func WordingFor(v version.Version, format string) string {
 	if !v.Behaves(version.Valkey80) {
 		return format
 	}

@@ -20,7 +20,7 @@ type SendSync struct{}
 
 // Receive asks to replace the data set with the snapshot that the master sends now: Received, perhaps Flushed, and Loaded follow.
 type Receive struct {
-	SameHistory bool // the present data set is an earlier state of the same history
+	SameHistory bool // the current data set is an earlier state of the same history
 }
 
 // Stream asks to apply everything that the master sends from now on. Partial means that no snapshot was needed.

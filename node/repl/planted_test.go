@@ -21,6 +21,6 @@ func TestPlantedBugIsFound(t *testing.T) {
 	}
 	passed, out := tests.Run(t, bug, "-test.run", "^TestSchedules$", "-first", "2000")
 	if passed || !strings.Contains(out, "seed 2545") {
-		t.Errorf("not found:\n%.2000s", out)
+		t.Errorf("not found:\n%.2000s\nwant the tests to fail at seed 2545", out)
 	}
 }

@@ -50,11 +50,11 @@ func TestBacklogResizeKeepsTheLastBytes(t *testing.T) {
 	b.Append([]byte("0123456789abcdefXYZ"))
 	b.Resize(64)
 	if got := string(from(b, b.First())); got != "3456789abcdefXYZ" {
-		t.Errorf("made larger it holds %q", got)
+		t.Errorf("made larger it holds %q, want %q", got, "3456789abcdefXYZ")
 	}
 	b.Resize(4)
 	if got := string(from(b, b.First())); got != "fXYZ" {
-		t.Errorf("made smaller it holds %q", got)
+		t.Errorf("made smaller it holds %q, want %q", got, "fXYZ")
 	}
 }
 

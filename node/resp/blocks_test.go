@@ -31,7 +31,7 @@ func TestBlocksHoldWhatOneBufferWould(t *testing.T) {
 			t.Fatalf("seed %d: the output differs", seed)
 		}
 		if blocks < 10 {
-			t.Fatalf("seed %d: %d blocks prove nothing", seed, blocks)
+			t.Fatalf("seed %d: %d blocks prove nothing; want at least 10", seed, blocks)
 		}
 	}
 }
@@ -71,13 +71,13 @@ func TestDroppedOutputTakesNoHeader(t *testing.T) {
 	}
 	w.PutArray(m, 10_000)
 	if w.Len() > 2*minBlockSize {
-		t.Errorf("%d bytes are left", w.Len())
+		t.Errorf("%d bytes are left, want at most %v", w.Len(), 2*minBlockSize)
 	}
 	rest := w.Len()
 	m = w.Defer()
 	w.Int(1)
 	w.PutArray(m, 1)
 	if got := string(w.Buf[rest:]); got != "*1\r\n:1\r\n" {
-		t.Errorf("after it: %q", got)
+		t.Errorf("after it: got %q, want %q", got, "*1\r\n:1\r\n")
 	}
 }

@@ -34,10 +34,10 @@ func TestAppendCommandAllocates(t *testing.T) {
 	buf := make([]byte, 0, 100)
 	argv := [][]byte{[]byte("SET"), []byte("key:000000000001"), []byte("a value")}
 	if n := testing.AllocsPerRun(100, func() { buf = AppendCommand(buf[:0], argv...) }); n != 0 {
-		t.Errorf("%v allocations for bytes", n)
+		t.Errorf("%v allocations for bytes, want 0", n)
 	}
 	if n := testing.AllocsPerRun(100, func() { buf = AppendCommand(buf[:0], "SET", "key:000000000001", "a value") }); n != 0 {
-		t.Errorf("%v allocations for strings", n)
+		t.Errorf("%v allocations for strings, want 0", n)
 	}
 }
 

@@ -29,7 +29,7 @@ func TestShortDoublesReadBack(t *testing.T) {
 		}
 		text := string(AppendShortest(nil, f))
 		if back, err := strconv.ParseFloat(text, 64); !math.IsNaN(f) && (back != f || err != nil) {
-			t.Fatalf("%x is printed as %s", f, text)
+			t.Fatalf("%x is printed as %s, want text that parses back to it", f, text)
 		}
 	}
 }

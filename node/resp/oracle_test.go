@@ -68,7 +68,7 @@ func TestPrintsAsRedisCLI(t *testing.T) {
 				randomReply(r, &w, 3, c.errors)
 				v, used, err := Parse(w.Buf)
 				if used != len(w.Buf) || err != nil {
-					t.Fatalf("%q: used %d, %v", w.Buf, used, err)
+					t.Fatalf("%q: used %d, %v; want %v", w.Buf, used, err, len(w.Buf))
 				}
 				replies = append(replies, string(w.Buf))
 				want.WriteString(c.print(v) + "\n")

@@ -48,16 +48,16 @@ func TestParse(t *testing.T) {
 	for _, c := range wires {
 		v, used, err := Parse([]byte(c.in + "rest"))
 		if diff := cmp.Diff(c.want, v); diff != "" || used != len(c.in) || err != nil {
-			t.Errorf("%q: %d bytes, %v\n%s", c.in, used, err, diff)
+			t.Errorf("%q: %d bytes, %v\n%s\nwant %d bytes and no difference", c.in, used, err, diff, len(c.in))
 		}
 		var p Parser
 		for cut := range len(c.in) {
 			if _, used, err := p.Next([]byte(c.in[:cut])); used != 0 || err != nil {
-				t.Errorf("%q: %d bytes of it: used %d, %v", c.in, cut, used, err)
+				t.Errorf("%q: %d bytes of it: used %d, %v; want 0", c.in, cut, used, err)
 			}
 		}
 		if v, used, err := p.Next([]byte(c.in)); !cmp.Equal(v, c.want) || used != len(c.in) || err != nil {
-			t.Errorf("%q byte by byte: %+v, %d bytes, %v", c.in, v, used, err)
+			t.Errorf("%q byte by byte: %+v, %d bytes, %v; want %+v, %d bytes", c.in, v, used, err, c.want, len(c.in))
 		}
 	}
 }
@@ -68,32 +68,32 @@ func TestParseRefuses(t *testing.T) {
 		"*99999999999\r\n", "$" + strings.Repeat("1", 40), strings.Repeat("*1\r\n", 100),
 	} {
 		if v, used, err := Parse([]byte(in)); !errors.Is(err, ErrProtocol) || used != 0 {
-			t.Errorf("%.40q: %+v, %d bytes, %v", in, v, used, err)
+			t.Errorf("%.40q: %+v, %d bytes, %v; want ErrProtocol and 0 bytes", in, v, used, err)
 		}
 	}
 	small := Parser{Max: 20}
 	for _, in := range []string{"+" + strings.Repeat("x", 30), "$21\r\n", "*21\r\n", "$15\r\n" + strings.Repeat("x", 17), "*3\r\n$3\r\nabc\r\n$3\r\nabc\r\n"} {
 		if _, _, err := small.Next([]byte(in)); !errors.Is(err, ErrProtocol) {
-			t.Errorf("%q is longer than 20 bytes: %v", in, err)
+			t.Errorf("%q is longer than 20 bytes: %v; want %v", in, err, ErrProtocol)
 		}
 		small = Parser{Max: 20}
 	}
 }
 
-// TestParserLooksOnce passes a value of many items and a long line in small pieces. What was parsed before must not be parsed again with
+// TestParserScansInputOnce passes a value of many items and a long line in small pieces. What was parsed before must not be parsed again with
 // each piece.
-func TestParserLooksOnce(t *testing.T) {
+func TestParserScansInputOnce(t *testing.T) {
 	const items = 300_000
 	for _, text := range []string{"*300000\r\n" + strings.Repeat(":1\r\n", items), "+" + strings.Repeat("x", 4*items) + "\r\n"} {
 		in := []byte(text)
 		var p Parser
 		for at := 10; at < len(in); at += 10 {
 			if _, used, err := p.Next(in[:at:at]); used != 0 || err != nil {
-				t.Fatalf("%d bytes: used %d, %v", at, used, err)
+				t.Fatalf("%d bytes: used %d, %v; want 0", at, used, err)
 			}
 		}
 		if v, used, err := p.Next(in); used != len(in) || err != nil || len(v.Items)+len(v.Text) < items {
-			t.Errorf("%.10q: used %d of %d, %v", in, used, len(in), err)
+			t.Errorf("%.10q: used %d of %d, %v; want all of it, with %d items", in, used, len(in), err, items)
 		}
 	}
 }
@@ -111,21 +111,21 @@ func TestReadValue(t *testing.T) {
 		r := bufio.NewReader(from(strings.NewReader(all.String())))
 		for _, c := range wires {
 			if v, err := ReadValue(r); !cmp.Equal(v, c.want) || err != nil {
-				t.Errorf("%s: %q is read as %+v, %v", name, c.in, v, err)
+				t.Errorf("%s: %q is read as %+v, %v; want %+v", name, c.in, v, err, c.want)
 			}
 		}
 		if v, err := ReadValue(r); v.Text != long || err != nil {
-			t.Errorf("%s: a long text is read as %.20q…, %v", name, v.Text, err)
+			t.Errorf("%s: a long text is read as %.20q…, %v; want %.20q…", name, v.Text, err, long)
 		}
 		if line, err := r.ReadString('\n'); line != "+after\r\n" || err != nil {
-			t.Errorf("%s: behind the value is %q, %v", name, line, err)
+			t.Errorf("%s: behind the value is %q, %v; want %q", name, line, err, "+after\r\n")
 		}
 		if _, err := ReadValue(r); !errors.Is(err, io.ErrUnexpectedEOF) {
-			t.Errorf("%s: half a value: %v", name, err)
+			t.Errorf("%s: half a value: %v; want %v", name, err, io.ErrUnexpectedEOF)
 		}
 	}
 	if _, err := ReadValue(bufio.NewReader(strings.NewReader(""))); !errors.Is(err, io.EOF) {
-		t.Errorf("nothing: %v", err)
+		t.Errorf("nothing: got %v, want %v", err, io.EOF)
 	}
 }
 
@@ -136,7 +136,7 @@ func FuzzParser(f *testing.F) {
 	mutate.Fuzz(f, func(t *testing.T, data []byte, size int) {
 		want, used, err := Parse(data)
 		if used > len(data) || used < 0 || err != nil && used != 0 {
-			t.Fatalf("used %d of %d, %v", used, len(data), err)
+			t.Fatalf("used %d of %d, %v; want a count within the input, and 0 after an error", used, len(data), err)
 		}
 		_ = want.String() + want.Raw() // must not fail either
 		if size <= 0 || size > len(data) {

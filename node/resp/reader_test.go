@@ -116,7 +116,7 @@ func TestReaderWaitsForTheLine(t *testing.T) {
 			t.Errorf("%q: used %d, %v, want it to wait", whole[:len(whole)-1], used, err)
 		}
 		if _, _, err := r.Next([]byte(whole)); err == nil {
-			t.Errorf("%q: no error", whole)
+			t.Errorf("%q: no error; want an error", whole)
 		}
 	}
 }
@@ -137,7 +137,7 @@ func TestReaderLargeCommand(t *testing.T) {
 		}
 		if used == len(stream) {
 			if len(got) != args {
-				t.Fatalf("got %d arguments", len(got))
+				t.Fatalf("got %d arguments, want %v", len(got), args)
 			}
 			return
 		}
@@ -156,7 +156,7 @@ func FuzzReader(f *testing.F) {
 		args, used, err := whole.Next(data)
 		want := texts(args)
 		if used > len(data) {
-			t.Fatalf("used %d of %d bytes", used, len(data))
+			t.Fatalf("used %d bytes, want at most %d", used, len(data))
 		}
 		if size <= 0 || err != nil {
 			return
@@ -188,7 +188,7 @@ func BenchmarkReaderSet(b *testing.B) {
 	}
 }
 
-func TestReaderTellsWhatIsMissing(t *testing.T) {
+func TestReaderReportsMissingBytes(t *testing.T) {
 	const whole = "*2\r\n$3\r\nGET\r\n$5\r\nthere\r\n"
 	r := Reader{Limits: DefaultLimits()}
 	for size, want := range map[int]int{0: 0, 3: 0, 8: 5, 13: 0, len(whole) - 7: 7, len(whole) - 1: 1, len(whole): 0} {

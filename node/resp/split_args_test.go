@@ -41,18 +41,18 @@ func TestQuoteIsReadBack(t *testing.T) {
 		all.WriteByte(byte(i))
 	}
 	if got := Quote("a\"b\\c\n\x01é"); got != `"a\"b\\c\n\x01\xc3\xa9"` {
-		t.Error(got)
+		t.Errorf("got %q, want %q", got, `"a\"b\\c\n\x01\xc3\xa9"`)
 	}
 	if got := Word("plain#\\é"); got != "plain#\\é" {
-		t.Error(got)
+		t.Errorf("got %q, want %q", got, "plain#\\é")
 	}
 	for _, s := range []string{"", "plain", `"`, `\`, "it's", "a\vb", "a\x00b", all.String()} {
 		got, ok := SplitArgs(Quote(s))
 		if !ok || len(got) != 1 || got[0] != s {
-			t.Errorf("Quote(%q) = %s is read as %q, %v", s, Quote(s), got, ok)
+			t.Errorf("Quote(%q) = %s is read as %q, %v; want the original word", s, Quote(s), got, ok)
 		}
 		if got, ok := SplitArgs(Word(s)); !ok || len(got) != 1 || got[0] != s {
-			t.Errorf("Word(%q) = %s is read as %q, %v", s, Word(s), got, ok)
+			t.Errorf("Word(%q) = %s is read as %q, %v; want the original word", s, Word(s), got, ok)
 		}
 	}
 }

@@ -2,8 +2,8 @@ package script
 
 import lua "github.com/yuin/gopher-lua"
 
-// Functions of the libraries that call functions of the script, such as pcall, use the stack of the process. Lua 5.1 allows so many of
-// these calls within each other.
+// Functions of the libraries that call functions of the script, such as pcall, use the stack of the process. Lua 5.1 limits how deeply
+// these calls can nest.
 const maxNestedCalls = 198
 
 // An error handler may still run when nothing else may.

@@ -59,17 +59,17 @@ func TestSharedEnvironmentStays(t *testing.T) {
 		"setmetatable(getfenv(), nil)", "getmetatable(cjson.null).x = 1", "newproxy(cjson.null)",
 	} {
 		if got := run(t, e, text); !strings.HasPrefix(got, "-") {
-			t.Errorf("%s: %q", text, got)
+			t.Errorf("%s: got %q, want the prefix %q", text, got, "-")
 		}
 	}
 	run(t, e, "setfenv(1, {})")
 	if got := run(t, e, "return _G.type(1)"); got != "$6\r\nnumber\r\n" {
-		t.Errorf("afterwards: %q", got)
+		t.Errorf("afterwards: got %q, want %q", got, "$6\r\nnumber\r\n")
 	}
 }
 
-// TestScriptsThatWantTooMuch checks that each of these scripts ends with an error, and that the process goes on.
-func TestScriptsThatWantTooMuch(t *testing.T) {
+// TestScriptResourceLimits checks that each of these scripts ends with an error, and that the process goes on.
+func TestScriptResourceLimits(t *testing.T) {
 	testset.All.Only(t)
 	e := script.New(script.Config{Host: &host{}, Memory: 16 << 20})
 	for _, c := range []struct{ text, want string }{
@@ -108,13 +108,13 @@ func TestScriptsThatWantTooMuch(t *testing.T) {
 			t.Errorf("%s\n%.200s\nwant %s", c.text, got, c.want)
 		}
 		if got := run(t, e, "return KEYS[1]", "still here"); got != "$10\r\nstill here\r\n" {
-			t.Fatalf("after %s\n%q", c.text, got)
+			t.Fatalf("after %s\n%q\nwant %q", c.text, got, "$10\r\nstill here\r\n")
 		}
 	}
 }
 
-// TestNoWayOut checks that a script can reach nothing outside its sandbox, and no other script.
-func TestNoWayOut(t *testing.T) {
+// TestSandboxHasNoEscape checks that a script can reach nothing outside its sandbox, and no other script.
+func TestSandboxHasNoEscape(t *testing.T) {
 	e := script.New(script.Config{Host: &host{}})
 	for _, name := range []string{
 		"io",
@@ -131,11 +131,11 @@ func TestNoWayOut(t *testing.T) {
 		"channel",
 	} {
 		if got := run(t, e, "return "+name); !strings.Contains(got, "nonexistent global variable '"+name+"'") {
-			t.Errorf("%s: %q", name, got)
+			t.Errorf("%s: got %q, want an error about a nonexistent global", name, got)
 		}
 	}
 	if got := run(t, e, "local all = '' for name in pairs(os) do all = all .. name end return all"); got != "$5\r\nclock\r\n" {
-		t.Errorf("os has %q", got)
+		t.Errorf("os has %q, want %q", got, "$5\r\nclock\r\n")
 	}
 	for _, text := range []string{
 		"os.clock = nil", "server.call = nil",
@@ -145,11 +145,11 @@ func TestNoWayOut(t *testing.T) {
 		"return string.dump(function() end)", "KEYS = nil", "cjson.null.x = 1",
 	} {
 		if got := run(t, e, text); !strings.HasPrefix(got, "-") {
-			t.Errorf("%s: %q", text, got)
+			t.Errorf("%s: got %q, want the prefix %q", text, got, "-")
 		}
 	}
 	if got := run(t, e, "return string.format('%s %s', type(redis.call), #KEYS)", "a"); got != "$10\r\nfunction 1\r\n" {
-		t.Errorf("the libraries have changed: %q", got)
+		t.Errorf("the libraries have changed: %q; want %q", got, "$10\r\nfunction 1\r\n")
 	}
 }
 

@@ -69,7 +69,7 @@ func FuzzLibrary(f *testing.F) {
 		name, err := l.LoadLibrary(&all, []byte(code), false)
 		if err != nil {
 			if texts := all.Texts(); !slices.Equal(texts, []string{keptLibrary}) {
-				t.Fatalf("%v, but there are %q", err, texts)
+				t.Fatalf("%v, but there are %q; want only the earlier library", err, texts)
 			}
 			return
 		}

@@ -25,7 +25,7 @@ type memoryState struct {
 	measuredAt time.Duration // when, on the guard's clock
 	stale      bool          // something has run since
 
-	approved  int64 // kept, when room was last asked
+	approved  int64 // kept, when hasRoom was last called
 	allocated int64 // since then, by the whole process while Lua ran; Lua can't have grown by more
 }
 
@@ -80,7 +80,7 @@ func (e *Engine) beginWork() (began int64) {
 	return e.guard.metric(allocatedBytesMetric)
 }
 
-// exceedsRoom reports whether Lua has grown beyond the room that there is. The caller must then drop what it keeps, and call settle.
+// exceedsRoom reports whether Lua has grown beyond the room that there is. The caller must then drop what it keeps, and call remeasure.
 func (e *Engine) exceedsRoom(began int64, loading *Functions) bool {
 	m := &e.memory
 	if m.hasRoom == nil {

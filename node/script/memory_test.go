@@ -42,7 +42,7 @@ func wantHeap(t *testing.T, e *script.Engine, work func()) {
 	heap, kept = liveHeap()-heap, e.Kept()-kept
 	const noise = 200 << 10
 	if kept < heap/2-noise || kept > max(heap, 0)*2+noise {
-		t.Errorf("Kept grew by %d bytes, and the heap by %d", kept, heap)
+		t.Errorf("Kept grew by %d bytes, and the heap by %d; want the two within a factor of 2", kept, heap)
 	}
 	runtime.KeepAlive(e)
 }
@@ -82,12 +82,12 @@ func TestKeptFollowsTheHeap(t *testing.T) {
 			}
 			wantHeap(t, e, func() {
 				if reply := fcall(e, &set); (reply[0] == '-') != (name == "error") {
-					t.Errorf("reply = %.200q", reply)
+					t.Errorf("reply = %.200q, want an error: %v", reply, name == "error")
 				}
 			})
 			set.Delete("keeper")
 			if e.Measure(); e.Kept() > 2*script.MachineBytes {
-				t.Errorf("%d bytes are kept without the library", e.Kept())
+				t.Errorf("%d bytes are kept without the library, want at most %v", e.Kept(), 2*script.MachineBytes)
 			}
 		})
 	}
@@ -98,7 +98,7 @@ func TestKeptByScripts(t *testing.T) {
 		e := script.New(script.Config{Host: &host{}, Speaks: version.Redis72})
 		wantHeap(t, e, func() {
 			if reply := run(t, e, text); reply[0] == '-' {
-				t.Errorf("%s: %s", text, reply)
+				t.Errorf("%s: %s; want no error", text, reply)
 			}
 		})
 	}

@@ -35,18 +35,18 @@ func TestCipherLists(t *testing.T) {
 			names = append(names, s.name)
 		}
 		if got := strings.Join(names, " "); got != want || ok != (want != "") {
-			t.Errorf("%s: %s, %v", list, got, ok)
+			t.Errorf("%s: %s, %v; want %q", list, got, ok, want)
 		}
 	}
 	for list, want := range map[string]bool{"ECDHE-RSA-CAMELLIA256-SHA384": true, "PSK": true, "ARIA": true, "ECDHE-RSA-AES256-SHA384": true, "nonsense": false, "": false, "@STRENGTH": false, "!AES": false} {
 		if chosen, ok := parseCiphers(list); ok != want || len(chosen) > 0 {
-			t.Errorf("%q: %v, %v", list, chosen, ok)
+			t.Errorf("%q: got %v, %v; want no suites and %v", list, chosen, ok, want)
 		}
 	}
 }
 
-// TestLockedKeys reads a key that several versions of openssl have encrypted.
-func TestLockedKeys(t *testing.T) {
+// TestEncryptedKeys reads a key that several versions of openssl have encrypted.
+func TestEncryptedKeys(t *testing.T) {
 	text, err := os.ReadFile("testdata/locked.pem")
 	if err != nil {
 		t.Fatal(err)
@@ -64,7 +64,7 @@ func TestLockedKeys(t *testing.T) {
 		keys = append(keys, key.(*ecdsa.PrivateKey))
 		for pass, want := range map[string]error{"": errNoPass, "Secret": errWrongPass} {
 			if _, err := privateKey(block, pass); !errors.Is(err, want) {
-				t.Errorf("password %q: %v", pass, err)
+				t.Errorf("password %q: got %v, want %v", pass, err, want)
 			}
 		}
 	}
@@ -85,8 +85,8 @@ func (disk) ReadDir(name string) (names []string, err error) {
 	return names, err
 }
 
-// shake connects a client to a server. It returns the client's state of the connection, or the server's error.
-func shake(t *testing.T, server *Config, client *tls.Config) (state tls.ConnectionState, err error) {
+// handshake connects a client to a server. It returns the client's state of the connection, or the server's error.
+func handshake(t *testing.T, server *Config, client *tls.Config) (state tls.ConnectionState, err error) {
 	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -125,8 +125,8 @@ func shake(t *testing.T, server *Config, client *tls.Config) (state tls.Connecti
 	return c.ConnectionState(), clientErr
 }
 
-// TestWhatIsAgreedOn checks the directives for which crypto/tls has no setting.
-func TestWhatIsAgreedOn(t *testing.T) {
+// TestNegotiation checks the directives for which crypto/tls has no setting.
+func TestNegotiation(t *testing.T) {
 	ca := testcert.New(t)
 	pair := ca.IssueRSA("server", 2048)
 	const aes128, aes256 = tls.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, tls.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384
@@ -165,16 +165,16 @@ func TestWhatIsAgreedOn(t *testing.T) {
 			if c.client != nil {
 				c.client(client)
 			}
-			state, err := shake(t, conf, client)
+			state, err := handshake(t, conf, client)
 			if (err != nil) != (c.version == 0) || state.Version != c.version || c.suite != 0 && state.CipherSuite != c.suite {
-				t.Errorf("%s, %s, %v", tls.VersionName(state.Version), tls.CipherSuiteName(state.CipherSuite), err)
+				t.Errorf("%s, %s, %v; want %s, %s", tls.VersionName(state.Version), tls.CipherSuiteName(state.CipherSuite), err, tls.VersionName(c.version), tls.CipherSuiteName(c.suite))
 			}
 		})
 	}
 }
 
-// TestComingBack checks that a client can resume its session until that expires, if the server allows it.
-func TestComingBack(t *testing.T) {
+// TestSessionResumption checks that a client can resume its session until that expires, if the server allows it.
+func TestSessionResumption(t *testing.T) {
 	ca, now := testcert.New(t), time.Now()
 	pair := ca.Issue("server")
 	s := Settings{Cert: pair.Cert, Key: pair.Key, CAFile: ca.File, Caching: true, CacheLifetime: time.Minute, Now: func() time.Time { return now }}
@@ -191,8 +191,8 @@ func TestComingBack(t *testing.T) {
 			back  bool
 		}{{0, false}, {50 * time.Second, caching}, {2 * time.Minute, false}} {
 			now = now.Add(step.later)
-			if state, err := shake(t, conf, client); err != nil || state.DidResume != step.back {
-				t.Errorf("caching %v, after %v: taken up %v, %v", caching, step.later, state.DidResume, err)
+			if state, err := handshake(t, conf, client); err != nil || state.DidResume != step.back {
+				t.Errorf("caching %v, after %v: taken up %v, %v; want %v", caching, step.later, state.DidResume, err, step.back)
 			}
 		}
 	}

@@ -26,7 +26,7 @@ func TestUnusualFiles(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if _, err := shake(t, conf, conf.Client()); err != nil {
+			if _, err := handshake(t, conf, conf.Client()); err != nil {
 				t.Error(err)
 			}
 		})
@@ -37,11 +37,11 @@ func TestUnusualFiles(t *testing.T) {
 func TestGoIsStricter(t *testing.T) {
 	pss := Settings{Cert: "testdata/unusual/pss.crt", Key: "testdata/unusual/pss.key"}
 	if _, err := Load(pss, disk{}); err == nil || !strings.Contains(err.Error(), "RSA-PSS") || strings.Contains(err.Error(), "routines") {
-		t.Errorf("a server with a key for RSA-PSS only: %v", err)
+		t.Errorf("a server with a key for RSA-PSS only: %v; want our own error about RSA-PSS", err)
 	}
 	t.Setenv("GODEBUG", "x509negativeserial=0")
 	negative := Settings{Cert: "testdata/unusual/server.crt", Key: "testdata/unusual/server.key"}
 	if _, err := Load(negative, disk{}); err == nil || !strings.Contains(err.Error(), "negative serial number") {
-		t.Errorf("a negative serial number where the program does not allow it: %v", err)
+		t.Errorf("a negative serial number where the program does not allow it: %v; want it to contain %q", err, "negative serial number")
 	}
 }

@@ -57,11 +57,11 @@ func TestChaosFinds(t *testing.T) {
 	c.saved(h, sentinel.State{CurrentEpoch: 9, Masters: []sentinel.MasterState{{Name: "m1", ConfigEpoch: 5}}})
 	c.saved(h, sentinel.State{CurrentEpoch: 8, Masters: []sentinel.MasterState{{Name: "m1", ConfigEpoch: 4}}})
 	if len(c.wrong) != 3 {
-		t.Errorf("found %q", c.wrong)
+		t.Errorf("found %q, want 3 violations", c.wrong)
 	}
 	clear(c.epochs)
 	if c.agreed() != "" {
-		t.Errorf("a sound cluster: %s", c.agreed())
+		t.Errorf("a sound cluster: %s; want no disagreement", c.agreed())
 	}
 	c.redises[1].Crash()
 	if c.agreed() == "" {

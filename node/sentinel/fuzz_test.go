@@ -44,8 +44,8 @@ func FuzzInputs(f *testing.F) {
 	f.Add("127.0.0.1,7001,"+runB+",99999999999999999999,m,::1,0,-1", replicaInfo(runA, "127.0.0.1", 9001), "SET m quorum 5")
 	f.Add("1,2,3,4,5,6,7,8", "role:master\r\nslave0:ip=,port=,state=\r\nslave0:x\r\n", "MONITOR m2 127.0.0.1 1 1")
 	f.Add(",,,,,,,", "slave0:"+strings.Repeat("9", 300), "DEBUG ping-period 1")
-	rigs := mutate.Reuse(32, func(t *testing.T) *rig {
-		r := newRig(t, Config{}, "monitor m 127.0.0.1 9001 1", "known-replica m 127.0.0.1 9002")
+	rigs := mutate.Reuse(32, func(t *testing.T) *fixture {
+		r := newFixture(t, Config{}, "monitor m 127.0.0.1 9001 1", "known-replica m 127.0.0.1 9002")
 		r.cmd("DEBUG", "info-period", "1000")
 		return r
 	})
@@ -61,7 +61,7 @@ func FuzzInputs(f *testing.F) {
 		delete(r.info, "127.0.0.1:9001")
 		r.seconds(2)
 		if now := r.m.View().CurrentEpoch; now < before && before < 1<<63 { // after the greatest one comes 0, as in Redis
-			t.Errorf("epoch %d after %d", now, before)
+			t.Errorf("epoch %d after %d, want it not to decrease", now, before)
 		}
 		r.cmd("MASTERS")
 		r.take()
@@ -69,7 +69,7 @@ func FuzzInputs(f *testing.F) {
 }
 
 // seconds is tick with one tick a second.
-func (r *rig) seconds(n int) {
+func (r *fixture) seconds(n int) {
 	for range n {
 		r.now = r.now.Add(time.Second)
 		r.m.Tick(r.now)

@@ -11,8 +11,8 @@ import (
 	"redislab/node/resp"
 )
 
-// rig is a machine whose surroundings are the test.
-type rig struct {
+// fixture is a machine whose surroundings are the test.
+type fixture struct {
 	t     *testing.T
 	m     *Machine
 	now   time.Time
@@ -23,14 +23,14 @@ type rig struct {
 
 const testID = "1234567890123456789012345678901234567890"
 
-// newRig loads lines of a configuration and starts the machine.
-func newRig(t *testing.T, cfg Config, lines ...string) *rig {
+// newFixture loads lines of a configuration and starts the machine.
+func newFixture(t *testing.T, cfg Config, lines ...string) *fixture {
 	t.Helper()
 	state, err := Load(directivesOf(append([]string{"myid " + testID}, lines...)), cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &rig{t: t, m: New(cfg, state, rand.New(rand.NewPCG(1, 1))), now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC),
+	r := &fixture{t: t, m: New(cfg, state, rand.New(rand.NewPCG(1, 1))), now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC),
 		dials: map[ConnID]Dial{}, info: map[string]string{}}
 	r.tick(0)
 	return r
@@ -45,7 +45,7 @@ func directivesOf(lines []string) []Directive {
 }
 
 // tick lets time pass in ticks, and answers for the servers that are alive.
-func (r *rig) tick(d time.Duration) {
+func (r *fixture) tick(d time.Duration) {
 	for end := r.now.Add(d); ; {
 		r.m.Tick(r.now)
 		r.drain()
@@ -56,7 +56,7 @@ func (r *rig) tick(d time.Duration) {
 	}
 }
 
-func (r *rig) step(in Input) {
+func (r *fixture) step(in Input) {
 	if lost, is := in.(LinkDown); is {
 		delete(r.dials, lost.Conn)
 	}
@@ -65,7 +65,7 @@ func (r *rig) step(in Input) {
 }
 
 // drain keeps the outputs and answers the commands among them.
-func (r *rig) drain() {
+func (r *fixture) drain() {
 	for _, out := range r.m.Drain() {
 		r.out = append(r.out, out)
 		switch out := out.(type) {
@@ -85,13 +85,13 @@ func (r *rig) drain() {
 	}
 }
 
-func (r *rig) addr(c ConnID) string {
+func (r *fixture) addr(c ConnID) string {
 	d := r.dials[c]
 	return joinHostPort(d.IP, d.Port)
 }
 
 // serve answers a command for a server that is alive.
-func (r *rig) serve(s Send) {
+func (r *fixture) serve(s Send) {
 	info, alive := r.info[r.addr(s.Conn)]
 	if !alive {
 		return
@@ -111,7 +111,7 @@ func (r *rig) serve(s Send) {
 }
 
 // take returns the outputs since the last call.
-func (r *rig) take() []Output {
+func (r *fixture) take() []Output {
 	out := r.out
 	r.out = nil
 	return out
@@ -129,7 +129,7 @@ func events(list []Output) []string {
 }
 
 // sent lists the commands sent to an address on one kind of connection.
-func (r *rig) sent(list []Output, addr string, subscribe bool) []string {
+func (r *fixture) sent(list []Output, addr string, subscribe bool) []string {
 	var lines []string
 	for _, o := range list {
 		s, ok := o.(Send)
@@ -141,7 +141,7 @@ func (r *rig) sent(list []Output, addr string, subscribe bool) []string {
 }
 
 // cmd sends a SENTINEL command and returns its reply, with spaces in place of CR LF.
-func (r *rig) cmd(args ...string) string {
+func (r *fixture) cmd(args ...string) string {
 	r.t.Helper()
 	r.step(Command{ID: 77, Proto: 2, Args: args})
 	for _, o := range r.out {
@@ -155,7 +155,7 @@ func (r *rig) cmd(args ...string) string {
 }
 
 // conn returns the connection to an address.
-func (r *rig) conn(addr string, subscribe bool) ConnID {
+func (r *fixture) conn(addr string, subscribe bool) ConnID {
 	r.t.Helper()
 	for id, d := range r.dials {
 		if joinHostPort(d.IP, d.Port) == addr && d.Subscribe == subscribe {

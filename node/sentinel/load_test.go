@@ -40,7 +40,7 @@ func TestLoadRefuses(t *testing.T) {
 		_, err := Load(directivesOf(strings.Split(c.lines, "\n")), cfg)
 		var e *LoadError
 		if !errors.As(err, &e) || e.Reason != c.reason || e.Directive.Line != strings.Count(c.lines, "\n")+1 {
-			t.Errorf("%q: %v", c.lines, err)
+			t.Errorf("%q: got %v, want %q in the last line", c.lines, err, c.reason)
 		}
 	}
 }
@@ -73,7 +73,7 @@ func TestLoadAndSave(t *testing.T) {
 		read[i] = strings.ReplaceAll(l, `"`, "")
 	}
 	slices.Reverse(read) // the order matters only among lines of the same kind
-	r := newRig(t, Config{}, read[:len(read)-1]...)
+	r := newFixture(t, Config{}, read[:len(read)-1]...)
 	s := r.m.State()
 	slices.Reverse(s.Masters)
 	slices.Reverse(s.Masters[0].Replicas)
@@ -86,7 +86,7 @@ func TestLoadAndSave(t *testing.T) {
 		lines = append(lines, strings.TrimPrefix(l.Text, "sentinel "))
 	}
 	if !slices.Equal(lines, everything()) {
-		t.Errorf("written:\n%s", strings.Join(lines, "\n"))
+		t.Errorf("written:\n%s\nwant %q", strings.Join(lines, "\n"), everything())
 	}
 	again, err := Load(directivesOf(func() []string {
 		for i := range lines {
@@ -95,7 +95,7 @@ func TestLoadAndSave(t *testing.T) {
 		return lines
 	}()), Config{})
 	if err != nil || !reflect.DeepEqual(again, s) {
-		t.Errorf("read again: %v\n%+v\n%+v", err, again, s)
+		t.Errorf("read again: %v\n%+v\n%+v\nwant both equal", err, again, s)
 	}
 }
 
@@ -103,22 +103,22 @@ func TestLoadAndSave(t *testing.T) {
 // reads other numbers.
 func TestLargeNumbers(t *testing.T) {
 	const most = "9223372036854775807"
-	r := newRig(t, Config{}, "monitor m 127.0.0.1 9001 2")
+	r := newFixture(t, Config{}, "monitor m 127.0.0.1 9001 2")
 	if got := r.cmd("SET", "m", "down-after-milliseconds", most, "failover-timeout", most, "master-reboot-down-after-period", "3000000000"); got != "+OK" {
-		t.Error(got)
+		t.Errorf("got %q, want %q", got, "+OK")
 	}
 	for _, n := range []string{"2147483648", "4294967296", most} {
 		if got := r.cmd("SET", "m", "quorum", n); got != "-ERR Invalid argument '"+n+"' for SENTINEL SET 'quorum'" {
-			t.Error(got)
+			t.Errorf("got %v, want the error for an invalid quorum", got)
 		}
 		if got := r.cmd("MONITOR", "x", "127.0.0.1", "1", n); got != "-ERR Quorum must be 1 or greater." {
-			t.Error(got)
+			t.Errorf("got %q, want %q", got, "-ERR Quorum must be 1 or greater.")
 		}
 	}
 	text, directives := r.savedFile()
 	again, err := Load(directives, Config{})
 	if !strings.Contains(text, "down-after-milliseconds m "+most) || err != nil || !reflect.DeepEqual(again.Masters, r.m.State().Masters) {
-		t.Errorf("read again: %v\n%+v\nfrom\n%s", err, again, text)
+		t.Errorf("read again: %v\n%+v\nfrom\n%s\nwant the same masters, with down-after-milliseconds %s", err, again, text, most)
 	}
 }
 
@@ -129,7 +129,7 @@ func TestLinesOfDefaults(t *testing.T) {
 		{"sentinel announce-hostnames no", true}, {"sentinel monitor m h 1 2", false}, {"sentinel config-epoch m 0", false},
 		{"sentinel leader-epoch m 0", false}, {"sentinel current-epoch 0", false}}
 	if got := s.lines(&timing, version.All); !slices.Equal(got, want) {
-		t.Errorf("%v", got)
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
 
@@ -139,14 +139,14 @@ func TestOwned(t *testing.T) {
 	for _, l := range everything() {
 		kind := "sentinel " + strings.Fields(l)[0]
 		if slices.Contains(Owned(), kind) == slices.Contains(always, kind) {
-			t.Errorf("%s", kind)
+			t.Errorf("%s: want it in exactly one of Owned and always", kind)
 		}
 	}
 }
 
 // TestPromotedReplicaInFile checks that a leader that dies after the promotion finds the new master in its file.
 func TestPromotedReplicaInFile(t *testing.T) {
-	r := newRig(t, Config{}, "monitor m 127.0.0.1 9001 1", "known-replica m 127.0.0.1 9002", "known-replica m 127.0.0.1 9003")
+	r := newFixture(t, Config{}, "monitor m 127.0.0.1 9001 1", "known-replica m 127.0.0.1 9002", "known-replica m 127.0.0.1 9003")
 	r.info["127.0.0.1:9001"] = masterInfo(runA)
 	r.info["127.0.0.1:9002"] = replicaInfo(runB, "127.0.0.1", 9001)
 	r.tick(3 * time.Second)
@@ -161,7 +161,7 @@ func TestPromotedReplicaInFile(t *testing.T) {
 		if s, ok := o.(Save); ok {
 			m := s.State.Masters[0]
 			if m.Port != 9002 || m.ConfigEpoch != 1 || !slices.Equal(m.Replicas, []HostPort{{"127.0.0.1", 9001}, {"127.0.0.1", 9003}}) {
-				t.Errorf("saved %+v", m)
+				t.Errorf("saved %+v, want port 9002, epoch 1 and the replicas 9001 and 9003", m)
 			}
 			return
 		}

@@ -13,8 +13,8 @@ import (
 
 const mon = "monitor m 127.0.0.1 9001 2"
 
-func TestFirstWords(t *testing.T) {
-	r := newRig(t, Config{Port: 26379}, mon, "auth-pass m secret")
+func TestStartupOutputs(t *testing.T) {
+	r := newFixture(t, Config{Port: 26379}, mon, "auth-pass m secret")
 	r.info["127.0.0.1:9001"] = masterInfo(runA)
 	r.take()
 	r.step(LinkDown{Conn: r.conn("127.0.0.1:9001", false)})
@@ -30,15 +30,15 @@ func TestFirstWords(t *testing.T) {
 }
 
 func TestStartsOnce(t *testing.T) {
-	m := New(Config{}, State{Masters: []MasterState{{Name: "m", Host: "127.0.0.1", Port: 9001, Settings: Settings{Quorum: 2}}}}, newRig(t, Config{}).m.rand)
+	m := New(Config{}, State{Masters: []MasterState{{Name: "m", Host: "127.0.0.1", Port: 9001, Settings: Settings{Quorum: 2}}}}, newFixture(t, Config{}).m.rand)
 	m.Tick(time.Unix(100, 0))
 	out := m.Drain()
 	save, ok := out[0].(Save)
 	if !ok || len(save.State.MyID) != 40 {
-		t.Fatalf("a new sentinel saves its ID first: %#v", out[0])
+		t.Fatalf("first output = %#v, want a Save with a new ID", out[0])
 	}
 	if out[1] != (Log{Notice, "Sentinel ID is " + save.State.MyID}) {
-		t.Errorf("then it tells it: %#v", out[1])
+		t.Errorf("second output = %#v, want a log line with the ID", out[1])
 	}
 	wantEvents(t, out, "+monitor master m 127.0.0.1 9001 quorum 2")
 	m.Tick(time.Unix(100, 1e8))
@@ -46,7 +46,7 @@ func TestStartsOnce(t *testing.T) {
 }
 
 func TestRenamedCommands(t *testing.T) {
-	r := newRig(t, Config{}, mon, "rename-command m ping pong1", "rename-command m SLAVEOF follow", "known-replica m 127.0.0.1 9002")
+	r := newFixture(t, Config{}, mon, "rename-command m ping pong1", "rename-command m SLAVEOF follow", "known-replica m 127.0.0.1 9002")
 	r.info["127.0.0.1:9001"] = masterInfo(runA)
 	r.info["127.0.0.1:9002"] = replicaInfo(runB, "127.0.0.1", 9001)
 	r.tick(2 * time.Second)
@@ -54,7 +54,7 @@ func TestRenamedCommands(t *testing.T) {
 		t.Error("PING has another name there")
 	}
 	if got := r.cmd("FAILOVER", "m"); got != "+OK" {
-		t.Fatal(got)
+		t.Fatalf("got %q, want %q", got, "+OK")
 	}
 	r.tick(500 * time.Millisecond)
 	sent := slices.DeleteFunc(r.sent(r.take(), "127.0.0.1:9002", false), func(s string) bool { return s == "pong1" || s == "INFO" })
@@ -62,7 +62,7 @@ func TestRenamedCommands(t *testing.T) {
 }
 
 func TestHelloIntroduces(t *testing.T) {
-	r := newRig(t, Config{Port: 5000}, mon, "monitor n 127.0.0.1 9101 2")
+	r := newFixture(t, Config{Port: 5000}, mon, "monitor n 127.0.0.1 9101 2")
 	r.info["127.0.0.1:9001"] = masterInfo(runA)
 	r.tick(time.Second)
 	r.take()
@@ -89,7 +89,7 @@ func TestHelloIntroduces(t *testing.T) {
 		}
 	}
 	if dials != 1 || !strings.Contains(r.cmd("SENTINELS", "n"), "link-refcount $1 2") {
-		t.Errorf("%d connections to the sentinel; %s", dials, r.cmd("SENTINELS", "n"))
+		t.Errorf("%d connections to the sentinel; %s; want 1 shared connection", dials, r.cmd("SENTINELS", "n"))
 	}
 	// The sentinel has moved.
 	wantEvents(t, hello("127.0.0.1,7002,"+runB+",3,m,127.0.0.1,9001,0"),
@@ -100,12 +100,12 @@ func TestHelloIntroduces(t *testing.T) {
 		"+sentinel-invalid-addr sentinel "+runB+" 127.0.0.1 7002 @ m 127.0.0.1 9001",
 		"+sentinel sentinel "+runC+" 127.0.0.1 7002 @ m 127.0.0.1 9001")
 	if got := r.cmd("SENTINELS", "n"); got != "*0" {
-		t.Errorf("the one that is gone is still there for n: %s", got)
+		t.Errorf("the one that is gone is still there for n: %s; want %q", got, "*0")
 	}
 }
 
 func TestHelloBringsConfiguration(t *testing.T) {
-	r := newRig(t, Config{}, mon, "known-replica m 127.0.0.1 9002", "client-reconfig-script m /s", "config-epoch m 4")
+	r := newFixture(t, Config{}, mon, "known-replica m 127.0.0.1 9002", "client-reconfig-script m /s", "config-epoch m 4")
 	r.take()
 	r.step(Hello{"127.0.0.1,7001," + runB + ",4,m,127.0.0.1,9002,4"}) // not newer
 	wantEvents(t, r.take(), "+sentinel sentinel "+runB+" 127.0.0.1 7001 @ m 127.0.0.1 9001")
@@ -116,7 +116,7 @@ func TestHelloBringsConfiguration(t *testing.T) {
 	wantEvents(t, out, "+new-epoch 6", "+config-update-from sentinel "+runB+" 127.0.0.1 7001 @ m 127.0.0.1 9001",
 		"+switch-master m 127.0.0.1 9001 127.0.0.1 9002", "+slave slave 127.0.0.1:9001 127.0.0.1 9001 @ m 127.0.0.1 9002")
 	if s := r.m.State().Masters[0]; s.ConfigEpoch != 6 || s.Port != 9002 || !slices.Equal(s.Replicas, []HostPort{{"127.0.0.1", 9001}}) {
-		t.Errorf("state %+v", s)
+		t.Errorf("state %+v, want epoch 6, port 9002 and the replica 9001", s)
 	}
 	r.tick(0)
 	if out := r.take(); !slices.ContainsFunc(out, func(o Output) bool {
@@ -127,13 +127,13 @@ func TestHelloBringsConfiguration(t *testing.T) {
 	}
 }
 
-func TestHelloTellsOurName(t *testing.T) {
+func TestHelloAnnouncesOurName(t *testing.T) {
 	for _, c := range []struct{ line, want string }{
 		{"announce-ip ", "10.0.0.9,5000,"}, // the address of our end of the connection
 		{"announce-ip 1.2.3.4", "1.2.3.4,5000,"},
 		{"announce-port 77", "10.0.0.9,77,"},
 	} {
-		r := newRig(t, Config{Port: 5000}, mon, "current-epoch 3")
+		r := newFixture(t, Config{Port: 5000}, mon, "current-epoch 3")
 		name, value, _ := strings.Cut(c.line, " ")
 		if value != "" {
 			r.cmd("CONFIG", "SET", name, value)
@@ -143,7 +143,7 @@ func TestHelloTellsOurName(t *testing.T) {
 		r.tick(2500 * time.Millisecond)
 		want := "PUBLISH __sentinel__:hello " + c.want + testID + ",3,m,127.0.0.1,9001,0"
 		if sent := r.sent(r.take(), "127.0.0.1:9001", false); !slices.Contains(sent, want) {
-			t.Errorf("%s: no %q in %q", c.line, want, sent)
+			t.Errorf("%s: want %q in %q", c.line, want, sent)
 		}
 	}
 }
@@ -158,15 +158,15 @@ func TestHostNames(t *testing.T) {
 	}}
 	lines := []string{"resolve-hostnames yes", "announce-hostnames yes", "monitor m master.lab 9001 1"}
 	if _, err := Load(directivesOf(lines[2:]), cfg); err == nil || !strings.HasSuffix(err.Error(), "Can't resolve instance hostname.") {
-		t.Errorf("names are not resolved by default: %v", err)
+		t.Errorf("names are not resolved by default: %v; want the suffix %q", err, "Can't resolve instance hostname.")
 	}
-	r := newRig(t, cfg, lines...)
+	r := newFixture(t, cfg, lines...)
 	r.info["10.1.1.1:9001"] = masterInfo(runA, "replica.lab:9002")
 	r.tick(3 * time.Second)
 	wantEvents(t, r.take(), "+monitor master m master.lab 9001 quorum 1",
 		"+slave slave replica.lab:9002 replica.lab 9002 @ m master.lab 9001")
 	if got := r.cmd("GET-MASTER-ADDR-BY-NAME", "m"); got != "*2 $10 master.lab $4 9001" {
-		t.Error(got)
+		t.Errorf("got %q, want %q", got, "*2 $10 master.lab $4 9001")
 	}
 	// The name has another address now, which the next connection must use.
 	ips["master.lab"] = "10.1.1.7"
@@ -179,7 +179,7 @@ func TestHostNames(t *testing.T) {
 	r.step(Hello{"10.0.0.8,7001," + runB + ",3,m,master.lab,9001,2"})
 	for _, e := range events(r.take()) {
 		if strings.HasPrefix(e, "+switch-master") {
-			t.Error(e)
+			t.Errorf("got the event %q, want no +switch-master", e)
 		}
 	}
 }
@@ -197,7 +197,7 @@ func TestPingReplies(t *testing.T) {
 		{resp.Value{Kind: resp.SimpleError, Text: "NOAUTH Authentication required."}, true, false},
 		{resp.Value{Kind: resp.BulkString, Text: "PONG"}, true, false},
 	} {
-		r := newRig(t, Config{}, mon, "down-after-milliseconds m 3000")
+		r := newFixture(t, Config{}, mon, "down-after-milliseconds m 3000")
 		r.take()
 		r.step(Reply{r.conn("127.0.0.1:9001", false), resp.Value{Kind: resp.SimpleString, Text: "OK"}}) // CLIENT SETNAME
 		killed := false
@@ -218,20 +218,20 @@ func TestPingReplies(t *testing.T) {
 			}
 		}
 		if got := r.m.View().Masters[0].SDown; got != c.down || killed != c.kill {
-			t.Errorf("%q: down %v, SCRIPT KILL %v", c.reply.Text, got, killed)
+			t.Errorf("%q: down %v, SCRIPT KILL %v; want %v and %v", c.reply.Text, got, killed, c.down, c.kill)
 		}
 	}
 }
 
 // TestRefusedSubscription checks that SUBSCRIBE is refused without the password, and that the connection is made again each second.
 func TestRefusedSubscription(t *testing.T) {
-	r := newRig(t, Config{}, mon, "auth-pass m wrong")
+	r := newFixture(t, Config{}, mon, "auth-pass m wrong")
 	sub := r.conn("127.0.0.1:9001", true)
 	for range 3 { // AUTH, CLIENT SETNAME, SUBSCRIBE
 		r.step(Reply{sub, resp.Value{Kind: resp.SimpleError, Text: "NOAUTH Authentication required."}})
 	}
 	if got := r.m.View().Masters[0].Flags; !slices.Contains(got, "disconnected") {
-		t.Errorf("flags %q", got)
+		t.Errorf("flags %q, want it to contain %q", got, "disconnected")
 	}
 	r.tick(1200 * time.Millisecond)
 	if again := r.conn("127.0.0.1:9001", true); again == sub {
@@ -241,7 +241,7 @@ func TestRefusedSubscription(t *testing.T) {
 
 // TestStaleLinks checks that connections on which nothing arrives are made again.
 func TestStaleLinks(t *testing.T) {
-	r := newRig(t, Config{}, mon, "down-after-milliseconds m 8000")
+	r := newFixture(t, Config{}, mon, "down-after-milliseconds m 8000")
 	r.info["127.0.0.1:9001"] = masterInfo(runA)
 	r.step(LinkDown{Conn: r.conn("127.0.0.1:9001", false)})
 	r.step(LinkDown{Conn: r.conn("127.0.0.1:9001", true)})
@@ -270,18 +270,18 @@ func TestStaleLinks(t *testing.T) {
 
 // TestVoteIsSavedFirst checks that a vote is on disk before anybody gets it.
 func TestVoteIsSavedFirst(t *testing.T) {
-	r := newRig(t, Config{}, mon)
+	r := newFixture(t, Config{}, mon)
 	r.take()
 	r.step(Command{ID: 5, Proto: 2, Args: []string{"IS-MASTER-DOWN-BY-ADDR", "127.0.0.1", "9001", "8", runB}})
 	var kinds []string
 	for _, o := range r.take() {
 		kinds = append(kinds, strings.TrimPrefix(reflect.TypeOf(o).String(), "sentinel."))
 		if s, ok := o.(Save); ok && len(kinds) > 1 && (s.State.CurrentEpoch != 8 || s.State.Masters[0].LeaderEpoch != 8) {
-			t.Errorf("saved %+v", s.State)
+			t.Errorf("saved %+v, want epoch 8 as the current and the leader's epoch", s.State)
 		}
 	}
 	if got := strings.Join(kinds, " "); got != "Save Event Save Event Answer" {
-		t.Errorf("order: %s", got)
+		t.Errorf("order: %s; want %q", got, "Save Event Save Event Answer")
 	}
 	ask := func(epoch, id string) string { return r.cmd("IS-MASTER-DOWN-BY-ADDR", "127.0.0.1", "9001", epoch, id) }
 	for _, c := range []struct{ epoch, id, want string }{
@@ -291,13 +291,13 @@ func TestVoteIsSavedFirst(t *testing.T) {
 		{"9", "*", "*3 :0 $1 * :0"},
 	} {
 		if got := ask(c.epoch, c.id); got != c.want {
-			t.Errorf("epoch %s: %s", c.epoch, got)
+			t.Errorf("epoch %s: %s; want %v", c.epoch, got, c.want)
 		}
 	}
 	// After a restart, it is unknown who got the vote, but there must be no second one.
-	again := newRig(t, Config{}, mon, "leader-epoch m 9", "current-epoch 9")
+	again := newFixture(t, Config{}, mon, "leader-epoch m 9", "current-epoch 9")
 	if got := again.cmd("IS-MASTER-DOWN-BY-ADDR", "127.0.0.1", "9001", "9", runB); got != "*3 :0 $1 * :9" {
-		t.Error(got)
+		t.Errorf("got %q, want %q", got, "*3 :0 $1 * :9")
 	}
 }
 
@@ -305,7 +305,7 @@ func TestSimulatedCrash(t *testing.T) {
 	for _, c := range []struct{ flag, last string }{
 		{"crash-after-election", "+elected-leader"}, {"crash-after-promotion", "+promoted-slave"},
 	} {
-		r := newRig(t, Config{}, mon, "known-replica m 127.0.0.1 9002")
+		r := newFixture(t, Config{}, mon, "known-replica m 127.0.0.1 9002")
 		r.info["127.0.0.1:9001"] = masterInfo(runA)
 		r.info["127.0.0.1:9002"] = replicaInfo(runB, "127.0.0.1", 9001)
 		r.tick(3 * time.Second)
@@ -317,7 +317,7 @@ func TestSimulatedCrash(t *testing.T) {
 		out := r.take()
 		names := events(out)
 		if last, _, _ := strings.Cut(names[len(names)-1], " "); last != c.last || out[len(out)-1] != (Crash{}) {
-			t.Errorf("%s: ends with %s, %T", c.flag, last, out[len(out)-1])
+			t.Errorf("%s: ends with %s, %T; want %s, Crash", c.flag, last, out[len(out)-1], c.last)
 		}
 	}
 }
@@ -328,7 +328,7 @@ func TestReplicaThatIsAMaster(t *testing.T) {
 		name  string
 		alive bool
 	}{{"the master is well", true}, {"the master does not answer", false}} {
-		r := newRig(t, Config{}, mon, "known-replica m 127.0.0.1 9002")
+		r := newFixture(t, Config{}, mon, "known-replica m 127.0.0.1 9002")
 		r.cmd("DEBUG", "info-period", "1000")
 		r.info["127.0.0.1:9001"] = masterInfo(runA)
 		r.info["127.0.0.1:9002"] = replicaInfo(runB, "127.0.0.1", 9001)
@@ -343,17 +343,17 @@ func TestReplicaThatIsAMaster(t *testing.T) {
 		r.tick(3 * time.Second)
 		got := r.take()
 		if sent := r.sent(got, "127.0.0.1:9002", false); slices.Contains(sent, "SLAVEOF 127.0.0.1 9001") != c.alive {
-			t.Errorf("%s: %q", c.name, sent)
+			t.Errorf("%s: got %q, want SLAVEOF: %v", c.name, sent, c.alive)
 		}
 		if names := events(got); c.alive != slices.Contains(names, "+convert-to-slave slave 127.0.0.1:9002 127.0.0.1 9002 @ m 127.0.0.1 9001") {
-			t.Errorf("%s: %q", c.name, names)
+			t.Errorf("%s: got %q, want +convert-to-slave: %v", c.name, names, c.alive)
 		}
 	}
 }
 
 // TestReplicaOfAnother checks that a replica is told to follow our master when it has followed another one for failover-timeout.
 func TestReplicaOfAnother(t *testing.T) {
-	r := newRig(t, Config{}, mon, "known-replica m 127.0.0.1 9002", "failover-timeout m 15000")
+	r := newFixture(t, Config{}, mon, "known-replica m 127.0.0.1 9002", "failover-timeout m 15000")
 	r.info["127.0.0.1:9001"] = masterInfo(runA)
 	r.info["127.0.0.1:9002"] = replicaInfo(runB, "127.0.0.1", 9009)
 	r.tick(15 * time.Second)
@@ -363,21 +363,21 @@ func TestReplicaOfAnother(t *testing.T) {
 }
 
 func TestHiddenReplicaAndOldFormat(t *testing.T) {
-	r := newRig(t, Config{}, mon)
+	r := newFixture(t, Config{}, mon)
 	r.info["127.0.0.1:9001"] = "run_id:" + runA + "\r\nrole:master\r\nslave0:127.0.0.1,9002,online\r\nslave1:ip=127.0.0.1,port=9003,state=online\r\n"
 	r.info["127.0.0.1:9002"] = strings.Replace(replicaInfo(runB, "127.0.0.1", 9001), "replica_announced:1", "replica_announced:0", 1)
 	r.info["127.0.0.1:9003"] = replicaInfo(runC, "127.0.0.1", 9001)
 	r.tick(3 * time.Second)
 	if got := r.cmd("REPLICAS", "m"); !strings.HasPrefix(got, "*1 ") || !strings.Contains(got, "127.0.0.1:9003") {
-		t.Errorf("a replica that is not announced is not told: %s", got)
+		t.Errorf("REPLICAS = %s, want only the announced replica on port 9003", got)
 	}
 	if n := len(r.m.View().Masters[0].Replicas); n != 2 {
-		t.Errorf("%d replicas known", n)
+		t.Errorf("%d replicas known, want 2", n)
 	}
 }
 
 func TestSentinelPassword(t *testing.T) {
-	r := newRig(t, Config{RequirePass: "own"}, mon, "known-sentinel m 127.0.0.1 7001 "+runB)
+	r := newFixture(t, Config{RequirePass: "own"}, mon, "known-sentinel m 127.0.0.1 7001 "+runB)
 	wantLines(t, r.sent(r.take(), "127.0.0.1:7001", false)[:1], "AUTH own")
 	r.cmd("CONFIG", "SET", "sentinel-pass", "theirs")
 	r.cmd("CONFIG", "SET", "sentinel-user", "u")
@@ -386,22 +386,22 @@ func TestSentinelPassword(t *testing.T) {
 }
 
 func TestTickEvery(t *testing.T) {
-	m := newRig(t, Config{}).m
+	m := newFixture(t, Config{}).m
 	seen := map[time.Duration]bool{}
 	for range 300 {
 		d := m.TickEvery()
 		if d > 100*time.Millisecond || d < 52*time.Millisecond {
-			t.Fatal(d)
+			t.Fatalf("TickEvery = %v, want 52ms to 100ms", d)
 		}
 		seen[d] = true
 	}
 	if len(seen) != 10 {
-		t.Errorf("%d different intervals", len(seen))
+		t.Errorf("%d different intervals, want 10", len(seen))
 	}
 }
 
 func TestInfoSection(t *testing.T) {
-	r := newRig(t, Config{}, mon)
+	r := newFixture(t, Config{}, mon)
 	r.tick(31 * time.Second)
 	r.now = r.now.Add(3 * time.Second)
 	r.tick(0)
@@ -409,20 +409,20 @@ func TestInfoSection(t *testing.T) {
 	want := "# Sentinel\r\nsentinel_masters:1\r\nsentinel_tilt:1\r\nsentinel_tilt_since_seconds:2\r\nsentinel_running_scripts:0\r\n" +
 		"sentinel_scripts_queue_length:0\r\nsentinel_simulate_failure_flags:0\r\nmaster0:name=m,status=sdown,address=127.0.0.1:9001,slaves=0,sentinels=1\r\n"
 	if got := v.InfoSection(r.now.Add(2500 * time.Millisecond)); got != want {
-		t.Errorf("%q", got)
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
 // TestInfoSectionOfIPv6 checks that the address has no brackets, unlike the names of replicas.
 func TestInfoSectionOfIPv6(t *testing.T) {
-	v := newRig(t, Config{}, "monitor m 0:0::1 9001 1").m.View()
+	v := newFixture(t, Config{}, "monitor m 0:0::1 9001 1").m.View()
 	if got := v.InfoSection(v.At); !strings.Contains(got, "address=::1:9001,") {
-		t.Errorf("%q", got)
+		t.Errorf("got %q, want it to contain %q", got, "address=::1:9001,")
 	}
 }
 
 func TestForcedFailoverThatFails(t *testing.T) {
-	r := newRig(t, Config{}, mon, "known-replica m 127.0.0.1 9002", "failover-timeout m 5000")
+	r := newFixture(t, Config{}, mon, "known-replica m 127.0.0.1 9002", "failover-timeout m 5000")
 	r.info["127.0.0.1:9001"] = masterInfo(runA)
 	r.info["127.0.0.1:9002"] = replicaInfo(runB, "127.0.0.1", 9001)
 	r.tick(3 * time.Second)
@@ -430,24 +430,24 @@ func TestForcedFailoverThatFails(t *testing.T) {
 	r.tick(time.Second)
 	v := r.m.View().Masters[0]
 	if !slices.Equal(v.Flags, []string{"master", "failover_in_progress", "force_failover"}) || v.Why[0].Rule != why.RuleInProgress {
-		t.Errorf("%q %v", v.Flags, v.Why)
+		t.Errorf("%q %v, want a forced failover in progress", v.Flags, v.Why)
 	}
 	r.take()
 	r.tick(5 * time.Second) // according to its INFO, it is still a replica
 	wantEvents(t, r.take(), "-failover-abort-slave-timeout master m 127.0.0.1 9001")
 	v = r.m.View().Masters[0]
 	if !slices.Equal(v.Flags, []string{"master"}) || v.Failover.LastAbort != "-failover-abort-slave-timeout" || slices.Contains(v.Replicas[0].Flags, "promoted") {
-		t.Errorf("%q %+v", v.Flags, v.Failover)
+		t.Errorf("%q %+v, want a plain master after a replica timeout, and no promoted replica", v.Flags, v.Failover)
 	}
 }
 
 func TestReset(t *testing.T) {
-	r := newRig(t, Config{}, mon, "known-replica m 127.0.0.1 9002", "known-sentinel m 127.0.0.1 7001 "+runB)
+	r := newFixture(t, Config{}, mon, "known-replica m 127.0.0.1 9002", "known-sentinel m 127.0.0.1 7001 "+runB)
 	r.cmd("IS-MASTER-DOWN-BY-ADDR", "127.0.0.1", "9001", "4", runB)
 	r.tick(31 * time.Second)
 	r.take()
 	if got := r.cmd("RESET", "*"); got != ":1" {
-		t.Error(got)
+		t.Errorf("got %q, want %q", got, ":1")
 	}
 	out := r.take()
 	wantEvents(t, out, "+reset-master master m 127.0.0.1 9001")
@@ -459,32 +459,32 @@ func TestReset(t *testing.T) {
 	}
 	v := r.m.View().Masters[0]
 	if closed == 0 || v.SDown || len(v.Replicas)+len(v.Sentinels) != 0 || v.VotedFor != "" || v.VotedEpoch != 4 || !v.Failover.Cooldown.IsZero() {
-		t.Errorf("%d closed, %+v", closed, v)
+		t.Errorf("%d closed, %+v; want closed connections and a reset master that keeps vote epoch 4", closed, v)
 	}
 }
 
 // TestClockGoesBack checks that a clock that goes back has the same effect as one that jumps.
 func TestClockGoesBack(t *testing.T) {
-	r := newRig(t, Config{}, mon)
+	r := newFixture(t, Config{}, mon)
 	r.take()
 	r.now = r.now.Add(-time.Second)
 	r.tick(0)
 	wantEvents(t, r.take(), "+tilt #tilt mode entered")
 	r.tick(30 * time.Second)
 	if got := events(r.take()); len(got) == 0 || got[0] != "-tilt #tilt mode exited" {
-		t.Errorf("%q", got)
+		t.Errorf("got %q, want -tilt first", got)
 	}
 }
 
 func TestRemovedMasterIsForgotten(t *testing.T) {
-	r := newRig(t, Config{}, mon, "known-replica m 127.0.0.1 9002", "known-sentinel m 127.0.0.1 7001 "+runB)
+	r := newFixture(t, Config{}, mon, "known-replica m 127.0.0.1 9002", "known-sentinel m 127.0.0.1 7001 "+runB)
 	r.cmd("REMOVE", "m")
 	r.take()
 	r.tick(10 * time.Second)
 	if out := r.take(); len(out) != 0 {
-		t.Errorf("still busy: %v", out)
+		t.Errorf("still busy: got %v, want no outputs", out)
 	}
 	if len(r.m.conns) != 0 || len(r.dials) != 0 {
-		t.Errorf("%d connections are left", len(r.m.conns))
+		t.Errorf("%d connections are left, want none", len(r.m.conns))
 	}
 }

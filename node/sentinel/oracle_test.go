@@ -76,7 +76,7 @@ func againstRealSentinel(t *testing.T, v version.Version) {
 	if said.Live() {
 		conn, file = startSentinel(t, v)
 	}
-	r := newRig(t, Config{Port: 1, Speaks: v}, oracleLines()...)
+	r := newFixture(t, Config{Port: 1, Speaks: v}, oracleLines()...)
 	compare := func(proto int, args []string, keep func(string) string) {
 		want := said.Answer(fmt.Sprintf("RESP%d %q", proto, args), func() string { return keep(ask(t, conn, proto, args)) })
 		r.step(Command{ID: 1, Proto: proto, Args: args})
@@ -116,7 +116,7 @@ func sentinelLines(t *testing.T, file string) (lines []string) {
 }
 
 // compareFile compares the lines that the machine would save with those of the real file.
-func compareFile(t *testing.T, r *rig, want []string) {
+func compareFile(t *testing.T, r *fixture, want []string) {
 	var got []string
 	state := r.m.State()
 	for _, l := range state.lines(&r.m.timing, r.m.cfg.Speaks) {

@@ -5,7 +5,7 @@ package sentinel
 type Output interface{ output() }
 
 // Save asks the shell to write the state to sentinel.conf and to sync it, before it carries out the outputs after it. A sentinel that
-// restarts without its last vote on disk could vote twice. If writing fails, Redis logs it and goes on.
+// restarts without its last vote on disk could vote twice. If writing fails, Redis logs it and continues.
 type Save struct {
 	State State  // for shells that keep it elsewhere
 	Lines []Line // for sentinel.conf

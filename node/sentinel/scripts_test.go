@@ -18,8 +18,8 @@ func started(list []Output) []Script {
 	return s
 }
 
-func scriptRig(t *testing.T) *rig {
-	r := newRig(t, Config{}, mon, "down-after-milliseconds m 3600000", "notification-script m /n")
+func scriptFixture(t *testing.T) *fixture {
+	r := newFixture(t, Config{}, mon, "down-after-milliseconds m 3600000", "notification-script m /n")
 	r.info["127.0.0.1:9001"] = masterInfo(runA)
 	r.tick(2 * time.Second)
 	for _, s := range started(r.take()) {
@@ -29,7 +29,7 @@ func scriptRig(t *testing.T) *rig {
 }
 
 func TestScriptIsTriedAgain(t *testing.T) {
-	r := scriptRig(t)
+	r := scriptFixture(t)
 	r.m.timing.TiltTrigger = 1000 * time.Hour // this test takes large steps
 	r.m.groups[0].Notification = ""
 	r.m.scheduleScript("/n", "a")
@@ -38,7 +38,7 @@ func TestScriptIsTriedAgain(t *testing.T) {
 		r.tick(0)
 		s := started(r.take())
 		if len(s) != 1 || s[0].Argv[1] != "a" {
-			t.Fatalf("try %d: %v", try, s)
+			t.Fatalf("try %d: got %v, want the one script with the argument a", try, s)
 		}
 		r.step(ScriptDone{ID: s[0].ID, Exit: 1})
 		r.now = r.now.Add(delay - time.Millisecond)
@@ -69,7 +69,7 @@ func TestScriptEnds(t *testing.T) {
 		{"killed", ScriptDone{Signal: 9}, []string{"-script-child 9 0 9"}, 1},
 		{"not started", ScriptDone{Failed: true}, []string{"-script-error /n 99 0"}, 1},
 	} {
-		r := scriptRig(t)
+		r := scriptFixture(t)
 		r.m.scheduleScript("/n", "x")
 		r.tick(0)
 		id := firstID(r.take())
@@ -79,31 +79,31 @@ func TestScriptEnds(t *testing.T) {
 		r.step(c.done)
 		wantEvents(t, r.take(), c.events...)
 		if n := len(r.m.scripts.list); n != c.left {
-			t.Errorf("%s: %d left", c.name, n)
+			t.Errorf("%s: %d left; want %v", c.name, n, c.left)
 		}
 	}
 }
 
 func TestScriptQueue(t *testing.T) {
-	r := scriptRig(t)
+	r := scriptFixture(t)
 	for i := range 300 {
 		r.m.scheduleScript("/n", strconv.Itoa(i))
 	}
 	if n := len(r.m.scripts.list); n != 256 || r.m.scripts.list[0].argv[1] != "44" {
-		t.Fatalf("%d waiting, the oldest is %v", n, r.m.scripts.list[0].argv)
+		t.Fatalf("%d waiting, the oldest is %v; want 256, starting with 44", n, r.m.scripts.list[0].argv)
 	}
 	r.tick(time.Second)
 	first := started(r.take())
 	if len(first) != 16 || first[0].Argv[1] != "44" {
-		t.Fatalf("%d run", len(first))
+		t.Fatalf("%d run, want 16, starting with 44", len(first))
 	}
 	// The oldest script that is not running must make room.
 	r.m.scheduleScript("/n", "new")
 	if r.m.scripts.list[0].argv[1] != "44" || r.m.scripts.list[16].argv[1] != "61" {
-		t.Errorf("pushed out the wrong one: %v", r.m.scripts.list[16].argv)
+		t.Errorf("pushed out the wrong one: %v; want 61", r.m.scripts.list[16].argv)
 	}
 	if got := r.cmd("PENDING-SCRIPTS"); !strings.HasPrefix(got, "*256 *10 $4 argv *2 $2 /n $2 44 $5 flags $7 running $3 pid $1 0 $8 run-time $4 1000 $9 retry-num $1 1") {
-		t.Errorf("%.200s", got)
+		t.Errorf("got %.200s, want 256 scripts, the first being 44 and running", got)
 	}
 	r.tick(60 * time.Second)
 	killed := 0
@@ -113,6 +113,6 @@ func TestScriptQueue(t *testing.T) {
 		}
 	}
 	if killed != 16 {
-		t.Errorf("%d of the late ones killed, once each", killed)
+		t.Errorf("%d of the late ones killed, once each; want 16", killed)
 	}
 }

@@ -13,7 +13,7 @@ import (
 const own = "\nsentinel notification-script m /bin/sh"
 
 // savedFile returns the last saved state as it is written to the file. It checks that each line can be read back.
-func (r *rig) savedFile() (text string, directives []Directive) {
+func (r *fixture) savedFile() (text string, directives []Directive) {
 	r.t.Helper()
 	for _, o := range slices.Backward(r.out) {
 		save, ok := o.(Save)
@@ -26,7 +26,7 @@ func (r *rig) savedFile() (text string, directives []Directive) {
 		for line := range strings.Lines(text) {
 			words, ok := resp.SplitArgs(line)
 			if !ok || len(words) < 2 || words[0] != "sentinel" {
-				r.t.Fatalf("a line of the file is %q", line)
+				r.t.Fatalf("a line of the file is %q, want a sentinel directive", line)
 			}
 			directives = append(directives, Directive{Args: words[1:], Text: line})
 		}
@@ -36,10 +36,10 @@ func (r *rig) savedFile() (text string, directives []Directive) {
 	return "", nil
 }
 
-// TestStrangersAddNothing sends invalid IDs, hosts and names to a sentinel, in all ways in which others can reach it.
-func TestStrangersAddNothing(t *testing.T) {
+// TestUntrustedInputAddsNoConfigLines sends invalid IDs, hosts and names to a sentinel, in all ways in which others can reach it.
+func TestUntrustedInputAddsNoConfigLines(t *testing.T) {
 	for _, names := range []string{"no", "yes"} {
-		r := newRig(t, Config{Resolve: func(string) (string, error) { return "127.0.0.9", nil }},
+		r := newFixture(t, Config{Resolve: func(string) (string, error) { return "127.0.0.9", nil }},
 			"resolve-hostnames "+names, "announce-hostnames "+names, "monitor m 127.0.0.1 9001 2")
 		r.info["127.0.0.1:9001"] = masterInfo(runA)
 		r.cmd("FLUSHCONFIG")
@@ -59,14 +59,14 @@ func TestStrangersAddNothing(t *testing.T) {
 		r.tick(11 * time.Second)
 		for _, name := range []string{"", "a b", "a,b", "a\tb", `a"b`, "x" + own} {
 			if got := r.cmd("MONITOR", name, "127.0.0.1", "9101", "1"); got != "-ERR Invalid master name" {
-				t.Errorf("the name %q: %s", name, got)
+				t.Errorf("the name %q: %s; want %q", name, got, "-ERR Invalid master name")
 			}
 		}
 		if got := r.cmd("MONITOR", "x", "fe80::1%0"+own, "9101", "1"); !strings.HasPrefix(got, "-ERR ") {
-			t.Errorf("a host with a line of its own: %s", got)
+			t.Errorf("a host with a line of its own: %s; want the prefix %q", got, "-ERR ")
 		}
 		if got := r.cmd("IS-MASTER-DOWN-BY-ADDR", "127.0.0.1", "9001", "9", "x"+own); got != "*3 :0 $1 * :0" {
-			t.Errorf("a vote for nobody: %s", got)
+			t.Errorf("a vote for nobody: %s; want %q", got, "*3 :0 $1 * :0")
 		}
 		r.cmd("FLUSHCONFIG")
 		if after, _ := r.savedFile(); after != before {
@@ -82,13 +82,13 @@ func TestStrangersAddNothing(t *testing.T) {
 
 // TestPasswordsOfAnyKind checks that all passwords are read back unchanged, from one line each.
 func TestPasswordsOfAnyKind(t *testing.T) {
-	r := newRig(t, Config{}, "monitor m 127.0.0.1 9001 2", "deny-scripts-reconfig no")
+	r := newFixture(t, Config{}, "monitor m 127.0.0.1 9001 2", "deny-scripts-reconfig no")
 	for _, args := range [][]string{
 		{"SET", "m", "auth-pass", "a b\"'\\" + own, "auth-user", "two words", "rename-command", "CONFIG", "x" + own, "notification-script", "/my scripts/n"},
 		{"CONFIG", "SET", "sentinel-pass", "\x00" + own}, {"CONFIG", "SET", "sentinel-user", "é ü"}, {"CONFIG", "SET", "announce-ip", "a" + own},
 	} {
 		if got := r.cmd(args...); got != "+OK" {
-			t.Errorf("%q: %s", args, got)
+			t.Errorf("%q: %s; want %q", args, got, "+OK")
 		}
 	}
 	_, directives := r.savedFile()
@@ -96,6 +96,6 @@ func TestPasswordsOfAnyKind(t *testing.T) {
 	want := r.m.State()
 	if err != nil || got.Options != want.Options || got.Masters[0].Settings.AuthPass != want.Masters[0].Settings.AuthPass ||
 		got.Masters[0].Settings.Notification != "/my scripts/n" || !slices.Equal(got.Masters[0].Settings.Renames, want.Masters[0].Settings.Renames) {
-		t.Errorf("read again: %v\n%+v\n%+v", err, got, want)
+		t.Errorf("read again: %v\n%+v\n%+v\nwant the same options and settings", err, got, want)
 	}
 }

@@ -135,15 +135,15 @@ func TestReplication(t *testing.T) {
 	w.Run(time.Second)
 	replica := r.Process().(*Redis)
 	if _, up := replica.Follows(); !up || replica.Offset != 1000 {
-		t.Errorf("link %v, offset %d", up, replica.Offset)
+		t.Errorf("link %v, offset %d; want true and 1000", up, replica.Offset)
 	}
 	if info := m.Process().(*Redis).info(); !strings.Contains(info, "slave0:ip=127.0.0.1,port=2,state=online") {
-		t.Error(info)
+		t.Errorf("got %q, want it to contain %q", info, "slave0:ip=127.0.0.1,port=2,state=online")
 	}
 	m.Crash()
 	w.Run(3100 * time.Millisecond)
 	if info := replica.info(); !strings.Contains(info, "master_link_status:down\r\n") || !strings.Contains(info, "master_link_down_since_seconds:3\r\n") {
-		t.Error(info)
+		t.Errorf("INFO = %q, want the link down for 3 seconds", info)
 	}
 	c := &Conn{host: r, Tag: &session{authed: true}}
 	for _, line := range []string{"MULTI", "SLAVEOF NO ONE", "CONFIG REWRITE", "EXEC"} {
@@ -155,6 +155,6 @@ func TestReplication(t *testing.T) {
 	r.Crash()
 	r.Start()
 	if again := r.Process().(*Redis); !again.IsMaster() || again.runID == replica.runID || again.Offset != 1000 {
-		t.Errorf("after a restart: %+v", again)
+		t.Errorf("after a restart: got %+v, want a master with a new run ID at offset 1000", again)
 	}
 }

@@ -23,7 +23,7 @@ func TestOf(t *testing.T) {
 func TestSet(t *testing.T) {
 	var s Set
 	if s.String() != "" || s.Len() != 0 {
-		t.Errorf("an empty set: %q, %d slots", s.String(), s.Len())
+		t.Errorf("an empty set: %q, %d slots; want no text and 0", s.String(), s.Len())
 	}
 	s.Add(0, 5460)
 	s.Add(7, 7)
@@ -34,7 +34,7 @@ func TestSet(t *testing.T) {
 	}
 	s.Add(0, Count-1)
 	if got := s.String(); got != "0-16383" {
-		t.Errorf("all slots: %q", got)
+		t.Errorf("all slots: got %q, want %q", got, "0-16383")
 	}
 }
 

@@ -49,7 +49,7 @@ func (d *Dict[V]) Lend(l *Loans) *Dict[V] {
 		}
 	}
 	d.lent = loan{l, l.round}
-	lent := &Dict[V]{tables: d.tables, rehashPauses: 1} // a look-up must not go on with a resize
+	lent := &Dict[V]{tables: d.tables, rehashPauses: 1} // a look-up must not advance a resize
 	lent.tables[0].pages, lent.tables[1].pages = nil, nil
 	return lent
 }

@@ -25,7 +25,7 @@ func TestUsedReturnsToZero(t *testing.T) {
 			}
 		}
 		if ks.Used() != 0 || ks.Size() != 0 {
-			t.Fatalf("seed %d: %d bytes and %d keys are left", seed, ks.Used(), ks.Size())
+			t.Fatalf("seed %d: %d bytes and %d keys are left; want none", seed, ks.Used(), ks.Size())
 		}
 	}
 }
@@ -51,7 +51,7 @@ func TestFootprint(t *testing.T) {
 	}
 	db.Put([]byte("k"), NewText(strings.Repeat("x", 100)))
 	if n, ok := db.Footprint([]byte("k")); !ok || int64(n) != ks.Used() || n < 101 {
-		t.Fatalf("footprint %d, used %d", n, ks.Used())
+		t.Fatalf("footprint %d, used %d; want both equal and above 100", n, ks.Used())
 	}
 }
 
@@ -103,7 +103,7 @@ func TestHooks(t *testing.T) {
 	db.Look(k)
 	log.want(t, "expired 0k", "missed 0k")
 	if ks.Stats.Hits != 1 || ks.Stats.Misses != 2 || ks.Stats.Expired != 1 {
-		t.Fatalf("%+v", ks.Stats)
+		t.Fatalf("got %+v, want 1 hit, 2 misses and 1 expired key", ks.Stats)
 	}
 	db.Modified(k)
 	log.want(t, "modified 0k")
@@ -148,11 +148,11 @@ func TestExpiryModes(t *testing.T) {
 			}
 			ks.Now = 1001
 			if got := look(db, key); got != m.visible {
-				t.Errorf("%s in mode %d: visible %v", name, m.mode, got)
+				t.Errorf("%s in mode %d: visible %v; want %v", name, m.mode, got, m.visible)
 			}
 			kept := m.kept || name == "Expired" || name == "Each" || name == "Scan"
 			if name != "Take" && (db.Len() == 1) != kept {
-				t.Errorf("%s in mode %d: %d keys are left", name, m.mode, db.Len())
+				t.Errorf("%s in mode %d: %d keys are left; want the key kept: %v", name, m.mode, db.Len(), kept)
 			}
 		}
 	}
@@ -178,7 +178,7 @@ func TestPutOnExpired(t *testing.T) {
 			db.Persist(key)
 		}
 		if want := map[ExpiryMode]int{ExpiryDelete: 2}[mode]; len(log) != want {
-			t.Errorf("mode %d: told of %d deletions", mode, len(log))
+			t.Errorf("mode %d: told of %d deletions; want %v", mode, len(log), want)
 		}
 	}
 }
@@ -195,7 +195,7 @@ func TestExpiryOfAKey(t *testing.T) {
 	db.SetExpire(key, 5000)
 	db.PutKeepTTL(key, NewText("w"))
 	if at, ok := db.ExpireAt(key); !ok || at != 5000 {
-		t.Fatalf("PutKeepTTL: %d %v", at, ok)
+		t.Fatalf("PutKeepTTL: %d %v; want 5000 true", at, ok)
 	}
 	if !db.Persist(key) || db.Persist(key) {
 		t.Fatal("Persist")
@@ -221,7 +221,7 @@ func TestActiveExpire(t *testing.T) {
 	}
 	// The share of expired keys that is left must be about the one that is tolerated.
 	if n := ks.Size(); n < 500 || n > 560 {
-		t.Fatalf("%d keys are left, 500 are alive", n)
+		t.Fatalf("%d keys are left, 500 are alive; want 500 to 560", n)
 	}
 	if ks.DB(0).AvgTTL <= 0 {
 		t.Fatal("no average TTL")
@@ -230,7 +230,7 @@ func TestActiveExpire(t *testing.T) {
 	calls := 0
 	ks.ActiveExpire(10, func() bool { calls++; return calls < 3 })
 	if calls != 3 || ks.Stats.ExpiredTimeCapReached != 1 || ks.Size() == 0 {
-		t.Fatalf("went on after its time: %d calls, %d keys", calls, ks.Size())
+		t.Fatalf("went on after its time: %d calls, %d keys; want 3 calls and some keys left", calls, ks.Size())
 	}
 	for ks.Size() > 0 {
 		ks.ActiveExpire(10, func() bool { return true })
@@ -261,7 +261,7 @@ func TestRandomKey(t *testing.T) {
 	db.Put([]byte("alive"), NewText("v"))
 	for range 20 {
 		if key, ok := db.Random(ks.Rand); !ok || key != "alive" {
-			t.Fatalf("%q %v", key, ok)
+			t.Fatalf("%q %v, want \"alive\" true", key, ok)
 		}
 	}
 	db.Delete([]byte("alive"))
@@ -313,7 +313,7 @@ func TestLoadIsPutKeepTTL(t *testing.T) {
 				if way == 0 {
 					db.PutKeepTTL([]byte(key), NewText("value"))
 				} else if _, got := db.Load(key, NewText("value")); got != added {
-					t.Errorf("mode %d: %s is new: %v", mode, key, got)
+					t.Errorf("mode %d: %s is new: %v; want %v", mode, key, got, added)
 				}
 				at, _ := db.ExpireAt([]byte(key))
 				told[way] = append(told[way], fmt.Sprint(key, " expires at ", at, " of ", db.Len()))
@@ -337,7 +337,7 @@ func BenchmarkLoad1M(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
 				db := NewKeyspace(1, nil).DB(0)
-				db.Expect(len(keys), 0)
+				db.Reserve(len(keys), 0)
 				for i, key := range keys {
 					if prefetch && i%PrefetchKeys == 0 {
 						db.Prefetch(keys[i:])

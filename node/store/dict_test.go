@@ -19,13 +19,13 @@ func TestDictAgainstMap(t *testing.T) {
 		if r.IntN(100) < 20+60*(i/6000%2) {
 			n, added := d.Insert(key)
 			if _, had := model[key]; added == had {
-				t.Fatalf("insert %s: added %v", key, added)
+				t.Fatalf("insert %s: added %v; want %v", key, added, !had)
 			}
 			n.Val, model[key] = i, i
 		} else {
 			_, had := model[key]
 			if got := d.Delete([]byte(key)) != nil; got != had {
-				t.Fatalf("delete %s: %v", key, got)
+				t.Fatalf("delete %s: got %v, want %v", key, got, had)
 			}
 			delete(model, key)
 		}
@@ -35,7 +35,7 @@ func TestDictAgainstMap(t *testing.T) {
 		probe := fmt.Sprint(r.IntN(3000))
 		n, want, had := d.FindString(probe), model[probe], false
 		if _, had = model[probe]; had != (n != nil) || had && n.Val != want {
-			t.Fatalf("find %s", probe)
+			t.Fatalf("find %s disagrees with the model, want found: %v", probe, had)
 		}
 	}
 	seen := 0
@@ -89,7 +89,7 @@ func TestScanDeletesWhatItSees(t *testing.T) {
 		cursor = d.Scan(cursor, func(n *Entry[int]) { d.DeleteString(n.Key()) })
 	}
 	if d.Len() != 0 {
-		t.Fatalf("%d entries left", d.Len())
+		t.Fatalf("%d entries left, want 0", d.Len())
 	}
 }
 
@@ -105,7 +105,7 @@ func TestDictShrinks(t *testing.T) {
 		d.FindString("none")
 	}
 	if d.Slots() > 200 {
-		t.Fatalf("%d slots for %d entries", d.Slots(), d.Len())
+		t.Fatalf("%d slots for %d entries, want at most 200", d.Slots(), d.Len())
 	}
 }
 
@@ -138,25 +138,25 @@ func TestDictRandomReachesAll(t *testing.T) {
 		random[d.Random(r).Key()] = true
 		some := d.Sample(r, 5, nil)
 		if len(some) != 5 {
-			t.Fatalf("a sample of %d", len(some))
+			t.Fatalf("a sample of %d, want 5", len(some))
 		}
 		for _, n := range some {
 			sampled[n.Key()] = true
 		}
 	}
 	if len(random) != 50 || len(sampled) != 50 {
-		t.Fatalf("reached %d and %d of 50", len(random), len(sampled))
+		t.Fatalf("reached %d and %d of 50, want all", len(random), len(sampled))
 	}
 	if n := len(d.Sample(r, 100, nil)); n != 50 {
-		t.Fatalf("a sample of all has %d", n)
+		t.Fatalf("a sample of all has %d, want 50", n)
 	}
 }
 
-// TestDictExpect checks that there is no resize until the expected number is reached, and that the memory is freed if fewer entries came.
-func TestDictExpect(t *testing.T) {
+// TestDictReserve checks that there is no resize until the expected number is reached, and that the memory is freed if fewer entries came.
+func TestDictReserve(t *testing.T) {
 	for _, came := range []int{0, 1, 99, 200, 1000, 3000} {
 		var d Dict[int]
-		d.Expect(1000)
+		d.Reserve(1000)
 		slots := d.Slots()
 		for i := range came {
 			d.Insert(fmt.Sprint(i))
@@ -164,7 +164,7 @@ func TestDictExpect(t *testing.T) {
 				t.Fatalf("a resize at %d entries", i)
 			}
 		}
-		d.Expect(10000)
+		d.Reserve(10000)
 		d.Fit()
 		for range 1000 {
 			d.FindString("none") // each call goes on with the resize

@@ -193,7 +193,7 @@ func (h *Hash) Fields() iter.Seq[Field] {
 	}
 }
 
-// firstToExpire returns the name of the field that FirstExpiry tells of. It stays valid.
+// firstToExpire returns the name of the field whose time FirstExpiry returns. It stays valid.
 func (h *Hash) firstToExpire() []byte {
 	if h.dict != nil {
 		return unsafeBytes(h.expiries.large.first().name)

@@ -94,6 +94,6 @@ func TestActiveExpiryOfAHugeHash(t *testing.T) {
 		sum += f.ExpireAt
 	}
 	if sum != fields*(fields+1)/2 || ks.Size() != 0 || ks.Used() != 0 || ks.Stats.ExpiredFields != fields {
-		t.Errorf("the snapshot's times add up to %d; %d keys of %d bytes are left; %+v", sum, ks.Size(), ks.Used(), ks.Stats)
+		t.Errorf("the snapshot's times add up to %d; %d keys of %d bytes are left; %+v; want %d, nothing left and %d expired fields", sum, ks.Size(), ks.Used(), ks.Stats, fields*(fields+1)/2, fields)
 	}
 }

@@ -31,7 +31,7 @@ func TestHashAgainstMap(t *testing.T) {
 			if r.IntN(3) > 0 {
 				_, had := model[f]
 				if h.Set(&lim, []byte(f), []byte(v)) == had {
-					t.Fatalf("Set(%q): added is %v", f, !had)
+					t.Fatalf("Set(%q) = %v, want %v", f, had, !had)
 				}
 				if model[f] = v; !had {
 					order = append(order, f)

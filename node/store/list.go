@@ -20,10 +20,11 @@ type List struct {
 	plainThreshold uint32 // size from which an element has a node of its own, 0 for the version's rule
 
 	packed                      bool // the encoding is "listpack"
-	usesListpack, plainOversize bool // the version has listpackListsSince, plainOversize
+	usesListpack, plainOversize bool // the version has listpackListsSince, plainOversizeSince
 }
 
-// chunk is one node of the list. lp is the size of its listpack in Redis, which has the same limit of 4 GB. A chunk whose stamp differs from the list's was lent and must not be changed: see own.
+// chunk is one node of the list. listpackBytes is the size of its listpack in Redis, which has the same limit of 4 GB.
+// A chunk whose stamp differs from the list's was lent and must not be changed: see own.
 type chunk struct {
 	pack
 	listpackBytes uint32

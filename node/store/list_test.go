@@ -56,7 +56,7 @@ func checkSqueezed(t *testing.T, l *List) {
 	for i, c := range chunks {
 		inside := l.depth > 0 && l.shouldCompress(i)
 		if plain := c.rawLen == 0; !plain && !inside || plain && inside && len(c.buf)-c.head >= minCompressedSize && new(lzf.Packer).Pack(c.buf[c.head:]) != nil {
-			t.Fatalf("chunk %d of %d: compressed %v", i, len(chunks), !plain)
+			t.Fatalf("chunk %d of %d: compressed %v; want %v", i, len(chunks), !plain, plain)
 		}
 	}
 }
@@ -211,7 +211,7 @@ func TestListQueueStaysSmall(t *testing.T) {
 		}
 	}
 	if l.Size() > 2000 {
-		t.Errorf("a queue of 8 jobs takes %d bytes", l.Size())
+		t.Errorf("a queue of 8 jobs takes %d bytes, want at most 2000", l.Size())
 	}
 }
 
@@ -223,7 +223,7 @@ func TestLoadedListIsPackedUpToTheLimit(t *testing.T) {
 		l := NewList(&lim)
 		l.PushAll(slices.Repeat([][]byte{[]byte("a")}, n))
 		if got := l.Lend(nil).Encoding(); got != want || l.Clone().Encoding() != want || l.Len() != n {
-			t.Errorf("%d elements make a %s", n, got)
+			t.Errorf("%d elements make a %s, want %v", n, got, want)
 		}
 	}
 }

@@ -144,7 +144,7 @@ func (p *pack) realloc(head, tail, want int) {
 	p.buf, p.head = buf, head
 }
 
-// reserve gives an empty pack a block for so many bytes of entries: see entrySize.
+// reserve gives an empty pack a block for size bytes of entries: see entrySize.
 func (p *pack) reserve(size int) { p.realloc(0, size, 0) }
 
 // packedSize returns the size of entries in a pack, if each is more bytes longer.

@@ -86,7 +86,7 @@ func TestPackGivesMemoryBack(t *testing.T) {
 		p.remove(p.first(), next, 1)
 	}
 	if p.size() > 512 {
-		t.Errorf("one element takes %d bytes", p.size())
+		t.Errorf("one element takes %d bytes, want at most 512", p.size())
 	}
 }
 
@@ -104,7 +104,7 @@ func TestPackQueueStaysSmall(t *testing.T) {
 		turn()
 	}
 	if p.size() > 512 {
-		t.Errorf("a queue of 8 elements takes %d bytes", p.size())
+		t.Errorf("a queue of 8 elements takes %d bytes, want at most 512", p.size())
 	}
 	many := func() {
 		for range 1000 {
@@ -117,6 +117,6 @@ func TestPackQueueStaysSmall(t *testing.T) {
 		n = min(n, testing.AllocsPerRun(10, many))
 	}
 	if n > 0 {
-		t.Errorf("1000 elements cost %v allocations", n)
+		t.Errorf("1000 elements cost %v allocations, want at most 0", n)
 	}
 }

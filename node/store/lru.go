@@ -72,7 +72,7 @@ func (ks *Keyspace) Idle(o *Object) int64 {
 // Freq returns the logarithmic access counter after decay (LFU policies).
 func (ks *Keyspace) Freq(o *Object) int { return int(ks.decayedCounter(o)) }
 
-// SetIdle makes the object look idle for so many seconds, for RESTORE IDLETIME and RDB files.
+// SetIdle makes the object look idle for the given number of seconds, for RESTORE IDLETIME and RDB files.
 func (ks *Keyspace) SetIdle(o *Object, seconds int64) {
 	if ks.Policy.LFU {
 		return

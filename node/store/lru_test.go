@@ -14,7 +14,7 @@ func TestIdle(t *testing.T) {
 	ks.Now += 90_000
 	o := db.Peek(k)
 	if ks.Idle(o) != 90 {
-		t.Fatalf("idle %d", ks.Idle(o))
+		t.Fatalf("idle %d, want 90", ks.Idle(o))
 	}
 	db.Look(k)
 	if ks.Idle(o) != 90 {
@@ -26,7 +26,7 @@ func TestIdle(t *testing.T) {
 	}
 	ks.SetIdle(o, 1000)
 	if ks.Idle(o) != 1000 {
-		t.Fatalf("idle %d", ks.Idle(o))
+		t.Fatalf("idle %d, want 1000", ks.Idle(o))
 	}
 	ks.SetIdle(o, 1<<40)
 	if ks.Idle(o) < 1<<22 {
@@ -42,30 +42,30 @@ func TestFrequency(t *testing.T) {
 	k := []byte("k")
 	o := db.Put(k, NewText("v"))
 	if ks.Freq(o) != lfuInitial {
-		t.Fatalf("a new key has %d", ks.Freq(o))
+		t.Fatalf("a new key has %d, want %v", ks.Freq(o), lfuInitial)
 	}
 	for range 1000 {
 		db.Get(k)
 	}
 	// According to the table in redis.conf, it is 18 after 1000 hits with factor 10.
 	if n := ks.Freq(o); n < 12 || n > 26 {
-		t.Fatalf("after 1000 accesses %d", n)
+		t.Fatalf("after 1000 accesses %d, want a counter of 12 to 26", n)
 	}
 	before := ks.Freq(o)
 	ks.Now += 3 * 60_000
 	if ks.Freq(o) != before-3 {
-		t.Fatalf("after three minutes %d, before %d", ks.Freq(o), before)
+		t.Fatalf("after three minutes %d, before %d; want %v", ks.Freq(o), before, before-3)
 	}
 	if o = db.Put(k, NewText("w")); ks.Freq(o) < before-3 {
 		t.Fatal("replacing the value has cost it its frequency")
 	}
 	ks.SetFreq(o, 200)
 	if ks.Freq(o) != 200 {
-		t.Fatalf("%d", ks.Freq(o))
+		t.Fatalf("got %d, want 200", ks.Freq(o))
 	}
 	ks.Now += 1000 * 60_000
 	if ks.Freq(o) != 0 {
-		t.Fatalf("%d", ks.Freq(o))
+		t.Fatalf("got %d, want 0", ks.Freq(o))
 	}
 	ks.Policy.LFUDecayTime = 0
 	ks.SetFreq(o, 7)
@@ -84,7 +84,7 @@ func TestMovedKeyKeepsItsUse(t *testing.T) {
 	ks.SetFreq(db.Put([]byte("a"), NewText("v")), 99)
 	o, _, _ := db.Take([]byte("a"))
 	if n := ks.Freq(db.Put([]byte("b"), o)); n != 99 {
-		t.Fatalf("frequency %d", n)
+		t.Fatalf("frequency %d, want 99", n)
 	}
 }
 
@@ -139,7 +139,7 @@ func TestEvictionPolicies(t *testing.T) {
 			}
 		}
 		if low*100 < 85*len(victims) {
-			t.Errorf("%s: only %d of %d victims are among the right ones", policy, low, len(victims))
+			t.Errorf("%s: only %d of %d victims are among the right ones; want at least 85 percent", policy, low, len(victims))
 		}
 	}
 	for _, policy := range []string{"allkeys-random", "volatile-random"} {
@@ -149,7 +149,7 @@ func TestEvictionPolicies(t *testing.T) {
 			victims[v] = true
 		}
 		if a, b := ks.DB(0).Len(), ks.DB(1).Len(); a-b > 20 || b-a > 20 || len(victims) != 80 {
-			t.Errorf("%s: %d and %d keys are left", policy, a, b)
+			t.Errorf("%s: %d and %d keys are left; want them within 20 of each other after 80 evictions", policy, a, b)
 		}
 	}
 }
@@ -166,7 +166,7 @@ func TestNothingToEvict(t *testing.T) {
 	for _, p := range policies {
 		_, key, ok := ks.Evict(p, 5)
 		if want := p[0] == 'a'; ok != want || ok && key != "k" {
-			t.Fatalf("%s: %q %v", p, key, ok)
+			t.Fatalf("%s: %q %v; want the victim k: %v", p, key, ok, want)
 		}
 	}
 }

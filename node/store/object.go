@@ -39,7 +39,7 @@ type Value interface {
 // Buf is a string that can be changed in place, for APPEND, SETRANGE and SETBIT. Its encoding is "raw".
 type Buf struct {
 	B    []byte
-	lent bool // somebody may still read the present bytes of B, see Lend
+	lent bool // somebody may still read the current bytes of B, see Lend
 }
 
 // Object is one value in the keyspace. A string that is not changed in place is in str. Everything else is a Value or a *Buf in obj.
@@ -57,7 +57,7 @@ type stringFlag uint8
 
 const (
 	keepAsText stringFlag = 1 << iota // a number that stays text, see NewPlain
-	exclusive                         // nobody else refers to it, see spares
+	exclusive                         // nobody else refers to it, see sparePool
 )
 
 // NewString returns a string object with a copy of b.

@@ -21,15 +21,15 @@ func expectCases() (cases [][][]byte) {
 	return cases
 }
 
-// TestExpectChangesNothing builds values with and without an announcement of their size. Only their free space may differ, and a small
+// TestReserveChangesNothing builds values with and without an announcement of their size. Only their free space may differ, and a small
 // value that was announced must have the right size.
-func TestExpectChangesNothing(t *testing.T) {
+func TestReserveChangesNothing(t *testing.T) {
 	lim := DefaultLimits()
 	same := func(what string, elems [][]byte, a, b Value, content func(v Value) []string) {
 		t.Helper()
 		ca, cb := content(a), content(b)
 		if a.Encoding() != b.Encoding() || a.Len() != b.Len() || !slices.Equal(ca, cb) {
-			t.Errorf("%s of %d %.20q: %s with %d elements and %s with %d", what, len(elems), elems[0], a.Encoding(), a.Len(), b.Encoding(), b.Len())
+			t.Errorf("%s of %d %.20q: %s with %d elements and %s with %d; want the same from both", what, len(elems), elems[0], a.Encoding(), a.Len(), b.Encoding(), b.Len())
 		}
 		if a.Size() > b.Size() {
 			t.Errorf("%s of %d %.20q takes %d bytes instead of %d", what, len(elems), elems[0], a.Size(), b.Size())
@@ -42,9 +42,9 @@ func TestExpectChangesNothing(t *testing.T) {
 		for i := range 2 {
 			hashes[i], sets[i], zsets[i] = NewHash(), NewSet(), NewZSet(&lim, 0)
 		}
-		hashes[0].Expect(&lim, elems)
-		sets[0].Expect(&lim, elems)
-		zsets[0].Expect(&lim, elems)
+		hashes[0].Reserve(&lim, elems)
+		sets[0].Reserve(&lim, elems)
+		zsets[0].Reserve(&lim, elems)
 		for i := range 2 {
 			for j, e := range elems {
 				sets[i].Add(&lim, e)
@@ -99,7 +99,7 @@ func TestPushAllIsPushBack(t *testing.T) {
 				bytes += c.size() + chunkOverhead
 			}
 			if bytes != all.bytes {
-				t.Fatalf("fill %d: %d bytes are told, %d taken", fill, all.bytes, bytes)
+				t.Fatalf("fill %d: %d bytes are reported, want %d", fill, all.bytes, bytes)
 			}
 		}
 	}

@@ -47,7 +47,7 @@ func TestSetAgainstMap(t *testing.T) {
 				delete(model, got)
 			default:
 				if s.Add(&lim, []byte(m)) == had {
-					t.Fatalf("Add(%q): added is %v", m, !had)
+					t.Fatalf("Add(%q) = %v, want %v", m, had, !had)
 				}
 				model[m] = true
 			}
@@ -68,7 +68,7 @@ func checkSet(t *testing.T, s *Set, model map[string]bool) {
 	for m := range model {
 		bytes += setEntryBytes + len(m)
 		if !s.Has([]byte(m)) {
-			t.Fatalf("Has(%q) is false", m)
+			t.Fatalf("Has(%q) is false, want true", m)
 		}
 	}
 	if s.Has([]byte("absent")) || s.Has([]byte("1234567")) {
@@ -166,9 +166,9 @@ func TestLoadedSets(t *testing.T) {
 		lim.Speaks = c.speaks
 		s, members := NewSet(), bytes.Fields([]byte(c.members))
 		if c.packed {
-			s.ExpectPacked(&lim, members)
+			s.ReservePacked(&lim, members)
 		} else {
-			s.Expect(&lim, members)
+			s.Reserve(&lim, members)
 		}
 		for _, m := range members {
 			s.Add(&lim, m)
@@ -180,7 +180,7 @@ func TestLoadedSets(t *testing.T) {
 			}
 		}
 		if got != c.after || s.Len() != len(members) {
-			t.Errorf("%+v: %d members, %s", c, s.Len(), got)
+			t.Errorf("%+v: %d members, %s; want %d members, %s", c, s.Len(), got, len(members), c.after)
 		}
 	}
 }
@@ -195,7 +195,7 @@ func TestPackedSetIsSmallAndLendsACopy(t *testing.T) {
 		packed.Add(&lim, []byte("member:"+strconv.Itoa(i)))
 	}
 	if packed.Size()*2 > table.Size() {
-		t.Errorf("the listpack takes %d bytes, the hash table %d", packed.Size(), table.Size())
+		t.Errorf("the listpack takes %d bytes, the hash table %d; want the listpack at most half as large", packed.Size(), table.Size())
 	}
 	before, lent := setMembers(packed), packed.Lend(new(Loans)).(*Set)
 	packed.Remove([]byte("member:7"))

@@ -45,7 +45,7 @@ func TestSlotKeys(t *testing.T) {
 				t.Fatalf("seed %d, slot %d: %d keys %q, want %v", seed, at, db.KeysInSlot(at), got, want)
 			}
 			if some := db.SlotKeys(at, 2); len(some) != min(2, len(want)) {
-				t.Fatalf("%d of two keys", len(some))
+				t.Fatalf("%d of two keys, want %d", len(some), min(2, len(want)))
 			}
 		}
 		listed := 0
@@ -113,11 +113,11 @@ func TestRandomOverSlots(t *testing.T) {
 	}
 	for _, key := range keys {
 		if random[key] < 120 || random[key] > 4000 || sampled[key] < 500 {
-			t.Errorf("%s came %d times in 40000, and %d times in samples", key, random[key], sampled[key])
+			t.Errorf("%s came %d times in 40000, and %d times in samples; want 120 to 4000, and at least 500", key, random[key], sampled[key])
 		}
 	}
 	if all := db.table().Sample(r, 100); len(all) != len(keys) {
-		t.Errorf("a sample of all has %d", len(all))
+		t.Errorf("a sample of all has %d, want %v", len(all), len(keys))
 	}
 }
 

@@ -1,6 +1,6 @@
 package store
 
-// A Walk visits the whole keyspace as it was when the walk began, piece by piece while commands go on.
+// A Walk visits the whole keyspace as it was when the walk began, piece by piece while commands keep running.
 //
 // Redis forks and lets the kernel copy the pages that change. We do the same by key. Step walks over the tables and passes every object to
 // emit. Before a command changes or deletes an object that the walk has not reached yet, that object is emitted first. The object's epoch
@@ -88,7 +88,7 @@ func (w *Walk) Step(n int) bool {
 func (w *Walk) Close() {
 	if w.ks.walk == w {
 		w.ks.walk = nil
-		w.ks.GiveBack()
+		w.ks.EndBorrow()
 	}
 }
 

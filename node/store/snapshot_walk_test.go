@@ -143,7 +143,7 @@ func TestSnapshotIsOnePointInTime(t *testing.T) {
 			keys += c[1]
 		}
 		if keys != len(want) {
-			t.Fatalf("Parts tells of %d keys, there are %d", keys, len(want))
+			t.Fatalf("Parts reports %d keys, want %d", keys, len(want))
 		}
 		for !snap.Step(1 + r.IntN(3)) {
 			for range r.IntN(6) {
@@ -188,7 +188,7 @@ func TestSnapshotsFollowEachOther(t *testing.T) {
 		}
 		second.Close()
 		if n != 100 {
-			t.Fatalf("%d keys of 100", n)
+			t.Fatalf("%d keys of 100, want 100", n)
 		}
 	}
 }
@@ -204,7 +204,7 @@ func TestEpochWraps(t *testing.T) {
 		if i == 5 || i == 5+1<<16-1 {
 			s.Step(10)
 			if n != 1 {
-				t.Fatalf("snapshot %d saw %d keys", i, n)
+				t.Fatalf("snapshot %d saw %d keys, want 1", i, n)
 			}
 		}
 		s.Close()

@@ -79,7 +79,7 @@ func TestZSetAgainstSortedSlice(t *testing.T) {
 			default:
 				score := float64(r.IntN(9)) / 2
 				if z.Set(&lim, []byte(m), score) == had {
-					t.Fatalf("Set(%q): added is %v", m, !had)
+					t.Fatalf("Set(%q) = %v, want %v", m, had, !had)
 				}
 				model[m] = score
 			}
@@ -205,12 +205,12 @@ func TestSkiplistIsLogarithmic(t *testing.T) {
 		s.insert(strconv.Itoa(i), float64(i))
 	}
 	if s.level < 5 || s.level > 14 {
-		t.Errorf("%d levels for 16384 elements", s.level)
+		t.Errorf("%d levels for 16384 elements, want 5 to 14", s.level)
 	}
 	steps, n := 0, 0
 	s.lowerBound(func(_ string, score float64) bool { steps++; return score < 12345 })
 	if steps > 200 {
-		t.Errorf("%d comparisons to find one of 16384 elements", steps)
+		t.Errorf("%d comparisons to find one of 16384 elements, want at most 200", steps)
 	}
 	for x := s.head.next(); x != nil; x = x.next() {
 		n += x.size()

@@ -8,8 +8,8 @@ import (
 	"redislab/node/mutate"
 )
 
-// TestBentBlocks changes every byte of a block, and cuts the block at every position. Blocks that are still accepted must be usable.
-func TestBentBlocks(t *testing.T) {
+// TestMutatedBlocks changes every byte of a block, and cuts the block at every position. Blocks that are still accepted must be usable.
+func TestMutatedBlocks(t *testing.T) {
 	s := New()
 	for i := range uint64(5) {
 		pairs := [][]byte{[]byte("field"), []byte("12"), []byte("b"), make([]byte, 70)}
@@ -24,7 +24,7 @@ func TestBentBlocks(t *testing.T) {
 	taken := 0
 	for at := range pack {
 		if err := New().AddPack(ID{3, 10}, pack[:at]); !errors.Is(err, ErrCorrupt) {
-			t.Fatalf("cut after %d: %v", at, err)
+			t.Fatalf("cut after %d: got %v, want %v", at, err, ErrCorrupt)
 		}
 		for _, flip := range []byte{0x01, 0x02, 0x80, 0xff} {
 			damaged := slices.Clone(pack)
@@ -35,7 +35,7 @@ func TestBentBlocks(t *testing.T) {
 		}
 	}
 	if taken == 0 || taken > len(pack)*3 {
-		t.Errorf("%d of %d were taken", taken, len(pack)*4)
+		t.Errorf("%d of %d were taken, want some, but at most three quarters", taken, len(pack)*4)
 	}
 }
 
@@ -45,7 +45,7 @@ func use(pack []byte) bool {
 	if err := s.AddPack(ID{3, 10}, pack); err != nil {
 		return false
 	}
-	if err := s.Built(s.length); err != nil {
+	if err := s.CheckLength(s.length); err != nil {
 		return false
 	}
 	s.Last = s.Newest()

@@ -22,7 +22,7 @@ func TestPending(t *testing.T) {
 			}
 			owner[id] = m
 		} else if got := g.Ack(id); got != (owner[id] != nil) {
-			t.Fatalf("acknowledged: %v", got)
+			t.Fatalf("acknowledged: got %v, want %v", got, !got)
 		} else {
 			delete(owner, id)
 		}
@@ -39,16 +39,16 @@ func TestPending(t *testing.T) {
 	checkPending(t, twin.Group([]byte("g")), map[*Consumer]int{}, len(owner))
 	for i, name := range []string{"a", "b", "c"} {
 		if g.consumers[i].Name != name {
-			t.Errorf("consumer %d is %q", i, g.consumers[i].Name)
+			t.Errorf("consumer %d is %q, want %v", i, g.consumers[i].Name, name)
 		}
 	}
 	g.RemoveConsumer(members[0])
 	if got := g.Pending(); got != len(owner)-count[members[0]] {
-		t.Errorf("%d are pending without b", got)
+		t.Errorf("%d are pending without b, want %d", got, len(owner)-count[members[0]])
 	}
 	s.RemoveGroup(g)
 	if s.Size() != empty {
-		t.Errorf("%d bytes are left of a group", s.Size()-empty)
+		t.Errorf("%d bytes are left of a group, want 0", s.Size()-empty)
 	}
 }
 
@@ -59,7 +59,7 @@ func checkPending(t *testing.T, g *Group, count map[*Consumer]int, total int) {
 	n := 0
 	g.Between(ID{}, MaxID, func(id ID, p *Pending) bool {
 		if n++; id.Before(last) || g.Consumer([]byte(p.Consumer.Name)) != p.Consumer {
-			t.Fatalf("%v after %v, of %s", id, last, p.Consumer.Name)
+			t.Fatalf("%v after %v, of %s; want ascending IDs of known consumers", id, last, p.Consumer.Name)
 		}
 		last = id
 		return true
@@ -90,6 +90,6 @@ func TestBetweenForgets(t *testing.T) {
 		return id.Ms%3 == 0 || g.Ack(id)
 	})
 	if seen != 480 || g.Pending() != 500-320 {
-		t.Errorf("%d seen, %d left", seen, g.Pending())
+		t.Errorf("%d seen, %d left; want 480 and 180", seen, g.Pending())
 	}
 }

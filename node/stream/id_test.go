@@ -21,7 +21,7 @@ func TestParseID(t *testing.T) {
 		}
 	}
 	if id, open, ok := ParseOpenID([]byte("7-*")); !ok || !open || id != (ID{Ms: 7}) {
-		t.Errorf("7-*: %v, %v, %v", id, open, ok)
+		t.Errorf("7-*: %v, %v, %v; want 7-0, true, true", id, open, ok)
 	}
 }
 
@@ -34,10 +34,10 @@ func TestNeighbours(t *testing.T) {
 		{ID{1, 2}, ID{1, 3}, true}, {ID{1, most}, ID{2, 0}, true}, {MaxID, ID{}, false},
 	} {
 		if next, ok := c.id.Next(); next != c.next || ok != c.ok {
-			t.Errorf("behind %v: %v, %v", c.id, next, ok)
+			t.Errorf("behind %v: got %v, %v; want %v, %v", c.id, next, ok, c.next, c.ok)
 		}
 		if prev, ok := c.next.Prev(); prev != c.id || ok != c.ok {
-			t.Errorf("before %v: %v, %v", c.next, prev, ok)
+			t.Errorf("before %v: got %v, %v; want %v, %v", c.next, prev, ok, c.id, c.ok)
 		}
 	}
 }

@@ -14,7 +14,7 @@ func (s *Stream) unread(id ID) bool {
 	return slices.ContainsFunc(s.groups, func(g *Group) bool { return g.Last.Before(id) })
 }
 
-// Unneeded returns what a trim removes if it must keep the entries that are Needed: so many entries at the front, and the scattered
+// Unneeded returns what a trim removes if it must keep the entries that are Needed: a number of entries at the front, and the scattered
 // ones that follow a needed entry. It changes nothing.
 func (s *Stream) Unneeded(t Trim) (front int, scattered []ID) {
 	left, kept, in := s.length, false, position{part: -1}

@@ -13,7 +13,7 @@ type sortedMap[V cloner[V]] struct {
 	stamp uint32
 }
 
-// part is a run of items. If its stamp differs from that of sorted, it was lent and must not be changed: see own.
+// part is a run of items. If its stamp differs from that of the sortedMap, it was lent and must not be changed: see makeMutable.
 type part[V any] struct {
 	items []item[V]
 	end   ID // of the last item: a search among parts reads no items, which are seldom in the processor's cache

@@ -48,8 +48,8 @@ func read(r Range) (out []string) {
 	return out
 }
 
-// TestLikePlain does the same to a stream and to a plain one.
-func TestLikePlain(t *testing.T) {
+// TestStreamAgainstModel does the same to a stream and to a plain one.
+func TestStreamAgainstModel(t *testing.T) {
 	for seed := range uint64(6) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		lim := []Limits{DefaultLimits(), {NodeEntries: 3}, {NodeBytes: 60}, {}}[seed%4]
@@ -61,7 +61,7 @@ func TestLikePlain(t *testing.T) {
 				pairs := randomPairs(r)
 				err := s.Add(lim, id, pairs)
 				if (err == nil) != (len(p.ids) == 0 && s.Last == id || p.texts[id] == "" && s.Last == id) {
-					t.Fatalf("add %v: %v", id, err)
+					t.Fatalf("add %v: got %v, want an error exactly if the entry was not added", id, err)
 				}
 				if err == nil {
 					p.ids = append(p.ids, id)
@@ -70,7 +70,7 @@ func TestLikePlain(t *testing.T) {
 			case 5, 6:
 				id := randomID(r, p)
 				if got, want := s.Delete(id), p.remove(id); got != want {
-					t.Fatalf("delete %v: %v", id, got)
+					t.Fatalf("delete %v: got %v, want %v", id, got, want)
 				}
 			case 7:
 				if r.IntN(8) == 0 {
@@ -112,7 +112,7 @@ func trimBoth(t *testing.T, r *rand.Rand, s *Stream, p *plain) {
 	was := len(p.ids)
 	removed := int(s.Trim(trim))
 	if !trim.Approx && removed != was-keep || removed > was-keep {
-		t.Fatalf("trim to %d of %d: %d removed", keep, was, removed)
+		t.Fatalf("trim to %d of %d: %d removed; want %d, or fewer if approximate", keep, was, removed, was-keep)
 	}
 	p.ids = slices.Clone(p.ids[removed:])
 }
@@ -150,7 +150,7 @@ func checkBuilt(t *testing.T, s *Stream) {
 			t.Fatal(err)
 		}
 	}
-	if err := again.Built(uint64(s.Len())); err != nil {
+	if err := again.CheckLength(uint64(s.Len())); err != nil {
 		t.Fatal(err)
 	}
 	all := read(s.Range(ID{}, MaxID))

@@ -12,7 +12,7 @@ func TestWindowsNumbers(t *testing.T) {
 			t.Errorf("Windows' error %d = %v, want %v", number, got, want)
 		}
 		if got := posixErrno("linux", number); got != number {
-			t.Errorf("Linux's error %d became %d", number, got)
+			t.Errorf("Linux's error %d became %d, want it unchanged", number, got)
 		}
 	}
 	if err := os.NewSyscallError("bind", syscall.EADDRINUSE); !Is(err, syscall.EADDRINUSE) || Is(err, syscall.EPIPE) || Is(nil, 0) {

@@ -68,7 +68,7 @@ func TestPlain(t *testing.T) {
 	plain := fmt.Errorf("Can't open it: %w", syserr.Plain(err))
 	var path *os.PathError
 	if plain.Error() != "Can't open it: No such file or directory" || !errors.Is(plain, syscall.ENOENT) || !errors.As(plain, &path) {
-		t.Errorf("%v", plain)
+		t.Errorf("got %v, want the system's wording, still wrapping ENOENT and a PathError", plain)
 	}
 	if syserr.Plain(nil) != nil {
 		t.Error("no error became one")
@@ -78,7 +78,7 @@ func TestPlain(t *testing.T) {
 func TestReworded(t *testing.T) {
 	_, err := os.Open(filepath.Join(t.TempDir(), "nofile"))
 	if got := syserr.Reworded(fmt.Errorf("start: %w", err)); got.Error() != "start: No such file or directory" || !errors.Is(got, syscall.ENOENT) {
-		t.Errorf("%v", got)
+		t.Errorf("got %v, want the system's wording, still wrapping ENOENT", got)
 	}
 	if other := errors.New("other"); syserr.Reworded(other) != other || syserr.Reworded(nil) != nil {
 		t.Error("an error without words of the system was changed")

@@ -40,7 +40,7 @@ func New(t testing.TB) *Authority {
 // Issue creates a certificate for a server or a client on this machine.
 func (ca *Authority) Issue(name string) Pair { return ca.IssueRSA(name, 0) }
 
-// IssueRSA is Issue with an RSA key of so many bits, which older programs and cipher suites need.
+// IssueRSA is Issue with an RSA key of the given size, which older programs and cipher suites need.
 func (ca *Authority) IssueRSA(name string, bits int) Pair {
 	ca.t.Helper()
 	p, err := ca.Authority.Issue(name, bits)

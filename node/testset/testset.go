@@ -58,8 +58,8 @@ const (
 	missingPeer = "missing peer:"
 )
 
-// Full reports whether tests use all their seeds, and peers: programs beside Go, such as redis-server. The set Quick never does, so that it
-// is the same on every machine. Nor does go test -short, which is for the race detector.
+// Full reports whether tests use all their seeds, and external programs such as redis-server. It is false for the set Quick, which must
+// behave the same on every machine, and under go test -short, which is used with the race detector.
 func Full() bool { return All.Runs() && !testing.Short() }
 
 // NeedPeers skips the test unless Full reports true.

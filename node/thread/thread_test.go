@@ -13,7 +13,7 @@ func TestTurnsLeaveTheThreadAsItWas(t *testing.T) {
 	before := slice(t)
 	turns := thread.TakeTurns()
 	if thread.ShortSlices() && slice(t) >= before {
-		t.Errorf("the time slice is %d ns, and was %d", slice(t), before)
+		t.Errorf("the time slice is %d ns, and was %d; want it shorter", slice(t), before)
 	}
 	turns.Next()
 	turns.End()

@@ -21,7 +21,7 @@ func TestNames(t *testing.T) {
 			at := slices.IndexFunc(plain, func(own string) bool { return Overlap(own, name) })
 			other, found := names.Overlapping(name)
 			if found != (at >= 0) || found && other != plain[at] {
-				t.Fatalf("%s overlaps with %q, %v in %q", name, other, found, plain)
+				t.Fatalf("%s overlaps with %q, %v in %q; want an overlap: %v", name, other, found, plain, at >= 0)
 			}
 			if found {
 				refused++
@@ -46,15 +46,15 @@ func TestManyNames(t *testing.T) {
 		names.Add("user:" + strconv.Itoa(i) + ":")
 	}
 	if all := slices.Collect(names.All()); len(all) != 5*maxBlockLen || !slices.IsSorted(all) {
-		t.Errorf("%d names, sorted: %v", len(all), slices.IsSorted(all))
+		t.Errorf("%d names, sorted: %v, want %d sorted names", len(all), slices.IsSorted(all), 5*maxBlockLen)
 	}
 	size := names.Size()
 	if names.Add(strings.Repeat("x", 1000)); names.Size() != size+1000 {
-		t.Errorf("a name of 1000 bytes counts for %d", names.Size()-size)
+		t.Errorf("a name of 1000 bytes counts for %d, want 1000", names.Size()-size)
 	}
 	names.Add("")
 	if other, found := names.Overlapping("x"); other != "" || !found {
-		t.Errorf("x overlaps with %q, %v", other, found)
+		t.Errorf("x overlaps with %q, %v; want the empty name", other, found)
 	}
 }
 
@@ -80,6 +80,6 @@ func TestFirstOverlap(t *testing.T) {
 		}
 	}
 	if none == 0 || none == 5000 {
-		t.Errorf("%d lists without overlaps", none)
+		t.Errorf("%d lists without overlaps, want some lists with and some without", none)
 	}
 }

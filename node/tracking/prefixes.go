@@ -31,8 +31,8 @@ type changes struct {
 // lengthCount says how many names have a length.
 type lengthCount struct{ bytes, names int }
 
-// News is what has changed under one prefix.
-type News struct {
+// Invalidation is what has changed under one prefix.
+type Invalidation struct {
 	Clients []uint64 // those to tell
 	Keys    []Change // sorted by name
 }
@@ -122,7 +122,7 @@ func (p *Prefixes) Changed(key []byte, by uint64) {
 }
 
 // Take returns what has changed since the last call, in the order of the prefixes.
-func (p *Prefixes) Take() (all []News) {
+func (p *Prefixes) Take() (all []Invalidation) {
 	if len(p.changed) == 0 {
 		return nil
 	}
@@ -134,7 +134,7 @@ func (p *Prefixes) Take() (all []News) {
 		}
 		p1.changes = nil
 		p.byName[c.name] = p1
-		news := News{Clients: []uint64{p1.client}, Keys: make([]Change, 0, len(c.keys))}
+		news := Invalidation{Clients: []uint64{p1.client}, Keys: make([]Change, 0, len(c.keys))}
 		if p1.client == multipleClients {
 			news.Clients = slices.Clone(p.shared[c.name])
 		}

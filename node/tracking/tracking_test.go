@@ -50,7 +50,7 @@ func TestReaders(t *testing.T) {
 		readers.Take([]byte(key))
 	}
 	if readers.Size() != 0 {
-		t.Errorf("nothing takes %d bytes", readers.Size())
+		t.Errorf("nothing takes %d bytes, want 0", readers.Size())
 	}
 }
 
@@ -64,7 +64,7 @@ func TestPrefixes(t *testing.T) {
 	p.Changed([]byte("user:1"), 1)
 	p.Changed([]byte("user:1"), 2)
 	p.Changed([]byte("user"), 0)
-	want := []News{
+	want := []Invalidation{
 		{[]uint64{3}, []Change{{"user", 0}, {"user:1", 2}, {"user:2", 1}}},
 		{[]uint64{1, 2}, []Change{{"user:1", 2}, {"user:2", 1}}},
 	}
@@ -75,8 +75,8 @@ func TestPrefixes(t *testing.T) {
 	p.Remove("x", 4)
 	p.Remove("user:", 1)
 	p.Remove("user:", 1)
-	if diff := cmp.Diff([]News{{[]uint64{3}, []Change{{"x", 0}}}}, p.Take()); diff != "" || p.Take() != nil || p.Len() != 2 {
-		t.Error(diff)
+	if diff := cmp.Diff([]Invalidation{{[]uint64{3}, []Change{{"x", 0}}}}, p.Take()); diff != "" || p.Take() != nil || p.Len() != 2 {
+		t.Errorf("Take differs, or left changes behind (-want +got):\n%s", diff)
 	}
 }
 
@@ -121,9 +121,9 @@ func TestRandomPrefixes(t *testing.T) {
 				}
 			}
 		case 6:
-			var want []News
+			var want []Invalidation
 			for _, name := range slices.Sorted(maps.Keys(changed)) {
-				news := News{Clients: wanted(name)}
+				news := Invalidation{Clients: wanted(name)}
 				for _, key := range slices.Sorted(maps.Keys(changed[name])) {
 					news.Keys = append(news.Keys, Change{key, changed[name][key]})
 				}
@@ -139,6 +139,6 @@ func TestRandomPrefixes(t *testing.T) {
 		p.Remove(w.name, w.client)
 	}
 	if p.Len() != 0 || len(p.lengths) != 0 || len(p.shared) != 0 {
-		t.Errorf("%d prefixes of %d lengths are left", p.Len(), len(p.lengths))
+		t.Errorf("%d prefixes of %d lengths are left, want none", p.Len(), len(p.lengths))
 	}
 }

@@ -3,13 +3,13 @@ package transport
 import "time"
 
 // busyPoller decides whether the event loop polls for the next requests or sleeps at once. Waking an idle processor often takes longer than the
-// pause between two requests. But polling in vain keeps the processor from the clients that would send the next request. The zero value
+// pause between two requests. But fruitless polling takes the processor away from the clients that would send the next request. The zero value
 // sleeps, until a sleep was short.
 type busyPoller struct {
 	lastSleepShort bool // the last sleep was short
 	lastClient     int32
 	singleClient   bool // the same single client sent the last two requests: it may need the processor in between
-	backoff        int  // rounds to skip after polling in vain; doubles each time
+	backoff        int  // rounds to skip after a fruitless poll; doubles each time
 	roundsToSkip   int  // rounds still to skip
 }
 
@@ -19,7 +19,7 @@ const maxPollTime = 12 * time.Microsecond
 // shortSleep is the length below which a sleep was hardly worth it.
 const shortSleep = 50 * time.Microsecond
 
-// maxBackoff limits the cost of polling in vain: it happens in one of so many rounds.
+// maxBackoff limits the cost of fruitless polling: it is the most rounds that are skipped between two polls.
 const maxBackoff = 63
 
 // poll calls ready until it returns true, as long as that promises to be faster than a sleep. It reports whether ready returned true.

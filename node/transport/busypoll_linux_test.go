@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func TestEager(t *testing.T) {
+func TestBusyPoller(t *testing.T) {
 	var e busyPoller
 	looks := func(rounds int, found bool) (times int) {
 		for range rounds {
@@ -23,22 +23,22 @@ func TestEager(t *testing.T) {
 	}
 	e.recordSleep(0)
 	if got := looks(100, true); got != 100 {
-		t.Errorf("looks %d times in 100 rounds that are worth it", got)
+		t.Errorf("looks %d times in 100 rounds that are worth it, want 100", got)
 	}
 	if got := looks(1000, false); got > 1000/maxBackoff+10 {
-		t.Errorf("looks %d times in 1000 rounds in vain", got)
+		t.Errorf("looks %d times in 1000 rounds in vain, want at most %v", got, 1000/maxBackoff+10)
 	}
 	if got := looks(maxBackoff+100, true); got < 100 {
-		t.Errorf("looks %d times once it is worth it again", got)
+		t.Errorf("looks %d times once it is worth it again, want at least 100", got)
 	}
 	e.recordRequests(1, 7)
 	e.recordRequests(1, 7)
 	if got := looks(100, true); got != 0 {
-		t.Errorf("looks %d times for a client that is alone", got)
+		t.Errorf("looks %d times for a client that is alone, want 0", got)
 	}
 	e.recordRequests(1, 8)
 	if got := looks(100, true); got != 100 {
-		t.Errorf("looks %d times in 100 rounds when clients take turns", got)
+		t.Errorf("looks %d times in 100 rounds when clients take turns, want 100", got)
 	}
 	e.recordSleep(time.Second)
 	if e.poll(func() bool { return true }) {

@@ -2,22 +2,22 @@ package transport
 
 import "redislab/node/host"
 
-// Parting is a Client that may still send output after the node has ended, as far as the other side takes it at once.
-type Parting interface {
-	// Parting reports whether Take should be called for the remaining output. It is called inside, after the end of the node.
-	Parting() bool
+// FinalSender is a Client that may still send output after the node has ended, as far as the other side takes it at once.
+type FinalSender interface {
+	// FinalSender reports whether Take should be called for the remaining output. It is called inside, after the end of the node.
+	FinalSender() bool
 }
 
 // hasFinalOutput reports whether a client still has output after the end of the node.
 func hasFinalOutput(h *host.Host, c Client) (yes bool) {
-	p, ok := c.(Parting)
+	p, ok := c.(FinalSender)
 	if ok {
-		h.Look(func() { yes = p.Parting() })
+		h.Look(func() { yes = p.FinalSender() })
 	}
 	return yes
 }
 
-// sendFinalOutput writes rest and all remaining output of a Parting client, until write reports that the other side takes no more.
+// sendFinalOutput writes rest and all remaining output of a FinalSender client, until write reports that the other side takes no more.
 func sendFinalOutput(h *host.Host, c Client, rest []byte, write func([]byte) bool) {
 	if !hasFinalOutput(h, c) {
 		return
@@ -30,7 +30,7 @@ func sendFinalOutput(h *host.Host, c Client, rest []byte, write func([]byte) boo
 	}
 }
 
-// onNodeEnd closes the connection when the node ends. If the client is Parting, the writer closes it after the last output.
+// onNodeEnd closes the connection when the node ends. If the client is FinalSender, the writer closes it after the last output.
 func (s *Stream) onNodeEnd() {
 	if !hasFinalOutput(s.host, s.client) {
 		s.drop()

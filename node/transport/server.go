@@ -24,12 +24,12 @@ import (
 // Client is the node's side of a connection. All of its methods are called inside.
 type Client interface {
 	// Feed takes bytes that have arrived. data belongs to the transport, so Feed must not keep it. Feed returns the least number of bytes
-	// that it still needs to go on, 0 if it doesn't know.
+	// that it still needs to continue, 0 if it doesn't know.
 	Feed(data []byte) (missing int)
 	// Take returns the next output, nil if there is none now. It is called only after all earlier output has left. more reports whether
 	// something follows: another Take or, if out is nil, the end of the connection.
 	Take() (out []byte, more bool)
-	// Sent reports that so many bytes of the output have left. The transport no longer uses them.
+	// Sent reports how many bytes of the output have been written. The transport no longer uses them.
 	Sent(size int)
 	// Gone is called once, when the connection is closed.
 	Gone()
@@ -103,8 +103,8 @@ func (s *Server) StartLoop(prompt bool) error {
 	return nil
 }
 
-// Looped reports whether there is an event loop.
-func (s *Server) Looped() bool { return s.loop != nil }
+// HasLoop reports whether there is an event loop.
+func (s *Server) HasLoop() bool { return s.loop != nil }
 
 // SetKeepAlive sets tcp-keepalive, in seconds, for future connections.
 func (s *Server) SetKeepAlive(seconds int64) { s.keepAlive.Store(seconds) }
@@ -127,8 +127,8 @@ func (s *Server) Poll(own Client, settle func()) {
 	}
 }
 
-// Outside calls f, which lets others enter: see Host.Visit.
-func (s *Server) Outside(f func()) {
+// WhileUnlocked calls f, which lets others enter: see Host.AdmitWaiters.
+func (s *Server) WhileUnlocked(f func()) {
 	if s.loop == nil {
 		f()
 		return

@@ -203,14 +203,14 @@ func (s *Stream) read() {
 		if size > 0 {
 			missing = s.client.Feed(buf[:size])
 		}
-		taker := s.hijack
-		if err != nil && taker == nil {
+		hijack := s.hijack
+		if err != nil && hijack == nil {
 			s.client.Gone()
 		}
 		s.host.Leave()
-		if taker != nil {
+		if hijack != nil {
 			_ = s.conn.SetReadDeadline(time.Time{})
-			taker(s.conn)
+			hijack(s.conn)
 			return
 		}
 		if err != nil {

@@ -49,9 +49,9 @@ func (e *echo) Take() (out []byte, more bool) {
 	return out, e.last
 }
 
-func (e *echo) Sent(size int) { e.taken -= size }
-func (e *echo) Gone()         { close(e.closed) }
-func (e *echo) Parting() bool { return e.parts }
+func (e *echo) Sent(size int)     { e.taken -= size }
+func (e *echo) Gone()             { close(e.closed) }
+func (e *echo) FinalSender() bool { return e.parts }
 
 // room accepts clients and passes them to the test.
 type room struct {
@@ -144,11 +144,11 @@ func expect(t *testing.T, c net.Conn, want []byte) {
 	t.Helper()
 	got := make([]byte, len(want))
 	if n, err := io.ReadFull(c, got); err != nil || !bytes.Equal(got, want) {
-		t.Fatalf("%d of %d bytes, %v", n, len(want), err)
+		t.Fatalf("%d of %d bytes, %v; want all bytes unchanged", n, len(want), err)
 	}
 }
 
-func TestClientsAreFedAndEmptied(t *testing.T) {
+func TestClientInputAndOutput(t *testing.T) {
 	onAll(t, func(t *testing.T, h *host.Host, r *room, dial func() net.Conn) {
 		c := dial()
 		text := bytes.Repeat([]byte("0123456789abcdef"), 1<<18) // more than sockets hold, so both sides must take turns
@@ -157,7 +157,7 @@ func TestClientsAreFedAndEmptied(t *testing.T) {
 		_, _ = io.WriteString(c, "bye")
 		expect(t, c, []byte("bye"))
 		if rest, err := io.ReadAll(c); len(rest) > 0 || err != nil {
-			t.Errorf("after the last word: %q, %v", rest, err)
+			t.Errorf("after the last word: %q, %v; want the end of the connection", rest, err)
 		}
 		if secured, ok := c.(*tls.Conn); ok && !secured.NetConn().(*lastRecord).goodbye() {
 			t.Error("the end of the connection looks like a cut")
@@ -166,10 +166,10 @@ func TestClientsAreFedAndEmptied(t *testing.T) {
 		<-client.closed
 		h.Look(func() {
 			if client.taken != 0 && client.taken != len("bye") { // the last write may be counted or not
-				t.Errorf("%d bytes are said to be on their way", client.taken)
+				t.Errorf("%d bytes are said to be on their way, want 0 or 3", client.taken)
 			}
 			if client.most > 16<<10 {
-				t.Errorf("the others had to wait for %d bytes at once", client.most)
+				t.Errorf("the others had to wait for %d bytes at once, want at most %v", client.most, 16<<10)
 			}
 			r.full = true
 		})
@@ -177,7 +177,7 @@ func TestClientsAreFedAndEmptied(t *testing.T) {
 	})
 }
 
-func TestWhoDoesNotReadCanBeCut(t *testing.T) {
+func TestStalledClientCanBeClosed(t *testing.T) {
 	onAll(t, func(t *testing.T, h *host.Host, r *room, dial func() net.Conn) {
 		dial()
 		client := <-r.clients
@@ -193,8 +193,8 @@ func TestWhoDoesNotReadCanBeCut(t *testing.T) {
 	})
 }
 
-// TestLastOutput ends the node while there is output that no client has read yet.
-func TestLastOutput(t *testing.T) {
+// TestFinalOutput ends the node while there is output that no client has read yet.
+func TestFinalOutput(t *testing.T) {
 	onAll(t, func(t *testing.T, h *host.Host, r *room, dial func() net.Conn) {
 		text := bytes.Repeat([]byte("last"), 1000)
 		greeted := func() (net.Conn, *echo) {
@@ -212,10 +212,10 @@ func TestLastOutput(t *testing.T) {
 		h.End(nil)
 		h.Leave()
 		if got, _ := io.ReadAll(parting); !bytes.Equal(got, text) {
-			t.Errorf("%d of the last %d bytes have come", len(got), len(text))
+			t.Errorf("%d of the last %d bytes have come, want all of them", len(got), len(text))
 		}
 		if got, _ := io.ReadAll(other); len(got) > 0 {
-			t.Errorf("%d bytes have come to somebody else", len(got))
+			t.Errorf("%d bytes have come to somebody else, want at most 0", len(got))
 		}
 	})
 }
@@ -257,7 +257,7 @@ func (k *keeper) Listen(network, address string) (net.Listener, error) {
 	return ln, err
 }
 
-func TestTheEndFreesThePortAtOnce(t *testing.T) {
+func TestEndFreesThePortAtOnce(t *testing.T) {
 	k := &keeper{}
 	address := "127.0.0.1:0"
 	for range 2 {

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestWhoHasWhat(t *testing.T) {
+func TestFeaturesByVersion(t *testing.T) {
 	for _, c := range []struct {
 		since                   Version
 		offers, behaves, writes string
@@ -37,11 +37,11 @@ func TestWhoHasWhat(t *testing.T) {
 func TestParse(t *testing.T) {
 	for _, v := range Spoken() {
 		if got, err := Parse(strings.ToUpper(v.String())); got != v || err != nil {
-			t.Errorf("%s: %s, %v", v, got, err)
+			t.Errorf("%s: %s, %v; want %v", v, got, err, v)
 		}
 	}
 	if _, err := Parse("6.2"); err == nil || !strings.HasSuffix(err.Error(), "all, 7.0, 7.2, 7.4, 8.0, valkey-8.0") {
-		t.Errorf("6.2: %v", err)
+		t.Errorf("6.2: got %v, want the suffix %q", err, "all, 7.0, 7.2, 7.4, 8.0, valkey-8.0")
 	}
 }
 
@@ -56,7 +56,7 @@ func TestOf(t *testing.T) {
 		"memcached 1.6.9":                                  "",
 	} {
 		if v, found := Of(text); v.Title() != want || found != (want != "") {
-			t.Errorf("%q: %q, %v", text, v.Title(), found)
+			t.Errorf("%q: got %q, %v; want %q", text, v.Title(), found, want)
 		}
 	}
 }

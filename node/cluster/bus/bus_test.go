@@ -49,7 +49,7 @@ func TestRealPackets(t *testing.T) {
 		for _, wire := range packets {
 			p, used, err := Parse(append(bytes.Clone(wire), "more"...))
 			if err != nil || used != len(wire) || p.Ignored != "" || p.Type.String() != kind {
-				t.Errorf("%s: %#v, %d of %d bytes, %v, %q", kind, p.Type, used, len(wire), err, p.Ignored)
+				t.Errorf("%s: %#v, %d of %d bytes, %v, %q; want a whole packet of that type that is not ignored", kind, p.Type, used, len(wire), err, p.Ignored)
 				continue
 			}
 			if got := Append([]byte("before"), p)[6:]; !bytes.Equal(got, wire) {
@@ -63,7 +63,7 @@ func TestRealPackets(t *testing.T) {
 				t.Errorf("%s has sections of %d bytes together, of %d: %v", kind, size, len(wire), p.Sections(strings.Clone))
 			}
 			if _, used, err := Parse(wire[:len(wire)-1]); used != 0 || err != nil {
-				t.Errorf("%s without its last byte: %d bytes used, %v", kind, used, err)
+				t.Errorf("%s without its last byte: %d bytes used, %v; want 0", kind, used, err)
 			}
 		}
 	}
@@ -132,13 +132,13 @@ func TestPacketsThatAreDropped(t *testing.T) {
 			"Received invalid ping packet with extension data that exceeds total packet length (2272)", true},
 	} {
 		p, used, err := Parse(c.packet)
-		if err != nil || used != len(c.packet) || p.Ignored != c.reason || p.Loud() != c.loud {
-			t.Errorf("%q (loud: %v), %d of %d bytes, %v; want %q", p.Ignored, p.Loud(), used, len(c.packet), err, c.reason)
+		if err != nil || used != len(c.packet) || p.Ignored != c.reason || p.LogsWarning() != c.loud {
+			t.Errorf("%q (loud: %v), %d of %d bytes, %v; want %q", p.Ignored, p.LogsWarning(), used, len(c.packet), err, c.reason)
 		}
 	}
 }
 
-func TestStrangers(t *testing.T) {
+func TestUnknownNodes(t *testing.T) {
 	for in, want := range map[string]error{
 		"": nil, "RCm": nil, "RCmb\x00\x00\x08": nil, "RCmb\xff\xff\xff\xff": nil, "RCmb\x00\x00\x08\xd0": nil,
 		"RCmb\x00\x00\x08\xcf": ErrNoBus, "GET / HTTP/1.1\r\n": ErrNoBus, "*1\r\n$4\r\nPING\r\n": ErrNoBus,

@@ -17,15 +17,15 @@ func TestExtensionsOfARealServer(t *testing.T) {
 	p := &Packet{Type: Pong, Slots: new(slot.Set), Hostname: &host, Extensions: Extensions{Name: "me", Forgotten: []Forgotten{{gone, 60}}, Shard: shard}}
 	wire := Append(nil, p)
 	if got := string(wire[headerLen:]); got != real || wire[extensionCountOffset+1] != 4 || wire[messageFlagsOffset] != ExtData {
-		t.Errorf("%d extensions: %q", wire[extensionCountOffset+1], got)
+		t.Errorf("%d extensions: got %q, want 4 extensions: %q", wire[extensionCountOffset+1], got, real)
 	}
 	p.ClientIPv4, p.ClientIPv6 = "10.0.0.1", "::1"
 	if got := roundTrip(t, p); !reflect.DeepEqual(got.Extensions, p.Extensions) {
-		t.Errorf("read as %+v", got.Extensions)
+		t.Errorf("read as %+v, want %+v", got.Extensions, p.Extensions)
 	}
 	wire[headerLen+5], wire[headerLen+16+5] = 99, forgottenExt // the second is too short for that
 	if got, _, _ := Parse(wire); !reflect.DeepEqual(got.Unknown, []uint16{99}) || len(got.Forgotten) != 1 || got.Shard != shard {
-		t.Errorf("read as %+v", got.Extensions)
+		t.Errorf("read as %+v, want unknown extension 99, one forgotten node and the shard", got.Extensions)
 	}
 }
 
@@ -35,18 +35,18 @@ func roundTrip(t *testing.T, p *Packet) *Packet {
 	wire := Append(nil, p)
 	for end := range wire {
 		if _, used, err := Parse(wire[:end]); used != 0 || err != nil {
-			t.Fatalf("the first %d bytes: %d used, %v", end, used, err)
+			t.Fatalf("the first %d bytes: %d used, %v; want 0", end, used, err)
 		}
 	}
 	got, size, err := Parse(wire)
 	if err != nil || size != len(wire) {
-		t.Fatalf("%d of %d bytes used, %v", size, len(wire), err)
+		t.Fatalf("%d of %d bytes used, %v; want all of them", size, len(wire), err)
 	}
 	for _, s := range got.Sections(strings.Clone) {
 		size -= s.Size
 	}
 	if size != 0 {
-		t.Errorf("%d bytes are in no section", size)
+		t.Errorf("%d bytes are in no section, want 0", size)
 	}
 	return got
 }
@@ -54,18 +54,18 @@ func roundTrip(t *testing.T, p *Packet) *Packet {
 func TestLightHeader(t *testing.T) {
 	p := &Packet{Type: PublishShard, Light: true, Slots: new(slot.Set), Channel: []byte("c"), Message: []byte("hello")}
 	if got := roundTrip(t, p); !reflect.DeepEqual(got, p) {
-		t.Errorf("read as %+v", got)
+		t.Errorf("read as %+v, want %+v", got, p)
 	}
 	wire := Append(nil, p)
 	if _, _, err := ParseFull(wire); !errors.Is(err, ErrNoBus) {
-		t.Errorf("ParseFull: %v", err)
+		t.Errorf("ParseFull: got %v, want %v", err, ErrNoBus)
 	}
 	wire[lightHeaderLen+3] = 200
 	if got, _, _ := Parse(wire); got.Ignored != "Received invalid publishshard packet of length 30 but expected length 229" {
-		t.Errorf("with a wrong length: %+v", got)
+		t.Errorf("with a wrong length: %+v; want it ignored for its length", got)
 	}
 	wire[typeOffset+1] = byte(Ping)
 	if _, _, err := Parse(wire); !errors.Is(err, ErrNoBus) {
-		t.Errorf("a light ping: %v", err)
+		t.Errorf("a light ping: got %v, want %v", err, ErrNoBus)
 	}
 }

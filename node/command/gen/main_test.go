@@ -25,7 +25,7 @@ func TestGeneratedFilesAreUpToDate(t *testing.T) {
 	}
 	made, err := filepath.Glob(filepath.Join(dir, "*.go"))
 	if err != nil || len(made) < 10 {
-		t.Fatalf("made %d files: %v", len(made), err)
+		t.Fatalf("made %d files: got %v, want at least 10", len(made), err)
 	}
 	names := map[string]bool{}
 	for _, path := range made {
