@@ -22,7 +22,7 @@ var plantedBugs = []struct{ lesson, name, file, right, wrong, check string }{
 		"m.now-n.failTime > undoTimeouts*m.timeout()", "m.now > n.failTime", "it was marked as failed for twice the node timeout or longer"},
 	{"failures/stale-map", "a master without a majority goes on", "cluster/health.go",
 		"reachable < m.majority()", "false", "node-1 refuses .* with CLUSTERDOWN"},
-	{"failures/forced", "a replica takes over before it has all data", "cluster/manual.go",
+	{"failures/forced", "a replica takes over before it has all data", "cluster/manual_failover.go",
 		"uint64(m.manual.offset) == m.data.Offset()", "true", "no acknowledged write is lost"},
 	{"failures/rolling", "a replica counts what its master sends, and does not carry it out", "repl_stream.go",
 		"c.apply(argv)", "", "no acknowledged write is lost"},

@@ -1,11 +1,13 @@
 package node
 
 import (
+	"fmt"
 	"log/slog"
 	"os"
 	"strings"
 
 	"redislab/node/host"
+	"redislab/node/repl"
 	"redislab/node/version"
 )
 
@@ -55,3 +57,22 @@ func (n *Node) warnf(format string, args ...any)    { n.host.Warnf(format, args.
 
 // emit sends an event to the observer; pairs alternates names and values.
 func (n *Node) emit(kind string, pairs ...string) { n.host.Emit(kind, pairs...) }
+
+// replNoticef logs a line about replication in the words of the node's version.
+func (n *Node) replNoticef(format string, args ...any) {
+	n.noticef(repl.WordingFor(n.version, format), args...)
+}
+
+// replErrorf returns an error for the log, in the words of the node's version.
+func (n *Node) replErrorf(format string, args ...any) error {
+	return fmt.Errorf(repl.WordingFor(n.version, format), args...)
+}
+
+// logReplEvent logs an ordinary event of replication or of the append-only file. Only Redis 7.0 warns of these.
+func (n *Node) logReplEvent(format string, args ...any) {
+	if n.version.Behaves(repl.FewerWarningsSince) {
+		n.noticef(format, args...)
+	} else {
+		n.warnf(format, args...)
+	}
+}

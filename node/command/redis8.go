@@ -2,6 +2,7 @@ package command
 
 import (
 	"slices"
+	"strings"
 
 	"redislab/node/version"
 )
@@ -23,4 +24,35 @@ type documentedOption struct {
 // documentedOptions returns such options.
 func documentedOptions() []documentedOption {
 	return slices.Concat(documentedStringOptions(), documentedStreamOptions())
+}
+
+// withOneKey completes the row of a command whose only key is its first argument.
+func withOneKey(flags KeyFlags, s Spec) Spec {
+	s.FirstKey, s.LastKey, s.Step = 1, 1, 1
+	s.KeySpecs = []KeySpec{{Flags: flags, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, KeyStep: 1}}}
+	return s
+}
+
+// tokenArgs returns arguments that are just a word each.
+func tokenArgs(since string, words ...string) (args []Arg) {
+	for _, word := range words {
+		args = append(args, Arg{Name: strings.ToLower(word), Type: PureToken, Token: word, Since: since})
+	}
+	return args
+}
+
+func (s *Spec) argIndex(name string) int {
+	return slices.IndexFunc(s.Args, func(a Arg) bool { return a.Name == name })
+}
+
+// extendArg appends to the parts or choices of an argument. It copies what it changes, because other versions share the slices.
+func (s *Spec) extendArg(name string, more ...Arg) {
+	s.Args = slices.Clone(s.Args)
+	arg := &s.Args[s.argIndex(name)]
+	arg.Args = slices.Concat(arg.Args, more)
+}
+
+// insertArg adds an argument after another one, in a copy of the list.
+func (s *Spec) insertArg(after string, arg Arg) {
+	s.Args = slices.Insert(slices.Clone(s.Args), s.argIndex(after)+1, arg)
 }

@@ -1,8 +1,15 @@
 package config
 
 import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"strings"
 
+	"redislab/node/command"
+	"redislab/node/files"
 	"redislab/node/resp"
 	"redislab/node/version"
 )
@@ -144,3 +151,100 @@ func (r *rewriter) content() []byte {
 	}
 	return b
 }
+
+// RewriteFile applies CONFIG REWRITE to the file given at the start. The file is replaced in one step, so that a crash leaves the
+// old one or the new one. The error's text is Redis's reply without the leading '-'.
+func (s *Set) RewriteFile() error { return s.rewriteFile(s.Rewrite) }
+
+// RewriteWhole is like RewriteFile, but also adds lines for directives at their defaults.
+func (s *Set) RewriteWhole() error {
+	return s.rewriteFile(func(old []byte) []byte {
+		r := s.readOld(string(old))
+		r.all = true
+		return s.rewritten(r, func(*rewriter) {})
+	})
+}
+
+func (s *Set) rewriteFile(change func(old []byte) []byte) error {
+	if s.file == "" {
+		return errors.New(command.ErrConfigNoFile)
+	}
+	if err := ReplaceFile(s.file, s.NoSync, change); err != nil {
+		return fmt.Errorf(command.ErrConfigRewriteFailedF, osReason(err))
+	}
+	return nil
+}
+
+// ReplaceFile writes change(old content) to a new file beside path and renames that to path. A missing file counts as empty. The
+// new file has the permissions of the old one, because it may contain passwords. With noSync it need not survive a power failure.
+func ReplaceFile(path string, noSync bool, change func(old []byte) []byte) (err error) {
+	old, err := os.ReadFile(path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	mode := fs.FileMode(0o644)
+	if info, err := os.Stat(path); err == nil {
+		mode = info.Mode().Perm()
+	}
+	tmp, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*")
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if err != nil {
+			tmp.Close() // a second Close only returns an error
+			files.Remove(tmp.Name())
+		}
+	}()
+	if _, err = tmp.Write(change(old)); err != nil {
+		return err
+	}
+	if err = tmp.Chmod(mode); err != nil {
+		return err
+	}
+	if !noSync {
+		if err = tmp.Sync(); err != nil {
+			return err
+		}
+	}
+	if err = tmp.Close(); err != nil {
+		return err
+	}
+	if err = files.Rename(tmp.Name(), path); err != nil || noSync {
+		return err
+	}
+	return files.SyncDir(filepath.Dir(path))
+}
+
+// SentinelLine is a "sentinel …" line to write. A Default one is written only if the file has a line of its kind already. The
+// first two words are the kind.
+type SentinelLine struct {
+	Text    string
+	Default bool
+}
+
+// RewriteSentinel writes the configuration file of a sentinel: the directives as RewriteFile does, and the sentinel's state. It
+// removes old lines of the kinds in owned unless one of lines replaces them. The error's text is the operating system's reason.
+func (s *Set) RewriteSentinel(lines []SentinelLine, owned []string) error {
+	err := ReplaceFile(s.file, s.NoSync, func(old []byte) []byte {
+		return s.rewrite(old, func(r *rewriter) { r.replaceSentinel(lines, owned) })
+	})
+	if err != nil {
+		return errors.New(osReason(err))
+	}
+	return nil
+}
+
+// replaceSentinel puts each line in the place of an old one of its kind, in the order given.
+func (r *rewriter) replaceSentinel(lines []SentinelLine, owned []string) {
+	for _, l := range lines {
+		kind := sentinelKind(strings.Fields(l.Text))
+		r.replace(kind, []outLine{{l.Text, !l.Default}})
+	}
+	for _, kind := range owned {
+		r.done[kind] = true
+	}
+}
+
+// sentinelKind returns the kind of a "sentinel …" line: the name of its directive. Names of masters do not count, as in Redis.
+func sentinelKind(words []string) string { return "sentinel " + lowerString(words[1]) }

@@ -2,6 +2,7 @@ package data
 
 import (
 	"maps"
+	"strconv"
 
 	"redislab/node/command"
 	"redislab/node/store"
@@ -230,4 +231,129 @@ func hstrlen(c *command.Ctx) {
 
 func hexists(c *command.Ctx) {
 	replyFieldNumber(c, func([]byte) int64 { return 1 })
+}
+
+func hincrby(c *command.Ctx) {
+	by, ok := intArg(c, 3)
+	if !ok {
+		return
+	}
+	f, ok := editField(c)
+	if !ok {
+		return
+	}
+	var old int64
+	if f.exists {
+		if old, ok = store.ParseInt(f.value); !ok {
+			c.Error(command.ErrHashInt)
+			return
+		}
+	}
+	sum := old + by
+	if (by > 0) != (sum > old) && by != 0 {
+		c.Error(command.ErrOverflow)
+		return
+	}
+	var tmp [20]byte
+	f.h.SetKeepTTL(&c.Keys.Limits, c.Argv[2], strconv.AppendInt(tmp[:0], sum, 10))
+	c.Int(sum)
+	commitHash(c, "hincrby", f.h, f.hashCreated)
+}
+
+const errIncrementNotFinite = "ERR value is NaN or Infinity"
+
+func hincrbyfloat(c *command.Ctx) {
+	by, ok := parseLongDouble(c.Arg(3))
+	if !ok {
+		c.Error(command.ErrNotFloat)
+		return
+	}
+	if by.IsInf() {
+		c.Error(errIncrementNotFinite)
+		return
+	}
+	f, ok := editField(c)
+	if !ok {
+		return
+	}
+	old := newLongDouble()
+	if f.exists {
+		if old, ok = parseLongDouble(string(f.value)); !ok {
+			c.Error(command.ErrHashFloat)
+			return
+		}
+	}
+	sum, ok := addLongDouble(old, by)
+	if !ok {
+		c.Error(command.ErrNaNOrInf)
+		return
+	}
+	f.h.SetKeepTTL(&c.Keys.Limits, c.Argv[2], []byte(sum))
+	c.BulkString(sum)
+	commitHash(c, "hincrbyfloat", f.h, f.hashCreated)
+	// Replicas get the result, so that their own arithmetic does not matter.
+	c.PropagateStrings("HSET", c.Arg(1), c.Arg(2), sum)
+	if c.Speaks.Offers(version.Redis80) { // the replicas and the append-only file of Redis 7.4 lose the field's expiry
+		propagateKeptExpiry(c, f.h, c.Argv[2])
+	}
+}
+
+func hrandfield(c *command.Ctx) {
+	if len(c.Argv) > 2 {
+		hrandfieldCount(c)
+		return
+	}
+	o, ok := lookupLiveHash(c)
+	if !ok {
+		return
+	}
+	if o == nil {
+		c.Null()
+		return
+	}
+	f, _ := hashOf(o).Random(c.Keys.Rand)
+	c.Bulk(f)
+}
+
+func hrandfieldCount(c *command.Ctx) {
+	count, values, ok := randomCountArg(c, "withvalues")
+	if !ok {
+		return
+	}
+	o, ok := lookupLiveHash(c)
+	if !ok {
+		return
+	}
+	if o == nil || count == 0 {
+		replyEmptyArray(c)
+		return
+	}
+	h := hashOf(o)
+	var f, v []byte
+	write := func() {
+		pairHeader(c, values)
+		if c.Bulk(f); values {
+			c.Bulk(v)
+		}
+	}
+	pick := func() []byte {
+		f, v = h.Random(c.Keys.Rand)
+		return f
+	}
+	switch {
+	case count < 0:
+		pairsHeader(c, int(-count), values)
+		repeat(-count, func() { pick(); write() })
+	case count < int64(h.Len()/sparseSampleRatio):
+		pairsHeader(c, int(count), values)
+		pickDistinct(int(count), pick, write)
+	default:
+		picked := newSampler(c.Keys.Rand, h.Len(), count)
+		pairsHeader(c, picked.count, values)
+		for f, v = range h.All() {
+			if picked.next() {
+				write()
+			}
+		}
+	}
 }
