@@ -261,7 +261,7 @@ func TestKilledProcess(t *testing.T) {
 				addr, _, _ = strings.Cut(rest, "\n")
 			}
 		}
-		c := redis.NewClient(&redis.Options{Addr: addr, MaxRetries: -1, ReadTimeout: patience})
+		c := redis.NewClient(&redis.Options{Addr: addr, MaxRetries: -1, ReadTimeout: testTimeout})
 		got := int(c.LLen(t.Context(), "log").Val())
 		if got < promised && last == "always" { // with the other settings, the writes of the last second may be lost
 			t.Errorf("round %d: %d of %d confirmed writes are there", round, got, promised)

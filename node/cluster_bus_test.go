@@ -38,7 +38,7 @@ func dialBus(t testing.TB, port int) *unknownPeer {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { conn.Close() })
-	_ = conn.SetDeadline(time.Now().Add(patience))
+	_ = conn.SetDeadline(time.Now().Add(testTimeout))
 	return &unknownPeer{t: t, conn: conn}
 }
 
@@ -157,7 +157,7 @@ func TestUpdateLeavesOutUnclaimedSlots(t *testing.T) {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { conn.Close() })
-		_ = conn.SetDeadline(time.Now().Add(patience))
+		_ = conn.SetDeadline(time.Now().Add(testTimeout))
 		called := &unknownPeer{t: t, conn: conn}
 
 		says := func(id string, busPort int, epoch uint64, first, last int) {
@@ -210,7 +210,7 @@ func TestSecondConnectionOfANode(t *testing.T) {
 			t.Errorf("%v lists %d connections from it, want 1", m, n)
 		}
 		second.conn.Close()
-		for deadline := time.Now().Add(patience); from() != 0; {
+		for deadline := time.Now().Add(testTimeout); from() != 0; {
 			if time.Now().After(deadline) {
 				t.Fatalf("%v still lists a connection that was closed", m)
 			}

@@ -134,7 +134,7 @@ func TestClusterTool(t *testing.T) {
 	if got := client.c.Get(t.Context(), "c").Val(); got != "3" {
 		t.Errorf("an imported key has %q, want %q", got, "3")
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
 	out, err := exec.CommandContext(ctx,
 		"redis-benchmark",

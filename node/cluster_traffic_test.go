@@ -27,7 +27,7 @@ const trafficWorkers, trafficKeys = 2, 40
 
 func startTraffic(t testing.TB, members []*member) *traffic {
 	t.Helper()
-	c := redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{members[0].addr(), members[1].addr()}, MaxRedirects: 10, ReadTimeout: patience})
+	c := redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{members[0].addr(), members[1].addr()}, MaxRedirects: 10, ReadTimeout: testTimeout})
 	ctx, stop := context.WithCancel(t.Context())
 	tr := &traffic{t: t, c: c, stop: stop, acked: map[string]int{}}
 	for worker := range trafficWorkers {
@@ -97,7 +97,7 @@ func (tr *traffic) unharmed(what string) {
 // clusterTool runs redis-cli --cluster, which must succeed and print want.
 func clusterTool(t testing.TB, want string, args ...string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "redis-cli", append([]string{"--cluster"}, args...)...)
 	out, err := cmd.CombinedOutput()

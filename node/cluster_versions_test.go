@@ -191,7 +191,7 @@ func moveSlot(t testing.TB, key string, from, to *member, members []*member) {
 	to.do("cluster", "setslot", at, "importing", from.id)
 	from.do("cluster", "setslot", at, "migrating", to.id)
 	for _, name := range from.do("cluster", "getkeysinslot", at, 1000).([]any) {
-		from.do("migrate", "127.0.0.1", to.port, name, 0, patience.Milliseconds())
+		from.do("migrate", "127.0.0.1", to.port, name, 0, testTimeout.Milliseconds())
 	}
 	to.do("cluster", "setslot", at, "node", to.id)
 	from.do("cluster", "setslot", at, "node", to.id)

@@ -77,7 +77,7 @@ func TestGarbageEndsTheConnection(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer conn.Close()
-			_ = conn.SetDeadline(time.Now().Add(patience))
+			_ = conn.SetDeadline(time.Now().Add(testTimeout))
 			if _, err := io.WriteString(conn, sent); err != nil {
 				t.Fatal(err)
 			}

@@ -80,7 +80,7 @@ func syncFrom(t *testing.T, addr string) (net.Conn, *bufio.Reader) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_ = conn.SetDeadline(time.Now().Add(patience))
+	_ = conn.SetDeadline(time.Now().Add(testTimeout))
 	r := bufio.NewReader(conn)
 	if _, err := io.WriteString(conn, "SYNC\r\n"); err != nil {
 		t.Fatal(err)

@@ -224,14 +224,14 @@ func dialCompat(t testing.TB, addr string) *compatConn {
 type readDeadlineConn struct{ net.Conn }
 
 func (c readDeadlineConn) Read(p []byte) (int, error) {
-	if err := c.SetReadDeadline(time.Now().Add(patience)); err != nil {
+	if err := c.SetReadDeadline(time.Now().Add(testTimeout)); err != nil {
 		return 0, err
 	}
 	return c.Conn.Read(p)
 }
 
 func (c readDeadlineConn) Write(p []byte) (int, error) {
-	if err := c.SetWriteDeadline(time.Now().Add(patience)); err != nil {
+	if err := c.SetWriteDeadline(time.Now().Add(testTimeout)); err != nil {
 		return 0, err
 	}
 	return c.Conn.Write(p)

@@ -21,7 +21,7 @@ func inBothProtocols(t *testing.T, real version.Version, args func() []string, c
 	run := func(name string, start func(*testing.T) string) {
 		for proto := 2; proto <= 3; proto++ {
 			t.Run(fmt.Sprintf("%s/resp%d", name, proto), func(t *testing.T) {
-				c := redis.NewClient(&redis.Options{Addr: start(t), Protocol: proto, MaxRetries: -1, ReadTimeout: patience, PoolSize: 1})
+				c := redis.NewClient(&redis.Options{Addr: start(t), Protocol: proto, MaxRetries: -1, ReadTimeout: testTimeout, PoolSize: 1})
 				defer c.Close()
 				check(t.Context(), t, c)
 			})

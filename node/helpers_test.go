@@ -40,8 +40,8 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// patience bounds every wait of the tests in this package; it is reached only by failures.
-const patience = 40 * time.Second
+// testTimeout bounds every wait of the tests in this package; it is reached only by failures.
+const testTimeout = 40 * time.Second
 
 // pollEvery is how often a condition is looked at again.
 const pollEvery = 2 * time.Millisecond
@@ -89,7 +89,7 @@ func testNodeIn(t testing.TB, dir string, args ...string) *Node {
 // testClient is a go-redis client without retries of its own, which waits as long as the tests do.
 func testClient(t testing.TB, addr string) *redis.Client {
 	t.Helper()
-	c := redis.NewClient(&redis.Options{Addr: addr, MaxRetries: -1, ReadTimeout: patience})
+	c := redis.NewClient(&redis.Options{Addr: addr, MaxRetries: -1, ReadTimeout: testTimeout})
 	t.Cleanup(func() { c.Close() })
 	return c
 }
@@ -150,10 +150,10 @@ func tryPeer(t testing.TB, path, dir string, port int, args []string) string {
 	go func() { _ = cmd.Wait(); close(ended) }()
 	t.Cleanup(func() { _ = cmd.Process.Kill(); <-ended })
 	addr := net.JoinHostPort("127.0.0.1", strconv.Itoa(port))
-	c := redis.NewClient(&redis.Options{Addr: addr, MaxRetries: -1, ReadTimeout: patience})
+	c := redis.NewClient(&redis.Options{Addr: addr, MaxRetries: -1, ReadTimeout: testTimeout})
 	defer c.Close()
 	up := make(chan struct{})
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
 	go func() {
 		defer close(up)
@@ -187,7 +187,7 @@ func answers(ctx context.Context, c *redis.Client, pid int) bool {
 // eventually waits until check gives no error, asking again and again.
 func eventually(t testing.TB, what string, check func() error) {
 	t.Helper()
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(testTimeout)
 	for {
 		err := check()
 		if err == nil {
@@ -297,7 +297,7 @@ func dump(t testing.TB, addr string) map[string]string {
 	ctx := context.Background()
 	all := map[string]string{}
 	for db := range 16 {
-		c := redis.NewClient(&redis.Options{Addr: addr, DB: db, MaxRetries: -1, ReadTimeout: patience})
+		c := redis.NewClient(&redis.Options{Addr: addr, DB: db, MaxRetries: -1, ReadTimeout: testTimeout})
 		defer c.Close()
 		keys, err := c.Keys(ctx, "*").Result()
 		if err != nil {

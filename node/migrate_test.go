@@ -95,7 +95,7 @@ func TestMigrate(t *testing.T) {
 			if got := to.LRange(ctx, "l", 0, -1).Val(); len(got) != 2 {
 				t.Errorf("the list arrived as %v, want 2 elements", got)
 			}
-			seven := redis.NewClient(&redis.Options{Addr: ta, DB: 7, ReadTimeout: patience})
+			seven := redis.NewClient(&redis.Options{Addr: ta, DB: 7, ReadTimeout: testTimeout})
 			defer seven.Close()
 			if ttl := seven.TTL(ctx, "b").Val(); ttl.Seconds() < 3500 {
 				t.Errorf("b arrived with %v to live, want at least 3500s", ttl)

@@ -28,7 +28,7 @@ func dialRaw(t testing.TB, n *Node) *rawConn {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { conn.Close() })
-	_ = conn.SetDeadline(time.Now().Add(patience))
+	_ = conn.SetDeadline(time.Now().Add(testTimeout))
 	return &rawConn{t, conn, bufio.NewReader(conn)}
 }
 
@@ -292,7 +292,7 @@ func TestPauseFreezesTheNode(t *testing.T) {
 	if b, err := c.r.ReadByte(); err == nil {
 		t.Fatalf("a paused node answered %q, want an error", b)
 	}
-	_ = c.SetReadDeadline(time.Now().Add(patience))
+	_ = c.SetReadDeadline(time.Now().Add(testTimeout))
 	n.Resume()
 	c.expect("$1\r\nv\r\n")
 }

@@ -16,7 +16,7 @@ func callFrom(t *testing.T, host, addr string) string {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	_ = c.SetDeadline(time.Now().Add(patience))
+	_ = c.SetDeadline(time.Now().Add(testTimeout))
 	_, _ = io.WriteString(c, "PING\r\nQUIT\r\n") // a node that refuses may have closed by now
 	got, _ := io.ReadAll(c)                      // which makes the end a reset
 	return string(got)

@@ -11,7 +11,7 @@ func TestReplicationWithPasswordsLikeRedis(t *testing.T) {
 	comparePlays(t, func(p *play) {
 		m := p.start("m")
 		m.do("CONFIG", "SET", "requirepass", "secret")
-		m.c = redis.NewClient(&redis.Options{Addr: m.addr, Password: "secret", MaxRetries: -1, ReadTimeout: patience})
+		m.c = redis.NewClient(&redis.Options{Addr: m.addr, Password: "secret", MaxRetries: -1, ReadTimeout: testTimeout})
 		defer m.c.Close()
 		plain := m.pretend()
 		plain.ask("PING")

@@ -252,7 +252,7 @@ func (p *play) pretendMaster(serve func(conn net.Conn, r *bufio.Reader, request 
 }
 
 func (p *play) handshake(conn net.Conn, serve func(conn net.Conn, r *bufio.Reader, request string)) {
-	_ = conn.SetDeadline(time.Now().Add(patience))
+	_ = conn.SetDeadline(time.Now().Add(testTimeout))
 	r := bufio.NewReader(conn)
 	for {
 		words, err := readCommand(r)

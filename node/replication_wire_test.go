@@ -30,7 +30,7 @@ func (a *actor) pretend() *fakeReplica {
 		a.p.t.Fatal(err)
 	}
 	a.p.t.Cleanup(func() { conn.Close() })
-	_ = conn.SetDeadline(time.Now().Add(patience))
+	_ = conn.SetDeadline(time.Now().Add(testTimeout))
 	return &fakeReplica{rawConn: &rawConn{a.p.t, conn, bufio.NewReader(conn)}, p: a.p, a: a}
 }
 
@@ -95,7 +95,7 @@ func (c *fakeReplica) awaitStream() {
 		return
 	}
 	c.waiting = false
-	defer func() { _ = c.SetReadDeadline(time.Now().Add(patience)) }()
+	defer func() { _ = c.SetReadDeadline(time.Now().Add(testTimeout)) }()
 	eventually(c.t, "the stream begins", func() error {
 		c.send("REPLCONF ACK 0\r\n")
 		_ = c.SetReadDeadline(time.Now().Add(50 * time.Millisecond))
@@ -423,7 +423,7 @@ func TestReplicationStreamLikeRedis(t *testing.T) {
 		c := m.pretend()
 		c.ask("PSYNC ? -1")
 		c.takeRDB()
-		client := redis.NewClient(&redis.Options{Addr: m.addr, PoolSize: 1, MaxRetries: -1, ReadTimeout: patience})
+		client := redis.NewClient(&redis.Options{Addr: m.addr, PoolSize: 1, MaxRetries: -1, ReadTimeout: testTimeout})
 		defer client.Close()
 		for i, text := range propagated {
 			words := []any{}

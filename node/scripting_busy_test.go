@@ -101,7 +101,7 @@ func TestABusyNodeCanBePausedAndEnded(t *testing.T) {
 	go func() { n.Kill(); close(ended) }()
 	select {
 	case <-ended:
-	case <-time.After(patience):
+	case <-time.After(testTimeout):
 		t.Fatal("the node does not end")
 	}
 }

@@ -164,7 +164,7 @@ func TestSentinelSimulatesACrash(t *testing.T) {
 	replicaOf(t, replica, master.Addr().String())
 	file := sentinelFile(t, 0, master.Addr().String(), 1)
 	n := ourSentinel(t, file)
-	w := watcher{addr: n.Addr().String(), file: file, c: redis.NewSentinelClient(&redis.Options{Addr: n.Addr().String(), MaxRetries: -1, ReadTimeout: patience})}
+	w := watcher{addr: n.Addr().String(), file: file, c: redis.NewSentinelClient(&redis.Options{Addr: n.Addr().String(), MaxRetries: -1, ReadTimeout: testTimeout})}
 	defer w.c.Close()
 	await(t, "the sentinel knows the replica", func() error { return w.ready(1, 1) })
 	if err := testClient(t, w.addr).Do(context.Background(), "SENTINEL", "SIMULATE-FAILURE", "crash-after-election").Err(); err != nil {
@@ -173,7 +173,7 @@ func TestSentinelSimulatesACrash(t *testing.T) {
 	master.Kill()
 	select {
 	case <-n.Done():
-	case <-time.After(2 * patience):
+	case <-time.After(2 * testTimeout):
 		t.Fatal("it does not crash")
 	}
 	if !errors.Is(n.Err(), ErrSimulatedCrash) {
@@ -207,7 +207,7 @@ func TestSentinelAfterAPause(t *testing.T) {
 	n.Pause()
 	clock.ahead.Store(int64(2500 * time.Millisecond)) // more than the two seconds that a sentinel may miss
 	n.Resume()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
 	if _, err := ps.ReceiveMessage(ctx); err != nil {
 		t.Fatal(err)
@@ -224,7 +224,7 @@ func TestSentinelKeepsItsState(t *testing.T) {
 	var ids []string
 	for round := range 2 {
 		n := ourSentinel(t, file)
-		c := redis.NewClient(&redis.Options{Addr: n.Addr().String(), Password: "pw", MaxRetries: -1, ReadTimeout: patience})
+		c := redis.NewClient(&redis.Options{Addr: n.Addr().String(), Password: "pw", MaxRetries: -1, ReadTimeout: testTimeout})
 		if err := testClient(t, n.Addr().String()).Do(context.Background(), "SENTINEL", "MYID").Err(); err == nil || !strings.HasPrefix(err.Error(), "NOAUTH") {
 			t.Errorf("without a password: got %v, want the prefix %q", err, "NOAUTH")
 		}

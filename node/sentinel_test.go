@@ -29,7 +29,7 @@ func await(t testing.TB, what string, check func() error) {
 	t.Helper()
 	pause := time.NewTicker(20 * time.Millisecond)
 	defer pause.Stop()
-	give := time.After(2 * patience)
+	give := time.After(2 * testTimeout)
 	for {
 		err := check()
 		if err == nil {
@@ -137,7 +137,7 @@ func startSentinel(t testing.TB, kind rune, master string, quorum int, more ...s
 		w.file, w.addr = sentinelFile(t, port, master, quorum, more...), net.JoinHostPort("127.0.0.1", strconv.Itoa(port))
 		realSentinelOf(t, v, w.file, w.addr)
 	}
-	w.c = redis.NewSentinelClient(&redis.Options{Addr: w.addr, MaxRetries: -1, ReadTimeout: patience})
+	w.c = redis.NewSentinelClient(&redis.Options{Addr: w.addr, MaxRetries: -1, ReadTimeout: testTimeout})
 	t.Cleanup(func() { w.c.Close() })
 	return w
 }
@@ -328,7 +328,7 @@ func TestSentinelsAreUsers(t *testing.T) {
 
 func failOver(t *testing.T, kinds string, servers []string, more ...string) {
 	ws := startSentinels(t, kinds, servers[0], 2, more...)
-	ctx, cancel := context.WithTimeout(context.Background(), 2*patience)
+	ctx, cancel := context.WithTimeout(context.Background(), 2*testTimeout)
 	defer cancel()
 	var subs []*redis.PubSub
 	var sentinels []string
@@ -452,7 +452,7 @@ func TestOldMasterComesBackAsReplica(t *testing.T) {
 	ws := startSentinels(t, "ooo", servers[0], 2)
 	ps := ws[0].switches(t)
 	master.Kill()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
 	if _, err := ps.ReceiveMessage(ctx); err != nil {
 		t.Fatal(err)

@@ -156,7 +156,9 @@ func TestReadGroupClaimWaits(t *testing.T) {
 	fillStream(t, c, 1, "g")
 	doLine(t, c, "xreadgroup group g old streams s >")
 	got := make(chan string, 1)
-	go func() { got <- readClaiming(t, c, redis.XReadGroupArgs{Streams: []string{"s", ">"}, Block: patience}) }()
+	go func() {
+		got <- readClaiming(t, c, redis.XReadGroupArgs{Streams: []string{"s", ">"}, Block: testTimeout})
+	}()
 	waitBlocked(t, c.Options().Addr, "1")
 	wantResult(t, doLine(t, c, "xclaim s g old 0 1-1 idle 3599980 justid"), "[1-1]")
 	if got := <-got; got != "1-1 1 1" {

@@ -79,7 +79,7 @@ func TestInvalidTLSFailsStartup(t *testing.T) {
 			t.Fatal(err)
 		}
 		want := said.Answer(args, func() string {
-			ctx, cancel := context.WithTimeout(context.Background(), patience)
+			ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 			defer cancel()
 			cmd := exec.CommandContext(ctx, recording.Need(t), words...)
 			cmd.Dir = c.dir(t)
@@ -212,7 +212,7 @@ func (l logged) complaint(t *testing.T, s rejectedClient) string {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	_ = conn.SetDeadline(time.Now().Add(patience))
+	_ = conn.SetDeadline(time.Now().Add(testTimeout))
 	s.visit(conn)
 	conn.Close()
 	var found [][][]byte

@@ -89,7 +89,7 @@ func TestRedisCLIWithTLS(t *testing.T) {
 		{"--tls-ciphers ECDHE-RSA-AES128-GCM-SHA256 --tls-ciphersuites TLS_CHACHA20_POLY1305_SHA256", "get k\n", "v\n"},
 		{"-3", "hello 3\nquit\n", "server"},
 	} {
-		ctx, cancel := context.WithTimeout(context.Background(), patience)
+		ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 		defer cancel()
 		words := append([]string{"-p", strconv.Itoa(port), "--tls", "--cacert", ca.File, "--cert", client.Cert, "--key", client.Key}, strings.Fields(c.args)...)
 		cmd := exec.CommandContext(ctx, cli, words...)
@@ -148,7 +148,7 @@ func TestClusterWithTLS(t *testing.T) {
 			}
 		}
 	}
-	client := redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{local(tlsPorts[members[0].id])}, TLSConfig: conf, ReadTimeout: patience})
+	client := redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{local(tlsPorts[members[0].id])}, TLSConfig: conf, ReadTimeout: testTimeout})
 	defer client.Close()
 	for i := range 100 {
 		if err := client.Set(t.Context(), strconv.Itoa(i), i, 0).Err(); err != nil {

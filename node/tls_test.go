@@ -26,7 +26,7 @@ func local(port int) string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(
 // testTLSClient is testClient with TLS.
 func testTLSClient(t testing.TB, addr string, conf *tls.Config) *redis.Client {
 	t.Helper()
-	c := redis.NewClient(&redis.Options{Addr: addr, MaxRetries: -1, ReadTimeout: patience, TLSConfig: conf})
+	c := redis.NewClient(&redis.Options{Addr: addr, MaxRetries: -1, ReadTimeout: testTimeout, TLSConfig: conf})
 	t.Cleanup(func() { c.Close() })
 	return c
 }

@@ -131,7 +131,7 @@ func (o *oracle) serve(t *testing.T, c served) string {
 		o.must(t, strings.Fields(line)...)
 	}
 	o.conns[2].send(t, strings.Fields(c.block)...)
-	for end := time.Now().Add(patience); !strings.Contains(string(o.must(t, "INFO", "clients")), "\nblocked_clients:1\r"); {
+	for end := time.Now().Add(testTimeout); !strings.Contains(string(o.must(t, "INFO", "clients")), "\nblocked_clients:1\r"); {
 		if time.Now().After(end) {
 			t.Fatalf("%s does not block", c.block)
 		}

@@ -98,7 +98,7 @@ func launch(t *testing.T, path string) string {
 
 func dial(t *testing.T, addr string) *link {
 	t.Helper()
-	c, err := net.DialTimeout("tcp", addr, patience)
+	c, err := net.DialTimeout("tcp", addr, testTimeout)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -128,7 +128,7 @@ func (l *link) reply(t *testing.T) []byte {
 
 func (l *link) more(t *testing.T) {
 	t.Helper()
-	_ = l.conn.SetReadDeadline(time.Now().Add(patience))
+	_ = l.conn.SetReadDeadline(time.Now().Add(testTimeout))
 	chunk := make([]byte, 64<<10)
 	n, err := l.conn.Read(chunk)
 	if err != nil {

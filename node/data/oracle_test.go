@@ -334,4 +334,4 @@ func replyLen(b []byte) int {
 	return used
 }
 
-const patience = 20 * time.Second
+const testTimeout = 20 * time.Second

@@ -41,7 +41,7 @@ type Debugger struct {
 	variables        map[*lua.FunctionProto][]variable
 	stepping         bool
 	breakpointCalled bool // redis.breakpoint was called
-	timedOut         bool // the script has run for longer than patience
+	timedOut         bool // the script has run for longer than timeout
 	busy             bool // with a command of the console, while the script is stopped
 	resumedAt        time.Duration
 	breakpoints      []int
@@ -61,10 +61,10 @@ type instructionPos struct{ number, line int }
 
 const defaultMaxLen = 256
 
-// NewDebugger returns a Debugger that stops at the first line. It also stops a script that has run for longer than patience, and ends it if
+// NewDebugger returns a Debugger that stops at the first line. It also stops a script that has run for longer than timeout, and ends it if
 // nobody is at the console any more.
-func NewDebugger(c Console, patience time.Duration) *Debugger {
-	return &Debugger{console: c, timeout: patience, stepping: true, maxLen: defaultMaxLen, variables: map[*lua.FunctionProto][]variable{}}
+func NewDebugger(c Console, timeout time.Duration) *Debugger {
+	return &Debugger{console: c, timeout: timeout, stepping: true, maxLen: defaultMaxLen, variables: map[*lua.FunctionProto][]variable{}}
 }
 
 // LoadFor returns a script for a debugger. The text is kept like that of other scripts, but the returned script is compiled so that

@@ -32,7 +32,7 @@ func (e *busyPoller) poll(ready func() bool) bool {
 		return false
 	}
 	for began := time.Now(); ; {
-		if ready() { // checks at least once: the thread may have lost the processor for longer than patience
+		if ready() { // checks at least once: the thread may have lost the processor for longer than maxPollTime
 			e.backoff = 0
 			return true
 		}
