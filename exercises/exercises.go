@@ -6,10 +6,14 @@
 package exercises
 
 import (
+	"redislab/exercises/bus"
 	"redislab/exercises/cluster"
 	"redislab/exercises/clusterwork"
 	"redislab/exercises/distribution"
+	"redislab/exercises/failures"
 	"redislab/exercises/kit"
+	"redislab/exercises/living"
+	"redislab/exercises/operations"
 	"redislab/exercises/replication"
 	"redislab/exercises/sentinel"
 	"redislab/exercises/single"
@@ -22,14 +26,14 @@ func Chapters() []kit.Chapter {
 	return []kit.Chapter{
 		{ID: "single", Title: kit.T("A single node", "单节点"), Lessons: single.Lessons()},
 		{ID: "replication", Title: kit.T("Master and replicas", "主从复制"), Lessons: replication.Lessons()},
-		{ID: "operations", Title: kit.T("Replication in operation", "复制的运维"), Lessons: replication.Operations()},
+		{ID: "operations", Title: kit.T("Replication in operation", "复制的运维"), Lessons: operations.Lessons()},
 		{ID: "sentinel", Title: kit.T("Sentinel", "哨兵"), Lessons: sentinel.Lessons()},
-		{ID: "cluster", Title: kit.T("Cluster set-up", "搭建集群"), Lessons: append(clusterwork.Tour(), cluster.Lessons()...)},
+		{ID: "cluster", Title: kit.T("Cluster set-up", "搭建集群"), Lessons: cluster.Lessons()},
 		{ID: "distribution", Title: kit.T("Where does a key live?", "键放在哪里？"), Lessons: distribution.Lessons()},
 		{ID: "clusterwork", Title: kit.T("A cluster at work", "运行中的集群"), Lessons: clusterwork.Lessons()},
-		{ID: "failures", Title: kit.T("When a cluster fails", "集群出故障时"), Lessons: clusterwork.Failures()},
-		{ID: "bus", Title: kit.T("Inside the bus", "总线内部"), Lessons: cluster.Inside()},
-		{ID: "living", Title: kit.T("Living with a cluster", "集群的日常"), Lessons: clusterwork.Living()},
+		{ID: "failures", Title: kit.T("When a cluster fails", "集群出故障时"), Lessons: failures.Lessons()},
+		{ID: "bus", Title: kit.T("Inside the bus", "总线内部"), Lessons: bus.Lessons()},
+		{ID: "living", Title: kit.T("Living with a cluster", "集群的日常"), Lessons: living.Lessons()},
 		{ID: "versions", Title: kit.T("Since Redis 7.0", "Redis 7.0 之后"), Lessons: versions.Lessons()},
 		{ID: "trouble", Title: kit.T("What is broken here?", "哪里坏了？"), Lessons: trouble.Lessons()},
 	}

@@ -3,7 +3,7 @@ package exercises
 import (
 	"slices"
 
-	"redislab/exercises/clusterwork"
+	"redislab/exercises/cluster"
 	"redislab/exercises/kit"
 )
 
@@ -11,7 +11,7 @@ import (
 const PathID = "first-path"
 
 // TourID is the ID of the story on six nodes, which is the cluster's part of the path.
-const TourID = clusterwork.TourID
+const TourID = cluster.TourID
 
 // Path returns the first path: a sequence for people who know Redis, but not what happens when it fails. It goes through the four topologies
 // in order and ends with challenges. It asks none of the demonstration's questions again. The lessons belong to their chapters too.

@@ -15,7 +15,7 @@ import (
 func TestChecksSpeakChinese(t *testing.T) {
 	english := regexp.MustCompile(`[a-z]{2,} [a-z]{2,}`)
 	both := 0
-	for _, said := range seenIn(t, "*/*.go", "kit/*/*.go") {
+	for _, said := range seenIn(t, "*/*.go", "kit/*/*.go", "internal/*/*.go") {
 		switch {
 		case said.chinese:
 			both++

@@ -11,16 +11,6 @@ import (
 	"redislab/exercises/kit/expect"
 )
 
-// send sends commands to a node without showing them to the learner.
-func send(ctx context.Context, r *kit.Run, node string, lines ...string) error {
-	for _, line := range lines {
-		if _, err := expect.Ask(ctx, r, node, strings.Fields(r.Expand(line))...); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // nodeLine is a line of CLUSTER NODES.
 type nodeLine struct {
 	id, addr, flags string
@@ -61,17 +51,6 @@ func askLine(ctx context.Context, r *kit.Run, at, about string) (nodeLine, error
 	return nodeLine{}, cmp.Or(err, r.Errorf("%s does not know %s", "%s 不认识 %s", at, about))
 }
 
-// checkValue returns a check of a value that the lab has stored.
-func checkValue[T any](key kit.Key[T], en, zh string, look func(r *kit.Run, v T) (seen string, err error)) kit.Check {
-	return expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
-		v, err := key.Get(r)
-		if err != nil {
-			return "", err
-		}
-		return look(r, v)
-	})
-}
-
 // answer is a Step.Answer.
 type answer = func(ctx context.Context, r *kit.Run) (string, error)
 
@@ -101,19 +80,11 @@ func choose(text string, pairs []string) string {
 	return ""
 }
 
-// byValue answers a question with a value that the lab has stored.
-func byValue[T any](key kit.Key[T], is func(T) bool, yes, no string) answer {
-	return func(_ context.Context, r *kit.Run) (string, error) {
-		v, err := key.Get(r)
-		return either(is(v), yes, no), err
-	}
-}
-
 // byCheck answers a question with whether a check holds.
 func byCheck(c kit.Check, holds, fails string) answer {
 	return func(ctx context.Context, r *kit.Run) (string, error) {
 		_, err := c.Probe(ctx, r)
-		return either(err == nil, holds, fails), ctx.Err()
+		return expect.Either(err == nil, holds, fails), ctx.Err()
 	}
 }
 
@@ -130,12 +101,4 @@ func infoFields(node string, fields ...string) answer {
 		}
 		return strings.Join(values, "-"), nil
 	}
-}
-
-// either returns the key of one of two choices.
-func either(first bool, a, b string) string {
-	if first {
-		return a
-	}
-	return b
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -20,7 +21,7 @@ func busPort() kit.Exercise {
 		ID: "cluster/bus", Chapter: chapter, Items: []int{84, 85, 133, 335},
 		Since: version.Redis70,
 		After: []string{"cluster/by-hand"}, Needs: []lab.Capability{lab.CanFault},
-		Topology: func() lab.Topology { return threeMasters().Unassembled() }, Short: shortTimeout,
+		Topology: func() lab.Topology { return clusterkit.ThreeMasters().Unassembled() }, Short: clusterkit.WithGossipTimeout,
 		Steps: []kit.Step{
 			{
 				Name:     "blocked",
@@ -113,5 +114,5 @@ func howManyLinks(ctx context.Context, r *kit.Run) (string, error) {
 
 func whoGetsTheMessage(ctx context.Context, r *kit.Run) (string, error) {
 	n, err := expect.BusMessages(ctx, r, node2, "publish_received")
-	return either(n > 0, "all", "none"), err
+	return expect.Either(n > 0, "all", "none"), err
 }

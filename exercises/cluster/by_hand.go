@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -13,14 +14,9 @@ import (
 // threeAndPlainNode returns three nodes in cluster mode that don't know each other, and one node
 // without cluster mode.
 func threeAndPlainNode() lab.Topology {
-	t := threeMasters().Unassembled()
+	t := clusterkit.ThreeMasters().Unassembled()
 	t.Nodes = append(t.Nodes, lab.NodeSpec{ID: node4})
 	return t
-}
-
-// shortTimeout shortens the node timeout where time is real, so that nodes check each other more often.
-func shortTimeout(t lab.Topology) lab.Topology {
-	return t.With(lab.Set("cluster-node-timeout", "3000"))
 }
 
 // byHand: nodes that are first alone, then meet, and then get slots.
@@ -29,7 +25,7 @@ func byHand() kit.Exercise {
 		ID: "cluster/by-hand", Chapter: chapter, Items: []int{54, 73, 82, 88, 227, 228, 247},
 		Since:    version.Redis70,
 		After:    []string{"cluster/redirects"},
-		Topology: threeAndPlainNode, Short: shortTimeout,
+		Topology: threeAndPlainNode, Short: clusterkit.WithGossipTimeout,
 		Steps: []kit.Step{
 			{
 				Name:     "alone",

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strings"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 )
@@ -19,7 +20,7 @@ func check() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/check", Chapter: chapter, Items: []int{140, 141, 142},
 		After:    []string{"cluster/by-hand"},
-		Topology: threeMasters, Short: shortTimeout,
+		Topology: clusterkit.ThreeMasters, Short: clusterkit.WithGossipTimeout,
 		Steps: []kit.Step{
 			{
 				Name:     "disagree",
@@ -77,7 +78,7 @@ const stateWithOpenSlot kit.Key[string] = "state-with-open-slot"
 // leaveSlotOpen leaves a slot open, as an interrupted resharding does, and stores the cluster state that the node
 // then reports.
 func leaveSlotOpen(ctx context.Context, r *kit.Run) error {
-	err := errors.Join(send(ctx, r, node2, "CLUSTER SETSLOT 0 IMPORTING {id:node-1}"), send(ctx, r, node1, "CLUSTER SETSLOT 0 MIGRATING {id:node-2}"))
+	err := errors.Join(clusterkit.Send(ctx, r, node2, "CLUSTER SETSLOT 0 IMPORTING {id:node-1}"), clusterkit.Send(ctx, r, node1, "CLUSTER SETSLOT 0 MIGRATING {id:node-2}"))
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -19,7 +20,7 @@ func clientMap() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/client-map", Chapter: chapter, Items: []int{150, 198, 199, 305},
 		After:    []string{"cluster/redirects"},
-		Topology: threeMasters,
+		Topology: clusterkit.ThreeMasters,
 		Begin:    chooseKeys,
 		Steps: []kit.Step{
 			{
@@ -36,7 +37,7 @@ func clientMap() kit.Exercise {
 			},
 			{
 				Name:     "outdated",
-				Answer:   byValue(firstRead, func(first readResult) bool { return first.value == "here" }, "value", "nil"),
+				Answer:   expect.AnswerByValue(firstRead, func(first readResult) bool { return first.value == "here" }, "value", "nil"),
 				Commands: []kit.Cmd{kit.AtLab("reshard 100 " + node1 + " " + node2)},
 				Look:     []kit.Cmd{kit.At(node1, "GET {val:moved-key}"), kit.At(node2, "GET {val:moved-key}"), kit.At(node1, "CLUSTER SLOTS")},
 				Checks: []kit.Check{
@@ -107,7 +108,7 @@ func readWithBoth(ctx context.Context, r *kit.Run) error {
 
 // redirected expects a client to have been redirected this often.
 func redirected(count kit.Key[int], least, most int, en, zh string) kit.Check {
-	return checkValue(count, en, zh, func(r *kit.Run, n int) (seen string, err error) {
+	return expect.Stored(count, en, zh, func(r *kit.Run, n int) (seen string, err error) {
 		if n < least || n > most {
 			err = r.Errorf("not %d to %d", "不在 %d 到 %d 之间", least, most)
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strings"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -18,7 +19,7 @@ func create() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/create", Chapter: chapter, Items: []int{53, 58, 59, 60, 61, 134, 135, 136, 137, 138},
 		After:    []string{"cluster/by-hand", "cluster/replicas"},
-		Topology: twoOnEachHost, Short: shortTimeout,
+		Topology: twoOnEachHost, Short: clusterkit.WithGossipTimeout,
 		Begin: leaveKey, // so early that nobody can create the cluster before its step
 		Steps: []kit.Step{
 			{
@@ -102,12 +103,12 @@ func noteAttempt(r *kit.Run, err error) {
 }
 
 func byAttempt(works, fails string) answer {
-	return byValue(attempt, func(said string) bool { return said == "" }, works, fails)
+	return expect.AnswerByValue(attempt, func(said string) bool { return said == "" }, works, fails)
 }
 
 // failedWith expects the last attempt to have failed for this reason.
 func failedWith(why, en, zh string) kit.Check {
-	return checkValue(attempt, en, zh, func(r *kit.Run, said string) (seen string, err error) {
+	return expect.Stored(attempt, en, zh, func(r *kit.Run, said string) (seen string, err error) {
 		if !strings.Contains(said, why) {
 			err = r.Errorf("the reason is not %q", "原因不是 %q", why)
 		}
@@ -122,13 +123,13 @@ func tryToCreate(ctx context.Context, r *kit.Run) error {
 
 // leaveKey leaves a key on a node, as if it had been in use before.
 func leaveKey(ctx context.Context, r *kit.Run) error {
-	if err := send(ctx, r, node2, "CONFIG SET cluster-require-full-coverage no", "CLUSTER ADDSLOTS 866"); err != nil {
+	if err := clusterkit.Send(ctx, r, node2, "CONFIG SET cluster-require-full-coverage no", "CLUSTER ADDSLOTS 866"); err != nil {
 		return err
 	}
 	err := r.Until(ctx, expect.GossipWithin, r.Say("leaving a key on %s", "在 %s 上留下一个键", node2), func(ctx context.Context) error {
-		return send(ctx, r, node2, "SET hello world")
+		return clusterkit.Send(ctx, r, node2, "SET hello world")
 	})
-	return errors.Join(err, send(ctx, r, node2, "CLUSTER DELSLOTS 866", "CONFIG SET cluster-require-full-coverage yes"))
+	return errors.Join(err, clusterkit.Send(ctx, r, node2, "CLUSTER DELSLOTS 866", "CONFIG SET cluster-require-full-coverage yes"))
 }
 
 func createRefused(why, zh string) kit.Check {

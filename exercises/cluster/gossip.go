@@ -1,13 +1,13 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -21,13 +21,13 @@ func gossip() kit.Exercise {
 		ID: "cluster/gossip", Chapter: chapter, Items: []int{86, 87, 89, 90, 91, 100, 163, 200, 242, 244},
 		Since: version.Redis70,
 		After: []string{"cluster/bus", "cluster/suspicion"}, Needs: []lab.Capability{lab.CanFault, lab.CanRecord},
-		Topology: func() lab.Topology { return lab.Cluster(3, 1) }, Short: shortTimeout,
-		Begin: recordBus,
+		Topology: func() lab.Topology { return lab.Cluster(3, 1) }, Short: clusterkit.WithGossipTimeout,
+		Begin: clusterkit.RecordBus,
 		Steps: []kit.Step{
 			{
 				Name:   "ping",
 				Answer: howManyAPingMentions,
-				Do:     awaitPings,
+				Do:     clusterkit.AwaitPings,
 				Look:   []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node1, "CLUSTER INFO")},
 				Checks: []kit.Check{hasSections("sender", "slots", "gossip").For(86, 244), mentionsSome().For(89)},
 			},
@@ -67,72 +67,16 @@ func gossip() kit.Exercise {
 }
 
 const (
-	recorder       kit.Key[*lab.BusRecorder] = "recorder"
-	aPing          kit.Key[lab.BusPacket]    = "ping"
-	aPingText      kit.Key[string]           = "ping-text"
-	timeout        kit.Key[time.Duration]    = "node-timeout"
-	reconnected    kit.Key[time.Duration]    = "linked-anew" // time since the unanswered ping
-	suspected      kit.Key[time.Duration]    = "suspected"
-	promoted       kit.Key[string]           = "promoted"
-	electionWithin                           = 2 * time.Minute // far longer than an election takes, even after a failed attempt
+	reconnected kit.Key[time.Duration] = "linked-anew" // time since the unanswered ping
+	suspected   kit.Key[time.Duration] = "suspected"
+	promoted    kit.Key[string]        = "promoted"
 )
-
-func recordBus(ctx context.Context, r *kit.Run) error {
-	rec, err := r.Lab.RecordBus()
-	if err != nil {
-		return err
-	}
-	recorder.Set(r, rec)
-	return noteTimeout(ctx, r)
-}
-
-// noteTimeout stores the node timeout. Prose shows it as {val:node-timeout}.
-func noteTimeout(ctx context.Context, r *kit.Run) error {
-	ms, err := expect.ConfigValue(ctx, r, node1, "cluster-node-timeout")
-	if err != nil {
-		return err
-	}
-	d, err := time.ParseDuration(ms + "ms")
-	timeout.Set(r, d)
-	return err
-}
-
-// heard lists the recorded packets for which is returns true.
-func heard(r *kit.Run, is func(lab.BusPacket) bool) []lab.BusPacket {
-	return slices.DeleteFunc(recorder.Or(r, nil).Packets(), func(p lab.BusPacket) bool { return !is(p) })
-}
-
-// awaitPings waits for some pings from node-1 and stores the one that mentions the most other nodes.
-func awaitPings(ctx context.Context, r *kit.Run) error {
-	const some = 5
-	return r.Until(ctx, expect.GossipWithin, r.Say("waiting for pings from %s", "等待 %s 的 ping", node1), func(context.Context) error {
-		pings := heard(r, func(p lab.BusPacket) bool { return p.Type == bus.Ping && p.From == node1 })
-		if len(pings) < some {
-			return r.Errorf("%d of %d", "收到 %d 个，需要 %d 个", len(pings), some)
-		}
-		most := slices.MaxFunc(pings, func(a, b lab.BusPacket) int { // Valkey's first pings lack the extensions
-			return cmp.Or(cmp.Compare(len(a.Gossip), len(b.Gossip)), cmp.Compare(a.Size, b.Size))
-		})
-		aPing.Set(r, most)
-		aPingText.Set(r, packetText(most))
-		return nil
-	})
-}
-
-// packetText formats a packet: one line per part, with its size in bytes.
-func packetText(p lab.BusPacket) string {
-	lines := []string{p.String()}
-	for _, s := range p.Sections() {
-		lines = append(lines, fmt.Sprintf("%6d  %-7s %s", s.Size, s.Name, s.Text))
-	}
-	return strings.Join(lines, "\n")
-}
 
 func hasSections(want ...string) kit.Check {
 	list := strings.Join(want, ", ")
-	return checkValue(aPing, "a ping of node-1 has these parts: "+list, "node-1 的一个 ping 由这些部分组成："+list,
+	return expect.Stored(clusterkit.SamplePing, "a ping of node-1 has these parts: "+list, "node-1 的一个 ping 由这些部分组成："+list,
 		func(r *kit.Run, p lab.BusPacket) (string, error) {
-			seen := packetText(p)
+			seen := clusterkit.FormatPacket(p)
 			for _, name := range want {
 				if !strings.Contains(seen, " "+name+" ") {
 					return seen, r.Errorf("no part %s", "没有 %s 部分", name)
@@ -144,7 +88,7 @@ func hasSections(want ...string) kit.Check {
 
 // mentionsSome expects a ping to contain all of the sender's slots, and to mention only some of the other nodes.
 func mentionsSome() kit.Check {
-	return checkValue(aPing, "it has all of the sender's slots, and mentions some of the others", "它带有发送者的全部槽，并提到其他节点中的一部分",
+	return expect.Stored(clusterkit.SamplePing, "it has all of the sender's slots, and mentions some of the others", "它带有发送者的全部槽，并提到其他节点中的一部分",
 		func(r *kit.Run, p lab.BusPacket) (string, error) {
 			others := len(r.Lab.Nodes()) - 1
 			seen := r.Say("slots %s; %d of %d others", "槽 %s；提到其他 %[3]d 个节点中的 %[2]d 个", p.Slots, len(p.Gossip), others)
@@ -202,7 +146,7 @@ func after(what kit.Key[time.Duration], part float64, en, zh string) kit.Check {
 		if err != nil {
 			return "", r.Errorf("it has not happened", "还没有发生")
 		}
-		whole := timeout.Or(r, 0)
+		whole := clusterkit.NodeTimeout.Or(r, 0)
 		if least := time.Duration(part * float64(whole)); took < least {
 			err = r.Errorf("sooner than %s", "早于 %s", kit.Seconds(least))
 		}
@@ -215,7 +159,7 @@ func mentionsSuspicion() kit.Check {
 	return expect.That("node-1 tells other nodes that node-3 is fail?", "node-1 在消息里告诉其他节点：node-3 是 fail?",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			id := r.Expand("{id:node-3}")
-			told := heard(r, func(p lab.BusPacket) bool {
+			told := clusterkit.Packets(r, func(p lab.BusPacket) bool {
 				return p.From == node1 && slices.ContainsFunc(p.Gossip, func(g bus.Gossip) bool { return g.ID == id && g.Flags&bus.PFail != 0 })
 			})
 			if len(told) == 0 {
@@ -225,21 +169,10 @@ func mentionsSuspicion() kit.Check {
 		}).In(expect.GossipWithin)
 }
 
-// others lists the running nodes except one.
-func others(r *kit.Run, but string) []string {
-	var ids []string
-	for _, n := range r.Lab.Nodes() {
-		if n.State() == lab.StateUp && n.ID() != but {
-			ids = append(ids, n.ID())
-		}
-	}
-	return ids
-}
-
 // failMessages lists the messages that report node-3 as failed.
 func failMessages(r *kit.Run) []lab.BusPacket {
 	id := r.Expand("{id:node-3}")
-	return heard(r, func(p lab.BusPacket) bool { return p.Type == bus.Fail && p.Subject == id })
+	return clusterkit.Packets(r, func(p lab.BusPacket) bool { return p.Type == bus.Fail && p.Subject == id })
 }
 
 // sharedFailMessages expects every running node to have received or sent a FAIL message about node-3.
@@ -257,19 +190,19 @@ func sharedFailMessages() kit.Check {
 				ways = append(ways, p.From+" → "+p.To)
 			}
 			seen := strings.Join(ways, ", ")
-			for _, id := range others(r, node3) {
+			for _, id := range clusterkit.OtherNodes(r, node3) {
 				if !knows[id] {
 					return seen, r.Errorf("%s has neither sent nor received one", "%s 没有收发过", id)
 				}
 			}
 			r.Measure("from the first FAIL message to the last", "从第一条 FAIL 消息到最后一条", fails[len(fails)-1].At.Sub(fails[0].At))
 			return seen, nil
-		}).In(electionWithin)
+		}).In(clusterkit.ReelectedWithin)
 }
 
 // awaitPromotion waits until node-3's replica has taken over its slots.
 func awaitPromotion(ctx context.Context, r *kit.Run) error {
-	return r.Until(ctx, electionWithin, r.Say("waiting for a replica to replace %s", "等待从节点接替 %s", node3), func(ctx context.Context) error {
+	return r.Until(ctx, clusterkit.ReelectedWithin, r.Say("waiting for a replica to replace %s", "等待从节点接替 %s", node3), func(ctx context.Context) error {
 		n, err := r.Lab.FindOwner(ctx, lab.SlotCount-1)
 		if err == nil && n.ID() == node3 {
 			err = r.Errorf("%s still has the slots", "%s 仍持有这些槽", node3)
@@ -285,7 +218,7 @@ func awaitPromotion(ctx context.Context, r *kit.Run) error {
 func firstAsMaster(r *kit.Run) map[string]lab.BusPacket {
 	from := promoted.Or(r, "")
 	first := map[string]lab.BusPacket{}
-	for _, p := range slices.Backward(heard(r, func(p lab.BusPacket) bool { return p.From == from && p.Flags&bus.Master != 0 })) {
+	for _, p := range slices.Backward(clusterkit.Packets(r, func(p lab.BusPacket) bool { return p.From == from && p.Flags&bus.Master != 0 })) {
 		first[p.To] = p
 	}
 	return first
@@ -295,7 +228,7 @@ func startsWithPongs() kit.Check {
 	return expect.That("the new master's first message to each other node is a PONG", "新主节点发给其他每个节点的第一条消息都是 PONG",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			first := firstAsMaster(r)
-			for _, id := range others(r, promoted.Or(r, "")) {
+			for _, id := range clusterkit.OtherNodes(r, promoted.Or(r, "")) {
 				if p, told := first[id]; !told || p.Type != bus.Pong {
 					return fmt.Sprint(first), r.Errorf("the first one to %s was no PONG", "发给 %s 的第一条不是 PONG", id)
 				}
@@ -309,8 +242,8 @@ func startsWithPongs() kit.Check {
 func pingsAreAnswered() kit.Check {
 	return expect.That("otherwise pongs answer pings", "其他时候，pong 是对 ping 的响应",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			pings := heard(r, func(p lab.BusPacket) bool { return p.Type == bus.Ping && p.From == node1 && p.To == node2 })
-			pongs := heard(r, func(p lab.BusPacket) bool { return p.Type == bus.Pong && p.From == node2 && p.To == node1 })
+			pings := clusterkit.Packets(r, func(p lab.BusPacket) bool { return p.Type == bus.Ping && p.From == node1 && p.To == node2 })
+			pongs := clusterkit.Packets(r, func(p lab.BusPacket) bool { return p.Type == bus.Pong && p.From == node2 && p.To == node1 })
 			var err error
 			if len(pongs) == 0 || 2*len(pongs) < len(pings) {
 				err = r.Errorf("most pings have no answer", "大多数 ping 没有得到响应")
@@ -320,7 +253,7 @@ func pingsAreAnswered() kit.Check {
 }
 
 func howManyAPingMentions(_ context.Context, r *kit.Run) (string, error) {
-	p, err := aPing.Get(r)
+	p, err := clusterkit.SamplePing.Get(r)
 	switch len(p.Gossip) {
 	case 0:
 		return "none", err
@@ -333,11 +266,11 @@ func howManyAPingMentions(_ context.Context, r *kit.Run) (string, error) {
 func whatComesFirst(_ context.Context, r *kit.Run) (string, error) {
 	doubt, err := suspected.Get(r)
 	anew, notLinked := reconnected.Get(r)
-	return either(notLinked == nil && anew < doubt, "connects", "suspects"), err
+	return expect.Either(notLinked == nil && anew < doubt, "connects", "suspects"), err
 }
 
 func howTheOthersHear(_ context.Context, r *kit.Run) (string, error) {
-	return either(len(failMessages(r)) > 0, "message", "gossip"), nil
+	return expect.Either(len(failMessages(r)) > 0, "message", "gossip"), nil
 }
 
 func howANewMasterBegins(_ context.Context, r *kit.Run) (string, error) {

@@ -1,5 +1,5 @@
-// Package cluster is the chapter on setting up a Redis Cluster. It shows slots and their owners, what a node replies for a
-// key that it does not have, what replicas may do, and how single nodes become a cluster.
+// Package cluster is the chapter on setting up a Redis Cluster. It covers slots and their owners, redirections, what replicas
+// may do, and how separate nodes become a cluster.
 //
 //	for _, ex := range cluster.Lessons() { … }
 package cluster
@@ -13,11 +13,7 @@ import (
 //go:embed *.md
 var prose embed.FS
 
-// The chapters.
-const (
-	chapter = "cluster"
-	inside  = "bus"
-)
+const chapter = "cluster"
 
 // The nodes that most lessons use.
 const (
@@ -32,6 +28,7 @@ const (
 // Lessons lists the chapter's lessons in order.
 func Lessons() []kit.Exercise {
 	return kit.Bind(prose,
+		tour(),
 		slots(),
 		redirects(),
 		clientMap(),
@@ -49,16 +46,5 @@ func Lessons() []kit.Exercise {
 		reading(),
 		check(),
 		gossip(),
-	)
-}
-
-// Inside lists the lessons of the chapter "Inside the bus" in order. They count and decode what nodes tell each other.
-func Inside() []kit.Exercise {
-	return kit.Bind(prose,
-		greeting(),
-		pings(),
-		kinds(),
-		spread(),
-		traffic(),
 	)
 }

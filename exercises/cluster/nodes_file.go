@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -18,7 +19,7 @@ func nodesFile() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/nodes-file", Chapter: chapter, Items: []int{55, 119, 131, 132},
 		After:    []string{"cluster/by-hand"},
-		Topology: func() lab.Topology { return lab.Cluster(1, 1) }, Short: shortTimeout,
+		Topology: func() lab.Topology { return lab.Cluster(1, 1) }, Short: clusterkit.WithGossipTimeout,
 		Steps: []kit.Step{
 			{
 				Name:     "restart",
@@ -112,7 +113,7 @@ func sameClusterID() kit.Check {
 
 func whatStaysTheSame(ctx context.Context, r *kit.Run) (string, error) {
 	now, err := readID(ctx, r, clusterID)
-	return either(now == clusterID.Or(r, ""), "same", "new"), err
+	return expect.Either(now == clusterID.Or(r, ""), "same", "new"), err
 }
 
 // readNodesConf returns the text of a node's nodes.conf.
@@ -201,7 +202,7 @@ func startOnAnEditedFile(ctx context.Context, r *kit.Run) error {
 
 // resetSoftly makes a node forget the cluster, and checks that it has kept its ID.
 func resetSoftly(ctx context.Context, r *kit.Run) error {
-	if err := send(ctx, r, node2, "CLUSTER RESET SOFT"); err != nil {
+	if err := clusterkit.Send(ctx, r, node2, "CLUSTER RESET SOFT"); err != nil {
 		return err
 	}
 	_, err := sameClusterID().Probe(ctx, r)

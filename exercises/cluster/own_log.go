@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strconv"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -22,7 +23,7 @@ func ownLog() kit.Exercise {
 		Topology: func() lab.Topology {
 			return lab.Cluster(2, 0, lab.Set("appendonly", "yes"), lab.Set("appendfsync", "always"))
 		},
-		Short: shortTimeout,
+		Short: clusterkit.WithGossipTimeout,
 		Since: version.Redis70, Before: version.Valkey80,
 		Because: kit.T("older servers have no appendonlydir, and Valkey 8 deletes the keys of other nodes' slots at its start",
 			"更早的版本没有 appendonlydir；Valkey 8 启动时会删除属于其他节点的槽里的键"),
@@ -63,7 +64,7 @@ func logDirs(n *lab.Node) (used, kept string) {
 // file.
 func shareLog(ctx context.Context, r *kit.Run) error {
 	first, second := r.Lab.MustNode(node1), r.Lab.MustNode(node2)
-	err := errors.Join(send(ctx, r, node1, "SET hello world"), send(ctx, r, node2, "SET foo bar"), second.Stop(ctx))
+	err := errors.Join(clusterkit.Send(ctx, r, node1, "SET hello world"), clusterkit.Send(ctx, r, node2, "SET foo bar"), second.Stop(ctx))
 	if err != nil {
 		return err
 	}
@@ -93,5 +94,5 @@ func whoseKeysItHas(ctx context.Context, r *kit.Run) (string, error) {
 	if err != nil {
 		return "ends", ctx.Err()
 	}
-	return either(has == "0", "others", "own"), nil
+	return expect.Either(has == "0", "others", "own"), nil
 }

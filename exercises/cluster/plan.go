@@ -64,7 +64,7 @@ func rangesAre(want string) kit.Check {
 
 func whatFiveNodesMake(context.Context, *kit.Run) (string, error) {
 	_, err := lab.Cluster(5, 0).Planned(1)
-	return either(err != nil, "refused", "two"), nil
+	return expect.Either(err != nil, "refused", "two"), nil
 }
 
 func whichBecomeMasters(_ context.Context, r *kit.Run) (string, error) {
@@ -72,10 +72,10 @@ func whichBecomeMasters(_ context.Context, r *kit.Run) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return either(made.Nodes[1].Follows == "", "first", "each"), nil
+	return expect.Either(made.Nodes[1].Follows == "", "first", "each"), nil
 }
 
 func whetherFourOnAHostWork(context.Context, *kit.Run) (string, error) {
 	made, err := lab.Cluster(6, 0).WithHosts("a", "a", "a", "a", "b", "c").Planned(1)
-	return either(len(made.Beside()) > 0, "no", "yes"), err
+	return expect.Either(len(made.Beside()) > 0, "no", "yes"), err
 }

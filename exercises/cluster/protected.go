@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/exercises/kit/wire"
@@ -19,7 +20,7 @@ func protected() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/protected", Chapter: chapter, Items: []int{56},
 		After:    []string{"cluster/by-hand", "cluster/bus"},
-		Topology: twoAnnounced, Short: shortTimeout, Needs: []lab.Capability{lab.CanHosts},
+		Topology: twoAnnounced, Short: clusterkit.WithGossipTimeout, Needs: []lab.Capability{lab.CanHosts},
 		Since: version.Redis70, Before: version.Redis72,
 		Because: kit.T("older servers let a bind line end protected mode, and newer ones treat all loopback addresses as local, so the lab can't play another machine",
 			"更早的版本设了 bind 就不再保护；更新的版本把所有回环地址都当作本机，实验环境无法模拟另一台机器"),
@@ -114,10 +115,10 @@ func whatRemotePingGets(ctx context.Context, r *kit.Run) (string, error) {
 	if err != nil {
 		return "no-connection", ctx.Err()
 	}
-	return either(strings.HasPrefix(reply, "DENIED"), "denied", "served"), nil
+	return expect.Either(strings.HasPrefix(reply, "DENIED"), "denied", "served"), nil
 }
 
 func isDataCopied(ctx context.Context, r *kit.Run) (string, error) {
 	status, err := expect.Field(ctx, r, node2, "replication", "master_link_status")
-	return either(status == "up", "data", "nothing"), err
+	return expect.Either(status == "up", "data", "nothing"), err
 }

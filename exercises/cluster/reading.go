@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 	"strconv"
-	"strings"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -18,7 +18,7 @@ func reading() kit.Exercise {
 		ID: "cluster/reading", Chapter: chapter, Items: []int{144, 145, 146, 147},
 		Since:    version.Redis70,
 		After:    []string{"cluster/create", "cluster/suspicion"},
-		Topology: func() lab.Topology { return lab.Cluster(3, 1) }, Short: shortTimeout,
+		Topology: func() lab.Topology { return lab.Cluster(3, 1) }, Short: clusterkit.WithGossipTimeout,
 		Steps: []kit.Step{
 			{
 				Name:     "line",
@@ -112,11 +112,6 @@ func epochs(ctx context.Context, r *kit.Run) (map[string]int64, error) {
 	return all, nil
 }
 
-// shown formats a number for each node as "node-1:1 node-2:2 …".
-func shown[N int | int64](byNode map[string]N) string {
-	return strings.TrimSuffix(strings.TrimPrefix(fmt.Sprint(byNode), "map["), "]")
-}
-
 // epochsAreDistinct expects each master to have a config epoch of its own, and each replica to show its master's epoch.
 func epochsAreDistinct() kit.Check {
 	return expect.That("each master has a config epoch of its own, each replica shows its master's", "每个主节点的配置纪元各不相同，从节点显示主节点的纪元",
@@ -130,14 +125,14 @@ func epochsAreDistinct() kit.Check {
 				epoch := all[n.ID]
 				switch {
 				case n.Role == lab.Replica && epoch != all[n.MasterID]:
-					return shown(all), r.Errorf("%s and its master %s differ", "%s 与它的主节点 %s 不同", n.ID, n.MasterID)
+					return clusterkit.FormatByNode(all), r.Errorf("%s and its master %s differ", "%s 与它的主节点 %s 不同", n.ID, n.MasterID)
 				case n.Role == lab.Master && has[epoch] != "":
-					return shown(all), r.Errorf("%s and %s have the same epoch", "%s 与 %s 的纪元相同", n.ID, has[epoch])
+					return clusterkit.FormatByNode(all), r.Errorf("%s and %s have the same epoch", "%s 与 %s 的纪元相同", n.ID, has[epoch])
 				case n.Role == lab.Master:
 					has[epoch] = n.ID
 				}
 			}
-			return shown(all), nil
+			return clusterkit.FormatByNode(all), nil
 		}).In(expect.GossipWithin)
 }
 
@@ -148,7 +143,7 @@ func highestEpoch(node string) kit.Check {
 			if err == nil && (all[node] <= all[node2] || all[node] <= all[node3]) {
 				err = r.Errorf("another master has the same or a higher one", "另一个主节点的纪元相同或更高")
 			}
-			return shown(all), err
+			return clusterkit.FormatByNode(all), err
 		}).In(expect.GossipWithin)
 }
 
@@ -177,5 +172,5 @@ func whatEpochAReplicaHas(ctx context.Context, r *kit.Run) (string, error) {
 
 func whatEpochWins(ctx context.Context, r *kit.Run) (string, error) {
 	all, err := epochs(ctx, r)
-	return either(all[node5] > max(all[node2], all[node3]), "higher", "same"), err
+	return expect.Either(all[node5] > max(all[node2], all[node3]), "higher", "same"), err
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -19,7 +20,7 @@ func redirects() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/redirects", Chapter: chapter, Items: []int{75, 76, 77, 78, 96, 98, 148, 149, 231, 304},
 		After:    []string{"cluster/slots"},
-		Topology: threeMasters,
+		Topology: clusterkit.ThreeMasters,
 		Steps: []kit.Step{
 			{
 				Name:     "moved",
@@ -101,7 +102,7 @@ const manyKeys = 3000
 // writeByClusterClient writes keys with a cluster client that knows only one node at first.
 func writeByClusterClient(ctx context.Context, r *kit.Run) error {
 	for _, n := range r.Lab.Nodes() {
-		if err := send(ctx, r, n.ID(), "FLUSHALL"); err != nil {
+		if err := clusterkit.Send(ctx, r, n.ID(), "FLUSHALL"); err != nil {
 			return err
 		}
 	}

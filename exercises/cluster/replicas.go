@@ -7,6 +7,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -17,7 +18,7 @@ func replicas() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/replicas", Chapter: chapter, Items: []int{79, 80, 238},
 		After:    []string{"cluster/redirects", "replication/reads"},
-		Topology: func() lab.Topology { return lab.Cluster(1, 1) }, Short: shortTimeout,
+		Topology: func() lab.Topology { return lab.Cluster(1, 1) }, Short: clusterkit.WithGossipTimeout,
 		Steps: []kit.Step{
 			{
 				Name:     "sent-away",
@@ -130,7 +131,7 @@ func getsSoFar(ctx context.Context, r *kit.Run) (n reads, err error) {
 
 // readsOf expects the replica to have served this many of a client's reads.
 func readsOf(client string, least, most int64, en, zh string) kit.Check {
-	return checkValue(kit.Key[reads](client), en, zh, func(r *kit.Run, n reads) (seen string, err error) {
+	return expect.Stored(kit.Key[reads](client), en, zh, func(r *kit.Run, n reads) (seen string, err error) {
 		if n[0]+n[1] != someReads || n[1] < least || n[1] > most {
 			err = r.Errorf("%s should have %d to %d of %d", "%s 应有 %d 到 %d 次（共 %d 次）", node2, least, most, someReads)
 		}

@@ -119,7 +119,7 @@ func freshFile(node string) kit.Check {
 
 func whetherItHasAnID(ctx context.Context, r *kit.Run) (string, error) {
 	id, err := expect.Ask(ctx, r, node1, "CLUSTER", "MYID")
-	return either(len(id) == 40, "own", "none"), err
+	return expect.Either(len(id) == 40, "own", "none"), err
 }
 
 func whatCanBeChanged(ctx context.Context, r *kit.Run) (string, error) {

@@ -3,6 +3,7 @@ package cluster
 import (
 	"fmt"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -16,7 +17,7 @@ func sixByHand() kit.Exercise {
 		ID: "cluster/six-by-hand", Chapter: chapter, Items: []int{139, 295, 296, 297, 298, 299},
 		Since:    version.Redis70,
 		After:    []string{"cluster/by-hand", "cluster/replicas"},
-		Topology: func() lab.Topology { return lab.Cluster(3, 1).Unassembled().WithPorts(clusterPorts) }, Short: shortTimeout,
+		Topology: func() lab.Topology { return lab.Cluster(3, 1).Unassembled().WithPorts(clusterPorts) }, Short: clusterkit.WithGossipTimeout,
 		Steps: []kit.Step{
 			{
 				Name:   "typos",

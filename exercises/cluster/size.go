@@ -9,6 +9,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -16,7 +17,7 @@ import (
 
 // oneMasterHasAll returns three masters, of which the first has all slots.
 func oneMasterHasAll() lab.Topology {
-	t := threeMasters()
+	t := clusterkit.ThreeMasters()
 	t.Nodes[0].Slots = []lab.Slots{{First: 0, Last: lab.SlotCount - 1}}
 	t.Nodes[1].Slots, t.Nodes[2].Slots = nil, nil
 	return t
@@ -35,7 +36,7 @@ func size() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/size", Chapter: chapter, Items: []int{62},
 		After:    []string{"cluster/by-hand"},
-		Topology: oneMasterHasAll, Short: shortTimeout,
+		Topology: oneMasterHasAll, Short: clusterkit.WithGossipTimeout,
 		Steps: []kit.Step{
 			{
 				Name:     "one",
@@ -50,7 +51,7 @@ func size() kit.Exercise {
 			},
 			{
 				Name:     "full",
-				Answer:   byValue(fitted, func(stored int) bool { return stored == sizeValues }, "masters", "replicas"),
+				Answer:   expect.AnswerByValue(fitted, func(stored int) bool { return stored == sizeValues }, "masters", "replicas"),
 				Do:       fillFirstMaster,
 				Commands: []kit.Cmd{kit.AtLab("reshard 20 node-1 node-2"), kit.AtLab("reshard 20 node-1 node-3")},
 				Look:     []kit.Cmd{kit.At(node1, "DBSIZE"), kit.At(node1, "INFO memory"), kit.At(node2, "DBSIZE")},
@@ -70,7 +71,7 @@ func fillFirstMaster(ctx context.Context, r *kit.Run) error {
 	for _, n := range r.Lab.Nodes() {
 		used, err := expect.Number(ctx, r, n.ID(), "memory", "used_memory")
 		if err == nil {
-			err = send(ctx, r, n.ID(), fmt.Sprint("CONFIG SET maxmemory ", used+sizeRoom))
+			err = clusterkit.Send(ctx, r, n.ID(), fmt.Sprint("CONFIG SET maxmemory ", used+sizeRoom))
 		}
 		if err != nil {
 			return err

@@ -6,20 +6,17 @@ import (
 	"strconv"
 	"strings"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
 )
-
-// threeMasters returns the smallest cluster that redis-cli creates, without replicas.
-func threeMasters() lab.Topology { return lab.Cluster(3, 0) }
 
 // slots: a key's slot is computed, and a slot's node is agreed on.
 func slots() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/slots", Chapter: chapter, Items: []int{68, 69, 72, 74, 97, 108},
 		After:    []string{"single/first-node"},
-		Topology: threeMasters,
+		Topology: clusterkit.ThreeMasters,
 		Steps: []kit.Step{
 			{
 				Name:   "number",
@@ -82,7 +79,7 @@ func slotIsCRC16() kit.Check {
 			const keys = 20
 			for i := range keys {
 				key := fmt.Sprint("user:", i)
-				if got, err := compareSlot(ctx, r, key, key); err != nil {
+				if got, err := clusterkit.CompareSlot(ctx, r, key, key); err != nil {
 					return key + ": " + got, err
 				}
 			}
@@ -90,35 +87,10 @@ func slotIsCRC16() kit.Check {
 		})
 }
 
-// compareSlot returns the slot that node-1 gives for a key, and an error if it is not the CRC16 of text.
-func compareSlot(ctx context.Context, r *kit.Run, key, text string) (string, error) {
-	got, err := expect.Ask(ctx, r, node1, "CLUSTER", "KEYSLOT", key)
-	if want := int(crc16(text)) % lab.SlotCount; err == nil && got != strconv.Itoa(want) {
-		err = r.Errorf("computed: %d", "计算得 %d", want)
-	}
-	return got, err
-}
-
-// crc16 returns the checksum that XMODEM uses: polynomial 0x1021, initial value 0.
-func crc16(s string) uint16 {
-	var crc uint16
-	for _, b := range []byte(s) {
-		crc ^= uint16(b) << 8
-		for range 8 {
-			carry := crc&0x8000 != 0
-			crc <<= 1
-			if carry {
-				crc ^= 0x1021
-			}
-		}
-	}
-	return crc
-}
-
 // sameSlot expects a key to be in the slot of another text. en and zh say why.
 func sameSlot(key, as, en, zh string) kit.Check {
 	return expect.That(fmt.Sprintf("%s has the slot of %s: %s", key, as, en), fmt.Sprintf("%s 与 %s 同槽：%s", key, as, zh),
-		func(ctx context.Context, r *kit.Run) (string, error) { return compareSlot(ctx, r, key, as) })
+		func(ctx context.Context, r *kit.Run) (string, error) { return clusterkit.CompareSlot(ctx, r, key, as) })
 }
 
 // slotsOf returns how many slots each node of the lab has, according to one node.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -15,7 +16,7 @@ func suspicion() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/suspicion", Chapter: chapter, Items: []int{99, 101, 240},
 		After: []string{"cluster/redirects"}, Needs: []lab.Capability{lab.CanFault},
-		Topology: threeMasters, Short: shortTimeout,
+		Topology: clusterkit.ThreeMasters, Short: clusterkit.WithGossipTimeout,
 		Steps: []kit.Step{
 			{
 				Name:     "one",

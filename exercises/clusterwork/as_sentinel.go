@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -23,26 +24,26 @@ const soonAgain = "3000"
 // sideBySide returns a cluster in which one master has a replica, and a separate master with a replica that three
 // sentinels watch.
 func sideBySide(timeout string) lab.Topology {
-	t := lab.Cluster(3, 0, lab.Directive{Name: timeoutName, Value: timeout})
+	t := lab.Cluster(3, 0, lab.Directive{Name: clusterkit.TimeoutDirective, Value: timeout})
 	t.Nodes = append(t.Nodes, lab.NodeSpec{ID: node4, Cluster: true, Follows: node1},
 		lab.NodeSpec{ID: pairMaster}, lab.NodeSpec{ID: pairReplica, Follows: pairMaster})
 	settings := []lab.Directive{{Name: "down-after-milliseconds", Value: timeout}, {Name: "failover-timeout", Value: soonAgain}}
-	return t.WithSentinels(3, lab.Watch{Name: lab.MyMaster, Master: pairMaster, Quorum: 2, Settings: settings}).WithPorts(ports)
+	return t.WithSentinels(3, lab.Watch{Name: lab.MyMaster, Master: pairMaster, Quorum: 2, Settings: settings}).WithPorts(clusterkit.FirstPort)
 }
 
 // asSentinel: a cluster and Sentinel each lose a master at the same moment. Both replace it in the same stages.
 func asSentinel() kit.Exercise {
-	return lesson(kit.Exercise{
+	return clusterkit.Lesson(kit.Exercise{
 		ID: "clusterwork/as-sentinel", Items: []int{107},
 		After:    []string{"clusterwork/which-replica", "sentinel/failover"},
-		Topology: func() lab.Topology { return sideBySide(realTimeout) },
-		Short:    func(lab.Topology) lab.Topology { return sideBySide(shortTimeout) },
+		Topology: func() lab.Topology { return sideBySide(clusterkit.DefaultTimeout) },
+		Short:    func(lab.Topology) lab.Topology { return sideBySide(clusterkit.ShortTimeout) },
 		Steps: []kit.Step{{
 			Name:     "both",
 			Answer:   expect.AnswerWhen("sentinel", "replica", sentinelIsElected),
 			Commands: []kit.Cmd{kit.AtLab("kill " + node1 + " " + pairMaster)},
 			Checks: []kit.Check{
-				replaced(slotsOf1, node4).For(107), expect.Role(pairReplica, "master").In(electedWithin).For(107),
+				clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node4).For(107), expect.Role(pairReplica, "master").In(clusterkit.ElectedWithin).For(107),
 				sameStages().For(107),
 			},
 		}},
@@ -63,7 +64,7 @@ func pairFailover(r *kit.Run) (lab.Failover, error) {
 func sameStages() kit.Check {
 	return expect.That("both: one suspects the master, enough agree, they vote, one wins", "两者都经历：发现失联、多数确认、投票、当选",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			cluster, err := failoverOf(r, node1)
+			cluster, err := clusterkit.LatestFailover(r, node1)
 			if err != nil {
 				return "", err
 			}
@@ -74,7 +75,7 @@ func sameStages() kit.Check {
 			a, errA := stages(r, cluster, lab.StagePFail, lab.StageFail, lab.StageTry, lab.StageVote, lab.StageElected)
 			b, errB := stages(r, sentinel, lab.StageSDown, lab.StageODown, lab.StageTry, lab.StageVote, lab.StageElected)
 			return r.Say("cluster: %s; Sentinel: %s", "集群：%s；哨兵：%s", a, b), cmp.Or(errA, errB)
-		}).In(electedWithin)
+		}).In(clusterkit.ElectedWithin)
 }
 
 // stages lists when a failover reached these stages. The error names the first that is missing.

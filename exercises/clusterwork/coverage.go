@@ -1,6 +1,9 @@
 package clusterwork
 
 import (
+	"context"
+
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -8,10 +11,10 @@ import (
 
 // coverage: a master and its replica are dead. Are the other two thirds of the slots still served?
 func coverage() kit.Exercise {
-	return lesson(kit.Exercise{
+	return clusterkit.Lesson(kit.Exercise{
 		ID: "clusterwork/coverage", Items: []int{63, 110, 123, 124, 143, 196, 239},
 		After:    []string{"clusterwork/failover"},
-		Topology: classic,
+		Topology: clusterkit.SixNodes,
 		Steps: []kit.Step{ // hello and mykey1 are in slots of node-1, name is in one of node-2, foo in one of node-3
 			{
 				Name:     "shard",
@@ -21,7 +24,7 @@ func coverage() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill " + node6 + " " + node2)},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER INFO"), kit.At(node1, "GET hello")},
 				Checks: []kit.Check{
-					expect.Considers(node1, node2, lab.HealthFail).In(electedWithin),
+					expect.Considers(node1, node2, lab.HealthFail).In(clusterkit.ElectedWithin),
 					expect.Fails(node1, "CLUSTERDOWN The cluster is down", "SET", "mykey1", "v").For(63, 110, 123, 239),
 					expect.Fails(node1, "CLUSTERDOWN The cluster is down", "GET", "hello").For(63, 110, 123),
 					expect.Fails(node3, "CLUSTERDOWN The cluster is down", "GET", "foo").For(63, 110, 123),
@@ -42,7 +45,7 @@ func coverage() kit.Exercise {
 				Answer: expect.Shown(expect.If(expect.Moved(node1, node2, "SET", "name", "x"), "moved"),
 					expect.If(expect.Fails(node1, "CLUSTERDOWN", "SET", "name", "x"), "clusterdown")),
 				Commands: []kit.Cmd{
-					kit.At(node1, "CONFIG SET "+fullCoverage+" no"), kit.At(node3, "CONFIG SET "+fullCoverage+" no"),
+					kit.At(node1, "CONFIG SET "+clusterkit.FullCoverage+" no"), kit.At(node3, "CONFIG SET "+clusterkit.FullCoverage+" no"),
 				},
 				Look: []kit.Cmd{kit.At(node1, "SET name x"), kit.At(node3, "SET foo bar")},
 				Checks: []kit.Check{
@@ -53,4 +56,12 @@ func coverage() kit.Exercise {
 			},
 		},
 	})
+}
+
+// answersGet returns a fact for expect.Answer: whether a node answers GET for a key of slot 0 without an error.
+func answersGet(node string) func(context.Context, *kit.Run) (bool, error) {
+	return func(ctx context.Context, r *kit.Run) (bool, error) {
+		v, err := r.Ask(ctx, node, "GET", lab.KeyIn(clusterkit.FirstSlot1))
+		return err == nil && v.Err() == nil, err
+	}
 }

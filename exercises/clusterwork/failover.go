@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -14,69 +15,44 @@ import (
 
 // failover: a master dies. The other nodes notice, agree and elect its replica.
 func failover() kit.Exercise {
-	return lesson(kit.Exercise{
+	return clusterkit.Lesson(kit.Exercise{
 		ID: "clusterwork/failover", Items: []int{64, 106, 120, 164, 165, 167, 168, 241, 307, 313},
-		Topology: classic,
+		Topology: clusterkit.SixNodes,
 		Steps: []kit.Step{
 			{
 				Name:     "kill",
-				Answer:   expect.AnswerWhen("timeout", "at-once", untilElection().isLong),
-				Do:       startWriter,
+				Answer:   expect.AnswerWhen("timeout", "at-once", untilElection().IsLongEnough),
+				Do:       clusterkit.StartWriter,
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES"), kit.At(node5, "ROLE")},
 				Checks: []kit.Check{
-					replaced(slotsOf1, node5).For(64, 106),
+					clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5).For(64, 106),
 					expect.Considers(node2, node1, lab.HealthFail).For(164, 307),
-					mastersVoted(node1).For(165),
+					clusterkit.MastersVoted(node1).For(165),
 					oneVoteEach().For(241, 313),
-					untilElection().check("the election came after cluster-node-timeout", "当选发生在 cluster-node-timeout 之后").For(120),
+					untilElection().Check("the election came after cluster-node-timeout", "当选发生在 cluster-node-timeout 之后").For(120),
 					higherEpoch().For(167),
 				},
 			},
 			{
 				Name:     "return",
-				Answer:   expect.AnswerWhen("master", "replica", isMaster(node1)),
+				Answer:   expect.AnswerWhen("master", "replica", clusterkit.IsMaster(node1)),
 				Commands: []kit.Cmd{kit.AtLab("restart " + node1)},
 				Look:     []kit.Cmd{kit.At(node1, "ROLE"), kit.At(node1, "CLUSTER NODES")},
 				Checks: []kit.Check{
-					expect.Follows(node1, node5).For(168).In(electedWithin),
-					expect.HasSlot(node5, slotsOf1).For(168),
+					expect.Follows(node1, node5).For(168).In(clusterkit.ElectedWithin),
+					expect.HasSlot(node5, clusterkit.FirstSlot1).For(168),
 				},
 			},
 		},
 	})
 }
 
-// mastersVoted expects that exactly the other two masters have voted for the replica of a dead master.
-func mastersVoted(dead string) kit.Check {
-	others := slices.DeleteFunc(masters(), func(id string) bool { return id == dead })
-	return expect.That("the other masters voted for it, and only they", "只有另外两个主节点投了票",
-		func(_ context.Context, r *kit.Run) (string, error) {
-			voters, err := votersAgainst(r, dead)
-			if err == nil && !slices.Equal(voters, others) {
-				err = r.Errorf("votes of %s and %s are needed, and no others", "需要 %s 和 %s 的投票，不能有别的", others[0], others[1])
-			}
-			return strings.Join(voters, ", "), err
-		})
-}
-
-// votersAgainst lists the nodes that voted to replace a master, sorted by name.
-func votersAgainst(r *kit.Run, master string) (voters []string, err error) {
-	f, err := failoverOf(r, master)
-	for _, s := range f.Stages {
-		if s.Name == lab.StageVote {
-			voters = append(voters, s.Node)
-		}
-	}
-	slices.Sort(voters)
-	return slices.Compact(voters), err
-}
-
 // oneVoteEach expects that no master has voted twice in an epoch.
 func oneVoteEach() kit.Check {
 	return expect.That("each master has one vote in each epoch", "每个主节点在每个纪元只有一票", func(_ context.Context, r *kit.Run) (string, error) {
 		var votes []string
-		for _, e := range events(r, event.ClusterVote, "") {
+		for _, e := range clusterkit.Events(r, event.ClusterVote, "") {
 			vote := e.Node + ": " + e.Fields["epoch"]
 			if slices.Contains(votes, vote) {
 				return vote, r.Errorf("%s voted twice in epoch %s", "%s 在纪元 %s 投了两次票", e.Node, e.Fields["epoch"])
@@ -91,12 +67,12 @@ func oneVoteEach() kit.Check {
 }
 
 // untilElection is the time between the fault and the replica's election.
-func untilElection() period {
-	return period{
-		name: kit.T("from kill to election", "从杀死主节点到从节点当选"), key: "elected-after",
-		least: func(timeout time.Duration) time.Duration { return timeout - tolerance },
-		read: func(r *kit.Run) (time.Duration, error) {
-			f, err := failoverOf(r, node1)
+func untilElection() clusterkit.Interval {
+	return clusterkit.Interval{
+		Name: kit.T("from kill to election", "从杀死主节点到从节点当选"), Key: "elected-after",
+		Min: func(timeout time.Duration) time.Duration { return timeout - clusterkit.Tolerance },
+		Read: func(r *kit.Run) (time.Duration, error) {
+			f, err := clusterkit.LatestFailover(r, node1)
 			if err != nil {
 				return 0, err
 			}

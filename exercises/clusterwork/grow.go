@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -12,11 +13,11 @@ import (
 
 // grow: a new master joins and gets its share of the slots, and then a replica.
 func grow() kit.Exercise {
-	return allLive(kit.Exercise{
+	return clusterkit.LessonWithoutFailures(kit.Exercise{
 		ID: "clusterwork/grow", Items: []int{70, 81, 151, 152, 153, 156},
 		After:    []string{"clusterwork/reshard"},
-		Topology: classic,
-		Begin:    startAlone(node7, node8),
+		Topology: clusterkit.SixNodes,
+		Begin:    clusterkit.StartUnjoined(node7, node8),
 		Steps: []kit.Step{
 			{
 				Name:     "clean",
@@ -35,15 +36,15 @@ func grow() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("add-node " + node7)},
 				Look:     []kit.Cmd{kit.At(node7, "CLUSTER NODES")},
 				Checks: []kit.Check{
-					knownTo(node7, true).For(151),
+					clusterkit.KnownToOthers(node7, true).For(151),
 					expect.SlotCount(node7, 0).For(152),
-					expect.Moved(node7, node1, "GET", lab.KeyIn(slotsOf1)).For(152),
+					expect.Moved(node7, node1, "GET", lab.KeyIn(clusterkit.FirstSlot1)).For(152),
 				},
 			},
 			{
 				Name:   "fill",
 				Answer: whatPartMoved,
-				Do:     fill,
+				Do:     clusterkit.Fill,
 				Commands: []kit.Cmd{
 					kit.AtLab("reshard 1365 " + node1 + " " + node7), kit.AtLab("reshard 1366 " + node2 + " " + node7), kit.AtLab("reshard 1365 " + node3 + " " + node7),
 				},
@@ -71,9 +72,9 @@ func addUsedNodes(ctx context.Context, r *kit.Run) error {
 	const key = "leftover"
 	slot := fmt.Sprint(lab.SlotOf(key))
 	return expect.Sequence(
-		kit.Lines(kit.At(node7, "CONFIG SET "+fullCoverage+" no"), kit.At(node7, "CLUSTER ADDSLOTS "+slot)),
+		kit.Lines(kit.At(node7, "CONFIG SET "+clusterkit.FullCoverage+" no"), kit.At(node7, "CLUSTER ADDSLOTS "+slot)),
 		expect.Await(expect.Reply(node7, "OK", "SET", key, "x").In(expect.GossipWithin)),
-		kit.Lines(kit.At(node7, "CLUSTER DELSLOTS "+slot), kit.At(node7, "CONFIG SET "+fullCoverage+" yes")),
+		kit.Lines(kit.At(node7, "CLUSTER DELSLOTS "+slot), kit.At(node7, "CONFIG SET "+clusterkit.FullCoverage+" yes")),
 		tryAtLab("add-node "+node7),
 		kit.Lines(kit.At(node7, meetNode8)),
 		expect.Await(expect.ClusterInfo(node8, "cluster_known_nodes", "2")),
@@ -116,34 +117,10 @@ func joinAsWell(ctx context.Context, r *kit.Run) error {
 	)(ctx, r)
 }
 
-// knownTo expects that all other nodes know this node, or that none does.
-func knownTo(node string, known bool) kit.Check {
-	en, zh := "no other node knows "+node+" any more", "其他节点都不再认识 "+node
-	if known {
-		en, zh = "six other nodes know "+node, "另外六个节点都认识 "+node
-	}
-	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
-		var who []string
-		for _, n := range r.Lab.View(ctx).Nodes {
-			if n.ID != node && n.Cluster.Member(node) != nil {
-				who = append(who, n.ID)
-			}
-		}
-		seen := strings.Join(who, ", ")
-		switch {
-		case known && len(who) < 6:
-			return seen, r.Errorf("only %d nodes know %s", "只有 %d 个节点认识 %s", len(who), node)
-		case !known && len(who) > 0:
-			return seen, r.Errorf("%s still knows %s", "%s 仍然认识 %s", who[0], node)
-		}
-		return seen, nil
-	})
-}
-
 // whatPartMoved returns which share of all keys the new master has.
 func whatPartMoved(ctx context.Context, r *kit.Run) (string, error) {
 	keys, err := expect.Keys(ctx, r, node7)
-	switch part := float64(keys.Sum()) / filled; {
+	switch part := float64(keys.Sum()) / clusterkit.FillCount; {
 	case err != nil:
 		return "", err
 	case part < 0.15:
@@ -157,14 +134,14 @@ func whatPartMoved(ctx context.Context, r *kit.Run) (string, error) {
 // readsAreShared reads each key once. It expects that the new master answered about a quarter of these
 // reads.
 func readsAreShared() kit.Check {
-	return expect.That(fmt.Sprintf("when a client reads all %d keys, %s answers about a quarter", filled, node7),
-		fmt.Sprintf("客户端读全部 %d 个键时，约四分之一由 %s 返回", filled, node7),
+	return expect.That(fmt.Sprintf("when a client reads all %d keys, %s answers about a quarter", clusterkit.FillCount, node7),
+		fmt.Sprintf("客户端读全部 %d 个键时，约四分之一由 %s 返回", clusterkit.FillCount, node7),
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			n, err := expect.CallsDuring(ctx, r, node7, "get", func() error { return readAll(ctx, r) })
-			share := float64(n) / filled
+			share := float64(n) / clusterkit.FillCount
 			if err == nil && (share < 0.2 || share > 0.3) {
-				err = r.Errorf("a quarter would be %d", "四分之一应为 %d", filled/4)
+				err = r.Errorf("a quarter would be %d", "四分之一应为 %d", clusterkit.FillCount/4)
 			}
-			return r.Say("%d of %d reads", "%d 次（共 %d 次读取）", n, filled), err
+			return r.Say("%d of %d reads", "%d 次（共 %d 次读取）", n, clusterkit.FillCount), err
 		})
 }

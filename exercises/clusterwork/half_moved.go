@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/node/resp"
@@ -20,11 +21,11 @@ const (
 
 // halfMoved: the learner moves a slot by hand, key by key, and looks at it halfway.
 func halfMoved() kit.Exercise {
-	return allLive(kit.Exercise{
+	return clusterkit.LessonWithoutFailures(kit.Exercise{
 		ID: "clusterwork/half-moved", Items: []int{109, 233, 234, 235, 236, 237, 301, 302},
 		Since:    version.Redis70,
 		After:    []string{"clusterwork/reshard"},
-		Topology: classic,
+		Topology: clusterkit.SixNodes,
 		Steps: []kit.Step{
 			{
 				Name: "open",

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -13,9 +14,9 @@ import (
 func limits() kit.Exercise {
 	// Keys that belong to node-1, each in a different slot.
 	one, other, big := lab.KeyIn(0), lab.KeyIn(1), lab.KeyIn(2)
-	return allLive(kit.Exercise{
+	return clusterkit.LessonWithoutFailures(kit.Exercise{
 		ID: "clusterwork/limits", Items: []int{111, 112, 113, 114, 115, 294},
-		Topology: classic,
+		Topology: clusterkit.SixNodes,
 		Steps: []kit.Step{
 			{
 				Name:     "keys",

@@ -3,6 +3,7 @@ package clusterwork
 import (
 	"context"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -11,53 +12,48 @@ import (
 
 // manualFailover: the three forms of CLUSTER FAILOVER, and which safety steps each leaves out.
 func manualFailover() kit.Exercise {
-	return lesson(kit.Exercise{
+	return clusterkit.Lesson(kit.Exercise{
 		ID: "clusterwork/manual-failover", Items: []int{169, 324, 327},
 		After:    []string{"clusterwork/no-majority"},
-		Topology: classic,
+		Topology: clusterkit.SixNodes,
 		Steps: []kit.Step{
 			{
 				Name:     "planned",
-				Answer:   expect.AnswerWhen("some", "none", isAnythingLost),
-				Do:       startWriter,
+				Answer:   expect.AnswerWhen("some", "none", clusterkit.IsAnythingLost),
+				Do:       clusterkit.StartWriter,
 				Commands: []kit.Cmd{kit.At(node5, "CLUSTER FAILOVER")},
 				Look:     []kit.Cmd{kit.At(node5, "ROLE"), kit.At(node1, "ROLE")},
 				Checks: []kit.Check{
-					replaced(slotsOf1, node5).For(169),
+					clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5).For(169),
 					expect.Follows(node1, node5).For(169),
-					nothingLost().For(169),
-					neverMarked(node1, event.ClusterPFail, event.ClusterFail).For(324),
+					clusterkit.NothingLost().For(169),
+					clusterkit.NeverMarked(node1, event.ClusterPFail, event.ClusterFail).For(324),
 				},
 			},
 			{
 				Name:     "dead",
-				Do:       holdBack(node6),
+				Do:       clusterkit.DisableFailover(node6),
 				Commands: []kit.Cmd{kit.AtLab("kill " + node2)},
 				Look:     []kit.Cmd{kit.At(node6, "CLUSTER FAILOVER")},
 				Checks: []kit.Check{
-					expect.Considers(node6, node2, lab.HealthFail).In(electedWithin),
+					expect.Considers(node6, node2, lab.HealthFail).In(clusterkit.ElectedWithin),
 					refusesPlainForm(),
 				},
 			},
 			{
 				Name:     "force",
 				Commands: []kit.Cmd{kit.At(node6, "CLUSTER FAILOVER FORCE")},
-				Checks:   []kit.Check{replaced(slotsOf2, node6).For(326), votesFor(node6, true).For(326)},
+				Checks:   []kit.Check{clusterkit.SlotTakenOver(clusterkit.FirstSlot2, node6).For(326), votesFor(node6, true).For(326)},
 			},
 			{
 				Name:     "takeover",
 				Do:       loseTheMajority,
 				Commands: []kit.Cmd{kit.At(node4, "CLUSTER FAILOVER TAKEOVER")},
 				Look:     []kit.Cmd{kit.At(node4, "CLUSTER NODES")},
-				Checks:   []kit.Check{replaced(slotsOf3, node4).For(327), votesFor(node4, false).For(327)},
+				Checks:   []kit.Check{clusterkit.SlotTakenOver(clusterkit.FirstSlot3, node4).For(327), votesFor(node4, false).For(327)},
 			},
 		},
 	})
-}
-
-// holdBack returns a Step.Do that prevents a replica's automatic election, so that the learner has something to do.
-func holdBack(node string) func(context.Context, *kit.Run) error {
-	return kit.Lines(kit.At(node, "CONFIG SET "+noFailover+" yes"))
 }
 
 // refusesPlainForm tries CLUSTER FAILOVER, but only once the master is down. Before that, the command
@@ -70,7 +66,7 @@ func refusesPlainForm() kit.Check {
 				return "", err
 			}
 			return expect.Fails(node6, "ERR Master is down or failed", "CLUSTER", "FAILOVER").Probe(ctx, r)
-		}).In(electedWithin)
+		}).In(clusterkit.ElectedWithin)
 }
 
 // votesFor expects that a replica became master with votes of other masters, or without any.
@@ -80,7 +76,7 @@ func votesFor(node string, some bool) kit.Check {
 		en, zh = "a majority of the masters voted for "+node, "过半的主节点给 "+node+" 投了票"
 	}
 	return expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
-		votes := len(events(r, event.ClusterVote, node))
+		votes := len(clusterkit.Events(r, event.ClusterVote, node))
 		seen := r.Say("%d votes", "%d 票", votes)
 		switch {
 		case some && votes < 2:
@@ -95,8 +91,8 @@ func votesFor(node string, some bool) kit.Check {
 // loseTheMajority kills two of three masters, one of which is node-4's. Then it waits until node-4 has noticed.
 func loseTheMajority(ctx context.Context, r *kit.Run) error {
 	return expect.Sequence(
-		holdBack(node4),
+		clusterkit.DisableFailover(node4),
 		kit.Lines(kit.AtLab("kill "+node3+" "+node6)),
-		expect.Await(expect.Considers(node4, node3, lab.HealthPFail).In(electedWithin)),
+		expect.Await(expect.Considers(node4, node3, lab.HealthPFail).In(clusterkit.ElectedWithin)),
 	)(ctx, r)
 }

@@ -3,6 +3,7 @@ package clusterwork
 import (
 	"context"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -10,22 +11,22 @@ import (
 
 // migrationBarrier: a master with two replicas gives one to a master that has none left.
 func migrationBarrier() kit.Exercise {
-	return lesson(kit.Exercise{
+	return clusterkit.Lesson(kit.Exercise{
 		ID: "clusterwork/migration-barrier", Items: []int{122},
 		After: []string{"clusterwork/failover"},
 		Topology: func() lab.Topology { // the barrier keeps the extra replica in its place
-			return twoReplicas().With(lab.Directive{Name: barrier, Value: "2"})
+			return clusterkit.TwoReplicas().With(lab.Directive{Name: clusterkit.MigrationBarrier, Value: "2"})
 		},
 		Steps: []kit.Step{
 			{
 				Name:     "elect",
-				Answer:   expect.AnswerWhen("elected", "too-few", isMaster(node4)),
+				Answer:   expect.AnswerWhen("elected", "too-few", clusterkit.IsMaster(node4)),
 				Commands: []kit.Cmd{kit.AtLab("kill " + node3)},
-				Checks:   []kit.Check{replaced(slotsOf3, node4).For(122)},
+				Checks:   []kit.Check{clusterkit.SlotTakenOver(clusterkit.FirstSlot3, node4).For(122)},
 			},
 			{
 				Name:     "lend",
-				Commands: []kit.Cmd{kit.At(node5, "CONFIG SET "+barrier+" 1"), kit.At(node7, "CONFIG SET "+barrier+" 1")},
+				Commands: []kit.Cmd{kit.At(node5, "CONFIG SET "+clusterkit.MigrationBarrier+" 1"), kit.At(node7, "CONFIG SET "+clusterkit.MigrationBarrier+" 1")},
 				Look:     []kit.Cmd{kit.At(node4, "ROLE"), kit.At(node1, "ROLE")},
 				Checks:   []kit.Check{lent().For(122)},
 			},
@@ -46,5 +47,5 @@ func lent() kit.Check {
 				err = r.Errorf("each of them should have one", "应该各有一个")
 			}
 			return r.Say("replicas of node-1: %d, of node-4: %d", "node-1 有 %d 个从节点，node-4 有 %d 个", kept, got), err
-		}).In(electedWithin)
+		}).In(clusterkit.ElectedWithin)
 }

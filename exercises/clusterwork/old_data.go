@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -11,30 +12,30 @@ import (
 
 // oldData: a replica that has been without its master for too long is not elected.
 func oldData() kit.Exercise {
-	return lesson(kit.Exercise{
+	return clusterkit.Lesson(kit.Exercise{
 		ID: "clusterwork/old-data", Items: []int{102, 121},
 		After: []string{"clusterwork/failover"},
 		Topology: func() lab.Topology {
-			return classic().With(lab.Directive{Name: validity, Value: "1"}, lab.Directive{Name: "repl-ping-replica-period", Value: "1"})
+			return clusterkit.SixNodes().With(lab.Directive{Name: clusterkit.ValidityFactor, Value: "1"}, lab.Directive{Name: "repl-ping-replica-period", Value: "1"})
 		},
 		Steps: []kit.Step{
 			{
 				Name:     "late",
-				Do:       holdBack(node5),
+				Do:       clusterkit.DisableFailover(node5),
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(node5, "INFO replication")},
 				Checks:   []kit.Check{longAlone().For(102)},
 			},
 			{
 				Name:     "allowed",
-				Answer:   expect.AnswerWhen("elected", "too-old", isMaster(node5)),
-				Commands: []kit.Cmd{kit.At(node5, "CONFIG SET "+noFailover+" no")},
-				Checks:   []kit.Check{blockedBy(node5, node1, lab.RuleOldData).For(102, 121)},
+				Answer:   expect.AnswerWhen("elected", "too-old", clusterkit.IsMaster(node5)),
+				Commands: []kit.Cmd{kit.At(node5, "CONFIG SET "+clusterkit.NoFailover+" no")},
+				Checks:   []kit.Check{clusterkit.BlockedBy(node5, node1, lab.RuleOldData).For(102, 121)},
 			},
 			{
 				Name:     "anyway",
-				Commands: []kit.Cmd{kit.At(node5, "CONFIG SET "+validity+" 0")},
-				Checks:   []kit.Check{replaced(slotsOf1, node5).For(121)},
+				Commands: []kit.Cmd{kit.At(node5, "CONFIG SET "+clusterkit.ValidityFactor+" 0")},
+				Checks:   []kit.Check{clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5).For(121)},
 			},
 		},
 	})
@@ -49,9 +50,9 @@ func longAlone() kit.Check {
 			if err != nil {
 				return "", err
 			}
-			if need := 2*nodeTimeout.Or(r, 0) + 3*time.Second; time.Duration(alone)*time.Second < need {
+			if need := 2*clusterkit.NodeTimeout.Or(r, 0) + 3*time.Second; time.Duration(alone)*time.Second < need {
 				err = r.Errorf("it must be %s", "要达到 %s", need)
 			}
 			return r.Say("%d s", "%d 秒", alone), err
-		}).In(electedWithin)
+		}).In(clusterkit.ElectedWithin)
 }

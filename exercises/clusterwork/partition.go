@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -15,35 +16,35 @@ const beside = "client-east"
 
 // partition: both sides keep running. One side elects a new master. The other continues for a while and loses the writes it accepted.
 func partition() kit.Exercise {
-	return lesson(kit.Exercise{
+	return clusterkit.Lesson(kit.Exercise{
 		ID: "clusterwork/partition", Items: []int{116, 306, 308, 311},
 		After:    []string{"clusterwork/failover"},
 		Needs:    []lab.Capability{lab.CanFault},
-		Topology: classic,
+		Topology: clusterkit.SixNodes,
 		Steps: []kit.Step{
 			{
 				Name:   "split",
-				Answer: expect.AnswerWhen("timeout", "at-once", untilRefused().isLong),
+				Answer: expect.AnswerWhen("timeout", "at-once", untilRefused().IsLongEnough),
 				Do:     writeBeside,
 				Commands: []kit.Cmd{kit.AtLab(fmt.Sprintf("partition %s,%s %s,%s,%s,%s,%s",
 					node1, beside, node2, node3, node4, node5, node6))},
 				Look: []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node2, "CLUSTER NODES")},
 				Checks: []kit.Check{
-					replaced(slotsOf1, node5),
-					expect.Considers(node1, node2, lab.HealthPFail).For(306, 308).In(electedWithin),
+					clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5),
+					expect.Considers(node1, node2, lab.HealthPFail).For(306, 308).In(clusterkit.ElectedWithin),
 					expect.Considers(node2, node1, lab.HealthFail).For(306, 308),
-					expect.Fails(node1, "CLUSTERDOWN", "GET", lab.KeyIn(slotsOf1)).In(electedWithin),
-					untilRefused().check("the isolated master accepted writes until cluster-node-timeout", "被隔离的主节点一直接受写入，直到 cluster-node-timeout").For(311),
+					expect.Fails(node1, "CLUSTERDOWN", "GET", lab.KeyIn(clusterkit.FirstSlot1)).In(clusterkit.ElectedWithin),
+					untilRefused().Check("the isolated master accepted writes until cluster-node-timeout", "被隔离的主节点一直接受写入，直到 cluster-node-timeout").For(311),
 				},
 			},
 			{
 				Name:     "heal",
-				Answer:   expect.AnswerWhen("lost", "merged", isAnythingLost),
+				Answer:   expect.AnswerWhen("lost", "merged", clusterkit.IsAnythingLost),
 				Commands: []kit.Cmd{kit.AtLab("heal")},
 				Look:     []kit.Cmd{kit.At(node1, "ROLE")},
 				Checks: []kit.Check{
-					expect.Follows(node1, node5).For(116).In(electedWithin),
-					someLost().For(116, 311),
+					expect.Follows(node1, node5).For(116).In(clusterkit.ElectedWithin),
+					clusterkit.SomeLost().For(116, 311),
 				},
 			},
 		},
@@ -53,21 +54,21 @@ func partition() kit.Exercise {
 // writeBeside starts a program that writes to node-1 from its own side of the network.
 func writeBeside(ctx context.Context, r *kit.Run) error {
 	seen := r.Lab.Observe(beside)
-	return expect.KeepWriting(ctx, r, seen, seen.Client(r.Lab.MustNode(node1)), time.Second, lab.KeyIn(slotsOf1))
+	return expect.KeepWriting(ctx, r, seen, seen.Client(r.Lab.MustNode(node1)), time.Second, lab.KeyIn(clusterkit.FirstSlot1))
 }
 
 // untilRefused is the time from the partition until the cut-off master refused all writes. It ignores earlier outages, because on a busy
 // machine some writes may have timed out.
-func untilRefused() period {
-	return period{
-		name: kit.T("writes accepted after the cut for", "断网后仍接受写入的时间"), key: "went-on-for",
-		least: func(timeout time.Duration) time.Duration { return timeout / 2 },
-		read: func(r *kit.Run) (time.Duration, error) {
-			seen, found, err := outages(r)
+func untilRefused() clusterkit.Interval {
+	return clusterkit.Interval{
+		Name: kit.T("writes accepted after the cut for", "断网后仍接受写入的时间"), Key: "went-on-for",
+		Min: func(timeout time.Duration) time.Duration { return timeout / 2 },
+		Read: func(r *kit.Run) (time.Duration, error) {
+			seen, found, err := clusterkit.Outages(r)
 			if err != nil {
 				return 0, err
 			}
-			cuts, n := events(r, lab.EventFault, ""), len(found)
+			cuts, n := clusterkit.Events(r, lab.EventFault, ""), len(found)
 			if len(cuts) == 0 || seen.Errors["CLUSTERDOWN"] == 0 || n == 0 || !found[n-1].To.IsZero() {
 				return 0, r.Errorf("%s has not refused a write yet", "%s 还没有拒绝写入", node1)
 			}

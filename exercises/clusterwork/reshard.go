@@ -7,6 +7,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -15,21 +16,21 @@ import (
 // reshard: a thousand slots move to another master while a program keeps writing. Then a single slot moves, first empty
 // and then full.
 func reshard() kit.Exercise {
-	return allLive(kit.Exercise{
+	return clusterkit.LessonWithoutFailures(kit.Exercise{
 		ID: "clusterwork/reshard", Items: []int{71, 154, 155, 232, 303},
-		Topology: classic,
+		Topology: clusterkit.SixNodes,
 		Steps: []kit.Step{
 			{
 				Name:     "move",
 				Answer:   whatDidTheClientSee,
-				Do:       expect.Sequence(startWriter, fillUp),
+				Do:       expect.Sequence(clusterkit.StartWriter, fillUp),
 				Commands: []kit.Cmd{kit.AtLab("reshard 1000 " + node1 + " " + node2)},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE")},
 				Checks: []kit.Check{
 					expect.SlotCount(node1, 4461).For(154, 155), expect.SlotCount(node2, 6462).For(154, 155),
 					expect.HasSlot(node2, 999).For(154),
 					allKeysThere().For(303),
-					noFailedWrites(0).For(154, 232), nothingLost().For(154, 232),
+					clusterkit.NoFailedWrites(0).For(154, 232), clusterkit.NothingLost().For(154, 232),
 				},
 			},
 			{
@@ -43,44 +44,19 @@ func reshard() kit.Exercise {
 	})
 }
 
-const filled = 3000 // keys, in all slots
-
-// fill writes keys to all masters.
-func fill(ctx context.Context, r *kit.Run) error {
-	return atAll(ctx, r, filled, func(p redis.Pipeliner, i int) { p.Set(ctx, item(i), i, 0) })
-}
-
 // fillUp is like fill, but counts the keys that the cluster already has.
 func fillUp(ctx context.Context, r *kit.Run) error {
-	keys, err := expect.Keys(ctx, r, masters()...)
+	keys, err := expect.Keys(ctx, r, clusterkit.Masters()...)
 	if err != nil {
 		return err
 	}
-	return atAll(ctx, r, filled-keys.Sum(), func(p redis.Pipeliner, i int) { p.Set(ctx, item(i), i, 0) })
+	return clusterkit.Pipeline(ctx, r, clusterkit.FillCount-keys.Sum(), func(p redis.Pipeliner, i int) { p.Set(ctx, clusterkit.ItemKey(i), i, 0) })
 }
 
 // readAll reads the keys that fill wrote.
 func readAll(ctx context.Context, r *kit.Run) error {
-	return atAll(ctx, r, filled, func(p redis.Pipeliner, i int) { p.Get(ctx, item(i)) })
+	return clusterkit.Pipeline(ctx, r, clusterkit.FillCount, func(p redis.Pipeliner, i int) { p.Get(ctx, clusterkit.ItemKey(i)) })
 }
-
-func item(i int) string { return fmt.Sprint("item:", i) }
-
-// atAll sends n commands through a cluster client, in one pipeline.
-func atAll(ctx context.Context, r *kit.Run, n int, command func(p redis.Pipeliner, i int)) error {
-	c := r.Lab.ClusterClient()
-	defer func() { _ = c.Close() }()
-	_, err := c.Pipelined(ctx, func(p redis.Pipeliner) error {
-		for i := range n {
-			command(p, i)
-		}
-		return nil
-	})
-	return err
-}
-
-// keyArrives is the command that a node gets for each key when a slot moves to it.
-const keyArrives = "restore-asking"
 
 const (
 	oneSlot = 1000 // the lowest slot that node-1 has left; it is still empty
@@ -106,7 +82,7 @@ func moveTwice(ctx context.Context, r *kit.Run) error {
 	return expect.Sequence(
 		moveAndReturn(emptyMove, "moving one slot, empty", "迁移一个空槽"),
 		func(ctx context.Context, r *kit.Run) error {
-			return atAll(ctx, r, inOne, func(p redis.Pipeliner, i int) { p.Set(ctx, fmt.Sprint(tag, i), i, 0) })
+			return clusterkit.Pipeline(ctx, r, inOne, func(p redis.Pipeliner, i int) { p.Set(ctx, fmt.Sprint(tag, i), i, 0) })
 		},
 		moveAndReturn(fullMove, "moving one slot with 2000 keys", "迁移一个有 2000 个键的槽"),
 	)(ctx, r)
@@ -117,7 +93,7 @@ func moveAndReturn(key kit.Key[move], en, zh string) func(context.Context, *kit.
 	slots := []lab.Slots{{First: oneSlot, Last: oneSlot}}
 	return func(ctx context.Context, r *kit.Run) (err error) {
 		var m move
-		m.keys, err = expect.CallsDuring(ctx, r, node2, keyArrives, func() error {
+		m.keys, err = expect.CallsDuring(ctx, r, node2, clusterkit.RestoreCommand, func() error {
 			from := r.Lab.Clock().Now()
 			_, err := r.Lab.MoveSlots(ctx, lab.Move{To: node2, Slots: slots})
 			m.took = r.Lab.Clock().Now().Sub(from)
@@ -151,10 +127,10 @@ func doKeysMakeWork(_ context.Context, r *kit.Run) (bool, error) {
 
 // allKeysThere expects all masters together to have as many keys as were written.
 func allKeysThere() kit.Check {
-	return expect.That(fmt.Sprintf("the masters still have %d keys in total", filled), fmt.Sprintf("三个主节点仍然一共有 %d 个键", filled),
+	return expect.That(fmt.Sprintf("the masters still have %d keys in total", clusterkit.FillCount), fmt.Sprintf("三个主节点仍然一共有 %d 个键", clusterkit.FillCount),
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			keys, err := expect.Keys(ctx, r, masters()...)
-			if err == nil && keys.Sum() != filled {
+			keys, err := expect.Keys(ctx, r, clusterkit.Masters()...)
+			if err == nil && keys.Sum() != clusterkit.FillCount {
 				err = r.Errorf("together they have %d", "一共有 %d 个", keys.Sum())
 			}
 			return keys.String(), err
@@ -163,12 +139,12 @@ func allKeysThere() kit.Check {
 
 // whatDidTheClientSee waits for a redirection, because the program may be slower than the cluster.
 func whatDidTheClientSee(ctx context.Context, r *kit.Run) (string, error) {
-	_, failed, err := outages(r)
+	_, failed, err := clusterkit.Outages(r)
 	if err != nil || len(failed) > 0 {
 		return "errors", err
 	}
 	return "redirected", r.Until(ctx, expect.GossipWithin, r.Say("the program is redirected", "程序被重定向"), func(context.Context) error {
-		if seen, _, err := outages(r); err != nil || seen.Redirects > 0 {
+		if seen, _, err := clusterkit.Outages(r); err != nil || seen.Redirects > 0 {
 			return err
 		}
 		return r.Errorf("no redirection yet", "还没有重定向")

@@ -3,6 +3,7 @@ package clusterwork
 import (
 	"context"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -11,15 +12,15 @@ import (
 // fourMasters returns the classic cluster after it has grown: node-7 has the lowest 100 slots and no replica. The migration
 // barrier prevents replicas from moving there on their own as soon as a master has two.
 func fourMasters() lab.Topology {
-	t := classic()
-	t.Nodes[0].Slots = []lab.Slots{{First: 100, Last: slotsOf2 - 1}}
+	t := clusterkit.SixNodes()
+	t.Nodes[0].Slots = []lab.Slots{{First: 100, Last: clusterkit.FirstSlot2 - 1}}
 	t.Nodes = append(t.Nodes, lab.NodeSpec{ID: node7, Cluster: true, Slots: []lab.Slots{{First: 0, Last: 99}}})
-	return t.With(lab.Directive{Name: barrier, Value: "3"}).WithPorts(ports)
+	return t.With(lab.Directive{Name: clusterkit.MigrationBarrier, Value: "3"}).WithPorts(clusterkit.FirstPort)
 }
 
 // shrink: a master hands over its slots and leaves. Its replica stays and gets another master.
 func shrink() kit.Exercise {
-	return allLive(kit.Exercise{
+	return clusterkit.LessonWithoutFailures(kit.Exercise{
 		ID: "clusterwork/shrink", Items: []int{157, 158, 159, 160, 161, 162},
 		After:    []string{"clusterwork/grow"},
 		Topology: fourMasters,
@@ -49,11 +50,11 @@ func shrink() kit.Exercise {
 				Name:     "leave",
 				Commands: []kit.Cmd{kit.AtLab("del-node " + node3)},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node3, "CLUSTER NODES")},
-				Checks:   []kit.Check{knownTo(node3, false).For(160), expect.ClusterInfo(node3, "cluster_known_nodes", "1").For(160)},
+				Checks:   []kit.Check{clusterkit.KnownToOthers(node3, false).For(160), expect.ClusterInfo(node3, "cluster_known_nodes", "1").For(160)},
 			},
 			{
 				Name:     "stay",
-				Do:       kit.Lines(kit.At(node4, "CONFIG SET "+noMigration+" no"), kit.At(node7, "CONFIG SET "+noMigration+" no")),
+				Do:       kit.Lines(kit.At(node4, "CONFIG SET "+clusterkit.AllowMigration+" no"), kit.At(node7, "CONFIG SET "+clusterkit.AllowMigration+" no")),
 				Answer:   whomDoesItFollow,
 				Commands: []kit.Cmd{kit.AtLab("reshard 1465 " + node7 + " " + node1)},
 				Look:     []kit.Cmd{kit.At(node4, "ROLE")},

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -15,16 +16,16 @@ import (
 )
 
 // stock is a key that belongs to node-1.
-var stock = lab.KeyIn(slotsOf1) + ":stock"
+var stock = lab.KeyIn(clusterkit.FirstSlot1) + ":stock"
 
 // whichReplica: one of two replicas lags behind. Clients that read there get old data, and the other replica is elected.
 func whichReplica() kit.Exercise {
-	return lesson(kit.Exercise{
+	return clusterkit.Lesson(kit.Exercise{
 		ID: "clusterwork/which-replica", Items: []int{104, 117, 170, 312},
 		Since:    version.Redis70,
 		After:    []string{"clusterwork/failover", "cluster/replicas"},
 		Needs:    []lab.Capability{lab.CanFault},
-		Topology: twoReplicas,
+		Topology: clusterkit.TwoReplicas,
 		Steps: []kit.Step{
 			{
 				Name:     "equal",
@@ -47,7 +48,7 @@ func whichReplica() kit.Exercise {
 				Answer:   whoIsMaster,
 				Solve:    killWithLead,
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
-				Checks:   []kit.Check{replaced(slotsOf1, node5).For(104, 312), waitedByRank().For(104), expect.Follows(node7, node5).In(electedWithin)},
+				Checks:   []kit.Check{clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5).For(104, 312), waitedByRank().For(104), expect.Follows(node7, node5).In(clusterkit.ElectedWithin)},
 			},
 		},
 	})
@@ -120,7 +121,7 @@ func knowsWhoIsAhead() kit.Check {
 }
 
 func whoIsMaster(ctx context.Context, r *kit.Run) (string, error) {
-	n, err := r.Lab.FindOwner(ctx, slotsOf1)
+	n, err := r.Lab.FindOwner(ctx, clusterkit.FirstSlot1)
 	if err != nil {
 		return "", err
 	}
@@ -134,9 +135,9 @@ func killWithLead(ctx context.Context, r *kit.Run) error {
 	if _, err := r.Type(ctx, kit.AtLab("kill "+node1)); err != nil || r.Simulated() {
 		return err
 	}
-	won := replaced(slotsOf1, node5)
-	err := r.Until(ctx, electedWithin, r.Say("%s puts its election off", "%s 推迟选举", node7), func(ctx context.Context) error {
-		if len(events(r, event.ClusterDelay, node7)) > 0 {
+	won := clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5)
+	err := r.Until(ctx, clusterkit.ElectedWithin, r.Say("%s puts its election off", "%s 推迟选举", node7), func(ctx context.Context) error {
+		if len(clusterkit.Events(r, event.ClusterDelay, node7)) > 0 {
 			return nil
 		}
 		_, err := won.Probe(ctx, r) // if node-5 has won already, there is nothing to wait for
@@ -145,13 +146,13 @@ func killWithLead(ctx context.Context, r *kit.Run) error {
 	if err != nil {
 		return err
 	}
-	for _, m := range masters()[1:] {
+	for _, m := range clusterkit.Masters()[1:] {
 		if err := r.Lab.CutOneWay(node7, m, lab.BusLink); err != nil {
 			return err
 		}
 	}
 	err = expect.Await(won)(ctx, r)
-	for _, m := range masters()[1:] {
+	for _, m := range clusterkit.Masters()[1:] {
 		err = errors.Join(err, r.Lab.HealLink(node7, m))
 	}
 	return err
@@ -171,7 +172,7 @@ func waitedByRank() kit.Check {
 		func(_ context.Context, r *kit.Run) (string, error) {
 			delay := map[string]int{node7: leastDelay + rankDelay}
 			var seen []string
-			for _, e := range events(r, event.ClusterDelay, "") {
+			for _, e := range clusterkit.Events(r, event.ClusterDelay, "") {
 				ms, err := strconv.Atoi(e.Fields["delay"])
 				if err != nil {
 					return "", err

@@ -25,7 +25,7 @@ func Demo() kit.Exercise {
 				Name:     "dies",
 				Commands: []kit.Cmd{kit.AtLab("kill node-1")},
 				Solve: expect.Sequence(
-					typed("kill node-1"),
+					expect.TypeLines(kit.AtLab("kill node-1")),
 					expect.Await(failovers(1, lab.StageSwitch).In(patience)),
 					expect.Await(writesAgain()),
 					noteSides, look,
@@ -36,7 +36,7 @@ func Demo() kit.Exercise {
 			{
 				Name:     "split",
 				Commands: []kit.Cmd{kit.AtLab(partition), kit.AtLab("heal")},
-				Solve:    expect.Sequence(typed(partition), untilReplaced, look, typed("heal"), untilReunited),
+				Solve:    expect.Sequence(expect.TypeLines(kit.AtLab(partition)), untilReplaced, look, expect.TypeLines(kit.AtLab("heal")), untilReunited),
 				Answer:   expect.Answer("copied", expect.If(acknowledgedAndGone(), "gone")),
 				Checks:   []kit.Check{acknowledgedAndGone()},
 			},
@@ -59,13 +59,6 @@ const (
 	lostBefore = kit.Key[int]("lost-before")
 	outage     = kit.Key[string]("outage")
 )
-
-func typed(line string) expect.Action {
-	return func(ctx context.Context, r *kit.Run) error {
-		_, err := r.Type(ctx, kit.AtLab(line))
-		return err
-	}
-}
 
 // look leaves time to look at the result.
 func look(ctx context.Context, r *kit.Run) error { return r.Sleep(ctx, 3*time.Second) }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -14,7 +15,6 @@ const (
 	backlogDefault kit.Key[int64] = "backlog-default"
 	backlogOne     kit.Key[int64] = "backlog-one"
 	backlogTwo     kit.Key[int64] = "backlog-two"
-	minBacklog                    = 16 * 1024
 )
 
 // backlog: the master has a single buffer from which all replicas can resume.
@@ -22,14 +22,14 @@ func backlog() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/backlog", Chapter: chapter, Items: []int{181, 182},
 		After:    []string{"replication/resume"},
-		Topology: func() lab.Topology { return with(lab.OneToMany(2), noPings()) },
+		Topology: func() lab.Topology { return replkit.With(lab.OneToMany(2), replkit.NoPings()) },
 		Steps: []kit.Step{
 			{
 				Name:   "size",
 				Answer: defaultSize,
 				Look:   []kit.Cmd{kit.At(node1, "CONFIG GET repl-backlog-size"), kit.At(node1, "INFO replication")},
 				Checks: []kit.Check{
-					usualBacklog().For(182),
+					replkit.DefaultBacklog().For(182),
 					expect.Info(node1, "replication", "repl_backlog_active", "1").For(182),
 				},
 			},
@@ -59,18 +59,11 @@ func backlog() kit.Exercise {
 	}
 }
 
-// usualBacklog expects the master's backlog to have the default size.
-func usualBacklog() kit.Check {
-	const size = "repl-backlog-size"
-	return expect.ByVersion(version.Valkey80, expect.Config(node1, size, "1048576"), expect.Config(node1, size, "10485760")).
-		Named("repl-backlog-size on node-1 is 1 MiB (Valkey: 10 MiB)", "node-1 的 repl-backlog-size 是 1 MiB（Valkey 为 10 MiB）")
-}
-
 // noteBacklog returns an action that stores the memory used by the master's backlog, and shows it under a name.
 func noteBacklog(into kit.Key[int64], en, zh string) expect.Action {
 	return func(ctx context.Context, r *kit.Run) error {
 		n, err := expect.Number(ctx, r, node1, "memory", "mem_replication_backlog")
-		record(r, into, en, zh, n)
+		replkit.Record(r, into, en, zh, n)
 		return err
 	}
 }
@@ -78,13 +71,13 @@ func noteBacklog(into kit.Key[int64], en, zh string) expect.Action {
 // compareBacklogs measures the backlog's memory with two replicas and with one.
 func compareBacklogs() expect.Action {
 	return expect.Sequence(
-		fill(node1, "page", 300, strings.Repeat("p", 100)),
+		replkit.Fill(node1, "page", 300, strings.Repeat("p", 100)),
 		expect.CaughtUp(node1, node2, node3),
 		noteBacklog(backlogTwo, "backlog memory, two replicas", "两个从节点时积压缓冲区的内存"),
-		leave(node3),
+		replkit.Detach(node3),
 		expect.Await(expect.Replicas(node1, 1)),
 		noteBacklog(backlogOne, "backlog memory, one replica", "一个从节点时积压缓冲区的内存"),
-		typed(follow(node3, node1)),
+		expect.TypeLines(replkit.ReplicaOf(node3, node1)),
 		expect.CaughtUp(node1, node2, node3),
 	)
 }
@@ -122,7 +115,7 @@ func oldestIsGone() kit.Check {
 				"repl_backlog_first_byte_offset", "repl_backlog_histlen", "master_repl_offset")
 			from, held, end := n[0], n[1], n[2]
 			// Redis frees whole blocks, so the backlog holds slightly more than its size.
-			if err == nil && (from+held-1 != end || held < minBacklog || held > 4*minBacklog || from < 100_000) {
+			if err == nil && (from+held-1 != end || held < replkit.MinBacklog || held > 4*replkit.MinBacklog || from < 100_000) {
 				err = r.Errorf("it should hold the last 16 KiB or a little more", "应该只保留最后 16 KiB 或略多一点")
 			}
 			return r.Say("bytes %d to %d: %d of them", "第 %d 到第 %d 字节，共 %d 字节", from, end, held), err

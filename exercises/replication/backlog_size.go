@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sort"
 
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -22,7 +23,7 @@ func away(bytes int) []kit.Cmd {
 	return []kit.Cmd{
 		kit.At(node2, "REPLICAOF {host:node-1} {port:nobody}"),
 		kit.AtLab(fmt.Sprintf("write %s %d", node1, bytes)),
-		follow(node2, node1),
+		replkit.ReplicaOf(node2, node1),
 	}
 }
 
@@ -32,7 +33,7 @@ func backlogSize() kit.Exercise {
 		ID: "replication/backlog-size", Chapter: chapter, Items: []int{183},
 		After: []string{"replication/backlog"},
 		Topology: func() lab.Topology {
-			return with(lab.OneToOne(), noPings()).With(lab.Directive{Name: "repl-backlog-size", Value: "16kb"})
+			return replkit.With(lab.OneToOne(), replkit.NoPings()).With(lab.Directive{Name: "repl-backlog-size", Value: "16kb"})
 		},
 		Steps: []kit.Step{
 			{
@@ -81,28 +82,28 @@ func searchEdge(ctx context.Context, r *kit.Run) error {
 	if err != nil {
 		return err
 	}
-	id, end, err := position(ctx, r, node1)
+	id, end, err := replkit.Position(ctx, r, node1)
 	if err != nil {
 		return err
 	}
 	kept := int64(sort.Search(int(4*size), func(gap int) bool {
-		rep, e := askPlainly(ctx, r, node1, id, end-int64(gap))
+		rep, e := replkit.BarePSync(ctx, r, node1, id, end-int64(gap))
 		err = cmp.Or(err, e)
 		return rep.Full
 	}))
-	record(r, edgeSize, "backlog size", "积压缓冲区的大小", size)
-	record(r, edgeKept, "largest gap that was closed by CONTINUE", "能用 CONTINUE 补上的最大缺口", kept)
+	replkit.Record(r, edgeSize, "backlog size", "积压缓冲区的大小", size)
+	replkit.Record(r, edgeKept, "largest gap that was closed by CONTINUE", "能用 CONTINUE 补上的最大缺口", kept)
 	return err
 }
 
 // overflowBacklog returns an action that writes much more than the backlog holds. Then it waits until the backlog is down to its size
 // plus one block, because the master keeps data longer if a replica has not received it yet.
 func overflowBacklog() expect.Action {
-	return expect.Sequence(writeBytes(120_000), expect.CaughtUp(node1, node2),
+	return expect.Sequence(replkit.WriteBytes(120_000), expect.CaughtUp(node1, node2),
 		expect.Await(expect.That("the backlog has shrunk to its size", "积压缓冲区已缩回设定的大小",
 			func(ctx context.Context, r *kit.Run) (string, error) {
 				held, err := expect.Number(ctx, r, node1, "replication", "repl_backlog_histlen")
-				if err == nil && held > 3*minBacklog { // real Redis keeps one more block of about 20 KB
+				if err == nil && held > 3*replkit.MinBacklog { // real Redis keeps one more block of about 20 KB
 					err = r.Errorf("it still holds %d bytes", "它还有 %d 字节", held)
 				}
 				return "", err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -14,11 +15,11 @@ func backup() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/backup", Chapter: chapter, Items: []int{13},
 		After:    []string{"replication/first-write"},
-		Topology: func() lab.Topology { return with(lab.OneToOne(), debug()) },
+		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.EnableDebug()) },
 		Steps: []kit.Step{
 			{
 				Name:     "copy",
-				Do:       fill(node1, "order", 300, "paid"),
+				Do:       replkit.Fill(node1, "order", 300, "paid"),
 				Commands: []kit.Cmd{kit.At(node1, "SET order:last 300")},
 				Pitfalls: []kit.Pitfall{{Name: "flush", Fatal: true, Commands: []kit.Cmd{kit.At(node1, "FLUSHALL")}}},
 				Checks: []kit.Check{
@@ -30,10 +31,10 @@ func backup() kit.Exercise {
 			},
 			{
 				Name:     "destroyed",
-				Do:       expect.Sequence(expect.CaughtUp(node1, node2), kill(node1), wipe(node1)),
+				Do:       expect.Sequence(expect.CaughtUp(node1, node2), replkit.Kill(node1), wipe(node1)),
 				Answer:   whatIsLeft,
 				Commands: []kit.Cmd{kit.At(node2, "REPLICAOF NO ONE"), kit.At(node2, "SET order:next 301")},
-				Pitfalls: []kit.Pitfall{{Name: "restart-first", Fatal: true, Commands: []kit.Cmd{kit.AtLab("restart " + node1), untilSynced()}}},
+				Pitfalls: []kit.Pitfall{{Name: "restart-first", Fatal: true, Commands: []kit.Cmd{kit.AtLab("restart " + node1), replkit.WaitForSync()}}},
 				Checks: []kit.Check{
 					expect.Keeps(node2, "order:299").For(13),
 					expect.Down(node1),
@@ -45,10 +46,10 @@ func backup() kit.Exercise {
 				Name: "rebuilt",
 				Commands: []kit.Cmd{
 					kit.AtLab("restart " + node1),
-					follow(node1, node2),
+					replkit.ReplicaOf(node1, node2),
 				},
 				Pitfalls: []kit.Pitfall{
-					{Name: "wrong-direction", Fatal: true, Commands: []kit.Cmd{kit.AtLab("restart " + node1), follow(node2, node1), untilSynced()}},
+					{Name: "wrong-direction", Fatal: true, Commands: []kit.Cmd{kit.AtLab("restart " + node1), replkit.ReplicaOf(node2, node1), replkit.WaitForSync()}},
 					{Name: "flush", Fatal: true, Commands: []kit.Cmd{kit.At(node2, "FLUSHALL")}},
 				},
 				Checks: []kit.Check{
@@ -61,9 +62,6 @@ func backup() kit.Exercise {
 		},
 	}
 }
-
-// untilSynced returns a line for pitfalls: it gives a replica the time to copy its master.
-func untilSynced() kit.Cmd { return kit.AtLab("wait " + expect.SyncWithin.String()) }
 
 func whatIsLeft(ctx context.Context, r *kit.Run) (string, error) {
 	count := []string{"EXISTS"}

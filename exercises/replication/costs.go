@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -42,9 +43,9 @@ func costs() kit.Exercise {
 			},
 			{
 				Name: "sync",
-				Do: expect.Sequence(fill(node1, "big", 20_000, strings.Repeat("d", 100)),
+				Do: expect.Sequence(replkit.Fill(node1, "big", 20_000, strings.Repeat("d", 100)),
 					expect.CaughtUp(node1, node2, node3), addEmptyNode, expect.NoteSyncs(node1)),
-				Commands: []kit.Cmd{follow(node4, node1)},
+				Commands: []kit.Cmd{replkit.ReplicaOf(node4, node1)},
 				Checks: []kit.Check{
 					expect.Follows(node4, node1).For(173),
 					expect.Reply(node4, "1", "EXISTS", "big:19999").In(expect.SyncWithin).For(173),
@@ -58,9 +59,9 @@ func costs() kit.Exercise {
 			},
 			{
 				Name:     "outage",
-				Do:       kill(node1),
+				Do:       replkit.Kill(node1),
 				Commands: []kit.Cmd{kit.At(node2, "REPLICAOF NO ONE")},
-				Checks:   []kit.Check{expect.Down(node1), takesWrites(node2).For(173)},
+				Checks:   []kit.Check{expect.Down(node1), replkit.AcceptsWrites(node2).For(173)},
 			},
 		},
 	}
@@ -69,12 +70,12 @@ func costs() kit.Exercise {
 // countWrites writes to the master and stores how many writes each node has executed.
 func countWrites(ctx context.Context, r *kit.Run) error {
 	n, err := callsDuring(ctx, r, "set",
-		expect.Sequence(fill(node1, "w", writesCounted, "v"), expect.CaughtUp(node1, node2, node3)))
+		expect.Sequence(replkit.Fill(node1, "w", writesCounted, "v"), expect.CaughtUp(node1, node2, node3)))
 	if err != nil {
 		return err
 	}
 	writes.Set(r, n)
-	record(r, loadShare, "writes executed", "执行的写命令数", fmt.Sprintf("node-1 %d, node-2 %d, node-3 %d", n[0], n[1], n[2]))
+	replkit.Record(r, loadShare, "writes executed", "执行的写命令数", fmt.Sprintf("node-1 %d, node-2 %d, node-3 %d", n[0], n[1], n[2]))
 	return nil
 }
 
@@ -116,7 +117,7 @@ func measureStall(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	var busy time.Duration
-	sent, err := sentDuring(ctx, r, expect.NoteSyncs(node1), leave(node4), typed(follow(node4, node1)),
+	sent, err := replkit.BytesSentDuring(ctx, r, expect.NoteSyncs(node1), replkit.Detach(node4), expect.TypeLines(replkit.ReplicaOf(node4, node1)),
 		func(ctx context.Context, r *kit.Run) (err error) {
 			busy, err = slowest(ctx, r)
 			return err
@@ -125,9 +126,9 @@ func measureStall(ctx context.Context, r *kit.Run) error {
 	if err != nil {
 		return err
 	}
-	record(r, stallIdle, "slowest SET normally", "平时最慢的 SET", idle)
-	record(r, stallSync, "slowest SET during a full resync", "全量同步期间最慢的 SET", busy)
-	record(r, syncBytes, "bytes sent to replicas meanwhile", "期间发给从节点的字节数", sent)
+	replkit.Record(r, stallIdle, "slowest SET normally", "平时最慢的 SET", idle)
+	replkit.Record(r, stallSync, "slowest SET during a full resync", "全量同步期间最慢的 SET", busy)
+	replkit.Record(r, syncBytes, "bytes sent to replicas meanwhile", "期间发给从节点的字节数", sent)
 	return nil
 }
 

@@ -3,6 +3,7 @@ package replication
 import (
 	"context"
 
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -13,7 +14,7 @@ func firstSync() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/first-sync", Chapter: chapter, Items: []int{174, 178},
 		After:    []string{"replication/replica-dies"},
-		Topology: func() lab.Topology { return with(lab.OneToOne(), traced(), noPings()) },
+		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.TraceCommands(), replkit.NoPings()) },
 		Steps: []kit.Step{
 			{
 				Name:   "blank",
@@ -22,18 +23,18 @@ func firstSync() kit.Exercise {
 			},
 			{
 				Name:     "remembered",
-				Answer:   expect.Shown(expect.If(askedWithMasterID(), "replid"), expect.If(askedForAll(), "none"), expect.If(askedWithRunID(), "run-id")),
-				Do:       expect.Sequence(noteIDs(node1), notePSync),
+				Answer:   expect.Shown(expect.If(replkit.PSyncHasMasterID(), "replid"), expect.If(askedForAll(), "none"), expect.If(askedWithRunID(), "run-id")),
+				Do:       expect.Sequence(replkit.StoreIDs(node1), replkit.MarkPSync),
 				Commands: []kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica")},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1),
 					sameReplID(node2, node1).For(178),
-					askedWithMasterID().For(178),
+					replkit.PSyncHasMasterID().For(178),
 				},
 			},
 			{
 				Name:     "forgotten",
-				Do:       expect.Sequence(notePSync, kill(node2), wipe(node2)),
+				Do:       expect.Sequence(replkit.MarkPSync, replkit.Kill(node2), wipe(node2)),
 				Commands: []kit.Cmd{kit.AtLab("restart " + node2)},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1),
@@ -47,7 +48,7 @@ func firstSync() kit.Exercise {
 
 // askedForAll expects the latest PSYNC of this step to have asked for a full copy.
 func askedForAll() kit.Check {
-	return asked("node-1 has received PSYNC ? -1", "node-1 收到 PSYNC ? -1", func(r *kit.Run, id, offset, _ string) error {
+	return replkit.PSyncMatches("node-1 has received PSYNC ? -1", "node-1 收到 PSYNC ? -1", func(r *kit.Run, id, offset, _ string) error {
 		if id != "?" || offset != "-1" {
 			return r.Errorf("it did not ask for a full copy", "它请求的不是完整数据")
 		}
@@ -55,10 +56,10 @@ func askedForAll() kit.Check {
 	})
 }
 
-// askedWithRunID expects the latest PSYNC of this step to have had the run_id that noteIDs stored.
+// askedWithRunID expects the latest PSYNC of this step to have had the run_id that StoreIDs stored.
 func askedWithRunID() kit.Check {
-	return asked("this time it asked with the run_id", "这次它用 run_id 发起请求", func(r *kit.Run, id, _, _ string) error {
-		if run := runIDBefore.Or(r, ""); id != run {
+	return replkit.PSyncMatches("this time it asked with the run_id", "这次它用 run_id 发起请求", func(r *kit.Run, id, _, _ string) error {
+		if run := replkit.RunIDBefore.Or(r, ""); id != run {
 			return r.Errorf("the run_id is %s", "run_id 是 %s", run)
 		}
 		return nil
@@ -68,11 +69,11 @@ func askedWithRunID() kit.Check {
 func sameReplID(a, b string) kit.Check {
 	return expect.That(a+" has stored the replication id of "+b, a+" 保存了 "+b+" 的复制 ID",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			own, _, err := position(ctx, r, a)
+			own, _, err := replkit.Position(ctx, r, a)
 			if err != nil {
 				return "", err
 			}
-			other, _, err := position(ctx, r, b)
+			other, _, err := replkit.Position(ctx, r, b)
 			if err == nil && own != other {
 				err = r.Errorf("%s has the id %s", "%s 的 ID 是 %s", b, other)
 			}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -104,11 +105,11 @@ func measureLag(ctx context.Context, r *kit.Run) error {
 // writeUnconfirmed acts as a replica that follows the stream and confirms nothing. If OK meant that the replicas have a write, the master
 // would not answer this one.
 func writeUnconfirmed(ctx context.Context, r *kit.Run) error {
-	id, offset, err := position(ctx, r, node1)
+	id, offset, err := replkit.Position(ctx, r, node1)
 	if err != nil {
 		return err
 	}
-	c, rep, err := asReplica(ctx, r, node1, id, offset+1)
+	c, rep, err := replkit.DialAsReplica(ctx, r, node1, id, offset+1)
 	if err != nil {
 		return err
 	}
@@ -128,8 +129,8 @@ func writeUnconfirmed(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	for name, line := range info {
-		if strings.HasPrefix(name, "slave") && field(line, "port") == fmt.Sprint(pretendPort) {
-			confirmed, err := strconv.ParseInt(field(line, "offset"), 10, 64)
+		if strings.HasPrefix(name, "slave") && replkit.Field(line, "port") == fmt.Sprint(replkit.FakeReplicaPort) {
+			confirmed, err := strconv.ParseInt(replkit.Field(line, "offset"), 10, 64)
 			if err != nil {
 				return err
 			}

@@ -2,23 +2,16 @@ package replication
 
 import (
 	"context"
-	"errors"
-	"strconv"
 	"strings"
 
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/exercises/kit/wire"
 	"redislab/lab"
 	"redislab/node/version"
 )
 
-const (
-	buffered kit.Key[int64] = "buffered"
-	caught   kit.Key[int64] = "caught"
-
-	inSnapshot kit.Key[bool] = "in-snapshot" // whether the snapshot has what was written while it was sent
-)
+const inSnapshot kit.Key[bool] = "in-snapshot" // whether the snapshot has what was written while it was sent
 
 // phase is one stage of a full resynchronisation, as the pretend replica saw it.
 type phase struct {
@@ -35,7 +28,7 @@ func fullSync() kit.Exercise {
 		Since: version.Redis70,
 		After: []string{"replication/psync-replies"},
 		Topology: func() lab.Topology {
-			return with(beside(lab.Single(), node2), noPings()).WithNode(node1, lab.Directive{Name: "repl-backlog-size", Value: "16kb"})
+			return replkit.With(replkit.WithMasters(lab.Single(), node2), replkit.NoPings()).WithNode(node1, lab.Directive{Name: "repl-backlog-size", Value: "16kb"})
 		},
 		Steps: []kit.Step{
 			{
@@ -49,14 +42,14 @@ func fullSync() kit.Exercise {
 			},
 			{
 				Name:   "buffer",
-				Answer: expect.Shown(expect.If(outputBufferCarried(), "output-buffer")),
-				Do:     floodSlowReplica,
-				Checks: []kit.Check{outputBufferCarried().For(187)},
+				Answer: expect.Shown(expect.If(replkit.OutputBufferDelivered(), "output-buffer")),
+				Do:     replkit.FloodSlowReplica,
+				Checks: []kit.Check{replkit.OutputBufferDelivered().For(187)},
 			},
 			{
 				Name:     "real",
-				Do:       expect.Sequence(fill(node1, "page", 2000, strings.Repeat("p", 100)), kit.Lines(kit.At(node2, "SET mine old"))),
-				Commands: []kit.Cmd{follow(node2, node1), kit.At(node1, "SET late arrived")},
+				Do:       expect.Sequence(replkit.Fill(node1, "page", 2000, strings.Repeat("p", 100)), kit.Lines(kit.At(node2, "SET mine old"))),
+				Commands: []kit.Cmd{replkit.ReplicaOf(node2, node1), kit.At(node1, "SET late arrived")},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1).For(186),
 					expect.Logged(node2, "Flushing old data").For(186),
@@ -80,7 +73,7 @@ func followStages(ctx context.Context, r *kit.Run) error {
 		phaseOf(name).Set(r, phase{ok, saw})
 		r.Measure(name, stageZh(name), saw)
 	}
-	c, rep, err := asReplica(ctx, r, node1, "?", -1)
+	c, rep, err := replkit.DialAsReplica(ctx, r, node1, "?", -1)
 	if err != nil {
 		return err
 	}
@@ -100,7 +93,7 @@ func followStages(ctx context.Context, r *kit.Run) error {
 	if err := c.AwaitStream(rep.Offset); err != nil {
 		return err
 	}
-	offset, err := readUntilSet(c, "late", rep.Offset)
+	offset, err := replkit.ReadUntilSet(c, "late", rep.Offset)
 	if err != nil {
 		return err
 	}
@@ -114,11 +107,11 @@ func followStages(ctx context.Context, r *kit.Run) error {
 	if _, err := expect.Ask(ctx, r, node1, "SET", "after", "all"); err != nil {
 		return err
 	}
-	end, err := readUntilSet(c, "after", offset)
+	end, err := replkit.ReadUntilSet(c, "after", offset)
 	if err != nil {
 		return err
 	}
-	_, now, err := position(ctx, r, node1)
+	_, now, err := replkit.Position(ctx, r, node1)
 	note("stream", err == nil && end == now, r.Say("offset %d, the master's is %d", "偏移量 %d，主节点为 %d", end, now))
 	return err
 }
@@ -130,20 +123,6 @@ func whereWasTheLateWrite(_ context.Context, r *kit.Run) (string, error) {
 		return "snapshot", err
 	}
 	return "stream", err
-}
-
-// readUntilSet reads the stream up to the SET of this key and returns the offset after it.
-func readUntilSet(c *wire.Conn, key string, offset int64) (int64, error) {
-	for {
-		args, n, err := c.ReadCommand()
-		if err != nil {
-			return offset, err
-		}
-		offset += n
-		if len(args) > 1 && strings.EqualFold(args[0], "set") && args[1] == key {
-			return offset, nil
-		}
-	}
 }
 
 func stageZh(name string) string {
@@ -160,67 +139,5 @@ func stage(name string) kit.Check {
 				err = r.Errorf("this stage went differently than expected", "这个阶段与预期不同")
 			}
 			return p.saw, err
-		})
-}
-
-// flood returns an action that writes far more than the backlog's size.
-func flood() expect.Action { return fill(node1, "flood", 400, strings.Repeat("f", 500)) }
-
-// floodSlowReplica delays a pretend replica after it has received its snapshot and before its first acknowledgement. In that time it
-// writes far more than the backlog's size.
-func floodSlowReplica(ctx context.Context, r *kit.Run) error {
-	c, rep, err := loadedReplica(ctx, r)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = c.Close() }()
-	// A diskless master sends no commands until the replica reports that it has loaded the snapshot.
-	if err := expect.Sequence(flood(), kit.Lines(kit.At(node1, "SET flood:end x")))(ctx, r); err != nil {
-		return err
-	}
-	held, err := outputBuffer(ctx, r)
-	if err != nil {
-		return err
-	}
-	if err := c.AwaitStream(rep.Offset); err != nil {
-		return err
-	}
-	end, err := readUntilSet(c, "flood:end", rep.Offset)
-	if err != nil {
-		return err
-	}
-	record(r, buffered, "held in the replica's output buffer", "该从节点输出缓冲区里的字节数", held)
-	record(r, caught, "received after the acknowledgement", "确认之后收到的字节数", end-rep.Offset)
-	return nil
-}
-
-// outputBuffer returns the memory of the data that waits to be sent to replicas.
-func outputBuffer(ctx context.Context, r *kit.Run) (sum int64, err error) {
-	list, err := expect.Ask(ctx, r, node1, "CLIENT", "LIST", "TYPE", "REPLICA")
-	for f := range strings.FieldsSeq(list) {
-		if v, ok := strings.CutPrefix(f, "omem="); ok {
-			n, e := strconv.ParseInt(v, 10, 64)
-			err = errors.Join(err, e)
-			sum += n
-		}
-	}
-	return sum, err
-}
-
-func outputBufferCarried() kit.Check {
-	return expect.That("the replica's output buffer held the writes, and every byte arrived",
-		"写入存放在该从节点的输出缓冲区里，每个字节都送到了",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			got, err := caught.Get(r)
-			if err != nil {
-				return "", err
-			}
-			size, err := expect.Number(ctx, r, node1, "replication", "repl_backlog_size")
-			held := buffered.Or(r, 0)
-			if err == nil && (got < 200_000 || held < 150_000 || size != minBacklog) {
-				err = r.Errorf("about 200000 bytes should have waited and arrived", "应该有约 200000 字节先等待，然后到达")
-			}
-			return r.Say("%d bytes waited, %d arrived; the backlog is set to %d",
-				"%d 字节在等待，%d 字节到达；积压缓冲区设为 %d", held, got, size), err
 		})
 }

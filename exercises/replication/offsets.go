@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/exercises/kit/wire"
@@ -25,7 +26,7 @@ func offsets() kit.Exercise {
 		ID: "replication/offsets", Chapter: chapter, Items: []int{179, 180},
 		Since:    version.Redis70,
 		After:    []string{"replication/first-sync"},
-		Topology: func() lab.Topology { return with(lab.OneToOne(), noPings()) },
+		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.NoPings()) },
 		Steps: []kit.Step{
 			{
 				Name:     "equal",
@@ -117,7 +118,7 @@ func offsetsEqual() kit.Check {
 			if err != nil {
 				return "", err
 			}
-			_, acked, at, err := firstReplica(ctx, r)
+			_, acked, at, err := replkit.FirstReplica(ctx, r)
 			if err == nil && (at != own || at != acked) {
 				err = r.Errorf("the three offsets differ", "三个偏移量不同")
 			}

@@ -3,6 +3,7 @@ package replication
 import (
 	"context"
 
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -17,15 +18,17 @@ const (
 func promotion() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/promotion", Chapter: chapter, Items: []int{175, 189, 191},
-		After:    []string{"replication/when-full", "replication/restarts"},
-		Topology: func() lab.Topology { return with(lab.OneToMany(2), traced(), noPings(), debug(), unsaved()) },
+		After: []string{"replication/when-full", "replication/restarts"},
+		Topology: func() lab.Topology {
+			return replkit.With(lab.OneToMany(2), replkit.TraceCommands(), replkit.NoPings(), replkit.EnableDebug(), replkit.NoAutoSave())
+		},
 		Steps: []kit.Step{
 			{
 				Name: "leave-and-return",
 				Answer: expect.Shown(expect.If(askedWithOwnID(), "own-id"),
-					expect.If(askedForAll(), "blank"), expect.If(askedWithMasterID(), "master-id")),
-				Do:       expect.Sequence(hundredKeys(), notePSync, expect.NoteSyncs(node1)),
-				Commands: []kit.Cmd{kit.At(node2, "REPLICAOF NO ONE"), follow(node2, node1)},
+					expect.If(askedForAll(), "blank"), expect.If(replkit.PSyncHasMasterID(), "master-id")),
+				Do:       expect.Sequence(replkit.WriteHundredKeys(), replkit.MarkPSync, expect.NoteSyncs(node1)),
+				Commands: []kit.Cmd{kit.At(node2, "REPLICAOF NO ONE"), replkit.ReplicaOf(node2, node1)},
 				Checks: []kit.Check{
 					askedWithOwnID().For(175),
 					expect.Resynced(node1, 1, 0).For(175),
@@ -35,9 +38,9 @@ func promotion() kit.Exercise {
 			{
 				Name:   "sibling",
 				Answer: fullOrPartial(node2),
-				Do: expect.Sequence(expect.CaughtUp(node1, node2, node3), noteIDs(node1), noteOffset(lastShared),
-					kill(node1), expect.NoteSyncs(node2)),
-				Commands: []kit.Cmd{kit.At(node2, "REPLICAOF NO ONE"), follow(node3, node2), kit.At(node2, "SET new era")},
+				Do: expect.Sequence(expect.CaughtUp(node1, node2, node3), replkit.StoreIDs(node1), noteOffset(lastShared),
+					replkit.Kill(node1), expect.NoteSyncs(node2)),
+				Commands: []kit.Cmd{kit.At(node2, "REPLICAOF NO ONE"), replkit.ReplicaOf(node3, node2), kit.At(node2, "SET new era")},
 				Checks: []kit.Check{
 					expect.Follows(node3, node2),
 					expect.Resynced(node2, 0, 1).For(175, 189),
@@ -49,17 +52,17 @@ func promotion() kit.Exercise {
 			{
 				Name: "two-ids",
 				Answer: expect.Shown(
-					expect.If(answered("old id, shared byte", false), "shared").And(answered("old id, later byte", true)),
-					expect.If(answered("old id, shared byte", false), "all").And(answered("old id, later byte", false)),
-					expect.If(answered("old id, shared byte", true), "none").And(answered("old id, later byte", true))),
+					expect.If(replkit.Answered("old id, shared byte", false), "shared").And(replkit.Answered("old id, later byte", true)),
+					expect.If(replkit.Answered("old id, shared byte", false), "all").And(replkit.Answered("old id, later byte", false)),
+					expect.If(replkit.Answered("old id, shared byte", true), "none").And(replkit.Answered("old id, later byte", true))),
 				Do:   askWithOldID,
 				Look: []kit.Cmd{kit.At(node2, "INFO replication"), kit.At(node3, "INFO replication")},
 				Checks: []kit.Check{
 					oldIDKept("node-2 has a new id, and the dead master's as its second, up to the last shared byte",
 						"node-2 有了新 ID，并把宕机主节点的 ID 作为第二个 ID，有效到最后一个共有字节", node2).For(191),
-					answered("old id, shared byte", false).For(191).Named(
+					replkit.Answered("old id, shared byte", false).For(191).Named(
 						"the old id is valid for the last shared byte", "旧 ID 对最后一个共有字节有效"),
-					answered("old id, later byte", true).For(191).Named(
+					replkit.Answered("old id, later byte", true).For(191).Named(
 						"the old id isn't valid for the next byte", "旧 ID 对下一个字节无效"),
 				},
 			},
@@ -68,7 +71,7 @@ func promotion() kit.Exercise {
 				Do:   expect.NoteSyncs(node2),
 				Commands: []kit.Cmd{
 					kit.AtLab("restart " + node1),
-					follow(node1, node2),
+					replkit.ReplicaOf(node1, node2),
 				},
 				Checks: []kit.Check{
 					expect.Follows(node1, node2),
@@ -83,10 +86,10 @@ func promotion() kit.Exercise {
 
 // askedWithOwnID expects the returning replica to have asked with its own replication ID, not with "?" and not with the master's ID.
 func askedWithOwnID() kit.Check {
-	return asked("it asked with an id of its own, not with ? -1", "它用自己的 ID 发起请求，而不是 ? -1",
+	return replkit.PSyncMatches("it asked with an id of its own, not with ? -1", "它用自己的 ID 发起请求，而不是 ? -1",
 		func(r *kit.Run, id, offset, master string) error {
 			askedWith.Set(r, "PSYNC "+id+" "+offset)
-			if !hex40.MatchString(id) || id == master {
+			if !replkit.IDPattern.MatchString(id) || id == master {
 				return r.Errorf("this is not an id of its own", "这不是它自己的 ID")
 			}
 			return nil
@@ -96,7 +99,7 @@ func askedWithOwnID() kit.Check {
 // askWithOldID sends two requests with the dead master's ID to the promoted node: one for the first byte after the common history,
 // and one for the byte after that.
 func askWithOldID(ctx context.Context, r *kit.Run) error {
-	old, err := replBefore.Get(r)
+	old, err := replkit.ReplIDBefore.Get(r)
 	if err != nil {
 		return err
 	}
@@ -105,11 +108,11 @@ func askWithOldID(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	for attempt, offset := range map[string]int64{"old id, shared byte": upto, "old id, later byte": upto + 1} {
-		rep, err := askPlainly(ctx, r, node2, old, offset)
+		rep, err := replkit.BarePSync(ctx, r, node2, old, offset)
 		if err != nil {
 			return err
 		}
-		answerTo(attempt).Set(r, rep.Full)
+		replkit.WasFullResync(attempt).Set(r, rep.Full)
 	}
 	return nil
 }

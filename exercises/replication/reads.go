@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -40,7 +41,7 @@ func reads() kit.Exercise {
 			{
 				Name:     "third",
 				Do:       addEmptyNode,
-				Commands: []kit.Cmd{follow(node4, node1)},
+				Commands: []kit.Cmd{replkit.ReplicaOf(node4, node1)},
 				Checks: []kit.Check{
 					expect.Replicas(node1, 3).For(15),
 					expect.Get(node4, "page", "home").For(14, 15),
@@ -64,7 +65,7 @@ func readFrom(nodes ...string) expect.Action {
 			return nil
 		})
 		for i, id := range []string{node1, node2, node3} {
-			record(r, readsOf(id), "GETs served by "+id, id+" 执行的 GET 数", served[i])
+			replkit.Record(r, readsOf(id), "GETs served by "+id, id+" 执行的 GET 数", served[i])
 		}
 		return err
 	}

@@ -3,6 +3,7 @@ package replication
 import (
 	"context"
 
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -13,7 +14,7 @@ func replicaDies() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/replica-dies", Chapter: chapter, Items: []int{20, 21},
 		After:    []string{"replication/first-write"},
-		Topology: func() lab.Topology { return with(lab.OneToMany(2), debug()) },
+		Topology: func() lab.Topology { return replkit.With(lab.OneToMany(2), replkit.EnableDebug()) },
 		Steps: []kit.Step{
 			{
 				Name:     "killed",
@@ -26,7 +27,7 @@ func replicaDies() kit.Exercise {
 			},
 			{
 				Name:     "catches-up",
-				Do:       expect.Sequence(fill(node1, "missed", 200, "news"), expect.NoteSyncs(node1)),
+				Do:       expect.Sequence(replkit.Fill(node1, "missed", 200, "news"), expect.NoteSyncs(node1)),
 				Answer:   fullOrPartial(node1),
 				Commands: []kit.Cmd{kit.AtLab("restart " + node2)},
 				Checks: []kit.Check{
@@ -37,7 +38,7 @@ func replicaDies() kit.Exercise {
 			},
 			{
 				Name:     "new-disk",
-				Do:       expect.Sequence(kill(node2), wipe(node2), expect.NoteSyncs(node1)),
+				Do:       expect.Sequence(replkit.Kill(node2), wipe(node2), expect.NoteSyncs(node1)),
 				Answer:   fullOrPartial(node1),
 				Commands: []kit.Cmd{kit.AtLab("restart " + node2)},
 				Checks: []kit.Check{
@@ -61,18 +62,16 @@ func replicaDies() kit.Exercise {
 	}
 }
 
-const beat = "beat"
-
 // writesAndReads expects that a write on one node succeeds and can be read on another.
 func writesAndReads(writer, reader string) kit.Check {
 	return expect.That("a write on "+writer+" succeeds and can be read on "+reader,
 		"在 "+writer+" 上写入成功，并能在 "+reader+" 上读到",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			ok, err := expect.Ask(ctx, r, writer, "SET", beat, writer)
+			ok, err := expect.Ask(ctx, r, writer, "SET", replkit.ProbeKey, writer)
 			if err != nil {
 				return "", err
 			}
-			v, err := expect.Ask(ctx, r, reader, "GET", beat)
+			v, err := expect.Ask(ctx, r, reader, "GET", replkit.ProbeKey)
 			if err == nil && v != writer {
 				err = r.Errorf("the write has not reached %s", "写入还没有到达 %s", reader)
 			}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -29,7 +30,7 @@ func replies() kit.Exercise {
 		ID: "replication/psync-replies", Chapter: chapter, Items: []int{177},
 		After: []string{"replication/first-sync"},
 		Topology: func() lab.Topology {
-			t := beside(with(lab.OneToOne(), noPings()), mute).WithNode(mute, lab.Directive{Name: "rename-command", Value: `PSYNC ""`})
+			t := replkit.WithMasters(replkit.With(lab.OneToOne(), replkit.NoPings()), mute).WithNode(mute, lab.Directive{Name: "rename-command", Value: `PSYNC ""`})
 			t.Name = "with-mute"
 			return t
 		},
@@ -50,7 +51,7 @@ func replies() kit.Exercise {
 			{
 				Name:     "error",
 				Do:       kit.Lines(kit.At(mute, "SET voice none")),
-				Commands: []kit.Cmd{follow(node2, mute)},
+				Commands: []kit.Cmd{replkit.ReplicaOf(node2, mute)},
 				Checks: []kit.Check{
 					psyncFails(mute, "ERR unknown command").For(177),
 					expect.Follows(node2, mute),
@@ -74,7 +75,7 @@ func askForAll(ctx context.Context, r *kit.Run) error {
 	}
 	fullID.Set(r, rep.ID)
 	fullAt.Set(r, rep.Offset)
-	record(r, fullLine, "PSYNC ? -1 →", "PSYNC ? -1 →", rep.Line)
+	replkit.Record(r, fullLine, "PSYNC ? -1 →", "PSYNC ? -1 →", rep.Line)
 	return nil
 }
 
@@ -82,7 +83,7 @@ func fullResyncLine() kit.Check {
 	return expect.That("PSYNC ? -1 is answered by FULLRESYNC with the master's replication id and offset",
 		"PSYNC ? -1 的回复是 FULLRESYNC，带有主节点的复制 ID 和偏移量",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			id, offset, err := position(ctx, r, node1)
+			id, offset, err := replkit.Position(ctx, r, node1)
 			line := fullLine.Or(r, "")
 			if want := fmt.Sprintf("+FULLRESYNC %s %d", id, offset); err == nil && line != want {
 				err = r.Errorf("expected %s", "应为 %s", want)
@@ -94,7 +95,7 @@ func fullResyncLine() kit.Check {
 // askForTheRest asks twice for everything after the current offset: once like a replica that supports PSYNC2, and once like a replica
 // of Redis 3.
 func askForTheRest(ctx context.Context, r *kit.Run) error {
-	id, offset, err := position(ctx, r, node1)
+	id, offset, err := replkit.Position(ctx, r, node1)
 	if err != nil {
 		return err
 	}
@@ -102,12 +103,12 @@ func askForTheRest(ctx context.Context, r *kit.Run) error {
 	if err != nil {
 		return err
 	}
-	old, err := askPlainly(ctx, r, node1, id, offset+1)
+	old, err := replkit.BarePSync(ctx, r, node1, id, offset+1)
 	if err != nil {
 		return err
 	}
-	record(r, contLine, "PSYNC id offset+1 →", "PSYNC ID 偏移量+1 →", rep.Line)
-	record(r, contBare, "the same without capa psync2 →", "同样的请求，不声明 capa psync2 →", old.Line)
+	replkit.Record(r, contLine, "PSYNC id offset+1 →", "PSYNC ID 偏移量+1 →", rep.Line)
+	replkit.Record(r, contBare, "the same without capa psync2 →", "同样的请求，不声明 capa psync2 →", old.Line)
 	return nil
 }
 
@@ -115,7 +116,7 @@ func askForTheRest(ctx context.Context, r *kit.Run) error {
 func continueLines(psync2, bare bool) kit.Check {
 	return expect.That("PSYNC with id and offset + 1 is answered by CONTINUE", "带 ID 和偏移量+1 的 PSYNC 得到 CONTINUE",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			id, _, err := position(ctx, r, node1)
+			id, _, err := replkit.Position(ctx, r, node1)
 			a, b := contLine.Or(r, ""), contBare.Or(r, "")
 			line := map[bool]string{true: "+CONTINUE " + id, false: "+CONTINUE"}
 			if err == nil && (a != line[psync2] || b != line[bare]) {

@@ -3,17 +3,12 @@ package replication
 import (
 	"context"
 	"fmt"
-	"regexp"
 
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/node/version"
-)
-
-const (
-	runIDBefore kit.Key[string] = "run-id"
-	replBefore  kit.Key[string] = "repl-id"
 )
 
 // restarts: how a restart affects a node's IDs and its next resynchronisation.
@@ -22,35 +17,35 @@ func restarts() kit.Exercise {
 		ID: "replication/restarts", Chapter: chapter, Items: []int{184, 185},
 		Since:    version.Redis70,
 		After:    []string{"replication/resume"},
-		Topology: func() lab.Topology { return with(lab.OneToOne(), noPings(), debug()) },
+		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.NoPings(), replkit.EnableDebug()) },
 		Steps: []kit.Step{
 			{
 				Name:   "run-id",
 				Answer: fullOrPartial(node1),
-				Do: expect.Sequence(fill(node1, "page", 100, "text"), expect.CaughtUp(node1, node2),
-					noteIDs(node2), expect.NoteSyncs(node1)),
+				Do: expect.Sequence(replkit.Fill(node1, "page", 100, "text"), expect.CaughtUp(node1, node2),
+					replkit.StoreIDs(node2), expect.NoteSyncs(node1)),
 				Commands: []kit.Cmd{
 					kit.AtLab("stop " + node2),
 					kit.At(node1, "SET while away"),
 					kit.AtLab("restart " + node2),
 				},
 				Checks: []kit.Check{
-					fortyHex(node2).For(184),
-					runID(node2, true).For(184),
+					replkit.ValidRunID(node2).For(184),
+					replkit.RunIDChanged(node2, true).For(184),
 					expect.Resynced(node1, 0, 1).For(185),
 					expect.Get(node2, "while", "away"),
 				},
 			},
 			{
 				Name: "killed",
-				Do:   expect.Sequence(noteIDs(node2), expect.NoteSyncs(node1)),
+				Do:   expect.Sequence(replkit.StoreIDs(node2), expect.NoteSyncs(node1)),
 				Commands: []kit.Cmd{
 					kit.AtLab("kill " + node2),
 					kit.AtLab("restart " + node2),
 				},
 				Answer: fullOrPartial(node1),
 				Checks: []kit.Check{
-					runID(node2, true).For(184),
+					replkit.RunIDChanged(node2, true).For(184),
 					expect.Follows(node2, node1),
 					resyncedEither().For(185),
 				},
@@ -61,10 +56,10 @@ func restarts() kit.Exercise {
 					expect.If(expect.Info(node1, "stats", "sync_full", "1"), "full"),
 					expect.If(expect.Info(node1, "stats", "sync_partial_ok", "1"), "partial"),
 					expect.If(expect.Info(node1, "stats", "sync_full", "0"), "none").And(expect.Info(node1, "stats", "sync_partial_ok", "0"), expect.Follows(node2, node1))),
-				Do:       expect.Sequence(expect.CaughtUp(node1, node2), noteIDs(node1)),
+				Do:       expect.Sequence(expect.CaughtUp(node1, node2), replkit.StoreIDs(node1)),
 				Commands: []kit.Cmd{kit.AtLab("restart " + node1)},
 				Checks: []kit.Check{
-					runID(node1, true).For(184),
+					replkit.RunIDChanged(node1, true).For(184),
 					expect.Follows(node2, node1),
 					expect.Info(node1, "stats", "sync_partial_ok", "1").For(185),
 					expect.Info(node1, "stats", "sync_full", "0").For(185),
@@ -75,53 +70,6 @@ func restarts() kit.Exercise {
 			},
 		},
 	}
-}
-
-// noteIDs returns an action that stores a node's run_id and replication ID.
-func noteIDs(node string) expect.Action {
-	return func(ctx context.Context, r *kit.Run) error {
-		run, err := expect.Field(ctx, r, node, "server", "run_id")
-		if err != nil {
-			return err
-		}
-		repl, _, err := position(ctx, r, node)
-		runIDBefore.Set(r, run)
-		replBefore.Set(r, repl)
-		return err
-	}
-}
-
-var hex40 = regexp.MustCompile(`^[0-9a-f]{40}$`)
-
-func fortyHex(node string) kit.Check {
-	return expect.That("run_id is 40 hexadecimal digits", "run_id 是 40 位十六进制数",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			id, err := expect.Field(ctx, r, node, "server", "run_id")
-			if err == nil && !hex40.MatchString(id) {
-				err = r.Errorf("this is not 40 hexadecimal digits", "这不是 40 位十六进制数")
-			}
-			return id, err
-		})
-}
-
-// runID expects a node's run_id to have changed since noteIDs, or to be the same.
-func runID(node string, changed bool) kit.Check {
-	en, zh := node+" has kept its run_id", node+" 的 run_id 没有变"
-	if changed {
-		en, zh = node+" has a new run_id", node+" 的 run_id 变了"
-	}
-	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
-		id, err := expect.Field(ctx, r, node, "server", "run_id")
-		before := runIDBefore.Or(r, "")
-		switch {
-		case err != nil:
-		case changed && id == before:
-			err = r.Errorf("the run_id is still the same", "run_id 还没有变")
-		case !changed && id != before:
-			err = r.Errorf("the run_id has changed", "run_id 变了")
-		}
-		return r.Say("%.8s… before, %.8s… now", "之前 %.8s…，现在 %.8s…", before, id), err
-	}).In(expect.SyncWithin)
 }
 
 // resyncedEither expects exactly one resynchronisation, full or partial. The step's question asks which.
@@ -136,7 +84,7 @@ func resyncedEither() kit.Check {
 		}).In(expect.SyncWithin)
 }
 
-// oldIDKept expects a node to have a new replication ID, and the one that noteIDs stored as its second. If lastShared is known, the second
+// oldIDKept expects a node to have a new replication ID, and the one that StoreIDs stored as its second. If lastShared is known, the second
 // ID must be valid up to there.
 func oldIDKept(en, zh, node string) kit.Check {
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
@@ -146,7 +94,7 @@ func oldIDKept(en, zh, node string) kit.Check {
 		}
 		info, err := n.Info(ctx, "replication")
 		id, second, end := info["master_replid"], info["master_replid2"], info["second_repl_offset"]
-		old, want := replBefore.Or(r, ""), end
+		old, want := replkit.ReplIDBefore.Or(r, ""), end
 		if shared, e := lastShared.Get(r); e == nil {
 			want = fmt.Sprint(shared + 1)
 		}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/exercises/kit/wire"
@@ -25,13 +26,13 @@ func resume() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/resume", Chapter: chapter, Items: []int{176, 190},
 		After:    []string{"replication/offsets", "replication/psync-replies"},
-		Topology: func() lab.Topology { return with(lab.OneToOne(), traced(), noPings()) },
+		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.TraceCommands(), replkit.NoPings()) },
 		Steps: []kit.Step{
 			{
 				Name:   "next-byte",
 				Answer: whichOffset,
-				Do: expect.Sequence(fill(node1, "page", 300, strings.Repeat("p", 100)), expect.CaughtUp(node1, node2),
-					noteOffset(hadOffset), notePSync),
+				Do: expect.Sequence(replkit.Fill(node1, "page", 300, strings.Repeat("p", 100)), expect.CaughtUp(node1, node2),
+					noteOffset(hadOffset), replkit.MarkPSync),
 				Commands: []kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica")},
 				Checks:   []kit.Check{askedNextByte().For(176), expect.Follows(node2, node1)},
 			},
@@ -43,9 +44,9 @@ func resume() kit.Exercise {
 			},
 			{
 				Name: "while-away",
-				Do: expect.Sequence(typed(kit.At(node2, "REPLICAOF {host:node-1} {port:nobody}")), fill(node1, "away", 50, "x"),
+				Do: expect.Sequence(expect.TypeLines(kit.At(node2, "REPLICAOF {host:node-1} {port:nobody}")), replkit.Fill(node1, "away", 50, "x"),
 					expect.NoteSyncs(node1)),
-				Commands: []kit.Cmd{follow(node2, node1)},
+				Commands: []kit.Cmd{replkit.ReplicaOf(node2, node1)},
 				Checks: []kit.Check{
 					expect.Resynced(node1, 0, 1).For(190),
 					expect.Get(node2, "away:49", "x").For(190),
@@ -57,7 +58,7 @@ func resume() kit.Exercise {
 
 // askedNextByte expects the PSYNC to have asked for the offset after the replica's own.
 func askedNextByte() kit.Check {
-	return asked("it asked with the master's id and its own offset + 1", "它用主节点的 ID 和自己的偏移量 + 1 发起请求",
+	return replkit.PSyncMatches("it asked with the master's id and its own offset + 1", "它用主节点的 ID 和自己的偏移量 + 1 发起请求",
 		func(r *kit.Run, id, offset, master string) error {
 			had, err := hadOffset.Get(r)
 			if err != nil {
@@ -91,7 +92,7 @@ func whichOffset(_ context.Context, r *kit.Run) (string, error) {
 // missAndResume acts as a replica that takes a full copy, disconnects, misses some writes and comes back for them. It counts the
 // bytes of both.
 func missAndResume(ctx context.Context, r *kit.Run) error {
-	c, rep, err := asReplica(ctx, r, node1, "?", -1)
+	c, rep, err := replkit.DialAsReplica(ctx, r, node1, "?", -1)
 	if err != nil {
 		return err
 	}
@@ -102,11 +103,11 @@ func missAndResume(ctx context.Context, r *kit.Run) error {
 	if err := r.Fill(ctx, node1, "missed", 10, "news"); err != nil {
 		return err
 	}
-	_, now, err := position(ctx, r, node1)
+	_, now, err := replkit.Position(ctx, r, node1)
 	if err != nil {
 		return err
 	}
-	c, again, err := asReplica(ctx, r, node1, rep.ID, rep.Offset+1)
+	c, again, err := replkit.DialAsReplica(ctx, r, node1, rep.ID, rep.Offset+1)
 	if err != nil {
 		return err
 	}
@@ -118,14 +119,14 @@ func missAndResume(ctx context.Context, r *kit.Run) error {
 	if err := kit.Lines(kit.At(node1, "SET the end"))(ctx, r); err != nil {
 		return err
 	}
-	got, err := readUntilSet(c, "the", -wire.Size("SET", "the", "end"))
+	got, err := replkit.ReadUntilSet(c, "the", -wire.Size("SET", "the", "end"))
 	if err != nil {
 		return err
 	}
 	missed := now - rep.Offset
-	record(r, fullBytes, "bytes of the full copy", "全量同步的字节数", int64(len(snap.Data)))
-	record(r, missedBytes, "bytes missed", "错过的字节数", missed)
-	record(r, gotBytes, "bytes after CONTINUE", "CONTINUE 之后收到的字节数", got)
+	replkit.Record(r, fullBytes, "bytes of the full copy", "全量同步的字节数", int64(len(snap.Data)))
+	replkit.Record(r, missedBytes, "bytes missed", "错过的字节数", missed)
+	replkit.Record(r, gotBytes, "bytes after CONTINUE", "CONTINUE 之后收到的字节数", got)
 	return nil
 }
 

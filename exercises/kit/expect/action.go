@@ -111,3 +111,11 @@ func AnswerWhen(yes, no string, fact func(ctx context.Context, r *kit.Run) (bool
 		return no, err
 	}
 }
+
+// TypeLines returns an action that types lines where the learner sees them.
+func TypeLines(cmds ...kit.Cmd) Action {
+	return func(ctx context.Context, r *kit.Run) error {
+		_, err := r.Type(ctx, cmds...)
+		return err
+	}
+}

@@ -1,0 +1,30 @@
+// Package bus is the chapter "Inside the bus". Its lessons count and decode the messages that cluster nodes exchange.
+//
+//	for _, ex := range bus.Lessons() { … }
+package bus
+
+import (
+	"embed"
+
+	"redislab/exercises/kit"
+)
+
+//go:embed *.md
+var prose embed.FS
+
+const chapter = "bus"
+
+// The nodes that the lessons use.
+const (
+	node1 = "node-1"
+	node2 = "node-2"
+	node3 = "node-3"
+	node4 = "node-4"
+	node5 = "node-5"
+	node6 = "node-6"
+)
+
+// Lessons returns the chapter's lessons in order.
+func Lessons() []kit.Exercise {
+	return kit.Bind(prose, greeting(), pings(), kinds(), spread(), traffic())
+}

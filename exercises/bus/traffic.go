@@ -1,0 +1,187 @@
+package bus
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+	"redislab/node/cluster/bus"
+)
+
+const (
+	smallCluster = 8
+	largeCluster = 2 * smallCluster
+)
+
+// traffic: how much traffic the bus causes with eight nodes, with sixteen nodes, and with a longer timeout.
+func traffic() kit.Exercise {
+	return kit.Exercise{
+		ID: "bus/traffic", Chapter: chapter, Items: []int{315, 316},
+		After: []string{"bus/pings"}, Needs: []lab.Capability{lab.CanRecord},
+		Topology: func() lab.Topology {
+			return lab.Cluster(smallCluster, 0, lab.Set("cluster-node-timeout", "15000"))
+		},
+		Short: clusterkit.WithGossipTimeout,
+		Begin: clusterkit.StoreNodeTimeout,
+		Steps: []kit.Step{
+			{
+				Name:   "twice",
+				Answer: howMuchMore,
+				Do:     measureBothSizes,
+				Checks: []kit.Check{moreThanTwice().For(315)},
+			},
+			{
+				Name:   "longer",
+				Answer: doesTimeoutHelp,
+				Do:     measureLonger,
+				Checks: []kit.Check{lessWithLonger().For(315, 316)},
+			},
+		},
+	}
+}
+
+// busTraffic is a summary of the recorded bus traffic.
+type busTraffic struct {
+	packets, bytes int
+	over           time.Duration
+	pairs          map[[2]string]bool // the sender and the receiver of each packet
+	pings          map[string]int     // number of pings by sender
+}
+
+const (
+	smallTraffic  kit.Key[busTraffic] = "traffic-small"
+	largeTraffic  kit.Key[busTraffic] = "traffic-large"
+	longerTraffic kit.Key[busTraffic] = "traffic-longer"
+)
+
+func (t busTraffic) kilobytes() string {
+	return fmt.Sprintf("%.0f kB/s", float64(t.bytes)/1000/t.over.Seconds())
+}
+
+// listen records the bus for some time, and continues until enough returns true. On a busy machine the nodes need longer.
+func listen(ctx context.Context, r *kit.Run, to kit.Key[busTraffic], enough func(busTraffic) bool) error {
+	span, err := r.Patience(ctx, time.Minute, 6*time.Second) // until the nodes have settled into a steady rhythm
+	if err != nil {
+		return err
+	}
+	rec, err := r.Lab.RecordBus()
+	if err != nil {
+		return err
+	}
+	defer rec.Stop()
+	from := r.Lab.Clock().Now()
+	if err := r.Sleep(ctx, span); err != nil {
+		return err
+	}
+	return r.Until(ctx, clusterkit.ReelectedWithin, r.Say("listening to the nodes", "监听节点之间的通信"), func(context.Context) error {
+		t := busTraffic{over: r.Lab.Clock().Now().Sub(from), pairs: map[[2]string]bool{}, pings: map[string]int{}}
+		for _, p := range rec.Packets() {
+			t.packets++
+			t.bytes += p.Size
+			if p.Type == bus.Ping {
+				t.pings[p.From]++
+			}
+			t.pairs[[2]string{p.From, p.To}] = true
+		}
+		to.Set(r, t)
+		if !enough(t) {
+			return r.Errorf("%s so far", "目前 %s", t.kilobytes())
+		}
+		return nil
+	})
+}
+
+// allHear reports whether each of this many nodes has heard from all others.
+func (t busTraffic) allHear(nodes int) bool { return len(t.pairs) >= nodes*(nodes-1) }
+
+func measureSize(ctx context.Context, r *kit.Run, to kit.Key[busTraffic], nodes int) error {
+	err := listen(ctx, r, to, func(t busTraffic) bool { return t.allHear(nodes) })
+	r.Measure(fmt.Sprint(nodes, " nodes"), fmt.Sprint(nodes, " 个节点"), to.Or(r, busTraffic{}).kilobytes())
+	return err
+}
+
+// measureBothSizes records eight nodes, adds eight more, and records again.
+func measureBothSizes(ctx context.Context, r *kit.Run) error {
+	if err := measureSize(ctx, r, smallTraffic, smallCluster); err != nil {
+		return err
+	}
+	for i := smallCluster + 1; i <= largeCluster; i++ {
+		spec := lab.NodeSpec{ID: fmt.Sprint("node-", i), Cluster: true, Directives: r.Lab.Topology().Nodes[0].Directives}
+		if _, err := r.Lab.AddNode(ctx, spec); err != nil {
+			return err
+		}
+	}
+	return measureSize(ctx, r, largeTraffic, largeCluster)
+}
+
+// moreThanTwice expects every node to hear from all others. This means more than twice the traffic, but that can only be measured
+// where no other work slows some of the nodes down.
+func moreThanTwice() kit.Check {
+	return expect.That("each of eight nodes hears 7 others, each of sixteen hears 15", "八个节点各自收到另外 7 个的消息，十六个节点各自收到另外 15 个的消息", func(_ context.Context, r *kit.Run) (string, error) {
+		a, b := smallTraffic.Or(r, busTraffic{}), largeTraffic.Or(r, busTraffic{})
+		var err error
+		switch {
+		case !a.allHear(smallCluster) || !b.allHear(largeCluster):
+			err = r.Errorf("some nodes have not heard from all others", "有的节点还没有收到所有其他节点的消息")
+		case r.Simulated() && 5*b.bytes < 11*a.bytes:
+			err = r.Errorf("the traffic has not more than doubled", "流量没有增加到两倍以上")
+		}
+		return r.Say("%d pairs, %s; %d pairs, %s", "%d 对，%s；%d 对，%s", len(a.pairs), a.kilobytes(), len(b.pairs), b.kilobytes()), err
+	})
+}
+
+func howMuchMore(_ context.Context, r *kit.Run) (string, error) {
+	return expect.Either(len(largeTraffic.Or(r, busTraffic{}).pairs) > 3*len(smallTraffic.Or(r, busTraffic{}).pairs), "more", "twice"), nil
+}
+
+// halves counts the pings of the first nodes, and of those that were added later and get twice the timeout.
+func (t busTraffic) halves() (usual, doubled int) {
+	for i := range smallCluster {
+		usual += t.pings[fmt.Sprint("node-", i+1)]
+		doubled += t.pings[fmt.Sprint("node-", i+1+smallCluster)]
+	}
+	return usual, doubled
+}
+
+// fewer reports whether the half with the longer timeout sends clearly fewer pings.
+func (t busTraffic) fewer() bool {
+	usual, doubled := t.halves()
+	return doubled > 0 && 10*doubled < 9*usual
+}
+
+// measureLonger gives half of the nodes twice the timeout and records all nodes at the same time. Other work on the machine then
+// slows both halves equally.
+func measureLonger(ctx context.Context, r *kit.Run) error {
+	const some = 200 // pings
+	longer := fmt.Sprint("CONFIG SET cluster-node-timeout ", 2*clusterkit.NodeTimeout.Or(r, 0).Milliseconds())
+	for i := smallCluster + 1; i <= largeCluster; i++ {
+		if err := clusterkit.Send(ctx, r, fmt.Sprint("node-", i), longer); err != nil {
+			return err
+		}
+	}
+	err := listen(ctx, r, longerTraffic, func(t busTraffic) bool { return t.fewer() && t.packets > some })
+	usual, doubled := longerTraffic.Or(r, busTraffic{}).halves()
+	r.Measure("pings of 8 nodes", "8 个节点的 ping", usual)
+	r.Measure("pings of 8 nodes with twice the timeout", "8 个超时加倍的节点的 ping", doubled)
+	return err
+}
+
+func lessWithLonger() kit.Check {
+	return expect.That("the nodes with twice the timeout send clearly fewer pings", "超时加倍的节点发送的 ping 明显更少", func(_ context.Context, r *kit.Run) (string, error) {
+		t := longerTraffic.Or(r, busTraffic{})
+		usual, doubled := t.halves()
+		var err error
+		if !t.fewer() {
+			err = r.Errorf("not clearly fewer", "没有明显更少")
+		}
+		return fmt.Sprintf("%d, %d", usual, doubled), err
+	})
+}
+
+func doesTimeoutHelp(_ context.Context, r *kit.Run) (string, error) {
+	return expect.Either(longerTraffic.Or(r, busTraffic{}).fewer(), "less", "same"), nil
+}

@@ -1,0 +1,81 @@
+package failures
+
+import (
+	"context"
+	"time"
+
+	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+)
+
+const (
+	heir kit.Key[string] = "heir" // the first replica that took over
+	last kit.Key[string] = "last" // the other replica
+)
+
+// rivalsWithin allows three elections. Two replicas with the same data may ask at the same moment and get one vote each, and then the next
+// election is a minute later. After the third one, their data is too old for another.
+const rivalsWithin = 3 * time.Minute
+
+// cascade: the new master dies right after its election.
+func cascade() kit.Exercise {
+	return clusterkit.Lesson(kit.Exercise{
+		ID: "failures/cascade", Items: []int{339},
+		After:    []string{"clusterwork/which-replica", "clusterwork/no-majority"},
+		Topology: clusterkit.TwoReplicas,
+		Steps: []kit.Step{
+			{
+				Name:     "first",
+				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
+				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES")},
+				Checks:   []kit.Check{oneTakesOver(), otherFollows()},
+			},
+			{
+				Name:     "second",
+				Answer:   expect.AnswerWhen("last", "nobody", isReplacedAgain),
+				Commands: []kit.Cmd{kit.AtLab("kill {val:heir}")},
+				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES")},
+				Checks:   []kit.Check{lastTakesOver().For(339), expect.ClusterInfo(node2, "cluster_state", "ok").In(clusterkit.ElectedWithin).For(339)},
+				Pitfalls: []kit.Pitfall{{Name: "two-masters-at-once", Commands: []kit.Cmd{kit.AtLab("kill {val:heir} " + node2)}}},
+			},
+		},
+	})
+}
+
+// oneTakesOver expects one of the two replicas to have become master, and stores which.
+func oneTakesOver() kit.Check {
+	return expect.That("one of node-1's replicas is master", "node-1 的一个从节点成为主节点", func(ctx context.Context, r *kit.Run) (string, error) {
+		n, err := r.Lab.FindOwner(ctx, clusterkit.FirstSlot1)
+		if err != nil {
+			return "", err
+		}
+		left := map[string]string{node5: node7, node7: node5}[n.ID()]
+		if left == "" {
+			return "", r.Errorf("the master is %s", "主节点是 %s", n.ID())
+		}
+		heir.Set(r, n.ID())
+		last.Set(r, left)
+		return n.ID(), nil
+	}).In(rivalsWithin)
+}
+
+// otherFollows expects the other replica to be in sync with the new master. Nobody votes for a replica that has been without a master for
+// too long.
+func otherFollows() kit.Check {
+	return expect.That("the other replica follows it", "另一个从节点改为复制它", func(ctx context.Context, r *kit.Run) (string, error) {
+		return expect.Follows(last.Or(r, node5), heir.Or(r, node7)).Probe(ctx, r)
+	}).In(clusterkit.ElectedWithin)
+}
+
+func lastTakesOver() kit.Check {
+	return expect.That("the last replica is master of slot 0", "最后一个从节点成为槽 0 的主节点", func(ctx context.Context, r *kit.Run) (string, error) {
+		return clusterkit.SlotTakenOver(clusterkit.FirstSlot1, last.Or(r, node5)).Probe(ctx, r)
+	}).In(clusterkit.ElectedWithin)
+}
+
+// isReplacedAgain reports whether slot 0 has a master that runs.
+func isReplacedAgain(ctx context.Context, r *kit.Run) (bool, error) {
+	_, err := r.Lab.FindOwner(ctx, clusterkit.FirstSlot1)
+	return err == nil, err
+}

@@ -1,0 +1,30 @@
+// Package failures is the chapter "When a cluster fails". It shows which failures a cluster survives, and what to do before and
+// after one.
+//
+//	for _, ex := range failures.Lessons() { … }
+package failures
+
+import (
+	"embed"
+
+	"redislab/exercises/kit"
+)
+
+//go:embed *.md
+var prose embed.FS
+
+// The nodes. See clusterkit.SixNodes for their roles.
+const (
+	node1 = "node-1"
+	node2 = "node-2"
+	node3 = "node-3"
+	node4 = "node-4"
+	node5 = "node-5"
+	node6 = "node-6"
+	node7 = "node-7"
+)
+
+// Lessons returns the chapter's lessons in order.
+func Lessons() []kit.Exercise {
+	return kit.Bind(prose, twoMasters(), racks(), cascade(), silence(), staleMap(), forced(), rolling())
+}

@@ -1,0 +1,66 @@
+package failures
+
+import (
+	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+)
+
+// In a cluster with two masters: the replica of node-1, and the node that is added.
+const (
+	heirOf1 = node4
+	third   = node5
+)
+
+// twoMasters: with two masters, losing one means losing the majority. A third master with a single slot is
+// enough to prevent that.
+func twoMasters() kit.Exercise {
+	return clusterkit.Lesson(kit.Exercise{
+		ID: "failures/two-masters", Items: []int{197},
+		After: []string{"clusterwork/no-majority", "clusterwork/grow"},
+		Topology: func() lab.Topology {
+			return lab.Cluster(2, 1, lab.Directive{Name: clusterkit.TimeoutDirective, Value: clusterkit.DefaultTimeout}).WithPorts(clusterkit.FirstPort)
+		},
+		Begin: clusterkit.StartUnjoined(third),
+		Steps: []kit.Step{
+			{
+				Name:     "one-dies",
+				Answer:   clusterkit.AnswerWhoIsElected,
+				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
+				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES"), kit.At(node2, "GET foo")},
+				Checks: []kit.Check{
+					expect.Considers(node2, node1, lab.HealthPFail).In(clusterkit.ElectedWithin),
+					clusterkit.BlockedBy(node2, node1, lab.RuleNoMajority).For(197),
+					clusterkit.NobodyElected(node1).For(197),
+					expect.Fails(node2, "CLUSTERDOWN", "GET", "foo").For(197),
+				},
+			},
+			{
+				Name:     "back",
+				Commands: []kit.Cmd{kit.AtLab("restart " + node1)},
+				Checks: []kit.Check{
+					expect.ClusterInfo(node1, "cluster_state", "ok").In(clusterkit.ElectedWithin),
+					expect.ClusterInfo(node2, "cluster_state", "ok").In(clusterkit.ElectedWithin),
+					expect.Follows(heirOf1, node1).In(clusterkit.ElectedWithin),
+				},
+			},
+			{
+				Name:     "join",
+				Commands: []kit.Cmd{kit.AtLab("add-node " + third)},
+				Look:     []kit.Cmd{kit.At(third, "CLUSTER NODES")},
+				Checks:   []kit.Check{expect.ClusterInfo(node2, "cluster_known_nodes", "5"), expect.ClusterInfo(third, "cluster_known_nodes", "5")},
+			},
+			{
+				Name:     "third",
+				Answer:   clusterkit.AnswerWhoIsElected,
+				Commands: []kit.Cmd{kit.AtLab("reshard 1 " + node2 + " " + third), kit.AtLab("kill " + node1)},
+				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES")},
+				Checks:   []kit.Check{expect.SlotCount(third, 1).For(197), clusterkit.SlotTakenOver(clusterkit.FirstSlot1, heirOf1).For(197)},
+				Pitfalls: []kit.Pitfall{{Name: "another-replica", Commands: []kit.Cmd{
+					kit.At(third, "CLUSTER REPLICATE {id:node-1}"), kit.AtLab("kill " + node1),
+				}}},
+			},
+		},
+	})
+}

@@ -1,0 +1,183 @@
+package living
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/redis/go-redis/v9"
+
+	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+)
+
+const (
+	cartFields = 20_000
+	cartParts  = 16
+)
+
+// cart returns the name of a hash on node-2 that has grown without a limit.
+func cart() string { return lab.KeyIn(clusterkit.FirstSlot2) + ":cart" }
+
+// bigKey: one key is as large as thousands of others.
+func bigKey() kit.Exercise {
+	return clusterkit.LessonWithoutFailures(kit.Exercise{
+		ID: "living/big-key", Items: []int{319, 321},
+		After:    []string{"living/hot-slot"},
+		Topology: clusterkit.SixNodes,
+		Steps: []kit.Step{
+			{
+				Name:     "find",
+				Answer:   expect.AnswerWhen("double", "even", isUneven),
+				Do:       expect.Sequence(clusterkit.Fill, writeCart(wholeCart)),
+				Look:     []kit.Cmd{kit.At(node2, "DBSIZE"), kit.At(node2, "MEMORY USAGE "+cart()), kit.At(node2, "HLEN "+cart())},
+				Checks:   []kit.Check{evenKeys(clusterkit.FillCount).For(319), oneIsAsBigAsAll().For(319)},
+				Pitfalls: []kit.Pitfall{{Name: "deleted", Commands: []kit.Cmd{kit.At(node2, "DEL "+cart())}}},
+			},
+			{
+				Name:   "fields",
+				Answer: whatAllFieldsCost,
+				Do:     readBothWays,
+				Checks: []kit.Check{fieldsAreCheaper().For(321)},
+			},
+			{
+				Name:     "split",
+				Do:       expect.Sequence(writeCart(cartPart), deleteCart),
+				Look:     []kit.Cmd{kit.At(node1, "HLEN cart:{3}"), kit.At(node2, "EXISTS "+cart())},
+				Checks:   []kit.Check{partsAreSpread().For(319)},
+				Pitfalls: []kit.Pitfall{{Name: "a-part-lost", Commands: []kit.Cmd{kit.At(node1, "FLUSHALL"), kit.At(node2, "FLUSHALL")}}},
+			},
+		},
+	})
+}
+
+// writeCart returns a Step.Do that writes the fields of the cart. to names the hash for each part of them.
+func writeCart(to func(part int) string) func(context.Context, *kit.Run) error {
+	return func(ctx context.Context, r *kit.Run) error {
+		return clusterkit.Pipeline(ctx, r, cartParts, func(p redis.Pipeliner, part int) {
+			var fields []any
+			for i := part; i < cartFields; i += cartParts {
+				fields = append(fields, fmt.Sprint("item:", i), "one piece")
+			}
+			p.HSet(ctx, to(part), fields...)
+		})
+	}
+}
+
+func wholeCart(int) string { return cart() }
+
+func cartPart(i int) string { return fmt.Sprintf("cart:{%d}", i) }
+
+// sizes returns the memory used by the cart and by a small key of node-2.
+func sizes(ctx context.Context, r *kit.Run) (big, small int64, err error) {
+	c := r.Lab.MustNode(node2).Client()
+	if big, err = c.MemoryUsage(ctx, cart(), 0).Result(); err != nil {
+		return 0, 0, err
+	}
+	small, err = c.MemoryUsage(ctx, clusterkit.ItemKey(0)).Result()
+	return big, small, err
+}
+
+func oneIsAsBigAsAll() kit.Check {
+	return expect.That("one key of node-2 takes more memory than its 1000 others together", "node-2 的一个键比其他 1000 个键加起来还占内存",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			big, small, err := sizes(ctx, r)
+			if err != nil {
+				return "", err
+			}
+			r.Measure("memory of the big key", "大键占用的内存", fmt.Sprintf("%d kB", big/1000))
+			return thousandfold(r, big, small)
+		})
+}
+
+// thousandfold says two numbers of bytes. It returns an error unless the first is at least a thousand times the second.
+func thousandfold(r *kit.Run, big, small int64) (seen string, err error) {
+	if big < 1000*small {
+		err = r.Errorf("that is less than 1000 times as much", "不到 1000 倍")
+	}
+	return r.Say("%d bytes and %d bytes", "%d 字节和 %d 字节", big, small), err
+}
+
+func isUneven(ctx context.Context, r *kit.Run) (bool, error) {
+	big, small, err := sizes(ctx, r)
+	return big > 1000*small, err
+}
+
+const (
+	allBytes  kit.Key[int64] = "all-bytes"
+	someBytes kit.Key[int64] = "some-bytes"
+)
+
+// readBothWays reads three fields in two ways: by reading the whole hash, and by reading only these
+// fields.
+func readBothWays(ctx context.Context, r *kit.Run) error {
+	all, err := replySize(ctx, r, "HGETALL", cart())
+	if err != nil {
+		return err
+	}
+	some, err := replySize(ctx, r, "HMGET", cart(), "item:1", "item:2", "item:3")
+	allBytes.Set(r, all)
+	someBytes.Set(r, some)
+	r.Measure("bytes by HGETALL", "HGETALL 的字节数", all)
+	r.Measure("bytes by HMGET", "HMGET 的字节数", some)
+	return err
+}
+
+// replySize returns how many bytes node-2 sends as the reply to a command.
+func replySize(ctx context.Context, r *kit.Run, args ...string) (int64, error) {
+	c, err := r.Wire(ctx, node2)
+	if err != nil {
+		return 0, err
+	}
+	v, err := c.Do(args...)
+	return c.Consumed(), errors.Join(err, v.Err(), c.Close())
+}
+
+func fieldsAreCheaper() kit.Check {
+	return expect.That("HGETALL sends more than a thousand times as much", "HGETALL 返回的数据多一千倍以上",
+		func(_ context.Context, r *kit.Run) (string, error) {
+			return thousandfold(r, allBytes.Or(r, 0), someBytes.Or(r, 1))
+		})
+}
+
+func whatAllFieldsCost(_ context.Context, r *kit.Run) (string, error) {
+	switch times := allBytes.Or(r, 0) / someBytes.Or(r, 1); {
+	case times > 1000:
+		return "thousands", nil
+	case times > 50:
+		return "hundred", nil
+	}
+	return "same", nil
+}
+
+func deleteCart(ctx context.Context, r *kit.Run) error {
+	return r.Lab.MustNode(node2).Client().Unlink(ctx, cart()).Err()
+}
+
+func partsAreSpread() kit.Check {
+	return expect.That("all fields are there, and no master has more than two thirds of them", "字段齐全，没有主节点占三分之二以上", func(ctx context.Context, r *kit.Run) (string, error) {
+		c := r.Lab.ClusterClient()
+		defer func() { _ = c.Close() }()
+		each := expect.Counts{node1: 0, node2: 0, node3: 0}
+		for i := range cartParts {
+			n, err := c.HLen(ctx, cartPart(i)).Result()
+			if err != nil {
+				return "", err
+			}
+			owner, err := r.Lab.FindOwner(ctx, lab.SlotOf(cartPart(i)))
+			if err != nil {
+				return "", err
+			}
+			each[owner.ID()] += int(n)
+		}
+		switch {
+		case each.Sum() != cartFields:
+			return each.String(), r.Errorf("%d fields are needed", "应有 %d 个字段", cartFields)
+		case !each.Even(100): // two thirds are twice the average of three masters
+			return each.String(), r.Errorf("one master has more than two thirds", "有一个主节点超过三分之二")
+		}
+		return each.String(), nil
+	})
+}

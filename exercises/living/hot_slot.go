@@ -1,0 +1,105 @@
+package living
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/redis/go-redis/v9"
+
+	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+)
+
+// Many keys with the same hash tag are in one slot.
+const (
+	hotSlotNumber = 2001 // none of the other keys is in this slot
+	hotKeys       = 5000
+)
+
+const hotTag kit.Key[string] = "hot-tag"
+
+// hotSlot: most keys have the same hash tag. A slot can be moved but not divided.
+func hotSlot() kit.Exercise {
+	return clusterkit.LessonWithoutFailures(kit.Exercise{
+		ID: "living/hot-slot", Items: []int{318, 322},
+		After:    []string{"living/skew"},
+		Topology: clusterkit.SixNodes,
+		Begin: func(_ context.Context, r *kit.Run) error {
+			hotTag.Set(r, lab.KeyIn(hotSlotNumber))
+			return nil
+		},
+		Steps: []kit.Step{
+			{
+				Name:     "move",
+				Answer:   whoHasTheLoad,
+				Do:       expect.Sequence(oneTag, clusterkit.Fill),
+				Commands: []kit.Cmd{kit.AtLab("reshard 2730 " + node1 + " " + node2)},
+				Look: []kit.Cmd{
+					kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE"), kit.At(node1, "CLUSTER KEYSLOT {val:hot-tag}"),
+					kit.At(node1, fmt.Sprint("CLUSTER COUNTKEYSINSLOT ", hotSlotNumber)),
+				},
+				Checks: []kit.Check{expect.SlotCount(node1, 2731), stillTogether().For(318)},
+			},
+			{
+				Name:     "tags",
+				Do:       manyTags,
+				Commands: []kit.Cmd{kit.AtLab("reshard 2730 " + node2 + " " + node1)},
+				Look:     []kit.Cmd{kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE"), kit.At(node3, "DBSIZE")},
+				Checks:   []kit.Check{expect.SlotCount(node1, 5461), evenKeys(hotKeys+clusterkit.FillCount).For(318, 322)},
+				Pitfalls: []kit.Pitfall{
+					{Name: "one-tag-again", Commands: []kit.Cmd{
+						kit.At(node2, `EVAL "for i = 1, 5000 do redis.call('SET', KEYS[1] .. i, i) end" 1 {val:hot-tag}`),
+						kit.AtLab("reshard 2730 " + node2 + " " + node1),
+					}},
+					{Name: "deleted", Commands: []kit.Cmd{kit.At(node3, "FLUSHALL"), kit.AtLab("reshard 2730 " + node2 + " " + node1)}},
+				},
+			},
+		},
+	})
+}
+
+// oneTag writes the keys of one shop, all with its tag.
+func oneTag(ctx context.Context, r *kit.Run) error {
+	tag := hotTag.Or(r, "")
+	return clusterkit.Pipeline(ctx, r, hotKeys, func(p redis.Pipeliner, i int) { p.Set(ctx, fmt.Sprint(tag, ":", i), i, 0) })
+}
+
+// manyTags writes the same data with the order's number as the tag, and deletes the old keys.
+func manyTags(ctx context.Context, r *kit.Run) error {
+	tag := hotTag.Or(r, "")
+	return clusterkit.Pipeline(ctx, r, hotKeys, func(p redis.Pipeliner, i int) {
+		p.Set(ctx, fmt.Sprintf("shop:{%d}", i), i, 0)
+		p.Del(ctx, fmt.Sprint(tag, ":", i))
+	})
+}
+
+// stillTogether expects all keys with the tag to be on node-2, in one slot.
+func stillTogether() kit.Check {
+	return expect.That("node-2 has all 5000 keys of that slot", "这个槽的 5000 个键都在 node-2 上", func(ctx context.Context, r *kit.Run) (string, error) {
+		n, err := r.Lab.MustNode(node2).Client().ClusterCountKeysInSlot(ctx, hotSlotNumber).Result()
+		if err != nil {
+			return "", err
+		}
+		seen := r.Say("%d keys", "%d 个键", n)
+		if n < hotKeys {
+			return seen, r.Errorf("%d keys are missing", "还缺 %d 个键", hotKeys-n)
+		}
+		if each, err := expect.Keys(ctx, r, clusterkit.Masters()...); err == nil {
+			r.Measure("keys on node-1, node-2 and node-3", "node-1、node-2 和 node-3 的键数", fmt.Sprintf("%d, %d, %d", each[node1], each[node2], each[node3]))
+		}
+		return seen, nil
+	})
+}
+
+func whoHasTheLoad(ctx context.Context, r *kit.Run) (string, error) {
+	each, err := expect.Keys(ctx, r, clusterkit.Masters()...)
+	switch {
+	case each[node2] > each[node1]+hotKeys/2:
+		return "moved", err
+	case each[node1] > each[node2]+hotKeys/2:
+		return "stays", err
+	}
+	return "halved", err
+}

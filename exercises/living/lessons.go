@@ -1,0 +1,27 @@
+// Package living is the chapter "Living with a cluster". It covers uneven load and replacing nodes.
+//
+//	for _, ex := range living.Lessons() { … }
+package living
+
+import (
+	"embed"
+
+	"redislab/exercises/kit"
+)
+
+//go:embed *.md
+var prose embed.FS
+
+// The nodes. See clusterkit.SixNodes for their roles.
+const (
+	node1 = "node-1"
+	node2 = "node-2"
+	node3 = "node-3"
+	node6 = "node-6"
+	node7 = "node-7"
+)
+
+// Lessons returns the chapter's lessons in order.
+func Lessons() []kit.Exercise {
+	return kit.Bind(prose, skew(), hotSlot(), bigKey(), oddSetting(), localCache(), replace())
+}

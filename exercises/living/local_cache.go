@@ -1,0 +1,193 @@
+package living
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+)
+
+const (
+	readEvery = 10 * time.Millisecond
+	keptFor   = 500 * time.Millisecond
+	hotReads  = 300
+)
+
+func hotPrice() string { return lab.KeyIn(clusterkit.FirstSlot1) + ":price" }
+
+// localCache: a program keeps a hot value for half a second, and so asks its master less often.
+func localCache() kit.Exercise {
+	return clusterkit.LessonWithoutFailures(kit.Exercise{
+		ID: "living/local-cache", Items: []int{323},
+		After:    []string{"living/big-key"},
+		Topology: clusterkit.SixNodes,
+		Steps: []kit.Step{
+			{
+				Name:   "reads",
+				Answer: expect.AnswerWhen("few", "most", fewArrive),
+				Do: expect.Sequence(
+					setPrice,
+					countReads(0, without, "reads that reached the master without a cache", "没有缓存时到达主节点的读取"),
+					countReads(keptFor, with, "and with one", "有缓存时"),
+				),
+				Look:   []kit.Cmd{kit.At(node1, "INFO commandstats")},
+				Checks: []kit.Check{mostAreSaved().For(323)},
+			},
+			{
+				Name:     "stale",
+				Answer:   expect.AnswerWhen("old", "new", isOldPriceSeen),
+				Do:       keepReading,
+				Commands: []kit.Cmd{kit.At(node1, "SET "+hotPrice()+" 12")},
+				Checks:   []kit.Check{seesNewPrice().For(323)},
+				Pitfalls: []kit.Pitfall{{Name: "other-key", Commands: []kit.Cmd{kit.At(node1, "SET "+lab.KeyIn(clusterkit.FirstSlot1)+":prices 12")}}},
+			},
+		},
+	})
+}
+
+// cached reads a key and keeps the value for some time.
+type cached struct {
+	client redis.Cmdable
+	clock  lab.Clock
+	keep   time.Duration
+
+	value string
+	since time.Time
+}
+
+func (c *cached) get(ctx context.Context, key string) (string, error) {
+	now := c.clock.Now()
+	if !c.since.IsZero() && now.Sub(c.since) < c.keep {
+		return c.value, nil
+	}
+	v, err := c.client.Get(ctx, key).Result()
+	if err == nil {
+		c.value, c.since = v, now
+	}
+	return v, err
+}
+
+const (
+	without  kit.Key[int64]  = "reads-without"
+	with     kit.Key[int64]  = "reads-with"
+	priceKey kit.Key[string] = "price-key"
+)
+
+func setPrice(ctx context.Context, r *kit.Run) error {
+	priceKey.Set(r, hotPrice())
+	return r.Lab.MustNode(node1).Client().Set(ctx, hotPrice(), "9", 0).Err()
+}
+
+// countReads returns a Step.Do that reads the price 300 times through a cache and counts the reads that reach the master. The cache keeps
+// the price for the given time.
+func countReads(keep time.Duration, count kit.Key[int64], en, zh string) func(context.Context, *kit.Run) error {
+	return func(ctx context.Context, r *kit.Run) error {
+		clock := r.Lab.Clock()
+		c := &cached{client: r.Lab.MustNode(node1).Client(), clock: clock, keep: keep}
+		n, err := expect.CallsDuring(ctx, r, node1, "get", func() error {
+			next := clock.Now()
+			for range hotReads {
+				if _, err := c.get(ctx, hotPrice()); err != nil {
+					return err
+				}
+				next = next.Add(readEvery) // after a delay the loop catches up, so that the program reads the same number of times while it keeps a value
+				if err := r.Sleep(ctx, next.Sub(clock.Now())); err != nil {
+					return err
+				}
+			}
+			return nil
+		})
+		if err == nil {
+			count.Set(r, n)
+			r.Measure(en, zh, n)
+		}
+		return err
+	}
+}
+
+// fewArrive reports whether less than a tenth of the reads reach the master when the program has a cache.
+func fewArrive(_ context.Context, r *kit.Run) (bool, error) {
+	return with.Or(r, 0) < hotReads/10, nil
+}
+
+func mostAreSaved() kit.Check {
+	return expect.That("with the cache less than a tenth of the reads reach the master", "有缓存时，到达主节点的读取不到十分之一", func(_ context.Context, r *kit.Run) (string, error) {
+		a, b := without.Or(r, 0), with.Or(r, 0)
+		seen := r.Say("%d without the cache, %d with it", "没有缓存时 %d 次，有缓存时 %d 次", a, b)
+		if a != hotReads || b == 0 || b*10 > a {
+			return seen, r.Errorf("%d and at most %d are expected", "应为 %d 次和最多 %d 次", hotReads, hotReads/10)
+		}
+		return seen, nil
+	})
+}
+
+// programs is the number of programs that read the price. Each has its own cache.
+const programs = 5
+
+const (
+	shownPrice kit.Key[string]        = "shown-price" // by the programs; an old one as long as one program shows it
+	oldFor     kit.Key[time.Duration] = "old-for"     // how long a program showed an old price
+)
+
+// keepReading makes five programs read the price all the time. They start at different moments, so that their caches don't expire
+// together.
+func keepReading(ctx context.Context, r *kit.Run) error {
+	client, clock, key := r.Lab.MustNode(node1).Client(), r.Lab.Clock(), hotPrice()
+	first, err := client.Get(ctx, key).Result()
+	if err != nil {
+		return err
+	}
+	var caches []*cached
+	for i := range programs {
+		since := clock.Now().Add(-keptFor * time.Duration(i) / programs)
+		caches = append(caches, &cached{client: client, clock: clock, keep: keptFor, value: first, since: since})
+	}
+	r.Background(func(life context.Context) {
+		var changed time.Time
+		for turn := 0; r.Sleep(life, readEvery) == nil; turn++ {
+			really, err := client.Get(life, key).Result()
+			shown := really
+			for i, c := range caches {
+				price := c.value
+				if i == turn%programs { // one program at a time; otherwise all would ask at once after the machine was busy
+					var failed error
+					price, failed = c.get(life, key)
+					err = errors.Join(err, failed)
+				}
+				if price != really {
+					shown = price
+				}
+			}
+			if err != nil {
+				continue
+			}
+			shownPrice.Set(r, shown)
+			switch now := clock.Now(); {
+			case shown != really && changed.IsZero():
+				changed = now
+			case shown == really && !changed.IsZero() && oldFor.Or(r, 0) == 0:
+				oldFor.Set(r, now.Sub(changed))
+			}
+		}
+	})
+	return nil
+}
+
+func seesNewPrice() kit.Check {
+	return expect.That("all programs show 12, after some time with the old price", "所有程序都显示 12，此前有一段时间仍是旧价格", func(_ context.Context, r *kit.Run) (string, error) {
+		price, wrong := shownPrice.Or(r, ""), oldFor.Or(r, 0)
+		if price != "12" || wrong == 0 {
+			return price, r.Errorf("a program still shows the old price", "仍有程序显示旧价格")
+		}
+		r.Measure("old price shown for", "旧价格显示了", wrong)
+		return price, nil
+	})
+}
+
+func isOldPriceSeen(_ context.Context, r *kit.Run) (bool, error) { return oldFor.Or(r, 0) > 0, nil }

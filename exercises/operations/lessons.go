@@ -1,0 +1,46 @@
+// Package operations is the chapter "Replication in operation": ways to set up replication, what goes over the wire,
+// limits, and manual failover.
+//
+//	for _, ex := range operations.Lessons() { … }
+package operations
+
+import (
+	"embed"
+
+	"redislab/exercises/kit"
+	"redislab/exercises/own"
+)
+
+//go:embed *.md
+var prose embed.FS
+
+const chapter = "operations"
+
+// The nodes that most lessons use. The first one starts as the master.
+const (
+	node1 = "node-1"
+	node2 = "node-2"
+	node3 = "node-3"
+	node4 = "node-4"
+)
+
+// Lessons returns the chapter's lessons in order.
+func Lessons() []kit.Exercise {
+	return kit.Bind(prose,
+		threeWays(),
+		handshake(),
+		liveLink(),
+		minReplicas(),
+		staleReads(),
+		manualFailover(),
+		switching(),
+		tree(),
+		slowCommands(),
+		health(),
+		timeouts(),
+		syncCost(),
+		limits(),
+		emptyMaster(),
+		own.Builtin(prose, "operations/serve-stale"),
+	)
+}

@@ -1,0 +1,267 @@
+package operations
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"redislab/exercises/internal/replkit"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+	"redislab/node/version"
+)
+
+const (
+	bytesFull kit.Key[int64]             = "bytes-full"
+	stageSums kit.Key[[]stageTimes]      = "stage-times"
+	slowLink                             = 150 * time.Millisecond
+	logTime                              = "02 Jan 2006 15:04:05.000"
+	startOut  kit.Key[replkit.BytesSent] = "start-out"
+
+	// What the master logs when it sends a full copy directly, and when it writes a file first.
+	toSockets = "Starting BGSAVE for SYNC with target: replicas sockets"
+	toDisk    = "Starting BGSAVE for SYNC with target: disk"
+)
+
+// stageTimes says how long each stage of a full resynchronisation took.
+type stageTimes struct {
+	what  string
+	spent [4]time.Duration // in the order of stageNames
+	total time.Duration
+}
+
+// syncCost: bytes and time of a resynchronisation, with and without a file.
+func syncCost() kit.Exercise {
+	return kit.Exercise{
+		ID: "operations/sync-cost", Chapter: chapter, Items: []int{268, 269, 270, 274},
+		Since: version.Redis70,
+		After: []string{"replication/full-sync"}, Needs: []lab.Capability{lab.CanDelay},
+		Topology: func() lab.Topology {
+			return replkit.With(isolated(node1, node2), replkit.NoPings(), replkit.NoAutoSave())
+		},
+		Steps: []kit.Step{
+			{
+				Name: "full",
+				Answer: expect.Shown(expect.If(expect.Logged(node1, toSockets), "connection").And(dumpFile(false)),
+					expect.If(expect.Logged(node1, toDisk), "file").And(dumpFile(true))),
+				Do:       expect.Sequence(replkit.Fill(node1, "page", 5000, strings.Repeat("p", 100)), expect.NoteSyncs(node1), noteOut),
+				Commands: []kit.Cmd{replkit.ReplicaOf(node2, node1)},
+				Checks: []kit.Check{
+					expect.Resynced(node1, 1, 0).For(268),
+					expect.Follows(node2, node1),
+					metered(true).For(268),
+					expect.Config(node1, "repl-diskless-sync", "yes").For(274),
+					expect.Logged(node1, toSockets).For(274),
+					dumpFile(false).For(274),
+				},
+			},
+			{
+				Name:     "partial",
+				Do:       expect.Sequence(expect.NoteSyncs(node1), noteOut),
+				Commands: []kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica"), kit.At(node1, "SET page:1 new")},
+				Checks: []kit.Check{
+					expect.Resynced(node1, 0, 1).For(268),
+					expect.Get(node2, "page:1", "new").In(expect.SyncWithin).For(268),
+					metered(false).For(268),
+				},
+			},
+			{
+				Name:     "disk",
+				Commands: []kit.Cmd{kit.At(node1, "CONFIG SET repl-diskless-sync no"), kit.At(node2, "REPLICAOF NO ONE"), replkit.ReplicaOf(node2, node1)},
+				Checks: []kit.Check{
+					expect.Follows(node2, node1),
+					expect.Logged(node1, toDisk).For(274),
+					dumpFile(true).For(274),
+				},
+			},
+			{
+				Name:   "stages",
+				Do:     timeStages,
+				Checks: []kit.Check{stagesAddUp().For(269)},
+			},
+			{
+				Name: "aof",
+				Was:  []kit.Former{{Lesson: "operations/aof-after-load", Step: "who"}},
+				Answer: expect.Shown(
+					expect.If(rewrites(node2, true), "replica").And(rewrites(node1, false)),
+					expect.If(rewrites(node1, true), "master").And(rewrites(node2, false)),
+					expect.If(rewrites(node1, true), "both").And(rewrites(node2, true))),
+				Do: expect.Sequence(
+					kit.Lines(kit.At(node1, "CONFIG SET appendonly yes"), kit.At(node2, "CONFIG SET appendonly yes")),
+					expect.Await(expect.Info(node1, "persistence", "aof_rewrite_in_progress", "0")),
+					expect.Await(expect.Info(node2, "persistence", "aof_rewrite_in_progress", "0"))),
+				Commands: []kit.Cmd{kit.At(node2, "REPLICAOF NO ONE"), replkit.ReplicaOf(node2, node1)},
+				Look:     []kit.Cmd{kit.At(node1, "INFO persistence"), kit.At(node2, "INFO persistence")},
+				Checks: []kit.Check{
+					expect.Follows(node2, node1),
+					rewrites(node2, true).For(270),
+					rewrites(node1, false).For(270),
+				},
+			},
+		},
+	}
+}
+
+func noteOut(ctx context.Context, r *kit.Run) error {
+	n, err := replkit.ReadBytesSent(ctx, r)
+	startOut.Set(r, n)
+	return err
+}
+
+// metered checks the number of bytes sent. A full copy sends the data set, and a partial one sends very little.
+func metered(full bool) kit.Check {
+	en, zh := "a partial one sent less than a tenth of that", "增量同步发送的不到它的十分之一"
+	if full {
+		en, zh = "a full copy sent the data set", "全量同步发送了整个数据集"
+	}
+	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
+		now, err := replkit.ReadBytesSent(ctx, r)
+		n := now.Since(startOut.Or(r, replkit.BytesSent{}))
+		switch {
+		case err != nil:
+		case full && n < 50_000:
+			err = r.Errorf("the whole data set is larger", "整个数据集比这更大")
+		case full:
+			bytesFull.Set(r, n)
+		case n == 0 || n > bytesFull.Or(r, 0)/10:
+			err = r.Errorf("a full copy was %d bytes", "全量同步是 %d 字节", bytesFull.Or(r, 0))
+		}
+		return r.Say("%d bytes", "%d 字节", n), err
+	}).In(expect.SyncWithin)
+}
+
+// dumpFile expects that the master has a snapshot file on disk, or that it has none.
+func dumpFile(there bool) kit.Check {
+	en, zh := "there is no RDB file on the master", "主节点上没有 RDB 文件"
+	if there {
+		en, zh = "there is an RDB file on the master", "主节点上有 RDB 文件"
+	}
+	return expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
+		m, err := r.Node(node1)
+		if err != nil {
+			return "", err
+		}
+		found, err := filepath.Glob(filepath.Join(m.Dir(), "*.rdb"))
+		if err == nil && (len(found) > 0) != there {
+			err = r.Errorf("the opposite is expected", "情况应该相反")
+		}
+		return r.Say("%d RDB files in %s", "%[2]s 中有 %[1]d 个 RDB 文件", len(found), m.Dir()), err
+	}).In(expect.SyncWithin)
+}
+
+// timeStages measures full copies of a small data set, of a large one, and over a slow link.
+func timeStages(ctx context.Context, r *kit.Run) error {
+	var out []stageTimes
+	for _, round := range []struct {
+		what  string
+		keys  int
+		delay time.Duration
+	}{{"5000 keys", 0, 0}, {"30000 keys", 30_000, 0}, {"30000 keys, 150 ms away", 0, slowLink}} {
+		if round.delay > 0 {
+			if err := r.Lab.Delay(node1, node2, round.delay, lab.ReplicationLink); err != nil {
+				return err
+			}
+		}
+		err := expect.Sequence(replkit.Fill(node1, "more", round.keys, strings.Repeat("m", 100)),
+			replkit.Detach(node2), expect.TypeLines(replkit.ReplicaOf(node2, node1)), expect.CaughtUp(node1, node2))(ctx, r)
+		if err != nil {
+			return err
+		}
+		s, err := readStages(r, round.what)
+		if err != nil {
+			return err
+		}
+		out = append(out, s)
+		for i, name := range stageNames() {
+			r.Measure(round.what+": "+name.En, round.what+"："+name.Zh, s.spent[i])
+		}
+	}
+	stageSums.Set(r, out)
+	return r.Lab.Heal()
+}
+
+func stageNames() []kit.Text {
+	return []kit.Text{kit.T("save", "保存"), kit.T("transfer", "传输"), kit.T("flush", "清空"), kit.T("load", "加载")}
+}
+
+// readStages reads the stages of the replica's last full copy from its log. Each line begins with process ID, role and time.
+func readStages(r *kit.Run, what string) (stageTimes, error) {
+	lines, err := lastLines(r, node2,
+		"Connecting to MASTER", "receiving", "Flushing old data", "Loading DB in memory", "Finished with success")
+	if err != nil {
+		return stageTimes{}, err
+	}
+	s := stageTimes{what: what}
+	if len(lines) <= len(s.spent) {
+		return s, r.Errorf("the log of %s has no end of the full copy", "%s 的日志里没有全量同步的结尾", node2)
+	}
+	var first, last time.Time
+	for i, l := range lines {
+		_, stamp, _ := strings.Cut(l, " ")
+		at, err := time.Parse(logTime, stamp[:min(len(logTime), len(stamp))])
+		if err != nil {
+			return s, r.Errorf("the log line %q has no time: %w", "日志行 %q 中没有时间：%w", l, err)
+		}
+		if i == 0 {
+			first = at
+		} else {
+			s.spent[i-1] = at.Sub(last)
+		}
+		last = at
+	}
+	s.total = last.Sub(first)
+	return s, nil
+}
+
+func stagesAddUp() kit.Check {
+	return expect.That("four stages make up the time, and distance adds to it", "四个阶段合计就是总时间，网络距离会让它变长",
+		func(_ context.Context, r *kit.Run) (string, error) {
+			all, err := stageSums.Get(r)
+			if err != nil {
+				return "", err
+			}
+			var seen []string
+			for _, s := range all {
+				if slices.Min(s.spent[:]) < 0 {
+					err = r.Errorf("%s: the stages are out of order", "%s：阶段的顺序不对", s.what)
+				}
+				if sum := s.spent[0] + s.spent[1] + s.spent[2] + s.spent[3]; sum != s.total {
+					err = r.Errorf("%s: the stages make %v of %v", "%s：各阶段合计 %v，总时间 %v", s.what, sum, s.total)
+				}
+				seen = append(seen, fmt.Sprintf("%s: %v", s.what, s.total))
+			}
+			if far := all[len(all)-1].total; err == nil && far < 2*slowLink {
+				err = r.Errorf("%v is too fast for a link of %v", "链路延迟为 %[2]v 时，%[1]v 太快", far, slowLink)
+			}
+			return strings.Join(seen, "; "), err
+		})
+}
+
+// rewrites expects a node to rewrite its AOF during the step, or not to.
+func rewrites(node string, does bool) kit.Check {
+	before := kit.Key[int64]("rewrites before: " + node)
+	count := func(ctx context.Context, r *kit.Run) (int64, error) {
+		return expect.Number(ctx, r, node, "persistence", "aof_rewrites")
+	}
+	en, zh := node+" doesn't rewrite its AOF", node+" 不重写 AOF"
+	if does {
+		en, zh = node+" rewrites its AOF", node+" 重写 AOF"
+	}
+	c := expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
+		n, err := count(ctx, r)
+		if err == nil && (n > before.Or(r, 0)) != does {
+			err = r.Errorf("the opposite is expected", "情况应该相反")
+		}
+		return fmt.Sprintf("aof_rewrites:%d", n), err
+	}).In(expect.SyncWithin)
+	c.Begin = func(ctx context.Context, r *kit.Run) error {
+		n, err := count(ctx, r)
+		before.Set(r, n)
+		return err
+	}
+	return c
+}
