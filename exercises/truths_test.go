@@ -10,7 +10,7 @@ import (
 func TestTruths(t *testing.T) {
 	for _, it := range exercises.Items() {
 		doubtful := it.Myth() || it.Verdict == exercises.Vague
-		if truth := it.Truth(); doubtful == truth.Empty() {
+		if truth := it.Truth(); doubtful == truth.Incomplete() {
 			t.Errorf("item %d is %s, and its truth is %q", it.Number, it.Verdict, truth.En)
 		}
 		if _, ok := it.Document(); !ok {

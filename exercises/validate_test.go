@@ -39,7 +39,7 @@ func TestEveryItemHasAHome(t *testing.T) {
 func TestItemsMatchTheLessons(t *testing.T) {
 	known := map[int]bool{}
 	for _, it := range exercises.Items() {
-		if known[it.Number] || it.Claim.Empty() {
+		if known[it.Number] || it.Claim.Incomplete() {
 			t.Errorf("item %d is listed twice or lacks a language", it.Number)
 		}
 		known[it.Number] = true

@@ -273,8 +273,8 @@ func Bind(prose fs.FS, exs ...Exercise) []Exercise {
 			if err != nil {
 				continue
 			}
-			ex.Title.set(l, p.Title)
-			ex.Summary.set(l, p.Summary)
+			setText(&ex.Title, l, p.Title)
+			setText(&ex.Summary, l, p.Summary)
 			for j := range ex.Steps {
 				ex.Steps[j].bind(l, p.Steps[ex.Steps[j].Name])
 			}
@@ -284,13 +284,13 @@ func Bind(prose fs.FS, exs ...Exercise) []Exercise {
 }
 
 func (s *Step) bind(l Lang, text Section) {
-	s.Title.set(l, text.Title)
-	s.Ending.set(l, text.Ending)
+	setText(&s.Title, l, text.Title)
+	setText(&s.Ending, l, text.Ending)
 	for i, hint := range text.Hints {
 		if i == len(s.Hints) {
 			s.Hints = append(s.Hints, Text{})
 		}
-		s.Hints[i].set(l, hint)
+		setText(&s.Hints[i], l, hint)
 	}
 	switch {
 	case text.Question == nil:

@@ -38,11 +38,11 @@ func (q *Question) Keys() []string {
 
 // add copies the texts of o, which is the same question in another language. It matches choices by key.
 func (q *Question) add(o *Question) {
-	q.Text.add(o.Text)
-	q.Explain.add(o.Explain)
+	mergeText(&q.Text, o.Text)
+	mergeText(&q.Explain, o.Explain)
 	for _, c := range o.Choices {
 		if i := q.Index(c.Key); i >= 0 {
-			q.Choices[i].Text.add(c.Text)
+			mergeText(&q.Choices[i].Text, c.Text)
 		} else {
 			q.Choices = append(q.Choices, c)
 		}
@@ -53,7 +53,7 @@ var choiceLine = regexp.MustCompile(`^- \[([\pL\pN_-]+)\] +(.+)$`)
 
 // parseQuestion reads a step's question in one language, from its heading and the lines below.
 func parseQuestion(l Lang, asked part) (*Question, *LineError) {
-	q, last := &Question{Text: only(l, asked.heading)}, 0 // the line of the last choice
+	q, last := &Question{Text: textIn(l, asked.heading)}, 0 // the line of the last choice
 	for i, at := range asked.lines {
 		line := strings.TrimSpace(at.Text)
 		if line == "" {
@@ -61,12 +61,12 @@ func parseQuestion(l Lang, asked part) (*Question, *LineError) {
 		}
 		isChoice := strings.HasPrefix(line, "- ")
 		if n := len(q.Choices); n > 0 && !isChoice && at.At == last+1 && strings.HasPrefix(at.Text, " ") { // the rest of a long choice
-			q.Choices[n-1].Text = only(l, q.Choices[n-1].In(l)+" "+line)
+			q.Choices[n-1].Text = textIn(l, q.Choices[n-1].In(l)+" "+line)
 			last = at.At
 			continue
 		}
 		if !isChoice {
-			q.Explain = only(l, joinLines(asked.lines[i:]))
+			q.Explain = textIn(l, joinLines(asked.lines[i:]))
 			break
 		}
 		m := choiceLine.FindStringSubmatch(line)
@@ -77,7 +77,7 @@ func parseQuestion(l Lang, asked part) (*Question, *LineError) {
 		if q.Index(m[1]) >= 0 {
 			return nil, wrong(at.At, "two choices have the key %q", "有两个选项的标识都是 %q", m[1])
 		}
-		q.Choices = append(q.Choices, Choice{Key: m[1], Text: only(l, m[2])})
+		q.Choices = append(q.Choices, Choice{Key: m[1], Text: textIn(l, m[2])})
 		last = at.At
 	}
 	switch {

@@ -135,7 +135,7 @@ func (r *Runner) telling(c Check, step string, from time.Time) Check {
 
 // joinSeen returns what a check saw and why it does not hold.
 func (r *Runner) joinSeen(seen string, err error) string {
-	why := say.In(say.Lang(r.lang), err)
+	why := say.In(r.lang, err)
 	if seen == "" {
 		return why
 	}

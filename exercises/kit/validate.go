@@ -63,11 +63,11 @@ func validateShape(ex Exercise, report func(string, ...any)) {
 		if ex.Challenge && (len(s.Hints) < 2 || len(s.Pitfalls) == 0 || len(s.Commands) == 0) {
 			report("step %s of a challenge needs two hints (lines that begin with \"> \"), Commands that solve it and Pitfalls that do not", s.Name)
 		}
-		if ex.Challenge && s.Ending.Empty() {
+		if ex.Challenge && s.Ending.Incomplete() {
 			report("step %s of a challenge does not say in the end what the cause was: write it below the hints", s.Name)
 		}
 		for _, h := range s.Hints {
-			if h.Empty() {
+			if h.Incomplete() {
 				report("step %s: a hint, %q, is missing in one language", s.Name, h.En+h.Zh)
 			}
 		}
@@ -84,7 +84,7 @@ func validateStep(s Step, report func(string, ...any)) {
 		report("step %s has no check", s.Name)
 	}
 	for _, c := range s.Checks {
-		if c.Name.Empty() || c.Probe == nil {
+		if c.Name.Incomplete() || c.Probe == nil {
 			report("step %s: check %q needs a name in both languages and a probe", s.Name, c.Name.En)
 		}
 	}

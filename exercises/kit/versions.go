@@ -51,7 +51,7 @@ func WrongVersion(ex Exercise, c lab.Capabilities) error {
 	if !ex.fits(ex.spoken(c)) {
 		var because say.Text
 		if ex.Because != (Text{}) {
-			because = say.Textf(": %s", "：%s", say.Text(ex.Because))
+			because = say.Textf(": %s", "：%s", ex.Because)
 		}
 		return say.Errorf("it needs %s, and the server is %s%s", "需要 %s，而服务器是 %s%s", ex.Servers(), c.ServerName(), because)
 	}

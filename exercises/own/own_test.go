@@ -188,12 +188,12 @@ func TestWordsAreHandedOn(t *testing.T) {
 			words = append(words, word)
 		}
 		check, wrong := makeCheck(append(words, within, "7m"), []string{"node-1"})
-		if !wrong.Empty() {
+		if wrong.En != "" {
 			t.Errorf("%s: %s", words, wrong.En)
 			continue
 		}
 		for _, word := range words[1:] {
-			if word != "xsection" && !strings.Contains(strings.ToLower(check.Name.En), word) || check.Name.Empty() || check.Within.Minutes() != 7 {
+			if word != "xsection" && !strings.Contains(strings.ToLower(check.Name.En), word) || check.Name.Incomplete() || check.Within.Minutes() != 7 {
 				t.Errorf("%s: the check is %q, for %v", words, check.Name, check.Within)
 			}
 		}

@@ -289,7 +289,7 @@ func (s *script) isCheck(text string) bool {
 	}
 	words, _ = cutItems(words)
 	_, wrong := makeCheck(words, s.nodes)
-	return wrong.Empty()
+	return wrong.En == ""
 }
 
 func (s *script) check(list []kit.Check, at int, text string) []kit.Check {
@@ -305,7 +305,7 @@ func (s *script) check(list []kit.Check, at int, text string) []kit.Check {
 	}
 	words, items := cutItems(words)
 	check, wrong := makeCheck(words, s.nodes)
-	if !wrong.Empty() {
+	if wrong.En != "" {
 		s.report(s.file, at, wrong)
 		return list
 	}

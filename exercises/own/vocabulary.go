@@ -91,11 +91,11 @@ func makeCheck(words []string, nodes []string) (check kit.Check, wrong kit.Text)
 			continue
 		}
 		args, patience, wrong := cutWithin(words[1:])
-		if wrong.Empty() {
+		if wrong.En == "" {
 			w.plainNames(args)
 			wrong = w.fits(args, nodes)
 		}
-		if !wrong.Empty() {
+		if wrong.En != "" {
 			usage := "check " + w.name + " " + w.args
 			return check, kit.T(wrong.En+"; usage: "+usage, wrong.Zh+"；用法："+usage)
 		}
@@ -158,7 +158,7 @@ func (w word) fits(args, nodes []string) kit.Text {
 		return kit.Textf("wrong number of arguments for %s: found %d, expected %d", "%s 的参数个数不对：写了 %d 个，应为 %d 个", w.name, len(args), len(want))
 	}
 	for i, kind := range want {
-		if wrong := argument(kind, args[i], nodes); !wrong.Empty() {
+		if wrong := argument(kind, args[i], nodes); wrong.En != "" {
 			return wrong
 		}
 	}

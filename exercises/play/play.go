@@ -60,7 +60,7 @@ func On(t lab.Topology, s lab.Scenario) kit.Exercise {
 func play(ctx context.Context, r *kit.Run, s lab.Scenario) error {
 	err := s.Play(ctx, r.Lab)
 	if err != nil && ctx.Err() == nil && !errors.Is(err, lab.ErrMalformed) {
-		r.Show("The scenario has stopped", "场景已中止", say.In(say.Lang(r.Lang), err), true)
+		r.Show("The scenario has stopped", "场景已中止", say.In(r.Lang, err), true)
 	}
 	return err
 }

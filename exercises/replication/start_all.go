@@ -10,7 +10,6 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/lab/say"
 )
 
 // startAll: one master and two replicas start together and run in the background.
@@ -133,7 +132,7 @@ func notReady() kit.Check {
 		func(_ context.Context, r *kit.Run) (string, error) {
 			for _, p := range r.Lab.Ready() {
 				if !p.OK {
-					name, detail := p.In(say.Lang(r.Lang))
+					name, detail := p.In(r.Lang)
 					return name + ": " + detail, nil
 				}
 			}
@@ -151,7 +150,7 @@ func allAnswer() kit.Check {
 			}
 			var names []string
 			for _, p := range r.Lab.Ready() {
-				name, detail := p.In(say.Lang(r.Lang))
+				name, detail := p.In(r.Lang)
 				if !p.OK {
 					return name, errors.New(detail)
 				}

@@ -136,9 +136,9 @@ func whyNot(sentinel, rule string, only bool) probe {
 		var all []string
 		for _, reason := range reasons {
 			if reason.Rule == rule && (!only || len(reasons) == 1) {
-				return expect.Reason(r, reason), nil
+				return reason.Text().In(r.Lang), nil
 			}
-			all = append(all, expect.Reason(r, reason))
+			all = append(all, reason.Text().In(r.Lang))
 		}
 		return strings.Join(all, "; "), r.Errorf("the reason should be %s", "原因应该是 %s", rule)
 	}

@@ -1,5 +1,5 @@
-// Package why holds the reasons why a master is not failed over, as codes with their particulars. A sentinel or a cluster node finds the
-// reasons, and whoever shows them puts them in words.
+// Package why holds the reasons why a master is not failed over, as codes with arguments. A sentinel or a cluster node finds the
+// reasons, and the code that displays them chooses the language.
 //
 //	for _, r := range view.Masters[0].Why {
 //		fmt.Println(r.Rule, r) // not-down no reply for 0.1s; the master counts as down after 30.0s
@@ -10,6 +10,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"redislab/node/bilingual"
 )
 
 // The rules that prevent a failover, in the order in which they are checked.
@@ -18,7 +20,7 @@ const (
 	RuleInProgress = "in-progress" // a failover is happening
 	RuleElection   = "election"    // votes are missing
 	RuleNotDown    = "not-down"    // the master answers
-	RuleNoQuorum   = "no-quorum"   // fewer sentinels exist than the quorum wants
+	RuleNoQuorum   = "no-quorum"   // there are fewer sentinels than the quorum
 	RuleNotAgreed  = "not-agreed"  // down in this sentinel's view, but not in that of enough others
 	RuleCooldown   = "cooldown"    // the last attempt, by any sentinel, was not long ago
 	RuleNoMajority = "no-majority" // too few sentinels can be reached to elect a leader
@@ -29,15 +31,15 @@ const (
 // Reason is a rule that prevents a failover now. Hints that prevent nothing do not belong here: the program shows only the first reason.
 type Reason struct {
 	Rule  string    `json:"rule"`           // one of the Rule constants
-	Parts []Phrase  `json:"parts"`          // the cause, then the particulars
+	Parts []Phrase  `json:"parts"`          // the cause, then the details
 	Since time.Time `json:"since,omitzero"` // when it began, if its end is known
 	Until time.Time `json:"until,omitzero"` // when it will end automatically, if that is known
 }
 
-// Overdue is the longest time that an answer takes if nothing is wrong. For an answer that takes longer, the time until its limit is shown.
+// Overdue is the longest that a healthy node takes to reply. Once a reply is overdue, the time left until its timeout is shown.
 const Overdue = 500 * time.Millisecond
 
-// Phrase is a statement whose words are not chosen yet.
+// Phrase is a statement in no particular language: a code and its arguments.
 type Phrase struct {
 	Of   string   `json:"of,omitempty"` // the node that it is about, if the words do not name it
 	Code Code     `json:"code"`
@@ -53,11 +55,33 @@ func Say(code Code, args ...any) Phrase {
 	return p
 }
 
-// Words are the words of a language: a format for each code, with a %s for each argument, and the separators between the parts of a reason.
+// Words is the wording of one language: a format for each code, and the separators between the parts of a reason.
+//
+// Deprecated: Use Phrase.Text and Reason.Text, which return both languages.
 type Words struct {
 	Formats    map[Code]string
 	Colon, And string // "about: what", "this; that"
 }
+
+// English returns the English wording.
+func English() Words { return wordsIn(bilingual.En, ": ", "; ") }
+
+// Chinese returns the Chinese wording.
+func Chinese() Words { return wordsIn(bilingual.Zh, "：", "；") }
+
+func wordsIn(l bilingual.Lang, colon, and string) Words {
+	w := Words{Formats: make(map[Code]string, len(formats)), Colon: colon, And: and}
+	for code, format := range formats {
+		w.Formats[code] = format.In(l)
+	}
+	return w
+}
+
+// Text returns the phrase in both languages.
+func (p Phrase) Text() bilingual.Text { return bilingual.Text{En: p.String(), Zh: p.In(Chinese())} }
+
+// Text returns the reason in both languages.
+func (r Reason) Text() bilingual.Text { return bilingual.Text{En: r.String(), Zh: r.In(Chinese())} }
 
 // In returns the phrase in a language.
 func (p Phrase) In(w Words) string {

@@ -16,6 +16,7 @@ import (
 	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/say"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/page/curriculum"
@@ -118,16 +119,16 @@ func New(cfg Config) *Model {
 func (m *Model) missing(ex kit.Exercise) string {
 	var lacks []string
 	for _, c := range m.cfg.Missing(ex) {
-		lacks = append(lacks, m.common.S.Needs[c])
+		lacks = append(lacks, i18n.Needs[c].In(m.common.Lang))
 	}
 	switch {
 	case len(lacks) > 0 && m.cfg.Guest:
-		return fmt.Sprintf(m.common.S.NeedsMissingHere, strings.Join(lacks, m.common.S.Comma))
+		return fmt.Sprintf(i18n.NeedsMissingInClass.In(m.common.Lang), strings.Join(lacks, i18n.Comma.In(m.common.Lang)))
 	case len(lacks) > 0:
-		return fmt.Sprintf(m.common.S.NeedsMissing, m.cfg.Backend, strings.Join(lacks, m.common.S.Comma))
+		return fmt.Sprintf(i18n.NeedsMissing.In(m.common.Lang), m.cfg.Backend, strings.Join(lacks, i18n.Comma.In(m.common.Lang)))
 	case m.cfg.WrongVersion != nil:
 		if err := m.cfg.WrongVersion(ex); err != nil {
-			return m.common.S.Error(err)
+			return say.In(m.common.Lang, err)
 		}
 	}
 	return ""
@@ -333,7 +334,7 @@ func (m *Model) keepSettings() tea.Cmd {
 		mode = ""
 	}
 	if err := m.cfg.Store.KeepSettings(m.common.Lang, mode, m.cfg.Last); err != nil {
-		return page.Send(page.Notice{Text: fmt.Sprintf(m.common.S.NotKept, err)})
+		return page.Send(page.Notice{Text: fmt.Sprintf(i18n.ProgressNotSaved.In(m.common.Lang), err)})
 	}
 	return nil
 }
@@ -377,9 +378,9 @@ func (m *Model) view() string {
 }
 
 func (m *Model) smallView() string {
-	c, s := m.common, m.common.S
+	c, lang := m.common, m.common.Lang
 	var lines []string
-	for _, text := range []string{fmt.Sprintf(s.TooSmall, c.Width, c.Height), fmt.Sprintf(s.TooSmallHint, page.MinWidth, page.MinHeight)} {
+	for _, text := range []string{fmt.Sprintf(i18n.TooSmall.In(lang), c.Width, c.Height), fmt.Sprintf(i18n.TooSmallHint.In(lang), page.MinWidth, page.MinHeight)} {
 		lines = append(lines, widget.WrapLines(text, max(1, c.Width))...)
 	}
 	return strings.Join(widget.FitBlock(lines, c.Width, max(1, c.Height)), "\n")

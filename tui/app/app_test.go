@@ -164,7 +164,7 @@ func TestHelpExplainsSigns(t *testing.T) {
 		for _, k := range []tea.KeyMsg{enter, runes("?"), runes("?")} {
 			feed(m, k)
 		}
-		for _, line := range strings.Split(m.common.S.HelpSigns, "\n") {
+		for _, line := range strings.Split(i18n.HelpSymbols.In(m.common.Lang), "\n") {
 			if !strings.Contains(m.View(), line) {
 				t.Errorf("%s: %q is not in\n%s", lang, line, m.View())
 			}

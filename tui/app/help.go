@@ -8,6 +8,7 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	"github.com/charmbracelet/lipgloss"
 
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/widget"
 )
@@ -15,27 +16,27 @@ import (
 // helpView draws the help. It is made from the key maps, so it lists exactly the keys that work. In a lesson a second page
 // explains the signs in the pictures.
 func (m *Model) helpView() []string {
-	c, s := m.common, m.common.S
+	c, lang := m.common, m.common.Lang
 	var lines []string
-	end := s.HelpClose
+	end := i18n.HelpClose.In(lang)
 	switch {
 	case m.signs:
-		for _, l := range strings.Split(s.HelpSigns, "\n") {
+		for _, l := range strings.Split(i18n.HelpSymbols.In(lang), "\n") {
 			sign, meaning, _ := strings.Cut(l, "  ")
 			lines = append(lines, c.Theme.Key.Render(sign)+"  "+meaning)
 		}
 	case m.lesson == nil && m.recap != nil:
-		lines = m.section(s.HelpRecap, page.RecapKeys())
+		lines = m.section(i18n.HelpRecap.In(lang), page.RecapKeys())
 	case m.lesson == nil && m.handout != nil:
-		lines = m.section(s.HelpHandout, page.HandoutKeys())
+		lines = m.section(i18n.HelpHandout.In(lang), page.HandoutKeys())
 	case m.lesson == nil && m.start != nil:
-		lines = m.section(s.HelpStart, page.StartKeys())
+		lines = m.section(i18n.HelpStart.In(lang), page.StartKeys())
 	case m.lesson == nil:
-		lines = m.section(s.HelpCurriculum, m.list.Keys())
+		lines = m.section(i18n.HelpCurriculum.In(lang), m.list.Keys())
 	default:
-		end = s.HelpMore
+		end = i18n.HelpMore.In(lang)
 		left := m.section(m.lesson.Keys())
-		right := m.section(s.HelpConsole, page.ConsoleKeys())
+		right := m.section(i18n.HelpConsole.In(lang), page.ConsoleKeys())
 		w := 0
 		for _, l := range left {
 			w = max(w, widget.Width(l))
@@ -47,7 +48,7 @@ func (m *Model) helpView() []string {
 			left = append(left, strings.Repeat(" ", w+4))
 		}
 		lines = append(widget.Beside(left, right), "")
-		lines = append(lines, widget.WrapLines(s.HelpAt, 68)...)
+		lines = append(lines, widget.WrapLines(i18n.HelpAt.In(lang), 68)...)
 	}
 	lines = append(lines, "", c.Theme.Faint.Render(end))
 	if len(lines)+2 > c.Height {
@@ -57,7 +58,7 @@ func (m *Model) helpView() []string {
 	for _, l := range lines {
 		w = max(w, widget.Width(l))
 	}
-	box := widget.Box{Title: s.HelpTitle, Width: min(w+4, c.Width), Height: min(len(lines)+2, c.Height), Focused: true}
+	box := widget.Box{Title: i18n.HelpTitle.In(lang), Width: min(w+4, c.Width), Height: min(len(lines)+2, c.Height), Focused: true}
 	return box.Render(c.Theme, lines)
 }
 
@@ -66,6 +67,6 @@ func (m *Model) section(title string, keys page.KeyMap) []string {
 	t := m.common.Theme
 	list := help.New()
 	list.Styles.FullKey, list.Styles.FullDesc = t.Key.Padding(0, 1), lipgloss.NewStyle()
-	view := list.FullHelpView([][]key.Binding{keys.Help(m.common.S)})
+	view := list.FullHelpView([][]key.Binding{keys.Help(m.common.Lang)})
 	return append([]string{t.Bold.Render(title)}, strings.Split(view, "\n")...)
 }

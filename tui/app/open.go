@@ -9,6 +9,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/say"
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/page/lesson"
 	"redislab/tui/page/recap"
@@ -71,7 +73,7 @@ func (m *Model) following() string {
 	switch {
 	case m.cfg.Planned:
 		if id == "" && m.planDone() {
-			m.list.SetNotice(m.common.S.PlanDone)
+			m.list.SetNotice(i18n.PlanDone.In(m.common.Lang))
 		}
 	case slices.ContainsFunc(m.list.Path(), func(ex kit.Exercise) bool { return ex.ID == done }):
 		for !m.again && id != "" && m.list.Finished(id) {
@@ -81,7 +83,7 @@ func (m *Model) following() string {
 			m.openRecap()
 		}
 		if id == "" && m.list.PathDone() {
-			m.list.SetNotice(m.common.S.PathDone)
+			m.list.SetNotice(i18n.PathDone.In(m.common.Lang))
 		}
 	}
 	return id
@@ -106,7 +108,7 @@ func (m *Model) begin(ex kit.Exercise, step int, record lesson.Recorder) tea.Cmd
 func (m *Model) launch(topology string) tea.Cmd {
 	t, err := lab.ParseTopology(topology)
 	if err != nil {
-		m.notify(m.common.S.Error(err))
+		m.notify(say.In(m.common.Lang, err))
 		return nil
 	}
 	m.closeLesson()

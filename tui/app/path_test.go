@@ -134,7 +134,7 @@ func TestScene(t *testing.T) {
 		}
 		s.press("m m m")
 		s.finish()
-		s.shows(s.common.S.StartScenes)
+		s.shows(i18n.StartScenes.In(s.common.Lang))
 		if got, want := s.folder.Settings(), (state.Settings{Lang: "en", Mode: mode}); got != want {
 			t.Errorf("settings = %+v, want %+v", got, want)
 		}
@@ -152,7 +152,7 @@ func TestLaunchLeadsBackToTheStart(t *testing.T) {
 			t.Errorf("%s opens %q, want a playground of %d nodes", key, ex.ID, nodes)
 		}
 		s.press("q y")
-		s.shows(s.common.S.StartLaunch)
+		s.shows(i18n.StartLaunch.In(s.common.Lang))
 	}
 }
 
@@ -171,7 +171,7 @@ func TestPlannedClassHasNoStartScreen(t *testing.T) {
 	cfg := (&world{store: newStore()}).config()
 	cfg.Chapters[0].ID, cfg.Planned = exercises.PathID, true
 	m := New(cfg)
-	if feed(m, runes("s")); m.start != nil || strings.Contains(m.View(), m.common.S.StartScreen) {
+	if feed(m, runes("s")); m.start != nil || strings.Contains(m.View(), i18n.StartScreen.In(m.common.Lang)) {
 		t.Errorf("a student can leave the plan:\n%s", m.View())
 	}
 }
@@ -205,9 +205,9 @@ func TestReleasedPathLeadsToTheNewLessons(t *testing.T) {
 	if len(want) == 0 || !slices.Equal(got, want) {
 		t.Errorf("lessons taken = %v, want %v", got, want)
 	}
-	s.shows(s.common.S.RecapSeen, fmt.Sprintf("%d/%d lessons done", len(path), len(path)))
+	s.shows(i18n.RecapSeen.In(s.common.Lang), fmt.Sprintf("%d/%d lessons done", len(path), len(path)))
 	s.press("q p")
-	s.shows(s.common.S.RecapSeen)
+	s.shows(i18n.RecapSeen.In(s.common.Lang))
 }
 
 // The summary reads the files that the first release stored.

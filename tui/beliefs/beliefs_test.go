@@ -10,7 +10,6 @@ import (
 	"redislab/lab"
 	"redislab/lab/netfault"
 	"redislab/tui/golden"
-	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -52,7 +51,7 @@ func meeting() lab.View {
 func TestGolden(t *testing.T) {
 	for name, v := range map[string]lab.View{"parted": parted(), "meeting": meeting(), "nothing": {}} {
 		for _, width := range []int{76, 69, 50, 36} {
-			lines := Draw(v, golden.Theme(), i18n.For(kit.En), width)
+			lines := Draw(v, golden.Theme(), kit.En, width)
 			if i := slices.IndexFunc(lines, func(l string) bool { return widget.Width(l) > width }); i >= 0 {
 				t.Errorf("%s: wider than %d: %q", name, width, lines[i])
 			}

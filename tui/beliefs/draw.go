@@ -17,21 +17,21 @@ type drawer struct {
 	view     lab.View
 	disputes []dispute
 	theme    *widget.Theme
-	words    *i18n.Strings
+	lang     i18n.Lang
 	width    int
 }
 
 // Draw draws what the nodes of a cluster believe about each other, in lines of at most width cells.
-func Draw(v lab.View, t *widget.Theme, w *i18n.Strings, width int) []string {
+func Draw(v lab.View, t *widget.Theme, lang i18n.Lang, width int) []string {
 	if len(v.Nodes) == 0 {
-		return []string{t.Faint.Render(widget.Cut(w.NoBeliefs, width))}
+		return []string{t.Faint.Render(widget.Cut(i18n.NoBeliefs.In(lang), width))}
 	}
-	d := drawer{v, disputes(v), t, w, width}
+	d := drawer{v, disputes(v), t, lang, width}
 	lines := d.grid()
 	for _, x := range d.disputes {
 		lines = append(lines, d.dispute(x)...)
 	}
-	for _, l := range widget.WrapLines(w.BeliefLegend, width) {
+	for _, l := range widget.WrapLines(i18n.BeliefLegend.In(lang), width) {
 		lines = append(lines, t.Faint.Render(l))
 	}
 	return lines
@@ -99,12 +99,12 @@ func table(rows [][]string, level int) []string {
 
 // rows returns the heading and one row per node.
 func (d drawer) rows(level int) [][]string {
-	head := []string{d.words.BeliefSees}
+	head := []string{i18n.BeliefSees.In(d.lang)}
 	for _, n := range d.view.Nodes {
 		head = append(head, shorter(n.ID, level))
 	}
 	if level < onlyCells {
-		head = append(head, d.words.TopoEpoch, d.words.BeliefState)
+		head = append(head, i18n.TopoEpoch.In(d.lang), i18n.BeliefState.In(d.lang))
 	}
 	for i := range head {
 		head[i] = d.theme.Faint.Render(head[i])
@@ -121,11 +121,11 @@ func (d drawer) row(n lab.NodeView, level int) []string {
 	name := d.theme.Bold.Render(n.ID)
 	switch {
 	case n.State == lab.StateUp && n.Silent, n.State == lab.StateUp && n.Cluster == nil:
-		return []string{name, d.theme.Warn.Render("? " + d.words.TopoUnknown)}
+		return []string{name, d.theme.Warn.Render("? " + i18n.TopoUnknown.In(d.lang))}
 	case n.State == lab.StatePaused:
-		return []string{name, d.theme.Warn.Render("‖ " + d.words.States[n.State])}
+		return []string{name, d.theme.Warn.Render("‖ " + i18n.States[n.State].In(d.lang))}
 	case n.State != lab.StateUp:
-		return []string{name, d.theme.Bad.Render("✗ " + d.words.States[n.State])}
+		return []string{name, d.theme.Bad.Render("✗ " + i18n.States[n.State].In(d.lang))}
 	}
 	row := []string{name}
 	for _, about := range d.view.Nodes {
@@ -136,7 +136,7 @@ func (d drawer) row(n lab.NodeView, level int) []string {
 	}
 	state := d.theme.Faint.Render("ok")
 	if !n.Cluster.OK {
-		state = d.theme.Bad.Render(d.words.BeliefDown)
+		state = d.theme.Bad.Render(i18n.BeliefDown.In(d.lang))
 	}
 	return append(row, strconv.FormatUint(n.Cluster.Epoch, 10), state)
 }
@@ -145,7 +145,7 @@ func (d drawer) row(n lab.NodeView, level int) []string {
 // link between the two has a fault.
 func (d drawer) cell(n lab.NodeView, about string, level int) string {
 	m := n.Cluster.Member(about)
-	word, mark, style := d.words.BeliefUnknown, " ", d.theme.Warn
+	word, mark, style := i18n.BeliefUnknown.In(d.lang), " ", d.theme.Warn
 	switch {
 	case m == nil:
 	case m.Me:
@@ -198,7 +198,7 @@ func (d drawer) dispute(x dispute) []string {
 	for i, h := range x.claims {
 		by := strings.Join(h.by, " ")
 		if i == 0 && len(h.by) > len(x.claims[1].by) {
-			by = d.words.BeliefMost
+			by = i18n.BeliefMajority.In(d.lang)
 		}
 		texts[i] = d.claim(h.claim, x.claims) + " (" + by + ")"
 	}
@@ -212,20 +212,20 @@ func (d drawer) dispute(x dispute) []string {
 // claim describes what a node is said to be. For masters it names only what differs between the claims.
 func (d drawer) claim(c claim, all []held) string {
 	if c.role == lab.Replica {
-		return fmt.Sprintf(d.words.BeliefReplicaOf, c.master)
+		return fmt.Sprintf(i18n.BeliefReplicaOf.In(d.lang), c.master)
 	}
 	differ := func(get func(claim) any) bool {
 		return slices.ContainsFunc(all, func(h held) bool { return get(h.claim) != get(c) })
 	}
 	var parts []string
 	if differ(func(c claim) any { return c.role }) {
-		parts = append(parts, d.words.TopoMaster)
+		parts = append(parts, i18n.TopoMaster.In(d.lang))
 	}
 	if differ(func(c claim) any { return c.slots }) {
-		parts = append(parts, fmt.Sprintf(d.words.BeliefSlotsOf, c.slots))
+		parts = append(parts, fmt.Sprintf(i18n.BeliefSlotsFmt.In(d.lang), c.slots))
 	}
 	if differ(func(c claim) any { return c.epoch }) {
-		parts = append(parts, fmt.Sprintf("%s %d", d.words.TopoEpoch, c.epoch))
+		parts = append(parts, fmt.Sprintf("%s %d", i18n.TopoEpoch.In(d.lang), c.epoch))
 	}
 	return strings.Join(parts, ", ")
 }

@@ -72,7 +72,7 @@ func prepare(f classFlags) (c *classroom, err error) {
 	}
 	c.lang = string(lang)
 	if c.login, err = f.readLogin(); err != nil {
-		return nil, errors.New(i18n.For(lang).Error(err)) // the plan may have chosen the language
+		return nil, errors.New(say.In(lang, err)) // the plan may have chosen the language
 	}
 	all, err := c.chapters()
 	if err != nil {
@@ -86,7 +86,7 @@ func prepare(f classFlags) (c *classroom, err error) {
 		return nil, err
 	}
 	if err := c.checkStateDir(); err != nil {
-		return nil, errors.New(i18n.For(lang).Error(err))
+		return nil, errors.New(say.In(lang, err))
 	}
 	b := c.newBackend()
 	c.can = b.Capabilities()
@@ -112,19 +112,19 @@ const programMemory = 512 << 20
 func (c *classroom) run(ctx context.Context, out io.Writer) (err error) {
 	// Without this, garbage could take as much again as the labs.
 	debug.SetMemoryLimit(min(cmp.Or(process.FindLimit().Bytes(), math.MaxInt64), int64(c.totalMemory)<<20+programMemory))
-	lang, news := kit.Lang(c.lang), make(chan string, 100)
+	lang, news := c.lang, make(chan string, 100)
 	tell := func(text string) {
 		select {
 		case news <- text:
 		default: // nobody reads them: students must not wait for a terminal that is stopped with ctrl+s
 		}
 	}
-	c.backlog = &state.Backlog{Changed: func(reason error) { tell(c.savingChanged(reason).In(say.Lang(lang))) }}
+	c.backlog = &state.Backlog{Changed: func(reason error) { tell(c.savingChanged(reason).In(lang)) }}
 	finishSaving := keepSaving(c.backlog, c.stateDir, out)
 	defer func() { err = errors.Join(err, finishSaving()) }()
 	class, err := serve.New(serve.Config{
 		HostKey: cmp.Or(c.hostKey, filepath.Join(c.stateDir, "host_key")), Dir: c.stateDir, Backlog: c.backlog, Login: c.login, Roster: c.roster,
-		Students: c.students, Places: c.places, Idle: c.idle, Away: c.away, Words: i18n.For(lang), Open: c.open, Tell: tell,
+		Students: c.students, Places: c.places, Idle: c.idle, Away: c.away, Lang: lang, Open: c.open, Tell: tell,
 	})
 	if err != nil {
 		return err
@@ -139,7 +139,7 @@ func (c *classroom) run(ctx context.Context, out io.Writer) (err error) {
 		return fmt.Errorf("the class: %w; choose another address or port with --addr", err)
 	}
 	c.at, c.fingerprint = l.Addr().(*net.TCPAddr), class.Fingerprint()
-	fmt.Fprintln(out, strings.Join(append(c.welcome(lang), i18n.For(lang).ClassStop), "\n"))
+	fmt.Fprintln(out, strings.Join(append(c.welcome(lang), i18n.ClassStop.In(lang)), "\n"))
 
 	ctx, end := context.WithCancel(ctx)
 	defer end()
@@ -160,7 +160,7 @@ func (c *classroom) run(ctx context.Context, out io.Writer) (err error) {
 		Welcome: c.welcome, Invitation: c.invitation, Memory: c.budget.Used, MemoryOf: c.memoryOf, Dismiss: class.Dismiss,
 	}))
 	end()
-	fmt.Fprintf(out, "\n"+i18n.For(lang).ClassEnded+"\n", c.reportLine())
+	fmt.Fprintf(out, "\n"+i18n.ClassEnded.In(lang)+"\n", c.reportLine())
 	return errors.Join(err, <-over)
 }
 

@@ -50,30 +50,30 @@ func (c *classroom) sshLines() (lines []string) {
 }
 
 // reachNotes tells the teacher what is left to do before students can connect.
-func (c *classroom) reachNotes(w *i18n.Strings) (lines []string) {
+func (c *classroom) reachNotes(lang i18n.Lang) (lines []string) {
 	port, outside := strconv.Itoa(c.at.Port), strconv.Itoa(cmp.Or(c.public.port, c.at.Port))
 	switch {
 	case c.inContainer && c.at.IP.IsLoopback():
-		lines = append(lines, fmt.Sprintf(w.ClassOnlyContainer, port, outside, port))
+		lines = append(lines, fmt.Sprintf(i18n.ClassOnlyContainer.In(lang), port, outside, port))
 	case c.inContainer:
-		lines = append(lines, fmt.Sprintf(w.ClassPublish, outside, port))
+		lines = append(lines, fmt.Sprintf(i18n.ClassPublish.In(lang), outside, port))
 	case c.at.IP.IsLoopback():
-		lines = append(lines, fmt.Sprintf(w.ClassOnlyHere, port))
+		lines = append(lines, fmt.Sprintf(i18n.ClassLocalOnly.In(lang), port))
 	}
 	if c.public.host == "" && c.hosts(c.at)[0] == unknownHost {
-		lines = append(lines, fmt.Sprintf(w.ClassNameHost, unknownHost))
+		lines = append(lines, fmt.Sprintf(i18n.ClassNameHost.In(lang), unknownHost))
 	}
 	return lines
 }
 
 // webLines returns the addresses of the web page, and in a container how to publish it.
-func (c *classroom) webLines(w *i18n.Strings) (lines []string) {
+func (c *classroom) webLines(lang i18n.Lang) (lines []string) {
 	port := strconv.Itoa(c.webAt.Port)
 	for _, host := range c.hosts(c.webAt) {
 		lines = append(lines, "  http://"+net.JoinHostPort(host, port)+"/")
 	}
 	if c.inContainer {
-		lines = append(lines, fmt.Sprintf(w.ClassPublishWeb, port, port, port))
+		lines = append(lines, fmt.Sprintf(i18n.ClassPublishWeb.In(lang), port, port, port))
 	}
 	return lines
 }

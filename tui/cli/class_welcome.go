@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"redislab/exercises/kit"
-	"redislab/lab/say"
 	"redislab/tui/i18n"
 	"redislab/tui/state"
 	"redislab/tui/widget"
@@ -15,20 +14,18 @@ import (
 
 // invitation says what students have to type. Teachers show it on a wall.
 func (c *classroom) invitation(lang kit.Lang) []string {
-	w := i18n.For(lang)
-	lines := append([]string{w.ClassTyping}, c.sshLines()...)
-	return append(lines, "", w.ClassHostKey, "  "+c.fingerprint, "")
+	lines := append([]string{i18n.ClassLoginCommand.In(lang)}, c.sshLines()...)
+	return append(lines, "", i18n.ClassHostKey.In(lang), "  "+c.fingerprint, "")
 }
 
 // welcome tells the teacher how the class is set up. It names no password.
 func (c *classroom) welcome(lang kit.Lang) (lines []string) {
-	w := i18n.For(lang)
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
-	add(w.ClassReady, c.students)
+	add(i18n.ClassReady.In(lang), c.students)
 	lines = append(append(lines, ""), c.invitation(lang)...)
-	lines = append(lines, c.reachNotes(w)...)
+	lines = append(lines, c.reachNotes(lang)...)
 	if c.login.Password != "" {
-		add(w.ClassPassword, c.passwordFile)
+		add(i18n.ClassPassword.In(lang), c.passwordFile)
 	}
 	if len(c.login.Keys) > 0 {
 		var names []string
@@ -36,26 +33,26 @@ func (c *classroom) welcome(lang kit.Lang) (lines []string) {
 			names = append(names, k.Student)
 		}
 		slices.Sort(names)
-		add(w.ClassKeys, strings.Join(slices.Compact(names), ", "))
+		add(i18n.ClassKeys.In(lang), strings.Join(slices.Compact(names), ", "))
 	}
 	for _, text := range c.login.Warnings() {
-		lines = append(lines, text.In(say.Lang(lang)))
+		lines = append(lines, text.In(lang))
 	}
 	if c.course.Planned {
 		var ids []string
 		for _, ex := range c.course.Listed[0].Lessons {
 			if len(c.can.Missing(ex.Needs...)) > 0 || kit.WrongVersion(ex, c.can) != nil {
-				add(w.ClassLeftOut, ex.ID)
+				add(i18n.ClassLessonExcluded.In(lang), ex.ID)
 				continue
 			}
 			ids = append(ids, ex.ID)
 		}
-		add(w.ClassPlan, len(ids), widget.Cut(strings.Join(ids, ", "), 280))
+		add(i18n.ClassPlan.In(lang), len(ids), widget.Cut(strings.Join(ids, ", "), 280))
 	}
 	if c.webAt != nil {
-		add(w.ClassWeb, c.webPasswordFile)
-		lines = append(lines, c.webLines(w)...)
+		add(i18n.ClassWeb.In(lang), c.webPasswordFile)
+		lines = append(lines, c.webLines(lang)...)
 	}
-	add(w.ClassProgress, filepath.Dir(state.Student(c.stateDir, "x")))
+	add(i18n.ClassProgress.In(lang), filepath.Dir(state.Student(c.stateDir, "x")))
 	return lines
 }

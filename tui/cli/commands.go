@@ -99,7 +99,7 @@ func gradeCommand(root *settings) *cobra.Command {
 			}
 			return f.run(cmd, o, func(sum headless.Summary) error {
 				headless.PrintSummary(cmd.ErrOrStderr(), sum, o.Lang)
-				fmt.Fprintln(cmd.ErrOrStderr(), i18n.For(o.Lang).GradeNote)
+				fmt.Fprintln(cmd.ErrOrStderr(), i18n.GradeNote.In(o.Lang))
 				if file == nil {
 					return headless.PrintJSON(cmd.OutOrStdout(), sum)
 				}

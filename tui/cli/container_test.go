@@ -13,7 +13,6 @@ import (
 
 	"redislab/lab/say"
 	"redislab/tui/container"
-	"redislab/tui/i18n"
 )
 
 func TestUpInContainer(t *testing.T) {
@@ -53,9 +52,9 @@ func TestAddressesOfTheClass(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		ip, w := net.ParseIP(c.listen), i18n.For("en")
+		ip, lang := net.ParseIP(c.listen), "en"
 		class := &classroom{inContainer: c.inContainer, public: public, at: &net.TCPAddr{IP: ip, Port: 2222}, webAt: &net.TCPAddr{IP: ip, Port: 8080}}
-		text := strings.Join(append(append(class.sshLines(), class.reachNotes(w)...), class.webLines(w)...), "\n")
+		text := strings.Join(append(append(class.sshLines(), class.reachNotes(lang)...), class.webLines(lang)...), "\n")
 		for _, want := range c.want {
 			if !strings.Contains(text, want) {
 				t.Errorf("%q is missing in\n%s", want, text)

@@ -61,7 +61,7 @@ func exploreCommand(root *settings) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			lang := say.Lang(chosen)
+			lang := chosen
 			if worker {
 				return asTest([]string{"-test.v"}, func(t *testing.T) { inproc.Work(t, settings, explore.Visitor(lang)) })
 			}

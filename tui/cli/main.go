@@ -73,7 +73,7 @@ func execute(ctx context.Context, args []string, out, errOut io.Writer) int {
 	}
 	name, _ := root.PersistentFlags().GetString("lang")
 	known, _ := settings{lang: name}.language()
-	lang := say.Lang(known)
+	lang := known
 	if errors.As(err, &wrong) || strings.HasPrefix(err.Error(), "unknown command") {
 		fmt.Fprintf(errOut, "redislab: %s\n%s\n", say.In(lang, err), say.Sprintf(lang, "Run redislab --help for usage.", "运行 redislab --help 查看用法。"))
 		return exitUsage
@@ -136,7 +136,7 @@ func withProgress(cmd *cobra.Command, s *settings, doing say.Text) *cobra.Comman
 // progress is headless.Progress for a text that doesn't change.
 func (s settings) progress(w io.Writer, doing say.Text) (stop func()) {
 	lang, _ := s.language() // the command reports a wrong language
-	return headless.Progress(w, func() string { return doing.In(say.Lang(lang)) })
+	return headless.Progress(w, func() string { return doing.In(lang) })
 }
 
 func addBackendFlags(cmd *cobra.Command, s *settings, at string) {

@@ -166,7 +166,7 @@ func lint(cmd *cobra.Command, lang kit.Lang, name string, timeout time.Duration)
 		if found || cmd.Context().Err() != nil { // after ctrl-c, some lessons did not run
 			return false
 		}
-		fmt.Fprintf(out, i18n.For(lang).LintSound+"\n", len(lessons.Chapter.Lessons), dir)
+		fmt.Fprintf(out, i18n.LintPassed.In(lang)+"\n", len(lessons.Chapter.Lessons), dir)
 		return true
 	})
 }

@@ -72,14 +72,14 @@ func TestScreenshots(t *testing.T) {
 }
 
 func screenshots(t *testing.T, on display, name string) {
-	s := i18n.For(on.lang)
+	lang := on.lang
 	shots := append(film(t, exercises.TourID, on), film(t, play.Demo().ID, on)...)
 	begin := func(format string) string { before, _, _ := strings.Cut(format, "%"); return before }
 	for i, scene := range [][2]string{
-		{"crossslot", "CRC16(user:48:name)"}, {"tag", "CRC16(user:48)"}, {"silence", "▶" + s.PhaseSilence}, {"pfail", "▶fail? "}, {"fail", "▶fail "},
-		{"request", "▶" + s.PhaseRequest}, {"vote", fmt.Sprintf(s.StageVotesOf, 1, 2)}, {"promotion", "▶" + s.PhasePromotion},
-		{"slots", "▶" + s.PhaseSlots}, {"client", "▶" + s.PhaseClient}, {"ask", " ASK   "}, {"reshard", begin(s.StageMovedOf)},
-		{"sentinels", "▶" + s.PhaseLeader}, {"split-brain", begin(s.StageTwoMastersOf)},
+		{"crossslot", "CRC16(user:48:name)"}, {"tag", "CRC16(user:48)"}, {"silence", "▶" + i18n.PhaseSilence.In(lang)}, {"pfail", "▶fail? "}, {"fail", "▶fail "},
+		{"request", "▶" + i18n.PhaseRequest.In(lang)}, {"vote", fmt.Sprintf(i18n.StageVotesFmt.In(lang), 1, 2)}, {"promotion", "▶" + i18n.PhasePromotion.In(lang)},
+		{"slots", "▶" + i18n.PhaseSlots.In(lang)}, {"client", "▶" + i18n.PhaseClient.In(lang)}, {"ask", " ASK   "}, {"reshard", begin(i18n.StageMovedFmt.In(lang))},
+		{"sentinels", "▶" + i18n.PhaseLeader.In(lang)}, {"split-brain", begin(i18n.StageTwoMastersFmt.In(lang))},
 	} {
 		shot := shots[middle(find(t, shots, scene[1]))]
 		save(t, filepath.Join(*screensDir, fmt.Sprintf("%s-%02d-%s.svg", name, i+1, scene[0])), golden.SVG(on.dark, 0, shot))
@@ -126,7 +126,7 @@ func film(t *testing.T, lesson string, on display) []golden.Shot {
 	colours := lipgloss.NewRenderer(io.Discard)
 	colours.SetColorProfile(termenv.ANSI256)
 	cfg.Theme = widget.NewTheme(colours, on.dark, false)
-	w := &watcher{Model: app.New(cfg), words: i18n.For(on.lang), answers: rightChoices(t, lesson)}
+	w := &watcher{Model: app.New(cfg), lang: on.lang, answers: rightChoices(t, lesson)}
 	p := tea.NewProgram(w, tea.WithInput(nil), tea.WithOutput(io.Discard), tea.WithoutRenderer(), tea.WithoutSignalHandler(), tea.WithContext(t.Context()))
 	go p.Send(tea.WindowSizeMsg{Width: on.width, Height: on.height})
 	if _, err := p.Run(); err != nil {
@@ -166,7 +166,7 @@ type shotMsg struct{}
 // watcher is somebody who follows a lesson and presses enter whenever the footer asks for it.
 type watcher struct {
 	tea.Model
-	words    *i18n.Strings
+	lang     i18n.Lang
 	answers  []string
 	shots    []golden.Shot
 	asked    int // for how many shots the footer has asked
@@ -185,23 +185,23 @@ func (w *watcher) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 		w.Model, cmd = w.Model.Update(msg)
 		return w, cmd
 	}
-	screen, s := w.Model.View(), w.words
+	screen, lang := w.Model.View(), w.lang
 	w.shots = append(w.shots, golden.Shot{Screen: screen, Lasts: shotEvery})
 	offers := func(labels ...string) bool {
 		return slices.ContainsFunc(labels, func(l string) bool { return strings.Contains(ansi.Strip(screen), "[enter] "+l) })
 	}
-	if w.asked++; !offers(s.Answer, s.RunStep, s.NextStep, s.SeeAnswer, s.NextLesson, s.DemoNext) {
+	if w.asked++; !offers(i18n.Answer.In(lang), i18n.RunStep.In(lang), i18n.NextStep.In(lang), i18n.SeeAnswer.In(lang), i18n.NextLesson.In(lang), i18n.DemoNext.In(lang)) {
 		w.asked = 0
 	}
 	switch {
 	case len(w.shots) == maxShots:
 		return w, tea.Quit
-	case w.asked == readShots*2/3 && offers(s.Answer) && len(w.answers) > 0:
+	case w.asked == readShots*2/3 && offers(i18n.Answer.In(lang)) && len(w.answers) > 0:
 		msg, w.answers = tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(w.answers[0])}, w.answers[1:]
-	case w.asked == readShots && offers(s.NextLesson, s.DemoNext):
+	case w.asked == readShots && offers(i18n.NextLesson.In(lang), i18n.DemoNext.In(lang)):
 		w.finished = true
 		return w, tea.Quit
-	case w.asked == readShots || w.asked == 3 && offers(s.RunStep):
+	case w.asked == readShots || w.asked == 3 && offers(i18n.RunStep.In(lang)):
 		msg, w.asked = tea.KeyMsg{Type: tea.KeyEnter}, 0
 	default:
 		return w, nextShot()

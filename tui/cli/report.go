@@ -13,7 +13,6 @@ import (
 
 	"redislab/exercises/play"
 	"redislab/lab/say"
-	"redislab/tui/i18n"
 	"redislab/tui/report"
 	"redislab/tui/state"
 	"redislab/tui/widget"
@@ -39,7 +38,7 @@ func reportCommand(root *settings) *cobra.Command {
 				return usage(fmt.Errorf("unknown table %q: use all or one of %s", table, strings.Join(report.TableNames(), ", ")))
 			}
 			lang, _ := root.language() // report returns the error
-			tell := func(t say.Text) { fmt.Fprintln(cmd.ErrOrStderr(), widget.Visible(t.In(say.Lang(lang)))) }
+			tell := func(t say.Text) { fmt.Fprintln(cmd.ErrOrStderr(), widget.Visible(t.In(lang))) }
 			r, err := root.report(dirs, tell)
 			if err != nil {
 				return err
@@ -105,7 +104,7 @@ func (s *settings) report(dirs []string, warn func(say.Text)) (r report.Report, 
 	for _, w := range warnings {
 		warn(say.Textf("%v", "%v", w))
 	}
-	return report.New(students, all, i18n.For(lang), lang), err
+	return report.New(students, all, lang), err
 }
 
 // writeTo writes to the named file, or to out if name is empty.

@@ -101,7 +101,7 @@ func (s *student) work(until time.Time) (waits []time.Duration) {
 		s.mu.Unlock()
 		at := time.Now()
 		s.press("\x1bOP") // f1
-		if _, ok := s.await(i18n.For(kit.En).HelpMore); ok {
+		if _, ok := s.await(i18n.HelpMore.In(kit.En)); ok {
 			waits = append(waits, time.Since(at))
 		} else {
 			s.t.Log("a key got no answer")

@@ -58,10 +58,10 @@ func (n *newcomer) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 // prediction other than the preselected one. A step passes only if its event took place on the nodes.
 func TestKeysFromAnEmptyHome(t *testing.T) {
 	testset.All.Only(t)
-	s := i18n.For(kit.En)
-	predict := []cue{{"[enter] " + s.Answer, "2"}, {"▸ 2.", "enter"}}
+	lang := kit.En
+	predict := []cue{{"[enter] " + i18n.Answer.In(lang), "2"}, {"▸ 2.", "enter"}}
 	scene := func(label, key string) []cue {
-		return []cue{{s.StartCluster, "4"}, {label, key}, predict[0], predict[1], {"[enter] " + s.RunStep, "enter"}}
+		return []cue{{i18n.StartCluster.In(lang), "4"}, {label, key}, predict[0], predict[1], {"[enter] " + i18n.RunStep.In(lang), "enter"}}
 	}
 	for _, c := range []struct {
 		name, lesson, step string
@@ -69,10 +69,10 @@ func TestKeysFromAnEmptyHome(t *testing.T) {
 		cues               []cue
 		maxKeys            int
 	}{
-		{"a failover", play.Demo().ID, "dies", []string{"✗ killed", "▶promotion"}, append([]cue{{s.StartDemo, "enter"}}, predict...), 3},
-		{"hash tags", exercises.TourID, "tags", []string{"▲ 9744  CROSSSLOT", "CRC16(user:48)"}, scene(s.SceneTags, "1"), 6},
-		{"kill a master and the election", exercises.TourID, "kill", []string{"✗ killed", "▶fail?", "votes 1/2", "▶client"}, scene(s.SceneKill, "2"), 6},
-		{"reshard", exercises.TourID, "reshard", []string{"node-2 → node-1", "slots moved: "}, scene(s.SceneReshard, "3"), 6},
+		{"a failover", play.Demo().ID, "dies", []string{"✗ killed", "▶promotion"}, append([]cue{{i18n.StartDemo.In(lang), "enter"}}, predict...), 3},
+		{"hash tags", exercises.TourID, "tags", []string{"▲ 9744  CROSSSLOT", "CRC16(user:48)"}, scene(i18n.SceneTags.In(lang), "1"), 6},
+		{"kill a master and the election", exercises.TourID, "kill", []string{"✗ killed", "▶fail?", "votes 1/2", "▶client"}, scene(i18n.SceneKill.In(lang), "2"), 6},
+		{"reshard", exercises.TourID, "reshard", []string{"node-2 → node-1", "slots moved: "}, scene(i18n.SceneReshard.In(lang), "3"), 6},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if len(c.cues) > c.maxKeys {

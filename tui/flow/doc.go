@@ -4,7 +4,7 @@
 //
 //	var t flow.Trace
 //	t.Add(view) // each picture of the lab
-//	lines := flow.Draw(view, t, theme, i18n.For(kit.En), 76)
+//	lines := flow.Draw(view, t, theme, kit.En, 76)
 package flow
 
 import (
@@ -94,6 +94,6 @@ type drawer struct {
 	view  lab.View
 	trace Trace
 	theme *widget.Theme
-	words *i18n.Strings
+	lang  i18n.Lang
 	width int
 }

@@ -13,8 +13,8 @@ import (
 )
 
 // Draw draws every node that has replicas, with its backlog and these replicas, in lines of at most width cells.
-func Draw(v lab.View, tr Trace, t *widget.Theme, w *i18n.Strings, width int) []string {
-	d := drawer{v, tr, t, w, width}
+func Draw(v lab.View, tr Trace, t *widget.Theme, lang i18n.Lang, width int) []string {
+	d := drawer{v, tr, t, lang, width}
 	var lines []string
 	for _, master := range v.Nodes {
 		var replicas []lab.NodeView
@@ -28,9 +28,9 @@ func Draw(v lab.View, tr Trace, t *widget.Theme, w *i18n.Strings, width int) []s
 		}
 	}
 	if len(lines) == 0 {
-		return []string{t.Faint.Render(widget.Cut(w.FlowNone, width))}
+		return []string{t.Faint.Render(widget.Cut(i18n.FlowNone.In(lang), width))}
 	}
-	return append(lines, "", t.Faint.Render(widget.Cut(w.FlowLegend, width)))
+	return append(lines, "", t.Faint.Render(widget.Cut(i18n.FlowLegend.In(lang), width)))
 }
 
 // stream draws a master's stream: how much of it the backlog keeps and, below, where each replica is.
@@ -38,11 +38,11 @@ func (d drawer) stream(master lab.NodeView, replicas []lab.NodeView) []string {
 	kept, head := master.Backlog, ""
 	switch {
 	case master.Ended():
-		head = d.theme.Bad.Render(d.words.States[master.State])
+		head = d.theme.Bad.Render(i18n.States[master.State].In(d.lang))
 	case kept.Length == 0:
-		head = d.words.FlowNoBacklog
+		head = i18n.FlowNoBacklog.In(d.lang)
 	default:
-		head = fmt.Sprintf(d.words.FlowKeptOf, Bytes(kept.Length), Bytes(kept.Size), master.Offset)
+		head = fmt.Sprintf(i18n.FlowBacklogFmt.In(d.lang), Bytes(kept.Length), Bytes(kept.Size), master.Offset)
 	}
 	lines := []string{d.withPast(d.theme.Bold.Render(master.ID)+"  "+head, d.bytes(master, sparks))}
 	name, said := 0, 0
@@ -98,7 +98,9 @@ func (d drawer) bytes(n lab.NodeView, width int) string {
 	return d.theme.Accent.Render(widget.Sparkline(p.bytes, width)) + " " + d.rate(p.bytes[len(p.bytes)-1])
 }
 
-func (d drawer) rate(bytes int64) string { return fmt.Sprintf(d.words.FlowRateOf, Bytes(bytes)) }
+func (d drawer) rate(bytes int64) string {
+	return fmt.Sprintf(i18n.FlowRateFmt.In(d.lang), Bytes(bytes))
+}
 
 // seconds says how many of the last seconds to show for a link: of its bytes and of its lag.
 type seconds struct{ bytes, lag int }
@@ -111,7 +113,7 @@ func linkForms() []seconds { return []seconds{{sparks, sparks}, {8, 8}, {6, 6}, 
 func (d drawer) linkWidth(s seconds) int {
 	w := 2 + s.bytes + 1 + d.rateWidth()
 	if s.lag > 0 {
-		w += 2 + s.lag + 1 + widget.Width(d.words.TopoLag)
+		w += 2 + s.lag + 1 + widget.Width(i18n.TopoLag.In(d.lang))
 	}
 	return w
 }
@@ -126,7 +128,7 @@ func (d drawer) link(r lab.NodeView, s seconds) string {
 	}
 	text := widget.Fit(d.bytes(r, s.bytes), s.bytes+1+d.rateWidth())
 	if s.lag > 0 {
-		text += "  " + d.theme.Accent.Render(widget.Sparkline(d.past(r).lag, s.lag)) + " " + d.words.TopoLag
+		text += "  " + d.theme.Accent.Render(widget.Sparkline(d.past(r).lag, s.lag)) + " " + i18n.TopoLag.In(d.lang)
 	}
 	return text
 }
@@ -170,23 +172,23 @@ func (d drawer) track(r, master lab.NodeView, before bool, width int) string {
 
 // place describes where a replica is and what that means.
 func (d drawer) place(r, master lab.NodeView) (string, lipgloss.Style) {
-	t, w := d.theme, d.words
+	t, lang := d.theme, d.lang
 	behind := Bytes(max(0, master.Offset-r.Offset))
 	switch {
 	case r.Ended():
-		return w.States[r.State], t.Bad
+		return i18n.States[r.State].In(lang), t.Bad
 	case r.SyncInProgress:
-		return w.FlowFullCopy, t.Warn
+		return i18n.FlowFullResync.In(lang), t.Warn
 	case r.LinkStatus == "up" && r.Lag <= 0:
-		return w.FlowHasAll, t.Good
+		return i18n.FlowInSync.In(lang), t.Good
 	case r.LinkStatus == "up":
-		return fmt.Sprintf(w.FlowBehindOf, behind), t.Warn
+		return fmt.Sprintf(i18n.FlowBehindFmt.In(lang), behind), t.Warn
 	case master.Ended():
-		return w.FlowNoMaster, t.Warn
+		return i18n.FlowNoMaster.In(lang), t.Warn
 	case r.Resumes(master):
-		return fmt.Sprintf(w.FlowResumesOf, behind), t.Warn
+		return fmt.Sprintf(i18n.FlowResumesFmt.In(lang), behind), t.Warn
 	}
-	return w.FlowFellOut, t.Bad
+	return i18n.FlowNeedsFullResync.In(lang), t.Bad
 }
 
 // Bytes formats a number of bytes briefly: "1.4 kB".

@@ -10,7 +10,6 @@ import (
 	"redislab/lab"
 	"redislab/tui/flow"
 	"redislab/tui/golden"
-	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -43,7 +42,7 @@ func TestStreams(t *testing.T) {
 	var drawn []string
 	for _, lang := range kit.Langs() {
 		for _, width := range []int{40, 76, 110} {
-			lines := flow.Draw(followed(9), tr, golden.Theme(), i18n.For(lang), width)
+			lines := flow.Draw(followed(9), tr, golden.Theme(), lang, width)
 			for _, l := range lines {
 				if widget.Width(l) > width {
 					t.Errorf("%d cells, more than %d: %q", widget.Width(l), width, l)
@@ -63,7 +62,7 @@ func TestTraceKeepsToTheClock(t *testing.T) {
 	}
 	v := followed(1)
 	v.Nodes[1].State = lab.StateKilled
-	got := strings.Join(flow.Draw(v, tr, golden.Theme(), i18n.For(kit.En), 100), "\n")
+	got := strings.Join(flow.Draw(v, tr, golden.Theme(), kit.En, 100), "\n")
 	if strings.Contains(got, "/s") || !strings.Contains(got, "✗ killed") {
 		t.Errorf("got\n%s", got)
 	}
@@ -77,7 +76,7 @@ func TestBytesOfALink(t *testing.T) {
 	for _, v := range []lab.View{followed(7), followed(8), back} {
 		tr.Add(v)
 	}
-	lines := flow.Draw(back, tr, golden.Theme(), i18n.For(kit.En), 110)
+	lines := flow.Draw(back, tr, golden.Theme(), kit.En, 110)
 	for i, want := range []string{"3.0 kB/s", "3.0 kB/s", " 0 B/s", " 0 B/s"} {
 		if !strings.Contains(lines[i], want) {
 			t.Errorf("%s is missing in %q", want, lines[i])

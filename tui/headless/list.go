@@ -9,7 +9,6 @@ import (
 	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/lab"
-	"redislab/lab/say"
 )
 
 // Listed is a lesson as list --json prints it.
@@ -60,7 +59,7 @@ func listed(chapters []kit.Chapter, l kit.Lang) []Listed {
 	out := []Listed{}
 	for _, ch := range chapters {
 		for _, ex := range ch.Lessons {
-			e := Listed{ID: ex.ID, Chapter: ch.ID, Title: ex.Title.In(l), Summary: ex.Summary.In(l), Nodes: len(ex.Topology().Nodes), Servers: ex.Servers().In(say.Lang(l)),
+			e := Listed{ID: ex.ID, Chapter: ch.ID, Title: ex.Title.In(l), Summary: ex.Summary.In(l), Nodes: len(ex.Topology().Nodes), Servers: ex.Servers().In(l),
 				Needs: append([]lab.Capability{}, ex.Needs...), After: append([]string{}, ex.After...), Items: append([]int{}, ex.Items...)}
 			for _, st := range ex.Steps {
 				s := ListedStep{Name: st.Name, Title: st.Title.In(l), Predict: st.Question != nil, Do: st.Solvable(), Checks: []string{}}

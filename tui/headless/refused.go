@@ -19,11 +19,11 @@ type Refusal struct {
 }
 
 func (r Refusal) text(l kit.Lang) string {
-	place := say.Sprintf(say.Lang(l), "line %d", "第 %d 行", r.Line)
+	place := say.Sprintf(l, "line %d", "第 %d 行", r.Line)
 	if r.File != "" {
 		place = fmt.Sprintf("%s:%d", r.File, r.Line)
 	}
-	return say.Sprintf(say.Lang(l), "refused, %s: %s> %s: %s", "被拒绝，%s：%s> %s：%s", place, r.Node, r.Command, r.Reply)
+	return say.Sprintf(l, "refused, %s: %s> %s: %s", "被拒绝，%s：%s> %s：%s", place, r.Node, r.Command, r.Reply)
 }
 
 // errorReply matches an error as redis-cli prints it, also as an item of a list.

@@ -152,7 +152,7 @@ func (s *Summary) add(l Lesson) {
 func (took taking) result(o Options, ex kit.Exercise) Lesson {
 	l := Lesson{ID: ex.ID, Title: ex.Title.In(o.Lang), Status: "failed", Steps: []Step{}, Refused: took.refused, Stopped: took.ended != nil}
 	l.fill(ex, took.report, took.typed, o.Lang)
-	lang := say.Lang(o.Lang)
+	lang := o.Lang
 	var skip *kit.SkipError
 	switch {
 	case took.err == nil:

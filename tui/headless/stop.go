@@ -24,7 +24,7 @@ func (p *position) begin(lesson int) {
 }
 
 func (p *position) text(o Options) string {
-	lang, i := say.Lang(o.Lang), p.lesson.Load()
+	lang, i := o.Lang, p.lesson.Load()
 	doing := say.Textf("starting the nodes", "正在启动节点")
 	if step, _ := p.step.Load().(string); step != "" {
 		doing = say.Textf("step %s", "步骤 %s", step)

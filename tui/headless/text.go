@@ -14,16 +14,15 @@ import (
 
 // lessonText formats the result of a lesson for people.
 func lessonText(l Lesson, lang kit.Lang) string {
-	words := i18n.For(lang)
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s  %s\n", l.ID, l.Title)
 	if l.Status == "skipped" {
-		fmt.Fprintf(&b, "  %s%s\n", words.RunSkipped, l.Error)
+		fmt.Fprintf(&b, "  %s%s\n", i18n.RunSkipped.In(lang), l.Error)
 		return b.String()
 	}
 	for _, s := range l.Steps {
 		if s.Reached {
-			stepText(&b, s, words)
+			stepText(&b, s, lang)
 		}
 	}
 	if l.Checks == 0 { // a scenario has no checks, only measured values
@@ -34,21 +33,21 @@ func lessonText(l Lesson, lang kit.Lang) string {
 	for _, r := range l.Refused {
 		fmt.Fprintf(&b, "  ! %s\n", r.text(lang))
 	}
-	status := words.RunPassed
+	status := i18n.RunPassed.In(lang)
 	if l.Status != "passed" {
-		status = words.RunFailed
+		status = i18n.RunFailed.In(lang)
 	}
 	if l.Error != "" {
-		fmt.Fprintf(&b, "  %s%s\n", words.RunError, strings.ReplaceAll(l.Error, "\n", "\n    "))
+		fmt.Fprintf(&b, "  %s%s\n", i18n.RunError.In(lang), strings.ReplaceAll(l.Error, "\n", "\n    "))
 	}
-	fmt.Fprintf(&b, "  "+words.RunLesson+"\n", status, l.Passed, l.Checks, l.Seconds)
+	fmt.Fprintf(&b, "  "+i18n.RunLesson.In(lang)+"\n", status, l.Passed, l.Checks, l.Seconds)
 	return b.String()
 }
 
-func stepText(b *strings.Builder, s Step, words *i18n.Strings) {
+func stepText(b *strings.Builder, s Step, lang i18n.Lang) {
 	fmt.Fprintf(b, "  %s\n", s.Name)
 	if s.Unsolved != "" {
-		fmt.Fprintf(b, "    "+words.RunUnsolved+"\n", s.Unsolved)
+		fmt.Fprintf(b, "    "+i18n.RunUnsolved.In(lang)+"\n", s.Unsolved)
 	}
 	for _, line := range s.Typed {
 		fmt.Fprintf(b, "    %s\n", line)
@@ -60,32 +59,32 @@ func stepText(b *strings.Builder, s Step, words *i18n.Strings) {
 		}
 		fmt.Fprintf(b, "    %s %s", mark, c.Name)
 		if c.Seen != "" {
-			fmt.Fprintf(b, " — %s%s", words.RunSaw, strings.Join(strings.Fields(c.Seen), " "))
+			fmt.Fprintf(b, " — %s%s", i18n.RunGot.In(lang), strings.Join(strings.Fields(c.Seen), " "))
 		}
 		b.WriteByte('\n')
 		if c.Awaited != "" && c.Awaited != c.Name {
-			fmt.Fprintf(b, "      %s%s\n", words.RunAwaited, c.Awaited)
+			fmt.Fprintf(b, "      %s%s\n", i18n.RunExpected.In(lang), c.Awaited)
 		}
 	}
 	if s.Answer != "" {
-		fmt.Fprintf(b, "    "+words.RunAnswer+"\n", s.Answer)
+		fmt.Fprintf(b, "    "+i18n.RunAnswer.In(lang)+"\n", s.Answer)
 	}
 }
 
 // PrintSummary prints the last line of a run.
 func PrintSummary(w io.Writer, s Summary, l kit.Lang) {
-	words := i18n.For(l)
-	word := words.RunOK
+	lang := l
+	word := i18n.RunOK.In(lang)
 	if !s.OK {
-		word = words.RunNotOK
+		word = i18n.RunNotOK.In(lang)
 	} else if s.Refused > 0 {
-		word = say.Sprintf(say.Lang(l), "finished with refused commands (%d)", "已完成，但有 %d 条命令被拒绝", s.Refused)
+		word = say.Sprintf(l, "finished with refused commands (%d)", "已完成，但有 %d 条命令被拒绝", s.Refused)
 	}
 	where := s.Backend
 	if s.Server != "" {
 		where += " (" + s.Server + ")"
 	}
-	fmt.Fprintf(w, words.RunSummary+"\n",
+	fmt.Fprintf(w, i18n.RunSummary.In(lang)+"\n",
 		word, s.Mode, where, s.Passed, s.Failed, s.Skipped, s.Score.Passed, s.Score.Total, s.Seconds)
 }
 

@@ -61,7 +61,7 @@ type UpWatch struct {
 // Start starts a topology and waits until it is ready. If that takes long, it tells progress what is missing.
 func Start(ctx context.Context, progress io.Writer, t lab.Topology, b lab.Backend, lang kit.Lang, opts ...lab.Option) (*lab.Lab, error) {
 	var starting atomic.Pointer[lab.Lab]
-	defer Progress(progress, func() string { return startStatus(starting.Load(), len(t.Nodes)).In(say.Lang(lang)) })()
+	defer Progress(progress, func() string { return startStatus(starting.Load(), len(t.Nodes)).In(lang) })()
 	l, err := lab.Start(ctx, t, b, append(opts, starting.Store)...)
 	if err != nil {
 		return nil, ports.Hint(err)
@@ -113,7 +113,7 @@ func Up(ctx context.Context, w io.Writer, l *lab.Lab, asJSON bool, lang kit.Lang
 		return cerr
 	}
 	if !asJSON {
-		fmt.Fprintln(w, i18n.For(lang).UpStopped)
+		fmt.Fprintln(w, i18n.UpStopped.In(lang))
 	}
 	return err
 }
@@ -202,16 +202,16 @@ func printNodes(w io.Writer, l *lab.Lab, lang kit.Lang) error {
 		return err
 	}
 	if server := l.Backend().Capabilities().Server; server != "" {
-		fmt.Fprintln(w, say.Sprintf(say.Lang(lang), "server: %s", "服务器：%s", server))
+		fmt.Fprintln(w, say.Sprintf(lang, "server: %s", "服务器：%s", server))
 	}
 	if within != "" {
-		fmt.Fprintln(w, i18n.For(lang).ContainerUp)
+		fmt.Fprintln(w, i18n.ContainerUp.In(lang))
 	}
 	var ready []string
 	for _, p := range l.Ready() {
-		name, _ := p.In(say.Lang(lang))
+		name, _ := p.In(lang)
 		ready = append(ready, name)
 	}
-	_, err := fmt.Fprintf(w, i18n.For(lang).UpReady+"\n", strings.Join(ready, ", "))
+	_, err := fmt.Fprintf(w, i18n.UpReady.In(lang)+"\n", strings.Join(ready, ", "))
 	return err
 }

@@ -1,7 +1,8 @@
-// Package i18n has the program's own texts in English and Chinese. Lessons have their own texts.
+// Package i18n holds the program's own texts, each as an English and Chinese pair. Texts that contain a % are formats. Lessons
+// bring their own texts.
 //
-//	s := i18n.For(i18n.FromEnv(os.Getenv))
-//	fmt.Println(s.Curriculum)
+//	lang := i18n.FromEnv(os.Getenv)
+//	fmt.Println(i18n.Curriculum.In(lang))
 package i18n
 
 import (
@@ -12,8 +13,10 @@ import (
 	"redislab/lab/say"
 )
 
-// Lang is a language of the lessons.
-type Lang = kit.Lang
+// Lang is English or Chinese.
+type Lang = say.Lang
+
+func text(en, zh string) say.Text { return say.Text{En: en, Zh: zh} }
 
 // Parse returns the language that a flag names.
 func Parse(name string) (Lang, error) {
@@ -56,18 +59,4 @@ func Other(l Lang) Lang {
 		return kit.En
 	}
 	return kit.Zh
-}
-
-// For returns the texts in a language.
-func For(l Lang) *Strings {
-	s := &Strings{lang: say.Lang(l), FaultKinds: faultKinds(l), Classes: classes(l), Needs: needs(l), States: nodeStates(l), Rules: rules(l), Reasons: reasons(l)}
-	for _, group := range s.words() {
-		for _, w := range group {
-			*w.at = w.en
-			if l == kit.Zh {
-				*w.at = w.zh
-			}
-		}
-	}
-	return s
 }

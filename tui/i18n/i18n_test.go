@@ -4,7 +4,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"reflect"
+	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -13,17 +13,18 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/netfault"
+	"redislab/lab/say"
 	"redislab/node/why"
 )
 
 // Every text exists in both languages, and a format has the same verbs in both.
-func TestBothLanguagesAreWhole(t *testing.T) {
-	en, zh := reflect.ValueOf(*For(kit.En)), reflect.ValueOf(*For(kit.Zh))
-	for i := range en.NumField() {
-		if en.Field(i).Kind() != reflect.String {
-			continue // TestNamesHaveWords checks these
-		}
-		name, a, b := en.Type().Field(i).Name, en.Field(i).String(), zh.Field(i).String()
+func TestEveryTextHasBothLanguages(t *testing.T) {
+	texts := declaredTexts(t)
+	if len(texts) < 700 {
+		t.Errorf("found %d texts, want at least 700", len(texts))
+	}
+	for name, text := range texts {
+		a, b := text.En, text.Zh
 		if a == "" || b == "" {
 			t.Errorf("%s is missing in a language: %q, %q", name, a, b)
 		}
@@ -31,6 +32,38 @@ func TestBothLanguagesAreWhole(t *testing.T) {
 			t.Errorf("%s takes %q in English and %q in Chinese", name, x, y)
 		}
 	}
+}
+
+// declaredTexts returns the variables of the files words_*.go by name.
+func declaredTexts(t *testing.T) map[string]say.Text {
+	files, err := filepath.Glob("words_*.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	texts := map[string]say.Text{}
+	for _, file := range files {
+		for name, value := range declarations(t, file) {
+			if call, ok := value.(*ast.CallExpr); ok {
+				texts[name] = text(stringValue(t, call.Args[0]), stringValue(t, call.Args[1]))
+			}
+		}
+	}
+	return texts
+}
+
+// stringValue evaluates a string literal, a constant of the same file, or a concatenation of these.
+func stringValue(t *testing.T, e ast.Expr) string {
+	switch e := e.(type) {
+	case *ast.BinaryExpr:
+		return stringValue(t, e.X) + stringValue(t, e.Y)
+	case *ast.Ident:
+		return stringValue(t, e.Obj.Decl.(*ast.ValueSpec).Values[0])
+	}
+	s, err := strconv.Unquote(e.(*ast.BasicLit).Value)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
 }
 
 // verbs returns the verbs of a format without their argument numbers. Chinese may need those: %[2]s.
@@ -48,54 +81,57 @@ func verbs(s string) string {
 // Everything that has a name in the code needs a word in both languages. This test finds new names
 // without one.
 func TestNamesHaveWords(t *testing.T) {
-	for _, l := range kit.Langs() {
-		s := For(l)
-		for _, k := range netfault.Kinds() {
-			if w := s.FaultKinds[k]; w.Name == "" || w.Note == "" || (w.Size == "") != (k.Choices() == nil) {
-				t.Errorf("%s: fault %s: %+v", l, k, w)
-			}
+	for _, k := range netfault.Kinds() {
+		if w := FaultKinds[k]; w.Name.Incomplete() || w.Note.Incomplete() || w.Size.Incomplete() != (k.Choices() == nil) {
+			t.Errorf("fault %s has %#v, want a name, a note and, if it has sizes, a question", k, w)
 		}
-		for _, c := range netfault.Classes() {
-			if s.Classes[c] == "" {
-				t.Errorf("%s: class %s has no word", l, c)
-			}
+	}
+	for _, c := range netfault.Classes() {
+		if Classes[c].Incomplete() {
+			t.Errorf("class %s has %#v, want both languages", c, Classes[c])
 		}
-		for _, state := range []lab.NodeState{lab.StateUp, lab.StateKilled, lab.StateStopped, lab.StatePaused} {
-			if s.States[state] == "" {
-				t.Errorf("%s: state %s has no word", l, state)
-			}
+	}
+	for _, state := range []lab.NodeState{lab.StateUp, lab.StateKilled, lab.StateStopped, lab.StatePaused} {
+		if States[state].Incomplete() {
+			t.Errorf("state %s has %#v, want both languages", state, States[state])
 		}
-		for name, value := range constants(t, "../../node/why/why.go") {
-			if strings.HasPrefix(name, "Rule") && s.Rules[value] == "" {
-				t.Errorf("%s: rule %s has no word", l, name)
-			}
+	}
+	for name, value := range declarations(t, "../../node/why/why.go") {
+		if strings.HasPrefix(name, "Rule") && Rules[stringValue(t, value)].Incomplete() {
+			t.Errorf("rule %s has %#v, want both languages", name, Rules[stringValue(t, value)])
 		}
-		codes := constants(t, "../../node/why/codes.go")
-		for name, value := range codes {
-			format, english := s.Reasons.Formats[why.Code(value)], why.English().Formats[why.Code(value)]
-			if format == "" || strings.Count(format, "%") != strings.Count(english, "%") {
-				t.Errorf("%s: %s: %q, in English %q", l, name, format, english)
-			}
+	}
+	codes, en, zh := declarations(t, "../../node/why/codes.go"), why.English().Formats, why.Chinese().Formats
+	delete(codes, "formats")
+	for name, value := range codes {
+		code := why.Code(stringValue(t, value))
+		if en[code] == "" || en[code] == zh[code] || strings.Count(zh[code], "%") != strings.Count(en[code], "%") {
+			t.Errorf("%s is %q and %q, want two formats with as many arguments", name, en[code], zh[code])
 		}
-		if len(codes) < 20 || len(s.Reasons.Formats) != len(codes) {
-			t.Errorf("%s: %d codes, %d formats", l, len(codes), len(s.Reasons.Formats))
-		}
+	}
+	if len(codes) < 20 || len(en) != len(codes) {
+		t.Errorf("%d codes and %d formats, want a format for each of at least 20 codes", len(codes), len(en))
 	}
 }
 
-// constants returns the string constants of a file by name.
-func constants(t *testing.T, file string) map[string]string {
+func TestReasonTextHasBothLanguages(t *testing.T) {
+	reason := why.Reason{Rule: why.RuleNotAgreed, Parts: []why.Phrase{why.Say(why.MasterAnswers)}}
+	if got, want := reason.Text(), text(why.English().Formats[why.MasterAnswers], why.Chinese().Formats[why.MasterAnswers]); got != want {
+		t.Errorf("Text() = %#v, want %#v", got, want)
+	}
+}
+
+// declarations returns the values of a file's constants and variables by name.
+func declarations(t *testing.T, file string) map[string]ast.Expr {
 	t.Helper()
 	f, err := parser.ParseFile(token.NewFileSet(), file, nil, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	out := map[string]string{}
+	out := map[string]ast.Expr{}
 	ast.Inspect(f, func(n ast.Node) bool {
 		if spec, ok := n.(*ast.ValueSpec); ok && len(spec.Values) == 1 {
-			if lit, ok := spec.Values[0].(*ast.BasicLit); ok {
-				out[spec.Names[0].Name], _ = strconv.Unquote(lit.Value)
-			}
+			out[spec.Names[0].Name] = spec.Values[0]
 		}
 		return true
 	})

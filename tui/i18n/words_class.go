@@ -1,43 +1,41 @@
 package i18n
 
-// class has the texts of redislab serve outside the students' programs.
-func (s *Strings) class() []word {
-	return []word{
-		{&s.ClassReady, "The class is open: up to %d students at once, each with their own lab.", "课堂已开放：最多同时 %d 名学生，每人有自己的实验环境。"},
-		{&s.ClassTyping, "Each student types this, with their own name instead of NAME:", "学生输入下面的命令，把 NAME 换成自己的名字："},
-		{&s.ClassPassword, "The password is the first line of %s.", "密码是 %s 的第一行。"},
-		{&s.ClassKeys, "Students with a key: %s.", "有密钥的学生：%s。"},
-		{&s.ClassHostKey, "At the first login, ssh asks whether to trust this machine. Its fingerprint is", "第一次连接时，ssh 会询问是否信任这台主机。它的指纹是："},
-		{&s.ClassOnlyHere, "Only this machine can connect. Use --addr :%s to let others in.", "只有本机可以连接。用 --addr :%s 让网络中的其他机器连接。"},
-		{&s.ClassProgress, "The students' progress is saved in %s.", "学生的进度保存在 %s。"},
-		{&s.ClassPlan, "Lessons in the plan: %d (%s)", "计划共 %d 课：%s"},
-		{&s.ClassLeftOut, "%s cannot run in a class, so students skip it.", "%s 无法在课堂上运行，学生会跳过这一课。"},
-		{&s.ClassNeedsKey, "%s logs in with a key. The class's password doesn't work for this name.", "%s 须用密钥登录，课堂密码对这个名字无效。"},
-		{&s.ClassWeb, "Your overview in a browser, with the password in %s:", "在浏览器中查看课堂，密码在 %s："},
-		{&s.ClassEnded, "The class is over. For its results, run\n  %s", "课堂已结束。查看学习情况：\n  %s"},
-		{&s.ClassStop, "ctrl-c ends the class.", "按 ctrl-c 结束课堂。"},
+// What redislab serve prints for the teacher, and for students as they log in and out.
+var (
+	ClassReady          = text("The class is open: up to %d students at once, each with their own lab.", "课堂已开放：最多同时 %d 名学生，每人有自己的实验环境。")
+	ClassLoginCommand   = text("Each student types this, with their own name instead of NAME:", "学生输入下面的命令，把 NAME 换成自己的名字：")
+	ClassPassword       = text("The password is the first line of %s.", "密码是 %s 的第一行。")
+	ClassKeys           = text("Students with a key: %s.", "有密钥的学生：%s。")
+	ClassHostKey        = text("At the first login, ssh asks whether to trust this machine. Its fingerprint is", "第一次连接时，ssh 会询问是否信任这台主机。它的指纹是：")
+	ClassLocalOnly      = text("Only this machine can connect. Use --addr :%s to let others in.", "只有本机可以连接。用 --addr :%s 让网络中的其他机器连接。")
+	ClassProgress       = text("The students' progress is saved in %s.", "学生的进度保存在 %s。")
+	ClassPlan           = text("Lessons in the plan: %d (%s)", "计划共 %d 课：%s")
+	ClassLessonExcluded = text("%s cannot run in a class, so students skip it.", "%s 无法在课堂上运行，学生会跳过这一课。")
+	ClassNeedsKey       = text("%s logs in with a key. The class's password doesn't work for this name.", "%s 须用密钥登录，课堂密码对这个名字无效。")
+	ClassWeb            = text("Your overview in a browser, with the password in %s:", "在浏览器中查看课堂，密码在 %s：")
+	ClassEnded          = text("The class is over. For its results, run\n  %s", "课堂已结束。查看学习情况：\n  %s")
+	ClassStop           = text("ctrl-c ends the class.", "按 ctrl-c 结束课堂。")
 
-		{&s.ClassCame, "%s has joined from %v: %d of %d places are taken.", "%s 已加入（%v）：在线 %d 人，上限 %d 人。"},
-		{&s.ClassWent, "%s has left: %d of %d places are taken.", "%s 已离开：在线 %d 人，上限 %d 人。"},
-		{&s.ClassOver, "The class is over.", "课堂已结束。"},
-		{&s.ClassSaved, " Your progress is saved.", "你的进度已保存。"},
-		{&s.ClassNotSaved, " Your progress may not be on the disk yet; your teacher has been warned.", "你的进度可能尚未写入磁盘，已提醒老师。"},
-		{&s.ClassIdle, "No key was pressed for a long time, so your lab was closed. Log in again to continue.", "很久没有按键，你的实验环境已关闭。重新登录即可继续。"},
-		{&s.ClassTaken, "You logged in from another terminal: your screen is there now. If that wasn't you, log in again and tell your teacher.",
-			"你在另一个终端登录了，画面已转到那里。如果不是你本人，请重新登录并告诉老师。"},
-		{&s.ClassAgain, "Your last program has just ended. Please log in again.", "上一个程序刚刚结束，请重新登录。"},
-		{&s.ClassFull, "All %d places are taken. Please try again in a few minutes, or ask your teacher to add one.", "已满 %d 人。请过几分钟再试，或者请老师提高上限。"},
-		{&s.ClassName, "%q is not a valid name. Use only letters, digits and -_. and start with a letter or digit: ssh anna@…", "这里不能用 %q 作名字。只能用字母、数字和 -_.，并以字母或数字开头：ssh anna@…"},
-		{&s.ClassNoTerminal, "You can only use the lab's terminal program here. Log in without a command, or with ssh -t.", "这里只有一个终端程序。登录时不要带命令，或者使用 ssh -t。"},
-		{&s.ClassPlaces, "Your computer has reached its limit of names: %s. Log in with one of them, or ask your teacher.", "你的电脑已用完可用的名额：%s。请用已有的名字登录，或者联系老师。"},
-		{&s.ClassDismissed, "Your teacher has closed your lab.", "老师关闭了你的实验环境。"},
-		{&s.PlanDone, "You have finished all of today's lessons. Press p for your summary.", "今天的课程已全部完成。按 p 查看学习总结。"},
+	ClassJoined            = text("%s has joined from %v: %d of %d places are taken.", "%s 已加入（%v）：在线 %d 人，上限 %d 人。")
+	ClassLeft              = text("%s has left: %d of %d places are taken.", "%s 已离开：在线 %d 人，上限 %d 人。")
+	ClassOver              = text("The class is over.", "课堂已结束。")
+	ClassSaved             = text(" Your progress is saved.", "你的进度已保存。")
+	ClassNotSaved          = text(" Your progress may not be on the disk yet; your teacher has been warned.", "你的进度可能尚未写入磁盘，已提醒老师。")
+	ClassIdle              = text("No key was pressed for a long time, so your lab was closed. Log in again to continue.", "很久没有按键，你的实验环境已关闭。重新登录即可继续。")
+	ClassLoggedInElsewhere = text("You logged in from another terminal: your screen is there now. If that wasn't you, log in again and tell your teacher.",
+		"你在另一个终端登录了，画面已转到那里。如果不是你本人，请重新登录并告诉老师。")
+	ClassTryAgain    = text("Your last program has just ended. Please log in again.", "上一个程序刚刚结束，请重新登录。")
+	ClassFull        = text("All %d places are taken. Please try again in a few minutes, or ask your teacher to add one.", "已满 %d 人。请过几分钟再试，或者请老师提高上限。")
+	ClassInvalidName = text("%q is not a valid name. Use only letters, digits and -_. and start with a letter or digit: ssh anna@…", "这里不能用 %q 作名字。只能用字母、数字和 -_.，并以字母或数字开头：ssh anna@…")
+	ClassNoTerminal  = text("You can only use the lab's terminal program here. Log in without a command, or with ssh -t.", "这里只有一个终端程序。登录时不要带命令，或者使用 ssh -t。")
+	ClassHostLimit   = text("Your computer has reached its limit of names: %s. Log in with one of them, or ask your teacher.", "你的电脑已用完可用的名额：%s。请用已有的名字登录，或者联系老师。")
+	ClassDismissed   = text("Your teacher has closed your lab.", "老师关闭了你的实验环境。")
+	PlanDone         = text("You have finished all of today's lessons. Press p for your summary.", "今天的课程已全部完成。按 p 查看学习总结。")
 
-		{&s.AskWho, "The class already has a student called %s. Who are you?", "课堂里已经有人叫 %s。你是哪一位？"},
-		{&s.AskSame, "I am %s: continue where I was", "我就是 %s：从上次的地方继续"},
-		{&s.AskSameOnline, "I am %s: move my open screen to this terminal", "我就是 %s：把正在使用的画面转到这个终端"},
-		{&s.AskOther, "I am somebody else: call me %s", "我是另一位同学：叫我 %s"},
-		{&s.AskKey, "Press a number or n. To leave, press ctrl-c.", "请按数字或 n 选择；按 ctrl-c 退出。"},
-		{&s.AskRenamed, "Your name in this class is %s. Log in under that name from now on.", "你在课堂里的名字是 %s。以后请用这个名字登录。"},
-	}
-}
+	NameTaken      = text("The class already has a student called %s. Who are you?", "课堂里已经有人叫 %s。你是哪一位？")
+	NameResume     = text("I am %s: continue where I was", "我就是 %s：从上次的地方继续")
+	NameTakeOver   = text("I am %s: move my open screen to this terminal", "我就是 %s：把正在使用的画面转到这个终端")
+	NameChooseNew  = text("I am somebody else: call me %s", "我是另一位同学：叫我 %s")
+	NameChoiceKeys = text("Press a number or n. To leave, press ctrl-c.", "请按数字或 n 选择；按 ctrl-c 退出。")
+	NameAssigned   = text("Your name in this class is %s. Log in under that name from now on.", "你在课堂里的名字是 %s。以后请用这个名字登录。")
+)

@@ -1,113 +1,109 @@
 package i18n
 
-func (s *Strings) console() []word {
-	return []word{
-		{&s.Send, "send", "发送"},
-		{&s.Suggested, "fill in the line", "填入命令"},
-		{&s.Complete, "complete the word", "补全"},
-		{&s.ClearLine, "clear the line", "清空这一行"},
-		{&s.NextNode, "next node", "下一个节点"},
-		{&s.LeaveConsole, "leave console", "离开控制台"},
-		{&s.History, "history", "历史"},
-		{&s.ClearScreen, "clear", "清屏"},
-		{&s.GiveUp, "stop waiting", "停止等待"},
-		{&s.ConsoleWaiting, "waiting for the reply … (esc to stop)", "正在等待回复 …（esc 放弃）"},
-		{&s.ConsoleStreaming, "Reading messages... (press esc to stop)", "正在接收消息 …（按 esc 停止）"},
-		{&s.ConsoleTry, "→", "→"},
-		{&s.ConsoleNoNode, "there is no node", "没有这个节点"},
-		{&s.ConsoleSeveralNodes, "there is more than one", "不止一个"},
-		{&s.ConsoleStopped, "(stopped)", "（已停止）"},
-		{&s.ConsoleShows, "The console only shows redirections. To follow them, type redis-cli -c.", "重定向会原样显示；执行 redis-cli -c 之后会自动跟随。"},
-		{&s.ConsoleTooLong, "Nothing was pasted: a line can have at most 65536 characters.", "没有粘贴：一行最多 65536 个字符。"},
-		{&s.ConsoleForLab, "A command for the lab, not for a node. Type: ", "这是给实验环境的命令，不是给节点的。请输入："},
-		{&s.ConsoleFollows, "The console follows MOVED and ASK now. After redis-cli, you see them again.", "现在自动跟随 MOVED 和 ASK；执行 redis-cli 之后会重新显示。"},
-		{&s.ConsoleOptions, "redis-cli takes only -c, -h and -p here; use a terminal of your own for", "这里的 redis-cli 只支持 -c、-h 和 -p；其他选项请在自己的终端里用"},
-		{&s.FollowHelp, "follow MOVED, ASK", "跟随 MOVED、ASK"},
-		{&s.ConsolePlaceholder, "type a command; ctrl+t: next node", "输入命令；ctrl+t：下一个节点"},
-	}
-}
+// The console.
+var (
+	Send                = text("send", "发送")
+	FillSuggestion      = text("fill in the line", "填入命令")
+	Complete            = text("complete the word", "补全")
+	ClearLine           = text("clear the line", "清空这一行")
+	NextNode            = text("next node", "下一个节点")
+	LeaveConsole        = text("leave console", "离开控制台")
+	History             = text("history", "历史")
+	ClearScreen         = text("clear", "清屏")
+	StopWaiting         = text("stop waiting", "停止等待")
+	ConsoleWaiting      = text("waiting for the reply … (esc to stop)", "正在等待回复 …（esc 放弃）")
+	ConsoleStreaming    = text("Reading messages... (press esc to stop)", "正在接收消息 …（按 esc 停止）")
+	ConsoleSuggestion   = text("→", "→")
+	ConsoleNoNode       = text("there is no node", "没有这个节点")
+	ConsoleSeveralNodes = text("there is more than one", "不止一个")
+	ConsoleStopped      = text("(stopped)", "（已停止）")
+	ConsoleNoFollow     = text("The console only shows redirections. To follow them, type redis-cli -c.", "重定向会原样显示；执行 redis-cli -c 之后会自动跟随。")
+	ConsoleTooLong      = text("Nothing was pasted: a line can have at most 65536 characters.", "没有粘贴：一行最多 65536 个字符。")
+	ConsoleLabCommand   = text("A command for the lab, not for a node. Type: ", "这是给实验环境的命令，不是给节点的。请输入：")
+	ConsoleFollows      = text("The console follows MOVED and ASK now. After redis-cli, you see them again.", "现在自动跟随 MOVED 和 ASK；执行 redis-cli 之后会重新显示。")
+	ConsoleOptions      = text("redis-cli takes only -c, -h and -p here; use a terminal of your own for", "这里的 redis-cli 只支持 -c、-h 和 -p；其他选项请在自己的终端里用")
+	FollowHelp          = text("follow MOVED, ASK", "跟随 MOVED、ASK")
+	ConsolePlaceholder  = text("type a command; ctrl+t: next node", "输入命令；ctrl+t：下一个节点")
+)
 
-func (s *Strings) faults() []word {
-	return []word{
-		{&s.FaultKill, "kill", "杀死"},
-		{&s.FaultStop, "stop", "停止"},
-		{&s.FaultRestart, "restart", "重启"},
-		{&s.FaultPause, "pause", "暂停"},
-		{&s.FaultResume, "resume", "恢复"},
-		{&s.FaultOneWay, "cut one way", "单向切断"},
-		{&s.FaultIsolate, "isolate", "隔离"},
-		{&s.FaultHeal, "heal all", "全部恢复"},
-		{&s.NoteKill, "kill -9: no goodbye, nothing saved", "kill -9：不打招呼，不保存"},
-		{&s.NoteStop, "orderly, like SIGTERM", "正常关闭，如同 SIGTERM"},
-		{&s.NoteRestart, "same identity, same disk", "身份与磁盘不变"},
-		{&s.NotePause, "frozen, like SIGSTOP", "冻结，如同 SIGSTOP"},
-		{&s.NoteOneWay, "only what one side sends", "只切断一方发出的数据"},
-		{&s.NoteIsolate, "from all other nodes", "与其他所有节点断开"},
-		{&s.NoteHeal, "every link works again", "所有链路恢复正常"},
-		{&s.FaultWhich, "%s: which node?", "%s：哪个节点？"},
-		{&s.FaultLink, "%s: which link?", "%s：哪条链路？"},
-		{&s.ClientsWord, "clients", "客户端"},
-		{&s.FaultPartition, "partition", "分区"},
-		{&s.NotePartition, "nodes on two sides", "把节点分成两边"},
-		{&s.PartitionTitle, "Which nodes are on one side?", "哪些节点在同一边？"},
-		{&s.PartitionGo, "cut between the sides", "切断两边之间"},
-		{&s.PartitionSides, "select some nodes, not all", "先选择节点，但不要全选"},
-		{&s.FaultClass, "%s: which traffic?", "%s：哪类流量？"},
-		{&s.ClassAll, "all, between nodes", "节点之间的全部"},
-		{&s.ClassReplication, "replication only", "仅复制"},
-		{&s.ClassSentinel, "sentinels only", "仅哨兵"},
-		{&s.ClassBus, "cluster bus only", "仅集群总线"},
-		{&s.ClassClient, "clients only", "仅客户端"},
-		{&s.EveryNode, "all nodes", "所有节点"},
-	}
-}
+// The faults menu.
+var (
+	FaultKill          = text("kill", "杀死")
+	FaultStop          = text("stop", "停止")
+	FaultRestart       = text("restart", "重启")
+	FaultPause         = text("pause", "暂停")
+	FaultResume        = text("resume", "恢复")
+	FaultOneWay        = text("cut one way", "单向切断")
+	FaultIsolate       = text("isolate", "隔离")
+	FaultHeal          = text("heal all", "全部恢复")
+	NoteKill           = text("kill -9: no goodbye, nothing saved", "kill -9：不打招呼，不保存")
+	NoteStop           = text("orderly, like SIGTERM", "正常关闭，如同 SIGTERM")
+	NoteRestart        = text("same identity, same disk", "身份与磁盘不变")
+	NotePause          = text("frozen, like SIGSTOP", "冻结，如同 SIGSTOP")
+	NoteOneWay         = text("only what one side sends", "只切断一方发出的数据")
+	NoteIsolate        = text("from all other nodes", "与其他所有节点断开")
+	NoteHeal           = text("every link works again", "所有链路恢复正常")
+	FaultWhich         = text("%s: which node?", "%s：哪个节点？")
+	FaultLink          = text("%s: which link?", "%s：哪条链路？")
+	ClientsWord        = text("clients", "客户端")
+	FaultPartition     = text("partition", "分区")
+	NotePartition      = text("nodes on two sides", "把节点分成两边")
+	PartitionTitle     = text("Which nodes are on one side?", "哪些节点在同一边？")
+	PartitionApply     = text("cut between the sides", "切断两边之间")
+	PartitionSides     = text("select some nodes, not all", "先选择节点，但不要全选")
+	FaultClass         = text("%s: which traffic?", "%s：哪类流量？")
+	TrafficAll         = text("all, between nodes", "节点之间的全部")
+	TrafficReplication = text("replication only", "仅复制")
+	TrafficSentinel    = text("sentinels only", "仅哨兵")
+	TrafficBus         = text("cluster bus only", "仅集群总线")
+	TrafficClient      = text("clients only", "仅客户端")
+	EveryNode          = text("all nodes", "所有节点")
+)
 
-func (s *Strings) times() []word {
-	return []word{
-		{&s.TimePause, "pause the lab's clock", "暂停实验时钟"},
-		{&s.TimeResume, "let the clock run", "让时钟继续"},
-		{&s.TimeStep, "step %s", "前进 %s"},
-		{&s.TimeSpeed, "speed %s", "速度 %s"},
-		{&s.TimeNormal, "real time", "与真实时间一致"},
-		{&s.TimeNotHere, "This backend runs in real time: time cannot be paused or stepped.", "当前后端使用真实时间：不能暂停或步进。"},
-		{&s.TimePausedMark, "clock paused", "时钟已暂停"},
-		{&s.TimeMenuHint, "The nodes' timeouts and pings follow this clock.", "节点的超时和心跳都跟随这个时钟。"},
-	}
-}
+// The time menu.
+var (
+	TimePause      = text("pause the lab's clock", "暂停实验时钟")
+	TimeResume     = text("let the clock run", "让时钟继续")
+	TimeStep       = text("step %s", "前进 %s")
+	TimeSpeed      = text("speed %s", "速度 %s")
+	TimeNormal     = text("real time", "与真实时间一致")
+	TimeNotHere    = text("This backend runs in real time: time cannot be paused or stepped.", "当前后端使用真实时间：不能暂停或步进。")
+	TimePausedMark = text("clock paused", "时钟已暂停")
+	TimeMenuHint   = text("The nodes' timeouts and pings follow this clock.", "节点的超时和心跳都跟随这个时钟。")
+)
 
-func (s *Strings) drawing() []word {
-	return []word{
-		{&s.TopoMaster, "master", "主节点"},
-		{&s.TopoReplica, "replica", "从节点"},
-		{&s.TopoOffset, "offset", "偏移量"},
-		{&s.TopoLag, "lag", "落后"},
-		{&s.TopoKeys, "keys", "键"},
-		{&s.TopoSync, "sync", "同步中"},
-		{&s.TopoDown, "down", "断开"},
-		{&s.TopoUnknown, "no answer", "无响应"},
-		{&s.TopoFaults, "faults", "故障"},
-		{&s.TopoIsolated, "isolated", "已隔离"},
-		{&s.TopoReplicas, "replicas", "从节点数"},
-		{&s.TopoAll, "all nodes", "所有节点"},
-		{&s.TopoSentinels, "sentinels", "哨兵"},
-		{&s.TopoSlots, "slots", "槽"},
-		{&s.TopoAgreeOf, "%d of %d nodes agree", "%d/%d 个节点看法一致"},
-		{&s.TopoRefuseOf, "%d of %d nodes answer CLUSTERDOWN", "%d/%d 个节点回复 CLUSTERDOWN"},
-		{&s.TopoQuorumsOf, "quorums differ: %d to %d of %d", "quorum 不一致：%d 到 %d（共 %d）"},
-		{&s.TopoQuorumOf, "quorum %d of %d", "quorum %d（共 %d）"},
-		{&s.TopoEpoch, "epoch", "纪元"},
-		{&s.TopoConfig, "config", "配置"},
-		{&s.TopoLeader, "leader", "领头哨兵"},
-		{&s.TopoCandidate, "candidate", "竞选"},
-		{&s.TopoVoted, "voted ✓", "已投票 ✓"},
-		{&s.TopoTilt, "TILT", "TILT"},
-		{&s.TopoSayDownOf, "%d of %d say the master is down", "%d/%d 个认为主节点已下线"},
-		{&s.TopoCluster, "cluster", "集群"},
-		{&s.TopoSentOf, "commands sent: %d", "已发送 %d 条命令"},
-		{&s.TopoSlotsTriesOf, "slots %s: no writes for %.1f s, attempt %d", "槽 %s：%.1f 秒无法写入，已试 %d 次"},
-		{&s.TopoTriesOf, "no writes for %.1f s, attempt %d", "%.1f 秒无法写入，已试 %d 次"},
-		{&s.TopoIslandOf, "island %d", "孤岛 %d"},
-		{&s.TopoWritesOf, "took %d writes", "写入 %d 次"},
-		{&s.TopoNoMaster, "no master", "没有主节点"},
-	}
-}
+// The topology diagram.
+var (
+	TopoMaster        = text("master", "主节点")
+	TopoReplica       = text("replica", "从节点")
+	TopoOffset        = text("offset", "偏移量")
+	TopoLag           = text("lag", "落后")
+	TopoKeys          = text("keys", "键")
+	TopoSync          = text("sync", "同步中")
+	TopoDown          = text("down", "断开")
+	TopoUnknown       = text("no answer", "无响应")
+	TopoFaults        = text("faults", "故障")
+	TopoIsolated      = text("isolated", "已隔离")
+	TopoReplicas      = text("replicas", "从节点数")
+	TopoAll           = text("all nodes", "所有节点")
+	TopoSentinels     = text("sentinels", "哨兵")
+	TopoSlots         = text("slots", "槽")
+	TopoAgreeFmt      = text("%d of %d nodes agree", "%d/%d 个节点看法一致")
+	TopoRefuseFmt     = text("%d of %d nodes answer CLUSTERDOWN", "%d/%d 个节点回复 CLUSTERDOWN")
+	TopoQuorumsFmt    = text("quorums differ: %d to %d of %d", "quorum 不一致：%d 到 %d（共 %d）")
+	TopoQuorumFmt     = text("quorum %d of %d", "quorum %d（共 %d）")
+	TopoEpoch         = text("epoch", "纪元")
+	TopoConfig        = text("config", "配置")
+	TopoLeader        = text("leader", "领头哨兵")
+	TopoCandidate     = text("candidate", "竞选")
+	TopoVoted         = text("voted ✓", "已投票 ✓")
+	TopoTilt          = text("TILT", "TILT")
+	TopoSayDownFmt    = text("%d of %d say the master is down", "%d/%d 个认为主节点已下线")
+	TopoCluster       = text("cluster", "集群")
+	TopoSentFmt       = text("commands sent: %d", "已发送 %d 条命令")
+	TopoSlotsTriesFmt = text("slots %s: no writes for %.1f s, attempt %d", "槽 %s：%.1f 秒无法写入，已试 %d 次")
+	TopoTriesFmt      = text("no writes for %.1f s, attempt %d", "%.1f 秒无法写入，已试 %d 次")
+	TopoIslandFmt     = text("island %d", "孤岛 %d")
+	TopoWritesFmt     = text("took %d writes", "写入 %d 次")
+	TopoNoMaster      = text("no master", "没有主节点")
+)

@@ -1,49 +1,48 @@
 package i18n
 
-func (s *Strings) lanes() []word {
-	return []word{
-		{&s.Failovers, "Failovers", "故障转移"},
-		{&s.LanesView, "failover lanes", "故障转移视图"},
-		{&s.ListView, "close", "关闭"},
-		{&s.LanesHelp, "failover lanes", "故障转移视图"},
-		{&s.NoFailovers, "No failover yet. One starts when a master stops responding.", "还没有故障转移。主节点不再响应时才会开始。"},
-		{&s.NoSentinels, "Failovers need sentinels or a cluster. This lesson has neither.", "故障转移需要哨兵或集群，这一课两者都没有。"},
-		{&s.LaneVote, "vote", "投票"},
-		{&s.LaneElected, "elect", "当选"},
-		{&s.LaneSelected, "select", "选中"},
-		{&s.LanePromoted, "promote", "提升"},
-		{&s.LaneSwitch, "switch", "切换"},
-		{&s.LaneWrites, "writes", "可写"},
-		{&s.LaneFailing, "writes fail", "写入失败"},
-		{&s.LaneNoReason, "ready: it can start a failover at any moment", "已就绪：随时可以发起故障转移"},
-		{&s.LaneSinceOf, "seconds since: %s", "计时起点：%s（秒）"},
-		{&s.LaneDownAfterOf, "s_down after %s s (down-after %s)", "%s 秒后判为 s_down（down-after %s）"},
-		{&s.LaneTookOf, "failover took %s s (failover-timeout %s)", "故障转移用时 %s 秒（failover-timeout %s）"},
-		{&s.LaneRunsOf, "failover under way for %s s (failover-timeout %s)", "故障转移已进行 %s 秒（failover-timeout %s）"},
-		{&s.LaneNoWritesOf, "no writes for %s s", "写入中断 %s 秒"},
-		{&s.LaneAbortOf, "aborted at %s (%s)", "%s 秒：中止（%s）"},
-		{&s.LaneBackOf, "the master responded again at %s", "%s 秒：主节点恢复响应"},
-		{&s.LaneDemotedOf, "%s rejoined as a replica at %s", "%[2]s 秒：%[1]s 作为从节点重新加入"},
-		{&s.LaneReconfOf, "%s began to replicate %s at %s", "%[3]s 秒：%[1]s 改为复制 %[2]s"},
-		{&s.LaneAsks, "ask", "拉票"},
-		{&s.Wall, "projector view", "大字投影视图"},
-		{&s.WallNoWritesOf, "seconds without writes", "秒无法写入"},
-		{&s.WallWroteAgain, "seconds without writes; writes work again", "秒无法写入，现已恢复"},
-		{&s.LaneSeveral, "several events: zoom in", "多个事件：请放大"},
-		{&s.LaneCloser, "to scale", "按时间比例"},
-		{&s.LaneZoom, "zoom in, out", "放大、缩小"},
-		{&s.LaneMove, "earlier, later", "更早、更晚"},
-		{&s.LaneLeftOf, "%s left", "还剩 %s"},
-		{&s.LaneSDownInOf, "no reply: s_down in %.1f s", "没有响应：%.1f 秒后判为 s_down"},
-		{&s.LanePFailInOf, "no reply: fail? in %.1f s", "没有响应：%.1f 秒后标记为 fail?"},
-		{&s.LaneDownInOf, "s_down in %.1fs", "%.1f 秒后 s_down"},
-		{&s.LaneUnknownFault, "the first event", "第一个事件"},
-		{&s.LaneDownOf, "%s is down. ", "%s 已下线。"},
-		{&s.LaneSilentOf, "%s is not responding. ", "%s 没有响应。"},
-		{&s.LaneNoSentinelsOf, "%s is cut off from most sentinels. ", "%s 与多数哨兵失去联系。"},
-		{&s.LaneNoMastersOf, "%s is cut off from most masters. ", "%s 与多数主节点失去联系。"},
-		{&s.LaneSuspectedOf, "%s: running, but suspected by %s. ", "%s 仍在运行，但被 %s 怀疑已下线。"},
-		{&s.LaneWhy, "Why no failover yet?", "为什么还没有故障转移？"},
-		{&s.LaneElecting, "An election is under way.", "选举正在进行。"},
-	}
-}
+// The timeline of a failover, and why there is none.
+var (
+	Failovers              = text("Failovers", "故障转移")
+	LanesView              = text("failover lanes", "故障转移视图")
+	CloseView              = text("close", "关闭")
+	LanesHelp              = text("failover lanes", "故障转移视图")
+	NoFailovers            = text("No failover yet. One starts when a master stops responding.", "还没有故障转移。主节点不再响应时才会开始。")
+	NoSentinels            = text("Failovers need sentinels or a cluster. This lesson has neither.", "故障转移需要哨兵或集群，这一课两者都没有。")
+	LaneVote               = text("vote", "投票")
+	LaneElected            = text("elect", "当选")
+	LaneSelected           = text("select", "选中")
+	LanePromoted           = text("promote", "提升")
+	LaneSwitch             = text("switch", "切换")
+	LaneWrites             = text("writes", "可写")
+	LaneFailing            = text("writes fail", "写入失败")
+	LaneNoReason           = text("ready: it can start a failover at any moment", "已就绪：随时可以发起故障转移")
+	LaneSinceFmt           = text("seconds since: %s", "计时起点：%s（秒）")
+	LaneDownAfterFmt       = text("s_down after %s s (down-after %s)", "%s 秒后判为 s_down（down-after %s）")
+	LaneTookFmt            = text("failover took %s s (failover-timeout %s)", "故障转移用时 %s 秒（failover-timeout %s）")
+	LaneRunningFmt         = text("failover under way for %s s (failover-timeout %s)", "故障转移已进行 %s 秒（failover-timeout %s）")
+	LaneNoWritesFmt        = text("no writes for %s s", "写入中断 %s 秒")
+	LaneAbortFmt           = text("aborted at %s (%s)", "%s 秒：中止（%s）")
+	LaneMasterBackFmt      = text("the master responded again at %s", "%s 秒：主节点恢复响应")
+	LaneDemotedFmt         = text("%s rejoined as a replica at %s", "%[2]s 秒：%[1]s 作为从节点重新加入")
+	LaneReconfFmt          = text("%s began to replicate %s at %s", "%[3]s 秒：%[1]s 改为复制 %[2]s")
+	LaneAsks               = text("ask", "拉票")
+	Projector              = text("projector view", "大字投影视图")
+	ProjectorNoWrites      = text("seconds without writes", "秒无法写入")
+	ProjectorWritesResumed = text("seconds without writes; writes work again", "秒无法写入，现已恢复")
+	LaneSeveral            = text("several events: zoom in", "多个事件：请放大")
+	LaneToScale            = text("to scale", "按时间比例")
+	LaneZoom               = text("zoom in, out", "放大、缩小")
+	LaneMove               = text("earlier, later", "更早、更晚")
+	LaneLeftFmt            = text("%s left", "还剩 %s")
+	LaneSDownInFmt         = text("no reply: s_down in %.1f s", "没有响应：%.1f 秒后判为 s_down")
+	LanePFailInFmt         = text("no reply: fail? in %.1f s", "没有响应：%.1f 秒后标记为 fail?")
+	LaneDownInFmt          = text("s_down in %.1fs", "%.1f 秒后 s_down")
+	LaneUnknownFault       = text("the first event", "第一个事件")
+	LaneDownFmt            = text("%s is down. ", "%s 已下线。")
+	LaneSilentFmt          = text("%s is not responding. ", "%s 没有响应。")
+	LaneNoSentinelsFmt     = text("%s is cut off from most sentinels. ", "%s 与多数哨兵失去联系。")
+	LaneNoMastersFmt       = text("%s is cut off from most masters. ", "%s 与多数主节点失去联系。")
+	LaneSuspectedFmt       = text("%s: running, but suspected by %s. ", "%s 仍在运行，但被 %s 怀疑已下线。")
+	LaneWhy                = text("Why no failover yet?", "为什么还没有故障转移？")
+	LaneElecting           = text("An election is under way.", "选举正在进行。")
+)

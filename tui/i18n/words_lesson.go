@@ -1,158 +1,156 @@
 package i18n
 
-func (s *Strings) lesson() []word {
-	return []word{
-		{&s.Step, "Step", "步骤"},
-		{&s.Checks, "Checks", "检查"},
-		{&s.Console, "Console", "控制台"},
-		{&s.Events, "Events", "事件"},
-		{&s.ShardNoWritesOf, "no writes to the slots of %s for %s s", "%s 的槽有 %s 秒无法写入"},
-		{&s.Topology, "Topology", "拓扑"},
-		{&s.StepOf, "step %d/%d", "第 %d/%d 步"},
-		{&s.Starting, "Starting the nodes (%d) …", "正在启动 %d 个节点 …"},
-		{&s.StartFailed, "The lab did not start.", "实验环境启动失败。"},
-		{&s.StartFailedHint, "Press enter to try again, or q to go back.", "按 enter 重试，按 q 返回。"},
-		{&s.Retry, "try again", "重试"},
-		{&s.Cancel, "cancel", "取消"},
-		{&s.PredictStatus, "Predict first: choose with 1–%d or ↑↓, then press enter.", "先预测：用 1–%d 或 ↑↓ 选择，然后按 enter。"},
-		{&s.PredictRead, "Predict first: press ↓ to read on, choose with 1–%d, then press enter.", "先预测：按 ↓ 往下读，用 1–%d 选择，然后按 enter。"},
-		{&s.PredictThere, "Predict first: press enter to go to the question.", "先预测：按 enter 回到问题。"},
-		{&s.Answer, "answer", "回答"},
-		{&s.Choose, "choose", "选择"},
-		{&s.ReadyWatch, "Press enter, and the lab runs this step and checks the result.", "按 enter，实验环境会执行这一步并检查结果。"},
-		{&s.ReadyLook, "Try the commands above, then press enter to check.", "先试试上面的命令，然后按 enter 检查。"},
-		{&s.ReadyDo, "Press enter. The lab prepares the step, and then it's your turn.", "按 enter，实验环境准备好之后就轮到你。"},
-		{&s.YourTurn, "Your turn: press c and type the commands above (→ fills them in).", "轮到你：按 c，输入上面的命令（按 → 自动填入）。"},
-		{&s.YourTurnTyping, "Your turn: type the step's commands (→ fills them in), then press enter.", "轮到你：输入这一步的命令（按 → 自动填入），然后按 enter 检查。"},
-		{&s.YourTurnNothing, "Your turn. When you are done, press enter to check.", "轮到你。完成后按 enter 检查。"},
-	}
-}
+// Starting a step, and predictions.
+var (
+	Step                = text("Step", "步骤")
+	Checks              = text("Checks", "检查")
+	Console             = text("Console", "控制台")
+	Events              = text("Events", "事件")
+	ShardNoWritesFmt    = text("no writes to the slots of %s for %s s", "%s 的槽有 %s 秒无法写入")
+	Topology            = text("Topology", "拓扑")
+	StepOf              = text("step %d/%d", "第 %d/%d 步")
+	Starting            = text("Starting the nodes (%d) …", "正在启动 %d 个节点 …")
+	StartFailed         = text("The lab did not start.", "实验环境启动失败。")
+	StartFailedHint     = text("Press enter to try again, or q to go back.", "按 enter 重试，按 q 返回。")
+	Retry               = text("try again", "重试")
+	Cancel              = text("cancel", "取消")
+	PredictStatus       = text("Predict first: choose with 1–%d or ↑↓, then press enter.", "先预测：用 1–%d 或 ↑↓ 选择，然后按 enter。")
+	PredictReadOn       = text("Predict first: press ↓ to read on, choose with 1–%d, then press enter.", "先预测：按 ↓ 往下读，用 1–%d 选择，然后按 enter。")
+	PredictGoToQuestion = text("Predict first: press enter to go to the question.", "先预测：按 enter 回到问题。")
+	Answer              = text("answer", "回答")
+	Choose              = text("choose", "选择")
+	ReadyWatch          = text("Press enter, and the lab runs this step and checks the result.", "按 enter，实验环境会执行这一步并检查结果。")
+	ReadyLook           = text("Try the commands above, then press enter to check.", "先试试上面的命令，然后按 enter 检查。")
+	ReadyDo             = text("Press enter. The lab prepares the step, and then it's your turn.", "按 enter，实验环境准备好之后就轮到你。")
+	YourTurn            = text("Your turn: press c and type the commands above (→ fills them in).", "轮到你：按 c，输入上面的命令（按 → 自动填入）。")
+	YourTurnTyping      = text("Your turn: type the step's commands (→ fills them in), then press enter.", "轮到你：输入这一步的命令（按 → 自动填入），然后按 enter 检查。")
+	YourTurnNothing     = text("Your turn. When you are done, press enter to check.", "轮到你。完成后按 enter 检查。")
+)
 
-func (s *Strings) actions() []word {
-	return []word{
-		{&s.RunStep, "run step", "执行"},
-		{&s.SetScene, "begin step", "开始这一步"},
-		{&s.Check, "check", "检查"},
-		{&s.CheckAgain, "check again", "再次检查"},
-		{&s.NextStep, "next step", "下一步"},
-		{&s.Solve, "solve for me", "替我完成"},
-		{&s.NextLesson, "continue", "继续"},
-		{&s.Acting, "The lab is working …", "实验环境正在操作 …"},
-		{&s.BreaksFirst, "The lab breaks something first. Then the symptoms appear here.", "实验环境先制造一个故障，随后这里会显示故障现象。"},
-		{&s.Checking, "Checking …", "正在检查 …"},
-		{&s.Solving, "The lab is solving it …", "实验环境正在替你完成 …"},
-		{&s.LineNext, "Next: ", "下一条："},
-		{&s.LinePaused, "Paused before: ", "已暂停，下一条："},
-		{&s.PaceNext, "run now", "立即执行"},
-		{&s.PaceStop, "pause", "暂停"},
-		{&s.PaceGoOn, "continue", "继续"},
-		{&s.InFull, "details", "详情"},
-		{&s.InShort, "hide details", "收起详情"},
-		{&s.PortsTaken, "Ports %s are in use, so the lab uses free ones.", "端口 %s 已被占用，实验环境改用空闲端口。"},
-		{&s.TypedHere, "Type commands here, in the console.", "请在这个控制台里输入命令。"},
-		{&s.LineEmpty, "The line is empty. Press esc to leave the console, then q to leave the lesson.", "没有输入内容。按 esc 离开控制台，再按 q 离开本课。"},
-		{&s.SolveAsk, "Let the lab solve this step?", "让实验环境替你完成这一步？"},
-		{&s.SolveYes, "yes, show me", "是，做给我看"},
-		{&s.SolveNo, "no, I'll try", "不，我自己来"},
-		{&s.GoingBack, "Starting a fresh lab at step %d …", "正在重建实验环境，回到第 %d 步 …"},
-		{&s.StepLost, "✗ This step can no longer be solved. Press enter to reset it.", "✗ 这一步已经无法完成。按 enter 重置这一步。"},
-		{&s.LostCheck, "This check can no longer pass: %s.", "这项检查已经无法通过：%s。"},
-		{&s.LostHint, "No harm done. Reset the step and try another way.", "没关系，重置这一步，换个做法再试。"},
-		{&s.StageChanged, "✗ Press enter to undo these changes: %s", "✗ 按 enter 撤销这些变动：%s"},
-		{&s.NotAsked, "✗ Press f to undo this, or r to reset the step: %s", "✗ 这一步不需要以下操作，按 f 撤销或按 r 重置：%s"},
-		{&s.NotAskedTyping, "✗ Press esc, then r to reset the step or f to undo: %s", "✗ 先按 esc，再按 r 重置这一步，或按 f 撤销：%s"},
-		{&s.RestartStep, "reset this step", "重置这一步"},
-		{&s.RestartWhole, "start the lesson over", "整课从头开始"},
-		{&s.Comma, ", ", "，"},
-		{&s.GivenUp, "Cancelled.", "已取消。"},
-		{&s.Failed, "Failed: %s", "执行失败：%s"},
-		{&s.Passed, "✓ All checks passed (%d). Press enter for the next step.", "✓ 检查通过（共 %d 项）。按 enter 进入下一步。"},
-		{&s.NotYet, "✗ %d of %d checks failed. The Checks pane says why.", "✗ %d 项检查未通过（共 %d 项），原因见检查面板。"},
-		{&s.NotDone, "Waiting for: %s", "尚未满足：%s"},
-		{&s.KeepsChecking, "The lab keeps checking, and this turns green when it passes.", "实验环境会继续检查，通过后自动变绿。"},
-		{&s.PassedUnread, "✓ All checks passed (%d). Press enter to read on.", "✓ %d 项检查全部通过。按 enter 继续阅读。"},
-		{&s.AnswerFirst, "This command comes later. Press esc and answer the question first.", "这条命令稍后才用。请先按 esc 回答问题。"},
-		{&s.BeginFirst, "This command comes later. Press esc, then enter to begin the step.", "这条命令稍后才用。请先按 esc，再按 enter 开始这一步。"},
-		{&s.LabTypesIt, "The lab types this. Press esc, then enter to run it or m to do it yourself.", "这条命令由实验环境输入。先按 esc，再按 enter 执行，或按 m 自己动手。"},
-		{&s.SeeAnswer, "read on", "继续阅读"},
-		{&s.NextPage, "next page", "下一页"},
-		{&s.LeavePager, "back to the console", "回到控制台"},
-		{&s.LessonDone, "✓ Lesson complete. Press enter to continue, or q to go back.", "✓ 本课完成。按 enter 继续，按 q 返回。"},
-		{&s.LessonDoneBody, "Lesson complete.", "本课完成。"},
-		{&s.SawSolution, "You get no points, because you have seen the lab's solution.", "你看过实验环境的解法，所以不得分。"},
-		{&s.Predictions, "You got %d of %d predictions right.", "预测正确：%d/%d。"},
-	}
-}
+// A lesson's actions and states.
+var (
+	RunStep                = text("run step", "执行")
+	BeginStep              = text("begin step", "开始这一步")
+	Check                  = text("check", "检查")
+	CheckAgain             = text("check again", "再次检查")
+	NextStep               = text("next step", "下一步")
+	Solve                  = text("solve for me", "替我完成")
+	NextLesson             = text("continue", "继续")
+	LabWorking             = text("The lab is working …", "实验环境正在操作 …")
+	BreaksFirst            = text("The lab breaks something first. Then the symptoms appear here.", "实验环境先制造一个故障，随后这里会显示故障现象。")
+	Checking               = text("Checking …", "正在检查 …")
+	Solving                = text("The lab is solving it …", "实验环境正在替你完成 …")
+	LineNext               = text("Next: ", "下一条：")
+	LinePaused             = text("Paused before: ", "已暂停，下一条：")
+	PaceNext               = text("run now", "立即执行")
+	PacePause              = text("pause", "暂停")
+	PaceResume             = text("continue", "继续")
+	ShowDetails            = text("details", "详情")
+	HideDetails            = text("hide details", "收起详情")
+	PortsTaken             = text("Ports %s are in use, so the lab uses free ones.", "端口 %s 已被占用，实验环境改用空闲端口。")
+	TypeInConsole          = text("Type commands here, in the console.", "请在这个控制台里输入命令。")
+	LineEmpty              = text("The line is empty. Press esc to leave the console, then q to leave the lesson.", "没有输入内容。按 esc 离开控制台，再按 q 离开本课。")
+	SolveAsk               = text("Let the lab solve this step?", "让实验环境替你完成这一步？")
+	SolveYes               = text("yes, show me", "是，做给我看")
+	SolveNo                = text("no, I'll try", "不，我自己来")
+	RestartingAtStep       = text("Starting a fresh lab at step %d …", "正在重建实验环境，回到第 %d 步 …")
+	StepUnsolvable         = text("✗ This step can no longer be solved. Press enter to reset it.", "✗ 这一步已经无法完成。按 enter 重置这一步。")
+	CheckCannotPass        = text("This check can no longer pass: %s.", "这项检查已经无法通过：%s。")
+	UnsolvableHint         = text("No harm done. Reset the step and try another way.", "没关系，重置这一步，换个做法再试。")
+	UndoChanges            = text("✗ Press enter to undo these changes: %s", "✗ 按 enter 撤销这些变动：%s")
+	UnexpectedChange       = text("✗ Press f to undo this, or r to reset the step: %s", "✗ 这一步不需要以下操作，按 f 撤销或按 r 重置：%s")
+	UnexpectedChangeTyping = text("✗ Press esc, then r to reset the step or f to undo: %s", "✗ 先按 esc，再按 r 重置这一步，或按 f 撤销：%s")
+	RestartStep            = text("reset this step", "重置这一步")
+	RestartLesson          = text("start the lesson over", "整课从头开始")
+	Colon                  = text(": ", "：")
+	Comma                  = text(", ", "，")
+	Cancelled              = text("Cancelled.", "已取消。")
+	Failed                 = text("Failed: %s", "执行失败：%s")
+	Passed                 = text("✓ All checks passed (%d). Press enter for the next step.", "✓ 检查通过（共 %d 项）。按 enter 进入下一步。")
+	ChecksFailed           = text("✗ %d of %d checks failed. The Checks pane says why.", "✗ %d 项检查未通过（共 %d 项），原因见检查面板。")
+	WaitingFor             = text("Waiting for: %s", "尚未满足：%s")
+	KeepsChecking          = text("The lab keeps checking, and this turns green when it passes.", "实验环境会继续检查，通过后自动变绿。")
+	PassedUnread           = text("✓ All checks passed (%d). Press enter to read on.", "✓ %d 项检查全部通过。按 enter 继续阅读。")
+	AnswerFirst            = text("This command comes later. Press esc and answer the question first.", "这条命令稍后才用。请先按 esc 回答问题。")
+	BeginFirst             = text("This command comes later. Press esc, then enter to begin the step.", "这条命令稍后才用。请先按 esc，再按 enter 开始这一步。")
+	LabTypesIt             = text("The lab types this. Press esc, then enter to run it or m to do it yourself.", "这条命令由实验环境输入。先按 esc，再按 enter 执行，或按 m 自己动手。")
+	SeeAnswer              = text("read on", "继续阅读")
+	NextPage               = text("next page", "下一页")
+	LeavePager             = text("back to the console", "回到控制台")
+	LessonDone             = text("✓ Lesson complete. Press enter to continue, or q to go back.", "✓ 本课完成。按 enter 继续，按 q 返回。")
+	LessonDoneBody         = text("Lesson complete.", "本课完成。")
+	SawSolution            = text("You get no points, because you have seen the lab's solution.", "你看过实验环境的解法，所以不得分。")
+	Predictions            = text("You got %d of %d predictions right.", "预测正确：%d/%d。")
+)
 
-func (s *Strings) panes() []word {
-	return []word{
-		{&s.TypeThese, "Type, with the @name that says where it goes:", "请输入（开头的 @名字 表示发给谁）："},
-		{&s.LabTypes, "The lab types:", "实验环境会输入："},
-		{&s.LookAt, "Commands to try:", "可以试试："},
-		{&s.LookAfter, "Afterwards, try:", "做完后可以试试："},
-		{&s.SolveHint, "Use the console (c) or the faults menu (f). Press s to see the lab's solution.", "可以使用控制台（c）或故障菜单（f）。按 s 查看参考解法。"},
-		{&s.Measured, "Measured:", "测量结果："},
-		{&s.MeasureOf, "%s: %s", "%s：%s"},
-		{&s.Right, "✓ Correct. %s", "✓ 预测正确。%s"},
-		{&s.Wrong, "✗ You predicted “%s”", "✗ 你的预测是“%s”"},
-		{&s.NoGuess, "You made no prediction.", "没有做预测。"},
-		{&s.RightAnswer, "What happened: %s", "实际结果：%s"},
-		{&s.Awaited, "expected: ", "期望："},
-		{&s.Seen, "got: ", "实际："},
-		{&s.NoChecks, "This step has no checks.", "这一步没有检查项。"},
-		{&s.ChecksLater, "The checks appear after your prediction.", "做出预测后才会显示检查项。"},
-		{&s.NoEvents, "Nothing has happened yet.", "还没有事件。"},
-		{&s.More, "more", "更多"},
-		{&s.MoreSpace, "more (space)", "按空格看更多"},
-		{&s.NextPane, "panes", "切换面板"},
-		{&s.OpenConsole, "console", "控制台"},
-		{&s.Faults, "faults", "故障"},
-		{&s.Time, "time", "时间"},
-		{&s.FaultsTitle, "Faults", "故障"},
-		{&s.TimeTitle, "Lab time", "实验时间"},
-		{&s.Restart, "start over", "重新开始"},
-		{&s.ScrollKeys, "scroll", "滚动"},
-		{&s.EarlierSteps, "earlier steps", "前面的步骤"},
-		{&s.Rereading, "This is an earlier step. Press ← or → to browse, or enter to return to step %d.", "这是已完成的步骤：按 ← 和 → 翻看，按 enter 回到第 %d 步。"},
-		{&s.ReadOn, "to step %d", "回到第 %d 步"},
-		{&s.LabBusy, "Applying …", "正在执行 …"},
-		{&s.Applied, "Done:", "已执行："},
-		{&s.Stopping, "Stopping the lab …", "正在关闭实验环境 …"},
-		{&s.Playground, "Playground", "试验场"},
-		{&s.Program, "Program", "程序"},
-		{&s.PlayStatus, "Press f to break something. The Program pane shows how the client is affected.", "按 f 制造故障。“程序”面板会显示客户端受到的影响。"},
-		{&s.PlayLeave, "Leave? The playground stops, and its data is lost.", "确定离开？试验场会关闭，其中的数据不会保留。"},
-		{&s.PlayAgain, "Start over from the beginning?", "恢复原样，从头开始？"},
-		{&s.Programs, "programs", "程序"},
-		{&s.ProgramsTitle, "Client programs", "客户端程序"},
-		{&s.LoadWrites, "writes", "写入"},
-		{&s.LoadReads, "reads", "读取"},
-		{&s.LoadMessages, "messages", "消息"},
-		{&s.NoteWrites, "writes to the master and checks for lost writes", "写入主节点，并核对已确认的写入是否丢失"},
-		{&s.NoteReads, "reads from replicas, which may lag", "读从节点，可能读到旧数据"},
-		{&s.NoteMessages, "publishes and subscribes", "发布并订阅"},
-		{&s.LoadRate, "%d per second", "每秒 %d 次"},
-		{&s.LoadNone, "none", "停止"},
-		{&s.PlayStays, "leave it running", "让它继续运行"},
-		{&s.NoteStays, "close this screen; ctrl-c stops the nodes", "关闭界面，按 ctrl-c 才停止节点"},
-		{&s.RewindTitle, "Go back to", "回到"},
-		{&s.RewindAll, "the very beginning", "最初的状态"},
-		{&s.RewindTo, "before %s (%s ago)", "%s 之前（%s 前）"},
-		{&s.SearchFaults, "search for a lost write", "搜索导致写入丢失的故障"},
-		{&s.SearchTitle, "Search for a lost write. How much may break?", "搜索会丢失写入的故障。允许多大的故障范围？"},
-		{&s.SearchOneNode, "one node at a time", "每次一个节点"},
-		{&s.SearchMinority, "a minority of each kind", "每类节点中的少数"},
-		{&s.SearchAnything, "anything", "不限"},
-		{&s.SearchBegins, "%s Searching in simulated time …", "%s 正在模拟时间中搜索 …"},
-		{&s.SearchProgress, "%s Searching in simulated time: %d of %d schedules, %d faults", "%s 正在模拟时间中搜索：故障计划 %d/%d，故障 %d 次"},
-		{&s.SearchFound, "Found in schedule %d", "在第 %d 个故障计划中找到"},
-		{&s.SearchNothing, "No write was lost in %d schedules, but one still could be. Let more break.", "%d 个故障计划都没有丢失写入，但不代表一定安全。可以扩大故障范围再试。"},
-		{&s.SearchWatch, "start over and watch it", "从头开始并观看"},
-		{&s.KeepPlay, "save what you did", "保存操作过程"},
-		{&s.PlayKeptThere, "saved as %s, which your teacher can replay", "已保存为 %s，老师可以回放"},
-		{&s.PlayKept, "saved as %[1]s; to replay it, run redislab play %[1]s", "已保存为 %[1]s，回放命令：redislab play %[1]s"},
-		{&s.ModeLater, "You can change the mode when this step is done.", "这一步做完后才能切换模式。"},
-		{&s.NotNow, "not possible now", "现在不可用"},
-		{&s.NotHere, "not on this backend", "当前后端不支持"},
-	}
-}
+// A lesson's panes, the playground and the search for lost writes.
+var (
+	TypeThese         = text("Type, with the @name that says where it goes:", "请输入（开头的 @名字 表示发给谁）：")
+	LabTypes          = text("The lab types:", "实验环境会输入：")
+	TryCommands       = text("Commands to try:", "可以试试：")
+	TryAfterwards     = text("Afterwards, try:", "做完后可以试试：")
+	SolveHint         = text("Use the console (c) or the faults menu (f). Press s to see the lab's solution.", "可以使用控制台（c）或故障菜单（f）。按 s 查看参考解法。")
+	Measured          = text("Measured:", "测量结果：")
+	MeasureFmt        = text("%s: %s", "%s：%s")
+	PredictionRight   = text("✓ Correct. %s", "✓ 预测正确。%s")
+	PredictionWrong   = text("✗ You predicted “%s”", "✗ 你的预测是“%s”")
+	NoPrediction      = text("You made no prediction.", "没有做预测。")
+	RightAnswer       = text("What happened: %s", "实际结果：%s")
+	ExpectedLabel     = text("expected: ", "期望：")
+	GotLabel          = text("got: ", "实际：")
+	NoChecks          = text("This step has no checks.", "这一步没有检查项。")
+	ChecksLater       = text("The checks appear after your prediction.", "做出预测后才会显示检查项。")
+	NoEvents          = text("Nothing has happened yet.", "还没有事件。")
+	More              = text("more", "更多")
+	MoreSpace         = text("more (space)", "按空格看更多")
+	NextPane          = text("panes", "切换面板")
+	OpenConsole       = text("console", "控制台")
+	Faults            = text("faults", "故障")
+	Time              = text("time", "时间")
+	FaultsTitle       = text("Faults", "故障")
+	TimeTitle         = text("Lab time", "实验时间")
+	Restart           = text("start over", "重新开始")
+	ScrollKeys        = text("scroll", "滚动")
+	EarlierSteps      = text("earlier steps", "前面的步骤")
+	EarlierStepStatus = text("This is an earlier step. Press ← or → to browse, or enter to return to step %d.", "这是已完成的步骤：按 ← 和 → 翻看，按 enter 回到第 %d 步。")
+	BackToStep        = text("to step %d", "回到第 %d 步")
+	LabBusy           = text("Applying …", "正在执行 …")
+	Applied           = text("Done:", "已执行：")
+	Stopping          = text("Stopping the lab …", "正在关闭实验环境 …")
+	Playground        = text("Playground", "试验场")
+	Program           = text("Program", "程序")
+	PlayStatus        = text("Press f to break something. The Program pane shows how the client is affected.", "按 f 制造故障。“程序”面板会显示客户端受到的影响。")
+	PlayLeave         = text("Leave? The playground stops, and its data is lost.", "确定离开？试验场会关闭，其中的数据不会保留。")
+	PlayAgain         = text("Start over from the beginning?", "恢复原样，从头开始？")
+	Programs          = text("programs", "程序")
+	ProgramsTitle     = text("Client programs", "客户端程序")
+	LoadWrites        = text("writes", "写入")
+	LoadReads         = text("reads", "读取")
+	LoadMessages      = text("messages", "消息")
+	NoteWrites        = text("writes to the master and checks for lost writes", "写入主节点，并核对已确认的写入是否丢失")
+	NoteReads         = text("reads from replicas, which may lag", "读从节点，可能读到旧数据")
+	NoteMessages      = text("publishes and subscribes", "发布并订阅")
+	LoadRate          = text("%d per second", "每秒 %d 次")
+	LoadNone          = text("none", "停止")
+	PlayKeepRunning   = text("leave it running", "让它继续运行")
+	NoteKeepRunning   = text("close this screen; ctrl-c stops the nodes", "关闭界面，按 ctrl-c 才停止节点")
+	RewindTitle       = text("Go back to", "回到")
+	RewindAll         = text("the very beginning", "最初的状态")
+	RewindTo          = text("before %s (%s ago)", "%s 之前（%s 前）")
+	SearchFaults      = text("search for a lost write", "搜索导致写入丢失的故障")
+	SearchTitle       = text("Search for a lost write. How much may break?", "搜索会丢失写入的故障。允许多大的故障范围？")
+	SearchOneNode     = text("one node at a time", "每次一个节点")
+	SearchMinority    = text("a minority of each kind", "每类节点中的少数")
+	SearchAnything    = text("anything", "不限")
+	SearchBegins      = text("%s Searching in simulated time …", "%s 正在模拟时间中搜索 …")
+	SearchProgress    = text("%s Searching in simulated time: %d of %d schedules, %d faults", "%s 正在模拟时间中搜索：故障计划 %d/%d，故障 %d 次")
+	SearchFound       = text("Found in schedule %d", "在第 %d 个故障计划中找到")
+	SearchNothing     = text("No write was lost in %d schedules, but one still could be. Let more break.", "%d 个故障计划都没有丢失写入，但不代表一定安全。可以扩大故障范围再试。")
+	SearchWatch       = text("start over and watch it", "从头开始并观看")
+	SavePlay          = text("save what you did", "保存操作过程")
+	PlaySavedOnServer = text("saved as %s, which your teacher can replay", "已保存为 %s，老师可以回放")
+	PlaySaved         = text("saved as %[1]s; to replay it, run redislab play %[1]s", "已保存为 %[1]s，回放命令：redislab play %[1]s")
+	ModeLater         = text("You can change the mode when this step is done.", "这一步做完后才能切换模式。")
+	NotPossibleNow    = text("not possible now", "现在不可用")
+	NotOnBackend      = text("not on this backend", "当前后端不支持")
+)

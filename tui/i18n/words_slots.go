@@ -1,35 +1,34 @@
 package i18n
 
-func (s *Strings) slots() []word {
-	return []word{
-		{&s.Slots, "Slots", "槽"},
-		{&s.SlotsHelp, "slot map, keys of a slot", "槽分布图、槽里的键"},
-		{&s.SlotsView, "slot map", "槽分布图"},
-		{&s.SlotsNone, "No node answers, so the owners of the slots are unknown.", "没有节点响应，无法知道槽的归属。"},
-		{&s.SlotsNobody, "nobody", "无主"},
-		{&s.SlotsMapOf, "Each cell shows the master of %d slots.", "一格代表 %d 个槽和它们的主节点。"},
-		{&s.SlotsListed, "Each entry shows a slot's master, its number and its key count.", "依次是：主节点、槽号、键数。"},
-		{&s.SlotsWhole, "What each master answers now, and what a cluster client gets.", "两个主节点现在返回什么，以及集群客户端得到什么。"},
-		{&s.SlotsHalf, "The slot is being moved, so the answers depend on where each key is.", "这个槽正在迁移，返回什么取决于键在哪个节点。"},
-		{&s.SlotsSigns, "+ several  * moving", "+ 多个  * 迁移中"},
-		{&s.SlotsOne, "slot", "槽"},
-		{&s.SlotsPrompt, "a key or a slot number", "键名或槽号"},
-		{&s.SlotsTagOf, "tag %s", "标签 %s"},
-		{&s.SlotsMigrating, "migrating", "迁出"},
-		{&s.SlotsImporting, "importing", "迁入"},
-		{&s.SlotsClient, "a client", "客户端"},
-		{&s.SlotsTwoKeys, "MGET of two", "MGET 两个键"},
-		{&s.SlotsNewKeyOf, "new: %s", "新键：%s"},
-		{&s.SlotsNoString, "(not a string)", "（不是字符串）"},
-		{&s.SlotsDot, "has the key", "有这个键"},
-		{&s.SlotsSeenOf, "keys %d–%d of %d", "第 %d–%d 个键，共 %d 个"},
-		{&s.SlotsIn, "zoom in", "进入"},
-		{&s.SlotsOut, "zoom out", "返回上一层"},
-		{&s.SlotsGoTo, "find a key", "查找键"},
-		{&s.SlotsOther, "other master", "换一个主节点"},
-		{&s.SlotsOpen, "start moving it", "开始迁移"},
-		{&s.SlotsNext, "next key", "下一个键"},
-		{&s.SlotsRest, "all remaining", "其余全部"},
-		{&s.SlotsBack, "undo move", "撤回"},
-	}
-}
+// The slot map.
+var (
+	Slots            = text("Slots", "槽")
+	SlotsHelp        = text("slot map, keys of a slot", "槽分布图、槽里的键")
+	SlotsView        = text("slot map", "槽分布图")
+	SlotsNone        = text("No node answers, so the owners of the slots are unknown.", "没有节点响应，无法知道槽的归属。")
+	SlotsNobody      = text("nobody", "无主")
+	SlotsMapFmt      = text("Each cell shows the master of %d slots.", "一格代表 %d 个槽和它们的主节点。")
+	SlotsListLegend  = text("Each entry shows a slot's master, its number and its key count.", "依次是：主节点、槽号、键数。")
+	SlotsStable      = text("What each master answers now, and what a cluster client gets.", "两个主节点现在返回什么，以及集群客户端得到什么。")
+	SlotsBeingMoved  = text("The slot is being moved, so the answers depend on where each key is.", "这个槽正在迁移，返回什么取决于键在哪个节点。")
+	SlotsLegend      = text("+ several  * moving", "+ 多个  * 迁移中")
+	SlotsOne         = text("slot", "槽")
+	SlotsPrompt      = text("a key or a slot number", "键名或槽号")
+	SlotsTagFmt      = text("tag %s", "标签 %s")
+	SlotsMigrating   = text("migrating", "迁出")
+	SlotsImporting   = text("importing", "迁入")
+	SlotsClient      = text("a client", "客户端")
+	SlotsTwoKeys     = text("MGET of two", "MGET 两个键")
+	SlotsNewKeyFmt   = text("new: %s", "新键：%s")
+	SlotsNoString    = text("(not a string)", "（不是字符串）")
+	SlotsHasKey      = text("has the key", "有这个键")
+	SlotsKeyRangeFmt = text("keys %d–%d of %d", "第 %d–%d 个键，共 %d 个")
+	SlotsZoomIn      = text("zoom in", "进入")
+	SlotsZoomOut     = text("zoom out", "返回上一层")
+	SlotsGoTo        = text("find a key", "查找键")
+	SlotsOtherMaster = text("other master", "换一个主节点")
+	SlotsStartMove   = text("start moving it", "开始迁移")
+	SlotsMoveNextKey = text("next key", "下一个键")
+	SlotsMoveRest    = text("all remaining", "其余全部")
+	SlotsUndoMove    = text("undo move", "撤回")
+)

@@ -1,75 +1,72 @@
 package i18n
 
-func (s *Strings) stage() []word {
-	return []word{
-		{&s.StageMaster, "MASTER", "主节点"},
-		{&s.StageReplicaOf, "replica of %s", "复制 %s"},
-		{&s.StageKeysOf, "%d keys", "%d 个键"},
-		{&s.StageOneKey, "1 key", "1 个键"},
-		{&s.StageSlotsOf, "%d slots", "%d 个槽"},
-		{&s.StageNoSlots, "no slots", "没有槽"},
-		{&s.StageUnowned, "no owner", "无人负责"},
-		{&s.StageMoreOf, "… and %d more", "…还有 %d 个"},
-		{&s.StageTwoMastersOf, "SPLIT BRAIN: %s are masters of the same data", "脑裂：%s 同时是同一份数据的主节点"},
-		{&s.StageCountOf, "%d (%d needed)", "%d（需 %d）"},
-		{&s.StageVotesOf, "votes %d/%d", "得票 %d/%d"},
-		{&s.StageVotedOf, "voted %s", "投给 %s"},
-		{&s.StagePromoted, "promoted", "已提升"},
-		{&s.StageChosen, "chosen", "被选中"},
-		{&s.StageMovingOf, "moving slot %s", "正在迁移槽 %s"},
-		{&s.StageMovedOf, "slots moved: %d", "已迁移 %d 个槽"},
-		{&s.StageTimedOut, "timed out", "已超时"},
-		{&s.StageAgrees, "agrees", "同意"},
-		{&s.StageWasMaster, "was master", "原主节点"},
-		{&s.StageWatchesOf, "watches %s", "监控 %s"},
-		{&s.StageMovedToOf, "%s: the slot is on %s; update your map", "%s：这个槽在 %s，请更新槽映射表"},
-		{&s.StageAskToOf, "%s: try %s, for this command only", "%s：去问 %s，仅限这一条命令"},
-		{&s.StageWholeKey, "the whole key is hashed", "对整个键计算哈希"},
-		{&s.StageTagOnly, "only the hash tag is hashed", "只对哈希标签计算哈希"},
-		{&s.StageSameSlot, "%d keys, one slot", "%d 个键在同一个槽"},
-		{&s.EventsHelp, "raw events", "原始事件"},
-	}
-}
+// The large diagram: nodes, keys on the slot bar, and resharding.
+var (
+	StageMaster        = text("MASTER", "主节点")
+	StageReplicaOf     = text("replica of %s", "复制 %s")
+	StageKeysFmt       = text("%d keys", "%d 个键")
+	StageOneKey        = text("1 key", "1 个键")
+	StageSlotsFmt      = text("%d slots", "%d 个槽")
+	StageNoSlots       = text("no slots", "没有槽")
+	StageUnowned       = text("no owner", "无人负责")
+	StageMoreFmt       = text("… and %d more", "…还有 %d 个")
+	StageTwoMastersFmt = text("SPLIT BRAIN: %s are masters of the same data", "脑裂：%s 同时是同一份数据的主节点")
+	StageCountFmt      = text("%d (%d needed)", "%d（需 %d）")
+	StageVotesFmt      = text("votes %d/%d", "得票 %d/%d")
+	StageVotedFmt      = text("voted %s", "投给 %s")
+	StagePromoted      = text("promoted", "已提升")
+	StageChosen        = text("chosen", "被选中")
+	StageMovingFmt     = text("moving slot %s", "正在迁移槽 %s")
+	StageMovedFmt      = text("slots moved: %d", "已迁移 %d 个槽")
+	StageTimedOut      = text("timed out", "已超时")
+	StageAgrees        = text("agrees", "同意")
+	StageWasMaster     = text("was master", "原主节点")
+	StageWatchesFmt    = text("watches %s", "监控 %s")
+	StageMovedToFmt    = text("%s: the slot is on %s; update your map", "%s：这个槽在 %s，请更新槽映射表")
+	StageAskToFmt      = text("%s: try %s, for this command only", "%s：去问 %s，仅限这一条命令")
+	StageWholeKey      = text("the whole key is hashed", "对整个键计算哈希")
+	StageTagOnly       = text("only the hash tag is hashed", "只对哈希标签计算哈希")
+	StageSameSlot      = text("%d keys, one slot", "%d 个键在同一个槽")
+	EventsHelp         = text("raw events", "原始事件")
+)
 
-// beats returns the texts of an election. A caption must fit into 68 cells, beside its time.
-func (s *Strings) beats() []word {
-	return []word{
-		{&s.PhaseSilence, "silence", "无响应"},
-		{&s.PhaseRequest, "request", "拉票"},
-		{&s.PhaseVotes, "votes", "投票"},
-		{&s.PhaseLeader, "leader", "当选"},
-		{&s.PhasePromotion, "promotion", "提升"},
-		{&s.PhaseSlots, "slots", "接管槽"},
-		{&s.PhaseAnnounce, "switch", "切换"},
-		{&s.PhaseClient, "client", "客户端"},
-		{&s.BeatSilentOf, "%s has stopped replying. The others wait for the timeout.", "%s 不再响应。其他节点要等到超时。"},
-		{&s.BeatSuspectOf, "%s times out and suspects %s (fail?). That's one opinion.", "%s 等到超时，怀疑 %s 已下线（fail?）。这只是它自己的看法。"},
-		{&s.BeatFailOf, "A majority of the masters agrees, so %s is flagged fail.", "多数主节点看法一致，%s 被标记为 fail。"},
-		{&s.BeatAskOf, "Replica %s asks the masters for their votes. It needs %d.", "从节点 %s 向各主节点拉票，需要 %d 票。"},
-		{&s.BeatVoteOf, "%s votes for %s, which now has %d of the %d it needs.", "%s 投票给 %s：已得 %d 票，需要 %d 票。"},
-		{&s.BeatWonOf, "%s has a majority and promotes itself to master.", "%s 赢得多数票，把自己提升为主节点。"},
-		{&s.BeatSlotsOf, "%s announces that it owns %s's slots. The others accept.", "%s 宣布接管 %s 的槽，其他节点接受。"},
-		{&s.BeatClientOf, "The client reloads its slot map and writes to %s.", "客户端重新获取槽映射表，改为写入 %s。"},
-		{&s.BeatMovedOf, "%s answers MOVED, and the client follows it to %s.", "%s 回复 MOVED，客户端随之转向 %s。"},
-		{&s.BeatSDownOf, "%s times out and suspects %s (s_down). That's one opinion.", "%s 等到超时，怀疑 %s 已下线（s_down）。这只是它自己的看法。"},
-		{&s.BeatODownOf, "Enough sentinels agree (the quorum), so %s is o_down.", "看法一致的哨兵达到 quorum，%s 被标记为 o_down。"},
-		{&s.BeatStandsOf, "%s votes for itself as leader and asks for %d votes in all.", "%s 投自己一票，竞选领头哨兵，共需 %d 票。"},
-		{&s.BeatLeadsOf, "%s has enough votes and leads the failover.", "%s 得票足够，开始主持故障转移。"},
-		{&s.BeatChosenOf, "%s picks %s and sends it REPLICAOF NO ONE.", "%s 选中 %s，向它发送 REPLICAOF NO ONE。"},
-		{&s.BeatPromotedOf, "%s reports that it is a master now.", "%s 报告自己已是主节点。"},
-		{&s.BeatSwitchOf, "The sentinels announce %s as the new master.", "哨兵宣布 %s 是新的主节点。"},
-		{&s.BeatFoundOf, "The client gets the new address and writes to %s.", "客户端取得新地址，改为写入 %s。"},
-		{&s.BeatForcedOf, "%s was told to fail over, so it needs no agreement or vote.", "%s 收到切换命令，因此不需要其他哨兵同意或投票。"},
-		{&s.BeatNoQuorumOf, "%d sentinels suspect %s (s_down), but there's no o_down so far.", "%d 个哨兵怀疑 %s 已下线（s_down），但还没有达成 o_down。"},
-		{&s.BeatNoMajorityOf, "%d nodes suspect %s (fail?). It takes a majority of the masters.", "%d 个节点怀疑 %s 已下线（fail?），还需要多数主节点确认。"},
-		{&s.BeatAbortOf, "%s gives up this attempt: %s.", "%s 放弃这次尝试：%s。"},
-		{&s.BeatBackOf, "%s replies again, so nobody replaces it.", "%s 恢复响应，不需要故障转移。"},
-		{&s.BeatAtOf, "+%.2f s", "+%.2f 秒"},
-		{&s.SlowMotion, "slow motion", "慢动作"},
-		{&s.Replay, "replay", "回放"},
-		{&s.ReplaySteps, "step through the election", "逐步回看选举"},
-		{&s.ReplaySkip, "skip", "跳过"},
-		{&s.ReplayEnd, "back to now", "回到现在"},
-		{&s.ReplayHelp, "pause an election", "暂停选举"},
-	}
-}
+// The captions of an election. Each must fit into 68 cells, beside its time.
+var (
+	PhaseSilence      = text("silence", "无响应")
+	PhaseRequest      = text("request", "拉票")
+	PhaseVotes        = text("votes", "投票")
+	PhaseLeader       = text("leader", "当选")
+	PhasePromotion    = text("promotion", "提升")
+	PhaseSlots        = text("slots", "接管槽")
+	PhaseAnnounce     = text("switch", "切换")
+	PhaseClient       = text("client", "客户端")
+	BeatSilentFmt     = text("%s has stopped replying. The others wait for the timeout.", "%s 不再响应。其他节点要等到超时。")
+	BeatSuspectFmt    = text("%s times out and suspects %s (fail?). That's one opinion.", "%s 等到超时，怀疑 %s 已下线（fail?）。这只是它自己的看法。")
+	BeatFailFmt       = text("A majority of the masters agrees, so %s is flagged fail.", "多数主节点看法一致，%s 被标记为 fail。")
+	BeatAskFmt        = text("Replica %s asks the masters for their votes. It needs %d.", "从节点 %s 向各主节点拉票，需要 %d 票。")
+	BeatVoteFmt       = text("%s votes for %s, which now has %d of the %d it needs.", "%s 投票给 %s：已得 %d 票，需要 %d 票。")
+	BeatWonFmt        = text("%s has a majority and promotes itself to master.", "%s 赢得多数票，把自己提升为主节点。")
+	BeatSlotsFmt      = text("%s announces that it owns %s's slots. The others accept.", "%s 宣布接管 %s 的槽，其他节点接受。")
+	BeatClientFmt     = text("The client reloads its slot map and writes to %s.", "客户端重新获取槽映射表，改为写入 %s。")
+	BeatMovedFmt      = text("%s answers MOVED, and the client follows it to %s.", "%s 回复 MOVED，客户端随之转向 %s。")
+	BeatSDownFmt      = text("%s times out and suspects %s (s_down). That's one opinion.", "%s 等到超时，怀疑 %s 已下线（s_down）。这只是它自己的看法。")
+	BeatODownFmt      = text("Enough sentinels agree (the quorum), so %s is o_down.", "看法一致的哨兵达到 quorum，%s 被标记为 o_down。")
+	BeatCandidateFmt  = text("%s votes for itself as leader and asks for %d votes in all.", "%s 投自己一票，竞选领头哨兵，共需 %d 票。")
+	BeatLeadsFmt      = text("%s has enough votes and leads the failover.", "%s 得票足够，开始主持故障转移。")
+	BeatChosenFmt     = text("%s picks %s and sends it REPLICAOF NO ONE.", "%s 选中 %s，向它发送 REPLICAOF NO ONE。")
+	BeatPromotedFmt   = text("%s reports that it is a master now.", "%s 报告自己已是主节点。")
+	BeatSwitchFmt     = text("The sentinels announce %s as the new master.", "哨兵宣布 %s 是新的主节点。")
+	BeatFoundFmt      = text("The client gets the new address and writes to %s.", "客户端取得新地址，改为写入 %s。")
+	BeatForcedFmt     = text("%s was told to fail over, so it needs no agreement or vote.", "%s 收到切换命令，因此不需要其他哨兵同意或投票。")
+	BeatNoQuorumFmt   = text("%d sentinels suspect %s (s_down), but there's no o_down so far.", "%d 个哨兵怀疑 %s 已下线（s_down），但还没有达成 o_down。")
+	BeatNoMajorityFmt = text("%d nodes suspect %s (fail?). It takes a majority of the masters.", "%d 个节点怀疑 %s 已下线（fail?），还需要多数主节点确认。")
+	BeatAbortFmt      = text("%s gives up this attempt: %s.", "%s 放弃这次尝试：%s。")
+	BeatBackFmt       = text("%s replies again, so nobody replaces it.", "%s 恢复响应，不需要故障转移。")
+	BeatAtFmt         = text("+%.2f s", "+%.2f 秒")
+	SlowMotion        = text("slow motion", "慢动作")
+	Replay            = text("replay", "回放")
+	ReplaySteps       = text("step through the election", "逐步回看选举")
+	ReplaySkip        = text("skip", "跳过")
+	ReplayEnd         = text("back to now", "回到现在")
+	ReplayHelp        = text("pause an election", "暂停选举")
+)

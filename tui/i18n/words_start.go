@@ -1,84 +1,82 @@
 package i18n
 
-func (s *Strings) start() []word {
-	return []word{
-		{&s.Tagline, "Break Redis and watch it recover.", "亲手制造故障，看 Redis 如何恢复。"},
-		{&s.TaglineMore, "Live nodes, all on this machine.", "所有节点都在本机真实运行。"},
-		{&s.StartOpen, "open", "打开"},
-		{&s.StartOtherMenu, "other menu", "切换菜单"},
-		{&s.StartScreen, "start screen", "首页"},
-		{&s.HelpStart, "On the start screen", "在首页"},
-		{&s.StartLearn, "Learn", "学习"},
-		{&s.StartResume, "Continue", "继续学习"},
-		{&s.AboutResume, "Continue with “%s”.", "继续学习“%s”。"},
-		{&s.StartDemo, "Watch a failover", "看一次故障转移"},
-		{&s.StartMinutes, "2 min", "2 分钟"},
-		{&s.AboutDemo, "Watch a master die and a replica take over, in slow motion. Then watch acknowledged writes disappear.", "用慢动作看主节点宕机、从节点接替，再看已确认的写入如何丢失。"},
-		{&s.StartPath, "Take the first path", "入门路线"},
-		{&s.StartHour, "1 hour", "1 小时"},
-		{&s.AboutPath, "From one node to a cluster. In each lesson you predict what will happen, try it, and see the result.", "从单节点一直学到集群。每一课都是先预测，再动手，然后看结果。"},
-		{&s.AboutRecap, "You have finished the first path. Review your predictions, save the commands for an incident, and see what to take next.", "你已学完入门路线。可以回顾预测、保存排障命令，并看看接下来学什么。"},
-		{&s.StartAll, "All lessons", "全部课程"},
-		{&s.AboutAll, "Browse the lessons by topic, or search them.", "按主题浏览课程，也可以搜索。"},
-		{&s.StartOwn, "Test your own service", "测试你自己的服务"},
-		{&s.AboutOwn, "Start the same nodes in a Go test, and kill the master under your own code.", "在 Go 测试里启动同样的节点，杀死主节点，检验你自己的代码。"},
-		{&s.StartLaunch, "Launch a topology", "启动一种拓扑"},
-		{&s.StartSingle, "Single node", "单节点"},
-		{&s.AboutSingle, "One node, and a program that writes to it. Kill the node, restart it, and see which writes survive.", "一个节点，加一个不停写入的程序。杀死节点再重启，看看哪些写入还在。"},
-		{&s.StartReplicas, "Master with replicas", "主从复制"},
-		{&s.AboutReplicas, "The replicas copy every write. If the master dies, nothing replaces it until you promote a replica.", "从节点复制每一次写入。主节点宕机后不会自动切换，要由你来提升从节点。"},
-		{&s.StartSentinel, "Sentinels", "哨兵"},
-		{&s.AboutSentinel, "Three sentinels watch the master and promote a replica when it dies. Kill the master, or split the network.", "三个哨兵监控主节点，在它宕机后提升一个从节点。试试杀死主节点，或者制造网络分区。"},
-		{&s.StartCluster, "Six-node cluster", "六节点集群"},
-		{&s.AboutCluster, "Three masters share the keys, each with a replica. Use hash tags, kill a master, watch the election, and reshard.", "三个主节点分担所有的键，各带一个从节点。使用哈希标签，杀死主节点，观看选举，再重新分片。"},
-		{&s.StartStory, "The whole story", "完整演练"},
-		{&s.AboutStory, "Follow a key to its slot, use hash tags, kill a master, bring it back, and reshard under load. You predict, and the lab types.", "从键和槽讲起，然后使用哈希标签、杀死并恢复主节点、在写入的同时重新分片。你来预测，实验环境来操作。"},
-		{&s.StartFree, "Free play", "自由试验"},
-		{&s.AboutFree, "A running cluster, and a program that writes to it. There are no questions: break whatever you like.", "一个运行中的集群，加一个不停写入的程序。没有提问，随意制造故障。"},
-		{&s.StartScenes, "Jump to a scene", "直接看一个场景"},
-		{&s.SceneTags, "Hash tags", "哈希标签"},
-		{&s.AboutTags, "See keys land on the slot bar, and how a hash tag puts two of them in the same slot.", "看键如何落到槽上，以及哈希标签如何让两个键落在同一个槽。"},
-		{&s.SceneKill, "Kill a master: the election", "杀死主节点，观看选举"},
-		{&s.AboutKill, "Kill a master and follow the election in slow motion, from the first suspicion to the promotion.", "杀死一个主节点，用慢动作看完整个选举：从怀疑下线，到投票，再到从节点接替。"},
-		{&s.SceneReshard, "Reshard under load", "在线重新分片"},
-		{&s.AboutReshard, "Move slots and their keys to another master while a program keeps writing.", "在程序不停写入的同时，把一批槽和其中的键迁移到另一个主节点。"},
-	}
-}
+// The start screen.
+var (
+	Tagline          = text("Break Redis and watch it recover.", "亲手制造故障，看 Redis 如何恢复。")
+	TaglineMore      = text("Live nodes, all on this machine.", "所有节点都在本机真实运行。")
+	StartOpen        = text("open", "打开")
+	StartOtherMenu   = text("other menu", "切换菜单")
+	StartScreen      = text("start screen", "首页")
+	HelpStart        = text("On the start screen", "在首页")
+	StartLearn       = text("Learn", "学习")
+	StartResume      = text("Continue", "继续学习")
+	AboutResume      = text("Continue with “%s”.", "继续学习“%s”。")
+	StartDemo        = text("Watch a failover", "看一次故障转移")
+	StartMinutes     = text("2 min", "2 分钟")
+	AboutDemo        = text("Watch a master die and a replica take over, in slow motion. Then watch acknowledged writes disappear.", "用慢动作看主节点宕机、从节点接替，再看已确认的写入如何丢失。")
+	StartPath        = text("Take the first path", "入门路线")
+	StartHour        = text("1 hour", "1 小时")
+	AboutPath        = text("From one node to a cluster. In each lesson you predict what will happen, try it, and see the result.", "从单节点一直学到集群。每一课都是先预测，再动手，然后看结果。")
+	AboutRecap       = text("You have finished the first path. Review your predictions, save the commands for an incident, and see what to take next.", "你已学完入门路线。可以回顾预测、保存排障命令，并看看接下来学什么。")
+	StartAll         = text("All lessons", "全部课程")
+	AboutAll         = text("Browse the lessons by topic, or search them.", "按主题浏览课程，也可以搜索。")
+	StartYourService = text("Test your own service", "测试你自己的服务")
+	AboutYourService = text("Start the same nodes in a Go test, and kill the master under your own code.", "在 Go 测试里启动同样的节点，杀死主节点，检验你自己的代码。")
+	StartLaunch      = text("Launch a topology", "启动一种拓扑")
+	StartSingle      = text("Single node", "单节点")
+	AboutSingle      = text("One node, and a program that writes to it. Kill the node, restart it, and see which writes survive.", "一个节点，加一个不停写入的程序。杀死节点再重启，看看哪些写入还在。")
+	StartReplicas    = text("Master with replicas", "主从复制")
+	AboutReplicas    = text("The replicas copy every write. If the master dies, nothing replaces it until you promote a replica.", "从节点复制每一次写入。主节点宕机后不会自动切换，要由你来提升从节点。")
+	StartSentinel    = text("Sentinels", "哨兵")
+	AboutSentinel    = text("Three sentinels watch the master and promote a replica when it dies. Kill the master, or split the network.", "三个哨兵监控主节点，在它宕机后提升一个从节点。试试杀死主节点，或者制造网络分区。")
+	StartCluster     = text("Six-node cluster", "六节点集群")
+	AboutCluster     = text("Three masters share the keys, each with a replica. Use hash tags, kill a master, watch the election, and reshard.", "三个主节点分担所有的键，各带一个从节点。使用哈希标签，杀死主节点，观看选举，再重新分片。")
+	StartStory       = text("The whole story", "完整演练")
+	AboutStory       = text("Follow a key to its slot, use hash tags, kill a master, bring it back, and reshard under load. You predict, and the lab types.", "从键和槽讲起，然后使用哈希标签、杀死并恢复主节点、在写入的同时重新分片。你来预测，实验环境来操作。")
+	StartFreePlay    = text("Free play", "自由试验")
+	AboutFreePlay    = text("A running cluster, and a program that writes to it. There are no questions: break whatever you like.", "一个运行中的集群，加一个不停写入的程序。没有提问，随意制造故障。")
+	StartScenes      = text("Jump to a scene", "直接看一个场景")
+	SceneTags        = text("Hash tags", "哈希标签")
+	AboutTags        = text("See keys land on the slot bar, and how a hash tag puts two of them in the same slot.", "看键如何落到槽上，以及哈希标签如何让两个键落在同一个槽。")
+	SceneKill        = text("Kill a master: the election", "杀死主节点，观看选举")
+	AboutKill        = text("Kill a master and follow the election in slow motion, from the first suspicion to the promotion.", "杀死一个主节点，用慢动作看完整个选举：从怀疑下线，到投票，再到从节点接替。")
+	SceneReshard     = text("Reshard under load", "在线重新分片")
+	AboutReshard     = text("Move slots and their keys to another master while a program keeps writing.", "在程序不停写入的同时，把一批槽和其中的键迁移到另一个主节点。")
+)
 
-func (s *Strings) recap() []word {
-	return []word{
-		{&s.RecapTitle, "Your summary", "学习总结"},
-		{&s.RecapHint, "summary", "总结"},
-		{&s.HelpRecap, "In the summary", "在学习总结"},
-		{&s.RecapScore, "%d/%d predictions right", "预测正确 %d/%d"},
-		{&s.RecapSeen, "What you saw", "学习回顾"},
-		{&s.RecapMissed, "Wrong predictions", "错题"},
-		{&s.RecapIncident, "In an incident", "排障命令"},
-		{&s.RecapNext, "Next lessons", "后续课程"},
-		{&s.RecapNothingSeen, "Nothing yet. This page fills up as you take the lessons.", "还没有内容。学过的课程会记录在这里。"},
-		{&s.RecapNothingMissed, "You have no wrong predictions.", "你没有错题。"},
-		{&s.RecapNothingNext, "No related lessons are left. Choose another topic from the list.", "相关课程都已学完，可以从课程列表中另选一个主题。"},
-		{&s.RecapPartly, "%s (%d of %d steps)", "%s（已完成 %d/%d 步）"},
-		{&s.RecapYouSaid, "You predicted “%s”", "你的预测是“%s”"},
-		{&s.RecapAnswer, "The answer is “%s”", "正确答案是“%s”"},
-		{&s.RecapValue, " (X stands for a value that differs from run to run.)", "（X 代表每次运行都可能不同的值。）"},
-		{&s.RecapCorrected, "%s (now answered correctly)", "%s（重做已答对）"},
-		{&s.RecapOnPath, "Still to do on your path", "学习路线上还没完成的课"},
-		{&s.RecapBuildsOn, "Builds on “%s”", "承接“%s”"},
-		{&s.RecapLeadsUpTo, "Gives the background to “%s”", "补充“%s”的基础知识"},
-		{&s.RecapSameTopic, "On the same topic as “%s”", "与“%s”属于同一主题"},
-		{&s.RecapWhereMissed, "%s, where you predicted wrongly", "%s，你在那一课有错题"},
-		{&s.RecapReadOn, "read on", "往下看"},
-		{&s.RecapOpen, "open a lesson", "打开课程"},
-		{&s.RecapOtherPart, "switch tab", "切换栏目"},
-		{&s.RecapSave, "save as Markdown", "存为 Markdown"},
-		{&s.RecapAskAgain, "retry questions", "重做错题"},
-		{&s.RecapSaved, "Saved as %s", "已保存为 %s"},
-		{&s.RecapSavedThere, "Saved as %s on the class's server. Ask your teacher for the file.", "已在课堂服务器上保存为 %s，请向老师索取。"},
-		{&s.RecapNotSaved, "Not saved: %s. Your results are unchanged; press w to try again.", "保存失败：%s。学习记录不受影响，按 w 重试。"},
-		{&s.QuizOf, "Question %d of %d", "第 %d 题，共 %d 题"},
-		{&s.QuizRight, "Correct.", "答对了。"},
-		{&s.QuizWrong, "Not quite.", "不对。"},
-		{&s.QuizResult, "You got %d of %d right this time.", "这次答对 %d 题，共 %d 题。"},
-	}
-}
+// The summary at the end of the path.
+var (
+	RecapTitle         = text("Your summary", "学习总结")
+	RecapHint          = text("summary", "总结")
+	HelpRecap          = text("In the summary", "在学习总结")
+	RecapScore         = text("%d/%d predictions right", "预测正确 %d/%d")
+	RecapSeen          = text("What you saw", "学习回顾")
+	RecapMissed        = text("Wrong predictions", "错题")
+	RecapIncident      = text("In an incident", "排障命令")
+	RecapNext          = text("Next lessons", "后续课程")
+	RecapNothingSeen   = text("Nothing yet. This page fills up as you take the lessons.", "还没有内容。学过的课程会记录在这里。")
+	RecapNothingMissed = text("You have no wrong predictions.", "你没有错题。")
+	RecapNothingNext   = text("No related lessons are left. Choose another topic from the list.", "相关课程都已学完，可以从课程列表中另选一个主题。")
+	RecapPartly        = text("%s (%d of %d steps)", "%s（已完成 %d/%d 步）")
+	RecapYouPredicted  = text("You predicted “%s”", "你的预测是“%s”")
+	RecapAnswer        = text("The answer is “%s”", "正确答案是“%s”")
+	RecapValue         = text(" (X stands for a value that differs from run to run.)", "（X 代表每次运行都可能不同的值。）")
+	RecapCorrected     = text("%s (now answered correctly)", "%s（重做已答对）")
+	RecapOnPath        = text("Still to do on your path", "学习路线上还没完成的课")
+	RecapBuildsOn      = text("Builds on “%s”", "承接“%s”")
+	RecapLeadsUpTo     = text("Gives the background to “%s”", "补充“%s”的基础知识")
+	RecapSameTopic     = text("On the same topic as “%s”", "与“%s”属于同一主题")
+	RecapWhereMissed   = text("%s, where you predicted wrongly", "%s，你在那一课有错题")
+	RecapReadOn        = text("read on", "往下看")
+	RecapOpen          = text("open a lesson", "打开课程")
+	RecapSwitchTab     = text("switch tab", "切换栏目")
+	RecapSave          = text("save as Markdown", "存为 Markdown")
+	RecapAskAgain      = text("retry questions", "重做错题")
+	RecapSaved         = text("Saved as %s", "已保存为 %s")
+	RecapSavedOnServer = text("Saved as %s on the class's server. Ask your teacher for the file.", "已在课堂服务器上保存为 %s，请向老师索取。")
+	RecapNotSaved      = text("Not saved: %s. Your results are unchanged; press w to try again.", "保存失败：%s。学习记录不受影响，按 w 重试。")
+	QuizOf             = text("Question %d of %d", "第 %d 题，共 %d 题")
+	QuizRight          = text("Correct.", "答对了。")
+	QuizWrong          = text("Not quite.", "不对。")
+	QuizResult         = text("You got %d of %d right this time.", "这次答对 %d 题，共 %d 题。")
+)

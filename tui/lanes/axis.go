@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/say"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
@@ -62,8 +63,8 @@ func (a Axis) Move(cells int) Axis {
 }
 
 // DrawAxis draws a failover with one row per participant. Each stage is at the position of its time.
-func DrawAxis(f lab.Failover, a Axis, v lab.View, t *widget.Theme, w *i18n.Strings, width int) []string {
-	d, s := drawer{v, t, w, width}, newStory(f, v)
+func DrawAxis(f lab.Failover, a Axis, v lab.View, t *widget.Theme, lang i18n.Lang, width int) []string {
+	d, s := drawer{v, t, lang, width}, newStory(f, v)
 	cells := s.room(width)
 	from := a.At - a.Cell*time.Duration(cells/2)
 	last := s.lasts() - a.Cell*time.Duration(cells-tick) // the end is visible, and the labels are round numbers
@@ -76,18 +77,18 @@ func DrawAxis(f lab.Failover, a Axis, v lab.View, t *widget.Theme, w *i18n.Strin
 	}
 	name := width - cells - 2
 	lines := []string{d.title(s), strings.Repeat(" ", name+2) + t.Faint.Render(ticks(from, a.Cell, cells))}
-	for _, r := range s.lanes(w) {
+	for _, r := range s.lanes(lang) {
 		row := s.signs(r.id, at, cells)
 		head := t.Bold.Render(widget.Fit(middleCut(r.id, name), name)) + "  "
 		lines = append(lines, strings.TrimRight(head+t.Accent.Render(strings.TrimRight(string(row), " ")), " "))
 	}
-	return append(lines, widget.WrapLines(t.Faint.Render(s.legend(w)), width)...)
+	return append(lines, widget.WrapLines(t.Faint.Render(s.legend(lang)), width)...)
 }
 
 // room returns how many cells remain for the axis beside the names.
 func (s story) room(width int) int {
 	name := 0
-	for _, r := range s.lanes(&i18n.Strings{}) {
+	for _, r := range s.lanes(say.En) {
 		name = max(name, widget.Width(r.id))
 	}
 	return max(10, width-min(name, width/3)-2)
@@ -166,10 +167,10 @@ func (s story) signs(id string, at func(time.Duration) int, cells int) []rune {
 	return row
 }
 
-func (s story) legend(w *i18n.Strings) string {
+func (s story) legend(lang i18n.Lang) string {
 	var parts []string
 	for _, c := range s.columns {
-		parts = append(parts, fmt.Sprintf("%c=%s", signOf[c.stage], c.head(w)))
+		parts = append(parts, fmt.Sprintf("%c=%s", signOf[c.stage], c.head(lang)))
 	}
-	return strings.Join(append(parts, fmt.Sprintf("%c=%s", several, w.LaneSeveral)), "  ")
+	return strings.Join(append(parts, fmt.Sprintf("%c=%s", several, i18n.LaneSeveral.In(lang))), "  ")
 }

@@ -209,17 +209,17 @@ type Phase struct {
 }
 
 // Phases returns the parts of the election in their order, including those that it has not reached.
-func (e Election) Phases(w *i18n.Strings) []Phase {
+func (e Election) Phases(lang i18n.Lang) []Phase {
 	of := func(label string, names ...string) Phase { return Phase{label, names} }
-	silence, request, votes := of(w.PhaseSilence, Silence), of(w.PhaseRequest, lab.StageTry), of(w.PhaseVotes, lab.StageVote)
+	silence, request, votes := of(i18n.PhaseSilence.In(lang), Silence), of(i18n.PhaseRequest.In(lang), lab.StageTry), of(i18n.PhaseVotes.In(lang), lab.StageVote)
 	list := []Phase{
-		silence, of("s_down", lab.StageSDown), of("o_down", lab.StageODown), request, votes, of(w.PhaseLeader, lab.StageElected),
-		of(w.PhasePromotion, lab.StageSelected, lab.StagePromoted), of(w.PhaseAnnounce, lab.StageSwitch),
+		silence, of("s_down", lab.StageSDown), of("o_down", lab.StageODown), request, votes, of(i18n.PhaseLeader.In(lang), lab.StageElected),
+		of(i18n.PhasePromotion.In(lang), lab.StageSelected, lab.StagePromoted), of(i18n.PhaseAnnounce.In(lang), lab.StageSwitch),
 	}
 	if e.Cluster {
 		list = []Phase{
 			silence, of("fail?", lab.StagePFail), of("fail", lab.StageFail), request, votes,
-			of(w.PhasePromotion, lab.StageElected), of(w.PhaseSlots, Slots),
+			of(i18n.PhasePromotion.In(lang), lab.StageElected), of(i18n.PhaseSlots.In(lang), Slots),
 		}
 	}
 	switch {
@@ -229,43 +229,43 @@ func (e Election) Phases(w *i18n.Strings) []Phase {
 		list = list[slices.IndexFunc(list, func(p Phase) bool { return p.Label == request.Label }):]
 	}
 	if e.Client {
-		list = append(list, of(w.PhaseClient, lab.StageWrites))
+		list = append(list, of(i18n.PhaseClient.In(lang), lab.StageWrites))
 	}
 	return list
 }
 
 // Caption says in one line what happens in the last beat.
-func (e Election) Caption(w *i18n.Strings) string {
+func (e Election) Caption(lang i18n.Lang) string {
 	b, say := e.Beats[len(e.Beats)-1], fmt.Sprintf
 	_, reason, _ := strings.Cut(strings.Fields(b.Text + " -")[0], "-abort-")
 	caption := map[string]string{
-		Silence:           say(w.BeatSilentOf, e.From),
-		lab.StageSDown:    say(w.BeatSDownOf, b.Node, e.From),
-		lab.StageODown:    say(w.BeatODownOf, e.From),
-		lab.StageTry:      say(w.BeatStandsOf, b.Node, b.Needed),
-		lab.StageVote:     say(w.BeatVoteOf, b.Node, b.To, b.Votes, b.Needed),
-		lab.StageElected:  say(w.BeatLeadsOf, b.Node),
-		lab.StageSelected: say(w.BeatChosenOf, b.Node, e.To),
-		lab.StagePromoted: say(w.BeatPromotedOf, e.To),
-		lab.StageSwitch:   say(w.BeatSwitchOf, e.To),
-		lab.StageWrites:   say(w.BeatFoundOf, e.To),
-		lab.StageAbort:    say(w.BeatAbortOf, b.Node, reason),
-		lab.StageBack:     say(w.BeatBackOf, e.From),
-		lab.StagePFail:    say(w.BeatSuspectOf, b.Node, e.From),
-		lab.StageFail:     say(w.BeatFailOf, e.From),
-		Slots:             say(w.BeatSlotsOf, e.To, e.From),
+		Silence:           say(i18n.BeatSilentFmt.In(lang), e.From),
+		lab.StageSDown:    say(i18n.BeatSDownFmt.In(lang), b.Node, e.From),
+		lab.StageODown:    say(i18n.BeatODownFmt.In(lang), e.From),
+		lab.StageTry:      say(i18n.BeatCandidateFmt.In(lang), b.Node, b.Needed),
+		lab.StageVote:     say(i18n.BeatVoteFmt.In(lang), b.Node, b.To, b.Votes, b.Needed),
+		lab.StageElected:  say(i18n.BeatLeadsFmt.In(lang), b.Node),
+		lab.StageSelected: say(i18n.BeatChosenFmt.In(lang), b.Node, e.To),
+		lab.StagePromoted: say(i18n.BeatPromotedFmt.In(lang), e.To),
+		lab.StageSwitch:   say(i18n.BeatSwitchFmt.In(lang), e.To),
+		lab.StageWrites:   say(i18n.BeatFoundFmt.In(lang), e.To),
+		lab.StageAbort:    say(i18n.BeatAbortFmt.In(lang), b.Node, reason),
+		lab.StageBack:     say(i18n.BeatBackFmt.In(lang), e.From),
+		lab.StagePFail:    say(i18n.BeatSuspectFmt.In(lang), b.Node, e.From),
+		lab.StageFail:     say(i18n.BeatFailFmt.In(lang), e.From),
+		Slots:             say(i18n.BeatSlotsFmt.In(lang), e.To, e.From),
 	}
 	if e.Cluster {
-		caption[lab.StageTry], caption[lab.StageElected] = say(w.BeatAskOf, b.Node, b.Needed), say(w.BeatWonOf, b.Node)
-		if caption[lab.StageWrites] = say(w.BeatClientOf, e.To); b.To != "" {
-			caption[lab.StageWrites] = say(w.BeatMovedOf, b.To, e.To)
+		caption[lab.StageTry], caption[lab.StageElected] = say(i18n.BeatAskFmt.In(lang), b.Node, b.Needed), say(i18n.BeatWonFmt.In(lang), b.Node)
+		if caption[lab.StageWrites] = say(i18n.BeatClientFmt.In(lang), e.To); b.To != "" {
+			caption[lab.StageWrites] = say(i18n.BeatMovedFmt.In(lang), b.To, e.To)
 		}
 	}
 	if e.Forced() {
-		caption[lab.StageTry] = say(w.BeatForcedOf, b.Node)
+		caption[lab.StageTry] = say(i18n.BeatForcedFmt.In(lang), b.Node)
 	}
 	if n := len(b.Agree); n > 1 {
-		caption[lab.StageSDown], caption[lab.StagePFail] = say(w.BeatNoQuorumOf, n, e.From), say(w.BeatNoMajorityOf, n, e.From)
+		caption[lab.StageSDown], caption[lab.StagePFail] = say(i18n.BeatNoQuorumFmt.In(lang), n, e.From), say(i18n.BeatNoMajorityFmt.In(lang), n, e.From)
 	}
 	return caption[b.Name]
 }

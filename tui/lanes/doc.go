@@ -2,8 +2,8 @@
 // seconds after the fault the stage was reached. If a master is lost and no failover happens, the package says why. It states
 // as a fact only what the lab knows, and names the node with every belief.
 //
-//	lines := lanes.Draw(lab.Failovers(events, "mymaster"), view, theme, i18n.For(kit.En), 76)
-//	lines = append(lines, lanes.Why(view, theme, i18n.For(kit.En), 76)...)
+//	lines := lanes.Draw(lab.Failovers(events, "mymaster"), view, theme, kit.En, 76)
+//	lines = append(lines, lanes.Why(view, theme, kit.En, 76)...)
 package lanes
 
 import (
@@ -15,7 +15,7 @@ import (
 // column is a stage with its place in the table.
 type column struct {
 	stage string
-	head  func(*i18n.Strings) string
+	head  func(i18n.Lang) string
 	lane  func(f story, s lab.Stage) string // returns whose row the stage belongs to
 	last  bool                              // if the stage occurs several times, show the last one, because attempts may be repeated
 }
@@ -25,14 +25,14 @@ func columns() []column {
 	own := func(_ story, s lab.Stage) string { return s.Node }
 	replica := func(f story, s lab.Stage) string { return f.instance(s.Text) }
 	return []column{
-		{lab.StageSDown, func(*i18n.Strings) string { return "s_down" }, own, false},
-		{lab.StageODown, func(*i18n.Strings) string { return "o_down" }, own, false},
-		{lab.StageVote, func(s *i18n.Strings) string { return s.LaneVote }, own, true},
-		{lab.StageElected, func(s *i18n.Strings) string { return s.LaneElected }, own, true},
-		{lab.StageSelected, func(s *i18n.Strings) string { return s.LaneSelected }, replica, true},
-		{lab.StagePromoted, func(s *i18n.Strings) string { return s.LanePromoted }, replica, true},
-		{lab.StageSwitch, func(s *i18n.Strings) string { return s.LaneSwitch }, own, false},
-		{lab.StageWrites, func(s *i18n.Strings) string { return s.LaneWrites }, own, true},
+		{lab.StageSDown, func(i18n.Lang) string { return "s_down" }, own, false},
+		{lab.StageODown, func(i18n.Lang) string { return "o_down" }, own, false},
+		{lab.StageVote, func(lang i18n.Lang) string { return i18n.LaneVote.In(lang) }, own, true},
+		{lab.StageElected, func(lang i18n.Lang) string { return i18n.LaneElected.In(lang) }, own, true},
+		{lab.StageSelected, func(lang i18n.Lang) string { return i18n.LaneSelected.In(lang) }, replica, true},
+		{lab.StagePromoted, func(lang i18n.Lang) string { return i18n.LanePromoted.In(lang) }, replica, true},
+		{lab.StageSwitch, func(lang i18n.Lang) string { return i18n.LaneSwitch.In(lang) }, own, false},
+		{lab.StageWrites, func(lang i18n.Lang) string { return i18n.LaneWrites.In(lang) }, own, true},
 	}
 }
 
@@ -40,6 +40,6 @@ func columns() []column {
 type drawer struct {
 	view  lab.View
 	theme *widget.Theme
-	words *i18n.Strings
+	lang  i18n.Lang
 	width int
 }

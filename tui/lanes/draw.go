@@ -13,8 +13,8 @@ import (
 )
 
 // Draw draws failovers below each other, in lines of at most width cells.
-func Draw(fs []lab.Failover, v lab.View, t *widget.Theme, w *i18n.Strings, width int) []string {
-	d := drawer{v, t, w, width}
+func Draw(fs []lab.Failover, v lab.View, t *widget.Theme, lang i18n.Lang, width int) []string {
+	d := drawer{v, t, lang, width}
 	var lines []string
 	for i, s := range stories(fs, v) {
 		if i > 0 {
@@ -27,7 +27,7 @@ func Draw(fs []lab.Failover, v lab.View, t *widget.Theme, w *i18n.Strings, width
 
 func (d drawer) failover(s story) []string {
 	lines := []string{d.title(s)}
-	lines = append(lines, d.table(s.columns, s.lanes(d.words))...)
+	lines = append(lines, d.table(s.columns, s.lanes(d.lang))...)
 	notes := strings.Join(d.notes(s), " · ")
 	if notes != "" {
 		lines = append(lines, widget.WrapLines(notes, d.width)...)
@@ -50,11 +50,11 @@ func (d drawer) title(s story) string {
 	if s.to != "" {
 		text += " → " + s.to
 	}
-	since := d.words.LaneUnknownFault
+	since := i18n.LaneUnknownFault.In(d.lang)
 	if fault, ok := s.First(lab.StageFault); ok {
-		since = broken(fault.Text, d.words)
+		since = broken(fault.Text, d.lang)
 	}
-	return widget.Cut(style.Render(mark)+" "+d.theme.Bold.Render(text)+"  "+d.theme.Faint.Render(fmt.Sprintf(d.words.LaneSinceOf, since)), d.width)
+	return widget.Cut(style.Render(mark)+" "+d.theme.Bold.Render(text)+"  "+d.theme.Faint.Render(fmt.Sprintf(i18n.LaneSinceFmt.In(d.lang), since)), d.width)
 }
 
 // ended reports whether the failover was given up or was no longer needed.
@@ -81,7 +81,7 @@ func (d drawer) table(cols []column, rows []lane) []string {
 	}
 	widths, all := make([]int, len(cols)), 0
 	for i, c := range cols {
-		widths[i] = widget.Width(c.head(d.words))
+		widths[i] = widget.Width(c.head(d.lang))
 		for _, r := range rows {
 			widths[i] = max(widths[i], widget.Width(r.cells[i]))
 		}
@@ -94,7 +94,7 @@ func (d drawer) table(cols []column, rows []lane) []string {
 	name = max(4, min(name, d.width-all-len(cols)*(len(gap)-1)))
 	head := strings.Repeat(" ", name)
 	for i, c := range cols {
-		head += gap + widget.Fit(c.head(d.words), widths[i])
+		head += gap + widget.Fit(c.head(d.lang), widths[i])
 	}
 	lines := []string{d.theme.Faint.Render(widget.Cut(strings.TrimRight(head, " "), d.width))}
 	for _, r := range rows {
@@ -142,37 +142,37 @@ func (d drawer) notes(s story) []string {
 	add := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
 	downAfter, timeout := s.limits()
 	if down, ok := s.First(lab.StageSDown); ok && downAfter > 0 {
-		add(d.words.LaneDownAfterOf, brief(down.After), downAfter)
+		add(i18n.LaneDownAfterFmt.In(d.lang), brief(down.After), downAfter)
 	}
 	done, switched := s.First(lab.StageSwitch)
 	try, tried := s.last(lab.StageTry)
 	switch {
 	case tried && switched && timeout > 0:
-		add(d.words.LaneTookOf, brief(done.At.Sub(try.At)), timeout)
+		add(i18n.LaneTookFmt.In(d.lang), brief(done.At.Sub(try.At)), timeout)
 	case tried && s.underWay() && timeout > 0 && !d.view.At.IsZero():
-		add(d.words.LaneRunsOf, brief(max(0, d.view.At.Sub(try.At))), timeout)
+		add(i18n.LaneRunningFmt.In(d.lang), brief(max(0, d.view.At.Sub(try.At))), timeout)
 	}
 	if out, back, lasts, ok := s.Outage(); ok && !lasts {
 		took := fmt.Sprintf("%.1f", back.At.Sub(out.At).Seconds()) // as precise as in the Program pane
 		if d.view.IsCluster() {                                    // the other masters may have taken writes meanwhile
-			add(d.words.ShardNoWritesOf, s.from, took)
+			add(i18n.ShardNoWritesFmt.In(d.lang), s.from, took)
 		} else {
-			add(d.words.LaneNoWritesOf, took)
+			add(i18n.LaneNoWritesFmt.In(d.lang), took)
 		}
 	}
 	for _, st := range s.Stages {
 		switch st.Name {
 		case lab.StageAbort:
 			name, _, _ := strings.Cut(st.Text, " ")
-			add(d.words.LaneAbortOf, ago(st.After), name)
+			add(i18n.LaneAbortFmt.In(d.lang), ago(st.After), name)
 		case lab.StageBack:
 			if first, _ := s.First(lab.StageBack); !s.Done && s.to == "" && st == first {
-				add(d.words.LaneBackOf, ago(st.After))
+				add(i18n.LaneMasterBackFmt.In(d.lang), ago(st.After))
 			}
 		case lab.StageReconf:
-			add(d.words.LaneReconfOf, s.instance(st.Text), s.to, ago(st.After))
+			add(i18n.LaneReconfFmt.In(d.lang), s.instance(st.Text), s.to, ago(st.After))
 		case lab.StageDemoted:
-			add(d.words.LaneDemotedOf, s.instance(st.Text), ago(st.After))
+			add(i18n.LaneDemotedFmt.In(d.lang), s.instance(st.Text), ago(st.After))
 		}
 	}
 	return slices.Compact(notes)

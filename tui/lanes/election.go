@@ -9,12 +9,12 @@ import (
 func electionColumns() []column {
 	own := func(_ story, s lab.Stage) string { return s.Node }
 	return []column{
-		{lab.StagePFail, func(*i18n.Strings) string { return "fail?" }, own, false},
-		{lab.StageFail, func(*i18n.Strings) string { return "fail" }, own, false},
-		{lab.StageTry, func(s *i18n.Strings) string { return s.LaneAsks }, own, true},
-		{lab.StageVote, func(s *i18n.Strings) string { return s.LaneVote }, own, true},
-		{lab.StageElected, func(s *i18n.Strings) string { return s.LaneElected }, own, true},
-		{lab.StageWrites, func(s *i18n.Strings) string { return s.LaneWrites }, own, true},
+		{lab.StagePFail, func(i18n.Lang) string { return "fail?" }, own, false},
+		{lab.StageFail, func(i18n.Lang) string { return "fail" }, own, false},
+		{lab.StageTry, func(lang i18n.Lang) string { return i18n.LaneAsks.In(lang) }, own, true},
+		{lab.StageVote, func(lang i18n.Lang) string { return i18n.LaneVote.In(lang) }, own, true},
+		{lab.StageElected, func(lang i18n.Lang) string { return i18n.LaneElected.In(lang) }, own, true},
+		{lab.StageWrites, func(lang i18n.Lang) string { return i18n.LaneWrites.In(lang) }, own, true},
 	}
 }
 

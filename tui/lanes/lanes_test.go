@@ -14,7 +14,7 @@ import (
 	"redislab/tui/widget"
 )
 
-var english = i18n.For(kit.En)
+var english = kit.En
 
 var start = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
@@ -146,7 +146,7 @@ func TestReasonsAreTold(t *testing.T) {
 		kit.En: "no replica · no replica can be promoted: node-2: its priority is 0; sentinel-2 considers it up",
 		kit.Zh: "缺少从节点 · 没有可以提升的从节点：node-2：优先级为 0；sentinel-2 认为它正常",
 	} {
-		if got := Why(view(0, none), golden.Theme(), i18n.For(l), 140)[1]; got != "sentinel-1  "+want {
+		if got := Why(view(0, none), golden.Theme(), l, 140)[1]; got != "sentinel-1  "+want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -155,13 +155,13 @@ func TestReasonsAreTold(t *testing.T) {
 // At any width, no line is too wide and every lane is there.
 func TestLanesFit(t *testing.T) {
 	long := lab.Reason{Rule: lab.RuleCooldown, Until: start.Add(time.Hour), Parts: []why.Phrase{why.Say(why.AttemptFailed, 1, strings.Repeat("为什么 there is no failover ", 9))}}
-	for _, w := range []*i18n.Strings{english, i18n.For(kit.Zh)} {
+	for _, lang := range []i18n.Lang{english, kit.Zh} {
 		for width := 24; width < 140; width += 5 {
-			lines := Draw(append(twoRounds(), twoRounds()...), view(70*time.Second), golden.Theme(), w, width)
+			lines := Draw(append(twoRounds(), twoRounds()...), view(70*time.Second), golden.Theme(), lang, width)
 			if len(lines) < 17 {
 				t.Errorf("width %d: %d lines", width, len(lines))
 			}
-			for _, l := range append(lines, Why(view(0, long, long), golden.Theme(), w, width)...) {
+			for _, l := range append(lines, Why(view(0, long, long), golden.Theme(), lang, width)...) {
 				if widget.Width(l) > width {
 					t.Fatalf("width %d: %d cells: %q", width, widget.Width(l), l)
 				}
@@ -181,7 +181,7 @@ func TestAxis(t *testing.T) {
 		drawn = append(drawn, strings.Join(DrawAxis(f, a, v, golden.Theme(), english, 76), "\n"), "")
 	}
 	a = a.Move(30)
-	drawn = append(drawn, strings.Join(DrawAxis(f, a, v, golden.Theme(), i18n.For(kit.Zh), 76), "\n"), "")
+	drawn = append(drawn, strings.Join(DrawAxis(f, a, v, golden.Theme(), kit.Zh, 76), "\n"), "")
 	golden.Text(t, "axis", strings.Join(drawn, "\n"))
 	for range 4 {
 		a = a.Wider(f, v, 76)

@@ -10,8 +10,8 @@ import (
 
 // Soon draws a bar that is full when the first node considers an unresponsive master down. It returns "" if no node is
 // about to.
-func Soon(v lab.View, t *widget.Theme, w *i18n.Strings, width int) string {
-	d, first := drawer{v, t, w, width}, soonest(v)
+func Soon(v lab.View, t *widget.Theme, lang i18n.Lang, width int) string {
+	d, first := drawer{v, t, lang, width}, soonest(v)
 	if first.Until.IsZero() {
 		return ""
 	}

@@ -132,7 +132,7 @@ type lane struct {
 }
 
 // lanes returns the rows: the failed node, the sentinels, the replica, the clients.
-func (s story) lanes(w *i18n.Strings) []lane {
+func (s story) lanes(lang i18n.Lang) []lane {
 	var rows []lane
 	row := func(id string) *lane {
 		if i := slices.IndexFunc(rows, func(l lane) bool { return l.id == id }); i >= 0 {
@@ -152,7 +152,7 @@ func (s story) lanes(w *i18n.Strings) []lane {
 		if id == "" {
 			id = s.from
 		}
-		row(id).text = "✗ " + strings.TrimPrefix(broken(fault.Text, w), id+" ")
+		row(id).text = "✗ " + strings.TrimPrefix(broken(fault.Text, lang), id+" ")
 	}
 	for i, c := range s.columns {
 		for _, st := range s.Stages {
@@ -167,7 +167,7 @@ func (s story) lanes(w *i18n.Strings) []lane {
 	}
 	if out, _, _, ok := s.Outage(); ok {
 		r := row(out.Node)
-		r.text = "✗ " + w.LaneFailing + " " + ago(out.After)
+		r.text = "✗ " + i18n.LaneFailing.In(lang) + " " + ago(out.After)
 		if back, ok := s.writes(); ok && back.Node == out.Node {
 			r.cells[len(r.cells)-1] = ago(back.After)
 		} else if ok {
@@ -179,13 +179,13 @@ func (s story) lanes(w *i18n.Strings) []lane {
 
 // broken describes a fault, such as "node-1 killed", in the learner's language. A fault on links stays as it was typed, except for the
 // sign that stands for all nodes.
-func broken(text string, w *i18n.Strings) string {
+func broken(text string, lang i18n.Lang) string {
 	node, state, _ := strings.Cut(text, " ")
-	if said := w.States[lab.NodeState(state)]; said != "" {
+	if said := i18n.States[lab.NodeState(state)].In(lang); said != "" {
 		return node + " " + said
 	}
 	if one, all := strings.CutSuffix(text, " "+netfault.AnyNode); all {
-		return one + " ⇄ " + w.TopoAll
+		return one + " ⇄ " + i18n.TopoAll.In(lang)
 	}
 	return text
 }

@@ -14,19 +14,19 @@ import (
 
 // Why explains each master that is lost or suspected. The heading states what is true, and the lines below it say what each node waits
 // for. Mere suspicions come first, because a pane that is too small shows its last lines.
-func Why(v lab.View, t *widget.Theme, w *i18n.Strings, width int) []string {
-	d := drawer{v, t, w, width}
+func Why(v lab.View, t *widget.Theme, lang i18n.Lang, width int) []string {
+	d := drawer{v, t, lang, width}
 	var beliefs []lab.Suspect
 	var facts [][]string
 	for _, s := range v.Suspects() {
 		switch {
 		case s.Leader != "": // the lanes show how far it has got
 		case s.Replacing():
-			facts = append(facts, d.explain(d.fact(s)+w.LaneElecting, s, s.Candidates))
+			facts = append(facts, d.explain(d.fact(s)+i18n.LaneElecting.In(lang), s, s.Candidates))
 		case s.Condition == lab.ConditionRunning:
 			beliefs = append(beliefs, s)
 		default:
-			facts = append(facts, d.explain(d.fact(s)+w.LaneWhy, s, nil))
+			facts = append(facts, d.explain(d.fact(s)+i18n.LaneWhy.In(lang), s, nil))
 		}
 	}
 	var lines []string
@@ -43,17 +43,17 @@ func Why(v lab.View, t *widget.Theme, w *i18n.Strings, width int) []string {
 func (d drawer) fact(s lab.Suspect) string {
 	switch {
 	case s.Condition == lab.ConditionDown:
-		return fmt.Sprintf(d.words.LaneDownOf, s.Node)
+		return fmt.Sprintf(i18n.LaneDownFmt.In(d.lang), s.Node)
 	case s.Condition == lab.ConditionSilent:
-		return fmt.Sprintf(d.words.LaneSilentOf, s.Node)
+		return fmt.Sprintf(i18n.LaneSilentFmt.In(d.lang), s.Node)
 	case s.Condition == lab.ConditionCutOff && s.Name != "":
-		return fmt.Sprintf(d.words.LaneNoSentinelsOf, s.Node)
+		return fmt.Sprintf(i18n.LaneNoSentinelsFmt.In(d.lang), s.Node)
 	case s.Condition == lab.ConditionCutOff:
-		return fmt.Sprintf(d.words.LaneNoMastersOf, s.Node)
+		return fmt.Sprintf(i18n.LaneNoMastersFmt.In(d.lang), s.Node)
 	case len(s.By) == 0:
 		return ""
 	}
-	return fmt.Sprintf(d.words.LaneSuspectedOf, s.Node, strings.Join(s.By, d.words.Comma))
+	return fmt.Sprintf(i18n.LaneSuspectedFmt.In(d.lang), s.Node, strings.Join(s.By, i18n.Comma.In(d.lang)))
 }
 
 // beliefs explains suspicions about running masters. A node that is cut off suspects all of them, so they share a heading.
@@ -68,7 +68,7 @@ func (d drawer) beliefs(all []lab.Suspect) (sections [][]string) {
 			}
 			return same
 		})
-		head := fmt.Sprintf(d.words.LaneSuspectedOf, strings.Join(masters, d.words.Comma), strings.Join(s.By, d.words.Comma))
+		head := fmt.Sprintf(i18n.LaneSuspectedFmt.In(d.lang), strings.Join(masters, i18n.Comma.In(d.lang)), strings.Join(s.By, i18n.Comma.In(d.lang)))
 		sections = append(sections, d.explain(head, s, s.By))
 	}
 	return sections
@@ -114,11 +114,11 @@ func (d drawer) beside(nodes, texts []string) []string {
 func (d drawer) reason(n lab.NodeView, reasons []lab.Reason) string {
 	switch {
 	case n.State != lab.StateUp:
-		return d.theme.Accent.Render(d.words.States[n.State])
+		return d.theme.Accent.Render(i18n.States[n.State].In(d.lang))
 	case n.Silent:
-		return d.theme.Accent.Render(d.words.TopoUnknown)
+		return d.theme.Accent.Render(i18n.TopoUnknown.In(d.lang))
 	case len(reasons) == 0:
-		return d.words.LaneNoReason
+		return i18n.LaneNoReason.In(d.lang)
 	}
 	r := reasons[0]
 	if i := slices.IndexFunc(reasons, func(r lab.Reason) bool { return r.Rule == lab.RuleNoMajority }); i > 0 && r.Rule == lab.RuleElection {
@@ -139,16 +139,16 @@ func (d drawer) rule(r lab.Reason) string {
 		return d.meter(r) + " " + d.theme.Warn.Render(fmt.Sprintf(down, left.Seconds()))
 	}
 	timed := []why.Code{why.TooSoon, why.Tilt, why.ElectionSoon, why.ElectionLost, why.VotedForMaster} // their texts contain the time
-	parts := []string{d.theme.Accent.Render(d.words.Rules[r.Rule])}
+	parts := []string{d.theme.Accent.Render(i18n.Rules[r.Rule].In(d.lang))}
 	switch {
 	case left > 0 && len(r.Parts) > 0 && slices.Contains(timed, r.Parts[0].Code):
 		if bar := d.meter(r); bar != "" {
 			parts = append(parts, bar)
 		}
 	case left > 0:
-		parts = append(parts, strings.TrimSpace(d.meter(r)+" "+d.theme.Warn.Render(fmt.Sprintf(d.words.LaneLeftOf, left.Round(time.Second)))))
+		parts = append(parts, strings.TrimSpace(d.meter(r)+" "+d.theme.Warn.Render(fmt.Sprintf(i18n.LaneLeftFmt.In(d.lang), left.Round(time.Second)))))
 	}
-	if text := r.In(d.words.Reasons); text != "" {
+	if text := r.Text().In(d.lang); text != "" {
 		parts = append(parts, text)
 	}
 	return strings.Join(parts, " · ")
@@ -160,9 +160,9 @@ func (d drawer) downIn(r lab.Reason) string {
 		return ""
 	}
 	if r.Parts[0].Code == why.OwesAnswer {
-		return d.words.LanePFailInOf
+		return i18n.LanePFailInFmt.In(d.lang)
 	}
-	return d.words.LaneSDownInOf
+	return i18n.LaneSDownInFmt.In(d.lang)
 }
 
 // meterWidth is the width of the bar that fills up until a reason ends.

@@ -63,14 +63,14 @@ const (
 // learner may change the language at any time.
 type Binding struct {
 	Action Action
-	Label  func(*i18n.Strings) string
+	Label  func(i18n.Lang) string
 	key.Binding
 }
 
 // KeyMap has a page's keys. The help and the footers are made from it.
 type KeyMap []Binding
 
-func bind(a Action, show string, label func(*i18n.Strings) string, keys ...string) Binding {
+func bind(a Action, show string, label func(i18n.Lang) string, keys ...string) Binding {
 	return Binding{a, label, key.NewBinding(key.WithKeys(keys...), key.WithHelp(show, ""))}
 }
 
@@ -85,11 +85,11 @@ func (m KeyMap) Match(msg tea.KeyMsg) Action {
 }
 
 // Hint returns the footer's hint for an action. An empty label means the key map's own.
-func (m KeyMap) Hint(s *i18n.Strings, a Action, label string) key.Binding {
+func (m KeyMap) Hint(lang i18n.Lang, a Action, label string) key.Binding {
 	for _, b := range m {
 		if b.Action == a {
 			if label == "" {
-				label = b.Label(s)
+				label = b.Label(lang)
 			}
 			return widget.Hint(b.Help().Key, label)
 		}
@@ -98,11 +98,11 @@ func (m KeyMap) Hint(s *i18n.Strings, a Action, label string) key.Binding {
 }
 
 // Help lists the bindings for the help page. Bindings with the same label become one entry.
-func (m KeyMap) Help(s *i18n.Strings) []key.Binding {
+func (m KeyMap) Help(lang i18n.Lang) []key.Binding {
 	var labels []string
 	keys := map[string][]string{}
 	for _, b := range m {
-		label := b.Label(s)
+		label := b.Label(lang)
 		if keys[label] == nil {
 			labels = append(labels, label)
 		}
@@ -133,40 +133,40 @@ func keyNames(keys []string) string {
 
 func shared() KeyMap {
 	return KeyMap{
-		bind(ToggleMode, "m", func(s *i18n.Strings) string { return s.ModeHelp }, "m"),
-		bind(ToggleLang, "L", func(s *i18n.Strings) string { return s.Language }, "L"),
-		bind(ShowHelp, "?", func(s *i18n.Strings) string { return s.Help }, "?", "f1"),
+		bind(ToggleMode, "m", func(lang i18n.Lang) string { return i18n.ModeHelp.In(lang) }, "m"),
+		bind(ToggleLang, "L", func(lang i18n.Lang) string { return i18n.Language.In(lang) }, "L"),
+		bind(ShowHelp, "?", func(lang i18n.Lang) string { return i18n.Help.In(lang) }, "?", "f1"),
 	}
 }
 
 // CurriculumKeys are the keys of the list of lessons.
 func CurriculumKeys() KeyMap {
 	return append(KeyMap{
-		bind(Primary, "enter", func(s *i18n.Strings) string { return s.Start }, "enter"),
-		bind(Up, "↑", func(s *i18n.Strings) string { return s.Move }, "up", "k"),
-		bind(Down, "↓", func(s *i18n.Strings) string { return s.Move }, "down", "j"),
-		bind(PageUp, "pgup", func(s *i18n.Strings) string { return s.Move }, "pgup", "ctrl+u"),
-		bind(PageDown, "pgdn", func(s *i18n.Strings) string { return s.Move }, "pgdown", "ctrl+d"),
-		bind(Home, "home", func(s *i18n.Strings) string { return s.Move }, "home", "g"),
-		bind(End, "end", func(s *i18n.Strings) string { return s.Move }, "end", "G"),
-		bind(Earlier, "←", func(s *i18n.Strings) string { return s.OtherChapter }, "left", "h", "["),
-		bind(Later, "→", func(s *i18n.Strings) string { return s.OtherChapter }, "right", "l", "]"),
-		bind(ShowStart, "s", func(s *i18n.Strings) string { return s.StartScreen }, "s", "esc"),
-		bind(ShowRecap, "p", func(s *i18n.Strings) string { return s.RecapHint }, "p"),
-		bind(ShowDemo, "d", func(s *i18n.Strings) string { return s.Demo }, "d"),
-		bind(Search, "/", func(s *i18n.Strings) string { return s.Search }, "/"),
-		bind(CheckHandout, "c", func(s *i18n.Strings) string { return s.Handout }, "c"),
-		bind(ResetProgress, "R", func(s *i18n.Strings) string { return s.Reset }, "R"),
-		bind(QuitProgram, "q", func(s *i18n.Strings) string { return s.Quit }, "q"),
+		bind(Primary, "enter", func(lang i18n.Lang) string { return i18n.Start.In(lang) }, "enter"),
+		bind(Up, "↑", func(lang i18n.Lang) string { return i18n.Move.In(lang) }, "up", "k"),
+		bind(Down, "↓", func(lang i18n.Lang) string { return i18n.Move.In(lang) }, "down", "j"),
+		bind(PageUp, "pgup", func(lang i18n.Lang) string { return i18n.Move.In(lang) }, "pgup", "ctrl+u"),
+		bind(PageDown, "pgdn", func(lang i18n.Lang) string { return i18n.Move.In(lang) }, "pgdown", "ctrl+d"),
+		bind(Home, "home", func(lang i18n.Lang) string { return i18n.Move.In(lang) }, "home", "g"),
+		bind(End, "end", func(lang i18n.Lang) string { return i18n.Move.In(lang) }, "end", "G"),
+		bind(Earlier, "←", func(lang i18n.Lang) string { return i18n.OtherChapter.In(lang) }, "left", "h", "["),
+		bind(Later, "→", func(lang i18n.Lang) string { return i18n.OtherChapter.In(lang) }, "right", "l", "]"),
+		bind(ShowStart, "s", func(lang i18n.Lang) string { return i18n.StartScreen.In(lang) }, "s", "esc"),
+		bind(ShowRecap, "p", func(lang i18n.Lang) string { return i18n.RecapHint.In(lang) }, "p"),
+		bind(ShowDemo, "d", func(lang i18n.Lang) string { return i18n.Demo.In(lang) }, "d"),
+		bind(Search, "/", func(lang i18n.Lang) string { return i18n.Search.In(lang) }, "/"),
+		bind(CheckHandout, "c", func(lang i18n.Lang) string { return i18n.Handout.In(lang) }, "c"),
+		bind(ResetProgress, "R", func(lang i18n.Lang) string { return i18n.Reset.In(lang) }, "R"),
+		bind(QuitProgram, "q", func(lang i18n.Lang) string { return i18n.Quit.In(lang) }, "q"),
 	}, shared()...)
 }
 
 // HandoutKeys are the keys of the list of claims: those of the curriculum without the ones about lessons and progress.
 func HandoutKeys() KeyMap {
 	own := KeyMap{
-		bind(Primary, "enter", func(s *i18n.Strings) string { return s.ProveIt }, "enter"),
-		bind(OnlyDoubtful, "f", func(s *i18n.Strings) string { return s.OnlyDoubtful }, "f"),
-		bind(GoBack, "q", func(s *i18n.Strings) string { return s.Back }, "q", "esc"),
+		bind(Primary, "enter", func(lang i18n.Lang) string { return i18n.ProveIt.In(lang) }, "enter"),
+		bind(OnlyDoubtful, "f", func(lang i18n.Lang) string { return i18n.OnlyDoubtful.In(lang) }, "f"),
+		bind(GoBack, "q", func(lang i18n.Lang) string { return i18n.Back.In(lang) }, "q", "esc"),
 	}
 	return append(own, slices.DeleteFunc(CurriculumKeys(), func(b Binding) bool {
 		return slices.Contains([]Action{Primary, CheckHandout, ShowStart, ShowRecap, ShowDemo, ResetProgress, ToggleMode, QuitProgram}, b.Action)
@@ -176,36 +176,36 @@ func HandoutKeys() KeyMap {
 // LessonKeys are the keys of a lesson. They don't apply while the learner types text.
 func LessonKeys() KeyMap {
 	return append(KeyMap{
-		bind(Primary, "enter", func(s *i18n.Strings) string { return s.PrimaryHelp }, "enter"),
-		bind(NextPane, "tab", func(s *i18n.Strings) string { return s.NextPane }, "tab"),
-		bind(PrevPane, "shift+tab", func(s *i18n.Strings) string { return s.NextPane }, "shift+tab"),
-		bind(OpenConsole, "c", func(s *i18n.Strings) string { return s.OpenConsole }, "c", ":"),
-		bind(OpenFaults, "f", func(s *i18n.Strings) string { return s.Faults }, "f"),
-		bind(OpenTime, "t", func(s *i18n.Strings) string { return s.Time }, "t"),
-		bind(ToggleLanes, "v", func(s *i18n.Strings) string { return s.LanesHelp }, "v"),
-		bind(ToggleBeliefs, "b", func(s *i18n.Strings) string { return s.BeliefsHelp }, "b"),
-		bind(ToggleSlots, "z", func(s *i18n.Strings) string { return s.SlotsHelp }, "z"),
-		bind(ToggleFlow, "d", func(s *i18n.Strings) string { return s.FlowHelp }, "d"),
-		bind(ToggleEvents, "e", func(s *i18n.Strings) string { return s.EventsHelp }, "e"),
-		bind(ToggleWall, "p", func(s *i18n.Strings) string { return s.Wall }, "p"),
-		bind(SolveStep, "s", func(s *i18n.Strings) string { return s.Solve }, "s"),
-		bind(Up, "↑↓", func(s *i18n.Strings) string { return s.ScrollKeys }, "up", "k"),
-		bind(Down, "↓", func(s *i18n.Strings) string { return s.ScrollKeys }, "down", "j"),
-		bind(PageUp, "pgup", func(s *i18n.Strings) string { return s.ScrollKeys }, "pgup", "ctrl+u"),
-		bind(PageDown, "pgdn", func(s *i18n.Strings) string { return s.ScrollKeys }, "pgdown", "ctrl+d", " "),
-		bind(Earlier, "←", func(s *i18n.Strings) string { return s.EarlierSteps }, "left", "h", "["),
-		bind(Later, "→", func(s *i18n.Strings) string { return s.EarlierSteps }, "right", "l", "]"),
-		bind(NoAction, "space", func(s *i18n.Strings) string { return s.ReplayHelp }, " "),
-		bind(NoAction, "←→", func(s *i18n.Strings) string { return s.ReplaySteps }, "left", "right"),
-		bind(RestartLesson, "r", func(s *i18n.Strings) string { return s.Restart }, "r"),
-		bind(GoBack, "q", func(s *i18n.Strings) string { return s.Back }, "q"),
+		bind(Primary, "enter", func(lang i18n.Lang) string { return i18n.PrimaryHelp.In(lang) }, "enter"),
+		bind(NextPane, "tab", func(lang i18n.Lang) string { return i18n.NextPane.In(lang) }, "tab"),
+		bind(PrevPane, "shift+tab", func(lang i18n.Lang) string { return i18n.NextPane.In(lang) }, "shift+tab"),
+		bind(OpenConsole, "c", func(lang i18n.Lang) string { return i18n.OpenConsole.In(lang) }, "c", ":"),
+		bind(OpenFaults, "f", func(lang i18n.Lang) string { return i18n.Faults.In(lang) }, "f"),
+		bind(OpenTime, "t", func(lang i18n.Lang) string { return i18n.Time.In(lang) }, "t"),
+		bind(ToggleLanes, "v", func(lang i18n.Lang) string { return i18n.LanesHelp.In(lang) }, "v"),
+		bind(ToggleBeliefs, "b", func(lang i18n.Lang) string { return i18n.BeliefsHelp.In(lang) }, "b"),
+		bind(ToggleSlots, "z", func(lang i18n.Lang) string { return i18n.SlotsHelp.In(lang) }, "z"),
+		bind(ToggleFlow, "d", func(lang i18n.Lang) string { return i18n.FlowHelp.In(lang) }, "d"),
+		bind(ToggleEvents, "e", func(lang i18n.Lang) string { return i18n.EventsHelp.In(lang) }, "e"),
+		bind(ToggleWall, "p", func(lang i18n.Lang) string { return i18n.Projector.In(lang) }, "p"),
+		bind(SolveStep, "s", func(lang i18n.Lang) string { return i18n.Solve.In(lang) }, "s"),
+		bind(Up, "↑↓", func(lang i18n.Lang) string { return i18n.ScrollKeys.In(lang) }, "up", "k"),
+		bind(Down, "↓", func(lang i18n.Lang) string { return i18n.ScrollKeys.In(lang) }, "down", "j"),
+		bind(PageUp, "pgup", func(lang i18n.Lang) string { return i18n.ScrollKeys.In(lang) }, "pgup", "ctrl+u"),
+		bind(PageDown, "pgdn", func(lang i18n.Lang) string { return i18n.ScrollKeys.In(lang) }, "pgdown", "ctrl+d", " "),
+		bind(Earlier, "←", func(lang i18n.Lang) string { return i18n.EarlierSteps.In(lang) }, "left", "h", "["),
+		bind(Later, "→", func(lang i18n.Lang) string { return i18n.EarlierSteps.In(lang) }, "right", "l", "]"),
+		bind(NoAction, "space", func(lang i18n.Lang) string { return i18n.ReplayHelp.In(lang) }, " "),
+		bind(NoAction, "←→", func(lang i18n.Lang) string { return i18n.ReplaySteps.In(lang) }, "left", "right"),
+		bind(RestartLesson, "r", func(lang i18n.Lang) string { return i18n.Restart.In(lang) }, "r"),
+		bind(GoBack, "q", func(lang i18n.Lang) string { return i18n.Back.In(lang) }, "q"),
 	}, shared()...)
 }
 
 // PlayKeys are the keys of a playground: those of a lesson without the ones about steps.
 func PlayKeys() KeyMap {
-	keep := bind(KeepScenario, "w", func(s *i18n.Strings) string { return s.KeepPlay }, "w")
-	programs := bind(OpenLoads, "u", func(s *i18n.Strings) string { return s.Programs }, "u")
+	keep := bind(KeepScenario, "w", func(lang i18n.Lang) string { return i18n.SavePlay.In(lang) }, "w")
+	programs := bind(OpenLoads, "u", func(lang i18n.Lang) string { return i18n.Programs.In(lang) }, "u")
 	return append(KeyMap{programs, keep, SearchKey()}, slices.DeleteFunc(LessonKeys(), func(b Binding) bool {
 		return slices.Contains([]Action{SolveStep, Earlier, Later, ToggleMode}, b.Action)
 	})...)
@@ -213,7 +213,7 @@ func PlayKeys() KeyMap {
 
 // SearchKey is the key that has the lab search for faults, in playgrounds and in the lessons that allow it.
 func SearchKey() Binding {
-	return bind(SearchFaults, "x", func(s *i18n.Strings) string { return s.SearchFaults }, "x")
+	return bind(SearchFaults, "x", func(lang i18n.Lang) string { return i18n.SearchFaults.In(lang) }, "x")
 }
 
 // ChallengeKeys are the keys of a challenge: those of GoalKeys without the one that changes the mode.
@@ -223,7 +223,7 @@ func ChallengeKeys() KeyMap {
 
 // GoalKeys are the keys of a lesson in mode Goal, which only says what to reach. They add the key for hints.
 func GoalKeys() KeyMap {
-	return append(KeyMap{bind(AskHint, "i", func(s *i18n.Strings) string { return s.AskHint }, "i")}, LessonKeys()...)
+	return append(KeyMap{bind(AskHint, "i", func(lang i18n.Lang) string { return i18n.AskHint.In(lang) }, "i")}, LessonKeys()...)
 }
 
 // DemoKeys are the keys of the demonstration, in which the lab acts.
@@ -234,27 +234,27 @@ func DemoKeys() KeyMap {
 // WelcomeKeys are the keys of pages that only offer a choice.
 func WelcomeKeys() KeyMap {
 	return KeyMap{
-		bind(Primary, "enter", func(s *i18n.Strings) string { return s.Select }, "enter"),
-		bind(Up, "↑", func(s *i18n.Strings) string { return s.Move }, "up", "k"),
-		bind(Down, "↓", func(s *i18n.Strings) string { return s.Move }, "down", "j"),
-		bind(ToggleLang, "L", func(s *i18n.Strings) string { return s.Language }, "L", "l"),
-		bind(GoBack, "q", func(s *i18n.Strings) string { return s.Back }, "q", "esc"),
+		bind(Primary, "enter", func(lang i18n.Lang) string { return i18n.Select.In(lang) }, "enter"),
+		bind(Up, "↑", func(lang i18n.Lang) string { return i18n.Move.In(lang) }, "up", "k"),
+		bind(Down, "↓", func(lang i18n.Lang) string { return i18n.Move.In(lang) }, "down", "j"),
+		bind(ToggleLang, "L", func(lang i18n.Lang) string { return i18n.Language.In(lang) }, "L", "l"),
+		bind(GoBack, "q", func(lang i18n.Lang) string { return i18n.Back.In(lang) }, "q", "esc"),
 	}
 }
 
 // ConsoleKeys are the keys of the console's input line. They are for display only: the console matches them itself.
 func ConsoleKeys() KeyMap {
 	return KeyMap{
-		bind(Primary, "enter", func(s *i18n.Strings) string { return s.Send }, "enter"),
-		bind(Later, "→", func(s *i18n.Strings) string { return s.Suggested }, "right"),
-		bind(NoAction, "tab", func(s *i18n.Strings) string { return s.Complete }, "tab"),
-		bind(NoAction, "ctrl+c", func(s *i18n.Strings) string { return s.ClearLine }, "ctrl+c"),
-		bind(NextPane, "ctrl+t", func(s *i18n.Strings) string { return s.NextNode }, "ctrl+t"),
-		bind(Up, "↑↓", func(s *i18n.Strings) string { return s.History }, "up", "down"),
-		bind(PageUp, "pgup/pgdn", func(s *i18n.Strings) string { return s.ScrollKeys }, "pgup", "pgdown"),
-		bind(Home, "ctrl+l", func(s *i18n.Strings) string { return s.ClearScreen }, "ctrl+l"),
-		bind(NoAction, "redis-cli -c", func(s *i18n.Strings) string { return s.FollowHelp }, "redis-cli -c"), // not a key but a line to type, listed for the help
-		bind(GoBack, "esc", func(s *i18n.Strings) string { return s.LeaveConsole }, "esc"),
-		bind(ShowHelp, "f1", func(s *i18n.Strings) string { return s.Help }, "f1"),
+		bind(Primary, "enter", func(lang i18n.Lang) string { return i18n.Send.In(lang) }, "enter"),
+		bind(Later, "→", func(lang i18n.Lang) string { return i18n.FillSuggestion.In(lang) }, "right"),
+		bind(NoAction, "tab", func(lang i18n.Lang) string { return i18n.Complete.In(lang) }, "tab"),
+		bind(NoAction, "ctrl+c", func(lang i18n.Lang) string { return i18n.ClearLine.In(lang) }, "ctrl+c"),
+		bind(NextPane, "ctrl+t", func(lang i18n.Lang) string { return i18n.NextNode.In(lang) }, "ctrl+t"),
+		bind(Up, "↑↓", func(lang i18n.Lang) string { return i18n.History.In(lang) }, "up", "down"),
+		bind(PageUp, "pgup/pgdn", func(lang i18n.Lang) string { return i18n.ScrollKeys.In(lang) }, "pgup", "pgdown"),
+		bind(Home, "ctrl+l", func(lang i18n.Lang) string { return i18n.ClearScreen.In(lang) }, "ctrl+l"),
+		bind(NoAction, "redis-cli -c", func(lang i18n.Lang) string { return i18n.FollowHelp.In(lang) }, "redis-cli -c"), // not a key but a line to type, listed for the help
+		bind(GoBack, "esc", func(lang i18n.Lang) string { return i18n.LeaveConsole.In(lang) }, "esc"),
+		bind(ShowHelp, "f1", func(lang i18n.Lang) string { return i18n.Help.In(lang) }, "f1"),
 	}
 }

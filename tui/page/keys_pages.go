@@ -4,28 +4,28 @@ import "redislab/tui/i18n"
 
 // StartKeys are the keys of the start screen. Each entry of its menus has a key of its own too.
 func StartKeys() KeyMap {
-	move := func(s *i18n.Strings) string { return s.Move }
+	move := func(lang i18n.Lang) string { return i18n.Move.In(lang) }
 	return KeyMap{
-		bind(Primary, "enter", func(s *i18n.Strings) string { return s.StartOpen }, "enter"),
+		bind(Primary, "enter", func(lang i18n.Lang) string { return i18n.StartOpen.In(lang) }, "enter"),
 		bind(Up, "↑", move, "up", "k"),
 		bind(Down, "↓", move, "down", "j"),
-		bind(Earlier, "←", func(s *i18n.Strings) string { return s.StartOtherMenu }, "left"),
-		bind(Later, "→", func(s *i18n.Strings) string { return s.StartOtherMenu }, "right", "tab"),
-		bind(GoBack, "esc", func(s *i18n.Strings) string { return s.Back }, "esc"),
-		bind(QuitProgram, "q", func(s *i18n.Strings) string { return s.Quit }, "q"),
-		bind(ToggleLang, "L", func(s *i18n.Strings) string { return s.Language }, "L", "l"),
-		bind(ShowHelp, "?", func(s *i18n.Strings) string { return s.Help }, "?", "f1"),
+		bind(Earlier, "←", func(lang i18n.Lang) string { return i18n.StartOtherMenu.In(lang) }, "left"),
+		bind(Later, "→", func(lang i18n.Lang) string { return i18n.StartOtherMenu.In(lang) }, "right", "tab"),
+		bind(GoBack, "esc", func(lang i18n.Lang) string { return i18n.Back.In(lang) }, "esc"),
+		bind(QuitProgram, "q", func(lang i18n.Lang) string { return i18n.Quit.In(lang) }, "q"),
+		bind(ToggleLang, "L", func(lang i18n.Lang) string { return i18n.Language.In(lang) }, "L", "l"),
+		bind(ShowHelp, "?", func(lang i18n.Lang) string { return i18n.Help.In(lang) }, "?", "f1"),
 	}
 }
 
 // RecapKeys are the keys of the page at the end of the path.
 func RecapKeys() KeyMap {
-	scroll := func(s *i18n.Strings) string { return s.ScrollKeys }
-	part := func(s *i18n.Strings) string { return s.RecapOtherPart }
+	scroll := func(lang i18n.Lang) string { return i18n.ScrollKeys.In(lang) }
+	part := func(lang i18n.Lang) string { return i18n.RecapSwitchTab.In(lang) }
 	return KeyMap{
-		bind(Primary, "enter", func(s *i18n.Strings) string { return s.RecapReadOn }, "enter", " "),
-		bind(SaveRecap, "w", func(s *i18n.Strings) string { return s.RecapSave }, "w"),
-		bind(AskAgain, "a", func(s *i18n.Strings) string { return s.RecapAskAgain }, "a"),
+		bind(Primary, "enter", func(lang i18n.Lang) string { return i18n.RecapReadOn.In(lang) }, "enter", " "),
+		bind(SaveRecap, "w", func(lang i18n.Lang) string { return i18n.RecapSave.In(lang) }, "w"),
+		bind(AskAgain, "a", func(lang i18n.Lang) string { return i18n.RecapAskAgain.In(lang) }, "a"),
 		bind(Earlier, "←", part, "left", "shift+tab"),
 		bind(Later, "→", part, "right", "tab"),
 		bind(Up, "↑", scroll, "up"),
@@ -34,8 +34,8 @@ func RecapKeys() KeyMap {
 		bind(PageDown, "pgdn", scroll, "pgdown"),
 		bind(Up, "k", scroll, "k"),
 		bind(Down, "j", scroll, "j"),
-		bind(GoBack, "q", func(s *i18n.Strings) string { return s.Back }, "q", "esc"),
-		bind(ToggleLang, "L", func(s *i18n.Strings) string { return s.Language }, "L"),
-		bind(ShowHelp, "?", func(s *i18n.Strings) string { return s.Help }, "?", "f1"),
+		bind(GoBack, "q", func(lang i18n.Lang) string { return i18n.Back.In(lang) }, "q", "esc"),
+		bind(ToggleLang, "L", func(lang i18n.Lang) string { return i18n.Language.In(lang) }, "L"),
+		bind(ShowHelp, "?", func(lang i18n.Lang) string { return i18n.Help.In(lang) }, "?", "f1"),
 	}
 }

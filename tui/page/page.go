@@ -37,7 +37,6 @@ type Common struct {
 	Theme         *widget.Theme
 	Markdown      *widget.Markdown
 	Lang          i18n.Lang
-	S             *i18n.Strings
 	Mode          kit.Mode
 	AskMode       bool     // the learner has not chosen Mode yet
 	Scene         bool     // the open lesson is a scene: see OpenLesson
@@ -59,14 +58,14 @@ type Searcher func(ctx context.Context, t lab.Topology, b explore.Budget, lang s
 // NewCommon returns a Common for a language, with the smallest size and mode Watch.
 func NewCommon(t *widget.Theme, l i18n.Lang) *Common {
 	later := func(c tea.Cmd) tea.Cmd { return c }
-	return &Common{Later: later, Theme: t, Markdown: widget.NewMarkdown(t), Lang: l, S: i18n.For(l), Mode: kit.Watch, Width: MinWidth, Height: MinHeight}
+	return &Common{Later: later, Theme: t, Markdown: widget.NewMarkdown(t), Lang: l, Mode: kit.Watch, Width: MinWidth, Height: MinHeight}
 }
 
 // SetSize sets the terminal's size.
 func (c *Common) SetSize(width, height int) { c.Width, c.Height = width, height }
 
 // SetLang switches the language.
-func (c *Common) SetLang(l i18n.Lang) { c.Lang, c.S = l, i18n.For(l) }
+func (c *Common) SetLang(l i18n.Lang) { c.Lang = l }
 
 // Wide reports whether panes stand side by side.
 func (c *Common) Wide() bool { return c.Width >= WideWidth }
@@ -101,7 +100,7 @@ func (c *Common) ModeFor(ex kit.Exercise) kit.Mode {
 
 // NameOf returns a mode's name in the learner's language.
 func (c *Common) NameOf(m kit.Mode) string {
-	return map[kit.Mode]string{kit.Watch: c.S.Watch, kit.Do: c.S.Do, kit.Goal: c.S.Goal}[m]
+	return map[kit.Mode]string{kit.Watch: i18n.Watch.In(c.Lang), kit.Do: i18n.Do.In(c.Lang), kit.Goal: i18n.Goal.In(c.Lang)}[m]
 }
 
 // Header returns the first line of a page: the path to the page on the left and facts on the right.
@@ -123,7 +122,7 @@ func (c *Common) Footer(hints ...key.Binding) string { return widget.Footer(c.Th
 
 // Confirm returns a menu that asks a yes-or-no question.
 func (c *Common) Confirm(question string) widget.Menu {
-	return widget.NewMenu(question, []widget.Item{{Key: "y", Label: c.S.Yes}, {Key: "n", Label: c.S.No}})
+	return widget.NewMenu(question, []widget.Item{{Key: "y", Label: i18n.Yes.In(c.Lang)}, {Key: "n", Label: i18n.No.In(c.Lang)}})
 }
 
 // Messages from pages to the root.

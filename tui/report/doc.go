@@ -2,6 +2,6 @@
 // class got wrong most.
 //
 //	students, err := report.Students("/srv/redislab/students")
-//	r := report.New(students, chapters, i18n.For(kit.En), kit.En)
+//	r := report.New(students, chapters, kit.En)
 //	err = r.Write(os.Stdout, "text")
 package report

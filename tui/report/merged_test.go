@@ -46,9 +46,9 @@ func TestMergedLessonsLoseNothing(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		words := i18n.For(kit.En)
-		row := New(students, exercises.Chapters(), words, kit.En).Tables[0].Rows[0]
-		if right := fmt.Sprintf(words.ReportOf, c.want, c.want); row[1] != strconv.Itoa(c.want) || row[2] != right {
+		lang := kit.En
+		row := New(students, exercises.Chapters(), lang).Tables[0].Rows[0]
+		if right := fmt.Sprintf(i18n.ReportRatioFmt.In(lang), c.want, c.want); row[1] != strconv.Itoa(c.want) || row[2] != right {
 			t.Errorf("%s: %s steps and %s predictions, want %d and %s", name, row[1], row[2], c.want, right)
 		}
 	}

@@ -30,8 +30,8 @@ type Report struct {
 const most = 10
 
 // New returns the report. chapters provides the titles and questions of the lessons.
-func New(students []Student, chapters []kit.Chapter, words *i18n.Strings, lang kit.Lang) Report {
-	r := maker{words, lang, map[string]*kit.Exercise{}}
+func New(students []Student, chapters []kit.Chapter, lang kit.Lang) Report {
+	r := maker{lang, map[string]*kit.Exercise{}}
 	for _, ch := range chapters {
 		for i := range ch.Lessons {
 			r.lessons[ch.Lessons[i].ID] = &ch.Lessons[i]
@@ -39,7 +39,7 @@ func New(students []Student, chapters []kit.Chapter, words *i18n.Strings, lang k
 	}
 	students = answered(students)
 	steps := byStep(students)
-	return Report{words.ReportTitle, []Table{r.class(students), r.predictions(steps), r.trouble(steps)}}
+	return Report{i18n.ReportTitle.In(lang), []Table{r.class(students), r.predictions(steps), r.trouble(steps)}}
 }
 
 // answered returns the students with the answers that their records lack. A record has an answer only when its step is passed, so a
@@ -83,16 +83,15 @@ func (r Report) Only(table string) Report {
 
 // maker creates tables in one language.
 type maker struct {
-	*i18n.Strings
 	lang    kit.Lang
 	lessons map[string]*kit.Exercise
 }
 
 // class returns the table with one row per student.
 func (r maker) class(students []Student) Table {
-	t := Table{Title: r.ReportClass, Head: []string{
-		r.ReportStudent, r.ReportSteps, r.ReportRight, r.ReportFailed, r.ReportHints, r.ReportSolved, r.ReportPoints, r.ReportMinutes, r.ReportLast,
-		r.ReportLesson, r.ReportStep,
+	t := Table{Title: i18n.ReportClass.In(r.lang), Head: []string{
+		i18n.ReportStudent.In(r.lang), i18n.ReportSteps.In(r.lang), i18n.ReportRight.In(r.lang), i18n.ReportFailed.In(r.lang), i18n.ReportHints.In(r.lang), i18n.ReportSolved.In(r.lang), i18n.ReportPoints.In(r.lang), i18n.ReportMinutes.In(r.lang), i18n.ReportLast.In(r.lang),
+		i18n.ReportLesson.In(r.lang), i18n.ReportStep.In(r.lang),
 	}}
 	for _, st := range students {
 		s, last, latest := state.Sum(st.Attempts), "", state.Attempt{}
@@ -103,7 +102,7 @@ func (r maker) class(students []Student) Table {
 			last = latest.At.Local().Format("2006-01-02 15:04")
 		}
 		t.Rows = append(t.Rows, []string{
-			st.Name, strconv.Itoa(s.Passed), fmt.Sprintf(r.ReportOf, s.Right, s.Predicted), strconv.Itoa(s.Failed), strconv.Itoa(s.Hints),
+			st.Name, strconv.Itoa(s.Passed), fmt.Sprintf(i18n.ReportRatioFmt.In(r.lang), s.Right, s.Predicted), strconv.Itoa(s.Failed), strconv.Itoa(s.Hints),
 			strconv.Itoa(s.Solved), strconv.Itoa(s.Points), strconv.Itoa(int(s.Took.Minutes())), last, latest.Lesson, r.place(latest),
 		})
 	}
@@ -161,18 +160,18 @@ func (t *taken) add(attempts []state.Attempt) {
 
 // predictions lists the questions that the most students answered wrongly.
 func (r maker) predictions(steps []*taken) Table {
-	t := Table{Title: r.ReportWrong, Head: []string{r.ReportWrongOf, r.ReportQuestion, r.ReportGuess, r.ReportAnswer, r.ReportLesson}}
+	t := Table{Title: i18n.ReportWrong.In(r.lang), Head: []string{i18n.ReportWrongFmt.In(r.lang), i18n.ReportQuestion.In(r.lang), i18n.ReportGuess.In(r.lang), i18n.ReportAnswer.In(r.lang), i18n.ReportLesson.In(r.lang)}}
 	for _, s := range top(steps, func(s *taken) int { return s.wrong }) {
 		guess := slices.MaxFunc(keys(s.guesses), func(a, b string) int { return cmp.Or(s.guesses[a]-s.guesses[b], cmp.Compare(b, a)) })
 		question, choice := r.question(s)
-		t.Rows = append(t.Rows, []string{fmt.Sprintf(r.ReportOf, s.wrong, s.guessed), question, choice(guess), choice(s.answer), s.lesson})
+		t.Rows = append(t.Rows, []string{fmt.Sprintf(i18n.ReportRatioFmt.In(r.lang), s.wrong, s.guessed), question, choice(guess), choice(s.answer), s.lesson})
 	}
 	return t
 }
 
 // trouble lists the steps that needed the most tries and help.
 func (r maker) trouble(steps []*taken) Table {
-	t := Table{Title: r.ReportTrouble, Head: []string{r.ReportFailed, r.ReportHints, r.ReportSolved, r.ReportStudents, r.ReportStep, r.ReportLesson}}
+	t := Table{Title: i18n.ReportTrouble.In(r.lang), Head: []string{i18n.ReportFailed.In(r.lang), i18n.ReportHints.In(r.lang), i18n.ReportSolved.In(r.lang), i18n.ReportStudents.In(r.lang), i18n.ReportStep.In(r.lang), i18n.ReportLesson.In(r.lang)}}
 	for _, s := range top(steps, func(s *taken) int { return s.Failed + s.Hints + 2*s.Solved }) {
 		t.Rows = append(t.Rows, []string{
 			strconv.Itoa(s.Failed), strconv.Itoa(s.Hints), strconv.Itoa(s.Solved), strconv.Itoa(s.students), r.title(s), s.lesson,
@@ -220,9 +219,9 @@ func (r maker) place(a state.Attempt) string {
 	case n == 0:
 		return a.Step
 	case n == len(steps) && a.Passed:
-		return r.ReportDone
+		return i18n.ReportDone.In(r.lang)
 	default:
-		return fmt.Sprintf(r.ReportOf, n, len(steps))
+		return fmt.Sprintf(i18n.ReportRatioFmt.In(r.lang), n, len(steps))
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
-	"redislab/tui/i18n"
 	"redislab/tui/state"
 )
 
@@ -60,7 +59,7 @@ func TestReport(t *testing.T) {
 		{"html", kit.En, []string{"<td>anna</td><td>1</td>", "<td>&lt;b&gt;</td>", "<h2>Most common wrong predictions"}},
 	} {
 		var b strings.Builder
-		if err := New(students, chapters(), i18n.For(tt.lang), tt.lang).Write(&b, tt.format); err != nil {
+		if err := New(students, chapters(), tt.lang).Write(&b, tt.format); err != nil {
 			t.Fatal(err)
 		}
 		for _, want := range tt.has {
@@ -119,7 +118,7 @@ func TestStudentsAreFound(t *testing.T) {
 func TestRecordsDoNotSteerTheTerminal(t *testing.T) {
 	sent := Student{"eve\x1b]0;mine\a", []state.Attempt{{Lesson: "x\x1b[2J", Step: "a\nb", Failed: 1}}}
 	var b strings.Builder
-	if err := New([]Student{sent}, chapters(), i18n.For(kit.En), kit.En).Write(&b, "text"); err != nil {
+	if err := New([]Student{sent}, chapters(), kit.En).Write(&b, "text"); err != nil {
 		t.Fatal(err)
 	}
 	if strings.ContainsAny(b.String(), "\x1b\a") || !strings.Contains(b.String(), "a b") {
@@ -154,7 +153,7 @@ func TestStudentsWhoPassedNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	var b strings.Builder
-	if err := New(students, chapters(), i18n.For(kit.En), kit.En).Only("class").Write(&b, "csv"); err != nil {
+	if err := New(students, chapters(), kit.En).Only("class").Write(&b, "csv"); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{"\ufeffstudent,", ",c/copy,finished\nbo,0,0 of 0,0,0,0,0,0,,,\ncem,0,0 of 0,0,0,0,0,0,,c/copy,\n"} {
@@ -168,7 +167,7 @@ func TestPredictionsOfStuckStudentsCount(t *testing.T) {
 	r := New([]Student{
 		{"stuck", []state.Attempt{{Lesson: "c/copy", Step: "write", Guess: "master"}}},
 		{"done", []state.Attempt{{Lesson: "c/copy", Step: "write", Guess: "both", Answer: "both", Passed: true}}},
-	}, chapters(), i18n.For(kit.En), kit.En)
+	}, chapters(), kit.En)
 	if wrong := r.Tables[1].Rows; r.Tables[0].Rows[0][2] != "0 of 1" || len(wrong) != 1 || wrong[0][0] != "1 of 2" {
 		t.Error(r.Tables)
 	}

@@ -114,16 +114,16 @@ func (d *Desk) View() string {
 	if !d.watched && !d.paused && d.message == "" {
 		return view
 	}
-	w, t := i18n.For(d.lang), d.theme
+	lang, t := d.lang, d.theme
 	lines := widget.FitBlock(strings.Split(view, "\n"), d.width, max(1, d.height))
 	switch {
 	case d.message != "":
-		lines = d.cover(lines, w.DeskMessage, d.message, w.DeskClose)
+		lines = d.cover(lines, i18n.DeskMessage.In(lang), d.message, i18n.DeskClose.In(lang))
 	case d.paused:
-		lines = d.cover(lines, w.DeskPause, w.DeskPaused, w.DeskKept)
+		lines = d.cover(lines, i18n.DeskPause.In(lang), i18n.DeskPaused.In(lang), i18n.DeskLabKeepsRunning.In(lang))
 	}
 	if d.watched {
-		mark := widget.Cut(" ● "+w.DeskWatched+" ", d.width)
+		mark := widget.Cut(" ● "+i18n.DeskWatched.In(lang)+" ", d.width)
 		lines[0] = widget.Fit(lines[0], d.width-widget.Width(mark)) + t.Primary.Render(mark)
 	}
 	if view = strings.Join(lines, "\n"); t.ASCII {

@@ -55,13 +55,12 @@ type Choice struct {
 
 // Overview returns the class as it is now.
 func (r *Roster) Overview(lang kit.Lang) Overview {
-	w := i18n.For(lang)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	o := Overview{Paused: !r.pausedAt.IsZero(), Alert: r.alert.In(say.Lang(lang))}
+	o := Overview{Paused: !r.pausedAt.IsZero(), Alert: r.alert.In(lang)}
 	latest := map[place]int{}
 	for name, s := range r.students {
-		row := r.row(name, s, lang, w)
+		row := r.row(name, s, lang)
 		o.Rows = append(o.Rows, row)
 		if row.Need != Gone {
 			o.Here++
@@ -78,7 +77,7 @@ func (r *Roster) Overview(lang kit.Lang) Overview {
 		return cmp.Or(cmp.Compare(a.Need, b.Need), cmp.Compare(a.Name, b.Name)) // by name, so that the list stays calm
 	})
 	for _, n := range slices.Backward(r.news) {
-		line := n.At.Format("15:04 ") + widget.Visible(n.Text.In(say.Lang(lang)))
+		line := n.At.Format("15:04 ") + widget.Visible(n.Text.In(lang))
 		if n.Times > 1 {
 			line += fmt.Sprintf(" (%d×)", n.Times)
 		}
@@ -86,7 +85,7 @@ func (r *Roster) Overview(lang kit.Lang) Overview {
 	}
 	most := 0
 	for _, at := range r.asked {
-		if p := r.poll(at, lang, w); p.Votes > 0 {
+		if p := r.poll(at, lang); p.Votes > 0 {
 			if latest[at] >= most {
 				most, o.Current = latest[at], len(o.Polls)
 			}
@@ -96,10 +95,10 @@ func (r *Roster) Overview(lang kit.Lang) Overview {
 	return o
 }
 
-func (r *Roster) row(name string, s *student, lang kit.Lang, w *i18n.Strings) Row {
-	row := Row{Name: name, Lesson: w.NoLesson, Tries: s.tries(), From: s.from, Unread: len(s.messages) > 0, waiting: r.now() - s.progressed}
-	row.Link = [...]string{Online: w.LinkOnline, Silent: w.LinkSilent, Offline: w.LinkOffline, Left: w.LinkLeft}[s.link]
-	if row.Need, row.Why = r.need(s, w); row.Need < Done {
+func (r *Roster) row(name string, s *student, lang kit.Lang) Row {
+	row := Row{Name: name, Lesson: i18n.NoLesson.In(lang), Tries: s.tries(), From: s.from, Unread: len(s.messages) > 0, waiting: r.now() - s.progressed}
+	row.Link = [...]string{Online: i18n.LinkOnline.In(lang), Silent: i18n.LinkSilent.In(lang), Offline: i18n.LinkOffline.In(lang), Left: i18n.LinkLeft.In(lang)}[s.link]
+	if row.Need, row.Why = r.need(s, lang); row.Need < Done {
 		row.Waiting = fmt.Sprintf("%d:%02d", int(row.waiting.Minutes()), int(row.waiting.Seconds())%60)
 	}
 	ex := s.status.Lesson
@@ -112,24 +111,24 @@ func (r *Roster) row(name string, s *student, lang kit.Lang, w *i18n.Strings) Ro
 		row.Detail = plain(ex, ex.Steps[s.status.Step].Title, lang)
 	}
 	if missing := plain(ex, s.status.Missing, lang); missing != "" {
-		row.Detail += " · " + fmt.Sprintf(w.CheckMissing, missing)
+		row.Detail += " · " + fmt.Sprintf(i18n.CheckMissing.In(lang), missing)
 	}
 	if s.status.NoLab != nil {
-		parts := strings.Split(strings.ReplaceAll(w.Error(s.status.NoLab), "：", ": "), ": ")
+		parts := strings.Split(strings.ReplaceAll(say.In(lang, s.status.NoLab), "：", ": "), ": ")
 		row.Detail = widget.Visible(parts[len(parts)-1]) // only the cause fits on a line
 	}
 	return row
 }
 
 // poll counts the predictions of a step. It has no votes if the step's question is unknown.
-func (r *Roster) poll(at place, lang kit.Lang, w *i18n.Strings) (p Poll) {
+func (r *Roster) poll(at place, lang kit.Lang) (p Poll) {
 	ex := r.lessons[at.lesson]
 	step := slices.IndexFunc(ex.Steps, func(s kit.Step) bool { return s.Name == at.step && s.Question != nil })
 	if step < 0 {
 		return p
 	}
 	q := ex.Steps[step].Question
-	p.Title, p.Question = plain(ex, ex.Title, lang)+" · "+fmt.Sprintf(w.StepOf, step+1, len(ex.Steps)), plain(ex, q.Text, lang)
+	p.Title, p.Question = plain(ex, ex.Title, lang)+" · "+fmt.Sprintf(i18n.StepOf.In(lang), step+1, len(ex.Steps)), plain(ex, q.Text, lang)
 	votes, right := map[string]int{}, map[string]bool{}
 	for _, s := range r.students {
 		if e := s.steps[at]; e != nil && q.Index(e.guess) >= 0 {

@@ -166,7 +166,7 @@ func (r *Roster) Message(name, text string) (sent int) {
 func (r *Roster) Notify(name string, text say.Text) {
 	var lang kit.Lang
 	r.change(name, func(s *student) { lang = s.status.Lang })
-	r.Message(name, text.In(say.Lang(lang)))
+	r.Message(name, text.In(lang))
 }
 
 // SetAlert sets a warning that stays in the overview. The zero Text removes it.

@@ -61,7 +61,7 @@ func (s *student) tries() int {
 }
 
 // need returns how much a student needs the teacher, and why.
-func (r *Roster) need(s *student, w *i18n.Strings) (Need, string) {
+func (r *Roster) need(s *student, lang i18n.Lang) (Need, string) {
 	now := r.now()
 	lasts := func(o obstacle) bool {
 		since, present := s.obstacles[o]
@@ -69,29 +69,29 @@ func (r *Roster) need(s *student, w *i18n.Strings) (Need, string) {
 	}
 	switch {
 	case s.link == Left && s.status.Done:
-		return Gone, w.NeedDone
+		return Gone, i18n.StudentFinished.In(lang)
 	case s.link == Left:
 		return Gone, ""
 	case s.status.Done:
-		return Done, w.NeedDone
+		return Done, i18n.StudentFinished.In(lang)
 	case lasts(noLink):
-		return Stuck, w.NeedLink
+		return Stuck, i18n.StuckConnection.In(lang)
 	case s.status.NoLab != nil:
-		return Stuck, w.NeedLab
+		return Stuck, i18n.StuckLabFailed.In(lang)
 	case lasts(tooSmall):
-		return Stuck, w.NeedRoom
+		return Stuck, i18n.StuckSmallWindow.In(lang)
 	case lasts(timeStopped):
-		return Stuck, w.NeedTime
+		return Stuck, i18n.StuckClockStopped.In(lang)
 	case lasts(blocked):
-		return Stuck, w.NeedReset
+		return Stuck, i18n.StuckLabBroken.In(lang)
 	case s.status.Typos >= mostTries:
-		return Stuck, fmt.Sprintf(w.NeedTypos, s.status.Typos)
+		return Stuck, fmt.Sprintf(i18n.StuckTypos.In(lang), s.status.Typos)
 	case s.tries() >= mostTries:
-		return Stuck, w.NeedTries
+		return Stuck, i18n.StuckChecksFail.In(lang)
 	case now-s.progressed >= r.patience:
-		return Stuck, w.NeedProgress
+		return Stuck, i18n.StuckNoProgress.In(lang)
 	case now-s.typed >= quiet && now-s.progressed >= quiet && !s.status.Busy:
-		return Quiet, w.NeedKey
+		return Quiet, i18n.StuckIdle.In(lang)
 	}
 	return Working, ""
 }

@@ -37,7 +37,7 @@ type Config struct {
 	Students int           // the most students at a time
 	Idle     time.Duration // how long a program may run without a key press
 	Away     time.Duration // how long a program may run without a connection
-	Words    *i18n.Strings // texts outside the programs
+	Lang     i18n.Lang     // texts outside the programs
 	// Open creates a student's program. The student's name is safe to use as a file name.
 	Open func(student string, t *widget.Theme) (Program, error)
 	Tell func(news string) // reports who comes and goes; may be nil
@@ -101,7 +101,7 @@ func (c *Class) Serve(ctx context.Context, l net.Listener) error {
 	c.mu.Lock()
 	c.closed = true
 	for _, s := range c.seats {
-		go s.end(c.cfg.Words.ClassOver)
+		go s.end(i18n.ClassOver.In(c.cfg.Lang))
 	}
 	c.mu.Unlock()
 	c.work.Wait()
@@ -121,14 +121,14 @@ func (c *Class) Dismiss(student string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if s := c.seats[student]; s != nil {
-		go s.end(c.cfg.Words.ClassDismissed)
+		go s.end(i18n.ClassDismissed.In(c.cfg.Lang))
 	}
 }
 
 // warn tells the teacher about a problem with a login.
 func (c *Class) warn(text say.Text) {
 	c.cfg.Roster.Tell(text)
-	c.tell("%s", c.cfg.Words.Text(text))
+	c.tell("%s", text.In(c.cfg.Lang))
 }
 
 func (c *Class) tell(format string, about ...any) {
@@ -145,7 +145,7 @@ func (c *Class) begin(s *seat, term string) error {
 		delete(c.seats, name)
 		taken := len(c.seats)
 		c.mu.Unlock()
-		c.tell(c.cfg.Words.ClassWent, name, taken, c.cfg.Students)
+		c.tell(i18n.ClassLeft.In(c.cfg.Lang), name, taken, c.cfg.Students)
 		close(s.gone)
 		c.work.Done()
 	}

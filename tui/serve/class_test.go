@@ -16,7 +16,6 @@ import (
 	gossh "golang.org/x/crypto/ssh"
 
 	"redislab/exercises/kit"
-	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -61,7 +60,7 @@ func newClass(t *testing.T, change func(*Config)) *classroom {
 	news := make(chan string, 1000)
 	cfg := Config{
 		Tell:    func(text string) { news <- text },
-		HostKey: filepath.Join(t.TempDir(), "host_key"), Login: Login{Password: password}, Students: 3, Idle: time.Hour, Away: time.Hour, Words: i18n.For(kit.En),
+		HostKey: filepath.Join(t.TempDir(), "host_key"), Login: Login{Password: password}, Students: 3, Idle: time.Hour, Away: time.Hour, Lang: kit.En,
 		Open: func(student string, _ *widget.Theme) (Program, error) {
 			return Program{Model: &notepad{student: student}, Close: func() error { return nil }}, nil
 		},

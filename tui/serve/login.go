@@ -12,6 +12,7 @@ import (
 
 	"redislab/lab/say"
 	"redislab/lab/textfile"
+	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -74,7 +75,7 @@ func (c *Class) authenticate(s *ssh.Server) error {
 		s.PasswordHandler = c.checkPassword
 		s.BannerHandler = func(ctx ssh.Context) string { // otherwise ssh would only call the right password wrong
 			if student, _ := StudentName(ctx.User()); c.names.hasKey(student) {
-				return fmt.Sprintf(c.cfg.Words.ClassNeedsKey+"\n", student)
+				return fmt.Sprintf(i18n.ClassNeedsKey.In(c.cfg.Lang)+"\n", student)
 			}
 			return ""
 		}

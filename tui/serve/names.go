@@ -166,7 +166,7 @@ func (c *Class) ask(v *visit) (string, error) {
 	known, next := c.namesakes(v)
 	known = known[:min(len(known), 9)] // the others log in under their numbered names
 	// In English too, because the student has not been able to choose a language yet.
-	texts := slices.Compact([]string{c.question(c.cfg.Words, v.name, known, next), c.question(i18n.For(kit.En), v.name, known, next)})
+	texts := slices.Compact([]string{c.question(c.cfg.Lang, v.name, known, next), c.question(kit.En, v.name, known, next)})
 	c.mu.Unlock()
 	key, err := v.choose(strings.Join(texts, "\n"), "123456789"[:len(known)]+"nN")
 	if err != nil || key > '9' {
@@ -176,14 +176,14 @@ func (c *Class) ask(v *visit) (string, error) {
 }
 
 // question returns the text for ask. The caller holds mu.
-func (c *Class) question(w *i18n.Strings, name string, known []string, next string) string {
-	lines := []string{fmt.Sprintf(w.AskWho, name), ""}
+func (c *Class) question(lang i18n.Lang, name string, known []string, next string) string {
+	lines := []string{fmt.Sprintf(i18n.NameTaken.In(lang), name), ""}
 	for i, student := range known {
-		choice := w.AskSame
+		choice := i18n.NameResume.In(lang)
 		if c.visits[student] > 0 {
-			choice = w.AskSameOnline
+			choice = i18n.NameTakeOver.In(lang)
 		}
 		lines = append(lines, fmt.Sprintf("  %d  "+choice, i+1, student))
 	}
-	return strings.Join(append(lines, fmt.Sprintf("  n  "+w.AskOther, next), "", w.AskKey, ""), "\n")
+	return strings.Join(append(lines, fmt.Sprintf("  n  "+i18n.NameChooseNew.In(lang), next), "", i18n.NameChoiceKeys.In(lang), ""), "\n")
 }

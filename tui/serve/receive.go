@@ -11,6 +11,7 @@ import (
 	"github.com/charmbracelet/ssh"
 
 	"redislab/lab/say"
+	"redislab/tui/i18n"
 )
 
 // refusal says why somebody who has logged in gets no place.
@@ -51,14 +52,14 @@ var errWho = errors.New("the name is in use")
 
 // admit finds out who a visitor is and returns their seat. If it returns one, even with an error, the visit is counted there.
 func (c *Class) admit(v *visit) (s *seat, err error) {
-	w, user := c.cfg.Words, v.session.User()
+	lang, user := c.cfg.Lang, v.session.User()
 	terminal, sizes, ok := v.session.Pty()
 	if !ok {
-		return nil, refusal{w.ClassNoTerminal, say.Textf("ssh has no terminal", "ssh 没有分配终端")}
+		return nil, refusal{i18n.ClassNoTerminal.In(lang), say.Textf("ssh has no terminal", "ssh 没有分配终端")}
 	}
 	go v.follow(sizes)
 	if v.name, err = StudentName(user); err != nil {
-		return nil, refusal{fmt.Sprintf(w.ClassName, user), say.Textf("not a valid name", "名字不符合要求")}
+		return nil, refusal{fmt.Sprintf(i18n.ClassInvalidName.In(lang), user), say.Textf("not a valid name", "名字不符合要求")}
 	}
 	v.key = c.names.keyOf(user, v.session.PublicKey())
 	s, err = c.seat(v, terminal.Term, func() string { return c.identify(v) })
@@ -79,7 +80,7 @@ func (c *Class) admit(v *visit) (s *seat, err error) {
 	case err != nil:
 	case same == "":
 		c.warn(say.Textf("Another %s, from %v, is now called %s", "又有一位 %s（%v），改名为 %s", v.name, v.from, s.name))
-		c.cfg.Roster.Message(s.name, fmt.Sprintf(w.AskRenamed, s.name))
+		c.cfg.Roster.Message(s.name, fmt.Sprintf(i18n.NameAssigned.In(lang), s.name))
 	case moved:
 		c.warn(say.Textf("%s continues on another terminal, from %v", "%s 换了一个终端继续（%v）", s.name, v.from))
 	}
@@ -102,11 +103,11 @@ func (c *Class) seat(v *visit, term string, who func() string) (*seat, error) {
 	var err error
 	switch {
 	case c.closed:
-		err = errors.New(c.cfg.Words.ClassOver)
+		err = errors.New(i18n.ClassOver.In(c.cfg.Lang))
 	case name == "":
 		err = errWho
 	case v.key == nil && c.names.hasKey(name): // a key has got this name since the password was checked
-		err = errors.New(c.cfg.Words.ClassAgain)
+		err = errors.New(i18n.ClassTryAgain.In(c.cfg.Lang))
 	case !exists:
 		err = c.room(v)
 	}
@@ -128,7 +129,7 @@ func (c *Class) seat(v *visit, term string, who func() string) (*seat, error) {
 	c.work.Add(1)
 	taken := len(c.seats)
 	c.mu.Unlock()
-	c.tell(c.cfg.Words.ClassCame, name, v.session.RemoteAddr(), taken, c.cfg.Students)
+	c.tell(i18n.ClassJoined.In(c.cfg.Lang), name, v.session.RemoteAddr(), taken, c.cfg.Students)
 	return s, c.begin(s, term)
 }
 
@@ -137,9 +138,9 @@ const mostNamesakes = 3
 
 // room returns a refusal if a visitor may not have a new place. The caller holds mu.
 func (c *Class) room(v *visit) error {
-	w := c.cfg.Words
+	lang := c.cfg.Lang
 	if len(c.seats) >= c.cfg.Students {
-		return refusal{fmt.Sprintf(w.ClassFull, c.cfg.Students), say.Textf("the class is full (--students %d)", "课堂已满（--students %d）", c.cfg.Students)}
+		return refusal{fmt.Sprintf(i18n.ClassFull.In(lang), c.cfg.Students), say.Textf("the class is full (--students %d)", "课堂已满（--students %d）", c.cfg.Students)}
 	}
 	if v.key != nil { // a key has one student, and so one place
 		return nil
@@ -160,5 +161,5 @@ func (c *Class) room(v *visit) error {
 	}
 	slices.Sort(held)
 	list := strings.Join(held, ", ")
-	return refusal{fmt.Sprintf(w.ClassPlaces, list), say.Textf("this address has all its places (%s)", "该地址的名额已用完（%s）", list)}
+	return refusal{fmt.Sprintf(i18n.ClassHostLimit.In(lang), list), say.Textf("this address has all its places (%s)", "该地址的名额已用完（%s）", list)}
 }

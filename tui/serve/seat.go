@@ -11,6 +11,7 @@ import (
 	"github.com/muesli/termenv"
 
 	"redislab/lab/say"
+	"redislab/tui/i18n"
 	"redislab/tui/roster"
 	"redislab/tui/widget"
 )
@@ -66,7 +67,7 @@ func (s *seat) start(p Program, t *widget.Theme) {
 func (s *seat) endIfIdle() {
 	left := s.cfg.Idle - s.cfg.Roster.Idle(s.name)
 	if left <= 0 {
-		s.end(s.cfg.Words.ClassIdle)
+		s.end(i18n.ClassIdle.In(s.cfg.Lang))
 		return
 	}
 	s.mu.Lock()
@@ -93,9 +94,9 @@ func (s *seat) run(p Program) (tell func()) {
 	}
 	switch {
 	case why != "" && s.cfg.Backlog.Err() == nil:
-		why += s.cfg.Words.ClassSaved
+		why += i18n.ClassSaved.In(s.cfg.Lang)
 	case why != "":
-		why += s.cfg.Words.ClassNotSaved
+		why += i18n.ClassNotSaved.In(s.cfg.Lang)
 	case err != nil:
 		why = err.Error()
 	}
@@ -160,7 +161,7 @@ func (s *seat) serve(v *visit) {
 	}
 	v.open() // not within show: a terminal that accepts no output must not block others while show holds the lock
 	if !s.show(v) {
-		v.say(s.cfg.Words.ClassAgain)
+		v.say(i18n.ClassTryAgain.In(s.cfg.Lang))
 		return
 	}
 	s.resize(v, <-v.sizes) // before the first key
@@ -192,7 +193,7 @@ func (s *seat) show(v *visit) bool {
 	}
 	s.away.Stop()
 	if s.at != nil {
-		s.at.over <- s.cfg.Words.ClassTaken
+		s.at.over <- i18n.ClassLoggedInElsewhere.In(s.cfg.Lang)
 	}
 	s.at = v
 	s.cfg.Roster.SetLink(s.name, roster.Online, v.from.String())

@@ -10,5 +10,5 @@
 //	if q, ok := m.Question(true); ok {         // in the background
 //		m.Take(q.Ask(ctx, probe))
 //	}
-//	lines := m.View(theme, i18n.For(kit.En))
+//	lines := m.View(theme, kit.En)
 package slots

@@ -5,6 +5,7 @@ import (
 	"unicode"
 
 	"redislab/node/resp"
+	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -21,7 +22,7 @@ func (d drawer) slotLines() []string {
 	if !d.answered() {
 		return []string{d.ownerLine(mv)}
 	}
-	lines := []string{d.ownerLine(mv) + "  " + d.words.TopoKeys + " " + d.ends(mv)}
+	lines := []string{d.ownerLine(mv) + "  " + i18n.TopoKeys.In(d.lang) + " " + d.ends(mv)}
 	first := 0
 	for _, r := range d.answer.rows {
 		first = max(first, widget.Width(d.label(r)))
@@ -32,8 +33,8 @@ func (d drawer) slotLines() []string {
 	line := func(label, from, to, saw string) string {
 		return widget.Fit(label, first) + " " + widget.Fit(from, end) + " " + widget.Fit(to, end) + " " + widget.Fit(saw, client)
 	}
-	lines = append(lines, line("GET", d.head(mv.from, mv.migrating, d.words.SlotsMigrating), d.head(mv.to, mv.importing, d.words.SlotsImporting),
-		d.theme.Bold.Render(d.words.SlotsClient)))
+	lines = append(lines, line("GET", d.head(mv.from, mv.migrating, i18n.SlotsMigrating.In(d.lang)), d.head(mv.to, mv.importing, i18n.SlotsImporting.In(d.lang)),
+		d.theme.Bold.Render(i18n.SlotsClient.In(d.lang))))
 	for _, r := range d.answer.rows {
 		lines = append(lines, line(d.label(r), d.reply(r, 0), d.reply(r, 1), d.clientSaw(r)))
 	}
@@ -42,12 +43,12 @@ func (d drawer) slotLines() []string {
 
 // ownerLine says which master has the slot under the cursor, and whether the slot is moving.
 func (d drawer) ownerLine(mv move) string {
-	text := d.theme.Bold.Render(fmt.Sprintf("%s %d", d.words.SlotsOne, d.slot)) + "  "
+	text := d.theme.Bold.Render(fmt.Sprintf("%s %d", i18n.SlotsOne.In(d.lang), d.slot)) + "  "
 	switch owner := d.owner(d.slot); {
 	case mv.open():
 		text += d.theme.Warn.Render(mv.from + " → " + mv.to)
 	case owner == "":
-		text += d.theme.Bad.Render(d.words.SlotsNobody)
+		text += d.theme.Bad.Render(i18n.SlotsNobody.In(d.lang))
 	default:
 		text += owner
 	}
@@ -75,9 +76,9 @@ func (d drawer) head(node string, open bool, state string) string {
 func (d drawer) label(r row) string {
 	switch {
 	case r.command[0] == "MGET":
-		return d.words.SlotsTwoKeys
+		return i18n.SlotsTwoKeys.In(d.lang)
 	case r.at == [2]bool{}:
-		return fmt.Sprintf(d.words.SlotsNewKeyOf, shown(r.name))
+		return fmt.Sprintf(i18n.SlotsNewKeyFmt.In(d.lang), shown(r.name))
 	}
 	return shown(r.name)
 }
@@ -113,9 +114,9 @@ func (d drawer) clientSaw(r row) string {
 
 // keysLine explains the dot and, if not all keys fit, says which are visible.
 func (d drawer) keysLine() string {
-	text := d.theme.Accent.Render("●") + " " + d.theme.Faint.Render(d.words.SlotsDot)
+	text := d.theme.Accent.Render("●") + " " + d.theme.Faint.Render(i18n.SlotsHasKey.In(d.lang))
 	if all := int(d.answer.totals[0] + d.answer.totals[1]); all > d.keyRows() {
-		text += "   " + fmt.Sprintf(d.words.SlotsSeenOf, d.top+1, min(d.top+d.keyRows(), all), all)
+		text += "   " + fmt.Sprintf(i18n.SlotsKeyRangeFmt.In(d.lang), d.top+1, min(d.top+d.keyRows(), all), all)
 	}
 	return text
 }

@@ -13,7 +13,6 @@ import (
 	"redislab/lab/inproc"
 	"redislab/node/resp"
 	"redislab/tui/golden"
-	"redislab/tui/i18n"
 	"redislab/tui/topo"
 )
 
@@ -55,7 +54,7 @@ func (u *user) look() *user {
 }
 
 func (u *user) text(lang kit.Lang) string {
-	return strings.Join(u.m.View(golden.Theme(), i18n.For(lang)), "\n")
+	return strings.Join(u.m.View(golden.Theme(), lang), "\n")
 }
 
 // screen compares the pane with its golden file, at its size on a small terminal.

@@ -19,14 +19,14 @@ import (
 type drawer struct {
 	*Model
 	theme *widget.Theme
-	words *i18n.Strings
+	lang  i18n.Lang
 }
 
 // View draws the pane at its size. The last line describes the cursor's position, or shows what is being typed.
-func (m *Model) View(t *widget.Theme, words *i18n.Strings) []string {
-	d := drawer{m, t, words}
+func (m *Model) View(t *widget.Theme, lang i18n.Lang) []string {
+	d := drawer{m, t, lang}
 	if len(m.owned) == 0 || m.height < 2 {
-		return []string{widget.Cut(words.SlotsNone, m.width)}
+		return []string{widget.Cut(i18n.SlotsNone.In(lang), m.width)}
 	}
 	draw := map[level]func() []string{allSlots: d.mapLines, someSlots: d.listLines, oneSlot: d.slotLines}[m.level]
 	lines := widget.FitBlock(draw(), m.width, m.height)
@@ -37,16 +37,16 @@ func (m *Model) View(t *widget.Theme, words *i18n.Strings) []string {
 }
 
 // Status describes in one sentence what the pane shows.
-func (m *Model) Status(words *i18n.Strings) string {
+func (m *Model) Status(lang i18n.Lang) string {
 	switch {
 	case m.level == allSlots:
-		return fmt.Sprintf(words.SlotsMapOf, m.perCell())
+		return fmt.Sprintf(i18n.SlotsMapFmt.In(lang), m.perCell())
 	case m.level == someSlots:
-		return words.SlotsListed
+		return i18n.SlotsListLegend.In(lang)
 	case m.IsOpen():
-		return words.SlotsHalf
+		return i18n.SlotsBeingMoved.In(lang)
 	}
-	return words.SlotsWhole
+	return i18n.SlotsStable.In(lang)
 }
 
 // letters stand for masters where there is room for only one cell. The first node is "1".
@@ -77,11 +77,11 @@ func (d drawer) legend() string {
 	for _, owner := range slices.SortedFunc(maps.Keys(count), func(a, b string) int { return strings.Compare(d.letter(a), d.letter(b)) }) {
 		name := owner
 		if owner == "" {
-			name = d.words.SlotsNobody
+			name = i18n.SlotsNobody.In(d.lang)
 		}
 		parts = append(parts, d.style(owner).Reverse(true).Render(d.letter(owner))+" "+name+fmt.Sprintf(" %d", count[owner]))
 	}
-	parts = append(parts, d.theme.Faint.Render(d.words.SlotsSigns))
+	parts = append(parts, d.theme.Faint.Render(i18n.SlotsLegend.In(d.lang)))
 	return widget.Cut(strings.Join(parts, "  "), d.width)
 }
 
@@ -147,7 +147,7 @@ func (d drawer) opened(of lab.Slots) []lab.Moving {
 
 // here describes some slots in one line: their masters and which slots are open.
 func (d drawer) here(of lab.Slots) string {
-	text := d.theme.Bold.Render(d.words.TopoSlots + " " + of.String())
+	text := d.theme.Bold.Render(i18n.TopoSlots.In(d.lang) + " " + of.String())
 	for _, o := range d.owned {
 		if first, last := max(o.First, of.First), min(o.Last, of.Last); first <= last {
 			text += "  " + d.share(lab.Slots{First: first, Last: last}, of, o)
@@ -163,13 +163,13 @@ func (d drawer) here(of lab.Slots) string {
 func (d drawer) share(part, of lab.Slots, o lab.Owned) string {
 	text := o.Node
 	if text == "" {
-		text = d.words.SlotsNobody
+		text = i18n.SlotsNobody.In(d.lang)
 	}
 	if part != of {
 		text += " " + part.String()
 	}
 	if o.Agree < o.Of {
-		text += " " + d.theme.Warn.Render(fmt.Sprintf(d.words.TopoAgreeOf, o.Agree, o.Of))
+		text += " " + d.theme.Warn.Render(fmt.Sprintf(i18n.TopoAgreeFmt.In(d.lang), o.Agree, o.Of))
 	}
 	return text
 }
@@ -211,12 +211,12 @@ func (d drawer) entry(slot int) string {
 
 // prompt draws the input line and says which slot the input leads to.
 func (d drawer) prompt() string {
-	text, leads := d.input.Value(), d.theme.Faint.Render(d.words.SlotsPrompt)
+	text, leads := d.input.Value(), d.theme.Faint.Render(i18n.SlotsPrompt.In(d.lang))
 	if text != "" {
 		number, key := place(text)
-		leads = fmt.Sprintf("→ %s %d", d.words.SlotsOne, number)
+		leads = fmt.Sprintf("→ %s %d", i18n.SlotsOne.In(d.lang), number)
 		if tag := string(slot.Tag([]byte(key))); tag != key {
-			leads += "  " + fmt.Sprintf(d.words.SlotsTagOf, tag)
+			leads += "  " + fmt.Sprintf(i18n.SlotsTagFmt.In(d.lang), tag)
 		}
 		leads += "  " + d.owner(number)
 	}
@@ -242,9 +242,9 @@ func (d drawer) replyText(v resp.Value) (text string, style lipgloss.Style) {
 	case v.Err() == nil:
 		return v.String(), d.theme.Good
 	case code == "":
-		return d.words.TopoUnknown, d.theme.Bad
+		return i18n.TopoUnknown.In(d.lang), d.theme.Bad
 	case code == "WRONGTYPE": // GET fails, but the node serves the key
-		return d.words.SlotsNoString, d.theme.Good
+		return i18n.SlotsNoString.In(d.lang), d.theme.Good
 	case redirected:
 		return code + " " + d.view.NodeAt(to.To), d.theme.Warn
 	}

@@ -166,11 +166,11 @@ func (m *Model) aboutStudent(key string) {
 	row := m.class.Rows[m.cursor()]
 	switch m.chosen = row.Name; {
 	case row.Need == roster.Gone:
-		m.notice = fmt.Sprintf(m.common.S.TeachGone, row.Name)
+		m.notice = fmt.Sprintf(i18n.TeachGone.In(m.common.Lang), row.Name)
 	case key == "m":
 		m.compose(row.Name)
 	case key == "x":
-		m.ask(fmt.Sprintf(m.common.S.TeachDismissAsk, row.Name), func() tea.Msg { m.cfg.Dismiss(row.Name); return nil })
+		m.ask(fmt.Sprintf(i18n.TeachDismissAsk.In(m.common.Lang), row.Name), func() tea.Msg { m.cfg.Dismiss(row.Name); return nil })
 	case m.form == students:
 		m.show(screen)
 	}
@@ -203,9 +203,9 @@ const longestMessage = 400
 
 func (m *Model) compose(to string) {
 	in := textinput.New()
-	in.Prompt, in.CharLimit = " "+m.common.S.TeachToAll, longestMessage
+	in.Prompt, in.CharLimit = " "+i18n.TeachToAll.In(m.common.Lang), longestMessage
 	if to != "" {
-		in.Prompt = " " + fmt.Sprintf(m.common.S.TeachTo, to)
+		in.Prompt = " " + fmt.Sprintf(i18n.TeachTo.In(m.common.Lang), to)
 	}
 	in.Width = max(1, m.common.Width-widget.Width(in.Prompt)-3)
 	in.Cursor.SetMode(cursor.CursorStatic)
@@ -218,7 +218,7 @@ func (m *Model) write(msg tea.KeyMsg) {
 	switch msg.Type {
 	case tea.KeyEnter:
 		if text := strings.TrimSpace(m.draft.Value()); text != "" {
-			m.notice = fmt.Sprintf(m.common.S.TeachSent, m.cfg.Roster.Message(m.to, text))
+			m.notice = fmt.Sprintf(i18n.TeachSent.In(m.common.Lang), m.cfg.Roster.Message(m.to, text))
 		}
 		m.draft = nil
 	case tea.KeyEsc, tea.KeyCtrlC:
@@ -232,9 +232,9 @@ func (m *Model) write(msg tea.KeyMsg) {
 func (m *Model) end() tea.Cmd {
 	switch {
 	case m.class.Alert != "":
-		m.ask(m.common.S.TeachEndUnsaved, tea.Quit)
+		m.ask(i18n.TeachEndUnsaved.In(m.common.Lang), tea.Quit)
 	case m.class.Here > 0:
-		m.ask(m.common.S.TeachEndAsk, tea.Quit)
+		m.ask(i18n.TeachEndAsk.In(m.common.Lang), tea.Quit)
 	default:
 		return tea.Quit
 	}
@@ -250,7 +250,7 @@ func (m *Model) ask(question string, confirmed tea.Cmd) {
 func (m *Model) answer(msg tea.KeyMsg) tea.Cmd {
 	menu, picked := m.question.Update(msg)
 	if msg.Type == tea.KeyCtrlC {
-		if picked = widget.Closed; menu.Title == m.common.S.TeachEndAsk || menu.Title == m.common.S.TeachEndUnsaved { // a second ctrl+c means yes
+		if picked = widget.Closed; menu.Title == i18n.TeachEndAsk.In(m.common.Lang) || menu.Title == i18n.TeachEndUnsaved.In(m.common.Lang) { // a second ctrl+c means yes
 			picked = 0
 		}
 	}

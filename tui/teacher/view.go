@@ -11,6 +11,7 @@ import (
 	"github.com/charmbracelet/lipgloss"
 	"github.com/charmbracelet/x/ansi"
 
+	"redislab/tui/i18n"
 	"redislab/tui/roster"
 	"redislab/tui/widget"
 )
@@ -47,10 +48,10 @@ func (m *Model) above() []string {
 	if m.form == screen {
 		return alert
 	}
-	s := m.common.S
+	lang := m.common.Lang
 	used, total := m.cfg.Memory()
-	return append([]string{m.common.Header([]string{s.TeachTitle},
-		fmt.Sprintf(s.TeachHere, m.class.Here, m.cfg.Places), fmt.Sprintf(s.TeachStuck, m.class.Stuck), fmt.Sprintf(s.TeachMemory, used>>20, total>>20))}, alert...)
+	return append([]string{m.common.Header([]string{i18n.TeachTitle.In(lang)},
+		fmt.Sprintf(i18n.TeachSeatsTaken.In(lang), m.class.Here, m.cfg.Places), fmt.Sprintf(i18n.TeachStuck.In(lang), m.class.Stuck), fmt.Sprintf(i18n.TeachMemory.In(lang), used>>20, total>>20))}, alert...)
 }
 
 // below returns the line above the footer, if there is something to say.
@@ -61,7 +62,7 @@ func (m *Model) below() []string {
 	case m.notice != "":
 		return []string{" " + t.Warn.Render(m.notice)}
 	case m.class.Paused:
-		return []string{" " + t.Bad.Render(m.common.S.TeachPaused)}
+		return []string{" " + t.Bad.Render(i18n.TeachPaused.In(m.common.Lang))}
 	}
 	return nil
 }
@@ -78,48 +79,48 @@ func (m *Model) overflow(body []string) (wider, higher int) {
 }
 
 func (m *Model) hints(scrolls bool) (hints []key.Binding) {
-	s, h := m.common.S, widget.Hint
-	pause := h("p", s.TeachPause)
+	lang, h := m.common.Lang, widget.Hint
+	pause := h("p", i18n.TeachPause.In(lang))
 	if m.class.Paused {
-		pause = h("p", s.TeachResume)
+		pause = h("p", i18n.TeachResume.In(lang))
 	}
 	switch {
 	case m.draft != nil:
-		return []key.Binding{h("enter", s.Send), h("esc", s.Cancel)}
+		return []key.Binding{h("enter", i18n.Send.In(lang)), h("esc", i18n.Cancel.In(lang))}
 	case m.question != nil:
-		return []key.Binding{h("y", s.Yes), h("n", s.No)}
+		return []key.Binding{h("y", i18n.Yes.In(lang)), h("n", i18n.No.In(lang))}
 	case m.form == students && len(m.class.Rows) == 0:
-		return []key.Binding{h("i", s.TeachWelcome), pause, h("q", s.TeachEnd), h("L", s.Language), h("?", s.Help)}
+		return []key.Binding{h("i", i18n.TeachWelcome.In(lang)), pause, h("q", i18n.TeachEnd.In(lang)), h("L", i18n.Language.In(lang)), h("?", i18n.Help.In(lang))}
 	case m.form == students:
 		return []key.Binding{
-			h("enter", s.TeachScreen), h("m", s.TeachMessage), h("a", s.TeachAll), pause, h("b", s.TeachChart),
-			h("i", s.TeachWelcome), h("q", s.TeachEnd), h("?", s.Help),
+			h("enter", i18n.TeachScreen.In(lang)), h("m", i18n.TeachMessage.In(lang)), h("a", i18n.TeachAll.In(lang)), pause, h("b", i18n.TeachChart.In(lang)),
+			h("i", i18n.TeachWelcome.In(lang)), h("q", i18n.TeachEnd.In(lang)), h("?", i18n.Help.In(lang)),
 		}
 	case m.form == screen:
-		hints = []key.Binding{h("esc", fmt.Sprintf(s.TeachLeave, m.chosen)), h("m", s.TeachMessage)}
+		hints = []key.Binding{h("esc", fmt.Sprintf(i18n.TeachLeave.In(lang), m.chosen)), h("m", i18n.TeachMessage.In(lang))}
 	case m.form == chart:
-		hints = []key.Binding{h("enter", s.TeachReveal), h("←→", s.TeachOtherPoll), pause, h("esc", s.Back)}
+		hints = []key.Binding{h("enter", i18n.TeachReveal.In(lang)), h("←→", i18n.TeachOtherPoll.In(lang)), pause, h("esc", i18n.Back.In(lang))}
 	default:
-		hints = []key.Binding{h("esc", s.Back)}
+		hints = []key.Binding{h("esc", i18n.Back.In(lang))}
 	}
 	if scrolls {
-		hints = append(hints, h("↑↓←→", s.ScrollKeys))
+		hints = append(hints, h("↑↓←→", i18n.ScrollKeys.In(lang)))
 	}
 	return hints
 }
 
 // body returns all lines of the form, whether they fit or not.
 func (m *Model) body() []string {
-	s := m.common.S
+	lang := m.common.Lang
 	switch {
 	case m.form == screen:
 		return m.screen()
 	case m.form == chart:
 		return m.chart()
 	case m.form == help:
-		return m.prose("", s.TeachHelp)
+		return m.prose("", i18n.TeachHelp.In(lang))
 	case m.form == logins:
-		return m.prose("", cmp.Or(strings.Join(m.class.News, "\n"), s.TeachNoNews))
+		return m.prose("", cmp.Or(strings.Join(m.class.News, "\n"), i18n.TeachNoLoginProblems.In(lang)))
 	case m.form == invitation:
 		return append([]string{""}, m.prose(m.cfg.Invitation(m.common.Lang)...)...)
 	case len(m.class.Rows) == 0:
@@ -142,9 +143,9 @@ func (m *Model) screen() (lines []string) {
 	view := m.cfg.Roster.Screen()
 	switch {
 	case m.class.Rows[m.cursor()].Need == roster.Gone:
-		return m.prose("", fmt.Sprintf(m.common.S.TeachGone, m.chosen))
+		return m.prose("", fmt.Sprintf(i18n.TeachGone.In(m.common.Lang), m.chosen))
 	case view == "":
-		return m.prose("", fmt.Sprintf(m.common.S.TeachNoScreen, m.chosen))
+		return m.prose("", fmt.Sprintf(i18n.TeachNoScreen.In(m.common.Lang), m.chosen))
 	case m.common.Theme.Plain:
 		view = ansi.Strip(view)
 	}
@@ -155,23 +156,23 @@ func (m *Model) screen() (lines []string) {
 }
 
 func (m *Model) chart() []string {
-	s, t := m.common.S, m.common.Theme
+	lang, t := m.common.Lang, m.common.Theme
 	if m.poll >= len(m.class.Polls) {
-		return m.prose("", s.TeachNoPolls)
+		return m.prose("", i18n.TeachNoPolls.In(lang))
 	}
 	p := m.class.Polls[m.poll]
 	lines := m.prose("", t.Faint.Render(p.Title), t.Bold.Render(p.Question), "")
 	for i, c := range p.Choices {
 		text := fmt.Sprintf("%d. %s", i+1, c.Text)
 		if m.revealed && c.Right {
-			text = t.Good.Render(text + "  ✓ " + s.ReportAnswer)
+			text = t.Good.Render(text + "  ✓ " + i18n.ReportAnswer.In(lang))
 		}
 		bar := widget.Meter(t, float64(c.Votes)/float64(p.Votes), max(1, m.common.Width-18))
 		lines = append(append(lines, m.prose(text)...), fmt.Sprintf("    %s %3d  %3d%%", bar, c.Votes, c.Percent), "")
 	}
-	sum := fmt.Sprintf(s.TeachVotes, p.Votes, len(m.class.Rows)) + " · " + fmt.Sprintf(s.TeachPollOf, m.poll+1, len(m.class.Polls))
+	sum := fmt.Sprintf(i18n.TeachVotes.In(lang), p.Votes, len(m.class.Rows)) + " · " + fmt.Sprintf(i18n.TeachPollOf.In(lang), m.poll+1, len(m.class.Polls))
 	if m.revealed && !slices.ContainsFunc(p.Choices, func(c roster.Choice) bool { return c.Right }) {
-		sum += "\n" + s.TeachNoAnswer
+		sum += "\n" + i18n.TeachNoAnswer.In(lang)
 	}
 	return append(lines, m.prose(sum)...)
 }
@@ -185,7 +186,7 @@ func (m *Model) rule(title string) string {
 // news returns the latest problems with logins.
 func (m *Model) news() (lines []string) {
 	if news := m.class.News; len(news) > 0 {
-		lines = append(lines, m.rule(fmt.Sprintf(m.common.S.TeachNewsOf, len(news))))
+		lines = append(lines, m.rule(fmt.Sprintf(i18n.TeachLoginProblemsFmt.In(m.common.Lang), len(news))))
 		for _, n := range news[:min(len(news), m.common.Height/10)] {
 			lines = append(lines, " "+m.common.Theme.Warn.Render(widget.Cut(n, m.common.Width-1)))
 		}
@@ -195,15 +196,15 @@ func (m *Model) news() (lines []string) {
 
 // students returns the table of the students, with more about the chosen one and the news below it.
 func (m *Model) students() []string {
-	s, t, rows, at := m.common.S, m.common.Theme, m.class.Rows, m.cursor()
+	lang, t, rows, at := m.common.Lang, m.common.Theme, m.class.Rows, m.cursor()
 	chosen := rows[at]
 	about := fmt.Sprintf("%d/%d · %s · %s · %d MB · %s", at+1, len(rows), chosen.Name, chosen.From, m.cfg.MemoryOf(chosen.Name)>>20, chosen.Lesson)
 	below := append([]string{m.rule(about), " " + widget.Cut(chosen.Detail, m.common.Width-1)}, m.news()...)
 
-	table := [][]string{{s.ReportStudent, s.ReportLesson, s.ReportStep, s.TeachTries, s.TeachWaiting, s.TeachLink, ""}}
+	table := [][]string{{i18n.ReportStudent.In(lang), i18n.ReportLesson.In(lang), i18n.ReportStep.In(lang), i18n.TeachTries.In(lang), i18n.TeachWaiting.In(lang), i18n.TeachLink.In(lang), ""}}
 	for _, r := range rows {
 		if r.Unread && r.Why == "" {
-			r.Why = s.TeachUnread
+			r.Why = i18n.TeachUnread.In(lang)
 		}
 		table = append(table, []string{r.Name, r.Lesson, r.Step, strconv.Itoa(r.Tries), r.Waiting, r.Link, r.Why})
 	}

@@ -4,10 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
-	"redislab/lab/say"
+	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -28,14 +27,14 @@ func (d drawer) clients(width, room int) []string {
 func (d drawer) client(c lab.ClientView, p pulse) string {
 	to := c.NodeID
 	if to == "" {
-		to = d.words.TopoCluster
+		to = i18n.TopoCluster.In(d.lang)
 	}
-	arrow, style, text := p.on("────")+"▶", d.theme.Good, fmt.Sprintf(d.words.TopoSentOf, c.Sent)
+	arrow, style, text := p.on("────")+"▶", d.theme.Good, fmt.Sprintf(i18n.TopoSentFmt.In(d.lang), c.Sent)
 	if !c.Since.IsZero() {
 		lasts := max(0, d.view.At.Sub(c.Since).Seconds())
-		arrow, style, text = "╌╌╌╌╳", d.theme.Bad, fmt.Sprintf(d.words.TopoTriesOf, lasts, c.Tries)
+		arrow, style, text = "╌╌╌╌╳", d.theme.Bad, fmt.Sprintf(i18n.TopoTriesFmt.In(d.lang), lasts, c.Tries)
 		if c.Slots != "" {
-			text = fmt.Sprintf(d.words.TopoSlotsTriesOf, c.Slots, lasts, c.Tries)
+			text = fmt.Sprintf(i18n.TopoSlotsTriesFmt.In(d.lang), c.Slots, lasts, c.Tries)
 		}
 	}
 	for _, s := range d.view.Loads {
@@ -43,7 +42,7 @@ func (d drawer) client(c lab.ClientView, p pulse) string {
 			continue
 		}
 		arrow, style = p.on("────")+"▶", d.theme.Good // a program's line has the figures of the Program pane
-		text = d.words.Text(say.Text{En: play.Summary(s, kit.En), Zh: play.Summary(s, kit.Zh)})
+		text = play.Summary(s, d.lang)
 		if s.Without > 0 {
 			arrow, style = "╌╌╌╌╳", d.theme.Bad
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"redislab/lab"
+	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -141,7 +142,7 @@ func (d drawer) folded(shards [][]lab.NodeView, width, abreast, height int) []st
 			}
 		}
 		shards = shards[:room-1]
-		c.write(starts[abreast-1], height-1, d.theme.Faint.Render(fmt.Sprintf(d.words.StageMoreOf, more)))
+		c.write(starts[abreast-1], height-1, d.theme.Faint.Render(fmt.Sprintf(i18n.StageMoreFmt.In(d.lang), more)))
 	}
 	for i, shard := range shards {
 		master := max(0, slices.IndexFunc(shard, leads))

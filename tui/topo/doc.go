@@ -2,11 +2,11 @@
 // arrows change. A cluster's shards stand side by side above the slot bar; other nodes stand in a row, with their sentinels below. Each
 // picture has several forms, from tall boxes down to a line or two, and the largest that fits is drawn.
 //
-//	lines := topo.Draw(lab.Sentinel(3, 2).View(), theme, i18n.For(kit.En), 78, 8) // before it runs
+//	lines := topo.Draw(lab.Sentinel(3, 2).View(), theme, kit.En, 78, 8) // before it runs
 //
 //	var s topo.Stage
 //	s.Add(view) // each view of the lab
-//	lines = s.Draw(topo.Scene{View: view}, theme, i18n.For(kit.En), 78, 11)
+//	lines = s.Draw(topo.Scene{View: view}, theme, kit.En, 78, 11)
 package topo
 
 import (
@@ -22,7 +22,7 @@ type drawer struct {
 	Stage
 	view  lab.View
 	theme *widget.Theme
-	words *i18n.Strings
+	lang  i18n.Lang
 
 	owned  []lab.Owned       // the cluster's slots
 	marks  map[string]string // each node's part in the election

@@ -23,18 +23,18 @@ type Scene struct {
 }
 
 // Draw draws a view in at most height lines of width cells.
-func Draw(v lab.View, t *widget.Theme, words *i18n.Strings, width, height int) []string {
+func Draw(v lab.View, t *widget.Theme, lang i18n.Lang, width, height int) []string {
 	var s Stage
 	s.Add(v)
-	return s.Draw(Scene{View: v, sketch: len(v.Nodes) > 0 && v.Nodes[0].State == lab.StatePlanned}, t, words, width, height)
+	return s.Draw(Scene{View: v, sketch: len(v.Nodes) > 0 && v.Nodes[0].State == lab.StatePlanned}, t, lang, width, height)
 }
 
 // Draw draws a scene in at most height lines of width cells.
-func (s Stage) Draw(scene Scene, t *widget.Theme, words *i18n.Strings, width, height int) []string {
+func (s Stage) Draw(scene Scene, t *widget.Theme, lang i18n.Lang, width, height int) []string {
 	if len(scene.View.Nodes) == 0 || height < 1 || width < 1 {
 		return nil
 	}
-	d := s.drawer(scene, t, words)
+	d := s.drawer(scene, t, lang)
 	forms := d.forms(width)
 	f := forms[len(forms)-1]
 	if i := slices.IndexFunc(forms, func(f form) bool { return f.height+f.foot <= height }); i >= 0 {
@@ -53,19 +53,19 @@ func (s Stage) Draw(scene Scene, t *widget.Theme, words *i18n.Strings, width, he
 }
 
 // Heights returns the heights at which the picture has another form, the largest first.
-func (s Stage) Heights(scene Scene, t *widget.Theme, words *i18n.Strings, width int) (heights []int) {
-	for _, f := range s.drawer(scene, t, words).forms(width) {
+func (s Stage) Heights(scene Scene, t *widget.Theme, lang i18n.Lang, width int) (heights []int) {
+	for _, f := range s.drawer(scene, t, lang).forms(width) {
 		heights = append(heights, f.height+f.foot)
 	}
 	return heights
 }
 
-func (s Stage) drawer(scene Scene, t *widget.Theme, words *i18n.Strings) drawer {
+func (s Stage) drawer(scene Scene, t *widget.Theme, lang i18n.Lang) drawer {
 	v := scene.View
 	if slices.ContainsFunc(v.Nodes, func(n lab.NodeView) bool { _, known := s.shard[n.ID]; return !known && n.Role != lab.SentinelRole }) {
 		s.group(v)
 	}
-	d := drawer{Scene: scene, Stage: s, view: v, theme: t, words: words, owned: v.SlotMap(), rivals: s.rivals(v)}
+	d := drawer{Scene: scene, Stage: s, view: v, theme: t, lang: lang, owned: v.SlotMap(), rivals: s.rivals(v)}
 	d.Cluster = d.Cluster || v.IsCluster() || d.plannedShards()
 	d.marks = d.electionMarks()
 	return d

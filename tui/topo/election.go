@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"redislab/lab"
+	"redislab/tui/i18n"
 	"redislab/tui/lanes"
 	"redislab/tui/widget"
 )
@@ -28,45 +29,47 @@ func (d drawer) beat() lanes.Beat { return d.Election.Beats[len(d.Election.Beats
 
 // electionMarks returns each node's part in the election so far.
 func (d drawer) electionMarks() map[string]string {
-	marks, e, t, w := map[string]string{}, d.Election, d.theme, d.words
+	marks, e, t, lang := map[string]string{}, d.Election, d.theme, d.lang
 	if !d.staged() {
 		return marks
 	}
-	votes := func(b lanes.Beat) string { return t.Selected.Render(fmt.Sprintf(w.StageVotesOf, b.Votes, b.Needed)) }
+	votes := func(b lanes.Beat) string {
+		return t.Selected.Render(fmt.Sprintf(i18n.StageVotesFmt.In(lang), b.Votes, b.Needed))
+	}
 	for _, b := range e.Beats {
 		switch b.Name {
 		case lab.StagePFail:
-			marks[e.From], marks[b.Node] = t.Warn.Bold(true).Render("fail?"), t.Warn.Render(w.StageTimedOut)
+			marks[e.From], marks[b.Node] = t.Warn.Bold(true).Render("fail?"), t.Warn.Render(i18n.StageTimedOut.In(lang))
 		case lab.StageSDown:
-			marks[e.From], marks[b.Node] = t.Warn.Bold(true).Render("s_down"), t.Warn.Render(w.StageTimedOut)
+			marks[e.From], marks[b.Node] = t.Warn.Bold(true).Render("s_down"), t.Warn.Render(i18n.StageTimedOut.In(lang))
 		case lab.StageFail, lab.StageODown:
 			marks = map[string]string{e.From: t.Bad.Render(b.Name)}
 			for _, id := range b.Agree {
 				if !e.Cluster || len(claims(d.node(id))) > 0 { // in a cluster, only masters count
-					marks[id] = t.Warn.Render(w.StageAgrees)
+					marks[id] = t.Warn.Render(i18n.StageAgrees.In(lang))
 				}
 			}
 		case lab.StageTry:
-			maps.DeleteFunc(marks, func(_, mark string) bool { return mark == t.Warn.Render(w.StageAgrees) })
+			maps.DeleteFunc(marks, func(_, mark string) bool { return mark == t.Warn.Render(i18n.StageAgrees.In(lang)) })
 			if marks[b.Node] = votes(b); e.Forced() {
-				marks[b.Node] = t.Selected.Render(w.TopoLeader)
+				marks[b.Node] = t.Selected.Render(i18n.TopoLeader.In(lang))
 			}
 		case lab.StageVote:
-			marks[b.Node], marks[b.To] = t.Accent.Render(w.TopoVoted), votes(b)
+			marks[b.Node], marks[b.To] = t.Accent.Render(i18n.TopoVoted.In(lang)), votes(b)
 			if !e.Cluster {
-				marks[b.Node] = t.Accent.Render(fmt.Sprintf(w.StageVotedOf, b.To))
+				marks[b.Node] = t.Accent.Render(fmt.Sprintf(i18n.StageVotedFmt.In(lang), b.To))
 			}
 		case lab.StageElected:
-			marks = map[string]string{e.From: marks[e.From], b.Node: t.Selected.Render(w.TopoLeader)}
+			marks = map[string]string{e.From: marks[e.From], b.Node: t.Selected.Render(i18n.TopoLeader.In(lang))}
 		case lab.StageSelected:
-			marks[e.To] = t.Selected.Render(w.StageChosen)
+			marks[e.To] = t.Selected.Render(i18n.StageChosen.In(lang))
 		case lab.StageAbort:
 			marks = map[string]string{e.From: marks[e.From]}
 		case lab.StageBack:
 			clear(marks)
 		}
 		if e.Promotes(b) {
-			marks[e.To] = t.Good.Bold(true).Render(w.StagePromoted)
+			marks[e.To] = t.Good.Bold(true).Render(i18n.StagePromoted.In(lang))
 		}
 	}
 	return marks
@@ -132,12 +135,12 @@ func (d drawer) messages(c canvas, boxes map[string]image.Rectangle, y int) {
 
 // electionLines returns the phases of the election with the present one marked, and its caption. With room for one line, that is the caption.
 func (d drawer) electionLines(width, room int) []string {
-	caption := d.theme.Bold.Render(d.Election.Caption(d.words))
+	caption := d.theme.Bold.Render(d.Election.Caption(d.lang))
 	if b := d.beat(); b.After > 0 {
-		caption = longest(width, d.theme.Faint.Render(fmt.Sprintf(d.words.BeatAtOf, b.After.Seconds()))+" "+caption, caption)
+		caption = longest(width, d.theme.Faint.Render(fmt.Sprintf(i18n.BeatAtFmt.In(d.lang), b.After.Seconds()))+" "+caption, caption)
 	}
 	lines := []string{center(d.phases(width), width), center(caption, width)}
-	if soon := lanes.Soon(d.view, d.theme, d.words, min(width, 72)); soon != "" && d.beat().Name == lanes.Silence {
+	if soon := lanes.Soon(d.view, d.theme, d.lang, min(width, 72)); soon != "" && d.beat().Name == lanes.Silence {
 		lines = append(lines, center(soon, width))
 		if room < 3 {
 			lines = slices.Delete(lines, 1, 2)
@@ -151,7 +154,7 @@ func (d drawer) electionLines(width, room int) []string {
 
 func (d drawer) phases(width int) string {
 	var parts []string
-	for _, p := range d.Election.Phases(d.words) {
+	for _, p := range d.Election.Phases(d.lang) {
 		switch {
 		case slices.Contains(p.Names, d.beat().Name) && (d.staged() || !d.Election.Over):
 			parts = append(parts, d.theme.Selected.Reverse(true).Render("▶"+p.Label+" "))

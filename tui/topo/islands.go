@@ -6,6 +6,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/netfault"
+	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -87,9 +88,9 @@ func (d drawer) part(is lab.Island) lab.View {
 
 // island returns the frame of one part. Its name and its writes are in the top edge.
 func (d drawer) island(i int, is lab.Island, width, height int) widget.Box {
-	box := widget.Box{Title: fmt.Sprintf(d.words.TopoIslandOf, i+1), Note: d.words.TopoNoMaster, Width: width, Height: height}
+	box := widget.Box{Title: fmt.Sprintf(i18n.TopoIslandFmt.In(d.lang), i+1), Note: i18n.TopoNoMaster.In(d.lang), Width: width, Height: height}
 	if slices.ContainsFunc(d.part(is).Nodes, leads) {
-		box.Note = d.theme.Warn.Bold(true).Render(fmt.Sprintf(d.words.TopoWritesOf, is.Writes))
+		box.Note = d.theme.Warn.Bold(true).Render(fmt.Sprintf(i18n.TopoWritesFmt.In(d.lang), is.Writes))
 	}
 	if widget.Width(box.Title+box.Note)+8 > width { // the writes matter more
 		box.Title = ""

@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"redislab/node/slot"
+	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -45,7 +46,7 @@ func (d drawer) marker(at, n, width int) string {
 	style := d.colour(d.owner(at)).Bold(true)
 	text := style.Render(strconv.Itoa(at))
 	if n > 1 {
-		text += " " + d.theme.Good.Render(fmt.Sprintf(d.words.StageSameSlot, n))
+		text += " " + d.theme.Good.Render(fmt.Sprintf(i18n.StageSameSlot.In(d.lang), n))
 	}
 	return pointAt(cellOf(at, width), style.Render("▲"), text, width)
 }
@@ -90,14 +91,14 @@ func (d drawer) key(k string) string {
 // arithmetic returns the way from a key to its node. The key gets widest cells.
 func (d drawer) arithmetic(k string, widest, width int) string {
 	tag, at := string(slot.Tag([]byte(k))), slot.Of([]byte(k))
-	owner, note, style := d.owner(at), d.words.StageTagOnly, d.theme.Warn.Bold(true)
+	owner, note, style := d.owner(at), i18n.StageTagOnly.In(d.lang), d.theme.Warn.Bold(true)
 	if tag == k {
-		note, style = d.words.StageWholeKey, d.theme.Bold
+		note, style = i18n.StageWholeKey.In(d.lang), d.theme.Bold
 	}
 	head := widget.Fit(d.key(k), widest) + "  "
 	tail := fmt.Sprintf(" = %d  mod %d = ", slot.Checksum([]byte(tag)), slot.Count) + d.colour(owner).Bold(true).Render(fmt.Sprint(at, " → ", owner))
 	if owner == "" {
-		tail += d.words.StageUnowned
+		tail += i18n.StageUnowned.In(d.lang)
 	}
 	line := head + "CRC16(" + style.Render(widget.Cut(printable(tag), max(4, width-widget.Width(head+tail+"CRC16()")))) + ")" + tail
 	return longest(width, line+"   "+d.theme.Faint.Render(note), line)

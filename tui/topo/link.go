@@ -9,6 +9,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/netfault"
+	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -26,9 +27,9 @@ func (d drawer) link(to lab.NodeView) link {
 	case to.Ended():
 		k = link{style: d.theme.Faint, broken: true}
 	case linkOf(to) == linkSync:
-		k = link{style: d.theme.Warn, label: d.words.TopoSync, sign: "…"}
+		k = link{style: d.theme.Warn, label: i18n.TopoSync.In(d.lang), sign: "…"}
 	case linkOf(to) == linkDown:
-		k = link{d.theme.Bad, true, "╳ " + d.words.TopoDown, "╳"}
+		k = link{d.theme.Bad, true, "╳ " + i18n.TopoDown.In(d.lang), "╳"}
 	}
 	if long, short, ok := d.mark(to.MasterID, to.ID); ok {
 		k.style, k.label, k.sign = d.theme.Warn, long, short
@@ -57,7 +58,7 @@ func (d drawer) mark(master, replica string) (long, short string, ok bool) {
 
 // markOf returns the label and the sign of a fault. forward means that the link is drawn in the fault's direction.
 func (d drawer) markOf(f lab.Fault, forward bool) (long, short string) {
-	name, size := d.words.FaultKinds[f.Kind].Name, f.Size()
+	name, size := i18n.FaultKinds[f.Kind].Name.In(d.lang), f.Size()
 	switch {
 	case size != "":
 		return name + " " + size, size
@@ -78,7 +79,7 @@ func (d drawer) faultLines(width int) []string {
 	for _, b := range bundles(d.view.Faults) {
 		parts = append(parts, d.describe(b))
 	}
-	text := "⚠ " + d.words.TopoFaults + d.words.Reasons.Colon + strings.Join(parts, " · ")
+	text := "⚠ " + i18n.TopoFaults.In(d.lang) + i18n.Colon.In(d.lang) + strings.Join(parts, " · ")
 	lines := widget.WrapLines(text, width)
 	for i := range lines {
 		lines[i] = d.theme.Warn.Render(lines[i])
@@ -131,14 +132,14 @@ func (d drawer) describe(f bundle) string {
 	names := func(ends []string) string {
 		for _, end := range ends {
 			if end == netfault.AnyNode {
-				return d.words.TopoAll
+				return i18n.TopoAll.In(d.lang)
 			}
 		}
 		return strings.Join(ends, ", ")
 	}
-	what := strings.TrimSpace(d.words.FaultKinds[f.Kind].Name + " " + f.Size())
+	what := strings.TrimSpace(i18n.FaultKinds[f.Kind].Name.In(d.lang) + " " + f.Size())
 	s := fmt.Sprintf("%s %s %s %s", what, names(f.from), arrow, names(f.to))
-	if name := d.words.Classes[f.Class]; name != "" {
+	if name := i18n.Classes[f.Class].In(d.lang); name != "" {
 		s += " (" + name + ")"
 	}
 	return s

@@ -11,6 +11,7 @@ import (
 	"github.com/charmbracelet/lipgloss"
 
 	"redislab/lab"
+	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -109,12 +110,12 @@ func (d drawer) port(c canvas, at image.Point, top bool, arrow *lipgloss.Style) 
 // state returns how to show a node's state. It never depends on colour alone.
 func (d drawer) state(n lab.NodeView) (glyph string, style lipgloss.Style, word string) {
 	t := d.theme
-	word = d.words.States[n.State]
+	word = i18n.States[n.State].In(d.lang)
 	switch {
 	case n.State == lab.StateUp && n.Silent:
-		return "?", t.Warn, d.words.TopoUnknown
+		return "?", t.Warn, i18n.TopoUnknown.In(d.lang)
 	case n.State == lab.StateUp && d.isolated(n):
-		return "⊘", t.Warn, d.words.TopoIsolated
+		return "⊘", t.Warn, i18n.TopoIsolated.In(d.lang)
 	case n.State == lab.StateUp:
 		return "●", t.Good, word
 	case n.State == lab.StateKilled:
@@ -140,13 +141,13 @@ func (d drawer) trouble(n lab.NodeView) string {
 func (d drawer) role(n lab.NodeView) string {
 	switch {
 	case slices.Contains(d.rivals, n.ID):
-		return d.theme.Bad.Reverse(true).Render(" ⚠ " + d.words.StageMaster + " ")
+		return d.theme.Bad.Reverse(true).Render(" ⚠ " + i18n.StageMaster.In(d.lang) + " ")
 	case n.Role == lab.Master && n.Ended():
-		return d.theme.Faint.Render(d.words.StageWasMaster)
+		return d.theme.Faint.Render(i18n.StageWasMaster.In(d.lang))
 	case n.Role == lab.Master:
-		return d.colour(n.ID).Reverse(true).Bold(true).Render(" " + d.words.StageMaster + " ")
+		return d.colour(n.ID).Reverse(true).Bold(true).Render(" " + i18n.StageMaster.In(d.lang) + " ")
 	case n.Role == lab.Replica:
-		return d.words.TopoReplica
+		return i18n.TopoReplica.In(d.lang)
 	}
 	return "?" // the node has not reported its role yet
 }
@@ -170,18 +171,18 @@ func (d drawer) facts(n lab.NodeView, width int) []string {
 	if n.Ended() || n.State == lab.StatePlanned {
 		return lines
 	}
-	offset := d.words.TopoOffset + " " + strconv.FormatInt(n.Offset, 10)
+	offset := i18n.TopoOffset.In(d.lang) + " " + strconv.FormatInt(n.Offset, 10)
 	if n.Role == lab.Replica && n.Lag >= 0 {
-		offset = spread(offset, d.words.TopoLag+" "+strconv.FormatInt(n.Lag, 10), width)
+		offset = spread(offset, i18n.TopoLag.In(d.lang)+" "+strconv.FormatInt(n.Lag, 10), width)
 	}
-	relation := fmt.Sprintf("%s %d", d.words.TopoReplicas, n.Replicas)
+	relation := fmt.Sprintf("%s %d", i18n.TopoReplicas.In(d.lang), n.Replicas)
 	switch {
 	case n.Role == lab.Replica:
-		relation = fmt.Sprintf(d.words.StageReplicaOf, cmp.Or(n.MasterID, n.MasterAddr))
+		relation = fmt.Sprintf(i18n.StageReplicaOf.In(d.lang), cmp.Or(n.MasterID, n.MasterAddr))
 	case d.Cluster:
-		relation = d.words.StageNoSlots
+		relation = i18n.StageNoSlots.In(d.lang)
 		if slots := count(claims(n)); slots > 0 {
-			relation = fmt.Sprintf(d.words.StageSlotsOf, slots)
+			relation = fmt.Sprintf(i18n.StageSlotsFmt.In(d.lang), slots)
 		}
 	}
 	if d.Cluster || n.Role == lab.Replica && n.MasterID == "" { // no arrow shows a master outside the lab
@@ -192,12 +193,12 @@ func (d drawer) facts(n lab.NodeView, width int) []string {
 
 // keys returns how many keys a node has, and whether a reshard makes them more or fewer.
 func (d drawer) keys(n lab.NodeView) string {
-	text := fmt.Sprintf(d.words.StageKeysOf, n.Keys)
+	text := fmt.Sprintf(i18n.StageKeysFmt.In(d.lang), n.Keys)
 	switch {
 	case n.Ended() || n.State == lab.StatePlanned:
 		return ""
 	case n.Keys == 1:
-		text = d.words.StageOneKey
+		text = i18n.StageOneKey.In(d.lang)
 	}
 	if m := d.move; d.Moving(d.view) && m.moved > 0 && (n.ID == m.from || n.ID == m.to) {
 		return d.theme.Bold.Render(map[bool]string{true: "▼", false: "▲"}[n.ID == m.from] + text)
@@ -243,7 +244,7 @@ func (d drawer) chip(n lab.NodeView, width int) string {
 	port, role := d.theme.Faint.Render(shortAddr(n.Addr)), d.role(n)
 	follows := role
 	if master := cmp.Or(n.MasterID, n.MasterAddr); n.Role == lab.Replica && master != "" {
-		follows = fmt.Sprintf(d.words.StageReplicaOf, master)
+		follows = fmt.Sprintf(i18n.StageReplicaOf.In(d.lang), master)
 	}
 	middle := longest(rest-widget.Width(last)-1, port+" "+follows, port+" "+role, port, "")
 	return spread(strings.TrimSpace(name+" "+middle), last, width)
@@ -280,7 +281,7 @@ func (d drawer) stateWord(n lab.NodeView) string {
 }
 
 func (d drawer) splitBrain() string {
-	return fmt.Sprintf(d.words.StageTwoMastersOf, strings.Join(d.rivals, " + "))
+	return fmt.Sprintf(i18n.StageTwoMastersFmt.In(d.lang), strings.Join(d.rivals, " + "))
 }
 
 func shortAddr(addr string) string {

@@ -11,8 +11,8 @@ import (
 )
 
 // Poster draws the nodes for a wall: large boxes with a name, a role and a state, without small print.
-func Poster(v lab.View, t *widget.Theme, words *i18n.Strings, width, height int) []string {
-	d := Stage{}.drawer(Scene{View: v}, t, words)
+func Poster(v lab.View, t *widget.Theme, lang i18n.Lang, width, height int) []string {
+	d := Stage{}.drawer(Scene{View: v}, t, lang)
 	data, sentinels := apart(v)
 	abreast := min(len(data), max(1, width/posterMin))
 	if abreast == 0 {
@@ -66,7 +66,7 @@ func (d drawer) board(n lab.NodeView, width, height int) []string {
 
 // opinion returns a sign for each sentinel, and how many of them consider the master down.
 func (d drawer) opinion(sentinels []lab.NodeView) string {
-	text, down := d.words.TopoSentinels, 0
+	text, down := i18n.TopoSentinels.In(d.lang), 0
 	for _, n := range sentinels {
 		glyph, style, _ := d.state(n)
 		if n.Sentinel != nil && runs(n) && slices.ContainsFunc(n.Sentinel.Masters, func(w lab.WatchView) bool { return w.SDown }) {
@@ -75,5 +75,5 @@ func (d drawer) opinion(sentinels []lab.NodeView) string {
 		}
 		text += "  " + style.Render(glyph)
 	}
-	return text + "   " + d.theme.Bold.Render(fmt.Sprintf(d.words.TopoSayDownOf, down, len(sentinels)))
+	return text + "   " + d.theme.Bold.Render(fmt.Sprintf(i18n.TopoSayDownFmt.In(d.lang), down, len(sentinels)))
 }

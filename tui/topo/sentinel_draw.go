@@ -10,6 +10,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/netfault"
+	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -77,12 +78,12 @@ func (d drawer) opinions(n lab.NodeView, width int) []string {
 	}
 	w := n.Sentinel.Masters[0]
 	if n.State == lab.StatePlanned {
-		return []string{fmt.Sprintf(d.words.StageWatchesOf, w.Gives())}
+		return []string{fmt.Sprintf(i18n.StageWatchesFmt.In(d.lang), w.Gives())}
 	}
 	epoch := d.theme.Faint.Render(longest(width, d.epoch(n.Sentinel, allWords), d.epoch(n.Sentinel, shortAddrs)))
 	if d.staged() {
 		master := map[bool]string{false: d.Election.From, true: d.Election.To}[d.Election.Has(lab.StageSwitch)]
-		return []string{cmp.Or(d.marks[n.ID], d.theme.Faint.Render(fmt.Sprintf(d.words.StageWatchesOf, master)))}
+		return []string{cmp.Or(d.marks[n.ID], d.theme.Faint.Render(fmt.Sprintf(i18n.StageWatchesFmt.In(d.lang), master)))}
 	}
 	_, style, word := d.state(n)
 	does, matter := d.does(n, w, noTarget, n.Sentinel.Epoch), d.matter(n, word, style, allWords)
@@ -113,7 +114,7 @@ func (d drawer) names(n lab.NodeView, width int) string {
 
 // heading returns the line above the table.
 func (d drawer) heading(width int) string {
-	title := d.words.TopoSentinels + "  "
+	title := i18n.TopoSentinels.In(d.lang) + "  "
 	return d.theme.Bold.Render(title) + d.watchedText(width-widget.Width(title))
 }
 
@@ -147,9 +148,9 @@ func (d drawer) quorumText(k lab.Watched) string {
 		}
 	}
 	if lowest < k.Quorum {
-		return d.theme.Warn.Render(fmt.Sprintf(d.words.TopoQuorumsOf, lowest, k.Quorum, k.Voters))
+		return d.theme.Warn.Render(fmt.Sprintf(i18n.TopoQuorumsFmt.In(d.lang), lowest, k.Quorum, k.Voters))
 	}
-	return fmt.Sprintf(d.words.TopoQuorumOf, k.Quorum, k.Voters)
+	return fmt.Sprintf(i18n.TopoQuorumFmt.In(d.lang), k.Quorum, k.Voters)
 }
 
 // namedText returns "mymaster = node-2", or all named nodes if the sentinels disagree.
@@ -273,9 +274,9 @@ func (d drawer) epoch(s *lab.SentinelView, level int) string {
 	case level >= fewWords:
 		return fmt.Sprintf("e%d", s.Epoch)
 	case level > allWords || len(s.Masters) != 1:
-		return fmt.Sprintf("%s %d", d.words.TopoEpoch, s.Epoch)
+		return fmt.Sprintf("%s %d", i18n.TopoEpoch.In(d.lang), s.Epoch)
 	}
-	return fmt.Sprintf("%s %d  %s %d", d.words.TopoEpoch, s.Epoch, d.words.TopoConfig, s.Masters[0].ConfigEpoch)
+	return fmt.Sprintf("%s %d  %s %d", i18n.TopoEpoch.In(d.lang), s.Epoch, i18n.TopoConfig.In(d.lang), s.Masters[0].ConfigEpoch)
 }
 
 // judges returns which node a sentinel names as master, and whether it considers that node down. It marks a sentinel that disagrees with
@@ -303,34 +304,34 @@ func (d drawer) judges(n lab.NodeView, w lab.WatchView, level int, agreed string
 	case soon && level >= noCounts:
 		style, text = d.theme.Warn, fmt.Sprintf("… %.0fs", left.Seconds())
 	case soon:
-		style, text = d.theme.Warn, fmt.Sprintf(d.words.LaneDownInOf, left.Seconds())
+		style, text = d.theme.Warn, fmt.Sprintf(i18n.LaneDownInFmt.In(d.lang), left.Seconds())
 	}
 	if (w.SDown || w.ODown) && level < noCounts && !d.Discreet {
-		text += " " + fmt.Sprintf(d.words.StageCountOf, w.Agree, w.Quorum)
+		text += " " + fmt.Sprintf(i18n.StageCountFmt.In(d.lang), w.Agree, w.Quorum)
 	}
 	return who + style.Render(text)
 }
 
 // does returns a sentinel's part in a failover.
 func (d drawer) does(n lab.NodeView, w lab.WatchView, level int, epoch uint64) string {
-	words, style, text := d.words, d.theme.Accent, ""
+	lang, style, text := d.lang, d.theme.Accent, ""
 	switch {
 	case w.Leads():
-		text = words.TopoLeader
+		text = i18n.TopoLeader.In(lang)
 		if level < noTarget {
-			text += words.Reasons.Colon + w.Failover
+			text += i18n.Colon.In(lang) + w.Failover
 		}
 		if level < noCounts && w.Promoted != "" {
 			text += " → " + w.Promoted
 		}
 	case w.Candidate() && d.Discreet:
-		text = words.TopoCandidate
+		text = i18n.TopoCandidate.In(lang)
 	case w.Candidate():
-		text = fmt.Sprintf(words.StageVotesOf, votes(n, w), max(w.Majority, w.Quorum))
+		text = fmt.Sprintf(i18n.StageVotesFmt.In(lang), votes(n, w), max(w.Majority, w.Quorum))
 	case w.VotedFor != "" && level < noTarget:
-		text = fmt.Sprintf(words.StageVotedOf+" @%d", w.VotedFor, w.VotedEpoch)
+		text = fmt.Sprintf(i18n.StageVotedFmt.In(lang)+" @%d", w.VotedFor, w.VotedEpoch)
 	case w.VotedFor != "" && level < noCounts:
-		text = fmt.Sprintf(words.StageVotedOf, w.VotedFor)
+		text = fmt.Sprintf(i18n.StageVotedFmt.In(lang), w.VotedFor)
 	}
 	if !w.Leads() && !w.Candidate() && w.VotedEpoch < epoch { // the vote is from an earlier epoch
 		style = d.theme.Faint
@@ -348,7 +349,7 @@ func (d drawer) matter(n lab.NodeView, word string, style lipgloss.Style, level 
 		parts = append(parts, style.Render(word))
 	}
 	if n.Sentinel != nil && n.Sentinel.Tilt && !n.Ended() {
-		parts = append(parts, d.theme.Warn.Render(d.words.TopoTilt))
+		parts = append(parts, d.theme.Warn.Render(i18n.TopoTilt.In(d.lang)))
 	}
 	if level < noCounts {
 		parts = append(parts, d.touched(n)...)

@@ -18,7 +18,7 @@ func TestSentinelGolden(t *testing.T) {
 		for _, size := range [][2]int{{78, 7}, {78, 11}, {118, 16}} {
 			file := fmt.Sprintf("sentinels-%s-%dx%d", name, size[0], size[1])
 			t.Run(file, func(t *testing.T) {
-				golden.Text(t, file, strings.Join(Draw(v, golden.Theme(), words, size[0], size[1]), "\n")+"\n")
+				golden.Text(t, file, strings.Join(Draw(v, golden.Theme(), english, size[0], size[1]), "\n")+"\n")
 			})
 		}
 	}
@@ -27,10 +27,10 @@ func TestSentinelGolden(t *testing.T) {
 // No drawing exceeds its size, in either language. If there is room for one row per node, every node is shown.
 func TestSentinelsFit(t *testing.T) {
 	for name, v := range sentinelViews() {
-		for _, w := range []*i18n.Strings{words, i18n.For(kit.Zh)} {
+		for _, lang := range []i18n.Lang{english, kit.Zh} {
 			for width := 30; width < 150; width += 23 {
 				for height := 1; height < 26; height += 3 {
-					lines := Draw(v, golden.Theme(), w, width, height)
+					lines := Draw(v, golden.Theme(), lang, width, height)
 					if len(lines) > height {
 						t.Fatalf("%s at %d×%d: %d lines", name, width, height, len(lines))
 					}
@@ -56,7 +56,7 @@ func TestDissentIsMarked(t *testing.T) {
 		v := lab.View{Nodes: group(n)}
 		v.Nodes[4].Sentinel.Masters[0].NodeID = "node-2"
 		for _, size := range [][2]int{{60, 7}, {78, 8}, {69, 16}, {110, 20}} {
-			drawn := strings.Join(Draw(v, golden.Theme(), words, size[0], size[1]), "\n")
+			drawn := strings.Join(Draw(v, golden.Theme(), english, size[0], size[1]), "\n")
 			if !strings.Contains(drawn, "≠ node-2 ok") || strings.Count(drawn, "≠ node-1") > 0 {
 				t.Errorf("%d sentinels at %v:\n%s", n, size, drawn)
 			}
@@ -142,7 +142,7 @@ func TestNodesComeBeforeTheKeptLine(t *testing.T) {
 		}
 		nodes = append(nodes, sentinelNode(i+1, list...))
 	}
-	lines := strings.Join(Draw(lab.View{Nodes: nodes}, golden.Theme(), words, 78, 8), "\n")
+	lines := strings.Join(Draw(lab.View{Nodes: nodes}, golden.Theme(), english, 78, 8), "\n")
 	for _, n := range nodes {
 		if !strings.Contains(lines, n.ID) {
 			t.Errorf("%s is missing:\n%s", n.ID, lines)
@@ -154,7 +154,7 @@ func TestNodesComeBeforeTheKeptLine(t *testing.T) {
 func TestQuorumsThatDiffer(t *testing.T) {
 	v := lab.View{Nodes: group(3)}
 	v.Nodes[4].Sentinel.Masters[0].Quorum = 4
-	if got := strings.Join(Draw(v, golden.Theme(), words, 110, 20), "\n"); !strings.Contains(got, "quorums differ: 2 to 4 of 3") {
+	if got := strings.Join(Draw(v, golden.Theme(), english, 110, 20), "\n"); !strings.Contains(got, "quorums differ: 2 to 4 of 3") {
 		t.Error(got)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/tui/i18n"
 	"redislab/tui/lanes"
 	"redislab/tui/widget"
 )
@@ -65,7 +66,7 @@ func (d drawer) rangeAround(slot int) lab.Slots {
 
 // stretch draws one owner's part of the bar.
 func (d drawer) stretch(owner string, slots lab.Slots, width int) string {
-	style, fill, name := d.colour(owner).Reverse(true), " ", cmp.Or(owner, d.words.StageUnowned)
+	style, fill, name := d.colour(owner).Reverse(true), " ", cmp.Or(owner, i18n.StageUnowned.In(d.lang))
 	if d.theme.Plain {
 		fill = "░"
 	}
@@ -89,11 +90,11 @@ func (d drawer) clusterState() []string {
 		}
 	}
 	if down > 0 && !d.staged() {
-		return []string{d.theme.Bad.Render("⚠ " + fmt.Sprintf(d.words.TopoRefuseOf, down, running))}
+		return []string{d.theme.Bad.Render("⚠ " + fmt.Sprintf(i18n.TopoRefuseFmt.In(d.lang), down, running))}
 	}
 	for _, o := range d.owned {
 		if o.Agree < o.Of && !d.staged() && !d.Moving(d.view) {
-			return []string{d.theme.Warn.Render("≠ " + d.words.TopoSlots + " " + o.String() + d.words.Reasons.Colon + fmt.Sprintf(d.words.TopoAgreeOf, o.Agree, o.Of))}
+			return []string{d.theme.Warn.Render("≠ " + i18n.TopoSlots.In(d.lang) + " " + o.String() + i18n.Colon.In(d.lang) + fmt.Sprintf(i18n.TopoAgreeFmt.In(d.lang), o.Agree, o.Of))}
 		}
 	}
 	return nil
@@ -108,7 +109,7 @@ func (d drawer) redirects() (lines []string) {
 		}
 		r := d.view.Redirects[i]
 		badge := map[bool]string{true: d.theme.Warn.Reverse(true).Render(" ASK   "), false: d.theme.Accent.Reverse(true).Render(" MOVED ")}[ask]
-		says := map[bool]string{true: d.words.StageAskToOf, false: d.words.StageMovedToOf}[ask]
+		says := map[bool]string{true: i18n.StageAskToFmt.In(d.lang), false: i18n.StageMovedToFmt.In(d.lang)}[ask]
 		lines = append(lines, fmt.Sprintf("%s %-5d ", badge, r.Slot)+fmt.Sprintf(says, r.From, r.To))
 	}
 	return lines
@@ -172,10 +173,10 @@ func (d drawer) reshard(width int) []string {
 		}
 	}
 	if m.moved > 0 {
-		parts = append(parts, d.theme.Bold.Render(fmt.Sprintf(d.words.StageMovedOf, m.moved)))
+		parts = append(parts, d.theme.Bold.Render(fmt.Sprintf(i18n.StageMovedFmt.In(d.lang), m.moved)))
 	}
 	if open := d.view.Moving(); len(open) > 0 && m.moved == 0 {
-		at, parts = open[0].First, append(parts, d.theme.Warn.Render(fmt.Sprintf(d.words.StageMovingOf, open[0].Slots)))
+		at, parts = open[0].First, append(parts, d.theme.Warn.Render(fmt.Sprintf(i18n.StageMovingFmt.In(d.lang), open[0].Slots)))
 	}
 	if at < 0 {
 		return []string{center(strings.Join(parts, " · "), width)}

@@ -10,7 +10,6 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/tui/golden"
-	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -19,7 +18,7 @@ func thirds() lab.View {
 }
 
 func drawn(s Stage, scene Scene, width, height int) string {
-	return strings.Join(s.Draw(scene, golden.Theme(), words, width, height), "\n")
+	return strings.Join(s.Draw(scene, golden.Theme(), english, width, height), "\n")
 }
 
 func wantText(t *testing.T, picture string, parts ...string) {
@@ -160,7 +159,7 @@ func TestLargeClustersFold(t *testing.T) {
 		v.Nodes[size[0]-1].State = lab.StateKilled
 		compare(t, fmt.Sprintf("cluster of %d by %d", size[0], size[1]), v, [][2]int{{78, 12}, {118, 16}})
 		for _, room := range [][2]int{{30, 3}, {56, 7}, {78, 3}, {198, 21}} {
-			lines := Draw(v, golden.Theme(), i18n.For(kit.Zh), room[0], room[1])
+			lines := Draw(v, golden.Theme(), kit.Zh, room[0], room[1])
 			if len(lines) > room[1] || slices.ContainsFunc(lines, func(l string) bool { return widget.Width(l) > room[0] }) {
 				t.Errorf("%v does not fit into %v:\n%s", size, room, strings.Join(lines, "\n"))
 			}

@@ -9,11 +9,10 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/tui/golden"
-	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
-var words = i18n.For(kit.En)
+var english = kit.En
 
 func master() lab.NodeView {
 	return lab.NodeView{ID: "node-1", Addr: "127.0.0.1:7001", Role: "master", State: lab.StateUp, Offset: 1234567, Replicas: 2, Keys: 12, PID: 4242, Lag: -1}
@@ -66,7 +65,7 @@ func compare(t *testing.T, name string, v lab.View, sizes [][2]int) {
 	for _, size := range sizes {
 		file := fmt.Sprintf("%s-%dx%d", strings.ReplaceAll(name, " ", "-"), size[0], size[1])
 		t.Run(file, func(t *testing.T) {
-			lines := Draw(v, golden.Theme(), words, size[0], size[1])
+			lines := Draw(v, golden.Theme(), english, size[0], size[1])
 			if len(lines) > size[1] {
 				t.Errorf("%d lines, room for %d", len(lines), size[1])
 			}
@@ -84,7 +83,7 @@ func compare(t *testing.T, name string, v lab.View, sizes [][2]int) {
 func TestNoNodeIsLost(t *testing.T) {
 	for name, v := range views() {
 		for height := len(v.Nodes) + 2; height < 24; height++ {
-			drawn := strings.Join(Draw(v, golden.Theme(), words, 60, height), "\n")
+			drawn := strings.Join(Draw(v, golden.Theme(), english, 60, height), "\n")
 			for _, n := range v.Nodes {
 				if !strings.Contains(drawn, n.ID) {
 					t.Fatalf("%s at height %d: %s is missing:\n%s", name, height, n.ID, drawn)
@@ -97,7 +96,7 @@ func TestNoNodeIsLost(t *testing.T) {
 // Learners compare how many keys the nodes have, also when the offset is long.
 func TestKeysAreShown(t *testing.T) {
 	v := lab.View{Nodes: []lab.NodeView{master(), replica("node-2", "node-1", 7002)}}
-	if drawn := strings.Join(Draw(v, golden.Theme(), words, 76, 12), "\n"); !strings.Contains(drawn, "12 keys") || !strings.Contains(drawn, "11 keys") {
+	if drawn := strings.Join(Draw(v, golden.Theme(), english, 76, 12), "\n"); !strings.Contains(drawn, "12 keys") || !strings.Contains(drawn, "11 keys") {
 		t.Errorf("a number of keys is missing:\n%s", drawn)
 	}
 }

@@ -28,8 +28,8 @@ func TestTraffic(t *testing.T) {
 		v.Clients[0].Sent += step.sent
 		v.Nodes[1].Changes += int64(step.changes)
 		stage.Add(v)
-		drawn = append(append(drawn, step.what), stage.Draw(Scene{View: v}, golden.Theme(), words, 78, 6)...)
-		drawn = append(drawn, stage.Draw(Scene{View: v}, golden.Theme(), words, 40, 3)...)
+		drawn = append(append(drawn, step.what), stage.Draw(Scene{View: v}, golden.Theme(), english, 78, 6)...)
+		drawn = append(drawn, stage.Draw(Scene{View: v}, golden.Theme(), english, 40, 3)...)
 	}
 	golden.Text(t, "traffic", strings.Join(drawn, "\n")+"\n")
 }

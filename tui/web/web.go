@@ -45,7 +45,7 @@ func New(r *roster.Roster, lang kit.Lang, password string) http.Handler {
 		roster: r, lang: lang, password: password,
 		// Browsers share cookies between ports, so each class has a name of its own.
 		cookie: http.Cookie{Name: "redislab-" + rand.Text()[:6], Value: rand.Text(), HttpOnly: true, SameSite: http.SameSiteLaxMode},
-		page:   template.Must(template.New("").Funcs(template.FuncMap{"class": func(n roster.Need) string { return needs[n] }}).ParseFS(files, "page.html")),
+		page:   template.Must(template.New("").Option("missingkey=error").Funcs(template.FuncMap{"class": func(n roster.Need) string { return needs[n] }}).ParseFS(files, "page.html")),
 	}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{$}", s.show)
@@ -76,10 +76,10 @@ func (s *site) login(w http.ResponseWriter, req *http.Request) {
 	right := equal(strings.TrimSpace(req.PostFormValue("password")), s.password)
 	switch {
 	case !s.mayTry(from, right):
-		s.write(w, http.StatusTooManyRequests, nil, i18n.For(s.lang).WebWait)
+		s.write(w, http.StatusTooManyRequests, nil, i18n.WebTooManyTries.In(s.lang))
 	case !right:
 		s.roster.Tell(say.Textf("Rejected a browser from %s: wrong password", "已拒绝浏览器（%s）：密码错误", from))
-		s.write(w, http.StatusUnauthorized, nil, i18n.For(s.lang).WebWrong)
+		s.write(w, http.StatusUnauthorized, nil, i18n.WebWrongPassword.In(s.lang))
 	default:
 		http.SetCookie(w, &s.cookie)
 		http.Redirect(w, req, "./", http.StatusSeeOther)
@@ -104,6 +104,22 @@ func (s *site) mayTry(from string, right bool) bool {
 func (s *site) write(w http.ResponseWriter, status int, class *roster.Overview, problem string) {
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.WriteHeader(status)
-	data := map[string]any{"Lang": s.lang, "S": i18n.For(s.lang), "Class": class, "Problem": problem}
+	data := map[string]any{"Lang": s.lang, "S": texts(s.lang), "Class": class, "Problem": problem}
 	_ = s.page.ExecuteTemplate(w, "page.html", data) // an error means that the browser has gone
+}
+
+// texts returns the texts that page.html uses, by name.
+func texts(lang kit.Lang) map[string]string {
+	out := map[string]string{}
+	for name, text := range map[string]say.Text{
+		"ReportLesson": i18n.ReportLesson, "ReportStep": i18n.ReportStep, "ReportStudent": i18n.ReportStudent,
+		"TeachLink": i18n.TeachLink, "TeachNoLoginProblems": i18n.TeachNoLoginProblems, "TeachPaused": i18n.TeachPaused,
+		"TeachStuck": i18n.TeachStuck, "TeachTitle": i18n.TeachTitle, "TeachTries": i18n.TeachTries,
+		"TeachVotes": i18n.TeachVotes, "WebOnline": i18n.WebOnline, "WebConnectionLost": i18n.WebConnectionLost,
+		"WebLoginProblems": i18n.WebLoginProblems, "WebNobody": i18n.WebNobody, "WebOpen": i18n.WebOpen,
+		"WebPassword": i18n.WebPassword, "WebPoll": i18n.WebPoll, "WebWaiting": i18n.WebWaiting,
+	} {
+		out[name] = text.In(lang)
+	}
+	return out
 }

@@ -154,9 +154,9 @@ func BlockedBy(observer, master, rule string) kit.Check {
 			var texts []string
 			for _, reason := range r.Lab.WhyNoElection(master)[observer] {
 				if reason.Rule == rule {
-					return expect.Reason(r, reason), nil
+					return reason.Text().In(r.Lang), nil
 				}
-				texts = append(texts, expect.Reason(r, reason))
+				texts = append(texts, reason.Text().In(r.Lang))
 			}
 			return strings.Join(texts, "; "), r.Errorf("%s does not give the reason %s", "%s 给出的原因不是 %s", observer, rule)
 		}).In(ElectedWithin)

@@ -12,6 +12,7 @@ import (
 
 	"redislab/exercises"
 	"redislab/exercises/kit"
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/state"
 	"redislab/tui/widget"
@@ -195,7 +196,7 @@ func (m Model) Update(msg tea.Msg) (Model, tea.Cmd) {
 	}
 	action := m.keys.Match(key)
 	if m.lessons.Take(action, m.listHeight()) {
-		m.notice = map[string]string{"l": m.common.S.LangKey, "h": m.common.S.ClaimsKey}[key.String()] // these keys had other meanings in older versions
+		m.notice = map[string]string{"l": i18n.LangKey.In(m.common.Lang), "h": i18n.ClaimsKey.In(m.common.Lang)}[key.String()] // these keys had other meanings in older versions
 		return m, nil
 	}
 	switch action {
@@ -218,7 +219,7 @@ func (m Model) Update(msg tea.Msg) (Model, tea.Cmd) {
 	case page.ShowHelp:
 		return m, page.Send(page.ToggleHelp{})
 	case page.ResetProgress:
-		c := m.common.Confirm(m.common.S.ResetAsk)
+		c := m.common.Confirm(i18n.ResetAsk.In(m.common.Lang))
 		c.Cursor = 1 // a stray enter must not delete the progress
 		m.confirm = &c
 	case page.QuitProgram:
@@ -246,7 +247,7 @@ func (m Model) answer(key tea.KeyMsg) (Model, tea.Cmd) {
 	case widget.None:
 		return m, nil
 	case 0:
-		m.notice = m.common.S.ResetDone
+		m.notice = i18n.ResetDone.In(m.common.Lang)
 		if err := m.progress.Reset(); err != nil {
 			m.notice = err.Error()
 		}

@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/tui/golden"
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/state"
 )
@@ -75,7 +76,7 @@ func newPageOf(chapters []kit.Chapter, w, h int, lang kit.Lang) (Model, *page.Co
 	l := &learner{finished: map[string]bool{"single/first watch": true}, passed: map[string]bool{"single/first watch write": true, "single/first watch read": true, "replication/l1 watch one": true}}
 	m := New(c, chapters, l, func(ex kit.Exercise) string {
 		if len(ex.Needs) > 0 {
-			return fmt.Sprintf(c.S.NeedsMissing, c.Backend, c.S.Needs[lab.CanPause])
+			return fmt.Sprintf(i18n.NeedsMissing.In(c.Lang), c.Backend, i18n.Needs[lab.CanPause].In(c.Lang))
 		}
 		return ""
 	})

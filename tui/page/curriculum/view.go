@@ -9,6 +9,7 @@ import (
 	"github.com/muesli/termenv"
 
 	"redislab/exercises/kit"
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/state"
 	"redislab/tui/topo"
@@ -57,11 +58,11 @@ func (m Model) header() string {
 			}
 		}
 	}
-	mode := c.S.Mode + c.S.Reasons.Colon + c.ModeName()
+	mode := i18n.Mode.In(c.Lang) + i18n.Colon.In(c.Lang) + c.ModeName()
 	if c.AskMode {
 		mode = ""
 	}
-	return c.Header([]string{c.S.Curriculum}, fmt.Sprintf(c.S.LessonsDone, done, all), mode, c.Place(), c.S.LangName)
+	return c.Header([]string{i18n.Curriculum.In(c.Lang)}, fmt.Sprintf(i18n.LessonsDone.In(c.Lang), done, all), mode, c.Place(), i18n.LangName.In(c.Lang))
 }
 
 func (m Model) status() string {
@@ -72,62 +73,62 @@ func (m Model) status() string {
 	if m.Searching() {
 		return " " + c.Theme.Bold.Render(widget.Cut(m.search.View(), c.Width-2))
 	}
-	hint := map[kit.Mode]string{kit.Watch: c.S.WatchHint, kit.Do: c.S.DoHint, kit.Goal: c.S.GoalHint}[c.Mode]
+	hint := map[kit.Mode]string{kit.Watch: i18n.WatchHint.In(c.Lang), kit.Do: i18n.DoHint.In(c.Lang), kit.Goal: i18n.GoalHint.In(c.Lang)}[c.Mode]
 	if c.AskMode {
 		hint = ""
 	}
 	if ex := m.Selected(); ex != nil && ex.Challenge { // challenges are the same in every mode
-		hint = c.S.ChallengeHint
+		hint = i18n.ChallengeHint.In(c.Lang)
 	}
 	return " " + c.Theme.Faint.Render(widget.Cut(hint, c.Width-2))
 }
 
 func (m Model) footer() string {
-	c, s := m.common, m.common.S
+	c, lang := m.common, m.common.Lang
 	start := ""
 	if ex := m.Selected(); ex != nil && m.GoOn(*ex) > 0 {
-		start = s.PaceGoOn
+		start = i18n.PaceResume.In(lang)
 	}
 	if m.Searching() && m.Selected() == nil { // no lesson matches, so there is nothing to start
-		return c.Footer(widget.Hint("esc", s.EndSearch))
+		return c.Footer(widget.Hint("esc", i18n.EndSearch.In(lang)))
 	}
 	if m.Searching() {
-		return c.Footer(m.keys.Hint(s, page.Primary, start), widget.Hint("↑↓", s.Select), widget.Hint("esc", s.EndSearch))
+		return c.Footer(m.keys.Hint(lang, page.Primary, start), widget.Hint("↑↓", i18n.Select.In(lang)), widget.Hint("esc", i18n.EndSearch.In(lang)))
 	}
-	first := m.keys.Hint(s, page.ShowStart, "")
+	first := m.keys.Hint(lang, page.ShowStart, "")
 	if c.Planned {
-		first = m.keys.Hint(s, page.ShowDemo, "")
+		first = m.keys.Hint(lang, page.ShowDemo, "")
 	}
-	second, later := m.keys.Hint(s, page.Search, ""), m.keys.Hint(s, page.ShowRecap, "")
+	second, later := m.keys.Hint(lang, page.Search, ""), m.keys.Hint(lang, page.ShowRecap, "")
 	if m.PathDone() { // a narrow screen has room for only one of them
 		second, later = later, second
 	}
 	return c.Footer(
-		m.keys.Hint(s, page.Primary, start),
+		m.keys.Hint(lang, page.Primary, start),
 		first,
 		second,
-		m.keys.Hint(s, page.ToggleMode, s.Mode+"→"+c.NameOf(c.Mode.Next())),
-		m.keys.Hint(s, page.ToggleLang, ""),
+		m.keys.Hint(lang, page.ToggleMode, i18n.Mode.In(lang)+"→"+c.NameOf(c.Mode.Next())),
+		m.keys.Hint(lang, page.ToggleLang, ""),
 		later,
-		m.keys.Hint(s, page.CheckHandout, s.HandoutHint),
-		m.keys.Hint(s, page.QuitProgram, ""),
-		widget.Hint("↑↓", s.Select),
-		m.keys.Hint(s, page.ResetProgress, ""),
-		m.keys.Hint(s, page.ShowHelp, ""),
+		m.keys.Hint(lang, page.CheckHandout, i18n.HandoutHint.In(lang)),
+		m.keys.Hint(lang, page.QuitProgram, ""),
+		widget.Hint("↑↓", i18n.Select.In(lang)),
+		m.keys.Hint(lang, page.ResetProgress, ""),
+		m.keys.Hint(lang, page.ShowHelp, ""),
 	)
 }
 
 // list draws the list of lessons in a frame, scrolled so that the rows around the cursor are visible.
 func (m Model) list(width, height int) []string {
-	box := widget.Box{Title: m.common.S.Curriculum, Width: width, Height: height, Focused: true}
+	box := widget.Box{Title: i18n.Curriculum.In(m.common.Lang), Width: width, Height: height, Focused: true}
 	if m.closest && m.Selected() != nil {
-		box.Title = m.common.S.Closest
+		box.Title = i18n.ClosestMatches.In(m.common.Lang)
 	}
 	w, h := box.Inner()
 	from, to := m.lessons.Shown(h)
 	var lines []string
 	if to == 0 {
-		lines = []string{m.common.S.NothingFound}
+		lines = []string{i18n.NothingFound.In(m.common.Lang)}
 	}
 	for i := from; i < to; i++ {
 		lines = append(lines, m.row(i, w))
@@ -188,7 +189,7 @@ func (m Model) mark(ex kit.Exercise) string {
 // number of passed steps.
 func (m Model) stepsDone(ex kit.Exercise) string {
 	if points := m.progress.Points(ex.ID); points > 0 {
-		return fmt.Sprintf(m.common.S.PointsOf, points)
+		return fmt.Sprintf(i18n.PointsFmt.In(m.common.Lang), points)
 	}
 	if modes := m.finishedIn(ex.ID); len(modes) > 0 || ex.Free {
 		return strings.Join(modes, " · ")
@@ -233,12 +234,12 @@ func (m Model) detail(width, height int) []string {
 	lines = append(lines, "")
 	lines = append(lines, facts...)
 	if !ex.Free {
-		lines = append(lines, "", m.common.Theme.Bold.Render(m.common.S.Steps))
+		lines = append(lines, "", m.common.Theme.Bold.Render(i18n.Steps.In(m.common.Lang)))
 		lines = append(lines, m.steps(*ex)...)
 	}
 	if room := h - len(lines) - 2; room >= 4 {
-		lines = append(lines, "", m.common.Theme.Bold.Render(m.common.S.Topology))
-		lines = append(lines, topo.Draw(ex.Topology().View(), m.common.Theme, m.common.S, w, room)...)
+		lines = append(lines, "", m.common.Theme.Bold.Render(i18n.Topology.In(m.common.Lang)))
+		lines = append(lines, topo.Draw(ex.Topology().View(), m.common.Theme, m.common.Lang, w, room)...)
 	}
 	return box.Render(m.common.Theme, lines)
 }
@@ -246,16 +247,16 @@ func (m Model) detail(width, height int) []string {
 // facts returns the lesson's facts: one line, or more on a wide screen. If the learner has taken the lesson there is a
 // line about that, and if it cannot run here, a line that says why.
 func (m Model) facts(ex kit.Exercise, width int) []string {
-	s := m.common.S
-	parts := []string{fmt.Sprintf(s.NodesCount, len(ex.Topology().Nodes))}
+	lang := m.common.Lang
+	parts := []string{fmt.Sprintf(i18n.NodesCount.In(lang), len(ex.Topology().Nodes))}
 	if !ex.Free {
-		parts = append([]string{fmt.Sprintf(s.StepsCount, len(ex.Steps))}, parts...)
+		parts = append([]string{fmt.Sprintf(i18n.StepsCount.In(lang), len(ex.Steps))}, parts...)
 	}
 	for _, name := range m.finishedIn(ex.ID) {
 		parts = append(parts, "✓ "+name)
 	}
 	if after := m.titles(ex.After); len(after) > 0 {
-		parts = append(parts, s.After+" "+strings.Join(after, ", "))
+		parts = append(parts, i18n.BuildsOn.In(lang)+" "+strings.Join(after, ", "))
 	}
 	text := strings.Join(parts, " · ")
 	if !m.common.Wide() {
@@ -264,9 +265,9 @@ func (m Model) facts(ex kit.Exercise, width int) []string {
 	lines := widget.WrapLines(m.common.Theme.Faint.Render(text), width)
 	if attempts := m.progress.Attempts(ex.ID); len(attempts) > 0 && !ex.Free {
 		d := state.Sum(attempts)
-		text = fmt.Sprintf(m.common.S.OwnRecord, d.Failed, d.Hints, int(d.Took.Minutes()))
+		text = fmt.Sprintf(i18n.ProgressSummary.In(m.common.Lang), d.Failed, d.Hints, int(d.Took.Minutes()))
 		if d.Predicted > 0 {
-			text = fmt.Sprintf(m.common.S.OwnPredictions, text, d.Right, d.Predicted)
+			text = fmt.Sprintf(i18n.ProgressPredictions.In(m.common.Lang), text, d.Right, d.Predicted)
 		}
 		lines = append(lines, m.common.Theme.Faint.Render(widget.Cut(text, width)))
 	}

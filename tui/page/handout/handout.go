@@ -91,7 +91,7 @@ func (m *Model) filter() {
 	for i := range m.claims {
 		it := &m.claims[i]
 		truth := it.Truth()
-		if m.doubtful && truth.Empty() || !m.search.Finds(it.Claim.En, it.Claim.Zh, truth.En, truth.Zh) {
+		if m.doubtful && truth.Incomplete() || !m.search.Finds(it.Claim.En, it.Claim.Zh, truth.En, truth.Zh) {
 			continue
 		}
 		if d, ok := it.Document(); ok && d != last {

@@ -16,14 +16,14 @@ import (
 var verdicts = map[exercises.Verdict]struct {
 	sign  string
 	style func(*widget.Theme) lipgloss.Style
-	words func(*i18n.Strings) string
+	words func(i18n.Lang) string
 }{
-	exercises.True:        {"✓", good, func(s *i18n.Strings) string { return s.ClaimTrue }},
-	exercises.False:       {"✗", bad, func(s *i18n.Strings) string { return s.ClaimFalse }},
-	exercises.Dated:       {"↻", warn, func(s *i18n.Strings) string { return s.ClaimDated }},
-	exercises.Vague:       {"≈", warn, func(s *i18n.Strings) string { return s.ClaimVague }},
-	exercises.Calculation: {"·", faint, func(s *i18n.Strings) string { return s.ClaimCalculation }},
-	exercises.SetUp:       {"·", faint, func(s *i18n.Strings) string { return s.ClaimSetUp }},
+	exercises.True:        {"✓", good, func(lang i18n.Lang) string { return i18n.ClaimTrue.In(lang) }},
+	exercises.False:       {"✗", bad, func(lang i18n.Lang) string { return i18n.ClaimFalse.In(lang) }},
+	exercises.Dated:       {"↻", warn, func(lang i18n.Lang) string { return i18n.ClaimDated.In(lang) }},
+	exercises.Vague:       {"≈", warn, func(lang i18n.Lang) string { return i18n.ClaimVague.In(lang) }},
+	exercises.Calculation: {"·", faint, func(lang i18n.Lang) string { return i18n.ClaimCalculation.In(lang) }},
+	exercises.SetUp:       {"·", faint, func(lang i18n.Lang) string { return i18n.ClaimSetUp.In(lang) }},
 }
 
 func good(t *widget.Theme) lipgloss.Style  { return t.Good }
@@ -47,11 +47,11 @@ func (m Model) View() string {
 	c := m.common
 	doubtful := 0
 	for _, it := range m.claims {
-		if !it.Truth().Empty() {
+		if !it.Truth().Incomplete() {
 			doubtful++
 		}
 	}
-	lines := []string{c.Header([]string{c.S.Handout}, fmt.Sprintf(c.S.ClaimsCount, len(m.claims), doubtful), c.S.LangName)}
+	lines := []string{c.Header([]string{i18n.Handout.In(c.Lang)}, fmt.Sprintf(i18n.ClaimsCount.In(c.Lang), len(m.claims), doubtful), i18n.LangName.In(c.Lang))}
 	if c.Wide() {
 		left := c.Width * 55 / 100
 		lines = append(lines, widget.Beside(m.list(left, m.listHeight()), m.detail(c.Width-left, c.Height-3))...)
@@ -71,28 +71,28 @@ func (m Model) status() string {
 	if m.Searching() {
 		return " " + c.Theme.Bold.Render(widget.Cut(m.search.View(), c.Width-2))
 	}
-	return " " + c.Theme.Faint.Render(widget.Cut(c.S.ClaimsLegend, c.Width-2))
+	return " " + c.Theme.Faint.Render(widget.Cut(i18n.ClaimsLegend.In(c.Lang), c.Width-2))
 }
 
 func (m Model) footer() string {
-	c, s := m.common, m.common.S
+	c, lang := m.common, m.common.Lang
 	if m.Searching() && m.selected() == nil { // no claim matches, so there is nothing to prove
-		return c.Footer(widget.Hint("esc", s.AllClaims))
+		return c.Footer(widget.Hint("esc", i18n.AllClaims.In(lang)))
 	}
 	if m.Searching() {
-		return c.Footer(m.keys.Hint(s, page.Primary, ""), widget.Hint("↑↓", s.Select), widget.Hint("esc", s.AllClaims))
+		return c.Footer(m.keys.Hint(lang, page.Primary, ""), widget.Hint("↑↓", i18n.Select.In(lang)), widget.Hint("esc", i18n.AllClaims.In(lang)))
 	}
 	which := ""
 	if m.doubtful {
-		which = s.AllClaims
+		which = i18n.AllClaims.In(lang)
 	}
 	return c.Footer(
-		m.keys.Hint(s, page.Primary, ""),
-		m.keys.Hint(s, page.Search, ""),
-		m.keys.Hint(s, page.OnlyDoubtful, which),
-		m.keys.Hint(s, page.GoBack, ""),
-		m.keys.Hint(s, page.ToggleLang, ""),
-		m.keys.Hint(s, page.ShowHelp, ""),
+		m.keys.Hint(lang, page.Primary, ""),
+		m.keys.Hint(lang, page.Search, ""),
+		m.keys.Hint(lang, page.OnlyDoubtful, which),
+		m.keys.Hint(lang, page.GoBack, ""),
+		m.keys.Hint(lang, page.ToggleLang, ""),
+		m.keys.Hint(lang, page.ShowHelp, ""),
 	)
 }
 
@@ -100,12 +100,12 @@ func (m Model) footer() string {
 // visible.
 func (m Model) list(width, height int) []string {
 	t, l := m.common.Theme, m.common.Lang
-	box := widget.Box{Title: m.common.S.HelpHandout, Width: width, Height: height, Focused: true}
+	box := widget.Box{Title: i18n.HelpHandout.In(m.common.Lang), Width: width, Height: height, Focused: true}
 	w, h := box.Inner()
 	from, to := m.listed.Shown(h)
 	var lines []string
 	if to == 0 {
-		lines = []string{m.common.S.NoClaim}
+		lines = []string{i18n.NoClaim.In(m.common.Lang)}
 	}
 	for i := from; i < to; i++ {
 		r := m.listed.Rows[i]
@@ -129,7 +129,7 @@ func (m Model) list(width, height int) []string {
 // detail draws the selected claim with its verdict, the correct statement and the step that proves
 // it.
 func (m Model) detail(width, height int) []string {
-	t, s, l := m.common.Theme, m.common.S, m.common.Lang
+	t, lang, l := m.common.Theme, m.common.Lang, m.common.Lang
 	box := widget.Box{Width: width, Height: height}
 	w, _ := box.Inner()
 	it := m.selected()
@@ -138,13 +138,13 @@ func (m Model) detail(width, height int) []string {
 	}
 	v := verdicts[it.Verdict]
 	lines := widget.WrapLines("“"+it.Claim.In(l)+"”", w)
-	lines = append(lines, v.style(t).Render(v.sign+" "+v.words(s)))
-	if truth := it.Truth(); !truth.Empty() {
+	lines = append(lines, v.style(t).Render(v.sign+" "+v.words(lang)))
+	if truth := it.Truth(); !truth.Incomplete() {
 		lines = append(lines, widget.WrapLines(truth.In(l), w)...)
 	}
 	if p, ok := m.proofs[it.Number]; ok {
 		step := p.lesson.Steps[p.step]
-		where := fmt.Sprintf(s.ProvedIn, p.lesson.Title.In(l), p.step+1, step.Title.In(l))
+		where := fmt.Sprintf(i18n.ProvedIn.In(lang), p.lesson.Title.In(l), p.step+1, step.Title.In(l))
 		for _, line := range widget.WrapLines(where, w) {
 			lines = append(lines, t.Faint.Render(line))
 		}

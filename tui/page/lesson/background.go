@@ -14,7 +14,9 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/explore"
+	"redislab/lab/say"
 	"redislab/tui/console"
+	"redislab/tui/i18n"
 )
 
 // generation identifies a session. Each session has its own pointer.
@@ -112,7 +114,7 @@ func (m *Model) started(msg startedMsg) tea.Cmd {
 	go m.inbox.follow(events)
 	m.tellContainer()
 	if m.inCluster() {
-		m.console.Print(m.common.S.ConsoleShows)
+		m.console.Print(i18n.ConsoleNoFollow.In(m.common.Lang))
 	}
 	cmd := m.enter()
 	m.welcome()
@@ -124,10 +126,10 @@ func (m *Model) started(msg startedMsg) tea.Cmd {
 func (m *Model) welcome() {
 	if m.back {
 		m.back = false
-		m.say(fmt.Sprintf(m.common.S.GoesOn, m.at+1))
+		m.say(fmt.Sprintf(i18n.WelcomeBack.In(m.common.Lang), m.at+1))
 	}
 	if taken := m.session.TakenPorts(); len(taken) > 0 {
-		text := fmt.Sprintf(m.common.S.PortsTaken, strings.Trim(fmt.Sprint(taken), "[]"))
+		text := fmt.Sprintf(i18n.PortsTaken.In(m.common.Lang), strings.Trim(fmt.Sprint(taken), "[]"))
 		m.console.Print(text) // the line at the bottom disappears at the next key
 		if !m.toldPorts {     // after a reset, the line at the bottom is needed for something else
 			m.say(text)
@@ -423,5 +425,5 @@ func (m *Model) closed(msg closedMsg) tea.Cmd {
 
 // shorten puts an error's text on one line.
 func (m *Model) shorten(err error) string {
-	return strings.ReplaceAll(m.common.S.Error(err), "\n", "; ")
+	return strings.ReplaceAll(say.In(m.common.Lang, err), "\n", "; ")
 }

@@ -8,6 +8,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
+	"redislab/tui/i18n"
 )
 
 // The checks of the learner's step run in the background, because some wait for a failover or for gossip. The learner can go on
@@ -140,9 +141,9 @@ func (m *Model) missing() string {
 func (m *Model) notDone(mark string) string {
 	what := m.missing()
 	if what == "" || m.phase == acting && m.state().seeing == "" { // most checks hold at once
-		return m.common.S.Checking + m.standstill()
+		return i18n.Checking.In(m.common.Lang) + m.standstill()
 	}
-	return mark + " " + fmt.Sprintf(m.common.S.NotDone, what) + m.standstill()
+	return mark + " " + fmt.Sprintf(i18n.WaitingFor.In(m.common.Lang), what) + m.standstill()
 }
 
 // answerUnread reports whether the step was passed while the learner did something else, and its answer is still hidden.

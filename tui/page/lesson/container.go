@@ -5,6 +5,7 @@ import (
 	"regexp"
 
 	"redislab/tui/container"
+	"redislab/tui/i18n"
 )
 
 // tellContainer prints in the console how to reach the nodes from outside, if the program runs in a container.
@@ -12,7 +13,7 @@ func (m *Model) tellContainer() {
 	if m.common.Container == "" {
 		return
 	}
-	m.console.Print(m.common.S.ContainerNodes + "\n" + container.Exec(m.common.Container, "redis-cli -p PORT"))
+	m.console.Print(i18n.ContainerNodes.In(m.common.Lang) + "\n" + container.Exec(m.common.Container, "redis-cli -p PORT"))
 }
 
 // withContainerNote adds to a lesson's text how to run a shell command in it, if the command names a port that exists only inside the container.
@@ -20,5 +21,5 @@ func (m *Model) withContainerNote(prose string) string {
 	if m.common.Container == "" || !regexp.MustCompile("`(redis-cli|nc) [^`]*[ :][0-9]{4,5}\\b").MatchString(prose) {
 		return prose
 	}
-	return prose + "\n\n" + fmt.Sprintf(m.common.S.ContainerStep, container.Exec(m.common.Container, "redis-cli"))
+	return prose + "\n\n" + fmt.Sprintf(i18n.ContainerStep.In(m.common.Lang), container.Exec(m.common.Container, "redis-cli"))
 }

@@ -10,6 +10,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/tui/i18n"
 	"redislab/tui/lanes"
 	"redislab/tui/widget"
 )
@@ -263,15 +264,15 @@ func (m *Model) electionKey(pressed string) (tea.Cmd, bool) {
 
 // electionHints returns the hints for these keys.
 func (m *Model) electionHints() []key.Binding {
-	s, d := m.common.S, &m.director
-	pause := widget.Hint("space", map[bool]string{false: s.PaceStop, true: s.PaceGoOn}[d.paused])
+	lang, d := m.common.Lang, &m.director
+	pause := widget.Hint("space", map[bool]string{false: i18n.PacePause.In(lang), true: i18n.PaceResume.In(lang)}[d.paused])
 	switch {
 	case d.held:
-		return []key.Binding{pause, widget.Hint("←→", s.ReplaySteps), widget.Hint("enter", map[bool]string{false: s.ReplaySkip, true: s.ReplayEnd}[d.skipped])}
+		return []key.Binding{pause, widget.Hint("←→", i18n.ReplaySteps.In(lang)), widget.Hint("enter", map[bool]string{false: i18n.ReplaySkip.In(lang), true: i18n.ReplayEnd.In(lang)}[d.skipped])}
 	case d.paused || m.electing() && !m.textIsCut():
 		return []key.Binding{pause}
 	case m.replayable() && !m.formTakesArrows():
-		return []key.Binding{widget.Hint("←", s.Replay)}
+		return []key.Binding{widget.Hint("←", i18n.Replay.In(lang))}
 	}
 	return nil
 }

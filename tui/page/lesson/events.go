@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"redislab/lab"
-	"redislab/lab/say"
 	"redislab/node/event"
+	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -65,7 +65,7 @@ func (m *Model) happened(events []lab.Event) {
 func (m *Model) eventBody(w, h int) body {
 	events := m.timeline.events
 	if len(events) == 0 {
-		return scrolling([]string{m.common.Theme.Faint.Render(m.common.S.NoEvents)}, h)
+		return scrolling([]string{m.common.Theme.Faint.Render(i18n.NoEvents.In(m.common.Lang))}, h)
 	}
 	node := 3
 	for _, n := range m.view.Nodes {
@@ -104,7 +104,7 @@ func (m *Model) openEvents(full bool) {
 func (m *Model) eventLine(e lab.Event, node int) string {
 	t := m.common.Theme
 	at := fmt.Sprintf("%+8.3fs", e.At.Sub(m.zero).Seconds())
-	kind, text := e.Kind, e.In(say.Lang(m.common.Lang))
+	kind, text := e.Kind, e.In(m.common.Lang)
 	if text == "" {
 		text = fields(e.Fields)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 
 	"redislab/lab"
+	"redislab/tui/i18n"
 	"redislab/tui/lanes"
 	"redislab/tui/widget"
 )
@@ -67,20 +68,20 @@ func (m *Model) turnToFailover(first bool) {
 
 // failoverBody draws the lanes of the failovers. If a failover is missing, it says why.
 func (m *Model) failoverBody(w, h int) body {
-	t, words := m.common.Theme, m.common.S
+	t, lang := m.common.Theme, m.common.Lang
 	all := m.failovers()
-	lines := lanes.Draw(all, m.view, t, words, w)
+	lines := lanes.Draw(all, m.view, t, lang, w)
 	if m.axis.Cell > 0 && len(all) > 0 {
-		lines = lanes.DrawAxis(all[len(all)-1], m.axis, m.view, t, words, w)
+		lines = lanes.DrawAxis(all[len(all)-1], m.axis, m.view, t, lang, w)
 	}
-	if why := lanes.Why(m.view, t, words, w); len(why) > 0 {
+	if why := lanes.Why(m.view, t, lang, w); len(why) > 0 {
 		if len(lines) > 0 {
 			lines = append(lines, "")
 		}
 		lines = append(lines, why...)
 	}
 	if len(lines) == 0 {
-		lines = []string{t.Faint.Render(widget.Cut(m.common.S.NoFailovers, w))}
+		lines = []string{t.Faint.Render(widget.Cut(i18n.NoFailovers.In(m.common.Lang), w))}
 	}
 	return scrolling(lines, h)
 }
@@ -112,14 +113,14 @@ func (m *Model) axisKey(pressed string) bool {
 
 // axisHints returns the hints for these keys.
 func (m *Model) axisHints() []key.Binding {
-	s := m.common.S
+	lang := m.common.Lang
 	switch {
 	case m.form != failoverLanes || m.focus != eventsPane || len(m.failovers()) == 0:
 		return nil
 	case m.axis.Cell == 0:
-		return []key.Binding{widget.Hint("+", s.LaneCloser)}
+		return []key.Binding{widget.Hint("+", i18n.LaneToScale.In(lang))}
 	}
-	return []key.Binding{widget.Hint("+ -", s.LaneZoom), widget.Hint("←→", s.LaneMove)}
+	return []key.Binding{widget.Hint("+ -", i18n.LaneZoom.In(lang)), widget.Hint("←→", i18n.LaneMove.In(lang))}
 }
 
 // runID matches a run ID, which Redis gives itself. Nobody can tell two of them apart.

@@ -35,49 +35,49 @@ const (
 )
 
 // faults returns the menu, the most common faults first.
-func faults(s *i18n.Strings) []fault {
+func faults(lang i18n.Lang) []fault {
 	up, paused, ended := lab.StateUp, lab.StatePaused, []lab.NodeState{lab.StateKilled, lab.StateStopped}
 	onLinks := func(key string, kind netfault.Kind, need lab.Capability) fault {
-		words := s.FaultKinds[kind]
-		return fault{key, words.Name, words.Note, string(kind), need, onLink, nil}
+		words := i18n.FaultKinds[kind]
+		return fault{key, words.Name.In(lang), words.Note.In(lang), string(kind), need, onLink, nil}
 	}
 	return []fault{
-		{"k", s.FaultKill, s.NoteKill, "kill", "", onNode, []lab.NodeState{up, paused}},
-		{"s", s.FaultStop, s.NoteStop, "stop", "", onNode, []lab.NodeState{up}},
-		{"r", s.FaultRestart, s.NoteRestart, "restart", "", onNode, append(ended, up)},
-		{"p", s.FaultPause, s.NotePause, "pause", lab.CanPause, onNode, []lab.NodeState{up}},
-		{"u", s.FaultResume, "", "resume", lab.CanPause, onNode, []lab.NodeState{paused}},
+		{"k", i18n.FaultKill.In(lang), i18n.NoteKill.In(lang), "kill", "", onNode, []lab.NodeState{up, paused}},
+		{"s", i18n.FaultStop.In(lang), i18n.NoteStop.In(lang), "stop", "", onNode, []lab.NodeState{up}},
+		{"r", i18n.FaultRestart.In(lang), i18n.NoteRestart.In(lang), "restart", "", onNode, append(ended, up)},
+		{"p", i18n.FaultPause.In(lang), i18n.NotePause.In(lang), "pause", lab.CanPause, onNode, []lab.NodeState{up}},
+		{"u", i18n.FaultResume.In(lang), "", "resume", lab.CanPause, onNode, []lab.NodeState{paused}},
 		onLinks("c", netfault.Cut, lab.CanFault),
-		{"o", s.FaultOneWay, s.NoteOneWay, "cut-one-way", lab.CanOneWay, onDirection, nil},
-		{"i", s.FaultIsolate, s.NoteIsolate, "isolate", lab.CanFault, onAlone, nil},
-		{"g", s.FaultPartition, s.NotePartition, "partition", lab.CanFault, onSides, nil},
+		{"o", i18n.FaultOneWay.In(lang), i18n.NoteOneWay.In(lang), "cut-one-way", lab.CanOneWay, onDirection, nil},
+		{"i", i18n.FaultIsolate.In(lang), i18n.NoteIsolate.In(lang), "isolate", lab.CanFault, onAlone, nil},
+		{"g", i18n.FaultPartition.In(lang), i18n.NotePartition.In(lang), "partition", lab.CanFault, onSides, nil},
 		onLinks("d", netfault.Delay, lab.CanDelay),
 		onLinks("x", netfault.Drop, lab.CanDelay),
-		{"h", s.FaultHeal, s.NoteHeal, "heal", lab.CanFault, onNothing, nil},
+		{"h", i18n.FaultHeal.In(lang), i18n.NoteHeal.In(lang), "heal", lab.CanFault, onNothing, nil},
 	}
 }
 
 func (m *Model) openFaults() {
 	if m.session == nil || m.busy() {
-		m.say(m.common.S.NotNow)
+		m.say(i18n.NotPossibleNow.In(m.common.Lang))
 		return
 	}
-	s, caps, all := m.common.S, m.session.Capabilities(), faults(m.common.S)
+	lang, caps, all := m.common.Lang, m.session.Capabilities(), faults(m.common.Lang)
 	items := make([]widget.Item, len(all))
 	for i, f := range all {
 		items[i] = widget.Item{Key: f.key, Label: f.label, Note: f.note}
 		switch {
 		case f.need != "" && !caps.Has(f.need):
-			items[i].Disabled = s.NotHere
+			items[i].Disabled = i18n.NotOnBackend.In(lang)
 		case (f.target == onNode || f.target == onAlone) && !slices.ContainsFunc(m.view.Nodes, f.suits):
-			items[i].Disabled = s.NotNow
+			items[i].Disabled = i18n.NotPossibleNow.In(lang)
 		case (f.target == onLink || f.target == onDirection) && len(m.links(f)) == 0:
-			items[i].Disabled = s.NotNow
+			items[i].Disabled = i18n.NotPossibleNow.In(lang)
 		case f.target == onSides && len(m.view.Nodes) < 2:
-			items[i].Disabled = s.NotNow
+			items[i].Disabled = i18n.NotPossibleNow.In(lang)
 		}
 	}
-	m.push(widget.NewMenu(s.FaultsTitle, items), func(i int) tea.Cmd { return m.aim(all[i]) })
+	m.push(widget.NewMenu(i18n.FaultsTitle.In(lang), items), func(i int) tea.Cmd { return m.aim(all[i]) })
 }
 
 func (m *Model) push(menu widget.Menu, pick func(i int) tea.Cmd) {
@@ -111,15 +111,15 @@ func (m *Model) whichNode(f fault, pick func(id string) tea.Cmd) {
 	for i, n := range nodes {
 		items[i].Label = n.ID
 		if !f.suits(n) {
-			items[i].Disabled = m.common.S.States[n.State]
+			items[i].Disabled = i18n.States[n.State].In(m.common.Lang)
 		}
 	}
-	m.number(fmt.Sprintf(m.common.S.FaultWhich, f.label), items, func(i int) tea.Cmd { return pick(nodes[i].ID) })
+	m.number(fmt.Sprintf(i18n.FaultWhich.In(m.common.Lang), f.label), items, func(i int) tea.Cmd { return pick(nodes[i].ID) })
 }
 
 // aim asks for the target of the fault.
 func (m *Model) aim(f fault) tea.Cmd {
-	s := m.common.S
+	lang := m.common.Lang
 	switch f.target {
 	case onNode, onAlone:
 		m.whichNode(f, func(id string) tea.Cmd {
@@ -134,7 +134,7 @@ func (m *Model) aim(f fault) tea.Cmd {
 		for i, l := range links {
 			labels[i] = m.linkLabel(f, l)
 		}
-		m.choose(fmt.Sprintf(s.FaultLink, f.label), labels, func(i int) tea.Cmd { return m.measure(f, links[i]) })
+		m.choose(fmt.Sprintf(i18n.FaultLink.In(lang), f.label), labels, func(i int) tea.Cmd { return m.measure(f, links[i]) })
 	case onSides:
 		m.sides(f, map[string]bool{}, 0)
 	default:
@@ -145,7 +145,7 @@ func (m *Model) aim(f fault) tea.Cmd {
 
 // measure asks for the size of a fault that has one.
 func (m *Model) measure(f fault, l [2]string) tea.Cmd {
-	s := m.common.S
+	lang := m.common.Lang
 	line := f.verb + " " + l[0] + " " + l[1]
 	sizes := netfault.Kind(f.verb).Choices()
 	if len(sizes) == 0 {
@@ -156,7 +156,7 @@ func (m *Model) measure(f fault, l [2]string) tea.Cmd {
 		rule, _ := netfault.ParseRule(line + " " + size) // netfault's own choices are always valid
 		labels[i] = rule.Size()
 	}
-	m.choose(s.FaultKinds[netfault.Kind(f.verb)].Size, labels, func(i int) tea.Cmd { return m.classes(f, l, line+" "+sizes[i]) })
+	m.choose(i18n.FaultKinds[netfault.Kind(f.verb)].Size.In(lang), labels, func(i int) tea.Cmd { return m.classes(f, l, line+" "+sizes[i]) })
 	return nil
 }
 
@@ -166,9 +166,9 @@ func (m *Model) classes(f fault, ends [2]string, line string) tea.Cmd {
 	if len(between) < 2 {
 		return m.inflict(line)
 	}
-	s := m.common.S
-	names := map[lab.Class]string{lab.ReplicationLink: s.ClassReplication, lab.SentinelLink: s.ClassSentinel, lab.BusLink: s.ClassBus}
-	labels, lines := []string{s.ClassAll}, []string{line}
+	lang := m.common.Lang
+	names := map[lab.Class]string{lab.ReplicationLink: i18n.TrafficReplication.In(lang), lab.SentinelLink: i18n.TrafficSentinel.In(lang), lab.BusLink: i18n.TrafficBus.In(lang)}
+	labels, lines := []string{i18n.TrafficAll.In(lang)}, []string{line}
 	for _, c := range between {
 		labels, lines = append(labels, names[c]), append(lines, line+" "+string(c))
 	}
@@ -177,9 +177,9 @@ func (m *Model) classes(f fault, ends [2]string, line string) tea.Cmd {
 		if f.target == onAlone {
 			clients = "cut " + lab.ClientEnd + " " + ends[0]
 		}
-		labels, lines = append(labels, s.ClassClient), append(lines, clients)
+		labels, lines = append(labels, i18n.TrafficClient.In(lang)), append(lines, clients)
 	}
-	m.choose(fmt.Sprintf(s.FaultClass, f.label), labels, func(i int) tea.Cmd { return m.inflict(lines[i]) })
+	m.choose(fmt.Sprintf(i18n.FaultClass.In(lang), f.label), labels, func(i int) tea.Cmd { return m.inflict(lines[i]) })
 	return nil
 }
 
@@ -208,7 +208,7 @@ func (m *Model) isSentinel(id string) bool {
 
 // sides lets the learner choose the nodes on one side of a partition, one at a time. All others are on the other side.
 func (m *Model) sides(f fault, chosen map[string]bool, cursor int) {
-	s := m.common.S
+	lang := m.common.Lang
 	var here, there []string
 	items := []widget.Item{{}}
 	for i, n := range m.view.Nodes {
@@ -221,13 +221,13 @@ func (m *Model) sides(f fault, chosen map[string]bool, cursor int) {
 		}
 		items = append(items, widget.Item{Key: itemKeys[i%len(itemKeys):][:1], Label: mark + n.ID})
 	}
-	items[0] = widget.Item{Key: "x", Label: s.PartitionGo}
+	items[0] = widget.Item{Key: "x", Label: i18n.PartitionApply.In(lang)}
 	if len(here) == 0 || len(there) == 0 {
-		items[0].Disabled = s.PartitionSides
+		items[0].Disabled = i18n.PartitionSides.In(lang)
 	} else {
 		items[0].Note = strings.Join(here, ",") + " | " + strings.Join(there, ",")
 	}
-	menu := widget.NewMenu(s.PartitionTitle, items)
+	menu := widget.NewMenu(i18n.PartitionTitle.In(lang), items)
 	menu.Cursor = max(cursor, 1)
 	m.push(menu, func(i int) tea.Cmd {
 		if i == 0 {
@@ -302,9 +302,9 @@ func (m *Model) linkLabel(f fault, l [2]string) string {
 	name := func(end string) string {
 		switch end {
 		case lab.ClientEnd:
-			return m.common.S.ClientsWord
+			return i18n.ClientsWord.In(m.common.Lang)
 		case netfault.AnyNode:
-			return m.common.S.EveryNode
+			return i18n.EveryNode.In(m.common.Lang)
 		}
 		return end
 	}

@@ -9,6 +9,7 @@ import (
 	"redislab/lab"
 	"redislab/tui/beliefs"
 	"redislab/tui/flow"
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/widget"
 )
@@ -57,49 +58,49 @@ func (m *Model) formBody(w, h int) body {
 	case failoverLanes:
 		return m.failoverBody(w, h)
 	case beliefGrid:
-		return scrolling(beliefs.Draw(m.view, m.common.Theme, m.common.S, w), h)
+		return scrolling(beliefs.Draw(m.view, m.common.Theme, m.common.Lang, w), h)
 	case streams:
-		return scrolling(flow.Draw(m.view, m.trace, m.common.Theme, m.common.S, w), h)
+		return scrolling(flow.Draw(m.view, m.trace, m.common.Theme, m.common.Lang, w), h)
 	case slotMap:
-		return scrolling(m.slots.View(m.common.Theme, m.common.S), h)
+		return scrolling(m.slots.View(m.common.Theme, m.common.Lang), h)
 	}
 	return m.eventBody(w, h)
 }
 
 func (m *Model) formTitle() string {
-	s := m.common.S
+	lang := m.common.Lang
 	switch m.form {
 	case failoverLanes:
-		return fmt.Sprintf("%s %d", s.Failovers, m.failoverCount())
+		return fmt.Sprintf("%s %d", i18n.Failovers.In(lang), m.failoverCount())
 	case beliefGrid:
-		return s.Beliefs
+		return i18n.Beliefs.In(lang)
 	case slotMap:
-		return s.Slots
+		return i18n.Slots.In(lang)
 	case streams:
-		return s.Flow
+		return i18n.Flow.In(lang)
 	}
-	return fmt.Sprintf("%s %d", s.Events, m.timeline.gone+len(m.timeline.events))
+	return fmt.Sprintf("%s %d", i18n.Events.In(lang), m.timeline.gone+len(m.timeline.events))
 }
 
 // formHints returns the keys of the forms that currently have something to show.
 func (m *Model) formHints() []key.Binding {
 	var hints []key.Binding
 	if m.focus == eventsPane && m.form == eventList {
-		hints = append(hints, map[bool]key.Binding{false: widget.Hint("→", m.common.S.InFull), true: widget.Hint("←", m.common.S.InShort)}[m.inFull])
+		hints = append(hints, map[bool]key.Binding{false: widget.Hint("→", i18n.ShowDetails.In(m.common.Lang)), true: widget.Hint("←", i18n.HideDetails.In(m.common.Lang))}[m.inFull])
 	}
 	hints = append(hints, m.axisHints()...)
 	add := func(a page.Action, f form, matters bool, label string) {
 		if m.form == f && m.formVisible() {
-			label = m.common.S.ListView
+			label = i18n.CloseView.In(m.common.Lang)
 		}
 		if matters {
-			hints = append(hints, m.keys.Hint(m.common.S, a, label))
+			hints = append(hints, m.keys.Hint(m.common.Lang, a, label))
 		}
 	}
-	add(page.ToggleEvents, eventList, m.form == eventList, m.common.S.EventsHelp)
-	add(page.ToggleLanes, failoverLanes, m.lanesMatter(), m.common.S.LanesView)
-	add(page.ToggleBeliefs, beliefGrid, m.inCluster() && (m.focus == eventsPane || beliefs.Matter(m.view)), m.common.S.BeliefsView)
-	add(page.ToggleFlow, streams, m.form == streams, m.common.S.FlowView)
+	add(page.ToggleEvents, eventList, m.form == eventList, i18n.EventsHelp.In(m.common.Lang))
+	add(page.ToggleLanes, failoverLanes, m.lanesMatter(), i18n.LanesView.In(m.common.Lang))
+	add(page.ToggleBeliefs, beliefGrid, m.inCluster() && (m.focus == eventsPane || beliefs.Matter(m.view)), i18n.BeliefsView.In(m.common.Lang))
+	add(page.ToggleFlow, streams, m.form == streams, i18n.FlowView.In(m.common.Lang))
 	return hints
 }
 
@@ -108,7 +109,7 @@ func (m *Model) flowHint() []key.Binding {
 	if m.form == streams || !m.leftBehind() {
 		return nil
 	}
-	return []key.Binding{m.keys.Hint(m.common.S, page.ToggleFlow, m.common.S.FlowView)}
+	return []key.Binding{m.keys.Hint(m.common.Lang, page.ToggleFlow, i18n.FlowView.In(m.common.Lang))}
 }
 
 // replicates reports whether any node of the lesson is a replica.

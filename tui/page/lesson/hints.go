@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
+	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -48,7 +49,7 @@ func (m *Model) goals(w int) []string {
 	if m.phase == predicting { // the checks would often give away the answer
 		return nil
 	}
-	lines := []string{"", m.common.Theme.Bold.Render(m.common.S.Reach)}
+	lines := []string{"", m.common.Theme.Bold.Render(i18n.YourGoal.In(m.common.Lang))}
 	for _, c := range m.step().Checks {
 		for i, l := range widget.WrapLines(m.expand(c.Name.In(m.common.Lang)), w-4) {
 			lines = append(lines, map[bool]string{true: "  ○ ", false: "    "}[i == 0]+l)
@@ -68,7 +69,7 @@ func (m *Model) toType() []kit.Cmd {
 // askHint shows the next hint.
 func (m *Model) askHint() {
 	if m.phase != acting && m.phase != failed || !m.hidden() {
-		m.say(m.common.S.NotNow)
+		m.say(i18n.NotPossibleNow.In(m.common.Lang))
 		return
 	}
 	m.state().help.asked++
@@ -79,24 +80,24 @@ func (m *Model) askHint() {
 
 // riddle returns the hints that the learner has asked for, and how to get more. After the last hint it shows the commands to type.
 func (m *Model) riddle(w int) (lines []string) {
-	t, s, hints, told := m.common.Theme, m.common.S, m.step().Hints, m.hintsTold()
+	t, lang, hints, told := m.common.Theme, m.common.Lang, m.step().Hints, m.hintsTold()
 	for i, h := range hints[:max(0, min(told, len(hints)))] {
-		lines = append(lines, t.Bold.Render(fmt.Sprintf(s.HintOf, i+1, len(hints))))
+		lines = append(lines, t.Bold.Render(fmt.Sprintf(i18n.HintOf.In(lang), i+1, len(hints))))
 		lines = append(lines, m.common.Markdown.Lines(h.In(m.common.Lang), w)...)
 	}
 	if m.hidden() {
-		next := s.HintMore
+		next := i18n.HintMore.In(lang)
 		if m.goalOnly() {
-			next = s.HintGoal
+			next = i18n.HintGoal.In(lang)
 		}
 		if m.ex.Searchable {
-			next = s.HintBreak
+			next = i18n.HintBreak.In(lang)
 		}
 		if told == len(hints) {
-			next = s.HintLast
+			next = i18n.HintLast.In(lang)
 		}
 		if m.ex.Challenge {
-			next += fmt.Sprintf(s.HintCosts, perHint)
+			next += fmt.Sprintf(i18n.HintCost.In(lang), perHint)
 		}
 		if len(lines) > 0 {
 			lines = append(lines, "")
@@ -104,9 +105,9 @@ func (m *Model) riddle(w int) (lines []string) {
 		return append(lines, widget.WrapLines(next, w)...)
 	}
 	if len(m.session.Commands()) == 0 { // commands alone do not solve the step
-		return append(lines, widget.WrapLines(s.SolveHint, w)...)
+		return append(lines, widget.WrapLines(i18n.SolveHint.In(lang), w)...)
 	}
-	return m.commands(lines, s.TypeThese, m.session.Commands(), w)
+	return m.commands(lines, i18n.TypeThese.In(lang), m.session.Commands(), w)
 }
 
 // The full score of a challenge and the deductions.
@@ -128,7 +129,7 @@ func (h help) points(took time.Duration) int {
 func (m *Model) solvedIn() string {
 	st := m.state()
 	if st.solved {
-		return m.common.S.SolvedByLab
+		return i18n.SolvedByLab.In(m.common.Lang)
 	}
-	return fmt.Sprintf(m.common.S.SolvedIn, st.help.points(st.took), fullScore, int(st.took.Minutes()), int(st.took.Seconds())%60, st.help.asked, st.help.vain)
+	return fmt.Sprintf(i18n.SolvedIn.In(m.common.Lang), st.help.points(st.took), fullScore, int(st.took.Minutes()), int(st.took.Seconds())%60, st.help.asked, st.help.vain)
 }

@@ -5,6 +5,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/widget"
 )
@@ -55,7 +56,7 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 		at := m.reading
 		cmd := m.sideways(tea.KeyMsg{Type: tea.KeyRight})
 		if m.reading == at && m.focus != eventsPane {
-			m.say(m.common.S.LangKey) // l had this meaning in older versions
+			m.say(i18n.LangKey.In(m.common.Lang)) // l had this meaning in older versions
 		}
 		return cmd
 	}
@@ -193,17 +194,17 @@ func (m *Model) act(a page.Action) tea.Cmd {
 	case page.OpenTime:
 		m.openTime()
 	case page.ToggleLanes:
-		m.toggle(failoverLanes, m.failsOver(), m.common.S.NoSentinels)
+		m.toggle(failoverLanes, m.failsOver(), i18n.NoSentinels.In(m.common.Lang))
 	case page.ToggleEvents:
 		m.toggle(eventList, true, "")
 	case page.ToggleBeliefs:
-		m.toggle(beliefGrid, m.inCluster(), m.common.S.NoCluster)
+		m.toggle(beliefGrid, m.inCluster(), i18n.NoCluster.In(m.common.Lang))
 	case page.ToggleSlots:
 		return m.toggleSlots()
 	case page.OpenLoads:
 		m.openLoads()
 	case page.ToggleFlow:
-		m.toggle(streams, m.replicates(), m.common.S.FlowNone)
+		m.toggle(streams, m.replicates(), i18n.FlowNone.In(m.common.Lang))
 	case page.ToggleWall:
 		m.large = !m.large
 	case page.SearchFaults:
@@ -259,14 +260,14 @@ func (m *Model) leave() tea.Cmd {
 }
 
 func (m *Model) askToLeave() {
-	s := m.common.S
-	menu := m.common.Confirm(s.LeaveAsk)
+	lang := m.common.Lang
+	menu := m.common.Confirm(i18n.LeaveAsk.In(lang))
 	answers := []func() tea.Cmd{func() tea.Cmd { return m.Close(page.Leave{}) }, func() tea.Cmd { return nil }}
 	if m.ex.Free {
-		menu = m.common.Confirm(s.PlayLeave)
+		menu = m.common.Confirm(i18n.PlayLeave.In(lang))
 	}
 	if m.ex.Free && m.common.CanStay {
-		menu.Items = append(menu.Items, widget.Item{Key: "k", Label: s.PlayStays, Note: s.NoteStays})
+		menu.Items = append(menu.Items, widget.Item{Key: "k", Label: i18n.PlayKeepRunning.In(lang), Note: i18n.NoteKeepRunning.In(lang)})
 		answers = append(answers, func() tea.Cmd { return page.Send(page.KeepRunning{}) })
 	}
 	m.push(menu, func(i int) tea.Cmd {
@@ -280,7 +281,7 @@ func (m *Model) askToLeave() {
 // the learner can go on to the next mode.
 func (m *Model) toggleMode() tea.Cmd {
 	if m.busy() || m.phase == acting || m.phase == failed || m.phase == playing {
-		m.say(m.common.S.ModeLater)
+		m.say(i18n.ModeLater.In(m.common.Lang))
 		return nil
 	}
 	m.mode = m.mode.Next()

@@ -59,7 +59,7 @@ func (m *Model) layout() layout {
 }
 
 func (m *Model) heights(w int) []int {
-	return m.stage.Heights(m.onStage(), m.common.Theme, m.common.S, stageWidth(w))
+	return m.stage.Heights(m.onStage(), m.common.Theme, m.common.Lang, stageWidth(w))
 }
 
 // keptHeight returns how many lines the stage keeps beside a lesson's introduction. A cluster says little without its boxes.

@@ -6,6 +6,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/lab"
+	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -14,22 +15,22 @@ var loadRates = []int{1, 20, 200, 1000, 0}
 
 // openLoads opens the menu of the programs that use the playground.
 func (m *Model) openLoads() {
-	s := m.common.S
+	lang := m.common.Lang
 	if m.session == nil || m.busy() {
-		m.say(s.NotNow)
+		m.say(i18n.NotPossibleNow.In(lang))
 		return
 	}
 	kinds := []lab.LoadKind{lab.LoadWrites, lab.LoadReads, lab.LoadMessages}
 	items := []widget.Item{
-		{Key: "w", Label: s.LoadWrites, Note: s.NoteWrites}, {Key: "r", Label: s.LoadReads, Note: s.NoteReads},
-		{Key: "m", Label: s.LoadMessages, Note: s.NoteMessages},
+		{Key: "w", Label: i18n.LoadWrites.In(lang), Note: i18n.NoteWrites.In(lang)}, {Key: "r", Label: i18n.LoadReads.In(lang), Note: i18n.NoteReads.In(lang)},
+		{Key: "m", Label: i18n.LoadMessages.In(lang), Note: i18n.NoteMessages.In(lang)},
 	}
-	m.push(widget.NewMenu(s.ProgramsTitle, items), func(i int) tea.Cmd {
+	m.push(widget.NewMenu(i18n.ProgramsTitle.In(lang), items), func(i int) tea.Cmd {
 		labels := make([]string, len(loadRates))
 		for j, rate := range loadRates {
-			labels[j] = fmt.Sprintf(s.LoadRate, rate)
+			labels[j] = fmt.Sprintf(i18n.LoadRate.In(lang), rate)
 			if rate == 0 {
-				labels[j] = s.LoadNone
+				labels[j] = i18n.LoadNone.In(lang)
 			}
 		}
 		m.choose(items[i].Label, labels, func(j int) tea.Cmd {

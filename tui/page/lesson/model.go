@@ -12,8 +12,10 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/explore"
+	"redislab/lab/say"
 	"redislab/tui/console"
 	"redislab/tui/flow"
+	"redislab/tui/i18n"
 	"redislab/tui/lanes"
 	"redislab/tui/page"
 	"redislab/tui/slots"
@@ -200,9 +202,9 @@ func (m *Model) Init() tea.Cmd { return m.start() }
 // Keys returns the page's keys and a title for the help.
 func (m *Model) Keys() (string, page.KeyMap) {
 	if m.ex.Free {
-		return m.common.S.Playground, m.keys
+		return i18n.Playground.In(m.common.Lang), m.keys
 	}
-	return m.common.S.HelpLesson, m.keys
+	return i18n.HelpLesson.In(m.common.Lang), m.keys
 }
 
 // Lesson returns the ID of the current lesson.
@@ -239,11 +241,11 @@ func (m *Model) SetLang() {
 }
 
 func (m *Model) consoleWords() console.Words {
-	s := m.common.S
+	lang := m.common.Lang
 	return console.Words{
-		Waiting: s.ConsoleWaiting, Streaming: s.ConsoleStreaming, Suggest: s.ConsoleTry, NoNode: s.ConsoleNoNode, SeveralNodes: s.ConsoleSeveralNodes,
-		Error: s.Error, GivenUp: s.ConsoleStopped, Placeholder: s.ConsolePlaceholder,
-		Follows: s.ConsoleFollows, Shows: s.ConsoleShows, Options: s.ConsoleOptions, ForLab: s.ConsoleForLab, TooLong: s.ConsoleTooLong,
+		Waiting: i18n.ConsoleWaiting.In(lang), Streaming: i18n.ConsoleStreaming.In(lang), Suggest: i18n.ConsoleSuggestion.In(lang), NoNode: i18n.ConsoleNoNode.In(lang), SeveralNodes: i18n.ConsoleSeveralNodes.In(lang),
+		Error: func(err error) string { return say.In(lang, err) }, GivenUp: i18n.ConsoleStopped.In(lang), Placeholder: i18n.ConsolePlaceholder.In(lang),
+		Follows: i18n.ConsoleFollows.In(lang), Shows: i18n.ConsoleNoFollow.In(lang), Options: i18n.ConsoleOptions.In(lang), ForLab: i18n.ConsoleLabCommand.In(lang), TooLong: i18n.ConsoleTooLong.In(lang),
 	}
 }
 

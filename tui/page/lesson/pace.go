@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 
 	"redislab/exercises/kit"
+	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -130,9 +131,9 @@ func (m *Model) paceText() string {
 	}
 	text := "@" + next.Node + " " + next.Line
 	if paused {
-		return m.common.S.LinePaused + text
+		return i18n.LinePaused.In(m.common.Lang) + text
 	}
-	return m.common.S.LineNext + text
+	return i18n.LineNext.In(m.common.Lang) + text
 }
 
 func (m *Model) paceHints() []key.Binding {
@@ -140,10 +141,10 @@ func (m *Model) paceHints() []key.Binding {
 	if next == nil {
 		return nil
 	}
-	s := m.common.S
-	pause := s.PaceStop
+	lang := m.common.Lang
+	pause := i18n.PacePause.In(lang)
 	if paused {
-		pause = s.PaceGoOn
+		pause = i18n.PaceResume.In(lang)
 	}
-	return []key.Binding{widget.Hint("enter", s.PaceNext), widget.Hint("space", pause)}
+	return []key.Binding{widget.Hint("enter", i18n.PaceNext.In(lang)), widget.Hint("space", pause)}
 }

@@ -5,6 +5,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/tui/console"
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/widget"
 )
@@ -41,17 +42,17 @@ func (m *Model) pagerKey(msg tea.KeyMsg) tea.Cmd {
 }
 
 func (m *Model) pagerHints() []key.Binding {
-	s := m.common.S
-	leave := s.Back
+	lang := m.common.Lang
+	leave := i18n.Back.In(lang)
 	if m.focus == consolePane {
-		leave = s.LeavePager
+		leave = i18n.LeavePager.In(lang)
 	}
 	first := widget.Hint("enter", leave)
 	switch {
 	case !m.pager.AtEnd():
-		first = widget.Hint("space", s.NextPage)
+		first = widget.Hint("space", i18n.NextPage.In(lang))
 	case m.toWatch != nil:
-		first = widget.Hint("enter", s.SearchWatch)
+		first = widget.Hint("enter", i18n.SearchWatch.In(lang))
 	}
-	return []key.Binding{first, widget.Hint("↑↓", s.ScrollKeys), widget.Hint("esc", leave)}
+	return []key.Binding{first, widget.Hint("↑↓", i18n.ScrollKeys.In(lang)), widget.Hint("esc", leave)}
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
+	"redislab/lab/say"
+	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -19,9 +21,9 @@ func (m *Model) pane(p pane, box widget.Box) (lines []string, note string) {
 	switch {
 	case note == "":
 	case strings.Contains(note, "▼") && p == m.focus: // the arrow keys may have another use there
-		note += " " + m.common.S.MoreSpace
+		note += " " + i18n.MoreSpace.In(m.common.Lang)
 	default:
-		note += " " + m.common.S.More
+		note += " " + i18n.More.In(m.common.Lang)
 	}
 	return lines, note
 }
@@ -45,7 +47,7 @@ func (m *Model) stepBody(w, h int) body {
 		return scrolling(m.startError(w), h)
 	}
 	if m.unbroken() {
-		return scrolling(widget.WrapLines(m.common.S.BreaksFirst, w), h)
+		return scrolling(widget.WrapLines(i18n.BreaksFirst.In(m.common.Lang), w), h)
 	}
 	about := m.about(w)
 	before := len(about)
@@ -74,7 +76,7 @@ func (m *Model) textAndTask(prose []string, before, w, h int) body {
 		if len(prose)-before == roomAbove(task, h)-1 { // a heading must not stand alone at the bottom
 			prose = append(prose, "")
 		}
-		prose = append(append(prose, m.common.Theme.Bold.Render(m.common.S.LookAt)), look[1:]...) // above the task, "afterwards" would mislead
+		prose = append(append(prose, m.common.Theme.Bold.Render(i18n.TryCommands.In(m.common.Lang))), look[1:]...) // above the task, "afterwards" would mislead
 	}
 	if len(task) == 0 {
 		return scrolling(prose, h)
@@ -192,32 +194,32 @@ func (m *Model) found(step, w int) []string {
 
 // todo returns the lines that the learner or the lab types in the step.
 func (m *Model) todo(w int) []string {
-	s := m.common.S
+	lang := m.common.Lang
 	if m.notBegun() {
 		return nil
 	}
 	if m.puzzling() {
 		return m.riddle(w)
 	}
-	head := s.LabTypes
+	head := i18n.LabTypes.In(lang)
 	if m.learnersTurn() {
-		head = s.TypeThese
+		head = i18n.TypeThese.In(lang)
 	}
 	lines := m.commands(nil, head, m.session.Commands(), w)
 	if (m.phase == acting || m.phase == failed) && m.learnersTurn() && len(m.session.Commands()) == 0 {
-		lines = append(lines, widget.WrapLines(s.SolveHint, w)...)
+		lines = append(lines, widget.WrapLines(i18n.SolveHint.In(lang), w)...)
 	}
 	return lines
 }
 
 // whyLost says which check can no longer hold.
 func (m *Model) whyLost(w int) []string {
-	s, lang := m.common.S, m.common.Lang
-	lines := widget.WrapLines(fmt.Sprintf(s.LostCheck, m.expand(m.trouble.Lost.In(lang))), w)
+	lang := m.common.Lang
+	lines := widget.WrapLines(fmt.Sprintf(i18n.CheckCannotPass.In(lang), m.expand(m.trouble.Lost.In(lang))), w)
 	for i := range lines {
 		lines[i] = m.common.Theme.Warn.Render(lines[i])
 	}
-	return append(lines, widget.WrapLines(s.LostHint, w)...)
+	return append(lines, widget.WrapLines(i18n.UnsolvableHint.In(lang), w)...)
 }
 
 // lookAt returns commands that only show something. They disappear when the step is passed, because then there are other things to
@@ -229,9 +231,9 @@ func (m *Model) lookAt(w int) []string {
 	if m.puzzling() && m.state().help.asked == 0 { // where to look is a hint too
 		return nil
 	}
-	head := m.common.S.LookAt
+	head := i18n.TryCommands.In(m.common.Lang)
 	if len(m.session.Commands()) > 0 && !m.puzzling() {
-		head = m.common.S.LookAfter
+		head = i18n.TryAfterwards.In(m.common.Lang)
 	}
 	return m.commands(nil, head, m.session.Look(), w)
 }
@@ -284,20 +286,20 @@ func (m *Model) phrase(text kit.Text) string {
 
 // outcome compares the prediction with the result of the run.
 func (m *Model) outcome(o kit.Outcome, q *kit.Question, w int) []string {
-	t, s, lang := m.common.Theme, m.common.S, m.common.Lang
-	verdict, style := s.NoGuess, t.Bold
+	t, lang := m.common.Theme, m.common.Lang
+	verdict, style := i18n.NoPrediction.In(lang), t.Bold
 	switch {
 	case o.Right:
-		verdict, style = fmt.Sprintf(s.Right, m.phrase(q.Choices[o.Guess].Text)), t.Good
+		verdict, style = fmt.Sprintf(i18n.PredictionRight.In(lang), m.phrase(q.Choices[o.Guess].Text)), t.Good
 	case o.Guess >= 0:
-		verdict, style = fmt.Sprintf(s.Wrong, m.phrase(q.Choices[o.Guess].Text)), t.Warn
+		verdict, style = fmt.Sprintf(i18n.PredictionWrong.In(lang), m.phrase(q.Choices[o.Guess].Text)), t.Warn
 	}
 	text := []string{}
 	for _, l := range widget.WrapLines(verdict, w) {
 		text = append(text, style.Render(l))
 	}
 	if !o.Right {
-		text = append(text, widget.WrapLines(fmt.Sprintf(s.RightAnswer, m.phrase(q.Choices[o.Correct].Text)), w)...)
+		text = append(text, widget.WrapLines(fmt.Sprintf(i18n.RightAnswer.In(lang), m.phrase(q.Choices[o.Correct].Text)), w)...)
 	}
 	return append(text, m.common.Markdown.Lines(m.withContainerNote(m.session.Expand(q.Explain.In(lang))), w)...)
 }
@@ -306,47 +308,47 @@ func (m *Model) measures(step kit.Step, w int) []string {
 	var lines []string
 	for _, x := range m.session.Measures() {
 		if x.Step == step.Name {
-			lines = append(lines, widget.WrapLines("  "+fmt.Sprintf(m.common.S.MeasureOf, x.Name.In(m.common.Lang), x.Value), w)...)
+			lines = append(lines, widget.WrapLines("  "+fmt.Sprintf(i18n.MeasureFmt.In(m.common.Lang), x.Name.In(m.common.Lang), x.Value), w)...)
 		}
 	}
 	if len(lines) == 0 {
 		return nil
 	}
-	return append([]string{m.common.Theme.Bold.Render(m.common.S.Measured)}, lines...)
+	return append([]string{m.common.Theme.Bold.Render(i18n.Measured.In(m.common.Lang))}, lines...)
 }
 
 func (m *Model) summary(w int) []string {
-	s := m.common.S
+	lang := m.common.Lang
 	if m.ex.Shown {
 		return nil
 	}
-	lines := []string{m.common.Theme.Good.Render("✓ " + s.LessonDoneBody)}
+	lines := []string{m.common.Theme.Good.Render("✓ " + i18n.LessonDoneBody.In(lang))}
 	if m.ex.Challenge {
 		lines = append(lines, widget.WrapLines(m.solvedIn(), w)...)
 		if st := m.state(); st.help.shown && !st.solved {
-			lines = append(lines, widget.WrapLines(s.SawSolution, w)...)
+			lines = append(lines, widget.WrapLines(i18n.SawSolution.In(lang), w)...)
 		}
 	}
 	if right, all := m.score(); all > 0 {
-		lines = append(lines, widget.WrapLines(fmt.Sprintf(s.Predictions, right, all), w)...)
+		lines = append(lines, widget.WrapLines(fmt.Sprintf(i18n.Predictions.In(lang), right, all), w)...)
 	}
 	return lines
 }
 
 func (m *Model) startError(w int) []string {
-	lines := []string{m.common.Theme.Bad.Render(m.common.S.StartFailed), ""}
-	lines = append(lines, widget.WrapLines(m.common.S.Error(m.err), w)...)
-	return append(append(lines, ""), widget.WrapLines(m.common.S.StartFailedHint, w)...)
+	lines := []string{m.common.Theme.Bad.Render(i18n.StartFailed.In(m.common.Lang)), ""}
+	lines = append(lines, widget.WrapLines(say.In(m.common.Lang, m.err), w)...)
+	return append(append(lines, ""), widget.WrapLines(i18n.StartFailedHint.In(m.common.Lang), w)...)
 }
 
 // checkLines lists every check of the step with its state and, once it has run, what it saw.
 func (m *Model) checkLines(w int) []string {
-	t, s, lang := m.common.Theme, m.common.S, m.common.Lang
+	t, lang := m.common.Theme, m.common.Lang
 	if m.hasProgram() {
 		return m.programLines(w)
 	}
 	if m.phase == predicting { // the checks would often give away the answer
-		return widget.WrapLines(t.Faint.Render(s.ChecksLater), w)
+		return widget.WrapLines(t.Faint.Render(i18n.ChecksLater.In(lang)), w)
 	}
 	var lines []string
 	results := m.state().results
@@ -356,7 +358,7 @@ func (m *Model) checkLines(w int) []string {
 		if i == len(results) && (m.checks.running() || m.busy() && m.paceText() == "") {
 			mark = t.Warn.Render("…")
 			if now := m.state().seeing; now != "" {
-				seen = append(seen, s.Seen+now)
+				seen = append(seen, i18n.GotLabel.In(lang)+now)
 			}
 		}
 		if i < len(results) {
@@ -368,11 +370,11 @@ func (m *Model) checkLines(w int) []string {
 			if !r.OK {
 				mark = t.Bad.Render("✗")
 				if await := c.Await.In(lang); await != "" {
-					seen = append(seen, s.Awaited+m.expand(await))
+					seen = append(seen, i18n.ExpectedLabel.In(lang)+m.expand(await))
 				}
 			}
 			if r.Seen != "" {
-				seen = append(seen, s.Seen+r.Seen)
+				seen = append(seen, i18n.GotLabel.In(lang)+r.Seen)
 			}
 		}
 		for j, l := range widget.WrapLines(m.expand(c.Name.In(lang)), w-2) {
@@ -392,10 +394,10 @@ func (m *Model) checkLines(w int) []string {
 		}
 	}
 	if len(lines) == 0 {
-		return []string{t.Faint.Render(s.NoChecks)}
+		return []string{t.Faint.Render(i18n.NoChecks.In(lang))}
 	}
 	if m.phase == failed && m.watches() {
-		lines = append(append(lines, ""), widget.WrapLines(t.Faint.Render(s.KeepsChecking), w)...)
+		lines = append(append(lines, ""), widget.WrapLines(t.Faint.Render(i18n.KeepsChecking.In(lang)), w)...)
 	}
 	return lines
 }

@@ -12,7 +12,9 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
+	"redislab/lab/say"
 	"redislab/tui/console"
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/widget"
 )
@@ -101,12 +103,12 @@ func (m *Model) tooEarly(target, line string) bool {
 	}
 	switch {
 	case !m.learnersTurn():
-		m.say(m.common.S.LabTypesIt)
+		m.say(i18n.LabTypesIt.In(m.common.Lang))
 	case m.phase == predicting:
-		m.say(m.common.S.AnswerFirst)
+		m.say(i18n.AnswerFirst.In(m.common.Lang))
 	case m.op == opScene: // the status says that the lab is at work, and esc would cancel that
 	default:
-		m.say(m.common.S.BeginFirst)
+		m.say(i18n.BeginFirst.In(m.common.Lang))
 	}
 	return true
 }
@@ -210,11 +212,11 @@ func (m *Model) wholeStep() tea.Cmd {
 // askToSolve asks before the lab solves the step. The letter alone may have been meant for the console and must not
 // reveal the solution.
 func (m *Model) askToSolve() {
-	s := m.common.S
+	lang := m.common.Lang
 	if m.busy() || !m.learnersTurn() || m.phase != acting && m.phase != failed {
 		return
 	}
-	menu := widget.NewMenu(s.SolveAsk, []widget.Item{{Key: "s", Label: s.SolveYes}, {Key: "n", Label: s.SolveNo}})
+	menu := widget.NewMenu(i18n.SolveAsk.In(lang), []widget.Item{{Key: "s", Label: i18n.SolveYes.In(lang)}, {Key: "n", Label: i18n.SolveNo.In(lang)}})
 	menu.Cursor = 1
 	m.push(menu, func(i int) tea.Cmd {
 		m.menus = nil
@@ -250,7 +252,7 @@ func (m *Model) line(text string) tea.Cmd {
 	if m.tooEarly(kit.LabNode, text) {
 		return nil
 	}
-	said := m.common.S.Error
+	said := func(err error) string { return say.In(m.common.Lang, err) }
 	return m.run(opLab, func(ctx context.Context, s Session) doneMsg {
 		out, err := s.Line(ctx, text)
 		if err != nil {
@@ -274,7 +276,7 @@ func (m *Model) done(msg doneMsg) tea.Cmd {
 	m.op, m.cancel = idle, nil
 	if errors.Is(msg.err, context.Canceled) {
 		m.solving = false
-		m.say(m.common.S.GivenUp)
+		m.say(i18n.Cancelled.In(m.common.Lang))
 		switch msg.op {
 		case opSolve: // the last results only say that the checks were cancelled
 			m.phase, m.state().results = acting, nil
@@ -294,7 +296,7 @@ func (m *Model) done(msg doneMsg) tea.Cmd {
 	case opLab:
 		m.console.Print(msg.text)
 		if msg.err == nil {
-			m.say(m.common.S.Applied + " " + strings.ReplaceAll(strings.TrimPrefix(msg.text, kit.LabNode+"> "), "\n", " — "))
+			m.say(i18n.Applied.In(m.common.Lang) + " " + strings.ReplaceAll(strings.TrimPrefix(msg.text, kit.LabNode+"> "), "\n", " — "))
 		}
 		return tea.Batch(m.look(false), m.checkAgain())
 	case opScene:
@@ -429,7 +431,7 @@ func (m *Model) score() (right, all int) {
 
 // status returns the line that says what is going on and what to do now.
 func (m *Model) status() (text string, good, bad bool) {
-	s := m.common.S
+	lang := m.common.Lang
 	switch {
 	case m.notice != "":
 		return m.notice, false, false
@@ -442,94 +444,94 @@ func (m *Model) status() (text string, good, bad bool) {
 	case len(m.menus) > 0 && m.phase != playing: // enter belongs to the menu now
 		return "", false, false
 	case m.phase == unstarted:
-		return s.StartFailed, false, true
+		return i18n.StartFailed.In(lang), false, true
 	case m.reading != m.at && !m.slotsFocused():
-		return fmt.Sprintf(s.Rereading, m.at+1), false, false
+		return fmt.Sprintf(i18n.EarlierStepStatus.In(lang), m.at+1), false, false
 	case m.err != nil:
-		return fmt.Sprintf(s.Failed, m.shorten(m.err)), false, true
+		return fmt.Sprintf(i18n.Failed.In(lang), m.shorten(m.err)), false, true
 	case m.inTrouble():
 		return m.troubleStatus(), false, true
 	case m.slotsFocused():
-		return m.slots.Status(s), false, false
+		return m.slots.Status(lang), false, false
 	}
 	return m.stepStatus()
 }
 
 // stepStatus returns what to do next in the step.
 func (m *Model) stepStatus() (text string, good, bad bool) {
-	s, n := m.common.S, len(m.state().results)
+	lang, n := m.common.Lang, len(m.state().results)
 	switch m.phase {
 	case predicting:
 		if !m.questionSeen() {
-			return s.PredictThere, false, false
+			return i18n.PredictGoToQuestion.In(lang), false, false
 		}
 		if m.focus == stepPane && m.textBelow() {
-			return fmt.Sprintf(s.PredictRead, len(m.step().Question.Choices)), false, false
+			return fmt.Sprintf(i18n.PredictReadOn.In(lang), len(m.step().Question.Choices)), false, false
 		}
-		return fmt.Sprintf(s.PredictStatus, len(m.step().Question.Choices)), false, false
+		return fmt.Sprintf(i18n.PredictStatus.In(lang), len(m.step().Question.Choices)), false, false
 	case ready:
 		if m.learnersTurn() {
-			return s.ReadyDo, false, false
+			return i18n.ReadyDo.In(lang), false, false
 		}
 		if m.onlyLooks() {
-			return s.ReadyLook, false, false
+			return i18n.ReadyLook.In(lang), false, false
 		}
-		return s.ReadyWatch, false, false
+		return i18n.ReadyWatch.In(lang), false, false
 	case acting:
 		if m.checks.running() {
 			return m.notDone("…"), false, false
 		}
 		if _, more := m.console.Next(); more && m.focus == consolePane {
-			return s.YourTurnTyping, false, false
+			return i18n.YourTurnTyping.In(lang), false, false
 		} else if more {
-			return s.YourTurn, false, false
+			return i18n.YourTurn.In(lang), false, false
 		}
-		return s.YourTurnNothing, false, false
+		return i18n.YourTurnNothing.In(lang), false, false
 	case failed:
 		if n == 0 { // the step failed before any check ran
-			return s.GivenUp, false, true
+			return i18n.Cancelled.In(lang), false, true
 		}
 		if !m.learnersTurn() {
-			return fmt.Sprintf(s.NotYet, countFailed(m.state().results), n), false, true
+			return fmt.Sprintf(i18n.ChecksFailed.In(lang), countFailed(m.state().results), n), false, true
 		}
 		return m.notDone("✗"), false, true
 	case passed:
 		if m.ex.Shown {
-			return s.DemoGoOn, true, false
+			return i18n.DemoContinue.In(lang), true, false
 		}
 		if m.answerUnread() {
-			return fmt.Sprintf(s.PassedUnread, n), true, false
+			return fmt.Sprintf(i18n.PassedUnread.In(lang), n), true, false
 		}
-		return fmt.Sprintf(s.Passed, n), true, false
+		return fmt.Sprintf(i18n.Passed.In(lang), n), true, false
 	case finished:
 		if m.ex.Shown {
-			return s.DemoDone, true, false
+			return i18n.DemoDone.In(lang), true, false
 		}
 		if m.answerUnread() {
-			return fmt.Sprintf(s.PassedUnread, n), true, false
+			return fmt.Sprintf(i18n.PassedUnread.In(lang), n), true, false
 		}
-		return s.LessonDone, true, false
+		return i18n.LessonDone.In(lang), true, false
 	case playing:
 		if bad := m.suffering(); bad != "" {
 			return bad, false, true
 		}
-		return s.PlayStatus, false, false
+		return i18n.PlayStatus.In(lang), false, false
 	}
 	return "", false, false
 }
 
 func (m *Model) busyText() string {
-	s := m.common.S
-	starts := fmt.Sprintf(s.Starting, len(m.plan.Nodes))
+	lang := m.common.Lang
+	starts := fmt.Sprintf(i18n.Starting.In(lang), len(m.plan.Nodes))
 	if m.at > 0 {
-		starts = fmt.Sprintf(s.GoingBack, m.at+1)
+		starts = fmt.Sprintf(i18n.RestartingAtStep.In(lang), m.at+1)
 	}
 	text := map[operation]string{
-		opStart: starts, opScene: s.Acting, opRun: s.Acting,
-		opSolve: s.Solving, opLab: s.LabBusy, opClose: s.Stopping,
+		opStart: starts, opScene: i18n.LabWorking.In(lang), opRun: i18n.LabWorking.In(lang),
+		opSolve: i18n.Solving.In(lang), opLab: i18n.LabBusy.In(lang), opClose: i18n.Stopping.In(lang),
 	}[m.op]
 	if m.op == opRun && len(m.state().results) > 0 {
-		text = s.Checking
+		text = i18n.Checking.In(lang)
 	}
 	if m.ex.Shown && m.op == opRun {
 		text = cmp.Or(m.suffering(), text)
@@ -545,7 +547,7 @@ func (m *Model) standstill() string {
 	if clock, ok := m.session.Clock(); !ok || !clock.Paused() {
 		return ""
 	}
-	return " — " + m.common.S.TimePausedMark + " (t)"
+	return " — " + i18n.TimePausedMark.In(m.common.Lang) + " (t)"
 }
 
 func countFailed(results []kit.Result) (n int) {

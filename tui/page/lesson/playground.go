@@ -10,6 +10,8 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
+	"redislab/lab/say"
+	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
@@ -66,7 +68,7 @@ func (m *Model) suffering() string {
 	}
 	for _, x := range m.told() {
 		if x.Bad && !slices.Contains(summed, x) {
-			parts = append(parts, fmt.Sprintf(m.common.S.MeasureOf, x.Name.In(m.common.Lang), x.Value))
+			parts = append(parts, fmt.Sprintf(i18n.MeasureFmt.In(m.common.Lang), x.Name.In(m.common.Lang), x.Value))
 		}
 	}
 	return strings.Join(parts, " · ")
@@ -83,19 +85,19 @@ func (m *Model) played() {
 
 // keepScenario writes everything that was done to a file, in the background.
 func (m *Model) keepScenario() tea.Cmd {
-	s := m.common.S
+	lang := m.common.Lang
 	if m.phase != playing {
-		m.say(s.NotNow)
+		m.say(i18n.NotPossibleNow.In(lang))
 		return nil
 	}
-	kept := s.PlayKept
+	kept := i18n.PlaySaved.In(lang)
 	if m.common.Guest {
-		kept = s.PlayKeptThere
+		kept = i18n.PlaySavedOnServer.In(lang)
 	}
 	return m.run(opLab, func(_ context.Context, session Session) doneMsg {
 		file, err := session.KeepScenario()
 		if err != nil {
-			return doneMsg{err: err, text: s.Error(err)}
+			return doneMsg{err: err, text: say.In(lang, err)}
 		}
 		return doneMsg{text: fmt.Sprintf(kept, file)}
 	})

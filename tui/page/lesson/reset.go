@@ -9,6 +9,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
+	"redislab/tui/i18n"
 )
 
 // restartMsg is sent when the old lab has closed. It restarts the lesson or only its current step.
@@ -35,12 +36,12 @@ func (m *Model) restart(whole bool) tea.Cmd {
 
 // startOver asks whether to restart the step or the whole lesson.
 func (m *Model) startOver() {
-	s := m.common.S
+	lang := m.common.Lang
 	if m.ex.Free {
 		m.rewind()
 		return
 	}
-	m.choose(s.RestartAsk, []string{s.RestartStep, s.RestartWhole}, func(i int) tea.Cmd {
+	m.choose(i18n.RestartAsk.In(lang), []string{i18n.RestartStep.In(lang), i18n.RestartLesson.In(lang)}, func(i int) tea.Cmd {
 		m.menus, m.solving = nil, false // the learner wants to try it without the lab's help
 		if i == 0 {
 			return m.resetStep()
@@ -103,23 +104,23 @@ func (m *Model) lost() bool { return m.trouble.Lost != kit.Text{} }
 
 // troubleStatus returns the line that says what is wrong and how to go on.
 func (m *Model) troubleStatus() string {
-	s := m.common.S
+	lang := m.common.Lang
 	switch {
 	case m.lost():
-		return s.StepLost
+		return i18n.StepUnsolvable.In(lang)
 	case m.mustReset():
-		return fmt.Sprintf(s.StageChanged, m.changes())
+		return fmt.Sprintf(i18n.UndoChanges.In(lang), m.changes())
 	case m.focus == consolePane: // letters are text there, so the hint names other keys
-		return fmt.Sprintf(s.NotAskedTyping, m.changes())
+		return fmt.Sprintf(i18n.UnexpectedChangeTyping.In(lang), m.changes())
 	}
-	return fmt.Sprintf(s.NotAsked, m.changes())
+	return fmt.Sprintf(i18n.UnexpectedChange.In(lang), m.changes())
 }
 
 // changes lists what the step does not expect: "node-1 killed, cut node-1 node-2".
 func (m *Model) changes() string {
 	var parts []string
 	for _, c := range m.trouble.Changed {
-		parts = append(parts, c.Node+" "+m.common.S.States[c.State])
+		parts = append(parts, c.Node+" "+i18n.States[c.State].In(m.common.Lang))
 	}
-	return strings.Join(append(parts, m.trouble.Faults...), m.common.S.Comma)
+	return strings.Join(append(parts, m.trouble.Faults...), i18n.Comma.In(m.common.Lang))
 }

@@ -8,6 +8,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/lab"
+	"redislab/tui/i18n"
 )
 
 // rewindLines is how many of the latest actions the menu offers to go back to.
@@ -16,9 +17,9 @@ const rewindLines = 6
 // rewind asks how far a playground should go back: to its start, or to the moment before an action. A new lab then begins in the state of
 // that moment. If the backend can't keep states, it repeats everything that was done before.
 func (m *Model) rewind() {
-	s := m.common.S
+	lang := m.common.Lang
 	if m.session == nil || m.ex.Again == nil {
-		m.ask(s.PlayAgain, func() tea.Cmd {
+		m.ask(i18n.PlayAgain.In(lang), func() tea.Cmd {
 			again := restartMsg{whole: true}
 			if m.rewound { // the repeated actions may be the reason why the lab failed
 				ex := m.ex.Again(lab.Scenario{})
@@ -29,15 +30,15 @@ func (m *Model) rewind() {
 		return
 	}
 	done := m.session.Scenario()
-	labels, lines := []string{s.RewindAll}, []int{0}
+	labels, lines := []string{i18n.RewindAll.In(lang)}, []int{0}
 	for i, typed := range slices.Backward(done.Lines) {
 		if len(lines) > rewindLines {
 			break
 		}
-		labels = append(labels, fmt.Sprintf(s.RewindTo, shownAs(typed), (done.End-typed.At).Round(time.Second)))
+		labels = append(labels, fmt.Sprintf(i18n.RewindTo.In(lang), shownAs(typed), (done.End-typed.At).Round(time.Second)))
 		lines = append(lines, i)
 	}
-	m.choose(s.RewindTitle, labels, func(i int) tea.Cmd {
+	m.choose(i18n.RewindTitle.In(lang), labels, func(i int) tea.Cmd {
 		ex := m.ex.Again(lab.Scenario{})
 		if i > 0 {
 			if was := m.session.Moment(lines[i]); was != nil {

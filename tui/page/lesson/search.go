@@ -11,18 +11,18 @@ import (
 
 	"redislab/exercises/play"
 	"redislab/lab/explore"
-	"redislab/lab/say"
+	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
 // openSearch asks how much a search may break. The search has labs of its own, with the settings that this one began with.
 func (m *Model) openSearch() {
-	s := m.common.S
+	lang := m.common.Lang
 	if m.session == nil || m.busy() {
-		m.say(s.NotNow)
+		m.say(i18n.NotPossibleNow.In(lang))
 		return
 	}
-	m.choose(s.SearchTitle, []string{s.SearchOneNode, s.SearchMinority, s.SearchAnything}, func(i int) tea.Cmd {
+	m.choose(i18n.SearchTitle.In(lang), []string{i18n.SearchOneNode.In(lang), i18n.SearchMinority.In(lang), i18n.SearchAnything.In(lang)}, func(i int) tea.Cmd {
 		m.menus = nil
 		return m.search(explore.Budgets()[i])
 	})
@@ -40,7 +40,7 @@ func (m *Model) withoutSearch(text string) string {
 }
 
 func (m *Model) search(budget explore.Budget) tea.Cmd {
-	search, topology, lang, progress := m.common.Search, m.plan, say.Lang(m.common.Lang), new(atomic.Pointer[explore.Report])
+	search, topology, lang, progress := m.common.Search, m.plan, m.common.Lang, new(atomic.Pointer[explore.Report])
 	m.searching = progress
 	return m.run(opLab, func(ctx context.Context, _ Session) doneMsg {
 		r, err := search(ctx, topology, budget, lang, func(r explore.Report) { progress.Store(&r) })
@@ -51,19 +51,19 @@ func (m *Model) search(budget explore.Budget) tea.Cmd {
 // searchStatus says how far the search has got.
 func (m *Model) searchStatus() string {
 	if r := m.searching.Load(); r != nil {
-		return fmt.Sprintf(m.common.S.SearchProgress, m.spin.View(), r.Tried, r.Wanted, r.Faults)
+		return fmt.Sprintf(i18n.SearchProgress.In(m.common.Lang), m.spin.View(), r.Tried, r.Wanted, r.Faults)
 	}
-	return fmt.Sprintf(m.common.S.SearchBegins, m.spin.View())
+	return fmt.Sprintf(i18n.SearchBegins.In(m.common.Lang), m.spin.View())
 }
 
 // showFound shows the result of a search on the whole page. In a playground, enter then plays it.
 func (m *Model) showFound(r explore.Report) {
-	s, lang := m.common.S, say.Lang(m.common.Lang)
+	lang := m.common.Lang
 	if r.Failure == nil {
-		m.say(fmt.Sprintf(s.SearchNothing, r.Tried))
+		m.say(fmt.Sprintf(i18n.SearchNothing.In(lang), r.Tried))
 		return
 	}
-	m.pager = &widget.Pager{Title: fmt.Sprintf(s.SearchFound, r.Tried), Text: strings.Split(strings.Trim(r.Failure.In(lang), "\n"), "\n")}
+	m.pager = &widget.Pager{Title: fmt.Sprintf(i18n.SearchFound.In(lang), r.Tried), Text: strings.Split(strings.Trim(r.Failure.In(lang), "\n"), "\n")}
 	if m.ex.Free {
 		ex := play.Slowly(m.plan, r.Failure.Scenario)
 		m.toWatch = &ex

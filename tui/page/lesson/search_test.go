@@ -28,7 +28,7 @@ func TestClassIsNotOfferedTheSearch(t *testing.T) {
 		if view := d.m.View(); strings.Contains(view, word) || !strings.Contains(view, "`r`") {
 			t.Errorf("want the whole text, without %q:\n%s", word, view)
 		}
-		if _, keys := d.m.Keys(); keys.Hint(d.common.S, page.SearchFaults, "").Help().Key != "" {
+		if _, keys := d.m.Keys(); keys.Hint(d.common.Lang, page.SearchFaults, "").Help().Key != "" {
 			t.Error("the help lists the search")
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/slots"
 	"redislab/tui/widget"
@@ -41,10 +42,10 @@ func (m *Model) slotsFocused() bool {
 func (m *Model) toggleSlots() tea.Cmd {
 	switch {
 	case !m.inCluster():
-		m.say(m.common.S.NoCluster)
+		m.say(i18n.NoCluster.In(m.common.Lang))
 		return nil
 	case m.session == nil:
-		m.say(m.common.S.NotNow)
+		m.say(i18n.NotPossibleNow.In(m.common.Lang))
 		return nil
 	case m.form != slotMap || m.slotsFocused():
 		m.toggle(slotMap, true, "")
@@ -69,7 +70,7 @@ func (m *Model) slotKey(msg tea.KeyMsg) (tea.Cmd, bool) {
 	case !taken:
 		return nil, false
 	case line != "" && m.busy():
-		m.say(m.common.S.NotNow)
+		m.say(i18n.NotPossibleNow.In(m.common.Lang))
 		return nil, true
 	case line != "":
 		return m.line(line), true
@@ -120,24 +121,24 @@ func (m *Model) slotsHint() []key.Binding {
 	if !m.inCluster() {
 		return nil
 	}
-	return []key.Binding{m.keys.Hint(m.common.S, page.ToggleSlots, m.common.S.SlotsView)}
+	return []key.Binding{m.keys.Hint(m.common.Lang, page.ToggleSlots, i18n.SlotsView.In(m.common.Lang))}
 }
 
 // slotHints returns the keys of the slot map.
 func (m *Model) slotHints() []key.Binding {
-	s, k := m.common.S, m.keys
+	lang, k := m.common.Lang, m.keys
 	if m.slots.Typing() {
-		return []key.Binding{widget.Hint("enter", s.SlotsIn), widget.Hint("esc", s.Cancel)}
+		return []key.Binding{widget.Hint("enter", i18n.SlotsZoomIn.In(lang)), widget.Hint("esc", i18n.Cancel.In(lang))}
 	}
 	var hints []key.Binding
 	switch {
 	case m.slots.IsOpen():
-		hints = []key.Binding{widget.Hint("n", s.SlotsNext), widget.Hint("a", s.SlotsRest), widget.Hint("u", s.SlotsBack)}
+		hints = []key.Binding{widget.Hint("n", i18n.SlotsMoveNextKey.In(lang)), widget.Hint("a", i18n.SlotsMoveRest.In(lang)), widget.Hint("u", i18n.SlotsUndoMove.In(lang))}
 	case m.slots.InSlot():
-		hints = []key.Binding{widget.Hint("o", s.SlotsOpen), widget.Hint("←→", s.SlotsOther)}
+		hints = []key.Binding{widget.Hint("o", i18n.SlotsStartMove.In(lang)), widget.Hint("←→", i18n.SlotsOtherMaster.In(lang))}
 	default:
-		hints = []key.Binding{widget.Hint("enter", s.SlotsIn), widget.Hint("←↑↓→", s.Move)}
+		hints = []key.Binding{widget.Hint("enter", i18n.SlotsZoomIn.In(lang)), widget.Hint("←↑↓→", i18n.Move.In(lang))}
 	}
-	return append(hints, widget.Hint("esc", s.SlotsOut), widget.Hint("/", s.SlotsGoTo), k.Hint(s, page.OpenConsole, ""), k.Hint(s, page.NextPane, ""),
-		k.Hint(s, page.ShowHelp, ""))
+	return append(hints, widget.Hint("esc", i18n.SlotsZoomOut.In(lang)), widget.Hint("/", i18n.SlotsGoTo.In(lang)), k.Hint(lang, page.OpenConsole, ""), k.Hint(lang, page.NextPane, ""),
+		k.Hint(lang, page.ShowHelp, ""))
 }

@@ -25,7 +25,7 @@ func (m *Model) onStage() topo.Scene {
 }
 
 func (m *Model) topology(w, h int) []string {
-	return m.stage.Draw(m.onStage(), m.common.Theme, m.common.S, w, h)
+	return m.stage.Draw(m.onStage(), m.common.Theme, m.common.Lang, w, h)
 }
 
 // landing is the keys of the latest command, and when it was typed.

@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/node/resp"
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 )
 
@@ -55,7 +56,7 @@ func (m *Model) mistyped(msg tea.KeyMsg) (cmd tea.Cmd, taken bool) {
 	m.menus, m.letters = nil, ""
 	m.setFocus(consolePane)
 	m.console.SetLine(last)
-	m.say(m.common.S.TypedHere)
+	m.say(i18n.TypeInConsole.In(m.common.Lang))
 	return m.undone(), true
 }
 
@@ -110,7 +111,7 @@ func (m *Model) Interrupt() tea.Cmd {
 		m.askToLeave()
 	case m.console.Interrupt():
 	case m.console.Empty():
-		m.say(m.common.S.LineEmpty)
+		m.say(i18n.LineEmpty.In(m.common.Lang))
 	default:
 		m.console.SetLine("")
 	}

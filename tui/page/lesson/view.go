@@ -7,6 +7,7 @@ import (
 
 	"github.com/charmbracelet/bubbles/key"
 
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/widget"
 )
@@ -78,18 +79,18 @@ func (m *Model) wide(r layout) []string {
 
 // title returns a pane's name, with a count if it has one.
 func (m *Model) title(p pane) string {
-	s := m.common.S
+	lang := m.common.Lang
 	switch {
 	case p == stepPane && m.ex.Free:
-		return s.Playground
+		return i18n.Playground.In(lang)
 	case p == stepPane:
-		return s.Step
+		return i18n.Step.In(lang)
 	case p == checksPane && m.hasProgram():
-		return s.Program
+		return i18n.Program.In(lang)
 	case p == checksPane:
-		return s.Checks + " " + m.tally()
+		return i18n.Checks.In(lang) + " " + m.tally()
 	case p == consolePane:
-		return s.Console
+		return i18n.Console.In(lang)
 	}
 	return m.formTitle()
 }
@@ -135,10 +136,10 @@ func (m *Model) tabs(width int, note string) string {
 }
 
 func (m *Model) header() string {
-	c, s := m.common, m.common.S
+	c, lang := m.common, m.common.Lang
 	var facts []string
 	if !m.ex.Free {
-		facts = append(facts, fmt.Sprintf(s.StepOf, m.at+1, len(m.ex.Steps)), m.common.NameOf(m.mode))
+		facts = append(facts, fmt.Sprintf(i18n.StepOf.In(lang), m.at+1, len(m.ex.Steps)), m.common.NameOf(m.mode))
 	}
 	if mark := m.clockMark(); mark != "" {
 		facts = append(facts, mark)
@@ -163,8 +164,8 @@ func (m *Model) statusLine() string {
 
 // footer shows the keys that matter now, the most important first.
 func (m *Model) footer() string {
-	s, k := m.common.S, m.keys
-	help := k.Hint(s, page.ShowHelp, "")
+	lang, k := m.common.Lang, m.keys
+	help := k.Hint(lang, page.ShowHelp, "")
 	if m.pager != nil {
 		return m.common.Footer(m.pagerHints()...)
 	}
@@ -180,7 +181,7 @@ func (m *Model) footer() string {
 		return m.common.Footer(hints...)
 	}
 	if len(m.menus) > 0 {
-		return m.common.Footer(widget.Hint("enter", s.Select), widget.Hint("↑↓", s.Move), widget.Hint("esc", s.Cancel))
+		return m.common.Footer(widget.Hint("enter", i18n.Select.In(lang)), widget.Hint("↑↓", i18n.Move.In(lang)), widget.Hint("esc", i18n.Cancel.In(lang)))
 	}
 	if m.slotsFocused() {
 		return m.common.Footer(m.slotHints()...)
@@ -189,126 +190,126 @@ func (m *Model) footer() string {
 		return m.common.Footer(slices.Concat(m.busyHints(), election, m.formHints(), m.slotsHint(), []key.Binding{help})...) // a failover is best watched while it happens
 	}
 	if m.phase == unstarted {
-		return m.common.Footer(k.Hint(s, page.Primary, s.Retry), k.Hint(s, page.GoBack, ""), help)
+		return m.common.Footer(k.Hint(lang, page.Primary, i18n.Retry.In(lang)), k.Hint(lang, page.GoBack, ""), help)
 	}
 	if m.ex.Shown { // keep the footer short, so that the learner watches the picture
-		return m.common.Footer(slices.Concat([]key.Binding{k.Hint(s, page.Primary, m.primaryLabel())}, election,
-			[]key.Binding{k.Hint(s, page.GoBack, s.EndSearch), k.Hint(s, page.ToggleLang, ""), help})...)
+		return m.common.Footer(slices.Concat([]key.Binding{k.Hint(lang, page.Primary, m.primaryLabel())}, election,
+			[]key.Binding{k.Hint(lang, page.GoBack, i18n.EndSearch.In(lang)), k.Hint(lang, page.ToggleLang, ""), help})...)
 	}
 	return m.common.Footer(append(m.stepHints(election), help)...)
 }
 
 // stepHints returns the keys that matter while the learner reads or decides.
 func (m *Model) stepHints(election []key.Binding) (hints []key.Binding) {
-	s, k := m.common.S, m.keys
+	lang, k := m.common.Lang, m.keys
 	if m.phase == playing {
-		hints = append(hints, k.Hint(s, page.OpenFaults, ""), k.Hint(s, page.OpenTime, ""))
+		hints = append(hints, k.Hint(lang, page.OpenFaults, ""), k.Hint(lang, page.OpenTime, ""))
 	}
 	if label := m.primaryLabel(); label != "" {
-		hints = append(hints, k.Hint(s, page.Primary, label))
+		hints = append(hints, k.Hint(lang, page.Primary, label))
 	}
 	if m.phase == predicting && m.reading == m.at && m.focus == stepPane {
-		hints = append(hints, widget.Hint("↑↓", map[bool]string{true: s.ScrollKeys, false: s.Choose}[m.textBelow()]))
+		hints = append(hints, widget.Hint("↑↓", map[bool]string{true: i18n.ScrollKeys.In(lang), false: i18n.Choose.In(lang)}[m.textBelow()]))
 	}
 	hints = slices.Concat(hints, election, m.formHints())
 	if _, more := m.console.Next(); more && m.phase == acting && !m.mustReset() { // there is still something to type first
-		hints = append([]key.Binding{k.Hint(s, page.OpenConsole, "")}, hints...)
+		hints = append([]key.Binding{k.Hint(lang, page.OpenConsole, "")}, hints...)
 	} else {
-		hints = append(hints, k.Hint(s, page.OpenConsole, ""))
+		hints = append(hints, k.Hint(lang, page.OpenConsole, ""))
 	}
 	if (m.phase == acting || m.phase == failed) && m.hidden() {
-		hints = append(hints, k.Hint(s, page.AskHint, ""))
+		hints = append(hints, k.Hint(lang, page.AskHint, ""))
 	}
 	if m.ex.Searchable && m.phase == acting {
-		hints = append(hints, k.Hint(s, page.OpenFaults, ""))
+		hints = append(hints, k.Hint(lang, page.OpenFaults, ""))
 		if m.common.Search != nil {
-			hints = append(hints, k.Hint(s, page.SearchFaults, ""))
+			hints = append(hints, k.Hint(lang, page.SearchFaults, ""))
 		}
 	}
 	if m.phase == acting || m.phase == failed && m.learnersTurn() {
-		hints = append(hints, k.Hint(s, page.SolveStep, ""))
+		hints = append(hints, k.Hint(lang, page.SolveStep, ""))
 	}
 	if !m.mustReset() && (m.phase == failed || m.inTrouble()) {
-		hints = append(hints, k.Hint(s, page.RestartLesson, s.RestartStep))
+		hints = append(hints, k.Hint(lang, page.RestartLesson, i18n.RestartStep.In(lang)))
 	}
 	hints = append(hints, m.slotsHint()...)
-	hints = append(hints, k.Hint(s, page.NextPane, ""), k.Hint(s, page.GoBack, ""))
+	hints = append(hints, k.Hint(lang, page.NextPane, ""), k.Hint(lang, page.GoBack, ""))
 	hints = append(hints, m.flowHint()...)
 	if m.phase != playing && !m.ex.Searchable {
-		hints = append(hints, k.Hint(s, page.OpenFaults, ""), k.Hint(s, page.OpenTime, ""))
+		hints = append(hints, k.Hint(lang, page.OpenFaults, ""), k.Hint(lang, page.OpenTime, ""))
 	}
 	return hints
 }
 
 // busyHints returns the keys that matter while the lab works. They apply in the console too.
 func (m *Model) busyHints() []key.Binding {
-	return append(m.paceHints(), widget.Hint("esc", m.common.S.Cancel), widget.Hint("tab", m.common.S.NextPane))
+	return append(m.paceHints(), widget.Hint("esc", i18n.Cancel.In(m.common.Lang)), widget.Hint("tab", i18n.NextPane.In(m.common.Lang)))
 }
 
 func (m *Model) consoleHints() []key.Binding {
-	s, keys := m.common.S, page.ConsoleKeys()
+	lang, keys := m.common.Lang, page.ConsoleKeys()
 	switch {
 	case m.console.Busy():
-		return []key.Binding{widget.Hint("esc", s.GiveUp), keys.Hint(s, page.ShowHelp, "")}
+		return []key.Binding{widget.Hint("esc", i18n.StopWaiting.In(lang)), keys.Hint(lang, page.ShowHelp, "")}
 	case m.busy() && m.console.Empty():
-		return append(m.busyHints(), keys.Hint(s, page.ShowHelp, ""))
+		return append(m.busyHints(), keys.Hint(lang, page.ShowHelp, ""))
 	}
-	first := keys.Hint(s, page.Primary, "")
+	first := keys.Hint(lang, page.Primary, "")
 	if label := m.primaryLabel(); m.console.Empty() && label != "" {
-		first = keys.Hint(s, page.Primary, label)
+		first = keys.Hint(lang, page.Primary, label)
 	}
 	hints := []key.Binding{first}
 	if _, ok := m.console.Next(); ok && m.console.Empty() {
-		hints = []key.Binding{keys.Hint(s, page.Later, ""), first}
+		hints = []key.Binding{keys.Hint(lang, page.Later, ""), first}
 	} else if _, ok := m.console.Suggested(); ok && m.console.Empty() {
-		hints = append(hints, keys.Hint(s, page.Later, ""))
+		hints = append(hints, keys.Hint(lang, page.Later, ""))
 	}
-	back, other, help := keys.Hint(s, page.GoBack, ""), keys.Hint(s, page.NextPane, ""), keys.Hint(s, page.ShowHelp, "")
+	back, other, help := keys.Hint(lang, page.GoBack, ""), keys.Hint(lang, page.NextPane, ""), keys.Hint(lang, page.ShowHelp, "")
 	if !m.console.Empty() { // a narrow footer drops the last hints
-		return append(hints, widget.Hint("tab", s.Complete), back, other, keys.Hint(s, page.Up, ""), help)
+		return append(hints, widget.Hint("tab", i18n.Complete.In(lang)), back, other, keys.Hint(lang, page.Up, ""), help)
 	}
-	return append(hints, back, other, widget.Hint("tab", s.NextPane), keys.Hint(s, page.Up, ""), help)
+	return append(hints, back, other, widget.Hint("tab", i18n.NextPane.In(lang)), keys.Hint(lang, page.Up, ""), help)
 }
 
 // primaryLabel says what enter does now, or returns "" if it does nothing.
 func (m *Model) primaryLabel() string {
-	s := m.common.S
+	lang := m.common.Lang
 	if m.reading != m.at || m.phase == predicting && !m.mustReset() && !m.questionSeen() {
-		return fmt.Sprintf(s.ReadOn, m.at+1)
+		return fmt.Sprintf(i18n.BackToStep.In(lang), m.at+1)
 	}
 	if m.mustReset() {
-		return s.RestartStep
+		return i18n.RestartStep.In(lang)
 	}
 	switch m.phase {
 	case unstarted:
-		return s.Retry
+		return i18n.Retry.In(lang)
 	case predicting:
-		return s.Answer
+		return i18n.Answer.In(lang)
 	case ready:
 		if m.learnersTurn() {
-			return s.SetScene
+			return i18n.BeginStep.In(lang)
 		}
 		if m.onlyLooks() {
-			return s.Check
+			return i18n.Check.In(lang)
 		}
-		return s.RunStep
+		return i18n.RunStep.In(lang)
 	case acting:
-		return s.Check
+		return i18n.Check.In(lang)
 	case failed:
-		return s.CheckAgain
+		return i18n.CheckAgain.In(lang)
 	case passed:
 		if m.answerUnread() {
-			return s.SeeAnswer
+			return i18n.SeeAnswer.In(lang)
 		}
-		return s.NextStep
+		return i18n.NextStep.In(lang)
 	case finished:
 		if m.answerUnread() {
-			return s.SeeAnswer
+			return i18n.SeeAnswer.In(lang)
 		}
 		if m.ex.Shown {
-			return s.DemoNext
+			return i18n.DemoNext.In(lang)
 		}
-		return s.NextLesson
+		return i18n.NextLesson.In(lang)
 	}
 	return ""
 }

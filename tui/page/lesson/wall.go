@@ -3,6 +3,7 @@ package lesson
 import (
 	"fmt"
 
+	"redislab/tui/i18n"
 	"redislab/tui/lanes"
 	"redislab/tui/topo"
 	"redislab/tui/widget"
@@ -27,13 +28,13 @@ func (m *Model) wall() []string {
 		}
 		below[len(below)-1] += "  " + c.Theme.Bold.Render(of)
 	}
-	if soon := lanes.Soon(m.view, c.Theme, c.S, w); soon != "" {
+	if soon := lanes.Soon(m.view, c.Theme, c.Lang, w); soon != "" {
 		below = append(below, "", soon)
 	}
 	if e, _ := m.election(); len(e.Beats) > 0 {
-		below = append(below, "", c.Theme.Title.Render(e.Caption(c.S)))
+		below = append(below, "", c.Theme.Title.Render(e.Caption(c.Lang)))
 	}
-	lines := append([]string{""}, topo.Poster(v, c.Theme, c.S, w, h-len(below)-1)...)
+	lines := append([]string{""}, topo.Poster(v, c.Theme, c.Lang, w, h-len(below)-1)...)
 	lines = widget.FitBlock(append(lines, below...), w, h)
 	for i := range lines {
 		lines[i] = " " + lines[i]
@@ -51,9 +52,9 @@ func (m *Model) outage() (number, of string) {
 	if !failed {
 		return "", ""
 	}
-	end, of := m.view.At, m.common.S.WallNoWritesOf
+	end, of := m.view.At, i18n.ProjectorNoWrites.In(m.common.Lang)
 	if !lasts {
-		end, of = back.At, m.common.S.WallWroteAgain
+		end, of = back.At, i18n.ProjectorWritesResumed.In(m.common.Lang)
 	}
 	return fmt.Sprintf("%.1f", max(0, end.Sub(out.At).Seconds())), of
 }

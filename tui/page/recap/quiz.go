@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/widget"
 )
@@ -21,7 +22,7 @@ type quiz struct {
 func (m *Model) askAgain() {
 	all := missed(m.lessons...)
 	if len(all) == 0 {
-		m.notice = m.common.S.RecapNothingMissed
+		m.notice = i18n.RecapNothingMissed.In(m.common.Lang)
 		return
 	}
 	if open := slices.DeleteFunc(slices.Clone(all), func(p *prediction) bool { return p.corrected }); len(open) > 0 {
@@ -63,7 +64,7 @@ func (m *Model) nextQuestion() {
 	q := m.quiz
 	q.at, q.cursor, q.answered, m.first = q.at+1, 0, false, 0
 	if q.at == len(q.questions) {
-		m.quiz, m.notice = nil, fmt.Sprintf(m.common.S.QuizResult, q.right, len(q.questions))
+		m.quiz, m.notice = nil, fmt.Sprintf(i18n.QuizResult.In(m.common.Lang), q.right, len(q.questions))
 	}
 }
 
@@ -74,9 +75,9 @@ func (m *Model) quizLines(w int) []string {
 	lines := m.draw(block{p.lesson.Title.In(c.Lang), []item{{text: m.text(p.lesson, p.question.Text)}}}, w)
 	lines = append(lines, "")
 	if q.answered {
-		result := c.Theme.Bad.Render(c.S.QuizWrong)
+		result := c.Theme.Bad.Render(i18n.QuizWrong.In(c.Lang))
 		if p.corrected {
-			result = c.Theme.Good.Render(c.S.QuizRight)
+			result = c.Theme.Good.Render(i18n.QuizRight.In(c.Lang))
 		}
 		return slices.Concat(lines, []string{result}, m.draw(block{items: m.verdict(p, q.cursor)}, w))
 	}

@@ -11,6 +11,8 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"redislab/lab/say"
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 )
 
@@ -93,13 +95,13 @@ func (m *Model) move(a page.Action) {
 }
 
 func (m *Model) saveFile() {
-	s := m.common.S
+	lang := m.common.Lang
 	switch file, err := m.save(m.Markdown()); {
 	case err != nil:
-		m.notice, m.failed = fmt.Sprintf(s.RecapNotSaved, s.Error(err)), true
+		m.notice, m.failed = fmt.Sprintf(i18n.RecapNotSaved.In(lang), say.In(lang, err)), true
 	case m.common.Guest:
-		m.notice = fmt.Sprintf(s.RecapSavedThere, file)
+		m.notice = fmt.Sprintf(i18n.RecapSavedOnServer.In(lang), file)
 	default:
-		m.notice = fmt.Sprintf(s.RecapSaved, file)
+		m.notice = fmt.Sprintf(i18n.RecapSaved.In(lang), file)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"redislab/exercises"
 	"redislab/exercises/kit"
+	"redislab/tui/i18n"
 )
 
 //go:embed *.md
@@ -32,17 +33,17 @@ const (
 )
 
 func (m *Model) titles() [partCount]string {
-	s := m.common.S
-	return [...]string{s.RecapSeen, s.RecapMissed, s.RecapIncident, s.RecapNext}
+	lang := m.common.Lang
+	return [...]string{i18n.RecapSeen.In(lang), i18n.RecapMissed.In(lang), i18n.RecapIncident.In(lang), i18n.RecapNext.In(lang)}
 }
 
 func (m *Model) blocks(part int) []block {
-	s := m.common.S
+	lang := m.common.Lang
 	blocks := [...]func() []block{m.seen, m.missed, m.incident, m.suggested}[part]()
 	if len(blocks) > 0 {
 		return blocks
 	}
-	empty := map[int]string{seenPart: s.RecapNothingSeen, missedPart: s.RecapNothingMissed, nextPart: s.RecapNothingNext}[part]
+	empty := map[int]string{seenPart: i18n.RecapNothingSeen.In(lang), missedPart: i18n.RecapNothingMissed.In(lang), nextPart: i18n.RecapNothingNext.In(lang)}[part]
 	return []block{{items: []item{{text: empty}}}}
 }
 
@@ -54,9 +55,9 @@ func (m *Model) score() string {
 			finished++
 		}
 	}
-	text := fmt.Sprintf(m.common.S.LessonsDone, finished, len(m.lessons))
+	text := fmt.Sprintf(i18n.LessonsDone.In(m.common.Lang), finished, len(m.lessons))
 	if predicted > 0 {
-		text += " · " + fmt.Sprintf(m.common.S.RecapScore, predicted-len(missed(m.lessons...)), predicted)
+		text += " · " + fmt.Sprintf(i18n.RecapScore.In(m.common.Lang), predicted-len(missed(m.lessons...)), predicted)
 	}
 	return text
 }
@@ -64,7 +65,7 @@ func (m *Model) score() string {
 // Markdown returns the whole page as a document.
 func (m *Model) Markdown() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "# Redis Lab: %s\n\n%s\n", m.common.S.RecapTitle, m.score())
+	fmt.Fprintf(&b, "# Redis Lab: %s\n\n%s\n", i18n.RecapTitle.In(m.common.Lang), m.score())
 	for part, title := range m.titles() {
 		fmt.Fprintf(&b, "\n## %s\n", title)
 		for _, bl := range m.blocks(part) {
@@ -87,14 +88,14 @@ func (b block) apart(i int) bool { return i > 0 && (b.items[i].mark == "" || b.i
 
 // seen has a block for each lesson that was begun: the passed steps, and how each question turned out.
 func (m *Model) seen() (all []block) {
-	s := m.common.S
+	lang := m.common.Lang
 	for _, l := range m.lessons {
 		if len(l.passed) == 0 {
 			continue
 		}
 		b := block{heading: l.Title.In(m.common.Lang)}
 		if !l.finished {
-			b.heading = fmt.Sprintf(s.RecapPartly, b.heading, len(l.passed), len(l.Steps))
+			b.heading = fmt.Sprintf(i18n.RecapPartly.In(lang), b.heading, len(l.passed), len(l.Steps))
 		}
 		var steps []string
 		var endings []item
@@ -115,11 +116,11 @@ func (m *Model) seen() (all []block) {
 }
 
 func (m *Model) missed() (all []block) {
-	s := m.common.S
+	lang := m.common.Lang
 	for _, p := range missed(m.lessons...) {
 		b := block{p.lesson.Title.In(m.common.Lang), append([]item{{text: m.text(p.lesson, p.question.Text)}}, m.verdict(p, p.guess)...)}
 		if p.corrected {
-			b.heading = fmt.Sprintf(s.RecapCorrected, b.heading)
+			b.heading = fmt.Sprintf(i18n.RecapCorrected.In(lang), b.heading)
 		}
 		all = append(all, b)
 	}
@@ -128,11 +129,11 @@ func (m *Model) missed() (all []block) {
 
 // verdict compares a guess with the answer and explains the answer.
 func (m *Model) verdict(p *prediction, guess int) (items []item) {
-	s := m.common.S
+	lang := m.common.Lang
 	if guess != p.answer {
-		items = append(items, item{wrongMark, fmt.Sprintf(s.RecapYouSaid, m.choice(p, guess))})
+		items = append(items, item{wrongMark, fmt.Sprintf(i18n.RecapYouPredicted.In(lang), m.choice(p, guess))})
 	}
-	return append(items, item{rightMark, fmt.Sprintf(s.RecapAnswer, m.choice(p, p.answer))}, item{text: m.explanation(p)})
+	return append(items, item{rightMark, fmt.Sprintf(i18n.RecapAnswer.In(lang), m.choice(p, p.answer))}, item{text: m.explanation(p)})
 }
 
 func (m *Model) incident() (all []block) {
@@ -154,12 +155,12 @@ func (m *Model) incident() (all []block) {
 }
 
 func (m *Model) suggested() (all []block) {
-	s, lang := m.common.S, m.common.Lang
+	lang := m.common.Lang
 	for i, next := range m.next {
-		why := s.RecapOnPath
-		if format := map[reason]string{buildsOn: s.RecapBuildsOn, leadsUpTo: s.RecapLeadsUpTo, sameTopic: s.RecapSameTopic}[next.reason]; format != "" {
+		why := i18n.RecapOnPath.In(lang)
+		if format := map[reason]string{buildsOn: i18n.RecapBuildsOn.In(lang), leadsUpTo: i18n.RecapLeadsUpTo.In(lang), sameTopic: i18n.RecapSameTopic.In(lang)}[next.reason]; format != "" {
 			if why = fmt.Sprintf(format, next.from.Title.In(lang)); len(missed(next.from)) > 0 {
-				why = fmt.Sprintf(s.RecapWhereMissed, why)
+				why = fmt.Sprintf(i18n.RecapWhereMissed.In(lang), why)
 			}
 		}
 		if !m.common.Guest { // guests have no command line
@@ -189,7 +190,7 @@ func (m *Model) explanation(p *prediction) string {
 	text := addedSentence.ReplaceAllString(cmp.Or(p.explained, p.question.Explain).In(m.common.Lang), "$1$2$3")
 	general := exercises.General(p.lesson, text)
 	if strings.Count(general, "X") > strings.Count(text, "X") {
-		general += m.common.S.RecapValue
+		general += i18n.RecapValue.In(m.common.Lang)
 	}
 	return general
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/widget"
 )
@@ -28,10 +29,10 @@ func (m *Model) View() string {
 		box.Note = fmt.Sprintf("%d–%d/%d", first+1, first+h, len(lines))
 	}
 	if q := m.quiz; q != nil {
-		box.Title = fmt.Sprintf(c.S.QuizOf, q.at+1, len(q.questions))
+		box.Title = fmt.Sprintf(i18n.QuizOf.In(c.Lang), q.at+1, len(q.questions))
 	}
 	body := slices.Concat([]string{m.tabs()}, box.Render(c.Theme, lines[first:]), m.noticeLines())
-	out := []string{c.Header([]string{c.S.RecapTitle}, m.score())}
+	out := []string{c.Header([]string{i18n.RecapTitle.In(c.Lang)}, m.score())}
 	out = append(out, widget.Overlay(make([]string, c.Height-2), body, c.Width)...)
 	return strings.Join(widget.FitBlock(append(out, m.footer(first+h >= len(lines))), c.Width, c.Height), "\n")
 }
@@ -91,18 +92,18 @@ func (m *Model) draw(b block, w int) (lines []string) {
 }
 
 func (m *Model) footer(atEnd bool) string {
-	c, s, k := m.common, m.common.S, m.keys
-	back, lang := k.Hint(s, page.GoBack, ""), k.Hint(s, page.ToggleLang, "")
+	c, lang, k := m.common, m.common.Lang, m.keys
+	back, langKey := k.Hint(lang, page.GoBack, ""), k.Hint(lang, page.ToggleLang, "")
 	switch q := m.quiz; {
 	case q != nil && q.answered:
-		return c.Footer(k.Hint(s, page.Primary, s.PaceGoOn), lang, back)
+		return c.Footer(k.Hint(lang, page.Primary, i18n.PaceResume.In(lang)), langKey, back)
 	case q != nil:
-		return c.Footer(k.Hint(s, page.Primary, s.Answer), widget.Hint("↑↓", s.Choose), lang, back)
+		return c.Footer(k.Hint(lang, page.Primary, i18n.Answer.In(lang)), widget.Hint("↑↓", i18n.Choose.In(lang)), langKey, back)
 	}
-	primary := k.Hint(s, page.Primary, "")
+	primary := k.Hint(lang, page.Primary, "")
 	if m.part == nextPart && atEnd && len(m.next) > 0 {
-		primary = widget.Hint(strings.TrimSuffix(fmt.Sprintf("1-%d", len(m.next)), "-1"), s.RecapOpen)
+		primary = widget.Hint(strings.TrimSuffix(fmt.Sprintf("1-%d", len(m.next)), "-1"), i18n.RecapOpen.In(lang))
 	}
-	return c.Footer(primary, k.Hint(s, page.SaveRecap, ""), k.Hint(s, page.AskAgain, ""), back,
-		widget.Hint("←→", s.RecapOtherPart), widget.Hint("↑↓", s.ScrollKeys), lang, k.Hint(s, page.ShowHelp, ""))
+	return c.Footer(primary, k.Hint(lang, page.SaveRecap, ""), k.Hint(lang, page.AskAgain, ""), back,
+		widget.Hint("←→", i18n.RecapSwitchTab.In(lang)), widget.Hint("↑↓", i18n.ScrollKeys.In(lang)), langKey, k.Hint(lang, page.ShowHelp, ""))
 }

@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 )
 
@@ -63,7 +64,7 @@ type (
 )
 
 func (m *Start) menus() [2]menu {
-	s := m.common.S
+	lang := m.common.Lang
 	topology := func(key, name, label, about string) entry {
 		t, err := lab.ParseTopology(play.Lively(name))
 		if err != nil {
@@ -71,56 +72,56 @@ func (m *Start) menus() [2]menu {
 		}
 		return entry{key, label, pictogram(t), about, m.sketch(t), page.Launch{Topology: play.Lively(name)}}
 	}
-	cluster := topology("4", "cluster", s.StartCluster, s.AboutCluster)
+	cluster := topology("4", "cluster", i18n.StartCluster.In(lang), i18n.AboutCluster.In(lang))
 	if m.cluster {
 		scene := func(key, step, label, about string) entry {
 			return entry{key, label, "", about, cluster.preview, page.OpenLesson{ID: exercises.TourID, Step: step, Scene: true}}
 		}
 		return [2]menu{
-			{s.StartCluster, []entry{
-				scene("s", "", s.StartStory, s.AboutStory),
-				{"f", s.StartFree, "", s.AboutFree, cluster.preview, cluster.msg},
+			{i18n.StartCluster.In(lang), []entry{
+				scene("s", "", i18n.StartStory.In(lang), i18n.AboutStory.In(lang)),
+				{"f", i18n.StartFreePlay.In(lang), "", i18n.AboutFreePlay.In(lang), cluster.preview, cluster.msg},
 			}},
-			{s.StartScenes, []entry{
-				scene("1", "tags", s.SceneTags, s.AboutTags),
-				scene("2", "kill", s.SceneKill, s.AboutKill),
-				scene("3", "reshard", s.SceneReshard, s.AboutReshard),
+			{i18n.StartScenes.In(lang), []entry{
+				scene("1", "tags", i18n.SceneTags.In(lang), i18n.AboutTags.In(lang)),
+				scene("2", "kill", i18n.SceneKill.In(lang), i18n.AboutKill.In(lang)),
+				scene("3", "reshard", i18n.SceneReshard.In(lang), i18n.AboutReshard.In(lang)),
 			}},
 		}
 	}
 	cluster.msg = openCluster{}
-	sentinel := topology("3", "sentinel", s.StartSentinel, s.AboutSentinel)
-	return [2]menu{{s.StartLearn, m.learn(sentinel.preview)}, {s.StartLaunch, []entry{
-		topology("1", "single", s.StartSingle, s.AboutSingle),
-		topology("2", "one-to-many", s.StartReplicas, s.AboutReplicas),
+	sentinel := topology("3", "sentinel", i18n.StartSentinel.In(lang), i18n.AboutSentinel.In(lang))
+	return [2]menu{{i18n.StartLearn.In(lang), m.learn(sentinel.preview)}, {i18n.StartLaunch.In(lang), []entry{
+		topology("1", "single", i18n.StartSingle.In(lang), i18n.AboutSingle.In(lang)),
+		topology("2", "one-to-many", i18n.StartReplicas.In(lang), i18n.AboutReplicas.In(lang)),
 		sentinel, cluster,
 	}}}
 }
 
 // learn returns the entries of the left main menu.
 func (m *Start) learn(demo func(w, h int) []string) (all []entry) {
-	s, lang := m.common.S, m.common.Lang
+	lang := m.common.Lang
 	if ex := m.Resume; ex != nil {
-		about := fmt.Sprintf(s.AboutResume, ex.Title.In(lang))
-		all = append(all, entry{"c", s.StartResume, "", about, m.sketch(ex.Topology()), page.OpenLesson{ID: ex.ID}})
+		about := fmt.Sprintf(i18n.AboutResume.In(lang), ex.Title.In(lang))
+		all = append(all, entry{"c", i18n.StartResume.In(lang), "", about, m.sketch(ex.Topology()), page.OpenLesson{ID: ex.ID}})
 	}
 	lessons := m.course.Path()
-	path := entry{"p", s.StartPath, s.StartHour, s.AboutPath, m.pathList, page.OpenLesson{ID: exercises.PathID}}
+	path := entry{"p", i18n.StartPath.In(lang), i18n.StartHour.In(lang), i18n.AboutPath.In(lang), m.pathList, page.OpenLesson{ID: exercises.PathID}}
 	if done := m.countFinished(lessons); done > 0 {
 		path.note = fmt.Sprintf("%d/%d", done, len(lessons))
 	}
 	if m.course.PathDone() {
-		path.label, path.about, path.msg = s.RecapTitle, s.AboutRecap, page.OpenRecap{}
+		path.label, path.about, path.msg = i18n.RecapTitle.In(lang), i18n.AboutRecap.In(lang), page.OpenRecap{}
 	}
 	count := 0
 	for _, ch := range m.chapters() {
 		count += len(ch.Lessons)
 	}
 	return append(all,
-		entry{"d", s.StartDemo, s.StartMinutes, s.AboutDemo, demo, page.OpenDemo{}},
+		entry{"d", i18n.StartDemo.In(lang), i18n.StartMinutes.In(lang), i18n.AboutDemo.In(lang), demo, page.OpenDemo{}},
 		path,
-		entry{"a", s.StartAll, fmt.Sprint(count), s.AboutAll, m.chapterList, page.OpenList{}},
-		entry{"t", s.StartOwn, "go test", s.AboutOwn, func(w, _ int) []string { return snippet(m.common.Theme, w) }, openOwn{}},
+		entry{"a", i18n.StartAll.In(lang), fmt.Sprint(count), i18n.AboutAll.In(lang), m.chapterList, page.OpenList{}},
+		entry{"t", i18n.StartYourService.In(lang), "go test", i18n.AboutYourService.In(lang), func(w, _ int) []string { return snippet(m.common.Theme, w) }, openOwn{}},
 	)
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"redislab/lab"
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/topo"
 	"redislab/tui/widget"
@@ -72,7 +73,7 @@ func (m *Start) View() string {
 
 // banner draws the name and what the program is for, as large as the screen allows.
 func (m *Start) banner(w, h int) (lines []string) {
-	t, s := m.common.Theme, m.common.S
+	t, lang := m.common.Theme, m.common.Lang
 	large := h >= 34
 	name := logo(large)
 	if t.ASCII && !large { // ASCII has no half blocks
@@ -82,10 +83,10 @@ func (m *Start) banner(w, h int) (lines []string) {
 		lines = append(lines, " "+t.Title.Render(widget.Fit(l, widget.Width(name[1]))))
 	}
 	if large {
-		lines = slices.Concat(centre(lines, w), []string{""}, centre([]string{t.Bold.Render(s.Tagline) + "  " + t.Faint.Render(s.TaglineMore)}, w))
+		lines = slices.Concat(centre(lines, w), []string{""}, centre([]string{t.Bold.Render(i18n.Tagline.In(lang)) + "  " + t.Faint.Render(i18n.TaglineMore.In(lang))}, w))
 		return append(lines, "")
 	}
-	return widget.Beside(lines, []string{"", "   " + t.Bold.Render(s.Tagline), "   " + t.Faint.Render(s.TaglineMore)})
+	return widget.Beside(lines, []string{"", "   " + t.Bold.Render(i18n.Tagline.In(lang)), "   " + t.Faint.Render(i18n.TaglineMore.In(lang))})
 }
 
 // centre moves a block of lines to the middle of a width.
@@ -128,7 +129,7 @@ func (m *Start) drawPreview(e entry, width, height int) []string {
 
 // sketch returns a preview that draws a topology.
 func (m *Start) sketch(t lab.Topology) func(w, h int) []string {
-	return func(w, h int) []string { return topo.Draw(t.View(), m.common.Theme, m.common.S, min(w, 100), h) }
+	return func(w, h int) []string { return topo.Draw(t.View(), m.common.Theme, m.common.Lang, min(w, 100), h) }
 }
 
 // pictogram returns a sign for each node of a topology: masters, replicas, then sentinels.
@@ -178,10 +179,10 @@ func columns(lines []string, w, h int) []string {
 }
 
 func (m *Start) footer() string {
-	s, k := m.common.S, m.keys
-	leave := k.Hint(s, page.QuitProgram, "")
+	lang, k := m.common.Lang, m.keys
+	leave := k.Hint(lang, page.QuitProgram, "")
 	if m.cluster {
-		leave = k.Hint(s, page.GoBack, "")
+		leave = k.Hint(lang, page.GoBack, "")
 	}
-	return m.common.Footer(k.Hint(s, page.Primary, ""), widget.Hint("↑↓←→", s.Move), k.Hint(s, page.ToggleLang, ""), leave, k.Hint(s, page.ShowHelp, ""))
+	return m.common.Footer(k.Hint(lang, page.Primary, ""), widget.Hint("↑↓←→", i18n.Move.In(lang)), k.Hint(lang, page.ToggleLang, ""), leave, k.Hint(lang, page.ShowHelp, ""))
 }

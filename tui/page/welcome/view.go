@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/widget"
 )
@@ -20,13 +21,13 @@ const cardWidth = 84
 
 // View draws the page: Height lines of Width cells.
 func (m *Model) View() string {
-	c, s := m.common, m.common.S
+	c, lang := m.common, m.common.Lang
 	card := m.section()
 	box := widget.Box{Title: card.Title, Width: min(c.Width, cardWidth), Focused: true}
 	w, _ := box.Inner()
 	lines := m.lines(w)
 	box.Height = min(len(lines)+2, c.Height-3)
-	out := []string{c.Header([]string{s.StartTitle}, c.S.LangName)}
+	out := []string{c.Header([]string{i18n.StartTitle.In(lang)}, i18n.LangName.In(c.Lang))}
 	out = append(out, widget.Overlay(make([]string, c.Height-3), box.Render(c.Theme, lines), c.Width)...)
 	out = append(out, "", m.footer())
 	return strings.Join(widget.FitBlock(out, c.Width, c.Height), "\n")
@@ -73,10 +74,10 @@ func snippet(t *widget.Theme, w int) (lines []string) {
 }
 
 func (m *Model) footer() string {
-	s, k := m.common.S, m.keys
-	lang := k.Hint(s, page.ToggleLang, "")
+	lang, k := m.common.Lang, m.keys
+	langKey := k.Hint(lang, page.ToggleLang, "")
 	if m.section().Question == nil {
-		return m.common.Footer(k.Hint(s, page.Primary, s.Back), lang)
+		return m.common.Footer(k.Hint(lang, page.Primary, i18n.Back.In(lang)), langKey)
 	}
-	return m.common.Footer(k.Hint(s, page.Primary, ""), widget.Hint("↑↓", s.Move), lang, k.Hint(s, page.GoBack, ""))
+	return m.common.Footer(k.Hint(lang, page.Primary, ""), widget.Hint("↑↓", i18n.Move.In(lang)), langKey, k.Hint(lang, page.GoBack, ""))
 }
