@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"redislab/exercises/kit"
 	"redislab/lab/say"
 	"redislab/tui/serve"
 	"redislab/tui/state"
@@ -37,7 +38,7 @@ func (c *classroom) openWeb() (end func(), err error) {
 	}
 	c.webAt = l.Addr().(*net.TCPAddr)
 	server := &http.Server{
-		Handler: web.New(c.roster, c.lang, password), ReadTimeout: 30 * time.Second, WriteTimeout: 30 * time.Second,
+		Handler: web.New(c.roster, kit.Lang(c.lang), password), ReadTimeout: 30 * time.Second, WriteTimeout: 30 * time.Second,
 		ErrorLog: log.New(io.Discard, "", 0), // it would write over the teacher's screen
 	}
 	go func() { _ = server.Serve(l) }() // the page itself says when it gets no answer

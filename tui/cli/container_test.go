@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"redislab/exercises/kit"
 	"redislab/lab/say"
 	"redislab/tui/container"
 )
@@ -52,7 +53,7 @@ func TestAddressesOfTheClass(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		ip, lang := net.ParseIP(c.listen), "en"
+		ip, lang := net.ParseIP(c.listen), kit.En
 		class := &classroom{inContainer: c.inContainer, public: public, at: &net.TCPAddr{IP: ip, Port: 2222}, webAt: &net.TCPAddr{IP: ip, Port: 8080}}
 		text := strings.Join(append(append(class.sshLines(), class.reachNotes(lang)...), class.webLines(lang)...), "\n")
 		for _, want := range c.want {

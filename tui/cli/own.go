@@ -141,7 +141,7 @@ func lint(cmd *cobra.Command, lang kit.Lang, name string, timeout time.Duration)
 	}
 	specs := knownCommands()
 	for _, c := range lessons.Commands {
-		if text := commandProblem(specs, "", c.Words); !text.Empty() {
+		if text := commandProblem(specs, "", c.Words); !text.Incomplete() {
 			lessons.Warnings = append(lessons.Warnings, own.Mistake{File: c.File, Line: c.Line, Text: text.En, Zh: text.Zh})
 		}
 	}
