@@ -76,9 +76,9 @@ func lose(t *testing.T, solve expect.Action) (run *kit.Run, err error) {
 		seen := r.Lab.Observe()
 		expect.Program.Set(r, seen)
 		client := seen.Client(r.Lab.MustNode("node-2"))
-		r.Background(func(life context.Context) {
-			for r.Sleep(life, 20*time.Millisecond) == nil {
-				client.Set(life, lab.KeyIn(clusterkit.FirstSlot1), "x", 0)
+		r.Background(func(ctx context.Context) {
+			for r.Sleep(ctx, 20*time.Millisecond) == nil {
+				client.Set(ctx, lab.KeyIn(clusterkit.FirstSlot1), "x", 0)
 			}
 		})
 		return nil

@@ -19,7 +19,7 @@ func General(ex kit.Exercise, text string) string {
 		if kind == "val" {
 			value = "X"
 			if directive := timeouts[name]; directive != "" {
-				value = timeout(ex, directive)
+				value = timeoutSetting(ex, directive)
 			}
 		}
 		text = strings.ReplaceAll(text, "{"+kind+":"+name+"}", value)
@@ -27,8 +27,8 @@ func General(ex kit.Exercise, text string) string {
 	return text
 }
 
-// timeout returns the last value that a lesson gives to a directive in milliseconds, or the directive's name if it gives none.
-func timeout(ex kit.Exercise, directive string) string {
+// timeoutSetting returns the last value that a lesson gives to a directive in milliseconds, or the directive's name if it gives none.
+func timeoutSetting(ex kit.Exercise, directive string) string {
 	t := ex.Topology()
 	if ex.Short != nil { // as learners get it
 		t = ex.Short(t)

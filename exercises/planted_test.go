@@ -63,11 +63,11 @@ func TestPlantedBugsAreFound(t *testing.T) {
 		t.Run(bug.lesson, func(t *testing.T) {
 			chapter, lesson, _ := strings.Cut(bug.lesson, "/")
 			passed, out := take(t, bug.name, chapter, lesson)
-			said := regexp.MustCompile(`ok=false in \S+: ` + bug.check + ".*").FindString(out)
-			if passed || said == "" {
+			text := regexp.MustCompile(`ok=false in \S+: ` + bug.check + ".*").FindString(out)
+			if passed || text == "" {
 				t.Errorf("%s, and no check fails that says %q:\n%.4000s", bug.name, bug.check, out)
 			}
-			t.Log(said)
+			t.Log(text)
 		})
 	}
 	t.Run("none", func(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 )
 
 // Truth returns the correct statement for a claim that is wrong or vague. It is empty for other claims.
-func (i Item) Truth() kit.Text { return truths()[i.Number] }
+func (i Item) Truth() kit.Text { return corrections()[i.Number] }
 
-var truths = sync.OnceValue(func() map[int]kit.Text {
+var corrections = sync.OnceValue(func() map[int]kit.Text {
 	return map[int]kit.Text{
 		7:   kit.T("Redis 5 renamed it to replicaof. slaveof still works.", "Redis 5 起改名为 replicaof，slaveof 仍然可用。"),
 		13:  kit.T("It protects you from losing a machine. But it copies a FLUSHALL or any other mistake too, so you still need backups.", "它能防机器损坏，但 FLUSHALL 等误操作也会原样复制过去，所以仍然需要备份。"),

@@ -15,12 +15,12 @@ import (
 func TestChecksSpeakChinese(t *testing.T) {
 	english := regexp.MustCompile(`[a-z]{2,} [a-z]{2,}`)
 	both := 0
-	for _, said := range seenIn(t, "*/*.go", "kit/*/*.go", "internal/*/*.go") {
+	for _, text := range seenIn(t, "*/*.go", "kit/*/*.go", "internal/*/*.go") {
 		switch {
-		case said.chinese:
+		case text.chinese:
 			both++
-		case english.MatchString(said.text):
-			t.Errorf("%s: %q has no Chinese: use Say or Errorf of the kit.Run", said.file, said.text)
+		case english.MatchString(text.text):
+			t.Errorf("%s: %q has no Chinese: use Say or Errorf of the kit.Run", text.file, text.text)
 		}
 	}
 	if both < 200 {

@@ -13,9 +13,9 @@ import (
 	"redislab/node/cluster/bus"
 )
 
-// greeting: two nodes meet, packet by packet. Then the lesson shows how a node tells others which
+// greetingLesson: two nodes meet, packet by packet. Then the lesson shows how a node tells others which
 // slots it has.
-func greeting() kit.Exercise {
+func greetingLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "bus/greeting", Chapter: chapter, Items: []int{226, 229, 230},
 		After: []string{"cluster/gossip"}, Needs: []lab.Capability{lab.CanRecord},
@@ -24,17 +24,17 @@ func greeting() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "meet",
-				Answer:   whatComesThird,
+				Answer:   answerWhatComesThird,
 				Commands: []kit.Cmd{kit.At(node1, "CLUSTER MEET {host:node-4} {port:node-4}")},
 				Look:     []kit.Cmd{kit.At(node4, "CLUSTER NODES")},
-				Checks:   []kit.Check{handshake().For(226)},
+				Checks:   []kit.Check{expectHandshake().For(226)},
 			},
 			{
 				Name:   "slots",
-				Answer: expect.AnswerByValue(clusterkit.SamplePing, func(p lab.BusPacket) bool { return mapSize(p) == slotBytes }, "all", "range"),
+				Answer: expect.AnswerByValue(clusterkit.SamplePing, func(p lab.BusPacket) bool { return slotMapSize(p) == slotBytes }, "all", "range"),
 				Do:     clusterkit.AwaitPings,
 				Look:   []kit.Cmd{kit.At(node1, "CLUSTER SLOTS"), kit.At(node1, "CLUSTER KEYSLOT hello")},
-				Checks: []kit.Check{slotsAreBits().For(229), maskIsModulo().For(230)},
+				Checks: []kit.Check{expectSlotBitmap().For(229), expectMaskIsModulo().For(230)},
 			},
 		},
 	}
@@ -48,43 +48,43 @@ func addLoneNode(ctx context.Context, r *kit.Run) error {
 	return clusterkit.RecordBus(ctx, r)
 }
 
-// between lists the packets between node-1 and node-4.
-func between(r *kit.Run) []lab.BusPacket {
+// packetsBetween lists the packets between node-1 and node-4.
+func packetsBetween(r *kit.Run) []lab.BusPacket {
 	ends := []string{node1, node4}
 	return clusterkit.Packets(r, func(p lab.BusPacket) bool { return slices.Contains(ends, p.From) && slices.Contains(ends, p.To) })
 }
 
-// fromNode4 reports whether node-4 has sent node-1 a packet of this kind.
-func fromNode4(r *kit.Run, kind bus.Type) bool {
-	return slices.ContainsFunc(between(r), func(p lab.BusPacket) bool { return p.Type == kind && p.From == node4 })
+// sentByNode4 reports whether node-4 has sent node-1 a packet of this kind.
+func sentByNode4(r *kit.Run, kind bus.Type) bool {
+	return slices.ContainsFunc(packetsBetween(r), func(p lab.BusPacket) bool { return p.Type == kind && p.From == node4 })
 }
 
-// handshake expects a MEET, a PONG in reply, and a PING in the other direction.
-func handshake() kit.Check {
+// expectHandshake expects a MEET, a PONG in reply, and a PING in the other direction.
+func expectHandshake() kit.Check {
 	return expect.That("node-1 sends MEET, node-4 answers PONG and sends a PING of its own", "node-1 发送 MEET，node-4 返回 PONG，并发来自己的 PING",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			all := between(r)
+			all := packetsBetween(r)
 			var lines []string
 			for _, p := range all[:min(4, len(all))] {
 				lines = append(lines, p.From+" → "+p.To+" "+p.Type.String())
 			}
 			var err error
-			if len(all) < 3 || all[0].Type != bus.Meet || !fromNode4(r, bus.Pong) || !fromNode4(r, bus.Ping) {
+			if len(all) < 3 || all[0].Type != bus.Meet || !sentByNode4(r, bus.Pong) || !sentByNode4(r, bus.Ping) {
 				err = r.Errorf("MEET, PONG and PING have not all arrived", "MEET、PONG 和 PING 还没有到齐")
 			}
 			return strings.Join(lines, ", "), err
 		}).In(expect.GossipWithin)
 }
 
-func whatComesThird(_ context.Context, r *kit.Run) (string, error) {
-	return expect.Either(fromNode4(r, bus.Ping), "ping", "nothing"), nil
+func answerWhatComesThird(_ context.Context, r *kit.Run) (string, error) {
+	return expect.Either(sentByNode4(r, bus.Ping), "ping", "nothing"), nil
 }
 
 // slotBytes is the size of a map with one bit per slot.
 const slotBytes = lab.SlotCount / 8
 
-// mapSize returns how many bytes a packet uses for its sender's slots.
-func mapSize(p lab.BusPacket) int {
+// slotMapSize returns how many bytes a packet uses for its sender's slots.
+func slotMapSize(p lab.BusPacket) int {
 	for _, s := range p.Sections() {
 		if s.Name == "slots" {
 			return s.Size
@@ -93,10 +93,10 @@ func mapSize(p lab.BusPacket) int {
 	return 0
 }
 
-func slotsAreBits() kit.Check {
+func expectSlotBitmap() kit.Check {
 	return expect.Stored(clusterkit.SamplePing, "a ping of node-1 has 2048 bytes for its slots, in which 5461 bits are set", "node-1 的 ping 用 2048 字节表示槽，其中 5461 位为 1",
 		func(r *kit.Run, p lab.BusPacket) (seen string, err error) {
-			size, bits := mapSize(p), p.Slots.Len()
+			size, bits := slotMapSize(p), p.Slots.Len()
 			if size != slotBytes || bits != 5461 {
 				err = r.Errorf("not %d bytes and %d slots", "不是 %d 字节和 %d 个槽", slotBytes, 5461)
 			}
@@ -104,8 +104,8 @@ func slotsAreBits() kit.Check {
 		})
 }
 
-// maskIsModulo compares two ways to compute a slot, for every possible checksum.
-func maskIsModulo() kit.Check {
+// expectMaskIsModulo compares two ways to compute a slot, for every possible checksum.
+func expectMaskIsModulo() kit.Check {
 	return expect.That("CRC16 & 16383 is the same as CRC16 modulo 16384, for all 65536 checksums", "对全部 65536 个校验值，CRC16 & 16383 与 CRC16 对 16384 取模相同",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			for crc := range 1 << 16 {

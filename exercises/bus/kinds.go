@@ -13,8 +13,8 @@ import (
 	"redislab/node/cluster/bus"
 )
 
-// kinds: how the bus carries a message for subscribers and a manual failover.
-func kinds() kit.Exercise {
+// messageTypesLesson: how the bus carries a message for subscribers and a manual failover.
+func messageTypesLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "bus/kinds", Chapter: chapter, Items: []int{243, 248},
 		After: []string{"bus/pings"}, Needs: []lab.Capability{lab.CanRecord},
@@ -23,25 +23,25 @@ func kinds() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "publish",
-				Answer:   expect.AnswerByValue(newsText, func(text string) bool { return text == "hello" }, "yes", "no"),
+				Answer:   expect.AnswerByValue(messageTextVal, func(text string) bool { return text == "hello" }, "yes", "no"),
 				Do:       subscribe,
 				Commands: []kit.Cmd{kit.At(node1, "PUBLISH news hello")},
 				Look:     []kit.Cmd{kit.At(node6, "PUBSUB CHANNELS"), kit.At(node1, "CLUSTER INFO")},
-				Checks:   []kit.Check{heardNews().For(248), publishedTo().For(248)},
+				Checks:   []kit.Check{expectMessageReceived().For(248), expectPublishedTo().For(248)},
 				Pitfalls: []kit.Pitfall{{Name: "sharded", Commands: []kit.Cmd{kit.At(node1, "SPUBLISH {1bz}news hello"), kit.At(node1, "PUBLISH new hello")}}},
 			},
 			{
 				Name:     "failover",
-				Answer:   howManyKinds,
+				Answer:   answerHowManyTypes,
 				Commands: []kit.Cmd{kit.At(node5, "CLUSTER FAILOVER")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER INFO")},
-				Checks:   []kit.Check{hadKinds(bus.MFStart, bus.AuthRequest, bus.AuthAck, bus.Publish, bus.Ping, bus.Pong).For(243)},
+				Checks:   []kit.Check{expectSixMessageTypes(bus.MFStart, bus.AuthRequest, bus.AuthAck, bus.Publish, bus.Ping, bus.Pong).For(243)},
 			},
 		},
 	}
 }
 
-const newsText kit.Key[string] = "news-text"
+const messageTextVal kit.Key[string] = "news-text"
 
 // subscribe subscribes to the channel at node-6 and stores the first message.
 func subscribe(ctx context.Context, r *kit.Run) error {
@@ -53,22 +53,22 @@ func subscribe(ctx context.Context, r *kit.Run) error {
 	if _, err := sub.Receive(ctx); err != nil {
 		return errors.Join(err, sub.Close())
 	}
-	r.Background(func(life context.Context) {
+	r.Background(func(ctx context.Context) {
 		defer func() { _ = sub.Close() }()
 		select {
 		case m, ok := <-sub.Channel():
 			if ok {
-				newsText.Set(r, m.Payload)
+				messageTextVal.Set(r, m.Payload)
 			}
-		case <-life.Done():
+		case <-ctx.Done():
 		}
 	})
 	return nil
 }
 
-func heardNews() kit.Check {
+func expectMessageReceived() kit.Check {
 	return expect.That("the subscriber at node-6 gets the message", "node-6 上的订阅者收到消息", func(_ context.Context, r *kit.Run) (string, error) {
-		text := newsText.Or(r, "")
+		text := messageTextVal.Or(r, "")
 		if text == "" {
 			return "", r.Errorf("no message has arrived", "还没有收到消息")
 		}
@@ -76,7 +76,7 @@ func heardNews() kit.Check {
 	}).In(expect.GossipWithin)
 }
 
-func publishedTo() kit.Check {
+func expectPublishedTo() kit.Check {
 	return expect.That("node-1 has sent it to all five others", "node-1 把它发给了其他五个节点", func(_ context.Context, r *kit.Run) (string, error) {
 		told := clusterkit.Packets(r, func(p lab.BusPacket) bool { return p.Type == bus.Publish && p.From == node1 })
 		var err error
@@ -87,8 +87,8 @@ func publishedTo() kit.Check {
 	}).In(expect.GossipWithin)
 }
 
-// kindsSoFar lists the kinds of packets recorded so far.
-func kindsSoFar(r *kit.Run) (kinds []string) {
+// recordedTypes lists the kinds of packets recorded so far.
+func recordedTypes(r *kit.Run) (kinds []string) {
 	for _, p := range clusterkit.Recorder.Or(r, nil).Packets() {
 		if !slices.Contains(kinds, p.Type.String()) {
 			kinds = append(kinds, p.Type.String())
@@ -97,11 +97,11 @@ func kindsSoFar(r *kit.Run) (kinds []string) {
 	return kinds
 }
 
-const kindList kit.Key[string] = "kinds"
+const typeListVal kit.Key[string] = "kinds"
 
-func hadKinds(want ...bus.Type) kit.Check {
+func expectSixMessageTypes(want ...bus.Type) kit.Check {
 	return expect.That("the bus has carried six types of messages or more", "总线上出现过六种以上的消息", func(_ context.Context, r *kit.Run) (string, error) {
-		kinds := kindsSoFar(r)
+		kinds := recordedTypes(r)
 		var err error
 		for _, kind := range want {
 			if !slices.Contains(kinds, kind.String()) {
@@ -109,11 +109,11 @@ func hadKinds(want ...bus.Type) kit.Check {
 			}
 		}
 		seen := strings.Join(kinds, ", ")
-		kindList.Set(r, seen)
+		typeListVal.Set(r, seen)
 		return seen, err
 	}).In(clusterkit.ReelectedWithin)
 }
 
-func howManyKinds(_ context.Context, r *kit.Run) (string, error) {
-	return expect.Either(len(kindsSoFar(r)) > 5, "more", "five"), nil
+func answerHowManyTypes(_ context.Context, r *kit.Run) (string, error) {
+	return expect.Either(len(recordedTypes(r)) > 5, "more", "five"), nil
 }

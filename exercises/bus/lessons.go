@@ -26,5 +26,5 @@ const (
 
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(prose, greeting(), pings(), kinds(), spread(), traffic())
+	return kit.Bind(prose, greetingLesson(), pingsLesson(), messageTypesLesson(), spreadLesson(), trafficLesson())
 }

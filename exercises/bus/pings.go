@@ -14,8 +14,8 @@ import (
 	"redislab/node/cluster/bus"
 )
 
-// pings: how often a node sends pings, to which nodes, and how large they are.
-func pings() kit.Exercise {
+// pingsLesson: how often a node sends pings, to which nodes, and how large they are.
+func pingsLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "bus/pings", Chapter: chapter, Items: []int{92, 93, 94, 95, 245, 246, 314},
 		After: []string{"bus/greeting"}, Needs: []lab.Capability{lab.CanRecord},
@@ -26,37 +26,39 @@ func pings() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "often",
-				Answer: howOftenItPings,
+				Answer: answerHowOftenItPings,
 				Do:     countPings,
 				Look:   []kit.Cmd{kit.At(node1, "CLUSTER INFO"), kit.At(node1, "CONFIG GET cluster-node-timeout")},
-				Checks: []kit.Check{fewPings().For(92, 245)},
+				Checks: []kit.Check{expectFewPings().For(92, 245)},
 			},
 			{
 				Name:   "about",
-				Answer: howManyItNames,
+				Answer: answerHowManyGossipEntries,
 				Do:     clusterkit.AwaitPings,
-				Checks: []kit.Check{namesThree().For(95, 246), sizeOfAPing().For(314)},
+				Checks: []kit.Check{expectThreeGossipEntries().For(95, 246), expectPingSize().For(314)},
 			},
 			{
 				Name:     "timeout",
-				Answer:   isItMoreOften,
+				Answer:   answerDoesItPingMore,
 				Commands: []kit.Cmd{kit.At(node1, "CONFIG SET cluster-node-timeout 2000")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER INFO")},
-				Checks:   []kit.Check{pingsMoreThanOthers().For(93, 94)},
+				Checks:   []kit.Check{expectPingsMoreThanOthers().For(93, 94)},
 				Pitfalls: []kit.Pitfall{{Name: "longer", Commands: []kit.Cmd{kit.At(node1, "CONFIG SET cluster-node-timeout 30000")}}},
 			},
 		},
 	}
 }
 
-// rate is a number of packets per second.
-type rate float64
+// packetRate is a number of packets per second.
+type packetRate float64
 
-func rateOf(packets int, took time.Duration) rate { return rate(float64(packets) / took.Seconds()) }
+func pingRate(packets int, took time.Duration) packetRate {
+	return packetRate(float64(packets) / took.Seconds())
+}
 
-func (r rate) String() string { return fmt.Sprintf("%.1f/s", float64(r)) }
+func (r packetRate) String() string { return fmt.Sprintf("%.1f/s", float64(r)) }
 
-const slowPings kit.Key[rate] = "pings-slow"
+const slowPingsVal kit.Key[packetRate] = "pings-slow"
 
 // countPings counts the pings from node-1 for some seconds. If there are none, it waits for the first.
 func countPings(ctx context.Context, r *kit.Run) error {
@@ -69,16 +71,16 @@ func countPings(ctx context.Context, r *kit.Run) error {
 		if by[node1] == 0 {
 			return r.Errorf("none so far", "还没有")
 		}
-		often := rateOf(by[node1], r.Lab.Clock().Now().Sub(from))
-		slowPings.Set(r, often)
+		often := pingRate(by[node1], r.Lab.Clock().Now().Sub(from))
+		slowPingsVal.Set(r, often)
 		r.Measure("pings that node-1 sends", "node-1 发送的 ping", often)
 		return nil
 	})
 }
 
-// fewPings expects at most two pings a second. A busy machine can only reduce their number.
-func fewPings() kit.Check {
-	return expect.Stored(slowPings, "node-1 sends two pings a second at most", "node-1 每秒最多发送两个 ping", func(r *kit.Run, often rate) (seen string, err error) {
+// expectFewPings expects at most two pings a second. A busy machine can only reduce their number.
+func expectFewPings() kit.Check {
+	return expect.Stored(slowPingsVal, "node-1 sends two pings a second at most", "node-1 每秒最多发送两个 ping", func(r *kit.Run, often packetRate) (seen string, err error) {
 		if often > 2.5 {
 			err = r.Errorf("more than two a second", "每秒超过两个")
 		}
@@ -86,8 +88,8 @@ func fewPings() kit.Check {
 	})
 }
 
-func howOftenItPings(_ context.Context, r *kit.Run) (string, error) {
-	often, err := slowPings.Get(r)
+func answerHowOftenItPings(_ context.Context, r *kit.Run) (string, error) {
+	often, err := slowPingsVal.Get(r)
 	switch {
 	case often > 25:
 		return "fifty", err
@@ -97,21 +99,21 @@ func howOftenItPings(_ context.Context, r *kit.Run) (string, error) {
 	return "one", err
 }
 
-// named is how many other nodes a ping mentions in a healthy cluster.
-const named = 3
+// gossipEntries is how many other nodes a ping mentions in a healthy cluster.
+const gossipEntries = 3
 
-func namesThree() kit.Check {
+func expectThreeGossipEntries() kit.Check {
 	return expect.Stored(clusterkit.SamplePing, "a ping mentions three of the five others", "一个 ping 提到其他五个节点中的三个", func(r *kit.Run, p lab.BusPacket) (seen string, err error) {
-		if len(p.Gossip) != named {
-			err = r.Errorf("not %d", "不是 %d 个", named)
+		if len(p.Gossip) != gossipEntries {
+			err = r.Errorf("not %d", "不是 %d 个", gossipEntries)
 		}
 		return r.Say("%d nodes", "%d 个节点", len(p.Gossip)), err
 	})
 }
 
-func howManyItNames(_ context.Context, r *kit.Run) (string, error) {
+func answerHowManyGossipEntries(_ context.Context, r *kit.Run) (string, error) {
 	p, err := clusterkit.SamplePing.Get(r)
-	return map[int]string{2: "two", named: "three", 5: "all"}[len(p.Gossip)], err
+	return map[int]string{2: "two", gossipEntries: "three", 5: "all"}[len(p.Gossip)], err
 }
 
 // The sizes of a ping's parts, in bytes.
@@ -121,7 +123,7 @@ const (
 	shardBytes  = 48 // the extension with the shard's ID
 )
 
-func sizeOfAPing() kit.Check {
+func expectPingSize() kit.Check {
 	return expect.Stored(clusterkit.SamplePing, "it has 2256 bytes, 104 for each node that it mentions, and 48 for a shard ID if it has one", "它有 2256 字节，每提到一个节点再加 104 字节，带分片 ID 时再加 48 字节", func(r *kit.Run, p lab.BusPacket) (seen string, err error) {
 		want := headerBytes + entryBytes*len(p.Gossip)
 		if p.ExtensionsLen() > 0 {
@@ -134,8 +136,8 @@ func sizeOfAPing() kit.Check {
 	})
 }
 
-// shortSince is when node-1 was first seen with the timeout of 2 s.
-const shortSince kit.Key[time.Time] = "impatient-since"
+// shortTimeoutSinceVal is when node-1 was first seen with the timeout of 2 s.
+const shortTimeoutSinceVal kit.Key[time.Time] = "impatient-since"
 
 // pingsSince counts the pings since a moment: by sender, and for node-1 by receiver.
 func pingsSince(r *kit.Run, from time.Time) (by, to map[string]int) {
@@ -149,24 +151,24 @@ func pingsSince(r *kit.Run, from time.Time) (by, to map[string]int) {
 	return by, to
 }
 
-// pingsMoreThanOthers compares node-1 with the nodes that still have the long timeout. All of them run on the same machine,
+// expectPingsMoreThanOthers compares node-1 with the nodes that still have the long timeout. All of them run on the same machine,
 // so its load does not matter.
-func pingsMoreThanOthers() kit.Check {
+func expectPingsMoreThanOthers() kit.Check {
 	const enough = 10
 	return expect.That("node-1 pings every other node, and more than twice as often as any of them does",
 		"node-1 反复 ping 其他每个节点，次数比其中任何一个都多一倍以上",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			if v, err := expect.ConfigValue(ctx, r, node1, "cluster-node-timeout"); err != nil || v != "2000" {
-				shortSince.Set(r, time.Time{})
+				shortTimeoutSinceVal.Set(r, time.Time{})
 				return v, cmp.Or(err, r.Errorf("the timeout of %s is not 2000", "%s 的超时不是 2000", node1))
 			}
-			from, now := shortSince.Or(r, time.Time{}), r.Lab.Clock().Now()
+			from, now := shortTimeoutSinceVal.Or(r, time.Time{}), r.Lab.Clock().Now()
 			if from.IsZero() {
-				shortSince.Set(r, now)
+				shortTimeoutSinceVal.Set(r, now)
 				return "", r.Errorf("counting has just begun", "刚刚开始计数")
 			}
 			by, to := pingsSince(r, from)
-			r.Measure("pings with a timeout of 2 s", "超时为 2 秒时的 ping", rateOf(by[node1], now.Sub(from)))
+			r.Measure("pings with a timeout of 2 s", "超时为 2 秒时的 ping", pingRate(by[node1], now.Sub(from)))
 			var err error
 			for _, id := range clusterkit.OtherNodes(r, node1) {
 				if by[node1] < enough || by[node1] <= 2*by[id] || to[id] < 2 {
@@ -177,8 +179,8 @@ func pingsMoreThanOthers() kit.Check {
 		}).In(expect.GossipWithin)
 }
 
-func isItMoreOften(_ context.Context, r *kit.Run) (string, error) {
-	by, _ := pingsSince(r, shortSince.Or(r, time.Time{}))
+func answerDoesItPingMore(_ context.Context, r *kit.Run) (string, error) {
+	by, _ := pingsSince(r, shortTimeoutSinceVal.Or(r, time.Time{}))
 	same := slices.ContainsFunc(clusterkit.OtherNodes(r, node1), func(id string) bool { return by[node1] <= 2*by[id] })
 	return expect.Either(same, "same", "more"), nil
 }

@@ -15,38 +15,38 @@ import (
 	"redislab/lab"
 )
 
-// spread: how long it takes until all nodes know some news. The lesson measures six real nodes and simulates thousands.
-func spread() kit.Exercise {
+// spreadLesson: how long it takes until all nodes know some news. The lesson measures six real nodes and simulates thousands.
+func spreadLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "bus/spread", Chapter: chapter, Items: []int{83, 300},
 		After:    []string{"bus/pings"},
 		Topology: func() lab.Topology { return lab.Cluster(3, 1) }, Short: clusterkit.WithGossipTimeout,
 		Begin: func(_ context.Context, r *kit.Run) error {
-			thousand.Set(r, rounds(1000)) // the question uses this number
+			roundsForThousandVal.Set(r, simulateRounds(1000)) // the question uses this number
 			return nil
 		},
 		Steps: []kit.Step{
 			{
 				Name:   "six",
-				Answer: expect.AnswerByValue(knownAfter, func(took time.Duration) bool { return took < oneMessage }, "at-once", "later"),
+				Answer: expect.AnswerByValue(spreadTimeVal, func(took time.Duration) bool { return took < broadcastTime }, "at-once", "later"),
 				Do:     raiseEpoch,
 				Look:   []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node2, "CLUSTER NODES")},
-				Checks: []kit.Check{tookLonger().For(83)},
+				Checks: []kit.Check{expectSlowerThanBroadcast().For(83)},
 			},
 			{
 				Name:   "thousands",
-				Answer: howRoundsGrow,
+				Answer: answerHowRoundsGrow,
 				Do:     drawRounds,
-				Checks: []kit.Check{growsSlowly().For(300)},
+				Checks: []kit.Check{expectGrowsSlowly().For(300)},
 			},
 		},
 	}
 }
 
 const (
-	knownAfter kit.Key[time.Duration] = "known-after"
-	drawing    kit.Key[string]        = "rumour"
-	thousand   kit.Key[int]           = "rounds-1000"
+	spreadTimeVal        kit.Key[time.Duration] = "known-after"
+	roundsChartVal       kit.Key[string]        = "rumour"
+	roundsForThousandVal kit.Key[int]           = "rounds-1000"
 )
 
 // raiseEpoch gives node-1 a new config epoch and measures how long others still have the old one. If node-1 happens to ping everybody
@@ -54,11 +54,11 @@ const (
 func raiseEpoch(ctx context.Context, r *kit.Run) (err error) {
 	var took time.Duration
 	for _, id := range []string{node1, node2, node3} {
-		if took, err = spreadEpoch(ctx, r, id); err != nil || took >= oneMessage {
+		if took, err = spreadEpoch(ctx, r, id); err != nil || took >= broadcastTime {
 			break
 		}
 	}
-	knownAfter.Set(r, took.Round(10*time.Millisecond))
+	spreadTimeVal.Set(r, took.Round(10*time.Millisecond))
 	r.Measure("until all nodes know", "所有节点都知道，用了", took)
 	return err
 }
@@ -85,21 +85,21 @@ func spreadEpoch(ctx context.Context, r *kit.Run, master string) (time.Duration,
 	return r.Lab.Clock().Now().Sub(from), err
 }
 
-// oneMessage is longer than it takes to send a message to every node.
-const oneMessage = 100 * time.Millisecond
+// broadcastTime is longer than it takes to send a message to every node.
+const broadcastTime = 100 * time.Millisecond
 
-func tookLonger() kit.Check {
-	return expect.Stored(knownAfter, "it took longer than one message to each node would", "比给每个节点各发一条消息要久", func(r *kit.Run, took time.Duration) (seen string, err error) {
-		if took < oneMessage {
-			err = r.Errorf("sooner than %s", "早于 %s", kit.Seconds(oneMessage))
+func expectSlowerThanBroadcast() kit.Check {
+	return expect.Stored(spreadTimeVal, "it took longer than one message to each node would", "比给每个节点各发一条消息要久", func(r *kit.Run, took time.Duration) (seen string, err error) {
+		if took < broadcastTime {
+			err = r.Errorf("sooner than %s", "早于 %s", kit.Seconds(broadcastTime))
 		}
 		return kit.Seconds(took), err
 	})
 }
 
-// rounds simulates n nodes. In each round every node tells one random node what it knows. It returns after how many rounds all nodes
+// simulateRounds simulates n nodes. In each round every node tells one random node what it knows. It returns after how many rounds all nodes
 // know what one knew.
-func rounds(n int) int {
+func simulateRounds(n int) int {
 	random := rand.New(rand.NewPCG(1, uint64(n)))
 	knows, count := make([]bool, n), 1
 	knows[0] = true
@@ -120,16 +120,16 @@ func rounds(n int) int {
 func drawRounds(_ context.Context, r *kit.Run) error {
 	var lines []string
 	for _, n := range []int{10, 100, 1000, 10_000} {
-		needed := rounds(n)
+		needed := simulateRounds(n)
 		lines = append(lines, fmt.Sprintf("%6d  %s %d", n, strings.Repeat("█", needed), needed))
 	}
-	drawing.Set(r, strings.Join(lines, "\n"))
+	roundsChartVal.Set(r, strings.Join(lines, "\n"))
 	return nil
 }
 
-func growsSlowly() kit.Check {
+func expectGrowsSlowly() kit.Check {
 	return expect.That("a thousand times as many nodes need less than four times as many rounds", "节点是一千倍，轮数不到四倍", func(_ context.Context, r *kit.Run) (string, error) {
-		few, many := rounds(10), rounds(10_000)
+		few, many := simulateRounds(10), simulateRounds(10_000)
 		var err error
 		if many >= 4*few {
 			err = r.Errorf("four times as many or more", "达到四倍或更多")
@@ -138,6 +138,6 @@ func growsSlowly() kit.Check {
 	})
 }
 
-func howRoundsGrow(context.Context, *kit.Run) (string, error) {
-	return expect.Either(rounds(10_000) < 2*rounds(1000), "few", "ten"), nil
+func answerHowRoundsGrow(context.Context, *kit.Run) (string, error) {
+	return expect.Either(simulateRounds(10_000) < 2*simulateRounds(1000), "few", "ten"), nil
 }

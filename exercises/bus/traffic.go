@@ -17,8 +17,8 @@ const (
 	largeCluster = 2 * smallCluster
 )
 
-// traffic: how much traffic the bus causes with eight nodes, with sixteen nodes, and with a longer timeout.
-func traffic() kit.Exercise {
+// trafficLesson: how much traffic the bus causes with eight nodes, with sixteen nodes, and with a longer timeout.
+func trafficLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "bus/traffic", Chapter: chapter, Items: []int{315, 316},
 		After: []string{"bus/pings"}, Needs: []lab.Capability{lab.CanRecord},
@@ -30,15 +30,15 @@ func traffic() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "twice",
-				Answer: howMuchMore,
+				Answer: answerHowMuchMoreTraffic,
 				Do:     measureBothSizes,
-				Checks: []kit.Check{moreThanTwice().For(315)},
+				Checks: []kit.Check{expectTrafficMoreThanDoubled().For(315)},
 			},
 			{
 				Name:   "longer",
-				Answer: doesTimeoutHelp,
-				Do:     measureLonger,
-				Checks: []kit.Check{lessWithLonger().For(315, 316)},
+				Answer: answerDoesTimeoutHelp,
+				Do:     measureLongerTimeout,
+				Checks: []kit.Check{expectFewerPingsWithLongerTimeout().For(315, 316)},
 			},
 		},
 	}
@@ -47,23 +47,23 @@ func traffic() kit.Exercise {
 // busTraffic is a summary of the recorded bus traffic.
 type busTraffic struct {
 	packets, bytes int
-	over           time.Duration
+	duration       time.Duration
 	pairs          map[[2]string]bool // the sender and the receiver of each packet
 	pings          map[string]int     // number of pings by sender
 }
 
 const (
-	smallTraffic  kit.Key[busTraffic] = "traffic-small"
-	largeTraffic  kit.Key[busTraffic] = "traffic-large"
-	longerTraffic kit.Key[busTraffic] = "traffic-longer"
+	smallTrafficVal         kit.Key[busTraffic] = "traffic-small"
+	largeTrafficVal         kit.Key[busTraffic] = "traffic-large"
+	longerTimeoutTrafficVal kit.Key[busTraffic] = "traffic-longer"
 )
 
 func (t busTraffic) kilobytes() string {
-	return fmt.Sprintf("%.0f kB/s", float64(t.bytes)/1000/t.over.Seconds())
+	return fmt.Sprintf("%.0f kB/s", float64(t.bytes)/1000/t.duration.Seconds())
 }
 
-// listen records the bus for some time, and continues until enough returns true. On a busy machine the nodes need longer.
-func listen(ctx context.Context, r *kit.Run, to kit.Key[busTraffic], enough func(busTraffic) bool) error {
+// recordTraffic records the bus for some time, and continues until enough returns true. On a busy machine the nodes need longer.
+func recordTraffic(ctx context.Context, r *kit.Run, to kit.Key[busTraffic], enough func(busTraffic) bool) error {
 	span, err := r.Patience(ctx, time.Minute, 6*time.Second) // until the nodes have settled into a steady rhythm
 	if err != nil {
 		return err
@@ -78,7 +78,7 @@ func listen(ctx context.Context, r *kit.Run, to kit.Key[busTraffic], enough func
 		return err
 	}
 	return r.Until(ctx, clusterkit.ReelectedWithin, r.Say("listening to the nodes", "监听节点之间的通信"), func(context.Context) error {
-		t := busTraffic{over: r.Lab.Clock().Now().Sub(from), pairs: map[[2]string]bool{}, pings: map[string]int{}}
+		t := busTraffic{duration: r.Lab.Clock().Now().Sub(from), pairs: map[[2]string]bool{}, pings: map[string]int{}}
 		for _, p := range rec.Packets() {
 			t.packets++
 			t.bytes += p.Size
@@ -95,18 +95,18 @@ func listen(ctx context.Context, r *kit.Run, to kit.Key[busTraffic], enough func
 	})
 }
 
-// allHear reports whether each of this many nodes has heard from all others.
-func (t busTraffic) allHear(nodes int) bool { return len(t.pairs) >= nodes*(nodes-1) }
+// allHeardEachOther reports whether each of this many nodes has heard from all others.
+func (t busTraffic) allHeardEachOther(nodes int) bool { return len(t.pairs) >= nodes*(nodes-1) }
 
 func measureSize(ctx context.Context, r *kit.Run, to kit.Key[busTraffic], nodes int) error {
-	err := listen(ctx, r, to, func(t busTraffic) bool { return t.allHear(nodes) })
+	err := recordTraffic(ctx, r, to, func(t busTraffic) bool { return t.allHeardEachOther(nodes) })
 	r.Measure(fmt.Sprint(nodes, " nodes"), fmt.Sprint(nodes, " 个节点"), to.Or(r, busTraffic{}).kilobytes())
 	return err
 }
 
 // measureBothSizes records eight nodes, adds eight more, and records again.
 func measureBothSizes(ctx context.Context, r *kit.Run) error {
-	if err := measureSize(ctx, r, smallTraffic, smallCluster); err != nil {
+	if err := measureSize(ctx, r, smallTrafficVal, smallCluster); err != nil {
 		return err
 	}
 	for i := smallCluster + 1; i <= largeCluster; i++ {
@@ -115,17 +115,17 @@ func measureBothSizes(ctx context.Context, r *kit.Run) error {
 			return err
 		}
 	}
-	return measureSize(ctx, r, largeTraffic, largeCluster)
+	return measureSize(ctx, r, largeTrafficVal, largeCluster)
 }
 
-// moreThanTwice expects every node to hear from all others. This means more than twice the traffic, but that can only be measured
+// expectTrafficMoreThanDoubled expects every node to hear from all others. This means more than twice the traffic, but that can only be measured
 // where no other work slows some of the nodes down.
-func moreThanTwice() kit.Check {
+func expectTrafficMoreThanDoubled() kit.Check {
 	return expect.That("each of eight nodes hears 7 others, each of sixteen hears 15", "八个节点各自收到另外 7 个的消息，十六个节点各自收到另外 15 个的消息", func(_ context.Context, r *kit.Run) (string, error) {
-		a, b := smallTraffic.Or(r, busTraffic{}), largeTraffic.Or(r, busTraffic{})
+		a, b := smallTrafficVal.Or(r, busTraffic{}), largeTrafficVal.Or(r, busTraffic{})
 		var err error
 		switch {
-		case !a.allHear(smallCluster) || !b.allHear(largeCluster):
+		case !a.allHeardEachOther(smallCluster) || !b.allHeardEachOther(largeCluster):
 			err = r.Errorf("some nodes have not heard from all others", "有的节点还没有收到所有其他节点的消息")
 		case r.Simulated() && 5*b.bytes < 11*a.bytes:
 			err = r.Errorf("the traffic has not more than doubled", "流量没有增加到两倍以上")
@@ -134,12 +134,12 @@ func moreThanTwice() kit.Check {
 	})
 }
 
-func howMuchMore(_ context.Context, r *kit.Run) (string, error) {
-	return expect.Either(len(largeTraffic.Or(r, busTraffic{}).pairs) > 3*len(smallTraffic.Or(r, busTraffic{}).pairs), "more", "twice"), nil
+func answerHowMuchMoreTraffic(_ context.Context, r *kit.Run) (string, error) {
+	return expect.Either(len(largeTrafficVal.Or(r, busTraffic{}).pairs) > 3*len(smallTrafficVal.Or(r, busTraffic{}).pairs), "more", "twice"), nil
 }
 
-// halves counts the pings of the first nodes, and of those that were added later and get twice the timeout.
-func (t busTraffic) halves() (usual, doubled int) {
+// pingsByHalf counts the pings of the first nodes, and of those that were added later and get twice the timeout.
+func (t busTraffic) pingsByHalf() (usual, doubled int) {
 	for i := range smallCluster {
 		usual += t.pings[fmt.Sprint("node-", i+1)]
 		doubled += t.pings[fmt.Sprint("node-", i+1+smallCluster)]
@@ -147,15 +147,15 @@ func (t busTraffic) halves() (usual, doubled int) {
 	return usual, doubled
 }
 
-// fewer reports whether the half with the longer timeout sends clearly fewer pings.
-func (t busTraffic) fewer() bool {
-	usual, doubled := t.halves()
+// sendsFewerPings reports whether the half with the longer timeout sends clearly fewer pings.
+func (t busTraffic) sendsFewerPings() bool {
+	usual, doubled := t.pingsByHalf()
 	return doubled > 0 && 10*doubled < 9*usual
 }
 
-// measureLonger gives half of the nodes twice the timeout and records all nodes at the same time. Other work on the machine then
+// measureLongerTimeout gives half of the nodes twice the timeout and records all nodes at the same time. Other work on the machine then
 // slows both halves equally.
-func measureLonger(ctx context.Context, r *kit.Run) error {
+func measureLongerTimeout(ctx context.Context, r *kit.Run) error {
 	const some = 200 // pings
 	longer := fmt.Sprint("CONFIG SET cluster-node-timeout ", 2*clusterkit.NodeTimeout.Or(r, 0).Milliseconds())
 	for i := smallCluster + 1; i <= largeCluster; i++ {
@@ -163,25 +163,25 @@ func measureLonger(ctx context.Context, r *kit.Run) error {
 			return err
 		}
 	}
-	err := listen(ctx, r, longerTraffic, func(t busTraffic) bool { return t.fewer() && t.packets > some })
-	usual, doubled := longerTraffic.Or(r, busTraffic{}).halves()
+	err := recordTraffic(ctx, r, longerTimeoutTrafficVal, func(t busTraffic) bool { return t.sendsFewerPings() && t.packets > some })
+	usual, doubled := longerTimeoutTrafficVal.Or(r, busTraffic{}).pingsByHalf()
 	r.Measure("pings of 8 nodes", "8 个节点的 ping", usual)
 	r.Measure("pings of 8 nodes with twice the timeout", "8 个超时加倍的节点的 ping", doubled)
 	return err
 }
 
-func lessWithLonger() kit.Check {
+func expectFewerPingsWithLongerTimeout() kit.Check {
 	return expect.That("the nodes with twice the timeout send clearly fewer pings", "超时加倍的节点发送的 ping 明显更少", func(_ context.Context, r *kit.Run) (string, error) {
-		t := longerTraffic.Or(r, busTraffic{})
-		usual, doubled := t.halves()
+		t := longerTimeoutTrafficVal.Or(r, busTraffic{})
+		usual, doubled := t.pingsByHalf()
 		var err error
-		if !t.fewer() {
+		if !t.sendsFewerPings() {
 			err = r.Errorf("not clearly fewer", "没有明显更少")
 		}
 		return fmt.Sprintf("%d, %d", usual, doubled), err
 	})
 }
 
-func doesTimeoutHelp(_ context.Context, r *kit.Run) (string, error) {
-	return expect.Either(longerTraffic.Or(r, busTraffic{}).fewer(), "less", "same"), nil
+func answerDoesTimeoutHelp(_ context.Context, r *kit.Run) (string, error) {
+	return expect.Either(longerTimeoutTrafficVal.Or(r, busTraffic{}).sendsFewerPings(), "less", "same"), nil
 }

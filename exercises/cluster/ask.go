@@ -21,8 +21,8 @@ type nodeLine struct {
 	slots           string
 }
 
-// askLines returns the parsed lines of CLUSTER NODES on a node.
-func askLines(ctx context.Context, r *kit.Run, at string) (all []nodeLine, err error) {
+// clusterNodes returns the parsed lines of CLUSTER NODES on a node.
+func clusterNodes(ctx context.Context, r *kit.Run, at string) (all []nodeLine, err error) {
 	text, err := expect.Ask(ctx, r, at, "CLUSTER", "NODES")
 	if err != nil {
 		return nil, err
@@ -39,9 +39,9 @@ func askLines(ctx context.Context, r *kit.Run, at string) (all []nodeLine, err e
 	return all, nil
 }
 
-// askLine returns a node's line about another node or about itself.
-func askLine(ctx context.Context, r *kit.Run, at, about string) (nodeLine, error) {
-	all, err := askLines(ctx, r, at)
+// clusterNodesLine returns a node's line about another node or about itself.
+func clusterNodesLine(ctx context.Context, r *kit.Run, at, about string) (nodeLine, error) {
+	all, err := clusterNodes(ctx, r, at)
 	id := r.Expand("{id:" + about + "}")
 	for _, l := range all {
 		if l.id == id {
@@ -51,27 +51,27 @@ func askLine(ctx context.Context, r *kit.Run, at, about string) (nodeLine, error
 	return nodeLine{}, cmp.Or(err, r.Errorf("%s does not know %s", "%s 不认识 %s", at, about))
 }
 
-// answer is a Step.Answer.
-type answer = func(ctx context.Context, r *kit.Run) (string, error)
+// answerFunc is a Step.Answer.
+type answerFunc = func(ctx context.Context, r *kit.Run) (string, error)
 
-// byReply answers a question with a node's reply to a command. The pairs are the beginning of a reply and the key of the choice
+// answerByReply answers a question with a node's reply to a command. The pairs are the beginning of a reply and the key of the choice
 // that is then right; the first pair that fits counts.
-func byReply(node, command string, pairs ...string) answer {
+func answerByReply(node, command string, pairs ...string) answerFunc {
 	return func(ctx context.Context, r *kit.Run) (string, error) {
 		v, err := r.Ask(ctx, node, strings.Fields(r.Expand(command))...)
-		return choose(v.Text, pairs), err
+		return chooseAnswer(v.Text, pairs), err
 	}
 }
 
-// byInfo is like byReply for a field of CLUSTER INFO.
-func byInfo(node, field string, pairs ...string) answer {
+// answerByInfo is like answerByReply for a field of CLUSTER INFO.
+func answerByInfo(node, field string, pairs ...string) answerFunc {
 	return func(ctx context.Context, r *kit.Run) (string, error) {
 		v, err := expect.ClusterField(ctx, r, node, field)
-		return choose(v, pairs), err
+		return chooseAnswer(v, pairs), err
 	}
 }
 
-func choose(text string, pairs []string) string {
+func chooseAnswer(text string, pairs []string) string {
 	for pair := range slices.Chunk(pairs, 2) {
 		if strings.HasPrefix(text, pair[0]) {
 			return pair[1]
@@ -80,16 +80,16 @@ func choose(text string, pairs []string) string {
 	return ""
 }
 
-// byCheck answers a question with whether a check holds.
-func byCheck(c kit.Check, holds, fails string) answer {
+// answerByCheck answers a question with whether a check holds.
+func answerByCheck(c kit.Check, holds, fails string) answerFunc {
 	return func(ctx context.Context, r *kit.Run) (string, error) {
 		_, err := c.Probe(ctx, r)
 		return expect.Either(err == nil, holds, fails), ctx.Err()
 	}
 }
 
-// infoFields answers a question whose keys are values of CLUSTER INFO: "6-3".
-func infoFields(node string, fields ...string) answer {
+// answerByInfoFields answers a question whose keys are values of CLUSTER INFO: "6-3".
+func answerByInfoFields(node string, fields ...string) answerFunc {
 	return func(ctx context.Context, r *kit.Run) (string, error) {
 		var values []string
 		for _, f := range fields {

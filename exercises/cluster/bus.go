@@ -15,8 +15,8 @@ import (
 	"redislab/node/version"
 )
 
-// busPort: cluster nodes talk to each other on a separate port, which firewall rules may forget.
-func busPort() kit.Exercise {
+// busPortLesson: cluster nodes talk to each other on a separate port, which firewall rules may forget.
+func busPortLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/bus", Chapter: chapter, Items: []int{84, 85, 133, 335},
 		Since: version.Redis70,
@@ -25,7 +25,7 @@ func busPort() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "blocked",
-				Answer:   byInfo(node1, "cluster_known_nodes", "1", "never", "", "joins"),
+				Answer:   answerByInfo(node1, "cluster_known_nodes", "1", "never", "", "joins"),
 				Do:       blockBus,
 				Commands: []kit.Cmd{kit.At(node1, "CLUSTER MEET {host:node-2} {port:node-2}")},
 				Look:     []kit.Cmd{kit.At(node2, "PING"), kit.At(node1, "CLUSTER NODES")},
@@ -38,7 +38,7 @@ func busPort() kit.Exercise {
 			},
 			{
 				Name:   "open",
-				Answer: howManyLinks,
+				Answer: answerHowManyLinks,
 				Commands: []kit.Cmd{
 					kit.AtLab("heal"), kit.At(node1, "CLUSTER MEET {host:node-2} {port:node-2}"),
 					kit.At(node1, "CLUSTER MEET {host:node-3} {port:node-3}"),
@@ -46,13 +46,13 @@ func busPort() kit.Exercise {
 				Look: []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node1, "CLUSTER LINKS"), kit.At(node1, "CONFIG GET cluster-port")},
 				Checks: []kit.Check{
 					expect.Knows(node1, node2).For(84), expect.Knows(node1, node3), expect.Knows(node2, node3),
-					busPortsAbove(node1).For(84), expect.Config(node1, "cluster-port", "0").For(84),
-					hasLinks(node1, 4).For(133), hasLinks(node2, 4).For(133),
+					expectBusPortsAbove(node1).For(84), expect.Config(node1, "cluster-port", "0").For(84),
+					expectHasLinks(node1, 4).For(133), expectHasLinks(node2, 4).For(133),
 				},
 			},
 			{
 				Name:     "publish",
-				Answer:   whoGetsTheMessage,
+				Answer:   answerWhoGetsTheMessage,
 				Commands: []kit.Cmd{kit.At(node1, "PUBLISH news hello")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER INFO"), kit.At(node2, "CLUSTER INFO")},
 				Checks: []kit.Check{
@@ -68,11 +68,11 @@ func busPort() kit.Exercise {
 // blockBus acts like a firewall that lets clients through but blocks the bus port.
 func blockBus(_ context.Context, r *kit.Run) error { return r.Lab.Cut(node1, node2, lab.BusLink) }
 
-// busPortsAbove expects CLUSTER NODES to show each node's bus port as its client port plus 10000.
-func busPortsAbove(node string) kit.Check {
+// expectBusPortsAbove expects CLUSTER NODES to show each node's bus port as its client port plus 10000.
+func expectBusPortsAbove(node string) kit.Check {
 	return expect.That("CLUSTER NODES: each bus port is the node's port + 10000", "CLUSTER NODES：每个节点的总线端口都是自身端口加 10000",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			all, err := askLines(ctx, r, node)
+			all, err := clusterNodes(ctx, r, node)
 			var seen []string
 			for _, l := range all {
 				addr, _, _ := strings.Cut(l.addr, ",") // a host name may follow
@@ -87,8 +87,8 @@ func busPortsAbove(node string) kit.Check {
 		})
 }
 
-// links lists a node's bus connections to other nodes.
-func links(ctx context.Context, r *kit.Run, node string) ([]redis.ClusterLink, error) {
+// busLinks lists a node's bus connections to other nodes.
+func busLinks(ctx context.Context, r *kit.Run, node string) ([]redis.ClusterLink, error) {
 	n, err := r.Node(node)
 	if err != nil {
 		return nil, err
@@ -96,10 +96,10 @@ func links(ctx context.Context, r *kit.Run, node string) ([]redis.ClusterLink, e
 	return n.Client().ClusterLinks(ctx).Result()
 }
 
-func hasLinks(node string, want int) kit.Check {
+func expectHasLinks(node string, want int) kit.Check {
 	return expect.That(fmt.Sprintf("CLUSTER LINKS on %s lists %d connections", node, want), fmt.Sprintf("%s 的 CLUSTER LINKS 列出 %d 条连接", node, want),
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			all, err := links(ctx, r, node)
+			all, err := busLinks(ctx, r, node)
 			if err == nil && len(all) != want {
 				err = r.Errorf("not %d", "不是 %d 条", want)
 			}
@@ -107,12 +107,12 @@ func hasLinks(node string, want int) kit.Check {
 		}).In(expect.GossipWithin)
 }
 
-func howManyLinks(ctx context.Context, r *kit.Run) (string, error) {
-	all, err := links(ctx, r, node1)
+func answerHowManyLinks(ctx context.Context, r *kit.Run) (string, error) {
+	all, err := busLinks(ctx, r, node1)
 	return fmt.Sprint("links-", len(all)), err
 }
 
-func whoGetsTheMessage(ctx context.Context, r *kit.Run) (string, error) {
+func answerWhoGetsTheMessage(ctx context.Context, r *kit.Run) (string, error) {
 	n, err := expect.BusMessages(ctx, r, node2, "publish_received")
 	return expect.Either(n > 0, "all", "none"), err
 }

@@ -11,25 +11,25 @@ import (
 	"redislab/node/version"
 )
 
-// threeAndPlainNode returns three nodes in cluster mode that don't know each other, and one node
+// threeAndPlainNodeTopology returns three nodes in cluster mode that don't know each other, and one node
 // without cluster mode.
-func threeAndPlainNode() lab.Topology {
+func threeAndPlainNodeTopology() lab.Topology {
 	t := clusterkit.ThreeMasters().Unassembled()
 	t.Nodes = append(t.Nodes, lab.NodeSpec{ID: node4})
 	return t
 }
 
-// byHand: nodes that are first alone, then meet, and then get slots.
-func byHand() kit.Exercise {
+// manualSetupLesson: nodes that are first alone, then meet, and then get slots.
+func manualSetupLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/by-hand", Chapter: chapter, Items: []int{54, 73, 82, 88, 227, 228, 247},
 		Since:    version.Redis70,
 		After:    []string{"cluster/redirects"},
-		Topology: threeAndPlainNode, Short: clusterkit.WithGossipTimeout,
+		Topology: threeAndPlainNodeTopology, Short: clusterkit.WithGossipTimeout,
 		Steps: []kit.Step{
 			{
 				Name:     "alone",
-				Answer:   byReply(node1, "SET foo bar", "CLUSTERDOWN", "down", "", "ok"),
+				Answer:   answerByReply(node1, "SET foo bar", "CLUSTERDOWN", "down", "", "ok"),
 				Commands: []kit.Cmd{kit.At(node1, "SET foo bar")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER INFO"), kit.At(node1, "CLUSTER NODES")},
 				Checks: []kit.Check{
@@ -40,18 +40,18 @@ func byHand() kit.Exercise {
 			},
 			{
 				Name:     "meet",
-				Answer:   byInfo(node2, "cluster_known_nodes", "3", "all", "", "one"),
+				Answer:   answerByInfo(node2, "cluster_known_nodes", "3", "all", "", "one"),
 				Commands: []kit.Cmd{kit.At(node1, "CLUSTER MEET {host:node-2} {port:node-2}"), kit.At(node1, "CLUSTER MEET {host:node-3} {port:node-3}")},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES"), kit.At(node1, "CLUSTER INFO")},
 				Checks: []kit.Check{
 					expect.Knows(node1, node2).For(88), expect.Knows(node1, node3).For(88),
 					expect.Knows(node2, node3).For(82, 88, 227, 247), expect.Knows(node3, node2).For(82, 88, 227, 247),
-					sentMeets(node1, 2).For(88),
+					expectSentMeets(node1, 2).For(88),
 				},
 			},
 			{
 				Name:     "some-slots",
-				Answer:   byReply(node1, "SET hello world", "OK", "stored", "", "refused"),
+				Answer:   answerByReply(node1, "SET hello world", "OK", "stored", "", "refused"),
 				Commands: []kit.Cmd{kit.At(node1, "CLUSTER ADDSLOTSRANGE 0 5000")},
 				Look:     []kit.Cmd{kit.At(node1, "SET hello world"), kit.At(node2, "CLUSTER INFO")},
 				Checks: []kit.Check{
@@ -75,7 +75,7 @@ func byHand() kit.Exercise {
 			},
 			{
 				Name:     "outsider",
-				Answer:   byInfo(node1, "cluster_known_nodes", "3", "never", "", "joins"),
+				Answer:   answerByInfo(node1, "cluster_known_nodes", "3", "never", "", "joins"),
 				Commands: []kit.Cmd{kit.At(node1, "CLUSTER MEET {host:node-4} {port:node-4}"), kit.At(node4, "CLUSTER INFO")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node4, "INFO cluster")},
 				Checks: []kit.Check{
@@ -89,8 +89,8 @@ func byHand() kit.Exercise {
 	}
 }
 
-// sentMeets expects a node to have sent at least this many MEET messages since its start.
-func sentMeets(node string, want int64) kit.Check {
+// expectSentMeets expects a node to have sent at least this many MEET messages since its start.
+func expectSentMeets(node string, want int64) kit.Check {
 	return expect.That(fmt.Sprintf("%s has sent %d MEET messages or more", node, want), fmt.Sprintf("%s 至少发出了 %d 条 MEET 消息", node, want),
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			sent, err := expect.BusMessages(ctx, r, node, "meet_sent")

@@ -11,12 +11,12 @@ import (
 )
 
 const (
-	notServed = "CLUSTERDOWN Hash slot not served"
-	allDown   = "CLUSTERDOWN The cluster is down"
+	errNotServed   = "CLUSTERDOWN Hash slot not served"
+	errClusterDown = "CLUSTERDOWN The cluster is down"
 )
 
-// check: the three things that can be wrong with a cluster's slots. The learner causes and repairs each.
-func check() kit.Exercise {
+// clusterCheckLesson: the three things that can be wrong with a cluster's slots. The learner causes and repairs each.
+func clusterCheckLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/check", Chapter: chapter, Items: []int{140, 141, 142},
 		After:    []string{"cluster/by-hand"},
@@ -24,24 +24,24 @@ func check() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "disagree",
-				Answer:   byReply(node2, "GET hello", "MOVED", "node-1", "", "nobody"),
+				Answer:   answerByReply(node2, "GET hello", "MOVED", "node-1", "", "nobody"),
 				Commands: []kit.Cmd{kit.At(node1, "CLUSTER DELSLOTS 866")},
 				Look:     []kit.Cmd{kit.At(node1, "GET hello"), kit.At(node2, "GET hello"), kit.At(node2, "CLUSTER INFO")},
 				Checks: []kit.Check{
-					expect.Fails(node1, notServed, "GET", "hello").For(140),
-					broken("nodes agree", "the nodes do not agree", "节点之间的记录不一致").For(140),
+					expect.Fails(node1, errNotServed, "GET", "hello").For(140),
+					expectConditionUnmet("nodes agree", "the nodes do not agree", "节点之间的记录不一致").For(140),
 				},
 			},
 			{
 				Name:     "missing",
-				Answer:   byReply(node1, "GET mykey1", allDown, "down", notServed, "not-served", "", "value"),
+				Answer:   answerByReply(node1, "GET mykey1", errClusterDown, "down", errNotServed, "not-served", "", "value"),
 				Commands: []kit.Cmd{kit.At(node2, "CLUSTER DELSLOTS 866"), kit.At(node3, "CLUSTER DELSLOTS 866")},
 				Look:     []kit.Cmd{kit.At(node1, "GET hello"), kit.At(node1, "GET mykey1"), kit.At(node2, "GET foo")},
 				Checks: []kit.Check{
-					expect.Fails(node2, notServed, "GET", "hello").In(expect.GossipWithin).For(142),
-					expect.Fails(node1, allDown, "GET", "mykey1").In(expect.GossipWithin).For(142),
-					expect.Fails(node2, allDown, "GET", "foo").In(expect.GossipWithin).For(142),
-					broken("slots served", "the check finds a slot without a master", "检查发现有一个槽没有主节点").For(140, 141),
+					expect.Fails(node2, errNotServed, "GET", "hello").In(expect.GossipWithin).For(142),
+					expect.Fails(node1, errClusterDown, "GET", "mykey1").In(expect.GossipWithin).For(142),
+					expect.Fails(node2, errClusterDown, "GET", "foo").In(expect.GossipWithin).For(142),
+					expectConditionUnmet("slots served", "the check finds a slot without a master", "检查发现有一个槽没有主节点").For(140, 141),
 				},
 			},
 			{
@@ -54,26 +54,26 @@ func check() kit.Exercise {
 				Checks: []kit.Check{
 					expect.Reply(node1, expect.Nil, "GET", "mykey1").In(expect.GossipWithin).For(142),
 					expect.Moved(node2, node3, "GET", "foo").In(expect.GossipWithin).For(142),
-					expect.Fails(node1, notServed, "GET", "hello").For(142),
+					expect.Fails(node1, errNotServed, "GET", "hello").For(142),
 				},
 			},
 			{
 				Name:     "open",
-				Answer:   whatTheStateWas,
+				Answer:   answerWhatTheStateWas,
 				Do:       leaveSlotOpen,
 				Commands: []kit.Cmd{kit.At(node1, "CLUSTER SETSLOT 0 STABLE"), kit.At(node2, "CLUSTER SETSLOT 0 STABLE"), kit.At(node1, "CLUSTER ADDSLOTS 866")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node2, "CLUSTER NODES")},
 				Checks: []kit.Check{
-					holds("nodes agree", "所有节点的记录一致").For(140, 141),
-					holds("open slots", "没有未迁移完的槽").For(140),
-					holds("slots served", "16384 个槽都有主节点服务").For(140, 141),
+					expectConditionMet("nodes agree", "所有节点的记录一致").For(140, 141),
+					expectConditionMet("open slots", "没有未迁移完的槽").For(140),
+					expectConditionMet("slots served", "16384 个槽都有主节点服务").For(140, 141),
 				},
 			},
 		},
 	}
 }
 
-const stateWithOpenSlot kit.Key[string] = "state-with-open-slot"
+const stateWithOpenSlotVal kit.Key[string] = "state-with-open-slot"
 
 // leaveSlotOpen leaves a slot open, as an interrupted resharding does, and stores the cluster state that the node
 // then reports.
@@ -83,21 +83,25 @@ func leaveSlotOpen(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	state, err := expect.ClusterField(ctx, r, node1, "cluster_state")
-	stateWithOpenSlot.Set(r, state)
+	stateWithOpenSlotVal.Set(r, state)
 	return err
 }
 
-func whatTheStateWas(_ context.Context, r *kit.Run) (string, error) { return stateWithOpenSlot.Get(r) }
-
-// holds expects one of the lab's conditions for a ready cluster. They are the same that redis-cli --cluster check tests.
-func holds(condition, zh string) kit.Check {
-	return finds(condition, true, "the check finds: "+condition, "检查结果："+zh)
+func answerWhatTheStateWas(_ context.Context, r *kit.Run) (string, error) {
+	return stateWithOpenSlotVal.Get(r)
 }
 
-// broken expects such a condition not to hold.
-func broken(condition, en, zh string) kit.Check { return finds(condition, false, en, zh) }
+// expectConditionMet expects one of the lab's conditions for a ready cluster. They are the same that redis-cli --cluster check tests.
+func expectConditionMet(condition, zh string) kit.Check {
+	return expectClusterCheckFinds(condition, true, "the check finds: "+condition, "检查结果："+zh)
+}
 
-func finds(condition string, ok bool, en, zh string) kit.Check {
+// expectConditionUnmet expects such a condition not to hold.
+func expectConditionUnmet(condition, en, zh string) kit.Check {
+	return expectClusterCheckFinds(condition, false, en, zh)
+}
+
+func expectClusterCheckFinds(condition string, ok bool, en, zh string) kit.Check {
 	return expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
 		for _, p := range r.Lab.Ready() {
 			switch {

@@ -15,8 +15,8 @@ import (
 	"redislab/lab"
 )
 
-// clientMap: a cluster client knows which node has which slots. MOVED tells it when that has changed.
-func clientMap() kit.Exercise {
+// clientMapLesson: a cluster client knows which node has which slots. MOVED tells it when that has changed.
+func clientMapLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/client-map", Chapter: chapter, Items: []int{150, 198, 199, 305},
 		After:    []string{"cluster/redirects"},
@@ -25,24 +25,24 @@ func clientMap() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "knows",
-				Answer: howManyMoved,
+				Answer: answerHowManyMoved,
 				Do:     readWithBoth,
 				Look:   []kit.Cmd{kit.At(node1, "CLUSTER SLOTS"), kit.At(node1, "INFO errorstats")},
 				Checks: []kit.Check{
-					redirected(following, someReads/2+1, someReads,
+					expectRedirected(followingClientVal, readCount/2+1, readCount,
 						"the client without a map was redirected for most keys", "不缓存槽映射的客户端，大多数键都被重定向").For(150),
-					redirected(mapping, 0, 0, "the client with a map was never redirected", "有槽映射的客户端从未被重定向").For(150),
-					mapIsRight().For(198, 305),
+					expectRedirected(mappingClientVal, 0, 0, "the client with a map was never redirected", "有槽映射的客户端从未被重定向").For(150),
+					expectMapIsRight().For(198, 305),
 				},
 			},
 			{
 				Name:     "outdated",
-				Answer:   expect.AnswerByValue(firstRead, func(first readResult) bool { return first.value == "here" }, "value", "nil"),
+				Answer:   expect.AnswerByValue(firstReadVal, func(first readResult) bool { return first.value == "here" }, "value", "nil"),
 				Commands: []kit.Cmd{kit.AtLab("reshard 100 " + node1 + " " + node2)},
 				Look:     []kit.Cmd{kit.At(node1, "GET {val:moved-key}"), kit.At(node2, "GET {val:moved-key}"), kit.At(node1, "CLUSTER SLOTS")},
 				Checks: []kit.Check{
 					expect.HasSlot(node2, 0),
-					learnsFromMoved().For(150, 199, 305),
+					expectLearnsFromMoved().For(150, 199, 305),
 				},
 			},
 		},
@@ -50,18 +50,18 @@ func clientMap() kit.Exercise {
 }
 
 const (
-	following kit.Key[int]        = "moved-while-following" // number of redirections
-	mapping   kit.Key[int]        = "moved-with-a-map"
-	movedKey  kit.Key[string]     = "moved-key" // in the slots that the second step moves
-	besideKey kit.Key[string]     = "beside-key"
-	mapClient kit.Key[client]     = "map-client"
-	firstRead kit.Key[readResult] = "first-read"
+	followingClientVal kit.Key[int]        = "moved-while-following" // number of redirections
+	mappingClientVal   kit.Key[int]        = "moved-with-a-map"
+	movedKeyVal        kit.Key[string]     = "moved-key" // in the slots that the second step moves
+	neighbourKeyVal    kit.Key[string]     = "beside-key"
+	mapClientVal       kit.Key[client]     = "map-client"
+	firstReadVal       kit.Key[readResult] = "first-read"
 )
 
 // client is a cluster client with an observer that counts its redirections.
 type client struct {
-	redis *redis.ClusterClient
-	seen  *lab.Observer
+	redis    *redis.ClusterClient
+	observer *lab.Observer
 }
 
 // readResult is the value that a client read, and how often it was redirected.
@@ -71,80 +71,80 @@ type readResult struct {
 }
 
 func chooseKeys(_ context.Context, r *kit.Run) error {
-	movedKey.Set(r, lab.KeyIn(0))
-	besideKey.Set(r, lab.KeyIn(99))
+	movedKeyVal.Set(r, lab.KeyIn(0))
+	neighbourKeyVal.Set(r, lab.KeyIn(99))
 	return nil
 }
 
-func someKey(i int) string { return fmt.Sprint("user:", i) }
+func findKey(i int) string { return fmt.Sprint("user:", i) }
 
 // readWithBoth reads keys in two ways: like redis-cli -c, always starting at the same node, and with go-redis's
 // cluster client.
 func readWithBoth(ctx context.Context, r *kit.Run) error {
 	redirects := 0
-	for i := range someReads {
-		_, path, err := follow(ctx, r, node1, "GET", someKey(i))
+	for i := range readCount {
+		_, path, err := followMoved(ctx, r, node1, "GET", findKey(i))
 		if err != nil {
 			return err
 		}
 		redirects += len(path) - 1
 	}
-	following.Set(r, redirects)
+	followingClientVal.Set(r, redirects)
 
 	o := r.Lab.Observe()
-	c := client{seen: o, redis: o.ClusterClient(func(co *redis.ClusterOptions) {
+	c := client{observer: o, redis: o.ClusterClient(func(co *redis.ClusterOptions) {
 		co.Addrs = co.Addrs[:1]
 		co.ClusterStateReloadInterval = time.Hour // so that only MOVED makes the client reload its map
 	})}
-	for i := range someReads {
-		if err := c.redis.Get(ctx, someKey(i)).Err(); err != nil && !errors.Is(err, redis.Nil) {
+	for i := range readCount {
+		if err := c.redis.Get(ctx, findKey(i)).Err(); err != nil && !errors.Is(err, redis.Nil) {
 			return err
 		}
 	}
-	mapping.Set(r, o.Seen().Redirects)
-	mapClient.Set(r, c)
-	return errors.Join(c.redis.Set(ctx, movedKey.Or(r, ""), "here", 0).Err(), c.redis.Set(ctx, besideKey.Or(r, ""), "here", 0).Err())
+	mappingClientVal.Set(r, o.Seen().Redirects)
+	mapClientVal.Set(r, c)
+	return errors.Join(c.redis.Set(ctx, movedKeyVal.Or(r, ""), "here", 0).Err(), c.redis.Set(ctx, neighbourKeyVal.Or(r, ""), "here", 0).Err())
 }
 
-// redirected expects a client to have been redirected this often.
-func redirected(count kit.Key[int], least, most int, en, zh string) kit.Check {
+// expectRedirected expects a client to have been redirected this often.
+func expectRedirected(count kit.Key[int], minimum, maximum int, en, zh string) kit.Check {
 	return expect.Stored(count, en, zh, func(r *kit.Run, n int) (seen string, err error) {
-		if n < least || n > most {
-			err = r.Errorf("not %d to %d", "不在 %d 到 %d 之间", least, most)
+		if n < minimum || n > maximum {
+			err = r.Errorf("not %d to %d", "不在 %d 到 %d 之间", minimum, maximum)
 		}
-		return r.Say("%d of %d", "%d/%d", n, someReads), err
+		return r.Say("%d of %d", "%d/%d", n, readCount), err
 	})
 }
 
-// mapIsRight expects the client's own map to have the right node for each key.
-func mapIsRight() kit.Check {
+// expectMapIsRight expects the client's own map to have the right node for each key.
+func expectMapIsRight() kit.Check {
 	return expect.That("the client's own map has the right node for each key", "客户端自己的槽映射里，每个键对应的节点都正确",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			c, err := mapClient.Get(r)
+			c, err := mapClientVal.Get(r)
 			if err != nil {
 				return "", err
 			}
 			v := r.Lab.View(ctx)
-			for i := range someReads {
-				n, err := c.redis.MasterForKey(ctx, someKey(i))
+			for i := range readCount {
+				n, err := c.redis.MasterForKey(ctx, findKey(i))
 				if err != nil {
 					return "", err
 				}
-				slot := lab.SlotOf(someKey(i))
+				slot := lab.SlotOf(findKey(i))
 				if owner := v.Nodes[0].Cluster.Owner(slot); owner == nil || owner.Addr != n.Options().Addr {
 					return r.Say("slot %d: %s", "槽 %d：%s", slot, n.Options().Addr), r.Errorf("another node has this slot", "这个槽在另一个节点上")
 				}
 			}
-			return r.Say("%d keys", "%d 个键", someReads), nil
+			return r.Say("%d keys", "%d 个键", readCount), nil
 		})
 }
 
-// learnsFromMoved expects the client to find a moved key through MOVED, and to know the new owner of its
+// expectLearnsFromMoved expects the client to find a moved key through MOVED, and to know the new owner of its
 // neighbours afterwards.
-func learnsFromMoved() kit.Check {
+func expectLearnsFromMoved() kit.Check {
 	return expect.That("the client finds the moved key by MOVED, and then has a new map", "客户端靠 MOVED 找到迁走的键，并换上新的槽映射",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			c, err := mapClient.Get(r)
+			c, err := mapClientVal.Get(r)
 			if err != nil {
 				return "", err
 			}
@@ -152,18 +152,18 @@ func learnsFromMoved() kit.Check {
 			if err != nil || owner.ID() != node2 {
 				return "", cmp.Or(err, r.Errorf("%s does not have the slots yet", "%s 还没有得到这些槽", node2))
 			}
-			first, err := firstRead.Get(r)
+			first, err := firstReadVal.Get(r)
 			if err != nil { // read only once, because only the first read uses the old map
-				if first, err = c.read(ctx, movedKey.Or(r, "")); err != nil {
+				if first, err = c.read(ctx, movedKeyVal.Or(r, "")); err != nil {
 					return "", err
 				}
-				firstRead.Set(r, first)
+				firstReadVal.Set(r, first)
 			}
-			if n, err := c.redis.MasterForKey(ctx, besideKey.Or(r, "")); err != nil || n.Options().Addr != owner.Addr() {
+			if n, err := c.redis.MasterForKey(ctx, neighbourKeyVal.Or(r, "")); err != nil || n.Options().Addr != owner.Addr() {
 				return r.Say("%s, %d MOVED", "%s，%d 次 MOVED", first.value, first.redirects),
 					cmp.Or(err, r.Errorf("the client still has its old map", "客户端用的还是旧的槽映射"))
 			}
-			beside, err := c.read(ctx, besideKey.Or(r, ""))
+			beside, err := c.read(ctx, neighbourKeyVal.Or(r, ""))
 			seen := r.Say("first read: %s, %d MOVED; another moved key: %s, %d MOVED",
 				"第一次读取：%s，%d 次 MOVED；另一个迁走的键：%s，%d 次 MOVED", first.value, first.redirects, beside.value, beside.redirects)
 			switch {
@@ -178,17 +178,17 @@ func learnsFromMoved() kit.Check {
 
 // read reads a key and counts the redirections.
 func (c client) read(ctx context.Context, key string) (readResult, error) {
-	before := c.seen.Seen().Redirects
+	before := c.observer.Seen().Redirects
 	v, err := c.redis.Get(ctx, key).Result()
-	return readResult{v, c.seen.Seen().Redirects - before}, err
+	return readResult{v, c.observer.Seen().Redirects - before}, err
 }
 
-func howManyMoved(_ context.Context, r *kit.Run) (string, error) {
-	n, err := mapping.Get(r)
+func answerHowManyMoved(_ context.Context, r *kit.Run) (string, error) {
+	n, err := mappingClientVal.Get(r)
 	switch {
 	case n == 0:
 		return "none", err
-	case n > someReads/2:
+	case n > readCount/2:
 		return "most", err
 	}
 	return "once", err

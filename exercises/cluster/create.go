@@ -14,30 +14,30 @@ import (
 // The first port of the cluster in the source documents.
 const clusterPorts = 7001
 
-// create: one command plans a cluster of six nodes, shows the plan and makes the cluster after a yes. It refuses nodes that are in use.
-func create() kit.Exercise {
+// createLesson: one command plans a cluster of six nodes, shows the plan and makes the cluster after a yes. It refuses nodes that are in use.
+func createLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/create", Chapter: chapter, Items: []int{53, 58, 59, 60, 61, 134, 135, 136, 137, 138},
 		After:    []string{"cluster/by-hand", "cluster/replicas"},
-		Topology: twoOnEachHost, Short: clusterkit.WithGossipTimeout,
-		Begin: leaveKey, // so early that nobody can create the cluster before its step
+		Topology: twoOnEachHostTopology, Short: clusterkit.WithGossipTimeout,
+		Begin: writeLeftoverKey, // so early that nobody can create the cluster before its step
 		Steps: []kit.Step{
 			{
 				Name:     "count",
 				Was:      []kit.Former{{Lesson: "cluster/plan", Step: "count"}},
-				Answer:   whatFiveNodesMake,
+				Answer:   answerWhatFiveNodesMake,
 				Commands: []kit.Cmd{kit.AtLab("plan 1 a b c a b")},
 				Look:     []kit.Cmd{kit.AtLab("plan 1 a b c a"), kit.AtLab("plan 0 a b"), kit.AtLab("plan 1 a b c a b c")},
-				Checks:   []kit.Check{planned("a plan was refused", "有一个方案被拒绝", refused).For(60, 61)},
+				Checks:   []kit.Check{expectPlanRequested("a plan was refused", "有一个方案被拒绝", refused).For(60, 61)},
 			},
 			{
 				Name:     "roles",
 				Was:      []kit.Former{{Lesson: "cluster/plan", Step: "roles"}},
-				Answer:   whichBecomeMasters,
+				Answer:   answerWhichBecomeMasters,
 				Commands: []kit.Cmd{kit.AtLab("plan 1")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES")},
 				Checks: []kit.Check{
-					planned("a plan makes node-1, node-3 and node-5 masters", "有一个方案让 node-1、node-3、node-5 当主节点",
+					expectPlanRequested("a plan makes node-1, node-3 and node-5 masters", "有一个方案让 node-1、node-3、node-5 当主节点",
 						func(f map[string]string) bool { return f["masters"] == "node-1 node-3 node-5" }).For(135, 137),
 					expect.ClusterInfo(node1, "cluster_known_nodes", "1").For(138),
 				},
@@ -45,45 +45,45 @@ func create() kit.Exercise {
 			{
 				Name:     "crowded",
 				Was:      []kit.Former{{Lesson: "cluster/plan", Step: "crowded"}},
-				Answer:   whetherFourOnAHostWork,
+				Answer:   answerWhetherFourOnAHostWork,
 				Commands: []kit.Cmd{kit.AtLab("plan 1 a a a a b c"), kit.AtLab("plan 1 a a a b b c")},
 				Checks: []kit.Check{
-					planned("a plan has a replica beside its master", "有一个方案把从节点放在了主节点旁边",
+					expectPlanRequested("a plan has a replica beside its master", "有一个方案把从节点放在了主节点旁边",
 						func(f map[string]string) bool { return f["beside"] != "" }).For(137),
-					planned("another plan has none", "另一个方案没有这种情况",
+					expectPlanRequested("another plan has none", "另一个方案没有这种情况",
 						func(f map[string]string) bool { return f["beside"] == "" && !refused(f) }).For(137),
 				},
 			},
 			{
 				Name:     "leftover",
-				Answer:   byAttempt("creates", "refuses"),
+				Answer:   answerByError("creates", "refuses"),
 				Do:       tryToCreate,
 				Commands: []kit.Cmd{kit.At(node2, "FLUSHALL")},
 				Look:     []kit.Cmd{kit.At(node2, "KEYS *"), kit.At(node1, "INFO cluster")},
 				Checks: []kit.Check{
-					createRefused("keys", "有节点里已经有键").For(59),
+					expectCreateRefused("keys", "有节点里已经有键").For(59),
 					expect.Reply(node2, "0", "DBSIZE").For(59),
-					inClusterMode().For(53),
+					expectInClusterMode().For(53),
 				},
 			},
 			{
 				Name:     "create",
 				Was:      []kit.Former{{Lesson: "cluster/plan", Step: "accept"}},
-				Answer:   byInfo(node1, "cluster_state", "ok", "no", "", "yes"),
+				Answer:   answerByInfo(node1, "cluster_state", "ok", "no", "", "yes"),
 				Commands: []kit.Cmd{kit.AtLab("create 1")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node1, "CLUSTER INFO")},
 				Checks: []kit.Check{
-					rangesAre("0-5460 node-1, 5461-10922 node-3, 10923-16383 node-5").For(58, 136, 138),
-					oneReplicaEach().For(58, 134, 135, 137),
-					infoOfEach("cluster_state", "ok").For(58, 134),
+					expectRangesAre("0-5460 node-1, 5461-10922 node-3, 10923-16383 node-5").For(58, 136, 138),
+					expectOneReplicaEach().For(58, 134, 135, 137),
+					expectInfoOfEach("cluster_state", "ok").For(58, 134),
 				},
 			},
 			{
 				Name:   "again",
-				Answer: byAttempt("creates", "refuses"),
+				Answer: answerByError("creates", "refuses"),
 				Do:     tryToCreate,
 				Checks: []kit.Check{
-					createRefused("other nodes", "有节点已经认识其他节点").For(59),
+					expectCreateRefused("other nodes", "有节点已经认识其他节点").For(59),
 					expect.ClusterInfo(node1, "cluster_state", "ok").For(59),
 				},
 			},
@@ -91,38 +91,38 @@ func create() kit.Exercise {
 	}
 }
 
-// attempt is the error of the last thing that the lab tried and that should fail, "" if it worked.
-const attempt kit.Key[string] = "attempt"
+// lastErrorVal is the error of the last thing that the lab tried and that should fail, "" if it worked.
+const lastErrorVal kit.Key[string] = "attempt"
 
-func noteAttempt(r *kit.Run, err error) {
-	said := ""
+func storeError(r *kit.Run, err error) {
+	text := ""
 	if err != nil {
-		said = err.Error()
+		text = err.Error()
 	}
-	attempt.Set(r, said)
+	lastErrorVal.Set(r, text)
 }
 
-func byAttempt(works, fails string) answer {
-	return expect.AnswerByValue(attempt, func(said string) bool { return said == "" }, works, fails)
+func answerByError(works, fails string) answerFunc {
+	return expect.AnswerByValue(lastErrorVal, func(text string) bool { return text == "" }, works, fails)
 }
 
-// failedWith expects the last attempt to have failed for this reason.
-func failedWith(why, en, zh string) kit.Check {
-	return expect.Stored(attempt, en, zh, func(r *kit.Run, said string) (seen string, err error) {
-		if !strings.Contains(said, why) {
+// expectFailedWith expects the last attempt to have failed for this reason.
+func expectFailedWith(why, en, zh string) kit.Check {
+	return expect.Stored(lastErrorVal, en, zh, func(r *kit.Run, text string) (seen string, err error) {
+		if !strings.Contains(text, why) {
 			err = r.Errorf("the reason is not %q", "原因不是 %q", why)
 		}
-		return said, err
+		return text, err
 	})
 }
 
 func tryToCreate(ctx context.Context, r *kit.Run) error {
-	noteAttempt(r, r.Lab.CreateCluster(ctx))
+	storeError(r, r.Lab.CreateCluster(ctx))
 	return ctx.Err()
 }
 
-// leaveKey leaves a key on a node, as if it had been in use before.
-func leaveKey(ctx context.Context, r *kit.Run) error {
+// writeLeftoverKey leaves a key on a node, as if it had been in use before.
+func writeLeftoverKey(ctx context.Context, r *kit.Run) error {
 	if err := clusterkit.Send(ctx, r, node2, "CONFIG SET cluster-require-full-coverage no", "CLUSTER ADDSLOTS 866"); err != nil {
 		return err
 	}
@@ -132,22 +132,22 @@ func leaveKey(ctx context.Context, r *kit.Run) error {
 	return errors.Join(err, clusterkit.Send(ctx, r, node2, "CLUSTER DELSLOTS 866", "CONFIG SET cluster-require-full-coverage yes"))
 }
 
-func createRefused(why, zh string) kit.Check {
-	return failedWith(why, "the lab's attempt to create a cluster was refused: "+why, "实验环境尝试创建集群时被拒绝："+zh)
+func expectCreateRefused(why, zh string) kit.Check {
+	return expectFailedWith(why, "the lab's attempt to create a cluster was refused: "+why, "实验环境尝试创建集群时被拒绝："+zh)
 }
 
-// infoOfEach expects a field of CLUSTER INFO to have this value on every node.
-func infoOfEach(field, want string) kit.Check {
+// expectInfoOfEach expects a field of CLUSTER INFO to have this value on every node.
+func expectInfoOfEach(field, want string) kit.Check {
 	return expect.EachNode(func(node string) kit.Check { return expect.ClusterInfo(node, field, want) })
 }
 
-// inClusterMode expects every node to run with cluster-enabled yes.
-func inClusterMode() kit.Check {
+// expectInClusterMode expects every node to run with cluster-enabled yes.
+func expectInClusterMode() kit.Check {
 	return expect.EachNode(func(node string) kit.Check { return expect.Info(node, "cluster", "cluster_enabled", "1") })
 }
 
-// oneReplicaEach expects each master to have one replica, on another host.
-func oneReplicaEach() kit.Check {
+// expectOneReplicaEach expects each master to have one replica, on another host.
+func expectOneReplicaEach() kit.Check {
 	return expect.That("each master has one replica, on another host", "每个主节点有一个从节点，且在另一台主机上",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			var seen []string

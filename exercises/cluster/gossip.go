@@ -15,8 +15,8 @@ import (
 	"redislab/node/version"
 )
 
-// gossip: what nodes tell each other, packet by packet, from a quiet minute to the election of a new master.
-func gossip() kit.Exercise {
+// gossipLesson: what nodes tell each other, packet by packet, from a quiet minute to the election of a new master.
+func gossipLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/gossip", Chapter: chapter, Items: []int{86, 87, 89, 90, 91, 100, 163, 200, 242, 244},
 		Since: version.Redis70,
@@ -26,53 +26,53 @@ func gossip() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "ping",
-				Answer: howManyAPingMentions,
+				Answer: answerHowManyAPingMentions,
 				Do:     clusterkit.AwaitPings,
 				Look:   []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node1, "CLUSTER INFO")},
-				Checks: []kit.Check{hasSections("sender", "slots", "gossip").For(86, 244), mentionsSome().For(89)},
+				Checks: []kit.Check{expectHasSections("sender", "slots", "gossip").For(86, 244), expectPingHasGossip().For(89)},
 			},
 			{
 				Name:     "silence",
-				Answer:   whatComesFirst,
+				Answer:   answerWhatComesFirst,
 				Do:       watchSilence,
 				Commands: []kit.Cmd{kit.AtLab("cut " + node1 + " " + node3 + " bus")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER LINKS"), kit.At(node1, "CLUSTER NODES")},
 				Checks: []kit.Check{
-					after(reconnected, 0.5, "half the node timeout after an unanswered ping, node-1 opens a new connection to node-3",
+					expectNotBefore(reconnectDelayVal, 0.5, "half the node timeout after an unanswered ping, node-1 opens a new connection to node-3",
 						"ping 没有响应，过了节点超时的一半，node-1 重新连接 node-3").For(163),
-					after(suspected, 1, "after the whole node timeout, node-1 marks node-3 as fail?", "过完整个超时，node-1 给 node-3 标上 fail?").For(100),
-					mentionsSuspicion().For(86),
+					expectNotBefore(suspicionDelayVal, 1, "after the whole node timeout, node-1 marks node-3 as fail?", "过完整个超时，node-1 给 node-3 标上 fail?").For(100),
+					expectMentionsSuspicion().For(86),
 				},
 			},
 			{
 				Name:     "fail",
-				Answer:   howTheOthersHear,
+				Answer:   answerHowTheOthersHear,
 				Commands: []kit.Cmd{kit.AtLab("heal"), kit.AtLab("kill " + node3)},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES"), kit.At(node5, "CLUSTER INFO")},
 				Checks: []kit.Check{
-					sharedFailMessages().For(91),
+					expectSharedFailMessages().For(91),
 					expect.BusMessagesRise(node5, "fail_received", "fail_sent").For(87, 200), // node-5 may be the one that detects the failure
 					expect.BusMessagesRise(node5, "ping_sent").For(87, 200), expect.BusMessagesRise(node5, "pong_sent").For(87, 200),
 				},
 			},
 			{
 				Name:   "promoted",
-				Answer: howANewMasterBegins,
+				Answer: answerHowANewMasterBegins,
 				Do:     awaitPromotion,
 				Look:   []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node1, "CLUSTER INFO")},
-				Checks: []kit.Check{startsWithPongs().For(90, 242), pingsAreAnswered().For(90)},
+				Checks: []kit.Check{expectStartsWithPongs().For(90, 242), expectPingsAreAnswered().For(90)},
 			},
 		},
 	}
 }
 
 const (
-	reconnected kit.Key[time.Duration] = "linked-anew" // time since the unanswered ping
-	suspected   kit.Key[time.Duration] = "suspected"
-	promoted    kit.Key[string]        = "promoted"
+	reconnectDelayVal  kit.Key[time.Duration] = "linked-anew" // time since the unanswered ping
+	suspicionDelayVal  kit.Key[time.Duration] = "suspected"
+	promotedReplicaVal kit.Key[string]        = "promoted"
 )
 
-func hasSections(want ...string) kit.Check {
+func expectHasSections(want ...string) kit.Check {
 	list := strings.Join(want, ", ")
 	return expect.Stored(clusterkit.SamplePing, "a ping of node-1 has these parts: "+list, "node-1 的一个 ping 由这些部分组成："+list,
 		func(r *kit.Run, p lab.BusPacket) (string, error) {
@@ -86,8 +86,8 @@ func hasSections(want ...string) kit.Check {
 		})
 }
 
-// mentionsSome expects a ping to contain all of the sender's slots, and to mention only some of the other nodes.
-func mentionsSome() kit.Check {
+// expectPingHasGossip expects a ping to contain all of the sender's slots, and to mention only some of the other nodes.
+func expectPingHasGossip() kit.Check {
 	return expect.Stored(clusterkit.SamplePing, "it has all of the sender's slots, and mentions some of the others", "它带有发送者的全部槽，并提到其他节点中的一部分",
 		func(r *kit.Run, p lab.BusPacket) (string, error) {
 			others := len(r.Lab.Nodes()) - 1
@@ -104,22 +104,22 @@ func mentionsSome() kit.Check {
 
 // watchSilence records in the background what node-1 does while node-3 does not answer.
 func watchSilence(ctx context.Context, r *kit.Run) error {
-	before, err := linkMade(ctx, r)
+	before, err := linkOpenedAt(ctx, r)
 	if err != nil {
 		return err
 	}
 	r.Background(func(ctx context.Context) {
 		for r.Sleep(ctx, 50*time.Millisecond) == nil {
-			line, err := askLine(ctx, r, node1, node3)
+			line, err := clusterNodesLine(ctx, r, node1, node3)
 			if err != nil || line.pingSent == 0 {
 				continue
 			}
 			pinged := time.UnixMilli(line.pingSent)
-			if made, err := linkMade(ctx, r); err == nil && made.After(before) && reconnected.Or(r, 0) == 0 {
-				reconnected.Set(r, made.Sub(pinged))
+			if made, err := linkOpenedAt(ctx, r); err == nil && made.After(before) && reconnectDelayVal.Or(r, 0) == 0 {
+				reconnectDelayVal.Set(r, made.Sub(pinged))
 			}
 			if strings.Contains(line.flags, "fail?") {
-				suspected.Set(r, r.Lab.Clock().Now().Sub(pinged))
+				suspicionDelayVal.Set(r, r.Lab.Clock().Now().Sub(pinged))
 				return
 			}
 		}
@@ -127,10 +127,10 @@ func watchSilence(ctx context.Context, r *kit.Run) error {
 	return nil
 }
 
-// linkMade returns when node-1 opened its connection to node-3, according to CLUSTER LINKS. It returns the zero time if
+// linkOpenedAt returns when node-1 opened its connection to node-3, according to CLUSTER LINKS. It returns the zero time if
 // there is no connection.
-func linkMade(ctx context.Context, r *kit.Run) (time.Time, error) {
-	all, err := links(ctx, r, node1)
+func linkOpenedAt(ctx context.Context, r *kit.Run) (time.Time, error) {
+	all, err := busLinks(ctx, r, node1)
 	for _, l := range all {
 		if l.Direction == "to" && l.Node == r.Expand("{id:node-3}") {
 			return time.UnixMilli(l.CreateTime), nil
@@ -139,23 +139,23 @@ func linkMade(ctx context.Context, r *kit.Run) (time.Time, error) {
 	return time.Time{}, err
 }
 
-// after expects that something has happened, and not before this part of the node timeout had passed since the ping.
-func after(what kit.Key[time.Duration], part float64, en, zh string) kit.Check {
+// expectNotBefore expects that something has happened, and not before this part of the node timeout had passed since the ping.
+func expectNotBefore(what kit.Key[time.Duration], part float64, en, zh string) kit.Check {
 	return expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
 		took, err := what.Get(r)
 		if err != nil {
 			return "", r.Errorf("it has not happened", "还没有发生")
 		}
 		whole := clusterkit.NodeTimeout.Or(r, 0)
-		if least := time.Duration(part * float64(whole)); took < least {
-			err = r.Errorf("sooner than %s", "早于 %s", kit.Seconds(least))
+		if minimum := time.Duration(part * float64(whole)); took < minimum {
+			err = r.Errorf("sooner than %s", "早于 %s", kit.Seconds(minimum))
 		}
 		return r.Say("after %s; the node timeout is %s", "过了 %s；节点超时是 %s", kit.Seconds(took), kit.Seconds(whole)), err
 	}).In(expect.GossipWithin)
 }
 
-// mentionsSuspicion expects a message in which node-1 tells another node about its suspicion.
-func mentionsSuspicion() kit.Check {
+// expectMentionsSuspicion expects a message in which node-1 tells another node about its suspicion.
+func expectMentionsSuspicion() kit.Check {
 	return expect.That("node-1 tells other nodes that node-3 is fail?", "node-1 在消息里告诉其他节点：node-3 是 fail?",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			id := r.Expand("{id:node-3}")
@@ -175,8 +175,8 @@ func failMessages(r *kit.Run) []lab.BusPacket {
 	return clusterkit.Packets(r, func(p lab.BusPacket) bool { return p.Type == bus.Fail && p.Subject == id })
 }
 
-// sharedFailMessages expects every running node to have received or sent a FAIL message about node-3.
-func sharedFailMessages() kit.Check {
+// expectSharedFailMessages expects every running node to have received or sent a FAIL message about node-3.
+func expectSharedFailMessages() kit.Check {
 	return expect.That("each living node has received a FAIL message, or sent one", "每个在线节点都收到了 FAIL 消息，或者自己就是发送者",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			fails := failMessages(r)
@@ -208,7 +208,7 @@ func awaitPromotion(ctx context.Context, r *kit.Run) error {
 			err = r.Errorf("%s still has the slots", "%s 仍持有这些槽", node3)
 		}
 		if err == nil {
-			promoted.Set(r, n.ID())
+			promotedReplicaVal.Set(r, n.ID())
 		}
 		return err
 	})
@@ -216,7 +216,7 @@ func awaitPromotion(ctx context.Context, r *kit.Run) error {
 
 // firstAsMaster returns, for each other node, the first message in which the promoted node calls itself a master.
 func firstAsMaster(r *kit.Run) map[string]lab.BusPacket {
-	from := promoted.Or(r, "")
+	from := promotedReplicaVal.Or(r, "")
 	first := map[string]lab.BusPacket{}
 	for _, p := range slices.Backward(clusterkit.Packets(r, func(p lab.BusPacket) bool { return p.From == from && p.Flags&bus.Master != 0 })) {
 		first[p.To] = p
@@ -224,22 +224,22 @@ func firstAsMaster(r *kit.Run) map[string]lab.BusPacket {
 	return first
 }
 
-func startsWithPongs() kit.Check {
+func expectStartsWithPongs() kit.Check {
 	return expect.That("the new master's first message to each other node is a PONG", "新主节点发给其他每个节点的第一条消息都是 PONG",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			first := firstAsMaster(r)
-			for _, id := range clusterkit.OtherNodes(r, promoted.Or(r, "")) {
+			for _, id := range clusterkit.OtherNodes(r, promotedReplicaVal.Or(r, "")) {
 				if p, told := first[id]; !told || p.Type != bus.Pong {
 					return fmt.Sprint(first), r.Errorf("the first one to %s was no PONG", "发给 %s 的第一条不是 PONG", id)
 				}
 			}
-			return r.Say("%s → %d nodes", "%s → %d 个节点", promoted.Or(r, ""), len(first)), nil
+			return r.Say("%s → %d nodes", "%s → %d 个节点", promotedReplicaVal.Or(r, ""), len(first)), nil
 		}).In(expect.SyncWithin)
 }
 
-// pingsAreAnswered compares the pings from one node to another with the pongs that came back. Some may be missing, because
+// expectPingsAreAnswered compares the pings from one node to another with the pongs that came back. Some may be missing, because
 // the connection may have been replaced.
-func pingsAreAnswered() kit.Check {
+func expectPingsAreAnswered() kit.Check {
 	return expect.That("otherwise pongs answer pings", "其他时候，pong 是对 ping 的响应",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			pings := clusterkit.Packets(r, func(p lab.BusPacket) bool { return p.Type == bus.Ping && p.From == node1 && p.To == node2 })
@@ -252,7 +252,7 @@ func pingsAreAnswered() kit.Check {
 		})
 }
 
-func howManyAPingMentions(_ context.Context, r *kit.Run) (string, error) {
+func answerHowManyAPingMentions(_ context.Context, r *kit.Run) (string, error) {
 	p, err := clusterkit.SamplePing.Get(r)
 	switch len(p.Gossip) {
 	case 0:
@@ -263,16 +263,16 @@ func howManyAPingMentions(_ context.Context, r *kit.Run) (string, error) {
 	return "some", err
 }
 
-func whatComesFirst(_ context.Context, r *kit.Run) (string, error) {
-	doubt, err := suspected.Get(r)
-	anew, notLinked := reconnected.Get(r)
-	return expect.Either(notLinked == nil && anew < doubt, "connects", "suspects"), err
+func answerWhatComesFirst(_ context.Context, r *kit.Run) (string, error) {
+	doubt, err := suspicionDelayVal.Get(r)
+	again, notLinked := reconnectDelayVal.Get(r)
+	return expect.Either(notLinked == nil && again < doubt, "connects", "suspects"), err
 }
 
-func howTheOthersHear(_ context.Context, r *kit.Run) (string, error) {
+func answerHowTheOthersHear(_ context.Context, r *kit.Run) (string, error) {
 	return expect.Either(len(failMessages(r)) > 0, "message", "gossip"), nil
 }
 
-func howANewMasterBegins(_ context.Context, r *kit.Run) (string, error) {
+func answerHowANewMasterBegins(_ context.Context, r *kit.Run) (string, error) {
 	return firstAsMaster(r)[node1].Type.String(), nil
 }

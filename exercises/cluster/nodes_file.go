@@ -14,8 +14,8 @@ import (
 	"redislab/node/version"
 )
 
-// nodesFile: a node stores what it knows about the cluster in a file of its own.
-func nodesFile() kit.Exercise {
+// nodesFileLesson: a node stores what it knows about the cluster in a file of its own.
+func nodesFileLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/nodes-file", Chapter: chapter, Items: []int{55, 119, 131, 132},
 		After:    []string{"cluster/by-hand"},
@@ -23,45 +23,45 @@ func nodesFile() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "restart",
-				Answer:   whatStaysTheSame,
-				Do:       noteIDs,
+				Answer:   answerWhatStaysTheSame,
+				Do:       storeIDs,
 				Commands: []kit.Cmd{kit.AtLab("restart " + node2)},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER MYID"), kit.At(node2, "CLUSTER NODES"), kit.At(node2, "INFO server")},
 				Checks: []kit.Check{
-					idChanged(runID, true, node2+" has started anew: INFO has another run_id", node2+" 重新启动过：INFO 里的 run_id 变了").For(131),
-					sameClusterID().For(131),
-					fileKnowsAll(node2).For(55),
+					expectIdChanged(runIDVal, true, node2+" has started anew: INFO has another run_id", node2+" 重新启动过：INFO 里的 run_id 变了").For(131),
+					expectSameClusterID().For(131),
+					expectFileKnowsAll(node2).For(55),
 					expect.Follows(node2, node1).In(expect.GossipWithin).For(55),
 				},
 			},
 			{
 				Name:   "shared",
-				Answer: byAttempt("starts", "ends"),
+				Answer: answerByError("starts", "ends"),
 				Do:     startOnTheSameFile,
 				Look:   []kit.Cmd{kit.At(node1, "CLUSTER NODES")},
 				Checks: []kit.Check{
-					refusedOrTwin().For(55),
+					expectRefusedOrDuplicate().For(55),
 					expect.Up(node1).For(55),
 				},
 			},
 			{
 				Name:   "edited",
-				Answer: byAttempt("repairs", "ends"),
+				Answer: answerByError("repairs", "ends"),
 				Do:     startOnAnEditedFile,
 				Look:   []kit.Cmd{kit.At(node2, "CLUSTER NODES")},
 				Checks: []kit.Check{
-					failedWith("corrupted cluster config file",
+					expectFailedWith("corrupted cluster config file",
 						"with a damaged nodes.conf "+node2+" ended at its start", "nodes.conf 损坏后，"+node2+" 启动即退出").For(119),
 					expect.Follows(node2, node1).In(expect.GossipWithin).Named("with the file as it was "+node2+" is back", "换回原来的文件后，"+node2+" 恢复了").For(119),
 				},
 			},
 			{
 				Name:     "reset",
-				Answer:   whatStaysTheSame,
-				Do:       resetSoftly,
+				Answer:   answerWhatStaysTheSame,
+				Do:       softReset,
 				Commands: []kit.Cmd{kit.At(node2, "CLUSTER RESET HARD")},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER MYID"), kit.At(node2, "CLUSTER NODES")},
-				Checks:   []kit.Check{idChanged(clusterID, true, node2+" has another ID in the cluster", node2+" 在集群里的 ID 变了").For(132)},
+				Checks:   []kit.Check{expectIdChanged(clusterIDVal, true, node2+" has another ID in the cluster", node2+" 在集群里的 ID 变了").For(132)},
 			},
 		},
 	}
@@ -69,20 +69,20 @@ func nodesFile() kit.Exercise {
 
 // The IDs of node-2 at the beginning.
 const (
-	runID     kit.Key[string] = "run-id-before"
-	clusterID kit.Key[string] = "cluster-id-before"
+	runIDVal     kit.Key[string] = "run-id-before"
+	clusterIDVal kit.Key[string] = "cluster-id-before"
 )
 
 // readID returns what one of these IDs is now.
 func readID(ctx context.Context, r *kit.Run, id kit.Key[string]) (string, error) {
-	if id == runID {
+	if id == runIDVal {
 		return expect.Field(ctx, r, node2, "server", "run_id")
 	}
 	return expect.Ask(ctx, r, node2, "CLUSTER", "MYID")
 }
 
-func noteIDs(ctx context.Context, r *kit.Run) error {
-	for _, id := range []kit.Key[string]{runID, clusterID} {
+func storeIDs(ctx context.Context, r *kit.Run) error {
+	for _, id := range []kit.Key[string]{runIDVal, clusterIDVal} {
 		now, err := readID(ctx, r, id)
 		if err != nil {
 			return err
@@ -92,8 +92,8 @@ func noteIDs(ctx context.Context, r *kit.Run) error {
 	return nil
 }
 
-// idChanged expects an ID to be different now, or still the same.
-func idChanged(id kit.Key[string], changed bool, en, zh string) kit.Check {
+// expectIdChanged expects an ID to be different now, or still the same.
+func expectIdChanged(id kit.Key[string], changed bool, en, zh string) kit.Check {
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
 		now, err := readID(ctx, r, id)
 		same := now == id.Or(r, "")
@@ -107,13 +107,13 @@ func idChanged(id kit.Key[string], changed bool, en, zh string) kit.Check {
 	}).In(expect.SyncWithin)
 }
 
-func sameClusterID() kit.Check {
-	return idChanged(clusterID, false, node2+" has the same ID in the cluster", node2+" 在集群里的 ID 没有变")
+func expectSameClusterID() kit.Check {
+	return expectIdChanged(clusterIDVal, false, node2+" has the same ID in the cluster", node2+" 在集群里的 ID 没有变")
 }
 
-func whatStaysTheSame(ctx context.Context, r *kit.Run) (string, error) {
-	now, err := readID(ctx, r, clusterID)
-	return expect.Either(now == clusterID.Or(r, ""), "same", "new"), err
+func answerWhatStaysTheSame(ctx context.Context, r *kit.Run) (string, error) {
+	now, err := readID(ctx, r, clusterIDVal)
+	return expect.Either(now == clusterIDVal.Or(r, ""), "same", "new"), err
 }
 
 // readNodesConf returns the text of a node's nodes.conf.
@@ -128,8 +128,8 @@ func readNodesConf(r *kit.Run, node string) (string, error) {
 
 func nodesConf(n *lab.Node) string { return filepath.Join(n.Dir(), "nodes.conf") }
 
-// fileKnowsAll expects a node's nodes.conf to have a line for each node of the lab.
-func fileKnowsAll(node string) kit.Check {
+// expectFileKnowsAll expects a node's nodes.conf to have a line for each node of the lab.
+func expectFileKnowsAll(node string) kit.Check {
 	return expect.That("nodes.conf of "+node+" has a line for each node", node+" 的 nodes.conf 里每个节点占一行",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			text, err := readNodesConf(r, node)
@@ -142,16 +142,16 @@ func fileKnowsAll(node string) kit.Check {
 		}).In(expect.SyncWithin)
 }
 
-// twinID is the ID with which a second node has started on the file of node-1.
-const twinID kit.Key[string] = "twin-id"
+// duplicateIDVal is the ID with which a second node has started on the file of node-1.
+const duplicateIDVal kit.Key[string] = "twin-id"
 
-// refusedOrTwin expects the lock to keep a second node from the file. Since 7.2 a server replaces the file when it saves it, and the new
+// expectRefusedOrDuplicate expects the lock to keep a second node from the file. Since 7.2 a server replaces the file when it saves it, and the new
 // file may have no lock: then the second node must have taken the ID of the first.
-func refusedOrTwin() kit.Check {
+func expectRefusedOrDuplicate() kit.Check {
 	const en, zh = "a second node with the same file ended at its start, or since 7.2 took the ID of node-1", "使用同一个文件的第二个节点启动即退出；7.2 起也可能顶着 node-1 的 ID 运行"
-	refused := failedWith("already used by a different", en, zh)
+	refused := expectFailedWith("already used by a different", en, zh)
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
-		id := twinID.Or(r, "")
+		id := duplicateIDVal.Or(r, "")
 		if id == "" || !r.Version().Behaves(version.Redis72) {
 			return refused.Probe(ctx, r)
 		}
@@ -171,11 +171,11 @@ func startOnTheSameFile(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	twin, err := r.Lab.AddNode(ctx, lab.NodeSpec{ID: node3, Cluster: true, Alone: true})
-	if noteAttempt(r, err); err != nil {
+	if storeError(r, err); err != nil {
 		return ctx.Err()
 	}
 	id, err := expect.Ask(ctx, r, node3, "CLUSTER", "MYID")
-	twinID.Set(r, id)
+	duplicateIDVal.Set(r, id)
 	return errors.Join(err, twin.Kill())
 }
 
@@ -193,18 +193,18 @@ func startOnAnEditedFile(ctx context.Context, r *kit.Run) error {
 	if err := os.WriteFile(nodesConf(n), []byte(first[:len(first)/2]+"\n"+rest), 0o644); err != nil {
 		return err
 	}
-	noteAttempt(r, n.Restart(ctx))
+	storeError(r, n.Restart(ctx))
 	if err := os.WriteFile(nodesConf(n), []byte(text), 0o644); err != nil {
 		return err
 	}
 	return n.Restart(ctx)
 }
 
-// resetSoftly makes a node forget the cluster, and checks that it has kept its ID.
-func resetSoftly(ctx context.Context, r *kit.Run) error {
+// softReset makes a node forget the cluster, and checks that it has kept its ID.
+func softReset(ctx context.Context, r *kit.Run) error {
 	if err := clusterkit.Send(ctx, r, node2, "CLUSTER RESET SOFT"); err != nil {
 		return err
 	}
-	_, err := sameClusterID().Probe(ctx, r)
+	_, err := expectSameClusterID().Probe(ctx, r)
 	return err
 }

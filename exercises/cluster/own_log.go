@@ -15,8 +15,8 @@ import (
 	"redislab/node/version"
 )
 
-// ownLog: nothing locks an append-only file, so two nodes of a cluster can share one by mistake.
-func ownLog() kit.Exercise {
+// sharedAOFLesson: nothing locks an append-only file, so two nodes of a cluster can share one by mistake.
+func sharedAOFLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/own-log", Chapter: chapter, Items: []int{126},
 		After: []string{"single/append-only", "cluster/nodes-file"},
@@ -31,45 +31,45 @@ func ownLog() kit.Exercise {
 			{
 				Name:   "shared",
 				Answer: whoseKeysItHas,
-				Do:     shareLog,
+				Do:     shareAOF,
 				Look:   []kit.Cmd{kit.At(node2, "KEYS *"), kit.At(node2, "CLUSTER NODES"), kit.At(node1, "KEYS *")},
 				Checks: []kit.Check{
 					expect.Reply(node2, "[hello]", "KEYS", "*").For(126),
-					broken("open slots", "slot 866 is open", "866 号槽没有迁移完").For(126),
+					expectConditionUnmet("open slots", "slot 866 is open", "866 号槽没有迁移完").For(126),
 				},
 			},
 			{
 				Name:     "repair",
-				Do:       restoreLog,
+				Do:       restoreAOF,
 				Commands: []kit.Cmd{kit.AtLab("restart " + node2), kit.At(node2, "CLUSTER SETSLOT 866 STABLE")},
 				Look:     []kit.Cmd{kit.At(node2, "KEYS *"), kit.At(node2, "GET foo")},
 				Checks: []kit.Check{
 					expect.Get(node2, "foo", "bar").In(expect.GossipWithin).For(126),
 					expect.Get(node1, "hello", "world").In(expect.GossipWithin).For(126),
-					holds("open slots", "没有未迁移完的槽").For(126),
+					expectConditionMet("open slots", "没有未迁移完的槽").For(126),
 				},
 			},
 		},
 	}
 }
 
-// logDirs returns the folder of a node's append-only file, and the folder where the lab keeps that file
+// aofDirs returns the folder of a node's append-only file, and the folder where the lab keeps that file
 // during the step.
-func logDirs(n *lab.Node) (used, kept string) {
+func aofDirs(n *lab.Node) (used, kept string) {
 	used = filepath.Join(n.Dir(), "appendonlydir")
 	return used, used + ".own"
 }
 
-// shareLog writes a key on each node and then restarts the second node with the first one's append-only
+// shareAOF writes a key on each node and then restarts the second node with the first one's append-only
 // file.
-func shareLog(ctx context.Context, r *kit.Run) error {
+func shareAOF(ctx context.Context, r *kit.Run) error {
 	first, second := r.Lab.MustNode(node1), r.Lab.MustNode(node2)
 	err := errors.Join(clusterkit.Send(ctx, r, node1, "SET hello world"), clusterkit.Send(ctx, r, node2, "SET foo bar"), second.Stop(ctx))
 	if err != nil {
 		return err
 	}
-	others, _ := logDirs(first)
-	used, kept := logDirs(second)
+	others, _ := aofDirs(first)
+	used, kept := aofDirs(second)
 	if err := files.Rename(used, kept); err != nil {
 		return err
 	}
@@ -79,13 +79,13 @@ func shareLog(ctx context.Context, r *kit.Run) error {
 	return second.Restart(ctx)
 }
 
-// restoreLog stops the second node and restores its own append-only file.
-func restoreLog(ctx context.Context, r *kit.Run) error {
+// restoreAOF stops the second node and restores its own append-only file.
+func restoreAOF(ctx context.Context, r *kit.Run) error {
 	n := r.Lab.MustNode(node2)
 	if err := n.Stop(ctx); err != nil {
 		return err
 	}
-	used, kept := logDirs(n)
+	used, kept := aofDirs(n)
 	return errors.Join(files.Remove(used), files.Rename(kept, used))
 }
 

@@ -10,8 +10,8 @@ import (
 	"redislab/lab"
 )
 
-// twoOnEachHost returns six nodes that don't know each other, two on each host, listed by host.
-func twoOnEachHost() lab.Topology {
+// twoOnEachHostTopology returns six nodes that don't know each other, two on each host, listed by host.
+func twoOnEachHostTopology() lab.Topology {
 	nodes := lab.Cluster(6, 0).WithHosts("host-1", "host-1", "host-2", "host-2", "host-3", "host-3")
 	plan, err := nodes.Planned(1)
 	if err != nil {
@@ -22,11 +22,11 @@ func twoOnEachHost() lab.Topology {
 
 func refused(plan map[string]string) bool { return plan["refused"] != "" }
 
-// planned expects that the learner has asked the lab for a plan of this kind during the step.
-func planned(en, zh string, is func(fields map[string]string) bool) kit.Check {
+// expectPlanRequested expects that the learner has asked the lab for a plan of this kind during the step.
+func expectPlanRequested(en, zh string, is func(fields map[string]string) bool) kit.Check {
 	before := kit.Key[int]("plans before: " + en)
 	c := expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
-		plans := plansOf(r)[before.Or(r, 0):]
+		plans := requestedPlans(r)[before.Or(r, 0):]
 		for _, e := range slices.Backward(plans) {
 			if is(e.Fields) {
 				return e.Text, nil
@@ -35,19 +35,19 @@ func planned(en, zh string, is func(fields map[string]string) bool) kit.Check {
 		return r.Say("%d plans", "%d 个方案", len(plans)), r.Errorf("none of them fits", "都不符合")
 	})
 	c.Begin = func(_ context.Context, r *kit.Run) error {
-		before.Set(r, len(plansOf(r)))
+		before.Set(r, len(requestedPlans(r)))
 		return nil
 	}
 	return c
 }
 
-// plansOf lists the plans that the lab was asked for.
-func plansOf(r *kit.Run) []lab.Event {
+// requestedPlans lists the plans that the lab was asked for.
+func requestedPlans(r *kit.Run) []lab.Event {
 	return slices.DeleteFunc(slices.Clone(r.Lab.Events()), func(e lab.Event) bool { return e.Kind != lab.EventPlan })
 }
 
-// rangesAre expects this distribution of the slots.
-func rangesAre(want string) kit.Check {
+// expectRangesAre expects this distribution of the slots.
+func expectRangesAre(want string) kit.Check {
 	return expect.That("the slots are "+want, "槽的分配是 "+want,
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			var seen []string
@@ -62,12 +62,12 @@ func rangesAre(want string) kit.Check {
 		}).In(expect.GossipWithin)
 }
 
-func whatFiveNodesMake(context.Context, *kit.Run) (string, error) {
+func answerWhatFiveNodesMake(context.Context, *kit.Run) (string, error) {
 	_, err := lab.Cluster(5, 0).Planned(1)
 	return expect.Either(err != nil, "refused", "two"), nil
 }
 
-func whichBecomeMasters(_ context.Context, r *kit.Run) (string, error) {
+func answerWhichBecomeMasters(_ context.Context, r *kit.Run) (string, error) {
 	made, err := r.Lab.Topology().Planned(1)
 	if err != nil {
 		return "", err
@@ -75,7 +75,7 @@ func whichBecomeMasters(_ context.Context, r *kit.Run) (string, error) {
 	return expect.Either(made.Nodes[1].Follows == "", "first", "each"), nil
 }
 
-func whetherFourOnAHostWork(context.Context, *kit.Run) (string, error) {
+func answerWhetherFourOnAHostWork(context.Context, *kit.Run) (string, error) {
 	made, err := lab.Cluster(6, 0).WithHosts("a", "a", "a", "a", "b", "c").Planned(1)
 	return expect.Either(len(made.Beside()) > 0, "no", "yes"), err
 }

@@ -15,28 +15,28 @@ import (
 
 const clusterSecret = "secret"
 
-// protected: to a node, the nodes on other machines are strangers, and protected mode refuses strangers.
-func protected() kit.Exercise {
+// protectedModeLesson: to a node, the nodes on other machines are strangers, and protected mode refuses strangers.
+func protectedModeLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/protected", Chapter: chapter, Items: []int{56},
 		After:    []string{"cluster/by-hand", "cluster/bus"},
-		Topology: twoAnnounced, Short: clusterkit.WithGossipTimeout, Needs: []lab.Capability{lab.CanHosts},
+		Topology: loopbackAnnouncedTopology, Short: clusterkit.WithGossipTimeout, Needs: []lab.Capability{lab.CanHosts},
 		Since: version.Redis70, Before: version.Redis72,
 		Because: kit.T("older servers let a bind line end protected mode, and newer ones treat all loopback addresses as local, so the lab can't play another machine",
 			"更早的版本设了 bind 就不再保护；更新的版本把所有回环地址都当作本机，实验环境无法模拟另一台机器"),
 		Steps: []kit.Step{
 			{
 				Name:   "stranger",
-				Answer: whatRemotePingGets,
+				Answer: answerWhatRemotePingGets,
 				Look:   []kit.Cmd{kit.At(node1, "CONFIG GET bind"), kit.At(node1, "CONFIG GET protected-mode")},
 				Checks: []kit.Check{
-					repliesRemotely(node1, "DENIED", "PING").For(56),
+					expectRepliesRemotely(node1, "DENIED", "PING").For(56),
 					expect.Reply(node1, "PONG", "PING").Named("a client on the same machine is served", "同一台机器上的客户端能正常使用").For(56),
 				},
 			},
 			{
 				Name:   "meet",
-				Answer: byCheck(expect.Knows(node1, node2), "meet", "denied"),
+				Answer: answerByCheck(expect.Knows(node1, node2), "meet", "denied"),
 				Commands: []kit.Cmd{
 					kit.At(node1, "CLUSTER ADDSLOTSRANGE 0 16383"), kit.At(node2, "CONFIG SET bind-source-addr 127.0.0.2"),
 					kit.At(node2, "CLUSTER MEET {host:node-1} {port:node-1}"),
@@ -50,7 +50,7 @@ func protected() kit.Exercise {
 			},
 			{
 				Name:     "follow",
-				Answer:   isDataCopied,
+				Answer:   answerIsDataCopied,
 				Commands: []kit.Cmd{kit.At(node2, "CLUSTER REPLICATE {id:node-1}")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node2, "CLUSTER INFO"), kit.At(node2, "INFO replication")},
 				Checks: []kit.Check{
@@ -66,17 +66,17 @@ func protected() kit.Exercise {
 				Look: []kit.Cmd{kit.At(node2, "INFO replication")},
 				Checks: []kit.Check{
 					expect.LinkUp(node2).For(56),
-					repliesRemotely(node1, "NOAUTH", "PING").For(56),
-					repliesRemotely(node1, "OK", "AUTH", clusterSecret).For(56),
+					expectRepliesRemotely(node1, "NOAUTH", "PING").For(56),
+					expectRepliesRemotely(node1, "OK", "AUTH", clusterSecret).For(56),
 				},
 			},
 		},
 	}
 }
 
-// twoAnnounced returns two nodes that announce 127.0.0.1, because their own connections may come from
+// loopbackAnnouncedTopology returns two nodes that announce 127.0.0.1, because their own connections may come from
 // another address.
-func twoAnnounced() lab.Topology {
+func loopbackAnnouncedTopology() lab.Topology {
 	return lab.Cluster(1, 1, lab.Set("cluster-announce-ip", "127.0.0.1")).Unassembled()
 }
 
@@ -95,8 +95,8 @@ func askRemotely(ctx context.Context, r *kit.Run, node string, args ...string) (
 	return v.Text, err
 }
 
-// repliesRemotely expects a client on another machine to get a reply with this prefix.
-func repliesRemotely(node, prefix string, args ...string) kit.Check {
+// expectRepliesRemotely expects a client on another machine to get a reply with this prefix.
+func expectRepliesRemotely(node, prefix string, args ...string) kit.Check {
 	line := strings.Join(args, " ")
 	return expect.That(fmt.Sprintf("from another machine, %s on %s returns %s", line, node, prefix),
 		fmt.Sprintf("从另一台机器在 %s 上执行 %s，得到 %s", node, line, prefix),
@@ -110,7 +110,7 @@ func repliesRemotely(node, prefix string, args ...string) kit.Check {
 		})
 }
 
-func whatRemotePingGets(ctx context.Context, r *kit.Run) (string, error) {
+func answerWhatRemotePingGets(ctx context.Context, r *kit.Run) (string, error) {
 	reply, err := askRemotely(ctx, r, node1, "PING")
 	if err != nil {
 		return "no-connection", ctx.Err()
@@ -118,7 +118,7 @@ func whatRemotePingGets(ctx context.Context, r *kit.Run) (string, error) {
 	return expect.Either(strings.HasPrefix(reply, "DENIED"), "denied", "served"), nil
 }
 
-func isDataCopied(ctx context.Context, r *kit.Run) (string, error) {
+func answerIsDataCopied(ctx context.Context, r *kit.Run) (string, error) {
 	status, err := expect.Field(ctx, r, node2, "replication", "master_link_status")
 	return expect.Either(status == "up", "data", "nothing"), err
 }

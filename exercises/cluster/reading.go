@@ -12,8 +12,8 @@ import (
 	"redislab/node/version"
 )
 
-// reading: what the fields of CLUSTER NODES and CLUSTER INFO mean, and when they change.
-func reading() kit.Exercise {
+// readingOutputLesson: what the fields of CLUSTER NODES and CLUSTER INFO mean, and when they change.
+func readingOutputLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/reading", Chapter: chapter, Items: []int{144, 145, 146, 147},
 		Since:    version.Redis70,
@@ -22,31 +22,31 @@ func reading() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "line",
-				Answer:   whatEpochAReplicaHas,
+				Answer:   answerWhatEpochAReplicaHas,
 				Commands: []kit.Cmd{kit.At(node1, "CLUSTER REPLICAS {id:node-1}")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node1, "CLUSTER MYID")},
 				Checks: []kit.Check{
 					expect.Called(node1, "cluster|replicas", 1).For(144),
-					lineSays(node1, node1, "myself,master", "", "0-5460").For(144),
-					lineSays(node1, node5, "slave", node1, "").For(144),
-					epochsAreDistinct().For(145),
+					expectNodeLineHas(node1, node1, "myself,master", "", "0-5460").For(144),
+					expectNodeLineHas(node1, node5, "slave", node1, "").For(144),
+					expectEpochsAreDistinct().For(145),
 				},
 			},
 			{
 				Name:     "takeover",
-				Answer:   whatEpochWins,
+				Answer:   answerWhatEpochWins,
 				Commands: []kit.Cmd{kit.At(node5, "CLUSTER FAILOVER")},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES"), kit.At(node5, "CLUSTER INFO")},
 				Checks: []kit.Check{
-					lineSays(node2, node5, "master", "", "0-5460").For(144),
-					lineSays(node2, node1, "slave", node5, "").For(144), lineSays(node3, node1, "slave", node5, "").For(144),
-					epochsAreDistinct().For(145),
-					highestEpoch(node5).For(145),
+					expectNodeLineHas(node2, node5, "master", "", "0-5460").For(144),
+					expectNodeLineHas(node2, node1, "slave", node5, "").For(144), expectNodeLineHas(node3, node1, "slave", node5, "").For(144),
+					expectEpochsAreDistinct().For(145),
+					expectHighestEpoch(node5).For(145),
 				},
 			},
 			{
 				Name:     "known",
-				Answer:   infoFields(node3, "cluster_known_nodes", "cluster_size"),
+				Answer:   answerByInfoFields(node3, "cluster_known_nodes", "cluster_size"),
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(node3, "CLUSTER INFO"), kit.At(node3, "CLUSTER NODES")},
 				Checks: []kit.Check{
@@ -54,12 +54,12 @@ func reading() kit.Exercise {
 					expect.ClusterInfo(node3, "cluster_known_nodes", "6").For(146, 147),
 					expect.ClusterInfo(node3, "cluster_size", "3").For(146, 147),
 					expect.ClusterInfo(node3, "cluster_state", "ok").For(146),
-					ownEpoch(node3).For(146),
+					expectMyEpochMatches(node3).For(146),
 				},
 			},
 			{
 				Name:     "slots",
-				Answer:   infoFields(node3, "cluster_slots_assigned", "cluster_slots_ok"),
+				Answer:   answerByInfoFields(node3, "cluster_slots_assigned", "cluster_slots_ok"),
 				Commands: []kit.Cmd{kit.AtLab("kill " + node6 + " " + node2)},
 				Look:     []kit.Cmd{kit.At(node3, "CLUSTER INFO")},
 				Checks: []kit.Check{
@@ -74,8 +74,8 @@ func reading() kit.Exercise {
 	}
 }
 
-// lineSays expects a node's line about another node, or about itself, to have these flags, this master and these slots.
-func lineSays(at, about, flags, master, slots string) kit.Check {
+// expectNodeLineHas expects a node's line about another node, or about itself, to have these flags, this master and these slots.
+func expectNodeLineHas(at, about, flags, master, slots string) kit.Check {
 	en, zh := fmt.Sprintf("CLUSTER NODES on %s: %s is %s", at, about, flags), fmt.Sprintf("%s 的 CLUSTER NODES：%s 是 %s", at, about, flags)
 	if master != "" {
 		en, zh = en+" of "+master, zh+"，主节点是 "+master
@@ -84,7 +84,7 @@ func lineSays(at, about, flags, master, slots string) kit.Check {
 		en, zh = en+" with "+slots, zh+"，槽为 "+slots
 	}
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
-		l, err := askLine(ctx, r, at, about)
+		l, err := clusterNodesLine(ctx, r, at, about)
 		if err != nil {
 			return "", err
 		}
@@ -99,11 +99,11 @@ func lineSays(at, about, flags, master, slots string) kit.Check {
 	}).In(expect.GossipWithin)
 }
 
-// epochs returns the config epoch of each node, as node-2 knows it.
-func epochs(ctx context.Context, r *kit.Run) (map[string]int64, error) {
+// configEpochs returns the config epoch of each node, as node-2 knows it.
+func configEpochs(ctx context.Context, r *kit.Run) (map[string]int64, error) {
 	all := map[string]int64{}
 	for _, n := range r.Lab.Nodes() {
-		l, err := askLine(ctx, r, node2, n.ID())
+		l, err := clusterNodesLine(ctx, r, node2, n.ID())
 		if err != nil {
 			return nil, err
 		}
@@ -112,11 +112,11 @@ func epochs(ctx context.Context, r *kit.Run) (map[string]int64, error) {
 	return all, nil
 }
 
-// epochsAreDistinct expects each master to have a config epoch of its own, and each replica to show its master's epoch.
-func epochsAreDistinct() kit.Check {
+// expectEpochsAreDistinct expects each master to have a config epoch of its own, and each replica to show its master's epoch.
+func expectEpochsAreDistinct() kit.Check {
 	return expect.That("each master has a config epoch of its own, each replica shows its master's", "每个主节点的配置纪元各不相同，从节点显示主节点的纪元",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			all, err := epochs(ctx, r)
+			all, err := configEpochs(ctx, r)
 			if err != nil {
 				return "", err
 			}
@@ -136,10 +136,10 @@ func epochsAreDistinct() kit.Check {
 		}).In(expect.GossipWithin)
 }
 
-func highestEpoch(node string) kit.Check {
+func expectHighestEpoch(node string) kit.Check {
 	return expect.That("the config epoch of "+node+" is higher than that of the other masters", node+" 的配置纪元高于其他主节点",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			all, err := epochs(ctx, r)
+			all, err := configEpochs(ctx, r)
 			if err == nil && (all[node] <= all[node2] || all[node] <= all[node3]) {
 				err = r.Errorf("another master has the same or a higher one", "另一个主节点的纪元相同或更高")
 			}
@@ -147,11 +147,11 @@ func highestEpoch(node string) kit.Check {
 		}).In(expect.GossipWithin)
 }
 
-// ownEpoch expects cluster_my_epoch to be the same as the epoch in the node's own line.
-func ownEpoch(node string) kit.Check {
+// expectMyEpochMatches expects cluster_my_epoch to be the same as the epoch in the node's own line.
+func expectMyEpochMatches(node string) kit.Check {
 	return expect.That("cluster_my_epoch is the epoch in the node's own line", "cluster_my_epoch 就是节点自己那一行里的纪元",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			l, err := askLine(ctx, r, node, node)
+			l, err := clusterNodesLine(ctx, r, node, node)
 			if err != nil {
 				return "", err
 			}
@@ -159,8 +159,8 @@ func ownEpoch(node string) kit.Check {
 		})
 }
 
-func whatEpochAReplicaHas(ctx context.Context, r *kit.Run) (string, error) {
-	all, err := epochs(ctx, r)
+func answerWhatEpochAReplicaHas(ctx context.Context, r *kit.Run) (string, error) {
+	all, err := configEpochs(ctx, r)
 	switch all[node5] {
 	case 0:
 		return "zero", err
@@ -170,7 +170,7 @@ func whatEpochAReplicaHas(ctx context.Context, r *kit.Run) (string, error) {
 	return "own", err
 }
 
-func whatEpochWins(ctx context.Context, r *kit.Run) (string, error) {
-	all, err := epochs(ctx, r)
+func answerWhatEpochWins(ctx context.Context, r *kit.Run) (string, error) {
+	all, err := configEpochs(ctx, r)
 	return expect.Either(all[node5] > max(all[node2], all[node3]), "higher", "same"), err
 }

@@ -15,8 +15,8 @@ import (
 	"redislab/node/resp"
 )
 
-// redirects: a node without the key names the right node, and the client goes there.
-func redirects() kit.Exercise {
+// redirectsLesson: a node without the key names the right node, and the client goes there.
+func redirectsLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/redirects", Chapter: chapter, Items: []int{75, 76, 77, 78, 96, 98, 148, 149, 231, 304},
 		After:    []string{"cluster/slots"},
@@ -24,7 +24,7 @@ func redirects() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "moved",
-				Answer:   whatTheWrongNodeDoes,
+				Answer:   answerWhatTheWrongNodeDoes,
 				Commands: []kit.Cmd{kit.At(node1, "SET foo bar")},
 				Look:     []kit.Cmd{kit.At(node2, "GET foo"), kit.At(node3, "GET foo")},
 				Checks: []kit.Check{
@@ -41,35 +41,35 @@ func redirects() kit.Exercise {
 			},
 			{
 				Name:   "follow",
-				Answer: whereTheKeyIs,
+				Answer: answerWhereTheKeyIs,
 				Look:   []kit.Cmd{kit.At(node1, "SET key:test:2 x"), kit.At(node3, "SET hello world"), kit.At(node1, "GET foo")},
 				Checks: []kit.Check{
-					keySlot(node1, "key:test:2", 9252).For(304),
+					expectKeySlot(node1, "key:test:2", 9252).For(304),
 					expect.Moved(node1, node2, "GET", "key:test:2").For(304),
-					keySlot(node3, "hello", 866).For(149),
+					expectKeySlot(node3, "hello", 866).For(149),
 					expect.Moved(node3, node1, "GET", "hello").For(149),
-					followed(node1, "foo", "bar", 1).For(96, 98, 149),
-					followed(node2, "foo", "bar", 1).For(96, 98),
-					followed(node3, "foo", "bar", 0).For(76, 96),
+					expectReadAfterRedirect(node1, "foo", "bar", 1).For(96, 98, 149),
+					expectReadAfterRedirect(node2, "foo", "bar", 1).For(96, 98),
+					expectReadAfterRedirect(node3, "foo", "bar", 0).For(76, 96),
 				},
 			},
 			{
 				Name:   "spread",
-				Answer: howManyKeysEach,
+				Answer: answerHowManyKeysEach,
 				Do:     writeByClusterClient,
 				Look:   []kit.Cmd{kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE"), kit.At(node3, "DBSIZE")},
 				Checks: []kit.Check{
-					eachKeyOnce().For(78),
-					keysAreEven().For(77),
-					millionOnFive().For(77),
+					expectEachKeyOnce().For(78),
+					expectKeysAreEven().For(77),
+					expectMillionOnFive().For(77),
 				},
 			},
 		},
 	}
 }
 
-// follow sends a command to a node and follows MOVED, as redis-cli -c does. path lists the nodes that were asked.
-func follow(ctx context.Context, r *kit.Run, node string, args ...string) (v resp.Value, path []string, err error) {
+// followMoved sends a command to a node and follows MOVED, as redis-cli -c does. path lists the nodes that were asked.
+func followMoved(ctx context.Context, r *kit.Run, node string, args ...string) (v resp.Value, path []string, err error) {
 	for range 5 {
 		path = append(path, node)
 		v, err = r.Ask(ctx, node, args...)
@@ -84,12 +84,12 @@ func follow(ctx context.Context, r *kit.Run, node string, args ...string) (v res
 	return v, path, r.Errorf("redirected five times", "被重定向了五次")
 }
 
-// followed expects that a client which starts at a node reads this value after exactly this many redirections.
-func followed(node, key, want string, redirections int) kit.Check {
+// expectReadAfterRedirect expects that a client which starts at a node reads this value after exactly this many redirections.
+func expectReadAfterRedirect(node, key, want string, redirections int) kit.Check {
 	return expect.That(fmt.Sprintf("from %s to %s=%s: redirections: %d", node, key, want, redirections),
 		fmt.Sprintf("从 %s 出发读到 %s=%s：重定向 %d 次", node, key, want, redirections),
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			v, path, err := follow(ctx, r, node, "GET", key)
+			v, path, err := followMoved(ctx, r, node, "GET", key)
 			if err == nil && (v.Text != want || len(path)-1 != redirections) {
 				err = r.Errorf("not %s with %d redirections", "不是重定向 %[2]d 次后得到 %[1]s", want, redirections)
 			}
@@ -117,8 +117,8 @@ func writeByClusterClient(ctx context.Context, r *kit.Run) error {
 	return err
 }
 
-// sizes returns the number of keys on every node, and their sum.
-func sizes(ctx context.Context, r *kit.Run) (each []int, sum int, err error) {
+// keyCounts returns the number of keys on every node, and their sum.
+func keyCounts(ctx context.Context, r *kit.Run) (each []int, sum int, err error) {
 	for _, n := range r.Lab.Nodes() {
 		size, err := n.Client().DBSize(ctx).Result()
 		if err != nil {
@@ -129,11 +129,11 @@ func sizes(ctx context.Context, r *kit.Run) (each []int, sum int, err error) {
 	return each, sum, nil
 }
 
-func eachKeyOnce() kit.Check {
+func expectEachKeyOnce() kit.Check {
 	return expect.That(fmt.Sprintf("together the masters have %d keys: each is there once", manyKeys),
 		fmt.Sprintf("各主节点合计 %d 个键：每个键只有一份", manyKeys),
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			each, sum, err := sizes(ctx, r)
+			each, sum, err := keyCounts(ctx, r)
 			if err == nil && sum != manyKeys {
 				err = r.Errorf("together they have %d", "合计 %d 个", sum)
 			}
@@ -151,10 +151,10 @@ func isEven(parts []int, sum int) bool {
 	return true
 }
 
-func keysAreEven() kit.Check {
+func expectKeysAreEven() kit.Check {
 	return expect.That("each master has about a third, give or take a tenth", "每个主节点约占三分之一，相差不到一成",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			each, sum, err := sizes(ctx, r)
+			each, sum, err := keyCounts(ctx, r)
 			if err == nil && !isEven(each, sum) {
 				err = r.Errorf("the keys are not spread evenly", "键的分布不均匀")
 			}
@@ -162,18 +162,18 @@ func keysAreEven() kit.Check {
 		})
 }
 
-// millionOnFive expects that a million keys are distributed evenly over five masters.
-func millionOnFive() kit.Check {
+// expectMillionOnFive expects that a million keys are distributed evenly over five masters.
+func expectMillionOnFive() kit.Check {
 	const keys, masters = 1_000_000, 5
 	return expect.That("computed: a million keys on five masters make about 200 000 each", "计算：一百万个键分给五个主节点，每个约二十万",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			each := computed.Or(r, nil)
+			each := computedSlotVal.Or(r, nil)
 			if each == nil { // compute this only once, because it takes a moment
 				each = make([]int, masters)
 				for i := range keys { // all masters have the same number of slots
 					each[lab.SlotOf("key:"+strconv.Itoa(i))*masters/lab.SlotCount]++
 				}
-				computed.Set(r, each)
+				computedSlotVal.Set(r, each)
 			}
 			if !isEven(each, keys) {
 				return fmt.Sprint(each), r.Errorf("the keys are not spread evenly", "键的分布不均匀")
@@ -182,9 +182,9 @@ func millionOnFive() kit.Check {
 		})
 }
 
-const computed kit.Key[[]int] = "million-on-five"
+const computedSlotVal kit.Key[[]int] = "million-on-five"
 
-func whatTheWrongNodeDoes(ctx context.Context, r *kit.Run) (string, error) {
+func answerWhatTheWrongNodeDoes(ctx context.Context, r *kit.Run) (string, error) {
 	v, err := r.Ask(ctx, node1, "SET", "foo", "bar")
 	if err != nil || strings.HasPrefix(v.Text, "MOVED") {
 		return "names", err
@@ -195,13 +195,13 @@ func whatTheWrongNodeDoes(ctx context.Context, r *kit.Run) (string, error) {
 	return "stores", nil
 }
 
-func whereTheKeyIs(ctx context.Context, r *kit.Run) (string, error) {
-	_, path, err := follow(ctx, r, node1, "GET", "key:test:2")
+func answerWhereTheKeyIs(ctx context.Context, r *kit.Run) (string, error) {
+	_, path, err := followMoved(ctx, r, node1, "GET", "key:test:2")
 	return strings.Join(path, "-"), err
 }
 
-func howManyKeysEach(ctx context.Context, r *kit.Run) (string, error) {
-	each, sum, err := sizes(ctx, r)
+func answerHowManyKeysEach(ctx context.Context, r *kit.Run) (string, error) {
+	each, sum, err := keyCounts(ctx, r)
 	switch {
 	case err != nil:
 		return "", err

@@ -13,8 +13,8 @@ import (
 	"redislab/lab"
 )
 
-// replicas: in a cluster, a replica redirects clients to its master unless they ask for reads from replicas.
-func replicas() kit.Exercise {
+// replicasLesson: in a cluster, a replica redirects clients to its master unless they ask for reads from replicas.
+func replicasLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/replicas", Chapter: chapter, Items: []int{79, 80, 238},
 		After:    []string{"cluster/redirects", "replication/reads"},
@@ -22,7 +22,7 @@ func replicas() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "sent-away",
-				Answer:   byReply(node2, "GET foo", "MOVED", "moved", "bar", "value", "", "nil"),
+				Answer:   answerByReply(node2, "GET foo", "MOVED", "moved", "bar", "value", "", "nil"),
 				Commands: []kit.Cmd{kit.At(node1, "SET foo bar"), kit.At(node2, "GET foo")},
 				Look:     []kit.Cmd{kit.At(node2, "DBSIZE"), kit.At(node2, "CLUSTER NODES")},
 				Checks: []kit.Check{
@@ -33,7 +33,7 @@ func replicas() kit.Exercise {
 			},
 			{
 				Name:     "readonly",
-				Answer:   whatAWriteGets,
+				Answer:   answerWhatAWriteGets,
 				Commands: []kit.Cmd{kit.At(node2, "READONLY"), kit.At(node2, "GET foo"), kit.At(node2, "SET foo other")},
 				Checks: []kit.Check{
 					expect.Called(node2, "get", 1).Named(node2+" has executed your GET", node2+" 执行了你的 GET").For(79, 238),
@@ -43,19 +43,19 @@ func replicas() kit.Exercise {
 			},
 			{
 				Name:   "client",
-				Answer: whoServesReads,
+				Answer: answerWhoServesReads,
 				Do:     readFromAnyNode,
 				Look:   []kit.Cmd{kit.At(node1, "INFO commandstats"), kit.At(node2, "INFO commandstats")},
 				Checks: []kit.Check{
-					readsOf("master-only", 0, 0, "by default the client reads from the master only", "默认的客户端只从主节点读").For(80),
-					readsOf("any-node", 1, someReads, "the client with RouteRandomly reads from both", "设了 RouteRandomly 的客户端两边都读").For(80),
+					expectReadsServed("master-only", 0, 0, "by default the client reads from the master only", "默认的客户端只从主节点读").For(80),
+					expectReadsServed("any-node", 1, readCount, "the client with RouteRandomly reads from both", "设了 RouteRandomly 的客户端两边都读").For(80),
 				},
 			},
 		},
 	}
 }
 
-func whatAWriteGets(ctx context.Context, r *kit.Run) (string, error) {
+func answerWhatAWriteGets(ctx context.Context, r *kit.Run) (string, error) {
 	c, err := r.Wire(ctx, node2)
 	if err != nil {
 		return "", err
@@ -69,14 +69,14 @@ func whatAWriteGets(ctx context.Context, r *kit.Run) (string, error) {
 	return strings.ToLower(word), err
 }
 
-const someReads = 100
+const readCount = 100
 
-// reads is how many GETs of a client each node has executed: first the master's number, then the replica's.
-type reads [2]int64
+// getCounts is how many GETs of a client each node has executed: first the master's number, then the replica's.
+type getCounts [2]int64
 
 // readFromAnyNode reads with two cluster clients: one with default settings and one that may use replicas.
 func readFromAnyNode(ctx context.Context, r *kit.Run) error {
-	if err := listed(ctx, r); err != nil {
+	if err := awaitListed(ctx, r); err != nil {
 		return err
 	}
 	for _, c := range []struct {
@@ -88,7 +88,7 @@ func readFromAnyNode(ctx context.Context, r *kit.Run) error {
 			return err
 		}
 		client := r.Lab.ClusterClient(func(o *redis.ClusterOptions) { o.RouteRandomly = c.any })
-		for range someReads {
+		for range readCount {
 			if err := client.Get(ctx, "foo").Err(); err != nil {
 				return err
 			}
@@ -97,14 +97,14 @@ func readFromAnyNode(ctx context.Context, r *kit.Run) error {
 		if err != nil {
 			return err
 		}
-		kit.Key[reads](c.name).Set(r, reads{after[0] - before[0], after[1] - before[1]})
+		kit.Key[getCounts](c.name).Set(r, getCounts{after[0] - before[0], after[1] - before[1]})
 	}
 	return nil
 }
 
-// listed waits until clients can see the replica. CLUSTER SLOTS leaves it out until one of its pings has said how much data it
+// awaitListed waits until clients can see the replica. CLUSTER SLOTS leaves it out until one of its pings has said how much data it
 // has.
-func listed(ctx context.Context, r *kit.Run) error {
+func awaitListed(ctx context.Context, r *kit.Run) error {
 	return r.Until(ctx, expect.GossipWithin, r.Say("waiting until CLUSTER SLOTS lists the replica", "等待 CLUSTER SLOTS 列出从节点"), func(ctx context.Context) error {
 		for _, n := range r.Lab.Nodes() {
 			//lint:ignore SA1019 clients use this command, and the lesson is about it
@@ -120,7 +120,7 @@ func listed(ctx context.Context, r *kit.Run) error {
 	})
 }
 
-func getsSoFar(ctx context.Context, r *kit.Run) (n reads, err error) {
+func getsSoFar(ctx context.Context, r *kit.Run) (n getCounts, err error) {
 	for i, node := range []string{node1, node2} {
 		if n[i], err = expect.Calls(ctx, r, node, "get"); err != nil {
 			return n, err
@@ -129,18 +129,18 @@ func getsSoFar(ctx context.Context, r *kit.Run) (n reads, err error) {
 	return n, nil
 }
 
-// readsOf expects the replica to have served this many of a client's reads.
-func readsOf(client string, least, most int64, en, zh string) kit.Check {
-	return expect.Stored(kit.Key[reads](client), en, zh, func(r *kit.Run, n reads) (seen string, err error) {
-		if n[0]+n[1] != someReads || n[1] < least || n[1] > most {
-			err = r.Errorf("%s should have %d to %d of %d", "%s 应有 %d 到 %d 次（共 %d 次）", node2, least, most, someReads)
+// expectReadsServed expects the replica to have served this many of a client's reads.
+func expectReadsServed(client string, minimum, maximum int64, en, zh string) kit.Check {
+	return expect.Stored(kit.Key[getCounts](client), en, zh, func(r *kit.Run, n getCounts) (seen string, err error) {
+		if n[0]+n[1] != readCount || n[1] < minimum || n[1] > maximum {
+			err = r.Errorf("%s should have %d to %d of %d", "%s 应有 %d 到 %d 次（共 %d 次）", node2, minimum, maximum, readCount)
 		}
 		return r.Say("GETs: %s %d, %s %d", "GET：%s %d 次，%s %d 次", node1, n[0], node2, n[1]), err
 	})
 }
 
-func whoServesReads(_ context.Context, r *kit.Run) (string, error) {
-	n, err := kit.Key[reads]("master-only").Get(r)
+func answerWhoServesReads(_ context.Context, r *kit.Run) (string, error) {
+	n, err := kit.Key[getCounts]("master-only").Get(r)
 	switch {
 	case n[1] == 0:
 		return "master", err

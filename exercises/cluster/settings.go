@@ -17,8 +17,8 @@ import (
 // busOffset is the distance from a node's client port to its bus port.
 const busOffset = 10_000
 
-// settings: what belongs to each node before it meets another.
-func settings() kit.Exercise {
+// settingsLesson: what belongs to each node before it meets another.
+func settingsLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/settings", Chapter: chapter, Items: []int{57, 118, 128, 129, 130},
 		Since:    version.Redis70,
@@ -27,19 +27,19 @@ func settings() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "ports",
-				Answer: byCheck(listensTwice(node1), "two", "one"),
+				Answer: answerByCheck(expectListensOnBothPorts(node1), "two", "one"),
 				Look:   []kit.Cmd{kit.At(node1, "CONFIG GET port"), kit.At(node1, "CONFIG GET dir"), kit.At(node2, "CONFIG GET dir")},
-				Checks: []kit.Check{expect.EachNode(listensTwice).For(129), ownFiles().For(126)},
+				Checks: []kit.Check{expect.EachNode(expectListensOnBothPorts).For(129), expectSeparateFiles().For(126)},
 			},
 			{
 				Name:   "fresh",
-				Answer: whetherItHasAnID,
+				Answer: answerWhetherItHasAnID,
 				Look:   []kit.Cmd{kit.At(node1, "CLUSTER MYID"), kit.At(node1, "CLUSTER NODES")},
-				Checks: []kit.Check{freshFile(node1).For(130), freshFile(node2).For(130)},
+				Checks: []kit.Check{expectFreshFile(node1).For(130), expectFreshFile(node2).For(130)},
 			},
 			{
 				Name:   "change",
-				Answer: whatCanBeChanged,
+				Answer: answerWhatCanBeChanged,
 				Commands: []kit.Cmd{
 					kit.At(node1, "CONFIG SET cluster-enabled no"), kit.At(node1, "CONFIG SET cluster-node-timeout 5000"),
 				},
@@ -59,8 +59,8 @@ func settings() kit.Exercise {
 // busAddr returns the address at which other nodes reach a node.
 func busAddr(n *lab.Node) string { return net.JoinHostPort(n.Host(), strconv.Itoa(n.Port()+busOffset)) }
 
-// listensTwice expects a node to accept connections on both of its ports.
-func listensTwice(node string) kit.Check {
+// expectListensOnBothPorts expects a node to accept connections on both of its ports.
+func expectListensOnBothPorts(node string) kit.Check {
 	return expect.That(node+" listens on two ports", node+" 在两个端口上监听",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			n, err := r.Node(node)
@@ -78,8 +78,8 @@ func listensTwice(node string) kit.Check {
 		})
 }
 
-// ownFiles expects that no two nodes write to the same file.
-func ownFiles() kit.Check {
+// expectSeparateFiles expects that no two nodes write to the same file.
+func expectSeparateFiles() kit.Check {
 	return expect.That("no two nodes share a log, a snapshot, an append-only file or a nodes file", "没有两个节点共用日志、快照、AOF 或节点文件",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			user := map[string]string{}
@@ -106,7 +106,7 @@ func ownFiles() kit.Check {
 // A nodes.conf from a node's first start: it has an ID, but no address, master, epoch or slots yet.
 var freshConf = regexp.MustCompile(`^[0-9a-f]{40} \S+ myself,master - 0 0 0 connected\nvars currentEpoch 0 lastVoteEpoch 0\n$`)
 
-func freshFile(node string) kit.Check {
+func expectFreshFile(node string) kit.Check {
 	return expect.That("nodes.conf of "+node+" has one line: itself, a master without slots, in epoch 0", node+" 的 nodes.conf 只有它自己一行：没有槽的主节点，纪元为 0",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			text, err := readNodesConf(r, node)
@@ -117,12 +117,12 @@ func freshFile(node string) kit.Check {
 		})
 }
 
-func whetherItHasAnID(ctx context.Context, r *kit.Run) (string, error) {
+func answerWhetherItHasAnID(ctx context.Context, r *kit.Run) (string, error) {
 	id, err := expect.Ask(ctx, r, node1, "CLUSTER", "MYID")
 	return expect.Either(len(id) == 40, "own", "none"), err
 }
 
-func whatCanBeChanged(ctx context.Context, r *kit.Run) (string, error) {
+func answerWhatCanBeChanged(ctx context.Context, r *kit.Run) (string, error) {
 	enabled, err := expect.Field(ctx, r, node1, "cluster", "cluster_enabled")
 	if err != nil {
 		return "", err

@@ -10,9 +10,9 @@ import (
 	"redislab/node/version"
 )
 
-// sixByHand: the learner does by hand what the tool does, command by command. Old instructions contain mistakes, and the
+// manualSixNodesLesson: the learner does by hand what the tool does, command by command. Old instructions contain mistakes, and the
 // learner makes them too.
-func sixByHand() kit.Exercise {
+func manualSixNodesLesson() kit.Exercise {
 	ex := kit.Exercise{
 		ID: "cluster/six-by-hand", Chapter: chapter, Items: []int{139, 295, 296, 297, 298, 299},
 		Since:    version.Redis70,
@@ -21,7 +21,7 @@ func sixByHand() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "typos",
-				Answer: byReply(node1, "CLUSTER ADDSLOTS {0...5461}", "OK", "range", "", "refused"),
+				Answer: answerByReply(node1, "CLUSTER ADDSLOTS {0...5461}", "OK", "range", "", "refused"),
 				Commands: []kit.Cmd{
 					kit.At(node1, "CLUSTER MET {host:node-2} {port:node-2}"), kit.At(node1, "CLUSTER ADDSLOTS {0...5461}"),
 				},
@@ -36,12 +36,12 @@ func sixByHand() kit.Exercise {
 				Name: "chain",
 				Look: []kit.Cmd{kit.At(node1, "CLUSTER NODES")},
 				Checks: []kit.Check{
-					inClusterMode().For(295), infoOfEach("cluster_known_nodes", "6").For(139, 295),
+					expectInClusterMode().For(295), expectInfoOfEach("cluster_known_nodes", "6").For(139, 295),
 				},
 			},
 			{
 				Name:   "ranges",
-				Answer: byInfo(node4, "cluster_state", "ok", "fine", "", "wrong"),
+				Answer: answerByInfo(node4, "cluster_state", "ok", "fine", "", "wrong"),
 				Commands: []kit.Cmd{
 					kit.At(node1, "CLUSTER ADDSLOTSRANGE 0 5461"), kit.At(node2, "CLUSTER ADDSLOTSRANGE 5462 10922"),
 					kit.At(node3, "CLUSTER ADDSLOTSRANGE 10923 16383"),
@@ -49,12 +49,12 @@ func sixByHand() kit.Exercise {
 				Look: []kit.Cmd{kit.At(node4, "CLUSTER SLOTS")},
 				Checks: []kit.Check{
 					expect.ClusterInfo(node4, "cluster_state", "ok").For(298),
-					rangesAre("0-5461 node-1, 5462-10922 node-2, 10923-16383 node-3").For(296, 298),
+					expectRangesAre("0-5461 node-1, 5462-10922 node-2, 10923-16383 node-3").For(296, 298),
 				},
 			},
 			{
 				Name:   "replicas",
-				Answer: byReply(node4, "CLUSTER REPLICATE {addr:node-1}", "OK", "address", "", "id"),
+				Answer: answerByReply(node4, "CLUSTER REPLICATE {addr:node-1}", "OK", "address", "", "id"),
 				Commands: []kit.Cmd{
 					kit.At(node1, "CLUSTER MYID"), kit.At(node4, "CLUSTER REPLICATE {id:node-1}"),
 					kit.At(node5, "CLUSTER REPLICATE {id:node-2}"), kit.At(node6, "CLUSTER REPLICATE {id:node-3}"),
@@ -64,9 +64,9 @@ func sixByHand() kit.Exercise {
 					expect.Follows(node4, node1).In(expect.GossipWithin).For(299),
 					expect.Follows(node5, node2).In(expect.GossipWithin).For(299),
 					expect.Follows(node6, node3).In(expect.GossipWithin).For(299),
-					holds("nodes agree", "所有节点的记录一致").For(298),
-					holds("open slots", "没有未迁移完的槽").For(298),
-					holds("slots served", "16384 个槽都有主节点服务").For(298),
+					expectConditionMet("nodes agree", "所有节点的记录一致").For(298),
+					expectConditionMet("open slots", "没有未迁移完的槽").For(298),
+					expectConditionMet("slots served", "16384 个槽都有主节点服务").For(298),
 				},
 			},
 		},

@@ -15,8 +15,8 @@ import (
 	"redislab/lab"
 )
 
-// oneMasterHasAll returns three masters, of which the first has all slots.
-func oneMasterHasAll() lab.Topology {
+// oneMasterHasAllTopology returns three masters, of which the first has all slots.
+func oneMasterHasAllTopology() lab.Topology {
 	t := clusterkit.ThreeMasters()
 	t.Nodes[0].Slots = []lab.Slots{{First: 0, Last: lab.SlotCount - 1}}
 	t.Nodes[1].Slots, t.Nodes[2].Slots = nil, nil
@@ -26,21 +26,21 @@ func oneMasterHasAll() lab.Topology {
 // The lesson's data is one value in each of the first slots. The memory of a node has room for more than a third of it, but
 // not for all.
 const (
-	sizeValues = 60
-	sizeValue  = 100 << 10
-	sizeRoom   = 4 << 20
+	valueCount    = 60
+	valueSize     = 100 << 10
+	memoryPerNode = 4 << 20
 )
 
-// size: a cluster is for data that one machine can't hold.
-func size() kit.Exercise {
+// capacityLesson: a cluster is for data that one machine can't hold.
+func capacityLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/size", Chapter: chapter, Items: []int{62},
 		After:    []string{"cluster/by-hand"},
-		Topology: oneMasterHasAll, Short: clusterkit.WithGossipTimeout,
+		Topology: oneMasterHasAllTopology, Short: clusterkit.WithGossipTimeout,
 		Steps: []kit.Step{
 			{
 				Name:     "one",
-				Answer:   infoFields(node1, "cluster_state"),
+				Answer:   answerByInfoFields(node1, "cluster_state"),
 				Commands: []kit.Cmd{kit.At(node1, "SET hello world")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER INFO"), kit.At(node1, "CLUSTER NODES")},
 				Checks: []kit.Check{
@@ -51,19 +51,19 @@ func size() kit.Exercise {
 			},
 			{
 				Name:     "full",
-				Answer:   expect.AnswerByValue(fitted, func(stored int) bool { return stored == sizeValues }, "masters", "replicas"),
+				Answer:   expect.AnswerByValue(storedCountVal, func(stored int) bool { return stored == valueCount }, "masters", "replicas"),
 				Do:       fillFirstMaster,
 				Commands: []kit.Cmd{kit.AtLab("reshard 20 node-1 node-2"), kit.AtLab("reshard 20 node-1 node-3")},
 				Look:     []kit.Cmd{kit.At(node1, "DBSIZE"), kit.At(node1, "INFO memory"), kit.At(node2, "DBSIZE")},
-				Checks:   []kit.Check{allFit().For(62)},
+				Checks:   []kit.Check{expectAllFit().For(62)},
 			},
 		},
 	}
 }
 
 const (
-	fitted    kit.Key[int]      = "fitted"
-	valueKeys kit.Key[[]string] = "value-keys" // the index is the slot
+	storedCountVal kit.Key[int]      = "fitted"
+	valueKeysVal   kit.Key[[]string] = "value-keys" // the index is the slot
 )
 
 // fillFirstMaster limits the memory of each node and writes values until a node refuses one.
@@ -71,33 +71,33 @@ func fillFirstMaster(ctx context.Context, r *kit.Run) error {
 	for _, n := range r.Lab.Nodes() {
 		used, err := expect.Number(ctx, r, n.ID(), "memory", "used_memory")
 		if err == nil {
-			err = clusterkit.Send(ctx, r, n.ID(), fmt.Sprint("CONFIG SET maxmemory ", used+sizeRoom))
+			err = clusterkit.Send(ctx, r, n.ID(), fmt.Sprint("CONFIG SET maxmemory ", used+memoryPerNode))
 		}
 		if err != nil {
 			return err
 		}
 	}
-	keys := make([]string, sizeValues)
+	keys := make([]string, valueCount)
 	for slot := range keys {
 		keys[slot] = lab.KeyIn(slot)
 	}
-	valueKeys.Set(r, keys)
-	stored, err := store(ctx, r)
-	fitted.Set(r, stored)
-	if stored < sizeValues && lab.ErrorKind(err) == "OOM" {
+	valueKeysVal.Set(r, keys)
+	stored, err := storeValues(ctx, r)
+	storedCountVal.Set(r, stored)
+	if stored < valueCount && lab.ErrorKind(err) == "OOM" {
 		r.Measure("Values that fit on one machine, of 60", "一台机器装下的值（共 60 个）", stored)
 		return nil
 	}
 	return err
 }
 
-// store writes the lesson's values, each to the master of its slot, until one is refused. It returns how many were stored.
-func store(ctx context.Context, r *kit.Run) (int, error) {
-	keys, err := valueKeys.Get(r)
+// storeValues writes the lesson's values, each to the master of its slot, until one is refused. It returns how many were stored.
+func storeValues(ctx context.Context, r *kit.Run) (int, error) {
+	keys, err := valueKeysVal.Get(r)
 	if err != nil {
 		return 0, err
 	}
-	value := strings.Repeat("x", sizeValue)
+	value := strings.Repeat("x", valueSize)
 	owners := r.Lab.View(ctx).SlotMap()
 	for slot, key := range keys {
 		i := slices.IndexFunc(owners, func(o lab.Owned) bool { return o.First <= slot && slot <= o.Last })
@@ -115,11 +115,11 @@ func store(ctx context.Context, r *kit.Run) (int, error) {
 	return len(keys), nil
 }
 
-func allFit() kit.Check {
-	return expect.That(fmt.Sprintf("all %d values are stored", sizeValues), fmt.Sprintf("%d 个值全部存下了", sizeValues),
+func expectAllFit() kit.Check {
+	return expect.That(fmt.Sprintf("all %d values are stored", valueCount), fmt.Sprintf("%d 个值全部存下了", valueCount),
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			stored, err := store(ctx, r)
-			fitted.Set(r, stored)
+			stored, err := storeValues(ctx, r)
+			storedCountVal.Set(r, stored)
 			return fmt.Sprint(stored), err
 		}).In(expect.GossipWithin)
 }

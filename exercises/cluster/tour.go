@@ -14,8 +14,8 @@ import (
 // TourID is the ID of the guided tour of a six-node cluster.
 const TourID = "cluster/tour"
 
-// tour: one story on six nodes. A key and its slot, hash tags, an election, the old master's return, ASK, and a reshard under load.
-func tour() kit.Exercise {
+// tourLesson: one story on six nodes. A key and its slot, hash tags, an election, the old master's return, ASK, and a reshard under load.
+func tourLesson() kit.Exercise {
 	return clusterkit.Lesson(kit.Exercise{
 		ID: TourID,
 		Topology: func() lab.Topology { // long enough to watch the countdown, and short enough to wait for
@@ -23,7 +23,7 @@ func tour() kit.Exercise {
 		},
 		Short: func(t lab.Topology) lab.Topology { return t },
 		Begin: clusterkit.Fill,
-		Steps: []kit.Step{tourSlot(), tourTags(), tourKill(), tourBack(), tourAsk(), tourReshard()},
+		Steps: []kit.Step{tourSlot(), tourTags(), tourKill(), tourRejoin(), tourAsk(), tourReshard()},
 	})
 }
 
@@ -65,15 +65,15 @@ func tourTags() kit.Step {
 func tourKill() kit.Step {
 	return kit.Step{
 		Name:     "kill",
-		Answer:   whoVoted,
+		Answer:   answerWhoVoted,
 		Do:       expect.Sequence(expect.Await(expect.Follows(node4, node3)), startTourWriter),
 		Commands: []kit.Cmd{kit.AtLab("kill " + node3)},
 		Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node4, "GET foo")},
-		Checks:   []kit.Check{clusterkit.SlotTakenOver(clusterkit.FirstSlot3, node4), clusterkit.MastersVoted(node3), writesAgain()},
+		Checks:   []kit.Check{clusterkit.SlotTakenOver(clusterkit.FirstSlot3, node4), clusterkit.MastersVoted(node3), expectWritesRecovered()},
 	}
 }
 
-func tourBack() kit.Step {
+func tourRejoin() kit.Step {
 	return kit.Step{
 		Name:     "back",
 		Answer:   expect.AnswerWhen("master", "replica", clusterkit.IsMaster(node3)),
@@ -117,7 +117,7 @@ const tourSlots = 3000
 func tourReshard() kit.Step {
 	return kit.Step{
 		Name:     "reshard",
-		Answer:   whatBecameOfTheWrites,
+		Answer:   answerWhatBecameOfTheWrites,
 		Do:       expect.Sequence(clusterkit.IgnoreOutages, ignoreLosses),
 		Commands: []kit.Cmd{kit.AtLab(fmt.Sprintf("reshard %d %s %s over 14s", tourSlots, node2, node1))},
 		Look:     []kit.Cmd{kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE")},
@@ -140,8 +140,8 @@ func startTourWriter(ctx context.Context, r *kit.Run) error {
 	return clusterkit.KeepWriting(ctx, r, slots...)
 }
 
-// writesAgain expects that the program's writes have failed and now work again.
-func writesAgain() kit.Check {
+// expectWritesRecovered expects that the program's writes have failed and now work again.
+func expectWritesRecovered() kit.Check {
 	return expect.That("the program can write again", "程序恢复了写入", func(_ context.Context, r *kit.Run) (string, error) {
 		if err := clusterkit.WritesRecovered(r); err != nil {
 			return "", err
@@ -159,7 +159,7 @@ func ignoreLosses(ctx context.Context, r *kit.Run) error {
 	})
 }
 
-func whoVoted(_ context.Context, r *kit.Run) (string, error) {
+func answerWhoVoted(_ context.Context, r *kit.Run) (string, error) {
 	voters, err := clusterkit.Voters(r, node3)
 	switch {
 	case len(voters) == 0:
@@ -170,7 +170,7 @@ func whoVoted(_ context.Context, r *kit.Run) (string, error) {
 	return "masters", err
 }
 
-func whatBecameOfTheWrites(ctx context.Context, r *kit.Run) (string, error) {
+func answerWhatBecameOfTheWrites(ctx context.Context, r *kit.Run) (string, error) {
 	if _, failed, err := clusterkit.Outages(r); err != nil || len(failed) > 0 {
 		return "fail", err
 	}

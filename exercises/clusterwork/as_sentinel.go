@@ -18,33 +18,33 @@ const (
 	pairReplica = "node-6"
 )
 
-// soonAgain is a short failover-timeout. After a split vote, the sentinels soon try again.
-const soonAgain = "3000"
+// shortFailoverTimeout is a short failover-timeout. After a split vote, the sentinels soon try again.
+const shortFailoverTimeout = "3000"
 
-// sideBySide returns a cluster in which one master has a replica, and a separate master with a replica that three
+// clusterAndSentinel returns a cluster in which one master has a replica, and a separate master with a replica that three
 // sentinels watch.
-func sideBySide(timeout string) lab.Topology {
+func clusterAndSentinel(timeout string) lab.Topology {
 	t := lab.Cluster(3, 0, lab.Directive{Name: clusterkit.TimeoutDirective, Value: timeout})
 	t.Nodes = append(t.Nodes, lab.NodeSpec{ID: node4, Cluster: true, Follows: node1},
 		lab.NodeSpec{ID: pairMaster}, lab.NodeSpec{ID: pairReplica, Follows: pairMaster})
-	settings := []lab.Directive{{Name: "down-after-milliseconds", Value: timeout}, {Name: "failover-timeout", Value: soonAgain}}
+	settings := []lab.Directive{{Name: "down-after-milliseconds", Value: timeout}, {Name: "failover-timeout", Value: shortFailoverTimeout}}
 	return t.WithSentinels(3, lab.Watch{Name: lab.MyMaster, Master: pairMaster, Quorum: 2, Settings: settings}).WithPorts(clusterkit.FirstPort)
 }
 
-// asSentinel: a cluster and Sentinel each lose a master at the same moment. Both replace it in the same stages.
-func asSentinel() kit.Exercise {
+// versusSentinelLesson: a cluster and Sentinel each lose a master at the same moment. Both replace it in the same stages.
+func versusSentinelLesson() kit.Exercise {
 	return clusterkit.Lesson(kit.Exercise{
 		ID: "clusterwork/as-sentinel", Items: []int{107},
 		After:    []string{"clusterwork/which-replica", "sentinel/failover"},
-		Topology: func() lab.Topology { return sideBySide(clusterkit.DefaultTimeout) },
-		Short:    func(lab.Topology) lab.Topology { return sideBySide(clusterkit.ShortTimeout) },
+		Topology: func() lab.Topology { return clusterAndSentinel(clusterkit.DefaultTimeout) },
+		Short:    func(lab.Topology) lab.Topology { return clusterAndSentinel(clusterkit.ShortTimeout) },
 		Steps: []kit.Step{{
 			Name:     "both",
 			Answer:   expect.AnswerWhen("sentinel", "replica", sentinelIsElected),
 			Commands: []kit.Cmd{kit.AtLab("kill " + node1 + " " + pairMaster)},
 			Checks: []kit.Check{
 				clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node4).For(107), expect.Role(pairReplica, "master").In(clusterkit.ElectedWithin).For(107),
-				sameStages().For(107),
+				expectSameStages().For(107),
 			},
 		}},
 	})
@@ -59,9 +59,9 @@ func pairFailover(r *kit.Run) (lab.Failover, error) {
 	return all[len(all)-1], nil
 }
 
-// sameStages expects the same stages of both failovers: one node misses the master, a majority agrees, nodes vote,
+// expectSameStages expects the same stages of both failovers: one node misses the master, a majority agrees, nodes vote,
 // and a node wins.
-func sameStages() kit.Check {
+func expectSameStages() kit.Check {
 	return expect.That("both: one suspects the master, enough agree, they vote, one wins", "两者都经历：发现失联、多数确认、投票、当选",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			cluster, err := clusterkit.LatestFailover(r, node1)
@@ -72,17 +72,17 @@ func sameStages() kit.Check {
 			if err != nil {
 				return "", err
 			}
-			a, errA := stages(r, cluster, lab.StagePFail, lab.StageFail, lab.StageTry, lab.StageVote, lab.StageElected)
-			b, errB := stages(r, sentinel, lab.StageSDown, lab.StageODown, lab.StageTry, lab.StageVote, lab.StageElected)
+			a, errA := stageTimes(r, cluster, lab.StagePFail, lab.StageFail, lab.StageTry, lab.StageVote, lab.StageElected)
+			b, errB := stageTimes(r, sentinel, lab.StageSDown, lab.StageODown, lab.StageTry, lab.StageVote, lab.StageElected)
 			return r.Say("cluster: %s; Sentinel: %s", "集群：%s；哨兵：%s", a, b), cmp.Or(errA, errB)
 		}).In(clusterkit.ElectedWithin)
 }
 
-// stages lists when a failover reached these stages. The error names the first that is missing.
-func stages(r *kit.Run, f lab.Failover, names ...string) (seen string, err error) {
+// stageTimes lists when a failover reached these stages. The error names the first that is missing.
+func stageTimes(r *kit.Run, f lab.Failover, names ...string) (seen string, err error) {
 	var list []string
 	for _, name := range names {
-		if s, came := f.First(name); came {
+		if s, received := f.First(name); received {
 			list = append(list, fmt.Sprintf("%s %s", name, kit.Seconds(s.After)))
 		} else if err == nil {
 			err = r.Errorf("the failover of %s has not reached the stage %s", "%s 的故障转移还没有到 %s 阶段", f.Master, name)

@@ -9,8 +9,8 @@ import (
 	"redislab/lab"
 )
 
-// coverage: a master and its replica are dead. Are the other two thirds of the slots still served?
-func coverage() kit.Exercise {
+// coverageLesson: a master and its replica are dead. Are the other two thirds of the slots still served?
+func coverageLesson() kit.Exercise {
 	return clusterkit.Lesson(kit.Exercise{
 		ID: "clusterwork/coverage", Items: []int{63, 110, 123, 124, 143, 196, 239},
 		After:    []string{"clusterwork/failover"},

@@ -13,15 +13,15 @@ import (
 	"redislab/node/event"
 )
 
-// failover: a master dies. The other nodes notice, agree and elect its replica.
-func failover() kit.Exercise {
+// failoverLesson: a master dies. The other nodes notice, agree and elect its replica.
+func failoverLesson() kit.Exercise {
 	return clusterkit.Lesson(kit.Exercise{
 		ID: "clusterwork/failover", Items: []int{64, 106, 120, 164, 165, 167, 168, 241, 307, 313},
 		Topology: clusterkit.SixNodes,
 		Steps: []kit.Step{
 			{
 				Name:     "kill",
-				Answer:   expect.AnswerWhen("timeout", "at-once", untilElection().IsLongEnough),
+				Answer:   expect.AnswerWhen("timeout", "at-once", timeToElection().IsLongEnough),
 				Do:       clusterkit.StartWriter,
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES"), kit.At(node5, "ROLE")},
@@ -29,9 +29,9 @@ func failover() kit.Exercise {
 					clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5).For(64, 106),
 					expect.Considers(node2, node1, lab.HealthFail).For(164, 307),
 					clusterkit.MastersVoted(node1).For(165),
-					oneVoteEach().For(241, 313),
-					untilElection().Check("the election came after cluster-node-timeout", "当选发生在 cluster-node-timeout 之后").For(120),
-					higherEpoch().For(167),
+					expectOneVoteEach().For(241, 313),
+					timeToElection().Check("the election came after cluster-node-timeout", "当选发生在 cluster-node-timeout 之后").For(120),
+					expectHigherEpoch().For(167),
 				},
 			},
 			{
@@ -48,8 +48,8 @@ func failover() kit.Exercise {
 	})
 }
 
-// oneVoteEach expects that no master has voted twice in an epoch.
-func oneVoteEach() kit.Check {
+// expectOneVoteEach expects that no master has voted twice in an epoch.
+func expectOneVoteEach() kit.Check {
 	return expect.That("each master has one vote in each epoch", "每个主节点在每个纪元只有一票", func(_ context.Context, r *kit.Run) (string, error) {
 		var votes []string
 		for _, e := range clusterkit.Events(r, event.ClusterVote, "") {
@@ -66,8 +66,8 @@ func oneVoteEach() kit.Check {
 	})
 }
 
-// untilElection is the time between the fault and the replica's election.
-func untilElection() clusterkit.Interval {
+// timeToElection is the time between the fault and the replica's election.
+func timeToElection() clusterkit.Interval {
 	return clusterkit.Interval{
 		Name: kit.T("from kill to election", "从杀死主节点到从节点当选"), Key: "elected-after",
 		Min: func(timeout time.Duration) time.Duration { return timeout - clusterkit.Tolerance },
@@ -85,8 +85,8 @@ func untilElection() clusterkit.Interval {
 	}
 }
 
-// higherEpoch expects the new master to have a higher config epoch than all others. This is why they accept it.
-func higherEpoch() kit.Check {
+// expectHigherEpoch expects the new master to have a higher config epoch than all others. This is why they accept it.
+func expectHigherEpoch() kit.Check {
 	return expect.That(node5+" has the highest config epoch", node5+" 的配置纪元最高",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			epochs := expect.Counts{}

@@ -11,8 +11,8 @@ import (
 	"redislab/lab"
 )
 
-// grow: a new master joins and gets its share of the slots, and then a replica.
-func grow() kit.Exercise {
+// growLesson: a new master joins and gets its share of the slots, and then a replica.
+func growLesson() kit.Exercise {
 	return clusterkit.LessonWithoutFailures(kit.Exercise{
 		ID: "clusterwork/grow", Items: []int{70, 81, 151, 152, 153, 156},
 		After:    []string{"clusterwork/reshard"},
@@ -25,7 +25,7 @@ func grow() kit.Exercise {
 				Commands: []kit.Cmd{kit.At(node7, "FLUSHALL"), kit.At(node7, "CLUSTER RESET"), kit.At(node8, "CLUSTER RESET")},
 				Look:     []kit.Cmd{kit.At(node7, "KEYS *"), kit.At(node8, "CLUSTER NODES")},
 				Checks: []kit.Check{
-					refusedAtLab("add-node "+node7, "keys: 1").For(153), refusedAtLab("add-node "+node8, "other nodes that it knows: 1").For(153),
+					expectLabCommandRefused("add-node "+node7, "keys: 1").For(153), expectLabCommandRefused("add-node "+node8, "other nodes that it knows: 1").For(153),
 					expect.Reply(node7, "0", "DBSIZE").For(153),
 					expect.ClusterInfo(node7, "cluster_known_nodes", "1").For(153), expect.ClusterInfo(node8, "cluster_known_nodes", "1").For(153),
 				},
@@ -43,7 +43,7 @@ func grow() kit.Exercise {
 			},
 			{
 				Name:   "fill",
-				Answer: whatPartMoved,
+				Answer: answerWhatPartMoved,
 				Do:     clusterkit.Fill,
 				Commands: []kit.Cmd{
 					kit.AtLab("reshard 1365 " + node1 + " " + node7), kit.AtLab("reshard 1366 " + node2 + " " + node7), kit.AtLab("reshard 1365 " + node3 + " " + node7),
@@ -52,12 +52,12 @@ func grow() kit.Exercise {
 				Checks: []kit.Check{
 					expect.SlotCount(node7, 4096).For(70, 151),
 					expect.SlotCount(node1, 4096).For(70), expect.SlotCount(node2, 4096).For(70), expect.SlotCount(node3, 4096).For(70),
-					readsAreShared().For(81),
+					expectReadsAreShared().For(81),
 				},
 			},
 			{
 				Name:     "replica",
-				Do:       joinAsWell,
+				Do:       joinAsReplica,
 				Commands: []kit.Cmd{kit.At(node8, "CLUSTER REPLICATE {id:node-7}")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node8, "ROLE")},
 				Checks:   []kit.Check{expect.KnowsMaster(node1, node8, node7).For(156), expect.Follows(node8, node7).For(156)},
@@ -75,18 +75,18 @@ func addUsedNodes(ctx context.Context, r *kit.Run) error {
 		kit.Lines(kit.At(node7, "CONFIG SET "+clusterkit.FullCoverage+" no"), kit.At(node7, "CLUSTER ADDSLOTS "+slot)),
 		expect.Await(expect.Reply(node7, "OK", "SET", key, "x").In(expect.GossipWithin)),
 		kit.Lines(kit.At(node7, "CLUSTER DELSLOTS "+slot), kit.At(node7, "CONFIG SET "+clusterkit.FullCoverage+" yes")),
-		tryAtLab("add-node "+node7),
+		tryLabCommand("add-node "+node7),
 		kit.Lines(kit.At(node7, meetNode8)),
 		expect.Await(expect.ClusterInfo(node8, "cluster_known_nodes", "2")),
-		tryAtLab("add-node "+node8),
+		tryLabCommand("add-node "+node8),
 	)(ctx, r)
 }
 
 // meetNode8 introduces node-8 to the node where it is typed.
 const meetNode8 = "CLUSTER MEET {host:node-8} {port:node-8}"
 
-// tryAtLab returns a Step.Do that runs a command which may fail, and stores the result.
-func tryAtLab(line string) func(context.Context, *kit.Run) error {
+// tryLabCommand returns a Step.Do that runs a command which may fail, and stores the result.
+func tryLabCommand(line string) func(context.Context, *kit.Run) error {
 	return func(ctx context.Context, r *kit.Run) error {
 		result := r.Say("done", "已完成")
 		if err := r.Lab.Do(ctx, line); err != nil {
@@ -97,8 +97,8 @@ func tryAtLab(line string) func(context.Context, *kit.Run) error {
 	}
 }
 
-// refusedAtLab expects that a command run by tryAtLab failed for this reason.
-func refusedAtLab(line, why string) kit.Check {
+// expectLabCommandRefused expects that a command run by tryLabCommand failed for this reason.
+func expectLabCommandRefused(line, why string) kit.Check {
 	return expect.That(fmt.Sprintf("the lab's attempt at %q was refused: %s", line, why), fmt.Sprintf("实验环境执行 %q 被拒绝：%s", line, why),
 		func(_ context.Context, r *kit.Run) (string, error) {
 			result, err := kit.Key[string](line).Get(r)
@@ -109,16 +109,16 @@ func refusedAtLab(line, why string) kit.Check {
 		})
 }
 
-// joinAsWell adds node-8 and introduces it to node-7, because a node can only follow a node that it knows.
-func joinAsWell(ctx context.Context, r *kit.Run) error {
+// joinAsReplica adds node-8 and introduces it to node-7, because a node can only follow a node that it knows.
+func joinAsReplica(ctx context.Context, r *kit.Run) error {
 	return expect.Sequence(
 		kit.Lines(kit.AtLab("add-node "+node8), kit.At(node7, meetNode8)),
 		expect.Await(expect.Considers(node8, node7, lab.HealthOK)),
 	)(ctx, r)
 }
 
-// whatPartMoved returns which share of all keys the new master has.
-func whatPartMoved(ctx context.Context, r *kit.Run) (string, error) {
+// answerWhatPartMoved returns which share of all keys the new master has.
+func answerWhatPartMoved(ctx context.Context, r *kit.Run) (string, error) {
 	keys, err := expect.Keys(ctx, r, node7)
 	switch part := float64(keys.Sum()) / clusterkit.FillCount; {
 	case err != nil:
@@ -131,9 +131,9 @@ func whatPartMoved(ctx context.Context, r *kit.Run) (string, error) {
 	return "most", nil
 }
 
-// readsAreShared reads each key once. It expects that the new master answered about a quarter of these
+// expectReadsAreShared reads each key once. It expects that the new master answered about a quarter of these
 // reads.
-func readsAreShared() kit.Check {
+func expectReadsAreShared() kit.Check {
 	return expect.That(fmt.Sprintf("when a client reads all %d keys, %s answers about a quarter", clusterkit.FillCount, node7),
 		fmt.Sprintf("客户端读全部 %d 个键时，约四分之一由 %s 返回", clusterkit.FillCount, node7),
 		func(ctx context.Context, r *kit.Run) (string, error) {

@@ -10,8 +10,8 @@ import (
 	"redislab/lab"
 )
 
-// limits: what a single node accepts and a cluster refuses.
-func limits() kit.Exercise {
+// limitsLesson: what a single node accepts and a cluster refuses.
+func limitsLesson() kit.Exercise {
 	// Keys that belong to node-1, each in a different slot.
 	one, other, big := lab.KeyIn(0), lab.KeyIn(1), lab.KeyIn(2)
 	return clusterkit.LessonWithoutFailures(kit.Exercise{

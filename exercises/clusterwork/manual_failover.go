@@ -10,8 +10,8 @@ import (
 	"redislab/node/event"
 )
 
-// manualFailover: the three forms of CLUSTER FAILOVER, and which safety steps each leaves out.
-func manualFailover() kit.Exercise {
+// manualFailoverLesson: the three forms of CLUSTER FAILOVER, and which safety steps each leaves out.
+func manualFailoverLesson() kit.Exercise {
 	return clusterkit.Lesson(kit.Exercise{
 		ID: "clusterwork/manual-failover", Items: []int{169, 324, 327},
 		After:    []string{"clusterwork/no-majority"},
@@ -37,28 +37,28 @@ func manualFailover() kit.Exercise {
 				Look:     []kit.Cmd{kit.At(node6, "CLUSTER FAILOVER")},
 				Checks: []kit.Check{
 					expect.Considers(node6, node2, lab.HealthFail).In(clusterkit.ElectedWithin),
-					refusesPlainForm(),
+					expectRefusesPlainForm(),
 				},
 			},
 			{
 				Name:     "force",
 				Commands: []kit.Cmd{kit.At(node6, "CLUSTER FAILOVER FORCE")},
-				Checks:   []kit.Check{clusterkit.SlotTakenOver(clusterkit.FirstSlot2, node6).For(326), votesFor(node6, true).For(326)},
+				Checks:   []kit.Check{clusterkit.SlotTakenOver(clusterkit.FirstSlot2, node6).For(326), expectElectedByVotes(node6, true).For(326)},
 			},
 			{
 				Name:     "takeover",
 				Do:       loseTheMajority,
 				Commands: []kit.Cmd{kit.At(node4, "CLUSTER FAILOVER TAKEOVER")},
 				Look:     []kit.Cmd{kit.At(node4, "CLUSTER NODES")},
-				Checks:   []kit.Check{clusterkit.SlotTakenOver(clusterkit.FirstSlot3, node4).For(327), votesFor(node4, false).For(327)},
+				Checks:   []kit.Check{clusterkit.SlotTakenOver(clusterkit.FirstSlot3, node4).For(327), expectElectedByVotes(node4, false).For(327)},
 			},
 		},
 	})
 }
 
-// refusesPlainForm tries CLUSTER FAILOVER, but only once the master is down. Before that, the command
+// expectRefusesPlainForm tries CLUSTER FAILOVER, but only once the master is down. Before that, the command
 // would succeed.
-func refusesPlainForm() kit.Check {
+func expectRefusesPlainForm() kit.Check {
 	return expect.That(node6+" refuses CLUSTER FAILOVER, because its master can't take part",
 		node6+" 拒绝 CLUSTER FAILOVER，因为主节点无法配合",
 		func(ctx context.Context, r *kit.Run) (string, error) {
@@ -69,8 +69,8 @@ func refusesPlainForm() kit.Check {
 		}).In(clusterkit.ElectedWithin)
 }
 
-// votesFor expects that a replica became master with votes of other masters, or without any.
-func votesFor(node string, some bool) kit.Check {
+// expectElectedByVotes expects that a replica became master with votes of other masters, or without any.
+func expectElectedByVotes(node string, some bool) kit.Check {
 	en, zh := "nobody voted for "+node, "没有人给 "+node+" 投票"
 	if some {
 		en, zh = "a majority of the masters voted for "+node, "过半的主节点给 "+node+" 投了票"

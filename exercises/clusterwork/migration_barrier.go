@@ -9,8 +9,8 @@ import (
 	"redislab/lab"
 )
 
-// migrationBarrier: a master with two replicas gives one to a master that has none left.
-func migrationBarrier() kit.Exercise {
+// migrationBarrierLesson: a master with two replicas gives one to a master that has none left.
+func migrationBarrierLesson() kit.Exercise {
 	return clusterkit.Lesson(kit.Exercise{
 		ID: "clusterwork/migration-barrier", Items: []int{122},
 		After: []string{"clusterwork/failover"},
@@ -28,14 +28,14 @@ func migrationBarrier() kit.Exercise {
 				Name:     "lend",
 				Commands: []kit.Cmd{kit.At(node5, "CONFIG SET "+clusterkit.MigrationBarrier+" 1"), kit.At(node7, "CONFIG SET "+clusterkit.MigrationBarrier+" 1")},
 				Look:     []kit.Cmd{kit.At(node4, "ROLE"), kit.At(node1, "ROLE")},
-				Checks:   []kit.Check{lent().For(122)},
+				Checks:   []kit.Check{expectReplicaMigrated().For(122)},
 			},
 		},
 	})
 }
 
-// lent expects node-1 to have one replica left, and node-4 to have the other.
-func lent() kit.Check {
+// expectReplicaMigrated expects node-1 to have one replica left, and node-4 to have the other.
+func expectReplicaMigrated() kit.Check {
 	return expect.That("node-1 keeps one replica, the other follows node-4", "node-1 留下一个从节点，另一个改为复制 node-4",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			kept, err := expect.Number(ctx, r, node1, "replication", "connected_slaves")

@@ -7,8 +7,8 @@ import (
 	"redislab/lab"
 )
 
-// noMajority: two of three masters die together, as if they ran on the same machine.
-func noMajority() kit.Exercise {
+// noMajorityLesson: two of three masters die together, as if they ran on the same machine.
+func noMajorityLesson() kit.Exercise {
 	return clusterkit.Lesson(kit.Exercise{
 		ID: "clusterwork/no-majority", Items: []int{105, 125, 166, 332},
 		After: []string{"clusterwork/failover"},

@@ -10,8 +10,8 @@ import (
 	"redislab/lab"
 )
 
-// oldData: a replica that has been without its master for too long is not elected.
-func oldData() kit.Exercise {
+// oldDataLesson: a replica that has been without its master for too long is not elected.
+func oldDataLesson() kit.Exercise {
 	return clusterkit.Lesson(kit.Exercise{
 		ID: "clusterwork/old-data", Items: []int{102, 121},
 		After: []string{"clusterwork/failover"},
@@ -24,7 +24,7 @@ func oldData() kit.Exercise {
 				Do:       clusterkit.DisableFailover(node5),
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(node5, "INFO replication")},
-				Checks:   []kit.Check{longAlone().For(102)},
+				Checks:   []kit.Check{expectDisconnectedTooLong().For(102)},
 			},
 			{
 				Name:     "allowed",
@@ -41,9 +41,9 @@ func oldData() kit.Exercise {
 	})
 }
 
-// longAlone expects node-5 to have been without its master for longer than the validity factor allows. That is one
+// expectDisconnectedTooLong expects node-5 to have been without its master for longer than the validity factor allows. That is one
 // timeout until the master counts as silent, one timeout times the factor 1, the ping period, and a second for rounding.
-func longAlone() kit.Check {
+func expectDisconnectedTooLong() kit.Check {
 	return expect.That("node-5 has been without its master for more than twice the node timeout", "node-5 与主节点失联超过节点超时的两倍",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			alone, err := expect.Number(ctx, r, node5, "replication", "master_link_down_since_seconds")

@@ -11,11 +11,11 @@ import (
 	"redislab/lab"
 )
 
-// beside is the name of a client on the same side as the master that is cut off.
-const beside = "client-east"
+// minorityClient is the name of a client on the same side as the master that is cut off.
+const minorityClient = "client-east"
 
-// partition: both sides keep running. One side elects a new master. The other continues for a while and loses the writes it accepted.
-func partition() kit.Exercise {
+// partitionLesson: both sides keep running. One side elects a new master. The other continues for a while and loses the writes it accepted.
+func partitionLesson() kit.Exercise {
 	return clusterkit.Lesson(kit.Exercise{
 		ID: "clusterwork/partition", Items: []int{116, 306, 308, 311},
 		After:    []string{"clusterwork/failover"},
@@ -24,17 +24,17 @@ func partition() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "split",
-				Answer: expect.AnswerWhen("timeout", "at-once", untilRefused().IsLongEnough),
-				Do:     writeBeside,
+				Answer: expect.AnswerWhen("timeout", "at-once", timeToRefusal().IsLongEnough),
+				Do:     writeOnMinoritySide,
 				Commands: []kit.Cmd{kit.AtLab(fmt.Sprintf("partition %s,%s %s,%s,%s,%s,%s",
-					node1, beside, node2, node3, node4, node5, node6))},
+					node1, minorityClient, node2, node3, node4, node5, node6))},
 				Look: []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node2, "CLUSTER NODES")},
 				Checks: []kit.Check{
 					clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5),
 					expect.Considers(node1, node2, lab.HealthPFail).For(306, 308).In(clusterkit.ElectedWithin),
 					expect.Considers(node2, node1, lab.HealthFail).For(306, 308),
 					expect.Fails(node1, "CLUSTERDOWN", "GET", lab.KeyIn(clusterkit.FirstSlot1)).In(clusterkit.ElectedWithin),
-					untilRefused().Check("the isolated master accepted writes until cluster-node-timeout", "被隔离的主节点一直接受写入，直到 cluster-node-timeout").For(311),
+					timeToRefusal().Check("the isolated master accepted writes until cluster-node-timeout", "被隔离的主节点一直接受写入，直到 cluster-node-timeout").For(311),
 				},
 			},
 			{
@@ -51,15 +51,15 @@ func partition() kit.Exercise {
 	})
 }
 
-// writeBeside starts a program that writes to node-1 from its own side of the network.
-func writeBeside(ctx context.Context, r *kit.Run) error {
-	seen := r.Lab.Observe(beside)
+// writeOnMinoritySide starts a program that writes to node-1 from its own side of the network.
+func writeOnMinoritySide(ctx context.Context, r *kit.Run) error {
+	seen := r.Lab.Observe(minorityClient)
 	return expect.KeepWriting(ctx, r, seen, seen.Client(r.Lab.MustNode(node1)), time.Second, lab.KeyIn(clusterkit.FirstSlot1))
 }
 
-// untilRefused is the time from the partition until the cut-off master refused all writes. It ignores earlier outages, because on a busy
+// timeToRefusal is the time from the partition until the cut-off master refused all writes. It ignores earlier outages, because on a busy
 // machine some writes may have timed out.
-func untilRefused() clusterkit.Interval {
+func timeToRefusal() clusterkit.Interval {
 	return clusterkit.Interval{
 		Name: kit.T("writes accepted after the cut for", "断网后仍接受写入的时间"), Key: "went-on-for",
 		Min: func(timeout time.Duration) time.Duration { return timeout / 2 },

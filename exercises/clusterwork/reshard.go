@@ -13,23 +13,23 @@ import (
 	"redislab/lab"
 )
 
-// reshard: a thousand slots move to another master while a program keeps writing. Then a single slot moves, first empty
+// reshardLesson: a thousand slots move to another master while a program keeps writing. Then a single slot moves, first empty
 // and then full.
-func reshard() kit.Exercise {
+func reshardLesson() kit.Exercise {
 	return clusterkit.LessonWithoutFailures(kit.Exercise{
 		ID: "clusterwork/reshard", Items: []int{71, 154, 155, 232, 303},
 		Topology: clusterkit.SixNodes,
 		Steps: []kit.Step{
 			{
 				Name:     "move",
-				Answer:   whatDidTheClientSee,
-				Do:       expect.Sequence(clusterkit.StartWriter, fillUp),
+				Answer:   answerWhatDidTheClientSee,
+				Do:       expect.Sequence(clusterkit.StartWriter, fillAndCount),
 				Commands: []kit.Cmd{kit.AtLab("reshard 1000 " + node1 + " " + node2)},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE")},
 				Checks: []kit.Check{
 					expect.SlotCount(node1, 4461).For(154, 155), expect.SlotCount(node2, 6462).For(154, 155),
 					expect.HasSlot(node2, 999).For(154),
-					allKeysThere().For(303),
+					expectAllKeysThere().For(303),
 					clusterkit.NoFailedWrites(0).For(154, 232), clusterkit.NothingLost().For(154, 232),
 				},
 			},
@@ -37,15 +37,15 @@ func reshard() kit.Exercise {
 				Name:   "cost",
 				Answer: expect.AnswerWhen("keys", "alike", doKeysMakeWork),
 				Do:     moveTwice,
-				Look:   []kit.Cmd{kit.At(node1, fmt.Sprint("CLUSTER COUNTKEYSINSLOT ", oneSlot)), kit.At(node2, "INFO commandstats")},
-				Checks: []kit.Check{eachKeyIsSent().For(71)},
+				Look:   []kit.Cmd{kit.At(node1, fmt.Sprint("CLUSTER COUNTKEYSINSLOT ", measuredSlot)), kit.At(node2, "INFO commandstats")},
+				Checks: []kit.Check{expectEachKeyIsSent().For(71)},
 			},
 		},
 	})
 }
 
-// fillUp is like fill, but counts the keys that the cluster already has.
-func fillUp(ctx context.Context, r *kit.Run) error {
+// fillAndCount is like fill, but counts the keys that the cluster already has.
+func fillAndCount(ctx context.Context, r *kit.Run) error {
 	keys, err := expect.Keys(ctx, r, clusterkit.Masters()...)
 	if err != nil {
 		return err
@@ -59,40 +59,40 @@ func readAll(ctx context.Context, r *kit.Run) error {
 }
 
 const (
-	oneSlot = 1000 // the lowest slot that node-1 has left; it is still empty
-	inOne   = 2000 // number of keys to write to it
+	measuredSlot = 1000 // the lowest slot that node-1 has left; it is still empty
+	keysInSlot   = 2000 // number of keys to write to it
 )
 
-// move is the cost of moving a slot: the number of keys that arrived, and the time.
-type move struct {
+// moveCost is the cost of moving a slot: the number of keys that arrived, and the time.
+type moveCost struct {
 	keys int64
 	took time.Duration
 }
 
-func (m move) String() string { return m.took.Round(100 * time.Microsecond).String() }
+func (m moveCost) String() string { return m.took.Round(100 * time.Microsecond).String() }
 
 const (
-	emptyMove kit.Key[move] = "empty-slot"
-	fullMove  kit.Key[move] = "full-slot"
+	emptyMoveVal kit.Key[moveCost] = "empty-slot"
+	fullMoveVal  kit.Key[moveCost] = "full-slot"
 )
 
 // moveTwice moves a slot to node-2 and back, first empty and then with keys.
 func moveTwice(ctx context.Context, r *kit.Run) error {
-	tag := lab.KeyIn(oneSlot)
+	tag := lab.KeyIn(measuredSlot)
 	return expect.Sequence(
-		moveAndReturn(emptyMove, "moving one slot, empty", "迁移一个空槽"),
+		moveAndReturn(emptyMoveVal, "moving one slot, empty", "迁移一个空槽"),
 		func(ctx context.Context, r *kit.Run) error {
-			return clusterkit.Pipeline(ctx, r, inOne, func(p redis.Pipeliner, i int) { p.Set(ctx, fmt.Sprint(tag, i), i, 0) })
+			return clusterkit.Pipeline(ctx, r, keysInSlot, func(p redis.Pipeliner, i int) { p.Set(ctx, fmt.Sprint(tag, i), i, 0) })
 		},
-		moveAndReturn(fullMove, "moving one slot with 2000 keys", "迁移一个有 2000 个键的槽"),
+		moveAndReturn(fullMoveVal, "moving one slot with 2000 keys", "迁移一个有 2000 个键的槽"),
 	)(ctx, r)
 }
 
 // moveAndReturn returns a part of a Step.Do that moves the slot to node-2 and back. It only measures the first move.
-func moveAndReturn(key kit.Key[move], en, zh string) func(context.Context, *kit.Run) error {
-	slots := []lab.Slots{{First: oneSlot, Last: oneSlot}}
+func moveAndReturn(key kit.Key[moveCost], en, zh string) func(context.Context, *kit.Run) error {
+	slots := []lab.Slots{{First: measuredSlot, Last: measuredSlot}}
 	return func(ctx context.Context, r *kit.Run) (err error) {
-		var m move
+		var m moveCost
 		m.keys, err = expect.CallsDuring(ctx, r, node2, clusterkit.RestoreCommand, func() error {
 			from := r.Lab.Clock().Now()
 			_, err := r.Lab.MoveSlots(ctx, lab.Move{To: node2, Slots: slots})
@@ -109,24 +109,24 @@ func moveAndReturn(key kit.Key[move], en, zh string) func(context.Context, *kit.
 	}
 }
 
-func eachKeyIsSent() kit.Check {
+func expectEachKeyIsSent() kit.Check {
 	return expect.That("node-2 was sent no key for the empty slot, and 2000 for the full one", "迁移空槽时 node-2 没有收到键，槽里有键时收到 2000 个",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			empty, full := emptyMove.Or(r, move{}), fullMove.Or(r, move{})
+			empty, full := emptyMoveVal.Or(r, moveCost{}), fullMoveVal.Or(r, moveCost{})
 			var err error
-			if empty.keys != 0 || full.keys != inOne {
-				err = r.Errorf("0 and %d keys are expected", "应为 0 个和 %d 个键", inOne)
+			if empty.keys != 0 || full.keys != keysInSlot {
+				err = r.Errorf("0 and %d keys are expected", "应为 0 个和 %d 个键", keysInSlot)
 			}
 			return r.Say("%d keys in %s, %d keys in %s", "%d 个键用时 %s，%d 个键用时 %s", empty.keys, empty, full.keys, full), err
 		})
 }
 
 func doKeysMakeWork(_ context.Context, r *kit.Run) (bool, error) {
-	return fullMove.Or(r, move{}).keys > emptyMove.Or(r, move{}).keys, nil
+	return fullMoveVal.Or(r, moveCost{}).keys > emptyMoveVal.Or(r, moveCost{}).keys, nil
 }
 
-// allKeysThere expects all masters together to have as many keys as were written.
-func allKeysThere() kit.Check {
+// expectAllKeysThere expects all masters together to have as many keys as were written.
+func expectAllKeysThere() kit.Check {
 	return expect.That(fmt.Sprintf("the masters still have %d keys in total", clusterkit.FillCount), fmt.Sprintf("三个主节点仍然一共有 %d 个键", clusterkit.FillCount),
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			keys, err := expect.Keys(ctx, r, clusterkit.Masters()...)
@@ -137,8 +137,8 @@ func allKeysThere() kit.Check {
 		})
 }
 
-// whatDidTheClientSee waits for a redirection, because the program may be slower than the cluster.
-func whatDidTheClientSee(ctx context.Context, r *kit.Run) (string, error) {
+// answerWhatDidTheClientSee waits for a redirection, because the program may be slower than the cluster.
+func answerWhatDidTheClientSee(ctx context.Context, r *kit.Run) (string, error) {
 	_, failed, err := clusterkit.Outages(r)
 	if err != nil || len(failed) > 0 {
 		return "errors", err

@@ -15,11 +15,11 @@ import (
 	"redislab/node/version"
 )
 
-// stock is a key that belongs to node-1.
-var stock = lab.KeyIn(clusterkit.FirstSlot1) + ":stock"
+// stockKey is a key that belongs to node-1.
+var stockKey = lab.KeyIn(clusterkit.FirstSlot1) + ":stock"
 
-// whichReplica: one of two replicas lags behind. Clients that read there get old data, and the other replica is elected.
-func whichReplica() kit.Exercise {
+// whichReplicaLesson: one of two replicas lags behind. Clients that read there get old data, and the other replica is elected.
+func whichReplicaLesson() kit.Exercise {
 	return clusterkit.Lesson(kit.Exercise{
 		ID: "clusterwork/which-replica", Items: []int{104, 117, 170, 312},
 		Since:    version.Redis70,
@@ -29,33 +29,33 @@ func whichReplica() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "equal",
-				Commands: []kit.Cmd{kit.At(node1, "SET "+stock+" 10")},
+				Commands: []kit.Cmd{kit.At(node1, "SET "+stockKey+" 10")},
 				Look:     []kit.Cmd{kit.At(node1, "INFO replication")},
-				Checks:   []kit.Check{expect.Get(node1, stock, "10"), bothInSync().For(170)},
+				Checks:   []kit.Check{expect.Get(node1, stockKey, "10"), expectBothInSync().For(170)},
 			},
 			{
 				Name:   "behind",
 				Answer: expect.AnswerWhen("old", "new", isOldValueRead),
 				Commands: []kit.Cmd{
-					kit.AtLab("cut " + node1 + " " + node7 + " replication"), kit.At(node1, "SET "+stock+" 9"),
-					kit.At(node7, "READONLY"), kit.At(node7, "GET "+stock),
+					kit.AtLab("cut " + node1 + " " + node7 + " replication"), kit.At(node1, "SET "+stockKey+" 9"),
+					kit.At(node7, "READONLY"), kit.At(node7, "GET "+stockKey),
 				},
 				Look:   []kit.Cmd{kit.At(node7, "CLUSTER SHARDS"), kit.At(node5, "INFO replication"), kit.At(node7, "INFO replication")},
-				Checks: []kit.Check{readsThere(node5, "9").For(117), readsThere(node7, "10").For(117), knowsWhoIsAhead().For(104)},
+				Checks: []kit.Check{expectReplicaReads(node5, "9").For(117), expectReplicaReads(node7, "10").For(117), expectKnowsWhoIsAhead().For(104)},
 			},
 			{
 				Name:     "kill",
-				Answer:   whoIsMaster,
+				Answer:   answerWhoIsMaster,
 				Solve:    killWithLead,
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
-				Checks:   []kit.Check{clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5).For(104, 312), waitedByRank().For(104), expect.Follows(node7, node5).In(clusterkit.ElectedWithin)},
+				Checks:   []kit.Check{clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5).For(104, 312), expectWaitedByRank().For(104), expect.Follows(node7, node5).In(clusterkit.ElectedWithin)},
 			},
 		},
 	})
 }
 
-// bothInSync expects the master to list two replicas that have received everything.
-func bothInSync() kit.Check {
+// expectBothInSync expects the master to list two replicas that have received everything.
+func expectBothInSync() kit.Check {
 	return expect.That("node-1 lists two replicas as online, both at its own offset", "node-1 列出两个在线的从节点，偏移量都与自己相同",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			n, err := r.Node(node1)
@@ -76,26 +76,26 @@ func bothInSync() kit.Check {
 		})
 }
 
-// readThere returns a function that reads a key from a replica, like a client that accepts old data.
-func readThere(node string) func(context.Context, *kit.Run) (string, error) {
+// readFromReplica returns a function that reads a key from a replica, like a client that accepts old data.
+func readFromReplica(node string) func(context.Context, *kit.Run) (string, error) {
 	return func(ctx context.Context, r *kit.Run) (string, error) {
-		v, err := inOneSession(ctx, r, node, []string{"READONLY"}, []string{"GET", stock})
+		v, err := inOneSession(ctx, r, node, []string{"READONLY"}, []string{"GET", stockKey})
 		return v.Text, errors.Join(err, v.Err())
 	}
 }
 
-func readsThere(node, want string) kit.Check {
-	return expect.Is(fmt.Sprintf("after READONLY, %s answers GET %s with %s", node, stock, want),
-		fmt.Sprintf("发送 READONLY 之后，%s 对 GET %s 返回 %s", node, stock, want), want, readThere(node))
+func expectReplicaReads(node, want string) kit.Check {
+	return expect.Is(fmt.Sprintf("after READONLY, %s answers GET %s with %s", node, stockKey, want),
+		fmt.Sprintf("发送 READONLY 之后，%s 对 GET %s 返回 %s", node, stockKey, want), want, readFromReplica(node))
 }
 
 func isOldValueRead(ctx context.Context, r *kit.Run) (bool, error) {
-	got, err := readThere(node7)(ctx, r)
+	got, err := readFromReplica(node7)(ctx, r)
 	return got == "10", err
 }
 
-// knowsWhoIsAhead expects node-7 to know that the other replica has more data. In an election it then waits for that replica.
-func knowsWhoIsAhead() kit.Check {
+// expectKnowsWhoIsAhead expects node-7 to know that the other replica has more data. In an election it then waits for that replica.
+func expectKnowsWhoIsAhead() kit.Check {
 	return expect.That("node-7 has heard that node-5 has more data", "node-7 已经得知 node-5 的数据更多",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			n, err := r.Node(node7)
@@ -120,7 +120,7 @@ func knowsWhoIsAhead() kit.Check {
 		})
 }
 
-func whoIsMaster(ctx context.Context, r *kit.Run) (string, error) {
+func answerWhoIsMaster(ctx context.Context, r *kit.Run) (string, error) {
 	n, err := r.Lab.FindOwner(ctx, clusterkit.FirstSlot1)
 	if err != nil {
 		return "", err
@@ -161,16 +161,16 @@ func killWithLead(ctx context.Context, r *kit.Run) error {
 // How long a replica waits before it asks for votes, in milliseconds: half a second, a random time of up to half a second, and one
 // second for each replica that has more data.
 const (
-	leastDelay = 500
-	rankDelay  = 1000
+	minElectionDelay = 500
+	rankDelay        = 1000
 )
 
-// waitedByRank expects that node-5 asked for votes within a second, and that node-7 scheduled its request a second later. On a busy
+// expectWaitedByRank expects that node-5 asked for votes within a second, and that node-7 scheduled its request a second later. On a busy
 // machine node-7 may hear about the new master before that.
-func waitedByRank() kit.Check {
+func expectWaitedByRank() kit.Check {
 	return expect.That("node-5 asked for votes within a second, node-7 waited a second longer", "node-5 在一秒内请求投票，node-7 多等一秒",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			delay := map[string]int{node7: leastDelay + rankDelay}
+			delay := map[string]int{node7: minElectionDelay + rankDelay}
 			var seen []string
 			for _, e := range clusterkit.Events(r, event.ClusterDelay, "") {
 				ms, err := strconv.Atoi(e.Fields["delay"])
@@ -181,8 +181,8 @@ func waitedByRank() kit.Check {
 				seen = append(seen, r.Say("%s: rank %s, %d ms", "%s：排名 %s，%d 毫秒", e.Node, e.Fields["rank"], ms))
 			}
 			var err error
-			if d := delay[node5]; d < leastDelay || d > leastDelay+rankDelay/2 || delay[node7] < leastDelay+rankDelay {
-				err = r.Errorf("%s must wait %d ms or longer, %s at most %d ms", "%s 要等待 %d 毫秒以上，%s 最多 %d 毫秒", node7, leastDelay+rankDelay, node5, leastDelay+rankDelay/2)
+			if d := delay[node5]; d < minElectionDelay || d > minElectionDelay+rankDelay/2 || delay[node7] < minElectionDelay+rankDelay {
+				err = r.Errorf("%s must wait %d ms or longer, %s at most %d ms", "%s 要等待 %d 毫秒以上，%s 最多 %d 毫秒", node7, minElectionDelay+rankDelay, node5, minElectionDelay+rankDelay/2)
 			}
 			return strings.Join(seen, "; "), err
 		})

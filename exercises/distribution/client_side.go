@@ -12,10 +12,10 @@ import (
 	"redislab/lab"
 )
 
-// clientSide: the client distributes keys over three servers that don't know each other. One server dies and comes
+// clientSideLesson: the client distributes keys over three servers that don't know each other. One server dies and comes
 // back.
-func clientSide() kit.Exercise {
-	readsNothing := readsPrice(expect.Nil).Named("a program that reads the price gets nothing", "读取价格的程序得到空值").For(328)
+func clientSideLesson() kit.Exercise {
+	readsNothing := expectReadsPrice(expect.Nil).Named("a program that reads the price gets nothing", "读取价格的程序得到空值").For(328)
 	return kit.Exercise{
 		ID: "distribution/client-side", Chapter: chapter, Items: []int{328},
 		After:    []string{"distribution/ring"},
@@ -26,23 +26,23 @@ func clientSide() kit.Exercise {
 				Name:     "dies",
 				Answer:   expect.Answer("value", expect.If(readsNothing, "nothing")),
 				Commands: []kit.Cmd{kit.AtLab("kill " + node3)},
-				Checks:   []kit.Check{expect.Down(node3), twoThirdsFound().For(328), readsNothing},
+				Checks:   []kit.Check{expect.Down(node3), expectTwoThirdsFound().For(328), readsNothing},
 			},
 			{
 				Name:     "returns",
-				Answer:   expect.Answer("new", expect.If(readsPrice("9"), "old")),
+				Answer:   expect.Answer("new", expect.If(expectReadsPrice("9"), "old")),
 				Do:       raisePrice,
 				Commands: []kit.Cmd{kit.AtLab("restart " + node3)},
-				Checks:   []kit.Check{expect.Up(node3), readsPrice("9").For(328)},
+				Checks:   []kit.Check{expect.Up(node3), expectReadsPrice("9").For(328)},
 			},
 		},
 	}
 }
 
 const (
-	theRing  kit.Key[*redis.Ring] = "ring"
-	price    kit.Key[string]      = "price" // a key that belongs to node-3
-	ringKeys                      = 300
+	ringClientVal kit.Key[*redis.Ring] = "ring"
+	priceKeyVal   kit.Key[string]      = "price" // a key that belongs to node-3
+	ringKeys                           = 300
 )
 
 // newRing returns a client that distributes keys over the nodes.
@@ -65,9 +65,9 @@ func newRing(r *kit.Run) *redis.Ring {
 // writeThroughRing writes keys through the ring and makes node-3 save its part.
 func writeThroughRing(ctx context.Context, r *kit.Run) error {
 	ring := newRing(r)
-	theRing.Set(r, ring)
-	r.Background(func(life context.Context) {
-		<-life.Done()
+	ringClientVal.Set(r, ring)
+	r.Background(func(ctx context.Context) {
+		<-ctx.Done()
 		_ = ring.Close() // an error doesn't matter, because connections may be dead
 	})
 	for i := range ringKeys {
@@ -86,22 +86,22 @@ func writeThroughRing(ctx context.Context, r *kit.Run) error {
 			return err
 		}
 		if there == 1 {
-			price.Set(r, key)
+			priceKeyVal.Set(r, key)
 			_, err := expect.Ask(ctx, r, node3, "SAVE")
 			return err
 		}
 	}
 }
 
-// readsPrice expects a program that uses the ring to read this price.
-func readsPrice(want string) kit.Check {
+// expectReadsPrice expects a program that uses the ring to read this price.
+func expectReadsPrice(want string) kit.Check {
 	return expect.That("a program that reads the price gets "+want, "读取价格的程序得到 "+want,
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			ring, err := theRing.Get(r)
+			ring, err := ringClientVal.Get(r)
 			if err != nil {
 				return "", err
 			}
-			got, err := ring.Get(ctx, price.Or(r, "")).Result()
+			got, err := ring.Get(ctx, priceKeyVal.Or(r, "")).Result()
 			if errors.Is(err, redis.Nil) {
 				got, err = expect.Nil, nil
 			}
@@ -112,10 +112,10 @@ func readsPrice(want string) kit.Check {
 		}).In(expect.GossipWithin)
 }
 
-// twoThirdsFound expects the ring to find about as many keys as the other two nodes have.
-func twoThirdsFound() kit.Check {
+// expectTwoThirdsFound expects the ring to find about as many keys as the other two nodes have.
+func expectTwoThirdsFound() kit.Check {
 	return expect.That("about two thirds of the keys are still found", "约三分之二的键仍能找到", func(ctx context.Context, r *kit.Run) (string, error) {
-		ring, err := theRing.Get(r)
+		ring, err := ringClientVal.Get(r)
 		if err != nil {
 			return "", err
 		}
@@ -129,15 +129,15 @@ func twoThirdsFound() kit.Check {
 			}
 		}
 		r.Measure("keys still found", "仍能找到的键", fmt.Sprintf("%d / %d", there, ringKeys))
-		return r.Say("%d keys", "%d 个键", there), between(r, float64(there), ringKeys/2, ringKeys*8/10)
+		return r.Say("%d keys", "%d 个键", there), inRange(r, float64(there), ringKeys/2, ringKeys*8/10)
 	}).In(expect.GossipWithin)
 }
 
 // raisePrice sets the price to 12 through the ring while node-3 is down.
 func raisePrice(ctx context.Context, r *kit.Run) error {
-	ring, err := theRing.Get(r)
+	ring, err := ringClientVal.Get(r)
 	if err != nil {
 		return err
 	}
-	return ring.Set(ctx, price.Or(r, ""), "12", 0).Err()
+	return ring.Set(ctx, priceKeyVal.Or(r, ""), "12", 0).Err()
 }

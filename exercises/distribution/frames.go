@@ -11,13 +11,13 @@ import (
 	"redislab/lab"
 )
 
-// frame is a request, byte by byte, and how the reply begins. A space stands for a line end.
-type frame struct{ request, reply string }
+// exchange is a request, byte by byte, and how the reply begins. A space stands for a line end.
+type exchange struct{ request, reply string }
 
-// frames: six requests, written by hand, byte by byte. To build a client or a proxy, you need no more than this.
-func frames() kit.Exercise {
-	missing, moved := frame{"*2 $3 GET $7 {hello}", "$-1"}, frame{"*2 $3 GET $3 foo", "-MOVED 12182"}
-	plain := []frame{
+// framesLesson: six requests, written by hand, byte by byte. To build a client or a proxy, you need no more than this.
+func framesLesson() kit.Exercise {
+	missing, moved := exchange{"*2 $3 GET $7 {hello}", "$-1"}, exchange{"*2 $3 GET $3 foo", "-MOVED 12182"}
+	plain := []exchange{
 		{"*1 $4 PING", "+PONG"}, {"*3 $3 SET $5 hello $5 world", "+OK"}, {"*2 $3 GET $5 hello", "$5 world"}, {"*2 $6 STRLEN $5 hello", ":5"},
 		missing,
 	}
@@ -27,15 +27,15 @@ func frames() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "requests",
-				Answer: expect.Answer("empty", expect.If(answered(missing), "minus-one")),
-				Do:     show("frames", plain...),
+				Answer: expect.Answer("empty", expect.If(expectAnswered(missing), "minus-one")),
+				Do:     showExchanges("frames", plain...),
 				Look:   []kit.Cmd{kit.At(node1, "PING"), kit.At(node1, "GET hello")},
 				Checks: allAnswered(plain...),
 			},
 			{
 				Name:   "moved",
-				Answer: expect.Answer("own", expect.If(answered(frame{moved.request, "-"}), "error")),
-				Do:     show("moved-frame", moved),
+				Answer: expect.Answer("own", expect.If(expectAnswered(exchange{moved.request, "-"}), "error")),
+				Do:     showExchanges("moved-frame", moved),
 				Look:   []kit.Cmd{kit.At(node1, "GET foo")},
 				Checks: allAnswered(moved),
 			},
@@ -43,8 +43,8 @@ func frames() kit.Exercise {
 	}
 }
 
-// send sends a request to node-1 and returns the reply, with a space for each line end.
-func send(ctx context.Context, r *kit.Run, request string) (string, error) {
+// sendRaw sends a request to node-1 and returns the reply, with a space for each line end.
+func sendRaw(ctx context.Context, r *kit.Run, request string) (string, error) {
 	c, err := r.Lab.Dialer(lab.ClientEnd)(ctx, "tcp", r.Lab.MustNode(node1).Addr())
 	if err != nil {
 		return "", err
@@ -63,12 +63,12 @@ func send(ctx context.Context, r *kit.Run, request string) (string, error) {
 	return strings.TrimSpace(strings.ReplaceAll(reply, "\r\n", " ")), err
 }
 
-// show returns a Step.Do that puts requests and replies side by side into a value for the prose.
-func show(value kit.Key[string], frames ...frame) expect.Action {
+// showExchanges returns a Step.Do that puts requests and replies side by side into a value for the prose.
+func showExchanges(value kit.Key[string], frames ...exchange) expect.Action {
 	return func(ctx context.Context, r *kit.Run) error {
 		var lines []string
 		for _, f := range frames {
-			reply, err := send(ctx, r, f.request)
+			reply, err := sendRaw(ctx, r, f.request)
 			if err != nil {
 				return err
 			}
@@ -79,17 +79,17 @@ func show(value kit.Key[string], frames ...frame) expect.Action {
 	}
 }
 
-func allAnswered(frames ...frame) (checks []kit.Check) {
+func allAnswered(frames ...exchange) (checks []kit.Check) {
 	for _, f := range frames {
-		checks = append(checks, answered(f).For(331))
+		checks = append(checks, expectAnswered(f).For(331))
 	}
 	return checks
 }
 
-func answered(f frame) kit.Check {
+func expectAnswered(f exchange) kit.Check {
 	name := f.request + " → " + f.reply
 	return expect.That(name, name, func(ctx context.Context, r *kit.Run) (string, error) {
-		got, err := send(ctx, r, f.request)
+		got, err := sendRaw(ctx, r, f.request)
 		if err == nil && !strings.HasPrefix(got, f.reply) {
 			err = r.Errorf("not %s", "不是 %s", f.reply)
 		}

@@ -26,7 +26,7 @@ const (
 
 // Lessons lists the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(prose, modulo(), ring(), clientSide(), frames(), proxy())
+	return kit.Bind(prose, moduloLesson(), ringLesson(), clientSideLesson(), framesLesson(), proxyLesson())
 }
 
 // independent returns a topology of servers that don't know each other.

@@ -12,26 +12,26 @@ import (
 	"redislab/lab"
 )
 
-// modulo: 100 000 keys on three servers, distributed by hash modulo 3. Then a fourth server is added.
-func modulo() kit.Exercise {
+// moduloLesson: 100 000 keys on three servers, distributed by hash modulo 3. Then a fourth server is added.
+func moduloLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "distribution/modulo", Chapter: chapter, Items: []int{65},
 		Topology: func() lab.Topology { return independent(4) },
 		Steps: []kit.Step{
 			{
 				Name:   "fourth",
-				Answer: howManyAreFound,
+				Answer: answerHowManyAreFound,
 				Do:     writeByThreeReadByFour,
 				Look:   []kit.Cmd{kit.At(node1, "DBSIZE"), kit.At(node4, "DBSIZE")},
-				Checks: []kit.Check{allWritten(), quarterFound().For(65)},
+				Checks: []kit.Check{expectAllWritten(), expectQuarterFound().For(65)},
 			},
 			{
 				Name:   "others",
-				Answer: isItBetterWithMore,
-				Do:     otherNumbers,
+				Answer: answerIsItBetterWithMore,
+				Do:     compareServerCounts,
 				Checks: []kit.Check{
-					moves("5 servers, then 6: 83.3 % of the keys move", "服务器从 5 台变成 6 台：83.3 % 的键需要迁移", changeModulo(5, 6), 5, 0.823, 0.843).For(65),
-					moves("5 servers, then 4: 80.0 % of the keys move", "服务器从 5 台变成 4 台：80.0 % 的键需要迁移", changeModulo(5, 4), 5, 0.79, 0.81).For(65),
+					expectServersLoseKeys("5 servers, then 6: 83.3 % of the keys move", "服务器从 5 台变成 6 台：83.3 % 的键需要迁移", changeModulo(5, 6), 5, 0.823, 0.843).For(65),
+					expectServersLoseKeys("5 servers, then 4: 80.0 % of the keys move", "服务器从 5 台变成 4 台：80.0 % 的键需要迁移", changeModulo(5, 4), 5, 0.79, 0.81).For(65),
 				},
 			},
 		},
@@ -39,14 +39,14 @@ func modulo() kit.Exercise {
 }
 
 const (
-	found kit.Key[int64] = "found"
-	near                 = 0.01 // how far a measured share may be from the computed one
+	foundCountVal kit.Key[int64] = "found"
+	nearQuarter                  = 0.01 // how far a measured share may be from the computed one
 )
 
 // writeByThreeReadByFour writes all keys to the first three servers. Then it reads them like a program that uses four.
 func writeByThreeReadByFour(ctx context.Context, r *kit.Run) error {
 	const batch = 1000 // keys per command
-	for node, own := range grouped(3, byModulo(3)) {
+	for node, own := range keysPerNode(3, byModulo(3)) {
 		for keys := range slices.Chunk(own, batch) {
 			var pairs []any
 			for _, k := range keys {
@@ -58,7 +58,7 @@ func writeByThreeReadByFour(ctx context.Context, r *kit.Run) error {
 		}
 	}
 	sum := int64(0)
-	for node, own := range grouped(4, byModulo(4)) {
+	for node, own := range keysPerNode(4, byModulo(4)) {
 		for keys := range slices.Chunk(own, batch) {
 			there, err := r.Lab.Nodes()[node].Client().Exists(ctx, keys...).Result()
 			if err != nil {
@@ -67,12 +67,12 @@ func writeByThreeReadByFour(ctx context.Context, r *kit.Run) error {
 			sum += there
 		}
 	}
-	found.Set(r, sum)
+	foundCountVal.Set(r, sum)
 	r.Measure("keys found with four servers", "用四台服务器时找到的键", fmt.Sprintf("%d / %d", sum, keyCount))
 	return nil
 }
 
-func allWritten() kit.Check {
+func expectAllWritten() kit.Check {
 	return expect.That("three servers have 100 000 keys together", "三台服务器一共有 100000 个键", func(ctx context.Context, r *kit.Run) (string, error) {
 		sum, each := int64(0), []string{}
 		for _, n := range r.Lab.Nodes()[:3] {
@@ -91,26 +91,26 @@ func allWritten() kit.Check {
 	})
 }
 
-// between returns an error if x is not in this range.
-func between(r *kit.Run, x, least, most float64) error {
-	if x < least || x > most {
-		return r.Errorf("%.5g is not between %.5g and %.5g", "%.5g 不在 %.5g 到 %.5g 之间", x, least, most)
+// inRange returns an error if x is not in this range.
+func inRange(r *kit.Run, x, minimum, maximum float64) error {
+	if x < minimum || x > maximum {
+		return r.Errorf("%.5g is not between %.5g and %.5g", "%.5g 不在 %.5g 到 %.5g 之间", x, minimum, maximum)
 	}
 	return nil
 }
 
-func quarterFound() kit.Check {
+func expectQuarterFound() kit.Check {
 	return expect.That("a program that divides by four finds a quarter of them", "按四台取模的程序只找到其中四分之一", func(_ context.Context, r *kit.Run) (string, error) {
-		n, err := found.Get(r)
+		n, err := foundCountVal.Get(r)
 		if err != nil {
 			return "", err
 		}
-		return r.Say("%d keys", "%d 个键", n), between(r, float64(n)/keyCount, 0.25-near, 0.25+near)
+		return r.Say("%d keys", "%d 个键", n), inRange(r, float64(n)/keyCount, 0.25-nearQuarter, 0.25+nearQuarter)
 	})
 }
 
-func howManyAreFound(_ context.Context, r *kit.Run) (string, error) {
-	n, err := found.Get(r)
+func answerHowManyAreFound(_ context.Context, r *kit.Run) (string, error) {
+	n, err := foundCountVal.Get(r)
 	switch {
 	case n > keyCount*6/10:
 		return "most", err
@@ -122,18 +122,18 @@ func howManyAreFound(_ context.Context, r *kit.Run) (string, error) {
 
 func percent(share float64) string { return fmt.Sprintf("%.1f %%", 100*share) }
 
-func otherNumbers(_ context.Context, r *kit.Run) error {
-	for key, c := range map[kit.Key[string]]change{"three-to-four": changeModulo(3, 4), "five-to-six": changeModulo(5, 6), "five-to-four": changeModulo(5, 4)} {
-		share, _ := c.moved()
+func compareServerCounts(_ context.Context, r *kit.Run) error {
+	for key, c := range map[kit.Key[string]]resize{"three-to-four": changeModulo(3, 4), "five-to-six": changeModulo(5, 6), "five-to-four": changeModulo(5, 4)} {
+		share, _ := c.movedShare()
 		key.Set(r, percent(share))
 	}
 	return nil
 }
 
-// moves expects this many servers to lose keys in a change, and the share of all keys that move to be in this range.
-func moves(en, zh string, c change, servers int, least, most float64) kit.Check {
+// expectServersLoseKeys expects this many servers to lose keys in a change, and the share of all keys that move to be in this range.
+func expectServersLoseKeys(en, zh string, c resize, servers int, minimum, maximum float64) kit.Check {
 	return expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
-		share, lost := c.moved()
+		share, lost := c.movedShare()
 		seen := percent(share)
 		for _, n := range slices.Sorted(maps.Keys(lost)) {
 			seen += fmt.Sprintf(", node-%d: %d", n+1, lost[n])
@@ -141,13 +141,13 @@ func moves(en, zh string, c change, servers int, least, most float64) kit.Check 
 		if len(lost) != servers {
 			return seen, r.Errorf("from %d servers, not %d", "来自 %d 台服务器，应为 %d 台", len(lost), servers)
 		}
-		return seen, between(r, share, least, most)
+		return seen, inRange(r, share, minimum, maximum)
 	})
 }
 
-func isItBetterWithMore(context.Context, *kit.Run) (string, error) {
-	few, _ := changeModulo(3, 4).moved()
-	more, _ := changeModulo(5, 6).moved()
+func answerIsItBetterWithMore(context.Context, *kit.Run) (string, error) {
+	few, _ := changeModulo(3, 4).movedShare()
+	more, _ := changeModulo(5, 6).movedShare()
 	if more > few {
 		return "more", nil
 	}

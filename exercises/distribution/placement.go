@@ -10,13 +10,13 @@ import (
 	"redislab/lab"
 )
 
-// placing is a rule that maps a key to the number of a node.
-type placing func(key string) int
+// placementFunc is a rule that maps a key to the number of a node.
+type placementFunc func(key string) int
 
 const keyCount = 100_000
 
-// grouped returns the keys of each node. All rules are compared on the same keys.
-func grouped(nodes int, rule placing) [][]string {
+// keysPerNode returns the keys of each node. All rules are compared on the same keys.
+func keysPerNode(nodes int, rule placementFunc) [][]string {
 	own := make([][]string, nodes)
 	for i := range keyCount {
 		key := fmt.Sprint("user:", i)
@@ -26,13 +26,13 @@ func grouped(nodes int, rule placing) [][]string {
 	return own
 }
 
-// fullest returns the number of keys on the fullest node, as a multiple of an equal share.
-func fullest(nodes int, rule placing) float64 {
-	most := 0
-	for _, own := range grouped(nodes, rule) {
-		most = max(most, len(own))
+// maxLoad returns the number of keys on the fullest node, as a multiple of an equal share.
+func maxLoad(nodes int, rule placementFunc) float64 {
+	maximum := 0
+	for _, own := range keysPerNode(nodes, rule) {
+		maximum = max(maximum, len(own))
 	}
-	return float64(most*nodes) / keyCount
+	return float64(maximum*nodes) / keyCount
 }
 
 // hash returns the beginning of the MD5 sum. Clients with a ring have long used it, because it distributes keys
@@ -43,13 +43,13 @@ func hash(s string) uint64 {
 }
 
 // byModulo divides a key's hash by the number of nodes. The remainder is the node's number.
-func byModulo(nodes int) placing {
+func byModulo(nodes int) placementFunc {
 	return func(key string) int { return int(hash(key) % uint64(nodes)) }
 }
 
 // byRing puts several points per node on a ring. A key belongs to the node of the next point after the key's own
 // position.
-func byRing(nodes, points int) placing {
+func byRing(nodes, points int) placementFunc {
 	type point struct {
 		at   uint64
 		node int
@@ -67,21 +67,21 @@ func byRing(nodes, points int) placing {
 	}
 }
 
-// change has the rules for the present number of nodes and for another number.
-type change struct {
+// resize has the rules for the present number of nodes and for another number.
+type resize struct {
 	nodes         int
-	before, after placing
+	before, after placementFunc
 }
 
-func changeModulo(before, after int) change {
-	return change{before, byModulo(before), byModulo(after)}
+func changeModulo(before, after int) resize {
+	return resize{before, byModulo(before), byModulo(after)}
 }
 
 // changeRing adds a fourth node to a ring of three.
-func changeRing(points int) change { return change{3, byRing(3, points), byRing(4, points)} }
+func changeRing(points int) resize { return resize{3, byRing(3, points), byRing(4, points)} }
 
 // changeSlots divides the slots equally among three nodes. Then a fourth node takes an equal number from each.
-func changeSlots() change {
+func changeSlots() resize {
 	before := make([]int, lab.SlotCount)
 	after := make([]int, lab.SlotCount)
 	taken := make([]int, 3)
@@ -93,15 +93,15 @@ func changeSlots() change {
 			taken[n]++
 		}
 	}
-	owner := func(owners []int) placing { return func(key string) int { return owners[lab.SlotOf(key)] } }
-	return change{3, owner(before), owner(after)}
+	owner := func(owners []int) placementFunc { return func(key string) int { return owners[lab.SlotOf(key)] } }
+	return resize{3, owner(before), owner(after)}
 }
 
-// moved returns the share of the keys that move to another node, and how many keys each node loses.
-func (c change) moved() (share float64, lost map[int]int) {
+// movedShare returns the share of the keys that move to another node, and how many keys each node loses.
+func (c resize) movedShare() (share float64, lost map[int]int) {
 	lost = map[int]int{}
 	sum := 0
-	for node, own := range grouped(c.nodes, c.before) {
+	for node, own := range keysPerNode(c.nodes, c.before) {
 		for _, key := range own {
 			if c.after(key) != node {
 				lost[node]++

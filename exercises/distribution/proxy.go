@@ -18,8 +18,8 @@ import (
 	"redislab/node/resp"
 )
 
-// proxy: a server between client and cluster knows the cluster, so that the client doesn't have to.
-func proxy() kit.Exercise {
+// proxyLesson: a server between client and cluster knows the cluster, so that the client doesn't have to.
+func proxyLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "distribution/proxy", Chapter: chapter, Items: []int{329, 330},
 		After:    []string{"distribution/frames"},
@@ -28,22 +28,22 @@ func proxy() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "unaware",
-				Answer: expect.Answer("moved", expect.If(throughProxy(), "value")),
+				Answer: expect.Answer("moved", expect.If(expectThroughProxy(), "value")),
 				Do:     startProxy,
 				Look:   []kit.Cmd{kit.At(node1, "GET foo"), kit.At(node3, "GET foo")},
-				Checks: []kit.Check{expect.Fails(node1, "MOVED", "GET", "foo").For(330), throughProxy().For(329)},
+				Checks: []kit.Check{expect.Fails(node1, "MOVED", "GET", "foo").For(330), expectThroughProxy().For(329)},
 			},
 			{
 				Name:   "hop",
-				Answer: expect.Answer("same", expect.If(fourWays(), "double")),
+				Answer: expect.Answer("same", expect.If(expectFourHops(), "double")),
 				Do:     measureBoth,
-				Checks: []kit.Check{fourWays().For(329)},
+				Checks: []kit.Check{expectFourHops().For(329)},
 			},
 			{
 				Name:   "alone",
-				Answer: expect.Answer("goes-on", expect.If(proxyGone(), "nothing")),
-				Do:     endProxy,
-				Checks: []kit.Check{proxyGone().For(329), expect.Reply(node3, "bar", "GET", "foo").For(330)},
+				Answer: expect.Answer("goes-on", expect.If(expectProxyGone(), "nothing")),
+				Do:     stopProxy,
+				Checks: []kit.Check{expectProxyGone().For(329), expect.Reply(node3, "bar", "GET", "foo").For(330)},
 			},
 		},
 	}
@@ -51,12 +51,12 @@ func proxy() kit.Exercise {
 
 // The ends of the lab's network that take part. Each has its own name, so that every path gets the same delay.
 const (
-	program  = "client-app"
-	proxyEnd = "client-proxy"
-	oneWay   = 5 * time.Millisecond
+	programClient = "client-app"
+	proxyName     = "client-proxy"
+	oneWayDelay   = 5 * time.Millisecond
 )
 
-const theProxy kit.Key[net.Listener] = "the-proxy"
+const proxyListenerVal kit.Key[net.Listener] = "the-proxy"
 
 // startProxy starts a server that accepts any command and sends it to the master that has the key.
 func startProxy(ctx context.Context, r *kit.Run) error {
@@ -64,17 +64,17 @@ func startProxy(ctx context.Context, r *kit.Run) error {
 	if err != nil {
 		return err
 	}
-	opts := r.Lab.ClusterOptions(proxyEnd)
+	opts := r.Lab.ClusterOptions(proxyName)
 	opts.Protocol = 2 // the old program uses this version too
 	cluster := redis.NewClusterClient(opts)
 	if err := cluster.Set(ctx, "foo", "bar", 0).Err(); err != nil {
 		return errors.Join(err, ln.Close(), cluster.Close())
 	}
-	theProxy.Set(r, ln)
+	proxyListenerVal.Set(r, ln)
 	_, port, _ := net.SplitHostPort(ln.Addr().String())
 	kit.Key[string]("proxy-port").Set(r, port)
-	r.Background(func(life context.Context) {
-		stop := context.AfterFunc(life, func() { _ = ln.Close() })
+	r.Background(func(ctx context.Context) {
+		stop := context.AfterFunc(ctx, func() { _ = ln.Close() })
 		defer stop()
 		var open sync.WaitGroup
 		for {
@@ -82,7 +82,7 @@ func startProxy(ctx context.Context, r *kit.Run) error {
 			if err != nil {
 				break
 			}
-			open.Go(func() { pass(life, c, cluster) })
+			open.Go(func() { forward(ctx, c, cluster) })
 		}
 		open.Wait()
 		_ = cluster.Close()
@@ -90,9 +90,9 @@ func startProxy(ctx context.Context, r *kit.Run) error {
 	return nil
 }
 
-// pass forwards the commands of one client to the cluster and returns the replies.
-func pass(life context.Context, c net.Conn, cluster *redis.ClusterClient) {
-	stop := context.AfterFunc(life, func() { _ = c.Close() })
+// forward forwards the commands of one client to the cluster and returns the replies.
+func forward(ctx context.Context, c net.Conn, cluster *redis.ClusterClient) {
+	stop := context.AfterFunc(ctx, func() { _ = c.Close() })
 	defer stop()
 	defer func() { _ = c.Close() }()
 	in := bufio.NewReader(c)
@@ -106,8 +106,8 @@ func pass(life context.Context, c net.Conn, cluster *redis.ClusterClient) {
 			args = append(args, word)
 		}
 		w := resp.Writer{Proto: 2}
-		if v, err := cluster.Do(life, args...).Result(); err == nil || errors.Is(err, redis.Nil) {
-			answer(&w, v)
+		if v, err := cluster.Do(ctx, args...).Result(); err == nil || errors.Is(err, redis.Nil) {
+			writeReply(&w, v)
 		} else {
 			w.Error(err.Error())
 		}
@@ -117,8 +117,8 @@ func pass(life context.Context, c net.Conn, cluster *redis.ClusterClient) {
 	}
 }
 
-// answer writes a reply in the form in which go-redis returned it.
-func answer(w *resp.Writer, v any) {
+// writeReply writes a reply in the form in which go-redis returned it.
+func writeReply(w *resp.Writer, v any) {
 	switch v := v.(type) {
 	case nil:
 		w.Null()
@@ -127,7 +127,7 @@ func answer(w *resp.Writer, v any) {
 	case []any:
 		w.Array(len(v))
 		for _, one := range v {
-			answer(w, one)
+			writeReply(w, one)
 		}
 	default:
 		w.BulkString(fmt.Sprint(v))
@@ -136,14 +136,14 @@ func answer(w *resp.Writer, v any) {
 
 // dialProxy connects like a program that knows nothing about clusters.
 func dialProxy(ctx context.Context, r *kit.Run) (*wire.Conn, error) {
-	p, err := theProxy.Get(r)
+	p, err := proxyListenerVal.Get(r)
 	if err != nil {
 		return nil, err
 	}
-	return wire.Dial(ctx, r.Lab.Dialer(program), p.Addr().String())
+	return wire.Dial(ctx, r.Lab.Dialer(programClient), p.Addr().String())
 }
 
-func throughProxy() kit.Check {
+func expectThroughProxy() kit.Check {
 	return expect.That("at the proxy, GET foo returns bar", "在代理上，GET foo 得到 bar", func(ctx context.Context, r *kit.Run) (string, error) {
 		c, err := dialProxy(ctx, r)
 		if err != nil {
@@ -159,19 +159,19 @@ func throughProxy() kit.Check {
 }
 
 const (
-	direct  kit.Key[time.Duration] = "direct"
-	proxied kit.Key[time.Duration] = "proxied"
+	directLatencyVal  kit.Key[time.Duration] = "direct"
+	proxiedLatencyVal kit.Key[time.Duration] = "proxied"
 )
 
 // measureBoth delays every path by 5 ms and reads a key from its master and through the proxy. For each way, only the fastest
 // read counts.
 func measureBoth(ctx context.Context, r *kit.Run) error {
-	for _, end := range []string{program, proxyEnd} {
-		if err := r.Lab.Delay(end, "*", oneWay); err != nil {
+	for _, end := range []string{programClient, proxyName} {
+		if err := r.Lab.Delay(end, "*", oneWayDelay); err != nil {
 			return err
 		}
 	}
-	straight, err := wire.Dial(ctx, r.Lab.Dialer(program), r.Lab.MustNode(node3).Addr())
+	straight, err := wire.Dial(ctx, r.Lab.Dialer(programClient), r.Lab.MustNode(node3).Addr())
 	if err != nil {
 		return err
 	}
@@ -181,46 +181,46 @@ func measureBoth(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	defer func() { _ = around.Close() }()
-	least := [2]time.Duration{time.Hour, time.Hour}
+	minimum := [2]time.Duration{time.Hour, time.Hour}
 	for range 21 {
 		for i, c := range []*wire.Conn{straight, around} { // in turns, because a busy machine slows both
 			from := r.Lab.Clock().Now()
 			if _, err := c.Do("GET", "foo"); err != nil {
 				return err
 			}
-			least[i] = min(least[i], r.Lab.Clock().Now().Sub(from)).Round(time.Millisecond)
+			minimum[i] = min(minimum[i], r.Lab.Clock().Now().Sub(from)).Round(time.Millisecond)
 		}
 	}
-	direct.Set(r, least[0])
-	proxied.Set(r, least[1])
-	r.Measure("GET from the master", "直接从主节点读取", least[0])
-	r.Measure("GET through the proxy", "经过代理读取", least[1])
+	directLatencyVal.Set(r, minimum[0])
+	proxiedLatencyVal.Set(r, minimum[1])
+	r.Measure("GET from the master", "直接从主节点读取", minimum[0])
+	r.Measure("GET through the proxy", "经过代理读取", minimum[1])
 	return r.Lab.Heal()
 }
 
-// fourWays expects a command and its reply to cross the network 2 times without the proxy and 4 times with it. Each time takes
+// expectFourHops expects a command and its reply to cross the network 2 times without the proxy and 4 times with it. Each time takes
 // 5 ms, and a busy machine can only add to that.
-func fourWays() kit.Check {
+func expectFourHops() kit.Check {
 	return expect.That("a read takes at least 10 ms from the master, and 20 ms through the proxy", "直接读取至少要 10 毫秒，经过代理至少要 20 毫秒", func(_ context.Context, r *kit.Run) (string, error) {
-		a, b := direct.Or(r, 0), proxied.Or(r, 0)
+		a, b := directLatencyVal.Or(r, 0), proxiedLatencyVal.Or(r, 0)
 		seen := fmt.Sprintf("%s, %s", a, b)
-		if a < 2*oneWay || b < 4*oneWay {
+		if a < 2*oneWayDelay || b < 4*oneWayDelay {
 			return seen, r.Errorf("faster than the network", "比网络还快")
 		}
 		return seen, nil
 	})
 }
 
-// endProxy stops the proxy while all nodes keep running.
-func endProxy(_ context.Context, r *kit.Run) error {
-	p, err := theProxy.Get(r)
+// stopProxy stops the proxy while all nodes keep running.
+func stopProxy(_ context.Context, r *kit.Run) error {
+	p, err := proxyListenerVal.Get(r)
 	if err != nil {
 		return err
 	}
 	return p.Close()
 }
 
-func proxyGone() kit.Check {
+func expectProxyGone() kit.Check {
 	return expect.That("nothing answers at the proxy's address", "程序在代理的地址上什么也连不上", func(ctx context.Context, r *kit.Run) (string, error) {
 		c, err := dialProxy(ctx, r)
 		if err != nil {

@@ -11,9 +11,9 @@ import (
 	"redislab/lab"
 )
 
-// ring: the same keys on a ring with few points, on a ring with many points, and in slots.
-func ring() kit.Exercise {
-	unevenRing := fullestOf4(1, 1.5, 4).For(66)
+// ringLesson: the same keys on a ring with few points, on a ring with many points, and in slots.
+func ringLesson() kit.Exercise {
+	unevenRing := expectMaxLoadOfFour(1, 1.5, 4).For(66)
 	return kit.Exercise{
 		ID: "distribution/ring", Chapter: chapter, Items: []int{66, 67, 293},
 		After:    []string{"distribution/modulo"},
@@ -24,7 +24,7 @@ func ring() kit.Exercise {
 				Answer: expect.Answer("even", expect.If(unevenRing, "uneven")),
 				Do:     drawShares,
 				Checks: []kit.Check{
-					moves("the fourth server took keys from one neighbour only", "第四台服务器只从一个邻居那里拿走了键", changeRing(1), 1, 0, 1).For(66),
+					expectServersLoseKeys("the fourth server took keys from one neighbour only", "第四台服务器只从一个邻居那里拿走了键", changeRing(1), 1, 0, 1).For(66),
 					unevenRing,
 				},
 			},
@@ -33,23 +33,23 @@ func ring() kit.Exercise {
 				Answer: pointsNeeded,
 				Do:     drawFullest,
 				Checks: []kit.Check{
-					fullestOf4(1000, 1, 1.1).For(67),
-					moves("with 1000 points each, a fourth server takes about a quarter, some from each",
+					expectMaxLoadOfFour(1000, 1, 1.1).For(67),
+					expectServersLoseKeys("with 1000 points each, a fourth server takes about a quarter, some from each",
 						"每台服务器 1000 个点时，第四台从其他每台各拿一些键，共约四分之一", changeRing(1000), 3, 0.22, 0.28).For(67),
 				},
 			},
 			{
 				Name:   "slots",
-				Answer: whichMovesLeast,
-				Do:     compare,
-				Checks: []kit.Check{slotsAreEven().For(293)},
+				Answer: answerWhichMovesLeast,
+				Do:     drawComparison,
+				Checks: []kit.Check{expectSlotsAreEven().For(293)},
 			},
 		},
 	}
 }
 
-// bar draws x as a bar. full is the value of a full bar.
-func bar(x, full float64) string {
+// drawBar draws x as a bar. full is the value of a full bar.
+func drawBar(x, full float64) string {
 	const length = 20
 	n := min(int(math.Round(x/full*length)), length)
 	return strings.Repeat("█", n) + strings.Repeat("░", length-n)
@@ -58,8 +58,8 @@ func bar(x, full float64) string {
 // drawShares draws how many keys each of four servers has on a ring with one point per server.
 func drawShares(_ context.Context, r *kit.Run) error {
 	var lines []string
-	for n, own := range grouped(4, byRing(4, 1)) {
-		lines = append(lines, fmt.Sprintf("node-%d  %s  %6d", n+1, bar(float64(len(own)), keyCount), len(own)))
+	for n, own := range keysPerNode(4, byRing(4, 1)) {
+		lines = append(lines, fmt.Sprintf("node-%d  %s  %6d", n+1, drawBar(float64(len(own)), keyCount), len(own)))
 	}
 	kit.Key[string]("one-point").Set(r, strings.Join(lines, "\n"))
 	return nil
@@ -69,51 +69,51 @@ func drawShares(_ context.Context, r *kit.Run) error {
 func drawFullest(_ context.Context, r *kit.Run) error {
 	var lines []string
 	for _, points := range []int{1, 10, 100, 1000} {
-		x := fullest(4, byRing(4, points))
-		lines = append(lines, fmt.Sprintf("%4d  %s  × %.2f", points, bar(x, 2.5), x))
+		x := maxLoad(4, byRing(4, points))
+		lines = append(lines, fmt.Sprintf("%4d  %s  × %.2f", points, drawBar(x, 2.5), x))
 	}
 	kit.Key[string]("many-points").Set(r, strings.Join(lines, "\n"))
 	return nil
 }
 
-// compare draws how many keys move when a fourth server is added, and how full the fullest server is
+// drawComparison draws how many keys move when a fourth server is added, and how full the fullest server is
 // afterwards.
-func compare(_ context.Context, r *kit.Run) error {
+func drawComparison(_ context.Context, r *kit.Run) error {
 	var lines []string
 	for _, way := range []struct {
 		en, zh string
-		change
+		resize
 	}{
 		{"modulo        ", "取模        ", changeModulo(3, 4)},
 		{"ring, 1 point ", "环，1 个点  ", changeRing(1)},
 		{"ring, 1000    ", "环，1000 点 ", changeRing(1000)},
 		{"slots         ", "槽          ", changeSlots()},
 	} {
-		share, _ := way.moved()
-		lines = append(lines, fmt.Sprintf("%s%s %5.1f %%   × %.2f", r.Say(way.en, way.zh), bar(share, 1), 100*share, fullest(4, way.after)))
+		share, _ := way.movedShare()
+		lines = append(lines, fmt.Sprintf("%s%s %5.1f %%   × %.2f", r.Say(way.en, way.zh), drawBar(share, 1), 100*share, maxLoad(4, way.after)))
 	}
 	kit.Key[string]("all-ways").Set(r, strings.Join(lines, "\n"))
 	return nil
 }
 
-// fullestOf4 expects how full the fullest of four servers is on a ring.
-func fullestOf4(points int, least, most float64) kit.Check {
-	return expect.That(fmt.Sprintf("points of each server: %d. The fullest of four has %.1f to %.1f times its share", points, least, most),
-		fmt.Sprintf("每台服务器的点数：%d。四台中最满的是平均值的 %.1f 到 %.1f 倍", points, least, most), func(_ context.Context, r *kit.Run) (string, error) {
-			x := fullest(4, byRing(4, points))
-			return fmt.Sprintf("× %.2f", x), between(r, x, least, most)
+// expectMaxLoadOfFour expects how full the fullest of four servers is on a ring.
+func expectMaxLoadOfFour(points int, minimum, maximum float64) kit.Check {
+	return expect.That(fmt.Sprintf("points of each server: %d. The fullest of four has %.1f to %.1f times its share", points, minimum, maximum),
+		fmt.Sprintf("每台服务器的点数：%d。四台中最满的是平均值的 %.1f 到 %.1f 倍", points, minimum, maximum), func(_ context.Context, r *kit.Run) (string, error) {
+			x := maxLoad(4, byRing(4, points))
+			return fmt.Sprintf("× %.2f", x), inRange(r, x, minimum, maximum)
 		})
 }
 
-func slotsAreEven() kit.Check {
+func expectSlotsAreEven() kit.Check {
 	return expect.That("with slots a quarter of the keys move, and no server is more than 2 % above average", "用槽时四分之一的键需要迁移，没有服务器比平均值多出 2%",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			c := changeSlots()
-			share, _ := c.moved()
-			x := fullest(4, c.after)
-			err := between(r, share, 0.25-near, 0.25+near)
+			share, _ := c.movedShare()
+			x := maxLoad(4, c.after)
+			err := inRange(r, share, 0.25-nearQuarter, 0.25+nearQuarter)
 			if err == nil {
-				err = between(r, x, 1, 1.02)
+				err = inRange(r, x, 1, 1.02)
 			}
 			return fmt.Sprintf("%s, × %.3f", percent(share), x), err
 		})
@@ -123,16 +123,16 @@ func slotsAreEven() kit.Check {
 // share.
 func pointsNeeded(context.Context, *kit.Run) (string, error) {
 	for _, p := range []int{1, 10, 100} {
-		if fullest(4, byRing(4, p)) <= 1.1 {
+		if maxLoad(4, byRing(4, p)) <= 1.1 {
 			return fmt.Sprint("p", p), nil
 		}
 	}
 	return "p1000", nil
 }
 
-func whichMovesLeast(context.Context, *kit.Run) (string, error) {
-	many, _ := changeRing(1000).moved()
-	slots, _ := changeSlots().moved()
+func answerWhichMovesLeast(context.Context, *kit.Run) (string, error) {
+	many, _ := changeRing(1000).movedShare()
+	slots, _ := changeSlots().movedShare()
 	if math.Abs(many-slots) < 0.03 {
 		return "alike", nil
 	}

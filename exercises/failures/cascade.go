@@ -10,16 +10,16 @@ import (
 )
 
 const (
-	heir kit.Key[string] = "heir" // the first replica that took over
-	last kit.Key[string] = "last" // the other replica
+	successorVal   kit.Key[string] = "heir" // the first replica that took over
+	lastReplicaVal kit.Key[string] = "last" // the other replica
 )
 
-// rivalsWithin allows three elections. Two replicas with the same data may ask at the same moment and get one vote each, and then the next
+// splitVoteWithin allows three elections. Two replicas with the same data may ask at the same moment and get one vote each, and then the next
 // election is a minute later. After the third one, their data is too old for another.
-const rivalsWithin = 3 * time.Minute
+const splitVoteWithin = 3 * time.Minute
 
-// cascade: the new master dies right after its election.
-func cascade() kit.Exercise {
+// cascadeLesson: the new master dies right after its election.
+func cascadeLesson() kit.Exercise {
 	return clusterkit.Lesson(kit.Exercise{
 		ID: "failures/cascade", Items: []int{339},
 		After:    []string{"clusterwork/which-replica", "clusterwork/no-majority"},
@@ -29,22 +29,22 @@ func cascade() kit.Exercise {
 				Name:     "first",
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES")},
-				Checks:   []kit.Check{oneTakesOver(), otherFollows()},
+				Checks:   []kit.Check{expectOneTakesOver(), expectOtherFollows()},
 			},
 			{
 				Name:     "second",
 				Answer:   expect.AnswerWhen("last", "nobody", isReplacedAgain),
 				Commands: []kit.Cmd{kit.AtLab("kill {val:heir}")},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES")},
-				Checks:   []kit.Check{lastTakesOver().For(339), expect.ClusterInfo(node2, "cluster_state", "ok").In(clusterkit.ElectedWithin).For(339)},
+				Checks:   []kit.Check{expectLastTakesOver().For(339), expect.ClusterInfo(node2, "cluster_state", "ok").In(clusterkit.ElectedWithin).For(339)},
 				Pitfalls: []kit.Pitfall{{Name: "two-masters-at-once", Commands: []kit.Cmd{kit.AtLab("kill {val:heir} " + node2)}}},
 			},
 		},
 	})
 }
 
-// oneTakesOver expects one of the two replicas to have become master, and stores which.
-func oneTakesOver() kit.Check {
+// expectOneTakesOver expects one of the two replicas to have become master, and stores which.
+func expectOneTakesOver() kit.Check {
 	return expect.That("one of node-1's replicas is master", "node-1 的一个从节点成为主节点", func(ctx context.Context, r *kit.Run) (string, error) {
 		n, err := r.Lab.FindOwner(ctx, clusterkit.FirstSlot1)
 		if err != nil {
@@ -54,23 +54,23 @@ func oneTakesOver() kit.Check {
 		if left == "" {
 			return "", r.Errorf("the master is %s", "主节点是 %s", n.ID())
 		}
-		heir.Set(r, n.ID())
-		last.Set(r, left)
+		successorVal.Set(r, n.ID())
+		lastReplicaVal.Set(r, left)
 		return n.ID(), nil
-	}).In(rivalsWithin)
+	}).In(splitVoteWithin)
 }
 
-// otherFollows expects the other replica to be in sync with the new master. Nobody votes for a replica that has been without a master for
+// expectOtherFollows expects the other replica to be in sync with the new master. Nobody votes for a replica that has been without a master for
 // too long.
-func otherFollows() kit.Check {
+func expectOtherFollows() kit.Check {
 	return expect.That("the other replica follows it", "另一个从节点改为复制它", func(ctx context.Context, r *kit.Run) (string, error) {
-		return expect.Follows(last.Or(r, node5), heir.Or(r, node7)).Probe(ctx, r)
+		return expect.Follows(lastReplicaVal.Or(r, node5), successorVal.Or(r, node7)).Probe(ctx, r)
 	}).In(clusterkit.ElectedWithin)
 }
 
-func lastTakesOver() kit.Check {
+func expectLastTakesOver() kit.Check {
 	return expect.That("the last replica is master of slot 0", "最后一个从节点成为槽 0 的主节点", func(ctx context.Context, r *kit.Run) (string, error) {
-		return clusterkit.SlotTakenOver(clusterkit.FirstSlot1, last.Or(r, node5)).Probe(ctx, r)
+		return clusterkit.SlotTakenOver(clusterkit.FirstSlot1, lastReplicaVal.Or(r, node5)).Probe(ctx, r)
 	}).In(clusterkit.ElectedWithin)
 }
 

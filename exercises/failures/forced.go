@@ -11,9 +11,9 @@ import (
 	"redislab/node/event"
 )
 
-// forced: a replica that lags behind is to become master. The plain form refuses to lose anything, and FORCE does
+// forcedFailoverLesson: a replica that lags behind is to become master. The plain form refuses to lose anything, and FORCE does
 // not.
-func forced() kit.Exercise {
+func forcedFailoverLesson() kit.Exercise {
 	return clusterkit.Lesson(kit.Exercise{
 		ID: "failures/forced", Items: []int{326},
 		After:    []string{"clusterwork/manual-failover"},
@@ -26,7 +26,7 @@ func forced() kit.Exercise {
 				Do:       cutThenWrite,
 				Commands: []kit.Cmd{kit.At(node5, "CLUSTER FAILOVER")},
 				Look:     []kit.Cmd{kit.At(node5, "ROLE"), kit.At(node1, "INFO replication")},
-				Checks:   []kit.Check{gaveUp(), expect.Role(node1, "master"), clusterkit.NothingLost()},
+				Checks:   []kit.Check{expectFailoverAborted(), expect.Role(node1, "master"), clusterkit.NothingLost()},
 			},
 			{
 				Name:     "force",
@@ -43,15 +43,15 @@ func forced() kit.Exercise {
 	})
 }
 
-// unseen is how many writes the replica lacks.
-const unseen = 100
+// missingWrites is how many writes the replica lacks.
+const missingWrites = 100
 
 // cutThenWrite cuts the replication link of node-5 and then writes to its master.
 func cutThenWrite(ctx context.Context, r *kit.Run) error {
 	if err := r.Lab.Cut(node1, node5, lab.ReplicationLink); err != nil {
 		return err
 	}
-	for range unseen {
+	for range missingWrites {
 		if _, err := r.Lab.Ledger().Push(ctx, r.Lab.MustNode(node1).Client(), lab.KeyIn(clusterkit.FirstSlot1)); err != nil {
 			return err
 		}
@@ -59,8 +59,8 @@ func cutThenWrite(ctx context.Context, r *kit.Run) error {
 	return nil
 }
 
-// gaveUp expects that a manual failover began and was given up.
-func gaveUp() kit.Check {
+// expectFailoverAborted expects that a manual failover began and was given up.
+func expectFailoverAborted() kit.Check {
 	return expect.That("the failover began and was abandoned", "故障转移开始了，又放弃了", func(_ context.Context, r *kit.Run) (string, error) {
 		var began time.Time
 		for _, e := range clusterkit.Events(r, event.ClusterManual, "") {

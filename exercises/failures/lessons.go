@@ -26,5 +26,5 @@ const (
 
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(prose, twoMasters(), racks(), cascade(), silence(), staleMap(), forced(), rolling())
+	return kit.Bind(prose, twoMastersLesson(), racksLesson(), cascadeLesson(), pausedMasterLesson(), staleMapLesson(), forcedFailoverLesson(), rollingRestartLesson())
 }

@@ -7,9 +7,9 @@ import (
 	"redislab/lab"
 )
 
-// racks: a master is cut off together with its only replica. Then the learner gives it a replica in
+// racksLesson: a master is cut off together with its only replica. Then the learner gives it a replica in
 // another rack.
-func racks() kit.Exercise {
+func racksLesson() kit.Exercise {
 	const cutRack = "partition " + node1 + "," + node5 + " " + node2 + "," + node3 + "," + node4 + "," + node6
 	return clusterkit.Lesson(kit.Exercise{
 		ID: "failures/racks", Items: []int{309, 310},

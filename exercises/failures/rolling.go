@@ -12,8 +12,8 @@ import (
 	"redislab/lab"
 )
 
-// rolling: all nodes are restarted, one after the other, and a program that writes all the time notices nothing.
-func rolling() kit.Exercise {
+// rollingRestartLesson: all nodes are restarted, one after the other, and a program that writes all the time notices nothing.
+func rollingRestartLesson() kit.Exercise {
 	return clusterkit.Lesson(kit.Exercise{
 		ID: "failures/rolling", Items: []int{249, 325},
 		After:    []string{"clusterwork/manual-failover"},
@@ -26,7 +26,7 @@ func rolling() kit.Exercise {
 				Do:       clusterkit.StartWriter,
 				Commands: []kit.Cmd{kit.AtLab("stop " + node1), kit.AtLab("restart " + node1)},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER INFO")},
-				Checks:   []kit.Check{restarted(node1), someFailed().For(325), expect.ClusterInfo(node1, "cluster_state", "ok").In(clusterkit.ElectedWithin)},
+				Checks:   []kit.Check{expectRestarted(node1), expectSomeWritesFailed().For(325), expect.ClusterInfo(node1, "cluster_state", "ok").In(clusterkit.ElectedWithin)},
 			},
 			{
 				Name:  "rolling",
@@ -37,36 +37,36 @@ func rolling() kit.Exercise {
 					kit.AtLab("stop " + node1), kit.AtLab("restart " + node1),
 				},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES")},
-				Checks:   []kit.Check{restarted(node1, node2, node3, node4, node5, node6).For(325), clusterkit.NoFailedWrites(calm).For(249, 325), clusterkit.NothingLost().For(325)},
-				Pitfalls: []kit.Pitfall{{Name: "in-order", Commands: inOrder(node1, node2, node3, node4, node5, node6)}},
+				Checks:   []kit.Check{expectRestarted(node1, node2, node3, node4, node5, node6).For(325), clusterkit.NoFailedWrites(stablePeriod).For(249, 325), clusterkit.NothingLost().For(325)},
+				Pitfalls: []kit.Pitfall{{Name: "in-order", Commands: restartCommands(node1, node2, node3, node4, node5, node6)}},
 			},
 		},
 	})
 }
 
-// inOrder returns the commands that restart nodes in this order, whatever their roles are.
-func inOrder(nodes ...string) (lines []kit.Cmd) {
+// restartCommands returns the commands that restart nodes in this order, whatever their roles are.
+func restartCommands(nodes ...string) (lines []kit.Cmd) {
 	for _, n := range nodes {
 		lines = append(lines, kit.AtLab("stop "+n), kit.AtLab("restart "+n))
 	}
 	return lines
 }
 
-// calm is how long writes must have worked after the last restart. A restarted master refuses writes for two seconds.
-const calm = 3 * time.Second
+// stablePeriod is how long writes must have worked after the last restart. A restarted master refuses writes for two seconds.
+const stablePeriod = 3 * time.Second
 
 // restartAll restarts each replica, promotes it, and then restarts the old master.
 func restartAll(ctx context.Context, r *kit.Run) error {
 	for _, pair := range [][2]string{{node1, node5}, {node2, node6}, {node3, node4}} {
 		master, replica := pair[0], pair[1]
 		err := expect.Sequence(
-			restart(replica, master),
+			restartReplica(replica, master),
 			expect.TypeLines(kit.At(replica, "CLUSTER FAILOVER")),
 			expect.Await(expect.Follows(master, replica).In(clusterkit.ElectedWithin)),
 			// A node may already know that the old master is a replica, but not yet who has its slots. Then it replies "Hash slot not served".
 			awaitReady,
 			awaitWritesEverywhere,
-			restart(master, replica),
+			restartReplica(master, replica),
 		)(ctx, r)
 		if err != nil {
 			return err
@@ -75,10 +75,10 @@ func restartAll(ctx context.Context, r *kit.Run) error {
 	return nil
 }
 
-// restart returns a part of a solution that restarts a replica and waits until it is in sync with its master.
-func restart(replica, master string) func(context.Context, *kit.Run) error {
+// restartReplica returns a part of a solution that restarts a replica and waits until it is in sync with its master.
+func restartReplica(replica, master string) func(context.Context, *kit.Run) error {
 	return expect.Sequence(
-		expect.TypeLines(inOrder(replica)...),
+		expect.TypeLines(restartCommands(replica)...),
 		expect.Await(expect.Follows(replica, master).In(clusterkit.ElectedWithin)),
 		awaitReady, // the others have to reconnect to the replica before they can vote for it
 	)
@@ -98,8 +98,8 @@ func awaitWritesEverywhere(ctx context.Context, r *kit.Run) error {
 	})
 }
 
-// restarted expects that these nodes were started during this step.
-func restarted(nodes ...string) kit.Check {
+// expectRestarted expects that these nodes were started during this step.
+func expectRestarted(nodes ...string) kit.Check {
 	en, zh := "all nodes were restarted", "所有节点都重启过"
 	if len(nodes) == 1 {
 		en, zh = nodes[0]+" was restarted", nodes[0]+" 重启过"
@@ -121,10 +121,10 @@ func restarted(nodes ...string) kit.Check {
 	return c
 }
 
-const failedWrites kit.Key[string] = "writes-failed-for"
+const failedWritesVal kit.Key[string] = "writes-failed-for"
 
-// someFailed expects that the program's writes failed for a while and now work again.
-func someFailed() kit.Check {
+// expectSomeWritesFailed expects that the program's writes failed for a while and now work again.
+func expectSomeWritesFailed() kit.Check {
 	return expect.That("writes failed for a while", "有一段时间写入失败", func(_ context.Context, r *kit.Run) (string, error) {
 		if err := clusterkit.WritesRecovered(r); err != nil {
 			return "", err
@@ -134,7 +134,7 @@ func someFailed() kit.Check {
 			return "", err
 		}
 		took := program.Unwritable()
-		failedWrites.Set(r, kit.Seconds(took))
+		failedWritesVal.Set(r, kit.Seconds(took))
 		r.Measure("writes failed for", "写入失败的时间", took)
 		return kit.Seconds(took), nil
 	}).In(clusterkit.ElectedWithin)

@@ -11,8 +11,8 @@ import (
 	"redislab/node/event"
 )
 
-// silence: a master is paused for a moment, then for too long, and comes back before it is replaced.
-func silence() kit.Exercise {
+// pausedMasterLesson: a master is paused for a moment, then for too long, and comes back before it is replaced.
+func pausedMasterLesson() kit.Exercise {
 	return clusterkit.Lesson(kit.Exercise{
 		ID: "failures/silence", Items: []int{201, 337},
 		After:    []string{"clusterwork/failover"},
@@ -26,7 +26,7 @@ func silence() kit.Exercise {
 				Do:       clusterkit.DisableFailover(node5),
 				Commands: []kit.Cmd{kit.AtLab("pause " + node1), kit.AtLab("wait 1s"), kit.AtLab("resume " + node1)},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES")},
-				Checks:   []kit.Check{stoodStill(), clusterkit.NeverMarked(node1, event.ClusterFail).For(201, 337)},
+				Checks:   []kit.Check{expectWasPaused(), clusterkit.NeverMarked(node1, event.ClusterFail).For(201, 337)},
 			},
 			{
 				Name:     "too-long",
@@ -36,13 +36,13 @@ func silence() kit.Exercise {
 			},
 			{
 				Name:     "back",
-				Answer:   expect.AnswerWhen("twice", "at-once", whileFailed().IsLongEnough),
-				Do:       failAnew,
+				Answer:   expect.AnswerWhen("twice", "at-once", timeMarkedFailed().IsLongEnough),
+				Do:       failAgain,
 				Commands: []kit.Cmd{kit.AtLab("resume " + node1)},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER INFO"), kit.At(node2, "CLUSTER NODES")},
 				Checks: []kit.Check{
 					expect.Considers(node2, node1, lab.HealthOK).In(clusterkit.ElectedWithin).For(337),
-					whileFailed().Check("it was marked as failed for twice the node timeout or longer", "它被标记为下线的时间不短于节点超时的两倍").For(337),
+					timeMarkedFailed().Check("it was marked as failed for twice the node timeout or longer", "它被标记为下线的时间不短于节点超时的两倍").For(337),
 					expect.ClusterInfo(node2, "cluster_state", "ok").In(clusterkit.ElectedWithin).For(337),
 				},
 				Pitfalls: []kit.Pitfall{{Name: "meet-again", Commands: []kit.Cmd{kit.At(node2, "CLUSTER MEET {host:node-1} {port:node-1}")}}},
@@ -51,8 +51,8 @@ func silence() kit.Exercise {
 	})
 }
 
-// stoodStill expects node-1 to have been paused and to be running again.
-func stoodStill() kit.Check {
+// expectWasPaused expects node-1 to have been paused and to be running again.
+func expectWasPaused() kit.Check {
 	return expect.That("node-1 was frozen, and runs again", "node-1 暂停过，又恢复运行", func(ctx context.Context, r *kit.Run) (string, error) {
 		if len(clusterkit.Events(r, lab.EventPaused, node1)) == 0 {
 			return "", r.Errorf("node-1 has not been paused", "node-1 还没有暂停过")
@@ -61,10 +61,10 @@ func stoodStill() kit.Check {
 	})
 }
 
-// failAnew makes node-1 fail again if the learner took a long time. Otherwise the failure would be so old that the others would forget
+// failAgain makes node-1 fail again if the learner took a long time. Otherwise the failure would be so old that the others would forget
 // it at the first reply.
-func failAnew(ctx context.Context, r *kit.Run) error {
-	if from, _ := timeFailed(r); r.Lab.Clock().Now().Sub(from) < clusterkit.NodeTimeout.Or(r, 0) {
+func failAgain(ctx context.Context, r *kit.Run) error {
+	if from, _ := failedAt(r); r.Lab.Clock().Now().Sub(from) < clusterkit.NodeTimeout.Or(r, 0) {
 		return nil
 	}
 	return expect.Sequence(
@@ -75,9 +75,9 @@ func failAnew(ctx context.Context, r *kit.Run) error {
 	)(ctx, r)
 }
 
-// timeFailed returns when node-2 last marked node-1 as failed, and when it removed the mark. A time is zero if that has not happened.
+// failedAt returns when node-2 last marked node-1 as failed, and when it removed the mark. A time is zero if that has not happened.
 // Other nodes do the same slightly earlier or later.
-func timeFailed(r *kit.Run) (from, to time.Time) {
+func failedAt(r *kit.Run) (from, to time.Time) {
 	for _, e := range r.Lab.Events() {
 		switch {
 		case e.Fields["node"] != node1 || e.Node != node2:
@@ -90,13 +90,13 @@ func timeFailed(r *kit.Run) (from, to time.Time) {
 	return from, to
 }
 
-// whileFailed is how long node-1 was marked as failed, although it answered earlier.
-func whileFailed() clusterkit.Interval {
+// timeMarkedFailed is how long node-1 was marked as failed, although it answered earlier.
+func timeMarkedFailed() clusterkit.Interval {
 	return clusterkit.Interval{
 		Name: kit.T("marked as failed for", "被标记为下线的时间"), Key: "failed-for",
 		Min: func(timeout time.Duration) time.Duration { return 2*timeout - clusterkit.Tolerance },
 		Read: func(r *kit.Run) (time.Duration, error) {
-			from, to := timeFailed(r)
+			from, to := failedAt(r)
 			if from.IsZero() || to.IsZero() {
 				return 0, r.Errorf("%s has not removed the mark yet", "%s 还没有取消标记", node2)
 			}

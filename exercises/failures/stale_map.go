@@ -15,8 +15,8 @@ import (
 	"redislab/lab"
 )
 
-// staleMap: clients still reach a master that the other nodes have replaced.
-func staleMap() kit.Exercise {
+// staleMapLesson: clients still reach a master that the other nodes have replaced.
+func staleMapLesson() kit.Exercise {
 	return clusterkit.Lesson(kit.Exercise{
 		ID: "failures/stale-map", Items: []int{333},
 		After:    []string{"clusterwork/partition", "cluster/client-map"},
@@ -25,12 +25,12 @@ func staleMap() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "cut-off",
-				Answer:   expect.AnswerWhen("itself", "new", namesItself),
+				Answer:   expect.AnswerWhen("itself", "new", claimsSlot),
 				Commands: []kit.Cmd{kit.AtLab("isolate " + node1 + " bus")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER SLOTS"), kit.At(node2, "CLUSTER SLOTS")},
 				Checks: []kit.Check{
 					clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5),
-					namesOwner(node2, node5).For(333), namesOwner(node1, node1).For(333),
+					expectReportsOwner(node2, node5).For(333), expectReportsOwner(node1, node1).For(333),
 					expect.Fails(node1, "CLUSTERDOWN", "GET", lab.KeyIn(clusterkit.FirstSlot1)).In(clusterkit.ElectedWithin),
 				},
 			},
@@ -38,21 +38,21 @@ func staleMap() kit.Exercise {
 				Name:   "client",
 				Answer: expect.AnswerWhen("works", "fails", hasFirstWritten),
 				Do:     writeThroughBoth,
-				Checks: []kit.Check{wroteFrom(node1, "CLUSTERDOWN").For(333), wroteFrom(node2, "OK").For(333)},
+				Checks: []kit.Check{expectWroteFrom(node1, "CLUSTERDOWN").For(333), expectWroteFrom(node2, "OK").For(333)},
 			},
 			{
 				Name:     "heal",
 				Commands: []kit.Cmd{kit.AtLab("heal")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER SLOTS"), kit.At(node1, "ROLE")},
-				Checks:   []kit.Check{namesOwner(node1, node5).In(clusterkit.ElectedWithin), expect.Follows(node1, node5).In(clusterkit.ElectedWithin)},
+				Checks:   []kit.Check{expectReportsOwner(node1, node5).In(clusterkit.ElectedWithin), expect.Follows(node1, node5).In(clusterkit.ElectedWithin)},
 				Pitfalls: []kit.Pitfall{{Name: "restart", Commands: []kit.Cmd{kit.AtLab("stop " + node1), kit.AtLab("restart " + node1)}}},
 			},
 		},
 	})
 }
 
-// ownerBy returns the owner of slot 0 according to one node.
-func ownerBy(ctx context.Context, r *kit.Run, observer string) (string, error) {
+// ownerSeenBy returns the owner of slot 0 according to one node.
+func ownerSeenBy(ctx context.Context, r *kit.Run, observer string) (string, error) {
 	v, err := r.Ask(ctx, observer, "CLUSTER", "SLOTS")
 	if err = errors.Join(err, v.Err()); err != nil {
 		return "", err
@@ -66,14 +66,14 @@ func ownerBy(ctx context.Context, r *kit.Run, observer string) (string, error) {
 	return "", r.Errorf("%s names no owner", "%s 没有给出槽的主节点", observer)
 }
 
-func namesOwner(observer, owner string) kit.Check {
+func expectReportsOwner(observer, owner string) kit.Check {
 	return expect.Is(fmt.Sprintf("in the CLUSTER SLOTS of %s, slot 0 belongs to %s", observer, owner),
 		fmt.Sprintf("%s 的 CLUSTER SLOTS 中，槽 0 属于 %s", observer, owner), owner,
-		func(ctx context.Context, r *kit.Run) (string, error) { return ownerBy(ctx, r, observer) })
+		func(ctx context.Context, r *kit.Run) (string, error) { return ownerSeenBy(ctx, r, observer) })
 }
 
-func namesItself(ctx context.Context, r *kit.Run) (bool, error) {
-	owner, err := ownerBy(ctx, r, node1)
+func claimsSlot(ctx context.Context, r *kit.Run) (bool, error) {
+	owner, err := ownerSeenBy(ctx, r, node1)
 	return owner == node1, err
 }
 
@@ -100,7 +100,7 @@ func writeThroughBoth(ctx context.Context, r *kit.Run) error {
 	return nil
 }
 
-func wroteFrom(first, want string) kit.Check {
+func expectWroteFrom(first, want string) kit.Check {
 	return expect.Is(fmt.Sprintf("the client that began at %s got %s", first, want), fmt.Sprintf("从 %s 开始的客户端得到 %s", first, want), want,
 		func(_ context.Context, r *kit.Run) (string, error) { return outcomeFrom(first).Get(r) })
 }

@@ -9,20 +9,20 @@ import (
 
 // In a cluster with two masters: the replica of node-1, and the node that is added.
 const (
-	heirOf1 = node4
-	third   = node5
+	node1Successor = node4
+	thirdMaster    = node5
 )
 
-// twoMasters: with two masters, losing one means losing the majority. A third master with a single slot is
+// twoMastersLesson: with two masters, losing one means losing the majority. A third master with a single slot is
 // enough to prevent that.
-func twoMasters() kit.Exercise {
+func twoMastersLesson() kit.Exercise {
 	return clusterkit.Lesson(kit.Exercise{
 		ID: "failures/two-masters", Items: []int{197},
 		After: []string{"clusterwork/no-majority", "clusterwork/grow"},
 		Topology: func() lab.Topology {
 			return lab.Cluster(2, 1, lab.Directive{Name: clusterkit.TimeoutDirective, Value: clusterkit.DefaultTimeout}).WithPorts(clusterkit.FirstPort)
 		},
-		Begin: clusterkit.StartUnjoined(third),
+		Begin: clusterkit.StartUnjoined(thirdMaster),
 		Steps: []kit.Step{
 			{
 				Name:     "one-dies",
@@ -42,23 +42,23 @@ func twoMasters() kit.Exercise {
 				Checks: []kit.Check{
 					expect.ClusterInfo(node1, "cluster_state", "ok").In(clusterkit.ElectedWithin),
 					expect.ClusterInfo(node2, "cluster_state", "ok").In(clusterkit.ElectedWithin),
-					expect.Follows(heirOf1, node1).In(clusterkit.ElectedWithin),
+					expect.Follows(node1Successor, node1).In(clusterkit.ElectedWithin),
 				},
 			},
 			{
 				Name:     "join",
-				Commands: []kit.Cmd{kit.AtLab("add-node " + third)},
-				Look:     []kit.Cmd{kit.At(third, "CLUSTER NODES")},
-				Checks:   []kit.Check{expect.ClusterInfo(node2, "cluster_known_nodes", "5"), expect.ClusterInfo(third, "cluster_known_nodes", "5")},
+				Commands: []kit.Cmd{kit.AtLab("add-node " + thirdMaster)},
+				Look:     []kit.Cmd{kit.At(thirdMaster, "CLUSTER NODES")},
+				Checks:   []kit.Check{expect.ClusterInfo(node2, "cluster_known_nodes", "5"), expect.ClusterInfo(thirdMaster, "cluster_known_nodes", "5")},
 			},
 			{
 				Name:     "third",
 				Answer:   clusterkit.AnswerWhoIsElected,
-				Commands: []kit.Cmd{kit.AtLab("reshard 1 " + node2 + " " + third), kit.AtLab("kill " + node1)},
+				Commands: []kit.Cmd{kit.AtLab("reshard 1 " + node2 + " " + thirdMaster), kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES")},
-				Checks:   []kit.Check{expect.SlotCount(third, 1).For(197), clusterkit.SlotTakenOver(clusterkit.FirstSlot1, heirOf1).For(197)},
+				Checks:   []kit.Check{expect.SlotCount(thirdMaster, 1).For(197), clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node1Successor).For(197)},
 				Pitfalls: []kit.Pitfall{{Name: "another-replica", Commands: []kit.Cmd{
-					kit.At(third, "CLUSTER REPLICATE {id:node-1}"), kit.AtLab("kill " + node1),
+					kit.At(thirdMaster, "CLUSTER REPLICATE {id:node-1}"), kit.AtLab("kill " + node1),
 				}}},
 			},
 		},

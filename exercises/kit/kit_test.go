@@ -203,23 +203,23 @@ func TestValidateFindsMistakes(t *testing.T) {
 	for _, tt := range tests {
 		ex := sound()
 		tt.change(&ex)
-		var said []string
+		var text []string
 		for _, err := range Validate([]Exercise{ex}) {
-			said = append(said, err.Error())
+			text = append(text, err.Error())
 		}
-		if !strings.Contains(strings.Join(said, "\n"), tt.says) {
-			t.Errorf("%s: want %q, got %q", tt.name, tt.says, said)
+		if !strings.Contains(strings.Join(text, "\n"), tt.says) {
+			t.Errorf("%s: want %q, got %q", tt.name, tt.says, text)
 		}
 	}
 }
 
 func TestValidateFindsDoubles(t *testing.T) {
 	errs := Validate([]Exercise{sound(), sound()})
-	var said []string
+	var text []string
 	for _, err := range errs {
-		said = append(said, err.Error())
+		text = append(text, err.Error())
 	}
-	all := strings.Join(said, "\n")
+	all := strings.Join(text, "\n")
 	for _, want := range []string{"the ID is used twice", "item 1 is already at home in ch/a-b"} {
 		if !strings.Contains(all, want) {
 			t.Errorf("want %q, got %q", want, all)

@@ -20,7 +20,7 @@ func TestPitfalls(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Ex
 						ctx, cancel := context.WithCancel(t.Context())
 						defer cancel()
 						r := New(ex, backend(t), Do, En)
-						if err := r.fall(ctx, at, p); err != nil {
+						if err := r.tryPitfall(ctx, at, p); err != nil {
 							t.Error(err)
 						} else if res := r.Check(ctx); AllOK(res) {
 							t.Errorf("all checks hold after a cure that does not help: %+v", res)
@@ -38,8 +38,8 @@ func TestPitfalls(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Ex
 	}
 }
 
-// fall takes all steps before step at, and applies a wrong fix there.
-func (r *Runner) fall(ctx context.Context, at int, p Pitfall) error {
+// tryPitfall takes all steps before step at, and applies a wrong fix there.
+func (r *Runner) tryPitfall(ctx context.Context, at int, p Pitfall) error {
 	if err := r.Start(ctx); err != nil {
 		return err
 	}

@@ -60,7 +60,7 @@ func LineErrors(err error) (all []*LineError) {
 	return all
 }
 
-func wrong(at int, en, zh string, args ...any) *LineError {
+func lineErrorf(at int, en, zh string, args ...any) *LineError {
 	return &LineError{at, Textf(en, zh, args...)}
 }
 
@@ -78,7 +78,7 @@ func ProseFile(id string, l Lang) string {
 func ParsePage(src string, l Lang) (Page, error) {
 	p := Page{Steps: map[string]Section{}}
 	var errs []error
-	for _, part := range splitAt("## ", numbered(src)) {
+	for _, part := range splitAt("## ", numberLines(src)) {
 		text, told, err := cutLab(part.lines)
 		errs = append(errs, err)
 		if part.at == 0 {
@@ -88,7 +88,7 @@ func ParsePage(src string, l Lang) (Page, error) {
 		}
 		name, title := nameAndTitle(part.heading)
 		if _, dup := p.Steps[name]; dup {
-			errs = append(errs, wrong(part.at, "two steps are named %s: rename one of them", "有两个步骤都叫 %s：请重命名其中一个", name))
+			errs = append(errs, lineErrorf(part.at, "two steps are named %s: rename one of them", "有两个步骤都叫 %s：请重命名其中一个", name))
 			continue
 		}
 		s, mistake := parseSection(l, text)
@@ -100,7 +100,7 @@ func ParsePage(src string, l Lang) (Page, error) {
 		p.Order = append(p.Order, name)
 	}
 	if p.Title == "" {
-		errs = append(errs, wrong(1, "no \"# title\" line: begin the file with #, a space and the title", "缺少标题：请在文件开头写 \"# 标题\"，# 后面要有空格"))
+		errs = append(errs, lineErrorf(1, "no \"# title\" line: begin the file with #, a space and the title", "缺少标题：请在文件开头写 \"# 标题\"，# 后面要有空格"))
 	}
 	return p, errors.Join(errs...)
 }
@@ -114,8 +114,8 @@ func nameAndTitle(heading string) (name, title string) {
 	return strings.TrimSpace(heading[:at]), strings.TrimSpace(strings.TrimLeft(heading[at:], ":："))
 }
 
-// numbered splits a text into lines. It drops the byte order mark that Windows editors put at the beginning.
-func numbered(src string) (lines []Line) {
+// numberLines splits a text into lines. It drops the byte order mark that Windows editors put at the beginning.
+func numberLines(src string) (lines []Line) {
 	for text := range strings.SplitSeq(strings.TrimPrefix(src, "\ufeff"), "\n") {
 		lines = append(lines, Line{len(lines) + 1, strings.TrimSuffix(text, "\r")})
 	}
@@ -148,7 +148,7 @@ func cutLab(lines []Line) (text, told []Line, err error) {
 		}
 	}
 	if begun > 0 {
-		err = wrong(begun, "the %s block is not closed: write %s below its last line", "%s 块没有闭合：请在最后一行下面写 %s", labFence, fence)
+		err = lineErrorf(begun, "the %s block is not closed: write %s below its last line", "%s 块没有闭合：请在最后一行下面写 %s", labFence, fence)
 		if i := slices.IndexFunc(told, func(l Line) bool { return l.At > begun && strings.TrimSpace(l.Text) == "" }); i >= 0 {
 			told = told[:i] // what follows an empty line was probably not meant for the lab
 		}
@@ -174,10 +174,10 @@ func parseSection(l Lang, lines []Line) (s Section, mistake *LineError) {
 	case 2:
 		s.Question, mistake = parseQuestion(l, parts[1])
 		if _, hints, _ := bodyAndHints(parts[1].lines); mistake == nil && len(hints) > 0 {
-			mistake = wrong(parts[1].at, "hints must come before the question: move them up", "提示要写在问题上面：请移到那里")
+			mistake = lineErrorf(parts[1].at, "hints must come before the question: move them up", "提示要写在问题上面：请移到那里")
 		}
 	default:
-		mistake = wrong(parts[2].at, "a step can have only one question", "一步最多提一个问题")
+		mistake = lineErrorf(parts[2].at, "a step can have only one question", "一步最多提一个问题")
 	}
 	s.BadQuestion = mistake != nil && s.Question == nil
 	return s, mistake
@@ -211,23 +211,23 @@ func bodyAndHints(lines []Line) (body string, hints []string, ending string) {
 	return joinLines(above), hints, joinLines(below)
 }
 
-// part is a group of lines and the heading above them, without its marks.
-type part struct {
+// headedLines is a group of lines and the heading above them, without its marks.
+type headedLines struct {
 	at      int // the heading's line number; 0 if there is no heading
 	heading string
 	lines   []Line
 }
 
 // splitAt splits lines before each heading with this mark. The lines above the first heading are a part without one.
-func splitAt(mark string, lines []Line) []part {
-	parts := []part{{}}
+func splitAt(mark string, lines []Line) []headedLines {
+	parts := []headedLines{{}}
 	fenced := false
 	for _, line := range lines {
 		if strings.HasPrefix(strings.TrimSpace(line.Text), fence) { // trimmed, because a fence in a list is indented
 			fenced = !fenced
 		}
 		if h, ok := strings.CutPrefix(line.Text, mark); ok && !fenced {
-			parts = append(parts, part{at: line.At, heading: strings.TrimSpace(h)})
+			parts = append(parts, headedLines{at: line.At, heading: strings.TrimSpace(h)})
 			continue
 		}
 		last := &parts[len(parts)-1]
@@ -297,7 +297,7 @@ func (s *Step) bind(l Lang, text Section) {
 	case s.Question == nil:
 		s.Question = text.Question
 	default:
-		s.Question.add(text.Question)
+		s.Question.merge(text.Question)
 	}
 }
 

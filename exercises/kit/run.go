@@ -19,31 +19,31 @@ type Run struct {
 	Lang   Lang
 	Values Values
 
-	backend lab.Backend
-	observe func(Progress)
-	pace    func(context.Context, Cmd) error // waits before a line is typed
-	life    context.Context                  // ends when the lesson is left; background work uses it
-	end     context.CancelFunc
-	work    sync.WaitGroup
+	backend    lab.Backend
+	observe    func(Progress)
+	pace       func(context.Context, Cmd) error // waits before a line is typed
+	ctx        context.Context                  // ends when the lesson is left; background work uses it
+	cancel     context.CancelFunc
+	background sync.WaitGroup
 
 	mu       sync.Mutex
 	step     string
-	stage    *stage
+	baseline *baseline
 	consoles map[string]*wire.Conn
 }
 
 func newRun(l *lab.Lab, r *Runner) *Run {
-	run := &Run{Lab: l, Lang: r.lang, backend: r.backend, observe: r.tell, pace: r.wait}
-	run.life, run.end = context.WithCancel(context.Background())
+	run := &Run{Lab: l, Lang: r.lang, backend: r.backend, observe: r.notify, pace: r.wait}
+	run.ctx, run.cancel = context.WithCancel(context.Background())
 	return run
 }
 
 // Background runs f beside the steps, for example as a load. Leaving the lesson ends f's context and waits for f to return.
-func (r *Run) Background(f func(ctx context.Context)) { r.work.Go(func() { f(r.life) }) }
+func (r *Run) Background(f func(ctx context.Context)) { r.background.Go(func() { f(r.ctx) }) }
 
 func (r *Run) endBackground() {
-	r.end()
-	r.work.Wait()
+	r.cancel()
+	r.background.Wait()
 }
 
 func splitAddr(addr string) (host, port string) {
@@ -55,7 +55,7 @@ func splitAddr(addr string) (host, port string) {
 }
 
 // Node returns the node with this ID; "master" means the current master. If there is none, the error lists the nodes.
-func (r *Run) Node(name string) (*lab.Node, error) { return r.Lab.FindNode(r.life, name) }
+func (r *Run) Node(name string) (*lab.Node, error) { return r.Lab.FindNode(r.ctx, name) }
 
 // Sleep waits on the lab's clock. Where time is simulated, that takes only milliseconds of real time.
 func (r *Run) Sleep(ctx context.Context, d time.Duration) error {
@@ -92,8 +92,8 @@ func (r *Run) Until(ctx context.Context, d time.Duration, what string, probe fun
 // A check pauses between two looks for a twentieth of the lab time it has waited so far, within these bounds. After half a minute,
 // hundredths of a second no longer matter, and each look costs the nodes time.
 const (
-	pollEvery = 10 * time.Millisecond
-	pollMost  = 100 * time.Millisecond
+	pollInterval    = 10 * time.Millisecond
+	maxPollInterval = 100 * time.Millisecond
 )
 
 // probeTimeout bounds one look, so that a frozen node cannot hold a check up.
@@ -102,13 +102,13 @@ const probeTimeout = 3 * time.Second
 // The minimum number of looks before a check gives up, since a single look can use up all the time on a busy machine. The second is
 // for a check that may not wait.
 const (
-	looksLeast   = 5
-	glancesLeast = 2
+	minProbes      = 5
+	minQuickProbes = 2
 )
 
 const (
-	promptLook = 5 * time.Millisecond // the longest that a look takes on an idle machine
-	busyFactor = 4                    // on a busy machine, a check may wait this many times as long as planned
+	quickProbeTime = 5 * time.Millisecond // the longest that a look takes on an idle machine
+	busyFactor     = 4                    // on a busy machine, a check may wait this many times as long as planned
 )
 
 // await polls a check. It gives up when d has passed both on the lab's clock and
@@ -117,9 +117,9 @@ const (
 // On the lab's clock, only the planned pauses between looks count, and looks that got no answer. After a slow look the pause counts for less:
 // if nodes need ten times as long to answer, they also need longer for whatever the check waits for.
 func (r *Run) await(ctx context.Context, c Check, d time.Duration) (string, error) {
-	clock, least := r.Lab.Clock(), looksLeast
+	clock, minimum := r.Lab.Clock(), minProbes
 	if d == 0 {
-		least = glancesLeast
+		minimum = minQuickProbes
 	}
 	from, wall, spent := clock.Now(), time.Now(), time.Duration(0)
 	for looks := 1; ; looks++ {
@@ -132,24 +132,24 @@ func (r *Run) await(ctx context.Context, c Check, d time.Duration) (string, erro
 			return seen, err
 		}
 		now := clock.Now()
-		look := now.Sub(began)
-		if look >= probeTimeout {
-			spent += look
+		probe := now.Sub(began)
+		if probe >= probeTimeout {
+			spent += probe
 		}
 		over := spent >= d || now.Sub(from) >= busyFactor*d
-		if looks >= least && over && time.Since(wall) >= d {
+		if looks >= minimum && over && time.Since(wall) >= d {
 			return seen, err
 		}
-		pause := min(max(now.Sub(from)/20, pollEvery), pollMost)
+		pause := min(max(now.Sub(from)/20, pollInterval), maxPollInterval)
 		if e := clock.Sleep(ctx, pause); e != nil {
 			return seen, errors.Join(err, e)
 		}
-		spent += time.Duration(float64(pause) * float64(promptLook) / float64(max(promptLook, look)))
+		spent += time.Duration(float64(pause) * float64(quickProbeTime) / float64(max(quickProbeTime, probe)))
 	}
 }
 
-// insist retries f a few times when it fails, because a node on a busy machine may answer late.
-func (r *Run) insist(ctx context.Context, f func() error) error {
+// retry retries f a few times when it fails, because a node on a busy machine may answer late.
+func (r *Run) retry(ctx context.Context, f func() error) error {
 	const tries, every = 5, time.Second
 	err := f()
 	for try := 1; err != nil && try < tries && r.Sleep(ctx, every) == nil; try++ {
@@ -199,7 +199,7 @@ func (r *Run) Measure(en, zh string, value any) {
 		return // a check looked again and saw the same: more events would push out those of the lab
 	}
 	r.Lab.Note("", lab.EventMeasure, m.Name.In(r.Lang)+": "+m.Value, nil)
-	r.tell(Progress{Kind: Measured, Step: m.Step, Measure: &m})
+	r.notify(Progress{Kind: Measured, Step: m.Step, Measure: &m})
 }
 
 // Show is like Measure but for values that change all the time: it shows the latest value and logs no event. A bad value stands out.
@@ -208,13 +208,13 @@ func (r *Run) Show(en, zh string, value any, bad bool) { r.show(en, zh, value, b
 func (r *Run) show(en, zh string, value any, bad bool) (m Measure, news bool) {
 	m = Measure{Step: r.stepName(), Name: T(en, zh), Value: fmt.Sprint(value), Bad: bad}
 	if d, ok := value.(time.Duration); ok {
-		m.Value = d.Round(readable(d)).String()
+		m.Value = d.Round(displayPrecision(d)).String()
 	}
 	return m, r.Values.measure(m)
 }
 
-// readable returns the precision at which to show a duration: nobody needs the microseconds of a second.
-func readable(d time.Duration) time.Duration {
+// displayPrecision returns the precision at which to show a duration: nobody needs the microseconds of a second.
+func displayPrecision(d time.Duration) time.Duration {
 	if d >= time.Second {
 		return 10 * time.Millisecond
 	}
@@ -230,13 +230,13 @@ func (r *Run) stepName() string {
 	return r.step
 }
 
-func (r *Run) enter(step string) {
+func (r *Run) enterStep(step string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.step = step
 }
 
-func (r *Run) tell(p Progress) {
+func (r *Run) notify(p Progress) {
 	if r.observe != nil {
 		r.observe(p)
 	}

@@ -45,17 +45,17 @@ func (e *SkipError) Error() string {
 	return fmt.Sprintf("%s needs %v, which backend %s does not have", e.Exercise, e.Missing, e.Backend)
 }
 
-// unsolvedFor is how long to watch the checks of an unsolved step, in case they hold too early.
-const unsolvedFor = 100 * time.Millisecond
+// unsolvedWatchTime is how long to watch the checks of an unsolved step, in case they hold too early.
+const unsolvedWatchTime = 100 * time.Millisecond
 
 // Runner takes one exercise through its steps. Call its methods one at a time; only Lab, Measures and Close may be
 // called at any time.
 type Runner struct {
-	ex      Exercise
-	backend lab.Backend
-	mode    Mode
-	lang    Lang
-	shape   func(lab.Topology) lab.Topology
+	ex             Exercise
+	backend        lab.Backend
+	mode           Mode
+	lang           Lang
+	adjustTopology func(lab.Topology) lab.Topology
 
 	mu      sync.Mutex
 	run     *Run
@@ -71,7 +71,7 @@ type Option func(*Runner)
 
 // WithTopology changes the exercise's topology before the lab starts, for example to give it fixed ports.
 func WithTopology(f func(lab.Topology) lab.Topology) Option {
-	return func(r *Runner) { r.shape = f }
+	return func(r *Runner) { r.adjustTopology = f }
 }
 
 // WithPorts gives the nodes fixed ports from base upwards.
@@ -114,7 +114,7 @@ func (r *Runner) wait(ctx context.Context, next Cmd) error {
 	return pace(ctx, next)
 }
 
-func (r *Runner) tell(p Progress) {
+func (r *Runner) notify(p Progress) {
 	r.mu.Lock()
 	fs := r.observe
 	r.mu.Unlock()
@@ -138,12 +138,12 @@ func (r *Runner) Start(ctx context.Context) error {
 	if err := WrongVersion(r.ex, can); err != nil {
 		return &SkipError{Exercise: r.ex.ID, Backend: r.backend.Name(), Version: err}
 	}
-	topo := r.ex.speaking(r.ex.Topology(), can)
+	topo := r.ex.withVersion(r.ex.Topology(), can)
 	if r.ex.Short != nil && !can.SimulatedTime {
 		topo = r.ex.Short(topo)
 	}
-	if r.shape != nil {
-		topo = r.shape(topo)
+	if r.adjustTopology != nil {
+		topo = r.adjustTopology(topo)
 	}
 	var opts []lab.Option
 	if r.ex.From != nil {
@@ -173,8 +173,8 @@ func (r *Runner) Start(ctx context.Context) error {
 			return errors.Join(fmt.Errorf("%s: beginning: %w", r.ex.ID, err), r.Close())
 		}
 	}
-	run.setStage(false, nil)
-	r.tell(Progress{Kind: Started})
+	run.setBaseline(false, nil)
+	r.notify(Progress{Kind: Started})
 	return nil
 }
 
@@ -190,7 +190,7 @@ func (r *Runner) Close() error {
 	run.endBackground()
 	run.closeConsoles()
 	err := run.Lab.Close()
-	r.tell(Progress{Kind: Closed, Err: err})
+	r.notify(Progress{Kind: Closed, Err: err})
 	return err
 }
 
@@ -241,7 +241,7 @@ func (r *Runner) Next() bool {
 	}
 	r.mu.Unlock()
 	if !more {
-		r.tell(Progress{Kind: Finished})
+		r.notify(Progress{Kind: Finished})
 	}
 	return more
 }

@@ -111,7 +111,7 @@ func TestAFailingCheckSaysWhatItSaw(t *testing.T) {
 func TestACheckLooksSeveralTimes(t *testing.T) {
 	looks := 0
 	step := Step{Name: "s", Checks: []Check{{Name: T("slow", "慢"), Within: time.Second, Probe: func(ctx context.Context, r *Run) (string, error) {
-		if looks++; looks < looksLeast {
+		if looks++; looks < minProbes {
 			return "", errors.Join(r.Lab.Clock().Sleep(ctx, 2*time.Second), errors.New("no answer"))
 		}
 		return "", nil
@@ -151,11 +151,11 @@ func TestWhoWaitsIsToldWhatIsSeen(t *testing.T) {
 // A check that is polled measures the same value again and again. Only the first is logged as an
 // event.
 func TestTheSameMeasureIsNotedOnce(t *testing.T) {
-	look := 0
+	probe := 0
 	step := Step{Name: "s", Checks: []Check{{Name: T("m", "m"), Within: time.Second, Probe: func(_ context.Context, r *Run) (string, error) {
-		look++
-		r.Measure("round", "轮", min(look, 2))
-		if look < 20 {
+		probe++
+		r.Measure("round", "轮", min(probe, 2))
+		if probe < 20 {
 			return "", errors.New("again")
 		}
 		notes := 0

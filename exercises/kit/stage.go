@@ -24,8 +24,8 @@ type Change struct {
 // None reports whether there is no trouble.
 func (t Trouble) None() bool { return t.Lost == Text{} && len(t.Changed) == 0 && len(t.Faults) == 0 }
 
-// stage is the state of the lab that the current step builds on.
-type stage struct {
+// baseline is the state of the lab that the current step builds on.
+type baseline struct {
 	states map[string]lab.NodeState
 	faults []lab.Fault
 	since  uint64 // the last event before the stage
@@ -36,10 +36,10 @@ type stage struct {
 // unwanted marks a node whose state is wrong whatever it is.
 const unwanted lab.NodeState = ""
 
-// setStage records the lab's present state as the one that the lesson expects. acting means that the learner or the solution acts
+// setBaseline records the lab's present state as the one that the lesson expects. acting means that the learner or the solution acts
 // next; lines are the commands that the step asks for.
-func (r *Run) setStage(acting bool, lines []Cmd) {
-	s := &stage{states: map[string]lab.NodeState{}, faults: r.Lab.Faults(), acting: acting, asked: askedFor(lines)}
+func (r *Run) setBaseline(acting bool, lines []Cmd) {
+	s := &baseline{states: map[string]lab.NodeState{}, faults: r.Lab.Faults(), acting: acting, asked: expectedLabWords(lines)}
 	for _, n := range r.Lab.Nodes() {
 		s.states[n.ID()] = n.State()
 	}
@@ -48,17 +48,17 @@ func (r *Run) setStage(acting bool, lines []Cmd) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.stage = s
+	r.baseline = s
 }
 
-// endStage records that the step is passed. unasked lists changes that the step did not ask for: they remain trouble in the next
+// updateBaseline records that the step is passed. unasked lists changes that the step did not ask for: they remain trouble in the next
 // one.
-func (r *Run) endStage(unasked []Change) {
-	r.setStage(false, nil)
+func (r *Run) updateBaseline(unasked []Change) {
+	r.setBaseline(false, nil)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, c := range unasked {
-		r.stage.states[c.Node] = unwanted
+		r.baseline.states[c.Node] = unwanted
 	}
 }
 
@@ -70,7 +70,7 @@ func (r *Runner) Trouble() Trouble {
 		return Trouble{}
 	}
 	run.mu.Lock()
-	s := run.stage
+	s := run.baseline
 	run.mu.Unlock()
 	if s == nil {
 		return Trouble{}
@@ -87,16 +87,16 @@ func (r *Runner) Trouble() Trouble {
 			return t
 		}
 	}
-	t.Changed = run.changed(s)
+	t.Changed = run.changedNodes(s)
 	if len(s.asked) == 0 { // a requested line for the lab may itself be a fault on links
 		t.Faults = run.newFaults(s)
 	}
 	return t
 }
 
-// askedFor lists the words of the lines for the lab, and so the nodes that the step kills, starts and so on. It adds nodes that
+// expectedLabWords lists the words of the lines for the lab, and so the nodes that the step kills, starts and so on. It adds nodes that
 // are sent SHUTDOWN.
-func askedFor(lines []Cmd) (asked []string) {
+func expectedLabWords(lines []Cmd) (asked []string) {
 	for _, c := range lines {
 		words := strings.Fields(c.Line)
 		switch {
@@ -109,9 +109,9 @@ func askedFor(lines []Cmd) (asked []string) {
 	return asked
 }
 
-// changed lists the nodes whose state has changed since the stage was set, except those that the step asks to change. Between
+// changedNodes lists the nodes whose state has changed since the stage was set, except those that the step asks to change. Between
 // steps, a node that was killed and restarted counts as well: its data may be gone, and another node may be master.
-func (r *Run) changed(s *stage) (out []Change) {
+func (r *Run) changedNodes(s *baseline) (out []Change) {
 	if slices.Contains(s.asked, "master") { // whichever that was
 		return nil
 	}
@@ -133,7 +133,7 @@ func (r *Run) changed(s *stage) (out []Change) {
 }
 
 // newFaults lists the faults on links that have appeared since the stage was set.
-func (r *Run) newFaults(s *stage) (out []string) {
+func (r *Run) newFaults(s *baseline) (out []string) {
 	for _, f := range r.Lab.Faults() {
 		if !slices.Contains(s.faults, f) {
 			out = append(out, f.String())
@@ -142,9 +142,9 @@ func (r *Run) newFaults(s *stage) (out []string) {
 	return out
 }
 
-// hurry is how much faster the lab's clock runs while steps are only repeated. At a higher speed, nodes that wait for a processor
+// skipSpeed is how much faster the lab's clock runs while steps are only repeated. At a higher speed, nodes that wait for a processor
 // would consider each other down.
-const hurry = 4
+const skipSpeed = 4
 
 // SkipTo takes all steps before the given one as the lab would, faster where the lab's clock allows it. The lesson is then at the
 // beginning of that step. It serves learners who come back to a lesson or try a step again.
@@ -155,7 +155,7 @@ func (r *Runner) SkipTo(ctx context.Context, step int) error {
 	}
 	if clock, ok := run.Lab.ControlClock(); ok {
 		defer clock.SetSpeed(clock.Speed())
-		clock.SetSpeed(hurry)
+		clock.SetSpeed(skipSpeed)
 	}
 	for r.At() < step {
 		if _, err := r.takeStep(ctx, false); err != nil {

@@ -14,8 +14,8 @@ func (r *Runner) RunDo(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	run.enter(step.Name)
-	r.tell(Progress{Kind: Entered, Step: step.Name})
+	run.enterStep(step.Name)
+	r.notify(Progress{Kind: Entered, Step: step.Name})
 	if step.Do != nil {
 		if err := step.Do(ctx, run); err != nil {
 			return fmt.Errorf("%s: step %s: %w", r.ex.ID, step.Name, err)
@@ -25,12 +25,12 @@ func (r *Runner) RunDo(ctx context.Context) error {
 		if c.Begin == nil {
 			continue
 		}
-		if err := run.insist(ctx, func() error { return c.Begin(ctx, run) }); err != nil {
+		if err := run.retry(ctx, func() error { return c.Begin(ctx, run) }); err != nil {
 			return fmt.Errorf("%s: step %s: before check %q: %w", r.ex.ID, step.Name, c.Name.In(En), err)
 		}
 	}
-	run.setStage(true, r.Commands())
-	r.tell(Progress{Kind: Did, Step: step.Name})
+	run.setBaseline(true, r.Commands())
+	r.notify(Progress{Kind: Did, Step: step.Name})
 	return nil
 }
 
@@ -56,7 +56,7 @@ func (r *Runner) Solve(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%s: step %s: solve: %w", r.ex.ID, step.Name, err)
 	}
-	r.tell(Progress{Kind: Solved, Step: step.Name})
+	r.notify(Progress{Kind: Solved, Step: step.Name})
 	return nil
 }
 
@@ -66,7 +66,7 @@ func (r *Runner) Solve(ctx context.Context) error {
 func (r *Runner) Check(ctx context.Context) []Result {
 	run, failed, undone := r.current(), false, ""
 	if run != nil {
-		undone = run.undone(r.Commands())
+		undone = run.pendingLabCommands(r.Commands())
 	}
 	results := r.check(ctx, func(c Check) time.Duration {
 		if failed || undone != "" {
@@ -80,7 +80,7 @@ func (r *Runner) Check(ctx context.Context) []Result {
 		failed = failed || !res.OK
 	})
 	if run != nil && !failed {
-		run.endStage(r.Trouble().Changed)
+		run.updateBaseline(r.Trouble().Changed)
 	}
 	return results
 }
@@ -98,7 +98,7 @@ func (r *Runner) check(ctx context.Context, within func(Check) time.Duration, af
 	out := make([]Result, 0, len(step.Checks))
 	for _, c := range step.Checks {
 		from := run.Lab.Clock().Now()
-		seen, err := run.await(ctx, r.telling(c, step.Name, from), within(c))
+		seen, err := run.await(ctx, r.withProgress(c, step.Name, from), within(c))
 		res := Result{
 			Step: step.Name, Check: run.Expand(c.Name.In(r.lang)), Items: c.Items, OK: err == nil,
 			Awaited: run.Expand(c.awaited(r.lang)), Seen: seen, Took: run.Lab.Clock().Now().Sub(from),
@@ -107,26 +107,26 @@ func (r *Runner) check(ctx context.Context, within func(Check) time.Duration, af
 			res.Seen = r.joinSeen(seen, err)
 		}
 		after(&res)
-		r.tell(Progress{Kind: Checked, Step: step.Name, Result: &res})
+		r.notify(Progress{Kind: Checked, Step: step.Name, Result: &res})
 		out = append(out, res)
 	}
 	return out
 }
 
-// quietFor is how long the lab waits for a check before it reports what the check sees. Most checks hold at once.
-const quietFor = time.Second
+// reportDelay is how long the lab waits for a check before it reports what the check sees. Most checks hold at once.
+const reportDelay = time.Second
 
-// telling returns a copy of c that reports what it sees while it does not hold: first after quietFor, then whenever that changes.
-func (r *Runner) telling(c Check, step string, from time.Time) Check {
+// withProgress returns a copy of c that reports what it sees while it does not hold: first after reportDelay, then whenever that changes.
+func (r *Runner) withProgress(c Check, step string, from time.Time) Check {
 	probe, last := c.Probe, ""
 	c.Probe = func(ctx context.Context, run *Run) (string, error) {
 		seen, err := probe(ctx, run)
-		if err == nil || ctx.Err() != nil || run.Lab.Clock().Now().Sub(from) < quietFor {
+		if err == nil || ctx.Err() != nil || run.Lab.Clock().Now().Sub(from) < reportDelay {
 			return seen, err
 		}
 		if now := r.joinSeen(seen, err); now != last {
 			last = now
-			r.tell(Progress{Kind: Awaiting, Step: step, Seen: now})
+			r.notify(Progress{Kind: Awaiting, Step: step, Seen: now})
 		}
 		return seen, err
 	}
@@ -149,7 +149,7 @@ func (r *Runner) Answer(ctx context.Context) (*Outcome, error) {
 		return nil, err
 	}
 	var key string
-	err = run.insist(ctx, func() (err error) {
+	err = run.retry(ctx, func() (err error) {
 		key, err = step.Answer(ctx, run)
 		return err
 	})
@@ -174,7 +174,7 @@ func (r *Runner) Answer(ctx context.Context) (*Outcome, error) {
 		Guess: guess, Correct: n, Key: key, Right: guess == n,
 		Choice: run.Expand(q.Choices[n].In(r.lang)), Explain: run.Expand(q.Explain.In(r.lang)),
 	}
-	r.tell(Progress{Kind: Answered, Step: step.Name, Outcome: o})
+	r.notify(Progress{Kind: Answered, Step: step.Name, Outcome: o})
 	return o, nil
 }
 
@@ -253,13 +253,13 @@ func (r *Runner) takeStep(ctx context.Context, prove bool) (StepReport, error) {
 	return sr, errors.Join(err, ctx.Err())
 }
 
-// mustFail watches the unsolved step for unsolvedFor on the lab's clock. It returns ErrUnsolved if all checks hold in that time.
+// mustFail watches the unsolved step for unsolvedWatchTime on the lab's clock. It returns ErrUnsolved if all checks hold in that time.
 func (r *Runner) mustFail(ctx context.Context) ([]Result, error) {
 	run, step, err := r.live()
 	if err != nil {
 		return nil, err
 	}
-	end := run.Lab.Clock().Now().Add(unsolvedFor)
+	end := run.Lab.Clock().Now().Add(unsolvedWatchTime)
 	for {
 		res := r.Glance(ctx)
 		if AllOK(res) {
@@ -268,7 +268,7 @@ func (r *Runner) mustFail(ctx context.Context) ([]Result, error) {
 		if !run.Lab.Clock().Now().Before(end) {
 			return res, ctx.Err()
 		}
-		if err := run.Sleep(ctx, unsolvedFor/4); err != nil {
+		if err := run.Sleep(ctx, unsolvedWatchTime/4); err != nil {
 			return res, err
 		}
 	}

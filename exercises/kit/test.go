@@ -25,8 +25,8 @@ import (
 // takes on a busy machine, even with two elections that nobody wins.
 const testBudget = 4 * time.Minute
 
-// testsAtOnce is how many lessons Test runs in parallel: they spend most of their time waiting for a cron of the servers.
-const testsAtOnce = 10
+// parallelTests is how many lessons Test runs in parallel: they spend most of their time waiting for a cron of the servers.
+const parallelTests = 10
 
 // simSettle is how long goroutines get to end before the bubble closes: clients and servers keep timers of a few minutes.
 const simSettle = 5 * time.Minute
@@ -38,7 +38,7 @@ type Answers map[string]string
 // Test takes every exercise in mode Do on a backend, one subtest each. It skips mode Watch, which proves less and which
 // TestSim covers at little cost. A lesson that needs more than the backend has is skipped with the reason.
 func Test(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exercise) Answers {
-	return TestAtMost(t, testsAtOnce, backend, exs)
+	return TestAtMost(t, parallelTests, backend, exs)
 }
 
 // TestAtMost is like Test, but takes at most n lessons at a time, for a backend whose nodes cost more than processes do.
@@ -54,8 +54,8 @@ func TestAtMost(t *testing.T, n int, backend func(t testing.TB) lab.Backend, exs
 			t.Run(ex.ID+"/"+string(Do), func(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), testBudget)
 				defer cancel()
-				answers := take(ctx, t, ex, func() *Runner {
-					return New(ex, backend(t), Do, En, WithPorts(ownPorts(t)))
+				answers := runAndReport(ctx, t, ex, func() *Runner {
+					return New(ex, backend(t), Do, En, WithPorts(reservePorts(t)))
 				})
 				mu.Lock()
 				defer mu.Unlock()
@@ -85,7 +85,7 @@ func TestSimIn(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exerc
 				synctest.Test(t, func(t *testing.T) {
 					ctx, cancel := context.WithCancel(t.Context())
 					defer cancel()
-					maps.Copy(all, take(ctx, t, ex, func() *Runner { return New(ex, backend(t), m, En) }))
+					maps.Copy(all, runAndReport(ctx, t, ex, func() *Runner { return New(ex, backend(t), m, En) }))
 					time.Sleep(simSettle)
 				})
 			})
@@ -121,26 +121,26 @@ func AnswerAfter(t testing.TB, ex Exercise, b lab.Backend, step string, do func(
 // Tests use ports above those that labs choose for themselves. A cluster node also has a bus port, 10000 higher. All of them
 // are below 32768, where Linux starts to assign ports to clients.
 const (
-	lowestPort = 20_000
-	portRange  = 2_700
-	busOffset  = 10_000
-	portsEach  = 20
-	stretches  = portRange / portsEach
+	lowestPort   = 20_000
+	portRange    = 2_700
+	busOffset    = 10_000
+	portsPerTest = 20
+	portBlocks   = portRange / portsPerTest
 )
 
-// ownPorts reserves a range of ports for one test and returns its first port. A node that was down must find its port free
+// reservePorts reserves a range of ports for one test and returns its first port. A node that was down must find its port free
 // again while other lessons look for free ports. The test that listens on the port just below the range owns the range.
-func ownPorts(t *testing.T) int {
+func reservePorts(t *testing.T) int {
 	t.Helper()
 	h := fnv.New32a()
 	_, _ = io.WriteString(h, strconv.Itoa(os.Getpid())+t.Name())
-	for i := range stretches {
-		first := lowestPort + (int(h.Sum32()%stretches)+i)%stretches*portsEach
+	for i := range portBlocks {
+		first := lowestPort + (int(h.Sum32()%portBlocks)+i)%portBlocks*portsPerTest
 		lock, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(first)))
 		if err != nil {
 			continue
 		}
-		if portsFree(first+1, first+portsEach) && portsFree(busOffset+first+1, busOffset+first+portsEach) {
+		if portsFree(first+1, first+portsPerTest) && portsFree(busOffset+first+1, busOffset+first+portsPerTest) {
 			t.Cleanup(func() { _ = lock.Close() }) // nobody connects to this listener
 			return first + 1
 		}
@@ -160,9 +160,9 @@ func portsFree(from, to int) bool {
 	return true
 }
 
-// take runs a lesson and reports its result. If another program took one of its ports in the meantime, it tries again on
+// runAndReport runs a lesson and reports its result. If another program took one of its ports in the meantime, it tries again on
 // other ports: that is not the lesson's fault.
-func take(ctx context.Context, t *testing.T, ex Exercise, fresh func() *Runner) Answers {
+func runAndReport(ctx context.Context, t *testing.T, ex Exercise, fresh func() *Runner) Answers {
 	t.Helper()
 	rep, typed, err := runOnce(ctx, t, fresh())
 	for range 2 {

@@ -35,7 +35,7 @@ func (r *Run) Type(ctx context.Context, cmds ...Cmd) ([]Typed, error) {
 		}
 		t := Typed{Cmd: c, Reply: reply}
 		out = append(out, t)
-		r.tell(Progress{Kind: TypedLine, Step: r.stepName(), Typed: &t})
+		r.notify(Progress{Kind: TypedLine, Step: r.stepName(), Typed: &t})
 	}
 	return out, nil
 }
@@ -92,7 +92,7 @@ func (r *Run) consoleConn(id string) (c *wire.Conn, fresh bool, err error) {
 	}
 	// Use the run's context: the connection outlives this line. It closes when the run ends, even
 	// if that happens right now.
-	c, err = r.Wire(r.life, id)
+	c, err = r.Wire(r.ctx, id)
 	if err != nil {
 		return nil, true, err
 	}

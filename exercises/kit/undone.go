@@ -7,9 +7,9 @@ import (
 	"redislab/lab"
 )
 
-// traces maps a command for the lab to the events that it leaves. Commands that a learner can do without are left out: redis-cli can
+// commandEvents maps a command for the lab to the events that it leaves. Commands that a learner can do without are left out: redis-cli can
 // reshard too, for example.
-func traces() map[string][]string {
+func commandEvents() map[string][]string {
 	ended := []string{lab.EventKilled, lab.EventStopped, lab.EventExited}
 	return map[string][]string{
 		"kill": ended, "stop": ended, "restart": {lab.EventStarted},
@@ -18,11 +18,11 @@ func traces() map[string][]string {
 	}
 }
 
-// undone returns the first of the lines for the lab that nobody has carried out since the learner's turn began. There is no point in
+// pendingLabCommands returns the first of the lines for the lab that nobody has carried out since the learner's turn began. There is no point in
 // waiting for the effect of such a line. It returns "" if there is none, or if the lab no longer has all events since then.
-func (r *Run) undone(lines []Cmd) string {
+func (r *Run) pendingLabCommands(lines []Cmd) string {
 	r.mu.Lock()
-	s := r.stage
+	s := r.baseline
 	r.mu.Unlock()
 	events := r.Lab.Events()
 	if s == nil || len(events) > 0 && events[0].Seq > s.since+1 { // the lab has dropped events of this step
@@ -30,12 +30,12 @@ func (r *Run) undone(lines []Cmd) string {
 	}
 	for _, c := range lines {
 		words := strings.Fields(c.Line)
-		if c.Node != LabNode || len(words) == 0 || traces()[words[0]] == nil {
+		if c.Node != LabNode || len(words) == 0 || commandEvents()[words[0]] == nil {
 			continue
 		}
 		for _, name := range append(words[1:], "") {
 			if !slices.ContainsFunc(events, func(e lab.Event) bool {
-				return e.Seq > s.since && slices.Contains(traces()[words[0]], e.Kind) &&
+				return e.Seq > s.since && slices.Contains(commandEvents()[words[0]], e.Kind) &&
 					(e.Node == name || e.Node == "" || r.Lab.Node(name) == nil) // events on links have no node, and "master" can be any node
 			}) {
 				return c.Line

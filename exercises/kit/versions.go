@@ -18,26 +18,26 @@ const (
 // Version returns the version of the lab's servers, see [lab.Lab.Version]. Where servers differ, a check asks it: r.Version().Behaves(…).
 func (r *Run) Version() version.Version { return r.Lab.Version() }
 
-// fits reports whether the lesson is true for a version.
-func (ex Exercise) fits(v version.Version) bool {
+// supportsVersion reports whether the lesson is true for a version.
+func (ex Exercise) supportsVersion(v version.Version) bool {
 	return v.Offers(ex.Since) && (ex.Before == version.All || !v.Behaves(ex.Before))
 }
 
-// spoken returns the version in which a backend's nodes take the lesson. Our own nodes, unless they are limited already, change to a
+// versionFor returns the version in which a backend's nodes take the lesson. Our own nodes, unless they are limited already, change to a
 // version that the lesson is about.
-func (ex Exercise) spoken(c lab.Capabilities) version.Version {
-	if c.RealRedis || c.Version != version.All || ex.fits(version.All.Like()) {
+func (ex Exercise) versionFor(c lab.Capabilities) version.Version {
+	if c.RealRedis || c.Version != version.All || ex.supportsVersion(version.All.Like()) {
 		return c.Version
 	}
-	if i := slices.IndexFunc(version.Spoken(), func(v version.Version) bool { return v != version.All && ex.fits(v) }); i >= 0 {
+	if i := slices.IndexFunc(version.Spoken(), func(v version.Version) bool { return v != version.All && ex.supportsVersion(v) }); i >= 0 {
 		return version.Spoken()[i]
 	}
 	return version.All
 }
 
-// speaking returns the topology with that version for the nodes that name none.
-func (ex Exercise) speaking(t lab.Topology, c lab.Capabilities) lab.Topology {
-	v := ex.spoken(c)
+// withVersion returns the topology with that version for the nodes that name none.
+func (ex Exercise) withVersion(t lab.Topology, c lab.Capabilities) lab.Topology {
+	v := ex.versionFor(c)
 	for _, s := range t.Nodes {
 		if _, named := s.Speaks(); !named && v != c.Version {
 			t = t.WithNode(s.ID, lab.Speaks(v.String()))
@@ -48,7 +48,7 @@ func (ex Exercise) speaking(t lab.Topology, c lab.Capabilities) lab.Topology {
 
 // WrongVersion returns why a backend's server is not one for the lesson, or nil. Use [say.In] to show the reason in Chinese.
 func WrongVersion(ex Exercise, c lab.Capabilities) error {
-	if !ex.fits(ex.spoken(c)) {
+	if !ex.supportsVersion(ex.versionFor(c)) {
 		var because say.Text
 		if ex.Because != (Text{}) {
 			because = say.Textf(": %s", "：%s", ex.Because)
@@ -74,7 +74,7 @@ func (ex Exercise) Servers() say.Text {
 		}
 		since, before := number(oldest), InFamily(ex.Before, first)
 		switch {
-		case oldest == version.All || !ex.fits(oldest): // no release of this family fits
+		case oldest == version.All || !ex.supportsVersion(oldest): // no release of this family fits
 		case oldest != first && before != version.All:
 			families = append(families, say.Textf("%s %s or later, but before %s", "%s %s 及以上、低于 %s 的版本", name, since, number(before)))
 		case oldest != first:

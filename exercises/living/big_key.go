@@ -18,11 +18,11 @@ const (
 	cartParts  = 16
 )
 
-// cart returns the name of a hash on node-2 that has grown without a limit.
-func cart() string { return lab.KeyIn(clusterkit.FirstSlot2) + ":cart" }
+// cartKey returns the name of a hash on node-2 that has grown without a limit.
+func cartKey() string { return lab.KeyIn(clusterkit.FirstSlot2) + ":cart" }
 
-// bigKey: one key is as large as thousands of others.
-func bigKey() kit.Exercise {
+// bigKeyLesson: one key is as large as thousands of others.
+func bigKeyLesson() kit.Exercise {
 	return clusterkit.LessonWithoutFailures(kit.Exercise{
 		ID: "living/big-key", Items: []int{319, 321},
 		After:    []string{"living/hot-slot"},
@@ -32,21 +32,21 @@ func bigKey() kit.Exercise {
 				Name:     "find",
 				Answer:   expect.AnswerWhen("double", "even", isUneven),
 				Do:       expect.Sequence(clusterkit.Fill, writeCart(wholeCart)),
-				Look:     []kit.Cmd{kit.At(node2, "DBSIZE"), kit.At(node2, "MEMORY USAGE "+cart()), kit.At(node2, "HLEN "+cart())},
-				Checks:   []kit.Check{evenKeys(clusterkit.FillCount).For(319), oneIsAsBigAsAll().For(319)},
-				Pitfalls: []kit.Pitfall{{Name: "deleted", Commands: []kit.Cmd{kit.At(node2, "DEL "+cart())}}},
+				Look:     []kit.Cmd{kit.At(node2, "DBSIZE"), kit.At(node2, "MEMORY USAGE "+cartKey()), kit.At(node2, "HLEN "+cartKey())},
+				Checks:   []kit.Check{expectEvenKeys(clusterkit.FillCount).For(319), expectOneIsAsBigAsAll().For(319)},
+				Pitfalls: []kit.Pitfall{{Name: "deleted", Commands: []kit.Cmd{kit.At(node2, "DEL "+cartKey())}}},
 			},
 			{
 				Name:   "fields",
-				Answer: whatAllFieldsCost,
+				Answer: answerWhatAllFieldsCost,
 				Do:     readBothWays,
-				Checks: []kit.Check{fieldsAreCheaper().For(321)},
+				Checks: []kit.Check{expectFieldsAreCheaper().For(321)},
 			},
 			{
 				Name:     "split",
 				Do:       expect.Sequence(writeCart(cartPart), deleteCart),
-				Look:     []kit.Cmd{kit.At(node1, "HLEN cart:{3}"), kit.At(node2, "EXISTS "+cart())},
-				Checks:   []kit.Check{partsAreSpread().For(319)},
+				Look:     []kit.Cmd{kit.At(node1, "HLEN cart:{3}"), kit.At(node2, "EXISTS "+cartKey())},
+				Checks:   []kit.Check{expectPartsAreSpread().For(319)},
 				Pitfalls: []kit.Pitfall{{Name: "a-part-lost", Commands: []kit.Cmd{kit.At(node1, "FLUSHALL"), kit.At(node2, "FLUSHALL")}}},
 			},
 		},
@@ -66,34 +66,34 @@ func writeCart(to func(part int) string) func(context.Context, *kit.Run) error {
 	}
 }
 
-func wholeCart(int) string { return cart() }
+func wholeCart(int) string { return cartKey() }
 
 func cartPart(i int) string { return fmt.Sprintf("cart:{%d}", i) }
 
-// sizes returns the memory used by the cart and by a small key of node-2.
-func sizes(ctx context.Context, r *kit.Run) (big, small int64, err error) {
+// keySizes returns the memory used by the cart and by a small key of node-2.
+func keySizes(ctx context.Context, r *kit.Run) (big, small int64, err error) {
 	c := r.Lab.MustNode(node2).Client()
-	if big, err = c.MemoryUsage(ctx, cart(), 0).Result(); err != nil {
+	if big, err = c.MemoryUsage(ctx, cartKey(), 0).Result(); err != nil {
 		return 0, 0, err
 	}
 	small, err = c.MemoryUsage(ctx, clusterkit.ItemKey(0)).Result()
 	return big, small, err
 }
 
-func oneIsAsBigAsAll() kit.Check {
+func expectOneIsAsBigAsAll() kit.Check {
 	return expect.That("one key of node-2 takes more memory than its 1000 others together", "node-2 的一个键比其他 1000 个键加起来还占内存",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			big, small, err := sizes(ctx, r)
+			big, small, err := keySizes(ctx, r)
 			if err != nil {
 				return "", err
 			}
 			r.Measure("memory of the big key", "大键占用的内存", fmt.Sprintf("%d kB", big/1000))
-			return thousandfold(r, big, small)
+			return compareSizes(r, big, small)
 		})
 }
 
-// thousandfold says two numbers of bytes. It returns an error unless the first is at least a thousand times the second.
-func thousandfold(r *kit.Run, big, small int64) (seen string, err error) {
+// compareSizes says two numbers of bytes. It returns an error unless the first is at least a thousand times the second.
+func compareSizes(r *kit.Run, big, small int64) (seen string, err error) {
 	if big < 1000*small {
 		err = r.Errorf("that is less than 1000 times as much", "不到 1000 倍")
 	}
@@ -101,25 +101,25 @@ func thousandfold(r *kit.Run, big, small int64) (seen string, err error) {
 }
 
 func isUneven(ctx context.Context, r *kit.Run) (bool, error) {
-	big, small, err := sizes(ctx, r)
+	big, small, err := keySizes(ctx, r)
 	return big > 1000*small, err
 }
 
 const (
-	allBytes  kit.Key[int64] = "all-bytes"
-	someBytes kit.Key[int64] = "some-bytes"
+	allFieldsBytesVal  kit.Key[int64] = "all-bytes"
+	someFieldsBytesVal kit.Key[int64] = "some-bytes"
 )
 
 // readBothWays reads three fields in two ways: by reading the whole hash, and by reading only these
 // fields.
 func readBothWays(ctx context.Context, r *kit.Run) error {
-	all, err := replySize(ctx, r, "HGETALL", cart())
+	all, err := replySize(ctx, r, "HGETALL", cartKey())
 	if err != nil {
 		return err
 	}
-	some, err := replySize(ctx, r, "HMGET", cart(), "item:1", "item:2", "item:3")
-	allBytes.Set(r, all)
-	someBytes.Set(r, some)
+	some, err := replySize(ctx, r, "HMGET", cartKey(), "item:1", "item:2", "item:3")
+	allFieldsBytesVal.Set(r, all)
+	someFieldsBytesVal.Set(r, some)
 	r.Measure("bytes by HGETALL", "HGETALL 的字节数", all)
 	r.Measure("bytes by HMGET", "HMGET 的字节数", some)
 	return err
@@ -135,15 +135,15 @@ func replySize(ctx context.Context, r *kit.Run, args ...string) (int64, error) {
 	return c.Consumed(), errors.Join(err, v.Err(), c.Close())
 }
 
-func fieldsAreCheaper() kit.Check {
+func expectFieldsAreCheaper() kit.Check {
 	return expect.That("HGETALL sends more than a thousand times as much", "HGETALL 返回的数据多一千倍以上",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			return thousandfold(r, allBytes.Or(r, 0), someBytes.Or(r, 1))
+			return compareSizes(r, allFieldsBytesVal.Or(r, 0), someFieldsBytesVal.Or(r, 1))
 		})
 }
 
-func whatAllFieldsCost(_ context.Context, r *kit.Run) (string, error) {
-	switch times := allBytes.Or(r, 0) / someBytes.Or(r, 1); {
+func answerWhatAllFieldsCost(_ context.Context, r *kit.Run) (string, error) {
+	switch times := allFieldsBytesVal.Or(r, 0) / someFieldsBytesVal.Or(r, 1); {
 	case times > 1000:
 		return "thousands", nil
 	case times > 50:
@@ -153,10 +153,10 @@ func whatAllFieldsCost(_ context.Context, r *kit.Run) (string, error) {
 }
 
 func deleteCart(ctx context.Context, r *kit.Run) error {
-	return r.Lab.MustNode(node2).Client().Unlink(ctx, cart()).Err()
+	return r.Lab.MustNode(node2).Client().Unlink(ctx, cartKey()).Err()
 }
 
-func partsAreSpread() kit.Check {
+func expectPartsAreSpread() kit.Check {
 	return expect.That("all fields are there, and no master has more than two thirds of them", "字段齐全，没有主节点占三分之二以上", func(ctx context.Context, r *kit.Run) (string, error) {
 		c := r.Lab.ClusterClient()
 		defer func() { _ = c.Close() }()

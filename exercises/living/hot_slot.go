@@ -18,36 +18,36 @@ const (
 	hotKeys       = 5000
 )
 
-const hotTag kit.Key[string] = "hot-tag"
+const hotTagVal kit.Key[string] = "hot-tag"
 
-// hotSlot: most keys have the same hash tag. A slot can be moved but not divided.
-func hotSlot() kit.Exercise {
+// hotSlotLesson: most keys have the same hash tag. A slot can be moved but not divided.
+func hotSlotLesson() kit.Exercise {
 	return clusterkit.LessonWithoutFailures(kit.Exercise{
 		ID: "living/hot-slot", Items: []int{318, 322},
 		After:    []string{"living/skew"},
 		Topology: clusterkit.SixNodes,
 		Begin: func(_ context.Context, r *kit.Run) error {
-			hotTag.Set(r, lab.KeyIn(hotSlotNumber))
+			hotTagVal.Set(r, lab.KeyIn(hotSlotNumber))
 			return nil
 		},
 		Steps: []kit.Step{
 			{
 				Name:     "move",
-				Answer:   whoHasTheLoad,
-				Do:       expect.Sequence(oneTag, clusterkit.Fill),
+				Answer:   answerWhoHasTheLoad,
+				Do:       expect.Sequence(writeWithOneTag, clusterkit.Fill),
 				Commands: []kit.Cmd{kit.AtLab("reshard 2730 " + node1 + " " + node2)},
 				Look: []kit.Cmd{
 					kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE"), kit.At(node1, "CLUSTER KEYSLOT {val:hot-tag}"),
 					kit.At(node1, fmt.Sprint("CLUSTER COUNTKEYSINSLOT ", hotSlotNumber)),
 				},
-				Checks: []kit.Check{expect.SlotCount(node1, 2731), stillTogether().For(318)},
+				Checks: []kit.Check{expect.SlotCount(node1, 2731), expectStillTogether().For(318)},
 			},
 			{
 				Name:     "tags",
-				Do:       manyTags,
+				Do:       writeWithManyTags,
 				Commands: []kit.Cmd{kit.AtLab("reshard 2730 " + node2 + " " + node1)},
 				Look:     []kit.Cmd{kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE"), kit.At(node3, "DBSIZE")},
-				Checks:   []kit.Check{expect.SlotCount(node1, 5461), evenKeys(hotKeys+clusterkit.FillCount).For(318, 322)},
+				Checks:   []kit.Check{expect.SlotCount(node1, 5461), expectEvenKeys(hotKeys+clusterkit.FillCount).For(318, 322)},
 				Pitfalls: []kit.Pitfall{
 					{Name: "one-tag-again", Commands: []kit.Cmd{
 						kit.At(node2, `EVAL "for i = 1, 5000 do redis.call('SET', KEYS[1] .. i, i) end" 1 {val:hot-tag}`),
@@ -60,23 +60,23 @@ func hotSlot() kit.Exercise {
 	})
 }
 
-// oneTag writes the keys of one shop, all with its tag.
-func oneTag(ctx context.Context, r *kit.Run) error {
-	tag := hotTag.Or(r, "")
+// writeWithOneTag writes the keys of one shop, all with its tag.
+func writeWithOneTag(ctx context.Context, r *kit.Run) error {
+	tag := hotTagVal.Or(r, "")
 	return clusterkit.Pipeline(ctx, r, hotKeys, func(p redis.Pipeliner, i int) { p.Set(ctx, fmt.Sprint(tag, ":", i), i, 0) })
 }
 
-// manyTags writes the same data with the order's number as the tag, and deletes the old keys.
-func manyTags(ctx context.Context, r *kit.Run) error {
-	tag := hotTag.Or(r, "")
+// writeWithManyTags writes the same data with the order's number as the tag, and deletes the old keys.
+func writeWithManyTags(ctx context.Context, r *kit.Run) error {
+	tag := hotTagVal.Or(r, "")
 	return clusterkit.Pipeline(ctx, r, hotKeys, func(p redis.Pipeliner, i int) {
 		p.Set(ctx, fmt.Sprintf("shop:{%d}", i), i, 0)
 		p.Del(ctx, fmt.Sprint(tag, ":", i))
 	})
 }
 
-// stillTogether expects all keys with the tag to be on node-2, in one slot.
-func stillTogether() kit.Check {
+// expectStillTogether expects all keys with the tag to be on node-2, in one slot.
+func expectStillTogether() kit.Check {
 	return expect.That("node-2 has all 5000 keys of that slot", "这个槽的 5000 个键都在 node-2 上", func(ctx context.Context, r *kit.Run) (string, error) {
 		n, err := r.Lab.MustNode(node2).Client().ClusterCountKeysInSlot(ctx, hotSlotNumber).Result()
 		if err != nil {
@@ -93,7 +93,7 @@ func stillTogether() kit.Check {
 	})
 }
 
-func whoHasTheLoad(ctx context.Context, r *kit.Run) (string, error) {
+func answerWhoHasTheLoad(ctx context.Context, r *kit.Run) (string, error) {
 	each, err := expect.Keys(ctx, r, clusterkit.Masters()...)
 	switch {
 	case each[node2] > each[node1]+hotKeys/2:

@@ -23,5 +23,5 @@ const (
 
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(prose, skew(), hotSlot(), bigKey(), oddSetting(), localCache(), replace())
+	return kit.Bind(prose, skewLesson(), hotSlotLesson(), bigKeyLesson(), configDriftLesson(), localCacheLesson(), replaceNodeLesson())
 }

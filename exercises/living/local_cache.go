@@ -14,15 +14,15 @@ import (
 )
 
 const (
-	readEvery = 10 * time.Millisecond
-	keptFor   = 500 * time.Millisecond
-	hotReads  = 300
+	readInterval = 10 * time.Millisecond
+	cacheTTL     = 500 * time.Millisecond
+	hotReads     = 300
 )
 
 func hotPrice() string { return lab.KeyIn(clusterkit.FirstSlot1) + ":price" }
 
-// localCache: a program keeps a hot value for half a second, and so asks its master less often.
-func localCache() kit.Exercise {
+// localCacheLesson: a program keeps a hot value for half a second, and so asks its master less often.
+func localCacheLesson() kit.Exercise {
 	return clusterkit.LessonWithoutFailures(kit.Exercise{
 		ID: "living/local-cache", Items: []int{323},
 		After:    []string{"living/big-key"},
@@ -30,57 +30,57 @@ func localCache() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "reads",
-				Answer: expect.AnswerWhen("few", "most", fewArrive),
+				Answer: expect.AnswerWhen("few", "most", fewReadsReachMaster),
 				Do: expect.Sequence(
 					setPrice,
-					countReads(0, without, "reads that reached the master without a cache", "没有缓存时到达主节点的读取"),
-					countReads(keptFor, with, "and with one", "有缓存时"),
+					countReads(0, readsWithoutCacheVal, "reads that reached the master without a cache", "没有缓存时到达主节点的读取"),
+					countReads(cacheTTL, readsWithCacheVal, "and with one", "有缓存时"),
 				),
 				Look:   []kit.Cmd{kit.At(node1, "INFO commandstats")},
-				Checks: []kit.Check{mostAreSaved().For(323)},
+				Checks: []kit.Check{expectMostReadsCached().For(323)},
 			},
 			{
 				Name:     "stale",
 				Answer:   expect.AnswerWhen("old", "new", isOldPriceSeen),
 				Do:       keepReading,
 				Commands: []kit.Cmd{kit.At(node1, "SET "+hotPrice()+" 12")},
-				Checks:   []kit.Check{seesNewPrice().For(323)},
+				Checks:   []kit.Check{expectSeesNewPrice().For(323)},
 				Pitfalls: []kit.Pitfall{{Name: "other-key", Commands: []kit.Cmd{kit.At(node1, "SET "+lab.KeyIn(clusterkit.FirstSlot1)+":prices 12")}}},
 			},
 		},
 	})
 }
 
-// cached reads a key and keeps the value for some time.
-type cached struct {
+// cachedReader reads a key and keeps the value for some time.
+type cachedReader struct {
 	client redis.Cmdable
 	clock  lab.Clock
-	keep   time.Duration
+	ttl    time.Duration
 
-	value string
-	since time.Time
+	value     string
+	fetchedAt time.Time
 }
 
-func (c *cached) get(ctx context.Context, key string) (string, error) {
+func (c *cachedReader) get(ctx context.Context, key string) (string, error) {
 	now := c.clock.Now()
-	if !c.since.IsZero() && now.Sub(c.since) < c.keep {
+	if !c.fetchedAt.IsZero() && now.Sub(c.fetchedAt) < c.ttl {
 		return c.value, nil
 	}
 	v, err := c.client.Get(ctx, key).Result()
 	if err == nil {
-		c.value, c.since = v, now
+		c.value, c.fetchedAt = v, now
 	}
 	return v, err
 }
 
 const (
-	without  kit.Key[int64]  = "reads-without"
-	with     kit.Key[int64]  = "reads-with"
-	priceKey kit.Key[string] = "price-key"
+	readsWithoutCacheVal kit.Key[int64]  = "reads-without"
+	readsWithCacheVal    kit.Key[int64]  = "reads-with"
+	priceKeyVal          kit.Key[string] = "price-key"
 )
 
 func setPrice(ctx context.Context, r *kit.Run) error {
-	priceKey.Set(r, hotPrice())
+	priceKeyVal.Set(r, hotPrice())
 	return r.Lab.MustNode(node1).Client().Set(ctx, hotPrice(), "9", 0).Err()
 }
 
@@ -89,14 +89,14 @@ func setPrice(ctx context.Context, r *kit.Run) error {
 func countReads(keep time.Duration, count kit.Key[int64], en, zh string) func(context.Context, *kit.Run) error {
 	return func(ctx context.Context, r *kit.Run) error {
 		clock := r.Lab.Clock()
-		c := &cached{client: r.Lab.MustNode(node1).Client(), clock: clock, keep: keep}
+		c := &cachedReader{client: r.Lab.MustNode(node1).Client(), clock: clock, ttl: keep}
 		n, err := expect.CallsDuring(ctx, r, node1, "get", func() error {
 			next := clock.Now()
 			for range hotReads {
 				if _, err := c.get(ctx, hotPrice()); err != nil {
 					return err
 				}
-				next = next.Add(readEvery) // after a delay the loop catches up, so that the program reads the same number of times while it keeps a value
+				next = next.Add(readInterval) // after a delay the loop catches up, so that the program reads the same number of times while it keeps a value
 				if err := r.Sleep(ctx, next.Sub(clock.Now())); err != nil {
 					return err
 				}
@@ -111,14 +111,14 @@ func countReads(keep time.Duration, count kit.Key[int64], en, zh string) func(co
 	}
 }
 
-// fewArrive reports whether less than a tenth of the reads reach the master when the program has a cache.
-func fewArrive(_ context.Context, r *kit.Run) (bool, error) {
-	return with.Or(r, 0) < hotReads/10, nil
+// fewReadsReachMaster reports whether less than a tenth of the reads reach the master when the program has a cache.
+func fewReadsReachMaster(_ context.Context, r *kit.Run) (bool, error) {
+	return readsWithCacheVal.Or(r, 0) < hotReads/10, nil
 }
 
-func mostAreSaved() kit.Check {
+func expectMostReadsCached() kit.Check {
 	return expect.That("with the cache less than a tenth of the reads reach the master", "有缓存时，到达主节点的读取不到十分之一", func(_ context.Context, r *kit.Run) (string, error) {
-		a, b := without.Or(r, 0), with.Or(r, 0)
+		a, b := readsWithoutCacheVal.Or(r, 0), readsWithCacheVal.Or(r, 0)
 		seen := r.Say("%d without the cache, %d with it", "没有缓存时 %d 次，有缓存时 %d 次", a, b)
 		if a != hotReads || b == 0 || b*10 > a {
 			return seen, r.Errorf("%d and at most %d are expected", "应为 %d 次和最多 %d 次", hotReads, hotReads/10)
@@ -127,12 +127,12 @@ func mostAreSaved() kit.Check {
 	})
 }
 
-// programs is the number of programs that read the price. Each has its own cache.
-const programs = 5
+// programCount is the number of programs that read the price. Each has its own cache.
+const programCount = 5
 
 const (
-	shownPrice kit.Key[string]        = "shown-price" // by the programs; an old one as long as one program shows it
-	oldFor     kit.Key[time.Duration] = "old-for"     // how long a program showed an old price
+	shownPriceVal kit.Key[string]        = "shown-price" // by the programs; an old one as long as one program shows it
+	staleForVal   kit.Key[time.Duration] = "old-for"     // how long a program showed an old price
 )
 
 // keepReading makes five programs read the price all the time. They start at different moments, so that their caches don't expire
@@ -143,21 +143,21 @@ func keepReading(ctx context.Context, r *kit.Run) error {
 	if err != nil {
 		return err
 	}
-	var caches []*cached
-	for i := range programs {
-		since := clock.Now().Add(-keptFor * time.Duration(i) / programs)
-		caches = append(caches, &cached{client: client, clock: clock, keep: keptFor, value: first, since: since})
+	var caches []*cachedReader
+	for i := range programCount {
+		since := clock.Now().Add(-cacheTTL * time.Duration(i) / programCount)
+		caches = append(caches, &cachedReader{client: client, clock: clock, ttl: cacheTTL, value: first, fetchedAt: since})
 	}
-	r.Background(func(life context.Context) {
+	r.Background(func(ctx context.Context) {
 		var changed time.Time
-		for turn := 0; r.Sleep(life, readEvery) == nil; turn++ {
-			really, err := client.Get(life, key).Result()
+		for turn := 0; r.Sleep(ctx, readInterval) == nil; turn++ {
+			really, err := client.Get(ctx, key).Result()
 			shown := really
 			for i, c := range caches {
 				price := c.value
-				if i == turn%programs { // one program at a time; otherwise all would ask at once after the machine was busy
+				if i == turn%programCount { // one program at a time; otherwise all would ask at once after the machine was busy
 					var failed error
-					price, failed = c.get(life, key)
+					price, failed = c.get(ctx, key)
 					err = errors.Join(err, failed)
 				}
 				if price != really {
@@ -167,21 +167,21 @@ func keepReading(ctx context.Context, r *kit.Run) error {
 			if err != nil {
 				continue
 			}
-			shownPrice.Set(r, shown)
+			shownPriceVal.Set(r, shown)
 			switch now := clock.Now(); {
 			case shown != really && changed.IsZero():
 				changed = now
-			case shown == really && !changed.IsZero() && oldFor.Or(r, 0) == 0:
-				oldFor.Set(r, now.Sub(changed))
+			case shown == really && !changed.IsZero() && staleForVal.Or(r, 0) == 0:
+				staleForVal.Set(r, now.Sub(changed))
 			}
 		}
 	})
 	return nil
 }
 
-func seesNewPrice() kit.Check {
+func expectSeesNewPrice() kit.Check {
 	return expect.That("all programs show 12, after some time with the old price", "所有程序都显示 12，此前有一段时间仍是旧价格", func(_ context.Context, r *kit.Run) (string, error) {
-		price, wrong := shownPrice.Or(r, ""), oldFor.Or(r, 0)
+		price, wrong := shownPriceVal.Or(r, ""), staleForVal.Or(r, 0)
 		if price != "12" || wrong == 0 {
 			return price, r.Errorf("a program still shows the old price", "仍有程序显示旧价格")
 		}
@@ -190,4 +190,6 @@ func seesNewPrice() kit.Check {
 	})
 }
 
-func isOldPriceSeen(_ context.Context, r *kit.Run) (bool, error) { return oldFor.Or(r, 0) > 0, nil }
+func isOldPriceSeen(_ context.Context, r *kit.Run) (bool, error) {
+	return staleForVal.Or(r, 0) > 0, nil
+}

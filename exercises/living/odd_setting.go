@@ -14,15 +14,15 @@ import (
 )
 
 const (
-	packed     = "hash-max-listpack-entries"
-	hashFields = 50
+	listpackLimit = "hash-max-listpack-entries"
+	hashFields    = 50
 )
 
-// sameHash returns the name of a hash that exists on each master with the same content.
-func sameHash(firstSlot int) string { return lab.KeyIn(firstSlot) + ":user" }
+// hashKeyIn returns the name of a hash that exists on each master with the same content.
+func hashKeyIn(firstSlot int) string { return lab.KeyIn(firstSlot) + ":user" }
 
-// oddSetting: the same data takes more memory on one master, because somebody changed a setting there.
-func oddSetting() kit.Exercise {
+// configDriftLesson: the same data takes more memory on one master, because somebody changed a setting there.
+func configDriftLesson() kit.Exercise {
 	return clusterkit.Lesson(kit.Exercise{
 		ID: "living/odd-setting", Items: []int{320},
 		Since:    version.Redis70,
@@ -33,30 +33,30 @@ func oddSetting() kit.Exercise {
 			{
 				Name:     "correct",
 				Answer:   expect.AnswerWhen("none", "at-once", isMemoryKept),
-				Do:       changeOne,
-				Commands: []kit.Cmd{kit.At(node2, "CONFIG SET "+packed+" 512")},
+				Do:       lowerListpackLimit,
+				Commands: []kit.Cmd{kit.At(node2, "CONFIG SET "+listpackLimit+" 512")},
 				Look: []kit.Cmd{
 					kit.At(node1, "CONFIG GET hash-max-*"), kit.At(node2, "CONFIG GET hash-max-*"),
-					kit.At(node1, "MEMORY USAGE "+sameHash(clusterkit.FirstSlot1)), kit.At(node2, "MEMORY USAGE "+sameHash(clusterkit.FirstSlot2)),
+					kit.At(node1, "MEMORY USAGE "+hashKeyIn(clusterkit.FirstSlot1)), kit.At(node2, "MEMORY USAGE "+hashKeyIn(clusterkit.FirstSlot2)),
 				},
-				Checks:   []kit.Check{expect.Config(node2, packed, "512").For(320), takesMore(true).For(320)},
-				Pitfalls: []kit.Pitfall{{Name: "other-node", Commands: []kit.Cmd{kit.At(node1, "CONFIG SET "+packed+" 8")}}},
+				Checks:   []kit.Check{expect.Config(node2, listpackLimit, "512").For(320), expectUsesMoreMemory(true).For(320)},
+				Pitfalls: []kit.Pitfall{{Name: "other-node", Commands: []kit.Cmd{kit.At(node1, "CONFIG SET "+listpackLimit+" 8")}}},
 			},
 			{
 				Name:     "reload",
 				Commands: []kit.Cmd{kit.At(node2, "SAVE"), kit.AtLab("stop " + node2), kit.AtLab("restart " + node2)},
-				Look:     []kit.Cmd{kit.At(node2, "MEMORY USAGE "+sameHash(clusterkit.FirstSlot2))},
-				Checks:   []kit.Check{takesMore(false).For(320)},
-				Pitfalls: []kit.Pitfall{{Name: "set-again", Commands: []kit.Cmd{kit.At(node2, "CONFIG SET "+packed+" 512")}}},
+				Look:     []kit.Cmd{kit.At(node2, "MEMORY USAGE "+hashKeyIn(clusterkit.FirstSlot2))},
+				Checks:   []kit.Check{expectUsesMoreMemory(false).For(320)},
+				Pitfalls: []kit.Pitfall{{Name: "set-again", Commands: []kit.Cmd{kit.At(node2, "CONFIG SET "+listpackLimit+" 512")}}},
 			},
 		},
 	})
 }
 
-// changeOne makes node-2 store hashes of more than eight fields as hash tables. Then it writes the same
+// lowerListpackLimit makes node-2 store hashes of more than eight fields as hash tables. Then it writes the same
 // data to all masters.
-func changeOne(ctx context.Context, r *kit.Run) error {
-	if _, err := expect.Ask(ctx, r, node2, "CONFIG", "SET", packed, "8"); err != nil {
+func lowerListpackLimit(ctx context.Context, r *kit.Run) error {
+	if _, err := expect.Ask(ctx, r, node2, "CONFIG", "SET", listpackLimit, "8"); err != nil {
 		return err
 	}
 	var fields []any
@@ -64,27 +64,27 @@ func changeOne(ctx context.Context, r *kit.Run) error {
 		fields = append(fields, fmt.Sprint("f", i), "v")
 	}
 	return clusterkit.Pipeline(ctx, r, 3, func(p redis.Pipeliner, i int) {
-		p.HSet(ctx, sameHash([]int{clusterkit.FirstSlot1, clusterkit.FirstSlot2, clusterkit.FirstSlot3}[i]), fields...)
+		p.HSet(ctx, hashKeyIn([]int{clusterkit.FirstSlot1, clusterkit.FirstSlot2, clusterkit.FirstSlot3}[i]), fields...)
 	})
 }
 
-// takesTwice reports whether the same hash takes at least twice as much memory on node-2 as on node-1.
-func takesTwice(ctx context.Context, r *kit.Run) (twice bool, seen string, err error) {
-	one, err := r.Lab.MustNode(node1).Client().MemoryUsage(ctx, sameHash(clusterkit.FirstSlot1)).Result()
+// usesTwiceTheMemory reports whether the same hash takes at least twice as much memory on node-2 as on node-1.
+func usesTwiceTheMemory(ctx context.Context, r *kit.Run) (twice bool, seen string, err error) {
+	one, err := r.Lab.MustNode(node1).Client().MemoryUsage(ctx, hashKeyIn(clusterkit.FirstSlot1)).Result()
 	if err != nil {
 		return false, "", err
 	}
-	two, err := r.Lab.MustNode(node2).Client().MemoryUsage(ctx, sameHash(clusterkit.FirstSlot2)).Result()
+	two, err := r.Lab.MustNode(node2).Client().MemoryUsage(ctx, hashKeyIn(clusterkit.FirstSlot2)).Result()
 	return two >= 2*one, r.Say("%d bytes on %s, %d bytes on %s", "%[2]s 上 %[1]d 字节，%[4]s 上 %[3]d 字节", one, node1, two, node2), err
 }
 
-func takesMore(more bool) kit.Check {
+func expectUsesMoreMemory(more bool) kit.Check {
 	en, zh := "the same hash takes as much on node-2 as on node-1", "同样的哈希在 node-2 和 node-1 上占用的内存相同"
 	if more {
 		en, zh = "the same hash still takes at least twice as much on node-2", "同样的哈希在 node-2 上仍然至少占两倍内存"
 	}
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
-		twice, seen, err := takesTwice(ctx, r)
+		twice, seen, err := usesTwiceTheMemory(ctx, r)
 		switch {
 		case err != nil:
 			return "", err
@@ -98,6 +98,6 @@ func takesMore(more bool) kit.Check {
 }
 
 func isMemoryKept(ctx context.Context, r *kit.Run) (bool, error) {
-	twice, _, err := takesTwice(ctx, r)
+	twice, _, err := usesTwiceTheMemory(ctx, r)
 	return twice, err
 }

@@ -8,8 +8,8 @@ import (
 	"redislab/exercises/kit/expect"
 )
 
-// replace: a new machine takes the place of an old one, without moving any slots.
-func replace() kit.Exercise {
+// replaceNodeLesson: a new machine takes the place of an old one, without moving any slots.
+func replaceNodeLesson() kit.Exercise {
 	return clusterkit.Lesson(kit.Exercise{
 		ID: "living/replace", Items: []int{340},
 		After:    []string{"failures/rolling", "clusterwork/grow"},

@@ -11,10 +11,10 @@ import (
 	"redislab/lab"
 )
 
-const tooMany = 3000
+const skewedSlots = 3000
 
-// skew: one master has more than half of the slots. Only the operator can change that.
-func skew() kit.Exercise {
+// skewLesson: one master has more than half of the slots. Only the operator can change that.
+func skewLesson() kit.Exercise {
 	return clusterkit.LessonWithoutFailures(kit.Exercise{
 		ID: "living/skew", Items: []int{317},
 		After:    []string{"clusterwork/reshard"},
@@ -25,13 +25,13 @@ func skew() kit.Exercise {
 				Answer: expect.AnswerWhen("never", "itself", staysUneven),
 				Do:     overload,
 				Look:   []kit.Cmd{kit.At(node1, "CLUSTER SLOTS"), kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE")},
-				Checks: []kit.Check{expect.SlotCount(node1, 5461+tooMany).For(317), expect.ClusterInfo(node1, "cluster_state", "ok").For(317)},
+				Checks: []kit.Check{expect.SlotCount(node1, 5461+skewedSlots).For(317), expect.ClusterInfo(node1, "cluster_state", "ok").For(317)},
 			},
 			{
 				Name:     "even",
-				Commands: []kit.Cmd{kit.AtLab(fmt.Sprint("reshard ", tooMany, " ", node1, " ", node2))},
+				Commands: []kit.Cmd{kit.AtLab(fmt.Sprint("reshard ", skewedSlots, " ", node1, " ", node2))},
 				Look:     []kit.Cmd{kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE")},
-				Checks:   []kit.Check{evenSlots().For(317), evenKeys(clusterkit.FillCount).For(317)},
+				Checks:   []kit.Check{expectEvenSlots().For(317), expectEvenKeys(clusterkit.FillCount).For(317)},
 				Pitfalls: []kit.Pitfall{{Name: "another-replica", Commands: []kit.Cmd{kit.At(node6, "CLUSTER REPLICATE {id:node-1}")}}},
 			},
 		},
@@ -40,7 +40,7 @@ func skew() kit.Exercise {
 
 // overload gives node-1 most of the slots, fills the cluster with keys, and waits for a while.
 func overload(ctx context.Context, r *kit.Run) error {
-	if _, err := r.Lab.MoveSlots(ctx, lab.Move{To: node1, From: node2, Count: tooMany}); err != nil {
+	if _, err := r.Lab.MoveSlots(ctx, lab.Move{To: node1, From: node2, Count: skewedSlots}); err != nil {
 		return err
 	}
 	if err := clusterkit.Fill(ctx, r); err != nil {
@@ -50,8 +50,8 @@ func overload(ctx context.Context, r *kit.Run) error {
 	return err
 }
 
-// slotsEach returns the number of slots of each master.
-func slotsEach(ctx context.Context, r *kit.Run) expect.Counts {
+// slotsPerMaster returns the number of slots of each master.
+func slotsPerMaster(ctx context.Context, r *kit.Run) expect.Counts {
 	count := expect.Counts{node1: 0, node2: 0, node3: 0}
 	for _, o := range r.Lab.View(ctx).SlotMap() {
 		count[o.Node] += o.Last - o.First + 1
@@ -62,9 +62,9 @@ func slotsEach(ctx context.Context, r *kit.Run) expect.Counts {
 // threshold is how many percent above its share a master may be before redis-cli --cluster rebalance moves slots.
 const threshold = 2
 
-func evenSlots() kit.Check {
+func expectEvenSlots() kit.Check {
 	return expect.That("no master has 2 % more than its share of the slots", "没有主节点的槽比平均值多出 2%", func(ctx context.Context, r *kit.Run) (string, error) {
-		count := slotsEach(ctx, r)
+		count := slotsPerMaster(ctx, r)
 		if !count.Even(threshold) {
 			return count.String(), r.Errorf("the slots are uneven", "槽分布不均匀")
 		}
@@ -72,8 +72,8 @@ func evenSlots() kit.Check {
 	})
 }
 
-// evenKeys expects this many keys in total, and no master to have a quarter more than its share.
-func evenKeys(want int) kit.Check {
+// expectEvenKeys expects this many keys in total, and no master to have a quarter more than its share.
+func expectEvenKeys(want int) kit.Check {
 	return expect.That(fmt.Sprintf("all %d keys are there, and no master has a quarter more than its share", want),
 		fmt.Sprintf("%d 个键都在，没有主节点的键比平均值多出四分之一", want),
 		func(ctx context.Context, r *kit.Run) (string, error) {
@@ -91,5 +91,5 @@ func evenKeys(want int) kit.Check {
 }
 
 func staysUneven(ctx context.Context, r *kit.Run) (bool, error) {
-	return slotsEach(ctx, r)[node1] == 5461+tooMany, nil
+	return slotsPerMaster(ctx, r)[node1] == 5461+skewedSlots, nil
 }

@@ -33,16 +33,20 @@ func TestAnswersFollowTheLab(t *testing.T) {
 	fresh := func(reads map[string]int) expect.Action {
 		return func(_ context.Context, r *kit.Run) error {
 			for way, n := range reads {
-				currentOf(way).Set(r, n)
+				freshReadsOf(way).Set(r, n)
 			}
 			return nil
 		}
 	}
 	sent := func(bytes int64) expect.Action {
-		return func(_ context.Context, r *kit.Run) error { flatOut.Set(r, bytes); return nil }
+		return func(_ context.Context, r *kit.Run) error { starBytesSentVal.Set(r, bytes); return nil }
 	}
 	again := func(bytes int64) expect.Action {
-		return func(_ context.Context, r *kit.Run) error { sentAgain.Set(r, bytes); afterAgain.Set(r, 40); return nil }
+		return func(_ context.Context, r *kit.Run) error {
+			resentBytesVal.Set(r, bytes)
+			bytesAfterResendVal.Set(r, 40)
+			return nil
+		}
 	}
 	alone := func(nodes ...string) expect.Action {
 		return func(ctx context.Context, r *kit.Run) error {
@@ -68,11 +72,11 @@ func TestAnswersFollowTheLab(t *testing.T) {
 		{"operations/live-link", "short-count", again(3), ""},
 		{"operations/stale-reads", "nagle", nothing, ""},
 		{"operations/stale-reads", "nagle", fresh(map[string]int{"tcp-nodelay": 3}), "some"},
-		{"operations/stale-reads", "nagle", fresh(map[string]int{"tcp-nodelay": rounds}), "all"},
+		{"operations/stale-reads", "nagle", fresh(map[string]int{"tcp-nodelay": readRounds}), "all"},
 		{"operations/stale-reads", "wait", nothing, ""},
-		{"operations/stale-reads", "wait", fresh(map[string]int{"master": rounds, "replica": rounds, "after-WAIT": rounds}), "any"},
-		{"operations/stale-reads", "wait", fresh(map[string]int{"master": rounds, "replica": 0, "after-WAIT": 5}), "master"},
-		{"operations/stale-reads", "wait", fresh(map[string]int{"master": 5, "replica": 0, "after-WAIT": rounds}), ""},
+		{"operations/stale-reads", "wait", fresh(map[string]int{"master": readRounds, "replica": readRounds, "after-WAIT": readRounds}), "any"},
+		{"operations/stale-reads", "wait", fresh(map[string]int{"master": readRounds, "replica": 0, "after-WAIT": 5}), "master"},
+		{"operations/stale-reads", "wait", fresh(map[string]int{"master": 5, "replica": 0, "after-WAIT": readRounds}), ""},
 		{"operations/manual-failover", "restart", nothing, "old-replica"},
 		{"operations/manual-failover", "restart", lines(replkit.ReplicaOf(node2, node3)), "replica"},
 		{"operations/manual-failover", "restart", alone(node2), "master"},

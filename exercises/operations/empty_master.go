@@ -7,9 +7,9 @@ import (
 	"redislab/lab"
 )
 
-// emptyMaster: a master without persistence restarts empty, and its replicas then delete their data
+// emptyMasterLesson: a master without persistence restarts empty, and its replicas then delete their data
 // too.
-func emptyMaster() kit.Exercise {
+func emptyMasterLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/empty-master", Chapter: chapter, Items: []int{250},
 		After: []string{"replication/backup", "operations/manual-failover"},

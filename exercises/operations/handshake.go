@@ -14,21 +14,21 @@ import (
 )
 
 const (
-	guarded                   = "guarded"
-	keyHolder                 = "key-holder"
-	inOrder   kit.Key[string] = "in-order"
+	passwordMaster                  = "guarded"
+	authReplica                     = "key-holder"
+	orderedCountVal kit.Key[string] = "in-order"
 )
 
-// handshake: what a replica says to its master, from the first word on.
-func handshake() kit.Exercise {
+// handshakeLesson: what a replica says to its master, from the first word on.
+func handshakeLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/handshake", Chapter: chapter, Items: []int{203, 204, 205, 206, 207, 262},
 		After: []string{"replication/first-sync", "replication/passwords"},
 		Topology: func() lab.Topology {
-			t := replkit.With(isolated(node1, node2, guarded, keyHolder), replkit.TraceCommands(), replkit.NoPings())
+			t := replkit.With(standaloneMasters(node1, node2, passwordMaster, authReplica), replkit.TraceCommands(), replkit.NoPings())
 			t = t.With(lab.Directive{Name: "repl-diskless-sync", Value: "no"})
-			return t.WithNode(guarded, lab.Directive{Name: "requirepass", Value: "secret"}).
-				WithNode(keyHolder, lab.Directive{Name: "masterauth", Value: "secret"})
+			return t.WithNode(passwordMaster, lab.Directive{Name: "requirepass", Value: "secret"}).
+				WithNode(authReplica, lab.Directive{Name: "masterauth", Value: "secret"})
 		},
 		Steps: []kit.Step{
 			{
@@ -37,29 +37,29 @@ func handshake() kit.Exercise {
 				Look:     []kit.Cmd{kit.At(node1, "SLOWLOG GET 20")},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1),
-					firstCommands(node1, "PING", "REPLCONF listening-port", "REPLCONF capa", "PSYNC").For(206),
+					expectFirstCommands(node1, "PING", "REPLCONF listening-port", "REPLCONF capa", "PSYNC").For(206),
 					expect.Rises(node1, "stats", "sync_full", 1).For(203),
 					expect.Logged(node1, "Starting BGSAVE for SYNC with target: disk").For(203),
 				},
 			},
 			{
 				Name:     "password",
-				Commands: []kit.Cmd{replkit.ReplicaOf(keyHolder, guarded)},
+				Commands: []kit.Cmd{replkit.ReplicaOf(authReplica, passwordMaster)},
 				Checks: []kit.Check{
-					expect.Follows(keyHolder, guarded).For(262),
-					firstCommands(guarded, "AUTH", "REPLCONF listening-port", "REPLCONF capa", "PSYNC").For(206, 262),
-					expect.Refused(guarded, "NOAUTH").For(206).Named(
+					expect.Follows(authReplica, passwordMaster).For(262),
+					expectFirstCommands(passwordMaster, "AUTH", "REPLCONF listening-port", "REPLCONF capa", "PSYNC").For(206, 262),
+					expect.Refused(passwordMaster, "NOAUTH").For(206).Named(
 						"its PING came before AUTH, and was refused", "它的 PING 在 AUTH 之前，被拒绝了"),
 				},
 			},
 			{
 				Name:   "heartbeat",
-				Checks: []kit.Check{expect.Called(node1, "replconf", 2).For(207), heartbeat().For(207)},
+				Checks: []kit.Check{expect.Called(node1, "replconf", 2).For(207), expectHeartbeat().For(207)},
 			},
 			{
 				Name:   "order",
 				Do:     sendThousand,
-				Checks: []kit.Check{keptOrder().For(205)},
+				Checks: []kit.Check{expectOrderPreserved().For(205)},
 			},
 			{
 				Name:     "reconnect",
@@ -79,8 +79,8 @@ func handshake() kit.Exercise {
 	}
 }
 
-// firstCommands expects these commands, in this order, on the connection of the first PSYNC.
-func firstCommands(node string, words ...string) kit.Check {
+// expectFirstCommands expects these commands, in this order, on the connection of the first PSYNC.
+func expectFirstCommands(node string, words ...string) kit.Check {
 	return expect.That("the replica said: "+strings.Join(words, ", "), "从节点依次发送了："+strings.Join(words, "、"),
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			logs, err := replkit.SlowLog(ctx, r, node)
@@ -110,8 +110,8 @@ func firstCommands(node string, words ...string) kit.Check {
 		}).In(expect.SyncWithin)
 }
 
-// heartbeat expects the master to know the replica's current offset from at most a second ago.
-func heartbeat() kit.Check {
+// expectHeartbeat expects the master to know the replica's current offset from at most a second ago.
+func expectHeartbeat() kit.Check {
 	return expect.That("the master knows the replica's offset, at most one second old", "主节点知道从节点的偏移量，最多是一秒前的",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			line, offset, end, err := replkit.FirstReplica(ctx, r)
@@ -159,12 +159,12 @@ func sendThousand(ctx context.Context, r *kit.Run) error {
 	if !slices.Equal(got, sent) {
 		return r.Errorf("the commands arrived in another order", "命令到达的顺序不同")
 	}
-	inOrder.Set(r, r.Say("1000 commands", "1000 条命令"))
+	orderedCountVal.Set(r, r.Say("1000 commands", "1000 条命令"))
 	r.Measure("1000 commands read from the stream in", "从命令流中读出 1000 条命令用时", r.Lab.Clock().Now().Sub(from))
 	return nil
 }
 
-func keptOrder() kit.Check {
+func expectOrderPreserved() kit.Check {
 	return expect.That("1000 commands arrived in the order in which they were executed", "1000 条命令按执行顺序到达",
-		func(_ context.Context, r *kit.Run) (string, error) { return inOrder.Get(r) })
+		func(_ context.Context, r *kit.Run) (string, error) { return orderedCountVal.Get(r) })
 }

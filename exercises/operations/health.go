@@ -9,11 +9,11 @@ import (
 	"redislab/lab"
 )
 
-// alarmAt is the lag, in bytes, above which the lesson's alert rule fires.
-const alarmAt = 10_000
+// lagAlertBytes is the lag, in bytes, above which the lesson's alert rule fires.
+const lagAlertBytes = 10_000
 
-// health: what to monitor, and which values are healthy.
-func health() kit.Exercise {
+// healthLesson: what to monitor, and which values are healthy.
+func healthLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/health", Chapter: chapter, Items: []int{263, 264, 265, 266},
 		After: []string{"replication/offsets", "replication/backlog"}, Needs: []lab.Capability{lab.CanFault},
@@ -25,12 +25,12 @@ func health() kit.Exercise {
 				Name:     "alert",
 				Commands: []kit.Cmd{kit.AtLab("cut " + node1 + " " + node2), kit.AtLab("write " + node1 + " 50000")},
 				Look:     []kit.Cmd{kit.At(node1, "INFO replication")},
-				Checks:   []kit.Check{behind(true).For(263)},
+				Checks:   []kit.Check{expectLagAlert(true).For(263)},
 			},
 			{
 				Name:     "calm",
 				Commands: []kit.Cmd{kit.AtLab("heal")},
-				Checks:   []kit.Check{behind(false).For(263), expect.Follows(node2, node1)},
+				Checks:   []kit.Check{expectLagAlert(false).For(263), expect.Follows(node2, node1)},
 			},
 			{
 				Name: "identity",
@@ -58,16 +58,16 @@ func health() kit.Exercise {
 	}
 }
 
-// behind applies the alert rule and expects the alarm to be on or off.
-func behind(alarm bool) kit.Check {
+// expectLagAlert applies the alert rule and expects the alarm to be on or off.
+func expectLagAlert(alarm bool) kit.Check {
 	en, zh := "the alarm is off: the replica has caught up", "告警解除：从节点已追上"
 	if alarm {
 		en, zh = "the alarm is on: the replica is more than 10 000 bytes behind", "触发告警：从节点落后超过 10000 字节"
 	}
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
 		_, offset, end, err := replkit.FirstReplica(ctx, r)
-		if err == nil && (end-offset > alarmAt) != alarm {
-			err = r.Errorf("the alarm's threshold is %d bytes", "告警的阈值是 %d 字节", alarmAt)
+		if err == nil && (end-offset > lagAlertBytes) != alarm {
+			err = r.Errorf("the alarm's threshold is %d bytes", "告警的阈值是 %d 字节", lagAlertBytes)
 		}
 		return r.Say("offset %d of %d: %d behind", "偏移量 %d，主节点为 %d：落后 %d", offset, end, end-offset), err
 	}).In(expect.SyncWithin)

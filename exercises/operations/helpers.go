@@ -26,8 +26,8 @@ func editConfig(id string, edit func(r *kit.Run, text string) string) expect.Act
 	}))
 }
 
-// lastLines returns the lines of a node's log that contain these texts, in this order. It begins at the last line with the first text.
-func lastLines(r *kit.Run, node string, parts ...string) (lines []string, err error) {
+// lastLogLines returns the lines of a node's log that contain these texts, in this order. It begins at the last line with the first text.
+func lastLogLines(r *kit.Run, node string, parts ...string) (lines []string, err error) {
 	n, err := r.Node(node)
 	if err != nil {
 		return nil, err
@@ -44,7 +44,7 @@ func lastLines(r *kit.Run, node string, parts ...string) (lines []string, err er
 	return lines, nil
 }
 
-// isolated returns a topology of masters that don't know each other.
-func isolated(ids ...string) lab.Topology {
+// standaloneMasters returns a topology of masters that don't know each other.
+func standaloneMasters(ids ...string) lab.Topology {
 	return replkit.WithMasters(lab.Topology{Name: "masters"}, ids...)
 }

@@ -12,25 +12,25 @@ import (
 )
 
 const (
-	tenPercent kit.Key[int64] = "ten-percent"
-	traffic    kit.Key[int64] = "traffic"
-	rightSize  kit.Key[int64] = "right-size"
+	tenPercentOfMemoryVal kit.Key[int64] = "ten-percent"
+	trafficBytesVal       kit.Key[int64] = "traffic"
+	trafficBasedSizeVal   kit.Key[int64] = "right-size"
 )
 
-// limits: the output buffer for a slow replica, and the size of the backlog.
-func limits() kit.Exercise {
+// limitsLesson: the output buffer for a slow replica, and the size of the backlog.
+func limitsLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/limits", Chapter: chapter, Items: []int{271, 273},
 		Since: version.Redis70,
 		After: []string{"replication/full-sync", "replication/backlog-size"},
 		Topology: func() lab.Topology {
-			return replkit.With(isolated(node1, node2), replkit.NoPings()).With(lab.Directive{Name: "repl-backlog-size", Value: "16kb"}).
+			return replkit.With(standaloneMasters(node1, node2), replkit.NoPings()).With(lab.Directive{Name: "repl-backlog-size", Value: "16kb"}).
 				WithNode(node1, lab.Directive{Name: "client-output-buffer-limit", Value: "replica 64kb 32kb 60"})
 		},
 		Steps: []kit.Step{
 			{
 				Name: "loop",
-				Do:   expect.Sequence(expect.NoteSyncs(node1), overrun, overrun, overrun),
+				Do:   expect.Sequence(expect.NoteSyncs(node1), overrunOutputBuffer, overrunOutputBuffer, overrunOutputBuffer),
 				Checks: []kit.Check{
 					expect.Logged(node1, "scheduled to be closed ASAP for overcoming of output buffer limits").For(273),
 					expect.Resynced(node1, 3, 0).For(273),
@@ -60,8 +60,8 @@ func limits() kit.Exercise {
 	}
 }
 
-// overrun connects a slow pretend replica. The master disconnects it, so it needs a full copy again the next time.
-func overrun(ctx context.Context, r *kit.Run) error {
+// overrunOutputBuffer connects a slow pretend replica. The master disconnects it, so it needs a full copy again the next time.
+func overrunOutputBuffer(ctx context.Context, r *kit.Run) error {
 	c, _, err := replkit.DialAndSync(ctx, r)
 	if err != nil {
 		return err
@@ -79,8 +79,8 @@ func sizeByMemoryAndByTraffic(ctx context.Context, r *kit.Run) error {
 	tenth := max(used/10, replkit.MinBacklog)
 	outage := 3 * tenth // bytes written while the replica is away
 	for _, try := range []struct {
-		way  string
-		size int64
+		method string
+		size   int64
 	}{{"memory", tenth}, {"traffic", outage * 3 / 2}} {
 		if _, err := expect.Ask(ctx, r, node1, "CONFIG", "SET", "repl-backlog-size", fmt.Sprint(try.size)); err != nil {
 			return err
@@ -96,10 +96,10 @@ func sizeByMemoryAndByTraffic(ctx context.Context, r *kit.Run) error {
 		if err != nil {
 			return err
 		}
-		replkit.WasFullResync(try.way).Set(r, rep.Full)
+		replkit.WasFullResync(try.method).Set(r, rep.Full)
 	}
-	rightSize.Set(r, outage*3/2)
-	replkit.Record(r, tenPercent, "10 % of the memory in use", "已用内存的 10%", tenth)
-	replkit.Record(r, traffic, "write rate × outage", "写入速率 × 断线时间", outage)
+	trafficBasedSizeVal.Set(r, outage*3/2)
+	replkit.Record(r, tenPercentOfMemoryVal, "10 % of the memory in use", "已用内存的 10%", tenth)
+	replkit.Record(r, trafficBytesVal, "write rate × outage", "写入速率 × 断线时间", outage)
 	return nil
 }

@@ -12,19 +12,19 @@ import (
 )
 
 const (
-	sentAgain  kit.Key[int64]  = "sent-again"
-	sawOffset  kit.Key[string] = "saw-offset"
-	afterAgain kit.Key[int64]  = "after-reconnect"
+	resentBytesVal      kit.Key[int64]  = "sent-again"
+	seenOffsetVal       kit.Key[string] = "saw-offset"
+	bytesAfterResendVal kit.Key[int64]  = "after-reconnect"
 )
 
 // How long the lesson waits to see that nothing happens, in simulated and in real time.
 const (
-	longLook  = 20 * time.Second
-	shortLook = 1300 * time.Millisecond
+	longWait  = 20 * time.Second
+	shortWait = 1300 * time.Millisecond
 )
 
-// liveLink: a master never sends a byte twice on one connection.
-func liveLink() kit.Exercise {
+// liveLinkLesson: a master never sends a byte twice on one connection.
+func liveLinkLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/live-link", Chapter: chapter, Items: []int{208},
 		Since: version.Redis70,
@@ -33,9 +33,9 @@ func liveLink() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "short-count",
-				Answer: expect.Shown(expect.If(nothingSentAgain(), "nothing"), expect.If(missingSentAgain(), "resends")),
+				Answer: expect.Shown(expect.If(expectNothingSentAgain(), "nothing"), expect.If(expectMissingSentAgain(), "resends")),
 				Do:     ackTooLittle,
-				Checks: []kit.Check{nothingSentAgain().For(208), resentAfterReconnect().For(208)},
+				Checks: []kit.Check{expectNothingSentAgain().For(208), expectResentAfterReconnect().For(208)},
 			},
 			{
 				Name: "stall",
@@ -93,15 +93,15 @@ func ackTooLittle(ctx context.Context, r *kit.Run) error {
 		if err := c.Ack(rep.Offset); err != nil {
 			return err
 		}
-		_, err := r.Patience(ctx, longLook, shortLook)
+		_, err := r.Patience(ctx, longWait, shortWait)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	sentAgain.Set(r, again)
+	resentBytesVal.Set(r, again)
 	_, end, err := replkit.Position(ctx, r, node1)
-	sawOffset.Set(r, r.Say("the master is at %d, the replica says %d", "主节点在 %d，从节点报告 %d", end, rep.Offset))
+	seenOffsetVal.Set(r, r.Say("the master is at %d, the replica says %d", "主节点在 %d，从节点报告 %d", end, rep.Offset))
 	if err != nil {
 		return err
 	}
@@ -122,27 +122,27 @@ func reconnect(ctx context.Context, r *kit.Run, id string, offset int64) error {
 	if err != nil {
 		return err
 	}
-	afterAgain.Set(r, end-offset)
+	bytesAfterResendVal.Set(r, end-offset)
 	return nil
 }
 
-func nothingSentAgain() kit.Check {
+func expectNothingSentAgain() kit.Check {
 	return expect.That("on the open connection the master resent nothing", "在原来的连接上，主节点没有重发任何内容",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			n, err := sentAgain.Get(r)
+			n, err := resentBytesVal.Get(r)
 			if err == nil && n != 0 {
 				err = r.Errorf("the master resent bytes", "主节点重发了字节")
 			}
-			return r.Say("%s; %d bytes more", "%s；又发送 %d 字节", sawOffset.Or(r, ""), n), err
+			return r.Say("%s; %d bytes more", "%s；又发送 %d 字节", seenOffsetVal.Or(r, ""), n), err
 		})
 }
 
-// missingSentAgain expects the master to have sent on the live connection at least what it sends after a new PSYNC.
-func missingSentAgain() kit.Check {
+// expectMissingSentAgain expects the master to have sent on the live connection at least what it sends after a new PSYNC.
+func expectMissingSentAgain() kit.Check {
 	return expect.That("on the open connection the master resent the missing bytes", "在原来的连接上，主节点重发了缺少的字节",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			missing, err := afterAgain.Get(r)
-			n := sentAgain.Or(r, 0)
+			missing, err := bytesAfterResendVal.Get(r)
+			n := resentBytesVal.Or(r, 0)
 			if err == nil && n < missing {
 				err = r.Errorf("%d bytes were missing", "缺少 %d 字节", missing)
 			}
@@ -150,10 +150,10 @@ func missingSentAgain() kit.Check {
 		})
 }
 
-func resentAfterReconnect() kit.Check {
+func expectResentAfterReconnect() kit.Check {
 	return expect.That("on a new connection PSYNC brought the missing bytes", "在新连接上，PSYNC 补上了缺少的字节",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			n, err := afterAgain.Get(r)
+			n, err := bytesAfterResendVal.Get(r)
 			return r.Say("%d bytes", "%d 字节", n), err
 		})
 }

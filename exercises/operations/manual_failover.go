@@ -11,8 +11,8 @@ import (
 	"redislab/lab"
 )
 
-// manualFailover: the learner promotes a replica by hand. Then an old configuration file undoes it.
-func manualFailover() kit.Exercise {
+// manualFailoverLesson: the learner promotes a replica by hand. Then an old configuration file undoes it.
+func manualFailoverLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/manual-failover", Chapter: chapter, Items: []int{212},
 		After:    []string{"replication/master-dies", "replication/promotion"},
@@ -32,13 +32,13 @@ func manualFailover() kit.Exercise {
 			},
 			{
 				Name: "restart",
-				Answer: expect.Shown(expect.If(pointsAt(node2, node1), "old-replica"),
-					expect.If(pointsAt(node2, node3), "replica"), expect.If(expect.Role(node2, "master"), "master")),
+				Answer: expect.Shown(expect.If(expectReplicaOf(node2, node1), "old-replica"),
+					expect.If(expectReplicaOf(node2, node3), "replica"), expect.If(expect.Role(node2, "master"), "master")),
 				Commands: []kit.Cmd{kit.AtLab("restart " + node2)},
 				Checks: []kit.Check{
 					expect.Role(node2, "slave").For(212),
-					pointsAt(node2, node1).For(212),
-					fileSays(node2, "replicaof").For(212),
+					expectReplicaOf(node2, node1).For(212),
+					expectConfigFileHas(node2, "replicaof").For(212),
 				},
 			},
 			{
@@ -60,15 +60,15 @@ func manualFailover() kit.Exercise {
 				Checks: []kit.Check{
 					expect.Follows(node1, node2).For(212),
 					expect.Get(node1, "era", "new").In(expect.SyncWithin).For(212),
-					fileSays(node1, "replicaof").For(212),
+					expectConfigFileHas(node1, "replicaof").For(212),
 				},
 			},
 		},
 	}
 }
 
-// pointsAt expects a node to be configured as a replica of this master, whether it is connected or not.
-func pointsAt(replica, of string) kit.Check {
+// expectReplicaOf expects a node to be configured as a replica of this master, whether it is connected or not.
+func expectReplicaOf(replica, of string) kit.Check {
 	return expect.That(replica+" looks for "+of, replica+" 在寻找 "+of,
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			m, err := r.Node(of)
@@ -83,11 +83,11 @@ func pointsAt(replica, of string) kit.Check {
 		}).In(expect.SyncWithin)
 }
 
-func fileSays(node, word string) kit.Check {
+func expectConfigFileHas(node, word string) kit.Check {
 	return expect.That(fmt.Sprintf("the file of %s says %s", node, word),
 		fmt.Sprintf("%s 的配置文件里写的是 %s", node, word),
 		func(_ context.Context, r *kit.Run) (string, error) {
-			lines, err := settings(r, node)
+			lines, err := configLines(r, node)
 			if err != nil {
 				return "", err
 			}

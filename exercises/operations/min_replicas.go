@@ -7,8 +7,8 @@ import (
 	"redislab/lab"
 )
 
-// minReplicas: a master refuses writes if too few replicas keep up.
-func minReplicas() kit.Exercise {
+// minReplicasLesson: a master refuses writes if too few replicas keep up.
+func minReplicasLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/min-replicas", Chapter: chapter, Items: []int{209, 275, 276},
 		After: []string{"operations/handshake"}, Needs: []lab.Capability{lab.CanPause},

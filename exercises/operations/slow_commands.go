@@ -12,11 +12,11 @@ import (
 	"redislab/node/version"
 )
 
-// slowFor is how long the slow command of this lesson keeps a node busy.
-const slowFor = 400 * time.Millisecond
+// slowCommandTime is how long the slow command of this lesson keeps a node busy.
+const slowCommandTime = 400 * time.Millisecond
 
-// slowCommands: a slow read on the master makes all clients wait. On a replica it does not delay writes.
-func slowCommands() kit.Exercise {
+// slowCommandsLesson: a slow read on the master makes all clients wait. On a replica it does not delay writes.
+func slowCommandsLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/slow-commands", Chapter: chapter, Items: []int{251},
 		Since:    version.Redis70,
@@ -26,11 +26,11 @@ func slowCommands() kit.Exercise {
 			{
 				Name: "where",
 				Answer: expect.Shown(
-					expect.If(waitedFor(node1, true), "master").And(waitedFor(node2, false)),
-					expect.If(waitedFor(node1, true), "replica").And(waitedFor(node2, true)),
-					expect.If(waitedFor(node1, false), "never").And(waitedFor(node2, false))),
+					expect.If(expectWriteWaited(node1, true), "master").And(expectWriteWaited(node2, false)),
+					expect.If(expectWriteWaited(node1, true), "replica").And(expectWriteWaited(node2, true)),
+					expect.If(expectWriteWaited(node1, false), "never").And(expectWriteWaited(node2, false))),
 				Do:     expect.Sequence(writesWhileBusy(node1, true), writesWhileBusy(node2, false)),
-				Checks: []kit.Check{waitedFor(node1, true).For(251), waitedFor(node2, false).For(251)},
+				Checks: []kit.Check{expectWriteWaited(node1, true).For(251), expectWriteWaited(node2, false).For(251)},
 			},
 			{
 				Name: "keys",
@@ -58,7 +58,7 @@ func writesWhileBusy(busy string, waits bool) expect.Action {
 	return func(ctx context.Context, r *kit.Run) error {
 		var took time.Duration
 		for try := range busyTries {
-			t, first, err := writeWhileBusy(ctx, r, busy, slowFor<<try)
+			t, first, err := writeWhileBusy(ctx, r, busy, slowCommandTime<<try)
 			if err != nil {
 				return err
 			}
@@ -113,7 +113,7 @@ func writeWhileBusy(ctx context.Context, r *kit.Run, busy string, slow time.Dura
 	}
 }
 
-func waitedFor(busy string, long bool) kit.Check {
+func expectWriteWaited(busy string, long bool) kit.Check {
 	en, zh := "did not wait", "没有等待"
 	if long {
 		en, zh = "waited", "等待了"

@@ -14,22 +14,22 @@ import (
 
 // linkDelay is the delay of the link to the replica, and rounds is how often each measurement is repeated.
 const (
-	linkDelay = 150 * time.Millisecond
-	rounds    = 8
+	linkDelay  = 150 * time.Millisecond
+	readRounds = 8
 )
 
-// currentDelay is the current delay of the link. On a busy machine it has to be longer than linkDelay.
-const currentDelay kit.Key[time.Duration] = "distance"
+// currentDelayVal is the current delay of the link. On a busy machine it has to be longer than linkDelay.
+const currentDelayVal kit.Key[time.Duration] = "distance"
 
 func delayLink(r *kit.Run, d time.Duration) error {
-	currentDelay.Set(r, d)
+	currentDelayVal.Set(r, d)
 	return r.Lab.Delay(node1, node2, d, lab.ReplicationLink)
 }
 
-func currentOf(way string) kit.Key[int] { return kit.Key[int]("current:" + way) }
+func freshReadsOf(way string) kit.Key[int] { return kit.Key[int]("current:" + way) }
 
-// staleReads: how old the data on a replica can be, and which clients may read it.
-func staleReads() kit.Exercise {
+// staleReadsLesson: how old the data on a replica can be, and which clients may read it.
+func staleReadsLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/stale-reads", Chapter: chapter, Items: []int{210, 211},
 		After: []string{"replication/reads"}, Needs: []lab.Capability{lab.CanDelay},
@@ -37,18 +37,18 @@ func staleReads() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "nagle",
-				Answer: howManyAreCurrent,
+				Answer: answerHowManyAreCurrent,
 				Do:     measureStaleness,
 				Checks: []kit.Check{
-					current("tcp-nodelay", 0).For(210), current("nagle", 0).For(210), lagMeasured().For(210),
+					expectFreshReads("tcp-nodelay", 0).For(210), expectFreshReads("nagle", 0).For(210), expectLagMeasured().For(210),
 				},
 			},
 			{
 				Name:   "wait",
-				Answer: whichReadsSeeTheWrite,
+				Answer: answerWhichReadsSeeTheWrite,
 				Do:     tryPolicies,
 				Checks: []kit.Check{
-					current("replica", 0).For(211), current("master", rounds).For(211), current("after-WAIT", rounds).For(211),
+					expectFreshReads("replica", 0).For(211), expectFreshReads("master", readRounds).For(211), expectFreshReads("after-WAIT", readRounds).For(211),
 				},
 			},
 			{
@@ -56,7 +56,7 @@ func staleReads() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1), kit.At(node2, "REPLICAOF NO ONE")},
 				Checks: []kit.Check{
 					expect.Role(node2, "master").For(211),
-					expect.Get(node2, "after-WAIT", fmt.Sprint(rounds-1)).For(211),
+					expect.Get(node2, "after-WAIT", fmt.Sprint(readRounds-1)).For(211),
 				},
 			},
 		},
@@ -72,7 +72,7 @@ func measureStaleness(ctx context.Context, r *kit.Run) error {
 	for way, value := range map[string]string{"tcp-nodelay": "no", "nagle": "yes"} {
 		err := expect.Sequence(
 			kit.Lines(kit.At(node1, "CONFIG SET repl-disable-tcp-nodelay "+value), kit.At(node1, "CLIENT KILL TYPE replica")),
-			forget(way),
+			resetKey(way),
 		)(ctx, r)
 		if err != nil {
 			return err
@@ -83,10 +83,10 @@ func measureStaleness(ctx context.Context, r *kit.Run) error {
 			_, err := expect.Ask(ctx, r, node1, "SET", way, fmt.Sprint(i))
 			return err
 		}
-		if err := compare(ctx, r, way, write, node2); err != nil {
+		if err := countFreshReads(ctx, r, way, write, node2); err != nil {
 			return err
 		}
-		if err := expect.Await(expect.Get(node2, way, fmt.Sprint(rounds-1)))(ctx, r); err != nil {
+		if err := expect.Await(expect.Get(node2, way, fmt.Sprint(readRounds-1)))(ctx, r); err != nil {
 			return err
 		}
 		lag := r.Lab.Clock().Now().Sub(wrote)
@@ -95,17 +95,17 @@ func measureStaleness(ctx context.Context, r *kit.Run) error {
 	return nil
 }
 
-// forget returns an action that overwrites a key on both nodes with a value that no round writes.
-func forget(key string) expect.Action {
+// resetKey returns an action that overwrites a key on both nodes with a value that no round writes.
+func resetKey(key string) expect.Action {
 	return expect.Sequence(kit.Lines(kit.At(node1, "SET "+key+" -1")), expect.CaughtUp(node1, node2))
 }
 
 func lagOf(way string) kit.Key[time.Duration] { return kit.Key[time.Duration]("lag:" + way) }
 
-// compare counts how many reads from a node saw the preceding write.
-func compare(ctx context.Context, r *kit.Run, way string, write func(context.Context, int) error, from string) error {
+// countFreshReads counts how many reads from a node saw the preceding write.
+func countFreshReads(ctx context.Context, r *kit.Run, way string, write func(context.Context, int) error, from string) error {
 	n := 0
-	for i := range rounds {
+	for i := range readRounds {
 		seen, err := seesItsWrite(ctx, r, way, i, write, from)
 		if err != nil {
 			return err
@@ -114,14 +114,14 @@ func compare(ctx context.Context, r *kit.Run, way string, write func(context.Con
 			n++
 		}
 	}
-	currentOf(way).Set(r, n)
-	r.Measure("reads that were current: "+way, "读到最新值的次数："+way, fmt.Sprintf("%d / %d", n, rounds))
+	freshReadsOf(way).Set(r, n)
+	r.Measure("reads that were current: "+way, "读到最新值的次数："+way, fmt.Sprintf("%d / %d", n, readRounds))
 	return nil
 }
 
 const (
-	lateReads = 10            // how often to repeat a round whose read was too late
-	mostDelay = 8 * linkDelay // WAIT has 5 seconds for the way there and back
+	staleReadsSeen = 10            // how often to repeat a round whose read was too late
+	maxDelay       = 8 * linkDelay // WAIT has 5 seconds for the way there and back
 )
 
 // seesItsWrite writes a value and reads it immediately. On a busy machine the read may be so late that the write has arrived
@@ -135,13 +135,13 @@ func seesItsWrite(ctx context.Context, r *kit.Run, way string, i int, write func
 		at := clock.Now()
 		got, err := expect.Ask(ctx, r, from, "GET", way)
 		seen := got == fmt.Sprint(i)
-		if err != nil || !seen || from == node1 || try == lateReads || clock.Now().Sub(at) < currentDelay.Or(r, 0)/2 {
+		if err != nil || !seen || from == node1 || try == staleReadsSeen || clock.Now().Sub(at) < currentDelayVal.Or(r, 0)/2 {
 			return seen, err
 		}
-		if err := delayLink(r, min(2*currentDelay.Or(r, 0), mostDelay)); err != nil {
+		if err := delayLink(r, min(2*currentDelayVal.Or(r, 0), maxDelay)); err != nil {
 			return false, err
 		}
-		if err := forget(way)(ctx, r); err != nil {
+		if err := resetKey(way)(ctx, r); err != nil {
 			return false, err
 		}
 	}
@@ -171,17 +171,17 @@ func tryPolicies(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	return errors.Join(
-		compare(ctx, r, "replica", set("replica"), node2),
-		compare(ctx, r, "master", set("master"), node1),
-		compare(ctx, r, "after-WAIT", wait, node2),
+		countFreshReads(ctx, r, "replica", set("replica"), node2),
+		countFreshReads(ctx, r, "master", set("master"), node1),
+		countFreshReads(ctx, r, "after-WAIT", wait, node2),
 	)
 }
 
-func current(way string, want int) kit.Check {
-	return expect.That(fmt.Sprintf("%s: %d of %d reads were current", way, want, rounds),
-		fmt.Sprintf("%s：%d 次读到最新值（共 %d 次）", way, want, rounds),
+func expectFreshReads(way string, want int) kit.Check {
+	return expect.That(fmt.Sprintf("%s: %d of %d reads were current", way, want, readRounds),
+		fmt.Sprintf("%s：%d 次读到最新值（共 %d 次）", way, want, readRounds),
 		func(_ context.Context, r *kit.Run) (string, error) {
-			n, err := currentOf(way).Get(r)
+			n, err := freshReadsOf(way).Get(r)
 			if err == nil && n != want {
 				err = r.Errorf("expected %d", "应为 %d", want)
 			}
@@ -189,25 +189,25 @@ func current(way string, want int) kit.Check {
 		})
 }
 
-func howManyAreCurrent(_ context.Context, r *kit.Run) (string, error) {
-	n, err := currentOf("tcp-nodelay").Get(r)
+func answerHowManyAreCurrent(_ context.Context, r *kit.Run) (string, error) {
+	n, err := freshReadsOf("tcp-nodelay").Get(r)
 	switch n {
 	case 0:
 		return "none", err
-	case rounds:
+	case readRounds:
 		return "all", err
 	}
 	return "some", err
 }
 
-func whichReadsSeeTheWrite(_ context.Context, r *kit.Run) (string, error) {
+func answerWhichReadsSeeTheWrite(_ context.Context, r *kit.Run) (string, error) {
 	all := map[string]bool{}
 	for _, way := range []string{"master", "replica", "after-WAIT"} {
-		n, err := currentOf(way).Get(r)
+		n, err := freshReadsOf(way).Get(r)
 		if err != nil {
 			return "", err
 		}
-		all[way] = n == rounds
+		all[way] = n == readRounds
 	}
 	switch {
 	case !all["master"]:
@@ -220,7 +220,7 @@ func whichReadsSeeTheWrite(_ context.Context, r *kit.Run) (string, error) {
 	return "master", nil
 }
 
-func lagMeasured() kit.Check {
+func expectLagMeasured() kit.Check {
 	return expect.That("either way the last write took at least as long as the link", "两种设置下，最后一次写入到达的时间都不小于链路延迟",
 		func(_ context.Context, r *kit.Run) (seen string, err error) {
 			a, b := lagOf("tcp-nodelay").Or(r, 0), lagOf("nagle").Or(r, 0)

@@ -10,8 +10,8 @@ import (
 	"redislab/lab"
 )
 
-// switching: how a replica leaves its master, and how it changes to another.
-func switching() kit.Exercise {
+// switchingLesson: how a replica leaves its master, and how it changes to another.
+func switchingLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/switching", Chapter: chapter, Items: []int{258, 259, 260},
 		After:    []string{"operations/three-ways"},
@@ -48,7 +48,7 @@ func switching() kit.Exercise {
 				Look:     []kit.Cmd{kit.At(node2, "INFO replication")},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1).For(260),
-					loggedInOrder(node2,
+					expectLoggedInOrder(node2,
 						"Connecting to MASTER", "Full resync from master",
 						"Flushing old data", "Loading DB in memory", "Finished with success").For(260),
 					expect.Reply(node2, "11", "DBSIZE").For(260),
@@ -66,11 +66,11 @@ func switching() kit.Exercise {
 	}
 }
 
-// loggedInOrder expects these texts in this order in a node's log, as lastLines finds them.
-func loggedInOrder(node string, parts ...string) kit.Check {
+// expectLoggedInOrder expects these texts in this order in a node's log, as lastLogLines finds them.
+func expectLoggedInOrder(node string, parts ...string) kit.Check {
 	return expect.That("its log has, in order: "+strings.Join(parts, "; "), "它的日志依次有："+strings.Join(parts, "；"),
 		func(_ context.Context, r *kit.Run) (string, error) {
-			lines, err := lastLines(r, node, parts...)
+			lines, err := lastLogLines(r, node, parts...)
 			if err == nil && len(lines) < len(parts) {
 				err = r.Errorf("the log does not have %q", "日志里没有 %q", parts[len(lines)])
 			}

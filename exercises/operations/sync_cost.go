@@ -16,57 +16,57 @@ import (
 )
 
 const (
-	bytesFull kit.Key[int64]             = "bytes-full"
-	stageSums kit.Key[[]stageTimes]      = "stage-times"
-	slowLink                             = 150 * time.Millisecond
-	logTime                              = "02 Jan 2006 15:04:05.000"
-	startOut  kit.Key[replkit.BytesSent] = "start-out"
+	fullSyncBytesVal    kit.Key[int64]             = "bytes-full"
+	stageSumsVal        kit.Key[[]stageTimes]      = "stage-times"
+	slowLink                                       = 150 * time.Millisecond
+	logTime                                        = "02 Jan 2006 15:04:05.000"
+	bytesSentAtStartVal kit.Key[replkit.BytesSent] = "start-out"
 
 	// What the master logs when it sends a full copy directly, and when it writes a file first.
-	toSockets = "Starting BGSAVE for SYNC with target: replicas sockets"
-	toDisk    = "Starting BGSAVE for SYNC with target: disk"
+	disklessSync = "Starting BGSAVE for SYNC with target: replicas sockets"
+	diskSync     = "Starting BGSAVE for SYNC with target: disk"
 )
 
 // stageTimes says how long each stage of a full resynchronisation took.
 type stageTimes struct {
-	what  string
+	name  string
 	spent [4]time.Duration // in the order of stageNames
 	total time.Duration
 }
 
-// syncCost: bytes and time of a resynchronisation, with and without a file.
-func syncCost() kit.Exercise {
+// syncCostLesson: bytes and time of a resynchronisation, with and without a file.
+func syncCostLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/sync-cost", Chapter: chapter, Items: []int{268, 269, 270, 274},
 		Since: version.Redis70,
 		After: []string{"replication/full-sync"}, Needs: []lab.Capability{lab.CanDelay},
 		Topology: func() lab.Topology {
-			return replkit.With(isolated(node1, node2), replkit.NoPings(), replkit.NoAutoSave())
+			return replkit.With(standaloneMasters(node1, node2), replkit.NoPings(), replkit.NoAutoSave())
 		},
 		Steps: []kit.Step{
 			{
 				Name: "full",
-				Answer: expect.Shown(expect.If(expect.Logged(node1, toSockets), "connection").And(dumpFile(false)),
-					expect.If(expect.Logged(node1, toDisk), "file").And(dumpFile(true))),
-				Do:       expect.Sequence(replkit.Fill(node1, "page", 5000, strings.Repeat("p", 100)), expect.NoteSyncs(node1), noteOut),
+				Answer: expect.Shown(expect.If(expect.Logged(node1, disklessSync), "connection").And(expectDumpFile(false)),
+					expect.If(expect.Logged(node1, diskSync), "file").And(expectDumpFile(true))),
+				Do:       expect.Sequence(replkit.Fill(node1, "page", 5000, strings.Repeat("p", 100)), expect.NoteSyncs(node1), storeBytesSent),
 				Commands: []kit.Cmd{replkit.ReplicaOf(node2, node1)},
 				Checks: []kit.Check{
 					expect.Resynced(node1, 1, 0).For(268),
 					expect.Follows(node2, node1),
-					metered(true).For(268),
+					expectBytesSent(true).For(268),
 					expect.Config(node1, "repl-diskless-sync", "yes").For(274),
-					expect.Logged(node1, toSockets).For(274),
-					dumpFile(false).For(274),
+					expect.Logged(node1, disklessSync).For(274),
+					expectDumpFile(false).For(274),
 				},
 			},
 			{
 				Name:     "partial",
-				Do:       expect.Sequence(expect.NoteSyncs(node1), noteOut),
+				Do:       expect.Sequence(expect.NoteSyncs(node1), storeBytesSent),
 				Commands: []kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica"), kit.At(node1, "SET page:1 new")},
 				Checks: []kit.Check{
 					expect.Resynced(node1, 0, 1).For(268),
 					expect.Get(node2, "page:1", "new").In(expect.SyncWithin).For(268),
-					metered(false).For(268),
+					expectBytesSent(false).For(268),
 				},
 			},
 			{
@@ -74,22 +74,22 @@ func syncCost() kit.Exercise {
 				Commands: []kit.Cmd{kit.At(node1, "CONFIG SET repl-diskless-sync no"), kit.At(node2, "REPLICAOF NO ONE"), replkit.ReplicaOf(node2, node1)},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1),
-					expect.Logged(node1, toDisk).For(274),
-					dumpFile(true).For(274),
+					expect.Logged(node1, diskSync).For(274),
+					expectDumpFile(true).For(274),
 				},
 			},
 			{
 				Name:   "stages",
 				Do:     timeStages,
-				Checks: []kit.Check{stagesAddUp().For(269)},
+				Checks: []kit.Check{expectStagesAddUp().For(269)},
 			},
 			{
 				Name: "aof",
 				Was:  []kit.Former{{Lesson: "operations/aof-after-load", Step: "who"}},
 				Answer: expect.Shown(
-					expect.If(rewrites(node2, true), "replica").And(rewrites(node1, false)),
-					expect.If(rewrites(node1, true), "master").And(rewrites(node2, false)),
-					expect.If(rewrites(node1, true), "both").And(rewrites(node2, true))),
+					expect.If(expectAofRewritten(node2, true), "replica").And(expectAofRewritten(node1, false)),
+					expect.If(expectAofRewritten(node1, true), "master").And(expectAofRewritten(node2, false)),
+					expect.If(expectAofRewritten(node1, true), "both").And(expectAofRewritten(node2, true))),
 				Do: expect.Sequence(
 					kit.Lines(kit.At(node1, "CONFIG SET appendonly yes"), kit.At(node2, "CONFIG SET appendonly yes")),
 					expect.Await(expect.Info(node1, "persistence", "aof_rewrite_in_progress", "0")),
@@ -98,44 +98,44 @@ func syncCost() kit.Exercise {
 				Look:     []kit.Cmd{kit.At(node1, "INFO persistence"), kit.At(node2, "INFO persistence")},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1),
-					rewrites(node2, true).For(270),
-					rewrites(node1, false).For(270),
+					expectAofRewritten(node2, true).For(270),
+					expectAofRewritten(node1, false).For(270),
 				},
 			},
 		},
 	}
 }
 
-func noteOut(ctx context.Context, r *kit.Run) error {
+func storeBytesSent(ctx context.Context, r *kit.Run) error {
 	n, err := replkit.ReadBytesSent(ctx, r)
-	startOut.Set(r, n)
+	bytesSentAtStartVal.Set(r, n)
 	return err
 }
 
-// metered checks the number of bytes sent. A full copy sends the data set, and a partial one sends very little.
-func metered(full bool) kit.Check {
+// expectBytesSent checks the number of bytes sent. A full copy sends the data set, and a partial one sends very little.
+func expectBytesSent(full bool) kit.Check {
 	en, zh := "a partial one sent less than a tenth of that", "增量同步发送的不到它的十分之一"
 	if full {
 		en, zh = "a full copy sent the data set", "全量同步发送了整个数据集"
 	}
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
 		now, err := replkit.ReadBytesSent(ctx, r)
-		n := now.Since(startOut.Or(r, replkit.BytesSent{}))
+		n := now.Since(bytesSentAtStartVal.Or(r, replkit.BytesSent{}))
 		switch {
 		case err != nil:
 		case full && n < 50_000:
 			err = r.Errorf("the whole data set is larger", "整个数据集比这更大")
 		case full:
-			bytesFull.Set(r, n)
-		case n == 0 || n > bytesFull.Or(r, 0)/10:
-			err = r.Errorf("a full copy was %d bytes", "全量同步是 %d 字节", bytesFull.Or(r, 0))
+			fullSyncBytesVal.Set(r, n)
+		case n == 0 || n > fullSyncBytesVal.Or(r, 0)/10:
+			err = r.Errorf("a full copy was %d bytes", "全量同步是 %d 字节", fullSyncBytesVal.Or(r, 0))
 		}
 		return r.Say("%d bytes", "%d 字节", n), err
 	}).In(expect.SyncWithin)
 }
 
-// dumpFile expects that the master has a snapshot file on disk, or that it has none.
-func dumpFile(there bool) kit.Check {
+// expectDumpFile expects that the master has a snapshot file on disk, or that it has none.
+func expectDumpFile(there bool) kit.Check {
 	en, zh := "there is no RDB file on the master", "主节点上没有 RDB 文件"
 	if there {
 		en, zh = "there is an RDB file on the master", "主节点上有 RDB 文件"
@@ -157,7 +157,7 @@ func dumpFile(there bool) kit.Check {
 func timeStages(ctx context.Context, r *kit.Run) error {
 	var out []stageTimes
 	for _, round := range []struct {
-		what  string
+		name  string
 		keys  int
 		delay time.Duration
 	}{{"5000 keys", 0, 0}, {"30000 keys", 30_000, 0}, {"30000 keys, 150 ms away", 0, slowLink}} {
@@ -171,16 +171,16 @@ func timeStages(ctx context.Context, r *kit.Run) error {
 		if err != nil {
 			return err
 		}
-		s, err := readStages(r, round.what)
+		s, err := readStages(r, round.name)
 		if err != nil {
 			return err
 		}
 		out = append(out, s)
 		for i, name := range stageNames() {
-			r.Measure(round.what+": "+name.En, round.what+"："+name.Zh, s.spent[i])
+			r.Measure(round.name+": "+name.En, round.name+"："+name.Zh, s.spent[i])
 		}
 	}
-	stageSums.Set(r, out)
+	stageSumsVal.Set(r, out)
 	return r.Lab.Heal()
 }
 
@@ -190,12 +190,12 @@ func stageNames() []kit.Text {
 
 // readStages reads the stages of the replica's last full copy from its log. Each line begins with process ID, role and time.
 func readStages(r *kit.Run, what string) (stageTimes, error) {
-	lines, err := lastLines(r, node2,
+	lines, err := lastLogLines(r, node2,
 		"Connecting to MASTER", "receiving", "Flushing old data", "Loading DB in memory", "Finished with success")
 	if err != nil {
 		return stageTimes{}, err
 	}
-	s := stageTimes{what: what}
+	s := stageTimes{name: what}
 	if len(lines) <= len(s.spent) {
 		return s, r.Errorf("the log of %s has no end of the full copy", "%s 的日志里没有全量同步的结尾", node2)
 	}
@@ -217,22 +217,22 @@ func readStages(r *kit.Run, what string) (stageTimes, error) {
 	return s, nil
 }
 
-func stagesAddUp() kit.Check {
+func expectStagesAddUp() kit.Check {
 	return expect.That("four stages make up the time, and distance adds to it", "四个阶段合计就是总时间，网络距离会让它变长",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			all, err := stageSums.Get(r)
+			all, err := stageSumsVal.Get(r)
 			if err != nil {
 				return "", err
 			}
 			var seen []string
 			for _, s := range all {
 				if slices.Min(s.spent[:]) < 0 {
-					err = r.Errorf("%s: the stages are out of order", "%s：阶段的顺序不对", s.what)
+					err = r.Errorf("%s: the stages are out of order", "%s：阶段的顺序不对", s.name)
 				}
 				if sum := s.spent[0] + s.spent[1] + s.spent[2] + s.spent[3]; sum != s.total {
-					err = r.Errorf("%s: the stages make %v of %v", "%s：各阶段合计 %v，总时间 %v", s.what, sum, s.total)
+					err = r.Errorf("%s: the stages make %v of %v", "%s：各阶段合计 %v，总时间 %v", s.name, sum, s.total)
 				}
-				seen = append(seen, fmt.Sprintf("%s: %v", s.what, s.total))
+				seen = append(seen, fmt.Sprintf("%s: %v", s.name, s.total))
 			}
 			if far := all[len(all)-1].total; err == nil && far < 2*slowLink {
 				err = r.Errorf("%v is too fast for a link of %v", "链路延迟为 %[2]v 时，%[1]v 太快", far, slowLink)
@@ -241,8 +241,8 @@ func stagesAddUp() kit.Check {
 		})
 }
 
-// rewrites expects a node to rewrite its AOF during the step, or not to.
-func rewrites(node string, does bool) kit.Check {
+// expectAofRewritten expects a node to rewrite its AOF during the step, or not to.
+func expectAofRewritten(node string, does bool) kit.Check {
 	before := kit.Key[int64]("rewrites before: " + node)
 	count := func(ctx context.Context, r *kit.Run) (int64, error) {
 		return expect.Number(ctx, r, node, "persistence", "aof_rewrites")

@@ -17,9 +17,9 @@ const (
 	byCommand  = "by-command"
 )
 
-// threeWays: a line in the configuration, an argument or a command makes a replica. Data only flows
+// threeWaysLesson: a line in the configuration, an argument or a command makes a replica. Data only flows
 // from the master to the replica.
-func threeWays() kit.Exercise {
+func threeWaysLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/three-ways", Chapter: chapter, Items: []int{6, 7, 202, 255, 256, 257, 261},
 		After:    []string{"replication/start-all", "replication/read-only"},
@@ -33,7 +33,7 @@ func threeWays() kit.Exercise {
 				Checks: []kit.Check{
 					expect.Get(node1, "hello", "redis").For(257),
 					expect.Get(node2, "hello", "redis").For(257),
-					differByOneLine().For(6),
+					expectDifferByOneLine().For(6),
 					expect.Follows(node2, node1).For(6, 202, 256),
 					expect.Role(byCommand, "master").For(255),
 					expect.NoKey(byCommand, "hello").For(255),
@@ -42,10 +42,10 @@ func threeWays() kit.Exercise {
 			{
 				Name:     "command",
 				Was:      []kit.Former{{Lesson: "replication/one-line", Step: "slaveof"}},
-				Answer:   expect.Shown(expect.If(obeyedSlaveof(), "obeys").And(expect.Follows(byCommand, node1))),
+				Answer:   expect.Shown(expect.If(expectObeyedSlaveof(), "obeys").And(expect.Follows(byCommand, node1))),
 				Commands: []kit.Cmd{kit.At(byCommand, "SLAVEOF {host:node-1} {port:node-1}")},
 				Checks: []kit.Check{
-					obeyedSlaveof().For(7),
+					expectObeyedSlaveof().For(7),
 					expect.Follows(byCommand, node1).For(7, 256),
 					expect.Get(byCommand, "hello", "redis").For(256),
 				},
@@ -88,11 +88,11 @@ func appendArgument(r *kit.Run, text string) string {
 	return text + r.Expand("\nslaveof {host:node-1} {port:node-1}\n")
 }
 
-// obeyedSlaveof expects by-command to have executed SLAVEOF in this step, and not only REPLICAOF. Redis doesn't count unknown commands.
-func obeyedSlaveof() kit.Check { return expect.Called(byCommand, "slaveof", 1) }
+// expectObeyedSlaveof expects by-command to have executed SLAVEOF in this step, and not only REPLICAOF. Redis doesn't count unknown commands.
+func expectObeyedSlaveof() kit.Check { return expect.Called(byCommand, "slaveof", 1) }
 
-// settings returns the lines of a node's configuration file without those that must differ between nodes.
-func settings(r *kit.Run, node string) (lines []string, err error) {
+// configLines returns the lines of a node's configuration file without those that must differ between nodes.
+func configLines(r *kit.Run, node string) (lines []string, err error) {
 	n, err := r.Node(node)
 	if err != nil {
 		return nil, err
@@ -109,14 +109,14 @@ func settings(r *kit.Run, node string) (lines []string, err error) {
 	return lines, err
 }
 
-func differByOneLine() kit.Check {
+func expectDifferByOneLine() kit.Check {
 	return expect.That("beside addresses and directory, one line tells the two files apart", "除地址和目录外，两个配置文件只差一行",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			a, err := settings(r, node2)
+			a, err := configLines(r, node2)
 			if err != nil {
 				return "", err
 			}
-			b, err := settings(r, byCommand)
+			b, err := configLines(r, byCommand)
 			extra := strings.Join(difference(a, b), "; ")
 			if err == nil && (len(difference(a, b)) != 1 || len(difference(b, a)) != 0 || !strings.HasPrefix(extra, "replicaof ")) {
 				err = r.Errorf("the difference should be one line that begins with replicaof", "应该只差以 replicaof 开头的一行")

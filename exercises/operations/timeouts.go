@@ -6,8 +6,8 @@ import (
 	"redislab/lab"
 )
 
-// timeouts: when nodes give up a silent link, and when they do so by mistake.
-func timeouts() kit.Exercise {
+// timeoutsLesson: when nodes give up a silent link, and when they do so by mistake.
+func timeoutsLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/timeouts", Chapter: chapter, Items: []int{267, 272},
 		After: []string{"operations/live-link"}, Needs: []lab.Capability{lab.CanPause},

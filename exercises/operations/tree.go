@@ -12,17 +12,17 @@ import (
 	"redislab/node/version"
 )
 
-// flatOut and chainOut are the bytes that the master sent to its replicas, in a star and in a
+// starBytesSentVal and chainBytesSentVal are the bytes that the master sent to its replicas, in a star and in a
 // chain.
 const (
-	treeLoad                 = 100_000 // bytes to write for a measurement
-	flatOut   kit.Key[int64] = "flat-out"
-	chainOut  kit.Key[int64] = "chain-out"
-	treeDelay                = 100 * time.Millisecond
+	treeLoad                         = 100_000 // bytes to write for a measurement
+	starBytesSentVal  kit.Key[int64] = "flat-out"
+	chainBytesSentVal kit.Key[int64] = "chain-out"
+	treeDelay                        = 100 * time.Millisecond
 )
 
-// tree: how much each replica costs its master, and how replicas of replicas help.
-func tree() kit.Exercise {
+// treeLesson: how much each replica costs its master, and how replicas of replicas help.
+func treeLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/tree", Chapter: chapter, Items: []int{252, 253, 254},
 		Since: version.Redis70,
@@ -31,9 +31,9 @@ func tree() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "star",
-				Answer: expect.Shown(expect.If(sentTimes(flatOut, 3), "each"), expect.If(sentTimes(flatOut, 1), "once")),
-				Do:     measureSent(flatOut),
-				Checks: []kit.Check{sentTimes(flatOut, 3).For(252)},
+				Answer: expect.Shown(expect.If(expectSentTimes(starBytesSentVal, 3), "each"), expect.If(expectSentTimes(starBytesSentVal, 1), "once")),
+				Do:     measureSent(starBytesSentVal),
+				Checks: []kit.Check{expectSentTimes(starBytesSentVal, 3).For(252)},
 			},
 			{
 				Name:     "chain",
@@ -46,13 +46,13 @@ func tree() kit.Exercise {
 			},
 			{
 				Name:   "relief",
-				Do:     measureSent(chainOut),
-				Checks: []kit.Check{sentTimes(chainOut, 1).For(252, 253)},
+				Do:     measureSent(chainBytesSentVal),
+				Checks: []kit.Check{expectSentTimes(chainBytesSentVal, 1).For(252, 253)},
 			},
 			{
 				Name:   "lag",
 				Do:     lagByDepth,
-				Checks: []kit.Check{laterPerLevel().For(254)},
+				Checks: []kit.Check{expectLagGrowsPerLevel().For(254)},
 			},
 			{
 				Name:     "starve",
@@ -78,7 +78,7 @@ func measureSent(into kit.Key[int64]) expect.Action {
 	})
 }
 
-func sentTimes(key kit.Key[int64], times int64) kit.Check {
+func expectSentTimes(key kit.Key[int64], times int64) kit.Check {
 	return expect.That(fmt.Sprintf("the master sent the 100 000 bytes %d times", times),
 		fmt.Sprintf("主节点把这 100000 字节发送了 %d 次", times),
 		func(_ context.Context, r *kit.Run) (string, error) {
@@ -112,7 +112,7 @@ func lagByDepth(ctx context.Context, r *kit.Run) error {
 	return r.Lab.Heal()
 }
 
-func laterPerLevel() kit.Check {
+func expectLagGrowsPerLevel() kit.Check {
 	return expect.That("each level is later than the one above", "每一层都比上一层晚",
 		func(_ context.Context, r *kit.Run) (seen string, err error) {
 			a, b, c := lagOf(node2).Or(r, 0), lagOf(node3).Or(r, 0), lagOf(node4).Or(r, 0)

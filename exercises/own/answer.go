@@ -9,37 +9,37 @@ import (
 	"redislab/exercises/kit/expect"
 )
 
-// answer collects the lines that say which choice of a step's question is right: "answer both", or "answer none if no-key node-2 city" and
+// answerBuilder collects the lines that say which choice of a step's question is right: "answer both", or "answer none if no-key node-2 city" and
 // further cases, perhaps with a plain one for when no check holds.
-type answer struct {
-	*script
+type answerBuilder struct {
+	*scriptParser
 	question    *kit.Question
 	badQuestion bool
 	cases       []expect.Case
 	otherwise   string
 }
 
-func (a *answer) add(at int, text string) {
+func (a *answerBuilder) add(at int, text string) {
 	key, rest := cutWord(text)
 	word, check := cutWord(rest)
-	if word == comment {
+	if word == commentPrefix {
 		rest = ""
 	}
 	switch {
 	case a.badQuestion: // the mistake in the question has been reported
 	case a.question == nil:
-		a.wrong(at, "the step has an answer but no question: write \"### Question?\" below this block, then choices as \"- [key] text\", and an explanation",
+		a.errorf(at, "the step has an answer but no question: write \"### Question?\" below this block, then choices as \"- [key] text\", and an explanation",
 			"这一步写了 answer，但缺少提问：请在 lab 块下面写 \"### 问题？\"，再写形如 \"- [key] 文字\" 的选项，以及解释")
 	case !slices.Contains(a.question.Keys(), key) || rest != "" && word != "if":
-		a.wrong(at, "%q is not one of the choices [%s]", "答案 %q 不在选项 [%s] 中", text, strings.Join(a.question.Keys(), "] ["))
+		a.errorf(at, "%q is not one of the choices [%s]", "答案 %q 不在选项 [%s] 中", text, strings.Join(a.question.Keys(), "] ["))
 	}
 	switch {
 	case word == "if":
-		for _, c := range a.check(nil, at, check) {
+		for _, c := range a.parseCheck(nil, at, check) {
 			a.cases = append(a.cases, expect.If(c, key))
 		}
 	case a.otherwise != "":
-		a.wrong(at, "the step already has an answer: delete one of the two", "这一步已经有 answer：请只保留一个")
+		a.errorf(at, "the step already has an answer: delete one of the two", "这一步已经有 answer：请只保留一个")
 	default:
 		a.otherwise = key
 	}

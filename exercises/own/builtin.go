@@ -22,7 +22,7 @@ func Builtin(prose fs.FS, id string) kit.Exercise {
 		}
 		l.texts[file] = string(text)
 	}
-	ex := l.lesson(path.Base(id), base, l.texts[base+".md"])
+	ex := l.buildLesson(path.Base(id), base, l.texts[base+".md"])
 	if len(l.Mistakes) > 0 {
 		panic(fmt.Sprintf("lesson %s: %s", id, l.Mistakes[0]))
 	}

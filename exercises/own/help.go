@@ -34,7 +34,7 @@ func HelpIn(l kit.Lang) string {
 	}
 	fmt.Fprintln(t)
 	for _, w := range vocabulary() {
-		fmt.Fprintf(t, "  check %s %s\t%s\n", w.name, w.args, w.holds.In(l))
+		fmt.Fprintf(t, "  check %s %s\t%s\n", w.name, w.args, w.meaning.In(l))
 	}
 	_ = t.Flush() // into memory
 	b.WriteString(kit.T("\nA line of text that begins with \"> \" is a hint. Text below the hints, after an empty line, appears once the step is done.\n"+

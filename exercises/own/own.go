@@ -69,10 +69,10 @@ type Command struct {
 
 // Findings returns the mistakes and warnings, sorted by file and line.
 func (l *Lessons) Findings() []Mistake {
-	return slices.Compact(slices.SortedStableFunc(slices.Values(slices.Concat(l.Warnings, l.Mistakes)), byPlace))
+	return slices.Compact(slices.SortedStableFunc(slices.Values(slices.Concat(l.Warnings, l.Mistakes)), byPosition))
 }
 
-func byPlace(a, b Mistake) int {
+func byPosition(a, b Mistake) int {
 	return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line))
 }
 
@@ -83,7 +83,7 @@ func (l *Lessons) At(lesson, step, text string) Mistake {
 	return m
 }
 
-var goodName = regexp.MustCompile(`^[a-z0-9][a-z0-9_-]*$`)
+var validName = regexp.MustCompile(`^[a-z0-9][a-z0-9_-]*$`)
 
 // Read makes a chapter with this ID from the lessons in a folder, in the order of their file names. A lesson is a file such as
 // first.md. Its text in another language, if any, is in first.zh.md or first.en.md. The first heading of README.md is the
@@ -103,14 +103,14 @@ func newLessons(id string) *Lessons {
 	return &Lessons{Chapter: kit.Chapter{ID: id, Title: kit.T(id, id)}, texts: map[string]string{}, steps: map[string]Mistake{}}
 }
 
-// almostMarkdown matches file names that were meant to end in .md. Notepad appends .txt, and Windows hides that.
-var almostMarkdown = regexp.MustCompile(`(?i)\.(md|markdown)(\.txt|\.rtf)?$`)
+// misspeltExtension matches file names that were meant to end in .md. Notepad appends .txt, and Windows hides that.
+var misspeltExtension = regexp.MustCompile(`(?i)\.(md|markdown)(\.txt|\.rtf)?$`)
 
 func read(folder fs.FS, id string, wanted func(name string) bool) *Lessons {
 	l := newLessons(id)
 	names, err := fs.Glob(folder, "*")
 	if err != nil {
-		l.failed(id, 0, err)
+		l.reportError(id, 0, err)
 	}
 	for _, name := range names {
 		switch {
@@ -118,12 +118,12 @@ func read(folder fs.FS, id string, wanted func(name string) bool) *Lessons {
 		case strings.HasPrefix(name, "."): // made by an editor or a file manager
 		case strings.HasSuffix(name, ".md"):
 			l.load(folder, name)
-		case almostMarkdown.MatchString(name):
-			l.warn(name, 0, "this file is skipped: rename it to %s", "这个文件不会被读取：请改名为 %s", almostMarkdown.ReplaceAllString(name, ".md"))
+		case misspeltExtension.MatchString(name):
+			l.warn(name, 0, "this file is skipped: rename it to %s", "这个文件不会被读取：请改名为 %s", misspeltExtension.ReplaceAllString(name, ".md"))
 		}
 		if len(l.texts) > maxFiles || l.size > maxFolderSize {
 			l = newLessons(id)
-			l.wrong(id, 0, "the folder has more than %d lesson files or %d MB of them: split it into several folders",
+			l.errorf(id, 0, "the folder has more than %d lesson files or %d MB of them: split it into several folders",
 				"这个文件夹里的课程文件超过了 %d 个或 %d MB：请拆成几个文件夹", maxFiles, maxFolderSize>>20)
 			return l
 		}
@@ -132,9 +132,9 @@ func read(folder fs.FS, id string, wanted func(name string) bool) *Lessons {
 		l.readFile(name)
 	}
 	if len(l.texts) == 0 && len(l.Mistakes) == 0 {
-		l.wrong(id, 0, "there is no lesson in this folder: create a Markdown file such as first.md", "这个文件夹里没有课程：请新建一个 Markdown 文件，例如 first.md")
+		l.errorf(id, 0, "there is no lesson in this folder: create a Markdown file such as first.md", "这个文件夹里没有课程：请新建一个 Markdown 文件，例如 first.md")
 	}
-	slices.SortStableFunc(l.Mistakes, byPlace)
+	slices.SortStableFunc(l.Mistakes, byPosition)
 	return l
 }
 
@@ -157,21 +157,21 @@ func readLimited(folder fs.FS, name string) ([]byte, error) {
 func (l *Lessons) load(folder fs.FS, name string) {
 	data, err := readLimited(folder, name)
 	if err != nil {
-		l.failed(name, 0, err)
+		l.reportError(name, 0, err)
 		return
 	}
 	l.size += len(data)
 	text, err := textfile.Decode(data)
 	if err != nil {
 		if page, _ := kit.ParsePage(string(data), kit.En); !utf8.Valid(data) || page.Title == "" && !isReadme(name) {
-			l.failed(name, 0, err)
+			l.reportError(name, 0, err)
 			return
 		}
 		l.warn(name, 0, "%v", "%v", err) // UTF-8 with NUL bytes: the rest may be a lesson that is in use
 		text = string(data)
 	}
 	if isReadme(name) {
-		l.title(name, text)
+		l.readTitle(name, text)
 		return
 	}
 	l.texts[name] = text
@@ -179,9 +179,9 @@ func (l *Lessons) load(folder fs.FS, name string) {
 
 func isReadme(name string) bool { return strings.HasPrefix(strings.ToLower(name), "readme.") }
 
-// title takes the chapter's title from a README.
-func (l *Lessons) title(file, text string) {
-	page, _ := kit.ParsePage(tidy(text), kit.En)
+// readTitle takes the chapter's title from a README.
+func (l *Lessons) readTitle(file, text string) {
+	page, _ := kit.ParsePage(normalize(text), kit.En)
 	switch {
 	case page.Title == "":
 	case strings.EqualFold(file, "readme.zh.md"):
@@ -191,7 +191,7 @@ func (l *Lessons) title(file, text string) {
 	}
 }
 
-func (l *Lessons) wrong(file string, line int, en, zh string, args ...any) {
+func (l *Lessons) errorf(file string, line int, en, zh string, args ...any) {
 	l.report(file, line, kit.Textf(en, zh, args...))
 }
 
@@ -204,8 +204,8 @@ func (l *Lessons) warn(file string, line int, en, zh string, args ...any) {
 	l.Warnings = append(l.Warnings, Mistake{file, line, text.En, text.Zh})
 }
 
-// failed reports an error.
-func (l *Lessons) failed(file string, line int, err error) {
+// reportError reports an error.
+func (l *Lessons) reportError(file string, line int, err error) {
 	l.report(file, line, kit.T(err.Error(), say.In(say.Zh, err)))
 }
 
@@ -218,7 +218,7 @@ func (l *Lessons) readFile(name string) {
 		if of, translated := strings.CutSuffix(base, "."+string(lang)); translated {
 			unreadable := slices.ContainsFunc(l.Mistakes, func(m Mistake) bool { return m.File == of+".md" })
 			if _, found := l.texts[of+".md"]; !found && !unreadable {
-				l.wrong(name, 0, "this is a translation of %s.md, which is missing: add the original, or rename this file",
+				l.errorf(name, 0, "this is a translation of %s.md, which is missing: add the original, or rename this file",
 					"这是 %s.md 的译文，但原文不存在：请补上原文，或把本文件改名为原文", of)
 			}
 			return
@@ -226,10 +226,10 @@ func (l *Lessons) readFile(name string) {
 	}
 	id := strings.ReplaceAll(base, "_", "-")
 	switch {
-	case !goodName.MatchString(base):
-		l.wrong(name, 0, "rename the file: use lowercase letters, digits and hyphens, such as first-copy.md", "文件名请用小写英文字母、数字和连字符，例如 first-copy.md")
+	case !validName.MatchString(base):
+		l.errorf(name, 0, "rename the file: use lowercase letters, digits and hyphens, such as first-copy.md", "文件名请用小写英文字母、数字和连字符，例如 first-copy.md")
 	case slices.ContainsFunc(l.Chapter.Lessons, func(ex kit.Exercise) bool { return path.Base(ex.ID) == id }):
-		l.wrong(name, 0, "two lessons are named %s: rename one of them", "有两课都叫 %s：请重命名其中一个文件", id)
+		l.errorf(name, 0, "two lessons are named %s: rename one of them", "有两课都叫 %s：请重命名其中一个文件", id)
 	default:
 		l.add(id, base)
 	}
@@ -247,9 +247,9 @@ func (l *Lessons) add(id, base string) {
 				one.texts[name] = prepare(text)
 			}
 		}
-		return one, one.lesson(id, base, one.texts[base+".md"])
+		return one, one.buildLesson(id, base, one.texts[base+".md"])
 	}
-	one, ex := attempt(tidy)
+	one, ex := attempt(normalize)
 	if len(one.Mistakes) > 0 {
 		if literal, literalEx := attempt(strings.Clone); len(literal.Mistakes) == 0 {
 			literal.Warnings = one.Findings()
@@ -257,7 +257,7 @@ func (l *Lessons) add(id, base string) {
 		}
 	}
 	for name, text := range one.texts {
-		l.fences(name, text)
+		l.warnAboutFences(name, text)
 	}
 	l.Chapter.Lessons = append(l.Chapter.Lessons, ex)
 	l.Mistakes = append(l.Mistakes, one.Mistakes...)
@@ -266,38 +266,38 @@ func (l *Lessons) add(id, base string) {
 	maps.Copy(l.steps, one.steps)
 }
 
-// lesson makes an exercise from a file and its translations.
-func (l *Lessons) lesson(id, base, text string) kit.Exercise {
+// buildLesson makes an exercise from a file and its translations.
+func (l *Lessons) buildLesson(id, base, text string) kit.Exercise {
 	ex := kit.Exercise{ID: l.Chapter.ID + "/" + id, Chapter: l.Chapter.ID}
 	page := l.parse(base+".md", text, kit.En)
-	s := script{Lessons: l, file: base + ".md", ex: &ex}
+	s := scriptParser{Lessons: l, file: base + ".md", ex: &ex}
 	s.read(page)
-	l.placeholders(base+".md", text, &s)
+	l.checkPlaceholders(base+".md", text, &s)
 	prose := fstest.MapFS{}
 	for _, lang := range kit.Langs() {
 		words := text
 		if name := base + "." + string(lang) + ".md"; l.texts[name] != "" {
 			words = l.texts[name]
-			l.compare(name, l.parse(name, words, lang), page)
-			l.placeholders(name, words, &s)
+			l.checkTranslation(name, l.parse(name, words, lang), page)
+			l.checkPlaceholders(name, words, &s)
 		}
 		prose[kit.ProseFile(ex.ID, lang)] = &fstest.MapFile{Data: []byte(words)}
 	}
 	return kit.Bind(prose, ex)[0]
 }
 
-// almostHeading matches lines that were meant as headings but are read as text: "##write: Write", "  ## write: Write".
-var almostHeading = regexp.MustCompile(`^( {1,3}###?\s| {0,3}###?[^#\s]|###?\t)`)
+// malformedHeading matches lines that were meant as headings but are read as text: "##write: Write", "  ## write: Write".
+var malformedHeading = regexp.MustCompile(`^( {1,3}###?\s| {0,3}###?[^#\s]|###?\t)`)
 
-// headings reports lines that look like headings and are not.
-func (l *Lessons) headings(name, text string) {
+// checkHeadings reports lines that look like headings and are not.
+func (l *Lessons) checkHeadings(name, text string) {
 	at, fenced := 0, false
 	for line := range strings.Lines(text) {
 		at++
 		if strings.HasPrefix(strings.TrimSpace(line), "```") {
 			fenced = !fenced
-		} else if !fenced && almostHeading.MatchString(line) {
-			l.wrong(name, at, "this heading is read as text: begin the line with \"##\" or \"###\" and a space",
+		} else if !fenced && malformedHeading.MatchString(line) {
+			l.errorf(name, at, "this heading is read as text: begin the line with \"##\" or \"###\" and a space",
 				"这个标题被当成了正文：请让这一行以 \"##\" 或 \"###\" 加空格开头")
 		}
 	}
@@ -309,33 +309,33 @@ func (l *Lessons) parse(name, text string, lang kit.Lang) kit.Page {
 	for _, err := range kit.LineErrors(err) {
 		l.report(name, err.At, err.Text)
 	}
-	l.headings(name, text)
+	l.checkHeadings(name, text)
 	if page.Summary == "" || kit.Unfilled(page.Summary) != "" {
-		l.wrong(name, 1, "write a summary between the title and the first step, without placeholders: no node is running yet",
+		l.errorf(name, 1, "write a summary between the title and the first step, without placeholders: no node is running yet",
 			"请在标题和第一步之间写一段简介，不要用占位符：此时节点还没有启动")
 	}
 	if len(page.Order) == 0 {
-		l.wrong(name, 1, "the lesson has no steps: write \"## write: Write a key\" with instructions below it",
+		l.errorf(name, 1, "the lesson has no steps: write \"## write: Write a key\" with instructions below it",
 			"这一课缺少步骤：请写 \"## write: 写一个键\"，并在下面说明要做什么")
 	}
 	for _, step := range page.Order {
-		if s := page.Steps[step]; !goodName.MatchString(step) || s.Title == "" || s.Body == "" {
-			l.wrong(name, s.Line, "a step needs a short name (a-z, 0-9, hyphens), a title and instructions: write \"## write: Write a key\" with instructions below it",
+		if s := page.Steps[step]; !validName.MatchString(step) || s.Title == "" || s.Body == "" {
+			l.errorf(name, s.Line, "a step needs a short name (a-z, 0-9, hyphens), a title and instructions: write \"## write: Write a key\" with instructions below it",
 				"步骤需要名称（小写英文字母、数字、连字符）、标题和正文：请写 \"## write: 写一个键\"，并在下面说明要做什么")
 		}
 	}
 	return page
 }
 
-// compare reports what a translation lacks or has in excess.
-func (l *Lessons) compare(name string, p, original kit.Page) {
+// checkTranslation reports what a translation lacks or has in excess.
+func (l *Lessons) checkTranslation(name string, p, original kit.Page) {
 	if !slices.Equal(p.Order, original.Order) {
-		l.wrong(name, 0, "the translation has the steps %s; the original has %s: use the same names in the same order",
+		l.errorf(name, 0, "the translation has the steps %s; the original has %s: use the same names in the same order",
 			"它的步骤是 %s; 原文是 %s：请用相同的名字和顺序", strings.Join(p.Order, ", "), strings.Join(original.Order, ", "))
 	}
 	told := func(lines []kit.Line) {
 		if len(lines) > 0 {
-			l.wrong(name, lines[0].At, "lab blocks belong in the original only: delete this one",
+			l.errorf(name, lines[0].At, "lab blocks belong in the original only: delete this one",
 				"lab 块只写在原文里：请从译文中删除")
 		}
 	}
@@ -344,24 +344,24 @@ func (l *Lessons) compare(name string, p, original kit.Page) {
 		s, o := p.Steps[step], original.Steps[step]
 		told(s.Lab)
 		if keys, want := slices.Sorted(slices.Values(s.Question.Keys())), slices.Sorted(slices.Values(o.Question.Keys())); !slices.Equal(keys, want) {
-			l.wrong(name, s.Line, "the choices are [%s]; the original has [%s]", "选项是 [%s]；原文是 [%s]",
+			l.errorf(name, s.Line, "the choices are [%s]; the original has [%s]", "选项是 [%s]；原文是 [%s]",
 				strings.Join(keys, "] ["), strings.Join(want, "] ["))
 		}
 		if len(s.Hints) != len(o.Hints) {
-			l.wrong(name, s.Line, "the number of hints is %d here and %d in the original", "译文有 %d 条提示，原文有 %d 条", len(s.Hints), len(o.Hints))
+			l.errorf(name, s.Line, "the number of hints is %d here and %d in the original", "译文有 %d 条提示，原文有 %d 条", len(s.Hints), len(o.Hints))
 		}
 	}
 }
 
-// placeholders reports placeholders that the run cannot fill in.
-func (l *Lessons) placeholders(name, text string, s *script) {
+// checkPlaceholders reports placeholders that the run cannot fill in.
+func (l *Lessons) checkPlaceholders(name, text string, s *scriptParser) {
 	at := 0
 	for line := range strings.Lines(text) {
 		at++
 		s.misspeltPlaceholders(name, at, line)
 		for _, p := range kit.Placeholders(line) {
-			if p[0] == "val" || p[0] == "id" && !s.cluster || p[1] == theMaster || !slices.Contains(s.nodes, p[1]) {
-				l.wrong(name, at, "{%s:%s} has no value in this lesson: name one of its nodes, as in {addr:node-1}",
+			if p[0] == "val" || p[0] == "id" && !s.cluster || p[1] == currentMaster || !slices.Contains(s.nodes, p[1]) {
+				l.errorf(name, at, "{%s:%s} has no value in this lesson: name one of its nodes, as in {addr:node-1}",
 					"{%s:%s} 在这一课中没有对应的值：请使用本课的节点名，例如 {addr:node-1}", p[0], p[1])
 			}
 		}

@@ -29,9 +29,9 @@ const (
 	good = head + "```lab\nnode-1> SET k v\ncheck get node-1 k v\n```\n"
 )
 
-// lesson returns a folder with one lesson whose only step has these lines for the lab. Everything
+// buildLesson returns a folder with one lesson whose only step has these lines for the lab. Everything
 // else in it is correct.
-func lesson(lines string) fstest.MapFS {
+func buildLesson(lines string) fstest.MapFS {
 	return folder("x.md", head+"```lab\n"+lines+"\ncheck up node-1\n```\n")
 }
 
@@ -60,26 +60,26 @@ func TestReadSaysWhatToWriteInstead(t *testing.T) {
 		{folder("x.md", head+"Text.\n\n##b: B\n"), `x.md:11: this heading is read as text`},
 		{folder("x.md", head+" ### Q?\n"), `x.md:9: this heading is read as text`},
 		{folder("x.md", "# \xb1\xea"), `x.md: line 1: the text is not UTF-8`},
-		{lesson("topology one-to-one"), `x.md:10: the topology must come before the first step`},
-		{lesson(""), `x.md:5: the step has no solution`},
-		{lesson("answer a"), `x.md:10: the step has an answer but no question`},
-		{lesson("SET k v"), `x.md:10: unrecognized line "SET k v": write "node-1> SET city Paris"`},
-		{lesson("node-7> SET k v"), `x.md:10: there is no node "node-7"; use one of master, node-1`},
-		{lesson(`node-1> SET k "v`), `x.md:10: invalid argument(s): unbalanced quotes`},
-		{lesson("node-1>"), `x.md:10: empty command`},
-		{lesson("lab> kil node-1"), `x.md:10: unknown lab command "kil"; try`},
-		{lesson("check got node-1 k v"), `x.md:10: unknown check "got": redislab lint --help lists them`},
-		{lesson("check"), `x.md:10: empty command`},
-		{lesson("check get node-1 k"), `x.md:10: wrong number of arguments for get: found 2, expected 3; usage: check get NODE KEY VALUE`},
-		{lesson("check get node-2 k v"), `x.md:10: there is no node "node-2"; use one of master, node-1; usage: check get NODE KEY VALUE`},
-		{lesson("check role node-1 replica"), `x.md:10: there is no role "replica"; use one of master, slave`},
-		{lesson("check replicas node-1 two"), `x.md:10: "two" is not a whole number`},
-		{lesson("check get node-1 k v\ncheck called node-1 GET 1"), `x.md:11: this check would also count the lab's own commands`},
+		{buildLesson("topology one-to-one"), `x.md:10: the topology must come before the first step`},
+		{buildLesson(""), `x.md:5: the step has no solution`},
+		{buildLesson("answer a"), `x.md:10: the step has an answer but no question`},
+		{buildLesson("SET k v"), `x.md:10: unrecognized line "SET k v": write "node-1> SET city Paris"`},
+		{buildLesson("node-7> SET k v"), `x.md:10: there is no node "node-7"; use one of master, node-1`},
+		{buildLesson(`node-1> SET k "v`), `x.md:10: invalid argument(s): unbalanced quotes`},
+		{buildLesson("node-1>"), `x.md:10: empty command`},
+		{buildLesson("lab> kil node-1"), `x.md:10: unknown lab command "kil"; try`},
+		{buildLesson("check got node-1 k v"), `x.md:10: unknown check "got": redislab lint --help lists them`},
+		{buildLesson("check"), `x.md:10: empty command`},
+		{buildLesson("check get node-1 k"), `x.md:10: wrong number of arguments for get: found 2, expected 3; usage: check get NODE KEY VALUE`},
+		{buildLesson("check get node-2 k v"), `x.md:10: there is no node "node-2"; use one of master, node-1; usage: check get NODE KEY VALUE`},
+		{buildLesson("check role node-1 replica"), `x.md:10: there is no role "replica"; use one of master, slave`},
+		{buildLesson("check replicas node-1 two"), `x.md:10: "two" is not a whole number`},
+		{buildLesson("check get node-1 k v\ncheck called node-1 GET 1"), `x.md:11: this check would also count the lab's own commands`},
 		{folder("x.md", strings.Replace(good, "check", "answer a\nanswer b\ncheck", 1)+question), `x.md:12: the step already has an answer`},
-		{lesson("check called node-1 info 1"), `x.md:10: this check would also count the lab's own commands`},
-		{lesson("check refused node-1 ERR\ncheck fails node-1 ERR INCR k"), `x.md:10: this check would also count the lab's own commands`},
-		{lesson("node-1> GET {id:node-1}"), `x.md:10: {id:node-1} has no value`},
-		{lesson("check up node-1 within soon"), `x.md:10: "soon" is not a duration like 200ms`},
+		{buildLesson("check called node-1 info 1"), `x.md:10: this check would also count the lab's own commands`},
+		{buildLesson("check refused node-1 ERR\ncheck fails node-1 ERR INCR k"), `x.md:10: this check would also count the lab's own commands`},
+		{buildLesson("node-1> GET {id:node-1}"), `x.md:10: {id:node-1} has no value`},
+		{buildLesson("check up node-1 within soon"), `x.md:10: "soon" is not a duration like 200ms`},
 		{folder("x.md", strings.Replace(good, "Text.", "Ask {addr:node-7}.", 1)), `x.md:7: {addr:node-7} has no value`},
 		{folder("x.md", good, "x.zh.md", "# T\n\nAbout.\n\n## b: B\n\nText.\n"), `x.zh.md: the translation has the steps b; the original has a`},
 		{folder("x.md", good, "x.zh.md", good), `x.zh.md:10: lab blocks belong in the original only`},
@@ -87,12 +87,12 @@ func TestReadSaysWhatToWriteInstead(t *testing.T) {
 		{folder("x.md", good, "x.zh.md", head+question), `x.zh.md:5: the choices are [a] [b]; the original has []`},
 		{folder("x.md", good, "x.zh.md", head+"> Hint.\n"), `x.zh.md:5: the number of hints is 1 here and 0`},
 	} {
-		var said []string
+		var text []string
 		for _, m := range Read(tt.files, "d").Mistakes {
-			said = append(said, m.String())
+			text = append(text, m.String())
 		}
-		if !strings.Contains("\n"+strings.Join(said, "\n"), "\n"+tt.says) {
-			t.Errorf("want %q, got\n%s", tt.says, strings.Join(said, "\n"))
+		if !strings.Contains("\n"+strings.Join(text, "\n"), "\n"+tt.says) {
+			t.Errorf("want %q, got\n%s", tt.says, strings.Join(text, "\n"))
 		}
 	}
 }
@@ -139,7 +139,7 @@ func TestAnswersMustBeShown(t *testing.T) {
 
 // A check may name an address, although addresses are unknown until the lab runs.
 func TestChecksKnowAddresses(t *testing.T) {
-	l := Read(lesson("look node-1> PING\ncheck info node-1 server tcp_port {port:node-1}"), "d")
+	l := Read(buildLesson("look node-1> PING\ncheck info node-1 server tcp_port {port:node-1}"), "d")
 	if len(l.Mistakes) > 0 {
 		t.Fatal(l.Mistakes)
 	}

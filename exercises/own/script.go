@@ -15,101 +15,101 @@ import (
 
 // The first words of lines for the lab. Any other line is one for the learner to type: "node-1> SET city Paris".
 const (
-	topologyWord = "topology" // above the first step
-	afterWord    = "after"    // likewise: lessons worth taking first
-	sinceWord    = "since"    // likewise, and the next two: which servers the lesson is for
-	beforeWord   = "before"
-	onlyWord     = "only"
-	firstWord    = "first" // before a line that the lab itself types, before the learner's turn
-	lookWord     = "look"  // before a line that only shows something
-	checkWord    = "check"
-	answerWord   = "answer" // the key of the right choice, perhaps with "if" and a check
-	comment      = "#"
+	topologyWord  = "topology" // above the first step
+	afterWord     = "after"    // likewise: lessons worth taking first
+	sinceWord     = "since"    // likewise, and the next two: which servers the lesson is for
+	beforeWord    = "before"
+	onlyWord      = "only"
+	firstWord     = "first" // before a line that the lab itself types, before the learner's turn
+	lookWord      = "look"  // before a line that only shows something
+	checkWord     = "check"
+	answerWord    = "answer" // the key of the right choice, perhaps with "if" and a check
+	commentPrefix = "#"
 )
 
-// usualTopology is the topology of a lesson that names none.
-const usualTopology = "single"
+// defaultTopology is the topology of a lesson that names none.
+const defaultTopology = "single"
 
-// script turns the instructions for the lab in a lesson's file into an exercise.
-type script struct {
+// scriptParser turns the instructions for the lab in a lesson's file into an exercise.
+type scriptParser struct {
 	*Lessons
 	file  string
 	ex    *kit.Exercise
 	nodes []string // names that lines may use
 
-	only    string    // the family of servers that the lesson is for; "" for both
-	cluster bool      // the nodes form a cluster, so {id:…} has a value
-	asked   []asked   // the checks of the current step
-	typed   []Command // the Redis commands of the current step
-	blocks  string    // all lines in the lab blocks of steps
+	only          string        // the family of servers that the lesson is for; "" for both
+	cluster       bool          // the nodes form a cluster, so {id:…} has a value
+	checkSource   []checkSource // the checks of the current step
+	promptPattern []Command     // the Redis commands of the current step
+	blocks        string        // all lines in the lab blocks of steps
 }
 
-// asked is a check as the lesson's author wrote it.
-type asked struct {
+// checkSource is a check as the lesson's author wrote it.
+type checkSource struct {
 	at    int
 	words []string
 }
 
-func (s *script) wrong(line int, en, zh string, args ...any) {
-	s.Lessons.wrong(s.file, line, en, zh, args...)
+func (s *scriptParser) errorf(line int, en, zh string, args ...any) {
+	s.Lessons.errorf(s.file, line, en, zh, args...)
 }
 
 // cutWord cuts the keyword off a line. For a comment it returns only the comment mark.
 func cutWord(line string) (word, rest string) {
 	word, rest = textfile.CutWord(line)
-	if strings.HasPrefix(word, comment) {
-		return comment, ""
+	if strings.HasPrefix(word, commentPrefix) {
+		return commentPrefix, ""
 	}
 	return word, rest
 }
 
-func (s *script) read(page kit.Page) {
-	t := s.topology(page.Lab)
+func (s *scriptParser) read(page kit.Page) {
+	t := s.parseTopology(page.Lab)
 	for _, name := range page.Order {
 		section := page.Steps[name]
 		s.steps[s.ex.ID+" "+name] = Mistake{File: s.file, Line: section.Line}
-		s.ex.Steps = append(s.ex.Steps, s.step(name, section))
+		s.ex.Steps = append(s.ex.Steps, s.parseStep(name, section))
 		s.keepCommands(t)
 	}
 	s.ex.Topology = func() lab.Topology { return t }
 }
 
-// topology parses the lines for the lab above the first step.
-func (s *script) topology(told []kit.Line) lab.Topology {
-	text, at, serversAt := usualTopology, 1, 1
+// parseTopology parses the lines for the lab above the first step.
+func (s *scriptParser) parseTopology(told []kit.Line) lab.Topology {
+	text, at, serversAt := defaultTopology, 1, 1
 	for _, line := range told {
 		word, rest := cutWord(line.Text)
 		rest = textfile.CutComment(rest)
 		switch word {
 		case topologyWord:
 			if at > 1 {
-				s.wrong(line.At, "the lesson already has a topology: delete one of the two", "这一课已经有 topology：请只保留一个")
+				s.errorf(line.At, "the lesson already has a topology: delete one of the two", "这一课已经有 topology：请只保留一个")
 			}
 			text, at = textfile.Command(rest), line.At
 		case afterWord:
 			s.ex.After = append(s.ex.After, strings.Fields(textfile.Plain(rest))...)
 		case sinceWord, beforeWord, onlyWord:
-			s.servers(line.At, word, rest)
+			s.parseServers(line.At, word, rest)
 			serversAt = line.At
-		case "", comment:
+		case "", commentPrefix:
 		default:
-			s.wrong(line.At, "only \"topology\", \"after\", \"since\", \"before\" and \"only\" are allowed before the first step: move this line into a step",
+			s.errorf(line.At, "only \"topology\", \"after\", \"since\", \"before\" and \"only\" are allowed before the first step: move this line into a step",
 				"第一步之前只能写 \"topology\"、\"after\"、\"since\"、\"before\" 和 \"only\"：请把这一行移到某一步的标题下面")
 		}
 	}
-	s.settleServers(serversAt)
+	s.applyOnly(serversAt)
 	t, err := lab.ParseTopology(text)
 	if err == nil {
 		err = t.Validate()
 	}
 	if err != nil {
-		s.failed(s.file, at, err)
+		s.reportError(s.file, at, err)
 		t = lab.Single()
 	}
 	if err := (lab.Capabilities{}).CheckSettings(t.Nodes...); err != nil { // only a warning: a later real server may know the setting
 		s.warn(s.file, at, "%v", "%v", err)
 	}
-	s.nodes = []string{theMaster}
+	s.nodes = []string{currentMaster}
 	for _, n := range t.Nodes {
 		s.nodes = append(s.nodes, n.ID)
 		s.cluster = s.cluster || n.Cluster
@@ -117,37 +117,37 @@ func (s *script) topology(told []kit.Line) lab.Topology {
 	return t.With(lab.Set(expect.DebugOn, "yes")) // for the check same-data
 }
 
-// theMaster stands for whichever node is master.
-const theMaster = "master"
+// currentMaster stands for whichever node is master.
+const currentMaster = "master"
 
-// typed matches a line as the console shows it: "node-1> SET city Paris".
-var typed = regexp.MustCompile(`^([^\s>＞]+)\s*[>＞](.*)$`)
+// promptPattern matches a line as the console shows it: "node-1> SET city Paris".
+var promptPattern = regexp.MustCompile(`^([^\s>＞]+)\s*[>＞](.*)$`)
 
-func (s *script) step(name string, section kit.Section) kit.Step {
+func (s *scriptParser) parseStep(name string, section kit.Section) kit.Step {
 	step := kit.Step{Name: name}
-	s.asked, s.typed = nil, nil
+	s.checkSource, s.promptPattern = nil, nil
 	var first []expect.Action
 	var commandsAt []int
-	answer := answer{script: s, question: section.Question, badQuestion: section.BadQuestion}
+	answer := answerBuilder{scriptParser: s, question: section.Question, badQuestion: section.BadQuestion}
 	checked := false
 	for _, line := range section.Lab {
 		s.blocks += line.Text + "\n"
 		word, rest := cutWord(line.Text)
 		switch word {
-		case "", comment:
+		case "", commentPrefix:
 		case topologyWord:
-			s.wrong(line.At, "the topology must come before the first step: move this line up", "拓扑要写在第一步之前：请把这一行移到那里")
+			s.errorf(line.At, "the topology must come before the first step: move this line up", "拓扑要写在第一步之前：请把这一行移到那里")
 		case firstWord:
-			first = append(first, s.first(line.At, rest)...)
+			first = append(first, s.parseFirst(line.At, rest)...)
 		case lookWord:
-			step.Look = s.command(step.Look, line.At, rest)
+			step.Look = s.parseCommand(step.Look, line.At, rest)
 		case checkWord:
 			checked = true
-			step.Checks = s.check(step.Checks, line.At, rest)
+			step.Checks = s.parseCheck(step.Checks, line.At, rest)
 		case answerWord:
 			answer.add(line.At, rest)
 		default:
-			step.Commands, commandsAt = s.command(step.Commands, line.At, line.Text), append(commandsAt, line.At)
+			step.Commands, commandsAt = s.parseCommand(step.Commands, line.At, line.Text), append(commandsAt, line.At)
 		}
 	}
 	step.Unexpected = s.unexpected(commandsAt)
@@ -160,28 +160,28 @@ func (s *script) step(name string, section kit.Section) kit.Step {
 	case len(answer.cases) > 0:
 		step.Answer = expect.Shown(answer.cases...)
 	case section.Question != nil:
-		s.wrong(section.Line, "the question has no answer: name the correct choice in the step's ```lab block, such as \"answer %s\"",
+		s.errorf(section.Line, "the question has no answer: name the correct choice in the step's ```lab block, such as \"answer %s\"",
 			"提问缺少答案：请在这一步的 ```lab 块里写出正确选项，例如 \"answer %s\"", section.Question.Keys()[0])
 	}
 	if !checked {
-		s.wrong(section.Line, "the step has no check: add one to its ```lab block, such as \"check get node-1 city Paris\"",
+		s.errorf(section.Line, "the step has no check: add one to its ```lab block, such as \"check get node-1 city Paris\"",
 			"这一步缺少检查：请在 ```lab 块里写出完成条件，例如 \"check get node-1 city Paris\"")
 	}
 	if checked && section.Question == nil && !section.BadQuestion && len(step.Commands)+len(step.Look)+len(first) == 0 { // otherwise the check would hold before anything is done, and nobody would notice
-		s.wrong(section.Line, "the step has no solution: add a command such as \"node-1> SET city Paris\" to its ```lab block, or \"look node-1> PING\" if the learner only waits",
+		s.errorf(section.Line, "the step has no solution: add a command such as \"node-1> SET city Paris\" to its ```lab block, or \"look node-1> PING\" if the learner only waits",
 			"这一步缺少解法：请在 ```lab 块里写出命令，例如 \"node-1> SET city Paris\"；如果只需要等待，写 \"look node-1> PING\" 就够了")
 	}
-	s.countItself()
+	s.checkSelfCounting()
 	return step
 }
 
 // unexpected returns Step.Unexpected for the current step, whose commands stand on the given lines. A step expects the errors that its checks
 // name. One that expects EXECABORT expects any error.
-func (s *script) unexpected(lines []int) func(int, string) (string, int) {
-	file, checks := s.file, s.asked
+func (s *scriptParser) unexpected(lines []int) func(int, string) (string, int) {
+	file, checks := s.file, s.checkSource
 	return func(i int, reply string) (string, int) {
 		code, _, _ := strings.Cut(reply, " ")
-		if slices.ContainsFunc(checks, func(c asked) bool {
+		if slices.ContainsFunc(checks, func(c checkSource) bool {
 			return len(c.words) > 2 && (strings.HasPrefix(c.words[2], code) || strings.HasPrefix(c.words[2], "EXECABORT") || c.words[0] == "moved" && code == "MOVED")
 		}) {
 			return file, 0
@@ -192,12 +192,12 @@ func (s *script) unexpected(lines []int) func(int, string) (string, int) {
 
 // keepCommands adds the current step's commands to Commands, unless they may be unknown on purpose: the step expects ERR or EXECABORT,
 // or the topology renames commands.
-func (s *script) keepCommands(t lab.Topology) {
-	expectsError := slices.ContainsFunc(s.asked, func(c asked) bool {
+func (s *scriptParser) keepCommands(t lab.Topology) {
+	expectsError := slices.ContainsFunc(s.checkSource, func(c checkSource) bool {
 		return len(c.words) > 2 && (strings.HasPrefix(c.words[2], "ERR") || strings.HasPrefix(c.words[2], "EXECABORT"))
 	})
 	if !expectsError && !strings.Contains(t.Text, "rename-command") {
-		s.Commands = append(s.Commands, s.typed...)
+		s.Commands = append(s.Commands, s.promptPattern...)
 	}
 }
 
@@ -207,16 +207,16 @@ func alwaysSent() []string {
 	return []string{"info", "cluster|info", "cluster|nodes", "sentinel|myid", "sentinel|masters", "sentinel|replicas", "sentinel|sentinels"}
 }
 
-// countItself reports checks that would also count commands which the lab sends for its checks: a node cannot tell
+// checkSelfCounting reports checks that would also count commands which the lab sends for its checks: a node cannot tell
 // them from the learner's.
-func (s *script) countItself() {
+func (s *scriptParser) checkSelfCounting() {
 	done := map[string]bool{}
 	for _, node := range s.nodes {
 		for _, command := range alwaysSent() {
 			done[node+" "+command] = true
 		}
 	}
-	for _, c := range s.asked {
+	for _, c := range s.checkSource {
 		switch w := c.words; w[0] {
 		case "get", "no-key":
 			done[w[1]+" get"] = true
@@ -232,24 +232,24 @@ func (s *script) countItself() {
 			done[w[1]+" ping"] = true
 		}
 	}
-	for _, c := range s.asked {
+	for _, c := range s.checkSource {
 		w := c.words
 		if w[0] == "called" && done[w[1]+" "+strings.ToLower(w[2])] || strings.HasPrefix(w[0], "refused") && done[w[1]+" "+w[2]] {
-			s.wrong(c.at, "this check would also count the lab's own commands: remove it, or count a different command",
+			s.errorf(c.at, "this check would also count the lab's own commands: remove it, or count a different command",
 				"这项检查会把实验环境自己发送的命令也算进去：请删除这项检查，或换一个命令")
 		}
 	}
 }
 
-// first parses what the lab does before the learner's turn: it types a command, or waits until a check holds.
-func (s *script) first(at int, text string) []expect.Action {
+// parseFirst parses what the lab does before the learner's turn: it types a command, or waits until a check holds.
+func (s *scriptParser) parseFirst(at int, text string) []expect.Action {
 	if word, rest := cutWord(text); word == checkWord {
-		if checks := s.check(nil, at, rest); len(checks) > 0 {
+		if checks := s.parseCheck(nil, at, rest); len(checks) > 0 {
 			return []expect.Action{expect.Await(checks[0])}
 		}
 		return nil
 	}
-	file, do := s.file, kit.Lines(s.command(nil, at, text)...)
+	file, do := s.file, kit.Lines(s.parseCommand(nil, at, text)...)
 	return []expect.Action{func(ctx context.Context, r *kit.Run) error {
 		if err := do(ctx, r); err != nil {
 			return fmt.Errorf("%s:%d: %w", file, at, err)
@@ -258,11 +258,11 @@ func (s *script) first(at int, text string) []expect.Action {
 	}}
 }
 
-// command parses a line to type, at a node or at the lab, and appends it to list.
-func (s *script) command(list []kit.Cmd, at int, text string) []kit.Cmd {
-	m := typed.FindStringSubmatch(strings.TrimSpace(text))
+// parseCommand parses a line to type, at a node or at the lab, and appends it to list.
+func (s *scriptParser) parseCommand(list []kit.Cmd, at int, text string) []kit.Cmd {
+	m := promptPattern.FindStringSubmatch(strings.TrimSpace(text))
 	if m == nil {
-		s.wrong(at, "unrecognized line %q: write \"node-1> SET city Paris\", \"lab> kill node-1\", \"check ...\" or \"answer ...\"",
+		s.errorf(at, "unrecognized line %q: write \"node-1> SET city Paris\", \"lab> kill node-1\", \"check ...\" or \"answer ...\"",
 			"无法识别 %q：请写 \"node-1> SET city Paris\"、\"lab> kill node-1\"、\"check ...\" 或 \"answer ...\"", text)
 		return list
 	}
@@ -270,19 +270,19 @@ func (s *script) command(list []kit.Cmd, at int, text string) []kit.Cmd {
 	if cmd.Node == kit.LabNode { // its commands have no data
 		cmd.Line = textfile.CutComment(textfile.Plain(cmd.Line))
 	} else if words, err := kit.SplitLine(cmd.Line); err == nil {
-		s.lookalikes(at, cmd.Line)
-		s.typed = append(s.typed, Command{s.file, at, words})
+		s.warnAboutLookalikes(at, cmd.Line)
+		s.promptPattern = append(s.promptPattern, Command{s.file, at, words})
 	}
 	if err := cmd.Readable(); err != nil {
-		s.failed(s.file, at, err)
+		s.reportError(s.file, at, err)
 	} else if cmd.Node != kit.LabNode && !slices.Contains(s.nodes, cmd.Node) {
-		s.wrong(at, "there is no node %q; use one of %s", "没有节点 %q；可用：%s", cmd.Node, strings.Join(s.nodes, ", "))
+		s.errorf(at, "there is no node %q; use one of %s", "没有节点 %q；可用：%s", cmd.Node, strings.Join(s.nodes, ", "))
 	}
 	return append(list, cmd)
 }
 
 // isCheck reports whether text is a valid check.
-func (s *script) isCheck(text string) bool {
+func (s *scriptParser) isCheck(text string) bool {
 	words, err := kit.SplitLine(text)
 	if err != nil {
 		return false
@@ -292,15 +292,15 @@ func (s *script) isCheck(text string) bool {
 	return wrong.En == ""
 }
 
-func (s *script) check(list []kit.Check, at int, text string) []kit.Check {
+func (s *scriptParser) parseCheck(list []kit.Check, at int, text string) []kit.Check {
 	text = textfile.Command(text)
 	if short := textfile.CutDataComment(text); short != text && (s.isCheck(short) || !s.isCheck(text)) { // else the # is an argument
 		text = short
 	}
-	s.lookalikes(at, text)
+	s.warnAboutLookalikes(at, text)
 	words, err := kit.SplitLine(text)
 	if err != nil {
-		s.failed(s.file, at, err)
+		s.reportError(s.file, at, err)
 		return list
 	}
 	words, items := cutItems(words)
@@ -311,9 +311,9 @@ func (s *script) check(list []kit.Check, at int, text string) []kit.Check {
 	}
 	if words[0] == "reply" {
 		command, _, _ := cutWithin(words[3:])
-		s.typed = append(s.typed, Command{s.file, at, command})
+		s.promptPattern = append(s.promptPattern, Command{s.file, at, command})
 	}
-	s.asked = append(s.asked, asked{at, words})
+	s.checkSource = append(s.checkSource, checkSource{at, words})
 	s.ex.Items = append(s.ex.Items, items...)
 	return append(list, check.For(items...))
 }

@@ -16,17 +16,17 @@ var (
 	looseIndent  = regexp.MustCompile(`^[\t\x{a0}]`)                                                         // not U+3000, which begins a Chinese paragraph
 )
 
-// tidy rewrites a lesson's fences, headings, hints and choices in the one form that kit.ParsePage reads. Line numbers, prose and the
+// normalize rewrites a lesson's fences, headings, hints and choices in the one form that kit.ParsePage reads. Line numbers, prose and the
 // contents of blocks don't change.
-func tidy(text string) string {
+func normalize(text string) string {
 	lines := strings.Split(text, "\n")
 	inChoices := false // between a question's heading and its explanation
 	for i := 0; i < len(lines); i++ {
 		line := lines[i]
 		if mark, _ := cutFence(line); mark != "" {
-			i += tidyBlock(lines[i:])
+			i += normalizeBlock(lines[i:])
 		} else if m := looseHeading.FindStringSubmatch(line); m != nil {
-			lines[i] = tidyHeading(textfile.Plain(m[1]), m[2])
+			lines[i] = normalizeHeading(textfile.Plain(m[1]), m[2])
 			inChoices = strings.HasPrefix(lines[i], "###")
 		} else if m := looseChoice.FindStringSubmatch(line); m != nil && inChoices {
 			lines[i] = "- [" + strings.TrimSpace(textfile.Plain(m[1])) + "] " + strings.TrimSpace(m[2])
@@ -41,7 +41,7 @@ func tidy(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-func tidyHeading(mark, text string) string {
+func normalizeHeading(mark, text string) string {
 	if at := strings.IndexAny(text, ":："); mark == "##" && at >= 0 { // the step's name
 		text = textfile.Plain(text[:at]) + text[at:]
 	}
@@ -58,8 +58,8 @@ func cutFence(line string) (mark, language string) {
 	return "", ""
 }
 
-// tidyBlock rewrites the fences of the block that lines[0] opens. It returns the index of the closing fence, or 0 if there is none.
-func tidyBlock(lines []string) (end int) {
+// normalizeBlock rewrites the fences of the block that lines[0] opens. It returns the index of the closing fence, or 0 if there is none.
+func normalizeBlock(lines []string) (end int) {
 	opening, language := cutFence(lines[0])
 	if language == "lab" {
 		lines[0] = "```lab"

@@ -8,23 +8,23 @@ import (
 	"redislab/node/version"
 )
 
-// servers reads a line that says which servers the lesson is for: "since 7.4 valkey-9.0", "before 7.2" or "only valkey".
-func (s *script) servers(line int, word, rest string) {
+// parseServers reads a line that says which servers the lesson is for: "since 7.4 valkey-9.0", "before 7.2" or "only valkey".
+func (s *scriptParser) parseServers(line int, word, rest string) {
 	names := strings.Fields(strings.ToLower(textfile.Plain(rest)))
 	switch family := strings.Join(names, " "); {
 	case word == sinceWord:
-		s.ex.Since = s.releases(line, names)
+		s.ex.Since = s.parseReleases(line, names)
 	case word == beforeWord:
-		s.ex.Before = s.releases(line, names)
+		s.ex.Before = s.parseReleases(line, names)
 	case family == "redis" || family == "valkey":
 		s.only = family
 	default:
-		s.wrong(line, "write \"only redis\" or \"only valkey\"", "请写 \"only redis\" 或 \"only valkey\"")
+		s.errorf(line, "write \"only redis\" or \"only valkey\"", "请写 \"only redis\" 或 \"only valkey\"")
 	}
 }
 
-// releases returns the releases with these names, at most one of each family.
-func (s *script) releases(line int, names []string) version.Version {
+// parseReleases returns the releases with these names, at most one of each family.
+func (s *scriptParser) parseReleases(line int, names []string) version.Version {
 	var both version.Version
 	families := map[bool]bool{}
 	for _, name := range names {
@@ -37,15 +37,15 @@ func (s *script) releases(line int, names []string) version.Version {
 		}
 	}
 	if len(names) == 0 || len(families) != len(names) {
-		s.wrong(line, "name a release of Redis, one of Valkey, or both: \"7.2\", \"valkey-8.0\", \"7.4 valkey-9.0\"",
+		s.errorf(line, "name a release of Redis, one of Valkey, or both: \"7.2\", \"valkey-8.0\", \"7.4 valkey-9.0\"",
 			"请写 Redis 的一个版本、Valkey 的一个版本，或两者各一个：\"7.2\"、\"valkey-8.0\"、\"7.4 valkey-9.0\"")
 		return version.All
 	}
 	return both
 }
 
-// settleServers applies "only" to the releases of "since" and "before", and reports if no server is left.
-func (s *script) settleServers(line int) {
+// applyOnly applies "only" to the releases of "since" and "before", and reports if no server is left.
+func (s *scriptParser) applyOnly(line int) {
 	switch ex := s.ex; {
 	case s.only == "redis":
 		ex.Before = kit.InFamily(ex.Before, version.Redis62) | kit.OnlyRedis
@@ -57,6 +57,6 @@ func (s *script) settleServers(line int) {
 		ex.Before = version.Redis62
 	}
 	if s.ex.Since|s.ex.Before != version.All && s.ex.Servers().En == "" {
-		s.wrong(line, "no server fits all of \"since\", \"before\" and \"only\": change one of them", "没有服务器能同时满足 \"since\"、\"before\" 和 \"only\"：请修改其中一行")
+		s.errorf(line, "no server fits all of \"since\", \"before\" and \"only\": change one of them", "没有服务器能同时满足 \"since\"、\"before\" 和 \"only\"：请修改其中一行")
 	}
 }

@@ -9,14 +9,14 @@ import (
 	"redislab/lab/textfile"
 )
 
-// almostLabFence matches lines that were meant to open a lab block. With a Chinese input method, the backtick key types "·".
-var almostLabFence = regexp.MustCompile("(?i)^[`~·'‘’´]{2,}\\s*[{.]*(labs?|lba)\\b[^`~]*$")
+// malformedLabFence matches lines that were meant to open a lab block. With a Chinese input method, the backtick key types "·".
+var malformedLabFence = regexp.MustCompile("(?i)^[`~·'‘’´]{2,}\\s*[{.]*(labs?|lba)\\b[^`~]*$")
 
-// fences warns of lab blocks that would be shown to the learner as text.
-func (l *Lessons) fences(file, text string) {
+// warnAboutFences warns of lab blocks that would be shown to the learner as text.
+func (l *Lessons) warnAboutFences(file, text string) {
 	for i, line := range strings.Split(text, "\n") {
 		line = strings.TrimSpace(line)
-		if _, language := cutFence(line); language != "lab" && almostLabFence.MatchString(textfile.Plain(line)) {
+		if _, language := cutFence(line); language != "lab" && malformedLabFence.MatchString(textfile.Plain(line)) {
 			l.warn(file, i+1, "%q doesn't open a lab block: write ```lab, with three backticks, on a line of its own",
 				"%q 不是 lab 块的开头：请单独一行写 ```lab（三个半角反引号）", line)
 		}
@@ -29,8 +29,8 @@ var (
 	curlyQuotes = regexp.MustCompile(`\s[“‘＂][^”’＂]*\s[^”’＂]*[”’＂]`)
 )
 
-// lookalikes warns of unquoted characters in a command that look like spaces or quotes. They may be data, so they are not replaced.
-func (s *script) lookalikes(at int, command string) {
+// warnAboutLookalikes warns of unquoted characters in a command that look like spaces or quotes. They may be data, so they are not replaced.
+func (s *scriptParser) warnAboutLookalikes(at int, command string) {
 	bare := quoted.ReplaceAllString(command, "")
 	if found := invisible.FindString(bare); found != "" {
 		s.warn(s.file, at, "this line has a no-break, full-width or zero-width space (%U), which doesn't separate arguments: retype it, or quote the value if it belongs there",
@@ -45,12 +45,12 @@ var braces = regexp.MustCompile(`[{｛]([^{}｛｝:："]+)[:：]([^{}｛｝]+)[}
 
 // misspeltPlaceholders warns of text such as {address:node-1}. Hash tags have the same form, so only braces that name a node count. Even
 // then, {lock:node-1} is a hash tag if a lab block uses it.
-func (s *script) misspeltPlaceholders(file string, at int, line string) {
+func (s *scriptParser) misspeltPlaceholders(file string, at int, line string) {
 	for _, m := range braces.FindAllStringSubmatch(line, -1) {
 		plain := func(s string) string { return strings.ToLower(strings.TrimSpace(textfile.Plain(s))) }
 		kind, node := intendedKind(plain(m[1])), plain(m[2])
 		switch {
-		case kit.Unfilled(m[0]) != "", node == theMaster, !slices.Contains(s.nodes, node) && !strings.HasPrefix(node, "node-"):
+		case kit.Unfilled(m[0]) != "", node == currentMaster, !slices.Contains(s.nodes, node) && !strings.HasPrefix(node, "node-"):
 		case kind != "":
 			s.warn(file, at, "unknown placeholder %s; did you mean {%s:%s}?", "未知的占位符 %s；是不是想写 {%s:%s}？", m[0], kind, node)
 		case !strings.Contains(s.blocks, m[0]):

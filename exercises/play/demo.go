@@ -26,17 +26,17 @@ func Demo() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill node-1")},
 				Solve: expect.Sequence(
 					expect.TypeLines(kit.AtLab("kill node-1")),
-					expect.Await(failovers(1, lab.StageSwitch).In(patience)),
-					expect.Await(writesAgain()),
-					noteSides, look,
+					expect.Await(failovers(1, lab.StageSwitch).In(demoTimeout)),
+					expect.Await(writesRecovered()),
+					storeSides, pauseToWatch,
 				),
-				Answer: whenItWrites,
-				Checks: []kit.Check{expect.Down("node-1"), writesAgain()},
+				Answer: awaitWrites,
+				Checks: []kit.Check{expect.Down("node-1"), writesRecovered()},
 			},
 			{
 				Name:     "split",
 				Commands: []kit.Cmd{kit.AtLab(partition), kit.AtLab("heal")},
-				Solve:    expect.Sequence(expect.TypeLines(kit.AtLab(partition)), untilReplaced, look, expect.TypeLines(kit.AtLab("heal")), untilReunited),
+				Solve:    expect.Sequence(expect.TypeLines(kit.AtLab(partition)), awaitFailover, pauseToWatch, expect.TypeLines(kit.AtLab("heal")), awaitRejoin),
 				Answer:   expect.Answer("copied", expect.If(acknowledgedAndGone(), "gone")),
 				Checks:   []kit.Check{acknowledgedAndGone()},
 			},
@@ -50,18 +50,18 @@ func demoTopology() lab.Topology {
 }
 
 const (
-	fast       = 4                // while there is nothing to see
-	patience   = 40 * time.Second // enough for a failover that needs a second election
-	partition  = "partition {val:cut-off} {val:others}"
-	cutOff     = kit.Key[string]("cut-off")
-	others     = kit.Key[string]("others")
-	lost       = kit.Key[int]("lost")
-	lostBefore = kit.Key[int]("lost-before")
-	outage     = kit.Key[string]("outage")
+	fastTimeout    = 4                // while there is nothing to see
+	demoTimeout    = 40 * time.Second // enough for a failover that needs a second election
+	partition      = "partition {val:cut-off} {val:others}"
+	isolatedMaster = kit.Key[string]("cut-off")
+	otherNodes     = kit.Key[string]("others")
+	lost           = kit.Key[int]("lost")
+	lostBefore     = kit.Key[int]("lost-before")
+	outage         = kit.Key[string]("outage")
 )
 
-// look leaves time to look at the result.
-func look(ctx context.Context, r *kit.Run) error { return r.Sleep(ctx, 3*time.Second) }
+// pauseToWatch leaves time to look at the result.
+func pauseToWatch(ctx context.Context, r *kit.Run) error { return r.Sleep(ctx, 3*time.Second) }
 
 // at runs f with the lab's clock at another speed, if the clock can be controlled. A clock that already runs fast stays as it is,
 // because then nobody is watching.
@@ -88,10 +88,10 @@ func failovers(n int, stage string) kit.Check {
 		})
 }
 
-func writesAgain() kit.Check {
+func writesRecovered() kit.Check {
 	return expect.That("the program writes again, to another master", "程序又能写入了，写到另一个主节点",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			s := writer(r)
+			s := writerStatus(r)
 			longest := kit.Seconds(s.Longest)
 			outage.Set(r, longest)
 			seen := r.Say("no writes for %s", "%s 无法写入", longest)
@@ -99,19 +99,19 @@ func writesAgain() kit.Check {
 				return seen, r.Errorf("the program cannot write yet", "程序仍然无法写入")
 			}
 			return seen, nil
-		}).In(patience)
+		}).In(demoTimeout)
 }
 
-// whenItWrites answers the question of when the program can write again. Most of the outage is the time for which the sentinels wait.
-func whenItWrites(_ context.Context, r *kit.Run) (string, error) {
-	if writer(r).Longest < time.Second {
+// awaitWrites answers the question of when the program can write again. Most of the outage is the time for which the sentinels wait.
+func awaitWrites(_ context.Context, r *kit.Run) (string, error) {
+	if writerStatus(r).Longest < time.Second {
 		return "at-once", nil
 	}
 	return "agreed", nil
 }
 
-// noteSides stores which node is master now, and which nodes will be on the other side of the network.
-func noteSides(ctx context.Context, r *kit.Run) error {
+// storeSides stores which node is master now, and which nodes will be on the other side of the network.
+func storeSides(ctx context.Context, r *kit.Run) error {
 	master, err := r.Lab.FindMaster(ctx)
 	if err != nil {
 		return err
@@ -126,19 +126,19 @@ func noteSides(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	lostBefore.Set(r, r.Lab.Ledger().Report().Lost)
-	cutOff.Set(r, master.ID())
-	others.Set(r, strings.Join(rest, ","))
+	isolatedMaster.Set(r, master.ID())
+	otherNodes.Set(r, strings.Join(rest, ","))
 	return nil
 }
 
-// untilReplaced waits until the sentinels have chosen another master.
-func untilReplaced(ctx context.Context, r *kit.Run) error {
-	return expect.Await(failovers(2, lab.StageSwitch).In(patience))(ctx, r)
+// awaitFailover waits until the sentinels have chosen another master.
+func awaitFailover(ctx context.Context, r *kit.Run) error {
+	return expect.Await(failovers(2, lab.StageSwitch).In(demoTimeout))(ctx, r)
 }
 
-// untilReunited waits until the old master follows the new one.
-func untilReunited(ctx context.Context, r *kit.Run) error {
-	return at(r, fast, func() error { return expect.Await(expect.LinkUp(cutOff.Or(r, "")).In(patience))(ctx, r) })
+// awaitRejoin waits until the old master follows the new one.
+func awaitRejoin(ctx context.Context, r *kit.Run) error {
+	return at(r, fastTimeout, func() error { return expect.Await(expect.LinkUp(isolatedMaster.Or(r, "")).In(demoTimeout))(ctx, r) })
 }
 
 // acknowledgedAndGone expects that some acknowledged writes are on no node any more. By then the old master is a replica with the new
@@ -146,7 +146,7 @@ func untilReunited(ctx context.Context, r *kit.Run) error {
 func acknowledgedAndGone() kit.Check {
 	return expect.That("writes that were answered with OK are on no node", "得到过 OK 的写入，在任何节点上都没有了",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			old, err := cutOff.Get(r)
+			old, err := isolatedMaster.Get(r)
 			if err != nil {
 				return "", err
 			}

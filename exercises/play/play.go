@@ -43,21 +43,21 @@ func Lively(name string) string {
 	return name + setting
 }
 
-// played receives the result of the scenario when it ends.
-const played kit.Key[chan error] = "played"
+// onScenarioEnd receives the result of the scenario when it ends.
+const onScenarioEnd kit.Key[chan error] = "played"
 
 // On returns the playground of a topology. It begins with scenario s; an empty scenario does nothing.
 func On(t lab.Topology, s lab.Scenario) kit.Exercise {
 	return on(t, func(ctx context.Context, r *kit.Run) error {
 		over := make(chan error, 1)
-		played.Set(r, over)
-		r.Background(func(life context.Context) { over <- play(life, r, s) })
+		onScenarioEnd.Set(r, over)
+		r.Background(func(ctx context.Context) { over <- playScenario(ctx, r, s) })
 		return startProgram(ctx, r)
 	})
 }
 
-// play plays a scenario. If the lab can't carry out a line, play shows that among the figures: with a learner, nobody waits for its error.
-func play(ctx context.Context, r *kit.Run, s lab.Scenario) error {
+// playScenario plays a scenario. If the lab can't carry out a line, play shows that among the figures: with a learner, nobody waits for its error.
+func playScenario(ctx context.Context, r *kit.Run, s lab.Scenario) error {
 	err := s.Play(ctx, r.Lab)
 	if err != nil && ctx.Err() == nil && !errors.Is(err, lab.ErrMalformed) {
 		r.Show("The scenario has stopped", "场景已中止", say.In(r.Lang, err), true)
@@ -65,18 +65,18 @@ func play(ctx context.Context, r *kit.Run, s lab.Scenario) error {
 	return err
 }
 
-// repeat plays what a learner has typed before. That includes typos, which are no reason to fail.
-func repeat(ctx context.Context, l *lab.Lab, s lab.Scenario) error {
+// replayActions plays what a learner has typed before. That includes typos, which are no reason to fail.
+func replayActions(ctx context.Context, l *lab.Lab, s lab.Scenario) error {
 	if err := s.Play(ctx, l); !errors.Is(err, lab.ErrMalformed) {
 		return err
 	}
 	return nil
 }
 
-// back returns the playground of a topology as it was at a moment. The lab itself starts its programs again.
-func back(t lab.Topology, m *lab.Moment) kit.Exercise {
+// rewindTo returns the playground of a topology as it was at a moment. The lab itself starts its programs again.
+func rewindTo(t lab.Topology, m *lab.Moment) kit.Exercise {
 	ex := on(t, func(_ context.Context, r *kit.Run) error {
-		tellAll(r)
+		reportLoads(r)
 		return nil
 	})
 	ex.From = m
@@ -86,31 +86,31 @@ func back(t lab.Topology, m *lab.Moment) kit.Exercise {
 // rewindSpeed is how fast a playground repeats earlier actions, on a clock that can be controlled.
 const rewindSpeed = 20
 
-// after returns the playground of a topology that first repeats scenario s. That is for labs that can't return to a moment: chance may
+// withReplay returns the playground of a topology that first repeats scenario s. That is for labs that can't return to a moment: chance may
 // decide otherwise than before.
-func after(t lab.Topology, s lab.Scenario) kit.Exercise {
+func withReplay(t lab.Topology, s lab.Scenario) kit.Exercise {
 	return on(t, func(ctx context.Context, r *kit.Run) error {
 		if err := startProgram(ctx, r); err != nil {
 			return err
 		}
 		clock, ok := r.Lab.ControlClock()
 		if !ok {
-			return repeat(ctx, r.Lab, hurried(s))
+			return replayActions(ctx, r.Lab, withShortPauses(s))
 		}
 		clock.SetSpeed(rewindSpeed)
 		defer clock.SetSpeed(1)
-		return repeat(ctx, r.Lab, s)
+		return replayActions(ctx, r.Lab, s)
 	})
 }
 
-// longestPause is the most that hurried leaves of a pause between two actions. It is enough for a failover.
-const longestPause = 20 * time.Second
+// maxPause is the most that hurried leaves of a pause between two actions. It is enough for a failover.
+const maxPause = 20 * time.Second
 
-// hurried returns the scenario with its long pauses shortened, for a lab that runs on the real clock.
-func hurried(s lab.Scenario) lab.Scenario {
+// withShortPauses returns the scenario with its long pauses shortened, for a lab that runs on the real clock.
+func withShortPauses(s lab.Scenario) lab.Scenario {
 	var last, saved time.Duration
 	at := func(t time.Duration) time.Duration {
-		saved += max(0, t-last-longestPause)
+		saved += max(0, t-last-maxPause)
 		last = t
 		return t - saved
 	}
@@ -130,19 +130,19 @@ func on(t lab.Topology, begin func(context.Context, *kit.Run) error) kit.Exercis
 	return kit.Bind(texts, kit.Exercise{
 		ID: "play/" + kindOf(t), Chapter: "play", Free: true,
 		Topology: func() lab.Topology { return t },
-		Again:    func(s lab.Scenario) kit.Exercise { return after(t, s) },
-		Back:     func(m *lab.Moment) kit.Exercise { return back(t, m) },
+		Again:    func(s lab.Scenario) kit.Exercise { return withReplay(t, s) },
+		Back:     func(m *lab.Moment) kit.Exercise { return rewindTo(t, m) },
 		Begin:    begin,
 		Steps: []kit.Step{{
-			Name: "play", Look: worthALook(kindOf(t)),
+			Name: "play", Look: suggestedCommands(kindOf(t)),
 			Do: func(ctx context.Context, r *kit.Run) error { // without a learner, the step ends with the scenario
-				over, err := played.Get(r)
+				over, err := onScenarioEnd.Get(r)
 				if err != nil {
 					return err
 				}
 				select {
 				case err := <-over:
-					return errors.Join(err, r.Sleep(ctx, settleFor))
+					return errors.Join(err, r.Sleep(ctx, settleTime))
 				case <-ctx.Done():
 					return ctx.Err()
 				}
@@ -162,7 +162,7 @@ func kindOf(t lab.Topology) string {
 	return "replicas"
 }
 
-func worthALook(kind string) []kit.Cmd {
+func suggestedCommands(kind string) []kit.Cmd {
 	return map[string][]kit.Cmd{
 		"sentinel": {kit.AtLab("kill master"), kit.At("sentinel-1", "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")},
 		"cluster":  {kit.AtLab("kill node-1"), kit.At("node-2", "CLUSTER NODES")},

@@ -16,31 +16,31 @@ import (
 // The programs that use the topology are the lab's own loads. This file shows the learner what happens to them.
 
 const (
-	writesFirst = 20 // a second, from the beginning
-	tellEvery   = 500 * time.Millisecond
-	settleFor   = 4 * time.Second // after a scenario, to see what happened to the writes
+	warmUpWrites   = 20 // a second, from the beginning
+	reportInterval = 500 * time.Millisecond
+	settleTime     = 4 * time.Second // after a scenario, to see what happened to the writes
 )
 
 // startProgram starts the program that writes. It also starts to report on all loads that run.
 func startProgram(_ context.Context, r *kit.Run) error {
-	tellAll(r)
-	return r.Lab.Load(lab.LoadWrites, writesFirst)
+	reportLoads(r)
+	return r.Lab.Load(lab.LoadWrites, warmUpWrites)
 }
 
-// tellAll reports on all loads that run, for as long as the lab does.
-func tellAll(r *kit.Run) {
-	r.Background(func(life context.Context) {
-		for r.Sleep(life, tellEvery) == nil {
+// reportLoads reports on all loads that run, for as long as the lab does.
+func reportLoads(r *kit.Run) {
+	r.Background(func(ctx context.Context) {
+		for r.Sleep(ctx, reportInterval) == nil {
 			for _, s := range r.Lab.Loads() {
-				tell(r, s)
+				reportLoad(r, s)
 			}
-			tellRefusals(r)
+			reportRefusals(r)
 		}
 	})
 }
 
-// tellRefusals shows how many lines of the scenario the nodes have refused, and one reply: that to the first malformed line, or else the latest.
-func tellRefusals(r *kit.Run) {
+// reportRefusals shows how many lines of the scenario the nodes have refused, and one reply: that to the first malformed line, or else the latest.
+func reportRefusals(r *kit.Run) {
 	refused := r.Lab.Refusals()
 	if len(refused) == 0 {
 		return
@@ -53,8 +53,8 @@ func tellRefusals(r *kit.Run) {
 	r.Show("Refused lines", "被拒绝的行", r.Say("%d (line %d: %s)", "%d（第 %d 行：%s）", len(refused), shown.Number, shown.Reply), i >= 0)
 }
 
-// writer returns the figures of the program that writes.
-func writer(r *kit.Run) lab.LoadStatus {
+// writerStatus returns the figures of the program that writes.
+func writerStatus(r *kit.Run) lab.LoadStatus {
 	for _, s := range r.Lab.Loads() {
 		if s.Kind == lab.LoadWrites {
 			return s
@@ -65,12 +65,12 @@ func writer(r *kit.Run) lab.LoadStatus {
 
 // labels are the words for the figures of one kind of load. Each figure has one label, wherever it is shown.
 type labels struct {
-	done, wrong, failed, without, longest kit.Text
-	slots                                 kit.Text // the name of a shard's figure; a format
-	off, counts                           kit.Text // formats: how long an outage has lasted; the figures done and failed in one phrase
+	done, wrong, failed, outage, longest kit.Text
+	slots                                kit.Text // the name of a shard's figure; a format
+	unavailable, counts                  kit.Text // formats: how long an outage has lasted; the figures done and failed in one phrase
 }
 
-var names = map[lab.LoadKind]labels{
+var loadLabels = map[lab.LoadKind]labels{
 	lab.LoadWrites: {
 		kit.T("Writes acknowledged", "已确认的写入"), kit.T("Acknowledged, now missing", "已确认却丢失的写入"), kit.T("Writes failed", "失败的写入"),
 		kit.T("No writes for", "写入已中断"), kit.T("Longest write outage", "最长写入中断"), kit.T("Slots %s", "槽 %s"),
@@ -91,20 +91,20 @@ var names = map[lab.LoadKind]labels{
 // Figures returns how a program is doing, in words. An outage lasts from the first request that failed to the next one that worked. In a
 // cluster each shard has its own outages, and the longest outage is that of any shard.
 func Figures(s lab.LoadStatus, l kit.Lang) []kit.Measure {
-	name := names[s.Kind]
+	name := loadLabels[s.Kind]
 	list := []kit.Measure{
 		{Name: name.done, Value: strconv.Itoa(s.Done)},
 		{Name: name.wrong, Value: strconv.Itoa(s.Wrong), Bad: s.Wrong > 0 && s.Kind == lab.LoadWrites}, // wrong reads and lost messages are over, lost writes stay lost
 		{Name: name.failed, Value: failures(s)},
 	}
 	if len(s.Shards) == 0 {
-		list = append(list, kit.Measure{Name: name.without, Value: seconds(s.Without, l), Bad: s.Without > 0})
+		list = append(list, kit.Measure{Name: name.outage, Value: seconds(s.Without, l), Bad: s.Without > 0})
 	}
 	for _, part := range s.Shards {
 		value := kit.T("ok", "正常").In(l)
 		switch {
 		case part.Without > 0:
-			value = fmt.Sprintf(name.off.In(l), seconds(part.Without, l))
+			value = fmt.Sprintf(name.unavailable.In(l), seconds(part.Without, l))
 		case part.Last > 0:
 			value = fmt.Sprintf(kit.T("back after %s", "中断 %s后恢复").In(l), seconds(part.Last, l))
 		}
@@ -116,11 +116,11 @@ func Figures(s lab.LoadStatus, l kit.Lang) []kit.Measure {
 
 // Summary returns the main figures of a program in one line: its current outage, or else how many requests worked and failed.
 func Summary(s lab.LoadStatus, l kit.Lang) string {
-	name := names[s.Kind]
+	name := loadLabels[s.Kind]
 	if s.Without == 0 {
 		return fmt.Sprintf(name.counts.In(l), s.Done, s.Failed())
 	}
-	text := fmt.Sprintf(name.off.In(l), seconds(s.Without, l))
+	text := fmt.Sprintf(name.unavailable.In(l), seconds(s.Without, l))
 	if i := slices.IndexFunc(s.Shards, func(part lab.ShardStatus) bool { return part.Without == s.Without }); i >= 0 {
 		text = fmt.Sprintf(kit.T("slots %s: %s", "槽 %s：%s").In(l), s.Shards[i].Slots, text)
 	}
@@ -130,7 +130,7 @@ func Summary(s lab.LoadStatus, l kit.Lang) string {
 	return text
 }
 
-func tell(r *kit.Run, s lab.LoadStatus) {
+func reportLoad(r *kit.Run, s lab.LoadStatus) {
 	for _, m := range Figures(s, r.Lang) {
 		r.Show(m.Name.En, m.Name.Zh, m.Value, m.Bad)
 	}

@@ -16,27 +16,27 @@ import (
 func Slowly(t lab.Topology, s lab.Scenario) kit.Exercise {
 	return on(t, func(ctx context.Context, r *kit.Run) error {
 		over := make(chan error, 1)
-		played.Set(r, over)
+		onScenarioEnd.Set(r, over)
 		events, cancel := r.Lab.Subscribe()
-		r.Background(func(life context.Context) {
+		r.Background(func(ctx context.Context) {
 			defer cancel()
 			if len(s.Lines) > 0 {
-				_ = at(r, hurry, func() error { return r.Sleep(life, s.Lines[0].At-leadIn) }) // slowDown notices the end of life
+				_ = at(r, fastForward, func() error { return r.Sleep(ctx, s.Lines[0].At-leadIn) }) // slowDown notices the end of life
 			}
-			slowDown(life, r, events)
+			slowDown(ctx, r, events)
 		})
-		r.Background(func(life context.Context) { announce(life, r, s) })
-		r.Background(func(life context.Context) { over <- errors.Join(play(life, r, s), r.Sleep(life, aftermath)) })
+		r.Background(func(ctx context.Context) { announce(ctx, r, s) })
+		r.Background(func(ctx context.Context) { over <- errors.Join(playScenario(ctx, r, s), r.Sleep(ctx, aftermath)) })
 		return startProgram(ctx, r)
 	})
 }
 
 const (
-	aftermath   = 15 * time.Second // after the last line: sentinels take that long to demote an old master
-	leadIn      = 3 * time.Second  // before the first line; until then the clock hurries
-	hurry       = 5
-	slowMotion  = 0.2
-	slowStretch = 600 * time.Millisecond // on the lab's clock
+	aftermath      = 15 * time.Second // after the last line: sentinels take that long to demote an old master
+	leadIn         = 3 * time.Second  // before the first line; until then the clock hurries
+	fastForward    = 5
+	slowMotion     = 0.2
+	slowMotionTime = 600 * time.Millisecond // on the lab's clock
 )
 
 // announce says which line comes next, and when.
@@ -66,19 +66,19 @@ func slowDown(ctx context.Context, r *kit.Run, events <-chan lab.Event) {
 		case <-ctx.Done():
 			return
 		case e, open := <-events:
-			if ok = open; !worthACloseLook(e) || e.At.Before(until) || clock.Speed() != 1 { // another speed is the learner's choice
+			if ok = open; !deservesSlowMotion(e) || e.At.Before(until) || clock.Speed() != 1 { // another speed is the learner's choice
 				continue
 			}
 		}
 		clock.SetSpeed(slowMotion)
-		_ = r.Sleep(ctx, slowStretch) // the next round notices the end of ctx
+		_ = r.Sleep(ctx, slowMotionTime) // the next round notices the end of ctx
 		if until = clock.Now(); clock.Speed() == slowMotion {
 			clock.SetSpeed(1)
 		}
 	}
 }
 
-func worthACloseLook(e lab.Event) bool {
+func deservesSlowMotion(e lab.Event) bool {
 	return e.Fields["name"] == "+odown" || e.Fields["name"] == "+try-failover" || slices.Contains([]string{
 		lab.EventFault, lab.EventHealed, lab.EventKilled, lab.EventStopped, lab.EventStarted, lab.EventPaused, lab.EventResumed, lab.EventDamaged,
 		event.ClusterElection,

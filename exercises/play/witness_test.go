@@ -75,14 +75,14 @@ func newWitness(l *lab.Lab) *witness {
 		w.client = redis.NewFailoverClient(l.FailoverOptions("client-own", lab.MyMaster))
 		w.parts = []*witnessed{{key: "own"}}
 	}
-	life, stop := context.WithCancel(context.Background())
+	ctx, stop := context.WithCancel(context.Background())
 	w.stop = stop
 	for i, p := range w.parts {
 		p.every = time.Duration(len(w.parts)) * time.Second / perSecond
 		w.work.Go(func() {
 			time.Sleep(17*time.Millisecond + time.Duration(i)*time.Second/perSecond)
-			for life.Err() == nil {
-				p.write(life, w.client)
+			for ctx.Err() == nil {
+				p.write(ctx, w.client)
 				time.Sleep(p.every)
 			}
 		})
@@ -223,7 +223,7 @@ func breakage(t *testing.T, l *lab.Lab, random *rand.Rand) (what string) {
 	pick := func(list []string) string { return list[random.IntN(len(list))] }
 	master := pick(masters)
 	others := slices.DeleteFunc(slices.Clone(all), func(id string) bool { return id == master })
-	damage := [][2]string{
+	fault := [][2]string{
 		{"kill " + master, "restart " + master},
 		{"kill " + master, "restart " + master},
 		{"pause " + master, "resume " + master},
@@ -233,11 +233,11 @@ func breakage(t *testing.T, l *lab.Lab, random *rand.Rand) (what string) {
 		{"kill " + pick(data), ""},
 		{"cut client " + master, "heal"},
 	}[random.IntN(8)]
-	if damage[1] == "" {
-		damage[1] = "restart " + strings.TrimPrefix(damage[0], "kill ")
+	if fault[1] == "" {
+		fault[1] = "restart " + strings.TrimPrefix(fault[0], "kill ")
 	}
 	lasts := time.Duration(500+random.IntN(15_000)) * time.Millisecond
-	for i, line := range damage {
+	for i, line := range fault {
 		if err := l.Do(t.Context(), line); err != nil {
 			t.Fatalf("%s: %v", line, err)
 		}
@@ -245,7 +245,7 @@ func breakage(t *testing.T, l *lab.Lab, random *rand.Rand) (what string) {
 			time.Sleep(lasts)
 		}
 	}
-	return fmt.Sprintf("%s for %s", damage[0], lasts)
+	return fmt.Sprintf("%s for %s", fault[0], lasts)
 }
 
 // After any breakage, the playground tells the outages and the lost writes that an independent program measures.

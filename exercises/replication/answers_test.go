@@ -16,18 +16,22 @@ import (
 func TestAnswersFollowTheLab(t *testing.T) {
 	nothing := func(context.Context, *kit.Run) error { return nil }
 	wrote := func(m, a, b int64) expect.Action {
-		return func(_ context.Context, r *kit.Run) error { writes.Set(r, [3]int64{m, a, b}); return nil }
+		return func(_ context.Context, r *kit.Run) error { writeCountsVal.Set(r, [3]int64{m, a, b}); return nil }
 	}
 	served := func(m, a, b int64) expect.Action {
 		return func(_ context.Context, r *kit.Run) error {
-			readsOf(node1).Set(r, m)
-			readsOf(node2).Set(r, a)
-			readsOf(node3).Set(r, b)
+			readsServedOn(node1).Set(r, m)
+			readsServedOn(node2).Set(r, a)
+			readsServedOn(node3).Set(r, b)
 			return nil
 		}
 	}
 	memory := func(one, two int64) expect.Action {
-		return func(_ context.Context, r *kit.Run) error { backlogOne.Set(r, one); backlogTwo.Set(r, two); return nil }
+		return func(_ context.Context, r *kit.Run) error {
+			backlogWithOneReplicaVal.Set(r, one)
+			backlogWithTwoReplicasVal.Set(r, two)
+			return nil
+		}
 	}
 	full := func(attempts map[string]bool) expect.Action {
 		return func(_ context.Context, r *kit.Run) error {
@@ -39,8 +43,8 @@ func TestAnswersFollowTheLab(t *testing.T) {
 	}
 	requested := func(offset int64) expect.Action {
 		return func(_ context.Context, r *kit.Run) error {
-			hadOffset.Set(r, 70)
-			askedOffset.Set(r, offset)
+			replicaOffsetVal.Set(r, 70)
+			requestedOffsetVal.Set(r, offset)
 			return nil
 		}
 	}
@@ -48,8 +52,8 @@ func TestAnswersFollowTheLab(t *testing.T) {
 		return func(ctx context.Context, r *kit.Run) error {
 			id, _, err := replkit.Position(ctx, r, node1)
 			line := map[bool]string{true: "+CONTINUE " + id, false: "+CONTINUE"}
-			contLine.Set(r, line[psync2])
-			contBare.Set(r, line[bare])
+			continueReplyVal.Set(r, line[psync2])
+			bareContinueReplyVal.Set(r, line[bare])
 			return err
 		}
 	}

@@ -12,13 +12,13 @@ import (
 )
 
 const (
-	backlogDefault kit.Key[int64] = "backlog-default"
-	backlogOne     kit.Key[int64] = "backlog-one"
-	backlogTwo     kit.Key[int64] = "backlog-two"
+	backlogDefaultVal         kit.Key[int64] = "backlog-default"
+	backlogWithOneReplicaVal  kit.Key[int64] = "backlog-one"
+	backlogWithTwoReplicasVal kit.Key[int64] = "backlog-two"
 )
 
-// backlog: the master has a single buffer from which all replicas can resume.
-func backlog() kit.Exercise {
+// backlogLesson: the master has a single buffer from which all replicas can resume.
+func backlogLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/backlog", Chapter: chapter, Items: []int{181, 182},
 		After:    []string{"replication/resume"},
@@ -35,11 +35,11 @@ func backlog() kit.Exercise {
 			},
 			{
 				Name:     "shared",
-				Answer:   expect.Shown(expect.If(oneBacklog(), "one"), expect.If(twoBacklogs(), "each")),
+				Answer:   expect.Shown(expect.If(expectOneBacklog(), "one"), expect.If(expectTwoBacklogs(), "each")),
 				Do:       expect.Sequence(compareBacklogs(), expect.NoteSyncs(node1)),
 				Commands: []kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica")},
 				Checks: []kit.Check{
-					oneBacklog().For(181),
+					expectOneBacklog().For(181),
 					expect.Resynced(node1, 0, 2).For(181),
 					expect.Replicas(node1, 2),
 				},
@@ -53,14 +53,14 @@ func backlog() kit.Exercise {
 				Name:     "fifo",
 				Commands: []kit.Cmd{kit.AtLab("write " + node1 + " 200000")},
 				Look:     []kit.Cmd{kit.At(node1, "INFO replication")},
-				Checks:   []kit.Check{oldestIsGone().For(182)},
+				Checks:   []kit.Check{expectOldestBytesDropped().For(182)},
 			},
 		},
 	}
 }
 
-// noteBacklog returns an action that stores the memory used by the master's backlog, and shows it under a name.
-func noteBacklog(into kit.Key[int64], en, zh string) expect.Action {
+// storeBacklogMemory returns an action that stores the memory used by the master's backlog, and shows it under a name.
+func storeBacklogMemory(into kit.Key[int64], en, zh string) expect.Action {
 	return func(ctx context.Context, r *kit.Run) error {
 		n, err := expect.Number(ctx, r, node1, "memory", "mem_replication_backlog")
 		replkit.Record(r, into, en, zh, n)
@@ -73,20 +73,20 @@ func compareBacklogs() expect.Action {
 	return expect.Sequence(
 		replkit.Fill(node1, "page", 300, strings.Repeat("p", 100)),
 		expect.CaughtUp(node1, node2, node3),
-		noteBacklog(backlogTwo, "backlog memory, two replicas", "两个从节点时积压缓冲区的内存"),
+		storeBacklogMemory(backlogWithTwoReplicasVal, "backlog memory, two replicas", "两个从节点时积压缓冲区的内存"),
 		replkit.Detach(node3),
 		expect.Await(expect.Replicas(node1, 1)),
-		noteBacklog(backlogOne, "backlog memory, one replica", "一个从节点时积压缓冲区的内存"),
+		storeBacklogMemory(backlogWithOneReplicaVal, "backlog memory, one replica", "一个从节点时积压缓冲区的内存"),
 		expect.TypeLines(replkit.ReplicaOf(node3, node1)),
 		expect.CaughtUp(node1, node2, node3),
 	)
 }
 
-func oneBacklog() kit.Check {
+func expectOneBacklog() kit.Check {
 	return expect.That("a second replica does not make a second backlog", "多一个从节点不会多一个积压缓冲区",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			one, err := backlogOne.Get(r)
-			two := backlogTwo.Or(r, 0)
+			one, err := backlogWithOneReplicaVal.Get(r)
+			two := backlogWithTwoReplicasVal.Or(r, 0)
 			if err == nil && two > one+one/4 {
 				err = r.Errorf("two replicas take more memory than one", "两个从节点比一个占用更多内存")
 			}
@@ -94,12 +94,12 @@ func oneBacklog() kit.Check {
 		})
 }
 
-// twoBacklogs is the opposite of oneBacklog.
-func twoBacklogs() kit.Check {
+// expectTwoBacklogs is the opposite of expectOneBacklog.
+func expectTwoBacklogs() kit.Check {
 	return expect.That("a second replica makes a second backlog", "多一个从节点就多一个积压缓冲区",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			one, err := backlogOne.Get(r)
-			two := backlogTwo.Or(r, 0)
+			one, err := backlogWithOneReplicaVal.Get(r)
+			two := backlogWithTwoReplicasVal.Or(r, 0)
 			if err == nil && two < 2*one-one/4 {
 				err = r.Errorf("two replicas don't take twice as much memory as one", "两个从节点占用的内存不到一个的两倍")
 			}
@@ -107,8 +107,8 @@ func twoBacklogs() kit.Check {
 		})
 }
 
-// oldestIsGone expects the backlog to hold about as much as its size, without the oldest bytes.
-func oldestIsGone() kit.Check {
+// expectOldestBytesDropped expects the backlog to hold about as much as its size, without the oldest bytes.
+func expectOldestBytesDropped() kit.Check {
 	return expect.That("the backlog holds the latest bytes; the oldest are gone", "积压缓冲区只保留最新的字节，最旧的已经丢弃",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			n, err := expect.Numbers(ctx, r, node1, "replication",
@@ -124,7 +124,7 @@ func oldestIsGone() kit.Check {
 
 func defaultSize(ctx context.Context, r *kit.Run) (string, error) {
 	n, err := expect.Number(ctx, r, node1, "replication", "repl_backlog_size")
-	backlogDefault.Set(r, n)
+	backlogDefaultVal.Set(r, n)
 	switch {
 	case err != nil:
 		return "", err

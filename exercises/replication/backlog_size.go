@@ -13,13 +13,13 @@ import (
 )
 
 const (
-	edgeKept kit.Key[int64] = "edge"      // the largest gap for which the reply was CONTINUE
-	edgeSize kit.Key[int64] = "edge-size" // the configured size
+	limitHistlenVal kit.Key[int64] = "edge"      // the largest gap for which the reply was CONTINUE
+	largestGapVal   kit.Key[int64] = "edge-size" // the configured size
 )
 
-// away returns the commands for a replica's absence. The replica connects to a port where nobody listens, the master
+// absenceCommands returns the commands for a replica's absence. The replica connects to a port where nobody listens, the master
 // receives writes, and the replica comes back.
-func away(bytes int) []kit.Cmd {
+func absenceCommands(bytes int) []kit.Cmd {
 	return []kit.Cmd{
 		kit.At(node2, "REPLICAOF {host:node-1} {port:nobody}"),
 		kit.AtLab(fmt.Sprintf("write %s %d", node1, bytes)),
@@ -27,8 +27,8 @@ func away(bytes int) []kit.Cmd {
 	}
 }
 
-// backlogSize: how long a replica can be away and still resume.
-func backlogSize() kit.Exercise {
+// backlogSizeLesson: how long a replica can be away and still resume.
+func backlogSizeLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/backlog-size", Chapter: chapter, Items: []int{183},
 		After: []string{"replication/backlog"},
@@ -38,43 +38,43 @@ func backlogSize() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "short",
-				Answer:   fullOrPartial(node1),
+				Answer:   answerFullOrPartial(node1),
 				Do:       expect.NoteSyncs(node1),
-				Commands: away(8_000),
-				Checks:   []kit.Check{grownSince(8_000), expect.Follows(node2, node1), expect.Resynced(node1, 0, 1).For(183)},
+				Commands: absenceCommands(8_000),
+				Checks:   []kit.Check{expectGrownSince(8_000), expect.Follows(node2, node1), expect.Resynced(node1, 0, 1).For(183)},
 			},
 			{
 				Name:     "long",
-				Answer:   fullOrPartial(node1),
+				Answer:   answerFullOrPartial(node1),
 				Do:       expect.NoteSyncs(node1),
-				Commands: away(100_000),
-				Checks:   []kit.Check{grownSince(100_000), expect.Follows(node2, node1), expect.Resynced(node1, 1, 0).For(183)},
+				Commands: absenceCommands(100_000),
+				Checks:   []kit.Check{expectGrownSince(100_000), expect.Follows(node2, node1), expect.Resynced(node1, 1, 0).For(183)},
 			},
 			{
 				Name:   "edge",
-				Answer: whereIsTheEdge,
-				Do:     searchEdge,
-				Checks: []kit.Check{edgeFound().For(183)},
+				Answer: answerWhereIsTheEdge,
+				Do:     findLargestGap,
+				Checks: []kit.Check{expectGapMatchesBacklog().For(183)},
 			},
 			{
 				Name: "sized",
 				Do:   expect.NoteSyncs(node1),
 				Commands: append([]kit.Cmd{kit.At(node1, "CONFIG SET repl-backlog-size 256kb")},
-					away(100_000)...),
-				Checks: []kit.Check{grownSince(100_000), expect.Follows(node2, node1), expect.Resynced(node1, 0, 1).For(183)},
+					absenceCommands(100_000)...),
+				Checks: []kit.Check{expectGrownSince(100_000), expect.Follows(node2, node1), expect.Resynced(node1, 0, 1).For(183)},
 			},
 		},
 	}
 }
 
-// grownSince expects the master's stream to have grown during the step.
-func grownSince(bytes int64) kit.Check {
+// expectGrownSince expects the master's stream to have grown during the step.
+func expectGrownSince(bytes int64) kit.Check {
 	c := expect.Rises(node1, "replication", "master_repl_offset", bytes*9/10)
 	return c.Named(fmt.Sprintf("about %d bytes were written meanwhile", bytes), fmt.Sprintf("期间写入了约 %d 字节", bytes))
 }
 
-// searchEdge finds the largest gap that the master still closes with CONTINUE. It asks as a pretend replica.
-func searchEdge(ctx context.Context, r *kit.Run) error {
+// findLargestGap finds the largest gap that the master still closes with CONTINUE. It asks as a pretend replica.
+func findLargestGap(ctx context.Context, r *kit.Run) error {
 	if err := overflowBacklog()(ctx, r); err != nil {
 		return err
 	}
@@ -91,8 +91,8 @@ func searchEdge(ctx context.Context, r *kit.Run) error {
 		err = cmp.Or(err, e)
 		return rep.Full
 	}))
-	replkit.Record(r, edgeSize, "backlog size", "积压缓冲区的大小", size)
-	replkit.Record(r, edgeKept, "largest gap that was closed by CONTINUE", "能用 CONTINUE 补上的最大缺口", kept)
+	replkit.Record(r, largestGapVal, "backlog size", "积压缓冲区的大小", size)
+	replkit.Record(r, limitHistlenVal, "largest gap that was closed by CONTINUE", "能用 CONTINUE 补上的最大缺口", kept)
 	return err
 }
 
@@ -110,10 +110,10 @@ func overflowBacklog() expect.Action {
 			})))
 }
 
-func edgeFound() kit.Check {
+func expectGapMatchesBacklog() kit.Check {
 	return expect.That("the limit is what the backlog really holds", "分界线就在积压缓冲区实际保留的长度处",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			kept, err := edgeKept.Get(r)
+			kept, err := limitHistlenVal.Get(r)
 			if err != nil {
 				return "", err
 			}
@@ -126,9 +126,9 @@ func edgeFound() kit.Check {
 		})
 }
 
-func whereIsTheEdge(_ context.Context, r *kit.Run) (string, error) {
-	kept, err := edgeKept.Get(r)
-	size := edgeSize.Or(r, 0)
+func answerWhereIsTheEdge(_ context.Context, r *kit.Run) (string, error) {
+	kept, err := limitHistlenVal.Get(r)
+	size := largestGapVal.Or(r, 0)
 	switch {
 	case kept < size:
 		return "less", err

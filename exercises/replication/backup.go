@@ -10,8 +10,8 @@ import (
 	"redislab/lab"
 )
 
-// backup: the data survives the loss of the master's machine.
-func backup() kit.Exercise {
+// backupLesson: the data survives the loss of the master's machine.
+func backupLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/backup", Chapter: chapter, Items: []int{13},
 		After:    []string{"replication/first-write"},
@@ -31,8 +31,8 @@ func backup() kit.Exercise {
 			},
 			{
 				Name:     "destroyed",
-				Do:       expect.Sequence(expect.CaughtUp(node1, node2), replkit.Kill(node1), wipe(node1)),
-				Answer:   whatIsLeft,
+				Do:       expect.Sequence(expect.CaughtUp(node1, node2), replkit.Kill(node1), wipeData(node1)),
+				Answer:   answerWhatIsLeft,
 				Commands: []kit.Cmd{kit.At(node2, "REPLICAOF NO ONE"), kit.At(node2, "SET order:next 301")},
 				Pitfalls: []kit.Pitfall{{Name: "restart-first", Fatal: true, Commands: []kit.Cmd{kit.AtLab("restart " + node1), replkit.WaitForSync()}}},
 				Checks: []kit.Check{
@@ -63,7 +63,7 @@ func backup() kit.Exercise {
 	}
 }
 
-func whatIsLeft(ctx context.Context, r *kit.Run) (string, error) {
+func answerWhatIsLeft(ctx context.Context, r *kit.Run) (string, error) {
 	count := []string{"EXISTS"}
 	for i := range 300 {
 		count = append(count, fmt.Sprintf("order:%d", i))

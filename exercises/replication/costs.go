@@ -14,17 +14,17 @@ import (
 )
 
 const (
-	stallIdle kit.Key[time.Duration] = "set-idle"
-	stallSync kit.Key[time.Duration] = "set-sync"
-	syncBytes kit.Key[int64]         = "sync-bytes"
-	writes    kit.Key[[3]int64]      = "writes" // executed by each node
-	loadShare kit.Key[string]        = "write-load"
+	stallIdleVal   kit.Key[time.Duration] = "set-idle"
+	stallSyncVal   kit.Key[time.Duration] = "set-sync"
+	syncBytesVal   kit.Key[int64]         = "sync-bytes"
+	writeCountsVal kit.Key[[3]int64]      = "writes" // executed by each node
+	loadShareVal   kit.Key[string]        = "write-load"
 
 	writesCounted = 300
 )
 
-// costs: what a master with replicas costs, in three measurements.
-func costs() kit.Exercise {
+// costsLesson: what a master with replicas costs, in three measurements.
+func costsLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/costs", Chapter: chapter, Items: []int{173},
 		Since:    version.Redis70,
@@ -34,11 +34,11 @@ func costs() kit.Exercise {
 			{
 				Name: "one-writer",
 				Answer: expect.Shown(
-					expect.If(executed(writesCounted, writesCounted, writesCounted), "every-node"),
-					expect.If(executed(writesCounted, 0, 0), "master-only"),
-					expect.If(executed(writesCounted/3, writesCounted/3, writesCounted/3), "shared")),
+					expect.If(expectWritesExecuted(writesCounted, writesCounted, writesCounted), "every-node"),
+					expect.If(expectWritesExecuted(writesCounted, 0, 0), "master-only"),
+					expect.If(expectWritesExecuted(writesCounted/3, writesCounted/3, writesCounted/3), "shared")),
 				Do: countWrites,
-				Checks: []kit.Check{executed(writesCounted, writesCounted, writesCounted).For(173).Named(
+				Checks: []kit.Check{expectWritesExecuted(writesCounted, writesCounted, writesCounted).For(173).Named(
 					"each of the three nodes executed all 300 writes", "三个节点各自执行了全部 300 次写入")},
 			},
 			{
@@ -55,7 +55,7 @@ func costs() kit.Exercise {
 			{
 				Name:   "stall",
 				Do:     measureStall,
-				Checks: []kit.Check{stallMeasured().For(173)},
+				Checks: []kit.Check{expectStallMeasured().For(173)},
 			},
 			{
 				Name:     "outage",
@@ -74,21 +74,21 @@ func countWrites(ctx context.Context, r *kit.Run) error {
 	if err != nil {
 		return err
 	}
-	writes.Set(r, n)
-	replkit.Record(r, loadShare, "writes executed", "执行的写命令数", fmt.Sprintf("node-1 %d, node-2 %d, node-3 %d", n[0], n[1], n[2]))
+	writeCountsVal.Set(r, n)
+	replkit.Record(r, loadShareVal, "writes executed", "执行的写命令数", fmt.Sprintf("node-1 %d, node-2 %d, node-3 %d", n[0], n[1], n[2]))
 	return nil
 }
 
-// executed expects the master and its two replicas to have executed these numbers of writes.
-func executed(m, a, b int64) kit.Check {
+// expectWritesExecuted expects the master and its two replicas to have executed these numbers of writes.
+func expectWritesExecuted(m, a, b int64) kit.Check {
 	return expect.That(fmt.Sprintf("of 300 writes the master executed %d, node-2 %d, node-3 %d", m, a, b),
 		fmt.Sprintf("300 次写入中，主节点执行 %d 次，node-2 %d 次，node-3 %d 次", m, a, b),
 		func(_ context.Context, r *kit.Run) (string, error) {
-			n, err := writes.Get(r)
+			n, err := writeCountsVal.Get(r)
 			if err == nil && n != [3]int64{m, a, b} {
 				err = r.Errorf("expected %d, %d, %d", "应为 %d, %d, %d", m, a, b)
 			}
-			return loadShare.Or(r, ""), err
+			return loadShareVal.Or(r, ""), err
 		})
 }
 
@@ -98,8 +98,8 @@ func addEmptyNode(ctx context.Context, r *kit.Run) error {
 	return err
 }
 
-// slowest sends many SETs and returns the longest response time.
-func slowest(ctx context.Context, r *kit.Run) (worst time.Duration, err error) {
+// maxLatency sends many SETs and returns the longest response time.
+func maxLatency(ctx context.Context, r *kit.Run) (worst time.Duration, err error) {
 	for i := range 300 {
 		from := r.Lab.Clock().Now()
 		if _, err := expect.Ask(ctx, r, node1, "SET", "probe", fmt.Sprint(i)); err != nil {
@@ -112,27 +112,27 @@ func slowest(ctx context.Context, r *kit.Run) (worst time.Duration, err error) {
 
 // measureStall compares how long a writing client waits with and without a full resynchronisation in progress.
 func measureStall(ctx context.Context, r *kit.Run) error {
-	idle, err := slowest(ctx, r)
+	idle, err := maxLatency(ctx, r)
 	if err != nil {
 		return err
 	}
 	var busy time.Duration
 	sent, err := replkit.BytesSentDuring(ctx, r, expect.NoteSyncs(node1), replkit.Detach(node4), expect.TypeLines(replkit.ReplicaOf(node4, node1)),
 		func(ctx context.Context, r *kit.Run) (err error) {
-			busy, err = slowest(ctx, r)
+			busy, err = maxLatency(ctx, r)
 			return err
 		},
 		expect.CaughtUp(node1, node4))
 	if err != nil {
 		return err
 	}
-	replkit.Record(r, stallIdle, "slowest SET normally", "平时最慢的 SET", idle)
-	replkit.Record(r, stallSync, "slowest SET during a full resync", "全量同步期间最慢的 SET", busy)
-	replkit.Record(r, syncBytes, "bytes sent to replicas meanwhile", "期间发给从节点的字节数", sent)
+	replkit.Record(r, stallIdleVal, "slowest SET normally", "平时最慢的 SET", idle)
+	replkit.Record(r, stallSyncVal, "slowest SET during a full resync", "全量同步期间最慢的 SET", busy)
+	replkit.Record(r, syncBytesVal, "bytes sent to replicas meanwhile", "期间发给从节点的字节数", sent)
 	return nil
 }
 
-func stallMeasured() kit.Check {
+func expectStallMeasured() kit.Check {
 	return expect.That("a full copy went out while the client kept writing", "客户端持续写入的同时，主节点发送了一份完整数据",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			s, err := expect.SyncsSince(ctx, r, node1)
@@ -140,12 +140,12 @@ func stallMeasured() kit.Check {
 				return "", err
 			}
 			last, err := expect.Ask(ctx, r, node4, "GET", "probe")
-			sent := syncBytes.Or(r, 0)
+			sent := syncBytesVal.Or(r, 0)
 			if err == nil && (s.Full < 1 || last != "299" || sent < 300_000) {
 				err = r.Errorf("%d full copies, and node-4 has write %s of 299; the whole data set should have arrived",
 					"全量同步 %d 次，node-4 收到第 %s 次写入，共 299 次；完整数据应该已经到达", s.Full, last)
 			}
 			return r.Say("slowest SET %v normally, %v during the copy of %d bytes", "最慢的 SET：平时 %v，复制 %[3]d 字节期间 %[2]v",
-				stallIdle.Or(r, 0), stallSync.Or(r, 0), sent), err
+				stallIdleVal.Or(r, 0), stallSyncVal.Or(r, 0), sent), err
 		}).In(expect.SyncWithin)
 }

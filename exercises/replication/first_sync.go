@@ -9,8 +9,8 @@ import (
 	"redislab/lab"
 )
 
-// firstSync: what a replica asks for at first, and what it remembers for the next time.
-func firstSync() kit.Exercise {
+// firstSyncLesson: what a replica asks for at first, and what it remembers for the next time.
+func firstSyncLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/first-sync", Chapter: chapter, Items: []int{174, 178},
 		After:    []string{"replication/replica-dies"},
@@ -18,36 +18,36 @@ func firstSync() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "blank",
-				Answer: expect.Shown(expect.If(askedForAll(), "psync-blank"), expect.If(askedWithOwnID(), "psync-own-id")),
-				Checks: []kit.Check{askedForAll().For(174), expect.Follows(node2, node1)},
+				Answer: expect.Shown(expect.If(expectFullSyncRequested(), "psync-blank"), expect.If(expectAskedWithOwnID(), "psync-own-id")),
+				Checks: []kit.Check{expectFullSyncRequested().For(174), expect.Follows(node2, node1)},
 			},
 			{
 				Name:     "remembered",
-				Answer:   expect.Shown(expect.If(replkit.PSyncHasMasterID(), "replid"), expect.If(askedForAll(), "none"), expect.If(askedWithRunID(), "run-id")),
+				Answer:   expect.Shown(expect.If(replkit.PSyncHasMasterID(), "replid"), expect.If(expectFullSyncRequested(), "none"), expect.If(expectAskedWithRunID(), "run-id")),
 				Do:       expect.Sequence(replkit.StoreIDs(node1), replkit.MarkPSync),
 				Commands: []kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica")},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1),
-					sameReplID(node2, node1).For(178),
+					expectSameReplID(node2, node1).For(178),
 					replkit.PSyncHasMasterID().For(178),
 				},
 			},
 			{
 				Name:     "forgotten",
-				Do:       expect.Sequence(replkit.MarkPSync, replkit.Kill(node2), wipe(node2)),
+				Do:       expect.Sequence(replkit.MarkPSync, replkit.Kill(node2), wipeData(node2)),
 				Commands: []kit.Cmd{kit.AtLab("restart " + node2)},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1),
-					askedForAll().For(174),
-					sameReplID(node2, node1).For(178),
+					expectFullSyncRequested().For(174),
+					expectSameReplID(node2, node1).For(178),
 				},
 			},
 		},
 	}
 }
 
-// askedForAll expects the latest PSYNC of this step to have asked for a full copy.
-func askedForAll() kit.Check {
+// expectFullSyncRequested expects the latest PSYNC of this step to have asked for a full copy.
+func expectFullSyncRequested() kit.Check {
 	return replkit.PSyncMatches("node-1 has received PSYNC ? -1", "node-1 收到 PSYNC ? -1", func(r *kit.Run, id, offset, _ string) error {
 		if id != "?" || offset != "-1" {
 			return r.Errorf("it did not ask for a full copy", "它请求的不是完整数据")
@@ -56,8 +56,8 @@ func askedForAll() kit.Check {
 	})
 }
 
-// askedWithRunID expects the latest PSYNC of this step to have had the run_id that StoreIDs stored.
-func askedWithRunID() kit.Check {
+// expectAskedWithRunID expects the latest PSYNC of this step to have had the run_id that StoreIDs stored.
+func expectAskedWithRunID() kit.Check {
 	return replkit.PSyncMatches("this time it asked with the run_id", "这次它用 run_id 发起请求", func(r *kit.Run, id, _, _ string) error {
 		if run := replkit.RunIDBefore.Or(r, ""); id != run {
 			return r.Errorf("the run_id is %s", "run_id 是 %s", run)
@@ -66,7 +66,7 @@ func askedWithRunID() kit.Check {
 	})
 }
 
-func sameReplID(a, b string) kit.Check {
+func expectSameReplID(a, b string) kit.Check {
 	return expect.That(a+" has stored the replication id of "+b, a+" 保存了 "+b+" 的复制 ID",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			own, _, err := replkit.Position(ctx, r, a)

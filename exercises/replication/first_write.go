@@ -16,15 +16,15 @@ import (
 )
 
 const (
-	lagMedian kit.Key[time.Duration] = "lag-median"
-	lagMax    kit.Key[time.Duration] = "lag-max"
-	lagBest   kit.Key[time.Duration] = "lag-best" // the longest among the fastest quarter
+	lagMedianVal kit.Key[time.Duration] = "lag-median"
+	lagMaxVal    kit.Key[time.Duration] = "lag-max"
+	lagBestVal   kit.Key[time.Duration] = "lag-best" // the longest among the fastest quarter
 
-	unconfirmed kit.Key[int64] = "unconfirmed" // how many bytes a replica had not confirmed when the master said OK to the last of them
+	unconfirmedVal kit.Key[int64] = "unconfirmed" // how many bytes a replica had not confirmed when the master said OK to the last of them
 )
 
-// firstWrite: a write on the master appears on every replica.
-func firstWrite() kit.Exercise {
+// firstWriteLesson: a write on the master appears on every replica.
+func firstWriteLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/first-write", Chapter: chapter, Items: []int{11, 12, 172},
 		After:    []string{"replication/start-all"},
@@ -51,9 +51,9 @@ func firstWrite() kit.Exercise {
 			},
 			{
 				Name:   "lag",
-				Answer: howLate,
+				Answer: answerHowMuchLag,
 				Do:     expect.Sequence(measureLag, writeUnconfirmed),
-				Checks: []kit.Check{lagKnown().For(12)},
+				Checks: []kit.Check{expectLagKnown().For(12)},
 			},
 			{
 				Name:     "delete",
@@ -94,11 +94,11 @@ func measureLag(ctx context.Context, r *kit.Run) error {
 		lags[i] = r.Lab.Clock().Now().Sub(from)
 	}
 	slices.Sort(lags)
-	lagMedian.Set(r, lags[rounds/2].Round(time.Microsecond))
-	lagMax.Set(r, lags[rounds-1].Round(time.Microsecond))
-	lagBest.Set(r, lags[rounds/4])
-	r.Measure("lag, median of 40 writes", "延迟，40 次写入的中位数", lagMedian.Or(r, 0).String())
-	r.Measure("lag, the worst", "延迟，最慢的一次", lagMax.Or(r, 0).String())
+	lagMedianVal.Set(r, lags[rounds/2].Round(time.Microsecond))
+	lagMaxVal.Set(r, lags[rounds-1].Round(time.Microsecond))
+	lagBestVal.Set(r, lags[rounds/4])
+	r.Measure("lag, median of 40 writes", "延迟，40 次写入的中位数", lagMedianVal.Or(r, 0).String())
+	r.Measure("lag, the worst", "延迟，最慢的一次", lagMaxVal.Or(r, 0).String())
 	return nil
 }
 
@@ -135,17 +135,17 @@ func writeUnconfirmed(ctx context.Context, r *kit.Run) error {
 				return err
 			}
 			end, err := strconv.ParseInt(info["master_repl_offset"], 10, 64)
-			unconfirmed.Set(r, end-confirmed)
+			unconfirmedVal.Set(r, end-confirmed)
 			return err
 		}
 	}
 	return r.Errorf("%s does not list the pretend replica", "%s 没有列出模拟从节点", node1)
 }
 
-func lagKnown() kit.Check {
+func expectLagKnown() kit.Check {
 	return expect.That("40 writes were seen on the replica, each timed", "从节点上看到了 40 次写入，每次都计了时",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			median, err := lagMedian.Get(r)
+			median, err := lagMedianVal.Get(r)
 			if err != nil {
 				return "", err
 			}
@@ -153,20 +153,20 @@ func lagKnown() kit.Check {
 			if err == nil && v != "39" {
 				err = r.Errorf("node-2 does not have the last write", "node-2 上没有最后一次写入")
 			}
-			return r.Say("median %v, worst %v", "中位数 %v，最慢 %v", median, lagMax.Or(r, 0)), err
+			return r.Say("median %v, worst %v", "中位数 %v，最慢 %v", median, lagMaxVal.Or(r, 0)), err
 		})
 }
 
-func howLate(_ context.Context, r *kit.Run) (string, error) {
+func answerHowMuchLag(_ context.Context, r *kit.Run) (string, error) {
 	// A lag of zero is only possible where time is simulated, and does not mean that OK waits for the replica.
-	open, err := unconfirmed.Get(r)
+	open, err := unconfirmedVal.Get(r)
 	if err != nil || open <= 0 {
 		return "none", err
 	}
 
 	// Each round begins when the previous value has arrived. If a master sent its changes once a second, nearly every round would take
 	// nearly a second. A busy machine only slows some rounds, and not the fastest quarter.
-	best, err := lagBest.Get(r)
+	best, err := lagBestVal.Get(r)
 	if best < time.Second/2 {
 		return "milliseconds", err
 	}

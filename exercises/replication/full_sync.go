@@ -11,18 +11,18 @@ import (
 	"redislab/node/version"
 )
 
-const inSnapshot kit.Key[bool] = "in-snapshot" // whether the snapshot has what was written while it was sent
+const inSnapshotVal kit.Key[bool] = "in-snapshot" // whether the snapshot has what was written while it was sent
 
 // phase is one stage of a full resynchronisation, as the pretend replica saw it.
 type phase struct {
-	ok  bool
-	saw string
+	ok       bool
+	observed string
 }
 
 func phaseOf(name string) kit.Key[phase] { return kit.Key[phase]("phase:" + name) }
 
-// fullSync: the stages of a full resynchronisation.
-func fullSync() kit.Exercise {
+// fullSyncLesson: the stages of a full resynchronisation.
+func fullSyncLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/full-sync", Chapter: chapter, Items: []int{186, 187},
 		Since: version.Redis70,
@@ -33,11 +33,11 @@ func fullSync() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "stages",
-				Answer: whereWasTheLateWrite,
+				Answer: answerWhereWasTheLateWrite,
 				Do:     followStages,
 				Checks: []kit.Check{
-					stage("link").For(186), stage("request").For(186), stage("snapshot").For(186),
-					stage("late write").For(186), stage("stream").For(186),
+					expectStage("link").For(186), expectStage("request").For(186), expectStage("snapshot").For(186),
+					expectStage("late write").For(186), expectStage("stream").For(186),
 				},
 			},
 			{
@@ -98,7 +98,7 @@ func followStages(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	early := strings.Contains(data, "write-during-snapshot")
-	inSnapshot.Set(r, early)
+	inSnapshotVal.Set(r, early)
 	if early {
 		note("late write", false, r.Say("in the snapshot too", "快照里也有"))
 	} else {
@@ -116,9 +116,9 @@ func followStages(ctx context.Context, r *kit.Run) error {
 	return err
 }
 
-// whereWasTheLateWrite is a Step.Answer. followStages has found the write in the stream, and perhaps in the snapshot before.
-func whereWasTheLateWrite(_ context.Context, r *kit.Run) (string, error) {
-	early, err := inSnapshot.Get(r)
+// answerWhereWasTheLateWrite is a Step.Answer. followStages has found the write in the stream, and perhaps in the snapshot before.
+func answerWhereWasTheLateWrite(_ context.Context, r *kit.Run) (string, error) {
+	early, err := inSnapshotVal.Get(r)
 	if early {
 		return "snapshot", err
 	}
@@ -131,13 +131,13 @@ func stageZh(name string) string {
 	}[name]
 }
 
-func stage(name string) kit.Check {
+func expectStage(name string) kit.Check {
 	return expect.That("stage seen: "+name, "观察到阶段："+stageZh(name),
 		func(_ context.Context, r *kit.Run) (string, error) {
 			p, err := phaseOf(name).Get(r)
 			if err == nil && !p.ok {
 				err = r.Errorf("this stage went differently than expected", "这个阶段与预期不同")
 			}
-			return p.saw, err
+			return p.observed, err
 		})
 }

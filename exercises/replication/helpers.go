@@ -13,8 +13,8 @@ import (
 	"redislab/node/files"
 )
 
-// wipe returns an action that deletes the files of a stopped node, except its configuration and its log.
-func wipe(id string) expect.Action {
+// wipeData returns an action that deletes the files of a stopped node, except its configuration and its log.
+func wipeData(id string) expect.Action {
 	return replkit.OnNode(id, func(_ context.Context, _ *kit.Run, n *lab.Node) error {
 		entries, err := os.ReadDir(n.Dir())
 		for _, e := range entries {
@@ -27,8 +27,8 @@ func wipe(id string) expect.Action {
 	})
 }
 
-// noteOffset returns an action that stores the current end of node-1's stream.
-func noteOffset(into kit.Key[int64]) expect.Action {
+// storeOffset returns an action that stores the current end of node-1's stream.
+func storeOffset(into kit.Key[int64]) expect.Action {
 	return func(ctx context.Context, r *kit.Run) error {
 		_, offset, err := replkit.Position(ctx, r, node1)
 		into.Set(r, offset)
@@ -52,8 +52,8 @@ func callsDuring(ctx context.Context, r *kit.Run, command string, do expect.Acti
 	return calls, err
 }
 
-// fullOrPartial returns a Step.Answer that says how the node's replicas have caught up since expect.NoteSyncs.
-func fullOrPartial(node string) func(context.Context, *kit.Run) (string, error) {
+// answerFullOrPartial returns a Step.Answer that says how the node's replicas have caught up since expect.NoteSyncs.
+func answerFullOrPartial(node string) func(context.Context, *kit.Run) (string, error) {
 	return func(ctx context.Context, r *kit.Run) (string, error) {
 		s, err := expect.SyncsSince(ctx, r, node)
 		switch {

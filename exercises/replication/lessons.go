@@ -19,33 +19,33 @@ const chapter = "replication"
 // Lessons lists the chapter's lessons in order.
 func Lessons() []kit.Exercise {
 	return kit.Bind(prose,
-		startAll(),
-		firstWrite(),
-		readOnly(),
-		scripts(),
+		startAllLesson(),
+		firstWriteLesson(),
+		readOnlyLesson(),
+		scriptsLesson(),
 		own.Builtin(prose, "replication/writable-replica"),
-		reads(),
-		backup(),
-		replicaDies(),
-		masterDies(),
-		passwords(),
-		ownUser(),
-		costs(),
-		firstSync(),
-		replies(),
-		offsets(),
-		resume(),
-		backlog(),
-		backlogSize(),
-		restarts(),
-		fullSync(),
-		whenFull(),
-		promotion(),
+		readsLesson(),
+		backupLesson(),
+		replicaDiesLesson(),
+		masterDiesLesson(),
+		passwordsLesson(),
+		replicationUserLesson(),
+		costsLesson(),
+		firstSyncLesson(),
+		psyncRepliesLesson(),
+		offsetsLesson(),
+		resumeLesson(),
+		backlogLesson(),
+		backlogSizeLesson(),
+		restartsLesson(),
+		fullSyncLesson(),
+		fullResyncReasonsLesson(),
+		promotionLesson(),
 	)
 }
 
-// masterDies also stands for an older lesson.
-func masterDies() kit.Exercise {
+// masterDiesLesson also stands for an older lesson.
+func masterDiesLesson() kit.Exercise {
 	const older = "replication/no-election"
 	was := map[string][]kit.Former{
 		"no-writes": {{Lesson: older, Step: "waiting", Choices: map[string]string{"nobody": "none"}}},

@@ -14,14 +14,14 @@ import (
 )
 
 const (
-	offsetBase kit.Key[int64] = "offset-before"
-	setSize    kit.Key[int64] = "set-size" // by how much the offset has grown in this step, once grewBy holds
-	exTyped    kit.Key[int64] = "ex-typed"
-	exSent     kit.Key[int64] = "ex-sent"
+	offsetBaseVal       kit.Key[int64] = "offset-before"
+	setSizeVal          kit.Key[int64] = "set-size" // by how much the offset has grown in this step, once expectOffsetGrewBy holds
+	typedExpiryVal      kit.Key[int64] = "ex-typed"
+	propagatedExpiryVal kit.Key[int64] = "ex-sent"
 )
 
-// offsets: positions in the replication stream, counted in bytes.
-func offsets() kit.Exercise {
+// offsetsLesson: positions in the replication stream, counted in bytes.
+func offsetsLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/offsets", Chapter: chapter, Items: []int{179, 180},
 		Since:    version.Redis70,
@@ -32,60 +32,60 @@ func offsets() kit.Exercise {
 				Name:     "equal",
 				Commands: []kit.Cmd{kit.At(node1, "SET warm up")},
 				Look:     []kit.Cmd{kit.At(node1, "INFO replication"), kit.At(node2, "INFO replication")},
-				Checks:   []kit.Check{expect.Get(node2, "warm", "up"), offsetsEqual().For(179)},
+				Checks:   []kit.Check{expect.Get(node2, "warm", "up"), expectOffsetsEqual().For(179)},
 			},
 			{
 				Name:     "bytes",
-				Answer:   howManyBytes,
-				Do:       beforeWrite(),
+				Answer:   answerHowManyBytes,
+				Do:       storeOffsetBeforeWrite(),
 				Commands: []kit.Cmd{kit.At(node1, "SET name king")},
 				Checks: []kit.Check{
-					grewBy(node1, sizeOf("SET", "name", "king")).For(180),
-					grewBy(node2, sizeOf("SET", "name", "king")).For(180),
+					expectOffsetGrewBy(node1, sizeOf("SET", "name", "king")).For(180),
+					expectOffsetGrewBy(node2, sizeOf("SET", "name", "king")).For(180),
 				},
 			},
 			{
 				Name:     "reads",
-				Do:       beforeWrite(),
+				Do:       storeOffsetBeforeWrite(),
 				Commands: []kit.Cmd{kit.At(node1, "GET name"), kit.At(node1, "STRLEN name"), kit.At(node1, "SET name queen")},
 				Checks: []kit.Check{
-					grewBy(node1, sizeOf("SET", "name", "queen")).For(180),
-					offsetsEqual().For(179),
+					expectOffsetGrewBy(node1, sizeOf("SET", "name", "queen")).For(180),
+					expectOffsetsEqual().For(179),
 				},
 			},
 			{
 				Name:     "rewritten",
-				Answer:   isItSentAsTyped,
-				Do:       beforeWrite(),
+				Answer:   answerIsItSentAsTyped,
+				Do:       storeOffsetBeforeWrite(),
 				Commands: []kit.Cmd{kit.At(node1, "SET session abc EX 1000")},
-				Checks:   []kit.Check{grewBy(node1, sizeOfSession).For(180), offsetsEqual().For(179)},
+				Checks:   []kit.Check{expectOffsetGrewBy(node1, sizeOfSession).For(180), expectOffsetsEqual().For(179)},
 			},
 		},
 	}
 }
 
-// beforeWrite returns an action that stores the offset, for grewBy.
-func beforeWrite() expect.Action {
+// storeOffsetBeforeWrite returns an action that stores the offset, for expectOffsetGrewBy.
+func storeOffsetBeforeWrite() expect.Action {
 	forget := func(_ context.Context, r *kit.Run) error {
 		offsetsSeen(node1).Set(r, nil)
 		offsetsSeen(node2).Set(r, nil)
-		setSize.Set(r, 0)
+		setSizeVal.Set(r, 0)
 		return nil
 	}
-	return expect.Sequence(noteOffset(offsetBase), forget, expect.CaughtUp(node1, node2))
+	return expect.Sequence(storeOffset(offsetBaseVal), forget, expect.CaughtUp(node1, node2))
 }
 
 // offsetsSeen has the offsets at which checks have seen a node during the step.
 func offsetsSeen(node string) kit.Key[[]int64] { return kit.Key[[]int64]("offsets:" + node) }
 
-// sizeOf returns a function that returns the size of a command on the wire, for grewBy.
+// sizeOf returns a function that returns the size of a command on the wire, for expectOffsetGrewBy.
 func sizeOf(words ...string) func(context.Context, *kit.Run) (int64, error) {
 	return func(context.Context, *kit.Run) (int64, error) { return wire.Size(words...), nil }
 }
 
-// grewBy expects a node's offset to have grown by this many bytes, since beforeWrite or since an earlier look of the check. So a
+// expectOffsetGrewBy expects a node's offset to have grown by this many bytes, since storeOffsetBeforeWrite or since an earlier look of the check. So a
 // learner who typed something else first can still pass.
-func grewBy(node string, want func(context.Context, *kit.Run) (int64, error)) kit.Check {
+func expectOffsetGrewBy(node string, want func(context.Context, *kit.Run) (int64, error)) kit.Check {
 	return expect.That("the offset of "+node+" has grown by the size of the command on the wire", node+" 的偏移量增加了命令在网络上的字节数",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			size, err := want(ctx, r)
@@ -100,18 +100,18 @@ func grewBy(node string, want func(context.Context, *kit.Run) (int64, error)) ki
 			if err != nil {
 				return "", err
 			}
-			from := append([]int64{offsetBase.Or(r, 0)}, offsetsSeen(node).Or(r, nil)...)
+			from := append([]int64{offsetBaseVal.Or(r, 0)}, offsetsSeen(node).Or(r, nil)...)
 			offsetsSeen(node).Set(r, append(from[1:], now))
 			if !slices.Contains(from, now-size) {
 				return r.Say("%+d bytes", "%+d 字节", now-from[0]), r.Errorf("+%d is expected", "应为 +%d", size)
 			}
-			setSize.Set(r, size)
+			setSizeVal.Set(r, size)
 			return r.Say("%+d bytes", "%+d 字节", size), nil
 		})
 }
 
-// offsetsEqual compares the three places where the offset can be read.
-func offsetsEqual() kit.Check {
+// expectOffsetsEqual compares the three places where the offset can be read.
+func expectOffsetsEqual() kit.Check {
 	return expect.That("master, replica and the master's list of replicas agree on the offset", "主节点、从节点以及主节点的从节点列表，偏移量一致",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			own, err := expect.Number(ctx, r, node2, "replication", "slave_repl_offset")
@@ -137,13 +137,13 @@ func sizeOfSession(ctx context.Context, r *kit.Run) (int64, error) {
 		return 0, r.Errorf("the key session has no expiry", "键 session 没有过期时间")
 	}
 	sent := wire.Size("SET", "session", "abc", "PXAT", at)
-	exSent.Set(r, sent)
-	exTyped.Set(r, wire.Size("SET", "session", "abc", "EX", "1000"))
+	propagatedExpiryVal.Set(r, sent)
+	typedExpiryVal.Set(r, wire.Size("SET", "session", "abc", "EX", "1000"))
 	return sent, nil
 }
 
-func howManyBytes(_ context.Context, r *kit.Run) (string, error) {
-	n, err := setSize.Get(r)
+func answerHowManyBytes(_ context.Context, r *kit.Run) (string, error) {
+	n, err := setSizeVal.Get(r)
 	switch {
 	case err != nil:
 		return "", err
@@ -157,9 +157,9 @@ func howManyBytes(_ context.Context, r *kit.Run) (string, error) {
 	return "", r.Errorf("the offset has grown by %d", "偏移量增加了 %d", n)
 }
 
-func isItSentAsTyped(_ context.Context, r *kit.Run) (string, error) {
-	asTyped, err := exTyped.Get(r)
-	sent := setSize.Or(r, 0)
+func answerIsItSentAsTyped(_ context.Context, r *kit.Run) (string, error) {
+	asTyped, err := typedExpiryVal.Get(r)
+	sent := setSizeVal.Or(r, 0)
 	switch {
 	case err != nil:
 		return "", err

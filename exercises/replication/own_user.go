@@ -11,13 +11,13 @@ import (
 )
 
 const (
-	planKey  = "plan"
-	follower = "follower" // the user of the replica
+	planKey     = "plan"
+	replicaUser = "follower" // the user of the replica
 )
 
-// ownUser: a replica logs in as a user with no other permission than replication, and still gets
+// replicationUserLesson: a replica logs in as a user with no other permission than replication, and still gets
 // all data.
-func ownUser() kit.Exercise {
+func replicationUserLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/own-user", Chapter: chapter,
 		Since:    version.Redis70,
@@ -27,24 +27,24 @@ func ownUser() kit.Exercise {
 			{
 				Name: "login",
 				Commands: []kit.Cmd{
-					kit.At(node1, "ACL SETUSER "+follower+" on >s3cret +psync +replconf +ping"),
-					kit.At(node2, "CONFIG SET masteruser "+follower+" masterauth s3cret"),
+					kit.At(node1, "ACL SETUSER "+replicaUser+" on >s3cret +psync +replconf +ping"),
+					kit.At(node2, "CONFIG SET masteruser "+replicaUser+" masterauth s3cret"),
 					kit.At(node1, "CLIENT KILL TYPE replica"),
 				},
 				Look:   []kit.Cmd{kit.At(node1, "CLIENT LIST TYPE replica")},
-				Checks: []kit.Check{loggedInAs(follower).In(expect.SyncWithin), expect.LinkUp(node2).In(expect.SyncWithin)},
+				Checks: []kit.Check{expectLoggedInAs(replicaUser).In(expect.SyncWithin), expect.LinkUp(node2).In(expect.SyncWithin)},
 			},
 			{
 				Name: "everything",
 				Answer: expect.Shown(expect.If(expect.Get(node2, planKey, "B"), "everything"),
 					expect.If(expect.LinkDown(node2), "denied"), expect.If(expect.Get(node1, planKey, "B"), "nothing").And(expect.NoKey(node2, planKey))),
-				Commands: []kit.Cmd{kit.At(node1, "ACL DRYRUN "+follower+" GET "+planKey), kit.At(node1, "SET "+planKey+" B")},
+				Commands: []kit.Cmd{kit.At(node1, "ACL DRYRUN "+replicaUser+" GET "+planKey), kit.At(node1, "SET "+planKey+" B")},
 				Look:     []kit.Cmd{kit.At(node2, "GET "+planKey)},
 				Checks:   []kit.Check{expect.Called(node1, "set", 1), expect.Get(node2, planKey, "B").In(expect.SyncWithin)},
 			},
 			{
 				Name:     "locked-out",
-				Commands: []kit.Cmd{kit.At(node1, "ACL SETUSER "+follower+" off"), kit.At(node1, "CLIENT KILL TYPE replica")},
+				Commands: []kit.Cmd{kit.At(node1, "ACL SETUSER "+replicaUser+" off"), kit.At(node1, "CLIENT KILL TYPE replica")},
 				Look:     []kit.Cmd{kit.At(node2, "INFO replication")},
 				Checks:   []kit.Check{expect.LinkDown(node2).In(expect.SyncWithin), expect.Get(node2, planKey, "B")},
 			},
@@ -52,8 +52,8 @@ func ownUser() kit.Exercise {
 	}
 }
 
-// loggedInAs expects the replica's connection to belong to this user.
-func loggedInAs(user string) kit.Check {
+// expectLoggedInAs expects the replica's connection to belong to this user.
+func expectLoggedInAs(user string) kit.Check {
 	return expect.That("the replica is logged in on the master as "+user, "从节点在主节点上以 "+user+" 的身份登录",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			list, err := expect.Ask(ctx, r, node1, "CLIENT", "LIST", "TYPE", "replica")

@@ -14,9 +14,9 @@ const (
 	replicaSecret = "r-secret"
 )
 
-// passwords: the master's password, the replica's login and the replica's own password are three
+// passwordsLesson: the master's password, the replica's login and the replica's own password are three
 // different things.
-func passwords() kit.Exercise {
+func passwordsLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/passwords", Chapter: chapter, Items: []int{27, 28},
 		After: []string{"single/password", "replication/first-write"},
@@ -47,9 +47,9 @@ func passwords() kit.Exercise {
 				Commands: []kit.Cmd{kit.At(node2, "CONFIG SET requirepass "+replicaSecret)},
 				Checks: []kit.Check{
 					expect.Stranger(node2, "NOAUTH", "GET", "plan").For(28),
-					login("node-2 accepts "+replicaSecret, "node-2 接受密码 "+replicaSecret,
+					expectLogin("node-2 accepts "+replicaSecret, "node-2 接受密码 "+replicaSecret,
 						node2, replicaSecret, "secret", "GET", "plan").For(28),
-					login("node-2 does not take the master's password", "node-2 不接受主节点的密码",
+					expectLogin("node-2 does not take the master's password", "node-2 不接受主节点的密码",
 						node2, masterSecret, "WRONGPASS", "PING").For(28),
 					expect.Stranger(node3, "secret", "GET", "plan").For(28),
 				},
@@ -64,7 +64,7 @@ func passwords() kit.Exercise {
 				Checks: []kit.Check{
 					expect.LinkDown(node3).For(27),
 					expect.Logged(node3, "NOAUTH").For(27),
-					login("INFO replication on node-2 says master_link_status:up", "node-2 的 INFO replication 显示 master_link_status:up",
+					expectLogin("INFO replication on node-2 says master_link_status:up", "node-2 的 INFO replication 显示 master_link_status:up",
 						node2, replicaSecret, "master_link_status:up", "INFO", "replication").For(27),
 				},
 			},
@@ -77,8 +77,8 @@ func passwords() kit.Exercise {
 	}
 }
 
-// login expects a client with this password to get a reply that contains part. The reply to AUTH counts if it is an error.
-func login(en, zh, node, password, part string, args ...string) kit.Check {
+// expectLogin expects a client with this password to get a reply that contains part. The reply to AUTH counts if it is an error.
+func expectLogin(en, zh, node, password, part string, args ...string) kit.Check {
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
 		c, err := r.Wire(ctx, node)
 		if err != nil {

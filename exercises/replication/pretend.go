@@ -8,8 +8,8 @@ import (
 	"redislab/exercises/kit/wire"
 )
 
-// askOnce is like DialAsReplica, but only returns the reply and closes the connection.
-func askOnce(ctx context.Context, r *kit.Run, node, id string, offset int64) (wire.PSyncReply, error) {
+// psyncOnce is like DialAsReplica, but only returns the reply and closes the connection.
+func psyncOnce(ctx context.Context, r *kit.Run, node, id string, offset int64) (wire.PSyncReply, error) {
 	c, rep, err := replkit.DialAsReplica(ctx, r, node, id, offset)
 	if err != nil {
 		return rep, err

@@ -10,12 +10,12 @@ import (
 )
 
 const (
-	askedWith  kit.Key[string] = "asked-with"
-	lastShared kit.Key[int64]  = "last-shared" // the offset up to which the replicas have the same history as their master
+	requestedIDVal      kit.Key[string] = "asked-with"
+	lastSharedOffsetVal kit.Key[int64]  = "last-shared" // the offset up to which the replicas have the same history as their master
 )
 
-// promotion: how a replication history continues under a new master (PSYNC2).
-func promotion() kit.Exercise {
+// promotionLesson: how a replication history continues under a new master (PSYNC2).
+func promotionLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/promotion", Chapter: chapter, Items: []int{175, 189, 191},
 		After: []string{"replication/when-full", "replication/restarts"},
@@ -25,26 +25,26 @@ func promotion() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name: "leave-and-return",
-				Answer: expect.Shown(expect.If(askedWithOwnID(), "own-id"),
-					expect.If(askedForAll(), "blank"), expect.If(replkit.PSyncHasMasterID(), "master-id")),
+				Answer: expect.Shown(expect.If(expectAskedWithOwnID(), "own-id"),
+					expect.If(expectFullSyncRequested(), "blank"), expect.If(replkit.PSyncHasMasterID(), "master-id")),
 				Do:       expect.Sequence(replkit.WriteHundredKeys(), replkit.MarkPSync, expect.NoteSyncs(node1)),
 				Commands: []kit.Cmd{kit.At(node2, "REPLICAOF NO ONE"), replkit.ReplicaOf(node2, node1)},
 				Checks: []kit.Check{
-					askedWithOwnID().For(175),
+					expectAskedWithOwnID().For(175),
 					expect.Resynced(node1, 1, 0).For(175),
 					expect.Follows(node2, node1),
 				},
 			},
 			{
 				Name:   "sibling",
-				Answer: fullOrPartial(node2),
-				Do: expect.Sequence(expect.CaughtUp(node1, node2, node3), replkit.StoreIDs(node1), noteOffset(lastShared),
+				Answer: answerFullOrPartial(node2),
+				Do: expect.Sequence(expect.CaughtUp(node1, node2, node3), replkit.StoreIDs(node1), storeOffset(lastSharedOffsetVal),
 					replkit.Kill(node1), expect.NoteSyncs(node2)),
 				Commands: []kit.Cmd{kit.At(node2, "REPLICAOF NO ONE"), replkit.ReplicaOf(node3, node2), kit.At(node2, "SET new era")},
 				Checks: []kit.Check{
 					expect.Follows(node3, node2),
 					expect.Resynced(node2, 0, 1).For(175, 189),
-					sameReplID(node3, node2).For(189),
+					expectSameReplID(node3, node2).For(189),
 					expect.Get(node3, "new", "era"),
 					expect.SameData(node2, node3).In(expect.SyncWithin),
 				},
@@ -58,7 +58,7 @@ func promotion() kit.Exercise {
 				Do:   askWithOldID,
 				Look: []kit.Cmd{kit.At(node2, "INFO replication"), kit.At(node3, "INFO replication")},
 				Checks: []kit.Check{
-					oldIDKept("node-2 has a new id, and the dead master's as its second, up to the last shared byte",
+					expectOldIDKept("node-2 has a new id, and the dead master's as its second, up to the last shared byte",
 						"node-2 有了新 ID，并把宕机主节点的 ID 作为第二个 ID，有效到最后一个共有字节", node2).For(191),
 					replkit.Answered("old id, shared byte", false).For(191).Named(
 						"the old id is valid for the last shared byte", "旧 ID 对最后一个共有字节有效"),
@@ -84,11 +84,11 @@ func promotion() kit.Exercise {
 	}
 }
 
-// askedWithOwnID expects the returning replica to have asked with its own replication ID, not with "?" and not with the master's ID.
-func askedWithOwnID() kit.Check {
+// expectAskedWithOwnID expects the returning replica to have asked with its own replication ID, not with "?" and not with the master's ID.
+func expectAskedWithOwnID() kit.Check {
 	return replkit.PSyncMatches("it asked with an id of its own, not with ? -1", "它用自己的 ID 发起请求，而不是 ? -1",
 		func(r *kit.Run, id, offset, master string) error {
-			askedWith.Set(r, "PSYNC "+id+" "+offset)
+			requestedIDVal.Set(r, "PSYNC "+id+" "+offset)
 			if !replkit.IDPattern.MatchString(id) || id == master {
 				return r.Errorf("this is not an id of its own", "这不是它自己的 ID")
 			}

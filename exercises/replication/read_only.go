@@ -9,8 +9,8 @@ import (
 	"redislab/lab"
 )
 
-// readOnly: replicas refuse writes.
-func readOnly() kit.Exercise {
+// readOnlyLesson: replicas refuse writes.
+func readOnlyLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/read-only", Chapter: chapter, Items: []int{16, 17},
 		After:    []string{"replication/first-write"},
@@ -43,31 +43,31 @@ func readOnly() kit.Exercise {
 			},
 			{
 				Name:   "which",
-				Answer: expect.Shown(expect.If(readsServed(), "allowed"), expect.If(configRefused(), "refused")),
+				Answer: expect.Shown(expect.If(expectReadsServed(), "allowed"), expect.If(expectConfigRefused(), "refused")),
 				Look:   []kit.Cmd{kit.At(node2, "DEL city"), kit.At(node2, "EXPIRE city 100"), kit.At(node2, "FLUSHALL")},
-				Checks: []kit.Check{writesRefused().For(16), readsServed().For(16)},
+				Checks: []kit.Check{expectWritesRefused().For(16), expectReadsServed().For(16)},
 			},
 		},
 	}
 }
 
-// writesRefused tries one write command of each kind.
-func writesRefused() kit.Check {
-	return replicaReplies("the replica refuses every kind of write", "从节点拒绝各种写命令", true,
+// expectWritesRefused tries one write command of each kind.
+func expectWritesRefused() kit.Check {
+	return expectReplicaReplies("the replica refuses every kind of write", "从节点拒绝各种写命令", true,
 		"SET city Rome", "DEL city", "EXPIRE city 100", "INCR n", "LPUSH l x", "RENAME city town", "FLUSHALL")
 }
 
-func readsServed() kit.Check {
-	return replicaReplies("it serves reads and commands about itself", "从节点执行读命令和管理自身的命令", false,
+func expectReadsServed() kit.Check {
+	return expectReplicaReplies("it serves reads and commands about itself", "从节点执行读命令和管理自身的命令", false,
 		"GET city", "TTL city", "DBSIZE", "TYPE city", "CONFIG SET maxclients 9000")
 }
 
-func configRefused() kit.Check {
-	return replicaReplies("it refuses CONFIG SET as well", "从节点也拒绝 CONFIG SET", true, "CONFIG SET maxclients 9000")
+func expectConfigRefused() kit.Check {
+	return expectReplicaReplies("it refuses CONFIG SET as well", "从节点也拒绝 CONFIG SET", true, "CONFIG SET maxclients 9000")
 }
 
-// replicaReplies expects the replica to refuse every one of these commands as a write, or to execute every one.
-func replicaReplies(en, zh string, refuses bool, commands ...string) kit.Check {
+// expectReplicaReplies expects the replica to refuse every one of these commands as a write, or to execute every one.
+func expectReplicaReplies(en, zh string, refuses bool, commands ...string) kit.Check {
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
 		var names []string
 		for _, c := range commands {

@@ -10,8 +10,8 @@ import (
 	"redislab/lab"
 )
 
-// reads: replicas can serve reads instead of the master, if the client sends the reads to them.
-func reads() kit.Exercise {
+// readsLesson: replicas can serve reads instead of the master, if the client sends the reads to them.
+func readsLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/reads", Chapter: chapter, Items: []int{14, 15, 171},
 		After:    []string{"replication/first-write"},
@@ -19,11 +19,11 @@ func reads() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name: "myth",
-				Answer: expect.Shown(expect.If(readsServedBy(120, 0, 0), "none"),
-					expect.If(readsServedBy(40, 40, 40), "some"), expect.If(readsServedBy(0, 60, 60), "all")),
+				Answer: expect.Shown(expect.If(expectReadsServedBy(120, 0, 0), "none"),
+					expect.If(expectReadsServedBy(40, 40, 40), "some"), expect.If(expectReadsServedBy(0, 60, 60), "all")),
 				Do: expect.Sequence(kit.Lines(kit.At(node1, "SET page home")),
 					expect.CaughtUp(node1, node2, node3), readFrom(node1)),
-				Checks: []kit.Check{readsServedBy(120, 0, 0).For(171)},
+				Checks: []kit.Check{expectReadsServedBy(120, 0, 0).For(171)},
 			},
 			{
 				Name:     "ask",
@@ -36,7 +36,7 @@ func reads() kit.Exercise {
 			{
 				Name:   "spread",
 				Do:     readFrom(node1, node2, node3),
-				Checks: []kit.Check{readsServedBy(40, 40, 40).For(14)},
+				Checks: []kit.Check{expectReadsServedBy(40, 40, 40).For(14)},
 			},
 			{
 				Name:     "third",
@@ -51,7 +51,7 @@ func reads() kit.Exercise {
 	}
 }
 
-func readsOf(node string) kit.Key[int64] { return kit.Key[int64]("reads:" + node) }
+func readsServedOn(node string) kit.Key[int64] { return kit.Key[int64]("reads:" + node) }
 
 // readFrom returns an action that sends 120 GETs to the nodes in turn and stores how many each node served.
 func readFrom(nodes ...string) expect.Action {
@@ -65,17 +65,17 @@ func readFrom(nodes ...string) expect.Action {
 			return nil
 		})
 		for i, id := range []string{node1, node2, node3} {
-			replkit.Record(r, readsOf(id), "GETs served by "+id, id+" 执行的 GET 数", served[i])
+			replkit.Record(r, readsServedOn(id), "GETs served by "+id, id+" 执行的 GET 数", served[i])
 		}
 		return err
 	}
 }
 
-func readsServedBy(m, a, b int64) kit.Check {
+func expectReadsServedBy(m, a, b int64) kit.Check {
 	return expect.That(fmt.Sprintf("of 120 reads the master served %d, node-2 %d, node-3 %d", m, a, b),
 		fmt.Sprintf("120 次读取中，主节点执行 %d 次，node-2 %d 次，node-3 %d 次", m, a, b),
 		func(_ context.Context, r *kit.Run) (seen string, err error) {
-			got := [3]int64{readsOf(node1).Or(r, -1), readsOf(node2).Or(r, -1), readsOf(node3).Or(r, -1)}
+			got := [3]int64{readsServedOn(node1).Or(r, -1), readsServedOn(node2).Or(r, -1), readsServedOn(node3).Or(r, -1)}
 			if got != [3]int64{m, a, b} {
 				err = r.Errorf("expected %d, %d, %d", "应为 %d, %d, %d", m, a, b)
 			}

@@ -9,8 +9,8 @@ import (
 	"redislab/lab"
 )
 
-// replicaDies: losing a replica affects nobody else, and it catches up when it is back.
-func replicaDies() kit.Exercise {
+// replicaDiesLesson: losing a replica affects nobody else, and it catches up when it is back.
+func replicaDiesLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/replica-dies", Chapter: chapter, Items: []int{20, 21},
 		After:    []string{"replication/first-write"},
@@ -21,14 +21,14 @@ func replicaDies() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill " + node2)},
 				Checks: []kit.Check{
 					expect.Down(node2).For(20),
-					writesAndReads(node1, node3).For(20),
+					expectWritesAndReads(node1, node3).For(20),
 					expect.Replicas(node1, 1),
 				},
 			},
 			{
 				Name:     "catches-up",
 				Do:       expect.Sequence(replkit.Fill(node1, "missed", 200, "news"), expect.NoteSyncs(node1)),
-				Answer:   fullOrPartial(node1),
+				Answer:   answerFullOrPartial(node1),
 				Commands: []kit.Cmd{kit.AtLab("restart " + node2)},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1).For(21),
@@ -38,8 +38,8 @@ func replicaDies() kit.Exercise {
 			},
 			{
 				Name:     "new-disk",
-				Do:       expect.Sequence(replkit.Kill(node2), wipe(node2), expect.NoteSyncs(node1)),
-				Answer:   fullOrPartial(node1),
+				Do:       expect.Sequence(replkit.Kill(node2), wipeData(node2), expect.NoteSyncs(node1)),
+				Answer:   answerFullOrPartial(node1),
 				Commands: []kit.Cmd{kit.AtLab("restart " + node2)},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1).For(21),
@@ -50,7 +50,7 @@ func replicaDies() kit.Exercise {
 			{
 				Name:     "link-only",
 				Do:       expect.NoteSyncs(node1),
-				Answer:   fullOrPartial(node1),
+				Answer:   answerFullOrPartial(node1),
 				Commands: []kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica")},
 				Checks: []kit.Check{
 					expect.Resynced(node1, 0, 2).For(21),
@@ -62,8 +62,8 @@ func replicaDies() kit.Exercise {
 	}
 }
 
-// writesAndReads expects that a write on one node succeeds and can be read on another.
-func writesAndReads(writer, reader string) kit.Check {
+// expectWritesAndReads expects that a write on one node succeeds and can be read on another.
+func expectWritesAndReads(writer, reader string) kit.Check {
 	return expect.That("a write on "+writer+" succeeds and can be read on "+reader,
 		"在 "+writer+" 上写入成功，并能在 "+reader+" 上读到",
 		func(ctx context.Context, r *kit.Run) (string, error) {

@@ -11,8 +11,8 @@ import (
 	"redislab/node/version"
 )
 
-// restarts: how a restart affects a node's IDs and its next resynchronisation.
-func restarts() kit.Exercise {
+// restartsLesson: how a restart affects a node's IDs and its next resynchronisation.
+func restartsLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/restarts", Chapter: chapter, Items: []int{184, 185},
 		Since:    version.Redis70,
@@ -21,7 +21,7 @@ func restarts() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "run-id",
-				Answer: fullOrPartial(node1),
+				Answer: answerFullOrPartial(node1),
 				Do: expect.Sequence(replkit.Fill(node1, "page", 100, "text"), expect.CaughtUp(node1, node2),
 					replkit.StoreIDs(node2), expect.NoteSyncs(node1)),
 				Commands: []kit.Cmd{
@@ -43,11 +43,11 @@ func restarts() kit.Exercise {
 					kit.AtLab("kill " + node2),
 					kit.AtLab("restart " + node2),
 				},
-				Answer: fullOrPartial(node1),
+				Answer: answerFullOrPartial(node1),
 				Checks: []kit.Check{
 					replkit.RunIDChanged(node2, true).For(184),
 					expect.Follows(node2, node1),
-					resyncedEither().For(185),
+					expectResyncedOnce().For(185),
 				},
 			},
 			{
@@ -63,7 +63,7 @@ func restarts() kit.Exercise {
 					expect.Follows(node2, node1),
 					expect.Info(node1, "stats", "sync_partial_ok", "1").For(185),
 					expect.Info(node1, "stats", "sync_full", "0").For(185),
-					oldIDKept("the master has a new id and keeps the old one as its second",
+					expectOldIDKept("the master has a new id and keeps the old one as its second",
 						"主节点有了新 ID，旧 ID 作为第二个 ID 保留", node1).For(185),
 					expect.SameData(node1, node2),
 				},
@@ -72,8 +72,8 @@ func restarts() kit.Exercise {
 	}
 }
 
-// resyncedEither expects exactly one resynchronisation, full or partial. The step's question asks which.
-func resyncedEither() kit.Check {
+// expectResyncedOnce expects exactly one resynchronisation, full or partial. The step's question asks which.
+func expectResyncedOnce() kit.Check {
 	return expect.That("it has resynced once", "它同步了一次",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			s, err := expect.SyncsSince(ctx, r, node1)
@@ -84,9 +84,9 @@ func resyncedEither() kit.Check {
 		}).In(expect.SyncWithin)
 }
 
-// oldIDKept expects a node to have a new replication ID, and the one that StoreIDs stored as its second. If lastShared is known, the second
+// expectOldIDKept expects a node to have a new replication ID, and the one that StoreIDs stored as its second. If lastSharedOffsetVal is known, the second
 // ID must be valid up to there.
-func oldIDKept(en, zh, node string) kit.Check {
+func expectOldIDKept(en, zh, node string) kit.Check {
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
 		n, err := r.Node(node)
 		if err != nil {
@@ -95,7 +95,7 @@ func oldIDKept(en, zh, node string) kit.Check {
 		info, err := n.Info(ctx, "replication")
 		id, second, end := info["master_replid"], info["master_replid2"], info["second_repl_offset"]
 		old, want := replkit.ReplIDBefore.Or(r, ""), end
-		if shared, e := lastShared.Get(r); e == nil {
+		if shared, e := lastSharedOffsetVal.Get(r); e == nil {
 			want = fmt.Sprint(shared + 1)
 		}
 		if err == nil && (second != old || id == old || end != want) {

@@ -14,15 +14,15 @@ import (
 )
 
 const (
-	askedOffset kit.Key[int64] = "asked-offset"
-	hadOffset   kit.Key[int64] = "had-offset"
-	missedBytes kit.Key[int64] = "missed-bytes"
-	gotBytes    kit.Key[int64] = "got-bytes"
-	fullBytes   kit.Key[int64] = "full-bytes"
+	requestedOffsetVal kit.Key[int64] = "asked-offset"
+	replicaOffsetVal   kit.Key[int64] = "had-offset"
+	missedBytesVal     kit.Key[int64] = "missed-bytes"
+	receivedBytesVal   kit.Key[int64] = "got-bytes"
+	fullBytesVal       kit.Key[int64] = "full-bytes"
 )
 
-// resume: how a replica continues after its connection was cut.
-func resume() kit.Exercise {
+// resumeLesson: how a replica continues after its connection was cut.
+func resumeLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/resume", Chapter: chapter, Items: []int{176, 190},
 		After:    []string{"replication/offsets", "replication/psync-replies"},
@@ -30,17 +30,17 @@ func resume() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "next-byte",
-				Answer: whichOffset,
+				Answer: answerWhichOffset,
 				Do: expect.Sequence(replkit.Fill(node1, "page", 300, strings.Repeat("p", 100)), expect.CaughtUp(node1, node2),
-					noteOffset(hadOffset), replkit.MarkPSync),
+					storeOffset(replicaOffsetVal), replkit.MarkPSync),
 				Commands: []kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica")},
-				Checks:   []kit.Check{askedNextByte().For(176), expect.Follows(node2, node1)},
+				Checks:   []kit.Check{expectAskedNextByte().For(176), expect.Follows(node2, node1)},
 			},
 			{
 				Name:   "only-the-rest",
-				Answer: expect.Shown(expect.If(onlyTheRest(), "missed")),
+				Answer: expect.Shown(expect.If(expectOnlyMissedBytesSent(), "missed")),
 				Do:     missAndResume,
-				Checks: []kit.Check{onlyTheRest().For(190)},
+				Checks: []kit.Check{expectOnlyMissedBytesSent().For(190)},
 			},
 			{
 				Name: "while-away",
@@ -56,16 +56,16 @@ func resume() kit.Exercise {
 	}
 }
 
-// askedNextByte expects the PSYNC to have asked for the offset after the replica's own.
-func askedNextByte() kit.Check {
+// expectAskedNextByte expects the PSYNC to have asked for the offset after the replica's own.
+func expectAskedNextByte() kit.Check {
 	return replkit.PSyncMatches("it asked with the master's id and its own offset + 1", "它用主节点的 ID 和自己的偏移量 + 1 发起请求",
 		func(r *kit.Run, id, offset, master string) error {
-			had, err := hadOffset.Get(r)
+			had, err := replicaOffsetVal.Get(r)
 			if err != nil {
 				return err
 			}
 			n, err := strconv.ParseInt(offset, 10, 64)
-			askedOffset.Set(r, n)
+			requestedOffsetVal.Set(r, n)
 			if err == nil && (id != master || n != had+1) {
 				err = r.Errorf("expected the id %s and the offset %d + 1", "应为 ID %s 和偏移量 %d + 1", master, had)
 			}
@@ -73,13 +73,13 @@ func askedNextByte() kit.Check {
 		})
 }
 
-// whichOffset is a Step.Answer. It compares the offset in the replica's PSYNC, as askedNextByte has seen it, with the replica's own.
-func whichOffset(_ context.Context, r *kit.Run) (string, error) {
-	had, err := hadOffset.Get(r)
+// answerWhichOffset is a Step.Answer. It compares the offset in the replica's PSYNC, as expectAskedNextByte has seen it, with the replica's own.
+func answerWhichOffset(_ context.Context, r *kit.Run) (string, error) {
+	had, err := replicaOffsetVal.Get(r)
 	if err != nil {
 		return "", err
 	}
-	sent, err := askedOffset.Get(r)
+	sent, err := requestedOffsetVal.Get(r)
 	if err != nil {
 		return "", err
 	}
@@ -124,17 +124,17 @@ func missAndResume(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	missed := now - rep.Offset
-	replkit.Record(r, fullBytes, "bytes of the full copy", "全量同步的字节数", int64(len(snap.Data)))
-	replkit.Record(r, missedBytes, "bytes missed", "错过的字节数", missed)
-	replkit.Record(r, gotBytes, "bytes after CONTINUE", "CONTINUE 之后收到的字节数", got)
+	replkit.Record(r, fullBytesVal, "bytes of the full copy", "全量同步的字节数", int64(len(snap.Data)))
+	replkit.Record(r, missedBytesVal, "bytes missed", "错过的字节数", missed)
+	replkit.Record(r, receivedBytesVal, "bytes after CONTINUE", "CONTINUE 之后收到的字节数", got)
 	return nil
 }
 
-func onlyTheRest() kit.Check {
+func expectOnlyMissedBytesSent() kit.Check {
 	return expect.That("after CONTINUE, exactly the missed bytes arrived", "CONTINUE 之后收到的正好是错过的字节",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			got, err := gotBytes.Get(r)
-			missed, full := missedBytes.Or(r, 0), fullBytes.Or(r, 0)
+			got, err := receivedBytesVal.Get(r)
+			missed, full := missedBytesVal.Or(r, 0), fullBytesVal.Or(r, 0)
 			if err == nil && (got != missed || got >= full) {
 				err = r.Errorf("it should get just what it missed, and less than a full copy", "收到的应该正好是错过的字节，并且少于全量同步")
 			}

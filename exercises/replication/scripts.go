@@ -17,8 +17,8 @@ const (
 	sizeStamp = "return redis.call('STRLEN', KEYS[1])"
 )
 
-// scripts: replicas receive the changes that a script makes, not the script.
-func scripts() kit.Exercise {
+// scriptsLesson: replicas receive the changes that a script makes, not the script.
+func scriptsLesson() kit.Exercise {
 	hash := redis.NewScript(sizeStamp).Hash()
 	return kit.Exercise{
 		ID: "replication/scripts", Chapter: chapter,
@@ -28,10 +28,10 @@ func scripts() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "effects",
-				Answer:   whatReplicasRun,
+				Answer:   answerWhatReplicasRun,
 				Commands: []kit.Cmd{kit.At(node1, `EVAL "return redis.call('SET', KEYS[1], redis.call('TIME')[2])" 1 `+stampKey)},
 				Look:     []kit.Cmd{kit.At(node1, "GET "+stampKey), kit.At(node2, "GET "+stampKey)},
-				Checks:   []kit.Check{expect.Called(node1, "eval", 1), sameStamp().In(expect.SyncWithin)},
+				Checks:   []kit.Check{expect.Called(node1, "eval", 1), expectSameStamp().In(expect.SyncWithin)},
 			},
 			{
 				Name: "read-only",
@@ -39,7 +39,7 @@ func scripts() kit.Exercise {
 					kit.At(node2, `EVAL "return redis.call('SET', KEYS[1], 'mine')" 1 `+stampKey),
 					kit.At(node2, `EVAL_RO "`+readStamp+`" 1 `+stampKey),
 				},
-				Checks: []kit.Check{expect.Refused(node2, "READONLY"), expect.Called(node2, "eval_ro", 1), sameStamp()},
+				Checks: []kit.Check{expect.Refused(node2, "READONLY"), expect.Called(node2, "eval_ro", 1), expectSameStamp()},
 			},
 			{
 				Name: "cache",
@@ -53,8 +53,8 @@ func scripts() kit.Exercise {
 	}
 }
 
-// sameStamp expects both nodes to have the value that the script wrote.
-func sameStamp() kit.Check {
+// expectSameStamp expects both nodes to have the value that the script wrote.
+func expectSameStamp() kit.Check {
 	return expect.That("both nodes have the same time", "两个节点上的时间相同", func(ctx context.Context, r *kit.Run) (string, error) {
 		here, err := expect.Ask(ctx, r, node1, "GET", stampKey)
 		if err != nil {
@@ -72,7 +72,7 @@ func sameStamp() kit.Check {
 	})
 }
 
-func whatReplicasRun(ctx context.Context, r *kit.Run) (string, error) {
+func answerWhatReplicasRun(ctx context.Context, r *kit.Run) (string, error) {
 	scripts, err := expect.Calls(ctx, r, node2, "eval")
 	if err != nil || scripts > 0 {
 		return "script", err

@@ -12,8 +12,8 @@ import (
 	"redislab/lab"
 )
 
-// startAll: one master and two replicas start together and run in the background.
-func startAll() kit.Exercise {
+// startAllLesson: one master and two replicas start together and run in the background.
+func startAllLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/start-all", Chapter: chapter, Items: []int{2, 5, 8, 9},
 		After:    []string{"single/first-node"},
@@ -21,26 +21,26 @@ func startAll() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "three",
-				Answer: howManyMasters,
+				Answer: answerHowManyMasters,
 				Look:   []kit.Cmd{kit.At(node1, "ROLE"), kit.At(node2, "ROLE"), kit.At(node3, "ROLE")},
 				Checks: []kit.Check{
-					listening(3).For(2, 9),
-					ownDirectories().For(2),
-					inBackground().For(5),
+					expectCountListening(3).For(2, 9),
+					expectSeparateDirectories().For(2),
+					expectInBackground().For(5),
 					expect.Role(node1, "master"), expect.Follows(node2, node1), expect.Follows(node3, node1),
 				},
 			},
 			{
 				Name:     "missing",
 				Commands: []kit.Cmd{kit.AtLab("kill " + node3)},
-				Checks:   []kit.Check{listening(2).For(9), notReady().For(8)},
+				Checks:   []kit.Check{expectCountListening(2).For(9), expectNotReady().For(8)},
 			},
 			{
 				Name:     "again",
 				Commands: []kit.Cmd{kit.AtLab("restart " + node3)},
 				Checks: []kit.Check{
-					listening(3).For(9),
-					allAnswer().For(8),
+					expectCountListening(3).For(9),
+					expectAllAnswer().For(8),
 					expect.Replicas(node1, 2),
 				},
 			},
@@ -48,7 +48,7 @@ func startAll() kit.Exercise {
 	}
 }
 
-func howManyMasters(ctx context.Context, r *kit.Run) (string, error) {
+func answerHowManyMasters(ctx context.Context, r *kit.Run) (string, error) {
 	n := 0
 	for _, id := range []string{node1, node2, node3} {
 		role, err := expect.Field(ctx, r, id, "replication", "role")
@@ -65,8 +65,8 @@ func howManyMasters(ctx context.Context, r *kit.Run) (string, error) {
 	return "", r.Errorf("%d nodes call themselves master", "%d 个节点自称主节点", n)
 }
 
-// listening counts the nodes that accept connections, and shows their addresses and process IDs.
-func listening(want int) kit.Check {
+// expectCountListening counts the nodes that accept connections, and shows their addresses and process IDs.
+func expectCountListening(want int) kit.Check {
 	return expect.That(fmt.Sprintf("%d nodes are listening", want), fmt.Sprintf("有 %d 个节点在监听", want),
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			addrs := map[string]bool{}
@@ -90,8 +90,8 @@ func listening(want int) kit.Check {
 		})
 }
 
-// ownDirectories expects every node to have a directory of its own.
-func ownDirectories() kit.Check {
+// expectSeparateDirectories expects every node to have a directory of its own.
+func expectSeparateDirectories() kit.Check {
 	return expect.That("each node has its own directory", "每个节点都有自己的目录",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			owner := map[string]string{}
@@ -109,9 +109,9 @@ func ownDirectories() kit.Check {
 		})
 }
 
-// inBackground expects the nodes to serve after the start command has returned. The command has returned, because otherwise this
+// expectInBackground expects the nodes to serve after the start command has returned. The command has returned, because otherwise this
 // check would not run.
-func inBackground() kit.Check {
+func expectInBackground() kit.Check {
 	return expect.That("the start has returned and every node still serves", "启动命令已经返回，节点仍在服务",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			var up []string
@@ -126,8 +126,8 @@ func inBackground() kit.Check {
 		})
 }
 
-// notReady expects the lab's readiness conditions to name what is missing.
-func notReady() kit.Check {
+// expectNotReady expects the lab's readiness conditions to name what is missing.
+func expectNotReady() kit.Check {
 	return expect.That("the lab says that it is not ready, and why", "实验环境报告尚未就绪，并说明原因",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			for _, p := range r.Lab.Ready() {
@@ -140,7 +140,7 @@ func notReady() kit.Check {
 		})
 }
 
-func allAnswer() kit.Check {
+func expectAllAnswer() kit.Check {
 	return expect.That("every node answers PONG and the lab is ready", "所有节点都返回 PONG，实验环境就绪",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			for _, n := range r.Lab.Nodes() {

@@ -12,8 +12,8 @@ import (
 	"redislab/lab"
 )
 
-// whenFull: the two reasons for a full resynchronisation.
-func whenFull() kit.Exercise {
+// fullResyncReasonsLesson: the two reasons for a full resynchronisation.
+func fullResyncReasonsLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/when-full", Chapter: chapter, Items: []int{188},
 		After: []string{"replication/backlog-size"},
@@ -24,20 +24,20 @@ func whenFull() kit.Exercise {
 			{
 				Name: "wrong-id",
 				Do: expect.Sequence(kit.Lines(kit.At(node1, "SET some history")),
-					tryPSync("stranger", strings.Repeat("c0ffee12", 5), after(1))),
+					tryPSync("stranger", strings.Repeat("c0ffee12", 5), offsetPastEnd(1))),
 				Answer: replkit.AnswerByReply("stranger", "fullresync", "continue"),
 				Checks: []kit.Check{replkit.Answered("stranger", true).For(188)},
 			},
 			{
 				Name: "too-old",
 				Do: expect.Sequence(overflowBacklog(),
-					tryPSync("old", "", func(int64) int64 { return 1 }), tryPSync("fresh", "", after(-999))),
+					tryPSync("old", "", func(int64) int64 { return 1 }), tryPSync("fresh", "", offsetPastEnd(-999))),
 				Answer: replkit.AnswerByReply("old", "fullresync", "continue"),
 				Checks: []kit.Check{replkit.Answered("old", true).For(188), replkit.Answered("fresh", false).For(188)},
 			},
 			{
 				Name:   "from-the-future",
-				Do:     expect.Sequence(tryPSync("next", "", after(1)), tryPSync("future", "", after(100))),
+				Do:     expect.Sequence(tryPSync("next", "", offsetPastEnd(1)), tryPSync("future", "", offsetPastEnd(100))),
 				Answer: replkit.AnswerByReply("future", "fullresync", "continue"),
 				Checks: []kit.Check{replkit.Answered("next", false).For(188), replkit.Answered("future", true).For(188)},
 			},
@@ -45,7 +45,7 @@ func whenFull() kit.Exercise {
 				Name:     "new-history",
 				Do:       expect.NoteSyncs(node1),
 				Commands: []kit.Cmd{kit.At(node1, "DEBUG CHANGE-REPL-ID"), kit.At(node1, "CLIENT KILL TYPE replica")},
-				Checks:   []kit.Check{expect.Resynced(node1, 1, 0).For(188), expect.Follows(node2, node1), sameReplID(node2, node1)},
+				Checks:   []kit.Check{expect.Resynced(node1, 1, 0).For(188), expect.Follows(node2, node1), expectSameReplID(node2, node1)},
 			},
 		},
 	}
@@ -71,5 +71,5 @@ func tryPSync(attempt, id string, offset func(end int64) int64) expect.Action {
 	}
 }
 
-// after returns the offset that lies n bytes after the end, for tryPSync.
-func after(n int64) func(end int64) int64 { return func(end int64) int64 { return end + n } }
+// offsetPastEnd returns the offset that lies n bytes after the end, for tryPSync.
+func offsetPastEnd(n int64) func(end int64) int64 { return func(end int64) int64 { return end + n } }

@@ -5,12 +5,12 @@ import (
 	"redislab/exercises/kit/expect"
 )
 
-// allDead: without sentinels there is no failover, but everything else still works.
-func allDead() kit.Exercise {
-	return lesson(kit.Exercise{
+// allDeadLesson: without sentinels there is no failover, but everything else still works.
+func allDeadLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/all-dead", Items: []int{281},
 		After:    []string{"sentinel/one-sentinel"},
-		Topology: classic,
+		Topology: classicTopology,
 		Steps: []kit.Step{
 			{
 				Name: "no-sentinel",
@@ -25,19 +25,19 @@ func allDead() kit.Exercise {
 					expect.Get(node2, "city", "Paris").In(expect.SyncWithin).For(281),
 					expect.Get(node3, "city", "Paris").In(expect.SyncWithin).For(281),
 					expect.LinkUp(node2).For(281), expect.LinkUp(node3).For(281),
-					writesWithoutSentinels().For(281),
-					newClientIsLost(),
+					expectWritesWithoutSentinels().For(281),
+					expectNewClientIsLost(),
 				},
 			},
 			{
 				Name:     "master-dies",
-				Answer:   anyMaster("replica", "nobody", node2, node3),
+				Answer:   answerAnyMaster("replica", "nobody", node2, node3),
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(node2, "ROLE"), kit.At(node2, "GET city"), kit.At(node3, "SET city Rome")},
 				Checks: []kit.Check{
 					expect.Down(node1),
-					stays(node2, "slave", node1).For(281),
-					stays(node3, "slave", node1).For(281),
+					expectRoleUnchanged(node2, "slave", node1).For(281),
+					expectRoleUnchanged(node3, "slave", node1).For(281),
 					expect.Fails(node2, "READONLY", "SET", "city", "Rome").For(281),
 					expect.Get(node2, "city", "Paris").For(281),
 				},

@@ -13,62 +13,62 @@ import (
 // maxLag is the value of min-replicas-max-lag in the lessons that set it, in seconds.
 const maxLag = 3
 
-// withGuards returns the usual topology with a master that only accepts writes while a replica keeps up.
-func withGuards() lab.Topology {
-	return threeAgainSoon().With(
+// minReplicasTopology returns the usual topology with a master that only accepts writes while a replica keeps up.
+func minReplicasTopology() lab.Topology {
+	return threeWithFastRetryTopology().With(
 		lab.Directive{Name: "min-replicas-to-write", Value: "1"}, lab.Directive{Name: "min-replicas-max-lag", Value: fmt.Sprint(maxLag)})
 }
 
-// boundedLoss: a master that is cut off stops accepting writes in time, and the writer can tell which writes are at risk.
-func boundedLoss() kit.Exercise {
-	return lesson(kit.Exercise{
+// boundedLossLesson: a master that is cut off stops accepting writes in time, and the writer can tell which writes are at risk.
+func boundedLossLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID:       "sentinel/bounded-loss",
 		After:    []string{"sentinel/lost-writes", "operations/min-replicas"},
 		Needs:    []lab.Capability{lab.CanFault},
-		Topology: withGuards,
+		Topology: minReplicasTopology,
 		Steps: []kit.Step{
 			{
 				Name:     "stops",
-				Answer:   howLongDoesItAccept,
+				Answer:   answerHowLongDoesItAccept,
 				Do:       startSplitWriter(true),
-				Commands: []kit.Cmd{splitOff(withGuards(), node1)},
+				Commands: []kit.Cmd{partitionCommand(minReplicasTopology(), node1)},
 				Look:     []kit.Cmd{kit.At(node1, "INFO replication"), kit.At(node1, "SET k v")},
 				Checks: []kit.Check{
 					expect.Fails(node1, "NOREPLICAS", "SET", "k", "v").In(downWithin).For(338),
-					stoppedInTime().For(338),
-					takenOver(node1),
+					expectStoppedInTime().For(338),
+					expectNewMasterAgreed(node1),
 				},
 			},
 			{
 				Name:   "account",
 				Look:   []kit.Cmd{kit.At(node1, "LLEN "+writerKey), kit.At(s1, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")},
-				Checks: []kit.Check{onlyUnconfirmedLost().For(338)},
+				Checks: []kit.Check{expectOnlyUnconfirmedLost().For(338)},
 			},
 		},
 	})
 }
 
-// stoppedInTime expects that the master refused all writes from some moment after the cut, because it had no replicas. It may
+// expectStoppedInTime expects that the master refused all writes from some moment after the cut, because it had no replicas. It may
 // notice later than the allowed lag: replicas acknowledge once a second, and a master checks them once a second.
-func stoppedInTime() kit.Check {
-	const most = maxLag*time.Second + 4*time.Second
+func expectStoppedInTime() kit.Check {
+	const maximum = maxLag*time.Second + 4*time.Second
 	return expect.That("the master accepted writes for a while after the cut, then refused them all",
 		"网络分区后，主节点还接受了一段时间写入，之后全部拒绝",
-		expect.Using(theSplitWriter, func(_ context.Context, r *kit.Run, b *splitWriter) (string, error) {
-			d, err := sinceCut(r, b)
+		expect.Using(activeSplitWriterVal, func(_ context.Context, r *kit.Run, b *splitWriter) (string, error) {
+			d, err := timeSincePartition(r, b)
 			if err != nil {
 				return "", err
 			}
-			seen := b.seen.Seen()
+			seen := b.observer.Seen()
 			if n := len(seen.Outages); seen.Errors["NOREPLICAS"] == 0 || n == 0 || !seen.Outages[n-1].To.IsZero() {
 				return kit.Seconds(d), r.Errorf("the master still accepts writes", "主节点仍在接受写入")
 			}
-			return lasted(r, "last-ack", "writes accepted after the cut for", "网络分区后仍接受写入的时间", d, 1, most)
+			return measuredDuration(r, "last-ack", "writes accepted after the cut for", "网络分区后仍接受写入的时间", d, 1, maximum)
 		})).In(expect.SyncWithin)
 }
 
-// sinceCut returns the time from this step's partition to the last write that the master acknowledged to the writer.
-func sinceCut(r *kit.Run, b *splitWriter) (time.Duration, error) {
+// timeSincePartition returns the time from this step's partition to the last write that the master acknowledged to the writer.
+func timeSincePartition(r *kit.Run, b *splitWriter) (time.Duration, error) {
 	cut, ok := expect.FirstEvent(r, func(e lab.Event) bool { return e.Kind == lab.EventFault })
 	if !ok {
 		return 0, r.Errorf("the network is not partitioned", "还没有网络分区")
@@ -77,11 +77,11 @@ func sinceCut(r *kit.Run, b *splitWriter) (time.Duration, error) {
 	return last.Sub(cut.At), nil
 }
 
-func onlyUnconfirmedLost() kit.Check {
+func expectOnlyUnconfirmedLost() kit.Check {
 	return expect.That("only writes for which WAIT returned 0 are lost", "丢失的写入都是 WAIT 返回 0 的",
-		losses(func(_ context.Context, r *kit.Run, b *splitWriter, lost []lab.Stamp) (string, error) {
+		probeLosses(func(_ context.Context, r *kit.Run, b *splitWriter, lost []lab.Stamp) (string, error) {
 			waited, alone, _ := b.acked()
-			lostWaited, lostAlone := among(waited, lost), among(alone, lost)
+			lostWaited, lostAlone := countCommon(waited, lost), countCommon(alone, lost)
 			r.Measure("lost, of those with WAIT 0", "丢失的写入（WAIT 返回 0 的）", lostAlone)
 			r.Measure("lost, of those with WAIT 1 or more", "丢失的写入（WAIT 返回 1 以上的）", lostWaited)
 			seen := r.Say("%d with WAIT ≥ 1, %d of them lost; %d with WAIT 0, %d of them lost",
@@ -96,11 +96,11 @@ func onlyUnconfirmedLost() kit.Check {
 		}))
 }
 
-func howLongDoesItAccept(ctx context.Context, r *kit.Run) (string, error) {
-	return expect.Using(theSplitWriter, func(_ context.Context, r *kit.Run, b *splitWriter) (string, error) {
-		d, err := sinceCut(r, b)
+func answerHowLongDoesItAccept(ctx context.Context, r *kit.Run) (string, error) {
+	return expect.Using(activeSplitWriterVal, func(_ context.Context, r *kit.Run, b *splitWriter) (string, error) {
+		d, err := timeSincePartition(r, b)
 		switch {
-		case b.seen.Seen().Errors["NOREPLICAS"] == 0:
+		case b.observer.Seen().Errors["NOREPLICAS"] == 0:
 			return "demoted", err
 		case d < time.Second:
 			return "none", err

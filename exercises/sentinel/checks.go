@@ -25,8 +25,8 @@ const (
 	returnWithin   = 150 * time.Second // until an old master that is back has been demoted
 )
 
-// fields returns SENTINEL MASTER for the usual master at one sentinel.
-func fields(ctx context.Context, r *kit.Run, sentinel string) (map[string]string, error) {
+// masterFields returns SENTINEL MASTER for the usual master at one sentinel.
+func masterFields(ctx context.Context, r *kit.Run, sentinel string) (map[string]string, error) {
 	return expect.SentinelMaster(ctx, r, sentinel, lab.MyMaster)
 }
 
@@ -35,11 +35,11 @@ func replicasOf(ctx context.Context, r *kit.Run, sentinel string) (map[string]ma
 	return expect.SentinelReplicas(ctx, r, sentinel, lab.MyMaster)
 }
 
-// probe looks at the lab once for a check.
-type probe = func(context.Context, *kit.Run) (seen string, err error)
+// probeFunc looks at the lab once for a check.
+type probeFunc = func(context.Context, *kit.Run) (seen string, err error)
 
-// onFields returns a probe that judges what a sentinel says about the master with this name.
-func onFields(sentinel, name string, judge func(r *kit.Run, f map[string]string) (string, error)) probe {
+// probeMasterFields returns a probe that judges what a sentinel says about the master with this name.
+func probeMasterFields(sentinel, name string, judge func(r *kit.Run, f map[string]string) (string, error)) probeFunc {
 	return func(ctx context.Context, r *kit.Run) (string, error) {
 		f, err := expect.SentinelMaster(ctx, r, sentinel, name)
 		if err != nil {
@@ -49,32 +49,32 @@ func onFields(sentinel, name string, judge func(r *kit.Run, f map[string]string)
 	}
 }
 
-// field expects a field of SENTINEL MASTER to have a value.
-func field(sentinel, name, want string) kit.Check {
+// expectMasterField expects a field of SENTINEL MASTER to have a value.
+func expectMasterField(sentinel, name, want string) kit.Check {
 	return expect.That(fmt.Sprintf("SENTINEL MASTER on %s says %s %s", sentinel, name, want),
 		fmt.Sprintf("%s 的 SENTINEL MASTER 显示 %s 为 %s", sentinel, name, want),
-		onFields(sentinel, lab.MyMaster, func(r *kit.Run, f map[string]string) (string, error) {
+		probeMasterFields(sentinel, lab.MyMaster, func(r *kit.Run, f map[string]string) (string, error) {
 			return name + " " + f[name], expect.ErrorIf(r, f[name] != want, "not %s", "不是 %s", want)
 		})).In(downWithin)
 }
 
-// flagged expects a sentinel to have set a flag on the watched master: s_down, o_down, failover_in_progress …
-func flagged(sentinel, flag string) kit.Check {
-	return flags(sentinel, lab.MyMaster, flag, "").Named(
+// expectFlagged expects a sentinel to have set a flag on the watched master: s_down, o_down, failover_in_progress …
+func expectFlagged(sentinel, flag string) kit.Check {
+	return expectMasterFlag(sentinel, lab.MyMaster, flag, "").Named(
 		fmt.Sprintf("%s flags the master %s", sentinel, flag), fmt.Sprintf("%s 给主节点打上 %s 标记", sentinel, flag))
 }
 
-// notFlagged expects a sentinel not to have set a flag on the watched master.
-func notFlagged(sentinel, flag string) kit.Check {
-	return flags(sentinel, lab.MyMaster, "", flag).Named(
+// expectNotFlagged expects a sentinel not to have set a flag on the watched master.
+func expectNotFlagged(sentinel, flag string) kit.Check {
+	return expectMasterFlag(sentinel, lab.MyMaster, "", flag).Named(
 		fmt.Sprintf("%s does not flag the master %s", sentinel, flag), fmt.Sprintf("%s 没有给主节点打上 %s 标记", sentinel, flag))
 }
 
-// flags expects a sentinel to flag the master with this name as has and not as lacks. Either may be empty.
-func flags(sentinel, name, has, lacks string) kit.Check {
+// expectMasterFlag expects a sentinel to flag the master with this name as has and not as lacks. Either may be empty.
+func expectMasterFlag(sentinel, name, has, lacks string) kit.Check {
 	return expect.That(fmt.Sprintf("%s flags %s %s and not %s", sentinel, name, has, lacks),
 		fmt.Sprintf("%s 给 %s 打上 %s 标记，而没有 %s", sentinel, name, has, lacks),
-		onFields(sentinel, name, func(r *kit.Run, f map[string]string) (string, error) {
+		probeMasterFields(sentinel, name, func(r *kit.Run, f map[string]string) (string, error) {
 			seen := r.Say("flags %s", "标记 %s", f["flags"])
 			if has != "" && !expect.HasFlag(f, has) {
 				return seen, r.Errorf("the flag %s is missing", "缺少标记 %s", has)
@@ -83,8 +83,8 @@ func flags(sentinel, name, has, lacks string) kit.Check {
 		})).In(downWithin)
 }
 
-// named returns the node that a sentinel names to clients as the master with this name.
-func named(ctx context.Context, r *kit.Run, sentinel, name string) (string, error) {
+// reportedMaster returns the node that a sentinel names to clients as the master with this name.
+func reportedMaster(ctx context.Context, r *kit.Run, sentinel, name string) (string, error) {
 	v, err := expect.AskSentinel(ctx, r, sentinel, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", name)
 	addr := v.Strings()
 	if err != nil || len(addr) != 2 {
@@ -93,14 +93,14 @@ func named(ctx context.Context, r *kit.Run, sentinel, name string) (string, erro
 	return expect.NodeAt(r, addr[0]+":"+addr[1]), nil
 }
 
-// namedByAll returns which node each running sentinel names as the master, by sentinel.
-func namedByAll(ctx context.Context, r *kit.Run) (map[string]string, error) {
+// masterReportedByAll returns which node each running sentinel names as the master, by sentinel.
+func masterReportedByAll(ctx context.Context, r *kit.Run) (map[string]string, error) {
 	out := map[string]string{}
 	for _, s := range r.Lab.Sentinels() {
 		if s.State() != lab.StateUp {
 			continue
 		}
-		id, err := named(ctx, r, s.ID(), lab.MyMaster)
+		id, err := reportedMaster(ctx, r, s.ID(), lab.MyMaster)
 		if err != nil {
 			return nil, err
 		}
@@ -109,8 +109,8 @@ func namedByAll(ctx context.Context, r *kit.Run) (map[string]string, error) {
 	return out, nil
 }
 
-// byNode formats a value per node: "sentinel-1: node-2, sentinel-2: node-1".
-func byNode[T any](of map[string]T) string {
+// formatByNode formats a value per node: "sentinel-1: node-2, sentinel-2: node-1".
+func formatByNode[T any](of map[string]T) string {
 	var parts []string
 	for _, id := range slices.Sorted(maps.Keys(of)) {
 		parts = append(parts, fmt.Sprintf("%s: %v", id, of[id]))
@@ -118,94 +118,94 @@ func byNode[T any](of map[string]T) string {
 	return strings.Join(parts, ", ")
 }
 
-// names expects a sentinel to give clients this node's address for the master with this name.
-func names(sentinel, name, node string) kit.Check {
+// expectReportsMaster expects a sentinel to give clients this node's address for the master with this name.
+func expectReportsMaster(sentinel, name, node string) kit.Check {
 	return expect.That(fmt.Sprintf("%s names %s as the master of %s", sentinel, node, name),
 		fmt.Sprintf("%s 说 %s 的主节点是 %s", sentinel, name, node),
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			got, err := named(ctx, r, sentinel, name)
+			got, err := reportedMaster(ctx, r, sentinel, name)
 			return got, cmp.Or(err, expect.ErrorIf(r, got != node, "not %s", "不是 %s", node))
 		}).In(failoverWithin)
 }
 
-// allName expects every running sentinel to name this node as the master.
-func allName(node string) kit.Check {
+// expectAllReportMaster expects every running sentinel to name this node as the master.
+func expectAllReportMaster(node string) kit.Check {
 	return expect.That("every living sentinel names "+node+" as the master", "每个在线的哨兵都说主节点是 "+node,
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			all, err := namedByAll(ctx, r)
+			all, err := masterReportedByAll(ctx, r)
 			for id, got := range all {
 				if got != node {
 					err = errors.Join(err, r.Errorf("%s names %s", "%s 返回的是 %s", id, got))
 				}
 			}
-			return byNode(all), err
+			return formatByNode(all), err
 		})
 }
 
-// newMaster is the node that took over. Prose shows it as {val:new-master}.
-const newMaster kit.Key[string] = "new-master"
+// newMasterVal is the node that took over. Prose shows it as {val:new-master}.
+const newMasterVal kit.Key[string] = "new-master"
 
-// takenOver expects all running sentinels to agree on a master other than from, and that node to report the role of a master. It stores
+// expectNewMasterAgreed expects all running sentinels to agree on a master other than from, and that node to report the role of a master. It stores
 // the node as {val:new-master}.
-func takenOver(from string) kit.Check {
+func expectNewMasterAgreed(from string) kit.Check {
 	return expect.That("the sentinels agree on a master other than "+from, "所有哨兵一致认定了 "+from+" 之外的主节点",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			all, err := namedByAll(ctx, r)
+			all, err := masterReportedByAll(ctx, r)
 			if err != nil {
 				return "", err
 			}
 			to := ""
 			for id, got := range all {
 				if got == from || to != "" && got != to {
-					return byNode(all), r.Errorf("%s names %s", "%s 返回的是 %s", id, got)
+					return formatByNode(all), r.Errorf("%s names %s", "%s 返回的是 %s", id, got)
 				}
 				to = got
 			}
 			role, err := expect.Field(ctx, r, to, "replication", "role")
 			if err != nil || role != "master" {
-				return byNode(all), cmp.Or(err, r.Errorf("%s is still %s", "%s 仍是 %s", to, role))
+				return formatByNode(all), cmp.Or(err, r.Errorf("%s is still %s", "%s 仍是 %s", to, role))
 			}
-			newMaster.Set(r, to)
-			return byNode(all), nil
+			newMasterVal.Set(r, to)
+			return formatByNode(all), nil
 		}).In(failoverWithin)
 }
 
-// settled expects every running sentinel to have finished the failover from the old master. The leading sentinel
+// expectFailoverFinished expects every running sentinel to have finished the failover from the old master. The leading sentinel
 // already names the new master to clients while it is still busy with the other replicas. Only afterwards does it
 // watch the new master.
-func settled(old string) kit.Check {
+func expectFailoverFinished(old string) kit.Check {
 	return expect.That("the failover is over: each living sentinel watches the new master", "故障转移已结束：每个在线的哨兵都改为监控新的主节点",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			all, err := namedByAll(ctx, r)
+			all, err := masterReportedByAll(ctx, r)
 			if err != nil {
 				return "", err
 			}
 			for id, to := range all {
 				if to == old {
-					return byNode(all), r.Errorf("%s still names %s", "%s 返回的仍是 %s", id, old)
+					return formatByNode(all), r.Errorf("%s still names %s", "%s 返回的仍是 %s", id, old)
 				}
-				f, err := fields(ctx, r, id)
+				f, err := masterFields(ctx, r, id)
 				if err != nil {
 					return "", err
 				}
 				if watches := expect.NodeAt(r, f["ip"]+":"+f["port"]); watches != to || f["flags"] != "master" {
-					return byNode(all), r.Errorf("%s watches %s, flags %s", "%s 监控的是 %s，标记 %s", id, watches, f["flags"])
+					return formatByNode(all), r.Errorf("%s watches %s, flags %s", "%s 监控的是 %s，标记 %s", id, watches, f["flags"])
 				}
 			}
-			return byNode(all), nil
+			return formatByNode(all), nil
 		}).In(failoverWithin)
 }
 
-// followsNewMaster expects a node to be an attached replica of the new master.
-func followsNewMaster(node string) kit.Check {
+// expectFollowsNewMaster expects a node to be an attached replica of the new master.
+func expectFollowsNewMaster(node string) kit.Check {
 	return expect.That(node+" is an attached replica of the new master", node+" 是新主节点的从节点，且连接正常",
-		expect.Using(newMaster, func(ctx context.Context, r *kit.Run, to string) (string, error) {
+		expect.Using(newMasterVal, func(ctx context.Context, r *kit.Run, to string) (string, error) {
 			return expect.Follows(node, to).Probe(ctx, r)
 		})).In(returnWithin)
 }
 
-// masters expects SENTINEL MASTERS to list these masters and no others, each described by the values of some fields.
-func masters(en, zh, sentinel string, fields []string, want ...string) kit.Check {
+// expectWatchedMasters expects SENTINEL MASTERS to list these masters and no others, each described by the values of some fields.
+func expectWatchedMasters(en, zh, sentinel string, fields []string, want ...string) kit.Check {
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
 		v, err := expect.AskSentinel(ctx, r, sentinel, "SENTINEL", "MASTERS")
 		var list []string
@@ -222,8 +222,8 @@ func masters(en, zh, sentinel string, fields []string, want ...string) kit.Check
 	})
 }
 
-// listsReplica expects SENTINEL REPLICAS to list a node with this flag.
-func listsReplica(sentinel, node, flag string) kit.Check {
+// expectListsReplica expects SENTINEL REPLICAS to list a node with this flag.
+func expectListsReplica(sentinel, node, flag string) kit.Check {
 	return expect.That(fmt.Sprintf("SENTINEL REPLICAS on %s lists %s as %s", sentinel, node, flag),
 		fmt.Sprintf("%s 的 SENTINEL REPLICAS 列出了 %s，标记含 %s", sentinel, node, flag),
 		func(ctx context.Context, r *kit.Run) (string, error) {
@@ -232,16 +232,16 @@ func listsReplica(sentinel, node, flag string) kit.Check {
 			for id, f := range all {
 				list[id] = f["flags"]
 			}
-			return byNode(list), cmp.Or(err, expect.ErrorIf(r, !strings.Contains(list[node], flag), "%s is not listed as %s", "%s 没有标记 %s", node, flag))
+			return formatByNode(list), cmp.Or(err, expect.ErrorIf(r, !strings.Contains(list[node], flag), "%s is not listed as %s", "%s 没有标记 %s", node, flag))
 		}).In(downWithin)
 }
 
-// sureOfReplicas waits until a sentinel has no failover in progress and knows the state of every replica: it has the replica's
+// awaitReplicaInfo waits until a sentinel has no failover in progress and knows the state of every replica: it has the replica's
 // INFO or considers it down. Then a requested failover starts at once.
-func sureOfReplicas(ctx context.Context, r *kit.Run, sentinel string) error {
+func awaitReplicaInfo(ctx context.Context, r *kit.Run, sentinel string) error {
 	what := r.Say("waiting until %s knows the state of all replicas", "等待 %s 了解所有从节点的状态", sentinel)
 	return r.Until(ctx, failoverWithin, what, func(ctx context.Context) error {
-		f, err := fields(ctx, r, sentinel)
+		f, err := masterFields(ctx, r, sentinel)
 		if err != nil {
 			return err
 		}
@@ -250,8 +250,8 @@ func sureOfReplicas(ctx context.Context, r *kit.Run, sentinel string) error {
 		}
 		replicas, err := replicasOf(ctx, r, sentinel)
 		for id, f := range replicas {
-			heard := f["flags"] == "slave" && len(f["runid"]) == 40 && f["info-refresh"] != "0"
-			if !heard && !expect.HasFlag(f, "s_down") {
+			received := f["flags"] == "slave" && len(f["runid"]) == 40 && f["info-refresh"] != "0"
+			if !received && !expect.HasFlag(f, "s_down") {
 				err = errors.Join(err, r.Errorf("it has no INFO of %s, flags %s", "还没有 %s 的 INFO，标记 %s", id, f["flags"]))
 			}
 		}
@@ -259,9 +259,9 @@ func sureOfReplicas(ctx context.Context, r *kit.Run, sentinel string) error {
 	})
 }
 
-// askMoreOften makes the sentinels ask for INFO every second instead of every ten. INFO is how they find replicas and learn the
+// shortenInfoPeriod makes the sentinels ask for INFO every second instead of every ten. INFO is how they find replicas and learn the
 // nodes' roles.
-func askMoreOften(ctx context.Context, r *kit.Run) error {
+func shortenInfoPeriod(ctx context.Context, r *kit.Run) error {
 	for _, s := range r.Lab.Sentinels() {
 		if _, err := expect.AskSentinel(ctx, r, s.ID(), "SENTINEL", "DEBUG", "INFO-PERIOD", "1000"); err != nil {
 			return err
@@ -270,10 +270,10 @@ func askMoreOften(ctx context.Context, r *kit.Run) error {
 	return nil
 }
 
-// epochRisen expects the config epoch to have risen to the epoch of an election.
-func epochRisen() kit.Check {
+// expectEpochIncreased expects the config epoch to have risen to the epoch of an election.
+func expectEpochIncreased() kit.Check {
 	read := func(ctx context.Context, r *kit.Run) (int, error) {
-		f, err := fields(ctx, r, s1)
+		f, err := masterFields(ctx, r, s1)
 		if err != nil {
 			return 0, err
 		}
@@ -297,20 +297,20 @@ func epochRisen() kit.Check {
 		}).In(failoverWithin)
 }
 
-// lasted measures how long something took. It stores the duration for the prose under key, and expects it to be at least least and, where
+// measuredDuration measures how long something took. It stores the duration for the prose under key, and expects it to be at least least and, where
 // time is simulated, at most most. Without most there is no upper limit.
-func lasted(r *kit.Run, key, en, zh string, took, least, most time.Duration) (string, error) {
+func measuredDuration(r *kit.Run, key, en, zh string, took, minimum, maximum time.Duration) (string, error) {
 	r.Measure(en, zh, took)
 	seen := kit.Seconds(took)
 	kit.Key[string](key).Set(r, seen)
-	if took < least {
-		return seen, r.Errorf("sooner than %s", "早于 %s", least)
+	if took < minimum {
+		return seen, r.Errorf("sooner than %s", "早于 %s", minimum)
 	}
-	return seen, expect.ErrorIf(r, most > 0 && !r.AtMost(took, most), "later than %s", "晚于 %s", most)
+	return seen, expect.ErrorIf(r, maximum > 0 && !r.AtMost(took, maximum), "later than %s", "晚于 %s", maximum)
 }
 
-// linesWith returns the lines of a node's configuration file that begin with these words.
-func linesWith(r *kit.Run, node, words string) ([]string, error) {
+// configLinesWithPrefix returns the lines of a node's configuration file that begin with these words.
+func configLinesWithPrefix(r *kit.Run, node, words string) ([]string, error) {
 	n, err := r.Node(node)
 	if err != nil {
 		return nil, err
@@ -328,15 +328,15 @@ func linesWith(r *kit.Run, node, words string) ([]string, error) {
 	return found, nil
 }
 
-// fileSays expects a node's configuration file to have a line that begins with these words, or to
+// expectConfigFileHas expects a node's configuration file to have a line that begins with these words, or to
 // have none.
-func fileSays(node, words string, there bool) kit.Check {
+func expectConfigFileHas(node, words string, there bool) kit.Check {
 	en, zh := fmt.Sprintf("the file of %s has %q", node, words), fmt.Sprintf("%s 的配置文件里有 %q", node, words)
 	if !there {
 		en, zh = fmt.Sprintf("the file of %s no longer has %q", node, words), fmt.Sprintf("%s 的配置文件里已没有 %q", node, words)
 	}
 	return expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
-		found, err := linesWith(r, node, r.Expand(words))
+		found, err := configLinesWithPrefix(r, node, r.Expand(words))
 		switch {
 		case err != nil:
 			return "", err
@@ -347,8 +347,8 @@ func fileSays(node, words string, there bool) kit.Check {
 	})
 }
 
-// anyMaster returns a Step.Answer: yes if one of the nodes is a master, and no otherwise.
-func anyMaster(yes, no string, nodes ...string) func(context.Context, *kit.Run) (string, error) {
+// answerAnyMaster returns a Step.Answer: yes if one of the nodes is a master, and no otherwise.
+func answerAnyMaster(yes, no string, nodes ...string) func(context.Context, *kit.Run) (string, error) {
 	return func(ctx context.Context, r *kit.Run) (string, error) {
 		for _, id := range nodes {
 			role, err := expect.Field(ctx, r, id, "replication", "role")
@@ -360,8 +360,8 @@ func anyMaster(yes, no string, nodes ...string) func(context.Context, *kit.Run) 
 	}
 }
 
-// await waits until a check holds.
-func await(ctx context.Context, r *kit.Run, c kit.Check) error {
+// awaitCheck waits until a check holds.
+func awaitCheck(ctx context.Context, r *kit.Run, c kit.Check) error {
 	return r.Until(ctx, max(c.Within, expect.SyncWithin), c.Name.In(r.Lang), func(ctx context.Context) error {
 		_, err := c.Probe(ctx, r)
 		return err

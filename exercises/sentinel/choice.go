@@ -14,14 +14,14 @@ import (
 	"redislab/node/version"
 )
 
-// choice: which replica is promoted. Each step changes one criterion, starting with the weakest.
-func choice() kit.Exercise {
-	return lesson(kit.Exercise{
+// replicaSelectionLesson: which replica is promoted. Each step changes one criterion, starting with the weakest.
+func replicaSelectionLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/choice", Items: []int{103, 224},
 		Since:    version.Redis70,
 		After:    []string{"sentinel/failover"},
 		Needs:    []lab.Capability{lab.CanFault},
-		Topology: candidates,
+		Topology: candidatesTopology,
 		Begin:    steadyOffsets,
 		Steps: []kit.Step{
 			{
@@ -33,30 +33,30 @@ func choice() kit.Exercise {
 				},
 			},
 			{
-				Name: "run-id", Answer: answerIf(0, "smallest", "random"),
-				Do:       allEqual,
+				Name: "run-id", Answer: answerIfPromoted(0, "smallest", "random"),
+				Do:       equalizeCandidates,
 				Commands: []kit.Cmd{kit.At(s1, "SENTINEL FAILOVER mymaster")},
 				Checks: []kit.Check{
-					promotes("the one with the smallest run id is promoted", "提升 run id 最小的从节点", 0).For(103, 224),
-					told(s1, "+switch-master"),
+					expectPromotes("the one with the smallest run id is promoted", "提升 run id 最小的从节点", 0).For(103, 224),
+					expectEventReported(s1, "+switch-master"),
 				},
 			},
 			{
-				Name: "offset", Answer: answerIf(0, "smallest", "more-data"),
+				Name: "offset", Answer: answerIfPromoted(0, "smallest", "more-data"),
 				Do:       oneLagsBehind,
 				Commands: []kit.Cmd{kit.At(s1, "SENTINEL FAILOVER mymaster")},
 				Checks: []kit.Check{
-					promotes("of those with the most data, the one with the smaller run id is promoted", "在数据最多的从节点中，提升 run id 较小的", 1).For(103, 224),
-					told(s1, "+switch-master"),
+					expectPromotes("of those with the most data, the one with the smaller run id is promoted", "在数据最多的从节点中，提升 run id 较小的", 1).For(103, 224),
+					expectEventReported(s1, "+switch-master"),
 				},
 			},
 			{
-				Name: "priority", Answer: answerIf(preferred, "lower", "more-data"),
+				Name: "priority", Answer: answerIfPromoted(preferredRank, "lower", "more-data"),
 				Do:    oneLagsBehind,
-				Solve: preferLaggard,
+				Solve: preferLaggingReplica,
 				Checks: []kit.Check{
-					promotes("the one with the lowest priority number is promoted, though it has less data", "提升优先级数值最小的从节点，尽管它的数据较少", preferred).For(103, 224),
-					lateIsLost().For(224),
+					expectPromotes("the one with the lowest priority number is promoted, though it has less data", "提升优先级数值最小的从节点，尽管它的数据较少", preferredRank).For(103, 224),
+					expectLateIsLost().For(224),
 				},
 			},
 		},
@@ -66,10 +66,10 @@ func choice() kit.Exercise {
 // spareReplica has priority 0, for example because it is for backups. It must never become master.
 const spareReplica = node2
 
-// candidates returns a topology with one sentinel and five replicas, one of which is spareReplica. Masters send no pings to replicas here,
+// candidatesTopology returns a topology with one sentinel and five replicas, one of which is spareReplica. Masters send no pings to replicas here,
 // because each ping would count as data.
-func candidates() lab.Topology {
-	t := watched(1, 5)
+func candidatesTopology() lab.Topology {
+	t := watchedTopology(1, 5)
 	for i := range t.Nodes {
 		for j := range t.Nodes[i].Watches {
 			t.Nodes[i].Watches[j].Settings = append(t.Nodes[i].Watches[j].Settings[1:], lab.Directive{Name: "parallel-syncs", Value: "5"})
@@ -86,26 +86,26 @@ func steadyOffsets(ctx context.Context, r *kit.Run) error {
 	return err
 }
 
-// rank is what the sentinel knows about a candidate for promotion.
-type rank struct {
+// candidateInfo is what the sentinel knows about a candidate for promotion.
+type candidateInfo struct {
 	id, runID string
 	offset    int64
 }
 
 const (
-	ranked  kit.Key[[]rank] = "ranked"
-	laggard kit.Key[string] = "laggard"
-	chosen  kit.Key[string] = "chosen"
+	candidateRankingVal kit.Key[[]candidateInfo] = "ranked"
+	laggingReplicaVal   kit.Key[string]          = "laggard"
+	chosenReplicaVal    kit.Key[string]          = "chosen"
 )
 
-// ranking returns what the sentinel knows about the candidates. These are all original replicas except spareReplica and nodes that have
+// rankCandidates returns what the sentinel knows about the candidates. These are all original replicas except spareReplica and nodes that have
 // been master.
-func ranking(ctx context.Context, r *kit.Run) ([]rank, error) {
+func rankCandidates(ctx context.Context, r *kit.Run) ([]candidateInfo, error) {
 	all, err := replicasOf(ctx, r, s1)
 	if err != nil {
 		return nil, err
 	}
-	var out []rank
+	var out []candidateInfo
 	for id, f := range all {
 		if id == node1 || id == spareReplica || wasMaster(r, id) {
 			continue
@@ -114,36 +114,36 @@ func ranking(ctx context.Context, r *kit.Run) ([]rank, error) {
 		if err != nil || len(f["runid"]) != 40 {
 			return nil, errors.Join(r.Errorf("%s has no INFO of %s", "%s 还没有 %s 的 INFO", s1, id), err)
 		}
-		out = append(out, rank{id: id, runID: f["runid"], offset: offset})
+		out = append(out, candidateInfo{id: id, runID: f["runid"], offset: offset})
 	}
-	slices.SortFunc(out, func(a, b rank) int { return strings.Compare(a.runID, b.runID) })
+	slices.SortFunc(out, func(a, b candidateInfo) int { return strings.Compare(a.runID, b.runID) })
 	return out, nil
 }
 
 // wasMaster reports whether a node was promoted in an earlier step.
 func wasMaster(r *kit.Run, id string) bool {
-	return len(times(r, said("", "+promoted-slave").And(func(e lab.Event) bool { return expect.NodeAt(r, e.Fields["addr"]) == id }))) > 0
+	return len(eventTimes(r, matchEvent("", "+promoted-slave").And(func(e lab.Event) bool { return expect.NodeAt(r, e.Fields["addr"]) == id }))) > 0
 }
 
 // awaitRanking waits until the sentinel knows the state of all replicas and ok accepts it. It then stores the ranking. ok may be nil.
-func awaitRanking(ctx context.Context, r *kit.Run, what string, ok func([]rank) error) error {
-	if err := sureOfReplicas(ctx, r, s1); err != nil {
+func awaitRanking(ctx context.Context, r *kit.Run, what string, ok func([]candidateInfo) error) error {
+	if err := awaitReplicaInfo(ctx, r, s1); err != nil {
 		return err
 	}
 	return r.Until(ctx, failoverWithin, what, func(ctx context.Context) error {
-		list, err := ranking(ctx, r)
+		list, err := rankCandidates(ctx, r)
 		if err == nil && ok != nil {
 			err = ok(list)
 		}
 		if err == nil {
-			ranked.Set(r, list)
+			candidateRankingVal.Set(r, list)
 		}
 		return err
 	})
 }
 
 // sameOffset returns an error unless all candidates have the same offset.
-func sameOffset(r *kit.Run, list []rank) error {
+func sameOffset(r *kit.Run, list []candidateInfo) error {
 	for _, k := range list {
 		if k.offset != list[0].offset {
 			return r.Errorf("%s has the offset %d, %s %d", "%s 的偏移量是 %d，%s 是 %d", k.id, k.offset, list[0].id, list[0].offset)
@@ -180,12 +180,12 @@ func awaitPriority(ctx context.Context, r *kit.Run, value string, ids ...string)
 	})
 }
 
-// allEqual makes the run IDs the only difference between the candidates.
-func allEqual(ctx context.Context, r *kit.Run) error {
+// equalizeCandidates makes the run IDs the only difference between the candidates.
+func equalizeCandidates(ctx context.Context, r *kit.Run) error {
 	if err := setPriority(ctx, r, "100"); err != nil {
 		return err
 	}
-	return awaitRanking(ctx, r, r.Say("waiting for equal offsets", "等待偏移量一致"), func(list []rank) error { return sameOffset(r, list) })
+	return awaitRanking(ctx, r, r.Say("waiting for equal offsets", "等待偏移量一致"), func(list []candidateInfo) error { return sameOffset(r, list) })
 }
 
 const lateBytes = 4000 // bytes that the laggard lacks
@@ -193,7 +193,7 @@ const lateBytes = 4000 // bytes that the laggard lacks
 // oneLagsBehind cuts the candidate with the smallest run ID off from the master. Then it writes data until the sentinel sees that this
 // candidate has less.
 func oneLagsBehind(ctx context.Context, r *kit.Run) error {
-	id, err := named(ctx, r, s1, lab.MyMaster)
+	id, err := reportedMaster(ctx, r, s1, lab.MyMaster)
 	if err != nil {
 		return err
 	}
@@ -204,12 +204,12 @@ func oneLagsBehind(ctx context.Context, r *kit.Run) error {
 	if err := errors.Join(r.Lab.Heal(), awaitRanking(ctx, r, r.Say("waiting for all replicas", "等待所有从节点"), nil)); err != nil {
 		return err
 	}
-	list, err := ranked.Get(r)
+	list, err := candidateRankingVal.Get(r)
 	if err != nil {
 		return err
 	}
 	for _, k := range list {
-		if err := await(ctx, r, expect.Follows(k.id, id)); err != nil {
+		if err := awaitCheck(ctx, r, expect.Follows(k.id, id)); err != nil {
 			return err
 		}
 	}
@@ -221,7 +221,7 @@ func oneLagsBehind(ctx context.Context, r *kit.Run) error {
 	if err := r.Until(ctx, expect.SyncWithin, r.Say("writing to %s", "写入 %s", id), write); err != nil {
 		return err
 	}
-	return awaitRanking(ctx, r, r.Say("waiting until %s sees who lags behind", "等待 %s 看到哪个从节点落后", s1), func(list []rank) error {
+	return awaitRanking(ctx, r, r.Say("waiting until %s sees who lags behind", "等待 %s 看到哪个从节点落后", s1), func(list []candidateInfo) error {
 		if list[1].offset < list[0].offset+lateBytes/2 {
 			return r.Errorf("%s is not behind", "%s 没有落后", list[0].id)
 		}
@@ -229,9 +229,9 @@ func oneLagsBehind(ctx context.Context, r *kit.Run) error {
 	})
 }
 
-// preferLaggard gives the replica with less data the better priority, waits until the sentinel knows that, and requests a failover.
-func preferLaggard(ctx context.Context, r *kit.Run) error {
-	id, err := laggard.Get(r)
+// preferLaggingReplica gives the replica with less data the better priority, waits until the sentinel knows that, and requests a failover.
+func preferLaggingReplica(ctx context.Context, r *kit.Run) error {
+	id, err := laggingReplicaVal.Get(r)
 	if err != nil {
 		return err
 	}
@@ -245,48 +245,48 @@ func preferLaggard(ctx context.Context, r *kit.Run) error {
 	return err
 }
 
-// preferred stands for the candidate with the best priority. Other candidates are known by their place in the order of run IDs.
-const preferred = -1
+// preferredRank stands for the candidate with the best priority. Other candidates are known by their place in the order of run IDs.
+const preferredRank = -1
 
-// candidate returns the ID of the candidate at this place.
-func candidate(r *kit.Run, place int) (string, error) {
-	if place == preferred {
-		return laggard.Get(r)
+// candidateAt returns the ID of the candidate at this place.
+func candidateAt(r *kit.Run, place int) (string, error) {
+	if place == preferredRank {
+		return laggingReplicaVal.Get(r)
 	}
-	list, err := ranked.Get(r)
+	list, err := candidateRankingVal.Get(r)
 	if err != nil || place >= len(list) {
 		return "", cmp.Or(err, r.Errorf("there are only %d candidates", "只有 %d 个候选从节点", len(list)))
 	}
 	return list[place].id, nil
 }
 
-// promotes expects the sentinel to have chosen the candidate at this place.
-func promotes(en, zh string, place int) kit.Check {
-	return expect.That(en, zh, expect.Using(ranked, func(_ context.Context, r *kit.Run, list []rank) (string, error) {
-		want, err := candidate(r, place)
+// expectPromotes expects the sentinel to have chosen the candidate at this place.
+func expectPromotes(en, zh string, place int) kit.Check {
+	return expect.That(en, zh, expect.Using(candidateRankingVal, func(_ context.Context, r *kit.Run, list []candidateInfo) (string, error) {
+		want, err := candidateAt(r, place)
 		if err != nil {
 			return "", err
 		}
 		got := ""
-		for _, e := range expect.Events(r, said(s1, "+selected-slave")) {
+		for _, e := range expect.Events(r, matchEvent(s1, "+selected-slave")) {
 			got = expect.NodeAt(r, e.Fields["addr"])
 		}
-		chosen.Set(r, got)
+		chosenReplicaVal.Set(r, got)
 		var all []string
 		for _, k := range list {
 			all = append(all, r.Say("%s (run id %.6s…, offset %d)", "%s（run id %.6s…，偏移量 %d）", k.id, k.runID, k.offset))
 		}
-		if left := slices.DeleteFunc(slices.Clone(list), func(k rank) bool { return k.id == got }); place != preferred && len(left) > 0 {
-			laggard.Set(r, left[0].id) // the lab cuts this replica off in the next step
+		if left := slices.DeleteFunc(slices.Clone(list), func(k candidateInfo) bool { return k.id == got }); place != preferredRank && len(left) > 0 {
+			laggingReplicaVal.Set(r, left[0].id) // the lab cuts this replica off in the next step
 		}
 		return r.Say("promoted: %q, of %s", "提升的是 %q，候选从节点：%s", got, strings.Join(all, ", ")), expect.ErrorIf(r, got != want, "it should be %s", "应该是 %s", want)
 	})).In(failoverWithin)
 }
 
-// lateIsLost expects the data that the laggard lacked to be gone.
-func lateIsLost() kit.Check {
+// expectLateIsLost expects the data that the laggard lacked to be gone.
+func expectLateIsLost() kit.Check {
 	return expect.That("the new master lacks what it had not received", "新主节点缺少它没收到的数据",
-		expect.Using(laggard, func(ctx context.Context, r *kit.Run, id string) (string, error) {
+		expect.Using(laggingReplicaVal, func(ctx context.Context, r *kit.Run, id string) (string, error) {
 			if seen, err := expect.Role(id, "master").Probe(ctx, r); err != nil {
 				return id + ": " + seen, err
 			}
@@ -294,16 +294,16 @@ func lateIsLost() kit.Check {
 			if err != nil {
 				return "", err
 			}
-			list := ranked.Or(r, nil)
+			list := candidateRankingVal.Or(r, nil)
 			return r.Say("%s is the master, offset %d", "%s 是主节点，偏移量 %d", id, have),
 				expect.ErrorIf(r, len(list) < 2 || have >= list[1].offset, "it lacks nothing", "它没有缺少数据")
 		})).In(failoverWithin)
 }
 
-// answerIf returns a Step.Answer: yes if the step promoted the candidate at this place, and no otherwise.
-func answerIf(place int, yes, no string) func(context.Context, *kit.Run) (string, error) {
+// answerIfPromoted returns a Step.Answer: yes if the step promoted the candidate at this place, and no otherwise.
+func answerIfPromoted(place int, yes, no string) func(context.Context, *kit.Run) (string, error) {
 	return func(_ context.Context, r *kit.Run) (string, error) {
-		if id, err := candidate(r, place); err != nil || chosen.Or(r, "") != id {
+		if id, err := candidateAt(r, place); err != nil || chosenReplicaVal.Or(r, "") != id {
 			return no, err
 		}
 		return yes, nil

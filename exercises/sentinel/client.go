@@ -11,55 +11,55 @@ import (
 	"redislab/lab"
 )
 
-// client: a program that only knows the sentinels, during a kill and during a planned failover.
-func client() kit.Exercise {
-	return lesson(kit.Exercise{
+// clientLesson: a program that only knows the sentinels, during a kill and during a planned failover.
+func clientLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/client", Items: []int{46},
 		After:    []string{"sentinel/failover"},
-		Topology: func() lab.Topology { return watched(3, 3) },
+		Topology: func() lab.Topology { return watchedTopology(3, 3) },
 		Steps: []kit.Step{
 			{
 				Name: "ask",
 				Do:   startWriter,
 				Look: []kit.Cmd{kit.At(s1, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster"), kit.At(s1, "CLIENT LIST")},
 				Checks: []kit.Check{
-					sentinelThenMaster(theWriter).For(46),
-					listensAtASentinel().For(46),
+					expectSentinelThenMaster(writerObserverVal).For(46),
+					expectListensAtASentinel().For(46),
 				},
 			},
 			{
 				Name:     "kill",
-				Answer:   whoChooses,
+				Answer:   answerWhoChooses,
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Checks: []kit.Check{
-					expect.Down(node1), takenOver(node1),
-					writesGoOn().For(46),
-					connectsToNewMaster().For(46),
-					lossAtTheKill().For(46),
+					expect.Down(node1), expectNewMasterAgreed(node1),
+					expectWritesContinue().For(46),
+					expectConnectsToNewMaster().For(46),
+					expectLossAtTheKill().For(46),
 				},
 			},
 			{
 				Name:     "planned",
-				Answer:   isAnythingLost,
-				Do:       noteMaster,
+				Answer:   answerIsAnythingLost,
+				Do:       storeMaster,
 				Commands: []kit.Cmd{kit.At(s1, "SENTINEL FAILOVER mymaster")},
 				Checks: []kit.Check{
-					anotherMaster().For(46),
-					epochRisen().For(36),
-					writesReachNewMaster().For(46),
-					noStaleConnection().For(46),
-					lossByPlan().For(46),
+					expectAnotherMaster().For(46),
+					expectEpochIncreased().For(36),
+					expectWritesReachNewMaster().For(46),
+					expectNoStaleConnection().For(46),
+					expectPlannedFailoverLoss().For(46),
 				},
 			},
 		},
 	})
 }
 
-// subscribed matches a connection in CLIENT LIST that has subscribed to channels.
-var subscribed = regexp.MustCompile(` sub=[1-9]`)
+// subscriberPattern matches a connection in CLIENT LIST that has subscribed to channels.
+var subscriberPattern = regexp.MustCompile(` sub=[1-9]`)
 
-// listensAtASentinel expects a sentinel to have a subscriber. It must be the client, because sentinels only subscribe at data nodes.
-func listensAtASentinel() kit.Check {
+// expectListensAtASentinel expects a sentinel to have a subscriber. It must be the client, because sentinels only subscribe at data nodes.
+func expectListensAtASentinel() kit.Check {
 	return expect.That("the client listens at a sentinel for +switch-master", "客户端在某个哨兵上订阅了 +switch-master",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			for _, s := range r.Lab.Sentinels() {
@@ -67,7 +67,7 @@ func listensAtASentinel() kit.Check {
 				if err != nil {
 					return "", err
 				}
-				if sub := subscribed.FindString(v.Raw()); sub != "" {
+				if sub := subscriberPattern.FindString(v.Raw()); sub != "" {
 					return s.ID() + ": CLIENT LIST …" + sub, nil
 				}
 			}
@@ -75,20 +75,20 @@ func listensAtASentinel() kit.Check {
 		}).In(expect.SyncWithin)
 }
 
-// whoChooses returns "leader" if only elected sentinels have chosen a replica in this step.
-func whoChooses(_ context.Context, r *kit.Run) (string, error) {
-	choices := expect.Events(r, said("", "+selected-slave"))
+// answerWhoChooses returns "leader" if only elected sentinels have chosen a replica in this step.
+func answerWhoChooses(_ context.Context, r *kit.Run) (string, error) {
+	choices := expect.Events(r, matchEvent("", "+selected-slave"))
 	for _, e := range choices {
-		if _, elected := expect.FirstEvent(r, said(e.Node, "+elected-leader")); !elected {
+		if _, elected := expect.FirstEvent(r, matchEvent(e.Node, "+elected-leader")); !elected {
 			return "first", nil
 		}
 	}
 	return "leader", expect.ErrorIf(r, len(choices) == 0, "no sentinel has chosen a replica", "还没有哨兵选定从节点")
 }
 
-func connectsToNewMaster() kit.Check {
+func expectConnectsToNewMaster() kit.Check {
 	return expect.That("the client tried the dead master, then reached the new one", "客户端连不上宕机的主节点，随后连上了新的主节点",
-		expect.Using(theWriter, func(_ context.Context, r *kit.Run, o *lab.Observer) (string, error) {
+		expect.Using(writerObserverVal, func(_ context.Context, r *kit.Run, o *lab.Observer) (string, error) {
 			refused, reached := 0, ""
 			for _, d := range o.Seen().Dials {
 				switch id := expect.NodeAt(r, d.Addr); {
@@ -99,22 +99,22 @@ func connectsToNewMaster() kit.Check {
 				}
 			}
 			seen := r.Say("%d attempts at %s failed, the last connection is to %s", "连接 %[2]s 失败 %[1]d 次，最后连上的是 %[3]s", refused, node1, reached)
-			return seen, expect.ErrorIf(r, refused == 0 || reached != newMaster.Or(r, ""), "it should be the new master", "应该连上新的主节点")
+			return seen, expect.ErrorIf(r, refused == 0 || reached != newMasterVal.Or(r, ""), "it should be the new master", "应该连上新的主节点")
 		}))
 }
 
 const (
-	lostBefore kit.Key[int]    = "lost-before"
-	lostByPlan kit.Key[int]    = "lost-by-plan-text"
-	former     kit.Key[string] = "former-master"
+	lostBeforeVal            kit.Key[int]    = "lost-before"
+	lostInPlannedFailoverVal kit.Key[int]    = "lost-by-plan-text"
+	formerMasterVal          kit.Key[string] = "former-master"
 )
 
-// fewLost is more than a kill can cost if nothing slows a replica down: the writes acknowledged in the last moment.
-const fewLost = 20
+// maxLostWrites is more than a kill can cost if nothing slows a replica down: the writes acknowledged in the last moment.
+const maxLostWrites = 20
 
-// onlyTheLast expects that the lost writes are the last ones before the kill, which had no time to reach a replica. So the new master
+// onlyLastWritesLost expects that the lost writes are the last ones before the kill, which had no time to reach a replica. So the new master
 // must have no write from between them.
-func onlyTheLast(ctx context.Context, r *kit.Run, master string, lost []lab.Stamp) error {
+func onlyLastWritesLost(ctx context.Context, r *kit.Run, master string, lost []lab.Stamp) error {
 	n, err := r.Node(master)
 	if err != nil || len(lost) == 0 {
 		return err
@@ -128,46 +128,46 @@ func onlyTheLast(ctx context.Context, r *kit.Run, master string, lost []lab.Stam
 	return expect.ErrorIf(r, slices.ContainsFunc(there, between), "older writes are lost, too", "更早的写入也丢了")
 }
 
-// lossAtTheKill expects that only the last acknowledged writes are lost, because the replicas were a moment behind.
-func lossAtTheKill() kit.Check {
+// expectLossAtTheKill expects that only the last acknowledged writes are lost, because the replicas were a moment behind.
+func expectLossAtTheKill() kit.Check {
 	return expect.That("only acknowledged writes of the last moment are lost", "已确认的写入中，最多只丢失最后一瞬间的",
-		expect.Using(newMaster, func(ctx context.Context, r *kit.Run, master string) (string, error) {
+		expect.Using(newMasterVal, func(ctx context.Context, r *kit.Run, master string) (string, error) {
 			rep, err := readBack(ctx, r, master)
 			if err != nil {
 				return "", err
 			}
-			lostBefore.Set(r, rep.Lost)
+			lostBeforeVal.Set(r, rep.Lost)
 			r.Measure("acknowledged writes that the kill lost", "杀死主节点丢失的已确认写入", rep.Lost)
 			seen := r.Say("%d acknowledged, %d lost", "已确认 %d 次，丢失 %d 次", rep.Acknowledged, rep.Lost)
-			if r.Simulated() && rep.Lost > fewLost {
-				return seen, r.Errorf("more than %d are lost", "丢失超过 %d 次", fewLost)
+			if r.Simulated() && rep.Lost > maxLostWrites {
+				return seen, r.Errorf("more than %d are lost", "丢失超过 %d 次", maxLostWrites)
 			}
-			return seen, onlyTheLast(ctx, r, master, rep.LostStamps)
+			return seen, onlyLastWritesLost(ctx, r, master, rep.LostStamps)
 		}))
 }
 
-// noteMaster stores which node is master, and waits until the sentinels consider the killed one down. Otherwise the failover would
+// storeMaster stores which node is master, and waits until the sentinels consider the killed one down. Otherwise the failover would
 // wait for that node, which would only count as disconnected.
-func noteMaster(ctx context.Context, r *kit.Run) error {
-	from, err := newMaster.Get(r)
+func storeMaster(ctx context.Context, r *kit.Run) error {
+	from, err := newMasterVal.Get(r)
 	if err != nil {
 		return err
 	}
-	former.Set(r, from)
-	return sureOfReplicas(ctx, r, s1)
+	formerMasterVal.Set(r, from)
+	return awaitReplicaInfo(ctx, r, s1)
 }
 
-func anotherMaster() kit.Check {
+func expectAnotherMaster() kit.Check {
 	return expect.That("the sentinels agree on yet another master", "哨兵又一致认定了另一个主节点",
-		expect.Using(former, func(ctx context.Context, r *kit.Run, from string) (string, error) {
-			return takenOver(from).Probe(ctx, r)
+		expect.Using(formerMasterVal, func(ctx context.Context, r *kit.Run, from string) (string, error) {
+			return expectNewMasterAgreed(from).Probe(ctx, r)
 		})).In(failoverWithin)
 }
 
-func writesReachNewMaster() kit.Check {
+func expectWritesReachNewMaster() kit.Check {
 	const length kit.Key[string] = "list-length"
 	return expect.That("the client's writes arrive at the new master", "客户端的写入到达新主节点",
-		expect.Using(newMaster, func(ctx context.Context, r *kit.Run, to string) (string, error) {
+		expect.Using(newMasterVal, func(ctx context.Context, r *kit.Run, to string) (string, error) {
 			now, err := expect.Ask(ctx, r, to, "LLEN", writerKey)
 			if err != nil {
 				return "", err
@@ -178,10 +178,10 @@ func writesReachNewMaster() kit.Check {
 		})).In(failoverWithin)
 }
 
-// noStaleConnection expects the client to have no connection left to the former master, which is running and would accept its writes.
-func noStaleConnection() kit.Check {
+// expectNoStaleConnection expects the client to have no connection left to the former master, which is running and would accept its writes.
+func expectNoStaleConnection() kit.Check {
 	return expect.That("none of the client's connections is left at the former master", "客户端在前一个主节点上没有残留连接",
-		expect.Using(former, func(ctx context.Context, r *kit.Run, from string) (string, error) {
+		expect.Using(formerMasterVal, func(ctx context.Context, r *kit.Run, from string) (string, error) {
 			list, err := expect.Ask(ctx, r, from, "CLIENT", "LIST")
 			if err != nil {
 				return "", err
@@ -192,24 +192,24 @@ func noStaleConnection() kit.Check {
 		})).In(failoverWithin)
 }
 
-// lossByPlan counts the writes lost in the planned failover. Their number depends on timing, but some are always lost.
-func lossByPlan() kit.Check {
+// expectPlannedFailoverLoss counts the writes lost in the planned failover. Their number depends on timing, but some are always lost.
+func expectPlannedFailoverLoss() kit.Check {
 	return expect.That("writes acknowledged between promotion and announcement are gone", "在提升之后、公布之前确认的写入已丢失",
-		expect.Using(newMaster, func(ctx context.Context, r *kit.Run, master string) (string, error) {
+		expect.Using(newMasterVal, func(ctx context.Context, r *kit.Run, master string) (string, error) {
 			rep, err := readBack(ctx, r, master)
 			if err != nil {
 				return "", err
 			}
-			lost := rep.Lost - lostBefore.Or(r, 0)
-			lostByPlan.Set(r, lost)
+			lost := rep.Lost - lostBeforeVal.Or(r, 0)
+			lostInPlannedFailoverVal.Set(r, lost)
 			r.Measure("acknowledged writes that the planned failover lost", "计划内故障转移丢失的已确认写入", lost)
 			return r.Say("%d acknowledged, %d of them lost by this failover", "已确认 %d 次，其中 %d 次因这次故障转移丢失", rep.Acknowledged, lost),
 				expect.ErrorIf(r, lost == 0, "no acknowledged write is lost", "已确认的写入都没有丢失")
 		})).In(failoverWithin)
 }
 
-func isAnythingLost(_ context.Context, r *kit.Run) (string, error) {
-	if lost, err := lostByPlan.Get(r); lost == 0 {
+func answerIsAnythingLost(_ context.Context, r *kit.Run) (string, error) {
+	if lost, err := lostInPlannedFailoverVal.Get(r); lost == 0 {
 		return "no", err
 	}
 	return "yes", nil

@@ -14,62 +14,62 @@ import (
 
 // Three masters, named after the number of sentinels that watch them.
 const (
-	byOne        = "by-one"
-	byOneReplica = "by-one-2"
-	byThree      = "by-three"
-	byFive       = "by-five"
+	oneSentinelMaster   = "by-one"
+	oneSentinelReplica  = "by-one-2"
+	threeSentinelMaster = "by-three"
+	fiveSentinelMaster  = "by-five"
 )
 
-// detection: more sentinels make failure detection more reliable, but not faster.
-func detection() kit.Exercise {
-	return lesson(kit.Exercise{
+// detectionLesson: more sentinels make failure detection more reliable, but not faster.
+func detectionLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/detection", Items: []int{282},
 		After:    []string{"sentinel/majority"},
 		Needs:    []lab.Capability{lab.CanFault},
-		Topology: watchedByMoreAndMore,
+		Topology: oneThreeFiveSentinelsTopology,
 		Steps: []kit.Step{
 			{
 				Name:   "false-alarm",
-				Answer: whoIsReplaced,
+				Answer: answerWhoIsReplaced,
 				Commands: []kit.Cmd{
-					kit.AtLab("cut " + s1 + " " + byOne + " sentinel"),
-					kit.AtLab("cut " + s1 + " " + byThree + " sentinel"),
-					kit.AtLab("cut " + s1 + " " + byFive + " sentinel"),
+					kit.AtLab("cut " + s1 + " " + oneSentinelMaster + " sentinel"),
+					kit.AtLab("cut " + s1 + " " + threeSentinelMaster + " sentinel"),
+					kit.AtLab("cut " + s1 + " " + fiveSentinelMaster + " sentinel"),
 				},
 				Look: []kit.Cmd{kit.At(s1, "SENTINEL MASTERS"), kit.At(s2, "SENTINEL MASTERS")},
 				Checks: []kit.Check{
-					flags(s1, byThree, "s_down", "o_down").For(282),
-					flags(s1, byFive, "s_down", "o_down").For(282),
-					names(s1, byOne, byOneReplica).For(282),
-					expect.Role(byOne, "master").For(282), expect.Role(byOneReplica, "master").For(282),
+					expectMasterFlag(s1, threeSentinelMaster, "s_down", "o_down").For(282),
+					expectMasterFlag(s1, fiveSentinelMaster, "s_down", "o_down").For(282),
+					expectReportsMaster(s1, oneSentinelMaster, oneSentinelReplica).For(282),
+					expect.Role(oneSentinelMaster, "master").For(282), expect.Role(oneSentinelReplica, "master").For(282),
 					expect.Quiet("the others do not agree: neither by-three nor by-five is o_down", "其他哨兵不同意：by-three 和 by-five 都没有成为 o_down",
-						2*time.Minute, 2500*time.Millisecond, downFor(byThree, "+sdown"), downFor(byThree, "+odown").Or(downFor(byFive, "+odown"))).For(282),
-					flags(s2, byThree, "master", "s_down").For(282),
+						2*time.Minute, 2500*time.Millisecond, matchDownEvent(threeSentinelMaster, "+sdown"), matchDownEvent(threeSentinelMaster, "+odown").Or(matchDownEvent(fiveSentinelMaster, "+odown"))).For(282),
+					expectMasterFlag(s2, threeSentinelMaster, "master", "s_down").For(282),
 				},
 			},
 			{
 				Name:     "speed",
-				Answer:   isFiveFaster,
+				Answer:   answerIsFiveFaster,
 				Do:       healAndForget,
-				Commands: []kit.Cmd{kit.AtLab("kill " + byThree), kit.AtLab("kill " + byFive)},
+				Commands: []kit.Cmd{kit.AtLab("kill " + threeSentinelMaster), kit.AtLab("kill " + fiveSentinelMaster)},
 				Checks: []kit.Check{
-					foundDown(byThree).For(282), foundDown(byFive).For(282),
+					expectDetectedDown(threeSentinelMaster).For(282), expectDetectedDown(fiveSentinelMaster).For(282),
 				},
 			},
 		},
 	})
 }
 
-// watchedByMoreAndMore returns three masters and five sentinels. The first sentinel watches all three masters, the next two watch
+// oneThreeFiveSentinelsTopology returns three masters and five sentinels. The first sentinel watches all three masters, the next two watch
 // by-three and by-five, and the last two only by-five. Only by-one has a replica that can be promoted.
-func watchedByMoreAndMore() lab.Topology {
+func oneThreeFiveSentinelsTopology() lab.Topology {
 	t := lab.Topology{Name: "one, three, five", Nodes: []lab.NodeSpec{
-		{ID: byOne}, {ID: byOneReplica, Follows: byOne}, {ID: byThree}, {ID: byFive},
+		{ID: oneSentinelMaster}, {ID: oneSentinelReplica, Follows: oneSentinelMaster}, {ID: threeSentinelMaster}, {ID: fiveSentinelMaster},
 	}}
 	watch := func(name string, quorum int, more ...lab.Directive) lab.Watch {
 		return lab.Watch{Name: name, Master: name, Quorum: quorum, Settings: settings(more...)}
 	}
-	one, three, five := watch(byOne, 1, lab.Directive{Name: "failover-timeout", Value: soonAgain}), watch(byThree, 2), watch(byFive, 3)
+	one, three, five := watch(oneSentinelMaster, 1, lab.Directive{Name: "failover-timeout", Value: shortFailoverTimeout}), watch(threeSentinelMaster, 2), watch(fiveSentinelMaster, 3)
 	return t.WithSentinels(1, one, three, five).WithSentinels(2, three, five).WithSentinels(2, five).
 		WithSplitPorts(dataPorts, sentinelPorts)
 }
@@ -77,51 +77,51 @@ func watchedByMoreAndMore() lab.Topology {
 // healAndForget removes the faults and waits until the first sentinel considers no master down.
 func healAndForget(ctx context.Context, r *kit.Run) error {
 	err := r.Lab.Heal()
-	for _, name := range []string{byThree, byFive} {
-		err = cmp.Or(err, await(ctx, r, flags(s1, name, "master", "s_down")))
+	for _, name := range []string{threeSentinelMaster, fiveSentinelMaster} {
+		err = cmp.Or(err, awaitCheck(ctx, r, expectMasterFlag(s1, name, "master", "s_down")))
 	}
 	return err
 }
 
-// untilFound returns the time from a master's death to its first +odown.
-func untilFound(r *kit.Run, name string) (time.Duration, error) {
+// timeToODown returns the time from a master's death to its first +odown.
+func timeToODown(r *kit.Run, name string) (time.Duration, error) {
 	dead, ok := expect.FirstEvent(r, expect.Kind(lab.EventKilled, name))
 	if !ok {
 		return 0, r.Errorf("%s is still running", "%s 仍在运行", name)
 	}
-	down, ok := expect.FirstEvent(r, downFor(name, "+odown"))
+	down, ok := expect.FirstEvent(r, matchDownEvent(name, "+odown"))
 	return down.At.Sub(dead.At), expect.ErrorIf(r, !ok, "no sentinel has reported +odown for %s", "还没有哨兵对 %s 发出 +odown", name)
 }
 
-// leastSilence returns the shortest possible time from a master's death to its +odown. A sentinel counts from the last reply, which may
+// minDetectionTime returns the shortest possible time from a master's death to its +odown. A sentinel counts from the last reply, which may
 // be a ping period older than the death, or slightly more on a busy machine.
-func leastSilence(r *kit.Run) time.Duration {
-	return downAfter.Or(r, 0) - pingPeriod - 500*time.Millisecond
+func minDetectionTime(r *kit.Run) time.Duration {
+	return downAfterVal.Or(r, 0) - pingPeriod - 500*time.Millisecond
 }
 
-func foundDown(name string) kit.Check {
+func expectDetectedDown(name string) kit.Check {
 	return expect.That(name+" was not o_down before down-after-milliseconds had passed",
 		"过了 down-after-milliseconds，"+name+" 才成为 o_down",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			took, err := untilFound(r, name)
+			took, err := timeToODown(r, name)
 			if err != nil {
 				return "", err
 			}
-			return lasted(r, "found-"+name, "until "+name+" is o_down", name+" 成为 o_down 用时", took, leastSilence(r), downAfter.Or(r, 0)+8*time.Second)
+			return measuredDuration(r, "found-"+name, "until "+name+" is o_down", name+" 成为 o_down 用时", took, minDetectionTime(r), downAfterVal.Or(r, 0)+8*time.Second)
 		}).In(downWithin)
 }
 
-func whoIsReplaced(_ context.Context, r *kit.Run) (string, error) {
+func answerWhoIsReplaced(_ context.Context, r *kit.Run) (string, error) {
 	var found []string
-	for _, name := range []string{byOne, byThree, byFive} {
-		if _, ok := expect.FirstEvent(r, downFor(name, "+odown")); ok {
+	for _, name := range []string{oneSentinelMaster, threeSentinelMaster, fiveSentinelMaster} {
+		if _, ok := expect.FirstEvent(r, matchDownEvent(name, "+odown")); ok {
 			found = append(found, name)
 		}
 	}
 	switch {
 	case len(found) == 0:
 		return "none", nil
-	case slices.Equal(found, []string{byOne}):
+	case slices.Equal(found, []string{oneSentinelMaster}):
 		return "by-one", nil
 	case len(found) == 3:
 		return "all", nil
@@ -129,10 +129,10 @@ func whoIsReplaced(_ context.Context, r *kit.Run) (string, error) {
 	return "", r.Errorf("only these are o_down: %s", "只有这些是 o_down：%s", strings.Join(found, ", "))
 }
 
-// isFiveFaster returns which of the two masters was considered down before the limit had passed, or "same" if neither was.
-func isFiveFaster(_ context.Context, r *kit.Run) (string, error) {
-	for _, name := range []string{byFive, byThree} {
-		if took, err := untilFound(r, name); err != nil || took < leastSilence(r) {
+// answerIsFiveFaster returns which of the two masters was considered down before the limit had passed, or "same" if neither was.
+func answerIsFiveFaster(_ context.Context, r *kit.Run) (string, error) {
+	for _, name := range []string{fiveSentinelMaster, threeSentinelMaster} {
+		if took, err := timeToODown(r, name); err != nil || took < minDetectionTime(r) {
 			return name, err
 		}
 	}

@@ -12,16 +12,16 @@ import (
 	"redislab/node/version"
 )
 
-// divergence: sentinels check nodes, never data.
-func divergence() kit.Exercise {
-	return lesson(kit.Exercise{
+// divergenceLesson: sentinels check nodes, never data.
+func divergenceLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/divergence", Items: []int{280},
 		Since: version.Redis70,
 		After: []string{"sentinel/failover", "replication/read-only"},
 		Topology: func() lab.Topology {
-			return classic().With(lab.Directive{Name: expect.DebugOn, Value: "yes"})
+			return classicTopology().With(lab.Directive{Name: expect.DebugOn, Value: "yes"})
 		},
-		Begin: askMoreOften,
+		Begin: shortenInfoPeriod,
 		Steps: []kit.Step{
 			{
 				Name: "diverge",
@@ -33,18 +33,18 @@ func divergence() kit.Exercise {
 				Checks: []kit.Check{
 					expect.Get(node2, "rogue", "yes").For(280), expect.NoKey(node1, "rogue"),
 					expect.Get(node3, "color", "blue").In(expect.SyncWithin),
-					differ(node1, node2).For(280),
+					expectDataDiffers(node1, node2).For(280),
 				},
 			},
 			{
 				Name:   "wait",
-				Answer: whatDoTheyDoAboutIt,
+				Answer: answerWhatDoTheyDoAboutIt,
 				Do:     waitForSentinels,
 				Look:   []kit.Cmd{kit.At(s1, "SENTINEL REPLICAS mymaster"), kit.At(node2, "ROLE")},
 				Checks: []kit.Check{
-					differ(node1, node2).For(280),
+					expectDataDiffers(node1, node2).For(280),
 					expect.Follows(node2, node1).For(280), expect.Role(node1, "master").For(280),
-					nothingDone().For(280),
+					expectNoSentinelAction().For(280),
 				},
 			},
 			{
@@ -64,7 +64,7 @@ func divergence() kit.Exercise {
 	})
 }
 
-const fullBefore kit.Key[int64] = "full-before"
+const fullSyncsBeforeVal kit.Key[int64] = "full-before"
 
 // waitForSentinels waits for many periods of everything that sentinels do: PING every second, hello every 2 s, and
 // INFO every second in this lesson.
@@ -73,15 +73,15 @@ func waitForSentinels(ctx context.Context, r *kit.Run) error {
 	if err != nil {
 		return err
 	}
-	fullBefore.Set(r, full)
+	fullSyncsBeforeVal.Set(r, full)
 	d, err := r.Patience(ctx, 10*time.Minute, 6*time.Second)
 	kit.Key[time.Duration]("looked-on").Set(r, d)
 	r.Measure("watched for", "观察的时间", d)
 	return err
 }
 
-// differ expects two nodes to hold different data, according to DEBUG DIGEST.
-func differ(a, b string) kit.Check {
+// expectDataDiffers expects two nodes to hold different data, according to DEBUG DIGEST.
+func expectDataDiffers(a, b string) kit.Check {
 	same := expect.SameData(a, b).Probe
 	return expect.That(fmt.Sprintf("%s and %s hold different data", a, b), fmt.Sprintf("%s 与 %s 的数据不同", a, b),
 		func(ctx context.Context, r *kit.Run) (string, error) {
@@ -93,39 +93,39 @@ func differ(a, b string) kit.Check {
 		})
 }
 
-// reaction returns the last change that the sentinels have made in this lesson, and how many full copies the master has served since the
+// lastSentinelAction returns the last change that the sentinels have made in this lesson, and how many full copies the master has served since the
 // wait began.
-func reaction(ctx context.Context, r *kit.Run) (did string, copies int64, err error) {
+func lastSentinelAction(ctx context.Context, r *kit.Run) (action string, copies int64, err error) {
 	changes := []string{"+try-failover", "+switch-master", "+convert-to-slave", "+fix-slave-config", "+slave-reconf-sent", "+demote-old-slaves"}
 	for _, e := range r.Lab.Events() {
 		if e.Kind == lab.EventSentinel && slices.Contains(changes, e.Fields["name"]) {
-			did = e.Node + ": " + e.Text
+			action = e.Node + ": " + e.Text
 		}
 	}
 	full, err := expect.Number(ctx, r, node1, "stats", "sync_full")
-	return did, full - fullBefore.Or(r, 0), err
+	return action, full - fullSyncsBeforeVal.Or(r, 0), err
 }
 
-func nothingDone() kit.Check {
+func expectNoSentinelAction() kit.Check {
 	return expect.That("no sentinel did anything, and nothing was copied again", "没有哨兵做过任何事，也没有重新复制",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			did, copies, err := reaction(ctx, r)
+			action, copies, err := lastSentinelAction(ctx, r)
 			if err != nil {
 				return "", err
 			}
-			return r.Say("%d full copies; changes by sentinels: %q", "全量同步 %d 次；哨兵所做的改动：%q", copies, did),
-				expect.ErrorIf(r, did != "" || copies != 0, "there should be none", "不应该有")
+			return r.Say("%d full copies; changes by sentinels: %q", "全量同步 %d 次；哨兵所做的改动：%q", copies, action),
+				expect.ErrorIf(r, action != "" || copies != 0, "there should be none", "不应该有")
 		})
 }
 
-func whatDoTheyDoAboutIt(ctx context.Context, r *kit.Run) (string, error) {
-	did, copies, err := reaction(ctx, r)
+func answerWhatDoTheyDoAboutIt(ctx context.Context, r *kit.Run) (string, error) {
+	action, copies, err := lastSentinelAction(ctx, r)
 	switch {
 	case err != nil:
 		return "", err
 	case copies > 0:
 		return "copies", nil
-	case did != "":
+	case action != "":
 		return "tells", nil
 	}
 	return "nothing", nil

@@ -13,18 +13,18 @@ import (
 	"redislab/lab"
 )
 
-// duties: in one failure, sentinels monitor, notify, fail over and tell clients where the master is.
-func duties() kit.Exercise {
-	return lesson(kit.Exercise{
+// sentinelRolesLesson: in one failure, sentinels monitor, notify, fail over and tell clients where the master is.
+func sentinelRolesLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/duties", Items: []int{42, 44},
 		After:    []string{"sentinel/failover"},
 		Needs:    []lab.Capability{lab.CanShell},
-		Topology: scriptable,
+		Topology: scriptableTopology,
 		Steps: []kit.Step{
 			{
 				Name:   "watch",
 				Look:   []kit.Cmd{kit.At(node1, "INFO commandstats"), kit.At(s1, "SENTINEL MASTERS")},
-				Checks: []kit.Check{pinged().For(42)},
+				Checks: []kit.Check{expectPingsSeen().For(42)},
 			},
 			{
 				Name:     "script",
@@ -32,8 +32,8 @@ func duties() kit.Exercise {
 				Commands: []kit.Cmd{kit.At(s1, "SENTINEL SET mymaster notification-script {dir:sentinel-1}/"+scriptName)},
 				Look:     []kit.Cmd{kit.At(s2, "SENTINEL SET mymaster notification-script {dir:sentinel-1}/"+scriptName)},
 				Checks: []kit.Check{
-					fileSays(s1, "sentinel notification-script "+lab.MyMaster, true).For(44),
-					deniesScripts(s2).For(44),
+					expectConfigFileHas(s1, "sentinel notification-script "+lab.MyMaster, true).For(44),
+					expectDeniesScripts(s2).For(44),
 				},
 			},
 			{
@@ -41,26 +41,26 @@ func duties() kit.Exercise {
 				Do:       subscribe,
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Checks: []kit.Check{
-					scriptHeard("+sdown", "master "+lab.MyMaster).For(42, 44),
-					subscriberHeard("+sdown", "master "+lab.MyMaster).For(42, 44),
+					expectScriptCalled("+sdown", "master "+lab.MyMaster).For(42, 44),
+					expectSubscriberReceived("+sdown", "master "+lab.MyMaster).For(42, 44),
 				},
 			},
 			{
 				Name: "provide",
 				Look: []kit.Cmd{kit.At(s2, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")},
 				Checks: []kit.Check{
-					takenOver(node1).For(42),
-					subscriberHeard("+switch-master", lab.MyMaster).For(44),
-					newClientWrites().For(42),
+					expectNewMasterAgreed(node1).For(42),
+					expectSubscriberReceived("+switch-master", lab.MyMaster).For(44),
+					expectNewClientWrites().For(42),
 				},
 			},
 		},
 	})
 }
 
-// scriptable returns the classic topology, but sentinel-1 allows commands to set scripts.
-func scriptable() lab.Topology {
-	return classic().WithNode(s1, lab.Directive{Name: "sentinel", Value: "deny-scripts-reconfig no"})
+// scriptableTopology returns the classic topology, but sentinel-1 allows commands to set scripts.
+func scriptableTopology() lab.Topology {
+	return classicTopology().WithNode(s1, lab.Directive{Name: "sentinel", Value: "deny-scripts-reconfig no"})
 }
 
 // The script and the file that it writes, both in the folder of sentinel-1.
@@ -77,11 +77,11 @@ func writeScript(_ context.Context, r *kit.Run) error {
 	return nil
 }
 
-func pinged() kit.Check {
+func expectPingsSeen() kit.Check {
 	return expect.Called(node1, "ping", 3).Named("the sentinels ping the master, each of them once a second", "每个哨兵每秒 PING 主节点一次")
 }
 
-func deniesScripts(sentinel string) kit.Check {
+func expectDeniesScripts(sentinel string) kit.Check {
 	return expect.That(sentinel+" refuses to set a script by command, as by default", sentinel+" 按默认设置拒绝用命令设置脚本",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			v, err := r.Ask(ctx, sentinel, "SENTINEL", "SET", lab.MyMaster, "notification-script", "/bin/true")
@@ -92,19 +92,19 @@ func deniesScripts(sentinel string) kit.Check {
 		})
 }
 
-func scriptHeard(event, about string) kit.Check {
+func expectScriptCalled(event, about string) kit.Check {
 	return expect.That(s1+" has called the script with "+event, s1+" 用 "+event+" 调用了脚本",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			text, err := os.ReadFile(filepath.Join(r.Lab.MustNode(s1).Dir(), scriptLog))
 			if err != nil && !os.IsNotExist(err) {
 				return "", err
 			}
-			return find(r, strings.Split(strings.TrimSpace(string(text)), "\n"), event+" "+about)
+			return findLine(r, strings.Split(strings.TrimSpace(string(text)), "\n"), event+" "+about)
 		}).In(downWithin)
 }
 
-// find returns the first line with this prefix.
-func find(r *kit.Run, lines []string, prefix string) (string, error) {
+// findLine returns the first line with this prefix.
+func findLine(r *kit.Run, lines []string, prefix string) (string, error) {
 	for _, l := range lines {
 		if strings.HasPrefix(l, prefix) {
 			return l, nil
@@ -113,8 +113,8 @@ func find(r *kit.Run, lines []string, prefix string) (string, error) {
 	return "", r.Errorf("none of %d lines begins with %s", "%d 行中没有一行以 %s 开头", len(lines), prefix)
 }
 
-// published lists the channel and payload of each message that the subscriber has received.
-const published kit.Key[[]string] = "published"
+// publishedVal lists the channel and payload of each message that the subscriber has received.
+const publishedVal kit.Key[[]string] = "published"
 
 // subscribe subscribes to all events of sentinel-2.
 func subscribe(ctx context.Context, r *kit.Run) error {
@@ -122,33 +122,33 @@ func subscribe(ctx context.Context, r *kit.Run) error {
 	if _, err := events.Receive(ctx); err != nil { // the confirmation
 		return errors.Join(err, events.Close())
 	}
-	r.Background(func(life context.Context) {
-		stop := context.AfterFunc(life, func() { _ = events.Close() })
+	r.Background(func(ctx context.Context) {
+		stop := context.AfterFunc(ctx, func() { _ = events.Close() })
 		defer stop()
 		for {
-			m, err := events.ReceiveMessage(life)
+			m, err := events.ReceiveMessage(ctx)
 			if err != nil {
 				return
 			}
-			published.Set(r, append(slices.Clone(published.Or(r, nil)), m.Channel+" "+m.Payload)) // checks may read the old list
+			publishedVal.Set(r, append(slices.Clone(publishedVal.Or(r, nil)), m.Channel+" "+m.Payload)) // checks may read the old list
 		}
 	})
 	return nil
 }
 
-func subscriberHeard(event, about string) kit.Check {
+func expectSubscriberReceived(event, about string) kit.Check {
 	return expect.That("a subscriber at "+s2+" was told "+event, s2+" 上的订阅者收到了 "+event,
 		func(_ context.Context, r *kit.Run) (string, error) {
-			return find(r, published.Or(r, nil), event+" "+about)
+			return findLine(r, publishedVal.Or(r, nil), event+" "+about)
 		}).In(failoverWithin)
 }
 
-func newClientWrites() kit.Check {
+func expectNewClientWrites() kit.Check {
 	return expect.That("a new client that knows only the sentinels can write", "只知道哨兵地址的新客户端可以写",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			c := r.Lab.FailoverClient(lab.MyMaster)
 			defer func() { _ = c.Close() }()
-			said, err := c.Set(ctx, "after", "switch", 0).Result()
-			return "SET after switch: " + said, err
+			text, err := c.Set(ctx, "after", "switch", 0).Result()
+			return "SET after switch: " + text, err
 		}).In(failoverWithin)
 }

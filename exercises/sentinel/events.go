@@ -12,21 +12,21 @@ import (
 	"redislab/lab"
 )
 
-// said matches this event of a sentinel, or of any sentinel if sentinel is "".
-func said(sentinel, event string) expect.Match {
+// matchEvent matches this event of a sentinel, or of any sentinel if sentinel is "".
+func matchEvent(sentinel, event string) expect.Match {
 	return func(e lab.Event) bool {
 		return e.Kind == lab.EventSentinel && e.Fields["name"] == event && (sentinel == "" || e.Node == sentinel)
 	}
 }
 
-// saidOfMaster is like said, but only matches events about the master itself, not about replicas or sentinels.
-func saidOfMaster(sentinel, event string) expect.Match {
-	return said(sentinel, event).And(func(e lab.Event) bool { return e.Fields["role"] == "master" })
+// matchMasterEvent is like said, but only matches events about the master itself, not about replicas or sentinels.
+func matchMasterEvent(sentinel, event string) expect.Match {
+	return matchEvent(sentinel, event).And(func(e lab.Event) bool { return e.Fields["role"] == "master" })
 }
 
-// about matches a sentinel's events about the master with this name, about its replicas and about
+// matchEventAbout matches a sentinel's events about the master with this name, about its replicas and about
 // its sentinels.
-func about(name string) expect.Match {
+func matchEventAbout(name string) expect.Match {
 	return func(e lab.Event) bool {
 		if e.Fields["name"] == "+switch-master" {
 			return strings.HasPrefix(e.Fields["payload"], name+" ")
@@ -35,21 +35,23 @@ func about(name string) expect.Match {
 	}
 }
 
-// downFor matches +sdown or +odown for the master with this name.
-func downFor(name, event string) expect.Match { return saidOfMaster("", event).And(about(name)) }
+// matchDownEvent matches +sdown or +odown for the master with this name.
+func matchDownEvent(name, event string) expect.Match {
+	return matchMasterEvent("", event).And(matchEventAbout(name))
+}
 
-// told expects an event of this sentinel in this step, or of any sentinel if sentinel is "".
-func told(sentinel, event string) kit.Check {
+// expectEventReported expects an event of this sentinel in this step, or of any sentinel if sentinel is "".
+func expectEventReported(sentinel, event string) kit.Check {
 	name := kit.T(sentinel+" reports "+event, sentinel+" 发出 "+event)
 	if sentinel == "" {
 		name = kit.T("a sentinel reports "+event, "某个哨兵发出 "+event)
 	}
-	return expect.Event(name.En, name.Zh, said(sentinel, event)).In(failoverWithin)
+	return expect.Event(name.En, name.Zh, matchEvent(sentinel, event)).In(failoverWithin)
 }
 
-// agreed expects this sentinel, or any if sentinel is "", to have reported +odown about a master with these words at the end, for the latest
+// expectODownReached expects this sentinel, or any if sentinel is "", to have reported +odown about a master with these words at the end, for the latest
 // attempt of this step to replace that master. "#quorum 2/2" says how many sentinels considered it down. The master may be {val:new-master}.
-func agreed(sentinel, master, end string) kit.Check {
+func expectODownReached(sentinel, master, end string) kit.Check {
 	name := kit.T(sentinel+" reports +odown", sentinel+" 发出 +odown")
 	if sentinel == "" {
 		name = kit.T("a sentinel reports +odown", "某个哨兵发出 +odown")
@@ -100,16 +102,16 @@ func odownAtAttempt(events []lab.Event, addr string) (attempt map[string]lab.Eve
 	return attempt
 }
 
-// noFailover expects that no sentinel wins an election or announces a master for some time after an event of this step.
-func noFailover(long, short time.Duration, from expect.Match) kit.Check {
+// expectNoFailover expects that no sentinel wins an election or announces a master for some time after an event of this step.
+func expectNoFailover(long, short time.Duration, from expect.Match) kit.Check {
 	return expect.Quiet("no sentinel is elected, no other master announced", "没有哨兵当选，也没有公布新的主节点",
-		long, short, from, said("", "+elected-leader").Or(said("", "+switch-master")))
+		long, short, from, matchEvent("", "+elected-leader").Or(matchEvent("", "+switch-master")))
 }
 
-// failedOver returns "yes" if a master that was considered down in this step was replaced, and "no" otherwise.
-func failedOver(_ context.Context, r *kit.Run) (string, error) {
-	down, found := saidOfMaster("", "+sdown"), false
-	for _, e := range expect.Events(r, down.Or(said("", "+switch-master"))) {
+// answerFailedOver returns "yes" if a master that was considered down in this step was replaced, and "no" otherwise.
+func answerFailedOver(_ context.Context, r *kit.Run) (string, error) {
+	down, found := matchMasterEvent("", "+sdown"), false
+	for _, e := range expect.Events(r, down.Or(matchEvent("", "+switch-master"))) {
 		if found && !down(e) {
 			return "yes", nil
 		}
@@ -118,19 +120,19 @@ func failedOver(_ context.Context, r *kit.Run) (string, error) {
 	return "no", nil
 }
 
-// blockedBy expects that this rule prevents a failover at one sentinel.
-func blockedBy(sentinel, rule string) kit.Check {
+// expectBlockedBy expects that this rule prevents a failover at one sentinel.
+func expectBlockedBy(sentinel, rule string) kit.Check {
 	return expect.That(fmt.Sprintf("the rule that prevents a failover at %s: %s", sentinel, rule),
-		fmt.Sprintf("%s 上阻止故障转移的规则：%s", sentinel, rule), whyNot(sentinel, rule, false)).In(downWithin)
+		fmt.Sprintf("%s 上阻止故障转移的规则：%s", sentinel, rule), probeBlockingRule(sentinel, rule, false)).In(downWithin)
 }
 
-// ready expects that a sentinel could fail over at once: the only reason against it is that the master answers.
-func ready(sentinel string) kit.Check {
-	return expect.That(sentinel+" could fail over if it had to", sentinel+" 随时可以做故障转移", whyNot(sentinel, lab.RuleNotDown, true)).In(downWithin)
+// expectReadyToFailOver expects that a sentinel could fail over at once: the only reason against it is that the master answers.
+func expectReadyToFailOver(sentinel string) kit.Check {
+	return expect.That(sentinel+" could fail over if it had to", sentinel+" 随时可以做故障转移", probeBlockingRule(sentinel, lab.RuleNotDown, true)).In(downWithin)
 }
 
-// whyNot returns a probe that looks for a rule that prevents a failover at a sentinel. With only, no other rule may prevent it.
-func whyNot(sentinel, rule string, only bool) probe {
+// probeBlockingRule returns a probe that looks for a rule that prevents a failover at a sentinel. With only, no other rule may prevent it.
+func probeBlockingRule(sentinel, rule string, only bool) probeFunc {
 	return func(_ context.Context, r *kit.Run) (string, error) {
 		reasons := r.Lab.WhyNoFailover(lab.MyMaster)[sentinel]
 		var all []string
@@ -144,8 +146,8 @@ func whyNot(sentinel, rule string, only bool) probe {
 	}
 }
 
-// story returns the latest failover, according to the events.
-func story(r *kit.Run) (lab.Failover, error) {
+// latestFailover returns the latest failover, according to the events.
+func latestFailover(r *kit.Run) (lab.Failover, error) {
 	all := lab.Failovers(r.Lab.Events(), lab.MyMaster)
 	if len(all) == 0 {
 		return lab.Failover{}, r.Errorf("no failover has begun", "还没有开始故障转移")
@@ -153,11 +155,11 @@ func story(r *kit.Run) (lab.Failover, error) {
 	return all[len(all)-1], nil
 }
 
-// lag is how late the lab may record events of real sentinels.
-const lag = time.Second
+// eventLag is how late the lab may record events of real sentinels.
+const eventLag = time.Second
 
-// times returns when the events of the lab that match happened.
-func times(r *kit.Run, m expect.Match) (all []time.Time) {
+// eventTimes returns when the events of the lab that match happened.
+func eventTimes(r *kit.Run, m expect.Match) (all []time.Time) {
 	for _, e := range r.Lab.Events() {
 		if m(e) {
 			all = append(all, e.At)
@@ -166,10 +168,10 @@ func times(r *kit.Run, m expect.Match) (all []time.Time) {
 	return all
 }
 
-// heldBack reports whether the first failover of a master in this step had to wait until 2 × failover-timeout after an
+// failoverWasDelayed reports whether the first failover of a master in this step had to wait until 2 × failover-timeout after an
 // earlier one. The sentinel that starts the failover logs such a wait, so the answer does not depend on measured times.
-func heldBack(r *kit.Run, name string) (bool, error) {
-	try, ok := expect.FirstEvent(r, said("", "+try-failover").And(about(name)))
+func failoverWasDelayed(r *kit.Run, name string) (bool, error) {
+	try, ok := expect.FirstEvent(r, matchEvent("", "+try-failover").And(matchEventAbout(name)))
 	if !ok {
 		return false, r.Errorf("no sentinel has tried to fail over", "还没有哨兵尝试故障转移")
 	}

@@ -9,41 +9,41 @@ import (
 	"redislab/lab"
 )
 
-// failover: the master dies, and the sentinels replace it without an operator.
-func failover() kit.Exercise {
-	return lesson(kit.Exercise{
+// failoverLesson: the master dies, and the sentinels replace it without an operator.
+func failoverLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/failover", Items: []int{39, 40, 41, 45, 50, 194, 278},
 		After:    []string{"replication/master-dies"},
-		Topology: classic,
+		Topology: classicTopology,
 		Steps: []kit.Step{
 			{
 				Name:     "kill",
-				Answer:   howLongUntilThereIsAMaster,
+				Answer:   answerHowLongUntilThereIsAMaster,
 				Do:       startWriter,
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Checks: []kit.Check{
 					expect.Down(node1),
-					takenOver(node1).For(39, 45, 278),
-					otherRunID().For(40),
-					notBeforeDownAfter().For(41),
+					expectNewMasterAgreed(node1).For(39, 45, 278),
+					expectOtherRunID().For(40),
+					expectNotBeforeDownAfter().For(41),
 				},
 			},
 			{
 				Name: "after",
 				Look: []kit.Cmd{kit.At(s1, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster"), kit.At(s1, "SENTINEL REPLICAS mymaster")},
 				Checks: []kit.Check{
-					otherReplicaFollows().For(45, 50),
-					writesGoOn().For(194),
-					outageUntilPromotion().For(194),
+					expectOtherReplicaFollows().For(45, 50),
+					expectWritesContinue().For(194),
+					expectOutageUntilPromotion().For(194),
 				},
 			},
 		},
 	})
 }
 
-func otherRunID() kit.Check {
+func expectOtherRunID() kit.Check {
 	runID := func(ctx context.Context, r *kit.Run) (string, error) {
-		f, err := fields(ctx, r, s1)
+		f, err := masterFields(ctx, r, s1)
 		return f["runid"], err
 	}
 	return expect.Compare("the watched master has a different run id", "被监控主节点的 run id 与之前不同", runID,
@@ -53,9 +53,9 @@ func otherRunID() kit.Check {
 		}).In(failoverWithin)
 }
 
-// switchTook returns the time from the master's death to the announcement of a new one.
-func switchTook(r *kit.Run) (time.Duration, error) {
-	f, err := story(r)
+// failoverDuration returns the time from the master's death to the announcement of a new one.
+func failoverDuration(r *kit.Run) (time.Duration, error) {
+	f, err := latestFailover(r)
 	if err != nil {
 		return 0, err
 	}
@@ -63,22 +63,22 @@ func switchTook(r *kit.Run) (time.Duration, error) {
 	return took, expect.ErrorIf(r, !ok, "no sentinel has announced a new master", "还没有哨兵公布新的主节点")
 }
 
-func notBeforeDownAfter() kit.Check {
+func expectNotBeforeDownAfter() kit.Check {
 	return expect.That("the switch came later than down-after-milliseconds", "故障转移发生在 down-after-milliseconds 之后",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			took, err := switchTook(r)
+			took, err := failoverDuration(r)
 			if err != nil {
 				return "", err
 			}
-			return lasted(r, "switch-after", "from kill to the new address", "从杀死到公布新地址", took, leastSilence(r), 0)
+			return measuredDuration(r, "switch-after", "from kill to the new address", "从杀死到公布新地址", took, minDetectionTime(r), 0)
 		}).In(failoverWithin)
 }
 
 const pingPeriod = time.Second
 
-func otherReplicaFollows() kit.Check {
+func expectOtherReplicaFollows() kit.Check {
 	return expect.That("the remaining replica follows the new master", "剩下的从节点复制新的主节点",
-		expect.Using(newMaster, func(ctx context.Context, r *kit.Run, to string) (string, error) {
+		expect.Using(newMasterVal, func(ctx context.Context, r *kit.Run, to string) (string, error) {
 			other := node2
 			if to == node2 {
 				other = node3
@@ -87,8 +87,8 @@ func otherReplicaFollows() kit.Check {
 		})).In(failoverWithin)
 }
 
-// lostRounds returns the time between the first and the last election. It is zero unless votes were split and nobody won.
-func lostRounds(f lab.Failover) time.Duration {
+// failedElectionTime returns the time between the first and the last election. It is zero unless votes were split and nobody won.
+func failedElectionTime(f lab.Failover) time.Duration {
 	var tries []time.Time
 	for _, s := range f.Stages {
 		if s.Name == lab.StageTry {
@@ -101,12 +101,12 @@ func lostRounds(f lab.Failover) time.Duration {
 	return tries[len(tries)-1].Sub(tries[0])
 }
 
-func outageUntilPromotion() kit.Check {
+func expectOutageUntilPromotion() kit.Check {
 	return expect.That("writes failed until a replica was promoted, and worked after that", "写入一直失败，直到有从节点被提升，之后恢复正常",
-		expect.Using(theWriter, func(_ context.Context, r *kit.Run, o *lab.Observer) (string, error) {
+		expect.Using(writerObserverVal, func(_ context.Context, r *kit.Run, o *lab.Observer) (string, error) {
 			d := o.Unwritable()
 			r.Measure("no writes for", "无法写入的时间", d)
-			f, err := story(r)
+			f, err := latestFailover(r)
 			if err != nil {
 				return "", err
 			}
@@ -121,21 +121,21 @@ func outageUntilPromotion() kit.Check {
 				case out.To.Before(promoted.At):
 					return kit.Seconds(d), r.Errorf("writes worked before the promotion", "提升之前写入就恢复了")
 				}
-				most := downAfter.Or(r, 0) + lostRounds(f) + 15*time.Second
-				return kit.Seconds(d), expect.ErrorIf(r, !r.AtMost(d, most), "longer than %s", "超过了 %s", most)
+				maximum := downAfterVal.Or(r, 0) + failedElectionTime(f) + 15*time.Second
+				return kit.Seconds(d), expect.ErrorIf(r, !r.AtMost(d, maximum), "longer than %s", "超过了 %s", maximum)
 			}
 			return r.Say("no outage", "没有中断"), r.Errorf("writes should have failed for a while", "写入应该中断过一段时间")
 		}))
 }
 
-func howLongUntilThereIsAMaster(_ context.Context, r *kit.Run) (string, error) {
-	took, err := switchTook(r)
+func answerHowLongUntilThereIsAMaster(_ context.Context, r *kit.Run) (string, error) {
+	took, err := failoverDuration(r)
 	if err != nil {
 		return "", err
 	}
-	waited, err := heldBack(r, lab.MyMaster)
+	waited, err := failoverWasDelayed(r, lab.MyMaster)
 	switch {
-	case took < leastSilence(r):
+	case took < minDetectionTime(r):
 		return "at-once", nil
 	case waited:
 		return "failover-timeout", nil

@@ -11,29 +11,29 @@ import (
 	"redislab/lab"
 )
 
-// firstLook: which processes run, what a sentinel says about them, and what its file must contain.
-func firstLook() kit.Exercise {
-	ex := lesson(kit.Exercise{
+// firstLookLesson: which processes run, what a sentinel says about them, and what its file must contain.
+func firstLookLesson() kit.Exercise {
+	ex := withDefaults(kit.Exercise{
 		ID: "sentinel/first-look", Items: []int{30, 32, 33, 38, 284},
 		After:    []string{"replication/master-dies"},
-		Topology: fullFileAndShortFiles,
+		Topology: fullFileAndShortFilesTopology,
 		Steps: []kit.Step{
 			{
 				Name: "listening",
 				Look: []kit.Cmd{kit.At(s1, "SENTINEL MASTERS"), kit.At(s2, "SENTINEL MASTERS"), kit.At(s3, "SENTINEL MASTERS")},
 				Checks: []kit.Check{
-					allListen(3, 3).For(30, 38),
-					watchesTheMaster(s1).For(30), watchesTheMaster(s2).For(30), watchesTheMaster(s3).For(30),
+					expectAllListen(3, 3).For(30, 38),
+					expectWatchesTheMaster(s1).For(30), expectWatchesTheMaster(s2).For(30), expectWatchesTheMaster(s3).For(30),
 				},
 			},
 			{
 				Name: "fields",
 				Look: []kit.Cmd{kit.At(s1, "SENTINEL MASTER mymaster"), kit.At(node1, "INFO server")},
 				Checks: []kit.Check{
-					field(s1, "name", lab.MyMaster).For(32),
-					nameTheNode(s1).For(32),
-					runIDIsTheNodes(s1).For(32),
-					field(s1, "flags", "master").For(32),
+					expectMasterField(s1, "name", lab.MyMaster).For(32),
+					expectAllReportNode(s1).For(32),
+					expectRunIDIsTheNodes(s1).For(32),
+					expectMasterField(s1, "flags", "master").For(32),
 				},
 			},
 			{
@@ -43,14 +43,14 @@ func firstLook() kit.Exercise {
 			},
 			{
 				Name:     "shorten",
-				Answer:   whoElseShortens,
+				Answer:   answerWhoElseShortens,
 				Commands: []kit.Cmd{kit.At(s1, "SENTINEL SET mymaster down-after-milliseconds 5000"), kit.AtLab("restart " + s1)},
 				Look:     []kit.Cmd{kit.At(s1, "SENTINEL MASTER mymaster"), kit.At(s2, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
 					expect.Restarted(s1),
-					field(s1, "down-after-milliseconds", "5000").For(33),
-					field(s2, "down-after-milliseconds", "30000").For(33),
-					fileSays(s1, "sentinel down-after-milliseconds mymaster 5000", true).For(284),
+					expectMasterField(s1, "down-after-milliseconds", "5000").For(33),
+					expectMasterField(s2, "down-after-milliseconds", "30000").For(33),
+					expectConfigFileHas(s1, "sentinel down-after-milliseconds mymaster 5000", true).For(284),
 				},
 			},
 		},
@@ -59,9 +59,9 @@ func firstLook() kit.Exercise {
 	return ex
 }
 
-// fullFileAndShortFiles starts the first sentinel with the complete file from the source documents, and the others with only "sentinel
+// fullFileAndShortFilesTopology starts the first sentinel with the complete file from the source documents, and the others with only "sentinel
 // monitor". All of them rewrite their files with what they find out.
-func fullFileAndShortFiles() lab.Topology {
+func fullFileAndShortFilesTopology() lab.Topology {
 	w := lab.Watch{Name: lab.MyMaster, Master: node1, Quorum: 2}
 	full := w
 	full.Settings = settings()
@@ -78,17 +78,17 @@ func documentedFile() []kit.Check {
 		if row.name == "down-after-milliseconds" {
 			items = append(items, 33)
 		}
-		all = append(all, field(s1, row.name, row.value).For(items...), field(s2, row.name, row.value).For(items...))
+		all = append(all, expectMasterField(s1, row.name, row.value).For(items...), expectMasterField(s2, row.name, row.value).For(items...))
 	}
 	return append(all,
-		fileSays(s1, "port {port:"+s1+"}", true).For(284),
-		fileSays(s1, "sentinel monitor mymaster {host:"+node1+"} {port:"+node1+"} 2", true).For(284),
-		fileSays(s1, "sentinel down-after-milliseconds mymaster", false).For(284),
-		fileSays(s1, "sentinel failover-timeout mymaster", false).For(284),
+		expectConfigFileHas(s1, "port {port:"+s1+"}", true).For(284),
+		expectConfigFileHas(s1, "sentinel monitor mymaster {host:"+node1+"} {port:"+node1+"} 2", true).For(284),
+		expectConfigFileHas(s1, "sentinel down-after-milliseconds mymaster", false).For(284),
+		expectConfigFileHas(s1, "sentinel failover-timeout mymaster", false).For(284),
 	)
 }
 
-func allListen(servers, sentinels int) kit.Check {
+func expectAllListen(servers, sentinels int) kit.Check {
 	return expect.That(fmt.Sprintf("%d servers and %d sentinels listen and answer", servers, sentinels),
 		fmt.Sprintf("%d 个服务器和 %d 个哨兵都在监听并响应", servers, sentinels),
 		func(ctx context.Context, r *kit.Run) (string, error) {
@@ -106,23 +106,23 @@ func allListen(servers, sentinels int) kit.Check {
 		})
 }
 
-func watchesTheMaster(sentinel string) kit.Check {
-	return masters("SENTINEL MASTERS on "+sentinel+" lists mymaster only", sentinel+" 的 SENTINEL MASTERS 只列出 mymaster",
+func expectWatchesTheMaster(sentinel string) kit.Check {
+	return expectWatchedMasters("SENTINEL MASTERS on "+sentinel+" lists mymaster only", sentinel+" 的 SENTINEL MASTERS 只列出 mymaster",
 		sentinel, []string{"name", "ip", "port"}, "mymaster {host:"+node1+"} {port:"+node1+"}")
 }
 
-func nameTheNode(sentinel string) kit.Check {
+func expectAllReportNode(sentinel string) kit.Check {
 	return expect.That("ip and port are those of "+node1, "ip 和 port 就是节点 "+node1+" 的",
-		onFields(sentinel, lab.MyMaster, func(r *kit.Run, f map[string]string) (string, error) {
+		probeMasterFields(sentinel, lab.MyMaster, func(r *kit.Run, f map[string]string) (string, error) {
 			return "ip " + f["ip"] + ", port " + f["port"],
 				expect.ErrorIf(r, expect.NodeAt(r, f["ip"]+":"+f["port"]) != node1, "%s has %s", "%s 的地址是 %s", node1, r.Expand("{addr:"+node1+"}"))
 		}))
 }
 
-func runIDIsTheNodes(sentinel string) kit.Check {
+func expectRunIDIsTheNodes(sentinel string) kit.Check {
 	return expect.That("runid has 40 characters and matches INFO on the master", "runid 有 40 个字符，与主节点 INFO 中的一致",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			f, err := fields(ctx, r, sentinel)
+			f, err := masterFields(ctx, r, sentinel)
 			if err != nil {
 				return "", err
 			}
@@ -134,10 +134,10 @@ func runIDIsTheNodes(sentinel string) kit.Check {
 		})
 }
 
-func whoElseShortens(ctx context.Context, r *kit.Run) (string, error) {
+func answerWhoElseShortens(ctx context.Context, r *kit.Run) (string, error) {
 	short := 0
 	for _, s := range r.Lab.Sentinels() {
-		f, err := fields(ctx, r, s.ID())
+		f, err := masterFields(ctx, r, s.ID())
 		if err != nil {
 			return "", err
 		}

@@ -18,14 +18,14 @@ const (
 	balance = "carol"
 )
 
-// functions: functions are data and survive a failover. Cached scripts don't.
-func functions() kit.Exercise {
+// functionsLesson: functions are data and survive a failover. Cached scripts don't.
+func functionsLesson() kit.Exercise {
 	hash := redis.NewScript(deposit).Hash()
-	return lesson(kit.Exercise{
+	return withDefaults(kit.Exercise{
 		ID:       "sentinel/functions",
 		Since:    version.Redis70,
 		After:    []string{"sentinel/failover", "replication/scripts"},
-		Topology: oneReplica,
+		Topology: oneReplicaTopology,
 		Steps: []kit.Step{
 			{
 				Name: "load",
@@ -42,11 +42,11 @@ func functions() kit.Exercise {
 				Name:     "kill",
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(s1, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")},
-				Checks:   []kit.Check{takenOver(node1), expect.Role(node2, "master")},
+				Checks:   []kit.Check{expectNewMasterAgreed(node1), expect.Role(node2, "master")},
 			},
 			{
 				Name:     "call",
-				Answer:   whatStillWorks,
+				Answer:   answerWhatStillWorks,
 				Commands: []kit.Cmd{kit.At(node2, "FCALL deposit 1 "+balance+" 5"), kit.At(node2, "EVALSHA "+hash+" 1 "+balance+" 5")},
 				Look:     []kit.Cmd{kit.At(node2, "GET "+balance)},
 				Checks:   []kit.Check{expect.Called(node2, "fcall", 1), expect.Refused(node2, "NOSCRIPT"), expect.Get(node2, balance, "35")},
@@ -55,8 +55,8 @@ func functions() kit.Exercise {
 	})
 }
 
-// whatStillWorks looks at the balance, because each call that worked has increased it.
-func whatStillWorks(ctx context.Context, r *kit.Run) (string, error) {
+// answerWhatStillWorks looks at the balance, because each call that worked has increased it.
+func answerWhatStillWorks(ctx context.Context, r *kit.Run) (string, error) {
 	got, err := expect.Ask(ctx, r, node2, "GET", balance)
 	answers := map[string]string{"30": "neither", "35": "function", "40": "both"}
 	return answers[got], err

@@ -12,43 +12,43 @@ import (
 	"redislab/exercises/kit/expect"
 )
 
-// links: which connections sentinels keep open, and how often they send what.
-func links() kit.Exercise {
-	return lesson(kit.Exercise{
+// linksLesson: which connections sentinels keep open, and how often they send what.
+func linksLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/links", Items: []int{34, 43, 215, 217, 219},
 		After:    []string{"sentinel/discovery"},
-		Topology: classic,
+		Topology: classicTopology,
 		Steps: []kit.Step{
 			{
 				Name: "two-links",
 				Look: []kit.Cmd{kit.At(node1, "CLIENT LIST"), kit.At(node2, "CLIENT LIST"), kit.At(s1, "SENTINEL MYID")},
 				Checks: []kit.Check{
-					linksFromAll(node1, cmdLink).For(215), linksFromAll(node1, subLink).For(215),
-					linksFromAll(node2, cmdLink).For(215), linksFromAll(node2, subLink).For(215),
+					expectLinksFromAll(node1, cmdLink).For(215), expectLinksFromAll(node1, subLink).For(215),
+					expectLinksFromAll(node2, cmdLink).For(215), expectLinksFromAll(node2, subLink).For(215),
 				},
 			},
 			{
 				Name:     "again",
 				Commands: []kit.Cmd{kit.At(node1, "CLIENT KILL TYPE pubsub")},
 				Look:     []kit.Cmd{kit.At(node1, "CLIENT LIST TYPE pubsub")},
-				Checks:   []kit.Check{newLinks(node1, subLink).For(215)},
+				Checks:   []kit.Check{expectNewLinks(node1, subLink).For(215)},
 			},
 			{
 				Name: "among-sentinels",
 				Look: []kit.Cmd{kit.At(s1, "CLIENT LIST")},
 				Checks: []kit.Check{
-					linksAmongSentinels(s1).For(219), linksAmongSentinels(s2).For(219), linksAmongSentinels(s3).For(219),
+					expectLinksAmongSentinels(s1).For(219), expectLinksAmongSentinels(s2).For(219), expectLinksAmongSentinels(s3).For(219),
 				},
 			},
 			{
 				Name: "rhythm",
-				Do:   listen,
+				Do:   recordTraffic,
 				Look: []kit.Cmd{kit.At(s1, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
-					helloHasEightFields().For(217),
-					helloEveryTwoSeconds().For(217),
-					pingEverySecond(node1).For(43), pingEverySecond(node2).For(43),
-					infoIsFresh().For(34),
+					expectHelloHasEightFields().For(217),
+					expectHelloEveryTwoSeconds().For(217),
+					expectPingEverySecond(node1).For(43), expectPingEverySecond(node2).For(43),
+					expectInfoIsFresh().For(34),
 				},
 			},
 		},
@@ -93,9 +93,9 @@ func linksTo(ctx context.Context, r *kit.Run, node, kind string) (map[string][]l
 	return out, nil
 }
 
-// oneEach returns how many connections to a node the sentinels have, and an error unless it is one from each of them. A sentinel has none
+// linksPerSentinel returns how many connections to a node the sentinels have, and an error unless it is one from each of them. A sentinel has none
 // to itself.
-func oneEach(r *kit.Run, node string, links map[string][]link) (seen string, err error) {
+func linksPerSentinel(r *kit.Run, node string, links map[string][]link) (seen string, err error) {
 	counts := map[string]int{}
 	for _, s := range r.Lab.Sentinels() {
 		n := len(links[s.ID()])
@@ -104,10 +104,10 @@ func oneEach(r *kit.Run, node string, links map[string][]link) (seen string, err
 			err = r.Errorf("%s has %d connections", "%s 有 %d 条连接", s.ID(), n)
 		}
 	}
-	return byNode(counts), err
+	return formatByNode(counts), err
 }
 
-func linksFromAll(node, kind string) kit.Check {
+func expectLinksFromAll(node, kind string) kit.Check {
 	return expect.That(fmt.Sprintf("on %s, every sentinel has one connection named sentinel-…-%s", node, kind),
 		fmt.Sprintf("在 %s 上，每个哨兵都有一条名为 sentinel-…-%s 的连接", node, kind),
 		func(ctx context.Context, r *kit.Run) (string, error) {
@@ -115,16 +115,16 @@ func linksFromAll(node, kind string) kit.Check {
 			if err != nil {
 				return "", err
 			}
-			return oneEach(r, node, links)
+			return linksPerSentinel(r, node, links)
 		}).In(expect.SyncWithin)
 }
 
-func newLinks(node, kind string) kit.Check {
+func expectNewLinks(node, kind string) kit.Check {
 	return expect.Compare(fmt.Sprintf("every sentinel has reconnected its %s link to %s", kind, node),
 		fmt.Sprintf("每个哨兵都重新建立了到 %s 的 %s 连接", node, kind),
 		func(ctx context.Context, r *kit.Run) (map[string][]link, error) { return linksTo(ctx, r, node, kind) },
 		func(r *kit.Run, before, now map[string][]link) (string, error) {
-			seen, err := oneEach(r, node, now)
+			seen, err := linksPerSentinel(r, node, now)
 			for id := range now {
 				if err == nil && slices.Contains(before[id], now[id][0]) {
 					err = r.Errorf("%s still has its old connection", "%s 的连接仍是旧的", id)
@@ -134,11 +134,11 @@ func newLinks(node, kind string) kit.Check {
 		}).In(expect.SyncWithin)
 }
 
-func linksAmongSentinels(node string) kit.Check {
+func expectLinksAmongSentinels(node string) kit.Check {
 	return expect.That("the other two sentinels have one cmd link each to "+node+", and no pubsub link",
 		"另外两个哨兵到 "+node+" 各有一条 cmd 连接，没有 pubsub 连接",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			seen, err := linksFromAll(node, cmdLink).Probe(ctx, r)
+			seen, err := expectLinksFromAll(node, cmdLink).Probe(ctx, r)
 			if err != nil {
 				return seen, err
 			}
@@ -147,59 +147,59 @@ func linksAmongSentinels(node string) kit.Check {
 		}).In(expect.SyncWithin)
 }
 
-func helloHasEightFields() kit.Check {
+func expectHelloHasEightFields() kit.Check {
 	return expect.That("every message on __sentinel__:hello has eight fields", "__sentinel__:hello 上的每条消息都有八个字段",
-		expect.Using(overheard, func(_ context.Context, r *kit.Run, h *heard) (string, error) {
-			if h.odd != "" {
-				return h.odd, r.Errorf("this message has another number of fields", "这条消息的字段数不同")
+		expect.Using(recordedTrafficVal, func(_ context.Context, r *kit.Run, h *recording) (string, error) {
+			if h.malformed != "" {
+				return h.malformed, r.Errorf("this message has another number of fields", "这条消息的字段数不同")
 			}
 			return h.last, expect.ErrorIf(r, h.last == "", "no message was heard", "没有收到消息")
 		}))
 }
 
-// helloEveryTwoSeconds expects each sentinel to publish at Redis's fixed interval.
-func helloEveryTwoSeconds() kit.Check {
+// expectHelloEveryTwoSeconds expects each sentinel to publish at Redis's fixed interval.
+func expectHelloEveryTwoSeconds() kit.Check {
 	return expect.That("each of three sentinels says hello every 2 seconds, not sooner", "三个哨兵各自每隔 2 秒发布一次消息，不会更早",
-		rhythm(hello, 3*time.Second))
+		medianInterval(hello, 3*time.Second))
 }
 
-// pingEverySecond expects each sentinel to ping a node at Redis's fixed interval. If the last reply was late, the next ping may
+// expectPingEverySecond expects each sentinel to ping a node at Redis's fixed interval. If the last reply was late, the next ping may
 // come after half the interval.
-func pingEverySecond(node string) kit.Check {
+func expectPingEverySecond(node string) kit.Check {
 	return expect.That("each of three sentinels pings "+node+" again and again, at most twice a second", "三个哨兵各自反复 PING "+node+"，每秒最多两次",
-		rhythm(node, 1600*time.Millisecond))
+		medianInterval(node, 1600*time.Millisecond))
 }
 
-// rhythm expects the median interval of each of the three sentinels to be within bounds.
-func rhythm(what string, most time.Duration) probe {
-	return expect.Using(overheard, func(_ context.Context, r *kit.Run, h *heard) (string, error) {
-		usual, least := map[string]time.Duration{}, leastGap(what)
+// medianInterval expects the median interval of each of the three sentinels to be within bounds.
+func medianInterval(what string, maximum time.Duration) probeFunc {
+	return expect.Using(recordedTrafficVal, func(_ context.Context, r *kit.Run, h *recording) (string, error) {
+		usual, minimum := map[string]time.Duration{}, minGap(what)
 		var err error
 		for _, id := range []string{s1, s2, s3} {
 			all := h.gaps(what, id)
-			if len(all) < enoughGaps {
+			if len(all) < minGapCount {
 				return "", r.Errorf("%s was heard only %d times", "只收到 %s 的消息 %d 次", id, len(h.at[what][id]))
 			}
 			usual[id] = all[len(all)/2].Round(time.Millisecond)
-			if usual[id] < least || !r.AtMost(usual[id], most) {
-				err = r.Errorf("%s: not between %v and %v", "%s：不在 %v 与 %v 之间", id, least, most)
+			if usual[id] < minimum || !r.AtMost(usual[id], maximum) {
+				err = r.Errorf("%s: not between %v and %v", "%s：不在 %v 与 %v 之间", id, minimum, maximum)
 			}
 		}
-		return byNode(usual), err
+		return formatByNode(usual), err
 	})
 }
 
 const infoPeriod = 10 * time.Second
 
-// infoIsFresh expects the sentinel to ask for INFO again when it is ten seconds old.
-func infoIsFresh() kit.Check {
-	const most = infoPeriod + 2*time.Second // one tick, plus the way there and back
+// expectInfoIsFresh expects the sentinel to ask for INFO again when it is ten seconds old.
+func expectInfoIsFresh() kit.Check {
+	const maximum = infoPeriod + 2*time.Second // one tick, plus the way there and back
 	return expect.That("info-refresh rises for 10 s or a little more, and falls back", "info-refresh 上升 10 秒或稍多一点，然后回落",
-		expect.Using(overheard, func(_ context.Context, r *kit.Run, h *heard) (string, error) {
+		expect.Using(recordedTrafficVal, func(_ context.Context, r *kit.Run, h *recording) (string, error) {
 			seen := r.Say("at most %s", "最多 %s", kit.Seconds(h.oldest))
 			if !h.fresh {
 				return seen, r.Errorf("it has not fallen back", "它没有回落")
 			}
-			return seen, expect.ErrorIf(r, !r.AtMost(h.oldest, most), "more than %s", "超过了 %s", most)
+			return seen, expect.ErrorIf(r, !r.AtMost(h.oldest, maximum), "more than %s", "超过了 %s", maximum)
 		}))
 }

@@ -13,25 +13,25 @@ import (
 	"redislab/node/resp"
 )
 
-// heard is what listen has recorded.
-type heard struct {
-	mu     sync.Mutex
-	at     map[string]map[string][]time.Time // by hello or the pinged node, and by sentinel
-	last   string                            // hello
-	odd    string                            // a hello without exactly eight fields
-	oldest time.Duration                     // greatest age of the INFO
-	fresh  bool                              // the INFO was refreshed while listen was running
+// recording is what listen has recorded.
+type recording struct {
+	mu        sync.Mutex
+	at        map[string]map[string][]time.Time // by hello or the pinged node, and by sentinel
+	last      string                            // hello
+	malformed string                            // a hello without exactly eight fields
+	oldest    time.Duration                     // greatest age of the INFO
+	fresh     bool                              // the INFO was refreshed while listen was running
 }
 
-const overheard kit.Key[*heard] = "overheard"
+const recordedTrafficVal kit.Key[*recording] = "overheard"
 
 const (
-	hello      = "hello"
-	enoughGaps = 3 // number of intervals needed to judge a rhythm
+	hello       = "hello"
+	minGapCount = 3 // number of intervals needed to judge a rhythm
 )
 
-// leastGap returns the least time between two hellos of a sentinel, or between its pings to a node.
-func leastGap(what string) time.Duration {
+// minGap returns the least time between two hellos of a sentinel, or between its pings to a node.
+func minGap(what string) time.Duration {
 	if what == hello {
 		return 1900 * time.Millisecond
 	}
@@ -40,11 +40,11 @@ func leastGap(what string) time.Duration {
 
 // gaps returns the intervals at which a sentinel was heard. It ignores immediate repetitions, because a sentinel that waits for a reply
 // repeats its message at every tick.
-func (h *heard) gaps(what, sentinel string) []time.Duration {
+func (h *recording) gaps(what, sentinel string) []time.Duration {
 	at := h.at[what][sentinel]
 	var all []time.Duration
 	for i := 1; i < len(at); i++ {
-		if gap := at[i].Sub(at[i-1]); gap > leastGap(what)/2 {
+		if gap := at[i].Sub(at[i-1]); gap > minGap(what)/2 {
 			all = append(all, gap)
 		}
 	}
@@ -52,11 +52,11 @@ func (h *heard) gaps(what, sentinel string) []time.Duration {
 	return all
 }
 
-// listen records what the sentinels send: their hellos on the master, and their pings to the master and a replica. It also records
+// recordTraffic records what the sentinels send: their hellos on the master, and their pings to the master and a replica. It also records
 // how old their INFO gets.
-func listen(ctx context.Context, r *kit.Run) error {
-	h := &heard{at: map[string]map[string][]time.Time{hello: {}, node1: {}, node2: {}}}
-	overheard.Set(r, h)
+func recordTraffic(ctx context.Context, r *kit.Run) error {
+	h := &recording{at: map[string]map[string][]time.Time{hello: {}, node1: {}, node2: {}}}
+	recordedTrafficVal.Set(r, h)
 	during, end := context.WithCancel(ctx)
 	var work sync.WaitGroup
 	defer work.Wait()
@@ -100,14 +100,14 @@ func listen(ctx context.Context, r *kit.Run) error {
 
 // hello records a message of the channel. Its fields are the sentinel's ip, port, run ID and epoch, and the master's name, ip, port
 // and epoch.
-func (h *heard) hello(r *kit.Run, v resp.Value) {
+func (h *recording) hello(r *kit.Run, v resp.Value) {
 	words := v.Strings()
 	if len(words) != 3 || words[0] != "message" {
 		return
 	}
 	f := strings.Split(words[2], ",")
 	if len(f) != 8 {
-		h.odd = words[2]
+		h.malformed = words[2]
 		return
 	}
 	h.last = words[2]
@@ -116,7 +116,7 @@ func (h *heard) hello(r *kit.Run, v resp.Value) {
 }
 
 // ping records a line of MONITOR such as: 1700000000.123456 [0 127.0.0.1:52400] "PING"
-func (h *heard) ping(node string, from map[string][]link, line string) {
+func (h *recording) ping(node string, from map[string][]link, line string) {
 	head, what, ok := strings.Cut(line, "] ")
 	if !ok || !strings.EqualFold(what, `"PING"`) {
 		return
@@ -133,13 +133,13 @@ func (h *heard) ping(node string, from map[string][]link, line string) {
 	}
 }
 
-// often reports whether each sentinel was heard often enough to judge its rhythm.
-func (h *heard) often() bool {
+// hasEnoughSamples reports whether each sentinel was heard often enough to judge its rhythm.
+func (h *recording) hasEnoughSamples() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for what := range h.at {
 		for _, s := range []string{s1, s2, s3} {
-			if len(h.gaps(what, s)) < enoughGaps {
+			if len(h.gaps(what, s)) < minGapCount {
 				return false
 			}
 		}
@@ -149,7 +149,7 @@ func (h *heard) often() bool {
 
 // sampleInfo reads info-refresh repeatedly for longer than one INFO period, until INFO has been refreshed at least once and each sentinel
 // was heard often enough. It gives up after a minute, because on a busy machine everything is slow.
-func (h *heard) sampleInfo(ctx context.Context, r *kit.Run) error {
+func (h *recording) sampleInfo(ctx context.Context, r *kit.Run) error {
 	long := infoPeriod
 	if r.Simulated() {
 		long = 3 * infoPeriod
@@ -157,7 +157,7 @@ func (h *heard) sampleInfo(ctx context.Context, r *kit.Run) error {
 	clock := r.Lab.Clock()
 	began, before := clock.Now(), time.Duration(0)
 	for {
-		f, err := fields(ctx, r, s1)
+		f, err := masterFields(ctx, r, s1)
 		if err != nil {
 			return err
 		}
@@ -169,7 +169,7 @@ func (h *heard) sampleInfo(ctx context.Context, r *kit.Run) error {
 		h.fresh = h.fresh || age < before
 		before = age
 		since := clock.Now().Sub(began)
-		if since >= long && h.fresh && h.often() || since >= time.Minute {
+		if since >= long && h.fresh && h.hasEnoughSamples() || since >= time.Minute {
 			return nil
 		}
 		if err := r.Sleep(ctx, 100*time.Millisecond); err != nil {

@@ -9,66 +9,66 @@ import (
 	"redislab/node/version"
 )
 
-// lostWrites: a master that is cut off still acknowledges writes, and all of them are lost later.
-func lostWrites() kit.Exercise {
-	return lesson(kit.Exercise{
+// lostWritesLesson: a master that is cut off still acknowledges writes, and all of them are lost later.
+func lostWritesLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID:       "sentinel/lost-writes",
 		Since:    version.Redis70,
 		After:    []string{"sentinel/failover", "sentinel/old-master"},
 		Needs:    []lab.Capability{lab.CanFault},
-		Topology: threeAgainSoon,
-		Begin:    askMoreOften,
+		Topology: threeWithFastRetryTopology,
+		Begin:    shortenInfoPeriod,
 		Steps: []kit.Step{
 			{
 				Name:     "split",
 				Do:       startSplitWriter(false),
-				Commands: []kit.Cmd{splitOff(threeAgainSoon(), node1)},
+				Commands: []kit.Cmd{partitionCommand(threeWithFastRetryTopology(), node1)},
 				Look:     []kit.Cmd{kit.At(node1, "ROLE"), kit.At(s1, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")},
 				Checks: []kit.Check{
-					takenOver(node1),
+					expectNewMasterAgreed(node1),
 					expect.Role(node1, "master"),
-					acknowledgedAfterSwitch(),
+					expectAcknowledgedAfterSwitch(),
 				},
 			},
 			{
 				Name:     "heal",
-				Answer:   whatBecomesOfThem,
+				Answer:   answerWhatBecomesOfThem,
 				Commands: []kit.Cmd{kit.AtLab("heal")},
 				Look:     []kit.Cmd{kit.At(node1, "ROLE"), kit.At(node1, "LLEN "+writerKey), kit.At(s1, "SENTINEL REPLICAS mymaster")},
 				Checks: []kit.Check{
-					told("", "+convert-to-slave").In(returnWithin),
-					followsNewMaster(node1),
-					acknowledgedAndGone().For(338),
+					expectEventReported("", "+convert-to-slave").In(returnWithin),
+					expectFollowsNewMaster(node1),
+					expectAcknowledgedAndGone().For(338),
 				},
 			},
 		},
 	})
 }
 
-const lostCount kit.Key[int] = "lost"
+const lostCountVal kit.Key[int] = "lost"
 
-func acknowledgedAfterSwitch() kit.Check {
+func expectAcknowledgedAfterSwitch() kit.Check {
 	return expect.That("the old master still acknowledges writes while the new one is announced", "新主节点已公布，旧主节点仍在确认写入",
-		expect.Using(theSplitWriter, func(_ context.Context, r *kit.Run, b *splitWriter) (string, error) {
-			switched, ok := expect.FirstEvent(r, said("", "+switch-master"))
+		expect.Using(activeSplitWriterVal, func(_ context.Context, r *kit.Run, b *splitWriter) (string, error) {
+			switched, ok := expect.FirstEvent(r, matchEvent("", "+switch-master"))
 			_, alone, last := b.acked()
 			return r.Say("%d acknowledged so far", "目前已确认 %d 次", len(alone)),
 				expect.ErrorIf(r, !ok || !last.After(switched.At), "none since the switch", "切换之后还没有确认过写入")
 		})).In(expect.SyncWithin)
 }
 
-// acknowledgedAndGone expects some acknowledged writes to be on neither node, and both nodes to have the same
+// expectAcknowledgedAndGone expects some acknowledged writes to be on neither node, and both nodes to have the same
 // list.
-func acknowledgedAndGone() kit.Check {
+func expectAcknowledgedAndGone() kit.Check {
 	return expect.That("acknowledged writes are gone on the new master and on the old one", "部分已确认的写入在新旧主节点上都已丢失",
-		losses(func(ctx context.Context, r *kit.Run, _ *splitWriter, lost []lab.Stamp) (string, error) {
-			lostCount.Set(r, len(lost))
+		probeLosses(func(ctx context.Context, r *kit.Run, _ *splitWriter, lost []lab.Stamp) (string, error) {
+			lostCountVal.Set(r, len(lost))
 			r.Measure("acknowledged writes lost", "已确认却丢失的写入", len(lost))
 			here, err := expect.Ask(ctx, r, node1, "LLEN", writerKey)
 			if err != nil {
 				return "", err
 			}
-			there, err := expect.Ask(ctx, r, newMaster.Or(r, ""), "LLEN", writerKey)
+			there, err := expect.Ask(ctx, r, newMasterVal.Or(r, ""), "LLEN", writerKey)
 			if err != nil {
 				return "", err
 			}
@@ -80,8 +80,8 @@ func acknowledgedAndGone() kit.Check {
 		})).In(expect.SyncWithin)
 }
 
-func whatBecomesOfThem(_ context.Context, r *kit.Run) (string, error) {
-	if lost, err := lostCount.Get(r); lost == 0 {
+func answerWhatBecomesOfThem(_ context.Context, r *kit.Run) (string, error) {
+	if lost, err := lostCountVal.Get(r); lost == 0 {
 		return "merged", err
 	}
 	return "thrown-away", nil

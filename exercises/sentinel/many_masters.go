@@ -10,22 +10,22 @@ import (
 	"redislab/lab"
 )
 
-// sessions is the name of a second master beside "mymaster". It is node-3, and node-4 is its replica.
-const sessions = "sessions"
+// secondMaster is the name of a second master beside "mymaster". It is node-3, and node-4 is its replica.
+const secondMaster = "sessions"
 
-// manyMasters: the same sentinels watch two masters, and a failure of one does not affect the other.
-func manyMasters() kit.Exercise {
-	return lesson(kit.Exercise{
+// manyMastersLesson: the same sentinels watch two masters, and a failure of one does not affect the other.
+func manyMastersLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/many-masters", Items: []int{48, 214, 288},
 		After:    []string{"sentinel/failover"},
-		Topology: twoMasters,
+		Topology: twoMastersTopology,
 		Steps: []kit.Step{
 			{
 				Name: "two-names",
-				Look: []kit.Cmd{kit.At(s1, "SENTINEL MASTERS"), kit.At(s1, "SENTINEL CKQUORUM "+sessions)},
+				Look: []kit.Cmd{kit.At(s1, "SENTINEL MASTERS"), kit.At(s1, "SENTINEL CKQUORUM "+secondMaster)},
 				Checks: []kit.Check{
-					watchesBoth(s1).For(48, 214, 288), watchesBoth(s2).For(288), watchesBoth(s3).For(288),
-					enough(s1, lab.MyMaster, 3), enough(s1, sessions, 3),
+					expectWatchesBoth(s1).For(48, 214, 288), expectWatchesBoth(s2).For(288), expectWatchesBoth(s3).For(288),
+					expectCkquorumOK(s1, lab.MyMaster, 3), expectCkquorumOK(s1, secondMaster, 3),
 				},
 			},
 			{
@@ -33,53 +33,53 @@ func manyMasters() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(s1, "SENTINEL MASTERS")},
 				Checks: []kit.Check{
-					expect.Down(node1), takenOver(node1).For(48, 214),
-					settled(node1),
-					untouched(sessions).In(downWithin).For(48, 214, 288),
-					names(s1, sessions, node3).For(48),
+					expect.Down(node1), expectNewMasterAgreed(node1).For(48, 214),
+					expectFailoverFinished(node1),
+					expectUntouched(secondMaster).In(downWithin).For(48, 214, 288),
+					expectReportsMaster(s1, secondMaster, node3).For(48),
 					expect.Replicas(node3, 1).For(48),
 					expect.Reply(node3, "OK", "SET", "user", "7").For(48),
 				},
 			},
 			{
 				Name:   "the-other",
-				Answer: mustTheSecondWait,
+				Answer: answerMustTheSecondWait,
 				Commands: []kit.Cmd{
 					kit.AtLab("kill " + node3),
 				},
 				Checks: []kit.Check{
-					names(s1, sessions, node4).For(48, 214),
-					names(s2, sessions, node4), names(s3, sessions, node4),
-					triedSoon().For(288),
+					expectReportsMaster(s1, secondMaster, node4).For(48, 214),
+					expectReportsMaster(s2, secondMaster, node4), expectReportsMaster(s3, secondMaster, node4),
+					expectSecondFailoverPrompt().For(288),
 				},
 			},
 		},
 	})
 }
 
-func twoMasters() lab.Topology {
+func twoMastersTopology() lab.Topology {
 	t := lab.OneToMany(1)
 	t.Name = "two masters"
 	t.Nodes = append(t.Nodes, lab.NodeSpec{ID: node3}, lab.NodeSpec{ID: node4, Follows: node3})
 	return t.WithSentinels(3,
-		lab.Watch{Name: sessions, Master: node3, Quorum: 2,
-			Settings: settings(lab.Directive{Name: "failover-timeout", Value: soonAgain})},
+		lab.Watch{Name: secondMaster, Master: node3, Quorum: 2,
+			Settings: settings(lab.Directive{Name: "failover-timeout", Value: shortFailoverTimeout})},
 		lab.Watch{Name: lab.MyMaster, Master: node1, Quorum: 2, Settings: settings()}, // the last watch sets {val:failover-timeout}
 	).WithSplitPorts(dataPorts, sentinelPorts)
 }
 
-func watchesBoth(sentinel string) kit.Check {
-	return masters("SENTINEL MASTERS on "+sentinel+" lists mymaster and sessions, with one replica each",
+func expectWatchesBoth(sentinel string) kit.Check {
+	return expectWatchedMasters("SENTINEL MASTERS on "+sentinel+" lists mymaster and sessions, with one replica each",
 		sentinel+" 的 SENTINEL MASTERS 列出 mymaster 和 sessions，各有一个从节点",
-		sentinel, []string{"name", "num-slaves"}, lab.MyMaster+" 1", sessions+" 1")
+		sentinel, []string{"name", "num-slaves"}, lab.MyMaster+" 1", secondMaster+" 1")
 }
 
-func untouched(name string) kit.Check {
+func expectUntouched(name string) kit.Check {
 	state := func(ctx context.Context, r *kit.Run) (string, error) {
 		f, err := expect.SentinelMaster(ctx, r, s1, name)
 		return fmt.Sprintf("%s:%s, config-epoch %s, flags %s", f["ip"], f["port"], f["config-epoch"], f["flags"]), err
 	}
-	events := said("", "+odown").Or(said("", "+try-failover")).Or(said("", "+switch-master")).And(about(name))
+	events := matchEvent("", "+odown").Or(matchEvent("", "+try-failover")).Or(matchEvent("", "+switch-master")).And(matchEventAbout(name))
 	return expect.Compare(name+" is untouched: same address and epoch, never o_down, no failover", name+" 不受影响：地址、纪元不变，没有 o_down，也没有故障转移",
 		state, func(r *kit.Run, before, now string) (string, error) {
 			if e, ok := expect.FirstEvent(r, events); ok {
@@ -93,17 +93,17 @@ func untouched(name string) kit.Check {
 // long. It does not count from the first failover, because the learner may read between the two. A sentinel logs such a delay. Where time
 // is simulated, a failover without a delay starts at once.
 func secondWaited(r *kit.Run) (bool, time.Duration, error) {
-	down, found := expect.FirstEvent(r, downFor(sessions, "+odown"))
-	try, tried := expect.FirstEvent(r, said("", "+try-failover").And(about(sessions)))
+	down, found := expect.FirstEvent(r, matchDownEvent(secondMaster, "+odown"))
+	try, tried := expect.FirstEvent(r, matchEvent("", "+try-failover").And(matchEventAbout(secondMaster)))
 	if !found || !tried {
-		return false, 0, r.Errorf("no sentinel has tried to replace the master of %s", "还没有哨兵尝试替换 %s 的主节点", sessions)
+		return false, 0, r.Errorf("no sentinel has tried to replace the master of %s", "还没有哨兵尝试替换 %s 的主节点", secondMaster)
 	}
 	took := try.At.Sub(down.At)
-	waited, err := heldBack(r, sessions)
+	waited, err := failoverWasDelayed(r, secondMaster)
 	return waited || !r.AtMost(took, time.Second), took, err
 }
 
-func triedSoon() kit.Check {
+func expectSecondFailoverPrompt() kit.Check {
 	return expect.That("the second failover did not wait for 2 × failover-timeout after the first",
 		"第二次故障转移没有等到第一次之后的 2 × failover-timeout",
 		func(_ context.Context, r *kit.Run) (string, error) {
@@ -116,7 +116,7 @@ func triedSoon() kit.Check {
 		})
 }
 
-func mustTheSecondWait(_ context.Context, r *kit.Run) (string, error) {
+func answerMustTheSecondWait(_ context.Context, r *kit.Run) (string, error) {
 	waited, _, err := secondWaited(r)
 	if waited {
 		return "after-wait", err

@@ -10,66 +10,66 @@ import (
 	"redislab/node/version"
 )
 
-// moved is the replica that comes back at another address.
-const moved = "node-3-moved"
+// movedReplica is the replica that comes back at another address.
+const movedReplica = "node-3-moved"
 
-// newAddress: sentinels never forget a node on their own.
-func newAddress() kit.Exercise {
+// newAddressLesson: sentinels never forget a node on their own.
+func newAddressLesson() kit.Exercise {
 	reset := func(sentinel string) kit.Cmd { return kit.At(sentinel, "SENTINEL RESET mymaster") }
-	return lesson(kit.Exercise{
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/new-address", Items: []int{336},
 		Since:    version.Redis70,
 		After:    []string{"sentinel/known-sentinels"},
-		Topology: func() lab.Topology { return voting(4, 2, 2) },
-		Begin:    askMoreOften,
+		Topology: func() lab.Topology { return quorumTopology(4, 2, 2) },
+		Begin:    shortenInfoPeriod,
 		Steps: []kit.Step{
 			{
 				Name: "moved",
-				Do:   move,
+				Do:   moveReplica,
 				Look: []kit.Cmd{kit.At(node1, "INFO replication"), kit.At(s1, "SENTINEL REPLICAS mymaster"), kit.At(s1, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
 					expect.Replicas(node1, 2),
-					field(s1, "num-slaves", "3").For(336), field(s2, "num-slaves", "3").For(336),
-					listsReplica(s1, node3, "s_down").For(336), listsReplica(s1, moved, "slave").For(336),
+					expectMasterField(s1, "num-slaves", "3").For(336), expectMasterField(s2, "num-slaves", "3").For(336),
+					expectListsReplica(s1, node3, "s_down").For(336), expectListsReplica(s1, movedReplica, "slave").For(336),
 				},
 			},
 			{
 				Name:     "gone",
-				Answer:   canTheTwoLeftElect,
+				Answer:   answerCanTheTwoLeftElect,
 				Commands: []kit.Cmd{kit.AtLab("kill " + s3), kit.AtLab("kill " + s4)},
 				Look:     []kit.Cmd{ckquorum(s1), kit.At(s1, "SENTINEL SENTINELS mymaster")},
 				Checks: []kit.Check{
 					expect.Down(s3), expect.Down(s4),
-					tooFew(s1, lab.MyMaster, 2, forMajority).For(336),
-					field(s1, "num-other-sentinels", "3").For(336), field(s2, "num-other-sentinels", "3").For(336),
+					expectCkquorumFails(s1, lab.MyMaster, 2, majorityError).For(336),
+					expectMasterField(s1, "num-other-sentinels", "3").For(336), expectMasterField(s2, "num-other-sentinels", "3").For(336),
 				},
 			},
 			{
 				Name:     "reset",
-				Answer:   whoForgets,
+				Answer:   answerWhoForgets,
 				Commands: []kit.Cmd{reset(s1), kit.AtLab("wait 2500ms"), reset(s2)},
 				Look:     []kit.Cmd{ckquorum(s1), kit.At(s1, "SENTINEL MASTER mymaster"), kit.At(s2, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
-					field(s1, "num-slaves", "2").For(336), field(s2, "num-slaves", "2").For(336),
-					listsReplica(s1, moved, "slave").For(336), listsReplica(s2, node2, "slave"),
-					field(s1, "num-other-sentinels", "1").For(336), field(s2, "num-other-sentinels", "1").For(336),
-					enough(s1, lab.MyMaster, 2).For(336),
+					expectMasterField(s1, "num-slaves", "2").For(336), expectMasterField(s2, "num-slaves", "2").For(336),
+					expectListsReplica(s1, movedReplica, "slave").For(336), expectListsReplica(s2, node2, "slave"),
+					expectMasterField(s1, "num-other-sentinels", "1").For(336), expectMasterField(s2, "num-other-sentinels", "1").For(336),
+					expectCkquorumOK(s1, lab.MyMaster, 2).For(336),
 				},
 			},
 		},
 	})
 }
 
-// move kills a replica and starts another in its place, at another address.
-func move(ctx context.Context, r *kit.Run) error {
+// moveReplica kills a replica and starts another in its place, at another address.
+func moveReplica(ctx context.Context, r *kit.Run) error {
 	if err := r.Lab.MustNode(node3).Kill(); err != nil {
 		return err
 	}
-	_, err := r.Lab.AddNode(ctx, lab.NodeSpec{ID: moved, Follows: node1})
+	_, err := r.Lab.AddNode(ctx, lab.NodeSpec{ID: movedReplica, Follows: node1})
 	return err
 }
 
-func canTheTwoLeftElect(ctx context.Context, r *kit.Run) (string, error) {
+func answerCanTheTwoLeftElect(ctx context.Context, r *kit.Run) (string, error) {
 	reply, err := expect.Ask(ctx, r, s1, "SENTINEL", "CKQUORUM", lab.MyMaster)
 	switch {
 	case strings.HasPrefix(reply, "OK "):
@@ -80,9 +80,9 @@ func canTheTwoLeftElect(ctx context.Context, r *kit.Run) (string, error) {
 	return "", err
 }
 
-// whoForgets counts the resets that sentinel-2 reports. If the first sentinel's reset spread to it, it would report one more than its own.
-func whoForgets(_ context.Context, r *kit.Run) (string, error) {
-	switch len(expect.Events(r, said(s2, "+reset-master"))) {
+// answerWhoForgets counts the resets that sentinel-2 reports. If the first sentinel's reset spread to it, it would report one more than its own.
+func answerWhoForgets(_ context.Context, r *kit.Run) (string, error) {
+	switch len(expect.Events(r, matchEvent(s2, "+reset-master"))) {
 	case 0:
 		return "", r.Errorf("%s has not reported a reset", "%s 还没有报告重置", s2)
 	case 1:

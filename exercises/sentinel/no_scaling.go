@@ -19,23 +19,23 @@ const (
 	manyKeys = 20_000
 )
 
-// noScaling: sentinels keep a data set available, but they don't distribute it.
-func noScaling() kit.Exercise {
-	return lesson(kit.Exercise{
+// noScalingLesson: sentinels keep a data set available, but they don't distribute it.
+func noScalingLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/no-scaling", Items: []int{52, 195},
 		Since:    version.Redis70,
 		After:    []string{"sentinel/failover"},
-		Topology: threeAgainSoon,
+		Topology: threeWithFastRetryTopology,
 		Steps: []kit.Step{
 			{
 				Name: "everywhere",
 				Do: func(ctx context.Context, r *kit.Run) error {
-					return errors.Join(loadAndReload(ctx, r), r.Fill(ctx, node1, "page", manyKeys, onePage))
+					return errors.Join(loadAndReload(ctx, r), r.Fill(ctx, node1, "page", manyKeys, pageValue))
 				},
 				Look: []kit.Cmd{kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE"), kit.At(node3, "INFO memory")},
 				Checks: []kit.Check{
-					holds(node1, manyKeys).For(52), holds(node2, manyKeys).For(52), holds(node3, manyKeys).For(52),
-					sameMemory(node2).For(52), sameMemory(node3).For(52),
+					expectKeyCount(node1, manyKeys).For(52), expectKeyCount(node2, manyKeys).For(52), expectKeyCount(node3, manyKeys).For(52),
+					expectSameMemory(node2).For(52), expectSameMemory(node3).For(52),
 				},
 			},
 			{
@@ -49,29 +49,29 @@ func noScaling() kit.Exercise {
 				Name:     "reload",
 				Commands: []kit.Cmd{kit.At(node3, "SAVE"), kit.AtLab("kill " + node3), kit.AtLab("restart " + node3)},
 				Look:     []kit.Cmd{kit.At(node3, "INFO persistence")},
-				Checks:   []kit.Check{reloadedMore().For(195), expect.Follows(node3, node1)},
+				Checks:   []kit.Check{expectReloadedMore().For(195), expect.Follows(node3, node1)},
 			},
 			{
 				Name:     "outage",
 				Do:       startWriter,
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Checks: []kit.Check{
-					expect.Down(node1), takenOver(node1).For(195),
-					writesGoOn().For(195),
+					expect.Down(node1), expectNewMasterAgreed(node1).For(195),
+					expectWritesContinue().For(195),
 				},
 			},
 		},
 	})
 }
 
-// onePage is the value of each key.
-const onePage = "a page of a hundred characters or so, all of which have to be kept by every node that there is here"
+// pageValue is the value of each key.
+const pageValue = "a page of a hundred characters or so, all of which have to be kept by every node that there is here"
 
-func holds(node string, keys int) kit.Check {
+func expectKeyCount(node string, keys int) kit.Check {
 	return expect.Reply(node, fmt.Sprint(keys), "DBSIZE").In(expect.SyncWithin)
 }
 
-func sameMemory(node string) kit.Check {
+func expectSameMemory(node string) kit.Check {
 	return expect.That("the data takes as much memory on "+node+" as on the master", node+" 上的数据占用的内存与主节点相当",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			there, err := expect.Number(ctx, r, node1, "memory", "used_memory_dataset")
@@ -87,14 +87,14 @@ func sameMemory(node string) kit.Check {
 		}).In(expect.SyncWithin)
 }
 
-// reload is what a node had to load at its start.
-type reload struct{ keys, bytes int64 }
+// loadStats is what a node had to load at its start.
+type loadStats struct{ keys, bytes int64 }
 
-const small kit.Key[reload] = "small-reload"
+const smallVal kit.Key[loadStats] = "small-reload"
 
 // loadAndReload measures the restart of a replica with few keys.
 func loadAndReload(ctx context.Context, r *kit.Run) error {
-	if err := cmp.Or(r.Fill(ctx, node1, "page", fewKeys, onePage), await(ctx, r, holds(node3, fewKeys))); err != nil {
+	if err := cmp.Or(r.Fill(ctx, node1, "page", fewKeys, pageValue), awaitCheck(ctx, r, expectKeyCount(node3, fewKeys))); err != nil {
 		return err
 	}
 	if _, err := expect.Ask(ctx, r, node3, "SAVE"); err != nil {
@@ -109,13 +109,13 @@ func loadAndReload(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	got, err := readReload(ctx, r)
-	small.Set(r, got)
+	smallVal.Set(r, got)
 	r.Measure(fmt.Sprintf("restart with %d keys", fewKeys), fmt.Sprintf("%d 个键时的重启", fewKeys), r.Lab.Clock().Now().Sub(from))
-	return cmp.Or(err, await(ctx, r, expect.Follows(node3, node1))) // if it attached after the next writes, it would load all of them in a full resync
+	return cmp.Or(err, awaitCheck(ctx, r, expect.Follows(node3, node1))) // if it attached after the next writes, it would load all of them in a full resync
 }
 
 // readReload waits until the node has loaded its file, and returns how much it loaded.
-func readReload(ctx context.Context, r *kit.Run) (got reload, err error) {
+func readReload(ctx context.Context, r *kit.Run) (got loadStats, err error) {
 	what := r.Say("waiting until %s has loaded its data", "等待 %s 加载数据", node3)
 	err = r.Until(ctx, expect.SyncWithin, what, func(ctx context.Context) error {
 		got.keys, err = expect.Number(ctx, r, node3, "persistence", "rdb_last_load_keys_loaded")
@@ -132,9 +132,9 @@ func readReload(ctx context.Context, r *kit.Run) (got reload, err error) {
 	return got, nil
 }
 
-func reloadedMore() kit.Check {
+func expectReloadedMore() kit.Check {
 	return expect.That("20 times the keys make the file and the load 20 times as large", "键多 20 倍，文件和加载量也是 20 倍",
-		expect.Using(small, func(ctx context.Context, r *kit.Run, before reload) (string, error) {
+		expect.Using(smallVal, func(ctx context.Context, r *kit.Run, before loadStats) (string, error) {
 			now, err := readReload(ctx, r)
 			if err != nil {
 				return "", err

@@ -10,57 +10,57 @@ import (
 	"redislab/lab"
 )
 
-// oDown: the difference between one sentinel's opinion and the agreement of enough sentinels.
-func oDown() kit.Exercise {
-	return lesson(kit.Exercise{
+// oDownLesson: the difference between one sentinel's opinion and the agreement of enough sentinels.
+func oDownLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/o-down", Items: []int{213, 221, 289},
 		After:    []string{"sentinel/failover"},
 		Needs:    []lab.Capability{lab.CanFault},
-		Topology: classic,
+		Topology: classicTopology,
 		Steps: []kit.Step{
 			{
 				Name:     "alone",
-				Answer:   whatDoesOneSentinelDo,
+				Answer:   answerWhatDoesOneSentinelDo,
 				Commands: []kit.Cmd{kit.AtLab("cut " + node1 + " " + s1), kit.AtLab("kill " + node2)},
 				Look: []kit.Cmd{
 					kit.At(s1, "SENTINEL MASTER mymaster"), kit.At(s1, "SENTINEL REPLICAS mymaster"),
-					kit.At(s1, isDown), kit.At(s2, isDown),
+					kit.At(s1, askIsMasterDown), kit.At(s2, askIsMasterDown),
 				},
 				Checks: []kit.Check{
-					flagged(s1, "s_down").For(221),
-					replicaDownOnly().For(221),
-					saysDown(s1, true).For(221), saysDown(s2, false).For(221), saysDown(s3, false).For(221),
-					blockedBy(s1, lab.RuleNotAgreed).For(213, 289),
-					noFailover(2*time.Minute, time.Second, saidOfMaster(s1, "+sdown")).For(221, 289),
+					expectFlagged(s1, "s_down").For(221),
+					expectReplicaDownOnly().For(221),
+					expectDownOpinion(s1, true).For(221), expectDownOpinion(s2, false).For(221), expectDownOpinion(s3, false).For(221),
+					expectBlockedBy(s1, lab.RuleNotAgreed).For(213, 289),
+					expectNoFailover(2*time.Minute, time.Second, matchMasterEvent(s1, "+sdown")).For(221, 289),
 				},
 			},
 			{
 				Name:     "agreed",
 				Commands: []kit.Cmd{kit.AtLab("cut " + node1 + " " + s2)},
 				Checks: []kit.Check{
-					told("", "+odown").For(213, 221),
-					agreed("", node1, "#quorum 2/2").For(221, 289),
-					takenOver(node1).For(213),
-					notDownFor(s3).For(289),
-					hasVoted(s3).For(289),
+					expectEventReported("", "+odown").For(213, 221),
+					expectODownReached("", node1, "#quorum 2/2").For(221, 289),
+					expectNewMasterAgreed(node1).For(213),
+					expectNotDownFor(s3).For(289),
+					expectHasVoted(s3).For(289),
 				},
 			},
 		},
 	})
 }
 
-// isDown asks a sentinel whether it considers the master down. The candidate * means that no vote is requested.
-const isDown = "SENTINEL IS-MASTER-DOWN-BY-ADDR {host:" + node1 + "} {port:" + node1 + "} 0 *"
+// askIsMasterDown asks a sentinel whether it considers the master down. The candidate * means that no vote is requested.
+const askIsMasterDown = "SENTINEL IS-MASTER-DOWN-BY-ADDR {host:" + node1 + "} {port:" + node1 + "} 0 *"
 
-// saysDown expects this opinion about the master from a sentinel, in the reply that other sentinels get.
-func saysDown(sentinel string, down bool) kit.Check {
+// expectDownOpinion expects this opinion about the master from a sentinel, in the reply that other sentinels get.
+func expectDownOpinion(sentinel string, down bool) kit.Check {
 	want, en, zh := "0", "is up", "在线"
 	if down {
 		want, en, zh = "1", "is down", "下线"
 	}
 	return expect.That(sentinel+" answers other sentinels that the master "+en, sentinel+" 告诉其他哨兵：主节点"+zh,
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			v, err := expect.AskSentinel(ctx, r, sentinel, strings.Fields(r.Expand(isDown))...)
+			v, err := expect.AskSentinel(ctx, r, sentinel, strings.Fields(r.Expand(askIsMasterDown))...)
 			if err != nil {
 				return "", err
 			}
@@ -69,7 +69,7 @@ func saysDown(sentinel string, down bool) kit.Check {
 		})
 }
 
-func replicaDownOnly() kit.Check {
+func expectReplicaDownOnly() kit.Check {
 	return expect.That("the dead replica is s_down for all sentinels, and o_down for none",
 		"宕机的从节点在所有哨兵上都是 s_down，没有一个是 o_down",
 		func(ctx context.Context, r *kit.Run) (string, error) {
@@ -86,23 +86,23 @@ func replicaDownOnly() kit.Check {
 					wrong = r.Errorf("%s flags it %s", "%s 给它的标记是 %s", s.ID(), f["flags"])
 				}
 			}
-			return byNode(flags), wrong
+			return formatByNode(flags), wrong
 		}).In(downWithin)
 }
 
-// notDownFor expects that a sentinel did not consider the master down when the others agreed. It may have done so earlier for a while,
+// expectNotDownFor expects that a sentinel did not consider the master down when the others agreed. It may have done so earlier for a while,
 // because on a busy machine the master can be late.
-func notDownFor(sentinel string) kit.Check {
+func expectNotDownFor(sentinel string) kit.Check {
 	return expect.That(sentinel+" did not consider the master down when the others agreed", "其他哨兵达成一致时，在 "+sentinel+" 看来主节点并未下线",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			down, agreed := false, false // as of the last +odown
 			for _, e := range r.Lab.Events() {
 				switch {
-				case saidOfMaster(sentinel, "+sdown")(e):
+				case matchMasterEvent(sentinel, "+sdown")(e):
 					down = true
-				case saidOfMaster(sentinel, "-sdown")(e):
+				case matchMasterEvent(sentinel, "-sdown")(e):
 					down = false
-				case saidOfMaster("", "+odown")(e):
+				case matchMasterEvent("", "+odown")(e):
 					agreed = down
 				}
 			}
@@ -113,12 +113,12 @@ func notDownFor(sentinel string) kit.Check {
 		})
 }
 
-func hasVoted(sentinel string) kit.Check {
-	return told(sentinel, "+vote-for-leader").Named(sentinel+" has voted anyway", sentinel+" 照样投了票")
+func expectHasVoted(sentinel string) kit.Check {
+	return expectEventReported(sentinel, "+vote-for-leader").Named(sentinel+" has voted anyway", sentinel+" 照样投了票")
 }
 
-func whatDoesOneSentinelDo(ctx context.Context, r *kit.Run) (string, error) {
-	f, err := fields(ctx, r, s1)
+func answerWhatDoesOneSentinelDo(ctx context.Context, r *kit.Run) (string, error) {
+	f, err := masterFields(ctx, r, s1)
 	if err != nil {
 		return "", err
 	}

@@ -11,25 +11,25 @@ import (
 	"redislab/lab"
 )
 
-// mostSentinels is the last row of the table that shows how many sentinels may fail.
-const mostSentinels = 7
+// maxSentinels is the last row of the table that shows how many sentinels may fail.
+const maxSentinels = 7
 
-// oddCounts: with three sentinels one may fail, and with four also only one. The fourth adds nothing.
-func oddCounts() kit.Exercise {
-	steps := []kit.Step{{Name: "none", Look: rows(1, 4, 7), Checks: table(0)}}
-	for dead := 1; dead <= mostSentinels/2; dead++ {
+// oddCountsLesson: with three sentinels one may fail, and with four also only one. The fourth adds nothing.
+func oddCountsLesson() kit.Exercise {
+	steps := []kit.Step{{Name: "none", Look: toleranceRows(1, 4, 7), Checks: toleranceTable(0)}}
+	for dead := 1; dead <= maxSentinels/2; dead++ {
 		steps = append(steps, kit.Step{
 			Name:     []string{"", "one", "two", "three"}[dead],
 			Commands: []kit.Cmd{kit.AtLab(fmt.Sprintf("kill sentinel-%d", dead+1))},
-			Look:     rows(2*dead-1, 2*dead, 2*dead+1),
-			Checks:   table(dead),
+			Look:     toleranceRows(2*dead-1, 2*dead, 2*dead+1),
+			Checks:   toleranceTable(dead),
 		})
 	}
-	steps[2].Answer = whichStillElect
-	return lesson(kit.Exercise{
+	steps[2].Answer = answerWhichStillElect
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/odd-counts", Items: []int{287},
 		After:    []string{"sentinel/known-sentinels"},
-		Topology: oneNameEach,
+		Topology: oneNameEachTopology,
 		Steps:    steps,
 	})
 }
@@ -37,13 +37,13 @@ func oddCounts() kit.Exercise {
 // of returns the name under which n sentinels watch the master.
 func of(n int) string { return fmt.Sprintf("of-%d", n) }
 
-// oneNameEach returns one master with seven names. The first sentinel watches of-1, the first two watch of-2, and so on.
+// oneNameEachTopology returns one master with seven names. The first sentinel watches of-1, the first two watch of-2, and so on.
 // The quorum is 1, so that only the majority matters.
-func oneNameEach() lab.Topology {
+func oneNameEachTopology() lab.Topology {
 	t := lab.Single()
-	for i := 1; i <= mostSentinels; i++ {
+	for i := 1; i <= maxSentinels; i++ {
 		var names []lab.Watch
-		for n := i; n <= mostSentinels; n++ {
+		for n := i; n <= maxSentinels; n++ {
 			names = append(names, lab.Watch{
 				Name: of(n), Master: node1, Quorum: 1,
 				// Sentinels detect dead sentinels with the same limit as dead masters. This lesson doesn't depend on it,
@@ -56,29 +56,29 @@ func oneNameEach() lab.Topology {
 	return t.WithSplitPorts(dataPorts, sentinelPorts)
 }
 
-func rows(names ...int) (all []kit.Cmd) {
+func toleranceRows(names ...int) (all []kit.Cmd) {
 	for _, n := range names {
 		all = append(all, kit.At(s1, "SENTINEL CKQUORUM "+of(n)))
 	}
 	return all
 }
 
-// table expects the first sentinel's reply for each name when this many of the other sentinels are dead. Of the n
+// toleranceTable expects the first sentinel's reply for each name when this many of the other sentinels are dead. Of the n
 // sentinels of of-n, the same number are dead.
-func table(dead int) (all []kit.Check) {
-	for n := dead + 1; n <= mostSentinels; n++ {
-		c := enough(s1, of(n), n-dead)
+func toleranceTable(dead int) (all []kit.Check) {
+	for n := dead + 1; n <= maxSentinels; n++ {
+		c := expectCkquorumOK(s1, of(n), n-dead)
 		if n-dead < n/2+1 {
-			c = tooFew(s1, of(n), n-dead, forMajority)
+			c = expectCkquorumFails(s1, of(n), n-dead, majorityError)
 		}
 		all = append(all, c.For(287))
 	}
 	return all
 }
 
-// whichStillElect returns the smallest number of sentinels that still has a majority. With one or two, no loss is allowed.
-func whichStillElect(ctx context.Context, r *kit.Run) (string, error) {
-	for n := 3; n <= mostSentinels; n++ {
+// answerWhichStillElect returns the smallest number of sentinels that still has a majority. With one or two, no loss is allowed.
+func answerWhichStillElect(ctx context.Context, r *kit.Run) (string, error) {
+	for n := 3; n <= maxSentinels; n++ {
 		reply, err := expect.Ask(ctx, r, s1, "SENTINEL", "CKQUORUM", of(n))
 		if err == nil && strings.HasPrefix(reply, "OK ") {
 			return strconv.Itoa(n), nil

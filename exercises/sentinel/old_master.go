@@ -14,25 +14,25 @@ import (
 // lateKey is a key written to the old master while that still considers itself a master.
 const lateKey = "late"
 
-// lateFate is a sentence for learners who wrote too late to see a write disappear.
-const lateFate kit.Key[string] = "late-fate"
+// lateWriteNoteVal is a sentence for learners who wrote too late to see a write disappear.
+const lateWriteNoteVal kit.Key[string] = "late-fate"
 
-// oldMaster: the dead master comes back, is a master for some seconds, and then becomes a replica.
-func oldMaster() kit.Exercise {
-	return lesson(kit.Exercise{
+// oldMasterLesson: the dead master comes back, is a master for some seconds, and then becomes a replica.
+func oldMasterLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/old-master", Items: []int{35, 36, 49, 225},
 		Since:    version.Redis70,
 		After:    []string{"sentinel/failover"},
-		Topology: classic,
-		Begin:    askMoreOftenInRealTime,
+		Topology: classicTopology,
+		Begin:    shortenInfoPeriodInRealTime,
 		Steps: []kit.Step{
 			{
 				Name: "before",
 				Look: []kit.Cmd{kit.At(s1, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
-					field(s1, "config-epoch", "0").For(36),
-					field(s1, "role-reported", "master").For(35),
-					roleTimeGrows().For(35),
+					expectMasterField(s1, "config-epoch", "0").For(36),
+					expectMasterField(s1, "role-reported", "master").For(35),
+					expectRoleTimeGrows().For(35),
 				},
 			},
 			{
@@ -40,20 +40,20 @@ func oldMaster() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(s1, "SENTINEL MASTER mymaster"), kit.At(s1, "SENTINEL REPLICAS mymaster")},
 				Checks: []kit.Check{
-					expect.Down(node1), takenOver(node1),
-					epochRisen().For(36),
-					roleTimeRestarts().For(35),
+					expect.Down(node1), expectNewMasterAgreed(node1),
+					expectEpochIncreased().For(36),
+					expectRoleTimeRestarts().For(35),
 				},
 			},
 			{
 				Name:     "return",
-				Answer:   whatComesBack,
+				Answer:   answerWhatComesBack,
 				Commands: []kit.Cmd{kit.AtLab("restart " + node1), kit.At(node1, "SET "+lateKey+" yes")},
 				Look:     []kit.Cmd{kit.At(s1, "SENTINEL REPLICAS mymaster"), kit.At(node1, "ROLE")},
 				Checks: []kit.Check{
-					told("", "+convert-to-slave").In(returnWithin).For(225),
-					demotedAfterHellos().For(225),
-					followsNewMaster(node1).For(49),
+					expectEventReported("", "+convert-to-slave").In(returnWithin).For(225),
+					expectDemotedAfterHellos().For(225),
+					expectFollowsNewMaster(node1).For(49),
 					expect.NoKey(node1, lateKey).In(expect.SyncWithin).For(49),
 				},
 			},
@@ -65,46 +65,46 @@ func oldMaster() kit.Exercise {
 // information from another sentinel.
 const helloPeriods = 4 * 2 * time.Second
 
-// reported returns how long the watched master has been reporting its role.
-func reported(ctx context.Context, r *kit.Run) (time.Duration, error) {
-	f, err := fields(ctx, r, s1)
+// roleReportedTime returns how long the watched master has been reporting its role.
+func roleReportedTime(ctx context.Context, r *kit.Run) (time.Duration, error) {
+	f, err := masterFields(ctx, r, s1)
 	if err != nil {
 		return 0, err
 	}
 	return time.ParseDuration(f["role-reported-time"] + "ms")
 }
 
-// askMoreOftenInRealTime calls askMoreOften only where time is real. In simulated time, waiting costs nothing.
-func askMoreOftenInRealTime(ctx context.Context, r *kit.Run) error {
+// shortenInfoPeriodInRealTime calls shortenInfoPeriod only where time is real. In simulated time, waiting costs nothing.
+func shortenInfoPeriodInRealTime(ctx context.Context, r *kit.Run) error {
 	if r.Simulated() {
 		return nil
 	}
-	return askMoreOften(ctx, r)
+	return shortenInfoPeriod(ctx, r)
 }
 
-func roleTimeGrows() kit.Check {
-	return expect.Compare("role-reported-time grows", "role-reported-time 一直在增长", reported,
+func expectRoleTimeGrows() kit.Check {
+	return expect.Compare("role-reported-time grows", "role-reported-time 一直在增长", roleReportedTime,
 		func(r *kit.Run, before, now time.Duration) (string, error) {
 			return r.Say("%d ms, then %d ms", "%d 毫秒，然后 %d 毫秒", before.Milliseconds(), now.Milliseconds()),
 				expect.ErrorIf(r, now <= before, "it does not grow", "它没有增长")
 		})
 }
 
-// roleTimeRestarts expects role-reported-time to count from the failover, because since then another node reports.
-func roleTimeRestarts() kit.Check {
-	type look struct {
+// expectRoleTimeRestarts expects role-reported-time to count from the failover, because since then another node reports.
+func expectRoleTimeRestarts() kit.Check {
+	type probe struct {
 		at   time.Time
 		role time.Duration
 	}
-	read := func(ctx context.Context, r *kit.Run) (look, error) {
-		d, err := reported(ctx, r)
-		return look{at: r.Lab.Clock().Now(), role: d}, err
+	read := func(ctx context.Context, r *kit.Run) (probe, error) {
+		d, err := roleReportedTime(ctx, r)
+		return probe{at: r.Lab.Clock().Now(), role: d}, err
 	}
 	return expect.Compare("role-reported-time counts from the switch", "role-reported-time 从故障转移时重新计起", read,
-		func(r *kit.Run, before, now look) (string, error) {
+		func(r *kit.Run, before, now probe) (string, error) {
 			elapsed := now.at.Sub(before.at)
 			return r.Say("%d ms; the step began %d ms ago", "%d 毫秒；这一步开始于 %d 毫秒前", now.role.Milliseconds(), elapsed.Milliseconds()),
-				expect.ErrorIf(r, now.role >= elapsed-downAfter.Or(r, 0)/2, "it still counts from before the switch", "它仍从切换之前计起")
+				expect.ErrorIf(r, now.role >= elapsed-downAfterVal.Or(r, 0)/2, "it still counts from before the switch", "它仍从切换之前计起")
 		})
 }
 
@@ -125,24 +125,24 @@ func demotion(r *kit.Run) (back, told time.Time) {
 	return back, told
 }
 
-func demotedAfterHellos() kit.Check {
+func expectDemotedAfterHellos() kit.Check {
 	return expect.That("the old master stayed a master for at least 8 s before it was told to follow", "旧主节点至少保持了 8 秒主节点角色，之后才被要求复制新的主节点",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			back, told := demotion(r)
 			if back.IsZero() || told.IsZero() {
 				return "", r.Errorf("no sentinel has told %s to follow", "还没有哨兵让 %s 复制新的主节点", node1)
 			}
-			return lasted(r, "demotion-after", "from its return to its demotion", "从恢复到被降级", told.Sub(back), helloPeriods, 0)
+			return measuredDuration(r, "demotion-after", "from its return to its demotion", "从恢复到被降级", told.Sub(back), helloPeriods, 0)
 		}).In(returnWithin)
 }
 
-func whatComesBack(ctx context.Context, r *kit.Run) (string, error) {
+func answerWhatComesBack(ctx context.Context, r *kit.Run) (string, error) {
 	back, told := demotion(r)
 	role, err := expect.Field(ctx, r, node1, "replication", "role")
 	refused, unread := r.Lab.MustNode(node1).Errors(ctx, "READONLY")
-	lateFate.Set(r, "")
+	lateWriteNoteVal.Set(r, "")
 	if refused > 0 {
-		lateFate.Set(r, r.Say(" Your own write came later than that, so the node refused it.", "你的写入来得更晚，所以被拒绝了。"))
+		lateWriteNoteVal.Set(r, r.Say(" Your own write came later than that, so the node refused it.", "你的写入来得更晚，所以被拒绝了。"))
 	}
 	switch {
 	case unread != nil:

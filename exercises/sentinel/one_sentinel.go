@@ -9,21 +9,21 @@ import (
 	"redislab/lab"
 )
 
-// oneSentinel: the smallest setup. It works until its only sentinel fails.
-func oneSentinel() kit.Exercise {
-	return lesson(kit.Exercise{
+// oneSentinelLesson: the smallest setup. It works until its only sentinel fails.
+func oneSentinelLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/one-sentinel", Items: []int{47},
 		After:    []string{"sentinel/failover"},
-		Topology: func() lab.Topology { return voting(1, 1, 1) },
+		Topology: func() lab.Topology { return quorumTopology(1, 1, 1) },
 		Steps: []kit.Step{
 			{
 				Name:     "alone",
-				Answer:   anyMaster("first", "nobody", node2),
+				Answer:   answerAnyMaster("first", "nobody", node2),
 				Commands: []kit.Cmd{kit.AtLab("kill " + s1), kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(node2, "ROLE"), kit.At(node2, "SET k v")},
 				Checks: []kit.Check{
 					expect.Down(s1), expect.Down(node1),
-					stays(node2, "slave", node1).For(47),
+					expectRoleUnchanged(node2, "slave", node1).For(47),
 					expect.Fails(node2, "READONLY", "SET", "k", "v").For(47),
 				},
 			},
@@ -33,17 +33,17 @@ func oneSentinel() kit.Exercise {
 				Look:     []kit.Cmd{kit.At(s1, "SENTINEL MASTER mymaster"), ckquorum(s1)},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1),
-					field(s1, "quorum", "1"), field(s1, "num-other-sentinels", "0"),
-					enough(s1, lab.MyMaster, 1).For(47),
-					ready(s1),
+					expectMasterField(s1, "quorum", "1"), expectMasterField(s1, "num-other-sentinels", "0"),
+					expectCkquorumOK(s1, lab.MyMaster, 1).For(47),
+					expectReadyToFailOver(s1),
 				},
 			},
 			{
 				Name:     "works",
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Checks: []kit.Check{
-					expect.Down(node1), takenOver(node1).For(47),
-					agreed(s1, node1, "#quorum 1/1").For(47),
+					expect.Down(node1), expectNewMasterAgreed(node1).For(47),
+					expectODownReached(s1, node1, "#quorum 1/1").For(47),
 					expect.Role(node2, "master").For(47),
 				},
 			},
@@ -51,10 +51,10 @@ func oneSentinel() kit.Exercise {
 	})
 }
 
-// stays expects a node to keep its role for a long time after another node has died.
-func stays(node, role, after string) kit.Check {
+// expectRoleUnchanged expects a node to keep its role for a long time after another node has died.
+func expectRoleUnchanged(node, role, after string) kit.Check {
 	c := expect.Quiet(node+" stays "+role+", long after "+after+" died", after+" 宕机很久之后，"+node+" 仍是 "+role,
-		4*time.Minute, 4*time.Second, expect.Kind(lab.EventKilled, after), said("", "+switch-master"))
+		4*time.Minute, 4*time.Second, expect.Kind(lab.EventKilled, after), matchEvent("", "+switch-master"))
 	quiet := c.Probe
 	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
 		seen, err := quiet(ctx, r)

@@ -10,30 +10,30 @@ import (
 	"redislab/lab"
 )
 
-// parallelSyncs: how many replicas switch to the new master at the same time.
-func parallelSyncs() kit.Exercise {
-	return lesson(kit.Exercise{
+// parallelSyncsLesson: how many replicas switch to the new master at the same time.
+func parallelSyncsLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/parallel-syncs", Items: []int{291},
 		After:    []string{"sentinel/failover"},
-		Topology: func() lab.Topology { return watched(1, 4) },
+		Topology: func() lab.Topology { return watchedTopology(1, 4) },
 		Steps: []kit.Step{
 			{
 				Name:     "one",
-				Answer:   howManyAtOnce,
+				Answer:   answerHowManyAtOnce,
 				Commands: []kit.Cmd{kit.At(s1, "SENTINEL FAILOVER mymaster")},
 				Checks: []kit.Check{
-					told(s1, "+switch-master").For(291),
-					atOnce(1, 1).For(291),
+					expectEventReported(s1, "+switch-master").For(291),
+					expectParallelResyncs(1, 1).For(291),
 				},
 			},
 			{
 				Name:     "four",
-				Do:       func(ctx context.Context, r *kit.Run) error { return sureOfReplicas(ctx, r, s1) },
+				Do:       func(ctx context.Context, r *kit.Run) error { return awaitReplicaInfo(ctx, r, s1) },
 				Commands: []kit.Cmd{kit.At(s1, "SENTINEL SET mymaster parallel-syncs 4"), kit.At(s1, "SENTINEL FAILOVER mymaster")},
 				Checks: []kit.Check{
-					field(s1, "parallel-syncs", "4").For(291),
-					told(s1, "+switch-master").For(291),
-					atOnce(2, 4).For(291),
+					expectMasterField(s1, "parallel-syncs", "4").For(291),
+					expectEventReported(s1, "+switch-master").For(291),
+					expectParallelResyncs(2, 4).For(291),
 				},
 			},
 		},
@@ -42,8 +42,8 @@ func parallelSyncs() kit.Exercise {
 
 // resyncs describes how the other replicas switched to the new master in this step.
 type resyncs struct {
-	all, most int           // number of replicas, and the most at the same time
-	took      time.Duration // from the first command until the last replica follows
+	all, maxParallel int           // number of replicas, and the most at the same time
+	took             time.Duration // from the first command until the last replica follows
 }
 
 // resyncsOf reads this from the events of sentinel-1. A replica counts from +slave-reconf-sent to
@@ -60,7 +60,7 @@ func resyncsOf(r *kit.Run) resyncs {
 			}
 			under[e.Fields["instance"]] = true
 			out.all++
-			out.most = max(out.most, len(under))
+			out.maxParallel = max(out.maxParallel, len(under))
 		case "+slave-reconf-done", "-slave-reconf-sent-timeout":
 			delete(under, e.Fields["instance"])
 			out.took = e.At.Sub(first)
@@ -69,31 +69,31 @@ func resyncsOf(r *kit.Run) resyncs {
 	return out
 }
 
-// atOnce expects at least three replicas to have switched to the new master. The largest number that switched at the
+// expectParallelResyncs expects at least three replicas to have switched to the new master. The largest number that switched at the
 // same time must be between least and most.
-func atOnce(least, most int) kit.Check {
-	en, zh := fmt.Sprintf("at most %d of the replicas resynced at once", most), fmt.Sprintf("同时重新同步的从节点不超过 %d 个", most)
-	if least > 1 {
+func expectParallelResyncs(minimum, maximum int) kit.Check {
+	en, zh := fmt.Sprintf("at most %d of the replicas resynced at once", maximum), fmt.Sprintf("同时重新同步的从节点不超过 %d 个", maximum)
+	if minimum > 1 {
 		en, zh = "several replicas resynced at once", "多个从节点同时重新同步"
 	}
 	return expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
 		got := resyncsOf(r)
-		kit.Key[int]("at-once").Set(r, got.most)
-		r.Measure("replicas that resynced at once", "同时重新同步的从节点数", got.most)
+		kit.Key[int]("at-once").Set(r, got.maxParallel)
+		r.Measure("replicas that resynced at once", "同时重新同步的从节点数", got.maxParallel)
 		r.Measure("from the first order until the last replica follows", "从第一条命令到最后一个从节点改为复制新主节点", got.took)
-		seen := r.Say("%d replicas, %d at once, in %s", "%d 个从节点，同时 %d 个，用时 %s", got.all, got.most, kit.Seconds(got.took))
+		seen := r.Say("%d replicas, %d at once, in %s", "%d 个从节点，同时 %d 个，用时 %s", got.all, got.maxParallel, kit.Seconds(got.took))
 		if got.all < 3 {
 			return seen, r.Errorf("at least 3 replicas have to resync", "至少要有 3 个从节点重新同步")
 		}
-		return seen, expect.ErrorIf(r, got.most < least || got.most > most, "not between %d and %d at once", "同时进行的不在 %d 与 %d 之间", least, most)
+		return seen, expect.ErrorIf(r, got.maxParallel < minimum || got.maxParallel > maximum, "not between %d and %d at once", "同时进行的不在 %d 与 %d 之间", minimum, maximum)
 	})
 }
 
-func howManyAtOnce(_ context.Context, r *kit.Run) (string, error) {
+func answerHowManyAtOnce(_ context.Context, r *kit.Run) (string, error) {
 	switch got := resyncsOf(r); {
 	case got.all <= 1:
 		return "one-only", nil
-	case got.most > 1:
+	case got.maxParallel > 1:
 		return "all-at-once", nil
 	}
 	return "one-by-one", nil

@@ -11,18 +11,18 @@ import (
 	"redislab/node/resp"
 )
 
-// sentScriptKill is the last server that was sent SCRIPT KILL.
-const sentScriptKill kit.Key[string] = "sent-script-kill"
+// sentScriptKillVal is the last server that was sent SCRIPT KILL.
+const sentScriptKillVal kit.Key[string] = "sent-script-kill"
 
-// pretend starts a server that imitates Redis and returns its address. It answers a sentinel's commands and always gives the same reply to
+// startFakeServer starts a server that imitates Redis and returns its address. It answers a sentinel's commands and always gives the same reply to
 // PING: reply, as on the wire, or none if it is empty. It runs until the lesson is left.
-func pretend(r *kit.Run, id, reply string) (addr string, err error) {
+func startFakeServer(r *kit.Run, id, reply string) (addr string, err error) {
 	ln, err := r.Lab.Listen(id)
 	if err != nil {
 		return "", err
 	}
-	r.Background(func(life context.Context) {
-		stop := context.AfterFunc(life, func() { _ = ln.Close() })
+	r.Background(func(ctx context.Context) {
+		stop := context.AfterFunc(ctx, func() { _ = ln.Close() })
 		defer stop()
 		var open sync.WaitGroup
 		defer open.Wait()
@@ -32,11 +32,11 @@ func pretend(r *kit.Run, id, reply string) (addr string, err error) {
 				return
 			}
 			open.Go(func() {
-				serve(life, c, func(args []string) []byte {
+				serve(ctx, c, func(args []string) []byte {
 					if strings.EqualFold(strings.Join(args, " "), "SCRIPT KILL") {
-						sentScriptKill.Set(r, id)
+						sentScriptKillVal.Set(r, id)
 					}
-					return pretendAnswer(args, reply)
+					return fakeReply(args, reply)
 				})
 			})
 		}
@@ -45,8 +45,8 @@ func pretend(r *kit.Run, id, reply string) (addr string, err error) {
 }
 
 // serve answers the commands of a connection until it ends.
-func serve(life context.Context, c net.Conn, answer func(args []string) []byte) {
-	stop := context.AfterFunc(life, func() { _ = c.Close() })
+func serve(ctx context.Context, c net.Conn, answer func(args []string) []byte) {
+	stop := context.AfterFunc(ctx, func() { _ = c.Close() })
 	defer stop()
 	defer c.Close()
 	in := bufio.NewReader(c)
@@ -61,9 +61,9 @@ func serve(life context.Context, c net.Conn, answer func(args []string) []byte) 
 	}
 }
 
-// pretendAnswer returns what a sentinel needs in order to accept the server as a master, and the fixed reply
+// fakeReply returns what a sentinel needs in order to accept the server as a master, and the fixed reply
 // to PING.
-func pretendAnswer(args []string, ping string) []byte {
+func fakeReply(args []string, ping string) []byte {
 	w := resp.Writer{Proto: 2}
 	switch strings.ToUpper(args[0]) {
 	case "PING":

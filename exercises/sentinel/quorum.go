@@ -15,38 +15,38 @@ const (
 	s5 = "sentinel-5"
 )
 
-// soonAgain is a short failover-timeout. Sentinels then soon try again, so one failover doesn't delay the next. Split votes
+// shortFailoverTimeout is a short failover-timeout. Sentinels then soon try again, so one failover doesn't delay the next. Split votes
 // also cost little time. They happen because real sentinels that start together also detect a failure together, and each may
 // vote for itself.
-const soonAgain = "3000"
+const shortFailoverTimeout = "3000"
 
-// voting returns a master with replicas and with sentinels whose quorum can differ from their majority.
-func voting(sentinels, quorum, replicas int) lab.Topology {
+// quorumTopology returns a master with replicas and with sentinels whose quorum can differ from their majority.
+func quorumTopology(sentinels, quorum, replicas int) lab.Topology {
 	t := lab.OneToMany(replicas).WithSentinels(sentinels, lab.Watch{
 		Name: lab.MyMaster, Master: node1, Quorum: quorum,
-		Settings: settings(lab.Directive{Name: "failover-timeout", Value: soonAgain}),
+		Settings: settings(lab.Directive{Name: "failover-timeout", Value: shortFailoverTimeout}),
 	})
 	t.Name = "sentinel"
 	return t.WithSplitPorts(dataPorts, sentinelPorts)
 }
 
-// threeAgainSoon returns the classic topology with soonAgain.
-func threeAgainSoon() lab.Topology { return voting(3, 2, 2) }
+// threeWithFastRetryTopology returns the classic topology with shortFailoverTimeout.
+func threeWithFastRetryTopology() lab.Topology { return quorumTopology(3, 2, 2) }
 
 // What SENTINEL CKQUORUM may report as missing.
 const (
-	forQuorum   = "Not enough available Sentinels to reach the specified quorum for this master"
-	forMajority = "Not enough available Sentinels to reach the majority and authorize a failover"
+	quorumError   = "Not enough available Sentinels to reach the specified quorum for this master"
+	majorityError = "Not enough available Sentinels to reach the majority and authorize a failover"
 )
 
-// enough expects SENTINEL CKQUORUM to succeed with this many usable sentinels.
-func enough(sentinel, name string, usable int) kit.Check {
+// expectCkquorumOK expects SENTINEL CKQUORUM to succeed with this many usable sentinels.
+func expectCkquorumOK(sentinel, name string, usable int) kit.Check {
 	want := fmt.Sprintf("OK %d usable Sentinels. Quorum and failover authorization can be reached", usable)
 	return expect.Reply(sentinel, want, "SENTINEL", "CKQUORUM", name).In(downWithin)
 }
 
-// tooFew expects SENTINEL CKQUORUM to fail with this many usable sentinels.
-func tooFew(sentinel, name string, usable int, lacks ...string) kit.Check {
+// expectCkquorumFails expects SENTINEL CKQUORUM to fail with this many usable sentinels.
+func expectCkquorumFails(sentinel, name string, usable int, lacks ...string) kit.Check {
 	want := fmt.Sprintf("NOQUORUM %d usable Sentinels. %s", usable, strings.Join(lacks, ". "))
 	return expect.Fails(sentinel, want, "SENTINEL", "CKQUORUM", name).In(downWithin)
 }

@@ -10,39 +10,39 @@ import (
 	"redislab/lab"
 )
 
-// sDown: what happens if sentinels miss a replica, and if only one sentinel misses the master.
-func sDown() kit.Exercise {
-	return lesson(kit.Exercise{
+// sDownLesson: what happens if sentinels miss a replica, and if only one sentinel misses the master.
+func sDownLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/s-down", Items: []int{279, 290},
 		After: []string{"sentinel/valid-replies"}, Needs: []lab.Capability{lab.CanPause},
 		Topology: func() lab.Topology { // the master is paused for as long as the learner reads; replicas that had lost it for too long would not be promoted
-			return classic().With(lab.Directive{Name: "repl-timeout", Value: "86400"})
+			return classicTopology().With(lab.Directive{Name: "repl-timeout", Value: "86400"})
 		},
 		Steps: []kit.Step{
 			{
 				Name:     "replica",
-				Answer:   whoIsPromotedForAReplica,
+				Answer:   answerWhoIsPromotedForAReplica,
 				Commands: []kit.Cmd{kit.AtLab("kill " + node2)},
 				Look:     []kit.Cmd{kit.At(s1, "SENTINEL REPLICAS mymaster"), kit.At(node1, "INFO replication")},
 				Checks: []kit.Check{
 					expect.Down(node2),
-					replicaDownOnly().For(279),
-					noFailover(2*time.Minute, 1500*time.Millisecond, said(s1, "+sdown")).For(279),
-					allName(node1).For(279),
+					expectReplicaDownOnly().For(279),
+					expectNoFailover(2*time.Minute, 1500*time.Millisecond, matchEvent(s1, "+sdown")).For(279),
+					expectAllReportMaster(node1).For(279),
 					expect.Role(node1, "master").For(279), expect.Follows(node3, node1).For(279),
 				},
 			},
 			{
 				Name:     "one-limit",
-				Answer:   whatDoesTheLimitTrigger,
-				Do:       patientOthers,
+				Answer:   answerWhatDoesTheLimitTrigger,
+				Do:       raiseOtherDownAfter,
 				Commands: []kit.Cmd{kit.AtLab("pause " + node1)},
 				Look:     []kit.Cmd{kit.At(s1, "SENTINEL MASTER mymaster"), kit.At(s2, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
-					flagged(s1, "s_down").For(290),
-					notFlagged(s1, "o_down").For(290),
-					notFlagged(s2, "s_down").For(290), notFlagged(s3, "s_down").For(290),
-					noFailover(2*time.Minute, 1500*time.Millisecond, saidOfMaster(s1, "+sdown")).For(290),
+					expectFlagged(s1, "s_down").For(290),
+					expectNotFlagged(s1, "o_down").For(290),
+					expectNotFlagged(s2, "s_down").For(290), expectNotFlagged(s3, "s_down").For(290),
+					expectNoFailover(2*time.Minute, 1500*time.Millisecond, matchMasterEvent(s1, "+sdown")).For(290),
 				},
 			},
 			{
@@ -50,17 +50,17 @@ func sDown() kit.Exercise {
 				Commands: []kit.Cmd{kit.At(s2, "SENTINEL SET mymaster down-after-milliseconds {val:down-after-ms}")},
 				Look:     []kit.Cmd{kit.At(s3, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
-					told("", "+odown").For(290),
-					agreed("", node1, "#quorum 2/2").For(290),
-					takenOver(node1).For(290),
+					expectEventReported("", "+odown").For(290),
+					expectODownReached("", node1, "#quorum 2/2").For(290),
+					expectNewMasterAgreed(node1).For(290),
 				},
 			},
 		},
 	})
 }
 
-// patientOthers restarts the replica and gives all sentinels except sentinel-1 a very long limit.
-func patientOthers(ctx context.Context, r *kit.Run) error {
+// raiseOtherDownAfter restarts the replica and gives all sentinels except sentinel-1 a very long limit.
+func raiseOtherDownAfter(ctx context.Context, r *kit.Run) error {
 	if err := r.Lab.MustNode(node2).Restart(ctx); err != nil {
 		return err
 	}
@@ -75,7 +75,7 @@ func patientOthers(ctx context.Context, r *kit.Run) error {
 	})
 }
 
-func whoIsPromotedForAReplica(ctx context.Context, r *kit.Run) (string, error) {
+func answerWhoIsPromotedForAReplica(ctx context.Context, r *kit.Run) (string, error) {
 	all, err := replicasOf(ctx, r, s1)
 	if err != nil {
 		return "", err
@@ -90,12 +90,12 @@ func whoIsPromotedForAReplica(ctx context.Context, r *kit.Run) (string, error) {
 	return "removes", err
 }
 
-func whatDoesTheLimitTrigger(ctx context.Context, r *kit.Run) (string, error) {
-	moved, err := failedOver(ctx, r)
+func answerWhatDoesTheLimitTrigger(ctx context.Context, r *kit.Run) (string, error) {
+	moved, err := answerFailedOver(ctx, r)
 	if err != nil {
 		return "", err
 	}
-	f, err := fields(ctx, r, s2)
+	f, err := masterFields(ctx, r, s2)
 	switch {
 	case moved == "yes":
 		return "failover", err

@@ -11,13 +11,13 @@ import (
 	"redislab/node/version"
 )
 
-// specialServer: a sentinel is a Redis server that stores no data and forwards none.
-func specialServer() kit.Exercise {
-	return lesson(kit.Exercise{
+// specialServerLesson: a sentinel is a Redis server that stores no data and forwards none.
+func specialServerLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/special-server", Items: []int{192, 193, 285},
 		Since:    version.Redis70,
 		After:    []string{"sentinel/first-look"},
-		Topology: oneByName,
+		Topology: oneByNameTopology,
 		Steps: []kit.Step{
 			{
 				Name:     "no-data",
@@ -27,28 +27,28 @@ func specialServer() kit.Exercise {
 					expect.Get(node1, "name", "king").For(193),
 					expect.Fails(s1, "ERR unknown command 'SET', with args beginning with: 'name' 'king'", "SET", "name", "king").For(192),
 					expect.Fails(s1, "ERR unknown command 'GET', with args beginning with: 'name'", "GET", "name").For(192),
-					inSentinelMode(s1).For(192),
+					expectInSentinelMode(s1).For(192),
 				},
 			},
 			{
 				Name: "two-ways",
 				Look: []kit.Cmd{kit.At(s1, "ROLE"), kit.At(s2, "ROLE"), kit.At(s2, "INFO server")},
 				Checks: []kit.Check{
-					startedDifferently(s1, s2).For(285),
+					expectStartedDifferently(s1, s2).For(285),
 					expect.Reply(s1, "[sentinel [mymaster]]", "ROLE").For(285), expect.Reply(s2, "[sentinel [mymaster]]", "ROLE").For(285),
-					inSentinelMode(s2).For(285),
+					expectInSentinelMode(s2).For(285),
 					expect.Fails(s2, "ERR unknown command 'GET'", "GET", "name").For(192, 285),
-					field(s2, "num-other-sentinels", "2").For(285),
+					expectMasterField(s2, "num-other-sentinels", "2").For(285),
 				},
 			},
 			{
 				Name:   "directly",
-				Answer: whoCarriesTheData,
+				Answer: answerWhoCarriesTheData,
 				Do:     writeABulk,
 				Checks: []kit.Check{
-					sentinelThenMaster(bulkClient).For(193),
-					bulkWentTo(node1, true).For(193),
-					bulkWentTo(s1, false).For(193), bulkWentTo(s2, false).For(193), bulkWentTo(s3, false).For(193),
+					expectSentinelThenMaster(bulkClientVal).For(193),
+					expectBulkWentTo(node1, true).For(193),
+					expectBulkWentTo(s1, false).For(193), expectBulkWentTo(s2, false).For(193), expectBulkWentTo(s3, false).For(193),
 				},
 			},
 			{
@@ -58,34 +58,34 @@ func specialServer() kit.Exercise {
 				Look:     []kit.Cmd{kit.At(node1, "LLEN "+writerKey)},
 				Checks: []kit.Check{
 					expect.Down(s1), expect.Down(s2), expect.Down(s3),
-					writesWithoutSentinels().For(193),
-					newClientIsLost().For(193),
+					expectWritesWithoutSentinels().For(193),
+					expectNewClientIsLost().For(193),
 				},
 			},
 		},
 	})
 }
 
-// inSentinelMode expects INFO to say that a server is a sentinel. Valkey has renamed the field.
-func inSentinelMode(node string) kit.Check {
+// expectInSentinelMode expects INFO to say that a server is a sentinel. Valkey has renamed the field.
+func expectInSentinelMode(node string) kit.Check {
 	return expect.ByVersion(version.Valkey80, expect.Info(node, "server", "redis_mode", "sentinel"), expect.Info(node, "server", "server_mode", "sentinel")).
 		Named("INFO server on "+node+" says that its mode is sentinel", node+" 的 INFO server 显示运行模式是 sentinel")
 }
 
-// oneByName starts the second sentinel as redis-sentinel, and the others as redis-server with --sentinel.
-func oneByName() lab.Topology {
-	t := classic()
+// oneByNameTopology starts the second sentinel as redis-sentinel, and the others as redis-server with --sentinel.
+func oneByNameTopology() lab.Topology {
+	t := classicTopology()
 	for i := range t.Nodes {
 		t.Nodes[i].ByName = t.Nodes[i].ID == s2
 	}
 	return t
 }
 
-func startedDifferently(a, b string) kit.Check {
+func expectStartedDifferently(a, b string) kit.Check {
 	return expect.That(a+" and "+b+" were started in different ways", a+" 与 "+b+" 的启动方式不同",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			byName := map[string]bool{a: r.Lab.MustNode(a).Spec().ByName, b: r.Lab.MustNode(b).Spec().ByName}
-			return r.Say("started as redis-sentinel: %s", "以 redis-sentinel 启动：%s", byNode(byName)),
+			return r.Say("started as redis-sentinel: %s", "以 redis-sentinel 启动：%s", formatByNode(byName)),
 				expect.ErrorIf(r, byName[a] == byName[b], "both were started in the same way", "两者的启动方式相同")
 		})
 }
@@ -96,10 +96,10 @@ const (
 	bulkBytes = bulkKeys * bulkValue
 )
 
-const bulkClient kit.Key[*lab.Observer] = "bulk-client"
+const bulkClientVal kit.Key[*lab.Observer] = "bulk-client"
 
-// carried has the number of bytes that a node received during the bulk write.
-func carried(node string) kit.Key[int64] { return kit.Key[int64]("carried:" + node) }
+// bytesReceived has the number of bytes that a node received during the bulk write.
+func bytesReceived(node string) kit.Key[int64] { return kit.Key[int64]("carried:" + node) }
 
 // writeABulk writes a megabyte through a client that knows only the sentinels, and counts how many bytes each node
 // received meanwhile.
@@ -116,7 +116,7 @@ func writeABulk(ctx context.Context, r *kit.Run) error {
 		before[n.ID()] = bytes
 	}
 	seen := r.Lab.Observe()
-	bulkClient.Set(r, seen)
+	bulkClientVal.Set(r, seen)
 	c := seen.FailoverClient(lab.MyMaster)
 	value := strings.Repeat("x", bulkValue)
 	for i := range bulkKeys {
@@ -129,32 +129,32 @@ func writeABulk(ctx context.Context, r *kit.Run) error {
 		if err != nil {
 			return err
 		}
-		carried(n.ID()).Set(r, bytes-before[n.ID()])
+		bytesReceived(n.ID()).Set(r, bytes-before[n.ID()])
 	}
 	return nil
 }
 
-// bulkWentTo expects a node to have received all of the data, or almost none of it.
-func bulkWentTo(node string, all bool) kit.Check {
+// expectBulkWentTo expects a node to have received all of the data, or almost none of it.
+func expectBulkWentTo(node string, all bool) kit.Check {
 	en, zh := node+" was sent the whole megabyte", node+" 收到了整整 1 MB"
 	if !all {
 		en, zh = node+" was sent none of it", node+" 没有收到这些数据"
 	}
-	return expect.That(en, zh, expect.Using(carried(node), func(_ context.Context, r *kit.Run, got int64) (string, error) {
+	return expect.That(en, zh, expect.Using(bytesReceived(node), func(_ context.Context, r *kit.Run, got int64) (string, error) {
 		return r.Say("%d bytes", "%d 字节", got),
 			expect.ErrorIf(r, all && got < bulkBytes || !all && got > bulkBytes/4, "%d bytes were written", "共写入 %d 字节", bulkBytes)
 	}))
 }
 
-func whoCarriesTheData(_ context.Context, r *kit.Run) (string, error) {
-	most := int64(0)
+func answerWhoCarriesTheData(_ context.Context, r *kit.Run) (string, error) {
+	maximum := int64(0)
 	for _, s := range r.Lab.Sentinels() {
-		most = max(most, carried(s.ID()).Or(r, 0))
+		maximum = max(maximum, bytesReceived(s.ID()).Or(r, 0))
 	}
 	switch {
-	case most >= bulkBytes:
+	case maximum >= bulkBytes:
 		return "all", nil
-	case most > bulkBytes/4:
+	case maximum > bulkBytes/4:
 		return "first", nil
 	}
 	return "nothing", nil

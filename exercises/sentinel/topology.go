@@ -28,11 +28,11 @@ const (
 	sentinelPorts = 19001
 )
 
-// limit is a setting of a watched master with its real and its short value, in milliseconds.
-type limit struct{ name, real, short string }
+// timeoutSetting is a setting of a watched master with its real and its short value, in milliseconds.
+type timeoutSetting struct{ name, real, short string }
 
-func limits() []limit {
-	return []limit{
+func timeoutSettings() []timeoutSetting {
+	return []timeoutSetting{
 		{"down-after-milliseconds", "30000", "3000"},
 		{"failover-timeout", "180000", "10000"},
 	}
@@ -41,31 +41,31 @@ func limits() []limit {
 // settings returns the limits of the source documents, followed by more.
 func settings(more ...lab.Directive) []lab.Directive {
 	out := []lab.Directive{{Name: "parallel-syncs", Value: "1"}}
-	for _, l := range limits() {
+	for _, l := range timeoutSettings() {
 		out = append(out, lab.Directive{Name: l.name, Value: l.real})
 	}
 	return append(out, more...)
 }
 
-// short replaces the real limits with short ones and leaves other values unchanged.
-func short(t lab.Topology) lab.Topology { return withLimits(t, limits()) }
+// shortenTimeouts replaces the real limits with short ones and leaves other values unchanged.
+func shortenTimeouts(t lab.Topology) lab.Topology { return withShortTimeouts(t, timeoutSettings()) }
 
-// retriesSoon shortens failover-timeout further than other lessons do, for lessons that wait for a second attempt.
-func retriesSoon(ex kit.Exercise) kit.Exercise {
+// withFastRetry shortens failover-timeout further than other lessons do, for lessons that wait for a second attempt.
+func withFastRetry(ex kit.Exercise) kit.Exercise {
 	ex.Short = func(t lab.Topology) lab.Topology {
-		return withLimits(t, append([]limit{{"failover-timeout", limits()[1].real, soonAgain}}, limits()...))
+		return withShortTimeouts(t, append([]timeoutSetting{{"failover-timeout", timeoutSettings()[1].real, shortFailoverTimeout}}, timeoutSettings()...))
 	}
 	return ex
 }
 
-// withLimits replaces the real value of each limit with the short one. The first limit that fits counts.
-func withLimits(t lab.Topology, all []limit) lab.Topology {
+// withShortTimeouts replaces the real value of each limit with the short one. The first limit that fits counts.
+func withShortTimeouts(t lab.Topology, all []timeoutSetting) lab.Topology {
 	for _, n := range t.Nodes {
 		for j := range n.Watches {
 			w := &n.Watches[j]
 			w.Settings = slices.Clone(w.Settings)
 			for k, d := range w.Settings {
-				if i := slices.IndexFunc(all, func(l limit) bool { return l.name == d.Name && l.real == d.Value }); i >= 0 {
+				if i := slices.IndexFunc(all, func(l timeoutSetting) bool { return l.name == d.Name && l.real == d.Value }); i >= 0 {
 					w.Settings[k].Value = all[i].short
 				}
 			}
@@ -74,21 +74,21 @@ func withLimits(t lab.Topology, all []limit) lab.Topology {
 	return t
 }
 
-// classic returns the topology of the source documents: a master, two replicas and three sentinels.
-func classic() lab.Topology { return watched(3, 2) }
+// classicTopology returns the topology of the source documents: a master, two replicas and three sentinels.
+func classicTopology() lab.Topology { return watchedTopology(3, 2) }
 
-// watched returns a master with replicas and the sentinels that watch it, on the ports of the source documents.
-func watched(sentinels, replicas int) lab.Topology {
+// watchedTopology returns a master with replicas and the sentinels that watch it, on the ports of the source documents.
+func watchedTopology(sentinels, replicas int) lab.Topology {
 	return lab.Sentinel(sentinels, replicas, settings()...).WithSplitPorts(dataPorts, sentinelPorts)
 }
 
-// lesson fills in what all lessons of the chapter have in common.
-func lesson(ex kit.Exercise) kit.Exercise {
-	ex.Chapter, ex.Short = chapter, short
+// withDefaults fills in what all lessons of the chapter have in common.
+func withDefaults(ex kit.Exercise) kit.Exercise {
+	ex.Chapter, ex.Short = chapter, shortenTimeouts
 	expect.MarkTurns(ex.Steps)
 	own := ex.Begin
 	ex.Begin = func(ctx context.Context, r *kit.Run) error {
-		noteLimits(r)
+		storeTimeouts(r)
 		if own != nil {
 			return own(ctx, r)
 		}
@@ -100,12 +100,12 @@ func lesson(ex kit.Exercise) kit.Exercise {
 // The limits of the running topology. Prose shows them as {val:down-after} and {val:failover-timeout}, and commands take
 // {val:down-after-ms}.
 const (
-	downAfter       kit.Key[time.Duration] = "down-after"
-	downAfterMillis kit.Key[int64]         = "down-after-ms"
-	failoverTimeout kit.Key[time.Duration] = "failover-timeout"
+	downAfterVal       kit.Key[time.Duration] = "down-after"
+	downAfterMillisVal kit.Key[int64]         = "down-after-ms"
+	failoverTimeoutVal kit.Key[time.Duration] = "failover-timeout"
 )
 
-func noteLimits(r *kit.Run) {
+func storeTimeouts(r *kit.Run) {
 	found := map[string]time.Duration{"down-after-milliseconds": 30 * time.Second, "failover-timeout": 3 * time.Minute}
 	for _, n := range r.Lab.Topology().Nodes {
 		for _, w := range n.Watches {
@@ -116,7 +116,7 @@ func noteLimits(r *kit.Run) {
 			}
 		}
 	}
-	downAfter.Set(r, found["down-after-milliseconds"])
-	downAfterMillis.Set(r, found["down-after-milliseconds"].Milliseconds())
-	failoverTimeout.Set(r, found["failover-timeout"])
+	downAfterVal.Set(r, found["down-after-milliseconds"])
+	downAfterMillisVal.Set(r, found["down-after-milliseconds"].Milliseconds())
+	failoverTimeoutVal.Set(r, found["failover-timeout"])
 }

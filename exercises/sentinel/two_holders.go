@@ -12,50 +12,50 @@ import (
 // The lock of the lesson, and the command that releases it. The holder only deletes a lock that
 // still belongs to them.
 const (
-	lockKey = "lock:report"
-	release = `EVAL "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return 0" 1 ` + lockKey
+	lockKey       = "lock:report"
+	releaseScript = `EVAL "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return 0" 1 ` + lockKey
 )
 
-// oneReplica returns a topology with a single replica that can take over.
-func oneReplica() lab.Topology { return watched(3, 1) }
+// oneReplicaTopology returns a topology with a single replica that can take over.
+func oneReplicaTopology() lab.Topology { return watchedTopology(3, 1) }
 
-// twoHolders: a lock is a write like any other, and a failover can lose it.
-func twoHolders() kit.Exercise {
-	return lesson(kit.Exercise{
+// twoLockHoldersLesson: a lock is a write like any other, and a failover can lose it.
+func twoLockHoldersLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID:       "sentinel/two-holders",
 		Since:    version.Redis70,
 		After:    []string{"sentinel/lost-writes"},
 		Needs:    []lab.Capability{lab.CanFault},
-		Topology: oneReplica,
-		Begin:    askMoreOften,
+		Topology: oneReplicaTopology,
+		Begin:    shortenInfoPeriod,
 		Steps: []kit.Step{
 			{
 				Name:     "first",
-				Commands: []kit.Cmd{splitOff(oneReplica(), node1), kit.At(node1, "SET "+lockKey+" alice NX PX 3600000")},
+				Commands: []kit.Cmd{partitionCommand(oneReplicaTopology(), node1), kit.At(node1, "SET "+lockKey+" alice NX PX 3600000")},
 				Look:     []kit.Cmd{kit.At(s1, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")},
-				Checks:   []kit.Check{expect.Get(node1, lockKey, "alice"), takenOver(node1), expect.Role(node2, "master")},
+				Checks:   []kit.Check{expect.Get(node1, lockKey, "alice"), expectNewMasterAgreed(node1), expect.Role(node2, "master")},
 			},
 			{
 				Name:     "second",
-				Answer:   whoHoldsIt,
+				Answer:   answerWhoHoldsIt,
 				Commands: []kit.Cmd{kit.At(node2, "SET "+lockKey+" bob NX PX 3600000")},
 				Look:     []kit.Cmd{kit.At(node1, "GET "+lockKey), kit.At(node2, "GET "+lockKey)},
 				Checks:   []kit.Check{expect.Called(node2, "set", 1), expect.Get(node2, lockKey, "bob"), expect.Get(node1, lockKey, "alice")},
 			},
 			{
 				Name:     "release",
-				Commands: []kit.Cmd{kit.AtLab("heal"), kit.At(node2, release+" alice")},
+				Commands: []kit.Cmd{kit.AtLab("heal"), kit.At(node2, releaseScript+" alice")},
 				Look:     []kit.Cmd{kit.At(node1, "ROLE"), kit.At(node1, "GET "+lockKey)},
 				Checks: []kit.Check{
 					expect.Called(node2, "eval", 1), expect.Get(node2, lockKey, "bob"),
-					followsNewMaster(node1), expect.Get(node1, lockKey, "bob").In(expect.SyncWithin),
+					expectFollowsNewMaster(node1), expect.Get(node1, lockKey, "bob").In(expect.SyncWithin),
 				},
 			},
 		},
 	})
 }
 
-func whoHoldsIt(ctx context.Context, r *kit.Run) (string, error) {
+func answerWhoHoldsIt(ctx context.Context, r *kit.Run) (string, error) {
 	there, err := expect.Ask(ctx, r, node2, "GET", lockKey)
 	if err != nil {
 		return "", err

@@ -13,21 +13,21 @@ import (
 	"redislab/node/version"
 )
 
-// validReplies: which replies to PING count as a sign of life.
-func validReplies() kit.Exercise {
-	return lesson(kit.Exercise{
+// validRepliesLesson: which replies to PING count as a sign of life.
+func validRepliesLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/valid-replies", Items: []int{220},
 		Since:    version.Redis70,
 		After:    []string{"sentinel/links"},
-		Topology: func() lab.Topology { return watched(1, 0) },
-		Begin:    noTakeover,
+		Topology: func() lab.Topology { return watchedTopology(1, 0) },
+		Begin:    preventFailover,
 		Steps: []kit.Step{
 			{
 				Name:   "one-by-one",
-				Answer: whichRepliesCount,
-				Do:     watchPretenders,
+				Answer: answerWhichRepliesCount,
+				Do:     watchFakeServers,
 				Look:   []kit.Cmd{kit.At(s1, "SENTINEL MASTERS"), kit.At(s1, "SENTINEL MASTER loading"), kit.At(s1, "SENTINEL MASTER busy")},
-				Checks: pretendersJudged(),
+				Checks: fakeServersJudged(),
 			},
 			{
 				Name:     "password",
@@ -35,28 +35,28 @@ func validReplies() kit.Exercise {
 				Look:     []kit.Cmd{kit.At(s1, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
 					expect.Stranger(node1, "NOAUTH", "PING").For(220),
-					flagged(s1, "s_down").For(220),
+					expectFlagged(s1, "s_down").For(220),
 				},
 			},
 			{
 				Name:     "auth-pass",
 				Commands: []kit.Cmd{kit.At(s1, "SENTINEL SET mymaster auth-pass secret")},
 				Look:     []kit.Cmd{kit.At(s1, "SENTINEL MASTER mymaster")},
-				Checks:   []kit.Check{notFlagged(s1, "s_down").For(220)},
+				Checks:   []kit.Check{expectNotFlagged(s1, "s_down").For(220)},
 			},
 		},
 	})
 }
 
-// answer is a reply to PING, its name in this lesson, and whether a sentinel accepts it as a sign of life.
-type answer struct {
+// pingReply is a reply to PING, its name in this lesson, and whether a sentinel accepts it as a sign of life.
+type pingReply struct {
 	name, reply string
 	valid       bool
 }
 
-// answers lists the invalid replies first. When they are judged, the limit has passed for the others too.
-func answers() []answer {
-	return []answer{
+// pingReplies lists the invalid replies first. When they are judged, the limit has passed for the others too.
+func pingReplies() []pingReply {
+	return []pingReply{
 		{"noauth", "-NOAUTH Authentication required.\r\n", false},
 		{"busy", "-BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.\r\n", false},
 		{"misconf", "-MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk.\r\n", false},
@@ -68,20 +68,20 @@ func answers() []answer {
 	}
 }
 
-const judgedFrom kit.Key[time.Time] = "judged-from"
+const judgingStartVal kit.Key[time.Time] = "judged-from"
 
-// noTakeover sets the quorum higher than the number of sentinels, which is one. So the sentinel never acts on its own
+// preventFailover sets the quorum higher than the number of sentinels, which is one. So the sentinel never acts on its own
 // opinion.
-func noTakeover(ctx context.Context, r *kit.Run) error {
+func preventFailover(ctx context.Context, r *kit.Run) error {
 	_, err := expect.Ask(ctx, r, s1, "SENTINEL", "SET", lab.MyMaster, "quorum", "2")
 	return err
 }
 
-// watchPretenders starts a server for each reply and makes the sentinel watch them all, with the same limit as the
+// watchFakeServers starts a server for each reply and makes the sentinel watch them all, with the same limit as the
 // master.
-func watchPretenders(ctx context.Context, r *kit.Run) error {
-	for _, a := range answers() {
-		addr, err := pretend(r, a.name, a.reply)
+func watchFakeServers(ctx context.Context, r *kit.Run) error {
+	for _, a := range pingReplies() {
+		addr, err := startFakeServer(r, a.name, a.reply)
 		if err != nil {
 			return err
 		}
@@ -89,7 +89,7 @@ func watchPretenders(ctx context.Context, r *kit.Run) error {
 		if err != nil {
 			return err
 		}
-		limit := fmt.Sprint(downAfter.Or(r, 0).Milliseconds())
+		limit := fmt.Sprint(downAfterVal.Or(r, 0).Milliseconds())
 		for _, words := range [][]string{
 			{"SENTINEL", "MONITOR", a.name, host, port, "2"},
 			{"SENTINEL", "SET", a.name, "down-after-milliseconds", limit},
@@ -99,20 +99,20 @@ func watchPretenders(ctx context.Context, r *kit.Run) error {
 			}
 		}
 	}
-	judgedFrom.Set(r, r.Lab.Clock().Now())
+	judgingStartVal.Set(r, r.Lab.Clock().Now())
 	return nil
 }
 
-// pretendersJudged expects each of these servers to be considered up or down, once the limit has passed since its
+// fakeServersJudged expects each of these servers to be considered up or down, once the limit has passed since its
 // first PING.
-func pretendersJudged() (all []kit.Check) {
-	for _, a := range answers() {
-		all = append(all, judged(a).For(220))
+func fakeServersJudged() (all []kit.Check) {
+	for _, a := range pingReplies() {
+		all = append(all, expectJudgedAs(a).For(220))
 	}
-	return append(all, scriptKilled())
+	return append(all, expectScriptKilled())
 }
 
-func judged(a answer) kit.Check {
+func expectJudgedAs(a pingReply) kit.Check {
 	reply, _, _ := strings.Cut(strings.TrimSpace(a.reply), " ")
 	if reply == "" {
 		reply = "silence"
@@ -121,30 +121,30 @@ func judged(a answer) kit.Check {
 	if a.valid {
 		en, zh = "the server that answers "+reply+" is up", "返回 "+reply+" 的服务器算正常"
 	}
-	return expect.That(en, zh, onFields(s1, a.name, func(r *kit.Run, f map[string]string) (string, error) {
+	return expect.That(en, zh, probeMasterFields(s1, a.name, func(r *kit.Run, f map[string]string) (string, error) {
 		seen := r.Say("%s: flags %s", "%s：标记 %s", a.name, f["flags"])
 		if !a.valid {
 			return seen, expect.ErrorIf(r, !expect.HasFlag(f, "s_down"), "it is not s_down", "它不是 s_down")
 		}
-		passed := r.Lab.Clock().Now().Sub(judgedFrom.Or(r, time.Time{}))
-		if passed < downAfter.Or(r, 0)+2*pingPeriod {
+		passed := r.Lab.Clock().Now().Sub(judgingStartVal.Or(r, time.Time{}))
+		if passed < downAfterVal.Or(r, 0)+2*pingPeriod {
 			return seen, r.Errorf("the limit has not passed", "时限还没有过")
 		}
 		return seen, expect.ErrorIf(r, expect.HasFlag(f, "s_down"), "it is s_down", "它是 s_down")
 	})).In(downWithin)
 }
 
-func scriptKilled() kit.Check {
+func expectScriptKilled() kit.Check {
 	return expect.That("the server that answers -BUSY was sent SCRIPT KILL", "返回 -BUSY 的服务器收到了 SCRIPT KILL",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			id := sentScriptKill.Or(r, "")
+			id := sentScriptKillVal.Or(r, "")
 			return id, expect.ErrorIf(r, id != "busy", "the sentinel has not sent it", "哨兵还没有发送")
 		}).In(expect.SyncWithin)
 }
 
-func whichRepliesCount(ctx context.Context, r *kit.Run) (string, error) {
+func answerWhichRepliesCount(ctx context.Context, r *kit.Run) (string, error) {
 	var up []string
-	for _, a := range answers() {
+	for _, a := range pingReplies() {
 		f, err := expect.SentinelMaster(ctx, r, s1, a.name)
 		if err != nil {
 			return "", err

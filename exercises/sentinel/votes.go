@@ -12,36 +12,36 @@ import (
 	"redislab/lab"
 )
 
-// votes: an election that nobody wins, the next attempt, and how a sentinel gives its vote.
-func votes() kit.Exercise {
-	return retriesSoon(lesson(kit.Exercise{
+// votesLesson: an election that nobody wins, the next attempt, and how a sentinel gives its vote.
+func votesLesson() kit.Exercise {
+	return withFastRetry(withDefaults(kit.Exercise{
 		ID: "sentinel/votes", Items: []int{222},
 		After:    []string{"sentinel/o-down"},
-		Topology: oneCandidate,
+		Topology: oneCandidateTopology,
 		Steps: []kit.Step{
 			{
 				Name:     "rounds",
-				Answer:   whoLeads,
+				Answer:   answerWhoLeads,
 				Look:     []kit.Cmd{kit.At(s1, "SENTINEL MASTER mymaster")},
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Checks: []kit.Check{
-					told(s1, "+try-failover").For(222),
-					told(s1, "-failover-abort-not-elected").For(222),
-					votesIn("1", 1).For(222),
-					told(s1, "+elected-leader").In(retryWithin).For(222),
-					votesIn("2", 2).For(222),
-					triedAgainLater().For(222),
-					takenOver(node1),
-					addrKnown(),
+					expectEventReported(s1, "+try-failover").For(222),
+					expectEventReported(s1, "-failover-abort-not-elected").For(222),
+					expectVotesIn("1", 1).For(222),
+					expectEventReported(s1, "+elected-leader").In(retryWithin).For(222),
+					expectVotesIn("2", 2).For(222),
+					expectTriedAgainLater().For(222),
+					expectNewMasterAgreed(node1),
+					expectStoreMasterAddr(),
 				},
 			},
 			{
 				Name:     "by-hand",
-				Answer:   whatIsBobTold,
+				Answer:   answerWhatIsBobTold,
 				Commands: []kit.Cmd{kit.At(s2, voteFor("7", "alice")), kit.At(s2, voteFor("7", "bob"))},
 				Checks: []kit.Check{
-					told(s2, "+vote-for-leader").For(222),
-					firstComeFirstServed().For(222),
+					expectEventReported(s2, "+vote-for-leader").For(222),
+					expectFirstComeFirstServed().For(222),
 				},
 			},
 			{
@@ -49,8 +49,8 @@ func votes() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("restart " + s2), kit.At(s2, voteFor("7", "bob"))},
 				Checks: []kit.Check{
 					expect.Restarted(s2),
-					fileSays(s2, "sentinel leader-epoch "+lab.MyMaster+" 7", true).For(222),
-					noSecondVote().For(222),
+					expectConfigFileHas(s2, "sentinel leader-epoch "+lab.MyMaster+" 7", true).For(222),
+					expectNoSecondVote().For(222),
 				},
 			},
 		},
@@ -59,10 +59,10 @@ func votes() kit.Exercise {
 
 const retryWithin = 10 * time.Minute // until a candidate that gave up tries again
 
-// oneCandidate returns a topology in which only sentinel-1 considers the master down in time. The others have a much
+// oneCandidateTopology returns a topology in which only sentinel-1 considers the master down in time. The others have a much
 // longer limit and only vote. According to their files, they have already used their votes of epoch 1.
-func oneCandidate() lab.Topology {
-	t := classic()
+func oneCandidateTopology() lab.Topology {
+	t := classicTopology()
 	for i := range t.Nodes {
 		n := &t.Nodes[i]
 		switch {
@@ -78,9 +78,9 @@ func oneCandidate() lab.Topology {
 	return t
 }
 
-// votesIn expects at least this many votes for sentinel-1 in an epoch. In the first epoch it expects exactly one, its
+// expectVotesIn expects at least this many votes for sentinel-1 in an epoch. In the first epoch it expects exactly one, its
 // own.
-func votesIn(epoch string, want int) kit.Check {
+func expectVotesIn(epoch string, want int) kit.Check {
 	c := expect.That(
 		fmt.Sprintf("votes for sentinel-1 in epoch %s: %d", epoch, want),
 		fmt.Sprintf("纪元 %s 中投给 sentinel-1 的票：%d", epoch, want),
@@ -98,30 +98,30 @@ func votesIn(epoch string, want int) kit.Check {
 	return c
 }
 
-func triedAgainLater() kit.Check {
+func expectTriedAgainLater() kit.Check {
 	return expect.That("the next attempt came 2 × failover-timeout after the first", "下一次尝试在第一次之后 2 × failover-timeout",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			gap, err := retryGap(r)
 			if err != nil {
 				return "", err
 			}
-			return lasted(r, "retry-gap", "from one attempt to the next", "两次尝试之间", gap, 2*failoverTimeout.Or(r, 0)-lag, 0)
+			return measuredDuration(r, "retry-gap", "from one attempt to the next", "两次尝试之间", gap, 2*failoverTimeoutVal.Or(r, 0)-eventLag, 0)
 		})
 }
 
 // retryGap returns the time between sentinel-1's first two attempts.
 func retryGap(r *kit.Run) (time.Duration, error) {
-	tries := times(r, said(s1, "+try-failover"))
+	tries := eventTimes(r, matchEvent(s1, "+try-failover"))
 	if len(tries) < 2 {
 		return 0, r.Errorf("%s has tried %d times so far", "%s 目前尝试了 %d 次", s1, len(tries))
 	}
 	return tries[1].Sub(tries[0]), nil
 }
 
-// addrKnown stores the new master's address in the form that commands need: {val:new-addr}.
-func addrKnown() kit.Check {
+// expectStoreMasterAddr stores the new master's address in the form that commands need: {val:new-addr}.
+func expectStoreMasterAddr() kit.Check {
 	return expect.That("the new master's address is known", "新主节点的地址已知",
-		expect.Using(newMaster, func(_ context.Context, r *kit.Run, id string) (string, error) {
+		expect.Using(newMasterVal, func(_ context.Context, r *kit.Run, id string) (string, error) {
 			addr := r.Expand("{host:" + id + "} {port:" + id + "}")
 			kit.Key[string]("new-addr").Set(r, addr)
 			return addr, nil
@@ -133,8 +133,8 @@ func voteFor(epoch, candidate string) string {
 	return "SENTINEL IS-MASTER-DOWN-BY-ADDR {val:new-addr} " + epoch + " " + candidate
 }
 
-// ballot asks sentinel-2 for its last vote and that vote's epoch: "alice 7". With epoch 0 it requests no vote, whoever the candidate is.
-func ballot(ctx context.Context, r *kit.Run, epoch, candidate string) (string, error) {
+// lastVote asks sentinel-2 for its last vote and that vote's epoch: "alice 7". With epoch 0 it requests no vote, whoever the candidate is.
+func lastVote(ctx context.Context, r *kit.Run, epoch, candidate string) (string, error) {
 	v, err := expect.AskSentinel(ctx, r, s2, strings.Fields(r.Expand(voteFor(epoch, candidate)))...)
 	if err != nil {
 		return "", err
@@ -143,42 +143,42 @@ func ballot(ctx context.Context, r *kit.Run, epoch, candidate string) (string, e
 	return strings.Join(words[min(1, len(words)):], " "), nil
 }
 
-// firstComeFirstServed expects the vote of epoch 7 to stay with the first candidate, whoever asks later.
-func firstComeFirstServed() kit.Check {
+// expectFirstComeFirstServed expects the vote of epoch 7 to stay with the first candidate, whoever asks later.
+func expectFirstComeFirstServed() kit.Check {
 	return expect.That("a later request for the vote of epoch 7 is answered with alice", "之后再来要纪元 7 的票，得到的都是 alice",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			vote, err := ballot(ctx, r, "0", "carol")
+			vote, err := lastVote(ctx, r, "0", "carol")
 			if err == nil && strings.HasSuffix(vote, " 7") { // the vote has been given, so asking again changes nothing
-				vote, err = ballot(ctx, r, "7", "carol")
+				vote, err = lastVote(ctx, r, "7", "carol")
 			}
 			return r.Say("carol is told %s", "carol 得到的回复是 %s", vote),
 				cmp.Or(err, expect.ErrorIf(r, vote != "alice 7", "it should be alice in epoch 7", "应该是纪元 7 的 alice"))
 		})
 }
 
-// noSecondVote expects that a restarted sentinel still knows that it has voted, although it has forgotten for whom.
-func noSecondVote() kit.Check {
+// expectNoSecondVote expects that a restarted sentinel still knows that it has voted, although it has forgotten for whom.
+func expectNoSecondVote() kit.Check {
 	return expect.That("after the restart there is no second vote for epoch 7", "重启之后，纪元 7 的票也不会再投一次",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			vote, err := ballot(ctx, r, "7", "bob")
+			vote, err := lastVote(ctx, r, "7", "bob")
 			return r.Say("bob is told %s", "bob 得到的回复是 %s", vote),
 				cmp.Or(err, expect.ErrorIf(r, vote != "* 7", "it should be * in epoch 7", "应该是纪元 7 的 *"))
 		}).In(expect.SyncWithin)
 }
 
-func whoLeads(_ context.Context, r *kit.Run) (string, error) {
+func answerWhoLeads(_ context.Context, r *kit.Run) (string, error) {
 	gap, err := retryGap(r)
 	switch {
 	case err != nil:
 		return "promotes", nil
-	case gap >= 2*failoverTimeout.Or(r, 0)-lag:
+	case gap >= 2*failoverTimeoutVal.Or(r, 0)-eventLag:
 		return "next-epoch", nil
 	}
 	return "asks-again", nil
 }
 
-func whatIsBobTold(ctx context.Context, r *kit.Run) (string, error) {
-	vote, err := ballot(ctx, r, "0", "carol")
+func answerWhatIsBobTold(ctx context.Context, r *kit.Run) (string, error) {
+	vote, err := lastVote(ctx, r, "0", "carol")
 	if strings.HasPrefix(vote, "bob ") {
 		return "bob", err
 	}

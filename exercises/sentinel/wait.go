@@ -9,13 +9,13 @@ import (
 	"redislab/node/event"
 )
 
-// waitIsNoPromise: WAIT counts replicas that have the write, but another replica may be promoted.
-func waitIsNoPromise() kit.Exercise {
-	return lesson(kit.Exercise{
+// waitIsNoPromiseLesson: WAIT counts replicas that have the write, but another replica may be promoted.
+func waitIsNoPromiseLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/wait", Items: []int{338},
 		After:    []string{"sentinel/bounded-loss"},
 		Needs:    []lab.Capability{lab.CanFault},
-		Topology: withGuards,
+		Topology: minReplicasTopology,
 		Steps: []kit.Step{
 			{
 				Name:     "all-well",
@@ -27,38 +27,38 @@ func waitIsNoPromise() kit.Exercise {
 			},
 			{
 				Name:     "wrong-side",
-				Answer:   areTheySafe,
+				Answer:   answerAreTheySafe,
 				Do:       startSplitWriter(true),
-				Commands: []kit.Cmd{splitOff(withGuards(), node1, node2)},
+				Commands: []kit.Cmd{partitionCommand(minReplicasTopology(), node1, node2)},
 				Look:     []kit.Cmd{kit.At(node1, "SET balance 0"), kit.At(node1, "WAIT 1 1000"), kit.At(s1, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")},
-				Pitfalls: []kit.Pitfall{{Name: "master-alone", Fatal: true, Commands: []kit.Cmd{splitOff(withGuards(), node1), untilReplaced()}}},
+				Pitfalls: []kit.Pitfall{{Name: "master-alone", Fatal: true, Commands: []kit.Cmd{partitionCommand(minReplicasTopology(), node1), waitForFailover()}}},
 				Checks: []kit.Check{
-					takenOver(node1),
+					expectNewMasterAgreed(node1),
 					expect.LostAfter(expect.Follows(node2, node1), expect.Kind(event.Role, node2)),
 					expect.Role(node3, "master"),
-					confirmedAndLost().For(338),
+					expectConfirmedAndLost().For(338),
 				},
 			},
 		},
 	})
 }
 
-const confirmedLost kit.Key[int] = "confirmed-lost"
+const confirmedLostVal kit.Key[int] = "confirmed-lost"
 
-func confirmedAndLost() kit.Check {
+func expectConfirmedAndLost() kit.Check {
 	return expect.That("the new master lacks writes for which WAIT returned 1", "WAIT 返回 1 的写入，新主节点上没有",
-		losses(func(_ context.Context, r *kit.Run, b *splitWriter, lost []lab.Stamp) (string, error) {
+		probeLosses(func(_ context.Context, r *kit.Run, b *splitWriter, lost []lab.Stamp) (string, error) {
 			waited, _, _ := b.acked()
-			n := among(waited, lost)
-			confirmedLost.Set(r, n)
+			n := countCommon(waited, lost)
+			confirmedLostVal.Set(r, n)
 			r.Measure("lost, with WAIT 1", "丢失的写入（WAIT 返回 1）", n)
 			return r.Say("%d writes with WAIT ≥ 1, %d of them missing", "WAIT ≥ 1 的写入 %d 次，其中丢失 %d 次", len(waited), n),
 				expect.ErrorIf(r, n == 0, "none of them is missing", "它们都没有丢失")
 		})).In(expect.SyncWithin)
 }
 
-func areTheySafe(_ context.Context, r *kit.Run) (string, error) {
-	n, err := confirmedLost.Get(r)
+func answerAreTheySafe(_ context.Context, r *kit.Run) (string, error) {
+	n, err := confirmedLostVal.Get(r)
 	if n > 0 {
 		return "no", err
 	}

@@ -16,14 +16,14 @@ import (
 )
 
 const (
-	writeEvery = 50 * time.Millisecond  // on the lab's clock
-	writeLimit = time.Second            // time limit for one write
-	waitLimit  = 100 * time.Millisecond // the timeout that the split writer passes to WAIT
-	writerKey  = "ledger"               // a list with one element per write
+	writeInterval = 50 * time.Millisecond  // on the lab's clock
+	writeTimeout  = time.Second            // time limit for one write
+	waitTimeout   = 100 * time.Millisecond // the timeout that the split writer passes to WAIT
+	writerKey     = "ledger"               // a list with one element per write
 )
 
-// theWriter has seen what happened to the writer's connections and writes.
-const theWriter kit.Key[*lab.Observer] = "writer"
+// writerObserverVal has seen what happened to the writer's connections and writes.
+const writerObserverVal kit.Key[*lab.Observer] = "writer"
 
 // startWriter starts a program that writes entries of the lab's ledger until the lesson is left. Its client knows only the sentinels.
 // startWriter returns when the first write was acknowledged. A lesson can have only one writer.
@@ -37,22 +37,22 @@ func startWriter(ctx context.Context, r *kit.Run) error {
 	if err := push(ctx); err != nil {
 		return err
 	}
-	theWriter.Set(r, seen)
-	r.Background(func(life context.Context) { again(life, r, push) })
+	writerObserverVal.Set(r, seen)
+	r.Background(func(ctx context.Context) { writeLoop(ctx, r, push) })
 	return nil
 }
 
-// again writes until life ends. The ledger and the observer record errors.
-func again(life context.Context, r *kit.Run, write func(context.Context) error) {
-	for r.Sleep(life, writeEvery) == nil {
-		one, cancel := context.WithTimeout(life, writeLimit)
+// writeLoop writes until life ends. The ledger and the observer record errors.
+func writeLoop(ctx context.Context, r *kit.Run, write func(context.Context) error) {
+	for r.Sleep(ctx, writeInterval) == nil {
+		one, cancel := context.WithTimeout(ctx, writeTimeout)
 		_ = write(one)
 		cancel()
 	}
 }
 
-// sentinelThenMaster expects a client to have connected only to sentinels before it connected to the master.
-func sentinelThenMaster(client kit.Key[*lab.Observer]) kit.Check {
+// expectSentinelThenMaster expects a client to have connected only to sentinels before it connected to the master.
+func expectSentinelThenMaster(client kit.Key[*lab.Observer]) kit.Check {
 	return expect.That("the client connected to a sentinel first, then to the master", "客户端先连哨兵，再连主节点",
 		expect.Using(client, func(_ context.Context, r *kit.Run, o *lab.Observer) (string, error) {
 			var dialled []string
@@ -65,10 +65,10 @@ func sentinelThenMaster(client kit.Key[*lab.Observer]) kit.Check {
 		}))
 }
 
-// writesGoOn expects the writer, which only knows the sentinels, to have found the new master.
-func writesGoOn() kit.Check {
+// expectWritesContinue expects the writer, which only knows the sentinels, to have found the new master.
+func expectWritesContinue() kit.Check {
 	return expect.That("the client that knows only the sentinels writes again", "只知道哨兵地址的客户端又能写了",
-		expect.Using(theWriter, func(_ context.Context, r *kit.Run, o *lab.Observer) (string, error) {
+		expect.Using(writerObserverVal, func(_ context.Context, r *kit.Run, o *lab.Observer) (string, error) {
 			outages := o.Seen().Outages
 			if len(outages) == 0 {
 				return r.Say("no outage", "没有中断"), r.Errorf("writes should have failed for a while", "写入应该中断过一段时间")
@@ -78,11 +78,11 @@ func writesGoOn() kit.Check {
 		})).In(failoverWithin)
 }
 
-// writesWithoutSentinels expects the writer to go on without an outage when all sentinels are dead.
-func writesWithoutSentinels() kit.Check {
+// expectWritesWithoutSentinels expects the writer to go on without an outage when all sentinels are dead.
+func expectWritesWithoutSentinels() kit.Check {
 	const more = 20
 	const writtenBefore kit.Key[int] = "written-when-all-were-dead"
-	failed := func(r *kit.Run) bool { return len(theWriter.Or(r, &lab.Observer{}).Seen().Outages) > 0 }
+	failed := func(r *kit.Run) bool { return len(writerObserverVal.Or(r, &lab.Observer{}).Seen().Outages) > 0 }
 	c := expect.That("the connected client keeps writing without a gap", "已连接的客户端继续写入，没有中断",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			if failed(r) {
@@ -103,7 +103,7 @@ func writesWithoutSentinels() kit.Check {
 	return c
 }
 
-func newClientIsLost() kit.Check {
+func expectNewClientIsLost() kit.Check {
 	return expect.That("a client that connects only now finds no sentinel to ask", "现在才来连接的客户端找不到可以询问的哨兵",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			c := r.Lab.FailoverClient(lab.MyMaster, func(o *redis.FailoverOptions) {
@@ -124,22 +124,22 @@ func newClientIsLost() kit.Check {
 		})
 }
 
-// east is the name of a client on the master's side of the network.
-const east = "client-east"
+// masterSideClient is the name of a client on the master's side of the network.
+const masterSideClient = "client-east"
 
 // splitWriter is a program that writes to the master all the time. It is on the master's side of a split network.
 type splitWriter struct {
-	seen   *lab.Observer
-	client *redis.Client
-	wait   bool
+	observer *lab.Observer
+	client   *redis.Client
+	wait     bool
 
-	mu      sync.Mutex
-	lastAck time.Time
-	waited  []lab.Stamp // writes that a replica acknowledged too, according to WAIT
-	alone   []lab.Stamp // writes that only the master acknowledged
+	mu           sync.Mutex
+	lastAck      time.Time
+	waited       []lab.Stamp // writes that a replica acknowledged too, according to WAIT
+	unreplicated []lab.Stamp // writes that only the master acknowledged
 }
 
-const theSplitWriter kit.Key[*splitWriter] = "split-writer"
+const activeSplitWriterVal kit.Key[*splitWriter] = "split-writer"
 
 // startSplitWriter returns a function that starts the writer. With wait, each write is followed by WAIT 1, and the function returns once a
 // replica has acknowledged one: on a busy machine, the network could be split before that.
@@ -149,8 +149,8 @@ func startSplitWriter(wait bool) func(context.Context, *kit.Run) error {
 		if err != nil {
 			return err
 		}
-		b := &splitWriter{seen: r.Lab.Observe(east), wait: wait}
-		b.client = b.seen.Client(m)
+		b := &splitWriter{observer: r.Lab.Observe(masterSideClient), wait: wait}
+		b.client = b.observer.Client(m)
 		write := func(ctx context.Context) error { return b.write(ctx, r) }
 		err = r.Until(ctx, expect.SyncWithin, "a write", func(ctx context.Context) error {
 			err := write(ctx)
@@ -162,8 +162,8 @@ func startSplitWriter(wait bool) func(context.Context, *kit.Run) error {
 		if err != nil {
 			return err
 		}
-		theSplitWriter.Set(r, b)
-		r.Background(func(life context.Context) { again(life, r, write) })
+		activeSplitWriterVal.Set(r, b)
+		r.Background(func(ctx context.Context) { writeLoop(ctx, r, write) })
 		return nil
 	}
 }
@@ -176,7 +176,7 @@ func (b *splitWriter) write(ctx context.Context, r *kit.Run) error {
 	now := r.Lab.Clock().Now()
 	replicas := int64(0)
 	if b.wait { // WAIT needs the same connection, and nobody else uses this client
-		replicas, err = b.client.Wait(ctx, 1, waitLimit).Result()
+		replicas, err = b.client.Wait(ctx, 1, waitTimeout).Result()
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -184,7 +184,7 @@ func (b *splitWriter) write(ctx context.Context, r *kit.Run) error {
 	if err == nil && replicas > 0 {
 		b.waited = append(b.waited, stamp)
 	} else {
-		b.alone = append(b.alone, stamp)
+		b.unreplicated = append(b.unreplicated, stamp)
 	}
 	return nil
 }
@@ -194,7 +194,7 @@ func (b *splitWriter) write(ctx context.Context, r *kit.Run) error {
 func (b *splitWriter) acked() (waited, alone []lab.Stamp, last time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return slices.Clone(b.waited), slices.Clone(b.alone), b.lastAck
+	return slices.Clone(b.waited), slices.Clone(b.unreplicated), b.lastAck
 }
 
 // readBack reads all writes back from a node and compares them with the acknowledged ones.
@@ -207,10 +207,10 @@ func readBack(ctx context.Context, r *kit.Run, node string) (lab.Report, error) 
 	return r.Lab.Ledger().Report(), err
 }
 
-// losses returns a probe that passes the acknowledged writes which the new master lacks to judge.
-func losses(judge func(ctx context.Context, r *kit.Run, b *splitWriter, lost []lab.Stamp) (seen string, err error)) probe {
-	return expect.Using(theSplitWriter, func(ctx context.Context, r *kit.Run, b *splitWriter) (string, error) {
-		to, err := newMaster.Get(r)
+// probeLosses returns a probe that passes the acknowledged writes which the new master lacks to judge.
+func probeLosses(judge func(ctx context.Context, r *kit.Run, b *splitWriter, lost []lab.Stamp) (seen string, err error)) probeFunc {
+	return expect.Using(activeSplitWriterVal, func(ctx context.Context, r *kit.Run, b *splitWriter) (string, error) {
+		to, err := newMasterVal.Get(r)
 		if err != nil {
 			return "", err
 		}
@@ -222,8 +222,8 @@ func losses(judge func(ctx context.Context, r *kit.Run, b *splitWriter, lost []l
 	})
 }
 
-// among returns how many stamps of some are also in all.
-func among(some, all []lab.Stamp) (n int) {
+// countCommon returns how many stamps of some are also in all.
+func countCommon(some, all []lab.Stamp) (n int) {
 	in := map[lab.Stamp]bool{}
 	for _, s := range all {
 		in[s] = true
@@ -236,14 +236,14 @@ func among(some, all []lab.Stamp) (n int) {
 	return n
 }
 
-// splitOff returns the command that partitions the network: these nodes and the writer on one side, and all other nodes on the
+// partitionCommand returns the command that partitions the network: these nodes and the writer on one side, and all other nodes on the
 // other.
-func splitOff(t lab.Topology, ids ...string) kit.Cmd {
+func partitionCommand(t lab.Topology, ids ...string) kit.Cmd {
 	var others []string
 	for _, n := range t.Nodes {
 		if !slices.Contains(ids, n.ID) {
 			others = append(others, n.ID)
 		}
 	}
-	return kit.AtLab(fmt.Sprintf("partition %s,%s %s", strings.Join(ids, ","), east, strings.Join(others, ",")))
+	return kit.AtLab(fmt.Sprintf("partition %s,%s %s", strings.Join(ids, ","), masterSideClient, strings.Join(others, ",")))
 }

@@ -11,27 +11,27 @@ import (
 	"redislab/node/version"
 )
 
-// wrongAddress: a sentinel's file names a replica as the master.
-func wrongAddress() kit.Exercise {
-	return lesson(kit.Exercise{
+// wrongAddressLesson: a sentinel's file names a replica as the master.
+func wrongAddressLesson() kit.Exercise {
+	return withDefaults(kit.Exercise{
 		ID: "sentinel/wrong-address", Items: []int{31},
 		Since:    version.Redis70,
 		After:    []string{"sentinel/discovery"},
-		Topology: classic,
-		Begin:    roleLimits,
+		Topology: classicTopology,
+		Begin:    storeRoleTimeout,
 		Steps: []kit.Step{
 			{
 				Name:     "wrong",
-				Answer:   doesItFollowTheReplica,
+				Answer:   answerDoesItFollowTheReplica,
 				Commands: monitorAt(node2),
 				Look:     []kit.Cmd{kit.At(s1, "SENTINEL MASTER mymaster"), kit.At(s2, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")},
 				Checks: []kit.Check{
-					field(s1, "role-reported", "slave").For(31),
-					names(s1, lab.MyMaster, node2).For(31), names(s2, lab.MyMaster, node1).For(31), names(s3, lab.MyMaster, node1).For(31),
+					expectMasterField(s1, "role-reported", "slave").For(31),
+					expectReportsMaster(s1, lab.MyMaster, node2).For(31), expectReportsMaster(s2, lab.MyMaster, node1).For(31), expectReportsMaster(s3, lab.MyMaster, node1).For(31),
 					expect.Fails(node2, "READONLY", "SET", "name", "king"),
-					flagged(s1, "s_down").For(31),
-					afterTheRoleLimit().For(31),
-					notFlagged(s1, "o_down").For(31),
+					expectFlagged(s1, "s_down").For(31),
+					expectAfterRoleTimeout().For(31),
+					expectNotFlagged(s1, "o_down").For(31),
 				},
 			},
 			{
@@ -39,10 +39,10 @@ func wrongAddress() kit.Exercise {
 				Commands: monitorAt(node1),
 				Look:     []kit.Cmd{kit.At(s1, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
-					allName(node1).For(31),
-					field(s1, "role-reported", "master").For(31),
-					field(s1, "num-slaves", "2"), field(s1, "num-other-sentinels", "2"),
-					notFlagged(s1, "s_down").For(31),
+					expectAllReportMaster(node1).For(31),
+					expectMasterField(s1, "role-reported", "master").For(31),
+					expectMasterField(s1, "num-slaves", "2"), expectMasterField(s1, "num-other-sentinels", "2"),
+					expectNotFlagged(s1, "s_down").For(31),
 				},
 			},
 		},
@@ -61,41 +61,41 @@ func monitorAt(node string) []kit.Cmd {
 // logLag is a tolerance: the lab reads events of processes from their logs.
 const logLag = 600 * time.Millisecond
 
-// roleLimit is how long a watched master may report the role of a replica: down-after plus two INFO
+// wrongRoleTimeoutVal is how long a watched master may report the role of a replica: down-after plus two INFO
 // periods.
-const roleLimit kit.Key[time.Duration] = "role-limit"
+const wrongRoleTimeoutVal kit.Key[time.Duration] = "role-limit"
 
-// roleLimits stores the limit for the prose. Where time is real, it also makes sentinel-1 ask for INFO
+// storeRoleTimeout stores the limit for the prose. Where time is real, it also makes sentinel-1 ask for INFO
 // more often.
-func roleLimits(ctx context.Context, r *kit.Run) error {
+func storeRoleTimeout(ctx context.Context, r *kit.Run) error {
 	period := infoPeriod
 	if !r.Simulated() {
 		period = time.Second
 	}
-	roleLimit.Set(r, downAfter.Or(r, 0)+2*period)
+	wrongRoleTimeoutVal.Set(r, downAfterVal.Or(r, 0)+2*period)
 	kit.Key[time.Duration]("info-period").Set(r, period)
-	return askMoreOftenInRealTime(ctx, r)
+	return shortenInfoPeriodInRealTime(ctx, r)
 }
 
-// afterTheRoleLimit expects +sdown to come when the limit for a wrong role has passed since SENTINEL
+// expectAfterRoleTimeout expects +sdown to come when the limit for a wrong role has passed since SENTINEL
 // MONITOR.
-func afterTheRoleLimit() kit.Check {
+func expectAfterRoleTimeout() kit.Check {
 	return expect.That("s_down came after down-after and two INFO periods", "s_down 出现在 down-after 加两个 INFO 周期之后",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			var began time.Time
-			for _, e := range expect.Events(r, said(s1, "+monitor").Or(saidOfMaster(s1, "+sdown"))) {
+			for _, e := range expect.Events(r, matchEvent(s1, "+monitor").Or(matchMasterEvent(s1, "+sdown"))) {
 				if e.Fields["name"] == "+monitor" {
 					began = e.At
 				} else if !began.IsZero() {
-					return lasted(r, "wrong-role", "from SENTINEL MONITOR to s_down", "从 SENTINEL MONITOR 到 s_down", e.At.Sub(began), roleLimit.Or(r, 0)-logLag, 0)
+					return measuredDuration(r, "wrong-role", "from SENTINEL MONITOR to s_down", "从 SENTINEL MONITOR 到 s_down", e.At.Sub(began), wrongRoleTimeoutVal.Or(r, 0)-logLag, 0)
 				}
 			}
 			return "", r.Errorf("%s has not reported +sdown", "%s 还没有发出 +sdown", s1)
 		}).In(downWithin)
 }
 
-func doesItFollowTheReplica(ctx context.Context, r *kit.Run) (string, error) {
-	f, err := fields(ctx, r, s1)
+func answerDoesItFollowTheReplica(ctx context.Context, r *kit.Run) (string, error) {
+	f, err := masterFields(ctx, r, s1)
 	switch {
 	case err != nil:
 		return "", err

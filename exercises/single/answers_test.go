@@ -21,7 +21,11 @@ func TestAnswersFollowTheLab(t *testing.T) {
 		return kit.Lines(all...)
 	}
 	sizes := func(off, on int64) expect.Action {
-		return func(_ context.Context, r *kit.Run) error { shortOff.Set(r, off); shortOn.Set(r, on); return nil }
+		return func(_ context.Context, r *kit.Run) error {
+			shortSizeUncompressedVal.Set(r, off)
+			shortSizeCompressedVal.Set(r, on)
+			return nil
+		}
 	}
 	open := func(ctx context.Context, r *kit.Run) error { // on the lab's connection, which knows the password
 		_, err := expect.Ask(ctx, r, "node-1", "CONFIG", "SET", "requirepass", "")

@@ -9,12 +9,12 @@ import (
 )
 
 const (
-	logBefore kit.Key[int64] = "log-before" // size of the append-only file in bytes
-	logAfter  kit.Key[int64] = "log-after"
+	aofSizeBeforeVal kit.Key[int64] = "log-before" // size of the append-only file in bytes
+	aofSizeAfterVal  kit.Key[int64] = "log-after"
 )
 
-// appendOnly: a killed node keeps its data if it has an append-only file.
-func appendOnly() kit.Exercise {
+// appendOnlyLesson: a killed node keeps its data if it has an append-only file.
+func appendOnlyLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "single/append-only", Chapter: chapter, Items: []int{127},
 		After: []string{"single/own-files"},
@@ -41,9 +41,9 @@ func appendOnly() kit.Exercise {
 			{
 				Name:     "rewrite",
 				Do:       countVisits,
-				Answer:   howMuchShorter,
+				Answer:   answerHowMuchShorter,
 				Commands: []kit.Cmd{kit.At("blue", "BGREWRITEAOF")},
-				Checks:   []kit.Check{shorterLog()},
+				Checks:   []kit.Check{expectAofShrunk()},
 			},
 			{
 				Name:     "still-there",
@@ -62,18 +62,18 @@ func countVisits(ctx context.Context, r *kit.Run) error {
 		}
 	}
 	n, err := expect.Number(ctx, r, "blue", "persistence", "aof_current_size")
-	logBefore.Set(r, n)
+	aofSizeBeforeVal.Set(r, n)
 	return err
 }
 
-func shorterLog() kit.Check {
+func expectAofShrunk() kit.Check {
 	return expect.That("the append-only file of blue has been rewritten and is smaller", "blue 的 AOF 已经重写，并且变小了",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			n, err := expect.Numbers(ctx, r, "blue", "persistence", "aof_current_size", "aof_pending_bio_fsync")
 			if err != nil {
 				return "", err
 			}
-			before, now, waiting := logBefore.Or(r, 0), n[0], n[1]
+			before, now, waiting := aofSizeBeforeVal.Or(r, 0), n[0], n[1]
 			seen := r.Say("%d bytes before, %d now", "之前 %d 字节，现在 %d", before, now)
 			if now >= before {
 				return seen, r.Errorf("the file isn't smaller", "AOF 还没有变小")
@@ -82,15 +82,15 @@ func shorterLog() kit.Check {
 			if waiting > 0 {
 				return seen, r.Errorf("the new file isn't on disk yet", "新的 AOF 还没有写到磁盘")
 			}
-			logAfter.Set(r, now)
+			aofSizeAfterVal.Set(r, now)
 			r.Measure("bytes of the file after the rewrite", "重写后的 AOF 字节数", now)
 			return seen, nil
 		}).For(127)
 }
 
-func howMuchShorter(_ context.Context, r *kit.Run) (string, error) {
-	before := logBefore.Or(r, 0)
-	after, err := logAfter.Get(r)
+func answerHowMuchShorter(_ context.Context, r *kit.Run) (string, error) {
+	before := aofSizeBeforeVal.Or(r, 0)
+	after, err := aofSizeAfterVal.Get(r)
 	switch {
 	case after >= before:
 		return "same", err

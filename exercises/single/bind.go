@@ -16,10 +16,10 @@ import (
 // secondInterface stands for a second network card of the machine.
 const secondInterface = "127.0.0.2"
 
-const firstInterface kit.Key[string] = "bind"
+const firstInterfaceVal kit.Key[string] = "bind"
 
-// bind: clients can only reach a node through the interfaces that it listens on.
-func bind() kit.Exercise {
+// bindLesson: clients can only reach a node through the interfaces that it listens on.
+func bindLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "single/bind", Chapter: chapter, Items: []int{10},
 		After:    []string{"single/first-node"},
@@ -27,25 +27,25 @@ func bind() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name: "one",
-				Answer: expect.Shown(expect.If(refusedOn(secondInterface), "no-connection"),
-					expect.If(servedOn(secondInterface), "served"), expect.If(commandRefusedOn(secondInterface), "refused")),
+				Answer: expect.Shown(expect.If(expectRefusedOn(secondInterface), "no-connection"),
+					expect.If(expectServedOn(secondInterface), "served"), expect.If(expectCommandRefusedOn(secondInterface), "refused")),
 				Do: func(ctx context.Context, r *kit.Run) error {
 					v, err := expect.ConfigValue(ctx, r, "node-1", "bind")
-					firstInterface.Set(r, v)
+					firstInterfaceVal.Set(r, v)
 					return err
 				},
 				Look:   []kit.Cmd{kit.At("node-1", "CONFIG GET bind")},
-				Checks: []kit.Check{expect.Up("node-1").For(10), refusedOn(secondInterface)},
+				Checks: []kit.Check{expect.Up("node-1").For(10), expectRefusedOn(secondInterface)},
 			},
 			{
 				Name:     "two",
 				Commands: []kit.Cmd{kit.At("node-1", `CONFIG SET bind "{val:bind} `+secondInterface+`"`)},
-				Checks:   []kit.Check{expect.Up("node-1"), servedOn(secondInterface)},
+				Checks:   []kit.Check{expect.Up("node-1"), expectServedOn(secondInterface)},
 			},
 			{
 				Name:     "back",
 				Commands: []kit.Cmd{kit.At("node-1", `CONFIG SET bind "{val:bind}"`)},
-				Checks:   []kit.Check{expect.Up("node-1"), refusedOn(secondInterface)},
+				Checks:   []kit.Check{expect.Up("node-1"), expectRefusedOn(secondInterface)},
 			},
 		},
 	}
@@ -67,7 +67,7 @@ func pingVia(ctx context.Context, r *kit.Run, host string) (seen string, refused
 	return r.Say("%s answers %s", "%s 返回 %s", addr, v), v.Err(), err
 }
 
-func refusedOn(host string) kit.Check {
+func expectRefusedOn(host string) kit.Check {
 	return expect.That("a connection to "+host+" is refused", "连接 "+host+" 被拒绝",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			seen, _, err := pingVia(ctx, r, host)
@@ -81,7 +81,7 @@ func refusedOn(host string) kit.Check {
 		}).For(10)
 }
 
-func servedOn(host string) kit.Check {
+func expectServedOn(host string) kit.Check {
 	return expect.That("the node answers on "+host, "节点在 "+host+" 上有响应",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			seen, refused, err := pingVia(ctx, r, host)
@@ -89,8 +89,8 @@ func servedOn(host string) kit.Check {
 		}).For(10)
 }
 
-// commandRefusedOn expects the node to accept a connection there, and to refuse the command.
-func commandRefusedOn(host string) kit.Check {
+// expectCommandRefusedOn expects the node to accept a connection there, and to refuse the command.
+func expectCommandRefusedOn(host string) kit.Check {
 	return expect.That("the node refuses commands on "+host, "节点在 "+host+" 上拒绝执行命令",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			seen, refused, err := pingVia(ctx, r, host)

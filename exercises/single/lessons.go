@@ -18,10 +18,10 @@ var prose embed.FS
 func Lessons() []kit.Exercise {
 	return kit.Bind(prose,
 		own.Builtin(prose, "single/first-node"),
-		rdbCompression(),
-		ownFiles(),
-		appendOnly(),
-		bind(),
+		rdbCompressionLesson(),
+		separateFilesLesson(),
+		appendOnlyLesson(),
+		bindLesson(),
 		own.Builtin(prose, "single/password"),
 	)
 }

@@ -12,14 +12,14 @@ import (
 	"redislab/node/version"
 )
 
-// ownFiles: every node needs a log and an RDB file of its own.
-func ownFiles() kit.Exercise {
+// separateFilesLesson: every node needs a log and an RDB file of its own.
+func separateFilesLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "single/own-files", Chapter: chapter, Items: []int{3},
 		Since:    version.Redis70,
 		After:    []string{"single/rdb-compression"},
 		Needs:    []lab.Capability{lab.CanShareFiles},
-		Topology: twoAlone,
+		Topology: twoStandaloneTopology,
 		Steps: []kit.Step{
 			{
 				Name: "apart",
@@ -31,9 +31,9 @@ func ownFiles() kit.Exercise {
 				},
 				Look: []kit.Cmd{kit.At("blue", "CONFIG GET dbfilename"), kit.At("green", "CONFIG GET dir")},
 				Checks: []kit.Check{
-					filesDiffer().For(3),
-					hasFile("blue", "dump-8001.rdb"),
-					hasFile("green", "dump-8002.rdb"),
+					expectFilesDiffer().For(3),
+					expectHasFile("blue", "dump-8001.rdb"),
+					expectHasFile("green", "dump-8002.rdb"),
 				},
 			},
 			{
@@ -61,14 +61,14 @@ func ownFiles() kit.Exercise {
 				Checks: []kit.Check{
 					expect.Get("blue", "owner", "blue"),
 					expect.Get("green", "owner", "green"),
-					filesDiffer(),
+					expectFilesDiffer(),
 				},
 			},
 		},
 	}
 }
 
-func twoAlone() lab.Topology {
+func twoStandaloneTopology() lab.Topology {
 	own := func(file string) []lab.Directive {
 		return []lab.Directive{{Name: "dbfilename", Value: file}, {Name: "enable-protected-configs", Value: "yes"}}
 	}
@@ -78,8 +78,8 @@ func twoAlone() lab.Topology {
 	}}
 }
 
-// files returns the paths of a node's RDB file and log.
-func files(ctx context.Context, r *kit.Run, node string) (rdb, log string, err error) {
+// filePaths returns the paths of a node's RDB file and log.
+func filePaths(ctx context.Context, r *kit.Run, node string) (rdb, log string, err error) {
 	n, err := r.Node(node)
 	if err != nil {
 		return "", "", err
@@ -96,14 +96,14 @@ func files(ctx context.Context, r *kit.Run, node string) (rdb, log string, err e
 	return filepath.Join(v[0], v[1]), log, nil
 }
 
-func filesDiffer() kit.Check {
+func expectFilesDiffer() kit.Check {
 	return expect.That("blue and green write to different log and RDB files", "blue 和 green 的日志文件与 RDB 文件都不相同",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			rdbB, logB, err := files(ctx, r, "blue")
+			rdbB, logB, err := filePaths(ctx, r, "blue")
 			if err != nil {
 				return "", err
 			}
-			rdbG, logG, err := files(ctx, r, "green")
+			rdbG, logG, err := filePaths(ctx, r, "green")
 			if err == nil && (rdbB == rdbG || logB == logG) {
 				err = r.Errorf("the two nodes share a file", "两个节点共用了一个文件")
 			}
@@ -111,7 +111,7 @@ func filesDiffer() kit.Check {
 		})
 }
 
-func hasFile(node, name string) kit.Check {
+func expectHasFile(node, name string) kit.Check {
 	return expect.That(fmt.Sprintf("%s has its snapshot %s", node, name), fmt.Sprintf("%s 有自己的快照 %s", node, name),
 		func(_ context.Context, r *kit.Run) (string, error) {
 			n, err := r.Node(node)

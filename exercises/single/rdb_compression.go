@@ -14,15 +14,15 @@ import (
 )
 
 const (
-	sizeOn    kit.Key[int64]  = "size-on"    // long values, compressed
-	sizeOff   kit.Key[int64]  = "size-off"   // long values, not compressed
-	sizeRatio kit.Key[string] = "size-ratio" // sizeOff divided by sizeOn, for the explanation
-	shortOff  kit.Key[int64]  = "short-off"
-	shortOn   kit.Key[int64]  = "short-on"
+	sizeCompressedVal        kit.Key[int64]  = "size-on"    // long values, compressed
+	sizeUncompressedVal      kit.Key[int64]  = "size-off"   // long values, not compressed
+	sizeRatioVal             kit.Key[string] = "size-ratio" // sizeUncompressedVal divided by sizeCompressedVal, for the explanation
+	shortSizeUncompressedVal kit.Key[int64]  = "short-off"
+	shortSizeCompressedVal   kit.Key[int64]  = "short-on"
 )
 
-// rdbCompression: the snapshot file is compressed, value by value.
-func rdbCompression() kit.Exercise {
+// rdbCompressionLesson: the snapshot file is compressed, value by value.
+func rdbCompressionLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "single/rdb-compression", Chapter: chapter, Items: []int{4},
 		After: []string{"single/first-node"},
@@ -39,30 +39,30 @@ func rdbCompression() kit.Exercise {
 				Look:     []kit.Cmd{kit.At("node-1", "CONFIG GET rdbcompression")},
 				Checks: []kit.Check{
 					expect.Config("node-1", "rdbcompression", "yes").For(4),
-					fileThere(),
+					expectSnapshotExists(),
 				},
 			},
 			{
 				Name:   "off",
-				Answer: howMuchBigger,
+				Answer: answerHowMuchBigger,
 				Commands: []kit.Cmd{
 					kit.At("node-1", "CONFIG SET rdbcompression no"),
 					kit.At("node-1", "SAVE"),
 				},
-				Checks: []kit.Check{expect.Config("node-1", "rdbcompression", "no").For(4), fileGrew()},
+				Checks: []kit.Check{expect.Config("node-1", "rdbcompression", "no").For(4), expectSnapshotGrew()},
 			},
 			{
 				Name: "short",
-				Do:   shortValues,
+				Do:   writeShortValues,
 				Commands: []kit.Cmd{
 					kit.At("node-1", "CONFIG SET rdbcompression yes"),
 					kit.At("node-1", "SAVE"),
 				},
-				Answer: howMuchSaved,
+				Answer: answerHowMuchSaved,
 				Checks: []kit.Check{
 					expect.Config("node-1", "rdbcompression", "yes"),
 					expect.Info("node-1", "persistence", "rdb_changes_since_last_save", "0"),
-					fileSame(),
+					expectSnapshotSameSize(),
 				},
 			},
 		},
@@ -89,23 +89,23 @@ func dumpSize(ctx context.Context, r *kit.Run) (int64, error) {
 	return st.Size(), nil
 }
 
-func fileThere() kit.Check {
+func expectSnapshotExists() kit.Check {
 	return expect.That("the snapshot is on disk", "快照文件已写到磁盘",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			n, err := dumpSize(ctx, r)
 			if err != nil {
 				return "", err
 			}
-			sizeOn.Set(r, n)
+			sizeCompressedVal.Set(r, n)
 			r.Measure("RDB bytes, compressed", "RDB 字节数（压缩）", n)
 			return r.Say("%d bytes", "%d 字节", n), nil
 		}).For(4)
 }
 
-func fileGrew() kit.Check {
+func expectSnapshotGrew() kit.Check {
 	return expect.That("the new snapshot is at least twice as big", "新快照至少是原来的两倍大",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			before, err := sizeOn.Get(r)
+			before, err := sizeCompressedVal.Get(r)
 			if err != nil {
 				return "", err
 			}
@@ -117,16 +117,16 @@ func fileGrew() kit.Check {
 			if n < 2*before {
 				return seen, r.Errorf("the file is not twice as big", "文件还不到原来的两倍")
 			}
-			sizeOff.Set(r, n)
-			sizeRatio.Set(r, fmt.Sprintf("%.1f", float64(n)/float64(before)))
+			sizeUncompressedVal.Set(r, n)
+			sizeRatioVal.Set(r, fmt.Sprintf("%.1f", float64(n)/float64(before)))
 			r.Measure("RDB bytes, not compressed", "RDB 字节数（不压缩）", n)
 			return seen, nil
 		}).For(4)
 }
 
-func howMuchBigger(_ context.Context, r *kit.Run) (string, error) {
-	off, err := sizeOff.Get(r)
-	on := sizeOn.Or(r, 0)
+func answerHowMuchBigger(_ context.Context, r *kit.Run) (string, error) {
+	off, err := sizeUncompressedVal.Get(r)
+	on := sizeCompressedVal.Or(r, 0)
 	switch {
 	case off < 2*on:
 		return "same", err
@@ -136,8 +136,8 @@ func howMuchBigger(_ context.Context, r *kit.Run) (string, error) {
 	return "many-times", err
 }
 
-// shortValues replaces the data with values that are too short to compress. It saves them without compression, for comparison.
-func shortValues(ctx context.Context, r *kit.Run) error {
+// writeShortValues replaces the data with values that are too short to compress. It saves them without compression, for comparison.
+func writeShortValues(ctx context.Context, r *kit.Run) error {
 	fill := func(ctx context.Context, r *kit.Run) error {
 		return r.Fill(ctx, "node-1", "doc", 500, strings.Repeat("a", 20))
 	}
@@ -148,21 +148,21 @@ func shortValues(ctx context.Context, r *kit.Run) error {
 	if err != nil {
 		return err
 	}
-	shortOff.Set(r, n)
+	shortSizeUncompressedVal.Set(r, n)
 	// Write once more, so that the size of the next save differs from this one.
 	_, err = expect.Ask(ctx, r, "node-1", "SET", "doc:0", strings.Repeat("b", 20))
 	return err
 }
 
-func fileSame() kit.Check {
+func expectSnapshotSameSize() kit.Check {
 	return expect.That("the snapshot of short values is as big as before", "短值的快照和原来一样大",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			before, err := shortOff.Get(r)
+			before, err := shortSizeUncompressedVal.Get(r)
 			if err != nil {
 				return "", err
 			}
 			n, err := dumpSize(ctx, r)
-			shortOn.Set(r, n)
+			shortSizeCompressedVal.Set(r, n)
 			if err == nil && (n < before-before/20 || n > before+before/20) {
 				err = r.Errorf("the sizes differ by more than a twentieth", "两者相差超过二十分之一")
 			}
@@ -170,9 +170,9 @@ func fileSame() kit.Check {
 		}).For(4)
 }
 
-// howMuchSaved compares the sizes that fileSame has measured.
-func howMuchSaved(_ context.Context, r *kit.Run) (string, error) {
-	off, on := shortOff.Or(r, 0), shortOn.Or(r, 0)
+// answerHowMuchSaved compares the sizes that expectSnapshotSameSize has measured.
+func answerHowMuchSaved(_ context.Context, r *kit.Run) (string, error) {
+	off, on := shortSizeUncompressedVal.Or(r, 0), shortSizeCompressedVal.Or(r, 0)
 	switch saved := off - on; {
 	case off <= 0 || on <= 0 || saved < -off/20:
 		return "", r.Errorf("the file had %d bytes without compression and has %d with it", "文件不压缩时 %d 字节，压缩后 %d 字节", off, on)

@@ -11,25 +11,25 @@ import (
 
 // The slot that is half moved, and its keys.
 const (
-	slot  = "866" // the slot of "hello"
-	moved = "{hello}:1"
-	left  = "{hello}:2"
+	slot         = "866" // the slot of "hello"
+	migratedKey  = "{hello}:1"
+	remainingKey = "{hello}:2"
 )
 
-// openSlot: moving a slot was interrupted halfway.
-func openSlot() kit.Exercise {
+// openSlotChallenge: moving a slot was interrupted halfway.
+func openSlotChallenge() kit.Exercise {
 	return challenge("open-slot", lab.Cluster(3, 0),
 		kit.Lines(
-			kit.At(node1, "SET "+moved+" a"), kit.At(node1, "SET "+left+" b"),
+			kit.At(node1, "SET "+migratedKey+" a"), kit.At(node1, "SET "+remainingKey+" b"),
 			kit.At(node2, "CLUSTER SETSLOT "+slot+" IMPORTING {id:node-1}"),
 			kit.At(node1, "CLUSTER SETSLOT "+slot+" MIGRATING {id:node-2}"),
-			kit.At(node1, "MIGRATE {host:node-2} {port:node-2} "+moved+" 0 5000"),
+			kit.At(node1, "MIGRATE {host:node-2} {port:node-2} "+migratedKey+" 0 5000"),
 		),
 		kit.Step{
-			Look: []kit.Cmd{kit.At(node1, "MGET "+moved+" "+left), kit.At(node1, "CLUSTER NODES"), kit.At(node2, "CLUSTER NODES")},
-			Commands: append([]kit.Cmd{kit.At(node1, "MIGRATE {host:node-2} {port:node-2} "+left+" 0 5000")},
+			Look: []kit.Cmd{kit.At(node1, "MGET "+migratedKey+" "+remainingKey), kit.At(node1, "CLUSTER NODES"), kit.At(node2, "CLUSTER NODES")},
+			Commands: append([]kit.Cmd{kit.At(node1, "MIGRATE {host:node-2} {port:node-2} "+remainingKey+" 0 5000")},
 				onAll("CLUSTER SETSLOT "+slot+" NODE {id:node-2}", node2, node1)...),
-			Checks: []kit.Check{bothKeys(), closed(node1), closed(node2)},
+			Checks: []kit.Check{expectBothKeys(), expectNoOpenSlot(node1), expectNoOpenSlot(node2)},
 			Pitfalls: []kit.Pitfall{
 				{Name: "stable", Commands: onAll("CLUSTER SETSLOT "+slot+" STABLE", node1, node2)},
 				{Name: "owner-only", Commands: append(onAll("CLUSTER SETSLOT "+slot+" NODE {id:node-2}", node2, node1), kit.AtLab("wait 3s"))},
@@ -37,12 +37,12 @@ func openSlot() kit.Exercise {
 		})
 }
 
-// bothKeys expects one node to have both keys of the slot.
-func bothKeys() kit.Check {
+// expectBothKeys expects one node to have both keys of the slot.
+func expectBothKeys() kit.Check {
 	return expect.That("one command reads both keys", "一条命令能读出两个键", func(ctx context.Context, r *kit.Run) (string, error) {
 		var seen []string
 		for _, n := range []string{node1, node2} {
-			v, err := r.Ask(ctx, n, "MGET", moved, left)
+			v, err := r.Ask(ctx, n, "MGET", migratedKey, remainingKey)
 			if err != nil {
 				return "", err
 			}
@@ -55,7 +55,7 @@ func bothKeys() kit.Check {
 	}).In(expect.GossipWithin)
 }
 
-func closed(node string) kit.Check {
+func expectNoOpenSlot(node string) kit.Check {
 	return expect.That(node+" is moving no slot", node+" 没有正在迁移的槽", func(ctx context.Context, r *kit.Run) (string, error) {
 		text, err := expect.Ask(ctx, r, node, "CLUSTER", "NODES")
 		if _, open, found := strings.Cut(text, "["); found {
@@ -65,23 +65,23 @@ func closed(node string) kit.Check {
 	})
 }
 
-// patientCluster returns a cluster whose replicas can be elected at any time: the learner needs minutes to find the cause, and by default
+// alwaysEligibleCluster returns a cluster whose replicas can be elected at any time: the learner needs minutes to find the cause, and by default
 // a replica's data would be too old after half a minute.
-func patientCluster(settings ...lab.Directive) lab.Topology {
-	return lab.Cluster(3, 1, impatient, lab.Set("cluster-replica-validity-factor", "0")).With(settings...)
+func alwaysEligibleCluster(settings ...lab.Directive) lab.Topology {
+	return lab.Cluster(3, 1, shortenNodeTimeout, lab.Set("cluster-replica-validity-factor", "0")).With(settings...)
 }
 
-// impatient makes the nodes of a cluster consider each other down after two seconds.
-var impatient = lab.Set("cluster-node-timeout", "2000")
+// shortenNodeTimeout makes the nodes of a cluster consider each other down after two seconds.
+var shortenNodeTimeout = lab.Set("cluster-node-timeout", "2000")
 
-// noElection: a replica is configured not to take over.
-func noElection() kit.Exercise {
+// noElectionChallenge: a replica is configured not to take over.
+func noElectionChallenge() kit.Exercise {
 	const forbidden = "cluster-replica-no-failover"
-	damage := expect.Sequence(
+	fault := expect.Sequence(
 		kit.Lines(kit.At(node5, "CONFIG SET "+forbidden+" yes"), kit.AtLab("kill node-1")),
-		await(expect.ClusterInfo(node2, "cluster_state", "fail")),
+		awaitChecks(expect.ClusterInfo(node2, "cluster_state", "fail")),
 	)
-	return challenge("no-election", patientCluster(), damage, kit.Step{
+	return challenge("no-election", alwaysEligibleCluster(), fault, kit.Step{
 		Look:     []kit.Cmd{kit.At(node2, "CLUSTER INFO"), kit.At(node2, "CLUSTER NODES"), kit.At(node5, "ROLE")},
 		Commands: onAll("CONFIG SET "+forbidden+" no", node5),
 		Checks:   []kit.Check{expect.ClusterInfo(node2, "cluster_state", "ok").In(healedWithin), expect.Role(node5, "master").In(healedWithin)},
@@ -89,18 +89,18 @@ func noElection() kit.Exercise {
 	})
 }
 
-// oneThird: a master without a replica is gone for good, and the others refuse to work.
-func oneThird() kit.Exercise {
+// uncoveredSlotsChallenge: a master without a replica is gone for good, and the others refuse to work.
+func uncoveredSlotsChallenge() kit.Exercise {
 	const coverage = "cluster-require-full-coverage"
-	damage := expect.Sequence(
-		kit.Lines(kit.At(node1, "SET "+moved+" a"), kit.AtLab("kill node-3")),
-		await(expect.ClusterInfo(node1, "cluster_state", "fail"), expect.ClusterInfo(node2, "cluster_state", "fail")),
+	fault := expect.Sequence(
+		kit.Lines(kit.At(node1, "SET "+migratedKey+" a"), kit.AtLab("kill node-3")),
+		awaitChecks(expect.ClusterInfo(node1, "cluster_state", "fail"), expect.ClusterInfo(node2, "cluster_state", "fail")),
 	)
-	return challenge("one-third", lab.Cluster(3, 0, impatient), damage, kit.Step{
-		Look:     []kit.Cmd{kit.At(node1, "GET "+moved), kit.At(node1, "CLUSTER INFO"), kit.At(node1, "CLUSTER SHARDS")},
+	return challenge("one-third", lab.Cluster(3, 0, shortenNodeTimeout), fault, kit.Step{
+		Look:     []kit.Cmd{kit.At(node1, "GET "+migratedKey), kit.At(node1, "CLUSTER INFO"), kit.At(node1, "CLUSTER SHARDS")},
 		Commands: onAll("CONFIG SET "+coverage+" no", node1, node2),
 		Checks: []kit.Check{
-			expect.Get(node1, moved, "a").In(expect.GossipWithin),
+			expect.Get(node1, migratedKey, "a").In(expect.GossipWithin),
 			expect.ClusterInfo(node1, "cluster_state", "ok"), expect.ClusterInfo(node2, "cluster_state", "ok"),
 			expect.Down(node3),
 		},
@@ -108,18 +108,18 @@ func oneThird() kit.Exercise {
 	})
 }
 
-// fixedReplicas returns a cluster whose replicas stay with their masters.
-func fixedReplicas() lab.Topology {
+// fixedReplicasTopology returns a cluster whose replicas stay with their masters.
+func fixedReplicasTopology() lab.Topology {
 	return lab.Cluster(3, 1, lab.Set("cluster-allow-replica-migration", "no"))
 }
 
-// noSpare: two replicas follow the same master, and another master has none.
-func noSpare() kit.Exercise {
-	damage := expect.Sequence(
+// masterWithoutReplicaChallenge: two replicas follow the same master, and another master has none.
+func masterWithoutReplicaChallenge() kit.Exercise {
+	fault := expect.Sequence(
 		kit.Lines(kit.At(node5, "CLUSTER REPLICATE {id:node-2}")),
-		await(expect.Replicas(node1, 0), expect.Replicas(node2, 2)),
+		awaitChecks(expect.Replicas(node1, 0), expect.Replicas(node2, 2)),
 	)
-	return challenge("no-spare", fixedReplicas(), damage, kit.Step{
+	return challenge("no-spare", fixedReplicasTopology(), fault, kit.Step{
 		Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node1, "INFO replication")},
 		Commands: onAll("CLUSTER REPLICATE {id:node-1}", node5),
 		Checks:   onEach(func(node string) kit.Check { return expect.Replicas(node, 1).In(healedWithin) }, node1, node2, node3),
@@ -127,10 +127,10 @@ func noSpare() kit.Exercise {
 	})
 }
 
-// strayed: a replica has forgotten the cluster.
-func strayed() kit.Exercise {
-	damage := expect.Sequence(kit.Lines(kit.At(node5, "CLUSTER RESET")), await(expect.Replicas(node1, 0)))
-	return challenge("strayed", fixedReplicas(), damage, kit.Step{
+// forgottenClusterChallenge: a replica has forgotten the cluster.
+func forgottenClusterChallenge() kit.Exercise {
+	fault := expect.Sequence(kit.Lines(kit.At(node5, "CLUSTER RESET")), awaitChecks(expect.Replicas(node1, 0)))
+	return challenge("strayed", fixedReplicasTopology(), fault, kit.Step{
 		Look: []kit.Cmd{kit.At(node5, "CLUSTER NODES"), kit.At(node1, "CLUSTER NODES")},
 		Commands: []kit.Cmd{
 			kit.At(node1, "CLUSTER MEET {host:node-5} {port:node-5}"), kit.AtLab("wait 3s"),
@@ -141,44 +141,44 @@ func strayed() kit.Exercise {
 	})
 }
 
-// movedNowhere: a node redirects clients to an address where no node is.
-func movedNowhere() kit.Exercise {
+// movedNowhereChallenge: a node redirects clients to an address where no node is.
+func movedNowhereChallenge() kit.Exercise {
 	const port = "{port:nobody}"
-	misled := expect.That("node-2 redirects clients to the announced port", "node-2 把客户端重定向到通告的端口", func(ctx context.Context, r *kit.Run) (string, error) {
-		v, err := r.Ask(ctx, node2, "GET", moved)
+	mistaken := expect.That("node-2 redirects clients to the announced port", "node-2 把客户端重定向到通告的端口", func(ctx context.Context, r *kit.Run) (string, error) {
+		v, err := r.Ask(ctx, node2, "GET", migratedKey)
 		if err == nil && !strings.HasSuffix(v.Text, ":"+r.Expand(port)) {
 			err = r.Errorf("it answers %s", "它返回的是 %s", v.Text)
 		}
 		return v.Text, err
 	})
-	damage := expect.Sequence(
-		kit.Lines(kit.At(node1, "SET "+moved+" a"), kit.At(node1, "CONFIG SET cluster-announce-port "+port)),
-		await(misled),
+	fault := expect.Sequence(
+		kit.Lines(kit.At(node1, "SET "+migratedKey+" a"), kit.At(node1, "CONFIG SET cluster-announce-port "+port)),
+		awaitChecks(mistaken),
 	)
-	ex := challenge("moved-nowhere", lab.Cluster(3, 0), damage, kit.Step{
-		Look:     []kit.Cmd{kit.At(node2, "GET "+moved), kit.At(node2, "CLUSTER NODES"), kit.At(node1, "CONFIG GET cluster-announce-*")},
+	ex := challenge("moved-nowhere", lab.Cluster(3, 0), fault, kit.Step{
+		Look:     []kit.Cmd{kit.At(node2, "GET "+migratedKey), kit.At(node2, "CLUSTER NODES"), kit.At(node1, "CONFIG GET cluster-announce-*")},
 		Commands: onAll("CONFIG SET cluster-announce-port 0", node1),
-		Checks:   []kit.Check{expect.Moved(node2, node1, "GET", moved).In(healedWithin).For(334), expect.Moved(node3, node1, "GET", moved).In(healedWithin)},
+		Checks:   []kit.Check{expect.Moved(node2, node1, "GET", migratedKey).In(healedWithin).For(334), expect.Moved(node3, node1, "GET", migratedKey).In(healedWithin)},
 		Pitfalls: []kit.Pitfall{{Name: "meet-again", Commands: onAll("CLUSTER MEET {host:node-1} {port:node-1}", node2, node3)}},
 	})
 	ex.Items = []int{334}
 	return ex
 }
 
-// deaf: a master has a bug. It ignores requests for its vote and handles all other messages on the cluster
+// ignoredVoteRequestsChallenge: a master has a bug. It ignores requests for its vote and handles all other messages on the cluster
 // bus.
-func deaf() kit.Exercise {
+func ignoredVoteRequestsChallenge() kit.Exercise {
 	const authRequest = "5" // the type of these packets
-	damage := expect.Sequence(
+	fault := expect.Sequence(
 		kit.Lines(kit.At(node2, "DEBUG DROP-CLUSTER-PACKET-FILTER "+authRequest), kit.AtLab("kill node-1")),
-		await(hasVoted(node3)),
+		awaitChecks(expectHasVoted(node3)),
 	)
-	return challenge("deaf", patientCluster(lab.Set(expect.DebugOn, "yes")), damage, kit.Step{
+	return challenge("deaf", alwaysEligibleCluster(lab.Set(expect.DebugOn, "yes")), fault, kit.Step{
 		Look:     onAll("CLUSTER INFO", node5, node2, node3),
 		Commands: []kit.Cmd{kit.AtLab("restart node-2")},
 		Checks: []kit.Check{
 			expect.Role(node5, "master").In(healedWithin), expect.ClusterInfo(node3, "cluster_state", "ok").In(healedWithin),
-			hasVoted(node2).In(healedWithin),
+			expectHasVoted(node2).In(healedWithin),
 		},
 		Pitfalls: []kit.Pitfall{
 			{Name: "by-force", Commands: onAll("CLUSTER FAILOVER FORCE", node5)},
@@ -187,7 +187,7 @@ func deaf() kit.Exercise {
 	})
 }
 
-func hasVoted(node string) kit.Check {
+func expectHasVoted(node string) kit.Check {
 	return expect.That(node+" votes", node+" 会投票", func(ctx context.Context, r *kit.Run) (string, error) {
 		count, err := expect.ClusterField(ctx, r, node, "cluster_stats_messages_auth-ack_sent")
 		if err != nil { // the field does not exist before the first vote

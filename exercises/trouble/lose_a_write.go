@@ -10,27 +10,27 @@ import (
 	"redislab/node/event"
 )
 
-// loseAWrite turns the roles around: nothing is broken, and the learner looks for the fault that loses a write.
-func loseAWrite() kit.Exercise {
+// loseAWriteChallenge turns the roles around: nothing is broken, and the learner looks for the fault that loses a write.
+func loseAWriteChallenge() kit.Exercise {
 	guarded := sentinels(3, 2).With(lab.Set("appendonly", "yes"), lab.Set("min-replicas-to-write", "1"), lab.Set("min-replicas-max-lag", "3"))
 	startWriting := func(_ context.Context, r *kit.Run) error { return r.Lab.Load(lab.LoadWrites, 20) }
-	ex := challenge("lose-a-write", guarded, expect.Sequence(startWriting, await(writesAcknowledged())), kit.Step{
+	ex := challenge("lose-a-write", guarded, expect.Sequence(startWriting, awaitChecks(expectWritesAcknowledged())), kit.Step{
 		Commands: []kit.Cmd{kit.AtLab("isolate master")},
-		Checks:   []kit.Check{lostByAFault()},
+		Checks:   []kit.Check{expectLostByAFault()},
 		Pitfalls: []kit.Pitfall{{Name: "delete", Fatal: true, Commands: []kit.Cmd{kit.At(node1, "FLUSHALL")}}},
 	})
 	ex.Needs, ex.Searchable = []lab.Capability{lab.CanFault}, true
 	return ex
 }
 
-func writesAcknowledged() kit.Check {
+func expectWritesAcknowledged() kit.Check {
 	return expect.That("the program writes", "程序正在写入", func(_ context.Context, r *kit.Run) (string, error) {
 		return "", expect.ErrorIf(r, r.Lab.Ledger().Report().Acknowledged == 0, "not yet", "还没有")
 	})
 }
 
-// lostByAFault expects that acknowledged writes are gone after a failover or a restart. The program looks for its writes by itself.
-func lostByAFault() kit.Check {
+// expectLostByAFault expects that acknowledged writes are gone after a failover or a restart. The program looks for its writes by itself.
+func expectLostByAFault() kit.Check {
 	c := expect.That("a fault has lost an acknowledged write", "故障导致已确认的写入丢失", func(_ context.Context, r *kit.Run) (string, error) {
 		writes := r.Lab.Ledger().Report()
 		seen := r.Say("%d acknowledged, %d lost", "已确认 %d 次，丢失 %d 次", writes.Acknowledged, writes.Lost)

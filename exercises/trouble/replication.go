@@ -12,8 +12,8 @@ import (
 	"redislab/lab"
 )
 
-// noReplicas: the master refuses writes, because its replicas log in with an old password.
-func noReplicas() kit.Exercise {
+// noReplicasChallenge: the master refuses writes, because its replicas log in with an old password.
+func noReplicasChallenge() kit.Exercise {
 	const protection = "min-replicas-to-write"
 	return challenge("no-replicas", lab.OneToMany(2),
 		kit.Lines(
@@ -25,7 +25,7 @@ func noReplicas() kit.Exercise {
 			Look:     []kit.Cmd{kit.At(node1, "SET order:1 paid"), kit.At(node1, "INFO replication"), kit.At(node2, "INFO replication")},
 			Commands: onAll(`CONFIG SET masterauth ""`, node2, node3),
 			Checks: []kit.Check{
-				takesWrites(node1),
+				expectAcceptsWrites(node1),
 				expect.Replicas(node1, 2).In(expect.SyncWithin),
 				expect.Config(node1, protection, "1"),
 			},
@@ -33,19 +33,19 @@ func noReplicas() kit.Exercise {
 		})
 }
 
-// The data that fills the memory in noMemory. Cached values can be restored, and orders can't.
+// The data that fills the memory in noMemoryChallenge. Cached values can be restored, and orders can't.
 const (
-	cached     = 2_000
-	cachedSize = 1_000
-	orders     = 50
+	cacheKeyCount  = 2_000
+	cacheValueSize = 1_000
+	orderCount     = 50
 )
 
-// noMemory: the master's memory is full, and no setting says what it may delete.
-func noMemory() kit.Exercise {
-	return challenge("no-memory", lab.Single(), fillUp, kit.Step{
+// noMemoryChallenge: the master's memory is full, and no setting says what it may delete.
+func noMemoryChallenge() kit.Exercise {
+	return challenge("no-memory", lab.Single(), fillMemory, kit.Step{
 		Look:     []kit.Cmd{kit.At(node1, "SET order:new paid"), kit.At(node1, "INFO memory"), kit.At(node1, "RANDOMKEY"), kit.At(node1, "TTL cache:1"), kit.At(node1, "TTL order:1")},
 		Commands: onAll("CONFIG SET maxmemory-policy volatile-ttl", node1),
-		Checks:   []kit.Check{takesWrites(node1), allOrders(), sameLimit(), ordersStay()},
+		Checks:   []kit.Check{expectAcceptsWrites(node1), expectAllOrders(), expectSameLimit(), expectOrdersStay()},
 		Pitfalls: []kit.Pitfall{
 			{Name: "no-limit", Commands: onAll("CONFIG SET maxmemory 0", node1)},
 			{Name: "empty", Commands: onAll("FLUSHALL", node1)},
@@ -54,43 +54,43 @@ func noMemory() kit.Exercise {
 	})
 }
 
-// memoryLimit is the maxmemory that the step sets.
-const memoryLimit kit.Key[int64] = "memory-limit"
+// memoryLimitVal is the maxmemory that the step sets.
+const memoryLimitVal kit.Key[int64] = "memory-limit"
 
-func fillUp(ctx context.Context, r *kit.Run) error {
+func fillMemory(ctx context.Context, r *kit.Run) error {
 	n, err := r.Node(node1)
 	if err != nil {
 		return err
 	}
 	p := n.Client().Pipeline()
-	for i := range cached {
-		p.Set(ctx, fmt.Sprintf("cache:%d", i), fmt.Sprintf("%0*d", cachedSize, i), 24*time.Hour)
+	for i := range cacheKeyCount {
+		p.Set(ctx, fmt.Sprintf("cache:%d", i), fmt.Sprintf("%0*d", cacheValueSize, i), 24*time.Hour)
 	}
 	if _, err := p.Exec(ctx); err != nil {
 		return err
 	}
-	if err := r.Fill(ctx, node1, "order", orders, "paid"); err != nil {
+	if err := r.Fill(ctx, node1, "order", orderCount, "paid"); err != nil {
 		return err
 	}
 	used, err := expect.Number(ctx, r, node1, "memory", "used_memory")
 	if err != nil {
 		return err
 	}
-	limit := used - cached*cachedSize/4
-	memoryLimit.Set(r, limit)
+	limit := used - cacheKeyCount*cacheValueSize/4
+	memoryLimitVal.Set(r, limit)
 	return n.Client().ConfigSet(ctx, "maxmemory", fmt.Sprint(limit)).Err()
 }
 
-func allOrders() kit.Check {
+func expectAllOrders() kit.Check {
 	words := []string{"EXISTS"}
-	for i := range orders {
+	for i := range orderCount {
 		words = append(words, fmt.Sprintf("order:%d", i))
 	}
-	return expect.Reply(node1, fmt.Sprint(orders), words...).Named("no order is lost", "没有订单丢失")
+	return expect.Reply(node1, fmt.Sprint(orderCount), words...).Named("no order is lost", "没有订单丢失")
 }
 
-// ordersStay expects that the node can make room in future too, and only deletes keys that expire.
-func ordersStay() kit.Check {
+// expectOrdersStay expects that the node can make room in future too, and only deletes keys that expire.
+func expectOrdersStay() kit.Check {
 	return expect.That("the node can free memory later without deleting orders", "以后也能腾出内存，而且不删除订单", func(ctx context.Context, r *kit.Run) (string, error) {
 		seen, err := expect.ConfigValue(ctx, r, node1, "maxmemory-policy")
 		if err == nil && !strings.HasPrefix(seen, "volatile-") { // the policy's name would give away too much
@@ -100,21 +100,21 @@ func ordersStay() kit.Check {
 	})
 }
 
-func sameLimit() kit.Check {
+func expectSameLimit() kit.Check {
 	return expect.That("maxmemory is no more than the machine allows", "maxmemory 没有超过机器允许的值", func(ctx context.Context, r *kit.Run) (string, error) {
 		now, err := expect.Number(ctx, r, node1, "memory", "maxmemory")
 		if err != nil {
 			return "", err
 		}
-		if limit := memoryLimit.Or(r, 0); now == 0 || now > limit {
+		if limit := memoryLimitVal.Or(r, 0); now == 0 || now > limit {
 			err = r.Errorf("the machine has only %d bytes", "机器只有 %d 字节", limit)
 		}
 		return fmt.Sprint(now), err
 	})
 }
 
-// noMaster: two nodes replicate each other, and only one has the last order.
-func noMaster() kit.Exercise {
+// noMasterChallenge: two nodes replicate each other, and only one has the last order.
+func noMasterChallenge() kit.Exercise {
 	return challenge("no-master", lab.OneToOne(),
 		kit.Lines(
 			kit.At(node2, "REPLICAOF {host:node-1} {port:nobody}"),
@@ -125,24 +125,24 @@ func noMaster() kit.Exercise {
 		kit.Step{
 			Look:     append(onAll("INFO replication", node1, node2), onAll("GET order:9", node1, node2)...),
 			Commands: onAll("REPLICAOF NO ONE", node1),
-			Checks:   []kit.Check{takesWrites(node1, node2), expect.Get(node1, "order:9", "paid").In(expect.SyncWithin), expect.Get(node2, "order:9", "paid").In(expect.SyncWithin)},
+			Checks:   []kit.Check{expectAcceptsWrites(node1, node2), expect.Get(node1, "order:9", "paid").In(expect.SyncWithin), expect.Get(node2, "order:9", "paid").In(expect.SyncWithin)},
 			Pitfalls: []kit.Pitfall{{Name: "the-other", Commands: append(onAll("REPLICAOF NO ONE", node2), kit.AtLab("wait 3s"))}},
 		})
 }
 
-// priceThen runs commands once both nodes have a price.
-func priceThen(cmds ...kit.Cmd) expect.Action {
+// afterPriceReplicated runs commands once both nodes have a price.
+func afterPriceReplicated(cmds ...kit.Cmd) expect.Action {
 	return expect.Sequence(
 		kit.Lines(kit.At(node1, "SET price 10")),
-		await(expect.Get(node2, "price", "10")),
+		awaitChecks(expect.Get(node2, "price", "10")),
 		kit.Lines(cmds...),
 	)
 }
 
-// ownData: somebody wrote to a replica.
-func ownData() kit.Exercise {
+// divergedReplicaChallenge: somebody wrote to a replica.
+func divergedReplicaChallenge() kit.Exercise {
 	return challenge("own-data", lab.OneToOne(),
-		priceThen(
+		afterPriceReplicated(
 			kit.At(node2, "CONFIG SET replica-read-only no"), kit.At(node2, "SET price 12"),
 		),
 		kit.Step{
@@ -159,13 +159,13 @@ func ownData() kit.Exercise {
 		})
 }
 
-// noReads: a replica refuses reads while its master is down.
-func noReads() kit.Exercise {
-	damage := expect.Sequence(
-		priceThen(kit.At(node2, "CONFIG SET replica-serve-stale-data no"), kit.AtLab("kill node-1")),
-		await(expect.Fails(node2, "MASTERDOWN", "GET", "price")),
+// noReadsChallenge: a replica refuses reads while its master is down.
+func noReadsChallenge() kit.Exercise {
+	fault := expect.Sequence(
+		afterPriceReplicated(kit.At(node2, "CONFIG SET replica-serve-stale-data no"), kit.AtLab("kill node-1")),
+		awaitChecks(expect.Fails(node2, "MASTERDOWN", "GET", "price")),
 	)
-	return challenge("no-reads", lab.OneToOne(), damage,
+	return challenge("no-reads", lab.OneToOne(), fault,
 		kit.Step{
 			Look:     []kit.Cmd{kit.At(node2, "GET price"), kit.At(node2, "INFO replication")},
 			Commands: onAll("CONFIG SET replica-serve-stale-data yes", node2),
@@ -177,14 +177,14 @@ func noReads() kit.Exercise {
 		})
 }
 
-// chain: a replica follows another replica, which is down.
-func chain() kit.Exercise {
-	damage := expect.Sequence(
-		priceThen(kit.At(node3, "REPLICAOF {host:node-2} {port:node-2}")),
-		await(expect.Get(node3, "price", "10"), expect.Follows(node3, node2)),
+// chainChallenge: a replica follows another replica, which is down.
+func chainChallenge() kit.Exercise {
+	fault := expect.Sequence(
+		afterPriceReplicated(kit.At(node3, "REPLICAOF {host:node-2} {port:node-2}")),
+		awaitChecks(expect.Get(node3, "price", "10"), expect.Follows(node3, node2)),
 		kit.Lines(kit.AtLab("kill node-2"), kit.At(node1, "SET price 12")),
 	)
-	return challenge("chain", lab.OneToMany(2), damage, kit.Step{
+	return challenge("chain", lab.OneToMany(2), fault, kit.Step{
 		Look:     append(onAll("GET price", node1, node3), kit.At(node3, "INFO replication")),
 		Commands: onAll("REPLICAOF {host:node-1} {port:node-1}", node3),
 		Checks:   []kit.Check{expect.Get(node3, "price", "12").In(expect.SyncWithin), expect.Follows(node3, node1)},
@@ -192,11 +192,11 @@ func chain() kit.Exercise {
 	})
 }
 
-// noPermission: the user with which replicas log in may not run the commands that replicas need.
-func noPermission() kit.Exercise {
+// noPermissionChallenge: the user with which replicas log in may not run the commands that replicas need.
+func noPermissionChallenge() kit.Exercise {
 	const user = "copy"
 	return challenge("no-permission", lab.OneToOne(),
-		priceThen(
+		afterPriceReplicated(
 			kit.At(node1, "ACL SETUSER "+user+" on >s3cret ~* &* +@read +ping"),
 			kit.At(node2, "CONFIG SET masteruser "+user+" masterauth s3cret"),
 			kit.At(node1, "CLIENT KILL TYPE replica"), kit.At(node1, "SET price 12"),
@@ -206,7 +206,7 @@ func noPermission() kit.Exercise {
 			Commands: onAll("ACL SETUSER "+user+" +psync +replconf", node1),
 			Checks: []kit.Check{
 				expect.Follows(node2, node1), expect.Get(node2, "price", "12").In(expect.SyncWithin),
-				expect.Config(node2, "masteruser", user), mayNotWrite(user),
+				expect.Config(node2, "masteruser", user), expectWriteDenied(user),
 			},
 			Pitfalls: []kit.Pitfall{
 				{Name: "everything", Commands: onAll("ACL SETUSER "+user+" +@all", node1)},
@@ -215,7 +215,7 @@ func noPermission() kit.Exercise {
 		})
 }
 
-func mayNotWrite(user string) kit.Check {
+func expectWriteDenied(user string) kit.Check {
 	return expect.That(user+" may not use SET", user+" 不能执行 SET", func(ctx context.Context, r *kit.Run) (string, error) {
 		seen, err := expect.Ask(ctx, r, node1, "ACL", "DRYRUN", user, "SET", "price", "0")
 		if err == nil && seen == "OK" {
@@ -225,27 +225,27 @@ func mayNotWrite(user string) kit.Check {
 	})
 }
 
-// idleClients: the node closes connections that are idle for a second.
-func idleClients() kit.Exercise {
+// idleClientsChallenge: the node closes connections that are idle for a second.
+func idleClientsChallenge() kit.Exercise {
 	return challenge("idle-clients", lab.Single(), kit.Lines(kit.At(node1, "CONFIG SET timeout 1")), kit.Step{
 		Look:     []kit.Cmd{kit.At(node1, "CLIENT LIST"), kit.At(node1, "CONFIG GET t*")},
 		Commands: onAll("CONFIG SET timeout 0", node1),
-		Checks:   []kit.Check{lasts()},
+		Checks:   []kit.Check{expectConnectionSurvives()},
 		Pitfalls: []kit.Pitfall{{Name: "keepalive", Commands: onAll("CONFIG SET tcp-keepalive 1", node1)}},
 	})
 }
 
-// idle is a connection and the time of its last command.
-type idle struct {
+// idleConn is a connection and the time of its last command.
+type idleConn struct {
 	conn  *wire.Conn
 	since time.Time
 }
 
-// lasts expects a connection to survive some seconds without a command. Each look is short, so the next look continues
+// expectConnectionSurvives expects a connection to survive some seconds without a command. Each look is short, so the next look continues
 // with the same connection.
-func lasts() kit.Check {
+func expectConnectionSurvives() kit.Check {
 	const pause = 4 * time.Second
-	const current kit.Key[*idle] = "idle-connection"
+	const current kit.Key[*idleConn] = "idle-connection"
 	return expect.That("a connection survives 4 seconds without a command", "4 秒没有命令，连接仍然可用", func(ctx context.Context, r *kit.Run) (string, error) {
 		now := r.Lab.Clock().Now()
 		c := current.Or(r, nil)
@@ -254,7 +254,7 @@ func lasts() kit.Check {
 			if err != nil {
 				return "", err
 			}
-			c = &idle{conn, now}
+			c = &idleConn{conn, now}
 			current.Set(r, c)
 		}
 		if now.Sub(c.since) < pause {
@@ -267,16 +267,16 @@ func lasts() kit.Check {
 	}).In(5 * pause)
 }
 
-// noAnswer: writes get no reply at all.
-func noAnswer() kit.Exercise {
-	const patience = 2500 * time.Millisecond // shorter than the time limit of one look
+// noAnswerChallenge: writes get no reply at all.
+func noAnswerChallenge() kit.Exercise {
+	const timeout = 2500 * time.Millisecond // shorter than the time limit of one look
 	check := expect.That("a write is answered", "写入得到响应", func(ctx context.Context, r *kit.Run) (string, error) {
 		c, err := r.Wire(ctx, node1)
 		if err != nil {
 			return "", err
 		}
 		defer func() { _ = c.Close() }()
-		v, err := c.DoWithin(patience, "SET", "order:10", "paid")
+		v, err := c.DoWithin(timeout, "SET", "order:10", "paid")
 		return v.String(), err
 	})
 	return challenge("no-answer", lab.Single(), kit.Lines(kit.At(node1, "CLIENT PAUSE 86400000 WRITE")), kit.Step{
@@ -287,8 +287,8 @@ func noAnswer() kit.Exercise {
 	})
 }
 
-// elsewhere: earlier orders are in another database than new ones.
-func elsewhere() kit.Exercise {
+// wrongDatabaseChallenge: earlier orders are in another database than new ones.
+func wrongDatabaseChallenge() kit.Exercise {
 	return challenge("elsewhere", lab.Single(),
 		kit.Lines(kit.At(node1, "SET order:1 paid"), kit.At(node1, "SWAPDB 0 1"), kit.At(node1, "SET order:2 paid")),
 		kit.Step{

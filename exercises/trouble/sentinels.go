@@ -19,24 +19,24 @@ func setQuorum(quorum string, sentinels ...string) []kit.Cmd {
 	return onAll("SENTINEL SET "+lab.MyMaster+" quorum "+quorum, sentinels...)
 }
 
-const reset = "SENTINEL RESET " + lab.MyMaster
+const resetSentinels = "SENTINEL RESET " + lab.MyMaster
 
-// noQuorum: the sentinels' configuration was copied from a larger installation.
-func noQuorum() kit.Exercise {
-	return challenge("no-quorum", sentinels(3, 2), expect.Sequence(kit.Lines(setQuorum("4", s1, s2, s3)...), masterDies()), kit.Step{
+// noQuorumChallenge: the sentinels' configuration was copied from a larger installation.
+func noQuorumChallenge() kit.Exercise {
+	return challenge("no-quorum", sentinels(3, 2), expect.Sequence(kit.Lines(setQuorum("4", s1, s2, s3)...), killMaster()), kit.Step{
 		Look:     []kit.Cmd{kit.At(s1, "SENTINEL MASTER "+lab.MyMaster), kit.At(s1, "SENTINEL SENTINELS "+lab.MyMaster)},
 		Commands: setQuorum("2", s1, s2, s3),
-		Checks:   append(onEach(canDecide, s1, s2, s3), takesWrites(node1, node2, node3)),
+		Checks:   append(onEach(expectQuorumReachable, s1, s2, s3), expectAcceptsWrites(node1, node2, node3)),
 		Pitfalls: []kit.Pitfall{
 			{Name: "start-again", Commands: []kit.Cmd{kit.AtLab("restart node-1")}},
-			{Name: "reset", Commands: onAll(reset, s1, s2, s3)},
+			{Name: "reset", Commands: onAll(resetSentinels, s1, s2, s3)},
 		},
 	})
 }
 
-// masterDies kills the master and waits until all sentinels have noticed, as the symptoms say.
-func masterDies() expect.Action {
-	return expect.Sequence(kit.Lines(kit.AtLab("kill node-1")), await(onEach(func(s string) kit.Check {
+// killMaster kills the master and waits until all sentinels have noticed, as the symptoms say.
+func killMaster() expect.Action {
+	return expect.Sequence(kit.Lines(kit.AtLab("kill node-1")), awaitChecks(onEach(func(s string) kit.Check {
 		return expect.That(s+" considers the master down", s+" 认为主节点已下线", func(ctx context.Context, r *kit.Run) (string, error) {
 			f, err := expect.SentinelMaster(ctx, r, s, lab.MyMaster)
 			if err != nil {
@@ -47,59 +47,59 @@ func masterDies() expect.Action {
 	}, s1, s2, s3)...))
 }
 
-// canDecide expects a sentinel to reach its quorum.
-func canDecide(sentinel string) kit.Check {
+// expectQuorumReachable expects a sentinel to reach its quorum.
+func expectQuorumReachable(sentinel string) kit.Check {
 	return expect.That(sentinel+" can find a quorum", sentinel+" 能达到 quorum", func(ctx context.Context, r *kit.Run) (string, error) {
 		return expect.Ask(ctx, r, sentinel, "SENTINEL", "CKQUORUM", lab.MyMaster)
 	}).In(healedWithin)
 }
 
-// noCandidate: no replica may be promoted.
-func noCandidate() kit.Exercise {
-	damage := expect.Sequence(
+// noCandidateChallenge: no replica may be promoted.
+func noCandidateChallenge() kit.Exercise {
+	fault := expect.Sequence(
 		kit.Lines(onAll("CONFIG SET replica-priority 0", node2, node3)...),
-		await(onEach(func(s string) kit.Check {
-			return bothReplicas(s, "may promote no replica", "不能提升任何从节点", func(n lab.SeenNode) bool { return n.Priority == 0 })
+		awaitChecks(onEach(func(s string) kit.Check {
+			return expectBothReplicas(s, "may promote no replica", "不能提升任何从节点", func(n lab.SeenNode) bool { return n.Priority == 0 })
 		}, s1, s2, s3)...),
-		masterDies(),
+		killMaster(),
 	)
-	return challenge("no-candidate", sentinels(3, 2), damage, kit.Step{
+	return challenge("no-candidate", sentinels(3, 2), fault, kit.Step{
 		Look:     []kit.Cmd{kit.At(s1, "SENTINEL REPLICAS "+lab.MyMaster), kit.At(node2, "INFO replication")},
 		Commands: onAll("CONFIG SET replica-priority 100", node2, node3),
-		Checks:   []kit.Check{takesWrites(node2, node3)},
+		Checks:   []kit.Check{expectAcceptsWrites(node2, node3)},
 		Pitfalls: []kit.Pitfall{{Name: "by-hand", Commands: onAll("SENTINEL FAILOVER "+lab.MyMaster, s1, s2, s3)}},
 	})
 }
 
-// nobodyThere: replicas announce an address where no node is.
-func nobodyThere() kit.Exercise {
-	damage := expect.Sequence(
+// wrongAnnouncedAddressChallenge: replicas announce an address where no node is.
+func wrongAnnouncedAddressChallenge() kit.Exercise {
+	fault := expect.Sequence(
 		kit.Lines(onAll("SENTINEL DEBUG INFO-PERIOD 1000", s1, s2, s3)...), // otherwise everybody waits for ten seconds
 		kit.Lines(
 			kit.At(node2, "CONFIG SET replica-announce-port {port:nobody}"), kit.At(node3, "CONFIG SET replica-announce-port {port:nobody-2}"),
 			kit.At(node1, "CLIENT KILL TYPE replica"),
 		),
-		await(listsPorts("{port:nobody}", "{port:nobody-2}")),
-		kit.Lines(onAll(reset, s1, s2, s3)...), // the sentinels also remember the replicas' real addresses, and never forget them on their own
-		await(onEach(func(s string) kit.Check {
-			return bothReplicas(s, "reaches no replica", "连不上任何从节点", func(n lab.SeenNode) bool { return n.SDown })
+		awaitChecks(expectListsPorts("{port:nobody}", "{port:nobody-2}")),
+		kit.Lines(onAll(resetSentinels, s1, s2, s3)...), // the sentinels also remember the replicas' real addresses, and never forget them on their own
+		awaitChecks(onEach(func(s string) kit.Check {
+			return expectBothReplicas(s, "reaches no replica", "连不上任何从节点", func(n lab.SeenNode) bool { return n.SDown })
 		}, s1, s2, s3)...),
 	)
-	return challenge("nobody-there", sentinels(3, 2), damage, kit.Step{
+	return challenge("nobody-there", sentinels(3, 2), fault, kit.Step{
 		Look: []kit.Cmd{kit.At(s1, "SENTINEL REPLICAS "+lab.MyMaster), kit.At(node1, "INFO replication")},
 		Commands: slices.Concat(onAll("CONFIG SET replica-announce-port 0", node2, node3),
-			[]kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica"), kit.AtLab("wait 3s")}, onAll(reset, s1, s2, s3)),
+			[]kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica"), kit.AtLab("wait 3s")}, onAll(resetSentinels, s1, s2, s3)),
 		Checks: onEach(func(s string) kit.Check {
-			return bothReplicas(s, "reaches both replicas, and knows no others", "能连上两个从节点，且不认识别的从节点", func(n lab.SeenNode) bool {
+			return expectBothReplicas(s, "reaches both replicas, and knows no others", "能连上两个从节点，且不认识别的从节点", func(n lab.SeenNode) bool {
 				return n.NodeID != "" && slices.Equal(n.Flags, []string{"slave"})
 			})
 		}, s1, s2, s3),
-		Pitfalls: []kit.Pitfall{{Name: "reset", Commands: append(onAll(reset, s1, s2, s3), kit.AtLab("wait 15s"))}},
+		Pitfalls: []kit.Pitfall{{Name: "reset", Commands: append(onAll(resetSentinels, s1, s2, s3), kit.AtLab("wait 15s"))}},
 	})
 }
 
-// listsPorts expects the master to list its replicas with these ports, in any order.
-func listsPorts(ports ...string) kit.Check {
+// expectListsPorts expects the master to list its replicas with these ports, in any order.
+func expectListsPorts(ports ...string) kit.Check {
 	return expect.That("the master knows the announced ports", "主节点知道从节点公布的端口", func(ctx context.Context, r *kit.Run) (string, error) {
 		text, err := expect.Ask(ctx, r, node1, "INFO", "replication")
 		for _, port := range ports {
@@ -111,8 +111,8 @@ func listsPorts(ports ...string) kit.Check {
 	})
 }
 
-// watched returns what a sentinel knows about the master that it watches.
-func watched(ctx context.Context, r *kit.Run, sentinel string) (*lab.WatchView, error) {
+// masterInfo returns what a sentinel knows about the master that it watches.
+func masterInfo(ctx context.Context, r *kit.Run, sentinel string) (*lab.WatchView, error) {
 	for _, n := range r.Lab.View(ctx).Nodes {
 		if w := n.Sentinel.Master(lab.MyMaster); n.ID == sentinel && w != nil {
 			return w, nil
@@ -121,10 +121,10 @@ func watched(ctx context.Context, r *kit.Run, sentinel string) (*lab.WatchView, 
 	return nil, r.Errorf("%s watches no master", "%s 没有监控任何主节点", sentinel)
 }
 
-// bothReplicas expects a sentinel to know exactly two replicas, for which ok is true. The texts say what the sentinel then does.
-func bothReplicas(sentinel, en, zh string, ok func(lab.SeenNode) bool) kit.Check {
+// expectBothReplicas expects a sentinel to know exactly two replicas, for which ok is true. The texts say what the sentinel then does.
+func expectBothReplicas(sentinel, en, zh string, ok func(lab.SeenNode) bool) kit.Check {
 	return expect.That(sentinel+" "+en, sentinel+" "+zh, func(ctx context.Context, r *kit.Run) (string, error) {
-		w, err := watched(ctx, r, sentinel)
+		w, err := masterInfo(ctx, r, sentinel)
 		if err != nil {
 			return "", err
 		}
@@ -143,25 +143,25 @@ func bothReplicas(sentinel, en, zh string, ok func(lab.SeenNode) bool) kit.Check
 	}).In(healedWithin)
 }
 
-// ghosts: sentinels that are long gone still count.
-func ghosts() kit.Exercise {
-	damage := expect.Sequence(
+// staleSentinelsChallenge: sentinels that are long gone still count.
+func staleSentinelsChallenge() kit.Exercise {
+	fault := expect.Sequence(
 		kit.Lines(kit.AtLab("kill sentinel-3"), kit.AtLab("kill sentinel-4"), kit.AtLab("kill sentinel-5")),
-		await(expect.Fails(s1, "NOQUORUM", "SENTINEL", "CKQUORUM", lab.MyMaster)),
+		awaitChecks(expect.Fails(s1, "NOQUORUM", "SENTINEL", "CKQUORUM", lab.MyMaster)),
 	)
-	return challenge("ghosts", sentinels(5, 1), damage, kit.Step{
+	return challenge("ghosts", sentinels(5, 1), fault, kit.Step{
 		Look:     []kit.Cmd{kit.At(s1, "SENTINEL CKQUORUM "+lab.MyMaster), kit.At(s1, "SENTINEL SENTINELS "+lab.MyMaster)},
-		Commands: append(onAll(reset, s1, s2), setQuorum("2", s1, s2)...),
-		Checks:   []kit.Check{canDecide(s1), canDecide(s2), knows(s1, s2), knows(s2, s1)},
+		Commands: append(onAll(resetSentinels, s1, s2), setQuorum("2", s1, s2)...),
+		Checks:   []kit.Check{expectQuorumReachable(s1), expectQuorumReachable(s2), expectKnowsOneSentinel(s1, s2), expectKnowsOneSentinel(s2, s1)},
 		Pitfalls: []kit.Pitfall{{Name: "lower-quorum", Commands: setQuorum("1", s1, s2)}},
 	})
 }
 
-// knows expects a sentinel to know exactly one other sentinel.
-func knows(sentinel, other string) kit.Check {
+// expectKnowsOneSentinel expects a sentinel to know exactly one other sentinel.
+func expectKnowsOneSentinel(sentinel, other string) kit.Check {
 	return expect.That(sentinel+" knows "+other+", and no other sentinel", sentinel+" 只认识 "+other+" 这一个哨兵",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			w, err := watched(ctx, r, sentinel)
+			w, err := masterInfo(ctx, r, sentinel)
 			if err != nil {
 				return "", err
 			}

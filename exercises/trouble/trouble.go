@@ -24,11 +24,11 @@ const chapter = "trouble"
 // Lessons lists the chapter's challenges, from easier to harder.
 func Lessons() []kit.Exercise {
 	return kit.Bind(prose,
-		noReplicas(), noAnswer(), idleClients(), elsewhere(), noMemory(),
-		noReads(), ownData(), chain(), since70(noPermission()), noMaster(),
-		noQuorum(), noCandidate(), ghosts(), since70(nobodyThere()),
-		oneThird(), noSpare(), strayed(), movedNowhere(), openSlot(), noElection(), since70(deaf()),
-		loseAWrite(),
+		noReplicasChallenge(), noAnswerChallenge(), idleClientsChallenge(), wrongDatabaseChallenge(), noMemoryChallenge(),
+		noReadsChallenge(), divergedReplicaChallenge(), chainChallenge(), needsRedis70(noPermissionChallenge()), noMasterChallenge(),
+		noQuorumChallenge(), noCandidateChallenge(), staleSentinelsChallenge(), needsRedis70(wrongAnnouncedAddressChallenge()),
+		uncoveredSlotsChallenge(), masterWithoutReplicaChallenge(), forgottenClusterChallenge(), movedNowhereChallenge(), openSlotChallenge(), noElectionChallenge(), needsRedis70(ignoredVoteRequestsChallenge()),
+		loseAWriteChallenge(),
 	)
 }
 
@@ -46,8 +46,8 @@ const (
 const healedWithin = 60 * time.Second
 
 // challenge returns a lesson with a single step. damage comes before the learner's turn, and s has the solution and the checks.
-func challenge(name string, t lab.Topology, damage expect.Action, s kit.Step) kit.Exercise {
-	s.Name, s.Do = "cure", damage
+func challenge(name string, t lab.Topology, fault expect.Action, s kit.Step) kit.Exercise {
+	s.Name, s.Do = "cure", fault
 	return kit.Exercise{
 		ID: chapter + "/" + name, Chapter: chapter, Challenge: true,
 		Topology: func() lab.Topology { return t },
@@ -55,14 +55,14 @@ func challenge(name string, t lab.Topology, damage expect.Action, s kit.Step) ki
 	}
 }
 
-// since70 marks a challenge whose damage takes a command that Redis 6.2 lacks.
-func since70(ex kit.Exercise) kit.Exercise {
+// needsRedis70 marks a challenge whose damage takes a command that Redis 6.2 lacks.
+func needsRedis70(ex kit.Exercise) kit.Exercise {
 	ex.Since = version.Redis70
 	return ex
 }
 
-// await returns an action that waits until all checks hold, so that learners never see the state before.
-func await(checks ...kit.Check) expect.Action {
+// awaitChecks returns an action that waits until all checks hold, so that learners never see the state before.
+func awaitChecks(checks ...kit.Check) expect.Action {
 	var all []expect.Action
 	for _, c := range checks {
 		all = append(all, expect.Await(c.In(healedWithin)))
@@ -86,8 +86,8 @@ func onEach(check func(node string) kit.Check, nodes ...string) (checks []kit.Ch
 	return checks
 }
 
-// takesWrites expects one of the nodes to accept a write.
-func takesWrites(nodes ...string) kit.Check {
+// expectAcceptsWrites expects one of the nodes to accept a write.
+func expectAcceptsWrites(nodes ...string) kit.Check {
 	return expect.That("a master takes writes", "有主节点接受写入", func(ctx context.Context, r *kit.Run) (string, error) {
 		var seen []string
 		for _, n := range nodes {

@@ -15,7 +15,9 @@ var prose embed.FS
 const chapter = "versions"
 
 // Lessons lists the chapter's lessons in order.
-func Lessons() []kit.Exercise { return kit.Bind(prose, waitAOF(), shardID(), upgrade()) }
+func Lessons() []kit.Exercise {
+	return kit.Bind(prose, waitAOFLesson(), shardIDLesson(), upgradeLesson())
+}
 
 // The nodes of the lessons.
 const (

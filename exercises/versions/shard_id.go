@@ -10,18 +10,18 @@ import (
 	"redislab/node/version"
 )
 
-// firstShard is the ID of the shard of node-1 when the lesson begins.
-const firstShard kit.Key[string] = "first-shard"
+// firstShardVal is the ID of the shard of node-1 when the lesson begins.
+const firstShardVal kit.Key[string] = "first-shard"
 
-// shardID: a shard keeps its ID through a failover, and a replica takes the ID of the master that it follows.
-func shardID() kit.Exercise {
+// shardIDLesson: a shard keeps its ID through a failover, and a replica takes the ID of the master that it follows.
+func shardIDLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "versions/shard-id", Chapter: chapter, Since: version.Redis72,
 		After:    []string{"clusterwork/manual-failover"},
 		Topology: func() lab.Topology { return lab.Cluster(3, 1, lab.Set("cluster-allow-replica-migration", "no")) },
 		Begin: func(ctx context.Context, r *kit.Run) error {
 			id, err := shardOf(ctx, r, node1)
-			firstShard.Set(r, id)
+			firstShardVal.Set(r, id)
 			return err
 		},
 		Steps: []kit.Step{
@@ -29,21 +29,21 @@ func shardID() kit.Exercise {
 				Name:     "ask",
 				Commands: []kit.Cmd{kit.At(node5, "CLUSTER MYSHARDID")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER MYSHARDID"), kit.At(node2, "CLUSTER MYSHARDID")},
-				Checks:   []kit.Check{expect.Called(node5, "cluster|myshardid", 1), inFirstShard(node1, true), inFirstShard(node2, false)},
+				Checks:   []kit.Check{expect.Called(node5, "cluster|myshardid", 1), expectInFirstShard(node1, true), expectInFirstShard(node2, false)},
 			},
 			{
 				Name:     "failover",
-				Answer:   expect.Answer("new", expect.If(inFirstShard(node5, true), "same")),
+				Answer:   expect.Answer("new", expect.If(expectInFirstShard(node5, true), "same")),
 				Commands: []kit.Cmd{kit.At(node5, "CLUSTER FAILOVER")},
 				Look:     []kit.Cmd{kit.At(node5, "CLUSTER MYSHARDID")},
-				Checks:   []kit.Check{expect.HasSlot(node5, 0).In(expect.GossipWithin), expect.Follows(node1, node5), inFirstShard(node5, true)},
+				Checks:   []kit.Check{expect.HasSlot(node5, 0).In(expect.GossipWithin), expect.Follows(node1, node5), expectInFirstShard(node5, true)},
 			},
 			{
 				Name:     "move",
-				Answer:   expect.Answer("own", expect.If(sameShard(node1, node2), "master")),
+				Answer:   expect.Answer("own", expect.If(expectSameShard(node1, node2), "master")),
 				Commands: []kit.Cmd{kit.At(node1, "CLUSTER REPLICATE {id:"+node2+"}")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER MYSHARDID")},
-				Checks:   []kit.Check{expect.Follows(node1, node2), sameShard(node1, node2), inFirstShard(node5, true)},
+				Checks:   []kit.Check{expect.Follows(node1, node2), expectSameShard(node1, node2), expectInFirstShard(node5, true)},
 			},
 		},
 	}
@@ -53,14 +53,14 @@ func shardOf(ctx context.Context, r *kit.Run, node string) (string, error) {
 	return expect.Ask(ctx, r, node, "CLUSTER", "MYSHARDID")
 }
 
-// inFirstShard expects a node to have the ID that node-1 had at first, or another one.
-func inFirstShard(node string, want bool) kit.Check {
+// expectInFirstShard expects a node to have the ID that node-1 had at first, or another one.
+func expectInFirstShard(node string, want bool) kit.Check {
 	en, zh := "%s has the shard ID that node-1 began with", "%s 的分片 ID 就是 node-1 最初的那个"
 	if !want {
 		en, zh = "%s has another shard ID", "%s 的分片 ID 不同"
 	}
 	return expect.That(fmt.Sprintf(en, node), fmt.Sprintf(zh, node),
-		expect.Using(firstShard, func(ctx context.Context, r *kit.Run, first string) (string, error) {
+		expect.Using(firstShardVal, func(ctx context.Context, r *kit.Run, first string) (string, error) {
 			id, err := shardOf(ctx, r, node)
 			if err != nil {
 				return "", err
@@ -69,7 +69,7 @@ func inFirstShard(node string, want bool) kit.Check {
 		})).In(expect.GossipWithin)
 }
 
-func sameShard(a, b string) kit.Check {
+func expectSameShard(a, b string) kit.Check {
 	return expect.That(a+" has the shard ID of "+b, a+" 的分片 ID 与 "+b+" 相同", func(ctx context.Context, r *kit.Run) (string, error) {
 		want, err := shardOf(ctx, r, b)
 		if err != nil {

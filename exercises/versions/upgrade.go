@@ -6,8 +6,8 @@ import (
 	"redislab/lab"
 )
 
-// upgrade: a new replica can follow an old master. The reverse seems to work, until the first new command or the first full resync.
-func upgrade() kit.Exercise {
+// upgradeLesson: a new replica can follow an old master. The reverse seems to work, until the first new command or the first full resync.
+func upgradeLesson() kit.Exercise {
 	const tooNew = "Can't handle RDB format version 12"
 	followNew := kit.At(node1, "REPLICAOF {host:"+node2+"} {port:"+node2+"}")
 	return kit.Exercise{

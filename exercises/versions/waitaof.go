@@ -12,8 +12,8 @@ import (
 	"redislab/node/version"
 )
 
-// waitAOF: WAIT counts copies in memory, and WAITAOF copies on disk. Neither takes a write back.
-func waitAOF() kit.Exercise {
+// waitAOFLesson: WAIT counts copies in memory, and WAITAOF copies on disk. Neither takes a write back.
+func waitAOFLesson() kit.Exercise {
 	restartBoth := []kit.Cmd{kit.AtLab("kill " + node1 + " " + node2), kit.AtLab("restart " + node1 + " " + node2)}
 	ex := kit.Exercise{
 		ID: "versions/waitaof", Chapter: chapter, Since: version.Redis72,
@@ -24,7 +24,7 @@ func waitAOF() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "in-memory",
-				Answer:   survives("order:1"),
+				Answer:   answerKeySurvives("order:1"),
 				Commands: append([]kit.Cmd{kit.At(node1, "SET order:1 paid"), kit.At(node1, "WAIT 1 1000")}, restartBoth...),
 				Checks:   []kit.Check{expect.Restarted(node1), expect.Restarted(node2), expect.Follows(node2, node1), expect.NoKey(node1, "order:1")},
 			},
@@ -35,11 +35,11 @@ func waitAOF() kit.Exercise {
 					kit.At(node2, "CONFIG SET appendonly yes"), kit.At(node2, "CONFIG REWRITE"),
 				},
 				Look:   []kit.Cmd{kit.At(node1, "WAITAOF 1 1 2000")},
-				Checks: []kit.Check{inFile(node1), inFile(node2), onDisk(1)},
+				Checks: []kit.Check{expectAofInConfigFile(node1), expectAofInConfigFile(node2), expectWriteFsynced(1)},
 			},
 			{
 				Name:     "on-disk",
-				Answer:   survives("order:2"),
+				Answer:   answerKeySurvives("order:2"),
 				Commands: append([]kit.Cmd{kit.At(node1, "SET order:2 paid"), kit.At(node1, "WAITAOF 1 1 0")}, restartBoth...),
 				Checks: []kit.Check{
 					expect.Restarted(node1), expect.Restarted(node2), expect.Follows(node2, node1),
@@ -48,9 +48,9 @@ func waitAOF() kit.Exercise {
 			},
 			{
 				Name:     "no-undo",
-				Answer:   survives("order:3"),
+				Answer:   answerKeySurvives("order:3"),
 				Commands: []kit.Cmd{kit.AtLab("kill " + node2), kit.At(node1, "SET order:3 paid"), kit.At(node1, "WAITAOF 1 1 2000")},
-				Checks:   []kit.Check{expect.Down(node2), expect.Get(node1, "order:3", "paid"), onDisk(0)},
+				Checks:   []kit.Check{expect.Down(node2), expect.Get(node1, "order:3", "paid"), expectWriteFsynced(0)},
 			},
 		},
 	}
@@ -58,13 +58,13 @@ func waitAOF() kit.Exercise {
 	return ex
 }
 
-// survives answers whether the master has a key.
-func survives(key string) func(context.Context, *kit.Run) (string, error) {
+// answerKeySurvives answers whether the master has a key.
+func answerKeySurvives(key string) func(context.Context, *kit.Run) (string, error) {
 	return expect.Shown(expect.If(expect.Get(node1, key, "paid"), "yes"), expect.If(expect.NoKey(node1, key), "no"))
 }
 
-// inFile expects a node's configuration file to turn the append-only file on, so that the node loads it after a restart.
-func inFile(node string) kit.Check {
+// expectAofInConfigFile expects a node's configuration file to turn the append-only file on, so that the node loads it after a restart.
+func expectAofInConfigFile(node string) kit.Check {
 	return expect.Is("the configuration file of "+node+" has appendonly yes", node+" 的配置文件里有 appendonly yes", true,
 		func(_ context.Context, r *kit.Run) (bool, error) {
 			n, err := r.Node(node)
@@ -76,8 +76,8 @@ func inFile(node string) kit.Check {
 		})
 }
 
-// onDisk makes a write of its own, and expects WAITAOF to find it on the disks of the master and of so many replicas.
-func onDisk(replicas int) kit.Check {
+// expectWriteFsynced makes a write of its own, and expects WAITAOF to find it on the disks of the master and of so many replicas.
+func expectWriteFsynced(replicas int) kit.Check {
 	want := fmt.Sprint([]int{1, replicas})
 	return expect.Is("after a write, WAITAOF returns "+want, "写入之后，WAITAOF 返回 "+want, want,
 		func(ctx context.Context, r *kit.Run) (string, error) {

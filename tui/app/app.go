@@ -73,25 +73,25 @@ type Model struct {
 	common *page.Common
 
 	// The pages, from the bottom to the top. A closed page is nil, and the top one is shown.
-	list    curriculum.Model
-	start   *welcome.Start
-	handout *handout.Model
-	recap   *recap.Model
-	ask     *welcome.Model
-	lesson  *lesson.Model
+	list       curriculum.Model
+	start      *welcome.Start
+	handout    *handout.Model
+	recap      *recap.Model
+	modePrompt *welcome.Model
+	lesson     *lesson.Model
 
-	again    bool // the lesson was already finished when it was opened
-	help     bool
-	signs    bool // the help explains signs instead of keys
-	quitting bool
-	keeps    bool // the lab keeps running when the screen closes
+	reopen      bool // the lesson was already finished when it was opened
+	help        bool
+	showSymbols bool // the help explains signs instead of keys
+	quitting    bool
+	keepsLab    bool // the lab keeps running when the screen closes
 }
 
 // Lang returns the learner's current language.
 func (m *Model) Lang() kit.Lang { return m.common.Lang }
 
 // KeepsRunning reports whether the lab should keep running after the screen has closed.
-func (m *Model) KeepsRunning() bool { return m.keeps }
+func (m *Model) KeepsRunning() bool { return m.keepsLab }
 
 // Abandon ends the open page's background work. Call it when the program has ended and its process keeps running.
 func (m *Model) Abandon() {
@@ -107,7 +107,7 @@ func New(cfg Config) *Model {
 	c.AskMode, c.Container, c.Server, c.Search = cfg.Mode == "", cfg.Container, cfg.Server, cfg.Search
 	c.Planned = cfg.Planned
 	m := &Model{cfg: cfg, common: c}
-	m.list = curriculum.New(c, cfg.Chapters, cfg.Store, m.missing)
+	m.list = curriculum.New(c, cfg.Chapters, cfg.Store, m.missingCapabilities)
 	m.list.SelectNext(cfg.Last)
 	if cfg.First {
 		m.openStart()
@@ -116,7 +116,7 @@ func New(cfg Config) *Model {
 	return m
 }
 
-func (m *Model) missing(ex kit.Exercise) string {
+func (m *Model) missingCapabilities(ex kit.Exercise) string {
 	var lacks []string
 	for _, c := range m.cfg.Missing(ex) {
 		lacks = append(lacks, i18n.Needs[c].In(m.common.Lang))
@@ -136,7 +136,7 @@ func (m *Model) missing(ex kit.Exercise) string {
 
 // Init opens the lesson from Config, if any. The list needs no command.
 func (m *Model) Init() tea.Cmd {
-	id := cmp.Or(m.cfg.Lesson, m.due())
+	id := cmp.Or(m.cfg.Lesson, m.firstLesson())
 	if id == "" {
 		return nil
 	}
@@ -153,32 +153,32 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		}
 		return m, nil
 	case tea.KeyMsg:
-		return m, m.keys(msg)
+		return m, m.splitKeys(msg)
 	case page.Quit:
 		return m, m.quit()
 	case page.KeepRunning:
-		m.keeps = true
+		m.keepsLab = true
 		m.Abandon()
 		return m, tea.Quit
-	case quitNow:
+	case quitMsg:
 		return m, tea.Quit
 	case page.SwitchLang:
 		m.common.SetLang(i18n.Other(m.common.Lang))
 		if m.lesson != nil {
 			m.lesson.SetLang()
 		}
-		return m, m.keepSettings()
+		return m, m.saveSettings()
 	case page.SetMode:
 		if m.common.Scene { // the change lasts only as long as the scene
 			return m, nil
 		}
 		m.common.Mode, m.common.AskMode = msg.Mode, false
-		return m, m.keepSettings()
+		return m, m.saveSettings()
 	case page.Notice:
 		m.notify(msg.Text)
 		return m, nil
 	case page.ToggleHelp:
-		m.help, m.signs = !m.help, false
+		m.help, m.showSymbols = !m.help, false
 		return m, nil
 	}
 	return m, m.navigate(msg)
@@ -195,9 +195,9 @@ func (m *Model) navigate(msg tea.Msg) tea.Cmd {
 	case page.OpenDemo:
 		return m.openLesson(page.OpenLesson{ID: m.cfg.Demo.ID})
 	case page.Launch:
-		return m.launch(msg.Topology)
+		return m.openPlayground(msg.Topology)
 	case page.OpenHandout:
-		h := handout.New(m.common, m.cfg.Claims, slices.Concat(m.cfg.Chapters, m.cfg.Hidden), m.missing)
+		h := handout.New(m.common, m.cfg.Claims, slices.Concat(m.cfg.Chapters, m.cfg.Hidden), m.missingCapabilities)
 		m.handout = &h
 	case page.OpenRecap:
 		m.openRecap()
@@ -213,14 +213,14 @@ func (m *Model) navigate(msg tea.Msg) tea.Cmd {
 		m.openStart()
 		m.start.SelectPath()
 	case page.Leave:
-		m.leave(msg.At)
+		m.closePage(msg.At)
 	default:
-		return m.toPage(msg)
+		return m.forwardToPage(msg)
 	}
 	return nil
 }
 
-func (m *Model) toPage(msg tea.Msg) tea.Cmd {
+func (m *Model) forwardToPage(msg tea.Msg) tea.Cmd {
 	var cmd tea.Cmd
 	if m.lesson != nil {
 		return m.lesson.Update(msg)
@@ -229,8 +229,8 @@ func (m *Model) toPage(msg tea.Msg) tea.Cmd {
 		return cmd
 	}
 	switch {
-	case m.ask != nil:
-		cmd = m.ask.Update(msg)
+	case m.modePrompt != nil:
+		cmd = m.modePrompt.Update(msg)
 	case m.recap != nil:
 		cmd = m.recap.Update(msg)
 	case m.handout != nil:
@@ -243,9 +243,9 @@ func (m *Model) toPage(msg tea.Msg) tea.Cmd {
 	return cmd
 }
 
-// leave closes the top page. In the list it selects the lesson at, if set.
-func (m *Model) leave(at string) {
-	if m.lesson == nil && m.ask == nil {
+// closePage closes the top page. In the list it selects the lesson at, if set.
+func (m *Model) closePage(at string) {
+	if m.lesson == nil && m.modePrompt == nil {
 		m.handout, m.recap = nil, nil
 	}
 	m.closeLesson()
@@ -261,26 +261,26 @@ func (m *Model) notify(text string) {
 	m.list.SetNotice(text)
 }
 
-// keys splits keys that arrived in one read: a terminal may deliver several letters as one message.
-func (m *Model) keys(msg tea.KeyMsg) tea.Cmd {
+// splitKeys splits keys that arrived in one read: a terminal may deliver several letters as one message.
+func (m *Model) splitKeys(msg tea.KeyMsg) tea.Cmd {
 	typing := m.lesson != nil && m.lesson.Typing() || m.lesson == nil && m.shownList().Searching()
 	switch {
 	case msg.Paste && !typing:
 		return nil // a paste is text and must not act as a series of keys
 	case msg.Paste || msg.Type != tea.KeyRunes || len(msg.Runes) < 2:
-		return m.key(msg)
+		return m.handleKey(msg)
 	}
 	var cmds []tea.Cmd
 	for _, r := range msg.Runes {
-		cmds = append(cmds, m.key(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune{r}, Alt: msg.Alt}))
+		cmds = append(cmds, m.handleKey(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune{r}, Alt: msg.Alt}))
 	}
 	return tea.Batch(cmds...)
 }
 
-func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
+func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
 	switch {
 	case msg.String() == "ctrl+c" && m.help:
-		m.help, m.signs = false, false
+		m.help, m.showSymbols = false, false
 		return nil
 	case msg.String() == "ctrl+c" && m.lesson != nil && !m.tooSmall():
 		return m.lesson.Interrupt()
@@ -294,14 +294,14 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 			return m.quit()
 		}
 		return nil
-	case m.help && m.lesson != nil && !m.signs && msg.String() == "?":
-		m.signs = true
+	case m.help && m.lesson != nil && !m.showSymbols && msg.String() == "?":
+		m.showSymbols = true
 		return nil
 	case m.help:
-		m.help, m.signs = false, false
+		m.help, m.showSymbols = false, false
 		return nil
 	}
-	return m.toPage(msg)
+	return m.forwardToPage(msg)
 }
 
 // shownList returns the list that is open below a lesson.
@@ -315,8 +315,8 @@ func (m *Model) shownList() interface {
 	return &m.list
 }
 
-// quitNow is sent when the lab has shut down and the program can end.
-type quitNow struct{}
+// quitMsg is sent when the lab has shut down and the program can end.
+type quitMsg struct{}
 
 // quit shuts the lab down before the program ends. The second call ends the program at once, and the lab is then closed at the
 // program's end.
@@ -325,10 +325,10 @@ func (m *Model) quit() tea.Cmd {
 		return tea.Quit
 	}
 	m.quitting = true
-	return m.lesson.Close(quitNow{})
+	return m.lesson.Close(quitMsg{})
 }
 
-func (m *Model) keepSettings() tea.Cmd {
+func (m *Model) saveSettings() tea.Cmd {
 	mode := m.common.Mode
 	if m.common.AskMode {
 		mode = ""
@@ -360,8 +360,8 @@ func (m *Model) view() string {
 	switch {
 	case m.lesson != nil:
 		view = m.lesson.View()
-	case m.ask != nil:
-		view = m.ask.View()
+	case m.modePrompt != nil:
+		view = m.modePrompt.View()
 	case m.recap != nil:
 		view = m.recap.View()
 	case m.handout != nil:

@@ -136,8 +136,8 @@ var enter = tea.KeyMsg{Type: tea.KeyEnter}
 func TestScreens(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {140, 40}} {
 		for _, c := range []struct {
-			name string
-			keys []tea.KeyMsg
+			name      string
+			splitKeys []tea.KeyMsg
 		}{
 			{"menu", nil},
 			{"menu-help", []tea.KeyMsg{runes("?")}},
@@ -148,7 +148,7 @@ func TestScreens(t *testing.T) {
 		} {
 			_, m := newWorld()
 			feed(m, tea.WindowSizeMsg{Width: size[0], Height: size[1]})
-			for _, k := range c.keys {
+			for _, k := range c.splitKeys {
 				feed(m, k)
 			}
 			golden.Screen(t, fmt.Sprintf("%s-%dx%d", c.name, size[0], size[1]), m.View(), size[0], size[1])

@@ -17,31 +17,31 @@ func (m *Model) Status() (s page.Status) {
 	return s
 }
 
-// toTake lists the IDs of the plan's lessons that are still to be taken, from where the class begins.
-func (m *Model) toTake() (ids []string) {
+// remainingLessons lists the IDs of the plan's lessons that are still to be taken, from where the class begins.
+func (m *Model) remainingLessons() (ids []string) {
 	if !m.cfg.Planned {
 		return nil
 	}
 	lessons := m.cfg.Chapters[0].Lessons
 	from := max(0, slices.IndexFunc(lessons, func(ex kit.Exercise) bool { return ex.ID == m.cfg.Begin }))
 	for _, ex := range lessons[from:] {
-		if !m.list.Finished(ex.ID) && m.missing(ex) == "" {
+		if !m.list.Finished(ex.ID) && m.missingCapabilities(ex) == "" {
 			ids = append(ids, ex.ID)
 		}
 	}
 	return ids
 }
 
-func (m *Model) planDone() bool { return m.cfg.Planned && len(m.toTake()) == 0 }
+func (m *Model) planDone() bool { return m.cfg.Planned && len(m.remainingLessons()) == 0 }
 
-// due returns the lesson that opens when a student logs in, or "" for the list.
-func (m *Model) due() string {
-	ids := m.toTake()
-	begin, chosen := m.find(m.cfg.Begin)
+// firstLesson returns the lesson that opens when a student logs in, or "" for the list.
+func (m *Model) firstLesson() string {
+	ids := m.remainingLessons()
+	begin, chosen := m.findLesson(m.cfg.Begin)
 	switch {
 	case slices.Contains(ids, m.cfg.Last):
 		return m.cfg.Last
-	case chosen && !m.list.Finished(begin.ID) && m.missing(begin) == "":
+	case chosen && !m.list.Finished(begin.ID) && m.missingCapabilities(begin) == "":
 		return begin.ID
 	case len(ids) > 0:
 		return ids[0]

@@ -11,13 +11,13 @@ import (
 
 func TestWhereAClassBegins(t *testing.T) {
 	const first, second = "single/first", "single/second"
-	for _, c := range []struct{ begin, last, finished, want string }{
+	for _, c := range []struct{ openLessonAt, last, finished, want string }{
 		{want: first},
 		{last: "last/week", want: first},
 		{last: second, want: second},
 		{last: first, finished: first, want: second},
-		{begin: second, last: first, want: second},
-		{begin: second, finished: second},
+		{openLessonAt: second, last: first, want: second},
+		{openLessonAt: second, finished: second},
 		{finished: first + " " + second},
 	} {
 		w := &world{store: newStore()}
@@ -25,7 +25,7 @@ func TestWhereAClassBegins(t *testing.T) {
 			w.store.finished[id+"do"] = true
 		}
 		cfg := w.config()
-		cfg.Chapters[0].ID, cfg.Planned, cfg.Begin, cfg.Last = exercises.PathID, true, c.begin, c.last
+		cfg.Chapters[0].ID, cfg.Planned, cfg.Begin, cfg.Last = exercises.PathID, true, c.openLessonAt, c.last
 		m := New(cfg)
 		m.common.Later = func(tea.Cmd) tea.Cmd { return nil }
 		carryOut(m, m.Init())

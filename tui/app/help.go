@@ -20,23 +20,23 @@ func (m *Model) helpView() []string {
 	var lines []string
 	end := i18n.HelpClose.In(lang)
 	switch {
-	case m.signs:
+	case m.showSymbols:
 		for _, l := range strings.Split(i18n.HelpSymbols.In(lang), "\n") {
-			sign, meaning, _ := strings.Cut(l, "  ")
-			lines = append(lines, c.Theme.Key.Render(sign)+"  "+meaning)
+			symbol, meaning, _ := strings.Cut(l, "  ")
+			lines = append(lines, c.Theme.Key.Render(symbol)+"  "+meaning)
 		}
 	case m.lesson == nil && m.recap != nil:
-		lines = m.section(i18n.HelpRecap.In(lang), page.RecapKeys())
+		lines = m.helpSection(i18n.HelpRecap.In(lang), page.RecapKeys())
 	case m.lesson == nil && m.handout != nil:
-		lines = m.section(i18n.HelpHandout.In(lang), page.HandoutKeys())
+		lines = m.helpSection(i18n.HelpHandout.In(lang), page.HandoutKeys())
 	case m.lesson == nil && m.start != nil:
-		lines = m.section(i18n.HelpStart.In(lang), page.StartKeys())
+		lines = m.helpSection(i18n.HelpStart.In(lang), page.StartKeys())
 	case m.lesson == nil:
-		lines = m.section(i18n.HelpCurriculum.In(lang), m.list.Keys())
+		lines = m.helpSection(i18n.HelpCurriculum.In(lang), m.list.Keys())
 	default:
 		end = i18n.HelpMore.In(lang)
-		left := m.section(m.lesson.Keys())
-		right := m.section(i18n.HelpConsole.In(lang), page.ConsoleKeys())
+		left := m.helpSection(m.lesson.Keys())
+		right := m.helpSection(i18n.HelpConsole.In(lang), page.ConsoleKeys())
 		w := 0
 		for _, l := range left {
 			w = max(w, widget.Width(l))
@@ -62,8 +62,8 @@ func (m *Model) helpView() []string {
 	return box.Render(c.Theme, lines)
 }
 
-// section draws a key map below a title.
-func (m *Model) section(title string, keys page.KeyMap) []string {
+// helpSection draws a key map below a title.
+func (m *Model) helpSection(title string, keys page.KeyMap) []string {
 	t := m.common.Theme
 	list := help.New()
 	list.Styles.FullKey, list.Styles.FullDesc = t.Key.Padding(0, 1), lipgloss.NewStyle()

@@ -23,48 +23,48 @@ func (m *Model) openLesson(msg page.OpenLesson) tea.Cmd {
 	case msg.ID == exercises.PathID:
 		msg.ID = m.list.OnPath()
 	case msg.ID == "" && m.lesson != nil:
-		msg.ID = m.following()
+		msg.ID = m.nextLessonID()
 	}
 	m.closeLesson()
-	ex, ok := m.find(msg.ID)
+	ex, ok := m.findLesson(msg.ID)
 	switch {
 	case !ok:
 		return nil
-	case msg.Scene && m.missing(ex) != "":
-		m.notify(m.missing(ex))
+	case msg.Scene && m.missingCapabilities(ex) != "":
+		m.notify(m.missingCapabilities(ex))
 		return nil
 	case ex.Shown:
-		return m.begin(ex, 0, m.cfg.Store)
+		return m.openLessonAt(ex, 0, m.cfg.Store)
 	case msg.Scene:
 		m.common.Scene = true
-		return m.begin(ex, max(0, stepIndex(ex, msg.Step)), partly{m.cfg.Store, ex})
+		return m.openLessonAt(ex, max(0, stepIndex(ex, msg.Step)), recordPartialStart{m.cfg.Store, ex})
 	case m.common.AskMode && !ex.Free && !ex.Challenge: // these are the same in every mode
-		m.ask = welcome.Ask(m.common, msg)
+		m.modePrompt = welcome.Ask(m.common, msg)
 		return nil
 	}
 	m.start, m.recap = nil, nil // the lesson leads back to the list
 	m.list.EndSearch()
 	m.list.Select(ex.ID)
 	if !ex.Free {
-		m.cfg.Last, m.again = ex.ID, m.list.Finished(ex.ID)
+		m.cfg.Last, m.reopen = ex.ID, m.list.Finished(ex.ID)
 	}
 	from, record := stepIndex(ex, msg.Step), lesson.Recorder(m.cfg.Store)
 	switch next := m.list.GoOn(ex); {
 	case from < 0:
 		from = next
 	case from > next:
-		record = partly{m.cfg.Store, ex}
+		record = recordPartialStart{m.cfg.Store, ex}
 	}
-	return m.begin(ex, from, record)
+	return m.openLessonAt(ex, from, record)
 }
 
 func stepIndex(ex kit.Exercise, name string) int {
 	return slices.IndexFunc(ex.Steps, func(s kit.Step) bool { return s.Name == name })
 }
 
-// following returns the ID of the lesson after the open one, or "" if there is none. On the first path it skips finished lessons,
+// nextLessonID returns the ID of the lesson after the open one, or "" if there is none. On the first path it skips finished lessons,
 // unless the learner is repeating lessons, and at the path's end it opens the summary.
-func (m *Model) following() string {
+func (m *Model) nextLessonID() string {
 	if m.common.Scene {
 		return ""
 	}
@@ -76,7 +76,7 @@ func (m *Model) following() string {
 			m.list.SetNotice(i18n.PlanDone.In(m.common.Lang))
 		}
 	case slices.ContainsFunc(m.list.Path(), func(ex kit.Exercise) bool { return ex.ID == done }):
-		for !m.again && id != "" && m.list.Finished(id) {
+		for !m.reopen && id != "" && m.list.Finished(id) {
 			id = m.list.After(id)
 		}
 		if id == "" {
@@ -94,61 +94,61 @@ func (m *Model) closeLesson() {
 	if m.lesson != nil {
 		m.lesson.Abandon() // enter may arrive twice in one read, while the first lab is still starting
 	}
-	m.lesson, m.ask, m.common.Scene = nil, nil, false
+	m.lesson, m.modePrompt, m.common.Scene = nil, nil, false
 }
 
-// begin opens the lesson page at a step.
-func (m *Model) begin(ex kit.Exercise, step int, record lesson.Recorder) tea.Cmd {
+// openLessonAt opens the lesson page at a step.
+func (m *Model) openLessonAt(ex kit.Exercise, step int, record lesson.Recorder) tea.Cmd {
 	open, mode, lang := m.cfg.Open, m.common.ModeFor(ex), m.common.Lang
 	m.lesson = lesson.New(m.common, ex, step, func(ex kit.Exercise) (lesson.Session, error) { return open(ex, mode, lang) }, record)
-	return tea.Batch(m.lesson.Init(), m.keepSettings())
+	return tea.Batch(m.lesson.Init(), m.saveSettings())
 }
 
-// launch opens the playground of a topology.
-func (m *Model) launch(topology string) tea.Cmd {
+// openPlayground opens the playground of a topology.
+func (m *Model) openPlayground(topology string) tea.Cmd {
 	t, err := lab.ParseTopology(topology)
 	if err != nil {
 		m.notify(say.In(m.common.Lang, err))
 		return nil
 	}
 	m.closeLesson()
-	return m.begin(play.On(t, lab.Scenario{}), 0, m.cfg.Store)
+	return m.openLessonAt(play.On(t, lab.Scenario{}), 0, m.cfg.Store)
 }
 
 // openStart opens the start screen. It offers to continue if the learner has taken a lesson and there is one to go on with.
 func (m *Model) openStart() {
 	m.start, m.handout, m.recap = welcome.NewStart(m.common, m.list), nil, nil
-	if last, ok := m.find(m.cfg.Last); !ok || last.Free {
+	if last, ok := m.findLesson(m.cfg.Last); !ok || last.Free {
 		return
 	}
 	m.list.EndSearch()
 	m.list.SelectNext(m.cfg.Last)
-	if ex := m.list.Selected(); ex != nil && !m.list.Finished(ex.ID) && m.missing(*ex) == "" {
+	if ex := m.list.Selected(); ex != nil && !m.list.Finished(ex.ID) && m.missingCapabilities(*ex) == "" {
 		m.start.Resume = ex
 	}
 }
 
 func (m *Model) openRecap() {
-	canRun := func(ex kit.Exercise) bool { return m.missing(ex) == "" }
+	canRun := func(ex kit.Exercise) bool { return m.missingCapabilities(ex) == "" }
 	m.recap = recap.New(m.common, recap.Course{Path: m.list.Path(), Chapters: m.cfg.Chapters, Progress: m.cfg.Store, CanRun: canRun}, m.cfg.Save)
 }
 
-// partly records a lesson that may have begun at a later step, as a scene or to prove a claim. The last step then finishes the
+// recordPartialStart records a lesson that may have begun at a later step, as a scene or to prove a claim. The last step then finishes the
 // lesson only if all other steps are passed too.
-type partly struct {
+type recordPartialStart struct {
 	Store
 	ex kit.Exercise
 }
 
 // Finish records the lesson as finished if every step is passed.
-func (p partly) Finish(id, mode string) error {
+func (p recordPartialStart) Finish(id, mode string) error {
 	if slices.ContainsFunc(p.ex.Steps, func(s kit.Step) bool { return !p.Passed(id, mode, s.Name) }) {
 		return nil
 	}
 	return p.Store.Finish(id, mode)
 }
 
-func (m *Model) find(id string) (kit.Exercise, bool) {
+func (m *Model) findLesson(id string) (kit.Exercise, bool) {
 	if id == m.cfg.Demo.ID {
 		return m.cfg.Demo, id != ""
 	}

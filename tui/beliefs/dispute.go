@@ -14,8 +14,8 @@ type claim struct {
 	epoch  uint64 // only for a master, because a replica has no epoch of its own
 }
 
-// held is a claim with the nodes that make it.
-type held struct {
+// sharedClaim is a claim with the nodes that make it.
+type sharedClaim struct {
 	claim
 	by []string
 }
@@ -23,29 +23,29 @@ type held struct {
 // dispute is a node about which the others disagree. The most common claim is the first.
 type dispute struct {
 	about  string
-	claims []held
+	claims []sharedClaim
 }
 
 // disputes lists the disputes in the order of the lab's nodes.
 func disputes(v lab.View) []dispute {
 	var out []dispute
 	for _, about := range v.Nodes {
-		var claims []held
+		var claims []sharedClaim
 		for _, n := range v.Nodes {
 			m := n.Cluster.Member(about.ID)
-			if !answers(n) || m == nil || m.Health == lab.HealthHandshake {
+			if !isResponding(n) || m == nil || m.Health == lab.HealthHandshake {
 				continue
 			}
 			c := claimOf(*m)
-			i := slices.IndexFunc(claims, func(h held) bool { return h.claim == c })
+			i := slices.IndexFunc(claims, func(h sharedClaim) bool { return h.claim == c })
 			if i < 0 {
 				i = len(claims)
-				claims = append(claims, held{claim: c})
+				claims = append(claims, sharedClaim{claim: c})
 			}
 			claims[i].by = append(claims[i].by, n.ID)
 		}
 		if len(claims) > 1 {
-			slices.SortStableFunc(claims, func(a, b held) int { return len(b.by) - len(a.by) })
+			slices.SortStableFunc(claims, func(a, b sharedClaim) int { return len(b.by) - len(a.by) })
 			out = append(out, dispute{about.ID, claims})
 		}
 	}
@@ -66,9 +66,11 @@ func claimOf(m lab.Member) claim {
 // deviates reports whether by disagrees with most nodes about about.
 func deviates(all []dispute, by, about string) bool {
 	return slices.ContainsFunc(all, func(d dispute) bool {
-		return d.about == about && slices.ContainsFunc(d.claims[1:], func(h held) bool { return slices.Contains(h.by, by) })
+		return d.about == about && slices.ContainsFunc(d.claims[1:], func(h sharedClaim) bool { return slices.Contains(h.by, by) })
 	})
 }
 
-// answers reports whether the node currently says what it believes.
-func answers(n lab.NodeView) bool { return n.State == lab.StateUp && !n.Silent && n.Cluster != nil }
+// isResponding reports whether the node currently says what it believes.
+func isResponding(n lab.NodeView) bool {
+	return n.State == lab.StateUp && !n.Silent && n.Cluster != nil
+}

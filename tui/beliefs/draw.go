@@ -41,24 +41,24 @@ func Draw(v lab.View, t *widget.Theme, lang i18n.Lang, width int) []string {
 // disagree.
 func Matter(v lab.View) bool {
 	return len(disputes(v)) > 0 || slices.ContainsFunc(v.Nodes, func(n lab.NodeView) bool {
-		return answers(n) && slices.ContainsFunc(n.Cluster.Members, func(m lab.Member) bool { return m.Health != lab.HealthOK })
+		return isResponding(n) && slices.ContainsFunc(n.Cluster.Members, func(m lab.Member) bool { return m.Health != lab.HealthOK })
 	})
 }
 
 // The levels of detail of the grid, from everything down to very little.
 const (
-	allWords = iota
-	narrow   // one space between columns
+	fullDetail = iota
+	narrow     // one space between columns
 	shortNames
 	onlyCells // without the observer's epoch and state
 	marks     // one letter for each belief
-	levels
+	levelCount
 )
 
 // grid returns the table at the most detailed level that fits.
 func (d drawer) grid() []string {
 	var lines []string
-	for level := range levels {
+	for level := range levelCount {
 		lines = table(d.rows(level), level)
 		if slices.IndexFunc(lines, func(l string) bool { return widget.Width(l) > d.width }) < 0 {
 			break
@@ -101,7 +101,7 @@ func table(rows [][]string, level int) []string {
 func (d drawer) rows(level int) [][]string {
 	head := []string{i18n.BeliefSees.In(d.lang)}
 	for _, n := range d.view.Nodes {
-		head = append(head, shorter(n.ID, level))
+		head = append(head, shortName(n.ID, level))
 	}
 	if level < onlyCells {
 		head = append(head, i18n.TopoEpoch.In(d.lang), i18n.BeliefState.In(d.lang))
@@ -166,11 +166,11 @@ func (d drawer) cell(n lab.NodeView, about string, level int) string {
 	if deviates(d.disputes, n.ID, about) {
 		text += d.theme.Warn.Render("≠")
 	}
-	return d.fault(n.ID, about) + text
+	return d.faultMark(n.ID, about) + text
 }
 
-// fault returns the mark for a fault on the cluster bus between two nodes.
-func (d drawer) fault(a, b string) string {
+// faultMark returns the mark for a fault on the cluster bus between two nodes.
+func (d drawer) faultMark(a, b string) string {
 	mark := ""
 	for _, f := range d.view.Faults {
 		switch {
@@ -184,8 +184,8 @@ func (d drawer) fault(a, b string) string {
 	return mark
 }
 
-// shorter reduces a name to the part after its last hyphen if there is little room.
-func shorter(id string, level int) string {
+// shortName reduces a name to the part after its last hyphen if there is little room.
+func shortName(id string, level int) string {
 	if level < shortNames {
 		return id
 	}
@@ -210,12 +210,12 @@ func (d drawer) dispute(x dispute) []string {
 }
 
 // claim describes what a node is said to be. For masters it names only what differs between the claims.
-func (d drawer) claim(c claim, all []held) string {
+func (d drawer) claim(c claim, all []sharedClaim) string {
 	if c.role == lab.Replica {
 		return fmt.Sprintf(i18n.BeliefReplicaOf.In(d.lang), c.master)
 	}
 	differ := func(get func(claim) any) bool {
-		return slices.ContainsFunc(all, func(h held) bool { return get(h.claim) != get(c) })
+		return slices.ContainsFunc(all, func(h sharedClaim) bool { return get(h.claim) != get(c) })
 	}
 	var parts []string
 	if differ(func(c claim) any { return c.role }) {

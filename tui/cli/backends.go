@@ -23,9 +23,9 @@ import (
 
 // backend is a way to run nodes, with its name for --backend.
 type backend struct {
-	name, what string
-	open       func(s settings) (lab.Backend, error)
-	simulated  bool // only works in simulated time
+	name, description string
+	open              func(s settings) (lab.Backend, error)
+	simulated         bool // only works in simulated time
 }
 
 func backends() []backend {
@@ -42,15 +42,15 @@ func backends() []backend {
 // inContainers reports whether the chosen backend makes containers, which would outlive the program.
 func (s settings) inContainers() bool { return strings.HasPrefix(s.backend, "docker") }
 
-// opening says, while it takes long, that the backend is being prepared.
-func (s settings) opening(w io.Writer) (stop func()) {
+// reportOpening says, while it takes long, that the backend is being prepared.
+func (s settings) reportOpening(w io.Writer) (stop func()) {
 	return s.progress(w, say.Textf("preparing the backend %s", "正在准备后端 %s", s.backend))
 }
 
 func backendNames() string {
 	var names []string
 	for _, b := range backends() {
-		names = append(names, fmt.Sprintf("\n  %-13s %s", b.name, b.what))
+		names = append(names, fmt.Sprintf("\n  %-13s %s", b.name, b.description))
 	}
 	return strings.Join(names, "")
 }

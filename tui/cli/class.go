@@ -35,29 +35,29 @@ import (
 // classroom joins the parts of a running class.
 type classroom struct {
 	classFlags
-	login  serve.Login
-	plan   plan.Plan
-	course plan.Course   // as it was when the class began
-	sound  []kit.Chapter // the teacher's own lessons at that time
-	roster *roster.Roster
-	budget *inproc.Budget
-	can    lab.Capabilities // of a student's lab
-	turns  chan struct{}    // limits the long scripts that run at a time in all labs together
-	came   sync.Map         // the students who have logged in since the class began
-	labs   sync.Map         // the latest backend of each student
+	login           serve.Login
+	plan            plan.Plan
+	course          plan.Course   // as it was when the class began
+	lastValidCourse []kit.Chapter // the teacher's own lessons at that time
+	roster          *roster.Roster
+	budget          *inproc.Budget
+	capabilities    lab.Capabilities // of a student's lab
+	scriptSlots     chan struct{}    // limits the long scripts that run at a time in all labs together
+	joined          sync.Map         // the students who have logged in since the class began
+	labs            sync.Map         // the latest backend of each student
 
-	at, webAt   *net.TCPAddr
+	at, webAddr *net.TCPAddr
 	public      publicAddr
 	inContainer bool
 	fingerprint string
 }
 
-// longScripts is how many long scripts may run at a time.
-const longScripts = 2
+// maxLongScripts is how many long scripts may run at a time.
+const maxLongScripts = 2
 
 // prepare reads the teacher's files, so that mistakes show now and not when the first student logs in.
 func prepare(f classFlags) (c *classroom, err error) {
-	c = &classroom{classFlags: f, budget: inproc.NewBudget(int64(f.totalMemory) << 20), turns: make(chan struct{}, longScripts)}
+	c = &classroom{classFlags: f, budget: inproc.NewBudget(int64(f.totalMemory) << 20), scriptSlots: make(chan struct{}, maxLongScripts)}
 	c.inContainer = container.Inside()
 	if c.public, err = parsePublicAddr(f.publicAddr); err != nil {
 		return nil, usage(err)
@@ -65,7 +65,7 @@ func prepare(f classFlags) (c *classroom, err error) {
 	if c.plan, err = f.readPlan(); err != nil {
 		return nil, usage(err)
 	}
-	c.lang, c.own = cmp.Or(f.lang, string(c.plan.Lang)), c.plan.Folders
+	c.lang, c.lessonDirs = cmp.Or(f.lang, string(c.plan.Lang)), c.plan.Folders
 	lang, err := c.language()
 	if err != nil {
 		return nil, err
@@ -78,8 +78,8 @@ func prepare(f classFlags) (c *classroom, err error) {
 	if err != nil {
 		return nil, err
 	}
-	c.sound, c.roster = all[len(all)-len(c.own):], roster.New(all, f.stuck)
-	if c.course, err = c.plan.Arrange(all, len(c.own)); err != nil {
+	c.lastValidCourse, c.roster = all[len(all)-len(c.lessonDirs):], roster.New(all, f.stuck)
+	if c.course, err = c.plan.Arrange(all, len(c.lessonDirs)); err != nil {
 		return nil, usage(err)
 	}
 	if c.stateDir, err = state.Dir(f.stateDir, os.Getenv); err != nil {
@@ -89,7 +89,7 @@ func prepare(f classFlags) (c *classroom, err error) {
 		return nil, errors.New(say.In(lang, err))
 	}
 	b := c.newBackend()
-	c.can = b.Capabilities()
+	c.capabilities = b.Capabilities()
 	return c, b.Close()
 }
 
@@ -112,19 +112,19 @@ const programMemory = 512 << 20
 func (c *classroom) run(ctx context.Context, out io.Writer) (err error) {
 	// Without this, garbage could take as much again as the labs.
 	debug.SetMemoryLimit(min(cmp.Or(process.FindLimit().Bytes(), math.MaxInt64), int64(c.totalMemory)<<20+programMemory))
-	lang, news := c.lang, make(chan string, 100)
-	tell := func(text string) {
+	lang, news := kit.Lang(c.lang), make(chan string, 100)
+	report := func(text string) {
 		select {
 		case news <- text:
 		default: // nobody reads them: students must not wait for a terminal that is stopped with ctrl+s
 		}
 	}
-	c.backlog = &state.Backlog{Changed: func(reason error) { tell(c.savingChanged(reason).In(lang)) }}
-	finishSaving := keepSaving(c.backlog, c.stateDir, out)
+	c.backlog = &state.Backlog{Changed: func(reason error) { report(c.savingChanged(reason).In(lang)) }}
+	finishSaving := retrySaves(c.backlog, c.stateDir, out)
 	defer func() { err = errors.Join(err, finishSaving()) }()
 	class, err := serve.New(serve.Config{
 		HostKey: cmp.Or(c.hostKey, filepath.Join(c.stateDir, "host_key")), Dir: c.stateDir, Backlog: c.backlog, Login: c.login, Roster: c.roster,
-		Students: c.students, Places: c.places, Idle: c.idle, Away: c.away, Lang: lang, Open: c.open, Tell: tell,
+		Students: c.students, Places: c.places, Idle: c.idle, Away: c.away, Lang: lang, Open: c.open, Tell: report,
 	})
 	if err != nil {
 		return err
@@ -157,7 +157,7 @@ func (c *classroom) run(ctx context.Context, out io.Writer) (err error) {
 	t.ASCII = c.ascii
 	err = runScreen(ctx, teacher.New(teacher.Config{
 		Roster: c.roster, Theme: t, Lang: lang, Places: c.students,
-		Welcome: c.welcome, Invitation: c.invitation, Memory: c.budget.Used, MemoryOf: c.memoryOf, Dismiss: class.Dismiss,
+		Welcome: c.welcome, Invitation: c.loginInstructions, Memory: c.budget.Used, MemoryOf: c.memoryOf, Dismiss: class.Dismiss,
 	}))
 	end()
 	fmt.Fprintf(out, "\n"+i18n.ClassEnded.In(lang)+"\n", c.reportLine())
@@ -193,7 +193,7 @@ func (c *classroom) reportLine() string {
 	if c.inContainer { // the container ends with the class, so the report needs a new one
 		words = append([]string{"docker", "run", "--rm", "-v", "VOLUME:/data"}, words...)
 	}
-	for _, dir := range c.own {
+	for _, dir := range c.lessonDirs {
 		words = append(words, "--lessons", dir)
 	}
 	words = append(words, c.stateDir)
@@ -209,7 +209,7 @@ func (c *classroom) reportLine() string {
 func (c *classroom) open(student string, theme *widget.Theme) (serve.Program, error) {
 	s := c.settings
 	s.backend, s.ports, s.stateDir = "inproc", ports.Lesson, state.Student(c.stateDir, student)
-	s.keptFirst, s.ownRead = true, c.sound
+	s.keepFirst, s.customLessons = true, c.lastValidCourse
 	cfg, reg, err := configureOn(backend{name: "inproc", open: func(settings) (lab.Backend, error) {
 		b := c.newBackend()
 		c.labs.Store(student, b)
@@ -218,13 +218,13 @@ func (c *classroom) open(student string, theme *widget.Theme) (serve.Program, er
 	if err != nil {
 		return serve.Program{}, err
 	}
-	course := c.courseNow()
+	course := c.reloadCourse()
 	cfg.Chapters, cfg.Hidden, cfg.Planned, cfg.Begin = course.Listed, course.Hidden, course.Planned, course.Begin
 	if course.Begin == plan.Demo {
 		cfg.Begin = play.Demo().ID
 	}
-	cfg.First = cfg.First && !course.Planned && course.Begin == "" && len(c.own) == 0
-	if _, again := c.came.LoadOrStore(student, true); !again { // afterwards, the student's own choices count
+	cfg.First = cfg.First && !course.Planned && course.Begin == "" && len(c.lessonDirs) == 0
+	if _, again := c.joined.LoadOrStore(student, true); !again { // afterwards, the student's own choices count
 		cfg.Lang, cfg.Mode = cmp.Or(c.plan.Lang, cfg.Lang), cmp.Or(c.plan.Mode, cfg.Mode)
 		earlier, _ := state.ReadRecord(filepath.Join(s.stateDir, state.RecordFile)) // configureOn has just read it
 		for _, a := range earlier {
@@ -232,7 +232,7 @@ func (c *classroom) open(student string, theme *widget.Theme) (serve.Program, er
 		}
 	}
 	cfg.Mode = cmp.Or(cfg.Mode, c.plan.Mode)
-	cfg.Store = reporting{cfg.Store, c.roster, student}
+	cfg.Store = reportingStore{cfg.Store, c.roster, student}
 	cfg.Theme, cfg.Guest, reg.Folder = theme, true, s.stateDir
 	cfg.Save = func(markdown string) (string, error) {
 		file, err := saveSummary(markdown, s.stateDir)
@@ -247,7 +247,7 @@ func (c *classroom) open(student string, theme *widget.Theme) (serve.Program, er
 }
 
 func (c *classroom) newBackend() *inproc.Backend {
-	return inproc.New(inproc.Apart(int64(c.memory)<<20), inproc.Turns(c.turns), inproc.Within(c.budget))
+	return inproc.New(inproc.Apart(int64(c.memory)<<20), inproc.Turns(c.scriptSlots), inproc.Within(c.budget))
 }
 
 func (c *classroom) memoryOf(student string) int64 {
@@ -257,27 +257,27 @@ func (c *classroom) memoryOf(student string) int64 {
 	return 0
 }
 
-// courseNow reads the teacher's lessons again. The teacher may be editing one, which must not lock students out.
-func (c *classroom) courseNow() plan.Course {
-	if len(c.own) == 0 {
+// reloadCourse reads the teacher's lessons again. The teacher may be editing one, which must not lock students out.
+func (c *classroom) reloadCourse() plan.Course {
+	if len(c.lessonDirs) == 0 {
 		return c.course
 	}
 	if all, err := c.chapters(); err == nil {
-		if course, err := c.plan.Arrange(all, len(c.own)); err == nil {
+		if course, err := c.plan.Arrange(all, len(c.lessonDirs)); err == nil {
 			return course
 		}
 	}
 	return c.course
 }
 
-// reporting is a student's store that passes the record on to the roster.
-type reporting struct {
+// reportingStore is a student's store that passes the record on to the roster.
+type reportingStore struct {
 	app.Store
 	roster  *roster.Roster
 	student string
 }
 
-func (r reporting) Note(a state.Attempt) error {
+func (r reportingStore) Note(a state.Attempt) error {
 	r.roster.Note(r.student, a)
 	return r.Store.Note(a)
 }

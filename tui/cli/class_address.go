@@ -49,8 +49,8 @@ func (c *classroom) sshLines() (lines []string) {
 	return lines
 }
 
-// reachNotes tells the teacher what is left to do before students can connect.
-func (c *classroom) reachNotes(lang i18n.Lang) (lines []string) {
+// connectionHints tells the teacher what is left to do before students can connect.
+func (c *classroom) connectionHints(lang i18n.Lang) (lines []string) {
 	port, outside := strconv.Itoa(c.at.Port), strconv.Itoa(cmp.Or(c.public.port, c.at.Port))
 	switch {
 	case c.inContainer && c.at.IP.IsLoopback():
@@ -68,8 +68,8 @@ func (c *classroom) reachNotes(lang i18n.Lang) (lines []string) {
 
 // webLines returns the addresses of the web page, and in a container how to publish it.
 func (c *classroom) webLines(lang i18n.Lang) (lines []string) {
-	port := strconv.Itoa(c.webAt.Port)
-	for _, host := range c.hosts(c.webAt) {
+	port := strconv.Itoa(c.webAddr.Port)
+	for _, host := range c.hosts(c.webAddr) {
 		lines = append(lines, "  http://"+net.JoinHostPort(host, port)+"/")
 	}
 	if c.inContainer {

@@ -36,7 +36,7 @@ func (c *classroom) openWeb() (end func(), err error) {
 	if err != nil {
 		return nil, say.Errorf("the web page: %w; give --web a free address, such as 127.0.0.1:8081", "网页：%w；请给 --web 一个空闲的地址，例如 127.0.0.1:8081", err)
 	}
-	c.webAt = l.Addr().(*net.TCPAddr)
+	c.webAddr = l.Addr().(*net.TCPAddr)
 	server := &http.Server{
 		Handler: web.New(c.roster, kit.Lang(c.lang), password), ReadTimeout: 30 * time.Second, WriteTimeout: 30 * time.Second,
 		ErrorLog: log.New(io.Discard, "", 0), // it would write over the teacher's screen

@@ -12,8 +12,8 @@ import (
 	"redislab/tui/widget"
 )
 
-// invitation says what students have to type. Teachers show it on a wall.
-func (c *classroom) invitation(lang kit.Lang) []string {
+// loginInstructions says what students have to type. Teachers show it on a wall.
+func (c *classroom) loginInstructions(lang kit.Lang) []string {
 	lines := append([]string{i18n.ClassLoginCommand.In(lang)}, c.sshLines()...)
 	return append(lines, "", i18n.ClassHostKey.In(lang), "  "+c.fingerprint, "")
 }
@@ -22,8 +22,8 @@ func (c *classroom) invitation(lang kit.Lang) []string {
 func (c *classroom) welcome(lang kit.Lang) (lines []string) {
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
 	add(i18n.ClassReady.In(lang), c.students)
-	lines = append(append(lines, ""), c.invitation(lang)...)
-	lines = append(lines, c.reachNotes(lang)...)
+	lines = append(append(lines, ""), c.loginInstructions(lang)...)
+	lines = append(lines, c.connectionHints(lang)...)
 	if c.login.Password != "" {
 		add(i18n.ClassPassword.In(lang), c.passwordFile)
 	}
@@ -41,7 +41,7 @@ func (c *classroom) welcome(lang kit.Lang) (lines []string) {
 	if c.course.Planned {
 		var ids []string
 		for _, ex := range c.course.Listed[0].Lessons {
-			if len(c.can.Missing(ex.Needs...)) > 0 || kit.WrongVersion(ex, c.can) != nil {
+			if len(c.capabilities.Missing(ex.Needs...)) > 0 || kit.WrongVersion(ex, c.capabilities) != nil {
 				add(i18n.ClassLessonExcluded.In(lang), ex.ID)
 				continue
 			}
@@ -49,7 +49,7 @@ func (c *classroom) welcome(lang kit.Lang) (lines []string) {
 		}
 		add(i18n.ClassPlan.In(lang), len(ids), widget.Cut(strings.Join(ids, ", "), 280))
 	}
-	if c.webAt != nil {
+	if c.webAddr != nil {
 		add(i18n.ClassWeb.In(lang), c.webPasswordFile)
 		lines = append(lines, c.webLines(lang)...)
 	}

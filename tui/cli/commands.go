@@ -52,7 +52,7 @@ type runFlags struct {
 func runCommand(root *settings) *cobra.Command {
 	var f runFlags
 	cmd := &cobra.Command{
-		Use: "run LESSON|CHAPTER|all|FILE...", Short: "Run lessons or saved scenarios without a terminal", Args: someLessons,
+		Use: "run LESSON|CHAPTER|all|FILE...", Short: "Run lessons or saved scenarios without a terminal", Args: needLessons,
 		Long: "Run lessons without a terminal, each on fresh nodes. A FILE is a scenario saved in a playground.\n\n" +
 			"With --mode do, each step's checks must fail before the solution is applied, and pass afterwards.\n" +
 			"A lesson that the backend can't run is skipped, with the reason. The exit status is 0 only if no lesson failed.",
@@ -82,7 +82,7 @@ func runCommand(root *settings) *cobra.Command {
 func gradeCommand(root *settings) *cobra.Command {
 	var f runFlags
 	cmd := &cobra.Command{
-		Use: "grade LESSON|CHAPTER|all...", Short: "Check that the lessons work on this machine, and write a score", Args: someLessons,
+		Use: "grade LESSON|CHAPTER|all...", Short: "Check that the lessons work on this machine, and write a score", Args: needLessons,
 		Long: "Run the lab's own solutions, and write a JSON score for each lesson, step and check.\n" +
 			"The score shows whether the lessons work on this machine. For students' results, use redislab report.\n\n" +
 			"The checks of a step that was not reached count as failed. Lessons that the backend can't run don't count.\n" +
@@ -131,7 +131,7 @@ func (f *runFlags) run(cmd *cobra.Command, o headless.Options, report func(headl
 	f.ctx, o.Progress, o.Grace = cmd.Context(), cmd.ErrOrStderr(), lessonGrace
 	if f.inContainers() {
 		o.Grace = 0
-		defer finishFirst(f.ctx)()
+		defer delayExit(f.ctx)()
 	}
 	run := func() error {
 		sum := headless.Run(f.ctx, o)
@@ -145,7 +145,7 @@ func (f *runFlags) run(cmd *cobra.Command, o headless.Options, report func(headl
 		return err
 	}
 	if f.chosen.simulated {
-		return simulated(func(inside func(func()) error) bool {
+		return runSimulated(func(inside func(func()) error) bool {
 			o.Inside = inside
 			err := run()
 			if err != nil && !errors.Is(err, errChecks) {
@@ -154,7 +154,7 @@ func (f *runFlags) run(cmd *cobra.Command, o headless.Options, report func(headl
 			return err == nil
 		})
 	}
-	stop := f.opening(cmd.ErrOrStderr())
+	stop := f.reportOpening(cmd.ErrOrStderr())
 	caps, err := capabilities(f.chosen, f.settings) // once, so that a missing program is one error and not one per lesson
 	if stop(); err != nil {
 		return err
@@ -173,7 +173,7 @@ func addTimeoutFlag(cmd *cobra.Command, timeout *time.Duration) {
 	cmd.Flags().DurationVar(timeout, "timeout", 2*time.Minute, "real-time limit for each lesson; 0 for none")
 }
 
-func someLessons(_ *cobra.Command, args []string) error {
+func needLessons(_ *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return usage(fmt.Errorf("no lesson named: give lessons, chapters or all; redislab list shows them"))
 	}
@@ -256,9 +256,9 @@ func (s settings) up(cmd *cobra.Command, t lab.Topology, dir string, asJSON bool
 		return err
 	}
 	if dir != "" || s.inContainers() {
-		defer finishFirst(s.ctx)()
+		defer delayExit(s.ctx)()
 	}
-	stop := s.opening(cmd.ErrOrStderr())
+	stop := s.reportOpening(cmd.ErrOrStderr())
 	b, err := chosen.open(s)
 	if stop(); err != nil {
 		return err

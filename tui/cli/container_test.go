@@ -54,8 +54,8 @@ func TestAddressesOfTheClass(t *testing.T) {
 			t.Fatal(err)
 		}
 		ip, lang := net.ParseIP(c.listen), kit.En
-		class := &classroom{inContainer: c.inContainer, public: public, at: &net.TCPAddr{IP: ip, Port: 2222}, webAt: &net.TCPAddr{IP: ip, Port: 8080}}
-		text := strings.Join(append(append(class.sshLines(), class.reachNotes(lang)...), class.webLines(lang)...), "\n")
+		class := &classroom{inContainer: c.inContainer, public: public, at: &net.TCPAddr{IP: ip, Port: 2222}, webAddr: &net.TCPAddr{IP: ip, Port: 8080}}
+		text := strings.Join(append(append(class.sshLines(), class.connectionHints(lang)...), class.webLines(lang)...), "\n")
 		for _, want := range c.want {
 			if !strings.Contains(text, want) {
 				t.Errorf("%q is missing in\n%s", want, text)
@@ -83,7 +83,7 @@ func TestStateFolderThatCannotBeWritten(t *testing.T) {
 		{fs.ErrPermission, false, "--state-dir"},
 	} {
 		for _, lang := range []say.Lang{"en", "zh"} {
-			if got := stateCure(c.err, c.inContainer).In(lang); !strings.Contains(got, c.want) || strings.Contains(got, "%!") {
+			if got := stateDirAdvice(c.err, c.inContainer).In(lang); !strings.Contains(got, c.want) || strings.Contains(got, "%!") {
 				t.Errorf("%v, in a container %v: %s", c.err, c.inContainer, got)
 			}
 		}

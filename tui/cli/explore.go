@@ -24,8 +24,8 @@ import (
 	"redislab/tui/headless"
 )
 
-// search describes a search with the lab's own program, as flags do. A worker gets the same flags.
-type search struct {
+// searchFlags describes a search with the lab's own program, as flags do. A worker gets the same flags.
+type searchFlags struct {
 	topology, budget string
 	without          []string
 	schedules        int
@@ -36,7 +36,7 @@ type search struct {
 const defaultSchedules = 300
 
 func exploreCommand(root *settings) *cobra.Command {
-	var s search
+	var s searchFlags
 	var file string
 	var worker bool
 	cmd := &cobra.Command{
@@ -63,14 +63,14 @@ func exploreCommand(root *settings) *cobra.Command {
 			}
 			lang := chosen
 			if worker {
-				return asTest([]string{"-test.v"}, func(t *testing.T) { inproc.Work(t, settings, explore.Visitor(lang)) })
+				return runAsTest([]string{"-test.v"}, func(t *testing.T) { inproc.Work(t, settings, explore.Visitor(lang)) })
 			}
-			progress, stop := tellProgress(cmd.ErrOrStderr(), lang)
+			progress, stop := printProgress(cmd.ErrOrStderr(), lang)
 			r, err := s.run(cmd.Context(), settings, lang, progress)
 			if stop(); err != nil && !errors.Is(err, context.Canceled) { // after ctrl-c, the result says how far the search got
 				return err
 			}
-			return tellResult(cmd.OutOrStdout(), lang, r, file)
+			return printResult(cmd.OutOrStdout(), lang, r, file)
 		},
 	}
 	f := cmd.Flags()
@@ -84,7 +84,7 @@ func exploreCommand(root *settings) *cobra.Command {
 	return cmd
 }
 
-func (s search) settings() (explore.Settings, error) {
+func (s searchFlags) settings() (explore.Settings, error) {
 	t, err := lab.ParseTopology(s.topology)
 	if err != nil {
 		return explore.Settings{}, err
@@ -100,7 +100,7 @@ func (s search) settings() (explore.Settings, error) {
 }
 
 // run searches, with processes of this program as workers.
-func (s search) run(ctx context.Context, settings explore.Settings, lang say.Lang, progress func(explore.Report)) (explore.Report, error) {
+func (s searchFlags) run(ctx context.Context, settings explore.Settings, lang say.Lang, progress func(explore.Report)) (explore.Report, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return explore.Report{}, fmt.Errorf("finding this program, which plays the schedules: %w", err)
@@ -125,7 +125,7 @@ func searchFromScreen(ctx context.Context, t lab.Topology, b explore.Budget, lan
 	if !exact {
 		return explore.Report{}, say.Errorf("the search knows only the usual topologies: see redislab explore --help", "只能搜索常规拓扑：见 redislab explore --help")
 	}
-	s := search{topology: text, budget: string(b), schedules: defaultSchedules}
+	s := searchFlags{topology: text, budget: string(b), schedules: defaultSchedules}
 	settings, err := s.settings()
 	if err != nil {
 		return explore.Report{}, err
@@ -133,15 +133,15 @@ func searchFromScreen(ctx context.Context, t lab.Topology, b explore.Budget, lan
 	return s.run(ctx, settings, lang, progress)
 }
 
-// tellProgress says every few seconds how far a search has got, until stop is called. The search passes its reports to progress.
-func tellProgress(out io.Writer, lang say.Lang) (progress func(explore.Report), stop func()) {
+// printProgress says every few seconds how far a search has got, until stop is called. The search passes its reports to progress.
+func printProgress(out io.Writer, lang say.Lang) (progress func(explore.Report), stop func()) {
 	fmt.Fprintln(out, say.Sprintf(lang, "Searching for a way to lose an acknowledged write. Ctrl-C stops.", "正在寻找丢失已确认写入的办法。按 Ctrl-C 停止。"))
 	var status atomic.Value
 	status.Store(say.Sprintf(lang, "trying the topology without faults", "正在试运行没有故障的拓扑"))
 	return func(r explore.Report) { status.Store(r.Summary().In(lang)) }, headless.Progress(out, func() string { return status.Load().(string) })
 }
 
-func tellResult(out io.Writer, lang say.Lang, r explore.Report, file string) error {
+func printResult(out io.Writer, lang say.Lang, r explore.Report, file string) error {
 	f := r.Failure
 	switch {
 	case f == nil && r.Tried < r.Wanted:

@@ -14,8 +14,8 @@ import (
 // sharedMemory is a folder that Docker lets every user write to, even with --read-only.
 const sharedMemory = "/dev/shm"
 
-// chooseTemp gives labs another temporary folder if that of the image can't be written, as with `docker run --user`.
-func chooseTemp() {
+// chooseTempDir gives labs another temporary folder if that of the image can't be written, as with `docker run --user`.
+func chooseTempDir() {
 	if container.Inside() && state.Writable(os.TempDir()) != nil && state.Writable(sharedMemory) == nil {
 		_ = os.Setenv("TMPDIR", sharedMemory) // the name and the value are valid
 	}
@@ -30,10 +30,10 @@ func makeStateDir(dir string) error {
 	if path := new(fs.PathError); errors.As(err, &path) {
 		err = path.Err // the path may be that of a test file
 	}
-	return say.Errorf("progress cannot be saved in %s: %w\n%v", "无法在 %s 保存进度：%w\n%v", dir, err, stateCure(err, container.Inside()))
+	return say.Errorf("progress cannot be saved in %s: %w\n%v", "无法在 %s 保存进度：%w\n%v", dir, err, stateDirAdvice(err, container.Inside()))
 }
 
-func stateCure(err error, inContainer bool) say.Text {
+func stateDirAdvice(err error, inContainer bool) say.Text {
 	switch {
 	case inContainer && errors.Is(err, syscall.EROFS):
 		return say.Textf("Mount the folder without :ro, or use a volume: docker run -v redislab:/data …",

@@ -79,7 +79,7 @@ func TestLintKnowsTheCommandsOfBuiltInLessons(t *testing.T) {
 					if err != nil || c.Node == kit.LabNode || step.Name == "typos" { // that step misspells on purpose
 						continue
 					}
-					if problem := commandProblem(specs, "", words); !problem.Empty() {
+					if problem := commandProblem(specs, "", words); problem.En != "" {
 						t.Errorf("%s, step %s: %s", ex.ID, step.Name, problem.En)
 					}
 				}

@@ -28,7 +28,7 @@ import (
 // Main runs the program and ends the process.
 func Main() {
 	quiet.End()
-	chooseTemp()
+	chooseTempDir()
 	ctx, _ := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP) // until the process ends
 	logging.Disable()                                                                                   // otherwise go-redis writes over the screen; the lessons show the same problems
 	ctx = withStopper(ctx)
@@ -89,10 +89,10 @@ type settings struct {
 	lesson                               string // the ID of the lesson to open at once
 	scene                                bool   // open that lesson as a scene, in which the lab acts
 	playground                           *kit.Exercise
-	keptFirst                            bool            // the learner's last choice of language takes precedence over lang
+	keepFirst                            bool            // the learner's last choice of language takes precedence over lang
 	ascii                                bool            // draw with ASCII characters only
-	own                                  []string        // folders with lessons written without Go
-	ownRead                              []kit.Chapter   // the chapters in those folders; nil means that they are read when needed
+	lessonDirs                           []string        // folders with lessons written without Go
+	customLessons                        []kit.Chapter   // the chapters in those folders; nil means that they are read when needed
 	backlog                              *state.Backlog  // writes the progress; nil for a new one
 	ctx                                  context.Context // ends the opening of a backend, which may build images; nil for never
 }
@@ -105,7 +105,7 @@ func Command() *cobra.Command {
 		Short: "Learn how Redis fails over, on live nodes",
 		Long: "Redis Lab teaches replication, Sentinel and Cluster on live nodes, in English and Chinese.\n\n" +
 			"Run it without arguments for the start screen, or name a lesson to open it.\nOf the commands, only demo, tour and play need a terminal.",
-		Args:          func(cmd *cobra.Command, args []string) error { return s.takeLesson(cmd, args) },
+		Args:          func(cmd *cobra.Command, args []string) error { return s.acceptLessonArg(cmd, args) },
 		SilenceErrors: true, SilenceUsage: true,
 		RunE: func(cmd *cobra.Command, _ []string) error { return openTUI(cmd.Context(), s) },
 	}
@@ -116,7 +116,7 @@ func Command() *cobra.Command {
 	root.SuggestionsMinimumDistance = 2
 	f := root.PersistentFlags()
 	f.StringVar(&s.lang, "lang", "", "language: en or zh (default: from your locale)")
-	f.StringArrayVar(&s.own, "lessons", nil, "add your own lessons from `DIR`; see redislab lint --help")
+	f.StringArrayVar(&s.lessonDirs, "lessons", nil, "add your own lessons from `DIR`; see redislab lint --help")
 	addOpenFlags(root, &s)
 	root.AddCommand(demoCommand(&s), tourCommand(&s), playCommand(&s), exploreCommand(&s), listCommand(&s), runCommand(&s), gradeCommand(&s), upCommand(&s), lintCommand(&s), serveCommand(&s),
 		withProgress(reportCommand(&s), &s, say.Textf("reading the records", "正在读取学习记录")), versionCommand())
@@ -124,19 +124,19 @@ func Command() *cobra.Command {
 }
 
 // withProgress makes a command say what it is doing while that takes long.
-func withProgress(cmd *cobra.Command, s *settings, doing say.Text) *cobra.Command {
+func withProgress(cmd *cobra.Command, s *settings, activity say.Text) *cobra.Command {
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		defer s.progress(cmd.ErrOrStderr(), doing)()
+		defer s.progress(cmd.ErrOrStderr(), activity)()
 		return run(cmd, args)
 	}
 	return cmd
 }
 
 // progress is headless.Progress for a text that doesn't change.
-func (s settings) progress(w io.Writer, doing say.Text) (stop func()) {
+func (s settings) progress(w io.Writer, activity say.Text) (stop func()) {
 	lang, _ := s.language() // the command reports a wrong language
-	return headless.Progress(w, func() string { return doing.In(lang) })
+	return headless.Progress(w, func() string { return activity.In(lang) })
 }
 
 func addBackendFlags(cmd *cobra.Command, s *settings, at string) {
@@ -147,8 +147,8 @@ func addBackendFlags(cmd *cobra.Command, s *settings, at string) {
 	f.StringVar(&s.ports, "ports", at, "ports for the nodes:"+ports.Usage()+"\n")
 }
 
-// takeLesson handles the optional argument, which is the ID of a lesson.
-func (s *settings) takeLesson(cmd *cobra.Command, args []string) error {
+// acceptLessonArg handles the optional argument, which is the ID of a lesson.
+func (s *settings) acceptLessonArg(cmd *cobra.Command, args []string) error {
 	if len(args) != 1 {
 		return noArgs(cmd, args)
 	}

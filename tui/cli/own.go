@@ -27,11 +27,11 @@ import (
 // curriculum returns the built-in chapters and those in the folders that --lessons names.
 func (s *settings) curriculum() ([]kit.Chapter, error) {
 	all := exercises.Chapters()
-	if s.ownRead != nil {
-		return append(all, s.ownRead...), nil
+	if s.customLessons != nil {
+		return append(all, s.customLessons...), nil
 	}
-	for _, dir := range s.own {
-		lessons, err := readOwn(dir)
+	for _, dir := range s.lessonDirs {
+		lessons, err := readCustomLessons(dir)
 		if err != nil {
 			return nil, err
 		}
@@ -48,8 +48,8 @@ func (s *settings) curriculum() ([]kit.Chapter, error) {
 	return all, nil
 }
 
-// readOwn reads a folder with lessons. The folder's name becomes the chapter's ID.
-func readOwn(dir string) (*own.Lessons, error) {
+// readCustomLessons reads a folder with lessons. The folder's name becomes the chapter's ID.
+func readCustomLessons(dir string) (*own.Lessons, error) {
 	if isFile(dir) {
 		return nil, usage(say.Errorf("%s is a file: pass its folder, as in --lessons %s", "%s 是文件：请指定所在的文件夹，即 --lessons %s", dir, filepath.Dir(dir)))
 	}
@@ -123,7 +123,7 @@ redislab --lessons DIR 把你的课程加到内置课程之后。使用 run 和 
 // readForLint reads a folder of lessons or a single lesson, and also returns the folder.
 func readForLint(name string) (lessons *own.Lessons, dir string, err error) {
 	if !isFile(name) {
-		lessons, err = readOwn(name)
+		lessons, err = readCustomLessons(name)
 		return lessons, name, err
 	}
 	dir, file := filepath.Dir(name), filepath.Base(name)
@@ -141,7 +141,7 @@ func lint(cmd *cobra.Command, lang kit.Lang, name string, timeout time.Duration)
 	}
 	specs := knownCommands()
 	for _, c := range lessons.Commands {
-		if text := commandProblem(specs, "", c.Words); !text.Incomplete() {
+		if text := commandProblem(specs, "", c.Words); text.En != "" {
 			lessons.Warnings = append(lessons.Warnings, own.Mistake{File: c.File, Line: c.Line, Text: text.En, Zh: text.Zh})
 		}
 	}
@@ -150,11 +150,11 @@ func lint(cmd *cobra.Command, lang kit.Lang, name string, timeout time.Duration)
 		return errChecks
 	}
 	if dir == name {
-		if _, err := (&settings{own: []string{dir}}).curriculum(); err != nil { // fails if a built-in chapter has the folder's name
+		if _, err := (&settings{lessonDirs: []string{dir}}).curriculum(); err != nil { // fails if a built-in chapter has the folder's name
 			return err
 		}
 	}
-	return simulated(func(inside func(func()) error) bool {
+	return runSimulated(func(inside func(func()) error) bool {
 		sum := headless.Run(cmd.Context(), headless.Options{
 			Lessons: lessons.Chapter.Lessons, Mode: kit.Do, Lang: lang, Inside: inside, Timeout: timeout, Grace: lessonGrace, Progress: cmd.ErrOrStderr(),
 			Open: func() (lab.Backend, error) { return inproc.Sim(), nil },

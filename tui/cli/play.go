@@ -48,7 +48,7 @@ func playCommand(root *settings) *cobra.Command {
 			if err != nil {
 				return usage(err)
 			}
-			s.playground, s.lesson, s.lang, s.own = &ex, ex.ID, root.lang, root.own
+			s.playground, s.lesson, s.lang, s.lessonDirs = &ex, ex.ID, root.lang, root.lessonDirs
 			return openTUI(cmd.Context(), s)
 		},
 	}
@@ -61,7 +61,7 @@ func demoCommand(root *settings) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "demo", Short: "Watch a failover and lost writes, in two minutes", Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			s.lesson, s.lang, s.own = play.Demo().ID, root.lang, root.own
+			s.lesson, s.lang, s.lessonDirs = play.Demo().ID, root.lang, root.lessonDirs
 			return openTUI(cmd.Context(), s)
 		},
 	}
@@ -76,7 +76,7 @@ func tourCommand(root *settings) *cobra.Command {
 		Long: "Tour a six-node cluster. Follow a key to its slot, use hash tags, kill a master and watch the election, bring the master back,\n" +
 			"and reshard under load.\n\nYou predict, and the lab types the commands. To type them yourself, press m.",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			s.lesson, s.scene, s.lang, s.own = exercises.TourID, true, root.lang, root.own
+			s.lesson, s.scene, s.lang, s.lessonDirs = exercises.TourID, true, root.lang, root.lessonDirs
 			return openTUI(cmd.Context(), s)
 		},
 	}
@@ -103,7 +103,7 @@ func (s *settings) playgroundOf(words []string) (kit.Exercise, error) {
 		words = []string{"sentinel"}
 		fallthrough
 	case 1:
-		if ex, isFile, err := scenarioIn(words[0]); isFile {
+		if ex, isFile, err := playgroundFromFile(words[0]); isFile {
 			return ex, err
 		}
 		words = []string{play.Lively(words[0])}
@@ -119,9 +119,9 @@ func (s *settings) playgroundOf(words []string) (kit.Exercise, error) {
 	return play.On(t, lab.Scenario{}), nil
 }
 
-// scenarioIn returns the playground that begins with the scenario in a file. isFile is false if there is no such
+// playgroundFromFile returns the playground that begins with the scenario in a file. isFile is false if there is no such
 // file.
-func scenarioIn(name string) (ex kit.Exercise, isFile bool, err error) {
+func playgroundFromFile(name string) (ex kit.Exercise, isFile bool, err error) {
 	text, err := textfile.ReadBytes(name, textfile.MaxLogSize)
 	if errors.Is(err, fs.ErrNotExist) {
 		return ex, false, nil
@@ -148,7 +148,7 @@ func (s *settings) lessonsOf(words []string) ([]kit.Exercise, error) {
 	var scenarios []kit.Exercise
 	var names []string
 	for _, w := range words {
-		switch ex, isFile, err := scenarioIn(w); {
+		switch ex, isFile, err := playgroundFromFile(w); {
 		case err != nil && isFile && !isFolder(w):
 			return nil, usage(err)
 		case isFile && err == nil:

@@ -38,8 +38,8 @@ func reportCommand(root *settings) *cobra.Command {
 				return usage(fmt.Errorf("unknown table %q: use all or one of %s", table, strings.Join(report.TableNames(), ", ")))
 			}
 			lang, _ := root.language() // report returns the error
-			tell := func(t say.Text) { fmt.Fprintln(cmd.ErrOrStderr(), widget.Visible(t.In(lang))) }
-			r, err := root.report(dirs, tell)
+			report := func(t say.Text) { fmt.Fprintln(cmd.ErrOrStderr(), widget.Visible(t.In(lang))) }
+			r, err := root.report(dirs, report)
 			if err != nil {
 				return err
 			}
@@ -47,7 +47,7 @@ func reportCommand(root *settings) *cobra.Command {
 				return writeTo(cmd.OutOrStdout(), file, func(w io.Writer) error { return r.Only(table).Write(w, format) })
 			}
 			if format == "csv" && table == "" {
-				return eachTable(out, write, tell)
+				return writeTables(out, write, report)
 			}
 			return write(table, out)
 		},
@@ -58,8 +58,8 @@ func reportCommand(root *settings) *cobra.Command {
 	return cmd
 }
 
-// eachTable writes the table of the class to out, and the other tables to files beside it: a spreadsheet expects one table in a file.
-func eachTable(out string, write func(table, file string) error, tell func(say.Text)) error {
+// writeTables writes the table of the class to out, and the other tables to files beside it: a spreadsheet expects one table in a file.
+func writeTables(out string, write func(table, file string) error, tell func(say.Text)) error {
 	names := report.TableNames()
 	if err := write(names[0], out); err != nil {
 		return err

@@ -53,15 +53,15 @@ func serveCommand(root *settings) *cobra.Command {
 		Example: "  redislab serve --password-file password.txt\n  redislab serve --addr :2222 --keys authorized_keys --students 25\n" +
 			"  redislab serve --addr :2222 --password-file password.txt --plan plan.txt --web 127.0.0.1:8080",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			f.lang, f.own = root.lang, root.own
-			if err := f.check(); err != nil {
+			f.lang, f.lessonDirs = root.lang, root.lessonDirs
+			if err := f.validate(); err != nil {
 				return usage(err)
 			}
 			c, err := prepare(f)
 			if err != nil {
 				return err
 			}
-			defer finishFirst(cmd.Context())() // the students' records
+			defer delayExit(cmd.Context())() // the students' records
 			return c.run(cmd.Context(), cmd.OutOrStdout())
 		},
 	}
@@ -93,21 +93,21 @@ func serveCommand(root *settings) *cobra.Command {
 
 // Memory in megabytes.
 const (
-	leastMemory      = 16   // for a node of any lesson
-	leastTotalMemory = 64   // for a lab
-	unknownMemory    = 4096 // for all labs, where the system doesn't say how much it has
+	minMemory      = 16   // for a node of any lesson
+	minTotalMemory = 64   // for a lab
+	unknownMemory  = 4096 // for all labs, where the system doesn't say how much it has
 )
 
 // defaultTotalMemory returns the megabytes for all labs. machine and limit are in bytes, 0 if unknown or unlimited.
 func defaultTotalMemory(machine, limit int64) int {
 	if limit > 0 && limit < machine {
-		return max(int(limit>>20)/4*3, leastTotalMemory)
+		return max(int(limit>>20)/4*3, minTotalMemory)
 	}
 	return cmp.Or(int(machine>>20)/4*3, unknownMemory)
 }
 
-// check finds flags that make no sense, and fills in the default that depends on the machine.
-func (f *classFlags) check() error {
+// validate finds flags that make no sense, and fills in the default that depends on the machine.
+func (f *classFlags) validate() error {
 	f.totalMemory = cmp.Or(f.totalMemory, defaultTotalMemory(process.TotalMemory(), process.ContainerMemory()))
 	switch {
 	case f.passwordFile == "" && f.keyFile == "":
@@ -116,10 +116,10 @@ func (f *classFlags) check() error {
 		return fmt.Errorf("--students %d: a class has one at least", f.students)
 	case f.places < 0:
 		return fmt.Errorf("--places %d: give 1 or more, or 0 for no limit", f.places)
-	case f.memory < leastMemory:
-		return fmt.Errorf("--memory %d: the lessons need %d megabytes for a node", f.memory, leastMemory)
-	case f.totalMemory < leastTotalMemory:
-		return fmt.Errorf("--total-memory %d: give at least %d megabytes, and about 25 for each student", f.totalMemory, leastTotalMemory)
+	case f.memory < minMemory:
+		return fmt.Errorf("--memory %d: the lessons need %d megabytes for a node", f.memory, minMemory)
+	case f.totalMemory < minTotalMemory:
+		return fmt.Errorf("--total-memory %d: give at least %d megabytes, and about 25 for each student", f.totalMemory, minTotalMemory)
 	case f.stuck <= 0:
 		return fmt.Errorf("--stuck %v: give a time such as 3m", f.stuck)
 	case f.web == "" && f.webPasswordFile != "":
@@ -161,7 +161,7 @@ func (f *classFlags) readPlan() (p plan.Plan, err error) {
 	}
 	p.Others = p.Others || f.others
 	absolute := func(dir string) string { abs, _ := filepath.Abs(dir); return abs }
-	for _, dir := range f.own {
+	for _, dir := range f.lessonDirs {
 		if !slices.ContainsFunc(p.Folders, func(named string) bool { return absolute(named) == absolute(dir) }) {
 			p.Folders = append(p.Folders, dir)
 		}

@@ -10,24 +10,24 @@ import (
 	"redislab/lab/inproc"
 )
 
-// simulated runs body as a Go test, because Go offers simulated time only to tests. body must run each lesson with the
+// runSimulated runs body as a Go test, because Go offers simulated time only to tests. body must run each lesson with the
 // function it gets. simulated only returns if it fails to start. Otherwise the program ends, with 0 if body returns
 // true and with 1 if not.
-func simulated(body func(inside func(lesson func()) error) bool) error {
+func runSimulated(body func(inside func(lesson func()) error) bool) error {
 	null, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
 	if err != nil {
 		return fmt.Errorf("simulated time: %w", err)
 	}
 	os.Stdout = null // package testing prints PASS there, which does not belong in our output
-	return asTest(nil, func(t *testing.T) {
+	return runAsTest(nil, func(t *testing.T) {
 		if !body(func(lesson func()) error { return inBubble(t, lesson) }) {
 			t.Fail()
 		}
 	})
 }
 
-// asTest runs a test with the given flags, and ends the program with its result. It only returns if it fails to start.
-func asTest(flags []string, test func(*testing.T)) error {
+// runAsTest runs a test with the given flags, and ends the program with its result. It only returns if it fails to start.
+func runAsTest(flags []string, test func(*testing.T)) error {
 	testing.Init()
 	if err := flag.CommandLine.Parse(flags); err != nil { // cobra has parsed our own
 		return fmt.Errorf("simulated time: %w", err)

@@ -26,7 +26,7 @@ const (
 // A command's context leads to it.
 type stopper struct {
 	begin func()       // has the effect of a signal
-	holds atomic.Int32 // see finishFirst
+	holds atomic.Int32 // see delayExit
 	code  atomic.Int32 // to exit with
 
 	exiting sync.Mutex
@@ -67,9 +67,9 @@ func stopperOf(ctx context.Context) *stopper {
 	return &stopper{begin: func() {}}
 }
 
-// finishFirst keeps the program from ending until release is called. It is for work that an exit would leave undone: saving data, removing
+// delayExit keeps the program from ending until release is called. It is for work that an exit would leave undone: saving data, removing
 // containers, restoring the terminal.
-func finishFirst(ctx context.Context) (release func()) {
+func delayExit(ctx context.Context) (release func()) {
 	s := stopperOf(ctx)
 	s.holds.Add(1)
 	return func() { s.holds.Add(-1) }

@@ -18,7 +18,7 @@ const maxSummaries = 99
 // does, it returns the first folder's error.
 func saveSummary(markdown string, folders ...string) (file string, first error) {
 	for _, dir := range folders {
-		file, err := saveIn(dir, markdown)
+		file, err := saveNewFile(dir, markdown)
 		if err == nil {
 			return filepath.Abs(file)
 		}
@@ -29,8 +29,8 @@ func saveSummary(markdown string, folders ...string) (file string, first error) 
 	return "", first
 }
 
-// saveIn never changes an existing file and leaves no partial one. If a summary with the same text exists, it returns that file.
-func saveIn(dir, markdown string) (string, error) {
+// saveNewFile never changes an existing file and leaves no partial one. If a summary with the same text exists, it returns that file.
+func saveNewFile(dir, markdown string) (string, error) {
 	for n := 1; n <= maxSummaries; n++ {
 		file := filepath.Join(dir, fmt.Sprintf("redislab-summary-%d.md", n))
 		f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)

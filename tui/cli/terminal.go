@@ -31,20 +31,22 @@ import (
 	"redislab/tui/widget"
 )
 
-// learner is the store in the form that the pages need.
-type learner struct{ *state.Store }
+// learnerStore is the store in the form that the pages need.
+type learnerStore struct{ *state.Store }
 
 // Finish records that a lesson was finished now.
-func (l learner) Finish(lesson, mode string) error { return l.Store.Finish(lesson, mode, time.Now()) }
+func (l learnerStore) Finish(lesson, mode string) error {
+	return l.Store.Finish(lesson, mode, time.Now())
+}
 
 // Note records an attempt that ends now.
-func (l learner) Note(a state.Attempt) error {
+func (l learnerStore) Note(a state.Attempt) error {
 	a.At = time.Now().UTC().Truncate(time.Second)
 	return l.Store.Note(a)
 }
 
 // KeepSettings saves the language, the mode and the last lesson for the next start.
-func (l learner) KeepSettings(lang i18n.Lang, mode kit.Mode, lesson string) error {
+func (l learnerStore) KeepSettings(lang i18n.Lang, mode kit.Mode, lesson string) error {
 	return l.SetSettings(state.Settings{Lang: string(lang), Mode: string(mode), Lesson: lesson})
 }
 
@@ -52,9 +54,9 @@ func (l learner) KeepSettings(lang i18n.Lang, mode kit.Mode, lesson string) erro
 func openTUI(ctx context.Context, s settings) (err error) {
 	s.backlog = new(state.Backlog)
 	if s.ctx = ctx; s.inContainers() {
-		defer finishFirst(ctx)()
+		defer delayExit(ctx)()
 	}
-	stop := s.opening(os.Stderr)
+	stop := s.reportOpening(os.Stderr)
 	cfg, reg, err := configure(s)
 	if stop(); err != nil {
 		return err
@@ -63,10 +65,10 @@ func openTUI(ctx context.Context, s settings) (err error) {
 		return errors.New("this is not a terminal: without one, use redislab list, redislab run or redislab up (see redislab --help)")
 	}
 	dir, _ := state.Dir(s.stateDir, os.Getenv) // configure has checked it
-	finishSaving := keepSaving(s.backlog, dir, os.Stdout)
+	finishSaving := retrySaves(s.backlog, dir, os.Stdout)
 	stopperOf(ctx).code.Store(exitOK) // from now on a signal is a normal end
 	defer func() {
-		release := finishFirst(ctx)
+		release := delayExit(ctx)
 		unsaved := finishSaving()
 		release()
 		if err == nil && unsaved == nil {
@@ -92,7 +94,7 @@ func isTerminal() bool { return isatty.IsTerminal(os.Stdin.Fd()) && isatty.IsTer
 
 // runScreen gives the terminal to a model until the model or ctx ends.
 func runScreen(ctx context.Context, screen tea.Model) error {
-	defer finishFirst(ctx)()
+	defer delayExit(ctx)()
 	ctx, hangUp := context.WithCancel(ctx)
 	defer hangUp()
 	// ctx ends with a signal or when the terminal closes, and then the program ends as it does after a key. Bubbletea's own ways
@@ -175,12 +177,12 @@ func configureOn(chosen backend, s settings) (app.Config, *session.Registry, err
 	if err != nil {
 		return cfg, nil, err
 	}
-	cfg = app.Config{Lang: lang, Backend: s.backend, Server: caps.Server, Chapters: exercises.PathFirst(all), Claims: exercises.Items(), Store: learner{store}, Notice: notice}
+	cfg = app.Config{Lang: lang, Backend: s.backend, Server: caps.Server, Chapters: exercises.PathFirst(all), Claims: exercises.Items(), Store: learnerStore{store}, Notice: notice}
 	cfg.Demo, cfg.First = play.Demo(), s.lesson == "" || s.scene
 	kept := store.Settings()
 	cfg.Last, _, _ = exercises.Current(kept.Lesson, "", "")
 	cfg.Lesson, cfg.Scene = s.lesson, s.scene
-	if l, err := i18n.Parse(kept.Lang); err == nil && (s.lang == "" || s.keptFirst) {
+	if l, err := i18n.Parse(kept.Lang); err == nil && (s.lang == "" || s.keepFirst) {
 		cfg.Lang = l
 	}
 	if mode := kit.Mode(kept.Mode); slices.Contains(kit.Modes(), mode) {

@@ -46,18 +46,18 @@ func newTerminal(t *testing.T) *terminal {
 	if err != nil {
 		t.Fatal(err)
 	}
-	theirs, err := os.OpenFile(fmt.Sprintf("/dev/pts/%d", n), os.O_RDWR|syscall.O_NOCTTY, 0)
+	other, err := os.OpenFile(fmt.Sprintf("/dev/pts/%d", n), os.O_RDWR|syscall.O_NOCTTY, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &terminal{t: t, ours: ours, theirs: theirs, news: make(chan struct{}, 1)}
+	p := &terminal{t: t, ours: ours, theirs: other, news: make(chan struct{}, 1)}
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		p.read()
 	}()
 	t.Cleanup(func() { // reading ends when the other end is closed
-		_ = theirs.Close()
+		_ = other.Close()
 		<-done
 		_ = ours.Close()
 	})

@@ -9,19 +9,19 @@ import (
 	"redislab/tui/state"
 )
 
-// keepSaving retries the writes to a state folder that have failed. Call the returned function when nothing writes there any more. It
+// retrySaves retries the writes to a state folder that have failed. Call the returned function when nothing writes there any more. It
 // rescues what is still unsaved, and then returns an error that says so.
-func keepSaving(b *state.Backlog, dir string, out io.Writer) (finish func() error) {
+func retrySaves(b *state.Backlog, dir string, out io.Writer) (finish func() error) {
 	ctx, stop := context.WithCancel(context.Background())
 	go b.Retry(ctx)
 	return func() error {
 		stop()
-		return b.Close(dir, spareFolders(), out)
+		return b.Close(dir, fallbackDirs(), out)
 	}
 }
 
-// spareFolders lists the folders that may be on another disk, the most lasting first.
-func spareFolders() (dirs []string) {
+// fallbackDirs lists the folders that may be on another disk, the most lasting first.
+func fallbackDirs() (dirs []string) {
 	if container.Inside() { // its folders may be removed when the program ends
 		return nil
 	}

@@ -21,8 +21,8 @@ func commands(m Model) (lines []string) {
 func TestLinesEnteredWhileACommandRuns(t *testing.T) {
 	m := testModel(fakeNode{"SET k v": "+OK\r\n", "GET k": "$1\r\nv\r\n"})
 	defer m.Close()
-	m, cmd := keys(t, m, typed("SET k v"), enter)
-	m, more := keys(t, m, typed("GET k"), enter, typed("@nobody PING"), enter, enter)
+	m, cmd := keys(t, m, typed("SET k v"), execLine)
+	m, more := keys(t, m, typed("GET k"), execLine, typed("@nobody PING"), execLine, execLine)
 	if more != nil || !m.Empty() {
 		t.Fatalf("something else runs already, or %q is left", m.Line())
 	}
@@ -54,11 +54,11 @@ func TestPastedLinesRunOneByOne(t *testing.T) {
 func TestGivingUpForgetsWhatIsNext(t *testing.T) {
 	m := testModel(fakeNode{"BLPOP q 0": "hang", "FLUSHALL": "+OK\r\n"})
 	defer m.Close()
-	m, cmd := keys(t, m, typed("BLPOP q 0"), enter, typed("FLUSHALL"), enter)
+	m, cmd := keys(t, m, typed("BLPOP q 0"), execLine, typed("FLUSHALL"), execLine)
 	if cmd != nil {
 		t.Fatal("two commands run at a time")
 	}
-	if !m.Interrupt() || len(m.ahead) > 0 {
-		t.Errorf("%q is still to run", m.ahead)
+	if !m.Interrupt() || len(m.queued) > 0 {
+		t.Errorf("%q is still to run", m.queued)
 	}
 }

@@ -71,7 +71,7 @@ func (c *Client) Do(ctx context.Context, args []string) string {
 	case "sync": // SYNC has no reply: the data set follows at once
 		return "(error) this console does not speak the replication stream; use: redis-cli --replica\n"
 	case "psync":
-		return NewClient(c.addr, c.dial).askPSync(ctx, args)
+		return NewClient(c.addr, c.dial).psyncPending(ctx, args)
 	}
 	fresh := c.current() == nil
 	out, err := c.exchange(ctx, args)
@@ -87,21 +87,21 @@ func (c *Client) Do(ctx context.Context, args []string) string {
 	case ctx.Err() != nil:
 		return out + "(given up)\n"
 	case errors.Is(err, errConnect):
-		return fmt.Sprintf("Could not connect to Redis at %s: %s\n", c.addr, cause(err))
+		return fmt.Sprintf("Could not connect to Redis at %s: %s\n", c.addr, rootCause(err))
 	case strings.EqualFold(args[0], "shutdown") && stale(err):
 		return out
 	case stale(err):
 		return out + "Error: Server closed the connection\n"
 	}
-	return out + "Error: " + cause(err) + "\n"
+	return out + "Error: " + rootCause(err) + "\n"
 }
 
-// askPSync shows a node's reply to PSYNC. It needs a connection of its own, because the replication stream
+// psyncPending shows a node's reply to PSYNC. It needs a connection of its own, because the replication stream
 // follows the reply.
-func (c *Client) askPSync(ctx context.Context, args []string) string {
+func (c *Client) psyncPending(ctx context.Context, args []string) string {
 	defer c.Close()
 	if err := c.connect(ctx); err != nil {
-		return fmt.Sprintf("Could not connect to Redis at %s: %s\n", c.addr, cause(err))
+		return fmt.Sprintf("Could not connect to Redis at %s: %s\n", c.addr, rootCause(err))
 	}
 	stop := context.AfterFunc(ctx, c.Close)
 	defer stop()
@@ -110,7 +110,7 @@ func (c *Client) askPSync(ctx context.Context, args []string) string {
 	case ctx.Err() != nil:
 		return "(given up)\n"
 	case err != nil:
-		return "Error: " + cause(err) + "\n"
+		return "Error: " + rootCause(err) + "\n"
 	case reply.Kind == resp.SimpleString:
 		return reply.String() + "\n" + "(the replication stream that follows is not shown)\n"
 	}
@@ -147,8 +147,8 @@ func stale(err error) bool {
 		syserr.Is(err, syscall.EPIPE)
 }
 
-// cause returns the last part of a network error, which says what happened: "Connection refused".
-func cause(err error) string {
+// rootCause returns the last part of a network error, which says what happened: "Connection refused".
+func rootCause(err error) string {
 	if errors.As(err, new(syscall.Errno)) {
 		return syserr.Text(err)
 	}
@@ -196,7 +196,7 @@ func (c *Client) exchange(ctx context.Context, args []string) (string, error) {
 	if c.noReply(args) {
 		return "", nil
 	}
-	return c.readFor(args)
+	return c.readReplies(args)
 }
 
 func (c *Client) connect(ctx context.Context) error {
@@ -221,10 +221,10 @@ func (c *Client) connect(ctx context.Context) error {
 	return err
 }
 
-// readFor reads the replies to one command. It also prints push messages that arrive in between.
-func (c *Client) readFor(args []string) (string, error) {
+// readReplies reads the replies to one command. It also prints push messages that arrive in between.
+func (c *Client) readReplies(args []string) (string, error) {
 	var out strings.Builder
-	for left := repliesTo(args); left > 0; {
+	for left := replyCount(args); left > 0; {
 		r, err := resp.ReadValue(c.r)
 		if err != nil {
 			return out.String(), err
@@ -234,7 +234,7 @@ func (c *Client) readFor(args []string) (string, error) {
 			continue
 		}
 		left--
-		c.note(args, r)
+		c.updateState(args, r)
 		if r.Err() != nil {
 			break
 		}
@@ -253,13 +253,13 @@ func (c *Client) Next(ctx context.Context) (string, error) {
 			c.reset()
 			return out.String(), err
 		}
-		out.WriteString(shown(r))
+		out.WriteString(formatReply(r))
 	}
 	return out.String(), nil
 }
 
-// note updates the state that the prompt shows, as redis-cli does.
-func (c *Client) note(args []string, r resp.Value) {
+// updateState updates the state that the prompt shows, as redis-cli does.
+func (c *Client) updateState(args []string, r resp.Value) {
 	c.Redirect = c.readRedirect(r)
 	c.state.Note(args, r)
 	if dialog.Streams(args[0]) && r.Err() == nil {
@@ -284,8 +284,8 @@ func (c *Client) noReply(args []string) bool {
 	return c.silent
 }
 
-// repliesTo returns how many replies a command has. A subscription has one per channel.
-func repliesTo(args []string) int {
+// replyCount returns how many replies a command has. A subscription has one per channel.
+func replyCount(args []string) int {
 	if dialog.Subscribes(args[0]) {
 		return max(1, len(args)-1)
 	}

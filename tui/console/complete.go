@@ -34,7 +34,7 @@ func (m *Model) Complete() tea.Cmd {
 	}
 	if strings.HasPrefix(words[0], "@") {
 		if len(words) == 1 {
-			m.completed(completedMsg{line: line, words: m.names("@")})
+			m.applyCompletion(completedMsg{line: line, words: m.targetNames("@")})
 			return nil
 		}
 		at := slices.IndexFunc(m.targets, func(t Target) bool { return "@"+t.ID == words[0] || "@"+t.Role == words[0] })
@@ -45,11 +45,11 @@ func (m *Model) Complete() tea.Cmd {
 	}
 	switch {
 	case target.Line != nil:
-		m.completed(completedMsg{line: line, words: m.labWords(len(words) == 1)})
+		m.applyCompletion(completedMsg{line: line, words: m.labWords(len(words) == 1)})
 	case len(words) == 1:
-		m.completed(completedMsg{line, m.commandNames(""), true})
+		m.applyCompletion(completedMsg{line, m.commandNames(""), true})
 	case len(words) == 2 && len(m.commandNames(words[0])) > 0:
-		m.completed(completedMsg{line, m.commandNames(words[0]), true})
+		m.applyCompletion(completedMsg{line, m.commandNames(words[0]), true})
 	case m.keys != nil:
 		find, node, prefix := m.keys, target.ID, words[len(words)-1]
 		return func() tea.Msg {
@@ -63,8 +63,8 @@ func (m *Model) Complete() tea.Cmd {
 	return nil
 }
 
-// names returns the IDs of all targets, with mark before each.
-func (m *Model) names(mark string) (out []string) {
+// targetNames returns the IDs of all targets, with mark before each.
+func (m *Model) targetNames(mark string) (out []string) {
 	for _, t := range m.targets {
 		out = append(out, mark+t.ID)
 	}
@@ -74,7 +74,7 @@ func (m *Model) names(mark string) (out []string) {
 // labWords returns the possible words of a line for the lab: commands as the first word, nodes after it.
 func (m *Model) labWords(first bool) []string {
 	if !first {
-		return append(m.names(""), "master")
+		return append(m.targetNames(""), "master")
 	}
 	verbs := lab.Usage()
 	for i := range verbs {
@@ -105,8 +105,8 @@ func (m *Model) IsCommand(prefix string) bool {
 	return slices.ContainsFunc(slices.Concat(m.commands, m.labWords(true), []string{"redis-cli"}), func(name string) bool { return strings.HasPrefix(name, strings.ToLower(prefix)) })
 }
 
-// completed adds the part that all matching words share. If they share no more than was typed, it lists them.
-func (m *Model) completed(msg completedMsg) {
+// applyCompletion adds the part that all matching words share. If they share no more than was typed, it lists them.
+func (m *Model) applyCompletion(msg completedMsg) {
 	value, at := []rune(m.input.Value()), m.input.Position()
 	if string(value[:min(at, len(value))]) != msg.line { // the learner has typed more in the meantime
 		return
@@ -124,7 +124,7 @@ func (m *Model) completed(msg completedMsg) {
 		return
 	}
 	more := ""
-	if all := common(fit); len(all) > len(typed) { // words that differ in case may share less than was typed
+	if all := commonPrefix(fit); len(all) > len(typed) { // words that differ in case may share less than was typed
 		more = all[len(typed):]
 	}
 	if msg.commands && typed != strings.ToLower(typed) {
@@ -141,8 +141,8 @@ func (m *Model) completed(msg completedMsg) {
 	m.input.SetCursor(at + len([]rune(more)))
 }
 
-// common returns the beginning that all words share. words must be sorted.
-func common(words []string) string {
+// commonPrefix returns the beginning that all words share. words must be sorted.
+func commonPrefix(words []string) string {
 	first, last := words[0], words[len(words)-1] // in a sorted list, what the first and the last word share is shared by all
 	n := 0
 	for n < min(len(first), len(last)) && first[n] == last[n] {

@@ -10,7 +10,7 @@ import (
 // FormatFor formats the reply to the command args as redis-cli does.
 func FormatFor(args []string, r resp.Value) string {
 	if !dialog.IsText(args) {
-		return shown(r)
+		return formatReply(r)
 	}
 	s := r.Raw()
 	if !strings.HasSuffix(s, "\n") {
@@ -19,9 +19,9 @@ func FormatFor(args []string, r resp.Value) string {
 	return s
 }
 
-// shown formats a reply as redis-cli does. It cuts long texts to what the screen shows, because a quoted text can need four times its
+// formatReply formats a reply as redis-cli does. It cuts long texts to what the screen shows, because a quoted text can need four times its
 // memory.
-func shown(r resp.Value) string {
+func formatReply(r resp.Value) string {
 	shorten(&r)
 	return r.String() + "\n"
 }

@@ -8,15 +8,15 @@ import (
 	"redislab/tui/widget"
 )
 
-// maxTyped limits the length of the line, so that a whole file pasted by mistake does not freeze the
+// maxInputLen limits the length of the line, so that a whole file pasted by mistake does not freeze the
 // screen.
-const maxTyped = 64 << 10
+const maxInputLen = 64 << 10
 
 // newInput returns the input line. It always has the focus: the console only passes it the keys that are
 // for it.
 func newInput() textinput.Model {
 	in := textinput.New()
-	in.Prompt, in.CharLimit = "", maxTyped
+	in.Prompt, in.CharLimit = "", maxInputLen
 	in.Cursor.SetMode(cursor.CursorStatic)
 	in.KeyMap.Paste.SetEnabled(false) // ctrl+v would read the clipboard of this machine, which in a class is the teacher's. Terminals can paste without it
 	in.Focus()

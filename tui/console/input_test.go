@@ -26,7 +26,7 @@ func TestTyping(t *testing.T) {
 		{"kill a word", []tea.KeyMsg{typed("GET some key"), key(tea.KeyCtrlW)}, "GET some |"},
 		{"by words", []tea.KeyMsg{typed("GET some key"), wordBack, wordBack}, "GET |some key"},
 		{"a paste keeps to the line", []tea.KeyMsg{{Type: tea.KeyRunes, Runes: []rune("b\tc\x1b"), Paste: true}}, "b c|"},
-		{"a huge paste is refused", []tea.KeyMsg{{Type: tea.KeyRunes, Runes: []rune(strings.Repeat("x", maxTyped+10)), Paste: true}},
+		{"a huge paste is refused", []tea.KeyMsg{{Type: tea.KeyRunes, Runes: []rune(strings.Repeat("x", maxInputLen+10)), Paste: true}},
 			"|"},
 		{"the end of the line after leafing", []tea.KeyMsg{typed("abc"), key(tea.KeyHome), key(tea.KeyUp), key(tea.KeyDown)}, "abc|"},
 	} {

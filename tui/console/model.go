@@ -62,18 +62,18 @@ type Model struct {
 	lines  []string
 	output viewport.Model // shows lines, wrapped
 
-	running     string   // ID of the target that is working on a line; "" if none
-	ahead       []string // lines that were entered meanwhile, and are next
-	streaming   bool
-	follows     bool // follow MOVED and ASK, as redis-cli -c does
-	cancel      context.CancelFunc
-	commands    []string
-	keys        Keys
-	suggestions []Suggestion // lines that the learner should type
-	looks       []Suggestion // lines worth typing when suggestions is empty
-	focused     bool
-	width       int
-	height      int
+	running         string   // ID of the target that is working on a line; "" if none
+	queued          []string // lines that were entered meanwhile, and are next
+	streaming       bool
+	followRedirects bool // follow MOVED and ASK, as redis-cli -c does
+	cancel          context.CancelFunc
+	commands        []string
+	keys            Keys
+	suggestions     []Suggestion // lines that the learner should type
+	optional        []Suggestion // lines worth typing when suggestions is empty
+	focused         bool
+	width           int
+	height          int
 }
 
 // DoneMsg reports that a target has answered a line.
@@ -96,11 +96,11 @@ func (d DoneMsg) Line() string {
 
 // command is a typed command. It stays the same while redirections lead it from node to node.
 type command struct {
-	typedAt string // ID of the target for which it was typed
-	args    []string
-	once    bool // the line named its target, so the prompt stays where it is
-	follows bool // follow MOVED and ASK
-	hops    int  // number of redirections followed so far
+	typedAt         string // ID of the target for which it was typed
+	args            []string
+	once            bool // the line named its target, so the prompt stays where it is
+	followRedirects bool // follow MOVED and ASK
+	hops            int  // number of redirections followed so far
 }
 
 type streamMsg struct {
@@ -116,7 +116,7 @@ func New(dial Dialer, w Words) Model {
 // SetSize sets the size of the console.
 func (m *Model) SetSize(width, height int) {
 	m.width, m.height = width, height
-	m.flow()
+	m.rewrap()
 }
 
 // SetWords sets the console's texts, for example in another language.
@@ -216,7 +216,7 @@ func (m Model) index(id string) int {
 }
 
 // Suggest sets the lines that the learner should type, in order, and lines that are worth typing after those.
-func (m *Model) Suggest(s, looks []Suggestion) { m.suggestions, m.looks = s, looks }
+func (m *Model) Suggest(s, looks []Suggestion) { m.suggestions, m.optional = s, looks }
 
 // Next returns the next line that the learner should type.
 func (m Model) Next() (Suggestion, bool) {
@@ -232,10 +232,10 @@ func (m Model) Suggested() (Suggestion, bool) {
 	if s, ok := m.Next(); ok {
 		return s, true
 	}
-	if len(m.looks) == 0 {
+	if len(m.optional) == 0 {
 		return Suggestion{}, false
 	}
-	return m.looks[0], true
+	return m.optional[0], true
 }
 
 // Close closes all connections and cancels running commands.
@@ -254,27 +254,27 @@ func (m Model) Update(msg tea.Msg) (Model, tea.Cmd) {
 	case DoneMsg:
 		return m.done(msg)
 	case streamMsg:
-		return m.streamed(msg)
+		return m.handleStream(msg)
 	case completedMsg:
-		m.completed(msg)
+		m.applyCompletion(msg)
 		return m, nil
 	case tea.KeyMsg:
 		if m.focused {
-			return m.key(msg)
+			return m.handleKey(msg)
 		}
 		return m, nil
 	}
 	return m, nil
 }
 
-// edit passes a message on to the input line.
-func (m Model) edit(msg tea.Msg) (Model, tea.Cmd) {
+// editInput passes a message on to the input line.
+func (m Model) editInput(msg tea.Msg) (Model, tea.Cmd) {
 	var cmd tea.Cmd
 	m.input, cmd = m.input.Update(msg)
 	return m, cmd
 }
 
-func (m Model) key(msg tea.KeyMsg) (Model, tea.Cmd) {
+func (m Model) handleKey(msg tea.KeyMsg) (Model, tea.Cmd) {
 	switch msg.String() {
 	case "enter":
 		return m.submit()
@@ -292,14 +292,14 @@ func (m Model) key(msg tea.KeyMsg) (Model, tea.Cmd) {
 		m.clear()
 	case "right":
 		if !m.Empty() {
-			return m.edit(msg)
+			return m.editInput(msg)
 		}
-		m.accept()
+		m.acceptSuggestion()
 	default:
 		if msg.Paste {
 			return m.paste(string(msg.Runes))
 		}
-		return m.edit(msg)
+		return m.editInput(msg)
 	}
 	return m, nil
 }
@@ -307,7 +307,7 @@ func (m Model) key(msg tea.KeyMsg) (Model, tea.Cmd) {
 // paste enters all lines of a text but the last one, which stays in the input line unless it ends there.
 func (m Model) paste(text string) (Model, tea.Cmd) {
 	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), "\n")
-	tooLong := func(line string) bool { return utf8.RuneCountInString(line) > maxTyped }
+	tooLong := func(line string) bool { return utf8.RuneCountInString(line) > maxInputLen }
 	if tooLong(m.input.Value()+lines[0]) || slices.ContainsFunc(lines, tooLong) { // the input would cut the line, and the rest would run
 		m.Print(m.words.TooLong)
 		return m, nil
@@ -315,7 +315,7 @@ func (m Model) paste(text string) (Model, tea.Cmd) {
 	var cmds []tea.Cmd
 	for i, line := range lines {
 		var cmd tea.Cmd
-		m, cmd = m.edit(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(line), Paste: true})
+		m, cmd = m.editInput(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(line), Paste: true})
 		cmds = append(cmds, cmd)
 		if i < len(lines)-1 && strings.TrimSpace(m.Line()) != "" {
 			m, cmd = m.submit()
@@ -325,8 +325,8 @@ func (m Model) paste(text string) (Model, tea.Cmd) {
 	return m, tea.Batch(cmds...)
 }
 
-// accept puts the suggested line on the prompt.
-func (m *Model) accept() {
+// acceptSuggestion puts the suggested line on the prompt.
+func (m *Model) acceptSuggestion() {
 	if s, ok := m.Suggested(); ok && m.index(s.Target) >= 0 {
 		m.setInput(m.lineFor(s))
 	}
@@ -348,7 +348,7 @@ func (m *Model) Interrupt() bool {
 	if m.cancel != nil {
 		m.cancel()
 	}
-	m.ahead = nil
+	m.queued = nil
 	return true
 }
 
@@ -360,29 +360,29 @@ func (m Model) submit() (Model, tea.Cmd) {
 	if m.streaming || len(m.targets) == 0 {
 		return m, nil
 	}
-	m.ahead = append(slices.Clone(m.ahead), strings.TrimSpace(m.input.Value()))
+	m.queued = append(slices.Clone(m.queued), strings.TrimSpace(m.input.Value()))
 	m.setInput("")
-	return m.goOn()
+	return m.runQueued()
 }
 
-// goOn runs the lines that were entered, one after the other.
-func (m Model) goOn() (Model, tea.Cmd) {
-	for m.running == "" && len(m.ahead) > 0 {
-		line := m.ahead[0]
-		m.ahead = m.ahead[1:]
+// runQueued runs the lines that were entered, one after the other.
+func (m Model) runQueued() (Model, tea.Cmd) {
+	for m.running == "" && len(m.queued) > 0 {
+		line := m.queued[0]
+		m.queued = m.queued[1:]
 		if line == "" {
 			return m, func() tea.Msg { return EmptyMsg{} }
 		}
 		var cmd tea.Cmd
-		if m, cmd = m.enter(line); cmd != nil {
+		if m, cmd = m.execLine(line); cmd != nil {
 			return m, cmd
 		}
 	}
 	return m, nil
 }
 
-// enter carries out a line. "@node-2 GET k" sends one command there, and the prompt stays where it is. "@node-2" alone moves the prompt.
-func (m Model) enter(line string) (Model, tea.Cmd) {
+// execLine carries out a line. "@node-2 GET k" sends one command there, and the prompt stays where it is. "@node-2" alone moves the prompt.
+func (m Model) execLine(line string) (Model, tea.Cmd) {
 	m.history.Add(line)
 	m.Print(m.Prompt() + line)
 	rest, named := strings.CutPrefix(line, "@")
@@ -405,14 +405,14 @@ func (m Model) enter(line string) (Model, tea.Cmd) {
 // start runs a line for the target with this index in the background. once means that the line named the target.
 func (m Model) start(at int, line string, once bool) (Model, tea.Cmd) {
 	args, ok := resp.SplitArgs(line)
-	c := command{args: args, once: once, follows: m.follows}
+	c := command{args: args, once: once, followRedirects: m.followRedirects}
 	switch {
 	case ok && len(args) > 0 && args[0] == "redis-cli":
 		if at, c, ok = m.redisCLI(at, args[1:]); !ok {
 			return m, nil
 		}
 	case m.targets[at].Line != nil:
-		return m.tell(m.targets[at], line)
+		return m.sendToLab(m.targets[at], line)
 	case !ok || len(args) == 0:
 		m.Print("Invalid argument(s)")
 		return m, nil
@@ -425,8 +425,8 @@ func (m Model) start(at int, line string, once bool) (Model, tea.Cmd) {
 	return m.send(m.targets[at], c, false)
 }
 
-// tell sends a line to the lab.
-func (m Model) tell(t Target, line string) (Model, tea.Cmd) {
+// sendToLab sends a line to the lab.
+func (m Model) sendToLab(t Target, line string) (Model, tea.Cmd) {
 	text := m.words.errorText
 	ctx, cancel := m.run(t)
 	return m, func() tea.Msg {
@@ -470,33 +470,33 @@ func (m *Model) client(t Target) *Client {
 
 func (m Model) done(msg DoneMsg) (Model, tea.Cmd) {
 	m.running = ""
-	if msg.Redirect != nil && msg.follows {
-		return m.follow(msg)
+	if msg.Redirect != nil && msg.followRedirects {
+		return m.followRedirect(msg)
 	}
 	if msg.Output != "" {
 		m.Print(msg.Output)
 	}
-	if line := m.forLab(msg); line != "" {
+	if line := m.labCommandHint(msg); line != "" {
 		m.Print(m.words.ForLab + line)
 	}
 	switch {
 	case len(m.suggestions) > 0 && sameLine(m.suggestions[0], msg.command):
 		m.suggestions = m.suggestions[1:]
-	case len(m.looks) > 0 && sameLine(m.looks[0], msg.command):
-		m.looks = m.looks[1:]
+	case len(m.optional) > 0 && sameLine(m.optional[0], msg.command):
+		m.optional = m.optional[1:]
 	}
 	if !msg.streaming {
-		return m.goOn()
+		return m.runQueued()
 	}
-	m.ahead = nil
+	m.queued = nil
 	m.Print(m.words.Streaming)
 	ctx, cancel := context.WithCancel(context.Background())
 	m.running, m.cancel, m.streaming = msg.Target, cancel, true
 	return m, m.next(ctx, msg.Target)
 }
 
-// forLab returns the line to type if a node did not know a command that the lab knows, or "".
-func (m *Model) forLab(msg DoneMsg) string {
+// labCommandHint returns the line to type if a node did not know a command that the lab knows, or "".
+func (m *Model) labCommandHint(msg DoneMsg) string {
 	at := slices.IndexFunc(m.targets, func(t Target) bool { return t.Line != nil })
 	verb, _, _ := strings.Cut(msg.Line(), " ")
 	if at < 0 || !strings.HasPrefix(msg.Output, "(error) ERR unknown command") || !slices.Contains(m.labWords(true), verb) {
@@ -518,7 +518,7 @@ func (m Model) next(ctx context.Context, target string) tea.Cmd {
 	}
 }
 
-func (m Model) streamed(msg streamMsg) (Model, tea.Cmd) {
+func (m Model) handleStream(msg streamMsg) (Model, tea.Cmd) {
 	if msg.output != "" {
 		m.Print(msg.output)
 	}

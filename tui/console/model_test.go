@@ -26,13 +26,13 @@ func (f fakeNode) dial(_ context.Context, addr string) (net.Conn, error) {
 	if f == nil {
 		return nil, &net.OpError{Op: "dial", Err: errors.New("connect: connection refused")}
 	}
-	ours, theirs := net.Pipe()
-	go f.serve(theirs, addr, func(string) {})
+	ours, other := net.Pipe()
+	go f.serve(other, addr, func(string) {})
 	return ours, nil
 }
 
 // serve answers the commands on a connection and passes each to heard.
-func (f fakeNode) serve(conn net.Conn, addr string, heard func(line string)) {
+func (f fakeNode) serve(conn net.Conn, addr string, received func(line string)) {
 	defer func() { _ = conn.Close() }()
 	r := bufio.NewReader(conn)
 	for {
@@ -41,7 +41,7 @@ func (f fakeNode) serve(conn net.Conn, addr string, heard func(line string)) {
 			return
 		}
 		line := strings.Join(cmd.Strings(), " ")
-		heard(line)
+		received(line)
 		reply, ok := f[line]
 		if !ok {
 			reply = "-ERR unknown at " + addr + "\r\n"
@@ -82,12 +82,12 @@ func keys(t *testing.T, m Model, ks ...tea.KeyMsg) (Model, tea.Cmd) {
 
 func typed(s string) tea.KeyMsg { return tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(s)} }
 
-var enter = tea.KeyMsg{Type: tea.KeyEnter}
+var execLine = tea.KeyMsg{Type: tea.KeyEnter}
 
 // say types a line, presses enter and waits for the result.
 func say(t *testing.T, m Model, line string) Model {
 	t.Helper()
-	m, cmd := keys(t, m, typed(line), enter)
+	m, cmd := keys(t, m, typed(line), execLine)
 	for cmd != nil {
 		m, cmd = m.Update(cmd())
 	}
@@ -192,7 +192,7 @@ func TestSuggestionIsTakenAndTickedOff(t *testing.T) {
 	if !strings.Contains(screen(m), "try @node-2 GET k") {
 		t.Errorf("the suggestion is not shown:\n%s", screen(m))
 	}
-	m, cmd := keys(t, m, tea.KeyMsg{Type: tea.KeyRight}, enter)
+	m, cmd := keys(t, m, tea.KeyMsg{Type: tea.KeyRight}, execLine)
 	m, _ = m.Update(cmd())
 	if s, _ := m.Next(); s.Line != "PING" {
 		t.Errorf("next suggestion %+v, want PING", s)
@@ -226,7 +226,7 @@ func TestOverflow(t *testing.T) {
 		{DoneMsg{Output: strings.Repeat("x", 60*6)}, 0},
 		{DoneMsg{Output: strings.Repeat("x", 60*6+1)}, 1},
 		{DoneMsg{Output: lines(80), streaming: true}, 0},
-		{DoneMsg{Output: lines(3 * maxPaged)}, maxPaged},
+		{DoneMsg{Output: lines(3 * maxPagerLines)}, maxPagerLines},
 	} {
 		if got := m.Overflow(c.msg); len(got) != c.want {
 			t.Errorf("%d bytes: %d lines, want %d", len(c.msg.Output), len(got), c.want)
@@ -237,7 +237,7 @@ func TestOverflow(t *testing.T) {
 func TestWaitingCanBeGivenUp(t *testing.T) {
 	m := testModel(fakeNode{"BLPOP q 0": "hang"})
 	defer m.Close()
-	m, cmd := keys(t, m, typed("BLPOP q 0"), enter)
+	m, cmd := keys(t, m, typed("BLPOP q 0"), execLine)
 	if !strings.Contains(screen(m), "waiting") || !m.Busy() {
 		t.Errorf("waiting is not shown:\n%s", screen(m))
 	}

@@ -75,9 +75,9 @@ var oracleScripts = []string{
 func TestSameOutputAsRedisCLI(t *testing.T) {
 	for _, proto := range []string{"2", "3"} {
 		t.Run("RESP"+proto, func(t *testing.T) {
-			theirs, ours := realRedis(t), realRedis(t)
+			other, ours := realRedis(t), realRedis(t)
 			for _, script := range oracleScripts {
-				want := viaRedisCLI(t, theirs, proto, script)
+				want := viaRedisCLI(t, other, proto, script)
 				if got := viaConsole(ours, proto, script); got != want {
 					t.Errorf("%s\n  console: %q\nredis-cli: %q", script, got, want)
 				}

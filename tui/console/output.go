@@ -16,15 +16,15 @@ const (
 // Print appends text to the output.
 func (m *Model) Print(text string) {
 	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-	m.lines = append(m.lines, kept(lines[max(0, len(lines)-maxLines):])...)
+	m.lines = append(m.lines, sanitized(lines[max(0, len(lines)-maxLines):])...)
 	if len(m.lines) > maxLines {
 		m.lines = append([]string(nil), m.lines[len(m.lines)-maxLines:]...)
 	}
-	m.flow()
+	m.rewrap()
 }
 
-// kept returns a copy of lines that is safe for the screen.
-func kept(lines []string) []string {
+// sanitized returns a copy of lines that is safe for the screen.
+func sanitized(lines []string) []string {
 	out := make([]string, len(lines))
 	for i, line := range lines {
 		if len(line) > maxLine {
@@ -35,20 +35,20 @@ func kept(lines []string) []string {
 	return out
 }
 
-// maxPaged limits the lines that Overflow returns.
-const maxPaged = 10 * maxLines
+// maxPagerLines limits the lines that Overflow returns.
+const maxPagerLines = 10 * maxLines
 
 // Overflow returns the lines of a reply if the console is too low to show it together with its command. Otherwise it returns nil.
 func (m Model) Overflow(msg DoneMsg) []string {
 	lines := strings.Split(strings.TrimSuffix(msg.Output, "\n"), "\n")
 	room := m.height - 2 // for the command and the prompt
-	if msg.streaming || msg.Redirect != nil && msg.follows {
+	if msg.streaming || msg.Redirect != nil && msg.followRedirects {
 		return nil
 	}
 	rows := 0
 	for _, line := range lines {
 		if rows += len(widget.WrapLines(line[:min(len(line), maxLine)], max(1, m.width))); rows > room {
-			return kept(lines[:min(len(lines), maxPaged)])
+			return sanitized(lines[:min(len(lines), maxPagerLines)])
 		}
 	}
 	return nil
@@ -57,12 +57,12 @@ func (m Model) Overflow(msg DoneMsg) []string {
 // clear removes all output.
 func (m *Model) clear() {
 	m.lines = nil
-	m.flow()
+	m.rewrap()
 }
 
-// flow wraps the output to the console's width and scrolls to its end. The output is no taller than its lines, so that the prompt
+// rewrap wraps the output to the console's width and scrolls to its end. The output is no taller than its lines, so that the prompt
 // follows right below.
-func (m *Model) flow() {
+func (m *Model) rewrap() {
 	wrapped := make([]string, 0, len(m.lines))
 	for _, l := range m.lines {
 		wrapped = append(wrapped, widget.WrapLines(l, max(1, m.width))...)

@@ -20,9 +20,9 @@ func (c *Client) readRedirect(r resp.Value) *lab.Redirect {
 	return &lab.Redirect{Slot: to.Slot, Ask: to.Ask, From: c.addr, To: to.To}
 }
 
-// follow repeats a command at the node to which it was redirected. Like redis-cli -c, it opens a new connection and stays at
+// followRedirect repeats a command at the node to which it was redirected. Like redis-cli -c, it opens a new connection and stays at
 // that node, unless the command was for a single time.
-func (m Model) follow(msg DoneMsg) (Model, tea.Cmd) {
+func (m Model) followRedirect(msg DoneMsg) (Model, tea.Cmd) {
 	to, c := *msg.Redirect, msg.command
 	there := slices.IndexFunc(m.targets, func(t Target) bool { return t.Addr == to.To })
 	if c.hops++; there < 0 || c.hops > dialog.MaxHops {
@@ -76,9 +76,9 @@ func (m *Model) redisCLI(at int, args []string) (to int, c command, ok bool) {
 		}
 	}
 	if len(args) == 0 {
-		m.at, m.follows = at, follows
+		m.at, m.followRedirects = at, follows
 		m.Print(map[bool]string{true: m.words.Follows, false: m.words.Shows}[follows])
 		return at, c, false
 	}
-	return at, command{args: args, once: true, follows: follows}, true
+	return at, command{args: args, once: true, followRedirects: follows}, true
 }

@@ -19,47 +19,47 @@ import (
 // Trace records what a single view does not show: how much moved in each of the last seconds. The zero value is empty.
 type Trace struct {
 	at    time.Time
-	nodes map[string]*past
+	nodes map[string]*history
 }
 
-// past has a node's last seconds: the bytes of the stream that it received or wrote, and how many bytes it was behind its master.
-type past struct {
-	offset     int64
-	replID     string
-	copies     bool // the node needs a full copy before it can get more of the stream
-	bytes, lag []int64
+// history has a node's last seconds: the bytes of the stream that it received or wrote, and how many bytes it was behind its master.
+type history struct {
+	offset        int64
+	replID        string
+	needsFullSync bool // the node needs a full copy before it can get more of the stream
+	bytes, lag    []int64
 }
 
 const (
-	every = time.Second // length of an interval on the lab's clock
-	kept  = 30
+	sampleInterval = time.Second // length of an interval on the lab's clock
+	maxSamples     = 30
 )
 
 // Add adds a view, unless less than a second has passed since the last one it added.
 func (t *Trace) Add(v lab.View) {
 	passed := v.At.Sub(t.at)
-	if passed < every {
+	if passed < sampleInterval {
 		return
 	}
 	if t.nodes == nil {
-		t.nodes = map[string]*past{}
+		t.nodes = map[string]*history{}
 	}
 	for _, n := range v.Nodes {
 		p := t.nodes[n.ID]
 		if p == nil {
-			p = &past{}
+			p = &history{}
 			t.nodes[n.ID] = p
 		} else {
-			p.bytes, p.lag = push(p.bytes, p.came(n)*int64(every)/int64(passed)), push(p.lag, behind(v, n))
+			p.bytes, p.lag = push(p.bytes, p.bytesReceived(n)*int64(sampleInterval)/int64(passed)), push(p.lag, bytesBehind(v, n))
 		}
-		p.offset, p.replID, p.copies = n.Offset, n.ReplID, copies(v, n)
+		p.offset, p.replID, p.needsFullSync = n.Offset, n.ReplID, copies(v, n)
 	}
 	t.at = v.At
 }
 
-// came returns how many bytes of the stream a node has received since p. A full copy doesn't count.
-func (p past) came(n lab.NodeView) int64 {
-	if p.copies || n.ReplID != p.replID && n.OldReplID != p.replID {
+// bytesReceived returns how many bytes of the stream a node has received since p. A full copy doesn't count.
+func (p history) bytesReceived(n lab.NodeView) int64 {
+	if p.needsFullSync || n.ReplID != p.replID && n.OldReplID != p.replID {
 		return 0
 	}
 	return max(0, n.Offset-p.offset)
@@ -75,8 +75,8 @@ func copies(v lab.View, n lab.NodeView) bool {
 	return n.SyncInProgress || i >= 0 && !n.Resumes(v.Nodes[i])
 }
 
-// behind returns how many bytes of its master's stream a replica lacks. It relies on the last state that both reported.
-func behind(v lab.View, n lab.NodeView) int64 {
+// bytesBehind returns how many bytes of its master's stream a replica lacks. It relies on the last state that both reported.
+func bytesBehind(v lab.View, n lab.NodeView) int64 {
 	for _, m := range v.Nodes {
 		if m.ID == n.MasterID {
 			return max(0, m.Offset-n.Offset)
@@ -86,7 +86,7 @@ func behind(v lab.View, n lab.NodeView) int64 {
 }
 
 func push(values []int64, v int64) []int64 {
-	return append(values[max(0, len(values)-kept+1):], v)
+	return append(values[max(0, len(values)-maxSamples+1):], v)
 }
 
 // drawer carries what every part of a drawing needs.

@@ -24,7 +24,7 @@ func Draw(v lab.View, tr Trace, t *widget.Theme, lang i18n.Lang, width int) []st
 			}
 		}
 		if len(replicas) > 0 && master.State != lab.StatePlanned {
-			lines = append(lines, d.stream(master, replicas)...)
+			lines = append(lines, d.drawStream(master, replicas)...)
 		}
 	}
 	if len(lines) == 0 {
@@ -33,8 +33,8 @@ func Draw(v lab.View, tr Trace, t *widget.Theme, lang i18n.Lang, width int) []st
 	return append(lines, "", t.Faint.Render(widget.Cut(i18n.FlowLegend.In(lang), width)))
 }
 
-// stream draws a master's stream: how much of it the backlog keeps and, below, where each replica is.
-func (d drawer) stream(master lab.NodeView, replicas []lab.NodeView) []string {
+// drawStream draws a master's stream: how much of it the backlog keeps and, below, where each replica is.
+func (d drawer) drawStream(master lab.NodeView, replicas []lab.NodeView) []string {
 	kept, head := master.Backlog, ""
 	switch {
 	case master.Ended():
@@ -44,15 +44,15 @@ func (d drawer) stream(master lab.NodeView, replicas []lab.NodeView) []string {
 	default:
 		head = fmt.Sprintf(i18n.FlowBacklogFmt.In(d.lang), Bytes(kept.Length), Bytes(kept.Size), master.Offset)
 	}
-	lines := []string{d.withPast(d.theme.Bold.Render(master.ID)+"  "+head, d.bytes(master, sparks))}
+	lines := []string{d.withHistory(d.theme.Bold.Render(master.ID)+"  "+head, d.drawBytes(master, sparkRunes))}
 	name, said := 0, 0
 	for _, r := range replicas {
-		text, _ := d.place(r, master)
+		text, _ := d.describePosition(r, master)
 		name, said = max(name, widget.Width(r.ID)), max(said, widget.Width(text))
 	}
 	track := d.width - name - said - 5
 	shown := seconds{}
-	for _, s := range linkForms() {
+	for _, s := range linkLayouts() {
 		if w := d.linkWidth(s); track-w >= trackMin {
 			track, shown = track-w, s
 			break
@@ -60,15 +60,15 @@ func (d drawer) stream(master lab.NodeView, replicas []lab.NodeView) []string {
 	}
 	track = max(trackMin/2, min(trackMax, track))
 	for _, r := range replicas {
-		text, style := d.place(r, master)
-		line := "  " + widget.Fit(r.ID, name) + " " + d.track(r, master, outside(replicas, master), track) + " " + style.Render(text)
-		lines = append(lines, d.withPast(line, d.link(r, shown)))
+		text, style := d.describePosition(r, master)
+		line := "  " + widget.Fit(r.ID, name) + " " + d.drawTrack(r, master, outsideBacklog(replicas, master), track) + " " + style.Render(text)
+		lines = append(lines, d.withHistory(line, d.drawLink(r, shown)))
 	}
 	return lines
 }
 
-// withPast adds the last seconds at the end of a line if there is room for them.
-func (d drawer) withPast(line, past string) string {
+// withHistory adds the last seconds at the end of a line if there is room for them.
+func (d drawer) withHistory(line, past string) string {
 	if gap := d.width - widget.Width(line) - widget.Width(past); past != "" && gap >= 2 {
 		return line + strings.Repeat(" ", gap) + past
 	}
@@ -76,12 +76,12 @@ func (d drawer) withPast(line, past string) string {
 }
 
 const (
-	sparks             = 12 // seconds to show
+	sparkRunes         = 12 // seconds to show
 	trackMin, trackMax = 16, 60
 )
 
-// past returns a node's last seconds. It returns nil if nothing is known or the node has ended.
-func (d drawer) past(n lab.NodeView) *past {
+// historyOf returns a node's last seconds. It returns nil if nothing is known or the node has ended.
+func (d drawer) historyOf(n lab.NodeView) *history {
 	p := d.trace.nodes[n.ID]
 	if p == nil || len(p.bytes) == 0 || n.Ended() {
 		return nil
@@ -89,9 +89,9 @@ func (d drawer) past(n lab.NodeView) *past {
 	return p
 }
 
-// bytes draws the bytes that a node received or wrote in each of the last seconds, with the latest number.
-func (d drawer) bytes(n lab.NodeView, width int) string {
-	p := d.past(n)
+// drawBytes draws the bytes that a node received or wrote in each of the last seconds, with the latest number.
+func (d drawer) drawBytes(n lab.NodeView, width int) string {
+	p := d.historyOf(n)
 	if p == nil {
 		return ""
 	}
@@ -103,15 +103,17 @@ func (d drawer) rate(bytes int64) string {
 }
 
 // seconds says how many of the last seconds to show for a link: of its bytes and of its lag.
-type seconds struct{ bytes, lag int }
+type seconds struct{ drawBytes, lag int }
 
-// linkForms returns the ways to show a link's last seconds, the most detailed first. How far a replica is behind now is shown in any
+// linkLayouts returns the ways to show a link's last seconds, the most detailed first. How far a replica is behind now is shown in any
 // case.
-func linkForms() []seconds { return []seconds{{sparks, sparks}, {8, 8}, {6, 6}, {8, 0}, {5, 0}} }
+func linkLayouts() []seconds {
+	return []seconds{{sparkRunes, sparkRunes}, {8, 8}, {6, 6}, {8, 0}, {5, 0}}
+}
 
 // linkWidth returns the width of link's result, including the spaces before it.
 func (d drawer) linkWidth(s seconds) int {
-	w := 2 + s.bytes + 1 + d.rateWidth()
+	w := 2 + s.drawBytes + 1 + d.rateWidth()
 	if s.lag > 0 {
 		w += 2 + s.lag + 1 + widget.Width(i18n.TopoLag.In(d.lang))
 	}
@@ -121,20 +123,20 @@ func (d drawer) linkWidth(s seconds) int {
 // rateWidth returns the width of the longest number, so that the columns stay in place.
 func (d drawer) rateWidth() int { return widget.Width(d.rate(999_900)) }
 
-// link draws how much a replica got from its master in the last seconds, and how far it was behind.
-func (d drawer) link(r lab.NodeView, s seconds) string {
-	if d.past(r) == nil || s.bytes == 0 {
+// drawLink draws how much a replica got from its master in the last seconds, and how far it was behind.
+func (d drawer) drawLink(r lab.NodeView, s seconds) string {
+	if d.historyOf(r) == nil || s.drawBytes == 0 {
 		return ""
 	}
-	text := widget.Fit(d.bytes(r, s.bytes), s.bytes+1+d.rateWidth())
+	text := widget.Fit(d.drawBytes(r, s.drawBytes), s.drawBytes+1+d.rateWidth())
 	if s.lag > 0 {
-		text += "  " + d.theme.Accent.Render(widget.Sparkline(d.past(r).lag, s.lag)) + " " + i18n.TopoLag.In(d.lang)
+		text += "  " + d.theme.Accent.Render(widget.Sparkline(d.historyOf(r).lag, s.lag)) + " " + i18n.TopoLag.In(d.lang)
 	}
 	return text
 }
 
-// outside reports whether a replica needs data that the master no longer keeps. The drawing then needs room beside the backlog.
-func outside(replicas []lab.NodeView, master lab.NodeView) bool {
+// outsideBacklog reports whether a replica needs data that the master no longer keeps. The drawing then needs room beside the backlog.
+func outsideBacklog(replicas []lab.NodeView, master lab.NodeView) bool {
 	for _, r := range replicas {
 		if r.Offset+1 < master.Backlog.First {
 			return true
@@ -143,9 +145,9 @@ func outside(replicas []lab.NodeView, master lab.NodeView) bool {
 	return false
 }
 
-// track draws the stream from left to right with the replica in it. The bar is what the backlog keeps. Dots stand for what it has
+// drawTrack draws the stream from left to right with the replica in it. The bar is what the backlog keeps. Dots stand for what it has
 // dropped; they are not to scale.
-func (d drawer) track(r, master lab.NodeView, before bool, width int) string {
+func (d drawer) drawTrack(r, master lab.NodeView, before bool, width int) string {
 	dropped, kept := 0, master.Backlog
 	if before {
 		dropped = width / 4
@@ -162,16 +164,16 @@ func (d drawer) track(r, master lab.NodeView, before bool, width int) string {
 	if kept.Length == 0 || master.Ended() {
 		cells = strings.Repeat("·", width)
 	}
-	signs := []rune(cells)
-	sign := "●"
+	symbols := []rune(cells)
+	symbol := "●"
 	if r.Ended() {
-		sign = "✗"
+		symbol = "✗"
 	}
-	return d.theme.Faint.Render(string(signs[:at])) + d.theme.Bold.Render(sign) + d.theme.Faint.Render(string(signs[at+1:]))
+	return d.theme.Faint.Render(string(symbols[:at])) + d.theme.Bold.Render(symbol) + d.theme.Faint.Render(string(symbols[at+1:]))
 }
 
-// place describes where a replica is and what that means.
-func (d drawer) place(r, master lab.NodeView) (string, lipgloss.Style) {
+// describePosition describes where a replica is and what that means.
+func (d drawer) describePosition(r, master lab.NodeView) (string, lipgloss.Style) {
 	t, lang := d.theme, d.lang
 	behind := Bytes(max(0, master.Offset-r.Offset))
 	switch {

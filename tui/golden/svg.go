@@ -104,8 +104,8 @@ func (p palette) colour(n int) string {
 
 // style is how the text after an escape sequence looks.
 type style struct {
-	colour, ground string
-	bold, reverse  bool
+	colour, background string
+	bold, reverse      bool
 }
 
 func (p palette) drawLine(out *strings.Builder, line string, y float64) {
@@ -138,10 +138,10 @@ func (p palette) apply(s style, codes []string) style {
 		case n == 39:
 			s.colour = ""
 		case n == 49:
-			s.ground = ""
+			s.background = ""
 		case (n == 38 || n == 48) && i+2 < len(codes):
 			index, _ := strconv.Atoi(codes[i+2])
-			*map[int]*string{38: &s.colour, 48: &s.ground}[n] = p.colour(index)
+			*map[int]*string{38: &s.colour, 48: &s.background}[n] = p.colour(index)
 			i += 2
 		}
 	}
@@ -150,7 +150,7 @@ func (p palette) apply(s style, codes []string) style {
 
 // draw places each run of text where its first cell is, since fonts differ in width.
 func (p palette) draw(out *strings.Builder, s style, text string, at int, y float64) {
-	colour, ground := cmp.Or(s.colour, p.foreground), s.ground
+	colour, ground := cmp.Or(s.colour, p.foreground), s.background
 	if s.reverse {
 		colour, ground = cmp.Or(ground, p.background), colour
 	}
@@ -159,12 +159,12 @@ func (p palette) draw(out *strings.Builder, s style, text string, at int, y floa
 			margin+float64(at)*cellWidth, y-0.78*cellHeight, float64(ansi.StringWidth(text))*cellWidth, cellHeight, ground)
 	}
 	weight := map[bool]string{true: ` font-weight="bold"`}[s.bold]
-	for _, run := range runs.FindAllStringIndex(text, -1) {
+	for _, run := range textRunPattern.FindAllStringIndex(text, -1) {
 		part := text[run[0]:run[1]]
 		fmt.Fprintf(out, `<text x="%.1f" y="%.1f" textLength="%.1f" fill="%s"%s>%s</text>`, margin+float64(at+ansi.StringWidth(text[:run[0]]))*cellWidth,
 			y, float64(ansi.StringWidth(part))*cellWidth, colour, weight, html.EscapeString(part))
 	}
 }
 
-// runs matches wide characters, or narrow ones with single spaces between them.
-var runs = regexp.MustCompile(`[\x{2e80}-\x{ffef}]+|[^ \x{2e80}-\x{ffef}]+( [^ \x{2e80}-\x{ffef}]+)*`)
+// textRunPattern matches wide characters, or narrow ones with single spaces between them.
+var textRunPattern = regexp.MustCompile(`[\x{2e80}-\x{ffef}]+|[^ \x{2e80}-\x{ffef}]+( [^ \x{2e80}-\x{ffef}]+)*`)

@@ -24,7 +24,7 @@ func Match(chapters []kit.Chapter, words []string) ([]kit.Exercise, error) {
 			found = exercises.Path().Lessons
 		}
 		if len(found) == 0 {
-			return nil, unknown(chapters, w)
+			return nil, unknownNameError(chapters, w)
 		}
 		for _, ex := range found {
 			if !seen[ex.ID] {
@@ -63,11 +63,11 @@ func matchWord(chapters []kit.Chapter, w string) []kit.Exercise {
 	return nil
 }
 
-// unknown returns an error that suggests similar names.
-func unknown(chapters []kit.Chapter, w string) error {
+// unknownNameError returns an error that suggests similar names.
+func unknownNameError(chapters []kit.Chapter, w string) error {
 	type near struct {
-		id   string
-		cost int
+		id       string
+		editCost int
 	}
 	var list []near
 	add := func(id string) {
@@ -84,10 +84,10 @@ func unknown(chapters []kit.Chapter, w string) error {
 			add(ex.ID)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b near) int { return a.cost - b.cost })
+	slices.SortStableFunc(list, func(a, b near) int { return a.editCost - b.editCost })
 	var names []string
 	for _, n := range list {
-		if n.cost <= max(2, len(w)/3) && len(names) < 3 {
+		if n.editCost <= max(2, len(w)/3) && len(names) < 3 {
 			names = append(names, n.id)
 		}
 	}

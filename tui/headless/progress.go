@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// Work that takes longer than progressAfter gets a line of progress, and another one after each progressEvery.
+// Work that takes longer than progressDelay gets a line of progress, and another one after each progressInterval.
 const (
-	progressAfter = 2 * time.Second
-	progressEvery = 5 * time.Second
+	progressDelay    = 2 * time.Second
+	progressInterval = 5 * time.Second
 )
 
 // Progress writes status and the time so far to w every few seconds, until stop is called. Short work prints nothing, and so does a nil w.
@@ -19,7 +19,7 @@ func Progress(w io.Writer, status func() string) (stop func()) {
 	var mu sync.Mutex // guards w, which is nil once stopped
 	began, stopped := time.Now(), make(chan struct{})
 	go func() {
-		for pause := progressAfter; ; pause = progressEvery {
+		for pause := progressDelay; ; pause = progressInterval {
 			select {
 			case <-stopped:
 				return

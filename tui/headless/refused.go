@@ -26,15 +26,15 @@ func (r Refusal) text(l kit.Lang) string {
 	return say.Sprintf(l, "refused, %s: %s> %s: %s", "被拒绝，%s：%s> %s：%s", place, r.Node, r.Command, r.Reply)
 }
 
-// errorReply matches an error as redis-cli prints it, also as an item of a list.
-var errorReply = regexp.MustCompile(`(?m)^[ 0-9)]*\(error\) (.*)`)
+// errorReplyPattern matches an error as redis-cli prints it, also as an item of a list.
+var errorReplyPattern = regexp.MustCompile(`(?m)^[ 0-9)]*\(error\) (.*)`)
 
 // refusalsOf returns the unexpected errors in the reply to the step's command number i.
 func refusalsOf(step kit.Step, i int, typed kit.Typed) (found []Refusal) {
 	if step.Unexpected == nil {
 		return nil
 	}
-	for _, m := range errorReply.FindAllStringSubmatch(typed.Reply, -1) {
+	for _, m := range errorReplyPattern.FindAllStringSubmatch(typed.Reply, -1) {
 		if file, line := step.Unexpected(i, m[1]); line > 0 {
 			found = append(found, Refusal{file, line, typed.Cmd.Node, typed.Cmd.Line, m[1]})
 		}

@@ -117,7 +117,7 @@ func Run(ctx context.Context, o Options) Summary {
 			grace = 0
 		}
 		began := time.Now()
-		took := takeInTime(ctx, o, o.Lessons[i], &at, grace)
+		took := runWithTimeout(ctx, o, o.Lessons[i], &at, grace)
 		l := took.result(o, o.Lessons[i])
 		l.Seconds, sum.Abandoned = time.Since(began).Seconds(), took.abandoned
 		if sum.add(l); o.Watch != nil {
@@ -149,9 +149,9 @@ func (s *Summary) add(l Lesson) {
 	s.Score.Total += l.Checks
 }
 
-func (took taking) result(o Options, ex kit.Exercise) Lesson {
+func (took lessonRun) result(o Options, ex kit.Exercise) Lesson {
 	l := Lesson{ID: ex.ID, Title: ex.Title.In(o.Lang), Status: "failed", Steps: []Step{}, Refused: took.refused, Stopped: took.ended != nil}
-	l.fill(ex, took.report, took.typed, o.Lang)
+	l.copyReport(ex, took.report, took.typed, o.Lang)
 	lang := o.Lang
 	var skip *kit.SkipError
 	switch {
@@ -169,8 +169,8 @@ func (took taking) result(o Options, ex kit.Exercise) Lesson {
 	return l
 }
 
-// taking is the result of running one lesson.
-type taking struct {
+// lessonRun is the result of running one lesson.
+type lessonRun struct {
 	report    kit.Report
 	typed     map[string][]string // lines, by step
 	refused   []Refusal
@@ -179,13 +179,13 @@ type taking struct {
 	abandoned bool  // it has not ended
 }
 
-// take opens a backend and takes the lesson there.
-func take(ctx context.Context, o Options, ex kit.Exercise, at *position) taking {
+// runLesson opens a backend and takes the lesson there.
+func runLesson(ctx context.Context, o Options, ex kit.Exercise, at *position) lessonRun {
 	b, err := o.Open()
 	if err != nil {
-		return taking{err: err}
+		return lessonRun{err: err}
 	}
-	t := taking{typed: map[string][]string{}}
+	t := lessonRun{typed: map[string][]string{}}
 	r := kit.New(ex, b, o.Mode, o.Lang, o.Runner...)
 	r.Observe(func(p kit.Progress) {
 		if p.Kind == kit.Entered {
@@ -206,13 +206,13 @@ func take(ctx context.Context, o Options, ex kit.Exercise, at *position) taking 
 	return t
 }
 
-// fill copies a report into l. Steps that were not reached are included, with no passed checks.
-func (l *Lesson) fill(ex kit.Exercise, rep kit.Report, typed map[string][]string, lang kit.Lang) {
+// copyReport copies a report into l. Steps that were not reached are included, with no passed checks.
+func (l *Lesson) copyReport(ex kit.Exercise, rep kit.Report, typed map[string][]string, lang kit.Lang) {
 	for i, st := range ex.Steps {
 		s := Step{Name: st.Name, Checks: []Check{}, Typed: typed[st.Name]}
 		l.Checks += len(st.Checks)
 		if i < len(rep.Steps) {
-			s.fill(rep.Steps[i])
+			s.copyReport(rep.Steps[i])
 			s.OK = len(rep.Steps[i].Results) == len(st.Checks) && kit.AllOK(rep.Steps[i].Results)
 		}
 		for _, c := range s.Checks {
@@ -230,7 +230,7 @@ func (l *Lesson) fill(ex kit.Exercise, rep kit.Report, typed map[string][]string
 	}
 }
 
-func (s *Step) fill(rep kit.StepReport) {
+func (s *Step) copyReport(rep kit.StepReport) {
 	s.Reached = true
 	if rep.Unsolved != nil {
 		held := 0

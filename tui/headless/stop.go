@@ -25,26 +25,26 @@ func (p *position) begin(lesson int) {
 
 func (p *position) text(o Options) string {
 	lang, i := o.Lang, p.lesson.Load()
-	doing := say.Textf("starting the nodes", "正在启动节点")
+	activity := say.Textf("starting the nodes", "正在启动节点")
 	if step, _ := p.step.Load().(string); step != "" {
-		doing = say.Textf("step %s", "步骤 %s", step)
+		activity = say.Textf("step %s", "步骤 %s", step)
 	}
 	if d := time.Duration(p.simulated.Load()); d > 0 {
-		doing = say.Textf("%s, at %s of simulated time", "%s，模拟时间 %s", doing, d.Round(time.Second))
+		activity = say.Textf("%s, at %s of simulated time", "%s，模拟时间 %s", activity, d.Round(time.Second))
 	}
-	return say.Sprintf(lang, "%s (%d of %d): %s", "%s（%d/%d）：%s", o.Lessons[i].ID, i+1, len(o.Lessons), doing)
+	return say.Sprintf(lang, "%s (%d of %d): %s", "%s（%d/%d）：%s", o.Lessons[i].ID, i+1, len(o.Lessons), activity)
 }
 
-// takeInTime takes a lesson until ctx ends or the timeout has passed, in real time. After that it waits for the lesson to end, but no longer
+// runWithTimeout takes a lesson until ctx ends or the timeout has passed, in real time. After that it waits for the lesson to end, but no longer
 // than grace unless that is 0.
-func takeInTime(ctx context.Context, o Options, ex kit.Exercise, at *position, grace time.Duration) (t taking) {
+func runWithTimeout(ctx context.Context, o Options, ex kit.Exercise, at *position, grace time.Duration) (t lessonRun) {
 	if o.Timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, o.Timeout)
 		defer cancel()
 	}
-	done := make(chan taking, 1)
-	go func() { done <- takeInside(ctx, o, ex, at) }()
+	done := make(chan lessonRun, 1)
+	go func() { done <- runInBubble(ctx, o, ex, at) }()
 	select {
 	case t = <-done:
 		return t
@@ -57,20 +57,20 @@ func takeInTime(ctx context.Context, o Options, ex kit.Exercise, at *position, g
 	case t = <-done:
 		return t
 	case <-time.After(grace):
-		return taking{err: say.Errorf("its nodes are still busy, so the run ends here", "节点仍在忙，运行到此结束"), ended: ctx.Err(), abandoned: true}
+		return lessonRun{err: say.Errorf("its nodes are still busy, so the run ends here", "节点仍在忙，运行到此结束"), ended: ctx.Err(), abandoned: true}
 	}
 }
 
-func takeInside(ctx context.Context, o Options, ex kit.Exercise, at *position) (t taking) {
+func runInBubble(ctx context.Context, o Options, ex kit.Exercise, at *position) (t lessonRun) {
 	if o.Inside == nil {
-		t = take(ctx, o, ex, at)
+		t = runLesson(ctx, o, ex, at)
 		t.ended = ctx.Err()
 		return t
 	}
 	err := o.Inside(func() {
-		inner, cancel := follow(ctx, at)
+		inner, cancel := bubbleContext(ctx, at)
 		defer cancel()
-		t = take(inner, o, ex, at)
+		t = runLesson(inner, o, ex, at)
 		if inner.Err() != nil {
 			t.ended = ctx.Err()
 		}
@@ -79,18 +79,18 @@ func takeInside(ctx context.Context, o Options, ex kit.Exercise, at *position) (
 	return t
 }
 
-// followEvery is the simulated time between two looks at a context from outside.
-const followEvery = 50 * time.Millisecond
+// cancelPollInterval is the simulated time between two looks at a context from outside.
+const cancelPollInterval = 50 * time.Millisecond
 
-// follow returns a context for a bubble of simulated time, which ends soon after outer does. It polls: waiting for a channel from outside
+// bubbleContext returns a context for a bubble of simulated time, which ends soon after outer does. It polls: waiting for a channel from outside
 // would keep simulated time from passing.
-func follow(outer context.Context, at *position) (context.Context, context.CancelFunc) {
+func bubbleContext(outer context.Context, at *position) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(context.Background())
 	began := time.Now()
 	go func() {
 		defer cancel()
 		for ctx.Err() == nil && outer.Err() == nil {
-			time.Sleep(followEvery)
+			time.Sleep(cancelPollInterval)
 			at.simulated.Store(int64(time.Since(began)))
 		}
 	}()

@@ -70,7 +70,7 @@ func Start(ctx context.Context, progress io.Writer, t lab.Topology, b lab.Backen
 		if ctx.Err() != nil { // what is missing may fill a screen
 			err = say.Errorf("interrupted before the nodes were ready", "节点尚未就绪，已中断")
 		}
-		return nil, closing(l, err)
+		return nil, closeAfterError(l, err)
 	}
 	return l, nil
 }
@@ -131,16 +131,16 @@ func Stay(ctx context.Context, w io.Writer, l *lab.Lab, lang kit.Lang) error {
 	return nil
 }
 
-// closing closes the lab after an error and returns the error, with that of closing if there is one.
-func closing(l *lab.Lab, err error) error {
+// closeAfterError closes the lab after an error and returns the error, with that of closing if there is one.
+func closeAfterError(l *lab.Lab, err error) error {
 	if cerr := l.Close(); cerr != nil {
 		return say.Errorf("%w; then: %w", "%w；然后：%w", err, cerr)
 	}
 	return err
 }
 
-// cliOf returns the command for the client that belongs to a backend's server: its name if PATH leads to it, otherwise its path.
-func cliOf(b lab.Backend) string {
+// cliCommand returns the command for the client that belongs to a backend's server: its name if PATH leads to it, otherwise its path.
+func cliCommand(b lab.Backend) string {
 	tools, ok := b.(interface {
 		Tool(name string) (string, error)
 	})
@@ -161,7 +161,7 @@ func upNodes(l *lab.Lab) []UpNode {
 	var out []UpNode
 	for _, n := range l.Nodes() {
 		host, port, _ := net.SplitHostPort(n.Addr())
-		cli := cliOf(l.Backend())
+		cli := cliCommand(l.Backend())
 		if l.TLSConfig() != nil {
 			cli += " --tls --cacert " + filepath.Join(l.Dir(), lab.CAFile)
 		}

@@ -26,7 +26,7 @@ var scales = []time.Duration{
 
 // Closer zooms in. From the table it goes to the whole failover, centred on the moment when the master was considered down.
 func (a Axis) Closer(f lab.Failover, v lab.View, width int) Axis {
-	s := newStory(f, v)
+	s := newFailoverModel(f, v)
 	if a.Cell == 0 {
 		for _, st := range s.Stages {
 			if st.Name == lab.StageSDown || st.Name == lab.StagePFail {
@@ -36,7 +36,7 @@ func (a Axis) Closer(f lab.Failover, v lab.View, width int) Axis {
 		}
 		a.Cell = scales[len(scales)-1]
 		for _, c := range slices.Backward(scales) {
-			if s.lasts() <= c*time.Duration(s.room(width)-1) {
+			if s.duration() <= c*time.Duration(s.axisWidth(width)-1) {
 				a.Cell = c
 			}
 		}
@@ -48,8 +48,8 @@ func (a Axis) Closer(f lab.Failover, v lab.View, width int) Axis {
 
 // Wider zooms out. If the whole failover is already visible, it returns to the table.
 func (a Axis) Wider(f lab.Failover, v lab.View, width int) Axis {
-	s := newStory(f, v)
-	if i := slices.Index(scales, a.Cell) + 1; i < len(scales) && s.lasts() > a.Cell*time.Duration(s.room(width)-1) {
+	s := newFailoverModel(f, v)
+	if i := slices.Index(scales, a.Cell) + 1; i < len(scales) && s.duration() > a.Cell*time.Duration(s.axisWidth(width)-1) {
 		a.Cell = scales[i]
 		return a
 	}
@@ -64,11 +64,11 @@ func (a Axis) Move(cells int) Axis {
 
 // DrawAxis draws a failover with one row per participant. Each stage is at the position of its time.
 func DrawAxis(f lab.Failover, a Axis, v lab.View, t *widget.Theme, lang i18n.Lang, width int) []string {
-	d, s := drawer{v, t, lang, width}, newStory(f, v)
-	cells := s.room(width)
+	d, s := drawer{v, t, lang, width}, newFailoverModel(f, v)
+	cells := s.axisWidth(width)
 	from := a.At - a.Cell*time.Duration(cells/2)
-	last := s.lasts() - a.Cell*time.Duration(cells-tick) // the end is visible, and the labels are round numbers
-	from = max(0, min(from, last)).Truncate(tick * a.Cell)
+	last := s.duration() - a.Cell*time.Duration(cells-tickSpacing) // the end is visible, and the labels are round numbers
+	from = max(0, min(from, last)).Truncate(tickSpacing * a.Cell)
 	at := func(after time.Duration) int {
 		if after < from { // a division would round it up into the first cell
 			return -1
@@ -76,17 +76,17 @@ func DrawAxis(f lab.Failover, a Axis, v lab.View, t *widget.Theme, lang i18n.Lan
 		return int((after - from) / a.Cell)
 	}
 	name := width - cells - 2
-	lines := []string{d.title(s), strings.Repeat(" ", name+2) + t.Faint.Render(ticks(from, a.Cell, cells))}
+	lines := []string{d.title(s), strings.Repeat(" ", name+2) + t.Faint.Render(drawTicks(from, a.Cell, cells))}
 	for _, r := range s.lanes(lang) {
-		row := s.signs(r.id, at, cells)
-		head := t.Bold.Render(widget.Fit(middleCut(r.id, name), name)) + "  "
+		row := s.drawSymbols(r.id, at, cells)
+		head := t.Bold.Render(widget.Fit(truncateMiddle(r.id, name), name)) + "  "
 		lines = append(lines, strings.TrimRight(head+t.Accent.Render(strings.TrimRight(string(row), " ")), " "))
 	}
 	return append(lines, widget.WrapLines(t.Faint.Render(s.legend(lang)), width)...)
 }
 
-// room returns how many cells remain for the axis beside the names.
-func (s story) room(width int) int {
+// axisWidth returns how many cells remain for the axis beside the names.
+func (s failoverModel) axisWidth(width int) int {
 	name := 0
 	for _, r := range s.lanes(say.En) {
 		name = max(name, widget.Width(r.id))
@@ -94,59 +94,59 @@ func (s story) room(width int) int {
 	return max(10, width-min(name, width/3)-2)
 }
 
-// lasts returns how long the failover took, or has taken so far.
-func (s story) lasts() time.Duration {
+// duration returns how long the failover took, or has taken so far.
+func (s failoverModel) duration() time.Duration {
 	last := time.Duration(0)
 	for _, st := range s.Stages {
 		if st.Name != lab.StageDemoted { // the old master may return much later
 			last = max(last, st.After)
 		}
 	}
-	if _, over := s.writes(); len(s.Stages) > 0 && !s.Done && !ended(s) && !over {
+	if _, over := s.writesResumedAt(); len(s.Stages) > 0 && !s.Done && !ended(s) && !over {
 		last = max(last, s.view.At.Sub(s.Stages[0].At))
 	}
 	return last
 }
 
-// tick is the number of cells between two labels on the scale.
-const tick = 10
+// tickSpacing is the number of cells between two labels on the scale.
+const tickSpacing = 10
 
-// ticks draws the scale.
-func ticks(from, cell time.Duration, cells int) string {
+// drawTicks draws the scale.
+func drawTicks(from, cell time.Duration, cells int) string {
 	line := ""
-	for i := 0; i < cells; i += tick {
-		label := "│" + brief(from+cell*time.Duration(i))
+	for i := 0; i < cells; i += tickSpacing {
+		label := "│" + formatBrief(from+cell*time.Duration(i))
 		if widget.Width(label) > cells-i {
 			label = "│"
 		}
-		line += widget.Fit(label, min(tick, cells-i))
+		line += widget.Fit(label, min(tickSpacing, cells-i))
 	}
 	return strings.TrimRight(line, " ")
 }
 
-// signOf has the sign for each stage. The legend explains the signs.
-var signOf = map[string]rune{
+// stageSymbols has the sign for each stage. The legend explains the signs.
+var stageSymbols = map[string]rune{
 	lab.StageSDown: 'd', lab.StageODown: 'o', lab.StageVote: 'v', lab.StageElected: 'e', lab.StageSelected: 'c', lab.StagePromoted: 'p',
 	lab.StageSwitch: 's', lab.StageWrites: '●', lab.StagePFail: 'd', lab.StageFail: 'f', lab.StageTry: 'a',
 }
 
-const several = '*' // several stages in one cell
+const multipleSymbol = '*' // several stages in one cell
 
-// signs draws the row of one participant: its stages, and a line for the time during which a client could not write.
-func (s story) signs(id string, at func(time.Duration) int, cells int) []rune {
+// drawSymbols draws the row of one participant: its stages, and a line for the time during which a client could not write.
+func (s failoverModel) drawSymbols(id string, at func(time.Duration) int, cells int) []rune {
 	row := []rune(strings.Repeat(" ", cells))
-	put := func(after time.Duration, sign rune) {
+	put := func(after time.Duration, symbol rune) {
 		switch i := at(after); {
 		case i < 0 || i >= cells:
 		case row[i] == ' ' || row[i] == '─':
-			row[i] = sign
-		case row[i] != sign:
-			row[i] = several
+			row[i] = symbol
+		case row[i] != symbol:
+			row[i] = multipleSymbol
 		}
 	}
 	if out, _, _, ok := s.Outage(); ok && out.Node == id {
-		end := s.lasts()
-		if back, ok := s.writes(); ok {
+		end := s.duration()
+		if back, ok := s.writesResumedAt(); ok {
 			end = back.After
 		}
 		for i := max(0, at(out.After)); i < min(cells, at(end)); i++ {
@@ -160,17 +160,17 @@ func (s story) signs(id string, at func(time.Duration) int, cells int) []rune {
 	for _, c := range s.columns {
 		for _, st := range s.Stages {
 			if st.Name == c.stage && c.lane(s, st) == id {
-				put(st.After, signOf[st.Name])
+				put(st.After, stageSymbols[st.Name])
 			}
 		}
 	}
 	return row
 }
 
-func (s story) legend(lang i18n.Lang) string {
+func (s failoverModel) legend(lang i18n.Lang) string {
 	var parts []string
 	for _, c := range s.columns {
-		parts = append(parts, fmt.Sprintf("%c=%s", signOf[c.stage], c.head(lang)))
+		parts = append(parts, fmt.Sprintf("%c=%s", stageSymbols[c.stage], c.head(lang)))
 	}
-	return strings.Join(append(parts, fmt.Sprintf("%c=%s", several, i18n.LaneSeveral.In(lang))), "  ")
+	return strings.Join(append(parts, fmt.Sprintf("%c=%s", multipleSymbol, i18n.LaneSeveral.In(lang))), "  ")
 }

@@ -36,7 +36,7 @@ type Election struct {
 
 // Tell returns the beats that a failover has reached in the view.
 func Tell(f lab.Failover, v lab.View) Election {
-	s := newStory(f, v)
+	s := newFailoverModel(f, v)
 	e := Election{From: s.from, To: s.to, Cluster: v.IsCluster(), Over: ended(s)}
 	_, _, _, e.Client = s.Outage()
 	votes, agree := map[string]int{}, []string(nil)
@@ -58,7 +58,7 @@ func Tell(f lab.Failover, v lab.View) Election {
 			b.Votes, b.Needed = votes[st.Node], s.votesNeeded(st.Node)
 		case lab.StageVote:
 			b.To = s.votedFor(st, e)
-			if b.Needed = s.votesNeeded(b.To); b.To == "" || b.To == st.Node || votes[b.To] >= b.Needed || e.won() {
+			if b.Needed = s.votesNeeded(b.To); b.To == "" || b.To == st.Node || votes[b.To] >= b.Needed || e.hasWinner() {
 				continue
 			}
 			votes[b.To]++
@@ -78,20 +78,20 @@ func Tell(f lab.Failover, v lab.View) Election {
 		e.Beats = append(e.Beats, b)
 	}
 	if f.Done && len(e.Beats) > 0 {
-		s.finish(&e)
+		s.addFinalBeats(&e)
 	}
 	return e
 }
 
-// finish adds what follows the promotion: the slots change their owner, and clients find it.
-func (s story) finish(e *Election) {
+// addFinalBeats adds what follows the promotion: the slots change their owner, and clients find it.
+func (s failoverModel) addFinalBeats(e *Election) {
 	if e.Cluster {
 		if !slices.ContainsFunc(s.view.SlotMap(), func(o lab.Owned) bool { return o.Node == s.to }) {
 			return
 		}
 		e.Beats = append(e.Beats, Beat{Stage: lab.Stage{Name: Slots, Node: s.to}})
 	}
-	back, writes := s.writes()
+	back, writes := s.writesResumedAt()
 	if e.Over = writes || !e.Client; !writes || !e.Client {
 		return
 	}
@@ -121,14 +121,14 @@ func (e Election) Current(v lab.View) Election {
 		}
 		if n := len(e.Beats); n == 2 { // more nodes may have come to suspect it
 			e.Beats = slices.Clone(e.Beats)
-			e.Beats[1].Agree = suspecting(v, e.From)
+			e.Beats[1].Agree = suspectingNodes(v, e.From)
 		}
 	}
 	return e
 }
 
-// suspecting returns the running nodes whose timeout for a master has passed.
-func suspecting(v lab.View, master string) (ids []string) {
+// suspectingNodes returns the running nodes whose timeout for a master has passed.
+func suspectingNodes(v lab.View, master string) (ids []string) {
 	for _, n := range v.Nodes {
 		m := n.Cluster.Member(master)
 		if n.State == lab.StateUp && (m != nil && m.Health == lab.HealthPFail ||
@@ -155,8 +155,8 @@ func (e Election) Promotes(b Beat) bool {
 // Promoted reports whether the replica has become a master.
 func (e Election) Promoted() bool { return slices.ContainsFunc(e.Beats, e.Promotes) }
 
-// won reports whether the latest attempt has a winner. Votes that arrive later change nothing.
-func (e Election) won() bool {
+// hasWinner reports whether the latest attempt has a winner. Votes that arrive later change nothing.
+func (e Election) hasWinner() bool {
 	for _, b := range slices.Backward(e.Beats) {
 		if b.Name == lab.StageElected || b.Name == lab.StageAbort {
 			return b.Name == lab.StageElected
@@ -166,7 +166,7 @@ func (e Election) won() bool {
 }
 
 // votedFor returns who gets a vote. In a cluster that is the replica that has asked last.
-func (s story) votedFor(vote lab.Stage, e Election) string {
+func (s failoverModel) votedFor(vote lab.Stage, e Election) string {
 	if !e.Cluster {
 		return s.candidate(vote.Text)
 	}
@@ -179,7 +179,7 @@ func (s story) votedFor(vote lab.Stage, e Election) string {
 }
 
 // votesNeeded returns how many votes a candidate needs: a majority of the masters with slots, or of the sentinels but at least its own quorum.
-func (s story) votesNeeded(candidate string) (needed int) {
+func (s failoverModel) votesNeeded(candidate string) (needed int) {
 	masters := map[string]bool{}
 	for _, o := range s.view.SlotMap() {
 		if o.Node != "" {
@@ -196,7 +196,7 @@ func (s story) votesNeeded(candidate string) (needed int) {
 }
 
 // isMaster reports whether a node says that it is a master, or can no longer say anything.
-func (s story) isMaster(id string) bool {
+func (s failoverModel) isMaster(id string) bool {
 	return slices.ContainsFunc(s.view.Nodes, func(n lab.NodeView) bool {
 		return n.ID == id && (n.Role == lab.Master || n.State != lab.StateUp || n.Silent)
 	})
@@ -279,5 +279,5 @@ func Waiting(v lab.View) (e Election, ok bool) {
 	}
 	e.Beats = []Beat{{Stage: lab.Stage{Name: Silence, Node: e.From}}}
 	e.Client = slices.ContainsFunc(v.Clients, func(c lab.ClientView) bool { return !c.Since.IsZero() })
-	return e, e.From != "" && !soonest(v).Until.IsZero()
+	return e, e.From != "" && !earliestTimeout(v).Until.IsZero()
 }

@@ -16,14 +16,14 @@ import (
 type column struct {
 	stage string
 	head  func(i18n.Lang) string
-	lane  func(f story, s lab.Stage) string // returns whose row the stage belongs to
-	last  bool                              // if the stage occurs several times, show the last one, because attempts may be repeated
+	lane  func(f failoverModel, s lab.Stage) string // returns whose row the stage belongs to
+	last  bool                                      // if the stage occurs several times, show the last one, because attempts may be repeated
 }
 
 // columns returns the stages of Sentinel's failovers that have a column, in their usual order.
 func columns() []column {
-	own := func(_ story, s lab.Stage) string { return s.Node }
-	replica := func(f story, s lab.Stage) string { return f.instance(s.Text) }
+	own := func(_ failoverModel, s lab.Stage) string { return s.Node }
+	replica := func(f failoverModel, s lab.Stage) string { return f.eventSubject(s.Text) }
 	return []column{
 		{lab.StageSDown, func(i18n.Lang) string { return "s_down" }, own, false},
 		{lab.StageODown, func(i18n.Lang) string { return "o_down" }, own, false},

@@ -16,7 +16,7 @@ import (
 func Draw(fs []lab.Failover, v lab.View, t *widget.Theme, lang i18n.Lang, width int) []string {
 	d := drawer{v, t, lang, width}
 	var lines []string
-	for i, s := range stories(fs, v) {
+	for i, s := range failoverModels(fs, v) {
 		if i > 0 {
 			lines = append(lines, "")
 		}
@@ -25,7 +25,7 @@ func Draw(fs []lab.Failover, v lab.View, t *widget.Theme, lang i18n.Lang, width 
 	return lines
 }
 
-func (d drawer) failover(s story) []string {
+func (d drawer) failover(s failoverModel) []string {
 	lines := []string{d.title(s)}
 	lines = append(lines, d.table(s.columns, s.lanes(d.lang))...)
 	notes := strings.Join(d.notes(s), " · ")
@@ -35,7 +35,7 @@ func (d drawer) failover(s story) []string {
 	return lines
 }
 
-func (d drawer) title(s story) string {
+func (d drawer) title(s failoverModel) string {
 	mark, style := "…", d.theme.Warn
 	switch {
 	case s.Replaced():
@@ -52,14 +52,14 @@ func (d drawer) title(s story) string {
 	}
 	since := i18n.LaneUnknownFault.In(d.lang)
 	if fault, ok := s.First(lab.StageFault); ok {
-		since = broken(fault.Text, d.lang)
+		since = describeFault(fault.Text, d.lang)
 	}
 	return widget.Cut(style.Render(mark)+" "+d.theme.Bold.Render(text)+"  "+d.theme.Faint.Render(fmt.Sprintf(i18n.LaneSinceFmt.In(d.lang), since)), d.width)
 }
 
 // ended reports whether the failover was given up or was no longer needed.
-func ended(s story) bool {
-	if s.underWay() {
+func ended(s failoverModel) bool {
+	if s.inProgress() {
 		return false
 	}
 	for _, st := range slices.Backward(s.Stages) {
@@ -104,7 +104,7 @@ func (d drawer) table(cols []column, rows []lane) []string {
 }
 
 func (d drawer) lane(r lane, name int, widths []int, gap string) string {
-	line := d.theme.Bold.Render(widget.Fit(middleCut(r.id, name), name))
+	line := d.theme.Bold.Render(widget.Fit(truncateMiddle(r.id, name), name))
 	cells, free := "", 0 // width of the blank part before the first time
 	for i, c := range r.cells {
 		if strings.TrimSpace(cells) == "" && c != "" {
@@ -127,8 +127,8 @@ func (d drawer) lane(r lane, name int, widths []int, gap string) string {
 	return widget.Cut(line+d.theme.Warn.Render(text)+d.theme.Accent.Render(cells), d.width)
 }
 
-// middleCut shortens a long name in the middle, because the number at its end tells it apart from others.
-func middleCut(name string, width int) string {
+// truncateMiddle shortens a long name in the middle, because the number at its end tells it apart from others.
+func truncateMiddle(name string, width int) string {
 	tail := name[strings.LastIndexByte(name, '-')+1:]
 	if widget.Width(name) <= width || len(tail) == len(name) || widget.Width(tail)+2 > width {
 		return name
@@ -137,20 +137,20 @@ func middleCut(name string, width int) string {
 }
 
 // notes returns what has no column: durations with their configured limits, and other events.
-func (d drawer) notes(s story) []string {
+func (d drawer) notes(s failoverModel) []string {
 	var notes []string
 	add := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
-	downAfter, timeout := s.limits()
+	downAfter, timeout := s.timeouts()
 	if down, ok := s.First(lab.StageSDown); ok && downAfter > 0 {
-		add(i18n.LaneDownAfterFmt.In(d.lang), brief(down.After), downAfter)
+		add(i18n.LaneDownAfterFmt.In(d.lang), formatBrief(down.After), downAfter)
 	}
 	done, switched := s.First(lab.StageSwitch)
-	try, tried := s.last(lab.StageTry)
+	try, tried := s.lastStage(lab.StageTry)
 	switch {
 	case tried && switched && timeout > 0:
-		add(i18n.LaneTookFmt.In(d.lang), brief(done.At.Sub(try.At)), timeout)
-	case tried && s.underWay() && timeout > 0 && !d.view.At.IsZero():
-		add(i18n.LaneRunningFmt.In(d.lang), brief(max(0, d.view.At.Sub(try.At))), timeout)
+		add(i18n.LaneTookFmt.In(d.lang), formatBrief(done.At.Sub(try.At)), timeout)
+	case tried && s.inProgress() && timeout > 0 && !d.view.At.IsZero():
+		add(i18n.LaneRunningFmt.In(d.lang), formatBrief(max(0, d.view.At.Sub(try.At))), timeout)
 	}
 	if out, back, lasts, ok := s.Outage(); ok && !lasts {
 		took := fmt.Sprintf("%.1f", back.At.Sub(out.At).Seconds()) // as precise as in the Program pane
@@ -164,24 +164,24 @@ func (d drawer) notes(s story) []string {
 		switch st.Name {
 		case lab.StageAbort:
 			name, _, _ := strings.Cut(st.Text, " ")
-			add(i18n.LaneAbortFmt.In(d.lang), ago(st.After), name)
+			add(i18n.LaneAbortFmt.In(d.lang), formatElapsed(st.After), name)
 		case lab.StageBack:
 			if first, _ := s.First(lab.StageBack); !s.Done && s.to == "" && st == first {
-				add(i18n.LaneMasterBackFmt.In(d.lang), ago(st.After))
+				add(i18n.LaneMasterBackFmt.In(d.lang), formatElapsed(st.After))
 			}
 		case lab.StageReconf:
-			add(i18n.LaneReconfFmt.In(d.lang), s.instance(st.Text), s.to, ago(st.After))
+			add(i18n.LaneReconfFmt.In(d.lang), s.eventSubject(st.Text), s.to, formatElapsed(st.After))
 		case lab.StageDemoted:
-			add(i18n.LaneDemotedFmt.In(d.lang), s.instance(st.Text), ago(st.After))
+			add(i18n.LaneDemotedFmt.In(d.lang), s.eventSubject(st.Text), formatElapsed(st.After))
 		}
 	}
 	return slices.Compact(notes)
 }
 
-// ago formats a time after the fault with at most five digits.
-func ago(d time.Duration) string { return "+" + brief(d) }
+// formatElapsed formats a time after the fault with at most five digits.
+func formatElapsed(d time.Duration) string { return "+" + formatBrief(d) }
 
-func brief(d time.Duration) string {
+func formatBrief(d time.Duration) string {
 	s := d.Seconds()
 	switch {
 	case s < 100:

@@ -7,7 +7,7 @@ import (
 
 // electionColumns is like columns for an election in a cluster.
 func electionColumns() []column {
-	own := func(_ story, s lab.Stage) string { return s.Node }
+	own := func(_ failoverModel, s lab.Stage) string { return s.Node }
 	return []column{
 		{lab.StagePFail, func(i18n.Lang) string { return "fail?" }, own, false},
 		{lab.StageFail, func(i18n.Lang) string { return "fail" }, own, false},
@@ -18,9 +18,9 @@ func electionColumns() []column {
 	}
 }
 
-// newElection is like newStory for a master of a cluster. Its replicas replace it without sentinels.
-func newElection(f lab.Failover, v lab.View) story {
-	s := story{Failover: f, view: v, columns: electionColumns(), from: f.Master, latest: true}
+// newElection is like newFailoverModel for a master of a cluster. Its replicas replace it without sentinels.
+func newElection(f lab.Failover, v lab.View) failoverModel {
+	s := failoverModel{Failover: f, view: v, columns: electionColumns(), from: f.Master, latest: true}
 	if won, ok := f.First(lab.StageElected); ok {
 		s.to = won.Node
 	}

@@ -11,18 +11,18 @@ import (
 // Soon draws a bar that is full when the first node considers an unresponsive master down. It returns "" if no node is
 // about to.
 func Soon(v lab.View, t *widget.Theme, lang i18n.Lang, width int) string {
-	d, first := drawer{v, t, lang, width}, soonest(v)
+	d, first := drawer{v, t, lang, width}, earliestTimeout(v)
 	if first.Until.IsZero() {
 		return ""
 	}
 	share := float64(v.At.Sub(first.Since)) / float64(first.Until.Sub(first.Since))
-	return widget.Meter(t, share, width/2) + " " + t.Warn.Render(fmt.Sprintf(d.downIn(first), first.Until.Sub(v.At).Seconds()))
+	return widget.Meter(t, share, width/2) + " " + t.Warn.Render(fmt.Sprintf(d.countdownFormat(first), first.Until.Sub(v.At).Seconds()))
 }
 
-// soonest returns the timeout for a silent master that ends first, or the zero Reason.
-func soonest(v lab.View) (first lab.Reason) {
+// earliestTimeout returns the timeout for a silent master that ends first, or the zero Reason.
+func earliestTimeout(v lab.View) (first lab.Reason) {
 	for _, n := range v.Nodes {
-		for _, r := range ownReasons(n) {
+		for _, r := range nodeReasons(n) {
 			if r.Rule == lab.RuleNotDown && r.Until.After(v.At) && (first.Until.IsZero() || r.Until.Before(first.Until)) {
 				first = r
 			}
@@ -31,8 +31,8 @@ func soonest(v lab.View) (first lab.Reason) {
 	return first
 }
 
-// ownReasons lists a running node's reasons not to replace a master, for all masters.
-func ownReasons(n lab.NodeView) (list []lab.Reason) {
+// nodeReasons lists a running node's reasons not to replace a master, for all masters.
+func nodeReasons(n lab.NodeView) (list []lab.Reason) {
 	switch {
 	case n.State != lab.StateUp || n.Silent:
 	case n.Sentinel != nil:

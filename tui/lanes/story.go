@@ -11,8 +11,8 @@ import (
 	"redislab/tui/i18n"
 )
 
-// story is a failover with what is needed to draw it: the nodes' addresses, the columns, and the two masters.
-type story struct {
+// failoverModel is a failover with what is needed to draw it: the nodes' addresses, the columns, and the two masters.
+type failoverModel struct {
 	lab.Failover
 	view     lab.View
 	columns  []column
@@ -20,9 +20,9 @@ type story struct {
 	latest   bool   // there is no later failover of the same master
 }
 
-func stories(fs []lab.Failover, v lab.View) (all []story) {
+func failoverModels(fs []lab.Failover, v lab.View) (all []failoverModel) {
 	for i, f := range fs {
-		s := newStory(f, v)
+		s := newFailoverModel(f, v)
 		s.latest = !slices.ContainsFunc(fs[i+1:], func(later lab.Failover) bool { return later.Master == f.Master })
 		all = append(all, s)
 	}
@@ -30,7 +30,7 @@ func stories(fs []lab.Failover, v lab.View) (all []story) {
 }
 
 // suspect returns the state of the master in the view; false if all is well with it, or the failover is an earlier one.
-func (s story) suspect() (lab.Suspect, bool) {
+func (s failoverModel) suspect() (lab.Suspect, bool) {
 	for _, x := range s.view.Suspects() {
 		if s.latest && (x.Name == s.Master || x.Node == s.Master) {
 			return x, true
@@ -39,14 +39,14 @@ func (s story) suspect() (lab.Suspect, bool) {
 	return lab.Suspect{}, false
 }
 
-// underWay reports whether a node works on the failover now. Events cannot tell: a candidate that dies reports nothing.
-func (s story) underWay() bool {
+// inProgress reports whether a node works on the failover now. Events cannot tell: a candidate that dies reports nothing.
+func (s failoverModel) inProgress() bool {
 	x, _ := s.suspect()
 	return x.Replacing()
 }
 
-// last returns the latest stage with the given name; false if there is none.
-func (s story) last(name string) (lab.Stage, bool) {
+// lastStage returns the latest stage with the given name; false if there is none.
+func (s failoverModel) lastStage(name string) (lab.Stage, bool) {
 	for _, st := range slices.Backward(s.Stages) {
 		if st.Name == name {
 			return st, true
@@ -55,21 +55,21 @@ func (s story) last(name string) (lab.Stage, bool) {
 	return lab.Stage{}, false
 }
 
-func newStory(f lab.Failover, v lab.View) story {
+func newFailoverModel(f lab.Failover, v lab.View) failoverModel {
 	if i := slices.IndexFunc(v.Nodes, func(n lab.NodeView) bool { return n.ID == f.Master }); i >= 0 && v.IsCluster() {
 		return newElection(f, v)
 	}
-	s := story{Failover: f, view: v, columns: columns(), latest: true}
+	s := failoverModel{Failover: f, view: v, columns: columns(), latest: true}
 	for _, st := range f.Stages {
 		switch st.Name {
 		case lab.StageSDown, lab.StageTry: // SENTINEL FAILOVER needs no s_down
-			s.from = s.instance(st.Text)
+			s.from = s.eventSubject(st.Text)
 		case lab.StageAbort:
 			if !f.Replaced() {
 				s.to = ""
 			}
 		case lab.StageSelected:
-			s.to = s.instance(st.Text)
+			s.to = s.eventSubject(st.Text)
 		case lab.StageSwitch: // "+switch-master mymaster 127.0.0.1 9001 127.0.0.1 9002"
 			if words := strings.Fields(st.Text); len(words) == 6 && s.to == "" {
 				s.to = s.view.NodeAt(net.JoinHostPort(words[4], words[5]))
@@ -79,8 +79,8 @@ func newStory(f lab.Failover, v lab.View) story {
 	return s
 }
 
-// instance returns the node that an event is about: "+sdown master mymaster 127.0.0.1 9001 …".
-func (s story) instance(text string) string {
+// eventSubject returns the node that an event is about: "+sdown master mymaster 127.0.0.1 9001 …".
+func (s failoverModel) eventSubject(text string) string {
 	words := strings.Fields(text)
 	if len(words) < 5 {
 		return ""
@@ -89,7 +89,7 @@ func (s story) instance(text string) string {
 }
 
 // sentinels lists the sentinels that watch the master.
-func (s story) sentinels() []string {
+func (s failoverModel) sentinels() []string {
 	var ids []string
 	for _, n := range s.view.Nodes {
 		if n.Sentinel.Master(s.Master) != nil {
@@ -99,8 +99,8 @@ func (s story) sentinels() []string {
 	return ids
 }
 
-// limits returns the configured timeouts, from the first sentinel that reports them.
-func (s story) limits() (downAfter, timeout time.Duration) {
+// timeouts returns the configured timeouts, from the first sentinel that reports them.
+func (s failoverModel) timeouts() (downAfter, timeout time.Duration) {
 	for _, n := range s.view.Nodes {
 		if w := n.Sentinel.Master(s.Master); w != nil && w.DownAfter > 0 {
 			return w.DownAfter, w.Timeout
@@ -110,7 +110,7 @@ func (s story) limits() (downAfter, timeout time.Duration) {
 }
 
 // candidate returns the sentinel that a vote is for: "+vote-for-leader <run ID> 4". It returns "" if the run ID is unknown.
-func (s story) candidate(text string) string {
+func (s failoverModel) candidate(text string) string {
 	words := strings.Fields(text)
 	if len(words) < 2 {
 		return ""
@@ -118,8 +118,8 @@ func (s story) candidate(text string) string {
 	return s.view.Sentinel(words[1])
 }
 
-// writes returns when clients could write again after the longest outage.
-func (s story) writes() (lab.Stage, bool) {
+// writesResumedAt returns when clients could write again after the longest outage.
+func (s failoverModel) writesResumedAt() (lab.Stage, bool) {
 	_, back, lasts, ok := s.Outage()
 	return back, ok && !lasts
 }
@@ -132,7 +132,7 @@ type lane struct {
 }
 
 // lanes returns the rows: the failed node, the sentinels, the replica, the clients.
-func (s story) lanes(lang i18n.Lang) []lane {
+func (s failoverModel) lanes(lang i18n.Lang) []lane {
 	var rows []lane
 	row := func(id string) *lane {
 		if i := slices.IndexFunc(rows, func(l lane) bool { return l.id == id }); i >= 0 {
@@ -152,7 +152,7 @@ func (s story) lanes(lang i18n.Lang) []lane {
 		if id == "" {
 			id = s.from
 		}
-		row(id).text = "✗ " + strings.TrimPrefix(broken(fault.Text, lang), id+" ")
+		row(id).text = "✗ " + strings.TrimPrefix(describeFault(fault.Text, lang), id+" ")
 	}
 	for i, c := range s.columns {
 		for _, st := range s.Stages {
@@ -167,9 +167,9 @@ func (s story) lanes(lang i18n.Lang) []lane {
 	}
 	if out, _, _, ok := s.Outage(); ok {
 		r := row(out.Node)
-		r.text = "✗ " + i18n.LaneFailing.In(lang) + " " + ago(out.After)
-		if back, ok := s.writes(); ok && back.Node == out.Node {
-			r.cells[len(r.cells)-1] = ago(back.After)
+		r.text = "✗ " + i18n.LaneFailing.In(lang) + " " + formatElapsed(out.After)
+		if back, ok := s.writesResumedAt(); ok && back.Node == out.Node {
+			r.cells[len(r.cells)-1] = formatElapsed(back.After)
 		} else if ok {
 			r.cells[len(r.cells)-1] = ""
 		}
@@ -177,12 +177,12 @@ func (s story) lanes(lang i18n.Lang) []lane {
 	return slices.DeleteFunc(rows, func(l lane) bool { return l.id == "" })
 }
 
-// broken describes a fault, such as "node-1 killed", in the learner's language. A fault on links stays as it was typed, except for the
+// describeFault describes a fault, such as "node-1 killed", in the learner's language. A fault on links stays as it was typed, except for the
 // sign that stands for all nodes.
-func broken(text string, lang i18n.Lang) string {
+func describeFault(text string, lang i18n.Lang) string {
 	node, state, _ := strings.Cut(text, " ")
-	if said := i18n.States[lab.NodeState(state)].In(lang); said != "" {
-		return node + " " + said
+	if text := i18n.States[lab.NodeState(state)].In(lang); text != "" {
+		return node + " " + text
 	}
 	if one, all := strings.CutSuffix(text, " "+netfault.AnyNode); all {
 		return one + " ⇄ " + i18n.TopoAll.In(lang)
@@ -191,18 +191,18 @@ func broken(text string, lang i18n.Lang) string {
 }
 
 // cell returns the time of a stage. For a vote it adds the candidate, unless the node voted for itself.
-func (s story) cell(st lab.Stage) string {
-	text := ago(st.After)
+func (s failoverModel) cell(st lab.Stage) string {
+	text := formatElapsed(st.After)
 	if st.Name == lab.StageVote {
 		if to := s.candidate(st.Text); to != "" && to != st.Node {
-			text += "→" + short(to, st.Node)
+			text += "→" + trimCommonPrefix(to, st.Node)
 		}
 	}
 	return text
 }
 
-// short drops the part that a name shares with another: beside "sentinel-1", "sentinel-2" becomes "2".
-func short(name, beside string) string {
+// trimCommonPrefix drops the part that a name shares with another: beside "sentinel-1", "sentinel-2" becomes "2".
+func trimCommonPrefix(name, beside string) string {
 	i := strings.LastIndexByte(name, '-') + 1
 	if i > 0 && i < len(name) && strings.HasPrefix(beside, name[:i]) {
 		return name[i:]

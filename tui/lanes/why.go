@@ -22,15 +22,15 @@ func Why(v lab.View, t *widget.Theme, lang i18n.Lang, width int) []string {
 		switch {
 		case s.Leader != "": // the lanes show how far it has got
 		case s.Replacing():
-			facts = append(facts, d.explain(d.fact(s)+i18n.LaneElecting.In(lang), s, s.Candidates))
+			facts = append(facts, d.explain(d.masterStatus(s)+i18n.LaneElecting.In(lang), s, s.Candidates))
 		case s.Condition == lab.ConditionRunning:
 			beliefs = append(beliefs, s)
 		default:
-			facts = append(facts, d.explain(d.fact(s)+i18n.LaneWhy.In(lang), s, nil))
+			facts = append(facts, d.explain(d.masterStatus(s)+i18n.LaneWhy.In(lang), s, nil))
 		}
 	}
 	var lines []string
-	for i, section := range append(d.beliefs(beliefs), facts...) {
+	for i, section := range append(d.explainSuspicions(beliefs), facts...) {
 		if i > 0 {
 			lines = append(lines, "")
 		}
@@ -39,8 +39,8 @@ func Why(v lab.View, t *widget.Theme, lang i18n.Lang, width int) []string {
 	return lines
 }
 
-// fact says in one sentence what is true of a master.
-func (d drawer) fact(s lab.Suspect) string {
+// masterStatus says in one sentence what is true of a master.
+func (d drawer) masterStatus(s lab.Suspect) string {
 	switch {
 	case s.Condition == lab.ConditionDown:
 		return fmt.Sprintf(i18n.LaneDownFmt.In(d.lang), s.Node)
@@ -56,8 +56,8 @@ func (d drawer) fact(s lab.Suspect) string {
 	return fmt.Sprintf(i18n.LaneSuspectedFmt.In(d.lang), s.Node, strings.Join(s.By, i18n.Comma.In(d.lang)))
 }
 
-// beliefs explains suspicions about running masters. A node that is cut off suspects all of them, so they share a heading.
-func (d drawer) beliefs(all []lab.Suspect) (sections [][]string) {
+// explainSuspicions explains suspicions about running masters. A node that is cut off suspects all of them, so they share a heading.
+func (d drawer) explainSuspicions(all []lab.Suspect) (sections [][]string) {
 	for len(all) > 0 {
 		s := all[0]
 		var masters []string
@@ -90,11 +90,11 @@ func (d drawer) explain(head string, s lab.Suspect, only []string) []string {
 	for _, l := range widget.WrapLines(strings.TrimSpace(head), d.width) {
 		lines = append(lines, d.theme.Warn.Render(l))
 	}
-	return append(lines, d.beside(nodes, texts)...)
+	return append(lines, d.labelLines(nodes, texts)...)
 }
 
-// beside writes each text beside the name of its node.
-func (d drawer) beside(nodes, texts []string) []string {
+// labelLines writes each text beside the name of its node.
+func (d drawer) labelLines(nodes, texts []string) []string {
 	width := 0
 	for _, id := range nodes {
 		width = max(width, widget.Width(id))
@@ -128,25 +128,25 @@ func (d drawer) reason(n lab.NodeView, reasons []lab.Reason) string {
 		r.Parts = slices.Clone(r.Parts)
 		r.Parts[0].Of = ""
 	}
-	return d.rule(r)
+	return d.describeRule(r)
 }
 
-// rule describes one reason: its rule, how long it still applies, and the details. If a node is about to be considered down, it only
+// describeRule describes one reason: its rule, how long it still applies, and the details. If a node is about to be considered down, it only
 // says when.
-func (d drawer) rule(r lab.Reason) string {
+func (d drawer) describeRule(r lab.Reason) string {
 	left := r.Until.Sub(d.view.At)
-	if down := d.downIn(r); down != "" && left > 0 {
-		return d.meter(r) + " " + d.theme.Warn.Render(fmt.Sprintf(down, left.Seconds()))
+	if down := d.countdownFormat(r); down != "" && left > 0 {
+		return d.progressBar(r) + " " + d.theme.Warn.Render(fmt.Sprintf(down, left.Seconds()))
 	}
 	timed := []why.Code{why.TooSoon, why.Tilt, why.ElectionSoon, why.ElectionLost, why.VotedForMaster} // their texts contain the time
 	parts := []string{d.theme.Accent.Render(i18n.Rules[r.Rule].In(d.lang))}
 	switch {
 	case left > 0 && len(r.Parts) > 0 && slices.Contains(timed, r.Parts[0].Code):
-		if bar := d.meter(r); bar != "" {
+		if bar := d.progressBar(r); bar != "" {
 			parts = append(parts, bar)
 		}
 	case left > 0:
-		parts = append(parts, strings.TrimSpace(d.meter(r)+" "+d.theme.Warn.Render(fmt.Sprintf(i18n.LaneLeftFmt.In(d.lang), left.Round(time.Second)))))
+		parts = append(parts, strings.TrimSpace(d.progressBar(r)+" "+d.theme.Warn.Render(fmt.Sprintf(i18n.LaneLeftFmt.In(d.lang), left.Round(time.Second)))))
 	}
 	if text := r.Text().In(d.lang); text != "" {
 		parts = append(parts, text)
@@ -154,8 +154,8 @@ func (d drawer) rule(r lab.Reason) string {
 	return strings.Join(parts, " · ")
 }
 
-// downIn returns the format that says when a node will be considered down, or "" if r is another reason.
-func (d drawer) downIn(r lab.Reason) string {
+// countdownFormat returns the format that says when a node will be considered down, or "" if r is another reason.
+func (d drawer) countdownFormat(r lab.Reason) string {
 	if r.Rule != lab.RuleNotDown || r.Until.IsZero() {
 		return ""
 	}
@@ -165,13 +165,13 @@ func (d drawer) downIn(r lab.Reason) string {
 	return i18n.LaneSDownInFmt.In(d.lang)
 }
 
-// meterWidth is the width of the bar that fills up until a reason ends.
-const meterWidth = 12
+// progressBarWidth is the width of the bar that fills up until a reason ends.
+const progressBarWidth = 12
 
-// meter shows how much of a reason's time has passed. It returns "" if that is unknown.
-func (d drawer) meter(r lab.Reason) string {
+// progressBar shows how much of a reason's time has passed. It returns "" if that is unknown.
+func (d drawer) progressBar(r lab.Reason) string {
 	if r.Since.IsZero() || !r.Since.Before(r.Until) {
 		return ""
 	}
-	return widget.Meter(d.theme, float64(d.view.At.Sub(r.Since))/float64(r.Until.Sub(r.Since)), meterWidth)
+	return widget.Meter(d.theme, float64(d.view.At.Sub(r.Since))/float64(r.Until.Sub(r.Since)), progressBarWidth)
 }

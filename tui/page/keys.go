@@ -115,14 +115,14 @@ func (m KeyMap) Help(lang i18n.Lang) []key.Binding {
 	return out
 }
 
-// maxNamed is the most keys that the help shows for one entry.
-const maxNamed = 4
+// maxHelpKeys is the most keys that the help shows for one entry.
+const maxHelpKeys = 4
 
 // keyNames joins the names of keys, with short forms for the library's long ones.
 func keyNames(keys []string) string {
 	short := map[string]string{"up": "↑", "down": "↓", "left": "←", "right": "→", "pgdown": "pgdn", "shift+tab": "⇧tab", " ": "space"}
-	names := make([]string, 0, maxNamed)
-	for _, k := range keys[:min(len(keys), maxNamed)] {
+	names := make([]string, 0, maxHelpKeys)
+	for _, k := range keys[:min(len(keys), maxHelpKeys)] {
 		if s, ok := short[k]; ok {
 			k = s
 		}
@@ -131,7 +131,7 @@ func keyNames(keys []string) string {
 	return strings.Join(names, " ")
 }
 
-func shared() KeyMap {
+func sharedKeys() KeyMap {
 	return KeyMap{
 		bind(ToggleMode, "m", func(lang i18n.Lang) string { return i18n.ModeHelp.In(lang) }, "m"),
 		bind(ToggleLang, "L", func(lang i18n.Lang) string { return i18n.Language.In(lang) }, "L"),
@@ -158,7 +158,7 @@ func CurriculumKeys() KeyMap {
 		bind(CheckHandout, "c", func(lang i18n.Lang) string { return i18n.Handout.In(lang) }, "c"),
 		bind(ResetProgress, "R", func(lang i18n.Lang) string { return i18n.Reset.In(lang) }, "R"),
 		bind(QuitProgram, "q", func(lang i18n.Lang) string { return i18n.Quit.In(lang) }, "q"),
-	}, shared()...)
+	}, sharedKeys()...)
 }
 
 // HandoutKeys are the keys of the list of claims: those of the curriculum without the ones about lessons and progress.
@@ -199,7 +199,7 @@ func LessonKeys() KeyMap {
 		bind(NoAction, "←→", func(lang i18n.Lang) string { return i18n.ReplaySteps.In(lang) }, "left", "right"),
 		bind(RestartLesson, "r", func(lang i18n.Lang) string { return i18n.Restart.In(lang) }, "r"),
 		bind(GoBack, "q", func(lang i18n.Lang) string { return i18n.Back.In(lang) }, "q"),
-	}, shared()...)
+	}, sharedKeys()...)
 }
 
 // PlayKeys are the keys of a playground: those of a lesson without the ones about steps.

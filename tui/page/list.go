@@ -26,9 +26,9 @@ func (l *List[R]) Take(a Action, height int) bool {
 		l.Cursor = len(l.Rows)
 		l.move(-1)
 	case Earlier:
-		l.section(-1)
+		l.jumpToSection(-1)
 	case Later:
-		l.section(1)
+		l.jumpToSection(1)
 	default:
 		return false
 	}
@@ -89,9 +89,9 @@ func (l *List[R]) jump(n int) {
 	}
 }
 
-// section moves the cursor to the first row below the next heading in this direction. Going back, it first stops at the top of the
+// jumpToSection moves the cursor to the first row below the next heading in this direction. Going back, it first stops at the top of the
 // current section. It stays if there is no such row.
-func (l *List[R]) section(step int) {
+func (l *List[R]) jumpToSection(step int) {
 	for i := l.Cursor + step; i > 0 && i < len(l.Rows); i += step {
 		if !l.Rows[i].Heading() && l.Rows[i-1].Heading() {
 			l.Cursor = i

@@ -50,7 +50,7 @@ func (s Query) Finds(texts ...string) bool { return s.Missing(texts...) == 0 }
 func (s Query) Missing(texts ...string) (n int) {
 	all := strings.ToLower(strings.Join(texts, "\n"))
 	for _, w := range s.words() {
-		if !slices.ContainsFunc(meaning(w), func(same string) bool { return strings.Contains(all, same) }) {
+		if !slices.ContainsFunc(searchTerm(w), func(same string) bool { return strings.Contains(all, same) }) {
 			n++
 		}
 	}
@@ -67,8 +67,8 @@ func (s Query) Resembles(texts ...string) bool {
 	})
 }
 
-// meaning returns a word of a search, and the words that lessons use for the same.
-func meaning(word string) []string {
+// searchTerm returns a word of a search, and the words that lessons use for the same.
+func searchTerm(word string) []string {
 	for _, same := range [][]string{
 		{"latency", "delay", "lag", "slow", "延迟", "变慢"},
 		{"loss", "lost", "丢"},

@@ -55,7 +55,7 @@ func Parse(text string) (Ports, error) {
 		"":     lab.Topology.WithFreePorts,
 		Free:   lab.Topology.WithFreePorts,
 		Lesson: func(t lab.Topology) lab.Topology { return t },
-		Seed:   seed,
+		Seed:   seedPort,
 	}
 	if apply := named[text]; apply != nil {
 		return Ports{apply: apply}, nil
@@ -69,7 +69,7 @@ func Parse(text string) (Ports, error) {
 
 const maxPort = 65535
 
-func seed(t lab.Topology) lab.Topology {
+func seedPort(t lab.Topology) lab.Topology {
 	for _, n := range t.Nodes {
 		if n.Sentinel {
 			return t.WithSplitPorts(seedData, seedSentinels)

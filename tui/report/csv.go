@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// csv writes a single table as its head and rows. Several tables get their titles too, with an empty line between them.
-func (r Report) csv(w io.Writer) error {
+// writeCSV writes a single table as its head and rows. Several tables get their titles too, with an empty line between them.
+func (r Report) writeCSV(w io.Writer) error {
 	if _, err := io.WriteString(w, "\ufeff"); err != nil { // without this mark, Excel can't read names like 王芳
 		return err
 	}
@@ -24,7 +24,7 @@ func (r Report) csv(w io.Writer) error {
 		for _, row := range t.Rows {
 			var cells []string
 			for _, text := range row {
-				cells = append(cells, cell(text))
+				cells = append(cells, escapeCell(text))
 			}
 			lines = append(lines, cells)
 		}
@@ -33,18 +33,18 @@ func (r Report) csv(w io.Writer) error {
 }
 
 var (
-	// converted matches what spreadsheets take for a number, a date or a time: 0023, 12e4, 3/5, jan-2.
-	converted = regexp.MustCompile(`(?i)^(\d[\de.,:/%-]*|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[-.]?\d+)$`)
-	// smallNumber matches the numbers that they show as written.
-	smallNumber = regexp.MustCompile(`^(0|[1-9]\d{0,10})$`)
+	// autoConvertedPattern matches what spreadsheets take for a number, a date or a time: 0023, 12e4, 3/5, jan-2.
+	autoConvertedPattern = regexp.MustCompile(`(?i)^(\d[\de.,:/%-]*|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[-.]?\d+)$`)
+	// smallNumberPattern matches the numbers that they show as written.
+	smallNumberPattern = regexp.MustCompile(`^(0|[1-9]\d{0,10})$`)
 )
 
-// cell returns a text in a form that a spreadsheet neither converts nor runs.
-func cell(text string) string {
+// escapeCell returns a text in a form that a spreadsheet neither converts nor runs.
+func escapeCell(text string) string {
 	switch {
 	case strings.ContainsAny(text[:min(1, len(text))], "=+-@\t\r"): // a student may choose a formula as a name
 		return "'" + text
-	case converted.MatchString(text) && !smallNumber.MatchString(text):
+	case autoConvertedPattern.MatchString(text) && !smallNumberPattern.MatchString(text):
 		return `="` + text + `"`
 	}
 	return text

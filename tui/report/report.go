@@ -26,25 +26,25 @@ type Report struct {
 	Tables []Table
 }
 
-// most is the greatest number of rows in the lists of problems.
-const most = 10
+// maxRows is the greatest number of rows in the lists of problems.
+const maxRows = 10
 
 // New returns the report. chapters provides the titles and questions of the lessons.
 func New(students []Student, chapters []kit.Chapter, lang kit.Lang) Report {
-	r := maker{lang, map[string]*kit.Exercise{}}
+	r := builder{lang, map[string]*kit.Exercise{}}
 	for _, ch := range chapters {
 		for i := range ch.Lessons {
 			r.lessons[ch.Lessons[i].ID] = &ch.Lessons[i]
 		}
 	}
-	students = answered(students)
+	students = fillInAnswers(students)
 	steps := byStep(students)
-	return Report{i18n.ReportTitle.In(lang), []Table{r.class(students), r.predictions(steps), r.trouble(steps)}}
+	return Report{i18n.ReportTitle.In(lang), []Table{r.classTable(students), r.predictionTable(steps), r.troubleTable(steps)}}
 }
 
-// answered returns the students with the answers that their records lack. A record has an answer only when its step is passed, so a
+// fillInAnswers returns the students with the answers that their records lack. A record has an answer only when its step is passed, so a
 // student who is stuck in the step gets it from the others.
-func answered(students []Student) []Student {
+func fillInAnswers(students []Student) []Student {
 	answers := func(attempts []state.Attempt, into map[[2]string]string) map[[2]string]string {
 		for _, a := range attempts {
 			if a.Answer != "" {
@@ -81,14 +81,14 @@ func (r Report) Only(table string) Report {
 	return r
 }
 
-// maker creates tables in one language.
-type maker struct {
+// builder creates tables in one language.
+type builder struct {
 	lang    kit.Lang
 	lessons map[string]*kit.Exercise
 }
 
-// class returns the table with one row per student.
-func (r maker) class(students []Student) Table {
+// classTable returns the table with one row per student.
+func (r builder) classTable(students []Student) Table {
 	t := Table{Title: i18n.ReportClass.In(r.lang), Head: []string{
 		i18n.ReportStudent.In(r.lang), i18n.ReportSteps.In(r.lang), i18n.ReportRight.In(r.lang), i18n.ReportFailed.In(r.lang), i18n.ReportHints.In(r.lang), i18n.ReportSolved.In(r.lang), i18n.ReportPoints.In(r.lang), i18n.ReportMinutes.In(r.lang), i18n.ReportLast.In(r.lang),
 		i18n.ReportLesson.In(r.lang), i18n.ReportStep.In(r.lang),
@@ -103,14 +103,14 @@ func (r maker) class(students []Student) Table {
 		}
 		t.Rows = append(t.Rows, []string{
 			st.Name, strconv.Itoa(s.Passed), fmt.Sprintf(i18n.ReportRatioFmt.In(r.lang), s.Right, s.Predicted), strconv.Itoa(s.Failed), strconv.Itoa(s.Hints),
-			strconv.Itoa(s.Solved), strconv.Itoa(s.Points), strconv.Itoa(int(s.Took.Minutes())), last, latest.Lesson, r.place(latest),
+			strconv.Itoa(s.Solved), strconv.Itoa(s.Points), strconv.Itoa(int(s.Took.Minutes())), last, latest.Lesson, r.stepPosition(latest),
 		})
 	}
 	return t
 }
 
-// taken is a step with the results of the whole class.
-type taken struct {
+// stepStats is a step with the results of the whole class.
+type stepStats struct {
 	lesson, step   string
 	answer         string
 	guesses        map[string]int // how often each wrong choice was a student's first guess
@@ -120,14 +120,14 @@ type taken struct {
 }
 
 // byStep groups the students' attempts by step.
-func byStep(students []Student) (steps []*taken) {
-	known := map[string]*taken{}
+func byStep(students []Student) (steps []*stepStats) {
+	known := map[string]*stepStats{}
 	for _, st := range students {
 		own := map[string][]state.Attempt{}
 		for _, a := range st.Attempts {
 			key := a.Lesson + " " + a.Step
 			if known[key] == nil {
-				known[key] = &taken{lesson: a.Lesson, step: a.Step, guesses: map[string]int{}}
+				known[key] = &stepStats{lesson: a.Lesson, step: a.Step, guesses: map[string]int{}}
 				steps = append(steps, known[key])
 			}
 			own[key] = append(own[key], a)
@@ -140,7 +140,7 @@ func byStep(students []Student) (steps []*taken) {
 }
 
 // add adds one student's attempts at the step.
-func (t *taken) add(attempts []state.Attempt) {
+func (t *stepStats) add(attempts []state.Attempt) {
 	s := state.Sum(attempts)
 	t.students++
 	t.Failed += s.Failed
@@ -158,10 +158,10 @@ func (t *taken) add(attempts []state.Attempt) {
 	}
 }
 
-// predictions lists the questions that the most students answered wrongly.
-func (r maker) predictions(steps []*taken) Table {
+// predictionTable lists the questions that the most students answered wrongly.
+func (r builder) predictionTable(steps []*stepStats) Table {
 	t := Table{Title: i18n.ReportWrong.In(r.lang), Head: []string{i18n.ReportWrongFmt.In(r.lang), i18n.ReportQuestion.In(r.lang), i18n.ReportGuess.In(r.lang), i18n.ReportAnswer.In(r.lang), i18n.ReportLesson.In(r.lang)}}
-	for _, s := range top(steps, func(s *taken) int { return s.wrong }) {
+	for _, s := range topSteps(steps, func(s *stepStats) int { return s.wrong }) {
 		guess := slices.MaxFunc(keys(s.guesses), func(a, b string) int { return cmp.Or(s.guesses[a]-s.guesses[b], cmp.Compare(b, a)) })
 		question, choice := r.question(s)
 		t.Rows = append(t.Rows, []string{fmt.Sprintf(i18n.ReportRatioFmt.In(r.lang), s.wrong, s.guessed), question, choice(guess), choice(s.answer), s.lesson})
@@ -169,10 +169,10 @@ func (r maker) predictions(steps []*taken) Table {
 	return t
 }
 
-// trouble lists the steps that needed the most tries and help.
-func (r maker) trouble(steps []*taken) Table {
+// troubleTable lists the steps that needed the most tries and help.
+func (r builder) troubleTable(steps []*stepStats) Table {
 	t := Table{Title: i18n.ReportTrouble.In(r.lang), Head: []string{i18n.ReportFailed.In(r.lang), i18n.ReportHints.In(r.lang), i18n.ReportSolved.In(r.lang), i18n.ReportStudents.In(r.lang), i18n.ReportStep.In(r.lang), i18n.ReportLesson.In(r.lang)}}
-	for _, s := range top(steps, func(s *taken) int { return s.Failed + s.Hints + 2*s.Solved }) {
+	for _, s := range topSteps(steps, func(s *stepStats) int { return s.Failed + s.Hints + 2*s.Solved }) {
 		t.Rows = append(t.Rows, []string{
 			strconv.Itoa(s.Failed), strconv.Itoa(s.Hints), strconv.Itoa(s.Solved), strconv.Itoa(s.students), r.title(s), s.lesson,
 		})
@@ -180,13 +180,13 @@ func (r maker) trouble(steps []*taken) Table {
 	return t
 }
 
-// top returns the steps with the highest counts. It leaves out steps whose count is zero.
-func top(steps []*taken, count func(*taken) int) []*taken {
-	steps = slices.DeleteFunc(slices.Clone(steps), func(s *taken) bool { return count(s) == 0 })
-	slices.SortStableFunc(steps, func(a, b *taken) int {
+// topSteps returns the steps with the highest counts. It leaves out steps whose count is zero.
+func topSteps(steps []*stepStats, count func(*stepStats) int) []*stepStats {
+	steps = slices.DeleteFunc(slices.Clone(steps), func(s *stepStats) bool { return count(s) == 0 })
+	slices.SortStableFunc(steps, func(a, b *stepStats) int {
 		return cmp.Or(count(b)-count(a), cmp.Compare(a.lesson, b.lesson), cmp.Compare(a.step, b.step))
 	})
-	return steps[:min(len(steps), most)]
+	return steps[:min(len(steps), maxRows)]
 }
 
 func keys(m map[string]int) (all []string) {
@@ -198,7 +198,7 @@ func keys(m map[string]int) (all []string) {
 
 // find returns the step in the curriculum, or nil if it is not there, for example because the
 // lesson is someone's own.
-func (r maker) find(s *taken) *kit.Step {
+func (r builder) find(s *stepStats) *kit.Step {
 	ex := r.lessons[s.lesson]
 	if ex == nil {
 		return nil
@@ -209,8 +209,8 @@ func (r maker) find(s *taken) *kit.Step {
 	return nil
 }
 
-// place says how far into its lesson an attempt is.
-func (r maker) place(a state.Attempt) string {
+// stepPosition says how far into its lesson an attempt is.
+func (r builder) stepPosition(a state.Attempt) string {
 	var steps []kit.Step
 	if ex := r.lessons[a.Lesson]; ex != nil {
 		steps = ex.Steps
@@ -226,11 +226,11 @@ func (r maker) place(a state.Attempt) string {
 }
 
 // text returns a text of a step's lesson without placeholders and Markdown's marks.
-func (r maker) text(s *taken, t kit.Text) string {
+func (r builder) text(s *stepStats, t kit.Text) string {
 	return strings.ReplaceAll(exercises.General(*r.lessons[s.lesson], t.In(r.lang)), "`", "")
 }
 
-func (r maker) title(s *taken) string {
+func (r builder) title(s *stepStats) string {
 	if st := r.find(s); st != nil {
 		return r.text(s, st.Title)
 	}
@@ -238,7 +238,7 @@ func (r maker) title(s *taken) string {
 }
 
 // question returns a step's question and a function that maps a choice's key to its text.
-func (r maker) question(s *taken) (text string, choice func(key string) string) {
+func (r builder) question(s *stepStats) (text string, choice func(key string) string) {
 	st := r.find(s)
 	if st == nil || st.Question == nil {
 		return s.step, func(key string) string { return key }

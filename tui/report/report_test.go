@@ -11,8 +11,8 @@ import (
 	"redislab/tui/state"
 )
 
-// class returns the state folder of a teacher with three students.
-func class(t *testing.T) string {
+// classTable returns the state folder of a teacher with three students.
+func classTable(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
@@ -44,7 +44,7 @@ func chapters() []kit.Chapter {
 }
 
 func TestReport(t *testing.T) {
-	students, err := Students(class(t))
+	students, err := Students(classTable(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +72,7 @@ func TestReport(t *testing.T) {
 
 // The report is the same for a folder with state folders and for files that students have sent.
 func TestStudentsAreFound(t *testing.T) {
-	dir := class(t)
+	dir := classTable(t)
 	sent := t.TempDir()
 	for _, name := range []string{"anna", "王芳"} {
 		text, err := os.ReadFile(filepath.Join(state.Student(dir, name), state.RecordFile))
@@ -131,14 +131,14 @@ func TestSpreadsheetsKeepCells(t *testing.T) {
 		"0023": `="0023"`, "202301010203": `="202301010203"`, "12e4": `="12e4"`, "3/5": `="3/5"`, "jan-2": `="jan-2"`, "1.10": `="1.10"`,
 		"0": "0", "2023010101": "2023010101", "anna-2": "anna-2", "2026-01-02 03:04": "2026-01-02 03:04", "": "", `1"&A1&"`: `1"&A1&"`,
 	} {
-		if got := cell(text); got != want {
+		if got := escapeCell(text); got != want {
 			t.Errorf("%s becomes %s, want %s", text, got, want)
 		}
 	}
 }
 
 func TestStudentsWhoPassedNothing(t *testing.T) {
-	dir := class(t)
+	dir := classTable(t)
 	for name, lesson := range map[string]string{"bo": "", "cem": "c/copy"} {
 		s, _, err := state.Open(state.Student(dir, name))
 		if err == nil && lesson != "" {

@@ -69,7 +69,7 @@ func recordsAt(path string) (all []record, err error) {
 	case err != nil:
 		return nil, err
 	case !info.IsDir():
-		return []record{sent(path)}, nil
+		return []record{submittedRecord(path)}, nil
 	}
 	entries, err := os.ReadDir(path)
 	if err != nil {
@@ -78,25 +78,25 @@ func recordsAt(path string) (all []record, err error) {
 	class := filepath.Base(path) == filepath.Dir(state.Student("", "any")) // everybody who has logged in has a folder there
 	for _, e := range entries {
 		at := filepath.Join(path, e.Name())
-		if r, used := kept(at); used || class && e.IsDir() {
+		if r, used := storedRecord(at); used || class && e.IsDir() {
 			all = append(all, r)
 		} else if !e.IsDir() && filepath.Ext(at) == filepath.Ext(state.RecordFile) {
-			all = append(all, sent(at))
+			all = append(all, submittedRecord(at))
 		}
 	}
-	if own, used := kept(path); used && (len(all) == 0 || len(all) == 1 && all[0].file == own.file) {
+	if own, used := storedRecord(path); used && (len(all) == 0 || len(all) == 1 && all[0].file == own.file) {
 		return []record{own}, nil
 	}
 	return all, nil
 }
 
-// sent returns a record that a student has sent under their name.
-func sent(file string) record {
+// submittedRecord returns a record that a student has sent under their name.
+func submittedRecord(file string) record {
 	return record{name: strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), file: file}
 }
 
-// kept returns the record of a state folder, and whether dir is one.
-func kept(dir string) (record, bool) {
+// storedRecord returns the record of a state folder, and whether dir is one.
+func storedRecord(dir string) (record, bool) {
 	lesson, used := state.LastLesson(dir)
 	r := record{filepath.Base(dir), filepath.Join(dir, state.RecordFile), lesson}
 	return r, used || exists(r.file)

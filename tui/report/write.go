@@ -20,21 +20,21 @@ func Formats() []string { return []string{"text", "csv", "html"} }
 func (r Report) Write(w io.Writer, format string) error {
 	r.Tables = slices.Clone(r.Tables)
 	for i, t := range r.Tables {
-		r.Tables[i].Rows = visible(t.Rows)
+		r.Tables[i].Rows = sanitizeRows(t.Rows)
 	}
 	switch format {
 	case "text":
-		return r.text(w)
+		return r.writeText(w)
 	case "csv":
-		return r.csv(w)
+		return r.writeCSV(w)
 	case "html":
-		return page.Execute(w, r)
+		return pageTemplate.Execute(w, r)
 	}
 	return fmt.Errorf("unknown format %q: use one of %s", format, strings.Join(Formats(), ", "))
 }
 
-// visible returns rows without control characters. Students can send records with any text, under any name.
-func visible(rows [][]string) [][]string {
+// sanitizeRows returns rows without control characters. Students can send records with any text, under any name.
+func sanitizeRows(rows [][]string) [][]string {
 	clean := make([][]string, len(rows))
 	for i, row := range rows {
 		for _, cell := range row {
@@ -44,10 +44,10 @@ func visible(rows [][]string) [][]string {
 	return clean
 }
 
-// widest is the greatest width of a column. Longer text is cut.
-const widest = 48
+// maxColumnWidth is the greatest width of a column. Longer text is cut.
+const maxColumnWidth = 48
 
-func (r Report) text(w io.Writer) error {
+func (r Report) writeText(w io.Writer) error {
 	plain := lipgloss.NewStyle().PaddingRight(2)
 	for _, t := range r.Tables {
 		if len(t.Rows) == 0 {
@@ -58,7 +58,7 @@ func (r Report) text(w io.Writer) error {
 		for _, row := range t.Rows {
 			row = slices.Clone(row)
 			for i := range row {
-				row[i] = widget.Cut(row[i], widest)
+				row[i] = widget.Cut(row[i], maxColumnWidth)
 			}
 			drawn.Row(row...)
 		}
@@ -73,7 +73,7 @@ func (r Report) text(w io.Writer) error {
 	return nil
 }
 
-var page = template.Must(template.New("report").Parse(`<!doctype html>
+var pageTemplate = template.Must(template.New("report").Parse(`<!doctype html>
 <html>
 <head>
 <meta charset="utf-8">

@@ -34,25 +34,25 @@ type Desk struct {
 // student is. Close the desk when the program has ended.
 func (r *Roster) Desk(name string, program tea.Model, theme *widget.Theme) *Desk {
 	d := &Desk{roster: r, name: name, program: program, theme: theme, wake: make(chan struct{}, 1), width: page.MinWidth, height: page.MinHeight}
-	r.change(name, func(s *student) {
-		s.wake, s.link, s.progressed, s.typed, d.pauses = d.wake, Online, r.now(), r.now(), r.pauses
+	r.updateStudent(name, func(s *student) {
+		s.wake, s.link, s.lastProgress, s.lastKey, d.pauses = d.wake, Online, r.now(), r.now(), r.pauses
 	})
-	d.exchange(false)
+	d.syncWithRoster(false)
 	return d
 }
 
 // Close records that the student has left.
 func (d *Desk) Close() {
-	d.roster.change(d.name, func(s *student) { s.wake, s.link, s.messages = nil, Left, nil })
+	d.roster.updateStudent(d.name, func(s *student) { s.wake, s.link, s.messages = nil, Left, nil })
 	close(d.wake)
 }
 
-// woken says that the teacher has done something.
-type woken struct{}
+// wakeMsg says that the teacher has done something.
+type wakeMsg struct{}
 
 func (d *Desk) listen() tea.Msg {
 	<-d.wake
-	return woken{}
+	return wakeMsg{}
 }
 
 // Init starts the program.
@@ -65,41 +65,41 @@ func (d *Desk) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	}
 	var cmd tea.Cmd
 	key, typed := msg.(tea.KeyMsg)
-	switch _, woke := msg.(woken); {
+	switch _, woke := msg.(wakeMsg); {
 	case woke:
 		cmd = d.listen
 	case typed && key.Paste && len(key.Runes) == 0: // all that is left of a paste that was refused
 	case typed && d.message != "":
 		if key.Type == tea.KeyEsc || key.Type == tea.KeyCtrlC { // not enter, which a student who is typing would press without looking
-			d.roster.change(d.name, func(s *student) { s.messages = s.messages[1:] })
+			d.roster.updateStudent(d.name, func(s *student) { s.messages = s.messages[1:] })
 		}
 	case typed && d.paused:
 	default:
 		d.program, cmd = d.program.Update(msg)
 	}
 	before := d.pauses
-	if d.exchange(typed); d.pauses > before {
+	if d.syncWithRoster(typed); d.pauses > before {
 		cmd = tea.Batch(cmd, page.Send(page.Resumed{After: d.pauses - before}))
 	}
 	return d, cmd
 }
 
-// exchange tells the roster where the student is, and learns what the teacher has done.
-func (d *Desk) exchange(typed bool) {
+// syncWithRoster tells the roster where the student is, and learns what the teacher has done.
+func (d *Desk) syncWithRoster(typed bool) {
 	var status page.Status
 	if p, ok := d.program.(interface{ Status() page.Status }); ok {
 		status = p.Status()
 	}
 	r := d.roster
-	r.change(d.name, func(s *student) {
+	r.updateStudent(d.name, func(s *student) {
 		if status.Lesson.ID != s.status.Lesson.ID { // the teacher may have edited the lesson since the class began
 			r.lessons[status.Lesson.ID] = status.Lesson
 		}
 		if s.status = status; typed {
-			s.typed = r.now()
+			s.lastKey = r.now()
 		}
 		if typed && status.Lesson.Free { // a playground has no steps to pass
-			s.progressed = r.now()
+			s.lastProgress = r.now()
 		}
 		d.lang, d.paused, d.pauses, d.watched, d.message = status.Lang, !r.pausedAt.IsZero(), r.pauses, r.watched == d.name, ""
 		if len(s.messages) > 0 {
@@ -118,9 +118,9 @@ func (d *Desk) View() string {
 	lines := widget.FitBlock(strings.Split(view, "\n"), d.width, max(1, d.height))
 	switch {
 	case d.message != "":
-		lines = d.cover(lines, i18n.DeskMessage.In(lang), d.message, i18n.DeskClose.In(lang))
+		lines = d.overlay(lines, i18n.DeskMessage.In(lang), d.message, i18n.DeskClose.In(lang))
 	case d.paused:
-		lines = d.cover(lines, i18n.DeskPause.In(lang), i18n.DeskPaused.In(lang), i18n.DeskLabKeepsRunning.In(lang))
+		lines = d.overlay(lines, i18n.DeskPause.In(lang), i18n.DeskPaused.In(lang), i18n.DeskLabKeepsRunning.In(lang))
 	}
 	if d.watched {
 		mark := widget.Cut(" ● "+i18n.DeskWatched.In(lang)+" ", d.width)
@@ -138,8 +138,8 @@ func (d *Desk) View() string {
 	return view
 }
 
-// cover lays a box over the screen, and removes the last line, whose keys don't work now.
-func (d *Desk) cover(lines []string, title, text, note string) []string {
+// overlay lays a box over the screen, and removes the last line, whose keys don't work now.
+func (d *Desk) overlay(lines []string, title, text, note string) []string {
 	width := max(10, min(60, d.width))
 	body := append(widget.WrapLines(text, width-4), "", d.theme.Faint.Render(note))
 	lines[len(lines)-1] = widget.Fit("", d.width)

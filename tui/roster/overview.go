@@ -58,7 +58,7 @@ func (r *Roster) Overview(lang kit.Lang) Overview {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	o := Overview{Paused: !r.pausedAt.IsZero(), Alert: r.alert.In(lang)}
-	latest := map[place]int{}
+	latest := map[stepRef]int{}
 	for name, s := range r.students {
 		row := r.row(name, s, lang)
 		o.Rows = append(o.Rows, row)
@@ -83,11 +83,11 @@ func (r *Roster) Overview(lang kit.Lang) Overview {
 		}
 		o.News = append(o.News, line)
 	}
-	most := 0
-	for _, at := range r.asked {
+	maximum := 0
+	for _, at := range r.askedSteps {
 		if p := r.poll(at, lang); p.Votes > 0 {
-			if latest[at] >= most {
-				most, o.Current = latest[at], len(o.Polls)
+			if latest[at] >= maximum {
+				maximum, o.Current = latest[at], len(o.Polls)
 			}
 			o.Polls = append(o.Polls, p)
 		}
@@ -96,21 +96,21 @@ func (r *Roster) Overview(lang kit.Lang) Overview {
 }
 
 func (r *Roster) row(name string, s *student, lang kit.Lang) Row {
-	row := Row{Name: name, Lesson: i18n.NoLesson.In(lang), Tries: s.tries(), From: s.from, Unread: len(s.messages) > 0, waiting: r.now() - s.progressed}
+	row := Row{Name: name, Lesson: i18n.NoLesson.In(lang), Tries: s.tries(), From: s.from, Unread: len(s.messages) > 0, waiting: r.now() - s.lastProgress}
 	row.Link = [...]string{Online: i18n.LinkOnline.In(lang), Silent: i18n.LinkSilent.In(lang), Offline: i18n.LinkOffline.In(lang), Left: i18n.LinkLeft.In(lang)}[s.link]
-	if row.Need, row.Why = r.need(s, lang); row.Need < Done {
+	if row.Need, row.Why = r.helpNeeded(s, lang); row.Need < Done {
 		row.Waiting = fmt.Sprintf("%d:%02d", int(row.waiting.Minutes()), int(row.waiting.Seconds())%60)
 	}
 	ex := s.status.Lesson
 	if ex.ID == "" {
 		return row
 	}
-	row.Lesson = plain(ex, ex.Title, lang)
+	row.Lesson = plainText(ex, ex.Title, lang)
 	if !ex.Free {
 		row.Step = fmt.Sprintf("%d/%d", s.status.Step+1, len(ex.Steps))
-		row.Detail = plain(ex, ex.Steps[s.status.Step].Title, lang)
+		row.Detail = plainText(ex, ex.Steps[s.status.Step].Title, lang)
 	}
-	if missing := plain(ex, s.status.Missing, lang); missing != "" {
+	if missing := plainText(ex, s.status.Missing, lang); missing != "" {
 		row.Detail += " · " + fmt.Sprintf(i18n.CheckMissing.In(lang), missing)
 	}
 	if s.status.NoLab != nil {
@@ -121,14 +121,14 @@ func (r *Roster) row(name string, s *student, lang kit.Lang) Row {
 }
 
 // poll counts the predictions of a step. It has no votes if the step's question is unknown.
-func (r *Roster) poll(at place, lang kit.Lang) (p Poll) {
+func (r *Roster) poll(at stepRef, lang kit.Lang) (p Poll) {
 	ex := r.lessons[at.lesson]
 	step := slices.IndexFunc(ex.Steps, func(s kit.Step) bool { return s.Name == at.step && s.Question != nil })
 	if step < 0 {
 		return p
 	}
 	q := ex.Steps[step].Question
-	p.Title, p.Question = plain(ex, ex.Title, lang)+" · "+fmt.Sprintf(i18n.StepOf.In(lang), step+1, len(ex.Steps)), plain(ex, q.Text, lang)
+	p.Title, p.Question = plainText(ex, ex.Title, lang)+" · "+fmt.Sprintf(i18n.StepOf.In(lang), step+1, len(ex.Steps)), plainText(ex, q.Text, lang)
 	votes, right := map[string]int{}, map[string]bool{}
 	for _, s := range r.students {
 		if e := s.steps[at]; e != nil && q.Index(e.guess) >= 0 {
@@ -138,12 +138,12 @@ func (r *Roster) poll(at place, lang kit.Lang) (p Poll) {
 		}
 	}
 	for _, c := range q.Choices {
-		p.Choices = append(p.Choices, Choice{plain(ex, c.Text, lang), votes[c.Key], (100*votes[c.Key] + p.Votes/2) / max(1, p.Votes), right[c.Key]})
+		p.Choices = append(p.Choices, Choice{plainText(ex, c.Text, lang), votes[c.Key], (100*votes[c.Key] + p.Votes/2) / max(1, p.Votes), right[c.Key]})
 	}
 	return p
 }
 
-// plain returns a lesson's text without placeholders and Markdown's marks.
-func plain(ex kit.Exercise, t kit.Text, lang kit.Lang) string {
+// plainText returns a lesson's text without placeholders and Markdown's marks.
+func plainText(ex kit.Exercise, t kit.Text, lang kit.Lang) string {
 	return strings.ReplaceAll(exercises.General(ex, t.In(lang)), "`", "")
 }

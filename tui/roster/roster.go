@@ -20,24 +20,24 @@ import (
 
 // Roster is safe for concurrent use.
 type Roster struct {
-	patience time.Duration
+	stuckAfter time.Duration
 
-	mu       sync.Mutex
-	lessons  map[string]kit.Exercise
-	students map[string]*student
-	asked    []place // the steps with predictions, in the order of their first one
-	news     []News  // the oldest first
-	alert    say.Text
-	watched  string // whose screen the teacher sees
-	screen   string
+	mu         sync.Mutex
+	lessons    map[string]kit.Exercise
+	students   map[string]*student
+	askedSteps []stepRef // the steps with predictions, in the order of their first one
+	news       []News    // the oldest first
+	alert      say.Text
+	watched    string // whose screen the teacher sees
+	screen     string
 
 	began    time.Time     // moved forward by each pause
 	pausedAt time.Time     // zero unless the class is paused
 	pauses   time.Duration // of all pauses that have ended
 }
 
-// place is a step of a lesson.
-type place struct{ lesson, step string }
+// stepRef is a step of a lesson.
+type stepRef struct{ lesson, step string }
 
 // Link is the state of a student's connection.
 type Link int
@@ -55,25 +55,25 @@ type student struct {
 	link   Link
 	from   string // the address
 	status page.Status
-	steps  map[place]*effort
-	last   place // of the latest prediction
+	steps  map[stepRef]*stepStats
+	last   stepRef // of the latest prediction
 
-	progressed, typed time.Duration
-	obstacles         map[obstacle]time.Duration // since when each has stood in the way
+	lastProgress, lastKey time.Duration
+	obstacles             map[obstacle]time.Duration // since when each has stood in the way
 
 	messages []string      // that the student has not confirmed
 	wake     chan struct{} // of the student's desk; nil without one
 }
 
-// effort is how a student has fared in a step.
-type effort struct {
+// stepStats is how a student has fared in a step.
+type stepStats struct {
 	tries         int    // failed checks since the step was last passed
 	guess, answer string // keys; the guess is final when the answer is known
 }
 
 // New returns a roster without students. A student who makes no progress for patience counts as stuck.
-func New(chapters []kit.Chapter, patience time.Duration) *Roster {
-	r := &Roster{patience: patience, lessons: map[string]kit.Exercise{}, students: map[string]*student{}, began: time.Now()}
+func New(chapters []kit.Chapter, timeout time.Duration) *Roster {
+	r := &Roster{stuckAfter: timeout, lessons: map[string]kit.Exercise{}, students: map[string]*student{}, began: time.Now()}
 	for _, ch := range chapters {
 		for _, ex := range ch.Lessons {
 			r.lessons[ex.ID] = ex
@@ -90,22 +90,22 @@ func (r *Roster) now() time.Duration {
 	return r.pausedAt.Sub(r.began)
 }
 
-// change calls f with the lock held. It adds the student if they are new.
-func (r *Roster) change(name string, f func(*student)) {
+// updateStudent calls f with the lock held. It adds the student if they are new.
+func (r *Roster) updateStudent(name string, f func(*student)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := r.students[name]
 	if s == nil {
-		s = &student{steps: map[place]*effort{}, obstacles: map[obstacle]time.Duration{}, progressed: r.now(), typed: r.now()}
+		s = &student{steps: map[stepRef]*stepStats{}, obstacles: map[obstacle]time.Duration{}, lastProgress: r.now(), lastKey: r.now()}
 		r.students[name] = s
 	}
 	f(s)
-	s.noteObstacles(r.now())
+	s.updateObstacles(r.now())
 }
 
 // SetLink records the state of a student's connection, and its address unless from is empty.
 func (r *Roster) SetLink(name string, link Link, from string) {
-	r.change(name, func(s *student) {
+	r.updateStudent(name, func(s *student) {
 		if s.link = link; from != "" {
 			s.from = from
 		}
@@ -114,39 +114,39 @@ func (r *Roster) SetLink(name string, link Link, from string) {
 
 // Note takes a line of a student's record.
 func (r *Roster) Note(name string, a state.Attempt) {
-	r.change(name, func(s *student) {
-		at := place{a.Lesson, a.Step}
+	r.updateStudent(name, func(s *student) {
+		at := stepRef{a.Lesson, a.Step}
 		e := s.steps[at]
 		if e == nil {
-			e = &effort{}
-			s.steps[at], s.progressed = e, r.now()
+			e = &stepStats{}
+			s.steps[at], s.lastProgress = e, r.now()
 		}
 		if e.tries += a.Failed; a.Passed {
-			e.tries, s.progressed = 0, r.now()
+			e.tries, s.lastProgress = 0, r.now()
 		}
 		if a.Guess == "" {
 			return
 		}
 		if s.last = at; e.guess == "" {
-			s.progressed = r.now()
+			s.lastProgress = r.now()
 		}
 		if e.answer == "" {
 			e.guess, e.answer = a.Guess, a.Answer
 		}
-		if !slices.Contains(r.asked, at) {
-			r.asked = append(r.asked, at)
+		if !slices.Contains(r.askedSteps, at) {
+			r.askedSteps = append(r.askedSteps, at)
 		}
 	})
 }
 
 // Idle returns how long a student has not pressed a key, without the pauses of the class.
 func (r *Roster) Idle(name string) (d time.Duration) {
-	r.change(name, func(s *student) { d = r.now() - s.typed })
+	r.updateStudent(name, func(s *student) { d = r.now() - s.lastKey })
 	return d
 }
 
-// mostMessages is how many unread messages a student keeps.
-const mostMessages = 5
+// maxMessages is how many unread messages a student keeps.
+const maxMessages = 5
 
 // Message shows a text to a student, or to all if name is empty. It returns to how many; those who have left get nothing.
 func (r *Roster) Message(name, text string) (sent int) {
@@ -154,7 +154,7 @@ func (r *Roster) Message(name, text string) (sent int) {
 	defer r.mu.Unlock()
 	for n, s := range r.students {
 		if (name == "" || n == name) && s.link != Left {
-			s.messages = append(s.messages[max(0, len(s.messages)-mostMessages+1):], text)
+			s.messages = append(s.messages[max(0, len(s.messages)-maxMessages+1):], text)
 			sent++
 		}
 	}
@@ -165,7 +165,7 @@ func (r *Roster) Message(name, text string) (sent int) {
 // Notify shows a message from the program to a student, in the student's language.
 func (r *Roster) Notify(name string, text say.Text) {
 	var lang kit.Lang
-	r.change(name, func(s *student) { lang = s.status.Lang })
+	r.updateStudent(name, func(s *student) { lang = s.status.Lang })
 	r.Message(name, text.In(lang))
 }
 
@@ -221,7 +221,7 @@ type News struct {
 	Times int
 }
 
-const mostNews = 200
+const maxNews = 200
 
 // Tell adds news for the teacher. A text that comes again moves to the end and is counted.
 func (r *Roster) Tell(text say.Text) {
@@ -232,5 +232,5 @@ func (r *Roster) Tell(text say.Text) {
 		n.Times += r.news[i].Times
 		r.news = slices.Delete(r.news, i, i+1)
 	}
-	r.news = append(r.news[max(0, len(r.news)-mostNews+1):], n)
+	r.news = append(r.news[max(0, len(r.news)-maxNews+1):], n)
 }

@@ -11,9 +11,9 @@ import (
 const Patience = 3 * time.Minute
 
 const (
-	mostTries = 3                // failed checks, or mistyped commands in a row
-	grace     = 20 * time.Second // for getting past an obstacle without help
-	quiet     = 50 * time.Second // without a key; the student may just be reading
+	maxTries      = 3                // failed checks, or mistyped commands in a row
+	obstacleGrace = 20 * time.Second // for getting past an obstacle without help
+	idleAfter     = 50 * time.Second // without a key; the student may just be reading
 )
 
 // Need says how much a student needs the teacher.
@@ -32,15 +32,15 @@ const (
 type obstacle int
 
 const (
-	noLink obstacle = iota
+	disconnected obstacle = iota
 	tooSmall
 	timeStopped
 	blocked
 )
 
-// noteObstacles records when obstacles appear, and forgets those that are gone.
-func (s *student) noteObstacles(now time.Duration) {
-	present := [...]bool{noLink: s.link == Silent || s.link == Offline, tooSmall: s.status.TooSmall, timeStopped: s.status.TimeStopped, blocked: s.status.Blocked}
+// updateObstacles records when obstacles appear, and forgets those that are gone.
+func (s *student) updateObstacles(now time.Duration) {
+	present := [...]bool{disconnected: s.link == Silent || s.link == Offline, tooSmall: s.status.TooSmall, timeStopped: s.status.TimeStopped, blocked: s.status.Blocked}
 	for i, is := range present {
 		if _, known := s.obstacles[obstacle(i)]; is && !known {
 			s.obstacles[obstacle(i)] = now
@@ -53,19 +53,19 @@ func (s *student) noteObstacles(now time.Duration) {
 // tries returns the failed checks in the student's present step.
 func (s *student) tries() int {
 	if ex := s.status.Lesson; s.status.Step < len(ex.Steps) {
-		if e := s.steps[place{ex.ID, ex.Steps[s.status.Step].Name}]; e != nil {
+		if e := s.steps[stepRef{ex.ID, ex.Steps[s.status.Step].Name}]; e != nil {
 			return e.tries
 		}
 	}
 	return 0
 }
 
-// need returns how much a student needs the teacher, and why.
-func (r *Roster) need(s *student, lang i18n.Lang) (Need, string) {
+// helpNeeded returns how much a student needs the teacher, and why.
+func (r *Roster) helpNeeded(s *student, lang i18n.Lang) (Need, string) {
 	now := r.now()
 	lasts := func(o obstacle) bool {
 		since, present := s.obstacles[o]
-		return present && now-since >= grace
+		return present && now-since >= obstacleGrace
 	}
 	switch {
 	case s.link == Left && s.status.Done:
@@ -74,7 +74,7 @@ func (r *Roster) need(s *student, lang i18n.Lang) (Need, string) {
 		return Gone, ""
 	case s.status.Done:
 		return Done, i18n.StudentFinished.In(lang)
-	case lasts(noLink):
+	case lasts(disconnected):
 		return Stuck, i18n.StuckConnection.In(lang)
 	case s.status.NoLab != nil:
 		return Stuck, i18n.StuckLabFailed.In(lang)
@@ -84,13 +84,13 @@ func (r *Roster) need(s *student, lang i18n.Lang) (Need, string) {
 		return Stuck, i18n.StuckClockStopped.In(lang)
 	case lasts(blocked):
 		return Stuck, i18n.StuckLabBroken.In(lang)
-	case s.status.Typos >= mostTries:
+	case s.status.Typos >= maxTries:
 		return Stuck, fmt.Sprintf(i18n.StuckTypos.In(lang), s.status.Typos)
-	case s.tries() >= mostTries:
+	case s.tries() >= maxTries:
 		return Stuck, i18n.StuckChecksFail.In(lang)
-	case now-s.progressed >= r.patience:
+	case now-s.lastProgress >= r.stuckAfter:
 		return Stuck, i18n.StuckNoProgress.In(lang)
-	case now-s.typed >= quiet && now-s.progressed >= quiet && !s.status.Busy:
+	case now-s.lastKey >= idleAfter && now-s.lastProgress >= idleAfter && !s.status.Busy:
 		return Quiet, i18n.StuckIdle.In(lang)
 	}
 	return Working, ""

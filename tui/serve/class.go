@@ -56,17 +56,17 @@ type Program struct {
 
 // Class is a class with the students who are logged in.
 type Class struct {
-	cfg    Config
-	server *ssh.Server
-	door   *door
-	names  *names
+	cfg     Config
+	server  *ssh.Server
+	limiter *loginLimiter
+	names   *nameRegistry
 
-	mu       sync.Mutex
-	seats    map[string]*seat      // by student
-	visits   map[string]int        // how many terminals each student has
-	cameFrom map[string]netip.Addr // the latest address of each student
-	closed   bool
-	work     sync.WaitGroup // the running programs
+	mu        sync.Mutex
+	seats     map[string]*seat      // by student
+	terminals map[string]int        // how many terminals each student has
+	lastAddr  map[string]netip.Addr // the latest address of each student
+	closed    bool
+	wg        sync.WaitGroup // the running programs
 }
 
 // New returns a class without students.
@@ -79,11 +79,11 @@ func New(cfg Config) (*Class, error) {
 	if cfg.Roster == nil {
 		cfg.Roster = roster.New(nil, roster.Patience)
 	}
-	c := &Class{cfg: cfg, names: names, door: newDoor(cfg.Students), seats: map[string]*seat{}, visits: map[string]int{}, cameFrom: map[string]netip.Addr{}}
-	c.door.refused = func(conn net.Conn) {
+	c := &Class{cfg: cfg, names: names, limiter: newLoginLimiter(cfg.Students), seats: map[string]*seat{}, terminals: map[string]int{}, lastAddr: map[string]netip.Addr{}}
+	c.limiter.refused = func(conn net.Conn) {
 		c.warn(say.Textf("Rejected %v: too many connections in a short time", "已拒绝 %v：短时间内连接太多", addressOf(conn)))
 	}
-	server, err := wish.NewServer(hostKey(cfg.HostKey), wish.WithMiddleware(func(ssh.Handler) ssh.Handler { return c.receive }), c.authenticate, c.door.guard)
+	server, err := wish.NewServer(hostKey(cfg.HostKey), wish.WithMiddleware(func(ssh.Handler) ssh.Handler { return c.handleSession }), c.authenticate, c.limiter.install)
 	if err != nil {
 		return nil, fmt.Errorf("class: %w", err)
 	}
@@ -104,8 +104,8 @@ func (c *Class) Serve(ctx context.Context, l net.Listener) error {
 		go s.end(i18n.ClassOver.In(c.cfg.Lang))
 	}
 	c.mu.Unlock()
-	c.work.Wait()
-	told, stop := context.WithTimeout(context.Background(), 2*farewell)
+	c.wg.Wait()
+	told, stop := context.WithTimeout(context.Background(), 2*goodbyeTimeout)
 	defer stop()
 	if c.server.Shutdown(told) != nil { // students who had a program disconnect on their own
 		_ = c.server.Close()
@@ -128,26 +128,26 @@ func (c *Class) Dismiss(student string) {
 // warn tells the teacher about a problem with a login.
 func (c *Class) warn(text say.Text) {
 	c.cfg.Roster.Tell(text)
-	c.tell("%s", text.In(c.cfg.Lang))
+	c.notifyTeacher("%s", text.In(c.cfg.Lang))
 }
 
-func (c *Class) tell(format string, about ...any) {
+func (c *Class) notifyTeacher(format string, about ...any) {
 	if c.cfg.Tell != nil {
 		c.cfg.Tell(widget.Visible(fmt.Sprintf(format, about...)))
 	}
 }
 
-// begin starts the program of a new seat.
-func (c *Class) begin(s *seat, term string) error {
+// startProgram starts the program of a new seat.
+func (c *Class) startProgram(s *seat, term string) error {
 	name, theme := s.name, themeFor(term, s)
 	leave := func() {
 		c.mu.Lock()
 		delete(c.seats, name)
 		taken := len(c.seats)
 		c.mu.Unlock()
-		c.tell(i18n.ClassLeft.In(c.cfg.Lang), name, taken, c.cfg.Students)
-		close(s.gone)
-		c.work.Done()
+		c.notifyTeacher(i18n.ClassLeft.In(c.cfg.Lang), name, taken, c.cfg.Students)
+		close(s.done)
+		c.wg.Done()
 	}
 	p, err := c.cfg.Open(name, theme)
 	if err != nil {
@@ -156,9 +156,9 @@ func (c *Class) begin(s *seat, term string) error {
 	}
 	s.start(p, theme)
 	go func() {
-		tell := s.run(p)
+		report := s.run(p)
 		leave()
-		tell() // only now, when the seat is free again
+		report() // only now, when the seat is free again
 	}()
 	return nil
 }

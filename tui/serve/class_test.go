@@ -245,7 +245,7 @@ func (s *screen) hangUp() { _ = s.conn.Close() }
 func (r *classroom) noticed(student string) {
 	for visits := 1; visits > 0; runtime.Gosched() {
 		r.mu.Lock()
-		visits = r.visits[student]
+		visits = r.terminals[student]
 		r.mu.Unlock()
 	}
 }

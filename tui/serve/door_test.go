@@ -47,8 +47,8 @@ func TestNothingButATerminal(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if said, err := s.Output(""); err == nil { // Output also sends an exec request
-		t.Errorf("without a terminal: %q", said)
+	if text, err := s.Output(""); err == nil { // Output also sends an exec request
+		t.Errorf("without a terminal: %q", text)
 	}
 }
 
@@ -61,12 +61,12 @@ func refused(ok bool, err error) error {
 
 // An address that only opens connections is refused after a while. Other addresses are not affected.
 func TestFloodOfConnections(t *testing.T) {
-	d := newDoor(2)
+	d := newLoginLimiter(2)
 	now := time.Now()
 	knock := func(from string, at time.Time) bool {
-		return d.knock(stranger{from: from}, at) != nil
+		return d.register(stranger{from: from}, at) != nil
 	}
-	for i := range d.most {
+	for i := range d.limit {
 		if !knock("10.0.0.1:5", now) {
 			t.Fatalf("connection %d is refused", i)
 		}
@@ -83,14 +83,14 @@ func TestFloodOfConnections(t *testing.T) {
 			again++
 		}
 	}
-	if again != triesBack {
+	if again != tryRefillInterval {
 		t.Errorf("%d more a second later", again)
 	}
-	if len(d.waiting) > d.most {
-		t.Errorf("%d wait at a door for %d", len(d.waiting), d.most)
+	if len(d.waiting) > d.limit {
+		t.Errorf("%d wait at a door for %d", len(d.waiting), d.limit)
 	}
 	for _, c := range d.waiting {
-		c.late.Stop()
+		c.loginTimer.Stop()
 	}
 }
 
@@ -100,10 +100,10 @@ func TestWhoWantsNothingWaits(t *testing.T) {
 	if _, err := r.login("anna").NewSession(); err != nil {
 		t.Fatal(err)
 	}
-	r.door.mu.Lock()
-	defer r.door.mu.Unlock()
-	if len(r.door.waiting) != 1 {
-		t.Errorf("%d wait", len(r.door.waiting))
+	r.limiter.mu.Lock()
+	defer r.limiter.mu.Unlock()
+	if len(r.limiter.waiting) != 1 {
+		t.Errorf("%d wait", len(r.limiter.waiting))
 	}
 }
 
@@ -125,11 +125,11 @@ func TestRefusedAtTheDoor(t *testing.T) {
 	r := newClass(t, nil)
 	anna := r.sit("anna")
 	anna.sees("anna typed []")
-	r.door.mu.Lock()
-	for from := range r.door.tries {
-		r.door.tries[from] = tries{-1e6, time.Now()} // no tries left for days
+	r.limiter.mu.Lock()
+	for from := range r.limiter.tries {
+		r.limiter.tries[from] = tokenBucket{-1e6, time.Now()} // no tries left for days
 	}
-	r.door.mu.Unlock()
+	r.limiter.mu.Unlock()
 	if _, err := r.dial("bo", gossh.Password(password)); err == nil || !strings.Contains(err.Error(), "handshake") {
 		t.Errorf("after a flood: %v", err)
 	}

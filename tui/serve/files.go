@@ -55,8 +55,8 @@ func ReadPassword(file string) (string, error) {
 
 // The lines around a key as PuTTYgen saves it (RFC 4716).
 const (
-	blockBegins = "---- BEGIN SSH2 PUBLIC KEY ----"
-	blockEnds   = "---- END SSH2 PUBLIC KEY ----"
+	beginMarker = "---- BEGIN SSH2 PUBLIC KEY ----"
+	endMarker   = "---- END SSH2 PUBLIC KEY ----"
 )
 
 // ReadKeys reads a file with public keys, as lines of sshd's authorized_keys or as PuTTYgen saves them. The comment of each key names the
@@ -77,8 +77,8 @@ func ReadKeys(file string) (keys []Key, err error) {
 			continue
 		case strings.HasPrefix(line, "PuTTY-User-Key-File") || strings.Contains(line, "PRIVATE KEY"):
 			err = say.Errorf("this is a private key: ask the student for the public one, which ends in .pub", "这是私钥：请向学生索取公钥（.pub 文件）")
-		case line == blockBegins && slices.Contains(lines[i:], blockEnds):
-			i += slices.Index(lines[i:], blockEnds)
+		case line == beginMarker && slices.Contains(lines[i:], endMarker):
+			i += slices.Index(lines[i:], endMarker)
 			key, err = parseBlock(lines[at+1 : i])
 		default:
 			key, err = parseLine(line)
@@ -104,13 +104,13 @@ func parseLine(line string) (Key, error) {
 	if err != nil {
 		return Key{}, errNoKey
 	}
-	return labelled(key, comment)
+	return labelledKey(key, comment)
 }
 
-// unnamed matches the comment that PuTTYgen gives to a new key.
-var unnamed = regexp.MustCompile(`^\w+-key-\d{8}$`)
+// defaultKeyComment matches the comment that PuTTYgen gives to a new key.
+var defaultKeyComment = regexp.MustCompile(`^\w+-key-\d{8}$`)
 
-// parseBlock reads the lines between blockBegins and blockEnds.
+// parseBlock reads the lines between beginMarker and endMarker.
 func parseBlock(lines []string) (Key, error) {
 	var comment, body string
 	for line := range strings.SplitSeq(strings.ReplaceAll(strings.Join(lines, "\n"), "\\\n", ""), "\n") {
@@ -125,16 +125,16 @@ func parseBlock(lines []string) (Key, error) {
 	if err != nil {
 		return Key{}, errNoKey
 	}
-	k, err := labelled(key, comment)
-	if err != nil || unnamed.MatchString(comment) {
+	k, err := labelledKey(key, comment)
+	if err != nil || defaultKeyComment.MatchString(comment) {
 		return k, say.Errorf(`this key from PuTTYgen is fine, but its comment %q names no student. Change the Comment line below it to Comment: "anna"`,
 			`这个 PuTTYgen 公钥可以使用，但注释 %q 不是学生的名字。请把下面的 Comment 行改成 Comment: "anna"`, comment)
 	}
 	return k, nil
 }
 
-// labelled returns a key with the student whom its comment names.
-func labelled(key ssh.PublicKey, comment string) (Key, error) {
+// labelledKey returns a key with the student whom its comment names.
+func labelledKey(key ssh.PublicKey, comment string) (Key, error) {
 	owner, _, _ := strings.Cut(comment, "@")
 	student, err := StudentName(owner[strings.LastIndex(owner, `\`)+1:]) // Windows writes DOMAIN\anna@laptop
 	if err != nil {

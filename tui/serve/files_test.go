@@ -30,7 +30,7 @@ func TestKeysAsPeopleSaveThem(t *testing.T) {
 		return string(data)
 	}
 	putty := func(comment string) string {
-		return strings.Join([]string{blockBegins, `Comment: "` + comment + `"`, body[:64], body[64:], blockEnds, ""}, "\r\n")
+		return strings.Join([]string{beginMarker, `Comment: "` + comment + `"`, body[:64], body[64:], endMarker, ""}, "\r\n")
 	}
 	for _, c := range []struct{ text, want string }{
 		{saved("authorized_keys-with-bom.txt"), "[lina zhangwei wangfang]"},

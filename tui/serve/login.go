@@ -48,12 +48,12 @@ func (l Login) Warnings() (all []say.Text) {
 
 // The attempts to log in on one connection. ssh offers every key of its agent before it asks for a password, and each key counts as an attempt.
 const (
-	mostAttempts  = 100
-	mostPasswords = 6
+	maxAuthAttempts  = 100
+	maxPasswordTries = 6
 )
 
-// attempts is how a connection's login has gone so far. Only the connection's goroutine uses it.
-type attempts struct {
+// loginState is how a connection's login has gone so far. Only the connection's goroutine uses it.
+type loginState struct {
 	user            string
 	passwords, keys int
 	otherKey        string // the student of a key that was offered under another name
@@ -62,13 +62,13 @@ type attempts struct {
 // authenticate makes a server check passwords and keys, and report whom it rejects.
 func (c *Class) authenticate(s *ssh.Server) error {
 	s.ServerConfigCallback = func(ctx ssh.Context) *gossh.ServerConfig {
-		return &gossh.ServerConfig{MaxAuthTries: mostAttempts, AuthLogCallback: func(conn gossh.ConnMetadata, _ string, _ error) {
-			callerOf(ctx).user = conn.User()
+		return &gossh.ServerConfig{MaxAuthTries: maxAuthAttempts, AuthLogCallback: func(conn gossh.ConnMetadata, _ string, _ error) {
+			pendingConnOf(ctx).user = conn.User()
 		}}
 	}
 	s.ConnectionFailedCallback = func(conn net.Conn, _ error) {
-		if caller, ok := conn.RemoteAddr().(callerAddr); ok {
-			c.gaveUp(caller.caller)
+		if caller, ok := conn.RemoteAddr().(pendingConnAddr); ok {
+			c.reportAbandonedLogin(caller.pendingConn)
 		}
 	}
 	if c.cfg.Login.Password != "" {
@@ -82,9 +82,9 @@ func (c *Class) authenticate(s *ssh.Server) error {
 	}
 	if len(c.cfg.Login.Keys) > 0 || c.cfg.Login.Password == "" { // without any way to log in, the library would admit everybody
 		s.PublicKeyHandler = func(ctx ssh.Context, key ssh.PublicKey) bool {
-			callerOf(ctx).keys++
+			pendingConnOf(ctx).keys++
 			if i := slices.IndexFunc(c.cfg.Login.Keys, func(k Key) bool { return ssh.KeysEqual(k.key, key) }); i >= 0 {
-				callerOf(ctx).otherKey = c.cfg.Login.Keys[i].Student
+				pendingConnOf(ctx).otherKey = c.cfg.Login.Keys[i].Student
 			}
 			return c.names.keyOf(ctx.User(), key) != nil
 		}
@@ -93,16 +93,16 @@ func (c *Class) authenticate(s *ssh.Server) error {
 }
 
 func (c *Class) checkPassword(ctx ssh.Context, password string) bool {
-	caller := callerOf(ctx)
+	caller := pendingConnOf(ctx)
 	student, _ := StudentName(ctx.User())                               // the terminal says what is wrong with a name
 	plain := func(s string) []byte { return []byte(textfile.Plain(s)) } // a Chinese input method may type full-width letters
 	switch caller.passwords++; {
-	case caller.passwords > mostPasswords:
+	case caller.passwords > maxPasswordTries:
 		_ = caller.Close()
 	case c.names.hasKey(student): // the whole class knows the password, so it must not open the screen of a student who has a key
-		c.reject(ctx.User(), caller, say.Textf("this name needs its key, not the password", "这个名字必须用密钥登录，不能用密码"))
+		c.reportRejected(ctx.User(), caller, say.Textf("this name needs its key, not the password", "这个名字必须用密钥登录，不能用密码"))
 	case subtle.ConstantTimeCompare(plain(password), plain(c.cfg.Login.Password)) != 1:
-		c.reject(ctx.User(), caller, say.Textf("wrong password", "密码错误"))
+		c.reportRejected(ctx.User(), caller, say.Textf("wrong password", "密码错误"))
 	default:
 		if caller.otherKey != "" {
 			c.warn(say.Textf("%s used the password, but offered the key of %s", "%s 用密码登录，但提供过 %s 的密钥", student, caller.otherKey))
@@ -112,8 +112,8 @@ func (c *Class) checkPassword(ctx ssh.Context, password string) bool {
 	return false
 }
 
-// gaveUp reports a connection that ended without a login, unless its wrong passwords are reported already.
-func (c *Class) gaveUp(caller *caller) {
+// reportAbandonedLogin reports a connection that ended without a login, unless its wrong passwords are reported already.
+func (c *Class) reportAbandonedLogin(caller *pendingConn) {
 	student, _ := StudentName(caller.user)
 	var why say.Text
 	switch {
@@ -130,13 +130,13 @@ func (c *Class) gaveUp(caller *caller) {
 	default:
 		why = say.Textf("no password was typed", "没有输入密码")
 	}
-	c.reject(caller.user, caller, why)
+	c.reportRejected(caller.user, caller, why)
 }
 
-// reject tells the teacher about a login that failed.
-func (c *Class) reject(user string, conn net.Conn, why say.Text) {
-	if runes := []rune(user); len(runes) > longestName {
-		user = string(runes[:longestName]) + "…"
+// reportRejected tells the teacher about a login that failed.
+func (c *Class) reportRejected(user string, conn net.Conn, why say.Text) {
+	if runes := []rune(user); len(runes) > maxNameLen {
+		user = string(runes[:maxNameLen]) + "…"
 	}
 	c.warn(say.Textf("Rejected %s from %v: %s", "已拒绝 %s（%v）：%s", widget.Visible(user), addressOf(conn), why))
 }

@@ -22,7 +22,7 @@ import (
 	"redislab/tui/state"
 )
 
-const longestName = 32 // runes
+const maxNameLen = 32 // runes
 
 // StudentName returns a student's name in the class for the name they log in with. The result is safe to use as a folder name.
 func StudentName(user string) (string, error) {
@@ -30,26 +30,26 @@ func StudentName(user string) (string, error) {
 	odd := func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("-_.", r)
 	}
-	if name == "" || !utf8.ValidString(name) || utf8.RuneCountInString(name) > longestName || strings.ContainsFunc(name, odd) || strings.ContainsAny(name[:1], "-.") {
-		return "", say.Errorf("a name has up to %d letters, digits and -_. and begins with a letter or digit", "名字只能用字母、数字和 -_.，以字母或数字开头，最长 %d 个字符", longestName)
+	if name == "" || !utf8.ValidString(name) || utf8.RuneCountInString(name) > maxNameLen || strings.ContainsFunc(name, odd) || strings.ContainsAny(name[:1], "-.") {
+		return "", say.Errorf("a name has up to %d letters, digits and -_. and begins with a letter or digit", "名字只能用字母、数字和 -_.，以字母或数字开头，最长 %d 个字符", maxNameLen)
 	}
 	return name, nil
 }
 
-// numbered returns the name of the nth student who logs in under a name.
-func numbered(name string, n int) string {
+// numberedName returns the name of the nth student who logs in under a name.
+func numberedName(name string, n int) string {
 	if n == 1 {
 		return name
 	}
 	suffix, runes := fmt.Sprint("-", n), []rune(name)
-	return string(runes[:min(len(runes), longestName-len(suffix))]) + suffix
+	return string(runes[:min(len(runes), maxNameLen-len(suffix))]) + suffix
 }
 
 // ownersFile, in the state folder, says which student has logged in with each key. That matters when keys share a name.
 const ownersFile = "key_owners.json"
 
-// names knows which names belong to keys.
-type names struct {
+// nameRegistry knows which names belong to keys.
+type nameRegistry struct {
 	keys []Key
 	file string // "" if owners are not kept
 
@@ -57,8 +57,8 @@ type names struct {
 	owners map[string]string // students by Key.id
 }
 
-func readNames(keys []Key, dir string) (*names, error) {
-	n := &names{keys: keys, owners: map[string]string{}}
+func readNames(keys []Key, dir string) (*nameRegistry, error) {
+	n := &nameRegistry{keys: keys, owners: map[string]string{}}
 	if dir == "" {
 		return n, nil
 	}
@@ -83,14 +83,14 @@ func readNames(keys []Key, dir string) (*names, error) {
 }
 
 // owner returns the student who owns a key, or "" before its first login.
-func (n *names) owner(k Key) string {
+func (n *nameRegistry) owner(k Key) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.owners[k.id()]
 }
 
 // setOwner remembers who owns a key.
-func (n *names) setOwner(k Key, student string, b *state.Backlog) {
+func (n *nameRegistry) setOwner(k Key, student string, b *state.Backlog) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.owners[k.id()] = student
@@ -100,28 +100,28 @@ func (n *names) setOwner(k Key, student string, b *state.Backlog) {
 	}
 }
 
-// opens reports whether a key may log in under a name.
-func (n *names) opens(k Key, name string) bool {
+// keyAllowed reports whether a key may log in under a name.
+func (n *nameRegistry) keyAllowed(k Key, name string) bool {
 	return name != "" && (k.Student == name || n.owner(k) == name)
 }
 
 // hasKey reports whether a name belongs to a key.
-func (n *names) hasKey(name string) bool {
-	return slices.ContainsFunc(n.keys, func(k Key) bool { return n.opens(k, name) })
+func (n *nameRegistry) hasKey(name string) bool {
+	return slices.ContainsFunc(n.keys, func(k Key) bool { return n.keyAllowed(k, name) })
 }
 
 // keyOf returns the class's key with which a user logs in, or nil.
-func (n *names) keyOf(user string, key ssh.PublicKey) *Key {
+func (n *nameRegistry) keyOf(user string, key ssh.PublicKey) *Key {
 	name, _ := StudentName(user)
-	if i := slices.IndexFunc(n.keys, func(k Key) bool { return n.opens(k, name) && ssh.KeysEqual(k.key, key) }); i >= 0 {
+	if i := slices.IndexFunc(n.keys, func(k Key) bool { return n.keyAllowed(k, name) && ssh.KeysEqual(k.key, key) }); i >= 0 {
 		return &n.keys[i]
 	}
 	return nil
 }
 
-// known reports whether a student has been in this class, today or earlier. The caller holds mu.
-func (c *Class) known(name string) bool {
-	if _, today := c.cameFrom[name]; today || c.cfg.Dir == "" {
+// isKnown reports whether a student has been in this class, today or earlier. The caller holds mu.
+func (c *Class) isKnown(name string) bool {
+	if _, today := c.lastAddr[name]; today || c.cfg.Dir == "" {
 		return today
 	}
 	_, err := os.Stat(state.Student(c.cfg.Dir, name))
@@ -129,39 +129,39 @@ func (c *Class) known(name string) bool {
 }
 
 // namesakes returns the known students whom a visitor may be, and the name for a new one. The caller holds mu.
-func (c *Class) namesakes(v *visit) (known []string, next string) {
+func (c *Class) namesakes(v *terminalConn) (known []string, next string) {
 	for n := 1; ; n++ {
-		name := numbered(v.name, n)
+		name := numberedName(v.name, n)
 		switch {
-		case c.known(name) && (n == 1 || v.key == nil && !c.names.hasKey(name)):
+		case c.isKnown(name) && (n == 1 || v.key == nil && !c.names.hasKey(name)):
 			known = append(known, name)
-		case !c.known(name) && (n == 1 || !c.names.hasKey(name)):
+		case !c.isKnown(name) && (n == 1 || !c.names.hasKey(name)):
 			return known, name
 		}
 	}
 }
 
 // identify returns who a visitor is, or "" if only the visitor can tell. The caller holds mu.
-func (c *Class) identify(v *visit) string {
+func (c *Class) identify(v *terminalConn) string {
 	if v.key != nil {
 		if owner := c.names.owner(*v.key); owner != "" {
 			return owner
 		}
-		if len(c.cfg.Login.labels(v.name)) > 1 && c.known(v.name) {
+		if len(c.cfg.Login.labels(v.name)) > 1 && c.isKnown(v.name) {
 			return ""
 		}
 		return v.name
 	}
 	known, _ := c.namesakes(v)
-	from, today := c.cameFrom[v.name]
-	if len(known) > 1 || c.visits[v.name] > 0 || today && from != v.from {
+	from, today := c.lastAddr[v.name]
+	if len(known) > 1 || c.terminals[v.name] > 0 || today && from != v.from {
 		return ""
 	}
 	return v.name
 }
 
-// ask asks a visitor which of the students of the same name they are. It returns "" for somebody new.
-func (c *Class) ask(v *visit) (string, error) {
+// askIdentity asks a visitor which of the students of the same name they are. It returns "" for somebody new.
+func (c *Class) askIdentity(v *terminalConn) (string, error) {
 	c.mu.Lock()
 	known, next := c.namesakes(v)
 	known = known[:min(len(known), 9)] // the others log in under their numbered names
@@ -180,7 +180,7 @@ func (c *Class) question(lang i18n.Lang, name string, known []string, next strin
 	lines := []string{fmt.Sprintf(i18n.NameTaken.In(lang), name), ""}
 	for i, student := range known {
 		choice := i18n.NameResume.In(lang)
-		if c.visits[student] > 0 {
+		if c.terminals[student] > 0 {
 			choice = i18n.NameTakeOver.In(lang)
 		}
 		lines = append(lines, fmt.Sprintf("  %d  "+choice, i+1, student))

@@ -39,7 +39,7 @@ func newKey(t *testing.T, label string) (gossh.Signer, Key) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	key, err := labelled(signer.PublicKey(), label)
+	key, err := labelledKey(signer.PublicKey(), label)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,9 +78,9 @@ func TestWhoIsAsked(t *testing.T) {
 	_, key := newKey(t, "anna-2") // the password must not lead there
 	r := newClass(t, func(c *Config) { c.Dir, c.Login.Keys = dir, []Key{key} })
 	here := netip.MustParseAddr("127.0.0.1")
-	r.cameFrom["dropped"], r.cameFrom["elsewhere"] = here, here.Next()
+	r.lastAddr["dropped"], r.lastAddr["elsewhere"] = here, here.Next()
 	for name, want := range map[string]bool{"new": false, "once": false, "twice": true, "anna": false, "dropped": false, "elsewhere": true} {
-		if asked := r.identify(&visit{name: name, from: here}) == ""; asked != want {
+		if asked := r.identify(&terminalConn{name: name, from: here}) == ""; asked != want {
 			t.Errorf("%s is asked: %v", name, asked)
 		}
 	}
@@ -126,7 +126,7 @@ func TestManyKeysBeforeThePassword(t *testing.T) {
 	}
 	tried := 0
 	guess := gossh.PasswordCallback(func() (string, error) {
-		if tried++; tried > mostPasswords {
+		if tried++; tried > maxPasswordTries {
 			return password, nil
 		}
 		return "guess", nil

@@ -2,49 +2,49 @@ package serve
 
 import "bytes"
 
-// The program reads up to programReads bytes at a time. As long as it gets exactly that many, it assumes that more follows, and parses
-// everything collected so far again. So after mostTogether full reads it has to get fewer bytes.
+// The program reads up to readBufferSize bytes at a time. As long as it gets exactly that many, it assumes that more follows, and parses
+// everything collected so far again. So after maxBatch full reads it has to get fewer bytes.
 const (
-	programReads = 256
-	mostTogether = 64
+	readBufferSize = 256
+	maxBatch       = 64
 )
 
 // The marks that a terminal puts around pasted text, and the longest paste to accept. The program collects a paste until it ends, and
 // parses all of it again with each piece.
 const (
-	pasteBegins = "\x1b[200~"
-	pasteEnds   = "\x1b[201~"
-	maxPasted   = 256 << 10
+	pasteStart = "\x1b[200~"
+	pasteEnd   = "\x1b[201~"
+	maxPasted  = 256 << 10
 )
 
-// pasting holds pasted text back until the paste ends, so that the program gets all of it or none.
-type pasting struct {
+// pasteBuffer holds pasted text back until the paste ends, so that the program gets all of it or none.
+type pasteBuffer struct {
 	open    bool
 	tooLong bool
 	text    []byte // the open paste; otherwise the latest bytes, which may be the beginning of a mark
 }
 
 // filter returns what the program should get of the next typed bytes, and reports whether a paste has just become too long.
-func (p *pasting) filter(typed []byte) (pass []byte, refused bool) {
+func (p *pasteBuffer) filter(typed []byte) (pass []byte, refused bool) {
 	for _, c := range typed {
 		p.text = append(p.text, c)
 		switch {
 		case !p.open:
-			if pass = append(pass, c); bytes.HasSuffix(p.text, []byte(pasteBegins)) {
-				*p = pasting{open: true}
+			if pass = append(pass, c); bytes.HasSuffix(p.text, []byte(pasteStart)) {
+				*p = pasteBuffer{open: true}
 			}
-		case bytes.HasSuffix(p.text, []byte(pasteEnds)):
+		case bytes.HasSuffix(p.text, []byte(pasteEnd)):
 			if p.tooLong {
-				p.text = []byte(pasteEnds)
+				p.text = []byte(pasteEnd)
 			}
 			pass = append(pass, p.text...)
-			*p = pasting{}
-		case len(p.text) >= maxPasted+len(pasteEnds) && !p.tooLong:
+			*p = pasteBuffer{}
+		case len(p.text) >= maxPasted+len(pasteEnd) && !p.tooLong:
 			p.tooLong, refused = true, true
 		}
 	}
 	if !p.open || p.tooLong {
-		p.text = bytes.Clone(p.text[max(0, len(p.text)-len(pasteEnds)):])
+		p.text = bytes.Clone(p.text[max(0, len(p.text)-len(pasteEnd)):])
 	}
 	return pass, refused
 }

@@ -8,7 +8,7 @@ import (
 
 func TestPasteArrivesWholeOrNotAtAll(t *testing.T) {
 	long := strings.Repeat("x", maxPasted)
-	paste := func(text string) string { return pasteBegins + text + pasteEnds }
+	paste := func(text string) string { return pasteStart + text + pasteEnd }
 	for name, c := range map[string]struct {
 		typed, want string
 		refusals    int
@@ -17,10 +17,10 @@ func TestPasteArrivesWholeOrNotAtAll(t *testing.T) {
 		"longest":        {"a" + paste(long) + "b", "a" + paste(long) + "b", 0},
 		"too long":       {"a" + paste(long+"\n") + "b", "a" + paste("") + "b", 1},
 		"far too long":   {paste(long+long+long) + paste("a"), paste("") + paste("a"), 1},
-		"without an end": {paste("a") + pasteBegins + "FLUSHALL\n", paste("a") + pasteBegins, 0},
+		"without an end": {paste("a") + pasteStart + "FLUSHALL\n", paste("a") + pasteStart, 0},
 	} {
-		for _, size := range []int{5, programReads} { // 5 splits every mark
-			var p pasting
+		for _, size := range []int{5, readBufferSize} { // 5 splits every mark
+			var p pasteBuffer
 			var got []byte
 			refusals := 0
 			for piece := range slices.Chunk([]byte(c.typed), size) {
@@ -39,7 +39,7 @@ func TestPasteArrivesWholeOrNotAtAll(t *testing.T) {
 func TestLongPasteIsRefused(t *testing.T) {
 	anna := newClass(t, nil).sit("anna")
 	anna.sees("anna typed []")
-	anna.press(pasteBegins + strings.Repeat("x", maxPasted+1000) + pasteEnds)
+	anna.press(pasteStart + strings.Repeat("x", maxPasted+1000) + pasteEnd)
 	anna.sees("more than 256 kB")
 	anna.press("\x03y") // ctrl+c closes the message
 	anna.sees("anna typed [y]")

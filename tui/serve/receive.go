@@ -22,17 +22,17 @@ type refusal struct {
 
 func (r refusal) Error() string { return r.student }
 
-// receive handles a student's terminal, from the login until the connection or the program ends.
-func (c *Class) receive(session ssh.Session) {
-	v, caller := newVisit(session), callerOf(session.Context())
-	defer v.bye()
+// handleSession handles a student's terminal, from the login until the connection or the program ends.
+func (c *Class) handleSession(session ssh.Session) {
+	v, caller := newTerminalConn(session), pendingConnOf(session.Context())
+	defer v.closeAfterGoodbye()
 	s, err := c.admit(v)
-	c.door.leave(caller) // only now, so that nobody stays at the question for ever
+	c.limiter.unregister(caller) // only now, so that nobody stays at the question for ever
 	if s != nil {
 		defer func() {
 			c.mu.Lock()
 			defer c.mu.Unlock()
-			c.visits[s.name]--
+			c.terminals[s.name]--
 		}()
 	}
 	if err == nil {
@@ -43,36 +43,36 @@ func (c *Class) receive(session ssh.Session) {
 	if r, ok := errors.AsType[refusal](err); ok {
 		why = r.teacher
 	}
-	c.reject(session.User(), caller, why)
-	v.say(err.Error())
+	c.reportRejected(session.User(), caller, why)
+	v.restoreAndPrint(err.Error())
 }
 
-// errWho means that only the visitor can tell which student they are.
-var errWho = errors.New("the name is in use")
+// errAmbiguousName means that only the visitor can tell which student they are.
+var errAmbiguousName = errors.New("the name is in use")
 
 // admit finds out who a visitor is and returns their seat. If it returns one, even with an error, the visit is counted there.
-func (c *Class) admit(v *visit) (s *seat, err error) {
+func (c *Class) admit(v *terminalConn) (s *seat, err error) {
 	lang, user := c.cfg.Lang, v.session.User()
 	terminal, sizes, ok := v.session.Pty()
 	if !ok {
 		return nil, refusal{i18n.ClassNoTerminal.In(lang), say.Textf("ssh has no terminal", "ssh 没有分配终端")}
 	}
-	go v.follow(sizes)
+	go v.watchResize(sizes)
 	if v.name, err = StudentName(user); err != nil {
 		return nil, refusal{fmt.Sprintf(i18n.ClassInvalidName.In(lang), user), say.Textf("not a valid name", "名字不符合要求")}
 	}
 	v.key = c.names.keyOf(user, v.session.PublicKey())
-	s, err = c.seat(v, terminal.Term, func() string { return c.identify(v) })
-	if !errors.Is(err, errWho) {
+	s, err = c.seatFor(v, terminal.Term, func() string { return c.identify(v) })
+	if !errors.Is(err, errAmbiguousName) {
 		return s, err
 	}
-	same, err := c.ask(v)
+	same, err := c.askIdentity(v)
 	if errors.Is(err, io.EOF) {
 		return nil, refusal{"", say.Textf("the name is in use, and the student didn't say who they are", "名字已有人使用，学生没有确认身份")}
 	}
 	moved := false
-	s, err = c.seat(v, terminal.Term, func() string {
-		_, moved = c.cameFrom[same]
+	s, err = c.seatFor(v, terminal.Term, func() string {
+		_, moved = c.lastAddr[same]
 		_, next := c.namesakes(v) // again, because somebody else may have answered first
 		return cmp.Or(same, next)
 	})
@@ -87,13 +87,13 @@ func (c *Class) admit(v *visit) (s *seat, err error) {
 	return s, err
 }
 
-// seat returns the seat of the student whom who names, and creates it if necessary. who runs with mu held, so that two visitors cannot both
+// seatFor returns the seat of the student whom who names, and creates it if necessary. who runs with mu held, so that two visitors cannot both
 // take a free name.
-func (c *Class) seat(v *visit, term string, who func() string) (*seat, error) {
+func (c *Class) seatFor(v *terminalConn, term string, who func() string) (*seat, error) {
 	c.mu.Lock()
 	name := who()
-	for c.seats[name] != nil && !c.seats[name].claim() { // the old program is ending
-		gone := c.seats[name].gone
+	for c.seats[name] != nil && !c.seats[name].resetAwayTimer() { // the old program is ending
+		gone := c.seats[name].done
 		c.mu.Unlock()
 		<-gone
 		c.mu.Lock()
@@ -105,11 +105,11 @@ func (c *Class) seat(v *visit, term string, who func() string) (*seat, error) {
 	case c.closed:
 		err = errors.New(i18n.ClassOver.In(c.cfg.Lang))
 	case name == "":
-		err = errWho
+		err = errAmbiguousName
 	case v.key == nil && c.names.hasKey(name): // a key has got this name since the password was checked
 		err = errors.New(i18n.ClassTryAgain.In(c.cfg.Lang))
 	case !exists:
-		err = c.room(v)
+		err = c.checkCapacity(v)
 	}
 	if err == nil && v.key != nil && c.names.owner(*v.key) == "" {
 		c.names.setOwner(*v.key, name, c.cfg.Backlog)
@@ -118,26 +118,26 @@ func (c *Class) seat(v *visit, term string, who func() string) (*seat, error) {
 		c.mu.Unlock()
 		return nil, err
 	}
-	c.visits[name]++
-	c.cameFrom[name] = v.from
+	c.terminals[name]++
+	c.lastAddr[name] = v.from
 	if exists {
 		c.mu.Unlock()
 		return s, nil
 	}
 	s = newSeat(c.cfg, name, v.name)
 	c.seats[name] = s
-	c.work.Add(1)
+	c.wg.Add(1)
 	taken := len(c.seats)
 	c.mu.Unlock()
-	c.tell(i18n.ClassJoined.In(c.cfg.Lang), name, v.session.RemoteAddr(), taken, c.cfg.Students)
-	return s, c.begin(s, term)
+	c.notifyTeacher(i18n.ClassJoined.In(c.cfg.Lang), name, v.session.RemoteAddr(), taken, c.cfg.Students)
+	return s, c.startProgram(s, term)
 }
 
-// mostNamesakes is how many places one address may take under the same name.
-const mostNamesakes = 3
+// maxSeatsPerName is how many places one address may take under the same name.
+const maxSeatsPerName = 3
 
-// room returns a refusal if a visitor may not have a new place. The caller holds mu.
-func (c *Class) room(v *visit) error {
+// checkCapacity returns a refusal if a visitor may not have a new place. The caller holds mu.
+func (c *Class) checkCapacity(v *terminalConn) error {
 	lang := c.cfg.Lang
 	if len(c.seats) >= c.cfg.Students {
 		return refusal{fmt.Sprintf(i18n.ClassFull.In(lang), c.cfg.Students), say.Textf("the class is full (--students %d)", "课堂已满（--students %d）", c.cfg.Students)}
@@ -147,14 +147,14 @@ func (c *Class) room(v *visit) error {
 	}
 	var held, namesakes []string
 	for name, s := range c.seats {
-		if c.cameFrom[name] == v.from && !c.names.hasKey(name) {
+		if c.lastAddr[name] == v.from && !c.names.hasKey(name) {
 			if held = append(held, name); s.login == v.name {
 				namesakes = append(namesakes, name)
 			}
 		}
 	}
 	switch {
-	case len(namesakes) >= mostNamesakes:
+	case len(namesakes) >= maxSeatsPerName:
 		held = namesakes
 	case c.cfg.Places == 0 || len(held) < c.cfg.Places:
 		return nil

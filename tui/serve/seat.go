@@ -24,20 +24,20 @@ type seat struct {
 	desk    *roster.Desk
 	program *tea.Program
 	ready   chan struct{} // closed when the program exists
-	gone    chan struct{} // closed when the program has ended and is cleaned up
+	done    chan struct{} // closed when the program has ended and is cleaned up
 	input   *io.PipeReader
 	typed   *io.PipeWriter
 
-	mu     sync.Mutex
-	at     *visit // the terminal that has the screen, or nil
-	ending bool
-	why    string // why the program ends, to show on the terminal
-	idle   *time.Timer
-	away   *time.Timer
+	mu        sync.Mutex
+	at        *terminalConn // the terminal that has the screen, or nil
+	ending    bool
+	endReason string // why the program ends, to show on the terminal
+	idle      *time.Timer
+	away      *time.Timer
 }
 
 func newSeat(cfg Config, name, login string) *seat {
-	s := &seat{cfg: cfg, name: name, login: login, ready: make(chan struct{}), gone: make(chan struct{})}
+	s := &seat{cfg: cfg, name: name, login: login, ready: make(chan struct{}), done: make(chan struct{})}
 	s.input, s.typed = io.Pipe()
 	return s
 }
@@ -78,18 +78,18 @@ func (s *seat) endIfIdle() {
 }
 
 // run runs the program until it has ended and is cleaned up. The returned function then tells the last terminal why.
-func (s *seat) run(p Program) (tell func()) {
+func (s *seat) run(p Program) (report func()) {
 	_, err := s.program.Run()
 	s.mu.Lock()
 	s.ending = true
 	s.idle.Stop()
 	s.away.Stop()
-	v, why := s.at, s.why
+	v, why := s.at, s.endReason
 	s.at = nil
 	s.mu.Unlock()
 	s.desk.Close()
 	_ = s.input.Close() // so that a goroutine that passes on typed text gets an error
-	if cerr := closeSoon(p); err == nil {
+	if cerr := closeWithTimeout(p); err == nil {
 		err = cerr
 	}
 	switch {
@@ -102,23 +102,23 @@ func (s *seat) run(p Program) (tell func()) {
 	}
 	return func() {
 		if v != nil {
-			v.over <- why
+			v.done <- why
 		}
 	}
 }
 
-// mostClosing is the longest that a program's cleanup may delay others.
-const mostClosing = 20 * time.Second
+// closeTimeout is the longest that a program's cleanup may delay others.
+const closeTimeout = 20 * time.Second
 
-// closeSoon closes a program but only waits for mostClosing. A node may be busy with a command and ends only after it. Until then the seat
+// closeWithTimeout closes a program but only waits for closeTimeout. A node may be busy with a command and ends only after it. Until then the seat
 // would stay taken, and the class could not end.
-func closeSoon(p Program) error {
+func closeWithTimeout(p Program) error {
 	closed := make(chan error, 1)
 	go func() { closed <- p.Close() }()
 	select {
 	case err := <-closed:
 		return err
-	case <-time.After(mostClosing):
+	case <-time.After(closeTimeout):
 		return nil
 	}
 }
@@ -127,22 +127,22 @@ func closeSoon(p Program) error {
 func (s *seat) end(why string) {
 	select {
 	case <-s.ready:
-	case <-s.gone:
+	case <-s.done:
 		return
 	}
 	s.mu.Lock()
 	if !s.ending {
-		s.ending, s.why = true, why
+		s.ending, s.endReason = true, why
 	}
 	if s.at != nil {
-		s.at.bye() // a terminal that accepts no more output would block the program
+		s.at.closeAfterGoodbye() // a terminal that accepts no more output would block the program
 	}
 	s.mu.Unlock()
 	s.program.Quit()
 }
 
-// claim restarts the time after which an unused seat is given up. It returns false if the program is already ending.
-func (s *seat) claim() bool {
+// resetAwayTimer restarts the time after which an unused seat is given up. It returns false if the program is already ending.
+func (s *seat) resetAwayTimer() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.away != nil && !s.ending {
@@ -153,15 +153,15 @@ func (s *seat) claim() bool {
 
 // serve gives the screen to a terminal and passes on what is typed there. It returns when the connection or the program ends, or when
 // another terminal gets the screen.
-func (s *seat) serve(v *visit) {
+func (s *seat) serve(v *terminalConn) {
 	select {
 	case <-s.ready:
-	case <-s.gone:
+	case <-s.done:
 		return
 	}
 	v.open() // not within show: a terminal that accepts no output must not block others while show holds the lock
-	if !s.show(v) {
-		v.say(i18n.ClassTryAgain.In(s.cfg.Lang))
+	if !s.attach(v) {
+		v.restoreAndPrint(i18n.ClassTryAgain.In(s.cfg.Lang))
 		return
 	}
 	s.resize(v, <-v.sizes) // before the first key
@@ -170,22 +170,22 @@ func (s *seat) serve(v *visit) {
 			s.resize(v, size)
 		}
 	}()
-	go v.probe(func(answers bool) { s.probed(v, answers) })
+	go v.probe(func(answers bool) { s.setResponsive(v, answers) })
 	hungUp := make(chan struct{})
 	go func() {
 		defer close(hungUp)
-		s.listen(v)
+		s.forwardInput(v)
 	}()
 	select {
-	case why := <-v.over:
-		v.say(why)
+	case why := <-v.done:
+		v.restoreAndPrint(why)
 	case <-hungUp:
 	}
-	s.leave(v)
+	s.detach(v)
 }
 
-// show gives the screen to v and takes it from the terminal that had it. It returns false if the program is ending.
-func (s *seat) show(v *visit) bool {
+// attach gives the screen to v and takes it from the terminal that had it. It returns false if the program is ending.
+func (s *seat) attach(v *terminalConn) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.ending {
@@ -193,15 +193,15 @@ func (s *seat) show(v *visit) bool {
 	}
 	s.away.Stop()
 	if s.at != nil {
-		s.at.over <- i18n.ClassLoggedInElsewhere.In(s.cfg.Lang)
+		s.at.done <- i18n.ClassLoggedInElsewhere.In(s.cfg.Lang)
 	}
 	s.at = v
 	s.cfg.Roster.SetLink(s.name, roster.Online, v.from.String())
 	return true
 }
 
-// probed records whether a terminal answers, if it still has the screen.
-func (s *seat) probed(v *visit, answers bool) {
+// setResponsive records whether a terminal answers, if it still has the screen.
+func (s *seat) setResponsive(v *terminalConn, answers bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.at == v {
@@ -209,7 +209,7 @@ func (s *seat) probed(v *visit, answers bool) {
 	}
 }
 
-func (s *seat) leave(v *visit) {
+func (s *seat) detach(v *terminalConn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.at == v {
@@ -220,40 +220,40 @@ func (s *seat) leave(v *visit) {
 }
 
 // resize tells the program the size of its terminal. The program then draws everything again.
-func (s *seat) resize(v *visit, size ssh.Window) {
+func (s *seat) resize(v *terminalConn, size ssh.Window) {
 	if s.seenBy() == v {
-		s.program.Send(tea.WindowSizeMsg{Width: min(size.Width, mostCells), Height: min(size.Height, mostCells)})
+		s.program.Send(tea.WindowSizeMsg{Width: min(size.Width, maxTerminalSize), Height: min(size.Height, maxTerminalSize)})
 	}
 }
 
-// mostCells limits a terminal's width and height. Real terminals are smaller, and a larger size would need much memory.
-const mostCells = 500
+// maxTerminalSize limits a terminal's width and height. Real terminals are smaller, and a larger size would need much memory.
+const maxTerminalSize = 500
 
-func (s *seat) seenBy() *visit {
+func (s *seat) seenBy() *terminalConn {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.at
 }
 
-// listen passes typed text to the program until the connection ends or another terminal gets the screen.
-func (s *seat) listen(v *visit) {
-	var p pasting
+// forwardInput passes typed text to the program until the connection ends or another terminal gets the screen.
+func (s *seat) forwardInput(v *terminalConn) {
+	var p pasteBuffer
 	defer func() {
 		if p.open { // end an open paste, or the text from the next terminal would belong to it
-			_, _ = s.typed.Write([]byte(pasteEnds)) // an error means that the program has ended
+			_, _ = s.typed.Write([]byte(pasteEnd)) // an error means that the program has ended
 		}
 	}()
-	buf := make([]byte, programReads)
+	buf := make([]byte, readBufferSize)
 	for whole := 0; ; whole++ {
 		room := buf
-		if whole >= mostTogether {
-			room = buf[:programReads-1]
+		if whole >= maxBatch {
+			room = buf[:readBufferSize-1]
 		}
 		n, err := v.session.Read(room)
 		if err != nil || s.seenBy() != v {
 			return
 		}
-		if n < programReads {
+		if n < readBufferSize {
 			whole = 0
 		}
 		pass, refused := p.filter(buf[:n])

@@ -10,10 +10,10 @@ import (
 	"github.com/charmbracelet/x/ansi"
 )
 
-// visit is one terminal from which a student has logged in.
-type visit struct {
+// terminalConn is one terminal from which a student has logged in.
+type terminalConn struct {
 	session ssh.Session
-	over    chan string // receives the reason when the visit loses the screen, at most once
+	done    chan string // receives the reason when the visit loses the screen, at most once
 	opened  bool
 
 	name  string // under which the student has logged in
@@ -22,12 +22,12 @@ type visit struct {
 	sizes chan ssh.Window // holds the terminal's latest size
 }
 
-func newVisit(s ssh.Session) *visit {
-	return &visit{session: s, over: make(chan string, 1), from: addressOf(callerOf(s.Context())), sizes: make(chan ssh.Window, 1)}
+func newTerminalConn(s ssh.Session) *terminalConn {
+	return &terminalConn{session: s, done: make(chan string, 1), from: addressOf(pendingConnOf(s.Context())), sizes: make(chan ssh.Window, 1)}
 }
 
-// follow reads sizes until the session ends, or their sender would block.
-func (v *visit) follow(sizes <-chan ssh.Window) {
+// watchResize reads sizes until the session ends, or their sender would block.
+func (v *terminalConn) watchResize(sizes <-chan ssh.Window) {
 	defer close(v.sizes)
 	for size := range sizes {
 		select {
@@ -39,9 +39,9 @@ func (v *visit) follow(sizes <-chan ssh.Window) {
 }
 
 // choose prints a question and waits for one of the keys. It returns io.EOF if the student leaves.
-func (v *visit) choose(question, keys string) (byte, error) {
+func (v *terminalConn) choose(question, keys string) (byte, error) {
 	_, _ = io.WriteString(v.session, question) // after an error, reading fails too
-	for buf := make([]byte, programReads); ; {
+	for buf := make([]byte, readBufferSize); ; {
 		n, err := v.session.Read(buf)
 		typed := strings.TrimSpace(string(buf[:n]))
 		switch {
@@ -55,19 +55,19 @@ func (v *visit) choose(question, keys string) (byte, error) {
 
 // How often a terminal is asked for a sign of life, and how long it has to answer.
 const (
-	probeEvery  = 5 * time.Second
-	probeWithin = 10 * time.Second
+	probeInterval = 5 * time.Second
+	probeTimeout  = 10 * time.Second
 )
 
 // probe reports whether the terminal answers, until the session ends. TCP takes many minutes to notice that a laptop has lost its network.
-func (v *visit) probe(answers func(bool)) {
+func (v *terminalConn) probe(answers func(bool)) {
 	for {
 		select {
-		case <-time.After(probeEvery):
+		case <-time.After(probeInterval):
 		case <-v.session.Context().Done():
 			return
 		}
-		late := time.AfterFunc(probeWithin, func() { answers(false) })
+		late := time.AfterFunc(probeTimeout, func() { answers(false) })
 		_, err := v.session.SendRequest("keepalive@openssh.com", true, nil)
 		if late.Stop(); err != nil {
 			return
@@ -77,15 +77,15 @@ func (v *visit) probe(answers func(bool)) {
 }
 
 // open prepares the terminal, as the program prepared its first one.
-func (v *visit) open() {
+func (v *terminalConn) open() {
 	v.opened = true
-	defer v.bye().Stop()
+	defer v.closeAfterGoodbye().Stop()
 	_, _ = io.WriteString(v.session, ansi.SetModeAltScreenSaveCursor+ansi.EraseEntireScreen+ansi.CursorHomePosition+ansi.HideCursor+ansi.SetModeBracketedPaste)
 }
 
-// say restores the terminal to its earlier state and prints text as a last line.
-func (v *visit) say(text string) {
-	v.bye()
+// restoreAndPrint restores the terminal to its earlier state and prints text as a last line.
+func (v *terminalConn) restoreAndPrint(text string) {
+	v.closeAfterGoodbye()
 	if v.opened {
 		v.opened = false
 		_, _ = io.WriteString(v.session, ansi.ResetModeBracketedPaste+ansi.ShowCursor+ansi.ResetModeAltScreenSaveCursor)
@@ -95,13 +95,13 @@ func (v *visit) say(text string) {
 	}
 }
 
-// farewell is how long a terminal has to receive the last line. If its network is down, it never does.
-const farewell = 2 * time.Second
+// goodbyeTimeout is how long a terminal has to receive the last line. If its network is down, it never does.
+const goodbyeTimeout = 2 * time.Second
 
-// bye closes the connection after farewell, unless the caller stops the timer first.
-func (v *visit) bye() *time.Timer {
+// closeAfterGoodbye closes the connection after farewell, unless the caller stops the timer first.
+func (v *terminalConn) closeAfterGoodbye() *time.Timer {
 	conn, ok := v.session.Context().Value(ssh.ContextKeyConn).(io.Closer)
-	return time.AfterFunc(farewell, func() {
+	return time.AfterFunc(goodbyeTimeout, func() {
 		if ok {
 			_ = conn.Close()
 		}

@@ -33,8 +33,8 @@ type Session struct {
 	err     error
 
 	starting sync.Mutex // held while the lab starts
-	life     context.Context
-	end      context.CancelFunc
+	ctx      context.Context
+	cancel   context.CancelFunc
 }
 
 // Registry knows all open sessions.
@@ -51,7 +51,7 @@ func NewRegistry() *Registry { return &Registry{open: map[*Session]bool{}} }
 // Open returns a session on a backend. The session owns the backend and closes it.
 func (r *Registry) Open(ex kit.Exercise, b lab.Backend, mode kit.Mode, l kit.Lang, opts ...kit.Option) *Session {
 	s := &Session{Runner: kit.New(ex, b, mode, l, opts...), backend: b, reg: r}
-	s.life, s.end = context.WithCancel(context.Background())
+	s.ctx, s.cancel = context.WithCancel(context.Background())
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.open[s] = true
@@ -91,8 +91,8 @@ func (s *Session) Start(ctx context.Context) error {
 	defer s.starting.Unlock()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer context.AfterFunc(s.life, cancel)()
-	if err := s.life.Err(); err != nil {
+	defer context.AfterFunc(s.ctx, cancel)()
+	if err := s.ctx.Err(); err != nil {
 		return err
 	}
 	return ports.Hint(s.Runner.Start(ctx))
@@ -101,7 +101,7 @@ func (s *Session) Start(ctx context.Context) error {
 // Close closes the lab, or the backend if no lab was started. It may be called several times and while the lab is
 // starting. Every call returns only when everything is closed.
 func (s *Session) Close() error {
-	s.end()
+	s.cancel()
 	s.once.Do(func() {
 		s.starting.Lock()
 		defer s.starting.Unlock()
@@ -163,7 +163,7 @@ func (s *Session) Typed(node, line string) { s.Lab().Typed(node, line) }
 // Scenario returns everything that was done so far.
 func (s *Session) Scenario() lab.Scenario { return s.Lab().Scenario() }
 
-const mostKept = 999 // scenarios in a folder
+const maxKeptEvents = 999 // scenarios in a folder
 
 // KeepScenario writes everything that was done so far to a new file in the registry's folder, and returns the file's
 // name.
@@ -172,7 +172,7 @@ func (s *Session) KeepScenario() (file string, err error) {
 	if done.Name == "" {
 		return "", errors.New("the topology of a lesson has no name to play it again by")
 	}
-	for n := 1; n <= mostKept; n++ {
+	for n := 1; n <= maxKeptEvents; n++ {
 		file = fmt.Sprintf("playground-%d.txt", n)
 		path := filepath.Join(s.reg.Folder, file)
 		f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
@@ -188,7 +188,7 @@ func (s *Session) KeepScenario() (file string, err error) {
 		}
 		return file, nil
 	}
-	return "", fmt.Errorf("there are %d scenarios already", mostKept)
+	return "", fmt.Errorf("there are %d scenarios already", maxKeptEvents)
 }
 
 // Probe sends commands to a node, to show what a client gets.

@@ -19,7 +19,7 @@ type Question struct {
 	of     lab.Slots // the slots of the list, or the single slot
 	level  level
 	owners map[int]string // masters of the slots in the list
-	move   move
+	move   migration
 	named  string
 	top    int
 	rows   int
@@ -35,19 +35,19 @@ type Answer struct {
 
 	state  string // of the slot: while it stays the same, only values can differ
 	totals [2]int64
-	keys   []keyAt // the slot's keys, sorted
-	rows   []row   // for the visible keys, and for the questions below them
+	keys   []keyLocation // the slot's keys, sorted
+	rows   []row         // for the visible keys, and for the questions below them
 }
 
-// keyAt is a key, and which of the two masters has it.
-type keyAt struct {
+// keyLocation is a key, and which of the two masters has it.
+type keyLocation struct {
 	name string
 	at   [2]bool
 }
 
 // row is one command with the replies of the source and the target, and the result for a client of the cluster.
 type row struct {
-	keyAt
+	keyLocation
 	command []string
 	replies [2]resp.Value
 	client  resp.Value
@@ -60,18 +60,18 @@ func noReply() resp.Value { return resp.Value{Kind: resp.SimpleError} }
 // Question returns what to ask now, or false if there is nothing to ask. If nothing has moved, it repeats questions only
 // if fresh is set.
 func (m *Model) Question(fresh bool) (Question, bool) {
-	q := Question{level: m.level, of: m.span(), view: m.view}
+	q := Question{level: m.level, of: m.cursorSpan(), view: m.view}
 	switch m.level {
 	case someSlots:
 		q.owners = map[int]string{}
 		for n := q.of.First; n <= q.of.Last; n++ {
 			q.owners[n] = m.owner(n)
 		}
-		return q, fresh || !m.answered()
+		return q, fresh || !m.answerIsCurrent()
 	case oneSlot:
 		q.of = lab.Slots{First: m.slot, Last: m.slot}
 		q.move, q.named, q.top, q.rows = m.move(), m.named, m.top, m.keyRows()
-		if !fresh && m.answered() {
+		if !fresh && m.answerIsCurrent() {
 			q.before = m.answer.state
 		}
 		return q, q.move.from != ""
@@ -79,9 +79,9 @@ func (m *Model) Question(fresh bool) (Question, bool) {
 	return q, false
 }
 
-// answered reports whether the current answer is about the visible part.
-func (m *Model) answered() bool {
-	of := m.span()
+// answerIsCurrent reports whether the current answer is about the visible part.
+func (m *Model) answerIsCurrent() bool {
+	of := m.cursorSpan()
 	if m.level == oneSlot {
 		of = lab.Slots{First: m.slot, Last: m.slot}
 	}
@@ -92,7 +92,7 @@ func (m *Model) answered() bool {
 func (m *Model) Take(a Answer) {
 	old := m.answer
 	m.answer = a
-	if !m.answered() || a.state != "" && a.rows == nil {
+	if !m.answerIsCurrent() || a.state != "" && a.rows == nil {
 		m.answer = old
 	}
 }
@@ -101,18 +101,18 @@ func (m *Model) Take(a Answer) {
 func (q Question) Ask(ctx context.Context, ask Asker) Answer {
 	a := Answer{of: q.of, level: q.level}
 	if q.level == someSlots {
-		a.counts = q.count(ctx, ask)
+		a.counts = q.countKeys(ctx, ask)
 		return a
 	}
-	q.list(ctx, ask, &a)
+	q.listKeys(ctx, ask, &a)
 	if a.state != q.before {
 		a.rows = q.probe(ctx, ask, a.keys)
 	}
 	return a
 }
 
-// count asks each master for the number of keys in each of its slots.
-func (q Question) count(ctx context.Context, ask Asker) map[int]int64 {
+// countKeys asks each master for the number of keys in each of its slots.
+func (q Question) countKeys(ctx context.Context, ask Asker) map[int]int64 {
 	slots, counts := map[string][]int{}, map[int]int64{}
 	for n, owner := range q.owners {
 		slots[owner] = append(slots[owner], n)
@@ -132,18 +132,18 @@ func (q Question) count(ctx context.Context, ask Asker) map[int]int64 {
 	return counts
 }
 
-// batch is how many more keys of a slot to ask for when the learner scrolls to the last known one.
-const batch = 50
+// keyBatchSize is how many more keys of a slot to ask for when the learner scrolls to the last known one.
+const keyBatchSize = 50
 
-// list asks both masters for the keys that they have.
-func (q Question) list(ctx context.Context, ask Asker, a *Answer) {
-	slot, most := strconv.Itoa(q.of.First), (q.top+q.rows)/batch*batch+batch
+// listKeys asks both masters for the keys that they have.
+func (q Question) listKeys(ctx context.Context, ask Asker, a *Answer) {
+	slot, maximum := strconv.Itoa(q.of.First), (q.top+q.rows)/keyBatchSize*keyBatchSize+keyBatchSize
 	at := map[string][2]bool{}
 	for i, node := range [2]string{q.move.from, q.move.to} {
 		if node == "" {
 			continue
 		}
-		replies, err := ask(ctx, node, []string{"CLUSTER", "COUNTKEYSINSLOT", slot}, []string{"CLUSTER", "GETKEYSINSLOT", slot, strconv.Itoa(most)})
+		replies, err := ask(ctx, node, []string{"CLUSTER", "COUNTKEYSINSLOT", slot}, []string{"CLUSTER", "GETKEYSINSLOT", slot, strconv.Itoa(maximum)})
 		if err != nil {
 			continue
 		}
@@ -155,26 +155,26 @@ func (q Question) list(ctx context.Context, ask Asker, a *Answer) {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(at)) {
-		a.keys = append(a.keys, keyAt{name, at[name]})
+		a.keys = append(a.keys, keyLocation{name, at[name]})
 	}
 	a.state = fmt.Sprint(q.move, a.totals, a.keys, q.top, q.rows, q.named)
 }
 
 // probe asks for the visible keys, for two keys at once, and for a key that does not exist.
-func (q Question) probe(ctx context.Context, ask Asker, keys []keyAt) []row {
+func (q Question) probe(ctx context.Context, ask Asker, keys []keyLocation) []row {
 	var rows []row
 	for _, k := range keys[min(q.top, len(keys)):min(q.top+q.rows, len(keys))] {
-		rows = append(rows, row{keyAt: k, command: []string{"GET", k.name}})
+		rows = append(rows, row{keyLocation: k, command: []string{"GET", k.name}})
 	}
 	if len(keys) > 1 {
-		one, other := pair(keys)
+		one, other := pickKeyPair(keys)
 		rows = append(rows, row{command: []string{"MGET", one, other}})
 	}
 	absent := q.named
-	if absent == "" || slices.ContainsFunc(keys, func(k keyAt) bool { return k.name == absent }) {
+	if absent == "" || slices.ContainsFunc(keys, func(k keyLocation) bool { return k.name == absent }) {
 		absent = lab.KeyIn(q.of.First)
 	}
-	rows = append(rows, row{keyAt: keyAt{name: absent}, command: []string{"GET", absent}})
+	rows = append(rows, row{keyLocation: keyLocation{name: absent}, command: []string{"GET", absent}})
 	commands := make([][]string, len(rows))
 	for i := range rows {
 		commands[i] = rows[i].command
@@ -189,13 +189,13 @@ func (q Question) probe(ctx context.Context, ask Asker, keys []keyAt) []row {
 		}
 	}
 	for i := range rows {
-		rows[i].by, rows[i].client = q.follow(ctx, ask, rows[i].command, rows[i].replies[0])
+		rows[i].by, rows[i].client = q.followRedirects(ctx, ask, rows[i].command, rows[i].replies[0])
 	}
 	return rows
 }
 
-// pair chooses two keys, if possible one from each master.
-func pair(keys []keyAt) (one, other string) {
+// pickKeyPair chooses two keys, if possible one from each master.
+func pickKeyPair(keys []keyLocation) (one, other string) {
 	for _, k := range keys[1:] {
 		if k.at != keys[0].at {
 			return keys[0].name, k.name
@@ -204,13 +204,13 @@ func pair(keys []keyAt) (one, other string) {
 	return keys[0].name, keys[1].name
 }
 
-// redirections is how many redirections a client follows before it gives up.
-const redirections = 5
+// maxRedirects is how many redirections a client follows before it gives up.
+const maxRedirects = 5
 
-// follow does what a cluster client does with the reply of the slot's master. It returns the last redirection and the last
+// followRedirects does what a cluster client does with the reply of the slot's master. It returns the last redirection and the last
 // reply.
-func (q Question) follow(ctx context.Context, ask Asker, command []string, reply resp.Value) (by string, last resp.Value) {
-	for range redirections {
+func (q Question) followRedirects(ctx context.Context, ask Asker, command []string, reply resp.Value) (by string, last resp.Value) {
+	for range maxRedirects {
 		to, redirected := lab.ParseRedirect(reply.Text)
 		if reply.Err() == nil || !redirected {
 			break

@@ -28,11 +28,11 @@ type Model struct {
 	owned         []lab.Owned
 	moving        []lab.Moving
 
-	level level
-	slot  int    // the slot under the cursor, on every level
-	other string // the master to compare with the slot's own, while the slot is not open
-	named string // the key that the learner typed to get here
-	top   int    // index of the first visible key
+	level       level
+	slot        int    // the slot under the cursor, on every level
+	otherMaster string // the master to compare with the slot's own, while the slot is not open
+	named       string // the key that the learner typed to get here
+	top         int    // index of the first visible key
 
 	typing bool
 	input  textinput.Model
@@ -69,30 +69,30 @@ func (m *Model) columns() int {
 	return 32
 }
 
-// perCell returns how many slots a cell of the map stands for.
-func (m *Model) perCell() int { return lab.SlotCount / (mapRows * m.columns()) }
+// slotsPerCell returns how many slots a cell of the map stands for.
+func (m *Model) slotsPerCell() int { return lab.SlotCount / (mapRows * m.columns()) }
 
-// span returns the slots of the cell under the cursor.
-func (m *Model) span() lab.Slots {
-	first := m.slot / m.perCell() * m.perCell()
-	return lab.Slots{First: first, Last: first + m.perCell() - 1}
+// cursorSpan returns the slots of the cell under the cursor.
+func (m *Model) cursorSpan() lab.Slots {
+	first := m.slot / m.slotsPerCell() * m.slotsPerCell()
+	return lab.Slots{First: first, Last: first + m.slotsPerCell() - 1}
 }
 
-// listed is how many slots the list shows in one row.
-const listed = 4
+// slotsPerRow is how many slots the list shows in one row.
+const slotsPerRow = 4
 
 // Key handles a key. It returns a command for the lab to run, or "", and reports whether the pane used the key.
 func (m *Model) Key(key tea.KeyMsg) (line string, taken bool) {
 	name := key.String()
 	switch {
 	case m.typing:
-		m.typed(key)
+		m.handleInput(key)
 		return "", true
 	case name == "/" || len(name) == 1 && '0' <= name[0] && name[0] <= '9':
 		m.typing = true
 		m.input.SetValue("")
 		if name != "/" {
-			m.typed(key)
+			m.handleInput(key)
 		}
 		return "", true
 	case name == "esc" && m.level > allSlots:
@@ -115,13 +115,13 @@ func (m *Model) goTo(l level, slot int, key string) {
 
 // moveCursor moves the cursor on the map or in the list. It reports whether the key does that.
 func (m *Model) moveCursor(name string) bool {
-	one, row := m.perCell(), m.perCell()*m.columns()
+	one, row := m.slotsPerCell(), m.slotsPerCell()*m.columns()
 	if m.level == someSlots {
-		one, row = 1, listed
+		one, row = 1, slotsPerRow
 	}
 	step, ok := map[string]int{
 		"left": -one, "right": one, "up": -row, "down": row, "home": -lab.SlotCount, "end": lab.SlotCount,
-		"pgup": -m.perCell() * m.columns(), "pgdown": m.perCell() * m.columns(),
+		"pgup": -m.slotsPerCell() * m.columns(), "pgdown": m.slotsPerCell() * m.columns(),
 	}[name]
 	if to := m.slot + step; 0 <= to && to < lab.SlotCount {
 		m.slot = to
@@ -139,7 +139,7 @@ func (m *Model) slotKey(name string) (line string, taken bool) {
 		m.top += map[string]int{"up": -1, "down": 1, "pgup": -m.keyRows(), "pgdown": m.keyRows()}[name]
 		m.top = max(0, min(m.top, len(m.answer.keys)-m.keyRows()))
 	case "left", "right":
-		m.nextOther(name == "right")
+		m.selectNextMaster(name == "right")
 	case "o":
 		if mv.open() || mv.from == "" || mv.to == "" {
 			return "", true
@@ -160,17 +160,17 @@ func (m *Model) slotKey(name string) (line string, taken bool) {
 	return "", true
 }
 
-// move describes a slot that moves between two masters. If the slot is not open, to is the master that the learner
+// migration describes a slot that moves between two masters. If the slot is not open, to is the master that the learner
 // compares with.
-type move struct {
+type migration struct {
 	from, to             string
 	migrating, importing bool // as from and to report it
 }
 
-func (v move) open() bool { return v.migrating || v.importing }
+func (v migration) open() bool { return v.migrating || v.importing }
 
-func (m *Model) move() move {
-	var mv move
+func (m *Model) move() migration {
+	var mv migration
 	for _, n := range m.view.Nodes {
 		if n.Cluster == nil || n.State != lab.StateUp || n.Silent {
 			continue
@@ -193,13 +193,13 @@ func (m *Model) move() move {
 	}
 	masters = slices.DeleteFunc(masters, func(id string) bool { return id == mv.from })
 	if len(masters) > 0 {
-		mv.to = masters[max(0, slices.Index(masters, m.other))]
+		mv.to = masters[max(0, slices.Index(masters, m.otherMaster))]
 	}
 	return mv
 }
 
-// nextOther selects another master to compare with.
-func (m *Model) nextOther(forward bool) {
+// selectNextMaster selects another master to compare with.
+func (m *Model) selectNextMaster(forward bool) {
 	mv, masters := m.move(), m.masters()
 	masters = slices.DeleteFunc(masters, func(id string) bool { return id == mv.from })
 	if mv.open() || len(masters) == 0 {
@@ -209,7 +209,7 @@ func (m *Model) nextOther(forward bool) {
 	if forward {
 		step = 1
 	}
-	m.other = masters[(slices.Index(masters, mv.to)+step)%len(masters)]
+	m.otherMaster = masters[(slices.Index(masters, mv.to)+step)%len(masters)]
 }
 
 // masters lists the running masters.

@@ -18,15 +18,15 @@ func newInput() textinput.Model {
 	return in
 }
 
-// typed handles a key while the learner types a slot or a key.
-func (m *Model) typed(key tea.KeyMsg) {
+// handleInput handles a key while the learner types a slot or a key.
+func (m *Model) handleInput(key tea.KeyMsg) {
 	switch key.String() {
 	case "esc":
 		m.typing = false
 	case "enter":
 		m.typing = false
 		if text := m.input.Value(); text != "" {
-			slot, name := place(text)
+			slot, name := parseTarget(text)
 			m.goTo(oneSlot, slot, name)
 		}
 	default:
@@ -34,8 +34,8 @@ func (m *Model) typed(key tea.KeyMsg) {
 	}
 }
 
-// place parses the input: a slot's number or, if it is none, a key.
-func place(text string) (slot int, key string) {
+// parseTarget parses the input: a slot's number or, if it is none, a key.
+func parseTarget(text string) (slot int, key string) {
 	if n, err := strconv.Atoi(text); err == nil && 0 <= n && n < lab.SlotCount {
 		return n, ""
 	}

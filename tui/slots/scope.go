@@ -11,18 +11,18 @@ import (
 
 // The number of lines besides the keys: the slot's owner, the heading, two keys at once, a new key, and
 // the last line.
-const aroundKeys = 5
+const headerLines = 5
 
 // keyRows returns how many keys are visible.
-func (m *Model) keyRows() int { return max(1, m.height-aroundKeys) }
+func (m *Model) keyRows() int { return max(1, m.height-headerLines) }
 
 // slotLines draws one slot: which master has its keys, and the replies for them.
 func (d drawer) slotLines() []string {
 	mv := d.move()
-	if !d.answered() {
+	if !d.answerIsCurrent() {
 		return []string{d.ownerLine(mv)}
 	}
-	lines := []string{d.ownerLine(mv) + "  " + i18n.TopoKeys.In(d.lang) + " " + d.ends(mv)}
+	lines := []string{d.ownerLine(mv) + "  " + i18n.TopoKeys.In(d.lang) + " " + d.keyCountsLine(mv)}
 	first := 0
 	for _, r := range d.answer.rows {
 		first = max(first, widget.Width(d.label(r)))
@@ -36,13 +36,13 @@ func (d drawer) slotLines() []string {
 	lines = append(lines, line("GET", d.head(mv.from, mv.migrating, i18n.SlotsMigrating.In(d.lang)), d.head(mv.to, mv.importing, i18n.SlotsImporting.In(d.lang)),
 		d.theme.Bold.Render(i18n.SlotsClient.In(d.lang))))
 	for _, r := range d.answer.rows {
-		lines = append(lines, line(d.label(r), d.reply(r, 0), d.reply(r, 1), d.clientSaw(r)))
+		lines = append(lines, line(d.label(r), d.reply(r, 0), d.reply(r, 1), d.clientResult(r)))
 	}
 	return append(widget.FitBlock(lines, d.width, d.height-1), d.keysLine())
 }
 
 // ownerLine says which master has the slot under the cursor, and whether the slot is moving.
-func (d drawer) ownerLine(mv move) string {
+func (d drawer) ownerLine(mv migration) string {
 	text := d.theme.Bold.Render(fmt.Sprintf("%s %d", i18n.SlotsOne.In(d.lang), d.slot)) + "  "
 	switch owner := d.owner(d.slot); {
 	case mv.open():
@@ -55,8 +55,8 @@ func (d drawer) ownerLine(mv move) string {
 	return text
 }
 
-// ends says how many keys each of the two masters has.
-func (d drawer) ends(mv move) string {
+// keyCountsLine says how many keys each of the two masters has.
+func (d drawer) keyCountsLine(mv migration) string {
 	text := fmt.Sprintf("%s %d", mv.from, d.answer.totals[0])
 	if mv.to != "" {
 		text += fmt.Sprintf(" · %s %d", mv.to, d.answer.totals[1])
@@ -78,13 +78,13 @@ func (d drawer) label(r row) string {
 	case r.command[0] == "MGET":
 		return i18n.SlotsTwoKeys.In(d.lang)
 	case r.at == [2]bool{}:
-		return fmt.Sprintf(i18n.SlotsNewKeyFmt.In(d.lang), shown(r.name))
+		return fmt.Sprintf(i18n.SlotsNewKeyFmt.In(d.lang), displayKey(r.name))
 	}
-	return shown(r.name)
+	return displayKey(r.name)
 }
 
-// shown returns a key in readable form. It quotes a key with unprintable bytes.
-func shown(name string) string {
+// displayKey returns a key in readable form. It quotes a key with unprintable bytes.
+func displayKey(name string) string {
 	for _, r := range name {
 		if !unicode.IsPrint(r) || r == unicode.ReplacementChar {
 			return resp.Quote(name)
@@ -103,8 +103,8 @@ func (d drawer) reply(r row, end int) string {
 	return mark + style.Render(text)
 }
 
-// clientSaw draws what a cluster client finally gets, and the redirection that led there.
-func (d drawer) clientSaw(r row) string {
+// clientResult draws what a cluster client finally gets, and the redirection that led there.
+func (d drawer) clientResult(r row) string {
 	text, style := d.replyText(r.client)
 	if r.by != "" {
 		return d.theme.Warn.Render(r.by+" → ") + style.Render(text)

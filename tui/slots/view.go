@@ -40,7 +40,7 @@ func (m *Model) View(t *widget.Theme, lang i18n.Lang) []string {
 func (m *Model) Status(lang i18n.Lang) string {
 	switch {
 	case m.level == allSlots:
-		return fmt.Sprintf(i18n.SlotsMapFmt.In(lang), m.perCell())
+		return fmt.Sprintf(i18n.SlotsMapFmt.In(lang), m.slotsPerCell())
 	case m.level == someSlots:
 		return i18n.SlotsListLegend.In(lang)
 	case m.IsOpen():
@@ -49,8 +49,8 @@ func (m *Model) Status(lang i18n.Lang) string {
 	return i18n.SlotsStable.In(lang)
 }
 
-// letters stand for masters where there is room for only one cell. The first node is "1".
-const letters = "123456789abcdefghijklmnopqrstuvwxyz"
+// masterLetters stand for masters where there is room for only one cell. The first node is "1".
+const masterLetters = "123456789abcdefghijklmnopqrstuvwxyz"
 
 // letter returns the sign for a master: "·" for none, "?" for a node outside the lab.
 func (d drawer) letter(owner string) string {
@@ -58,8 +58,8 @@ func (d drawer) letter(owner string) string {
 		return "·"
 	}
 	for i, n := range d.view.Nodes {
-		if n.ID == owner && i < len(letters) {
-			return letters[i : i+1]
+		if n.ID == owner && i < len(masterLetters) {
+			return masterLetters[i : i+1]
 		}
 	}
 	return "?"
@@ -87,7 +87,7 @@ func (d drawer) legend() string {
 
 // mapLines draws all slots. Each cell stands for the same number of slots.
 func (d drawer) mapLines() []string {
-	lines, perRow := []string{d.legend()}, d.perCell()*d.columns()
+	lines, perRow := []string{d.legend()}, d.slotsPerCell()*d.columns()
 	for r := range mapRows {
 		label := ""
 		if d.width >= d.columns()+6 {
@@ -95,7 +95,7 @@ func (d drawer) mapLines() []string {
 		}
 		lines = append(lines, label+d.cells(r*perRow, (r+1)*perRow))
 	}
-	return append(widget.FitBlock(lines, d.width, d.height-1), d.here(d.span()))
+	return append(widget.FitBlock(lines, d.width, d.height-1), d.describeSlots(d.cursorSpan()))
 }
 
 // cells draws the cells for the slots in [from, to). It renders neighbouring cells of the same kind together.
@@ -103,8 +103,8 @@ func (d drawer) cells(from, to int) string {
 	var row, run strings.Builder
 	var like lipgloss.Style
 	last := ""
-	for first := from; first < to; first += d.perCell() {
-		text, kind, style := d.cell(lab.Slots{First: first, Last: first + d.perCell() - 1})
+	for first := from; first < to; first += d.slotsPerCell() {
+		text, kind, style := d.cell(lab.Slots{First: first, Last: first + d.slotsPerCell() - 1})
 		if kind != last {
 			row.WriteString(like.Render(run.String()))
 			run.Reset()
@@ -118,10 +118,10 @@ func (d drawer) cells(from, to int) string {
 // cell returns a cell of the map: the letter of the master, "+" for several masters, "*" if a slot in it is open. Cells of
 // the same kind have the same style.
 func (d drawer) cell(of lab.Slots) (text, kind string, style lipgloss.Style) {
-	if of == d.span() {
+	if of == d.cursorSpan() {
 		return "█", "cursor", d.theme.Bold
 	}
-	if len(d.opened(of)) > 0 {
+	if len(d.openSlots(of)) > 0 {
 		return "*", "open", d.theme.Primary
 	}
 	owner := d.owner(of.First)
@@ -134,8 +134,8 @@ func (d drawer) cell(of lab.Slots) (text, kind string, style lipgloss.Style) {
 	return text, "of " + owner, d.style(owner).Reverse(true)
 }
 
-// opened lists the open slots among the given ones.
-func (d drawer) opened(of lab.Slots) []lab.Moving {
+// openSlots lists the open slots among the given ones.
+func (d drawer) openSlots(of lab.Slots) []lab.Moving {
 	var found []lab.Moving
 	for _, o := range d.moving {
 		if o.First, o.Last = max(o.First, of.First), min(o.Last, of.Last); o.First <= o.Last {
@@ -145,22 +145,22 @@ func (d drawer) opened(of lab.Slots) []lab.Moving {
 	return found
 }
 
-// here describes some slots in one line: their masters and which slots are open.
-func (d drawer) here(of lab.Slots) string {
+// describeSlots describes some slots in one line: their masters and which slots are open.
+func (d drawer) describeSlots(of lab.Slots) string {
 	text := d.theme.Bold.Render(i18n.TopoSlots.In(d.lang) + " " + of.String())
 	for _, o := range d.owned {
 		if first, last := max(o.First, of.First), min(o.Last, of.Last); first <= last {
-			text += "  " + d.share(lab.Slots{First: first, Last: last}, of, o)
+			text += "  " + d.describeShare(lab.Slots{First: first, Last: last}, of, o)
 		}
 	}
-	for _, o := range d.opened(of) {
+	for _, o := range d.openSlots(of) {
 		text += "  " + d.theme.Warn.Render(fmt.Sprintf("%s: %s → %s", o.Slots, o.From, o.To))
 	}
 	return widget.Cut(text, d.width)
 }
 
-// share describes a master's part of some slots. It says so if not all nodes agree.
-func (d drawer) share(part, of lab.Slots, o lab.Owned) string {
+// describeShare describes a master's part of some slots. It says so if not all nodes agree.
+func (d drawer) describeShare(part, of lab.Slots, o lab.Owned) string {
 	text := o.Node
 	if text == "" {
 		text = i18n.SlotsNobody.In(d.lang)
@@ -176,13 +176,13 @@ func (d drawer) share(part, of lab.Slots, o lab.Owned) string {
 
 // listLines lists the slots of a cell with the numbers of their keys.
 func (d drawer) listLines() []string {
-	lines, of := []string{d.legend()}, d.span()
-	rows, width := d.perCell()/listed, d.width/listed
-	top := max(0, min((d.slot-of.First)/listed-(d.height-3), rows-(d.height-2)))
+	lines, of := []string{d.legend()}, d.cursorSpan()
+	rows, width := d.slotsPerCell()/slotsPerRow, d.width/slotsPerRow
+	top := max(0, min((d.slot-of.First)/slotsPerRow-(d.height-3), rows-(d.height-2)))
 	for r := top; r < min(rows, top+d.height-2); r++ {
 		line := ""
-		for c := range listed {
-			line += widget.Fit(d.entry(of.First+r*listed+c), width)
+		for c := range slotsPerRow {
+			line += widget.Fit(d.entry(of.First+r*slotsPerRow+c), width)
 		}
 		lines = append(lines, line)
 	}
@@ -196,14 +196,14 @@ func (d drawer) entry(slot int) string {
 	}
 	owner := d.owner(slot)
 	text := mark + d.style(owner).Reverse(true).Render(d.letter(owner)) + style.Render(fmt.Sprintf(" %5d", slot))
-	if keys, ok := d.answer.counts[slot]; ok && d.answered() {
+	if keys, ok := d.answer.counts[slot]; ok && d.answerIsCurrent() {
 		amount := d.theme.Accent
 		if keys == 0 {
 			amount = d.theme.Faint
 		}
 		text += amount.Render(fmt.Sprintf(" %d", keys))
 	}
-	for _, o := range d.opened(lab.Slots{First: slot, Last: slot}) {
+	for _, o := range d.openSlots(lab.Slots{First: slot, Last: slot}) {
 		text += d.theme.Warn.Render(" →" + d.letter(o.To))
 	}
 	return text
@@ -213,7 +213,7 @@ func (d drawer) entry(slot int) string {
 func (d drawer) prompt() string {
 	text, leads := d.input.Value(), d.theme.Faint.Render(i18n.SlotsPrompt.In(d.lang))
 	if text != "" {
-		number, key := place(text)
+		number, key := parseTarget(text)
 		leads = fmt.Sprintf("→ %s %d", i18n.SlotsOne.In(d.lang), number)
 		if tag := string(slot.Tag([]byte(key))); tag != key {
 			leads += "  " + fmt.Sprintf(i18n.SlotsTagFmt.In(d.lang), tag)

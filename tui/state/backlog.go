@@ -25,14 +25,14 @@ type Backlog struct {
 	Changed func(reason error)
 
 	mu    sync.Mutex
-	files map[string]*unsaved // by path
-	write writeFunc           // nil except in tests
+	files map[string]*pendingWrite // by path
+	write writeFunc                // nil except in tests
 }
 
 type writeFunc func(*os.File, []byte) (int, error)
 
-// unsaved is what a file lacks. Only one of the first three fields is set.
-type unsaved struct {
+// pendingWrite is what a file lacks. Only one of the first three fields is set.
+type pendingWrite struct {
 	attempts []Attempt         // of a record
 	changes  []func(*document) // of a progress file
 	content  []byte            // of any other file
@@ -48,19 +48,19 @@ func Full(err error) bool {
 
 // Replace replaces a file that everybody may read, now or as soon as possible.
 func (b *Backlog) Replace(path string, content []byte) {
-	_ = b.add(path, func(u *unsaved) { u.content = content }) // Changed has the error
+	_ = b.add(path, func(u *pendingWrite) { u.content = content }) // Changed has the error
 }
 
 // add changes what a file lacks, and tries to write it.
-func (b *Backlog) add(path string, change func(*unsaved)) error {
+func (b *Backlog) add(path string, change func(*pendingWrite)) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	defer b.report(len(b.files))
+	defer b.notifyChange(len(b.files))
 	if b.files == nil {
-		b.files = map[string]*unsaved{}
+		b.files = map[string]*pendingWrite{}
 	}
 	if b.files[path] == nil {
-		b.files[path] = &unsaved{}
+		b.files[path] = &pendingWrite{}
 	}
 	change(b.files[path])
 	if err := b.save(path); err != nil {
@@ -69,25 +69,25 @@ func (b *Backlog) add(path string, change func(*unsaved)) error {
 	return nil
 }
 
-// lacking returns what a file lacks. The caller holds mu.
-func (b *Backlog) lacking(path string) unsaved {
+// pendingFor returns what a file lacks. The caller holds mu.
+func (b *Backlog) pendingFor(path string) pendingWrite {
 	if u := b.files[path]; u != nil {
 		return *u
 	}
-	return unsaved{}
+	return pendingWrite{}
 }
 
-// report calls Changed if the first file has begun to wait, or the last one was written. The caller holds mu.
-func (b *Backlog) report(waitedBefore int) {
+// notifyChange calls Changed if the first file has begun to wait, or the last one was written. The caller holds mu.
+func (b *Backlog) notifyChange(waitedBefore int) {
 	if b.Changed != nil && (waitedBefore == 0) != (len(b.files) == 0) {
-		b.Changed(b.reason())
+		b.Changed(b.firstError())
 	}
 }
 
 func (b *Backlog) paths() []string { return slices.Sorted(maps.Keys(b.files)) }
 
-// reason returns why the first file can't be written, or nil. The caller holds mu.
-func (b *Backlog) reason() error {
+// firstError returns why the first file can't be written, or nil. The caller holds mu.
+func (b *Backlog) firstError() error {
 	if len(b.files) == 0 {
 		return nil
 	}
@@ -98,28 +98,28 @@ func (b *Backlog) reason() error {
 func (b *Backlog) Err() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.reason()
+	return b.firstError()
 }
 
 // Flush tries to write everything, and then returns what Err does.
 func (b *Backlog) Flush() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	defer b.report(len(b.files))
+	defer b.notifyChange(len(b.files))
 	for _, path := range b.paths() {
 		_ = b.save(path) // reason has the error
 	}
-	return b.reason()
+	return b.firstError()
 }
 
-// retryEvery is the time between two tries to write.
-const retryEvery = 2 * time.Second
+// retryInterval is the time between two tries to write.
+const retryInterval = 2 * time.Second
 
 // Retry calls Flush regularly until ctx ends.
 func (b *Backlog) Retry(ctx context.Context) {
 	for {
 		select {
-		case <-time.After(retryEvery):
+		case <-time.After(retryInterval):
 			_ = b.Flush() // Changed has the error
 		case <-ctx.Done():
 			return
@@ -130,24 +130,24 @@ func (b *Backlog) Retry(ctx context.Context) {
 // save writes what a file lacks. The caller holds mu.
 func (b *Backlog) save(path string) error {
 	u := b.files[path]
-	if u.err = cause(b.writeFile(path, u)); u.err == nil {
+	if u.err = rootCause(b.writeFile(path, u)); u.err == nil {
 		delete(b.files, path)
 	}
 	return u.err
 }
 
-func (b *Backlog) writeFile(path string, u *unsaved) error {
+func (b *Backlog) writeFile(path string, u *pendingWrite) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil { // a full disk may have had no room for it
 		return err
 	}
 	if u.attempts != nil {
-		return appendLines(path, u.lines(), b.writer())
+		return appendLines(path, u.encodeAttempts(), b.writer())
 	}
-	content, err := u.whole(path)
+	content, err := u.fullContent(path)
 	if err != nil {
 		return err
 	}
-	return replace(path, content, u.perm(), b.writer())
+	return replaceFile(path, content, u.perm(), b.writer())
 }
 
 func (b *Backlog) writer() writeFunc {
@@ -157,8 +157,8 @@ func (b *Backlog) writer() writeFunc {
 	return b.write
 }
 
-// cause removes the name of a temporary file from an error, and puts the usual cause into words that both languages have.
-func cause(err error) error {
+// rootCause removes the name of a temporary file from an error, and puts the usual cause into words that both languages have.
+func rootCause(err error) error {
 	if Full(err) {
 		return errFull
 	}
@@ -170,15 +170,15 @@ func cause(err error) error {
 
 var errFull = say.Errorf("the disk is full", "磁盘已满")
 
-func (u *unsaved) perm() fs.FileMode {
+func (u *pendingWrite) perm() fs.FileMode {
 	if u.changes != nil {
 		return 0o600
 	}
 	return 0o644
 }
 
-// lines returns the attempts as lines of a record.
-func (u *unsaved) lines() (lines []byte) {
+// encodeAttempts returns the attempts as lines of a record.
+func (u *pendingWrite) encodeAttempts() (lines []byte) {
 	for _, a := range u.attempts {
 		line, _ := json.Marshal(a) // fails only for a year beyond 9999
 		lines = append(append(lines, line...), '\n')
@@ -186,15 +186,15 @@ func (u *unsaved) lines() (lines []byte) {
 	return lines
 }
 
-// whole returns the content that a file should have.
-func (u *unsaved) whole(path string) ([]byte, error) {
+// fullContent returns the content that a file should have.
+func (u *pendingWrite) fullContent(path string) ([]byte, error) {
 	switch {
 	case u.attempts != nil:
 		old, err := os.ReadFile(path)
 		if _, missing := os.Stat(path); missing == nil && err != nil {
 			return nil, err
 		}
-		return append(repaired(old), u.lines()...), nil
+		return append(repaired(old), u.encodeAttempts()...), nil
 	case u.changes != nil:
 		doc, err := u.progress(path)
 		if err != nil && !errors.Is(err, errDamaged) { // a newer redislab may have written the file, and this version would lose data that it doesn't know
@@ -209,7 +209,7 @@ func (u *unsaved) whole(path string) ([]byte, error) {
 
 // progress reads a progress file and applies the changes. It reads the file each time, so that two running programs don't undo each other's
 // changes.
-func (u unsaved) progress(path string) (document, error) {
+func (u pendingWrite) progress(path string) (document, error) {
 	doc, err := read(path)
 	for _, change := range u.changes {
 		change(&doc)

@@ -64,7 +64,7 @@ func TestFullDiskLosesNothing(t *testing.T) {
 		wantSaved(t, dir, 1)
 
 		free()
-		time.Sleep(retryEvery)
+		time.Sleep(retryInterval)
 		synctest.Wait()
 		wantSaved(t, dir, 3)
 		if other, _ := os.ReadFile(filepath.Join(dir, "other")); string(other) != "whole" {

@@ -44,11 +44,11 @@ type Attempt struct {
 // Note appends an attempt to the record and saves the lesson's best points.
 func (s *Store) Note(a Attempt) error {
 	s.attempts = append(s.attempts, a)
-	err := s.backlog.add(s.record(), func(u *unsaved) { u.attempts = append(u.attempts, a) })
+	err := s.backlog.add(s.record(), func(u *pendingWrite) { u.attempts = append(u.attempts, a) })
 	if a.Points <= s.Points(a.Lesson) {
 		return err
 	}
-	return cmp.Or(s.change(func(d *document) { d.lesson(a.Lesson).Points = a.Points }), err)
+	return cmp.Or(s.update(func(d *document) { d.lesson(a.Lesson).Points = a.Points }), err)
 }
 
 // Points returns the best result of a challenge, or 0 if it was never solved.
@@ -84,11 +84,11 @@ func CheckRecord(path string) (list []Attempt, skipped []int, err error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, nil, err
 	}
-	for i, line := range strings.Split(decoded(data), "\n") {
+	for i, line := range strings.Split(decodeText(data), "\n") {
 		var a Attempt
 		switch {
 		case json.Unmarshal([]byte(line), &a) == nil && a.Lesson != "":
-			list = append(list, a.current())
+			list = append(list, a.withCurrentNames())
 		case strings.TrimSpace(line) != "":
 			skipped = append(skipped, i+1)
 		}
@@ -96,8 +96,8 @@ func CheckRecord(path string) (list []Attempt, skipped []int, err error) {
 	return list, skipped, nil
 }
 
-// current returns the attempt with today's names. A step that has moved to another lesson under its own name is still the same step.
-func (a Attempt) current() Attempt {
+// withCurrentNames returns the attempt with today's names. A step that has moved to another lesson under its own name is still the same step.
+func (a Attempt) withCurrentNames() Attempt {
 	was := a
 	_, _, a.Answer = exercises.Current(was.Lesson, was.Step, was.Answer)
 	a.Lesson, a.Step, a.Guess = exercises.Current(was.Lesson, was.Step, was.Guess)
@@ -107,16 +107,16 @@ func (a Attempt) current() Attempt {
 	return a
 }
 
-// decoded returns the text of a file that an editor may have saved. A damaged file stays as it is, because most of its lines are still good.
-func decoded(data []byte) string {
+// decodeText returns the text of a file that an editor may have saved. A damaged file stays as it is, because most of its lines are still good.
+func decodeText(data []byte) string {
 	if text, err := textfile.Decode(data); err == nil {
 		return text
 	}
 	return string(data)
 }
 
-// mendRecord makes sure that lines can be appended to a record: it must be in UTF-8 and end with a whole line.
-func mendRecord(path string) error {
+// repairRecord makes sure that lines can be appended to a record: it must be in UTF-8 and end with a whole line.
+func repairRecord(path string) error {
 	data, err := textfile.ReadBytes(path, textfile.MaxLogSize)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -134,5 +134,5 @@ func repaired(record []byte) []byte {
 	if len(record) == 0 {
 		return nil
 	}
-	return []byte(strings.TrimSuffix(decoded(record), "\n") + "\n")
+	return []byte(strings.TrimSuffix(decodeText(record), "\n") + "\n")
 }

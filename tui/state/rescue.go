@@ -20,7 +20,7 @@ func (b *Backlog) Close(dir string, spare []string, out io.Writer) error {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	problem := say.Textf("these files could not be saved in %s (%v):\n  %s", "以下文件未能保存到 %s（%v）：\n  %s", dir, reason, strings.Join(b.names(dir), "\n  "))
+	problem := say.Textf("these files could not be saved in %s (%v):\n  %s", "以下文件未能保存到 %s（%v）：\n  %s", dir, reason, strings.Join(b.unsavedPaths(dir), "\n  "))
 	for _, parent := range spare {
 		if to, err := b.copyTo(dir, parent); err == nil {
 			return say.Errorf("%v\nNothing is lost: they are complete in %s. When there is room, copy that folder's content into %s, before you use it again",
@@ -28,9 +28,9 @@ func (b *Backlog) Close(dir string, spare []string, out io.Writer) error {
 		}
 	}
 	for _, path := range b.paths() {
-		content, err := b.files[path].whole(path)
+		content, err := b.files[path].fullContent(path)
 		if err != nil {
-			content = fmt.Appendf(b.files[path].lines(), "(incomplete: %v)\n", err)
+			content = fmt.Appendf(b.files[path].encodeAttempts(), "(incomplete: %v)\n", err)
 		}
 		fmt.Fprintf(out, "==> %s <==\n%s", path, content)
 	}
@@ -38,8 +38,8 @@ func (b *Backlog) Close(dir string, spare []string, out io.Writer) error {
 		"%v\n其他目录也没有空间，文件内容已打印在上方。请把它复制到这些文件中，否则会丢失", problem)
 }
 
-// names returns the paths of the unsaved files within dir. The caller holds mu.
-func (b *Backlog) names(dir string) (names []string) {
+// unsavedPaths returns the paths of the unsaved files within dir. The caller holds mu.
+func (b *Backlog) unsavedPaths(dir string) (names []string) {
 	for _, path := range b.paths() {
 		name, _ := filepath.Rel(dir, path) // all paths begin with dir
 		names = append(names, name)
@@ -52,9 +52,9 @@ func (b *Backlog) copyTo(dir, parent string) (to string, err error) {
 	if to, err = os.MkdirTemp(parent, "unsaved-redislab-"); err != nil {
 		return "", err
 	}
-	for _, name := range b.names(dir) {
+	for _, name := range b.unsavedPaths(dir) {
 		path := filepath.Join(dir, name)
-		content, err := b.files[path].whole(path)
+		content, err := b.files[path].fullContent(path)
 		if err == nil {
 			err = os.MkdirAll(filepath.Dir(filepath.Join(to, name)), 0o755)
 		}

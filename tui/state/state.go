@@ -87,15 +87,15 @@ func (b *Backlog) Open(dir string) (s *Store, notice string, err error) {
 	if err := Make(dir); err != nil {
 		return nil, "", fmt.Errorf("progress folder %s: %w; name another with --state-dir", dir, err)
 	}
-	removeUnfinished(dir)
-	if err = mendRecord(s.record()); err == nil || Full(err) {
+	removeTempFiles(dir)
+	if err = repairRecord(s.record()); err == nil || Full(err) {
 		s.attempts, err = ReadRecord(s.record())
 	}
 	if err != nil {
 		return nil, "", fmt.Errorf("record: %w; name another folder with --state-dir", err)
 	}
-	s.attempts = append(s.attempts, b.lacking(s.record()).attempts...)
-	doc, err := b.lacking(s.path).progress(s.path)
+	s.attempts = append(s.attempts, b.pendingFor(s.record()).attempts...)
+	doc, err := b.pendingFor(s.path).progress(s.path)
 	if err == nil {
 		s.doc = doc
 		s.attempts = slices.DeleteFunc(s.attempts, func(a Attempt) bool { return !a.At.After(doc.Reset) })
@@ -113,13 +113,13 @@ func (b *Backlog) Open(dir string) (s *Store, notice string, err error) {
 
 func empty() document { return document{Version: version, Lessons: map[string]*Lesson{}} }
 
-// unfinished is the name pattern of a file that is still being written.
-const unfinished = ".progress-*"
+// tempFilePattern is the name pattern of a file that is still being written.
+const tempFilePattern = ".progress-*"
 
-// removeUnfinished removes files that programs left when they were killed while writing. It spares files younger than a minute,
+// removeTempFiles removes files that programs left when they were killed while writing. It spares files younger than a minute,
 // because a program may still write them.
-func removeUnfinished(dir string) {
-	names, _ := filepath.Glob(filepath.Join(dir, unfinished)) // an error means that the folder's name is not a valid pattern; then the files stay
+func removeTempFiles(dir string) {
+	names, _ := filepath.Glob(filepath.Join(dir, tempFilePattern)) // an error means that the folder's name is not a valid pattern; then the files stay
 	for _, name := range names {
 		if info, err := os.Stat(name); err == nil && time.Since(info.ModTime()) > time.Minute {
 			_ = os.Remove(name)
@@ -141,7 +141,7 @@ func Make(dir string) error {
 
 // Writable returns an error if no file can be created in dir.
 func Writable(dir string) error {
-	f, err := os.CreateTemp(dir, unfinished)
+	f, err := os.CreateTemp(dir, tempFilePattern)
 	if err != nil {
 		return err
 	}
@@ -159,7 +159,7 @@ func read(path string) (document, error) {
 	if err != nil {
 		return doc, err
 	}
-	if err := json.Unmarshal([]byte(decoded(b)), &doc); err != nil {
+	if err := json.Unmarshal([]byte(decodeText(b)), &doc); err != nil {
 		return empty(), fmt.Errorf("%w: %w", errDamaged, err)
 	}
 	if doc.Version > version {
@@ -178,7 +178,7 @@ func (d *document) addMerged() {
 		for mode, steps := range l.Steps {
 			for _, step := range steps {
 				if lesson, now, _ := exercises.Current(id, step, ""); lesson != id {
-					d.pass(lesson, mode, now)
+					d.markPassed(lesson, mode, now)
 				}
 			}
 		}
@@ -196,7 +196,7 @@ func (s *Store) Settings() Settings { return s.doc.Settings }
 
 // SetSettings saves settings.
 func (s *Store) SetSettings(set Settings) error {
-	return s.change(func(d *document) { d.Settings = set })
+	return s.update(func(d *document) { d.Settings = set })
 }
 
 // Passed reports whether a step was passed in a mode.
@@ -221,12 +221,12 @@ func (s *Store) Finished(lesson, mode string) bool {
 
 // Pass records that a step was passed.
 func (s *Store) Pass(lesson, mode, step string) error {
-	return s.change(func(d *document) { d.pass(lesson, mode, step) })
+	return s.update(func(d *document) { d.markPassed(lesson, mode, step) })
 }
 
 // Finish records that a lesson was finished. Only the first time is kept.
 func (s *Store) Finish(lesson, mode string, at time.Time) error {
-	return s.change(func(d *document) {
+	return s.update(func(d *document) {
 		l := d.lesson(lesson)
 		if l.Finished[mode].IsZero() {
 			l.Finished[mode] = at.UTC().Truncate(time.Second)
@@ -238,10 +238,10 @@ func (s *Store) Finish(lesson, mode string, at time.Time) error {
 func (s *Store) Reset() error {
 	s.attempts = nil
 	now := time.Now().UTC()
-	return s.change(func(d *document) { d.Lessons, d.Reset = map[string]*Lesson{}, now })
+	return s.update(func(d *document) { d.Lessons, d.Reset = map[string]*Lesson{}, now })
 }
 
-func (d *document) pass(lesson, mode, step string) {
+func (d *document) markPassed(lesson, mode, step string) {
 	l := d.lesson(lesson)
 	if !slices.Contains(l.Steps[mode], step) {
 		l.Steps[mode] = append(l.Steps[mode], step)
@@ -263,9 +263,9 @@ func (d *document) lesson(id string) *Lesson {
 	return l
 }
 
-// change applies f to the progress and saves it.
-func (s *Store) change(f func(*document)) error {
-	return s.backlog.add(s.path, func(u *unsaved) {
+// update applies f to the progress and saves it.
+func (s *Store) update(f func(*document)) error {
+	return s.backlog.add(s.path, func(u *pendingWrite) {
 		u.changes = append(u.changes, f)
 		doc, err := u.progress(s.path)
 		if err == nil {

@@ -14,11 +14,11 @@ import (
 
 // Replace writes a file of a state folder in one step, so that a crash or a full disk leaves either the old or the new content.
 func Replace(path string, data []byte, perm fs.FileMode) error {
-	return replace(path, data, perm, (*os.File).Write)
+	return replaceFile(path, data, perm, (*os.File).Write)
 }
 
-func replace(path string, data []byte, perm fs.FileMode, write writeFunc) error {
-	tmp, err := os.CreateTemp(filepath.Dir(path), unfinished)
+func replaceFile(path string, data []byte, perm fs.FileMode, write writeFunc) error {
+	tmp, err := os.CreateTemp(filepath.Dir(path), tempFilePattern)
 	if err != nil {
 		return err
 	}
@@ -35,8 +35,8 @@ func replace(path string, data []byte, perm fs.FileMode, write writeFunc) error 
 
 // appendLines appends all lines to a record, or none.
 func appendLines(path string, lines []byte, write writeFunc) error {
-	if !endsWithLine(path) {
-		if err := mendRecord(path); err != nil {
+	if !endsWithNewline(path) {
+		if err := repairRecord(path); err != nil {
 			return err
 		}
 	}
@@ -55,8 +55,8 @@ func appendLines(path string, lines []byte, write writeFunc) error {
 	return err
 }
 
-// endsWithLine reports whether a file ends with a whole line of JSON in UTF-8.
-func endsWithLine(path string) bool {
+// endsWithNewline reports whether a file ends with a whole line of JSON in UTF-8.
+func endsWithNewline(path string) bool {
 	f, err := os.Open(path)
 	if err != nil {
 		return false

@@ -34,11 +34,11 @@ type Config struct {
 	Dismiss    func(student string)       // ends a student's program; must not block
 }
 
-// form is what the screen shows.
-type form int
+// viewKind is what the screen shows.
+type viewKind int
 
 const (
-	students form = iota
+	studentsView viewKind = iota
 	screen
 	chart
 	logins
@@ -51,10 +51,10 @@ type Model struct {
 	cfg    Config
 	common *page.Common
 	class  roster.Overview
-	form   form
+	view   viewKind
 	notice string
 
-	chosen   string // the student under the cursor, who keeps it when the list changes; "" for the first one
+	selected string // the student under the cursor, who keeps it when the list changes; "" for the first one
 	x, y     int    // how far the form is scrolled
 	poll     int
 	revealed bool // the chart marks the right answer
@@ -89,11 +89,11 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		m.common.SetSize(msg.Width, msg.Height)
 	case tea.KeyMsg:
 		if msg.Type != tea.KeyRunes || msg.Paste {
-			cmds = append(cmds, m.key(msg))
+			cmds = append(cmds, m.handleKey(msg))
 			break
 		}
 		for _, r := range msg.Runes { // letters that arrive in one read are one message
-			cmds = append(cmds, m.key(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune{r}, Alt: msg.Alt}))
+			cmds = append(cmds, m.handleKey(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune{r}, Alt: msg.Alt}))
 		}
 	}
 	m.class = m.cfg.Roster.Overview(m.common.Lang)
@@ -102,41 +102,41 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 
 // cursor returns the index of the chosen student.
 func (m *Model) cursor() int {
-	return max(0, slices.IndexFunc(m.class.Rows, func(r roster.Row) bool { return r.Name == m.chosen }))
+	return max(0, slices.IndexFunc(m.class.Rows, func(r roster.Row) bool { return r.Name == m.selected }))
 }
 
-func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
+func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
 	m.notice = ""
 	switch {
 	case m.draft != nil:
-		m.write(msg)
+		m.editDraft(msg)
 		return nil
 	case m.question != nil:
 		return m.answer(msg)
 	}
 	switch key := msg.String(); key {
 	case "q", "ctrl+c":
-		if key == "ctrl+c" || m.form == students {
-			return m.end()
+		if key == "ctrl+c" || m.view == studentsView {
+			return m.endClass()
 		}
-		m.show(students)
+		m.show(studentsView)
 	case "esc":
-		if m.form == students {
-			m.chosen = ""
+		if m.view == studentsView {
+			m.selected = ""
 		}
-		m.show(students)
+		m.show(studentsView)
 	case "enter", "m", "x":
-		m.aboutStudent(key)
+		m.handleStudentKey(key)
 	case "a":
 		m.compose("")
 	case "p":
 		m.class.Paused = !m.class.Paused
 		m.cfg.Roster.Pause(m.class.Paused)
 	case "b", "r", "i", "?":
-		if f := map[string]form{"b": chart, "r": logins, "i": invitation, "?": help}[key]; f != m.form {
+		if f := map[string]viewKind{"b": chart, "r": logins, "i": invitation, "?": help}[key]; f != m.view {
 			m.show(f)
 		} else {
-			m.show(students)
+			m.show(studentsView)
 		}
 	case "L":
 		m.common.SetLang(i18n.Other(m.common.Lang))
@@ -146,32 +146,32 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 	return nil
 }
 
-func (m *Model) show(f form) {
+func (m *Model) show(f viewKind) {
 	if f == screen {
-		m.cfg.Roster.Watch(m.chosen)
-	} else if m.form == screen {
+		m.cfg.Roster.Watch(m.selected)
+	} else if m.view == screen {
 		m.cfg.Roster.Watch("")
 	}
-	m.form, m.x, m.y, m.poll, m.revealed = f, 0, 0, m.class.Current, false
+	m.view, m.x, m.y, m.poll, m.revealed = f, 0, 0, m.class.Current, false
 }
 
-// aboutStudent handles the keys that act on the chosen student.
-func (m *Model) aboutStudent(key string) {
-	if m.form == chart && key == "enter" {
+// handleStudentKey handles the keys that act on the chosen student.
+func (m *Model) handleStudentKey(key string) {
+	if m.view == chart && key == "enter" {
 		m.revealed = !m.revealed
 	}
-	if len(m.class.Rows) == 0 || m.form != students && m.form != screen {
+	if len(m.class.Rows) == 0 || m.view != studentsView && m.view != screen {
 		return
 	}
 	row := m.class.Rows[m.cursor()]
-	switch m.chosen = row.Name; {
+	switch m.selected = row.Name; {
 	case row.Need == roster.Gone:
 		m.notice = fmt.Sprintf(i18n.TeachGone.In(m.common.Lang), row.Name)
 	case key == "m":
 		m.compose(row.Name)
 	case key == "x":
 		m.ask(fmt.Sprintf(i18n.TeachDismissAsk.In(m.common.Lang), row.Name), func() tea.Msg { m.cfg.Dismiss(row.Name); return nil })
-	case m.form == students:
+	case m.view == studentsView:
 		m.show(screen)
 	}
 }
@@ -183,27 +183,27 @@ func (m *Model) move(key string) {
 	dy := map[string]int{"up": -1, "k": -1, "down": 1, "j": 1, "pgup": -leaf, "pgdown": leaf, "home": -far, "g": -far, "end": far, "G": far}[key]
 	dx := map[string]int{"left": -1, "h": -1, "right": 1, "l": 1}[key]
 	switch rows := m.class.Rows; {
-	case m.form == students && len(rows) > 0:
+	case m.view == studentsView && len(rows) > 0:
 		if dy != 0 {
-			m.chosen = rows[within(m.cursor()+dy, len(rows)-1)].Name
+			m.selected = rows[clamp(m.cursor()+dy, len(rows)-1)].Name
 		}
-	case m.form == chart && dx != 0:
-		m.poll, m.y, m.revealed = within(m.poll+dx, len(m.class.Polls)-1), 0, false
+	case m.view == chart && dx != 0:
+		m.poll, m.y, m.revealed = clamp(m.poll+dx, len(m.class.Polls)-1), 0, false
 	default:
 		wider, higher := m.overflow(m.body())
-		m.x, m.y = within(m.x+10*dx, wider), within(m.y+dy, higher)
+		m.x, m.y = clamp(m.x+10*dx, wider), clamp(m.y+dy, higher)
 	}
 }
 
-// within limits n to the range from 0 to most.
-func within(n, most int) int { return max(0, min(n, most)) }
+// clamp limits n to the range from 0 to most.
+func clamp(n, maximum int) int { return max(0, min(n, maximum)) }
 
-// longestMessage fits on the smallest screen, in Chinese too.
-const longestMessage = 400
+// maxMessageLen fits on the smallest screen, in Chinese too.
+const maxMessageLen = 400
 
 func (m *Model) compose(to string) {
 	in := textinput.New()
-	in.Prompt, in.CharLimit = " "+i18n.TeachToAll.In(m.common.Lang), longestMessage
+	in.Prompt, in.CharLimit = " "+i18n.TeachToAll.In(m.common.Lang), maxMessageLen
 	if to != "" {
 		in.Prompt = " " + fmt.Sprintf(i18n.TeachTo.In(m.common.Lang), to)
 	}
@@ -213,8 +213,8 @@ func (m *Model) compose(to string) {
 	m.draft, m.to = &in, to
 }
 
-// write passes a key to the message that is being written.
-func (m *Model) write(msg tea.KeyMsg) {
+// editDraft passes a key to the message that is being written.
+func (m *Model) editDraft(msg tea.KeyMsg) {
 	switch msg.Type {
 	case tea.KeyEnter:
 		if text := strings.TrimSpace(m.draft.Value()); text != "" {
@@ -228,8 +228,8 @@ func (m *Model) write(msg tea.KeyMsg) {
 	}
 }
 
-// end ends the class, after a question if somebody is in it or results are not saved.
-func (m *Model) end() tea.Cmd {
+// endClass ends the class, after a question if somebody is in it or results are not saved.
+func (m *Model) endClass() tea.Cmd {
 	switch {
 	case m.class.Alert != "":
 		m.ask(i18n.TeachEndUnsaved.In(m.common.Lang), tea.Quit)

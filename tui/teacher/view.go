@@ -21,15 +21,15 @@ func (m *Model) View() string {
 	c := m.common
 	body := m.body()
 	wider, higher := m.overflow(body)
-	body = body[within(m.y, higher):]
+	body = body[clamp(m.y, higher):]
 	for i, line := range body {
-		body[i] = ansi.TruncateLeft(line, within(m.x, wider), "")
+		body[i] = ansi.TruncateLeft(line, clamp(m.x, wider), "")
 	}
-	lines := widget.FitBlock(body, c.Width, m.room())
+	lines := widget.FitBlock(body, c.Width, m.bodyHeight())
 	if m.question != nil {
 		lines = widget.Overlay(lines, m.question.View(c.Theme, c.Width, c.Height), c.Width)
 	}
-	lines = slices.Concat(m.above(), lines, m.below(), []string{c.Footer(m.hints(wider > 0 || higher > 0)...)})
+	lines = slices.Concat(m.headerLines(), lines, m.statusLines(), []string{c.Footer(m.hints(wider > 0 || higher > 0)...)})
 	view := strings.Join(widget.FitBlock(lines, c.Width, c.Height), "\n")
 	if c.Theme.ASCII {
 		return widget.ASCII(view)
@@ -37,15 +37,15 @@ func (m *Model) View() string {
 	return view
 }
 
-// above returns the header and the alert. A student's screen has its own header, and needs the room.
-func (m *Model) above() []string {
+// headerLines returns the header and the alert. A student's screen has its own header, and needs the room.
+func (m *Model) headerLines() []string {
 	var alert []string
 	if m.class.Alert != "" {
-		for _, line := range m.prose(m.class.Alert) {
+		for _, line := range m.wrapTexts(m.class.Alert) {
 			alert = append(alert, m.common.Theme.Bad.Render(line))
 		}
 	}
-	if m.form == screen {
+	if m.view == screen {
 		return alert
 	}
 	lang := m.common.Lang
@@ -54,8 +54,8 @@ func (m *Model) above() []string {
 		fmt.Sprintf(i18n.TeachSeatsTaken.In(lang), m.class.Here, m.cfg.Places), fmt.Sprintf(i18n.TeachStuck.In(lang), m.class.Stuck), fmt.Sprintf(i18n.TeachMemory.In(lang), used>>20, total>>20))}, alert...)
 }
 
-// below returns the line above the footer, if there is something to say.
-func (m *Model) below() []string {
+// statusLines returns the line above the footer, if there is something to say.
+func (m *Model) statusLines() []string {
 	switch t := m.common.Theme; {
 	case m.draft != nil:
 		return []string{m.draft.View()}
@@ -67,15 +67,17 @@ func (m *Model) below() []string {
 	return nil
 }
 
-// room returns the height of the body.
-func (m *Model) room() int { return max(0, m.common.Height-len(m.above())-len(m.below())-1) }
+// bodyHeight returns the height of the body.
+func (m *Model) bodyHeight() int {
+	return max(0, m.common.Height-len(m.headerLines())-len(m.statusLines())-1)
+}
 
 // overflow returns by how much a body is larger than its room.
 func (m *Model) overflow(body []string) (wider, higher int) {
 	for _, line := range body {
 		wider = max(wider, widget.Width(line)-m.common.Width)
 	}
-	return wider, max(0, len(body)-m.room())
+	return wider, max(0, len(body)-m.bodyHeight())
 }
 
 func (m *Model) hints(scrolls bool) (hints []key.Binding) {
@@ -89,16 +91,16 @@ func (m *Model) hints(scrolls bool) (hints []key.Binding) {
 		return []key.Binding{h("enter", i18n.Send.In(lang)), h("esc", i18n.Cancel.In(lang))}
 	case m.question != nil:
 		return []key.Binding{h("y", i18n.Yes.In(lang)), h("n", i18n.No.In(lang))}
-	case m.form == students && len(m.class.Rows) == 0:
+	case m.view == studentsView && len(m.class.Rows) == 0:
 		return []key.Binding{h("i", i18n.TeachWelcome.In(lang)), pause, h("q", i18n.TeachEnd.In(lang)), h("L", i18n.Language.In(lang)), h("?", i18n.Help.In(lang))}
-	case m.form == students:
+	case m.view == studentsView:
 		return []key.Binding{
 			h("enter", i18n.TeachScreen.In(lang)), h("m", i18n.TeachMessage.In(lang)), h("a", i18n.TeachAll.In(lang)), pause, h("b", i18n.TeachChart.In(lang)),
 			h("i", i18n.TeachWelcome.In(lang)), h("q", i18n.TeachEnd.In(lang)), h("?", i18n.Help.In(lang)),
 		}
-	case m.form == screen:
-		hints = []key.Binding{h("esc", fmt.Sprintf(i18n.TeachLeave.In(lang), m.chosen)), h("m", i18n.TeachMessage.In(lang))}
-	case m.form == chart:
+	case m.view == screen:
+		hints = []key.Binding{h("esc", fmt.Sprintf(i18n.TeachLeave.In(lang), m.selected)), h("m", i18n.TeachMessage.In(lang))}
+	case m.view == chart:
 		hints = []key.Binding{h("enter", i18n.TeachReveal.In(lang)), h("←→", i18n.TeachOtherPoll.In(lang)), pause, h("esc", i18n.Back.In(lang))}
 	default:
 		hints = []key.Binding{h("esc", i18n.Back.In(lang))}
@@ -113,24 +115,24 @@ func (m *Model) hints(scrolls bool) (hints []key.Binding) {
 func (m *Model) body() []string {
 	lang := m.common.Lang
 	switch {
-	case m.form == screen:
+	case m.view == screen:
 		return m.screen()
-	case m.form == chart:
+	case m.view == chart:
 		return m.chart()
-	case m.form == help:
-		return m.prose("", i18n.TeachHelp.In(lang))
-	case m.form == logins:
-		return m.prose("", cmp.Or(strings.Join(m.class.News, "\n"), i18n.TeachNoLoginProblems.In(lang)))
-	case m.form == invitation:
-		return append([]string{""}, m.prose(m.cfg.Invitation(m.common.Lang)...)...)
+	case m.view == help:
+		return m.wrapTexts("", i18n.TeachHelp.In(lang))
+	case m.view == logins:
+		return m.wrapTexts("", cmp.Or(strings.Join(m.class.News, "\n"), i18n.TeachNoLoginProblems.In(lang)))
+	case m.view == invitation:
+		return append([]string{""}, m.wrapTexts(m.cfg.Invitation(m.common.Lang)...)...)
 	case len(m.class.Rows) == 0:
-		return slices.Concat([]string{""}, m.prose(m.cfg.Welcome(m.common.Lang)...), m.news())
+		return slices.Concat([]string{""}, m.wrapTexts(m.cfg.Welcome(m.common.Lang)...), m.loginProblems())
 	}
-	return m.students()
+	return m.studentTable()
 }
 
-// prose wraps texts to the screen.
-func (m *Model) prose(texts ...string) (lines []string) {
+// wrapTexts wraps texts to the screen.
+func (m *Model) wrapTexts(texts ...string) (lines []string) {
 	for line := range strings.SplitSeq(strings.Join(texts, "\n"), "\n") {
 		for _, part := range widget.WrapLines(line, max(1, m.common.Width-2)) {
 			lines = append(lines, " "+part)
@@ -143,9 +145,9 @@ func (m *Model) screen() (lines []string) {
 	view := m.cfg.Roster.Screen()
 	switch {
 	case m.class.Rows[m.cursor()].Need == roster.Gone:
-		return m.prose("", fmt.Sprintf(i18n.TeachGone.In(m.common.Lang), m.chosen))
+		return m.wrapTexts("", fmt.Sprintf(i18n.TeachGone.In(m.common.Lang), m.selected))
 	case view == "":
-		return m.prose("", fmt.Sprintf(i18n.TeachNoScreen.In(m.common.Lang), m.chosen))
+		return m.wrapTexts("", fmt.Sprintf(i18n.TeachNoScreen.In(m.common.Lang), m.selected))
 	case m.common.Theme.Plain:
 		view = ansi.Strip(view)
 	}
@@ -158,35 +160,35 @@ func (m *Model) screen() (lines []string) {
 func (m *Model) chart() []string {
 	lang, t := m.common.Lang, m.common.Theme
 	if m.poll >= len(m.class.Polls) {
-		return m.prose("", i18n.TeachNoPolls.In(lang))
+		return m.wrapTexts("", i18n.TeachNoPolls.In(lang))
 	}
 	p := m.class.Polls[m.poll]
-	lines := m.prose("", t.Faint.Render(p.Title), t.Bold.Render(p.Question), "")
+	lines := m.wrapTexts("", t.Faint.Render(p.Title), t.Bold.Render(p.Question), "")
 	for i, c := range p.Choices {
 		text := fmt.Sprintf("%d. %s", i+1, c.Text)
 		if m.revealed && c.Right {
 			text = t.Good.Render(text + "  ✓ " + i18n.ReportAnswer.In(lang))
 		}
 		bar := widget.Meter(t, float64(c.Votes)/float64(p.Votes), max(1, m.common.Width-18))
-		lines = append(append(lines, m.prose(text)...), fmt.Sprintf("    %s %3d  %3d%%", bar, c.Votes, c.Percent), "")
+		lines = append(append(lines, m.wrapTexts(text)...), fmt.Sprintf("    %s %3d  %3d%%", bar, c.Votes, c.Percent), "")
 	}
 	sum := fmt.Sprintf(i18n.TeachVotes.In(lang), p.Votes, len(m.class.Rows)) + " · " + fmt.Sprintf(i18n.TeachPollOf.In(lang), m.poll+1, len(m.class.Polls))
 	if m.revealed && !slices.ContainsFunc(p.Choices, func(c roster.Choice) bool { return c.Right }) {
 		sum += "\n" + i18n.TeachNoAnswer.In(lang)
 	}
-	return append(lines, m.prose(sum)...)
+	return append(lines, m.wrapTexts(sum)...)
 }
 
-// rule returns a line across the screen with a title.
-func (m *Model) rule(title string) string {
+// titledRule returns a line across the screen with a title.
+func (m *Model) titledRule(title string) string {
 	title = widget.Cut("─ "+title+" ", m.common.Width)
 	return m.common.Theme.Faint.Render(title + strings.Repeat("─", max(0, m.common.Width-widget.Width(title))))
 }
 
-// news returns the latest problems with logins.
-func (m *Model) news() (lines []string) {
+// loginProblems returns the latest problems with logins.
+func (m *Model) loginProblems() (lines []string) {
 	if news := m.class.News; len(news) > 0 {
-		lines = append(lines, m.rule(fmt.Sprintf(i18n.TeachLoginProblemsFmt.In(m.common.Lang), len(news))))
+		lines = append(lines, m.titledRule(fmt.Sprintf(i18n.TeachLoginProblemsFmt.In(m.common.Lang), len(news))))
 		for _, n := range news[:min(len(news), m.common.Height/10)] {
 			lines = append(lines, " "+m.common.Theme.Warn.Render(widget.Cut(n, m.common.Width-1)))
 		}
@@ -194,12 +196,12 @@ func (m *Model) news() (lines []string) {
 	return lines
 }
 
-// students returns the table of the students, with more about the chosen one and the news below it.
-func (m *Model) students() []string {
+// studentTable returns the table of the students, with more about the chosen one and the news below it.
+func (m *Model) studentTable() []string {
 	lang, t, rows, at := m.common.Lang, m.common.Theme, m.class.Rows, m.cursor()
 	chosen := rows[at]
 	about := fmt.Sprintf("%d/%d · %s · %s · %d MB · %s", at+1, len(rows), chosen.Name, chosen.From, m.cfg.MemoryOf(chosen.Name)>>20, chosen.Lesson)
-	below := append([]string{m.rule(about), " " + widget.Cut(chosen.Detail, m.common.Width-1)}, m.news()...)
+	below := append([]string{m.titledRule(about), " " + widget.Cut(chosen.Detail, m.common.Width-1)}, m.loginProblems()...)
 
 	table := [][]string{{i18n.ReportStudent.In(lang), i18n.ReportLesson.In(lang), i18n.ReportStep.In(lang), i18n.TeachTries.In(lang), i18n.TeachWaiting.In(lang), i18n.TeachLink.In(lang), ""}}
 	for _, r := range rows {
@@ -209,8 +211,8 @@ func (m *Model) students() []string {
 		table = append(table, []string{r.Name, r.Lesson, r.Step, strconv.Itoa(r.Tries), r.Waiting, r.Link, r.Why})
 	}
 	drawn := columns(table, m.common.Width-4)
-	height := max(1, m.room()-len(below)-1)
-	from := within(at-height+2, min(at, len(rows)-height))
+	height := max(1, m.bodyHeight()-len(below)-1)
+	from := clamp(at-height+2, min(at, len(rows)-height))
 	lines := []string{"    " + t.Faint.Render(drawn[0])}
 	for i := from; i < min(len(rows), from+height); i++ {
 		need, pointer := rows[i].Need, "  "
@@ -234,7 +236,7 @@ func columns(table [][]string, width int) (lines []string) {
 	for _, w := range widths {
 		width -= w + gap
 	}
-	widths[lesson] = within(width+gap, 50)
+	widths[lesson] = clamp(width+gap, 50)
 	for _, row := range table {
 		for i, w := range widths {
 			row[i] = widget.Fit(row[i], w)

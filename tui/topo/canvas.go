@@ -13,9 +13,9 @@ import (
 type canvas [][]cell
 
 type cell struct {
-	text  string
-	style *lipgloss.Style // nil if text brings its own
-	ways  int             // in which directions a wire leaves the cell
+	text       string
+	style      *lipgloss.Style // nil if text brings its own
+	directions int             // in which directions a wire leaves the cell
 }
 
 const (
@@ -37,8 +37,8 @@ func newCanvas(width, height int) canvas {
 }
 
 // put writes signs that are one cell wide.
-func (c canvas) put(x, y int, signs string, style *lipgloss.Style) {
-	for i, r := range []rune(signs) {
+func (c canvas) put(x, y int, symbols string, style *lipgloss.Style) {
+	for i, r := range []rune(symbols) {
 		c[y][x+i] = cell{text: string(r), style: style}
 	}
 }
@@ -52,41 +52,41 @@ func (c canvas) write(x, y int, text string) {
 	}
 }
 
-// wire draws a line through corners, and joins it with the lines that it meets. It leaves out the first and the last cell, which belong
+// drawWire draws a line through corners, and joins it with the lines that it meets. It leaves out the first and the last cell, which belong
 // to boxes, and returns the others.
-func (c canvas) wire(style *lipgloss.Style, broken bool, corners ...image.Point) []image.Point {
+func (c canvas) drawWire(style *lipgloss.Style, broken bool, corners ...image.Point) []image.Point {
 	path := corners[:1:1]
 	for _, to := range corners[1:] {
 		for at := path[len(path)-1]; at != to; path = append(path, at) {
-			at = at.Add(image.Pt(sign(to.X-at.X), sign(to.Y-at.Y)))
+			at = at.Add(image.Pt(symbol(to.X-at.X), symbol(to.Y-at.Y)))
 		}
 	}
-	signs := []rune(" │││─╯╮┤─╰╭├─┴┬┼")
+	symbols := []rune(" │││─╯╮┤─╰╭├─┴┬┼")
 	if broken {
-		signs[up|down], signs[left|right] = '╎', '╌'
+		symbols[up|down], symbols[left|right] = '╎', '╌'
 	}
 	for i := 1; i < len(path)-1; i++ {
-		at, ways := &c[path[i].Y][path[i].X], way(path[i], path[i-1])|way(path[i], path[i+1])
-		if at.ways == up|down && ways == left|right { // it passes behind the other line
+		at, ways := &c[path[i].Y][path[i].X], direction(path[i], path[i-1])|direction(path[i], path[i+1])
+		if at.directions == up|down && ways == left|right { // it passes behind the other line
 			continue
 		}
-		ways |= at.ways
-		*at = cell{string(signs[ways]), style, ways}
+		ways |= at.directions
+		*at = cell{string(symbols[ways]), style, ways}
 	}
 	return path[1 : len(path)-1]
 }
 
-// travel puts the moving sign on a wire, at a share of its way from 0 to 1. Any other share draws nothing.
-func (c canvas) travel(wire []image.Point, share float64, style *lipgloss.Style) {
+// drawPulse puts the moving sign on a wire, at a share of its way from 0 to 1. Any other share draws nothing.
+func (c canvas) drawPulse(wire []image.Point, share float64, style *lipgloss.Style) {
 	if share >= 0 && share < 1 && len(wire) > 0 {
 		at := wire[int(share*float64(len(wire)))]
-		c[at.Y][at.X].text, c[at.Y][at.X].style = string(moving), style
+		c[at.Y][at.X].text, c[at.Y][at.X].style = string(pulseSymbol), style
 	}
 }
 
-func sign(n int) int { return max(-1, min(1, n)) }
+func symbol(n int) int { return max(-1, min(1, n)) }
 
-func way(from, to image.Point) int {
+func direction(from, to image.Point) int {
 	return map[image.Point]int{{0, -1}: up, {0, 1}: down, {-1, 0}: left, {1, 0}: right}[to.Sub(from)]
 }
 

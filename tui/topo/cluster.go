@@ -11,11 +11,11 @@ import (
 	"redislab/tui/widget"
 )
 
-// clusterForms returns the ways to draw a cluster: shards side by side as boxes, then as lines, then as one line each.
-func (d drawer) clusterForms(width int) (forms []form) {
+// clusterLayouts returns the ways to draw a cluster: shards side by side as boxes, then as lines, then as one line each.
+func (d drawer) clusterLayouts(width int) (forms []layout) {
 	shards := d.shards(d.view)
-	bar := form{height: 1, draw: func() []string { return []string{d.slotBar(width)} }}
-	deepest := deepest(shards)
+	bar := layout{height: 1, draw: func() []string { return []string{d.slotBar(width)} }}
+	deepest := maxShardSize(shards)
 	if _, _, ok := columns(len(shards), width); ok {
 		for _, size := range d.sizes([][3]int{{5, 3, 6}, {4, 2, 5}, {3, 1, 4}, {3, 1, 3}, {3, 1, 2}, {3, 1, 1}, {3, 1, 0}}) {
 			tall, lane := size[0], size[1]
@@ -23,24 +23,24 @@ func (d drawer) clusterForms(width int) (forms []form) {
 				lane = 0
 			}
 			height := deepest*tall + (deepest-1)*lane
-			boxes := form{height: height, draw: func() []string { return d.shardBoxes(shards, width, height, tall, lane) }}
-			forms = append(forms, boxes.above(bar, size[2]))
+			boxes := layout{height: height, draw: func() []string { return d.shardBoxes(shards, width, height, tall, lane) }}
+			forms = append(forms, boxes.stackAbove(bar, size[2]))
 		}
 	}
-	abreast := max(1, min(len(shards), (width+boxGap)/(boxMin+boxGap)))
-	bands := (len(shards) + abreast - 1) / abreast
-	abreast = (len(shards) + bands - 1) / bands
-	lines := form{height: bands * deepest, draw: func() []string { return d.shardLines(shards, width, abreast, deepest) }}
-	forms = append(forms, lines.above(bar, 3), lines.above(bar, 2), lines.above(bar, 1), lines.above(bar, 0))
+	sideBySide := max(1, min(len(shards), (width+boxGap)/(minBoxWidth+boxGap)))
+	bands := (len(shards) + sideBySide - 1) / sideBySide
+	sideBySide = (len(shards) + bands - 1) / bands
+	lines := layout{height: bands * deepest, draw: func() []string { return d.shardLines(shards, width, sideBySide, deepest) }}
+	forms = append(forms, lines.stackAbove(bar, 3), lines.stackAbove(bar, 2), lines.stackAbove(bar, 1), lines.stackAbove(bar, 0))
 	for _, height := range []int{8, 5, 2} {
 		height = min(height, bands)
-		forms = append(forms, form{height: height, draw: func() []string { return d.folded(shards, width, abreast, height) }}.above(bar, min(2, height-1)))
+		forms = append(forms, layout{height: height, draw: func() []string { return d.foldedShards(shards, width, sideBySide, height) }}.stackAbove(bar, min(2, height-1)))
 	}
 	return forms
 }
 
-// deepest returns how many nodes the largest shard has.
-func deepest(shards [][]lab.NodeView) (n int) {
+// maxShardSize returns how many nodes the largest shard has.
+func maxShardSize(shards [][]lab.NodeView) (n int) {
 	for _, shard := range shards {
 		n = max(n, len(shard))
 	}
@@ -59,12 +59,12 @@ func (d drawer) shardBoxes(shards [][]lab.NodeView, width, height, tall, lane in
 				box.Min.X += railWidth
 			}
 			boxes[n.ID] = box
-			d.box(c, box, n, d.facts(n, box.Dx()-4))
+			d.box(c, box, n, d.detailLines(n, box.Dx()-4))
 		}
 		if lane == 0 {
-			d.rail(c, shard, starts[i], func(j int) int { return j*tall + 1 })
+			d.drawRail(c, shard, starts[i], func(j int) int { return j*tall + 1 })
 		} else if len(shard) > 1 {
-			d.pair(c, shard, boxes)
+			d.drawPairLink(c, shard, boxes)
 		}
 	}
 	if lane > 0 {
@@ -73,8 +73,8 @@ func (d drawer) shardBoxes(shards [][]lab.NodeView, width, height, tall, lane in
 	return c.lines()
 }
 
-// pair draws the link between the two nodes of a shard. It points up after a failover.
-func (d drawer) pair(c canvas, shard []lab.NodeView, boxes map[string]image.Rectangle) {
+// drawPairLink draws the link between the two nodes of a shard. It points up after a failover.
+func (d drawer) drawPairLink(c canvas, shard []lab.NodeView, boxes map[string]image.Rectangle) {
 	upper, lower := boxes[shard[0].ID], boxes[shard[1].ID]
 	ends := []image.Point{{upper.Min.X + portInset - 1, upper.Max.Y - 1}, {upper.Min.X + portInset - 1, lower.Min.Y}}
 	for i, n := range shard {
@@ -82,14 +82,14 @@ func (d drawer) pair(c canvas, shard []lab.NodeView, boxes map[string]image.Rect
 			continue
 		}
 		k := d.link(n)
-		wire := c.wire(&k.style, k.broken, ends[1-i], ends[i])
+		wire := c.drawWire(&k.style, k.broken, ends[1-i], ends[i])
 		d.port(c, ends[1-i], i == 0, nil)
 		d.port(c, ends[i], i == 1, &k.style)
-		if p := d.traffic.links[n.ID]; !d.staged() && (len(wire) > 1 || p.step%2 == 0) { // on a single cell the sign blinks
-			c.travel(wire, p.share(), &k.style)
+		if p := d.traffic.links[n.ID]; !d.showsElection() && (len(wire) > 1 || p.step%2 == 0) { // on a single cell the sign blinks
+			c.drawPulse(wire, p.progress(), &k.style)
 		}
-		if k.label != "" && !d.staged() && !d.Moving(d.view) { // otherwise messages need the lane
-			c.write(ends[0].X+2, ends[0].Y+1, k.style.Render(longest(upper.Dx()-portInset-2, k.label, k.sign)))
+		if k.label != "" && !d.showsElection() && !d.Moving(d.view) { // otherwise messages need the lane
+			c.write(ends[0].X+2, ends[0].Y+1, k.style.Render(firstFitting(upper.Dx()-portInset-2, k.label, k.sign)))
 		}
 		return
 	}
@@ -97,32 +97,32 @@ func (d drawer) pair(c canvas, shard []lab.NodeView, boxes map[string]image.Rect
 
 const railWidth = 2
 
-// rail draws the links of a shard along column x. line returns where the shard's nodes are.
-func (d drawer) rail(c canvas, shard []lab.NodeView, x int, line func(i int) int) {
+// drawRail draws the links of a shard along column x. line returns where the shard's nodes are.
+func (d drawer) drawRail(c canvas, shard []lab.NodeView, x int, line func(i int) int) {
 	for i, n := range shard {
 		master := slices.IndexFunc(shard, func(o lab.NodeView) bool { return o.ID == n.MasterID && o.ID != n.ID })
 		if master < 0 {
 			continue
 		}
 		k := d.link(n)
-		c.wire(&k.style, k.broken, image.Pt(x+1, line(master)), image.Pt(x, line(master)), image.Pt(x, line(i)), image.Pt(x+1, line(i)))
+		c.drawWire(&k.style, k.broken, image.Pt(x+1, line(master)), image.Pt(x, line(master)), image.Pt(x, line(i)), image.Pt(x+1, line(i)))
 		c.put(x+1, line(master), "─", &k.style)
 		c.put(x+1, line(i), map[bool]string{true: "╳", false: "▶"}[k.broken], &k.style)
 	}
 }
 
 // shardLines draws each shard as a column with a line for each node.
-func (d drawer) shardLines(shards [][]lab.NodeView, width, abreast, deepest int) (lines []string) {
-	starts, each, _ := columns(abreast, width)
-	for band := range slices.Chunk(shards, abreast) {
+func (d drawer) shardLines(shards [][]lab.NodeView, width, sideBySide, deepest int) (lines []string) {
+	starts, each, _ := columns(sideBySide, width)
+	for band := range slices.Chunk(shards, sideBySide) {
 		c := newCanvas(width, deepest)
 		for i, shard := range band {
-			indent := railWidth * min(1, deepest-1, each/boxMin)
+			indent := railWidth * min(1, deepest-1, each/minBoxWidth)
 			if indent > 0 {
-				d.rail(c, shard, starts[i], func(j int) int { return j })
+				d.drawRail(c, shard, starts[i], func(j int) int { return j })
 			}
 			for j, n := range shard {
-				c.write(starts[i]+indent, j, widget.Cut(d.chip(n, each-indent), each-indent))
+				c.write(starts[i]+indent, j, widget.Cut(d.compactNode(n, each-indent), each-indent))
 			}
 		}
 		lines = append(lines, c.lines()...)
@@ -130,29 +130,29 @@ func (d drawer) shardLines(shards [][]lab.NodeView, width, abreast, deepest int)
 	return lines
 }
 
-// folded draws each shard as its master and a sign for each other node. If even those don't fit, it leaves out healthy shards.
-func (d drawer) folded(shards [][]lab.NodeView, width, abreast, height int) []string {
-	starts, each, _ := columns(abreast, width)
+// foldedShards draws each shard as its master and a sign for each other node. If even those don't fit, it leaves out healthy shards.
+func (d drawer) foldedShards(shards [][]lab.NodeView, width, sideBySide, height int) []string {
+	starts, each, _ := columns(sideBySide, width)
 	c, more := newCanvas(width, height), 0
-	if room := abreast * height; len(shards) > room {
+	if room := sideBySide * height; len(shards) > room {
 		shards, more = slices.Clone(shards), len(shards)-room+1
 		for i := len(shards) - 1; i >= 0 && len(shards) >= room; i-- {
-			if !slices.ContainsFunc(shards[i], func(n lab.NodeView) bool { return d.trouble(n) != "" }) {
+			if !slices.ContainsFunc(shards[i], func(n lab.NodeView) bool { return d.abnormalState(n) != "" }) {
 				shards = slices.Delete(shards, i, i+1)
 			}
 		}
 		shards = shards[:room-1]
-		c.write(starts[abreast-1], height-1, d.theme.Faint.Render(fmt.Sprintf(i18n.StageMoreFmt.In(d.lang), more)))
+		c.write(starts[sideBySide-1], height-1, d.theme.Faint.Render(fmt.Sprintf(i18n.StageMoreFmt.In(d.lang), more)))
 	}
 	for i, shard := range shards {
-		master := max(0, slices.IndexFunc(shard, leads))
-		var signs strings.Builder
+		master := max(0, slices.IndexFunc(shard, isActiveMaster))
+		var symbols strings.Builder
 		for j, n := range shard {
 			if j != master {
-				signs.WriteString(d.sign(n))
+				symbols.WriteString(d.statusSymbol(n))
 			}
 		}
-		c.write(starts[i%abreast], i/abreast, spread(d.name(shard[master])+" "+signs.String(), d.keys(shard[master]), each))
+		c.write(starts[i%sideBySide], i/sideBySide, justify(d.name(shard[master])+" "+symbols.String(), d.keys(shard[master]), each))
 	}
 	return c.lines()
 }

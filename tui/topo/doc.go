@@ -24,9 +24,9 @@ type drawer struct {
 	theme *widget.Theme
 	lang  i18n.Lang
 
-	owned  []lab.Owned       // the cluster's slots
-	marks  map[string]string // each node's part in the election
-	rivals []string          // the masters of a split brain
+	owned        []lab.Owned       // the cluster's slots
+	marks        map[string]string // each node's part in the election
+	rivalMasters []string          // the masters of a split brain
 }
 
 // linkState is the state of a replica's link to its master.
@@ -51,8 +51,8 @@ func linkOf(n lab.NodeView) linkState {
 	return linkDown
 }
 
-// runs reports whether the node is up and answers.
-func runs(n lab.NodeView) bool { return n.State == lab.StateUp && !n.Silent }
+// isRunning reports whether the node is up and answers.
+func isRunning(n lab.NodeView) bool { return n.State == lab.StateUp && !n.Silent }
 
 // isolated reports whether a node is cut off from all others. For a sentinel it is enough to be cut off from all that sentinels
 // talk to.
@@ -67,9 +67,9 @@ func (d drawer) isolated(n lab.NodeView) bool {
 	return false
 }
 
-// votes counts the votes for a sentinel in its own election. A sentinel in another process doesn't report its votes, so they are
+// countVotes counts the votes for a sentinel in its own election. A sentinel in another process doesn't report its votes, so they are
 // counted from what the others say about their vote.
-func votes(n lab.NodeView, w lab.WatchView) int {
+func countVotes(n lab.NodeView, w lab.WatchView) int {
 	if own := w.Votes[n.ID]; own > 0 {
 		return own
 	}
@@ -85,8 +85,8 @@ func votes(n lab.NodeView, w lab.WatchView) int {
 	return count
 }
 
-// apart separates the nodes that keep data from the sentinels.
-func apart(v lab.View) (data, sentinels []lab.NodeView) {
+// splitSentinels separates the nodes that keep data from the sentinels.
+func splitSentinels(v lab.View) (data, sentinels []lab.NodeView) {
 	for _, n := range v.Nodes {
 		if n.Role == lab.SentinelRole {
 			sentinels = append(sentinels, n)

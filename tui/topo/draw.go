@@ -35,9 +35,9 @@ func (s Stage) Draw(scene Scene, t *widget.Theme, lang i18n.Lang, width, height 
 		return nil
 	}
 	d := s.drawer(scene, t, lang)
-	forms := d.forms(width)
+	forms := d.layouts(width)
 	f := forms[len(forms)-1]
-	if i := slices.IndexFunc(forms, func(f form) bool { return f.height+f.foot <= height }); i >= 0 {
+	if i := slices.IndexFunc(forms, func(f layout) bool { return f.height+f.footer <= height }); i >= 0 {
 		f = forms[i]
 	}
 	lines, split := d.islands(width, min(height, max(f.height, height-2, 5)))
@@ -45,7 +45,7 @@ func (s Stage) Draw(scene Scene, t *widget.Theme, lang i18n.Lang, width, height 
 		lines = f.draw()
 	}
 	lines = lines[:min(len(lines), height)]
-	lines = append(lines, d.foot(width, height-len(lines))...)
+	lines = append(lines, d.footer(width, height-len(lines))...)
 	for i := range lines {
 		lines[i] = widget.Cut(lines[i], width)
 	}
@@ -54,8 +54,8 @@ func (s Stage) Draw(scene Scene, t *widget.Theme, lang i18n.Lang, width, height 
 
 // Heights returns the heights at which the picture has another form, the largest first.
 func (s Stage) Heights(scene Scene, t *widget.Theme, lang i18n.Lang, width int) (heights []int) {
-	for _, f := range s.drawer(scene, t, lang).forms(width) {
-		heights = append(heights, f.height+f.foot)
+	for _, f := range s.drawer(scene, t, lang).layouts(width) {
+		heights = append(heights, f.height+f.footer)
 	}
 	return heights
 }
@@ -63,9 +63,9 @@ func (s Stage) Heights(scene Scene, t *widget.Theme, lang i18n.Lang, width int) 
 func (s Stage) drawer(scene Scene, t *widget.Theme, lang i18n.Lang) drawer {
 	v := scene.View
 	if slices.ContainsFunc(v.Nodes, func(n lab.NodeView) bool { _, known := s.shard[n.ID]; return !known && n.Role != lab.SentinelRole }) {
-		s.group(v)
+		s.updateShards(v)
 	}
-	d := drawer{Scene: scene, Stage: s, view: v, theme: t, lang: lang, owned: v.SlotMap(), rivals: s.rivals(v)}
+	d := drawer{Scene: scene, Stage: s, view: v, theme: t, lang: lang, owned: v.SlotMap(), rivalMasters: s.rivalMasters(v)}
 	d.Cluster = d.Cluster || v.IsCluster() || d.plannedShards()
 	d.marks = d.electionMarks()
 	return d
@@ -74,45 +74,45 @@ func (s Stage) drawer(scene Scene, t *widget.Theme, lang i18n.Lang) drawer {
 // plannedShards reports whether a sketch looks like a cluster: several masters with replicas, and no sentinels.
 func (d drawer) plannedShards() bool {
 	shards := d.shards(d.view)
-	_, sentinels := apart(d.view)
+	_, sentinels := splitSentinels(d.view)
 	return d.sketch && len(sentinels) == 0 && len(shards) > 2 && len(shards[0]) > 1
 }
 
-// form is one way to draw the nodes. Its height never depends on their state, so that nothing jumps.
-type form struct {
+// layout is one way to draw the nodes. Its height never depends on their state, so that nothing jumps.
+type layout struct {
 	height int
-	foot   int // lines to keep free below it, for captions and notes
+	footer int // lines to keep free below it, for captions and notes
 	draw   func() []string
 }
 
-// above returns the form of one part above another.
-func (f form) above(below form, foot int) form {
-	return form{f.height + below.height, foot, func() []string { return append(f.draw(), below.draw()...) }}
+// stackAbove returns the form of one part above another.
+func (f layout) stackAbove(below layout, foot int) layout {
+	return layout{f.height + below.height, foot, func() []string { return append(f.draw(), below.draw()...) }}
 }
 
-// with returns the form with another foot.
-func (f form) with(foot int) form { return form{f.height, foot, f.draw} }
+// withFooter returns the form with another foot.
+func (f layout) withFooter(foot int) layout { return layout{f.height, foot, f.draw} }
 
-// forms returns the ways to draw the nodes, the largest first. There is at least one.
-func (d drawer) forms(width int) []form {
-	data, sentinels := apart(d.view)
-	var all []form
+// layouts returns the ways to draw the nodes, the largest first. There is at least one.
+func (d drawer) layouts(width int) []layout {
+	data, sentinels := splitSentinels(d.view)
+	var all []layout
 	switch {
 	case d.Cluster:
-		all = d.clusterForms(width)
+		all = d.clusterLayouts(width)
 	case len(sentinels) > 0:
-		all = d.sentinelForms(data, sentinels, width)
+		all = d.sentinelLayouts(data, sentinels, width)
 	default:
 		for _, size := range d.sizes([][3]int{{5, 0, 2}, {4, 0, 2}, {4, 0, 1}, {3, 0, 1}, {3, 0, 0}}) {
 			if row, ok := d.row(data, width, size[0]); ok {
-				all = append(all, row.with(size[2]))
+				all = append(all, row.withFooter(size[2]))
 			}
 		}
-		all = append(all, d.list(data, width, 1).with(1), d.packed(data, width).with(1), d.packed(data, width))
+		all = append(all, d.list(data, width, 1).withFooter(1), d.packedList(data, width).withFooter(1), d.packedList(data, width))
 	}
 	forms := all[:1:1]
 	for _, f := range all[1:] {
-		if last := forms[len(forms)-1]; f.height+f.foot < last.height+last.foot {
+		if last := forms[len(forms)-1]; f.height+f.footer < last.height+last.footer {
 			forms = append(forms, f)
 		}
 	}
@@ -127,15 +127,15 @@ func (d drawer) sizes(all [][3]int) [][3]int {
 	return all
 }
 
-// foot returns the lines below the nodes, at most room. The most urgent come first.
-func (d drawer) foot(width, room int) []string {
+// footer returns the lines below the nodes, at most room. The most urgent come first.
+func (d drawer) footer(width, room int) []string {
 	var lines []string
-	if len(d.rivals) > 0 {
+	if len(d.rivalMasters) > 0 {
 		lines = append(lines, center(d.theme.Bad.Reverse(true).Render(" ⚠ "+d.splitBrain()+" "), width))
 	}
 	switch {
 	case len(d.Keys.Keys) > 0 && len(d.owned) > 0:
-		lines = append(lines, d.landing(width, room-len(lines))...)
+		lines = append(lines, d.keyMarkerLines(width, room-len(lines))...)
 	case len(d.Election.Beats) > 0:
 		lines = append(lines, d.electionLines(width, room-len(lines))...)
 	default:
@@ -159,8 +159,8 @@ func center(line string, width int) string {
 	return strings.Repeat(" ", max(0, (width-widget.Width(line))/2)) + line
 }
 
-// longest returns the first text that fits, or the last one if none does. Callers list the longest text first.
-func longest(width int, texts ...string) string {
+// firstFitting returns the first text that fits, or the last one if none does. Callers list the longest text first.
+func firstFitting(width int, texts ...string) string {
 	for _, s := range texts {
 		if widget.Width(s) <= width {
 			return s
@@ -169,8 +169,8 @@ func longest(width int, texts ...string) string {
 	return texts[len(texts)-1]
 }
 
-// spread returns a line of width cells with a text at each end. If both don't fit, it has the first.
-func spread(first, last string, width int) string {
+// justify returns a line of width cells with a text at each end. If both don't fit, it has the first.
+func justify(first, last string, width int) string {
 	if gap := width - widget.Width(first) - widget.Width(last); gap > 0 {
 		return first + strings.Repeat(" ", gap) + last
 	}

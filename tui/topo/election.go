@@ -13,9 +13,9 @@ import (
 	"redislab/tui/widget"
 )
 
-// staged reports whether the picture shows a beat of an election instead of the present. Views are too far apart to show each vote, so
+// showsElection reports whether the picture shows a beat of an election instead of the present. Views are too far apart to show each vote, so
 // the beats then say what the nodes believe.
-func (d drawer) staged() bool { return len(d.Election.Beats) > 0 && d.Progress < 1 }
+func (d drawer) showsElection() bool { return len(d.Election.Beats) > 0 && d.Progress < 1 }
 
 // node returns the node with an ID, or the zero value.
 func (d drawer) node(id string) (n lab.NodeView) {
@@ -30,7 +30,7 @@ func (d drawer) beat() lanes.Beat { return d.Election.Beats[len(d.Election.Beats
 // electionMarks returns each node's part in the election so far.
 func (d drawer) electionMarks() map[string]string {
 	marks, e, t, lang := map[string]string{}, d.Election, d.theme, d.lang
-	if !d.staged() {
+	if !d.showsElection() {
 		return marks
 	}
 	votes := func(b lanes.Beat) string {
@@ -45,7 +45,7 @@ func (d drawer) electionMarks() map[string]string {
 		case lab.StageFail, lab.StageODown:
 			marks = map[string]string{e.From: t.Bad.Render(b.Name)}
 			for _, id := range b.Agree {
-				if !e.Cluster || len(claims(d.node(id))) > 0 { // in a cluster, only masters count
+				if !e.Cluster || len(claimedSlots(d.node(id))) > 0 { // in a cluster, only masters count
 					marks[id] = t.Warn.Render(i18n.StageAgrees.In(lang))
 				}
 			}
@@ -81,9 +81,9 @@ type message struct {
 	share    float64 // of its way
 }
 
-// underWay returns the messages of the present beat, or the keys of a reshard.
-func (d drawer) underWay() (list []message) {
-	if !d.staged() {
+// messagesInFlight returns the messages of the present beat, or the keys of a reshard.
+func (d drawer) messagesInFlight() (list []message) {
+	if !d.showsElection() {
 		if m := d.move; d.Moving(d.view) && m.moved > 0 {
 			list = append(list, message{m.from, m.to, float64(m.step%6) / 6})
 		}
@@ -91,12 +91,12 @@ func (d drawer) underWay() (list []message) {
 	}
 	b, share := d.beat(), d.Progress/0.7 // a message arrives before its beat ends
 	for _, n := range d.view.Nodes {
-		votes := n.Role == lab.SentinelRole || n.Role == lab.Master && len(claims(n)) > 0
+		votes := n.Role == lab.SentinelRole || n.Role == lab.Master && len(claimedSlots(n)) > 0
 		switch {
 		case d.Election.Forced():
 		case b.Name == lab.StageVote && n.ID == b.To:
 			list = append(list, message{b.Node, n.ID, share})
-		case (b.Name == lab.StageTry || b.Name == lanes.Slots) && votes && runs(n) && n.ID != b.Node && n.ID != d.Election.From:
+		case (b.Name == lab.StageTry || b.Name == lanes.Slots) && votes && isRunning(n) && n.ID != b.Node && n.ID != d.Election.From:
 			list = append(list, message{b.Node, n.ID, share})
 		}
 	}
@@ -112,23 +112,23 @@ func (d drawer) messages(c canvas, boxes map[string]image.Rectangle, y int) {
 		}
 		return image.Pt(box.Max.X-portInset, box.Max.Y-1)
 	}
-	var signs []func()
-	for _, m := range d.underWay() {
+	var symbols []func()
+	for _, m := range d.messagesInFlight() {
 		if boxes[m.from].Empty() || boxes[m.to].Empty() {
 			continue
 		}
 		from, to, style := port(m.from), port(m.to), d.theme.Selected
-		wire := c.wire(&d.theme.Accent, false, from, image.Pt(from.X, y), image.Pt(to.X, y), to)
+		wire := c.drawWire(&d.theme.Accent, false, from, image.Pt(from.X, y), image.Pt(to.X, y), to)
 		d.port(c, from, from.Y > y, nil)
 		d.port(c, to, to.Y > y, &style)
-		signs = append(signs, func() {
-			c.travel(wire, m.share, &style)
-			for more := 1.0; more < 3 && !d.staged(); more++ { // a reshard is a stream of keys
-				c.travel(wire, m.share+more/3-float64(int(m.share+more/3)), &style)
+		symbols = append(symbols, func() {
+			c.drawPulse(wire, m.share, &style)
+			for more := 1.0; more < 3 && !d.showsElection(); more++ { // a reshard is a stream of keys
+				c.drawPulse(wire, m.share+more/3-float64(int(m.share+more/3)), &style)
 			}
 		})
 	}
-	for _, draw := range signs {
+	for _, draw := range symbols {
 		draw()
 	}
 }
@@ -137,7 +137,7 @@ func (d drawer) messages(c canvas, boxes map[string]image.Rectangle, y int) {
 func (d drawer) electionLines(width, room int) []string {
 	caption := d.theme.Bold.Render(d.Election.Caption(d.lang))
 	if b := d.beat(); b.After > 0 {
-		caption = longest(width, d.theme.Faint.Render(fmt.Sprintf(i18n.BeatAtFmt.In(d.lang), b.After.Seconds()))+" "+caption, caption)
+		caption = firstFitting(width, d.theme.Faint.Render(fmt.Sprintf(i18n.BeatAtFmt.In(d.lang), b.After.Seconds()))+" "+caption, caption)
 	}
 	lines := []string{center(d.phases(width), width), center(caption, width)}
 	if soon := lanes.Soon(d.view, d.theme, d.lang, min(width, 72)); soon != "" && d.beat().Name == lanes.Silence {
@@ -156,7 +156,7 @@ func (d drawer) phases(width int) string {
 	var parts []string
 	for _, p := range d.Election.Phases(d.lang) {
 		switch {
-		case slices.Contains(p.Names, d.beat().Name) && (d.staged() || !d.Election.Over):
+		case slices.Contains(p.Names, d.beat().Name) && (d.showsElection() || !d.Election.Over):
 			parts = append(parts, d.theme.Selected.Reverse(true).Render("▶"+p.Label+" "))
 		case slices.ContainsFunc(p.Names, d.Election.Has):
 			parts = append(parts, d.theme.Good.Render("✓"+p.Label))

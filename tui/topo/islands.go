@@ -10,8 +10,8 @@ import (
 	"redislab/tui/widget"
 )
 
-// islandMin is the least width for a node's line in an island.
-const islandMin = 22
+// minIslandWidth is the least width for a node's line in an island.
+const minIslandWidth = 22
 
 // islands draws the parts of a split network side by side. Each shows how much its masters have written since the split. ok is false
 // if there is no split or not enough room.
@@ -25,10 +25,10 @@ func (d drawer) islands(width, height int) (lines []string, ok bool) {
 	for _, tall := range []int{4, 3, 0} {
 		contents, nodes, all := make([][]string, len(list)), 0, 0
 		for i, is := range list {
-			if widths[i] < islandMin {
+			if widths[i] < minIslandWidth {
 				return nil, false
 			}
-			contents[i] = d.islanders(is, widths[i]-4, tall)
+			contents[i] = d.drawIslandNodes(is, widths[i]-4, tall)
 			nodes = max(nodes, len(contents[i]))
 			for _, name := range clients[i] {
 				contents[i] = append(contents[i], d.theme.Bold.Render("["+name+"]"))
@@ -55,22 +55,22 @@ func (d drawer) islands(width, height int) (lines []string, ok bool) {
 	return nil, false
 }
 
-// islandWidths shares a width among the islands, by how many boxes stand side by side on each. Each gets at least islandMin if there is room.
+// islandWidths shares a width among the islands, by how many boxes stand side by side on each. Each gets at least minIslandWidth if there is room.
 func (d drawer) islandWidths(width int) []int {
 	list := d.view.Islands
 	widths, all := make([]int, len(list)), 0
 	for i, is := range list {
-		data, _ := apart(d.part(is))
+		data, _ := splitSentinels(d.islandView(is))
 		widths[i] = max(1, len(data))
 		if d.Cluster {
-			widths[i] = len(d.shards(d.part(is)))
+			widths[i] = len(d.shards(d.islandView(is)))
 		}
 		all += widths[i]
 	}
 	const frame = 4 - boxGap
 	spare, rest := width-frame*len(list), width
 	for i := range widths {
-		if widths[i] = frame + spare*widths[i]/all; spare/all+frame < islandMin {
+		if widths[i] = frame + spare*widths[i]/all; spare/all+frame < minIslandWidth {
 			widths[i] = width / len(list)
 		}
 		rest -= widths[i]
@@ -79,8 +79,8 @@ func (d drawer) islandWidths(width int) []int {
 	return widths
 }
 
-// part returns the view with only the nodes of an island.
-func (d drawer) part(is lab.Island) lab.View {
+// islandView returns the view with only the nodes of an island.
+func (d drawer) islandView(is lab.Island) lab.View {
 	v := d.view
 	v.Nodes = slices.DeleteFunc(slices.Clone(v.Nodes), func(n lab.NodeView) bool { return !slices.Contains(is.Nodes, n.ID) })
 	return v
@@ -89,7 +89,7 @@ func (d drawer) part(is lab.Island) lab.View {
 // island returns the frame of one part. Its name and its writes are in the top edge.
 func (d drawer) island(i int, is lab.Island, width, height int) widget.Box {
 	box := widget.Box{Title: fmt.Sprintf(i18n.TopoIslandFmt.In(d.lang), i+1), Note: i18n.TopoNoMaster.In(d.lang), Width: width, Height: height}
-	if slices.ContainsFunc(d.part(is).Nodes, leads) {
+	if slices.ContainsFunc(d.islandView(is).Nodes, isActiveMaster) {
 		box.Note = d.theme.Warn.Bold(true).Render(fmt.Sprintf(i18n.TopoWritesFmt.In(d.lang), is.Writes))
 	}
 	if widget.Width(box.Title+box.Note)+8 > width { // the writes matter more
@@ -98,14 +98,14 @@ func (d drawer) island(i int, is lab.Island, width, height int) widget.Box {
 	return box
 }
 
-// islanders draws the nodes of an island: those that keep data as boxes of a height if they fit, and otherwise as lines.
-func (d drawer) islanders(is lab.Island, width, tall int) []string {
+// drawIslandNodes draws the nodes of an island: those that keep data as boxes of a height if they fit, and otherwise as lines.
+func (d drawer) drawIslandNodes(is lab.Island, width, tall int) []string {
 	d.view.Faults = nil // the island already shows that its nodes are cut off
-	data, sentinels := apart(d.part(is))
+	data, sentinels := splitSentinels(d.islandView(is))
 	f, ok := d.row(data, width, tall)
-	if shards := d.shards(d.part(is)); d.Cluster {
+	if shards := d.shards(d.islandView(is)); d.Cluster {
 		_, _, ok = columns(len(shards), width)
-		deepest := deepest(shards)
+		deepest := maxShardSize(shards)
 		f.draw = func() []string { return d.shardBoxes(shards, width, deepest*(tall+1)-1, tall, 1) }
 		ok = ok && deepest <= 2
 	}

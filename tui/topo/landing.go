@@ -18,8 +18,8 @@ type Landing struct {
 	CrossSlot bool // the command was refused because they have different slots
 }
 
-// landing returns at most room lines: marks below the slot bar, and how each key came to its slot.
-func (d drawer) landing(width, room int) []string {
+// keyMarkerLines returns at most room lines: marks below the slot bar, and how each key came to its slot.
+func (d drawer) keyMarkerLines(width, room int) []string {
 	keys := slices.Clone(d.Keys.Keys)
 	first := slot.Of([]byte(keys[0]))
 	other := slices.IndexFunc(keys, func(k string) bool { return slot.Of([]byte(k)) != first })
@@ -36,7 +36,7 @@ func (d drawer) landing(width, room int) []string {
 		widest = max(widest, min(width/4, widget.Width(d.key(k))))
 	}
 	for _, k := range keys {
-		lines = append(lines, d.arithmetic(k, widest, width))
+		lines = append(lines, d.slotCalculation(k, widest, width))
 	}
 	return lines
 }
@@ -88,8 +88,8 @@ func (d drawer) key(k string) string {
 	return before + "{" + d.theme.Warn.Reverse(true).Bold(true).Render(tag) + "}" + after
 }
 
-// arithmetic returns the way from a key to its node. The key gets widest cells.
-func (d drawer) arithmetic(k string, widest, width int) string {
+// slotCalculation returns the way from a key to its node. The key gets widest cells.
+func (d drawer) slotCalculation(k string, widest, width int) string {
 	tag, at := string(slot.Tag([]byte(k))), slot.Of([]byte(k))
 	owner, note, style := d.owner(at), i18n.StageTagOnly.In(d.lang), d.theme.Warn.Bold(true)
 	if tag == k {
@@ -101,7 +101,7 @@ func (d drawer) arithmetic(k string, widest, width int) string {
 		tail += i18n.StageUnowned.In(d.lang)
 	}
 	line := head + "CRC16(" + style.Render(widget.Cut(printable(tag), max(4, width-widget.Width(head+tail+"CRC16()")))) + ")" + tail
-	return longest(width, line+"   "+d.theme.Faint.Render(note), line)
+	return firstFitting(width, line+"   "+d.theme.Faint.Render(note), line)
 }
 
 // printable returns a key as it is, or quoted if it has characters that can't be seen.

@@ -13,23 +13,23 @@ import (
 	"redislab/tui/widget"
 )
 
-// link is how the replication link to a replica looks.
-type link struct {
+// linkStyle is how the replication link to a replica looks.
+type linkStyle struct {
 	style       lipgloss.Style
 	broken      bool
 	label, sign string // what is wrong with it, for much and for little room
 }
 
-func (d drawer) link(to lab.NodeView) link {
-	k := link{style: d.colour(to.ID)}
+func (d drawer) link(to lab.NodeView) linkStyle {
+	k := linkStyle{style: d.colour(to.ID)}
 	switch {
 	case to.State == lab.StatePlanned:
 	case to.Ended():
-		k = link{style: d.theme.Faint, broken: true}
+		k = linkStyle{style: d.theme.Faint, broken: true}
 	case linkOf(to) == linkSync:
-		k = link{style: d.theme.Warn, label: i18n.TopoSync.In(d.lang), sign: "…"}
+		k = linkStyle{style: d.theme.Warn, label: i18n.TopoSync.In(d.lang), sign: "…"}
 	case linkOf(to) == linkDown:
-		k = link{d.theme.Bad, true, "╳ " + i18n.TopoDown.In(d.lang), "╳"}
+		k = linkStyle{d.theme.Bad, true, "╳ " + i18n.TopoDown.In(d.lang), "╳"}
 	}
 	if long, short, ok := d.mark(to.MasterID, to.ID); ok {
 		k.style, k.label, k.sign = d.theme.Warn, long, short
@@ -76,7 +76,7 @@ func (d drawer) faultLines(width int) []string {
 		return nil
 	}
 	var parts []string
-	for _, b := range bundles(d.view.Faults) {
+	for _, b := range groupFaults(d.view.Faults) {
 		parts = append(parts, d.describe(b))
 	}
 	text := "⚠ " + i18n.TopoFaults.In(d.lang) + i18n.Colon.In(d.lang) + strings.Join(parts, " · ")
@@ -87,34 +87,34 @@ func (d drawer) faultLines(width int) []string {
 	return lines
 }
 
-// bundle is a group of faults of one kind, between each end in from and each end in to. A partition consists of many
+// faultGroup is a group of faults of one kind, between each end in from and each end in to. A partition consists of many
 // faults.
-type bundle struct {
+type faultGroup struct {
 	lab.Fault
 	from, to []string
 }
 
-// bundles groups faults that are shown as one. It first joins faults from the same end, then those whose other ends
+// groupFaults groups faults that are shown as one. It first joins faults from the same end, then those whose other ends
 // are the same.
-func bundles(faults []lab.Fault) []bundle {
-	var byFrom, out []bundle
+func groupFaults(faults []lab.Fault) []faultGroup {
+	var byFrom, out []faultGroup
 	for _, f := range faults {
 		if f.From == netfault.AnyNode && !f.OneWay { // the direction doesn't matter, so use one order
 			f.From, f.To = f.To, f.From
 		}
 		kind := f
 		kind.From, kind.To = "", ""
-		i := slices.IndexFunc(byFrom, func(b bundle) bool { return b.Fault == kind && b.from[0] == f.From })
+		i := slices.IndexFunc(byFrom, func(b faultGroup) bool { return b.Fault == kind && b.from[0] == f.From })
 		if i < 0 {
 			i = len(byFrom)
-			byFrom = append(byFrom, bundle{Fault: kind, from: []string{f.From}})
+			byFrom = append(byFrom, faultGroup{Fault: kind, from: []string{f.From}})
 		}
 		if !slices.Contains(byFrom[i].to, f.To) {
 			byFrom[i].to = append(byFrom[i].to, f.To)
 		}
 	}
 	for _, b := range byFrom {
-		i := slices.IndexFunc(out, func(o bundle) bool { return o.Fault == b.Fault && slices.Equal(o.to, b.to) })
+		i := slices.IndexFunc(out, func(o faultGroup) bool { return o.Fault == b.Fault && slices.Equal(o.to, b.to) })
 		if i < 0 {
 			out = append(out, b)
 			continue
@@ -124,7 +124,7 @@ func bundles(faults []lab.Fault) []bundle {
 	return out
 }
 
-func (d drawer) describe(f bundle) string {
+func (d drawer) describe(f faultGroup) string {
 	arrow := "⇄"
 	if f.OneWay {
 		arrow = "→"

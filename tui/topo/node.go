@@ -16,18 +16,18 @@ import (
 )
 
 const (
-	boxMin, boxMax = 18, 42
-	boxGap         = 2
+	minBoxWidth, maxBoxWidth = 18, 42
+	boxGap                   = 2
 )
 
 // columns returns where n boxes begin that stand side by side in the middle of width cells, and how wide each is. ok is false if they don't fit.
 func columns(n, width int) (starts []int, each int, ok bool) {
-	each = min(boxMax, (width+boxGap)/max(1, n)-boxGap)
+	each = min(maxBoxWidth, (width+boxGap)/max(1, n)-boxGap)
 	gap := min(boxGap+each/4, (width-n*each)/max(1, n-1))
 	for i := range n {
 		starts = append(starts, (width-n*each-(n-1)*gap)/2+i*(each+gap))
 	}
-	return starts, each, n > 0 && each >= boxMin
+	return starts, each, n > 0 && each >= minBoxWidth
 }
 
 // colour returns the colour of a node's shard.
@@ -51,7 +51,7 @@ func (d drawer) frame(n lab.NodeView) ([]rune, lipgloss.Style) {
 	switch {
 	case n.Ended():
 		return []rune("┌┐└┘╌╎"), d.theme.Bad.Bold(false)
-	case slices.Contains(d.rivals, n.ID):
+	case slices.Contains(d.rivalMasters, n.ID):
 		return []rune("╔╗╚╝═║"), d.theme.Bad
 	case n.Role == lab.Master:
 		return []rune("╔╗╚╝═║"), d.colour(n.ID).Bold(true)
@@ -85,7 +85,7 @@ func (d drawer) title(c canvas, at image.Rectangle, n lab.NodeView) {
 		inset, addr = 1, addr[1:]
 	}
 	c.write(at.Min.X+inset, at.Min.Y, name)
-	if addr = longest(at.Dx()-2*inset-widget.Width(name), " "+n.Addr+" ", addr, ""); n.Addr != "" {
+	if addr = firstFitting(at.Dx()-2*inset-widget.Width(name), " "+n.Addr+" ", addr, ""); n.Addr != "" {
 		c.write(at.Max.X-inset-widget.Width(addr), at.Min.Y, d.theme.Faint.Render(addr))
 	}
 }
@@ -96,14 +96,14 @@ const portInset = 3
 // port draws where a wire leaves a box, or the arrow where it arrives.
 func (d drawer) port(c canvas, at image.Point, top bool, arrow *lipgloss.Style) {
 	edge := &c[at.Y][at.X]
-	signs := map[bool]string{true: "▼╧┴", false: "▲╤┬"}[top]
+	symbols := map[bool]string{true: "▼╧┴", false: "▲╤┬"}[top]
 	switch {
 	case arrow != nil:
-		edge.text, edge.style = string([]rune(signs)[0]), arrow
+		edge.text, edge.style = string([]rune(symbols)[0]), arrow
 	case edge.text == "═":
-		edge.text = string([]rune(signs)[1])
+		edge.text = string([]rune(symbols)[1])
 	case edge.text == "─" || edge.text == "╌":
-		edge.text = string([]rune(signs)[2])
+		edge.text = string([]rune(symbols)[2])
 	}
 }
 
@@ -128,9 +128,9 @@ func (d drawer) state(n lab.NodeView) (glyph string, style lipgloss.Style, word 
 	return "○", t.Faint, "" // planned
 }
 
-// trouble returns a node's state if it is not simply running, or else "".
-func (d drawer) trouble(n lab.NodeView) string {
-	if n.State == lab.StatePlanned || runs(n) && !d.isolated(n) {
+// abnormalState returns a node's state if it is not simply running, or else "".
+func (d drawer) abnormalState(n lab.NodeView) string {
+	if n.State == lab.StatePlanned || isRunning(n) && !d.isolated(n) {
 		return ""
 	}
 	glyph, style, word := d.state(n)
@@ -140,7 +140,7 @@ func (d drawer) trouble(n lab.NodeView) string {
 // role returns a node's role. A master's is a badge.
 func (d drawer) role(n lab.NodeView) string {
 	switch {
-	case slices.Contains(d.rivals, n.ID):
+	case slices.Contains(d.rivalMasters, n.ID):
 		return d.theme.Bad.Reverse(true).Render(" ⚠ " + i18n.StageMaster.In(d.lang) + " ")
 	case n.Role == lab.Master && n.Ended():
 		return d.theme.Faint.Render(i18n.StageWasMaster.In(d.lang))
@@ -154,26 +154,26 @@ func (d drawer) role(n lab.NodeView) string {
 
 // headline returns what matters most about a node that keeps data: its role, and its part in an election, its trouble or its keys.
 func (d drawer) headline(n lab.NodeView, width int) string {
-	role, trouble, mark := d.role(n), d.trouble(n), cmp.Or(d.marks[n.ID], d.verdict(n))
+	role, trouble, mark := d.role(n), d.abnormalState(n), cmp.Or(d.marks[n.ID], d.failureFlag(n))
 	if n.Ended() || trouble != "" && mark != "" {
-		return spread(trouble, cmp.Or(mark, role), width)
+		return justify(trouble, cmp.Or(mark, role), width)
 	}
 	last := cmp.Or(mark, trouble, d.keys(n))
 	if widget.Width(role+last) >= width { // the frame shows the role too
-		role = longest(width-widget.Width(last)-1, d.sign(n), "")
+		role = firstFitting(width-widget.Width(last)-1, d.statusSymbol(n), "")
 	}
-	return spread(role, last, width)
+	return justify(role, last, width)
 }
 
-// facts returns the lines inside the box of a node that keeps data.
-func (d drawer) facts(n lab.NodeView, width int) []string {
+// detailLines returns the lines inside the box of a node that keeps data.
+func (d drawer) detailLines(n lab.NodeView, width int) []string {
 	lines := []string{d.headline(n, width)}
 	if n.Ended() || n.State == lab.StatePlanned {
 		return lines
 	}
 	offset := i18n.TopoOffset.In(d.lang) + " " + strconv.FormatInt(n.Offset, 10)
 	if n.Role == lab.Replica && n.Lag >= 0 {
-		offset = spread(offset, i18n.TopoLag.In(d.lang)+" "+strconv.FormatInt(n.Lag, 10), width)
+		offset = justify(offset, i18n.TopoLag.In(d.lang)+" "+strconv.FormatInt(n.Lag, 10), width)
 	}
 	relation := fmt.Sprintf("%s %d", i18n.TopoReplicas.In(d.lang), n.Replicas)
 	switch {
@@ -181,7 +181,7 @@ func (d drawer) facts(n lab.NodeView, width int) []string {
 		relation = fmt.Sprintf(i18n.StageReplicaOf.In(d.lang), cmp.Or(n.MasterID, n.MasterAddr))
 	case d.Cluster:
 		relation = i18n.StageNoSlots.In(d.lang)
-		if slots := count(claims(n)); slots > 0 {
+		if slots := count(claimedSlots(n)); slots > 0 {
 			relation = fmt.Sprintf(i18n.StageSlotsFmt.In(d.lang), slots)
 		}
 	}
@@ -206,35 +206,35 @@ func (d drawer) keys(n lab.NodeView) string {
 	return text
 }
 
-// verdict returns how a cluster has flagged a node that is lost: fail once most nodes say so, and fail? before.
-func (d drawer) verdict(n lab.NodeView) string {
-	said, others := map[lab.Health]int{}, 0
+// failureFlag returns how a cluster has flagged a node that is lost: fail once most nodes say so, and fail? before.
+func (d drawer) failureFlag(n lab.NodeView) string {
+	text, others := map[lab.Health]int{}, 0
 	for _, o := range d.view.Nodes {
-		if m := o.Cluster.Member(n.ID); m != nil && o.ID != n.ID && runs(o) {
-			said[m.Health]++
+		if m := o.Cluster.Member(n.ID); m != nil && o.ID != n.ID && isRunning(o) {
+			text[m.Health]++
 			others++
 		}
 	}
-	switch suspect := said[lab.HealthPFail] + said[lab.HealthFail]; {
-	case d.staged() || d.trouble(n) == "" && len(d.view.Islands) == 0: // beliefs about a healthy node have a pane of their own
-	case 2*said[lab.HealthFail] > others:
+	switch suspect := text[lab.HealthPFail] + text[lab.HealthFail]; {
+	case d.showsElection() || d.abnormalState(n) == "" && len(d.view.Islands) == 0: // beliefs about a healthy node have a pane of their own
+	case 2*text[lab.HealthFail] > others:
 		return d.theme.Bad.Render("fail")
-	case 2*suspect > others || suspect > 0 && !runs(n):
+	case 2*suspect > others || suspect > 0 && !isRunning(n):
 		return d.theme.Warn.Render("fail?")
 	}
 	return ""
 }
 
-// chip returns a node as one line of width cells, with as many facts as fit.
-func (d drawer) chip(n lab.NodeView, width int) string {
+// compactNode returns a node as one line of width cells, with as many facts as fit.
+func (d drawer) compactNode(n lab.NodeView, width int) string {
 	name := d.name(n)
 	rest := width - widget.Width(name) - 1
-	last := cmp.Or(d.marks[n.ID], strings.TrimSpace(d.stateWord(n)+" "+d.verdict(n)))
+	last := cmp.Or(d.marks[n.ID], strings.TrimSpace(d.stateWord(n)+" "+d.failureFlag(n)))
 	switch k := d.link(n); {
 	case n.Sentinel != nil:
-		last = cmp.Or(last, d.names(n, rest))
+		last = cmp.Or(last, d.masterLabel(n, rest))
 	case last == "" && n.Role == lab.Replica && k.label != "":
-		last = k.style.Render(longest(rest, k.label, k.sign))
+		last = k.style.Render(firstFitting(rest, k.label, k.sign))
 	case last == "" && (n.Role == lab.Master || rest > 24):
 		last = d.keys(n)
 	}
@@ -246,17 +246,17 @@ func (d drawer) chip(n lab.NodeView, width int) string {
 	if master := cmp.Or(n.MasterID, n.MasterAddr); n.Role == lab.Replica && master != "" {
 		follows = fmt.Sprintf(i18n.StageReplicaOf.In(d.lang), master)
 	}
-	middle := longest(rest-widget.Width(last)-1, port+" "+follows, port+" "+role, port, "")
-	return spread(strings.TrimSpace(name+" "+middle), last, width)
+	middle := firstFitting(rest-widget.Width(last)-1, port+" "+follows, port+" "+role, port, "")
+	return justify(strings.TrimSpace(name+" "+middle), last, width)
 }
 
-// sign returns a sign for a node's trouble or its role.
-func (d drawer) sign(n lab.NodeView) string {
+// statusSymbol returns a sign for a node's trouble or its role.
+func (d drawer) statusSymbol(n lab.NodeView) string {
 	glyph, style, _ := d.state(n)
 	switch {
-	case slices.Contains(d.rivals, n.ID):
+	case slices.Contains(d.rivalMasters, n.ID):
 		return d.theme.Bad.Render("⚠")
-	case d.trouble(n) != "":
+	case d.abnormalState(n) != "":
 		return style.Render(glyph)
 	case n.Role == lab.Master:
 		return d.colour(n.ID).Bold(true).Render("★")
@@ -267,21 +267,21 @@ func (d drawer) sign(n lab.NodeView) string {
 // name returns a node's name behind its sign. A master's name is bold and has its shard's colour.
 func (d drawer) name(n lab.NodeView) string {
 	if _, style := d.frame(n); n.Role == lab.Master {
-		return d.sign(n) + " " + style.Render(n.ID)
+		return d.statusSymbol(n) + " " + style.Render(n.ID)
 	}
-	return d.sign(n) + " " + n.ID
+	return d.statusSymbol(n) + " " + n.ID
 }
 
 // stateWord is like trouble, without the sign.
 func (d drawer) stateWord(n lab.NodeView) string {
-	if _, style, word := d.state(n); d.trouble(n) != "" {
+	if _, style, word := d.state(n); d.abnormalState(n) != "" {
 		return style.Render(word)
 	}
 	return ""
 }
 
 func (d drawer) splitBrain() string {
-	return fmt.Sprintf(i18n.StageTwoMastersFmt.In(d.lang), strings.Join(d.rivals, " + "))
+	return fmt.Sprintf(i18n.StageTwoMastersFmt.In(d.lang), strings.Join(d.rivalMasters, " + "))
 }
 
 func shortAddr(addr string) string {

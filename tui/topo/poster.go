@@ -13,19 +13,19 @@ import (
 // Poster draws the nodes for a wall: large boxes with a name, a role and a state, without small print.
 func Poster(v lab.View, t *widget.Theme, lang i18n.Lang, width, height int) []string {
 	d := Stage{}.drawer(Scene{View: v}, t, lang)
-	data, sentinels := apart(v)
-	abreast := min(len(data), max(1, width/posterMin))
-	if abreast == 0 {
+	data, sentinels := splitSentinels(v)
+	sideBySide := min(len(data), max(1, width/minLargeBoxWidth))
+	if sideBySide == 0 {
 		return nil
 	}
-	rows := (len(data) + abreast - 1) / abreast
+	rows := (len(data) + sideBySide - 1) / sideBySide
 	room := height - min(1, len(sentinels))*2
-	tall := max(3, min(posterMax, room/rows))
+	tall := max(3, min(maxLargeBoxWidth, room/rows))
 	var lines []string
-	for part := range slices.Chunk(data, abreast) {
+	for part := range slices.Chunk(data, sideBySide) {
 		row := make([]string, tall)
 		for i, n := range part {
-			for y, l := range d.board(n, (width-abreast+1)/abreast, tall) {
+			for y, l := range d.drawLargeBox(n, (width-sideBySide+1)/sideBySide, tall) {
 				if i > 0 {
 					row[y] += " "
 				}
@@ -35,23 +35,23 @@ func Poster(v lab.View, t *widget.Theme, lang i18n.Lang, width, height int) []st
 		lines = append(lines, row...)
 	}
 	if len(sentinels) > 0 {
-		lines = append(lines, "", center(d.opinion(sentinels), width))
+		lines = append(lines, "", center(d.sentinelOpinions(sentinels), width))
 	}
 	return lines
 }
 
 const (
-	posterMin = 24 // least width of a node
-	posterMax = 11 // greatest height of a node
+	minLargeBoxWidth = 24 // least width of a node
+	maxLargeBoxWidth = 11 // greatest height of a node
 )
 
-// board draws a node's box. A running master has a heavy frame.
-func (d drawer) board(n lab.NodeView, width, height int) []string {
+// drawLargeBox draws a node's box. A running master has a heavy frame.
+func (d drawer) drawLargeBox(n lab.NodeView, width, height int) []string {
 	glyph, style, word := d.state(n)
-	box := widget.Box{Title: n.ID, Width: width, Height: height, Focused: n.Role == lab.Master && runs(n)}
+	box := widget.Box{Title: n.ID, Width: width, Height: height, Focused: n.Role == lab.Master && isRunning(n)}
 	w, h := box.Inner()
 	text := []string{d.role(n)}
-	if !runs(n) || d.isolated(n) {
+	if !isRunning(n) || d.isolated(n) {
 		text = []string{style.Render(glyph + " " + strings.ToUpper(word))}
 	} else if linkOf(n) != linkUp && n.Role == lab.Replica {
 		text = append(text, d.theme.Warn.Render(d.link(n).label))
@@ -64,12 +64,12 @@ func (d drawer) board(n lab.NodeView, width, height int) []string {
 	return box.Render(d.theme, lines)
 }
 
-// opinion returns a sign for each sentinel, and how many of them consider the master down.
-func (d drawer) opinion(sentinels []lab.NodeView) string {
+// sentinelOpinions returns a sign for each sentinel, and how many of them consider the master down.
+func (d drawer) sentinelOpinions(sentinels []lab.NodeView) string {
 	text, down := i18n.TopoSentinels.In(d.lang), 0
 	for _, n := range sentinels {
 		glyph, style, _ := d.state(n)
-		if n.Sentinel != nil && runs(n) && slices.ContainsFunc(n.Sentinel.Masters, func(w lab.WatchView) bool { return w.SDown }) {
+		if n.Sentinel != nil && isRunning(n) && slices.ContainsFunc(n.Sentinel.Masters, func(w lab.WatchView) bool { return w.SDown }) {
 			glyph, style = "✗", d.theme.Bad
 			down++
 		}

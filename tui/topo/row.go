@@ -10,15 +10,15 @@ import (
 )
 
 // row returns nodes as boxes side by side, with the links between them in lanes below. ok is false if they don't fit.
-func (d drawer) row(nodes []lab.NodeView, width, tall int) (f form, ok bool) {
+func (d drawer) row(nodes []lab.NodeView, width, tall int) (f layout, ok bool) {
 	starts, each, ok := columns(len(nodes), width)
 	lanes := min(2, len(nodes)/2)
-	return form{height: tall + lanes, draw: func() []string {
+	return layout{height: tall + lanes, draw: func() []string {
 		c := newCanvas(width, tall+lanes)
 		boxes := map[string]image.Rectangle{}
 		for i, n := range nodes {
 			boxes[n.ID] = image.Rect(starts[i], 0, starts[i]+each, tall)
-			d.box(c, boxes[n.ID], n, d.facts(n, each-4))
+			d.box(c, boxes[n.ID], n, d.detailLines(n, each-4))
 		}
 		d.lanes(c, nodes, boxes, tall)
 		return c.lines()
@@ -49,7 +49,7 @@ func (d drawer) lanes(c canvas, nodes []lab.NodeView, boxes map[string]image.Rec
 				labels = append(labels, func() { c.write(boxes[n.ID].Min.X+portInset, y-1, k.style.Render(" ◀ "+master.ID+" ")) })
 				continue
 			}
-			wire := c.wire(&k.style, k.broken, image.Pt(out, y-1), image.Pt(out, y+lane), image.Pt(in, y+lane), image.Pt(in, y-1))
+			wire := c.drawWire(&k.style, k.broken, image.Pt(out, y-1), image.Pt(out, y+lane), image.Pt(in, y+lane), image.Pt(in, y-1))
 			d.port(c, image.Pt(out, y-1), false, nil)
 			d.port(c, image.Pt(in, y-1), false, &k.style)
 			labels = append(labels, func() { d.label(c, wire, k, d.traffic.links[n.ID], min(abs(in-out), boxes[n.ID].Dx())-3) })
@@ -79,36 +79,36 @@ func ports(master image.Rectangle, replicas []lab.NodeView, boxes map[string]ima
 }
 
 // label writes what is wrong with a link on the last stretch of its wire, which has room cells. A healthy link shows its traffic there.
-func (d drawer) label(c canvas, wire []image.Point, k link, p pulse, room int) {
-	lane := slices.DeleteFunc(slices.Clone(wire), func(at image.Point) bool { return c[at.Y][at.X].ways != left|right })
+func (d drawer) label(c canvas, wire []image.Point, k linkStyle, p pulse, room int) {
+	lane := slices.DeleteFunc(slices.Clone(wire), func(at image.Point) bool { return c[at.Y][at.X].directions != left|right })
 	lane = lane[max(0, len(lane)-room):]
 	if len(lane) == 0 {
 		return
 	}
 	if k.label == "" {
-		c.travel(lane, p.share(), &k.style)
+		c.drawPulse(lane, p.progress(), &k.style)
 		return
 	}
-	text := longest(len(lane), " "+k.label+" ", " "+k.sign+" ", k.sign)
+	text := firstFitting(len(lane), " "+k.label+" ", " "+k.sign+" ", k.sign)
 	x := (lane[0].X + lane[len(lane)-1].X + 1 - widget.Width(text)) / 2
-	if !slices.ContainsFunc(c[lane[0].Y][x:x+widget.Width(text)], func(at cell) bool { return at.ways == 0 }) { // not over another label
+	if !slices.ContainsFunc(c[lane[0].Y][x:x+widget.Width(text)], func(at cell) bool { return at.directions == 0 }) { // not over another label
 		c.write(x, lane[0].Y, k.style.Render(text))
 	}
 }
 
 func abs(n int) int { return max(n, -n) }
 
-// chipMax is the widest that a node's line is still easy to read.
-const chipMax = 56
+// maxCompactWidth is the widest that a node's line is still easy to read.
+const maxCompactWidth = 56
 
 // list returns nodes as lines, with several in each if abreast is more than 1.
-func (d drawer) list(nodes []lab.NodeView, width, abreast int) form {
-	return form{height: (len(nodes) + abreast - 1) / abreast, draw: func() (lines []string) {
-		each := min(chipMax, (width+3)/abreast-3)
-		for part := range slices.Chunk(nodes, abreast) {
+func (d drawer) list(nodes []lab.NodeView, width, sideBySide int) layout {
+	return layout{height: (len(nodes) + sideBySide - 1) / sideBySide, draw: func() (lines []string) {
+		each := min(maxCompactWidth, (width+3)/sideBySide-3)
+		for part := range slices.Chunk(nodes, sideBySide) {
 			chips := make([]string, len(part))
 			for i, n := range part {
-				chips[i] = widget.Fit(d.chip(n, each), each)
+				chips[i] = widget.Fit(d.compactNode(n, each), each)
 			}
 			lines = append(lines, strings.TrimRight(strings.Join(chips, " "+d.theme.Border.Render("│")+" "), " "))
 		}
@@ -116,8 +116,8 @@ func (d drawer) list(nodes []lab.NodeView, width, abreast int) form {
 	}}
 }
 
-// packed is like list with as many nodes in a line as fit.
-func (d drawer) packed(nodes []lab.NodeView, width int) form {
+// packedList is like list with as many nodes in a line as fit.
+func (d drawer) packedList(nodes []lab.NodeView, width int) layout {
 	widest := 0
 	for _, n := range nodes {
 		widest = max(widest, widget.Width(n.ID))

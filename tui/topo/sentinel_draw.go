@@ -16,46 +16,46 @@ import (
 
 // The levels of detail of a sentinel's row, from everything down to very little.
 const (
-	allWords   = iota // full addresses, full words
+	fullDetail = iota // full addresses, full words
 	shortAddrs        // only ports
-	fewWords          // one letter for an epoch, one space between columns
+	shortWords        // one letter for an epoch, one space between columns
 	noAddrs
 	noTarget // without the state of a failover and the epoch of a vote
 	noNames  // without the master's name if all sentinels agree on it
 	noCounts // without the number that consider a master down, and without votes
 	noEpoch
-	levels
+	levelCount
 )
 
-// maxTouched is how many faults are named beside a sentinel.
-const maxTouched = 2
+// maxFaultsShown is how many faults are named beside a sentinel.
+const maxFaultsShown = 2
 
-// sentinelForms returns the ways to draw nodes with their sentinels: both as boxes, then the sentinels as a table, then both as lines.
-func (d drawer) sentinelForms(data, sentinels []lab.NodeView, width int) (forms []form) {
+// sentinelLayouts returns the ways to draw nodes with their sentinels: both as boxes, then the sentinels as a table, then both as lines.
+func (d drawer) sentinelLayouts(data, sentinels []lab.NodeView, width int) (forms []layout) {
 	_, _, boxes := columns(len(sentinels), width)
 	boxes = boxes && len(d.view.Watched()) <= 1 // several masters need a table
 	for _, size := range d.sizes([][3]int{{5, 4, 6}, {4, 4, 5}, {4, 3, 3}, {3, 3, 2}, {3, 3, 1}, {3, 3, 0}}) {
 		if row, ok := d.row(data, width, size[0]); ok && boxes {
-			forms = append(forms, row.above(d.sentinelBoxes(sentinels, width, size[1]), size[2]))
+			forms = append(forms, row.stackAbove(d.sentinelBoxes(sentinels, width, size[1]), size[2]))
 		}
 	}
-	table := func(abreast int) form {
-		return form{height: (len(sentinels)+abreast-1)/abreast + 1, draw: func() []string {
-			return append([]string{d.heading(width)}, d.sentinelRows(sentinels, abreast, width)...)
+	table := func(sideBySide int) layout {
+		return layout{height: (len(sentinels)+sideBySide-1)/sideBySide + 1, draw: func() []string {
+			return append([]string{d.heading(width)}, d.sentinelRows(sentinels, sideBySide, width)...)
 		}}
 	}
-	abreast := min(len(sentinels), max(1, width/(14+12*len(d.view.Watched()))))
+	sideBySide := min(len(sentinels), max(1, width/(14+12*len(d.view.Watched()))))
 	if row, ok := d.row(data, width, 3); ok {
-		forms = append(forms, row.above(table(1), 2), row.above(table(abreast), 2))
+		forms = append(forms, row.stackAbove(table(1), 2), row.stackAbove(table(sideBySide), 2))
 	}
-	packed := d.packed(data, width)
-	forms = append(forms, d.list(data, width, 1).above(table(1), 2), packed.above(table(1), 2), packed.above(table(abreast), 2), packed.above(table(abreast), 1))
-	return append(forms, packed.above(d.packed(sentinels, width), 0))
+	packed := d.packedList(data, width)
+	forms = append(forms, d.list(data, width, 1).stackAbove(table(1), 2), packed.stackAbove(table(1), 2), packed.stackAbove(table(sideBySide), 2), packed.stackAbove(table(sideBySide), 1))
+	return append(forms, packed.stackAbove(d.packedList(sentinels, width), 0))
 }
 
 // sentinelBoxes returns the sentinels side by side. Below them is the lane for votes, which otherwise names the master.
-func (d drawer) sentinelBoxes(nodes []lab.NodeView, width, tall int) form {
-	return form{height: tall + 1, draw: func() []string {
+func (d drawer) sentinelBoxes(nodes []lab.NodeView, width, tall int) layout {
+	return layout{height: tall + 1, draw: func() []string {
 		starts, each, _ := columns(len(nodes), width)
 		c, boxes := newCanvas(width, tall+1), map[string]image.Rectangle{}
 		for i, n := range nodes {
@@ -64,7 +64,7 @@ func (d drawer) sentinelBoxes(nodes []lab.NodeView, width, tall int) form {
 		}
 		d.messages(c, boxes, tall)
 		lines := c.lines()
-		if !d.staged() {
+		if !d.showsElection() {
 			lines[tall] = center(d.watchedText(width), width)
 		}
 		return lines
@@ -73,32 +73,32 @@ func (d drawer) sentinelBoxes(nodes []lab.NodeView, width, tall int) form {
 
 // opinions returns the lines in a sentinel's box: what it thinks of the master, and its part in a failover.
 func (d drawer) opinions(n lab.NodeView, width int) []string {
-	if !runs(n) && n.State != lab.StatePlanned || n.Sentinel == nil || len(n.Sentinel.Masters) == 0 {
-		return []string{d.trouble(n)}
+	if !isRunning(n) && n.State != lab.StatePlanned || n.Sentinel == nil || len(n.Sentinel.Masters) == 0 {
+		return []string{d.abnormalState(n)}
 	}
 	w := n.Sentinel.Masters[0]
 	if n.State == lab.StatePlanned {
 		return []string{fmt.Sprintf(i18n.StageWatchesFmt.In(d.lang), w.Gives())}
 	}
-	epoch := d.theme.Faint.Render(longest(width, d.epoch(n.Sentinel, allWords), d.epoch(n.Sentinel, shortAddrs)))
-	if d.staged() {
+	epoch := d.theme.Faint.Render(firstFitting(width, d.epoch(n.Sentinel, fullDetail), d.epoch(n.Sentinel, shortAddrs)))
+	if d.showsElection() {
 		master := map[bool]string{false: d.Election.From, true: d.Election.To}[d.Election.Has(lab.StageSwitch)]
 		return []string{cmp.Or(d.marks[n.ID], d.theme.Faint.Render(fmt.Sprintf(i18n.StageWatchesFmt.In(d.lang), master)))}
 	}
 	_, style, word := d.state(n)
-	does, matter := d.does(n, w, noTarget, n.Sentinel.Epoch), d.matter(n, word, style, allWords)
-	first := d.names(n, width)
+	does, matter := d.failoverRole(n, w, noTarget, n.Sentinel.Epoch), d.sentinelProblems(n, word, style, fullDetail)
+	first := d.masterLabel(n, width)
 	if w.Leads() || w.Candidate() {
 		first, does = does, first
 	}
 	if matter != "" {
-		first = longest(width, first+" "+matter, d.names(n, width-widget.Width(matter)-1)+" "+matter)
+		first = firstFitting(width, first+" "+matter, d.masterLabel(n, width-widget.Width(matter)-1)+" "+matter)
 	}
-	return []string{first, longest(width, strings.TrimSpace(does+"  "+epoch), cmp.Or(does, epoch))}
+	return []string{first, firstFitting(width, strings.TrimSpace(does+"  "+epoch), cmp.Or(does, epoch))}
 }
 
-// names returns which node a sentinel considers the master, and whether it considers that node down.
-func (d drawer) names(n lab.NodeView, width int) string {
+// masterLabel returns which node a sentinel considers the master, and whether it considers that node down.
+func (d drawer) masterLabel(n lab.NodeView, width int) string {
 	var parts []string
 	for _, w := range n.Sentinel.Masters {
 		agreed := w.Gives()
@@ -107,7 +107,7 @@ func (d drawer) names(n lab.NodeView, width int) string {
 				agreed = k.Agreed()
 			}
 		}
-		parts = append(parts, longest(width, d.judges(n, w, allWords, agreed), d.judges(n, w, noNames, agreed), d.judges(n, w, noCounts, agreed)))
+		parts = append(parts, firstFitting(width, d.masterOpinion(n, w, fullDetail, agreed), d.masterOpinion(n, w, noNames, agreed), d.masterOpinion(n, w, noCounts, agreed)))
 	}
 	return strings.Join(parts, " ")
 }
@@ -131,7 +131,7 @@ func (d drawer) watchedText(width int) string {
 		}
 		return strings.Join(parts, " · ")
 	}
-	return widget.Cut(longest(width, text(true), text(false)), width)
+	return widget.Cut(firstFitting(width, text(true), text(false)), width)
 }
 
 // quorumText returns the quorum, or the lowest and the highest if the sentinels have different ones.
@@ -169,22 +169,22 @@ func (d drawer) namedText(k lab.Watched) string {
 }
 
 // sentinelRows returns the table at the most detailed level that fits, with this many sentinels in a row.
-func (d drawer) sentinelRows(nodes []lab.NodeView, abreast, width int) (rows []string) {
-	cell := (width - 3*(abreast-1)) / abreast
+func (d drawer) sentinelRows(nodes []lab.NodeView, sideBySide, width int) (rows []string) {
+	cell := (width - 3*(sideBySide-1)) / sideBySide
 	var table []string
-	for level := range levels {
+	for level := range levelCount {
 		var w int
 		if table, w = d.table(nodes, level); w <= cell {
 			break
 		}
-		if level == levels-1 { // aligned columns would cut off what matters
+		if level == levelCount-1 { // aligned columns would cut off what matters
 			for i, n := range nodes {
-				table[i] = d.chip(n, cell)
+				table[i] = d.compactNode(n, cell)
 			}
 		}
 	}
-	for i := 0; i < len(table); i += abreast {
-		row := table[i:min(i+abreast, len(table))]
+	for i := 0; i < len(table); i += sideBySide {
+		row := table[i:min(i+sideBySide, len(table))]
 		for j := range row[:len(row)-1] {
 			row[j] = widget.Fit(row[j], cell)
 		}
@@ -213,7 +213,7 @@ func (d drawer) table(nodes []lab.NodeView, level int) (lines []string, width in
 		}
 	}
 	gap := "  "
-	if level >= fewWords {
+	if level >= shortWords {
 		gap = " "
 	}
 	for _, row := range rows {
@@ -258,30 +258,30 @@ func (d drawer) columns(n lab.NodeView, level int, list []lab.Watched, agreed ma
 		if len(list) > 1 && w.Name != "" {
 			name = d.theme.Faint.Render(w.Name + ":")
 		}
-		if d.staged() && len(list) == 1 {
+		if d.showsElection() && len(list) == 1 {
 			row = append(row, d.marks[n.ID])
 			continue
 		}
-		row = append(row, name, d.judges(n, w, level, agreed[k.Name]), d.does(n, w, level, knows.Epoch))
+		row = append(row, name, d.masterOpinion(n, w, level, agreed[k.Name]), d.failoverRole(n, w, level, knows.Epoch))
 	}
-	return append(row, d.matter(n, word, style, level))
+	return append(row, d.sentinelProblems(n, word, style, level))
 }
 
 func (d drawer) epoch(s *lab.SentinelView, level int) string {
 	switch {
 	case level >= noEpoch:
 		return ""
-	case level >= fewWords:
+	case level >= shortWords:
 		return fmt.Sprintf("e%d", s.Epoch)
-	case level > allWords || len(s.Masters) != 1:
+	case level > fullDetail || len(s.Masters) != 1:
 		return fmt.Sprintf("%s %d", i18n.TopoEpoch.In(d.lang), s.Epoch)
 	}
 	return fmt.Sprintf("%s %d  %s %d", i18n.TopoEpoch.In(d.lang), s.Epoch, i18n.TopoConfig.In(d.lang), s.Masters[0].ConfigEpoch)
 }
 
-// judges returns which node a sentinel names as master, and whether it considers that node down. It marks a sentinel that disagrees with
+// masterOpinion returns which node a sentinel names as master, and whether it considers that node down. It marks a sentinel that disagrees with
 // most others.
-func (d drawer) judges(n lab.NodeView, w lab.WatchView, level int, agreed string) string {
+func (d drawer) masterOpinion(n lab.NodeView, w lab.WatchView, level int, agreed string) string {
 	if w.Name == "" || n.State == lab.StatePlanned {
 		return ""
 	}
@@ -312,8 +312,8 @@ func (d drawer) judges(n lab.NodeView, w lab.WatchView, level int, agreed string
 	return who + style.Render(text)
 }
 
-// does returns a sentinel's part in a failover.
-func (d drawer) does(n lab.NodeView, w lab.WatchView, level int, epoch uint64) string {
+// failoverRole returns a sentinel's part in a failover.
+func (d drawer) failoverRole(n lab.NodeView, w lab.WatchView, level int, epoch uint64) string {
 	lang, style, text := d.lang, d.theme.Accent, ""
 	switch {
 	case w.Leads():
@@ -327,7 +327,7 @@ func (d drawer) does(n lab.NodeView, w lab.WatchView, level int, epoch uint64) s
 	case w.Candidate() && d.Discreet:
 		text = i18n.TopoCandidate.In(lang)
 	case w.Candidate():
-		text = fmt.Sprintf(i18n.StageVotesFmt.In(lang), votes(n, w), max(w.Majority, w.Quorum))
+		text = fmt.Sprintf(i18n.StageVotesFmt.In(lang), countVotes(n, w), max(w.Majority, w.Quorum))
 	case w.VotedFor != "" && level < noTarget:
 		text = fmt.Sprintf(i18n.StageVotedFmt.In(lang)+" @%d", w.VotedFor, w.VotedEpoch)
 	case w.VotedFor != "" && level < noCounts:
@@ -342,24 +342,24 @@ func (d drawer) does(n lab.NodeView, w lab.WatchView, level int, epoch uint64) s
 	return style.Render(strings.TrimSpace(text))
 }
 
-// matter returns the sentinel's own problems: its state, tilt mode, and faults on its links.
-func (d drawer) matter(n lab.NodeView, word string, style lipgloss.Style, level int) string {
+// sentinelProblems returns the sentinel's own problems: its state, tilt mode, and faults on its links.
+func (d drawer) sentinelProblems(n lab.NodeView, word string, style lipgloss.Style, level int) string {
 	var parts []string
-	if !runs(n) && n.State != lab.StatePlanned || d.isolated(n) {
+	if !isRunning(n) && n.State != lab.StatePlanned || d.isolated(n) {
 		parts = append(parts, style.Render(word))
 	}
 	if n.Sentinel != nil && n.Sentinel.Tilt && !n.Ended() {
 		parts = append(parts, d.theme.Warn.Render(i18n.TopoTilt.In(d.lang)))
 	}
 	if level < noCounts {
-		parts = append(parts, d.touched(n)...)
+		parts = append(parts, d.linkFaults(n)...)
 	}
 	return strings.Join(parts, " ")
 }
 
-// touched lists the faults on a sentinel's links: "╳ master". It skips faults on all links of a node, because those are shown as the
+// linkFaults lists the faults on a sentinel's links: "╳ master". It skips faults on all links of a node, because those are shown as the
 // node's state.
-func (d drawer) touched(n lab.NodeView) []string {
+func (d drawer) linkFaults(n lab.NodeView) []string {
 	var parts []string
 	for _, f := range d.view.Faults {
 		other, forward := f.To, true
@@ -381,7 +381,7 @@ func (d drawer) touched(n lab.NodeView) []string {
 		_, short := d.markOf(f, forward)
 		parts = append(parts, d.theme.Warn.Render(short+" "+other))
 	}
-	if len(parts) > maxTouched { // the line of faults names them all
+	if len(parts) > maxFaultsShown { // the line of faults names them all
 		return []string{d.theme.Warn.Render(fmt.Sprintf("⚠×%d", len(parts)))}
 	}
 	return parts

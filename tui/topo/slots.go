@@ -16,7 +16,7 @@ import (
 // owner returns the master of a slot. While an election is shown, the slots stay with the old master until their beat.
 func (d drawer) owner(slot int) string {
 	i := slices.IndexFunc(d.owned, func(o lab.Owned) bool { return o.Last >= slot })
-	if e := d.Election; d.staged() && d.owned[i].Node == e.To && e.To != "" && !e.Has(lanes.Slots) {
+	if e := d.Election; d.showsElection() && d.owned[i].Node == e.To && e.To != "" && !e.Has(lanes.Slots) {
 		return e.From
 	}
 	return d.owned[i].Node
@@ -45,7 +45,7 @@ func (d drawer) slotBar(width int) string {
 		for to < width && d.owner(slotAt(to, width)) == owner {
 			to++
 		}
-		bar.WriteString(d.stretch(owner, d.rangeAround(slotAt(from, width)), to-from))
+		bar.WriteString(d.drawSlotRange(owner, d.rangeAround(slotAt(from, width)), to-from))
 		from = to
 	}
 	return bar.String()
@@ -64,16 +64,16 @@ func (d drawer) rangeAround(slot int) lab.Slots {
 	return lab.Slots{First: d.owned[first].First, Last: d.owned[last].Last}
 }
 
-// stretch draws one owner's part of the bar.
-func (d drawer) stretch(owner string, slots lab.Slots, width int) string {
+// drawSlotRange draws one owner's part of the bar.
+func (d drawer) drawSlotRange(owner string, slots lab.Slots, width int) string {
 	style, fill, name := d.colour(owner).Reverse(true), " ", cmp.Or(owner, i18n.StageUnowned.In(d.lang))
 	if d.theme.Plain {
 		fill = "░"
 	}
-	if !slices.ContainsFunc(d.view.Nodes, func(n lab.NodeView) bool { return n.ID == owner && runs(n) }) {
+	if !slices.ContainsFunc(d.view.Nodes, func(n lab.NodeView) bool { return n.ID == owner && isRunning(n) }) {
 		style, fill = d.theme.Bad, "·"
 	}
-	label := longest(width-2, " "+name+" "+slots.String()+" ", " "+name+" ", name[strings.LastIndexByte(name, '-')+1:], "")
+	label := firstFitting(width-2, " "+name+" "+slots.String()+" ", " "+name+" ", name[strings.LastIndexByte(name, '-')+1:], "")
 	before := max(0, (width-widget.Width(label))/2-1)
 	after := max(0, width-1-before-widget.Width(label))
 	return style.Render(map[bool]string{true: "▏", false: fill}[d.theme.Plain] + strings.Repeat(fill, before) + label + strings.Repeat(fill, after))
@@ -83,17 +83,17 @@ func (d drawer) stretch(owner string, slots lab.Slots, width int) string {
 func (d drawer) clusterState() []string {
 	down, running := 0, 0
 	for _, n := range d.view.Nodes {
-		if n.Cluster != nil && runs(n) && len(n.Cluster.Members) > 1 { // nodes that have not joined don't count
+		if n.Cluster != nil && isRunning(n) && len(n.Cluster.Members) > 1 { // nodes that have not joined don't count
 			if running++; !n.Cluster.OK {
 				down++
 			}
 		}
 	}
-	if down > 0 && !d.staged() {
+	if down > 0 && !d.showsElection() {
 		return []string{d.theme.Bad.Render("⚠ " + fmt.Sprintf(i18n.TopoRefuseFmt.In(d.lang), down, running))}
 	}
 	for _, o := range d.owned {
-		if o.Agree < o.Of && !d.staged() && !d.Moving(d.view) {
+		if o.Agree < o.Of && !d.showsElection() && !d.Moving(d.view) {
 			return []string{d.theme.Warn.Render("≠ " + i18n.TopoSlots.In(d.lang) + " " + o.String() + i18n.Colon.In(d.lang) + fmt.Sprintf(i18n.TopoAgreeFmt.In(d.lang), o.Agree, o.Of))}
 		}
 	}
@@ -115,8 +115,8 @@ func (d drawer) redirects() (lines []string) {
 	return lines
 }
 
-// move is a reshard as the views have shown it so far.
-type move struct {
+// reshardState is a reshard as the views have shown it so far.
+type reshardState struct {
 	from, to string
 	moved    int            // slots
 	at       time.Time      // when something last moved
@@ -124,17 +124,17 @@ type move struct {
 	slots    map[string]int // of each master, in the last view
 }
 
-// moveShown is how long a reshard stays on the stage after its last slot.
-const moveShown = 3 * time.Second
+// reshardLinger is how long a reshard stays on the stage after its last slot.
+const reshardLinger = 3 * time.Second
 
-// follow looks for slots that are open, or have gone from one shard to another since the last view.
-func (s *Stage) follow(v lab.View) {
+// trackReshard looks for slots that are open, or have gone from one shard to another since the last view.
+func (s *Stage) trackReshard(v lab.View) {
 	slots, from, to, moved := map[string]int{}, "", "", 0
 	for _, n := range v.Nodes {
-		if !leads(n) || n.Cluster == nil {
+		if !isActiveMaster(n) || n.Cluster == nil {
 			continue
 		}
-		slots[n.ID] = count(claims(n))
+		slots[n.ID] = count(claimedSlots(n))
 		switch before, known := s.move.slots[n.ID]; {
 		case known && slots[n.ID] < before:
 			from = n.ID
@@ -150,14 +150,14 @@ func (s *Stage) follow(v lab.View) {
 	case same && from+to != "":
 		s.move.moved, s.move.at, s.move.step = s.move.moved+moved, v.At, s.move.step+min(1, moved)
 	case from != "" && to != "":
-		s.move = move{from: from, to: to, moved: moved, at: v.At}
+		s.move = reshardState{from: from, to: to, moved: moved, at: v.At}
 	}
 	s.move.slots = slots
 }
 
 // Moving reports whether slots are moving, or have just moved.
 func (s Stage) Moving(v lab.View) bool {
-	return s.move.to != "" && !v.At.Before(s.move.at) && v.At.Sub(s.move.at) < moveShown
+	return s.move.to != "" && !v.At.Before(s.move.at) && v.At.Sub(s.move.at) < reshardLinger
 }
 
 // reshard returns a line that points at the moving boundary of the slot bar.

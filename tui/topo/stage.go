@@ -13,19 +13,19 @@ type Stage struct {
 	// shard numbers the groups of nodes that hold the same data. A node keeps its number when its master dies or it becomes one, so the
 	// number decides its place and its colour.
 	shard map[string]int
-	move  move
+	move  reshardState
 }
 
 // Add takes the next view of the lab.
 func (s *Stage) Add(v lab.View) {
 	s.traffic.add(v)
-	s.group(v)
-	s.follow(v)
+	s.updateShards(v)
+	s.trackReshard(v)
 }
 
-// group updates the shards.
-func (s *Stage) group(v lab.View) {
-	data, _ := apart(v)
+// updateShards updates the shards.
+func (s *Stage) updateShards(v lab.View) {
+	data, _ := splitSentinels(v)
 	before := s.shard
 	s.shard = map[string]int{} // copies of the Stage keep theirs
 	for _, n := range data {
@@ -34,14 +34,14 @@ func (s *Stage) group(v lab.View) {
 		}
 	}
 	for _, n := range data {
-		if _, known := s.shard[n.ID]; !known && n.MasterID == "" || known && s.left(n, data) {
+		if _, known := s.shard[n.ID]; !known && n.MasterID == "" || known && s.hasLeftShard(n, data) {
 			s.shard[n.ID] = s.unused()
 		}
 	}
 	for range data { // once for each link of a chain
 		for _, n := range data {
 			_, known := s.shard[n.ID]
-			if number, ok := s.shard[n.MasterID]; ok && (!known || runs(n)) {
+			if number, ok := s.shard[n.MasterID]; ok && (!known || isRunning(n)) {
 				s.shard[n.ID] = number
 			}
 		}
@@ -53,11 +53,11 @@ func (s *Stage) group(v lab.View) {
 	}
 }
 
-// left reports whether a master of a cluster no longer belongs to its shard: another one has the shard's slots, and it claims none of them.
-func (s *Stage) left(n lab.NodeView, nodes []lab.NodeView) bool {
-	return n.Cluster != nil && n.Role == lab.Master && runs(n) && slices.ContainsFunc(nodes, func(o lab.NodeView) bool {
+// hasLeftShard reports whether a master of a cluster no longer belongs to its shard: another one has the shard's slots, and it claims none of them.
+func (s *Stage) hasLeftShard(n lab.NodeView, nodes []lab.NodeView) bool {
+	return n.Cluster != nil && n.Role == lab.Master && isRunning(n) && slices.ContainsFunc(nodes, func(o lab.NodeView) bool {
 		number, known := s.shard[o.ID]
-		return known && number == s.shard[n.ID] && o.ID != n.ID && runs(o) && len(claims(o)) > 0 && !overlap(claims(o), claims(n))
+		return known && number == s.shard[n.ID] && o.ID != n.ID && isRunning(o) && len(claimedSlots(o)) > 0 && !overlap(claimedSlots(o), claimedSlots(n))
 	})
 }
 
@@ -70,7 +70,7 @@ func (s *Stage) unused() (number int) {
 
 // shards returns the nodes that keep data, grouped and in the order in which they are drawn.
 func (s Stage) shards(v lab.View) [][]lab.NodeView {
-	data, _ := apart(v)
+	data, _ := splitSentinels(v)
 	groups := map[int][]lab.NodeView{}
 	for _, n := range data {
 		groups[s.shard[n.ID]] = append(groups[s.shard[n.ID]], n)
@@ -82,12 +82,12 @@ func (s Stage) shards(v lab.View) [][]lab.NodeView {
 	return out
 }
 
-// rivals returns the masters that take writes to the same data as another master. A cluster's node that answers CLUSTERDOWN takes none.
-func (s Stage) rivals(v lab.View) (ids []string) {
+// rivalMasters returns the masters that take writes to the same data as another master. A cluster's node that answers CLUSTERDOWN takes none.
+func (s Stage) rivalMasters(v lab.View) (ids []string) {
 	for _, shard := range s.shards(v) {
 		for _, n := range shard {
 			if slices.ContainsFunc(shard, func(o lab.NodeView) bool {
-				return o.ID != n.ID && leads(n) && leads(o) && (n.Cluster == nil || n.Cluster.OK && o.Cluster != nil && o.Cluster.OK && overlap(claims(n), claims(o)))
+				return o.ID != n.ID && isActiveMaster(n) && isActiveMaster(o) && (n.Cluster == nil || n.Cluster.OK && o.Cluster != nil && o.Cluster.OK && overlap(claimedSlots(n), claimedSlots(o)))
 			}) {
 				ids = append(ids, n.ID)
 			}
@@ -96,10 +96,10 @@ func (s Stage) rivals(v lab.View) (ids []string) {
 	return ids
 }
 
-func leads(n lab.NodeView) bool { return n.Role == lab.Master && runs(n) }
+func isActiveMaster(n lab.NodeView) bool { return n.Role == lab.Master && isRunning(n) }
 
-// claims returns the slots that a node of a cluster says it owns.
-func claims(n lab.NodeView) []lab.Slots {
+// claimedSlots returns the slots that a node of a cluster says it owns.
+func claimedSlots(n lab.NodeView) []lab.Slots {
 	if me := n.Cluster.Me(); me != nil {
 		return me.Slots
 	}

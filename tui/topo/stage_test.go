@@ -50,8 +50,8 @@ func TestAShardKeepsItsColour(t *testing.T) {
 	}
 	reset := thirds() // node-6 leaves its master
 	reset.Nodes[5].Role, reset.Nodes[5].MasterID = lab.Master, ""
-	if s.Add(reset); s.shard["node-6"] != 3 || len(s.rivals(reset)) > 0 {
-		t.Errorf("shards = %v, rivals = %v; want node-6 on its own", s.shard, s.rivals(reset))
+	if s.Add(reset); s.shard["node-6"] != 3 || len(s.rivalMasters(reset)) > 0 {
+		t.Errorf("shards = %v, rivals = %v; want node-6 on its own", s.shard, s.rivalMasters(reset))
 	}
 }
 
@@ -116,14 +116,14 @@ func TestAReshardIsWatched(t *testing.T) {
 	got := drawn(s, Scene{View: v}, 78, 12)
 	wantText(t, got, "▲1360 keys", "▼640 keys", "node-2 → node-1", "slots moved: 2100", "node-1 0-7560")
 	golden.Text(t, "reshard", got+"\n")
-	v.At = v.At.Add(moveShown)
+	v.At = v.At.Add(reshardLinger)
 	if s.Add(v); s.Moving(v) {
 		t.Error("the reshard is still shown after its end")
 	}
 }
 
 func TestAChallengeIsNotGivenAway(t *testing.T) {
-	v := lab.View{Nodes: group(3)}
+	v := lab.View{Nodes: updateShards(3)}
 	for _, n := range v.Nodes[3:] {
 		n.Sentinel.Masters[0].Quorum, n.Sentinel.Masters[0].SDown, n.Sentinel.Masters[0].Agree = 4, true, 3
 	}

@@ -7,8 +7,8 @@ import (
 	"redislab/lab"
 )
 
-// moving is the sign for something that travels along a link.
-const moving = '◆'
+// pulseSymbol is the sign for something that travels along a link.
+const pulseSymbol = '◆'
 
 // traffic records what moves along the links from one view of the lab to the next. The zero value shows no movement.
 type traffic struct{ links map[string]pulse }
@@ -21,8 +21,8 @@ type pulse struct {
 	shown bool
 }
 
-// glow is how long a sign stays if nothing follows. Without it, a second view right after the first would remove the sign.
-const glow = 300 * time.Millisecond
+// pulseDuration is how long a sign stays if nothing follows. Without it, a second view right after the first would remove the sign.
+const pulseDuration = 300 * time.Millisecond
 
 // add evaluates the next view: the commands that nodes answered to clients, and the writes that replicas received.
 func (t *traffic) add(v lab.View) {
@@ -50,7 +50,7 @@ func (p pulse) to(count int64, now time.Time) pulse {
 			p.step = 0
 		}
 		p.at, p.shown = now, true
-	case now.Sub(p.at) >= glow:
+	case now.Sub(p.at) >= pulseDuration:
 		p.at, p.shown = now, false
 	}
 	p.count = count
@@ -59,16 +59,16 @@ func (p pulse) to(count int64, now time.Time) pulse {
 
 // on puts the sign on a link's cells, at one of up to four positions. On a single cell it blinks.
 func (p pulse) on(cells string) string {
-	signs := []rune(cells)
-	places := max(2, min(4, len(signs)))
-	if at := (p.step%places*len(signs) + places - 1) / places; p.shown && at < len(signs) {
-		signs[at] = moving
+	symbols := []rune(cells)
+	places := max(2, min(4, len(symbols)))
+	if at := (p.step%places*len(symbols) + places - 1) / places; p.shown && at < len(symbols) {
+		symbols[at] = pulseSymbol
 	}
-	return string(signs)
+	return string(symbols)
 }
 
-// share returns how far along its link the sign is, from 0 to 1; less than 0 if there is no sign.
-func (p pulse) share() float64 {
+// progress returns how far along its link the sign is, from 0 to 1; less than 0 if there is no sign.
+func (p pulse) progress() float64 {
 	if !p.shown {
 		return -1
 	}

@@ -30,13 +30,13 @@ type site struct {
 	cookie   http.Cookie // that a browser gets for the password
 	page     *template.Template
 
-	mu    sync.Mutex
-	wrong map[string]int // passwords by address, in the minute that began at since
-	since time.Time
+	mu          sync.Mutex
+	failures    map[string]int // passwords by address, in the minute that began at since
+	windowStart time.Time
 }
 
-// mostWrong is how many wrong passwords an address may try in a minute.
-const mostWrong = 10
+// maxWrongPasswords is how many wrong passwords an address may try in a minute.
+const maxWrongPasswords = 10
 
 // New returns the page's handler.
 func New(r *roster.Roster, lang kit.Lang, password string) http.Handler {
@@ -48,7 +48,7 @@ func New(r *roster.Roster, lang kit.Lang, password string) http.Handler {
 		page:   template.Must(template.New("").Option("missingkey=error").Funcs(template.FuncMap{"class": func(n roster.Need) string { return needs[n] }}).ParseFS(files, "page.html")),
 	}
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /{$}", s.show)
+	mux.HandleFunc("GET /{$}", s.serveOverview)
 	mux.HandleFunc("POST /{$}", s.login)
 	mux.Handle("GET /page.css", http.FileServerFS(files))
 	mux.Handle("GET /page.js", http.FileServerFS(files))
@@ -60,48 +60,50 @@ func New(r *roster.Roster, lang kit.Lang, password string) http.Handler {
 	})
 }
 
-func equal(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }
+func constantTimeEqual(a, b string) bool {
+	return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1
+}
 
-func (s *site) show(w http.ResponseWriter, req *http.Request) {
-	if c, err := req.Cookie(s.cookie.Name); err != nil || !equal(c.Value, s.cookie.Value) {
-		s.write(w, http.StatusUnauthorized, nil, "")
+func (s *site) serveOverview(w http.ResponseWriter, req *http.Request) {
+	if c, err := req.Cookie(s.cookie.Name); err != nil || !constantTimeEqual(c.Value, s.cookie.Value) {
+		s.render(w, http.StatusUnauthorized, nil, "")
 		return
 	}
 	class := s.roster.Overview(s.lang)
-	s.write(w, http.StatusOK, &class, "")
+	s.render(w, http.StatusOK, &class, "")
 }
 
 func (s *site) login(w http.ResponseWriter, req *http.Request) {
 	from, _, _ := net.SplitHostPort(req.RemoteAddr)
-	right := equal(strings.TrimSpace(req.PostFormValue("password")), s.password)
+	right := constantTimeEqual(strings.TrimSpace(req.PostFormValue("password")), s.password)
 	switch {
-	case !s.mayTry(from, right):
-		s.write(w, http.StatusTooManyRequests, nil, i18n.WebTooManyTries.In(s.lang))
+	case !s.allowAttempt(from, right):
+		s.render(w, http.StatusTooManyRequests, nil, i18n.WebTooManyTries.In(s.lang))
 	case !right:
 		s.roster.Tell(say.Textf("Rejected a browser from %s: wrong password", "已拒绝浏览器（%s）：密码错误", from))
-		s.write(w, http.StatusUnauthorized, nil, i18n.WebWrongPassword.In(s.lang))
+		s.render(w, http.StatusUnauthorized, nil, i18n.WebWrongPassword.In(s.lang))
 	default:
 		http.SetCookie(w, &s.cookie)
 		http.Redirect(w, req, "./", http.StatusSeeOther)
 	}
 }
 
-// mayTry reports whether an address has a try left, and uses it up if the password is wrong.
-func (s *site) mayTry(from string, right bool) bool {
+// allowAttempt reports whether an address has a try left, and uses it up if the password is wrong.
+func (s *site) allowAttempt(from string, right bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if time.Since(s.since) >= time.Minute {
-		s.wrong, s.since = map[string]int{}, time.Now()
+	if time.Since(s.windowStart) >= time.Minute {
+		s.failures, s.windowStart = map[string]int{}, time.Now()
 	}
-	may := s.wrong[from] < mostWrong
+	may := s.failures[from] < maxWrongPasswords
 	if !right {
-		s.wrong[from]++
+		s.failures[from]++
 	}
 	return may
 }
 
-// write sends the overview, or the form for the password if class is nil.
-func (s *site) write(w http.ResponseWriter, status int, class *roster.Overview, problem string) {
+// render sends the overview, or the form for the password if class is nil.
+func (s *site) render(w http.ResponseWriter, status int, class *roster.Overview, problem string) {
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.WriteHeader(status)
 	data := map[string]any{"Lang": s.lang, "S": texts(s.lang), "Class": class, "Problem": problem}

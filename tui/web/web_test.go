@@ -32,7 +32,7 @@ func TestPassword(t *testing.T) {
 				t.Fatalf("%s %q: status %d, want %d\n%s", method, password, w.Code, status, page)
 			}
 		}
-		for range mostWrong {
+		for range maxWrongPasswords {
 			ask("POST", "guess", http.StatusUnauthorized)
 		}
 		ask("POST", "secret", http.StatusTooManyRequests)

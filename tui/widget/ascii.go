@@ -5,8 +5,8 @@ import (
 	"unicode"
 )
 
-// drawn has the characters of the screen's frames, pictures and signs, each with the ASCII character that replaces it.
-const drawn = "─-━-═-╌-│|┃|‖|┌+┐+└+┘+┏+┓+┗+┛+├+┤+┬+┴+┼+╳X×x" +
+// asciiReplacements has the characters of the screen's frames, pictures and signs, each with the ASCII character that replaces it.
+const asciiReplacements = "─-━-═-╌-│|┃|‖|┌+┐+└+┘+┏+┓+┗+┛+├+┤+┬+┴+┼+╳X×x" +
 	"▀'╔#╗#╚#╝#║#╤+╧+╟+╭+╮+╰+╯+╎:" +
 	"█#░.▐|▌|▏|▁_▂_▃-▄-▅=▆=▇#" +
 	"●O○o◐%◆*★*☆.✓+✗x⚠!⊘/•-·." +
@@ -16,7 +16,7 @@ const drawn = "─-━-═-╌-│|┃|‖|┌+┐+└+┘+┏+┓+┗+┛+├+�
 // ASCII replaces everything but letters by ASCII characters of the same width. Some terminals draw other signs twice as wide, or have no UTF-8.
 func ASCII(view string) string {
 	table := map[rune]rune{}
-	pairs := []rune(drawn)
+	pairs := []rune(asciiReplacements)
 	for i := 0; i < len(pairs); i += 2 {
 		table[pairs[i]] = pairs[i+1]
 	}

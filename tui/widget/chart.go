@@ -10,25 +10,25 @@ func Meter(t *Theme, share float64, width int) string {
 
 // Sparkline draws the latest values, one cell each. Zero gets the lowest sign and the largest value the highest.
 func Sparkline(values []int64, width int) string {
-	signs := []rune("▁▂▃▄▅▆▇█")
+	symbols := []rune("▁▂▃▄▅▆▇█")
 	values = values[max(0, len(values)-width):]
-	most := int64(1)
+	maximum := int64(1)
 	for _, v := range values {
-		most = max(most, v)
+		maximum = max(maximum, v)
 	}
 	line := strings.Repeat(" ", width-len(values))
 	for _, v := range values {
 		at := 0
 		if v > 0 { // a small value must look different from zero
-			at = max(1, int(v*int64(len(signs)-1)/most))
+			at = max(1, int(v*int64(len(symbols)-1)/maximum))
 		}
-		line += string(signs[at])
+		line += string(symbols[at])
 	}
 	return line
 }
 
-// digits has each digit as five rows of three cells.
-var digits = map[rune][5]string{
+// bigDigits has each digit as five rows of three cells.
+var bigDigits = map[rune][5]string{
 	'0': {"███", "█ █", "█ █", "█ █", "███"}, '1': {" █ ", "██ ", " █ ", " █ ", "███"}, '2': {"███", "  █", "███", "█  ", "███"},
 	'3': {"███", "  █", " ██", "  █", "███"}, '4': {"█ █", "█ █", "███", "  █", "  █"}, '5': {"███", "█  ", "███", "  █", "███"},
 	'6': {"███", "█  ", "███", "█ █", "███"}, '7': {"███", "  █", "  █", " █ ", " █ "}, '8': {"███", "█ █", "███", "█ █", "███"},
@@ -43,7 +43,7 @@ func Big(number string) []string {
 			if i > 0 {
 				lines[y] += " "
 			}
-			lines[y] += digits[r][y]
+			lines[y] += bigDigits[r][y]
 		}
 	}
 	return lines

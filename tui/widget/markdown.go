@@ -60,7 +60,7 @@ func (m *Markdown) render(text string, width int) []string {
 	if err != nil {
 		return WrapLines(text, width)
 	}
-	return squeeze(WrapLines(out, width))
+	return collapseBlankLines(WrapLines(out, width))
 }
 
 // styleFor returns glamour's style without its margins, because panes have their own. Without colour, code
@@ -95,8 +95,8 @@ func styleFor(t *Theme) ansi.StyleConfig {
 	return s
 }
 
-// squeeze trims the ends of lines. It reduces several blank lines to one and removes those at both ends.
-func squeeze(lines []string) []string {
+// collapseBlankLines trims the ends of lines. It reduces several blank lines to one and removes those at both ends.
+func collapseBlankLines(lines []string) []string {
 	var out []string
 	blank := true
 	for _, l := range lines {

@@ -40,12 +40,12 @@ func (m Menu) Update(msg tea.KeyMsg) (Menu, int) {
 	case "down", "tab":
 		return m.move(1), None
 	case "enter":
-		if m.pickable(m.Cursor) {
+		if m.selectable(m.Cursor) {
 			return m, m.Cursor
 		}
 	default:
 		for i, it := range m.Items {
-			if it.Key == key && m.pickable(i) {
+			if it.Key == key && m.selectable(i) {
 				m.Cursor = i
 				return m, i
 			}
@@ -54,14 +54,14 @@ func (m Menu) Update(msg tea.KeyMsg) (Menu, int) {
 	return m, None
 }
 
-func (m Menu) pickable(i int) bool {
+func (m Menu) selectable(i int) bool {
 	return i >= 0 && i < len(m.Items) && m.Items[i].Disabled == ""
 }
 
 func (m Menu) move(step int) Menu {
 	for n, i := 0, m.Cursor; n < len(m.Items); n++ {
 		i = (i + step + len(m.Items)) % len(m.Items)
-		if m.pickable(i) {
+		if m.selectable(i) {
 			m.Cursor = i
 			return m
 		}
@@ -85,7 +85,7 @@ func (m Menu) View(t *Theme, width, height int) []string {
 	note := ""
 	if room := max(1, height-3); len(rows) > room {
 		note = fmt.Sprintf("%d/%d", m.Cursor+1, len(rows))
-		rows = window(rows, m.Cursor, room)
+		rows = visibleRows(rows, m.Cursor, room)
 		inner = min(max(inner, Width(m.Title)+Width(note)+7), width-4) // so that there is room for the note
 	}
 	if m.Hint != "" {
@@ -110,8 +110,8 @@ func (m Menu) row(t *Theme, i int, it Item, label int) string {
 	return strings.TrimRight(row, " ")
 }
 
-// window returns the rows around cursor that fit into height.
-func window(rows []string, cursor, height int) []string {
+// visibleRows returns the rows around cursor that fit into height.
+func visibleRows(rows []string, cursor, height int) []string {
 	if len(rows) <= height {
 		return rows
 	}

@@ -29,13 +29,13 @@ func (p *Pager) SetSize(width, height int) {
 	p.scroll(0)
 }
 
-func (p *Pager) scroll(n int) { p.first = min(max(0, p.first+n), p.last()) }
+func (p *Pager) scroll(n int) { p.first = min(max(0, p.first+n), p.maxScroll()) }
 
 // AtEnd reports whether the end of the text is visible. The keys for the next page then close the pager.
-func (p *Pager) AtEnd() bool { return p.first == p.last() }
+func (p *Pager) AtEnd() bool { return p.first == p.maxScroll() }
 
-// last returns the first visible row at the end of the text.
-func (p *Pager) last() int { return max(0, len(p.rows)-p.height) }
+// maxScroll returns the first visible row at the end of the text.
+func (p *Pager) maxScroll() int { return max(0, len(p.rows)-p.height) }
 
 // Key handles a key. It returns false for keys that have no meaning here, such as letters.
 func (p *Pager) Key(msg tea.KeyMsg) (closed, taken bool) {

@@ -100,7 +100,7 @@ type wrapper struct {
 	width, lineCells, wordCells int
 	indent                      string
 	line, word                  strings.Builder
-	lastWide, opened            bool // whether the last character was wide, or an opening mark
+	lastWide, afterOpening      bool // whether the last character was wide, or an opening mark
 	lines                       []string
 }
 
@@ -110,14 +110,14 @@ func (w *wrapper) add(seq string, cells int) {
 		return
 	}
 	r, _ := utf8.DecodeRuneInString(seq)
-	glued := w.opened || strings.ContainsRune(noLineStart, r)
-	w.opened = strings.ContainsRune(noLineEnd, r)
+	joined := w.afterOpening || strings.ContainsRune(noLineStart, r)
+	w.afterOpening = strings.ContainsRune(noLineEnd, r)
 	switch {
 	case seq == " ":
 		w.commit()
-		w.put(seq, cells)
+		w.addSpace(seq, cells)
 		w.lastWide = false
-	case cells > 1 && !glued, w.lastWide && !glued:
+	case cells > 1 && !joined, w.lastWide && !joined:
 		w.commit()
 		w.push(seq, cells)
 		w.lastWide = cells > 1
@@ -135,8 +135,8 @@ func (w *wrapper) push(seq string, cells int) {
 	w.wordCells += cells
 }
 
-// put adds a space. It drops a space that would begin a wrapped line or exceed the width.
-func (w *wrapper) put(seq string, cells int) {
+// addSpace adds a space. It drops a space that would begin a wrapped line or exceed the width.
+func (w *wrapper) addSpace(seq string, cells int) {
 	if w.lineCells+cells > w.width || w.lineCells == len(w.indent) && len(w.lines) > 0 {
 		return
 	}

@@ -111,7 +111,7 @@ func SlotTakenOver(slot int, by string) kit.Check {
 // NobodyElected expects that no replica is elected for four times the node timeout. The time starts when the step takes a master
 // away by killing it or cutting the network.
 func NobodyElected(master string) kit.Check {
-	look := func(r *kit.Run) (broken time.Time, elected string) {
+	probe := func(r *kit.Run) (broken time.Time, elected string) {
 		for _, e := range r.Lab.Events() {
 			switch {
 			case e.Seq <= TurnStart.Or(r, 0):
@@ -128,7 +128,7 @@ func NobodyElected(master string) kit.Check {
 		Within: ElectedWithin,
 		Begin:  MarkTurn,
 		Probe: func(_ context.Context, r *kit.Run) (string, error) {
-			began, elected := look(r)
+			began, elected := probe(r)
 			if elected != "" {
 				return "", r.Errorf("%s was elected", "%s 当选了", elected)
 			}
@@ -142,7 +142,7 @@ func NobodyElected(master string) kit.Check {
 			}
 			return seen, nil
 		},
-		Lost: func(r *kit.Run) bool { _, elected := look(r); return elected != "" },
+		Lost: func(r *kit.Run) bool { _, elected := probe(r); return elected != "" },
 	}
 }
 

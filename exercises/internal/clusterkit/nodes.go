@@ -24,10 +24,10 @@ func Send(ctx context.Context, r *kit.Run, node string, lines ...string) error {
 }
 
 // OtherNodes lists the running nodes except one.
-func OtherNodes(r *kit.Run, but string) []string {
+func OtherNodes(r *kit.Run, except string) []string {
 	var ids []string
 	for _, n := range r.Lab.Nodes() {
-		if n.State() == lab.StateUp && n.ID() != but {
+		if n.State() == lab.StateUp && n.ID() != except {
 			ids = append(ids, n.ID())
 		}
 	}

@@ -53,11 +53,11 @@ func AwaitPings(ctx context.Context, r *kit.Run) error {
 		if len(pings) < some {
 			return r.Errorf("%d of %d", "收到 %d 个，需要 %d 个", len(pings), some)
 		}
-		most := slices.MaxFunc(pings, func(a, b lab.BusPacket) int { // Valkey's first pings lack the extensions
+		maximum := slices.MaxFunc(pings, func(a, b lab.BusPacket) int { // Valkey's first pings lack the extensions
 			return cmp.Or(cmp.Compare(len(a.Gossip), len(b.Gossip)), cmp.Compare(a.Size, b.Size))
 		})
-		SamplePing.Set(r, most)
-		samplePingText.Set(r, FormatPacket(most))
+		SamplePing.Set(r, maximum)
+		samplePingText.Set(r, FormatPacket(maximum))
 		return nil
 	})
 }

@@ -151,7 +151,7 @@ func Outages(r *kit.Run) (seen lab.Seen, found []lab.Outage, err error) {
 }
 
 // NoFailedWrites expects that none of the program's writes has failed, and that calm has passed since a node was last started.
-func NoFailedWrites(calm time.Duration) kit.Check {
+func NoFailedWrites(settle time.Duration) kit.Check {
 	c := expect.That("the program saw no failed write", "程序没有遇到失败的写入", func(_ context.Context, r *kit.Run) (string, error) {
 		seen, found, err := Outages(r)
 		if err != nil {
@@ -159,8 +159,8 @@ func NoFailedWrites(calm time.Duration) kit.Check {
 		}
 		if len(found) > 0 {
 			err = r.Errorf("writes failed, first with %s", "写入失败，第一个错误：%s", found[0].First)
-		} else if starts := Events(r, lab.EventStarted, ""); len(starts) > 0 && r.Lab.Clock().Now().Sub(starts[len(starts)-1].At) < calm {
-			err = r.Errorf("writes must work for %s after the last restart", "最后一次重启之后，写入要保持正常 %s", kit.Seconds(calm))
+		} else if starts := Events(r, lab.EventStarted, ""); len(starts) > 0 && r.Lab.Clock().Now().Sub(starts[len(starts)-1].At) < settle {
+			err = r.Errorf("writes must work for %s after the last restart", "最后一次重启之后，写入要保持正常 %s", kit.Seconds(settle))
 		}
 		return r.Say("%d redirections, %d outages", "重定向 %d 次，中断 %d 次", seen.Redirects, len(found)), err
 	})

@@ -67,7 +67,7 @@ func (c Case) unmet(ctx context.Context, r *kit.Run) error {
 // has not shown which answer is right.
 func Shown(cases ...Case) func(ctx context.Context, r *kit.Run) (key string, err error) {
 	return func(ctx context.Context, r *kit.Run) (string, error) {
-		key, unmet, err := first(ctx, r, cases)
+		key, unmet, err := firstMatch(ctx, r, cases)
 		if err == nil && key == "" {
 			err = r.Errorf("the lab has shown none of the answers: %w", "实验结果与所有选项都不符：%w", unmet)
 		}
@@ -78,7 +78,7 @@ func Shown(cases ...Case) func(ctx context.Context, r *kit.Run) (key string, err
 // Answer is like Shown, but returns the key otherwise if there is no such case. It suits questions whose other choices the cases rule out.
 func Answer(otherwise string, cases ...Case) func(ctx context.Context, r *kit.Run) (key string, err error) {
 	return func(ctx context.Context, r *kit.Run) (string, error) {
-		key, _, err := first(ctx, r, cases)
+		key, _, err := firstMatch(ctx, r, cases)
 		if err == nil && key == "" {
 			key = otherwise
 		}
@@ -86,8 +86,8 @@ func Answer(otherwise string, cases ...Case) func(ctx context.Context, r *kit.Ru
 	}
 }
 
-// first returns the key of the first case whose checks hold. If there is none, key is "" and unmet says why the first case does not hold.
-func first(ctx context.Context, r *kit.Run, cases []Case) (key string, unmet, err error) {
+// firstMatch returns the key of the first case whose checks hold. If there is none, key is "" and unmet says why the first case does not hold.
+func firstMatch(ctx context.Context, r *kit.Run, cases []Case) (key string, unmet, err error) {
 	for _, c := range cases {
 		err := c.unmet(ctx, r)
 		if err == nil {

@@ -27,7 +27,7 @@ func BusMessages(ctx context.Context, r *kit.Run, node, kind string) (int64, err
 // BusMessagesRise expects a counter of bus messages, or the sum of several, to grow during the step.
 func BusMessagesRise(node string, kinds ...string) kit.Check {
 	name := strings.Join(kinds, " + ")
-	return since(kit.T(
+	return increasedBy(kit.T(
 		fmt.Sprintf("CLUSTER INFO on %s: messages_%s rises", node, name),
 		fmt.Sprintf("%s 的 CLUSTER INFO：messages_%s 增加", node, name)),
 		1, true, func(ctx context.Context, r *kit.Run) (sum int64, err error) {

@@ -109,9 +109,9 @@ func Fails(node, prefix string, args ...string) kit.Check {
 			if err == nil {
 				return got, r.Errorf("%s did not refuse it", "%s 没有拒绝", node)
 			}
-			var said redis.Error
-			if errors.As(err, &said) && strings.HasPrefix(said.Error(), prefix) {
-				return said.Error(), nil
+			var text redis.Error
+			if errors.As(err, &text) && strings.HasPrefix(text.Error(), prefix) {
+				return text.Error(), nil
 			}
 			return "", err
 		})

@@ -22,7 +22,7 @@ func Kind(kind, node string) Match {
 	return func(e lab.Event) bool { return e.Kind == kind && e.Node == node }
 }
 
-const turnBegan kit.Key[uint64] = "turn-began"
+const turnStart kit.Key[uint64] = "turn-began"
 
 // MarkTurns makes the checks of these steps note where in the lab's events the learner's turn begins. Events, FirstEvent, Event and
 // Quiet need it.
@@ -35,7 +35,7 @@ func MarkTurns(steps []kit.Step) {
 		own := first.Begin
 		first.Begin = func(ctx context.Context, r *kit.Run) error {
 			if all := r.Lab.Events(); len(all) > 0 {
-				turnBegan.Set(r, all[len(all)-1].Seq)
+				turnStart.Set(r, all[len(all)-1].Seq)
 			}
 			if own == nil {
 				return nil
@@ -47,7 +47,7 @@ func MarkTurns(steps []kit.Step) {
 
 // Events lists the events that match since the learner's turn began.
 func Events(r *kit.Run, m Match) (found []lab.Event) {
-	from := turnBegan.Or(r, 0)
+	from := turnStart.Or(r, 0)
 	for _, e := range r.Lab.Events() {
 		if e.Seq > from && m(e) {
 			found = append(found, e)
@@ -64,8 +64,8 @@ func FirstEvent(r *kit.Run, m Match) (e lab.Event, found bool) {
 	return e, false
 }
 
-// inWords describes an event and names its node. Only the texts of the sentinels' own events don't name it yet.
-func inWords(e lab.Event) string {
+// describeEvent describes an event and names its node. Only the texts of the sentinels' own events don't name it yet.
+func describeEvent(e lab.Event) string {
 	if e.Kind == lab.EventSentinel {
 		return e.Node + ": " + e.Text
 	}
@@ -76,7 +76,7 @@ func inWords(e lab.Event) string {
 func Event(en, zh string, m Match) kit.Check {
 	return That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
 		if e, ok := FirstEvent(r, m); ok {
-			return inWords(e), nil
+			return describeEvent(e), nil
 		}
 		return "", r.Errorf("no such event in this step", "这一步还没有这个事件")
 	})
@@ -98,7 +98,7 @@ func Restarted(node string) kit.Check {
 // and for short where it is real.
 func Quiet(en, zh string, long, short time.Duration, from, never Match) kit.Check {
 	// look returns the time of the first event, and the forbidden event if it came later.
-	look := func(r *kit.Run) (began time.Time, bad *lab.Event) {
+	probe := func(r *kit.Run) (began time.Time, bad *lab.Event) {
 		for _, e := range Events(r, from.Or(never)) {
 			if began.IsZero() {
 				if from(e) { // until then, late events of an earlier step may still arrive
@@ -111,10 +111,10 @@ func Quiet(en, zh string, long, short time.Duration, from, never Match) kit.Chec
 		return began, nil
 	}
 	c := That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
-		began, bad := look(r)
+		began, bad := probe(r)
 		switch {
 		case bad != nil:
-			return inWords(*bad), r.Errorf("this should not have happened", "这不应该发生")
+			return describeEvent(*bad), r.Errorf("this should not have happened", "这不应该发生")
 		case began.IsZero():
 			return "", r.Errorf("the failure that this step waits for has not happened", "这一步要等的故障还没有发生")
 		}
@@ -126,6 +126,6 @@ func Quiet(en, zh string, long, short time.Duration, from, never Match) kit.Chec
 			ErrorIf(r, saw < want, "the check watches for %s", "需要观察 %s", kit.Seconds(want))
 	})
 	c.Within = long + 90*time.Second // the first event may take a while
-	c.Lost = func(r *kit.Run) bool { _, bad := look(r); return bad != nil }
+	c.Lost = func(r *kit.Run) bool { _, bad := probe(r); return bad != nil }
 	return c
 }

@@ -8,10 +8,10 @@ import (
 	"redislab/exercises/kit"
 )
 
-// since builds a check that a number has risen by at least by since the baseline. If a counter has
+// increasedBy builds a check that a number has risen by at least by since the baseline. If a counter has
 // fallen, it was reset, so the check compares with zero. Other numbers, such as the number of
 // replicas, can simply fall.
-func since(name kit.Text, by int64, counter bool, read func(context.Context, *kit.Run) (int64, error)) kit.Check {
+func increasedBy(name kit.Text, by int64, counter bool, read func(context.Context, *kit.Run) (int64, error)) kit.Check {
 	base := kit.Key[int64]("base:" + name.En)
 	return kit.Check{
 		Name:   name,
@@ -46,7 +46,7 @@ func since(name kit.Text, by int64, counter bool, read func(context.Context, *ki
 
 // Rises expects a number in INFO to grow by at least by during the step.
 func Rises(node, section, field string, by int64) kit.Check {
-	return since(kit.T(
+	return increasedBy(kit.T(
 		fmt.Sprintf("%s on %s rises by %d", field, node, by),
 		fmt.Sprintf("%s 的 %s 增加 %d", node, field, by)),
 		by, section == "stats" || strings.HasSuffix(field, "_offset"), func(ctx context.Context, r *kit.Run) (int64, error) {
@@ -68,7 +68,7 @@ func RefusedTimes(node, prefix string, n int64) kit.Check {
 			fmt.Sprintf("%s has refused %d of your commands with %s", node, n, prefix),
 			fmt.Sprintf("%s 用 %s 拒绝了你的 %d 条命令", node, prefix, n))
 	}
-	return since(name, n, true, func(ctx context.Context, r *kit.Run) (int64, error) {
+	return increasedBy(name, n, true, func(ctx context.Context, r *kit.Run) (int64, error) {
 		n, err := r.Node(node)
 		if err != nil {
 			return 0, err
@@ -99,7 +99,7 @@ func Called(node, command string, n int64) kit.Check {
 	if n > 1 {
 		name = kit.T(fmt.Sprintf("%s at least %d times", name.En, n), fmt.Sprintf("%s（至少 %d 次）", name.Zh, n))
 	}
-	return since(name, n, true, func(ctx context.Context, r *kit.Run) (int64, error) { return Calls(ctx, r, node, command) })
+	return increasedBy(name, n, true, func(ctx context.Context, r *kit.Run) (int64, error) { return Calls(ctx, r, node, command) })
 }
 
 // Calls returns how often a command ran on a node since its start.

@@ -7,13 +7,13 @@ import (
 )
 
 // Stored returns a check of a value that the lab has stored.
-func Stored[T any](key kit.Key[T], en, zh string, look func(r *kit.Run, v T) (seen string, err error)) kit.Check {
+func Stored[T any](key kit.Key[T], en, zh string, probe func(r *kit.Run, v T) (seen string, err error)) kit.Check {
 	return That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
 		v, err := key.Get(r)
 		if err != nil {
 			return "", err
 		}
-		return look(r, v)
+		return probe(r, v)
 	})
 }
 

@@ -13,7 +13,7 @@ import (
 // Program has what the client of KeepWriting has experienced so far.
 const Program kit.Key[*lab.Observer] = "program"
 
-const writeEvery = 20 * time.Millisecond // on the lab's clock
+const writeInterval = 20 * time.Millisecond // on the lab's clock
 
 // KeepWriting is a program that writes entries of the lab's ledger all the time, to one key after the other, until the lesson is left.
 // It returns after the first write to each key. client must be one of seen's, and limit is the time limit for one write. A lesson can
@@ -25,9 +25,9 @@ func KeepWriting(ctx context.Context, r *kit.Run, seen *lab.Observer, client red
 		}
 	}
 	Program.Set(r, seen)
-	r.Background(func(life context.Context) {
-		for i := 0; r.Sleep(life, writeEvery) == nil; i++ {
-			one, cancel := context.WithTimeout(life, limit)
+	r.Background(func(ctx context.Context) {
+		for i := 0; r.Sleep(ctx, writeInterval) == nil; i++ {
+			one, cancel := context.WithTimeout(ctx, limit)
 			_, _ = r.Lab.Ledger().Push(one, client, keys[i%len(keys)]) // the ledger and the observer record errors
 			cancel()
 		}

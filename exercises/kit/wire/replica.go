@@ -149,9 +149,9 @@ func (c *Conn) Ack(offset int64) error {
 	return c.Send("REPLCONF", "ACK", strconv.FormatInt(offset, 10))
 }
 
-// ackEvery is how often AwaitStream repeats its acknowledgement. A master that is still busy with
+// ackInterval is how often AwaitStream repeats its acknowledgement. A master that is still busy with
 // the end of the snapshot ignores it.
-const ackEvery = 100 * time.Millisecond
+const ackInterval = 100 * time.Millisecond
 
 // AwaitStream acknowledges the snapshot again and again until the command stream begins. A diskless
 // master sends nothing before it gets an acknowledgement.
@@ -162,7 +162,7 @@ func (c *Conn) AwaitStream(offset int64) error {
 		if err := c.Ack(offset); err != nil {
 			return err
 		}
-		ctx, cancel := context.WithTimeout(whole, ackEvery)
+		ctx, cancel := context.WithTimeout(whole, ackInterval)
 		c.ctx = ctx
 		_, err := c.br.Peek(1)
 		cancel()

@@ -111,7 +111,7 @@ func (m Model) Path() []kit.Exercise {
 }
 
 // Finished reports whether a lesson was finished in any mode.
-func (m Model) Finished(id string) bool { return len(m.finishedIn(id)) > 0 }
+func (m Model) Finished(id string) bool { return len(m.finishedModes(id)) > 0 }
 
 // OnPath returns the ID of the first path's next lesson that can run here, or of its first one if all are finished.
 func (m Model) OnPath() string {
@@ -170,8 +170,8 @@ func (m *Model) SetNotice(s string) { m.notice = s }
 // Selected returns the lesson under the cursor, or nil if there is none.
 func (m Model) Selected() *kit.Exercise { return m.lessons.Selected().lesson }
 
-// finishedIn lists the names of the modes in which a lesson was finished.
-func (m Model) finishedIn(id string) (names []string) {
+// finishedModes lists the names of the modes in which a lesson was finished.
+func (m Model) finishedModes(id string) (names []string) {
 	for _, mode := range kit.Modes() {
 		if m.progress.Finished(id, string(mode)) {
 			names = append(names, m.common.NameOf(mode))
@@ -188,7 +188,7 @@ func (m Model) Update(msg tea.Msg) (Model, tea.Cmd) {
 	}
 	m.notice = ""
 	if m.confirm != nil {
-		return m.answer(key)
+		return m.answerConfirm(key)
 	}
 	if m.search.Take(key) {
 		m.filter()
@@ -240,7 +240,7 @@ func (m Model) open() (Model, tea.Cmd) {
 	return m, page.Send(page.OpenLesson{ID: ex.ID})
 }
 
-func (m Model) answer(key tea.KeyMsg) (Model, tea.Cmd) {
+func (m Model) answerConfirm(key tea.KeyMsg) (Model, tea.Cmd) {
 	menu, picked := m.confirm.Update(key)
 	m.confirm = &menu
 	switch picked {

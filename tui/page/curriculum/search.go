@@ -22,7 +22,7 @@ func (m *Model) EndSearch() {
 func (m *Model) filter() {
 	selected := m.Selected()
 	matches := func(ex kit.Exercise) bool { return m.search.Finds(texts(ex)...) }
-	if m.closest = !m.has(matches); m.closest {
+	if m.closest = !m.matches(matches); m.closest {
 		fewest := 1000
 		for _, ch := range m.chapters {
 			for _, ex := range ch.Lessons {
@@ -53,7 +53,7 @@ func (m *Model) filter() {
 	}
 }
 
-func (m *Model) has(matches func(kit.Exercise) bool) bool {
+func (m *Model) matches(matches func(kit.Exercise) bool) bool {
 	return slices.ContainsFunc(m.chapters, func(ch kit.Chapter) bool { return slices.ContainsFunc(ch.Lessons, matches) })
 }
 

@@ -151,12 +151,12 @@ func (m Model) row(i, width int) string {
 				done++
 			}
 		}
-		bar := m.bar.ViewAs(share(done, len(r.chapter.Lessons)))
+		bar := m.bar.ViewAs(progressFraction(done, len(r.chapter.Lessons)))
 		right := fmt.Sprintf("%s %d/%d", bar, done, len(r.chapter.Lessons))
 		return t.Bold.Render(widget.Fit(r.chapter.Title.In(m.common.Lang), width-widget.Width(right)-1)) + " " + t.Faint.Render(right)
 	}
-	mark := m.mark(*r.lesson)
-	right := m.stepsDone(*r.lesson)
+	mark := m.statusMark(*r.lesson)
+	right := m.progressText(*r.lesson)
 	title := widget.Fit(r.lesson.Title.In(m.common.Lang), width-6-widget.Width(right))
 	switch {
 	case i == m.lessons.Cursor:
@@ -169,8 +169,8 @@ func (m Model) row(i, width int) string {
 	return title + "  " + t.Faint.Render(right)
 }
 
-// mark returns the sign for a lesson's state.
-func (m Model) mark(ex kit.Exercise) string {
+// statusMark returns the sign for a lesson's state.
+func (m Model) statusMark(ex kit.Exercise) string {
 	t := m.common.Theme
 	switch {
 	case ex.Free:
@@ -179,22 +179,22 @@ func (m Model) mark(ex kit.Exercise) string {
 		return t.Good.Render("✓")
 	case m.missing(ex) != "":
 		return t.Faint.Render("-")
-	case m.passedOf(ex) > 0:
+	case m.countPassed(ex) > 0:
 		return t.Warn.Render("◐")
 	}
 	return "○"
 }
 
-// stepsDone says how far the learner got: the points of a challenge, the modes in which a lesson was finished, or the
+// progressText says how far the learner got: the points of a challenge, the modes in which a lesson was finished, or the
 // number of passed steps.
-func (m Model) stepsDone(ex kit.Exercise) string {
+func (m Model) progressText(ex kit.Exercise) string {
 	if points := m.progress.Points(ex.ID); points > 0 {
 		return fmt.Sprintf(i18n.PointsFmt.In(m.common.Lang), points)
 	}
-	if modes := m.finishedIn(ex.ID); len(modes) > 0 || ex.Free {
+	if modes := m.finishedModes(ex.ID); len(modes) > 0 || ex.Free {
 		return strings.Join(modes, " · ")
 	}
-	return fmt.Sprintf("%d/%d", m.passedOf(ex), len(ex.Steps))
+	return fmt.Sprintf("%d/%d", m.countPassed(ex), len(ex.Steps))
 }
 
 // newBar returns a chapter's progress bar. It has no colour of its own, because the theme colours the whole line.
@@ -202,8 +202,8 @@ func newBar() progress.Model {
 	return progress.New(progress.WithWidth(10), progress.WithoutPercentage(), progress.WithColorProfile(termenv.Ascii))
 }
 
-// share returns done/all in whole tenths, rounded down, so that the bar is only full when everything is done.
-func share(done, all int) float64 {
+// progressFraction returns done/all in whole tenths, rounded down, so that the bar is only full when everything is done.
+func progressFraction(done, all int) float64 {
 	if all == 0 {
 		return 0
 	}
@@ -252,7 +252,7 @@ func (m Model) facts(ex kit.Exercise, width int) []string {
 	if !ex.Free {
 		parts = append([]string{fmt.Sprintf(i18n.StepsCount.In(lang), len(ex.Steps))}, parts...)
 	}
-	for _, name := range m.finishedIn(ex.ID) {
+	for _, name := range m.finishedModes(ex.ID) {
 		parts = append(parts, "✓ "+name)
 	}
 	if after := m.titles(ex.After); len(after) > 0 {
@@ -293,7 +293,7 @@ func (m Model) passed(ex kit.Exercise, step string) bool {
 	return slices.ContainsFunc(kit.Modes(), func(mode kit.Mode) bool { return m.progress.Passed(ex.ID, string(mode), step) })
 }
 
-func (m Model) passedOf(ex kit.Exercise) (n int) {
+func (m Model) countPassed(ex kit.Exercise) (n int) {
 	for _, st := range ex.Steps {
 		if m.passed(ex, st.Name) {
 			n++

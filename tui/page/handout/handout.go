@@ -129,7 +129,7 @@ func (m Model) Update(msg tea.Msg) (Model, tea.Cmd) {
 		m.search.Typing = true
 	case page.Primary:
 		m.search.Typing = false // so that letters are keys again when the learner comes back
-		return m.prove()
+		return m.openProof()
 	case page.OnlyDoubtful:
 		m.doubtful = !m.doubtful
 		m.filter()
@@ -143,8 +143,8 @@ func (m Model) Update(msg tea.Msg) (Model, tea.Cmd) {
 	return m, nil
 }
 
-// prove opens the lesson at the step that proves the selected claim.
-func (m Model) prove() (Model, tea.Cmd) {
+// openProof opens the lesson at the step that proves the selected claim.
+func (m Model) openProof() (Model, tea.Cmd) {
 	it := m.selected()
 	if it == nil {
 		return m, nil

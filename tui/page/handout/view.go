@@ -12,11 +12,11 @@ import (
 	"redislab/tui/widget"
 )
 
-// verdicts says how to show each verdict: a sign in the list and a sentence beside the claim.
-var verdicts = map[exercises.Verdict]struct {
-	sign  string
-	style func(*widget.Theme) lipgloss.Style
-	words func(i18n.Lang) string
+// verdictStyles says how to show each verdict: a sign in the list and a sentence beside the claim.
+var verdictStyles = map[exercises.Verdict]struct {
+	symbol string
+	style  func(*widget.Theme) lipgloss.Style
+	words  func(i18n.Lang) string
 }{
 	exercises.True:        {"✓", good, func(lang i18n.Lang) string { return i18n.ClaimTrue.In(lang) }},
 	exercises.False:       {"✗", bad, func(lang i18n.Lang) string { return i18n.ClaimFalse.In(lang) }},
@@ -113,12 +113,12 @@ func (m Model) list(width, height int) []string {
 			lines = append(lines, t.Bold.Render(widget.Fit(r.title.In(l), w)))
 			continue
 		}
-		v := verdicts[r.claim.Verdict]
+		v := verdictStyles[r.claim.Verdict]
 		arrow, text := "  ", widget.Fit(r.claim.Claim.In(l), w-4)
 		if i == m.listed.Cursor {
 			arrow, text = t.Selected.Render("▸ "), t.Selected.Render(text)
 		}
-		lines = append(lines, arrow+v.style(t).Render(v.sign)+" "+text)
+		lines = append(lines, arrow+v.style(t).Render(v.symbol)+" "+text)
 	}
 	if len(m.listed.Rows) > h {
 		box.Note = m.listed.Place(from, to)
@@ -136,9 +136,9 @@ func (m Model) detail(width, height int) []string {
 	if it == nil {
 		return box.Render(t, nil)
 	}
-	v := verdicts[it.Verdict]
+	v := verdictStyles[it.Verdict]
 	lines := widget.WrapLines("“"+it.Claim.In(l)+"”", w)
-	lines = append(lines, v.style(t).Render(v.sign+" "+v.words(lang)))
+	lines = append(lines, v.style(t).Render(v.symbol+" "+v.words(lang)))
 	if truth := it.Truth(); !truth.Incomplete() {
 		lines = append(lines, widget.WrapLines(truth.In(l), w)...)
 	}

@@ -9,39 +9,39 @@ import (
 	"redislab/tui/state"
 )
 
-// note adds a line to the record if something has happened in the current step since its last line. Update calls it after every message, so
+// recordIfChanged adds a line to the record if something has happened in the current step since its last line. Update calls it after every message, so
 // that a program that is killed loses nothing.
-func (m *Model) note() {
-	if h := m.state().help; h.began.IsZero() || m.phase == closing {
+func (m *Model) recordIfChanged() {
+	if h := m.state().effort; h.began.IsZero() || m.phase == closing {
 		return
 	}
-	before, now := m.state().help.recorded, m.toRecord()
+	before, now := m.state().effort.recorded, m.currentAttempt()
 	if now != before || before.at.IsZero() {
-		m.writeDown(false)
+		m.recordAttempt(false)
 	}
 }
 
-// toRecord returns what the record should contain about the current step by now.
-func (m *Model) toRecord() recorded {
+// currentAttempt returns what the record should contain about the current step by now.
+func (m *Model) currentAttempt() recorded {
 	st := m.state()
-	now := st.help.recorded
-	now.vain, now.guessed, now.solved = st.help.vain, st.guess >= 0, now.solved || st.solved
-	if m.letters == "" || time.Since(m.lastLetter) > hesitation { // until then, the key for hints may turn out to begin a command
-		now.asked = max(now.asked, st.help.asked)
+	now := st.effort.recorded
+	now.failedTries, now.guessed, now.solved = st.effort.failedTries, st.guess >= 0, now.solved || st.solved
+	if m.letters == "" || time.Since(m.lastLetter) > typingGap { // until then, the key for hints may turn out to begin a command
+		now.asked = max(now.asked, st.effort.asked)
 	}
 	return now
 }
 
-// writeDown adds a line about the current step to the record.
-func (m *Model) writeDown(passed bool) {
+// recordAttempt adds a line about the current step to the record.
+func (m *Model) recordAttempt(passed bool) {
 	st, step := m.state(), m.step()
-	before, now := st.help.recorded, m.toRecord()
-	since := cmp.Or(before.at, st.help.began)
+	before, now := st.effort.recorded, m.currentAttempt()
+	since := cmp.Or(before.at, st.effort.began)
 	took := time.Since(since).Truncate(time.Second) // the rest counts for the next line
 	now.at = since.Add(took)
 	a := state.Attempt{
 		Lesson: m.ex.ID, Step: step.Name, Mode: string(m.mode), Passed: passed,
-		Failed: now.vain - before.vain, Hints: now.asked - before.asked, Solved: now.solved && !before.solved, Seconds: int(took.Seconds()),
+		Failed: now.failedTries - before.failedTries, Hints: now.asked - before.asked, Solved: now.solved && !before.solved, Seconds: int(took.Seconds()),
 	}
 	if st.guess >= 0 {
 		a.Guess = step.Question.Choices[st.guess].Key
@@ -53,40 +53,40 @@ func (m *Model) writeDown(passed bool) {
 		a.Explained = kit.T(m.session.Expand(q.Explain.En), m.session.Expand(q.Explain.Zh))
 	}
 	if m.ex.Challenge && passed {
-		a.Points = st.help.points(st.took)
+		a.Points = st.effort.points(st.took)
 	}
-	st.help.recorded = now
+	st.effort.recorded = now
 	if err := m.record.Note(a); err != nil {
-		m.say(m.shorten(err))
+		m.setNotice(m.errorLine(err))
 	}
 }
 
-// helpBefore returns the help that the learner has had with this step of a challenge before: what they know can't bring points any more.
-func (m *Model) helpBefore() (h help) {
+// earlierHelp returns the help that the learner has had with this step of a challenge before: what they know can't bring points any more.
+func (m *Model) earlierHelp() (h stepEffort) {
 	if !m.ex.Challenge {
 		return h
 	}
 	for _, a := range m.record.Attempts(m.ex.ID) {
 		if a.Step == m.step().Name {
-			h.asked, h.vain, h.shown = h.asked+a.Hints, h.vain+a.Failed, h.shown || a.Solved
+			h.asked, h.failedTries, h.shown = h.asked+a.Hints, h.failedTries+a.Failed, h.shown || a.Solved
 		}
 	}
-	h.recorded = recorded{asked: h.asked, vain: h.vain}
+	h.recorded = recorded{asked: h.asked, failedTries: h.failedTries}
 	return h
 }
 
-// left records the rest of a step that the learner leaves.
-func (m *Model) left() {
+// recordLeaving records the rest of a step that the learner leaves.
+func (m *Model) recordLeaving() {
 	m.letters = ""
-	m.note()
-	if !m.state().help.began.IsZero() && slices.Contains([]phase{predicting, ready, acting, failed}, m.phase) {
-		m.writeDown(false) // for the time that it took
+	m.recordIfChanged()
+	if !m.state().effort.began.IsZero() && slices.Contains([]phase{predicting, ready, acting, failed}, m.phase) {
+		m.recordAttempt(false) // for the time that it took
 	}
 }
 
-// excuse takes the last d out of the step's time, because the learner could not work. In a challenge, time costs points.
-func (m *Model) excuse(d time.Duration) {
-	h := &m.state().help
+// excludeTime takes the last d out of the step's time, because the learner could not work. In a challenge, time costs points.
+func (m *Model) excludeTime(d time.Duration) {
+	h := &m.state().effort
 	for _, t := range []*time.Time{&h.began, &h.recorded.at} {
 		if !t.IsZero() {
 			*t = t.Add(min(d, time.Since(*t)))

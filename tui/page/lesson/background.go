@@ -22,15 +22,15 @@ import (
 // generation identifies a session. Each session has its own pointer.
 type generation *byte
 
-// stamped is a message that belongs to one session.
-type stamped struct {
+// sessionMsg is a message that belongs to one session.
+type sessionMsg struct {
 	gen generation
 	msg tea.Msg
 }
 
 // Orphan handles a message whose page no longer exists. If a lab started too late, it closes the lab.
 func Orphan(msg tea.Msg) tea.Cmd {
-	s, ok := msg.(stamped)
+	s, ok := msg.(sessionMsg)
 	if !ok {
 		return nil
 	}
@@ -59,7 +59,7 @@ type (
 		events  []lab.Event // up to the moment of the view
 		poll    bool        // schedule the next view
 		trouble kit.Trouble
-		seen    moment // when the view was requested
+		seen    lessonPosition // when the view was requested
 	}
 	inboxMsg  struct{}
 	pollMsg   struct{}
@@ -70,40 +70,40 @@ type (
 )
 
 const (
-	lookEvery = 400 * time.Millisecond // time between two views of the topology
-	calmEvery = time.Second            // the same while nothing happens
-	gatherFor = 80 * time.Millisecond  // the least time between two views that events cause
-	spinEvery = 120 * time.Millisecond
-	lookLimit = 2 * time.Second
+	pollInterval     = 400 * time.Millisecond // time between two views of the topology
+	idlePollInterval = time.Second            // the same while nothing happens
+	batchWindow      = 80 * time.Millisecond  // the least time between two views that events cause
+	spinnerInterval  = 120 * time.Millisecond
+	viewTimeout      = 2 * time.Second
 )
 
 // start opens a session and starts its lab.
 func (m *Model) start() tea.Cmd {
 	m.phase, m.op, m.err = starting, opStart, nil
-	ctx, cancel := context.WithCancel(m.life)
+	ctx, cancel := context.WithCancel(m.ctx)
 	m.cancel = cancel
 	gen, open, ex, at, up := m.gen, m.open, m.ex, m.at, make(chan struct{})
 	m.up = up
-	return tea.Batch(m.spinning(), func() tea.Msg {
+	return tea.Batch(m.startSpinner(), func() tea.Msg {
 		defer close(up)
 		s, err := open(ex)
 		if err != nil {
-			return stamped{gen, startedMsg{err: err}}
+			return sessionMsg{gen, startedMsg{err: err}}
 		}
-		if err := bringUp(ctx, s, at); err != nil {
-			return stamped{gen, startedMsg{err: err}}
+		if err := startAtStep(ctx, s, at); err != nil {
+			return sessionMsg{gen, startedMsg{err: err}}
 		}
-		return stamped{gen, startedMsg{session: s}}
+		return sessionMsg{gen, startedMsg{session: s}}
 	})
 }
 
-func (m *Model) started(msg startedMsg) tea.Cmd {
+func (m *Model) handleStarted(msg startedMsg) tea.Cmd {
 	if m.phase == closing { // the learner left while the lab was starting
-		return Orphan(stamped{m.gen, msg})
+		return Orphan(sessionMsg{m.gen, msg})
 	}
 	m.op = idle
 	if msg.err != nil {
-		m.phase, m.err, m.solving = unstarted, msg.err, false
+		m.phase, m.err, m.solving = startFailed, msg.err, false
 		return nil
 	}
 	m.session = msg.session
@@ -112,29 +112,29 @@ func (m *Model) started(msg startedMsg) tea.Cmd {
 	events, unsub := m.session.Subscribe()
 	m.unsub = unsub
 	go m.inbox.follow(events)
-	m.tellContainer()
+	m.printContainerHint()
 	if m.inCluster() {
 		m.console.Print(i18n.ConsoleNoFollow.In(m.common.Lang))
 	}
-	cmd := m.enter()
+	cmd := m.enterStep()
 	m.welcome()
-	m.slots.polling = m.form == slotMap // the slot map may have been open when the step was restarted
-	return tea.Batch(cmd, m.look(true), m.listen(), m.learnNames(), m.lookAtSlots(true, m.slots.polling))
+	m.slots.polling = m.eventsView == slotMap // the slot map may have been open when the step was restarted
+	return tea.Batch(cmd, m.requestView(true), m.listen(), m.fetchCommandNames(), m.querySlots(true, m.slots.polling))
 }
 
 // welcome tells the learner if the lesson continues at a later step, or if its ports are taken.
 func (m *Model) welcome() {
 	if m.back {
 		m.back = false
-		m.say(fmt.Sprintf(i18n.WelcomeBack.In(m.common.Lang), m.at+1))
+		m.setNotice(fmt.Sprintf(i18n.WelcomeBack.In(m.common.Lang), m.at+1))
 	}
 	if taken := m.session.TakenPorts(); len(taken) > 0 {
 		text := fmt.Sprintf(i18n.PortsTaken.In(m.common.Lang), strings.Trim(fmt.Sprint(taken), "[]"))
-		m.console.Print(text) // the line at the bottom disappears at the next key
-		if !m.toldPorts {     // after a reset, the line at the bottom is needed for something else
-			m.say(text)
+		m.console.Print(text)    // the line at the bottom disappears at the next key
+		if !m.portsNoticeShown { // after a reset, the line at the bottom is needed for something else
+			m.setNotice(text)
 		}
-		m.toldPorts = true
+		m.portsNoticeShown = true
 	}
 }
 
@@ -144,14 +144,14 @@ func (m *Model) run(op operation, f func(ctx context.Context, s Session) doneMsg
 	var checked <-chan struct{}
 	if op != opLab { // it may not run beside the checks
 		checked = m.endChecks()
-		m.state().seeing = ""
+		m.state().progress = ""
 	}
 	m.pace.send(kit.Cmd{})
 	m.opGen++
-	ctx, cancel := context.WithCancel(m.life)
+	ctx, cancel := context.WithCancel(m.ctx)
 	m.cancel = cancel
 	gen, opGen, s := m.gen, m.opGen, m.session
-	return tea.Batch(m.spinning(), func() tea.Msg {
+	return tea.Batch(m.startSpinner(), func() tea.Msg {
 		defer cancel()
 		if checked != nil {
 			<-checked
@@ -161,12 +161,12 @@ func (m *Model) run(op operation, f func(ctx context.Context, s Session) doneMsg
 		if ctx.Err() != nil {
 			done.err = ctx.Err()
 		}
-		return stamped{gen, done}
+		return sessionMsg{gen, done}
 	})
 }
 
-// checked runs the checks and, if all hold, computes the answer to the question.
-func checked(ctx context.Context, s Session) doneMsg {
+// runChecks runs the checks and, if all hold, computes the answer to the question.
+func runChecks(ctx context.Context, s Session) doneMsg {
 	done := doneMsg{results: s.Check(ctx)}
 	if kit.AllOK(done.results) {
 		done.outcome, done.err = s.Answer(ctx)
@@ -174,39 +174,39 @@ func checked(ctx context.Context, s Session) doneMsg {
 	return done
 }
 
-// look requests a view of the lab. With poll it repeats this on its own.
-func (m *Model) look(poll bool) tea.Cmd {
+// requestView requests a view of the lab. With poll it repeats this on its own.
+func (m *Model) requestView(poll bool) tea.Cmd {
 	if m.session == nil || m.phase == closing {
 		return nil
 	}
-	gen, s, life, now := m.gen, m.session, m.life, m.now()
+	gen, s, life, now := m.gen, m.session, m.ctx, m.now()
 	return func() tea.Msg {
-		ctx, cancel := context.WithTimeout(life, lookLimit)
+		ctx, cancel := context.WithTimeout(life, viewTimeout)
 		defer cancel()
 		v := s.View(ctx)
-		return stamped{gen, viewMsg{v, v.Reflected(s.Events()), poll, s.Trouble(), now}}
+		return sessionMsg{gen, viewMsg{v, v.Reflected(s.Events()), poll, s.Trouble(), now}}
 	}
 }
 
-// viewed takes the next snapshot. Only here do the view and the events change, so all panes of a frame show the same moment.
-func (m *Model) viewed(msg viewMsg) tea.Cmd {
+// handleView takes the next snapshot. Only here do the view and the events change, so all panes of a frame show the same moment.
+func (m *Model) handleView(msg viewMsg) tea.Cmd {
 	if m.session == nil || m.phase == closing { // the lab is closing
 		return nil
 	}
 	first := len(m.view.Nodes) == 0
 	if overtaken := msg.view.Seq > 0 && (msg.view.Seq < m.view.Seq || msg.view.At.Before(m.view.At)); !overtaken {
 		m.view = keepLastKnown(msg.view, m.view)
-		m.happened(msg.events)
+		m.addEvents(msg.events)
 		m.trace.Add(m.view)
 		m.stage.Add(m.view)
 	}
-	m.troubled(msg.trouble, msg.seen)
+	m.setTrouble(msg.trouble, msg.seen)
 	m.slots.SetView(m.view, m.stage)
-	show := m.direct(first)
+	show := m.updateReplay(first)
 	if m.phase == playing {
-		m.played()
+		m.updatePlayground()
 	}
-	m.turnToFailover(first)
+	m.switchToFailover(first)
 	targets := make([]console.Target, 0, len(m.view.Nodes)+1)
 	for _, n := range m.view.Nodes {
 		t := console.Target{ID: n.ID, Addr: n.Addr}
@@ -217,19 +217,19 @@ func (m *Model) viewed(msg viewMsg) tea.Cmd {
 	}
 	m.console.SetTargets(append(targets, console.Target{ID: kit.LabNode, Line: m.session.Line}))
 	if !msg.poll { // something was done that may have changed what nodes answer
-		return tea.Batch(show, m.lookAtSlots(true, false))
+		return tea.Batch(show, m.querySlots(true, false))
 	}
-	gen, next := m.gen, lookEvery
-	m.news = false
-	if m.calm() {
-		next = calmEvery
+	gen, next := m.gen, pollInterval
+	m.newEvents = false
+	if m.isQuiet() {
+		next = idlePollInterval
 	}
-	return tea.Batch(show, m.common.Later(tea.Tick(next, func(time.Time) tea.Msg { return stamped{gen, pollMsg{}} })))
+	return tea.Batch(show, m.common.Later(tea.Tick(next, func(time.Time) tea.Msg { return sessionMsg{gen, pollMsg{}} })))
 }
 
-// calm reports whether nothing happens that needs frequent looks. Every action causes a look of its own anyway.
-func (m *Model) calm() bool {
-	return !m.news && !m.busy() && !m.failing() && len(m.view.Faults) == 0 && !m.stage.Moving(m.view)
+// isQuiet reports whether nothing happens that needs frequent looks. Every action causes a look of its own anyway.
+func (m *Model) isQuiet() bool {
+	return !m.newEvents && !m.busy() && !m.masterFailing() && len(m.view.Faults) == 0 && !m.stage.Moving(m.view)
 }
 
 // keepLastKnown returns the view with the last known state of ended nodes. The lab only knows their planned role. But a
@@ -264,14 +264,14 @@ func (m *Model) dial(ctx context.Context, addr string) (net.Conn, error) {
 // newSpinner returns a spinner that is slow enough not to distract.
 func newSpinner() spinner.Model {
 	dots := spinner.MiniDot
-	dots.FPS = spinEvery
+	dots.FPS = spinnerInterval
 	return spinner.New(spinner.WithSpinner(dots))
 }
 
-// spinning starts the spinner. It stops on its own when no operation runs.
-func (m *Model) spinning() tea.Cmd { return m.common.Later(m.spin.Tick) }
+// startSpinner starts the spinner. It stops on its own when no operation runs.
+func (m *Model) startSpinner() tea.Cmd { return m.common.Later(m.spin.Tick) }
 
-func (m *Model) turn(msg spinner.TickMsg) tea.Cmd {
+func (m *Model) advanceSpinner(msg spinner.TickMsg) tea.Cmd {
 	if !m.busy() {
 		return nil
 	}
@@ -288,12 +288,12 @@ type batch struct {
 
 // inbox collects progress and notices events. It never blocks their senders.
 type inbox struct {
-	mu    sync.Mutex
-	batch batch
-	ring  chan struct{}
+	mu     sync.Mutex
+	batch  batch
+	signal chan struct{}
 }
 
-func newInbox() *inbox { return &inbox{ring: make(chan struct{}, 1)} }
+func newInbox() *inbox { return &inbox{signal: make(chan struct{}, 1)} }
 
 func (b *inbox) progress(p kit.Progress) {
 	b.mu.Lock()
@@ -313,7 +313,7 @@ func (b *inbox) follow(events <-chan lab.Event) {
 
 func (b *inbox) wake() {
 	select {
-	case b.ring <- struct{}{}:
+	case b.signal <- struct{}{}:
 	default:
 	}
 }
@@ -328,16 +328,16 @@ func (b *inbox) take() batch {
 
 // listen waits for the next batch. It first lets a burst of events gather, because each batch with events costs a view.
 func (m *Model) listen() tea.Cmd {
-	gen, in, life := m.gen, m.inbox, m.life
+	gen, in, ctx := m.gen, m.inbox, m.ctx
 	return m.common.Later(func() tea.Msg {
 		select {
-		case <-time.After(gatherFor):
-		case <-life.Done():
+		case <-time.After(batchWindow):
+		case <-ctx.Done():
 		}
 		select {
-		case <-in.ring:
-			return stamped{gen, inboxMsg{}}
-		case <-life.Done():
+		case <-in.signal:
+			return sessionMsg{gen, inboxMsg{}}
+		case <-ctx.Done():
 			return nil
 		}
 	})
@@ -348,18 +348,18 @@ func (m *Model) listen() tea.Cmd {
 func (m *Model) Receive() tea.Cmd {
 	news := m.inbox.take()
 	for _, p := range news.progress {
-		m.progressed(p)
+		m.handleProgress(p)
 	}
-	if !news.events && !m.calm() { // the next view comes soon anyway
+	if !news.events && !m.isQuiet() { // the next view comes soon anyway
 		return nil
 	}
-	return m.look(false)
+	return m.requestView(false)
 }
 
-func (m *Model) progressed(p kit.Progress) {
+func (m *Model) handleProgress(p kit.Progress) {
 	switch {
 	case p.Typed != nil:
-		m.landing.typed = p.Typed
+		m.keyMarker.typed = p.Typed
 		m.pace.send(kit.Cmd{})
 		m.console.Print(p.Typed.Cmd.Node + "> " + p.Typed.Cmd.Line + "\n" + p.Typed.Reply)
 		if r, ok := lab.ParseRedirect(strings.TrimPrefix(p.Typed.Reply, "(error) ")); ok && m.session != nil {
@@ -368,13 +368,13 @@ func (m *Model) progressed(p kit.Progress) {
 		}
 	case m.checks.stale:
 	case p.Step == m.step().Name && m.checks.running():
-		m.checkTold(p)
+		m.handleCheckUpdate(p)
 	case p.Kind == kit.Awaiting && p.Step == m.step().Name && m.busy():
-		m.nowChecks()
-		m.state().seeing = p.Seen
+		m.switchToChecks()
+		m.state().progress = p.Seen
 	case p.Result != nil && p.Step == m.step().Name && m.busy():
-		m.nowChecks()
-		m.state().seeing = ""
+		m.switchToChecks()
+		m.state().progress = ""
 		m.state().results = append(m.state().results, *p.Result)
 	}
 }
@@ -382,32 +382,32 @@ func (m *Model) progressed(p kit.Progress) {
 // stop shuts the lab down in the background.
 func (m *Model) stop(next tea.Msg) tea.Cmd {
 	m.phase, m.op, m.menus = closing, opClose, nil // a menu may refer to the old lab's clock
-	m.release()
+	m.endReplay()
 	m.opGen++     // the cancelled operation must not change the phase any more
 	m.endChecks() // nor may the checks
 	if m.cancel != nil {
 		m.cancel()
 	}
-	m.end()
+	m.stopSession()
 	m.console.Close()
 	gen, s, unsub, up := m.gen, m.session, m.unsub, m.up
-	if s == nil { // the lab is still starting: bringUp notices the cancelled context and closes it; the next lab must wait for that
-		return tea.Batch(m.spinning(), func() tea.Msg {
+	if s == nil { // the lab is still starting: startAtStep notices the cancelled context and closes it; the next lab must wait for that
+		return tea.Batch(m.startSpinner(), func() tea.Msg {
 			if up != nil {
 				<-up
 			}
-			return stamped{gen, closedMsg{next: next}}
+			return sessionMsg{gen, closedMsg{next: next}}
 		})
 	}
-	return tea.Batch(m.spinning(), func() tea.Msg {
+	return tea.Batch(m.startSpinner(), func() tea.Msg {
 		if unsub != nil {
 			unsub()
 		}
-		return stamped{gen, closedMsg{err: s.Close(), next: next}}
+		return sessionMsg{gen, closedMsg{err: s.Close(), next: next}}
 	})
 }
 
-func (m *Model) closed(msg closedMsg) tea.Cmd {
+func (m *Model) handleClosed(msg closedMsg) tea.Cmd {
 	m.session, m.unsub, m.op = nil, nil, idle
 	next := m.leaveNext
 	m.leaveNext = nil
@@ -418,12 +418,12 @@ func (m *Model) closed(msg closedMsg) tea.Cmd {
 		if again.ex != nil {
 			m.ex, m.plan, m.rewound = *again.ex, again.ex.Topology(), true
 		}
-		return m.restart(again.whole)
+		return m.restart(again.wholeLesson)
 	}
 	return func() tea.Msg { return next }
 }
 
-// shorten puts an error's text on one line.
-func (m *Model) shorten(err error) string {
+// errorLine puts an error's text on one line.
+func (m *Model) errorLine(err error) string {
 	return strings.ReplaceAll(say.In(m.common.Lang, err), "\n", "; ")
 }

@@ -164,7 +164,7 @@ func TestAChallengeBeginsByItself(t *testing.T) {
 	ex.Steps[0].Do = func(context.Context, *kit.Run) error { return nil }
 	symptoms := []string{"Writes go to the master", "A replica copies"}
 	d := newDriverOf(t, ex, kit.Do, kit.En, 140, 40, func(s *fake.Session) { s.Picture = picture() })
-	damage := d.m.Update(batched(d.m.Init()))
+	fault := d.m.Update(batched(d.m.Init()))
 	d.wantText("The lab breaks something first.")
 	for _, text := range symptoms {
 		if view := d.m.View(); strings.Contains(view, text) {
@@ -172,7 +172,7 @@ func TestAChallengeBeginsByItself(t *testing.T) {
 		}
 	}
 	d.press("c", "@node-2 SET city Paris", "enter").wantText("The lab is working")
-	d.run(damage)
+	d.run(fault)
 	d.wantCalls("start", "do")
 	d.wantText(append(symptoms, "Your turn")...)
 }

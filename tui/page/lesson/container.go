@@ -8,8 +8,8 @@ import (
 	"redislab/tui/i18n"
 )
 
-// tellContainer prints in the console how to reach the nodes from outside, if the program runs in a container.
-func (m *Model) tellContainer() {
+// printContainerHint prints in the console how to reach the nodes from outside, if the program runs in a container.
+func (m *Model) printContainerHint() {
 	if m.common.Container == "" {
 		return
 	}

@@ -19,10 +19,10 @@ import (
 // beat and shows one after the other. Meanwhile it slows the lab's clock, so that the lab doesn't run away from the picture.
 
 const (
-	beatEvery  = 100 * time.Millisecond // time between two pictures of a beat
-	beatTicks  = 15                     // pictures of one beat
-	beatSpeed  = 0.03                   // of the lab's clock meanwhile
-	captionFor = 15 * time.Second       // how long a playground shows the last caption
+	beatInterval    = 100 * time.Millisecond // time between two pictures of a beat
+	beatTicks       = 15                     // pictures of one beat
+	beatSpeed       = 0.03                   // of the lab's clock meanwhile
+	captionDuration = 15 * time.Second       // how long a playground shows the last caption
 )
 
 type beatMsg struct{}
@@ -35,8 +35,8 @@ type frame struct {
 	election lanes.Election
 }
 
-// show is the latest election, and how much of it the learner has seen.
-type show struct {
+// replay is the latest election, and how much of it the learner has seen.
+type replay struct {
 	master string // with began, it identifies the failover
 	began  time.Time
 	step   int // of the lesson in which it began
@@ -51,7 +51,7 @@ type show struct {
 
 // director decides which frame the page shows.
 type director struct {
-	show
+	replay
 	before  frame    // the latest frame in which no replica was promoted
 	last    lab.View // the view before the present one
 	silence []frame  // while the timeout ran
@@ -61,8 +61,8 @@ type director struct {
 	waiting []tea.Msg // verdicts that would tell the end too early
 }
 
-// direct takes a new view: it adds frames for the election's new beats, and begins to show them. first is set for a lab's first view.
-func (m *Model) direct(first bool) tea.Cmd {
+// updateReplay takes a new view: it adds frames for the election's new beats, and begins to show them. first is set for a lab's first view.
+func (m *Model) updateReplay(first bool) tea.Cmd {
 	d, present := &m.director, frame{view: m.view, results: slices.Clone(m.state().results)}
 	if n := len(m.timeline.events); n > 0 {
 		present.seq = m.timeline.events[n-1].Seq
@@ -71,8 +71,8 @@ func (m *Model) direct(first bool) tea.Cmd {
 	if ok {
 		if f.Master != d.master || !began(f).Equal(d.began) {
 			again := len(d.frames) > 0 && d.step == m.at && !m.ex.Free // a step with many failovers would take too long
-			d.show = show{master: f.Master, began: began(f), step: m.at, at: -1, skipped: first || again || m.hurried()}
-			if m.landing = (landing{}); first && m.at > 0 { // it belongs to a step that the lab has skipped
+			d.replay = replay{master: f.Master, began: began(f), step: m.at, at: -1, skipped: first || again || m.isFastForwarding()}
+			if m.keyMarker = (keyMarker{}); first && m.at > 0 { // it belongs to a step that the lab has skipped
 				d.step = -1
 			}
 		}
@@ -101,10 +101,10 @@ func (m *Model) direct(first bool) tea.Cmd {
 	if !d.held && !d.skipped && d.at+1 < len(d.frames) {
 		d.at, d.ticks, d.held = d.at+1, 0, true
 	}
-	if m.electing() {
-		m.nowChecks() // the lab has typed its line
+	if m.electionInProgress() {
+		m.switchToChecks() // the lab has typed its line
 	}
-	return m.keepPace()
+	return m.syncLabClock()
 }
 
 // failoverToShow returns the latest failover, or the one that is being shown.
@@ -143,8 +143,8 @@ func (m *Model) frameOf(i int, present frame) frame {
 	return f
 }
 
-// hurried reports whether somebody has made the lab's clock run fast, and so doesn't want to watch.
-func (m *Model) hurried() bool {
+// isFastForwarding reports whether somebody has made the lab's clock run fast, and so doesn't want to watch.
+func (m *Model) isFastForwarding() bool {
 	clock, ok := m.session.Clock()
 	return ok && clock.Speed() > 1
 }
@@ -165,11 +165,11 @@ func (m *Model) tick() tea.Cmd {
 	default:
 		d.held = false
 	}
-	return m.keepPace()
+	return m.syncLabClock()
 }
 
-// keepPace makes the lab follow the show. It leaves a speed or a pause that somebody else has set alone.
-func (m *Model) keepPace() tea.Cmd {
+// syncLabClock makes the lab follow the show. It leaves a speed or a pause that somebody else has set alone.
+func (m *Model) syncLabClock() tea.Cmd {
 	d, cmds := &m.director, []tea.Cmd{}
 	holds := d.held && !d.skipped // in a replay the lab goes on
 	m.pace.hold(holds)
@@ -194,7 +194,7 @@ func (m *Model) keepPace() tea.Cmd {
 	if d.held && !d.ticking && (!d.paused || d.ticks < beatTicks-1) {
 		gen := m.gen
 		d.ticking = true
-		cmds = append(cmds, m.common.Later(tea.Tick(beatEvery, func(time.Time) tea.Msg { return stamped{gen, beatMsg{}} })))
+		cmds = append(cmds, m.common.Later(tea.Tick(beatInterval, func(time.Time) tea.Msg { return sessionMsg{gen, beatMsg{}} })))
 	}
 	for ; !holds && len(d.waiting) > 0; d.waiting = d.waiting[1:] {
 		cmds = append(cmds, m.handle(d.waiting[0]))
@@ -202,15 +202,15 @@ func (m *Model) keepPace() tea.Cmd {
 	return tea.Batch(cmds...)
 }
 
-// release ends the show without its verdicts, and gives the lab its clock back.
-func (m *Model) release() {
-	if m.director.show, m.director.waiting = (show{}), nil; m.session != nil {
-		m.keepPace()
+// endReplay ends the show without its verdicts, and gives the lab its clock back.
+func (m *Model) endReplay() {
+	if m.director.replay, m.director.waiting = (replay{}), nil; m.session != nil {
+		m.syncLabClock()
 	}
 }
 
-// tooSoon keeps the verdict on a step back while its election is shown. It reports whether it has.
-func (m *Model) tooSoon(msg tea.Msg) bool {
+// deferVerdict keeps the verdict on a step back while its election is shown. It reports whether it has.
+func (m *Model) deferVerdict(msg tea.Msg) bool {
 	done, isDone := msg.(doneMsg)
 	_, isChecked := msg.(checkedMsg)
 	d := &m.director
@@ -221,8 +221,8 @@ func (m *Model) tooSoon(msg tea.Msg) bool {
 	return true
 }
 
-// electing reports whether a master is being replaced, or the timeout for that runs.
-func (m *Model) electing() bool {
+// electionInProgress reports whether a master is being replaced, or the timeout for that runs.
+func (m *Model) electionInProgress() bool {
 	_, waits := lanes.Waiting(m.view)
 	e := m.director.now
 	return waits || len(e.Beats) > 0 && !e.Over && len(e.Current(m.view).Beats) > 0
@@ -230,25 +230,25 @@ func (m *Model) electing() bool {
 
 // replayable reports whether the arrow keys step through an election.
 func (m *Model) replayable() bool {
-	return len(m.director.frames) > 0 && m.director.step == m.at && m.reading == m.at
+	return len(m.director.frames) > 0 && m.director.step == m.at && m.readingStep == m.at
 }
 
-// formTakesArrows reports whether the arrows to the left and right belong to the events pane.
-func (m *Model) formTakesArrows() bool {
-	return m.focus == eventsPane && (m.form == eventList || m.form == slotMap || m.form == failoverLanes && m.axis.Cell > 0)
+// eventsViewTakesArrows reports whether the arrows to the left and right belong to the events pane.
+func (m *Model) eventsViewTakesArrows() bool {
+	return m.focus == eventsPane && (m.eventsView == eventList || m.eventsView == slotMap || m.eventsView == failoverLanes && m.axis.Cell > 0)
 }
 
 // electionKey handles the keys that pause an election, step through it, and return to the present.
 func (m *Model) electionKey(pressed string) (tea.Cmd, bool) {
 	d := &m.director
-	if m.session == nil || m.focus == consolePane && !m.console.Empty() || m.formTakesArrows() && !d.held && pressed != " " {
+	if m.session == nil || m.focus == consolePane && !m.console.Empty() || m.eventsViewTakesArrows() && !d.held && pressed != " " {
 		return nil, false
 	}
 	switch last := len(d.frames) - 1; {
-	case pressed == " " && (d.held || d.paused || m.electing() && !m.textIsCut()):
+	case pressed == " " && (d.held || d.paused || m.electionInProgress() && !m.textIsCut()):
 		d.paused = !d.paused
 	case pressed == "left" && !d.held && m.replayable():
-		d.at, d.ticks, d.held, d.paused, d.skipped = last, 0, true, true, d.skipped || d.now.Over || !m.electing()
+		d.at, d.ticks, d.held, d.paused, d.skipped = last, 0, true, true, d.skipped || d.now.Over || !m.electionInProgress()
 	case pressed == "left" && d.held:
 		d.at, d.ticks, d.paused = max(0, d.at-1), 0, true
 	case pressed == "right" && d.held && d.at < last:
@@ -259,7 +259,7 @@ func (m *Model) electionKey(pressed string) (tea.Cmd, bool) {
 	default:
 		return nil, false
 	}
-	return m.keepPace(), true
+	return m.syncLabClock(), true
 }
 
 // electionHints returns the hints for these keys.
@@ -269,16 +269,16 @@ func (m *Model) electionHints() []key.Binding {
 	switch {
 	case d.held:
 		return []key.Binding{pause, widget.Hint("←→", i18n.ReplaySteps.In(lang)), widget.Hint("enter", map[bool]string{false: i18n.ReplaySkip.In(lang), true: i18n.ReplayEnd.In(lang)}[d.skipped])}
-	case d.paused || m.electing() && !m.textIsCut():
+	case d.paused || m.electionInProgress() && !m.textIsCut():
 		return []key.Binding{pause}
-	case m.replayable() && !m.formTakesArrows():
+	case m.replayable() && !m.eventsViewTakesArrows():
 		return []key.Binding{widget.Hint("←", i18n.Replay.In(lang))}
 	}
 	return nil
 }
 
-// asShown returns the page as it was in the frame that is held, so that all panes tell of the same moment.
-func (m *Model) asShown() *Model {
+// atHeldFrame returns the page as it was in the frame that is held, so that all panes tell of the same moment.
+func (m *Model) atHeldFrame() *Model {
 	d := &m.director
 	if !d.held {
 		return m
@@ -290,7 +290,7 @@ func (m *Model) asShown() *Model {
 	}
 	if !d.skipped {
 		then.steps = slices.Clone(m.steps)
-		then.state().results, then.state().seeing = f.results, ""
+		then.state().results, then.state().progress = f.results, ""
 	}
 	return &then
 }
@@ -307,8 +307,8 @@ func (m *Model) election() (e lanes.Election, progress float64) {
 	if next, waits := lanes.Waiting(m.view); waits && (len(e.Beats) == 0 || e.Over || e.From != next.From) {
 		return next, 1
 	}
-	if e.Over && len(e.Beats) > 0 && (d.step != m.at || m.stage.Moving(m.view) || m.failing() ||
-		m.ex.Free && m.view.At.Sub(d.frames[len(d.frames)-1].view.At) > captionFor) {
+	if e.Over && len(e.Beats) > 0 && (d.step != m.at || m.stage.Moving(m.view) || m.masterFailing() ||
+		m.ex.Free && m.view.At.Sub(d.frames[len(d.frames)-1].view.At) > captionDuration) {
 		return lanes.Election{}, 1
 	}
 	return e, 1

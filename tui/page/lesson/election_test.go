@@ -92,8 +92,8 @@ func (d *driver) pictures(n int) *driver {
 	return d
 }
 
-// electing returns a lesson in which a whole failover has just happened, faster than anybody could watch.
-func electing(t *testing.T) (*driver, *fake.Clock) {
+// electionInProgress returns a lesson in which a whole failover has just happened, faster than anybody could watch.
+func electionInProgress(t *testing.T) (*driver, *fake.Clock) {
 	d := newSentinelDriver(t, kit.En, 80, 24, masterGone(healthy()), healthyTold).start()
 	d.s.Picture, d.s.Prepared = afterFailover(), told(afterTold)
 	d.run(d.m.Look())
@@ -101,7 +101,7 @@ func electing(t *testing.T) (*driver, *fake.Clock) {
 }
 
 func TestTheLabWaitsForTheElection(t *testing.T) {
-	d, clock := electing(t)
+	d, clock := electionInProgress(t)
 	d.wantText("▶s_down", "slow motion")
 	if clock.Speed() >= 0.1 {
 		t.Errorf("speed = %v during the election", clock.Speed())
@@ -119,7 +119,7 @@ func TestTheLabWaitsForTheElection(t *testing.T) {
 
 func TestLeavingAnElectionFreesTheClock(t *testing.T) {
 	for name, leave := range map[string]func(*driver){"enter": func(d *driver) { d.press("enter") }, "program ends": func(d *driver) { d.m.Abandon() }} {
-		d, clock := electing(t)
+		d, clock := electionInProgress(t)
 		if leave(d.press(" ")); clock.Paused() || clock.Speed() != 1 {
 			t.Errorf("%s: paused = %v, speed = %v", name, clock.Paused(), clock.Speed())
 		}

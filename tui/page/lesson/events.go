@@ -20,9 +20,9 @@ const (
 
 // timeline holds the latest events.
 type timeline struct {
-	events []lab.Event
-	gone   int         // number of older events that were dropped
-	older  []lab.Event // those of them that failovers are read from
+	events  []lab.Event
+	dropped int         // number of older events that were dropped
+	older   []lab.Event // those of them that failovers are read from
 }
 
 // add appends an event and reports whether it was new. Each view comes with all events so far.
@@ -44,16 +44,16 @@ func (t *timeline) trim() int {
 	}
 	t.older = t.older[max(0, len(t.older)-maxOlder):]
 	t.events = t.events[n:]
-	t.gone += n
+	t.dropped += n
 	return n
 }
 
-// happened adds events to the timeline. If the learner has scrolled back, the visible lines stay in
+// addEvents adds events to the timeline. If the learner has scrolled back, the visible lines stay in
 // place.
-func (m *Model) happened(events []lab.Event) {
+func (m *Model) addEvents(events []lab.Event) {
 	for _, e := range events {
-		if m.timeline.add(e) && m.zero.IsZero() {
-			m.zero = e.At
+		if m.timeline.add(e) && m.startTime.IsZero() {
+			m.startTime = e.At
 		}
 	}
 	if n, at := m.timeline.trim(), &m.offsets[eventsPane]; *at != atEnd {
@@ -71,39 +71,39 @@ func (m *Model) eventBody(w, h int) body {
 	for _, n := range m.view.Nodes {
 		node = max(node, widget.Width(n.ID))
 	}
-	if m.inFull {
+	if m.showDetails {
 		var lines []string
 		for _, e := range events {
-			lines = append(lines, m.eventInFull(e, node, w)...)
+			lines = append(lines, m.eventDetails(e, node, w)...)
 		}
 		return scrolling(lines, h)
 	}
 	return body{total: len(events), rows: h, line: func(i int) string { return widget.Cut(m.eventLine(events[i], node), w) }}
 }
 
-// eventInFull returns an event with all its fields, on as many lines as it needs.
-func (m *Model) eventInFull(e lab.Event, node, w int) []string {
+// eventDetails returns an event with all its fields, on as many lines as it needs.
+func (m *Model) eventDetails(e lab.Event, node, w int) []string {
 	line := m.eventLine(e, node)
 	lines, more := widget.WrapLines(line, w), maps.Clone(e.Fields)
 	maps.DeleteFunc(more, func(_, value string) bool { return value == "" || strings.Contains(line, value) })
 	if len(more) == 0 {
 		return lines
 	}
-	for _, l := range widget.WrapLines(m.withNames(fields(more)), max(1, w-4)) {
+	for _, l := range widget.WrapLines(m.replaceRunIDs(fields(more)), max(1, w-4)) {
 		lines = append(lines, "    "+m.common.Theme.Faint.Render(l))
 	}
 	return lines
 }
 
-// openEvents switches between full events and one line each. It scrolls to the newest events.
-func (m *Model) openEvents(full bool) {
-	m.inFull = full
+// toggleEventDetails switches between full events and one line each. It scrolls to the newest events.
+func (m *Model) toggleEventDetails(full bool) {
+	m.showDetails = full
 	m.offsets[eventsPane] = atEnd
 }
 
 func (m *Model) eventLine(e lab.Event, node int) string {
 	t := m.common.Theme
-	at := fmt.Sprintf("%+8.3fs", e.At.Sub(m.zero).Seconds())
+	at := fmt.Sprintf("%+8.3fs", e.At.Sub(m.startTime).Seconds())
 	kind, text := e.Kind, e.In(m.common.Lang)
 	if text == "" {
 		text = fields(e.Fields)
@@ -114,7 +114,7 @@ func (m *Model) eventLine(e lab.Event, node int) string {
 		}
 	}
 	if e.Kind == lab.EventSentinel { // the event's own name says more than its kind
-		kind, text = e.Fields["name"], m.withNames(e.Fields["payload"])
+		kind, text = e.Fields["name"], m.replaceRunIDs(e.Fields["payload"])
 	}
 	return t.Faint.Render(at) + " " + widget.Fit(e.Node, min(node, 14)) + " " + t.Accent.Render(kind) + " " + oneLine(text)
 }

@@ -26,7 +26,7 @@ func TestTimelineForgetsTheOldest(t *testing.T) {
 			seq++
 			es = append(es, lab.Event{Seq: uint64(seq), Kind: "k", Text: fmt.Sprintf("event-%d.", seq)})
 		}
-		m.happened(append(es, es...)) // duplicates must not count twice
+		m.addEvents(append(es, es...)) // duplicates must not count twice
 		r := m.layout().of(eventsPane)
 		lines, _ := m.pane(eventsPane, widget.Box{Width: r.w, Height: r.h})
 		return strings.Join(lines, "\n")
@@ -76,8 +76,8 @@ func TestOldFailoversStillCount(t *testing.T) {
 	for range maxEvents {
 		events = append(events, lab.Event{Seq: uint64(len(events) + 1), Kind: event.LinkFailed})
 	}
-	if m.happened(events); m.timeline.gone != 2 || m.failoverCount() != 1 {
-		t.Errorf("after %d events were dropped, %d failovers count, want 2 and 1", m.timeline.gone, m.failoverCount())
+	if m.addEvents(events); m.timeline.dropped != 2 || m.failoverCount() != 1 {
+		t.Errorf("after %d events were dropped, %d failovers count, want 2 and 1", m.timeline.dropped, m.failoverCount())
 	}
 }
 
@@ -87,7 +87,7 @@ func TestAnOvertakenViewIsDropped(t *testing.T) {
 	m.session = reader{}
 	events := []lab.Event{{Seq: 1}, {Seq: 2}, {Seq: 3}}
 	for _, v := range []lab.View{{Seq: 2}, {Seq: 1}} {
-		m.viewed(viewMsg{view: v, events: v.Reflected(events)})
+		m.handleView(viewMsg{view: v, events: v.Reflected(events)})
 	}
 	if m.view.Seq != 2 || len(m.timeline.events) != 2 {
 		t.Errorf("the view reaches event %d and the list has %d, want 2 and 2", m.view.Seq, len(m.timeline.events))

@@ -7,10 +7,10 @@ import (
 )
 
 // TimeToCheck returns the message that the page gets when it is time to repeat the checks.
-func (m *Model) TimeToCheck() tea.Msg { return stamped{m.gen, checkAgainMsg{m.checks.round}} }
+func (m *Model) TimeToCheck() tea.Msg { return sessionMsg{m.gen, checkAgainMsg{m.checks.round}} }
 
 // Look returns the command that takes a new view of the lab.
-func (m *Model) Look() tea.Cmd { return m.look(false) }
+func (m *Model) Look() tea.Cmd { return m.requestView(false) }
 
 // Frame is what the panes say at one moment, whatever the layout.
 type Frame struct {
@@ -27,8 +27,8 @@ func (m *Model) Frame() Frame {
 	now.director.held = false // the present, also during slow motion
 	m = &now
 	shown := *m
-	shown.form = failoverLanes
-	f := Frame{View: m.view, Title: shown.formTitle(), Program: m.programLines(w), Picture: m.topology(w, h)}
+	shown.eventsView = failoverLanes
+	f := Frame{View: m.view, Title: shown.eventsViewTitle(), Program: m.programLines(w), Picture: m.topology(w, h)}
 	f.Status, _, _ = m.status()
 	b := m.failoverBody(w, h)
 	for i := range b.total {
@@ -41,4 +41,4 @@ func (m *Model) Frame() Frame {
 }
 
 // NextPicture returns the message that the page gets when it is time for the next picture of an election.
-func (m *Model) NextPicture() tea.Msg { return stamped{m.gen, beatMsg{}} }
+func (m *Model) NextPicture() tea.Msg { return sessionMsg{m.gen, beatMsg{}} }

@@ -13,13 +13,13 @@ import (
 	"redislab/tui/widget"
 )
 
-// lanesMatter reports whether the lanes have something to show: a failover, or a failed master without one.
-func (m *Model) lanesMatter() bool {
-	return m.failsOver() && (m.failing() || m.focus == eventsPane || len(m.failovers()) > 0)
+// hasFailoverToShow reports whether the lanes have something to show: a failover, or a failed master without one.
+func (m *Model) hasFailoverToShow() bool {
+	return m.hasAutoFailover() && (m.masterFailing() || m.focus == eventsPane || len(m.failovers()) > 0)
 }
 
-// failing reports whether a master is lost or suspected.
-func (m *Model) failing() bool { return len(m.view.Suspects()) > 0 }
+// masterFailing reports whether a master is lost or suspected.
+func (m *Model) masterFailing() bool { return len(m.view.Suspects()) > 0 }
 
 // failovers returns the failovers in the events, of all watched masters and of the cluster, in order of time.
 func (m *Model) failovers() []lab.Failover {
@@ -50,19 +50,19 @@ func (m *Model) failoverCount() int {
 // stalledAfter is how long an election may make no progress before the page says why.
 const stalledAfter = 3 * time.Second
 
-// turnToFailover shows the lanes when a master is down and its failover has stalled, because they say why. It does not interrupt a
+// switchToFailover shows the lanes when a master is down and its failover has stalled, because they say why. It does not interrupt a
 // learner who types, chooses or answers, and it does not replace another form. The first view never counts. In a challenge, the learner
 // finds out why nothing happens.
-func (m *Model) turnToFailover(first bool) {
+func (m *Model) switchToFailover(first bool) {
 	d := m.director
-	stalled := m.failing() && !d.held && len(d.frames) > 0 && !d.now.Promoted() && m.view.At.Sub(d.frames[len(d.frames)-1].view.At) > stalledAfter
-	begins := stalled && !m.turned && !first
-	m.turned = stalled || m.turned && m.failing()
-	if !begins || m.ex.Challenge || m.focus == consolePane && !m.lookingOn() || len(m.menus) > 0 || m.phase == predicting || m.reading != m.at {
+	stalled := m.masterFailing() && !d.held && len(d.frames) > 0 && !d.now.Promoted() && m.view.At.Sub(d.frames[len(d.frames)-1].view.At) > stalledAfter
+	begins := stalled && !m.switchedToFailover && !first
+	m.switchedToFailover = stalled || m.switchedToFailover && m.masterFailing()
+	if !begins || m.ex.Challenge || m.focus == consolePane && !m.watchingConsole() || len(m.menus) > 0 || m.phase == predicting || m.readingStep != m.at {
 		return
 	}
-	if m.form == noForm || m.form == failoverLanes && !m.formVisible() {
-		m.toggle(failoverLanes, true, "")
+	if m.eventsView == noEventsView || m.eventsView == failoverLanes && !m.eventsViewVisible() {
+		m.toggleEventsView(failoverLanes, true, "")
 	}
 }
 
@@ -89,7 +89,7 @@ func (m *Model) failoverBody(w, h int) body {
 // axisKey handles the keys that show the latest failover to scale, zoom and scroll.
 func (m *Model) axisKey(pressed string) bool {
 	all := m.failovers()
-	if m.form != failoverLanes || m.focus != eventsPane || len(all) == 0 {
+	if m.eventsView != failoverLanes || m.focus != eventsPane || len(all) == 0 {
 		return false
 	}
 	last := all[len(all)-1]
@@ -115,7 +115,7 @@ func (m *Model) axisKey(pressed string) bool {
 func (m *Model) axisHints() []key.Binding {
 	lang := m.common.Lang
 	switch {
-	case m.form != failoverLanes || m.focus != eventsPane || len(m.failovers()) == 0:
+	case m.eventsView != failoverLanes || m.focus != eventsPane || len(m.failovers()) == 0:
 		return nil
 	case m.axis.Cell == 0:
 		return []key.Binding{widget.Hint("+", i18n.LaneToScale.In(lang))}
@@ -126,7 +126,7 @@ func (m *Model) axisHints() []key.Binding {
 // runID matches a run ID, which Redis gives itself. Nobody can tell two of them apart.
 var runID = regexp.MustCompile(`\b([0-9a-f]{8})[0-9a-f]{32}\b`)
 
-// withNames replaces the run IDs of sentinels with their names, and shortens unknown ones.
-func (m *Model) withNames(payload string) string {
+// replaceRunIDs replaces the run IDs of sentinels with their names, and shortens unknown ones.
+func (m *Model) replaceRunIDs(payload string) string {
 	return runID.ReplaceAllString(m.view.WithNames(payload), "$1…")
 }

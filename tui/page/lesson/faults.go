@@ -15,11 +15,11 @@ import (
 
 // fault is one line of the faults menu. It says what the fault affects and which command causes it.
 type fault struct {
-	key, label, note string
-	verb             string
-	need             lab.Capability // "" if it needs none
-	target           target
-	states           []lab.NodeState // the node must be in one of them; nil means any
+	key, label, recordIfChanged string
+	verb                        string
+	need                        lab.Capability // "" if it needs none
+	target                      target
+	states                      []lab.NodeState // the node must be in one of them; nil means any
 }
 
 // target is what a fault affects.
@@ -28,7 +28,7 @@ type target int
 const (
 	onNothing target = iota
 	onNode
-	onAlone // a node with some or all of its links
+	onIsolatedNode // a node with some or all of its links
 	onLink
 	onDirection
 	onSides // two groups of nodes
@@ -49,7 +49,7 @@ func faults(lang i18n.Lang) []fault {
 		{"u", i18n.FaultResume.In(lang), "", "resume", lab.CanPause, onNode, []lab.NodeState{paused}},
 		onLinks("c", netfault.Cut, lab.CanFault),
 		{"o", i18n.FaultOneWay.In(lang), i18n.NoteOneWay.In(lang), "cut-one-way", lab.CanOneWay, onDirection, nil},
-		{"i", i18n.FaultIsolate.In(lang), i18n.NoteIsolate.In(lang), "isolate", lab.CanFault, onAlone, nil},
+		{"i", i18n.FaultIsolate.In(lang), i18n.NoteIsolate.In(lang), "isolate", lab.CanFault, onIsolatedNode, nil},
 		{"g", i18n.FaultPartition.In(lang), i18n.NotePartition.In(lang), "partition", lab.CanFault, onSides, nil},
 		onLinks("d", netfault.Delay, lab.CanDelay),
 		onLinks("x", netfault.Drop, lab.CanDelay),
@@ -59,17 +59,17 @@ func faults(lang i18n.Lang) []fault {
 
 func (m *Model) openFaults() {
 	if m.session == nil || m.busy() {
-		m.say(i18n.NotPossibleNow.In(m.common.Lang))
+		m.setNotice(i18n.NotPossibleNow.In(m.common.Lang))
 		return
 	}
 	lang, caps, all := m.common.Lang, m.session.Capabilities(), faults(m.common.Lang)
 	items := make([]widget.Item, len(all))
 	for i, f := range all {
-		items[i] = widget.Item{Key: f.key, Label: f.label, Note: f.note}
+		items[i] = widget.Item{Key: f.key, Label: f.label, Note: f.recordIfChanged}
 		switch {
 		case f.need != "" && !caps.Has(f.need):
 			items[i].Disabled = i18n.NotOnBackend.In(lang)
-		case (f.target == onNode || f.target == onAlone) && !slices.ContainsFunc(m.view.Nodes, f.suits):
+		case (f.target == onNode || f.target == onIsolatedNode) && !slices.ContainsFunc(m.view.Nodes, f.canApply):
 			items[i].Disabled = i18n.NotPossibleNow.In(lang)
 		case (f.target == onLink || f.target == onDirection) && len(m.links(f)) == 0:
 			items[i].Disabled = i18n.NotPossibleNow.In(lang)
@@ -77,56 +77,56 @@ func (m *Model) openFaults() {
 			items[i].Disabled = i18n.NotPossibleNow.In(lang)
 		}
 	}
-	m.push(widget.NewMenu(i18n.FaultsTitle.In(lang), items), func(i int) tea.Cmd { return m.aim(all[i]) })
+	m.pushMenu(widget.NewMenu(i18n.FaultsTitle.In(lang), items), func(i int) tea.Cmd { return m.askTarget(all[i]) })
 }
 
-func (m *Model) push(menu widget.Menu, pick func(i int) tea.Cmd) {
+func (m *Model) pushMenu(menu widget.Menu, pick func(i int) tea.Cmd) {
 	m.menus = append(m.menus, openMenu{Menu: menu, pick: pick})
 }
 
 // itemKeys are the keys for the lines of a menu. They leave out q, which closes menus.
 const itemKeys = "123456789abcdefghijklmnoprstuvwxyz"
 
-// choose opens a menu.
-func (m *Model) choose(title string, labels []string, pick func(i int) tea.Cmd) {
+// openChoiceMenu opens a menu.
+func (m *Model) openChoiceMenu(title string, labels []string, pick func(i int) tea.Cmd) {
 	items := make([]widget.Item, len(labels))
 	for i, label := range labels {
 		items[i].Label = label
 	}
-	m.number(title, items, pick)
+	m.openNumberedMenu(title, items, pick)
 }
 
-// number opens a menu whose lines have keys by their position.
-func (m *Model) number(title string, items []widget.Item, pick func(i int) tea.Cmd) {
+// openNumberedMenu opens a menu whose lines have keys by their position.
+func (m *Model) openNumberedMenu(title string, items []widget.Item, pick func(i int) tea.Cmd) {
 	for i := range items[:min(len(items), len(itemKeys))] {
 		items[i].Key = itemKeys[i : i+1]
 	}
-	m.push(widget.NewMenu(title, items), pick)
+	m.pushMenu(widget.NewMenu(title, items), pick)
 }
 
-// whichNode asks for the node of a fault. It lists all nodes, so that each keeps its key when another one is down.
-func (m *Model) whichNode(f fault, pick func(id string) tea.Cmd) {
+// askNode asks for the node of a fault. It lists all nodes, so that each keeps its key when another one is down.
+func (m *Model) askNode(f fault, pick func(id string) tea.Cmd) {
 	nodes := m.view.Nodes
 	items := make([]widget.Item, len(nodes))
 	for i, n := range nodes {
 		items[i].Label = n.ID
-		if !f.suits(n) {
+		if !f.canApply(n) {
 			items[i].Disabled = i18n.States[n.State].In(m.common.Lang)
 		}
 	}
-	m.number(fmt.Sprintf(i18n.FaultWhich.In(m.common.Lang), f.label), items, func(i int) tea.Cmd { return pick(nodes[i].ID) })
+	m.openNumberedMenu(fmt.Sprintf(i18n.FaultWhich.In(m.common.Lang), f.label), items, func(i int) tea.Cmd { return pick(nodes[i].ID) })
 }
 
-// aim asks for the target of the fault.
-func (m *Model) aim(f fault) tea.Cmd {
+// askTarget asks for the target of the fault.
+func (m *Model) askTarget(f fault) tea.Cmd {
 	lang := m.common.Lang
 	switch f.target {
-	case onNode, onAlone:
-		m.whichNode(f, func(id string) tea.Cmd {
-			if f.target == onAlone {
-				return m.classes(f, [2]string{id, netfault.AnyNode}, f.verb+" "+id)
+	case onNode, onIsolatedNode:
+		m.askNode(f, func(id string) tea.Cmd {
+			if f.target == onIsolatedNode {
+				return m.askTrafficClass(f, [2]string{id, netfault.AnyNode}, f.verb+" "+id)
 			}
-			return m.inflict(f.verb + " " + id)
+			return m.injectFault(f.verb + " " + id)
 		})
 	case onLink, onDirection:
 		links := m.links(f)
@@ -134,37 +134,37 @@ func (m *Model) aim(f fault) tea.Cmd {
 		for i, l := range links {
 			labels[i] = m.linkLabel(f, l)
 		}
-		m.choose(fmt.Sprintf(i18n.FaultLink.In(lang), f.label), labels, func(i int) tea.Cmd { return m.measure(f, links[i]) })
+		m.openChoiceMenu(fmt.Sprintf(i18n.FaultLink.In(lang), f.label), labels, func(i int) tea.Cmd { return m.askSize(f, links[i]) })
 	case onSides:
-		m.sides(f, map[string]bool{}, 0)
+		m.askPartitionSides(f, map[string]bool{}, 0)
 	default:
-		return m.inflict(f.verb)
+		return m.injectFault(f.verb)
 	}
 	return nil
 }
 
-// measure asks for the size of a fault that has one.
-func (m *Model) measure(f fault, l [2]string) tea.Cmd {
+// askSize asks for the size of a fault that has one.
+func (m *Model) askSize(f fault, l [2]string) tea.Cmd {
 	lang := m.common.Lang
 	line := f.verb + " " + l[0] + " " + l[1]
 	sizes := netfault.Kind(f.verb).Choices()
 	if len(sizes) == 0 {
-		return m.classes(f, l, line)
+		return m.askTrafficClass(f, l, line)
 	}
 	labels := make([]string, len(sizes))
 	for i, size := range sizes {
 		rule, _ := netfault.ParseRule(line + " " + size) // netfault's own choices are always valid
 		labels[i] = rule.Size()
 	}
-	m.choose(i18n.FaultKinds[netfault.Kind(f.verb)].Size.In(lang), labels, func(i int) tea.Cmd { return m.classes(f, l, line+" "+sizes[i]) })
+	m.openChoiceMenu(i18n.FaultKinds[netfault.Kind(f.verb)].Size.In(lang), labels, func(i int) tea.Cmd { return m.askTrafficClass(f, l, line+" "+sizes[i]) })
 	return nil
 }
 
-// classes asks which kind of traffic the fault affects, if there is more than one kind between its ends.
-func (m *Model) classes(f fault, ends [2]string, line string) tea.Cmd {
-	between := m.traffic(ends)
+// askTrafficClass asks which kind of traffic the fault affects, if there is more than one kind between its ends.
+func (m *Model) askTrafficClass(f fault, ends [2]string, line string) tea.Cmd {
+	between := m.trafficClasses(ends)
 	if len(between) < 2 {
-		return m.inflict(line)
+		return m.injectFault(line)
 	}
 	lang := m.common.Lang
 	names := map[lab.Class]string{lab.ReplicationLink: i18n.TrafficReplication.In(lang), lab.SentinelLink: i18n.TrafficSentinel.In(lang), lab.BusLink: i18n.TrafficBus.In(lang)}
@@ -174,24 +174,24 @@ func (m *Model) classes(f fault, ends [2]string, line string) tea.Cmd {
 	}
 	if slices.Contains(ends[:], netfault.AnyNode) { // clients are an end of their own
 		clients := strings.Replace(line, netfault.AnyNode, lab.ClientEnd, 1)
-		if f.target == onAlone {
+		if f.target == onIsolatedNode {
 			clients = "cut " + lab.ClientEnd + " " + ends[0]
 		}
 		labels, lines = append(labels, i18n.TrafficClient.In(lang)), append(lines, clients)
 	}
-	m.choose(fmt.Sprintf(i18n.FaultClass.In(lang), f.label), labels, func(i int) tea.Cmd { return m.inflict(lines[i]) })
+	m.openChoiceMenu(fmt.Sprintf(i18n.FaultClass.In(lang), f.label), labels, func(i int) tea.Cmd { return m.injectFault(lines[i]) })
 	return nil
 }
 
-// traffic lists the kinds of traffic between two ends. Any two nodes of a cluster may replicate each other, and all are on
+// trafficClasses lists the kinds of traffic between two ends. Any two nodes of a cluster may replicate each other, and all are on
 // its bus. With sentinels, a node that keeps data has links to replicas or its master, and to the sentinels.
-func (m *Model) traffic(ends [2]string) []lab.Class {
+func (m *Model) trafficClasses(ends [2]string) []lab.Class {
 	switch {
 	case slices.Contains(ends[:], lab.ClientEnd):
 		return nil
 	case m.inCluster():
 		return []lab.Class{lab.ReplicationLink, lab.BusLink}
-	case m.watched() && slices.Contains(ends[:], netfault.AnyNode) && !slices.ContainsFunc(ends[:], m.isSentinel):
+	case m.hasSentinels() && slices.Contains(ends[:], netfault.AnyNode) && !slices.ContainsFunc(ends[:], m.isSentinel):
 		return []lab.Class{lab.ReplicationLink, lab.SentinelLink}
 	}
 	return nil
@@ -206,8 +206,8 @@ func (m *Model) isSentinel(id string) bool {
 	return false
 }
 
-// sides lets the learner choose the nodes on one side of a partition, one at a time. All others are on the other side.
-func (m *Model) sides(f fault, chosen map[string]bool, cursor int) {
+// askPartitionSides lets the learner choose the nodes on one side of a partition, one at a time. All others are on the other side.
+func (m *Model) askPartitionSides(f fault, chosen map[string]bool, cursor int) {
 	lang := m.common.Lang
 	var here, there []string
 	items := []widget.Item{{}}
@@ -229,25 +229,25 @@ func (m *Model) sides(f fault, chosen map[string]bool, cursor int) {
 	}
 	menu := widget.NewMenu(i18n.PartitionTitle.In(lang), items)
 	menu.Cursor = max(cursor, 1)
-	m.push(menu, func(i int) tea.Cmd {
+	m.pushMenu(menu, func(i int) tea.Cmd {
 		if i == 0 {
-			return m.inflict(f.verb + " " + strings.Join(here, ",") + " " + strings.Join(there, ","))
+			return m.injectFault(f.verb + " " + strings.Join(here, ",") + " " + strings.Join(there, ","))
 		}
 		id := m.view.Nodes[i-1].ID
 		chosen[id] = !chosen[id]
 		m.menus = m.menus[:len(m.menus)-1]
-		m.sides(f, chosen, i)
+		m.askPartitionSides(f, chosen, i)
 		return nil
 	})
 }
 
-func (m *Model) inflict(line string) tea.Cmd {
+func (m *Model) injectFault(line string) tea.Cmd {
 	m.menus = nil
-	return m.line(line)
+	return m.runLabCommand(line)
 }
 
-// suits reports whether the node's state allows the fault.
-func (f fault) suits(n lab.NodeView) bool {
+// canApply reports whether the node's state allows the fault.
+func (f fault) canApply(n lab.NodeView) bool {
 	return f.states == nil || slices.Contains(f.states, n.State)
 }
 
@@ -278,7 +278,7 @@ func (m *Model) links(f fault) [][2]string {
 		}
 	}
 	for _, n := range nodes {
-		if m.failsOver() {
+		if m.hasAutoFailover() {
 			add(&used, netfault.AnyNode, n.ID)
 		}
 		add(&others, lab.ClientEnd, n.ID)

@@ -19,7 +19,7 @@ func TestALostStepIsReset(t *testing.T) {
 		for _, lang := range kit.Langs() {
 			d := newDriver(t, kit.Do, lang, size[0], size[1]).start().press("2", "enter")
 			d.s.Wrong = kit.Trouble{Lost: kit.T("nobody takes over", "没有节点接管")}
-			d.look().screen("lost-" + string(lang))
+			d.requestView().screen("lost-" + string(lang))
 			d.s.Wrong = kit.Trouble{}
 			d.press("enter")
 			d.wantText(map[kit.Lang]string{kit.En: "Your turn", kit.Zh: "轮到你"}[lang])
@@ -28,8 +28,8 @@ func TestALostStepIsReset(t *testing.T) {
 	}
 }
 
-// look makes the page take a new view.
-func (d *driver) look() *driver { return d.press("c", "x", "enter", "esc") }
+// requestView makes the page take a new view.
+func (d *driver) requestView() *driver { return d.press("c", "x", "enter", "esc") }
 
 // If a node was killed between steps, the next step says so, and one key restores its beginning.
 func TestChangesBetweenStepsAreUndone(t *testing.T) {

@@ -9,39 +9,41 @@ import (
 	"redislab/tui/widget"
 )
 
-// help records how a step has gone so far. It survives a restart of the step.
-type help struct {
-	began time.Time
-	asked int  // hints, and finally the commands to type
-	vain  int  // how often checks failed
-	shown bool // the lab has solved the step while the learner watched
+// stepEffort records how a step has gone so far. It survives a restart of the step.
+type stepEffort struct {
+	began       time.Time
+	asked       int  // hints, and finally the commands to type
+	failedTries int  // how often checks failed
+	shown       bool // the lab has solved the step while the learner watched
 
 	recorded recorded
 }
 
 // recorded is what the learner's record already contains. Each new line has only the difference.
 type recorded struct {
-	at              time.Time
-	asked, vain     int
-	guessed, solved bool
+	at                 time.Time
+	asked, failedTries int
+	guessed, solved    bool
 }
 
-// puzzling reports whether the learner has to find out what to type.
-func (m *Model) puzzling() bool { return m.ex.Challenge || m.goalOnly() }
+// commandsHidden reports whether the learner has to find out what to type.
+func (m *Model) commandsHidden() bool { return m.ex.Challenge || m.goalOnly() }
 
 // goalOnly reports whether the learner sees the goal instead of the step's text.
 func (m *Model) goalOnly() bool { return m.mode == kit.Goal && !m.ex.Challenge && m.learnersTurn() }
 
-// hidden reports whether the learner has still to find out what to type.
-func (m *Model) hidden() bool { return m.puzzling() && m.hintsTold() <= len(m.step().Hints) }
+// solutionHidden reports whether the learner has still to find out what to type.
+func (m *Model) solutionHidden() bool {
+	return m.commandsHidden() && m.hintsShown() <= len(m.step().Hints)
+}
 
-// hintsTold returns how many of the step's hints the learner has seen. In mode Goal the first hint is the step's text, which does not
+// hintsShown returns how many of the step's hints the learner has seen. In mode Goal the first hint is the step's text, which does not
 // count here.
-func (m *Model) hintsTold() int {
+func (m *Model) hintsShown() int {
 	if m.goalOnly() {
-		return m.state().help.asked - 1
+		return m.state().effort.asked - 1
 	}
-	return m.state().help.asked
+	return m.state().effort.asked
 }
 
 // goals lists what will be checked. In mode Goal this replaces the step's text.
@@ -58,9 +60,9 @@ func (m *Model) goals(w int) []string {
 	return lines
 }
 
-// toType returns the commands that the learner may see.
-func (m *Model) toType() []kit.Cmd {
-	if m.hidden() {
+// visibleCommands returns the commands that the learner may see.
+func (m *Model) visibleCommands() []kit.Cmd {
+	if m.solutionHidden() {
 		return nil
 	}
 	return m.session.Commands()
@@ -68,24 +70,24 @@ func (m *Model) toType() []kit.Cmd {
 
 // askHint shows the next hint.
 func (m *Model) askHint() {
-	if m.phase != acting && m.phase != failed || !m.hidden() {
-		m.say(i18n.NotPossibleNow.In(m.common.Lang))
+	if m.phase != acting && m.phase != failed || !m.solutionHidden() {
+		m.setNotice(i18n.NotPossibleNow.In(m.common.Lang))
 		return
 	}
-	m.state().help.asked++
+	m.state().effort.asked++
 	m.suggest()
-	m.read(m.at)
+	m.showStepText(m.at)
 	m.offsets[stepPane] = atEnd
 }
 
-// riddle returns the hints that the learner has asked for, and how to get more. After the last hint it shows the commands to type.
-func (m *Model) riddle(w int) (lines []string) {
-	t, lang, hints, told := m.common.Theme, m.common.Lang, m.step().Hints, m.hintsTold()
+// hintLines returns the hints that the learner has asked for, and how to get more. After the last hint it shows the commands to type.
+func (m *Model) hintLines(w int) (lines []string) {
+	t, lang, hints, told := m.common.Theme, m.common.Lang, m.step().Hints, m.hintsShown()
 	for i, h := range hints[:max(0, min(told, len(hints)))] {
 		lines = append(lines, t.Bold.Render(fmt.Sprintf(i18n.HintOf.In(lang), i+1, len(hints))))
 		lines = append(lines, m.common.Markdown.Lines(h.In(m.common.Lang), w)...)
 	}
-	if m.hidden() {
+	if m.solutionHidden() {
 		next := i18n.HintMore.In(lang)
 		if m.goalOnly() {
 			next = i18n.HintGoal.In(lang)
@@ -97,7 +99,7 @@ func (m *Model) riddle(w int) (lines []string) {
 			next = i18n.HintLast.In(lang)
 		}
 		if m.ex.Challenge {
-			next += fmt.Sprintf(i18n.HintCost.In(lang), perHint)
+			next += fmt.Sprintf(i18n.HintCost.In(lang), hintCost)
 		}
 		if len(lines) > 0 {
 			lines = append(lines, "")
@@ -112,24 +114,24 @@ func (m *Model) riddle(w int) (lines []string) {
 
 // The full score of a challenge and the deductions.
 const (
-	fullScore = 100
-	perHint   = 15
-	perVain   = 5 // for each attempt at which checks failed
+	fullScore     = 100
+	hintCost      = 15
+	failedTryCost = 5 // for each attempt at which checks failed
 )
 
 // points returns the score of a challenge that the learner solved. Each minute costs one point.
-func (h help) points(took time.Duration) int {
+func (h stepEffort) points(took time.Duration) int {
 	if h.shown {
 		return 0
 	}
-	return max(0, fullScore-perHint*h.asked-perVain*h.vain-int(took.Minutes()))
+	return max(0, fullScore-hintCost*h.asked-failedTryCost*h.failedTries-int(took.Minutes()))
 }
 
-// solvedIn says how the challenge went.
-func (m *Model) solvedIn() string {
+// scoreLine says how the challenge went.
+func (m *Model) scoreLine() string {
 	st := m.state()
 	if st.solved {
 		return i18n.SolvedByLab.In(m.common.Lang)
 	}
-	return fmt.Sprintf(i18n.SolvedIn.In(m.common.Lang), st.help.points(st.took), fullScore, int(st.took.Minutes()), int(st.took.Seconds())%60, st.help.asked, st.help.vain)
+	return fmt.Sprintf(i18n.SolvedIn.In(m.common.Lang), st.effort.points(st.took), fullScore, int(st.took.Minutes()), int(st.took.Seconds())%60, st.effort.asked, st.effort.failedTries)
 }

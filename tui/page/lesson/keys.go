@@ -10,10 +10,10 @@ import (
 	"redislab/tui/widget"
 )
 
-// key handles one key. An open menu comes first, then the console, then the page.
-func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
+// handleKey handles one key. An open menu comes first, then the console, then the page.
+func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
 	m.notice = ""
-	if m.phase != unstarted && m.phase != failed { // these phases show the error; elsewhere a failed lab command caused it, and the learner has read it by now
+	if m.phase != startFailed && m.phase != failed { // these phases show the error; elsewhere a failed lab command caused it, and the learner has read it by now
 		m.err = nil
 	}
 	if cmd, taken := m.mistyped(msg); taken {
@@ -40,44 +40,44 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 		}
 	}
 	switch {
-	case msg.String() == "esc" && m.escape():
+	case msg.String() == "esc" && m.handleEscape():
 		return nil
-	case msg.String() == "esc" && (m.phase == starting || m.phase == unstarted):
+	case msg.String() == "esc" && (m.phase == starting || m.phase == startFailed):
 		return m.leave()
-	case m.focus == consolePane && (!m.lookingOn() || msg.Paste || msg.Type != tea.KeyRunes && msg.Type != tea.KeySpace): // if the lab types there, the learner only watches, and letters are keys
+	case m.focus == consolePane && (!m.watchingConsole() || msg.Paste || msg.Type != tea.KeyRunes && msg.Type != tea.KeySpace): // if the lab types there, the learner only watches, and letters are keys
 		return m.consoleKey(msg)
 	case m.phase == predicting && !m.busy() && m.choiceKey(msg.String()):
 		return nil
 	}
 	switch msg.String() {
 	case "h":
-		return m.sideways(tea.KeyMsg{Type: tea.KeyLeft})
+		return m.handleLeftRight(tea.KeyMsg{Type: tea.KeyLeft})
 	case "l":
-		at := m.reading
-		cmd := m.sideways(tea.KeyMsg{Type: tea.KeyRight})
-		if m.reading == at && m.focus != eventsPane {
-			m.say(i18n.LangKey.In(m.common.Lang)) // l had this meaning in older versions
+		at := m.readingStep
+		cmd := m.handleLeftRight(tea.KeyMsg{Type: tea.KeyRight})
+		if m.readingStep == at && m.focus != eventsPane {
+			m.setNotice(i18n.LangKey.In(m.common.Lang)) // l had this meaning in older versions
 		}
 		return cmd
 	}
-	return m.sideways(msg)
+	return m.handleLeftRight(msg)
 }
 
-// sideways handles the arrows to the left and right, which mean something else in some panes, and all other keys of the page.
-func (m *Model) sideways(msg tea.KeyMsg) tea.Cmd {
-	if key := msg.String(); m.focus == eventsPane && m.form == eventList && (key == "right" || key == "left") {
-		m.openEvents(key == "right")
+// handleLeftRight handles the arrows to the left and right, which mean something else in some panes, and all other keys of the page.
+func (m *Model) handleLeftRight(msg tea.KeyMsg) tea.Cmd {
+	if key := msg.String(); m.focus == eventsPane && m.eventsView == eventList && (key == "right" || key == "left") {
+		m.toggleEventDetails(key == "right")
 		return nil
 	}
 	if m.axisKey(msg.String()) {
 		return nil
 	}
-	return m.act(m.keys.Match(msg))
+	return m.handleAction(m.keys.Match(msg))
 }
 
-// escape cancels the current operation, or else leaves the console or closes the form. It never leaves a running lesson, because one
+// handleEscape cancels the current operation, or else leaves the console or closes the form. It never leaves a running lesson, because one
 // press too many would then cost the lab. It returns false if there was nothing to end.
-func (m *Model) escape() bool {
+func (m *Model) handleEscape() bool {
 	switch {
 	case m.focus == consolePane && m.console.Interrupt():
 		return true
@@ -87,8 +87,8 @@ func (m *Model) escape() bool {
 	case m.focus == consolePane:
 		m.setFocus(stepPane)
 		return true
-	case m.focus == eventsPane && !m.large:
-		m.toggle(m.form, true, "")
+	case m.focus == eventsPane && !m.projector:
+		m.toggleEventsView(m.eventsView, true, "")
 		return true
 	}
 	return false
@@ -98,7 +98,7 @@ func (m *Model) consoleKey(msg tea.KeyMsg) tea.Cmd {
 	switch msg.String() {
 	case "tab":
 		if !m.console.Empty() {
-			return m.stamp(m.console.Complete())
+			return m.tagWithSession(m.console.Complete())
 		}
 		m.nextPane(1)
 		return nil
@@ -119,7 +119,7 @@ func (m *Model) consoleKey(msg tea.KeyMsg) tea.Cmd {
 		return nil
 	}
 	cmd := m.updateConsole(msg)
-	m.withC()
+	m.restoreFirstLetter()
 	return cmd
 }
 
@@ -128,7 +128,7 @@ func (m *Model) checkNow() tea.Cmd {
 	if m.phase == playing { // in a playground there is nothing to check
 		return nil
 	}
-	return m.primary()
+	return m.primaryAction()
 }
 
 // choiceKey moves the cursor in the choices of a prediction, or picks a choice by its number. The arrows scroll the text first, as far as
@@ -136,7 +136,7 @@ func (m *Model) checkNow() tea.Cmd {
 // other keys, such as enter, which answers.
 func (m *Model) choiceKey(key string) bool {
 	here := m.focus == stepPane
-	if !here && !m.sideBySide() || m.reading != m.at {
+	if !here && !m.sideBySide() || m.readingStep != m.at {
 		return false
 	}
 	n := len(m.step().Question.Choices)
@@ -158,14 +158,14 @@ func (m *Model) choiceKey(key string) bool {
 	return true
 }
 
-func (m *Model) act(a page.Action) tea.Cmd {
+func (m *Model) handleAction(a page.Action) tea.Cmd {
 	panes := []page.Action{page.NextPane, page.PrevPane, page.ToggleLanes, page.ToggleBeliefs, page.ToggleSlots, page.ToggleFlow, page.ToggleEvents}
 	if slices.Contains(panes, a) {
-		defer func() { m.large = false }() // the learner wants to see the pane
+		defer func() { m.projector = false }() // the learner wants to see the pane
 	}
 	switch a {
 	case page.Primary:
-		return m.primary()
+		return m.primaryAction()
 	case page.NextPane:
 		m.nextPane(1)
 	case page.PrevPane:
@@ -182,9 +182,9 @@ func (m *Model) act(a page.Action) tea.Cmd {
 	case page.PageDown:
 		m.scrollPage(1)
 	case page.Earlier:
-		m.read(m.reading - 1)
+		m.showStepText(m.readingStep - 1)
 	case page.Later:
-		m.read(m.reading + 1)
+		m.showStepText(m.readingStep + 1)
 	case page.AskHint:
 		m.askHint()
 	case page.SolveStep:
@@ -194,23 +194,23 @@ func (m *Model) act(a page.Action) tea.Cmd {
 	case page.OpenTime:
 		m.openTime()
 	case page.ToggleLanes:
-		m.toggle(failoverLanes, m.failsOver(), i18n.NoSentinels.In(m.common.Lang))
+		m.toggleEventsView(failoverLanes, m.hasAutoFailover(), i18n.NoSentinels.In(m.common.Lang))
 	case page.ToggleEvents:
-		m.toggle(eventList, true, "")
+		m.toggleEventsView(eventList, true, "")
 	case page.ToggleBeliefs:
-		m.toggle(beliefGrid, m.inCluster(), i18n.NoCluster.In(m.common.Lang))
+		m.toggleEventsView(beliefGrid, m.inCluster(), i18n.NoCluster.In(m.common.Lang))
 	case page.ToggleSlots:
 		return m.toggleSlots()
 	case page.OpenLoads:
 		m.openLoads()
 	case page.ToggleFlow:
-		m.toggle(streams, m.replicates(), i18n.FlowNone.In(m.common.Lang))
+		m.toggleEventsView(replicationView, m.hasReplicas(), i18n.FlowNone.In(m.common.Lang))
 	case page.ToggleWall:
-		m.large = !m.large
+		m.projector = !m.projector
 	case page.SearchFaults:
 		m.openSearch()
 	case page.KeepScenario:
-		return m.keepScenario()
+		return m.saveScenario()
 	case page.RestartLesson:
 		m.startOver()
 	case page.ToggleMode:
@@ -228,21 +228,23 @@ func (m *Model) act(a page.Action) tea.Cmd {
 	return nil
 }
 
-// panes returns how many panes there are. The last one exists only while it has a form.
-func (m *Model) panes() pane {
-	if m.form == noForm {
+// visiblePaneCount returns how many panes there are. The last one exists only while it has a form.
+func (m *Model) visiblePaneCount() pane {
+	if m.eventsView == noEventsView {
 		return eventsPane
 	}
 	return paneCount
 }
 
-func (m *Model) nextPane(by pane) { m.setFocus((m.focus + m.panes() + by) % m.panes()) }
+func (m *Model) nextPane(by pane) {
+	m.setFocus((m.focus + m.visiblePaneCount() + by) % m.visiblePaneCount())
+}
 
 func (m *Model) setFocus(p pane) {
 	m.focus, m.watching = p, false
 	defer m.SetSize() // a pane with the focus may be higher
 	if p == consolePane {
-		m.large = false // the learner wants to see what they type
+		m.projector = false // the learner wants to see what they type
 		m.console.Focus()
 	} else {
 		m.console.Blur()
@@ -252,7 +254,7 @@ func (m *Model) setFocus(p pane) {
 // leave goes back at once if the learner would lose nothing. Otherwise it asks first.
 func (m *Model) leave() tea.Cmd {
 	begun := m.at > 0 || m.phase == passed || m.phase == playing || m.ex.Challenge && (m.phase == acting || m.phase == failed) // a challenge has only one step, so its first step counts too
-	if m.ex.Shown || !begun || m.phase == finished || m.phase == starting || m.phase == unstarted {
+	if m.ex.Shown || !begun || m.phase == finished || m.phase == starting || m.phase == startFailed {
 		return m.Close(page.Leave{})
 	}
 	m.askToLeave()
@@ -270,7 +272,7 @@ func (m *Model) askToLeave() {
 		menu.Items = append(menu.Items, widget.Item{Key: "k", Label: i18n.PlayKeepRunning.In(lang), Note: i18n.NoteKeepRunning.In(lang)})
 		answers = append(answers, func() tea.Cmd { return page.Send(page.KeepRunning{}) })
 	}
-	m.push(menu, func(i int) tea.Cmd {
+	m.pushMenu(menu, func(i int) tea.Cmd {
 		m.menus = nil
 		return answers[i]()
 	})
@@ -281,7 +283,7 @@ func (m *Model) askToLeave() {
 // the learner can go on to the next mode.
 func (m *Model) toggleMode() tea.Cmd {
 	if m.busy() || m.phase == acting || m.phase == failed || m.phase == playing {
-		m.say(i18n.ModeLater.In(m.common.Lang))
+		m.setNotice(i18n.ModeLater.In(m.common.Lang))
 		return nil
 	}
 	m.mode = m.mode.Next()
@@ -302,7 +304,7 @@ type openMenu struct {
 
 func (m *Model) ask(question string, yes func() tea.Cmd) {
 	menu := m.common.Confirm(question)
-	m.push(menu, func(i int) tea.Cmd {
+	m.pushMenu(menu, func(i int) tea.Cmd {
 		m.menus = nil
 		if i == 0 {
 			return yes()

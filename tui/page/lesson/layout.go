@@ -37,8 +37,8 @@ const (
 	wideWidth, wideHeight = 120, 40 // from this size on, several panes are visible
 	textWidth             = 100     // of the step's pane at most: longer lines are hard to read
 	checksWidth           = 40      // at least
-	leastPane             = 9       // height of a pane that has the focus
-	leastBeside           = 4       // height of one that hasn't
+	minPaneHeight         = 9       // height of a pane that has the focus
+	minSideWidth          = 4       // height of one that hasn't
 )
 
 // sideBySide reports whether several panes are visible.
@@ -46,9 +46,9 @@ func (m *Model) sideBySide() bool {
 	return m.common.Width >= wideWidth && m.common.Height >= wideHeight
 }
 
-// bothBelow reports whether the console and a form stand side by side.
-func (m *Model) bothBelow() bool {
-	return m.sideBySide() && m.form != noForm && m.common.Width >= 2*page.MinWidth
+// consoleBesideEvents reports whether the console and a form stand side by side.
+func (m *Model) consoleBesideEvents() bool {
+	return m.sideBySide() && m.eventsView != noEventsView && m.common.Width >= 2*page.MinWidth
 }
 
 func (m *Model) layout() layout {
@@ -59,24 +59,26 @@ func (m *Model) layout() layout {
 }
 
 func (m *Model) heights(w int) []int {
-	return m.stage.Heights(m.onStage(), m.common.Theme, m.common.Lang, stageWidth(w))
+	return m.stage.Heights(m.currentScene(), m.common.Theme, m.common.Lang, stageWidth(w))
 }
 
-// keptHeight returns how many lines the stage keeps beside a lesson's introduction. A cluster says little without its boxes.
-func (m *Model) keptHeight() int { return map[bool]int{false: 2, true: 8}[m.inCluster()] }
+// minStageHeight returns how many lines the stage keeps beside a lesson's introduction. A cluster says little without its boxes.
+func (m *Model) minStageHeight() int { return map[bool]int{false: 2, true: 8}[m.inCluster()] }
 
 func (m *Model) narrowLayout(w, h int) layout {
 	heights := m.heights(w)
-	top := largest(heights, min(h*3/5, max(12, h-13)))
-	with := func(need int) rect { return rect{w, h - min(top, largest(heights, max(h-need, slices.Min(heights))))} }
+	top := largestFitting(heights, min(h*3/5, max(12, h-13)))
+	with := func(need int) rect {
+		return rect{w, h - min(top, largestFitting(heights, max(h-need, slices.Min(heights))))}
+	}
 	l := layout{step: with(0), checks: with(0), console: with(0), events: with(h * 2 / 3)}
-	if !m.eventful() {
+	if !m.stageIsActive() {
 		l.step = with(m.textHeight(w))
-		if all := m.textHeight(w) + len(m.about(w-4)); h-all >= min(top, m.keptHeight()) && !m.answered() && !m.ex.Shown {
+		if all := m.textHeight(w) + len(m.introLines(w-4)); h-all >= min(top, m.minStageHeight()) && !m.answered() && !m.ex.Shown {
 			l.step = with(all)
 		}
 	}
-	if m.focus == checksPane && (m.ex.Free || !m.eventful()) {
+	if m.focus == checksPane && (m.ex.Free || !m.stageIsActive()) {
 		l.checks = with(len(m.checkLines(w-4)) + 2)
 	}
 	l.topo = rect{w, h - l.of(m.focus).h}
@@ -85,29 +87,29 @@ func (m *Model) narrowLayout(w, h int) layout {
 
 func (m *Model) wideLayout(w, h int) layout {
 	heights, left := m.heights(w), min(textWidth, w-checksWidth)
-	text, below := max(leastPane, m.textHeight(left), min(len(m.checkLines(w-left-4))+2, h*2/5)), leastBeside
+	text, below := max(minPaneHeight, m.textHeight(left), min(len(m.checkLines(w-left-4))+2, h*2/5)), minSideWidth
 	small := m.narrowLayout(page.MinWidth, page.MinHeight-chromeTop-chromeBottom) // a larger screen never shows less
 	switch {
 	case m.focus == consolePane:
 		below = small.console.h
 	case m.focus == eventsPane:
 		below = small.events.h
-	case m.form != noForm:
-		below = leastPane
+	case m.eventsView != noEventsView:
+		below = minPaneHeight
 	}
-	top := largest(heights, min(h*9/20, h-below-leastPane+2))
-	if !m.eventful() {
-		top = min(top, largest(heights, max(h-below-text-len(m.about(left-4)), small.topo.h)))
+	top := largestFitting(heights, min(h*9/20, h-below-minPaneHeight+2))
+	if !m.stageIsActive() {
+		top = min(top, largestFitting(heights, max(h-below-text-len(m.introLines(left-4)), small.topo.h)))
 	}
 	extra := 0 // lines that are useful, but not worth a smaller stage
-	for _, more := range []int{len(m.about(left - 4)), len(m.lookAt(left - 4))} {
+	for _, more := range []int{len(m.introLines(left - 4)), len(m.optionalCommands(left - 4))} {
 		if all := m.textHeight(left) + extra + more; all <= h-top-below {
 			text, extra = max(text, all), extra+more
 		}
 	}
-	text = max(leastBeside, min(text, h-top-below))
+	text = max(minSideWidth, min(text, h-top-below))
 	low := rect{w, h - top - text}
-	if m.bothBelow() {
+	if m.consoleBesideEvents() {
 		low.w = w / 2
 	}
 	return layout{
@@ -116,16 +118,16 @@ func (m *Model) wideLayout(w, h int) layout {
 	}
 }
 
-// largest returns the first of the stage's heights that is at most limit, or else limit.
-func largest(heights []int, limit int) int {
+// largestFitting returns the first of the stage's heights that is at most limit, or else limit.
+func largestFitting(heights []int, limit int) int {
 	if i := slices.IndexFunc(heights, func(h int) bool { return h <= limit }); i >= 0 {
 		return heights[i]
 	}
 	return limit
 }
 
-// eventful reports whether the learner watches the stage.
-func (m *Model) eventful() bool {
+// stageIsActive reports whether the learner watches the stage.
+func (m *Model) stageIsActive() bool {
 	switch {
 	case m.director.held || m.ex.Free || m.op == opRun || m.op == opSolve:
 		return true
@@ -139,10 +141,10 @@ func (m *Model) eventful() bool {
 // textHeight returns the height with which the step's pane of a width shows what must be read now.
 func (m *Model) textHeight(width int) int {
 	w, _ := rect{width, 0}.inner()
-	if m.session == nil || m.unbroken() || m.phase == unstarted {
+	if m.session == nil || m.awaitsFault() || m.phase == startFailed {
 		return 0
 	}
-	prose, task := m.prose(w), m.task(w)
+	prose, task := m.prose(w), m.taskLines(w)
 	switch {
 	case len(task) == 0:
 		return len(prose) + 2
@@ -154,14 +156,16 @@ func (m *Model) textHeight(width int) int {
 
 // answered reports whether the step that is shown is passed.
 func (m *Model) answered() bool {
-	return m.reading == m.at && (m.phase == passed || m.phase == finished)
+	return m.readingStep == m.at && (m.phase == passed || m.phase == finished)
 }
 
 // textIsCut reports whether the step's pane has the focus and more to show.
-func (m *Model) textIsCut() bool { return m.focus == stepPane && !m.eventful() && m.textBelow() }
+func (m *Model) textIsCut() bool {
+	return m.focus == stepPane && !m.stageIsActive() && m.hasTextBelow()
+}
 
-// watched reports whether the lesson has sentinels.
-func (m *Model) watched() bool {
+// hasSentinels reports whether the lesson has sentinels.
+func (m *Model) hasSentinels() bool {
 	return slices.ContainsFunc(m.plan.Nodes, func(n lab.NodeSpec) bool { return n.Sentinel })
 }
 
@@ -170,5 +174,5 @@ func (m *Model) inCluster() bool {
 	return slices.ContainsFunc(m.plan.Nodes, func(n lab.NodeSpec) bool { return n.Cluster })
 }
 
-// failsOver reports whether sentinels or the cluster replace a failed master.
-func (m *Model) failsOver() bool { return m.watched() || m.inCluster() }
+// hasAutoFailover reports whether sentinels or the cluster replace a failed master.
+func (m *Model) hasAutoFailover() bool { return m.hasSentinels() || m.inCluster() }

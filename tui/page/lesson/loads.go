@@ -17,7 +17,7 @@ var loadRates = []int{1, 20, 200, 1000, 0}
 func (m *Model) openLoads() {
 	lang := m.common.Lang
 	if m.session == nil || m.busy() {
-		m.say(i18n.NotPossibleNow.In(lang))
+		m.setNotice(i18n.NotPossibleNow.In(lang))
 		return
 	}
 	kinds := []lab.LoadKind{lab.LoadWrites, lab.LoadReads, lab.LoadMessages}
@@ -25,7 +25,7 @@ func (m *Model) openLoads() {
 		{Key: "w", Label: i18n.LoadWrites.In(lang), Note: i18n.NoteWrites.In(lang)}, {Key: "r", Label: i18n.LoadReads.In(lang), Note: i18n.NoteReads.In(lang)},
 		{Key: "m", Label: i18n.LoadMessages.In(lang), Note: i18n.NoteMessages.In(lang)},
 	}
-	m.push(widget.NewMenu(i18n.ProgramsTitle.In(lang), items), func(i int) tea.Cmd {
+	m.pushMenu(widget.NewMenu(i18n.ProgramsTitle.In(lang), items), func(i int) tea.Cmd {
 		labels := make([]string, len(loadRates))
 		for j, rate := range loadRates {
 			labels[j] = fmt.Sprintf(i18n.LoadRate.In(lang), rate)
@@ -33,8 +33,8 @@ func (m *Model) openLoads() {
 				labels[j] = i18n.LoadNone.In(lang)
 			}
 		}
-		m.choose(items[i].Label, labels, func(j int) tea.Cmd {
-			return m.inflict(fmt.Sprintf("load %s %d", kinds[i], loadRates[j]))
+		m.openChoiceMenu(items[i].Label, labels, func(j int) tea.Cmd {
+			return m.injectFault(fmt.Sprintf("load %s %d", kinds[i], loadRates[j]))
 		})
 		return nil
 	})

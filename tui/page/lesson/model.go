@@ -27,16 +27,16 @@ import (
 type phase int
 
 const (
-	starting   phase = iota // the lab starts
-	unstarted               // the lab failed to start
-	predicting              // the page asks for a prediction
-	ready                   // the lab acts next
-	acting                  // the learner's turn (not in mode Watch)
-	failed                  // checks failed, or the lab's part did
-	passed                  // all checks hold
-	finished                // the last step is passed
-	playing                 // in a playground, which has no steps
-	closing                 // the lab shuts down
+	starting    phase = iota // the lab starts
+	startFailed              // the lab failed to start
+	predicting               // the page asks for a prediction
+	ready                    // the lab acts next
+	acting                   // the learner's turn (not in mode Watch)
+	failed                   // checks failed, or the lab's part did
+	passed                   // all checks hold
+	finished                 // the last step is passed
+	playing                  // in a playground, which has no steps
+	closing                  // the lab shuts down
 )
 
 // operation is what currently runs in the background.
@@ -45,7 +45,7 @@ type operation int
 const (
 	idle operation = iota
 	opStart
-	opScene // the lab's part before the learner's turn
+	opSetup // the lab's part before the learner's turn
 	opRun   // the whole step, by the lab
 	opSolve
 	opLab // a fault or a node action
@@ -65,15 +65,15 @@ const (
 
 // stepState is what the page knows about one step.
 type stepState struct {
-	guess   int // -1 if there is none
-	outcome *kit.Outcome
-	results []kit.Result
-	seeing  string // what the current check sees while it waits
-	help    help
-	typos   int                 // commands in a row that were not understood
-	took    time.Duration       // how long the step took
-	solved  bool                // by the lab, although it was the learner's turn
-	prose   map[kit.Lang]string // kept when the learner goes on, so that the step can be read again
+	guess    int // -1 if there is none
+	outcome  *kit.Outcome
+	results  []kit.Result
+	progress string // what the current check sees while it waits
+	effort   stepEffort
+	typos    int                 // commands in a row that were not understood
+	took     time.Duration       // how long the step took
+	solved   bool                // by the lab, although it was the learner's turn
+	prose    map[kit.Lang]string // kept when the learner goes on, so that the step can be read again
 
 	prepared bool // the lab has done its part before the learner's turn
 }
@@ -88,11 +88,11 @@ type Model struct {
 	record Recorder
 	mode   kit.Mode
 
-	session Session
-	up      chan struct{} // closed when the lab has started, or has failed and is cleaned up
-	gen     generation    // identifies the session, so that messages of older ones can be dropped
-	life    context.Context
-	end     context.CancelFunc
+	session     Session
+	up          chan struct{} // closed when the lab has started, or has failed and is cleaned up
+	gen         generation    // identifies the session, so that messages of older ones can be dropped
+	ctx         context.Context
+	stopSession context.CancelFunc
 
 	phase  phase
 	op     operation
@@ -102,62 +102,62 @@ type Model struct {
 	err    error
 	notice string
 
-	pace       *pacer
-	letters    string    // keys pressed outside the console, as one text
-	lastLetter time.Time // when the last of the letters was pressed
-	undo       []undo    // what the last letters changed
-	openedByC  bool      // c has opened the console, and nothing is typed yet
-	watching   bool      // the console is shown because the lab types there
-	turned     bool      // the pane has already switched to the current failover
-	suffers    bool      // in a playground, the program has a problem
+	pace               *pacer
+	letters            string    // keys pressed outside the console, as one text
+	lastLetter         time.Time // when the last of the letters was pressed
+	undo               []undo    // what the last letters changed
+	openedByC          bool      // c has opened the console, and nothing is typed yet
+	watching           bool      // the console is shown because the lab types there
+	switchedToFailover bool      // the pane has already switched to the current failover
+	programFailing     bool      // in a playground, the program has a problem
 
-	back      bool // the learner has come back to the lesson and continues at this step
-	rewound   bool // this playground began by repeating earlier actions
-	toldPorts bool // the learner knows that other programs use the lesson's own ports
+	back             bool // the learner has come back to the lesson and continues at this step
+	rewound          bool // this playground began by repeating earlier actions
+	portsNoticeShown bool // the learner knows that other programs use the lesson's own ports
 
-	checks  checking
+	checks  checkState
 	touched bool // a key was pressed since the learner asked for the checks
 	unread  bool // the step is passed, and its answer has not been on the screen yet
 
 	trouble kit.Trouble // what keeps the step from succeeding
 	solving bool        // the step is restarted so that the lab can solve it
 
-	at      int
-	reading int // the step whose prose is shown: at or an earlier one
-	steps   []stepState
-	cursor  int // in the choices of a prediction
+	at          int
+	readingStep int // the step whose prose is shown: at or an earlier one
+	steps       []stepState
+	cursor      int // in the choices of a prediction
 
-	view      lab.View
-	news      bool // something has happened since the last view
-	trace     flow.Trace
-	stage     topo.Stage
-	director  director
-	landing   landing
-	axis      lanes.Axis // of the latest failover
-	timeline  timeline
-	large     bool // the view for a wall is on
-	form      form // what the events pane shows
-	inFull    bool // show events with all their fields, not one line each
-	slots     slotPane
-	zero      time.Time // the time of the first event on the lab's clock; the timeline counts from there
-	focus     pane
-	offsets   [paneCount]int // the first line shown, atStart or atEnd; the console scrolls itself
-	fitted    [2]rect        // the sizes that the console and the slot map know
-	console   console.Model
-	menus     []openMenu
-	pager     *widget.Pager                   // shows a long reply; nil if there is none
-	toWatch   *kit.Exercise                   // the playground that enter opens at the end of the pager; nil for none
-	searching *atomic.Pointer[explore.Report] // the progress of the search that runs; nil if none does
-	inbox     *inbox
-	unsub     func()
-	leaveNext tea.Msg // the message to send when the lab has shut down
+	view          lab.View
+	newEvents     bool // something has happened since the last view
+	trace         flow.Trace
+	stage         topo.Stage
+	director      director
+	keyMarker     keyMarker
+	axis          lanes.Axis // of the latest failover
+	timeline      timeline
+	projector     bool       // the view for a wall is on
+	eventsView    eventsView // what the events pane shows
+	showDetails   bool       // show events with all their fields, not one line each
+	slots         slotPane
+	startTime     time.Time // the time of the first event on the lab's clock; the timeline counts from there
+	focus         pane
+	offsets       [paneCount]int // the first line shown, atStart or atEnd; the console scrolls itself
+	fitted        [2]rect        // the sizes that the console and the slot map know
+	console       console.Model
+	menus         []openMenu
+	pager         *widget.Pager                   // shows a long reply; nil if there is none
+	foundScenario *kit.Exercise                   // the playground that enter opens at the end of the pager; nil for none
+	searching     *atomic.Pointer[explore.Report] // the progress of the search that runs; nil if none does
+	inbox         *inbox
+	unsub         func()
+	leaveNext     tea.Msg // the message to send when the lab has shut down
 }
 
 // New returns the page. Init then starts the lab at the given step of the lesson.
 func New(c *page.Common, ex kit.Exercise, step int, open func(kit.Exercise) (Session, error), r Recorder) *Model {
 	m := &Model{common: c, keys: keysFor(c, ex, c.ModeFor(ex)), ex: ex, open: open, record: r, mode: c.ModeFor(ex), plan: ex.Topology()}
 	m.reset()
-	m.at, m.reading, m.back = step, step, step > 0 && !c.Scene
+	m.at, m.readingStep, m.back = step, step, step > 0 && !c.Scene
 	return m
 }
 
@@ -179,16 +179,16 @@ func keysFor(c *page.Common, ex kit.Exercise, mode kit.Mode) page.KeyMap {
 
 func (m *Model) reset() {
 	m.gen = new(byte)
-	m.life, m.end = context.WithCancel(context.Background())
+	m.ctx, m.stopSession = context.WithCancel(context.Background())
 	m.phase, m.op, m.err, m.notice, m.trouble = starting, idle, nil, "", kit.Trouble{}
-	m.checks, m.unread, m.pager, m.searching = checking{}, false, nil, nil
-	m.at, m.reading, m.cursor = 0, 0, 0
+	m.checks, m.unread, m.pager, m.searching = checkState{}, false, nil, nil
+	m.at, m.readingStep, m.cursor = 0, 0, 0
 	m.steps = make([]stepState, len(m.ex.Steps))
 	for i := range m.steps {
 		m.steps[i].guess = -1
 	}
-	m.view, m.trace, m.stage, m.axis, m.zero, m.focus = lab.View{}, flow.Trace{}, topo.Stage{}, lanes.Axis{}, time.Time{}, stepPane
-	m.director, m.landing = director{}, landing{}
+	m.view, m.trace, m.stage, m.axis, m.startTime, m.focus = lab.View{}, flow.Trace{}, topo.Stage{}, lanes.Axis{}, time.Time{}, stepPane
+	m.director, m.keyMarker = director{}, keyMarker{}
 	m.stage.Add(m.plan.View()) // the plan decides the shards' places and colours
 	m.offsets, m.timeline, m.spin = [paneCount]int{stepPane: atStart, eventsPane: atEnd}, timeline{}, newSpinner()
 	m.inbox, m.pace, m.slots = newInbox(), newPacer(), slotPane{Model: slots.New()}
@@ -218,14 +218,14 @@ func (m *Model) Typing() bool {
 // SetSize applies a new size, which it reads from the Common.
 func (m *Model) SetSize() {
 	m.fitted = [2]rect{}
-	m.fit()
+	m.resizePanes()
 	if m.pager != nil {
 		m.pager.SetSize(m.common.Width, m.common.Height-chromeTop-chromeBottom)
 	}
 }
 
-// fit tells the panes that keep their own size if it has changed.
-func (m *Model) fit() {
+// resizePanes tells the panes that keep their own size if it has changed.
+func (m *Model) resizePanes() {
 	if r := m.layout(); m.fitted != [2]rect{r.console, r.events} {
 		m.fitted = [2]rect{r.console, r.events}
 		m.console.SetSize(r.console.inner())
@@ -259,18 +259,18 @@ func (m *Model) Close(next tea.Msg) tea.Cmd {
 	if m.phase == closing {
 		return nil
 	}
-	m.left()
+	m.recordLeaving()
 	return m.stop(next)
 }
 
 // Abandon ends all background work without closing the lab. It is for a program that ends without closing the page while its process
 // keeps running.
 func (m *Model) Abandon() {
-	if m.life.Err() == nil {
-		m.left()
+	if m.ctx.Err() == nil {
+		m.recordLeaving()
 	}
-	m.release()
-	m.end()
+	m.endReplay()
+	m.stopSession()
 	m.console.Close()
 	if m.unsub != nil { // the lab may keep running, and nobody would read its events
 		m.unsub()
@@ -279,11 +279,11 @@ func (m *Model) Abandon() {
 
 // Update handles messages. It drops those of older sessions.
 func (m *Model) Update(msg tea.Msg) tea.Cmd {
-	defer m.note()
-	defer m.fit() // what is read decides the layout
+	defer m.recordIfChanged()
+	defer m.resizePanes() // what is read decides the layout
 	switch msg := msg.(type) {
 	case tea.KeyMsg:
-		return m.key(msg)
+		return m.handleKey(msg)
 	case console.DoneMsg:
 		if m.phase == playing && msg.Target != kit.LabNode && msg.Redirect == nil && !msg.GivenUp { // a redirected command did nothing at this node
 			m.session.Typed(msg.Target, msg.Line())
@@ -294,19 +294,19 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		cmd := m.updateConsole(msg)
 		m.countTypos(msg)
 		m.openPager(msg)
-		return tea.Batch(cmd, m.land(msg.Target, msg.Line(), msg.Output), m.look(false), m.checkAgain())
+		return tea.Batch(cmd, m.markKeys(msg.Target, msg.Line(), msg.Output), m.requestView(false), m.checkAgain())
 	case page.Resumed:
-		m.excuse(msg.After)
+		m.excludeTime(msg.After)
 		return nil
 	case console.EmptyMsg:
 		return m.checkNow()
 	case spinner.TickMsg:
-		return m.turn(msg)
-	case stamped:
+		return m.advanceSpinner(msg)
+	case sessionMsg:
 		if msg.gen != m.gen {
 			return Orphan(msg)
 		}
-		if m.tooSoon(msg.msg) {
+		if m.deferVerdict(msg.msg) {
 			return nil
 		}
 		return m.handle(msg.msg)
@@ -321,52 +321,52 @@ func (m *Model) updateConsole(msg tea.Msg) tea.Cmd {
 		send, s := cmd, m.session
 		cmd = func() tea.Msg { s.Remember(); return send() }
 	}
-	return m.stamp(cmd)
+	return m.tagWithSession(cmd)
 }
 
-// stamp marks the console command's message as one of the current session. Otherwise a late reply from an old lab would reach the
+// tagWithSession marks the console command's message as one of the current session. Otherwise a late reply from an old lab would reach the
 // console of the new one.
-func (m *Model) stamp(cmd tea.Cmd) tea.Cmd {
+func (m *Model) tagWithSession(cmd tea.Cmd) tea.Cmd {
 	if cmd == nil {
 		return nil
 	}
 	gen := m.gen
-	return func() tea.Msg { return stamped{gen, cmd()} }
+	return func() tea.Msg { return sessionMsg{gen, cmd()} }
 }
 
 func (m *Model) handle(msg tea.Msg) tea.Cmd {
 	switch msg := msg.(type) {
 	case startedMsg:
-		return m.started(msg)
+		return m.handleStarted(msg)
 	case doneMsg:
-		return m.done(msg)
+		return m.handleDone(msg)
 	case checkedMsg:
-		return m.checkedBy(msg)
+		return m.handleCheckResult(msg)
 	case checkAgainMsg:
 		if msg.round == m.checks.round {
 			return m.checkAgain()
 		}
 	case viewMsg:
-		return m.viewed(msg)
+		return m.handleView(msg)
 	case beatMsg:
 		return m.tick()
-	case landing:
-		m.landed(msg)
+	case keyMarker:
+		m.handleKeyMarker(msg)
 	case inboxMsg:
-		look := m.Receive()
-		m.news = true
-		return tea.Batch(m.listen(), m.landTyped(), look)
+		probe := m.Receive()
+		m.newEvents = true
+		return tea.Batch(m.listen(), m.markTypedKeys(), probe)
 	case pollMsg:
-		return m.look(true)
+		return m.requestView(true)
 	case namesMsg:
 		s := m.session
-		m.console.Know(msg, func(ctx context.Context, node, prefix string) []string { return keysAt(ctx, s, node, prefix) })
+		m.console.Know(msg, func(ctx context.Context, node, prefix string) []string { return scanKeys(ctx, s, node, prefix) })
 	case slotsMsg:
-		return m.slotsSeen(msg)
+		return m.handleSlots(msg)
 	case slotsPollMsg:
 		return m.slotsPoll()
 	case closedMsg:
-		return m.closed(msg)
+		return m.handleClosed(msg)
 	case nil:
 	default: // messages of the console
 		return m.Update(msg)
@@ -377,5 +377,5 @@ func (m *Model) handle(msg tea.Msg) tea.Cmd {
 // busy reports whether a background operation runs. Enter must not start a second one.
 func (m *Model) busy() bool { return m.op != idle }
 
-// say shows a line at the bottom until the next key.
-func (m *Model) say(text string) { m.notice = widget.Cut(text, 400) }
+// setNotice shows a line at the bottom until the next key.
+func (m *Model) setNotice(text string) { m.notice = widget.Cut(text, 400) }

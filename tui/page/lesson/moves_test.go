@@ -54,10 +54,10 @@ func TestMovingScreens(t *testing.T) {
 	for _, size := range lookedAt {
 		for _, lang := range kit.Langs() {
 			for _, c := range []struct {
-				name string
-				view lab.View
-				told string
-				keys []string
+				name    string
+				view    lab.View
+				updates string
+				keys    []string
 			}{
 				{"countdown", countingDown(), healthyTold, []string{"v"}},
 				{"split", split(), healthyTold, nil},
@@ -68,7 +68,7 @@ func TestMovingScreens(t *testing.T) {
 			} {
 				t.Run(fmt.Sprintf("%s-%s-%dx%d", c.name, lang, size[0], size[1]), func(t *testing.T) {
 					t.Parallel()
-					d := newSentinelDriver(t, lang, size[0], size[1], c.view, c.told)
+					d := newSentinelDriver(t, lang, size[0], size[1], c.view, c.updates)
 					d.start().press(c.keys...).screen("moves-" + c.name + "-" + string(lang))
 				})
 			}

@@ -15,25 +15,25 @@ import (
 
 // The lab shows each line for a while before it sends it: long enough to read the line and look at the topology.
 const (
-	glance  = 1200 * time.Millisecond
-	perRune = 25 * time.Millisecond
-	longest = 3 * time.Second
+	minReadingTime     = 1200 * time.Millisecond
+	readingTimePerRune = 25 * time.Millisecond
+	maxReadingTime     = 3 * time.Second
 )
 
 func readingTime(c kit.Cmd) time.Duration {
-	return min(glance+time.Duration(len(c.Line))*perRune, longest)
+	return min(minReadingTime+time.Duration(len(c.Line))*readingTimePerRune, maxReadingTime)
 }
 
 // pacer makes the lab type at a pace that people can follow. The lab waits in one goroutine, and the keys come from another.
 type pacer struct {
-	mu     sync.Mutex
-	next   *kit.Cmd // the line to be typed next
-	sent   string   // the lab's own command that is being carried out; some take long
-	paused bool
-	held   bool          // an election is being shown
-	keys   chan struct{} // wakes wait, to check goOn and paused again
-	goOn   bool
-	waited bool // the last line was a "wait" command
+	mu      sync.Mutex
+	next    *kit.Cmd // the line to be typed next
+	sent    string   // the lab's own command that is being carried out; some take long
+	paused  bool
+	held    bool          // an election is being shown
+	keys    chan struct{} // wakes wait, to check proceed and paused again
+	proceed bool
+	waited  bool // the last line was a "wait" command
 }
 
 func newPacer() *pacer { return &pacer{keys: make(chan struct{}, 1)} }
@@ -46,7 +46,7 @@ func (p *pacer) wait(ctx context.Context, c kit.Cmd) error {
 	if p.waited = waits; timed {
 		return ctx.Err()
 	}
-	p.set(func() { p.next, p.goOn = &c, false })
+	p.set(func() { p.next, p.proceed = &c, false })
 	defer p.set(func() { p.next = nil })
 	over := time.NewTimer(readingTime(c))
 	defer over.Stop()
@@ -60,7 +60,7 @@ func (p *pacer) wait(ctx context.Context, c kit.Cmd) error {
 			return ctx.Err()
 		}
 		p.mu.Lock()
-		done := p.goOn || read && !p.paused && !p.held
+		done := p.proceed || read && !p.paused && !p.held
 		p.mu.Unlock()
 		if done {
 			p.send(c)
@@ -86,8 +86,8 @@ func (p *pacer) set(f func()) {
 	f()
 }
 
-// press changes the pacer's state and wakes wait.
-func (p *pacer) press(f func()) {
+// update changes the pacer's state and wakes wait.
+func (p *pacer) update(f func()) {
 	p.set(f)
 	select {
 	case p.keys <- struct{}{}:
@@ -95,9 +95,9 @@ func (p *pacer) press(f func()) {
 	}
 }
 
-func (p *pacer) togglePause() { p.press(func() { p.paused = !p.paused }) }
-func (p *pacer) hold(on bool) { p.press(func() { p.held = on }) }
-func (p *pacer) skip()        { p.press(func() { p.goOn = true }) }
+func (p *pacer) togglePause() { p.update(func() { p.paused = !p.paused }) }
+func (p *pacer) hold(on bool) { p.update(func() { p.held = on }) }
+func (p *pacer) skip()        { p.update(func() { p.proceed = true }) }
 
 // state returns the line to be typed next, or nil, and whether the lab waits for a key.
 func (p *pacer) state() (next *kit.Cmd, paused bool) {

@@ -17,7 +17,7 @@ func (m *Model) openPager(msg console.DoneMsg) {
 		return
 	}
 	if text := m.console.Overflow(msg); text != nil {
-		m.toWatch = nil
+		m.foundScenario = nil
 		m.pager = &widget.Pager{Title: "@" + msg.Target + " " + msg.Line(), Text: text}
 		m.SetSize()
 	}
@@ -32,8 +32,8 @@ func (m *Model) pagerKey(msg tea.KeyMsg) tea.Cmd {
 	if closed || !taken {
 		m.pager = nil
 	}
-	if closed && msg.Type == tea.KeyEnter && m.toWatch != nil {
-		return m.Close(restartMsg{whole: true, ex: m.toWatch})
+	if closed && msg.Type == tea.KeyEnter && m.foundScenario != nil {
+		return m.Close(restartMsg{wholeLesson: true, ex: m.foundScenario})
 	}
 	if taken || m.focus != consolePane {
 		return nil
@@ -51,7 +51,7 @@ func (m *Model) pagerHints() []key.Binding {
 	switch {
 	case !m.pager.AtEnd():
 		first = widget.Hint("space", i18n.NextPage.In(lang))
-	case m.toWatch != nil:
+	case m.foundScenario != nil:
 		first = widget.Hint("enter", i18n.SearchWatch.In(lang))
 	}
 	return []key.Binding{first, widget.Hint("↑↓", i18n.ScrollKeys.In(lang)), widget.Hint("esc", leave)}

@@ -17,7 +17,7 @@ func (m *Model) pane(p pane, box widget.Box) (lines []string, note string) {
 		return m.console.View(m.common.Theme), ""
 	}
 	w, h := box.Inner()
-	lines, note = m.body(p, w, h).shown(m.offsets[p])
+	lines, note = m.body(p, w, h).visibleLines(m.offsets[p])
 	switch {
 	case note == "":
 	case strings.Contains(note, "▼") && p == m.focus: // the arrow keys may have another use there
@@ -36,20 +36,20 @@ func (m *Model) body(p pane, w, h int) body {
 	case p == checksPane:
 		return scrolling(m.checkLines(w), h)
 	case p == eventsPane:
-		return m.formBody(w, h)
+		return m.eventsViewBody(w, h)
 	}
 	return body{}
 }
 
 // stepBody returns what the lesson is about, the step's prose, and what there is to do.
 func (m *Model) stepBody(w, h int) body {
-	if m.phase == unstarted {
+	if m.phase == startFailed {
 		return scrolling(m.startError(w), h)
 	}
-	if m.unbroken() {
+	if m.awaitsFault() {
 		return scrolling(widget.WrapLines(i18n.BreaksFirst.In(m.common.Lang), w), h)
 	}
-	about := m.about(w)
+	about := m.introLines(w)
 	before := len(about)
 	if m.session == nil { // nothing else is there to show yet
 		before = 0
@@ -62,29 +62,29 @@ func (m *Model) stepBody(w, h int) body {
 // textAndTask puts the prose above the task. The prose scrolls, and the task is always visible if there is enough room. before is the
 // number of lines at the top that may be hidden when there is not.
 func (m *Model) textAndTask(prose []string, before, w, h int) body {
-	task, look := m.task(w), m.lookAt(w)
+	task, probe := m.taskLines(w), m.optionalCommands(w)
 	hidden := before
 	if m.offsets[stepPane] != atStart { // the learner reads these lines too
 		hidden = 0
 	}
-	if len(look) > 0 && len(prose)-hidden+len(task)+len(look)+1 <= h {
-		task, look = append(task, look...), nil
+	if len(probe) > 0 && len(prose)-hidden+len(task)+len(probe)+1 <= h {
+		task, probe = append(task, probe...), nil
 	}
 	text := len(prose)
-	if len(look) > 0 { // these lines are useful, but prose and task come first
+	if len(probe) > 0 { // these lines are useful, but prose and task come first
 		prose = append(prose, "")
-		if len(prose)-before == roomAbove(task, h)-1 { // a heading must not stand alone at the bottom
+		if len(prose)-before == proseHeight(task, h)-1 { // a heading must not stand alone at the bottom
 			prose = append(prose, "")
 		}
-		prose = append(append(prose, m.common.Theme.Bold.Render(i18n.TryCommands.In(m.common.Lang))), look[1:]...) // above the task, "afterwards" would mislead
+		prose = append(append(prose, m.common.Theme.Bold.Render(i18n.TryCommands.In(m.common.Lang))), probe[1:]...) // above the task, "afterwards" would mislead
 	}
 	if len(task) == 0 {
 		return scrolling(prose, h)
 	}
-	if room := roomAbove(task, h); text-hidden <= room && room > 0 || room >= 3 && !m.answered() {
+	if room := proseHeight(task, h); text-hidden <= room && room > 0 || room >= 3 && !m.answered() {
 		b := scrolling(prose, room)
 		b.optional = len(prose) - text
-		b.stay = append([]string{""}, task...)
+		b.pinned = append([]string{""}, task...)
 		return b
 	}
 	b := scrolling(append(append(prose, ""), task...), h)
@@ -92,23 +92,23 @@ func (m *Model) textAndTask(prose []string, before, w, h int) body {
 	return b
 }
 
-// roomAbove returns how many lines the prose can have above the task and a blank line.
-func roomAbove(task []string, h int) int {
+// proseHeight returns how many lines the prose can have above the task and a blank line.
+func proseHeight(task []string, h int) int {
 	if len(task) == 0 {
 		return h
 	}
 	return h - len(task) - 1
 }
 
-// answerAlone reports whether to leave the step's text out, because the learner has read it and now looks for the answer below.
-func (m *Model) answerAlone() bool {
+// showsOnlyAnswer reports whether to leave the step's text out, because the learner has read it and now looks for the answer below.
+func (m *Model) showsOnlyAnswer() bool {
 	return m.ex.Shown && (m.phase == passed || m.phase == finished)
 }
 
-// about returns what the lesson is about. It stands above the first step.
-func (m *Model) about(w int) []string {
+// introLines returns what the lesson is about. It stands above the first step.
+func (m *Model) introLines(w int) []string {
 	text := m.ex.Summary.In(m.common.Lang)
-	if m.reading > 0 || text == "" || m.answerAlone() {
+	if m.readingStep > 0 || text == "" || m.showsOnlyAnswer() {
 		return nil
 	}
 	return append(m.common.Markdown.Lines(text, w), "")
@@ -116,27 +116,27 @@ func (m *Model) about(w int) []string {
 
 func (m *Model) prose(w int) []string {
 	t, lang := m.common.Theme, m.common.Lang
-	step := m.ex.Steps[m.reading]
+	step := m.ex.Steps[m.readingStep]
 	title := step.Title.In(lang)
 	if title == "" {
 		title = step.Name
 	}
 	if !m.ex.Free {
-		title = fmt.Sprintf("%d. %s", m.reading+1, title)
+		title = fmt.Sprintf("%d. %s", m.readingStep+1, title)
 	}
 	lines := widget.WrapLines(title, w)
 	for i := range lines {
 		lines[i] = t.Title.Render(lines[i])
 	}
-	if m.session == nil || m.answerAlone() {
+	if m.session == nil || m.showsOnlyAnswer() {
 		return lines
 	}
-	if m.goalOnly() && m.reading == m.at && m.state().help.asked == 0 && m.phase != passed && m.phase != finished {
+	if m.goalOnly() && m.readingStep == m.at && m.state().effort.asked == 0 && m.phase != passed && m.phase != finished {
 		return append(lines, m.goals(w)...)
 	}
-	text := m.steps[m.reading].prose[lang]
+	text := m.steps[m.readingStep].prose[lang]
 	switch {
-	case m.reading == m.at:
+	case m.readingStep == m.at:
 		text = m.session.Prose(lang)
 	case text == "": // the step was passed in an earlier session
 		if p, err := m.ex.Page(lang); err == nil {
@@ -147,13 +147,13 @@ func (m *Model) prose(w int) []string {
 	return append(lines, m.common.Markdown.Lines(m.withContainerNote(m.withoutSearch(text)), w)...)
 }
 
-// task returns what there is to do in the step: the question or the lines to type, and finally the answer.
-func (m *Model) task(w int) []string {
+// taskLines returns what there is to do in the step: the question or the lines to type, and finally the answer.
+func (m *Model) taskLines(w int) []string {
 	if m.session == nil {
 		return nil
 	}
-	if m.reading != m.at {
-		return m.found(m.reading, w)
+	if m.readingStep != m.at {
+		return m.resultLines(m.readingStep, w)
 	}
 	if m.phase == predicting {
 		return m.question(w)
@@ -161,12 +161,12 @@ func (m *Model) task(w int) []string {
 	var lines []string
 	switch {
 	case m.phase == passed || m.phase == finished:
-	case m.lost():
-		return m.whyLost(w)
+	case m.isUnsolvable():
+		return m.unsolvableReason(w)
 	default:
-		lines = m.todo(w)
+		lines = m.commandLines(w)
 	}
-	lines = append(lines, m.found(m.at, w)...)
+	lines = append(lines, m.resultLines(m.at, w)...)
 	if m.phase == finished {
 		if end := m.summary(w); len(end) > 0 && len(lines) > 0 {
 			lines = append(append(lines, ""), end...)
@@ -177,14 +177,14 @@ func (m *Model) task(w int) []string {
 	return lines
 }
 
-// found returns what a step showed: its measurements and the answer to its question.
-func (m *Model) found(step, w int) []string {
+// resultLines returns what a step showed: its measurements and the answer to its question.
+func (m *Model) resultLines(step, w int) []string {
 	var lines []string
 	if !m.hasProgram() { // the figures of a program have a pane of their own
 		lines = m.measures(m.ex.Steps[step], w)
 	}
 	if o := m.steps[step].outcome; o != nil {
-		lines = append(lines, m.outcome(*o, m.ex.Steps[step].Question, w)...)
+		lines = append(lines, m.predictionOutcome(*o, m.ex.Steps[step].Question, w)...)
 	}
 	if end := m.ex.Steps[step].Ending.In(m.common.Lang); end != "" && (step < m.at || m.phase == passed || m.phase == finished) {
 		lines = append(lines, m.common.Markdown.Lines(m.withContainerNote(m.session.Expand(end)), w)...)
@@ -192,14 +192,14 @@ func (m *Model) found(step, w int) []string {
 	return lines
 }
 
-// todo returns the lines that the learner or the lab types in the step.
-func (m *Model) todo(w int) []string {
+// commandLines returns the lines that the learner or the lab types in the step.
+func (m *Model) commandLines(w int) []string {
 	lang := m.common.Lang
-	if m.notBegun() {
+	if m.needsSetup() {
 		return nil
 	}
-	if m.puzzling() {
-		return m.riddle(w)
+	if m.commandsHidden() {
+		return m.hintLines(w)
 	}
 	head := i18n.LabTypes.In(lang)
 	if m.learnersTurn() {
@@ -212,8 +212,8 @@ func (m *Model) todo(w int) []string {
 	return lines
 }
 
-// whyLost says which check can no longer hold.
-func (m *Model) whyLost(w int) []string {
+// unsolvableReason says which check can no longer hold.
+func (m *Model) unsolvableReason(w int) []string {
 	lang := m.common.Lang
 	lines := widget.WrapLines(fmt.Sprintf(i18n.CheckCannotPass.In(lang), m.expand(m.trouble.Lost.In(lang))), w)
 	for i := range lines {
@@ -222,17 +222,17 @@ func (m *Model) whyLost(w int) []string {
 	return append(lines, widget.WrapLines(i18n.UnsolvableHint.In(lang), w)...)
 }
 
-// lookAt returns commands that only show something. They disappear when the step is passed, because then there are other things to
+// optionalCommands returns commands that only show something. They disappear when the step is passed, because then there are other things to
 // read.
-func (m *Model) lookAt(w int) []string {
-	if m.session == nil || m.reading != m.at || m.phase == predicting || m.notBegun() || m.phase == passed || m.phase == finished {
+func (m *Model) optionalCommands(w int) []string {
+	if m.session == nil || m.readingStep != m.at || m.phase == predicting || m.needsSetup() || m.phase == passed || m.phase == finished {
 		return nil
 	}
-	if m.puzzling() && m.state().help.asked == 0 { // where to look is a hint too
+	if m.commandsHidden() && m.state().effort.asked == 0 { // where to look is a hint too
 		return nil
 	}
 	head := i18n.TryCommands.In(m.common.Lang)
-	if len(m.session.Commands()) > 0 && !m.puzzling() {
+	if len(m.session.Commands()) > 0 && !m.commandsHidden() {
 		head = i18n.TryAfterwards.In(m.common.Lang)
 	}
 	return m.commands(nil, head, m.session.Look(), w)
@@ -260,7 +260,7 @@ func (m *Model) commands(lines []string, head string, cmds []kit.Cmd, w int) []s
 
 func (m *Model) question(w int) []string {
 	t, q := m.common.Theme, m.step().Question
-	lines := widget.WrapLines("? "+m.phrase(q.Text), w)
+	lines := widget.WrapLines("? "+m.formatInline(q.Text), w)
 	for i := range lines {
 		lines[i] = t.Bold.Render(lines[i])
 	}
@@ -269,7 +269,7 @@ func (m *Model) question(w int) []string {
 		if i == m.cursor {
 			mark, style = "▸ ", t.Selected
 		}
-		for j, l := range widget.WrapLines(fmt.Sprintf("%d. %s", i+1, m.phrase(choice.Text)), w-2) {
+		for j, l := range widget.WrapLines(fmt.Sprintf("%d. %s", i+1, m.formatInline(choice.Text)), w-2) {
 			if j > 0 {
 				mark = "  "
 			}
@@ -279,27 +279,27 @@ func (m *Model) question(w int) []string {
 	return lines
 }
 
-// phrase formats a question or a choice for the screen.
-func (m *Model) phrase(text kit.Text) string {
+// formatInline formats a question or a choice for the screen.
+func (m *Model) formatInline(text kit.Text) string {
 	return m.common.Markdown.Phrase(m.session.Expand(text.In(m.common.Lang)))
 }
 
-// outcome compares the prediction with the result of the run.
-func (m *Model) outcome(o kit.Outcome, q *kit.Question, w int) []string {
+// predictionOutcome compares the prediction with the result of the run.
+func (m *Model) predictionOutcome(o kit.Outcome, q *kit.Question, w int) []string {
 	t, lang := m.common.Theme, m.common.Lang
 	verdict, style := i18n.NoPrediction.In(lang), t.Bold
 	switch {
 	case o.Right:
-		verdict, style = fmt.Sprintf(i18n.PredictionRight.In(lang), m.phrase(q.Choices[o.Guess].Text)), t.Good
+		verdict, style = fmt.Sprintf(i18n.PredictionRight.In(lang), m.formatInline(q.Choices[o.Guess].Text)), t.Good
 	case o.Guess >= 0:
-		verdict, style = fmt.Sprintf(i18n.PredictionWrong.In(lang), m.phrase(q.Choices[o.Guess].Text)), t.Warn
+		verdict, style = fmt.Sprintf(i18n.PredictionWrong.In(lang), m.formatInline(q.Choices[o.Guess].Text)), t.Warn
 	}
 	text := []string{}
 	for _, l := range widget.WrapLines(verdict, w) {
 		text = append(text, style.Render(l))
 	}
 	if !o.Right {
-		text = append(text, widget.WrapLines(fmt.Sprintf(i18n.RightAnswer.In(lang), m.phrase(q.Choices[o.Correct].Text)), w)...)
+		text = append(text, widget.WrapLines(fmt.Sprintf(i18n.RightAnswer.In(lang), m.formatInline(q.Choices[o.Correct].Text)), w)...)
 	}
 	return append(text, m.common.Markdown.Lines(m.withContainerNote(m.session.Expand(q.Explain.In(lang))), w)...)
 }
@@ -324,8 +324,8 @@ func (m *Model) summary(w int) []string {
 	}
 	lines := []string{m.common.Theme.Good.Render("✓ " + i18n.LessonDoneBody.In(lang))}
 	if m.ex.Challenge {
-		lines = append(lines, widget.WrapLines(m.solvedIn(), w)...)
-		if st := m.state(); st.help.shown && !st.solved {
+		lines = append(lines, widget.WrapLines(m.scoreLine(), w)...)
+		if st := m.state(); st.effort.shown && !st.solved {
 			lines = append(lines, widget.WrapLines(i18n.SawSolution.In(lang), w)...)
 		}
 	}
@@ -357,7 +357,7 @@ func (m *Model) checkLines(w int) []string {
 		var seen []string
 		if i == len(results) && (m.checks.running() || m.busy() && m.paceText() == "") {
 			mark = t.Warn.Render("…")
-			if now := m.state().seeing; now != "" {
+			if now := m.state().progress; now != "" {
 				seen = append(seen, i18n.GotLabel.In(lang)+now)
 			}
 		}
@@ -388,7 +388,7 @@ func (m *Model) checkLines(w int) []string {
 			lines[n] += took
 		}
 		for _, text := range seen {
-			for _, l := range capped(widget.WrapLines(oneLine(text), w-4), maxSeen) {
+			for _, l := range truncateLines(widget.WrapLines(oneLine(text), w-4), maxObservedLines) {
 				lines = append(lines, "    "+t.Faint.Render(l))
 			}
 		}
@@ -396,7 +396,7 @@ func (m *Model) checkLines(w int) []string {
 	if len(lines) == 0 {
 		return []string{t.Faint.Render(i18n.NoChecks.In(lang))}
 	}
-	if m.phase == failed && m.watches() {
+	if m.phase == failed && m.rechecks() {
 		lines = append(append(lines, ""), widget.WrapLines(t.Faint.Render(i18n.KeepsChecking.In(lang)), w)...)
 	}
 	return lines
@@ -409,11 +409,11 @@ func (m *Model) expand(s string) string {
 	return m.session.Expand(s)
 }
 
-// maxSeen is how many lines to show of what a check saw, which may be a long value.
-const maxSeen = 4
+// maxObservedLines is how many lines to show of what a check saw, which may be a long value.
+const maxObservedLines = 4
 
-// capped returns the first n lines and marks the last one if there were more.
-func capped(lines []string, n int) []string {
+// truncateLines returns the first n lines and marks the last one if there were more.
+func truncateLines(lines []string, n int) []string {
 	if len(lines) <= n {
 		return lines
 	}

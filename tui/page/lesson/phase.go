@@ -19,16 +19,16 @@ import (
 	"redislab/tui/widget"
 )
 
-// enter begins the current step.
-func (m *Model) enter() tea.Cmd {
+// enterStep begins the current step.
+func (m *Model) enterStep() tea.Cmd {
 	m.offsets[stepPane] = atStart
 	m.offsets[checksPane] = 0
-	m.cursor, m.reading = 0, m.at
+	m.cursor, m.readingStep = 0, m.at
 	m.err, m.trouble = nil, kit.Trouble{}
 	m.console.Suggest(nil, nil)
-	if m.state().help.began.IsZero() {
-		m.state().help = m.helpBefore()
-		m.state().help.began = time.Now()
+	if m.state().effort.began.IsZero() {
+		m.state().effort = m.earlierHelp()
+		m.state().effort.began = time.Now()
 	}
 	if m.ex.Free {
 		m.phase = playing
@@ -52,10 +52,10 @@ func (m *Model) afterPrediction() tea.Cmd {
 	m.phase = ready
 	m.suggest()
 	if m.ex.Shown {
-		return m.wholeStep()
+		return m.runWholeStep()
 	}
 	if m.learnersTurn() {
-		return m.scene()
+		return m.runSetup()
 	}
 	return nil
 }
@@ -74,20 +74,20 @@ func (m *Model) suggest() {
 	}
 	var typed []console.Suggestion
 	if m.mode != kit.Watch {
-		typed = lines(m.toType())
+		typed = lines(m.visibleCommands())
 	}
-	if m.hidden() || m.notBegun() {
+	if m.solutionHidden() || m.needsSetup() {
 		m.console.Suggest(nil, nil)
 		return
 	}
 	m.console.Suggest(typed, lines(m.session.Look()))
 }
 
-// notBegun reports whether the lab still has to prepare the step for the learner. Until then there is nothing to type.
-func (m *Model) notBegun() bool { return m.phase == ready && m.learnersTurn() }
+// needsSetup reports whether the lab still has to prepare the step for the learner. Until then there is nothing to type.
+func (m *Model) needsSetup() bool { return m.phase == ready && m.learnersTurn() }
 
-// unbroken reports whether the lab still has to do a challenge's damage. Until then the symptoms would contradict the picture.
-func (m *Model) unbroken() bool { return m.ex.Challenge && !m.state().prepared }
+// awaitsFault reports whether the lab still has to do a challenge's damage. Until then the symptoms would contradict the picture.
+func (m *Model) awaitsFault() bool { return m.ex.Challenge && !m.state().prepared }
 
 // tooEarly reports whether a line belongs to the present step, which has not begun, and says what comes first. Step texts name such lines
 // before the question is answered. If the lab carried them out, the learner would have to undo them.
@@ -103,12 +103,12 @@ func (m *Model) tooEarly(target, line string) bool {
 	}
 	switch {
 	case !m.learnersTurn():
-		m.say(i18n.LabTypesIt.In(m.common.Lang))
+		m.setNotice(i18n.LabTypesIt.In(m.common.Lang))
 	case m.phase == predicting:
-		m.say(i18n.AnswerFirst.In(m.common.Lang))
-	case m.op == opScene: // the status says that the lab is at work, and esc would cancel that
+		m.setNotice(i18n.AnswerFirst.In(m.common.Lang))
+	case m.op == opSetup: // the status says that the lab is at work, and esc would cancel that
 	default:
-		m.say(i18n.BeginFirst.In(m.common.Lang))
+		m.setNotice(i18n.BeginFirst.In(m.common.Lang))
 	}
 	return true
 }
@@ -116,38 +116,38 @@ func (m *Model) tooEarly(target, line string) bool {
 // learnersTurn reports whether the learner has something to do in this step.
 func (m *Model) learnersTurn() bool { return m.mode != kit.Watch && m.step().Solvable() }
 
-// onlyLooks reports whether the step leaves nothing to do but to look around, for a learner who types the commands.
-func (m *Model) onlyLooks() bool {
+// isReadOnlyStep reports whether the step leaves nothing to do but to look around, for a learner who types the commands.
+func (m *Model) isReadOnlyStep() bool {
 	return m.mode != kit.Watch && !m.step().Solvable() && m.step().Do == nil && len(m.step().Look) > 0
 }
 
-// primary does what enter means now.
-func (m *Model) primary() tea.Cmd {
+// primaryAction does what enter means now.
+func (m *Model) primaryAction() tea.Cmd {
 	if m.busy() {
 		return nil
 	}
-	if m.reading != m.at { // first show the current step: nothing may run for a step that is not visible
-		m.read(m.at)
+	if m.readingStep != m.at { // first show the current step: nothing may run for a step that is not visible
+		m.showStepText(m.at)
 		return nil
 	}
 	if m.mustReset() {
 		return m.resetStep()
 	}
 	switch m.phase {
-	case unstarted:
+	case startFailed:
 		return m.restart(false)
 	case predicting:
 		if !m.questionSeen() { // nobody can answer a question that is not visible
-			m.read(m.at)
+			m.showStepText(m.at)
 			m.offsets[stepPane] = atEnd
 			return nil
 		}
 		return m.predict(m.cursor)
 	case ready:
 		if m.learnersTurn() {
-			return m.scene()
+			return m.runSetup()
 		}
-		return m.wholeStep()
+		return m.runWholeStep()
 	case acting:
 		return m.check()
 	case failed:
@@ -156,7 +156,7 @@ func (m *Model) primary() tea.Cmd {
 		if m.showAnswer() {
 			return nil
 		}
-		return m.next()
+		return m.nextStep()
 	case finished:
 		if m.showAnswer() {
 			return nil
@@ -181,15 +181,15 @@ func (m *Model) predict(choice int) tea.Cmd {
 	return m.afterPrediction()
 }
 
-// scene runs the lab's part before the learner's turn.
-func (m *Model) scene() tea.Cmd {
-	return m.run(opScene, func(ctx context.Context, s Session) doneMsg { return doneMsg{err: s.RunDo(ctx)} })
+// runSetup runs the lab's part before the learner's turn.
+func (m *Model) runSetup() tea.Cmd {
+	return m.run(opSetup, func(ctx context.Context, s Session) doneMsg { return doneMsg{err: s.RunDo(ctx)} })
 }
 
-// wholeStep lets the lab do the whole step.
-func (m *Model) wholeStep() tea.Cmd {
+// runWholeStep lets the lab do the whole step.
+func (m *Model) runWholeStep() tea.Cmd {
 	m.state().results = nil
-	m.show(checksPane)
+	m.showPane(checksPane)
 	switch {
 	case m.sideBySide():
 	case m.step().Solvable(): // the lab types lines first, then the checks run
@@ -205,7 +205,7 @@ func (m *Model) wholeStep() tea.Cmd {
 		if err := s.Solve(ctx); err != nil {
 			return doneMsg{err: err}
 		}
-		return checked(ctx, s)
+		return runChecks(ctx, s)
 	})
 }
 
@@ -218,7 +218,7 @@ func (m *Model) askToSolve() {
 	}
 	menu := widget.NewMenu(i18n.SolveAsk.In(lang), []widget.Item{{Key: "s", Label: i18n.SolveYes.In(lang)}, {Key: "n", Label: i18n.SolveNo.In(lang)}})
 	menu.Cursor = 1
-	m.push(menu, func(i int) tea.Cmd {
+	m.pushMenu(menu, func(i int) tea.Cmd {
 		m.menus = nil
 		if i == 0 {
 			return m.solve()
@@ -236,19 +236,19 @@ func (m *Model) solve() tea.Cmd {
 		m.solving = true
 		return m.resetStep()
 	}
-	m.state().solved, m.state().help.shown = true, true
+	m.state().solved, m.state().effort.shown = true, true
 	m.state().results = nil
-	m.show(checksPane)
+	m.showPane(checksPane)
 	return m.run(opSolve, func(ctx context.Context, s Session) doneMsg {
 		if err := s.Solve(ctx); err != nil {
 			return doneMsg{err: err}
 		}
-		return checked(ctx, s)
+		return runChecks(ctx, s)
 	})
 }
 
-// line runs a command for the lab that the learner chose in a menu.
-func (m *Model) line(text string) tea.Cmd {
+// runLabCommand runs a command for the lab that the learner chose in a menu.
+func (m *Model) runLabCommand(text string) tea.Cmd {
 	if m.tooEarly(kit.LabNode, text) {
 		return nil
 	}
@@ -262,8 +262,8 @@ func (m *Model) line(text string) tea.Cmd {
 	})
 }
 
-// done handles the result of a background operation.
-func (m *Model) done(msg doneMsg) tea.Cmd {
+// handleDone handles the result of a background operation.
+func (m *Model) handleDone(msg doneMsg) tea.Cmd {
 	if msg.found != nil {
 		m.searching = nil
 	}
@@ -271,35 +271,35 @@ func (m *Model) done(msg doneMsg) tea.Cmd {
 		return nil
 	}
 	if msg.op == opRun {
-		m.nowChecks()
+		m.switchToChecks()
 	}
 	m.op, m.cancel = idle, nil
 	if errors.Is(msg.err, context.Canceled) {
 		m.solving = false
-		m.say(i18n.Cancelled.In(m.common.Lang))
+		m.setNotice(i18n.Cancelled.In(m.common.Lang))
 		switch msg.op {
 		case opSolve: // the last results only say that the checks were cancelled
 			m.phase, m.state().results = acting, nil
-		case opRun, opScene: // nobody knows how far the lab got
+		case opRun, opSetup: // nobody knows how far the lab got
 			m.phase = failed
 		}
-		return m.look(false)
+		return m.requestView(false)
 	}
 	m.err = msg.err
 	if msg.found != nil {
 		if msg.err == nil {
 			m.showFound(*msg.found)
 		}
-		return m.look(false)
+		return m.requestView(false)
 	}
 	switch msg.op {
 	case opLab:
 		m.console.Print(msg.text)
 		if msg.err == nil {
-			m.say(i18n.Applied.In(m.common.Lang) + " " + strings.ReplaceAll(strings.TrimPrefix(msg.text, kit.LabNode+"> "), "\n", " — "))
+			m.setNotice(i18n.Applied.In(m.common.Lang) + " " + strings.ReplaceAll(strings.TrimPrefix(msg.text, kit.LabNode+"> "), "\n", " — "))
 		}
-		return tea.Batch(m.look(false), m.checkAgain())
-	case opScene:
+		return tea.Batch(m.requestView(false), m.checkAgain())
+	case opSetup:
 		m.phase, m.state().prepared = acting, msg.err == nil
 		m.suggest()
 		if msg.err != nil {
@@ -314,28 +314,28 @@ func (m *Model) done(msg doneMsg) tea.Cmd {
 			return m.resetStep()
 		}
 		m.solving = false
-		m.judge(msg, true)
+		m.evaluateStep(msg, true)
 	default:
-		m.judge(msg, true)
+		m.evaluateStep(msg, true)
 	}
-	return m.look(false)
+	return m.requestView(false)
 }
 
-// lookingOn reports whether the console is only shown because the lab types there, and not because the learner opened
+// watchingConsole reports whether the console is only shown because the lab types there, and not because the learner opened
 // it.
-func (m *Model) lookingOn() bool {
+func (m *Model) watchingConsole() bool {
 	return m.op == opRun && m.focus == consolePane && m.console.Empty() && !m.sideBySide() && m.watching
 }
 
-// nowChecks switches from the typed lines to the checks, if the learner only watches.
-func (m *Model) nowChecks() {
-	if m.lookingOn() {
+// switchToChecks switches from the typed lines to the checks, if the learner only watches.
+func (m *Model) switchToChecks() {
+	if m.watchingConsole() {
 		m.setFocus(checksPane)
 	}
 }
 
-// judge decides whether the step is passed, and records that. asked means that the learner waits for the result.
-func (m *Model) judge(msg doneMsg, asked bool) {
+// evaluateStep decides whether the step is passed, and records that. asked means that the learner waits for the result.
+func (m *Model) evaluateStep(msg doneMsg, asked bool) {
 	st := m.state()
 	if msg.results != nil || msg.err == nil {
 		st.results = msg.results
@@ -345,16 +345,16 @@ func (m *Model) judge(msg doneMsg, asked bool) {
 		if !asked {
 			return
 		}
-		m.state().help.vain++
+		m.state().effort.failedTries++
 		if len(msg.results) > 0 && m.focus == stepPane {
-			m.show(checksPane)
+			m.showPane(checksPane)
 		}
 		return
 	}
 	st.outcome = msg.outcome
 	m.phase, m.notice = passed, ""
 	m.console.Suggest(nil, nil)
-	m.reading = m.at
+	m.readingStep = m.at
 	// If the learner is doing something else by now, the page leaves them there: the rest of a typed line must not act as keys, and its
 	// enter must not open the next lesson.
 	elsewhere := m.pager != nil || m.focus == consolePane && !m.console.Empty() || m.touched && (m.focus == consolePane || m.focus == eventsPane)
@@ -366,47 +366,47 @@ func (m *Model) judge(msg doneMsg, asked bool) {
 	}
 	if st.outcome != nil || m.phase == finished {
 		if !elsewhere {
-			m.show(stepPane)
+			m.showPane(stepPane)
 		}
 		m.unread = elsewhere
 		m.offsets[stepPane] = atEnd // the answer is at the end
 	}
-	st.took = time.Since(st.help.began)
+	st.took = time.Since(st.effort.began)
 	m.letters = "" // the hints are final now
-	m.writeDown(true)
+	m.recordAttempt(true)
 	err := m.record.Pass(m.ex.ID, string(m.mode), m.step().Name)
 	if m.phase == finished {
 		err = errors.Join(err, m.record.Finish(m.ex.ID, string(m.mode)))
 	}
 	if err != nil {
-		m.say(m.shorten(err))
+		m.setNotice(m.errorLine(err))
 	}
 }
 
-// next goes to the next step.
-func (m *Model) next() tea.Cmd {
+// nextStep goes to the next step.
+func (m *Model) nextStep() tea.Cmd {
 	prose := map[kit.Lang]string{kit.En: m.session.Prose(kit.En), kit.Zh: m.session.Prose(kit.Zh)}
 	if !m.session.Next() {
 		return nil
 	}
 	m.state().prose, m.unread = prose, false
 	m.at++
-	m.show(stepPane)
-	return m.enter()
+	m.showPane(stepPane)
+	return m.enterStep()
 }
 
-// read shows the prose of the current step or of an earlier one.
-func (m *Model) read(step int) {
-	m.show(stepPane)
-	if step >= 0 && step <= m.at && step != m.reading {
-		m.reading = step
+// showStepText shows the prose of the current step or of an earlier one.
+func (m *Model) showStepText(step int) {
+	m.showPane(stepPane)
+	if step >= 0 && step <= m.at && step != m.readingStep {
+		m.readingStep = step
 		m.offsets[stepPane] = atStart
 	}
 }
 
-// show brings a pane to the front on a narrow screen. On a wide screen all panes are visible, so it only moves the
+// showPane brings a pane to the front on a narrow screen. On a wide screen all panes are visible, so it only moves the
 // focus, and never away from the console.
-func (m *Model) show(p pane) {
+func (m *Model) showPane(p pane) {
 	if !m.sideBySide() {
 		m.setFocus(p)
 		return
@@ -443,12 +443,12 @@ func (m *Model) status() (text string, good, bad bool) {
 		return m.busyText(), false, false
 	case len(m.menus) > 0 && m.phase != playing: // enter belongs to the menu now
 		return "", false, false
-	case m.phase == unstarted:
+	case m.phase == startFailed:
 		return i18n.StartFailed.In(lang), false, true
-	case m.reading != m.at && !m.slotsFocused():
+	case m.readingStep != m.at && !m.slotsFocused():
 		return fmt.Sprintf(i18n.EarlierStepStatus.In(lang), m.at+1), false, false
 	case m.err != nil:
-		return fmt.Sprintf(i18n.Failed.In(lang), m.shorten(m.err)), false, true
+		return fmt.Sprintf(i18n.Failed.In(lang), m.errorLine(m.err)), false, true
 	case m.inTrouble():
 		return m.troubleStatus(), false, true
 	case m.slotsFocused():
@@ -465,7 +465,7 @@ func (m *Model) stepStatus() (text string, good, bad bool) {
 		if !m.questionSeen() {
 			return i18n.PredictGoToQuestion.In(lang), false, false
 		}
-		if m.focus == stepPane && m.textBelow() {
+		if m.focus == stepPane && m.hasTextBelow() {
 			return fmt.Sprintf(i18n.PredictReadOn.In(lang), len(m.step().Question.Choices)), false, false
 		}
 		return fmt.Sprintf(i18n.PredictStatus.In(lang), len(m.step().Question.Choices)), false, false
@@ -473,13 +473,13 @@ func (m *Model) stepStatus() (text string, good, bad bool) {
 		if m.learnersTurn() {
 			return i18n.ReadyDo.In(lang), false, false
 		}
-		if m.onlyLooks() {
+		if m.isReadOnlyStep() {
 			return i18n.ReadyLook.In(lang), false, false
 		}
 		return i18n.ReadyWatch.In(lang), false, false
 	case acting:
 		if m.checks.running() {
-			return m.notDone("…"), false, false
+			return m.waitingLine("…"), false, false
 		}
 		if _, more := m.console.Next(); more && m.focus == consolePane {
 			return i18n.YourTurnTyping.In(lang), false, false
@@ -494,7 +494,7 @@ func (m *Model) stepStatus() (text string, good, bad bool) {
 		if !m.learnersTurn() {
 			return fmt.Sprintf(i18n.ChecksFailed.In(lang), countFailed(m.state().results), n), false, true
 		}
-		return m.notDone("✗"), false, true
+		return m.waitingLine("✗"), false, true
 	case passed:
 		if m.ex.Shown {
 			return i18n.DemoContinue.In(lang), true, false
@@ -512,7 +512,7 @@ func (m *Model) stepStatus() (text string, good, bad bool) {
 		}
 		return i18n.LessonDone.In(lang), true, false
 	case playing:
-		if bad := m.suffering(); bad != "" {
+		if bad := m.programProblems(); bad != "" {
 			return bad, false, true
 		}
 		return i18n.PlayStatus.In(lang), false, false
@@ -527,20 +527,20 @@ func (m *Model) busyText() string {
 		starts = fmt.Sprintf(i18n.RestartingAtStep.In(lang), m.at+1)
 	}
 	text := map[operation]string{
-		opStart: starts, opScene: i18n.LabWorking.In(lang), opRun: i18n.LabWorking.In(lang),
+		opStart: starts, opSetup: i18n.LabWorking.In(lang), opRun: i18n.LabWorking.In(lang),
 		opSolve: i18n.Solving.In(lang), opLab: i18n.LabBusy.In(lang), opClose: i18n.Stopping.In(lang),
 	}[m.op]
 	if m.op == opRun && len(m.state().results) > 0 {
 		text = i18n.Checking.In(lang)
 	}
 	if m.ex.Shown && m.op == opRun {
-		text = cmp.Or(m.suffering(), text)
+		text = cmp.Or(m.programProblems(), text)
 	}
-	return m.spin.View() + " " + cmp.Or(m.paceText(), m.pace.running(), text) + m.standstill()
+	return m.spin.View() + " " + cmp.Or(m.paceText(), m.pace.running(), text) + m.clockPausedNote()
 }
 
-// standstill returns a note if the lab's clock is paused, because nothing that waits can finish then.
-func (m *Model) standstill() string {
+// clockPausedNote returns a note if the lab's clock is paused, because nothing that waits can finish then.
+func (m *Model) clockPausedNote() string {
 	if m.session == nil || m.op == opClose {
 		return ""
 	}

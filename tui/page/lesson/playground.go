@@ -27,7 +27,7 @@ func (m *Model) programLines(w int) []string {
 		return nil
 	}
 	var lines []string
-	for _, x := range m.told() {
+	for _, x := range m.latestFigures() {
 		name, style := x.Name.In(m.common.Lang), m.common.Theme.Bold
 		if x.Bad {
 			style = m.common.Theme.Bad
@@ -42,8 +42,8 @@ func (m *Model) programLines(w int) []string {
 	return lines
 }
 
-// told returns the latest value of each figure. The figures of programs come from the view, so that they agree with the picture.
-func (m *Model) told() []kit.Measure {
+// latestFigures returns the latest value of each figure. The figures of programs come from the view, so that they agree with the picture.
+func (m *Model) latestFigures() []kit.Measure {
 	var figures []kit.Measure
 	for _, s := range m.view.Loads {
 		figures = append(figures, play.Figures(s, m.common.Lang)...)
@@ -57,8 +57,8 @@ func (m *Model) told() []kit.Measure {
 	return last
 }
 
-// suffering returns the program's current problems in one line, or "".
-func (m *Model) suffering() string {
+// programProblems returns the program's current problems in one line, or "".
+func (m *Model) programProblems() string {
 	var parts []string
 	var summed []kit.Measure // an outage of several shards has several figures, but one summary
 	for _, s := range m.view.Loads {
@@ -66,7 +66,7 @@ func (m *Model) suffering() string {
 			parts, summed = append(parts, play.Summary(s, m.common.Lang)), append(summed, play.Figures(s, m.common.Lang)...)
 		}
 	}
-	for _, x := range m.told() {
+	for _, x := range m.latestFigures() {
 		if x.Bad && !slices.Contains(summed, x) {
 			parts = append(parts, fmt.Sprintf(i18n.MeasureFmt.In(m.common.Lang), x.Name.In(m.common.Lang), x.Value))
 		}
@@ -74,20 +74,20 @@ func (m *Model) suffering() string {
 	return strings.Join(parts, " · ")
 }
 
-// played updates the state of the playground after a new view.
-func (m *Model) played() {
-	suffers := m.suffering() != ""
-	if suffers && !m.suffers {
+// updatePlayground updates the state of the playground after a new view.
+func (m *Model) updatePlayground() {
+	failing := m.programProblems() != ""
+	if failing && !m.programFailing {
 		m.notice = "" // the program's problem is more important than the notice about its cause
 	}
-	m.suffers = suffers
+	m.programFailing = failing
 }
 
-// keepScenario writes everything that was done to a file, in the background.
-func (m *Model) keepScenario() tea.Cmd {
+// saveScenario writes everything that was done to a file, in the background.
+func (m *Model) saveScenario() tea.Cmd {
 	lang := m.common.Lang
 	if m.phase != playing {
-		m.say(i18n.NotPossibleNow.In(lang))
+		m.setNotice(i18n.NotPossibleNow.In(lang))
 		return nil
 	}
 	kept := i18n.PlaySaved.In(lang)

@@ -14,8 +14,8 @@ import (
 
 // restartMsg is sent when the old lab has closed. It restarts the lesson or only its current step.
 type restartMsg struct {
-	whole bool
-	ex    *kit.Exercise // the exercise to start instead; nil for the same one
+	wholeLesson bool
+	ex          *kit.Exercise // the exercise to start instead; nil for the same one
 }
 
 // resetStep restores the lab to the beginning of the current step: it starts a new lab and repeats the earlier steps
@@ -28,8 +28,8 @@ func (m *Model) restart(whole bool) tea.Cmd {
 	steps, at := m.steps, m.at
 	m.reset()
 	if !whole {
-		steps[at] = stepState{guess: steps[at].guess, help: steps[at].help}
-		m.steps, m.at, m.reading = steps, at, at
+		steps[at] = stepState{guess: steps[at].guess, effort: steps[at].effort}
+		m.steps, m.at, m.readingStep = steps, at, at
 	}
 	return m.start()
 }
@@ -41,17 +41,17 @@ func (m *Model) startOver() {
 		m.rewind()
 		return
 	}
-	m.choose(i18n.RestartAsk.In(lang), []string{i18n.RestartStep.In(lang), i18n.RestartLesson.In(lang)}, func(i int) tea.Cmd {
+	m.openChoiceMenu(i18n.RestartAsk.In(lang), []string{i18n.RestartStep.In(lang), i18n.RestartLesson.In(lang)}, func(i int) tea.Cmd {
 		m.menus, m.solving = nil, false // the learner wants to try it without the lab's help
 		if i == 0 {
 			return m.resetStep()
 		}
-		return m.Close(restartMsg{whole: !m.ex.Challenge}) // a challenge has only one step, and hints already given still count
+		return m.Close(restartMsg{wholeLesson: !m.ex.Challenge}) // a challenge has only one step, and hints already given still count
 	})
 }
 
-// bringUp starts the lab and takes it to the given step.
-func bringUp(ctx context.Context, s Session, step int) error {
+// startAtStep starts the lab and takes it to the given step.
+func startAtStep(ctx context.Context, s Session, step int) error {
 	err := s.Start(ctx)
 	if err == nil {
 		err = s.SkipTo(ctx, step)
@@ -62,17 +62,17 @@ func bringUp(ctx context.Context, s Session, step int) error {
 	return nil
 }
 
-// moment identifies a point in the lesson. Trouble seen at one moment may no longer exist at the next.
-type moment struct {
+// lessonPosition identifies a point in the lesson. Trouble seen at one moment may no longer exist at the next.
+type lessonPosition struct {
 	at    int
 	phase phase
 	opGen int
 }
 
-func (m *Model) now() moment { return moment{m.at, m.phase, m.opGen} }
+func (m *Model) now() lessonPosition { return lessonPosition{m.at, m.phase, m.opGen} }
 
-// troubled stores what keeps the step from succeeding, unless the report is out of date.
-func (m *Model) troubled(t kit.Trouble, seen moment) {
+// setTrouble stores what keeps the step from succeeding, unless the report is out of date.
+func (m *Model) setTrouble(t kit.Trouble, seen lessonPosition) {
 	if seen == m.now() && !m.busy() {
 		m.trouble = t
 	}
@@ -93,31 +93,31 @@ func (m *Model) mustReset() bool {
 	case predicting, ready:
 		return m.inTrouble()
 	case acting:
-		return m.lost()
+		return m.isUnsolvable()
 	case failed:
-		return m.lost() || !m.learnersTurn() || len(m.state().results) == 0
+		return m.isUnsolvable() || !m.learnersTurn() || len(m.state().results) == 0
 	}
 	return false
 }
 
-func (m *Model) lost() bool { return m.trouble.Lost != kit.Text{} }
+func (m *Model) isUnsolvable() bool { return m.trouble.Lost != kit.Text{} }
 
 // troubleStatus returns the line that says what is wrong and how to go on.
 func (m *Model) troubleStatus() string {
 	lang := m.common.Lang
 	switch {
-	case m.lost():
+	case m.isUnsolvable():
 		return i18n.StepUnsolvable.In(lang)
 	case m.mustReset():
-		return fmt.Sprintf(i18n.UndoChanges.In(lang), m.changes())
+		return fmt.Sprintf(i18n.UndoChanges.In(lang), m.unexpectedChanges())
 	case m.focus == consolePane: // letters are text there, so the hint names other keys
-		return fmt.Sprintf(i18n.UnexpectedChangeTyping.In(lang), m.changes())
+		return fmt.Sprintf(i18n.UnexpectedChangeTyping.In(lang), m.unexpectedChanges())
 	}
-	return fmt.Sprintf(i18n.UnexpectedChange.In(lang), m.changes())
+	return fmt.Sprintf(i18n.UnexpectedChange.In(lang), m.unexpectedChanges())
 }
 
-// changes lists what the step does not expect: "node-1 killed, cut node-1 node-2".
-func (m *Model) changes() string {
+// unexpectedChanges lists what the step does not expect: "node-1 killed, cut node-1 node-2".
+func (m *Model) unexpectedChanges() string {
 	var parts []string
 	for _, c := range m.trouble.Changed {
 		parts = append(parts, c.Node+" "+i18n.States[c.State].In(m.common.Lang))

@@ -11,8 +11,8 @@ import (
 	"redislab/tui/i18n"
 )
 
-// rewindLines is how many of the latest actions the menu offers to go back to.
-const rewindLines = 6
+// maxRewindChoices is how many of the latest actions the menu offers to go back to.
+const maxRewindChoices = 6
 
 // rewind asks how far a playground should go back: to its start, or to the moment before an action. A new lab then begins in the state of
 // that moment. If the backend can't keep states, it repeats everything that was done before.
@@ -20,7 +20,7 @@ func (m *Model) rewind() {
 	lang := m.common.Lang
 	if m.session == nil || m.ex.Again == nil {
 		m.ask(i18n.PlayAgain.In(lang), func() tea.Cmd {
-			again := restartMsg{whole: true}
+			again := restartMsg{wholeLesson: true}
 			if m.rewound { // the repeated actions may be the reason why the lab failed
 				ex := m.ex.Again(lab.Scenario{})
 				again.ex = &ex
@@ -32,13 +32,13 @@ func (m *Model) rewind() {
 	done := m.session.Scenario()
 	labels, lines := []string{i18n.RewindAll.In(lang)}, []int{0}
 	for i, typed := range slices.Backward(done.Lines) {
-		if len(lines) > rewindLines {
+		if len(lines) > maxRewindChoices {
 			break
 		}
-		labels = append(labels, fmt.Sprintf(i18n.RewindTo.In(lang), shownAs(typed), (done.End-typed.At).Round(time.Second)))
+		labels = append(labels, fmt.Sprintf(i18n.RewindTo.In(lang), displayLine(typed), (done.End-typed.At).Round(time.Second)))
 		lines = append(lines, i)
 	}
-	m.choose(i18n.RewindTitle.In(lang), labels, func(i int) tea.Cmd {
+	m.openChoiceMenu(i18n.RewindTitle.In(lang), labels, func(i int) tea.Cmd {
 		ex := m.ex.Again(lab.Scenario{})
 		if i > 0 {
 			if was := m.session.Moment(lines[i]); was != nil {
@@ -48,12 +48,12 @@ func (m *Model) rewind() {
 			}
 		}
 		m.menus = nil
-		return m.Close(restartMsg{whole: true, ex: &ex})
+		return m.Close(restartMsg{wholeLesson: true, ex: &ex})
 	})
 }
 
-// shownAs returns a line as it was typed, with the node's name unless it went to the lab.
-func shownAs(t lab.TypedLine) string {
+// displayLine returns a line as it was typed, with the node's name unless it went to the lab.
+func displayLine(t lab.TypedLine) string {
 	if t.Node == "" {
 		return t.Line
 	}

@@ -57,7 +57,7 @@ func TestEveryStepIsVisible(t *testing.T) {
 			}
 			m := New(c, ex, 0, nil, nil)
 			for i, step := range ex.Steps {
-				m.session, m.at, m.reading = reader{page: map[kit.Lang]kit.Page{lang: prose}, step: step}, i, i
+				m.session, m.at, m.readingStep = reader{page: map[kit.Lang]kit.Page{lang: prose}, step: step}, i, i
 				m.state().prepared = true
 				for _, size := range [][2]int{{page.MinWidth, page.MinHeight}, {wideWidth, wideHeight}} {
 					c.SetSize(size[0], size[1])
@@ -82,11 +82,11 @@ func TestEveryStepIsVisible(t *testing.T) {
 func (m *Model) unseen() string {
 	screen := m.View()
 	w, _ := m.layout().step.inner()
-	lines := append(m.prose(w), m.task(w)...)
+	lines := append(m.prose(w), m.taskLines(w)...)
 	if m.phase == passed { // the text has been read
-		lines = m.task(w)
+		lines = m.taskLines(w)
 	}
-	if m.phase == acting && !m.hidden() {
+	if m.phase == acting && !m.solutionHidden() {
 		lines = append(lines, m.commands(nil, "", m.session.Commands(), w)...)
 	}
 	for _, l := range lines {
@@ -105,17 +105,17 @@ func TestALargerScreenShowsNoLess(t *testing.T) {
 		m := New(c, ex, 0, nil, nil)
 		for _, size := range [][2]int{{100, 32}, {119, 50}, {120, 30}, {120, 40}, {140, 40}, {160, 45}, {200, 60}} {
 			for _, focus := range []pane{consolePane, eventsPane} {
-				for form := eventList; form <= streams; form++ {
-					m.focus, m.form = focus, form
+				for form := eventList; form <= replicationView; form++ {
+					m.focus, m.eventsView = focus, form
 					c.SetSize(page.MinWidth, page.MinHeight)
 					small := m.layout()
 					c.SetSize(size[0], size[1])
 					large := m.layout()
 					w, h := large.of(focus).inner()
-					least, low := small.of(focus).inner()
-					if w < least || h < low || large.topo.h < small.topo.h && m.named(large.topo) < m.named(small.topo) {
+					minimum, low := small.of(focus).inner()
+					if w < minimum || h < low || large.topo.h < small.topo.h && m.named(large.topo) < m.named(small.topo) {
 						t.Fatalf("%s: pane %d, form %d has %d×%d cells at %v, %d×%d on the smallest screen; topology %+v, %+v",
-							ex.ID, focus, form, w, h, size, least, low, large.topo, small.topo)
+							ex.ID, focus, form, w, h, size, minimum, low, large.topo, small.topo)
 					}
 				}
 			}

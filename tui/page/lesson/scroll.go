@@ -7,10 +7,10 @@ const (
 
 // body is the content of a pane: lines that scroll, and below them lines that are always visible.
 type body struct {
-	total int                // number of lines that scroll
-	line  func(i int) string // returns one of them; only the visible ones are drawn
-	rows  int                // height of the part that scrolls
-	stay  []string
+	total  int                // number of lines that scroll
+	line   func(i int) string // returns one of them; only the visible ones are drawn
+	rows   int                // height of the part that scrolls
+	pinned []string
 
 	optional int // lines at the end that are not part of the text
 	before   int // lines at the top that may be hidden at first
@@ -24,7 +24,7 @@ func scrolling(lines []string, rows int) body {
 // first returns the index of the first visible line for a scroll offset.
 func (b body) first(offset int) int {
 	last := max(0, b.total-b.rows)
-	if offset == atEnd && b.stay != nil { // the end is always visible
+	if offset == atEnd && b.pinned != nil { // the end is always visible
 		offset = atStart
 	}
 	switch {
@@ -38,8 +38,8 @@ func (b body) first(offset int) int {
 	return min(max(0, offset), last)
 }
 
-// shown returns the visible lines, and a note that says in which direction there are more.
-func (b body) shown(offset int) (lines []string, note string) {
+// visibleLines returns the visible lines, and a note that says in which direction there are more.
+func (b body) visibleLines(offset int) (lines []string, note string) {
 	from := b.first(offset)
 	to := min(b.total, from+b.rows)
 	for i := from; i < to; i++ {
@@ -48,10 +48,10 @@ func (b body) shown(offset int) (lines []string, note string) {
 	if from > 0 && b.rows > 0 {
 		note = "▲"
 	}
-	lines = append(lines, b.stay...)
+	lines = append(lines, b.pinned...)
 	if to < b.total && b.rows > 0 {
 		note += "▼"
-		if b.stay != nil && to < b.total-b.optional { // the blank line above the fixed part shows that the text goes on, possibly in the middle of a sentence
+		if b.pinned != nil && to < b.total-b.optional { // the blank line above the fixed part shows that the text goes on, possibly in the middle of a sentence
 			lines[to-from] = "…"
 		}
 	}
@@ -60,12 +60,12 @@ func (b body) shown(offset int) (lines []string, note string) {
 
 // questionSeen reports whether the end of the question is visible.
 func (m *Model) questionSeen() bool {
-	if m.reading != m.at || m.focus != stepPane && !m.sideBySide() {
+	if m.readingStep != m.at || m.focus != stepPane && !m.sideBySide() {
 		return false
 	}
 	w, h := m.layout().step.inner()
 	b := m.body(stepPane, w, h)
-	return b.stay != nil || b.first(m.offsets[stepPane]) >= b.first(atEnd)
+	return b.pinned != nil || b.first(m.offsets[stepPane]) >= b.first(atEnd)
 }
 
 // scrollBy scrolls the focused pane by n lines.
@@ -100,8 +100,8 @@ func (m *Model) scrollText(n int) bool {
 	return true
 }
 
-// textBelow reports whether the step's text goes on below the visible lines.
-func (m *Model) textBelow() bool {
+// hasTextBelow reports whether the step's text goes on below the visible lines.
+func (m *Model) hasTextBelow() bool {
 	w, h := m.layout().step.inner()
 	b := m.body(stepPane, w, h)
 	return b.first(m.offsets[stepPane])+b.rows < b.total

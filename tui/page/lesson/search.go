@@ -19,10 +19,10 @@ import (
 func (m *Model) openSearch() {
 	lang := m.common.Lang
 	if m.session == nil || m.busy() {
-		m.say(i18n.NotPossibleNow.In(lang))
+		m.setNotice(i18n.NotPossibleNow.In(lang))
 		return
 	}
-	m.choose(i18n.SearchTitle.In(lang), []string{i18n.SearchOneNode.In(lang), i18n.SearchMinority.In(lang), i18n.SearchAnything.In(lang)}, func(i int) tea.Cmd {
+	m.openChoiceMenu(i18n.SearchTitle.In(lang), []string{i18n.SearchOneNode.In(lang), i18n.SearchMinority.In(lang), i18n.SearchAnything.In(lang)}, func(i int) tea.Cmd {
 		m.menus = nil
 		return m.search(explore.Budgets()[i])
 	})
@@ -60,13 +60,13 @@ func (m *Model) searchStatus() string {
 func (m *Model) showFound(r explore.Report) {
 	lang := m.common.Lang
 	if r.Failure == nil {
-		m.say(fmt.Sprintf(i18n.SearchNothing.In(lang), r.Tried))
+		m.setNotice(fmt.Sprintf(i18n.SearchNothing.In(lang), r.Tried))
 		return
 	}
 	m.pager = &widget.Pager{Title: fmt.Sprintf(i18n.SearchFound.In(lang), r.Tried), Text: strings.Split(strings.Trim(r.Failure.In(lang), "\n"), "\n")}
 	if m.ex.Free {
 		ex := play.Slowly(m.plan, r.Failure.Scenario)
-		m.toWatch = &ex
+		m.foundScenario = &ex
 	}
 	m.SetSize()
 }

@@ -22,42 +22,42 @@ type (
 )
 
 const (
-	slotsEvery = time.Second // time between two looks
-	slotsFresh = 5           // after this many looks, ask the nodes again even if nothing has moved
+	slotsPollInterval = time.Second // time between two looks
+	slotsMaxAge       = 5           // after this many looks, ask the nodes again even if nothing has moved
 )
 
 // slotPane is the slot map with the state of its polling.
 type slotPane struct {
 	slots.Model
-	polling bool
-	looks   int
+	polling   bool
+	pollCount int
 }
 
 // slotsFocused reports whether keys go to the slot map.
 func (m *Model) slotsFocused() bool {
-	return m.form == slotMap && m.focus == eventsPane && len(m.menus) == 0
+	return m.eventsView == slotMap && m.focus == eventsPane && len(m.menus) == 0
 }
 
 // toggleSlots shows the slot map in the events pane, or returns to the step.
 func (m *Model) toggleSlots() tea.Cmd {
 	switch {
 	case !m.inCluster():
-		m.say(i18n.NoCluster.In(m.common.Lang))
+		m.setNotice(i18n.NoCluster.In(m.common.Lang))
 		return nil
 	case m.session == nil:
-		m.say(i18n.NotPossibleNow.In(m.common.Lang))
+		m.setNotice(i18n.NotPossibleNow.In(m.common.Lang))
 		return nil
-	case m.form != slotMap || m.slotsFocused():
-		m.toggle(slotMap, true, "")
+	case m.eventsView != slotMap || m.slotsFocused():
+		m.toggleEventsView(slotMap, true, "")
 	}
-	if m.form != slotMap {
+	if m.eventsView != slotMap {
 		m.setFocus(stepPane)
 		return nil
 	}
 	m.setFocus(eventsPane)
 	poll := !m.slots.polling
 	m.slots.polling = true
-	return m.lookAtSlots(true, poll)
+	return m.querySlots(true, poll)
 }
 
 // slotKey passes a key to the slot map. It returns false if the key is for the page.
@@ -65,55 +65,55 @@ func (m *Model) slotKey(msg tea.KeyMsg) (tea.Cmd, bool) {
 	line, taken := m.slots.Key(msg)
 	switch {
 	case !taken && msg.String() == "esc":
-		m.large = false
+		m.projector = false
 		return m.toggleSlots(), true
 	case !taken:
 		return nil, false
 	case line != "" && m.busy():
-		m.say(i18n.NotPossibleNow.In(m.common.Lang))
+		m.setNotice(i18n.NotPossibleNow.In(m.common.Lang))
 		return nil, true
 	case line != "":
-		return m.line(line), true
+		return m.runLabCommand(line), true
 	}
-	return m.lookAtSlots(false, false), true
+	return m.querySlots(false, false), true
 }
 
-// lookAtSlots asks the nodes for what the slot map shows. With poll it repeats this as long as the pane
+// querySlots asks the nodes for what the slot map shows. With poll it repeats this as long as the pane
 // is open.
-func (m *Model) lookAtSlots(fresh, poll bool) tea.Cmd {
-	if m.session == nil || m.form != slotMap || m.phase == closing {
+func (m *Model) querySlots(fresh, poll bool) tea.Cmd {
+	if m.session == nil || m.eventsView != slotMap || m.phase == closing {
 		m.slots.polling = m.slots.polling && !poll
 		return nil
 	}
 	q, ask := m.slots.Question(fresh)
-	ask = ask && m.formVisible()
+	ask = ask && m.eventsViewVisible()
 	if !ask && !poll {
 		return nil
 	}
-	gen, s, life := m.gen, m.session, m.life
+	gen, s, life := m.gen, m.session, m.ctx
 	return func() tea.Msg {
-		ctx, cancel := context.WithTimeout(life, lookLimit)
+		ctx, cancel := context.WithTimeout(life, viewTimeout)
 		defer cancel()
 		msg := slotsMsg{poll: poll}
 		if ask {
 			msg.answer = q.Ask(ctx, s.Probe)
 		}
-		return stamped{gen, msg}
+		return sessionMsg{gen, msg}
 	}
 }
 
-func (m *Model) slotsSeen(msg slotsMsg) tea.Cmd {
+func (m *Model) handleSlots(msg slotsMsg) tea.Cmd {
 	m.slots.Take(msg.answer)
 	if !msg.poll {
 		return nil
 	}
 	gen := m.gen
-	return m.common.Later(tea.Tick(slotsEvery, func(time.Time) tea.Msg { return stamped{gen, slotsPollMsg{}} }))
+	return m.common.Later(tea.Tick(slotsPollInterval, func(time.Time) tea.Msg { return sessionMsg{gen, slotsPollMsg{}} }))
 }
 
 func (m *Model) slotsPoll() tea.Cmd {
-	m.slots.looks++
-	return m.lookAtSlots(m.slots.looks%slotsFresh == 0, true)
+	m.slots.pollCount++
+	return m.querySlots(m.slots.pollCount%slotsMaxAge == 0, true)
 }
 
 // slotsHint returns the key that opens the slot map, if the lesson has a cluster.

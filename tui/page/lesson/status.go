@@ -12,7 +12,7 @@ import (
 // Status returns where the learner is.
 func (m *Model) Status() page.Status {
 	s := page.Status{Lesson: m.ex, Step: m.at, Typos: m.state().typos, Busy: m.busy(), Blocked: m.inTrouble()}
-	if m.phase == unstarted {
+	if m.phase == startFailed {
 		s.NoLab = m.err
 	}
 	if i := slices.IndexFunc(m.state().results, func(r kit.Result) bool { return !r.OK }); i >= 0 && i < len(m.step().Checks) {
@@ -25,12 +25,12 @@ func (m *Model) Status() page.Status {
 	return s
 }
 
-// typo matches the errors of mistyped commands. Other errors, such as MOVED, are often what a lesson is about.
-var typo = regexp.MustCompile(`^\(error\) ERR (unknown (sub)?command|wrong number of arguments|syntax error)`)
+// typoPattern matches the errors of mistyped commands. Other errors, such as MOVED, are often what a lesson is about.
+var typoPattern = regexp.MustCompile(`^\(error\) ERR (unknown (sub)?command|wrong number of arguments|syntax error)`)
 
 // countTypos counts the commands in a row that were not understood.
 func (m *Model) countTypos(msg console.DoneMsg) {
-	if typo.MatchString(msg.Output) {
+	if typoPattern.MatchString(msg.Output) {
 		m.state().typos++
 	} else {
 		m.state().typos = 0

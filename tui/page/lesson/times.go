@@ -17,12 +17,12 @@ import (
 func (m *Model) openTime() {
 	lang := m.common.Lang
 	if m.session == nil {
-		m.say(i18n.NotPossibleNow.In(lang))
+		m.setNotice(i18n.NotPossibleNow.In(lang))
 		return
 	}
 	clock, ok := m.session.Clock()
 	if !ok {
-		m.say(i18n.TimeNotHere.In(lang))
+		m.setNotice(i18n.TimeNotHere.In(lang))
 		return
 	}
 	pause := i18n.TimePause.In(lang)
@@ -45,13 +45,13 @@ func (m *Model) openTime() {
 	}
 	menu := widget.NewMenu(i18n.TimeTitle.In(lang), items)
 	menu.Hint = i18n.TimeMenuHint.In(lang)
-	m.push(menu, func(i int) tea.Cmd {
+	m.pushMenu(menu, func(i int) tea.Cmd {
 		m.menus = nil
 		label := items[i].Label
 		// A step of the clock fires timers and may take a moment, so it must not run in Update.
 		gen, act := m.gen, acts[i]
-		m.say(i18n.Applied.In(lang) + " " + label)
-		return func() tea.Msg { act(); return stamped{gen, nil} }
+		m.setNotice(i18n.Applied.In(lang) + " " + label)
+		return func() tea.Msg { act(); return sessionMsg{gen, nil} }
 	})
 }
 

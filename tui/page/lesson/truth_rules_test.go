@@ -31,10 +31,10 @@ const downAfter = 2 * time.Second
 
 // truth is what really happened in a lab. It shares no code with the panes.
 type truth struct {
-	tb      testing.TB
-	lab     *lab.Lab
-	checked map[string]int  // how often each rule had something to check
-	broken  map[string]bool // the rules that have failed, so that each is reported once
+	tb        testing.TB
+	lab       *lab.Lab
+	runChecks map[string]int  // how often each rule had something to check
+	broken    map[string]bool // the rules that have failed, so that each is reported once
 
 	masters   map[string]bool      // the masters in office
 	follows   map[string]string    // by replica, its master
@@ -52,7 +52,7 @@ type candidacy struct {
 }
 
 func newTruth(t testing.TB, l *lab.Lab, checked map[string]int) truth {
-	x := truth{tb: t, lab: l, checked: checked, broken: map[string]bool{}, masters: map[string]bool{}, follows: map[string]string{},
+	x := truth{tb: t, lab: l, runChecks: checked, broken: map[string]bool{}, masters: map[string]bool{}, follows: map[string]string{},
 		epochs: map[uint64]bool{0: true}, wasLost: map[string]bool{}, elections: map[string]candidacy{}}
 	for _, n := range l.Nodes() {
 		if n.Spec().Role() == lab.Master {
@@ -64,7 +64,7 @@ func newTruth(t testing.TB, l *lab.Lab, checked map[string]int) truth {
 
 // want reports a frame that breaks a rule.
 func (x *truth) want(ok bool, rule string, f lesson.Frame, format string, args ...any) {
-	x.checked[rule]++
+	x.runChecks[rule]++
 	if !ok && !x.broken[rule] {
 		x.broken[rule] = true
 		panes := slices.Concat(f.Picture, []string{f.Title}, f.Failovers, f.Program, []string{f.Status})

@@ -76,7 +76,7 @@ func playSeed(t *testing.T, seed uint64, checked map[string]int) {
 type player struct {
 	*driver
 	truth
-	news <-chan lab.Event
+	newEvents <-chan lab.Event
 }
 
 func newPlayer(t *testing.T, kind string, seed uint64, checked map[string]int) *player {
@@ -118,10 +118,10 @@ func (p *player) watch(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		select {
 		case <-time.After(min(400*time.Millisecond, time.Until(end))):
-		case <-p.news:
+		case <-p.newEvents:
 			synctest.Wait()
-			for len(p.news) > 0 {
-				<-p.news
+			for len(p.newEvents) > 0 {
+				<-p.newEvents
 			}
 			p.m.Receive()
 			p.checkMoment(p.m.Frame())

@@ -15,12 +15,12 @@ import (
 	"redislab/tui/page"
 )
 
-// enough is how many letters must match the beginning of a command. Keys that are pressed in quick succession hardly ever do.
-const enough = 3
+// minPrefixLen is how many letters must match the beginning of a command. Keys that are pressed in quick succession hardly ever do.
+const minPrefixLen = 3
 
-// hesitation is the pause after which letters no longer belong together. Otherwise p, f and c, each meant as a key, would read like
+// typingGap is the pause after which letters no longer belong together. Otherwise p, f and c, each meant as a key, would read like
 // PFCOUNT.
-const hesitation = 2 * time.Second
+const typingGap = 2 * time.Second
 
 // undo records what a letter may change before it turns out to belong to a command.
 type undo struct {
@@ -32,22 +32,22 @@ type undo struct {
 // mistyped detects a command that is typed while letters are keys. It moves the command to the console and undoes what the first letters
 // did: it closes a menu that they opened, does not count a hint, and restores the language and the mode.
 func (m *Model) mistyped(msg tea.KeyMsg) (cmd tea.Cmd, taken bool) {
-	if msg.Type != tea.KeyRunes || len(msg.Runes) != 1 || m.phase == closing || m.Typing() && !m.lookingOn() || m.session == nil {
+	if msg.Type != tea.KeyRunes || len(msg.Runes) != 1 || m.phase == closing || m.Typing() && !m.watchingConsole() || m.session == nil {
 		m.letters = ""
 		return nil, false
 	}
-	if m.letters == "" || time.Since(m.lastLetter) > hesitation {
+	if m.letters == "" || time.Since(m.lastLetter) > typingGap {
 		m.letters, m.undo = "", nil
 	}
-	m.undo = append(m.undo, undo{mode: m.mode, asked: m.state().help.asked})
-	m.undo = m.undo[max(0, len(m.undo)-enough):] // earlier letters were meant as keys
+	m.undo = append(m.undo, undo{mode: m.mode, asked: m.state().effort.asked})
+	m.undo = m.undo[max(0, len(m.undo)-minPrefixLen):] // earlier letters were meant as keys
 	m.lastLetter = time.Now()
 	m.letters += string(msg.Runes)
 	last := m.letters
-	if runes := []rune(last); len(runes) > enough {
-		last = string(runes[len(runes)-enough:])
+	if runes := []rune(last); len(runes) > minPrefixLen {
+		last = string(runes[len(runes)-minPrefixLen:])
 	}
-	if msg.Runes[0] != '@' && (len([]rune(last)) < enough || !m.console.IsCommand(last)) {
+	if msg.Runes[0] != '@' && (len([]rune(last)) < minPrefixLen || !m.console.IsCommand(last)) {
 		return nil, false
 	}
 	if msg.Runes[0] == '@' {
@@ -56,12 +56,12 @@ func (m *Model) mistyped(msg tea.KeyMsg) (cmd tea.Cmd, taken bool) {
 	m.menus, m.letters = nil, ""
 	m.setFocus(consolePane)
 	m.console.SetLine(last)
-	m.say(i18n.TypeInConsole.In(m.common.Lang))
-	return m.undone(), true
+	m.setNotice(i18n.TypeInConsole.In(m.common.Lang))
+	return m.applyUndo(), true
 }
 
-// undone reverts what the first letters did.
-func (m *Model) undone() tea.Cmd {
+// applyUndo reverts what the first letters did.
+func (m *Model) applyUndo() tea.Cmd {
 	var cmds []tea.Cmd
 	before, lang := m.undo[0], false
 	for _, u := range m.undo {
@@ -70,8 +70,8 @@ func (m *Model) undone() tea.Cmd {
 	if lang {
 		cmds = append(cmds, page.Send(page.SwitchLang{}))
 	}
-	changed := m.state().help.asked != before.asked
-	m.state().help.asked = before.asked
+	changed := m.state().effort.asked != before.asked
+	m.state().effort.asked = before.asked
 	if m.mode != before.mode && !m.busy() && m.phase != acting && m.phase != failed { // in these phases the learner's turn has already begun in the new mode
 		m.mode, m.keys, changed = before.mode, keysFor(m.common, m.ex, before.mode), true
 		cmds = append(cmds, page.Send(page.SetMode{Mode: m.mode}))
@@ -82,8 +82,8 @@ func (m *Model) undone() tea.Cmd {
 	return tea.Batch(cmds...)
 }
 
-// withC restores the first letter of a command if that letter opened the console: "c", then "onfig".
-func (m *Model) withC() {
+// restoreFirstLetter restores the first letter of a command if that letter opened the console: "c", then "onfig".
+func (m *Model) restoreFirstLetter() {
 	line := m.console.Line()
 	switch {
 	case !m.openedByC || len(line) < 2:
@@ -107,11 +107,11 @@ func (m *Model) Interrupt() tea.Cmd {
 		m.menus = nil
 	case m.session == nil || m.phase == finished:
 		return m.leave()
-	case m.focus != consolePane || m.lookingOn(): // it asks even where q does not, because the key may have been meant for something else
+	case m.focus != consolePane || m.watchingConsole(): // it asks even where q does not, because the key may have been meant for something else
 		m.askToLeave()
 	case m.console.Interrupt():
 	case m.console.Empty():
-		m.say(i18n.LineEmpty.In(m.common.Lang))
+		m.setNotice(i18n.LineEmpty.In(m.common.Lang))
 	default:
 		m.console.SetLine("")
 	}
@@ -121,22 +121,22 @@ func (m *Model) Interrupt() tea.Cmd {
 // namesMsg lists the commands that the lab's nodes know.
 type namesMsg []string
 
-// learnNames asks a node for its command names. They serve completion, and help to detect commands typed outside the console.
-func (m *Model) learnNames() tea.Cmd {
-	gen, s, life := m.gen, m.session, m.life
+// fetchCommandNames asks a node for its command names. They serve completion, and help to detect commands typed outside the console.
+func (m *Model) fetchCommandNames() tea.Cmd {
+	gen, s, life := m.gen, m.session, m.ctx
 	nodes := m.plan.Nodes
 	return func() tea.Msg {
-		ctx, cancel := context.WithTimeout(life, lookLimit)
+		ctx, cancel := context.WithTimeout(life, viewTimeout)
 		defer cancel()
 		for _, n := range nodes { // use the first node that is up and keeps data
 			if n.Sentinel {
 				continue
 			}
-			if names := texts(answer(ctx, s, n.ID, "COMMAND", "LIST")); len(names) > 0 {
+			if names := replyStrings(listReply(ctx, s, n.ID, "COMMAND", "LIST")); len(names) > 0 {
 				if slices.ContainsFunc(nodes, func(n lab.NodeSpec) bool { return n.Sentinel }) {
 					names = append(names, "sentinel") // nodes with data don't list it
 				}
-				return stamped{gen, namesMsg(names)}
+				return sessionMsg{gen, namesMsg(names)}
 			}
 		}
 		return nil
@@ -146,20 +146,20 @@ func (m *Model) learnNames() tea.Cmd {
 // maxKeys is how many keys SCAN examines to find matching ones.
 const maxKeys = "10000"
 
-// keysAt lists a node's keys that begin with prefix.
-func keysAt(ctx context.Context, s Session, node, prefix string) []string {
-	ctx, cancel := context.WithTimeout(ctx, lookLimit)
+// scanKeys lists a node's keys that begin with prefix.
+func scanKeys(ctx context.Context, s Session, node, prefix string) []string {
+	ctx, cancel := context.WithTimeout(ctx, viewTimeout)
 	defer cancel()
 	literal := strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`).Replace(prefix)
-	found := answer(ctx, s, node, "SCAN", "0", "MATCH", literal+"*", "COUNT", maxKeys)
+	found := listReply(ctx, s, node, "SCAN", "0", "MATCH", literal+"*", "COUNT", maxKeys)
 	if len(found) != 2 { // a cursor and the keys
 		return nil
 	}
-	return texts(found[1].Items)
+	return replyStrings(found[1].Items)
 }
 
-// answer returns the items of a node's reply, or nil if the reply is no list.
-func answer(ctx context.Context, s Session, node string, command ...string) []resp.Value {
+// listReply returns the items of a node's reply, or nil if the reply is no list.
+func listReply(ctx context.Context, s Session, node string, command ...string) []resp.Value {
 	replies, err := s.Probe(ctx, node, command)
 	if err != nil || len(replies) != 1 {
 		return nil
@@ -167,7 +167,7 @@ func answer(ctx context.Context, s Session, node string, command ...string) []re
 	return replies[0].Items
 }
 
-func texts(list []resp.Value) (out []string) {
+func replyStrings(list []resp.Value) (out []string) {
 	for _, v := range list {
 		out = append(out, v.Text)
 	}

@@ -16,12 +16,12 @@ import (
 func (m *Model) View() string {
 	c := m.common
 	r := m.layout()
-	m = m.asShown()
+	m = m.atHeldFrame()
 	lines := []string{m.header()}
 	if m.pager != nil {
 		lines = append(lines, m.pager.View(c.Theme)...)
-	} else if m.large && m.phase != predicting { // the learner has to read the question
-		lines = append(lines, m.wall()...)
+	} else if m.projector && m.phase != predicting { // the learner has to read the question
+		lines = append(lines, m.projectorView()...)
 	} else if r.wide {
 		lines = append(lines, m.wide(r)...)
 	} else {
@@ -69,9 +69,9 @@ func (m *Model) wide(r layout) []string {
 	}
 	lines := append(m.picture(r.topo), widget.Beside(framed(stepPane), framed(checksPane))...)
 	switch {
-	case m.bothBelow():
+	case m.consoleBesideEvents():
 		return append(lines, widget.Beside(framed(consolePane), framed(eventsPane))...)
-	case m.formVisible():
+	case m.eventsViewVisible():
 		return append(lines, framed(eventsPane)...)
 	}
 	return append(lines, framed(consolePane)...)
@@ -88,15 +88,15 @@ func (m *Model) title(p pane) string {
 	case p == checksPane && m.hasProgram():
 		return i18n.Program.In(lang)
 	case p == checksPane:
-		return i18n.Checks.In(lang) + " " + m.tally()
+		return i18n.Checks.In(lang) + " " + m.checkCount()
 	case p == consolePane:
 		return i18n.Console.In(lang)
 	}
-	return m.formTitle()
+	return m.eventsViewTitle()
 }
 
-// tally returns how many checks hold: "2/3".
-func (m *Model) tally() string {
+// checkCount returns how many checks hold: "2/3".
+func (m *Model) checkCount() string {
 	ok := 0
 	for _, r := range m.state().results {
 		if r.OK {
@@ -118,7 +118,7 @@ func (m *Model) tally() string {
 func (m *Model) tabs(width int, note string) string {
 	t := m.common.Theme
 	line, cells := t.Focus.Render("┏"), 1
-	for p := range m.panes() {
+	for p := range m.visiblePaneCount() {
 		name := " " + m.title(p) + " "
 		if p == m.focus {
 			line += t.Focus.Render("━") + t.Selected.Render("["+m.title(p)+"]")
@@ -173,7 +173,7 @@ func (m *Model) footer() string {
 	if m.director.held && len(m.menus) == 0 && m.console.Empty() {
 		return m.common.Footer(election...)
 	}
-	if m.focus == consolePane && len(m.menus) == 0 && !m.lookingOn() {
+	if m.focus == consolePane && len(m.menus) == 0 && !m.watchingConsole() {
 		hints := m.consoleHints()
 		if m.console.Empty() {
 			hints = slices.Insert(hints, 1, election...)
@@ -187,9 +187,9 @@ func (m *Model) footer() string {
 		return m.common.Footer(m.slotHints()...)
 	}
 	if m.busy() {
-		return m.common.Footer(slices.Concat(m.busyHints(), election, m.formHints(), m.slotsHint(), []key.Binding{help})...) // a failover is best watched while it happens
+		return m.common.Footer(slices.Concat(m.busyHints(), election, m.eventsViewHints(), m.slotsHint(), []key.Binding{help})...) // a failover is best watched while it happens
 	}
-	if m.phase == unstarted {
+	if m.phase == startFailed {
 		return m.common.Footer(k.Hint(lang, page.Primary, i18n.Retry.In(lang)), k.Hint(lang, page.GoBack, ""), help)
 	}
 	if m.ex.Shown { // keep the footer short, so that the learner watches the picture
@@ -208,16 +208,16 @@ func (m *Model) stepHints(election []key.Binding) (hints []key.Binding) {
 	if label := m.primaryLabel(); label != "" {
 		hints = append(hints, k.Hint(lang, page.Primary, label))
 	}
-	if m.phase == predicting && m.reading == m.at && m.focus == stepPane {
-		hints = append(hints, widget.Hint("↑↓", map[bool]string{true: i18n.ScrollKeys.In(lang), false: i18n.Choose.In(lang)}[m.textBelow()]))
+	if m.phase == predicting && m.readingStep == m.at && m.focus == stepPane {
+		hints = append(hints, widget.Hint("↑↓", map[bool]string{true: i18n.ScrollKeys.In(lang), false: i18n.Choose.In(lang)}[m.hasTextBelow()]))
 	}
-	hints = slices.Concat(hints, election, m.formHints())
+	hints = slices.Concat(hints, election, m.eventsViewHints())
 	if _, more := m.console.Next(); more && m.phase == acting && !m.mustReset() { // there is still something to type first
 		hints = append([]key.Binding{k.Hint(lang, page.OpenConsole, "")}, hints...)
 	} else {
 		hints = append(hints, k.Hint(lang, page.OpenConsole, ""))
 	}
-	if (m.phase == acting || m.phase == failed) && m.hidden() {
+	if (m.phase == acting || m.phase == failed) && m.solutionHidden() {
 		hints = append(hints, k.Hint(lang, page.AskHint, ""))
 	}
 	if m.ex.Searchable && m.phase == acting {
@@ -274,14 +274,14 @@ func (m *Model) consoleHints() []key.Binding {
 // primaryLabel says what enter does now, or returns "" if it does nothing.
 func (m *Model) primaryLabel() string {
 	lang := m.common.Lang
-	if m.reading != m.at || m.phase == predicting && !m.mustReset() && !m.questionSeen() {
+	if m.readingStep != m.at || m.phase == predicting && !m.mustReset() && !m.questionSeen() {
 		return fmt.Sprintf(i18n.BackToStep.In(lang), m.at+1)
 	}
 	if m.mustReset() {
 		return i18n.RestartStep.In(lang)
 	}
 	switch m.phase {
-	case unstarted:
+	case startFailed:
 		return i18n.Retry.In(lang)
 	case predicting:
 		return i18n.Answer.In(lang)
@@ -289,7 +289,7 @@ func (m *Model) primaryLabel() string {
 		if m.learnersTurn() {
 			return i18n.BeginStep.In(lang)
 		}
-		if m.onlyLooks() {
+		if m.isReadOnlyStep() {
 			return i18n.Check.In(lang)
 		}
 		return i18n.RunStep.In(lang)

@@ -12,8 +12,8 @@ import (
 // The view for a wall is for many people who watch from far away. It shows large nodes, one number and one sentence. All keys still
 // work; those for a pane bring the panes back.
 
-// wall draws the page in this view.
-func (m *Model) wall() []string {
+// projectorView draws the page in this view.
+func (m *Model) projectorView() []string {
 	c := m.common
 	v, w, h := m.view, c.Width-2, c.Height-chromeTop-chromeBottom
 	if len(v.Nodes) == 0 {

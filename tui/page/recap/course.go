@@ -23,8 +23,8 @@ type Course struct {
 	CanRun   func(kit.Exercise) bool
 }
 
-// taken is a lesson of the path with what the learner did in it.
-type taken struct {
+// pathLessons is a lesson of the path with what the learner did in it.
+type pathLessons struct {
 	kit.Exercise
 	finished    bool
 	passed      []kit.Step
@@ -42,8 +42,8 @@ type prediction struct {
 
 func (p *prediction) wrong() bool { return p.guess != p.answer }
 
-// missed lists the wrong predictions in some lessons.
-func missed(lessons ...taken) (all []*prediction) {
+// wrongPredictions lists the wrong predictions in some lessons.
+func wrongPredictions(lessons ...pathLessons) (all []*prediction) {
 	for _, l := range lessons {
 		for _, p := range l.predictions {
 			if p.wrong() {
@@ -58,10 +58,10 @@ func (c Course) finished(id string) bool {
 	return slices.ContainsFunc(kit.Modes(), func(mode kit.Mode) bool { return c.Progress.Finished(id, string(mode)) })
 }
 
-// taken lists the lessons of the path that can run here or that the learner has begun.
-func (c Course) taken() (all []taken) {
+// pathLessons lists the lessons of the path that can run here or that the learner has begun.
+func (c Course) pathLessons() (all []pathLessons) {
 	for _, ex := range c.Path {
-		l, attempts := taken{Exercise: ex, finished: c.finished(ex.ID)}, c.Progress.Attempts(ex.ID)
+		l, attempts := pathLessons{Exercise: ex, finished: c.finished(ex.ID)}, c.Progress.Attempts(ex.ID)
 		for _, step := range ex.Steps {
 			if slices.ContainsFunc(kit.Modes(), func(mode kit.Mode) bool { return c.Progress.Passed(ex.ID, string(mode), step.Name) }) {
 				l.passed = append(l.passed, step)
@@ -88,21 +88,21 @@ func firstPrediction(ex kit.Exercise, step kit.Step, attempts []state.Attempt) *
 	return nil
 }
 
-// reason says how a suggested lesson relates to a lesson of the path.
-type reason int
+// relation says how a suggested lesson relates to a lesson of the path.
+type relation int
 
 const (
-	onPath    reason = iota // it is an unfinished lesson of the path
-	buildsOn                // it names that lesson in its After
-	leadsUpTo               // that lesson names it in its After
-	sameTopic               // both are in one chapter
+	onPath    relation = iota // it is an unfinished lesson of the path
+	buildsOn                  // it names that lesson in its After
+	leadsUpTo                 // that lesson names it in its After
+	sameTopic                 // both are in one chapter
 )
 
 // suggestion is a lesson to take next.
 type suggestion struct {
 	lesson kit.Exercise
-	reason reason
-	from   taken
+	reason relation
+	from   pathLessons
 }
 
 const (
@@ -112,7 +112,7 @@ const (
 
 // suggest chooses the lessons to take next: the rest of the path, then lessons related to those with the most wrong predictions,
 // then one lesson from each further chapter that builds on a finished lesson.
-func (c Course) suggest(path []taken) (all []suggestion) {
+func (c Course) suggest(path []pathLessons) (all []suggestion) {
 	addOne := func(candidates []suggestion, same func(a, b kit.Exercise) bool) {
 		for _, s := range candidates {
 			if !slices.ContainsFunc(all, func(have suggestion) bool { return same(have.lesson, s.lesson) }) {
@@ -126,9 +126,9 @@ func (c Course) suggest(path []taken) (all []suggestion) {
 			all = append(all, suggestion{l.Exercise, onPath, l})
 		}
 	}
-	weak := slices.DeleteFunc(slices.Clone(path), func(l taken) bool { return len(missed(l)) == 0 })
+	weak := slices.DeleteFunc(slices.Clone(path), func(l pathLessons) bool { return len(wrongPredictions(l)) == 0 })
 	slices.Reverse(weak) // among equals, the later lessons lead further
-	slices.SortStableFunc(weak, func(a, b taken) int { return len(missed(b)) - len(missed(a)) })
+	slices.SortStableFunc(weak, func(a, b pathLessons) int { return len(wrongPredictions(b)) - len(wrongPredictions(a)) })
 	curriculum := exercises.All()
 	for _, l := range slices.Concat(weak, weak) { // each gets one suggestion before any gets a second
 		addOne(c.related(l, curriculum), func(a, b kit.Exercise) bool { return a.ID == b.ID })
@@ -144,7 +144,7 @@ func (c Course) suggest(path []taken) (all []suggestion) {
 
 // related lists the open lessons off the path that relate to l, the closest first. On the path a lesson has no After, so that comes
 // from the curriculum.
-func (c Course) related(l taken, curriculum []kit.Exercise) (all []suggestion) {
+func (c Course) related(l pathLessons, curriculum []kit.Exercise) (all []suggestion) {
 	var before []string
 	if i := slices.IndexFunc(curriculum, func(ex kit.Exercise) bool { return ex.ID == l.ID }); i >= 0 {
 		before = curriculum[i].After

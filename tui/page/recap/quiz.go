@@ -18,9 +18,9 @@ type quiz struct {
 	right     int
 }
 
-// askAgain starts a quiz with the questions that the learner has not corrected yet, or with all missed ones if none is left.
-func (m *Model) askAgain() {
-	all := missed(m.lessons...)
+// startQuiz starts a quiz with the questions that the learner has not corrected yet, or with all missed ones if none is left.
+func (m *Model) startQuiz() {
+	all := wrongPredictions(m.lessons...)
 	if len(all) == 0 {
 		m.notice = i18n.RecapNothingMissed.In(m.common.Lang)
 		return

@@ -29,7 +29,7 @@ const (
 type Model struct {
 	common  *page.Common
 	keys    page.KeyMap
-	lessons []taken
+	lessons []pathLessons
 	next    []suggestion
 	save    func(markdown string) (file string, err error)
 
@@ -42,7 +42,7 @@ type Model struct {
 
 // New returns the page. save writes a new file and returns its name.
 func New(c *page.Common, course Course, save func(markdown string) (file string, err error)) *Model {
-	lessons := course.taken()
+	lessons := course.pathLessons()
 	return &Model{common: c, keys: page.RecapKeys(), lessons: lessons, next: course.suggest(lessons), save: save}
 }
 
@@ -65,7 +65,7 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	case page.SaveRecap:
 		m.saveFile()
 	case page.AskAgain:
-		m.askAgain()
+		m.startQuiz()
 	case page.ToggleLang:
 		return page.Send(page.SwitchLang{})
 	case page.ShowHelp:

@@ -39,7 +39,7 @@ func (m *Model) titles() [partCount]string {
 
 func (m *Model) blocks(part int) []block {
 	lang := m.common.Lang
-	blocks := [...]func() []block{m.seen, m.missed, m.incident, m.suggested}[part]()
+	blocks := [...]func() []block{m.seenBlocks, m.missedBlocks, m.incidentBlocks, m.suggestionBlocks}[part]()
 	if len(blocks) > 0 {
 		return blocks
 	}
@@ -57,7 +57,7 @@ func (m *Model) score() string {
 	}
 	text := fmt.Sprintf(i18n.LessonsDone.In(m.common.Lang), finished, len(m.lessons))
 	if predicted > 0 {
-		text += " · " + fmt.Sprintf(i18n.RecapScore.In(m.common.Lang), predicted-len(missed(m.lessons...)), predicted)
+		text += " · " + fmt.Sprintf(i18n.RecapScore.In(m.common.Lang), predicted-len(wrongPredictions(m.lessons...)), predicted)
 	}
 	return text
 }
@@ -73,7 +73,7 @@ func (m *Model) Markdown() string {
 				fmt.Fprintf(&b, "\n### %s\n", bl.heading)
 			}
 			for i, it := range bl.items {
-				if bl.apart(i) || i == 0 {
+				if bl.needsBlankLine(i) || i == 0 {
 					b.WriteString("\n")
 				}
 				b.WriteString(map[string]string{bullet: "- ", arrow: "  → ", rightMark: "- ✓ ", wrongMark: "- ✗ "}[it.mark] + it.text + "\n")
@@ -83,11 +83,13 @@ func (m *Model) Markdown() string {
 	return b.String()
 }
 
-// apart reports whether Markdown needs a blank line above an item.
-func (b block) apart(i int) bool { return i > 0 && (b.items[i].mark == "" || b.items[i-1].mark == "") }
+// needsBlankLine reports whether Markdown needs a blank line above an item.
+func (b block) needsBlankLine(i int) bool {
+	return i > 0 && (b.items[i].mark == "" || b.items[i-1].mark == "")
+}
 
-// seen has a block for each lesson that was begun: the passed steps, and how each question turned out.
-func (m *Model) seen() (all []block) {
+// seenBlocks has a block for each lesson that was begun: the passed steps, and how each question turned out.
+func (m *Model) seenBlocks() (all []block) {
 	lang := m.common.Lang
 	for _, l := range m.lessons {
 		if len(l.passed) == 0 {
@@ -115,9 +117,9 @@ func (m *Model) seen() (all []block) {
 	return all
 }
 
-func (m *Model) missed() (all []block) {
+func (m *Model) missedBlocks() (all []block) {
 	lang := m.common.Lang
-	for _, p := range missed(m.lessons...) {
+	for _, p := range wrongPredictions(m.lessons...) {
 		b := block{p.lesson.Title.In(m.common.Lang), append([]item{{text: m.text(p.lesson, p.question.Text)}}, m.verdict(p, p.guess)...)}
 		if p.corrected {
 			b.heading = fmt.Sprintf(i18n.RecapCorrected.In(lang), b.heading)
@@ -136,7 +138,7 @@ func (m *Model) verdict(p *prediction, guess int) (items []item) {
 	return append(items, item{rightMark, fmt.Sprintf(i18n.RecapAnswer.In(lang), m.choice(p, p.answer))}, item{text: m.explanation(p)})
 }
 
-func (m *Model) incident() (all []block) {
+func (m *Model) incidentBlocks() (all []block) {
 	src, err := prose.ReadFile("incident." + string(m.common.Lang) + ".md")
 	if err != nil {
 		panic(err) // cannot happen: the files are embedded in the program
@@ -154,12 +156,12 @@ func (m *Model) incident() (all []block) {
 	return all
 }
 
-func (m *Model) suggested() (all []block) {
+func (m *Model) suggestionBlocks() (all []block) {
 	lang := m.common.Lang
 	for i, next := range m.next {
 		why := i18n.RecapOnPath.In(lang)
-		if format := map[reason]string{buildsOn: i18n.RecapBuildsOn.In(lang), leadsUpTo: i18n.RecapLeadsUpTo.In(lang), sameTopic: i18n.RecapSameTopic.In(lang)}[next.reason]; format != "" {
-			if why = fmt.Sprintf(format, next.from.Title.In(lang)); len(missed(next.from)) > 0 {
+		if format := map[relation]string{buildsOn: i18n.RecapBuildsOn.In(lang), leadsUpTo: i18n.RecapLeadsUpTo.In(lang), sameTopic: i18n.RecapSameTopic.In(lang)}[next.reason]; format != "" {
+			if why = fmt.Sprintf(format, next.from.Title.In(lang)); len(wrongPredictions(next.from)) > 0 {
 				why = fmt.Sprintf(i18n.RecapWhereMissed.In(lang), why)
 			}
 		}
@@ -181,13 +183,13 @@ func (m *Model) text(ex kit.Exercise, t kit.Text) string {
 	return exercises.General(ex, t.In(m.common.Lang))
 }
 
-// addedSentence matches a value that is a whole sentence, which only some runs have. It follows a full stop without a space. In Chinese
+// optionalSentence matches a value that is a whole sentence, which only some runs have. It follows a full stop without a space. In Chinese
 // a figure does so too, but a space follows it.
-var addedSentence = regexp.MustCompile(`(\.)\{val:[^}]*\}|(。)\{val:[^}]*\}(\S|$)`)
+var optionalSentence = regexp.MustCompile(`(\.)\{val:[^}]*\}|(。)\{val:[^}]*\}(\S|$)`)
 
 // explanation returns the explanation of an answer. If the record lacks the run's values, it says what stands in their place.
 func (m *Model) explanation(p *prediction) string {
-	text := addedSentence.ReplaceAllString(cmp.Or(p.explained, p.question.Explain).In(m.common.Lang), "$1$2$3")
+	text := optionalSentence.ReplaceAllString(cmp.Or(p.explained, p.question.Explain).In(m.common.Lang), "$1$2$3")
 	general := exercises.General(p.lesson, text)
 	if strings.Count(general, "X") > strings.Count(text, "X") {
 		general += i18n.RecapValue.In(m.common.Lang)

@@ -40,7 +40,7 @@ func (m *Model) View() string {
 func (m *Model) tabs() string {
 	t, line := m.common.Theme, " "
 	for part, title := range m.titles() {
-		if n := len(missed(m.lessons...)); part == missedPart && n > 0 {
+		if n := len(wrongPredictions(m.lessons...)); part == missedPart && n > 0 {
 			title += fmt.Sprintf(" (%d)", n)
 		}
 		if part == m.part {

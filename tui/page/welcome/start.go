@@ -47,9 +47,9 @@ func (m *Start) SelectPath() { m.cluster, m.at = false, "p" }
 // entry is a line of a menu.
 type entry struct {
 	key, label, note string
-	about            string                  // Markdown
+	description      string                  // Markdown
 	preview          func(w, h int) []string // may return fewer than h lines
-	msg              tea.Msg                 // sent to the root, unless it is openCluster or openOwn
+	msg              tea.Msg                 // sent to the root, unless it is openCluster or openExampleTest
 }
 
 type menu struct {
@@ -59,8 +59,8 @@ type menu struct {
 
 // The entries that the start screen opens itself.
 type (
-	openCluster struct{}
-	openOwn     struct{}
+	openCluster     struct{}
+	openExampleTest struct{}
 )
 
 func (m *Start) menus() [2]menu {
@@ -70,7 +70,7 @@ func (m *Start) menus() [2]menu {
 		if err != nil {
 			panic(err) // cannot happen: the names below are valid
 		}
-		return entry{key, label, pictogram(t), about, m.sketch(t), page.Launch{Topology: play.Lively(name)}}
+		return entry{key, label, pictogram(t), about, m.topologyPreview(t), page.Launch{Topology: play.Lively(name)}}
 	}
 	cluster := topology("4", "cluster", i18n.StartCluster.In(lang), i18n.AboutCluster.In(lang))
 	if m.cluster {
@@ -91,19 +91,19 @@ func (m *Start) menus() [2]menu {
 	}
 	cluster.msg = openCluster{}
 	sentinel := topology("3", "sentinel", i18n.StartSentinel.In(lang), i18n.AboutSentinel.In(lang))
-	return [2]menu{{i18n.StartLearn.In(lang), m.learn(sentinel.preview)}, {i18n.StartLaunch.In(lang), []entry{
+	return [2]menu{{i18n.StartLearn.In(lang), m.learnEntries(sentinel.preview)}, {i18n.StartLaunch.In(lang), []entry{
 		topology("1", "single", i18n.StartSingle.In(lang), i18n.AboutSingle.In(lang)),
 		topology("2", "one-to-many", i18n.StartReplicas.In(lang), i18n.AboutReplicas.In(lang)),
 		sentinel, cluster,
 	}}}
 }
 
-// learn returns the entries of the left main menu.
-func (m *Start) learn(demo func(w, h int) []string) (all []entry) {
+// learnEntries returns the entries of the left main menu.
+func (m *Start) learnEntries(demo func(w, h int) []string) (all []entry) {
 	lang := m.common.Lang
 	if ex := m.Resume; ex != nil {
 		about := fmt.Sprintf(i18n.AboutResume.In(lang), ex.Title.In(lang))
-		all = append(all, entry{"c", i18n.StartResume.In(lang), "", about, m.sketch(ex.Topology()), page.OpenLesson{ID: ex.ID}})
+		all = append(all, entry{"c", i18n.StartResume.In(lang), "", about, m.topologyPreview(ex.Topology()), page.OpenLesson{ID: ex.ID}})
 	}
 	lessons := m.course.Path()
 	path := entry{"p", i18n.StartPath.In(lang), i18n.StartHour.In(lang), i18n.AboutPath.In(lang), m.pathList, page.OpenLesson{ID: exercises.PathID}}
@@ -111,7 +111,7 @@ func (m *Start) learn(demo func(w, h int) []string) (all []entry) {
 		path.note = fmt.Sprintf("%d/%d", done, len(lessons))
 	}
 	if m.course.PathDone() {
-		path.label, path.about, path.msg = i18n.RecapTitle.In(lang), i18n.AboutRecap.In(lang), page.OpenRecap{}
+		path.label, path.description, path.msg = i18n.RecapTitle.In(lang), i18n.AboutRecap.In(lang), page.OpenRecap{}
 	}
 	count := 0
 	for _, ch := range m.chapters() {
@@ -121,7 +121,7 @@ func (m *Start) learn(demo func(w, h int) []string) (all []entry) {
 		entry{"d", i18n.StartDemo.In(lang), i18n.StartMinutes.In(lang), i18n.AboutDemo.In(lang), demo, page.OpenDemo{}},
 		path,
 		entry{"a", i18n.StartAll.In(lang), fmt.Sprint(count), i18n.AboutAll.In(lang), m.chapterList, page.OpenList{}},
-		entry{"t", i18n.StartYourService.In(lang), "go test", i18n.AboutYourService.In(lang), func(w, _ int) []string { return snippet(m.common.Theme, w) }, openOwn{}},
+		entry{"t", i18n.StartYourService.In(lang), "go test", i18n.AboutYourService.In(lang), func(w, _ int) []string { return snippet(m.common.Theme, w) }, openExampleTest{}},
 	)
 }
 
@@ -192,8 +192,8 @@ func (m *Start) open(e entry) tea.Cmd {
 	switch e.msg.(type) {
 	case openCluster:
 		m.cluster, m.at = true, ""
-	case openOwn:
-		m.card = &Model{common: m.common, keys: page.WelcomeKeys(), card: own}
+	case openExampleTest:
+		m.card = &Model{common: m.common, keys: page.WelcomeKeys(), card: exampleCard}
 	default:
 		return page.Send(e.msg)
 	}

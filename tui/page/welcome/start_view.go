@@ -118,7 +118,7 @@ func (m *Start) drawMenu(menu menu, cursor, width, rows int) []string {
 func (m *Start) drawPreview(e entry, width, height int) []string {
 	box := widget.Box{Title: e.label, Width: width, Height: height}
 	w, h := box.Inner()
-	lines := m.common.Markdown.Lines(e.about, w)
+	lines := m.common.Markdown.Lines(e.description, w)
 	room := h - len(lines)
 	picture := e.preview(w, room)
 	if len(picture) > room {
@@ -127,8 +127,8 @@ func (m *Start) drawPreview(e entry, width, height int) []string {
 	return box.Render(m.common.Theme, slices.Concat(lines, make([]string, (room-len(picture)+1)/2), centre(picture, w)))
 }
 
-// sketch returns a preview that draws a topology.
-func (m *Start) sketch(t lab.Topology) func(w, h int) []string {
+// topologyPreview returns a preview that draws a topology.
+func (m *Start) topologyPreview(t lab.Topology) func(w, h int) []string {
 	return func(w, h int) []string { return topo.Draw(t.View(), m.common.Theme, m.common.Lang, min(w, 100), h) }
 }
 
@@ -138,8 +138,8 @@ func pictogram(t lab.Topology) string {
 	for _, n := range t.View().Nodes {
 		count[n.Role]++
 	}
-	signs := strings.Repeat("● ", count[lab.Master]) + strings.Repeat("○ ", count[lab.Replica]) + strings.Repeat("◆ ", count[lab.SentinelRole])
-	return strings.TrimSpace(signs)
+	symbols := strings.Repeat("● ", count[lab.Master]) + strings.Repeat("○ ", count[lab.Replica]) + strings.Repeat("◆ ", count[lab.SentinelRole])
+	return strings.TrimSpace(symbols)
 }
 
 func (m *Start) pathList(w, h int) []string {

@@ -11,10 +11,10 @@ import (
 	"redislab/tui/widget"
 )
 
-// ownTest is the source of a working test that learners can copy.
+// exampleTest is the source of a working test that learners can copy.
 //
 //go:embed own_test.go
-var ownTest string
+var exampleTest string
 
 // cardWidth is the widest that text is still easy to read.
 const cardWidth = 84
@@ -36,7 +36,7 @@ func (m *Model) View() string {
 func (m *Model) lines(w int) []string {
 	c, card := m.common, m.section()
 	lines := c.Markdown.Lines(card.Body, w)
-	if m.card == own {
+	if m.card == exampleCard {
 		lines = slices.Concat(lines, []string{""}, snippet(c.Theme, w))
 	}
 	q := card.Question
@@ -66,7 +66,7 @@ func (m *Model) lines(w int) []string {
 
 // snippet draws the test function without the lines above it in the file.
 func snippet(t *widget.Theme, w int) (lines []string) {
-	text := strings.TrimSpace(ownTest[strings.Index(ownTest, "func Test"):])
+	text := strings.TrimSpace(exampleTest[strings.Index(exampleTest, "func Test"):])
 	for l := range strings.SplitSeq(strings.ReplaceAll(text, "\t", "    "), "\n") {
 		lines = append(lines, t.Accent.Render(widget.Cut(l, w)))
 	}

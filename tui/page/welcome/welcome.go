@@ -22,8 +22,8 @@ var prose embed.FS
 
 // The cards.
 const (
-	own = "own" // how to test your own service
-	how = "how" // who types the commands
+	exampleCard = "own" // how to test your own service
+	modeCard    = "how" // who types the commands
 )
 
 // Model is a card.
@@ -37,7 +37,7 @@ type Model struct {
 
 // Ask returns the card that asks how to take lessons, and then opens the lesson.
 func Ask(c *page.Common, next page.OpenLesson) *Model {
-	return &Model{common: c, keys: page.WelcomeKeys(), card: how, next: next}
+	return &Model{common: c, keys: page.WelcomeKeys(), card: modeCard, next: next}
 }
 
 // section returns the current card in the learner's language.

@@ -288,12 +288,12 @@ func (s *Session) Line(_ context.Context, line string) (string, error) {
 
 // Dial implements lesson.Lab. It returns a connection to a node that answers every command.
 func (s *Session) Dial(_ context.Context, addr string) (net.Conn, error) {
-	ours, theirs := net.Pipe()
+	ours, other := net.Pipe()
 	go func() {
-		defer func() { _ = theirs.Close() }()
+		defer func() { _ = other.Close() }()
 		buf := make([]byte, 64<<10)
 		for {
-			n, err := theirs.Read(buf)
+			n, err := other.Read(buf)
 			if err != nil {
 				return
 			}
@@ -301,7 +301,7 @@ func (s *Session) Dial(_ context.Context, addr string) (net.Conn, error) {
 			if s.Reply != nil {
 				reply = s.Reply(string(buf[:n]))
 			}
-			if _, err := io.WriteString(theirs, reply); err != nil {
+			if _, err := io.WriteString(other, reply); err != nil {
 				return
 			}
 		}
