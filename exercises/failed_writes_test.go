@@ -36,9 +36,9 @@ func TestSlotsWithoutMaster(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			inproc.Bubble(t, func(t *testing.T) {
-				run, err := lose(t, tt.solve)
+				run, err := runWriterStep(t, tt.solve)
 				if errors.Is(err, kit.ErrChecks) == tt.holds || !errors.Is(err, kit.ErrChecks) && err != nil {
-					t.Error(err)
+					t.Errorf("error = %v, want the checks to pass: %v", err, tt.holds)
 				}
 				program, err := expect.Program.Get(run)
 				if err != nil {
@@ -49,7 +49,7 @@ func TestSlotsWithoutMaster(t *testing.T) {
 					t.Fatalf("not one outage that is over and began with %q: %+v", clusterkit.SlotNotServed, all)
 				}
 				if tt.holds {
-					mustCount(t, run.Lab.Events(), all[0], clusterkit.NodeTimeout.Or(run, 0))
+					wantNotForgiven(t, run.Lab.Events(), all[0], clusterkit.NodeTimeout.Or(run, 0))
 				}
 			})
 		})
@@ -69,8 +69,8 @@ func awaitOutage(over bool) expect.Action {
 	}
 }
 
-// lose takes a step in which a program sends writes for the slots of node-1 to node-2, which answers MOVED as long as it knows their master.
-func lose(t *testing.T, solve expect.Action) (run *kit.Run, err error) {
+// runWriterStep takes a step in which a program sends writes for the slots of node-1 to node-2, which answers MOVED as long as it knows their master.
+func runWriterStep(t *testing.T, solve expect.Action) (run *kit.Run, err error) {
 	program := func(_ context.Context, r *kit.Run) error {
 		run = r
 		seen := r.Lab.Observe()
@@ -88,8 +88,8 @@ func lose(t *testing.T, solve expect.Action) (run *kit.Run, err error) {
 	return run, err
 }
 
-// mustCount changes an outage of the moment between two owners, so that something else must have caused it. None of these may be forgiven.
-func mustCount(t *testing.T, events []lab.Event, moment lab.Outage, timeout time.Duration) {
+// wantNotForgiven changes an outage of the moment between two owners, so that something else must have caused it. None of these may be forgiven.
+func wantNotForgiven(t *testing.T, events []lab.Event, moment lab.Outage, timeout time.Duration) {
 	t.Helper()
 	for name, change := range map[string]func(*lab.Outage){
 		"it began before the failover":         func(o *lab.Outage) { o.From = o.From.Add(-timeout) },
@@ -103,7 +103,7 @@ func mustCount(t *testing.T, events []lab.Event, moment lab.Outage, timeout time
 		other := moment
 		change(&other)
 		if clusterkit.IsHandoverGap(events, other, timeout) {
-			t.Errorf("%s, and it is forgiven: %+v", name, other)
+			t.Errorf("%s, and it is forgiven: %+v, want clusterkit.IsHandoverGap(events, other, timeout) = false", name, other)
 		}
 	}
 	if moment.From = moment.From.Add(-timeout / 4); !clusterkit.IsHandoverGap(events, moment, timeout) {

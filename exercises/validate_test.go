@@ -11,13 +11,13 @@ import (
 	"redislab/exercises/own"
 )
 
-func TestCurriculumIsSound(t *testing.T) {
+func TestCurriculumIsValid(t *testing.T) {
 	for _, err := range kit.Validate(exercises.All()) {
 		t.Error(err)
 	}
 }
 
-func TestExamplesAreSound(t *testing.T) {
+func TestExamplesAreValid(t *testing.T) {
 	examples := own.Read(own.Examples(), "examples")
 	for _, m := range examples.Mistakes {
 		t.Error(m)
@@ -26,11 +26,11 @@ func TestExamplesAreSound(t *testing.T) {
 		t.Error(err)
 	}
 	if len(examples.Chapter.Lessons) != 2 {
-		t.Errorf("%d examples", len(examples.Chapter.Lessons))
+		t.Errorf("%d examples, want 2", len(examples.Chapter.Lessons))
 	}
 }
 
-func TestEveryItemHasAHome(t *testing.T) {
+func TestEveryItemHasALesson(t *testing.T) {
 	if missing := kit.Uncovered(exercises.All(), 1, kit.MaxItem); len(missing) > 0 {
 		t.Errorf("no lesson for %v", missing)
 	}
@@ -46,7 +46,7 @@ func TestItemsMatchTheLessons(t *testing.T) {
 	}
 	for _, ex := range exercises.All() {
 		if got := exercises.ItemsOf(ex); len(got) != len(ex.Items) {
-			t.Errorf("%s: %d of its items %v are described", ex.ID, len(got), ex.Items)
+			t.Errorf("%s: %d of its items %v are described, want len(ex.Items)", ex.ID, len(got), ex.Items)
 		}
 		for _, n := range ex.Items {
 			delete(known, n)
@@ -91,9 +91,9 @@ func TestRepairsHavePitfalls(t *testing.T) {
 	}
 }
 
-// TestRecordsStillFit checks that lessons, steps and choices keep their names, because users' saved progress and records contain
+// TestStoredRecordsMatchLessons checks that lessons, steps and choices keep their names, because users' saved progress and records contain
 // them.
-func TestRecordsStillFit(t *testing.T) {
+func TestStoredRecordsMatchLessons(t *testing.T) {
 	text, err := os.ReadFile("testdata/recorded.txt")
 	if err != nil {
 		t.Fatal(err)

@@ -24,7 +24,7 @@ func createLesson() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "count",
-				Was:      []kit.Former{{Lesson: "cluster/plan", Step: "count"}},
+				Was:      []kit.FormerStep{{Lesson: "cluster/plan", Step: "count"}},
 				Answer:   answerWhatFiveNodesMake,
 				Commands: []kit.Cmd{kit.AtLab("plan 1 a b c a b")},
 				Look:     []kit.Cmd{kit.AtLab("plan 1 a b c a"), kit.AtLab("plan 0 a b"), kit.AtLab("plan 1 a b c a b c")},
@@ -32,7 +32,7 @@ func createLesson() kit.Exercise {
 			},
 			{
 				Name:     "roles",
-				Was:      []kit.Former{{Lesson: "cluster/plan", Step: "roles"}},
+				Was:      []kit.FormerStep{{Lesson: "cluster/plan", Step: "roles"}},
 				Answer:   answerWhichBecomeMasters,
 				Commands: []kit.Cmd{kit.AtLab("plan 1")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES")},
@@ -44,7 +44,7 @@ func createLesson() kit.Exercise {
 			},
 			{
 				Name:     "crowded",
-				Was:      []kit.Former{{Lesson: "cluster/plan", Step: "crowded"}},
+				Was:      []kit.FormerStep{{Lesson: "cluster/plan", Step: "crowded"}},
 				Answer:   answerWhetherFourOnAHostWork,
 				Commands: []kit.Cmd{kit.AtLab("plan 1 a a a a b c"), kit.AtLab("plan 1 a a a b b c")},
 				Checks: []kit.Check{
@@ -68,7 +68,7 @@ func createLesson() kit.Exercise {
 			},
 			{
 				Name:     "create",
-				Was:      []kit.Former{{Lesson: "cluster/plan", Step: "accept"}},
+				Was:      []kit.FormerStep{{Lesson: "cluster/plan", Step: "accept"}},
 				Answer:   answerByInfo(node1, "cluster_state", "ok", "no", "", "yes"),
 				Commands: []kit.Cmd{kit.AtLab("create 1")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node1, "CLUSTER INFO")},

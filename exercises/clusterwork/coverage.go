@@ -18,7 +18,7 @@ func coverageLesson() kit.Exercise {
 		Steps: []kit.Step{ // hello and mykey1 are in slots of node-1, name is in one of node-2, foo in one of node-3
 			{
 				Name:     "shard",
-				Was:      []kit.Former{{Lesson: "cluster/coverage", Step: "gap", Choices: map[string]string{"serve": "served", "refuse": "refused"}}},
+				Was:      []kit.FormerStep{{Lesson: "cluster/coverage", Step: "gap", Choices: map[string]string{"serve": "served", "refuse": "refused"}}},
 				Answer:   expect.AnswerWhen("served", "refused", answersGet(node1)),
 				Do:       kit.Lines(kit.At(node1, "SET hello world")),
 				Commands: []kit.Cmd{kit.AtLab("kill " + node6 + " " + node2)},
@@ -41,7 +41,7 @@ func coverageLesson() kit.Exercise {
 			},
 			{
 				Name: "partly",
-				Was:  []kit.Former{{Lesson: "cluster/coverage", Step: "partial"}},
+				Was:  []kit.FormerStep{{Lesson: "cluster/coverage", Step: "partial"}},
 				Answer: expect.Shown(expect.If(expect.Moved(node1, node2, "SET", "name", "x"), "moved"),
 					expect.If(expect.Fails(node1, "CLUSTERDOWN", "SET", "name", "x"), "clusterdown")),
 				Commands: []kit.Cmd{

@@ -65,5 +65,5 @@
 //
 // In mode Watch the lab types Commands (or runs Solve) itself. In mode Do the learner acts, and the checks say what they still wait
 // for and what they see. A step whose checks hold before it is solved proves nothing, so mode Do refuses it. While you write a
-// lesson, go test ./exercises -run Sound says what is wrong with its form, and redislab run --mode do --backend sim ID runs it.
+// lesson, go test ./exercises -run Valid reports mistakes in its form, and redislab run --mode do --backend sim ID runs it.
 package kit

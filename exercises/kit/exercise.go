@@ -97,11 +97,11 @@ type Step struct {
 
 	// Was lists steps of lessons that were merged into this one: this step stands for them now. Learners' progress and records contain the old
 	// names.
-	Was []Former
+	Was []FormerStep
 }
 
-// Former names a step that is part of another lesson now.
-type Former struct {
+// FormerStep names a step that is part of another lesson now.
+type FormerStep struct {
 	Lesson, Step string
 	Choices      map[string]string // what the choices of its question are called now, if they have other keys
 }

@@ -83,12 +83,12 @@ func TestParsePage(t *testing.T) {
 		},
 	}
 	if d := cmp.Diff(want, p); d != "" {
-		t.Error(d)
+		t.Errorf("got %v, want %q", d, "")
 	}
 }
 
 // Editors and keyboards write some marks in their own way. The lesson must still mean the same.
-func TestParsePageForgives(t *testing.T) {
+func TestParsePageAcceptsLooseMarkup(t *testing.T) {
 	plain := "# t\n\nAbout.\n\n## a: A\n\nText.\n\n> One more.\n\n> Two.\n\nEnd.\n\n### Q?\n\n- [x] X and X\n- [y] Y\n\nSo.\n"
 	want, err := ParsePage(plain, En)
 	if err != nil {
@@ -99,12 +99,12 @@ func TestParsePageForgives(t *testing.T) {
 	} {
 		got, err := ParsePage(strings.Replace(plain, change[0], change[1], 1), En)
 		if d := cmp.Diff(want, got); d != "" || err != nil {
-			t.Errorf("%q: %v\n%s", change, err, d)
+			t.Errorf("%q: %v\n%s\nwant d = %q, no error", change, err, d, "")
 		}
 	}
 	steps := "# t\n\n## a: A\n\n- Do:\n\n  ```lab\n  check up node-1\n```\n\n## b: B\n\nText.\n"
 	if p, err := ParsePage(steps, En); err != nil || len(p.Order) != 2 || len(p.Steps["a"].Lab) != 1 {
-		t.Errorf("a block that is moved in: %+v, %v", p, err)
+		t.Errorf("a block that is moved in: %+v, %v; want no error, len(p.Order) = 2, len(p.Steps[\"a\"].Lab) = 1", p, err)
 	}
 }
 
@@ -147,17 +147,18 @@ func sound() Exercise {
 	return Bind(prose, ex)[0]
 }
 
-func TestValidateAcceptsASoundLesson(t *testing.T) {
+func TestValidateAcceptsAValidLesson(t *testing.T) {
 	ex := sound()
 	for _, err := range Validate([]Exercise{ex}) {
 		t.Error(err)
 	}
 	if ex.Title != T("T", "题") || ex.Steps[0].Title != T("S", "步") || ex.Summary.Zh != "简介。" {
-		t.Errorf("Bind filled in %+v, %+v, %+v", ex.Title, ex.Summary, ex.Steps[0].Title)
+		t.Errorf("Bind filled in %+v, %+v, %+v; want ex.Title = T(\"T\", \"题\"), ex.Steps[0].Title = T(\"S\", \"步\"), ex.Summary.Zh = %q",
+			ex.Title, ex.Summary, ex.Steps[0].Title, "简介。")
 	}
 	want := &Question{Text: T("Q?", "问？"), Choices: []Choice{{"a", T("A", "甲")}, {"b", T("B", "乙")}}, Explain: T("Because.", "因为。")}
 	if d := cmp.Diff(want, ex.Steps[0].Question); d != "" {
-		t.Error(d)
+		t.Errorf("got %v, want %q", d, "")
 	}
 }
 
@@ -213,7 +214,7 @@ func TestValidateFindsMistakes(t *testing.T) {
 	}
 }
 
-func TestValidateFindsDoubles(t *testing.T) {
+func TestValidateFindsDuplicates(t *testing.T) {
 	errs := Validate([]Exercise{sound(), sound()})
 	var text []string
 	for _, err := range errs {
@@ -226,6 +227,6 @@ func TestValidateFindsDoubles(t *testing.T) {
 		}
 	}
 	if got := Uncovered([]Exercise{sound()}, 1, 3); !cmp.Equal(got, []int{2, 3}) {
-		t.Errorf("Uncovered = %v", got)
+		t.Errorf("Uncovered = %v, want cmp.Equal(got, []int{2, 3}) = true", got)
 	}
 }

@@ -67,14 +67,14 @@ func TestRunAllSolvesByTyping(t *testing.T) {
 				t.Fatal(err)
 			}
 			if len(rep.Steps) != 2 || !AllOK(rep.Steps[1].Results) || rep.Steps[1].Results[0].Seen != "2" {
-				t.Errorf("mode %s: report %+v", m, rep)
+				t.Errorf("mode %s: report %+v; want len(rep.Steps) = 2, AllOK(rep.Steps[1].Results) = true, rep.Steps[1].Results[0].Seen = %q", m, rep, "2")
 			}
 			if unsolved := rep.Steps[0].Unsolved; (m == Do) != (len(unsolved) == 1 && !AllOK(unsolved)) {
-				t.Errorf("mode %s: unsolved %+v", m, unsolved)
+				t.Errorf("mode %s: unsolved %+v, want (m == Do) = (len(unsolved) == 1 && !AllOK(unsolved))", m, unsolved)
 			}
 		})
 		if kinds[0] != Started || kinds[len(kinds)-1] != Closed || kinds[len(kinds)-2] != Finished {
-			t.Errorf("mode %s: progress %v", m, kinds)
+			t.Errorf("mode %s: progress %v; want kinds[0] = %v, kinds[len(kinds)-1] = %v, kinds[len(kinds)-2] = %v", m, kinds, Started, Closed, Finished)
 		}
 	}
 }
@@ -99,7 +99,7 @@ func TestAFailingCheckSaysWhatItSaw(t *testing.T) {
 	step.Checks = []Check{value("a", "2")}
 	inBubble(t, lesson(step), Watch, func(_ *Runner, rep Report, err error) {
 		if !errors.Is(err, ErrChecks) || !strings.Contains(err.Error(), `awaited "a is 2", saw "1 (not 2)"`) {
-			t.Errorf("error %v", err)
+			t.Errorf("error %v; want %v, an error containing %q", err, ErrChecks, `awaited "a is 2", saw "1 (not 2)"`)
 		}
 		if took := rep.Steps[0].Results[0].Took; took < time.Second || took > 2*time.Second {
 			t.Errorf("it was awaited for %v, want a second", took)
@@ -108,7 +108,7 @@ func TestAFailingCheckSaysWhatItSaw(t *testing.T) {
 }
 
 // If a node is paused for a moment, a single look can use up all the time that the check has.
-func TestACheckLooksSeveralTimes(t *testing.T) {
+func TestCheckProbesSeveralTimes(t *testing.T) {
 	looks := 0
 	step := Step{Name: "s", Checks: []Check{{Name: T("slow", "慢"), Within: time.Second, Probe: func(ctx context.Context, r *Run) (string, error) {
 		if looks++; looks < minProbes {
@@ -124,7 +124,7 @@ func TestACheckLooksSeveralTimes(t *testing.T) {
 }
 
 // While a check waits, it reports what it sees: each thing once, and nothing if it holds at once.
-func TestWhoWaitsIsToldWhatIsSeen(t *testing.T) {
+func TestWaitingCheckReportsProgress(t *testing.T) {
 	seeing := func(_ context.Context, r *Run) (string, error) { return "11", errors.New("not 12") }
 	ex := lesson(Step{Name: "s", Checks: []Check{
 		{Name: T("at once", "马上"), Probe: holds},
@@ -143,14 +143,14 @@ func TestWhoWaitsIsToldWhatIsSeen(t *testing.T) {
 		defer func() { _ = r.Close() }()
 		r.Check(t.Context())
 		if got := strings.Join(told, "; "); got != "s: 11 (not 12)" {
-			t.Errorf("told %q", got)
+			t.Errorf("told %q, want %q", got, "s: 11 (not 12)")
 		}
 	})
 }
 
 // A check that is polled measures the same value again and again. Only the first is logged as an
 // event.
-func TestTheSameMeasureIsNotedOnce(t *testing.T) {
+func TestSameMeasureIsRecordedOnce(t *testing.T) {
 	probe := 0
 	step := Step{Name: "s", Checks: []Check{{Name: T("m", "m"), Within: time.Second, Probe: func(_ context.Context, r *Run) (string, error) {
 		probe++
@@ -165,13 +165,13 @@ func TestTheSameMeasureIsNotedOnce(t *testing.T) {
 			}
 		}
 		if notes != 2 {
-			t.Errorf("%d events of two values", notes)
+			t.Errorf("%d events of two values, want 2", notes)
 		}
 		return "", nil
 	}}}}
 	inBubble(t, lesson(step), Watch, func(_ *Runner, rep Report, err error) {
 		if err != nil || len(rep.Measures) != 1 || rep.Measures[0].Value != "2" {
-			t.Errorf("measures %v, error %v", rep.Measures, err)
+			t.Errorf("measures %v, error %v; want no error, len(rep.Measures) = 1, rep.Measures[0].Value = %q", rep.Measures, err, "2")
 		}
 	})
 }
@@ -212,7 +212,7 @@ func TestAnUnknownAnswerIsAnError(t *testing.T) {
 	step.Question = &Question{Choices: []Choice{{Key: "one"}, {Key: "two"}}}
 	inBubble(t, lesson(step), Watch, func(_ *Runner, _ Report, err error) {
 		if err == nil || !strings.Contains(err.Error(), `t/x: step a: the answer is "tow", the choices are ["one" "two"]`) {
-			t.Errorf("error %v", err)
+			t.Errorf("error %v; want an error containing %q", err, `t/x: step a: the answer is "tow", the choices are ["one" "two"]`)
 		}
 	})
 }
@@ -241,10 +241,10 @@ func TestCancelEndsAWaitingCheck(t *testing.T) {
 		from := time.Now()
 		_, err := r.RunAll(ctx)
 		if err == nil || time.Since(from) > 2*time.Minute {
-			t.Errorf("after %v: error %v", time.Since(from), err)
+			t.Errorf("after %v: error %v; want an error, time.Since(from) at most 2*time.Minute", time.Since(from), err)
 		}
 		if st := r.Lab().Node("node-1").State(); st != lab.StateKilled {
-			t.Errorf("after RunAll the node is %s", st)
+			t.Errorf("after RunAll the node is %s, want %v", st, lab.StateKilled)
 		}
 	})
 }
@@ -254,7 +254,7 @@ func TestAFailingDoEndsTheRun(t *testing.T) {
 	step := Step{Name: "a", Do: func(context.Context, *Run) error { return boom }, Checks: []Check{value("a", "1")}}
 	inBubble(t, lesson(step), Watch, func(r *Runner, _ Report, err error) {
 		if !errors.Is(err, boom) || !strings.Contains(err.Error(), "t/x: step a") {
-			t.Errorf("error %v", err)
+			t.Errorf("error %v; want %v, an error containing %q", err, boom, "t/x: step a")
 		}
 		if err := r.Close(); err != nil {
 			t.Errorf("a second Close: %v", err)
@@ -268,7 +268,7 @@ func TestTypingAtNoNodeEndsTheRun(t *testing.T) {
 	step.Commands[0].Node = "slave"
 	inBubble(t, lesson(step), Watch, func(_ *Runner, _ Report, err error) {
 		if err == nil || !strings.Contains(err.Error(), `no node "slave" in this lab, which has [node-1]`) {
-			t.Errorf("error %v", err)
+			t.Errorf("error %v; want an error containing %q", err, `no node "slave" in this lab, which has [node-1]`)
 		}
 	})
 }

@@ -32,13 +32,13 @@ func TestWrongVersion(t *testing.T) {
 		}
 		for i, v := range servers {
 			if err := WrongVersion(ex, lab.Capabilities{RealRedis: true, Version: v}); (err == nil) != (c.fit[i] == 'y') {
-				t.Errorf("a lesson for %q on %s: %v", c.words, v, err)
+				t.Errorf("a lesson for %q on %s: %v, want (err == nil) = (c.fit[i] == 'y')", c.words, v, err)
 			}
 		}
 	}
 	mixed := Exercise{Topology: func() lab.Topology { return lab.OneToOne().WithNode("node-2", lab.Speaks("7.4")) }}
 	if err := WrongVersion(mixed, lab.Capabilities{RealRedis: true, Version: version.Redis70}); !errors.Is(err, lab.ErrUnsupported) {
-		t.Errorf("a topology with another version: %v", err)
+		t.Errorf("a topology with another version: %v, want %v", err, lab.ErrUnsupported)
 	}
 }
 
@@ -73,7 +73,8 @@ func TestWrongVersionSkips(t *testing.T) {
 		}
 		en, zh := skip.Error(), say.In(say.Zh, skip)
 		if !strings.HasSuffix(en, "it needs Redis 7.4 or later, and the server is Redis 7.0") || !strings.Contains(zh, "需要 Redis 7.4 及以上版本") {
-			t.Errorf("the reason is %q, %q", en, zh)
+			t.Errorf("the reason is %q, %q; want en to end with %q, zh to contain %q",
+				en, zh, "it needs Redis 7.4 or later, and the server is Redis 7.0", "需要 Redis 7.4 及以上版本")
 		}
 	})
 }

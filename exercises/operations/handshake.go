@@ -63,7 +63,7 @@ func handshakeLesson() kit.Exercise {
 			},
 			{
 				Name:     "reconnect",
-				Do:       expect.Sequence(expect.NoteSyncs(node1), replkit.MarkPSync),
+				Do:       expect.Sequence(expect.StoreSyncs(node1), replkit.MarkPSync),
 				Commands: []kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica")},
 				Checks: []kit.Check{
 					expect.Resynced(node1, 0, 1).For(204),

@@ -45,7 +45,7 @@ func healthLesson() kit.Exercise {
 			},
 			{
 				Name:     "reload",
-				Do:       expect.Sequence(replkit.StoreIDs(node1), expect.NoteSyncs(node1)),
+				Do:       expect.Sequence(replkit.StoreIDs(node1), expect.StoreSyncs(node1)),
 				Commands: []kit.Cmd{kit.At(node1, "DEBUG RELOAD")},
 				Checks: []kit.Check{
 					expect.Called(node1, "debug", 1).For(266),

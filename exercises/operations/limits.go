@@ -30,7 +30,7 @@ func limitsLesson() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name: "loop",
-				Do:   expect.Sequence(expect.NoteSyncs(node1), overrunOutputBuffer, overrunOutputBuffer, overrunOutputBuffer),
+				Do:   expect.Sequence(expect.StoreSyncs(node1), overrunOutputBuffer, overrunOutputBuffer, overrunOutputBuffer),
 				Checks: []kit.Check{
 					expect.Logged(node1, "scheduled to be closed ASAP for overcoming of output buffer limits").For(273),
 					expect.Resynced(node1, 3, 0).For(273),

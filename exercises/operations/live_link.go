@@ -39,7 +39,7 @@ func liveLinkLesson() kit.Exercise {
 			},
 			{
 				Name: "stall",
-				Do:   expect.NoteSyncs(node1),
+				Do:   expect.StoreSyncs(node1),
 				Commands: []kit.Cmd{
 					kit.AtLab("cut " + node1 + " " + node2), kit.At(node1, "SET during stall"), kit.AtLab("heal"),
 				},
@@ -50,7 +50,7 @@ func liveLinkLesson() kit.Exercise {
 			},
 			{
 				Name: "break",
-				Do:   expect.NoteSyncs(node1),
+				Do:   expect.StoreSyncs(node1),
 				Commands: []kit.Cmd{
 					kit.At(node1, "CONFIG SET repl-timeout 1"),
 					kit.AtLab("cut " + node1 + " " + node2), kit.At(node1, "SET lost bytes"),

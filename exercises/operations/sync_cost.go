@@ -48,7 +48,7 @@ func syncCostLesson() kit.Exercise {
 				Name: "full",
 				Answer: expect.Shown(expect.If(expect.Logged(node1, disklessSync), "connection").And(expectDumpFile(false)),
 					expect.If(expect.Logged(node1, diskSync), "file").And(expectDumpFile(true))),
-				Do:       expect.Sequence(replkit.Fill(node1, "page", 5000, strings.Repeat("p", 100)), expect.NoteSyncs(node1), storeBytesSent),
+				Do:       expect.Sequence(replkit.Fill(node1, "page", 5000, strings.Repeat("p", 100)), expect.StoreSyncs(node1), storeBytesSent),
 				Commands: []kit.Cmd{replkit.ReplicaOf(node2, node1)},
 				Checks: []kit.Check{
 					expect.Resynced(node1, 1, 0).For(268),
@@ -61,7 +61,7 @@ func syncCostLesson() kit.Exercise {
 			},
 			{
 				Name:     "partial",
-				Do:       expect.Sequence(expect.NoteSyncs(node1), storeBytesSent),
+				Do:       expect.Sequence(expect.StoreSyncs(node1), storeBytesSent),
 				Commands: []kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica"), kit.At(node1, "SET page:1 new")},
 				Checks: []kit.Check{
 					expect.Resynced(node1, 0, 1).For(268),
@@ -85,7 +85,7 @@ func syncCostLesson() kit.Exercise {
 			},
 			{
 				Name: "aof",
-				Was:  []kit.Former{{Lesson: "operations/aof-after-load", Step: "who"}},
+				Was:  []kit.FormerStep{{Lesson: "operations/aof-after-load", Step: "who"}},
 				Answer: expect.Shown(
 					expect.If(expectAofRewritten(node2, true), "replica").And(expectAofRewritten(node1, false)),
 					expect.If(expectAofRewritten(node1, true), "master").And(expectAofRewritten(node2, false)),

@@ -27,7 +27,7 @@ func threeWaysLesson() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "file",
-				Was:      []kit.Former{{Lesson: "replication/one-line", Step: "difference"}},
+				Was:      []kit.FormerStep{{Lesson: "replication/one-line", Step: "difference"}},
 				Commands: []kit.Cmd{kit.At(node1, "SET hello redis")},
 				Look:     []kit.Cmd{kit.At(node1, "GET hello"), kit.At(node2, "GET hello"), kit.At(byCommand, "GET hello")},
 				Checks: []kit.Check{
@@ -41,7 +41,7 @@ func threeWaysLesson() kit.Exercise {
 			},
 			{
 				Name:     "command",
-				Was:      []kit.Former{{Lesson: "replication/one-line", Step: "slaveof"}},
+				Was:      []kit.FormerStep{{Lesson: "replication/one-line", Step: "slaveof"}},
 				Answer:   expect.Shown(expect.If(expectObeyedSlaveof(), "obeys").And(expect.Follows(byCommand, node1))),
 				Commands: []kit.Cmd{kit.At(byCommand, "SLAVEOF {host:node-1} {port:node-1}")},
 				Checks: []kit.Check{
@@ -52,7 +52,7 @@ func threeWaysLesson() kit.Exercise {
 			},
 			{
 				Name:     "argument",
-				Was:      []kit.Former{{Lesson: "replication/one-line", Step: "file"}},
+				Was:      []kit.FormerStep{{Lesson: "replication/one-line", Step: "file"}},
 				Do:       editConfig(byArgument, appendArgument),
 				Commands: []kit.Cmd{kit.AtLab("restart " + byArgument)},
 				Checks: []kit.Check{
@@ -71,7 +71,7 @@ func threeWaysLesson() kit.Exercise {
 			},
 			{
 				Name:     "one-master",
-				Was:      []kit.Former{{Lesson: "replication/one-line", Step: "replicaof"}},
+				Was:      []kit.FormerStep{{Lesson: "replication/one-line", Step: "replicaof"}},
 				Commands: []kit.Cmd{replkit.ReplicaOf(byCommand, byArgument)},
 				Checks: []kit.Check{
 					expect.Follows(byCommand, byArgument).For(202, 255),

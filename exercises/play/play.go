@@ -26,7 +26,7 @@ var prose embed.FS
 func Chapter() kit.Chapter {
 	ch := kit.Chapter{ID: "play", Title: kit.T("Playground", "试验场")}
 	for _, name := range []string{"sentinel", "cluster", "one-to-many"} {
-		t, err := lab.ParseTopology(Lively(name))
+		t, err := lab.ParseTopology(WithShortTimeout(name))
 		if err != nil {
 			panic(err) // cannot happen: the names above are valid
 		}
@@ -35,9 +35,9 @@ func Chapter() kit.Chapter {
 	return ch
 }
 
-// Lively adds a setting to a topology's name: its nodes consider each other down after five seconds. Redis's own default of up to half
+// WithShortTimeout adds a setting to a topology's name: its nodes consider each other down after five seconds. Redis's own default of up to half
 // a minute is long when you watch. A name that already has settings stays as it is.
-func Lively(name string) string {
+func WithShortTimeout(name string) string {
 	kind, _, _ := strings.Cut(name, ":")
 	setting := map[string]string{"sentinel": " down-after-milliseconds=5000", "cluster": " cluster-node-timeout=5000"}[kind]
 	return name + setting

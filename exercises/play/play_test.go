@@ -28,7 +28,7 @@ func TestProse(t *testing.T) {
 // inPlay starts a playground in simulated time, with the settings that the terminal program uses.
 func inPlay(t *testing.T, kind string, then func(l *lab.Lab, figure func(name string) kit.Measure)) {
 	inproc.Bubble(t, func(t *testing.T) {
-		topology, err := lab.ParseTopology(play.Lively(kind))
+		topology, err := lab.ParseTopology(play.WithShortTimeout(kind))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -70,7 +70,7 @@ func TestProgramLivesThroughAFailover(t *testing.T) {
 				}
 				if kind == "cluster" { // two thirds of the writes work
 					if now := figure("Slots 5461-10922"); now.Bad || now.Value != "ok" {
-						t.Errorf("with their master: %+v", now)
+						t.Errorf("with their master: %+v; want now.Bad = false, now.Value = %q", now, "ok")
 					}
 				}
 				time.Sleep(30 * time.Second)
@@ -103,22 +103,22 @@ func TestFiguresAndSummaryAgree(t *testing.T) {
 	want("slots 100-16383: no writes for 2.0 s" + counts + " | Slots 100-16383: no writes for 2.0 s | Longest write outage: 7.0 s")
 }
 
-func TestWritesThatAreGone(t *testing.T) {
+func TestLostWrites(t *testing.T) {
 	inPlay(t, "sentinel", func(l *lab.Lab, figure func(string) kit.Measure) {
 		if err := l.Partition([]string{"node-1"}, []string{"node-2", "node-3", "sentinel-1", "sentinel-2", "sentinel-3"}); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(30 * time.Second)
 		if gone := figure("Acknowledged, now missing"); !gone.Bad {
-			t.Errorf("after a split network: %+v", gone)
+			t.Errorf("after a split network: %+v, want gone.Bad = true", gone)
 		}
 	})
 }
 
 // Going back brings a new lab to the point where the old one was.
-func TestAgain(t *testing.T) {
+func TestReplayScenario(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
-		topology, err := lab.ParseTopology(play.Lively("sentinel"))
+		topology, err := lab.ParseTopology(play.WithShortTimeout("sentinel"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -131,7 +131,7 @@ func TestAgain(t *testing.T) {
 		}
 		defer r.Close()
 		if m, err := r.Lab().FindMaster(t.Context()); err != nil || m.ID() == "node-1" {
-			t.Errorf("master is %v: %v", m, err)
+			t.Errorf("master is %v: %v; want no error, m.ID() other than %q", m, err, "node-1")
 		}
 		if r.Lab().MustNode("node-2").State() != lab.StateUp || len(r.Lab().Loads()) != 2 {
 			t.Errorf("what came later is done as well, or what came before is not: %+v", r.Lab().Loads())
@@ -143,7 +143,7 @@ func TestAgain(t *testing.T) {
 }
 
 // A scenario that a search has found is announced, and the clock is slow for a moment after its fault.
-func TestSlowly(t *testing.T) {
+func TestSlowMotion(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		s, _ := lab.ParseScenario("topology single\n8s kill node-1")
 		r := kit.New(play.Slowly(lab.Single(), s), inproc.New(inproc.Apart(64<<20)), kit.Do, kit.En)

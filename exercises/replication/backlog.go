@@ -36,7 +36,7 @@ func backlogLesson() kit.Exercise {
 			{
 				Name:     "shared",
 				Answer:   expect.Shown(expect.If(expectOneBacklog(), "one"), expect.If(expectTwoBacklogs(), "each")),
-				Do:       expect.Sequence(compareBacklogs(), expect.NoteSyncs(node1)),
+				Do:       expect.Sequence(compareBacklogs(), expect.StoreSyncs(node1)),
 				Commands: []kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica")},
 				Checks: []kit.Check{
 					expectOneBacklog().For(181),

@@ -39,14 +39,14 @@ func backlogSizeLesson() kit.Exercise {
 			{
 				Name:     "short",
 				Answer:   answerFullOrPartial(node1),
-				Do:       expect.NoteSyncs(node1),
+				Do:       expect.StoreSyncs(node1),
 				Commands: absenceCommands(8_000),
 				Checks:   []kit.Check{expectGrownSince(8_000), expect.Follows(node2, node1), expect.Resynced(node1, 0, 1).For(183)},
 			},
 			{
 				Name:     "long",
 				Answer:   answerFullOrPartial(node1),
-				Do:       expect.NoteSyncs(node1),
+				Do:       expect.StoreSyncs(node1),
 				Commands: absenceCommands(100_000),
 				Checks:   []kit.Check{expectGrownSince(100_000), expect.Follows(node2, node1), expect.Resynced(node1, 1, 0).For(183)},
 			},
@@ -58,7 +58,7 @@ func backlogSizeLesson() kit.Exercise {
 			},
 			{
 				Name: "sized",
-				Do:   expect.NoteSyncs(node1),
+				Do:   expect.StoreSyncs(node1),
 				Commands: append([]kit.Cmd{kit.At(node1, "CONFIG SET repl-backlog-size 256kb")},
 					absenceCommands(100_000)...),
 				Checks: []kit.Check{expectGrownSince(100_000), expect.Follows(node2, node1), expect.Resynced(node1, 0, 1).For(183)},

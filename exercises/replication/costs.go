@@ -44,7 +44,7 @@ func costsLesson() kit.Exercise {
 			{
 				Name: "sync",
 				Do: expect.Sequence(replkit.Fill(node1, "big", 20_000, strings.Repeat("d", 100)),
-					expect.CaughtUp(node1, node2, node3), addEmptyNode, expect.NoteSyncs(node1)),
+					expect.CaughtUp(node1, node2, node3), addEmptyNode, expect.StoreSyncs(node1)),
 				Commands: []kit.Cmd{replkit.ReplicaOf(node4, node1)},
 				Checks: []kit.Check{
 					expect.Follows(node4, node1).For(173),
@@ -117,7 +117,7 @@ func measureStall(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	var busy time.Duration
-	sent, err := replkit.BytesSentDuring(ctx, r, expect.NoteSyncs(node1), replkit.Detach(node4), expect.TypeLines(replkit.ReplicaOf(node4, node1)),
+	sent, err := replkit.BytesSentDuring(ctx, r, expect.StoreSyncs(node1), replkit.Detach(node4), expect.TypeLines(replkit.ReplicaOf(node4, node1)),
 		func(ctx context.Context, r *kit.Run) (err error) {
 			busy, err = maxLatency(ctx, r)
 			return err

@@ -52,7 +52,7 @@ func callsDuring(ctx context.Context, r *kit.Run, command string, do expect.Acti
 	return calls, err
 }
 
-// answerFullOrPartial returns a Step.Answer that says how the node's replicas have caught up since expect.NoteSyncs.
+// answerFullOrPartial returns a Step.Answer that says how the node's replicas have caught up since expect.StoreSyncs.
 func answerFullOrPartial(node string) func(context.Context, *kit.Run) (string, error) {
 	return func(ctx context.Context, r *kit.Run) (string, error) {
 		s, err := expect.SyncsSince(ctx, r, node)

@@ -47,7 +47,7 @@ func Lessons() []kit.Exercise {
 // masterDiesLesson also stands for an older lesson.
 func masterDiesLesson() kit.Exercise {
 	const older = "replication/no-election"
-	was := map[string][]kit.Former{
+	was := map[string][]kit.FormerStep{
 		"no-writes": {{Lesson: older, Step: "waiting", Choices: map[string]string{"nobody": "none"}}},
 		"operator":  {{Lesson: older, Step: "operator"}, {Lesson: older, Step: "measured"}},
 	}

@@ -27,7 +27,7 @@ func promotionLesson() kit.Exercise {
 				Name: "leave-and-return",
 				Answer: expect.Shown(expect.If(expectAskedWithOwnID(), "own-id"),
 					expect.If(expectFullSyncRequested(), "blank"), expect.If(replkit.PSyncHasMasterID(), "master-id")),
-				Do:       expect.Sequence(replkit.WriteHundredKeys(), replkit.MarkPSync, expect.NoteSyncs(node1)),
+				Do:       expect.Sequence(replkit.WriteHundredKeys(), replkit.MarkPSync, expect.StoreSyncs(node1)),
 				Commands: []kit.Cmd{kit.At(node2, "REPLICAOF NO ONE"), replkit.ReplicaOf(node2, node1)},
 				Checks: []kit.Check{
 					expectAskedWithOwnID().For(175),
@@ -39,7 +39,7 @@ func promotionLesson() kit.Exercise {
 				Name:   "sibling",
 				Answer: answerFullOrPartial(node2),
 				Do: expect.Sequence(expect.CaughtUp(node1, node2, node3), replkit.StoreIDs(node1), storeOffset(lastSharedOffsetVal),
-					replkit.Kill(node1), expect.NoteSyncs(node2)),
+					replkit.Kill(node1), expect.StoreSyncs(node2)),
 				Commands: []kit.Cmd{kit.At(node2, "REPLICAOF NO ONE"), replkit.ReplicaOf(node3, node2), kit.At(node2, "SET new era")},
 				Checks: []kit.Check{
 					expect.Follows(node3, node2),
@@ -68,7 +68,7 @@ func promotionLesson() kit.Exercise {
 			},
 			{
 				Name: "old-master",
-				Do:   expect.NoteSyncs(node2),
+				Do:   expect.StoreSyncs(node2),
 				Commands: []kit.Cmd{
 					kit.AtLab("restart " + node1),
 					replkit.ReplicaOf(node1, node2),

@@ -27,7 +27,7 @@ func replicaDiesLesson() kit.Exercise {
 			},
 			{
 				Name:     "catches-up",
-				Do:       expect.Sequence(replkit.Fill(node1, "missed", 200, "news"), expect.NoteSyncs(node1)),
+				Do:       expect.Sequence(replkit.Fill(node1, "missed", 200, "news"), expect.StoreSyncs(node1)),
 				Answer:   answerFullOrPartial(node1),
 				Commands: []kit.Cmd{kit.AtLab("restart " + node2)},
 				Checks: []kit.Check{
@@ -38,7 +38,7 @@ func replicaDiesLesson() kit.Exercise {
 			},
 			{
 				Name:     "new-disk",
-				Do:       expect.Sequence(replkit.Kill(node2), wipeData(node2), expect.NoteSyncs(node1)),
+				Do:       expect.Sequence(replkit.Kill(node2), wipeData(node2), expect.StoreSyncs(node1)),
 				Answer:   answerFullOrPartial(node1),
 				Commands: []kit.Cmd{kit.AtLab("restart " + node2)},
 				Checks: []kit.Check{
@@ -49,7 +49,7 @@ func replicaDiesLesson() kit.Exercise {
 			},
 			{
 				Name:     "link-only",
-				Do:       expect.NoteSyncs(node1),
+				Do:       expect.StoreSyncs(node1),
 				Answer:   answerFullOrPartial(node1),
 				Commands: []kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica")},
 				Checks: []kit.Check{

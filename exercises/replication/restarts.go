@@ -23,7 +23,7 @@ func restartsLesson() kit.Exercise {
 				Name:   "run-id",
 				Answer: answerFullOrPartial(node1),
 				Do: expect.Sequence(replkit.Fill(node1, "page", 100, "text"), expect.CaughtUp(node1, node2),
-					replkit.StoreIDs(node2), expect.NoteSyncs(node1)),
+					replkit.StoreIDs(node2), expect.StoreSyncs(node1)),
 				Commands: []kit.Cmd{
 					kit.AtLab("stop " + node2),
 					kit.At(node1, "SET while away"),
@@ -38,7 +38,7 @@ func restartsLesson() kit.Exercise {
 			},
 			{
 				Name: "killed",
-				Do:   expect.Sequence(replkit.StoreIDs(node2), expect.NoteSyncs(node1)),
+				Do:   expect.Sequence(replkit.StoreIDs(node2), expect.StoreSyncs(node1)),
 				Commands: []kit.Cmd{
 					kit.AtLab("kill " + node2),
 					kit.AtLab("restart " + node2),

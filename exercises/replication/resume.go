@@ -45,7 +45,7 @@ func resumeLesson() kit.Exercise {
 			{
 				Name: "while-away",
 				Do: expect.Sequence(expect.TypeLines(kit.At(node2, "REPLICAOF {host:node-1} {port:nobody}")), replkit.Fill(node1, "away", 50, "x"),
-					expect.NoteSyncs(node1)),
+					expect.StoreSyncs(node1)),
 				Commands: []kit.Cmd{replkit.ReplicaOf(node2, node1)},
 				Checks: []kit.Check{
 					expect.Resynced(node1, 0, 1).For(190),

@@ -43,7 +43,7 @@ func fullResyncReasonsLesson() kit.Exercise {
 			},
 			{
 				Name:     "new-history",
-				Do:       expect.NoteSyncs(node1),
+				Do:       expect.StoreSyncs(node1),
 				Commands: []kit.Cmd{kit.At(node1, "DEBUG CHANGE-REPL-ID"), kit.At(node1, "CLIENT KILL TYPE replica")},
 				Checks:   []kit.Check{expect.Resynced(node1, 1, 0).For(188), expect.Follows(node2, node1), expectSameReplID(node2, node1)},
 			},

@@ -42,7 +42,7 @@ func detectionLesson() kit.Exercise {
 					expectMasterFlag(s1, fiveSentinelMaster, "s_down", "o_down").For(282),
 					expectReportsMaster(s1, oneSentinelMaster, oneSentinelReplica).For(282),
 					expect.Role(oneSentinelMaster, "master").For(282), expect.Role(oneSentinelReplica, "master").For(282),
-					expect.Quiet("the others do not agree: neither by-three nor by-five is o_down", "其他哨兵不同意：by-three 和 by-five 都没有成为 o_down",
+					expect.NoEvent("the others do not agree: neither by-three nor by-five is o_down", "其他哨兵不同意：by-three 和 by-five 都没有成为 o_down",
 						2*time.Minute, 2500*time.Millisecond, matchDownEvent(threeSentinelMaster, "+sdown"), matchDownEvent(threeSentinelMaster, "+odown").Or(matchDownEvent(fiveSentinelMaster, "+odown"))).For(282),
 					expectMasterFlag(s2, threeSentinelMaster, "master", "s_down").For(282),
 				},

@@ -104,7 +104,7 @@ func odownAtAttempt(events []lab.Event, addr string) (attempt map[string]lab.Eve
 
 // expectNoFailover expects that no sentinel wins an election or announces a master for some time after an event of this step.
 func expectNoFailover(long, short time.Duration, from expect.Match) kit.Check {
-	return expect.Quiet("no sentinel is elected, no other master announced", "没有哨兵当选，也没有公布新的主节点",
+	return expect.NoEvent("no sentinel is elected, no other master announced", "没有哨兵当选，也没有公布新的主节点",
 		long, short, from, matchEvent("", "+elected-leader").Or(matchEvent("", "+switch-master")))
 }
 

@@ -53,7 +53,7 @@ func oneSentinelLesson() kit.Exercise {
 
 // expectRoleUnchanged expects a node to keep its role for a long time after another node has died.
 func expectRoleUnchanged(node, role, after string) kit.Check {
-	c := expect.Quiet(node+" stays "+role+", long after "+after+" died", after+" 宕机很久之后，"+node+" 仍是 "+role,
+	c := expect.NoEvent(node+" stays "+role+", long after "+after+" died", after+" 宕机很久之后，"+node+" 仍是 "+role,
 		4*time.Minute, 4*time.Second, expect.Kind(lab.EventKilled, after), matchEvent("", "+switch-master"))
 	quiet := c.Probe
 	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {

@@ -26,7 +26,7 @@ func upgradeLesson() kit.Exercise {
 			{
 				Name:     "switch",
 				Answer:   expect.Answer("no", expect.If(expect.Follows(node1, node2), "yes")),
-				Do:       expect.NoteSyncs(node2),
+				Do:       expect.StoreSyncs(node2),
 				Commands: []kit.Cmd{kit.At(node2, "REPLICAOF NO ONE"), followNew},
 				Checks:   []kit.Check{expect.Follows(node1, node2), expect.Resynced(node2, 0, 1)},
 			},

@@ -170,7 +170,7 @@ func TestHelpExplainsSigns(t *testing.T) {
 			}
 		}
 		if feed(m, runes("?")); strings.Contains(m.View(), "pfail") {
-			t.Errorf("%s: it stays:\n%s", lang, m.View())
+			t.Errorf("%s: it stays:\n%s\nwant it not to contain %q", lang, m.View(), "pfail")
 		}
 	}
 }
@@ -181,14 +181,14 @@ func TestTooSmall(t *testing.T) {
 		feed(m, tea.WindowSizeMsg{Width: size[0], Height: size[1]})
 		lines := strings.Split(m.View(), "\n")
 		if len(lines) > size[1] {
-			t.Errorf("%v: %d lines", size, len(lines))
+			t.Errorf("%v: %d lines, want at most size[1]", size, len(lines))
 		}
 		if size[0] >= 79 && !strings.Contains(m.View(), fmt.Sprintf("%d×%d", size[0], size[1])) {
-			t.Errorf("%v: %q", size, m.View())
+			t.Errorf("%v: screen = %q, want it to name the size", size, m.View())
 		}
 		feed(m, enter)
 		if m.lesson != nil {
-			t.Errorf("%v: a lesson was opened unseen", size)
+			t.Errorf("%v: a lesson was opened unseen, want m.lesson = nil", size)
 		}
 		if !feed(m, runes("q")) {
 			t.Errorf("%v: q does not quit", size)
@@ -205,7 +205,7 @@ func TestAllSizes(t *testing.T) {
 			feed(m, tea.WindowSizeMsg{Width: w, Height: h})
 			lines := strings.Split(m.View(), "\n")
 			if len(lines) != h {
-				t.Fatalf("%d×%d: %d lines", w, h, len(lines))
+				t.Fatalf("%d×%d: %d lines, want %v", w, h, len(lines), h)
 			}
 		}
 	}
@@ -216,11 +216,11 @@ func TestKeysInOneRead(t *testing.T) {
 	w, m := newWorld()
 	feed(m, runes("mjj"))
 	if m.common.Mode != kit.Do || m.list.Selected().ID != "single/second" {
-		t.Errorf("mode %s, at %s", m.common.Mode, m.list.Selected().ID)
+		t.Errorf("mode %s, at %s; want m.common.Mode = %v, m.list.Selected().ID = %q", m.common.Mode, m.list.Selected().ID, kit.Do, "single/second")
 	}
 	feed(m, enter)
 	if len(w.modes) != 1 || w.modes[0] != kit.Do {
-		t.Errorf("opened with %v", w.modes)
+		t.Errorf("opened with %v; want len(w.modes) = 1, w.modes[0] = %v", w.modes, kit.Do)
 	}
 }
 
@@ -240,7 +240,7 @@ func TestPasteIsSearchedFor(t *testing.T) {
 	feed(m, runes("/"))
 	feed(m, tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("two\nkeys"), Paste: true})
 	if ex := m.list.Selected(); ex == nil || ex.ID != "single/second" {
-		t.Errorf("found %v in\n%s", ex, m.View())
+		t.Errorf("found %v in\n%s\nwant ex other than nil, ex.ID = %q", ex, m.View(), "single/second")
 	}
 }
 
@@ -258,10 +258,10 @@ func TestQuittingTearsTheLabDown(t *testing.T) {
 		w, m := newWorld()
 		feed(m, enter)
 		if !how(m) {
-			t.Errorf("%s: the program goes on", name)
+			t.Errorf("%s: the program goes on, want how(m) = true", name)
 		}
 		if w.sessions[0].Closed() == 0 {
-			t.Errorf("%s: the lab is left running", name)
+			t.Errorf("%s: the lab is left running, want w.sessions[0].Closed() > 0", name)
 		}
 	}
 }
@@ -280,16 +280,17 @@ func TestClaimsLeadToTheirProof(t *testing.T) {
 	}
 	feed(m, enter)
 	if len(w.sessions) != 1 || w.sessions[0].Ex.ID != second.ID || !strings.Contains(m.View(), "2/2") {
-		t.Fatalf("%d sessions, and\n%s", len(w.sessions), m.View())
+		t.Fatalf("%d sessions, and\n%s\nwant len(w.sessions) = 1, w.sessions[0].Ex.ID = %v, the screen to contain %q",
+			len(w.sessions), m.View(), second.ID, "2/2")
 	}
 	feed(m, page.Leave{})
 	if !strings.Contains(m.View(), "the line is called slaveof") {
-		t.Errorf("after the lesson:\n%s", m.View())
+		t.Errorf("after the lesson:\n%s\nwant it to contain %q", m.View(), "the line is called slaveof")
 	}
 	feed(m, tea.KeyMsg{Type: tea.KeyCtrlC}) // ends the search
 	feed(m, runes("q"))
 	if !strings.Contains(m.View(), "0/2 lessons done") {
-		t.Errorf("after the handout:\n%s", m.View())
+		t.Errorf("after the handout:\n%s\nwant it to contain %q", m.View(), "0/2 lessons done")
 	}
 }
 
@@ -299,7 +300,7 @@ func TestNextLessonFollows(t *testing.T) {
 		feed(m, enter)
 	}
 	if len(w.sessions) != 2 || w.sessions[1].Ex.ID != "single/second" || w.sessions[0].Closed() != 1 {
-		t.Fatalf("%d sessions", len(w.sessions))
+		t.Fatalf("%d sessions; want 2, w.sessions[1].Ex.ID = %q, w.sessions[0].Closed() = 1", len(w.sessions), "single/second")
 	}
 	if !w.store.Finished("single/first", "watch") {
 		t.Error("the finished lesson is not kept")
@@ -307,7 +308,7 @@ func TestNextLessonFollows(t *testing.T) {
 	feed(m, enter)
 	feed(m, enter) // after the last lesson, the list opens
 	if m.lesson != nil || !strings.Contains(m.View(), "2/2 lessons done") {
-		t.Errorf("after the last lesson:\n%s", m.View())
+		t.Errorf("after the last lesson:\n%s\nwant m.lesson = nil and %q", m.View(), "2/2 lessons done")
 	}
 }
 
@@ -322,10 +323,10 @@ func TestFirstStart(t *testing.T) {
 	m.common.Later = func(tea.Cmd) tea.Cmd { return nil }
 	feed(m, enter)
 	if len(w.sessions) != 1 || w.sessions[0].Ex.ID != "play/demo" || w.modes[0] != kit.Watch {
-		t.Fatalf("opened %d labs, %v", len(w.sessions), w.modes)
+		t.Fatalf("opened %d labs, %v; want len(w.sessions) = 1, w.sessions[0].Ex.ID = %q, w.modes[0] = %v", len(w.sessions), w.modes, "play/demo", kit.Watch)
 	}
 	if feed(m, enter); !strings.Contains(m.View(), "▸ p  Take the first path") || w.sessions[0].Closed() != 1 {
-		t.Errorf("after the demonstration:\n%s", m.View())
+		t.Errorf("after the demonstration:\n%s\nwant it to contain %q, w.sessions[0].Closed() = 1", m.View(), "▸ p  Take the first path")
 	}
 	feed(m, runes("a"))
 	feed(m, runes("d"))
@@ -350,13 +351,14 @@ func TestAsksForTheModeOnce(t *testing.T) {
 	m.common.Later = func(tea.Cmd) tea.Cmd { return nil }
 	feed(m, runes("L"))
 	if feed(m, enter); len(w.sessions) != 0 || !strings.Contains(m.View(), "命令由谁来输入") {
-		t.Fatalf("%d labs, and\n%s", len(w.sessions), m.View())
+		t.Fatalf("%d labs, and\n%s\nwant w.sessions empty, the screen to contain %q", len(w.sessions), m.View(), "命令由谁来输入")
 	}
 	feed(m, enter)
 	feed(m, runes("q"))
 	feed(m, enter)
 	if fmt.Sprint(w.modes) != "[do do]" || fmt.Sprint(w.store.settings[:2]) != "[zh  zh do]" {
-		t.Errorf("modes %v, settings %q", w.modes, w.store.settings)
+		t.Errorf("modes %v, settings %q; want fmt.Sprint(w.modes) = %q, fmt.Sprint(w.store.settings[:2]) = %q",
+			w.modes, w.store.settings, "[do do]", "[zh  zh do]")
 	}
 }
 
@@ -365,7 +367,7 @@ func TestSettingsAreKept(t *testing.T) {
 	feed(m, runes("L"))
 	feed(m, runes("m"))
 	if got := strings.Join(w.store.settings, ","); got != "zh watch,zh do" {
-		t.Errorf("kept %q", got)
+		t.Errorf("kept %q, want %q", got, "zh watch,zh do")
 	}
 	w.store.broken = errors.New("disk full")
 	feed(m, runes("m"))
@@ -407,7 +409,7 @@ func TestProgram(t *testing.T) {
 	tm.Send(tea.KeyMsg{Type: tea.KeyCtrlC})
 	tm.WaitFinished(t, teatest.WithFinalTimeout(patience))
 	if w.sessions[0].Closed() != 1 || !w.store.Finished("single/first", "watch") {
-		t.Errorf("closed %d times", w.sessions[0].Closed())
+		t.Errorf("closed %d times; want 1, w.store.Finished(\"single/first\", \"watch\") = true", w.sessions[0].Closed())
 	}
 }
 
@@ -434,6 +436,6 @@ func TestProgramDo(t *testing.T) {
 	tm.Send(runes("q"))
 	tm.WaitFinished(t, teatest.WithFinalTimeout(patience))
 	if w.sessions[0].Closed() != 1 || !w.store.Finished("single/first", "do") {
-		t.Errorf("closed %d times", w.sessions[0].Closed())
+		t.Errorf("closed %d times; want 1, w.store.Finished(\"single/first\", \"do\") = true", w.sessions[0].Closed())
 	}
 }

@@ -30,7 +30,7 @@ func TestWhereAClassBegins(t *testing.T) {
 		m.common.Later = func(tea.Cmd) tea.Cmd { return nil }
 		carryOut(m, m.Init())
 		if s := m.Status(); s.Lesson.ID != c.want || s.Done != (c.want == "") {
-			t.Errorf("%+v: at %q, done: %v", c, s.Lesson.ID, s.Done)
+			t.Errorf("%+v: at %q, done: %v; want s.Lesson.ID = %v, s.Done = (c.want == \"\")", c, s.Lesson.ID, s.Done, c.want)
 		}
 		m.Abandon()
 	}
@@ -40,6 +40,6 @@ func TestNoModeBeforeTheChoice(t *testing.T) {
 	cfg := (&world{store: newStore()}).config()
 	cfg.Mode = ""
 	if view := New(cfg).View(); strings.Contains(view, "mode: ") {
-		t.Error(view)
+		t.Errorf("got %v, want it not to contain %q", view, "mode: ")
 	}
 }

@@ -130,7 +130,7 @@ func TestScene(t *testing.T) {
 			t.Fatalf("mode %q: step %d of %q is open, in the modes %v", mode, at.Step, at.Lesson.ID, s.modes)
 		}
 		if strings.Contains(s.View(), "Welcome back") {
-			t.Errorf("a scene greets a returning learner:\n%s", s.View())
+			t.Errorf("a scene greets a returning learner:\n%s\nwant it not to contain %q", s.View(), "Welcome back")
 		}
 		s.press("m m m")
 		s.finish()
@@ -172,7 +172,7 @@ func TestPlannedClassHasNoStartScreen(t *testing.T) {
 	cfg.Chapters[0].ID, cfg.Planned = exercises.PathID, true
 	m := New(cfg)
 	if feed(m, runes("s")); m.start != nil || strings.Contains(m.View(), i18n.StartScreen.In(m.common.Lang)) {
-		t.Errorf("a student can leave the plan:\n%s", m.View())
+		t.Errorf("a student can leave the plan:\n%s\nwant m.start = nil, it not to contain %q", m.View(), i18n.StartScreen.In(m.common.Lang))
 	}
 }
 
@@ -303,7 +303,7 @@ func TestMissedQuestionsAreAskedAgain(t *testing.T) {
 	s.press("a")
 	s.shows("Question 1 of 2", "Who answers at node-1 in a/path?", "2. nobody")
 	if strings.Contains(s.View(), "begins as a master") {
-		t.Errorf("the question shows its explanation:\n%s", s.View())
+		t.Errorf("the question shows its explanation:\n%s\nwant it not to contain %q", s.View(), "begins as a master")
 	}
 	s.press("enter")
 	s.shows("Correct.", "It took X. Every node begins as a master. (X stands for")

@@ -53,15 +53,15 @@ func TestGolden(t *testing.T) {
 		for _, width := range []int{76, 69, 50, 36} {
 			lines := Draw(v, golden.Theme(), kit.En, width)
 			if i := slices.IndexFunc(lines, func(l string) bool { return widget.Width(l) > width }); i >= 0 {
-				t.Errorf("%s: wider than %d: %q", name, width, lines[i])
+				t.Errorf("%s: wider than %d: %q, want i less than 0", name, width, lines[i])
 			}
 			golden.Text(t, fmt.Sprintf("%s-%d", name, width), strings.Join(lines, "\n")+"\n")
 		}
 	}
 }
 
-func TestMatter(t *testing.T) {
-	if Matter(golden.Cluster()) || !Matter(parted()) || !Matter(meeting()) {
-		t.Errorf("what there is to see: well %v, parted %v, meeting %v", Matter(golden.Cluster()), Matter(parted()), Matter(meeting()))
+func TestWorthShowing(t *testing.T) {
+	if WorthShowing(golden.Cluster()) || !WorthShowing(parted()) || !WorthShowing(meeting()) {
+		t.Errorf("what there is to see: well %v, parted %v, meeting %v", WorthShowing(golden.Cluster()), WorthShowing(parted()), WorthShowing(meeting()))
 	}
 }

@@ -37,9 +37,9 @@ func Draw(v lab.View, t *widget.Theme, lang i18n.Lang, width int) []string {
 	return lines
 }
 
-// Matter reports whether there is something to see: a node that another one gets no reply from, or one about which the nodes
+// WorthShowing reports whether there is something to see: a node that another one gets no reply from, or one about which the nodes
 // disagree.
-func Matter(v lab.View) bool {
+func WorthShowing(v lab.View) bool {
 	return len(disputes(v)) > 0 || slices.ContainsFunc(v.Nodes, func(n lab.NodeView) bool {
 		return isResponding(n) && slices.ContainsFunc(n.Cluster.Members, func(m lab.Member) bool { return m.Health != lab.HealthOK })
 	})

@@ -33,7 +33,8 @@ func TestUpInContainer(t *testing.T) {
 		}
 	}
 	if err := cmd.Wait(); err != nil || !regexp.MustCompile(`docker exec -it \w+ redis-cli -p \d+\n.*--network host`).MatchString(text) {
-		t.Errorf("up ended with %v and said:\n%s", err, text)
+		t.Errorf("up ended with %v and said:\n%s\nwant no error, a match for `docker exec -it \\w+ redis-cli -p \\d+\\n.*--network host`",
+			err, text)
 	}
 }
 
@@ -62,12 +63,12 @@ func TestAddressesOfTheClass(t *testing.T) {
 			}
 		}
 		if strings.Contains(text, "docker") != c.inContainer {
-			t.Errorf("in a container: %v, but it says\n%s", c.inContainer, text)
+			t.Errorf("in a container: %v, but it says\n%s\nwant strings.Contains(text, \"docker\") = %v", c.inContainer, text, c.inContainer)
 		}
 	}
 	for _, wrong := range []string{":2222", "host:0", "host:65536", "host:ssh", "anna@host", "ssh://host", "two words"} {
 		if _, err := parsePublicAddr(wrong); err == nil {
-			t.Errorf("--public-addr %s is accepted", wrong)
+			t.Errorf("--public-addr %s is accepted, want an error", wrong)
 		}
 	}
 }
@@ -84,7 +85,7 @@ func TestStateFolderThatCannotBeWritten(t *testing.T) {
 	} {
 		for _, lang := range []say.Lang{"en", "zh"} {
 			if got := stateDirAdvice(c.err, c.inContainer).In(lang); !strings.Contains(got, c.want) || strings.Contains(got, "%!") {
-				t.Errorf("%v, in a container %v: %s", c.err, c.inContainer, got)
+				t.Errorf("%v, in a container %v: %s; want got to contain %q, got not to contain %q", c.err, c.inContainer, got, c.want, "%!")
 			}
 		}
 	}

@@ -48,7 +48,7 @@ func exploreCommand(root *settings) *cobra.Command {
 		Example: "  redislab explore sentinel:3,2\n  redislab explore sentinel appendonly=yes min-replicas-to-write=1\n  redislab explore cluster --budget minority --without kill,wipe",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if s.topology = strings.Join(args, " "); len(args) < 2 && !worker {
-				s.topology = play.Lively(cmp.Or(s.topology, "sentinel"))
+				s.topology = play.WithShortTimeout(cmp.Or(s.topology, "sentinel"))
 			}
 			settings, err := s.settings()
 			if err != nil {

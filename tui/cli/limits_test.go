@@ -32,7 +32,8 @@ func TestLargeFilesAreRefused(t *testing.T) {
 		var out bytes.Buffer
 		code := execute(t.Context(), append(c.args, "--lang", "en"), &out, &out)
 		if code == exitOK || !strings.Contains(out.String(), "big.md: larger than the limit of "+c.limit) {
-			t.Errorf("%s: exit code %d: %.300s", c.args, code, &out)
+			t.Errorf("%s: exit code %d: %.300s; want code other than %v, out to contain %q",
+				c.args, code, &out, exitOK, "big.md: larger than the limit of "+c.limit)
 		}
 	}
 }

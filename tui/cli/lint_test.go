@@ -61,10 +61,10 @@ func TestLintIsStricterThanRun(t *testing.T) {
 			t.Fatal(err)
 		}
 		if code, out, errOut := runProgram(t, program(t, "lint", "--lang", "zh", dir)); code != c.lint || !strings.Contains(out, c.says) {
-			t.Errorf("lint of %q: exit code %d\n%s%s", c.block, code, out, errOut)
+			t.Errorf("lint of %q: exit code %d\n%s%s\nwant code = %v, out to contain %q", c.block, code, out, errOut, c.lint, c.says)
 		}
 		if code, out, errOut := runProgram(t, program(t, "run", "--backend", "sim", "--lessons", dir, filepath.Base(dir)+"/x")); code != c.run {
-			t.Errorf("run of %q: exit code %d\n%s%s", c.block, code, out, errOut)
+			t.Errorf("run of %q: exit code %d\n%s%s\nwant %v", c.block, code, out, errOut, c.run)
 		}
 	}
 }
@@ -80,7 +80,7 @@ func TestLintKnowsTheCommandsOfBuiltInLessons(t *testing.T) {
 						continue
 					}
 					if problem := commandProblem(specs, "", words); problem.En != "" {
-						t.Errorf("%s, step %s: %s", ex.ID, step.Name, problem.En)
+						t.Errorf("%s, step %s: %s, want %q", ex.ID, step.Name, problem.En, "")
 					}
 				}
 			}

@@ -187,7 +187,7 @@ func TestListJSON(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(lessons) < 2 || lessons[0].ID == "" || lessons[0].Title == "" || len(lessons[0].Steps) == 0 || len(lessons[0].Steps[0].Checks) == 0 {
-		t.Errorf("%d lessons, the first is %+v", len(lessons), lessons)
+		t.Errorf("%d lessons, the first is %+v; want at least 2, with IDs, titles, steps and checks", len(lessons), lessons)
 	}
 }
 
@@ -203,7 +203,8 @@ func TestRunAndGrade(t *testing.T) {
 			t.Fatalf("%s: %v in\n%s\n%s", args, err, out, errOut)
 		}
 		if code != 0 || !sum.OK || sum.Passed != 1 || sum.Score.Percent != 100 || sum.Lessons[0].Steps[0].Unsolved == "" {
-			t.Errorf("%s: exit code %d, %+v\n%s", args, code, sum, errOut)
+			t.Errorf("%s: exit code %d, %+v\n%s\nwant code = 0, sum.OK = true, sum.Passed = 1, sum.Score.Percent = 100, sum.Lessons[0].Steps[0].Unsolved other than %q",
+				args, code, sum, errOut, "")
 		}
 	}
 }
@@ -213,7 +214,7 @@ func TestRunSaysWhatIsMissing(t *testing.T) {
 	cmd.Env = append(cmd.Env, "PATH="+t.TempDir())
 	code, out, errOut := runProgram(t, cmd)
 	if code != 1 || out != "" || !strings.Contains(errOut, "real Redis nodes need redis-server on PATH") {
-		t.Errorf("exit code %d: %s%s", code, out, errOut)
+		t.Errorf("exit code %d: %s%s; want code = 1, out = %q, errOut to contain %q", code, out, errOut, "", "real Redis nodes need redis-server on PATH")
 	}
 }
 
@@ -235,11 +236,11 @@ func TestUp(t *testing.T) {
 			t.Fatal(err)
 		}
 		if len(up.Nodes) != 3 || up.Nodes[1].Follows != "node-1" {
-			t.Fatalf("up says %+v", up)
+			t.Fatalf("up says %+v; want len(up.Nodes) = 3, up.Nodes[1].Follows = %q", up, "node-1")
 		}
 		for _, n := range up.Nodes {
 			if got := ping(t, n.Addr); got != "+PONG" {
-				t.Errorf("%s answers %q", n.ID, got)
+				t.Errorf("%s answers %q, want %q", n.ID, got, "+PONG")
 			}
 		}
 		if err := cmd.Process.Signal(sig); err != nil {

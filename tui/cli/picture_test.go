@@ -143,7 +143,7 @@ func rightChoices(t *testing.T, lesson string) (keys []string) {
 	text, err := os.ReadFile("../../exercises/testdata/answers.json")
 	var answers map[string]string
 	if err != nil || json.Unmarshal(text, &answers) != nil {
-		t.Fatalf("cannot read the answers: %v", err)
+		t.Fatalf("cannot read the answers: %v; want no error, json.Unmarshal(text, &answers) = nil", err)
 	}
 	for _, ex := range exercises.All() {
 		for _, step := range ex.Steps {

@@ -106,7 +106,7 @@ func (s *settings) playgroundOf(words []string) (kit.Exercise, error) {
 		if ex, isFile, err := playgroundFromFile(words[0]); isFile {
 			return ex, err
 		}
-		words = []string{play.Lively(words[0])}
+		words = []string{play.WithShortTimeout(words[0])}
 	}
 	all, err := s.curriculum()
 	if err != nil {

@@ -29,7 +29,7 @@ func released(t *testing.T, name string) (dir string) {
 func TestReleasedProgressOpens(t *testing.T) {
 	s, notice, err := state.Open(released(t, "state"))
 	if err != nil || notice != "" {
-		t.Fatal(err, notice)
+		t.Fatalf("got %v, %v; want no error, notice = %q", err, notice, "")
 	}
 	if got, want := s.Settings(), (state.Settings{Lang: "zh", Mode: "watch", Lesson: "single/password"}); got != want {
 		t.Errorf("settings %+v, want %+v", got, want)
@@ -45,7 +45,7 @@ func TestReleasedProgressOpens(t *testing.T) {
 	}
 	attempts, err := state.ReadRecord(filepath.Join("testdata/released/state", "record.jsonl"))
 	if err != nil || len(attempts) != 7 || attempts[2].Guess != "standalone" {
-		t.Errorf("record: %+v, %v", attempts, err)
+		t.Errorf("record: %+v, %v; want no error, len(attempts) = 7, attempts[2].Guess = %q", attempts, err, "standalone")
 	}
 }
 
@@ -77,7 +77,7 @@ func TestReleasedTextsRun(t *testing.T) {
 		{"run", "--backend", "sim", "testdata/released/playground-1.txt"},
 	} {
 		if code, out, errOut := runProgram(t, program(t, args...)); code != 0 {
-			t.Errorf("%v: status %d\n%s%s", args, code, out, errOut)
+			t.Errorf("%v: status %d\n%s%s\nwant 0", args, code, out, errOut)
 		}
 	}
 }
@@ -102,7 +102,7 @@ func TestReleasedLabsOpen(t *testing.T) {
 			l := inproc.Run(t, topology, lab.Dir(released(t, "labs/"+c.folder)))
 			master := l.MustNode(c.master)
 			if role, err := master.Role(t.Context()); role != lab.Master {
-				t.Fatalf("%s is a %s, %v", c.master, role, err)
+				t.Fatalf("%s is a %s, %v, want %v", c.master, role, err, lab.Master)
 			}
 			if c.folder != "cluster" {
 				for key, value := range map[string][]string{
@@ -114,10 +114,10 @@ func TestReleasedLabsOpen(t *testing.T) {
 					t.Errorf("the key with an expiry has %v left", left)
 				}
 				if got, err := master.Client().FCall(t.Context(), "f", nil).Int(); got != 1 {
-					t.Errorf("the function returns %d, %v", got, err)
+					t.Errorf("the function returns %d, %v, want 1", got, err)
 				}
 				if p, err := master.Client().XPending(t.Context(), "stream", "g").Result(); err != nil || p.Count != 1 {
-					t.Errorf("the stream's group has %+v, %v", p, err)
+					t.Errorf("the stream's group has %+v, %v; want no error, p.Count = 1", p, err)
 				}
 			}
 			for key, value := range c.data {

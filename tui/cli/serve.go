@@ -79,7 +79,7 @@ func serveCommand(root *settings) *cobra.Command {
 	flags.StringVar(&f.stateDir, "state-dir", "", "folder for the students' progress (default: $XDG_STATE_HOME/redislab or ~/.local/state/redislab)")
 	flags.IntVar(&f.places, "places", 0, "max password logins per IP address (default: 3 per name, with any number of names)")
 	flags.IntVar(&f.totalMemory, "total-memory", 0, "max memory for all labs in MB (default: 75% of the machine's or container's memory)")
-	flags.DurationVar(&f.stuck, "stuck", roster.Patience, "show a student as stuck after this long without progress")
+	flags.DurationVar(&f.stuck, "stuck", roster.DefaultStuckAfter, "show a student as stuck after this long without progress")
 	flags.BoolVar(&f.plain, "plain", false, "log logins and logouts instead of showing the teacher's screen")
 	flags.StringVar(&f.web, "web", "", "serve a read-only overview at this address, such as 127.0.0.1:8080; use :8080 for other devices")
 	flags.StringVar(&f.webPasswordFile, "web-password-file", "", "file with the web page's password (default: web_password in the state folder, created if missing)")

@@ -34,7 +34,7 @@ func teach(t *testing.T, plan string) (p *terminal, cmd *exec.Cmd, addr, dir str
 }
 
 // A student gets stuck in the first lesson of the plan. The teacher sees that and steps in; then the server is killed, and nothing is lost.
-func TestTeacherSeesAndSteers(t *testing.T) {
+func TestTeacherWatchesAndControls(t *testing.T) {
 	testset.All.Only(t)
 	t.Parallel()
 	teacher, server, addr, dir := teach(t, "mode do\nsingle/first-node")
@@ -63,6 +63,6 @@ func TestTeacherSeesAndSteers(t *testing.T) {
 	}
 	_, out, errOut := runProgram(t, program(t, "report", "--format", "csv", dir))
 	if !regexp.MustCompile(`\nanna,0,0 of 0,1,.*,single/first-node,1 of 3\n`).MatchString(out) {
-		t.Errorf("the report:\n%s%s", out, errOut)
+		t.Errorf("the report:\n%s%s\nwant a match for `\\nanna,0,0 of 0,1,.*,single/first-node,1 of 3\\n`", out, errOut)
 	}
 }

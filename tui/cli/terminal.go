@@ -83,7 +83,7 @@ func openTUI(ctx context.Context, s settings) (err error) {
 		return err
 	}
 	for _, l := range reg.Labs() {
-		if err := headless.Stay(ctx, os.Stdout, l, screen.Lang()); err != nil {
+		if err := headless.KeepRunning(ctx, os.Stdout, l, screen.Lang()); err != nil {
 			return err
 		}
 	}

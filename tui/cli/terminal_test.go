@@ -280,6 +280,6 @@ func leftNothing(t *testing.T, addr, tmp string) {
 		names = append(names, f.Name())
 	}
 	if len(names) > 0 {
-		t.Errorf("it left behind: %s", strings.Join(names, ", "))
+		t.Errorf("it left behind: %s, want names empty", strings.Join(names, ", "))
 	}
 }

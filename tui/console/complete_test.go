@@ -42,7 +42,7 @@ func TestCompletion(t *testing.T) {
 			t.Errorf("%q becomes %q, want %q", line, m.Line(), want)
 		}
 		if listed := strings.Contains(screen(m), "get  getrange  getset"); listed != (line == "get") {
-			t.Errorf("%q:\n%s", line, screen(m))
+			t.Errorf("%q:\n%s\nwant listed = (line == \"get\")", line, screen(m))
 		}
 		m.Close()
 	}
@@ -57,10 +57,10 @@ func TestLateCompletion(t *testing.T) {
 	late := m.Complete()
 	m, _ = keys(t, m, typed("x"))
 	if m, _ = m.Update(late()); m.Line() != "GET cx" {
-		t.Errorf("the line is %q", m.Line())
+		t.Errorf("the line is %q, want %q", m.Line(), "GET cx")
 	}
 	m, _ = keys(t, m, tea.KeyMsg{Type: tea.KeyBackspace})
 	if m, _ = m.Update(late()); m.Line() != "GET city " {
-		t.Errorf("the line is %q", m.Line())
+		t.Errorf("the line is %q, want %q", m.Line(), "GET city ")
 	}
 }

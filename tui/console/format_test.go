@@ -31,7 +31,7 @@ func TestLongValueIsCut(t *testing.T) {
 	m.Print(FormatFor([]string{"GET", "k"}, long))
 	m.Print(FormatFor([]string{"MGET", "k"}, resp.Value{Kind: resp.Array, Items: []resp.Value{long}}))
 	if len(m.lines) != 2 || len(m.lines[0])+len(m.lines[1]) > 3*maxLine || !strings.HasSuffix(m.lines[0], "…") {
-		t.Errorf("%d lines", len(m.lines))
+		t.Errorf("%d lines; want 2, len(m.lines[0])+len(m.lines[1]) at most 3*maxLine, m.lines[0] to end with %q", len(m.lines), "…")
 	}
 }
 

@@ -45,7 +45,7 @@ func TestClipboardIsNotRead(t *testing.T) {
 	m := testModel(fakeNode{})
 	defer m.Close()
 	if _, cmd := m.Update(tea.KeyMsg{Type: tea.KeyCtrlV}); cmd != nil {
-		t.Errorf("ctrl+v asks for a %T", cmd())
+		t.Errorf("ctrl+v asks for a %T, want cmd = nil", cmd())
 	}
 }
 
@@ -59,7 +59,7 @@ func TestCursorIsSeen(t *testing.T) {
 		for _, width := range []int{5, 20, 21} {
 			got := m.inputView(plain(), width, "")
 			if widget.Width(got) > width || !strings.Contains(got, "▏") {
-				t.Errorf("at %d of %d cells: %q", at, width, got)
+				t.Errorf("at %d of %d cells: %q; want widget.Width(got) at most %v, got to contain %q", at, width, got, width, "▏")
 			}
 		}
 	}

@@ -381,7 +381,7 @@ func (m Model) runQueued() (Model, tea.Cmd) {
 	return m, nil
 }
 
-// execLine carries out a line. "@node-2 GET k" sends one command there, and the prompt stays where it is. "@node-2" alone moves the prompt.
+// enterKey carries out a line. "@node-2 GET k" sends one command there, and the prompt stays where it is. "@node-2" alone moves the prompt.
 func (m Model) execLine(line string) (Model, tea.Cmd) {
 	m.history.Add(line)
 	m.Print(m.Prompt() + line)

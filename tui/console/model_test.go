@@ -82,12 +82,12 @@ func keys(t *testing.T, m Model, ks ...tea.KeyMsg) (Model, tea.Cmd) {
 
 func typed(s string) tea.KeyMsg { return tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(s)} }
 
-var execLine = tea.KeyMsg{Type: tea.KeyEnter}
+var enterKey = tea.KeyMsg{Type: tea.KeyEnter}
 
 // say types a line, presses enter and waits for the result.
 func say(t *testing.T, m Model, line string) Model {
 	t.Helper()
-	m, cmd := keys(t, m, typed(line), execLine)
+	m, cmd := keys(t, m, typed(line), enterKey)
 	for cmd != nil {
 		m, cmd = m.Update(cmd())
 	}
@@ -126,7 +126,8 @@ func TestLinesGoToTheTarget(t *testing.T) {
 		t.Errorf("got\n%s\nwant\n%s", got, strings.Join(want, "\n"))
 	}
 	if lines := strings.Split(screen(m), "\n"); len(lines) != 8 || strings.TrimRight(lines[7], " ") != "lab> ▏type" {
-		t.Errorf("screen of %d lines ends with %q", len(lines), lines[len(lines)-1])
+		t.Errorf("screen of %d lines ends with %q; want len(lines) = 8, strings.TrimRight(lines[7], \" \") = %q",
+			len(lines), lines[len(lines)-1], "lab> ▏type")
 	}
 }
 
@@ -158,16 +159,16 @@ func TestATargetIsNamedByItsRole(t *testing.T) {
 	}
 	roles("replica", "master")
 	if m = say(t, m, "@master"); m.Target().ID != "node-2" {
-		t.Errorf("@master is %s", m.Target().ID)
+		t.Errorf("@master is %s, want %q", m.Target().ID, "node-2")
 	}
 	roles("master", "replica")
 	if m = say(t, m, "@master"); m.Target().ID != "node-1" {
-		t.Errorf("@master is %s after a failover", m.Target().ID)
+		t.Errorf("@master is %s after a failover, want %q", m.Target().ID, "node-1")
 	}
 	roles("master", "master")
 	m = say(t, m, "@master PING")
 	if got := m.lines[len(m.lines)-1]; got != "(error) more than one master: node-1, node-2" {
-		t.Errorf("with two masters: %q", got)
+		t.Errorf("with two masters: %q, want %q", got, "(error) more than one master: node-1, node-2")
 	}
 }
 
@@ -177,11 +178,11 @@ func TestHistoryKeysAndTargetKey(t *testing.T) {
 	m = say(t, m, "PING")
 	m, _ = keys(t, m, typed("GE"), tea.KeyMsg{Type: tea.KeyUp})
 	if m.input.Value() != "PING" {
-		t.Errorf("up gives %q", m.input.Value())
+		t.Errorf("up gives %q, want %q", m.input.Value(), "PING")
 	}
 	m, _ = keys(t, m, tea.KeyMsg{Type: tea.KeyDown}, tea.KeyMsg{Type: tea.KeyCtrlT})
 	if m.input.Value() != "GE" || m.Target().ID != "node-2" {
-		t.Errorf("down gives %q, ctrl+t %q", m.input.Value(), m.Target().ID)
+		t.Errorf("down gives %q, ctrl+t %q; want m.input.Value() = %q, m.Target().ID = %q", m.input.Value(), m.Target().ID, "GE", "node-2")
 	}
 }
 
@@ -192,20 +193,20 @@ func TestSuggestionIsTakenAndTickedOff(t *testing.T) {
 	if !strings.Contains(screen(m), "try @node-2 GET k") {
 		t.Errorf("the suggestion is not shown:\n%s", screen(m))
 	}
-	m, cmd := keys(t, m, tea.KeyMsg{Type: tea.KeyRight}, execLine)
+	m, cmd := keys(t, m, tea.KeyMsg{Type: tea.KeyRight}, enterKey)
 	m, _ = m.Update(cmd())
 	if s, _ := m.Next(); s.Line != "PING" {
 		t.Errorf("next suggestion %+v, want PING", s)
 	}
 	if m = say(t, m, "@node-1 ping"); len(m.suggestions) != 0 {
-		t.Errorf("left: %v", m.suggestions)
+		t.Errorf("left: %v, want none", m.suggestions)
 	}
 	if !strings.Contains(screen(m), "try @node-2 ROLE") {
 		t.Errorf("what is worth a look is not shown when all is typed:\n%s", screen(m))
 	}
 	m = say(t, m, "@node-2 ROLE")
 	if s, _ := m.Suggested(); s.Target != "node-1" {
-		t.Errorf("the next look is %+v", s)
+		t.Errorf("the next look is %+v, want s.Target = %q", s, "node-1")
 	}
 	if _, ok := m.Next(); ok {
 		t.Error("a look is taken for something to be typed")
@@ -234,10 +235,10 @@ func TestOverflow(t *testing.T) {
 	}
 }
 
-func TestWaitingCanBeGivenUp(t *testing.T) {
+func TestWaitingCanBeInterrupted(t *testing.T) {
 	m := testModel(fakeNode{"BLPOP q 0": "hang"})
 	defer m.Close()
-	m, cmd := keys(t, m, typed("BLPOP q 0"), execLine)
+	m, cmd := keys(t, m, typed("BLPOP q 0"), enterKey)
 	if !strings.Contains(screen(m), "waiting") || !m.Busy() {
 		t.Errorf("waiting is not shown:\n%s", screen(m))
 	}
@@ -246,7 +247,7 @@ func TestWaitingCanBeGivenUp(t *testing.T) {
 	m.Interrupt()
 	m, _ = m.Update(<-got)
 	if m.Busy() || !strings.HasSuffix(strings.Join(m.lines, "\n"), "(given up)") {
-		t.Errorf("after giving up: %q", m.lines)
+		t.Errorf("after giving up: %q; want m.Busy() = false, strings.Join(m.lines, \"\\n\") to end with %q", m.lines, "(given up)")
 	}
 }
 
@@ -257,7 +258,7 @@ func TestUnreachableNode(t *testing.T) {
 	}
 }
 
-func TestViewFitsItsRoom(t *testing.T) {
+func TestViewFitsItsSize(t *testing.T) {
 	m := testModel(fakeNode{})
 	defer m.Close()
 	for i := range 50 {
@@ -268,11 +269,11 @@ func TestViewFitsItsRoom(t *testing.T) {
 		m.SetSize(width, 9)
 		lines := strings.Split(screen(m), "\n")
 		if len(lines) != 9 {
-			t.Fatalf("width %d: %d lines", width, len(lines))
+			t.Fatalf("width %d: %d lines, want 9", width, len(lines))
 		}
 		for _, l := range lines {
 			if widget.Width(l) > width {
-				t.Errorf("width %d: %q has %d cells", width, l, widget.Width(l))
+				t.Errorf("width %d: %q has %d cells, want at most %v", width, l, widget.Width(l), width)
 			}
 		}
 	}

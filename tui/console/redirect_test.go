@@ -98,7 +98,7 @@ func TestFollowsAsRedisCLI(t *testing.T) {
 			t.Errorf("%q prints\n%swith redis-cli\n%s", script, got, want)
 		}
 		if got := s.take(); !slices.Equal(got, sent) {
-			t.Errorf("%q sends\n%q, redis-cli\n%q", script, got, sent)
+			t.Errorf("%q sends\n%q, redis-cli\n%q\nwant %v", script, got, sent, sent)
 		}
 	}
 }

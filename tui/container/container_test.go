@@ -20,7 +20,7 @@ func TestName(t *testing.T) {
 	}
 	for value, inside := range map[string]bool{"yes": true, "no": false, "": false} {
 		if t.Setenv(Variable, value); Name() != "" != inside {
-			t.Errorf("with %s=%s the name is %q", Variable, value, Name())
+			t.Errorf("with %s=%s the name is %q, want Name() != \"\" = %v", Variable, value, Name(), inside)
 		}
 	}
 }

@@ -45,7 +45,7 @@ func TestStreams(t *testing.T) {
 			lines := flow.Draw(followed(9), tr, golden.Theme(), lang, width)
 			for _, l := range lines {
 				if widget.Width(l) > width {
-					t.Errorf("%d cells, more than %d: %q", widget.Width(l), width, l)
+					t.Errorf("%d cells, more than %d: %q, want at most %v", widget.Width(l), width, l, width)
 				}
 			}
 			drawn = append(drawn, fmt.Sprintf("%s, %d cells", lang, width), strings.Join(lines, "\n"), "")
@@ -64,7 +64,7 @@ func TestTraceKeepsToTheClock(t *testing.T) {
 	v.Nodes[1].State = lab.StateKilled
 	got := strings.Join(flow.Draw(v, tr, golden.Theme(), kit.En, 100), "\n")
 	if strings.Contains(got, "/s") || !strings.Contains(got, "✗ killed") {
-		t.Errorf("got\n%s", got)
+		t.Errorf("got\n%s\nwant it not to contain %q and %q", got, "/s", "✗ killed")
 	}
 }
 

@@ -43,7 +43,7 @@ func TestMatch(t *testing.T) {
 			ids = append(ids, ex.ID)
 		}
 		if strings.Join(ids, " ") != c.want || (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
-			t.Errorf("%s: %v, %v", c.words, ids, err)
+			t.Errorf("%s: got %v, %v; want %q, %q", c.words, ids, err, c.want, c.err)
 		}
 	}
 }
@@ -51,7 +51,7 @@ func TestMatch(t *testing.T) {
 func TestParseTopology(t *testing.T) {
 	for in, want := range map[string]int{"single": 1, "one-to-one": 2, "one-to-many": 3, "one-to-many:5": 6, "tree": 5, "tree:2,2": 7, "sentinel": 6, "sentinel:5": 8, "sentinel:1,1": 3, "cluster": 6, "cluster:4,2": 12, "replication/read-only": 1} {
 		if got, err := ParseTopology(chapters(), in); err != nil || len(got.Nodes) != want || got.Validate() != nil {
-			t.Errorf("%q: %d nodes, %v", in, len(got.Nodes), err)
+			t.Errorf("%q: %d nodes, %v; want no error, len(got.Nodes) = %v, got.Validate() = nil", in, len(got.Nodes), err, want)
 		}
 	}
 	for _, in := range []string{"", "single:2", "one-to-many:0", "one-to-many:2,2", "one-to-many:x", "tree:50,50", "sentinel:0", "sentinel:3,2,1", "sentinel:60,50", "cluster:0", "cluster:3,1,1", "tree:99999999999999999999", "all"} {
@@ -90,7 +90,7 @@ func run(t *testing.T, lessons ...kit.Exercise) (Summary, string) {
 func TestRunPasses(t *testing.T) {
 	sum, out := run(t, exercise("a/good", false), exercise("a/skipped", false, lab.CanRealRedis))
 	if !sum.OK || sum.ExitCode() != 0 || sum.Passed != 1 || sum.Skipped != 1 || sum.Score != (Score{3, 3, 100}) {
-		t.Errorf("%+v", sum)
+		t.Errorf("got %+v; want sum.OK = true, sum.ExitCode() = 0, sum.Passed = 1, sum.Skipped = 1, sum.Score = (Score{3, 3, 100})", sum)
 	}
 	for _, want := range []string{"unsolved: 0/1", "node-1> SET k v", "✓ k is v — saw: v", "passed: 3 of 3 checks", "skipped: a/skipped needs [real]"} {
 		if !strings.Contains(out, want) {
@@ -120,13 +120,13 @@ func TestRunInChinese(t *testing.T) {
 func TestRunFails(t *testing.T) {
 	sum, out := run(t, exercise("a/bad", true), exercise("a/good", false))
 	if sum.OK || sum.ExitCode() != 1 || sum.Failed != 1 || sum.Passed != 1 || sum.Score != (Score{3, 6, 50}) {
-		t.Errorf("%+v", sum)
+		t.Errorf("got %+v; want sum.OK = false, sum.ExitCode() = 1, sum.Failed = 1, sum.Passed = 1, sum.Score = (Score{3, 6, 50})", sum)
 	}
 	if l := sum.Lessons[0]; l.Status != "failed" || l.Steps[0].OK || l.Steps[1].Reached || !strings.Contains(l.Error, "not today") {
-		t.Errorf("%+v", l)
+		t.Errorf("got %+v; want l.Status = %q, l.Steps[0].OK = false, l.Steps[1].Reached = false, l.Error to contain %q", l, "failed", "not today")
 	}
 	if !strings.Contains(out, "✗ k is v — saw: v (not today)") {
-		t.Errorf("output\n%s", out)
+		t.Errorf("output\n%s\nwant it to contain %q", out, "✗ k is v — saw: v (not today)")
 	}
 }
 
@@ -136,11 +136,11 @@ func TestRunNoticesChecksThatProveNothing(t *testing.T) {
 	ex.Steps[0].Checks[0].Probe = func(context.Context, *kit.Run) (string, error) { return "always", nil }
 	sum, _ := run(t, ex)
 	if sum.OK || !strings.Contains(sum.Lessons[0].Error, kit.ErrUnsolved.Error()) {
-		t.Errorf("%+v", sum.Lessons[0])
+		t.Errorf("got %+v; want sum.OK = false, sum.Lessons[0].Error to contain %q", sum.Lessons[0], kit.ErrUnsolved.Error())
 	}
 }
 
-func TestNothingRunIsNoSuccess(t *testing.T) {
+func TestEmptyRunFails(t *testing.T) {
 	if sum, _ := run(t, exercise("a/skipped", false, lab.CanRealRedis)); sum.OK {
 		t.Error("only skipped lessons pass")
 	}
@@ -155,7 +155,7 @@ func TestRunTimesOut(t *testing.T) {
 	sum := Run(context.Background(), Options{Lessons: []kit.Exercise{ex}, Mode: kit.Watch, Lang: kit.En, Timeout: 300 * time.Millisecond,
 		Open: func() (lab.Backend, error) { return inproc.New(), nil }})
 	if sum.OK || !strings.Contains(sum.Lessons[0].Error, "not done within 300ms (--timeout)") {
-		t.Errorf("%+v", sum.Lessons[0])
+		t.Errorf("got %+v; want sum.OK = false, sum.Lessons[0].Error to contain %q", sum.Lessons[0], "not done within 300ms (--timeout)")
 	}
 }
 
@@ -163,6 +163,6 @@ func TestBackendThatDoesNotOpen(t *testing.T) {
 	sum := Run(context.Background(), Options{Lessons: []kit.Exercise{exercise("a/x", false)}, Mode: kit.Watch,
 		Open: func() (lab.Backend, error) { return nil, fmt.Errorf("no server here") }})
 	if sum.OK || sum.Lessons[0].Error != "no server here" {
-		t.Errorf("%+v", sum.Lessons[0])
+		t.Errorf("got %+v; want sum.OK = false, sum.Lessons[0].Error = %q", sum.Lessons[0], "no server here")
 	}
 }

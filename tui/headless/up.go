@@ -118,8 +118,8 @@ func Up(ctx context.Context, w io.Writer, l *lab.Lab, asJSON bool, lang kit.Lang
 	return err
 }
 
-// Stay prints the addresses of a running lab's nodes and waits until ctx ends.
-func Stay(ctx context.Context, w io.Writer, l *lab.Lab, lang kit.Lang) error {
+// KeepRunning prints the addresses of a running lab's nodes and waits until ctx ends.
+func KeepRunning(ctx context.Context, w io.Writer, l *lab.Lab, lang kit.Lang) error {
 	if clock, ok := l.ControlClock(); ok { // the clock may be paused, and no key is left to resume it
 		clock.SetSpeed(1)
 		clock.Resume()

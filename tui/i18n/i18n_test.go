@@ -141,11 +141,11 @@ func declarations(t *testing.T, file string) map[string]ast.Expr {
 func TestParse(t *testing.T) {
 	for in, want := range map[string]Lang{"en": kit.En, "ZH": kit.Zh} {
 		if got, err := Parse(in); got != want || err != nil {
-			t.Errorf("%q: %v, %v", in, got, err)
+			t.Errorf("%q: %v, %v; want got = %v, no error", in, got, err, want)
 		}
 	}
 	if _, err := Parse("fr"); err == nil || !strings.Contains(err.Error(), "use en or zh") {
-		t.Errorf("an unknown language: %v", err)
+		t.Errorf("an unknown language: %v; want an error containing %q", err, "use en or zh")
 	}
 }
 
@@ -168,7 +168,7 @@ func TestFromEnv(t *testing.T) {
 func TestUTF8(t *testing.T) {
 	for locale, want := range map[string]bool{"": true, "C": true, "en_US.UTF-8": true, "zh_CN.utf8": true, "en_US.ISO-8859-1": false, "zh_CN.GBK": false} {
 		if got := UTF8(func(name string) string { return map[string]string{"LANG": locale}[name] }); got != want {
-			t.Errorf("%q: %v", locale, got)
+			t.Errorf("%q: %v, want %v", locale, got, want)
 		}
 	}
 }

@@ -64,7 +64,7 @@ func TestWhyNoElection(t *testing.T) {
 		v.Nodes[i].Cluster.Members[0].Health = lab.HealthOK
 	}
 	if got := Why(v, golden.Theme(), english, 80); got != nil {
-		t.Errorf("with a master that is well: %q", got)
+		t.Errorf("with a master that is well: %q, want nil", got)
 	}
 }
 

@@ -101,15 +101,15 @@ func TestUnderWay(t *testing.T) {
 	v := view(3201 * time.Millisecond)
 	v.Nodes[3].Sentinel.Masters[0].Failover = "wait_start"
 	if got := strings.Join(Draw(failovers(lines...), v, golden.Theme(), english, 100), "\n"); !strings.Contains(got, "under way for 2.00 s (failover-timeout") || !strings.HasPrefix(got, "… ") {
-		t.Errorf("under way:\n%s", got)
+		t.Errorf("under way:\n%s\nwant it to contain %q, it to start with %q", got, "under way for 2.00 s (failover-timeout", "… ")
 	}
 	v.Nodes[3].State = lab.StateKilled
 	if got := strings.Join(Draw(failovers(lines...), v, golden.Theme(), english, 100), "\n"); strings.Contains(got, "under way") {
-		t.Errorf("after the candidate has died:\n%s", got)
+		t.Errorf("after the candidate has died:\n%s\nwant it not to contain %q", got, "under way")
 	}
 	lines = append(lines, "3000 sentinel-1 -failover-abort-no-good-slave master mymaster 127.0.0.1 9001")
 	if got := strings.Join(Draw(failovers(lines...), view(3201*time.Millisecond), golden.Theme(), english, 80), "\n"); strings.Contains(got, "under way") || !strings.HasPrefix(got, "✗ ") {
-		t.Errorf("given up:\n%s", got)
+		t.Errorf("given up:\n%s\nwant it not to contain %q, it to start with %q", got, "under way", "✗ ")
 	}
 	lines = append(lines[:2], "1500 sentinel-1 -odown master mymaster 127.0.0.1 9001")
 	if got := strings.Join(Draw(failovers(lines...), view(2*time.Second), golden.Theme(), english, 80), "\n"); !strings.Contains(got, "responded again at +1.50") {
@@ -130,15 +130,15 @@ func TestWhy(t *testing.T) {
 	}
 	v.Nodes[3].Sentinel.Masters[0].Failover = "select_slave"
 	if got := Why(v, golden.Theme(), english, 80); got != nil {
-		t.Errorf("while one is under way: %q", got)
+		t.Errorf("while one is under way: %q, want nil", got)
 	}
 	if got := Why(view(0), golden.Theme(), english, 80); got != nil {
-		t.Errorf("with a master that is well: %q", got)
+		t.Errorf("with a master that is well: %q, want nil", got)
 	}
 }
 
 // Reasons are in the learner's language.
-func TestReasonsAreTold(t *testing.T) {
+func TestReasonsAreShown(t *testing.T) {
 	priority := why.Say(why.PriorityZero)
 	priority.Of = "node-2"
 	none := lab.Reason{Rule: lab.RuleNoReplica, Parts: []why.Phrase{why.Say(why.NoReplica), priority, why.Say(why.PeerSaysUp, "sentinel-2")}}
@@ -159,11 +159,11 @@ func TestLanesFit(t *testing.T) {
 		for width := 24; width < 140; width += 5 {
 			lines := Draw(append(twoRounds(), twoRounds()...), view(70*time.Second), golden.Theme(), lang, width)
 			if len(lines) < 17 {
-				t.Errorf("width %d: %d lines", width, len(lines))
+				t.Errorf("width %d: %d lines, want at least 17", width, len(lines))
 			}
 			for _, l := range append(lines, Why(view(0, long, long), golden.Theme(), lang, width)...) {
 				if widget.Width(l) > width {
-					t.Fatalf("width %d: %d cells: %q", width, widget.Width(l), l)
+					t.Fatalf("width %d: %d cells: %q, want at most %v", width, widget.Width(l), l, width)
 				}
 			}
 		}

@@ -50,11 +50,11 @@ const (
 	AskAgain
 	OnlyDoubtful
 	AskHint
-	KeepScenario
+	SaveScenario
 	ShowDemo
 	OpenLoads
 	ToggleFlow
-	ToggleWall
+	ToggleProjector
 	SearchFaults
 	ToggleEvents
 )
@@ -187,7 +187,7 @@ func LessonKeys() KeyMap {
 		bind(ToggleSlots, "z", func(lang i18n.Lang) string { return i18n.SlotsHelp.In(lang) }, "z"),
 		bind(ToggleFlow, "d", func(lang i18n.Lang) string { return i18n.FlowHelp.In(lang) }, "d"),
 		bind(ToggleEvents, "e", func(lang i18n.Lang) string { return i18n.EventsHelp.In(lang) }, "e"),
-		bind(ToggleWall, "p", func(lang i18n.Lang) string { return i18n.Projector.In(lang) }, "p"),
+		bind(ToggleProjector, "p", func(lang i18n.Lang) string { return i18n.Projector.In(lang) }, "p"),
 		bind(SolveStep, "s", func(lang i18n.Lang) string { return i18n.Solve.In(lang) }, "s"),
 		bind(Up, "↑↓", func(lang i18n.Lang) string { return i18n.ScrollKeys.In(lang) }, "up", "k"),
 		bind(Down, "↓", func(lang i18n.Lang) string { return i18n.ScrollKeys.In(lang) }, "down", "j"),
@@ -204,7 +204,7 @@ func LessonKeys() KeyMap {
 
 // PlayKeys are the keys of a playground: those of a lesson without the ones about steps.
 func PlayKeys() KeyMap {
-	keep := bind(KeepScenario, "w", func(lang i18n.Lang) string { return i18n.SavePlay.In(lang) }, "w")
+	keep := bind(SaveScenario, "w", func(lang i18n.Lang) string { return i18n.SavePlay.In(lang) }, "w")
 	programs := bind(OpenLoads, "u", func(lang i18n.Lang) string { return i18n.Programs.In(lang) }, "u")
 	return append(KeyMap{programs, keep, SearchKey()}, slices.DeleteFunc(LessonKeys(), func(b Binding) bool {
 		return slices.Contains([]Action{SolveStep, Earlier, Later, ToggleMode}, b.Action)

@@ -18,7 +18,7 @@ func found(text string, matches func(Query, ...string) bool) (ids []string) {
 }
 
 // People search with the words that they know.
-func TestSearchKnowsOtherWords(t *testing.T) {
+func TestSearchKnowsSynonyms(t *testing.T) {
 	for text, want := range map[string]string{
 		"split brain": "sentinel/lost-writes", "data loss": "sentinel/bounded-loss", "latency": "replication/first-write", "failover time": "sentinel/failover-timeout",
 		"从库": "replication/first-write", "脑裂": "sentinel/lost-writes", "网络分区": "clusterwork/partition", "哈希槽": "cluster/slots", "主从切换": "sentinel/failover",
@@ -30,13 +30,13 @@ func TestSearchKnowsOtherWords(t *testing.T) {
 	}
 }
 
-func TestSearchForgivesSlips(t *testing.T) {
+func TestSearchToleratesTypos(t *testing.T) {
 	for text, want := range map[string]string{"sentinal": "sentinel/failover", "replicaton": "replication/backup", "clsuter": "cluster/slots"} {
 		if got := found(text, Query.Resembles); !slices.Contains(got, want) {
 			t.Errorf("%s resembles %v, not %s", text, got, want)
 		}
 	}
 	if got := found("xyzzy", Query.Resembles); got != nil {
-		t.Errorf("xyzzy resembles %v", got)
+		t.Errorf("xyzzy resembles %v, want nil", got)
 	}
 }

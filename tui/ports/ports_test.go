@@ -42,7 +42,7 @@ func TestApply(t *testing.T) {
 	}
 	for _, flag := range []string{"0", "-1", "65536", "many", "80.5", "Free"} {
 		if _, err := Parse(flag); err == nil || !strings.Contains(err.Error(), "use lesson, free, seed or the first port") {
-			t.Errorf("%q: %v", flag, err)
+			t.Errorf("%q: %v; want an error containing %q", flag, err, "use lesson, free, seed or the first port")
 		}
 	}
 }
@@ -50,10 +50,11 @@ func TestApply(t *testing.T) {
 func TestFit(t *testing.T) {
 	p, err := Parse("65533")
 	if err != nil || p.Fit(3) != nil || p.Fit(4) == nil || !strings.Contains(p.Fit(4).Error(), "up to 65532") {
-		t.Errorf("%v, %v, %v", err, p.Fit(3), p.Fit(4))
+		t.Errorf("got %v, %v, %v; want no error, p.Fit(3) = nil, p.Fit(4) other than nil, p.Fit(4).Error() to contain %q",
+			err, p.Fit(3), p.Fit(4), "up to 65532")
 	}
 	if p, err := Parse("free"); err != nil || p.Fit(100) != nil {
-		t.Errorf("free: %v, %v", err, p.Fit(100))
+		t.Errorf("free: %v, %v; want no error, p.Fit(100) = nil", err, p.Fit(100))
 	}
 }
 
@@ -67,10 +68,10 @@ func TestHint(t *testing.T) {
 	port := busy.Addr().(*net.TCPAddr).Port
 	l, err := lab.Start(t.Context(), lab.Single().WithPorts(port), inproc.New())
 	if err == nil {
-		t.Fatal(errors.Join(errors.New("the lab started on a port that is taken"), l.Close()))
+		t.Fatalf("got %v, want an error", errors.Join(errors.New("the lab started on a port that is taken"), l.Close()))
 	}
 	if got := Hint(err).Error(); !strings.Contains(got, fmt.Sprint(port)) || !strings.HasSuffix(got, "use --ports free") {
-		t.Errorf("%s", got)
+		t.Errorf("got %s; want it to contain %q, it to end with %q", got, fmt.Sprint(port), "use --ports free")
 	}
 	if other := errors.New("no such file"); !errors.Is(Hint(other), other) || Hint(other).Error() != other.Error() || Hint(nil) != nil {
 		t.Error("other errors change")
@@ -89,6 +90,7 @@ func TestAround(t *testing.T) {
 	asked.Nodes[0].Port = busy.Addr().(*net.TCPAddr).Port
 	got, taken := Around(asked)
 	if len(taken) != 1 || taken[0] != asked.Nodes[0].Port || got.Nodes[0].Port != 0 || asked.Nodes[0].Port == 0 {
-		t.Errorf("taken %v, nodes %+v", taken, got.Nodes)
+		t.Errorf("taken %v, nodes %+v; want len(taken) = 1, taken[0] = asked.Nodes[0].Port, got.Nodes[0].Port = 0, asked.Nodes[0].Port > 0",
+			taken, got.Nodes)
 	}
 }

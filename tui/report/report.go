@@ -87,7 +87,7 @@ type builder struct {
 	lessons map[string]*kit.Exercise
 }
 
-// classTable returns the table with one row per student.
+// classFolder returns the table with one row per student.
 func (r builder) classTable(students []Student) Table {
 	t := Table{Title: i18n.ReportClass.In(r.lang), Head: []string{
 		i18n.ReportStudent.In(r.lang), i18n.ReportSteps.In(r.lang), i18n.ReportRight.In(r.lang), i18n.ReportFailed.In(r.lang), i18n.ReportHints.In(r.lang), i18n.ReportSolved.In(r.lang), i18n.ReportPoints.In(r.lang), i18n.ReportMinutes.In(r.lang), i18n.ReportLast.In(r.lang),
@@ -227,7 +227,7 @@ func (r builder) stepPosition(a state.Attempt) string {
 
 // text returns a text of a step's lesson without placeholders and Markdown's marks.
 func (r builder) text(s *stepStats, t kit.Text) string {
-	return strings.ReplaceAll(exercises.General(*r.lessons[s.lesson], t.In(r.lang)), "`", "")
+	return strings.ReplaceAll(exercises.ExpandWithoutRun(*r.lessons[s.lesson], t.In(r.lang)), "`", "")
 }
 
 func (r builder) title(s *stepStats) string {

@@ -11,8 +11,8 @@ import (
 	"redislab/tui/state"
 )
 
-// classTable returns the state folder of a teacher with three students.
-func classTable(t *testing.T) string {
+// classFolder returns the state folder of a teacher with three students.
+func classFolder(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
@@ -44,7 +44,7 @@ func chapters() []kit.Chapter {
 }
 
 func TestReport(t *testing.T) {
-	students, err := Students(classTable(t))
+	students, err := Students(classFolder(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +72,7 @@ func TestReport(t *testing.T) {
 
 // The report is the same for a folder with state folders and for files that students have sent.
 func TestStudentsAreFound(t *testing.T) {
-	dir := classTable(t)
+	dir := classFolder(t)
 	sent := t.TempDir()
 	for _, name := range []string{"anna", "王芳"} {
 		text, err := os.ReadFile(filepath.Join(state.Student(dir, name), state.RecordFile))
@@ -97,7 +97,7 @@ func TestStudentsAreFound(t *testing.T) {
 		var names []string
 		for _, s := range students {
 			if names = append(names, s.Name); len(s.Attempts) == 0 {
-				t.Errorf("%q: %s has done nothing", tt.paths, s.Name)
+				t.Errorf("%q: %s has done nothing, want s.Attempts not empty", tt.paths, s.Name)
 			}
 		}
 		if got := strings.Join(names, " "); err != nil || got != tt.names {
@@ -108,21 +108,21 @@ func TestStudentsAreFound(t *testing.T) {
 		t.Fatal(err)
 	}
 	if students, err := Students(sent); err != nil || len(students) != 2 {
-		t.Errorf("%v, %v", students, err)
+		t.Errorf("got %v, %v; want no error, len(students) = 2", students, err)
 	}
 	if _, err := Students(t.TempDir()); err == nil || !strings.Contains(err.Error(), "nobody has taken a lesson in") {
-		t.Errorf("an empty folder: %v", err)
+		t.Errorf("an empty folder: %v; want an error containing %q", err, "nobody has taken a lesson in")
 	}
 }
 
-func TestRecordsDoNotSteerTheTerminal(t *testing.T) {
+func TestRecordsCannotInjectEscapes(t *testing.T) {
 	sent := Student{"eve\x1b]0;mine\a", []state.Attempt{{Lesson: "x\x1b[2J", Step: "a\nb", Failed: 1}}}
 	var b strings.Builder
 	if err := New([]Student{sent}, chapters(), kit.En).Write(&b, "text"); err != nil {
 		t.Fatal(err)
 	}
 	if strings.ContainsAny(b.String(), "\x1b\a") || !strings.Contains(b.String(), "a b") {
-		t.Errorf("%q", b.String())
+		t.Errorf("got %q; want none of %q and %q", b.String(), "\x1b\a", "a b")
 	}
 }
 
@@ -138,7 +138,7 @@ func TestSpreadsheetsKeepCells(t *testing.T) {
 }
 
 func TestStudentsWhoPassedNothing(t *testing.T) {
-	dir := classTable(t)
+	dir := classFolder(t)
 	for name, lesson := range map[string]string{"bo": "", "cem": "c/copy"} {
 		s, _, err := state.Open(state.Student(dir, name))
 		if err == nil && lesson != "" {
@@ -169,6 +169,6 @@ func TestPredictionsOfStuckStudentsCount(t *testing.T) {
 		{"done", []state.Attempt{{Lesson: "c/copy", Step: "write", Guess: "both", Answer: "both", Passed: true}}},
 	}, chapters(), kit.En)
 	if wrong := r.Tables[1].Rows; r.Tables[0].Rows[0][2] != "0 of 1" || len(wrong) != 1 || wrong[0][0] != "1 of 2" {
-		t.Error(r.Tables)
+		t.Errorf("got %v; want r.Tables[0].Rows[0][2] = %q, len(wrong) = 1, wrong[0][0] = %q", r.Tables, "0 of 1", "1 of 2")
 	}
 }

@@ -145,5 +145,5 @@ func (r *Roster) poll(at stepRef, lang kit.Lang) (p Poll) {
 
 // plainText returns a lesson's text without placeholders and Markdown's marks.
 func plainText(ex kit.Exercise, t kit.Text, lang kit.Lang) string {
-	return strings.ReplaceAll(exercises.General(ex, t.In(lang)), "`", "")
+	return strings.ReplaceAll(exercises.ExpandWithoutRun(ex, t.In(lang)), "`", "")
 }

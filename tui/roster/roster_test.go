@@ -48,7 +48,7 @@ func TestWhoIsStuck(t *testing.T) {
 		wantRows(t, r, "e checks fail, f 3 typos in a row, g broke the lab, h stopped the clock, i window too small, j lab didn't start, k connection lost, "+
 			"c no key pressed, b, d, a finished, l")
 
-		time.Sleep(roster.Patience)
+		time.Sleep(roster.DefaultStuckAfter)
 		r.SetLink("k", roster.Online, "")
 		for _, name := range strings.Fields("d e f g h i j k") {
 			s[name].Set(page.Status{})
@@ -67,19 +67,19 @@ func TestPause(t *testing.T) {
 		for _, s := range []*rostertest.Student{anna, rostertest.Join(r, "late")} {
 			screen := s.Sees()
 			if s.Press(tea.KeyEnter); !strings.Contains(screen, "paused all screens") || s.Typed != "" {
-				t.Errorf("typed %q on\n%s", s.Typed, screen)
+				t.Errorf("typed %q on\n%s\nwant screen to contain %q, s.Typed = %q", s.Typed, screen, "paused all screens", "")
 			}
 		}
 		time.Sleep(time.Hour)
 		r.Pause(false)
 		if wantRows(t, r, "anna, late"); r.Idle("anna") != 0 {
-			t.Errorf("idle for %v", r.Idle("anna"))
+			t.Errorf("idle for %v, want 0", r.Idle("anna"))
 		}
 		if _, cmd := anna.Desk.Update(nil); cmd == nil || cmd() != (page.Resumed{After: time.Hour}) {
 			t.Error("the program does not learn how long the pause was")
 		}
 		if anna.Press(tea.KeyEnter); anna.Sees() != "anna typed [enter]" {
-			t.Error(anna.Sees())
+			t.Errorf("got %v, want %q", anna.Sees(), "anna typed [enter]")
 		}
 	})
 }
@@ -97,7 +97,7 @@ func TestMessagesStayUntilTheyAreRead(t *testing.T) {
 		anna.Press(tea.KeyEsc)
 	}
 	if anna.Sees() != "anna typed []" {
-		t.Error(anna.Sees())
+		t.Errorf("got %v, want %q", anna.Sees(), "anna typed []")
 	}
 }
 
@@ -107,6 +107,6 @@ func TestOnlyTheFirstPredictionCounts(t *testing.T) {
 	anna.Note(state.Attempt{Guess: "master", Answer: "both", Passed: true})
 	anna.Note(state.Attempt{Guess: "both", Answer: "both", Passed: true})
 	if p := r.Overview(kit.En).Polls[0]; p.Votes != 1 || p.Choices[0].Percent != 100 || p.Choices[0].Right || !p.Choices[1].Right {
-		t.Errorf("%+v", p)
+		t.Errorf("got %+v; want p.Votes = 1, p.Choices[0].Percent = 100, p.Choices[0].Right = false, p.Choices[1].Right = true", p)
 	}
 }

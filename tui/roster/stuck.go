@@ -7,8 +7,8 @@ import (
 	"redislab/tui/i18n"
 )
 
-// Patience is the usual time after which a student without progress counts as stuck.
-const Patience = 3 * time.Minute
+// DefaultStuckAfter is the usual time after which a student without progress counts as stuck.
+const DefaultStuckAfter = 3 * time.Minute
 
 const (
 	maxTries      = 3                // failed checks, or mistyped commands in a row

@@ -77,7 +77,7 @@ func New(cfg Config) (*Class, error) {
 	}
 	cfg.Backlog = cmp.Or(cfg.Backlog, new(state.Backlog))
 	if cfg.Roster == nil {
-		cfg.Roster = roster.New(nil, roster.Patience)
+		cfg.Roster = roster.New(nil, roster.DefaultStuckAfter)
 	}
 	c := &Class{cfg: cfg, names: names, limiter: newLoginLimiter(cfg.Students), seats: map[string]*seat{}, terminals: map[string]int{}, lastAddr: map[string]netip.Addr{}}
 	c.limiter.refused = func(conn net.Conn) {

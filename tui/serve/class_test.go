@@ -206,17 +206,17 @@ func TestEachStudentHasAProgram(t *testing.T) {
 
 // The teacher learns who logs in and from where, because anybody who knows the password could take every
 // seat.
-func TestTeacherIsTold(t *testing.T) {
+func TestTeacherIsNotified(t *testing.T) {
 	news := make(chan string, 2)
 	r := newClass(t, func(c *Config) { c.Tell = func(text string) { news <- text } })
 	anna := r.sit("anna")
 	if text := <-news; !strings.HasPrefix(text, "anna has joined from 127.0.0.1:") || !strings.HasSuffix(text, ": 1 of 3 places are taken.") {
-		t.Error(text)
+		t.Errorf("got %v; want it to start with %q, it to end with %q", text, "anna has joined from 127.0.0.1:", ": 1 of 3 places are taken.")
 	}
 	anna.sees("anna typed")
 	anna.press("q")
 	if text := <-news; text != "anna has left: 0 of 3 places are taken." {
-		t.Error(text)
+		t.Errorf("got %v, want %q", text, "anna has left: 0 of 3 places are taken.")
 	}
 }
 
@@ -300,7 +300,7 @@ func (p poster) View() string {
 	return "a poster" + strings.Repeat("\n"+strings.Repeat("\x1b[1m", 50_000), 20)
 }
 
-func TestWhoDoesNotReadHoldsNobodyUp(t *testing.T) {
+func TestSlowClientDoesNotBlockOthers(t *testing.T) {
 	r := newClass(t, func(c *Config) {
 		c.Open = func(string, *widget.Theme) (Program, error) {
 			return Program{Model: poster{}, Close: func() error { return nil }}, nil
@@ -330,6 +330,6 @@ func TestProgramsOfAbsentStudentsEnd(t *testing.T) {
 	bo.sees("bo typed []")
 	bo.hangUp()
 	if who := <-closed; who != "bo" {
-		t.Errorf("%s's program has ended", who)
+		t.Errorf("%s's program has ended, want that of %s", who, "bo")
 	}
 }

@@ -22,7 +22,7 @@ func TestWrongPassword(t *testing.T) {
 	r := newClass(t, nil)
 	for _, word := range []string{"", "open", password + "x"} {
 		if _, err := r.dial("anna", gossh.Password(word)); err == nil {
-			t.Errorf("%q opens the door", word)
+			t.Errorf("%q opens the door, want an error", word)
 		}
 	}
 }
@@ -33,7 +33,7 @@ func TestStudentNames(t *testing.T) {
 		"": "", "..": "", ".ssh": "", "-rf": "", "a/b": "", `a\b`: "", "a b": "", "a\x00": "", "\xff": "", strings.Repeat("a", 33): "",
 	} {
 		if got, err := StudentName(name); got != want || (err == nil) != (want != "") {
-			t.Errorf("%q: %q, %v", name, got, err)
+			t.Errorf("%q: %q, %v; want got = %v, (err == nil) = (want != \"\")", name, got, err, want)
 		}
 	}
 	r := newClass(t, nil)
@@ -42,7 +42,7 @@ func TestStudentNames(t *testing.T) {
 
 func TestFilesOfTheTeacher(t *testing.T) {
 	if word, err := ReadPassword(write(t, " secret \nnotes\n")); word != "secret" || err != nil {
-		t.Errorf("%q, %v", word, err)
+		t.Errorf("got %q, %v; want word = %q, no error", word, err, "secret")
 	}
 	if _, err := ReadPassword(write(t, "\nsecret")); err == nil {
 		t.Error("an empty password is taken")

@@ -68,7 +68,7 @@ func TestSecondStudentOfAName(t *testing.T) {
 	again.sees("zhangwei-2 typed")
 }
 
-func TestWhoIsAsked(t *testing.T) {
+func TestWhenIdentityIsAsked(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{"once", "twice", "twice-2", "anna", "anna-2"} { // students of last week
 		if err := os.MkdirAll(state.Student(dir, name), 0o755); err != nil {
@@ -81,7 +81,7 @@ func TestWhoIsAsked(t *testing.T) {
 	r.lastAddr["dropped"], r.lastAddr["elsewhere"] = here, here.Next()
 	for name, want := range map[string]bool{"new": false, "once": false, "twice": true, "anna": false, "dropped": false, "elsewhere": true} {
 		if asked := r.identify(&terminalConn{name: name, from: here}) == ""; asked != want {
-			t.Errorf("%s is asked: %v", name, asked)
+			t.Errorf("%s is asked: %v, want %v", name, asked, want)
 		}
 	}
 }
@@ -132,7 +132,7 @@ func TestManyKeysBeforeThePassword(t *testing.T) {
 		return "guess", nil
 	})
 	if _, err := r.dial("anna", gossh.RetryableAuthMethod(guess, 20)); err == nil {
-		t.Errorf("a connection may try %d passwords", tried)
+		t.Errorf("a connection may try %d passwords, want an error", tried)
 	}
 }
 
@@ -160,7 +160,7 @@ func TestRejectedLoginsHaveReasons(t *testing.T) {
 	}
 }
 
-func TestPlacesOfOneComputer(t *testing.T) {
+func TestSeatLimitPerAddress(t *testing.T) {
 	r := newClass(t, func(c *Config) { c.Places = 1 })
 	anna := r.sit("anna")
 	anna.sees("anna typed")

@@ -165,9 +165,9 @@ func (s *Session) Scenario() lab.Scenario { return s.Lab().Scenario() }
 
 const maxKeptEvents = 999 // scenarios in a folder
 
-// KeepScenario writes everything that was done so far to a new file in the registry's folder, and returns the file's
+// SaveScenario writes everything that was done so far to a new file in the registry's folder, and returns the file's
 // name.
-func (s *Session) KeepScenario() (file string, err error) {
+func (s *Session) SaveScenario() (file string, err error) {
 	done := s.Lab().Scenario()
 	if done.Name == "" {
 		return "", errors.New("the topology of a lesson has no name to play it again by")

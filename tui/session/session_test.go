@@ -46,7 +46,7 @@ func TestSessionOnRealNodes(t *testing.T) {
 	}
 	v := s.View(ctx)
 	if len(v.Nodes) != 2 || v.Nodes[1].MasterID != "node-1" || v.Nodes[1].LinkStatus != "up" {
-		t.Errorf("picture %+v", v)
+		t.Errorf("picture %+v; want len(v.Nodes) = 2, v.Nodes[1].MasterID = %q, v.Nodes[1].LinkStatus = %q", v, "node-1", "up")
 	}
 	addr := v.Nodes[0].Addr
 	conn, err := s.Dial(ctx, addr)
@@ -58,11 +58,11 @@ func TestSessionOnRealNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got, err := bufio.NewReader(conn).ReadString('\n'); got != "+PONG\r\n" {
-		t.Errorf("PING gave %q, %v", got, err)
+		t.Errorf("PING gave %q, %v, want %q", got, err, "+PONG\r\n")
 	}
 	for _, line := range []string{"delay node-1 node-2 10ms", "cut-one-way node-2 node-1", "heal node-2 node-1", "heal", "pause node-1", "resume node-1"} {
 		if out, err := s.Line(ctx, line); out != "OK" || err != nil {
-			t.Errorf("%s: %q, %v", line, out, err)
+			t.Errorf("%s: %q, %v; want out = %q, no error", line, out, err, "OK")
 		}
 	}
 	for _, line := range []string{"delay node-1 node-2 soon", "cut node-1 nobody", "explode node-1"} {
@@ -71,11 +71,11 @@ func TestSessionOnRealNodes(t *testing.T) {
 		}
 	}
 	for _, want := range []string{"playground-1.txt", "playground-2.txt"} {
-		if name, err := s.KeepScenario(); name != want || err != nil {
-			t.Errorf("kept as %q, %v", name, err)
+		if name, err := s.SaveScenario(); name != want || err != nil {
+			t.Errorf("kept as %q, %v; want name = %v, no error", name, err, want)
 		}
 		if text, err := os.ReadFile(filepath.Join(reg.Folder, want)); err != nil || !strings.Contains(string(text), "pause node-1") {
-			t.Errorf("%q, %v", text, err)
+			t.Errorf("got %q, %v; want no error, string(text) to contain %q", text, err, "pause node-1")
 		}
 	}
 	if err := reg.CloseAll(); err != nil {
@@ -108,13 +108,13 @@ func TestCloseWhileStarting(t *testing.T) {
 		t.Error(err)
 	}
 	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
-		t.Errorf("left behind: %v, %v", left, err)
+		t.Errorf("left behind: %v, %v; want no error, left empty", left, err)
 	}
 	if err := <-ended; err != nil && !errors.Is(err, context.Canceled) {
-		t.Errorf("start: %v", err)
+		t.Errorf("Start = %v, want nil or context.Canceled", err)
 	}
 	if err := s.Start(t.Context()); !errors.Is(err, context.Canceled) {
-		t.Errorf("a start after the end: %v", err)
+		t.Errorf("a start after the end: %v, want %v", err, context.Canceled)
 	}
 }
 
@@ -123,7 +123,7 @@ func TestSkippedLessonLeavesNothing(t *testing.T) {
 	s := open(t, reg, lessonOn(lab.Single(), lab.CanSim))
 	err := s.Start(context.Background())
 	if err == nil || !strings.Contains(err.Error(), "needs [sim]") {
-		t.Errorf("start: %v", err)
+		t.Errorf("start: %v; want an error containing %q", err, "needs [sim]")
 	}
 	if err := s.Close(); err != nil {
 		t.Error(err)

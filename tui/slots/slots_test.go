@@ -122,7 +122,7 @@ func TestScreens(t *testing.T) {
 }
 
 // While a slot moves, the replies for each key change when that key moves.
-func TestMicroscope(t *testing.T) {
+func TestSingleSlotView(t *testing.T) {
 	onCluster(t, func(u *user) {
 		u.press("/", "{user:7}:a", "enter", "right").want("slot 2780 node-1 keys node-1 3 · node-3 0", `{user:7}:a ● "of {user:7}:a" MOVED node-1 "of`)
 		u.press("left", "o").want("slot 2780 node-1 → node-2 keys node-1 3 · node-2 0", "GET node-1 migrating node-2 importing", "new: {3au} ASK node-2 MOVED node-1 ASK → (nil)")

@@ -38,7 +38,8 @@ func TestRecordIsKept(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := again.Attempts("trouble/no-quorum"); !cmp.Equal(got, []Attempt{first, second}) || again.Points("trouble/no-quorum") != 80 {
-		t.Errorf("%+v, %d points", got, again.Points("trouble/no-quorum"))
+		t.Errorf("%+v, %d points; want cmp.Equal(got, []Attempt{first, second}) = true, again.Points(\"trouble/no-quorum\") = 80",
+			got, again.Points("trouble/no-quorum"))
 	}
 	if err := again.Reset(); err != nil {
 		t.Fatal(err)
@@ -53,7 +54,7 @@ func TestRecordIsKept(t *testing.T) {
 		}
 	}
 	if list, err := ReadRecord(file); len(list) != 3 || err != nil {
-		t.Errorf("after a reset the teacher has %+v, %v", list, err)
+		t.Errorf("after a reset the teacher has %+v, %v; want len(list) = 3, no error", list, err)
 	}
 }
 
@@ -77,7 +78,7 @@ func TestRecordsAsPeopleSaveThem(t *testing.T) {
 			t.Fatal(err)
 		}
 		if list, err := ReadRecord(file); len(list) != 1 {
-			t.Errorf("%s: %+v, %v", name, list, err)
+			t.Errorf("%s: %+v, %v, want len(list) = 1", name, list, err)
 		}
 		s, _, err := Open(dir)
 		if err == nil {
@@ -87,7 +88,7 @@ func TestRecordsAsPeopleSaveThem(t *testing.T) {
 			t.Fatal(err)
 		}
 		if list, skipped, err := CheckRecord(file); len(list) != 2 || !cmp.Equal(skipped, c.skipped) {
-			t.Errorf("%s, with another line: %+v, skipped %v, %v", name, list, skipped, err)
+			t.Errorf("%s, with another line: %+v, skipped %v, %v; want len(list) = 2, cmp.Equal(skipped, c.skipped) = true", name, list, skipped, err)
 		}
 	}
 }

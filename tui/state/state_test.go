@@ -13,7 +13,7 @@ func open(t *testing.T, dir string) *Store {
 	t.Helper()
 	s, notice, err := Open(dir)
 	if err != nil || notice != "" {
-		t.Fatalf("open: %v, notice %q", err, notice)
+		t.Fatalf("open: %v, notice %q; want no error, notice = %q", err, notice, "")
 	}
 	return s
 }
@@ -45,10 +45,10 @@ func TestProgressStaysAndCanBeReset(t *testing.T) {
 	}
 	s = open(t, dir)
 	if s.Count("r/a", "do") != 0 || s.Settings() != (Settings{Lang: "zh", Mode: "do"}) {
-		t.Errorf("after reset: %+v", s.doc)
+		t.Errorf("after reset: %+v; want s.Count(\"r/a\", \"do\") = 0, s.Settings() = (Settings{Lang: \"zh\", Mode: \"do\"})", s.doc)
 	}
 	if left, _ := filepath.Glob(filepath.Join(dir, ".*")); len(left) != 0 {
-		t.Errorf("files left behind: %v", left)
+		t.Errorf("files left behind: %v, want none", left)
 	}
 }
 
@@ -79,28 +79,28 @@ func TestUnfinishedFiles(t *testing.T) {
 	open(t, dir)
 	left, err := os.ReadDir(dir)
 	if err != nil || len(left) != 1 || left[0].Name() != ".progress-new" {
-		t.Errorf("left: %v, %v", left, err)
+		t.Errorf("left: %v, %v; want no error, len(left) = 1, left[0].Name() = %q", left, err, ".progress-new")
 	}
 }
 
-func TestDamagedFileIsPutAside(t *testing.T) {
+func TestDamagedFileIsMovedAside(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, fileName), []byte("{not json"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	s, notice, err := Open(dir)
 	if err != nil || !strings.Contains(notice, "put aside") {
-		t.Fatalf("err %v, notice %q", err, notice)
+		t.Fatalf("err %v, notice %q; want no error, notice to contain %q", err, notice, "put aside")
 	}
 	if err := s.Pass("x", "do", "one"); err != nil {
 		t.Fatal(err)
 	}
 	aside, _ := filepath.Glob(filepath.Join(dir, fileName+".damaged-*"))
 	if len(aside) != 1 {
-		t.Fatalf("put aside: %v", aside)
+		t.Fatalf("put aside: %v, want len(aside) = 1", aside)
 	}
 	if b, _ := os.ReadFile(aside[0]); string(b) != "{not json" {
-		t.Errorf("the damaged file was changed: %q", b)
+		t.Errorf("the damaged file was changed: %q, want string(b) = %q", b, "{not json")
 	}
 }
 
@@ -145,7 +145,7 @@ func TestDir(t *testing.T) {
 	} {
 		got, err := Dir(c.asked, func(k string) string { return c.env[k] })
 		if got != c.want || (err == nil) != (c.want != "") {
-			t.Errorf("%+v: got %q, %v", c, got, err)
+			t.Errorf("%+v: got %q, %v; want got = %v, (err == nil) = (c.want != \"\")", c, got, err, c.want)
 		}
 	}
 }

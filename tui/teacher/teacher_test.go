@@ -77,7 +77,7 @@ func TestMessageReachesTheChosenStudent(t *testing.T) {
 	m.Update(tick{})
 	press(m, "mquick: press p", "enter")
 	if !strings.Contains(bo.Sees(), "quick: press p") || anna.Sees() != "anna typed []" {
-		t.Errorf("%s\n%s", anna.Sees(), bo.Sees())
+		t.Errorf("got %s\n%s\nwant bo.Sees() to contain %q, anna.Sees() = %q", anna.Sees(), bo.Sees(), "quick: press p", "anna typed []")
 	}
 }
 
@@ -90,10 +90,11 @@ func TestWatching(t *testing.T) {
 	m.common.Theme.Plain = false
 	press(m, "enter", "enter", "z")
 	if !strings.Contains(anna.Sees(), mark) || strings.Contains(bo.Sees(), mark) || strings.Contains(anna.Typed, "z") {
-		t.Errorf("%s\n%s", anna.Sees(), bo.Sees())
+		t.Errorf("got %s\n%s\nwant anna.Sees() to contain %q, bo.Sees() not to contain %q, anna.Typed not to contain %q",
+			anna.Sees(), bo.Sees(), mark, mark, "z")
 	}
 	if view := m.View(); !strings.Contains(view, "anna typed [") || strings.ContainsAny(view, "\x1b\a") {
-		t.Errorf("%q", view)
+		t.Errorf("got %q; want it to contain %q, none of %q", view, "anna typed [", "\x1b\a")
 	}
 	if press(m, "esc"); strings.Contains(anna.Sees(), mark) || r.Screen() != "" {
 		t.Error("still watching")
@@ -108,7 +109,7 @@ func TestEndingAsksFirst(t *testing.T) {
 	rostertest.Join(r, "anna")
 	for keys, want := range map[string]bool{"q": false, "ctrl+c": false, "q enter": false, "x ctrl+c": false, "q y": true, "ctrl+c ctrl+c": true} {
 		if ends := press(newScreen(r), strings.Fields(keys)...) != nil; ends != want {
-			t.Errorf("%s ends the class: %v", keys, ends)
+			t.Errorf("%s ends the class: %v, want %v", keys, ends, want)
 		}
 	}
 }

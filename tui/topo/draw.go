@@ -90,7 +90,7 @@ func (f layout) stackAbove(below layout, foot int) layout {
 	return layout{f.height + below.height, foot, func() []string { return append(f.draw(), below.draw()...) }}
 }
 
-// withFooter returns the form with another foot.
+// modified returns the form with another foot.
 func (f layout) withFooter(foot int) layout { return layout{f.height, foot, f.draw} }
 
 // layouts returns the ways to draw the nodes, the largest first. There is at least one.

@@ -140,7 +140,7 @@ func (d drawer) electionLines(width, room int) []string {
 		caption = firstFitting(width, d.theme.Faint.Render(fmt.Sprintf(i18n.BeatAtFmt.In(d.lang), b.After.Seconds()))+" "+caption, caption)
 	}
 	lines := []string{center(d.phases(width), width), center(caption, width)}
-	if soon := lanes.Soon(d.view, d.theme, d.lang, min(width, 72)); soon != "" && d.beat().Name == lanes.Silence {
+	if soon := lanes.Countdown(d.view, d.theme, d.lang, min(width, 72)); soon != "" && d.beat().Name == lanes.Silence {
 		lines = append(lines, center(soon, width))
 		if room < 3 {
 			lines = slices.Delete(lines, 1, 2)

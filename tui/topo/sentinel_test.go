@@ -32,11 +32,11 @@ func TestSentinelsFit(t *testing.T) {
 				for height := 1; height < 26; height += 3 {
 					lines := Draw(v, golden.Theme(), lang, width, height)
 					if len(lines) > height {
-						t.Fatalf("%s at %d×%d: %d lines", name, width, height, len(lines))
+						t.Fatalf("%s at %d×%d: %d lines, want at most %v", name, width, height, len(lines), height)
 					}
 					for _, l := range lines {
 						if widget.Width(l) > width {
-							t.Fatalf("%s at %d×%d: %d cells: %q", name, width, height, widget.Width(l), l)
+							t.Fatalf("%s at %d×%d: %d cells: %q, want at most %v", name, width, height, widget.Width(l), l, width)
 						}
 					}
 					for _, n := range v.Nodes {
@@ -53,12 +53,12 @@ func TestSentinelsFit(t *testing.T) {
 // A sentinel that disagrees about the master is marked in every form.
 func TestDissentIsMarked(t *testing.T) {
 	for _, n := range []int{3, 5, 7} {
-		v := lab.View{Nodes: updateShards(n)}
+		v := lab.View{Nodes: sentinelGroup(n)}
 		v.Nodes[4].Sentinel.Masters[0].NodeID = "node-2"
 		for _, size := range [][2]int{{60, 7}, {78, 8}, {69, 16}, {110, 20}} {
 			drawn := strings.Join(Draw(v, golden.Theme(), english, size[0], size[1]), "\n")
 			if !strings.Contains(drawn, "≠ node-2 ok") || strings.Count(drawn, "≠ node-1") > 0 {
-				t.Errorf("%d sentinels at %v:\n%s", n, size, drawn)
+				t.Errorf("%d sentinels at %v:\n%s\nwant drawn to contain %q, strings.Count(drawn, \"≠ node-1\") at most 0", n, size, drawn, "≠ node-2 ok")
 			}
 		}
 	}
@@ -73,9 +73,9 @@ func ok(name, names string) lab.WatchView {
 	return lab.WatchView{Name: name, NodeID: names, Quorum: 2, Majority: 2, Voters: 3, ConfigEpoch: 3}
 }
 
-func withFooter(w lab.WatchView, f func(*lab.WatchView)) lab.WatchView { f(&w); return w }
+func modified(w lab.WatchView, f func(*lab.WatchView)) lab.WatchView { f(&w); return w }
 
-func updateShards(n int) []lab.NodeView {
+func sentinelGroup(n int) []lab.NodeView {
 	nodes := []lab.NodeView{master(), replica("node-2", "node-1", 9002), replica("node-3", "node-1", 9003)}
 	for i := range n {
 		nodes = append(nodes, sentinelNode(i+1, ok("mymaster", "node-1")))
@@ -88,26 +88,26 @@ func sentinelViews() map[string]lab.View {
 	down.SDown, down.ODown, down.Agree = true, true, 3
 	dead := master()
 	dead.State = lab.StateKilled
-	mid := updateShards(3)
+	mid := sentinelGroup(3)
 	mid[0] = dead
 	mid[1].Role, mid[1].MasterID, mid[1].LinkStatus = "master", "", ""
-	mid[3].Sentinel.Masters[0] = withFooter(down, func(w *lab.WatchView) { w.Failover, w.Promoted = "send_slaveof_noone", "node-2" })
+	mid[3].Sentinel.Masters[0] = modified(down, func(w *lab.WatchView) { w.Failover, w.Promoted = "send_slaveof_noone", "node-2" })
 	for _, i := range []int{4, 5} {
-		mid[i].Sentinel.Masters[0] = withFooter(down, func(w *lab.WatchView) { w.VotedFor, w.VotedEpoch = "sentinel-1", 3 })
+		mid[i].Sentinel.Masters[0] = modified(down, func(w *lab.WatchView) { w.VotedFor, w.VotedEpoch = "sentinel-1", 3 })
 	}
-	split := updateShards(3)
+	split := sentinelGroup(3)
 	split[0] = dead
-	split[3].Sentinel.Masters[0] = withFooter(down, func(w *lab.WatchView) { w.Failover, w.VotedFor, w.VotedEpoch = "wait_start", "sentinel-1", 3 })
-	split[4].Sentinel.Masters[0] = withFooter(down, func(w *lab.WatchView) { w.Failover, w.VotedFor, w.VotedEpoch = "wait_start", "sentinel-2", 3 })
-	split[5].Sentinel.Masters[0] = withFooter(down, func(w *lab.WatchView) { w.ODown, w.Agree = false, 1 })
-	apart := updateShards(3)
+	split[3].Sentinel.Masters[0] = modified(down, func(w *lab.WatchView) { w.Failover, w.VotedFor, w.VotedEpoch = "wait_start", "sentinel-1", 3 })
+	split[4].Sentinel.Masters[0] = modified(down, func(w *lab.WatchView) { w.Failover, w.VotedFor, w.VotedEpoch = "wait_start", "sentinel-2", 3 })
+	split[5].Sentinel.Masters[0] = modified(down, func(w *lab.WatchView) { w.ODown, w.Agree = false, 1 })
+	apart := sentinelGroup(3)
 	apart[4].Sentinel.Masters[0].NodeID = "node-2"
 	apart[4].Sentinel.Tilt = true
 	apart[5].State = lab.StateKilled
 	two := []lab.NodeView{master(), replica("a-2", "a-1", 9002), master(), replica("b-2", "b-1", 9004)}
 	two[0].ID, two[2].ID = "a-1", "b-1"
 	for i := range 3 {
-		b := withFooter(ok("orders", "b-1"), func(w *lab.WatchView) {
+		b := modified(ok("orders", "b-1"), func(w *lab.WatchView) {
 			w.SDown, w.ODown, w.Agree, w.VotedFor, w.VotedEpoch = true, true, 3, "sentinel-1", 3
 		})
 		if i == 0 {
@@ -115,20 +115,20 @@ func sentinelViews() map[string]lab.View {
 		}
 		two = append(two, sentinelNode(i+1, ok("users", "a-1"), b))
 	}
-	parted := lab.View{Nodes: updateShards(3)}
+	parted := lab.View{Nodes: sentinelGroup(3)}
 	for _, a := range []string{"node-1", "sentinel-1"} {
 		for _, b := range []string{"node-2", "node-3", "sentinel-2", "sentinel-3"} {
 			parted.Faults = append(parted.Faults, lab.Fault{From: a, To: b, Kind: "cut"})
 		}
 	}
-	planned := updateShards(3)
+	planned := sentinelGroup(3)
 	for i := range planned {
 		planned[i].State = lab.StatePlanned
 	}
 	return map[string]lab.View{
-		"parted": parted, "healthy": {Nodes: updateShards(3)}, "mid": {Nodes: mid}, "split": {Nodes: split}, "two": {Nodes: two},
+		"parted": parted, "healthy": {Nodes: sentinelGroup(3)}, "mid": {Nodes: mid}, "split": {Nodes: split}, "two": {Nodes: two},
 		"apart": {Nodes: apart, Faults: []lab.Fault{{From: "sentinel-1", To: "*", Kind: "cut"}, {From: "sentinel-2", To: "node-1", Kind: "cut", Class: "sentinel"}}},
-		"one":   {Nodes: updateShards(1)}, "pair": {Nodes: updateShards(2)}, "five": {Nodes: updateShards(5)}, "seven": {Nodes: updateShards(7)}, "planned": {Nodes: planned},
+		"one":   {Nodes: sentinelGroup(1)}, "pair": {Nodes: sentinelGroup(2)}, "five": {Nodes: sentinelGroup(5)}, "seven": {Nodes: sentinelGroup(7)}, "planned": {Nodes: planned},
 	}
 }
 
@@ -152,9 +152,9 @@ func TestNodesComeBeforeTheKeptLine(t *testing.T) {
 
 // One sentinel with a low quorum is enough for a failover, so the highest quorum alone would mislead.
 func TestQuorumsThatDiffer(t *testing.T) {
-	v := lab.View{Nodes: updateShards(3)}
+	v := lab.View{Nodes: sentinelGroup(3)}
 	v.Nodes[4].Sentinel.Masters[0].Quorum = 4
 	if got := strings.Join(Draw(v, golden.Theme(), english, 110, 20), "\n"); !strings.Contains(got, "quorums differ: 2 to 4 of 3") {
-		t.Error(got)
+		t.Errorf("got %v, want it to contain %q", got, "quorums differ: 2 to 4 of 3")
 	}
 }

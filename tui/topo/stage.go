@@ -23,7 +23,7 @@ func (s *Stage) Add(v lab.View) {
 	s.trackReshard(v)
 }
 
-// updateShards updates the shards.
+// sentinelGroup updates the shards.
 func (s *Stage) updateShards(v lab.View) {
 	data, _ := splitSentinels(v)
 	before := s.shard

@@ -45,7 +45,7 @@ func TestAShardKeepsItsColour(t *testing.T) {
 	s.Add(promoted())
 	for id, number := range before {
 		if s.shard[id] != number {
-			t.Errorf("%s is in shard %d, was in %d", id, s.shard[id], number)
+			t.Errorf("%s is in shard %d, was in %d, want %v", id, s.shard[id], number, number)
 		}
 	}
 	reset := thirds() // node-6 leaves its master
@@ -83,7 +83,7 @@ func TestTwoMastersAreAlarming(t *testing.T) {
 }
 
 // The slots are those of CLUSTER KEYSLOT on real Redis; 12739 is the check value of CRC16/XMODEM.
-func TestKeysLand(t *testing.T) {
+func TestKeysAreMarkedOnSlotBar(t *testing.T) {
 	var all []string
 	for _, c := range []struct {
 		keys Landing
@@ -123,13 +123,13 @@ func TestAReshardIsWatched(t *testing.T) {
 }
 
 func TestAChallengeIsNotGivenAway(t *testing.T) {
-	v := lab.View{Nodes: updateShards(3)}
+	v := lab.View{Nodes: sentinelGroup(3)}
 	for _, n := range v.Nodes[3:] {
 		n.Sentinel.Masters[0].Quorum, n.Sentinel.Masters[0].SDown, n.Sentinel.Masters[0].Agree = 4, true, 3
 	}
 	for height := range 20 {
 		if got := drawn(Stage{}, Scene{View: v, Discreet: true}, 118, height); strings.Contains(got, "quorum") || strings.Contains(got, "needed") {
-			t.Errorf("the picture names the quorum:\n%s", got)
+			t.Errorf("the picture names the quorum:\n%s\nwant it not to contain %q, it not to contain %q", got, "quorum", "needed")
 		}
 	}
 	wantText(t, drawn(Stage{}, Scene{View: v}, 118, 16), "quorum 4 of 3", "3 (4 needed)")

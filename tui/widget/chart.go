@@ -35,8 +35,8 @@ var bigDigits = map[rune][5]string{
 	'9': {"███", "█ █", "███", "  █", "███"}, '.': {" ", " ", " ", " ", "█"},
 }
 
-// Big draws a number in large digits, five lines high, that people can read from across the room.
-func Big(number string) []string {
+// BigDigits draws a number in large digits, five lines high, that people can read from across the room.
+func BigDigits(number string) []string {
 	lines := make([]string, 5)
 	for i, r := range number {
 		for y := range lines {

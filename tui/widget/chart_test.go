@@ -22,7 +22,7 @@ func TestCharts(t *testing.T) {
 			t.Errorf("Sparkline of %v: %q, want %q", c.values, got, c.want)
 		}
 	}
-	if got := widget.Big("1.0"); len(got) != 5 || got[4] != "███ █ ███" {
-		t.Errorf("Big: %q", got)
+	if got := widget.BigDigits("1.0"); len(got) != 5 || got[4] != "███ █ ███" {
+		t.Errorf("Big: %q; want len(got) = 5, got[4] = %q", got, "███ █ ███")
 	}
 }

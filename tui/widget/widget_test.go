@@ -52,11 +52,11 @@ func TestWrapKeepsTextWithinWidth(t *testing.T) {
 		out := Wrap(in, width)
 		for _, l := range strings.Split(out, "\n") {
 			if Width(l) > width {
-				t.Fatalf("width %d: line of %d cells: %q", width, Width(l), l)
+				t.Fatalf("width %d: line of %d cells: %q, want at most %v", width, Width(l), l, width)
 			}
 		}
 		if squash(out) != squash(in) {
-			t.Fatalf("width %d: text changed: %q", width, out)
+			t.Fatalf("width %d: text changed: %q, want squash(out) = squash(in)", width, out)
 		}
 	}
 }
@@ -67,11 +67,11 @@ func TestOverlayKeepsWidthOverWideCharacters(t *testing.T) {
 		got := Overlay(back, []string{strings.Repeat("x", width)}, 16)
 		for _, l := range got[1:2] {
 			if Width(l) != 16 {
-				t.Errorf("width %d: %q has %d cells", width, l, Width(l))
+				t.Errorf("width %d: %q has %d cells, want 16", width, l, Width(l))
 			}
 		}
 		if l := Overlay(back[:1], []string{strings.Repeat("x", width)}, 16)[0]; Width(l) != 16 {
-			t.Errorf("over chinese, %d: %q has %d cells", width, l, Width(l))
+			t.Errorf("over chinese, %d: %q has %d cells, want 16", width, l, Width(l))
 		}
 	}
 }
@@ -113,7 +113,7 @@ func TestMenuSkipsDisabled(t *testing.T) {
 	}
 	m, got := m.Update(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("d")})
 	if got != None {
-		t.Errorf("disabled item was picked: %d", got)
+		t.Errorf("disabled item was picked: %d, want %v", got, None)
 	}
 	m, _ = m.Update(tea.KeyMsg{Type: tea.KeyDown})
 	if _, got = m.Update(tea.KeyMsg{Type: tea.KeyEnter}); got != 2 {
@@ -124,7 +124,7 @@ func TestMenuSkipsDisabled(t *testing.T) {
 	}
 	for _, l := range m.View(plainTheme(), 24, 10) {
 		if Width(l) > 24 {
-			t.Errorf("line wider than allowed: %q", l)
+			t.Errorf("line wider than allowed: %q, want Width(l) at most 24", l)
 		}
 	}
 }
@@ -136,7 +136,7 @@ func TestPhrase(t *testing.T) {
 		t.Errorf("without colour: %q", got)
 	}
 	if got := NewMarkdown(&Theme{}).Phrase(text); got != "Send PING" {
-		t.Errorf("with colour: %q", got)
+		t.Errorf("with colour: %q, want %q", got, "Send PING")
 	}
 }
 
@@ -156,7 +156,7 @@ func TestCodeIsNotRed(t *testing.T) {
 	theme := NewTheme(r, true, false)
 	got := strings.Join(NewMarkdown(theme).Lines("Kill `node-1`.", 40), "")
 	if !strings.Contains(got, "\x1b[38;5;14mnode-1") && !strings.Contains(got, "\x1b[96mnode-1") {
-		t.Errorf("%q", got)
+		t.Errorf("got %q, want node-1 in bright cyan", got)
 	}
 }
 

@@ -31,7 +31,7 @@ func TestChecksFailThenHold(t *testing.T) {
 		{"link down", []kit.Cmd{kit.At(kit.LabNode, "kill master")}, expect.LinkDown("node-2")},
 		{"replicas", []kit.Cmd{kit.At(kit.LabNode, "kill node-2")}, expect.Replicas("node-1", 0)},
 		{"down", []kit.Cmd{kit.At(kit.LabNode, "kill node-2")}, expect.Down("node-2")},
-		{"stranger", []kit.Cmd{kit.At("node-1", "CONFIG SET requirepass x")}, expect.Stranger("node-1", "NOAUTH", "GET", "a")},
+		{"stranger", []kit.Cmd{kit.At("node-1", "CONFIG SET requirepass x")}, expect.FailsWithoutAuth("node-1", "NOAUTH", "GET", "a")},
 		{"logged", []kit.Cmd{kit.At("node-2", "REPLICAOF NO ONE")}, expect.Logged("node-2", "MASTER MODE enabled")},
 		{"follows", []kit.Cmd{kit.At("node-1", "REPLICAOF {host:node-2} {port:node-2}"), kit.At("node-2", "REPLICAOF NO ONE")},
 			expect.Follows("node-1", "node-2")},
@@ -75,20 +75,20 @@ func TestTheOppositeDoesNotPass(t *testing.T) {
 		inproc.Bubble(t, func(t *testing.T) {
 			ex := kit.Exercise{ID: "t/x", Chapter: "t", Steps: []kit.Step{step}, Topology: func() lab.Topology { return lab.OneToMany(2) }}
 			if _, err := kit.New(ex, inproc.Sim(), kit.Do, kit.En).RunAll(t.Context()); !errors.Is(err, kit.ErrChecks) {
-				t.Errorf("%s: %v", tt.typed, err)
+				t.Errorf("%s: %v, want %v", tt.typed, err, kit.ErrChecks)
 			}
 		})
 	}
 }
 
 // A command that was refused for another reason does not prove that the node refuses this one.
-func TestRefusedAgainLooksItself(t *testing.T) {
+func TestRefusedAgainSendsItsOwnCommand(t *testing.T) {
 	check := expect.RefusedAgain("node-2", "READONLY", "GET", "a")
 	step := kit.Step{Name: "s", Commands: []kit.Cmd{kit.At("node-2", "SET a 1")}, Checks: []kit.Check{check}}
 	inproc.Bubble(t, func(t *testing.T) {
 		ex := kit.Exercise{ID: "t/x", Chapter: "t", Steps: []kit.Step{step}, Topology: lab.OneToOne}
 		if _, err := kit.New(ex, inproc.Sim(), kit.Do, kit.En).RunAll(t.Context()); !errors.Is(err, kit.ErrChecks) {
-			t.Error(err)
+			t.Errorf("got %v, want %v", err, kit.ErrChecks)
 		}
 	})
 }

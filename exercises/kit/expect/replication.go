@@ -58,8 +58,8 @@ func readSyncs(ctx context.Context, r *kit.Run, master string) (Syncs, error) {
 
 func syncsOf(master string) kit.Key[Syncs] { return kit.Key[Syncs]("syncs:" + master) }
 
-// NoteSyncs returns an action that stores the counters, for SyncsSince and Resynced in the same step.
-func NoteSyncs(master string) Action {
+// StoreSyncs returns an action that stores the counters, for SyncsSince and Resynced in the same step.
+func StoreSyncs(master string) Action {
 	return func(ctx context.Context, r *kit.Run) error {
 		s, err := readSyncs(ctx, r, master)
 		syncsOf(master).Set(r, s)
@@ -67,7 +67,7 @@ func NoteSyncs(master string) Action {
 	}
 }
 
-// SyncsSince returns how much the counters have grown since NoteSyncs.
+// SyncsSince returns how much the counters have grown since StoreSyncs.
 func SyncsSince(ctx context.Context, r *kit.Run, master string) (Syncs, error) {
 	before, err := syncsOf(master).Get(r)
 	if err != nil {
@@ -77,7 +77,7 @@ func SyncsSince(ctx context.Context, r *kit.Run, master string) (Syncs, error) {
 	return Syncs{now.Full - before.Full, now.Partial - before.Partial}, err
 }
 
-// Resynced expects these numbers of full and partial resynchronisations since NoteSyncs. A number above zero may also be exceeded,
+// Resynced expects these numbers of full and partial resynchronisations since StoreSyncs. A number above zero may also be exceeded,
 // because the learner may try twice.
 func Resynced(master string, full, partial int64) kit.Check {
 	return That(fmt.Sprintf("%s has served %d full and %d partial resyncs", master, full, partial),

@@ -94,9 +94,9 @@ func Restarted(node string) kit.Check {
 	return Event(node+" was restarted", node+" 已重启", Kind(lab.EventStarted, node))
 }
 
-// Quiet expects that an event never happens for some time after another event of the learner's turn: for long where time is simulated
+// NoEvent expects that an event never happens for some time after another event of the learner's turn: for long where time is simulated
 // and for short where it is real.
-func Quiet(en, zh string, long, short time.Duration, from, never Match) kit.Check {
+func NoEvent(en, zh string, long, short time.Duration, from, never Match) kit.Check {
 	// look returns the time of the first event, and the forbidden event if it came later.
 	probe := func(r *kit.Run) (began time.Time, bad *lab.Event) {
 		for _, e := range Events(r, from.Or(never)) {

@@ -24,7 +24,7 @@ func TestRefusalBeforeTheCommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	if v, err := c.Do("PING"); v.Text != "DENIED" {
-		t.Errorf("%+v, %v", v, err)
+		t.Errorf("got %+v, %v, want v.Text = %q", v, err, "DENIED")
 	}
 	if _, err := c.Do("PING"); err == nil {
 		t.Error("no error without a reply")

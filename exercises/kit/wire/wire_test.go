@@ -63,7 +63,7 @@ func TestPSyncReplies(t *testing.T) {
 		}
 		tt.want.Line = strings.Trim(tt.raw, "\r\n")
 		if d := cmp.Diff(tt.want, got); d != "" {
-			t.Errorf("%q: %s", tt.raw, d)
+			t.Errorf("%q: %s, want %q", tt.raw, d, "")
 		}
 	}
 }
@@ -80,11 +80,11 @@ func TestSnapshotAndStream(t *testing.T) {
 		c := script(t, tt.raw+"\n*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n")
 		s, err := c.ReadSnapshot()
 		if err != nil || string(s.Data) != "REDIS" || s.Diskless != tt.diskless {
-			t.Errorf("%q: snapshot %q, %v, %v", tt.raw, s.Data, s.Diskless, err)
+			t.Errorf("%q: snapshot %q, %v, %v; want no error, string(s.Data) = %q, s.Diskless = %v", tt.raw, s.Data, s.Diskless, err, "REDIS", tt.diskless)
 		}
 		args, n, err := c.ReadCommand()
 		if err != nil || n != 23 || !cmp.Equal(args, []string{"SELECT", "0"}) {
-			t.Errorf("%q: command %q of %d bytes, %v", tt.raw, args, n, err)
+			t.Errorf("%q: command %q of %d bytes, %v; want no error, n = 23, cmp.Equal(args, []string{\"SELECT\", \"0\"}) = true", tt.raw, args, n, err)
 		}
 	}
 }

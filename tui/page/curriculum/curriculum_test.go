@@ -161,13 +161,13 @@ func TestRecordScreens(t *testing.T) {
 func TestKeys(t *testing.T) {
 	m, _, l := newPage(80, 24, kit.En)
 	if _, msg := press(m, "down", "down", "enter"); msg != (page.OpenLesson{ID: "replication/l1"}) {
-		t.Errorf("enter sent %#v", msg)
+		t.Errorf("enter sent %#v, want (page.OpenLesson{ID: \"replication/l1\"})", msg)
 	}
 	if _, msg := press(m, "m"); msg != (page.SetMode{Mode: kit.Do}) {
-		t.Errorf("m sent %#v", msg)
+		t.Errorf("m sent %#v, want (page.SetMode{Mode: kit.Do})", msg)
 	}
 	if _, msg := press(m, "q"); msg != (page.Quit{}) {
-		t.Errorf("q sent %#v", msg)
+		t.Errorf("q sent %#v, want (page.Quit{})", msg)
 	}
 	if m2, _ := press(m, "up", "up"); m2.Selected().ID != "single/first" {
 		t.Errorf("up from the first went to %s", m2.Selected().ID)
@@ -184,7 +184,7 @@ func TestKeys(t *testing.T) {
 		t.Errorf("enter on the question reset the progress at once (%d)", l.resets)
 	}
 	if _, _ = press(m, "R", "y"); l.resets != 1 {
-		t.Errorf("y reset %d times", l.resets)
+		t.Errorf("y reset %d times, want 1", l.resets)
 	}
 }
 
@@ -200,7 +200,7 @@ func TestSearch(t *testing.T) {
 
 // A learner continues with the lesson taken last, or with the next one. Within a lesson, the first step that was not
 // passed comes next.
-func TestWhereOneGoesOn(t *testing.T) {
+func TestResumePosition(t *testing.T) {
 	m, common, l := newPage(80, 24, kit.En)
 	for last, want := range map[string]string{"": "replication/l1", "replication/l7": "replication/l7", "single/first": "replication/l1", "gone": "replication/l1"} {
 		if m.SelectNext(last); m.Selected().ID != want {
@@ -242,7 +242,7 @@ func TestCursorIsSeen(t *testing.T) {
 }
 
 // The details show what the learner did in a lesson, and the list shows the points of a challenge.
-func TestOwnRecordIsShown(t *testing.T) {
+func TestLearnersRecordIsShown(t *testing.T) {
 	for lang, want := range map[kit.Lang][]string{
 		kit.En: {"72 points", "failed tries: 3, hints: 2, time: 5 min, predictions right: 1 of 1"},
 		kit.Zh: {"72 分", "失败 3 次，提示 2 次，用时 5 分钟，预测正确 1/1"},
@@ -280,6 +280,6 @@ func TestPath(t *testing.T) {
 		t.Error("the path has no end")
 	}
 	if m.SelectNext(path[len(path)-1].ID); m.Selected().ID == path[0].ID {
-		t.Errorf("it begins again with %s", m.Selected().ID)
+		t.Errorf("it begins again with %s, want other than path[0].ID", m.Selected().ID)
 	}
 }

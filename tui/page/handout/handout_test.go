@@ -58,10 +58,10 @@ func TestProofIsOneKeyAway(t *testing.T) {
 	_, msg := press(newPage(80, 24, kit.En), "/", "slaveof", "enter")
 	open, ok := msg.(page.OpenLesson)
 	if !ok || open.ID == "" || open.Step == "" {
-		t.Fatalf("enter sent %#v", msg)
+		t.Fatalf("enter sent %#v; want ok = true, open.ID other than %q, open.Step other than %q", msg, "", "")
 	}
 	if _, msg := press(newPage(80, 24, kit.En), "/", "mongodb", "enter"); msg != nil {
-		t.Errorf("enter on nothing sent %#v", msg)
+		t.Errorf("enter on nothing sent %#v, want nil", msg)
 	}
 	lacks = "it needs a shell"
 	defer func() { lacks = "" }()
@@ -69,7 +69,7 @@ func TestProofIsOneKeyAway(t *testing.T) {
 		t.Errorf("a lesson that cannot be taken here: enter sent %#v", msg)
 	}
 	if _, msg := press(newPage(80, 24, kit.En), "/", "x", "esc", "esc"); msg != (page.Leave{}) {
-		t.Errorf("the second esc sent %#v", msg)
+		t.Errorf("the second esc sent %#v, want (page.Leave{})", msg)
 	}
 }
 

@@ -59,7 +59,7 @@ func TestTheStepTurnsGreenByItself(t *testing.T) {
 	d.press("c")
 	d.run(d.m.Update(d.m.TimeToCheck()))
 	d.wantText("✗ Waiting for")
-	d.s.Mend()
+	d.s.FixChecks()
 	d.run(d.m.Update(d.m.TimeToCheck()))
 	d.wantText("✓ All checks passed (2). Press enter to read on.", "[Console]", "[enter] read on")
 	d.press("enter").wantText("[Step]", "What happened: an error", "step 1/3")
@@ -74,7 +74,7 @@ func TestACommandIsFollowedByTheChecks(t *testing.T) {
 	d := newDriver(t, kit.Do, kit.En, 140, 40).start().press("2", "enter")
 	d.s.Fail(0, "no error yet")
 	d.press("enter")
-	d.s.Mend()
+	d.s.FixChecks()
 	d.press("c", "x", "enter").wantText("✓ All checks passed (2)")
 }
 
@@ -104,7 +104,7 @@ func TestNothingToTypeBeforeTheStepBegins(t *testing.T) {
 	cmd, result := d.m.Update(keyMsg("enter")), make(chan tea.Msg, 1)
 	go func() { result <- batched(cmd) }()
 	if view := d.m.View(); strings.Contains(view, "SET city Paris") || strings.Contains(view, "Commands to try") {
-		t.Errorf("there is something to type:\n%s", view)
+		t.Errorf("there is something to type:\n%s\nwant it not to contain %q, it not to contain %q", view, "SET city Paris", "Commands to try")
 	}
 	close(d.s.Block)
 	d.run(d.m.Update(<-result))
@@ -149,7 +149,7 @@ func TestALineOfTheStepWaitsForItsTurn(t *testing.T) {
 		d = newSentinelDriver(t, kit.En, 80, 24, healthy(), healthyTold).start().press(keys...)
 		d.wantText("The lab types this. Press esc, then enter")
 		if calls := d.s.Calls(); len(calls) != 1 {
-			t.Errorf("the line was carried out: %v", calls)
+			t.Errorf("the line was carried out: %v, want len(calls) = 1", calls)
 		}
 	}
 	d.press("f", "p", "2")

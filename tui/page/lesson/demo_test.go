@@ -74,7 +74,7 @@ func TestDemoGoesByItself(t *testing.T) {
 	d.wantText("✓ Correct.", "how one can lose data")
 	d.press("enter", "enter").wantText("86 acknowledged writes are gone")
 	if d.press("enter"); !slices.Equal(d.sent, []tea.Msg{page.Doors{}}) {
-		t.Errorf("the end sent %#v", d.sent)
+		t.Errorf("the end sent %#v, want []tea.Msg{page.Doors{}}", d.sent)
 	}
 }
 
@@ -84,7 +84,7 @@ func TestKeysWhileTheLabTypes(t *testing.T) {
 	d.m.Update(keyMsg("enter"))
 	d.press("q")
 	if d.s.Closed() != 1 || !slices.Equal(d.sent, []tea.Msg{page.Leave{}}) {
-		t.Errorf("closed %d times, sent %#v", d.s.Closed(), d.sent)
+		t.Errorf("closed %d times, sent %#v; want d.s.Closed() = 1, d.sent to be []tea.Msg{page.Leave{}}", d.s.Closed(), d.sent)
 	}
 }
 

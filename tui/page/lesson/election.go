@@ -76,7 +76,7 @@ func (m *Model) updateReplay(first bool) tea.Cmd {
 				d.step = -1
 			}
 		}
-		d.now = lanes.Tell(f, m.view)
+		d.now = lanes.ElectionOf(f, m.view)
 	}
 	if !f.Replaced() && !promotedSince(d.last, m.view) { // the events and the nodes' answers may each be first to tell
 		d.before = present

@@ -55,7 +55,7 @@ func TestAnElectionIsASequence(t *testing.T) {
 				}
 				for id, at := range places(screen) {
 					if len(home) != 6 || at != home[id] {
-						t.Fatalf("%s: %s is at %v, was at %v:\n%s", kind, id, at, home[id], screen)
+						t.Fatalf("%s: %s is at %v, was at %v:\n%s\nwant len(home) = 6, at = home[id]", kind, id, at, home[id], screen)
 					}
 				}
 			}
@@ -92,8 +92,8 @@ func (d *driver) pictures(n int) *driver {
 	return d
 }
 
-// electionInProgress returns a lesson in which a whole failover has just happened, faster than anybody could watch.
-func electionInProgress(t *testing.T) (*driver, *fake.Clock) {
+// newElectionDriver returns a lesson in which a whole failover has just happened, faster than anybody could watch.
+func newElectionDriver(t *testing.T) (*driver, *fake.Clock) {
 	d := newSentinelDriver(t, kit.En, 80, 24, masterGone(healthy()), healthyTold).start()
 	d.s.Picture, d.s.Prepared = afterFailover(), told(afterTold)
 	d.run(d.m.Look())
@@ -101,10 +101,10 @@ func electionInProgress(t *testing.T) (*driver, *fake.Clock) {
 }
 
 func TestTheLabWaitsForTheElection(t *testing.T) {
-	d, clock := electionInProgress(t)
+	d, clock := newElectionDriver(t)
 	d.wantText("▶s_down", "slow motion")
 	if clock.Speed() >= 0.1 {
-		t.Errorf("speed = %v during the election", clock.Speed())
+		t.Errorf("speed = %v during the election, want less than 0.1", clock.Speed())
 	}
 	d.press(" ").pictures(100).wantText("▶s_down")
 	if !clock.Paused() {
@@ -113,15 +113,15 @@ func TestTheLabWaitsForTheElection(t *testing.T) {
 	d.press("right").wantText("▶o_down")
 	d.press(" ").pictures(200).wantText("✓client")
 	if clock.Paused() || clock.Speed() != 1 {
-		t.Errorf("afterwards paused = %v, speed = %v", clock.Paused(), clock.Speed())
+		t.Errorf("afterwards paused = %v, speed = %v; want clock.Paused() = false, clock.Speed() = 1", clock.Paused(), clock.Speed())
 	}
 }
 
 func TestLeavingAnElectionFreesTheClock(t *testing.T) {
 	for name, leave := range map[string]func(*driver){"enter": func(d *driver) { d.press("enter") }, "program ends": func(d *driver) { d.m.Abandon() }} {
-		d, clock := electionInProgress(t)
+		d, clock := newElectionDriver(t)
 		if leave(d.press(" ")); clock.Paused() || clock.Speed() != 1 {
-			t.Errorf("%s: paused = %v, speed = %v", name, clock.Paused(), clock.Speed())
+			t.Errorf("%s: paused = %v, speed = %v; want clock.Paused() = false, clock.Speed() = 1", name, clock.Paused(), clock.Speed())
 		}
 	}
 }
@@ -134,13 +134,13 @@ func TestTheVerdictWaitsForTheElection(t *testing.T) {
 	d.run(d.m.Look())
 	d.run(step)
 	if d.wantText("▶s_down", "Checks 0/1"); len(d.rec.notes) > 0 {
-		t.Errorf("the step is over already: %v", d.rec.notes)
+		t.Errorf("the step is over already: %v, want none", d.rec.notes)
 	}
 	d.pictures(200).wantText("Checks 1/1 ✓")
 }
 
 // The page asks the node which arguments are keys.
-func TestTypedKeysLand(t *testing.T) {
+func TestTypedKeysAreMarked(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		p := newPlayer(t, "cluster", 1, map[string]int{})
 		p.press("c", "MSET foo 1 bar 2", "enter").wantText("▲ 5061 ╌", "CROSSSLOT ╌", "╌ 12182 ▲")
@@ -172,7 +172,7 @@ func TestAForcedFailoverHasNoVotes(t *testing.T) {
 		synctest.Wait()
 		p.run(p.m.Look())
 		if p.wantText("▶SENTINEL FAILOVER", "it needs no agreement or vote"); strings.Contains(p.m.View(), "votes") {
-			t.Errorf("the screen tells of votes:\n%s", p.m.View())
+			t.Errorf("the screen tells of votes:\n%s\nwant it not to contain %q", p.m.View(), "votes")
 		}
 	})
 }

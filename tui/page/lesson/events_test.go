@@ -33,12 +33,13 @@ func TestTimelineForgetsTheOldest(t *testing.T) {
 	}
 	come(maxEvents)
 	if got := come(20); len(m.timeline.events) != maxEvents || !strings.Contains(got, "event-1020.") || !strings.Contains(got, "event-1016.") {
-		t.Errorf("%d events, shown:\n%s", len(m.timeline.events), got)
+		t.Errorf("%d events, shown:\n%s\nwant len(m.timeline.events) = %v, got to contain %q, got to contain %q",
+			len(m.timeline.events), got, maxEvents, "event-1020.", "event-1016.")
 	}
 	m.scrollBy(-8)
 	read := come(0)
 	if got := come(30); got != read || !strings.Contains(got, "event-1012.") {
-		t.Errorf("was read:\n%s\nnow:\n%s", read, got)
+		t.Errorf("was read:\n%s\nnow:\n%s\nwant got = %v, got to contain %q", read, got, read, "event-1012.")
 	}
 	m.scrollBy(38)
 	if got := come(1); !strings.Contains(got, "event-1051.") {
@@ -82,7 +83,7 @@ func TestOldFailoversStillCount(t *testing.T) {
 }
 
 // Views are taken side by side, so an older one may arrive last. The page must not go back to it.
-func TestAnOvertakenViewIsDropped(t *testing.T) {
+func TestStaleViewIsDropped(t *testing.T) {
 	m := New(page.NewCommon(golden.Theme(), kit.En), kit.Exercise{Topology: lab.Single, Steps: make([]kit.Step, 1)}, 0, nil, nil)
 	m.session = reader{}
 	events := []lab.Event{{Seq: 1}, {Seq: 2}, {Seq: 3}}

@@ -15,12 +15,12 @@ func TestNumbersInMenusStay(t *testing.T) {
 	d.press("1").wantText("2 node-2")
 	d.press("2")
 	if calls := d.s.Calls(); calls[len(calls)-1] != "line kill node-2" {
-		t.Errorf("calls %v", calls)
+		t.Errorf("calls %v, want calls[len(calls)-1] = %q", calls, "line kill node-2")
 	}
 	for _, v := range []lab.View{healthy(), afterFailover()} {
 		d := newSentinelDriver(t, kit.En, 80, 24, v, healthyTold).start().press("f", "c", "2", "1")
 		if calls := d.s.Calls(); calls[len(calls)-1] != "line cut node-1 node-3" {
-			t.Errorf("calls %v", calls)
+			t.Errorf("calls %v, want calls[len(calls)-1] = %q", calls, "line cut node-1 node-3")
 		}
 	}
 }

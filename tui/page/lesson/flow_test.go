@@ -30,10 +30,10 @@ func TestWatchToTheEnd(t *testing.T) {
 	}
 	d.press("enter")
 	if len(d.sent) != 1 || d.sent[0] != (page.OpenLesson{}) {
-		t.Errorf("enter at the end sent %#v", d.sent)
+		t.Errorf("enter at the end sent %#v; want len(d.sent) = 1, d.sent[0] = (page.OpenLesson{})", d.sent)
 	}
 	if d.s.Closed() != 1 {
-		t.Errorf("the lab was closed %d times", d.s.Closed())
+		t.Errorf("the lab was closed %d times, want 1", d.s.Closed())
 	}
 }
 
@@ -44,7 +44,7 @@ func TestDoToTheEnd(t *testing.T) {
 	d.press("c", "right", "enter") // the suggested line
 	d.press("enter")               // an empty line: check
 	d.wantText("got: no error yet", "Waiting for: node-2 refuses the write")
-	d.s.Mend()
+	d.s.FixChecks()
 	d.press("enter")
 	d.wantText("Press enter for the next step")
 	d.press("enter") // in the second step the lab has a part, which needs no key
@@ -54,11 +54,11 @@ func TestDoToTheEnd(t *testing.T) {
 	d.wantText("Lesson complete.")
 	d.wantCalls("start", "guess 1", "do", "check", "check", "next", "do", "solve", "check", "next", "do", "solve", "check")
 	if got := d.rec.notes; len(got) != 4 || got[3] != "finish do" {
-		t.Errorf("progress %v", got)
+		t.Errorf("progress %v; want len(got) = 4, got[3] = %q", got, "finish do")
 	}
 }
 
-func TestLabsOwnFailureIsToldAndTriedAgain(t *testing.T) {
+func TestLabFailureIsReportedAndRetried(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24).start()
 	d.s.DoErr = errors.New("node node-1: it does not answer")
 	d.press("enter", "enter")
@@ -143,7 +143,7 @@ func TestResumeIsOfferedForPausedNodesOnly(t *testing.T) {
 	d.s.Picture.Nodes[1].State = lab.StatePaused
 	d.start().press("enter", "f", "u", "1", "2")
 	if calls := d.s.Calls(); calls[len(calls)-1] != "line resume node-2" {
-		t.Errorf("calls %v", calls)
+		t.Errorf("calls %v, want calls[len(calls)-1] = %q", calls, "line resume node-2")
 	}
 }
 
@@ -152,7 +152,8 @@ func TestTimeMenu(t *testing.T) {
 	d.press("t", "p").wantText("clock paused")
 	d.press("t", "3", "t", "p", "t", "d").wantText("time ×20")
 	if d.s.Ticker.Passed() != 10*time.Second || d.s.Ticker.Paused() || d.s.Ticker.Speed() != 20 {
-		t.Errorf("clock: passed %v, paused %v, speed %v", d.s.Ticker.Passed(), d.s.Ticker.Paused(), d.s.Ticker.Speed())
+		t.Errorf("clock: passed %v, paused %v, speed %v; want d.s.Ticker.Passed() = 10*time.Second, d.s.Ticker.Paused() = false, d.s.Ticker.Speed() = 20",
+			d.s.Ticker.Passed(), d.s.Ticker.Paused(), d.s.Ticker.Speed())
 	}
 	d = newDriver(t, kit.Watch, kit.En, 80, 24)
 	d.s.Ticker = nil
@@ -167,7 +168,7 @@ func TestLeaving(t *testing.T) {
 	}
 	d.press("q") // nothing would be lost yet
 	if d.s.Closed() != 1 || len(d.sent) != 1 || d.sent[0] != (page.Leave{}) {
-		t.Errorf("closed %d times, sent %#v", d.s.Closed(), d.sent)
+		t.Errorf("closed %d times, sent %#v; want d.s.Closed() = 1, len(d.sent) = 1, d.sent[0] = (page.Leave{})", d.s.Closed(), d.sent)
 	}
 	d = newDriver(t, kit.Watch, kit.En, 80, 24).start().press("enter", "enter", "q")
 	d.wantText("Leave? The lab stops")
@@ -191,7 +192,7 @@ func TestLeavingWhileTheLabIsAtWork(t *testing.T) {
 	d.wantText("Stopping the lab")
 	d.run(leave)
 	if len(d.sent) != 1 || d.sent[0] != (page.Leave{}) {
-		t.Errorf("sent %#v", d.sent)
+		t.Errorf("sent %#v; want len(d.sent) = 1, d.sent[0] = (page.Leave{})", d.sent)
 	}
 }
 
@@ -200,7 +201,7 @@ func TestStartOver(t *testing.T) {
 	d.press("r", "2")
 	d.wantText("step 1/3", "? You send `SET city Paris`")
 	if d.s.Closed() != 1 {
-		t.Errorf("closed %d times", d.s.Closed())
+		t.Errorf("closed %d times, want 1", d.s.Closed())
 	}
 }
 
@@ -225,7 +226,7 @@ func TestLateLabIsTornDown(t *testing.T) {
 func TestLanguageAtRuntime(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("L")
 	if len(d.sent) != 1 || d.sent[0] != (page.SwitchLang{}) {
-		t.Fatalf("l sent %#v", d.sent)
+		t.Fatalf("l sent %#v; want len(d.sent) = 1, d.sent[0] = (page.SwitchLang{})", d.sent)
 	}
 	d.common.SetLang(kit.Zh)
 	d.m.SetLang()
@@ -236,7 +237,7 @@ func TestLanguageAtRuntime(t *testing.T) {
 func TestLettersMove(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24).start()
 	if d.press("l"); len(d.sent) != 0 {
-		t.Errorf("l sent %#v", d.sent)
+		t.Errorf("l sent %#v, want none", d.sent)
 	}
 	d.wantText("press L")
 	d.press("enter", "enter", "enter", "h").wantText("This is an earlier step")
@@ -245,7 +246,7 @@ func TestLettersMove(t *testing.T) {
 func TestModeAtRuntime(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("enter", "m")
 	if len(d.sent) != 1 || d.sent[0] != (page.SetMode{Mode: kit.Do}) {
-		t.Fatalf("m sent %#v", d.sent)
+		t.Fatalf("m sent %#v; want len(d.sent) = 1, d.sent[0] = (page.SetMode{Mode: kit.Do})", d.sent)
 	}
 	d.wantText("[enter] begin step") // not yet begun, so that m can be pressed again
 	d.press("enter").wantText("Your turn: press c", "Type, with")
@@ -256,7 +257,7 @@ func TestConsoleKeepsLettersToItself(t *testing.T) {
 	d.press("q", "f", "?", "m", "l")
 	d.wantText("qf?ml")
 	if len(d.sent) != 0 || d.s.Closed() != 0 {
-		t.Errorf("keys went to the page: %v", d.sent)
+		t.Errorf("keys went to the page: %v; want d.sent empty, d.s.Closed() = 0", d.sent)
 	}
 	d.press("esc", "q")
 	if d.s.Closed() != 1 {

@@ -35,7 +35,7 @@ func TestChallengeScreens(t *testing.T) {
 			d.press("i").screen("challenge-hint-" + string(lang))
 			d.s.Fail(0, "0")
 			d.press("enter").screen("challenge-in-vain-" + string(lang))
-			d.s.Mend()
+			d.s.FixChecks()
 			d.press("enter").screen("challenge-solved-" + string(lang))
 		}
 	}
@@ -56,7 +56,7 @@ func TestHintsComeOneByOne(t *testing.T) {
 	d.press("enter")
 	d.wantText("55 of 100 points", "hints: 3")
 	if a := d.rec.sums(); a.Points != 55 || a.Hints != 3 || a.Passed != 1 {
-		t.Errorf("recorded %+v", a)
+		t.Errorf("recorded %+v; want a.Points = 55, a.Hints = 3, a.Passed = 1", a)
 	}
 }
 
@@ -84,49 +84,49 @@ func TestAttemptsAreRecorded(t *testing.T) {
 	wantLine(3)
 	d.press("enter")
 	wantLine(4)
-	d.s.Mend()
+	d.s.FixChecks()
 	d.press("s", "s", "q")
 	if s := d.rec.sums(); s.Failed != 2 || s.Solved != 1 || s.Passed != 1 {
-		t.Errorf("in all: %+v", s)
+		t.Errorf("in all: %+v; want s.Failed = 2, s.Solved = 1, s.Passed = 1", s)
 	}
 }
 
 // Hints and failed attempts still count after the step is restarted.
-func TestResetForgivesNothing(t *testing.T) {
+func TestResetKeepsPenalties(t *testing.T) {
 	d := newDriverOf(t, challenge(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.Picture = lab.View{} }).start()
 	d.press("i", "r", "enter", "enter")
 	d.wantText("85 of 100 points")
 }
 
 // Who leaves a challenge after a hint and comes back still knows the hint.
-func TestComingBackForgivesNothing(t *testing.T) {
+func TestReopeningKeepsPenalties(t *testing.T) {
 	d := newDriverOf(t, challenge(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.Picture = lab.View{} }).start()
 	d.s.Fail(0, "closed")
 	d.press("i", "enter", "q", "y")
-	d.s.Mend()
+	d.s.FixChecks()
 	d.again(challenge()).wantText("Look at the door.")
 	d.press("enter")
 	d.wantText("80 of 100 points", "hints: 1")
 	if a := d.rec.sums(); a.Hints != 1 || a.Failed != 1 || a.Points != 80 {
-		t.Errorf("recorded %+v", a)
+		t.Errorf("recorded %+v; want a.Hints = 1, a.Failed = 1, a.Points = 80", a)
 	}
 }
 
 // A command may begin with the key for hints.
-func TestACommandIsNoHint(t *testing.T) {
+func TestTypedCommandDoesNotRequestHint(t *testing.T) {
 	d := newDriverOf(t, challenge(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.Picture = lab.View{} }).start()
 	d.press("i", "n", "f").wantText("> inf")
 	d.press("esc", "enter").wantText("100 of 100 points", "hints: 0")
 	if s := d.rec.sums(); s.Hints != 0 {
-		t.Errorf("recorded %+v", s)
+		t.Errorf("recorded %+v, want s.Hints = 0", s)
 	}
 }
 
-func TestCuresInVainCost(t *testing.T) {
+func TestFailedFixesCostPoints(t *testing.T) {
 	d := newDriverOf(t, challenge(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.Picture = lab.View{} }).start()
 	d.s.Fail(0, "closed")
 	d.press("enter")
-	d.s.Mend()
+	d.s.FixChecks()
 	d.press("enter")
 	d.wantText("95 of 100 points")
 }
@@ -149,7 +149,7 @@ func TestGoalOnly(t *testing.T) {
 		d.wantText("SET city Paris")
 		d.press("enter")
 		if a := d.rec.attempts; a[0].Mode != "goal" || d.rec.sums().Hints != 4 {
-			t.Errorf("recorded %+v", a)
+			t.Errorf("recorded %+v; want a[0].Mode = %q, d.rec.sums().Hints = 4", a, "goal")
 		}
 	}
 }

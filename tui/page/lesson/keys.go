@@ -205,11 +205,11 @@ func (m *Model) handleAction(a page.Action) tea.Cmd {
 		m.openLoads()
 	case page.ToggleFlow:
 		m.toggleEventsView(replicationView, m.hasReplicas(), i18n.FlowNone.In(m.common.Lang))
-	case page.ToggleWall:
+	case page.ToggleProjector:
 		m.projector = !m.projector
 	case page.SearchFaults:
 		m.openSearch()
-	case page.KeepScenario:
+	case page.SaveScenario:
 		return m.saveScenario()
 	case page.RestartLesson:
 		m.startOver()

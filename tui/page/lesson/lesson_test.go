@@ -264,12 +264,12 @@ func TestViewChangesNothing(t *testing.T) {
 	d.start().press("pgdown")
 	before := d.m.View()
 	if !strings.Contains(before, "▲") {
-		t.Fatalf("nothing is scrolled:\n%s", before)
+		t.Fatalf("nothing is scrolled:\n%s\nwant it to contain %q", before, "▲")
 	}
 	d.common.SetSize(140, 40)
 	_ = d.m.View()
 	d.common.SetSize(80, 24)
 	if after := d.m.View(); after != before {
-		t.Errorf("before:\n%s\nafter:\n%s", before, after)
+		t.Errorf("before:\n%s\nafter:\n%s\nwant %v", before, after, before)
 	}
 }

@@ -95,7 +95,7 @@ func (m *Model) saveScenario() tea.Cmd {
 		kept = i18n.PlaySavedOnServer.In(lang)
 	}
 	return m.run(opLab, func(_ context.Context, session Session) doneMsg {
-		file, err := session.KeepScenario()
+		file, err := session.SaveScenario()
 		if err != nil {
 			return doneMsg{err: err, text: say.In(lang, err)}
 		}

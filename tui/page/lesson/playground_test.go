@@ -69,14 +69,14 @@ func TestFiguresHaveThePicturesTime(t *testing.T) {
 	}
 }
 
-func TestWhatWasDoneIsKept(t *testing.T) {
+func TestScenarioIsSaved(t *testing.T) {
 	d := newPlayDriver(t, kit.En, 80, 24).start().press("c")
 	for _, key := range []string{"S", "E", "T", " ", "a", " ", "1", "enter", "esc", "w"} {
 		d.press(key)
 	}
 	d.wantText("saved as playground-1.txt")
 	if calls := d.s.Calls(); !slices.Equal(calls[len(calls)-2:], []string{"typed @node-1 SET a 1", "keep scenario"}) {
-		t.Error(calls)
+		t.Errorf("got %v, want calls[len(calls)-2:] to be []string{\"typed @node-1 SET a 1\", \"keep scenario\"}", calls)
 	}
 }
 
@@ -87,7 +87,7 @@ func TestPlayIsNotLostByAKey(t *testing.T) {
 	}
 	d.press("q", "y")
 	if !slices.Equal(d.sent, []tea.Msg{page.Leave{}}) {
-		t.Error(d.sent)
+		t.Errorf("got %v, want []tea.Msg{page.Leave{}}", d.sent)
 	}
 }
 
@@ -96,7 +96,7 @@ func TestProgramsAreStarted(t *testing.T) {
 	d.wantText("from replicas, which may lag")
 	d.press("r", "3")
 	if !slices.Contains(d.s.Calls(), "line load reads 200") {
-		t.Error(d.s.Calls())
+		t.Errorf("got %v, want it to contain %q", d.s.Calls(), "line load reads 200")
 	}
 }
 
@@ -108,11 +108,11 @@ func TestPlayGoesBack(t *testing.T) {
 	d.press("r").wantText("before kill node-1 (35s ago)", "before @node-2 SET a 1 (10s ago)")
 	d.press("2")
 	if d.s.Closed() != 1 || d.m.Lesson() != "play/sentinel" {
-		t.Errorf("%d labs closed, then %s", d.s.Closed(), d.m.Lesson())
+		t.Errorf("%d labs closed, then %s; want d.s.Closed() = 1, d.m.Lesson() = %q", d.s.Closed(), d.m.Lesson(), "play/sentinel")
 	}
 }
 
-func TestPlayCanStay(t *testing.T) {
+func TestPlaygroundCanKeepRunning(t *testing.T) {
 	d := newPlayDriver(t, kit.En, 80, 24).start()
 	if d.press("q", "k"); len(d.sent) > 0 {
 		t.Errorf("where a lab ends with its screen: %v", d.sent)
@@ -120,7 +120,7 @@ func TestPlayCanStay(t *testing.T) {
 	d.common.CanStay = true
 	d.press("q", "k")
 	if d.s.Closed() > 0 || !slices.Equal(d.sent, []tea.Msg{page.KeepRunning{}}) {
-		t.Errorf("%d labs closed, %v", d.s.Closed(), d.sent)
+		t.Errorf("%d labs closed, %v; want d.s.Closed() at most 0, d.sent to be []tea.Msg{page.KeepRunning{}}", d.s.Closed(), d.sent)
 	}
 }
 

@@ -51,7 +51,7 @@ func TestSearchFromAPlayground(t *testing.T) {
 	d.press("x", "1").wantText("No write was lost in 7 schedules")
 	d.press("x", "2").wantText("Found in schedule 7", "3 writes are lost", "isolate node-1", "start over and watch it")
 	if d.press("esc"); starts() != 1 {
-		t.Errorf("esc has started over: %v", d.s.Calls())
+		t.Errorf("esc has started over: %v, want starts() = 1", d.s.Calls())
 	}
 	if d.press("x", "2", "enter"); starts() != 2 {
 		t.Errorf("enter has not started over: %v", d.s.Calls())

@@ -52,7 +52,7 @@ type Lab interface {
 	Scenario() lab.Scenario                 // everything that was done so far
 	Remember()                              // keeps the state of a playground before something is done in the console
 	Moment(line int) *lab.Moment            // the state before this line of the scenario; nil if it is not known
-	KeepScenario() (file string, err error) // writes the scenario to a file
+	SaveScenario() (file string, err error) // writes the scenario to a file
 	TakenPorts() []int                      // the lesson's ports that other programs use, so that nodes got others
 	Redirected(lab.Redirect)                // reports a redirection in the console, for the next views to show
 	Observe(func(kit.Progress))

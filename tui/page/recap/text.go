@@ -180,7 +180,7 @@ func (m *Model) choice(p *prediction, i int) string {
 
 // text returns a text of a lesson with its placeholders filled in.
 func (m *Model) text(ex kit.Exercise, t kit.Text) string {
-	return exercises.General(ex, t.In(m.common.Lang))
+	return exercises.ExpandWithoutRun(ex, t.In(m.common.Lang))
 }
 
 // optionalSentence matches a value that is a whole sentence, which only some runs have. It follows a full stop without a space. In Chinese
@@ -190,7 +190,7 @@ var optionalSentence = regexp.MustCompile(`(\.)\{val:[^}]*\}|(。)\{val:[^}]*\}(
 // explanation returns the explanation of an answer. If the record lacks the run's values, it says what stands in their place.
 func (m *Model) explanation(p *prediction) string {
 	text := optionalSentence.ReplaceAllString(cmp.Or(p.explained, p.question.Explain).In(m.common.Lang), "$1$2$3")
-	general := exercises.General(p.lesson, text)
+	general := exercises.ExpandWithoutRun(p.lesson, text)
 	if strings.Count(general, "X") > strings.Count(text, "X") {
 		general += i18n.RecapValue.In(m.common.Lang)
 	}

@@ -66,11 +66,11 @@ type (
 func (m *Start) menus() [2]menu {
 	lang := m.common.Lang
 	topology := func(key, name, label, about string) entry {
-		t, err := lab.ParseTopology(play.Lively(name))
+		t, err := lab.ParseTopology(play.WithShortTimeout(name))
 		if err != nil {
 			panic(err) // cannot happen: the names below are valid
 		}
-		return entry{key, label, pictogram(t), about, m.topologyPreview(t), page.Launch{Topology: play.Lively(name)}}
+		return entry{key, label, pictogram(t), about, m.topologyPreview(t), page.Launch{Topology: play.WithShortTimeout(name)}}
 	}
 	cluster := topology("4", "cluster", i18n.StartCluster.In(lang), i18n.AboutCluster.In(lang))
 	if m.cluster {

@@ -13,7 +13,7 @@ import (
 
 // exampleTest is the source of a working test that learners can copy.
 //
-//go:embed own_test.go
+//go:embed my_service_test.go
 var exampleTest string
 
 // cardWidth is the widest that text is still easy to read.

@@ -84,7 +84,7 @@ func TestMenusFit(t *testing.T) {
 }
 
 // Each entry leads to the page that its text names, by its own key and by the arrows.
-func TestWhereItLeads(t *testing.T) {
+func TestMenuEntriesOpenPages(t *testing.T) {
 	scene := func(step string) tea.Msg { return page.OpenLesson{ID: exercises.TourID, Step: step, Scene: true} }
 	for keys, want := range map[string]tea.Msg{
 		"enter":          page.OpenDemo{},
@@ -94,8 +94,8 @@ func TestWhereItLeads(t *testing.T) {
 		"1":              page.Launch{Topology: "single"},
 		"tab enter":      page.Launch{Topology: "single"},
 		"2":              page.Launch{Topology: "one-to-many"},
-		"3":              page.Launch{Topology: play.Lively("sentinel")},
-		"4 f":            page.Launch{Topology: play.Lively("cluster")},
+		"3":              page.Launch{Topology: play.WithShortTimeout("sentinel")},
+		"4 f":            page.Launch{Topology: play.WithShortTimeout("cluster")},
 		"up enter enter": scene(""),
 		"4 1":            scene("tags"),
 		"4 2":            scene("kill"),
@@ -112,21 +112,21 @@ func TestWhereItLeads(t *testing.T) {
 }
 
 // The answer to the question how to take lessons opens the lesson that was asked for.
-func TestAsks(t *testing.T) {
+func TestAsksForTheMode(t *testing.T) {
 	next := page.OpenLesson{ID: "single/password", Step: "open"}
 	for keys, want := range map[string]kit.Mode{"enter": kit.Do, "2 enter": kit.Watch} {
 		_, c := newPage(kit.En, 80, 24)
 		m := welcome.Ask(c, next)
 		golden.Screen(t, "how-80x24", m.View(), 80, 24)
 		if got := press(m, strings.Fields(keys)...); got != (page.OpenLesson{ID: next.ID, Step: next.Step, Mode: want}) {
-			t.Errorf("%s sent %#v", keys, got)
+			t.Errorf("%s sent %#v, want (page.OpenLesson{ID: next.ID, Step: next.Step, Mode: want})", keys, got)
 		}
 	}
 }
 
 // Both languages have the same cards with the same choices in the same order, so that a key means the same
 // in both.
-func TestCardsAreAlike(t *testing.T) {
+func TestCardsMatchInBothLanguages(t *testing.T) {
 	keys := func(name string, l kit.Lang) (out []string) {
 		card := welcome.Card(name, l)
 		if card.Title == "" {
@@ -141,7 +141,7 @@ func TestCardsAreAlike(t *testing.T) {
 	}
 	for _, name := range []string{"how", "own"} {
 		if en, zh := keys(name, kit.En), keys(name, kit.Zh); !slices.Equal(en, zh) {
-			t.Errorf("%s: %v in English, %v in Chinese", name, en, zh)
+			t.Errorf("%s: %v in English, %v in Chinese, want %v", name, en, zh, zh)
 		}
 	}
 }

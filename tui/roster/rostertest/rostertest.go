@@ -26,7 +26,7 @@ func Lesson() kit.Exercise {
 
 // New returns a roster that knows the lesson.
 func New() *roster.Roster {
-	return roster.New([]kit.Chapter{{Lessons: []kit.Exercise{Lesson()}}}, roster.Patience)
+	return roster.New([]kit.Chapter{{Lessons: []kit.Exercise{Lesson()}}}, roster.DefaultStuckAfter)
 }
 
 // Student is a program that shows what was typed, at its desk.

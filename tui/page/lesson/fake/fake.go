@@ -75,8 +75,8 @@ func (s *Session) Fail(check int, seen string) {
 	s.seen[check] = seen
 }
 
-// Mend makes all checks hold again.
-func (s *Session) Mend() {
+// FixChecks makes all checks hold again.
+func (s *Session) FixChecks() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.seen = map[int]string{}
@@ -157,8 +157,8 @@ func (s *Session) Remember() { s.note("remember") }
 // Moment implements lesson.Lab.
 func (s *Session) Moment(int) *lab.Moment { return nil }
 
-// KeepScenario implements lesson.Lab.
-func (s *Session) KeepScenario() (string, error) {
+// SaveScenario implements lesson.Lab.
+func (s *Session) SaveScenario() (string, error) {
 	s.note("keep scenario")
 	return "playground-1.txt", nil
 }

@@ -99,7 +99,7 @@ func (m *Model) eventsViewHints() []key.Binding {
 	}
 	add(page.ToggleEvents, eventList, m.eventsView == eventList, i18n.EventsHelp.In(m.common.Lang))
 	add(page.ToggleLanes, failoverLanes, m.hasFailoverToShow(), i18n.LanesView.In(m.common.Lang))
-	add(page.ToggleBeliefs, beliefGrid, m.inCluster() && (m.focus == eventsPane || beliefs.Matter(m.view)), i18n.BeliefsView.In(m.common.Lang))
+	add(page.ToggleBeliefs, beliefGrid, m.inCluster() && (m.focus == eventsPane || beliefs.WorthShowing(m.view)), i18n.BeliefsView.In(m.common.Lang))
 	add(page.ToggleFlow, replicationView, m.eventsView == replicationView, i18n.FlowView.In(m.common.Lang))
 	return hints
 }

@@ -68,7 +68,7 @@ func TestFloodOfConnections(t *testing.T) {
 	}
 	for i := range d.limit {
 		if !knock("10.0.0.1:5", now) {
-			t.Fatalf("connection %d is refused", i)
+			t.Fatalf("connection %d is refused, want knock(\"10.0.0.1:5\", now) = true", i)
 		}
 	}
 	if knock("10.0.0.1:6", now) {
@@ -84,10 +84,10 @@ func TestFloodOfConnections(t *testing.T) {
 		}
 	}
 	if again != tryRefillInterval {
-		t.Errorf("%d more a second later", again)
+		t.Errorf("%d more a second later, want %v", again, tryRefillInterval)
 	}
 	if len(d.waiting) > d.limit {
-		t.Errorf("%d wait at a door for %d", len(d.waiting), d.limit)
+		t.Errorf("%d wait at a door for %d, want at most %v", len(d.waiting), d.limit, d.limit)
 	}
 	for _, c := range d.waiting {
 		c.loginTimer.Stop()
@@ -95,7 +95,7 @@ func TestFloodOfConnections(t *testing.T) {
 }
 
 // A connection that has logged in but opens no terminal stays at the door, which closes it after a while.
-func TestWhoWantsNothingWaits(t *testing.T) {
+func TestConnectionWithoutChannelStaysPending(t *testing.T) {
 	r := newClass(t, nil)
 	if _, err := r.login("anna").NewSession(); err != nil {
 		t.Fatal(err)
@@ -103,7 +103,7 @@ func TestWhoWantsNothingWaits(t *testing.T) {
 	r.limiter.mu.Lock()
 	defer r.limiter.mu.Unlock()
 	if len(r.limiter.waiting) != 1 {
-		t.Errorf("%d wait", len(r.limiter.waiting))
+		t.Errorf("%d wait, want 1", len(r.limiter.waiting))
 	}
 }
 
@@ -121,7 +121,7 @@ func (s stranger) RemoteAddr() net.Addr {
 func (stranger) Close() error { return nil }
 
 // An address that has made too many connections is refused. Students who are already logged in don't notice.
-func TestRefusedAtTheDoor(t *testing.T) {
+func TestLoginLimiterRefuses(t *testing.T) {
 	r := newClass(t, nil)
 	anna := r.sit("anna")
 	anna.sees("anna typed []")
@@ -131,7 +131,7 @@ func TestRefusedAtTheDoor(t *testing.T) {
 	}
 	r.limiter.mu.Unlock()
 	if _, err := r.dial("bo", gossh.Password(password)); err == nil || !strings.Contains(err.Error(), "handshake") {
-		t.Errorf("after a flood: %v", err)
+		t.Errorf("after a flood: %v; want an error containing %q", err, "handshake")
 	}
 	anna.press("x")
 	anna.sees("anna typed [x]")

@@ -87,6 +87,6 @@ func TestOneMistakeGivesOneMessage(t *testing.T) {
 
 func TestChineseExampleIsALesson(t *testing.T) {
 	if found := Read(folder("copy.md", chineseExample), "d").Findings(); len(found) > 0 {
-		t.Error(found)
+		t.Errorf("got %v, want none", found)
 	}
 }

@@ -9,9 +9,9 @@ import (
 	"redislab/exercises/kit"
 )
 
-// General fills in the placeholders of a lesson's text without a run, for reports on many learners. A node's address becomes its name, and a
+// ExpandWithoutRun fills in the placeholders of a lesson's text without a run, for reports on many learners. A node's address becomes its name, and a
 // timeout comes from the topology. A value that differs from run to run becomes X.
-func General(ex kit.Exercise, text string) string {
+func ExpandWithoutRun(ex kit.Exercise, text string) string {
 	timeouts := map[string]string{"down-after": "down-after-milliseconds", "failover-timeout": "failover-timeout", "node-timeout": "cluster-node-timeout"}
 	for _, p := range kit.Placeholders(text) {
 		kind, name := p[0], p[1]

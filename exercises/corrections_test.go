@@ -7,7 +7,7 @@ import (
 )
 
 // Every wrong or vague claim needs a correct statement beside it.
-func TestTruths(t *testing.T) {
+func TestDoubtfulClaimsHaveCorrections(t *testing.T) {
 	for _, it := range exercises.Items() {
 		doubtful := it.Myth() || it.Verdict == exercises.Vague
 		if truth := it.Truth(); doubtful == truth.Incomplete() {

@@ -38,7 +38,7 @@ func state(t *testing.T, l *lab.Lab) string {
 }
 
 // A playground that goes back is in the state in which it was, and goes on from there.
-func TestBack(t *testing.T) {
+func TestRewind(t *testing.T) {
 	testset.All.Only(t)
 	for _, lines := range [][]string{
 		{
@@ -52,7 +52,7 @@ func TestBack(t *testing.T) {
 		t.Run(name+" "+lines[0], func(t *testing.T) {
 			inproc.Bubble(t, func(t *testing.T) {
 				kind, _, _ := strings.Cut(name, ":")
-				topology, err := lab.ParseTopology(name + strings.TrimPrefix(play.Lively(kind), kind))
+				topology, err := lab.ParseTopology(name + strings.TrimPrefix(play.WithShortTimeout(kind), kind))
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -76,7 +76,7 @@ func TestBack(t *testing.T) {
 				for i, line := range slices.Backward(lines) { // each time from the lab before, as a learner does
 					m := r.Lab().Moment(time.Hour, i)
 					if err := r.Close(); err != nil || m == nil {
-						t.Fatalf("before %s: %v, %v", line, m, err)
+						t.Fatalf("before %s: %v, %v; want no error, m other than nil", line, m, err)
 					}
 					r = kit.New(ex.Back(m), inproc.Sim(), kit.Do, kit.En)
 					if err := r.Start(t.Context()); err != nil {
@@ -90,7 +90,7 @@ func TestBack(t *testing.T) {
 						t.Errorf("before %s, %d writes were acknowledged, and 3 s later %d", line, done[i], now.Done)
 					}
 					if again := r.Lab().Scenario(); len(again.Lines) != i {
-						t.Errorf("before %s, this was done: %v", line, again)
+						t.Errorf("before %s, this was done: %v, want len(again.Lines) = %v", line, again, i)
 					}
 				}
 				if err := r.Close(); err != nil {

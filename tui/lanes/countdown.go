@@ -8,9 +8,9 @@ import (
 	"redislab/tui/widget"
 )
 
-// Soon draws a bar that is full when the first node considers an unresponsive master down. It returns "" if no node is
+// Countdown draws a bar that is full when the first node considers an unresponsive master down. It returns "" if no node is
 // about to.
-func Soon(v lab.View, t *widget.Theme, lang i18n.Lang, width int) string {
+func Countdown(v lab.View, t *widget.Theme, lang i18n.Lang, width int) string {
 	d, first := drawer{v, t, lang, width}, earliestTimeout(v)
 	if first.Until.IsZero() {
 		return ""

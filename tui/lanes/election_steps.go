@@ -34,8 +34,8 @@ type Election struct {
 	Over     bool // no more beats will follow
 }
 
-// Tell returns the beats that a failover has reached in the view.
-func Tell(f lab.Failover, v lab.View) Election {
+// ElectionOf returns the beats that a failover has reached in the view.
+func ElectionOf(f lab.Failover, v lab.View) Election {
 	s := newFailoverModel(f, v)
 	e := Election{From: s.from, To: s.to, Cluster: v.IsCluster(), Over: ended(s)}
 	_, _, _, e.Client = s.Outage()

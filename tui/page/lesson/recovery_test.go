@@ -19,7 +19,7 @@ func TestALostStepIsReset(t *testing.T) {
 		for _, lang := range kit.Langs() {
 			d := newDriver(t, kit.Do, lang, size[0], size[1]).start().press("2", "enter")
 			d.s.Wrong = kit.Trouble{Lost: kit.T("nobody takes over", "没有节点接管")}
-			d.requestView().screen("lost-" + string(lang))
+			d.runConsoleLine().screen("lost-" + string(lang))
 			d.s.Wrong = kit.Trouble{}
 			d.press("enter")
 			d.wantText(map[kit.Lang]string{kit.En: "Your turn", kit.Zh: "轮到你"}[lang])
@@ -28,8 +28,8 @@ func TestALostStepIsReset(t *testing.T) {
 	}
 }
 
-// requestView makes the page take a new view.
-func (d *driver) requestView() *driver { return d.press("c", "x", "enter", "esc") }
+// runConsoleLine makes the page take a new view.
+func (d *driver) runConsoleLine() *driver { return d.press("c", "x", "enter", "esc") }
 
 // If a node was killed between steps, the next step says so, and one key restores its beginning.
 func TestChangesBetweenStepsAreUndone(t *testing.T) {
@@ -39,7 +39,7 @@ func TestChangesBetweenStepsAreUndone(t *testing.T) {
 	d.s.Wrong = kit.Trouble{}
 	d.press("enter").wantText("step 2/3", "[enter] run step")
 	if calls := d.s.Calls(); !slices.Contains(calls, "skip to 1") {
-		t.Errorf("calls %v", calls)
+		t.Errorf("calls %v, want it to contain %q", calls, "skip to 1")
 	}
 }
 
@@ -76,7 +76,7 @@ func TestACommandTypedOutsideTheConsole(t *testing.T) {
 		}
 		d.wantText("> " + line)
 		if !slices.Equal(before, d.s.Calls()) {
-			t.Errorf("%s: it did something: %v", line, d.s.Calls())
+			t.Errorf("%s: it did something: %v, want before to be d.s.Calls()", line, d.s.Calls())
 		}
 	}
 }
@@ -92,19 +92,19 @@ func TestCtrlC(t *testing.T) {
 	d.wantText("Leave?")
 	d.run(d.m.Interrupt())
 	if len(d.sent) != 1 || d.sent[0] != (page.Quit{}) {
-		t.Errorf("asked a second time it sent %#v", d.sent)
+		t.Errorf("asked a second time it sent %#v; want len(d.sent) = 1, d.sent[0] = (page.Quit{})", d.sent)
 	}
 }
 
 func TestAHiddenQuestionIsNotAnswered(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("c", "enter")
 	if calls := d.s.Calls(); len(calls) != 1 {
-		t.Fatalf("calls %v", calls)
+		t.Fatalf("calls %v, want len(calls) = 1", calls)
 	}
 	d.wantText("3. OK, but only the replica has it")
 	d.press("enter")
 	if calls := d.s.Calls(); !slices.Contains(calls, "guess 0") {
-		t.Errorf("calls %v", calls)
+		t.Errorf("calls %v, want it to contain %q", calls, "guess 0")
 	}
 }
 
@@ -117,7 +117,7 @@ func TestHelpForChangesFitsTheConsole(t *testing.T) {
 }
 
 // The status line mentions the lab's ports only once. After a reset, the learner needs to know how to go on.
-func TestTakenPortsAreToldOnce(t *testing.T) {
+func TestTakenPortsAreReportedOnce(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24)
 	d.s.Busy = []int{9001, 9002, 9003, 19001, 19002, 19003}
 	d.start().wantText("Ports 9001 9002 9003 19001 19002 19003 are in use, so the lab uses free ones.")
@@ -139,7 +139,7 @@ func TestContainerNote(t *testing.T) {
 		d.common.Container, d.s.Prosa = c.container, map[kit.Lang]string{kit.En: c.prose}
 		screen := d.start().m.View()
 		if got := strings.Contains(screen, "The nodes are inside a container."); got != c.want {
-			t.Errorf("container %q, %s: a note is shown: %v", c.container, c.prose, got)
+			t.Errorf("container %q, %s: a note is shown: %v, want %v", c.container, c.prose, got, c.want)
 		}
 		if got := strings.Contains(screen, "docker exec -it "+c.container+" redis-cli -p PORT"); got != (c.container != "") {
 			t.Errorf("container %q: the console shows docker exec: %v", c.container, got)

@@ -41,7 +41,7 @@ func TestSimulatedRunTimesOut(t *testing.T) {
 	o := simulated(t, scenario(t, "topology single\n1000h end"))
 	o.Timeout = 20 * time.Millisecond
 	if sum := Run(t.Context(), o); sum.OK || !strings.Contains(sum.Lessons[0].Error, "not done within 20ms (--timeout)") {
-		t.Errorf("%+v", sum)
+		t.Errorf("got %+v; want sum.OK = false, sum.Lessons[0].Error to contain %q", sum, "not done within 20ms (--timeout)")
 	}
 }
 
@@ -55,7 +55,7 @@ func TestSimulatedRunIsInterrupted(t *testing.T) {
 		return inside(f)
 	}
 	if sum := Run(ctx, o); sum.OK || len(sum.Lessons) != 1 || !strings.HasPrefix(sum.Lessons[0].Error, "interrupted") {
-		t.Errorf("%+v", sum)
+		t.Errorf("got %+v; want sum.OK = false, len(sum.Lessons) = 1, sum.Lessons[0].Error to start with %q", sum, "interrupted")
 	}
 }
 
@@ -68,7 +68,7 @@ func TestLessonThatHangsIsAbandoned(t *testing.T) {
 			Inside: func(func()) error { <-t.Context().Done(); return nil },
 		})
 		if !sum.Abandoned || sum.OK || len(sum.Lessons) != 1 || sum.Seconds != 9 {
-			t.Errorf("%+v", sum)
+			t.Errorf("got %+v; want sum.Abandoned = true, sum.OK = false, len(sum.Lessons) = 1, sum.Seconds = 9", sum)
 		}
 		if want := "[2s] a/one (1 of 2): starting the nodes\n[7s] a/one (1 of 2): starting the nodes\n"; progress.String() != want {
 			t.Errorf("progress = %q, want %q", progress.String(), want)
@@ -80,7 +80,7 @@ func TestRefusedCommandsAreReported(t *testing.T) {
 	lesson := own.Read(fstest.MapFS{"x.md": {Data: []byte("# T\n\nAbout.\n\n## a: A\n\nText.\n\n```lab\n" +
 		"node-1> SET k v # fine\nnode-1> LPUSH k v\nnode-1> CONFIG SET hzz 5\ncheck refused node-1 WRONGTYPE # meant\n```\n")}}, "own")
 	if len(lesson.Mistakes) > 0 {
-		t.Fatal(lesson.Mistakes)
+		t.Fatalf("got %v, want none", lesson.Mistakes)
 	}
 	for _, c := range []struct {
 		ex               kit.Exercise

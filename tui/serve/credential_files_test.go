@@ -10,7 +10,7 @@ import (
 func TestPasswordsAsPeopleSaveThem(t *testing.T) {
 	for _, file := range []string{"testdata/saved/password-with-bom.txt", "testdata/saved/password-utf16-powershell.txt", write(t, "redis2026\r\n\xc3\xdc\xc2\xeb")} {
 		if word, err := ReadPassword(file); word != "redis2026" {
-			t.Errorf("%s: %q, %v", file, word, err)
+			t.Errorf("%s: %q, %v, want %q", file, word, err, "redis2026")
 		}
 	}
 	for text, want := range map[string]string{"\xc3\xdc\xc2\xeb": "save the file as UTF-8", "{\\rtf1\nredis2026}": "RTF", "\u200b\n": "is empty"} {

@@ -9,8 +9,8 @@ import (
 func TestMergedStepsAreFound(t *testing.T) {
 	moves := mergedInto([]kit.Exercise{{ID: "a/new", Steps: []kit.Step{
 		{Name: "own"},
-		{Name: "one", Was: []kit.Former{{Lesson: "a/old", Step: "first", Choices: map[string]string{"yes": "sure"}}}},
-		{Name: "two", Was: []kit.Former{{Lesson: "a/old", Step: "second"}}},
+		{Name: "one", Was: []kit.FormerStep{{Lesson: "a/old", Step: "first", Choices: map[string]string{"yes": "sure"}}}},
+		{Name: "two", Was: []kit.FormerStep{{Lesson: "a/old", Step: "second"}}},
 	}}})
 	for was, want := range map[stepRef]stepRef{{"a/old", "first"}: {"a/new", "one"}, {"a/old", "second"}: {"a/new", "two"}, {"a/old", ""}: {"a/new", "one"}} {
 		if got := moves[was].newStep; got != want {
@@ -18,7 +18,7 @@ func TestMergedStepsAreFound(t *testing.T) {
 		}
 	}
 	if got := moves[stepRef{"a/old", "first"}].choices["yes"]; got != "sure" {
-		t.Errorf("the choice is called %q now", got)
+		t.Errorf("the choice is called %q now, want %q", got, "sure")
 	}
 }
 

@@ -21,17 +21,17 @@ func TestPace(t *testing.T) {
 			return time.Since(from)
 		}
 		if d := took(t.Context()); d != readingTime(line) || d < time.Second {
-			t.Errorf("a line is shown for %v", d)
+			t.Errorf("a line is shown for %v; want readingTime(line), at least %v", d, time.Second)
 		}
 		for _, timed := range []kit.Cmd{kit.AtLab("wait 1s"), kit.AtLab("resume node-1")} {
 			if from := time.Now(); p.wait(t.Context(), timed) != nil || time.Since(from) > 0 {
-				t.Errorf("%s comes after %v", timed.Line, time.Since(from))
+				t.Errorf("%s comes after %v; want p.wait(t.Context(), timed) = nil, time.Since(from) at most 0", timed.Line, time.Since(from))
 			}
 		}
 		time.AfterFunc(time.Second, p.togglePause)
 		time.AfterFunc(time.Hour, p.skip)
 		if d := took(t.Context()); d != time.Hour {
-			t.Errorf("it went on after %v", d)
+			t.Errorf("it went on after %v, want %v", d, time.Hour)
 		}
 		ctx, cancel := context.WithCancel(t.Context())
 		time.AfterFunc(time.Minute, cancel)

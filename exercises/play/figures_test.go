@@ -249,14 +249,14 @@ func breakage(t *testing.T, l *lab.Lab, random *rand.Rand) (what string) {
 }
 
 // After any breakage, the playground tells the outages and the lost writes that an independent program measures.
-func TestFiguresAreTrue(t *testing.T) {
+func TestFiguresMatchIndependentCount(t *testing.T) {
 	testset.All.Only(t)
 	const breakages = 5 // of each topology
 	for seed, name := range []string{"sentinel:3,2", "cluster:3,1", "sentinel:3,1", "cluster:4,1"} {
 		t.Run(name, func(t *testing.T) {
 			inproc.Bubble(t, func(t *testing.T) {
 				kind, _, _ := strings.Cut(name, ":")
-				topology, err := lab.ParseTopology(name + strings.TrimPrefix(play.Lively(kind), kind))
+				topology, err := lab.ParseTopology(name + strings.TrimPrefix(play.WithShortTimeout(kind), kind))
 				if err != nil {
 					t.Fatal(err)
 				}

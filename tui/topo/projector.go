@@ -10,8 +10,8 @@ import (
 	"redislab/tui/widget"
 )
 
-// Poster draws the nodes for a wall: large boxes with a name, a role and a state, without small print.
-func Poster(v lab.View, t *widget.Theme, lang i18n.Lang, width, height int) []string {
+// DrawProjector draws the nodes for a wall: large boxes with a name, a role and a state, without small print.
+func DrawProjector(v lab.View, t *widget.Theme, lang i18n.Lang, width, height int) []string {
 	d := Stage{}.drawer(Scene{View: v}, t, lang)
 	data, sentinels := splitSentinels(v)
 	sideBySide := min(len(data), max(1, width/minLargeBoxWidth))

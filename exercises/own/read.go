@@ -266,7 +266,7 @@ func (l *Lessons) add(id, base string) {
 	maps.Copy(l.steps, one.steps)
 }
 
-// buildLesson makes an exercise from a file and its translations.
+// lessonFolder makes an exercise from a file and its translations.
 func (l *Lessons) buildLesson(id, base, text string) kit.Exercise {
 	ex := kit.Exercise{ID: l.Chapter.ID + "/" + id, Chapter: l.Chapter.ID}
 	page := l.parse(base+".md", text, kit.En)

@@ -12,10 +12,10 @@ import (
 )
 
 // What a check saw, and why it does not hold, must exist in English and Chinese: learners read it.
-func TestChecksSpeakChinese(t *testing.T) {
+func TestChecksHaveChineseTexts(t *testing.T) {
 	english := regexp.MustCompile(`[a-z]{2,} [a-z]{2,}`)
 	both := 0
-	for _, text := range seenIn(t, "*/*.go", "kit/*/*.go", "internal/*/*.go") {
+	for _, text := range learnerTextsIn(t, "*/*.go", "kit/*/*.go", "internal/*/*.go") {
 		switch {
 		case text.chinese:
 			both++
@@ -28,19 +28,19 @@ func TestChecksSpeakChinese(t *testing.T) {
 	}
 }
 
-// seen is a text that a learner can read.
-type seen struct {
+// learnerText is a text that a learner can read.
+type learnerText struct {
 	file, text string
 	chinese    bool // the Chinese text stands beside it
 }
 
-// seenIn lists what the functions in these files return as seen, and the texts of their errors.
-func seenIn(t *testing.T, patterns ...string) (texts []seen) {
+// learnerTextsIn lists what the functions in these files return as seen, and the texts of their errors.
+func learnerTextsIn(t *testing.T, patterns ...string) (texts []learnerText) {
 	var files []string
 	for _, p := range patterns {
 		found, err := filepath.Glob(p)
 		if err != nil || len(found) == 0 {
-			t.Fatal(p, err)
+			t.Fatalf("got %v, %v; want no error, found not empty", p, err)
 		}
 		files = append(files, found...)
 	}
@@ -72,7 +72,7 @@ func seenIn(t *testing.T, patterns ...string) (texts []seen) {
 }
 
 // formatOf returns the text in a call of one of these functions, or of Say and Errorf of a kit.Run.
-func formatOf(file string, e ast.Expr, functions ...string) []seen {
+func formatOf(file string, e ast.Expr, functions ...string) []learnerText {
 	call, ok := e.(*ast.CallExpr)
 	if !ok || len(call.Args) == 0 {
 		return nil
@@ -82,7 +82,7 @@ func formatOf(file string, e ast.Expr, functions ...string) []seen {
 	if !ok || !isText {
 		return nil
 	}
-	said := seen{file: file, text: text.Value}
+	said := learnerText{file: file, text: text.Value}
 	if len(call.Args) > 1 {
 		second, isText := call.Args[1].(*ast.BasicLit)
 		said.chinese = isText && second.Kind == token.STRING
@@ -90,5 +90,5 @@ func formatOf(file string, e ast.Expr, functions ...string) []seen {
 	if !said.chinese && !slices.Contains(functions, f.Sel.Name) {
 		return nil
 	}
-	return []seen{said}
+	return []learnerText{said}
 }

@@ -68,7 +68,7 @@ func TestLongWorkShowsProgressAndStops(t *testing.T) {
 			_ = cmd.Wait()
 			left, _ := os.ReadDir(temp)
 			if code := cmd.ProcessState.ExitCode(); code != exitFailed || len(left) > 0 || c.signal == nil && !strings.Contains(out.String(), c.out) {
-				t.Errorf("exit code %d, left behind: %v\n%s%s", code, left, &out, rest)
+				t.Errorf("exit code %d, left behind: %v\n%s%s\nwant exit code %d, no files and, without a signal, %q", code, left, &out, rest, exitFailed, c.out)
 			}
 		})
 	}

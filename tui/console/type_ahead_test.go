@@ -21,8 +21,8 @@ func commands(m Model) (lines []string) {
 func TestLinesEnteredWhileACommandRuns(t *testing.T) {
 	m := testModel(fakeNode{"SET k v": "+OK\r\n", "GET k": "$1\r\nv\r\n"})
 	defer m.Close()
-	m, cmd := keys(t, m, typed("SET k v"), execLine)
-	m, more := keys(t, m, typed("GET k"), execLine, typed("@nobody PING"), execLine, execLine)
+	m, cmd := keys(t, m, typed("SET k v"), enterKey)
+	m, more := keys(t, m, typed("GET k"), enterKey, typed("@nobody PING"), enterKey, enterKey)
 	if more != nil || !m.Empty() {
 		t.Fatalf("something else runs already, or %q is left", m.Line())
 	}
@@ -35,7 +35,7 @@ func TestLinesEnteredWhileACommandRuns(t *testing.T) {
 		t.Errorf("ran %q, want %q", got, want)
 	}
 	if _, ok := last.(EmptyMsg); !ok {
-		t.Errorf("the empty line was lost: %#v", last)
+		t.Errorf("the empty line was lost: %#v, want ok = true", last)
 	}
 }
 
@@ -51,10 +51,10 @@ func TestPastedLinesRunOneByOne(t *testing.T) {
 	}
 }
 
-func TestGivingUpForgetsWhatIsNext(t *testing.T) {
+func TestInterruptDropsQueuedLines(t *testing.T) {
 	m := testModel(fakeNode{"BLPOP q 0": "hang", "FLUSHALL": "+OK\r\n"})
 	defer m.Close()
-	m, cmd := keys(t, m, typed("BLPOP q 0"), execLine, typed("FLUSHALL"), execLine)
+	m, cmd := keys(t, m, typed("BLPOP q 0"), enterKey, typed("FLUSHALL"), enterKey)
 	if cmd != nil {
 		t.Fatal("two commands run at a time")
 	}

@@ -23,18 +23,18 @@ func (m *Model) projectorView() []string {
 	var below []string
 	if number != "" {
 		below = append(below, "")
-		for _, l := range widget.Big(number) {
+		for _, l := range widget.BigDigits(number) {
 			below = append(below, c.Theme.Bad.Render(l))
 		}
 		below[len(below)-1] += "  " + c.Theme.Bold.Render(of)
 	}
-	if soon := lanes.Soon(m.view, c.Theme, c.Lang, w); soon != "" {
+	if soon := lanes.Countdown(m.view, c.Theme, c.Lang, w); soon != "" {
 		below = append(below, "", soon)
 	}
 	if e, _ := m.election(); len(e.Beats) > 0 {
 		below = append(below, "", c.Theme.Title.Render(e.Caption(c.Lang)))
 	}
-	lines := append([]string{""}, topo.Poster(v, c.Theme, c.Lang, w, h-len(below)-1)...)
+	lines := append([]string{""}, topo.DrawProjector(v, c.Theme, c.Lang, w, h-len(below)-1)...)
 	lines = widget.FitBlock(append(lines, below...), w, h)
 	for i := range lines {
 		lines[i] = " " + lines[i]

@@ -29,9 +29,9 @@ const (
 	good = head + "```lab\nnode-1> SET k v\ncheck get node-1 k v\n```\n"
 )
 
-// buildLesson returns a folder with one lesson whose only step has these lines for the lab. Everything
+// lessonFolder returns a folder with one lesson whose only step has these lines for the lab. Everything
 // else in it is correct.
-func buildLesson(lines string) fstest.MapFS {
+func lessonFolder(lines string) fstest.MapFS {
 	return folder("x.md", head+"```lab\n"+lines+"\ncheck up node-1\n```\n")
 }
 
@@ -60,26 +60,26 @@ func TestReadSaysWhatToWriteInstead(t *testing.T) {
 		{folder("x.md", head+"Text.\n\n##b: B\n"), `x.md:11: this heading is read as text`},
 		{folder("x.md", head+" ### Q?\n"), `x.md:9: this heading is read as text`},
 		{folder("x.md", "# \xb1\xea"), `x.md: line 1: the text is not UTF-8`},
-		{buildLesson("topology one-to-one"), `x.md:10: the topology must come before the first step`},
-		{buildLesson(""), `x.md:5: the step has no solution`},
-		{buildLesson("answer a"), `x.md:10: the step has an answer but no question`},
-		{buildLesson("SET k v"), `x.md:10: unrecognized line "SET k v": write "node-1> SET city Paris"`},
-		{buildLesson("node-7> SET k v"), `x.md:10: there is no node "node-7"; use one of master, node-1`},
-		{buildLesson(`node-1> SET k "v`), `x.md:10: invalid argument(s): unbalanced quotes`},
-		{buildLesson("node-1>"), `x.md:10: empty command`},
-		{buildLesson("lab> kil node-1"), `x.md:10: unknown lab command "kil"; try`},
-		{buildLesson("check got node-1 k v"), `x.md:10: unknown check "got": redislab lint --help lists them`},
-		{buildLesson("check"), `x.md:10: empty command`},
-		{buildLesson("check get node-1 k"), `x.md:10: wrong number of arguments for get: found 2, expected 3; usage: check get NODE KEY VALUE`},
-		{buildLesson("check get node-2 k v"), `x.md:10: there is no node "node-2"; use one of master, node-1; usage: check get NODE KEY VALUE`},
-		{buildLesson("check role node-1 replica"), `x.md:10: there is no role "replica"; use one of master, slave`},
-		{buildLesson("check replicas node-1 two"), `x.md:10: "two" is not a whole number`},
-		{buildLesson("check get node-1 k v\ncheck called node-1 GET 1"), `x.md:11: this check would also count the lab's own commands`},
+		{lessonFolder("topology one-to-one"), `x.md:10: the topology must come before the first step`},
+		{lessonFolder(""), `x.md:5: the step has no solution`},
+		{lessonFolder("answer a"), `x.md:10: the step has an answer but no question`},
+		{lessonFolder("SET k v"), `x.md:10: unrecognized line "SET k v": write "node-1> SET city Paris"`},
+		{lessonFolder("node-7> SET k v"), `x.md:10: there is no node "node-7"; use one of master, node-1`},
+		{lessonFolder(`node-1> SET k "v`), `x.md:10: invalid argument(s): unbalanced quotes`},
+		{lessonFolder("node-1>"), `x.md:10: empty command`},
+		{lessonFolder("lab> kil node-1"), `x.md:10: unknown lab command "kil"; try`},
+		{lessonFolder("check got node-1 k v"), `x.md:10: unknown check "got": redislab lint --help lists them`},
+		{lessonFolder("check"), `x.md:10: empty command`},
+		{lessonFolder("check get node-1 k"), `x.md:10: wrong number of arguments for get: found 2, expected 3; usage: check get NODE KEY VALUE`},
+		{lessonFolder("check get node-2 k v"), `x.md:10: there is no node "node-2"; use one of master, node-1; usage: check get NODE KEY VALUE`},
+		{lessonFolder("check role node-1 replica"), `x.md:10: there is no role "replica"; use one of master, slave`},
+		{lessonFolder("check replicas node-1 two"), `x.md:10: "two" is not a whole number`},
+		{lessonFolder("check get node-1 k v\ncheck called node-1 GET 1"), `x.md:11: this check would also count the lab's own commands`},
 		{folder("x.md", strings.Replace(good, "check", "answer a\nanswer b\ncheck", 1)+question), `x.md:12: the step already has an answer`},
-		{buildLesson("check called node-1 info 1"), `x.md:10: this check would also count the lab's own commands`},
-		{buildLesson("check refused node-1 ERR\ncheck fails node-1 ERR INCR k"), `x.md:10: this check would also count the lab's own commands`},
-		{buildLesson("node-1> GET {id:node-1}"), `x.md:10: {id:node-1} has no value`},
-		{buildLesson("check up node-1 within soon"), `x.md:10: "soon" is not a duration like 200ms`},
+		{lessonFolder("check called node-1 info 1"), `x.md:10: this check would also count the lab's own commands`},
+		{lessonFolder("check refused node-1 ERR\ncheck fails node-1 ERR INCR k"), `x.md:10: this check would also count the lab's own commands`},
+		{lessonFolder("node-1> GET {id:node-1}"), `x.md:10: {id:node-1} has no value`},
+		{lessonFolder("check up node-1 within soon"), `x.md:10: "soon" is not a duration like 200ms`},
 		{folder("x.md", strings.Replace(good, "Text.", "Ask {addr:node-7}.", 1)), `x.md:7: {addr:node-7} has no value`},
 		{folder("x.md", good, "x.zh.md", "# T\n\nAbout.\n\n## b: B\n\nText.\n"), `x.zh.md: the translation has the steps b; the original has a`},
 		{folder("x.md", good, "x.zh.md", good), `x.zh.md:10: lab blocks belong in the original only`},
@@ -100,22 +100,23 @@ func TestReadSaysWhatToWriteInstead(t *testing.T) {
 func TestOneLanguageIsEnough(t *testing.T) {
 	l := Read(folder("x.md", good, "notes.txt", "", "README.md", "# Week 3\n", "y_z.md", good, "y_z.zh.md", strings.ReplaceAll(head, "T", "题")), "d")
 	if len(l.Mistakes) > 0 || len(l.Chapter.Lessons) != 2 {
-		t.Fatal(l.Chapter, l.Mistakes)
+		t.Fatalf("got %v, %v; want no mistakes, len(l.Chapter.Lessons) = 2", l.Chapter, l.Mistakes)
 	}
 	if l.Chapter.Title.En != "Week 3" {
-		t.Errorf("the chapter is %q", l.Chapter.Title.En)
+		t.Errorf("the chapter is %q, want %q", l.Chapter.Title.En, "Week 3")
 	}
 	if x, y := l.Chapter.Lessons[0], l.Chapter.Lessons[1]; x.ID != "d/x" || x.Title != kit.T("T", "T") || y.ID != "d/y-z" || y.Title != kit.T("T", "题") {
-		t.Errorf("%s %+v, %s %+v", x.ID, x.Title, y.ID, y.Title)
+		t.Errorf("got %s %+v, %s %+v; want x.ID = %q, x.Title = kit.T(\"T\", \"T\"), y.ID = %q, y.Title = kit.T(\"T\", \"题\")",
+			x.ID, x.Title, y.ID, y.Title, "d/x", "d/y-z")
 	}
 }
 
 // The usual ways to write a line, and files that editors leave in the folder, are not mistakes.
-func TestReadForgives(t *testing.T) {
+func TestReadAcceptsLooseInput(t *testing.T) {
 	l := Read(folder(".#x.md", "", "._x.zh.md", "\xff", "README.md", "# Week 3", "README.zh.md", "# 第三周",
 		"x.md", strings.ReplaceAll(head+"```lab\n#SET k v\nnode-1>\tSET k v\ncheck\tget node-1 k v\n```\n", "\n", "\r\n")), "d")
 	if len(l.Mistakes) > 0 || len(l.Chapter.Lessons) != 1 || l.Chapter.Title != kit.T("Week 3", "第三周") {
-		t.Error(l.Chapter, l.Mistakes)
+		t.Errorf("got %v, %v; want no mistakes, len(l.Chapter.Lessons) = 1, l.Chapter.Title = kit.T(\"Week 3\", \"第三周\")", l.Chapter, l.Mistakes)
 	}
 }
 
@@ -125,13 +126,13 @@ func TestAnswersMustBeShown(t *testing.T) {
 	text := strings.Replace(good, "check", "answer a if get node-1 k v\nanswer b if get node-1 k w\ncheck", 1) + question
 	l := Read(folder("x.md", text), "d")
 	if len(l.Mistakes) > 0 {
-		t.Fatal(l.Mistakes)
+		t.Fatalf("got %v, want none", l.Mistakes)
 	}
 	for value, want := range map[string]string{"v": "a", "w": "b", "x": ""} {
 		inproc.Bubble(t, func(t *testing.T) {
 			got, err := kit.AnswerAfter(t, l.Chapter.Lessons[0], inproc.Sim(), "a", kit.Lines(kit.At("node-1", "SET k "+value)))
 			if got != want || (err == nil) != (want != "") {
-				t.Errorf("k is %s: the answer is %q, %v", value, got, err)
+				t.Errorf("k is %s: the answer is %q, %v; want got = %v, (err == nil) = (want != \"\")", value, got, err, want)
 			}
 		})
 	}
@@ -139,21 +140,21 @@ func TestAnswersMustBeShown(t *testing.T) {
 
 // A check may name an address, although addresses are unknown until the lab runs.
 func TestChecksKnowAddresses(t *testing.T) {
-	l := Read(buildLesson("look node-1> PING\ncheck info node-1 server tcp_port {port:node-1}"), "d")
+	l := Read(lessonFolder("look node-1> PING\ncheck info node-1 server tcp_port {port:node-1}"), "d")
 	if len(l.Mistakes) > 0 {
-		t.Fatal(l.Mistakes)
+		t.Fatalf("got %v, want none", l.Mistakes)
 	}
 	inproc.Bubble(t, func(t *testing.T) {
 		rep, err := kit.New(l.Chapter.Lessons[0], inproc.Sim(), kit.Do, kit.En).RunAll(t.Context())
 		if err != nil || strings.Contains(rep.Steps[0].Results[0].Check, "{") {
-			t.Errorf("%+v, %v", rep, err)
+			t.Errorf("got %+v, %v; want no error, rep.Steps[0].Results[0].Check not to contain %q", rep, err, "{")
 		}
 	})
 }
 
 // Each word of the vocabulary is the name of a check in package expect, so that nobody has to learn two sets. Checks that only
 // lessons in Go use have no word.
-func TestWordsNameChecks(t *testing.T) {
+func TestVocabularyBuildsChecks(t *testing.T) {
 	checks := map[string]bool{}
 	files, _ := filepath.Glob("../kit/expect/*.go")
 	capital := regexp.MustCompile(`\B[A-Z]`)
@@ -176,7 +177,7 @@ func TestWordsNameChecks(t *testing.T) {
 }
 
 // Each word passes its arguments on: the check's name contains all of them.
-func TestWordsAreHandedOn(t *testing.T) {
+func TestCommandWordsAreExposed(t *testing.T) {
 	examples := map[string]string{"NODE": "node-1", "NUMBER": "7", "ROLE": "slave", "HEALTH": "pfail"}
 	for _, w := range vocabulary() {
 		words := []string{w.name}
@@ -189,12 +190,12 @@ func TestWordsAreHandedOn(t *testing.T) {
 		}
 		check, wrong := makeCheck(append(words, within, "7m"), []string{"node-1"})
 		if wrong.En != "" {
-			t.Errorf("%s: %s", words, wrong.En)
+			t.Errorf("%s: %s, want %q", words, wrong.En, "")
 			continue
 		}
 		for _, word := range words[1:] {
 			if word != "xsection" && !strings.Contains(strings.ToLower(check.Name.En), word) || check.Name.Incomplete() || check.Within.Minutes() != 7 {
-				t.Errorf("%s: the check is %q, for %v", words, check.Name, check.Within)
+				t.Errorf("%s: check %q within %v; want both languages, %q in the name and 7m", words, check.Name, check.Within, word)
 			}
 		}
 	}

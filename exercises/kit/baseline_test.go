@@ -13,7 +13,7 @@ import (
 )
 
 // In this lesson the learner must kill one node and must not kill another.
-func TestTroubleIsWhatNobodyAskedFor(t *testing.T) {
+func TestTroubleListsUnexpectedChanges(t *testing.T) {
 	kill := Step{Name: "kill", Commands: []Cmd{AtLab("kill node-2")}, Checks: []Check{{Name: T("c", "c"), Probe: holds,
 		Lost: func(r *Run) bool { return r.Lab.MustNode("node-1").State() == lab.StateKilled }}}}
 	ex := lesson(write("a", "1"), kill, write("b", "2"))
@@ -60,14 +60,14 @@ func TestTroubleIsWhatNobodyAskedFor(t *testing.T) {
 				r.Check(t.Context())
 			}
 			if got := fmt.Sprint(r.Trouble()); got != c.want {
-				t.Errorf("%+v: %s", c, got)
+				t.Errorf("%+v: %s, want %v", c, got, c.want)
 			}
 		})
 	}
 }
 
 // A node that the step ends with SHUTDOWN is no trouble. Otherwise the next step would restart for ever.
-func TestShutdownIsAskedFor(t *testing.T) {
+func TestRequestedShutdownIsExpected(t *testing.T) {
 	end := Step{Name: "end", Commands: []Cmd{At("node-2", "SHUTDOWN NOSAVE")}, Checks: []Check{{Name: T("c", "c"), Probe: func(_ context.Context, r *Run) (string, error) {
 		if r.Lab.MustNode("node-2").State() == lab.StateUp {
 			return "", errors.New("it is up")
@@ -83,13 +83,13 @@ func TestShutdownIsAskedFor(t *testing.T) {
 		}
 		defer func() { _ = r.Close() }()
 		if trouble := r.Trouble(); !trouble.None() {
-			t.Errorf("%+v", trouble)
+			t.Errorf("got %+v, want trouble.None() = true", trouble)
 		}
 	})
 }
 
 // If the master was not killed yet, Check says so at once instead of waiting for the effects of the kill.
-func TestWhatIsNotDoneIsNotAwaited(t *testing.T) {
+func TestChecksDoNotWaitForPendingCommands(t *testing.T) {
 	never := Check{Name: T("c", "c"), Within: time.Minute, Probe: func(context.Context, *Run) (string, error) { return "", errors.New("no") }}
 	for _, c := range []struct{ asked, done, seen string }{
 		{"kill node-1", "", "not done yet: @lab kill node-1"},
@@ -116,7 +116,7 @@ func TestWhatIsNotDoneIsNotAwaited(t *testing.T) {
 			}
 			res := r.Check(t.Context())[0]
 			if res.Seen != c.seen || (res.Took >= never.Within) != (c.seen == "no") {
-				t.Errorf("%+v: saw %q after %s", c, res.Seen, res.Took)
+				t.Errorf("%+v: saw %q after %s; want res.Seen = %v, (res.Took >= never.Within) = (c.seen == \"no\")", c, res.Seen, res.Took, c.seen)
 			}
 		})
 	}

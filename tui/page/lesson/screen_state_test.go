@@ -22,8 +22,8 @@ import (
 	"redislab/tui/session"
 )
 
-// Whatever breaks in a playground, every frame agrees with the lab and with itself. truth_rules_test.go has the rules.
-func TestScreenNeverLies(t *testing.T) {
+// Whatever breaks in a playground, every frame agrees with the lab and with itself. screen_state_rules_test.go has the rules.
+func TestScreenMatchesLabState(t *testing.T) {
 	testset.All.Only(t)
 	checked := map[string]int{}
 	for seed := range uint64(200) {
@@ -33,7 +33,7 @@ func TestScreenNeverLies(t *testing.T) {
 }
 
 // The same for a few seeds that together put every rule to work.
-func TestScreenNeverLiesInBrief(t *testing.T) {
+func TestScreenMatchesLabStateShort(t *testing.T) {
 	checked := map[string]int{}
 	for _, seed := range []uint64{0, 1} {
 		playSeed(t, seed, checked)
@@ -81,7 +81,7 @@ type player struct {
 
 func newPlayer(t *testing.T, kind string, seed uint64, checked map[string]int) *player {
 	t.Helper()
-	topology, err := lab.ParseTopology(strings.Replace(play.Lively(kind), "=5000", fmt.Sprint("=", downAfter.Milliseconds()), 1))
+	topology, err := lab.ParseTopology(strings.Replace(play.WithShortTimeout(kind), "=5000", fmt.Sprint("=", downAfter.Milliseconds()), 1))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -161,12 +161,12 @@ func TestSubscriptionStreams(t *testing.T) {
 	defer pub.Close()
 	want := "1) \"subscribe\"\n2) \"news\"\n3) (integer) 1\n1) \"subscribe\"\n2) \"sport\"\n3) (integer) 2\n"
 	if got := sub.Do(ctx, []string{"SUBSCRIBE", "news", "sport"}); got != want || !sub.Streaming {
-		t.Fatalf("subscribe: %q, streaming %v", got, sub.Streaming)
+		t.Fatalf("subscribe: %q, streaming %v; want got = %v, sub.Streaming = true", got, sub.Streaming, want)
 	}
 	pub.Do(ctx, []string{"PUBLISH", "news", "hello"})
 	got, err := sub.Next(ctx)
 	if want := "1) \"message\"\n2) \"news\"\n3) \"hello\"\n"; got != want || err != nil {
-		t.Errorf("message: %q, %v", got, err)
+		t.Errorf("message: %q, %v; want got = %v, no error", got, err, want)
 	}
 	stop, give := context.WithCancel(ctx)
 	give()
@@ -174,7 +174,7 @@ func TestSubscriptionStreams(t *testing.T) {
 		t.Error("a cancelled stream goes on")
 	}
 	if got := sub.Do(ctx, []string{"PING"}); got != "PONG\n" {
-		t.Errorf("after the stream: %q", got)
+		t.Errorf("after the stream: %q, want %q", got, "PONG\n")
 	}
 }
 
@@ -185,13 +185,13 @@ func TestPSyncShowsTheAnswer(t *testing.T) {
 	c := NewClient(addr, dialTCP)
 	defer c.Close()
 	if got := c.Do(ctx, []string{"PSYNC", strings.Repeat("0123456789", 4), "1"}); !strings.HasPrefix(got, "FULLRESYNC ") || !strings.Contains(got, "not shown") {
-		t.Errorf("PSYNC: %q", got)
+		t.Errorf("PSYNC: %q; want it to start with %q and %q", got, "FULLRESYNC ", "not shown")
 	}
 	if got := c.Do(ctx, []string{"PSYNC", "x"}); got != "(error) ERR wrong number of arguments for 'psync' command\n" {
-		t.Errorf("a wrong PSYNC: %q", got)
+		t.Errorf("a wrong PSYNC: %q, want %q", got, "(error) ERR wrong number of arguments for 'psync' command\n")
 	}
 	if got := c.Do(ctx, []string{"PING"}); got != "PONG\n" {
-		t.Errorf("afterwards: %q", got)
+		t.Errorf("afterwards: %q, want %q", got, "PONG\n")
 	}
 }
 
@@ -219,10 +219,10 @@ func TestConnectionLifeAsRedisCLI(t *testing.T) {
 	}
 	c.Do(ctx, []string{"DISCARD"})
 	if got := c.Do(ctx, []string{"CLIENT", "REPLY", "OFF"}); got != "" {
-		t.Errorf("CLIENT REPLY OFF printed %q", got)
+		t.Errorf("CLIENT REPLY OFF printed %q, want %q", got, "")
 	}
 	if got := c.Do(ctx, []string{"PING"}); got != "" {
-		t.Errorf("a silent connection printed %q", got)
+		t.Errorf("a silent connection printed %q, want %q", got, "")
 	}
 	blocked, cancel := context.WithTimeout(ctx, 20*time.Millisecond)
 	defer cancel()
@@ -231,6 +231,6 @@ func TestConnectionLifeAsRedisCLI(t *testing.T) {
 	}
 	killer.Do(ctx, []string{"SHUTDOWN", "NOSAVE"})
 	if got := killer.Do(ctx, []string{"PING"}); got != "Could not connect to Redis at "+addr+": Connection refused\n" {
-		t.Errorf("after SHUTDOWN: %q", got)
+		t.Errorf("after SHUTDOWN: %q, want %q", got, "Could not connect to Redis at "+addr+": Connection refused\n")
 	}
 }
