@@ -60,7 +60,7 @@ func (r packetRate) String() string { return fmt.Sprintf("%.1f/s", float64(r)) }
 
 const slowPingsVal kit.Key[packetRate] = "pings-slow"
 
-// countPings counts the pings from node-1 for some seconds. If there are none, it waits for the first.
+// countPings counts the pings from node-1 for a few seconds. If there are none, it waits for the first.
 func countPings(ctx context.Context, r *kit.Run) error {
 	from := r.Lab.Clock().Now()
 	if err := r.Sleep(ctx, 6*time.Second); err != nil {

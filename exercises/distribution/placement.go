@@ -67,7 +67,7 @@ func byRing(nodes, points int) placementFunc {
 	}
 }
 
-// resize has the rules for the present number of nodes and for another number.
+// resize has the rules for the current number of nodes and for another number.
 type resize struct {
 	nodes         int
 	before, after placementFunc

@@ -36,7 +36,7 @@ type baseline struct {
 // unwanted marks a node whose state is wrong whatever it is.
 const unwanted lab.NodeState = ""
 
-// setBaseline records the lab's present state as the one that the lesson expects. acting means that the learner or the solution acts
+// setBaseline records the lab's current state as the one that the lesson expects. acting means that the learner or the solution acts
 // next; lines are the commands that the step asks for.
 func (r *Run) setBaseline(acting bool, lines []Cmd) {
 	s := &baseline{states: map[string]lab.NodeState{}, faults: r.Lab.Faults(), acting: acting, asked: expectedLabWords(lines)}

@@ -1,7 +1,7 @@
-// Package kit describes lessons and runs them. Exercise, Step and Check describe a lesson, Runner takes one exercise through its
+// Package kit describes lessons and runs them. Exercise, Step and Check describe a lesson, Runner runs one exercise's
 // steps on a lab backend, Validate lints a curriculum, and Test and TestSim run every lesson as a test.
 //
-// A lesson has two parts. What happens and what is checked is Go: a function in a chapter's package such as exercises/single, which
+// A lesson has two parts. Its actions and checks are written in Go, as a function in a chapter's package such as exercises/single, which
 // the package's Lessons function lists.
 //
 //	func readOnly() kit.Exercise {
@@ -19,7 +19,7 @@
 //		}
 //	}
 //
-// What the learner reads is Markdown: one file per language in the same folder, named after the ID ("read_only.en.md",
+// The learner's text is Markdown: one file per language in the same folder, named after the ID ("read_only.en.md",
 // "read_only.zh.md"). Its sections belong to the steps of the same name.
 //
 //	# Replicas refuse writes
@@ -37,7 +37,7 @@
 //
 //	What explains the answer, shown after the step.
 //
-// A step may ask a question, which the learner answers before anything happens. Its Answer looks at the finished step and returns
+// A step may ask a question, which the learner answers before anything happens. Its Answer inspects the finished step and returns
 // the key of the right choice:
 //
 //	func writeOnReplica(ctx context.Context, r *kit.Run) (string, error) {
@@ -48,10 +48,10 @@
 //	}
 //
 // {host:ID}, {port:ID}, {addr:ID} and {dir:ID} stand for a node's address and folder, {id:ID} for its cluster ID, and {val:NAME} for
-// a value that a Key has stored. {port:nobody}, {port:nobody-2} and so on are reserved ports where nobody listens. The run fills them in,
+// a value that a Key has stored. {port:nobody}, {port:nobody-2} and so on are reserved ports that nothing listens on. The run expands them
 // in commands and in all prose below the summary.
 //
-// Learners also read what a check saw and why it does not hold yet. Run.Say and Run.Errorf take these texts in both languages:
+// Learners also read what a check saw and why it does not pass yet. Run.Say and Run.Errorf take these texts in both languages:
 //
 //	return r.Say("offset %d", "偏移量 %d", offset), r.Errorf("%s is behind", "%s 落后了", node)
 //
@@ -60,10 +60,10 @@
 //
 // Lessons can be written without Go too: see package own, which reads the same Markdown.
 //
-// A check must also hold on a busy machine, where everything takes longer. So compare order and counts, or ask for a minimum time
-// that follows from a setting. Use Run.AtMost for an upper limit: it only counts where time is simulated.
+// A check must also pass on a busy machine, where everything takes longer. So compare order and counts, or ask for a minimum time
+// that follows from a setting. Use Run.AtMost for an upper limit: it applies only in simulated time.
 //
-// In mode Watch the lab types Commands (or runs Solve) itself. In mode Do the learner acts, and the checks say what they still wait
-// for and what they see. A step whose checks hold before it is solved proves nothing, so mode Do refuses it. While you write a
+// In Watch mode, the lab types Commands (or runs Solve) itself. In Do mode, the learner acts, and the checks report what they expect
+// and what they see. A step whose checks pass before it is solved proves nothing, so Do mode rejects it. While you write a
 // lesson, go test ./exercises -run Valid reports mistakes in its form, and redislab run --mode do --backend sim ID runs it.
 package kit

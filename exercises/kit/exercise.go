@@ -29,7 +29,7 @@ type Exercise struct {
 	Title    Text // both filled from the prose by Bind
 	Summary  Text
 	Topology func() lab.Topology
-	// Short shortens the topology's time limits, for backends where time is real. nil means the topology is the same
+	// Short shortens the topology's time limits, for backends in real time. nil means the topology is the same
 	// everywhere.
 	Short func(lab.Topology) lab.Topology
 	// Begin stores values that prose and steps need. It runs once, when the lab is ready.

@@ -62,7 +62,7 @@ func (r *Run) Sleep(ctx context.Context, d time.Duration) error {
 	return r.Lab.Clock().Sleep(ctx, d)
 }
 
-// Patience sleeps for long where time is simulated and for short where time is real. It returns the duration it chose.
+// Patience sleeps for long where time is simulated and for short in real time. It returns the duration it chose.
 func (r *Run) Patience(ctx context.Context, long, short time.Duration) (time.Duration, error) {
 	d := short
 	if r.Simulated() {
@@ -71,7 +71,7 @@ func (r *Run) Patience(ctx context.Context, long, short time.Duration) (time.Dur
 	return d, r.Sleep(ctx, d)
 }
 
-// AtMost reports whether a measured time is within a limit. Where time is real it always returns true, because a busy machine can
+// AtMost reports whether a measured time is within a limit. In real time it always returns true, because a busy machine can
 // delay nodes by any amount. So a check can only set an upper limit where time is simulated.
 func (r *Run) AtMost(took, limit time.Duration) bool {
 	return took <= limit || !r.Simulated()

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// RunDo enters the current step: it carries out the lab's part and stores the baselines that the checks compare with.
+// RunDo enters the current step: it runs the lab's part and stores the baselines that the checks compare with.
 func (r *Runner) RunDo(ctx context.Context) error {
 	run, step, err := r.live()
 	if err != nil {
@@ -201,7 +201,7 @@ var ErrUnsolved = errors.New("the checks hold before the step is solved")
 // ErrChecks is wrapped when a check of a solved step does not hold.
 var ErrChecks = errors.New("a check does not hold")
 
-// RunAll takes the whole exercise without a learner, from Start to Close. In mode Do it first proves that the checks of each solvable
+// RunAll takes the whole exercise without a learner, from Start to Close. In Do mode it first proves that the checks of each solvable
 // step fail before the step is solved.
 func (r *Runner) RunAll(ctx context.Context) (rep Report, err error) {
 	rep = Report{Exercise: r.ex.ID, Mode: r.mode}

@@ -35,7 +35,7 @@ const simSettle = 5 * time.Minute
 // backend.
 type Answers map[string]string
 
-// Test takes every exercise in mode Do on a backend, one subtest each. It skips mode Watch, which proves less and which
+// Test takes every exercise in Do mode on a backend, one subtest each. It skips mode Watch, which proves less and which
 // TestSim covers at little cost. A lesson that needs more than the backend has is skipped with the reason.
 func Test(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exercise) Answers {
 	return TestAtMost(t, parallelTests, backend, exs)

@@ -60,7 +60,7 @@ func limitsLesson() kit.Exercise {
 	}
 }
 
-// overrunOutputBuffer connects a slow pretend replica. The master disconnects it, so it needs a full copy again the next time.
+// overrunOutputBuffer connects a slow fake replica. The master disconnects it, so it needs a full copy again the next time.
 func overrunOutputBuffer(ctx context.Context, r *kit.Run) error {
 	c, _, err := replkit.DialAndSync(ctx, r)
 	if err != nil {

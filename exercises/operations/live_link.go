@@ -108,7 +108,7 @@ func ackTooLittle(ctx context.Context, r *kit.Run) error {
 	return reconnect(ctx, r, rep.ID, rep.Offset)
 }
 
-// reconnect connects the same pretend replica again and counts the bytes that it missed.
+// reconnect connects the same fake replica again and counts the bytes that it missed.
 func reconnect(ctx context.Context, r *kit.Run, id string, offset int64) error {
 	c, rep, err := replkit.DialAsReplica(ctx, r, node1, id, offset+1)
 	if err != nil {

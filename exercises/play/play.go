@@ -1,4 +1,4 @@
-// Package play makes playgrounds: a running topology to break and repair, without steps or checks. A program writes to it all the time
+// Package play builds playgrounds: running topologies to break and repair, without steps or checks. A program writes continuously
 // and reports what happens to its writes.
 //
 //	play.Chapter()        // the playgrounds that the terminal program offers

@@ -73,7 +73,7 @@ func expectGrownSince(bytes int64) kit.Check {
 	return c.Named(fmt.Sprintf("about %d bytes were written meanwhile", bytes), fmt.Sprintf("期间写入了约 %d 字节", bytes))
 }
 
-// findLargestGap finds the largest gap that the master still closes with CONTINUE. It asks as a pretend replica.
+// findLargestGap finds the largest gap that the master still closes with CONTINUE. It asks as a fake replica.
 func findLargestGap(ctx context.Context, r *kit.Run) error {
 	if err := overflowBacklog()(ctx, r); err != nil {
 		return err

@@ -13,7 +13,7 @@ import (
 
 const inSnapshotVal kit.Key[bool] = "in-snapshot" // whether the snapshot has what was written while it was sent
 
-// phase is one stage of a full resynchronisation, as the pretend replica saw it.
+// phase is one stage of a full resynchronisation, as the fake replica saw it.
 type phase struct {
 	ok       bool
 	observed string

@@ -36,7 +36,7 @@ func storeOffset(into kit.Key[int64]) expect.Action {
 	}
 }
 
-// callsDuring carries out an action and returns how often each of the three nodes has run a command meanwhile.
+// callsDuring runs an action and returns how often each of the three nodes has run a command meanwhile.
 func callsDuring(ctx context.Context, r *kit.Run, command string, do expect.Action) (calls [3]int64, err error) {
 	count := func(ctx context.Context, r *kit.Run) error {
 		for i, id := range []string{node1, node2, node3} {

@@ -51,7 +51,7 @@ func fullResyncReasonsLesson() kit.Exercise {
 	}
 }
 
-// tryPSync returns an action that sends a PSYNC as a pretend replica and stores the reply. An empty ID stands for the master's own, and
+// tryPSync returns an action that sends a PSYNC as a fake replica and stores the reply. An empty ID stands for the master's own, and
 // offset gets the end of the master's stream.
 func tryPSync(attempt, id string, offset func(end int64) int64) expect.Action {
 	return func(ctx context.Context, r *kit.Run) error {

@@ -3,7 +3,7 @@
 //
 //	for _, ex := range sentinel.Lessons() { … }
 //
-// Topologies use Redis's own limits, 30 s and 180 s. Where time is real, the limits are shorter. Steps and prose read
+// Topologies use Redis's default timeouts, 30 s and 180 s, which are shortened in real time. Steps and prose read
 // them from the run ({val:down-after}, {val:failover-timeout}).
 package sentinel
 

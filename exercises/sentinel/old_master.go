@@ -17,7 +17,7 @@ const lateKey = "late"
 // lateWriteNoteVal is a sentence for learners who wrote too late to see a write disappear.
 const lateWriteNoteVal kit.Key[string] = "late-fate"
 
-// oldMasterLesson: the dead master comes back, is a master for some seconds, and then becomes a replica.
+// oldMasterLesson: the dead master comes back, is a master for a few seconds, and then becomes a replica.
 func oldMasterLesson() kit.Exercise {
 	return withDefaults(kit.Exercise{
 		ID: "sentinel/old-master", Items: []int{35, 36, 49, 225},
@@ -74,7 +74,7 @@ func roleReportedTime(ctx context.Context, r *kit.Run) (time.Duration, error) {
 	return time.ParseDuration(f["role-reported-time"] + "ms")
 }
 
-// shortenInfoPeriodInRealTime calls shortenInfoPeriod only where time is real. In simulated time, waiting costs nothing.
+// shortenInfoPeriodInRealTime calls shortenInfoPeriod only in real time. In simulated time, waiting costs nothing.
 func shortenInfoPeriodInRealTime(ctx context.Context, r *kit.Run) error {
 	if r.Simulated() {
 		return nil

@@ -65,7 +65,7 @@ const logLag = 600 * time.Millisecond
 // periods.
 const wrongRoleTimeoutVal kit.Key[time.Duration] = "role-limit"
 
-// storeRoleTimeout stores the limit for the prose. Where time is real, it also makes sentinel-1 ask for INFO
+// storeRoleTimeout stores the limit for the prose. In real time, it also makes sentinel-1 ask for INFO
 // more often.
 func storeRoleTimeout(ctx context.Context, r *kit.Run) error {
 	period := infoPeriod

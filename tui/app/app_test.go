@@ -413,7 +413,7 @@ func TestProgram(t *testing.T) {
 	}
 }
 
-// A whole program in mode Do: the learner causes a fault in the menu and sends a line in the console.
+// A whole program in Do mode: the learner causes a fault in the menu and sends a line in the console.
 func TestProgramDo(t *testing.T) {
 	w := &world{store: newStore()}
 	tm := program(t, w.config(), 140, 40)

@@ -1,5 +1,5 @@
-// Package cli is the program redislab: its commands and flags. The folders tui and tui/redislab build it, so that `go install` gives the program
-// its name.
+// Package cli implements the commands and flags of redislab. Both tui and tui/redislab build the program; the latter exists so that
+// `go install` gives it the right name.
 package cli
 
 import (

@@ -1,7 +1,7 @@
 // Package console is a small redis-cli. It sends typed lines to any node, over one connection per node, and prints replies
 // as redis-cli does on a terminal.
 //
-// A Client also works alone:
+// A Client can be used on its own:
 //
 //	c := console.NewClient("127.0.0.1:6379", dial)
 //	fmt.Print(c.Do(ctx, []string{"LRANGE", "list", "0", "-1"})) // 1) "a"\n2) "b"\n

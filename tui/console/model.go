@@ -332,7 +332,7 @@ func (m *Model) acceptSuggestion() {
 	}
 }
 
-// lineFor returns what to type on the present prompt for a suggestion: "GET k", or "@node-2 GET k" if it is for another target.
+// lineFor returns what to type on the current prompt for a suggestion: "GET k", or "@node-2 GET k" if it is for another target.
 func (m Model) lineFor(s Suggestion) string {
 	if s.Target == m.Target().ID {
 		return s.Line
@@ -381,7 +381,7 @@ func (m Model) runQueued() (Model, tea.Cmd) {
 	return m, nil
 }
 
-// enterKey carries out a line. "@node-2 GET k" sends one command there, and the prompt stays where it is. "@node-2" alone moves the prompt.
+// enterKey runs a line. "@node-2 GET k" sends one command there, and the prompt stays where it is. "@node-2" alone moves the prompt.
 func (m Model) execLine(line string) (Model, tea.Cmd) {
 	m.history.Add(line)
 	m.Print(m.Prompt() + line)

@@ -1,4 +1,4 @@
-// Package container tells whether the program runs in its Docker image, where addresses and folders are not those of the user's machine.
+// Package container detects whether the program runs in its Docker image, where addresses and folders differ from the host's.
 //
 //	if name := container.Name(); name != "" {
 //		fmt.Println(container.Exec(name, "redis-cli -p 8001"))

@@ -1,6 +1,6 @@
-// Package flow draws what moves between a master and its replicas. It shows the backlog as a window on the stream of changes. Each
-// replica is at its place in the window, or outside if it has fallen too far behind. Beside each link are the bytes and the lag of the
-// last seconds.
+// Package flow draws the replication stream between a master and its replicas. It shows the backlog as a window on that stream. Each
+// replica appears at its offset in the window, or outside the window if it has fallen too far behind. Each link shows its throughput
+// and lag over the last few seconds.
 //
 //	var t flow.Trace
 //	t.Add(view) // each picture of the lab
@@ -16,7 +16,7 @@ import (
 	"redislab/tui/widget"
 )
 
-// Trace records what a single view does not show: how much moved in each of the last seconds. The zero value is empty.
+// Trace records what a single view does not show: how much moved in each of the last few seconds. The zero value is empty.
 type Trace struct {
 	at    time.Time
 	nodes map[string]*history

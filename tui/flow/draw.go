@@ -67,7 +67,7 @@ func (d drawer) drawStream(master lab.NodeView, replicas []lab.NodeView) []strin
 	return lines
 }
 
-// withHistory adds the last seconds at the end of a line if there is room for them.
+// withHistory adds the last few seconds at the end of a line if there is room for them.
 func (d drawer) withHistory(line, past string) string {
 	if gap := d.width - widget.Width(line) - widget.Width(past); past != "" && gap >= 2 {
 		return line + strings.Repeat(" ", gap) + past
@@ -89,7 +89,7 @@ func (d drawer) historyOf(n lab.NodeView) *history {
 	return p
 }
 
-// drawBytes draws the bytes that a node received or wrote in each of the last seconds, with the latest number.
+// drawBytes draws the bytes that a node received or wrote in each of the last few seconds, with the latest number.
 func (d drawer) drawBytes(n lab.NodeView, width int) string {
 	p := d.historyOf(n)
 	if p == nil {
@@ -102,7 +102,7 @@ func (d drawer) rate(bytes int64) string {
 	return fmt.Sprintf(i18n.FlowRateFmt.In(d.lang), Bytes(bytes))
 }
 
-// seconds says how many of the last seconds to show for a link: of its bytes and of its lag.
+// seconds says how many of the last few seconds to show for a link: of its bytes and of its lag.
 type seconds struct{ drawBytes, lag int }
 
 // linkLayouts returns the ways to show a link's last seconds, the most detailed first. How far a replica is behind now is shown in any
@@ -123,7 +123,7 @@ func (d drawer) linkWidth(s seconds) int {
 // rateWidth returns the width of the longest number, so that the columns stay in place.
 func (d drawer) rateWidth() int { return widget.Width(d.rate(999_900)) }
 
-// drawLink draws how much a replica got from its master in the last seconds, and how far it was behind.
+// drawLink draws how much a replica got from its master in the last few seconds, and how far it was behind.
 func (d drawer) drawLink(r lab.NodeView, s seconds) string {
 	if d.historyOf(r) == nil || s.drawBytes == 0 {
 		return ""

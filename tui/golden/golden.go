@@ -1,4 +1,4 @@
-// Package golden compares screens with files beside the tests. Run go test -update to rewrite the files. Only tests
+// Package golden compares screens with golden files in testdata. Run go test -update to rewrite the files. Only tests
 // import this package.
 //
 //	golden.Screen(t, "menu-80x24", model.View(), 80, 24)

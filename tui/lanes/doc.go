@@ -1,6 +1,6 @@
 // Package lanes draws failovers as lanes: one row per participant and one column per stage. Each cell says how many
-// seconds after the fault the stage was reached. If a master is lost and no failover happens, the package says why. It states
-// as a fact only what the lab knows, and names the node with every belief.
+// seconds after the fault the stage was reached. If a master is lost and no failover happens, the package says why. It presents
+// as fact only what the lab knows, and attributes every belief to a node.
 //
 //	lines := lanes.Draw(lab.Failovers(events, "mymaster"), view, theme, kit.En, 76)
 //	lines = append(lines, lanes.Why(view, theme, kit.En, 76)...)

@@ -1,4 +1,4 @@
-// Command manual writes the manual pages of redislab and the completions of four shells: go run ./tui/manual DIR
+// Command manual writes the man pages for redislab and completion scripts for four shells: go run ./tui/manual DIR
 package main
 
 import (

@@ -221,7 +221,7 @@ func ChallengeKeys() KeyMap {
 	return slices.DeleteFunc(GoalKeys(), func(b Binding) bool { return b.Action == ToggleMode })
 }
 
-// GoalKeys are the keys of a lesson in mode Goal, which only says what to reach. They add the key for hints.
+// GoalKeys are the keys of a lesson in Goal mode, which only says what to reach. They add the key for hints.
 func GoalKeys() KeyMap {
 	return append(KeyMap{bind(AskHint, "i", func(lang i18n.Lang) string { return i18n.AskHint.In(lang) }, "i")}, LessonKeys()...)
 }

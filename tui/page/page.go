@@ -1,4 +1,4 @@
-// Package page has what all pages share: size, theme, language, texts and keys. A page is a bubbletea model that
+// Package page holds what all pages share: size, theme, language and key bindings. A page is a bubbletea model that
 // gets a Common and draws exactly Height lines of Width cells:
 //
 //	c := page.NewCommon(theme, kit.En)

@@ -1,4 +1,4 @@
-// Package plan says what a class takes: which lessons in which order, where students begin, in which mode and language.
+// Package plan describes the plan for a class: the lessons and their order, where students start, the mode and the language.
 //
 //	p, err := plan.Read("week-3.txt")
 //	course, err := p.Arrange(chapters, own)

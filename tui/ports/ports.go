@@ -1,4 +1,4 @@
-// Package ports parses the flag --ports, which says where the nodes of a lab listen.
+// Package ports parses the --ports flag, which says where the nodes of a lab listen.
 //
 //	p, err := ports.Parse("seed")
 //	topology = p.Apply(topology)          // from 8001; with sentinels from 9001 and 19001; for a cluster from 7001

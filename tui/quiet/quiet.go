@@ -1,8 +1,8 @@
 // Package quiet keeps Bubble Tea from asking the terminal for its colours when the program starts. Bubble Tea asks as soon as it is imported, so
 // even --version would wait for five seconds in a terminal that does not answer.
 //
-// No terminal is asked while the environment variable CI is set. This package sets it in time: Go initialises packages in the order of their
-// paths, each as soon as its imports are ready. Syscall is ready long before what Bubble Tea imports, so import nothing else here.
+// The query is skipped if the environment variable CI is set. This package sets it early enough: Go initialises packages in the order of their
+// paths, each as soon as its imports are ready. Package syscall is ready long before Bubble Tea's imports, so import nothing else here.
 package quiet
 
 import "syscall"

@@ -1,5 +1,5 @@
-// Command redislab is the lab for Redis. It has lessons on live nodes in the terminal, and can run the same
-// lessons without one.
+// Command redislab is a lab for Redis. It teaches lessons on live nodes in the terminal, and can also run the same
+// lessons headless.
 //
 //	redislab                                   opens the terminal program
 //	redislab demo                              shows a failover and lost writes in two minutes

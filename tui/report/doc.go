@@ -1,5 +1,5 @@
-// Package report makes a report on a class from the students' state folders: a table of the students, and lists of what the
-// class got wrong most.
+// Package report builds a report on a class from the students' state folders: a table of the students, and lists of the
+// most common mistakes.
 //
 //	students, err := report.Students("/srv/redislab/students")
 //	r := report.New(students, chapters, kit.En)

@@ -1,5 +1,5 @@
-// Package roster knows what the students of a class are doing, and who is stuck. The students' programs report to it; the teacher's screen and
-// the web page read from it. No method waits for a student's terminal.
+// Package roster tracks what the students of a class are doing, and who is stuck. The students' programs report to it; the teacher's screen and
+// the web page read from it. No method blocks on a student's terminal.
 //
 //	r := roster.New(chapters, roster.DefaultStuckAfter)
 //	desk := r.Desk("anna", program, theme)    // run this instead of the program

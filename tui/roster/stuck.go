@@ -50,7 +50,7 @@ func (s *student) updateObstacles(now time.Duration) {
 	}
 }
 
-// tries returns the failed checks in the student's present step.
+// tries returns the failed checks in the student's current step.
 func (s *student) tries() int {
 	if ex := s.status.Lesson; s.status.Step < len(ex.Steps) {
 		if e := s.steps[stepRef{ex.ID, ex.Steps[s.status.Step].Name}]; e != nil {

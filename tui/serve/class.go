@@ -1,12 +1,12 @@
-// Package serve lets a class log in by SSH. Each student gets a program in their terminal and no other access to the machine: no shell, no
+// Package serve lets a class log in over SSH. Each student gets a program in their terminal and no other access to the machine: no shell, no
 // files, no forwarded connections.
 //
 //	class, err := serve.New(serve.Config{HostKey: "host_key", Login: serve.Login{Password: "open sesame"}, Students: 40, Words: words, Open: open})
 //	listener, err := net.Listen("tcp", "127.0.0.1:2222")
 //	err = class.Serve(ctx, listener) // until ctx ends; then all programs have ended
 //
-// A student's program keeps running when the connection breaks. A student who logs in again within Away finds the same screen. Whoever logs in
-// under a name that is in use is asked: the same student gets the screen on the new terminal, and somebody else gets a numbered name.
+// A student's program keeps running when the connection breaks. A student who logs in again within Config.Away finds the same screen. Anyone who logs in
+// under a name in use is asked who they are. The same student gets the screen on the new terminal, and anyone else gets a numbered name.
 package serve
 
 import (

@@ -145,7 +145,7 @@ func (s *Session) Line(ctx context.Context, line string) (string, error) {
 	return s.Lab().Type(ctx, line)
 }
 
-// Remember keeps the present state of a playground, because something is about to be done. Not every backend can do that: Moment says so.
+// Remember keeps the current state of a playground, because something is about to be done. Not every backend can do that: Moment says so.
 func (s *Session) Remember() {
 	if s.Exercise().Free {
 		_ = s.Lab().Remember()

@@ -1,7 +1,7 @@
-// Package slots shows the slots of a cluster on three levels. The first is a map of all 16384 slots with their masters. The
-// second lists the slots of one cell with the numbers of their keys. The third shows one slot in detail: which master has
+// Package slots shows the slots of a cluster at three zoom levels. The first is a map of all 16384 slots with their masters. The
+// second lists the slots of one cell with their key counts. The third shows one slot in detail: which master has
 // which key, and what the two masters and a cluster client reply for it now. The pane's owner passes it keys and views of
-// the lab, and runs its questions:
+// the lab, and runs its queries:
 //
 //	m := slots.New()
 //	m.SetSize(76, 11)

@@ -1,4 +1,5 @@
-// Package teacher is the teacher's screen: who is where and who is stuck, a student's screen, the class's predictions, messages and the pause.
+// Package teacher is the teacher's screen. It shows each student's progress and screen, who is stuck, and the class's predictions.
+// The teacher can also send messages and pause the class.
 //
 //	m := teacher.New(teacher.Config{Roster: r, Theme: theme, Lang: kit.En, Places: 40, …})
 //	_, err := tea.NewProgram(m, tea.WithAltScreen()).Run()

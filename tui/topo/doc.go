@@ -1,6 +1,6 @@
-// Package topo draws a lab's topology: the stage on which failovers, reshards and keys are shown. Nodes keep their places while roles and
-// arrows change. A cluster's shards stand side by side above the slot bar; other nodes stand in a row, with their sentinels below. Each
-// picture has several forms, from tall boxes down to a line or two, and the largest that fits is drawn.
+// Package topo draws a lab's topology as a diagram that shows failovers, resharding and keys. Nodes keep their places while roles and
+// arrows change. A cluster's shards appear side by side above the slot bar; other nodes appear in a row, with their sentinels below. Each
+// diagram has several layouts, from tall boxes down to a line or two, and the largest that fits is drawn.
 //
 //	lines := topo.Draw(lab.Sentinel(3, 2).View(), theme, kit.En, 78, 8) // before it runs
 //

@@ -81,7 +81,7 @@ type message struct {
 	share    float64 // of its way
 }
 
-// messagesInFlight returns the messages of the present beat, or the keys of a reshard.
+// messagesInFlight returns the messages of the current beat, or the keys of a reshard.
 func (d drawer) messagesInFlight() (list []message) {
 	if !d.showsElection() {
 		if m := d.move; d.Moving(d.view) && m.moved > 0 {
@@ -133,7 +133,7 @@ func (d drawer) messages(c canvas, boxes map[string]image.Rectangle, y int) {
 	}
 }
 
-// electionLines returns the phases of the election with the present one marked, and its caption. With room for one line, that is the caption.
+// electionLines returns the phases of the election with the current one marked, and its caption. With room for one line, that is the caption.
 func (d drawer) electionLines(width, room int) []string {
 	caption := d.theme.Bold.Render(d.Election.Caption(d.lang))
 	if b := d.beat(); b.After > 0 {

@@ -10,7 +10,7 @@ import (
 	"redislab/tui/widget"
 )
 
-// DrawProjector draws the nodes for a wall: large boxes with a name, a role and a state, without small print.
+// DrawProjector draws the nodes for a projector: large boxes with a name, a role and a state, without small print.
 func DrawProjector(v lab.View, t *widget.Theme, lang i18n.Lang, width, height int) []string {
 	d := Stage{}.drawer(Scene{View: v}, t, lang)
 	data, sentinels := splitSentinels(v)

@@ -1,4 +1,4 @@
-// Package web shows the overview of a class as a web page, for a second monitor or a phone. The page needs a password, and can change nothing.
+// Package web shows the overview of a class as a web page, for a second monitor or a phone. The page is read-only and needs a password.
 //
 //	err := http.Serve(listener, web.New(r, kit.En, password))
 package web

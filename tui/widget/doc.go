@@ -1,4 +1,4 @@
-// Package widget has the parts from which pages are drawn: theme, frames, footers, menus, Markdown,
+// Package widget provides the building blocks of pages: theme, frames, footers, menus, Markdown,
 // and word wrap that works for Chinese. It knows nothing about Redis or lessons.
 //
 // A component keeps its own state, and its owner draws it:

@@ -19,7 +19,7 @@ import (
 
 const node1, node2, node3, node7 = "node-1", "node-2", "node-3", "node-7"
 
-// WithGossipTimeout shortens the node timeout where time is real, so that nodes check each other more often.
+// WithGossipTimeout shortens the node timeout in real time, so that nodes check each other more often.
 func WithGossipTimeout(t lab.Topology) lab.Topology {
 	return t.With(lab.Set("cluster-node-timeout", "3000"))
 }

@@ -28,7 +28,7 @@ const (
 // OverflowBacklog returns an action that writes far more than the backlog's size.
 func OverflowBacklog() expect.Action { return Fill(node1, "flood", 400, strings.Repeat("f", 500)) }
 
-// FloodSlowReplica delays a pretend replica after it has received its snapshot and before its first acknowledgement. In that time it
+// FloodSlowReplica delays a fake replica after it has received its snapshot and before its first acknowledgement. In that time it
 // writes far more than the backlog's size.
 func FloodSlowReplica(ctx context.Context, r *kit.Run) error {
 	c, rep, err := DialAndSync(ctx, r)

@@ -38,7 +38,7 @@ func (s BytesSent) Since(before BytesSent) int64 {
 	return max(s.total-before.total, streamed)
 }
 
-// BytesSentDuring carries out actions and returns how many bytes node-1 has sent to its replicas meanwhile.
+// BytesSentDuring runs actions and returns how many bytes node-1 has sent to its replicas meanwhile.
 func BytesSentDuring(ctx context.Context, r *kit.Run, actions ...expect.Action) (int64, error) {
 	before, err := ReadBytesSent(ctx, r)
 	if err != nil {

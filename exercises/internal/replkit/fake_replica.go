@@ -24,7 +24,7 @@ func ReadUntilSet(c *wire.Conn, key string, offset int64) (int64, error) {
 	}
 }
 
-// FakeReplicaPort is the port that the pretend replica claims to listen on.
+// FakeReplicaPort is the port that the fake replica claims to listen on.
 const FakeReplicaPort = 7
 
 // DialAsReplica connects to a node like a replica, introduces itself and sends PSYNC. The caller closes the connection.

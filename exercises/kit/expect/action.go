@@ -13,7 +13,7 @@ import (
 // Action is something that the lab does, as in Step.Do.
 type Action = func(ctx context.Context, r *kit.Run) error
 
-// Sequence returns an action that carries out others in order. It stops at the first error.
+// Sequence returns an action that runs others in order. It stops at the first error.
 func Sequence(actions ...Action) Action {
 	return func(ctx context.Context, r *kit.Run) error {
 		for _, do := range actions {

@@ -1,11 +1,11 @@
-// Package expect builds the checks that most lessons need. They ask nodes through go-redis, have
+// Package expect builds the checks that most lessons need. They query nodes through go-redis, have
 // names in both languages and say what they saw.
 //
 //	expect.Get("node-2", "name", "king").For(12)
 //	expect.Refused("node-2", "READONLY").For(16)
 //	expect.Info("node-2", "replication", "master_link_status", "down")
 //
-// That builds any other check, with a name in each language:
+// The function That builds any other check, with a name in each language:
 //
 //	expect.That("the master is idle", "主节点空闲", func(ctx context.Context, r *kit.Run) (string, error) {
 //		n, err := expect.Number(ctx, r, "node-1", "stats", "instantaneous_ops_per_sec")

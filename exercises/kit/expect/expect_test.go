@@ -118,7 +118,7 @@ func proveFailsThenHolds(t *testing.T, typed []kit.Cmd, check kit.Check) {
 	take(t, kit.Step{Name: "s", Do: old, Commands: typed, Checks: []kit.Check{check}})
 }
 
-// take runs one step in mode Do, which proves that its checks fail before the commands and hold
+// take runs one step in Do mode, which proves that its checks fail before the commands and hold
 // after them.
 func take(t *testing.T, step kit.Step) {
 	t.Helper()

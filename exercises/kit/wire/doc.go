@@ -1,5 +1,5 @@
-// Package wire speaks the Redis protocol by hand, so that a lesson can show the bytes on the wire:
-// raw commands and replies, and a pretend replica that asks a master for its data.
+// Package wire speaks the Redis protocol directly, so that a lesson can show the bytes on the wire:
+// raw commands and replies, and a fake replica that asks a master for its data.
 //
 //	c, err := wire.Dial(ctx, dial, addr)
 //	rep, err := c.PSync("?", -1)       // +FULLRESYNC <id> <offset>

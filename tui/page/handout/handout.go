@@ -1,5 +1,5 @@
-// Package handout is the page on which learners check what their documents say. It lists each claim with our verdict. One key opens the
-// step of a lesson that proves it.
+// Package handout is the page on which learners check what their documents say. It lists each claim with our verdict. A single key opens the
+// lesson step that tests the claim.
 //
 //	h := handout.New(common, exercises.Items(), exercises.Chapters(), missing)
 //	h, cmd := h.Update(msg)       // enter returns page.OpenLesson, q page.Leave

@@ -76,7 +76,7 @@ func TestMovingScreens(t *testing.T) {
 	}
 }
 
-// When letters turn out to be a command, the view for a wall makes way for the console.
+// When letters turn out to be a command, the view for a projector makes way for the console.
 func TestProjectorViewYieldsToConsole(t *testing.T) {
 	d := newSentinelDriver(t, kit.En, 80, 24, healthy(), healthyTold).start().press("p")
 	d.wantText("MASTER", "0 of 3 say")

@@ -75,7 +75,7 @@ func (m *Model) startChecks() tea.Cmd {
 	}
 }
 
-// endChecks cancels the present round. The returned channel is closed when the session is free; it is nil if no round runs.
+// endChecks cancels the current round. The returned channel is closed when the session is free; it is nil if no round runs.
 func (m *Model) endChecks() <-chan struct{} {
 	c := m.checks
 	m.checks = checkState{round: c.round + 1, stale: c.stale || c.running()}

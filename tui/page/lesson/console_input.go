@@ -158,7 +158,7 @@ func scanKeys(ctx context.Context, s Session, node, prefix string) []string {
 	return replyStrings(found[1].Items)
 }
 
-// listReply returns the items of a node's reply, or nil if the reply is no list.
+// listReply returns the items of a node's reply, or nil if the reply is not a list.
 func listReply(ctx context.Context, s Session, node string, command ...string) []resp.Value {
 	replies, err := s.Probe(ctx, node, command)
 	if err != nil || len(replies) != 1 {

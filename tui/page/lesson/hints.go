@@ -37,7 +37,7 @@ func (m *Model) solutionHidden() bool {
 	return m.commandsHidden() && m.hintsShown() <= len(m.step().Hints)
 }
 
-// hintsShown returns how many of the step's hints the learner has seen. In mode Goal the first hint is the step's text, which does not
+// hintsShown returns how many of the step's hints the learner has seen. In Goal mode the first hint is the step's text, which does not
 // count here.
 func (m *Model) hintsShown() int {
 	if m.goalOnly() {
@@ -46,7 +46,7 @@ func (m *Model) hintsShown() int {
 	return m.state().effort.asked
 }
 
-// goals lists what will be checked. In mode Goal this replaces the step's text.
+// goals lists what will be checked. In Goal mode this replaces the step's text.
 func (m *Model) goals(w int) []string {
 	if m.phase == predicting { // the checks would often give away the answer
 		return nil

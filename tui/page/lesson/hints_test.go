@@ -131,7 +131,7 @@ func TestFailedFixesCostPoints(t *testing.T) {
 	d.wantText("95 of 100 points")
 }
 
-// In mode Goal the learner sees what will be checked. The first hint is the step's text, and the last one says what to type.
+// In Goal mode the learner sees what will be checked. The first hint is the step's text, and the last one says what to type.
 func TestGoalOnly(t *testing.T) {
 	ex := challenge()
 	ex.Challenge = false

@@ -295,7 +295,7 @@ func (m *Model) toggleMode() tea.Cmd {
 	return cmd
 }
 
-// openMenu is a menu with the function that carries out the choice.
+// openMenu is a menu with the function that runs the choice.
 type openMenu struct {
 	widget.Menu
 	pick   func(i int) tea.Cmd

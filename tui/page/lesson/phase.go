@@ -89,7 +89,7 @@ func (m *Model) needsSetup() bool { return m.phase == ready && m.learnersTurn() 
 // awaitsFault reports whether the lab still has to do a challenge's damage. Until then the symptoms would contradict the picture.
 func (m *Model) awaitsFault() bool { return m.ex.Challenge && !m.state().prepared }
 
-// tooEarly reports whether a line belongs to the present step, which has not begun, and says what comes first. Step texts name such lines
+// tooEarly reports whether a line belongs to the current step, which has not begun, and says what comes first. Step texts name such lines
 // before the question is answered. If the lab carried them out, the learner would have to undo them.
 func (m *Model) tooEarly(target, line string) bool {
 	if m.session == nil || m.phase != predicting && m.phase != ready || m.inTrouble() || !m.learnersTurn() && target != kit.LabNode {

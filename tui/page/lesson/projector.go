@@ -9,7 +9,7 @@ import (
 	"redislab/tui/widget"
 )
 
-// The view for a wall is for many people who watch from far away. It shows large nodes, one number and one sentence. All keys still
+// The view for a projector is for many people who watch from far away. It shows large nodes, one number and one sentence. All keys still
 // work; those for a pane bring the panes back.
 
 // projectorView draws the page in this view.

@@ -1,7 +1,7 @@
 // Package lesson is the page for taking one lesson. It shows the live topology, the step's prose and commands, its
 // question and checks, an event timeline and a console.
 //
-// It drives a Session. In the program that is a kit.Runner on a lab; tests use a fake without nodes:
+// It drives a Session. In the real program, the Session is a kit.Runner on a lab; tests use a fake without nodes:
 //
 //	m := lesson.New(common, exercise, func(ex kit.Exercise) (lesson.Session, error) { return session.Open(…) }, store)
 //	cmd := m.Init()               // starts the lab in the background

@@ -1,4 +1,4 @@
-// Package recap is the page at the end of the path. It has four parts: what the learner saw, the wrong predictions with their
+// Package recap is the summary at the end of the first path. It has four parts: what the learner saw, the wrong predictions with their
 // answers, the commands to run first in an incident, and the lessons to take next. It is built from the stored records alone.
 //
 //	m := recap.New(common, recap.Course{Path: path, Chapters: chapters, Progress: store, CanRun: canRun}, save)

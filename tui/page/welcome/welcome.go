@@ -1,4 +1,4 @@
-// Package welcome has the start screen, which offers the demonstration, the path and the four topologies. It also has the card that
+// Package welcome is the start screen, which offers the demonstration, the path and the four topologies. It also provides the card that
 // asks once how the learner wants to take lessons.
 //
 //	m := welcome.NewStart(common, course)

@@ -1,4 +1,4 @@
-// Package rostertest makes a class without labs, for tests of the roster and of what shows it.
+// Package rostertest builds a class without labs, for testing the roster and its views.
 //
 //	r := rostertest.New()
 //	anna := rostertest.Join(r, "anna")
