@@ -15,14 +15,7 @@ var prose embed.FS
 const chapter = "bus"
 
 // The nodes that the lessons use.
-const (
-	node1 = "node-1"
-	node2 = "node-2"
-	node3 = "node-3"
-	node4 = "node-4"
-	node5 = "node-5"
-	node6 = "node-6"
-)
+const node1, node2, node3, node4, node5, node6 = "node-1", "node-2", "node-3", "node-4", "node-5", "node-6"
 
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {

@@ -15,13 +15,8 @@ var prose embed.FS
 
 // The nodes. See clusterkit.SixNodes for their roles.
 const (
-	node1 = "node-1"
-	node2 = "node-2"
-	node3 = "node-3"
-	node4 = "node-4"
-	node5 = "node-5"
-	node6 = "node-6"
-	node7 = "node-7"
+	node1, node2, node3, node4 = "node-1", "node-2", "node-3", "node-4"
+	node5, node6, node7        = "node-5", "node-6", "node-7"
 )
 
 // Lessons returns the chapter's lessons in order.

@@ -59,7 +59,8 @@ func TestTroubleListsUnexpectedChanges(t *testing.T) {
 			if c.after != "" {
 				r.Check(t.Context())
 			}
-			if got := fmt.Sprint(r.Trouble()); got != c.want {
+			trouble := r.Trouble()
+			if got := fmt.Sprintf("{{%s %s} %v %v}", trouble.Lost.En, trouble.Lost.Zh, trouble.Changed, trouble.Faults); got != c.want {
 				t.Errorf("%+v: %s, want %v", c, got, c.want)
 			}
 		})

@@ -17,12 +17,7 @@ var prose embed.FS
 const chapter = "operations"
 
 // The nodes that most lessons use. The first one starts as the master.
-const (
-	node1 = "node-1"
-	node2 = "node-2"
-	node3 = "node-3"
-	node4 = "node-4"
-)
+const node1, node2, node3, node4 = "node-1", "node-2", "node-3", "node-4"
 
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {

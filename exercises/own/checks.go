@@ -32,7 +32,7 @@ func vocabulary() []checkSpec {
 		{"fails", "NODE ERROR COMMAND...", kit.T("the lab keeps sending the command, and the node refuses it with ERROR, such as READONLY; use a key that nothing else uses", "实验环境反复发送命令，节点以 ERROR（如 READONLY）拒绝；请使用专用的键"),
 			func(a []string) kit.Check { return expect.Fails(a[0], a[1], a[2:]...) }},
 		{"stranger", "NODE ERROR COMMAND...", kit.T("like fails, for a client without a password: NOAUTH", "同 fails，但客户端不带密码（NOAUTH）"),
-			func(a []string) kit.Check { return expect.FailsWithoutAuth(a[0], a[1], a[2:]...) }},
+			func(a []string) kit.Check { return expect.Stranger(a[0], a[1], a[2:]...) }},
 		{"refused", "NODE ERROR", kit.T("the node refused one of the learner's commands with ERROR", "节点以 ERROR 拒绝过学生的命令"),
 			func(a []string) kit.Check { return expect.Refused(a[0], a[1]) }},
 		{"refused-times", "NODE ERROR NUMBER", kit.T("the node refused at least NUMBER of the learner's commands with ERROR", "节点以 ERROR 拒绝过学生的命令至少 NUMBER 次"),

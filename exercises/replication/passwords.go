@@ -28,8 +28,8 @@ func passwordsLesson() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name: "open-replica",
-				Answer: expect.Shown(expect.If(expect.FailsWithoutAuth(node2, "secret", "GET", "plan"), "reads"),
-					expect.If(expect.FailsWithoutAuth(node2, "NOAUTH", "GET", "plan"), "noauth")),
+				Answer: expect.Shown(expect.If(expect.Stranger(node2, "secret", "GET", "plan"), "reads"),
+					expect.If(expect.Stranger(node2, "NOAUTH", "GET", "plan"), "noauth")),
 				Do: func(ctx context.Context, r *kit.Run) error {
 					if _, err := expect.Ask(ctx, r, node1, "SET", "plan", "secret"); err != nil {
 						return err
@@ -38,20 +38,20 @@ func passwordsLesson() kit.Exercise {
 				},
 				Look: []kit.Cmd{kit.At(node1, "GET plan"), kit.At(node2, "GET plan")},
 				Checks: []kit.Check{
-					expect.FailsWithoutAuth(node1, "NOAUTH", "GET", "plan").For(28),
-					expect.FailsWithoutAuth(node2, "secret", "GET", "plan").For(28),
+					expect.Stranger(node1, "NOAUTH", "GET", "plan").For(28),
+					expect.Stranger(node2, "secret", "GET", "plan").For(28),
 				},
 			},
 			{
 				Name:     "own-password",
 				Commands: []kit.Cmd{kit.At(node2, "CONFIG SET requirepass "+replicaSecret)},
 				Checks: []kit.Check{
-					expect.FailsWithoutAuth(node2, "NOAUTH", "GET", "plan").For(28),
+					expect.Stranger(node2, "NOAUTH", "GET", "plan").For(28),
 					expectLogin("node-2 accepts "+replicaSecret, "node-2 接受密码 "+replicaSecret,
 						node2, replicaSecret, "secret", "GET", "plan").For(28),
 					expectLogin("node-2 does not take the master's password", "node-2 不接受主节点的密码",
 						node2, masterSecret, "WRONGPASS", "PING").For(28),
-					expect.FailsWithoutAuth(node3, "secret", "GET", "plan").For(28),
+					expect.Stranger(node3, "secret", "GET", "plan").For(28),
 				},
 			},
 			{

@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
+	"redislab/exercises/kit/wire"
 	"redislab/lab"
 	"redislab/node/resp"
 )
@@ -137,4 +138,13 @@ func expectPsyncFails(node, prefix string) kit.Check {
 			}
 			return rep.Line, err
 		}).In(expect.SyncWithin)
+}
+
+// psyncOnce is like DialAsReplica, but only returns the reply and closes the connection.
+func psyncOnce(ctx context.Context, r *kit.Run, node, id string, offset int64) (wire.PSyncReply, error) {
+	c, rep, err := replkit.DialAsReplica(ctx, r, node, id, offset)
+	if err != nil {
+		return rep, err
+	}
+	return rep, c.Close()
 }

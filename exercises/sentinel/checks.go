@@ -359,11 +359,3 @@ func answerAnyMaster(yes, no string, nodes ...string) func(context.Context, *kit
 		return no, nil
 	}
 }
-
-// awaitCheck waits until a check holds.
-func awaitCheck(ctx context.Context, r *kit.Run, c kit.Check) error {
-	return r.Until(ctx, max(c.Within, expect.SyncWithin), c.Name.In(r.Lang), func(ctx context.Context) error {
-		_, err := c.Probe(ctx, r)
-		return err
-	})
-}

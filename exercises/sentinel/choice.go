@@ -209,7 +209,7 @@ func oneLagsBehind(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	for _, k := range list {
-		if err := awaitCheck(ctx, r, expect.Follows(k.id, id)); err != nil {
+		if err := expect.Await(expect.Follows(k.id, id))(ctx, r); err != nil {
 			return err
 		}
 	}

@@ -78,7 +78,7 @@ func oneThreeFiveSentinelsTopology() lab.Topology {
 func healAndForget(ctx context.Context, r *kit.Run) error {
 	err := r.Lab.Heal()
 	for _, name := range []string{threeSentinelMaster, fiveSentinelMaster} {
-		err = cmp.Or(err, awaitCheck(ctx, r, expectMasterFlag(s1, name, "master", "s_down")))
+		err = cmp.Or(err, expect.Await(expectMasterFlag(s1, name, "master", "s_down"))(ctx, r))
 	}
 	return err
 }

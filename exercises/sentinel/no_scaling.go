@@ -94,7 +94,7 @@ const smallVal kit.Key[loadStats] = "small-reload"
 
 // loadAndReload measures the restart of a replica with few keys.
 func loadAndReload(ctx context.Context, r *kit.Run) error {
-	if err := cmp.Or(r.Fill(ctx, node1, "page", fewKeys, pageValue), awaitCheck(ctx, r, expectKeyCount(node3, fewKeys))); err != nil {
+	if err := cmp.Or(r.Fill(ctx, node1, "page", fewKeys, pageValue), expect.Await(expectKeyCount(node3, fewKeys))(ctx, r)); err != nil {
 		return err
 	}
 	if _, err := expect.Ask(ctx, r, node3, "SAVE"); err != nil {
@@ -111,7 +111,7 @@ func loadAndReload(ctx context.Context, r *kit.Run) error {
 	got, err := readReload(ctx, r)
 	smallVal.Set(r, got)
 	r.Measure(fmt.Sprintf("restart with %d keys", fewKeys), fmt.Sprintf("%d 个键时的重启", fewKeys), r.Lab.Clock().Now().Sub(from))
-	return cmp.Or(err, awaitCheck(ctx, r, expect.Follows(node3, node1))) // if it attached after the next writes, it would load all of them in a full resync
+	return cmp.Or(err, expect.Await(expect.Follows(node3, node1))(ctx, r)) // if it attached after the next writes, it would load all of them in a full resync
 }
 
 // readReload waits until the node has loaded its file, and returns how much it loaded.

@@ -34,7 +34,7 @@ func validRepliesLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.At(node1, "CONFIG SET requirepass secret"), kit.At(node1, "CLIENT KILL TYPE normal")},
 				Look:     []kit.Cmd{kit.At(s1, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
-					expect.FailsWithoutAuth(node1, "NOAUTH", "PING").For(220),
+					expect.Stranger(node1, "NOAUTH", "PING").For(220),
 					expectFlagged(s1, "s_down").For(220),
 				},
 			},

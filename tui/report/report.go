@@ -90,7 +90,8 @@ type builder struct {
 // classFolder returns the table with one row per student.
 func (r builder) classTable(students []Student) Table {
 	t := Table{Title: i18n.ReportClass.In(r.lang), Head: []string{
-		i18n.ReportStudent.In(r.lang), i18n.ReportSteps.In(r.lang), i18n.ReportRight.In(r.lang), i18n.ReportFailed.In(r.lang), i18n.ReportHints.In(r.lang), i18n.ReportSolved.In(r.lang), i18n.ReportPoints.In(r.lang), i18n.ReportMinutes.In(r.lang), i18n.ReportLast.In(r.lang),
+		i18n.ReportStudent.In(r.lang), i18n.ReportSteps.In(r.lang), i18n.ReportRight.In(r.lang), i18n.ReportFailed.In(r.lang),
+		i18n.ReportHints.In(r.lang), i18n.ReportSolved.In(r.lang), i18n.ReportPoints.In(r.lang), i18n.ReportMinutes.In(r.lang), i18n.ReportLast.In(r.lang),
 		i18n.ReportLesson.In(r.lang), i18n.ReportStep.In(r.lang),
 	}}
 	for _, st := range students {
@@ -160,7 +161,8 @@ func (t *stepStats) add(attempts []state.Attempt) {
 
 // predictionTable lists the questions that the most students answered wrongly.
 func (r builder) predictionTable(steps []*stepStats) Table {
-	t := Table{Title: i18n.ReportWrong.In(r.lang), Head: []string{i18n.ReportWrongFmt.In(r.lang), i18n.ReportQuestion.In(r.lang), i18n.ReportGuess.In(r.lang), i18n.ReportAnswer.In(r.lang), i18n.ReportLesson.In(r.lang)}}
+	t := Table{Title: i18n.ReportWrong.In(r.lang), Head: []string{i18n.ReportWrongFmt.In(r.lang),
+		i18n.ReportQuestion.In(r.lang), i18n.ReportGuess.In(r.lang), i18n.ReportAnswer.In(r.lang), i18n.ReportLesson.In(r.lang)}}
 	for _, s := range topSteps(steps, func(s *stepStats) int { return s.wrong }) {
 		guess := slices.MaxFunc(keys(s.guesses), func(a, b string) int { return cmp.Or(s.guesses[a]-s.guesses[b], cmp.Compare(b, a)) })
 		question, choice := r.question(s)
@@ -171,7 +173,8 @@ func (r builder) predictionTable(steps []*stepStats) Table {
 
 // troubleTable lists the steps that needed the most tries and help.
 func (r builder) troubleTable(steps []*stepStats) Table {
-	t := Table{Title: i18n.ReportTrouble.In(r.lang), Head: []string{i18n.ReportFailed.In(r.lang), i18n.ReportHints.In(r.lang), i18n.ReportSolved.In(r.lang), i18n.ReportStudents.In(r.lang), i18n.ReportStep.In(r.lang), i18n.ReportLesson.In(r.lang)}}
+	t := Table{Title: i18n.ReportTrouble.In(r.lang), Head: []string{i18n.ReportFailed.In(r.lang), i18n.ReportHints.In(r.lang),
+		i18n.ReportSolved.In(r.lang), i18n.ReportStudents.In(r.lang), i18n.ReportStep.In(r.lang), i18n.ReportLesson.In(r.lang)}}
 	for _, s := range topSteps(steps, func(s *stepStats) int { return s.Failed + s.Hints + 2*s.Solved }) {
 		t.Rows = append(t.Rows, []string{
 			strconv.Itoa(s.Failed), strconv.Itoa(s.Hints), strconv.Itoa(s.Solved), strconv.Itoa(s.students), r.title(s), s.lesson,

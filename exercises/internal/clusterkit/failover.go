@@ -45,6 +45,7 @@ func DisableFailover(node string) func(context.Context, *kit.Run) error {
 	return kit.Lines(kit.At(node, "CONFIG SET "+NoFailover+" yes"))
 }
 
+// AnswerWhoIsElected is a Step.Answer: how many replicas of failed masters were elected ("nobody", "one" or "both").
 func AnswerWhoIsElected(ctx context.Context, r *kit.Run) (string, error) {
 	elected := map[string]bool{}
 	for _, n := range r.Lab.View(ctx).Nodes { // don't use events here: the lab may read the log of a real server a moment later
@@ -190,7 +191,7 @@ func IsMaster(node string) func(context.Context, *kit.Run) (bool, error) {
 	}
 }
 
-// Tolerance is how much too early an event may seem. Events of real servers have the time at which the lab read their log line.
+// Tolerance is how much earlier than expected an event may appear. Events of real servers have the time at which the lab read their log line.
 const Tolerance = 200 * time.Millisecond
 
 // Interval is a time that a lesson measures and compares with the node timeout.

@@ -88,6 +88,7 @@ func KnownToOthers(node string, known bool) kit.Check {
 	})
 }
 
+// FillCount is the number of keys that Fill writes.
 const FillCount = 3000
 
 // Fill writes keys to all masters.
@@ -95,6 +96,7 @@ func Fill(ctx context.Context, r *kit.Run) error {
 	return Pipeline(ctx, r, FillCount, func(p redis.Pipeliner, i int) { p.Set(ctx, ItemKey(i), i, 0) })
 }
 
+// ItemKey returns the name of the i-th key that Fill writes.
 func ItemKey(i int) string { return fmt.Sprint("item:", i) }
 
 // Pipeline sends n commands through a cluster client, in one pipeline.

@@ -20,6 +20,7 @@ const (
 	samplePingText kit.Key[string]           = "ping-text"
 )
 
+// RecordBus starts recording the cluster bus into Recorder, and stores the node timeout.
 func RecordBus(ctx context.Context, r *kit.Run) error {
 	rec, err := r.Lab.RecordBus()
 	if err != nil {
@@ -53,11 +54,11 @@ func AwaitPings(ctx context.Context, r *kit.Run) error {
 		if len(pings) < some {
 			return r.Errorf("%d of %d", "收到 %d 个，需要 %d 个", len(pings), some)
 		}
-		maximum := slices.MaxFunc(pings, func(a, b lab.BusPacket) int { // Valkey's first pings lack the extensions
+		fullest := slices.MaxFunc(pings, func(a, b lab.BusPacket) int { // Valkey's first pings lack the extensions
 			return cmp.Or(cmp.Compare(len(a.Gossip), len(b.Gossip)), cmp.Compare(a.Size, b.Size))
 		})
-		SamplePing.Set(r, maximum)
-		samplePingText.Set(r, FormatPacket(maximum))
+		SamplePing.Set(r, fullest)
+		samplePingText.Set(r, FormatPacket(fullest))
 		return nil
 	})
 }

@@ -27,6 +27,7 @@ func WithGossipTimeout(t lab.Topology) lab.Topology {
 // ThreeMasters returns the smallest cluster that redis-cli creates, without replicas.
 func ThreeMasters() lab.Topology { return lab.Cluster(3, 0) }
 
+// Masters returns the masters of SixNodes.
 func Masters() []string { return []string{node1, node2, node3} }
 
 // The first slot of each master.
@@ -85,8 +86,8 @@ func WithRestartTimeout(t lab.Topology) lab.Topology {
 	return t.With(lab.Directive{Name: TimeoutDirective, Value: "6000"})
 }
 
-// Lesson fills in what lessons on SixNodes have in common. Every check gets at least the time that nodes need to tell each other
-// news.
+// Lesson fills in what lessons on SixNodes have in common. Every check gets at least the time that nodes need to spread a change
+// by gossip.
 func Lesson(ex kit.Exercise) kit.Exercise {
 	ex.Chapter, _, _ = strings.Cut(ex.ID, "/")
 	if ex.Short == nil {

@@ -58,7 +58,7 @@ func KeepWriting(ctx context.Context, r *kit.Run, slots ...int) error {
 	return expect.KeepWriting(ctx, r, seen, client, limit, keys...)
 }
 
-// LedgerBefore has the writes to ignore in lost: they belong to an earlier step.
+// LedgerBefore has the writes to ignore in LostWrites: they belong to an earlier step.
 const LedgerBefore kit.Key[lab.Report] = "ledger-before"
 
 // LostWrites returns how many acknowledged writes the cluster no longer has, and says so.
@@ -138,7 +138,7 @@ func handoverTimes(events []lab.Event, shard string) (at []time.Time) {
 	return at
 }
 
-// Outages returns what the program has experienced so far, and how often its writes failed for a while. It leaves out IsHandoverGap.
+// Outages returns what the program has experienced so far, and how often its writes failed for a while. It omits handover gaps.
 func Outages(r *kit.Run) (seen lab.Seen, found []lab.Outage, err error) {
 	program, err := expect.Program.Get(r)
 	if err != nil {
@@ -150,7 +150,7 @@ func Outages(r *kit.Run) (seen lab.Seen, found []lab.Outage, err error) {
 	return seen, found, nil
 }
 
-// NoFailedWrites expects that none of the program's writes has failed, and that calm has passed since a node was last started.
+// NoFailedWrites expects that none of the program's writes has failed, and that settle has passed since a node was last started.
 func NoFailedWrites(settle time.Duration) kit.Check {
 	c := expect.That("the program saw no failed write", "程序没有遇到失败的写入", func(_ context.Context, r *kit.Run) (string, error) {
 		seen, found, err := Outages(r)

@@ -66,4 +66,5 @@ func AcceptsWrites(node string) kit.Check {
 // ReplicaOf returns the command that makes a node a replica of another.
 func ReplicaOf(node, of string) kit.Cmd { return kit.At(node, "REPLICAOF {host:"+of+"} {port:"+of+"}") }
 
+// ProbeKey is the key that checks write to see whether a node accepts writes.
 const ProbeKey = "beat"

@@ -11,6 +11,7 @@ import (
 	"redislab/node/version"
 )
 
+// MinBacklog is the smallest backlog size that Redis accepts.
 const MinBacklog = 16 * 1024
 
 // DefaultBacklog expects the master's backlog to have the default size.
@@ -69,6 +70,7 @@ func OutputBuffer(ctx context.Context, r *kit.Run) (sum int64, err error) {
 	return sum, err
 }
 
+// OutputBufferDelivered checks the result of FloodSlowReplica.
 func OutputBufferDelivered() kit.Check {
 	return expect.That("the replica's output buffer held the writes, and every byte arrived",
 		"写入存放在该从节点的输出缓冲区里，每个字节都送到了",

@@ -47,7 +47,7 @@ func Field(line, name string) string {
 	return ""
 }
 
-// SlowLog returns a node's slow log, the latest command first. In lessons with traced it has every command.
+// SlowLog returns a node's slow log, the latest command first. In lessons with TraceCommands it has every command.
 func SlowLog(ctx context.Context, r *kit.Run, node string) ([]redis.SlowLog, error) {
 	n, err := r.Node(node)
 	if err != nil {
@@ -81,6 +81,7 @@ func StoreIDs(node string) expect.Action {
 
 var IDPattern = regexp.MustCompile(`^[0-9a-f]{40}$`)
 
+// ValidRunID expects a node's run_id to be 40 hexadecimal digits.
 func ValidRunID(node string) kit.Check {
 	return expect.That("run_id is 40 hexadecimal digits", "run_id 是 40 位十六进制数",
 		func(ctx context.Context, r *kit.Run) (string, error) {
@@ -110,4 +111,47 @@ func RunIDChanged(node string, changed bool) kit.Check {
 		}
 		return r.Say("%.8s… before, %.8s… now", "之前 %.8s…，现在 %.8s…", before, id), err
 	}).In(expect.SyncWithin)
+}
+
+// BytesSent is what node-1 has sent to its replicas until a moment.
+type BytesSent struct {
+	total    int64
+	byClient map[string]int64 // only with Valkey, whose 8.0.1 counts nothing but snapshots in the total
+}
+
+// ReadBytesSent reads node-1's counters of bytes sent to replicas.
+func ReadBytesSent(ctx context.Context, r *kit.Run) (s BytesSent, err error) {
+	s.total, err = expect.Number(ctx, r, node1, "stats", "total_net_repl_output_bytes")
+	if err != nil || !r.Version().IsValkey() {
+		return s, err
+	}
+	list, err := r.Lab.MustNode(node1).Do(ctx, "CLIENT", "LIST", "TYPE", "replica").Text()
+	s.byClient = map[string]int64{}
+	for line := range strings.Lines(list) {
+		fields := strings.Join(strings.Fields(line), ",")
+		s.byClient[Field(fields, "id")], _ = strconv.ParseInt(Field(fields, "tot-net-out"), 10, 64) // 0 before Valkey 8.0
+	}
+	return s, err
+}
+
+// Since returns how many bytes were sent after an earlier moment.
+func (s BytesSent) Since(before BytesSent) int64 {
+	var streamed int64
+	for id, n := range s.byClient {
+		streamed += n - before.byClient[id]
+	}
+	return max(s.total-before.total, streamed)
+}
+
+// BytesSentDuring runs actions and returns how many bytes node-1 has sent to its replicas meanwhile.
+func BytesSentDuring(ctx context.Context, r *kit.Run, actions ...expect.Action) (int64, error) {
+	before, err := ReadBytesSent(ctx, r)
+	if err != nil {
+		return 0, err
+	}
+	if err := expect.Sequence(actions...)(ctx, r); err != nil {
+		return 0, err
+	}
+	after, err := ReadBytesSent(ctx, r)
+	return after.Since(before), err
 }

@@ -11,12 +11,13 @@ import (
 	"redislab/exercises/kit/expect"
 )
 
+// IsPSync reports whether a slow log entry is a PSYNC command.
 func IsPSync(l redis.SlowLog) bool { return len(l.Args) == 3 && strings.EqualFold(l.Args[0], "PSYNC") }
 
 // latestPSync is the number of the last PSYNC that node-1 received before the current step.
 const latestPSync kit.Key[int64] = "latest-psync"
 
-// MarkPSync stores which PSYNC is the latest so far, for asked.
+// MarkPSync stores which PSYNC is the latest so far, for PSyncMatches.
 func MarkPSync(ctx context.Context, r *kit.Run) error {
 	logs, err := SlowLog(ctx, r, node1)
 	if i := slices.IndexFunc(logs, IsPSync); i >= 0 {
@@ -59,6 +60,7 @@ func PSyncHasMasterID() kit.Check {
 // WasFullResync stores whether the reply to an attempt was FULLRESYNC.
 func WasFullResync(attempt string) kit.Key[bool] { return kit.Key[bool]("full:" + attempt) }
 
+// ReplyWord returns the first word of the reply to PSYNC.
 func ReplyWord(full bool) string {
 	if full {
 		return "FULLRESYNC"
@@ -66,6 +68,7 @@ func ReplyWord(full bool) string {
 	return "CONTINUE"
 }
 
+// Answered expects the stored reply to an attempt to be FULLRESYNC if full is set, and CONTINUE otherwise.
 func Answered(attempt string, full bool) kit.Check {
 	word := ReplyWord(full)
 	names := map[string]string{

@@ -39,6 +39,7 @@ func With(t lab.Topology, groups ...[]lab.Directive) lab.Topology {
 // read for that long.
 func NoAutoSave() []lab.Directive { return []lab.Directive{{Name: "save", Value: `""`}} }
 
+// EnableDebug allows the DEBUG command.
 func EnableDebug() []lab.Directive {
 	return []lab.Directive{{Name: "enable-debug-command", Value: "yes"}}
 }

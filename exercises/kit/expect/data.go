@@ -117,8 +117,8 @@ func Fails(node, prefix string, args ...string) kit.Check {
 		})
 }
 
-// FailsWithoutAuth sends a command without a password and expects an error that starts with prefix.
-func FailsWithoutAuth(node, prefix string, args ...string) kit.Check {
+// Stranger sends a command without a password and expects an error that starts with prefix.
+func Stranger(node, prefix string, args ...string) kit.Check {
 	line := strings.Join(args, " ")
 	return That(fmt.Sprintf("without a password, %q on %s returns %s", line, node, prefix),
 		fmt.Sprintf("不带密码时，在 %s 上执行 %q 得到 %s", node, line, prefix),

@@ -31,7 +31,7 @@ func TestChecksFailThenHold(t *testing.T) {
 		{"link down", []kit.Cmd{kit.At(kit.LabNode, "kill master")}, expect.LinkDown("node-2")},
 		{"replicas", []kit.Cmd{kit.At(kit.LabNode, "kill node-2")}, expect.Replicas("node-1", 0)},
 		{"down", []kit.Cmd{kit.At(kit.LabNode, "kill node-2")}, expect.Down("node-2")},
-		{"stranger", []kit.Cmd{kit.At("node-1", "CONFIG SET requirepass x")}, expect.FailsWithoutAuth("node-1", "NOAUTH", "GET", "a")},
+		{"stranger", []kit.Cmd{kit.At("node-1", "CONFIG SET requirepass x")}, expect.Stranger("node-1", "NOAUTH", "GET", "a")},
 		{"logged", []kit.Cmd{kit.At("node-2", "REPLICAOF NO ONE")}, expect.Logged("node-2", "MASTER MODE enabled")},
 		{"follows", []kit.Cmd{kit.At("node-1", "REPLICAOF {host:node-2} {port:node-2}"), kit.At("node-2", "REPLICAOF NO ONE")},
 			expect.Follows("node-1", "node-2")},

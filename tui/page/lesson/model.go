@@ -243,9 +243,11 @@ func (m *Model) SetLang() {
 func (m *Model) consoleWords() console.Words {
 	lang := m.common.Lang
 	return console.Words{
-		Waiting: i18n.ConsoleWaiting.In(lang), Streaming: i18n.ConsoleStreaming.In(lang), Suggest: i18n.ConsoleSuggestion.In(lang), NoNode: i18n.ConsoleNoNode.In(lang), SeveralNodes: i18n.ConsoleSeveralNodes.In(lang),
+		Waiting: i18n.ConsoleWaiting.In(lang), Streaming: i18n.ConsoleStreaming.In(lang), Suggest: i18n.ConsoleSuggestion.In(lang),
+		NoNode: i18n.ConsoleNoNode.In(lang), SeveralNodes: i18n.ConsoleSeveralNodes.In(lang),
 		Error: func(err error) string { return say.In(lang, err) }, GivenUp: i18n.ConsoleStopped.In(lang), Placeholder: i18n.ConsolePlaceholder.In(lang),
-		Follows: i18n.ConsoleFollows.In(lang), Shows: i18n.ConsoleNoFollow.In(lang), Options: i18n.ConsoleOptions.In(lang), ForLab: i18n.ConsoleLabCommand.In(lang), TooLong: i18n.ConsoleTooLong.In(lang),
+		Follows: i18n.ConsoleFollows.In(lang), Shows: i18n.ConsoleNoFollow.In(lang),
+		Options: i18n.ConsoleOptions.In(lang), ForLab: i18n.ConsoleLabCommand.In(lang), TooLong: i18n.ConsoleTooLong.In(lang),
 	}
 }
 
