@@ -118,7 +118,8 @@ func TestDamagedFiles(t *testing.T) {
 		if err := os.WriteFile(file, broken, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if c.Do(t.Context(), "DEBUG", "RELOAD", "NOSAVE").Err() == nil {
+		// Damage can give two keys one name. Without MERGE that ends the node, as it ends Redis.
+		if c.Do(t.Context(), "DEBUG", "RELOAD", "NOSAVE", "MERGE").Err() == nil {
 			loaded++
 		}
 		if err := c.Do(t.Context(), "DEBUG", "DIGEST").Err(); err != nil {
