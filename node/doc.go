@@ -77,6 +77,7 @@
 //	event              the kinds of events that a node reports
 //	why                reasons why no failover happens
 //	dialog             redis-cli's prompt, redirects and reply modes
+//	bilingual          text in English and Chinese
 //
 // Programs:
 //
