@@ -9,12 +9,6 @@ import (
 	"redislab/lab/say"
 )
 
-// Advancer is a Backend that can age the keys of its nodes without letting time pass for anything else.
-type Advancer interface {
-	Backend
-	Advance(d time.Duration)
-}
-
 // Advance makes all keys older by d at once: those that had no more than d left to live expire. TIME, scripts and the idle times of keys and of
 // pending stream entries go along. Nothing else notices, so no connection times out and no failover begins, however large d is. A day costs
 // nothing:
@@ -23,7 +17,7 @@ type Advancer interface {
 //
 // What takes time still needs time, before or after Advance. For the failover of a killed master, for example, wait with
 // [Lab.WaitFailover], let the lab's clock run ([ControlClock]), or sleep in simulated time.
-func (l *Lab) Advance(d time.Duration) error { return l.heed(l.advance(d)) }
+func (l *Lab) Advance(d time.Duration) error { return l.failIfIgnored(l.advance(d)) }
 
 func (l *Lab) advance(d time.Duration) error {
 	b, ok := l.backend.(Advancer)
@@ -39,11 +33,11 @@ func (l *Lab) advance(d time.Duration) error {
 }
 
 // SetTime makes all keys as old as if it were t now, as Advance does. t must not be before the time that keys have already.
-func (l *Lab) SetTime(t time.Time) error { return l.heed(l.setTime(t)) }
+func (l *Lab) SetTime(t time.Time) error { return l.failIfIgnored(l.setTime(t)) }
 
 func (l *Lab) setTime(t time.Time) error {
 	for _, n := range l.Nodes() {
-		now, err := n.tryAsk("TIME")
+		now, err := n.query("TIME")
 		if err != nil {
 			continue // it is down, or a sentinel
 		}

@@ -2,26 +2,23 @@ package lab
 
 import (
 	"context"
-	"fmt"
-	"io"
 	"net"
-	"os"
-	"strings"
-	"time"
+	"slices"
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/lab/netfault"
+	"redislab/lab/internal/goredis"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // ClientOptions returns go-redis options for a client of the node. end is the client's name on the lab's network: ClientEnd, or a name
 // that starts with "client-". The client doesn't retry, so its first answer counts. It obeys contexts and, besides HELLO, sends only what
 // the caller asks for. It waits as long for an answer as go-redis does by default.
 func (n *Node) ClientOptions(end string) *redis.Options {
-	return plainly(&redis.Options{
+	return goredis.Minimal(&redis.Options{
 		Addr:                  n.Addr(),
-		Password:              n.password(),
+		Password:              n.spec.Password(),
 		Dialer:                n.lab.Dialer(end),
 		MaxRetries:            -1,
 		ContextTimeoutEnabled: true,
@@ -29,16 +26,16 @@ func (n *Node) ClientOptions(end string) *redis.Options {
 	})
 }
 
-// simPool is the size of connection pools in simulated time. It is larger than the number of goroutines in any test, so that no client
+// simPoolSize is the size of connection pools in simulated time. It is larger than the number of goroutines in any test, so that no client
 // has to wait for a connection: go-redis waits with a timer that it reuses for the next client of the process, and using a timer of one
 // synctest bubble in another is fatal. Connections are made only when needed, but the size has a price: each client fills a channel of
 // this length, and a failover client does so for each question to a sentinel.
-const simPool = 1_000
+const simPoolSize = 1_000
 
 // poolSize returns the PoolSize for a client's options; 0 means go-redis's default.
 func (l *Lab) poolSize() int {
 	if l.backend.Capabilities().SimulatedTime {
-		return simPool
+		return simPoolSize
 	}
 	return 0
 }
@@ -51,81 +48,33 @@ func (n *Node) Client(opts ...func(*redis.Options)) *redis.Client {
 		for _, f := range opts {
 			f(o)
 		}
-		return n.lab.keep(redis.NewClient(o))
+		return n.lab.trackClient(redis.NewClient(o))
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.client == nil {
-		n.client = n.lab.keep(redis.NewClient(n.ClientOptions(ClientEnd)))
+		n.client = n.lab.trackClient(redis.NewClient(n.ClientOptions(ClientEnd)))
 	}
 	return n.client
 }
 
-// dropClient forgets the cached client and the lab's own connection: they ended with the node's life.
-func (n *Node) dropClient() {
+// resetClients forgets the cached client and the lab's own connection: they ended with the node's life.
+func (n *Node) resetClients() {
 	n.mu.Lock()
 	c := n.client
 	n.client = nil
 	n.mu.Unlock()
 	if c != nil {
-		n.lab.unkeep(c)
+		n.lab.untrack(c)
 		_ = c.Close() // its connections are dead anyway
 	}
-	n.lab.watch.reset(n)
+	n.lab.poller.reset(n)
 }
 
-// keep makes Lab.Close close the client, and returns it.
-func (l *Lab) keep(c *redis.Client) *redis.Client {
-	l.keepOpen(c)
+// trackClient makes Lab.Close close the client, and returns it.
+func (l *Lab) trackClient(c *redis.Client) *redis.Client {
+	l.track(c)
 	return c
-}
-
-func (l *Lab) keepOpen(c io.Closer) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.closed {
-		_ = c.Close() // commands on it say that it is closed
-		return
-	}
-	l.clients = append(l.clients, c)
-}
-
-func (l *Lab) unkeep(c io.Closer) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for i, o := range l.clients {
-		if o == c {
-			l.clients = append(l.clients[:i:i], l.clients[i+1:]...)
-			return
-		}
-	}
-}
-
-// Dialer returns a function that connects clients of any kind to the lab's nodes. They appear on the lab's network under the name end, so
-// that faults on client links affect them. A connection that can't be made fails after five seconds at most: go-redis leaves such a limit to
-// the dialer, and closing a FailoverClient waits for a dial that is under way.
-func (l *Lab) Dialer(end string) func(ctx context.Context, network, addr string) (net.Conn, error) {
-	return func(ctx context.Context, _, addr string) (net.Conn, error) {
-		ctx, cancel := context.WithTimeout(ctx, dialLimit)
-		defer cancel()
-		return l.Dial(ctx, end, addr)
-	}
-}
-
-const dialLimit = 5 * time.Second
-
-// Dial connects to a node as a client with the given name, which is ClientEnd or starts with "client-". Faults that affect this client delay or
-// prevent it.
-func (l *Lab) Dial(ctx context.Context, end, addr string) (net.Conn, error) {
-	if !netfault.IsClient(end) {
-		return nil, fmt.Errorf("a client's name is %q or starts with %q, unlike %q", ClientEnd, ClientEnd+"-", end)
-	}
-	// go-redis dials in the background. A failover client that reaches a sentinel after Lab.Close has closed the client subscribes there, and
-	// tries to do so again forever.
-	if l.life.Err() != nil {
-		return nil, ErrClosed
-	}
-	return l.dial(ctx, end, addr)
 }
 
 // Do sends one command to the node with its cached client.
@@ -141,9 +90,7 @@ func (n *Node) Info(ctx context.Context, section string) (map[string]string, err
 	if err != nil {
 		return nil, say.Errorf("node %s: INFO %s: %w", "%s：INFO %s：%w", n.spec.ID, section, err)
 	}
-	out := map[string]string{}
-	parseInfo(text, out)
-	return out, nil
+	return view.ParseInfo(text), nil
 }
 
 // Role returns the role that the node itself reports.
@@ -152,37 +99,87 @@ func (n *Node) Role(ctx context.Context) (Role, error) {
 	if err != nil {
 		return "", err
 	}
-	return roleOf(info["role"]), nil
+	return view.RoleOf(info["role"]), nil
 }
 
-func roleOf(word string) Role {
-	if word == "slave" { // the protocol's word
-		return Replica
-	}
-	return Role(word)
+// SentinelClient returns a new go-redis client of a sentinel. The lab closes it.
+func (n *Node) SentinelClient() *redis.SentinelClient {
+	c := redis.NewSentinelClient(n.ClientOptions(ClientEnd))
+	n.lab.track(c)
+	return c
 }
 
-// Tail returns the last lines of a file, at most n; none when the file cannot be read.
-func Tail(path string, n int) []string {
-	const most = 256 << 10
-	f, err := os.Open(path)
-	if err != nil {
-		return nil
+// SentinelAddrs returns the addresses of the sentinels that live, for the configuration of a program.
+//
+//	shop := Open(redis.NewFailoverClient(&redis.FailoverOptions{MasterName: lab.MyMaster, SentinelAddrs: l.SentinelAddrs()}))
+func (l *Lab) SentinelAddrs() []string {
+	var addrs []string
+	for _, n := range l.Sentinels() {
+		if s := n.State(); s == StateUp || s == StatePaused {
+			addrs = append(addrs, n.Addr())
+		}
 	}
-	defer f.Close()
-	st, err := f.Stat()
-	if err != nil {
-		return nil
+	return addrs
+}
+
+// FailoverOptions returns options for a go-redis FailoverClient with the given name on the lab's network. The client is told only the
+// sentinels that live. It doesn't retry, so its first answer counts, as with ClientOptions.
+func (l *Lab) FailoverOptions(end, master string) *redis.FailoverOptions {
+	addrs, password := l.SentinelAddrs(), ""
+	for _, n := range l.Sentinels() {
+		for _, w := range n.spec.Watches {
+			if m := l.Node(w.Master); w.Name == master && m != nil {
+				password = m.spec.Password()
+			}
+		}
 	}
-	from := max(0, st.Size()-most)
-	buf := make([]byte, st.Size()-from)
-	got, _ := f.ReadAt(buf, from)
-	lines := strings.Split(strings.TrimRight(string(buf[:got]), "\n"), "\n")
-	if from > 0 && len(lines) > 1 {
-		lines = lines[1:] // the first line may be incomplete
+	if l.backend.Capabilities().SimulatedTime && len(addrs) > 1 {
+		// go-redis would ask several sentinels at once and wait for a lock meanwhile, which stops simulated time. The first one tells it
+		// about the others.
+		addrs = addrs[:1]
 	}
-	if len(lines) == 1 && lines[0] == "" {
-		return nil
+	return goredis.Minimal(&redis.FailoverOptions{
+		MasterName: master, SentinelAddrs: addrs, Password: password, Dialer: l.Dialer(end),
+		MaxRetries: -1, ContextTimeoutEnabled: true, PoolSize: l.poolSize(),
+	})
+}
+
+// MasterAddr returns the address that the first sentinel to answer gives for the named master.
+func (l *Lab) MasterAddr(ctx context.Context, name string) (string, error) {
+	var last error = say.Errorf("no sentinel of this lab lives", "实验环境中没有在线的哨兵")
+	for _, n := range l.Sentinels() {
+		if n.State() != StateUp {
+			continue
+		}
+		addr, err := n.Do(ctx, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", name).StringSlice()
+		if err == nil && len(addr) == 2 {
+			return net.JoinHostPort(addr[0], addr[1]), nil
+		}
+		last = say.Errorf("sentinel %s: %q is not watched: %w", "哨兵 %s：没有监控 %q：%w", n.ID(), name, err)
 	}
-	return lines[max(0, len(lines)-n):]
+	return "", last
+}
+
+// ClusterOptions returns options for a go-redis ClusterClient with the given name on the lab's network. The client is told the nodes that
+// are up. It follows redirections and retries like any go-redis client: three times. It reloads the slot map every second: with
+// go-redis's own minute, it might keep using a dead master for that long.
+func (l *Lab) ClusterOptions(end string) *redis.ClusterOptions {
+	o := goredis.Minimal(&redis.ClusterOptions{Dialer: l.Dialer(end), ContextTimeoutEnabled: true, PoolSize: l.poolSize()})
+	o.TLSConfig = l.TLSConfig() // the Dialer does TLS, but go-redis takes the TLS ports from CLUSTER SHARDS only if this is set
+	for _, n := range l.seedNodes() {
+		if n.State() == StateUp {
+			o.Addrs, o.Password = append(o.Addrs, n.Addr()), n.spec.Password()
+		}
+	}
+	return o
+}
+
+// seedNodes returns the nodes that a client may ask for the slot map first. It leaves out those that started alone, which may not know
+// the cluster, unless there are no others.
+func (l *Lab) seedNodes() []*Node {
+	all := l.clusterNodes()
+	if some := slices.DeleteFunc(slices.Clone(all), func(n *Node) bool { return n.spec.Alone }); len(some) > 0 {
+		return some
+	}
+	return all
 }

@@ -3,14 +3,13 @@ package lab
 import (
 	"context"
 	"errors"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"redislab/lab/internal/load"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
-	"redislab/node/resp"
 )
 
 // Command is a line typed at the lab, parsed and checked: "kill master", "cut node-1 node-2". A node is named by its ID, or as "master",
@@ -23,15 +22,15 @@ type Command struct {
 // action runs a command and returns its answer.
 type action func(ctx context.Context, l *Lab) (string, error)
 
-// done returns the action of a command whose only answer is "OK".
-func done(f func(ctx context.Context, l *Lab) error) action {
+// replyOK returns the action of a command whose only answer is "OK".
+func replyOK(f func(ctx context.Context, l *Lab) error) action {
 	return func(ctx context.Context, l *Lab) (string, error) { return "OK", f(ctx, l) }
 }
 
 // verb is the first word of a command, what may follow it, and a function that parses the other words.
 type verb struct {
 	name, args string
-	read       func(args []string) (action, error)
+	parse      func(args []string) (action, error)
 }
 
 // verbs returns all commands except the rules of package netfault, which are commands too.
@@ -45,25 +44,25 @@ func verbs() []verb {
 		onNodes("wipe", func(_ context.Context, n *Node) error { return n.Wipe() }),
 		onNodes("fill-memory", func(ctx context.Context, n *Node) error { return n.FillMemory(ctx) }),
 		onNodes("fill-disk", func(_ context.Context, n *Node) error { return n.FillDisk() }),
-		{"slow-disk", "NODE DURATION", readSlowDisk},
-		{"lose-reply", "NODE [COMMAND]", readLoseReply},
-		{"advance", "DURATION", readAdvance},
+		{"slow-disk", "NODE DURATION", parseSlowDisk},
+		{"lose-reply", "NODE [COMMAND]", parseLoseReply},
+		{"advance", "DURATION", parseAdvance},
 		onNodes("repair", func(ctx context.Context, n *Node) error { return n.Repair(ctx) }),
-		{"isolate", "NODE [CLASS]", readIsolate},
-		{"partition", "NODE,NODE NODE,NODE", readPartition},
-		{"heal", "[NODE NODE]", readHeal},
-		{"write", "NODE BYTES", readWrite},
-		{"load", "KIND PER-SECOND", readLoad},
-		{"plan", "REPLICAS [HOST ...]", readPlan},
-		{"create", "[REPLICAS]", readCreate},
-		{"reshard", "SLOTS FROM TO [over DURATION]", readReshard},
+		{"isolate", "NODE [CLASS]", parseIsolate},
+		{"partition", "NODE,NODE NODE,NODE", parsePartition},
+		{"heal", "[NODE NODE]", parseHeal},
+		{"write", "NODE BYTES", parseWrite},
+		{"load", "KIND PER-SECOND", parseLoad},
+		{"plan", "REPLICAS [HOST ...]", parsePlan},
+		{"create", "[REPLICAS]", parseCreate},
+		{"reshard", "SLOTS FROM TO [over DURATION]", parseReshard},
 		onSlot("open-slot", "NODE", openSlot),
 		onSlot("move-keys", "COUNT", moveKeys),
 		onSlot("close-slot", "NODE", closeSlot),
 		onNodes("add-node", func(ctx context.Context, n *Node) error { return n.addToCluster(ctx) }),
-		onNodes("del-node", func(ctx context.Context, n *Node) error { return n.delFromCluster(ctx) }),
-		{"wait", "DURATION", readWait},
-		{"help", "", readHelp},
+		onNodes("del-node", func(ctx context.Context, n *Node) error { return n.removeFromCluster(ctx) }),
+		{"wait", "DURATION", parseWait},
+		{"help", "", parseHelp},
 	}
 }
 
@@ -95,7 +94,7 @@ func ParseCommand(line string) (Command, error) {
 		if v.name != words[0] {
 			continue
 		}
-		do, err := v.read(words[1:])
+		do, err := v.parse(words[1:])
 		if err != nil {
 			return Command{}, say.Errorf("%q: %w; usage: %s %s", "%q：%w；用法：%s %s", line, err, v.name, v.args)
 		}
@@ -105,29 +104,29 @@ func ParseCommand(line string) (Command, error) {
 	if errors.Is(err, netfault.ErrUnknownKind) {
 		return Command{}, say.Errorf("unknown lab command %q; try %s", "未知的 @lab 命令 %q；可用的命令：%s", words[0], strings.Join(verbNames(), ", "))
 	}
-	return Command{do: done(func(_ context.Context, l *Lab) error { return l.Apply(rule) })}, err
+	return Command{do: replyOK(func(_ context.Context, l *Lab) error { return l.Apply(rule) })}, err
 }
 
 // Do runs a command:
 //
 //	err := l.Do(ctx, "cut master node-2 replication")
 func (l *Lab) Do(ctx context.Context, line string) error {
-	_, err := l.Type(ctx, line)
+	_, err := l.Exec(ctx, line)
 	return err
 }
 
-// Type is Do for people who want to read the answer: "OK" from most commands, a plan from "plan 1".
-func (l *Lab) Type(ctx context.Context, line string) (answer string, err error) {
+// Exec is like Do, but also returns the answer: "OK" from most commands, a plan from "plan 1".
+func (l *Lab) Exec(ctx context.Context, line string) (answer string, err error) {
 	c, err := ParseCommand(line)
 	if err != nil {
 		return "", err
 	}
 	if !c.readOnly {
-		l.Typed("", line)
+		l.Record("", line)
 	}
 	answer, err = c.do(ctx, l)
 	if err != nil && ctx.Err() == nil {
-		l.typed.forget(line) // a scenario with this line would fail there when played
+		l.recorded.remove(line) // a scenario with this line would fail there when played
 	}
 	return answer, err
 }
@@ -138,15 +137,15 @@ func onNodes(name string, f func(context.Context, *Node) error) verb {
 		if len(names) == 0 {
 			return nil, say.Errorf("no node is named", "没有指定节点")
 		}
-		return done(func(ctx context.Context, l *Lab) error {
+		return replyOK(func(ctx context.Context, l *Lab) error {
 			for i, node := range names {
 				n, err := l.FindNode(ctx, node)
 				if err == nil {
 					err = f(ctx, n)
 				}
 				if err != nil {
-					if i > 0 && ctx.Err() == nil { // Type forgets the whole line, but for these nodes it worked
-						l.Typed("", name+" "+strings.Join(names[:i], " "))
+					if i > 0 && ctx.Err() == nil { // Exec forgets the whole line, but for these nodes it worked
+						l.Record("", name+" "+strings.Join(names[:i], " "))
 					}
 					return err
 				}
@@ -156,7 +155,7 @@ func onNodes(name string, f func(context.Context, *Node) error) verb {
 	}}
 }
 
-func readIsolate(args []string) (action, error) {
+func parseIsolate(args []string) (action, error) {
 	if len(args) != 1 && len(args) != 2 {
 		return nil, say.Errorf("want a node, and a class of links if only that is meant", "需要一个节点；只针对某类链路时，再加上类别")
 	}
@@ -164,45 +163,28 @@ func readIsolate(args []string) (action, error) {
 	if len(args) == 2 {
 		rule.Class = Class(args[1])
 	}
-	return done(func(_ context.Context, l *Lab) error { return l.Apply(rule) }), rule.Validate()
+	return replyOK(func(_ context.Context, l *Lab) error { return l.Apply(rule) }), rule.Validate()
 }
 
-func readPartition(args []string) (action, error) {
+func parsePartition(args []string) (action, error) {
 	var groups [][]string
 	for _, g := range args {
 		groups = append(groups, strings.Split(g, ","))
 	}
-	return done(func(_ context.Context, l *Lab) error { return l.Partition(groups...) }), checkGroups(groups)
+	return replyOK(func(_ context.Context, l *Lab) error { return l.Partition(groups...) }), checkGroups(groups)
 }
 
-// checkGroups says what is wrong with the sides of a partition.
-func checkGroups(groups [][]string) error {
-	if len(groups) < 2 {
-		return say.Errorf("a partition has two groups of nodes or more, not %d", "网络分区至少要有两组节点，现在是 %d 组", len(groups))
-	}
-	all := slices.Concat(groups...)
-	for i, name := range all {
-		if name == "" {
-			return say.Errorf("a node has no name", "有个节点没有名字")
-		}
-		if slices.Contains(all[:i], name) {
-			return say.Errorf("%q is named twice", "%q 写了两次", name)
-		}
-	}
-	return nil
-}
-
-func readHeal(args []string) (action, error) {
+func parseHeal(args []string) (action, error) {
 	switch len(args) {
 	case 0:
-		return done(func(_ context.Context, l *Lab) error { return l.Heal() }), nil
+		return replyOK(func(_ context.Context, l *Lab) error { return l.Heal() }), nil
 	case 2:
-		return done(func(_ context.Context, l *Lab) error { return l.HealLink(args[0], args[1]) }), nil
+		return replyOK(func(_ context.Context, l *Lab) error { return l.HealLink(args[0], args[1]) }), nil
 	}
 	return nil, say.Errorf("want the two ends of a link, or nothing for all links", "需要链路的两端；不写则针对所有链路")
 }
 
-func readWrite(args []string) (action, error) {
+func parseWrite(args []string) (action, error) {
 	if len(args) != 2 {
 		return nil, say.Errorf("want a node and a number of bytes", "需要一个节点和字节数")
 	}
@@ -210,7 +192,7 @@ func readWrite(args []string) (action, error) {
 	if err != nil || size < 1 {
 		return nil, say.Errorf("%q is no number of bytes", "%q 不是字节数", args[1])
 	}
-	return done(func(ctx context.Context, l *Lab) error {
+	return replyOK(func(ctx context.Context, l *Lab) error {
 		n, err := l.FindNode(ctx, args[0])
 		if err != nil {
 			return err
@@ -219,23 +201,23 @@ func readWrite(args []string) (action, error) {
 	}), nil
 }
 
-func readLoad(args []string) (action, error) {
+func parseLoad(args []string) (action, error) {
 	if len(args) != 2 {
 		return nil, say.Errorf("want %s, %s or %s, and how often a second", "需要 %s、%s 或 %s，以及每秒多少次", LoadWrites, LoadReads, LoadMessages)
 	}
 	kind, perSecond, err := LoadKind(args[0]), 0, error(nil)
 	if perSecond, err = strconv.Atoi(args[1]); err == nil {
-		err = checkLoad(kind, perSecond)
+		err = load.Check(kind, perSecond)
 	}
-	return done(func(_ context.Context, l *Lab) error { return l.Load(kind, perSecond) }), err
+	return replyOK(func(_ context.Context, l *Lab) error { return l.Load(kind, perSecond) }), err
 }
 
-// readPlan parses "plan", which shows the cluster that would be made of the lab's nodes, or of one node on each of the hosts named.
-func readPlan(args []string) (action, error) {
+// parsePlan parses "plan", which shows the cluster that would be made of the lab's nodes, or of one node on each of the hosts named.
+func parsePlan(args []string) (action, error) {
 	if len(args) == 0 {
 		return nil, say.Errorf("want a number of replicas for each master", "需要每个主节点的从节点数")
 	}
-	replicas, err := readReplicas(args[0])
+	replicas, err := parseReplicas(args[0])
 	return func(_ context.Context, l *Lab) (string, error) {
 		nodes := l.Topology()
 		if hosts := args[1:]; len(hosts) > 0 {
@@ -250,7 +232,7 @@ func readPlan(args []string) (action, error) {
 	}, err
 }
 
-func readReplicas(word string) (int, error) {
+func parseReplicas(word string) (int, error) {
 	n, err := strconv.Atoi(word)
 	if err != nil || n < 0 {
 		return 0, say.Errorf("%q is no number of replicas", "%q 不是从节点数", word)
@@ -258,15 +240,15 @@ func readReplicas(word string) (int, error) {
 	return n, nil
 }
 
-// readCreate parses "create", which makes a cluster of nodes that don't know each other yet: as in the topology, or as "plan" shows it
+// parseCreate parses "create", which makes a cluster of nodes that don't know each other yet: as in the topology, or as "plan" shows it
 // for the given number of replicas.
-func readCreate(args []string) (action, error) {
+func parseCreate(args []string) (action, error) {
 	switch len(args) {
 	case 0:
-		return done(func(ctx context.Context, l *Lab) error { return l.CreateCluster(ctx) }), nil
+		return replyOK(func(ctx context.Context, l *Lab) error { return l.CreateCluster(ctx) }), nil
 	case 1:
-		replicas, err := readReplicas(args[0])
-		return done(func(ctx context.Context, l *Lab) error {
+		replicas, err := parseReplicas(args[0])
+		return replyOK(func(ctx context.Context, l *Lab) error {
 			plan, err := l.Topology().Planned(replicas)
 			if err != nil {
 				return err
@@ -277,12 +259,12 @@ func readCreate(args []string) (action, error) {
 	return nil, say.Errorf("want a number of replicas for each master, or nothing", "需要每个主节点的从节点数，也可以不写")
 }
 
-// readReshard parses "reshard 1000 node-1 node-2", which may end in "over 15s" for a move that is slow enough to watch.
-func readReshard(args []string) (action, error) {
+// parseReshard parses "reshard 1000 node-1 node-2", which may end in "over 15s" for a move that is slow enough to watch.
+func parseReshard(args []string) (action, error) {
 	var over time.Duration
 	if len(args) == 5 && args[3] == "over" {
 		var err error
-		if over, err = readDuration(args[4]); err != nil {
+		if over, err = parseDuration(args[4]); err != nil {
 			return nil, err
 		}
 		if over < 0 {
@@ -298,8 +280,8 @@ func readReshard(args []string) (action, error) {
 	if err != nil || count < 1 || count > SlotCount {
 		return nil, say.Errorf("%q is no number of slots", "%q 不是槽的数量", args[0])
 	}
-	return done(func(ctx context.Context, l *Lab) error {
-		nodes, err := l.ends(args[1:]...)
+	return replyOK(func(ctx context.Context, l *Lab) error {
+		nodes, err := l.resolveEnds(args[1:]...)
 		if err != nil {
 			return err
 		}
@@ -308,15 +290,15 @@ func readReshard(args []string) (action, error) {
 	}), nil
 }
 
-func readWait(args []string) (action, error) {
+func parseWait(args []string) (action, error) {
 	if len(args) != 1 {
 		return nil, say.Errorf("want a duration", "需要一个时长")
 	}
-	d, err := readDuration(args[0])
-	return done(func(ctx context.Context, l *Lab) error { return l.Clock().Sleep(ctx, d) }), err
+	d, err := parseDuration(args[0])
+	return replyOK(func(ctx context.Context, l *Lab) error { return l.Clock().Sleep(ctx, d) }), err
 }
 
-func readDuration(word string) (time.Duration, error) {
+func parseDuration(word string) (time.Duration, error) {
 	d, err := time.ParseDuration(word)
 	if err != nil {
 		return 0, say.Errorf("%q is no duration like 500ms or 2s", "%q 不是时长；例如 500ms 或 2s", word)
@@ -324,34 +306,120 @@ func readDuration(word string) (time.Duration, error) {
 	return d, nil
 }
 
-func readHelp(args []string) (action, error) {
+func parseHelp(args []string) (action, error) {
 	if len(args) > 0 {
 		return nil, say.Errorf("it takes nothing", "它没有参数")
 	}
 	return func(context.Context, *Lab) (string, error) { return strings.Join(Usage(), "\n"), nil }, nil
 }
 
-// FillerKey is the key that [Node.WriteBytes] writes.
-const FillerKey = "lab:filler"
-
-// fillerChunk is the largest size on the wire, in bytes, of one command that WriteBytes sends.
-const fillerChunk = 1024
-
-// WriteBytes makes a master's replication stream grow by the given number of bytes, with SET commands for a single key. It leaves out a
-// remainder that is too small for a command.
-func (n *Node) WriteBytes(ctx context.Context, bytes int) error {
-	size := func(value string) int { return len(resp.AppendCommand(nil, "SET", FillerKey, value)) }
-	smallest := size("")
-	for left := bytes; left > smallest; {
-		want := min(left, fillerChunk)
-		value := strings.Repeat("x", want-smallest)
-		if over := size(value) - want; over > 0 { // the value's length takes digits of its own
-			value = value[:max(0, len(value)-over)]
-		}
-		if err := n.Do(ctx, "SET", FillerKey, value).Err(); err != nil {
-			return say.Errorf("write to %s: %w", "写入 %s：%w", n.ID(), err)
-		}
-		left -= size(value)
+func parseSlowDisk(args []string) (action, error) {
+	if len(args) != 2 {
+		return nil, say.Errorf("want a node and a duration", "需要一个节点和一个时长")
 	}
-	return nil
+	d, err := parseDuration(args[1])
+	return replyOK(func(ctx context.Context, l *Lab) error {
+		n, err := l.FindNode(ctx, args[0])
+		if err != nil {
+			return err
+		}
+		return n.SlowDisk(d)
+	}), err
+}
+
+// parseLoseReply parses "lose-reply": the node carries out the next command with a key, or the next one with the given name, and closes the connection
+// instead of replying.
+func parseLoseReply(args []string) (action, error) {
+	a := Answer{Key: "*", Cut: true, Times: 1}
+	switch len(args) {
+	case 1:
+	case 2:
+		a.To, a.Key = args[1], ""
+	default:
+		return nil, say.Errorf("want a node, and a command if only that is meant", "需要一个节点；只针对某个命令时，再加上命令名")
+	}
+	return replyOK(func(_ context.Context, l *Lab) error { return l.Answer(args[0], a) }), nil
+}
+
+func parseAdvance(args []string) (action, error) {
+	if len(args) != 1 {
+		return nil, say.Errorf("want a duration", "需要一个时长")
+	}
+	d, err := parseDuration(args[0])
+	return replyOK(func(_ context.Context, l *Lab) error { return l.Advance(d) }), err
+}
+
+// notePlan records an event for a plan that somebody asked for, or for its refusal. Lessons check these events.
+func (l *Lab) notePlan(plan Topology, err error) {
+	if err != nil {
+		l.note("", EventPlan, say.Textf("no plan: %s", "无法规划：%s", err), map[string]string{"refused": err.Error()})
+		return
+	}
+	var masters []string
+	for _, s := range plan.Nodes {
+		if len(s.Slots) > 0 {
+			masters = append(masters, s.ID)
+		}
+	}
+	beside := strings.Join(plan.Beside(), " ")
+	l.note("", EventPlan, say.Textf("a plan with %d masters", "有 %d 个主节点的方案", len(masters)),
+		map[string]string{"masters": strings.Join(masters, " "), "beside": beside})
+}
+
+// onSlot returns a verb that does something to one slot.
+func onSlot(name, what string, f func(ctx context.Context, l *Lab, slot int, arg string) error) verb {
+	return verb{name, "SLOT " + what, func(args []string) (action, error) {
+		if len(args) != 2 {
+			return nil, say.Errorf("want two words", "需要两个参数")
+		}
+		slot, err := strconv.Atoi(args[0])
+		if err != nil || slot < 0 || slot >= SlotCount {
+			return nil, say.Errorf("%q is no slot", "%q 不是槽的编号", args[0])
+		}
+		return replyOK(func(ctx context.Context, l *Lab) error { return f(ctx, l, slot, args[1]) }), nil
+	}}
+}
+
+// openSlot begins to move a slot to another master.
+func openSlot(ctx context.Context, l *Lab, slot int, to string) error {
+	n, err := l.FindNode(ctx, to)
+	if err != nil {
+		return err
+	}
+	_, err = l.OpenSlot(ctx, slot, n.ID())
+	return err
+}
+
+// moveKeys moves some keys of an open slot.
+func moveKeys(ctx context.Context, l *Lab, slot int, text string) error {
+	count, err := strconv.Atoi(text)
+	if err != nil || count < 1 {
+		return say.Errorf("%q is no number of keys", "%q 不是键的数量", text)
+	}
+	m, err := l.FindMove(ctx, slot)
+	if err != nil {
+		return err
+	}
+	moved, err := m.Keys(ctx, count)
+	if err == nil && moved == 0 {
+		err = say.Errorf("slot %d has no key left at %s", "槽 %d 在 %s 上已没有键", slot, m.From.ID())
+	}
+	return err
+}
+
+// closeSlot ends the move of an open slot at one of its two masters: that one gets all the keys, and then the slot.
+func closeSlot(ctx context.Context, l *Lab, slot int, at string) error {
+	m, err := l.FindMove(ctx, slot)
+	if err != nil {
+		return err
+	}
+	switch at {
+	case m.To.ID():
+		_, err = m.Finish(ctx)
+	case m.From.ID():
+		err = m.Undo(ctx)
+	default:
+		err = say.Errorf("slot %d can be closed at %s or %s", "槽 %d 只能在 %s 或 %s 上结束迁移", slot, m.From.ID(), m.To.ID())
+	}
+	return err
 }

@@ -88,7 +88,7 @@ func TestPlanThenCreate(t *testing.T) {
 			"plan 1 a a b b c":   "refused: 5 nodes",
 			"help":               "\nplan REPLICAS [HOST ...]\n",
 		} {
-			if got, err := l.Type(t.Context(), line); err != nil || !strings.Contains(got, want) {
+			if got, err := l.Exec(t.Context(), line); err != nil || !strings.Contains(got, want) {
 				t.Errorf("%s: got %q, %v; want %q", line, got, err, want)
 			}
 		}

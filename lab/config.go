@@ -5,24 +5,19 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
+	"redislab/lab/internal/certs"
 	"redislab/lab/say"
 	"redislab/node/files"
 	"redislab/node/resp"
 )
 
-const (
-	configName   = "redis.conf"
-	logName      = "redis.log"
-	sentinelConf = "sentinel.conf"
-	sentinelLog  = "sentinel.log"
-)
-
-// configure writes the node's configuration file. Later starts use the file as the node left it (CONFIG REWRITE).
-func (n *Node) configure() error {
+// writeConfig writes the node's configuration file. Later starts use the file as the node left it (CONFIG REWRITE).
+func (n *Node) writeConfig() error {
 	path := n.ConfigFile()
-	if _, err := os.Stat(path); err == nil && !n.lab.ownDir {
+	if _, err := os.Stat(path); err == nil && !n.lab.tempDir {
 		// A kept folder is the node's disk, and its data stays. But the configuration must be written again, since addresses may have
 		// changed.
 		if err := files.Remove(path); err != nil {
@@ -33,8 +28,10 @@ func (n *Node) configure() error {
 	if err != nil {
 		return err
 	}
-	if err := n.copyCertificates(); err != nil {
-		return say.Errorf("node %s: copying its certificate: %w", "%s：复制证书：%w", n.spec.ID, err)
+	if n.lab.tls != nil {
+		if err := certs.Copy(n.lab.dir, n.dir); err != nil {
+			return say.Errorf("node %s: copying its certificate: %w", "%s：复制证书：%w", n.spec.ID, err)
+		}
 	}
 	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
 		return say.Errorf("node %s: writing its configuration file: %w", "%s：写配置文件：%w", n.spec.ID, err)
@@ -53,7 +50,7 @@ func (n *Node) configText() (string, error) {
 	if n.lab.tls == nil {
 		line("port", port)
 	} else {
-		securedText(port, line)
+		certs.WriteDirectives(port, line)
 	}
 	for _, d := range n.place.Directives {
 		line(d.Name, d.Value)
@@ -101,18 +98,70 @@ func quote(s string) string {
 	return resp.Quote(s)
 }
 
-// ConfigFile returns the path of the node's configuration file.
-func (n *Node) ConfigFile() string {
-	if n.spec.Sentinel {
-		return filepath.Join(n.Dir(), sentinelConf)
+// writeDirectives writes the node's own directives, except those that a real server doesn't know and doesn't need.
+func (n *Node) writeDirectives(b *strings.Builder) {
+	c := n.lab.backend.Capabilities()
+	for _, d := range n.spec.Directives {
+		if !c.Omits(d) {
+			fmt.Fprintf(b, "%s %s\n", d.Name, d.Value)
+		}
 	}
-	return filepath.Join(n.Dir(), configName)
 }
 
-// LogFile returns the path of the node's log.
-func (n *Node) LogFile() string {
-	if n.spec.Sentinel {
-		return filepath.Join(n.Dir(), sentinelLog)
+// sentinelText adds the lines that only a sentinel's configuration file has, and returns the whole text.
+func (n *Node) sentinelText(b *strings.Builder) (string, error) {
+	if n.place.Announce != "" {
+		fmt.Fprintf(b, "sentinel announce-ip %s\n", n.place.Announce)
 	}
-	return filepath.Join(n.Dir(), logName)
+	n.writeDirectives(b)
+	for _, w := range n.spec.Watches {
+		host, port, err := net.SplitHostPort(n.lab.MustNode(w.Master).Addr())
+		if err != nil {
+			return "", say.Errorf("node %s: address of the master it watches: %w", "%s：它监控的主节点的地址：%w", n.spec.ID, err)
+		}
+		fmt.Fprintf(b, "sentinel monitor %s %s %s %d\n", w.Name, host, port, w.Quorum)
+		for _, d := range w.Settings {
+			fmt.Fprintf(b, "sentinel %s %s %s\n", d.Name, w.Name, d.Value)
+		}
+	}
+	for _, line := range n.knownLines {
+		fmt.Fprintf(b, "sentinel %s\n", line)
+	}
+	return b.String(), nil
+}
+
+// introduceSentinels tells the topology's sentinels what they would find out within seconds: the replicas of their masters, and each other. It
+// leaves out nodes that are to be Alone, or that have a name of their own in the network: sentinels discover these themselves.
+func (l *Lab) introduceSentinels() {
+	for _, n := range l.Sentinels() {
+		if n.isSelfAnnounced() {
+			continue
+		}
+		n.knownLines = []string{"myid " + l.identity(n.spec.ID)}
+		for _, w := range n.spec.Watches {
+			for _, o := range l.Nodes() {
+				host, port, err := net.SplitHostPort(o.Addr())
+				if err != nil || o == n || o.isSelfAnnounced() {
+					continue
+				}
+				switch {
+				case o.spec.Follows == w.Master:
+					n.knownLines = append(n.knownLines, fmt.Sprintf("known-replica %s %s %s", w.Name, host, port))
+				case slices.ContainsFunc(o.spec.Watches, func(x Watch) bool { return x.Name == w.Name && x.Master == w.Master }):
+					n.knownLines = append(n.knownLines, fmt.Sprintf("known-sentinel %s %s %s %s", w.Name, host, port, l.identity(o.spec.ID)))
+				}
+			}
+		}
+	}
+}
+
+// isSelfAnnounced reports whether the lab must not tell others about the node: it is to be Alone, or others know it by a name that the topology
+// doesn't show.
+func (n *Node) isSelfAnnounced() bool {
+	for _, d := range n.spec.Directives {
+		if line := strings.ToLower(d.Name + " " + d.Value); strings.Contains(line, "announce-") || strings.Contains(line, "sentinel myid") {
+			return true
+		}
+	}
+	return n.spec.Alone
 }

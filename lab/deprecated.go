@@ -1,5 +1,7 @@
 package lab
 
+import "context"
+
 // Suffering is the former name of LoadStatus.
 //
 // Deprecated: use LoadStatus.
@@ -14,3 +16,25 @@ type Named = ClaimedMaster
 //
 // Deprecated: use TypedLine.
 type Typed = TypedLine
+
+// Type runs a command and returns its answer.
+//
+// Deprecated: use [Lab.Exec].
+func (l *Lab) Type(ctx context.Context, line string) (answer string, err error) {
+	return l.Exec(ctx, line)
+}
+
+// Typed records a command for [Lab.Scenario].
+//
+// Deprecated: use [Lab.Record].
+func (l *Lab) Typed(node, line string) { l.Record(node, line) }
+
+// WaitMet waits until the nodes of the cluster know each other.
+//
+// Deprecated: use [Lab.WaitClusterConnected].
+func (l *Lab) WaitMet(ctx context.Context) error { return l.WaitClusterConnected(ctx) }
+
+// Observe returns a new observer.
+//
+// Deprecated: use [Lab.NewObserver], or [Lab.NamedClient] if you only need a client.
+func (l *Lab) Observe(end ...string) *Observer { return l.NewObserver(end...) }

@@ -19,7 +19,7 @@ type boundary struct {
 	from   []string // packages; "x/..." includes everything below x
 	except []string
 	never  []string
-	but    []string // exceptions from never
+	allow  []string // exceptions to never
 	tests  bool     // it also holds for test files
 	reason string
 }
@@ -37,17 +37,21 @@ func boundaries() []boundary {
 			reason: "a node is a server of its own: it knows nothing of labs and lessons"},
 		{from: []string{"lab/..."}, never: []string{"exercises/...", "tui/..."}, tests: true,
 			reason: "the lab serves anybody's go test, not only our lessons"},
-		{from: []string{"lab/..."}, except: []string{"lab/inproc"}, never: []string{"node/..."}, but: wire,
+		{from: []string{"lab/..."}, except: []string{"lab/inproc"}, never: []string{"node/..."}, allow: wire,
 			reason: "only the in-process backend knows our own node: the others run any Redis"},
 		{from: []string{"lab"}, never: backends,
 			reason: "a lab takes a backend as an argument"},
-		{from: []string{"exercises/..."}, never: append([]string{"node/...", "tui/..."}, backends...), but: wire,
+		{from: []string{"lab/view"}, never: []string{"lab", "lab/backend", "lab/clock", "lab/netfault", "lab/internal/...", "net", "net/...", "crypto/tls", "os", "os/...", goRedis + "/..."},
+			reason: "a view is plain data and pure functions, so it also describes deployments that no lab runs"},
+		{from: []string{"lab/backend", "lab/internal/..."}, never: []string{"lab"},
+			reason: "the contract and the machinery are below the lab, and declare what they need from it"},
+		{from: []string{"exercises/..."}, never: append([]string{"node/...", "tui/..."}, backends...), allow: wire,
 			reason: "a lesson runs on every backend alike and without a terminal"},
 		{from: []string{"tui/..."}, except: program, never: backends,
 			reason: "only the program itself names backends"},
 		{from: []string{"tui/..."}, except: program, never: []string{"node", "node/data", "node/store", "node/command"},
 			reason: "the terminal program sees nodes as any client does"},
-		{from: []string{"docker/..."}, never: []string{"node/...", "exercises/...", "tui/..."}, but: wire,
+		{from: []string{"docker/..."}, never: []string{"node/...", "exercises/...", "tui/..."}, allow: wire,
 			reason: "containers are a backend like the others"},
 		{from: []string{"node/resp", "node/rdb", "node/aof"}, never: []string{"node", "node/command", "node/config", "node/data", "node/pubsub", "node/repl", "node/store"},
 			reason: "a codec imports nothing of the module but codecs"},
@@ -77,7 +81,7 @@ func boundaries() []boundary {
 // untimed returns the packages that must take the time as an argument.
 func untimed() []string {
 	return []string{"node/resp", "node/rdb", "node/aof", "node/repl", "node/pubsub", "node/tracking", "node/store", "node/stream", "node/sentinel", "node/cluster", "node/slot", "node/sim", "node/command",
-		"node/config", "node/data", "node/acl"}
+		"node/config", "node/data", "node/acl", "lab/view", "lab/netfault/rule"}
 }
 
 func TestBoundaries(t *testing.T) {
@@ -100,9 +104,9 @@ func importsRunOneWay(t *testing.T, m modulePackages) {
 			slices.Sort(imports)
 			imports = slices.Compact(imports)
 			for _, imp := range imports {
-				if way := m.reach(imp, b.never, b.but, map[string]bool{}); way != nil {
-					t.Errorf("%s must not import %s (%s): %s", name, way[len(way)-1], b.reason,
-						strings.Join(append([]string{name}, way...), " → "))
+				if chain := m.reach(imp, b.never, b.allow, map[string]bool{}); chain != nil {
+					t.Errorf("%s must not import %s (%s): %s", name, chain[len(chain)-1], b.reason,
+						strings.Join(append([]string{name}, chain...), " → "))
 				}
 			}
 		}
@@ -145,14 +149,14 @@ func noHiddenState(t *testing.T, m modulePackages) {
 	}
 }
 
-func TestWaysAreFound(t *testing.T) {
+func TestImportChainsAreFound(t *testing.T) {
 	m := modulePackages{
 		"a": {imports: []string{"b"}}, "b": {imports: []string{"c/d", "os"}}, "c/d": {}, "e": {},
 	}
 	for _, c := range []struct {
 		from  string
 		never []string
-		but   []string
+		allow []string
 		want  string
 	}{
 		{"a", []string{"c/..."}, nil, "a b c/d"},
@@ -161,8 +165,8 @@ func TestWaysAreFound(t *testing.T) {
 		{"a", []string{"c"}, nil, ""},
 		{"e", []string{"e"}, nil, "e"},
 	} {
-		if got := strings.Join(m.reach(c.from, c.never, c.but, map[string]bool{}), " "); got != c.want {
-			t.Errorf("way from %s to %v: %q, want %q", c.from, c.never, got, c.want)
+		if got := strings.Join(m.reach(c.from, c.never, c.allow, map[string]bool{}), " "); got != c.want {
+			t.Errorf("import chain from %s to %v: %q, want %q", c.from, c.never, got, c.want)
 		}
 	}
 }
@@ -185,10 +189,10 @@ func (m modulePackages) names() []string {
 	return names
 }
 
-// reach returns a chain of imports from imp to a package that is in never but not in but; nil when there is none. It ignores what
+// reach returns a chain of imports from imp to a package that is in never but not in allow; nil when there is none. It ignores what
 // packages outside of the module import.
-func (m modulePackages) reach(imp string, never, but []string, seen map[string]bool) []string {
-	if matches(never, imp) && !matches(but, imp) {
+func (m modulePackages) reach(imp string, never, allow []string, seen map[string]bool) []string {
+	if matches(never, imp) && !matches(allow, imp) {
 		return []string{imp}
 	}
 	p := m[imp]
@@ -197,8 +201,8 @@ func (m modulePackages) reach(imp string, never, but []string, seen map[string]b
 	}
 	seen[imp] = true
 	for _, next := range p.imports {
-		if way := m.reach(next, never, but, seen); way != nil {
-			return append([]string{imp}, way...)
+		if chain := m.reach(next, never, allow, seen); chain != nil {
+			return append([]string{imp}, chain...)
 		}
 	}
 	return nil

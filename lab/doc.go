@@ -37,14 +37,14 @@
 //
 // # Clients
 //
-// The lab closes the clients that it makes ([Node.Client], [Lab.FailoverClient], those of [Lab.Observe]). Except for cluster clients,
+// The lab closes the clients that it makes ([Node.Client], [Lab.FailoverClient], those of [Lab.NewObserver]). Except for cluster clients,
 // they don't retry, so that a test sees each answer. A program under test brings its own client. Any client that dials [Node.Addr] works
 // on loopback TCP. A client made from [Node.ClientOptions] or [Lab.FailoverOptions], or with [Lab.Dialer], works everywhere, simulated
 // time included.
 //
 // For faults that affect only some clients, give these clients a name that begins with "client-":
 //
-//	near, far := l.Observe("client-near").Client(master), l.Observe("client-far").Client(master)
+//	near, far := l.NewObserver("client-near").Client(master), l.NewObserver("client-far").Client(master)
 //	l.Partition([]string{"client-near", "node-1"}, []string{"client-far", "node-2", "node-3"})
 //
 // A program's own client gets such a name from its Dialer: l.Dialer("client-near"). A go-redis client that asks sentinels keeps using the

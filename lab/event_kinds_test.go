@@ -15,18 +15,18 @@ import (
 type kind struct {
 	value  string
 	fields string // the text after that word
-	told   bool
+	used   bool
 	has    map[string]bool // fields with which such events are published
 }
 
 // Each kind of event has a constant, each constant is used, and the comment on its line names the fields that the event carries.
 func TestKindsOfEventsAreListedOnce(t *testing.T) {
 	kinds := map[string]*kind{} // by the constant's name, as other packages write it
-	for _, file := range []string{"event.go", "../node/event/event.go"} {
+	for _, file := range []string{"view/event.go", "../node/event/event.go"} {
 		readKinds(t, file, kinds)
 	}
 	if len(kinds) < 25 {
-		t.Fatalf("%d kinds", len(kinds))
+		t.Fatalf("found %d kinds, want at least 25", len(kinds))
 	}
 	m := readModule(t)
 	for _, name := range m.names() {
@@ -42,14 +42,14 @@ func TestKindsOfEventsAreListedOnce(t *testing.T) {
 		}
 	}
 	for name, k := range kinds {
-		if !k.told {
-			t.Errorf("%s is never told", name)
+		if !k.used {
+			t.Errorf("%s is never used", name)
 		}
 		for _, field := range strings.Fields(strings.NewReplacer(",", " ", ":", " ", ".", " ").Replace(k.fields)) {
 			delete(k.has, field)
 		}
 		for field := range k.has {
-			t.Errorf("%s is told with the field %q, which its line does not name", name, field)
+			t.Errorf("%s is published with the field %q, which its line does not name", name, field)
 		}
 	}
 }
@@ -100,7 +100,7 @@ func useKind(t *testing.T, kinds map[string]*kind, fset *token.FileSet, n ast.No
 		}
 	case *ast.Ident, *ast.SelectorExpr:
 		if k := kinds[nameOf(n.(ast.Expr))]; k != nil {
-			k.told = true
+			k.used = true
 		}
 	case *ast.CallExpr:
 		i := slices.IndexFunc(n.Args, func(a ast.Expr) bool { return kinds[nameOf(a)] != nil })
@@ -121,13 +121,13 @@ func useKind(t *testing.T, kinds map[string]*kind, fset *token.FileSet, n ast.No
 	}
 }
 
-// nameOf returns a constant's name as other packages write it, but without "lab.".
+// nameOf returns a constant's name as other packages write it, but without "lab." or "view.".
 func nameOf(n ast.Expr) string {
 	switch n := n.(type) {
 	case *ast.Ident:
 		return n.Name
 	case *ast.SelectorExpr:
-		if x, ok := n.X.(*ast.Ident); ok && x.Name != "lab" {
+		if x, ok := n.X.(*ast.Ident); ok && x.Name != "lab" && x.Name != "view" {
 			return x.Name + "." + n.Sel.Name
 		}
 		return n.Sel.Name

@@ -70,7 +70,7 @@ func ExampleLab_Observe() {
 	l := start(lab.OneToOne())
 	defer l.Close()
 
-	o := l.Observe()
+	o := l.NewObserver()
 	c := o.Client(l.MustNode("node-2"))
 	c.Get(ctx, "k")
 	c.Set(ctx, "k", 1, 0)

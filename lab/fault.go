@@ -1,7 +1,6 @@
 package lab
 
 import (
-	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -19,27 +18,27 @@ import (
 // What was sent over a cut link arrives after Heal, as with TCP, even if its sender was killed meanwhile. So if a write must be lost with
 // its master, keep the cut until there is another master.
 func (l *Lab) Cut(a, b string, classes ...Class) error {
-	return l.heed(l.apply(Fault{Kind: netfault.Cut, From: a, To: b}, classes))
+	return l.failIfIgnored(l.apply(Fault{Kind: netfault.Cut, From: a, To: b}, classes))
 }
 
 // CutOneWay stops what from sends to to. The other direction keeps working.
 func (l *Lab) CutOneWay(from, to string, classes ...Class) error {
-	return l.heed(l.apply(Fault{Kind: netfault.Cut, From: from, To: to, OneWay: true}, classes))
+	return l.failIfIgnored(l.apply(Fault{Kind: netfault.Cut, From: from, To: to, OneWay: true}, classes))
 }
 
 // Isolate cuts a node off from every other node. Clients still reach it, unless you also call Cut(id, lab.ClientEnd).
 func (l *Lab) Isolate(id string, classes ...Class) error {
-	return l.heed(l.apply(Fault{Kind: netfault.Cut, From: id, To: netfault.AnyNode}, classes))
+	return l.failIfIgnored(l.apply(Fault{Kind: netfault.Cut, From: id, To: netfault.AnyNode}, classes))
 }
 
 // Partition cuts every link between nodes of different groups. Nodes that are in no group keep all their links.
-func (l *Lab) Partition(groups ...[]string) error { return l.heed(l.partition(groups)) }
+func (l *Lab) Partition(groups ...[]string) error { return l.failIfIgnored(l.partition(groups)) }
 
 func (l *Lab) partition(groups [][]string) error {
 	sides := make([][]string, len(groups))
 	for i, g := range groups {
 		var err error
-		if sides[i], err = l.ends(g...); err != nil {
+		if sides[i], err = l.resolveEnds(g...); err != nil {
 			return say.Errorf("partition: %w", "网络分区：%w", err)
 		}
 	}
@@ -73,26 +72,26 @@ func partitionText(sides [][]string) string {
 // Delay makes every byte between two ends arrive later by d, in each direction. So a round trip takes 2d longer, and a new connection
 // that begins with a greeting 4d. d is at most an hour.
 func (l *Lab) Delay(a, b string, d time.Duration, classes ...Class) error {
-	return l.heed(l.apply(Fault{Kind: netfault.Delay, From: a, To: b, Delay: d}, classes))
+	return l.failIfIgnored(l.apply(Fault{Kind: netfault.Delay, From: a, To: b, Delay: d}, classes))
 }
 
 // Drop loses each packet between two ends with probability p, above 0 and at most 1. Since TCP sends lost packets again after 200 ms, 400
 // ms …, the ends notice stalls, and a reset when a packet is lost too often.
 func (l *Lab) Drop(a, b string, p float64, classes ...Class) error {
-	return l.heed(l.apply(Fault{Kind: netfault.Drop, From: a, To: b, Probability: p}, classes))
+	return l.failIfIgnored(l.apply(Fault{Kind: netfault.Drop, From: a, To: b, Probability: p}, classes))
 }
 
 // Apply adds a fault, for example one that netfault.ParseRule has read from text. [Lab.Do] takes the text itself.
-func (l *Lab) Apply(f Fault) error { return l.heed(l.apply(f, nil)) }
+func (l *Lab) Apply(f Fault) error { return l.failIfIgnored(l.apply(f, nil)) }
 
 // Heal ends all faults, including those of [Lab.Answer].
 func (l *Lab) Heal() error {
 	plane := l.backend.Faults()
 	if plane == nil {
-		return errCannot(l.backend, CanFault)
+		return errLacks(l.backend, CanFault)
 	}
 	plane.Heal()
-	l.answers.clear()
+	l.answers.Clear()
 	l.note("", EventHealed, say.Textf("all links healed", "所有链路已恢复"), nil)
 	return nil
 }
@@ -101,9 +100,9 @@ func (l *Lab) Heal() error {
 func (l *Lab) HealLink(a, b string) error {
 	plane := l.backend.Faults()
 	if plane == nil {
-		return errCannot(l.backend, CanFault)
+		return errLacks(l.backend, CanFault)
 	}
-	ends, err := l.ends(a, b)
+	ends, err := l.resolveEnds(a, b)
 	if err != nil {
 		return say.Errorf("heal: %w", "恢复链路：%w", err)
 	}
@@ -121,17 +120,6 @@ func (l *Lab) Faults() []Fault {
 	return nil
 }
 
-// UnusedAddr returns an address where nobody listens, one for each name. The lab reserves its port until it is closed. Point a
-// replica or a client at it to see its connections refused.
-func (l *Lab) UnusedAddr(name string) (string, error) {
-	for _, part := range []any{l.backend, l.backend.Faults()} {
-		if ports, ok := part.(interface{ UnusedAddr(string) (string, error) }); ok {
-			return ports.UnusedAddr(name)
-		}
-	}
-	return "", say.Errorf("this backend cannot reserve a port: %w", "这个后端无法预留端口：%w", errors.ErrUnsupported)
-}
-
 func (l *Lab) apply(f Fault, classes []Class) error {
 	if len(classes) == 0 {
 		classes = []Class{f.Class}
@@ -146,17 +134,17 @@ func (l *Lab) apply(f Fault, classes []Class) error {
 }
 
 func (l *Lab) applyOne(f Fault) error {
-	ends, err := l.ends(f.From, f.To)
+	ends, err := l.resolveEnds(f.From, f.To)
 	if err != nil {
 		return err
 	}
 	f.From, f.To = ends[0], ends[1]
-	l.names.fault(ends...)
-	if need, ok := lacks(l.backend.Capabilities(), f); ok {
-		return errCannot(l.backend, need)
+	l.clientNames.noteFault(ends...)
+	if need, ok := missingCapability(l.backend.Capabilities(), f); ok {
+		return errLacks(l.backend, need)
 	}
-	if f.Kind == netfault.Cut && l.watch.viewed.Load() && len(l.Faults()) == 0 {
-		l.View(l.life) // islands count their writes from the last View, so take one now
+	if f.Kind == netfault.Cut && l.poller.viewed.Load() && len(l.Faults()) == 0 {
+		l.View(l.ctx) // islands count their writes from the last View, so take one now
 	}
 	if err := l.backend.Faults().Apply(f); err != nil {
 		return err
@@ -165,14 +153,14 @@ func (l *Lab) applyOne(f Fault) error {
 	return nil
 }
 
-// ends returns the ends of links that names stand for. A role stands for the node that has it now.
-func (l *Lab) ends(names ...string) ([]string, error) {
+// resolveEnds returns the ends of links that names stand for. A role stands for the node that has it now.
+func (l *Lab) resolveEnds(names ...string) ([]string, error) {
 	out := slices.Clone(names)
 	for i, name := range names {
 		if name == netfault.AnyNode || netfault.IsClient(name) {
 			continue
 		}
-		n, err := l.FindNode(l.life, name)
+		n, err := l.FindNode(l.ctx, name)
 		if err != nil {
 			return nil, say.Errorf("%w; %q stands for all nodes, %q for clients", "%w；%q 表示所有节点，%q 表示客户端", err, netfault.AnyNode, ClientEnd)
 		}
@@ -181,7 +169,7 @@ func (l *Lab) ends(names ...string) ([]string, error) {
 	return out, nil
 }
 
-func lacks(c Capabilities, f Fault) (Capability, bool) {
+func missingCapability(c Capabilities, f Fault) (Capability, bool) {
 	switch {
 	case !c.Faults:
 		return CanFault, true
@@ -191,4 +179,21 @@ func lacks(c Capabilities, f Fault) (Capability, bool) {
 		return CanDelay, true
 	}
 	return "", false
+}
+
+// checkGroups says what is wrong with the sides of a partition.
+func checkGroups(groups [][]string) error {
+	if len(groups) < 2 {
+		return say.Errorf("a partition has two groups of nodes or more, not %d", "网络分区至少要有两组节点，现在是 %d 组", len(groups))
+	}
+	all := slices.Concat(groups...)
+	for i, name := range all {
+		if name == "" {
+			return say.Errorf("a node has no name", "有个节点没有名字")
+		}
+		if slices.Contains(all[:i], name) {
+			return say.Errorf("%q is named twice", "%q 写了两次", name)
+		}
+	}
+	return nil
 }

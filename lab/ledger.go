@@ -9,6 +9,8 @@ import (
 	"sync"
 
 	"github.com/redis/go-redis/v9"
+
+	"redislab/lab/internal/goredis"
 )
 
 // Stamp identifies one write of a ledger. Later writes have higher stamps; 0 means no write.
@@ -25,30 +27,30 @@ type Stamp uint64
 //
 // It is safe for concurrent use.
 type Ledger struct {
-	mu      sync.Mutex
-	tick    uint64 // logical time: orders starts and ends of operations
-	last    Stamp
-	entries map[Stamp]*entry
-	keys    map[string]*account
-	order   []string // keys, in the order of their first use
-	stale   int
-	past    Report   // counts of writes that are no longer tracked, see keepLast
-	own     []string // the names given to Acked, in order
+	mu         sync.Mutex
+	tick       uint64 // logical time: orders starts and ends of operations
+	last       Stamp
+	entries    map[Stamp]*writeRecord
+	keys       map[string]*keyHistory
+	order      []string // keys, in the order of their first use
+	stale      int
+	untracked  Report   // counts of writes that are no longer tracked, see keepLast
+	ackedNames []string // the names given to Acked, in order
 }
 
-// entry is one write. It may take effect at any time between began and ended; ended is 0 while the end is not known.
-type entry struct {
+// writeRecord is one write. It may take effect at any time between began and ended; ended is 0 while the end is not known.
+type writeRecord struct {
 	stamp        Stamp
 	began, ended uint64
 	acked        bool
 	refused      bool // the server answered with an error, so the write has no effect
 }
 
-type account struct {
-	list     bool // written by Push
-	stamps   []Stamp
-	lost     []Stamp
-	repeated []Stamp
+type keyHistory struct {
+	list       bool // written by Push
+	stamps     []Stamp
+	lost       []Stamp
+	duplicated []Stamp
 }
 
 // Report says what has become of a ledger's writes.
@@ -66,7 +68,7 @@ type Report struct {
 }
 
 func newLedger() *Ledger {
-	return &Ledger{entries: map[Stamp]*entry{}, keys: map[string]*account{}}
+	return &Ledger{entries: map[Stamp]*writeRecord{}, keys: map[string]*keyHistory{}}
 }
 
 // Write sets key to a new stamp.
@@ -89,28 +91,23 @@ func (g *Ledger) write(key string, list bool, do func(Stamp) error) (Stamp, erro
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	var answer redis.Error
-	switch {
-	case err == nil:
-		e.acked = true
-	case errors.As(err, &answer):
-		e.refused = true
-	default:
-		return e.stamp, fmt.Errorf("ledger: writing %d to %q: %w", e.stamp, key, err)
+	e.acked, e.refused = err == nil, errors.As(err, &answer)
+	if e.acked || e.refused {
+		g.tick++
+		e.ended = g.tick
 	}
-	g.tick++
-	e.ended = g.tick
 	if err != nil {
 		return e.stamp, fmt.Errorf("ledger: writing %d to %q: %w", e.stamp, key, err)
 	}
 	return e.stamp, nil
 }
 
-func (g *Ledger) begin(key string, list bool) (*entry, error) {
+func (g *Ledger) begin(key string, list bool) (*writeRecord, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	a := g.keys[key]
 	if a == nil {
-		a = &account{list: list}
+		a = &keyHistory{list: list}
 		g.keys[key] = a
 		g.order = append(g.order, key)
 	}
@@ -119,7 +116,7 @@ func (g *Ledger) begin(key string, list bool) (*entry, error) {
 	}
 	g.last++
 	g.tick++
-	e := &entry{stamp: g.last, began: g.tick}
+	e := &writeRecord{stamp: g.last, began: g.tick}
 	g.entries[e.stamp] = e
 	a.stamps = append(a.stamps, e.stamp)
 	return e, nil
@@ -143,7 +140,7 @@ func (g *Ledger) read(ctx context.Context, c redis.Cmdable, key string) (seen St
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if stale = len(g.newer(key, seen, began)) > 0; stale {
+	if stale = len(g.missedWrites(key, seen, began)) > 0; stale {
 		g.stale++
 	}
 	return seen, stale, nil
@@ -155,7 +152,7 @@ func readStamp(ctx context.Context, c redis.Cmdable, key string, list bool) (Sta
 		get = c.LIndex(ctx, key, -1)
 	}
 	v, err := get.Result()
-	if isNil(err) {
+	if goredis.IsNil(err) {
 		return 0, nil
 	}
 	if err != nil {
@@ -168,9 +165,9 @@ func readStamp(ctx context.Context, c redis.Cmdable, key string, list bool) (Sta
 	return Stamp(n), nil
 }
 
-// newer returns the writes to key that a reader has missed if it gets the write seen: they were acknowledged before now, and began after
+// missedWrites returns the writes to key that a reader has missed if it gets the write seen: they were acknowledged before now, and began after
 // the write seen had ended. Writes that overlap may take effect in either order, so they don't count.
-func (g *Ledger) newer(key string, seen Stamp, now uint64) []Stamp {
+func (g *Ledger) missedWrites(key string, seen Stamp, now uint64) []Stamp {
 	a := g.keys[key]
 	if a == nil {
 		return nil
@@ -224,7 +221,7 @@ func (g *Ledger) verify(ctx context.Context, c redis.Cmdable, keys ...string) er
 				return fmt.Errorf("ledger: verifying %q: %w", key, err)
 			}
 			g.mu.Lock()
-			found[key] = finding{lost: g.newer(key, seen, now)}
+			found[key] = finding{lost: g.missedWrites(key, seen, now)}
 			g.mu.Unlock()
 			continue
 		}
@@ -239,7 +236,7 @@ func (g *Ledger) verify(ctx context.Context, c redis.Cmdable, keys ...string) er
 	defer g.mu.Unlock()
 	for key, f := range found {
 		a := g.keys[key]
-		a.lost, a.repeated = a.kept(f.lost), a.kept(f.repeated)
+		a.lost, a.duplicated = a.stillTracked(f.lost), a.stillTracked(f.repeated)
 	}
 	return nil
 }
@@ -268,7 +265,7 @@ func (g *Ledger) checkList(key string, values []string, now uint64) (lost, repea
 func (g *Ledger) Acked(names ...string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.own = append(g.own, names...)
+	g.ackedNames = append(g.ackedNames, names...)
 }
 
 // Missing calls there for each name that was given to Acked before this call, and returns the names of the writes that are gone.
@@ -279,7 +276,7 @@ func (g *Ledger) Acked(names ...string) {
 //	})
 func (g *Ledger) Missing(there func(name string) (bool, error)) ([]string, error) {
 	g.mu.Lock()
-	own := slices.Clone(g.own)
+	own := slices.Clone(g.ackedNames)
 	g.mu.Unlock()
 	var missing []string
 	for _, name := range own {
@@ -298,20 +295,20 @@ func (g *Ledger) Missing(there func(name string) (bool, error)) ([]string, error
 func (g *Ledger) Report() Report {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	r := g.past
+	r := g.untracked
 	r.Stale = g.stale
 	for _, e := range g.entries {
 		r.count(e)
 	}
 	for _, key := range g.order {
 		r.LostStamps = append(r.LostStamps, g.keys[key].lost...)
-		r.DuplicatedStamps = append(r.DuplicatedStamps, g.keys[key].repeated...)
+		r.DuplicatedStamps = append(r.DuplicatedStamps, g.keys[key].duplicated...)
 	}
 	r.Lost, r.Duplicated = r.Lost+len(r.LostStamps), r.Duplicated+len(r.DuplicatedStamps)
 	return r
 }
 
-func (r *Report) count(e *entry) {
+func (r *Report) count(e *writeRecord) {
 	r.Written++
 	switch {
 	case e.acked:
@@ -321,4 +318,77 @@ func (r *Report) count(e *entry) {
 	default:
 		r.Unknown++
 	}
+}
+
+// keepLast makes the ledger track only the last n writes of a key, once there are twice as many. The report still counts the others.
+// keepLast reports whether it did so: then the list at the key may be cut to about the same length. Without that, a program that writes
+// all day would spend its time on reading everything back.
+func (g *Ledger) keepLast(key string, n int) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	a := g.keys[key]
+	if len(a.stamps) < 2*n {
+		return false
+	}
+	old := a.stamps[:len(a.stamps)-n]
+	for _, s := range old {
+		g.untracked.count(g.entries[s])
+		delete(g.entries, s)
+	}
+	a.stamps = slices.Clone(a.stamps[len(old):])
+	lost, repeated := len(a.lost), len(a.duplicated)
+	a.lost, a.duplicated = a.stillTracked(a.lost), a.stillTracked(a.duplicated)
+	g.untracked.Lost += lost - len(a.lost)
+	g.untracked.Duplicated += repeated - len(a.duplicated)
+	return true
+}
+
+// stillTracked returns those of the stamps that are still tracked. It changes the slice.
+func (a *keyHistory) stillTracked(stamps []Stamp) []Stamp {
+	return slices.DeleteFunc(stamps, func(s Stamp) bool { return s < a.stamps[0] })
+}
+
+// stampGap is how many stamps a ledger that goes on from another one leaves out: the other may have used some of them since.
+const stampGap = 10_000
+
+// ledgerMoment is the state of a ledger at some moment. It is small, because entries don't change any more once they have ended.
+type ledgerMoment struct {
+	Ledger  // without entries
+	entries []*writeRecord
+}
+
+func (g *Ledger) moment() *ledgerMoment {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	m := &ledgerMoment{entries: make([]*writeRecord, 0, len(g.entries))}
+	m.tick, m.last, m.order, m.stale, m.untracked, m.ackedNames = g.tick, g.last, slices.Clone(g.order), g.stale, g.untracked, slices.Clone(g.ackedNames)
+	m.keys = cloneKeys(g.keys)
+	for _, e := range g.entries {
+		if e.ended == 0 {
+			one := *e
+			e = &one
+		}
+		m.entries = append(m.entries, e)
+	}
+	return m
+}
+
+// restore returns a ledger that begins at the moment.
+func (m *ledgerMoment) restore() *Ledger {
+	g := &Ledger{
+		tick: m.tick, last: m.last + stampGap, order: slices.Clone(m.order), stale: m.stale, untracked: m.untracked, ackedNames: slices.Clone(m.ackedNames),
+		entries: make(map[Stamp]*writeRecord, len(m.entries)), keys: cloneKeys(m.keys),
+	}
+	for _, e := range m.entries {
+		g.entries[e.stamp] = e
+	}
+	return g
+}
+
+func cloneKeys(keys map[string]*keyHistory) map[string]*keyHistory {
+	c := map[string]*keyHistory{}
+	for key, a := range keys {
+		c[key] = &keyHistory{list: a.list, stamps: slices.Clone(a.stamps), lost: slices.Clone(a.lost), duplicated: slices.Clone(a.duplicated)}
+	}
+	return c
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// shelf plays the part of the server for a ledger. The test decides what it does with a write.
-type shelf struct {
+// fakeStore plays the part of the server for a ledger. The test decides what it does with a write.
+type fakeStore struct {
 	redis.Cmdable
 	values map[string]string
 	lists  map[string][]string
@@ -20,12 +20,12 @@ type shelf struct {
 	apply  int   // … though the write takes effect so many times
 }
 
-func newShelf() *shelf {
-	return &shelf{values: map[string]string{}, lists: map[string][]string{}, apply: 1}
+func newFakeStore() *fakeStore {
+	return &fakeStore{values: map[string]string{}, lists: map[string][]string{}, apply: 1}
 }
 
 // do returns a function that carries out a write, as Ledger.write needs it.
-func (s *shelf) do(key string) func(Stamp) error {
+func (s *fakeStore) do(key string) func(Stamp) error {
 	return func(n Stamp) error {
 		for range s.apply {
 			s.values[key] = strconv.FormatUint(uint64(n), 10)
@@ -35,19 +35,19 @@ func (s *shelf) do(key string) func(Stamp) error {
 	}
 }
 
-func (s *shelf) Get(ctx context.Context, key string) *redis.StringCmd {
+func (s *fakeStore) Get(ctx context.Context, key string) *redis.StringCmd {
 	if v, ok := s.values[key]; ok {
 		return redis.NewStringResult(v, nil)
 	}
 	return redis.NewStringResult("", redis.Nil)
 }
 
-func (s *shelf) LRange(ctx context.Context, key string, _, _ int64) *redis.StringSliceCmd {
+func (s *fakeStore) LRange(ctx context.Context, key string, _, _ int64) *redis.StringSliceCmd {
 	return redis.NewStringSliceResult(s.lists[key], nil)
 }
 
 func TestLedgerCountsAnswers(t *testing.T) {
-	g, s := newLedger(), newShelf()
+	g, s := newLedger(), newFakeStore()
 	for _, c := range []struct {
 		fail  error
 		apply int
@@ -77,7 +77,7 @@ func TestLedgerFindsLostWritesOfARegister(t *testing.T) {
 		"all there": {"3", 0}, "one lost": {"2", 1}, "two lost": {"1", 2}, "key gone": {"", 3}, "unanswered one survives": {"4", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			g, s := newLedger(), newShelf()
+			g, s := newLedger(), newFakeStore()
 			for range 3 {
 				if _, err := g.write("k", false, s.do("k")); err != nil {
 					t.Fatal(err)
@@ -100,7 +100,7 @@ func TestLedgerFindsLostWritesOfARegister(t *testing.T) {
 }
 
 func TestLedgerFindsWritesOfAListAppliedTwice(t *testing.T) {
-	g, s := newLedger(), newShelf()
+	g, s := newLedger(), newFakeStore()
 	for _, times := range []int{1, 2, 0, 3} {
 		s.apply = times
 		if _, err := g.write("l", true, s.do("l")); err != nil {
@@ -118,7 +118,7 @@ func TestLedgerFindsWritesOfAListAppliedTwice(t *testing.T) {
 
 // Of a key that is written all day, the ledger tracks only the last writes, but it still counts the others.
 func TestLedgerLooksAfterTheLastWrites(t *testing.T) {
-	g, s := newLedger(), newShelf()
+	g, s := newLedger(), newFakeStore()
 	for _, times := range []int{0, 1, 1, 0, 1, 2} {
 		s.apply = times
 		if _, err := g.write("l", true, s.do("l")); err != nil {
@@ -139,7 +139,7 @@ func TestLedgerLooksAfterTheLastWrites(t *testing.T) {
 	if len(g.entries) != 3 {
 		t.Errorf("%d writes are kept", len(g.entries))
 	}
-	if missed := g.newer("l", 2, g.tick+1); len(missed) != 3 {
+	if missed := g.missedWrites("l", 2, g.tick+1); len(missed) != 3 {
 		t.Errorf("who still reads an older write has missed %v", missed)
 	}
 }
@@ -147,7 +147,7 @@ func TestLedgerLooksAfterTheLastWrites(t *testing.T) {
 // Two writes at the same time may take effect in either order, so neither is lost when the other is read.
 func TestLedgerAllowsEitherOrderOfConcurrentWrites(t *testing.T) {
 	for left, lost := range map[string]int{"1": 0, "2": 0, "": 2} {
-		g, s := newLedger(), newShelf()
+		g, s := newLedger(), newFakeStore()
 		_, err := g.write("k", false, func(Stamp) error {
 			_, err := g.write("k", false, func(Stamp) error { return nil })
 			return err
@@ -168,7 +168,7 @@ func TestLedgerAllowsEitherOrderOfConcurrentWrites(t *testing.T) {
 }
 
 func TestLedgerStaleReads(t *testing.T) {
-	g, s := newLedger(), newShelf()
+	g, s := newLedger(), newFakeStore()
 	for i, c := range []struct {
 		write bool
 		seen  string
@@ -195,7 +195,7 @@ func TestLedgerStaleReads(t *testing.T) {
 }
 
 func TestLedgerRefusesMixedUseAndForeignValues(t *testing.T) {
-	g, s := newLedger(), newShelf()
+	g, s := newLedger(), newFakeStore()
 	if _, err := g.write("k", false, s.do("k")); err != nil {
 		t.Fatal(err)
 	}

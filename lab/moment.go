@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/internal/load"
 	"redislab/lab/say"
 	"redislab/node/files"
 )
@@ -19,28 +20,28 @@ import (
 type Moment struct {
 	dir      string // of the lab that it is from; the configuration files name it
 	topology Topology
-	secret   string
+	password string
 	nodes    map[string]nodeMoment
 	faults   []Fault
-	loads    []loadMoment
+	loads    []load.State
 	ledger   *ledgerMoment
 	events   []Event
-	typed    []TypedLine
+	lines    []TypedLine
 	at       time.Time
-	since    time.Duration // since the lab's start
+	elapsed  time.Duration // since the lab's start
 	earlier  []*Moment
 }
 
 type nodeMoment struct {
-	state   NodeState
-	fault   DiskFault
-	memory  string               // as in Node
-	cluster string               // its ID there
-	refuses bool                 // it considers the cluster down, so it must not serve at once when it starts
-	tried   map[string]time.Time // as in LaunchSpec
-	missing []string             // the addresses of masters, in a cluster of all nodes, that it considers down
-	disk    map[string][]byte    // its folder
-	start   map[string][]byte    // files that take the place of those on disk while it starts
+	state          NodeState
+	fault          DiskFault
+	savedMaxMemory string               // as in Node
+	clusterID      string               // its ID there
+	clusterDown    bool                 // it considers the cluster down, so it must not serve at once when it starts
+	failoverTimes  map[string]time.Time // as in LaunchSpec
+	downAddrs      []string             // the addresses of masters, in a cluster of all nodes, that it considers down
+	disk           map[string][]byte    // its folder
+	startFiles     map[string][]byte    // files that take the place of those on disk while it starts
 }
 
 // copier is an Instance that can be copied while it runs.
@@ -51,27 +52,24 @@ type copier interface {
 }
 
 const (
-	momentsKept = 8        // how many moments a lab remembers
-	momentSize  = 16 << 20 // the most that their files may take, in bytes
-	eventsKept  = 1_000    // how many events each of them keeps
+	maxMoments      = 8        // how many moments a lab remembers
+	maxMomentBytes  = 16 << 20 // the most that their files may take, in bytes
+	maxMomentEvents = 1_000    // how many events each of them keeps
 )
-
-// From makes the lab begin at a moment of another lab, which must be closed. The lab's topology is then that of the other.
-func From(m *Moment) Option { return func(l *Lab) { l.from = m } }
 
 // Remember keeps the present state for [Lab.Moment]. It works only if the nodes run in this process and have little data.
 func (l *Lab) Remember() error {
 	if l.tls != nil {
-		return errCannot(l.backend, "moments")
+		return errLacks(l.backend, "moments")
 	}
 	l.mu.Lock()
 	loads, nodes := slices.Clone(l.loads), slices.Clone(l.nodes)
-	m := &Moment{dir: l.dir, secret: l.secret, nodes: map[string]nodeMoment{}, topology: l.topology.clone()}
+	m := &Moment{dir: l.dir, password: l.password, nodes: map[string]nodeMoment{}, topology: l.topology.clone()}
 	l.mu.Unlock()
 	m.at = l.Clock().Now()
 	m.ledger = l.ledger.moment() // first: then the nodes have all that it knows, and maybe more
 	for _, p := range loads {
-		m.loads = append(m.loads, p.moment())
+		m.loads = append(m.loads, p.State())
 	}
 	size := 0
 	for i, n := range nodes {
@@ -81,23 +79,23 @@ func (l *Lab) Remember() error {
 			return say.Errorf("node %s: copying it: %w", "%s：复制：%w", n.spec.ID, err)
 		}
 		m.nodes[n.spec.ID] = one
-		for _, files := range []map[string][]byte{one.disk, one.start} {
+		for _, files := range []map[string][]byte{one.disk, one.startFiles} {
 			for _, data := range files {
 				size += len(data)
 			}
 		}
 	}
 	m.faults, m.events = l.Faults(), l.Events()
-	m.events = slices.Clone(m.events[max(0, len(m.events)-eventsKept):])
+	m.events = slices.Clone(m.events[max(0, len(m.events)-maxMomentEvents):])
 	s := l.Scenario()
-	m.typed, m.since = s.Lines, m.at.Sub(l.typed.from)
+	m.lines, m.elapsed = s.Lines, m.at.Sub(l.recorded.start)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if last := len(l.moments) - 1; last >= 0 && len(l.moments[last].typed) == len(m.typed) {
+	if last := len(l.moments) - 1; last >= 0 && len(l.moments[last].lines) == len(m.lines) {
 		l.moments = l.moments[:last:last] // nothing was done since
 	}
 	l.moments = append(l.moments, m)
-	most := max(1, min(momentsKept, momentSize/max(1, size)))
+	most := max(1, min(maxMoments, maxMomentBytes/max(1, size)))
 	l.moments = slices.Delete(l.moments, 0, max(0, len(l.moments)-most))
 	return nil
 }
@@ -108,7 +106,7 @@ func (l *Lab) Moment(at time.Duration, lines int) *Moment {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for i, m := range slices.Backward(l.moments) {
-		if m.since <= at && len(m.typed) == lines {
+		if m.elapsed <= at && len(m.lines) == lines {
 			back := *m
 			back.earlier = slices.Clone(l.moments[:i])
 			return &back
@@ -118,27 +116,27 @@ func (l *Lab) Moment(at time.Duration, lines int) *Moment {
 }
 
 func (n *Node) moment() (m nodeMoment, err error) {
-	n.op.Lock()
-	defer n.op.Unlock()
-	m = nodeMoment{state: n.State(), cluster: n.ClusterID(), disk: map[string][]byte{}}
+	n.lifecycleMu.Lock()
+	defer n.lifecycleMu.Unlock()
+	m = nodeMoment{state: n.State(), clusterID: n.ClusterID(), disk: map[string][]byte{}}
 	n.mu.Lock()
-	m.fault, m.memory = n.disk, n.memory
+	m.fault, m.savedMaxMemory = n.disk, n.savedMaxMemory
 	n.mu.Unlock()
 	if m.state == StateUp || m.state == StatePaused {
 		c, ok := n.inst.(copier)
 		if !ok {
-			return m, errCannot(n.lab.backend, "moments")
+			return m, errLacks(n.lab.backend, "moments")
 		}
-		if m.start, err = c.Copy(momentSize); err != nil {
+		if m.startFiles, err = c.Copy(maxMomentBytes); err != nil {
 			return m, err
 		}
-		m.missing, m.refuses = considersDown(n.inst)
+		m.downAddrs, m.clusterDown = considersDown(n.inst)
 		if i, ok := n.inst.(SentinelInstance); ok {
 			v, _ := i.SentinelView()
-			m.tried = map[string]time.Time{}
+			m.failoverTimes = map[string]time.Time{}
 			for _, w := range v.Masters {
 				if !w.Cooldown.IsZero() {
-					m.tried[w.Name] = w.Cooldown.Add(-2 * w.Timeout)
+					m.failoverTimes[w.Name] = w.Cooldown.Add(-2 * w.Timeout)
 				}
 			}
 		}
@@ -149,8 +147,8 @@ func (n *Node) moment() (m nodeMoment, err error) {
 			return nil // a file may disappear at any time
 		}
 		if info, err := d.Info(); err == nil {
-			if size += info.Size(); size > momentSize {
-				return say.Errorf("its files take more than %d bytes", "文件超过 %d 字节", momentSize)
+			if size += info.Size(); size > maxMomentBytes {
+				return say.Errorf("its files take more than %d bytes", "文件超过 %d 字节", maxMomentBytes)
 			}
 		}
 		if data, err := os.ReadFile(filepath.Join(n.dir, path)); err == nil {
@@ -184,17 +182,17 @@ func considersDown(inst Instance) (missing []string, refuses bool) {
 	return missing, refuses
 }
 
-// goOn starts the lab's nodes as they were at the moment from which the lab begins.
-func (l *Lab) goOn(ctx context.Context) error {
-	m := l.from
+// restore starts the lab's nodes as they were at the moment from which the lab begins.
+func (l *Lab) restore(ctx context.Context) error {
+	m := l.origin
 	for _, s := range m.topology.Nodes {
-		n, err := l.place(ctx, s)
+		n, err := l.register(ctx, s)
 		if err != nil {
 			return err
 		}
 		was := m.nodes[s.ID]
-		n.setClusterID(was.cluster)
-		if err := n.write(was.disk, m.dir); err != nil {
+		n.setClusterID(was.clusterID)
+		if err := n.restoreFiles(was.disk, m.dir); err != nil {
 			return err
 		}
 	}
@@ -211,59 +209,61 @@ func (l *Lab) goOn(ctx context.Context) error {
 	for _, s := range order {
 		n, was := l.Node(s.ID), m.nodes[s.ID]
 		if s.Sentinel {
-			n.age, n.tried = time.Duration(sentinels)*sentinelsApart, map[string]time.Time{}
-			for name, at := range was.tried {
-				n.tried[name] = at.Add(l.Clock().Now().Sub(m.at))
+			n.age, n.failoverTimes = time.Duration(sentinels)*sentinelStagger, map[string]time.Time{}
+			for name, at := range was.failoverTimes {
+				n.failoverTimes[name] = at.Add(l.Clock().Now().Sub(m.at))
 			}
 			sentinels++
 		}
-		ended := was.start == nil
+		ended := was.startFiles == nil
 		n.mu.Lock()
 		if ended {
 			n.state = was.state
 		}
-		if ended || was.refuses {
-			n.life = 1 // so the next one is not Fresh: others may have replaced the node, or it can't reach them
+		if ended || was.clusterDown {
+			n.generation = 1 // so the next one is not Fresh: others may have replaced the node, or it can't reach them
 		}
 		n.mu.Unlock()
 		if ended {
 			continue
 		}
-		if err := n.write(was.start, m.dir); err != nil {
+		if err := n.restoreFiles(was.startFiles, m.dir); err != nil {
 			return err
 		}
 		if err := n.launch(ctx); err != nil {
 			return err
 		}
 	}
-	if err := l.settle(ctx); err != nil {
+	if err := l.finishRestore(ctx); err != nil {
 		return err
 	}
-	l.ledger = m.ledger.goOn()
+	l.ledger = m.ledger.restore()
 	now := l.Clock().Now()
-	l.typed.from, l.typed.lines = now.Add(-m.since), slices.Clone(m.typed)
+	l.recorded.start, l.recorded.lines = now.Add(-m.elapsed), slices.Clone(m.lines)
 	l.moments = slices.Clone(m.earlier)
-	l.events.restore(m.events, now.Sub(m.at))
+	l.events.Restore(m.events, now.Sub(m.at))
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	for _, was := range m.loads {
-		l.resume(was, now.Sub(m.at))
+		l.startLoad(was.Shifted(now.Sub(m.at)))
 	}
 	return nil
 }
 
-// settle waits until the nodes have loaded their data and are linked again, as far as faults allow. Then it freezes those that were
+// finishRestore waits until the nodes have loaded their data and are linked again, as far as faults allow. Then it freezes those that were
 // frozen, and gives all of them the files that they had on disk: what they saved only to start is not theirs.
-func (l *Lab) settle(ctx context.Context) error {
-	l.attach(ctx, settlePatience)
+func (l *Lab) finishRestore(ctx context.Context) error {
+	l.waitAttached(ctx, reattachTimeout)
 	for _, n := range l.Nodes() {
-		was := l.from.nodes[n.spec.ID]
+		was := l.origin.nodes[n.spec.ID]
 		n.mu.Lock()
-		n.disk, n.memory = was.fault, was.memory
+		n.disk, n.savedMaxMemory = was.fault, was.savedMaxMemory
 		n.mu.Unlock()
-		if was.start == nil {
+		if was.startFiles == nil {
 			continue
 		}
 		if !n.spec.Sentinel { // a sentinel's file changes by itself
-			for name := range was.start {
+			for name := range was.startFiles {
 				if _, had := was.disk[name]; !had {
 					if err := files.Remove(filepath.Join(n.dir, name)); err != nil {
 						return say.Errorf("node %s: restoring its files: %w", "%s：恢复文件：%w", n.spec.ID, err)
@@ -271,8 +271,8 @@ func (l *Lab) settle(ctx context.Context) error {
 				}
 			}
 			old := maps.Clone(was.disk)
-			maps.DeleteFunc(old, func(name string, _ []byte) bool { return was.start[name] == nil })
-			if err := n.write(old, l.from.dir); err != nil {
+			maps.DeleteFunc(old, func(name string, _ []byte) bool { return was.startFiles[name] == nil })
+			if err := n.restoreFiles(old, l.origin.dir); err != nil {
 				return err
 			}
 		}
@@ -282,24 +282,24 @@ func (l *Lab) settle(ctx context.Context) error {
 			}
 		}
 	}
-	return l.missAgain(ctx)
+	return l.waitSuspicions(ctx)
 }
 
-// missAgain waits until the nodes again consider the same masters down as at the moment from which the lab begins. Until then, a cluster
+// waitSuspicions waits until the nodes again consider the same masters down as at the moment from which the lab begins. Until then, a cluster
 // without a majority would take writes. The wait is as long as their timeouts, but the clock runs fast if it can.
-func (l *Lab) missAgain(ctx context.Context) error {
+func (l *Lab) waitSuspicions(ctx context.Context) error {
 	left := map[*Node][]string{}
 	for _, n := range l.Nodes() {
-		if was := l.from.nodes[n.spec.ID]; was.state == StateUp && len(was.missing) > 0 {
-			left[n] = slices.Clone(was.missing)
+		if was := l.origin.nodes[n.spec.ID]; was.state == StateUp && len(was.downAddrs) > 0 {
+			left[n] = slices.Clone(was.downAddrs)
 		}
 	}
 	if clock, ok := l.ControlClock(); ok && len(left) > 0 {
-		clock.SetSpeed(missSpeed)
+		clock.SetSpeed(suspicionSpeed)
 		defer clock.SetSpeed(1)
 	}
-	for began := l.Clock().Now(); len(left) > 0 && l.Clock().Now().Sub(began) < missPatience; {
-		if err := l.Clock().Sleep(ctx, missSpeed*time.Millisecond); err != nil {
+	for began := l.Clock().Now(); len(left) > 0 && l.Clock().Now().Sub(began) < suspicionTimeout; {
+		if err := l.Clock().Sleep(ctx, suspicionSpeed*time.Millisecond); err != nil {
 			return err
 		}
 		for n, addrs := range left {
@@ -314,15 +314,15 @@ func (l *Lab) missAgain(ctx context.Context) error {
 }
 
 const (
-	missSpeed    = 20
-	missPatience = time.Minute // a node that was believed to be down may live
+	suspicionSpeed   = 20
+	suspicionTimeout = time.Minute // a node that was believed to be down may live
 )
 
-// settlePatience is how long a lab that goes on from a moment waits for its replicas. Those that are cut off don't come.
-const settlePatience = 2 * time.Second
+// reattachTimeout is how long a lab that goes on from a moment waits for its replicas. Those that are cut off don't come.
+const reattachTimeout = 2 * time.Second
 
-// write writes files to the node's folder. Where they name the folder of the lab that they are from, they name this lab's folder then.
-func (n *Node) write(files map[string][]byte, oldDir string) error {
+// restoreFiles writes files to the node's folder. Where they name the folder of the lab that they are from, they name this lab's folder then.
+func (n *Node) restoreFiles(files map[string][]byte, oldDir string) error {
 	for name, data := range files {
 		path := filepath.Join(n.dir, name)
 		if name == configName || name == sentinelConf {

@@ -1,8 +1,9 @@
 package lab
 
 import (
-	"context"
 	"net"
+	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
@@ -10,26 +11,8 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/lab/say"
+	"redislab/node/version"
 )
-
-// NodeState says whether a node runs, as far as the lab knows.
-type NodeState string
-
-// The states of a node.
-const (
-	StateUp      NodeState = "up"
-	StatePaused  NodeState = "paused"
-	StateStopped NodeState = "stopped" // ended in an orderly way, or not started yet
-	StateKilled  NodeState = "killed"  // killed, or ended with an error
-	StatePlanned NodeState = "planned" // only in the View of a Topology
-)
-
-// In returns the state as a part of a sentence: "node-1 is killed", "node-1 已被杀死".
-func (s NodeState) In(l say.Lang) string {
-	zh := map[NodeState]string{StateUp: "正在运行", StatePaused: "已暂停", StateStopped: "已停止", StateKilled: "已被杀死", StatePlanned: "尚未启动"}
-	return say.Text{En: string(s), Zh: zh[s]}.In(l)
-}
 
 // Node is a handle on one node of a lab. It stays valid when the node ends and is started again.
 type Node struct {
@@ -38,26 +21,26 @@ type Node struct {
 	place Place
 	dir   string
 
-	op sync.Mutex // held while the node is launched, killed, stopped, paused or resumed
+	lifecycleMu sync.Mutex // held while the node is launched, killed, stopped, paused or resumed
 
-	mu     sync.Mutex
-	state  NodeState
-	inst   Instance // of the current or last life
-	asked  bool     // the lab ended this life itself
-	client *redis.Client
-	life   int
-	disk   DiskFault
-	memory string // its own maxmemory while FillMemory has replaced it; "" otherwise
+	mu             sync.Mutex
+	state          NodeState
+	inst           Instance // of the current or last life
+	endedByLab     bool     // the lab ended this life itself
+	client         *redis.Client
+	generation     int
+	disk           DiskFault
+	savedMaxMemory string // its own maxmemory while FillMemory has replaced it; "" otherwise
 
-	knows []string             // lines for a sentinel's configuration file about nodes that it knows from the start
-	age   time.Duration        // LaunchSpec.Age for its first life
-	tried map[string]time.Time // LaunchSpec.Tried, likewise
+	knownLines    []string             // lines for a sentinel's configuration file about nodes that it knows from the start
+	age           time.Duration        // LaunchSpec.Age for its first life
+	failoverTimes map[string]time.Time // LaunchSpec.Tried, likewise
 
-	inCluster string // its ID in the cluster
-	was       Member // what it last said about itself in the cluster
+	clusterID string // its ID in the cluster
+	lastSelf  Member // what it last said about itself in the cluster
 
-	probing chan struct{} // holds one value while probe is in use
-	probe   *prober
+	probeLock chan struct{} // holds one value while probe is in use
+	probe     *prober
 }
 
 // ID returns the node's name in the lab.
@@ -108,252 +91,122 @@ func (n *Node) PID() int {
 // Logs returns the last lines of the node's log, at most 500. The log covers all starts of the node.
 func (n *Node) Logs() []string { return Tail(n.LogFile(), 500) }
 
-func (n *Node) launch(ctx context.Context) error {
-	n.op.Lock()
-	defer n.op.Unlock()
-	return n.launchLocked(ctx)
-}
-
-func (n *Node) launchLocked(ctx context.Context) error {
-	if n.lab.life.Err() != nil {
-		return say.Errorf("node %s: %w", "%s：%w", n.spec.ID, ErrClosed)
-	}
-	if n.lab.Node(n.spec.ID) != n { // the lab would never end it
-		return say.Errorf("node %s: it was removed from the lab", "%s：它已移出实验环境", n.spec.ID)
-	}
-	ctx, cancel := n.lab.whileOpen(ctx)
-	defer cancel()
-	n.mu.Lock()
-	n.life++
-	life := n.life
-	n.asked = false
-	n.mu.Unlock()
-	age, tried := n.age, n.tried
-	n.age, n.tried = 0, nil
-	inst, err := n.lab.backend.Launch(ctx, LaunchSpec{
-		ID: n.spec.ID, Addr: n.place.Addr, Dir: n.dir, ConfigFile: n.ConfigFile(), LogFile: n.LogFile(),
-		Role: n.spec.Role(), ByName: n.spec.ByName, Bus: n.place.Bus, Fresh: life == 1, Age: age, Tried: tried, TLS: n.lab.tls, Observe: n.observe, Answer: n.answer, Disk: n.diskFault, Own: n.lab.handlers.find,
-	})
-	if err != nil {
-		if wrong := n.spec.refusedSetting(err, n.Logs()); wrong != nil {
-			return say.Errorf("node %s: %w", "%s：%w", n.spec.ID, wrong)
-		}
-		return say.Errorf("node %s: starting: %w%s", "%s：启动失败：%w%s", n.spec.ID, err, withLogEnd(n.Logs()))
-	}
-	n.mu.Lock()
-	n.inst, n.state = inst, StateUp
-	n.mu.Unlock()
-	n.dropClient()
-	n.lab.note(n.spec.ID, EventStarted, say.Textf("%s started on %s", "%s 已启动：%s", n.spec.ID, n.place.Addr), map[string]string{"addr": n.place.Addr})
-	n.lab.work.Go(func() { n.watchEnd(inst, life) })
-	return nil
-}
-
-// withLogEnd returns the end of a node's log, for an error about it.
-func withLogEnd(logs []string) say.Text {
-	if len(logs) == 0 {
-		return say.Text{}
-	}
-	if len(logs) > 5 {
-		logs = logs[len(logs)-5:]
-	}
-	return say.Textf("; its log ends:\n  %s", "；日志的最后几行：\n  %s", strings.Join(logs, "\n  "))
-}
-
-func (n *Node) observe(o Observation) {
-	if o.At.IsZero() {
-		o.At = n.lab.Clock().Now()
-	}
-	if o.Text == "" {
-		o.Text = o.inWords(n.spec.ID)
-	}
-	n.lab.crashes.note(n.spec.ID, o)
-	if n.spec.Cluster {
-		o = n.inClusterWords(o)
-	}
-	o = n.lab.withCondition(o)
-	n.lab.events.publish(Event{At: o.At, Node: n.spec.ID, Kind: o.Kind, Fields: o.Fields, Text: o.Text})
-}
-
-// watchEnd waits until the node ends. If the lab has not ended it, the cause is SHUTDOWN, a crash or somebody's kill, and watchEnd
-// records that.
-func (n *Node) watchEnd(inst Instance, life int) {
-	<-inst.Done()
-	n.mu.Lock()
-	mine := n.life == life && !n.asked
-	if mine {
-		n.state = StateStopped
-		if inst.Err() != nil {
-			n.state = StateKilled
-		}
-	}
-	n.mu.Unlock()
-	if !mine {
-		return
-	}
-	n.dropClient()
-	text := say.Textf("%s ended by itself", "%s 自行退出", n.spec.ID)
-	if err := inst.Err(); err != nil {
-		text = say.Textf("%s: %s", "%s：%s", text, err)
-	}
-	n.lab.note(n.spec.ID, EventExited, text, nil)
-}
-
-// running returns the node's instance, paused or not. Its error says that the node does not run.
-func (n *Node) running(doing string) (Instance, error) {
+// instance returns the node's current or last instance.
+func (n *Node) instance() Instance {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.inst == nil || n.state == StateStopped || n.state == StateKilled {
-		return nil, say.Errorf("node %s: cannot %s a node that is %s", "%s：不能执行 %s：节点%s", n.spec.ID, doing, n.state)
-	}
-	return n.inst, nil
+	return n.inst
 }
 
-// Kill ends the node at once, as SIGKILL does: nothing is flushed.
-func (n *Node) Kill() error {
-	n.op.Lock()
-	defer n.op.Unlock()
-	asked := n.lab.Clock().Now() // from now on the node is gone, though a container engine may take seconds to say so
-	if err := n.finish("kill", StateKilled, func(i Instance) error { return i.Kill() }); err != nil {
-		return err
-	}
-	n.noteEnd(asked, EventKilled)
-	return nil
+// ClusterID returns the ID that the node has in the cluster, 40 hexadecimal digits, as far as the lab knows it; "" outside of a cluster.
+func (n *Node) ClusterID() string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.clusterID
 }
 
-// Stop ends the node in an orderly way, as SIGTERM does: the node saves its data if save points are set.
-func (n *Node) Stop(ctx context.Context) error {
-	n.op.Lock()
-	defer n.op.Unlock()
-	return n.stopLocked(ctx)
+func (n *Node) setClusterID(id string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.clusterID = id
 }
 
-func (n *Node) stopLocked(ctx context.Context) error {
-	ctx, cancel := n.lab.whileOpen(ctx)
-	defer cancel()
-	if n.State() == StatePaused { // a frozen process cannot act on SIGTERM
-		if err := n.resumeLocked(); err != nil {
-			return err
+// idsByClusterID returns the lab's IDs of the cluster's nodes, by their IDs in the cluster.
+func (l *Lab) idsByClusterID() map[string]string {
+	names := map[string]string{}
+	for _, n := range l.Nodes() {
+		if id := n.ClusterID(); id != "" && names[id] == "" { // a node that was started on another's file has the same ID
+			names[id] = n.spec.ID
 		}
 	}
-	if err := n.finish("stop", StateStopped, func(i Instance) error { return i.Stop(ctx) }); err != nil {
-		return err
-	}
-	n.noteEnd(n.lab.Clock().Now(), EventStopped)
-	return nil
+	return names
 }
 
-func (n *Node) noteEnd(at time.Time, event string) {
-	text := say.Textf("%s %s", "%s %s", n.spec.ID, n.State())
-	n.lab.events.publish(Event{At: at, Node: n.spec.ID, Kind: event, Text: text.En, zh: text.Zh})
-}
-
-func (n *Node) finish(doing string, state NodeState, end func(Instance) error) error {
-	inst, err := n.running(doing)
-	if err != nil {
-		return err
-	}
+// self returns what the node last said about itself in the cluster. Before its first answer, it returns what the topology says.
+func (n *Node) self() Member {
 	n.mu.Lock()
-	n.asked = true
-	n.mu.Unlock()
-	if err := end(inst); err != nil {
-		n.mu.Lock()
-		n.asked = false
-		n.mu.Unlock()
-		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, doing, err)
+	defer n.mu.Unlock()
+	if n.lastSelf.ID == "" {
+		return Member{Role: n.spec.Role(), MasterID: n.spec.Follows}
 	}
-	n.mu.Lock()
-	n.state = state
-	n.mu.Unlock()
-	n.dropClient()
-	return nil
+	return n.lastSelf
 }
 
-// Restart starts the node again with the same address and disk. If the node still runs, Restart stops it first.
-func (n *Node) Restart(ctx context.Context) error {
-	n.op.Lock() // held for the stop and the launch, so that two concurrent restarts don't start it twice
-	defer n.op.Unlock()
-	if s := n.State(); s == StateUp || s == StatePaused {
-		if err := n.stopLocked(ctx); err != nil {
-			return err
+func (n *Node) setSelf(m Member) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.lastSelf = m
+}
+
+const (
+	configName   = "redis.conf"
+	logName      = "redis.log"
+	sentinelConf = "sentinel.conf"
+	sentinelLog  = "sentinel.log"
+)
+
+// ConfigFile returns the path of the node's configuration file.
+func (n *Node) ConfigFile() string {
+	if n.spec.Sentinel {
+		return filepath.Join(n.Dir(), sentinelConf)
+	}
+	return filepath.Join(n.Dir(), configName)
+}
+
+// LogFile returns the path of the node's log.
+func (n *Node) LogFile() string {
+	if n.spec.Sentinel {
+		return filepath.Join(n.Dir(), sentinelLog)
+	}
+	return filepath.Join(n.Dir(), logName)
+}
+
+// Version returns the version of the node's server, which is [version.All] for our own node unless it is limited to one. Ask the result
+// what the server Offers and how it Behaves.
+func (n *Node) Version() version.Version {
+	c := n.lab.backend.Capabilities()
+	if c.RealRedis {
+		return c.Version
+	}
+	// The file decides, since it may have been edited to upgrade the node.
+	s := n.spec
+	if text, err := os.ReadFile(n.ConfigFile()); err == nil {
+		s.Directives = nil
+		for line := range strings.Lines(string(text)) {
+			if f := strings.Fields(line); len(f) == 2 {
+				s.Directives = append(s.Directives, Set(f[0], f[1]))
+			}
 		}
 	}
-	return n.launchLocked(ctx)
+	if v, named := s.Speaks(); named {
+		return v
+	}
+	return c.Version
 }
 
-// Pause freezes the node, as SIGSTOP does: its sockets stay open, but nothing answers.
-func (n *Node) Pause() error {
-	n.op.Lock()
-	defer n.op.Unlock()
-	if n.State() == StatePaused {
+// Tail returns the last lines of a file, at most n; none when the file cannot be read.
+func Tail(path string, n int) []string {
+	const most = 256 << 10
+	f, err := os.Open(path)
+	if err != nil {
 		return nil
 	}
-	return n.freeze("pause", StatePaused, EventPaused, func(i Instance) error { return i.Pause() })
-}
-
-// Resume continues a paused node.
-func (n *Node) Resume() error {
-	n.op.Lock()
-	defer n.op.Unlock()
-	return n.resumeLocked()
-}
-
-func (n *Node) resumeLocked() error {
-	if n.State() == StateUp {
+	defer f.Close()
+	st, err := f.Stat()
+	if err != nil {
 		return nil
 	}
-	return n.freeze("resume", StateUp, EventResumed, func(i Instance) error { return i.Resume() })
+	from := max(0, st.Size()-most)
+	buf := make([]byte, st.Size()-from)
+	got, _ := f.ReadAt(buf, from)
+	lines := strings.Split(strings.TrimRight(string(buf[:got]), "\n"), "\n")
+	if from > 0 && len(lines) > 1 {
+		lines = lines[1:] // the first line may be incomplete
+	}
+	if len(lines) == 1 && lines[0] == "" {
+		return nil
+	}
+	return lines[max(0, len(lines)-n):]
 }
 
-func (n *Node) freeze(doing string, state NodeState, event string, do func(Instance) error) error {
-	if !n.lab.backend.Capabilities().Pause {
-		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, doing, errCannot(n.lab.backend, CanPause))
-	}
-	inst, err := n.running(doing)
-	if err != nil {
-		return err
-	}
-	if err := do(inst); err != nil {
-		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, doing, err)
-	}
-	n.mu.Lock()
-	n.state = state
-	n.mu.Unlock()
-	n.lab.note(n.spec.ID, event, say.Textf("%s %s", "%s %s", n.spec.ID, say.Text{En: doing + "d", Zh: state.In(say.Zh)}), nil)
-	return nil
-}
-
-// savePatience is how long a node may take to save its data when a lab with a kept folder closes.
-const savePatience = 30 * time.Second
-
-// end ends the node when the lab closes, or when the node is removed. If the lab's folder is kept, a running node saves its data as after
-// SIGTERM.
-func (n *Node) end() error {
-	n.op.Lock()
-	defer n.op.Unlock()
-	inst, err := n.running("end")
-	if err != nil {
-		return nil // it has ended already
-	}
-	n.mu.Lock()
-	saves := !n.lab.ownDir && n.state == StateUp
-	n.asked = true
-	n.state = StateKilled
-	n.mu.Unlock()
-	if saves {
-		ctx, cancel := context.WithTimeout(context.Background(), savePatience)
-		defer cancel()
-		_ = inst.Stop(ctx) // if it doesn't end, it is killed below
-	}
-	if err := inst.Kill(); err != nil {
-		return say.Errorf("node %s: %w", "%s：%w", n.spec.ID, err)
-	}
-	return nil
-}
-
-// ErrUnsupported is wrapped in the errors for requests that the backend cannot fulfil.
-var ErrUnsupported = say.Errorf("not supported by this backend", "当前后端不支持")
-
-func errCannot(b Backend, c Capability) error {
-	return say.Errorf("backend %s lacks %q: %w", "后端 %s 没有 %q：%w", b.Name(), c, ErrUnsupported)
-}
+func lastN[T any](list []T, n int) []T { return list[max(0, len(list)-n):] }

@@ -25,30 +25,30 @@ func (plainBackend) Capabilities() Capabilities { return Capabilities{} }
 // A wait ends before its test does, so that the test can report what was missing.
 func TestWaitLimit(t *testing.T) {
 	for left, want := range map[time.Duration]time.Duration{
-		0: waitLimit, time.Hour: waitLimit, 3 * time.Minute: 170 * time.Second, 10 * time.Second: 9 * time.Second,
+		0: maxWait, time.Hour: maxWait, 3 * time.Minute: 170 * time.Second, 10 * time.Second: 9 * time.Second,
 	} {
 		l := &Lab{backend: plainBackend{}, test: endingTest{t, left}}
-		if got := l.waitLimit().Round(time.Second); got != want {
+		if got := l.waitTimeout().Round(time.Second); got != want {
 			t.Errorf("%v left: waits %v, want %v", left, got, want)
 		}
 	}
 }
 
-// logged is a test that keeps what it logs.
-type logged struct {
+// loggingTest is a test that keeps what it logs.
+type loggingTest struct {
 	testing.TB
 	lines []string
 }
 
-func (t *logged) Logf(format string, args ...any) {
+func (t *loggingTest) Logf(format string, args ...any) {
 	t.lines = append(t.lines, fmt.Sprintf(format, args...))
 }
 
 // A test that waits for its lab is told after five seconds what is missing, once.
 func TestWaitTellsWhatIsMissing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		test, began := &logged{}, time.Now()
-		l := &Lab{backend: plainBackend{}, waiting: test, life: t.Context()}
+		test, began := &loggingTest{}, time.Now()
+		l := &Lab{backend: plainBackend{}, waitingTest: test, ctx: t.Context()}
 		err := l.wait(t.Context(), say.Text{En: "lab is not ready"}, func() []say.Text {
 			if time.Since(began) > time.Minute {
 				return nil

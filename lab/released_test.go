@@ -36,25 +36,14 @@ func TestReleasedNamesStay(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	lines, aliases := exportedIn(t, "..")
-	name := regexp.MustCompile(`[\w.]*\w`)
-	withoutAliases := func(line string) string {
-		dir, _, _ := strings.Cut(line, " ")
-		return name.ReplaceAllStringFunc(line, func(word string) string {
-			kind, member, _ := strings.Cut(word, ".")
-			if of := aliases[dir+" "+kind]; of != "" && member != "" {
-				return of + "." + member
-			}
-			return cmp.Or(aliases[dir+" "+word], word)
-		})
-	}
+	lines, tree := exportedIn(t, "..")
 	now := map[string]bool{}
 	for _, line := range lines {
-		now[line], now[withoutAliases(line)] = true, true
+		now[line], now[tree.canonical(line)] = true, true
 	}
 	files, err := filepath.Glob("testdata/released/*.txt")
 	if err != nil || len(files) < 2 {
-		t.Fatalf("releases: %v, %v", files, err)
+		t.Fatalf("lists of released names = %v, %v; want at least 2", files, err)
 	}
 	for _, file := range files {
 		released, err := os.ReadFile(file)
@@ -62,7 +51,7 @@ func TestReleasedNamesStay(t *testing.T) {
 			t.Fatal(err)
 		}
 		for line := range strings.Lines(string(released)) {
-			if line = strings.TrimSpace(line); !now[line] && !now[withoutAliases(line)] {
+			if line = strings.TrimSpace(line); !now[line] && !now[tree.canonical(line)] {
 				t.Errorf("%s: no longer true: %s", file, line)
 			}
 		}
@@ -76,9 +65,9 @@ type source struct {
 	files map[string][]*ast.File // by the package's folder
 }
 
-// exportedIn lists what docker, node and all packages in lab export, a line each: "lab func (*Node) Addr() (string)". It also returns what
-// each alias stands for, by folder and name.
-func exportedIn(t *testing.T, root string) (lines []string, aliases map[string]string) {
+// exportedIn lists what docker, node and all packages in lab export, a line each: "lab func (*Node) Addr() (string)". It also returns the
+// parsed source.
+func exportedIn(t *testing.T, root string) (lines []string, s *source) {
 	dirs := []string{"docker", "node"}
 	err := fs.WalkDir(os.DirFS(root), "lab", func(dir string, d fs.DirEntry, err error) error {
 		if err == nil && d.IsDir() {
@@ -92,20 +81,96 @@ func exportedIn(t *testing.T, root string) (lines []string, aliases map[string]s
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, aliases := &source{t, root, map[string][]*ast.File{}}, map[string]string{}
+	s = &source{t, root, map[string][]*ast.File{}}
 	for _, dir := range dirs {
 		for _, f := range s.parse(dir) {
 			for _, n := range declarations(f) {
 				for _, line := range s.describe(dir, f, n) {
 					lines = append(lines, dir+" "+line)
 				}
-				if spec, ok := n.(*ast.TypeSpec); ok && spec.Assign.IsValid() {
-					aliases[dir+" "+spec.Name.Name] = types.ExprString(spec.Type)
-				}
 			}
 		}
 	}
-	return lines, aliases
+	return lines, s
+}
+
+var (
+	// lineParts splits a line into its folder, its kind, the type that it belongs to, its own name, and the types that it mentions.
+	lineParts = regexp.MustCompile(`^(\S+) (func \(\*?|member |comparable |func )(\w*)(\) \w+|\.\w+|)(.*)$`)
+	typeName  = regexp.MustCompile("`.*`|[\\w.]*\\w") // or a struct tag, which stays as it is
+)
+
+// canonical rewrites a line so that it names each type by the package that defines it. A type may therefore move to another package if
+// an alias stays behind, but only with all its fields and methods. Lines for types, constants and variables stay as they are.
+func (s *source) canonical(line string) string {
+	m := lineParts.FindStringSubmatch(line)
+	if m == nil {
+		return line
+	}
+	dir, kind, owner, member, rest := m[1], m[2], m[3], m[4], m[5]
+	rest = typeName.ReplaceAllStringFunc(rest, func(name string) string { return s.resolve(dir, name) })
+	if kind == "func " {
+		return dir + " " + kind + owner + rest
+	}
+	if defined := s.resolve(dir, owner); defined != owner {
+		return kind + defined + member + rest
+	}
+	return line
+}
+
+// resolve follows aliases from a type's name, as written in the package in dir, to its definition: "lab/view.Event". It returns any other
+// word unchanged.
+func (s *source) resolve(dir, name string) string {
+	pkg, local, qualified := strings.Cut(name, ".")
+	for _, f := range s.parse(dir) {
+		if from, ours := importedFrom(f, pkg); qualified && ours {
+			return s.resolve(from, local)
+		}
+		for _, n := range declarations(f) {
+			if spec, ok := n.(*ast.TypeSpec); ok && spec.Name.Name == name {
+				if spec.Assign.IsValid() {
+					return s.resolve(dir, types.ExprString(spec.Type))
+				}
+				return dir + "." + name
+			}
+		}
+	}
+	return name
+}
+
+// importedFrom returns the folder of the module's package that a file imports under the given name.
+func importedFrom(f *ast.File, name string) (dir string, ok bool) {
+	for _, imported := range f.Imports {
+		dir, ours := strings.CutPrefix(strings.Trim(imported.Path.Value, `"`), "redislab/")
+		if ours && cmp.Or(imported.Name, ast.NewIdent(path.Base(dir))).Name == name {
+			return dir, true
+		}
+	}
+	return "", false
+}
+
+// A moved type matches its released lines only through its alias, and only with the same signatures.
+func TestCanonicalFollowsAliases(t *testing.T) {
+	s := &source{t, "..", map[string][]*ast.File{}}
+	for _, c := range []struct {
+		released, now string
+		same          bool
+	}{
+		{"lab func (NodeSpec) Role() (Role)", "lab/backend func (NodeSpec) Role() (view.Role)", true},
+		{"lab member View.Faults []Fault", "lab/view member View.Faults []Fault", true},
+		{"lab comparable Fault", "lab/netfault/rule comparable Rule", true},
+		{"lab func (NodeSpec) Role() (Role)", "lab/backend func (NodeSpec) Role() (view.Health)", false},
+		{"lab func (NodeSpec) Role() (Role)", "lab/backend func (*NodeSpec) Role() (view.Role)", false},
+		{"lab member Gone.Name string", "lab/view member Gone.Name string", false},
+		{"lab member Backend.Name() (string)", "lab/proc member Backend.Name() (string)", false},
+		{"lab func KeyIn(int) (string)", "lab/view func KeyIn(int) (string)", false},
+		{"lab type View", "lab/view type View", false},
+		{"lab const Master", "lab/view const Master", false},
+	} {
+		if a, b := s.canonical(c.released), s.canonical(c.now); (a == b) != c.same {
+			t.Errorf("%q == %q is %t, want %t", a, b, a == b, c.same)
+		}
+	}
 }
 
 func (s *source) parse(dir string) []*ast.File {
@@ -208,11 +273,8 @@ func (s *source) comparable(dir string, f *ast.File, t ast.Expr) bool {
 	case *ast.Ident:
 		return s.comparableName(dir, t.Name)
 	case *ast.SelectorExpr:
-		for _, imported := range f.Imports {
-			from, ours := strings.CutPrefix(strings.Trim(imported.Path.Value, `"`), "redislab/")
-			if ours && cmp.Or(imported.Name, ast.NewIdent(path.Base(from))).Name == types.ExprString(t.X) {
-				return s.comparableName(from, t.Sel.Name)
-			}
+		if from, ours := importedFrom(f, types.ExprString(t.X)); ours {
+			return s.comparableName(from, t.Sel.Name)
 		}
 		foreign, known := foreignTypes[types.ExprString(t)]
 		if !known {

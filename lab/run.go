@@ -2,15 +2,19 @@ package lab
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"testing"
 	"time"
+
+	"redislab/lab/internal/goredis"
 )
 
-// startLimit is how long Run waits for a topology. It is far more than any backend needs.
-const startLimit = 2 * time.Minute
+// startTimeout is how long Run waits for a topology. It is far more than any backend needs.
+const startTimeout = 2 * time.Minute
 
-// quietFor is how long Run waits before the test's log says what is missing.
-const quietFor = 5 * time.Second
+// slowStartAfter is how long Run waits before the test's log says what is missing.
+const slowStartAfter = 5 * time.Second
 
 // Run starts a topology for a test and closes it when the test ends. It returns when every node accepts connections and every replica is
 // in sync:
@@ -26,9 +30,9 @@ const quietFor = 5 * time.Second
 // Package inproc has the same function with its backend already chosen: inproc.Run(t, lab.OneToMany(2)).
 func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 	t.Helper()
-	limit := startLimit
+	limit := startTimeout
 	if b != nil && !b.Capabilities().SimulatedTime {
-		limit = inTime(t, startLimit)
+		limit = limitToDeadline(t, startTimeout)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
@@ -37,20 +41,20 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 		t.Fatal(err)
 	}
 	l.test = t
-	redisLog.follow(l)
+	stopCapture := goredis.CaptureLog(slices.Collect(maps.Keys(l.idsByAddr())))
 	t.Cleanup(func() {
 		l.crashes.fail(t)
-		for _, a := range l.answers.unused() {
+		for _, a := range l.answers.Unused() {
 			t.Log("this never happened: " + a)
 		}
 		for _, r := range l.Refusals() {
 			t.Log("a node refused the scenario's " + r.String())
 		}
-		for _, name := range l.names.missing() {
+		for _, name := range l.clientNames.neverConnected() {
 			t.Log("no client called " + name + " has connected, so faults on its links had no effect")
 		}
-		if clients := redisLog.leave(l); t.Failed() {
-			t.Log(l.account(clients))
+		if clients := stopCapture(); t.Failed() {
+			t.Log(l.failureReport(clients))
 		}
 		if err := l.Close(); err != nil {
 			t.Error(err)
@@ -58,10 +62,10 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 		l.crashes.fail(t)
 	})
 	if !b.Capabilities().SimulatedTime {
-		l.waiting = t
+		l.waitingTest = t
 	}
 	err = l.WaitReady(ctx)
-	l.waiting = nil
+	l.waitingTest = nil
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -59,7 +59,7 @@ func (s Scenario) Topology() (Topology, error) { return ParseTopology(s.Name) }
 
 // Before returns the scenario up to a moment, without the lines of that moment and later ones.
 func (s Scenario) Before(at time.Duration) Scenario {
-	i := slices.IndexFunc(s.Lines, func(t Typed) bool { return t.At >= at })
+	i := slices.IndexFunc(s.Lines, func(t TypedLine) bool { return t.At >= at })
 	if i < 0 {
 		i = len(s.Lines)
 	}
@@ -96,7 +96,7 @@ func parseScenario(text string) (s Scenario, err error) {
 		if first, _ := textfile.CutWord(line); first == "" || first[0] == '#' {
 			continue
 		}
-		if err := s.read(line); err != nil {
+		if err := s.parseLine(line); err != nil {
 			return s, say.Errorf("scenario, line %d: %w", "场景第 %d 行：%w", i+1, err)
 		}
 		if len(numbers) < len(s.Lines) {
@@ -112,7 +112,7 @@ func parseScenario(text string) (s Scenario, err error) {
 	return s, nil
 }
 
-func (s *Scenario) read(line string) error {
+func (s *Scenario) parseLine(line string) error {
 	first, rest := textfile.CutWord(line)
 	if s.Name == "" {
 		if first != "topology" {
@@ -144,7 +144,7 @@ func (s *Scenario) read(line string) error {
 	return typed.check()
 }
 
-func (t Typed) check() error {
+func (t TypedLine) check() error {
 	if t.Node == "" {
 		_, err := ParseCommand(t.Line)
 		return err
@@ -176,24 +176,24 @@ func (t TypedLine) text() string {
 	return "@" + t.Node + " " + textfile.QuoteMarks(t.Line)
 }
 
-// typedLines records the lines that were typed at a lab and its nodes.
-type typedLines struct {
+// recording records the lines that were typed at a lab and its nodes.
+type recording struct {
 	mu    sync.Mutex
-	from  time.Time // the start of the lab
+	start time.Time // the start of the lab
 	lines []TypedLine
 
 	refused []Refusal // by nodes, while scenarios played
 }
 
-// Typed records a line that somebody typed at a node, for [Lab.Scenario]. The lab records by itself what is typed at the lab.
-func (l *Lab) Typed(node, line string) {
-	l.typed.mu.Lock()
-	defer l.typed.mu.Unlock()
-	l.typed.lines = append(l.typed.lines, TypedLine{l.Clock().Now().Sub(l.typed.from), node, line})
+// Record adds a command that somebody sent to a node to [Lab.Scenario]. Do and Exec record their commands themselves.
+func (l *Lab) Record(node, line string) {
+	l.recorded.mu.Lock()
+	defer l.recorded.mu.Unlock()
+	l.recorded.lines = append(l.recorded.lines, TypedLine{l.Clock().Now().Sub(l.recorded.start), node, line})
 }
 
-// forget removes the record of a line that was typed at the lab, the latest one if there are several.
-func (t *typedLines) forget(line string) {
+// remove removes the record of a line that was typed at the lab, the latest one if there are several.
+func (t *recording) remove(line string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for i, typed := range slices.Backward(t.lines) {
@@ -207,7 +207,7 @@ func (t *typedLines) forget(line string) {
 // Scenario returns what was done to the lab up to now. If the topology came from ParseTopology, the scenario has a Name and can be played
 // again.
 func (l *Lab) Scenario() Scenario {
-	l.typed.mu.Lock()
-	defer l.typed.mu.Unlock()
-	return Scenario{Name: l.topology.Text, Lines: append([]TypedLine(nil), l.typed.lines...), End: l.Clock().Now().Sub(l.typed.from)}
+	l.recorded.mu.Lock()
+	defer l.recorded.mu.Unlock()
+	return Scenario{Name: l.topology.Text, Lines: append([]TypedLine(nil), l.recorded.lines...), End: l.Clock().Now().Sub(l.recorded.start)}
 }

@@ -13,7 +13,9 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/lab/internal/goredis"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/node/resp"
 )
 
@@ -42,16 +44,16 @@ func IsMalformed(reply string) bool { return malformed.MatchString(reply) }
 
 // Refusals returns the lines that nodes have refused while scenarios played, in order.
 func (l *Lab) Refusals() []Refusal {
-	l.typed.mu.Lock()
-	defer l.typed.mu.Unlock()
-	return slices.Clone(l.typed.refused)
+	l.recorded.mu.Lock()
+	defer l.recorded.mu.Unlock()
+	return slices.Clone(l.recorded.refused)
 }
 
 func (l *Lab) noteRefusal(r Refusal) {
-	l.typed.mu.Lock()
-	l.typed.refused = append(l.typed.refused, r)
-	l.typed.mu.Unlock()
-	l.note(r.Node, EventRefused, r.describe(), map[string]string{"line": strconv.Itoa(r.Number), "reply": r.Reply})
+	l.recorded.mu.Lock()
+	l.recorded.refused = append(l.recorded.refused, r)
+	l.recorded.mu.Unlock()
+	l.note(r.Node, view.EventRefused, r.describe(), map[string]string{"line": strconv.Itoa(r.Number), "reply": r.Reply})
 }
 
 // ErrMalformed is wrapped in the error of [Scenario.Play] if a node has refused a line as malformed.
@@ -62,10 +64,10 @@ var ErrMalformed = say.Errorf("malformed command", "命令有误")
 // An error from a node doesn't stop it: the node may have been killed on purpose. [Lab.Refusals], the lab's events and the log of its test
 // have each such line. If a line is malformed (see [IsMalformed]), Play returns [ErrMalformed] at the end.
 func (s Scenario) Play(ctx context.Context, l *Lab) error {
-	typists := typists{}
+	typists := sessions{}
 	var mistake error
 	for i, t := range s.Lines {
-		if err := l.until(ctx, t.At); err != nil {
+		if err := l.sleepUntil(ctx, t.At); err != nil {
 			return err
 		}
 		var refused []string
@@ -85,22 +87,22 @@ func (s Scenario) Play(ctx context.Context, l *Lab) error {
 			}
 		}
 	}
-	return cmp.Or(l.until(ctx, s.End), mistake)
+	return cmp.Or(l.sleepUntil(ctx, s.End), mistake)
 }
 
-// typists has one connection for each life of a node, so that MULTI and SELECT affect the lines after them.
-type typists map[nodeLife]*redis.Client
+// sessions has one connection for each life of a node, so that MULTI and SELECT affect the lines after them.
+type sessions map[nodeGeneration]*redis.Client
 
-type nodeLife struct {
-	node *Node
-	life int
+type nodeGeneration struct {
+	node       *Node
+	generation int
 }
 
 // send types a line at its node. It returns the errors in the reply, or why there was no reply.
-func (ts typists) send(ctx context.Context, l *Lab, t TypedLine) (refused []string, err error) {
+func (ts sessions) send(ctx context.Context, l *Lab, t TypedLine) (refused []string, err error) {
 	n, err := l.FindNode(ctx, t.Node)
 	words, _ := resp.SplitArgs(t.Line)
-	if err != nil || len(words) == 0 || streams(words) {
+	if err != nil || len(words) == 0 || isStreaming(words) {
 		return nil, err
 	}
 	args := make([]any, len(words))
@@ -108,7 +110,7 @@ func (ts typists) send(ctx context.Context, l *Lab, t TypedLine) (refused []stri
 		args[i] = w
 	}
 	n.mu.Lock()
-	key := nodeLife{n, n.life}
+	key := nodeGeneration{n, n.generation}
 	n.mu.Unlock()
 	if ts[key] == nil {
 		ts[key] = n.Client(func(o *redis.Options) { o.PoolSize = 1 })
@@ -116,14 +118,14 @@ func (ts typists) send(ctx context.Context, l *Lab, t TypedLine) (refused []stri
 	c := ts[key]
 	defer context.AfterFunc(ctx, func() { _ = c.Close() })() // go-redis waits for a reply whether or not ctx is canceled
 	reply, err := c.Do(ctx, args...).Result()
-	l.Typed(t.Node, t.Line)
+	l.Record(t.Node, t.Line)
 	var fromNode redis.Error
 	switch {
 	case err == nil:
 		return errorsIn(reply), nil
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
-	case isNil(err), strings.EqualFold(words[0], "shutdown") && errors.Is(err, io.EOF):
+	case goredis.IsNil(err), strings.EqualFold(words[0], "shutdown") && errors.Is(err, io.EOF):
 		return nil, nil
 	case errors.As(err, &fromNode):
 		return []string{strings.TrimSpace(err.Error())}, nil
@@ -144,15 +146,15 @@ func errorsIn(reply any) (found []string) {
 	return found
 }
 
-// streams reports whether a command only makes its connection show what happens from then on. Play leaves out such commands: the output
+// isStreaming reports whether a command only makes its connection show what happens from then on. Play leaves out such commands: the output
 // was for the person who typed them, and afterwards the lab's connection could do nothing else.
-func streams(words []string) bool {
+func isStreaming(words []string) bool {
 	return slices.Contains([]string{"monitor", "subscribe", "psubscribe", "ssubscribe", "sync", "psync"}, strings.ToLower(words[0]))
 }
 
-// until waits until the given time since the lab's start.
-func (l *Lab) until(ctx context.Context, at time.Duration) error {
-	if left := at - l.Clock().Now().Sub(l.typed.from); left > 0 {
+// sleepUntil waits until the given time since the lab's start.
+func (l *Lab) sleepUntil(ctx context.Context, at time.Duration) error {
+	if left := at - l.Clock().Now().Sub(l.recorded.start); left > 0 {
 		return l.Clock().Sleep(ctx, left)
 	}
 	return ctx.Err()

@@ -152,11 +152,11 @@ func TestManualListsTheDirectives(t *testing.T) {
 	slices.Sort(names)
 	want := strings.Join(slices.Compact(names), "\n") + "\n"
 	if *rewrite {
-		if err := os.WriteFile("directives.txt", []byte(want), 0o644); err != nil {
+		if err := os.WriteFile("backend/directives.txt", []byte(want), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if got, err := os.ReadFile("directives.txt"); string(got) != want {
-		t.Errorf("directives.txt is out of date (%v): go test ./lab -run TestManual -rewrite", err)
+	if got, err := os.ReadFile("backend/directives.txt"); string(got) != want {
+		t.Errorf("backend/directives.txt is out of date (%v): go test ./lab -run TestManual -rewrite", err)
 	}
 }

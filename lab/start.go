@@ -1,12 +1,146 @@
 package lab
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
+	"redislab/lab/internal/certs"
+	"redislab/lab/internal/owner"
 	"redislab/lab/say"
 )
+
+// Option adjusts a lab.
+type Option func(*Lab)
+
+// Dir puts the nodes' folders below dir instead of into a temporary folder, and Close leaves them there. Before that, Close lets running
+// nodes save their data as their save points say. Another lab that starts in dir finds the data again, and its masters are those that
+// sentinels or a cluster had chosen.
+func Dir(dir string) Option { return func(l *Lab) { l.dir = dir } }
+
+// WithPassword protects every node that keeps data. Clients need the password there; replicas, sentinels and the lab's own clients have it.
+func WithPassword(password string) Option { return func(l *Lab) { l.password = password } }
+
+// CAFile is the name of the file with the certificate of the lab's authority. It is in the lab's folder and in each node's.
+const CAFile = certs.CAFile
+
+// WithTLS secures all connections: those of clients, between nodes, and of sentinels. The lab creates the certificates. Its own clients and
+// its Dialer connect with TLS; a client that dials the nodes itself needs [Lab.TLSConfig]:
+//
+//	l := lab.Run(t, lab.Cluster(3, 1), inproc.New(), lab.WithTLS())
+//	c := redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{l.MustNode("node-1").Addr()}, TLSConfig: l.TLSConfig()})
+//
+// Programs outside of the test find ca.crt, redis.crt and redis.key in the folder of [Lab.Dir]. Nodes also accept clients without a
+// certificate, unless tls-auth-clients says otherwise.
+func WithTLS() Option { return func(l *Lab) { l.topology.TLS = true } }
+
+// CertifiedAs adds host names or IP addresses to the certificate of [WithTLS], for clients that reach the nodes under other names than
+// localhost and 127.0.0.1.
+func CertifiedAs(hosts ...string) Option {
+	return func(l *Lab) { l.certHosts = append(l.certHosts, hosts...) }
+}
+
+// From makes the lab begin at a moment of another lab, which must be closed. The lab's topology is then that of the other.
+func From(m *Moment) Option { return func(l *Lab) { l.origin = m } }
+
+// Start launches every node of the topology, masters first, and returns when all of them accept connections. From here on, the backend
+// belongs to the lab. If Start fails, it closes the backend.
+func Start(ctx context.Context, t Topology, b Backend, opts ...Option) (*Lab, error) {
+	if b == nil {
+		return nil, fmt.Errorf("starting lab %q: there is no backend to run it on", t.Name)
+	}
+	life, stop := context.WithCancel(context.Background())
+	l := &Lab{
+		backend: b, topology: Topology{Name: t.Name, Text: t.Text, TLS: t.TLS}, ctx: life, cancel: stop,
+	}
+	l.ledger = newLedger()
+	for _, o := range opts {
+		o(l)
+	}
+	if l.origin != nil {
+		t, l.password = l.origin.topology, l.origin.password // which is in the topology already
+		l.topology = Topology{Name: t.Name, Text: t.Text}
+	} else if l.password != "" {
+		t = t.withPassword(l.password)
+	}
+	if err := l.start(ctx, t.clone()); err != nil {
+		return nil, errors.Join(say.Errorf("starting lab %q on %s: %w", "启动实验环境 %q（%s）：%w", t.Name, b.Name(), err), l.Close())
+	}
+	return l, nil
+}
+
+func (l *Lab) start(ctx context.Context, t Topology) error {
+	if err := t.Validate(); err != nil {
+		return err
+	}
+	can := l.backend.Capabilities()
+	if err := cmp.Or(can.CheckVersions(t.Nodes...), can.CheckSettings(t.Nodes...)); err != nil {
+		return err
+	}
+	owner.Sweep()
+	if err := l.makeDir(); err != nil {
+		return err
+	}
+	if l.topology.TLS {
+		var err error
+		if l.tls, err = certs.Create(l.dir, l.certHosts); err != nil {
+			return say.Errorf("making certificates: %w", "创建证书：%w", err)
+		}
+	}
+	if l.origin != nil {
+		return l.restore(ctx)
+	}
+	t = l.withLastMasters(t)
+	order, err := t.startOrder()
+	if err != nil {
+		return err
+	}
+	free := portIsFree
+	if l.backend.Capabilities().OwnPorts {
+		free = func(int) bool { return true }
+	}
+	t = t.withAvailablePorts(free)
+	for _, s := range t.Nodes { // all have an address before any is started
+		if _, err := l.register(ctx, s); err != nil {
+			return err
+		}
+	}
+	if err := l.writeNodesConfs(); err != nil {
+		return err
+	}
+	l.introduceSentinels()
+	stop := context.AfterFunc(ctx, l.pauseForClose) // otherwise the launch that is under way may take seconds
+	if err = l.launchAll(ctx, order); !stop() {
+		err = cmp.Or(err, ctx.Err())
+	}
+	l.recorded.start = l.Clock().Now()
+	return err
+}
+
+func (l *Lab) makeDir() error {
+	if l.dir == "" {
+		dir, err := owner.MakeTempDir()
+		if err != nil {
+			return say.Errorf("making the lab's folder: %w", "创建实验环境的目录：%w", err)
+		}
+		l.dir, l.tempDir = dir, true
+		return nil
+	}
+	abs, err := filepath.Abs(l.dir)
+	if err != nil {
+		return say.Errorf("finding the lab's folder: %w", "查找实验环境的目录：%w", err)
+	}
+	l.dir = abs
+	if err := os.MkdirAll(abs, 0o755); err != nil {
+		return say.Errorf("making the lab's folder: %w", "创建实验环境的目录：%w", err)
+	}
+	return nil
+}
 
 // launchAll starts the nodes in the given order.
 func (l *Lab) launchAll(ctx context.Context, order []NodeSpec) error {
@@ -15,17 +149,17 @@ func (l *Lab) launchAll(ctx context.Context, order []NodeSpec) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if s.waitsForSync(order[:i]) && inSync {
-			inSync = l.attach(ctx, syncPatience) // after the first failure nobody waits any more: one replica must not hold up all others
+		if waitsForSync(s, order[:i]) && inSync {
+			inSync = l.waitAttached(ctx, syncTimeout) // after the first failure nobody waits any more: one replica must not hold up all others
 		}
 		n := l.Node(s.ID)
 		if s.Sentinel {
-			if err := l.beforeSentinel(ctx, n, sentinels); err != nil {
+			if err := l.staggerSentinel(ctx, n, sentinels); err != nil {
 				return err
 			}
 			sentinels++
 		}
-		if err := n.configure(); err != nil {
+		if err := n.writeConfig(); err != nil {
 			return err
 		}
 		if err := n.launch(ctx); err != nil {
@@ -35,49 +169,35 @@ func (l *Lab) launchAll(ctx context.Context, order []NodeSpec) error {
 	return nil
 }
 
-// syncPatience is how long the start of a replica waits for the one before it. More would be useless: a replica that comes too early asks
+// syncTimeout is how long the start of a replica waits for the one before it. More would be useless: a replica that comes too early asks
 // again after a second.
-const syncPatience = time.Second
+const syncTimeout = time.Second
 
 // waitsForSync reports whether a replica should not ask for its data before replicas that were started earlier have theirs. A master
 // makes one snapshot at a time. A replica that asks meanwhile gets the next one, up to a second later. And a replica without data has
 // none to pass on: the replicas below it must ask again after a second, too.
-func (s NodeSpec) waitsForSync(earlier []NodeSpec) bool {
+func waitsForSync(s NodeSpec, earlier []NodeSpec) bool {
 	return s.Follows != "" && !s.Cluster && slices.ContainsFunc(earlier, func(o NodeSpec) bool {
 		return o.Follows == s.Follows || o.ID == s.Follows && o.Follows != ""
 	})
 }
 
-// sentinelsApart is the time between the starts of two sentinels. Sentinels that start together also ping together and find a dead master
+// sentinelStagger is the time between the starts of two sentinels. Sentinels that start together also ping together and find a dead master
 // together. Then each votes for itself, and a round without a winner costs minutes. Operators also start sentinels one by one.
-const sentinelsApart = 300 * time.Millisecond
+const sentinelStagger = 300 * time.Millisecond
 
-// beforeSentinel waits for what a sentinel needs before its start. started is how many sentinels were started before it.
-func (l *Lab) beforeSentinel(ctx context.Context, n *Node, started int) error {
+// staggerSentinel waits for what a sentinel needs before its start. started is how many sentinels were started before it.
+func (l *Lab) staggerSentinel(ctx context.Context, n *Node, started int) error {
 	if started == 0 {
-		l.attach(ctx, attachPatience)
+		l.waitAttached(ctx, attachTimeout)
 		return nil
 	}
 	if l.backend.Capabilities().Ages {
-		n.age = time.Duration(started) * sentinelsApart
+		n.age = time.Duration(started) * sentinelStagger
 		return nil
 	}
-	return l.Clock().Sleep(ctx, sentinelsApart)
+	return l.Clock().Sleep(ctx, sentinelStagger)
 }
 
-// attachPatience is how long the start of the first sentinel waits for the replicas, which may be unable to attach.
-const attachPatience = 5 * time.Second
-
-// attach waits for up to patience until the masters count all started replicas as online, and reports whether they do. A sentinel asks
-// its master for the replicas when it starts, and learns about later ones only ten seconds later. Callers that need every replica use
-// WaitReady, whose error says what is missing.
-func (l *Lab) attach(ctx context.Context, patience time.Duration) bool {
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	return l.wait(ctx, say.Text{En: "replicas are not attached"}, func() []say.Text {
-		l.refresh(l.life, readyPatience, true)
-		v := l.picture()
-		v.Nodes = slices.DeleteFunc(v.Nodes, func(n NodeView) bool { return n.State != StateUp })
-		return failing([]Predicate{l.inSync(v), l.online(v)})
-	}) == nil
-}
+// attachTimeout is how long the start of the first sentinel waits for the replicas, which may be unable to attach.
+const attachTimeout = 5 * time.Second

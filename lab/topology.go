@@ -2,57 +2,20 @@ package lab
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"strconv"
 	"strings"
 
+	"redislab/lab/backend"
+	"redislab/lab/netfault"
 	"redislab/lab/say"
 )
-
-// Role is what a node is for.
-type Role string
-
-// The roles of nodes.
-const (
-	Master       Role = "master"
-	Replica      Role = "replica"
-	SentinelRole Role = "sentinel"
-)
-
-// Directive is one line of a redis.conf: a name and its value, quoted as the file needs it.
-type Directive struct{ Name, Value string }
 
 // Set returns a Directive, for topologies in one line: lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "1500")).
 // [Start] reports an unknown name or a bad value: see [Capabilities.CheckSettings].
 func Set(name, value string) Directive { return Directive{Name: name, Value: value} }
-
-// NodeSpec describes one node of a topology.
-type NodeSpec struct {
-	ID         string      // short name, shown to learners: letters, digits, '-', '_', '.'
-	Port       int         // 0 means any free port
-	Follows    string      // ID of the master it replicates; "" for a master
-	Host       string      // label of the host on which it stands, with or without a rack; optional
-	Directives []Directive // for this node's own configuration file
-	Sentinel   bool        // it is a sentinel and keeps no data
-	Watches    []Watch     // the masters that a sentinel monitors from the start
-	ByName     bool        // a sentinel is started as "redis-sentinel FILE", not as "redis-server FILE --sentinel"
-	Cluster    bool        // it is a node of the lab's cluster
-	Slots      []Slots     // the slots that a master of a cluster has from the start
-	Alone      bool        // it starts without knowing others, in a cluster also without slots and master; a sentinel finds the others by itself
-}
-
-// Role returns the role with which the node starts.
-func (s NodeSpec) Role() Role {
-	switch {
-	case s.Sentinel:
-		return SentinelRole
-	case s.Follows == "":
-		return Master
-	}
-	return Replica
-}
 
 // Topology is a set of nodes in display order, and which of them follow which.
 type Topology struct {
@@ -63,44 +26,44 @@ type Topology struct {
 	TLS       bool   // see WithTLS
 }
 
-// mistaken begins the ID of a node that no topology may have. The rest of the ID is what Validate returns, perhaps followed by
-// mistakenZh and the same in Chinese.
-const mistaken, mistakenZh = "!", "\x00"
+// errorPrefix begins the ID of a node that no topology may have. The rest of the ID is what Validate returns, perhaps followed by
+// errorZhPrefix and the same in Chinese.
+const errorPrefix, errorZhPrefix = "!", "\x00"
 
-// mistake returns the error that a mistaken node stands for, and nil for other nodes.
-func (s NodeSpec) mistake() error {
-	text, is := strings.CutPrefix(s.ID, mistaken)
+// deferredErrorOf returns the error that a mistaken node stands for, and nil for other nodes.
+func deferredErrorOf(s NodeSpec) error {
+	text, is := strings.CutPrefix(s.ID, errorPrefix)
 	if !is {
 		return nil
 	}
-	en, zh, _ := strings.Cut(text, mistakenZh)
+	en, zh, _ := strings.Cut(text, errorZhPrefix)
 	return say.Errorf("%s", "%s", say.Text{En: en, Zh: zh})
 }
 
-// mistake returns the error of the first mistaken node, or nil.
-func (t Topology) mistake() (err error) {
+// deferredError returns the error of the first mistaken node, or nil.
+func (t Topology) deferredError() (err error) {
 	for _, s := range t.Nodes {
-		err = cmp.Or(err, s.mistake())
+		err = cmp.Or(err, deferredErrorOf(s))
 	}
 	return err
 }
 
-// counted adds a mistaken node unless count is at least least.
-func (t Topology) counted(what string, count, least int) Topology {
+// requireCount adds a mistaken node unless count is at least least.
+func (t Topology) requireCount(what string, count, least int) Topology {
 	if count < least {
-		t.Nodes = append(t.Nodes, NodeSpec{ID: fmt.Sprintf("%s%d %s in a topology: give at least %d", mistaken, count, what, least)})
+		t.Nodes = append(t.Nodes, NodeSpec{ID: fmt.Sprintf("%s%d %s in a topology: give at least %d", errorPrefix, count, what, least)})
 	}
 	return t
 }
 
 // Single returns a topology of one node.
-func Single() Topology { return Tree().named("single") }
+func Single() Topology { return Tree().withName("single") }
 
 // OneToOne returns a topology of a master with one replica.
-func OneToOne() Topology { return OneToMany(1).named("one-to-one") }
+func OneToOne() Topology { return OneToMany(1).withName("one-to-one") }
 
 // OneToMany returns a topology of a master with the given number of replicas.
-func OneToMany(replicas int) Topology { return Tree(replicas).named("one-to-many") }
+func OneToMany(replicas int) Topology { return Tree(replicas).withName("one-to-many") }
 
 // Tree returns a topology of a master whose replicas have replicas: Tree(2, 1) has two replicas below the master, and one below each of
 // them. As in every topology of this package, the nodes are "node-1", which is the master at the start, "node-2" and so on.
@@ -108,7 +71,7 @@ func Tree(fanout ...int) Topology {
 	t := Topology{Name: "tree", Nodes: []NodeSpec{{ID: nodeID(1)}}}
 	level := t.Nodes
 	for _, n := range fanout {
-		t = t.counted("replicas", n, 0)
+		t = t.requireCount("replicas", n, 0)
 		var next []NodeSpec
 		for _, parent := range level {
 			for range n {
@@ -123,7 +86,7 @@ func Tree(fanout ...int) Topology {
 
 func nodeID(n int) string { return fmt.Sprintf("node-%d", n) }
 
-func (t Topology) named(name string) Topology {
+func (t Topology) withName(name string) Topology {
 	t.Name = name
 	return t
 }
@@ -132,7 +95,7 @@ func (t Topology) named(name string) Topology {
 // these directives. Only [Speaks] is for them too.
 func (t Topology) With(directives ...Directive) Topology {
 	t = t.clone()
-	speaks, _ := cutSpeaks(directives)
+	speaks, _ := backend.CutSpeaks(directives)
 	for i := range t.Nodes {
 		if t.Nodes[i].Sentinel {
 			t.Nodes[i].Directives = append(t.Nodes[i].Directives, speaks...)
@@ -143,8 +106,8 @@ func (t Topology) With(directives ...Directive) Topology {
 	return t
 }
 
-// protected returns the topology with a password for all data.
-func (t Topology) protected(password string) Topology {
+// withPassword returns the topology with a password for all data.
+func (t Topology) withPassword(password string) Topology {
 	quoted := strconv.Quote(password)
 	t = t.With(Set("requirepass", quoted), Set("masterauth", quoted))
 	for _, n := range t.Nodes {
@@ -211,107 +174,81 @@ func (t Topology) clone() Topology {
 	return t
 }
 
-// Validate returns everything that is wrong with the topology.
-func (t Topology) Validate() error {
-	if len(t.Nodes) == 0 {
-		return errors.New("topology has no nodes: use lab.Single() or name some")
+// Speaks returns the directive that limits a node to one version: "7.0", "7.2", "7.4", "8.0" or "valkey-8.0". Unlike other directives, it
+// also reaches the sentinels, and nodes that are added later if all others speak the same.
+//
+//	lab.Sentinel(3, 2, lab.Speaks("7.2"))
+//	lab.OneToOne().With(lab.Speaks("7.0")).WithNode("node-2", lab.Speaks("7.4"))
+//
+// A real server speaks its own version only. If the topology names another one, the error of Start wraps [ErrUnsupported].
+func Speaks(name string) Directive { return Set(backend.SpeaksDirective, name) }
+
+// withCommonVersion returns a new node with the version that all nodes of the topology speak, unless it names its own.
+func (t Topology) withCommonVersion(s NodeSpec) NodeSpec {
+	if _, own := s.Speaks(); own || len(t.Nodes) == 0 {
+		return s
 	}
-	var errs []error
-	ids, ports := map[string]bool{}, map[int]string{}
-	for _, s := range t.Nodes {
-		if ids[s.ID] {
-			errs = append(errs, fmt.Errorf("node %q: the ID is used twice", s.ID))
-		}
-		ids[s.ID] = true
-		if s.Port != 0 && ports[s.Port] != "" {
-			errs = append(errs, fmt.Errorf("node %q: port %d is already node %q's", s.ID, s.Port, ports[s.Port]))
-		}
-		ports[s.Port] = s.ID
-		errs = append(errs, s.validate()...)
-	}
-	if err := t.validateVersions(); err != nil {
-		errs = append(errs, err)
-	}
-	errs = append(errs, t.validateWatches()...)
-	errs = append(errs, t.validateCluster()...)
-	for _, s := range t.Nodes {
-		if s.Follows != "" && s.Follows != s.ID && !ids[s.Follows] {
-			errs = append(errs, fmt.Errorf("node %q follows %q, which is not in the topology", s.ID, s.Follows))
+	common, _ := t.Nodes[0].Speaks()
+	for _, o := range t.Nodes {
+		if v, named := o.Speaks(); !named || v != common {
+			return s
 		}
 	}
-	if len(errs) == 0 {
-		if _, err := t.startOrder(); err != nil {
-			errs = append(errs, err)
-		}
-	}
-	return errors.Join(errs...)
+	s.Directives = slices.Concat([]Directive{Speaks(common.String())}, s.Directives)
+	return s
 }
 
-func (s NodeSpec) validate() []error {
-	if err := s.mistake(); err != nil {
-		return []error{err}
-	}
-	var errs []error
-	if !validID(s.ID) {
-		errs = append(errs, fmt.Errorf("node ID %q: use letters, digits, '-', '_' and '.', starting with a letter; names that start with \"client\" are for clients, \"lab\" is the lab's", s.ID))
-	}
-	if s.Follows != "" && s.Follows == s.ID {
-		errs = append(errs, fmt.Errorf("node %q follows itself, or directives were given for a node that is not in the topology", s.ID))
-	}
-	if s.Port < 0 || s.Port > 65535 {
-		errs = append(errs, fmt.Errorf("node %q: port %d is not between 0 (any free one) and 65535", s.ID, s.Port))
-	}
-	for _, d := range s.Directives {
-		if d.Name == "" || strings.ContainsAny(d.Name+d.Value, "\r\n\x00") {
-			errs = append(errs, fmt.Errorf("node %q: directive %q %q has no name, or a line break in it", s.ID, d.Name, d.Value))
-		}
-		if slices.Contains(ownDirectives(), strings.ToLower(d.Name)) {
-			errs = append(errs, fmt.Errorf("node %q: the lab sets %q itself: use the fields of NodeSpec", s.ID, d.Name))
-		}
-	}
-	return errs
+// WithPortsFrom returns the topology on ports base, base+1 …, for the first of the bases where all of them are free when the lab starts.
+// If there is none, the nodes get any free ports. Example: WithPortsFrom(7001, 6379).
+func (t Topology) WithPortsFrom(bases ...int) Topology {
+	t = t.WithFreePorts()
+	t.PortBases = slices.Clone(bases)
+	return t
 }
 
-// ownDirectives returns the directives that only the lab may set, because it relies on their values.
-func ownDirectives() []string {
-	return []string{"port", "bind", "dir", "logfile", "daemonize", "replicaof", "slaveof", "include",
-		"cluster-enabled", "cluster-config-file", "cluster-port"}
+// withAvailablePorts returns the topology with the ports that PortBases ask for. If none of the bases is free, it returns t unchanged.
+func (t Topology) withAvailablePorts(free func(port int) bool) Topology {
+	for _, base := range t.PortBases {
+		taken := false
+		for i, s := range t.Nodes {
+			taken = taken || !free(base+i) || s.Cluster && !free(base+i+busOffset)
+		}
+		if !taken {
+			return t.WithPorts(base)
+		}
+	}
+	return t
 }
 
-func validID(id string) bool {
-	if id == "" || len(id) > 64 || id == LabEnd || strings.HasPrefix(id, "client") {
-		return false
-	}
-	for i, r := range id {
-		letter := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
-		other := r >= '0' && r <= '9' || r == '-' || r == '_' || r == '.'
-		if !letter && (i == 0 || !other) {
-			return false
-		}
-	}
-	return true
+func portIsFree(port int) bool {
+	l, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
+	return err == nil && l.Close() == nil
 }
 
-// startOrder returns the nodes in an order in which each master comes before its replicas, and sentinels come last.
-func (t Topology) startOrder() ([]NodeSpec, error) {
-	var order, sentinels []NodeSpec
-	started := map[string]bool{}
-	for _, s := range t.Nodes {
-		if s.Sentinel {
-			sentinels = append(sentinels, s)
+const busOffset = netfault.BusOffset
+
+// WithSplitPorts returns the topology on fixed ports: data nodes from one base upwards and sentinels from another, for example 8001 and
+// 19001.
+func (t Topology) WithSplitPorts(data, sentinels int) Topology {
+	t = t.clone()
+	for i := range t.Nodes {
+		if t.Nodes[i].Sentinel {
+			t.Nodes[i].Port = sentinels
+			sentinels++
+			continue
 		}
+		t.Nodes[i].Port = data
+		data++
 	}
-	for len(order)+len(sentinels) < len(t.Nodes) {
-		before := len(order)
-		for _, s := range t.Nodes {
-			if !s.Sentinel && !started[s.ID] && (s.Follows == "" || started[s.Follows]) {
-				order = append(order, s)
-				started[s.ID] = true
-			}
-		}
-		if len(order) == before {
-			return nil, fmt.Errorf("topology %q: nodes follow each other in a circle", t.Name)
-		}
+	return t
+}
+
+// WithFreePorts returns the topology with any free port for every node.
+func (t Topology) WithFreePorts() Topology {
+	t = t.clone()
+	t.PortBases = nil
+	for i := range t.Nodes {
+		t.Nodes[i].Port = 0
 	}
-	return append(order, sentinels...), nil
+	return t
 }

@@ -97,8 +97,8 @@ func TestPasswordOfDirective(t *testing.T) {
 		values[quote(s)] = s
 	}
 	for value, want := range values {
-		n := &Node{spec: NodeSpec{Directives: []Directive{{Name: "requirepass", Value: value}}}}
-		if got := n.password(); got != want {
+		s := NodeSpec{Directives: []Directive{{Name: "requirepass", Value: value}}}
+		if got := s.Password(); got != want {
 			t.Errorf("requirepass %s is read as %q, want %q", value, got, want)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"redislab/lab/backend"
 	"redislab/lab/say"
 	"redislab/node/resp"
 )
@@ -18,8 +19,8 @@ const TopologyNames = "single, one-to-one, one-to-many[:REPLICAS], tree[:FANOUT,
 // ErrNoSuchTopology is wrapped in the error of ParseTopology when it doesn't know a name.
 var ErrNoSuchTopology = say.Errorf("no such topology", "没有这种拓扑")
 
-// maxParsed is the largest number of nodes, so that a slip of the finger doesn't start thousands.
-const maxParsed = 100
+// maxNodes is the largest number of nodes, so that a slip of the finger doesn't start thousands.
+const maxNodes = 100
 
 // ParseTopology returns the topology that a text describes, with its settings: "one-to-many:3", "tree:2,1", "cluster
 // cluster-node-timeout=5000". A value with spaces stands in quotes: save="60 1". The setting requirepass protects everything, as
@@ -32,8 +33,8 @@ func ParseTopology(text string) (Topology, error) {
 	}
 	name, args, _ := strings.Cut(words[0], ":")
 	sizes, err := parseSizes(args)
-	if err == nil && countNodes(name, sizes) > maxParsed {
-		err = say.Errorf("more than %d nodes", "节点超过 %d 个", maxParsed)
+	if err == nil && countNodes(name, sizes) > maxNodes {
+		err = say.Errorf("more than %d nodes", "节点超过 %d 个", maxNodes)
 	}
 	if err != nil {
 		return Topology{}, say.Errorf("topology %q: %w", "拓扑 %q：%w", words[0], err)
@@ -57,26 +58,26 @@ func ParseTopology(text string) (Topology, error) {
 			settings = append(settings, Set(directive, value))
 		}
 	}
-	t, err := sized(words[0], name, sizes, settings)
+	t, err := buildTopology(words[0], name, sizes, settings)
 	if err == nil {
-		err = cmp.Or(t.validateVersions(), t.mistake())
+		err = cmp.Or(t.validateVersions(), t.deferredError())
 	}
 	if password != "" {
-		t = t.protected(password)
+		t = t.withPassword(password)
 	}
 	t.Text, t.TLS = strings.TrimSpace(text), secured
 	return t, err
 }
 
-// withUsual returns the sizes of a topology, with the usual values for those that are missing.
-func withUsual(name string, sizes []int) []int {
+// withDefaultSizes returns the sizes of a topology, with the usual values for those that are missing.
+func withDefaultSizes(name string, sizes []int) []int {
 	usual := map[string][]int{"one-to-many": {2}, "sentinel": {3, 2}, "cluster": {3, 1}}[name]
 	return slices.Concat(sizes, usual[min(len(sizes), len(usual)):])
 }
 
-// countNodes returns how many nodes a topology has. It may stop counting above maxParsed.
+// countNodes returns how many nodes a topology has. It may stop counting above maxNodes.
 func countNodes(name string, sizes []int) int {
-	s := withUsual(name, sizes)
+	s := withDefaultSizes(name, sizes)
 	switch name {
 	case "sentinel":
 		return s[0] + 1 + s[1]
@@ -84,16 +85,16 @@ func countNodes(name string, sizes []int) int {
 		return s[0] * (1 + s[1])
 	}
 	total, level := 1, 1
-	for i := 0; i < len(s) && total <= maxParsed; i++ {
+	for i := 0; i < len(s) && total <= maxNodes; i++ {
 		level *= s[i]
 		total += level
 	}
 	return total
 }
 
-// sized returns the topology with the given name. Sizes that are missing get their usual values.
-func sized(text, name string, sizes []int, settings []Directive) (Topology, error) {
-	s := withUsual(name, sizes)
+// buildTopology returns the topology with the given name. Sizes that are missing get their usual values.
+func buildTopology(text, name string, sizes []int, settings []Directive) (Topology, error) {
+	s := withDefaultSizes(name, sizes)
 	switch n := len(sizes); {
 	case name == "single" && n == 0:
 		return Single().With(settings...), nil
@@ -108,7 +109,7 @@ func sized(text, name string, sizes []int, settings []Directive) (Topology, erro
 	case name == "sentinel" && n <= 2:
 		var watch []Directive
 		nodes := slices.DeleteFunc(slices.Clone(settings), func(d Directive) bool {
-			if !slices.Contains(sentinelSettings(), strings.ToLower(d.Name)) {
+			if !slices.Contains(backend.SentinelSettings(), strings.ToLower(d.Name)) {
 				return false
 			}
 			watch = append(watch, d)
@@ -131,7 +132,7 @@ func parseSizes(text string) ([]int, error) {
 		if err != nil && !errors.Is(err, strconv.ErrRange) || n < 1 {
 			return nil, say.Errorf("%q is not a number of nodes, at least 1", "%q 不是节点数；至少是 1", s)
 		}
-		out = append(out, min(n, maxParsed+1)) // too many either way, and countNodes can't overflow
+		out = append(out, min(n, maxNodes+1)) // too many either way, and countNodes can't overflow
 	}
 	return out, nil
 }
@@ -141,7 +142,7 @@ func parseSizes(text string) ([]int, error) {
 func (t Topology) Describe() (text string, exact bool) {
 	text = t.Text
 	if text == "" || !t.isMadeBy(text) { // methods that change a topology leave its Text alone
-		text = t.shape() + t.settingsText()
+		text = t.shapeText() + t.settingsText()
 	}
 	return text, t.isMadeBy(text)
 }
@@ -151,7 +152,7 @@ func (t Topology) isMadeBy(text string) bool {
 	return err == nil && other.TLS == t.TLS && fmt.Sprint(other.WithFreePorts().Nodes) == fmt.Sprint(t.WithFreePorts().Nodes)
 }
 
-func (t Topology) shape() string {
+func (t Topology) shapeText() string {
 	count := map[Role]int{}
 	for _, n := range t.Nodes {
 		count[n.Role()]++
@@ -172,8 +173,8 @@ func (t Topology) settingsText() (text string) {
 	var all []Directive
 	if i := slices.IndexFunc(t.Nodes, func(n NodeSpec) bool { return len(n.Watches) > 0 }); i >= 0 {
 		w := t.Nodes[i].Watches[0]
-		if w.Quorum != majorityOf(t.sentinels()) {
-			text = fmt.Sprintf(" %s=%d", quorumSetting, w.Quorum)
+		if w.Quorum != majorityOf(t.sentinelCount()) {
+			text = fmt.Sprintf(" %s=%d", backend.QuorumSetting, w.Quorum)
 		}
 		all = w.Settings
 	}

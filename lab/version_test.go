@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"redislab/lab/backend"
 	"redislab/lab/say"
 	"redislab/node/version"
 )
@@ -41,9 +42,9 @@ func TestSpeaksReachesEveryNode(t *testing.T) {
 			t.Errorf("topology %d speaks %s, want %s; %v", i, got, c.want, c.topology.Validate())
 		}
 		for _, s := range c.topology.Nodes {
-			_, others := cutSpeaks(s.Directives)
+			_, others := backend.CutSpeaks(s.Directives)
 			for _, w := range s.Watches {
-				if misplaced, _ := cutSpeaks(w.Settings); len(misplaced)+len(others) > 0 {
+				if misplaced, _ := backend.CutSpeaks(w.Settings); len(misplaced)+len(others) > 0 {
 					t.Errorf("topology %d: %s has the directives %v and the settings %v", i, s.ID, s.Directives, w.Settings)
 				}
 			}

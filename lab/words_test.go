@@ -21,10 +21,10 @@ import (
 
 // What learners may read is in English and Chinese. The files in programmers have errors that only a programmer can cause.
 func TestErrorsSpeakChinese(t *testing.T) {
-	programmers := []string{"advance.go", "answer.go", "client.go", "cluster.go", "lab.go", "ledger.go", "listen.go", "sentinel.go", "topology.go"}
+	programmers := []string{"advance.go", "answer.go", "ledger.go", "network.go", "start.go", "topology_validate.go"}
 	prose := regexp.MustCompile(`[a-z]{2,} [a-z]{2,}`)
 	texts := 0
-	for _, call := range callsIn(t, "*.go", "netfault/*.go", "proc/*.go") {
+	for _, call := range callsIn(t, "*.go", "view/*.go", "backend/*.go", "internal/*/*.go", "netfault/*.go", "netfault/rule/*.go", "proc/*.go") {
 		texts += len(call.texts) / 2
 		switch {
 		case len(call.texts) == 2:
@@ -34,7 +34,7 @@ func TestErrorsSpeakChinese(t *testing.T) {
 				}
 			}
 		case (call.name == "fmt.Errorf" || call.name == "errors.New") && prose.MatchString(call.texts[0]) &&
-			!slices.Contains(programmers, filepath.Base(call.at.Filename)):
+			!slices.Contains(programmers, call.at.Filename):
 			t.Errorf("%s: %q has no Chinese: use say.Errorf", call.at, call.texts[0])
 		}
 	}

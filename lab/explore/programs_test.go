@@ -29,7 +29,7 @@ func long(t *testing.T) {
 
 // write writes for a second, and calls refused at the first error.
 func write(t *testing.T, l *lab.Lab, refused func()) {
-	c := l.Observe().Client(l.Master(t))
+	c := l.NewObserver().Client(l.Master(t))
 	for range 10 {
 		if time.Sleep(pause); c.Incr(t.Context(), "k").Err() != nil {
 			refused()
@@ -164,7 +164,7 @@ func visit(t *testing.T, l *lab.Lab, d time.Duration) {
 	case len(l.Sentinels()) > 0:
 		c = l.FailoverClient(lab.MyMaster)
 	default:
-		c = l.Observe().Client(first)
+		c = l.NewObserver().Client(first)
 	}
 	for i, end := 0, time.Now().Add(d); time.Now().Before(end); i++ {
 		c.RPush(t.Context(), fmt.Sprint("visits:", i%5), i)

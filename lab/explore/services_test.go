@@ -108,7 +108,7 @@ func invoices(t *testing.T, l *lab.Lab, corrected bool) {
 	var b books
 	var clerks sync.WaitGroup
 	for _, name := range []string{"client-a", "client-b"} {
-		c := l.Observe(name).FailoverClient(lab.MyMaster)
+		c := l.NewObserver(name).FailoverClient(lab.MyMaster)
 		clerks.Go(func() {
 			for range rounds / 3 {
 				insist(ctx, func() error { return c.SetArgs(ctx, "lock", name, redis.SetArgs{Mode: "NX", TTL: time.Second}).Err() })

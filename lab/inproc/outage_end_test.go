@@ -10,7 +10,7 @@ import (
 // Once go-redis knows that a master has failed, it refuses writes by itself. That is not the end of the outage.
 func TestOnlyAMasterEndsAnOutage(t *testing.T) {
 	inproc.Simulate(t, lab.Cluster(3, 0, lab.Set("cluster-node-timeout", "1000")), func(t *testing.T, l *lab.Lab) {
-		c := l.Observe().ClusterClient()
+		c := l.NewObserver().ClusterClient()
 		l.MasterOf(t, "foo").Kill()
 		for range 10 {
 			c.ReloadState(t.Context())

@@ -73,7 +73,7 @@ func ledgerStale(t *testing.T, b lab.Backend) {
 func observerTells(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	m, ctx := l.MustNode("node-1"), within(t, patience)
-	o := l.Observe()
+	o := l.NewObserver()
 	reads := o.Client(l.MustNode("node-2"))
 	_ = reads.Get(ctx, "none").Err() // no error, but no value
 	_ = reads.LPush(ctx, "k", 1).Err()

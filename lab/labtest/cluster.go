@@ -43,7 +43,7 @@ func clusterWith(timeout string) lab.Topology {
 
 func clusterFailover(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, quickCluster(), b)
-	ctx, g, o := within(t, time.Minute), l.Ledger(), l.Observe()
+	ctx, g, o := within(t, time.Minute), l.Ledger(), l.NewObserver()
 	c := o.ClusterClient()
 	keys := []string{lab.KeyIn(0), lab.KeyIn(8000), lab.KeyIn(16383)} // one of each master
 	for _, k := range keys {
@@ -180,7 +180,7 @@ func load(t *testing.T, l *lab.Lab, o *lab.Observer) (stop func()) {
 
 func clusterReshard(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, calmCluster(), b)
-	ctx, o := within(t, time.Minute), l.Observe()
+	ctx, o := within(t, time.Minute), l.NewObserver()
 	c := l.ClusterClient()
 	for i := range 100 {
 		must(t, c.Set(ctx, fmt.Sprintf("%s%d", lab.KeyIn(i), i), i, 0).Err())
@@ -313,7 +313,7 @@ func probesLeaveNoTrace(t *testing.T, n *lab.Node, tag string) {
 
 func clusterManual(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, calmCluster(), b)
-	ctx, o, key := within(t, time.Minute), l.Observe(), lab.KeyIn(0)
+	ctx, o, key := within(t, time.Minute), l.NewObserver(), lab.KeyIn(0)
 	stop := load(t, l, o)
 	defer stop()
 	old, replica := l.MasterOf(t, key), l.ReplicaOf(t, key)

@@ -65,7 +65,7 @@ func cutAndHeal(t *testing.T, b lab.Backend) {
 func cutClient(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	m := l.MustNode("node-1")
-	east := l.Observe("client-east").Client(m)
+	east := l.NewObserver("client-east").Client(m)
 	must(t, east.Ping(within(t, patience)).Err())
 	must(t, l.Cut("client-east", "node-1"))
 	if err := east.Ping(within(t, blink)).Err(); err == nil || lab.ErrorKind(err) != "timeout" {

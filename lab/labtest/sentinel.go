@@ -32,7 +32,7 @@ func failoverAndReturn(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.Sentinel(3, 2, quick()...), b)
 	ctx := within(t, time.Minute)
 	old := l.MustNode("node-1")
-	o := l.Observe()
+	o := l.NewObserver()
 	c := o.FailoverClient(lab.MyMaster)
 	must(t, c.Set(ctx, "k", "before", 0).Err())
 	must(t, old.Kill())

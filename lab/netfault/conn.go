@@ -248,7 +248,8 @@ func (c *conn) SetDeadline(t time.Time) error {
 	return c.SetWriteDeadline(t)
 }
 
-func (c *conn) SetReadDeadline(t time.Time) error  { return c.setDeadline(c.rd, t) }
+func (c *conn) SetReadDeadline(t time.Time) error { return c.setDeadline(c.rd, t) }
+
 func (c *conn) SetWriteDeadline(t time.Time) error { return c.setDeadline(c.wd, t) }
 
 func (c *conn) setDeadline(d *deadline, t time.Time) error {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"redislab/lab/clock"
+	"redislab/lab/netfault/rule"
 )
 
 // LabEnd is the end of the lab's own connections, which no rule affects.
@@ -83,14 +84,9 @@ func (f *Fabric) Apply(r Rule) error {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.rules = append(slices.DeleteFunc(slices.Clone(f.rules), r.replaces), r)
+	f.rules = append(slices.DeleteFunc(slices.Clone(f.rules), r.Replaces), r)
 	f.relink()
 	return nil
-}
-
-func (r Rule) replaces(old Rule) bool {
-	same := r.From == old.From && r.To == old.To || !r.OneWay && r.From == old.To && r.To == old.From
-	return same && r.Kind == old.Kind && r.OneWay == old.OneWay && r.Class == old.Class
 }
 
 // Heal ends all rules.
@@ -124,8 +120,8 @@ func (f *Fabric) relink() {
 	}
 }
 
-func (f *Fabric) conditionOf(e ends) condition {
-	return conditionOf(slices.Concat(f.usual, f.rules), e.from, e.to, e.class)
+func (f *Fabric) conditionOf(e ends) rule.Effect {
+	return rule.EffectOf(slices.Concat(f.usual, f.rules), e.from, e.to, e.class)
 }
 
 // SetLatency makes the healthy links of some classes between nodes take time, in each direction. That is no fault: Heal leaves it, and Rules
@@ -144,7 +140,7 @@ func (f *Fabric) SetLatency(d time.Duration, classes ...Class) {
 func (f *Fabric) link(from, to string, class Class) *link {
 	e := ends{from, to, class}
 	if from == LabEnd || to == LabEnd {
-		return newLink(e, condition{})
+		return newLink(e, rule.Effect{})
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -221,7 +217,7 @@ func (f *Fabric) pass(ctx context.Context, from, to string, class Class) error {
 	for {
 		a, aChanged := there.state()
 		b, bChanged := back.state()
-		if !a.cut && !b.cut {
+		if !a.Cut && !b.Cut {
 			err := f.handshake(ctx, a, b)
 			if f.life.Err() != nil {
 				return net.ErrClosed
@@ -239,9 +235,9 @@ func (f *Fabric) pass(ctx context.Context, from, to string, class Class) error {
 	}
 }
 
-func (f *Fabric) handshake(ctx context.Context, there, back condition) error {
-	wait := there.delay + back.delay
-	if p := 1 - (1-there.drop)*(1-back.drop); p > 0 {
+func (f *Fabric) handshake(ctx context.Context, there, back rule.Effect) error {
+	wait := there.Delay + back.Delay
+	if p := 1 - (1-there.Drop)*(1-back.Drop); p > 0 {
 		again, lost := lossy(p, f.chance, firstSyn, dialLimit, synTimes)
 		wait += again
 		if lost {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/lab/clock"
+	"redislab/lab/netfault/rule"
 )
 
 // How Linux handles losses: it sends a segment again after 200 ms, 400 ms … at most 2 minutes apart, and gives up the connection after 15
@@ -40,8 +41,8 @@ type chunk struct {
 	data []byte
 	end  error // io.EOF, or what breaks the connection; nil for data
 	due  time.Time
-	lost bool      // dropped so often that TCP gives up when it is due, unless the link changes before
-	over condition // the condition of the link from which due and lost were derived
+	lost bool        // dropped so often that TCP gives up when it is due, unless the link changes before
+	over rule.Effect // the condition of the link from which due and lost were derived
 }
 
 func newFlow(f *Fabric, l *link) *flow { return &flow{clock: f.clock, link: l, rand: f.chance} }
@@ -97,7 +98,7 @@ func (q *flow) writable() error {
 	if q.broken == nil {
 		return nil
 	}
-	if c, _ := q.link.state(); c.cut {
+	if c, _ := q.link.state(); c.Cut {
 		return nil
 	}
 	return q.broken
@@ -120,11 +121,11 @@ func (q *flow) add(c chunk) {
 }
 
 // send returns when bytes arrive that are sent now, and whether they are dropped so often that TCP gives up at that time.
-func (q *flow) send(c condition) (due time.Time, lost bool) {
-	wait := c.delay
-	if c.drop > 0 {
+func (q *flow) send(c rule.Effect) (due time.Time, lost bool) {
+	wait := c.Delay
+	if c.Drop > 0 {
 		var again time.Duration
-		again, lost = lossy(c.drop, q.rand, firstResend, mostResend, resends)
+		again, lost = lossy(c.Drop, q.rand, firstResend, mostResend, resends)
 		wait += again
 	}
 	return q.clock.Now().Add(wait), lost
@@ -145,7 +146,7 @@ func lossy(p float64, rand func() float64, first, most time.Duration, times int)
 }
 
 // resend times the bytes under way again, for the link as it is now, if they arrive sooner that way.
-func (q *flow) resend(now condition) {
+func (q *flow) resend(now rule.Effect) {
 	var last time.Time
 	for i := range q.chunks {
 		c := &q.chunks[i]
@@ -214,7 +215,7 @@ func (q *flow) take(p []byte) (int, pause, error) {
 	defer q.mu.Unlock()
 	cond, changed := q.link.state()
 	w := pause{changed: changed}
-	if len(q.chunks) == 0 || cond.cut {
+	if len(q.chunks) == 0 || cond.Cut {
 		w.wake = q.waker()
 		return 0, w, nil
 	}

@@ -3,6 +3,8 @@ package netfault
 import (
 	"sync"
 	"sync/atomic"
+
+	"redislab/lab/netfault/rule"
 )
 
 // ends names a link's direction.
@@ -17,31 +19,31 @@ type link struct {
 	isClear atomic.Bool // so that a healthy link costs nothing
 
 	mu      sync.Mutex
-	now     condition
+	now     rule.Effect
 	changed chan struct{} // closed when now changes
 }
 
-func newLink(e ends, c condition) *link {
+func newLink(e ends, c rule.Effect) *link {
 	l := &link{ends: e, now: c, changed: make(chan struct{})}
-	l.isClear.Store(c.clear())
+	l.isClear.Store(c.IsZero())
 	return l
 }
 
 // state returns the link's condition, and a channel that is closed when the condition changes.
-func (l *link) state() (condition, <-chan struct{}) {
+func (l *link) state() (rule.Effect, <-chan struct{}) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.now, l.changed
 }
 
-func (l *link) set(c condition) {
+func (l *link) set(c rule.Effect) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.now == c {
 		return
 	}
 	l.now = c
-	l.isClear.Store(c.clear())
+	l.isClear.Store(c.IsZero())
 	close(l.changed)
 	l.changed = make(chan struct{})
 }

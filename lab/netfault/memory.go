@@ -164,7 +164,8 @@ func newMemConn(f *Fabric, local, remote net.Addr, in, out *flow) *memConn {
 	}
 }
 
-func (c *memConn) LocalAddr() net.Addr  { return c.local }
+func (c *memConn) LocalAddr() net.Addr { return c.local }
+
 func (c *memConn) RemoteAddr() net.Addr { return c.remote }
 
 func (c *memConn) isClosed() bool {
@@ -229,7 +230,8 @@ func (c *memConn) SetDeadline(t time.Time) error {
 	return c.SetWriteDeadline(t)
 }
 
-func (c *memConn) SetReadDeadline(t time.Time) error  { return c.setDeadline(c.rd, t) }
+func (c *memConn) SetReadDeadline(t time.Time) error { return c.setDeadline(c.rd, t) }
+
 func (c *memConn) SetWriteDeadline(t time.Time) error { return c.setDeadline(c.wd, t) }
 
 func (c *memConn) setDeadline(d *deadline, t time.Time) error {

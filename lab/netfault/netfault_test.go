@@ -16,6 +16,7 @@ import (
 	"go.uber.org/goleak"
 
 	"redislab/lab/clock"
+	"redislab/lab/netfault/rule"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -68,7 +69,7 @@ func connect(t *testing.T, f *Fabric, from, to string) pair {
 func apply(t *testing.T, f *Fabric, rules ...string) {
 	t.Helper()
 	for _, text := range rules {
-		r, err := ParseRule(text)
+		r, err := rule.ParseRule(text)
 		if err != nil {
 			t.Fatal(err)
 		}

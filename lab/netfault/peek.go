@@ -23,6 +23,8 @@ func (c memClient) SyscallConn() (syscall.RawConn, error) {
 // noSocket is a socket of which nothing is to be seen.
 type noSocket struct{}
 
-func (noSocket) Control(func(fd uintptr)) error           { return nil }
-func (noSocket) Read(func(fd uintptr) (done bool)) error  { return nil }
+func (noSocket) Control(func(fd uintptr)) error { return nil }
+
+func (noSocket) Read(func(fd uintptr) (done bool)) error { return nil }
+
 func (noSocket) Write(func(fd uintptr) (done bool)) error { return nil }

@@ -1,109 +1,35 @@
 package netfault
 
-import (
-	"slices"
-	"strings"
+import "redislab/lab/netfault/rule"
 
-	"redislab/lab/say"
+// The types and constants of package rule, which documents them.
+type (
+	Rule  = rule.Rule
+	Kind  = rule.Kind
+	Class = rule.Class
 )
 
-// Class is the kind of traffic a connection carries.
-type Class string
-
-// The classes of links. AnyClass in a rule stands for all of them.
+// The kinds of rules, the classes of links, and the ends that stand for several.
 const (
-	AnyClass    Class = ""
-	Client      Class = "client"
-	Replication Class = "replication"
-	Bus         Class = "bus"
-	Sentinel    Class = "sentinel"
+	Cut, Delay, Drop                             = rule.Cut, rule.Delay, rule.Drop
+	AnyClass, Client, Replication, Bus, Sentinel = rule.AnyClass, rule.Client, rule.Replication, rule.Bus, rule.Sentinel
+	AnyNode, ClientEnd                           = rule.AnyNode, rule.ClientEnd
 )
 
-// Classes lists the classes that a rule can name.
-func Classes() []Class { return []Class{Client, Replication, Bus, Sentinel} }
+// ErrUnknownKind is [rule.ErrUnknownKind].
+var ErrUnknownKind = rule.ErrUnknownKind
 
-// AnyNode in a rule stands for every node, but not for clients.
-const AnyNode = "*"
+// ParseRule parses a rule such as "delay node-1 node-2 200ms". See [rule.ParseRule].
+func ParseRule(text string) (Rule, error) { return rule.ParseRule(text) }
 
-// ClientEnd is the end of a link at which there is a client. A client of the lab can have a name of its own, which starts with it
-// ("client-east"). In a rule, ClientEnd stands for all clients.
-const ClientEnd = "client"
+// Usage returns the syntax of each kind of rule.
+func Usage() []string { return rule.Usage() }
+
+// Kinds returns the kinds of rules.
+func Kinds() []Kind { return rule.Kinds() }
+
+// Classes returns the classes that a rule can name.
+func Classes() []Class { return rule.Classes() }
 
 // IsClient reports whether an end of a link is a client.
-func IsClient(end string) bool {
-	return end == ClientEnd || strings.HasPrefix(end, ClientEnd+"-")
-}
-
-// Touches reports whether the rule affects what from sends to to on a link of the given class.
-func (r Rule) Touches(from, to string, class Class) bool {
-	if r.Class != AnyClass && r.Class != class {
-		return false
-	}
-	if matches(r.From, from) && matches(r.To, to) {
-		return true
-	}
-	return !r.OneWay && matches(r.From, to) && matches(r.To, from)
-}
-
-func matches(pattern, end string) bool {
-	if pattern == AnyNode {
-		return !IsClient(end)
-	}
-	if pattern == ClientEnd { // every client, named or not
-		return IsClient(end)
-	}
-	return pattern == end
-}
-
-// String returns the rule in the form that ParseRule reads.
-func (r Rule) String() string {
-	var b strings.Builder
-	b.WriteString(string(r.Kind))
-	if r.OneWay {
-		b.WriteString(oneWay)
-	}
-	b.WriteString(" " + r.From + " " + r.To)
-	if row, _ := r.Kind.row(); row.size != nil {
-		b.WriteString(" " + row.size.write(r))
-	}
-	if r.Class != AnyClass {
-		b.WriteString(" " + string(r.Class))
-	}
-	return b.String()
-}
-
-// Validate returns an error if the rule cannot be applied.
-func (r Rule) Validate() error {
-	if err := validEnd(r.From); err != nil {
-		return err
-	}
-	if err := validEnd(r.To); err != nil {
-		return err
-	}
-	if r.From == r.To && r.From != AnyNode {
-		return say.Errorf("a link has two ends: %q is named twice", "链路要有不同的两端：%q 写了两次", r.From)
-	}
-	if r.Class != AnyClass && !slices.Contains(Classes(), r.Class) {
-		return say.Errorf("unknown class of link %q: use one of %v", "未知的链路类别 %q：可用 %v", r.Class, Classes())
-	}
-	row, ok := r.Kind.row()
-	switch {
-	case !ok:
-		return errUnknown(string(r.Kind))
-	case row.size != nil:
-		return row.size.check(r)
-	}
-	return nil
-}
-
-func validEnd(end string) error {
-	if end == "" {
-		return say.Errorf("an end of a link has no name", "链路的一端没有名字")
-	}
-	for _, r := range end {
-		if r <= ' ' || r == ',' || r == 0x7f || r == 0xfffd {
-			return say.Errorf("the name %q of a link's end has a character that names cannot have", "链路一端的名字 %q 含有不允许的字符", end)
-		}
-	}
-	return nil
-}
+func IsClient(end string) bool { return rule.IsClient(end) }

@@ -16,6 +16,7 @@ import (
 	"redislab/lab/clock"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/node/version"
 )
 
@@ -205,7 +206,7 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 	}
 	file, parse := eventsFile(spec), ownEvent
 	if b.real {
-		file, parse = spec.LogFile, observation
+		file, parse = spec.LogFile, func(line string) (lab.Observation, bool) { return view.ParseLogLine(line, time.Now()) }
 	}
 	from := sizeOf(file)
 	program, err := b.machine.Start(ctx, spec)

@@ -65,7 +65,7 @@ func takeTurns(t *testing.T, pools func(program string) []syncredis.Pool) {
 func TestRedsyncOnOneReplicatedMaster(t *testing.T) {
 	finds(t, watched(), func(t *testing.T, l *lab.Lab) {
 		takeTurns(t, func(program string) []syncredis.Pool {
-			return []syncredis.Pool{syncgoredis.NewPool(l.Observe(program).FailoverClient(lab.MyMaster))}
+			return []syncredis.Pool{syncgoredis.NewPool(l.NewObserver(program).FailoverClient(lab.MyMaster))}
 		})
 	})
 }
@@ -77,7 +77,7 @@ func threeMasters() lab.Topology {
 func takeTurnsOnAll(t *testing.T, l *lab.Lab) {
 	takeTurns(t, func(program string) (pools []syncredis.Pool) {
 		for _, n := range l.Nodes() {
-			pools = append(pools, syncgoredis.NewPool(l.Observe(program).Client(n)))
+			pools = append(pools, syncgoredis.NewPool(l.NewObserver(program).Client(n)))
 		}
 		return pools
 	})
@@ -92,7 +92,7 @@ func TestRedsyncOnThreeMastersWithoutFiles(t *testing.T) { finds(t, threeMasters
 // runTasks sends tasks through gopher-celery and calls ran for each that a worker runs. Its client tries again, as go-redis does by default.
 func runTasks(t *testing.T, l *lab.Lab, sent, ran func(id string)) {
 	app := func() *celery.App {
-		c := l.Observe().Client(l.Master(t), func(o *redis.Options) { o.MaxRetries = 0 })
+		c := l.NewObserver().Client(l.Master(t), func(o *redis.Options) { o.MaxRetries = 0 })
 		return celery.NewApp(celery.WithBroker(celeryredis.NewBroker(celeryredis.WithClient(c))))
 	}
 	producer, consumer := app(), app()

@@ -1,0 +1,78 @@
+package backend
+
+import (
+	"slices"
+
+	"redislab/lab/say"
+	"redislab/node/version"
+)
+
+// Capability names something a backend can do and an exercise may need.
+type Capability string
+
+// The capabilities.
+const (
+	CanFault      Capability = "faults"      // cut, isolate, partition, heal
+	CanOneWay     Capability = "one-way"     // cut one direction
+	CanDelay      Capability = "delay"       // delay and drop
+	CanPause      Capability = "pause"       // freeze a node
+	CanClock      Capability = "clock"       // the lab's clock can be paused, stepped and sped up
+	CanEvents     Capability = "events"      // nodes report typed events, in causal order
+	CanSim        Capability = "sim"         // time is simulated: waiting costs nothing
+	CanRealRedis  Capability = "real"        // nodes are real redis-server processes
+	CanCluster    Capability = "cluster"     // nodes have cluster mode
+	CanRecord     Capability = "record"      // what nodes send each other can be recorded
+	CanAnswer     Capability = "answers"     // nodes can be told to answer with errors, late or not at all
+	CanShell      Capability = "shell"       // shell scripts can run where the nodes are: see HasShell
+	CanHosts      Capability = "hosts"       // nodes and clients can have other loopback addresses than 127.0.0.1, as on Linux
+	CanShareFiles Capability = "share-files" // a node may write into the folder of another
+)
+
+// Capabilities is what a backend can do.
+type Capabilities struct {
+	Faults, OneWay, Delay, Pause, SimulatedTime, ClockControl, Events, RealRedis, Cluster, Record, Answers, Shell, Hosts bool
+
+	Ages     bool // it obeys LaunchSpec.Age; no lesson needs that
+	OwnPorts bool // its nodes' ports are not ports of this machine, so no other program can have taken them
+	Confined bool // each node keeps to its own folder
+
+	Version version.Version // of the real server, or what our nodes speak unless a directive says otherwise; All if unknown or unlimited
+	Server  string          // the real server's name and release: "Valkey 8.0.1"; "" if unknown, and for our nodes
+}
+
+// List returns the names of the capabilities that the backend has.
+func (c Capabilities) List() []Capability {
+	var out []Capability
+	for _, row := range []struct {
+		has  bool
+		name Capability
+	}{
+		{c.Faults, CanFault}, {c.OneWay, CanOneWay}, {c.Delay, CanDelay}, {c.Pause, CanPause},
+		{c.ClockControl, CanClock}, {c.Events, CanEvents}, {c.SimulatedTime, CanSim}, {c.RealRedis, CanRealRedis},
+		{c.Cluster, CanCluster}, {c.Record, CanRecord}, {c.Answers, CanAnswer}, {c.Shell, CanShell}, {c.Hosts, CanHosts},
+	} {
+		if row.has {
+			out = append(out, row.name)
+		}
+	}
+	return out
+}
+
+// Has reports whether the backend has a capability. Every backend that is not Confined has CanShareFiles, which List leaves out.
+func (c Capabilities) Has(name Capability) bool {
+	return slices.Contains(c.List(), name) || name == CanShareFiles && !c.Confined
+}
+
+// Missing returns those of the needed capabilities that the backend lacks.
+func (c Capabilities) Missing(needs ...Capability) []Capability {
+	var out []Capability
+	for _, n := range needs {
+		if !c.Has(n) {
+			out = append(out, n)
+		}
+	}
+	return out
+}
+
+// ErrUnsupported is wrapped in the errors for requests that the backend cannot fulfil.
+var ErrUnsupported = say.Errorf("not supported by this backend", "当前后端不支持")

@@ -1,0 +1,195 @@
+// Package adminconn is the lab's own connection to a node.
+package adminconn
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"os"
+	"sync"
+	"time"
+
+	"redislab/lab/netfault"
+	"redislab/lab/view"
+	"redislab/node/resp"
+)
+
+// Conn is the lab's own connection to a node. The lab sends only what it needs to look at the node, such as AUTH, INFO, SENTINEL and
+// CLUSTER, so that it leaves few traces in the node's statistics.
+type Conn struct {
+	dial     func(context.Context) (net.Conn, error)
+	password string // "" when the node has none
+
+	mu      sync.Mutex // held for a moment only, never across I/O
+	current net.Conn
+	closed  bool
+
+	r *bufio.Reader // for the request in flight; there is one at a time
+}
+
+// Info returns the fields of the given sections of INFO, asked for in one pipeline. If the connection was used before and turns out to be
+// closed, info tries once more on a new one: sentinels close a node's connections when its role changes, which doesn't mean that the node
+// is silent.
+func (a *Conn) Info(ctx context.Context, sections ...string) (map[string]string, error) {
+	var commands [][]string
+	for _, section := range sections {
+		commands = append(commands, []string{"INFO", section})
+	}
+	used := a.conn() != nil
+	replies, err := a.Do(ctx, commands...)
+	if err != nil && used && !errors.Is(err, os.ErrDeadlineExceeded) {
+		replies, err = a.Do(ctx, commands...)
+	}
+	if err != nil {
+		return nil, err
+	}
+	out := map[string]string{}
+	var refused error
+	for _, r := range replies {
+		if err := r.Err(); err != nil {
+			refused = err
+			continue
+		}
+		maps.Copy(out, view.ParseInfo(r.Text))
+	}
+	return out, refused
+}
+
+// Do sends commands in one pipeline and returns the replies. An error reply is a value, not an error.
+func (a *Conn) Do(ctx context.Context, commands ...[]string) ([]resp.Value, error) {
+	c := a.conn()
+	if c == nil {
+		var err error
+		if c, err = a.connect(ctx); err != nil {
+			return nil, err
+		}
+	}
+	out, err := a.exchange(ctx, c, commands)
+	if err != nil {
+		a.disconnect() // late replies may still arrive on this connection
+	}
+	return out, err
+}
+
+func (a *Conn) connect(ctx context.Context) (net.Conn, error) {
+	c, err := a.dial(ctx)
+	if err != nil {
+		return nil, err
+	}
+	a.r = bufio.NewReader(c)
+	if !a.setConn(c) {
+		return nil, net.ErrClosed
+	}
+	commands := [][]string{{"CLIENT", "SETNAME", netfault.LabEnd}}
+	if a.password != "" {
+		commands = append([][]string{{"AUTH", a.password}}, commands...)
+	}
+	if _, err := a.exchange(ctx, c, commands); err != nil {
+		a.disconnect()
+		return nil, err
+	}
+	return c, nil
+}
+
+func (a *Conn) exchange(ctx context.Context, c net.Conn, commands [][]string) ([]resp.Value, error) {
+	defer applyDeadline(ctx, c)()
+	var request []byte
+	for _, words := range commands {
+		request = resp.AppendCommand(request, words...)
+	}
+	if _, err := c.Write(request); err != nil {
+		return nil, err
+	}
+	out := make([]resp.Value, len(commands))
+	for i := range out {
+		var err error
+		if out[i], err = resp.ReadValue(a.r); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}
+
+// applyDeadline makes the connection obey ctx until the returned function is called.
+func applyDeadline(ctx context.Context, c net.Conn) func() {
+	if t, ok := ctx.Deadline(); ok {
+		_ = c.SetDeadline(t) // fails on a closed connection only, and then so does the exchange
+	} else {
+		_ = c.SetDeadline(time.Time{})
+	}
+	stop := context.AfterFunc(ctx, func() { _ = c.SetDeadline(time.Unix(1, 0)) })
+	return func() { stop() }
+}
+
+func (a *Conn) conn() net.Conn {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.closed || a.current == nil {
+		return nil
+	}
+	return a.current
+}
+
+// setConn makes c the current connection and reports whether it did. After abandon it closes c instead.
+func (a *Conn) setConn(c net.Conn) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.closed {
+		_ = c.Close() // nothing was said on it
+		return false
+	}
+	a.current = c
+	return true
+}
+
+func (a *Conn) disconnect() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.current != nil {
+		_ = a.current.Close() // nothing is lost by it
+		a.current = nil
+	}
+}
+
+// Close closes the connection for good. A request in flight fails.
+func (a *Conn) Close() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.closed = true
+	if a.current != nil {
+		_ = a.current.Close()
+	}
+}
+
+// New returns a connection that calls dial when it is first used, and again after an error.
+func New(dial func(context.Context) (net.Conn, error), password string) *Conn {
+	return &Conn{dial: dial, password: password}
+}
+
+// SentinelView returns what a sentinel's replies to SENTINEL commands show.
+func (a *Conn) SentinelView(ctx context.Context) (view.SentinelView, error) {
+	replies, err := a.Do(ctx, []string{"SENTINEL", "MYID"}, []string{"SENTINEL", "MASTERS"})
+	if err != nil {
+		return view.SentinelView{}, err
+	}
+	if replies[1].Kind != resp.Array {
+		return view.SentinelView{}, fmt.Errorf("SENTINEL MASTERS answered %v", replies[1])
+	}
+	v := view.SentinelView{MyID: replies[0].Text}
+	var more [][]string
+	for _, m := range replies[1].Items {
+		w := view.ParseWatch(m.Fields())
+		v.Masters = append(v.Masters, w)
+		more = append(more, []string{"SENTINEL", "REPLICAS", w.Name}, []string{"SENTINEL", "SENTINELS", w.Name})
+	}
+	if replies, err = a.Do(ctx, more...); err != nil {
+		return v, err
+	}
+	for i := range v.Masters {
+		v.Masters[i].ReadPeers(replies[2*i], replies[2*i+1])
+	}
+	return v, nil
+}

@@ -1,0 +1,124 @@
+// Package eventlog keeps a lab's latest events and delivers them to subscribers.
+package eventlog
+
+import (
+	"maps"
+	"sync"
+	"time"
+
+	"redislab/lab/view"
+)
+
+const (
+	maxEvents        = 10_000 // how many events Events returns at most
+	subscriberBuffer = 1024
+)
+
+// Stream keeps the latest events and passes them to subscribers. It never waits for a subscriber.
+type Stream struct {
+	mu      sync.Mutex
+	seq     uint64
+	history []view.Event
+	subs    map[chan view.Event]struct{}
+	closed  bool
+}
+
+// Publish numbers an event, keeps it and sends it to all subscribers.
+func (s *Stream) Publish(e view.Event) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed {
+		return
+	}
+	s.seq++
+	e.Seq = s.seq
+	e.Fields = maps.Clone(e.Fields)
+	if len(s.history) >= 2*maxEvents {
+		s.history = append([]view.Event(nil), s.history[maxEvents:]...)
+	}
+	s.history = append(s.history, e)
+	for ch := range s.subs {
+		offer(ch, e)
+	}
+}
+
+// Restore replaces all events by those of another lab, later by the given time.
+func (s *Stream) Restore(events []view.Event, later time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.history = nil
+	for _, e := range events {
+		e.At = e.At.Add(later)
+		s.history = append(s.history, e)
+		s.seq = max(s.seq, e.Seq)
+	}
+}
+
+// offer sends an event to a subscriber. If the subscriber is too slow, it loses its oldest event, and Seq shows the gap.
+func offer(ch chan view.Event, e view.Event) {
+	for {
+		select {
+		case ch <- e:
+			return
+		default:
+		}
+		select {
+		case <-ch:
+		default:
+		}
+	}
+}
+
+// LastSeq returns the number of the latest event.
+func (s *Stream) LastSeq() uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.seq
+}
+
+// Events returns the latest events, oldest first. Callers must not change them.
+func (s *Stream) Events() []view.Event {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	kept := s.history
+	if len(kept) > maxEvents {
+		kept = kept[len(kept)-maxEvents:]
+	}
+	return kept[:len(kept):len(kept)] // later events are appended behind this part, or to another array, so callers need no copy
+}
+
+// Subscribe returns a channel for all later events, and a function that closes it.
+func (s *Stream) Subscribe() (<-chan view.Event, func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	ch := make(chan view.Event, subscriberBuffer)
+	if s.closed {
+		close(ch)
+		return ch, func() {}
+	}
+	if s.subs == nil {
+		s.subs = map[chan view.Event]struct{}{}
+	}
+	s.subs[ch] = struct{}{}
+	return ch, func() { s.cancel(ch) }
+}
+
+func (s *Stream) cancel(ch chan view.Event) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if _, ok := s.subs[ch]; ok {
+		delete(s.subs, ch)
+		close(ch)
+	}
+}
+
+// Close closes all subscriptions. Later events are dropped.
+func (s *Stream) Close() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.closed = true
+	for ch := range s.subs {
+		delete(s.subs, ch)
+		close(ch)
+	}
+}

@@ -1,0 +1,83 @@
+package owner
+
+import (
+	"fmt"
+	"hash/fnv"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// startTime returns when a process started, and whether it has ended but nobody has waited for it yet.
+func startTime(pid int) (started string, ended bool) {
+	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	if err != nil {
+		return unknownStart, false
+	}
+	// The program's name is in parentheses and may contain any character. After it comes the state, and 19 fields later the start.
+	fields := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:]))
+	if len(fields) < 20 {
+		return unknownStart, false
+	}
+	return fields[19], fields[0] == "Z" || fields[0] == "X"
+}
+
+// pidScope returns a name for the scope in which process numbers are unique: this container, since the machine's last start.
+func pidScope() string {
+	boot, _ := os.ReadFile("/proc/sys/kernel/random/boot_id") // if one of the two is missing, the other must do
+	space, _ := os.Readlink("/proc/self/ns/pid")
+	h := fnv.New32a()
+	_, _ = h.Write(append(boot, space...))
+	return strconv.FormatUint(uint64(h.Sum32()), 36)
+}
+
+// killOrphans kills the processes whose output goes into a dead lab's folder, and returns when they are gone. These are the lab's nodes,
+// which the system is ending anyway, the children that save for them, and the scripts that sentinels have started.
+func killOrphans(dir string) {
+	if real, err := filepath.EvalSymlinks(dir); err == nil {
+		dir = real
+	}
+	for range 1000 { // a second at most: nothing takes that long to die, unless its disk hangs
+		if !killWriters(dir) {
+			return
+		}
+		time.Sleep(time.Millisecond)
+	}
+}
+
+// killWriters kills the processes whose output goes into dir, and reports whether there were any.
+func killWriters(dir string) bool {
+	entries, err := os.ReadDir("/proc")
+	if err != nil {
+		return false
+	}
+	found := false
+	for _, e := range entries {
+		pid, err := strconv.Atoi(e.Name())
+		if err != nil || pid == os.Getpid() {
+			continue
+		}
+		process, err := os.FindProcess(pid) // before the look at its files, so that Kill cannot hit a later process with the same number
+		if err != nil {
+			continue
+		}
+		if writesInto(pid, dir) {
+			found = process.Kill() == nil || found
+		}
+		_ = process.Release()
+	}
+	return found
+}
+
+// writesInto reports whether the standard output or standard error of a process is a file below dir.
+func writesInto(pid int, dir string) bool {
+	for _, fd := range []string{"1", "2"} {
+		file, err := os.Readlink(filepath.Join("/proc", strconv.Itoa(pid), "fd", fd))
+		if err == nil && strings.HasPrefix(file, dir+"/") {
+			return true
+		}
+	}
+	return false
+}

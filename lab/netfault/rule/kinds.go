@@ -1,0 +1,159 @@
+package rule
+
+import (
+	"math"
+	"strconv"
+	"strings"
+	"time"
+
+	"redislab/lab/say"
+)
+
+// Kind is what a rule does to a link.
+type Kind string
+
+// The kinds of rules.
+const (
+	Cut   Kind = "cut"   // bytes stop; nothing is closed; new dials hang
+	Delay Kind = "delay" // every byte arrives later
+	Drop  Kind = "drop"  // packets get lost, so TCP stalls while it sends them again
+)
+
+// Rule is one fault on the links between two ends.
+type Rule struct {
+	Kind        Kind          `json:"kind"`
+	From        string        `json:"from"` // a node's ID, AnyNode, or a client's name
+	To          string        `json:"to"`
+	OneWay      bool          `json:"one_way,omitempty"`     // only what From sends to To
+	Class       Class         `json:"class,omitempty"`       // AnyClass: all
+	Delay       time.Duration `json:"delay,omitempty"`       // of a Delay
+	Probability float64       `json:"probability,omitempty"` // of a Drop: 0 to 1
+}
+
+// Effect is the state of a link in one direction.
+type Effect struct {
+	Cut   bool
+	Delay time.Duration
+	Drop  float64
+}
+
+func (c Effect) IsZero() bool { return c == Effect{} }
+
+// EffectOf returns the combined effect of the rules on what from sends to to.
+func EffectOf(rules []Rule, from, to string, class Class) Effect {
+	var c Effect
+	for _, r := range rules {
+		if row, ok := r.Kind.spec(); ok && r.Touches(from, to, class) {
+			row.apply(&c, r)
+		}
+	}
+	return c
+}
+
+// kindSpec describes a kind of rule. A new kind needs a row at the end of kinds, and code for the effect of its condition: on bytes in
+// flow.go, and on new connections in fabric.go (handshake). It also needs its words in tui/i18n/kinds.go and its key in the faults menu,
+// tui/page/lesson/faults.go. Links show the size of the fault, or a cut if it has none: see markOf in tui/topo/link.go.
+type kindSpec struct {
+	name    Kind
+	apply   func(*Effect, Rule) // to a link
+	size    *sizeSpec           // what follows the two ends in a command; nil for nothing
+	choices []string            // sizes worth trying
+}
+
+// sizeSpec describes how the strength of a fault is read, written and checked. The value itself is in a field of Rule.
+type sizeSpec struct {
+	name    string   // "DURATION"
+	example say.Text // "a duration like 200ms"
+	read    func(r *Rule, word string) error
+	write   func(Rule) string // as read takes it
+	show    func(Rule) string // for people; nil: as written
+	check   func(Rule) error
+}
+
+func kinds() []kindSpec {
+	return []kindSpec{
+		{name: Cut, apply: func(c *Effect, _ Rule) { c.Cut = true }},
+		{
+			name: Delay, apply: func(c *Effect, r Rule) { c.Delay = max(c.Delay, r.Delay) }, // the longest counts
+			size: &sizeSpec{
+				name: "DURATION", example: say.Text{En: "a duration like 200ms", Zh: "时长（例如 200ms）"},
+				read:  func(r *Rule, word string) (err error) { r.Delay, err = time.ParseDuration(word); return err },
+				write: func(r Rule) string { return r.Delay.String() },
+				show:  func(r Rule) string { return strings.Replace(r.Delay.String(), "m0s", "m", 1) },
+				check: func(r Rule) error {
+					if r.Delay <= 0 || r.Delay > time.Hour {
+						return say.Errorf("a delay is more than 0 and at most 1h, not %s", "延迟要大于 0，最多 1h，不能是 %s", r.Delay)
+					}
+					return nil
+				},
+			},
+			choices: []string{"50ms", "200ms", "1s", "5s"},
+		},
+		{
+			name: Drop, apply: func(c *Effect, r Rule) { c.Drop = 1 - (1-c.Drop)*(1-r.Probability) },
+			size: &sizeSpec{
+				name: "PROBABILITY", example: say.Text{En: "a probability like 0.1", Zh: "概率（例如 0.1）"},
+				read:  func(r *Rule, word string) (err error) { r.Probability, err = strconv.ParseFloat(word, 64); return err },
+				write: func(r Rule) string { return strconv.FormatFloat(r.Probability, 'g', -1, 64) },
+				show:  func(r Rule) string { return strconv.FormatFloat(100*r.Probability, 'g', 4, 64) + "%" },
+				check: func(r Rule) error {
+					if math.IsNaN(r.Probability) || r.Probability <= 0 || r.Probability > 1 {
+						return say.Errorf("a drop probability is more than 0 and at most 1, not %v", "丢包概率要大于 0，最多是 1，不能是 %v", r.Probability)
+					}
+					return nil
+				},
+			},
+			choices: []string{"0.1", "0.3", "0.6", "1"},
+		},
+	}
+}
+
+// spec returns the description of a kind; false when there is no such kind.
+func (k Kind) spec() (kindSpec, bool) {
+	for _, row := range kinds() {
+		if row.name == k {
+			return row, true
+		}
+	}
+	return kindSpec{}, false
+}
+
+// Kinds returns the kinds of rules.
+func Kinds() []Kind {
+	var out []Kind
+	for _, row := range kinds() {
+		out = append(out, row.name)
+	}
+	return out
+}
+
+// Choices returns sizes worth trying, in the form that ParseRule reads; none for a kind that has no size.
+func (k Kind) Choices() []string {
+	row, _ := k.spec()
+	return row.choices
+}
+
+// Size returns the strength of the fault, for people: "200ms", "10%"; "" for a kind that has no size.
+func (r Rule) Size() string {
+	row, _ := r.Kind.spec()
+	switch {
+	case row.size == nil:
+		return ""
+	case row.size.show != nil:
+		return row.size.show(r)
+	}
+	return row.size.write(r)
+}
+
+// Usage returns how rules of each kind are written, for both directions and for one.
+func Usage() []string {
+	var out []string
+	for _, row := range kinds() {
+		args := " "
+		if row.size != nil {
+			args += row.size.name + " "
+		}
+		out = append(out, string(row.name)+" NODE NODE"+args+"[CLASS]", string(row.name)+oneWaySuffix+" FROM TO"+args+"[CLASS]")
+	}
+	return out
+}

@@ -1,0 +1,286 @@
+package lab
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"redislab/lab/say"
+	"redislab/lab/view"
+)
+
+// register adds a node to the lab, with an address and a folder, but does not start it.
+func (l *Lab) register(ctx context.Context, s NodeSpec) (*Node, error) {
+	if l.ctx.Err() != nil {
+		return nil, say.Errorf("node %s: %w", "%s：%w", s.ID, ErrClosed)
+	}
+	if s.Cluster && !l.backend.Capabilities().Cluster {
+		return nil, say.Errorf("node %s: %w", "%s：%w", s.ID, errLacks(l.backend, CanCluster))
+	}
+	place, err := l.backend.Place(ctx, s)
+	if err != nil {
+		return nil, say.Errorf("node %s: finding an address: %w", "%s：分配地址：%w", s.ID, err)
+	}
+	n := &Node{lab: l, spec: s, place: place, dir: filepath.Join(l.dir, s.ID), state: StateStopped, probeLock: make(chan struct{}, 1)}
+	if s.Cluster {
+		n.clusterID = l.identity(s.ID)
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.closed {
+		return nil, say.Errorf("node %s: %w", "%s：%w", s.ID, ErrClosed)
+	}
+	// Make the folder under the lock. Otherwise Close could remove the lab's folder first, and this one would stay behind.
+	if err := os.MkdirAll(n.dir, 0o755); err != nil {
+		return nil, say.Errorf("node %s: making its folder: %w", "%s：创建目录：%w", s.ID, err)
+	}
+	l.topology.Nodes = append(l.topology.Nodes, s)
+	l.nodes = append(l.nodes, n)
+	return n, nil
+}
+
+func (l *Lab) unregister(n *Node) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for i, o := range l.nodes {
+		if o == n {
+			l.nodes = append(l.nodes[:i:i], l.nodes[i+1:]...)
+			l.topology.Nodes = append(l.topology.Nodes[:i:i], l.topology.Nodes[i+1:]...)
+			return
+		}
+	}
+}
+
+func (n *Node) launch(ctx context.Context) error {
+	n.lifecycleMu.Lock()
+	defer n.lifecycleMu.Unlock()
+	return n.launchLocked(ctx)
+}
+
+func (n *Node) launchLocked(ctx context.Context) error {
+	if n.lab.ctx.Err() != nil {
+		return say.Errorf("node %s: %w", "%s：%w", n.spec.ID, ErrClosed)
+	}
+	if n.lab.Node(n.spec.ID) != n { // the lab would never end it
+		return say.Errorf("node %s: it was removed from the lab", "%s：它已移出实验环境", n.spec.ID)
+	}
+	ctx, cancel := n.lab.untilClosed(ctx)
+	defer cancel()
+	n.mu.Lock()
+	n.generation++
+	life := n.generation
+	n.endedByLab = false
+	n.mu.Unlock()
+	age, tried := n.age, n.failoverTimes
+	n.age, n.failoverTimes = 0, nil
+	inst, err := n.lab.backend.Launch(ctx, LaunchSpec{
+		ID: n.spec.ID, Addr: n.place.Addr, Dir: n.dir, ConfigFile: n.ConfigFile(), LogFile: n.LogFile(),
+		Role: n.spec.Role(), ByName: n.spec.ByName, Bus: n.place.Bus, Fresh: life == 1, Age: age, Tried: tried, TLS: n.lab.tls, Observe: n.observe, Answer: n.answer, Disk: n.diskFault, Own: n.lab.handlers.find,
+	})
+	if err != nil {
+		if wrong := n.spec.ExplainRefusal(err, n.Logs()); wrong != nil {
+			return say.Errorf("node %s: %w", "%s：%w", n.spec.ID, wrong)
+		}
+		return say.Errorf("node %s: starting: %w%s", "%s：启动失败：%w%s", n.spec.ID, err, logTail(n.Logs()))
+	}
+	n.mu.Lock()
+	n.inst, n.state = inst, StateUp
+	n.mu.Unlock()
+	n.resetClients()
+	n.lab.note(n.spec.ID, EventStarted, say.Textf("%s started on %s", "%s 已启动：%s", n.spec.ID, n.place.Addr), map[string]string{"addr": n.place.Addr})
+	n.lab.goroutines.Go(func() { n.awaitExit(inst, life) })
+	return nil
+}
+
+// logTail returns the end of a node's log, for an error about it.
+func logTail(logs []string) say.Text {
+	if len(logs) == 0 {
+		return say.Text{}
+	}
+
+	return say.Textf("; its log ends:\n  %s", "；日志的最后几行：\n  %s", strings.Join(lastN(logs, 5), "\n  "))
+}
+
+// awaitExit waits until the node ends. If the lab has not ended it, the cause is SHUTDOWN, a crash or somebody's kill, and awaitExit
+// records that.
+func (n *Node) awaitExit(inst Instance, life int) {
+	<-inst.Done()
+	n.mu.Lock()
+	mine := n.generation == life && !n.endedByLab
+	if mine {
+		n.state = StateStopped
+		if inst.Err() != nil {
+			n.state = StateKilled
+		}
+	}
+	n.mu.Unlock()
+	if !mine {
+		return
+	}
+	n.resetClients()
+	text := say.Textf("%s ended by itself", "%s 自行退出", n.spec.ID)
+	if err := inst.Err(); err != nil {
+		text = say.Textf("%s: %s", "%s：%s", text, err)
+	}
+	n.lab.note(n.spec.ID, EventExited, text, nil)
+}
+
+// running returns the node's instance, paused or not. Its error says that the node does not run.
+func (n *Node) running(doing string) (Instance, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.inst == nil || n.state == StateStopped || n.state == StateKilled {
+		return nil, say.Errorf("node %s: cannot %s a node that is %s", "%s：不能执行 %s：节点%s", n.spec.ID, doing, n.state)
+	}
+	return n.inst, nil
+}
+
+// Kill ends the node at once, as SIGKILL does: nothing is flushed.
+func (n *Node) Kill() error {
+	n.lifecycleMu.Lock()
+	defer n.lifecycleMu.Unlock()
+	asked := n.lab.Clock().Now() // from now on the node is gone, though a container engine may take seconds to say so
+	if err := n.terminate("kill", StateKilled, func(i Instance) error { return i.Kill() }); err != nil {
+		return err
+	}
+	n.noteExit(asked, EventKilled)
+	return nil
+}
+
+// Stop ends the node in an orderly way, as SIGTERM does: the node saves its data if save points are set.
+func (n *Node) Stop(ctx context.Context) error {
+	n.lifecycleMu.Lock()
+	defer n.lifecycleMu.Unlock()
+	return n.stopLocked(ctx)
+}
+
+func (n *Node) stopLocked(ctx context.Context) error {
+	ctx, cancel := n.lab.untilClosed(ctx)
+	defer cancel()
+	if n.State() == StatePaused { // a frozen process cannot act on SIGTERM
+		if err := n.resumeLocked(); err != nil {
+			return err
+		}
+	}
+	if err := n.terminate("stop", StateStopped, func(i Instance) error { return i.Stop(ctx) }); err != nil {
+		return err
+	}
+	n.noteExit(n.lab.Clock().Now(), EventStopped)
+	return nil
+}
+
+func (n *Node) noteExit(at time.Time, event string) {
+	n.lab.events.Publish(view.NewEvent(at, n.spec.ID, event, say.Textf("%s %s", "%s %s", n.spec.ID, n.State()), nil))
+}
+
+func (n *Node) terminate(doing string, state NodeState, end func(Instance) error) error {
+	inst, err := n.running(doing)
+	if err != nil {
+		return err
+	}
+	n.mu.Lock()
+	n.endedByLab = true
+	n.mu.Unlock()
+	if err := end(inst); err != nil {
+		n.mu.Lock()
+		n.endedByLab = false
+		n.mu.Unlock()
+		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, doing, err)
+	}
+	n.mu.Lock()
+	n.state = state
+	n.mu.Unlock()
+	n.resetClients()
+	return nil
+}
+
+// Restart starts the node again with the same address and disk. If the node still runs, Restart stops it first.
+func (n *Node) Restart(ctx context.Context) error {
+	n.lifecycleMu.Lock() // held for the stop and the launch, so that two concurrent restarts don't start it twice
+	defer n.lifecycleMu.Unlock()
+	if s := n.State(); s == StateUp || s == StatePaused {
+		if err := n.stopLocked(ctx); err != nil {
+			return err
+		}
+	}
+	return n.launchLocked(ctx)
+}
+
+// Pause freezes the node, as SIGSTOP does: its sockets stay open, but nothing answers.
+func (n *Node) Pause() error {
+	n.lifecycleMu.Lock()
+	defer n.lifecycleMu.Unlock()
+	if n.State() == StatePaused {
+		return nil
+	}
+	return n.setPaused("pause", StatePaused, EventPaused, func(i Instance) error { return i.Pause() })
+}
+
+// Resume continues a paused node.
+func (n *Node) Resume() error {
+	n.lifecycleMu.Lock()
+	defer n.lifecycleMu.Unlock()
+	return n.resumeLocked()
+}
+
+func (n *Node) resumeLocked() error {
+	if n.State() == StateUp {
+		return nil
+	}
+	return n.setPaused("resume", StateUp, EventResumed, func(i Instance) error { return i.Resume() })
+}
+
+func (n *Node) setPaused(doing string, state NodeState, event string, do func(Instance) error) error {
+	if !n.lab.backend.Capabilities().Pause {
+		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, doing, errLacks(n.lab.backend, CanPause))
+	}
+	inst, err := n.running(doing)
+	if err != nil {
+		return err
+	}
+	if err := do(inst); err != nil {
+		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, doing, err)
+	}
+	n.mu.Lock()
+	n.state = state
+	n.mu.Unlock()
+	n.lab.note(n.spec.ID, event, say.Textf("%s %s", "%s %s", n.spec.ID, say.Text{En: doing + "d", Zh: state.In(say.Zh)}), nil)
+	return nil
+}
+
+// saveTimeout is how long a node may take to save its data when a lab with a kept folder closes.
+const saveTimeout = 30 * time.Second
+
+// shutDown ends the node when the lab closes, or when the node is removed. If the lab's folder is kept, a running node saves its data as after
+// SIGTERM.
+func (n *Node) shutDown() error {
+	n.lifecycleMu.Lock()
+	defer n.lifecycleMu.Unlock()
+	inst, err := n.running("end")
+	if err != nil {
+		return nil // it has ended already
+	}
+	n.mu.Lock()
+	saves := !n.lab.tempDir && n.state == StateUp
+	n.endedByLab = true
+	n.state = StateKilled
+	n.mu.Unlock()
+	if saves {
+		ctx, cancel := context.WithTimeout(context.Background(), saveTimeout)
+		defer cancel()
+		_ = inst.Stop(ctx) // if it doesn't end, it is killed below
+	}
+	if err := inst.Kill(); err != nil {
+		return say.Errorf("node %s: %w", "%s：%w", n.spec.ID, err)
+	}
+	return nil
+}
+
+// pauseForClose stops the timers of nodes that are about to be killed: those of a large cluster keep all cores busy.
+func (l *Lab) pauseForClose() {
+	if clock, ok := l.ControlClock(); ok && l.tempDir {
+		clock.Pause()
+	}
+}

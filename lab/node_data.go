@@ -1,0 +1,112 @@
+package lab
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"redislab/lab/internal/dump"
+	"redislab/lab/say"
+	"redislab/node/resp"
+)
+
+// The methods in this file look at a node's data without a client and without a context. No fault affects them, and the node's statistics do
+// not count them. If the node can't answer, the test that Run started the lab for fails at once; without a test, they panic.
+
+// Get returns the string at a key, "" if there is no such key.
+func (n *Node) Get(key string) string {
+	return n.mustQuery("GET", key).Text
+}
+
+// Exists reports whether the node has a key.
+func (n *Node) Exists(key string) bool {
+	return n.mustQuery("EXISTS", key).Int == 1
+}
+
+// TTL returns how long a key has left to live; 0 if it has no expiry or there is no such key.
+func (n *Node) TTL(key string) time.Duration {
+	return time.Duration(max(n.mustQuery("PTTL", key).Int, 0)) * time.Millisecond
+}
+
+// Keys returns all keys, sorted.
+func (n *Node) Keys() []string {
+	return slices.Sorted(slices.Values(n.mustQuery("KEYS", "*").Strings()))
+}
+
+// Dump returns all keys and their values as text, a line each:
+//
+//	cart:7  list  "tea" "milk"
+//	order:1  string  "paid"  (59s left)
+func (n *Node) Dump() string { return dump.Text(n.mustQuery) }
+
+// dumpUpTo returns what Dump returns, for the log of a failed test: only the number of keys if there are more than most, and nothing if the node
+// does not answer.
+func (n *Node) dumpUpTo(most int64) string {
+	ask := func(command ...string) resp.Value {
+		if reply, err := n.query(command...); err == nil {
+			return reply
+		}
+		return resp.Value{}
+	}
+	if keys := ask("DBSIZE").Int; keys > most {
+		return fmt.Sprintf("%d keys, which are too many to list here\n", keys)
+	}
+	return dump.Text(ask)
+}
+
+// Check fails t unless a key has exactly these values. They are as in Dump: one for a string, the elements of a list, the sorted members of a
+// set, the fields and values of a hash, the members and scores of a sorted set. Without values, there must be no such key.
+func (n *Node) Check(t testing.TB, key string, want ...string) {
+	t.Helper()
+	kind := n.mustQuery("TYPE", key).Text
+	got := dump.Elements(n.mustQuery, kind, key)
+	if kind == "hash" {
+		got, want = sortedPairs(got), sortedPairs(want)
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("%s has %s %q at %q, want %q", n.ID(), kind, got, key, want)
+	}
+}
+
+// sortedPairs returns fields and their values in the order of the fields.
+func sortedPairs(list []string) []string {
+	pairs := slices.Collect(slices.Chunk(list, 2))
+	slices.SortFunc(pairs, slices.Compare)
+	return slices.Concat(pairs...)
+}
+
+func (n *Node) mustQuery(command ...string) resp.Value {
+	reply, err := n.query(command...)
+	if err != nil {
+		n.lab.fatal(fmt.Sprintf("%s: %s: %v", n.ID(), strings.Join(command, " "), err))
+	}
+	return reply
+}
+
+// FillerKey is the key that [Node.WriteBytes] writes.
+const FillerKey = "lab:filler"
+
+// fillerChunk is the largest size on the wire, in bytes, of one command that WriteBytes sends.
+const fillerChunk = 1024
+
+// WriteBytes makes a master's replication stream grow by the given number of bytes, with SET commands for a single key. It leaves out a
+// remainder that is too small for a command.
+func (n *Node) WriteBytes(ctx context.Context, bytes int) error {
+	size := func(value string) int { return len(resp.AppendCommand(nil, "SET", FillerKey, value)) }
+	smallest := size("")
+	for left := bytes; left > smallest; {
+		want := min(left, fillerChunk)
+		value := strings.Repeat("x", want-smallest)
+		if over := size(value) - want; over > 0 { // the value's length takes digits of its own
+			value = value[:max(0, len(value)-over)]
+		}
+		if err := n.Do(ctx, "SET", FillerKey, value).Err(); err != nil {
+			return say.Errorf("write to %s: %w", "写入 %s：%w", n.ID(), err)
+		}
+		left -= size(value)
+	}
+	return nil
+}

@@ -1,0 +1,88 @@
+package lab
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"redislab/node/event"
+)
+
+func (n *Node) observe(o Observation) {
+	if o.At.IsZero() {
+		o.At = n.lab.Clock().Now()
+	}
+	if o.Text == "" {
+		o.Text = o.Describe(n.spec.ID)
+	}
+	n.lab.crashes.note(n.spec.ID, o)
+	if n.spec.Cluster {
+		o = n.withNodeIDs(o)
+	}
+	o = n.lab.withCondition(o)
+	n.lab.events.Publish(Event{At: o.At, Node: n.spec.ID, Kind: o.Kind, Fields: o.Fields, Text: o.Text})
+}
+
+// withNodeIDs returns an event with the lab's IDs of nodes instead of the cluster's. It also adds what nodes leave out: the role of a
+// node that is down, and the master that a replica wants to replace.
+func (n *Node) withNodeIDs(o Observation) Observation {
+	o.Fields = maps.Clone(o.Fields)
+	for id, name := range n.lab.idsByClusterID() {
+		o.Text = strings.ReplaceAll(o.Text, id, name)
+		for field, value := range o.Fields {
+			o.Fields[field] = strings.ReplaceAll(value, id, name)
+		}
+	}
+	switch o.Kind {
+	case event.ClusterPFail, event.ClusterFail, event.ClusterBack:
+		if about := n.lab.Node(o.Fields["node"]); about != nil {
+			o.Fields["role"] = string(about.self().Role)
+		}
+	case event.ClusterManual, event.ClusterDelay, event.ClusterElection, event.ClusterStuck:
+		if m := n.self(); m.Role == Replica && m.MasterID != "" {
+			o.Fields["master"] = m.MasterID
+		}
+	}
+	return o
+}
+
+// withCondition returns o with the condition that its master has now, if o is about the health of a master.
+func (l *Lab) withCondition(o Observation) Observation {
+	if !o.IsAboutHealth() {
+		return o
+	}
+	v := View{Faults: l.Faults()}
+	for _, n := range l.Nodes() {
+		v.Nodes = append(v.Nodes, l.nodeView(n, nil))
+	}
+	return v.WithCondition(o)
+}
+
+// crashReports collects the reports of nodes that ended because of a bug in their own code.
+type crashReports struct {
+	mu      sync.Mutex
+	reports []string
+}
+
+func (c *crashReports) note(id string, o Observation) {
+	if o.Kind != event.Crashed || o.Fields["wanted"] == "true" {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.reports = append(c.reports, id+" crashed: "+o.Fields["report"])
+}
+
+// fail fails a test with the reports that have come in since the last call.
+func (c *crashReports) fail(t testing.TB) {
+	t.Helper()
+	c.mu.Lock()
+	reports := slices.Clone(c.reports)
+	c.reports = nil
+	c.mu.Unlock()
+	for _, r := range reports {
+		t.Error(r)
+	}
+}

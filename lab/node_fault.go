@@ -1,0 +1,155 @@
+package lab
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"redislab/lab/say"
+	"redislab/node/files"
+	"redislab/node/resp"
+)
+
+func (n *Node) diskFault() DiskFault {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.disk
+}
+
+// FillDisk makes the node's snapshots and the writes of its append-only file fail, until [Node.Repair]. After the first failure the node refuses
+// writes with MISCONF; with appendfsync always it ends. The log and the configuration can still be written.
+func (n *Node) FillDisk() error {
+	text := say.Textf("the disk of %s is full", "%s 的磁盘已满", n.ID())
+	return n.lab.failIfIgnored(n.setDiskFault("fill-disk", text, func(f *DiskFault) { f.Full = true }))
+}
+
+// SlowDisk makes each write of the node's append-only file take d, until [Node.Repair]. All clients wait meanwhile.
+func (n *Node) SlowDisk(d time.Duration) error {
+	if d <= 0 || d > time.Minute {
+		return n.lab.failIfIgnored(say.Errorf("a slow disk takes more than 0 and at most 1m, not %s", "慢磁盘的耗时要大于 0，最多 1m，不能是 %s", d))
+	}
+	text := say.Textf("the disk of %s takes %s for a write", "%s 的磁盘每次写入需要 %s", n.ID(), d)
+	return n.lab.failIfIgnored(n.setDiskFault("slow-disk", text, func(f *DiskFault) { f.Slow = d }))
+}
+
+func (n *Node) setDiskFault(kind string, text say.Text, change func(*DiskFault)) error {
+	if !n.lab.backend.Capabilities().Answers {
+		return fmt.Errorf("%s: %w", kind, errLacks(n.lab.backend, CanAnswer))
+	}
+	if err := n.requireData(); err != nil {
+		return err
+	}
+	n.mu.Lock()
+	change(&n.disk)
+	n.mu.Unlock()
+	n.lab.note(n.ID(), EventDamaged, text, map[string]string{"kind": kind})
+	return nil
+}
+
+func (n *Node) requireData() error {
+	if n.spec.Sentinel {
+		return say.Errorf("%s is a sentinel and keeps no data: name another node", "%s 是哨兵，不保存数据：请指定其他节点", n.ID())
+	}
+	return nil
+}
+
+// FillMemory lowers the node's maxmemory to one byte, until [Node.Repair]. The node then refuses writes with OOM, and evicts what its
+// maxmemory-policy allows.
+func (n *Node) FillMemory(ctx context.Context) error { return n.lab.failIfIgnored(n.fillMemory(ctx)) }
+
+func (n *Node) fillMemory(ctx context.Context) error {
+	if err := n.requireData(); err != nil {
+		return err
+	}
+	replies, err := n.probeWithRetry(ctx, []string{"CONFIG", "GET", "maxmemory"}, []string{"CONFIG", "SET", "maxmemory", "1"})
+	if err != nil {
+		return err
+	}
+	n.mu.Lock()
+	if was := replies[0].Strings(); n.savedMaxMemory == "" && len(was) == 2 {
+		n.savedMaxMemory = was[1]
+	}
+	n.mu.Unlock()
+	n.lab.note(n.ID(), EventDamaged, say.Textf("the memory of %s is full", "%s 的内存已满", n.ID()), map[string]string{"kind": "fill-memory"})
+	return nil
+}
+
+// Wipe deletes the snapshot and the append-only files of a node that doesn't run, so that it starts without data, as a container without a volume
+// does. The node keeps its configuration and its place in a cluster.
+func (n *Node) Wipe() error { return n.lab.failIfIgnored(n.wipe()) }
+
+func (n *Node) wipe() error {
+	n.lifecycleMu.Lock()
+	defer n.lifecycleMu.Unlock()
+	if err := n.requireData(); err != nil {
+		return err
+	}
+	if s := n.State(); s == StateUp || s == StatePaused {
+		return say.Errorf("%s is %s: kill or stop it first", "%s %s：请先 kill 或 stop", n.ID(), s)
+	}
+	dir := n.Dir()
+	for _, name := range []string{n.directive("dbfilename", "dump.rdb"), n.directive("appenddirname", "appendonlydir")} {
+		if name != filepath.Base(name) || name == "." || name == ".." {
+			continue // no node starts with such a name
+		}
+		if err := files.RemoveAll(filepath.Join(dir, name)); err != nil {
+			return say.Errorf("deleting the data of %s: %w", "删除 %s 的数据：%w", n.ID(), err)
+		}
+	}
+	n.lab.copyFiles()
+	n.lab.note(n.ID(), EventDamaged, say.Textf("the data files of %s are deleted", "%s 的数据文件已删除", n.ID()), map[string]string{"kind": "wipe"})
+	return nil
+}
+
+// directive returns the value that the node's configuration file has for a directive with one value.
+func (n *Node) directive(name, otherwise string) string {
+	text, _ := os.ReadFile(n.ConfigFile()) // without a file, it has none
+	for line := range strings.Lines(string(text)) {
+		if words, _ := resp.SplitArgs(line); len(words) == 2 && strings.EqualFold(words[0], name) {
+			otherwise = words[1]
+		}
+	}
+	return otherwise
+}
+
+// Repair ends whatever is wrong with the node itself: it starts or resumes the node, and gives it back its disk and its memory. Faults of links end
+// with [Lab.Heal].
+func (n *Node) Repair(ctx context.Context) error { return n.lab.failIfIgnored(n.repair(ctx)) }
+
+func (n *Node) repair(ctx context.Context) error {
+	n.mu.Lock()
+	damaged, memory := n.disk != DiskFault{} || n.savedMaxMemory != "", n.savedMaxMemory
+	n.disk = DiskFault{}
+	n.mu.Unlock()
+	var err error
+	switch n.State() {
+	case StatePaused:
+		err = n.Resume()
+	case StateKilled, StateStopped:
+		err = n.Restart(ctx)
+	}
+	if err == nil && memory != "" {
+		err = n.restoreMemory(ctx, memory)
+	}
+	if err == nil && damaged {
+		n.lab.note(n.ID(), EventRepaired, say.Textf("disk and memory of %s are in order again", "%s 的磁盘和内存已恢复正常", n.ID()), nil)
+	}
+	return err
+}
+
+func (n *Node) restoreMemory(ctx context.Context, was string) error {
+	commands := [][]string{{"CONFIG", "SET", "maxmemory", was}}
+	if n.directive("maxmemory", "") == "1" { // a sentinel has made the node write its settings to the file
+		commands = append(commands, []string{"CONFIG", "REWRITE"})
+	}
+	_, err := n.probeWithRetry(ctx, commands...)
+	if err == nil {
+		n.mu.Lock()
+		n.savedMaxMemory = ""
+		n.mu.Unlock()
+	}
+	return err
+}

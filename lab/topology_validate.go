@@ -1,0 +1,221 @@
+package lab
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Validate returns everything that is wrong with the topology.
+func (t Topology) Validate() error {
+	if len(t.Nodes) == 0 {
+		return errors.New("topology has no nodes: use lab.Single() or name some")
+	}
+	var errs []error
+	ids, ports := map[string]bool{}, map[int]string{}
+	for _, s := range t.Nodes {
+		if ids[s.ID] {
+			errs = append(errs, fmt.Errorf("node %q: the ID is used twice", s.ID))
+		}
+		ids[s.ID] = true
+		if s.Port != 0 && ports[s.Port] != "" {
+			errs = append(errs, fmt.Errorf("node %q: port %d is already node %q's", s.ID, s.Port, ports[s.Port]))
+		}
+		ports[s.Port] = s.ID
+		errs = append(errs, validateNode(s)...)
+	}
+	if err := t.validateVersions(); err != nil {
+		errs = append(errs, err)
+	}
+	errs = append(errs, t.validateWatches()...)
+	errs = append(errs, t.validateCluster()...)
+	for _, s := range t.Nodes {
+		if s.Follows != "" && s.Follows != s.ID && !ids[s.Follows] {
+			errs = append(errs, fmt.Errorf("node %q follows %q, which is not in the topology", s.ID, s.Follows))
+		}
+	}
+	if len(errs) == 0 {
+		if _, err := t.startOrder(); err != nil {
+			errs = append(errs, err)
+		}
+	}
+	return errors.Join(errs...)
+}
+
+func validateNode(s NodeSpec) []error {
+	if err := deferredErrorOf(s); err != nil {
+		return []error{err}
+	}
+	var errs []error
+	if !validID(s.ID) {
+		errs = append(errs, fmt.Errorf("node ID %q: use letters, digits, '-', '_' and '.', starting with a letter; names that start with \"client\" are for clients, \"lab\" is the lab's", s.ID))
+	}
+	if s.Follows != "" && s.Follows == s.ID {
+		errs = append(errs, fmt.Errorf("node %q follows itself, or directives were given for a node that is not in the topology", s.ID))
+	}
+	if s.Port < 0 || s.Port > 65535 {
+		errs = append(errs, fmt.Errorf("node %q: port %d is not between 0 (any free one) and 65535", s.ID, s.Port))
+	}
+	for _, d := range s.Directives {
+		if d.Name == "" || strings.ContainsAny(d.Name+d.Value, "\r\n\x00") {
+			errs = append(errs, fmt.Errorf("node %q: directive %q %q has no name, or a line break in it", s.ID, d.Name, d.Value))
+		}
+		if slices.Contains(reservedDirectives(), strings.ToLower(d.Name)) {
+			errs = append(errs, fmt.Errorf("node %q: the lab sets %q itself: use the fields of NodeSpec", s.ID, d.Name))
+		}
+	}
+	return errs
+}
+
+// reservedDirectives returns the directives that only the lab may set, because it relies on their values.
+func reservedDirectives() []string {
+	return []string{"port", "bind", "dir", "logfile", "daemonize", "replicaof", "slaveof", "include",
+		"cluster-enabled", "cluster-config-file", "cluster-port"}
+}
+
+func validID(id string) bool {
+	if id == "" || len(id) > 64 || id == LabEnd || strings.HasPrefix(id, "client") {
+		return false
+	}
+	for i, r := range id {
+		letter := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
+		other := r >= '0' && r <= '9' || r == '-' || r == '_' || r == '.'
+		if !letter && (i == 0 || !other) {
+			return false
+		}
+	}
+	return true
+}
+
+// validateVersions returns an error for the first name that is not a version. One is enough: usually all nodes have the same.
+func (t Topology) validateVersions() (err error) {
+	for _, s := range t.Nodes {
+		err = cmp.Or(err, s.ValidateVersion())
+	}
+	return err
+}
+
+func (t Topology) validateWatches() []error {
+	var errs []error
+	kind := map[string]Role{}
+	for _, s := range t.Nodes {
+		kind[s.ID] = s.Role()
+	}
+	for _, s := range t.Nodes {
+		if !s.Sentinel && len(s.Watches) > 0 {
+			errs = append(errs, fmt.Errorf("node %q watches a master but is no sentinel", s.ID))
+		}
+		if !s.Sentinel && s.ByName {
+			errs = append(errs, fmt.Errorf("node %q is no sentinel: ByName is for those", s.ID))
+		}
+		if s.Sentinel && s.Follows != "" {
+			errs = append(errs, fmt.Errorf("sentinel %q follows %q: a sentinel has no data to replicate; use Watches", s.ID, s.Follows))
+		}
+		if kind[s.Follows] == SentinelRole {
+			errs = append(errs, fmt.Errorf("node %q follows %q, which is a sentinel", s.ID, s.Follows))
+		}
+		names := map[string]bool{}
+		for _, w := range s.Watches {
+			if names[w.Name] {
+				errs = append(errs, fmt.Errorf("sentinel %q: the name %q is used twice", s.ID, w.Name))
+			}
+			names[w.Name] = true
+			errs = append(errs, validateWatch(w, s.ID, kind[w.Master])...)
+		}
+	}
+	return errs
+}
+
+func validateWatch(w Watch, sentinel string, kind Role) []error {
+	var errs []error
+	if w.Name == "" || strings.ContainsAny(w.Name, " \t\r\n\"'\x00") {
+		errs = append(errs, fmt.Errorf("sentinel %q: %q is no name for a master", sentinel, w.Name))
+	}
+	if w.Quorum < 1 {
+		errs = append(errs, fmt.Errorf("sentinel %q: the quorum for %q is %d, must be 1 or more", sentinel, w.Name, w.Quorum))
+	}
+	if kind != Master && kind != Replica {
+		errs = append(errs, fmt.Errorf("sentinel %q watches %q, which is no data node of the topology", sentinel, w.Master))
+	}
+	for _, d := range w.Settings {
+		if d.Name == "" || strings.ContainsAny(d.Name+d.Value, "\r\n\x00") {
+			errs = append(errs, fmt.Errorf("sentinel %q: setting %q %q of %q has no name, or a line break in it", sentinel, d.Name, d.Value, w.Name))
+		}
+	}
+	return errs
+}
+
+// validateCluster returns what is wrong with the nodes of a cluster.
+func (t Topology) validateCluster() []error {
+	var errs []error
+	specs := map[string]NodeSpec{}
+	for _, s := range t.Nodes {
+		specs[s.ID] = s
+	}
+	owner := make([]string, SlotCount) // a slice, since filling a map would take a tenth of a cluster's start
+	for _, s := range t.Nodes {
+		errs = append(errs, validateSlots(s, owner)...)
+		m, known := specs[s.Follows]
+		switch {
+		case s.Follows == "" || !known:
+		case s.Cluster != m.Cluster:
+			errs = append(errs, fmt.Errorf("node %q follows %q: both must be in cluster mode, or neither", s.ID, m.ID))
+		case s.Cluster && m.Follows != "":
+			errs = append(errs, fmt.Errorf("node %q follows %q, which is a replica: a cluster has one level of them", s.ID, m.ID))
+		}
+	}
+	return errs
+}
+
+func validateSlots(s NodeSpec, owner []string) []error {
+	var errs []error
+	if s.Cluster && s.Sentinel {
+		errs = append(errs, fmt.Errorf("sentinel %q has no cluster mode", s.ID))
+	}
+	if s.Cluster && s.Port+busOffset > 65535 {
+		errs = append(errs, fmt.Errorf("node %q: port %d leaves no room for its bus port, %d above it", s.ID, s.Port, busOffset))
+	}
+	if len(s.Slots) > 0 && (!s.Cluster || s.Follows != "") {
+		errs = append(errs, fmt.Errorf("node %q: only a master in cluster mode has slots", s.ID))
+	}
+	for _, r := range s.Slots {
+		if r.First < 0 || r.Last < r.First || r.Last >= SlotCount {
+			errs = append(errs, fmt.Errorf("node %q: slots %d-%d are not between 0 and %d", s.ID, r.First, r.Last, SlotCount-1))
+			continue
+		}
+		for n := r.First; n <= r.Last; n++ {
+			if owner[n] != "" {
+				errs = append(errs, fmt.Errorf("node %q: slot %d is already node %q's", s.ID, n, owner[n]))
+				break
+			}
+			owner[n] = s.ID
+		}
+	}
+	return errs
+}
+
+// startOrder returns the nodes in an order in which each master comes before its replicas, and sentinels come last.
+func (t Topology) startOrder() ([]NodeSpec, error) {
+	var order, sentinels []NodeSpec
+	started := map[string]bool{}
+	for _, s := range t.Nodes {
+		if s.Sentinel {
+			sentinels = append(sentinels, s)
+		}
+	}
+	for len(order)+len(sentinels) < len(t.Nodes) {
+		before := len(order)
+		for _, s := range t.Nodes {
+			if !s.Sentinel && !started[s.ID] && (s.Follows == "" || started[s.Follows]) {
+				order = append(order, s)
+				started[s.ID] = true
+			}
+		}
+		if len(order) == before {
+			return nil, fmt.Errorf("topology %q: nodes follow each other in a circle", t.Name)
+		}
+	}
+	return append(order, sentinels...), nil
+}

@@ -1,0 +1,122 @@
+package view
+
+import (
+	"slices"
+	"time"
+)
+
+// Failover is one failover of a watched master as the events show it, from its cause to the first write of clients on the new master. It
+// may have been given up, or it may still be going on.
+type Failover struct {
+	Master string // the name the sentinels know it by
+	Stages []Stage
+	Done   bool // a new master was announced
+}
+
+// Stage is one step of a failover.
+type Stage struct {
+	Name  string
+	Node  string        // where it happened: a sentinel's ID, the broken node's, or a client's name
+	At    time.Time     // on the lab's clock
+	After time.Duration // since the first stage
+	Text  string
+	Seq   uint64 // of its event
+
+	early time.Duration // of an outage: how long before the first stage it began
+}
+
+// The stages, in their usual order.
+const (
+	StageFault    = "fault"    // what the lab did to break it
+	StageOutage   = "outage"   // a client's write failed
+	StageSDown    = "s_down"   // a sentinel considers the master down
+	StageODown    = "o_down"   // enough sentinels agree
+	StageTry      = "try"      // a sentinel wants to lead the failover
+	StageVote     = "vote"     // a sentinel has voted
+	StageElected  = "elected"  // a sentinel has a majority and leads the failover
+	StageSelected = "selected" // the leader has chosen a replica
+	StagePromoted = "promoted" // the replica says that it is a master
+	StageReconf   = "reconf"   // another replica follows the new master
+	StageSwitch   = "switch"   // a sentinel gives clients the new address
+	StageWrites   = "writes"   // a client writes again
+	StageDemoted  = "demoted"  // the old master has come back and is told to follow
+	StageAbort    = "abort"    // the attempt was given up
+	StageBack     = "back"     // the master answers again: nothing had to be done
+)
+
+// Replaced reports whether the failover took place: a replica was promoted. Sentinels may not have announced it yet.
+func (f Failover) Replaced() bool { return f.Done || f.has(StagePromoted, "") }
+
+// has reports whether a node has reached a stage; "" stands for any node.
+func (f Failover) has(stage, node string) bool {
+	return slices.ContainsFunc(f.Stages, func(s Stage) bool { return s.Name == stage && (node == "" || s.Node == node) })
+}
+
+// addWrites adds the end of a client's outage, if that outage belongs to the failover.
+func (f *Failover) addWrites(e Event) {
+	for _, s := range slices.Backward(f.Stages) {
+		if s.Node == e.Node && (s.Name == StageOutage || s.Name == StageWrites) {
+			if s.Name == StageOutage {
+				f.add(StageWrites, e)
+			}
+			return
+		}
+	}
+}
+
+func (f *Failover) add(stage string, e Event) {
+	s := Stage{Name: stage, Node: e.Node, At: e.At, Text: e.Text, Seq: e.Seq}
+	if stage == StageOutage {
+		s.At = e.At.Add(-e.waited())
+	}
+	if len(f.Stages) > 0 {
+		if first := f.Stages[0].At; s.At.Before(first) { // the write was under way when the fault came
+			s.At, s.early = first, first.Sub(s.At)
+		}
+		s.After = s.At.Sub(f.Stages[0].At)
+	}
+	f.Stages = append(f.Stages, s)
+}
+
+// Outage returns the longest time for which a client's writes failed during the failover: when they began to fail, and when they worked
+// again. While they still fail, lasts is true and back is the zero Stage. ok is false when no write failed. An outage counts in full, as in
+// [LoadStatus], so out.At may be earlier than the first stage.
+func (f Failover) Outage() (out, back Stage, lasts, ok bool) {
+	open := map[string]Stage{} // by client
+	for _, s := range f.Stages {
+		switch s.Name {
+		case StageOutage:
+			if _, failing := open[s.Node]; !failing {
+				s.At = s.At.Add(-s.early)
+				open[s.Node] = s
+			}
+		case StageWrites:
+			began, failing := open[s.Node]
+			delete(open, s.Node)
+			if failing && (!ok || s.At.Sub(began.At) > back.At.Sub(out.At)) {
+				out, back, ok = began, s, true
+			}
+		}
+	}
+	for _, s := range f.Stages {
+		if began, failing := open[s.Node]; failing {
+			return began, Stage{}, true, true
+		}
+	}
+	return out, back, false, ok
+}
+
+// First returns the first stage with the given name; false when there is none.
+func (f Failover) First(name string) (Stage, bool) {
+	if i := slices.IndexFunc(f.Stages, func(s Stage) bool { return s.Name == name }); i >= 0 {
+		return f.Stages[i], true
+	}
+	return Stage{}, false
+}
+
+// Between returns the time from the first stage named from to the first stage named to; false when either is missing.
+func (f Failover) Between(from, to string) (time.Duration, bool) {
+	a, ok := f.First(from)
+	b, ok2 := f.First(to)
+	return b.At.Sub(a.At), ok && ok2
+}

@@ -1,0 +1,91 @@
+package view
+
+import (
+	"slices"
+	"time"
+
+	"redislab/lab/say"
+	"redislab/node/why"
+)
+
+// reasons returns what prevents a failover, as far as a sentinel's replies show it. The rules are those of Redis's sentinel.c:
+// sentinelStartFailoverIfNeeded, sentinelGetLeader, sentinelSelectSlave.
+func (w *WatchView) reasons(tilt bool, now time.Time) []Reason {
+	var list []Reason
+	add := func(rule string, until time.Time, first why.Phrase, particulars ...why.Phrase) *Reason {
+		list = append(list, Reason{Rule: rule, Parts: append([]why.Phrase{first}, particulars...), Until: until})
+		return &list[len(list)-1]
+	}
+	if tilt {
+		add(RuleTilt, time.Time{}, why.Say(why.TiltAsked))
+	}
+	needed := max(w.Majority, w.Quorum)
+	electing := w.Candidate()
+	switch {
+	case electing:
+		add(RuleElection, time.Time{}, why.Say(why.WaitingAsked, needed, w.Voters))
+	case w.Failover != "":
+		add(RuleInProgress, time.Time{}, why.Say(why.InProgress, w.Failover))
+	case !w.SDown && w.silence > why.Overdue:
+		until := now.Add(w.DownAfter - w.silence)
+		add(RuleNotDown, until, why.Say(why.Answers, formatSeconds(w.silence), formatSeconds(w.DownAfter))).Since = now.Add(-w.silence)
+	case !w.SDown:
+		add(RuleNotDown, time.Time{}, why.Say(why.AnswersAsked, w.DownAfter))
+	}
+	switch {
+	case w.Quorum > w.Voters:
+		add(RuleNoQuorum, time.Time{}, why.Say(why.QuorumTooHigh, w.Quorum, w.Voters))
+	case w.SDown && !w.ODown && w.Agree < w.Quorum:
+		add(RuleNotAgreed, time.Time{}, why.Say(why.TooFewAgree, w.Agree, w.Quorum))
+	}
+	if now.Before(w.Cooldown) && w.Failover == "" {
+		add(RuleCooldown, w.Cooldown, why.Say(why.TooSoon, w.Cooldown.Sub(now).Round(time.Second)),
+			why.Say(why.Voted, w.VotedEpoch)).Since = w.Cooldown.Add(-2 * w.Timeout)
+	}
+	if w.Usable < needed && (w.Failover == "" || electing) {
+		add(RuleNoMajority, time.Time{}, why.Say(why.TooFewReached, w.Usable, w.Voters, needed))
+	}
+	if w.Promoted == "" && !slices.ContainsFunc(w.Replicas, func(s SeenNode) bool { return s.WhyNot.Code == "" }) {
+		add(RuleNoReplica, time.Time{}, why.Say(why.NoReplica), whyNoReplica(w.Replicas)...)
+	}
+	return list
+}
+
+func whyNoReplica(replicas []SeenNode) []why.Phrase {
+	if len(replicas) == 0 {
+		return []why.Phrase{why.Say(why.NoneKnown)}
+	}
+	var list []why.Phrase
+	for _, r := range replicas {
+		p := r.WhyNot
+		p.Of = r.Name
+		list = append(list, p)
+	}
+	return list
+}
+
+func reasonText(r Reason) say.Text { return say.Text{En: r.String(), Zh: r.In(why.Chinese())} }
+
+// phrasesText returns phrases in brackets.
+func phrasesText(list []why.Phrase) say.Text {
+	var texts []say.Text
+	for _, p := range list {
+		texts = append(texts, say.Text{En: p.String(), Zh: p.In(why.Chinese())})
+	}
+	return say.Textf("[%s]", "（%s）", say.Join(texts, " ", "；"))
+}
+
+// whyNotPromoted returns why a replica cannot be promoted, as far as its flags and priority show it.
+func whyNotPromoted(s SeenNode) why.Phrase {
+	switch {
+	case s.SDown:
+		return why.Say(why.ReplicaSDown)
+	case slices.Contains(s.Flags, "o_down"):
+		return why.Say(why.ReplicaODown)
+	case slices.Contains(s.Flags, "disconnected"):
+		return why.Say(why.Disconnected)
+	case s.Priority == 0:
+		return why.Say(why.PriorityZero)
+	}
+	return why.Phrase{}
+}
