@@ -9,7 +9,7 @@ import (
 )
 
 // Answer makes a node answer some commands of clients with an error, late, or not at all. This lasts until [Lab.Heal], or for a.Times
-// commands. A command that gets an Error is not carried out. The node is named as in [Lab.Cut]. If several answers match a command, the
+// commands. A command that gets an Error is not run. The node is named as in [Lab.Cut]. If several answers match a command, the
 // oldest applies. Load a script before you cut its reply: go-redis first sends the checksum only, and would not run the script after a cut.
 //
 //	l.Answer("master", lab.Answer{To: "get", Error: "LOADING Redis is loading the dataset in memory", Times: 2})

@@ -44,16 +44,12 @@ func (l *Lab) poolSize() int {
 // it returns a new client, made from ClientOptions as opts change them. The lab closes both.
 func (n *Node) Client(opts ...func(*redis.Options)) *redis.Client {
 	if len(opts) > 0 {
-		o := n.ClientOptions(ClientEnd)
-		for _, f := range opts {
-			f(o)
-		}
-		return n.lab.trackClient(redis.NewClient(o))
+		return track(n.lab, redis.NewClient(withOptions(n.ClientOptions(ClientEnd), opts)))
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.client == nil {
-		n.client = n.lab.trackClient(redis.NewClient(n.ClientOptions(ClientEnd)))
+		n.client = track(n.lab, redis.NewClient(n.ClientOptions(ClientEnd)))
 	}
 	return n.client
 }
@@ -69,12 +65,6 @@ func (n *Node) resetClients() {
 		_ = c.Close() // its connections are dead anyway
 	}
 	n.lab.poller.reset(n)
-}
-
-// trackClient makes Lab.Close close the client, and returns it.
-func (l *Lab) trackClient(c *redis.Client) *redis.Client {
-	l.track(c)
-	return c
 }
 
 // Do sends one command to the node with its cached client.
@@ -104,12 +94,10 @@ func (n *Node) Role(ctx context.Context) (Role, error) {
 
 // SentinelClient returns a new go-redis client of a sentinel. The lab closes it.
 func (n *Node) SentinelClient() *redis.SentinelClient {
-	c := redis.NewSentinelClient(n.ClientOptions(ClientEnd))
-	n.lab.track(c)
-	return c
+	return track(n.lab, redis.NewSentinelClient(n.ClientOptions(ClientEnd)))
 }
 
-// SentinelAddrs returns the addresses of the sentinels that live, for the configuration of a program.
+// SentinelAddrs returns the addresses of the sentinels that are running, for the configuration of a program.
 //
 //	shop := Open(redis.NewFailoverClient(&redis.FailoverOptions{MasterName: lab.MyMaster, SentinelAddrs: l.SentinelAddrs()}))
 func (l *Lab) SentinelAddrs() []string {
@@ -123,7 +111,7 @@ func (l *Lab) SentinelAddrs() []string {
 }
 
 // FailoverOptions returns options for a go-redis FailoverClient with the given name on the lab's network. The client is told only the
-// sentinels that live. It doesn't retry, so its first answer counts, as with ClientOptions.
+// sentinels that are running. It doesn't retry, so its first answer counts, as with ClientOptions.
 func (l *Lab) FailoverOptions(end, master string) *redis.FailoverOptions {
 	addrs, password := l.SentinelAddrs(), ""
 	for _, n := range l.Sentinels() {
@@ -182,4 +170,11 @@ func (l *Lab) seedNodes() []*Node {
 		return some
 	}
 	return all
+}
+
+func withOptions[T any](o *T, opts []func(*T)) *T {
+	for _, f := range opts {
+		f(o)
+	}
+	return o
 }

@@ -94,7 +94,7 @@ func (l *Lab) MoveSlots(ctx context.Context, m Move) (Moved, error) {
 	return done, nil
 }
 
-// moveBatch moves slots completely, even when ctx ends meanwhile. It leaves them open until they are due or ctx ends.
+// moveBatch moves slots completely, even when ctx ends in the meantime. It leaves them open until they are due or ctx ends.
 func (l *Lab) moveBatch(ctx context.Context, m *SlotMove, due time.Time) (early int, err error) {
 	work, cancel := l.untilClosed(context.WithoutCancel(ctx))
 	defer cancel()
@@ -240,7 +240,7 @@ func (m *SlotMove) Finish(ctx context.Context) (int, error) {
 	return moved, nil
 }
 
-// Undo puts the slot back where it was. It finishes the move and then moves the slot back, so that clients miss no key meanwhile.
+// Undo puts the slot back where it was. It finishes the move and then moves the slot back, so that clients miss no key in the meantime.
 func (m *SlotMove) Undo(ctx context.Context) error {
 	if _, err := m.Finish(ctx); err != nil {
 		return err
@@ -272,7 +272,7 @@ func (m *SlotMove) awaitEpoch(ctx context.Context) error {
 	})
 }
 
-// otherMasters returns the living masters that know the target, except the source and the target themselves. They would learn the new
+// otherMasters returns the running masters that know the target, except the source and the target themselves. They would learn the new
 // owner of a slot anyway, but a little later.
 func (m *SlotMove) otherMasters(ctx context.Context) []*Node {
 	var found []*Node

@@ -46,7 +46,7 @@ func verbs() []verb {
 		onNodes("fill-disk", func(_ context.Context, n *Node) error { return n.FillDisk() }),
 		{"slow-disk", "NODE DURATION", parseSlowDisk},
 		{"lose-reply", "NODE [COMMAND]", parseLoseReply},
-		{"advance", "DURATION", parseAdvance},
+		onDuration("advance", func(_ context.Context, l *Lab, d time.Duration) error { return l.Advance(d) }),
 		onNodes("repair", func(ctx context.Context, n *Node) error { return n.Repair(ctx) }),
 		{"isolate", "NODE [CLASS]", parseIsolate},
 		{"partition", "NODE,NODE NODE,NODE", parsePartition},
@@ -61,7 +61,7 @@ func verbs() []verb {
 		onSlot("close-slot", "NODE", closeSlot),
 		onNodes("add-node", func(ctx context.Context, n *Node) error { return n.addToCluster(ctx) }),
 		onNodes("del-node", func(ctx context.Context, n *Node) error { return n.removeFromCluster(ctx) }),
-		{"wait", "DURATION", parseWait},
+		onDuration("wait", func(ctx context.Context, l *Lab, d time.Duration) error { return l.Clock().Sleep(ctx, d) }),
 		{"help", "", parseHelp},
 	}
 }
@@ -192,13 +192,7 @@ func parseWrite(args []string) (action, error) {
 	if err != nil || size < 1 {
 		return nil, say.Errorf("%q is no number of bytes", "%q 不是字节数", args[1])
 	}
-	return replyOK(func(ctx context.Context, l *Lab) error {
-		n, err := l.FindNode(ctx, args[0])
-		if err != nil {
-			return err
-		}
-		return n.WriteBytes(ctx, size)
-	}), nil
+	return onNodes("write", func(ctx context.Context, n *Node) error { return n.WriteBytes(ctx, size) }).parse(args[:1])
 }
 
 func parseLoad(args []string) (action, error) {
@@ -290,12 +284,15 @@ func parseReshard(args []string) (action, error) {
 	}), nil
 }
 
-func parseWait(args []string) (action, error) {
-	if len(args) != 1 {
-		return nil, say.Errorf("want a duration", "需要一个时长")
-	}
-	d, err := parseDuration(args[0])
-	return replyOK(func(ctx context.Context, l *Lab) error { return l.Clock().Sleep(ctx, d) }), err
+// onDuration returns a verb whose only argument is a duration.
+func onDuration(name string, f func(context.Context, *Lab, time.Duration) error) verb {
+	return verb{name, "DURATION", func(args []string) (action, error) {
+		if len(args) != 1 {
+			return nil, say.Errorf("want a duration", "需要一个时长")
+		}
+		d, err := parseDuration(args[0])
+		return replyOK(func(ctx context.Context, l *Lab) error { return f(ctx, l, d) }), err
+	}}
 }
 
 func parseDuration(word string) (time.Duration, error) {
@@ -318,16 +315,13 @@ func parseSlowDisk(args []string) (action, error) {
 		return nil, say.Errorf("want a node and a duration", "需要一个节点和一个时长")
 	}
 	d, err := parseDuration(args[1])
-	return replyOK(func(ctx context.Context, l *Lab) error {
-		n, err := l.FindNode(ctx, args[0])
-		if err != nil {
-			return err
-		}
-		return n.SlowDisk(d)
-	}), err
+	if err != nil {
+		return nil, err
+	}
+	return onNodes("slow-disk", func(_ context.Context, n *Node) error { return n.SlowDisk(d) }).parse(args[:1])
 }
 
-// parseLoseReply parses "lose-reply": the node carries out the next command with a key, or the next one with the given name, and closes the connection
+// parseLoseReply parses "lose-reply": the node runs the next command with a key, or the next one with the given name, and closes the connection
 // instead of replying.
 func parseLoseReply(args []string) (action, error) {
 	a := Answer{Key: "*", Cut: true, Times: 1}
@@ -339,14 +333,6 @@ func parseLoseReply(args []string) (action, error) {
 		return nil, say.Errorf("want a node, and a command if only that is meant", "需要一个节点；只针对某个命令时，再加上命令名")
 	}
 	return replyOK(func(_ context.Context, l *Lab) error { return l.Answer(args[0], a) }), nil
-}
-
-func parseAdvance(args []string) (action, error) {
-	if len(args) != 1 {
-		return nil, say.Errorf("want a duration", "需要一个时长")
-	}
-	d, err := parseDuration(args[0])
-	return replyOK(func(_ context.Context, l *Lab) error { return l.Advance(d) }), err
 }
 
 // notePlan records an event for a plan that somebody asked for, or for its refusal. Lessons check these events.

@@ -13,7 +13,7 @@ import (
 	"redislab/node/resp"
 )
 
-func TestCommandsAreCarriedOut(t *testing.T) {
+func TestCommandsRun(t *testing.T) {
 	pair := lab.Topology{Nodes: []lab.NodeSpec{{ID: "node-1"}, {ID: "node-2", Follows: "node-1"}}}
 	inproc.Simulate(t, pair, func(t *testing.T, l *lab.Lab) {
 		for _, c := range []struct{ line, faults string }{
@@ -40,13 +40,13 @@ func TestCommandsAreCarriedOut(t *testing.T) {
 		}
 		for _, line := range []string{"kill nobody", "write nobody 100", "isolate nobody", "heal master"} {
 			if err := l.Do(t.Context(), line); err == nil {
-				t.Errorf("%q was carried out", line)
+				t.Errorf("%q was carried out, want an error", line)
 			}
 		}
 	})
 }
 
-func TestParseCommandSaysWhatToDo(t *testing.T) {
+func TestParseCommandErrors(t *testing.T) {
 	for line, want := range map[string]string{
 		"":                       "try cut NODE NODE [CLASS], cut-one-way FROM TO [CLASS], delay NODE NODE DURATION [CLASS]",
 		"explode":                `unknown lab command "explode"; try cut, cut-one-way, delay,`,
@@ -100,13 +100,13 @@ func TestPlanThenCreate(t *testing.T) {
 		}
 		for _, n := range l.View(t.Context()).Nodes {
 			if n.ID == "node-6" && n.MasterID != "node-3" {
-				t.Errorf("node-6 replicates %q", n.MasterID)
+				t.Errorf("node-6 replicates %q, want node-3", n.MasterID)
 			}
 		}
 	})
 }
 
-func TestWriteBytesGrowsTheStreamByThatMuch(t *testing.T) {
+func TestWriteBytesGrowsTheStream(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		l := lab.Run(t, lab.OneToOne().With(lab.Directive{Name: "repl-ping-replica-period", Value: "3600"}), inproc.Sim())
 		m := l.MustNode("node-1")
@@ -131,7 +131,7 @@ func TestWriteBytesGrowsTheStreamByThatMuch(t *testing.T) {
 			}
 			grown, slack := offset()-before, int64(len(resp.AppendCommand(nil, "SET", lab.FillerKey, "xx")))
 			if grown > int64(n) || grown < int64(n)-slack {
-				t.Errorf("WriteBytes(%d) grew the stream by %d", n, grown)
+				t.Errorf("WriteBytes(%d) grew the stream by %d; want that much, or up to %d less", n, grown, slack)
 			}
 		}
 	})
@@ -144,7 +144,7 @@ func TestNodesJoinAndLeaveACluster(t *testing.T) {
 			t.Fatal(err)
 		}
 		if asked := l.ClusterOptions("client").Addrs; len(asked) != 3 {
-			t.Errorf("a cluster client may ask %v: one of them knows nothing", asked)
+			t.Errorf("a cluster client's seed nodes are %v, want the 3 that know the cluster", asked)
 		}
 		for _, c := range []struct{ line, refused string }{
 			{"del-node node-1", "not empty"},
@@ -164,13 +164,13 @@ func TestNodesJoinAndLeaveACluster(t *testing.T) {
 		}
 		for _, n := range l.View(ctx).Nodes {
 			if known := len(n.Cluster.Members); (n.ID == "node-4") != (known == 1) || known > 3 {
-				t.Errorf("%s knows %d nodes", n.ID, known)
+				t.Errorf("%s knows %d nodes; want 1 for node-4, and 2 or 3 for the others", n.ID, known)
 			}
 		}
 	})
 }
 
-func TestNobodyToMeetANewNode(t *testing.T) {
+func TestAddNodeFailsWithoutPeers(t *testing.T) {
 	inproc.Simulate(t, lab.Cluster(1, 0), func(t *testing.T, l *lab.Lab) {
 		if _, err := l.AddNode(t.Context(), lab.NodeSpec{ID: "node-2", Cluster: true, Alone: true}); err != nil {
 			t.Fatal(err)
@@ -179,7 +179,7 @@ func TestNobodyToMeetANewNode(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := l.Do(t.Context(), "add-node node-2"); err == nil || !strings.Contains(err.Error(), "no other node answers") {
-			t.Errorf("add-node: %v", err)
+			t.Errorf("add-node: %v, want an error containing %q", err, "no other node answers")
 		}
 	})
 }
@@ -208,7 +208,7 @@ func TestReshardOverTime(t *testing.T) {
 			}
 			for _, n := range v.Nodes {
 				if len(n.Cluster.Open) > 0 {
-					t.Errorf("within %v: %s has open slots: %v", c.limit, n.ID, n.Cluster.Open)
+					t.Errorf("within %v: %s has open slots: %v, want none", c.limit, n.ID, n.Cluster.Open)
 				}
 			}
 		}

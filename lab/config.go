@@ -2,10 +2,10 @@ package lab
 
 import (
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"redislab/lab/internal/certs"
@@ -18,16 +18,13 @@ import (
 func (n *Node) writeConfig() error {
 	path := n.ConfigFile()
 	if _, err := os.Stat(path); err == nil && !n.lab.tempDir {
-		// A kept folder is the node's disk, and its data stays. But the configuration must be written again, since addresses may have
+		// A reused folder is the node's disk, and its data stays. But the configuration must be written again, since addresses may have
 		// changed.
 		if err := files.Remove(path); err != nil {
 			return say.Errorf("node %s: replacing its configuration file: %w", "%s：替换配置文件：%w", n.spec.ID, err)
 		}
 	}
-	text, err := n.configText()
-	if err != nil {
-		return err
-	}
+	text := n.configText()
 	if n.lab.tls != nil {
 		if err := certs.Copy(n.lab.dir, n.dir); err != nil {
 			return say.Errorf("node %s: copying its certificate: %w", "%s：复制证书：%w", n.spec.ID, err)
@@ -39,11 +36,8 @@ func (n *Node) writeConfig() error {
 	return nil
 }
 
-func (n *Node) configText() (string, error) {
-	_, port, err := net.SplitHostPort(n.place.Addr)
-	if err != nil {
-		return "", say.Errorf("node %s: address %q: %w", "%s：地址 %q：%w", n.spec.ID, n.place.Addr, err)
-	}
+func (n *Node) configText() string {
+	port := strconv.Itoa(n.Port())
 	var b strings.Builder
 	line := func(name, value string) { fmt.Fprintf(&b, "%s %s\n", name, value) }
 	fmt.Fprintf(&b, "# node %s of a Redis Lab\n", n.spec.ID)
@@ -69,13 +63,9 @@ func (n *Node) configText() (string, error) {
 	}
 	n.writeDirectives(&b)
 	if n.spec.Follows != "" && !n.spec.Cluster { // in a cluster nodes.conf says it
-		host, port, err := net.SplitHostPort(n.lab.MustNode(n.spec.Follows).Addr())
-		if err != nil {
-			return "", say.Errorf("node %s: address of its master: %w", "%s：主节点的地址：%w", n.spec.ID, err)
-		}
-		line("replicaof", host+" "+port)
+		line("replicaof", n.lab.MustNode(n.spec.Follows).hostAndPort())
 	}
-	return b.String(), nil
+	return b.String()
 }
 
 // clusterText adds the lines that only a node of a cluster needs.
@@ -109,17 +99,13 @@ func (n *Node) writeDirectives(b *strings.Builder) {
 }
 
 // sentinelText adds the lines that only a sentinel's configuration file has, and returns the whole text.
-func (n *Node) sentinelText(b *strings.Builder) (string, error) {
+func (n *Node) sentinelText(b *strings.Builder) string {
 	if n.place.Announce != "" {
 		fmt.Fprintf(b, "sentinel announce-ip %s\n", n.place.Announce)
 	}
 	n.writeDirectives(b)
 	for _, w := range n.spec.Watches {
-		host, port, err := net.SplitHostPort(n.lab.MustNode(w.Master).Addr())
-		if err != nil {
-			return "", say.Errorf("node %s: address of the master it watches: %w", "%s：它监控的主节点的地址：%w", n.spec.ID, err)
-		}
-		fmt.Fprintf(b, "sentinel monitor %s %s %s %d\n", w.Name, host, port, w.Quorum)
+		fmt.Fprintf(b, "sentinel monitor %s %s %d\n", w.Name, n.lab.MustNode(w.Master).hostAndPort(), w.Quorum)
 		for _, d := range w.Settings {
 			fmt.Fprintf(b, "sentinel %s %s %s\n", d.Name, w.Name, d.Value)
 		}
@@ -127,7 +113,7 @@ func (n *Node) sentinelText(b *strings.Builder) (string, error) {
 	for _, line := range n.knownLines {
 		fmt.Fprintf(b, "sentinel %s\n", line)
 	}
-	return b.String(), nil
+	return b.String()
 }
 
 // introduceSentinels tells the topology's sentinels what they would find out within seconds: the replicas of their masters, and each other. It
@@ -140,15 +126,14 @@ func (l *Lab) introduceSentinels() {
 		n.knownLines = []string{"myid " + l.identity(n.spec.ID)}
 		for _, w := range n.spec.Watches {
 			for _, o := range l.Nodes() {
-				host, port, err := net.SplitHostPort(o.Addr())
-				if err != nil || o == n || o.isSelfAnnounced() {
+				if o == n || o.isSelfAnnounced() {
 					continue
 				}
 				switch {
 				case o.spec.Follows == w.Master:
-					n.knownLines = append(n.knownLines, fmt.Sprintf("known-replica %s %s %s", w.Name, host, port))
+					n.knownLines = append(n.knownLines, fmt.Sprintf("known-replica %s %s", w.Name, o.hostAndPort()))
 				case slices.ContainsFunc(o.spec.Watches, func(x Watch) bool { return x.Name == w.Name && x.Master == w.Master }):
-					n.knownLines = append(n.knownLines, fmt.Sprintf("known-sentinel %s %s %s %s", w.Name, host, port, l.identity(o.spec.ID)))
+					n.knownLines = append(n.knownLines, fmt.Sprintf("known-sentinel %s %s %s", w.Name, o.hostAndPort(), l.identity(o.spec.ID)))
 				}
 			}
 		}
@@ -165,3 +150,6 @@ func (n *Node) isSelfAnnounced() bool {
 	}
 	return n.spec.Alone
 }
+
+// hostAndPort returns the node's address as configuration files need it.
+func (n *Node) hostAndPort() string { return n.Host() + " " + strconv.Itoa(n.Port()) }

@@ -17,7 +17,7 @@ import (
 const nodesConf = "nodes.conf"
 
 // writeNodesConfs writes a nodes.conf for each node of the cluster, so that it knows the others when it starts. A node that has one from an
-// earlier lab, in a kept folder, keeps it: introduce only updates the addresses.
+// earlier lab, in a reused folder, keeps it: introduce only updates the addresses.
 func (l *Lab) writeNodesConfs() error {
 	kept := map[string][]string{}
 	for _, n := range l.Nodes() {

@@ -78,8 +78,8 @@ func boundaries() []boundary {
 	}
 }
 
-// untimed returns the packages that must take the time as an argument.
-func untimed() []string {
+// clockFreePackages returns the packages that must take the time as an argument.
+func clockFreePackages() []string {
 	return []string{"node/resp", "node/rdb", "node/aof", "node/repl", "node/pubsub", "node/tracking", "node/store", "node/stream", "node/sentinel", "node/cluster", "node/slot", "node/sim", "node/command",
 		"node/config", "node/data", "node/acl", "lab/view", "lab/netfault/rule"}
 }
@@ -115,7 +115,7 @@ func importsRunOneWay(t *testing.T, m modulePackages) {
 
 func timeIsAnArgument(t *testing.T, m modulePackages) {
 	clocks := []string{"Now", "Since", "Until", "Sleep", "After", "AfterFunc", "Tick", "NewTimer", "NewTicker"}
-	for _, name := range untimed() {
+	for _, name := range clockFreePackages() {
 		if m[name] == nil {
 			t.Errorf("there is no package %s", name)
 			continue
@@ -142,7 +142,7 @@ func noHiddenState(t *testing.T, m modulePackages) {
 		for _, f := range p.files {
 			for _, d := range f.Decls {
 				if fn, ok := d.(*ast.FuncDecl); ok && fn.Recv == nil && fn.Name.Name == "init" {
-					t.Errorf("%s: init registers behind the back of who reads main", p.fset.Position(fn.Pos()))
+					t.Errorf("%s: func init is forbidden: it runs unseen by readers of main", p.fset.Position(fn.Pos()))
 				}
 			}
 		}
@@ -189,7 +189,7 @@ func (m modulePackages) names() []string {
 	return names
 }
 
-// reach returns a chain of imports from imp to a package that is in never but not in allow; nil when there is none. It ignores what
+// reach returns a chain of imports from imp to a package that is in never but not in allow, or nil if there is none. It ignores what
 // packages outside of the module import.
 func (m modulePackages) reach(imp string, never, allow []string, seen map[string]bool) []string {
 	if matches(never, imp) && !matches(allow, imp) {
@@ -278,7 +278,7 @@ func readModule(t *testing.T) modulePackages {
 		t.Fatal(err)
 	}
 	if len(m) < 10 {
-		t.Fatalf("only %d packages found: %v", len(m), m.names())
+		t.Fatalf("only %d packages found: %v, want at least 10", len(m), m.names())
 	}
 	return m
 }

@@ -1,108 +1,70 @@
 // Package lab runs topologies of Redis nodes on one machine, breaks them on purpose and reports what happened. The lessons are built on
-// it, and any go test can use it.
+// it, and any Go test can use it:
 //
-// A [Topology] says which nodes there are, and a [Backend] says where they run: in this process (lab/inproc), as child processes
-// (lab/proc), or in containers (docker). The last two can also run the real redis-server. A [Node] can be killed, stopped, restarted and
-// paused. The lab's fault methods cut, delay and drop links. Readiness is a list of named predicates, and all that happens goes into one
-// stream of events. In a test:
-//
-//	func TestReplicaCatchesUp(t *testing.T) {
-//		l := lab.Run(t, lab.OneToMany(2), inproc.New())
-//		master, replica := l.Master(t), l.MustNode("node-2")
-//
-//		replica.Kill()
-//		master.Client().Set(t.Context(), "k", "v", 0)
-//		replica.Restart(t.Context())
-//		if err := l.WaitReady(t.Context()); err != nil { // until the replica has all that the master had
-//			t.Fatal(err)
-//		}
-//		if got := replica.Client().Get(t.Context(), "k").Val(); got != "v" {
-//			t.Errorf("the replica has %q", got)
-//		}
-//	}
+//	l := inproc.Run(t, lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "1500")))
+//	old := l.Master(t)
+//	old.Kill()
+//	master, err := l.WaitFailover(t.Context(), lab.MyMaster, old.Addr())
 //
 // # What a test needs
 //
-//   - a topology: [Single], [OneToMany], [Sentinel] or [Cluster], with settings ([Set]), a password ([WithPassword]) and TLS ([WithTLS])
-//   - a running lab: [Run], or inproc.Run and inproc.Simulate, which need no backend
-//   - a node: [Lab.Master], [Lab.MasterOf], [Lab.MustNode]
-//   - a client: the program's own, [Node.Client], [Lab.FailoverClient] or [Lab.ClusterClient]
-//   - something that fails: [Node.Kill], [Node.Pause], [Node.Restart], [Lab.Cut], [Lab.Partition], [Lab.Delay], [Lab.Answer], [Lab.Heal];
-//     or whatever inproc.Explore finds
-//   - the moment when it is over: [Lab.WaitReady], [Lab.WaitFailover], [Lab.WaitMasterOf], [Lab.Settle]
-//   - the data: [Node.Get], [Node.Check], [Node.Dump], and [Lab.Ledger] for lost writes
-//   - time that passes: [Lab.Advance], [Lab.SetTime]
+//   - A topology: [Single], [OneToMany], [Sentinel] or [Cluster], with settings ([Set]), a password ([WithPassword]) or TLS ([WithTLS]).
+//   - A running lab: [Run] with a backend from lab/inproc, lab/proc or docker; or inproc.Run and inproc.Simulate, which bring their own.
+//   - A node: [Lab.Master], [Lab.MasterOf], [Lab.MustNode].
+//   - A client: your own, [Node.Client], [Lab.NamedClient], [Lab.FailoverClient] or [Lab.ClusterClient].
+//   - A fault: [Node.Kill], [Node.Pause], [Node.Restart], [Lab.Cut], [Lab.Partition], [Lab.Delay], [Lab.Answer] and [Lab.Heal]; or whatever
+//     inproc.Explore finds.
+//   - A wait: [Lab.WaitReady], [Lab.WaitFailover], [Lab.WaitMasterOf], [Lab.Settle].
+//   - The data: [Node.Get], [Node.Check], [Node.Dump], and [Lab.Ledger] for lost writes.
+//   - Time: [Lab.Advance] and [Lab.SetTime] age all keys at once. [Lab.ControlClock] pauses, steps and speeds up the nodes' clock.
 //
-// All other names are for programs that show what happens in a lab, and for backends.
+// The other names are for programs that display a lab, and for backends. Most are aliases for names in packages [view] and [backend].
 //
 // # Clients
 //
-// The lab closes the clients that it makes ([Node.Client], [Lab.FailoverClient], those of [Lab.NewObserver]). Except for cluster clients,
-// they don't retry, so that a test sees each answer. A program under test brings its own client. Any client that dials [Node.Addr] works
-// on loopback TCP. A client made from [Node.ClientOptions] or [Lab.FailoverOptions], or with [Lab.Dialer], works everywhere, simulated
-// time included.
+// The lab closes the clients that it creates. Except for cluster clients, they don't retry, so a test sees every reply. On loopback TCP, any
+// client can dial [Node.Addr]. A client built from [Node.ClientOptions] or [Lab.FailoverOptions], or with [Lab.Dialer], works everywhere,
+// including simulated time. [Lab.NewObserver] records the errors and outages that clients see.
 //
-// For faults that affect only some clients, give these clients a name that begins with "client-":
+// To aim a fault at some clients only, give them names that start with "client-". Your own client gets one from l.Dialer("client-near").
 //
-//	near, far := l.NewObserver("client-near").Client(master), l.NewObserver("client-far").Client(master)
+//	near, far := l.NamedClient("client-near", master), l.NamedClient("client-far", master)
 //	l.Partition([]string{"client-near", "node-1"}, []string{"client-far", "node-2", "node-3"})
 //
-// A program's own client gets such a name from its Dialer: l.Dialer("client-near"). A go-redis client that asks sentinels keeps using the
-// first one that answered. If a fault cuts it off from that sentinel, it may take minutes to find a new master. So tell it only the
-// sentinels on its own side.
+// A go-redis failover client sticks with the first sentinel that answered. If a fault cuts it off from that sentinel, it may take minutes to
+// find a new master, so give it only the sentinels on its own side.
 //
 // # Faults
 //
-// A fault names two ends. An end is the ID of a node, "master" for the node that is master now, "*" for every node, or [ClientEnd]. The
-// fault lasts until [Lab.Heal]. Each method says what its faults do. Its error names unknown ends, and wraps [ErrUnsupported] if the
-// backend cannot do it.
+// A link fault names two ends and lasts until [Lab.Heal]. An end is a node's ID, "master" for the current master, "*" for every node, or
+// [ClientEnd]. The error names any unknown end, and wraps [ErrUnsupported] if the backend cannot apply the fault.
 //
-//	l.Cut("node-1", "node-2", lab.ReplicationLink) // the link of that kind only
-//	l.Cut("master", lab.ClientEnd)                 // from the clients
-//	l.Partition([]string{"node-1", "sentinel-1"}, []string{"node-2", "sentinel-2", "sentinel-3"})
-//	l.Delay("node-1", "*", 50*time.Millisecond)    // each way: a round trip takes 100 ms longer
+//	l.Cut("node-1", "node-2", lab.ReplicationLink) // only this class of link
+//	l.Cut("master", lab.ClientEnd)                 // from all clients
+//	l.Delay("node-1", "*", 50*time.Millisecond)    // each way, so a round trip takes 100 ms longer
 //
-// [Lab.Answer] needs no second node: it makes a node answer some commands with an error, late, or by closing the connection.
+// # Fixtures and clusters
 //
-//	l.Answer("master", lab.Answer{To: "get", Error: "LOADING Redis is loading the dataset in memory", Times: 2})
+// Each node loads the dump.rdb in its own folder. To start with data, pass [Dir] and copy a fixture to DIR/node-1/dump.rdb first. Replicas
+// get the data from their master.
 //
-// # Data and time
-//
-// A node loads the dump.rdb that it finds in its own folder, which is named after the node and lies in the folder of [Dir]. Copy a
-// fixture to DIR/node-1/dump.rdb before the lab starts; replicas get the data from their master. [Lab.Advance] lets a day pass for all
-// keys at once. A lab's [ControlClock] can be paused, stepped and sped up.
-//
-// # Clusters
-//
-// [Cluster] returns a topology whose nodes share the hash slots. The nodes know each other from the start. With [Topology.Unassembled]
-// they don't: [Lab.CreateCluster] then makes a cluster of them, or you do it by hand. [Lab.MasterOf] finds a node by a key,
-// [View.SlotMap] shows which master has which slots, and [NodeView.Cluster] shows what each node believes about the others.
-// [Topology.Planned] chooses masters and replicas by the hosts of the nodes, as redis-cli --cluster create does.
-//
-//	l := lab.Run(t, lab.Cluster(3, 1), inproc.New())
-//	moved, err := l.MoveSlots(ctx, lab.Move{To: "node-2", From: "node-1", Count: 1000})
-//	err = l.Cut("node-1", "*", lab.BusLink) // clients and replicas still reach it
-//
-// [Lab.RecordBus] records what the nodes say to each other meanwhile, packet by packet.
+// The nodes of a [Cluster] know each other from the start. With [Topology.Unassembled] they don't, and you join them by hand or with
+// [Lab.CreateCluster]. [Topology.Planned] picks masters and replicas by host, as redis-cli --cluster create does. [Lab.MoveSlots] reshards,
+// [Lab.RecordBus] records the cluster bus, and [Lab.View] shows who owns which slots and what each node believes.
 //
 // # Afterwards
 //
-// [Ledger] knows which acknowledged writes were lost. [Failovers] returns the stages of each failover and how long they took, and
-// [Lab.WhyNoFailover] the rules that prevent one. For a cluster, use [Elections] and [Lab.WhyNoElection].
-// [View.Suspects] tells the masters that are really lost from those that some nodes only suspect.
+// [Failovers] returns the stages of each failover with their times, and [Lab.WhyNoFailover] the rules that prevent one. For a cluster, use
+// [Elections] and [Lab.WhyNoElection]. [view.View.Suspects] separates masters that are really lost from those that are only suspected. The
+// log of a failed test shows the lab's last events and the end of each node's log.
 //
-// A check for leaked goroutines must run after the lab has closed. Run closes the lab in a clean-up of the test, so either call
-// t.Cleanup(func() { goleak.VerifyNone(t) }) before Run, or use goleak.VerifyTestMain.
-//
-// The log of a failed test shows the lab's last events and the end of each node's log.
-//
-// A closed lab leaves nothing behind. If its process is killed, folders may remain and, on Linux, processes that still run for the lab.
-// The next lab to start removes them: see [Owner].
+// A closed lab leaves nothing behind. If its process is killed, folders may remain, and on Linux processes too; the next lab to start removes
+// them (see [Owner]). Run closes the lab in a test cleanup. To check for leaked goroutines, call t.Cleanup(func() { goleak.VerifyNone(t) })
+// before Run, or use goleak.VerifyTestMain.
 //
 // # Compatibility
 //
-// The names that a test needs keep their meaning, in this package and in lab/inproc, lab/proc and docker: topologies, nodes, clients,
-// faults, waits, the ledger and views. So do the options of lab/explore, and lab/check. Structs may get new fields, so write struct literals with field names. Everything else may change
-// with any version: what only backends need (Backend, Instance, LaunchSpec, Place and the interfaces around them), the texts of events,
-// logs and errors, and all other packages of the module.
+// The names that a test needs keep their meaning, here and in lab/inproc, lab/proc and docker: topologies, nodes, clients, faults, waits,
+// the ledger and views. So do lab/check and the options of lab/explore. Structs may gain fields, so use field names in struct literals.
+// Anything else may change in any version: the backend contract, the texts of events, logs and errors, and all other packages of the module.
 package lab

@@ -20,7 +20,7 @@ type kind struct {
 }
 
 // Each kind of event has a constant, each constant is used, and the comment on its line names the fields that the event carries.
-func TestKindsOfEventsAreListedOnce(t *testing.T) {
+func TestEventKindsAreDeclaredOnce(t *testing.T) {
 	kinds := map[string]*kind{} // by the constant's name, as other packages write it
 	for _, file := range []string{"view/event.go", "../node/event/event.go"} {
 		readKinds(t, file, kinds)
@@ -65,7 +65,7 @@ func readKinds(t *testing.T, file string, kinds map[string]*kind) {
 		if !ok || len(spec.Values) != 1 {
 			return true
 		}
-		value, ok := text(spec.Values[0])
+		value, ok := stringLiteral(spec.Values[0])
 		if !ok || !strings.Contains(value, ".") {
 			return true
 		}
@@ -79,7 +79,7 @@ func readKinds(t *testing.T, file string, kinds map[string]*kind) {
 	})
 }
 
-func text(n ast.Expr) (string, bool) {
+func stringLiteral(n ast.Expr) (string, bool) {
 	lit, ok := n.(*ast.BasicLit)
 	if !ok || lit.Kind != token.STRING {
 		return "", false
@@ -92,10 +92,10 @@ func text(n ast.Expr) (string, bool) {
 func useKind(t *testing.T, kinds map[string]*kind, fset *token.FileSet, n ast.Node) {
 	switch n := n.(type) {
 	case *ast.BasicLit:
-		value, _ := text(n)
+		value, _ := stringLiteral(n)
 		for name, k := range kinds {
 			if k.value == value {
-				t.Errorf("%s: %q is the constant %s", fset.Position(n.Pos()), value, name)
+				t.Errorf("%s: found the literal %q, want the constant %s", fset.Position(n.Pos()), value, name)
 			}
 		}
 	case *ast.Ident, *ast.SelectorExpr:
@@ -111,10 +111,10 @@ func useKind(t *testing.T, kinds map[string]*kind, fset *token.FileSet, n ast.No
 		for j, a := range n.Args[i+1:] {
 			if fields, ok := a.(*ast.CompositeLit); ok { // lab.Note's
 				for _, e := range fields.Elts {
-					name, _ := text(e.(*ast.KeyValueExpr).Key)
+					name, _ := stringLiteral(e.(*ast.KeyValueExpr).Key)
 					has[name] = true
 				}
-			} else if name, ok := text(a); ok && i == 0 && j%2 == 0 { // a node's names and values in turn
+			} else if name, ok := stringLiteral(a); ok && i == 0 && j%2 == 0 { // a node's names and values in turn
 				has[name] = true
 			}
 		}

@@ -65,7 +65,7 @@ func ExampleLedger() {
 	// Output: 3 acknowledged, 3 lost
 }
 
-func ExampleLab_Observe() {
+func ExampleLab_NewObserver() {
 	ctx := context.Background()
 	l := start(lab.OneToOne())
 	defer l.Close()

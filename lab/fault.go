@@ -10,12 +10,12 @@ import (
 )
 
 // The methods in this file return an error for a fault that is impossible or names an unknown node. If a test that [Run] started the lab for
-// throws this error away, it fails.
+// ignores this error, it fails.
 
 // Cut stops all traffic between two ends, or only that of the given classes. Open connections stay open but silent, and new ones hang. An
 // end is a node's ID, "master" for the node that is master now, "*" for every node, or ClientEnd.
 //
-// What was sent over a cut link arrives after Heal, as with TCP, even if its sender was killed meanwhile. So if a write must be lost with
+// What was sent over a cut link arrives after Heal, as with TCP, even if its sender was killed in the meantime. So if a write must be lost with
 // its master, keep the cut until there is another master.
 func (l *Lab) Cut(a, b string, classes ...Class) error {
 	return l.failIfIgnored(l.apply(Fault{Kind: netfault.Cut, From: a, To: b}, classes))

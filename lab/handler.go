@@ -7,16 +7,16 @@ import (
 	"redislab/lab/say"
 )
 
-// Handler carries out a command that the nodes don't have. It gets the command's words, its name first, and returns the reply: nil, a
+// Handler runs a command that the nodes don't have. It gets the command's words, its name first, and returns the reply: nil, a
 // bool, an int, an int64, a float64, a string, a []byte, an error, or a slice or map of any of them. It may use the lab and its clients, and
 // several may run at a time.
 type Handler func(words []string) any
 
-// Handle gives all nodes a command of your own, or a substitute for one of a module that your program uses:
+// Handle gives all nodes a custom command, or a substitute for one of a module that your program uses:
 //
 //	l.Handle("JSON.GET", func(words []string) any { return l.Master(t).Get("json:" + words[1]) })
 //
-// A command that the nodes have keeps its meaning; [Lab.Answer] can make it fail. Scripts and transactions can't use a command of your own,
+// A command that the nodes have keeps its meaning; [Lab.Answer] can make it fail. Scripts and transactions can't use a custom command,
 // and a cluster does not redirect it.
 func (l *Lab) Handle(command string, run Handler) error {
 	return l.failIfIgnored(l.handle(strings.ToLower(command), run))

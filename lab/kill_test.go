@@ -31,9 +31,9 @@ func (i slowInstance) Kill() error {
 	return i.Instance.Kill()
 }
 
-// TestKilledWhenAsked checks that the event of a kill has the time of the request. With the time of the engine's answer, elections would
+// TestKillEventHasTimeOfRequest checks that the event of a kill has the time of the request. With the time of the engine's answer, elections would
 // seem to come before their timeout.
-func TestKilledWhenAsked(t *testing.T) {
+func TestKillEventHasTimeOfRequest(t *testing.T) {
 	e := slowEngine{inproc.New(), make(chan time.Time, 1)}
 	l := lab.Run(t, lab.Single(), e)
 	if err := l.Nodes()[0].Kill(); err != nil {
@@ -42,6 +42,6 @@ func TestKilledWhenAsked(t *testing.T) {
 	events := l.Events()
 	at := slices.IndexFunc(events, func(e lab.Event) bool { return e.Kind == lab.EventKilled })
 	if at < 0 || events[at].At.After(<-e.asked) {
-		t.Errorf("the node was killed later than asked: %v", events)
+		t.Errorf("the node was killed later than asked: %v, want a kill event no later than the request", events)
 	}
 }

@@ -72,7 +72,7 @@ func (l *Lab) Nodes() []*Node {
 	return append([]*Node(nil), l.nodes...)
 }
 
-// Node returns the node with the given ID; nil when there is none.
+// Node returns the node with the given ID, or nil if there is none.
 func (l *Lab) Node(id string) *Node {
 	for _, n := range l.Nodes() {
 		if n.spec.ID == id {
@@ -106,8 +106,8 @@ func (l *Lab) fatal(text string) {
 	l.test.Fatal(caller.Position(at) + text)
 }
 
-// failIfIgnored returns err. If the test throws it away, heed fails the test and names the line: without the fault that it is about, the test would prove
-// nothing.
+// failIfIgnored returns err. If the calling test discards the error, it also fails the test and names the line: without the fault that it
+// asked for, the test would prove nothing.
 func (l *Lab) failIfIgnored(err error) error {
 	if err != nil && l.test != nil {
 		l.test.Helper()
@@ -218,14 +218,16 @@ func (l *Lab) untilClosed(ctx context.Context) (context.Context, func()) {
 	}
 }
 
-func (l *Lab) track(c io.Closer) {
+// track makes [Lab.Close] close c, and returns c.
+func track[C io.Closer](l *Lab, c C) C {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.closed {
-		_ = c.Close() // commands on it say that it is closed
-		return
+		_ = c.Close() // commands on it report that it is closed
+	} else {
+		l.closers = append(l.closers, c)
 	}
-	l.closers = append(l.closers, c)
+	return c
 }
 
 func (l *Lab) untrack(c io.Closer) {

@@ -348,7 +348,7 @@ func (a *keyHistory) stillTracked(stamps []Stamp) []Stamp {
 	return slices.DeleteFunc(stamps, func(s Stamp) bool { return s < a.stamps[0] })
 }
 
-// stampGap is how many stamps a ledger that goes on from another one leaves out: the other may have used some of them since.
+// stampGap is how many stamps a ledger that continues from another one leaves out: the other may have used some of them since.
 const stampGap = 10_000
 
 // ledgerMoment is the state of a ledger at some moment. It is small, because entries don't change any more once they have ended.

@@ -24,7 +24,7 @@ func newFakeStore() *fakeStore {
 	return &fakeStore{values: map[string]string{}, lists: map[string][]string{}, apply: 1}
 }
 
-// do returns a function that carries out a write, as Ledger.write needs it.
+// do returns a function that runs a write, as Ledger.write needs it.
 func (s *fakeStore) do(key string) func(Stamp) error {
 	return func(n Stamp) error {
 		for range s.apply {
@@ -57,7 +57,7 @@ func TestLedgerCountsAnswers(t *testing.T) {
 		s.fail, s.apply = c.fail, c.apply
 		_, err := g.write("k", false, s.do("k"))
 		if (err == nil) != (c.fail == nil) || c.fail != nil && !errors.Is(err, c.fail) {
-			t.Errorf("answer %v gives %v", c.fail, err)
+			t.Errorf("answer %v gives %v, want the same error", c.fail, err)
 		}
 	}
 	if err := g.Verify(t.Context(), s); err != nil {
@@ -65,7 +65,7 @@ func TestLedgerCountsAnswers(t *testing.T) {
 	}
 	r := g.Report()
 	if r.Written != 4 || r.Acknowledged != 2 || r.Refused != 1 || r.Unknown != 1 || r.Lost != 0 {
-		t.Errorf("%+v", r)
+		t.Errorf("got %+v; want Written = 4, Acknowledged = 2, Refused = 1, Unknown = 1, Lost = 0", r)
 	}
 }
 
@@ -93,7 +93,7 @@ func TestLedgerFindsLostWritesOfARegister(t *testing.T) {
 				t.Fatal(err)
 			}
 			if r := g.Report(); r.Lost != c.lost {
-				t.Errorf("left %q: %+v", c.left, r)
+				t.Errorf("left %q: %+v, want Lost = %v", c.left, r, c.lost)
 			}
 		})
 	}
@@ -112,12 +112,12 @@ func TestLedgerFindsWritesOfAListAppliedTwice(t *testing.T) {
 	}
 	r := g.Report()
 	if r.Lost != 1 || r.LostStamps[0] != 3 || r.Duplicated != 2 || r.DuplicatedStamps[1] != 4 {
-		t.Errorf("%+v", r)
+		t.Errorf("got %+v; want Lost = 1, LostStamps[0] = 3, Duplicated = 2, DuplicatedStamps[1] = 4", r)
 	}
 }
 
 // Of a key that is written all day, the ledger tracks only the last writes, but it still counts the others.
-func TestLedgerLooksAfterTheLastWrites(t *testing.T) {
+func TestLedgerTracksOnlyLatestWrites(t *testing.T) {
 	g, s := newLedger(), newFakeStore()
 	for _, times := range []int{0, 1, 1, 0, 1, 2} {
 		s.apply = times
@@ -133,14 +133,14 @@ func TestLedgerLooksAfterTheLastWrites(t *testing.T) {
 			t.Error("cut too early or not at all")
 		}
 		if r := g.Report(); r.Written != 6 || r.Acknowledged != 6 || r.Lost != 2 || r.Duplicated != 1 || len(r.LostStamps) > 2 {
-			t.Errorf("%+v", r)
+			t.Errorf("got %+v; want Written = 6, Acknowledged = 6, Lost = 2, Duplicated = 1, len(LostStamps) at most 2", r)
 		}
 	}
 	if len(g.entries) != 3 {
-		t.Errorf("%d writes are kept", len(g.entries))
+		t.Errorf("%d writes are kept, want len(entries) = 3", len(g.entries))
 	}
 	if missed := g.missedWrites("l", 2, g.tick+1); len(missed) != 3 {
-		t.Errorf("who still reads an older write has missed %v", missed)
+		t.Errorf("who still reads an older write has missed %v, want 3 writes", missed)
 	}
 }
 
@@ -162,7 +162,7 @@ func TestLedgerAllowsEitherOrderOfConcurrentWrites(t *testing.T) {
 			t.Fatal(err)
 		}
 		if r := g.Report(); r.Lost != lost {
-			t.Errorf("left %q: %+v", left, r)
+			t.Errorf("left %q: %+v, want Lost = %v", left, r, lost)
 		}
 	}
 }
@@ -189,7 +189,7 @@ func TestLedgerStaleReads(t *testing.T) {
 			t.Fatal(err)
 		}
 		if r := g.Report(); r.Stale != c.stale {
-			t.Errorf("read %d saw %q: %+v", i, c.seen, r)
+			t.Errorf("read %d saw %q: %+v, want Stale = %v", i, c.seen, r, c.stale)
 		}
 	}
 }
@@ -214,9 +214,9 @@ func TestLedgerKnowsTheProgramsOwnWrites(t *testing.T) {
 	g.Acked("c")
 	missing, err := g.Missing(func(name string) (bool, error) { return name == "b", nil })
 	if err != nil || !slices.Equal(missing, []string{"a", "c"}) {
-		t.Errorf("missing: %v, %v", missing, err)
+		t.Errorf("missing: %v, %v; want [a c]", missing, err)
 	}
 	if _, err := g.Missing(func(string) (bool, error) { return false, net.ErrClosed }); !errors.Is(err, net.ErrClosed) {
-		t.Errorf("an error of the look becomes %v", err)
+		t.Errorf("an error of the look becomes %v, want %v", err, net.ErrClosed)
 	}
 }

@@ -84,8 +84,7 @@ func (h loadHost) Verify(ctx context.Context, c redis.Cmdable, key string) error
 
 func (h loadHost) Subscribe(channel string) *redis.PubSub {
 	sub := loadHost{h.o.lab.NewObserver()}.Client(false).Subscribe(h.o.lab.ctx, channel)
-	h.o.lab.track(sub)
-	return sub
+	return track(h.o.lab, sub)
 }
 
 func (h loadHost) WithOutages(f func(*outage.Log)) {

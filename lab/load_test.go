@@ -8,7 +8,7 @@ import (
 	"redislab/lab/inproc"
 )
 
-func suffering(t *testing.T, l *lab.Lab, kind lab.LoadKind) lab.LoadStatus {
+func loadStatus(t *testing.T, l *lab.Lab, kind lab.LoadKind) lab.LoadStatus {
 	t.Helper()
 	for _, s := range l.Loads() {
 		if s.Kind == kind {
@@ -38,35 +38,35 @@ func TestLoadsThroughASplitNetwork(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		for _, s := range l.Loads() {
 			if s.Done < 400 || s.Wrong > 0 || s.Without > 0 || s.Longest > 0 || len(s.Errors) > 0 {
-				t.Errorf("while nothing is broken: %+v", s)
+				t.Errorf("while nothing is broken: %+v; want Done at least 400, Wrong = 0, Without = 0, Longest = 0, len(Errors) = 0", s)
 			}
 		}
 		mustDo(t, l, "partition node-1 node-2,node-3,sentinel-1,sentinel-2,sentinel-3")
 		time.Sleep(4 * time.Second)
-		if s := suffering(t, l, lab.LoadReads); s.Wrong == 0 {
-			t.Errorf("replicas that are cut off have all that the master acknowledges: %+v", s)
+		if s := loadStatus(t, l, lab.LoadReads); s.Wrong == 0 {
+			t.Errorf("reads from cut-off replicas: %+v, want stale reads", s)
 		}
 		time.Sleep(20 * time.Second)
-		if s := suffering(t, l, lab.LoadWrites); s.Wrong == 0 || s.Without > 0 {
-			t.Errorf("the new master has what the old one acknowledged alone: %+v", s)
+		if s := loadStatus(t, l, lab.LoadWrites); s.Wrong == 0 || s.Without > 0 {
+			t.Errorf("writes after the failover: %+v, want lost writes and no outage", s)
 		}
 		mustDo(t, l, "heal")
 		time.Sleep(30 * time.Second)
 		mustDo(t, l, "kill master")
 		time.Sleep(3 * time.Second)
-		if s := suffering(t, l, lab.LoadWrites); s.Without < 2*time.Second {
-			t.Errorf("without a master: %+v", s)
+		if s := loadStatus(t, l, lab.LoadWrites); s.Without < 2*time.Second {
+			t.Errorf("without a master: %+v, want Without at least 2s", s)
 		}
 		mustDo(t, l, "load writes 0")
-		before := suffering(t, l, lab.LoadWrites)
+		before := loadStatus(t, l, lab.LoadWrites)
 		time.Sleep(30 * time.Second)
-		if now := suffering(t, l, lab.LoadWrites); now.PerSecond != 0 || now.Without > 0 || now.Done > before.Done+1 {
-			t.Errorf("ended at %+v, and then: %+v", before, now)
+		if now := loadStatus(t, l, lab.LoadWrites); now.PerSecond != 0 || now.Without > 0 || now.Done > before.Done+1 {
+			t.Errorf("ended at %+v, and then: %+v; want now.PerSecond = 0, now.Without = 0, now.Done at most %v", before, now, before.Done+1)
 		}
 		mustDo(t, l, "load writes 10")
 		time.Sleep(5 * time.Second)
-		if now := suffering(t, l, lab.LoadWrites); now.Done < before.Done+40 {
-			t.Errorf("begun again at %+v, and then: %+v", before, now)
+		if now := loadStatus(t, l, lab.LoadWrites); now.Done < before.Done+40 {
+			t.Errorf("begun again at %+v, and then: %+v; want at least %v", before, now, before.Done+40)
 		}
 	})
 }
@@ -77,17 +77,17 @@ func TestLoadsOfACluster(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		mustDo(t, l, "kill node-1")
 		time.Sleep(time.Second)
-		if s := suffering(t, l, lab.LoadWrites); s.Without == 0 {
-			t.Errorf("a third of the slots has no master: %+v", s)
+		if s := loadStatus(t, l, lab.LoadWrites); s.Without == 0 {
+			t.Errorf("a third of the slots has no master: %+v, want an outage", s)
 		}
 		v := l.View(t.Context()) // the picture and the figures tell the same
 		if s, c := v.Loads[0], v.Clients[0]; s.Nothing > 0 || s.Shards[0].Without != v.At.Sub(c.Since) || c.Slots != "0-5460" || s.Shards[0].Slots != c.Slots {
-			t.Errorf("the client %+v has the figures %+v", c, s)
+			t.Errorf("the client %+v has the figures %+v; want the same outage in both, of slots 0-5460 only", c, s)
 		}
 		time.Sleep(20 * time.Second)
 		for _, s := range l.Loads() {
 			if s.Done < 900 || s.Without > 0 {
-				t.Errorf("after the failover: %+v", s)
+				t.Errorf("after the failover: %+v; want Done at least 900, Without = 0", s)
 			}
 		}
 	})
@@ -96,7 +96,7 @@ func TestLoadsOfACluster(t *testing.T) {
 func TestBadLoads(t *testing.T) {
 	for _, line := range []string{"load", "load reads", "load reads often", "load reads -1", "load reads 1001", "load lies 5"} {
 		if _, err := lab.ParseCommand(line); err == nil {
-			t.Errorf("%q is taken", line)
+			t.Errorf("%q is taken, want an error", line)
 		}
 	}
 }

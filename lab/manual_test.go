@@ -32,7 +32,7 @@ type part struct{ page, name, text string }
 // TestManual compares the generated parts of the manual with what a running node, its table of directives and the examples say.
 func TestManual(t *testing.T) {
 	served := servedCommands(t)
-	for name := range reasons() {
+	for name := range omissionReasons() {
 		served[name] = false
 	}
 	parts := []part{
@@ -137,7 +137,7 @@ func servedCommands(t *testing.T) map[string]bool {
 		t.Fatal(err)
 	}
 	if len(rows) != len(names) {
-		t.Fatalf("COMMAND INFO gave %d rows for %d names", len(rows), len(names))
+		t.Fatalf("COMMAND INFO gave %d rows for %d names, want one each", len(rows), len(names))
 	}
 	served := map[string]bool{}
 	for i, n := range names {
@@ -187,8 +187,8 @@ func backendTable(t *testing.T) (string, error) {
 	return b.String(), nil
 }
 
-// groups are the command groups in reading order.
-func groups() []string {
+// commandGroups are the command groups in reading order.
+func commandGroups() []string {
 	return []string{"connection", "server", "generic", "string", "bitmap", "list", "hash", "set", "sorted-set", "pubsub",
 		"transactions", "scripting", "stream", "geo", "hyperloglog", "cluster"}
 }
@@ -200,7 +200,7 @@ func commandTable(served map[string]bool) string {
 		added[s.FullName()] = true
 	}
 	b.WriteString("| group | commands |\n| --- | --- |\n")
-	for _, g := range groups() {
+	for _, g := range commandGroups() {
 		if list := listCommands(g, func(name string) bool { return served[name] && !added[name] }); list != "" {
 			fmt.Fprintf(&b, "| %s | %s |\n", g, list)
 		}
@@ -271,9 +271,9 @@ func listCommands(group string, take func(string) bool) string {
 
 const noModules = "there are no modules"
 
-// reasons say why commands are left out, although the node may know them: by their own name, that of their container, or their
+// omissionReasons say why commands are left out, although the node may know them: by their own name, that of their container, or their
 // group's.
-func reasons() map[string]string {
+func omissionReasons() map[string]string {
 	return map[string]string{
 		"module|load": noModules, "module|loadex": noModules, "module|unload": noModules,
 	}
@@ -315,7 +315,7 @@ func leftOutTable(t *testing.T, served map[string]bool) string {
 }
 
 func reasonFor(r *command.Spec, parent command.Spec) string {
-	why := reasons()
+	why := omissionReasons()
 	for _, name := range []string{r.FullName(), parent.Name, parent.Group} {
 		if why[name] != "" {
 			return why[name]

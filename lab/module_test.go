@@ -17,22 +17,22 @@ import (
 
 // The class server speaks SSH through x/crypto. Older releases have CVE-2026-56854, CVE-2026-56855 and CVE-2026-78662.
 func TestCryptoHasItsSecurityFixes(t *testing.T) {
-	if got, want := required(t, "../go.mod", "golang.org/x/crypto"), []int{0, 62, 0}; slices.Compare(got, want) < 0 {
+	if got, want := requiredVersion(t, "../go.mod", "golang.org/x/crypto"), []int{0, 62, 0}; slices.Compare(got, want) < 0 {
 		t.Errorf("go.mod requires x/crypto %v, want at least %v", got, want)
 	}
 }
 
 // Adding the lab must not raise the version of go-redis in somebody's module.
 func TestHarnessAllowsOldGoRedis(t *testing.T) {
-	if got, want := required(t, "../.ci/harness/go.mod.txt", goRedis), []int{9, 7, 0}; !slices.Equal(got, want) {
+	if got, want := requiredVersion(t, "../.ci/harness/go.mod.txt", goRedis), []int{9, 7, 0}; !slices.Equal(got, want) {
 		t.Errorf("the harness requires go-redis %v, want %v", got, want)
 	}
 }
 
 const goRedis = "github.com/redis/go-redis/v9"
 
-// required returns the major, minor and patch version of a module in a go.mod file.
-func required(t *testing.T, file, module string) []int {
+// requiredVersion returns the major, minor and patch version of a module in a go.mod file.
+func requiredVersion(t *testing.T, file, module string) []int {
 	t.Helper()
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -68,7 +68,7 @@ func TestUseItFromYourModule(t *testing.T) {
 		}
 	}
 	checkShop := func(way string) {
-		got, want := required(t, filepath.Join(shop, "go.mod"), goRedis), required(t, "../go.mod", goRedis)
+		got, want := requiredVersion(t, filepath.Join(shop, "go.mod"), goRedis), requiredVersion(t, "../go.mod", goRedis)
 		if slices.Compare(got, want) < 0 {
 			t.Errorf("%s: the new module has go-redis %v, want at least %v", way, got, want)
 		}

@@ -16,7 +16,7 @@ import (
 )
 
 // Moment is the state of a lab at some time: the nodes with their data, the faults, the programs and what they had measured. With [From],
-// another lab begins there. Only what was under way begins anew, such as the time for which a sentinel has had no answer.
+// another lab begins there. Only what was under way begins again, such as the time for which a sentinel has had no answer.
 type Moment struct {
 	dir      string // of the lab that it is from; the configuration files name it
 	topology Topology
@@ -46,7 +46,7 @@ type nodeMoment struct {
 
 // copier is an Instance that can be copied while it runs.
 type copier interface {
-	// Copy returns the files that another node needs in its folder to go on from here. It fails if its data takes more than the given
+	// Copy returns the files that another node needs in its folder to continue from here. It fails if its data takes more than the given
 	// number of bytes of memory.
 	Copy(most int64) (map[string][]byte, error)
 }
@@ -100,7 +100,7 @@ func (l *Lab) Remember() error {
 	return nil
 }
 
-// Moment returns the state that the lab remembers from just before the given time since its start; nil when there is none. lines is how
+// Moment returns the state that the lab remembers from just before the given time since its start, or nil if there is none. lines is how
 // many lines had been typed by then.
 func (l *Lab) Moment(at time.Duration, lines int) *Moment {
 	l.mu.Lock()
@@ -318,7 +318,7 @@ const (
 	suspicionTimeout = time.Minute // a node that was believed to be down may live
 )
 
-// reattachTimeout is how long a lab that goes on from a moment waits for its replicas. Those that are cut off don't come.
+// reattachTimeout is how long a lab that continues from a moment waits for its replicas. Those that are cut off don't come.
 const reattachTimeout = 2 * time.Second
 
 // restoreFiles writes files to the node's folder. Where they name the folder of the lab that they are from, they name this lab's folder then.

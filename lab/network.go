@@ -77,8 +77,7 @@ func (l *Lab) Listen(id string) (net.Listener, error) {
 	if err != nil {
 		return nil, fmt.Errorf("listening as %s: %w", id, err)
 	}
-	l.track(ln)
-	return ln, nil
+	return track(l, ln), nil
 }
 
 // UnusedAddr returns an address where nobody listens, one for each name. The lab reserves its port until it is closed. Point a
@@ -92,7 +91,7 @@ func (l *Lab) UnusedAddr(name string) (string, error) {
 	return "", say.Errorf("this backend cannot reserve a port: %w", "这个后端无法预留端口：%w", errors.ErrUnsupported)
 }
 
-// clientNames keeps the names that clients and faults have used, to find faults on clients that never existed: a misspelled name is no error,
+// clientNames keeps the names that clients and faults have used, to find faults on clients that never existed: a misspelled name is not an error,
 // since a client may connect after the fault.
 type clientNames struct {
 	mu                 sync.Mutex

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -44,12 +45,9 @@ func (l *Lab) register(ctx context.Context, s NodeSpec) (*Node, error) {
 func (l *Lab) unregister(n *Node) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for i, o := range l.nodes {
-		if o == n {
-			l.nodes = append(l.nodes[:i:i], l.nodes[i+1:]...)
-			l.topology.Nodes = append(l.topology.Nodes[:i:i], l.topology.Nodes[i+1:]...)
-			return
-		}
+	if i := slices.Index(l.nodes, n); i >= 0 {
+		l.nodes = append(l.nodes[:i:i], l.nodes[i+1:]...)
+		l.topology.Nodes = append(l.topology.Nodes[:i:i], l.topology.Nodes[i+1:]...)
 	}
 }
 
@@ -149,7 +147,7 @@ func (n *Node) Kill() error {
 	return nil
 }
 
-// Stop ends the node in an orderly way, as SIGTERM does: the node saves its data if save points are set.
+// Stop ends the node cleanly, as SIGTERM does: the node saves its data if save points are set.
 func (n *Node) Stop(ctx context.Context) error {
 	n.lifecycleMu.Lock()
 	defer n.lifecycleMu.Unlock()
@@ -250,7 +248,7 @@ func (n *Node) setPaused(doing string, state NodeState, event string, do func(In
 	return nil
 }
 
-// saveTimeout is how long a node may take to save its data when a lab with a kept folder closes.
+// saveTimeout is how long a node may take to save its data when a lab with a reused folder closes.
 const saveTimeout = 30 * time.Second
 
 // shutDown ends the node when the lab closes, or when the node is removed. If the lab's folder is kept, a running node saves its data as after

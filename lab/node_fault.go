@@ -26,7 +26,7 @@ func (n *Node) FillDisk() error {
 	return n.lab.failIfIgnored(n.setDiskFault("fill-disk", text, func(f *DiskFault) { f.Full = true }))
 }
 
-// SlowDisk makes each write of the node's append-only file take d, until [Node.Repair]. All clients wait meanwhile.
+// SlowDisk makes each write of the node's append-only file take d, until [Node.Repair]. All clients wait in the meantime.
 func (n *Node) SlowDisk(d time.Duration) error {
 	if d <= 0 || d > time.Minute {
 		return n.lab.failIfIgnored(say.Errorf("a slow disk takes more than 0 and at most 1m, not %s", "慢磁盘的耗时要大于 0，最多 1m，不能是 %s", d))

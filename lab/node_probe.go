@@ -113,7 +113,7 @@ func (n *Node) acquireProber(ctx context.Context) (*prober, error) {
 			_ = n.probe.Close() // its node has ended
 		}
 		n.probe = &prober{conn: n.adminConn(), generation: life, counts: map[string]int64{}}
-		n.lab.track(n.probe)
+		track(n.lab, n.probe)
 	}
 	return n.probe, nil
 }

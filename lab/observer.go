@@ -81,13 +81,9 @@ func (l *Lab) NamedClient(name string, n *Node, opts ...func(*redis.Options)) *r
 
 // Client returns an observed client of one node. The lab closes it.
 func (o *Observer) Client(n *Node, opts ...func(*redis.Options)) *redis.Client {
-	ro := n.ClientOptions(o.end)
-	for _, f := range opts {
-		f(ro)
-	}
-	c := redis.NewClient(ro)
+	c := redis.NewClient(withOptions(n.ClientOptions(o.end), opts))
 	c.AddHook(o)
-	return n.lab.trackClient(c)
+	return track(n.lab, c)
 }
 
 // Seen returns what the observer has recorded so far.
@@ -314,10 +310,7 @@ var dnsMu sync.Mutex
 // FailoverClient returns an observed client that asks the sentinels for the named master. The lab closes it. Seen lists all addresses
 // that the client tries, including those of sentinels.
 func (o *Observer) FailoverClient(master string, opts ...func(*redis.FailoverOptions)) *redis.Client {
-	fo := o.lab.FailoverOptions(o.end, master)
-	for _, f := range opts {
-		f(fo)
-	}
+	fo := withOptions(o.lab.FailoverOptions(o.end, master), opts)
 	dial := fo.Dialer
 	fo.Dialer = func(ctx context.Context, network, addr string) (net.Conn, error) {
 		c, err := dial(ctx, network, addr)
@@ -328,7 +321,7 @@ func (o *Observer) FailoverClient(master string, opts ...func(*redis.FailoverOpt
 	c := redis.NewFailoverClient(fo)
 	dnsMu.Unlock()
 	c.AddHook(failoverHook{o})
-	return o.lab.trackClient(c)
+	return track(o.lab, c)
 }
 
 // failoverHook is an Observer that records no dials: when go-redis calls the hook, it doesn't know yet where it will connect to.
@@ -345,11 +338,7 @@ func (l *Lab) ClusterClient(opts ...func(*redis.ClusterOptions)) *redis.ClusterC
 // ClusterClient returns an observed client of the lab's cluster. The lab closes it. Seen counts every command that the client sends to a
 // node, including redirected ones and requests for the slot map. Outages are those that the caller notices.
 func (o *Observer) ClusterClient(opts ...func(*redis.ClusterOptions)) *redis.ClusterClient {
-	co := o.lab.ClusterOptions(o.end)
-	for _, f := range opts {
-		f(co)
-	}
-	c := redis.NewClusterClient(co)
+	c := redis.NewClusterClient(withOptions(o.lab.ClusterOptions(o.end), opts))
 	c.OnNewNode(func(node *redis.Client) {
 		node.AddHook(resultHook{o, func(cmd redis.Cmder, sent time.Time, err error) {
 			o.noteSent(cmd, sent, err)
@@ -363,8 +352,7 @@ func (o *Observer) ClusterClient(opts ...func(*redis.ClusterOptions)) *redis.Clu
 		}})
 	})
 	c.AddHook(resultHook{o, o.noteResult})
-	o.lab.track(c)
-	return c
+	return track(o.lab, c)
 }
 
 // Redirected records that a client was redirected, so that a View shows it for a few seconds. The lab's own cluster clients call it

@@ -25,7 +25,7 @@ func TestOwner(t *testing.T) {
 		"nothing":                                    {"", true},
 	} {
 		if lab.OwnerLives(c.owner) != c.lives {
-			t.Errorf("%s, %q: lives is %v", name, c.owner, !c.lives)
+			t.Errorf("%s, %q: lives is %v; want %v", name, c.owner, !c.lives, c.lives)
 		}
 	}
 }
@@ -43,17 +43,17 @@ func TestOwnerEnds(t *testing.T) {
 	place := lab.Owner()[strings.LastIndexByte(lab.Owner(), '-'):]
 	owner := fmt.Sprintf("%d-0%s", other.Process.Pid, place) // 0 is a start that was not known
 	if !lab.OwnerLives(owner) {
-		t.Errorf("%s does not live", owner)
+		t.Errorf("OwnerLives(%s) = false, want true", owner)
 	}
 	if err := in.Close(); err != nil {
 		t.Error(err)
 	}
 	for stuck := time.Now().Add(time.Minute); runtime.GOOS == "linux" && lab.OwnerLives(owner); <-time.After(time.Millisecond) {
 		if time.Now().After(stuck) {
-			t.Fatalf("%s still lives", owner)
+			t.Fatalf("OwnerLives(%s) stays true, want false", owner)
 		}
 	}
 	if err := other.Wait(); err != nil || lab.OwnerLives(owner) {
-		t.Errorf("%v; lives: %v", err, lab.OwnerLives(owner))
+		t.Errorf("%v; lives: %v, want no error and false", err, lab.OwnerLives(owner))
 	}
 }

@@ -24,7 +24,7 @@ type poller struct {
 
 type nodeStatus struct {
 	conn     *adminconn.Conn
-	inFlight chan struct{} // closed when the look in flight ends; nil when there is none
+	inFlight chan struct{} // closed when the look in flight ends, or nil if there is none
 	info     map[string]string
 	sentinel *SentinelView // of a sentinel
 	cluster  *ClusterView  // of a node in cluster mode
@@ -54,7 +54,7 @@ func (w *poller) close() {
 	}
 }
 
-// refresh asks all living nodes and waits for their answers, at most for the given time. It waits for nodes that were silent before only
+// refresh asks all running nodes and waits for their answers, at most for the given time. It waits for nodes that were silent before only
 // if patient is set.
 func (l *Lab) refresh(ctx context.Context, limit time.Duration, patient bool) {
 	ctx, cancel := context.WithTimeout(ctx, limit)

@@ -118,7 +118,7 @@ func (s *source) canonical(line string) string {
 	return line
 }
 
-// resolve follows aliases from a type's name, as written in the package in dir, to its definition: "lab/view.Event". It returns any other
+// resolve follows aliases from a type's name, as written in the package in dir, to its definition: "view.Event". It returns any other
 // word unchanged.
 func (s *source) resolve(dir, name string) string {
 	pkg, local, qualified := strings.Cut(name, ".")
@@ -131,7 +131,7 @@ func (s *source) resolve(dir, name string) string {
 				if spec.Assign.IsValid() {
 					return s.resolve(dir, types.ExprString(spec.Type))
 				}
-				return dir + "." + name
+				return path.Base(dir) + "." + name
 			}
 		}
 	}

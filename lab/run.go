@@ -21,11 +21,11 @@ const slowStartAfter = 5 * time.Second
 //
 //	l := lab.Run(t, lab.OneToMany(2), inproc.New())
 //
-// If the test fails, its log shows the lab's last events, the end of each node's log, and what go-redis has logged meanwhile. While a
+// If the test fails, its log shows the lab's last events, the end of each node's log, and what go-redis has logged in the meantime. While a
 // test has a lab, go-redis does not log to standard error.
 //
 // If a node panics, only that node ends, as if it were killed, and the test fails with the node's report. After DEBUG SEGFAULT and the
-// like, which ask for a crash, the test goes on.
+// like, which ask for a crash, the test continues.
 //
 // Package inproc has the same function with its backend already chosen: inproc.Run(t, lab.OneToMany(2)).
 func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {

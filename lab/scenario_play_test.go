@@ -32,7 +32,7 @@ func TestScenarioComments(t *testing.T) {
 	}
 }
 
-func TestSavedScenarioKeepsItsMarks(t *testing.T) {
+func TestSavedScenarioKeepsHashSigns(t *testing.T) {
 	s := lab.Scenario{Name: "single", Lines: []lab.TypedLine{{Node: "node-1", Line: "RPUSH l a # b # #c #"}}}
 	got, err := lab.ParseScenario(s.String())
 	if s.Lines[0].Line = `RPUSH l a "#" b "#" #c #`; err != nil || !reflect.DeepEqual(got, s) {
@@ -46,8 +46,8 @@ func TestScenarioHasASizeLimit(t *testing.T) {
 	}
 }
 
-// played plays a scenario in simulated time.
-func played(t *testing.T, text string) (refused []lab.Refusal, err error) {
+// playScenario plays a scenario in simulated time.
+func playScenario(t *testing.T, text string) (refused []lab.Refusal, err error) {
 	s, err := lab.ParseScenario(text)
 	if err != nil {
 		t.Fatal(err)
@@ -61,7 +61,7 @@ func played(t *testing.T, text string) (refused []lab.Refusal, err error) {
 }
 
 func TestScenarioReportsEveryRefusal(t *testing.T) {
-	refused, err := played(t, `# a typo, and errors that may be meant
+	refused, err := playScenario(t, `# a typo, and errors that may be meant
 topology one-to-one
 
 1s @node-1 CONFIG SET min-replica-to-write 2
@@ -90,7 +90,7 @@ topology one-to-one
 }
 
 func TestScenarioMayShowARefusal(t *testing.T) {
-	if refused, err := played(t, "topology one-to-one\n1s @node-2 SET k v"); err != nil || len(refused) != 1 || refused[0].Number != 2 {
+	if refused, err := playScenario(t, "topology one-to-one\n1s @node-2 SET k v"); err != nil || len(refused) != 1 || refused[0].Number != 2 {
 		t.Errorf("error = %v, refused = %q; want only line 2 refused", err, refused)
 	}
 }

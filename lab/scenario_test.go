@@ -20,7 +20,7 @@ const splitNetwork = `topology sentinel:3,2 down-after-milliseconds=5000
 func TestParseScenario(t *testing.T) {
 	s, err := lab.ParseScenario("# a comment\n\n" + splitNetwork)
 	if err != nil || s.String() != splitNetwork {
-		t.Errorf("%v\n%s", err, s)
+		t.Errorf("got %v\n%s\nwant %s", err, s, splitNetwork)
 	}
 	for text, want := range map[string]string{
 		"":                                  `begin with "topology NAME"`,
@@ -47,7 +47,7 @@ func TestScenariosAsPeopleTypeThem(t *testing.T) {
 		{",", "，"}, {":", "："}, {"@", "＠"}, {"15s", "１５ｓ"}, {"end", "ｅｎｄ"},
 	} {
 		if s, err := lab.ParseScenario(strings.ReplaceAll(clean, change[0], change[1])); err != nil || s.String() != clean {
-			t.Errorf("%q: %v\n%s", change, err, s)
+			t.Errorf("%q: %v\n%s\nwant %s", change, err, s, clean)
 		}
 	}
 	for text, want := range map[string]string{
@@ -65,11 +65,11 @@ func TestScenarioWithoutMistakes(t *testing.T) {
 	l := lab.Run(t, lab.Single(), inproc.New())
 	mustDo(t, l, "kill node-1")
 	if err := l.Do(t.Context(), "kill node-1"); err == nil {
-		t.Error("it was killed twice")
+		t.Error("killing a dead node succeeded, want an error")
 	}
 	mustDo(t, l, "restart node-1")
 	if lines := l.Scenario().Lines; len(lines) != 2 || lines[0].Line != "kill node-1" || lines[1].Line != "restart node-1" {
-		t.Errorf("kept are %v", lines)
+		t.Errorf("kept are %v, want the kill and the restart", lines)
 	}
 }
 
@@ -99,12 +99,12 @@ func TestScenarioIsPlayedAgain(t *testing.T) {
 	}
 	first, kept := play(s)
 	if kept.String() != splitNetwork || len(kept.Lines) != 3 || kept.Lines[0].At < 2*time.Second {
-		t.Errorf("what is kept of it:\n%s", kept)
+		t.Errorf("what is kept of it:\n%s\nwant %s", kept, splitNetwork)
 	}
 	second, _ := play(kept)
 	slices.Sort(first) // sentinels report the switch in any order
 	slices.Sort(second)
 	if len(first) < 3 || !slices.Equal(first, second) {
-		t.Errorf("first %q, then %q", first, second)
+		t.Errorf("first %q, then %q; want the same twice, at least 3", first, second)
 	}
 }

@@ -16,7 +16,7 @@ import (
 	"redislab/node/version"
 )
 
-func TestNodesOfATextAreCounted(t *testing.T) {
+func TestParseTopologyLimitsNodes(t *testing.T) {
 	for text, want := range map[string]int{ // 0: too many
 		"sentinel:10,10": 21, "sentinel:50,49": 100, "sentinel:50,50": 0, "sentinel:97": 100, "sentinel:98": 0,
 		"cluster:50,1": 100, "cluster:50": 100, "cluster:51": 0, "cluster:10,9": 100, "cluster:10,10": 0,
@@ -34,7 +34,7 @@ func TestQuorumIsASetting(t *testing.T) {
 	inGo := lab.Sentinel(3, 2, lab.Set("quorum", "3"))
 	text, exact := inGo.Describe()
 	if text != "sentinel:3,2 quorum=3" || !exact {
-		t.Errorf("Describe() = %q, %v", text, exact)
+		t.Errorf("Describe() = %q, %v; want %q, true", text, exact, "sentinel:3,2 quorum=3")
 	}
 	topology, err := lab.ParseTopology("sentinel:3,2 quorum=3")
 	if err != nil {
@@ -49,13 +49,13 @@ func TestQuorumIsASetting(t *testing.T) {
 	})
 }
 
-// launches is a backend that counts the nodes that it has started.
-type launches struct {
+// countingBackend is a backend that counts the nodes that it has started.
+type countingBackend struct {
 	lab.Backend
 	count int
 }
 
-func (b *launches) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance, error) {
+func (b *countingBackend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance, error) {
 	inst, err := b.Backend.Launch(ctx, spec)
 	if err == nil {
 		b.count++
@@ -82,7 +82,7 @@ func wrongSettings() map[string]string {
 
 func checkRefused(t *testing.T, b lab.Backend, topology lab.Topology, want string) {
 	t.Helper()
-	counted := &launches{Backend: b}
+	counted := &countingBackend{Backend: b}
 	l, err := lab.Start(t.Context(), topology, counted)
 	if err == nil {
 		err = errors.Join(errors.New("the lab started"), l.Close())
@@ -134,7 +134,7 @@ func (b laterServer) Capabilities() lab.Capabilities {
 	return c
 }
 
-func TestLaterServersJudgeTheirOwnSettings(t *testing.T) {
+func TestNewerServersValidateTheirOwnSettings(t *testing.T) {
 	later := lab.Capabilities{RealRedis: true, Version: version.Redis82}
 	if err := later.CheckSettings(lab.Sentinel(3, 2, lab.Set("new-in-9", "1")).With(lab.Set("search-workers", "2")).Nodes...); err != nil {
 		t.Error(err)

@@ -19,7 +19,7 @@ type backgroundTasks struct {
 	results []chan error
 }
 
-// Meanwhile runs f while the test goes on: for example a scenario's Play. [Lab.Settle] waits for f, and fails the test if f returns an error. The context
+// Meanwhile runs f while the test continues: for example a scenario's Play. [Lab.Settle] waits for f, and fails the test if f returns an error. The context
 // ends with the lab.
 func (l *Lab) Meanwhile(f func(ctx context.Context) error) {
 	ended := make(chan error, 1)

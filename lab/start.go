@@ -100,11 +100,7 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	if err != nil {
 		return err
 	}
-	free := portIsFree
-	if l.backend.Capabilities().OwnPorts {
-		free = func(int) bool { return true }
-	}
-	t = t.withAvailablePorts(free)
+	t = t.withAvailablePorts(func(port int) bool { return can.OwnPorts || portIsFree(port) })
 	for _, s := range t.Nodes { // all have an address before any is started
 		if _, err := l.register(ctx, s); err != nil {
 			return err

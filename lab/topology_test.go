@@ -50,14 +50,14 @@ func TestWithLeavesTheOriginal(t *testing.T) {
 		t.Errorf("the original has changed:\n%s", diff)
 	}
 	if got := a.Nodes[0].Directives; len(got) != 2 || got[1].Name != "save" || a.Nodes[1].Port != 7001 {
-		t.Errorf("%+v", a.Nodes)
+		t.Errorf("got %+v; want save as the second directive, and port 7001 for the second node", a.Nodes)
 	}
 	if got := b.Nodes[1].Directives; len(got) != 2 || got[1].Name != "databases" {
-		t.Errorf("%+v", b.Nodes)
+		t.Errorf("got %+v, want databases as the second directive", b.Nodes)
 	}
 }
 
-func TestValidateTellsWhatIsWrong(t *testing.T) {
+func TestValidateErrors(t *testing.T) {
 	for want, topology := range map[string]Topology{
 		"-1 replicas in a topology: give at least 0": OneToMany(-1),
 		"0 sentinels in a topology: give at least 1": Sentinel(0, 2),
@@ -87,7 +87,7 @@ func TestValidateTellsWhatIsWrong(t *testing.T) {
 func TestStartOrderPutsMastersFirst(t *testing.T) {
 	order, err := Topology{Nodes: []NodeSpec{{ID: "c", Follows: "b"}, {ID: "b", Follows: "a"}, {ID: "a"}, {ID: "d"}}}.startOrder()
 	if err != nil || names(order) != "a d b<a c<b" {
-		t.Errorf("%s, %v", names(order), err)
+		t.Errorf("got %s, %v; want %q, no error", names(order), err, "a d b<a c<b")
 	}
 }
 
@@ -107,14 +107,14 @@ func TestPasswordOfDirective(t *testing.T) {
 func TestCapabilities(t *testing.T) {
 	c := Capabilities{Faults: true, Pause: true}
 	if !c.Has(CanFault) || c.Has(CanSim) || c.Has("nonsense") {
-		t.Errorf("%v", c.List())
+		t.Errorf("got %v; want faults, but no simulated time", c.List())
 	}
 	if diff := cmp.Diff([]Capability{CanClock, "nonsense"}, c.Missing(CanPause, CanClock, "nonsense")); diff != "" {
 		t.Error(diff)
 	}
 	all := Capabilities{true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, 0, ""}
 	if n := len(all.List()); n != 13 {
-		t.Errorf("%d capabilities", n)
+		t.Errorf("%d capabilities, want 13", n)
 	}
 }
 

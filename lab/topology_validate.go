@@ -8,21 +8,26 @@ import (
 	"strings"
 )
 
+// errorList collects what is wrong with a topology.
+type errorList []error
+
+func (e *errorList) addIf(wrong bool, format string, args ...any) {
+	if wrong {
+		*e = append(*e, fmt.Errorf(format, args...))
+	}
+}
+
 // Validate returns everything that is wrong with the topology.
 func (t Topology) Validate() error {
 	if len(t.Nodes) == 0 {
 		return errors.New("topology has no nodes: use lab.Single() or name some")
 	}
-	var errs []error
+	var errs errorList
 	ids, ports := map[string]bool{}, map[int]string{}
 	for _, s := range t.Nodes {
-		if ids[s.ID] {
-			errs = append(errs, fmt.Errorf("node %q: the ID is used twice", s.ID))
-		}
+		errs.addIf(ids[s.ID], "node %q: the ID is used twice", s.ID)
 		ids[s.ID] = true
-		if s.Port != 0 && ports[s.Port] != "" {
-			errs = append(errs, fmt.Errorf("node %q: port %d is already node %q's", s.ID, s.Port, ports[s.Port]))
-		}
+		errs.addIf(s.Port != 0 && ports[s.Port] != "", "node %q: port %d is already node %q's", s.ID, s.Port, ports[s.Port])
 		ports[s.Port] = s.ID
 		errs = append(errs, validateNode(s)...)
 	}
@@ -32,14 +37,11 @@ func (t Topology) Validate() error {
 	errs = append(errs, t.validateWatches()...)
 	errs = append(errs, t.validateCluster()...)
 	for _, s := range t.Nodes {
-		if s.Follows != "" && s.Follows != s.ID && !ids[s.Follows] {
-			errs = append(errs, fmt.Errorf("node %q follows %q, which is not in the topology", s.ID, s.Follows))
-		}
+		errs.addIf(s.Follows != "" && s.Follows != s.ID && !ids[s.Follows], "node %q follows %q, which is not in the topology", s.ID, s.Follows)
 	}
 	if len(errs) == 0 {
-		if _, err := t.startOrder(); err != nil {
-			errs = append(errs, err)
-		}
+		_, err := t.startOrder()
+		errs = append(errs, err)
 	}
 	return errors.Join(errs...)
 }
@@ -48,23 +50,14 @@ func validateNode(s NodeSpec) []error {
 	if err := deferredErrorOf(s); err != nil {
 		return []error{err}
 	}
-	var errs []error
-	if !validID(s.ID) {
-		errs = append(errs, fmt.Errorf("node ID %q: use letters, digits, '-', '_' and '.', starting with a letter; names that start with \"client\" are for clients, \"lab\" is the lab's", s.ID))
-	}
-	if s.Follows != "" && s.Follows == s.ID {
-		errs = append(errs, fmt.Errorf("node %q follows itself, or directives were given for a node that is not in the topology", s.ID))
-	}
-	if s.Port < 0 || s.Port > 65535 {
-		errs = append(errs, fmt.Errorf("node %q: port %d is not between 0 (any free one) and 65535", s.ID, s.Port))
-	}
+	var errs errorList
+	errs.addIf(!validID(s.ID),
+		"node ID %q: use letters, digits, '-', '_' and '.', starting with a letter; names that start with \"client\" are for clients, \"lab\" is the lab's", s.ID)
+	errs.addIf(s.Follows != "" && s.Follows == s.ID, "node %q follows itself, or directives were given for a node that is not in the topology", s.ID)
+	errs.addIf(s.Port < 0 || s.Port > 65535, "node %q: port %d is not between 0 (any free one) and 65535", s.ID, s.Port)
 	for _, d := range s.Directives {
-		if d.Name == "" || strings.ContainsAny(d.Name+d.Value, "\r\n\x00") {
-			errs = append(errs, fmt.Errorf("node %q: directive %q %q has no name, or a line break in it", s.ID, d.Name, d.Value))
-		}
-		if slices.Contains(reservedDirectives(), strings.ToLower(d.Name)) {
-			errs = append(errs, fmt.Errorf("node %q: the lab sets %q itself: use the fields of NodeSpec", s.ID, d.Name))
-		}
+		errs.addIf(d.Name == "" || strings.ContainsAny(d.Name+d.Value, "\r\n\x00"), "node %q: directive %q %q has no name, or a line break in it", s.ID, d.Name, d.Value)
+		errs.addIf(slices.Contains(reservedDirectives(), strings.ToLower(d.Name)), "node %q: the lab sets %q itself: use the fields of NodeSpec", s.ID, d.Name)
 	}
 	return errs
 }
@@ -98,29 +91,19 @@ func (t Topology) validateVersions() (err error) {
 }
 
 func (t Topology) validateWatches() []error {
-	var errs []error
+	var errs errorList
 	kind := map[string]Role{}
 	for _, s := range t.Nodes {
 		kind[s.ID] = s.Role()
 	}
 	for _, s := range t.Nodes {
-		if !s.Sentinel && len(s.Watches) > 0 {
-			errs = append(errs, fmt.Errorf("node %q watches a master but is no sentinel", s.ID))
-		}
-		if !s.Sentinel && s.ByName {
-			errs = append(errs, fmt.Errorf("node %q is no sentinel: ByName is for those", s.ID))
-		}
-		if s.Sentinel && s.Follows != "" {
-			errs = append(errs, fmt.Errorf("sentinel %q follows %q: a sentinel has no data to replicate; use Watches", s.ID, s.Follows))
-		}
-		if kind[s.Follows] == SentinelRole {
-			errs = append(errs, fmt.Errorf("node %q follows %q, which is a sentinel", s.ID, s.Follows))
-		}
+		errs.addIf(!s.Sentinel && len(s.Watches) > 0, "node %q watches a master but is no sentinel", s.ID)
+		errs.addIf(!s.Sentinel && s.ByName, "node %q is no sentinel: ByName is for those", s.ID)
+		errs.addIf(s.Sentinel && s.Follows != "", "sentinel %q follows %q: a sentinel has no data to replicate; use Watches", s.ID, s.Follows)
+		errs.addIf(kind[s.Follows] == SentinelRole, "node %q follows %q, which is a sentinel", s.ID, s.Follows)
 		names := map[string]bool{}
 		for _, w := range s.Watches {
-			if names[w.Name] {
-				errs = append(errs, fmt.Errorf("sentinel %q: the name %q is used twice", s.ID, w.Name))
-			}
+			errs.addIf(names[w.Name], "sentinel %q: the name %q is used twice", s.ID, w.Name)
 			names[w.Name] = true
 			errs = append(errs, validateWatch(w, s.ID, kind[w.Master])...)
 		}
@@ -129,27 +112,20 @@ func (t Topology) validateWatches() []error {
 }
 
 func validateWatch(w Watch, sentinel string, kind Role) []error {
-	var errs []error
-	if w.Name == "" || strings.ContainsAny(w.Name, " \t\r\n\"'\x00") {
-		errs = append(errs, fmt.Errorf("sentinel %q: %q is no name for a master", sentinel, w.Name))
-	}
-	if w.Quorum < 1 {
-		errs = append(errs, fmt.Errorf("sentinel %q: the quorum for %q is %d, must be 1 or more", sentinel, w.Name, w.Quorum))
-	}
-	if kind != Master && kind != Replica {
-		errs = append(errs, fmt.Errorf("sentinel %q watches %q, which is no data node of the topology", sentinel, w.Master))
-	}
+	var errs errorList
+	errs.addIf(w.Name == "" || strings.ContainsAny(w.Name, " \t\r\n\"'\x00"), "sentinel %q: %q is no name for a master", sentinel, w.Name)
+	errs.addIf(w.Quorum < 1, "sentinel %q: the quorum for %q is %d, must be 1 or more", sentinel, w.Name, w.Quorum)
+	errs.addIf(kind != Master && kind != Replica, "sentinel %q watches %q, which is no data node of the topology", sentinel, w.Master)
 	for _, d := range w.Settings {
-		if d.Name == "" || strings.ContainsAny(d.Name+d.Value, "\r\n\x00") {
-			errs = append(errs, fmt.Errorf("sentinel %q: setting %q %q of %q has no name, or a line break in it", sentinel, d.Name, d.Value, w.Name))
-		}
+		errs.addIf(d.Name == "" || strings.ContainsAny(d.Name+d.Value, "\r\n\x00"),
+			"sentinel %q: setting %q %q of %q has no name, or a line break in it", sentinel, d.Name, d.Value, w.Name)
 	}
 	return errs
 }
 
 // validateCluster returns what is wrong with the nodes of a cluster.
 func (t Topology) validateCluster() []error {
-	var errs []error
+	var errs errorList
 	specs := map[string]NodeSpec{}
 	for _, s := range t.Nodes {
 		specs[s.ID] = s
@@ -170,16 +146,10 @@ func (t Topology) validateCluster() []error {
 }
 
 func validateSlots(s NodeSpec, owner []string) []error {
-	var errs []error
-	if s.Cluster && s.Sentinel {
-		errs = append(errs, fmt.Errorf("sentinel %q has no cluster mode", s.ID))
-	}
-	if s.Cluster && s.Port+busOffset > 65535 {
-		errs = append(errs, fmt.Errorf("node %q: port %d leaves no room for its bus port, %d above it", s.ID, s.Port, busOffset))
-	}
-	if len(s.Slots) > 0 && (!s.Cluster || s.Follows != "") {
-		errs = append(errs, fmt.Errorf("node %q: only a master in cluster mode has slots", s.ID))
-	}
+	var errs errorList
+	errs.addIf(s.Cluster && s.Sentinel, "sentinel %q has no cluster mode", s.ID)
+	errs.addIf(s.Cluster && s.Port+busOffset > 65535, "node %q: port %d leaves no room for its bus port, %d above it", s.ID, s.Port, busOffset)
+	errs.addIf(len(s.Slots) > 0 && (!s.Cluster || s.Follows != ""), "node %q: only a master in cluster mode has slots", s.ID)
 	for _, r := range s.Slots {
 		if r.First < 0 || r.Last < r.First || r.Last >= SlotCount {
 			errs = append(errs, fmt.Errorf("node %q: slots %d-%d are not between 0 and %d", s.ID, r.First, r.Last, SlotCount-1))

@@ -45,7 +45,7 @@ func TestSpeaksReachesEveryNode(t *testing.T) {
 			_, others := backend.CutSpeaks(s.Directives)
 			for _, w := range s.Watches {
 				if misplaced, _ := backend.CutSpeaks(w.Settings); len(misplaced)+len(others) > 0 {
-					t.Errorf("topology %d: %s has the directives %v and the settings %v", i, s.ID, s.Directives, w.Settings)
+					t.Errorf("topology %d: %s has the directives %v and the settings %v; want no speaks among the settings, and nothing else among the directives", i, s.ID, s.Directives, w.Settings)
 				}
 			}
 		}
@@ -57,7 +57,7 @@ func TestSpeaksWithABadName(t *testing.T) {
 	_, parsed := ParseTopology("cluster speaks=7.3")
 	for _, err := range []error{parsed, Sentinel(3, 2, Speaks("7.3")).Validate()} {
 		if err == nil || err.Error() != want || !strings.Contains(say.In(say.Zh, err), "不支持版本") {
-			t.Errorf("error: %v", err)
+			t.Errorf("error: %v; want %q, also in Chinese", err, want)
 		}
 	}
 }
@@ -70,7 +70,7 @@ func TestARealServerSpeaksItsOwnVersionOnly(t *testing.T) {
 	mixed := OneToOne().WithNode("node-2", Speaks("7.4")).Nodes
 	err := real.CheckVersions(mixed...)
 	if !errors.Is(err, ErrUnsupported) || !strings.Contains(err.Error(), "node-2 is to speak Redis 7.4, but the real server is Redis 7.2.6") {
-		t.Errorf("error: %v", err)
+		t.Errorf("error: %v; want %v, an error containing %q", err, ErrUnsupported, "node-2 is to speak Redis 7.4, but the real server is Redis 7.2.6")
 	}
 	if err := (Capabilities{Version: version.Redis70}).CheckVersions(mixed...); err != nil {
 		t.Errorf("our nodes: %v", err)

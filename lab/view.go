@@ -6,7 +6,7 @@ import (
 	"redislab/lab/view"
 )
 
-// View returns the picture as it is now. It asks the nodes that live and waits briefly for their answers. For a node that stays silent,
+// View returns the picture as it is now. It asks the nodes that are running and waits briefly for their answers. For a node that stays silent,
 // it shows what the node said last. No fault affects it.
 func (l *Lab) View(ctx context.Context) View {
 	ctx, cancel := context.WithTimeout(ctx, viewTimeout)

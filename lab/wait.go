@@ -113,11 +113,11 @@ func limitToDeadline(test testing.TB, most time.Duration) time.Duration {
 	return min(most, left-min(left/10, reportTime))
 }
 
-// waitAttached waits for up to patience until the masters count all started replicas as online, and reports whether they do. A sentinel asks
+// waitAttached waits for up to timeout until the masters count all started replicas as online, and reports whether they do. A sentinel asks
 // its master for the replicas when it starts, and learns about later ones only ten seconds later. Callers that need every replica use
 // WaitReady, whose error says what is missing.
-func (l *Lab) waitAttached(ctx context.Context, patience time.Duration) bool {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+func (l *Lab) waitAttached(ctx context.Context, timeout time.Duration) bool {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	return l.wait(ctx, say.Text{En: "replicas are not attached"}, func() []say.Text {
 		v := l.freshView()
@@ -126,7 +126,7 @@ func (l *Lab) waitAttached(ctx context.Context, patience time.Duration) bool {
 	}) == nil
 }
 
-// WaitFailover waits until every living sentinel gives the same address for the named master, one other than before, and the node there
+// WaitFailover waits until every running sentinel gives the same address for the named master, one other than before, and the node there
 // says that it is a master. It returns that node. By then, clients that ask sentinels have been told. Only a sentinel that faults keep
 // from hearing about the new master may still give the old address, until [Lab.Heal]. before is the address of the old master, or its ID.
 //
@@ -147,7 +147,7 @@ func (l *Lab) WaitFailover(ctx context.Context, name, before string) (*Node, err
 	return l.Node(id), err
 }
 
-// WaitMasterOf waits until a key has another master than before and every living node knows it, so that each sends clients there. It doesn't
+// WaitMasterOf waits until a key has another master than before and every running node knows it, so that each sends clients there. It doesn't
 // wait for nodes that faults keep from hearing others. Its error says why no replica is elected. If ctx has no deadline, it gives up after
 // eight minutes at most.
 //

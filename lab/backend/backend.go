@@ -82,7 +82,7 @@ type LaunchSpec struct {
 	Answer func(client, command string, hasKey func(pattern string) bool) Answer
 	// Disk returns what is wrong with the node's disk now; also for backends with Capabilities.Answers.
 	Disk func() DiskFault
-	// Own returns what carries out a command that the node does not know, or nil; also for backends with Capabilities.Answers.
+	// Own returns what runs a command that the node does not know, or nil; also for backends with Capabilities.Answers.
 	Own func(command string) func(words []string) any
 }
 
@@ -94,7 +94,7 @@ type Instance interface {
 	Pause() error                   // like SIGSTOP
 	Resume() error
 	Done() <-chan struct{}
-	Err() error // after Done; nil when the node ended in an orderly way
+	Err() error // after Done; nil when the node ended cleanly
 }
 
 // SentinelInstance is an Instance that can show a sentinel's state directly. Other instances are asked with commands, which return less.
@@ -134,7 +134,7 @@ type Answer struct {
 	Key string // a pattern as for KEYS that one of the command's keys must match; "" also matches commands without keys
 
 	Error string        // the error reply, with its code: "OOM command not allowed when used memory > 'maxmemory'."
-	Cut   bool          // the node carries out the command, then closes the connection instead of replying
+	Cut   bool          // the node runs the command, then closes the connection instead of replying
 	Late  time.Duration // how long the command waits; commands of other clients don't wait
 	Times int           // how many commands are answered like this; 0 means all until Heal
 }

@@ -34,7 +34,7 @@ func watchNames() []string {
 }
 
 // CheckSettings returns an error for the first setting that the backend's servers don't know, with the closest known name, or for a time or
-// count of the sentinels that is not a number. [Start] calls it before any node starts.
+// count of the sentinels that is not a number. lab.Start calls it before any node starts.
 //
 // A real server other than Redis 7.0 may know more names than the lab, so that server decides itself. Servers also judge all other values.
 // If they refuse a setting, the error of Start names it in the same way.

@@ -1,5 +1,5 @@
 // Package check has ready-made checks for a program that runs under faults: no acknowledged write is lost, nothing runs twice, a lock has one holder, reads
-// don't go back in time, and the program answers again soon. The test tells a [History] what the program does, and fails when a rule is broken:
+// don't go back in time, and the program answers again soon. The test records what the program does in a [History], which fails the test when a rule is broken:
 //
 //	h := check.New(t)
 //	for _, id := range ids {
@@ -21,7 +21,7 @@ import (
 	"time"
 )
 
-// History keeps what a program has done in one test. It is safe for concurrent use. It reports each rule once, when it is first broken.
+// History records what a program has done in one test. It is safe for concurrent use. It reports each rule once, when it is first broken.
 type History struct {
 	t testing.TB
 
@@ -78,11 +78,11 @@ func (h *History) NoneLost(has func(id string) (bool, error)) {
 		}
 	}
 	if len(lost) > 0 {
-		h.t.Errorf("lost %d of %d acknowledged writes: %s", len(lost), len(acked), some(lost))
+		h.t.Errorf("lost %d of %d acknowledged writes: %s", len(lost), len(acked), abbreviate(lost))
 	}
 }
 
-func some(ids []string) string {
+func abbreviate(ids []string) string {
 	const shown = 5
 	if len(ids) > shown {
 		return fmt.Sprintf("%s and %d more", strings.Join(ids[:shown], ", "), len(ids)-shown)

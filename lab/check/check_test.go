@@ -12,13 +12,13 @@ import (
 	"redislab/lab/check"
 )
 
-// heard is a test that keeps its errors.
-type heard struct {
+// errorRecorder is a test that keeps its errors.
+type errorRecorder struct {
 	testing.TB
 	errors []string
 }
 
-func (h *heard) Errorf(format string, args ...any) {
+func (h *errorRecorder) Errorf(format string, args ...any) {
 	h.errors = append(h.errors, fmt.Sprintf(format, args...))
 }
 
@@ -75,7 +75,7 @@ func TestRules(t *testing.T) {
 		}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			test := &heard{TB: t}
+			test := &errorRecorder{TB: t}
 			c.do(check.New(test))
 			if got := strings.Join(test.errors, "\n"); got != c.want {
 				t.Errorf("%s: got %q, want %q", c.name, got, c.want)

@@ -31,7 +31,7 @@ type Clock interface {
 	Sleep(ctx context.Context, d time.Duration) error
 }
 
-// Control is a clock that can be operated.
+// Control is a clock that can be paused, stepped and sped up.
 type Control interface {
 	Clock
 	Pause()

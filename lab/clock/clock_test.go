@@ -23,13 +23,13 @@ func controlled(t *testing.T, body func(t *testing.T, c *Controlled, began time.
 	})
 }
 
-func TestRunsLikeTheWall(t *testing.T) {
+func TestRunsLikeWallClock(t *testing.T) {
 	controlled(t, func(t *testing.T, c *Controlled, began time.Time) {
 		if err := c.Sleep(t.Context(), time.Minute); err != nil {
 			t.Fatal(err)
 		}
 		if got := c.Now().Sub(began); got < time.Minute || got > time.Minute+time.Microsecond {
-			t.Errorf("slept for %s", got)
+			t.Errorf("slept for %s, want 1m", got)
 		}
 	})
 }
@@ -41,12 +41,12 @@ func TestSpeed(t *testing.T) {
 		fired := make(chan time.Duration, 1)
 		c.AfterFunc(10*time.Second, func() { fired <- time.Since(wall) })
 		if got := <-fired; got < time.Second || got > time.Second+time.Microsecond {
-			t.Errorf("10 s at speed 10 took %s", got)
+			t.Errorf("10 s at speed 10 took %s, want 1s", got)
 		}
 		for _, x := range []struct{ set, want float64 }{{0, MinSpeed}, {-3, MinSpeed}, {math.NaN(), MinSpeed}, {1e9, MaxSpeed}, {2, 2}} {
 			c.SetSpeed(x.set)
 			if c.Speed() != x.want {
-				t.Errorf("SetSpeed(%v) makes %v", x.set, c.Speed())
+				t.Errorf("SetSpeed(%v) makes %v, want %v", x.set, c.Speed(), x.want)
 			}
 		}
 	})
@@ -60,7 +60,7 @@ func TestChangingSpeedMovesTimers(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		c.SetSpeed(5)
 		if got := <-fired; got < 6*time.Second || got > 6*time.Second+time.Microsecond {
-			t.Errorf("5 s at 1, then at 5: fired after %s", got)
+			t.Errorf("5 s at 1, then at 5: fired after %s; want 6s", got)
 		}
 	})
 }
@@ -72,22 +72,22 @@ func TestPauseStepResume(t *testing.T) {
 		c.AfterFunc(time.Second, func() { fired.Add(1) })
 		time.Sleep(time.Hour)
 		if !c.Paused() || c.Now() != began || fired.Load() != 0 {
-			t.Fatalf("paused %t, %s later, %d fired", c.Paused(), c.Now().Sub(began), fired.Load())
+			t.Fatalf("paused %t, %s later, %d fired; want a paused clock that stands still and fires nothing", c.Paused(), c.Now().Sub(began), fired.Load())
 		}
 		c.Step(999 * time.Millisecond)
 		synctest.Wait()
 		if fired.Load() != 0 {
-			t.Error("fired early")
+			t.Error("the timer fired before it was due")
 		}
 		c.Step(time.Millisecond)
 		synctest.Wait()
 		if fired.Load() != 1 || c.Now().Sub(began) != time.Second {
-			t.Errorf("after a step of 1 s: %d fired, %s", fired.Load(), c.Now().Sub(began))
+			t.Errorf("after a step of 1 s: %d fired, %s; want fired.Load = 1, Now.Sub(began) = 1s", fired.Load(), c.Now().Sub(began))
 		}
 		c.Resume()
 		time.Sleep(time.Second)
 		if got := c.Now().Sub(began); got != 2*time.Second || c.Paused() {
-			t.Errorf("a second after resuming it is %s", got)
+			t.Errorf("a second after resuming it is %s, want 2s and a running clock", got)
 		}
 	})
 }
@@ -106,10 +106,10 @@ func TestStepLetsCallbacksGoOn(t *testing.T) {
 		c.Step(10 * time.Second)
 		synctest.Wait()
 		if n := ticks.Load(); n < 39 || n > 40 {
-			t.Errorf("%d ticks of 250 ms in 10 s", n)
+			t.Errorf("%d ticks of 250 ms in 10 s, want n at least 39 and at most 40", n)
 		}
 		if took := time.Since(wall); took > 500*time.Millisecond {
-			t.Errorf("a step of 10 s took %s", took)
+			t.Errorf("a step of 10 s took %s, want at most 500ms", took)
 		}
 		c.Pause()
 	})
@@ -125,7 +125,7 @@ func TestStop(t *testing.T) {
 			t.Error("Stop tells wrongly whether it came in time")
 		}
 		if a, b := <-fired, <-fired; a != 2 || b != 3 {
-			t.Errorf("fired: %d, %d", a, b)
+			t.Errorf("fired: %d, %d; want a = 2, b = 3", a, b)
 		}
 	})
 }
@@ -141,7 +141,7 @@ func TestSleepEndsWithItsContext(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 				defer cancel()
 				if err := c.Sleep(ctx, time.Hour); !errors.Is(err, context.DeadlineExceeded) {
-					t.Errorf("%v", err)
+					t.Errorf("got %v, want %v", err, context.DeadlineExceeded)
 				}
 				if err := c.Sleep(t.Context(), -1); err != nil {
 					t.Errorf("no time to sleep: %v", err)

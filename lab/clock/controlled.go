@@ -17,7 +17,7 @@ const (
 // happens at about the same lab time as it would without a step.
 const (
 	stepSlice = 100 * time.Millisecond
-	stepRest  = time.Millisecond
+	stepPause = time.Millisecond
 )
 
 // Controlled is a clock over wall time that can be paused, stepped and sped up. It starts with the time and the speed of the wall clock.
@@ -25,20 +25,20 @@ const (
 type Controlled struct {
 	stepping sync.Mutex // one step at a time
 
-	mu     sync.Mutex
-	base   time.Time // the lab's time at the wall time since
-	since  time.Time
-	speed  float64
-	paused bool
-	timers timerHeap
-	wake   *time.Timer // fires when the earliest timer is due; nil when there is none, or the clock is paused
-	seq    uint64
+	mu       sync.Mutex
+	base     time.Time // the lab's time at the wall time since
+	baseWall time.Time
+	speed    float64
+	paused   bool
+	timers   timerHeap
+	wake     *time.Timer // fires when the earliest timer is due, or nil if there is none, or the clock is paused
+	seq      uint64
 }
 
 // NewControlled returns a clock that runs like the wall clock until it is controlled.
 func NewControlled() *Controlled {
 	now := time.Now()
-	return &Controlled{base: now, since: now, speed: 1}
+	return &Controlled{base: now, baseWall: now, speed: 1}
 }
 
 // Now implements Clock.
@@ -52,13 +52,13 @@ func (c *Controlled) now() time.Time {
 	if c.paused {
 		return c.base
 	}
-	return c.base.Add(time.Duration(float64(time.Since(c.since)) * c.speed))
+	return c.base.Add(time.Duration(float64(time.Since(c.baseWall)) * c.speed))
 }
 
 // rebase makes the present moment the one from which time is counted. It must be called before speed or paused changes.
 func (c *Controlled) rebase() {
 	c.base = c.now()
-	c.since = time.Now()
+	c.baseWall = time.Now()
 }
 
 // AfterFunc implements Clock.
@@ -124,14 +124,14 @@ func (c *Controlled) Step(d time.Duration) {
 	c.stepping.Lock()
 	defer c.stepping.Unlock()
 	for d > 0 {
-		d -= c.slice(min(d, stepSlice))
-		<-time.After(stepRest)
+		d -= c.advanceSlice(min(d, stepSlice))
+		<-time.After(stepPause)
 	}
 }
 
-// slice moves the clock ahead to the next timer, but by no more than most, and fires the timers that are due. It returns how far the
+// advanceSlice moves the clock ahead to the next timer, but by no more than most, and fires the timers that are due. It returns how far the
 // clock has moved.
-func (c *Controlled) slice(most time.Duration) time.Duration {
+func (c *Controlled) advanceSlice(most time.Duration) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.rebase()
@@ -181,18 +181,18 @@ type timer struct {
 	due   time.Time
 	seq   uint64
 	call  func()
-	at    int // index in the heap; -1 when it is not in the heap
+	index int // index in the heap; -1 when it is not in the heap
 }
 
 // Stop implements Timer.
 func (t *timer) Stop() bool {
 	t.clock.mu.Lock()
 	defer t.clock.mu.Unlock()
-	if t.at < 0 {
+	if t.index < 0 {
 		return false
 	}
-	first := t.at == 0
-	heap.Remove(&t.clock.timers, t.at)
+	first := t.index == 0
+	heap.Remove(&t.clock.timers, t.index)
 	if first {
 		t.clock.arm()
 	}
@@ -213,12 +213,12 @@ func (h timerHeap) Less(i, j int) bool {
 
 func (h timerHeap) Swap(i, j int) {
 	h[i], h[j] = h[j], h[i]
-	h[i].at, h[j].at = i, j
+	h[i].index, h[j].index = i, j
 }
 
 func (h *timerHeap) Push(x any) {
 	t := x.(*timer)
-	t.at = len(*h)
+	t.index = len(*h)
 	*h = append(*h, t)
 }
 
@@ -227,7 +227,7 @@ func (h *timerHeap) Pop() any {
 	last := len(old) - 1
 	t := old[last]
 	old[last] = nil
-	t.at = -1
+	t.index = -1
 	*h = old[:last]
 	return t
 }

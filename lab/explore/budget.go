@@ -18,7 +18,7 @@ const (
 	// Minority damages fewer than half of the sentinels, of the masters of a cluster, and of each master with its replicas, but at least one of each. A
 	// master loses its files only after another node has replaced it.
 	Minority Budget = "minority"
-	// Anything has no limit. No service keeps its data under it; it is for what must hold all the same, such as never running a job twice.
+	// Anything has no limit. No service keeps its data under it; it is for what must hold anyway, such as never running a job twice.
 	Anything Budget = "anything"
 )
 

@@ -14,24 +14,24 @@ import (
 // The functions in this file look for what commonly breaks a program. They know the commands and the nodes, but not what the program means by them.
 
 // acknowledged returns the writes whose reply the client has received, and for which is returns true.
-func (r record) acknowledged(is func(*call) bool) []*call {
+func (r runRecord) acknowledged(is func(*call) bool) []*call {
 	return slices.DeleteFunc(slices.Clone(r.calls), func(k *call) bool { return !k.wrote || !k.answered || !is(k) })
 }
 
-func acknowledges(k *call) Entry {
+func ackEntry(k *call) Entry {
 	return Entry{k.at, say.Textf("%s acknowledges %s", "%s 确认了 %s", k.node, k)}
 }
 
-func howMany(lost []*call) say.Text {
+func lossSummary(lost []*call) say.Text {
 	if len(lost) == 1 {
 		return say.Textf("That write is lost.", "这次写入丢失了。")
 	}
 	return say.Textf("In all, Redis lost %d writes that it had answered.", "Redis 共丢失了 %d 次已经回复的写入。", len(lost))
 }
 
-// passedOn reports whether a replica had a write when it became a master.
-func (r record) passedOn(k *call) bool {
-	return r.first(k.at, func(e timedEvent) bool {
+// reachedNewMaster reports whether a replica had a write when it became a master.
+func (r runRecord) reachedNewMaster(k *call) bool {
+	return r.firstEvent(k.at, func(e timedEvent) bool {
 		second, _ := strconv.ParseInt(e.Fields["second"], 10, 64)
 		return isPromotion(e.Event) && e.Fields["replid2"] == k.replID && k.offset+1 < second
 	}) != nil
@@ -39,21 +39,21 @@ func (r record) passedOn(k *call) bool {
 
 // demotion returns the event in which the node of a write becomes a replica. It returns nil if the node has started again and given its data to
 // the replica that replaces it: then the write was on its disk, or lost earlier.
-func (r record) demotion(k *call) *timedEvent {
-	e := r.first(k.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == event.Role })
-	start := r.first(k.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == lab.EventStarted })
-	if e == nil || start == nil || r.first(start.at, func(e timedEvent) bool { return isPromotion(e.Event) && e.Fields["replid2"] == k.replID }) != nil {
+func (r runRecord) demotion(k *call) *timedEvent {
+	e := r.firstEvent(k.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == event.Role })
+	start := r.firstEvent(k.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == lab.EventStarted })
+	if e == nil || start == nil || r.firstEvent(start.at, func(e timedEvent) bool { return isPromotion(e.Event) && e.Fields["replid2"] == k.replID }) != nil {
 		return e
 	}
-	if sync := r.first(start.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == event.ReplicaOnline }); sync != nil && sync.at < e.at {
+	if sync := r.firstEvent(start.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == event.ReplicaOnline }); sync != nil && sync.at < e.at {
 		return nil
 	}
 	return e
 }
 
 // lostInFailover finds writes of a master that the next master never got.
-func (r record) lostInFailover() *finding {
-	lost := r.acknowledged(func(k *call) bool { return !r.passedOn(k) && r.demotion(k) != nil })
+func (r runRecord) lostInFailover() *finding {
+	lost := r.acknowledged(func(k *call) bool { return !r.reachedNewMaster(k) && r.demotion(k) != nil })
 	if len(lost) == 0 {
 		return nil
 	}
@@ -61,21 +61,21 @@ func (r record) lostInFailover() *finding {
 	demoted := r.demotion(k)
 	heir := r.name(demoted.Fields["master"])
 	why := say.Textf("%s never received it", "%s 从未收到这次写入", heir)
-	if e := r.first(0, func(e timedEvent) bool {
+	if e := r.firstEvent(0, func(e timedEvent) bool {
 		return e.Node == heir && isPromotion(e.Event) && e.Fields["replid2"] == k.replID
 	}); e != nil && e.at < k.at {
-		why = say.Textf("%s had replaced it at %s", "%s 已在 %s 取代了它", heir, clock(e.at))
+		why = say.Textf("%s had replaced it at %s", "%s 已在 %s 取代了它", heir, formatOffset(e.at))
 	} else if at, ok := r.faultBefore(k.at, k.node, heir); ok {
-		why = say.Textf("its writes had not reached %s since %s", "从 %[2]s 起，它的写入没有到达 %[1]s", heir, clock(at))
+		why = say.Textf("its writes had not reached %s since %s", "从 %[2]s 起，它的写入没有到达 %[1]s", heir, formatOffset(at))
 	}
 	f := &finding{
 		cause: say.Textf("%s acknowledged %s at %s, but %s. At %s %[1]s became a replica of %[6]s. %[7]s", "%s 在 %[3]s 确认了 %[2]s，但%[4]s。%[1]s 在 %[5]s 成为 %[6]s 的从节点。%[7]s",
-			k.node, k, clock(k.at), why, clock(demoted.at), heir, howMany(lost)),
-		entries: []Entry{acknowledges(k)},
+			k.node, k, formatOffset(k.at), why, formatOffset(demoted.at), heir, lossSummary(lost)),
+		entries: []Entry{ackEntry(k)},
 		advice: []say.Text{say.Textf("Send WAIT after a write, on the same connection, and count the write as done only if all replicas have it. Any of them may become the master.",
 			"写入后在同一连接上发送 WAIT，所有从节点都收到后才算写入成功：其中任何一个都可能成为主节点。")},
 	}
-	if r.waits {
+	if r.sentWait {
 		f.advice[0] = say.Textf("The program sends WAIT. That helps only if it asks for all replicas, checks the reply, and uses the connection of the write: "+
 			"one pipeline, in a cluster on the client that MasterForKey returns.",
 			"程序发送了 WAIT。但它必须等待所有从节点、检查回复，并且使用写入的那个连接：放在同一个 pipeline 中；在集群里要用 MasterForKey 返回的客户端。")
@@ -88,7 +88,7 @@ func (r record) lostInFailover() *finding {
 }
 
 // faultBefore returns when a link of one of two nodes was last broken before a time, unless it was healed again.
-func (r record) faultBefore(at time.Duration, a, b string) (since time.Duration, ok bool) {
+func (r runRecord) faultBefore(at time.Duration, a, b string) (since time.Duration, ok bool) {
 	for _, e := range r.events {
 		ends := []string{e.Fields["from"], e.Fields["to"]}
 		touches := (slices.Contains(ends, a) || slices.Contains(ends, b)) && !slices.ContainsFunc(ends, func(end string) bool { return end != a && end != b && end != "*" })
@@ -103,7 +103,7 @@ func (r record) faultBefore(at time.Duration, a, b string) (since time.Duration,
 	return since, ok
 }
 
-func (r record) spec(id string) lab.NodeSpec {
+func (r runRecord) spec(id string) lab.NodeSpec {
 	for _, n := range r.topology.Nodes {
 		if n.ID == id {
 			return n
@@ -113,14 +113,14 @@ func (r record) spec(id string) lab.NodeSpec {
 }
 
 // lostInRestart finds writes that were not on the disk of a master when it started again, still as the master.
-func (r record) lostInRestart() *finding {
+func (r runRecord) lostInRestart() *finding {
 	for _, start := range r.events {
 		if start.Kind != lab.EventStarted {
 			continue
 		}
-		kept, wiped := r.onDisk(start)
+		kept, wiped := r.persistedUntil(start)
 		lost := r.acknowledged(func(k *call) bool {
-			return k.node == start.Node && k.at > kept && k.at < start.at && !r.passedOn(k) && r.demotion(k) == nil
+			return k.node == start.Node && k.at > kept && k.at < start.at && !r.reachedNewMaster(k) && r.demotion(k) == nil
 		})
 		if len(lost) == 0 {
 			continue
@@ -128,8 +128,8 @@ func (r record) lostInRestart() *finding {
 		k := lost[len(lost)-1]
 		f := &finding{
 			cause: say.Textf("%s acknowledged %s at %s, but didn't have it on disk when it started again at %s. It was still the master, so any replicas copied what it had. %s",
-				"%s 在 %[3]s 确认了 %[2]s，但它在 %[4]s 重启时磁盘上没有这次写入。它仍是主节点，从节点会复制它的数据。%[5]s", k.node, k, clock(k.at), clock(start.at), howMany(lost)),
-			entries: []Entry{acknowledges(k)},
+				"%s 在 %[3]s 确认了 %[2]s，但它在 %[4]s 重启时磁盘上没有这次写入。它仍是主节点，从节点会复制它的数据。%[5]s", k.node, k, formatOffset(k.at), formatOffset(start.at), lossSummary(lost)),
+			entries: []Entry{ackEntry(k)},
 			advice:  []say.Text{say.Textf("Don't start a master again before a replica has replaced it.", "在从节点接替之前，不要重启主节点。")},
 		}
 		if !wiped {
@@ -140,8 +140,8 @@ func (r record) lostInRestart() *finding {
 	return nil
 }
 
-// onDisk returns until when a node that starts again has its writes on disk.
-func (r record) onDisk(start timedEvent) (until time.Duration, wiped bool) {
+// persistedUntil returns until when a node that starts again has its writes on disk.
+func (r runRecord) persistedUntil(start timedEvent) (until time.Duration, wiped bool) {
 	spec := r.spec(start.Node)
 	logs := strings.EqualFold(setting(spec, "appendonly"), "yes")
 	saves := !slices.ContainsFunc(spec.Directives, func(d lab.Directive) bool { return d.Name == "save" }) || setting(spec, "save") != ""
@@ -157,8 +157,8 @@ func (r record) onDisk(start timedEvent) (until time.Duration, wiped bool) {
 	return until, wiped
 }
 
-// secondHolder finds a key that was set twice with NX while nobody deleted it: a lock with two holders.
-func (r record) secondHolder() *finding {
+// doubleLock finds a key that was set twice with NX while nobody deleted it: a lock with two holders.
+func (r runRecord) doubleLock() *finding {
 	held := map[string]*call{}
 	for _, k := range r.calls {
 		key := k.key
@@ -168,17 +168,17 @@ func (r record) secondHolder() *finding {
 		first := held[key]
 		switch {
 		case !k.wrote:
-		case k.is("del", "unlink", "getdel"):
+		case k.isOneOf("del", "unlink", "getdel"):
 			delete(held, key)
-		case !k.answered || !k.is("setnx") && !(k.is("set") && slices.ContainsFunc(k.words[3:], func(w string) bool { return strings.EqualFold(w, "nx") })):
+		case !k.answered || !k.isOneOf("setnx") && !(k.isOneOf("set") && slices.ContainsFunc(k.words[3:], func(w string) bool { return strings.EqualFold(w, "nx") })):
 		case first == nil:
 			held[key] = k
 		default:
 			return &finding{
 				cause: say.Textf("%s got OK for %s from %s at %s. Nobody deleted the key, but it expired or was lost, and at %s %s got OK for %s from %s.",
 					"%s 在 %[4]s 执行 %[2]s，从 %[3]s 得到 OK。没有人删除这个键，但它过期或丢失了；%[6]s 在 %[5]s 执行 %[7]s，也从 %[8]s 得到了 OK。",
-					first.client, first, first.node, clock(first.at), clock(k.at), k.client, k, k.node),
-				entries: []Entry{acknowledges(k)},
+					first.client, first, first.node, formatOffset(first.at), formatOffset(k.at), k.client, k, k.node),
+				entries: []Entry{ackEntry(k)},
 				advice: []say.Text{say.Textf("A lock in Redis can have two holders. Give each holder a fencing token that only grows, and let the resource refuse older tokens.",
 					"Redis 中的锁可能同时有两个持有者。给每个持有者一个只增不减的 fencing token，让被保护的资源拒绝较旧的 token。")},
 			}
@@ -187,27 +187,27 @@ func (r record) secondHolder() *finding {
 	return nil
 }
 
-// unanswered finds a write that was carried out although the client got no reply.
-func (r record) unanswered() *finding {
+// unanswered finds a write that was run although the client got no reply.
+func (r runRecord) unanswered() *finding {
 	i := slices.IndexFunc(r.calls, func(k *call) bool { return k.wrote && !k.answered })
 	if i < 0 {
 		return nil
 	}
 	k := r.calls[i]
 	f := &finding{
-		cause:   say.Textf("%s carried out %s at %s, but the client never got the reply.", "%s 在 %[3]s 执行了 %[2]s，但客户端没有收到回复。", k.node, k, clock(k.at)),
+		cause:   say.Textf("%s carried out %s at %s, but the client never got the reply.", "%s 在 %[3]s 执行了 %[2]s，但客户端没有收到回复。", k.node, k, formatOffset(k.at)),
 		entries: []Entry{{k.at, say.Textf("%s carries out %s; the client gets no reply", "%s 执行了 %s，客户端没有收到回复", k.node, k)}},
 		advice: []say.Text{say.Textf("A command without a reply may have run. Give it an idempotency key, so that a second try changes nothing. By default go-redis tries again by itself.",
 			"没有收到回复的命令可能已经执行。给它一个幂等键，让重试不再改变数据。go-redis 默认会自动重试。")},
 	}
-	if k.is("lpop", "rpop", "blpop", "brpop", "lmpop", "blmpop", "spop", "zpopmin", "zpopmax", "bzpopmin", "bzpopmax", "getdel") {
+	if k.isOneOf("lpop", "rpop", "blpop", "brpop", "lmpop", "blmpop", "spop", "zpopmin", "zpopmax", "bzpopmin", "bzpopmax", "getdel") {
 		f.advice = []say.Text{say.Textf("What a client pops is gone with the reply. Keep a job in Redis until it is done: LMOVE and then LREM, or XREADGROUP and then XACK.",
 			"弹出的元素会随回复一起丢失。任务完成前把它留在 Redis 中：先 LMOVE 再 LREM，或先 XREADGROUP 再 XACK。")}
 		return f
 	}
 	for _, again := range r.calls[i+1:] {
 		if again.wrote && again.client == k.client && slices.Equal(again.words, k.words) {
-			f.cause = say.Textf("%s At %s the same command ran again, on %s.", "%s同一条命令于 %s 在 %s 上再次执行。", f.cause, clock(again.at), again.node)
+			f.cause = say.Textf("%s At %s the same command ran again, on %s.", "%s同一条命令于 %s 在 %s 上再次执行。", f.cause, formatOffset(again.at), again.node)
 			f.entries = append(f.entries, Entry{again.at, say.Textf("%s carries out %s again", "%s 再次执行 %s", again.node, k)})
 			break
 		}
@@ -216,7 +216,7 @@ func (r record) unanswered() *finding {
 }
 
 // staleRead finds a read at a node that didn't have the key's last write: it was behind, or on the other side of a failover.
-func (r record) staleRead() *finding {
+func (r runRecord) staleRead() *finding {
 	written := map[string]*call{}
 	for _, k := range r.calls {
 		w := written[k.key]
@@ -227,15 +227,15 @@ func (r record) staleRead() *finding {
 			continue
 		}
 		succeeds := func(newer, older *call) bool {
-			return r.first(0, func(e timedEvent) bool {
+			return r.firstEvent(0, func(e timedEvent) bool {
 				return e.Fields["replid"] == newer.replID && e.Fields["replid2"] == older.replID
 			}) != nil
 		}
-		if succeeds(w, k) || succeeds(k, w) && !r.passedOn(w) || k.replID == w.replID && k.offset <= w.offset {
+		if succeeds(w, k) || succeeds(k, w) && !r.reachedNewMaster(w) || k.replID == w.replID && k.offset <= w.offset {
 			return &finding{
 				cause: say.Textf("%s answered %s at %s. It didn't have %s yet, which %s had acknowledged at %s.", "%s 在 %[3]s 回答了 %[2]s。它还没有收到 %[5]s 在 %[6]s 确认的 %[4]s。",
-					k.node, k, clock(k.at), w, w.node, clock(w.at)),
-				entries: []Entry{acknowledges(w), {k.at, say.Textf("%s answers %s from older data", "%s 用较旧的数据回答 %s", k.node, k)}},
+					k.node, k, formatOffset(k.at), w, w.node, formatOffset(w.at)),
+				entries: []Entry{ackEntry(w), {k.at, say.Textf("%s answers %s from older data", "%s 用较旧的数据回答 %s", k.node, k)}},
 				advice: []say.Text{say.Textf("Read from the master what must be current, or send WAIT for all replicas after the write.",
 					"必须是最新的数据请从主节点读取，或在写入后用 WAIT 等待所有从节点。")},
 			}
@@ -245,8 +245,8 @@ func (r record) staleRead() *finding {
 }
 
 // outage sums up the errors that clients got. It leaves out those that go-redis handles without a word.
-func (r record) outage() *finding {
-	troubles := slices.DeleteFunc(slices.Clone(r.troubles), func(t trouble) bool {
+func (r runRecord) outage() *finding {
+	troubles := slices.DeleteFunc(slices.Clone(r.clientErrors), func(t clientError) bool {
 		return slices.Contains([]string{"MOVED", "ASK", "NOSCRIPT", "BUSYGROUP"}, t.kind)
 	})
 	if len(troubles) == 0 {
@@ -260,11 +260,11 @@ func (r record) outage() *finding {
 	}
 	first, last := troubles[0], troubles[len(troubles)-1]
 	f := &finding{
-		cause:   say.Textf("A client got an error at %s: %s.", "客户端在 %s 遇到错误：%s。", clock(first.at), first.kind),
+		cause:   say.Textf("A client got an error at %s: %s.", "客户端在 %s 遇到错误：%s。", formatOffset(first.at), first.kind),
 		entries: []Entry{{first.at, say.Textf("a client gets the first error: %s", "客户端遇到第一个错误：%s", first.kind)}},
 	}
 	if len(troubles) > 1 {
-		f.cause = say.Textf("Clients got %d errors from %s to %s: %s.", "客户端在 %[2]s 到 %[3]s 之间遇到 %[1]d 个错误：%[4]s。", len(troubles), clock(first.at), clock(last.at), strings.Join(kinds, ", "))
+		f.cause = say.Textf("Clients got %d errors from %s to %s: %s.", "客户端在 %[2]s 到 %[3]s 之间遇到 %[1]d 个错误：%[4]s。", len(troubles), formatOffset(first.at), formatOffset(last.at), strings.Join(kinds, ", "))
 	}
 	return f
 }

@@ -14,7 +14,7 @@ import (
 	"redislab/lab"
 )
 
-// Command is a command of a client that a node has carried out.
+// Command is a command of a client that a node has run.
 type Command struct {
 	Node   string
 	Addr   string // of the client
@@ -37,8 +37,8 @@ type call struct {
 	answered     bool // the client has received the reply
 }
 
-// trouble is an error that a client has got.
-type trouble struct {
+// clientError is an error that a client has got.
+type clientError struct {
 	at   time.Duration
 	kind string // as lab.ErrorKind names it
 }
@@ -48,11 +48,11 @@ func (r *Run) Served(c Command) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	conn := r.clients[c.Addr]
-	r.waits = r.waits || conn != nil && bytes.EqualFold(c.Argv[0], []byte("wait"))
+	r.sentWait = r.sentWait || conn != nil && bytes.EqualFold(c.Argv[0], []byte("wait"))
 	if conn == nil || len(c.Key) == 0 {
 		return
 	}
-	r.actor, r.key = c.Node, string(c.Key)
+	r.lastNode, r.lastKey = c.Node, string(c.Key)
 	r.digest += digestOf(r.now(), c.Node, string(c.Argv[0]))
 	if c.Wrote {
 		select {
@@ -63,11 +63,11 @@ func (r *Run) Served(c Command) {
 	if r.job.Scenario == "" {
 		return
 	}
-	k := &call{at: r.now(), node: c.Node, client: conn.name, key: r.key, wrote: c.Wrote, replID: c.ReplID, offset: c.Offset}
+	k := &call{at: r.now(), node: c.Node, client: conn.name, key: r.lastKey, wrote: c.Wrote, replID: c.ReplID, offset: c.Offset}
 	for _, word := range c.Argv {
 		k.words = append(k.words, string(word))
 	}
-	r.calls, conn.waiting = append(r.calls, k), append(conn.waiting, k)
+	r.calls, conn.unanswered = append(r.calls, k), append(conn.unanswered, k)
 }
 
 // Dial connects a client by dial, and returns a connection that is watched and whose requests take time.
@@ -79,7 +79,7 @@ func (r *Run) Dial(ctx context.Context, from, addr string, dial func(ctx context
 		return conn, err
 	}
 	if err != nil {
-		r.troubles = append(r.troubles, trouble{r.now(), lab.ErrorKind(err)})
+		r.clientErrors = append(r.clientErrors, clientError{r.now(), lab.ErrorKind(err)})
 		return nil, err
 	}
 	c := &clientConn{Conn: conn, run: r, name: from, number: len(r.clients)}
@@ -98,31 +98,31 @@ type clientConn struct {
 	number int
 
 	// Guarded by the run's lock:
-	working bool    // the last request was the program's own
-	failed  bool    // a read has failed; go-redis reads once more before it gives up
-	waiting []*call // carried out, but not answered yet
+	isUserCommand bool    // the last request was the program's own
+	failed        bool    // a read has failed; go-redis reads once more before it gives up
+	unanswered    []*call // run, but not answered yet
 }
 
-// housekeeping lists the commands that take no time. go-redis holds locks while it sends them, and that would stop simulated time.
-const housekeeping = " hello auth select client command cluster readonly ping subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe "
+// instantCommands lists the commands that take no time. go-redis holds locks while it sends them, and that would stop simulated time.
+const instantCommands = " hello auth select client command cluster readonly ping subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe "
 
 func (c *clientConn) Write(p []byte) (int, error) {
-	if name := commandIn(p); name != "" {
-		working := !strings.Contains(housekeeping, " "+name+" ")
+	if name := commandName(p); name != "" {
+		working := !strings.Contains(instantCommands, " "+name+" ")
 		c.run.mu.Lock()
-		if c.working = working; working {
+		if c.isUserCommand = working; working {
 			c.run.profile.commands[strings.Replace(name, "multi", "exec", 1)] = true
 		}
 		c.run.mu.Unlock()
 		if working {
-			time.Sleep(Apart(requestTime, firstClientPlace+c.number%places))
+			time.Sleep(Apart(requestTime, firstClientSlot+c.number%slotsPerNode))
 		}
 	}
 	return c.Conn.Write(p)
 }
 
-// commandIn returns the name of the command with which a request begins; "" if it is the rest of a long request.
-func commandIn(request []byte) string {
+// commandName returns the name of the command with which a request begins; "" if it is the rest of a long request.
+func commandName(request []byte) string {
 	lines := bytes.SplitN(request[:min(len(request), 64)], []byte("\r\n"), 4) // "*2", "$3", "GET", …
 	if len(lines) < 4 || !bytes.HasPrefix(lines[0], []byte("*")) || string(lines[1]) != "$"+strconv.Itoa(len(lines[2])) {
 		return ""
@@ -135,17 +135,17 @@ func (c *clientConn) Read(p []byte) (int, error) {
 	r := c.run
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, k := range c.waiting {
+	for _, k := range c.unanswered {
 		k.answered = n > 0
 	}
-	c.waiting = nil
+	c.unanswered = nil
 	switch {
 	case n == 0 && err != nil && !errors.Is(err, net.ErrClosed) && !c.failed:
 		c.failed = true
-		r.troubles = append(r.troubles, trouble{r.now(), lab.ErrorKind(err)})
-	case n > 0 && p[0] == '-' && c.working:
+		r.clientErrors = append(r.clientErrors, clientError{r.now(), lab.ErrorKind(err)})
+	case n > 0 && p[0] == '-' && c.isUserCommand:
 		code := p[1 : 1+len(p[1:n])-len(bytes.TrimLeft(p[1:n], "ABCDEFGHIJKLMNOPQRSTUVWXYZ"))]
-		r.troubles = append(r.troubles, trouble{r.now(), string(code)})
+		r.clientErrors = append(r.clientErrors, clientError{r.now(), string(code)})
 	}
 	return n, err
 }

@@ -1,5 +1,5 @@
-// Package explore searches for the faults that a program doesn't survive. It makes schedules of faults from a seed, has them played beside the program
-// in simulated time, reduces one that fails to the fewest steps, and explains it. Tests use it through inproc.Explore:
+// Package explore searches for faults that a program doesn't survive. It generates fault schedules from a seed and plays them against the
+// program in simulated time. When one fails, it reduces the schedule to the fewest steps and explains it. Tests use it through inproc.Explore:
 //
 //	inproc.Explore(t, lab.Sentinel(3, 2), func(t *testing.T, l *lab.Lab) {
 //		s := orders.Open(l.FailoverClient(lab.MyMaster))
@@ -10,7 +10,7 @@
 //
 // The manual is lab/EXPLORE.md.
 //
-// The package has two halves, which run in different processes. [Search] decides what to try and sends each [Job] to a [Pool] of workers. In a worker,
-// [Serve] receives the job and a [Run] plays it in a lab. A process can have only one simulation at a time, and a program that panics or hangs ends only its
-// worker.
+// The package has two halves, which run in different processes. [Search] decides what to try and sends each [Job] to a [Pool] of workers. In a
+// worker, [Serve] receives the job and a [Run] plays it in a lab. Workers are processes because a process can run only one simulation at a
+// time, and so that a program that panics or hangs takes down only its own worker.
 package explore

@@ -26,7 +26,7 @@ const (
 	Delay      Fault = "delay"       // a node's links to other nodes are slow
 	Drop       Fault = "drop"        // a node's links to other nodes lose packets
 	CutClient  Fault = "cut-client"  // a client loses a node that keeps data, in one direction or both
-	LoseReply  Fault = "lose-reply"  // a node carries out a command, and the connection breaks before the reply
+	LoseReply  Fault = "lose-reply"  // a node runs a command, and the connection breaks before the reply
 	FillMemory Fault = "fill-memory" // a node reaches its maxmemory
 	FillDisk   Fault = "fill-disk"   // a node can't write its files
 	SlowDisk   Fault = "slow-disk"   // a node with an append-only file waits for each write
@@ -37,68 +37,68 @@ const (
 
 // Faults returns all faults.
 func Faults() (all []Fault) {
-	for _, k := range kinds() {
+	for _, k := range faultKinds() {
 		all = append(all, k.name)
 	}
 	return all
 }
 
-// kind describes a fault. A new fault needs a constant and a row in kinds.
-type kind struct {
-	name      Fault
-	weight    int                 // how often it is drawn
-	needs     func(Settings) bool // nil: it is always possible
-	sentinels bool                // it can hit sentinels too
-	ofNode    bool                // it changes the node itself, so a node has one such fault at a time
-	plan      func(scene) Strike  // sets Damages, Begin and End; without Begin the fault is not possible now
+// faultKind describes a fault. A new fault needs a constant and a row in kinds.
+type faultKind struct {
+	name          Fault
+	weight        int                      // how often it is drawn
+	needs         func(Settings) bool      // nil: it is always possible
+	hitsSentinels bool                     // it can hit sentinels too
+	exclusive     bool                     // it changes the node itself, so a node has one such fault at a time
+	plan          func(planContext) Strike // sets Damages, Begin and End; without Begin the fault is not possible now
 }
 
-func kinds() []kind {
+func faultKinds() []faultKind {
 	several := func(s Settings) bool { return len(s.Topology.Nodes) > 1 }
 	logs := func(s Settings) bool {
-		return s.has(func(n lab.NodeSpec) bool { return strings.EqualFold(setting(n, "appendonly"), "yes") })
+		return s.hasNode(func(n lab.NodeSpec) bool { return strings.EqualFold(setting(n, "appendonly"), "yes") })
 	}
-	return []kind{
-		{name: Kill, weight: 8, sentinels: true, ofNode: true, plan: typed("kill", "restart")},
-		{name: Stop, weight: 2, sentinels: true, ofNode: true, plan: typed("stop", "restart")},
-		{name: Wipe, weight: 2, ofNode: true, plan: typed("kill", "wipe", "restart")},
+	return []faultKind{
+		{name: Kill, weight: 8, hitsSentinels: true, exclusive: true, plan: planCommands("kill", "restart")},
+		{name: Stop, weight: 2, hitsSentinels: true, exclusive: true, plan: planCommands("stop", "restart")},
+		{name: Wipe, weight: 2, exclusive: true, plan: planCommands("kill", "wipe", "restart")},
 		// go-redis holds a lock while it waits for a sentinel, which stops simulated time. So clients always get a sentinel's answer or refusal at once.
-		{name: Pause, weight: 4, ofNode: true, plan: typed("pause", "resume")},
-		{name: Isolate, weight: 6, needs: several, sentinels: true, plan: planIsolate},
-		{name: Cut, weight: 3, needs: several, sentinels: true, plan: planCut},
-		{name: Partition, weight: 4, needs: several, sentinels: true, plan: planPartition},
-		{name: Delay, weight: 2, needs: several, sentinels: true, plan: onLinks("delay", "20ms", "200ms", "1s", "3s")},
-		{name: Drop, weight: 1, needs: several, sentinels: true, plan: onLinks("drop", "0.1", "0.3", "0.6")},
+		{name: Pause, weight: 4, exclusive: true, plan: planCommands("pause", "resume")},
+		{name: Isolate, weight: 6, needs: several, hitsSentinels: true, plan: planIsolate},
+		{name: Cut, weight: 3, needs: several, hitsSentinels: true, plan: planCut},
+		{name: Partition, weight: 4, needs: several, hitsSentinels: true, plan: planPartition},
+		{name: Delay, weight: 2, needs: several, hitsSentinels: true, plan: planLinkFault("delay", "20ms", "200ms", "1s", "3s")},
+		{name: Drop, weight: 1, needs: several, hitsSentinels: true, plan: planLinkFault("drop", "0.1", "0.3", "0.6")},
 		{name: CutClient, weight: 3, plan: planCutClient},
 		{name: LoseReply, weight: 4, plan: planLoseReply},
-		{name: FillMemory, weight: 1, ofNode: true, plan: typed("fill-memory", "repair")},
-		{name: FillDisk, weight: 1, ofNode: true, plan: typed("fill-disk", "repair")},
-		{name: SlowDisk, weight: 1, needs: logs, ofNode: true, plan: planSlowDisk},
+		{name: FillMemory, weight: 1, exclusive: true, plan: planCommands("fill-memory", "repair")},
+		{name: FillDisk, weight: 1, exclusive: true, plan: planCommands("fill-disk", "repair")},
+		{name: SlowDisk, weight: 1, needs: logs, exclusive: true, plan: planSlowDisk},
 		{name: Failover, weight: 2, needs: func(s Settings) bool { return s.hasSentinels() || s.isCluster() }, plan: planFailover},
 		{name: Reshard, weight: 3, needs: Settings.isCluster, plan: planReshard},
 		{name: ClockJump, weight: 1, needs: func(s Settings) bool { return s.Budget == Anything }, plan: planClockJump},
 	}
 }
 
-func kindOf(f Fault) kind {
-	all := kinds()
-	return all[slices.IndexFunc(all, func(k kind) bool { return k.name == f })]
+func kindOf(f Fault) faultKind {
+	all := faultKinds()
+	return all[slices.IndexFunc(all, func(k faultKind) bool { return k.name == f })]
 }
 
-// scene is the lab at the moment when a step strikes.
-type scene struct {
-	view   lab.View
-	node   lab.NodeView // the step's target
-	rand   *rand.Rand
-	calm   Profile
-	budget Budget
-	key    string // the last one that a client has used
+// planContext is the lab at the moment when a step strikes.
+type planContext struct {
+	view     lab.View
+	node     lab.NodeView // the step's target
+	rand     *rand.Rand
+	baseline Profile
+	budget   Budget
+	key      string // the last one that a client has used
 }
 
 func pick[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }
 
 // nodes returns the IDs of the nodes for which is returns true.
-func (s scene) nodes(is func(lab.NodeView) bool) (ids []string) {
+func (s planContext) nodes(is func(lab.NodeView) bool) (ids []string) {
 	for _, n := range s.view.Nodes {
 		if is(n) {
 			ids = append(ids, n.ID)
@@ -107,18 +107,18 @@ func (s scene) nodes(is func(lab.NodeView) bool) (ids []string) {
 	return ids
 }
 
-func (s scene) others() []string {
+func (s planContext) others() []string {
 	return s.nodes(func(n lab.NodeView) bool { return n.ID != s.node.ID })
 }
 
 // hit returns a strike that damages the target.
-func (s scene) hit(begin string, end ...string) Strike {
+func (s planContext) hit(begin string, end ...string) Strike {
 	return Strike{Damages: []string{s.node.ID}, Begin: []string{begin}, End: end}
 }
 
-// typed plans a fault that one command begins and others end.
-func typed(begin string, end ...string) func(scene) Strike {
-	return func(s scene) Strike {
+// planCommands plans a fault that one command begins and others end.
+func planCommands(begin string, end ...string) func(planContext) Strike {
+	return func(s planContext) Strike {
 		strike := s.hit(begin + " " + s.node.ID)
 		for _, verb := range end {
 			strike.End = append(strike.End, verb+" "+s.node.ID)
@@ -127,13 +127,13 @@ func typed(begin string, end ...string) func(scene) Strike {
 	}
 }
 
-func onLinks(verb string, sizes ...string) func(scene) Strike {
-	return func(s scene) Strike {
+func planLinkFault(verb string, sizes ...string) func(planContext) Strike {
+	return func(s planContext) Strike {
 		return s.hit(verb+" "+s.node.ID+" * "+pick(s.rand, sizes...), "heal "+s.node.ID+" *")
 	}
 }
 
-func planIsolate(s scene) Strike {
+func planIsolate(s planContext) Strike {
 	strike := s.hit("isolate "+s.node.ID, "heal "+s.node.ID+" *")
 	if s.node.Role != lab.SentinelRole && s.rand.IntN(4) == 0 {
 		strike.Begin = append(strike.Begin, "cut client "+s.node.ID)
@@ -143,17 +143,17 @@ func planIsolate(s scene) Strike {
 }
 
 // cut returns a line that cuts the link between two ends, in one direction or both.
-func (s scene) cut(a, b string) string {
+func (s planContext) cut(a, b string) string {
 	return pick(s.rand, "cut "+a+" "+b, "cut "+a+" "+b, "cut-one-way "+a+" "+b, "cut-one-way "+b+" "+a)
 }
 
-func planCut(s scene) Strike {
+func planCut(s planContext) Strike {
 	other := pick(s.rand, s.others()...)
 	return s.hit(s.cut(s.node.ID, other), "heal "+s.node.ID+" "+other)
 }
 
 // planPartition cuts the target off from some nodes, or, if the budget allows it, the target and some nodes from the rest.
-func planPartition(s scene) Strike {
+func planPartition(s planContext) Strike {
 	side, rest := []string{s.node.ID}, s.others()
 	s.rand.Shuffle(len(rest), func(i, j int) { rest[i], rest[j] = rest[j], rest[i] })
 	with := s.rand.IntN((len(rest) + 1) / 2)
@@ -166,21 +166,21 @@ func planPartition(s scene) Strike {
 	return Strike{Damages: side, Begin: []string{"partition " + strings.Join(side, ",") + " " + strings.Join(rest, ",")}, End: []string{"heal"}}
 }
 
-func planCutClient(s scene) Strike {
-	client := pick(s.rand, s.calm.Clients...)
+func planCutClient(s planContext) Strike {
+	client := pick(s.rand, s.baseline.Clients...)
 	return Strike{Begin: []string{s.cut(client, s.node.ID)}, End: []string{"heal " + client + " " + s.node.ID}}
 }
 
-func planLoseReply(s scene) Strike {
-	return Strike{Begin: []string{"lose-reply " + s.node.ID + " " + pick(s.rand, s.calm.Commands...)}}
+func planLoseReply(s planContext) Strike {
+	return Strike{Begin: []string{"lose-reply " + s.node.ID + " " + pick(s.rand, s.baseline.Commands...)}}
 }
 
-func planSlowDisk(s scene) Strike {
+func planSlowDisk(s planContext) Strike {
 	return s.hit("slow-disk "+s.node.ID+" "+pick(s.rand, "100ms", "1s", "4s"), "repair "+s.node.ID)
 }
 
 // planFailover has the target replaced if it is a master, and otherwise its master.
-func planFailover(s scene) Strike {
+func planFailover(s planContext) Strike {
 	master := s.node.ID
 	if s.node.Role == lab.Replica {
 		master = s.node.MasterID
@@ -201,7 +201,7 @@ func planFailover(s scene) Strike {
 	return Strike{Damages: []string{master}, Begin: []string{pick(s.rand, lines...)}}
 }
 
-func planReshard(s scene) Strike {
+func planReshard(s planContext) Strike {
 	slot, from := lab.SlotOf(s.key), ""
 	for _, o := range s.view.SlotMap() {
 		if o.First <= slot && slot <= o.Last {
@@ -219,6 +219,6 @@ func planReshard(s scene) Strike {
 	}
 }
 
-func planClockJump(s scene) Strike {
+func planClockJump(s planContext) Strike {
 	return Strike{Begin: []string{fmt.Sprint("advance ", pick(s.rand, time.Second, 10*time.Second, 10*time.Minute))}}
 }

@@ -18,8 +18,8 @@ const (
 	atReturn    Moment = "return"    // a node has started again
 )
 
-// aftermath returns the moments that come only after a fault.
-func aftermath() []Moment {
+// momentsAfterFault returns the moments that come only after a fault.
+func momentsAfterFault() []Moment {
 	return []Moment{atSuspicion, atVote, atElected, atPromotion, atSync, atReturn}
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // player plays the steps or strikes of a job, one after the other, and repairs each fault when its time is over.
@@ -27,8 +28,8 @@ type player struct {
 func (r *Run) newPlayer() *player { return &player{Run: r, roles: map[string]lab.Role{}} }
 
 const (
-	afterRepair = 15 * time.Second // how long a step waits for its moment after the last repair: sentinels take that long to demote an old master
-	mostWaiting = time.Minute      // how long a step waits for a write, or for room in the budget
+	momentTimeout = 15 * time.Second // how long a step waits for its moment after the last repair: sentinels take that long to demote an old master
+	maxWait       = time.Minute      // how long a step waits for a write, or for room in the budget
 )
 
 func (p *player) play(ctx context.Context) error {
@@ -59,7 +60,7 @@ func (p *player) nextMillisecond() time.Duration {
 // step waits until a step can strike. It leaves out a step whose moment doesn't come, or for which the budget has no room while the program works.
 func (p *player) step(ctx context.Context, s Step) {
 	p.await(ctx, p.nextMillisecond()+s.After, "")
-	for limit := p.now() + mostWaiting; ctx.Err() == nil; {
+	for limit := p.now() + maxWait; ctx.Err() == nil; {
 		actor, came := p.awaitMoment(ctx, s.Moment)
 		if !came {
 			return
@@ -67,7 +68,7 @@ func (p *player) step(ctx context.Context, s Step) {
 		p.await(ctx, p.nextMillisecond(), "")
 		v := p.lab.View(ctx)
 		strike := p.plan(s, v, actor)
-		if len(strike.Begin) == 0 || p.strike(ctx, strike, v) || p.settling || p.now() > limit || slices.Contains(aftermath(), s.Moment) {
+		if len(strike.Begin) == 0 || p.strike(ctx, strike, v) || p.settling || p.now() > limit || slices.Contains(momentsAfterFault(), s.Moment) {
 			return
 		}
 		next := p.now() + 2*time.Second
@@ -80,22 +81,22 @@ func (p *player) step(ctx context.Context, s Step) {
 
 // awaitMoment waits for a moment, and returns the node at which it happened.
 func (p *player) awaitMoment(ctx context.Context, m Moment) (actor string, came bool) {
-	limit := p.repaired + afterRepair
+	limit := p.repaired + momentTimeout
 	switch {
 	case m == "":
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		return p.actor, true
+		return p.lastNode, true
 	case m == atWrite && p.settling:
 		return "", false
 	case m == atWrite:
-		limit = p.now() + mostWaiting
+		limit = p.now() + maxWait
 		select {
 		case <-p.wrote: // an earlier one
 		default:
 		}
 	case len(p.active) > 0:
-		limit = p.active[len(p.active)-1].end() + afterRepair
+		limit = p.active[len(p.active)-1].end() + momentTimeout
 	}
 	return p.await(ctx, limit, m)
 }
@@ -128,7 +129,7 @@ func (p *player) await(ctx context.Context, until time.Duration, m Moment) (acto
 		case e := <-p.events:
 			p.settling = p.settling || e.Kind == lab.EventSettling
 			if isPromotion(e) {
-				p.promoted = e.At.Sub(p.origin)
+				p.promoted = e.At.Sub(p.labStart)
 			}
 			if m != "" && momentOf(e) == m || m == atWrite && p.settling {
 				return e.Node, m != atWrite
@@ -141,9 +142,11 @@ func (p *player) await(ctx context.Context, until time.Duration, m Moment) (acto
 // plan decides where a step strikes. Without a node that it could hit, the strike has no lines.
 func (p *player) plan(s Step, v lab.View, actor string) Strike {
 	k := kindOf(s.Fault)
-	able := slices.DeleteFunc(slices.Clone(v.Nodes), func(n lab.NodeView) bool { return n.State != lab.StateUp || n.Role == lab.SentinelRole && !k.sentinels })
+	able := slices.DeleteFunc(slices.Clone(v.Nodes), func(n lab.NodeView) bool {
+		return n.State != lab.StateUp || n.Role == lab.SentinelRole && !k.hitsSentinels
+	})
 	meant := slices.DeleteFunc(slices.Clone(able), func(n lab.NodeView) bool {
-		return string(n.Role) != string(s.Target) && (s.Target != theActor || n.ID != actor)
+		return string(n.Role) != string(s.Target) && (s.Target != targetActor || n.ID != actor)
 	})
 	if len(meant) == 0 {
 		meant = able
@@ -152,7 +155,7 @@ func (p *player) plan(s Step, v lab.View, actor string) Strike {
 		return Strike{}
 	}
 	p.mu.Lock()
-	scene := scene{view: v, rand: rand.New(rand.NewPCG(s.Choice, 0)), calm: p.job.Calm, budget: p.settings.Budget, key: p.key}
+	scene := planContext{view: v, rand: rand.New(rand.NewPCG(s.Choice, 0)), baseline: p.job.Calm, budget: p.settings.Budget, key: p.lastKey}
 	p.mu.Unlock()
 	scene.node = pick(scene.rand, meant...)
 	strike := k.plan(scene)
@@ -165,7 +168,7 @@ func (p *player) strike(ctx context.Context, s Strike, v lab.View) bool {
 	if len(p.damage) > 0 && len(p.active) == 0 && len(s.Damages) > 0 && p.recovered(v) {
 		p.damage = nil
 	}
-	taken := kindOf(s.Fault).ofNode && slices.ContainsFunc(p.active, func(o Strike) bool { return kindOf(o.Fault).ofNode && o.Damages[0] == s.Damages[0] })
+	taken := kindOf(s.Fault).exclusive && slices.ContainsFunc(p.active, func(o Strike) bool { return kindOf(o.Fault).exclusive && o.Damages[0] == s.Damages[0] })
 	if taken || !p.settings.Budget.allows(s, p.damage, v, p.settings.Topology) {
 		return false
 	}
@@ -189,12 +192,7 @@ func (p *player) strike(ctx context.Context, s Strike, v lab.View) bool {
 
 // recovered reports whether the lab is ready, and stays so: sentinels go on with a failover even if the master is back.
 func (p *player) recovered(v lab.View) bool {
-	for _, n := range v.Nodes {
-		if n.Sentinel != nil && slices.ContainsFunc(n.Sentinel.Masters, func(w lab.WatchView) bool { return w.Failover != "" }) {
-			return false
-		}
-	}
-	return !slices.ContainsFunc(p.lab.Ready(), func(c lab.Predicate) bool { return !c.OK })
+	return len(view.FailingOver(v)) == 0 && len(view.Unmet(p.lab.Ready())) == 0
 }
 
 // repair ends the fault that is due first.

@@ -13,8 +13,8 @@ import (
 	"redislab/lab/inproc"
 )
 
-// ownPool returns workers that run the calling test, which plays body in them. In such a worker it ends the test.
-func ownPool(t *testing.T, s explore.Settings, body func(*testing.T, *lab.Lab)) *explore.Pool {
+// newTestPool returns workers that run the calling test, which plays body in them. In such a worker it ends the test.
+func newTestPool(t *testing.T, s explore.Settings, body func(*testing.T, *lab.Lab)) *explore.Pool {
 	if os.Getenv("WORKER") != "" {
 		inproc.Work(t, s, body)
 		t.SkipNow()
@@ -30,11 +30,11 @@ func ownPool(t *testing.T, s explore.Settings, body func(*testing.T, *lab.Lab)) 
 
 // Within a budget, a master keeps its files for as long as a replica would copy from it.
 func TestOnlyAReplacedMasterIsWiped(t *testing.T) {
-	s, err := explore.NewSettings(watched(), explore.Workers(1))
+	s, err := explore.NewSettings(sentinelTopology(), explore.Workers(1))
 	if err != nil {
 		t.Fatal(err)
 	}
-	pool := ownPool(t, s, func(t *testing.T, l *lab.Lab) { l.Settle(t) })
+	pool := newTestPool(t, s, func(t *testing.T, l *lab.Lab) { l.Settle(t) })
 	wipe := func(d time.Duration) explore.Strike {
 		return explore.Strike{Fault: explore.Wipe, At: time.Second, For: d, Damages: []string{"node-1"}, Begin: []string{"kill node-1"}, End: []string{"wipe node-1", "restart node-1"}}
 	}
@@ -50,7 +50,7 @@ func TestOnlyAReplacedMasterIsWiped(t *testing.T) {
 	} {
 		o, err := pool.Do(t.Context(), explore.Job{Strikes: c.strikes})
 		if lines := fmt.Sprint(o.Lines); err != nil || o.Verdict != explore.Passed || strings.Contains(lines, "wipe") != c.wiped {
-			t.Errorf("%s: %s, %v: %s\n%s", name, o.Verdict, err, lines, o.Output)
+			t.Errorf("%s: %s, %v: %s\n%s\nwant a pass, with a wipe: %t", name, o.Verdict, err, lines, o.Output, c.wiped)
 		}
 	}
 }

@@ -20,7 +20,7 @@ import (
 	"redislab/node/testset"
 )
 
-func long(t *testing.T) {
+func skipUnlessLong(t *testing.T) {
 	testset.All.Only(t)
 	if testing.Short() {
 		t.Skip("it starts many processes")
@@ -38,9 +38,9 @@ func write(t *testing.T, l *lab.Lab, refused func()) {
 	}
 }
 
-// Programs that misbehave end their workers, and the search goes on to its result.
+// Programs that misbehave end their workers, and the search continues to its result.
 func TestProgramsThatMisbehave(t *testing.T) {
-	long(t)
+	skipUnlessLong(t)
 	for name, c := range map[string]struct {
 		refused func()
 		want    string
@@ -51,13 +51,13 @@ func TestProgramsThatMisbehave(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := inproc.Search(t, lab.Single(), func(t *testing.T, l *lab.Lab) { write(t, l, c.refused) }, explore.Only(explore.Kill), explore.Seed(1))
 			if f := r.Failure; f == nil || !strings.Contains(f.Output, c.want) || len(f.Scenario.Lines) != 2 || f.Repeated != 20 {
-				t.Errorf("%+v", f)
+				t.Errorf("got %+v; want a failure with %q, 2 lines and 20 repeats", f, c.want)
 			}
 		})
 	}
 }
 
-func TestAStallIsNoFailure(t *testing.T) {
+func TestStallIsNotAFailure(t *testing.T) {
 	t.Parallel() // which users may do too
 	r := inproc.Search(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
 		write(t, l, func() {
@@ -69,19 +69,19 @@ func TestAStallIsNoFailure(t *testing.T) {
 		})
 	}, explore.Only(explore.Kill), explore.Seed(1), explore.Schedules(3))
 	if r.Failure != nil || r.Stalled == 0 || !strings.Contains(r.Stall, "programs_test.go") {
-		t.Errorf("%+v", r)
+		t.Errorf("got %+v; want no failure, and a stall that names programs_test.go", r)
 	}
 }
 
 var asUser = flag.String("user", "", "what TestAsAUser does")
 
-// TestAsAUser is a test of a user, which TestWhatAUserSees runs.
+// TestAsAUser is a test of a user, which TestExploreOutput runs.
 func TestAsAUser(t *testing.T) {
 	flawed := func(t *testing.T, l *lab.Lab) { sessions(t, l, false) }
 	switch what, file, _ := strings.Cut(*asUser, " "); what {
 	case "explore": // the first call must not confuse the workers of the second
 		inproc.Explore(t, lab.Single(), func(t *testing.T, l *lab.Lab) { write(t, l, func() {}) }, explore.Schedules(1))
-		inproc.Explore(t, watched(), flawed, explore.Only(explore.Isolate), explore.Seed(1))
+		inproc.Explore(t, sentinelTopology(), flawed, explore.Only(explore.Isolate), explore.Seed(1))
 	case "replay":
 		inproc.Replay(t, file, flawed)
 	case "replay-corrected":
@@ -99,8 +99,8 @@ func TestAsAUser(t *testing.T) {
 	}
 }
 
-func TestWhatAUserSees(t *testing.T) {
-	long(t)
+func TestExploreOutput(t *testing.T) {
+	skipUnlessLong(t)
 	dir := t.TempDir()
 	self, err := os.Executable()
 	if err != nil {
@@ -120,7 +120,7 @@ func TestWhatAUserSees(t *testing.T) {
 	sees("explore", "FAIL", "acknowledged writes: session:", "isolate node-1", "inproc.Replay(t, \"testdata/explore/TestAsAUser-", "REDISLAB_SEED=1 ")
 	files, _ := filepath.Glob(filepath.Join(dir, "testdata", "explore", "*"))
 	if len(files) != 1 {
-		t.Fatal(files)
+		t.Fatalf("got %v, want one file", files)
 	}
 	sees("replay "+files[0], "FAIL", "acknowledged writes: session:", "but its writes had not reached node-")
 	sees("replay-corrected "+files[0], "PASS")
@@ -134,7 +134,7 @@ func TestWhatAUserSees(t *testing.T) {
 
 // Each fault must strike and be repaired, on each topology that has it.
 func TestEachFaultStrikes(t *testing.T) {
-	long(t)
+	skipUnlessLong(t)
 	for _, fault := range explore.Faults() {
 		topology := lab.OneToOne().With(lab.Set("appendonly", "yes"))
 		if fault == explore.Failover || fault == explore.Reshard {
@@ -142,21 +142,21 @@ func TestEachFaultStrikes(t *testing.T) {
 		}
 		t.Run(string(fault), func(t *testing.T) {
 			r := inproc.Search(t, topology, func(t *testing.T, l *lab.Lab) {
-				visit(t, l, 2*time.Second)
+				writeSteadily(t, l, 2*time.Second)
 				l.Settle(t)
 			}, explore.Only(fault), explore.Within(explore.Anything), explore.Seed(1), explore.Schedules(2), explore.Workers(1))
 			if r.Failure != nil {
-				t.Fatal(r.Failure.In(say.En))
+				t.Fatalf("want no failure, got:\n%s", r.Failure.In(say.En))
 			}
 			if r.Faults == 0 {
-				t.Error(r.Summary())
+				t.Errorf("got %v, want at least one fault", r.Summary())
 			}
 		})
 	}
 }
 
-// visit writes ten times a second, whatever happens, with the client that suits the topology.
-func visit(t *testing.T, l *lab.Lab, d time.Duration) {
+// writeSteadily writes ten times a second, whatever happens, with the client that suits the topology.
+func writeSteadily(t *testing.T, l *lab.Lab, d time.Duration) {
 	var c redis.Cmdable
 	switch first := l.Nodes()[0]; {
 	case first.Spec().Cluster:

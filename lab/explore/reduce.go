@@ -12,14 +12,14 @@ import (
 
 // reducer looks for a simpler schedule that fails in the same way.
 type reducer struct {
-	play Player
-	calm Outcome
-	best Outcome
+	play     Player
+	baseline Outcome
+	best     Outcome
 }
 
 // reduce returns a run that fails like the given one, with as few faults as possible and with round times.
 func reduce(ctx context.Context, play Player, calm, failed Outcome) Outcome {
-	r := &reducer{play: play, calm: calm, best: failed}
+	r := &reducer{play: play, baseline: calm, best: failed}
 	for before := -1; before != len(r.best.Strikes); {
 		before = len(r.best.Strikes)
 		for i := before - 1; i >= 0; i-- {
@@ -69,20 +69,20 @@ func (r *reducer) try(ctx context.Context, i int, edit func([]Strike) []Strike) 
 	if len(strikes) == 0 || reflect.DeepEqual(strikes, r.best.Strikes) {
 		return len(strikes) > 0
 	}
-	o, err := r.play(ctx, Job{Strikes: strikes, Calm: r.calm.Profile})
-	if err != nil || o.Verdict != Failed || r.where(o) != r.where(r.best) {
+	o, err := r.play(ctx, Job{Strikes: strikes, Calm: r.baseline.Profile})
+	if err != nil || o.Verdict != Failed || r.failureLocation(o) != r.failureLocation(r.best) {
 		return false
 	}
 	r.best = o
 	return true
 }
 
-var logged = regexp.MustCompile(`(?m)^\s+\S+\.go:\d+: `)
+var logLocation = regexp.MustCompile(`(?m)^\s+\S+\.go:\d+: `)
 
-// where returns the last line of the test that has logged something only because of the faults. Failures at the same line count as the same.
-func (r *reducer) where(o Outcome) string {
-	for _, place := range slices.Backward(logged.FindAllString(o.Output, -1)) {
-		if !strings.Contains(r.calm.Output, place) {
+// failureLocation returns the last line of the test that has logged something only because of the faults. Failures at the same line count as the same.
+func (r *reducer) failureLocation(o Outcome) string {
+	for _, place := range slices.Backward(logLocation.FindAllString(o.Output, -1)) {
+		if !strings.Contains(r.baseline.Output, place) {
 			return strings.TrimSpace(place)
 		}
 	}

@@ -44,7 +44,7 @@ func (r *Report) count(o Outcome) {
 	if o.Verdict == Stalled {
 		if r.Stalled++; r.Stalled == 1 {
 			_, why, _ := strings.Cut(o.Output, StandsStill)
-			r.Stall = shorten(StandsStill + why)
+			r.Stall = shortenOutput(StandsStill + why)
 		}
 	}
 }
@@ -60,12 +60,12 @@ func (r Report) Summary() say.Text {
 		r.Tried, r.Wanted, faults, r.States, r.Simulated.Round(time.Second), r.Took.Round(100*time.Millisecond), r.Seed, r.Budget)
 }
 
-// foundMark begins the first line of a file that a search has written.
-const foundMark = "# Found by a search"
+// fileHeader begins the first line of a file that a search has written.
+const fileHeader = "# Found by a search"
 
 // File returns the scenario of the report's failure as the text of a file.
 func (r Report) File() string {
-	return fmt.Sprintf("%s with seed %d and budget %s.\n%s", foundMark, r.Seed, r.Budget, r.Failure.text())
+	return fmt.Sprintf("%s with seed %d and budget %s.\n%s", fileHeader, r.Seed, r.Budget, r.Failure.text())
 }
 
 func (f *Failure) text() string {
@@ -76,7 +76,7 @@ func (f *Failure) text() string {
 }
 
 // IsFound reports whether the text of a scenario comes from [Report.File].
-func IsFound(text string) bool { return strings.Contains(text, foundMark) }
+func IsFound(text string) bool { return strings.Contains(text, fileHeader) }
 
 // In describes the failure in a language: what the test said, the scenario, and its story.
 func (f *Failure) In(l say.Lang) string {
@@ -98,7 +98,7 @@ func (s Story) In(l say.Lang) string {
 	}
 	var timeline []string
 	for _, e := range s.Timeline {
-		timeline = append(timeline, fmt.Sprintf("%10s  %s", clock(e.At), e.Text.In(l)))
+		timeline = append(timeline, fmt.Sprintf("%10s  %s", formatOffset(e.At), e.Text.In(l)))
 	}
 	return section(say.Textf("The timeline:", "时间线：").In(l), timeline) +
 		section(say.Textf("What happened to the program's commands:", "程序的命令遇到了什么：").In(l), points(s.Causes)) +
@@ -112,8 +112,8 @@ func section(title string, lines []string) string {
 	return "\n" + title + "\n  " + strings.Join(lines, "\n  ") + "\n"
 }
 
-// clock returns a time since the lab's start: "+4.200 s".
-func clock(at time.Duration) string { return fmt.Sprintf("+%.3f s", at.Seconds()) }
+// formatOffset returns a time since the lab's start: "+4.200 s".
+func formatOffset(at time.Duration) string { return fmt.Sprintf("+%.3f s", at.Seconds()) }
 
 func linesOf(text string) []string {
 	if text = strings.TrimRight(text, "\n"); text == "" {
@@ -124,34 +124,34 @@ func linesOf(text string) []string {
 
 // How much of a test's output is shown.
 const (
-	shownLines = 24
-	shownWidth = 400
+	maxOutputLines = 24
+	maxLineWidth   = 400
 )
 
-// shorten returns the beginning of a panic or the end of a log, without the indentation that package testing gives it.
-func shorten(output string) string {
+// shortenOutput returns the beginning of a panic or the end of a log, without the indentation that package testing gives it.
+func shortenOutput(output string) string {
 	lines := linesOf(output)
 	if strings.Contains(output, "blocked goroutines remain") {
-		return leftBehind(lines)
+		return leakedGoroutines(lines)
 	}
 	if i := slices.IndexFunc(lines, func(line string) bool {
 		return strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, StandsStill)
 	}); i >= 0 {
-		lines = lines[i:min(len(lines), i+shownLines)]
+		lines = lines[i:min(len(lines), i+maxOutputLines)]
 		if end := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "redislab/lab/inproc.") }); end > 1 {
 			lines = lines[:end-1]
 		}
-	} else if left := len(lines) - shownLines; left > 0 {
+	} else if left := len(lines) - maxOutputLines; left > 0 {
 		lines = append([]string{fmt.Sprintf("(%d earlier lines)", left)}, lines[left:]...)
 	}
 	for i, line := range lines {
-		lines[i] = clip(strings.TrimPrefix(line, "    "), shownWidth)
+		lines[i] = truncate(strings.TrimPrefix(line, "    "), maxLineWidth)
 	}
 	return strings.Join(lines, "\n")
 }
 
-// leftBehind names the goroutines in a dump that have outlived their test.
-func leftBehind(dump []string) string {
+// leakedGoroutines names the goroutines in a dump that have outlived their test.
+func leakedGoroutines(dump []string) string {
 	text := "goroutines go on after the test. Close your own clients, and end your goroutines when t.Context() ends. They were"
 	inBubble := false
 	for _, line := range dump {
@@ -165,7 +165,7 @@ func leftBehind(dump []string) string {
 	return text
 }
 
-func clip(text string, width int) string {
+func truncate(text string, width int) string {
 	if runes := []rune(text); len(runes) > width {
 		return string(runes[:width]) + "…"
 	}

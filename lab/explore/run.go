@@ -16,30 +16,30 @@ import (
 	"redislab/lab"
 )
 
-// Run plays one job in a lab, and records what the program's clients do meanwhile. The lab's backend must pass each connection of a client through
+// Run plays one job in a lab, and records what the program's clients do in the meantime. The lab's backend must pass each connection of a client through
 // [Run.Dial], and report each command to [Run.Served].
 type Run struct {
 	settings Settings
 	job      Job
 	progress func(Outcome)
 
-	started int // nodes
-	lab     *lab.Lab
-	origin  time.Time     // when the lab started
-	began   time.Duration // when the program began
-	played  chan struct{} // closed when the last line is played
+	nodesStarted int // nodes
+	lab          *lab.Lab
+	labStart     time.Time     // when the lab started
+	programStart time.Duration // when the program began
+	played       chan struct{} // closed when the last line is played
 
-	mu       sync.Mutex
-	outcome  Outcome
-	clients  map[string]*clientConn // by their addresses
-	profile  struct{ clients, commands map[string]bool }
-	calls    []*call // only of a job that is explained
-	troubles []trouble
-	digest   uint64
-	waits    bool   // a client has sent WAIT
-	actor    string // the node that last served a client
-	key      string // the key that it used
-	wrote    chan string
+	mu           sync.Mutex
+	outcome      Outcome
+	clients      map[string]*clientConn // by their addresses
+	profile      struct{ clients, commands map[string]bool }
+	calls        []*call // only of a job that is explained
+	clientErrors []clientError
+	digest       uint64
+	sentWait     bool   // a client has sent WAIT
+	lastNode     string // the node that last served a client
+	lastKey      string // the key that it used
+	wrote        chan string
 }
 
 // NewRun returns the run of a job. It calls progress after each line that it plays, so that the faults are known even if the program then panics.
@@ -53,17 +53,17 @@ func NewRun(s Settings, job Job, progress func(Outcome)) *Run {
 // otherwise chance would decide whether they find the next node. Those that fail are repeated after a second, which passes after the last start.
 func (r *Run) Started() {
 	time.Sleep(time.Nanosecond)
-	if r.started++; r.started == len(r.settings.Topology.Nodes) && r.started > 1 {
+	if r.nodesStarted++; r.nodesStarted == len(r.settings.Topology.Nodes) && r.nodesStarted > 1 {
 		time.Sleep(1200 * time.Millisecond)
 	}
 }
 
 // Begin starts to play the job in a lab that is ready. The program must begin now.
 func (r *Run) Begin(l *lab.Lab) error {
-	time.Sleep(Apart(0, programPlace))
+	time.Sleep(Apart(0, programSlot))
 	r.mu.Lock()
-	r.lab, r.began = l, l.Scenario().End
-	r.origin = time.Now().Add(-r.began)
+	r.lab, r.programStart = l, l.Scenario().End
+	r.labStart = time.Now().Add(-r.programStart)
 	r.mu.Unlock()
 	if strings.Contains(filepath.Base(l.Dir()), lab.Owner()) {
 		r.outcome.Folder = l.Dir()
@@ -92,22 +92,22 @@ func (r *Run) Begin(l *lab.Lab) error {
 func (r *Run) Played() <-chan struct{} { return r.played }
 
 // now returns the time since the lab started.
-func (r *Run) now() time.Duration { return time.Since(r.origin) }
+func (r *Run) now() time.Duration { return time.Since(r.labStart) }
 
 // End returns what has happened, without the verdict. Call it when the program has ended.
 func (r *Run) End() Outcome {
-	events := slices.DeleteFunc(slices.Clone(r.lab.Events()), func(e lab.Event) bool { return e.At.Sub(r.origin) < r.began })
+	events := slices.DeleteFunc(slices.Clone(r.lab.Events()), func(e lab.Event) bool { return e.At.Sub(r.labStart) < r.programStart })
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	o := r.outcome
 	o.Lasted = r.now()
-	o.Profile = Profile{Lasts: o.Lasted - r.began, Clients: slices.Sorted(maps.Keys(r.profile.clients)), Commands: slices.Sorted(maps.Keys(r.profile.commands))}
+	o.Profile = Profile{Lasts: o.Lasted - r.programStart, Clients: slices.Sorted(maps.Keys(r.profile.clients)), Commands: slices.Sorted(maps.Keys(r.profile.commands))}
 	if i := slices.IndexFunc(events, func(e lab.Event) bool { return e.Kind == lab.EventSettling }); i >= 0 {
-		o.Profile.Lasts = events[i].At.Sub(r.origin) - r.began
+		o.Profile.Lasts = events[i].At.Sub(r.labStart) - r.programStart
 	}
 	o.Features, o.Digest = r.features(events), r.digest
 	for _, e := range events {
-		o.Digest += digestOf(e.At.Sub(r.origin), e.Node, e.Kind+e.Fields["name"])
+		o.Digest += digestOf(e.At.Sub(r.labStart), e.Node, e.Kind+e.Fields["name"])
 	}
 	if r.job.Scenario != "" {
 		o.Story = r.record(events).story()
@@ -122,8 +122,8 @@ func digestOf(at time.Duration, node, what string) uint64 {
 	return h.Sum64()
 }
 
-// particulars matches what differs between two events of the same kind: numbers, addresses and IDs.
-var particulars = regexp.MustCompile(`[0-9a-f]{40}|[0-9][0-9.:]*`)
+// variableParts matches what differs between two events of the same kind: numbers, addresses and IDs.
+var variableParts = regexp.MustCompile(`[0-9a-f]{40}|[0-9][0-9.:]*`)
 
 // features names the states that the run has reached: each kind of event and of a client's error, alone and with the fault that came before it.
 func (r *Run) features(events []lab.Event) []string {
@@ -139,10 +139,10 @@ func (r *Run) features(events []lab.Event) []string {
 	}
 	for _, e := range events {
 		if f := e.Fields; !strings.HasPrefix(e.Kind, "lab.") {
-			add(e.At.Sub(r.origin), e.Kind+" "+f["name"]+f["role"]+f["state"]+particulars.ReplaceAllString(f["reason"], ""))
+			add(e.At.Sub(r.labStart), e.Kind+" "+f["name"]+f["role"]+f["state"]+variableParts.ReplaceAllString(f["reason"], ""))
 		}
 	}
-	for _, t := range r.troubles {
+	for _, t := range r.clientErrors {
 		add(t.at, "client "+t.kind)
 	}
 	return slices.Sorted(maps.Keys(set))

@@ -26,7 +26,7 @@ func Search(ctx context.Context, s Settings, play Player, progress func(Report))
 	began := time.Now()
 	r := Report{Seed: s.Seed, Budget: s.Budget, Wanted: s.Schedules}
 	calm, err := play(ctx, Job{})
-	if err := checkCalm(calm, err); err != nil {
+	if err := checkBaseline(calm, err); err != nil {
 		return r, err
 	}
 	if calm.Verdict == Failed {
@@ -35,14 +35,14 @@ func Search(ctx context.Context, s Settings, play Player, progress func(Report))
 	}
 	g := newGenerator(s, calm)
 	q, failures := queue{play: play}, 0
-	for r.Tried < s.Schedules && !r.settled(failures) && ctx.Err() == nil {
+	for r.Tried < s.Schedules && !r.isConclusive(failures) && ctx.Err() == nil {
 		for q.added < min(s.Schedules, r.Tried+lookAhead) {
 			q.add(ctx, Job{Steps: g.next(), Calm: calm.Profile})
 		}
 		job, o, err := q.next()
 		if err != nil {
-			q.drop()
-			return r, errUnlessEnded(ctx, err)
+			q.drain()
+			return r, errUnlessCanceled(ctx, err)
 		}
 		g.learn(job.Steps, o)
 		r.count(o)
@@ -57,31 +57,31 @@ func Search(ctx context.Context, s Settings, play Player, progress func(Report))
 			}
 		}
 	}
-	q.drop()
+	q.drain()
 	return r, nil
 }
 
-// mostFailures is how many failures a search looks at to find one that repeats each time.
-const mostFailures = 4
+// maxFailures is how many failures a search looks at to find one that repeats each time.
+const maxFailures = 4
 
-// settled reports whether the search has found what it is looking for.
-func (r Report) settled(failures int) bool {
-	return r.Failure != nil && r.Failure.Repeated == replays || failures == mostFailures
+// isConclusive reports whether the search has found what it is looking for.
+func (r Report) isConclusive(failures int) bool {
+	return r.Failure != nil && r.Failure.Repeated == replays || failures == maxFailures
 }
 
-func errUnlessEnded(ctx context.Context, err error) error {
+func errUnlessCanceled(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return nil
 	}
 	return err
 }
 
-func checkCalm(calm Outcome, err error) error {
+func checkBaseline(calm Outcome, err error) error {
 	switch {
 	case err != nil:
 		return say.Errorf("the run without faults did not end: %w\n%s", "没有故障的运行未能结束：%w\n%s", err, calm.Output)
 	case calm.Verdict == Stalled:
-		return say.Errorf("even without faults, the program breaks a rule of simulated time:\n%s", "即使没有故障，程序也违反了模拟时间的规则：\n%s", shorten(calm.Output))
+		return say.Errorf("even without faults, the program breaks a rule of simulated time:\n%s", "即使没有故障，程序也违反了模拟时间的规则：\n%s", shortenOutput(calm.Output))
 	case calm.Verdict == Passed && len(calm.Profile.Commands) == 0:
 		return say.Errorf("even without faults, no command of the program has reached a node. Look at its errors: a failover client must ask for lab.MyMaster, "+
 			"and a client of your own needs the Dialer l.Dialer(lab.ClientEnd)",
@@ -119,8 +119,8 @@ func (q *queue) next() (Job, Outcome, error) {
 	return p.job, p.outcome, p.err
 }
 
-// drop waits for the jobs that are under way, and ignores their outcomes.
-func (q *queue) drop() {
+// drain waits for the jobs that are under way, and ignores their outcomes.
+func (q *queue) drain() {
 	for len(q.pending) > 0 {
 		_, _, _ = q.next()
 	}
@@ -166,6 +166,6 @@ func confirm(ctx context.Context, s Settings, play Player, calm, failed Outcome)
 			}
 		}
 	}
-	f.Output = shorten(f.Output)
+	f.Output = shortenOutput(f.Output)
 	return f
 }

@@ -13,8 +13,8 @@ import (
 	"redislab/lab"
 )
 
-// pretend returns a player without labs. A run fails if fails says so about its lines.
-func pretend(fails func(lines string) bool) Player {
+// fakePlayer returns a player without labs. A run fails if fails says so about its lines.
+func fakePlayer(fails func(lines string) bool) Player {
 	return func(_ context.Context, job Job) (Outcome, error) {
 		o := Outcome{Verdict: Passed, Strikes: job.Strikes, Profile: Profile{Lasts: time.Minute, Commands: []string{"set"}}}
 		var at time.Duration
@@ -43,10 +43,10 @@ func settingsFor(t *testing.T, topology lab.Topology, opts ...Option) Settings {
 	return s
 }
 
-func TestASeedGivesTheSameSchedulesInAnyOrderOfWork(t *testing.T) {
+func TestSeedDeterminesSchedules(t *testing.T) {
 	tried := func(seed uint64, slow int) (all []string) {
 		var mu sync.Mutex
-		play := pretend(func(string) bool { return false })
+		play := fakePlayer(func(string) bool { return false })
 		_, err := Search(t.Context(), settingsFor(t, lab.Sentinel(3, 2), Seed(seed)), func(ctx context.Context, job Job) (Outcome, error) {
 			for range 50 * (len(job.Steps) % slow) {
 				runtime.Gosched()
@@ -67,17 +67,17 @@ func TestASeedGivesTheSameSchedulesInAnyOrderOfWork(t *testing.T) {
 	}
 }
 
-func TestAFailureIsReducedToWhatItNeeds(t *testing.T) {
+func TestFailureIsMinimized(t *testing.T) {
 	needs := func(lines string) bool {
 		return strings.Contains(lines, "#pause") && strings.Contains(lines, "#drop") && strings.Contains(lines, "#stop")
 	}
-	r, err := Search(t.Context(), settingsFor(t, lab.Sentinel(3, 2), Seed(1), Schedules(100_000)), pretend(needs), nil)
+	r, err := Search(t.Context(), settingsFor(t, lab.Sentinel(3, 2), Seed(1), Schedules(100_000)), fakePlayer(needs), nil)
 	if err != nil || r.Failure == nil {
-		t.Fatal(r.Summary(), err)
+		t.Fatalf("got %v, %v; want a failure", r.Summary(), err)
 	}
 	lines := r.Failure.Scenario.Lines
 	if len(lines) != 3 || r.Failure.Repeated != replays || slices.ContainsFunc(lines, func(l lab.TypedLine) bool { return l.At%time.Second != 0 }) {
-		t.Error(r.Failure.In("en"))
+		t.Errorf("want 3 lines at whole seconds that fail in every replay, got:\n%s", r.Failure.In("en"))
 	}
 }
 
@@ -105,7 +105,7 @@ func TestBudgets(t *testing.T) {
 		there := damage{}.with(Strike{Damages: strings.Fields(c.there)}, v)
 		for i, b := range Budgets() {
 			if got := b.allows(Strike{Damages: strings.Fields(c.hit)}, there, v, c.topology); got != (i >= slices.Index(Budgets(), c.within)) {
-				t.Errorf("%s with %q damaged: %s allows %q: %v", c.topology.Name, c.there, b, c.hit, got)
+				t.Errorf("%s with %q damaged: %s allows %q: %v, want %v", c.topology.Name, c.there, b, c.hit, got, !got)
 			}
 		}
 	}
@@ -126,6 +126,6 @@ func TestWrongSettings(t *testing.T) {
 	}
 	t.Setenv(seedVariable, "abc")
 	if _, err := NewSettings(lab.Single()); err == nil || !strings.Contains(err.Error(), "REDISLAB_SEED=abc") {
-		t.Error(err)
+		t.Errorf("got %v, want an error containing %q", err, "REDISLAB_SEED=abc")
 	}
 }

@@ -16,8 +16,8 @@ import (
 
 // Six small services, each with one known flaw that a switch corrects.
 
-// watched is their topology. Its nodes keep their writes over a restart, so that a service that is right can survive.
-func watched() lab.Topology {
+// sentinelTopology is their topology. Its nodes keep their writes over a restart, so that a service that is right can survive.
+func sentinelTopology() lab.Topology {
 	return lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "2000"), lab.Set("failover-timeout", "5000")).
 		With(lab.Set("appendonly", "yes"), lab.Set("appendfsync", "always"))
 }
@@ -28,15 +28,15 @@ const (
 	pause  = 100 * time.Millisecond
 )
 
-// insist calls f until it works.
-func insist(ctx context.Context, f func() error) {
+// retry calls f until it works.
+func retry(ctx context.Context, f func() error) {
 	for f() != nil && ctx.Err() == nil {
 		time.Sleep(250 * time.Millisecond)
 	}
 }
 
-// everywhere sends a write, and returns an error unless two replicas have it.
-func everywhere(ctx context.Context, c *redis.Client, write ...any) (*redis.Cmd, error) {
+// writeAndWait sends a write, and returns an error unless two replicas have it.
+func writeAndWait(ctx context.Context, c *redis.Client, write ...any) (*redis.Cmd, error) {
 	p := c.Pipeline()
 	result, replicas := p.Do(ctx, write...), p.Do(ctx, "wait", 2, 500)
 	if _, err := p.Exec(ctx); err != nil {
@@ -50,7 +50,7 @@ func everywhere(ctx context.Context, c *redis.Client, write ...any) (*redis.Cmd,
 
 // get returns a key's number, or 0.
 func get(ctx context.Context, c redis.Cmdable, key string) (n int64) {
-	insist(ctx, func() (err error) {
+	retry(ctx, func() (err error) {
 		if n, err = c.Get(ctx, key).Int64(); lab.ErrorKind(err) == lab.ErrorKind(redis.Nil) {
 			return nil
 		}
@@ -66,12 +66,12 @@ func counter(t *testing.T, l *lab.Lab, corrected bool) {
 	c, ctx := l.FailoverClient(lab.MyMaster), t.Context()
 	for i := range rounds {
 		if corrected {
-			insist(ctx, func() error {
-				_, err := everywhere(ctx, c, "eval", once, 2, "visits", fmt.Sprint("visit:", i))
+			retry(ctx, func() error {
+				_, err := writeAndWait(ctx, c, "eval", once, 2, "visits", fmt.Sprint("visit:", i))
 				return err
 			})
 		} else {
-			insist(ctx, func() error { return c.Incr(ctx, "visits").Err() })
+			retry(ctx, func() error { return c.Incr(ctx, "visits").Err() })
 		}
 		time.Sleep(pause)
 	}
@@ -100,7 +100,7 @@ func (b *books) use(token, next int64) (int64, bool) {
 	return b.next, true
 }
 
-// invoices has two clerks who number invoices under a lock. Its flaw: a clerk goes on after its lock has expired or was lost. Corrected, each holder gets a
+// invoices has two clerks who number invoices under a lock. Its flaw: a clerk continues after its lock has expired or was lost. Corrected, each holder gets a
 // fencing token.
 func invoices(t *testing.T, l *lab.Lab, corrected bool) {
 	const unlock = `if redis.call('get', KEYS[1]) == ARGV[1] then redis.call('del', KEYS[1]) end return 1`
@@ -111,11 +111,11 @@ func invoices(t *testing.T, l *lab.Lab, corrected bool) {
 		c := l.NewObserver(name).FailoverClient(lab.MyMaster)
 		clerks.Go(func() {
 			for range rounds / 3 {
-				insist(ctx, func() error { return c.SetArgs(ctx, "lock", name, redis.SetArgs{Mode: "NX", TTL: time.Second}).Err() })
+				retry(ctx, func() error { return c.SetArgs(ctx, "lock", name, redis.SetArgs{Mode: "NX", TTL: time.Second}).Err() })
 				var token int64
 				if corrected {
-					insist(ctx, func() error {
-						result, err := everywhere(ctx, c, "incr", "fence")
+					retry(ctx, func() error {
+						result, err := writeAndWait(ctx, c, "incr", "fence")
 						token, _ = result.Int64()
 						return err
 					})
@@ -155,14 +155,14 @@ func queue(t *testing.T, l *lab.Lab, corrected bool) {
 	}
 	for i := range rounds {
 		job := fmt.Sprint("job-", i)
-		if _, err := everywhere(ctx, c, "rpush", "jobs", job); err == nil {
+		if _, err := writeAndWait(ctx, c, "rpush", "jobs", job); err == nil {
 			h.Acked(job)
 		}
 		time.Sleep(pause)
 		_ = work() // there is another try
 	}
 	l.Settle(t)
-	insist(ctx, func() error {
+	retry(ctx, func() error {
 		if err := work(); lab.ErrorKind(err) != lab.ErrorKind(redis.Nil) {
 			return errors.New("there may be more")
 		}
@@ -177,7 +177,7 @@ func profile(t *testing.T, l *lab.Lab, corrected bool) {
 	h, ctx := check.New(t), t.Context()
 	for version := int64(1); version <= rounds; version++ {
 		if corrected {
-			insist(ctx, func() error { _, err := everywhere(ctx, master, "set", "profile", version); return err })
+			retry(ctx, func() error { _, err := writeAndWait(ctx, master, "set", "profile", version); return err })
 		} else if master.Set(ctx, "profile", version, 0).Err() != nil {
 			continue
 		}
@@ -203,7 +203,7 @@ func prices(t *testing.T, l *lab.Lab, corrected bool) {
 		key, price := fmt.Sprint("price:", i), int64(100+i)
 		var err error
 		if corrected {
-			_, err = everywhere(ctx, c, "set", key, price)
+			_, err = writeAndWait(ctx, c, "set", key, price)
 		} else {
 			err = c.Set(ctx, key, price, 0).Err()
 		}
@@ -227,7 +227,7 @@ func sessions(t *testing.T, l *lab.Lab, corrected bool) {
 		session := fmt.Sprint("session:", i)
 		var err error
 		if corrected {
-			_, err = everywhere(ctx, c, "set", session, 1, "ex", 86400)
+			_, err = writeAndWait(ctx, c, "set", session, 1, "ex", 86400)
 		} else {
 			err = c.Set(ctx, session, 1, 24*time.Hour).Err()
 		}

@@ -24,7 +24,7 @@ type Settings struct {
 	Seed      uint64
 	Workers   int // processes that play schedules
 
-	leftOut []Fault // kept to find misspelled names
+	excluded []Fault // kept to find misspelled names
 }
 
 // Option changes the settings of a search.
@@ -40,7 +40,7 @@ func Only(faults ...Fault) Option { return func(s *Settings) { s.Faults = slices
 func Without(faults ...Fault) Option {
 	return func(s *Settings) {
 		s.Faults = slices.DeleteFunc(s.Faults, func(f Fault) bool { return slices.Contains(faults, f) })
-		s.leftOut = append(s.leftOut, faults...)
+		s.excluded = append(s.excluded, faults...)
 	}
 }
 
@@ -77,14 +77,14 @@ func NewSettings(t lab.Topology, opts ...Option) (Settings, error) {
 		o(&s)
 	}
 	count := uint64(max(0, s.Schedules))
-	if err := cmp.Or(number(seedVariable, &s.Seed), number(schedulesVariable, &count)); err != nil {
+	if err := cmp.Or(uintFromEnv(seedVariable, &s.Seed), uintFromEnv(schedulesVariable, &count)); err != nil {
 		return s, err
 	}
 	s.Schedules = int(min(count, 1<<30))
 	return s, s.validate()
 }
 
-func number(variable string, to *uint64) (err error) {
+func uintFromEnv(variable string, to *uint64) (err error) {
 	text := os.Getenv(variable)
 	if text == "" {
 		return nil
@@ -96,7 +96,7 @@ func number(variable string, to *uint64) (err error) {
 }
 
 func (s Settings) validate() error {
-	for _, f := range slices.Concat(s.Faults, s.leftOut) {
+	for _, f := range slices.Concat(s.Faults, s.excluded) {
 		if !slices.Contains(Faults(), f) {
 			return say.Errorf("there is no fault %q: use one of %v", "没有故障 %q：可用 %v", f, Faults())
 		}
@@ -109,7 +109,7 @@ func (s Settings) validate() error {
 	case s.Topology.TLS:
 		return say.Errorf("leave out TLS: the search must see what clients send, and TLS changes nothing about failures",
 			"请去掉 TLS：搜索需要看到客户端发送的内容，而 TLS 不影响故障的结果")
-	case len(s.possible()) == 0:
+	case len(s.possibleKinds()) == 0:
 		return say.Errorf("none of the faults %v is possible in this topology within the budget %s",
 			"在这个拓扑中，破坏范围 %[2]s 内无法制造 %[1]v 中的任何故障", s.Faults, s.Budget)
 	}
@@ -119,18 +119,20 @@ func (s Settings) validate() error {
 	return nil
 }
 
-// possible returns the kinds of faults that are wanted and make sense here.
-func (s Settings) possible() []kind {
-	return slices.DeleteFunc(kinds(), func(k kind) bool { return !slices.Contains(s.Faults, k.name) || k.needs != nil && !k.needs(s) })
+// possibleKinds returns the kinds of faults that are wanted and make sense here.
+func (s Settings) possibleKinds() []faultKind {
+	return slices.DeleteFunc(faultKinds(), func(k faultKind) bool { return !slices.Contains(s.Faults, k.name) || k.needs != nil && !k.needs(s) })
 }
 
-func (s Settings) has(is func(lab.NodeSpec) bool) bool {
+func (s Settings) hasNode(is func(lab.NodeSpec) bool) bool {
 	return slices.ContainsFunc(s.Topology.Nodes, is)
 }
 
-func (s Settings) hasSentinels() bool { return s.has(func(n lab.NodeSpec) bool { return n.Sentinel }) }
+func (s Settings) hasSentinels() bool {
+	return s.hasNode(func(n lab.NodeSpec) bool { return n.Sentinel })
+}
 
-func (s Settings) isCluster() bool { return s.has(func(n lab.NodeSpec) bool { return n.Cluster }) }
+func (s Settings) isCluster() bool { return s.hasNode(func(n lab.NodeSpec) bool { return n.Cluster }) }
 
 // setting returns the last value that a node or sentinel is given for a setting; "" for none.
 func setting(n lab.NodeSpec, name string) (value string) {
@@ -146,8 +148,8 @@ func setting(n lab.NodeSpec, name string) (value string) {
 	return value
 }
 
-// detection returns how long a master must be gone until the others consider it down. Faults that are shorter and longer than this end differently.
-func (s Settings) detection() time.Duration {
+// failureTimeout returns how long a master must be gone until the others consider it down. Faults that are shorter and longer than this end differently.
+func (s Settings) failureTimeout() time.Duration {
 	name, d := "", 5*time.Second
 	switch {
 	case s.hasSentinels():

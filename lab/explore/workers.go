@@ -19,8 +19,8 @@ import (
 // this mark before an Outcome. The report with a verdict is the last one of a job.
 const reportMark = "\x00explore:"
 
-// homeMark begins the line in which a worker names itself and its temporary folder.
-const homeMark = "\x00home:"
+// helloMark begins the line in which a worker names itself and its temporary folder.
+const helloMark = "\x00home:"
 
 // StandsStill is in the output of a worker that ends because simulated time doesn't pass.
 const StandsStill = "simulated time stands still"
@@ -32,8 +32,8 @@ func Serve(run func(job Job, progress func(Outcome)) Outcome) {
 		text, _ := json.Marshal(o) // it has only strings and numbers
 		fmt.Printf("%s%s\n", reportMark, text)
 	}
-	defer endWithParent()()
-	fmt.Printf("%s%s %s\n", homeMark, lab.Owner(), os.TempDir())
+	defer exitWithParent()()
+	fmt.Printf("%s%s %s\n", helloMark, lab.Owner(), os.TempDir())
 	// No goroutine reads ahead: on a worker's single core, a read that waits holds up the schedule for up to 10 ms.
 	for in := json.NewDecoder(os.Stdin); ; {
 		var job Job
@@ -44,8 +44,8 @@ func Serve(run func(job Job, progress func(Outcome)) Outcome) {
 	}
 }
 
-// endWithParent ends the process soon after the search's process was killed, until stop is called. Nobody else would end a program that loops forever.
-func endWithParent() (stop func()) {
+// exitWithParent ends the process soon after the search's process was killed, until stop is called. Nobody else would end a program that loops forever.
+func exitWithParent() (stop func()) {
 	parent, stopped := os.Getppid(), make(chan struct{})
 	go func() {
 		for os.Getppid() == parent {
@@ -125,7 +125,7 @@ func (p *Pool) Do(ctx context.Context, job Job) (o Outcome, err error) {
 	defer context.AfterFunc(ctx, func() { _ = process.Kill() })() // it may have ended already
 	o, alive := w.do(job)
 	if !alive {
-		w.end()
+		w.stop()
 		w.removeLeftovers()
 		w = nil
 	}
@@ -138,12 +138,12 @@ func (w *worker) do(job Job) (o Outcome, alive bool) {
 	var output, own string                // own: what came before the lab's account
 	for {
 		line, err := w.out.ReadString('\n')
-		if _, home, isHome := strings.Cut(line, homeMark); isHome && err == nil {
+		if _, home, isHome := strings.Cut(line, helloMark); isHome && err == nil {
 			w.owner, w.temp, _ = strings.Cut(strings.TrimRight(home, "\r\n"), " ")
 			continue
 		}
 		text, report, isReport := strings.Cut(line, reportMark)
-		if len(output) < mostOutput && !strings.HasPrefix(text, "=== ") {
+		if len(output) < maxOutput && !strings.HasPrefix(text, "=== ") {
 			output += text
 		}
 		if isReport {
@@ -167,10 +167,10 @@ func (w *worker) do(job Job) (o Outcome, alive bool) {
 	}
 }
 
-// mostOutput is how many bytes of a job's output are kept.
-const mostOutput = 256 << 10
+// maxOutput is how many bytes of a job's output are kept.
+const maxOutput = 256 << 10
 
-func (w *worker) end() {
+func (w *worker) stop() {
 	w.in.Close()
 	_, _ = io.Copy(io.Discard, w.out)
 	_ = w.cmd.Wait() // a worker in which a schedule has failed ends as a failed test
@@ -180,7 +180,7 @@ func (w *worker) end() {
 func (p *Pool) Close() {
 	for range cap(p.idle) {
 		if w := <-p.idle; w != nil {
-			w.end()
+			w.stop()
 		}
 	}
 }

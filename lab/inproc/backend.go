@@ -20,18 +20,18 @@ import (
 
 // Backend runs nodes in this process.
 type Backend struct {
-	clock  clock.Clock
-	fabric *netfault.Fabric
-	sim    bool
-	apart  int64 // bytes of memory that a node may use, see Apart; 0 without it
-	turns  chan struct{}
-	budget *Budget
-	seed   uint64
-	run    *explore.Run // what plays a schedule here; nil outside of Explore and Replay
-	ahead  atomic.Int64 // how much older the keys are than the clock says
+	clock       clock.Clock
+	fabric      *netfault.Fabric
+	sim         bool
+	memoryLimit int64 // bytes of memory that a node may use, see Apart; 0 without it
+	scriptSlots chan struct{}
+	budget      *Budget
+	seed        uint64
+	run         *explore.Run // what plays a schedule here; nil outside of Explore and Replay
+	keyAge      atomic.Int64 // how much older the keys are than the clock says
 
-	mu    sync.Mutex
-	lives uint64 // how many nodes have been started
+	mu       sync.Mutex
+	launches uint64 // how many nodes have been started
 }
 
 // Option adjusts a backend.
@@ -43,14 +43,14 @@ func Seed(seed uint64) Option { return func(b *Backend) { b.seed = seed } }
 // Apart is for users who may use the lab but nothing else on the machine. It puts the nodes of a backend of [New] into a network in
 // memory: nobody outside can connect to them, and they can connect to nobody outside. It also limits them by [node.Bounds] to their own
 // folders and the given number of bytes of memory each.
-func Apart(memory int64) Option { return func(b *Backend) { b.apart = memory } }
+func Apart(memory int64) Option { return func(b *Backend) { b.memoryLimit = memory } }
 
 // Turns makes several backends of a process share a limit for scripts that take long. The channel has room for as many as may run at a
 // time, and the others wait. It only has an effect together with [Apart].
-func Turns(turns chan struct{}) Option { return func(b *Backend) { b.turns = turns } }
+func Turns(turns chan struct{}) Option { return func(b *Backend) { b.scriptSlots = turns } }
 
-// diskShare says how much a node may write to its folder, as a multiple of its memory.
-const diskShare = 8
+// diskToMemoryRatio says how much a node may write to its folder, as a multiple of its memory.
+const diskToMemoryRatio = 8
 
 // New returns a backend on loopback TCP, with a clock that the lab controls.
 func New(opts ...Option) *Backend {
@@ -59,7 +59,7 @@ func New(opts ...Option) *Backend {
 		o(b)
 	}
 	network := netfault.New
-	if b.apart > 0 {
+	if b.memoryLimit > 0 {
 		network = netfault.NewMemory
 	}
 	seed := b.seed
@@ -93,8 +93,8 @@ func (b *Backend) Capabilities() lab.Capabilities {
 	speaks, _ := version.FromEnvironment(os.Getenv) // the start of a node reports a bad name
 	return lab.Capabilities{
 		Faults: true, OneWay: true, Delay: true, Pause: true, Events: true, Cluster: true, Record: true, SimulatedTime: b.sim, ClockControl: !b.sim,
-		Shell: b.apart == 0 && lab.HasShell(), Ages: true, Answers: true, OwnPorts: b.sim || b.apart > 0,
-		Hosts: b.sim || b.apart > 0 || netfault.HasHosts(), Confined: b.apart > 0, Version: speaks,
+		Shell: b.memoryLimit == 0 && lab.HasShell(), Ages: true, Answers: true, OwnPorts: b.sim || b.memoryLimit > 0,
+		Hosts: b.sim || b.memoryLimit > 0 || netfault.HasHosts(), Confined: b.memoryLimit > 0, Version: speaks,
 	}
 }
 
@@ -128,7 +128,7 @@ func (b *Backend) Faults() lab.FaultPlane { return b.fabric }
 func (b *Backend) Clock() lab.Clock { return b.clock }
 
 // Advance implements lab.Advancer. It adds a millisecond because a key lives until its last millisecond is over.
-func (b *Backend) Advance(d time.Duration) { b.ahead.Add(int64(d + time.Millisecond)) }
+func (b *Backend) Advance(d time.Duration) { b.keyAge.Add(int64(d + time.Millisecond)) }
 
 // Close implements lab.Backend.
 func (b *Backend) Close() error {
@@ -149,13 +149,13 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 		b.fabric.RegisterDialer(spec.ID, netfault.Sentinel)
 	}
 	var bounds *node.Bounds
-	if b.apart > 0 {
-		bounds = &node.Bounds{Memory: b.apart, Disk: diskShare * b.apart, Turns: b.turns}
+	if b.memoryLimit > 0 {
+		bounds = &node.Bounds{Memory: b.memoryLimit, Disk: diskToMemoryRatio * b.memoryLimit, Turns: b.scriptSlots}
 		if b.budget != nil {
 			if err := b.budget.admit(b, spec.ID); err != nil {
 				return nil, err
 			}
-			bounds.Shared = account{b, spec.ID}
+			bounds.Shared = budgetAccount{b, spec.ID}
 		}
 	}
 	cfg := node.Config{
@@ -163,7 +163,7 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 		WorkDir: spec.Dir, NoSync: true, ClusterAtOnce: spec.Fresh, SentinelAge: spec.Age, SentinelTried: spec.Tried, Observe: func(e node.Event) {
 			spec.Observe(lab.Observation{At: e.At, Kind: e.Kind, Fields: e.Fields})
 		},
-		Ahead: func() time.Duration { return time.Duration(b.ahead.Load()) },
+		Ahead: func() time.Duration { return time.Duration(b.keyAge.Load()) },
 		Trouble: func(client, command string, hasKey func(string) bool) node.Trouble {
 			a := spec.Answer(client, command, hasKey)
 			return node.Trouble{Error: a.Error, Cut: a.Cut, Late: a.Late}
@@ -174,7 +174,7 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 		cfg.Disk = func() node.DiskTrouble { return node.DiskTrouble(spec.Disk()) }
 	}
 	if b.run != nil {
-		b.explored(spec.ID, &cfg)
+		b.instrumentNode(spec.ID, &cfg)
 	}
 	n, err := node.Start(ctx, cfg)
 	if err != nil {
@@ -193,9 +193,9 @@ func (b *Backend) nodeSeed(id string) uint64 {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.lives++
+	b.launches++
 	h := fnv.New64a()
-	fmt.Fprintf(h, "%d %d %s", b.seed, b.lives, id)
+	fmt.Fprintf(h, "%d %d %s", b.seed, b.launches, id)
 	return h.Sum64() | 1
 }
 
@@ -209,26 +209,19 @@ func (c nodeClock) AfterFunc(d time.Duration, f func()) node.Timer { return c.cl
 // instance is one life of a node.
 type instance struct{ node *node.Node }
 
-func (i *instance) PID() int              { return os.Getpid() }
+func (i *instance) PID() int { return os.Getpid() }
+
 func (i *instance) Done() <-chan struct{} { return i.node.Done() }
-func (i *instance) Err() error            { return i.node.Err() }
 
-func (i *instance) Kill() error {
-	i.node.Kill()
-	return nil
-}
+func (i *instance) Err() error { return i.node.Err() }
 
-// Copy returns the files with which another node goes on from here, see [lab.Lab.Remember].
+func (i *instance) Kill() error { i.node.Kill(); return nil }
+
+func (i *instance) Pause() error { i.node.Pause(); return nil }
+
+func (i *instance) Resume() error { i.node.Resume(); return nil }
+
+// Copy returns the files with which another node continues from here, see [lab.Lab.Remember].
 func (i *instance) Copy(most int64) (map[string][]byte, error) { return i.node.Copy(most) }
 
 func (i *instance) Stop(ctx context.Context) error { return i.node.Stop(ctx) }
-
-func (i *instance) Pause() error {
-	i.node.Pause()
-	return nil
-}
-
-func (i *instance) Resume() error {
-	i.node.Resume()
-	return nil
-}

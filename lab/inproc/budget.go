@@ -22,7 +22,7 @@ type Budget struct {
 // NodeShare is the least that a node takes of a [Budget], in bytes.
 const NodeShare = 3 << 20
 
-// NewBudget returns a budget of so many bytes.
+// NewBudget returns a budget of total bytes.
 func NewBudget(total int64) *Budget {
 	return &Budget{total: total, nodes: map[*Backend]map[string]int64{}}
 }
@@ -66,14 +66,14 @@ func (b *Budget) admit(of *Backend, node string) error {
 	return nil
 }
 
-// account is a node's part of its backend's budget.
-type account struct {
+// budgetAccount is a node's part of its backend's budget.
+type budgetAccount struct {
 	of   *Backend
 	node string
 }
 
 // Room records what the node uses, and reports whether it may take more bytes.
-func (a account) Room(used, more int64) bool {
+func (a budgetAccount) Room(used, more int64) bool {
 	b, of, node := a.of.budget, a.of, a.node
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -42,7 +42,7 @@ func TestLuaCountsAgainstTheLimits(t *testing.T) {
 				t.Errorf("SET after the memory was freed: %v", err)
 			}
 			if used, _ := budget.Used(); used > 4<<20 {
-				t.Errorf("%d bytes are still taken", used)
+				t.Errorf("%d bytes are still taken, want at most %v", used, 4<<20)
 			}
 		})
 	}

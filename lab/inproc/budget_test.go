@@ -28,18 +28,18 @@ func TestLabsShareABudget(t *testing.T) {
 	}
 	for _, leap := range [][]any{{"SETRANGE", "k", 9 << 20, "x"}, {"SETBIT", "k", 72 << 20, 1}} {
 		if err := modest.Master(t).Do(t.Context(), leap...).Err(); err == nil {
-			t.Errorf("%v takes memory that is not there", leap)
+			t.Errorf("%v takes memory that is not there, want an error", leap)
 		}
 	}
 	if _, err := lab.Start(t.Context(), lab.OneToOne(), backend()); err == nil || !strings.Contains(err.Error(), "16 MB of memory for all labs") {
-		t.Errorf("a lab without room: %v", err)
+		t.Errorf("a lab without room: %v, want an error containing %q", err, "16 MB of memory for all labs")
 	}
 
 	if err := greedy.Close(); err != nil {
 		t.Fatal(err)
 	}
 	if used, _ := budget.Used(); used != inproc.NodeShare {
-		t.Errorf("one small node is left, and %d bytes are taken", used)
+		t.Errorf("one small node is left, and %d bytes are taken; want %v", used, inproc.NodeShare)
 	}
 	lab.Run(t, lab.OneToOne(), backend())
 }

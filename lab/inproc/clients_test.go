@@ -14,27 +14,27 @@ import (
 )
 
 // go-redis wraps the nil reply of a sentinel that does not know the master. That must not look like a key that is gone.
-func TestNoMasterIsNoLostWrite(t *testing.T) {
+func TestMissingMasterIsNotALostWrite(t *testing.T) {
 	inproc.Simulate(t, lab.Sentinel(1, 0), func(t *testing.T, l *lab.Lab) {
 		ctx, ledger := t.Context(), l.Ledger()
 		if _, err := ledger.Write(ctx, l.Master(t).Client(), "order"); err != nil {
 			t.Fatal(err)
 		}
 		if err := ledger.Verify(ctx, l.FailoverClient("nobody")); lab.ErrorKind(err) != "no-sentinel" {
-			t.Errorf("verifying without a master: %v", err)
+			t.Errorf("verifying without a master: %v, want error kind %q", err, "no-sentinel")
 		}
 		if r := ledger.Report(); r.Lost != 0 {
-			t.Errorf("%d writes are reported as lost", r.Lost)
+			t.Errorf("%d writes are reported as lost, want Lost = 0", r.Lost)
 		}
 		l.MustNode("sentinel-1").Kill()
 		if err := l.FailoverClient(lab.MyMaster).Ping(ctx).Err(); lab.ErrorKind(err) != "no-sentinel" {
-			t.Errorf("all sentinels are dead: %v has the kind %q", err, lab.ErrorKind(err))
+			t.Errorf("all sentinels are dead: %v has the kind %q, want error kind %q", err, lab.ErrorKind(err), "no-sentinel")
 		}
 	})
 }
 
 // go-redis dials without a limit of its own, and closing a FailoverClient waits for that.
-func TestDialsEnd(t *testing.T) {
+func TestDialsTimeOut(t *testing.T) {
 	inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
 		if err := l.Cut(lab.ClientEnd, "node-1"); err != nil {
 			t.Fatal(err)
@@ -45,7 +45,7 @@ func TestDialsEnd(t *testing.T) {
 			conn.Close()
 		}
 		if took := time.Since(began); lab.ErrorKind(err) != "timeout" || took != 5*time.Second {
-			t.Errorf("after %s: %v", took, err)
+			t.Errorf("after %s: %v; want error kind %q, took = 5s", took, err, "timeout")
 		}
 	})
 }
@@ -72,28 +72,28 @@ func TestFailoverClientsInsideAndOutside(t *testing.T) {
 	made.Wait()
 }
 
-// closing is a backend that tells when its lab begins to close: the first thing that Close does is to heal the links.
-type closing struct {
+// closeSignalBackend is a backend that tells when its lab begins to close: the first thing that Close does is to heal the links.
+type closeSignalBackend struct {
 	*inproc.Backend
 	lab.FaultPlane
 	begun func()
 }
 
-func (c *closing) Faults() lab.FaultPlane { return c }
+func (c *closeSignalBackend) Faults() lab.FaultPlane { return c }
 
-func (c *closing) Heal() { c.begun() }
+func (c *closeSignalBackend) Heal() { c.begun() }
 
 // The nodes still run while the lab closes its clients. A failover client that got through to a sentinel then would leave goroutines behind.
 func TestNoClientConnectsWhileTheLabCloses(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		sim := inproc.Sim()
-		b := &closing{Backend: sim, FaultPlane: sim.Faults()}
+		b := &closeSignalBackend{Backend: sim, FaultPlane: sim.Faults()}
 		l := lab.Run(t, lab.Single(), b)
 		var err error
 		b.begun = func() { _, err = l.Dial(t.Context(), lab.ClientEnd, l.MustNode("node-1").Addr()) }
 		l.Close()
 		if !errors.Is(err, lab.ErrClosed) {
-			t.Errorf("got %v", err)
+			t.Errorf("got %v, want %v", err, lab.ErrClosed)
 		}
 	})
 }

@@ -14,15 +14,15 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// faulty is a backend with a node that has a bug: once armed, the node panics when it reports an event or looks up how to answer a
+// panickingBackend is a backend with a node that has a bug: once armed, the node panics when it reports an event or looks up how to answer a
 // command.
-type faulty struct {
+type panickingBackend struct {
 	*inproc.Backend
 	armed                *atomic.Bool
 	node, event, command string
 }
 
-func (f faulty) Launch(ctx context.Context, s lab.LaunchSpec) (lab.Instance, error) {
+func (f panickingBackend) Launch(ctx context.Context, s lab.LaunchSpec) (lab.Instance, error) {
 	if s.ID != f.node {
 		return f.Backend.Launch(ctx, s)
 	}
@@ -61,7 +61,7 @@ func TestPanicEndsOneNode(t *testing.T) {
 	bystander := inproc.Run(t, lab.Single())
 	for name, f := range faults {
 		t.Run(name, func(t *testing.T) {
-			owner, backend := &recorder{TB: t}, faulty{inproc.New(), new(atomic.Bool), f.node, f.event, f.command}
+			owner, backend := &recorder{TB: t}, panickingBackend{inproc.New(), new(atomic.Bool), f.node, f.event, f.command}
 			l := lab.Run(owner, lab.OneToOne().With(lab.Set("enable-debug-command", "yes")), backend)
 			first, crashed := l.MustNode("node-1"), l.MustNode(f.node)
 			if err := errors.Join(first.Do(t.Context(), "SET", "kept", 1).Err(), l.WaitReady(t.Context()), crashed.Do(t.Context(), "SAVE").Err()); err != nil {
@@ -71,16 +71,16 @@ func TestPanicEndsOneNode(t *testing.T) {
 			crash(t, l, crashed, f.commands)
 			for _, n := range append(l.Nodes(), bystander.Nodes()...) {
 				if err := n.Do(t.Context(), "PING").Err(); err != nil && n != crashed {
-					t.Errorf("%s does not answer any more: %v", n.ID(), err)
+					t.Errorf("%s does not answer any more: %v, want no error", n.ID(), err)
 				}
 			}
 			if err := crashed.Restart(t.Context()); err != nil {
 				t.Error(err)
 			}
 			if got := crashed.Client().Get(t.Context(), "kept").Val(); got != "1" {
-				t.Errorf("it starts again with %q", got)
+				t.Errorf("it starts again with %q, want %q", got, "1")
 			}
-			report := reportOf(l)
+			report := crashReport(l)
 			for _, want := range f.report {
 				if !strings.Contains(report, want) {
 					t.Errorf("the report lacks %q:\n%s", want, report)
@@ -88,14 +88,14 @@ func TestPanicEndsOneNode(t *testing.T) {
 			}
 			wanted := strings.Contains(f.commands, "DEBUG")
 			if told := owner.end(); owner.failed == wanted || !wanted && !strings.Contains(told, f.node+" crashed: "+report) {
-				t.Errorf("the test that owns the node: failed %t, with\n%s", owner.failed, told)
+				t.Errorf("the test that owns the node: failed %t, with\n%s\nwant failed %t, and the report unless the crash was requested", owner.failed, told, !wanted)
 			}
 		})
 	}
 }
 
-// reportOf returns the report of a crash from the lab's events.
-func reportOf(l *lab.Lab) (report string) {
+// crashReport returns the report of a crash from the lab's events.
+func crashReport(l *lab.Lab) (report string) {
 	for _, e := range l.Events() {
 		if e.Kind == event.Crashed {
 			report = e.Fields["report"]
@@ -113,7 +113,7 @@ func crash(t *testing.T, l *lab.Lab, n *lab.Node, commands string) {
 	client := l.MustNode("node-1").Client().Conn()
 	defer client.Close()
 	for command := range strings.SplitSeq(commands, ";") {
-		_ = client.Process(t.Context(), redis.NewCmd(t.Context(), words(command)...)) // the last one may have no answer
+		_ = client.Process(t.Context(), redis.NewCmd(t.Context(), commandArgs(command)...)) // the last one may have no answer
 	}
 	for e := range events {
 		if e.Kind == lab.EventExited && e.Node == n.ID() {
@@ -121,11 +121,11 @@ func crash(t *testing.T, l *lab.Lab, n *lab.Node, commands string) {
 		}
 	}
 	if err := client.Ping(t.Context()).Err(); (err == nil) != (n.ID() != "node-1") {
-		t.Errorf("the client's connection: %v", err)
+		t.Errorf("the client's connection: %v, want an error from node-1 only", err)
 	}
 }
 
-func words(command string) (list []any) {
+func commandArgs(command string) (list []any) {
 	for _, w := range strings.Fields(command) {
 		list = append(list, w)
 	}

@@ -13,14 +13,14 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// checked is a test that keeps its errors.
-type checked struct {
+// errorRecorder is a test that keeps its errors.
+type errorRecorder struct {
 	testing.TB
 	errors []string
 }
 
-func (t *checked) Helper() {}
-func (t *checked) Errorf(format string, args ...any) {
+func (t *errorRecorder) Helper() {}
+func (t *errorRecorder) Errorf(format string, args ...any) {
 	t.errors = append(t.errors, fmt.Sprintf(format, args...))
 }
 
@@ -57,7 +57,7 @@ user  hash  "name" "Ann" "age" "7"
 		n.Check(t, "user", "age", "7", "name", "Ann")
 		n.Check(t, "basket")
 
-		wrong := &checked{}
+		wrong := &errorRecorder{}
 		n.Check(wrong, "cart", "milk", "tea")
 		n.Check(wrong, "cart")
 		if want := []string{
@@ -74,7 +74,7 @@ user  hash  "name" "Ann" "age" "7"
 			t.Fatal(err)
 		}
 		if calls, err := n.Calls(t.Context(), "get"); calls != 0 || err != nil {
-			t.Errorf("looking counted as %d GETs: %v", calls, err)
+			t.Errorf("looking counted as %d GETs: %v; want 0, no error", calls, err)
 		}
 	})
 }
@@ -91,14 +91,14 @@ func TestFailureShowsTheData(t *testing.T) {
 }
 
 // A fault that refers to nothing must not let a test pass by mistake.
-func TestErrorsThatNobodyReads(t *testing.T) {
+func TestIgnoredErrorsFailTheTest(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		r := &recorder{TB: t}
 		l := lab.Run(r, lab.Single(), inproc.Sim())
 		l.Answer("master", lab.Answer{To: "get", Error: "ERR no"})
 		_ = l.Cut("node-8", "*")
 		if err := l.Cut("node-8", "*"); err == nil {
-			t.Error("there is no node-8")
+			t.Error("cutting an unknown node succeeded, want an error")
 		}
 		if r.failed {
 			t.Fatal("the test failed for errors that it has read")
@@ -110,7 +110,7 @@ func TestErrorsThatNobodyReads(t *testing.T) {
 		l.Delay("master", "client-near", time.Millisecond)
 		l.Delay("master", "client-naer", time.Millisecond)
 		if c, err := l.Dial(t.Context(), "client-near", l.Master(t).Addr()); err != nil || c.Close() != nil {
-			t.Error(err)
+			t.Errorf("dialling and closing: %v, want no error", err)
 		}
 		told := r.end()
 		for _, want := range []string{
@@ -122,7 +122,7 @@ func TestErrorsThatNobodyReads(t *testing.T) {
 			}
 		}
 		if strings.Contains(told, "node-8") || strings.Contains(told, "client-near has") {
-			t.Errorf("it tells errors that were read:\n%s", told)
+			t.Errorf("want no report of errors that the test has read, got:\n%s", told)
 		}
 	})
 }
@@ -138,21 +138,21 @@ func TestSetErrorAndSetTime(t *testing.T) {
 			t.Fatal(err)
 		}
 		if kind := lab.ErrorKind(c.Get(ctx, "voucher").Err()); kind != "LOADING" {
-			t.Errorf("with an error for every command: %q", kind)
+			t.Errorf("with an error for every command: %q, want %q", kind, "LOADING")
 		}
 		if err := n.SetError(""); err != nil || c.Get(ctx, "voucher").Val() != "10 %" {
-			t.Errorf("the error stays: %v", err)
+			t.Errorf("the error stays: %v, want no error and the value", err)
 		}
 		for _, day := range []struct {
 			days  int
 			there bool
 		}{{29, true}, {31, false}} {
 			if err := l.SetTime(time.Now().AddDate(0, 0, day.days)); err != nil || n.Exists("voucher") != day.there {
-				t.Errorf("after %d days: %v, %v", day.days, n.Exists("voucher"), err)
+				t.Errorf("after %d days: %v, %v; want %v, no error", day.days, n.Exists("voucher"), err, day.there)
 			}
 		}
 		if err := l.SetTime(time.Now()); err == nil {
-			t.Error("keys got younger")
+			t.Error("SetTime to an earlier time succeeded, want an error")
 		}
 	})
 }

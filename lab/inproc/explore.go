@@ -42,7 +42,7 @@ func Explore(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab
 	case f != nil && len(f.Scenario.Lines) == 0:
 		t.Errorf("the test fails without any fault\n%s", f.In(say.En))
 	case f != nil:
-		t.Errorf("found a failure after %s\n%s\n%s", r.Summary(), f.In(say.En), keep(t, r))
+		t.Errorf("found a failure after %s\n%s\n%s", r.Summary(), f.In(say.En), saveScenario(t, r))
 	case r.Tried < r.Wanted:
 		t.Errorf("the test's time is over after %s: raise go test -timeout, or try fewer schedules", r.Summary())
 	case r.Stalled*2 > r.Tried:
@@ -52,12 +52,12 @@ func Explore(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab
 	}
 }
 
-// keep writes the scenario of a failure to a file, and says what can be done with it.
-func keep(t *testing.T, r explore.Report) string {
+// saveScenario writes the scenario of a failure to a file, and says what can be done with it.
+func saveScenario(t *testing.T, r explore.Report) string {
 	sum := sha256.Sum256([]byte(r.Failure.Scenario.String()))
 	name := regexp.MustCompile(`[^\pL\pN_-]+`).ReplaceAllString(t.Name(), "-")
 	file := fmt.Sprintf("testdata/explore/%s-%x.txt", name[:min(len(name), 100)], sum[:3])
-	again := fmt.Sprintf("To search the same way again: REDISLAB_SEED=%d go test -run '%s'", r.Seed, pattern(t.Name()))
+	again := fmt.Sprintf("To search the same way again: REDISLAB_SEED=%d go test -run '%s'", r.Seed, runPattern(t.Name()))
 	err := os.MkdirAll(filepath.Dir(file), 0o755)
 	if err == nil {
 		err = os.WriteFile(file, []byte(r.File()), 0o644)
@@ -99,7 +99,7 @@ func Search(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab.
 	}
 	pool := explore.NewPool(s.Workers, func() *exec.Cmd { return workerCommand(name) })
 	defer pool.Close()
-	ctx, cancel := inTime(t)
+	ctx, cancel := contextBeforeDeadline(t)
 	defer cancel()
 	told := time.Now()
 	r, err := explore.Search(ctx, s, pool.Do, func(r explore.Report) {
@@ -114,8 +114,8 @@ func Search(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab.
 	return r
 }
 
-// inTime returns a context that ends early enough for the test to say how far it got.
-func inTime(t *testing.T) (context.Context, context.CancelFunc) {
+// contextBeforeDeadline returns a context that ends early enough for the test to say how far it got.
+func contextBeforeDeadline(t *testing.T) (context.Context, context.CancelFunc) {
 	end, ok := t.Deadline()
 	if !ok {
 		return context.WithCancel(t.Context())
@@ -125,7 +125,7 @@ func inTime(t *testing.T) (context.Context, context.CancelFunc) {
 
 // workerCommand returns the command that runs this program again, for one sub-test only. It passes on the flags that the program itself defines.
 func workerCommand(test string) *exec.Cmd {
-	args := []string{"-test.v", "-test.run=" + pattern(test)}
+	args := []string{"-test.v", "-test.run=" + runPattern(test)}
 	flag.Visit(func(f *flag.Flag) {
 		if !strings.HasPrefix(f.Name, "test.") || f.Name == "test.short" {
 			args = append(args, "-"+f.Name+"="+f.Value.String())
@@ -140,8 +140,8 @@ func workerCommand(test string) *exec.Cmd {
 	return cmd
 }
 
-// pattern returns what go test -run takes for exactly one test.
-func pattern(test string) string {
+// runPattern returns what go test -run takes for exactly one test.
+func runPattern(test string) string {
 	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
 }
 
@@ -166,7 +166,7 @@ func Replay(t *testing.T, file string, body func(t *testing.T, l *lab.Lab), opts
 	if err != nil {
 		t.Fatalf("%s: %v", file, err)
 	}
-	repeatable(t, t.Setenv)
+	makeDeterministic(t, t.Setenv)
 	var story explore.Story
 	failed := t.Failed()
 	defer func() {
@@ -174,5 +174,5 @@ func Replay(t *testing.T, file string, body func(t *testing.T, l *lab.Lab), opts
 			fmt.Fprint(t.Output(), story.In(say.En))
 		}
 	}()
-	playJob(t, s, explore.Job{Scenario: string(text)}, dogPace, body, func(o explore.Outcome) { story = o.Story })
+	playJob(t, s, explore.Job{Scenario: string(text)}, defaultCheckInterval, body, func(o explore.Outcome) { story = o.Story })
 }

@@ -13,7 +13,7 @@ import (
 	"redislab/lab/inproc"
 )
 
-func TestCommandsOfYourOwn(t *testing.T) {
+func TestCustomCommands(t *testing.T) {
 	inproc.Simulate(t, lab.OneToOne(), func(t *testing.T, l *lab.Lab) {
 		ctx, n := t.Context(), l.Master(t)
 		c := n.Client(func(o *redis.Options) { o.Protocol = 3 })
@@ -39,7 +39,7 @@ func TestCommandsOfYourOwn(t *testing.T) {
 		}
 		n.Do(ctx, "SET", "json:7", "{}")
 		if got := c.Do(ctx, "JSON.GET", "7").Val(); got != "{}" {
-			t.Errorf("JSON.GET: %v", got)
+			t.Errorf("JSON.GET: %v, want %q", got, "{}")
 		}
 		for line, want := range map[string]string{
 			"fail": "ERR no such index", "fail.oom": "OOM no room", "odd": "ERR a reply cannot be of type struct {}", "never": "ERR unknown command 'never'",
@@ -54,11 +54,11 @@ func TestCommandsOfYourOwn(t *testing.T) {
 
 		hasty := n.Client(func(o *redis.Options) { o.ReadTimeout = time.Second })
 		if err := hasty.Do(ctx, "slow").Err(); lab.ErrorKind(err) != "timeout" {
-			t.Errorf("slow: %v", err)
+			t.Errorf("slow: %v, want error kind %q", err, "timeout")
 		}
 		patient := n.Client(func(o *redis.Options) { o.ReadTimeout = time.Hour })
 		if got, err := patient.Do(ctx, "slow").Result(); got != "late" {
-			t.Errorf("slow: %v, %v", got, err)
+			t.Errorf("slow: %v, %v; want %q", got, err, "late")
 		}
 		if err := l.MustNode("node-2").Client().Do(ctx, "json.get", "7").Err(); err != nil {
 			t.Errorf("at the replica: %v", err)
@@ -66,7 +66,7 @@ func TestCommandsOfYourOwn(t *testing.T) {
 	})
 }
 
-func TestCommandsThatCannotBeYourOwn(t *testing.T) {
+func TestInvalidCustomCommands(t *testing.T) {
 	l, err := lab.Start(t.Context(), lab.Single(), inproc.New())
 	if err != nil {
 		t.Fatal(err)
@@ -75,7 +75,7 @@ func TestCommandsThatCannotBeYourOwn(t *testing.T) {
 	run := func([]string) any { return nil }
 	for name, run := range map[string]lab.Handler{"get": run, "": run, "a b": run, "json.get": nil} {
 		if err := l.Handle(name, run); err == nil {
-			t.Errorf("%q was accepted", name)
+			t.Errorf("%q was accepted, want an error", name)
 		}
 	}
 }

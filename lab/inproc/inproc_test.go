@@ -46,7 +46,7 @@ func TestConformanceInSimulatedTime(t *testing.T) {
 }
 
 // Programs outside the lab can connect over TCP.
-func TestStrangersCanJoin(t *testing.T) {
+func TestExternalClientsCanConnect(t *testing.T) {
 	l := inproc.Run(t, lab.Single())
 	c, err := net.Dial("tcp", l.MustNode("node-1").Addr())
 	if err != nil {
@@ -57,7 +57,7 @@ func TestStrangersCanJoin(t *testing.T) {
 		t.Fatal(err)
 	}
 	if line, err := bufio.NewReader(c).ReadString('\n'); line != "+PONG\r\n" || err != nil {
-		t.Errorf("%q, %v", line, err)
+		t.Errorf("got %q, %v; want %q, no error", line, err, "+PONG\r\n")
 	}
 }
 
@@ -77,11 +77,11 @@ func TestSimulatedMinutes(t *testing.T) {
 		}
 		time.Sleep(50 * time.Second)
 		if s := status(); s != "up" {
-			t.Errorf("after 50 s the link is %s", s)
+			t.Errorf("after 50 s the link is %s, want %q", s, "up")
 		}
 		time.Sleep(15 * time.Second)
 		if s := status(); s != "down" {
-			t.Errorf("after 65 s the link is %s", s)
+			t.Errorf("after 65 s the link is %s, want %q", s, "down")
 		}
 		if err := l.Heal(); err != nil {
 			t.Fatal(err)
@@ -98,7 +98,7 @@ func TestSteppedMinutes(t *testing.T) {
 	l := inproc.Run(t, lab.OneToOne())
 	c, ok := l.ControlClock()
 	if !ok {
-		t.Fatal("no clock")
+		t.Fatal("the lab has no controllable clock, want one")
 	}
 	c.Pause()
 	if err := l.Cut("node-1", "node-2"); err != nil {
@@ -111,12 +111,12 @@ func TestSteppedMinutes(t *testing.T) {
 	}
 	again, err := n.Do(t.Context(), "TIME").StringSlice()
 	if err != nil || before[0] != again[0] || before[1] != again[1] {
-		t.Errorf("on a paused clock it is %v, then %v, %v", before, again, err)
+		t.Errorf("on a paused clock it is %v, then %v, %v; want the same time twice", before, again, err)
 	}
 	c.Step(65 * time.Second)
 	info, err := n.Info(t.Context(), "replication")
 	if err != nil || info["master_link_status"] != "down" {
-		t.Errorf("after 65 s the link is %s, %v", info["master_link_status"], err)
+		t.Errorf("after 65 s the link is %s, %v; want down", info["master_link_status"], err)
 	}
 	if err := l.Heal(); err != nil {
 		t.Fatal(err)
@@ -140,19 +140,19 @@ func TestSimulationRepeats(t *testing.T) {
 		runs = append(runs, b.String())
 	}
 	if runs[0] != runs[1] || len(runs[0]) != 3*41 {
-		t.Errorf("runs differ:\n%s\n%s", runs[0], runs[1])
+		t.Errorf("runs differ:\n%s\n%s\nwant two equal runs of 3 IDs", runs[0], runs[1])
 	}
 }
 
 // A failover with Sentinel's default limits, which begins with half a minute of silence.
-func TestFailoverAtRealLimits(t *testing.T) {
+func TestFailoverWithDefaultTimeouts(t *testing.T) {
 	inproc.Simulate(t, lab.Sentinel(3, 2), func(t *testing.T, l *lab.Lab) {
 		old, client := l.MustNode("node-1").Addr(), l.FailoverClient(lab.MyMaster)
 		if err := client.Set(t.Context(), "k", "before", 0).Err(); err != nil {
 			t.Fatal(err)
 		}
 		if n, err := client.Wait(t.Context(), 2, time.Second).Result(); n != 2 { // or the write may be lost
-			t.Fatal(n, err)
+			t.Fatalf("got %v, %v; want 2", n, err)
 		}
 		if err := l.MustNode("node-1").Kill(); err != nil {
 			t.Fatal(err)
@@ -165,10 +165,10 @@ func TestFailoverAtRealLimits(t *testing.T) {
 			t.Fatal(err)
 		}
 		if took := time.Since(began); took < 29*time.Second || took > 40*time.Second {
-			t.Errorf("%s was promoted after %s", n.ID(), took)
+			t.Errorf("%s was promoted after %s, want took at least 29s and at most 40s", n.ID(), took)
 		}
 		if got, err := client.Get(t.Context(), "k").Result(); got != "before" || err != nil {
-			t.Errorf("the client finds %q, %v", got, err)
+			t.Errorf("the client finds %q, %v; want %q, no error", got, err, "before")
 		}
 	})
 }
@@ -194,7 +194,7 @@ func TestFailoverDuringAPartition(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := wait(); err == nil || !strings.Contains(err.Error(), now.Addr()+" is the new master for sentinel-2, sentinel-3") {
-			t.Errorf("while sentinel-1 hears nothing: %v", err)
+			t.Errorf("while sentinel-1 hears nothing: %v, want an error containing %q", err, now.Addr()+" is the new master for sentinel-2, sentinel-3")
 		}
 		if err := l.Heal(); err != nil {
 			t.Fatal(err)
@@ -204,14 +204,14 @@ func TestFailoverDuringAPartition(t *testing.T) {
 		}
 		for _, n := range l.View(t.Context()).Nodes {
 			if w := n.Sentinel.Master(lab.MyMaster); w != nil && w.Addr != now.Addr() {
-				t.Errorf("%s still gives %s", n.ID, w.Addr)
+				t.Errorf("%s still gives %s, want %s", n.ID, w.Addr, now.Addr())
 			}
 		}
 	})
 }
 
 // A wait for something that cannot happen ends with the reason, even if the test has set no deadline.
-func TestWaitsEnd(t *testing.T) {
+func TestWaitsTimeOut(t *testing.T) {
 	inproc.Simulate(t, lab.Sentinel(3, 1), func(t *testing.T, l *lab.Lab) {
 		for _, id := range []string{"sentinel-1", "sentinel-2"} {
 			if err := l.MustNode(id).Kill(); err != nil {
@@ -227,11 +227,11 @@ func TestWaitsEnd(t *testing.T) {
 			"another":    `no living sentinel tells of a master "another"`,
 		} {
 			if _, err := l.WaitFailover(t.Context(), name, old.Addr()); err == nil || !strings.Contains(err.Error(), why) {
-				t.Errorf("%s: %v", name, err)
+				t.Errorf("%s: %v, want an error containing %q", name, err, why)
 			}
 		}
 		if err := l.WaitReady(t.Context()); err == nil || !strings.Contains(err.Error(), "node-1 is killed") {
-			t.Error(err)
+			t.Errorf("got %v, want an error containing %q", err, "node-1 is killed")
 		}
 	})
 }
@@ -267,6 +267,6 @@ func TestSeed(t *testing.T) {
 		return id
 	}
 	if a, again, other := runID(7), runID(7), runID(8); a != again || a == other {
-		t.Errorf("seed 7: %s and %s, seed 8: %s", a, again, other)
+		t.Errorf("seed 7: %s and %s, seed 8: %s; want the same ID for the same seed only", a, again, other)
 	}
 }

@@ -50,7 +50,7 @@ func TestTopologyTextWithAPassword(t *testing.T) {
 	inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {
 		config := l.Master(t).Client().ConfigGet(t.Context(), "save").Val()
 		if config["save"] != "60 1" {
-			t.Errorf("save is %q", config["save"])
+			t.Errorf("save is %q, want %q", config["save"], "60 1")
 		}
 		if v, err := l.MustNode("node-1").Probe(t.Context(), []string{"ACL", "WHOAMI"}); err != nil {
 			t.Errorf("%v, %v", v, err)
@@ -58,7 +58,7 @@ func TestTopologyTextWithAPassword(t *testing.T) {
 		stranger := redis.NewClient(&redis.Options{Addr: l.Master(t).Addr(), Dialer: l.Dialer(lab.ClientEnd), MaxRetries: -1})
 		defer stranger.Close()
 		if kind := lab.ErrorKind(stranger.Get(t.Context(), "k").Err()); kind != "NOAUTH" {
-			t.Errorf("without the password: %q", kind)
+			t.Errorf("without the password: %q, want %q", kind, "NOAUTH")
 		}
 	})
 }

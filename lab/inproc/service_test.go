@@ -50,6 +50,6 @@ func TestAServiceOutlivesItsMaster(t *testing.T) {
 		return n == 1, err
 	})
 	if err != nil || !slices.Equal(lost, []string{"late"}) {
-		t.Errorf("lost: %q, %v", lost, err)
+		t.Errorf("lost: %q, %v; want [late]", lost, err)
 	}
 }

@@ -33,7 +33,7 @@ func TestDamagedDisks(t *testing.T) {
 		mustDo(t, l, "slow-disk node-1 2s")
 		began := time.Now()
 		if wantWrite(t, n, ""); time.Since(began) != 2*time.Second {
-			t.Errorf("a write took %s", time.Since(began))
+			t.Errorf("a write took %s, want 2s", time.Since(began))
 		}
 		// While an fsync runs, everysec puts off writing the log, as in Redis. The wait lets the fsync end, and keeps later writes
 		// apart from the node's timer, which starts the next one.
@@ -41,18 +41,18 @@ func TestDamagedDisks(t *testing.T) {
 		wantWrite(t, n, "") // as in Redis, the write that finds the disk full is acknowledged
 		wantWrite(t, n, "MISCONF")
 		if err := n.Do(t.Context(), "SAVE").Err(); err == nil {
-			t.Error("SAVE worked")
+			t.Error("SAVE worked, want an error")
 		}
 		mustDo(t, l, "repair node-1", "wait 2s")
 		wantWrite(t, n, "")
 		mustDo(t, l, "kill node-1", "repair node-1")
 		n.Check(t, "k", "3")
 		if err := l.Do(t.Context(), "wipe node-1"); err == nil || !strings.Contains(err.Error(), "kill or stop it first") {
-			t.Errorf("wiping a node that runs: %v", err)
+			t.Errorf("wiping a node that runs: %v, want an error containing %q", err, "kill or stop it first")
 		}
 		mustDo(t, l, "stop node-1", "wipe node-1", "restart node-1")
 		if n.Exists("k") {
-			t.Error("the key has survived")
+			t.Error("the key has survived, want it to be wiped")
 		}
 	})
 }
@@ -65,7 +65,7 @@ func TestFullMemoryLastsUntilTheRepair(t *testing.T) {
 		n.Do(t.Context(), "CONFIG", "REWRITE") // as sentinels do
 		mustDo(t, l, "repair node-1", "restart node-1")
 		if got := n.Client().ConfigGet(t.Context(), "maxmemory").Val()["maxmemory"]; got != "52428800" {
-			t.Errorf("maxmemory is %s", got)
+			t.Errorf("maxmemory is %s, want %q", got, "52428800")
 		}
 	})
 }
@@ -83,7 +83,7 @@ func TestLostReplyAndClockJump(t *testing.T) {
 	})
 }
 
-func TestSettleWaitsForWhatRunsBeside(t *testing.T) {
+func TestSettleWaitsForBackgroundWork(t *testing.T) {
 	inproc.Simulate(t, lab.Sentinel(3, 2), func(t *testing.T, l *lab.Lab) {
 		s, err := lab.ParseScenario("topology sentinel\n5s pause node-3\n6s fill-memory node-2\n7s kill node-1\n8s isolate sentinel-1\n60s end")
 		if err != nil {
@@ -92,7 +92,7 @@ func TestSettleWaitsForWhatRunsBeside(t *testing.T) {
 		l.Meanwhile(func(ctx context.Context) error { return s.Play(ctx, l) })
 		l.Settle(t)
 		if m := l.Master(t); m.ID() != "node-2" || len(l.Faults()) > 0 {
-			t.Errorf("the master is %s, faults: %v", m.ID(), l.Faults())
+			t.Errorf("the master is %s, faults: %v; want ID = %q, len(Faults) = 0", m.ID(), l.Faults(), "node-2")
 		}
 		wantWrite(t, l.Master(t), "")
 	})
@@ -108,7 +108,7 @@ func TestSettleFinishesMoves(t *testing.T) {
 			mustDo(t, l, strings.FieldsFunc(lines, func(r rune) bool { return r == ';' })...)
 			l.Settle(t)
 			if n, err := l.MasterOf(t, "{b}").Client().Exists(t.Context(), "{b}1", "{b}2").Result(); n != 2 {
-				t.Errorf("after %q: %d keys, %v", lines, n, err)
+				t.Errorf("after %q: %d keys, %v; want 2", lines, n, err)
 			}
 		})
 	}

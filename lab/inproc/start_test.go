@@ -47,6 +47,6 @@ func TestNodeDirectiveForSentinels(t *testing.T) {
 		l.Close()
 	}
 	if err == nil || !strings.Contains(err.Error(), ".With(lab.Set(") {
-		t.Errorf("the error is %v", err)
+		t.Errorf("the error is %v, want an error containing %q", err, ".With(lab.Set(")
 	}
 }

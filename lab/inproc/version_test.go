@@ -10,8 +10,8 @@ import (
 	"redislab/node/version"
 )
 
-// speaks checks that the lab and the node itself name the same version.
-func speaks(t *testing.T, n *lab.Node, want version.Version) {
+// checkVersion checks that the lab and the node itself name the same version.
+func checkVersion(t *testing.T, n *lab.Node, want version.Version) {
 	t.Helper()
 	info, err := n.Info(t.Context(), "server")
 	if got := n.Version(); err != nil || got != want || info["redis_version"] != want.RedisRelease() {
@@ -26,7 +26,7 @@ func TestSpeaks(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, n := range l.Nodes() {
-			speaks(t, n, version.Redis72)
+			checkVersion(t, n, version.Redis72)
 		}
 		text, err := os.ReadFile(added.ConfigFile())
 		if err == nil {
@@ -38,14 +38,14 @@ func TestSpeaks(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		speaks(t, added, version.Redis74)
+		checkVersion(t, added, version.Redis74)
 	})
 }
 
 func TestSpeaksFromTheEnvironment(t *testing.T) {
 	t.Setenv(version.Variable, "7.0")
 	inproc.Simulate(t, lab.OneToOne().WithNode("node-2", lab.Speaks("7.4")), func(t *testing.T, l *lab.Lab) {
-		speaks(t, l.MustNode("node-1"), version.Redis70)
-		speaks(t, l.MustNode("node-2"), version.Redis74)
+		checkVersion(t, l.MustNode("node-1"), version.Redis70)
+		checkVersion(t, l.MustNode("node-2"), version.Redis74)
 	})
 }

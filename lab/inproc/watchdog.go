@@ -18,30 +18,30 @@ import (
 // A bubble in which somebody waits for a lock does not end: its time stands still, and with it everything that could release the lock.
 // Nobody inside can report that. So the watchdog runs outside, on wall time, and looks at the goroutines.
 const (
-	dogLooks = 3                // looks in a row that must find no running goroutine
-	dogBusy  = 20 * time.Second // of wall time after which it says who has been running all the time
+	idleChecks       = 3                // looks in a row that must find no running goroutine
+	busyWarningAfter = 20 * time.Second // of wall time after which it says who has been running all the time
 )
 
-// pace is the wall time between two looks of a watchdog. It begins to look when five times as long has gone by, in which not a second passed inside.
-type pace time.Duration
+// checkInterval is the wall time between two looks of a watchdog. It begins to look when five times as long has gone by, in which not a second passed inside.
+type checkInterval time.Duration
 
 const (
-	dogPace    = pace(time.Second)
-	workerPace = pace(20 * time.Millisecond) // some schedules hang in go-redis, and the search must go on soon
+	defaultCheckInterval = checkInterval(time.Second)
+	workerCheckInterval  = checkInterval(20 * time.Millisecond) // some schedules hang in go-redis, and the search must go on soon
 )
 
 // watchdog ends the test binary when a bubble hangs.
 type watchdog struct {
-	test    string
-	pace    pace
-	bubble  atomic.Pointer[string] // the bubble's name in stack traces: "synctest bubble 7"
-	seconds atomic.Int64           // seconds that have passed inside
-	done    chan struct{}
+	test     string
+	interval checkInterval
+	bubble   atomic.Pointer[string] // the bubble's name in stack traces: "synctest bubble 7"
+	seconds  atomic.Int64           // seconds that have passed inside
+	done     chan struct{}
 }
 
-// guard starts a watchdog for a test. Call it, and the function that it returns, outside of the bubble.
-func guard(t *testing.T, pace pace) (w *watchdog, stop func()) {
-	w = &watchdog{test: t.Name(), pace: pace, done: make(chan struct{})}
+// startWatchdog starts a watchdog for a test. Call it, and the function that it returns, outside of the bubble.
+func startWatchdog(t *testing.T, pace checkInterval) (w *watchdog, stop func()) {
+	w = &watchdog{test: t.Name(), interval: pace, done: make(chan struct{})}
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
@@ -75,36 +75,36 @@ func (w *watchdog) watch() {
 		select {
 		case <-w.done:
 			return
-		case <-time.After(time.Duration(w.pace)):
+		case <-time.After(time.Duration(w.interval)):
 		}
 		if now := w.seconds.Load(); now != last {
 			last, since, still = now, time.Now(), 0
 			continue
 		}
-		if time.Since(since) < 5*time.Duration(w.pace) {
+		if time.Since(since) < 5*time.Duration(w.interval) {
 			continue
 		}
-		culprits, alive := w.look()
-		if alive && !told && time.Since(since) > dogBusy && len(culprits) > 0 {
-			told = true // it may be long work, so the test goes on
+		culprits, alive := w.findBlockers()
+		if alive && !told && time.Since(since) > busyWarningAfter && len(culprits) > 0 {
+			told = true // it may be long work, so the test continues
 			fmt.Fprintf(os.Stderr, "%s: simulated time has stood still for %s. It passes only while everybody waits, and this runs:\n%s\n",
-				w.test, dogBusy, strings.Join(culprits, "\n"))
+				w.test, busyWarningAfter, strings.Join(culprits, "\n"))
 		}
-		// A goroutine that waits for the system may only be slow, so such a wait gets the usual patience at any pace.
-		slow := time.Since(since) < 5*time.Duration(dogPace) && slices.ContainsFunc(culprits, func(c string) bool { return !strings.Contains(c, "waits (sync.") })
+		// A goroutine that waits for the system may only be slow, so such a wait gets the usual timeout at any pace.
+		slow := time.Since(since) < 5*time.Duration(defaultCheckInterval) && slices.ContainsFunc(culprits, func(c string) bool { return !strings.Contains(c, "waits (sync.") })
 		if alive || len(culprits) == 0 || slow {
 			still = 0
 			continue
 		}
-		if still++; still == dogLooks {
+		if still++; still == idleChecks {
 			panic(fmt.Sprintf("%s hangs: %s, as not everybody waits in a way that lets it pass.\n\n%s", w.test, explore.StandsStill, strings.Join(culprits, "\n")))
 		}
 	}
 }
 
-// look describes the goroutines that keep the bubble's time from passing, and reports whether any goroutine of the bubble runs. If one does, it
+// findBlockers describes the goroutines that keep the bubble's time from passing, and reports whether any goroutine of the bubble runs. If one does, it
 // describes only those of the program that run, as far as their stacks can be read.
-func (w *watchdog) look() (culprits []string, alive bool) {
+func (w *watchdog) findBlockers() (culprits []string, alive bool) {
 	name := w.bubble.Load()
 	if name == nil {
 		return nil, true
@@ -119,7 +119,7 @@ func (w *watchdog) look() (culprits []string, alive bool) {
 		}
 		if strings.Contains(head, "[running") || strings.Contains(head, "[runnable") {
 			if alive = true; strings.Contains(frames, "testing.tRunner") {
-				running = append(running, place(frames)+"\n  A loop that waits for time to pass must sleep.")
+				running = append(running, userFrames(frames)+"\n  A loop that waits for time to pass must sleep.")
 			}
 			continue
 		}
@@ -131,20 +131,20 @@ func (w *watchdog) look() (culprits []string, alive bool) {
 	return culprits, false
 }
 
-var inBubble = regexp.MustCompile(`synctest bubble \d+`)
+var bubblePattern = regexp.MustCompile(`synctest bubble \d+`)
 
-func bubbleOf(text string) string { return inBubble.FindString(text) }
+func bubbleOf(text string) string { return bubblePattern.FindString(text) }
 
 // describe says what a goroutine waits for, where it does so, and which rule that breaks.
 func describe(head, frames string) string {
 	state := head[strings.IndexByte(head, '[')+1:]
 	state, _, _ = strings.Cut(state, ",")
 	state = strings.TrimSuffix(state, "]:")
-	return fmt.Sprintf("%s waits (%s)\n  %s\n  %s", head[:max(0, strings.IndexByte(head, '[')-1)], state, place(frames), ruleFor(state, frames))
+	return fmt.Sprintf("%s waits (%s)\n  %s\n  %s", head[:max(0, strings.IndexByte(head, '[')-1)], state, userFrames(frames), brokenRule(state, frames))
 }
 
-// ruleFor returns the rule in the package comment that is broken by a goroutine in this state.
-func ruleFor(state, frames string) string {
+// brokenRule returns the rule in the package comment that is broken by a goroutine in this state.
+func brokenRule(state, frames string) string {
 	switch inClient := strings.Index(frames, "/go-redis/"); {
 	case inClient >= 0 && strings.HasPrefix(state, "sync."):
 		return "go-redis holds this lock while it greets the server. Let the client connect (Ping) before its links get slow or lossy."
@@ -156,10 +156,10 @@ func ruleFor(state, frames string) string {
 	return "What is waited for was made outside the bubble: make channels, timers and clients inside it."
 }
 
-// place returns where a goroutine is, without the lines in Go's own packages and in go-redis.
-func place(frames string) string {
+// userFrames returns where a goroutine is, without the lines in Go's own packages and in go-redis.
+func userFrames(frames string) string {
 	lines := strings.Split(strings.TrimSpace(frames), "\n")
-	std := goSource()
+	std := stdlibDir()
 	var own []string
 	for i := 0; i+1 < len(lines); i += 2 {
 		file, _, _ := strings.Cut(strings.TrimSpace(lines[i+1]), " ")
@@ -173,8 +173,8 @@ func place(frames string) string {
 	return strings.Join(own[:min(len(own), 3)], "\n  ")
 }
 
-// goSource returns the folder of Go's own packages, as stack traces show it.
-func goSource() string {
+// stdlibDir returns the folder of Go's own packages, as stack traces show it.
+func stdlibDir() string {
 	pc := reflect.ValueOf(strings.Cut).Pointer()
 	file, _ := runtime.FuncForPC(pc).FileLine(pc)
 	return strings.TrimSuffix(file, "strings/strings.go")

@@ -9,7 +9,7 @@ import (
 )
 
 // A lock that is held outside of the bubble keeps time from passing, until the test releases it.
-func TestWatchdogNamesWhoWaits(t *testing.T) {
+func TestWatchdogNamesBlockedGoroutine(t *testing.T) {
 	dog := &watchdog{test: t.Name()}
 	var mu sync.Mutex
 	mu.Lock()
@@ -17,7 +17,7 @@ func TestWatchdogNamesWhoWaits(t *testing.T) {
 	go func() {
 		defer mu.Unlock()
 		for range 10_000 {
-			if culprits, alive := dog.look(); !alive && len(culprits) > 0 {
+			if culprits, alive := dog.findBlockers(); !alive && len(culprits) > 0 {
 				found <- strings.Join(culprits, "\n")
 				return
 			}
@@ -38,7 +38,7 @@ func TestWatchdogNamesWhoWaits(t *testing.T) {
 		}
 	}
 	if n := dog.seconds.Load(); n < 60 {
-		t.Errorf("%d seconds were counted in a minute", n)
+		t.Errorf("%d seconds were counted in a minute, want at least 60", n)
 	}
 }
 

@@ -20,9 +20,9 @@ import (
 // Work makes this process a worker of an explore.Pool, until the pool is closed. It is for programs that search without go test; tests call [Explore].
 func Work(t *testing.T, s explore.Settings, body func(t *testing.T, l *lab.Lab)) {
 	setenv := func(name, value string) { _ = os.Setenv(name, value) } // the names are valid; t.Setenv would refuse a parallel test
-	repeatable(t, setenv)
-	if dir, err := os.MkdirTemp(memoryFolder, ""); err == nil && files.Remove(dir) == nil {
-		setenv("TMPDIR", memoryFolder)
+	makeDeterministic(t, setenv)
+	if dir, err := os.MkdirTemp(tmpfsDir, ""); err == nil && files.Remove(dir) == nil {
+		setenv("TMPDIR", tmpfsDir)
 	}
 	// Each bubble collects garbage before and after. A collection in between would take time, and change the order of goroutines.
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
@@ -30,7 +30,7 @@ func Work(t *testing.T, s explore.Settings, body func(t *testing.T, l *lab.Lab))
 	defer runtime.KeepAlive(ballast())
 	explore.Serve(func(job explore.Job, progress func(explore.Outcome)) (o explore.Outcome) {
 		passed := t.Run("schedule", func(t *testing.T) {
-			playJob(t, s, job, workerPace, body, func(so explore.Outcome) {
+			playJob(t, s, job, workerCheckInterval, body, func(so explore.Outcome) {
 				o = so
 				progress(so)
 			})
@@ -43,7 +43,7 @@ func Work(t *testing.T, s explore.Settings, body func(t *testing.T, l *lab.Lab))
 }
 
 const (
-	memoryFolder = "/dev/shm" // on Linux its files are in memory, so nodes don't wait for a disk
+	tmpfsDir     = "/dev/shm" // on Linux its files are in memory, so nodes don't wait for a disk
 	workerMemory = 512 << 20  // bytes at which a worker collects garbage within a schedule
 )
 
@@ -58,12 +58,12 @@ func ballast() (pieces [40][]byte) {
 	return pieces
 }
 
-// repeatable takes from the process, for one test, what makes two runs of a schedule differ: a second core, and the seed of math/rand.
-func repeatable(t *testing.T, setenv func(name, value string)) {
+// makeDeterministic takes from the process, for one test, what makes two runs of a schedule differ: a second core, and the seed of math/rand.
+func makeDeterministic(t *testing.T, setenv func(name, value string)) {
 	setenv("GODEBUG", os.Getenv("GODEBUG")+",randseednop=0")
 	cores := runtime.GOMAXPROCS(1)
 	t.Cleanup(func() {
-		forgetTimers()
+		flushTimerPool()
 		runtime.GOMAXPROCS(cores)
 		seedGlobal(time.Now().UnixNano())
 	})
@@ -79,7 +79,7 @@ func seedGlobal(seed int64) {
 const linkLatency = 2 * time.Millisecond
 
 // playJob runs body beside a job in a bubble. It calls progress after each fault, and last with the whole outcome.
-func playJob(t *testing.T, s explore.Settings, job explore.Job, pace pace, body func(*testing.T, *lab.Lab), progress func(explore.Outcome)) {
+func playJob(t *testing.T, s explore.Settings, job explore.Job, pace checkInterval, body func(*testing.T, *lab.Lab), progress func(explore.Outcome)) {
 	t.Helper()
 	seedGlobal(1)
 	bubble(t, pace, func(t *testing.T) {
@@ -92,16 +92,16 @@ func playJob(t *testing.T, s explore.Settings, job explore.Job, pace pace, body 
 		if err := run.Begin(l); err != nil {
 			t.Fatal(err)
 		}
-		go limit(t.Context(), run, job.Calm.Lasts, progress)
+		go enforceTimeLimit(t.Context(), run, job.Calm.Lasts, progress)
 		body(t, l)
 	})
 }
 
-// overtime is how long a program may go on after the last repair, beyond twice the time that it takes without faults. It is more than Settle waits.
-const overtime = 20 * time.Minute
+// gracePeriod is how long a program may go on after the last repair, beyond twice the time that it takes without faults. It is more than Settle waits.
+const gracePeriod = 20 * time.Minute
 
-// limit ends the process if the program doesn't end. Nothing else can stop a goroutine.
-func limit(ctx context.Context, run *explore.Run, usual time.Duration, progress func(explore.Outcome)) {
+// enforceTimeLimit ends the process if the program doesn't end. Nothing else can stop a goroutine.
+func enforceTimeLimit(ctx context.Context, run *explore.Run, usual time.Duration, progress func(explore.Outcome)) {
 	if usual == 0 { // this is the run that finds it out, or a replay
 		usual = time.Hour
 	}
@@ -112,30 +112,30 @@ func limit(ctx context.Context, run *explore.Run, usual time.Duration, progress 
 	}
 	select {
 	case <-ctx.Done():
-	case <-time.After(2*usual + overtime):
+	case <-time.After(2*usual + gracePeriod):
 		progress(run.End())
-		panic(fmt.Sprintf("the test still runs %s after the last repair, in simulated time: it waits for something that doesn't come", 2*usual+overtime))
+		panic(fmt.Sprintf("the test still runs %s after the last repair, in simulated time: it waits for something that doesn't come", 2*usual+gracePeriod))
 	}
 }
 
-// explored changes a node's configuration for a run: the run learns about each command, and no two timers are due at the same instant.
-func (b *Backend) explored(id string, cfg *node.Config) {
+// instrumentNode changes a node's configuration for a run: the run learns about each command, and no two timers are due at the same instant.
+func (b *Backend) instrumentNode(id string, cfg *node.Config) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	cfg.Clock = &apartClock{node: int(b.lives)}
+	cfg.Clock = &staggeredClock{node: int(b.launches)}
 	cfg.Served = func(s node.Served) {
 		b.run.Served(explore.Command{Node: id, Addr: s.Addr, Argv: s.Argv, Key: s.Key, Wrote: s.Wrote, ReplID: s.ReplID, Offset: s.Offset})
 	}
 }
 
-// apartClock is a node's clock in simulated time, see explore.Apart.
-type apartClock struct {
+// staggeredClock is a node's clock in simulated time, see explore.Apart.
+type staggeredClock struct {
 	node   int
 	timers atomic.Int32
 }
 
-func (*apartClock) Now() time.Time { return time.Now() }
+func (*staggeredClock) Now() time.Time { return time.Now() }
 
-func (c *apartClock) AfterFunc(d time.Duration, f func()) node.Timer {
+func (c *staggeredClock) AfterFunc(d time.Duration, f func()) node.Timer {
 	return time.AfterFunc(explore.Apart(max(0, d), explore.NodePlace(c.node, int(c.timers.Add(1)))), f)
 }

@@ -14,65 +14,59 @@ func clientCases() []testCase {
 	return []testCase{
 		{name: "ledger/finds-what-a-kill-lost", body: ledgerLost},
 		{name: "ledger/finds-stale-reads", needs: []lab.Capability{lab.CanFault}, body: ledgerStale},
-		{name: "observer/tells-what-a-client-saw", body: observerTells},
-		{name: "remote-client/is-a-stranger", needs: []lab.Capability{lab.CanHosts}, body: remoteIsAStranger},
+		{name: "observer/tells-what-a-client-saw", body: observerRecords},
+		{name: "remote-client/is-a-stranger", needs: []lab.Capability{lab.CanHosts}, body: remoteClientAddress},
 	}
 }
 
 func ledgerLost(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.Single(), b)
-	n, g, ctx := l.MustNode("node-1"), l.Ledger(), within(t, patience)
+	n, g, ctx := l.MustNode("node-1"), l.Ledger(), withTimeout(t, timeout)
 	for range 3 {
 		_, err := g.Write(ctx, n.Client(), "saved")
 		must(t, err)
 	}
-	must(t, n.Client().WithTimeout(patience).Save(ctx).Err())
+	must(t, n.Client().WithTimeout(timeout).Save(ctx).Err())
 	for range 2 {
 		_, err := g.Push(ctx, n.Client(), "list")
 		must(t, err)
 	}
 	must(t, g.Verify(ctx, n.Client()))
 	if r := g.Report(); r.Acknowledged != 5 || r.Lost != 0 {
-		t.Errorf("before the kill: %+v", r)
+		t.Errorf("before the kill: %+v; want Acknowledged = 5, Lost = 0", r)
 	}
 	must(t, n.Kill())
-	if _, err := g.Write(ctx, n.Client(), "saved"); err == nil {
-		t.Error("a dead node takes a write")
-	}
+	_, err := g.Write(ctx, n.Client(), "saved")
+	wantError(t, err, "")
 	must(t, n.Restart(ctx))
 	must(t, l.WaitReady(ctx))
 	must(t, g.Verify(ctx, n.Client()))
 	if r := g.Report(); r.Written != 6 || r.Acknowledged != 5 || r.Unknown != 1 || r.Lost != 2 || r.Duplicated != 0 {
-		t.Errorf("after the kill: %+v", r)
+		t.Errorf("after the kill: %+v; want Written = 6, Acknowledged = 5, Unknown = 1, Lost = 2, Duplicated = 0", r)
 	}
 }
 
 func ledgerStale(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
-	m, r, g, ctx := l.MustNode("node-1"), l.MustNode("node-2"), l.Ledger(), within(t, patience)
+	m, r, g, ctx := l.MustNode("node-1"), l.MustNode("node-2"), l.Ledger(), withTimeout(t, timeout)
 	_, err := g.Write(ctx, m.Client(), "k")
 	must(t, err)
-	if acked(t, m, 1, patience) != 1 {
-		t.Fatal("the replica does not acknowledge")
-	}
+	wantAcks(t, m, 1, timeout, 1)
 	_, err = g.Read(ctx, r.Client(), "k")
 	must(t, err)
-	if n := g.Report().Stale; n != 0 {
-		t.Errorf("%d stale reads in sync", n)
-	}
+	equal(t, "stale reads while in sync", g.Report().Stale, 0)
 	must(t, l.Cut("node-1", "node-2"))
 	_, err = g.Write(ctx, m.Client(), "k")
 	must(t, err)
 	seen, err := g.Read(ctx, r.Client(), "k")
 	must(t, err)
-	if n := g.Report().Stale; n != 1 || seen != 1 {
-		t.Errorf("%d stale reads over a cut link, of write %d", n, seen)
-	}
+	equal(t, "stale reads over a cut link", g.Report().Stale, 1)
+	equal(t, "the stamp that was read", seen, 1)
 }
 
-func observerTells(t *testing.T, b lab.Backend) {
+func observerRecords(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
-	m, ctx := l.MustNode("node-1"), within(t, patience)
+	m, ctx := l.MustNode("node-1"), withTimeout(t, timeout)
 	o := l.NewObserver()
 	reads := o.Client(l.MustNode("node-2"))
 	_ = reads.Get(ctx, "none").Err() // no error, but no value
@@ -81,33 +75,31 @@ func observerTells(t *testing.T, b lab.Backend) {
 	must(t, writes.Set(ctx, "k", 1, 0).Err())
 	must(t, m.Kill())
 	for range 2 {
-		if writes.Set(ctx, "k", 2, 0).Err() == nil {
-			t.Error("a dead node takes a write")
-		}
+		wantError(t, writes.Set(ctx, "k", 2, 0).Err(), "")
 	}
 	must(t, l.Clock().Sleep(ctx, time.Millisecond)) // simulated time stands still otherwise
 	if len(o.Seen().Outages) != 2 || o.Unwritable() <= 0 {
-		t.Errorf("outages: %+v", o.Seen().Outages)
+		t.Errorf("outages: %+v, want 2 outages with a length", o.Seen().Outages)
 	}
 	must(t, m.Restart(ctx))
 	await(t, "a write", func() (any, bool) { err := writes.Set(ctx, "k", 3, 0).Err(); return err, err == nil })
 	s := o.Seen()
 	if s.Errors["READONLY"] != 1 || s.Errors["refused"]+s.Errors["closed"] < 2 || s.Failed < 3 || s.Commands < 6 || len(s.Dials) < 3 {
-		t.Errorf("seen: %+v", s)
+		t.Errorf("seen: %+v; want 1 READONLY, at least 2 lost connections, 3 failures, 6 commands and 3 dials", s)
 	}
 	last := s.Outages[len(s.Outages)-1]
 	if last.To.IsZero() || last.Failed < 2 || last.First == "" {
-		t.Errorf("outages: %+v", s.Outages)
+		t.Errorf("outages: %+v; want the last one ended, with at least 2 failures and its first error", s.Outages)
 	}
 }
 
-func remoteIsAStranger(t *testing.T, b lab.Backend) {
+func remoteClientAddress(t *testing.T, b lab.Backend) {
 	topology, c := lab.Single(), b.Capabilities()
 	if !c.RealRedis {
 		topology = topology.With(lab.Speaks("7.0"))
 	}
 	l := lab.Run(t, topology, b)
-	n, ctx := l.MustNode("node-1"), within(t, patience)
+	n, ctx := l.MustNode("node-1"), withTimeout(t, timeout)
 	hears := func(want string) {
 		t.Helper()
 		c, err := l.Dialer(lab.RemoteEnd)(ctx, "tcp", n.Addr())

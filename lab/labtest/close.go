@@ -1,7 +1,6 @@
 package labtest
 
 import (
-	"errors"
 	"net"
 	"os"
 	"syscall"
@@ -18,12 +17,9 @@ func closeCases() []testCase {
 	}
 }
 
-// descriptors returns the number of open files of this process; 0 where that cannot be known.
-func descriptors() int {
-	entries, err := os.ReadDir("/proc/self/fd")
-	if err != nil {
-		return 0
-	}
+// openFiles returns the number of open files of this process; 0 where that cannot be known.
+func openFiles() int {
+	entries, _ := os.ReadDir("/proc/self/fd")
 	return len(entries)
 }
 
@@ -31,9 +27,9 @@ func closeLeavesNothing(t *testing.T, b lab.Backend) {
 	if c, err := net.Listen("tcp", "127.0.0.1:0"); err == nil { // the runtime opens what it keeps
 		_ = c.Close()
 	}
-	before := descriptors()
+	before := openFiles()
 	l := lab.Run(t, lab.OneToMany(2), b)
-	set(t, l.MustNode("node-1"), "k", "v")
+	mustSet(t, l.MustNode("node-1"), "k", "v")
 	l.View(t.Context())
 	sub, _ := l.Subscribe()
 	var pids []int
@@ -44,24 +40,23 @@ func closeLeavesNothing(t *testing.T, b lab.Backend) {
 	must(t, l.Close())
 	for range sub { // ends
 	}
-	if after := descriptors(); after > before {
-		t.Errorf("%d files were open before, %d are now", before, after)
+	if after := openFiles(); after > before {
+		t.Errorf("%d files were open before, %d are now; want no more than before", before, after)
 	}
-	if _, err := os.Stat(l.Dir()); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("the folder: %v", err)
-	}
+	_, err := os.Stat(l.Dir())
+	wantErrorIs(t, err, os.ErrNotExist)
 	for i, n := range l.Nodes() {
-		if pids[i] != os.Getpid() && lives(pids[i]) {
-			t.Errorf("process %d of %s lives", pids[i], n.ID())
+		if pids[i] != os.Getpid() && processRuns(pids[i]) {
+			t.Errorf("process %d of %s still runs, want it gone", pids[i], n.ID())
 		}
-		if c, err := b.Dial(within(t, patience), lab.LabEnd, n.Addr()); err == nil {
+		if c, err := b.Dial(withTimeout(t, timeout), lab.LabEnd, n.Addr()); err == nil {
 			_ = c.Close()
 			t.Errorf("%s still accepts on %s", n.ID(), n.Addr())
 		}
 	}
 }
 
-func lives(pid int) bool {
+func processRuns(pid int) bool {
 	p, err := os.FindProcess(pid)
 	return err == nil && p.Signal(syscall.Signal(0)) == nil
 }
@@ -69,14 +64,14 @@ func lives(pid int) bool {
 func closeAnyState(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToMany(3), b)
 	must(t, l.MustNode("node-2").Kill())
-	must(t, l.MustNode("node-3").Stop(within(t, patience)))
+	must(t, l.MustNode("node-3").Stop(withTimeout(t, timeout)))
 	if b.Capabilities().Pause {
 		must(t, l.MustNode("node-4").Pause())
 	}
 	if b.Capabilities().Faults {
 		must(t, l.Isolate("node-1"))
 		must(t, l.Cut("node-1", lab.ClientEnd))
-		_ = l.MustNode("node-1").Do(within(t, blink), "SET", "k", "v").Err() // is under way when the lab closes
+		_ = l.MustNode("node-1").Do(withTimeout(t, shortWait), "SET", "k", "v").Err() // is under way when the lab closes
 	}
 	must(t, l.Close())
 }
@@ -85,22 +80,12 @@ func closeThenErrors(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	n := l.MustNode("node-1")
 	must(t, l.Close())
-	if err := n.Do(within(t, patience), "PING").Err(); err == nil {
-		t.Error("a command on a closed lab: no error")
-	}
-	if err := n.Restart(within(t, patience)); !errors.Is(err, lab.ErrClosed) {
-		t.Errorf("restarting in a closed lab: %v", err)
-	}
-	if _, err := l.AddNode(within(t, patience), lab.NodeSpec{ID: "late"}); !errors.Is(err, lab.ErrClosed) {
-		t.Errorf("adding to a closed lab: %v", err)
-	}
-	if err := l.WaitReady(within(t, patience)); !errors.Is(err, lab.ErrClosed) {
-		t.Errorf("waiting for a closed lab: %v", err)
-	}
-	if _, err := os.Stat(l.Dir()); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("the folder: %v", err)
-	}
-	if v := l.View(t.Context()); len(v.Nodes) != 1 {
-		t.Errorf("view of a closed lab: %+v", v)
-	}
+	wantError(t, n.Do(withTimeout(t, timeout), "PING").Err(), "")
+	wantErrorIs(t, n.Restart(withTimeout(t, timeout)), lab.ErrClosed)
+	_, err := l.AddNode(withTimeout(t, timeout), lab.NodeSpec{ID: "late"})
+	wantErrorIs(t, err, lab.ErrClosed)
+	wantErrorIs(t, l.WaitReady(withTimeout(t, timeout)), lab.ErrClosed)
+	_, err = os.Stat(l.Dir())
+	wantErrorIs(t, err, os.ErrNotExist)
+	equal(t, "nodes in the view of a closed lab", len(l.View(t.Context()).Nodes), 1)
 }

@@ -16,34 +16,34 @@ func clusterCases() []testCase {
 	mode := []lab.Capability{lab.CanCluster}
 	faults := []lab.Capability{lab.CanCluster, lab.CanFault}
 	return []testCase{
-		{name: "cluster/failover-and-return", needs: mode, body: clusterFailover, waits: true},
-		{name: "cluster/created-by-hand", needs: mode, body: clusterByHand, waits: true},
-		{name: "cluster/slots-move-under-load", needs: mode, body: clusterReshard, waits: true},
-		{name: "cluster/half-migrated-slot", needs: mode, body: clusterOpenSlot, waits: true},
-		{name: "cluster/manual-failover", needs: mode, body: clusterManual, waits: true},
-		{name: "cluster/grows-and-shrinks", needs: mode, body: clusterGrows, waits: true},
-		{name: "cluster/why-not", needs: mode, body: clusterWhyNot, waits: true},
-		{name: "cluster/kept-folder", needs: mode, body: clusterKept, waits: true},
-		{name: "cluster/partition-with-a-minority", needs: faults, body: clusterPartition, waits: true},
-		{name: "cluster/cut-class-bus", needs: faults, body: clusterCutBus, waits: true},
-		{name: "cluster/recorded-bus", needs: []lab.Capability{lab.CanCluster, lab.CanRecord}, body: clusterRecorded, waits: true},
+		{name: "cluster/failover-and-return", needs: mode, body: clusterFailover, slow: true},
+		{name: "cluster/created-by-hand", needs: mode, body: clusterCreate, slow: true},
+		{name: "cluster/slots-move-under-load", needs: mode, body: clusterReshard, slow: true},
+		{name: "cluster/half-migrated-slot", needs: mode, body: clusterOpenSlot, slow: true},
+		{name: "cluster/manual-failover", needs: mode, body: clusterManual, slow: true},
+		{name: "cluster/grows-and-shrinks", needs: mode, body: clusterGrows, slow: true},
+		{name: "cluster/why-not", needs: mode, body: clusterWhyNot, slow: true},
+		{name: "cluster/kept-folder", needs: mode, body: clusterInReusedDir, slow: true},
+		{name: "cluster/partition-with-a-minority", needs: faults, body: clusterPartition, slow: true},
+		{name: "cluster/cut-class-bus", needs: faults, body: clusterCutBus, slow: true},
+		{name: "cluster/recorded-bus", needs: []lab.Capability{lab.CanCluster, lab.CanRecord}, body: clusterRecorded, slow: true},
 	}
 }
 
 // quickCluster returns three masters with a replica each. They consider a silent node down after two seconds.
 func quickCluster() lab.Topology { return clusterWith("2000") }
 
-// calmCluster is for tests that allow no error. Its timeout is longer, so that no node is considered down because a busy machine stood
+// stableCluster is for tests that allow no error. Its timeout is longer, so that no node is considered down because a busy machine stood
 // still.
-func calmCluster() lab.Topology { return clusterWith("5000") }
+func stableCluster() lab.Topology { return clusterWith("5000") }
 
 func clusterWith(timeout string) lab.Topology {
-	return lab.Cluster(3, 1, lab.Directive{Name: "cluster-node-timeout", Value: timeout})
+	return lab.Cluster(3, 1, lab.Set("cluster-node-timeout", timeout))
 }
 
 func clusterFailover(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, quickCluster(), b)
-	ctx, g, o := within(t, time.Minute), l.Ledger(), l.NewObserver()
+	ctx, g, o := withTimeout(t, time.Minute), l.Ledger(), l.NewObserver()
 	c := o.ClusterClient()
 	keys := []string{lab.KeyIn(0), lab.KeyIn(8000), lab.KeyIn(16383)} // one of each master
 	for _, k := range keys {
@@ -51,41 +51,35 @@ func clusterFailover(t *testing.T, b lab.Backend) {
 		must(t, err)
 	}
 	old := l.MasterOf(t, keys[0])
-	if old.ID() != "node-1" || l.ReplicaOf(t, keys[0]).ID() != "node-5" {
-		t.Errorf("slot 0 is %s's, and its replica is %s", old.ID(), l.ReplicaOf(t, keys[0]).ID())
-	}
+	equal(t, "the master of slot 0", old.ID(), "node-1")
+	equal(t, "its replica", l.ReplicaOf(t, keys[0]).ID(), "node-5")
 	await(t, "the replica has the write", func() (any, bool) {
 		v := l.View(ctx)
 		return v, v.Nodes[4].Offset == v.Nodes[0].Offset && v.Nodes[0].Offset > 0
 	})
 	must(t, old.Kill())
-	if _, err := g.Write(within(t, time.Second), c, keys[0]); err == nil {
-		t.Error("a write to a killed master was acknowledged")
-	}
+	_, err := g.Write(withTimeout(t, time.Second), c, keys[0])
+	wantError(t, err, "")
 	now, err := l.WaitMasterOf(ctx, keys[0], old)
 	must(t, err)
-	if now.ID() != "node-5" {
-		t.Errorf("the new master is %s", now.ID())
-	}
+	equal(t, "the new master", now.ID(), "node-5")
 	await(t, "the client writes to "+now.ID(), func() (any, bool) {
-		_, err := g.Write(within(t, time.Second), c, keys[0])
+		_, err := g.Write(withTimeout(t, time.Second), c, keys[0])
 		return err, err == nil
 	})
 	must(t, old.Restart(ctx))
 	must(t, l.WaitReady(ctx))
-	if v := l.View(ctx).Nodes[0]; v.Role != lab.Replica || v.MasterID != now.ID() {
-		t.Errorf("the old master is %s of %q", v.Role, v.MasterID)
-	}
-	tellsTheElection(t, l)
+	wantReplicaOf(t, l, old, now)
+	checkElectionEvents(t, l)
 	must(t, g.Verify(ctx, c))
 	if r, seen := g.Report(), o.Seen(); r.Lost != 0 || len(seen.Outages) != 1 || seen.Outages[0].Shard != "node-1" || seen.Refreshes == 0 {
-		t.Errorf("%+v; %+v", r, seen)
+		t.Errorf("got %+v; %+v; want no lost write, one outage of node-1 and a refresh", r, seen)
 	}
 }
 
-// tellsTheElection checks that the events show a single successful election, with its stages. On a busy machine, there may be earlier
+// checkElectionEvents checks that the events show a single successful election, with its stages. On a busy machine, there may be earlier
 // suspicions that came to nothing.
-func tellsTheElection(t *testing.T, l *lab.Lab) {
+func checkElectionEvents(t *testing.T, l *lab.Lab) {
 	t.Helper()
 	var told []lab.Failover
 	await(t, "the events tell the election", func() (any, bool) {
@@ -103,7 +97,7 @@ func tellsTheElection(t *testing.T, l *lab.Lab) {
 		}
 	}
 	if d, ok := told[0].Between(lab.StageFault, lab.StageFail); !ok || d < 1900*time.Millisecond || told[0].Master != "node-1" {
-		t.Errorf("%s was down after %v", told[0].Master, d)
+		t.Errorf("%s was down after %v; want node-1, after at least 1.9s", told[0].Master, d)
 	}
 }
 
@@ -119,44 +113,37 @@ func clusterWhyNot(t *testing.T, b lab.Backend) {
 	must(t, l.MustNode("node-5").Kill())
 	must(t, l.MustNode("node-1").Kill())
 	await(t, "the reason that no replica is left", has("node-1", lab.RuleNoReplica))
-	if err := l.RemoveNode(t.Context(), "node-1"); err == nil || !strings.Contains(err.Error(), "it is killed and still has slots [0-5460]") {
-		t.Errorf("removing a killed master whose slots nobody has taken: %v", err)
-	}
+	wantError(t, l.RemoveNode(t.Context(), "node-1"), "it is killed and still has slots [0-5460]")
 	must(t, l.MustNode("node-2").Kill())
 	await(t, "the reason that a majority of masters is missing", has("node-2", lab.RuleNoMajority))
 	await(t, "a wait for a new master that ends with the reason", func() (any, bool) {
-		_, err := l.WaitMasterOf(within(t, time.Second), lab.KeyIn(0), l.MustNode("node-1"))
+		_, err := l.WaitMasterOf(withTimeout(t, time.Second), lab.KeyIn(0), l.MustNode("node-1"))
 		return err, err != nil && strings.Contains(err.Error(), "is killed (node-3: ")
 	})
 }
 
-func clusterByHand(t *testing.T, b lab.Backend) {
-	l := lab.Run(t, calmCluster().Unassembled(), b)
+func clusterCreate(t *testing.T, b lab.Backend) {
+	l := lab.Run(t, stableCluster().Unassembled(), b)
 	if v := l.View(t.Context()); len(v.Nodes[0].Cluster.Members) != 1 || len(v.SlotMap()) != 1 || v.SlotMap()[0].Node != "" {
-		t.Errorf("before it is created: %+v", v.Nodes[0].Cluster)
+		t.Errorf("before it is created: %+v, want one member and no owner of slots", v.Nodes[0].Cluster)
 	}
-	must(t, l.Do(within(t, time.Minute), "create"))
-	if err := l.Do(t.Context(), "create"); err == nil || !strings.Contains(err.Error(), "is not empty") {
-		t.Errorf("creating it once more: %v", err)
-	}
+	must(t, l.Do(withTimeout(t, time.Minute), "create"))
+	wantError(t, l.Do(t.Context(), "create"), "is not empty")
 	if m := l.View(t.Context()).SlotMap(); len(m) != 3 || m[0].Last != 5460 || m[1].Last != 10922 || m[0].Agree != 6 {
-		t.Errorf("slots: %+v", m)
+		t.Errorf("slots: %+v; want len(m) = 3, m[0].Last = 5460, m[1].Last = 10922, m[0].Agree = 6", m)
 	}
 	for _, n := range []string{"0", "5461", "10923"} {
-		if _, err := l.FindNode(t.Context(), "slot:"+n); err != nil {
-			t.Error(err)
-		}
+		_, err := l.FindNode(t.Context(), "slot:"+n)
+		must(t, err)
 	}
 }
 
-// load writes and reads stamps in 256 slots until it is stopped. The test fails at the first error.
-func load(t *testing.T, l *lab.Lab, o *lab.Observer) (stop func()) {
+// startLoad writes and reads stamps in 256 slots until it is stopped. The test fails at the first error.
+func startLoad(t *testing.T, l *lab.Lab, o *lab.Observer) (stop func()) {
 	ctx, cancel := context.WithCancel(t.Context())
 	var work sync.WaitGroup
 	c, g := o.ClusterClient(), l.Ledger()
-	if err := c.Ping(ctx).Err(); err != nil { // connected once before others share it
-		t.Error(err)
-	}
+	must(t, c.Ping(ctx).Err()) // connect once before others share the client
 	work.Go(func() {
 		for i := 0; ctx.Err() == nil; i++ {
 			key := lab.KeyIn(i * 97 % 256)
@@ -166,7 +153,7 @@ func load(t *testing.T, l *lab.Lab, o *lab.Observer) (stop func()) {
 			}
 			// As in Redis, a node may hear that a master was demoted before it hears of the new one.
 			if err != nil && !strings.Contains(err.Error(), "Hash slot not served") {
-				t.Errorf("under load: %v", err)
+				t.Errorf("under load: %v, want no error", err)
 				return
 			}
 			_ = l.Clock().Sleep(ctx, 3*time.Millisecond) // ends early when the load does
@@ -179,13 +166,13 @@ func load(t *testing.T, l *lab.Lab, o *lab.Observer) (stop func()) {
 }
 
 func clusterReshard(t *testing.T, b lab.Backend) {
-	l := lab.Run(t, calmCluster(), b)
-	ctx, o := within(t, time.Minute), l.NewObserver()
+	l := lab.Run(t, stableCluster(), b)
+	ctx, o := withTimeout(t, time.Minute), l.NewObserver()
 	c := l.ClusterClient()
 	for i := range 100 {
 		must(t, c.Set(ctx, fmt.Sprintf("%s%d", lab.KeyIn(i), i), i, 0).Err())
 	}
-	stop := load(t, l, o)
+	stop := startLoad(t, l, o)
 	defer stop()
 	var steps []lab.Moved
 	step := func(m lab.Moved) {
@@ -195,42 +182,40 @@ func clusterReshard(t *testing.T, b lab.Backend) {
 	moved, err := l.MoveSlots(ctx, lab.Move{To: "node-2", From: "node-1", Count: 100, Progress: step})
 	must(t, err)
 	if moved.Slots != 100 || moved.Keys < 100 || len(steps) < 2 || steps[len(steps)-1] != moved {
-		t.Errorf("moved %+v in %+v", moved, steps)
+		t.Errorf("moved %+v in %+v; want 100 slots and at least 100 keys, in several steps", moved, steps)
 	}
 	ended, cancel := context.WithCancel(ctx)
 	moved, err = l.MoveSlots(ended, lab.Move{To: "node-3", Slots: []lab.Slots{{First: 0, Last: 99}}, Progress: func(lab.Moved) { cancel() }})
 	if err == nil || moved.Slots == 0 || moved.Slots == 100 {
-		t.Errorf("cancelled after %+v: %v", moved, err)
+		t.Errorf("cancelled after %+v: %v, want an error after some of the slots", moved, err)
 	}
 	must(t, l.WaitReady(ctx)) // no slot is open
 	stop()
 	must(t, l.Ledger().Verify(ctx, c))
 	if r := l.Ledger().Report(); r.Lost != 0 || r.Stale != 0 || r.Acknowledged == 0 {
-		t.Errorf("under load: %+v", r)
+		t.Errorf("under load: %+v; want acknowledged writes, none lost or stale", r)
 	}
 	seen, retried := o.Seen(), 0
 	if seen.Redirects == 0 || len(seen.Outages) != 0 {
-		t.Errorf("the client saw %+v", seen)
+		t.Errorf("the client saw %+v, want redirects and no outage", seen)
 	}
 	if !b.Capabilities().Has(lab.CanSim) { // on a busy machine a reply or the news of a slot's owner may come late
 		retried = seen.Errors["timeout"] + seen.Errors["CLUSTERDOWN"]
 	}
 	for _, c := range l.View(ctx).Clients {
 		if c.Failed > retried { // redirections were followed
-			t.Errorf("the picture shows %+v after the errors %v", c, seen.Errors)
+			t.Errorf("the picture shows %+v after the errors %v, want at most %d failures", c, seen.Errors, retried)
 		}
 	}
-	if n := l.MasterOf(t, lab.KeyIn(0)); n.ID() != "node-3" {
-		t.Errorf("slot 0 is %s's", n.ID())
-	}
+	equal(t, "the master of slot 0", l.MasterOf(t, lab.KeyIn(0)).ID(), "node-3")
 }
 
 func clusterOpenSlot(t *testing.T, b lab.Backend) {
-	l := lab.Run(t, calmCluster(), b)
-	ctx, tag := within(t, time.Minute), lab.KeyIn(7)
+	l := lab.Run(t, stableCluster(), b)
+	ctx, tag := withTimeout(t, time.Minute), lab.KeyIn(7)
 	from, to := l.MustNode("node-1"), l.MustNode("node-2")
 	for i := range 4 {
-		set(t, from, fmt.Sprint(tag, i), "v")
+		mustSet(t, from, fmt.Sprint(tag, i), "v")
 	}
 	m, err := l.OpenSlot(ctx, 7, to.ID())
 	must(t, err)
@@ -241,11 +226,9 @@ func clusterOpenSlot(t *testing.T, b lab.Backend) {
 		kinds[lab.ErrorKind(from.Do(ctx, "GET", fmt.Sprint(tag, i)).Err())]++
 	}
 	if moved != 2 || kinds["ASK"] != 2 || kinds[""] != 2 {
-		t.Errorf("%d moved; the source answers %v", moved, kinds)
+		t.Errorf("%d moved; the source answers %v; want 2 moved, 2 ASK and 2 values", moved, kinds)
 	}
-	if err := from.Do(ctx, "MGET", tag+"0", tag+"1", tag+"2", tag+"3").Err(); lab.ErrorKind(err) != "TRYAGAIN" {
-		t.Errorf("MGET of keys on both sides: %v", err)
-	}
+	wantErrorKind(t, from.Do(ctx, "MGET", tag+"0", tag+"1", tag+"2", tag+"3").Err(), "TRYAGAIN")
 	await(t, "the view shows the open slot on both sides", func() (any, bool) {
 		v := l.View(ctx)
 		a, z := v.Nodes[0].Cluster.Open, v.Nodes[1].Cluster.Open
@@ -255,28 +238,21 @@ func clusterOpenSlot(t *testing.T, b lab.Backend) {
 	probesLeaveNoTrace(t, from, tag)
 	must(t, l.Do(ctx, "move-keys 7 1"))
 	left, err := from.Client().ClusterCountKeysInSlot(ctx, 7).Result()
-	if err != nil || left != 1 {
-		t.Errorf("%d keys are left, want 1: %v", left, err)
-	}
-	if err := l.Do(ctx, "close-slot 7 node-3"); err == nil {
-		t.Error("a slot was closed at a node that has no part in it")
-	}
+	must(t, err)
+	equal(t, "keys left at the source", left, 1)
+	wantError(t, l.Do(ctx, "close-slot 7 node-3"), "")
 	must(t, l.Do(ctx, "close-slot 7 node-1"))
-	if err := l.Do(ctx, "move-keys 7 1"); err == nil {
-		t.Error("keys of a slot that is not open were moved")
-	}
+	wantError(t, l.Do(ctx, "move-keys 7 1"), "")
 	must(t, l.WaitReady(ctx))
 	for i := range 4 {
-		if v := get(t, from, fmt.Sprint(tag, i)); v != "v" {
-			t.Errorf("key %d is %s after all came back", i, v)
-		}
+		wantValue(t, from, fmt.Sprint(tag, i), "v")
 	}
 }
 
 // probesLeaveNoTrace checks that the counts that lessons look at include what clients send, but not what Probe sends.
 func probesLeaveNoTrace(t *testing.T, n *lab.Node, tag string) {
 	t.Helper()
-	ctx := within(t, time.Minute)
+	ctx := withTimeout(t, time.Minute)
 	counts := func() [3]int64 {
 		asks, err := n.Errors(ctx, "ASK")
 		must(t, err)
@@ -300,73 +276,63 @@ func probesLeaveNoTrace(t *testing.T, n *lab.Node, tag string) {
 		}
 	}
 	if asks != 2 || replies[4].Int != 7 {
-		t.Errorf("the probe saw %v", replies)
+		t.Errorf("the probe saw %v; want 2 errors, and slot 7", replies)
 	}
-	if after := counts(); after != before {
-		t.Errorf("a probe changed the counts from %v to %v", before, after)
-	}
+	equal(t, "the counts after a probe", counts(), before)
 	must(t, n.Do(ctx, "CLUSTER", "KEYSLOT", tag).Err())
-	if after := counts(); after[2] != before[2]+1 {
-		t.Errorf("a client's command is not counted: %v, then %v", before, after)
-	}
+	equal(t, "calls of CLUSTER KEYSLOT", counts()[2], before[2]+1)
 }
 
 func clusterManual(t *testing.T, b lab.Backend) {
-	l := lab.Run(t, calmCluster(), b)
-	ctx, o, key := within(t, time.Minute), l.NewObserver(), lab.KeyIn(0)
-	stop := load(t, l, o)
+	l := lab.Run(t, stableCluster(), b)
+	ctx, o, key := withTimeout(t, time.Minute), l.NewObserver(), lab.KeyIn(0)
+	stop := startLoad(t, l, o)
 	defer stop()
 	old, replica := l.MasterOf(t, key), l.ReplicaOf(t, key)
 	must(t, replica.Do(ctx, "CLUSTER", "FAILOVER").Err())
 	now, err := l.WaitMasterOf(ctx, key, old)
 	must(t, err)
-	if now != replica {
-		t.Errorf("%s was promoted, not %s", now.ID(), replica.ID())
-	}
+	equal(t, "the new master", now.ID(), replica.ID())
 	must(t, l.WaitReady(ctx))
 	stop()
 	must(t, l.Ledger().Verify(ctx, l.ClusterClient()))
 	if r := l.Ledger().Report(); r.Lost != 0 || r.Acknowledged == 0 {
-		t.Errorf("under load: %+v", r)
+		t.Errorf("under load: %+v; want acknowledged writes, none lost", r)
 	}
 }
 
 func clusterGrows(t *testing.T, b lab.Backend) {
-	l := lab.Run(t, calmCluster(), b)
-	ctx := within(t, time.Minute)
+	l := lab.Run(t, stableCluster(), b)
+	ctx := withTimeout(t, time.Minute)
 	n, err := l.AddNode(ctx, lab.NodeSpec{ID: "node-7", Cluster: true})
 	must(t, err)
 	_, err = l.MoveSlots(ctx, lab.Move{To: "node-7", Slots: []lab.Slots{{First: 50, Last: 50}, {First: 6000, Last: 6000}}})
 	must(t, err)
 	must(t, l.WaitReady(ctx))
 	key := lab.KeyIn(50)
-	set(t, n, key, "v")
+	mustSet(t, n, key, "v")
 	addSlowLoader(t, l, "node-8", n, key)
 	must(t, l.WaitReady(ctx))
-	if got := l.ReplicaOf(t, key).ID(); got != "node-8" {
-		t.Errorf("the replica of node-7 is %s", got)
-	}
+	equal(t, "the replica of node-7", l.ReplicaOf(t, key).ID(), "node-8")
 	must(t, l.RemoveNode(ctx, "node-7"))
 	must(t, l.WaitReady(ctx))
-	if v := get(t, l.MasterOf(t, key), key); v != "v" {
-		t.Errorf("after node-7 has left, the key is %s", v)
-	}
+	wantValue(t, l.MasterOf(t, key), key, "v")
 	if v := l.View(ctx); len(v.Nodes) != 7 || len(v.Nodes[0].Cluster.Members) != 7 {
-		t.Errorf("after node-7 has left: %+v", v)
+		t.Errorf("after node-7 has left: %+v, want 7 nodes that know each other", v)
 	}
 	for _, e := range l.Events() { // three masters could have its two slots
 		if e.Kind == lab.EventMoved && e.Fields["slots"] == "0" {
-			t.Errorf("event of nothing: %s", e.Text)
+			t.Errorf("got the event %q, want none for a move of no slots", e.Text)
 		}
 	}
 }
 
-// addSlowLoader adds a replica that takes a while to load its master's keys, and refuses commands meanwhile.
+// addSlowLoader adds a replica that takes a while to load its master's keys, and refuses commands in the meantime.
 func addSlowLoader(t *testing.T, l *lab.Lab, id string, master *lab.Node, tag string) {
 	t.Helper()
-	ctx := within(t, time.Minute)
+	ctx := withTimeout(t, time.Minute)
 	for i := range 100 {
-		set(t, master, fmt.Sprint(tag, i), "v")
+		mustSet(t, master, fmt.Sprint(tag, i), "v")
 	}
 	n, err := l.AddNode(ctx, lab.NodeSpec{ID: id, Cluster: true, Directives: []lab.Directive{
 		{Name: "key-load-delay", Value: "5000"}, // µs
@@ -381,63 +347,55 @@ func addSlowLoader(t *testing.T, l *lab.Lab, id string, master *lab.Node, tag st
 	must(t, n.Replicate(ctx, master))
 }
 
-// clusterKept starts a cluster again in its old folder, on other ports.
-func clusterKept(t *testing.T, b lab.Backend) {
-	dir, ctx, key := t.TempDir(), within(t, time.Minute), lab.KeyIn(0)
-	l := lab.Run(t, calmCluster(), nopBackend{b}, lab.Dir(dir))
+// clusterInReusedDir starts a cluster again in its old folder, on other ports.
+func clusterInReusedDir(t *testing.T, b lab.Backend) {
+	dir, ctx, key := t.TempDir(), withTimeout(t, time.Minute), lab.KeyIn(0)
+	l := lab.Run(t, stableCluster(), nopBackend{b}, lab.Dir(dir))
 	_, err := l.MoveSlots(ctx, lab.Move{To: "node-2", From: "node-1", Count: 1})
 	must(t, err)
 	must(t, l.WaitReady(ctx))
 	must(t, l.Close())
-	l = lab.Run(t, calmCluster(), b, lab.Dir(dir))
-	if n := l.MasterOf(t, key); n.ID() != "node-2" {
-		t.Errorf("slot 0 is %s's after the lab has begun anew", n.ID())
-	}
+	l = lab.Run(t, stableCluster(), b, lab.Dir(dir))
+	equal(t, "the master of slot 0", l.MasterOf(t, key).ID(), "node-2")
 }
 
 func clusterPartition(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, quickCluster(), b)
-	ctx, key := within(t, time.Minute), lab.KeyIn(0)
+	ctx, key := withTimeout(t, time.Minute), lab.KeyIn(0)
 	old := l.MasterOf(t, key)
 	must(t, l.Partition([]string{"node-1", "node-4"}, []string{"node-2", "node-3", "node-5", "node-6"}))
 	now, err := l.WaitMasterOf(ctx, key, old)
 	must(t, err)
-	if now.ID() != "node-5" {
-		t.Errorf("the majority's master is %s", now.ID())
-	}
+	equal(t, "the new master", now.ID(), "node-5")
 	await(t, "the minority refuses writes", func() (any, bool) {
-		err := old.Do(within(t, patience), "SET", key, "v").Err()
+		err := old.Do(withTimeout(t, timeout), "SET", key, "v").Err()
 		return err, lab.ErrorKind(err) == "CLUSTERDOWN"
 	})
-	set(t, now, key, "v")
+	mustSet(t, now, key, "v")
 	must(t, l.Heal())
 	must(t, l.WaitReady(ctx))
 	if role, err := old.Role(ctx); role != lab.Replica || err != nil {
-		t.Errorf("the minority's master is %s after healing, %v", role, err)
+		t.Errorf("the minority's master is %s after healing, %v; want %v, no error", role, err, lab.Replica)
 	}
 }
 
 // clusterCutBus cuts a master off from the bus only. Its replica still gets its data, and then replaces it.
 func clusterCutBus(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, quickCluster(), b)
-	ctx, key := within(t, time.Minute), lab.KeyIn(0)
+	ctx, key := withTimeout(t, time.Minute), lab.KeyIn(0)
 	old := l.MasterOf(t, key)
 	must(t, l.CutOneWay("node-1", "*", lab.BusLink))
-	if err := old.Do(ctx, "SET", key, "v").Err(); err != nil {
-		t.Errorf("right after the cut: %v", err)
-	}
+	must(t, old.Do(ctx, "SET", key, "v").Err()) // it has not noticed the cut yet
 	now, err := l.WaitMasterOf(ctx, key, old)
 	must(t, err)
-	if v := get(t, now, key); v != "v" {
-		t.Errorf("%s has %s", now.ID(), v)
-	}
+	wantValue(t, now, key, "v")
 	must(t, l.Heal())
 	must(t, l.WaitReady(ctx))
 }
 
 // clusterRecorded checks that the recorder shows what nodes tell each other about a PUBLISH and about a dead node.
 func clusterRecorded(t *testing.T, b lab.Backend) {
-	l := lab.Run(t, lab.Cluster(3, 0, lab.Directive{Name: "cluster-node-timeout", Value: "1000"}), b)
+	l := lab.Run(t, lab.Cluster(3, 0, lab.Set("cluster-node-timeout", "1000")), b)
 	rec, err := l.RecordBus()
 	must(t, err)
 	hears := func(what string) {
@@ -465,7 +423,5 @@ func clusterRecorded(t *testing.T, b lab.Backend) {
 	rec.Stop()
 	before := len(rec.Packets())
 	must(t, l.MustNode("node-1").Do(t.Context(), "PUBLISH", "news", "unheard").Err())
-	if after := rec.Packets()[before:]; len(after) > 0 {
-		t.Errorf("heard after the end: %v", after)
-	}
+	equal(t, "packets recorded after Stop", len(rec.Packets())-before, 0)
 }

@@ -4,5 +4,5 @@
 //		labtest.Run(t, labtest.Subject{New: func(testing.TB) lab.Backend { return inproc.New() }})
 //	}
 //
-// Cases that need a capability that the backend does not have are skipped, with that reason.
+// A case is skipped if the backend lacks a capability that it needs.
 package labtest

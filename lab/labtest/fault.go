@@ -2,6 +2,7 @@ package labtest
 
 import (
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 
@@ -25,134 +26,94 @@ func faultCases() []testCase {
 	}
 }
 
-// blink is how long a test waits for something that must not happen. It only decides how well a broken backend is caught, not whether a
+// shortWait is how long a test waits for something that must not happen. It only decides how well a broken backend is caught, not whether a
 // good one passes.
-const blink = 150 * time.Millisecond
+const shortWait = 150 * time.Millisecond
 
 func cutAndHeal(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToMany(2), b)
 	m, r := l.MustNode("node-1"), l.MustNode("node-2")
 	must(t, l.Cut("node-1", "node-2"))
-	if rules := l.Faults(); len(rules) != 1 || rules[0].String() != "cut node-1 node-2" {
-		t.Errorf("faults: %v", rules)
-	}
-	if n := acked(t, m, 1, patience); n != 1 {
-		t.Errorf("%d replicas acknowledge; the other is not cut", n)
-	}
-	set(t, m, "k", "v")
-	if n := acked(t, m, 2, blink); n != 1 {
-		t.Errorf("%d replicas acknowledge over a cut link", n)
-	}
-	if v := get(t, r, "k"); v != "(redis: nil)" { // and it answers its clients
-		t.Errorf("over a cut link came %s", v)
-	}
+	equal(t, "the faults", fmt.Sprint(l.Faults()), "[cut node-1 node-2]")
+	wantAcks(t, m, 1, timeout, 1)
+	mustSet(t, m, "k", "v")
+	wantAcks(t, m, 2, shortWait, 1)
+	wantValue(t, r, "k", "(redis: nil)") // and it answers its clients
 	marked := false
 	for _, k := range l.View(t.Context()).Links {
 		marked = marked || k.From == "node-2" && len(k.Faults) == 1
 	}
-	if !marked {
-		t.Error("the view does not show the cut")
-	}
+	equal(t, "the view shows the cut", marked, true)
 	must(t, l.Heal())
-	if n := acked(t, m, 2, patience); n != 2 {
-		t.Errorf("%d replicas acknowledge after healing", n)
-	}
-	if v := get(t, r, "k"); v != "v" {
-		t.Errorf("after healing the replica has %s", v)
-	}
+	wantAcks(t, m, 2, timeout, 2)
+	wantValue(t, r, "k", "v")
 }
 
 func cutClient(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	m := l.MustNode("node-1")
 	east := l.NewObserver("client-east").Client(m)
-	must(t, east.Ping(within(t, patience)).Err())
+	must(t, east.Ping(withTimeout(t, timeout)).Err())
 	must(t, l.Cut("client-east", "node-1"))
-	if err := east.Ping(within(t, blink)).Err(); err == nil || lab.ErrorKind(err) != "timeout" {
-		t.Errorf("PING over a cut link: %v", err)
-	}
-	set(t, m, "k", "v") // another client
+	wantErrorKind(t, east.Ping(withTimeout(t, shortWait)).Err(), "timeout")
+	mustSet(t, m, "k", "v") // another client
 	must(t, l.Cut(lab.ClientEnd, "node-1"))
-	if err := m.Do(within(t, blink), "PING").Err(); err == nil || lab.ErrorKind(err) != "timeout" {
-		t.Errorf("PING over a cut link: %v", err)
-	}
+	wantErrorKind(t, m.Do(withTimeout(t, shortWait), "PING").Err(), "timeout")
 	await(t, "the lab to see it all the same", func() (any, bool) {
 		v := l.View(t.Context())
 		return v, !v.Nodes[0].Silent && v.Nodes[0].Keys == 1 && v.Nodes[1].Keys == 1
 	})
 	must(t, l.Heal())
-	must(t, east.Ping(within(t, patience)).Err())
-	must(t, m.Do(within(t, patience), "PING").Err())
+	must(t, east.Ping(withTimeout(t, timeout)).Err())
+	must(t, m.Do(withTimeout(t, timeout), "PING").Err())
 }
 
 func isolate(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToMany(2), b)
 	m := l.MustNode("node-1")
 	must(t, l.Isolate("node-1"))
-	set(t, m, "k", "v") // clients still reach it
-	if n := acked(t, m, 1, blink); n != 0 {
-		t.Errorf("%d replicas acknowledge to an isolated master", n)
-	}
+	mustSet(t, m, "k", "v") // clients still reach it
+	wantAcks(t, m, 1, shortWait, 0)
 	for _, n := range l.Nodes()[1:] {
-		if v := get(t, n, "k"); v != "(redis: nil)" {
-			t.Errorf("%s has %s", n.ID(), v)
-		}
+		wantValue(t, n, "k", "(redis: nil)")
 	}
 	must(t, l.Heal())
-	if n := acked(t, m, 2, patience); n != 2 {
-		t.Errorf("%d replicas acknowledge after healing", n)
-	}
+	wantAcks(t, m, 2, timeout, 2)
 }
 
 func partition(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToMany(3), b)
 	m := l.MustNode("node-1")
 	must(t, l.Partition([]string{"node-1", "node-2"}, []string{"node-3", "node-4"}))
-	if n := len(l.Faults()); n != 4 {
-		t.Errorf("%d rules: %v", n, l.Faults())
-	}
-	if n := acked(t, m, 1, patience); n != 1 {
-		t.Errorf("%d replicas acknowledge on the master's side", n)
-	}
-	if n := acked(t, m, 3, blink); n != 1 {
-		t.Errorf("%d replicas acknowledge", n)
-	}
+	equal(t, "the number of faults", len(l.Faults()), 4)
+	wantAcks(t, m, 1, timeout, 1)
+	wantAcks(t, m, 3, shortWait, 1)
 	must(t, l.HealLink("node-3", "node-1"))
-	if n := acked(t, m, 2, patience); n != 2 {
-		t.Errorf("%d replicas acknowledge after healing one link", n)
-	}
+	wantAcks(t, m, 2, timeout, 2)
 	must(t, l.Do(t.Context(), "heal"))
-	if n := acked(t, m, 3, patience); n != 3 {
-		t.Errorf("%d replicas acknowledge after healing", n)
-	}
+	wantAcks(t, m, 3, timeout, 3)
 }
 
 func faultOutlivesRestart(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	m, r := l.MustNode("node-1"), l.MustNode("node-2")
 	must(t, l.Do(t.Context(), "cut node-1 node-2 replication"))
-	must(t, r.Restart(within(t, patience)))
-	if n := acked(t, m, 1, blink); n != 0 {
-		t.Errorf("%d replicas acknowledge", n)
-	}
-	info, err := r.Info(within(t, patience), "replication")
+	must(t, r.Restart(withTimeout(t, timeout)))
+	wantAcks(t, m, 1, shortWait, 0)
+	info, err := r.Info(withTimeout(t, timeout), "replication")
 	must(t, err)
-	if info["master_link_status"] != "down" {
-		t.Errorf("the link is %s", info["master_link_status"])
-	}
+	equal(t, "master_link_status", info["master_link_status"], "down")
 	must(t, l.Heal())
-	must(t, l.WaitReady(within(t, 2*patience)))
+	must(t, l.WaitReady(withTimeout(t, 2*timeout)))
 }
 
 func cutBeforeConnect(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	must(t, l.Cut("*", "node-1"))
-	r, err := l.AddNode(within(t, patience), lab.NodeSpec{ID: "late", Follows: "node-1"})
+	r, err := l.AddNode(withTimeout(t, timeout), lab.NodeSpec{ID: "late", Follows: "node-1"})
 	must(t, err)
-	set(t, l.MustNode("node-1"), "k", "v")
-	if v := get(t, r, "k"); v != "(redis: nil)" {
-		t.Errorf("over a cut link came %s", v)
-	}
+	mustSet(t, l.MustNode("node-1"), "k", "v")
+	wantValue(t, r, "k", "(redis: nil)")
 	must(t, l.Heal())
 	await(t, "the replica to sync", func() (any, bool) { v := get(t, r, "k"); return v, v == "v" })
 }
@@ -160,38 +121,28 @@ func cutBeforeConnect(t *testing.T, b lab.Backend) {
 func oneWay(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	m, r := l.MustNode("node-1"), l.MustNode("node-2")
-	acked(t, m, 1, patience)                 // a diskless sync streams only after the first acknowledgement
+	wantAcks(t, m, 1, timeout, 1)            // a diskless sync streams only after the first acknowledgement
 	must(t, l.CutOneWay("node-2", "node-1")) // acknowledgements get lost, data does not
-	set(t, m, "k", "v")
+	mustSet(t, m, "k", "v")
 	await(t, "the write to reach the replica", func() (any, bool) { v := get(t, r, "k"); return v, v == "v" })
-	if n := acked(t, m, 1, blink); n != 0 {
-		t.Errorf("%d replicas acknowledge over a link that is cut that way", n)
-	}
+	wantAcks(t, m, 1, shortWait, 0)
 	must(t, l.Heal())
 	must(t, l.CutOneWay("node-1", "node-2"))
-	set(t, m, "k", "w")
-	if n := acked(t, m, 1, blink); n != 0 {
-		t.Errorf("%d replicas acknowledge what they cannot have got", n)
-	}
-	if v := get(t, r, "k"); v != "v" {
-		t.Errorf("over the cut way came %s", v)
-	}
+	mustSet(t, m, "k", "w")
+	wantAcks(t, m, 1, shortWait, 0)
+	wantValue(t, r, "k", "v")
 	must(t, l.Heal())
-	if n := acked(t, m, 1, patience); n != 1 {
-		t.Errorf("%d replicas acknowledge after healing", n)
-	}
+	wantAcks(t, m, 1, timeout, 1)
 }
 
 func delay(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	m := l.MustNode("node-1")
-	must(t, l.Delay("node-1", "node-2", blink))
+	must(t, l.Delay("node-1", "node-2", shortWait))
 	began := time.Now()
-	if n := acked(t, m, 1, patience); n != 1 {
-		t.Errorf("%d replicas acknowledge", n)
-	}
-	if took := time.Since(began); took < 2*blink { // there and back
-		t.Errorf("acknowledged after %s, with a delay of %s each way", took, blink)
+	wantAcks(t, m, 1, timeout, 1)
+	if took := time.Since(began); took < 2*shortWait { // there and back
+		t.Errorf("acknowledged after %s, with a delay of %s each way; want at least %v", took, shortWait, 2*shortWait)
 	}
 	must(t, l.Heal())
 }
@@ -200,13 +151,9 @@ func drop(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	m := l.MustNode("node-1")
 	must(t, l.Drop("node-1", "node-2", 1))
-	if n := acked(t, m, 1, blink); n != 0 {
-		t.Errorf("%d replicas acknowledge though every packet is lost", n)
-	}
+	wantAcks(t, m, 1, shortWait, 0)
 	must(t, l.Drop("node-1", "node-2", 0.1)) // replaces the first
-	if n := acked(t, m, 1, patience); n != 1 {
-		t.Errorf("%d replicas acknowledge though TCP repairs losses", n)
-	}
+	wantAcks(t, m, 1, timeout, 1)
 }
 
 func badFaults(t *testing.T, b lab.Backend) {
@@ -223,13 +170,9 @@ func badFaults(t *testing.T, b lab.Backend) {
 		l.Partition([]string{"node-1"}, []string{"nobody"}),
 		l.Do(t.Context(), "break everything"),
 	} {
-		if err == nil {
-			t.Error("no error")
-		}
+		wantError(t, err, "")
 	}
-	if rules := l.Faults(); len(rules) != 0 {
-		t.Errorf("faults: %v", rules)
-	}
+	equal(t, "the faults", fmt.Sprint(l.Faults()), "[]")
 }
 
 func unsupported(t *testing.T, b lab.Backend) {
@@ -246,13 +189,12 @@ func unsupported(t *testing.T, b lab.Backend) {
 		{has.Pause, l.MustNode("node-1").Pause()},
 	} {
 		if c.has != (c.err == nil) || c.err != nil && !errors.Is(c.err, lab.ErrUnsupported) {
-			t.Errorf("capability %t, error %v", c.has, c.err)
+			t.Errorf("capability %t, error %v; want ErrUnsupported exactly if the capability is missing", c.has, c.err)
 		}
 	}
 	if has.Pause {
 		must(t, l.MustNode("node-1").Resume())
 	}
-	if _, ok := l.ControlClock(); ok != has.ClockControl {
-		t.Errorf("capability %t, but the clock can be controlled: %t", has.ClockControl, ok)
-	}
+	_, ok := l.ControlClock()
+	equal(t, "the clock can be controlled", ok, has.ClockControl)
 }

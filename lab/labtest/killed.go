@@ -30,7 +30,7 @@ const victimScript = "REDISLAB_LABTEST_VICTIM"
 // nothing else.
 func Killed(t *testing.T, newBackend func(t testing.TB) lab.Backend) {
 	if script := os.Getenv(victimScript); script != "" {
-		beVictim(t, newBackend(t), script)
+		runVictim(t, newBackend(t), script)
 		return
 	}
 	if runtime.GOOS != "linux" {
@@ -46,40 +46,40 @@ func Killed(t *testing.T, newBackend func(t testing.TB) lab.Backend) {
 		after := time.Duration(chance.Float64() * 1.1 * float64(whole))
 		if i == 0 {
 			whole = killVictim(t, nil)
-			if files, processes := left(t, tmp); len(files) == 0 || len(processes) == 0 {
-				t.Errorf("the killed lab has left %q and %q: this test shows nothing", files, processes)
+			if files, processes := leftovers(t, tmp); len(files) == 0 || len(processes) == 0 {
+				t.Errorf("the killed lab left %q and %q, want both files and processes, or this test proves nothing", files, processes)
 			}
 		} else {
 			killVictim(t, time.After(after))
 		}
-		l, err := lab.Start(within(t, patience), lab.Single(), newBackend(t))
+		l, err := lab.Start(withTimeout(t, timeout), lab.Single(), newBackend(t))
 		must(t, err)
 		must(t, l.Close())
-		if files, processes := left(t, tmp); len(files)+len(processes) > 0 {
-			t.Errorf("killed after %v of %v; the next start has left %q and %q", after, whole, files, processes)
+		if files, processes := leftovers(t, tmp); len(files)+len(processes) > 0 {
+			t.Errorf("killed after %v of %v; the next start has left %q and %q, want nothing left", after, whole, files, processes)
 		}
 	}
 }
 
-// beVictim starts a lab with a child process that saves and a script that runs, if the backend has these, and waits to be killed.
-func beVictim(t *testing.T, b lab.Backend, script string) {
-	slowly := lab.Directive{Name: "rdb-key-save-delay", Value: "10000000"} // microseconds
-	topology := lab.Sentinel(1, 1, lab.Directive{Name: "notification-script", Value: script}).WithNode("node-1", slowly)
+// runVictim starts a lab with a child process that saves and a script that runs, if the backend has these, and waits to be killed.
+func runVictim(t *testing.T, b lab.Backend, script string) {
+	slowly := lab.Set("rdb-key-save-delay", "10000000") // microseconds
+	topology := lab.Sentinel(1, 1, lab.Set("notification-script", script)).WithNode("node-1", slowly)
 	l, err := lab.Start(t.Context(), topology, b)
 	must(t, err)
-	set(t, l.MustNode("node-1"), "k", "v")
+	mustSet(t, l.MustNode("node-1"), "k", "v")
 	must(t, l.MustNode("node-1").Do(t.Context(), "BGSAVE").Err())
 	await(t, "the script", func() (any, bool) {
-		_, processes := left(t, os.TempDir())
+		_, processes := leftovers(t, os.TempDir())
 		return processes, strings.Contains(strings.Join(processes, "\n"), filepath.Base(script))
 	})
-	fmt.Println(allRuns)
+	fmt.Println(victimReady)
 	<-time.After(time.Minute)
 	t.Error("nobody has killed this test")
 }
 
-// allRuns is the line that a victim prints when everything runs.
-const allRuns = "all runs"
+// victimReady is the line that a victim prints when everything runs.
+const victimReady = "all runs"
 
 // killVictim starts a victim and kills it at the given moment, or when everything runs. It returns how long the victim lived.
 func killVictim(t *testing.T, moment <-chan time.Time) time.Duration {
@@ -92,7 +92,7 @@ func killVictim(t *testing.T, moment <-chan time.Time) time.Duration {
 	said := make(chan string, 1)
 	go func() {
 		var text strings.Builder
-		for lines := bufio.NewScanner(out); lines.Scan() && lines.Text() != allRuns; {
+		for lines := bufio.NewScanner(out); lines.Scan() && lines.Text() != victimReady; {
 			fmt.Fprintln(&text, lines.Text())
 		}
 		said <- text.String()
@@ -101,7 +101,7 @@ func killVictim(t *testing.T, moment <-chan time.Time) time.Duration {
 	case <-moment:
 	case text := <-said:
 		if text != "" {
-			t.Errorf("the test binary said:\n%s", text)
+			t.Errorf("the test binary said:\n%s\nwant no output", text)
 		}
 	}
 	lived := time.Since(began)
@@ -110,8 +110,8 @@ func killVictim(t *testing.T, moment <-chan time.Time) time.Duration {
 	return lived
 }
 
-// left returns the files in a folder, and the processes whose working directory is below it.
-func left(t *testing.T, dir string) (files, processes []string) {
+// leftovers returns the files in a folder, and the processes whose working directory is below it.
+func leftovers(t *testing.T, dir string) (files, processes []string) {
 	t.Helper()
 	entries, err := os.ReadDir(dir)
 	must(t, err)

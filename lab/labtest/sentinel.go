@@ -12,60 +12,52 @@ import (
 func sentinelCases() []testCase {
 	faults := []lab.Capability{lab.CanFault}
 	return []testCase{
-		{name: "sentinel/failover-and-return", body: failoverAndReturn, waits: true},
-		{name: "why-not", body: whyNot, waits: true},
-		{name: "sentinel/cut-class-sentinel", needs: faults, body: cutSentinelLinks, waits: true},
-		{name: "sentinel/two-masters", body: twoMasters, waits: true},
-		{name: "sentinel/state-survives-a-restart", body: sentinelRestart, waits: true},
-		{name: "sentinel/started-by-name", body: startedByName, waits: true},
-		{name: "sentinel/watches-a-server-that-is-no-node", body: watchesAStranger, waits: true},
+		{name: "sentinel/failover-and-return", body: failoverAndReturn, slow: true},
+		{name: "why-not", body: whyNoFailover, slow: true},
+		{name: "sentinel/cut-class-sentinel", needs: faults, body: cutSentinelLinks, slow: true},
+		{name: "sentinel/two-masters", body: twoMasters, slow: true},
+		{name: "sentinel/state-survives-a-restart", body: sentinelRestart, slow: true},
+		{name: "sentinel/started-by-name", body: startedByName, slow: true},
+		{name: "sentinel/watches-a-server-that-is-no-node", body: watchesForeignServer, slow: true},
 	}
 }
 
-// quick returns settings with which sentinels decide after two seconds. With a limit as short as the period of PING, they might consider
+// quickSettings returns settings with which sentinels decide after two seconds. With a limit as short as the period of PING, they might consider
 // a new master down before they have ever reached it, in Redis too.
-func quick() []lab.Directive {
+func quickSettings() []lab.Directive {
 	return []lab.Directive{{Name: "down-after-milliseconds", Value: "2000"}, {Name: "failover-timeout", Value: "10000"}}
 }
 
 func failoverAndReturn(t *testing.T, b lab.Backend) {
-	l := lab.Run(t, lab.Sentinel(3, 2, quick()...), b)
-	ctx := within(t, time.Minute)
+	l := lab.Run(t, lab.Sentinel(3, 2, quickSettings()...), b)
+	ctx := withTimeout(t, time.Minute)
 	old := l.MustNode("node-1")
 	o := l.NewObserver()
 	c := o.FailoverClient(lab.MyMaster)
 	must(t, c.Set(ctx, "k", "before", 0).Err())
 	must(t, old.Kill())
-	if err := c.Set(ctx, "k", "lost", 0).Err(); err == nil {
-		t.Error("a write to a killed master was acknowledged")
-	}
+	wantError(t, c.Set(ctx, "k", "lost", 0).Err(), "")
 	now, err := l.WaitFailover(ctx, lab.MyMaster, old.Addr())
 	must(t, err)
 	if now == nil || now == old {
-		t.Fatalf("the new master is %v", now)
+		t.Fatalf("the new master is %v, want another node", now)
 	}
 	await(t, "the client writes to "+now.ID(), func() (any, bool) {
-		err := c.Set(within(t, time.Second), "k", "after", 0).Err()
+		err := c.Set(withTimeout(t, time.Second), "k", "after", 0).Err()
 		return err, err == nil
 	})
-	if v := get(t, now, "k"); v != "after" {
-		t.Errorf("the new master has %q", v)
-	}
+	wantValue(t, now, "k", "after")
 	if seen := o.Seen(); len(seen.Outages) == 0 || o.Unwritable() <= 0 {
-		t.Errorf("the client saw no outage: %+v", seen)
+		t.Errorf("the client saw no outage: %+v, want one", seen)
 	}
 	must(t, old.Restart(ctx))
 	must(t, l.WaitReady(ctx))
-	for _, n := range l.View(ctx).Nodes {
-		if want := lab.Replica; n.ID == "node-1" && (n.Role != want || n.MasterID != now.ID()) {
-			t.Errorf("the old master is %s of %q", n.Role, n.MasterID)
-		}
-	}
-	tellsTheStory(t, l)
+	wantReplicaOf(t, l, old, now)
+	checkFailoverEvents(t, l)
 }
 
-// tellsTheStory checks that the events show the stages of the failover, in causal order.
-func tellsTheStory(t *testing.T, l *lab.Lab) {
+// checkFailoverEvents checks that the events show the stages of the failover, in causal order.
+func checkFailoverEvents(t *testing.T, l *lab.Lab) {
 	t.Helper()
 	var told []lab.Failover
 	await(t, "the events tell the failover", func() (any, bool) {
@@ -81,12 +73,12 @@ func tellsTheStory(t *testing.T, l *lab.Lab) {
 		lab.StageSelected, lab.StagePromoted, lab.StageSwitch} {
 		s, ok := told[0].First(name)
 		if !ok || s.After < last-100*time.Millisecond { // processes' logs are read now and then
-			t.Errorf("stage %s: %+v, %v, after %v", name, s, ok, last)
+			t.Errorf("stage %s: %+v, %v, after %v; want it after the previous stage", name, s, ok, last)
 		}
 		last = s.After
 	}
 	if d, ok := told[0].Between(lab.StageFault, lab.StageSDown); !ok || d < 900*time.Millisecond {
-		t.Errorf("s_down after %v", d)
+		t.Errorf("s_down after %v, want at least 900ms", d)
 	}
 }
 
@@ -99,17 +91,12 @@ func awaitDecision(t *testing.T, l *lab.Lab, what string, ok func() (seen any, h
 	}, ok)
 }
 
-func whyNot(t *testing.T, b lab.Backend) {
-	l := lab.Run(t, lab.Sentinel(3, 1, quick()...), b)
+func whyNoFailover(t *testing.T, b lab.Backend) {
+	l := lab.Run(t, lab.Sentinel(3, 1, quickSettings()...), b)
 	has := func(rule string) func() (any, bool) {
 		return func() (any, bool) {
 			why := l.WhyNoFailover(lab.MyMaster)
-			for _, r := range why["sentinel-1"] {
-				if r.Rule == rule {
-					return why, true
-				}
-			}
-			return why, false
+			return why, slices.ContainsFunc(why["sentinel-1"], func(r lab.Reason) bool { return r.Rule == rule })
 		}
 	}
 	awaitDecision(t, l, "the reason that nothing is down", has(lab.RuleNotDown))
@@ -120,25 +107,21 @@ func whyNot(t *testing.T, b lab.Backend) {
 	awaitDecision(t, l, "the reason that nobody agrees", has(lab.RuleNotAgreed))
 	must(t, l.MustNode("node-2").Kill())
 	awaitDecision(t, l, "the reason that no replica is left", has(lab.RuleNoReplica))
-	if v := l.View(t.Context()); v.Nodes[2].Sentinel.Master(lab.MyMaster).ODown {
-		t.Error("one of three cannot hold it for o_down")
-	}
+	equal(t, "o_down with one of three sentinels", l.View(t.Context()).Nodes[2].Sentinel.Master(lab.MyMaster).ODown, false)
 }
 
 // cutSentinelLinks cuts the links between the sentinels and the master. The master's replicas and clients still reach it.
 func cutSentinelLinks(t *testing.T, b lab.Backend) {
-	l := lab.Run(t, lab.Sentinel(3, 1, quick()...), b)
+	l := lab.Run(t, lab.Sentinel(3, 1, quickSettings()...), b)
 	m := l.MustNode("node-1")
 	must(t, l.Isolate("node-1", lab.SentinelLink))
-	now, err := l.WaitFailover(within(t, time.Minute), lab.MyMaster, m.Addr())
+	now, err := l.WaitFailover(withTimeout(t, time.Minute), lab.MyMaster, m.Addr())
 	must(t, err)
-	if now.ID() != "node-2" {
-		t.Errorf("the new master is %s", now.ID())
-	}
-	set(t, m, "k", "v") // it does not know of its end: two masters
+	equal(t, "the new master", now.ID(), "node-2")
+	mustSet(t, m, "k", "v") // it does not know of its end: two masters
 	must(t, l.Heal())
 	awaitDecision(t, l, "the old master follows the new one", func() (any, bool) {
-		role, err := m.Role(within(t, patience))
+		role, err := m.Role(withTimeout(t, timeout))
 		return err, role == lab.Replica
 	})
 }
@@ -146,53 +129,49 @@ func cutSentinelLinks(t *testing.T, b lab.Backend) {
 func twoMasters(t *testing.T, b lab.Backend) {
 	topology := lab.Topology{Name: "two", Nodes: []lab.NodeSpec{
 		{ID: "a"}, {ID: "a-replica", Follows: "a"}, {ID: "b"}, {ID: "b-replica", Follows: "b"},
-	}}.WithSentinels(3, lab.Watch{Name: "a", Master: "a", Quorum: 2, Settings: quick()},
-		lab.Watch{Name: "b", Master: "b", Quorum: 2, Settings: quick()})
+	}}.WithSentinels(3, lab.Watch{Name: "a", Master: "a", Quorum: 2, Settings: quickSettings()},
+		lab.Watch{Name: "b", Master: "b", Quorum: 2, Settings: quickSettings()})
 	l := lab.Run(t, topology, b)
-	ctx := within(t, time.Minute)
+	ctx := withTimeout(t, time.Minute)
 	must(t, l.MustNode("a").Kill())
 	now, err := l.WaitFailover(ctx, "a", l.MustNode("a").Addr())
 	must(t, err)
-	if now.ID() != "a-replica" {
-		t.Errorf("the new master is %s", now.ID())
-	}
-	if addr, err := l.MasterAddr(ctx, "b"); err != nil || addr != l.MustNode("b").Addr() {
-		t.Errorf("the master of b is %s, %v", addr, err)
-	}
+	equal(t, "the new master", now.ID(), "a-replica")
+	addr, err := l.MasterAddr(ctx, "b")
+	must(t, err)
+	equal(t, "the address of b", addr, l.MustNode("b").Addr())
 }
 
 func sentinelRestart(t *testing.T, b lab.Backend) {
-	l := lab.Run(t, lab.Sentinel(2, 1, quick()...), b)
+	l := lab.Run(t, lab.Sentinel(2, 1, quickSettings()...), b)
 	s := l.MustNode("sentinel-1")
 	id := func() string {
-		v, err := s.Do(within(t, patience), "SENTINEL", "MYID").Text()
+		v, err := s.Do(withTimeout(t, timeout), "SENTINEL", "MYID").Text()
 		must(t, err)
 		return v
 	}
 	before := id()
 	must(t, s.Kill())
-	must(t, s.Restart(within(t, patience)))
-	must(t, l.WaitReady(within(t, time.Minute)))
-	if after := id(); after != before {
-		t.Errorf("the ID was %s and is %s", before, after)
-	}
+	must(t, s.Restart(withTimeout(t, timeout)))
+	must(t, l.WaitReady(withTimeout(t, time.Minute)))
+	equal(t, "the ID after a restart", id(), before)
 }
 
 // startedByName checks that both ways to start a sentinel work.
 func startedByName(t *testing.T, b lab.Backend) {
-	topology := lab.Sentinel(2, 0, quick()...)
+	topology := lab.Sentinel(2, 0, quickSettings()...)
 	topology.Nodes[2].ByName = true
 	l := lab.Run(t, topology, b)
 	for _, n := range l.Sentinels() {
-		if info, err := n.Info(within(t, patience), "server"); err != nil || info["redis_mode"]+info["server_mode"] != "sentinel" { // Valkey has the second
-			t.Errorf("%s: mode %q, %v", n.ID(), info["redis_mode"]+info["server_mode"], err)
+		if info, err := n.Info(withTimeout(t, timeout), "server"); err != nil || info["redis_mode"]+info["server_mode"] != "sentinel" { // Valkey has the second
+			t.Errorf("%s: mode %q, %v; want sentinel", n.ID(), info["redis_mode"]+info["server_mode"], err)
 		}
 	}
 }
 
-// watchesAStranger makes a sentinel watch a server that belongs to the test.
-func watchesAStranger(t *testing.T, b lab.Backend) {
-	l := lab.Run(t, lab.Sentinel(1, 0, quick()...), b)
+// watchesForeignServer makes a sentinel watch a server that belongs to the test.
+func watchesForeignServer(t *testing.T, b lab.Backend) {
+	l := lab.Run(t, lab.Sentinel(1, 0, quickSettings()...), b)
 	ln, err := l.Listen("stranger")
 	must(t, err)
 	host, port, err := net.SplitHostPort(ln.Addr().String())
@@ -205,10 +184,10 @@ func watchesAStranger(t *testing.T, b lab.Backend) {
 		}
 		close(asked)
 	}()
-	must(t, l.MustNode("sentinel-1").Do(within(t, patience), "SENTINEL", "MONITOR", "stranger", host, port, 1).Err())
+	must(t, l.MustNode("sentinel-1").Do(withTimeout(t, timeout), "SENTINEL", "MONITOR", "stranger", host, port, 1).Err())
 	select {
 	case <-asked:
-	case <-within(t, patience).Done():
+	case <-withTimeout(t, timeout).Done():
 		t.Error("the sentinel did not connect")
 	}
 }

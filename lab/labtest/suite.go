@@ -2,8 +2,11 @@ package labtest
 
 import (
 	"context"
+	"errors"
 	"flag"
+	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -40,15 +43,11 @@ type testCase struct {
 	name  string
 	needs []lab.Capability
 	body  func(t *testing.T, b lab.Backend)
-	waits bool // it waits for seconds, so it may run in parallel with others like it
+	slow  bool // it waits for seconds, so it may run in parallel with others like it
 }
 
 func cases() []testCase {
-	var all []testCase
-	for _, group := range [][]testCase{lifeCases(), viewCases(), faultCases(), clientCases(), sentinelCases(), clusterCases(), securedCases(), closeCases()} {
-		all = append(all, group...)
-	}
-	return all
+	return slices.Concat(lifeCases(), viewCases(), faultCases(), clientCases(), sentinelCases(), clusterCases(), securedCases(), closeCases())
 }
 
 // SideBySide lets eight waiting cases run in parallel, however few processors there are, unless go test got the flag -parallel. It is for
@@ -78,7 +77,7 @@ func Run(t *testing.T, s Subject) {
 			continue
 		}
 		t.Run(c.name, func(t *testing.T) {
-			if c.waits && s.Bubble == nil {
+			if c.slow && s.Bubble == nil {
 				t.Parallel()
 			}
 			bubble(t, func(t *testing.T) {
@@ -94,12 +93,12 @@ func Run(t *testing.T, s Subject) {
 }
 
 const (
-	patience = 20 * time.Second // limits waits, and is far more than any backend needs
-	pace     = 5 * time.Millisecond
+	timeout      = 20 * time.Second // limits waits, and is far more than any backend needs
+	pollInterval = 5 * time.Millisecond
 )
 
-// within returns a context for things that must not take longer than d.
-func within(t *testing.T, d time.Duration) context.Context {
+// withTimeout returns a context for things that must not take longer than d.
+func withTimeout(t *testing.T, d time.Duration) context.Context {
 	ctx, cancel := context.WithTimeout(t.Context(), d)
 	t.Cleanup(cancel)
 	return ctx
@@ -111,7 +110,7 @@ func await(t *testing.T, what string, ok func() (seen any, holds bool)) {
 	awaitUnless(t, what, func() bool { return false }, ok)
 }
 
-// awaitUnless is await with a time limit that starts anew as long as excused holds.
+// awaitUnless is await with a time limit that starts again as long as excused holds.
 func awaitUnless(t *testing.T, what string, excused func() bool, ok func() (seen any, holds bool)) {
 	t.Helper()
 	timer := time.NewTimer(0)
@@ -124,12 +123,12 @@ func awaitUnless(t *testing.T, what string, excused func() bool, ok func() (seen
 		if excused() {
 			began = time.Now()
 		}
-		timer.Reset(pace)
+		timer.Reset(pollInterval)
 		select {
 		case <-timer.C:
 		case <-t.Context().Done():
 		}
-		if time.Since(began) > patience || t.Context().Err() != nil {
+		if time.Since(began) > timeout || t.Context().Err() != nil {
 			t.Fatalf("waited for %s; saw %v", what, seen)
 		}
 	}
@@ -142,10 +141,10 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// set and get use the node as a client does. get returns an error as text in parentheses.
-func set(t *testing.T, n *lab.Node, key, value string) {
+// mustSet and get use the node as a client does. get returns an error as text in parentheses.
+func mustSet(t *testing.T, n *lab.Node, key, value string) {
 	t.Helper()
-	if err := n.Do(within(t, patience), "SET", key, value).Err(); err != nil {
+	if err := n.Do(withTimeout(t, timeout), "SET", key, value).Err(); err != nil {
 		t.Fatalf("SET on %s: %v", n.ID(), err)
 	}
 }
@@ -155,7 +154,7 @@ func get(t *testing.T, n *lab.Node, key string) string {
 	var v string
 	var err error
 	await(t, n.ID()+" has loaded its data", func() (any, bool) {
-		v, err = n.Do(within(t, patience), "GET", key).Text()
+		v, err = n.Do(withTimeout(t, timeout), "GET", key).Text()
 		return err, err == nil || !strings.HasPrefix(err.Error(), "LOADING")
 	})
 	if err != nil {
@@ -164,15 +163,50 @@ func get(t *testing.T, n *lab.Node, key string) string {
 	return v
 }
 
-// acked returns how many replicas acknowledge all writes within d. It sends WAIT on a connection that has just written.
-func acked(t *testing.T, n *lab.Node, replicas int, d time.Duration) int {
+// wantAcks checks how many replicas acknowledge all writes within d. It sends WAIT on a connection that has just written.
+func wantAcks(t *testing.T, n *lab.Node, replicas int, d time.Duration, want int) {
 	t.Helper()
-	c := n.Client()
-	conn := c.Conn()
+	conn := n.Client().Conn()
 	defer conn.Close()
-	ctx := within(t, patience+d)
+	ctx := withTimeout(t, timeout+d)
 	must(t, conn.Set(ctx, "labtest:acked", time.Now().String(), 0).Err())
 	got, err := conn.Do(ctx, "WAIT", replicas, d.Milliseconds()).Int()
 	must(t, err)
-	return got
+	equal(t, "replicas that acknowledge", got, want)
+}
+
+func equal[T comparable](t *testing.T, what string, got, want T) {
+	t.Helper()
+	if got != want {
+		t.Errorf("%s = %v, want %v", what, got, want)
+	}
+}
+
+func wantValue(t *testing.T, n *lab.Node, key, want string) {
+	t.Helper()
+	equal(t, "GET "+key+" on "+n.ID(), get(t, n, key), want)
+}
+
+func wantReplicaOf(t *testing.T, l *lab.Lab, n, master *lab.Node) {
+	t.Helper()
+	v := l.View(t.Context()).Node(n.ID())
+	equal(t, "the role of "+n.ID(), string(v.Role)+" of "+v.MasterID, "replica of "+master.ID())
+}
+
+// wantError checks that err is an error whose text contains part.
+func wantError(t *testing.T, err error, part string) {
+	t.Helper()
+	if err == nil || !strings.Contains(err.Error(), part) {
+		t.Errorf("got %v, want an error containing %q", err, part)
+	}
+}
+
+func wantErrorIs(t *testing.T, err, target error) {
+	t.Helper()
+	equal(t, fmt.Sprintf("errors.Is(%v, %v)", err, target), errors.Is(err, target), true)
+}
+
+func wantErrorKind(t *testing.T, err error, want string) {
+	t.Helper()
+	equal(t, fmt.Sprintf("the kind of the error %v", err), lab.ErrorKind(err), want)
 }

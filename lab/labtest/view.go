@@ -10,30 +10,26 @@ import (
 	"redislab/lab"
 )
 
-func text(v any) string { return fmt.Sprint(v) }
-
 func viewCases() []testCase {
 	return []testCase{
-		{name: "view/tells-all", body: viewTells},
+		{name: "view/tells-all", body: viewShowsNodes},
 		{name: "view/dead-nodes-do-not-hold-it-up", body: viewDead},
 		{name: "view/password", body: viewPassword},
 		{name: "view/closed-connections-are-no-silence", body: viewClosed},
-		{name: "role/master-of-the-moment", body: masterOfTheMoment},
+		{name: "role/master-of-the-moment", body: currentMaster},
 		{name: "ready/names-what-is-missing", body: readyMissing},
 		{name: "events/in-order", body: eventsInOrder},
 		{name: "events/of-nodes", needs: []lab.Capability{lab.CanEvents}, body: eventsOfNodes},
 	}
 }
 
-func viewTells(t *testing.T, b lab.Backend) {
+func viewShowsNodes(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	m := l.MustNode("node-1")
 	for i := range 3 {
-		set(t, m, fmt.Sprint("k", i), "v")
+		mustSet(t, m, fmt.Sprint("k", i), "v")
 	}
-	if acked(t, m, 1, patience) != 1 {
-		t.Fatal("the replica does not acknowledge")
-	}
+	wantAcks(t, m, 1, timeout, 1)
 	await(t, "a view of master and replica in step", func() (any, bool) {
 		v := l.View(t.Context())
 		a, r := v.Nodes[0], v.Nodes[1]
@@ -48,26 +44,23 @@ func viewTells(t *testing.T, b lab.Backend) {
 func viewDead(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToMany(3), b)
 	must(t, l.MustNode("node-2").Kill())
-	must(t, l.MustNode("node-3").Stop(within(t, patience)))
+	must(t, l.MustNode("node-3").Stop(withTimeout(t, timeout)))
 	if b.Capabilities().Pause {
 		must(t, l.MustNode("node-4").Pause())
 	}
 	began := time.Now()
 	v := l.View(t.Context())
-	if took := time.Since(began); took > patience/2 {
-		t.Errorf("the view took %s", took)
+	if took := time.Since(began); took > timeout/2 {
+		t.Errorf("the view took %s, want at most %v", took, timeout/2)
 	}
-	if a, b := v.Nodes[1].State, v.Nodes[2].State; a != lab.StateKilled || b != lab.StateStopped {
-		t.Errorf("killed: %s; stopped: %s", a, b)
-	}
+	equal(t, "the state of node-2", v.Nodes[1].State, lab.StateKilled)
+	equal(t, "the state of node-3", v.Nodes[2].State, lab.StateStopped)
 	if len(v.Links) != 3 || v.Links[0].State != "down" {
-		t.Errorf("links: %+v", v.Links)
+		t.Errorf("links: %+v; want len(Links) = 3, Links[0].State = %q", v.Links, "down")
 	}
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
-	if v := l.View(ended); len(v.Nodes) != 4 {
-		t.Errorf("with an ended context: %+v", v)
-	}
+	equal(t, "nodes in a view with an ended context", len(l.View(ended).Nodes), 4)
 }
 
 // viewClosed checks that a closed connection does not make a node seem silent: sentinels close the connections of clients when they
@@ -76,19 +69,19 @@ func viewClosed(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	n := l.MustNode("node-1")
 	if closed, err := n.Do(t.Context(), "CLIENT", "KILL", "TYPE", "normal").Int(); closed == 0 || err != nil {
-		t.Fatal(closed, err)
+		t.Fatalf("CLIENT KILL = %d, %v; want at least 1", closed, err)
 	}
 	if v := l.View(t.Context()).Nodes[0]; v.Silent || v.Error != "" {
-		t.Errorf("the node seems silent: %s", v.Error)
+		t.Errorf("the node seems silent: %s, want an answer", v.Error)
 	}
 }
 
 func viewPassword(t *testing.T, b lab.Backend) {
 	words := []lab.Directive{{Name: "requirepass", Value: `"my secret"`}, {Name: "masterauth", Value: `"my secret"`}}
 	l := lab.Run(t, lab.OneToOne().With(words...), b) // WaitReady looks, too
-	set(t, l.MustNode("node-1"), "k", "v")
+	mustSet(t, l.MustNode("node-1"), "k", "v")
 	if v := l.View(t.Context()); v.Nodes[0].Error != "" || v.Nodes[0].RunID == "" {
-		t.Errorf("view: %+v", v.Nodes[0])
+		t.Errorf("view: %+v, want a run ID and no error", v.Nodes[0])
 	}
 }
 
@@ -96,17 +89,15 @@ func readyMissing(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToMany(2), b)
 	for _, p := range l.Ready() {
 		if !p.OK || p.Detail != "" {
-			t.Errorf("ready, but %+v", p)
+			t.Errorf("ready, but %+v; want every condition met", p)
 		}
 	}
 	must(t, l.MustNode("node-3").Kill())
-	err := l.WaitReady(within(t, 500*time.Millisecond))
-	if err == nil || !strings.Contains(err.Error(), "nodes accept 2/3 (node-3 is killed)") ||
-		!strings.Contains(err.Error(), "replicas in sync 1/2") {
-		t.Errorf("error: %v", err)
-	}
-	must(t, l.MustNode("node-3").Restart(within(t, patience)))
-	must(t, l.WaitReady(within(t, patience)))
+	err := l.WaitReady(withTimeout(t, 500*time.Millisecond))
+	wantError(t, err, "nodes accept 2/3 (node-3 is killed)")
+	wantError(t, err, "replicas in sync 1/2")
+	must(t, l.MustNode("node-3").Restart(withTimeout(t, timeout)))
+	must(t, l.WaitReady(withTimeout(t, timeout)))
 }
 
 func eventsInOrder(t *testing.T, b lab.Backend) {
@@ -114,7 +105,7 @@ func eventsInOrder(t *testing.T, b lab.Backend) {
 	sub, cancel := l.Subscribe()
 	n := l.MustNode("node-1")
 	must(t, n.Kill())
-	must(t, n.Restart(within(t, patience)))
+	must(t, n.Restart(withTimeout(t, timeout)))
 	l.Note("node-1", "lesson.note", "words", map[string]string{"a": "b"})
 	var kinds []string
 	for _, e := range l.Events() {
@@ -123,13 +114,11 @@ func eventsInOrder(t *testing.T, b lab.Backend) {
 		}
 	}
 	want := []string{lab.EventStarted, lab.EventKilled, lab.EventStarted, "lesson.note"}
-	if text(kinds) != text(want) {
-		t.Errorf("events %v, want %v", kinds, want)
-	}
+	equal(t, "the events", fmt.Sprint(kinds), fmt.Sprint(want))
 	last := uint64(0)
 	for _, e := range l.Events() {
 		if e.Seq <= last || e.At.IsZero() {
-			t.Errorf("event %+v after %d", e, last)
+			t.Errorf("event %+v after %d, want a higher Seq and a time", e, last)
 		}
 		last = e.Seq
 	}
@@ -140,7 +129,7 @@ func eventsInOrder(t *testing.T, b lab.Backend) {
 		heard++
 	}
 	if heard < 3 {
-		t.Errorf("the subscriber heard %d events", heard)
+		t.Errorf("the subscriber heard %d events, want at least 3", heard)
 	}
 }
 
@@ -164,41 +153,30 @@ func eventsOfNodes(t *testing.T, b lab.Backend) {
 		first, ok1 := at[pair[0]]
 		then, ok2 := at[pair[1]]
 		if !ok1 || !ok2 || first >= then {
-			t.Errorf("%q comes not before %q in %v", pair[0], pair[1], at)
+			t.Errorf("want %q before %q, got the order %v", pair[0], pair[1], at)
 		}
 	}
 }
 
-func masterOfTheMoment(t *testing.T, b lab.Backend) {
+func currentMaster(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.Topology{Name: "pair", Nodes: []lab.NodeSpec{{ID: "a"}, {ID: "b", Follows: "a"}}}, b)
 	first, second := l.MustNode("a"), l.MustNode("b")
-	if n := l.Master(t); n != first {
-		t.Errorf("the master is %s at first", n.ID())
-	}
+	equal(t, "the first master", l.Master(t).ID(), first.ID())
 	says := func(want string) {
 		t.Helper()
-		if n, err := l.FindMaster(t.Context()); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("master %v, error %v; want one with %q", n, err, want)
-		}
+		_, err := l.FindMaster(t.Context())
+		wantError(t, err, want)
 	}
 	must(t, second.Do(t.Context(), "REPLICAOF", "NO", "ONE").Err())
 	says("2 masters now: a, b")
 	must(t, first.Do(t.Context(), "REPLICAOF", second.Host(), second.Port()).Err())
-	if n := l.Master(t); n != second {
-		t.Errorf("the master is %s after the change", n.ID())
-	}
+	equal(t, "the master after the change", l.Master(t).ID(), second.ID())
 	if b.Capabilities().Faults {
 		must(t, l.Do(t.Context(), "cut master a"))
-		if rules := l.Faults(); len(rules) != 1 || rules[0].String() != "cut b a" {
-			t.Errorf("faults: %v", rules)
-		}
-		if l.Do(t.Context(), "cut master b") == nil {
-			t.Error("a link from a node to itself was cut")
-		}
+		equal(t, "the faults", fmt.Sprint(l.Faults()), "[cut b a]")
+		wantError(t, l.Do(t.Context(), "cut master b"), "") // both ends are the same node
 		must(t, l.Do(t.Context(), "heal a master"))
-		if rules := l.Faults(); len(rules) != 0 {
-			t.Errorf("faults after healing: %v", rules)
-		}
+		equal(t, "the faults", fmt.Sprint(l.Faults()), "[]")
 	}
 	must(t, second.Kill())
 	says("no master now: a is a replica, b is killed")

@@ -35,14 +35,14 @@ func liveInCluster(t *testing.T, dir string, s script) error {
 		lab.Set("appendfsync", "always"), lab.Set("enable-debug-command", "yes"), lab.Set("repl-diskless-sync-delay", "0")), inproc.Sim())}
 	c.client = c.lab.ClusterClient()
 	w := &simulated{net: netfault.NewMemory(clock.Wall{}, 1)}
-	c.twin = &server{name: "twin", dir: dir, args: common()}
+	c.twin = &server{name: "twin", dir: dir, args: commonDirectives()}
 	if err := w.start(c.twin); err != nil {
 		return err
 	}
 	defer w.kill(c.twin)
 	for i, line := range s[1:] {
 		if err := c.step(t.Context(), line); err != nil {
-			return &ending{i + 2, line, err}
+			return &stepError{i + 2, line, err}
 		}
 	}
 	return c.check(t.Context())
@@ -78,7 +78,7 @@ func (c *clusterLife) command(ctx context.Context, s step) error {
 		for i, w := range words {
 			args[i] = w
 		}
-		err := c.carryOut(ctx, args)
+		err := c.sendUntilAccepted(ctx, args)
 		want, twinErr := c.twin.conn.do(words...)
 		if twinErr != nil {
 			return twinErr
@@ -93,9 +93,9 @@ func (c *clusterLife) command(ctx context.Context, s step) error {
 	return nil
 }
 
-// carryOut sends a command until a node accepts it. While a slot moves or a replica takes over, two nodes may send the client back and
+// sendUntilAccepted sends a command until a node accepts it. While a slot moves or a replica takes over, two nodes may send the client back and
 // forth more often than it follows.
-func (c *clusterLife) carryOut(ctx context.Context, args []any) error {
+func (c *clusterLife) sendUntilAccepted(ctx context.Context, args []any) error {
 	var err error
 	_ = poll(func() error {
 		err = c.client.Do(ctx, args...).Err()
@@ -127,8 +127,8 @@ func (c *clusterLife) move(ctx context.Context, n int) error {
 	return nil
 }
 
-// changed waits until the move or failover that is under way has ended.
-func (c *clusterLife) changed() error {
+// waitForChange waits until the move or failover that is under way has ended.
+func (c *clusterLife) waitForChange() error {
 	if c.change == nil {
 		return nil
 	}
@@ -154,7 +154,7 @@ func (c *clusterLife) failover(ctx context.Context, n int) error {
 	if err != nil || len(replicas) == 0 {
 		return err
 	}
-	if err := errors.Join(c.lab.Clock().Sleep(ctx, votesLast), c.sameEpoch(ctx)); err != nil {
+	if err := errors.Join(c.lab.Clock().Sleep(ctx, voteLifetime), c.waitSameEpoch(ctx)); err != nil {
 		return err
 	}
 	c.change = make(chan error, 1)
@@ -168,13 +168,13 @@ func (c *clusterLife) failover(ctx context.Context, n int) error {
 	return nil
 }
 
-// votesLast is how long a replica relies on the votes of its last election: four times the node timeout. If it takes over again before
+// voteLifetime is how long a replica relies on the votes of its last election: four times the node timeout. If it takes over again before
 // that, it claims the slots with the old epoch, in Redis too, and the other master wins them back.
-const votesLast = 21 * time.Second
+const voteLifetime = 21 * time.Second
 
-// sameEpoch waits until all nodes know the latest epoch. A master takes a new epoch for itself when it gets a slot. A replica that has
+// waitSameEpoch waits until all nodes know the latest epoch. A master takes a new epoch for itself when it gets a slot. A replica that has
 // not heard of that could be elected with the same epoch, and the old master would win the slots back, in Redis too.
-func (c *clusterLife) sameEpoch(ctx context.Context) error {
+func (c *clusterLife) waitSameEpoch(ctx context.Context) error {
 	return poll(func() error {
 		epochs := map[string]bool{}
 		for _, n := range c.lab.Nodes() {
@@ -210,7 +210,7 @@ func (c *clusterLife) kill(ctx context.Context, n int) error {
 }
 
 func (c *clusterLife) ready(ctx context.Context) error {
-	if err := c.changed(); err != nil {
+	if err := c.waitForChange(); err != nil {
 		return err
 	}
 	return c.lab.WaitReady(ctx)
@@ -240,7 +240,7 @@ func (c *clusterLife) check(ctx context.Context) error {
 			}
 		}
 		maps.Copy(got, mine)
-		if err := c.sameReplicas(ctx, n); err != nil {
+		if err := c.checkReplicas(ctx, n); err != nil {
 			return err
 		}
 	}
@@ -263,7 +263,7 @@ func (c *clusterLife) check(ctx context.Context) error {
 	return failf("digest of the cluster", "these keys differ from the twin's: %s", strings.Join(keys, ", "))
 }
 
-func (c *clusterLife) sameReplicas(ctx context.Context, master *lab.Node) error {
+func (c *clusterLife) checkReplicas(ctx context.Context, master *lab.Node) error {
 	replicas, err := c.lab.FindReplicas(ctx, master)
 	if err != nil {
 		return err

@@ -159,8 +159,8 @@ sort %set alpha desc store %made
 dbsize
 `
 
-// rare are the templates that delete a lot. If they were more frequent, most commands would find nothing to do.
-const rare = `
+// destructiveTemplates are the templates that delete a lot. If they were more frequent, most commands would find nothing to do.
+const destructiveTemplates = `
 del %any
 unlink %any %any
 rename %any %any
@@ -187,16 +187,16 @@ swapdb 1 2
 select 1 ; flushdb ; select 0
 `
 
-// briefly are templates for keys that live for a moment. No other command uses these keys, so it does not matter when exactly they
+// shortLivedTemplates are templates for keys that are running for a moment. No other command uses these keys, so it does not matter when exactly they
 // expire.
-const briefly = `
+const shortLivedTemplates = `
 select 3 ; set %new %v px %soon ; select 0
 select 3 ; multi ; sadd %new %ms ; pexpire %new %soon ; exec ; select 0
 select 3 ; psetex %new %soon %v ; select 0
 `
 
-// scripted are templates that propagate more than what was sent, or something else.
-const scripted = `
+// scriptTemplates are templates that propagate more than what was sent, or something else.
+const scriptTemplates = `
 eval "for i = 1, tonumber(ARGV[1]) do redis.call('rpush', KEYS[1], i) end return redis.call('llen', KEYS[1])" 1 %list %n
 eval "redis.call('set', KEYS[1], ARGV[1]) redis.call('del', KEYS[2]) return redis.pcall('incr', KEYS[1])" 2 %str %any %v
 eval "for i = 1, 400 do redis.call('hset', KEYS[1], 'f:' .. i, i) end redis.call('hdel', KEYS[1], 'f:7') return 1" 1 %hash
@@ -204,9 +204,9 @@ eval "return redis.call('sadd', KEYS[1], unpack(ARGV))" 1 %set %ms
 eval "redis.call('zadd', KEYS[1], 1, 'a') return redis.call('no such command')" 1 %zset
 `
 
-// chancy are the templates whose results depend on the time, on chance, or on what a trim can easily remove. A life with them has no
+// randomTemplates are the templates whose results depend on the time, on chance, or on what a trim can easily remove. A life with them has no
 // twin. Instead, replicas and files must show what the master has made of them.
-const chancy = `
+const randomTemplates = `
 xadd %auto * f %v
 xadd %auto nomkstream maxlen ~ %n * f %v
 xadd %auto maxlen ~ %n limit %n * f v
@@ -230,10 +230,10 @@ eval "redis.call('set', KEYS[1], 'v', 'px', ARGV[1]) return redis.call('hset', K
 !evict volatile-ttl %n
 `
 
-// words replaces the words of templates.
-type words struct {
+// generator replaces the words of templates.
+type generator struct {
 	r    *rand.Rand
-	era  era
+	era  versionPair
 	tag  string // prefix of keys, since all keys of a command must be in one slot of a cluster
 	wild bool   // chancy commands too
 	logs bool   // the master has an append-only file
@@ -242,17 +242,17 @@ type words struct {
 }
 
 // pick returns a random line of a table.
-func (w *words) pick(table string) string {
+func (w *generator) pick(table string) string {
 	lines := strings.Split(strings.TrimSpace(table), "\n")
 	return lines[w.r.IntN(len(lines))]
 }
 
-// keysOfType is how many keys there are of each type. It is small, so that commands use each other's keys.
-const keysOfType = 4
+// keysPerType is how many keys there are of each type. It is small, so that commands use each other's keys.
+const keysPerType = 4
 
 var types = []string{"str", "num", "bits", "list", "hash", "set", "zset", "geo", "hll", "stream", "made"}
 
-func (w *words) word(name string) string {
+func (w *generator) word(name string) string {
 	switch name {
 	case "any":
 		return w.word(types[w.r.IntN(len(types))])
@@ -286,11 +286,11 @@ func (w *words) word(name string) string {
 	case "new":
 		return fmt.Sprint("brief:", w.new)
 	}
-	return fmt.Sprint(w.tag, name, ":", w.r.IntN(keysOfType))
+	return fmt.Sprint(w.tag, name, ":", w.r.IntN(keysPerType))
 }
 
 // integer returns a random number, often one at which an encoding ends.
-func (w *words) integer() int {
+func (w *generator) integer() int {
 	if w.r.IntN(2) == 0 {
 		return w.r.IntN(2000) - 200
 	}
@@ -298,7 +298,7 @@ func (w *words) integer() int {
 }
 
 // value returns a random string, often one as long as an encoding allows, or a byte longer.
-func (w *words) value() string {
+func (w *generator) value() string {
 	letter := string(rune('a' + w.r.IntN(26)))
 	sizes := []int{0, 1, 11, 20, 44, 45, 63, 64, 65, 127, 128, 255, 256, 1000, 4095, 4096, 8192, 17000, 70000}
 	n := sizes[w.r.IntN(len(sizes))]
@@ -312,13 +312,13 @@ func (w *words) value() string {
 }
 
 // span returns a word for up to a thousand neighbouring elements. The same ones come and go, so that tables grow and shrink.
-func (w *words) span(of string) string {
+func (w *generator) span(of string) string {
 	first := w.r.IntN([]int{1, 10, 1000}[w.r.IntN(3)])
 	return fmt.Sprintf("{%d..%d,%s}", first, first+w.r.IntN([]int{5, 60, 300, 1000}[w.r.IntN(4)]), of)
 }
 
 // fill replaces the words of a template.
-func (w *words) fill(template string) step {
+func (w *generator) fill(template string) step {
 	line, err := parseScript(template)
 	if err != nil || len(line) != 1 {
 		panic(fmt.Sprint("the template ", template, " is wrong: ", err))

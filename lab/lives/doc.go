@@ -1,13 +1,13 @@
-// Package lives tests that a node keeps its data through a busy life. It contains only tests.
+// Package lives is a soak test: it checks that a node keeps its data under random commands and events. It contains only tests.
 //
-// A life is made from a seed. A master gets ordinary commands of all types. Meanwhile it saves, rewrites its log, gains and loses
+// One run, called a life, is generated from a seed. A master receives ordinary commands of all types. Meanwhile it saves, rewrites its log, gains and loses
 // replicas, gets new settings, and is killed and started again from its own files. A twin, which is a redis-server if there is one, gets
 // the same commands, but nothing else happens to it. Now and then the master, its replicas, its files and the twin are compared: they
 // must have the same digest (DEBUG DIGEST).
 //
 //	REDISLAB_TESTS=all go test ./lab/lives -run 'TestLives$' -lives.seed 100 -lives.for 1h
 //
-// When a life goes wrong, the test looks for a short script that fails in the same way:
+// When a life fails, the test looks for a short script that fails in the same way:
 //
 //	!born appendonly yes
 //	sadd s {0..999,m:#}
@@ -15,18 +15,18 @@
 //	sadd s {1000..3000,m:#}
 //
 // Use -lives.script FILE to run such a script again. TestSimulatedLives and TestClusterLives run in simulated time, where waiting costs
-// nothing. Their twin is a node of ours.
+// nothing. Their twin is one of our own nodes.
 //
 // # Versions
 //
-// The seed chooses what the master speaks, and so which commands it gets: 7.0, 7.4, valkey-8.0 or all. The twin speaks the same. Replicas of
+// The seed picks the version of the master, and so which commands it gets: 7.0, 7.4, valkey-8.0 or all. The twin runs the same version. Replicas of
 // the other kind and the readers of files are the "peer" in !born: with the default and no expiring fields, that is Redis 7.0. Real servers
 // after 7.0 take part if REDISLAB_TEST_SERVERS lists them.
 //
 // # What can be compared
 //
-// A twin needs commands whose results are defined. Random members, IDs made from the clock, approximate trimming and eviction only occur
+// A twin needs deterministic commands. Random members, time-based IDs, approximate trimming and eviction only occur
 // in a third of all lives (wild yes). Those lives have no twin: replicas and files must agree with the master. Keys that are about to
-// expire are in a database of their own, and digests are taken when these keys are gone. Encodings are compared until the master
-// or the twin loads data: as in Redis, a value may come back in another one.
+// expire are in a separate database, and digests are taken when these keys are gone. Encodings are compared until the master
+// or the twin loads data: as in Redis, a value may come back in a different encoding.
 package lives

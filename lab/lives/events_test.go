@@ -13,18 +13,18 @@ func events() map[string]func(l *life, args []string) error {
 		"check":   func(l *life, _ []string) error { return l.check() },
 		"save":    func(l *life, _ []string) error { return l.save() },
 		"rewrite": func(l *life, _ []string) error { return l.rewrite() },
-		"idle":    func(l *life, _ []string) error { return l.idle() },
+		"idle":    func(l *life, _ []string) error { return l.waitIdle() },
 		"set":     (*life).set,
-		"join":    (*life).join,
-		"leave":   (*life).leave,
-		"return":  (*life).comeBack,
-		"cut":     func(l *life, _ []string) error { return l.cut() },
+		"join":    (*life).addReplica,
+		"leave":   (*life).killReplica,
+		"return":  (*life).restartReplica,
+		"cut":     func(l *life, _ []string) error { return l.cutReplicas() },
 		"reload":  func(l *life, _ []string) error { return l.reload() },
 		"kill":    func(l *life, _ []string) error { return l.killIdle() },
 		"evict":   (*life).evict,
-		"damage":  (*life).damage,
-		"tear":    (*life).tear,
-		"files":   func(l *life, _ []string) error { return l.files() },
+		"damage":  (*life).corruptLog,
+		"tear":    (*life).truncateLog,
+		"files":   func(l *life, _ []string) error { return l.checkFiles() },
 		"rest":    func(l *life, _ []string) error { l.w.rest(); return nil },
 	}
 }
@@ -48,8 +48,8 @@ func (l *life) rewrite() error {
 	return err
 }
 
-// idle waits until no file is being written.
-func (l *life) idle() error {
+// waitIdle waits until no file is being written.
+func (l *life) waitIdle() error {
 	return poll(func() error {
 		have, err := l.master.info("persistence")
 		if err != nil {
@@ -73,13 +73,13 @@ func (l *life) set(args []string) error {
 		return err
 	}
 	l.master.args[args[0]] = args[1]
-	if l.twin != nil && shared(args[0]) {
+	if l.twin != nil && affectsReplies(args[0]) {
 		if _, err := l.twin.do(append([]string{"CONFIG", "SET"}, args...)...); err != nil {
 			return err
 		}
 	}
 	if args[0] == "appendonly" {
-		return l.idle() // until then, a restart finds no complete file
+		return l.waitIdle() // until then, a restart finds no complete file
 	}
 	return nil
 }
@@ -98,14 +98,14 @@ func (l *life) evict(args []string) error {
 	return err
 }
 
-// join starts a replica, "real" or "ours". The next commands don't wait for it.
-func (l *life) join(args []string) error {
+// addReplica starts a replica, "real" or "ours". The next commands don't wait for it.
+func (l *life) addReplica(args []string) error {
 	real := slices.Contains(args, "real")
 	name := "replica"
 	if real {
 		name = "redis-replica"
 	}
-	r, err := l.newServer(fmt.Sprint(name, "-", len(l.around)+1), real, common())
+	r, err := l.newServer(fmt.Sprint(name, "-", len(l.around)+1), real, commonDirectives())
 	if err != nil {
 		return err
 	}
@@ -113,7 +113,7 @@ func (l *life) join(args []string) error {
 	return l.attach(r)
 }
 
-// attach makes a replica follow the master. It returns when the data is on its way, so that the next commands arrive meanwhile.
+// attach makes a replica follow the master. It returns when the data is on its way, so that the next commands arrive in the meantime.
 func (l *life) attach(r *server) error {
 	if err := l.follow(r); err != nil {
 		return err
@@ -137,7 +137,7 @@ func (l *life) follow(r *server) error {
 	return err
 }
 
-// replica returns a replica that runs, or one that doesn't; nil when there is none.
+// replica returns a replica that runs, or one that doesn't, or nil if there is none.
 func (l *life) replica(args []string, runs bool) *server {
 	var some []*server
 	for _, r := range l.around {
@@ -151,16 +151,16 @@ func (l *life) replica(args []string, runs bool) *server {
 	return some[number(args[0])%len(some)]
 }
 
-// leave kills a replica.
-func (l *life) leave(args []string) error {
+// killReplica kills a replica.
+func (l *life) killReplica(args []string) error {
 	if r := l.replica(args, true); r != nil {
 		l.w.kill(r)
 	}
 	return nil
 }
 
-// comeBack starts a killed replica again, which may have an old file.
-func (l *life) comeBack(args []string) error {
+// restartReplica starts a killed replica again, which may have an old file.
+func (l *life) restartReplica(args []string) error {
 	r := l.replica(args, false)
 	if r == nil {
 		return nil
@@ -171,8 +171,8 @@ func (l *life) comeBack(args []string) error {
 	return l.attach(r)
 }
 
-// cut closes the connections of all replicas. They resume where they were.
-func (l *life) cut() error {
+// cutReplicas closes the connections of all replicas. They resume where they were.
+func (l *life) cutReplicas() error {
 	_, err := l.master.do("CLIENT", "KILL", "TYPE", "replica")
 	return err
 }
@@ -187,26 +187,26 @@ func (l *life) reload() error {
 		return err
 	}
 	l.saved = append(l.saved, want)
-	return l.has(want, "after DEBUG RELOAD")
+	return l.checkDigest(want, "after DEBUG RELOAD")
 }
 
-func (l *life) has(want, when string) error {
+func (l *life) checkDigest(want, when string) error {
 	got, err := l.master.digest()
 	if err == nil && got != want {
-		err = failf("digest "+when, "%s %s, before %s%s", when, got, want, l.against())
+		err = failf("digest "+when, "%s %s, before %s%s", when, got, want, l.diffWithTwin())
 	}
 	return err
 }
 
-// against describes the keys that differ from the twin's, to help find the cause.
-func (l *life) against() string {
+// diffWithTwin describes the keys that differ from the twin's, to help find the cause.
+func (l *life) diffWithTwin() string {
 	if l.twin == nil {
 		return ""
 	}
 	return difference(l.master, l.twin)
 }
 
-func (l *life) logs() bool { return l.master.args["appendonly"] == "yes" }
+func (l *life) hasAOF() bool { return l.master.args["appendonly"] == "yes" }
 
 // killIdle kills the master after it has answered everything, and starts it again.
 func (l *life) killIdle() error {
@@ -214,8 +214,8 @@ func (l *life) killIdle() error {
 	if err != nil {
 		return err
 	}
-	if l.logs() {
-		if err := l.written(); err != nil {
+	if l.hasAOF() {
+		if err := l.waitAOFWritten(); err != nil {
 			return err
 		}
 	}
@@ -223,14 +223,14 @@ func (l *life) killIdle() error {
 	if err := l.restart(); err != nil {
 		return err
 	}
-	if l.logs() {
-		return l.has(want, "after a restart")
+	if l.hasAOF() {
+		return l.checkDigest(want, "after a restart")
 	}
-	return l.fromSnapshot()
+	return l.checkSnapshot()
 }
 
-// written waits until the append-only file has all commands: with everysec, some may still wait for the disk.
-func (l *life) written() error {
+// waitAOFWritten waits until the append-only file has all commands: with everysec, some may still wait for the disk.
+func (l *life) waitAOFWritten() error {
 	return poll(func() error {
 		have, err := l.master.info("persistence")
 		if err == nil && have["aof_buffer_length"] != "0" {
@@ -252,20 +252,20 @@ func (l *life) restart() error {
 	return err
 }
 
-// fromSnapshot checks that the master has the data of a snapshot, and copies it to the twin.
-func (l *life) fromSnapshot() error {
+// checkSnapshot checks that the master has the data of a snapshot, and copies it to the twin.
+func (l *life) checkSnapshot() error {
 	got, err := l.master.digest()
 	if err != nil {
 		return err
 	}
-	if got != nothing && !slices.Contains(l.saved, got) {
-		return failf("digest of the snapshot", "%s is none of %v%s", got, l.saved, l.against())
+	if got != emptyDigest && !slices.Contains(l.saved, got) {
+		return failf("digest of the snapshot", "%s is none of %v%s", got, l.saved, l.diffWithTwin())
 	}
 	l.saved = []string{got}
 	return l.copyToTwin()
 }
 
-var nothing = strings.Repeat("0", 40)
+var emptyDigest = strings.Repeat("0", 40)
 
 func (l *life) copyToTwin() error {
 	if l.twin == nil {
@@ -275,7 +275,7 @@ func (l *life) copyToTwin() error {
 	if err := l.follow(l.twin); err != nil {
 		return err
 	}
-	if err := l.inSync(l.twin); err != nil {
+	if err := l.waitInSync(l.twin); err != nil {
 		return err
 	}
 	_, err := l.twin.do("REPLICAOF", "NO", "ONE")
@@ -292,8 +292,8 @@ func (l *life) killBusy(replies int) error {
 		commands = append(commands, s.commands()...)
 	}
 	replies = min(replies, len(commands))
-	if l.logs() {
-		if err := l.written(); err != nil { // what was sent before
+	if l.hasAOF() {
+		if err := l.waitAOFWritten(); err != nil { // what was sent before
 			return err
 		}
 	}
@@ -307,18 +307,18 @@ func (l *life) killBusy(replies int) error {
 	if err := l.restart(); err != nil {
 		return err
 	}
-	if !l.logs() {
-		return l.fromSnapshot()
+	if !l.hasAOF() {
+		return l.checkSnapshot()
 	}
 	if l.twin == nil {
 		return nil
 	}
-	return l.prefix(steps, replies)
+	return l.matchPrefix(steps, replies)
 }
 
-// prefix sends the commands to the twin one by one until it has the master's data. With everysec, a command may be lost though it was
+// matchPrefix sends the commands to the twin one by one until it has the master's data. With everysec, a command may be lost though it was
 // answered.
-func (l *life) prefix(steps []step, least int) error {
+func (l *life) matchPrefix(steps []step, least int) error {
 	want, err := l.master.digest()
 	if err != nil {
 		return err
@@ -333,10 +333,10 @@ func (l *life) prefix(steps []step, least int) error {
 			}
 		}
 		if len(steps) == 0 {
-			return failf("digest after a busy restart", "no prefix of the commands leads to these data%s", l.against())
+			return failf("digest after a busy restart", "no prefix of the commands leads to these data%s", l.diffWithTwin())
 		}
 		commands := steps[0].commands()
-		if _, err := l.twin.all(commands); err != nil {
+		if _, err := l.twin.pipeline(commands); err != nil {
 			return err
 		}
 		sent += len(commands)

@@ -11,37 +11,37 @@ import (
 	"strings"
 )
 
-// files makes another server load the master's files: one of the other kind.
-func (l *life) files() error {
-	if err := l.idle(); err != nil {
+// checkFiles makes another server load the master's files: one of the other kind.
+func (l *life) checkFiles() error {
+	if err := l.waitIdle(); err != nil {
 		return err
 	}
 	want, err := l.master.digest()
 	if err != nil {
 		return err
 	}
-	if l.logs() {
-		if err := l.written(); err != nil {
+	if l.hasAOF() {
+		if err := l.waitAOFWritten(); err != nil {
 			return err
 		}
 	}
-	got, keys, err := l.loaded(l.master.dir)
+	got, keys, err := l.digestOfFiles(l.master.dir)
 	if err != nil {
 		return failf("files do not load", "%v", err)
 	}
-	if l.logs() && got != want || !l.logs() && got != nothing && !slices.Contains(l.saved, got) {
+	if l.hasAOF() && got != want || !l.hasAOF() && got != emptyDigest && !slices.Contains(l.saved, got) {
 		return failf("digest of the files", "%s, the master has %s%s", got, want, keys)
 	}
 	return nil
 }
 
-// loaded returns the digest of the data that another server finds in a copy of the folder. If the master runs, it also describes the keys
+// digestOfFiles returns the digest of the data that another server finds in a copy of the folder. If the master runs, it also describes the keys
 // that differ from the master's.
-func (l *life) loaded(dir string) (digest, keys string, err error) {
+func (l *life) digestOfFiles(dir string) (digest, keys string, err error) {
 	l.started++
-	s := &server{name: "reader", speaks: l.peer, real: l.w.real(l.peer), dir: filepath.Join(l.dir, fmt.Sprint(l.started, "-reader")), args: common()}
-	s.idlersCount = l.idlersCount()
-	s.args["appendonly"], s.args[sparse] = l.master.args["appendonly"], l.master.args[sparse]
+	s := &server{name: "reader", speaks: l.peer, real: l.w.real(l.peer), dir: filepath.Join(l.dir, fmt.Sprint(l.started, "-reader")), args: commonDirectives()}
+	s.idlersCount = l.propagatesIdleConsumers()
+	s.args["appendonly"], s.args[hllSparseDirective] = l.master.args["appendonly"], l.master.args[hllSparseDirective]
 	if err := copyFiles(s.dir, dir); err != nil {
 		return "", "", err
 	}
@@ -87,10 +87,10 @@ func (l *life) latestLog() (string, error) {
 // holeSize is how many bytes a power failure turns into zeros.
 const holeSize = 300
 
-// damage simulates a power failure that puts zeros where a command or one of its arguments begins, somewhere in the log. The master must
+// corruptLog simulates a power failure that puts zeros where a command or one of its arguments begins, somewhere in the log. The master must
 // then refuse to start and leave the file alone: its owner may want to rescue what is behind the hole.
-func (l *life) damage(args []string) error {
-	if !l.logs() || len(args) != 1 {
+func (l *life) corruptLog(args []string) error {
+	if !l.hasAOF() || len(args) != 1 {
 		return nil
 	}
 	want, err := l.stopWithLog()
@@ -121,7 +121,7 @@ func (l *life) damage(args []string) error {
 	if err := l.restart(); err != nil {
 		return err
 	}
-	return l.has(want, "after the repair")
+	return l.checkDigest(want, "after the repair")
 }
 
 // stopWithLog kills the master when its log is complete, and returns the digest that the master had.
@@ -130,7 +130,7 @@ func (l *life) stopWithLog() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if err := l.idle(); err != nil {
+	if err := l.waitIdle(); err != nil {
 		return "", err
 	}
 	l.w.kill(l.master)
@@ -156,9 +156,9 @@ func (l *life) mustRefuse(name string, broken []byte) error {
 	return err
 }
 
-// tear cuts bytes off the end of the log, which a power failure can do too. The master must start with what is left.
-func (l *life) tear(args []string) error {
-	if !l.logs() || len(args) != 1 {
+// truncateLog cuts bytes off the end of the log, which a power failure can do too. The master must start with what is left.
+func (l *life) truncateLog(args []string) error {
+	if !l.hasAOF() || len(args) != 1 {
 		return nil
 	}
 	if _, err := l.stopWithLog(); err != nil {
@@ -175,14 +175,14 @@ func (l *life) tear(args []string) error {
 	if err := os.Truncate(name, max(0, whole.Size()-int64(number(args[0])))); err != nil {
 		return err
 	}
-	want, _, err := l.loaded(l.master.dir)
+	want, _, err := l.digestOfFiles(l.master.dir)
 	if err != nil {
 		return err
 	}
 	if err := l.restart(); err != nil {
 		return err
 	}
-	if err := l.has(want, "after the log was torn"); err != nil {
+	if err := l.checkDigest(want, "after the log was torn"); err != nil {
 		return err
 	}
 	return l.copyToTwin()

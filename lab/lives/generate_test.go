@@ -8,8 +8,8 @@ import (
 	"redislab/lab"
 )
 
-// happenings are the events between commands. Some are listed more than once to make them more frequent.
-const happenings = `
+// eventTemplates are the events between commands. Some are listed more than once to make them more frequent.
+const eventTemplates = `
 !save
 !save
 !rewrite
@@ -31,8 +31,8 @@ const happenings = `
 !tear %n
 `
 
-// choices are settings that change while the master runs, with values that matter for small data.
-const choices = `
+// settingChoices are settings that change while the master runs, with values that matter for small data.
+const settingChoices = `
 hash-max-listpack-entries 0 4 128 512
 hash-max-listpack-value 5 64 5000
 set-max-intset-entries 2 512
@@ -61,8 +61,8 @@ const stepsPerRest = 15
 
 // generate returns the life for a seed.
 func generate(seed uint64, steps int) script {
-	w := &words{r: rand.New(rand.NewPCG(seed, 27)), era: eraOf(seed)}
-	born := step{"!born", "appendonly", []string{"yes", "yes", "no"}[w.r.IntN(3)], sparse, []string{"0", "100", "3000"}[w.r.IntN(3)]}
+	w := &generator{r: rand.New(rand.NewPCG(seed, 27)), era: versionPairOf(seed)}
+	born := step{"!born", "appendonly", []string{"yes", "yes", "no"}[w.r.IntN(3)], hllSparseDirective, []string{"0", "100", "3000"}[w.r.IntN(3)]}
 	born = append(born, "speaks", w.era.speaks.String(), "peer", w.era.peer.String())
 	w.logs = born[2] == "yes"
 	if w.wild = w.r.IntN(3) == 0; w.wild {
@@ -92,19 +92,19 @@ func generate(seed uint64, steps int) script {
 	return s
 }
 
-func (w *words) step() step {
+func (w *generator) step() step {
 	switch n := w.r.IntN(1000); {
 	case n < 70:
-		return w.fill(w.pick(happenings))
+		return w.fill(w.pick(eventTemplates))
 	case n < 110:
 		name, value := w.setting()
 		return step{"!set", name, value}
 	case n < 160:
-		return w.fill(w.pick(rare))
+		return w.fill(w.pick(destructiveTemplates))
 	case n < 175:
-		return w.fill(w.pick(briefly))
+		return w.fill(w.pick(shortLivedTemplates))
 	case n < 210:
-		return w.fill(w.pick(scripted))
+		return w.fill(w.pick(scriptTemplates))
 	case n < 260:
 		s := step{"multi"}
 		for range 1 + w.r.IntN(5) {
@@ -112,13 +112,13 @@ func (w *words) step() step {
 		}
 		return append(s, ";", "exec")
 	case w.wild && n < 440:
-		return w.fill(w.pick(strings.TrimSuffix(chancy, "\n") + w.era.chancy))
+		return w.fill(w.pick(strings.TrimSuffix(randomTemplates, "\n") + w.era.chancy))
 	}
 	return w.fill(w.template())
 }
 
 // template returns an ordinary command. One in five is of the era, if that has any.
-func (w *words) template() string {
+func (w *generator) template() string {
 	switch {
 	case w.era.templates == "":
 		return w.pick(templates)
@@ -131,17 +131,17 @@ func (w *words) template() string {
 
 // setting returns a random directive with a value. A master without a log must not replace its snapshot when a replica joins: nobody
 // would know what is in the new one.
-func (w *words) setting() (name, value string) {
+func (w *generator) setting() (name, value string) {
 	for {
-		fields := strings.Fields(w.pick(choices))
+		fields := strings.Fields(w.pick(settingChoices))
 		if name = fields[0]; w.logs || name != "repl-diskless-sync" {
 			return name, fields[1+w.r.IntN(len(fields)-1)]
 		}
 	}
 }
 
-// clusterHappenings are the events in a cluster.
-const clusterHappenings = `
+// clusterEventTemplates are the events in a cluster.
+const clusterEventTemplates = `
 !move %n
 !move %n
 !failover %n
@@ -151,7 +151,7 @@ const clusterHappenings = `
 
 // generateCluster returns the life of a cluster for a seed.
 func generateCluster(seed uint64, steps int) script {
-	w := &words{r: rand.New(rand.NewPCG(seed, 28)), era: era{templates: since72 + additions + fieldExpiry + since80}}
+	w := &generator{r: rand.New(rand.NewPCG(seed, 28)), era: versionPair{templates: since72 + compatibleTemplates + fieldExpiry + since80}}
 	s := script{{"!cluster"}}
 	for len(s) < steps {
 		if len(s)%stepsPerRest == 0 {
@@ -160,13 +160,13 @@ func generateCluster(seed uint64, steps int) script {
 		w.tag = lab.KeyIn(clusterSlots[w.r.IntN(len(clusterSlots))])
 		switch n := w.r.IntN(100); {
 		case n < 4:
-			s = append(s, w.fill(w.pick(clusterHappenings)))
+			s = append(s, w.fill(w.pick(clusterEventTemplates)))
 		case n < 8:
-			s = append(s, w.fill(w.pick(scripted)))
+			s = append(s, w.fill(w.pick(scriptTemplates)))
 		default:
 			line := w.template()
 			if n < 15 {
-				line = w.pick(rare)
+				line = w.pick(destructiveTemplates)
 			}
 			if !severalDatabases.MatchString(line) {
 				s = append(s, w.fill(line))

@@ -28,7 +28,7 @@ type life struct {
 	pending      []step
 	saved        []string // digests that the RDB file may have
 	wild         bool     // commands depend on the time, on chance or on memory
-	reloaded     bool     // the master or the twin has loaded its data, which chooses the encodings anew
+	reloaded     bool     // the master or the twin has loaded its data, which chooses the encodings again
 	started      int
 	speaks, peer version.Version // see era
 }
@@ -41,22 +41,23 @@ type failure struct {
 
 func (f *failure) Error() string { return f.kind + ": " + f.text }
 
-// ending is the error that tells where a script went wrong.
-type ending struct {
-	steps int // that were carried out
+// stepError is the error that tells where a script went wrong.
+type stepError struct {
+	steps int // that were run
 	last  step
 	err   error
 }
 
-func (e *ending) Error() string { return fmt.Sprintf("step %d, %.80s: %v", e.steps, e.last, e.err) }
-func (e *ending) Unwrap() error { return e.err }
+func (e *stepError) Error() string { return fmt.Sprintf("step %d, %.80s: %v", e.steps, e.last, e.err) }
+
+func (e *stepError) Unwrap() error { return e.err }
 
 func failf(kind, format string, args ...any) error {
 	return &failure{kind, fmt.Sprintf(format, args...)}
 }
 
-// live runs a script. Its first line may be !born with the master's directives.
-func live(w world, dir string, s script) error {
+// runLife runs a script. Its first line may be !born with the master's directives.
+func runLife(w world, dir string, s script) error {
 	l := &life{w: w, dir: dir}
 	defer l.end()
 	at := 0
@@ -71,15 +72,15 @@ func live(w world, dir string, s script) error {
 	}
 	for i, line := range s[at:] {
 		if err := l.step(line); err != nil {
-			return &ending{at + i + 1, line, l.why(err)}
+			return &stepError{at + i + 1, line, l.explainError(err)}
 		}
 	}
-	return l.why(l.check())
+	return l.explainError(l.check())
 }
 
-// why returns the report of a server that has crashed, if there is one. Otherwise it returns err, which may only be a consequence of a
+// explainError returns the report of a server that has crashed, if there is one. Otherwise it returns err, which may only be a consequence of a
 // crash.
-func (l *life) why(err error) error {
+func (l *life) explainError(err error) error {
 	for deadline := time.Now().Add(2 * time.Second); err != nil; time.Sleep(time.Millisecond) {
 		for _, s := range l.servers() {
 			if s == nil || s.running == nil {
@@ -89,25 +90,25 @@ func (l *life) why(err error) error {
 				return failf(crashKind(text), "%s ended by itself: %s", s.name, text)
 			}
 		}
-		if !hungUp(err) || time.Now().After(deadline) {
+		if !isDisconnect(err) || time.Now().After(deadline) {
 			break
 		}
 	}
 	return err
 }
 
-// hungUp reports whether a server has closed a connection. It may still be about to end.
-func hungUp(err error) bool {
+// isDisconnect reports whether a server has closed a connection. It may still be about to end.
+func isDisconnect(err error) bool {
 	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
 }
 
-// culprit matches the first function of a node's own code in the stack of a panic.
-var culprit = regexp.MustCompile(`redislab/(node[\w/]*\.\S+)\(`)
+// crashFrame matches the first function of a node's own code in the stack of a panic.
+var crashFrame = regexp.MustCompile(`redislab/(node[\w/]*\.\S+)\(`)
 
 // crashKind returns the same text for two crashes at the same place.
 func crashKind(text string) string {
 	first, stack, _ := strings.Cut(text, "\n")
-	if m := culprit.FindStringSubmatch(stack); m != nil {
+	if m := crashFrame.FindStringSubmatch(stack); m != nil {
 		return "crash in " + m[1]
 	}
 	return "crash " + first
@@ -121,16 +122,16 @@ func (l *life) servers() []*server {
 	return all
 }
 
-// common returns the directives that all servers have.
-func common() map[string]string {
+// commonDirectives returns the directives that all servers have.
+func commonDirectives() map[string]string {
 	return map[string]string{
 		"save": "", "enable-debug-command": "yes", "repl-diskless-sync-delay": "0", "repl-ping-replica-period": "1",
-		"loglevel": "warning", "databases": "4", "appendonly": "no", "appendfsync": "everysec", sparse: "3000",
+		"loglevel": "warning", "databases": "4", "appendonly": "no", "appendfsync": "everysec", hllSparseDirective: "3000",
 	}
 }
 
 func (l *life) begin(born []string) error {
-	args := common()
+	args := commonDirectives()
 	args["rdb-key-save-delay"] = "50" // microseconds, so that commands come while files are written
 	for i := 0; i+1 < len(born); i += 2 {
 		args[born[i]] = born[i+1]
@@ -149,9 +150,9 @@ func (l *life) begin(born []string) error {
 	if l.wild {
 		return nil
 	}
-	twin := common()
+	twin := commonDirectives()
 	for name, value := range args {
-		if shared(name) {
+		if affectsReplies(name) {
 			twin[name] = value
 		}
 	}
@@ -159,11 +160,11 @@ func (l *life) begin(born []string) error {
 	return err
 }
 
-// sparse is a directive that must be the same on all servers: a HyperLogLog is a string, and its representation counts as data.
-const sparse = "hll-sparse-max-bytes"
+// hllSparseDirective is a directive that must be the same on all servers: a HyperLogLog is a string, and its representation counts as data.
+const hllSparseDirective = "hll-sparse-max-bytes"
 
-// shared reports whether a directive changes replies, so that the twin needs it too.
-func shared(name string) bool {
+// affectsReplies reports whether a directive changes replies, so that the twin needs it too.
+func affectsReplies(name string) bool {
 	for _, part := range []string{"-max-", "stream-node", "list-compress"} {
 		if strings.Contains(name, part) {
 			return true
@@ -172,16 +173,16 @@ func shared(name string) bool {
 	return false
 }
 
-// idlersCount reports whether the master propagates every consumer. Since Redis 7.2, one that never got an entry is left out.
-func (l *life) idlersCount() bool { return !l.speaks.Behaves(version.Redis72) }
+// propagatesIdleConsumers reports whether the master propagates every consumer. Since Redis 7.2, one that never got an entry is left out.
+func (l *life) propagatesIdleConsumers() bool { return !l.speaks.Behaves(version.Redis72) }
 
 // newServer starts a server like the master, or one of the other kind.
 func (l *life) newServer(name string, other bool, args map[string]string) (*server, error) {
 	l.started++
 	if l.master != nil {
-		args[sparse] = l.master.args[sparse]
+		args[hllSparseDirective] = l.master.args[hllSparseDirective]
 	}
-	s := &server{name: name, speaks: l.speaks, idlersCount: l.idlersCount(), args: args, dir: filepath.Join(l.dir, fmt.Sprint(l.started, "-", name))}
+	s := &server{name: name, speaks: l.speaks, idlersCount: l.propagatesIdleConsumers(), args: args, dir: filepath.Join(l.dir, fmt.Sprint(l.started, "-", name))}
 	if other {
 		s.speaks, s.real = l.peer, l.w.real(l.peer)
 	}
@@ -199,14 +200,14 @@ func (l *life) end() {
 	}
 }
 
-// most is how many steps are sent at once.
-const most = 50
+// maxPipeline is how many steps are sent at once.
+const maxPipeline = 50
 
 func (l *life) step(s step) error {
 	name, args := s.event()
 	if name == "" {
 		l.pending = append(l.pending, s)
-		if len(l.pending) < most {
+		if len(l.pending) < maxPipeline {
 			return nil
 		}
 		return l.flush()
@@ -234,11 +235,11 @@ func (l *life) flush() error {
 	if len(commands) == 0 {
 		return nil
 	}
-	got, err := l.master.all(commands)
+	got, err := l.master.pipeline(commands)
 	if err != nil || l.twin == nil {
 		return err
 	}
-	want, err := l.twin.all(commands)
+	want, err := l.twin.pipeline(commands)
 	if err != nil {
 		return err
 	}
@@ -246,15 +247,15 @@ func (l *life) flush() error {
 		if l.reloaded && strings.EqualFold(words[0], "object") && got[i].Is(resp.BulkString) && want[i].Is(resp.BulkString) {
 			continue
 		}
-		if g, w := answer(words, got[i]), answer(words, want[i]); g != w {
+		if g, w := canonicalReply(words, got[i]), canonicalReply(words, want[i]); g != w {
 			return failf("reply to "+strings.ToLower(words[0]), "%.200s:\nmaster %.1000s\ntwin   %.1000s", step(words), g, w)
 		}
 	}
 	return nil
 }
 
-// all sends commands in one pipeline and returns the replies.
-func (s *server) all(commands [][]string) ([]resp.Value, error) {
+// pipeline sends commands in one pipeline and returns the replies.
+func (s *server) pipeline(commands [][]string) ([]resp.Value, error) {
 	if err := s.conn.send(commands); err != nil {
 		return nil, fmt.Errorf("%s: %w", s.name, err)
 	}
@@ -283,19 +284,19 @@ var unordered = map[string]bool{
 	"EXEC": true, "SPOP": true,
 }
 
-// answer returns the reply as a text that is the same for equal replies.
-func answer(words []string, v resp.Value) string {
+// canonicalReply returns the reply as a text that is the same for equal replies.
+func canonicalReply(words []string, v resp.Value) string {
 	if !unordered[strings.ToUpper(words[0])] {
 		return v.String()
 	}
-	parts := leaves(v)
+	parts := flatten(v)
 	slices.Sort(parts)
 	return strings.Join(parts, "\n")
 }
 
-func leaves(v resp.Value) (parts []string) {
+func flatten(v resp.Value) (parts []string) {
 	for _, item := range v.Items {
-		parts = append(parts, leaves(item)...)
+		parts = append(parts, flatten(item)...)
 	}
 	if len(v.Items) == 0 {
 		parts = append(parts, v.String())
@@ -313,7 +314,7 @@ func (l *life) check() error {
 		return err
 	}
 	if l.twin != nil {
-		if err := l.same(l.twin, want); err != nil {
+		if err := l.checkSameDigest(l.twin, want); err != nil {
 			return err
 		}
 	}
@@ -321,17 +322,17 @@ func (l *life) check() error {
 		if r.running == nil {
 			continue
 		}
-		if err := l.inSync(r); err != nil {
+		if err := l.waitInSync(r); err != nil {
 			return failf("no sync", "%s: %v", r.name, err)
 		}
-		if err := l.same(r, want); err != nil {
+		if err := l.checkSameDigest(r, want); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (l *life) same(s *server, want string) error {
+func (l *life) checkSameDigest(s *server, want string) error {
 	got, err := s.digest()
 	if err != nil || got == want {
 		return err
@@ -339,7 +340,7 @@ func (l *life) same(s *server, want string) error {
 	return failf("digest of "+strings.TrimRight(s.name, "-0123456789"), "%s", difference(l.master, s))
 }
 
-func (l *life) inSync(r *server) error {
+func (l *life) waitInSync(r *server) error {
 	return poll(func() error {
 		if why, ended := l.w.ended(r); ended {
 			return fmt.Errorf("%w: %s", errEnded, why)
@@ -373,8 +374,8 @@ func (s *server) info(section string) (map[string]string, error) {
 	return fields, nil
 }
 
-// expiring is a script that deletes expired keys, and returns how many keys and fleeting fields are about to expire.
-const expiring = `local n = 0
+// expiringScript is a script that deletes expired keys, and returns how many keys and fleeting fields are about to expire.
+const expiringScript = `local n = 0
 redis.call('scan', 0, 'count', 1000000)
 for _, key in ipairs(redis.call('keys', '*')) do
 	local left = redis.call('pttl', key)
@@ -389,10 +390,10 @@ for _, key in ipairs(redis.call('keys', '*')) do
 end
 return n`
 
-// groups returns a checksum of the consumer groups of all streams, which Redis's digest leaves out. Pending entries that were deleted do not
+// groupsScript returns a checksum of the consumer groups of all streams, which Redis's digest leaves out. Pending entries that were deleted do not
 // count, nor do consumers that have no others: a log that consists of commands does not bring them back, in Redis too.
 // Consumers without pending entries count if the argument is "true".
-const groups = `local all = {}
+const groupsScript = `local all = {}
 for _, key in ipairs(redis.call('keys', '*')) do
 	if redis.call('type', key).ok == 'stream' then
 		for _, g in ipairs(redis.call('xinfo', 'groups', key)) do
@@ -424,7 +425,7 @@ func (s *server) digest() (string, error) {
 		if _, err := s.do("CONFIG", "SET", "maxmemory", "0"); err != nil {
 			return "", err
 		}
-		if err := s.each(s.settle); err != nil {
+		if err := s.forEachDB(s.waitExpired); err != nil {
 			return "", err
 		}
 	}
@@ -433,16 +434,16 @@ func (s *server) digest() (string, error) {
 		return "", err
 	}
 	sum := v.Text
-	err = s.each(func() error {
-		v, err := s.do("EVAL", groups, "0", fmt.Sprint(s.idlersCount))
+	err = s.forEachDB(func() error {
+		v, err := s.do("EVAL", groupsScript, "0", fmt.Sprint(s.idlersCount))
 		sum += v.Text
 		return err
 	})
 	return sum, err
 }
 
-// each calls f with each database selected, and selects the first one again.
-func (s *server) each(f func() error) error {
+// forEachDB calls f with each database selected, and selects the first one again.
+func (s *server) forEachDB(f func() error) error {
 	for db := range number(s.args["databases"]) {
 		if _, err := s.do("SELECT", fmt.Sprint(db)); err != nil {
 			return err
@@ -455,10 +456,10 @@ func (s *server) each(f func() error) error {
 	return err
 }
 
-// settle waits until no key of the selected database is about to expire.
-func (s *server) settle() error {
+// waitExpired waits until no key of the selected database is about to expire.
+func (s *server) waitExpired() error {
 	return poll(func() error {
-		left, err := s.do("EVAL", expiring, "0")
+		left, err := s.do("EVAL", expiringScript, "0")
 		if err == nil && left.Int > 0 {
 			err = fmt.Errorf("%d keys are about to expire", left.Int)
 		}

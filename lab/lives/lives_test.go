@@ -24,7 +24,7 @@ var (
 )
 
 func TestMain(m *testing.M) {
-	if os.Getenv(asServer) != "" {
+	if os.Getenv(serverVariable) != "" {
 		os.Exit(serve(os.Args[1:]))
 	}
 	os.Exit(m.Run())
@@ -39,7 +39,7 @@ func TestLives(t *testing.T) {
 			t.Logf("without a real %s, nodes of ours that speak it are the twins and the replicas of the other kind", v.Title())
 		}
 	}
-	runLives(t, generate, func(s script) error { return live(w, t.TempDir(), s) })
+	runLives(t, generate, func(s script) error { return runLife(w, t.TempDir(), s) })
 }
 
 // TestSimulatedLives runs only nodes of ours, in simulated time.
@@ -66,8 +66,8 @@ func readScript(t *testing.T) script {
 	return s
 }
 
-// failed is a life that went wrong.
-type failed struct {
+// failedLife is a life that went wrong.
+type failedLife struct {
 	name string
 	s    script
 	err  error
@@ -77,11 +77,11 @@ type failed struct {
 // -lives.for are reached or one fails.
 func runLives(t *testing.T, scripts func(seed uint64, steps int) script, run func(script) error) {
 	t.Helper()
-	var f *failed
+	var f *failedLife
 	if *scriptFile != "" {
 		s := readScript(t)
 		if err := run(s); err != nil {
-			f = &failed{*scriptFile, s, err}
+			f = &failedLife{*scriptFile, s, err}
 		}
 	} else {
 		f = runSeeds(t, scripts, run)
@@ -96,9 +96,9 @@ func runLives(t *testing.T, scripts func(seed uint64, steps int) script, run fun
 	}
 }
 
-func runSeeds(t *testing.T, scripts func(seed uint64, steps int) script, run func(script) error) *failed {
+func runSeeds(t *testing.T, scripts func(seed uint64, steps int) script, run func(script) error) *failedLife {
 	t.Helper()
-	var first atomic.Pointer[failed]
+	var first atomic.Pointer[failedLife]
 	var seed atomic.Uint64
 	var all sync.WaitGroup
 	began := time.Now()
@@ -107,7 +107,7 @@ func runSeeds(t *testing.T, scripts func(seed uint64, steps int) script, run fun
 			for next := seed.Add(1); (next <= *count || time.Since(began) < *duration) && first.Load() == nil; next = seed.Add(1) {
 				s := scripts(*firstSeed+next-1, *length)
 				if err := run(s); err != nil {
-					first.CompareAndSwap(nil, &failed{fmt.Sprint(*firstSeed + next - 1), s, err})
+					first.CompareAndSwap(nil, &failedLife{fmt.Sprint(*firstSeed + next - 1), s, err})
 				}
 			}
 		})

@@ -19,8 +19,8 @@ import (
 	"redislab/node/version"
 )
 
-// asServer is an environment variable that makes the test binary run as a server with its arguments.
-const asServer = "REDISLAB_LIVES_SERVER"
+// serverVariable is an environment variable that makes the test binary run as a server with its arguments.
+const serverVariable = "REDISLAB_LIVES_SERVER"
 
 // serve runs a node until the process ends, at the latest when the test that started it is gone.
 func serve(args []string) int {
@@ -93,7 +93,7 @@ func (p *processes) start(s *server) error {
 	_, port, _ := net.SplitHostPort(s.addr)
 	args := append(directives(s.args), "--bind", "127.0.0.1", "--port", port, "--dir", s.dir)
 	cmd := exec.Command(os.Args[0], append(args, "--speaks", s.speaks.String())...)
-	cmd.Env = append(os.Environ(), asServer+"=1")
+	cmd.Env = append(os.Environ(), serverVariable+"=1")
 	if s.real {
 		cmd = exec.Command(recording.ServerOf(s.speaks), args...)
 	}
@@ -126,7 +126,7 @@ func directives(of map[string]string) []string {
 }
 
 func (p *processes) kill(s *server) {
-	s.hangUp()
+	s.disconnect()
 	if life, ok := s.running.(*process); ok {
 		_ = life.cmd.Process.Kill() // it may have ended
 		<-life.done

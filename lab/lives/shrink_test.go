@@ -10,7 +10,7 @@ import (
 // shrink returns the shortest script that it finds in the given time and that still fails in the same way.
 func shrink(s script, why error, within time.Duration, run func(script) error) script {
 	until, kind := time.Now().Add(within), kindOf(why)
-	if end := new(ending); errors.As(why, &end) {
+	if end := new(stepError); errors.As(why, &end) {
 		s = s[:end.steps]
 	}
 	fails := func(s script) bool {
@@ -67,7 +67,7 @@ func TestShrink(t *testing.T) {
 		}
 		return nil
 	}
-	if got := shrink(s, failf("lost", ""), patience, run).String(); got != "!born\n!save\n!kill\n" {
-		t.Errorf("shrunk to:\n%s", got)
+	if got := shrink(s, failf("lost", ""), timeout, run).String(); got != "!born\n!save\n!kill\n" {
+		t.Errorf("shrunk to:\n%s\nwant %q", got, "!born\n!save\n!kill\n")
 	}
 }

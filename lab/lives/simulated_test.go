@@ -52,7 +52,7 @@ func (w *simulated) start(s *server) error {
 }
 
 func (w *simulated) kill(s *server) {
-	s.hangUp()
+	s.disconnect()
 	if n, ok := s.running.(*node.Node); ok {
 		n.Kill()
 	}
@@ -76,12 +76,12 @@ func (w *simulated) ended(s *server) (why string, ok bool) {
 	}
 }
 
-// verdict begins the line with which the process of a simulated life reports what went wrong.
-const verdict = "lives: "
+// failurePrefix begins the line with which the process of a simulated life reports what went wrong.
+const failurePrefix = "lives: "
 
 // TestSimulatedLife runs a single life, in a process that simulate has started.
 func TestSimulatedLife(t *testing.T) {
-	if os.Getenv(asBubble) == "" {
+	if os.Getenv(simulatedVariable) == "" {
 		t.Skip("it is part of TestSimulatedLives")
 	}
 	s := readScript(t)
@@ -91,20 +91,20 @@ func TestSimulatedLife(t *testing.T) {
 		if name, _ := s[0].event(); name == "cluster" {
 			err = liveInCluster(t, dir, s)
 		} else {
-			err = live(&simulated{net: netfault.NewMemory(clock.Wall{}, 1)}, dir, s)
+			err = runLife(&simulated{net: netfault.NewMemory(clock.Wall{}, 1)}, dir, s)
 		}
 		if err != nil {
 			steps := len(s)
-			if end := new(ending); errors.As(err, &end) {
+			if end := new(stepError); errors.As(err, &end) {
 				steps = end.steps
 			}
-			t.Errorf("%s%q %d\n%v", verdict, kindOf(err), steps, err)
+			t.Errorf("%s%q %d\n%v", failurePrefix, kindOf(err), steps, err)
 		}
 	})
 }
 
-// asBubble is an environment variable that lets TestSimulatedLife run.
-const asBubble = "REDISLAB_LIVES_SIMULATED"
+// simulatedVariable is an environment variable that lets TestSimulatedLife run.
+const simulatedVariable = "REDISLAB_LIVES_SIMULATED"
 
 // simulate runs a life in simulated time, in a process of its own, since it may crash.
 func simulate(dir string, s script) error {
@@ -113,19 +113,19 @@ func simulate(dir string, s script) error {
 		return err
 	}
 	cmd := exec.Command(os.Args[0], "-test.run", "^TestSimulatedLife$", "-lives.script", file)
-	cmd.Env = append(os.Environ(), asBubble+"=1")
+	cmd.Env = append(os.Environ(), simulatedVariable+"=1")
 	out, err := cmd.CombinedOutput()
 	var failed *exec.ExitError
 	if !errors.As(err, &failed) {
 		return err
 	}
 	text := string(out)
-	if _, told, ok := strings.Cut(text, verdict); ok {
+	if _, told, ok := strings.Cut(text, failurePrefix); ok {
 		var kind string
 		var steps int
 		if _, err := fmt.Sscanf(told, "%q %d\n", &kind, &steps); err == nil {
 			_, told, _ = strings.Cut(told, "\n")
-			return &ending{steps, s[steps-1], failf(kind, "%s", told)}
+			return &stepError{steps, s[steps-1], failf(kind, "%s", told)}
 		}
 	}
 	if at := strings.Index(text, "panic: "); at >= 0 {

@@ -44,12 +44,12 @@ type server struct {
 // restTime lets several timers fire, pings go out and keys expire.
 const restTime = 5 * time.Second
 
-// patience limits every wait. Only failures reach it.
-const patience = 40 * time.Second
+// timeout limits every wait. Only failures reach it.
+const timeout = 40 * time.Second
 
 // poll calls check until it returns nil, and returns its last error when that takes too long.
 func poll(check func() error) error {
-	for deadline := time.Now().Add(patience); ; time.Sleep(2 * time.Millisecond) {
+	for deadline := time.Now().Add(timeout); ; time.Sleep(2 * time.Millisecond) {
 		err := check()
 		if err == nil || errors.Is(err, errEnded) || time.Now().After(deadline) {
 			return err
@@ -68,7 +68,7 @@ type conn struct {
 
 // connect opens a server's connection when it has loaded its data.
 func connect(w world, s *server) error {
-	s.hangUp()
+	s.disconnect()
 	return poll(func() error {
 		if why, ended := w.ended(s); ended {
 			return fmt.Errorf("%s %w: %s", s.name, errEnded, why)
@@ -83,13 +83,13 @@ func connect(w world, s *server) error {
 			err = reply.Err()
 		}
 		if err != nil {
-			s.hangUp()
+			s.disconnect()
 		}
 		return err
 	})
 }
 
-func (s *server) hangUp() {
+func (s *server) disconnect() {
 	if s.conn != nil {
 		_ = s.conn.Close()
 		s.conn = nil
@@ -109,7 +109,7 @@ func (c *conn) send(commands [][]string) error {
 	for _, words := range commands {
 		buf = resp.AppendCommand(buf, words...)
 	}
-	if err := c.SetDeadline(time.Now().Add(patience)); err != nil {
+	if err := c.SetDeadline(time.Now().Add(timeout)); err != nil {
 		return err
 	}
 	_, err := c.Write(buf)

@@ -1,9 +1,12 @@
 package netfault
 
 import (
+	"context"
+	"errors"
 	"hash/maphash"
 	"net"
 	"net/netip"
+	"os"
 	"strconv"
 	"strings"
 	"sync"
@@ -11,6 +14,7 @@ import (
 	"time"
 
 	"redislab/lab/say"
+	"redislab/node/syserr"
 )
 
 // parseAddr parses host:port. The host must be an IP address, or one of the names of this machine. Nothing but the loopback interface is
@@ -42,12 +46,12 @@ func parseAddr(addr string) (netip.AddrPort, error) {
 }
 
 // Reserve gives a node its address on 127.0.0.1 before the node listens there. Port 0 asks for any free port. Nobody else can take the
-// address meanwhile.
+// address in the meantime.
 func (f *Fabric) Reserve(id string, port int) (string, error) {
 	if f.memory != nil {
 		return f.memory.reserve(f, id, port)
 	}
-	l, err := f.freePort(port)
+	l, err := f.listenOnFreePort(port)
 	if err != nil {
 		return "", err
 	}
@@ -58,7 +62,7 @@ func (f *Fabric) Reserve(id string, port int) (string, error) {
 		_ = l.Close() // nobody knows of it
 		return "", net.ErrClosed
 	}
-	f.held[addr] = l
+	f.reserved[addr] = l
 	f.owners[addr] = owner{id: id}
 	return addr, nil
 }
@@ -86,7 +90,7 @@ const BusOffset = 10_000
 
 // ReserveWithBus gives a node of a cluster its own address and the address of its bus, whose links are of class Bus.
 func (f *Fabric) ReserveWithBus(id string, port int) (addr, bus string, err error) {
-	for range manyPorts {
+	for range portCount {
 		if addr, err = f.Reserve(id, port); err != nil {
 			return "", "", err
 		}
@@ -111,10 +115,10 @@ func (f *Fabric) ReserveWithBus(id string, port int) (addr, bus string, err erro
 // to labs that choose their own.
 const (
 	firstPort = 13_000
-	manyPorts = 7_000
+	portCount = 7_000
 )
 
-func (f *Fabric) freePort(port int) (net.Listener, error) {
+func (f *Fabric) listenOnFreePort(port int) (net.Listener, error) {
 	if port != 0 {
 		l, err := listenTCP(net.JoinHostPort("127.0.0.1", strconv.Itoa(port)), time.Sleep)
 		if err != nil {
@@ -122,36 +126,71 @@ func (f *Fabric) freePort(port int) (net.Listener, error) {
 		}
 		return l, nil
 	}
-	for range manyPorts {
+	for range portCount {
 		f.mu.Lock()
-		if f.ports == 0 { // each lab starts its search somewhere else, so it seldom meets a port that another one has just left
-			f.ports = int(maphash.String(maphash.MakeSeed(), "") % manyPorts)
+		if f.portCursor == 0 { // each lab starts its search somewhere else, so it seldom meets a port that another one has just left
+			f.portCursor = int(maphash.String(maphash.MakeSeed(), "") % portCount)
 		}
-		f.ports++
-		try := firstPort + f.ports%manyPorts
+		f.portCursor++
+		try := firstPort + f.portCursor%portCount
 		f.mu.Unlock()
 		l, err := listenOnce(net.JoinHostPort("127.0.0.1", strconv.Itoa(try)))
 		if err == nil {
 			return l, nil
 		}
 	}
-	return nil, say.Errorf("no free port between %d and %d: %w", "%d 到 %d 之间没有空闲端口：%w", firstPort, firstPort+manyPorts-1, syscall.EADDRINUSE)
+	return nil, say.Errorf("no free port between %d and %d: %w", "%d 到 %d 之间没有空闲端口：%w", firstPort, firstPort+portCount-1, syscall.EADDRINUSE)
 }
 
-func (f *Fabric) takeHeld(addr string) net.Listener {
+func (f *Fabric) takeReserved(addr string) net.Listener {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	l, reserved := f.held[addr]
+	l, reserved := f.reserved[addr]
 	if !reserved {
-		return f.resume(addr)
+		return f.relisten(addr)
 	}
-	delete(f.held, addr)
+	delete(f.reserved, addr)
 	return l
 }
 
 // Release gives up a reserved address, so that somebody else's socket can use it.
 func (f *Fabric) Release(addr string) {
-	if l := f.takeHeld(addr); l != nil {
+	if l := f.takeReserved(addr); l != nil {
 		_ = l.Close() // it was never used
 	}
+}
+
+// How long to wait for a port that is busy though nobody seems to have it, and how often to try it in the meantime. This is wall time, since
+// the kernel knows no other.
+const (
+	reopenTimeout  = 500 * time.Millisecond
+	reopenInterval = 2 * time.Millisecond
+)
+
+// listenTCP opens a listening socket at an address that was in use until a moment ago.
+//
+// Closing a listener does not always free its port at once. A program that this process starts at the same moment (a real server, a
+// sentinel's script) begins as a copy of this process, with a copy of every socket. It gives them up only when it has become that
+// program. On a busy machine that takes tens of milliseconds, in which binding fails with "address already in use". So listenTCP tries
+// again for a while. If somebody really uses the address, it is still in use after that.
+func listenTCP(addr string, rest func(time.Duration)) (net.Listener, error) {
+	for waited := time.Duration(0); ; waited += reopenInterval {
+		l, err := listenOnce(addr)
+		if !syserr.Is(err, syscall.EADDRINUSE) || waited >= reopenTimeout {
+			return l, err
+		}
+		rest(reopenInterval)
+	}
+}
+
+// listenOnce opens a listening socket for plain TCP. Go's default is Multipath TCP, whose sockets can't be relied on to keep their port
+// when they stop listening.
+func listenOnce(addr string) (net.Listener, error) {
+	var c net.ListenConfig
+	c.SetMultipathTCP(false)
+	l, err := c.Listen(context.Background(), "tcp", addr)
+	if call := (*os.SyscallError)(nil); errors.As(err, &call) && syserr.Is(call, syscall.EADDRINUSE) {
+		call.Err = syscall.EADDRINUSE // Windows has another number and other words
+	}
+	return l, err
 }

@@ -34,10 +34,10 @@ func (f *Fabric) wrap(inner *net.TCPConn, in, out *link, onClose func()) *conn {
 		closed: make(chan struct{}), aborted: make(chan struct{}),
 	}
 	// Setting a deadline fails only on a closed socket, where reads and writes fail as well.
-	c.rd.kick = func() { _ = inner.SetReadDeadline(time.Unix(1, 0)) }
-	c.rd.release = func() { _ = inner.SetReadDeadline(time.Time{}) }
-	c.wd.kick = func() { _ = inner.SetWriteDeadline(time.Unix(1, 0)) }
-	c.wd.release = func() { _ = inner.SetWriteDeadline(time.Time{}) }
+	c.rd.onExpire = func() { _ = inner.SetReadDeadline(time.Unix(1, 0)) }
+	c.rd.onExtend = func() { _ = inner.SetReadDeadline(time.Time{}) }
+	c.wd.onExpire = func() { _ = inner.SetWriteDeadline(time.Unix(1, 0)) }
+	c.wd.onExtend = func() { _ = inner.SetWriteDeadline(time.Time{}) }
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.closed {
@@ -61,15 +61,6 @@ func (c *conn) abort() {
 	})
 }
 
-func (c *conn) isClosed() bool {
-	select {
-	case <-c.closed:
-		return true
-	default:
-		return false
-	}
-}
-
 func (c *conn) flows() (in, out *flow) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -78,20 +69,20 @@ func (c *conn) flows() (in, out *flow) {
 
 func (c *conn) Read(p []byte) (int, error) {
 	n, err := c.read(p)
-	c.fabric.heard(c.in, Stream{conn: c}, p[:n])
+	c.fabric.notifyTaps(c.in, Stream{conn: c}, p[:n])
 	return n, err
 }
 
 // deliver sends bytes to the other end, and shows them to the taps.
 func (c *conn) deliver(p []byte) (int, error) {
 	n, err := c.TCPConn.Write(p)
-	c.fabric.heard(c.out, Stream{conn: c, out: true}, p[:n])
+	c.fabric.notifyTaps(c.out, Stream{conn: c, out: true}, p[:n])
 	return n, err
 }
 
 func (c *conn) read(p []byte) (int, error) {
 	for {
-		if c.isClosed() {
+		if isClosed(c.closed) {
 			return 0, ioError("read", c, net.ErrClosed)
 		}
 		if in, _ := c.flows(); in != nil {
@@ -105,15 +96,15 @@ func (c *conn) read(p []byte) (int, error) {
 		if n == 0 && errors.Is(err, os.ErrDeadlineExceeded) {
 			continue // the lab's deadline has passed, or has been moved meanwhile
 		}
-		if c.in == nil || c.in.isClear.Load() || len(p) == 0 || c.isClosed() {
+		if c.in == nil || c.in.isClear.Load() || len(p) == 0 || isClosed(c.closed) {
 			return n, err
 		}
-		c.startIn(p[:n], err)
+		c.startInFlow(p[:n], err)
 	}
 }
 
-// startIn starts a flow for incoming bytes. What was just read are its first bytes.
-func (c *conn) startIn(first []byte, end error) {
+// startInFlow starts a flow for incoming bytes. What was just read are its first bytes.
+func (c *conn) startInFlow(first []byte, end error) {
 	q := newFlow(c.fabric, c.in)
 	_, _ = q.push(first, nil, c.closed) // fits, as any one read does
 	c.rd.detach()
@@ -122,10 +113,10 @@ func (c *conn) startIn(first []byte, end error) {
 	c.inFlow = q
 	c.mu.Unlock()
 	if end != nil {
-		q.finish(endOf(end))
+		q.closeWriter(peerError(end))
 		return
 	}
-	c.fabric.work.Go(func() { c.pumpIn(q) })
+	c.fabric.goroutines.Go(func() { c.pumpIn(q) })
 }
 
 const pumpBuffer = 32 << 10
@@ -139,24 +130,24 @@ func (c *conn) pumpIn(q *flow) {
 				return
 			}
 		}
-		if errors.Is(err, os.ErrDeadlineExceeded) && !c.isClosed() {
+		if errors.Is(err, os.ErrDeadlineExceeded) && !isClosed(c.closed) {
 			continue // the deadline was set before the flow was started
 		}
 		if err != nil {
-			q.finish(endOf(err))
+			q.closeWriter(peerError(err))
 			return
 		}
 	}
 }
 
 func (c *conn) Write(p []byte) (int, error) {
-	if c.isClosed() {
+	if isClosed(c.closed) {
 		return 0, ioError("write", c, net.ErrClosed)
 	}
 	if c.wd.expired() {
 		return 0, ioError("write", c, os.ErrDeadlineExceeded)
 	}
-	if q := c.needOut(); q != nil {
+	if q := c.writeFlow(); q != nil {
 		n, err := q.push(p, c.wd, c.closed)
 		return n, ioError("write", c, err)
 	}
@@ -164,15 +155,15 @@ func (c *conn) Write(p []byte) (int, error) {
 	for {
 		n, err := c.deliver(p[done:])
 		done += n
-		if errors.Is(err, os.ErrDeadlineExceeded) && !c.wd.expired() && !c.isClosed() {
+		if errors.Is(err, os.ErrDeadlineExceeded) && !c.wd.expired() && !isClosed(c.closed) {
 			continue // the deadline has been moved meanwhile
 		}
 		return done, err
 	}
 }
 
-// needOut returns the flow that writes must take; nil if the link is healthy and has always been.
-func (c *conn) needOut() *flow {
+// writeFlow returns the flow that writes must take; nil if the link is healthy and has always been.
+func (c *conn) writeFlow() *flow {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.outFlow != nil || c.out == nil || c.out.isClear.Load() {
@@ -182,7 +173,7 @@ func (c *conn) needOut() *flow {
 	c.outFlow = q
 	c.wd.detach()
 	_ = c.TCPConn.SetWriteDeadline(time.Time{})
-	c.fabric.work.Go(func() { c.pumpOut(q) })
+	c.fabric.goroutines.Go(func() { c.pumpOut(q) })
 	return q
 }
 
@@ -193,12 +184,12 @@ func (c *conn) pumpOut(q *flow) {
 		n, err := q.pop(buf, nil, c.aborted)
 		if n > 0 {
 			if _, err := c.deliver(buf[:n]); err != nil {
-				q.abandon(syscall.EPIPE)
+				q.closeReader(syscall.EPIPE)
 				return
 			}
 			continue
 		}
-		if errors.Is(err, io.EOF) && !c.isClosed() {
+		if errors.Is(err, io.EOF) && !isClosed(c.closed) {
 			_ = c.TCPConn.CloseWrite() // only the writing side was closed
 			select {
 			case <-c.closed:
@@ -212,8 +203,8 @@ func (c *conn) pumpOut(q *flow) {
 
 // CloseWrite closes the writing side, after the bytes that are still under way.
 func (c *conn) CloseWrite() error {
-	if q := c.needOut(); q != nil {
-		q.finish(io.EOF)
+	if q := c.writeFlow(); q != nil {
+		q.closeWriter(io.EOF)
 		return nil
 	}
 	return c.TCPConn.CloseWrite()
@@ -228,37 +219,24 @@ func (c *conn) Close() error {
 		c.rd.stop()
 		c.wd.stop()
 		if in, _ := c.flows(); in != nil {
-			in.abandon(syscall.EPIPE)
+			in.closeReader(syscall.EPIPE)
 		}
-		q := c.needOut()
+		q := c.writeFlow()
 		if q == nil {
 			c.abort()
 			return
 		}
 		_ = c.TCPConn.SetReadDeadline(time.Unix(1, 0)) // ends pumpIn
-		q.finish(io.EOF)
+		q.closeWriter(io.EOF)
 	})
 	return err
 }
 
-func (c *conn) SetDeadline(t time.Time) error {
-	if err := c.SetReadDeadline(t); err != nil {
-		return err
-	}
-	return c.SetWriteDeadline(t)
-}
+func (c *conn) SetDeadline(t time.Time) error { return setDeadlines(c, c.closed, t, c.rd, c.wd) }
 
-func (c *conn) SetReadDeadline(t time.Time) error { return c.setDeadline(c.rd, t) }
+func (c *conn) SetReadDeadline(t time.Time) error { return setDeadlines(c, c.closed, t, c.rd) }
 
-func (c *conn) SetWriteDeadline(t time.Time) error { return c.setDeadline(c.wd, t) }
-
-func (c *conn) setDeadline(d *deadline, t time.Time) error {
-	if c.isClosed() {
-		return ioError("set", c, net.ErrClosed)
-	}
-	d.set(t)
-	return nil
-}
+func (c *conn) SetWriteDeadline(t time.Time) error { return setDeadlines(c, c.closed, t, c.wd) }
 
 // ReadFrom keeps io.Copy from going around Write.
 func (c *conn) ReadFrom(r io.Reader) (int64, error) {

@@ -1,6 +1,7 @@
 package netfault
 
 import (
+	"net"
 	"sync"
 	"time"
 
@@ -11,72 +12,83 @@ import (
 type deadline struct {
 	clock clock.Clock
 
-	mu      sync.Mutex
-	timer   clock.Timer
-	passed  chan struct{} // closed when the deadline has passed
-	round   int           // tells a timer that it was replaced
-	kick    func()        // called when the deadline passes
-	release func()        // called when a deadline that had passed is moved
+	mu         sync.Mutex
+	timer      clock.Timer
+	expiredCh  chan struct{} // closed when the deadline has passed
+	generation int           // tells a timer that it was replaced
+	onExpire   func()        // called when the deadline passes
+	onExtend   func()        // called when a deadline that had passed is moved
 }
 
 func newDeadline(c clock.Clock) *deadline {
-	return &deadline{clock: c, passed: make(chan struct{})}
+	return &deadline{clock: c, expiredCh: make(chan struct{})}
 }
 
 // wait returns a channel that is closed once the deadline has passed.
 func (d *deadline) wait() <-chan struct{} {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.passed
+	return d.expiredCh
 }
 
-func (d *deadline) expired() bool {
+func (d *deadline) expired() bool { return isClosed(d.wait()) }
+
+func isClosed(ch <-chan struct{}) bool {
 	select {
-	case <-d.wait():
+	case <-ch:
 		return true
 	default:
 		return false
 	}
 }
 
+// setDeadlines sets deadlines of a connection, unless it is closed.
+func setDeadlines(c net.Conn, closed <-chan struct{}, t time.Time, deadlines ...*deadline) error {
+	if isClosed(closed) {
+		return ioError("set", c, net.ErrClosed)
+	}
+	for _, d := range deadlines {
+		d.set(t)
+	}
+	return nil
+}
+
 func (d *deadline) set(t time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.round++
+	d.generation++
 	if d.timer != nil {
 		d.timer.Stop()
 		d.timer = nil
 	}
-	select {
-	case <-d.passed:
-		d.passed = make(chan struct{})
-		if d.release != nil {
-			d.release()
+	if isClosed(d.expiredCh) {
+		d.expiredCh = make(chan struct{})
+		if d.onExtend != nil {
+			d.onExtend()
 		}
-	default:
 	}
 	if t.IsZero() {
 		return
 	}
 	left := t.Sub(d.clock.Now())
 	if left <= 0 {
-		d.pass()
+		d.expire()
 		return
 	}
-	round := d.round
+	round := d.generation
 	d.timer = d.clock.AfterFunc(left, func() {
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		if d.round == round {
-			d.pass()
+		if d.generation == round {
+			d.expire()
 		}
 	})
 }
 
-func (d *deadline) pass() {
-	close(d.passed)
-	if d.kick != nil {
-		d.kick()
+func (d *deadline) expire() {
+	close(d.expiredCh)
+	if d.onExpire != nil {
+		d.onExpire()
 	}
 }
 
@@ -84,7 +96,7 @@ func (d *deadline) pass() {
 func (d *deadline) detach() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.kick, d.release = nil, nil
+	d.onExpire, d.onExtend = nil, nil
 }
 
 // stop ends the timer for good.

@@ -9,9 +9,9 @@ import (
 	"syscall"
 )
 
-// dialNamed connects in such a way that the accepting end can tell who dials: it binds the socket, and notes its port as from's, before
+// dialAs connects in such a way that the accepting end can tell who dials: it binds the socket, and notes its port as from's, before
 // it connects.
-func (f *Fabric) dialNamed(ctx context.Context, from string, ap netip.AddrPort) (*net.TCPConn, string, error) {
+func (f *Fabric) dialAs(ctx context.Context, from string, ap netip.AddrPort) (*net.TCPConn, string, error) {
 	var local string
 	var named error
 	source := f.dialSource(from, ap.Addr())
@@ -30,7 +30,7 @@ func (f *Fabric) dialNamed(ctx context.Context, from string, ap netip.AddrPort) 
 	}}
 	c, err := d.DialContext(ctx, "tcp", ap.String())
 	if err != nil {
-		f.forget(local)
+		f.forgetDial(local)
 		return nil, "", err
 	}
 	return c.(*net.TCPConn), local, nil

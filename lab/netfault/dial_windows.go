@@ -6,9 +6,9 @@ import (
 	"net/netip"
 )
 
-// dialNamed connects in such a way that the accepting end can tell who dials: it notes a free port as from's, and dials from there. Windows
+// dialAs connects in such a way that the accepting end can tell who dials: it notes a free port as from's, and dials from there. Windows
 // doesn't connect a socket that Control has bound.
-func (f *Fabric) dialNamed(ctx context.Context, from string, ap netip.AddrPort) (*net.TCPConn, string, error) {
+func (f *Fabric) dialAs(ctx context.Context, from string, ap netip.AddrPort) (*net.TCPConn, string, error) {
 	free, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(netip.AddrPortFrom(f.dialSource(from, ap.Addr()), 0)))
 	if err != nil {
 		return nil, "", err
@@ -23,7 +23,7 @@ func (f *Fabric) dialNamed(ctx context.Context, from string, ap netip.AddrPort) 
 	d := net.Dialer{LocalAddr: local}
 	c, err := d.DialContext(ctx, "tcp", ap.String())
 	if err != nil {
-		f.forget(local.String())
+		f.forgetDial(local.String())
 		return nil, "", err
 	}
 	return c.(*net.TCPConn), local.String(), nil

@@ -43,8 +43,8 @@ func ioError(op string, c net.Conn, err error) error {
 	return &net.OpError{Op: op, Net: "tcp", Source: c.LocalAddr(), Addr: c.RemoteAddr(), Err: err}
 }
 
-// endOf returns what the reader of the other direction sees when a stream ends with err.
-func endOf(err error) error {
+// peerError returns what the reader of the other direction sees when a stream ends with err.
+func peerError(err error) error {
 	if err == nil || errors.Is(err, io.EOF) || errors.Is(err, net.ErrClosed) {
 		return io.EOF
 	}

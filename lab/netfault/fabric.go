@@ -21,28 +21,28 @@ const LabEnd = "lab"
 type Fabric struct {
 	clock clock.Clock
 
-	mu      sync.Mutex
-	rand    *rand.Rand
-	rules   []Rule
-	usual   []Rule // see SetLatency
-	links   map[ends]*link
-	owners  map[string]owner      // by host:port: who listens there, or will
-	dialers map[string]Class      // by node: the class of everything that it dials, if the node has one
-	sources map[string]string     // by host: the node that dials from there
-	hosts   map[string]netip.Addr // by end: the address it dials from, if that is not the usual one
-	dialled map[string]string     // by host:port of a dialling socket: the end it belongs to
-	held    map[string]net.Listener
-	ended   map[string]*heldPort // ports of nodes that do not run
-	open    map[*conn]struct{}
-	closed  bool
-	life    context.Context // ends with Close, which also ends the dials that wait
-	end     context.CancelFunc
-	ports   int     // how far the search for free ports has got
-	memory  *memory // nil: loopback TCP
-	way     Way     // the way to the nodes of proxies; nil when they are in this network
-	work    sync.WaitGroup
-	unused  sync.Map               // by name: a function that returns its UnusedAddr
-	taps    atomic.Pointer[[]*tap] // the current taps; atomic because every read looks at them
+	mu          sync.Mutex
+	rand        *rand.Rand
+	rules       []Rule
+	latency     []Rule // see SetLatency
+	links       map[linkKey]*link
+	owners      map[string]owner      // by host:port: who listens there, or will
+	dialers     map[string]Class      // by node: the class of everything that it dials, if the node has one
+	sources     map[string]string     // by host: the node that dials from there
+	dialSources map[string]netip.Addr // by end: the address it dials from, if that is not the usual one
+	dialled     map[string]string     // by host:port of a dialling socket: the end it belongs to
+	reserved    map[string]net.Listener
+	heldPorts   map[string]*heldPort // ports of nodes that do not run
+	open        map[*conn]struct{}
+	closed      bool
+	ctx         context.Context // ends with Close, which also ends the dials that wait
+	cancel      context.CancelFunc
+	portCursor  int         // how far the search for free ports has got
+	memory      *memNetwork // nil: loopback TCP
+	way         Way         // the way to the nodes of proxies; nil when they are in this network
+	goroutines  sync.WaitGroup
+	unused      sync.Map               // by name: a function that returns its UnusedAddr
+	taps        atomic.Pointer[[]*tap] // the current taps; atomic because every read looks at them
 }
 
 type owner struct {
@@ -54,7 +54,7 @@ type owner struct {
 // addresses look like those of the loopback interface. Nobody outside can connect to it, and nobody inside can reach anything else.
 func NewMemory(c clock.Clock, seed uint64) *Fabric {
 	f := New(c, seed)
-	f.memory = &memory{listeners: map[string]*memListener{}, port: firstEphemeral}
+	f.memory = &memNetwork{listeners: map[string]*memListener{}, port: firstEphemeral}
 	return f
 }
 
@@ -62,16 +62,16 @@ func NewMemory(c clock.Clock, seed uint64) *Fabric {
 func New(c clock.Clock, seed uint64) *Fabric {
 	life, end := context.WithCancel(context.Background())
 	f := &Fabric{
-		clock: c, life: life, end: end, rand: rand.New(rand.NewPCG(seed, seed)),
-		links: map[ends]*link{}, owners: map[string]owner{}, sources: map[string]string{}, dialers: map[string]Class{},
-		hosts: map[string]netip.Addr{}, dialled: map[string]string{},
-		held: map[string]net.Listener{}, ended: map[string]*heldPort{}, open: map[*conn]struct{}{},
+		clock: c, ctx: life, cancel: end, rand: rand.New(rand.NewPCG(seed, seed)),
+		links: map[linkKey]*link{}, owners: map[string]owner{}, sources: map[string]string{}, dialers: map[string]Class{},
+		dialSources: map[string]netip.Addr{}, dialled: map[string]string{},
+		reserved: map[string]net.Listener{}, heldPorts: map[string]*heldPort{}, open: map[*conn]struct{}{},
 	}
 	f.setDialSource(RemoteEnd, remoteHost)
 	return f
 }
 
-func (f *Fabric) chance() float64 {
+func (f *Fabric) random() float64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.rand.Float64()
@@ -85,7 +85,7 @@ func (f *Fabric) Apply(r Rule) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.rules = append(slices.DeleteFunc(slices.Clone(f.rules), r.Replaces), r)
-	f.relink()
+	f.updateLinks()
 	return nil
 }
 
@@ -94,7 +94,7 @@ func (f *Fabric) Heal() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.rules = nil
-	f.relink()
+	f.updateLinks()
 }
 
 // HealLink ends the rules that were set between exactly these two ends, in either order.
@@ -104,7 +104,7 @@ func (f *Fabric) HealLink(a, b string) {
 	f.rules = slices.DeleteFunc(slices.Clone(f.rules), func(r Rule) bool {
 		return r.From == a && r.To == b || r.From == b && r.To == a
 	})
-	f.relink()
+	f.updateLinks()
 }
 
 // Rules returns the rules in force, oldest first.
@@ -114,31 +114,31 @@ func (f *Fabric) Rules() []Rule {
 	return slices.Clone(f.rules)
 }
 
-func (f *Fabric) relink() {
+func (f *Fabric) updateLinks() {
 	for e, l := range f.links {
-		l.set(f.conditionOf(e))
+		l.set(f.effectOn(e))
 	}
 }
 
-func (f *Fabric) conditionOf(e ends) rule.Effect {
-	return rule.EffectOf(slices.Concat(f.usual, f.rules), e.from, e.to, e.class)
+func (f *Fabric) effectOn(e linkKey) rule.Effect {
+	return rule.EffectOf(slices.Concat(f.latency, f.rules), e.from, e.to, e.class)
 }
 
-// SetLatency makes the healthy links of some classes between nodes take time, in each direction. That is no fault: Heal leaves it, and Rules
+// SetLatency makes the healthy links of some classes between nodes take time, in each direction. That is not a fault: Heal leaves it, and Rules
 // doesn't list it.
 func (f *Fabric) SetLatency(d time.Duration, classes ...Class) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.usual = nil
+	f.latency = nil
 	for _, c := range classes {
-		f.usual = append(f.usual, Rule{Kind: Delay, From: AnyNode, To: AnyNode, Class: c, Delay: d})
+		f.latency = append(f.latency, Rule{Kind: Delay, From: AnyNode, To: AnyNode, Class: c, Delay: d})
 	}
-	f.relink()
+	f.updateLinks()
 }
 
 // link returns one direction of a link. The lab's own links are never broken.
 func (f *Fabric) link(from, to string, class Class) *link {
-	e := ends{from, to, class}
+	e := linkKey{from, to, class}
 	if from == LabEnd || to == LabEnd {
 		return newLink(e, rule.Effect{})
 	}
@@ -146,7 +146,7 @@ func (f *Fabric) link(from, to string, class Class) *link {
 	defer f.mu.Unlock()
 	l := f.links[e]
 	if l == nil {
-		l = newLink(e, f.conditionOf(e))
+		l = newLink(e, f.effectOn(e))
 		f.links[e] = l
 	}
 	return l
@@ -189,7 +189,7 @@ func (f *Fabric) classOf(o owner, from string) Class {
 	return Replication
 }
 
-func (f *Fabric) owner(addr string) owner {
+func (f *Fabric) ownerOf(addr string) owner {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.owners[addr]
@@ -197,29 +197,29 @@ func (f *Fabric) owner(addr string) owner {
 
 // How Linux dials: an unanswered SYN is sent again after 1 s, 2 s … six times, then the dial fails.
 const (
-	firstSyn  = time.Second
-	synTimes  = 7
-	dialLimit = 127 * time.Second
+	synRetryDelay = time.Second
+	maxSyns       = 7
+	dialTimeout   = 127 * time.Second
 )
 
-// pass waits until a dial gets through: while either direction is cut, and for the time that the handshake takes there and back.
-func (f *Fabric) pass(ctx context.Context, from, to string, class Class) error {
+// awaitHandshake waits until a dial gets through: while either direction is cut, and for the time that the handshake takes there and back.
+func (f *Fabric) awaitHandshake(ctx context.Context, from, to string, class Class) error {
 	there, back := f.link(from, to, class), f.link(to, from, class)
 	if there.isClear.Load() && back.isClear.Load() {
 		return ctx.Err()
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer context.AfterFunc(f.life, cancel)()
+	defer context.AfterFunc(f.ctx, cancel)()
 	gaveUp := make(chan struct{})
-	t := f.clock.AfterFunc(dialLimit, func() { close(gaveUp) })
+	t := f.clock.AfterFunc(dialTimeout, func() { close(gaveUp) })
 	defer t.Stop()
 	for {
 		a, aChanged := there.state()
 		b, bChanged := back.state()
 		if !a.Cut && !b.Cut {
 			err := f.handshake(ctx, a, b)
-			if f.life.Err() != nil {
+			if f.ctx.Err() != nil {
 				return net.ErrClosed
 			}
 			return err
@@ -238,7 +238,7 @@ func (f *Fabric) pass(ctx context.Context, from, to string, class Class) error {
 func (f *Fabric) handshake(ctx context.Context, there, back rule.Effect) error {
 	wait := there.Delay + back.Delay
 	if p := 1 - (1-there.Drop)*(1-back.Drop); p > 0 {
-		again, lost := lossy(p, f.chance, firstSyn, dialLimit, synTimes)
+		again, lost := retransmitDelay(p, f.random, synRetryDelay, dialTimeout, maxSyns)
 		wait += again
 		if lost {
 			if err := f.clock.Sleep(ctx, wait); err != nil {
@@ -252,14 +252,14 @@ func (f *Fabric) handshake(ctx context.Context, there, back rule.Effect) error {
 
 // Close ends the network, with its held ports and all connections. Call it after the nodes have ended.
 func (f *Fabric) Close() error {
-	f.end() // before the links work again: a dial that waits must not get through
+	f.cancel() // before the links work again: a dial that waits must not get through
 	f.Heal()
 	f.mu.Lock()
 	f.closed = true
-	held, open := f.held, f.open
-	f.held, f.open = map[string]net.Listener{}, map[*conn]struct{}{}
-	for addr := range f.ended {
-		f.letGo(addr)
+	held, open := f.reserved, f.open
+	f.reserved, f.open = map[string]net.Listener{}, map[*conn]struct{}{}
+	for addr := range f.heldPorts {
+		f.freeHeldPort(addr)
 	}
 	f.mu.Unlock()
 	for _, l := range held {
@@ -268,6 +268,6 @@ func (f *Fabric) Close() error {
 	for c := range open {
 		c.abort()
 	}
-	f.work.Wait()
+	f.goroutines.Wait()
 	return nil
 }

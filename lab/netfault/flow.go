@@ -13,13 +13,13 @@ import (
 // How Linux handles losses: it sends a segment again after 200 ms, 400 ms … at most 2 minutes apart, and gives up the connection after 15
 // times.
 const (
-	firstResend = 200 * time.Millisecond
-	mostResend  = 2 * time.Minute
-	resends     = 15
+	minResendDelay = 200 * time.Millisecond
+	maxResendDelay = 2 * time.Minute
+	maxResends     = 15
 )
 
-// flowLimit is how many bytes may be under way before the writer must wait, like the sum of two socket buffers.
-const flowLimit = 256 << 10
+// maxInFlight is how many bytes may be under way before the writer must wait, like the sum of two socket buffers.
+const maxInFlight = 256 << 10
 
 // flow carries one direction of a connection over a link. Bytes wait in it for the link's delay, and while the link is cut.
 type flow struct {
@@ -27,25 +27,25 @@ type flow struct {
 	link  *link
 	rand  func() float64
 
-	mu     sync.Mutex
-	chunks []chunk
-	size   int
-	last   time.Time     // when the latest chunk is due; no later one may overtake it
-	broken error         // the error for writers when the reader is gone or the connection was lost
-	ended  bool          // the writer has finished
-	wake   chan struct{} // closed when any of the above changes; nil when nobody waits
+	mu      sync.Mutex
+	chunks  []chunk
+	size    int
+	lastDue time.Time     // when the latest chunk is due; no later one may overtake it
+	broken  error         // the error for writers when the reader is gone or the connection was lost
+	ended   bool          // the writer has finished
+	wake    chan struct{} // closed when any of the above changes; nil when nobody waits
 }
 
 // chunk is bytes that arrive together, or the end of the stream.
 type chunk struct {
-	data []byte
-	end  error // io.EOF, or what breaks the connection; nil for data
-	due  time.Time
-	lost bool        // dropped so often that TCP gives up when it is due, unless the link changes before
-	over rule.Effect // the condition of the link from which due and lost were derived
+	data   []byte
+	end    error // io.EOF, or what breaks the connection; nil for data
+	due    time.Time
+	lost   bool        // dropped so often that TCP gives up when it is due, unless the link changes before
+	effect rule.Effect // the condition of the link from which due and lost were derived
 }
 
-func newFlow(f *Fabric, l *link) *flow { return &flow{clock: f.clock, link: l, rand: f.chance} }
+func newFlow(f *Fabric, l *link) *flow { return &flow{clock: f.clock, link: l, rand: f.random} }
 
 func (q *flow) wakeAll() {
 	if q.wake != nil {
@@ -73,7 +73,7 @@ func (q *flow) push(p []byte, d *deadline, closed <-chan struct{}) (int, error) 
 			q.mu.Unlock()
 			return written, err
 		}
-		if n := min(flowLimit-q.size, len(p)); n > 0 {
+		if n := min(maxInFlight-q.size, len(p)); n > 0 {
 			q.add(chunk{data: append([]byte(nil), p[:n]...)})
 			p, written = p[n:], written+n
 		}
@@ -82,7 +82,7 @@ func (q *flow) push(p []byte, d *deadline, closed <-chan struct{}) (int, error) 
 			return written, nil
 		}
 		_, changed := q.link.state()
-		w := pause{wake: q.waker(), changed: changed}
+		w := wakeup{wake: q.waker(), changed: changed}
 		q.mu.Unlock()
 		if err := q.await(w, d, closed); err != nil {
 			return written, err
@@ -106,33 +106,33 @@ func (q *flow) writable() error {
 
 func (q *flow) add(c chunk) {
 	cond, _ := q.link.state()
-	if n := len(q.chunks); n > 0 && q.chunks[n-1].over != cond {
-		q.resend(cond) // otherwise this chunk would wait behind older ones, which were timed before the link changed
+	if n := len(q.chunks); n > 0 && q.chunks[n-1].effect != cond {
+		q.reschedule(cond) // otherwise this chunk would wait behind older ones, which were timed before the link changed
 	}
-	c.due, c.lost = q.send(cond)
-	c.over = cond
-	if c.due.Before(q.last) {
-		c.due = q.last
+	c.due, c.lost = q.arrivalTime(cond)
+	c.effect = cond
+	if c.due.Before(q.lastDue) {
+		c.due = q.lastDue
 	}
-	q.last = c.due
+	q.lastDue = c.due
 	q.chunks = append(q.chunks, c)
 	q.size += len(c.data)
 	q.wakeAll()
 }
 
-// send returns when bytes arrive that are sent now, and whether they are dropped so often that TCP gives up at that time.
-func (q *flow) send(c rule.Effect) (due time.Time, lost bool) {
+// arrivalTime returns when bytes arrive that are sent now, and whether they are dropped so often that TCP gives up at that time.
+func (q *flow) arrivalTime(c rule.Effect) (due time.Time, lost bool) {
 	wait := c.Delay
 	if c.Drop > 0 {
 		var again time.Duration
-		again, lost = lossy(c.Drop, q.rand, firstResend, mostResend, resends)
+		again, lost = retransmitDelay(c.Drop, q.rand, minResendDelay, maxResendDelay, maxResends)
 		wait += again
 	}
 	return q.clock.Now().Add(wait), lost
 }
 
-// lossy returns how long something is sent again when each try is lost with probability p, and whether it is given up in the end.
-func lossy(p float64, rand func() float64, first, most time.Duration, times int) (time.Duration, bool) {
+// retransmitDelay returns how long something is sent again when each try is lost with probability p, and whether it is given up in the end.
+func retransmitDelay(p float64, rand func() float64, first, most time.Duration, times int) (time.Duration, bool) {
 	var wait time.Duration
 	again := first
 	for range times {
@@ -145,14 +145,14 @@ func lossy(p float64, rand func() float64, first, most time.Duration, times int)
 	return wait, true
 }
 
-// resend times the bytes under way again, for the link as it is now, if they arrive sooner that way.
-func (q *flow) resend(now rule.Effect) {
+// reschedule times the bytes under way again, for the link as it is now, if they arrive sooner that way.
+func (q *flow) reschedule(now rule.Effect) {
 	var last time.Time
 	for i := range q.chunks {
 		c := &q.chunks[i]
-		if c.over != now {
-			c.over = now
-			if due, lost := q.send(now); due.Before(c.due) {
+		if c.effect != now {
+			c.effect = now
+			if due, lost := q.arrivalTime(now); due.Before(c.due) {
 				c.due, c.lost = due, lost
 			}
 		}
@@ -161,11 +161,11 @@ func (q *flow) resend(now rule.Effect) {
 		}
 		last = c.due
 	}
-	q.last = last
+	q.lastDue = last
 }
 
-// finish ends the writer's side, with io.EOF or with an error for the reader. The end travels like data.
-func (q *flow) finish(end error) {
+// closeWriter ends the writer's side, with io.EOF or with an error for the reader. The end travels like data.
+func (q *flow) closeWriter(end error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.ended {
@@ -175,8 +175,8 @@ func (q *flow) finish(end error) {
 	q.add(chunk{end: end})
 }
 
-// abandon ends the reader's side. Bytes under way are lost, and abandon reports whether there were any.
-func (q *flow) abandon(err error) bool {
+// closeReader ends the reader's side. Bytes under way are lost, and abandon reports whether there were any.
+func (q *flow) closeReader(err error) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	left := q.size > 0
@@ -204,27 +204,27 @@ func (q *flow) pop(p []byte, d *deadline, closed <-chan struct{}) (int, error) {
 	}
 }
 
-// pause is what a reader or writer waits for.
-type pause struct {
+// wakeup is what a reader or writer waits for.
+type wakeup struct {
 	wake, changed <-chan struct{}
-	until         time.Duration // until the next chunk is due; 0 for no such time
+	timeout       time.Duration // until the next chunk is due; 0 for no such time
 }
 
-func (q *flow) take(p []byte) (int, pause, error) {
+func (q *flow) take(p []byte) (int, wakeup, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	cond, changed := q.link.state()
-	w := pause{changed: changed}
+	w := wakeup{changed: changed}
 	if len(q.chunks) == 0 || cond.Cut {
 		w.wake = q.waker()
 		return 0, w, nil
 	}
 	head := &q.chunks[0]
-	if head.over != cond {
-		q.resend(cond)
+	if head.effect != cond {
+		q.reschedule(cond)
 	}
 	if left := head.due.Sub(q.clock.Now()); left > 0 {
-		w.wake, w.until = q.waker(), left
+		w.wake, w.timeout = q.waker(), left
 		return 0, w, nil
 	}
 	if head.lost {
@@ -248,15 +248,15 @@ func (q *flow) take(p []byte) (int, pause, error) {
 	return n, w, nil
 }
 
-func (q *flow) await(w pause, d *deadline, closed <-chan struct{}) error {
+func (q *flow) await(w wakeup, d *deadline, closed <-chan struct{}) error {
 	var passed <-chan struct{}
 	if d != nil {
 		passed = d.wait()
 	}
 	var due chan struct{}
-	if w.until > 0 {
+	if w.timeout > 0 {
 		due = make(chan struct{})
-		t := q.clock.AfterFunc(w.until, func() { close(due) })
+		t := q.clock.AfterFunc(w.timeout, func() { close(due) })
 		defer t.Stop()
 	}
 	select {

@@ -7,24 +7,24 @@ import (
 	"redislab/lab/netfault/rule"
 )
 
-// ends names a link's direction.
-type ends struct {
+// linkKey names a link's direction.
+type linkKey struct {
 	from, to string
 	class    Class
 }
 
 // link is one direction between two ends, for one class. All connections there share it.
 type link struct {
-	ends
+	linkKey
 	isClear atomic.Bool // so that a healthy link costs nothing
 
 	mu      sync.Mutex
-	now     rule.Effect
+	effect  rule.Effect
 	changed chan struct{} // closed when now changes
 }
 
-func newLink(e ends, c rule.Effect) *link {
-	l := &link{ends: e, now: c, changed: make(chan struct{})}
+func newLink(e linkKey, c rule.Effect) *link {
+	l := &link{linkKey: e, effect: c, changed: make(chan struct{})}
 	l.isClear.Store(c.IsZero())
 	return l
 }
@@ -33,16 +33,16 @@ func newLink(e ends, c rule.Effect) *link {
 func (l *link) state() (rule.Effect, <-chan struct{}) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.now, l.changed
+	return l.effect, l.changed
 }
 
 func (l *link) set(c rule.Effect) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.now == c {
+	if l.effect == c {
 		return
 	}
-	l.now = c
+	l.effect = c
 	l.isClear.Store(c.IsZero())
 	close(l.changed)
 	l.changed = make(chan struct{})

@@ -20,15 +20,15 @@ const (
 	memoryBacklog   = 511
 )
 
-// memory is the part of a Fabric that replaces the kernel.
-type memory struct {
+// memNetwork is the part of a Fabric that replaces the kernel.
+type memNetwork struct {
 	mu        sync.Mutex
 	listeners map[string]*memListener
 	port      uint16 // the latest that a dialling end got
 	nodePort  int    // the latest that reserve chose
 }
 
-func (m *memory) reserve(f *Fabric, id string, port int) (string, error) {
+func (m *memNetwork) reserve(f *Fabric, id string, port int) (string, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	m.mu.Lock()
@@ -49,7 +49,7 @@ func (m *memory) reserve(f *Fabric, id string, port int) (string, error) {
 	return addr(port), nil
 }
 
-func (m *memory) listen(ap netip.AddrPort, network string) (net.Listener, error) {
+func (m *memNetwork) listen(ap netip.AddrPort, network string) (net.Listener, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	addr := net.TCPAddrFromAddrPort(ap)
@@ -62,7 +62,7 @@ func (m *memory) listen(ap netip.AddrPort, network string) (net.Listener, error)
 }
 
 // dial connects to the listener at ap. The caller has already waited until the link lets the dial through.
-func (m *memory) dial(ctx context.Context, f *Fabric, from string, to owner, ap netip.AddrPort) (net.Conn, error) {
+func (m *memNetwork) dial(ctx context.Context, f *Fabric, from string, to owner, ap netip.AddrPort) (net.Conn, error) {
 	source := f.dialSource(from, ap.Addr())
 	m.mu.Lock()
 	l := m.listeners[ap.String()]
@@ -87,10 +87,8 @@ func (m *memory) dial(ctx context.Context, f *Fabric, from string, to owner, ap 
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	select {
-	case <-l.closed: // Close may not have seen it in the queue
+	if isClosed(l.closed) { // Close may not have seen it in the queue
 		theirs.reset()
-	default:
 	}
 	if IsClient(from) {
 		return memClient{mine}, nil
@@ -100,7 +98,7 @@ func (m *memory) dial(ctx context.Context, f *Fabric, from string, to owner, ap 
 
 // memListener is a listening socket without a kernel.
 type memListener struct {
-	memory *memory
+	memory *memNetwork
 	addr   *net.TCPAddr
 	queue  chan *memConn
 	once   sync.Once
@@ -110,20 +108,18 @@ type memListener struct {
 func (l *memListener) Addr() net.Addr { return l.addr }
 
 func (l *memListener) Accept() (net.Conn, error) {
-	select {
-	case <-l.closed:
-		return nil, l.gone()
-	default:
+	if isClosed(l.closed) {
+		return nil, l.errClosed()
 	}
 	select {
 	case c := <-l.queue:
 		return c, nil
 	case <-l.closed:
-		return nil, l.gone()
+		return nil, l.errClosed()
 	}
 }
 
-func (l *memListener) gone() error {
+func (l *memListener) errClosed() error {
 	return &net.OpError{Op: "accept", Net: "tcp", Addr: l.addr, Err: net.ErrClosed}
 }
 
@@ -168,30 +164,21 @@ func (c *memConn) LocalAddr() net.Addr { return c.local }
 
 func (c *memConn) RemoteAddr() net.Addr { return c.remote }
 
-func (c *memConn) isClosed() bool {
-	select {
-	case <-c.closed:
-		return true
-	default:
-		return false
-	}
-}
-
 func (c *memConn) Read(p []byte) (int, error) {
-	if c.isClosed() {
+	if isClosed(c.closed) {
 		return 0, ioError("read", c, net.ErrClosed)
 	}
 	n, err := c.in.pop(p, c.rd, c.closed)
-	c.fabric.heard(c.in.link, Stream{conn: c}, p[:n])
+	c.fabric.notifyTaps(c.in.link, Stream{conn: c}, p[:n])
 	return n, ioError("read", c, err)
 }
 
 func (c *memConn) Write(p []byte) (int, error) {
-	if c.isClosed() {
+	if isClosed(c.closed) {
 		return 0, ioError("write", c, net.ErrClosed)
 	}
 	n, err := c.out.push(p, c.wd, c.closed)
-	if err != nil && c.isClosed() {
+	if err != nil && isClosed(c.closed) {
 		err = net.ErrClosed
 	}
 	return n, ioError("write", c, err)
@@ -199,45 +186,56 @@ func (c *memConn) Write(p []byte) (int, error) {
 
 // Close closes both directions. As with TCP, the other end gets a reset if there are bytes that were not read.
 func (c *memConn) Close() error {
-	if !c.end(nil) {
+	if !c.closeWith(nil) {
 		return ioError("close", c, net.ErrClosed)
 	}
 	return nil
 }
 
 // reset ends a connection that nobody has accepted.
-func (c *memConn) reset() { c.end(syscall.ECONNRESET) }
+func (c *memConn) reset() { c.closeWith(syscall.ECONNRESET) }
 
-func (c *memConn) end(with error) (first bool) {
+func (c *memConn) closeWith(with error) (first bool) {
 	c.once.Do(func() {
 		first = true
 		close(c.closed)
-		unread := c.in.abandon(syscall.EPIPE)
+		unread := c.in.closeReader(syscall.EPIPE)
 		if unread {
 			with = syscall.ECONNRESET
 		}
-		c.out.finish(endOf(with))
+		c.out.closeWriter(peerError(with))
 		c.rd.stop()
 		c.wd.stop()
 	})
 	return first
 }
 
-func (c *memConn) SetDeadline(t time.Time) error {
-	if err := c.SetReadDeadline(t); err != nil {
-		return err
+func (c *memConn) SetDeadline(t time.Time) error { return setDeadlines(c, c.closed, t, c.rd, c.wd) }
+
+func (c *memConn) SetReadDeadline(t time.Time) error { return setDeadlines(c, c.closed, t, c.rd) }
+
+func (c *memConn) SetWriteDeadline(t time.Time) error { return setDeadlines(c, c.closed, t, c.wd) }
+
+// memClient is a client's end of a connection without a kernel. Before go-redis uses a connection again, it looks whether the socket has been
+// closed. There is no socket here, but SyscallConn gives the same answer.
+type memClient struct{ *memConn }
+
+// SyscallConn implements syscall.Conn. It returns an error if the connection has ended.
+func (c memClient) SyscallConn() (syscall.RawConn, error) {
+	if isClosed(c.closed) {
+		return nil, net.ErrClosed
 	}
-	return c.SetWriteDeadline(t)
+	if _, _, err := c.in.take(nil); err != nil {
+		return nil, err
+	}
+	return noSocket{}, nil
 }
 
-func (c *memConn) SetReadDeadline(t time.Time) error { return c.setDeadline(c.rd, t) }
+// noSocket is a socket of which nothing is to be seen.
+type noSocket struct{}
 
-func (c *memConn) SetWriteDeadline(t time.Time) error { return c.setDeadline(c.wd, t) }
+func (noSocket) Control(func(fd uintptr)) error { return nil }
 
-func (c *memConn) setDeadline(d *deadline, t time.Time) error {
-	if c.isClosed() {
-		return ioError("set", c, net.ErrClosed)
-	}
-	d.set(t)
-	return nil
-}
+func (noSocket) Read(func(fd uintptr) (done bool)) error { return nil }
+
+func (noSocket) Write(func(fd uintptr) (done bool)) error { return nil }

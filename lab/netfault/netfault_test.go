@@ -94,8 +94,8 @@ func receive(t *testing.T, c net.Conn, want string) {
 	}
 }
 
-// silent checks that nothing can be read for a while.
-func silent(t *testing.T, c net.Conn, d time.Duration) {
+// wantSilence checks that nothing can be read for a while.
+func wantSilence(t *testing.T, c net.Conn, d time.Duration) {
 	t.Helper()
 	if err := c.SetReadDeadline(time.Now().Add(d)); err != nil {
 		t.Fatal(err)
@@ -110,8 +110,8 @@ func silent(t *testing.T, c net.Conn, d time.Duration) {
 	}
 }
 
-// both runs a test on both kinds of network: in memory with simulated time, and on loopback TCP.
-func both(t *testing.T, body func(t *testing.T, f *Fabric)) {
+// onBothNetworks runs a test on both kinds of network: in memory with simulated time, and on loopback TCP.
+func onBothNetworks(t *testing.T, body func(t *testing.T, f *Fabric)) {
 	t.Helper()
 	t.Run("memory", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) { body(t, NewMemory(clock.Wall{}, 1)) })
@@ -122,14 +122,14 @@ func both(t *testing.T, body func(t *testing.T, f *Fabric)) {
 func TestBytesPassBothWays(t *testing.T) {
 	for _, from := range []string{"r", ClientEnd, LabEnd} {
 		t.Run(from, func(t *testing.T) {
-			both(t, func(t *testing.T, f *Fabric) {
+			onBothNetworks(t, func(t *testing.T, f *Fabric) {
 				p := connect(t, f, from, "m")
 				send(t, p.near, "ping")
 				receive(t, p.far, "ping")
 				send(t, p.far, "pong")
 				receive(t, p.near, "pong")
 				if p.near.LocalAddr().String() != p.far.RemoteAddr().String() {
-					t.Errorf("ends disagree: %v, %v", p.near.LocalAddr(), p.far.RemoteAddr())
+					t.Errorf("ends disagree: %v, %v; want the same address", p.near.LocalAddr(), p.far.RemoteAddr())
 				}
 			})
 		})
@@ -139,13 +139,13 @@ func TestBytesPassBothWays(t *testing.T) {
 func TestCutHoldsBytesAndHealReleasesThem(t *testing.T) {
 	for _, from := range []string{"r", ClientEnd} {
 		t.Run(from, func(t *testing.T) {
-			both(t, func(t *testing.T, f *Fabric) {
+			onBothNetworks(t, func(t *testing.T, f *Fabric) {
 				p := connect(t, f, from, "m")
 				apply(t, f, "cut m "+from)
 				send(t, p.near, "up")
 				send(t, p.far, "down")
-				silent(t, p.far, 30*time.Millisecond)
-				silent(t, p.near, 30*time.Millisecond)
+				wantSilence(t, p.far, 30*time.Millisecond)
+				wantSilence(t, p.near, 30*time.Millisecond)
 				f.Heal()
 				receive(t, p.far, "up")
 				receive(t, p.near, "down")
@@ -155,32 +155,32 @@ func TestCutHoldsBytesAndHealReleasesThem(t *testing.T) {
 }
 
 func TestCutOneWay(t *testing.T) {
-	both(t, func(t *testing.T, f *Fabric) {
+	onBothNetworks(t, func(t *testing.T, f *Fabric) {
 		p := connect(t, f, "r", "m")
 		apply(t, f, "cut-one-way m r")
 		send(t, p.near, "up")
 		receive(t, p.far, "up")
 		send(t, p.far, "down")
-		silent(t, p.near, 30*time.Millisecond)
+		wantSilence(t, p.near, 30*time.Millisecond)
 		f.HealLink("r", "m")
 		receive(t, p.near, "down")
 	})
 }
 
 func TestCutOfAClassLeavesTheOthers(t *testing.T) {
-	both(t, func(t *testing.T, f *Fabric) {
+	onBothNetworks(t, func(t *testing.T, f *Fabric) {
 		p := connect(t, f, "r", "m")
 		apply(t, f, "cut m r bus", "cut m * client", "cut m client replication")
 		send(t, p.near, "up")
 		receive(t, p.far, "up")
 		apply(t, f, "cut * m replication")
 		send(t, p.near, "more")
-		silent(t, p.far, 30*time.Millisecond)
+		wantSilence(t, p.far, 30*time.Millisecond)
 	})
 }
 
 func TestLabIsNeverCut(t *testing.T) {
-	both(t, func(t *testing.T, f *Fabric) {
+	onBothNetworks(t, func(t *testing.T, f *Fabric) {
 		apply(t, f, "cut m *", "cut m client")
 		p := connect(t, f, LabEnd, "m")
 		send(t, p.near, "up")
@@ -188,24 +188,24 @@ func TestLabIsNeverCut(t *testing.T) {
 	})
 }
 
-func TestNamedClientsAreTold(t *testing.T) {
-	both(t, func(t *testing.T, f *Fabric) {
+func TestNamedClientsAreDistinguished(t *testing.T) {
+	onBothNetworks(t, func(t *testing.T, f *Fabric) {
 		p := connect(t, f, "client-east", "m")
 		apply(t, f, "cut client-west m")
 		send(t, p.near, "up")
 		receive(t, p.far, "up")
 		apply(t, f, "cut client-east m")
 		send(t, p.near, "up")
-		silent(t, p.far, 30*time.Millisecond)
+		wantSilence(t, p.far, 30*time.Millisecond)
 		f.Heal()
 		apply(t, f, "cut client m")
 		send(t, p.far, "down")
-		silent(t, p.near, 30*time.Millisecond)
+		wantSilence(t, p.near, 30*time.Millisecond)
 	})
 }
 
 func TestDelayAddsUpOnceAndKeepsOrder(t *testing.T) {
-	both(t, func(t *testing.T, f *Fabric) {
+	onBothNetworks(t, func(t *testing.T, f *Fabric) {
 		p := connect(t, f, "r", "m")
 		apply(t, f, "delay m r 40ms")
 		began := time.Now()
@@ -216,7 +216,7 @@ func TestDelayAddsUpOnceAndKeepsOrder(t *testing.T) {
 			receive(t, p.far, fmt.Sprintf("%3d", i))
 		}
 		if took := time.Since(began); took < 40*time.Millisecond {
-			t.Errorf("took %s, which is less than the delay", took)
+			t.Errorf("took %s, which is less than the delay; want at least 40ms", took)
 		}
 		f.Heal()
 		send(t, p.near, "now")
@@ -235,25 +235,25 @@ func TestDelayIsExactInSimulatedTime(t *testing.T) {
 		send(t, p.near, "b")
 		receive(t, p.far, "a")
 		if took := time.Since(began); took != 200*time.Millisecond {
-			t.Errorf("first byte after %s", took)
+			t.Errorf("first byte after %s, want 200ms", took)
 		}
 		receive(t, p.far, "b")
 		if took := time.Since(began); took != 250*time.Millisecond {
-			t.Errorf("second byte after %s", took)
+			t.Errorf("second byte after %s, want 250ms", took)
 		}
 		send(t, p.near, "c")
 		f.Heal() // a link that becomes faster delivers what is under way
 		healed := time.Now()
 		receive(t, p.far, "c")
 		if took := time.Since(healed); took != 0 {
-			t.Errorf("after healing it took %s", took)
+			t.Errorf("after healing it took %s, want 0", took)
 		}
 	})
 }
 
 // What is written after a link has changed does not wait for earlier bytes that were timed for the link as it was. Nobody reads
-// meanwhile.
-func TestChangedLinkIsNotWaitedFor(t *testing.T) {
+// in the meantime.
+func TestOldDelayEndsWhenLinkChanges(t *testing.T) {
 	for _, old := range []string{"delay m r 1h", "drop m r 1"} {
 		synctest.Test(t, func(t *testing.T) {
 			f := NewMemory(clock.Wall{}, 1)
@@ -266,7 +266,7 @@ func TestChangedLinkIsNotWaitedFor(t *testing.T) {
 			send(t, p.near, "after")
 			receive(t, p.far, "before after")
 			if took := time.Since(began); took != time.Second {
-				t.Errorf("%s, and then a second: it took %v", old, took)
+				t.Errorf("%s, and then a second: it took %v; want 1s", old, took)
 			}
 		})
 	}
@@ -283,18 +283,18 @@ func TestDropStallsAndGivesUp(t *testing.T) {
 			receive(t, p.far, "x")
 		}
 		took := time.Since(began)
-		if took < firstResend || took%firstResend != 0 {
-			t.Errorf("20 packets took %s: want some resends of %s", took, firstResend)
+		if took < minResendDelay || took%minResendDelay != 0 {
+			t.Errorf("20 packets took %s: want some resends of %s", took, minResendDelay)
 		}
 		apply(t, f, "drop m r 1")
 		send(t, p.near, "y")
 		began = time.Now()
 		_, err := p.far.Read(make([]byte, 1))
 		if !errors.Is(err, syscall.ETIMEDOUT) {
-			t.Errorf("read error %v", err)
+			t.Errorf("read error %v, want %v", err, syscall.ETIMEDOUT)
 		}
 		if took := time.Since(began); took < 10*time.Minute || took > 20*time.Minute {
-			t.Errorf("gave up after %s; Linux does after about 15 minutes", took)
+			t.Errorf("gave up after %s; Linux does after about 15 minutes, want 10m to 20m", took)
 		}
 	})
 }
@@ -311,15 +311,15 @@ func TestDialOverCutLinkHangs(t *testing.T) {
 			cancel()
 			var op *net.OpError
 			if !errors.As(err, &op) || op.Op != "dial" || !op.Timeout() || time.Since(began) != 3*time.Second {
-				t.Errorf("%s: after %s: %v", rule, time.Since(began), err)
+				t.Errorf("%s: after %s: %v, want a dial timeout after 3s", rule, time.Since(began), err)
 			}
 			f.Heal()
 		}
 		apply(t, f, "cut m r")
 		began := time.Now()
 		_, err := f.Node("r").Dial(t.Context(), "tcp", p.listener.Addr().String())
-		if !errors.Is(err, syscall.ETIMEDOUT) || time.Since(began) != dialLimit {
-			t.Errorf("after %s: %v", time.Since(began), err)
+		if !errors.Is(err, syscall.ETIMEDOUT) || time.Since(began) != dialTimeout {
+			t.Errorf("after %s: %v; want %v, elapsed = %v", time.Since(began), err, syscall.ETIMEDOUT, dialTimeout)
 		}
 		go func() {
 			time.Sleep(time.Second)
@@ -328,7 +328,7 @@ func TestDialOverCutLinkHangs(t *testing.T) {
 		began = time.Now()
 		c, err := f.Node("r").Dial(t.Context(), "tcp", p.listener.Addr().String())
 		if err != nil || time.Since(began) != time.Second {
-			t.Fatalf("after %s: %v", time.Since(began), err)
+			t.Fatalf("after %s: %v; want 1s, no error", time.Since(began), err)
 		}
 		c.Close()
 	})
@@ -352,21 +352,21 @@ func TestCloseEndsWaitingDials(t *testing.T) {
 				t.Fatal(err)
 			}
 			if err := <-failed; err == nil || time.Since(began) != 0 {
-				t.Errorf("%s: after %s: %v", rule, time.Since(began), err)
+				t.Errorf("%s: after %s: %v; want an error, elapsed = 0", rule, time.Since(began), err)
 			}
 		})
 	}
 }
 
 func TestDialErrors(t *testing.T) {
-	both(t, func(t *testing.T, f *Fabric) {
+	onBothNetworks(t, func(t *testing.T, f *Fabric) {
 		defer f.Close()
 		unused, err := f.UnusedAddr("a")
 		if again, _ := f.UnusedAddr("a"); err != nil || again != unused {
-			t.Fatalf("UnusedAddr = %q, %v, and then %q", unused, err, again)
+			t.Fatalf("UnusedAddr = %q, %v, and then %q; want the same address twice", unused, err, again)
 		}
 		if other, _ := f.UnusedAddr("b"); other == unused {
-			t.Errorf("two names have the address %s", other)
+			t.Errorf("two names have the address %s, want one each", other)
 		}
 		for _, c := range []struct {
 			addr string
@@ -379,16 +379,16 @@ func TestDialErrors(t *testing.T) {
 			_, err := f.Node("r").Dial(t.Context(), "tcp", c.addr)
 			var op *net.OpError
 			if !errors.Is(err, c.want) || !errors.As(err, &op) || op.Op != "dial" {
-				t.Errorf("%s: %v", c.addr, err)
+				t.Errorf("%s: %v, want a dial error that wraps %v", c.addr, err, c.want)
 			}
 		}
 		for _, addr := range []string{"example.com:6379", "nonsense", "127.0.0.1:99999"} {
 			if _, err := f.Node("r").Dial(t.Context(), "tcp", addr); err == nil {
-				t.Errorf("%s: no error", addr)
+				t.Errorf("%s: no error, want an error", addr)
 			}
 		}
 		if _, err := f.Node("r").Listen("tcp", "192.0.2.1:0"); !errors.Is(err, syscall.ENETUNREACH) {
-			t.Errorf("listening elsewhere: %v", err)
+			t.Errorf("listening elsewhere: %v, want %v", err, syscall.ENETUNREACH)
 		}
 	})
 }
@@ -396,18 +396,18 @@ func TestDialErrors(t *testing.T) {
 func TestCloseIsSeenUnlessCut(t *testing.T) {
 	for _, from := range []string{"r", ClientEnd} {
 		t.Run(from, func(t *testing.T) {
-			both(t, func(t *testing.T, f *Fabric) {
+			onBothNetworks(t, func(t *testing.T, f *Fabric) {
 				p := connect(t, f, from, "m")
 				apply(t, f, "cut m "+from)
 				send(t, p.far, "last words")
 				if err := p.far.Close(); err != nil {
 					t.Fatal(err)
 				}
-				silent(t, p.near, 30*time.Millisecond)
+				wantSilence(t, p.near, 30*time.Millisecond)
 				f.Heal()
 				receive(t, p.near, "last words")
 				if n, err := p.near.Read(make([]byte, 1)); n != 0 || err != io.EOF {
-					t.Errorf("after the close: %d, %v", n, err)
+					t.Errorf("after the close: %d, %v; want n = 0, err = %v", n, err, io.EOF)
 				}
 			})
 		})
@@ -415,7 +415,7 @@ func TestCloseIsSeenUnlessCut(t *testing.T) {
 }
 
 func TestCloseEndsWaitingCalls(t *testing.T) {
-	both(t, func(t *testing.T, f *Fabric) {
+	onBothNetworks(t, func(t *testing.T, f *Fabric) {
 		p := connect(t, f, "r", "m")
 		apply(t, f, "cut m r")
 		errs := make(chan error, 2)
@@ -435,14 +435,14 @@ func TestCloseEndsWaitingCalls(t *testing.T) {
 		}
 		for range 2 {
 			if err := <-errs; !errors.Is(err, net.ErrClosed) {
-				t.Errorf("%v", err)
+				t.Errorf("got %v, want %v", err, net.ErrClosed)
 			}
 		}
 		if _, err := p.near.Write([]byte("x")); !errors.Is(err, net.ErrClosed) {
-			t.Errorf("write after close: %v", err)
+			t.Errorf("write after close: %v, want %v", err, net.ErrClosed)
 		}
 		if err := p.near.Close(); !errors.Is(err, net.ErrClosed) {
-			t.Errorf("second close: %v", err)
+			t.Errorf("second close: %v, want %v", err, net.ErrClosed)
 		}
 	})
 }
@@ -452,13 +452,13 @@ func TestWriterWaitsWhenTooMuchIsUnderWay(t *testing.T) {
 		f := NewMemory(clock.Wall{}, 1)
 		p := connect(t, f, "r", "m")
 		apply(t, f, "cut m r")
-		big := make([]byte, flowLimit+1000)
+		big := make([]byte, maxInFlight+1000)
 		if err := p.near.SetWriteDeadline(time.Now().Add(time.Minute)); err != nil {
 			t.Fatal(err)
 		}
 		n, err := p.near.Write(big)
-		if n != flowLimit || !errors.Is(err, os.ErrDeadlineExceeded) {
-			t.Errorf("wrote %d, %v", n, err)
+		if n != maxInFlight || !errors.Is(err, os.ErrDeadlineExceeded) {
+			t.Errorf("wrote %d, %v; want n = %v, %v", n, err, maxInFlight, os.ErrDeadlineExceeded)
 		}
 		if err := p.near.SetWriteDeadline(time.Time{}); err != nil {
 			t.Fatal(err)
@@ -466,16 +466,16 @@ func TestWriterWaitsWhenTooMuchIsUnderWay(t *testing.T) {
 		go func() {
 			time.Sleep(time.Minute)
 			f.Heal()
-			_, _ = io.CopyN(io.Discard, p.far, int64(2*flowLimit))
+			_, _ = io.CopyN(io.Discard, p.far, int64(2*maxInFlight))
 		}()
-		if n, err := p.near.Write(big[:flowLimit]); n != flowLimit || err != nil {
-			t.Errorf("wrote %d, %v", n, err)
+		if n, err := p.near.Write(big[:maxInFlight]); n != maxInFlight || err != nil {
+			t.Errorf("wrote %d, %v; want %v, no error", n, err, maxInFlight)
 		}
 	})
 }
 
 func TestPortsAreFixedOrFree(t *testing.T) {
-	both(t, func(t *testing.T, f *Fabric) {
+	onBothNetworks(t, func(t *testing.T, f *Fabric) {
 		defer f.Close()
 		addr, err := f.Reserve("m", 0)
 		if err != nil {
@@ -486,7 +486,7 @@ func TestPortsAreFixedOrFree(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := f.Reserve("r", port); !errors.Is(err, syscall.EADDRINUSE) {
-			t.Errorf("a port twice: %v", err)
+			t.Errorf("a port twice: %v, want %v", err, syscall.EADDRINUSE)
 		}
 		for range 3 { // lives of one node
 			l, err := f.Node("m").Listen("tcp", addr)
@@ -532,15 +532,15 @@ func TestProxy(t *testing.T) {
 	receive(t, node, "ping")
 	apply(t, f, "cut client-east m")
 	send(t, client, "again")
-	silent(t, node, 30*time.Millisecond)
+	wantSilence(t, node, 30*time.Millisecond)
 	send(t, node, "hello")
-	silent(t, client, 30*time.Millisecond)
+	wantSilence(t, client, 30*time.Millisecond)
 	f.Heal()
 	receive(t, node, "again")
 	receive(t, client, "hello")
 	node.Close()
 	if _, err := client.Read(make([]byte, 1)); err != io.EOF {
-		t.Errorf("the node's end: %v", err)
+		t.Errorf("the node's end: %v, want %v", err, io.EOF)
 	}
 	client.Close()
 	inner.Close()
@@ -548,7 +548,7 @@ func TestProxy(t *testing.T) {
 		t.Error(err)
 	}
 	if _, err := f.Dial(t.Context(), ClientEnd, public); !errors.Is(err, syscall.ECONNREFUSED) {
-		t.Errorf("dialling a closed proxy: %v", err)
+		t.Errorf("dialling a closed proxy: %v, want %v", err, syscall.ECONNREFUSED)
 	}
 	f.Close()
 }
@@ -567,11 +567,11 @@ func TestDeadlinesFollowTheLabsClock(t *testing.T) {
 	}()
 	go c.Step(11 * time.Second)
 	if err := <-done; !errors.Is(err, os.ErrDeadlineExceeded) {
-		t.Errorf("%v", err)
+		t.Errorf("got %v, want %v", err, os.ErrDeadlineExceeded)
 	}
-	// The step goes on in the background; let it end before the leak check.
+	// The step continues in the background; let it end before the leak check.
 	c.Step(time.Millisecond)
 	if !strings.Contains(fmt.Sprint(p.near.LocalAddr()), "127.0.0.1") {
-		t.Errorf("local address %v", p.near.LocalAddr())
+		t.Errorf("local address %v, want one on 127.0.0.1", p.near.LocalAddr())
 	}
 }

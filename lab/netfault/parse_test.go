@@ -26,12 +26,12 @@ func TestParseRuleAndString(t *testing.T) {
 			continue
 		}
 		if got := r.String(); got != text {
-			t.Errorf("%q comes back as %q", text, got)
+			t.Errorf("%q comes back as %q, want %v", text, got, text)
 		}
 	}
 }
 
-func TestParseErrorsSayWhatToDo(t *testing.T) {
+func TestParseRuleErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                  "write for example",
 		"break m r":         "use one of [cut delay drop",
@@ -77,7 +77,7 @@ func TestTouches(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := r.Touches(c.from, c.to, c.class); got != c.want {
-			t.Errorf("%q on %s→%s %s: %t", c.rule, c.from, c.to, c.class, got)
+			t.Errorf("%q on %s→%s %s: %t, want %v", c.rule, c.from, c.to, c.class, got, c.want)
 		}
 	}
 }
@@ -95,7 +95,7 @@ func TestApplyReplacesAndHealLinkPicks(t *testing.T) {
 	}
 	f.HealLink("b", "a")
 	if rules := f.Rules(); len(rules) != 1 || rules[0].String() != "cut a c" {
-		t.Errorf("after healing a b: %v", rules)
+		t.Errorf("after healing a b: %v; want len(rules) = 1, rules[0].String = %q", rules, "cut a c")
 	}
 }
 
@@ -111,7 +111,7 @@ func FuzzParseRule(f *testing.F) {
 			return
 		}
 		if again, err := ParseRule(r.String()); err != nil || again != r {
-			t.Fatalf("%q: %q is read as %+v, %v", text, r, again, err)
+			t.Fatalf("%q: %q is read as %+v, %v; want %+v", text, r, again, err, r)
 		}
 	})
 }

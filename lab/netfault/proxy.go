@@ -15,20 +15,20 @@ import (
 // Proxy makes faults possible for a node that has sockets of its own, such as a process. Clients and other nodes connect to the node's
 // public address, and the proxy passes their bytes on over the links.
 type Proxy struct {
-	fabric *Fabric
-	id     string
-	inner  string
-	l      net.Listener
-	there  net.Listener // the same address in the nodes' network; nil when the nodes are in this network
-	ctx    context.Context
-	cancel context.CancelFunc
-	work   sync.WaitGroup
+	fabric         *Fabric
+	id             string
+	inner          string
+	l              net.Listener
+	remoteListener net.Listener // the same address in the nodes' network; nil when the nodes are in this network
+	ctx            context.Context
+	cancel         context.CancelFunc
+	work           sync.WaitGroup
 }
 
 // Forward opens the public address of a node, which itself listens on inner. The Fabric recognizes its own dials, and those of processes
 // by RegisterSource. Everybody else counts as a client.
 func (f *Fabric) Forward(id, public, inner string) (*Proxy, error) {
-	l := f.takeHeld(public)
+	l := f.takeReserved(public)
 	if l == nil {
 		var err error
 		if l, err = listenTCP(public, time.Sleep); err != nil {
@@ -40,9 +40,9 @@ func (f *Fabric) Forward(id, public, inner string) (*Proxy, error) {
 		_ = l.Close() // nobody has used it
 		return nil, say.Errorf("opening the address of node %s: %w", "打开节点 %s 的地址：%w", id, err)
 	}
-	f.own(id, public)
+	f.setOwner(id, public)
 	ctx, cancel := context.WithCancel(context.Background())
-	p := &Proxy{fabric: f, id: id, inner: inner, l: l, there: there, ctx: ctx, cancel: cancel}
+	p := &Proxy{fabric: f, id: id, inner: inner, l: l, remoteListener: there, ctx: ctx, cancel: cancel}
 	p.work.Go(func() { p.accept(l) })
 	if there != nil {
 		p.work.Go(func() { p.accept(there) })
@@ -50,45 +50,45 @@ func (f *Fabric) Forward(id, public, inner string) (*Proxy, error) {
 	return p, nil
 }
 
-// acceptRest is the pause after a failed accept.
-const acceptRest = 50 * time.Millisecond
+// acceptBackoff is the pause after a failed accept.
+const acceptBackoff = 50 * time.Millisecond
 
 // Close closes the public address, and the connections that came through it.
 func (p *Proxy) Close() error {
 	p.cancel()
-	err := p.fabric.hold(p.l)
-	if p.there != nil {
-		err = errors.Join(err, p.there.Close())
+	err := p.fabric.holdPort(p.l)
+	if p.remoteListener != nil {
+		err = errors.Join(err, p.remoteListener.Close())
 	}
 	p.work.Wait()
 	return err
 }
 
 func (p *Proxy) accept(l net.Listener) {
+	p.fabric.acceptLoop(p.ctx, l, &p.work, func(c net.Conn) { p.serve(socketOf(c), c.RemoteAddr()) })
+}
+
+// acceptLoop serves each connection in a goroutine of work, until l is closed.
+func (f *Fabric) acceptLoop(ctx context.Context, l net.Listener, work *sync.WaitGroup, serve func(net.Conn)) {
 	for {
 		c, err := l.Accept()
-		if errors.Is(err, net.ErrClosed) {
+		if err == nil {
+			work.Go(func() { serve(c) })
+		} else if errors.Is(err, net.ErrClosed) || f.clock.Sleep(ctx, acceptBackoff) != nil { // other errors may pass, such as too many open files
 			return
 		}
-		if err != nil { // out of descriptors, for example: that may pass
-			if p.fabric.clock.Sleep(p.ctx, acceptRest) != nil {
-				return
-			}
-			continue
-		}
-		p.work.Go(func() { p.serve(socketOf(c), c.RemoteAddr()) })
 	}
 }
 
 func (p *Proxy) serve(accepted *net.TCPConn, remote net.Addr) {
 	f := p.fabric
-	from, passed := f.identify(remote), f.hasPassed(remote)
-	class := f.classOf(f.owner(p.l.Addr().String()), from)
+	from, passed := f.identify(remote), f.dialledByUs(remote)
+	class := f.classOf(f.ownerOf(p.l.Addr().String()), from)
 	client := f.wrap(accepted, f.link(from, p.id, class), f.link(p.id, from, class), nil)
 	defer client.Close()
 	// The kernel has already accepted the connection. While the link is cut, the node must not learn of it.
 	if !passed {
-		if err := f.pass(p.ctx, from, p.id, class); err != nil {
+		if err := f.awaitHandshake(p.ctx, from, p.id, class); err != nil {
 			return
 		}
 	}
@@ -107,17 +107,17 @@ func (p *Proxy) serve(accepted *net.TCPConn, remote net.Addr) {
 		_ = node.Close()   // both are closed again below
 	})
 	defer stop()
-	carry(client, node)
+	relay(client, node)
 }
 
-// halves is a connection whose writing side can be closed separately.
-type halves interface {
+// halfCloser is a connection whose writing side can be closed separately.
+type halfCloser interface {
 	net.Conn
 	CloseWrite() error
 }
 
-// carry passes bytes in both directions until the server's side has ended.
-func carry(client, server halves) {
+// relay passes bytes in both directions until the server's side has ended.
+func relay(client, server halfCloser) {
 	var up sync.WaitGroup
 	up.Go(func() {
 		if _, err := io.Copy(server, client); err != nil {

@@ -16,7 +16,7 @@ func TestStreamSurvivesChangesOfItsLink(t *testing.T) {
 	for _, from := range []string{"r", ClientEnd} {
 		for seed := range uint64(12) {
 			t.Run(fmt.Sprintf("%s/%d", from, seed), func(t *testing.T) {
-				both(t, func(t *testing.T, f *Fabric) {
+				onBothNetworks(t, func(t *testing.T, f *Fabric) {
 					p := connect(t, f, from, "m")
 					if seed%2 == 1 {
 						p.near, p.far = p.far, p.near // the other direction
@@ -32,7 +32,7 @@ func TestStreamSurvivesChangesOfItsLink(t *testing.T) {
 					}
 					go read(p.far)
 					var want bytes.Buffer
-					for want.Len() < flowLimit-4096 {
+					for want.Len() < maxInFlight-4096 {
 						if rnd.IntN(3) == 0 {
 							f.Heal()
 						} else {

@@ -20,8 +20,8 @@ type Stream struct {
 }
 
 type tap struct {
-	class Class
-	hear  func(Heard)
+	class   Class
+	receive func(Heard)
 }
 
 // Tap calls hear with everything that arrives over links of a class, until stop is called. The bytes of one stream come in order. Whoever
@@ -37,26 +37,26 @@ func (f *Fabric) Tap(class Class, hear func(Heard)) (stop func()) {
 func (f *Fabric) setTaps(change func([]*tap) []*tap) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	taps := change(slices.Clone(f.tapped()))
+	taps := change(slices.Clone(f.currentTaps()))
 	f.taps.Store(&taps)
 }
 
-func (f *Fabric) tapped() []*tap {
+func (f *Fabric) currentTaps() []*tap {
 	if taps := f.taps.Load(); taps != nil {
 		return *taps
 	}
 	return nil
 }
 
-// heard shows the taps what has arrived over a link. l is nil for bytes that the other end of the connection shows them.
-func (f *Fabric) heard(l *link, s Stream, data []byte) {
-	taps := f.tapped()
+// notifyTaps shows the taps what has arrived over a link. l is nil for bytes that the other end of the connection shows them.
+func (f *Fabric) notifyTaps(l *link, s Stream, data []byte) {
+	taps := f.currentTaps()
 	if len(taps) == 0 || l == nil || len(data) == 0 {
 		return
 	}
 	for _, t := range taps {
 		if t.class == AnyClass || t.class == l.class {
-			t.hear(Heard{At: f.clock.Now(), From: l.from, To: l.to, Stream: s, Data: data})
+			t.receive(Heard{At: f.clock.Now(), From: l.from, To: l.to, Stream: s, Data: data})
 		}
 	}
 }

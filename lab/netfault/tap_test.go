@@ -36,9 +36,9 @@ func listen(f *Fabric, class Class) (heard func() string, stop func()) {
 	}, stop
 }
 
-func TestTapHearsWhatArrives(t *testing.T) {
+func TestTapSeesTraffic(t *testing.T) {
 	for _, from := range []string{"r", ClientEnd} {
-		both(t, func(t *testing.T, f *Fabric) {
+		onBothNetworks(t, func(t *testing.T, f *Fabric) {
 			p := connect(t, f, from, "m")
 			class := f.classOf(owner{id: "m"}, from)
 			heard, stop := listen(f, class)
@@ -50,7 +50,7 @@ func TestTapHearsWhatArrives(t *testing.T) {
 			receive(t, p.near, "pong")
 			apply(t, f, "cut m "+from)
 			send(t, p.near, " again")
-			silent(t, p.far, 30*time.Millisecond)
+			wantSilence(t, p.far, 30*time.Millisecond)
 			if got, want := heard(), fmt.Sprintf("%s→m ping, m→%s pong", from, from); got != want {
 				t.Errorf("heard %q, want %q", got, want)
 			}
@@ -63,13 +63,13 @@ func TestTapHearsWhatArrives(t *testing.T) {
 				t.Errorf("after healing, heard %q, want %q", got, want)
 			}
 			if got := others(); got != "" {
-				t.Errorf("heard on links of another class: %q", got)
+				t.Errorf("heard on links of another class: %q, want %q", got, "")
 			}
 		})
 	}
 }
 
-func TestTapHearsThroughAProxy(t *testing.T) {
+func TestTapSeesProxiedTraffic(t *testing.T) {
 	f := New(clock.Wall{}, 1)
 	p, inner, public := forward(t, f)
 	f.Register("m", public, Bus)
@@ -96,7 +96,7 @@ func TestTapHearsThroughAProxy(t *testing.T) {
 		t.Error(err)
 	}
 	if got := heard(); got != "r→m ping, m→r pong" {
-		t.Errorf("heard %q", got)
+		t.Errorf("heard %q, want %q", got, "r→m ping, m→r pong")
 	}
 	f.Close()
 }

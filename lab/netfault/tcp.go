@@ -30,17 +30,17 @@ func (n Net) Listen(network, address string) (net.Listener, error) {
 	if f.memory != nil {
 		l, err := f.memory.listen(ap, network)
 		if err == nil {
-			f.own(n.id, ap.String())
+			f.setOwner(n.id, ap.String())
 		}
 		return l, err
 	}
-	l := f.takeHeld(ap.String())
+	l := f.takeReserved(ap.String())
 	if l == nil {
 		if l, err = listenTCP(ap.String(), time.Sleep); err != nil {
 			return nil, err
 		}
 	}
-	f.own(n.id, l.Addr().String())
+	f.setOwner(n.id, l.Addr().String())
 	return &listener{Listener: l, fabric: f, id: n.id}, nil
 }
 
@@ -59,8 +59,8 @@ func (f *Fabric) Serve(id string) (net.Listener, error) {
 		_ = l.Close() // nobody has used it
 		return nil, err
 	}
-	f.work.Go(func() { f.letIn(there) })
-	return twoListeners{l, there}, nil
+	f.goroutines.Go(func() { f.forwardFromNodes(there) })
+	return dualListener{l, there}, nil
 }
 
 // Dial connects as the node.
@@ -68,8 +68,8 @@ func (n Net) Dial(ctx context.Context, network, address string) (net.Conn, error
 	return n.fabric.dial(ctx, n.id, network, address)
 }
 
-// own records that an address belongs to a node, unless it is already registered as that.
-func (f *Fabric) own(id, addr string) {
+// setOwner records that an address belongs to a node, unless it is already registered as that.
+func (f *Fabric) setOwner(id, addr string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.owners[addr].id != id {
@@ -87,8 +87,8 @@ func (f *Fabric) dial(ctx context.Context, from, network, address string) (net.C
 	if err != nil {
 		return nil, &net.OpError{Op: "dial", Net: network, Err: err}
 	}
-	to := f.owner(ap.String())
-	if err := f.pass(ctx, from, to.id, f.classOf(to, from)); err != nil {
+	to := f.ownerOf(ap.String())
+	if err := f.awaitHandshake(ctx, from, to.id, f.classOf(to, from)); err != nil {
 		return nil, dialError(network, ap.String(), err)
 	}
 	var c net.Conn
@@ -107,32 +107,32 @@ func (f *Fabric) dial(ctx context.Context, from, network, address string) (net.C
 }
 
 func (f *Fabric) dialTCP(ctx context.Context, from string, to owner, ap netip.AddrPort) (net.Conn, error) {
-	inner, local, err := f.dialNamed(ctx, from, ap)
+	inner, local, err := f.dialAs(ctx, from, ap)
 	if err != nil {
 		return nil, err
 	}
-	forget := func() { f.forget(local) }
+	forget := func() { f.forgetDial(local) }
 	if IsClient(from) || from == LabEnd {
 		// The accepting end handles both directions. The deadlines of this end are set by its user, on the machine's time.
-		return &tracked{TCPConn: inner, forget: forget}, nil
+		return &clientConn{TCPConn: inner, forget: forget}, nil
 	}
 	return f.wrap(inner, f.link(to.id, from, f.classOf(to, from)), nil, forget), nil
 }
 
-func (f *Fabric) forget(local string) {
+func (f *Fabric) forgetDial(local string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	delete(f.dialled, local)
 }
 
-// tracked is the dialling end of a client's connection.
-type tracked struct {
+// clientConn is the dialling end of a client's connection.
+type clientConn struct {
 	*net.TCPConn
 	once   sync.Once
 	forget func()
 }
 
-func (c *tracked) Close() error {
+func (c *clientConn) Close() error {
 	err := c.TCPConn.Close()
 	c.once.Do(c.forget)
 	return err
@@ -146,7 +146,7 @@ type listener struct {
 }
 
 // Close stops listening, but keeps the port so that nobody else gets it.
-func (l *listener) Close() error { return l.fabric.hold(l.Listener) }
+func (l *listener) Close() error { return l.fabric.holdPort(l.Listener) }
 
 // Accept tells nodes from clients by the port from which they dial, and puts the connection on the link to them.
 func (l *listener) Accept() (net.Conn, error) {
@@ -156,7 +156,7 @@ func (l *listener) Accept() (net.Conn, error) {
 	}
 	f := l.fabric
 	from := f.identify(inner.RemoteAddr())
-	class := f.classOf(f.owner(l.Addr().String()), from)
+	class := f.classOf(f.ownerOf(l.Addr().String()), from)
 	in, out := f.link(from, l.id, class), (*link)(nil)
 	if IsClient(from) || from == LabEnd {
 		out = f.link(l.id, from, class)
@@ -164,8 +164,8 @@ func (l *listener) Accept() (net.Conn, error) {
 	return f.wrap(inner.(*net.TCPConn), in, out, nil), nil
 }
 
-// hasPassed reports whether a connection from an address was made by dial, which has already waited for the link.
-func (f *Fabric) hasPassed(remote net.Addr) bool {
+// dialledByUs reports whether a connection from an address was made by dial, which has already waited for the link.
+func (f *Fabric) dialledByUs(remote net.Addr) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	_, dialled := f.dialled[remote.String()]

@@ -1,6 +1,7 @@
 package proc
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -22,15 +23,15 @@ import (
 
 // Backend runs each node as a program of its own.
 type Backend struct {
-	name    string
-	real    bool   // the program is real redis-server
-	server  Server // which one, if real
-	program string // its path; "" on another machine
-	machine Machine
-	fabric  *netfault.Fabric
-	faults  bool // each process has a loopback address of its own, which faults need
-	work    sync.WaitGroup
-	stories followers
+	name        string
+	isRealRedis bool   // the program is real redis-server
+	server      Server // which one, if real
+	program     string // its path; "" on another machine
+	machine     Machine
+	fabric      *netfault.Fabric
+	canFault    bool // each process has a loopback address of its own, which faults need
+	work        sync.WaitGroup
+	followers   followers
 
 	mu     sync.Mutex
 	closed bool
@@ -48,12 +49,12 @@ func Redis() (*Backend, error) {
 }
 
 // RedisAt is like Redis for the given redis-server or valkey-server.
-func RedisAt(path string) (*Backend, error) { return here("proc-redis", path, true) }
+func RedisAt(path string) (*Backend, error) { return newLocal("proc-redis", path, true) }
 
 // NodeAt returns a backend of processes that run the given program, which must be the lab's own node.
-func NodeAt(path string) (*Backend, error) { return here("proc-node", path, false) }
+func NodeAt(path string) (*Backend, error) { return newLocal("proc-node", path, false) }
 
-func here(name, program string, real bool) (*Backend, error) {
+func newLocal(name, program string, real bool) (*Backend, error) {
 	path, err := exec.LookPath(program)
 	if err != nil && real {
 		err = say.Errorf("%w; give the path of a redis-server or valkey-server program", "%w；请给出 redis-server 或 valkey-server 程序的路径", err)
@@ -68,8 +69,8 @@ func here(name, program string, real bool) (*Backend, error) {
 	if err != nil {
 		return nil, say.Errorf("backend %s: %w", "后端 %s：%w", name, err)
 	}
-	b := On(computer{path, newSpawner()}, name, real)
-	b.faults, b.program, b.server = netfault.HasHosts(), path, server
+	b := On(localMachine{path, newSpawner()}, name, real)
+	b.canFault, b.program, b.server = netfault.HasHosts(), path, server
 	return b, nil
 }
 
@@ -84,15 +85,15 @@ func RedisOn(m Machine, name string, s Server) *Backend {
 // are the real redis-server.
 func On(m Machine, name string, real bool) *Backend {
 	b := &Backend{
-		name: name, real: real, machine: m, fabric: netfault.New(clock.Wall{}, uint64(os.Getpid())), faults: true, inner: map[string]string{},
-		stories: followers{look: make(chan struct{}, 1)},
+		name: name, isRealRedis: real, machine: m, fabric: netfault.New(clock.Wall{}, uint64(os.Getpid())), canFault: true, inner: map[string]string{},
+		followers: followers{wake: make(chan struct{}, 1)},
 	}
 	b.fabric.SetWay(m.Way())
 	return b
 }
 
-// host returns the loopback address for the process of the nth node.
-func host(n int) string { return fmt.Sprintf("127.0.%d.%d", 1+n/250, 1+n%250) }
+// loopbackHost returns the loopback address for the process of the nth node.
+func loopbackHost(n int) string { return fmt.Sprintf("127.0.%d.%d", 1+n/250, 1+n%250) }
 
 // Name implements lab.Backend.
 func (b *Backend) Name() string { return b.name }
@@ -100,18 +101,18 @@ func (b *Backend) Name() string { return b.name }
 // Capabilities implements lab.Backend.
 func (b *Backend) Capabilities() lab.Capabilities {
 	speaks := b.server.Version
-	if !b.real {
+	if !b.isRealRedis {
 		speaks, _ = version.FromEnvironment(os.Getenv) // the start of a node reports a bad name
 	}
 	return lab.Capabilities{
-		Faults: b.faults, OneWay: b.faults, Delay: b.faults, Pause: true, RealRedis: b.real,
-		Cluster: true, Record: b.faults, Hosts: b.faults, Events: !b.real, Shell: lab.HasShell(), Version: speaks, Server: b.server.Name,
+		Faults: b.canFault, OneWay: b.canFault, Delay: b.canFault, Pause: true, RealRedis: b.isRealRedis,
+		Cluster: true, Record: b.canFault, Hosts: b.canFault, Events: !b.isRealRedis, Shell: lab.HasShell(), Version: speaks, Server: b.server.Name,
 	}
 }
 
 // Faults implements lab.Backend.
 func (b *Backend) Faults() lab.FaultPlane {
-	if !b.faults {
+	if !b.canFault {
 		return nil
 	}
 	return b.fabric
@@ -135,13 +136,13 @@ func (b *Backend) Place(_ context.Context, s lab.NodeSpec) (lab.Place, error) {
 	if err != nil {
 		return lab.Place{}, err
 	}
-	if !b.faults {
+	if !b.canFault {
 		p.Directives = []lab.Directive{{Name: "bind", Value: "127.0.0.1"}}
 		return p, nil
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	own := host(b.placed)
+	own := loopbackHost(b.placed)
 	b.placed++
 	for _, public := range addresses(p.Addr, p.Bus) {
 		_, port, err := net.SplitHostPort(public)
@@ -196,7 +197,7 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 	if closed {
 		return nil, lab.ErrClosed
 	}
-	if !b.faults {
+	if !b.canFault {
 		for _, public := range addresses(spec.Addr, spec.Bus) {
 			b.fabric.Release(public) // the process listens there itself
 		}
@@ -204,17 +205,17 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 	if spec.Role == lab.SentinelRole {
 		b.fabric.RegisterDialer(spec.ID, netfault.Sentinel)
 	}
-	file, parse := eventsFile(spec), ownEvent
-	if b.real {
+	file, parse := eventsFile(spec), parseNodeEvent
+	if b.isRealRedis {
 		file, parse = spec.LogFile, func(line string) (lab.Observation, bool) { return view.ParseLogLine(line, time.Now()) }
 	}
-	from := sizeOf(file)
+	from := fileSize(file)
 	program, err := b.machine.Start(ctx, spec)
 	if err != nil {
 		return nil, err
 	}
 	p := &process{Program: program, done: make(chan struct{})}
-	proxies, err := b.open(ctx, p, spec)
+	proxies, err := b.openProxies(ctx, p, spec)
 	if err != nil {
 		killed := program.Kill()
 		if killed == nil {
@@ -222,10 +223,10 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 		}
 		return nil, errors.Join(err, killed)
 	}
-	b.stories.add(file, from, follower{ended: p.Ended(), parse: parse, observe: spec.Observe})
+	b.followers.add(file, from, follower{ended: p.Ended(), parse: parse, observe: spec.Observe})
 	b.work.Go(func() {
 		<-p.Ended()
-		b.stories.ended()
+		b.followers.readNow()
 		for _, proxy := range proxies {
 			_ = proxy.Close() // its port is free afterwards, even after an error
 		}
@@ -234,9 +235,9 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 	return p, nil
 }
 
-// open waits until the process accepts connections, then makes the node's public addresses lead to it.
-func (b *Backend) open(ctx context.Context, p *process, spec lab.LaunchSpec) ([]*netfault.Proxy, error) {
-	if err := b.awaitAccept(ctx, p, b.innerAddr(spec.Addr), spec.TLS); err != nil || !b.faults {
+// openProxies waits until the process accepts connections, then makes the node's public addresses lead to it.
+func (b *Backend) openProxies(ctx context.Context, p *process, spec lab.LaunchSpec) ([]*netfault.Proxy, error) {
+	if err := b.awaitAccept(ctx, p, b.innerAddr(spec.Addr), spec.TLS); err != nil || !b.canFault {
 		return nil, err
 	}
 	var proxies []*netfault.Proxy
@@ -253,7 +254,7 @@ func (b *Backend) open(ctx context.Context, p *process, spec lab.LaunchSpec) ([]
 	return proxies, nil
 }
 
-const acceptPace = 3 * time.Millisecond
+const acceptPollInterval = 3 * time.Millisecond
 
 // awaitAccept waits until the node answers and has loaded its data.
 func (b *Backend) awaitAccept(ctx context.Context, p *process, addr string, secured *tls.Config) error {
@@ -263,22 +264,15 @@ func (b *Backend) awaitAccept(ctx context.Context, p *process, addr string, secu
 		if b.ping(ctx, addr, secured) {
 			return nil
 		}
-		t.Reset(acceptPace)
+		t.Reset(acceptPollInterval)
 		select {
 		case <-p.Ended():
-			return say.Errorf("the node's program ended at once: %w", "节点的程序一启动就退出了：%w", cmpErr(p.Program.Err()))
+			return say.Errorf("the node's program ended at once: %w", "节点的程序一启动就退出了：%w", cmp.Or(p.Program.Err(), say.Errorf("exit status 0", "退出状态 0")))
 		case <-ctx.Done():
 			return say.Errorf("the node's program does not answer on %s: %w", "节点的程序在 %s 上没有响应：%w", addr, ctx.Err())
 		case <-t.C:
 		}
 	}
-}
-
-func cmpErr(err error) error {
-	if err == nil {
-		return say.Errorf("exit status 0", "退出状态 0")
-	}
-	return err
 }
 
 // ping reports whether a node answers. Any answer counts except that it is loading: the node may want a password, or be a replica that
@@ -316,6 +310,6 @@ func (b *Backend) Close() error {
 	b.closed = true
 	b.mu.Unlock()
 	b.work.Wait()
-	b.stories.work.Wait()
+	b.followers.work.Wait()
 	return errors.Join(b.fabric.Close(), b.machine.Close())
 }

@@ -11,26 +11,12 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/netfault"
 	"redislab/lab/say"
 )
 
-// computer runs child processes.
-type computer struct {
-	program string
-	spawner *spawner
-}
-
-func (computer) Way() netfault.Way { return nil }
-
-func (m computer) Close() error {
-	m.spawner.close()
-	return nil
-}
-
 // Start implements Machine. The log file gets the program's own log, and also what the program prints before it has read its
 // configuration.
-func (m computer) Start(_ context.Context, spec lab.LaunchSpec) (Program, error) {
+func (m localMachine) Start(_ context.Context, spec lab.LaunchSpec) (Program, error) {
 	log, err := os.OpenFile(spec.LogFile, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return nil, say.Errorf("opening its log: %w", "打开日志：%w", err)
@@ -61,11 +47,15 @@ type child struct {
 	ended chan struct{}
 }
 
-func (c *child) PID() int               { return c.cmd.Process.Pid }
+func (c *child) PID() int { return c.cmd.Process.Pid }
+
 func (c *child) Ended() <-chan struct{} { return c.ended }
-func (c *child) Err() error             { return c.err }
-func (c *child) Terminate() error       { return c.signal(syscall.SIGTERM) }
-func (c *child) Resume() error          { return c.signal(syscall.SIGCONT) }
+
+func (c *child) Err() error { return c.err }
+
+func (c *child) Terminate() error { return c.signal(syscall.SIGTERM) }
+
+func (c *child) Resume() error { return c.signal(syscall.SIGCONT) }
 
 func (c *child) signal(s syscall.Signal) error {
 	if err := c.cmd.Process.Signal(s); err != nil && !errors.Is(err, os.ErrProcessDone) {
@@ -85,17 +75,17 @@ func (c *child) Kill() error {
 	return c.signal(syscall.SIGKILL)
 }
 
-// stopPatience is how long a process may take to stop after SIGSTOP. A process that waits for the disk stops only after that.
-const stopPatience = 10 * time.Second
+// pauseTimeout is how long a process may take to stop after SIGSTOP. A process that waits for the disk stops only after that.
+const pauseTimeout = 10 * time.Second
 
 // Pause implements Program.
 func (c *child) Pause() error {
 	if err := c.signal(syscall.SIGSTOP); err != nil {
 		return err
 	}
-	deadline := time.NewTimer(stopPatience)
+	deadline := time.NewTimer(pauseTimeout)
 	defer deadline.Stop()
-	for !stopped(c.PID()) {
+	for !isStopped(c.PID()) {
 		select {
 		case <-c.ended:
 			return say.Errorf("process %d has ended", "进程 %d 已结束", c.PID())

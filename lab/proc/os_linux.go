@@ -12,8 +12,8 @@ func processAttr() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 }
 
-// stopped reports whether the kernel has stopped the process.
-func stopped(pid int) bool {
+// isStopped reports whether the kernel has stopped the process.
+func isStopped(pid int) bool {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
 		return true // no way to know: the signal was sent

@@ -23,8 +23,8 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// real returns a backend of real redis-server processes. It skips the test as testset.Peer does.
-func real(t testing.TB) lab.Backend {
+// realBackend returns a backend of real redis-server processes. It skips the test as testset.Peer does.
+func realBackend(t testing.TB) lab.Backend {
 	t.Helper()
 	testset.NeedPeers(t)
 	b, err := proc.Redis()
@@ -33,14 +33,14 @@ func real(t testing.TB) lab.Backend {
 }
 
 func TestConformanceOfRealRedis(t *testing.T) {
-	labtest.Run(t, labtest.Subject{New: real})
+	labtest.Run(t, labtest.Subject{New: realBackend})
 }
 
 // builtNode is the environment variable with the path of the lab's own node program, for a test that runs itself in another process.
 const builtNode = "REDISLAB_TEST_NODE"
 
-// ours builds the lab's own node program and returns its path.
-func ours(t *testing.T) string {
+// buildNode builds the lab's own node program and returns its path.
+func buildNode(t *testing.T) string {
 	t.Helper()
 	if program := os.Getenv(builtNode); program != "" {
 		return program
@@ -55,7 +55,7 @@ func ours(t *testing.T) string {
 }
 
 func TestConformanceOfOurNode(t *testing.T) {
-	program := ours(t)
+	program := buildNode(t)
 	labtest.Run(t, labtest.Subject{Sample: true, New: func(t testing.TB) lab.Backend {
 		b, err := proc.NodeAt(program)
 		if err != nil {
@@ -66,12 +66,12 @@ func TestConformanceOfOurNode(t *testing.T) {
 }
 
 func TestKilledWithRealRedis(t *testing.T) {
-	real(t) // or the test is skipped
-	labtest.Killed(t, real)
+	realBackend(t) // or the test is skipped
+	labtest.Killed(t, realBackend)
 }
 
 func TestKilledWithOurNode(t *testing.T) {
-	program := ours(t)
+	program := buildNode(t)
 	t.Setenv(builtNode, program)
 	labtest.Killed(t, func(t testing.TB) lab.Backend {
 		b, err := proc.NodeAt(program)
@@ -84,16 +84,16 @@ func TestKilledWithOurNode(t *testing.T) {
 
 func TestMissingProgram(t *testing.T) {
 	if _, err := proc.RedisAt(filepath.Join(t.TempDir(), "no-such-program")); err == nil {
-		t.Error("no error")
+		t.Error("RedisAt of a missing program succeeded, want an error")
 	}
 	t.Setenv("PATH", t.TempDir())
 	t.Setenv(proc.ServerVariable, "")
 	if _, err := proc.Redis(); err == nil || !strings.Contains(err.Error(), "redis-server on PATH") {
-		t.Errorf("error: %v", err)
+		t.Errorf("error: %v, want an error containing %q", err, "redis-server on PATH")
 	}
 }
 
-func TestProgramThatIsNoServer(t *testing.T) {
+func TestProgramIsNotAServer(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "liar")
 	if err := os.WriteFile(program, []byte("#!/bin/sh\necho I am no server\n"), 0o755); err != nil {
 		t.Fatal(err)
@@ -111,16 +111,16 @@ func TestProgramThatIsNoServer(t *testing.T) {
 }
 
 func TestBusyPort(t *testing.T) {
-	l := lab.Run(t, lab.Single(), real(t))
-	_, err := lab.Start(t.Context(), lab.Single().WithPorts(l.MustNode("node-1").Port()), real(t))
+	l := lab.Run(t, lab.Single(), realBackend(t))
+	_, err := lab.Start(t.Context(), lab.Single().WithPorts(l.MustNode("node-1").Port()), realBackend(t))
 	if err == nil || !strings.Contains(err.Error(), "address already in use") {
-		t.Errorf("error: %v", err)
+		t.Errorf("error: %v, want an error containing %q", err, "address already in use")
 	}
 }
 
 // TestKillEndsTheSavingChild checks that Kill also ends a child that saves, which would go on writing into the folder.
 func TestKillEndsTheSavingChild(t *testing.T) {
-	l := lab.Run(t, lab.Single().WithNode("node-1", lab.Directive{Name: "rdb-key-save-delay", Value: "1000000"}), real(t))
+	l := lab.Run(t, lab.Single().WithNode("node-1", lab.Directive{Name: "rdb-key-save-delay", Value: "1000000"}), realBackend(t))
 	n := l.MustNode("node-1")
 	for _, line := range [][]any{{"MSET", "a", "1", "b", "1", "c", "1"}, {"BGSAVE"}} {
 		if err := n.Do(t.Context(), line...).Err(); err != nil {
@@ -131,20 +131,20 @@ func TestKillEndsTheSavingChild(t *testing.T) {
 	if err := n.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	for deadline := time.Now().Add(enough); running(child); <-time.After(time.Millisecond) {
+	for deadline := time.Now().Add(timeout); running(child); <-time.After(time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatal("the child is still there")
 		}
 	}
 }
 
-// enough is the limit for things that normally happen at once, however slow the machine is.
-const enough = 20 * time.Second
+// timeout is the limit for things that normally happen at once, however slow the machine is.
+const timeout = 20 * time.Second
 
 // savingChild returns the PID of the process that saves, as soon as the log shows it.
 func savingChild(t *testing.T, n *lab.Node) string {
 	t.Helper()
-	for deadline := time.Now().Add(enough); time.Now().Before(deadline); <-time.After(time.Millisecond) {
+	for deadline := time.Now().Add(timeout); time.Now().Before(deadline); <-time.After(time.Millisecond) {
 		for _, line := range n.Logs() {
 			if _, pid, ok := strings.Cut(line, "Background saving started by pid "); ok {
 				return pid
@@ -163,5 +163,5 @@ func running(pid string) bool {
 }
 
 func BenchmarkStart(b *testing.B) {
-	labtest.BenchmarkStart(b, func() lab.Backend { return real(b) })
+	labtest.BenchmarkStart(b, func() lab.Backend { return realBackend(b) })
 }

@@ -32,7 +32,7 @@ func (p *process) Kill() error {
 	return nil
 }
 
-// Stop ends the program in an orderly way and waits until it has ended.
+// Stop ends the program cleanly and waits until it has ended.
 func (p *process) Stop(ctx context.Context) error {
 	if err := p.Terminate(); err != nil {
 		return err

@@ -58,13 +58,13 @@ func ParseServer(text string) (Server, error) {
 	return s, nil
 }
 
-// versionPatience is how long a program may take to print its version.
-const versionPatience = time.Minute
+// versionTimeout is how long a program may take to print its version.
+const versionTimeout = time.Minute
 
 // AskServer runs a program of this computer with --version. A program that fails is a server of an unknown version: the start of a node
 // then shows what is wrong with it.
 func AskServer(ctx context.Context, program string) (Server, error) {
-	ctx, cancel := context.WithTimeout(ctx, versionPatience)
+	ctx, cancel := context.WithTimeout(ctx, versionTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, program, "--version")
 	cmd.WaitDelay = time.Second
@@ -72,14 +72,14 @@ func AskServer(ctx context.Context, program string) (Server, error) {
 	return ParseServer(string(text))
 }
 
-// family returns the word with which the names of the server's programs begin.
-func (s Server) family() string { return strings.ToLower(s.Version.Product()) }
+// programPrefix returns the word with which the names of the server's programs begin.
+func (s Server) programPrefix() string { return strings.ToLower(s.Version.Product()) }
 
 // Tool returns the path of a program that belongs to the backend's real server: Tool("cli") is the redis-cli or valkey-cli in the server's
 // folder, or else on PATH. The other tools are "sentinel", "benchmark", "check-rdb" and "check-aof".
 func (b *Backend) Tool(name string) (string, error) {
-	name = b.server.family() + "-" + name
-	if b.real && b.program != "" {
+	name = b.server.programPrefix() + "-" + name
+	if b.isRealRedis && b.program != "" {
 		if path, err := exec.LookPath(filepath.Join(filepath.Dir(b.program), name)); err == nil {
 			return path, nil
 		}

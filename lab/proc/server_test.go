@@ -12,8 +12,8 @@ import (
 	"redislab/node/version"
 )
 
-// pretend writes a program that prints a line, and returns its path.
-func pretend(t *testing.T, dir, name, line string) string {
+// fakeProgram writes a program that prints a line, and returns its path.
+func fakeProgram(t *testing.T, dir, name, line string) string {
 	t.Helper()
 	path := filepath.Join(dir, name)
 	if err := os.WriteFile(path, []byte("#!/bin/sh\necho '"+line+"'\n"), 0o755); err != nil {
@@ -38,16 +38,16 @@ func TestChoiceOfTheServer(t *testing.T) {
 			t.Errorf("the server is %q, %s, with %q; want %q with %q", c.Server, c.Version, tool, name, cli)
 		}
 	}
-	pretend(t, onPath, "valkey-server", "Valkey server v=9.0.0 sha=00000000:1 malloc=libc bits=64 build=dfbf9581083fc0c8")
-	runs("Valkey 9.0.0", version.Valkey90, pretend(t, onPath, "valkey-cli", ""))
-	pretend(t, onPath, "redis-server", "Redis server v=8.2.1 sha=00000000:1 malloc=libc bits=64 build=1f9fcc3d9495a09f")
-	runs("Redis 8.2.1", version.Redis82, pretend(t, onPath, "redis-cli", ""))
-	t.Setenv(proc.ServerVariable, pretend(t, elsewhere, "old", "Redis server v=6.2.16 sha=00000000:0"))
-	runs("Redis 6.2.16", version.Redis62, pretend(t, elsewhere, "redis-cli", ""))
+	fakeProgram(t, onPath, "valkey-server", "Valkey server v=9.0.0 sha=00000000:1 malloc=libc bits=64 build=dfbf9581083fc0c8")
+	runs("Valkey 9.0.0", version.Valkey90, fakeProgram(t, onPath, "valkey-cli", ""))
+	fakeProgram(t, onPath, "redis-server", "Redis server v=8.2.1 sha=00000000:1 malloc=libc bits=64 build=1f9fcc3d9495a09f")
+	runs("Redis 8.2.1", version.Redis82, fakeProgram(t, onPath, "redis-cli", ""))
+	t.Setenv(proc.ServerVariable, fakeProgram(t, elsewhere, "old", "Redis server v=6.2.16 sha=00000000:0"))
+	runs("Redis 6.2.16", version.Redis62, fakeProgram(t, elsewhere, "redis-cli", ""))
 
 	for program, want := range map[string]string{
-		pretend(t, elsewhere, "older", "Redis server v=6.0.20 sha=00000000:0"): "Redis 6.0.20 is too old",
-		filepath.Join(elsewhere, "missing"):                                    "REDISLAB_SERVER names no program",
+		fakeProgram(t, elsewhere, "older", "Redis server v=6.0.20 sha=00000000:0"): "Redis 6.0.20 is too old",
+		filepath.Join(elsewhere, "missing"):                                        "REDISLAB_SERVER names no program",
 	} {
 		t.Setenv(proc.ServerVariable, program)
 		if _, err := proc.Redis(); err == nil || !strings.Contains(err.Error(), want) {
@@ -57,7 +57,7 @@ func TestChoiceOfTheServer(t *testing.T) {
 }
 
 func TestDirectivesOfAnOldServer(t *testing.T) {
-	b, err := proc.RedisAt(pretend(t, t.TempDir(), "redis-server", "Redis server v=6.2.16 sha=00000000:0"))
+	b, err := proc.RedisAt(fakeProgram(t, t.TempDir(), "redis-server", "Redis server v=6.2.16 sha=00000000:0"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,31 +68,31 @@ func TestDirectivesOfAnOldServer(t *testing.T) {
 	}
 	file, err := os.ReadFile(filepath.Join(dir, "node-1", "redis.conf"))
 	if text := string(file); !strings.Contains(text, "appendonly") || strings.Contains(text, "enable-debug") || strings.Contains(text, "bind-source") {
-		t.Errorf("%v\n%s", err, text)
+		t.Errorf("got %v\n%s\nwant appendonly, and neither enable-debug nor bind-source", err, text)
 	}
 }
 
 func TestSpeaksOnARealServer(t *testing.T) {
-	b := real(t)
+	b := realBackend(t)
 	own, other := b.Capabilities().Version, "7.2"
 	if own == version.Redis72 {
 		other = "7.4"
 	}
 	if _, err := lab.Start(t.Context(), lab.Single().With(lab.Speaks(other)), b); !errors.Is(err, lab.ErrUnsupported) {
-		t.Errorf("error: %v", err)
+		t.Errorf("error: %v, want %v", err, lab.ErrUnsupported)
 	}
 	if _, err := version.Parse(own.String()); err != nil {
 		t.Skip(err)
 	}
-	l := lab.Run(t, lab.Sentinel(1, 0, lab.Speaks(own.String())), real(t))
+	l := lab.Run(t, lab.Sentinel(1, 0, lab.Speaks(own.String())), realBackend(t))
 	for _, n := range l.Nodes() {
 		if info, err := n.Do(t.Context(), "INFO", "server").Text(); err != nil {
 			t.Error(err)
 		} else if says, _ := version.Of(info); says != n.Version() {
-			t.Errorf("%s says %s, the lab %s", n.ID(), says, n.Version())
+			t.Errorf("%s says %s, the lab %s; want the same", n.ID(), says, n.Version())
 		}
 	}
 	if _, err := l.AddNode(t.Context(), lab.NodeSpec{ID: "added", Directives: []lab.Directive{lab.Speaks(other)}}); !errors.Is(err, lab.ErrUnsupported) {
-		t.Errorf("adding a node: %v", err)
+		t.Errorf("adding a node: %v, want %v", err, lab.ErrUnsupported)
 	}
 }

@@ -3,14 +3,16 @@ package proc
 import (
 	"runtime"
 	"sync"
+
+	"redislab/lab/netfault"
 )
 
 // spawner starts all processes from one thread, which it keeps from the first process until close. On Linux, Pdeathsig kills a child when
 // the thread that started it ends, not when the process ends. A backend that starts no lab has no such thread.
 type spawner struct {
-	begin sync.Once
-	jobs  chan func()
-	done  chan struct{}
+	startOnce sync.Once
+	jobs      chan func()
+	done      chan struct{}
 }
 
 func newSpawner() *spawner { return &spawner{jobs: make(chan func()), done: make(chan struct{})} }
@@ -25,14 +27,27 @@ func (s *spawner) serve() {
 }
 
 func (s *spawner) run(start func() error) error {
-	s.begin.Do(func() { go s.serve() })
+	s.startOnce.Do(func() { go s.serve() })
 	result := make(chan error, 1)
 	s.jobs <- func() { result <- start() }
 	return <-result
 }
 
 func (s *spawner) close() {
-	s.begin.Do(func() { close(s.done) })
+	s.startOnce.Do(func() { close(s.done) })
 	close(s.jobs)
 	<-s.done
+}
+
+// localMachine runs child processes.
+type localMachine struct {
+	program string
+	spawner *spawner
+}
+
+func (localMachine) Way() netfault.Way { return nil }
+
+func (m localMachine) Close() error {
+	m.spawner.close()
+	return nil
 }

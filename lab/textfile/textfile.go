@@ -1,4 +1,4 @@
-// Package textfile reads text files that people write, as Notepad, PowerShell and other programs save them. It returns the text, or
+// Package textfile reads hand-written text files, in the encodings that Notepad, PowerShell and other programs use. It returns the text, or
 // an error in English and Chinese (see package say) that says what to do.
 //
 //	text, err := textfile.Read("plan.txt")

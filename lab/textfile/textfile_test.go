@@ -67,7 +67,7 @@ func TestDecodeNamesTheProblem(t *testing.T) {
 	} {
 		got, err := Decode([]byte(tt.data))
 		if err == nil {
-			t.Errorf("Decode(%q) = %q", tt.data, got)
+			t.Errorf("Decode(%q) = %q, want an error", tt.data, got)
 			continue
 		}
 		for lang, line := range map[say.Lang]string{say.En: "line %d:", say.Zh: "第 %d 行"} {
@@ -82,10 +82,10 @@ func TestRead(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "a.txt")
 	if _, err := Read(path); !errors.Is(err, fs.ErrNotExist) || say.In(say.Zh, err) != path+"：文件不存在" {
-		t.Errorf("a missing file: %v", err)
+		t.Errorf("a missing file: %v; want fs.ErrNotExist, also in Chinese", err)
 	}
 	if _, err := Read(dir); err == nil || !strings.Contains(err.Error(), "folder") {
-		t.Errorf("a folder: %v", err)
+		t.Errorf("a folder: %v, want an error containing %q", err, "folder")
 	}
 	for data, want := range map[string]string{le("\ufeffa\r\n"): "a\n<nil>", "\xe9": path + ": line 1"} {
 		if err := os.WriteFile(path, []byte(data), 0o600); err != nil {
@@ -105,7 +105,7 @@ func TestPlain(t *testing.T) {
 
 func TestCutWord(t *testing.T) {
 	if word, rest := CutWord("\u200b ＳＥＴ\u3000\tk 好，\u3000好 "); word != "SET" || rest != "k 好，\u3000好" {
-		t.Errorf("got %q and %q", word, rest)
+		t.Errorf("got %q and %q; want word = %q, rest = %q", word, rest, "SET", "k 好，\u3000好")
 	}
 }
 

@@ -12,12 +12,12 @@ type ClientView struct {
 	Tries  int       `json:"tries,omitempty"`   // writes that failed in that outage
 	Slots  string    `json:"slots,omitempty"`   // the slots to which this outage is limited, in a cluster that takes other writes
 
-	// Load is set if the client belongs to a program of [Lab.Load]. Sent and Failed include go-redis's retries and the lab's checks, so
+	// Load is set if the client belongs to a program of lab.Lab.Load. Sent and Failed include go-redis's retries and the lab's checks, so
 	// the figures to show for it are those in View.Loads.
 	Load LoadKind `json:"load,omitempty"`
 }
 
-// LoadKind is the kind of work that a program does, see [Lab.Load].
+// LoadKind is the kind of work that a program does, see lab.Lab.Load.
 type LoadKind string
 
 // The kinds of load.

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -54,11 +55,13 @@ type OpenSlot struct {
 
 // Member returns what the node believes about a node of the lab; nil when it doesn't know that node.
 func (v *ClusterView) Member(nodeID string) *Member {
-	if v == nil {
-		return nil
-	}
-	for i := range v.Members {
-		if v.Members[i].NodeID == nodeID {
+	return v.find(func(m *Member) bool { return m.NodeID == nodeID })
+}
+
+// find returns the first member that matches. It returns nil if there is none, or if v is nil.
+func (v *ClusterView) find(match func(*Member) bool) *Member {
+	for i := 0; v != nil && i < len(v.Members); i++ {
+		if match(&v.Members[i]) {
 			return &v.Members[i]
 		}
 	}
@@ -66,38 +69,15 @@ func (v *ClusterView) Member(nodeID string) *Member {
 }
 
 // Me returns what the node believes about itself.
-func (v *ClusterView) Me() *Member {
-	if v == nil {
-		return nil
-	}
-	for i := range v.Members {
-		if v.Members[i].Me {
-			return &v.Members[i]
-		}
-	}
-	return nil
-}
+func (v *ClusterView) Me() *Member { return v.find(func(m *Member) bool { return m.Me }) }
 
 // Owner returns the node that is the master of a slot according to this view; nil for none.
 func (v *ClusterView) Owner(slot int) *Member {
-	if v == nil {
-		return nil
-	}
-	for i, m := range v.Members {
-		if HasSlot(m.Slots, slot) {
-			return &v.Members[i]
-		}
-	}
-	return nil
+	return v.find(func(m *Member) bool { return HasSlot(m.Slots, slot) })
 }
 
 // Name returns the node's ID in the lab, or its ID in the cluster if it is not one of the lab's nodes.
-func (m Member) Name() string {
-	if m.NodeID != "" {
-		return m.NodeID
-	}
-	return m.ID
-}
+func (m Member) Name() string { return cmp.Or(m.NodeID, m.ID) }
 
 // Owned is a range of slots that have the same master.
 type Owned struct {
@@ -171,9 +151,7 @@ func majorityOwner(views []*ClusterView, slot int) (owner string, agree int) {
 	said := map[string]int{}
 	names := make([]string, len(views))
 	for i, v := range views {
-		if m := v.Owner(slot); m != nil {
-			names[i] = m.Name()
-		}
+		names[i] = memberName(v.Owner(slot))
 		said[names[i]]++
 	}
 	for _, name := range names {
@@ -241,10 +219,8 @@ func (v View) SlotsOf(id string) []Slots {
 			found = append(found, o.Slots)
 		}
 	}
-	for _, n := range ClusterNodes(v) {
-		if n.ID == id {
-			found = append(found, n.Cluster.Me().Slots...)
-		}
+	if n := v.Node(id); n.Cluster != nil && n.Answers() {
+		found = append(found, n.Cluster.Me().Slots...)
 	}
 	return found
 }

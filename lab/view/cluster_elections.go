@@ -44,15 +44,15 @@ type electionReader struct {
 
 type election struct {
 	Failover
-	shard string // the shard whose writes failed, as in the events of clients
-	over  bool   // later events about the same master belong to a new election
+	shard  string // the shard whose writes failed, as in the events of clients
+	closed bool   // later events about the same master belong to a new election
 }
 
 func (r *electionReader) read(e Event) {
 	r.causes.read(e)
 	switch e.Kind {
 	case EventOutage:
-		if f := lastMatch(r.elections, func(f *election) bool { return !f.Done && !f.over && f.shard == e.Fields["shard"] }); f != nil {
+		if f := lastMatch(r.elections, func(f *election) bool { return !f.Done && !f.closed && f.shard == e.Fields["shard"] }); f != nil {
 			f.add(StageOutage, e)
 		}
 	case EventWriting:
@@ -85,13 +85,13 @@ func (r *electionReader) readHealth(e Event) {
 	}
 	master := e.Fields["node"]
 	f := lastMatch(r.elections, func(f *election) bool { return f.Master == master })
-	open := f != nil && !f.over
+	open := f != nil && !f.closed
 	switch {
 	case e.Kind == event.ClusterBack:
 		r.suspicions = slices.DeleteFunc(r.suspicions, func(b Event) bool { return b.Node == e.Node && b.Fields["node"] == master })
 		if f != nil && !e.isRealFailure() { // the first node to say so ends the election, but the others still belong to it
 			f.addOnce(StageBack, e)
-			f.over = f.over || !f.Done
+			f.closed = f.closed || !f.Done
 		}
 	case e.isFalseAlarm() && e.Fields["by"] != "": // hearsay, which may have waited on a cut link
 		if open && e.Kind == event.ClusterFail {
@@ -109,14 +109,14 @@ func (r *electionReader) readHealth(e Event) {
 		r.suspicions = append(r.suspicions, e)
 	default:
 		e.Node = cmp.Or(e.Fields["by"], e.Node)
-		if f = r.current(master); !f.has(StageFail, e.Node) { // otherwise its report has arrived late
+		if f = r.current(master); !f.hasStage(StageFail, e.Node) { // otherwise its report has arrived late
 			f.addOnce(StagePFail, e)
 		}
 	}
 }
 
 func (f *election) addOnce(stage string, e Event) {
-	if !f.has(stage, e.Node) {
+	if !f.hasStage(stage, e.Node) {
 		f.add(stage, e)
 	}
 }
@@ -143,8 +143,8 @@ func (r *electionReader) readReplica(e Event) {
 	switch {
 	case stage == StageStuck && f == nil:
 		return
-	case stage == StageElected && f != nil && f.has(StageElected, ""): // a second replica has won too
-		f.over = true
+	case stage == StageElected && f != nil && f.hasStage(StageElected, ""): // a second replica has won too
+		f.closed = true
 		f = r.current(master)
 	case stage == StageStuck, stage == StageElected && f != nil: // the master may have come back too late
 	default:
@@ -152,10 +152,10 @@ func (r *electionReader) readReplica(e Event) {
 	}
 	f.add(stage, e)
 	if e.Kind == event.ClusterWon || e.Fields["state"] == "takeover" {
-		f.Done, f.over = true, false
+		f.Done, f.closed = true, false
 		r.shard[e.Node] = f.shard
 		for _, old := range r.elections {
-			old.over = old.over || old.Master == e.Node // it can be replaced again
+			old.closed = old.closed || old.Master == e.Node // it can be replaced again
 		}
 	}
 }
@@ -163,7 +163,7 @@ func (r *electionReader) readReplica(e Event) {
 // current returns the latest election about a master, unless it is over. Otherwise it returns a new one, which begins with the faults and
 // outages before it.
 func (r *electionReader) current(master string) *election {
-	if f := lastMatch(r.elections, func(f *election) bool { return f.Master == master && !f.over }); f != nil {
+	if f := lastMatch(r.elections, func(f *election) bool { return f.Master == master && !f.closed }); f != nil {
 		return f
 	}
 	f := &election{Failover: Failover{Master: master}, shard: cmp.Or(r.shard[master], master)}

@@ -31,7 +31,7 @@ func clusterEvents(t *testing.T, script string) []Event {
 	return events
 }
 
-func TestElectionsAreTold(t *testing.T) {
+func TestElections(t *testing.T) {
 	const killed = `
 0 node-1 lab.killed
 0.1 client client.outage shard=node-1
@@ -86,7 +86,7 @@ func TestElectionsAreTold(t *testing.T) {
 	} {
 		got := stageLines(Elections(clusterEvents(t, c.events)))
 		if diff := cmp.Diff(c.want, got); diff != "" {
-			t.Errorf("%s: %s", c.name, diff)
+			t.Errorf("%s (-want +got):\n%s", c.name, diff)
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestMembersAreRead(t *testing.T) {
+func TestParseMember(t *testing.T) {
 	v := &ClusterView{}
 	var got []Member
 	for _, line := range []string{

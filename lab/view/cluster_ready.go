@@ -2,6 +2,7 @@ package view
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"redislab/lab/netfault/rule"
@@ -13,26 +14,24 @@ func clusterReady(v View) []Predicate {
 	if !v.clusterFormed() {
 		return nil
 	}
-	return []Predicate{mapAgreed(v), slotsCovered(v), SlotsClosed(v), clusterOK(v)}
+	return []Predicate{nodesAgree(v), slotsCovered(v), SlotsClosed(v), clusterOK(v)}
 }
 
-// mapAgreed checks that each node knows all others, considers none of them down, and sees the same roles and slots as most nodes.
-func mapAgreed(v View) Predicate {
+// nodesAgree checks that each node knows all others, considers none of them down, and sees the same roles and slots as most nodes.
+func nodesAgree(v View) Predicate {
 	nodes, of := ClusterNodes(v), 0
 	for _, n := range v.Nodes {
 		if n.Cluster != nil || n.ClusterMode {
 			of++
 		}
 	}
-	ok, missing := 0, []say.Text(nil)
-	usual := v.SlotMap()
+	usual, missing := v.SlotMap(), []say.Text(nil)
 	for _, n := range nodes {
 		if why := disagreement(n, nodes, usual); why.En != "" {
 			missing = append(missing, why)
-			continue
 		}
-		ok++
 	}
+	ok := len(nodes) - len(missing)
 	for _, n := range v.Nodes {
 		if n.ClusterMode && !slices.ContainsFunc(nodes, func(o NodeView) bool { return o.ID == n.ID }) {
 			missing = append(missing, say.Textf("%s does not answer", "%s 没有响应", n.ID))
@@ -79,7 +78,7 @@ func roleText(m *Member) say.Text {
 	return say.Text{En: "a master", Zh: "主节点"}
 }
 
-// slotsCovered checks that each slot has a living master.
+// slotsCovered checks that each slot has a running master.
 func slotsCovered(v View) Predicate {
 	up := map[string]bool{}
 	for _, n := range ClusterNodes(v) {
@@ -111,28 +110,22 @@ func SlotsClosed(v View) Predicate {
 			open[o.Slot] = say.Textf("%d from %s to %s", "%d 从 %s 到 %s", o.Slot, o.From, o.To)
 		}
 	}
-	var list []say.Text
-	for _, text := range open {
-		list = append(list, text)
-	}
-	slices.SortFunc(list, func(a, b say.Text) int { return cmp.Compare(a.En, b.En) })
+	list := slices.SortedFunc(maps.Values(open), func(a, b say.Text) int { return cmp.Compare(a.En, b.En) })
 	return newPredicate(say.Textf("open slots %d", "迁移中的槽 %d", len(open)), len(open) == 0, list)
 }
 
 // clusterOK checks that each node serves its slots (cluster_state).
 func clusterOK(v View) Predicate {
-	nodes, ok, missing := ClusterNodes(v), 0, []say.Text(nil)
+	nodes, missing := ClusterNodes(v), []say.Text(nil)
 	for _, n := range nodes {
-		if n.Cluster.OK {
-			ok++
-		} else {
+		if !n.Cluster.OK {
 			missing = append(missing, say.Textf("%s says fail", "%s 报告 fail", n.ID))
 		}
 	}
-	return countPredicate("cluster state ok", "cluster_state 为 ok 的节点", ok, len(nodes), missing)
+	return countPredicate("cluster state ok", "cluster_state 为 ok 的节点", len(nodes)-len(missing), len(nodes), missing)
 }
 
-// UnawareOfOwner lists the living nodes that don't know yet that owner has a slot, or don't serve clients yet. It leaves out those that a fault cuts off
+// UnawareOfOwner lists the running nodes that don't know yet that owner has a slot, or don't serve clients yet. It leaves out those that a fault cuts off
 // from others.
 func UnawareOfOwner(v View, slot int, owner string) (list []say.Text) {
 	nodes := ClusterNodes(v)

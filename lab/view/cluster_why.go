@@ -72,7 +72,7 @@ func (v *ClusterView) Overdue(now time.Time) (masters []*Member) {
 func (v *ClusterView) ElectionRules(id string, info, config map[string]string, events []Event, now time.Time) *ElectionRules {
 	timeout := durationField(config, "cluster-node-timeout")
 	e := &ElectionRules{
-		ClusterView: v, me: id, info: info, now: now, events: events, timeout: timeout,
+		ClusterView: v, self: id, info: info, now: now, events: events, timeout: timeout,
 		noFailover: config["cluster-replica-no-failover"] == "yes",
 		maxAge:     time.Duration(Number(config, "cluster-replica-validity-factor", 0)) * timeout,
 	}
@@ -102,7 +102,7 @@ func (m *Member) silentFor(now time.Time) time.Duration {
 // clusterHandleSlaveFailover, clusterSendFailoverAuthIfNeeded.
 type ElectionRules struct {
 	*ClusterView
-	me         string
+	self       string
 	info       map[string]string
 	now        time.Time
 	events     []Event
@@ -183,7 +183,7 @@ func (e *ElectionRules) unfitReplicas(m *Member) (unfit []why.Phrase, fit int) {
 // votedUntil returns the time before which the node votes for no other replica of a master, according to its own events.
 func (e *ElectionRules) votedUntil(m *Member) time.Time {
 	for _, ev := range slices.Backward(e.events) {
-		if ev.Node != e.me || ev.Kind != event.ClusterVote {
+		if ev.Node != e.self || ev.Kind != event.ClusterVote {
 			continue
 		}
 		if r := e.Member(ev.Fields["node"]); r != nil && r.MasterID == m.Name() {
@@ -205,7 +205,7 @@ func (e *ElectionRules) addOwnBlocker(add func(rule string, until time.Time, fir
 	}
 	patience := max(2*e.timeout, 2*time.Second) // for votes
 	for _, ev := range slices.Backward(e.events) {
-		if ev.Node != e.me {
+		if ev.Node != e.self {
 			continue
 		}
 		switch ev.Kind {
@@ -234,7 +234,7 @@ func (e *ElectionRules) addOwnBlocker(add func(rule string, until time.Time, fir
 func (e *ElectionRules) votes(epoch string) int {
 	n := 0
 	for _, ev := range e.events {
-		if ev.Kind == event.ClusterVote && ev.Fields["node"] == e.me && ev.Fields["epoch"] == epoch {
+		if ev.Kind == event.ClusterVote && ev.Fields["node"] == e.self && ev.Fields["epoch"] == epoch {
 			n++
 		}
 	}
@@ -244,7 +244,7 @@ func (e *ElectionRules) votes(epoch string) int {
 // phrase makes a phrase about the node itself.
 func (e *ElectionRules) phrase(code why.Code, args ...any) why.Phrase {
 	p := why.Say(code, args...)
-	p.Of = e.me
+	p.Of = e.self
 	return p
 }
 

@@ -22,7 +22,7 @@ type Stage struct {
 	Text  string
 	Seq   uint64 // of its event
 
-	early time.Duration // of an outage: how long before the first stage it began
+	headStart time.Duration // of an outage: how long before the first stage it began
 }
 
 // The stages, in their usual order.
@@ -45,10 +45,10 @@ const (
 )
 
 // Replaced reports whether the failover took place: a replica was promoted. Sentinels may not have announced it yet.
-func (f Failover) Replaced() bool { return f.Done || f.has(StagePromoted, "") }
+func (f Failover) Replaced() bool { return f.Done || f.hasStage(StagePromoted, "") }
 
-// has reports whether a node has reached a stage; "" stands for any node.
-func (f Failover) has(stage, node string) bool {
+// hasStage reports whether a node has reached a stage; "" stands for any node.
+func (f Failover) hasStage(stage, node string) bool {
 	return slices.ContainsFunc(f.Stages, func(s Stage) bool { return s.Name == stage && (node == "" || s.Node == node) })
 }
 
@@ -71,7 +71,7 @@ func (f *Failover) add(stage string, e Event) {
 	}
 	if len(f.Stages) > 0 {
 		if first := f.Stages[0].At; s.At.Before(first) { // the write was under way when the fault came
-			s.At, s.early = first, first.Sub(s.At)
+			s.At, s.headStart = first, first.Sub(s.At)
 		}
 		s.After = s.At.Sub(f.Stages[0].At)
 	}
@@ -87,7 +87,7 @@ func (f Failover) Outage() (out, back Stage, lasts, ok bool) {
 		switch s.Name {
 		case StageOutage:
 			if _, failing := open[s.Node]; !failing {
-				s.At = s.At.Add(-s.early)
+				s.At = s.At.Add(-s.headStart)
 				open[s.Node] = s
 			}
 		case StageWrites:
@@ -106,7 +106,7 @@ func (f Failover) Outage() (out, back Stage, lasts, ok bool) {
 	return out, back, false, ok
 }
 
-// First returns the first stage with the given name; false when there is none.
+// First returns the first stage with the given name, or false if there is none.
 func (f Failover) First(name string) (Stage, bool) {
 	if i := slices.IndexFunc(f.Stages, func(s Stage) bool { return s.Name == name }); i >= 0 {
 		return f.Stages[i], true
@@ -119,4 +119,87 @@ func (f Failover) Between(from, to string) (time.Duration, bool) {
 	a, ok := f.First(from)
 	b, ok2 := f.First(to)
 	return b.At.Sub(a.At), ok && ok2
+}
+
+// causeTracker keeps what may lead to the next failover: faults that nobody has repaired, and outages that still last.
+type causeTracker struct {
+	faults     []numberedFault
+	outages    []Event
+	lastNumber int
+	lastUsed   map[string]int // by the ID of a master, the number of the last fault that its failovers know
+}
+
+type numberedFault struct {
+	Event
+	number int
+}
+
+func (c *causeTracker) read(e Event) {
+	switch e.Kind {
+	case EventKilled, EventStopped, EventPaused, EventExited, EventFault:
+		c.lastNumber++
+		c.faults = append(c.faults, numberedFault{e, c.lastNumber})
+	case EventStarted, EventResumed:
+		c.faults = slices.DeleteFunc(c.faults, func(f numberedFault) bool { return f.Node == e.Node && f.Kind != EventFault })
+	case EventHealed:
+		c.faults = slices.DeleteFunc(c.faults, func(f numberedFault) bool {
+			return f.Kind == EventFault && (e.Fields["from"] == "" || f.Fields["from"] == e.Fields["from"] && f.Fields["to"] == e.Fields["to"])
+		})
+	case EventOutage:
+		c.outages = append(c.outages, e)
+	case EventWriting:
+		c.outages = slices.DeleteFunc(c.outages, func(o Event) bool { return o.Node == e.Node && o.Fields["shard"] == e.Fields["shard"] })
+	}
+}
+
+// take returns the causes of a master's failover, in their order: the fault that explains it best, unless an earlier failover had it, and
+// the outages of the master's shard.
+func (c *causeTracker) take(master, shard string) []Event {
+	best, rank := Event{}, 0
+	for _, f := range c.faults {
+		if f.number <= c.lastUsed[master] {
+			continue
+		}
+		r := 1 // of two equal ones, the latest counts
+		switch {
+		case f.Node == master:
+			r = 3
+		case f.Kind == EventFault:
+			r = 2
+		}
+		if r >= rank {
+			best, rank = f.Event, r
+		}
+	}
+	if c.lastUsed == nil {
+		c.lastUsed = map[string]int{}
+	}
+	c.lastUsed[master] = c.lastNumber
+	var list []Event
+	if rank > 0 {
+		list = append(list, best)
+	}
+	if best.Kind != EventFault { // the end of one node explains one failover, while a split network may explain several
+		c.faults = slices.DeleteFunc(c.faults, func(f numberedFault) bool { return f.Seq == best.Seq && f.Node == best.Node })
+	}
+	for _, o := range c.outages {
+		if o.Fields["shard"] == shard {
+			list = append(list, o)
+		}
+	}
+	return list
+}
+
+// stageOfCause returns the stage with which a cause stands in a failover.
+func stageOfCause(e Event) string {
+	if e.Kind == EventOutage {
+		return StageOutage
+	}
+	return StageFault
+}
+
+// waited returns how long a write had waited when an outage was noticed. That belongs to the outage.
+func (e Event) waited() time.Duration {
+	d, _ := time.ParseDuration(e.Fields["waited"]) // 0 when the event doesn't say it
+	return d
 }

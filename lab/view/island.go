@@ -69,16 +69,16 @@ func isCutOff(faults []Fault, a, b string) bool {
 
 // IslandCounter counts the changes that masters make while the network is split.
 type IslandCounter struct {
-	islands string // the islands at the last look, as text
-	changes map[string]int64
-	writes  map[string]int64
+	lastIslands string // the islands at the last look, as text
+	changes     map[string]int64
+	writes      map[string]int64
 }
 
 // Update returns the islands in a View, with the changes made on each since the network was split.
 func (s *IslandCounter) Update(v View) []Island {
 	found := islands(v)
-	if where := fmt.Sprint(found); where != s.islands {
-		s.islands, s.writes = where, map[string]int64{}
+	if where := fmt.Sprint(found); where != s.lastIslands {
+		s.lastIslands, s.writes = where, map[string]int64{}
 	}
 	if s.changes == nil {
 		s.changes = map[string]int64{}

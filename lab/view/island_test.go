@@ -36,7 +36,7 @@ func TestIslands(t *testing.T) {
 	}
 }
 
-// Each island counts from the moment of the split. When a master has saved its data, its own count of changes begins anew.
+// Each island counts from the moment of the split. When a master has saved its data, its own count of changes begins again.
 func TestWritesOfIslands(t *testing.T) {
 	v := masterWithReplicas(1)
 	v.Nodes[0].State, v.Nodes[1].State, v.Nodes[0].Changes = StateUp, StateUp, 100

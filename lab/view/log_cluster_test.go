@@ -33,7 +33,7 @@ func TestClusterLines(t *testing.T) {
 	} {
 		o, ok := ParseLogLine(c.line, time.Now())
 		if ok != (c.kind != "") || o.Kind != c.kind || !maps.Equal(o.Fields, c.fields) {
-			t.Errorf("%s\n is %s %v", c.line, o.Kind, o.Fields)
+			t.Errorf("%s\n is %s %v\nwant %s %v", c.line, o.Kind, o.Fields, c.kind, c.fields)
 		}
 	}
 }

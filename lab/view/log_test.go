@@ -26,7 +26,7 @@ func TestLogsOfRealServers(t *testing.T) {
 	forms := map[string]*regexp.Regexp{"node": id, "by": id, "epoch": number, "delay": number, "rank": number, "offset": number}
 	files, _ := filepath.Glob("testdata/*.log")
 	if len(files) == 0 {
-		t.Fatal("there are no logs")
+		t.Fatal("found no logs in testdata, want some")
 	}
 	for _, file := range files {
 		text, err := os.ReadFile(file)
@@ -42,7 +42,7 @@ func TestLogsOfRealServers(t *testing.T) {
 			seen[o.Kind+o.Fields["state"]] = true
 			for name, value := range o.Fields {
 				if form := forms[name]; form != nil && !form.MatchString(value) {
-					t.Errorf("%s: %s is %q in %s", file, name, value, line)
+					t.Errorf("%s: %s is %q in %s, want a match of %s", file, name, value, line, form)
 				}
 			}
 		}

@@ -3,6 +3,7 @@ package view
 import (
 	"strconv"
 	"strings"
+	"time"
 
 	"redislab/lab/say"
 )
@@ -24,7 +25,7 @@ type NodeState string
 const (
 	StateUp      NodeState = "up"
 	StatePaused  NodeState = "paused"
-	StateStopped NodeState = "stopped" // ended in an orderly way, or not started yet
+	StateStopped NodeState = "stopped" // ended cleanly, or not started yet
 	StateKilled  NodeState = "killed"  // killed, or ended with an error
 	StatePlanned NodeState = "planned" // only in the View of a Topology
 )
@@ -118,15 +119,10 @@ func (v *NodeView) ReadInfo(info, byAddr map[string]string) {
 		v.SyncInProgress = info["master_sync_in_progress"] == "1"
 	}
 	for name, value := range info {
-		if !strings.HasPrefix(name, "db") {
-			continue
-		}
-		for part := range strings.SplitSeq(value, ",") {
-			if count, ok := strings.CutPrefix(part, "keys="); ok {
-				if k, err := strconv.ParseInt(count, 10, 64); err == nil {
-					v.Keys += k
-				}
-			}
+		if _, rest, ok := strings.Cut(value, "keys="); ok && strings.HasPrefix(name, "db") { // db0:keys=1,expires=0,…
+			count, _, _ := strings.Cut(rest, ",")
+			keys, _ := strconv.ParseInt(count, 10, 64)
+			v.Keys += keys
 		}
 	}
 }
@@ -137,4 +133,36 @@ func RoleOf(word string) Role {
 		return Replica
 	}
 	return Role(word)
+}
+
+// ParseInfo returns the fields of a reply to INFO or CLUSTER INFO.
+func ParseInfo(text string) map[string]string {
+	fields := map[string]string{}
+	for line := range strings.SplitSeq(text, "\n") {
+		line = strings.TrimRight(line, "\r")
+		if name, value, ok := strings.Cut(line, ":"); ok && !strings.HasPrefix(line, "#") {
+			fields[name] = value
+		}
+	}
+	return fields
+}
+
+// Number returns a field as an integer, or otherwise if the field is missing or not a number.
+func Number(info map[string]string, name string, otherwise int64) int64 {
+	if n, err := strconv.ParseInt(info[name], 10, 64); err == nil {
+		return n
+	}
+	return otherwise
+}
+
+func durationField(f map[string]string, name string) time.Duration {
+	return time.Duration(Number(f, name, 0)) * time.Millisecond
+}
+
+// joinHostPort is net.JoinHostPort, which this package may not import.
+func joinHostPort(host, port string) string {
+	if strings.Contains(host, ":") {
+		host = "[" + host + "]"
+	}
+	return host + ":" + port
 }

@@ -86,7 +86,7 @@ func newPredicate(name say.Text, ok bool, missing []say.Text) Predicate {
 }
 
 func nodesAccept(v View) Predicate {
-	ok, missing := 0, []say.Text(nil)
+	var missing []say.Text
 	for _, n := range v.Nodes {
 		switch {
 		case n.State != StateUp:
@@ -97,15 +97,13 @@ func nodesAccept(v View) Predicate {
 			missing = append(missing, say.Textf("%s is loading its data", "%s 正在加载数据", n.ID))
 		case n.RunID == "":
 			missing = append(missing, say.Textf("%s has not answered yet", "%s 还没有响应", n.ID))
-		default:
-			ok++
 		}
 	}
-	return countPredicate("nodes accept", "接受连接的节点", ok, len(v.Nodes), missing)
+	return countPredicate("nodes accept", "接受连接的节点", len(v.Nodes)-len(missing), len(v.Nodes), missing)
 }
 
 func replicasInSync(v View) Predicate {
-	ok, of, missing := 0, 0, []say.Text(nil)
+	of, missing := 0, []say.Text(nil)
 	for _, n := range v.Nodes {
 		if n.Role != Replica {
 			continue
@@ -118,11 +116,9 @@ func replicasInSync(v View) Predicate {
 			missing = append(missing, say.Textf("%s is loading from %s", "%s 正在从 %s 加载数据", n.ID, n.MasterAddr))
 		case n.LinkStatus != "up":
 			missing = append(missing, say.Textf("%s has no link to %s", "%s 没有连接到 %s", n.ID, n.MasterAddr))
-		default:
-			ok++
 		}
 	}
-	return countPredicate("replicas in sync", "已同步的从节点", ok, of, missing)
+	return countPredicate("replicas in sync", "已同步的从节点", of-len(missing), of, missing)
 }
 
 // replicasOnline compares how many replicas follow each node with how many the node counts as online.

@@ -13,7 +13,7 @@ func TestParseRedirect(t *testing.T) {
 		"ERR unknown command":        {},
 	} {
 		if got, ok := ParseRedirect(text); ok != (want != Redirect{}) || ok && got != want {
-			t.Errorf("%q: %+v, %v", text, got, ok)
+			t.Errorf("%q: %+v, %v; want %+v", text, got, ok, want)
 		}
 	}
 }
@@ -27,9 +27,9 @@ func TestRedirectsAreShownForAWhile(t *testing.T) {
 	names := map[string]string{"a:1": "node-1", "b:1": "node-2"}
 	got := r.Recent(at.Add(redirectTTL), names)
 	if len(got) != 2 || got[0].From != "node-2" || got[0].To != "c:1" || got[1].To != "node-2" {
-		t.Errorf("at first: %+v", got)
+		t.Errorf("at first: %+v; want len(got) = 2, got[0].From = %q, got[0].To = %q, got[1].To = %q", got, "node-2", "c:1", "node-2")
 	}
 	if got = r.Recent(at.Add(redirectTTL+time.Millisecond), names); len(got) != 1 || got[0].Slot != 2 {
-		t.Errorf("later: %+v", got)
+		t.Errorf("later: %+v; want len(got) = 1, got[0].Slot = 2", got)
 	}
 }

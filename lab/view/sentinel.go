@@ -17,12 +17,9 @@ type SentinelView struct {
 	Masters []WatchView `json:"masters"`
 }
 
-// Master returns the watched master with the given name; nil when there is none.
+// Master returns the watched master with the given name, or nil if there is none.
 func (v *SentinelView) Master(name string) *WatchView {
-	if v == nil {
-		return nil
-	}
-	for i := range v.Masters {
+	for i := 0; v != nil && i < len(v.Masters); i++ {
 		if v.Masters[i].Name == name {
 			return &v.Masters[i]
 		}
@@ -183,29 +180,17 @@ func (v View) Missed(k Watched) bool {
 		if n.ID == k.Agreed() && (!n.Answers()) && n.State != StatePlanned {
 			return true
 		}
-		if n.Sentinel == nil || n.Ended() {
-			continue
-		}
-		for _, w := range n.Sentinel.Masters {
-			if w.Name == k.Name && (w.SDown || w.ODown) {
-				return true
-			}
+		if w := n.Sentinel.Master(k.Name); w != nil && !n.Ended() && (w.SDown || w.ODown) {
+			return true
 		}
 	}
 	return false
 }
 
-// Replacing reports whether a living sentinel leads a failover of the master with the given name.
+// Replacing reports whether a running sentinel leads a failover of the master with the given name.
 func (v View) Replacing(name string) bool {
-	for _, n := range v.Nodes {
-		if n.Sentinel == nil || !n.Answers() {
-			continue
-		}
-		for _, w := range n.Sentinel.Masters {
-			if w.Name == name && w.Leads() {
-				return true
-			}
-		}
-	}
-	return false
+	return slices.ContainsFunc(v.Nodes, func(n NodeView) bool {
+		w := n.Sentinel.Master(name)
+		return w != nil && n.Answers() && w.Leads()
+	})
 }

@@ -48,8 +48,8 @@ type failoverReader struct {
 // sentinelFailover is the failover of the master at one address. Sentinels that were cut off may talk about it long after the next one has begun.
 type sentinelFailover struct {
 	Failover
-	addr string
-	over bool // the node answers again, or is the master again: later suspicions belong to a new story
+	addr   string
+	closed bool // the node answers again, or is the master again: later suspicions belong to a new story
 }
 
 func (t *failoverReader) read(e Event) {
@@ -60,7 +60,7 @@ func (t *failoverReader) read(e Event) {
 	case EventKilled, EventStopped, EventExited:
 		t.clearSDown(e.Node)
 	case EventOutage:
-		if f := lastMatch(t.failovers, func(f *sentinelFailover) bool { return !f.Done && !f.over }); f != nil {
+		if f := lastMatch(t.failovers, func(f *sentinelFailover) bool { return !f.Done && !f.closed }); f != nil {
 			f.add(StageOutage, e)
 		}
 	case EventWriting:
@@ -103,13 +103,13 @@ func (t *failoverReader) readSentinel(e Event) {
 	case kind == "-sdown" && other == "", stage == StageBack:
 		t.readRecovery(f, e)
 	case stage == StageODown || stage == StageTry:
-		if f == nil || f.over || stage == StageTry && f.Replaced() {
+		if f == nil || f.closed || stage == StageTry && f.Replaced() {
 			f = t.begin(addr, true)
 		}
 		f.add(stage, e)
 		t.voting = f
 	case stage == StageDemoted:
-		if f = lastMatch(t.failovers, func(f *sentinelFailover) bool { return f.addr == other && f.Replaced() && !f.over }); f != nil {
+		if f = lastMatch(t.failovers, func(f *sentinelFailover) bool { return f.addr == other && f.Replaced() && !f.closed }); f != nil {
 			f.add(stage, e)
 		}
 	case stage != "":
@@ -119,7 +119,7 @@ func (t *failoverReader) readSentinel(e Event) {
 
 // readSDown reads the +sdown of the master at addr. f is the latest story about that address, or nil.
 func (t *failoverReader) readSDown(f *sentinelFailover, addr string, e Event) {
-	switch open := f != nil && !f.over && !f.has(StageSwitch, e.Node); {
+	switch open := f != nil && !f.closed && !f.hasStage(StageSwitch, e.Node); {
 	case open && !f.Done:
 		f.add(StageSDown, e)
 	case !open && !e.isFalseAlarm():
@@ -135,22 +135,22 @@ func (t *failoverReader) readRecovery(f *sentinelFailover, e Event) {
 	if answers {
 		t.clearSDown(e.Node)
 	}
-	if f == nil || f.over || f.Replaced() {
+	if f == nil || f.closed || f.Replaced() {
 		return
 	}
-	f.over = answers && (e.isFalseAlarm() || len(t.down) == 0)
-	if (f.over || !answers && !e.isRealFailure()) && f.Stages[len(f.Stages)-1].Name != StageBack {
+	f.closed = answers && (e.isFalseAlarm() || len(t.down) == 0)
+	if (f.closed || !answers && !e.isRealFailure()) && f.Stages[len(f.Stages)-1].Name != StageBack {
 		f.add(StageBack, e)
 	}
 }
 
 // readProgress reads a later stage of an attempt. to is the address of the replica in the event.
 func (t *failoverReader) readProgress(f *sentinelFailover, stage, to string, e Event) {
-	own := lastMatch(t.failovers, func(o *sentinelFailover) bool { return f != nil && o.addr == f.addr && o.has(StageTry, e.Node) })
+	own := lastMatch(t.failovers, func(o *sentinelFailover) bool { return f != nil && o.addr == f.addr && o.hasStage(StageTry, e.Node) })
 	if stage == StageSwitch {
 		t.clearSDown(e.Node)
 		own = lastMatch(t.failovers, func(o *sentinelFailover) bool {
-			return f != nil && o.addr == f.addr && o.Replaced() && !o.has(StageSwitch, e.Node) && !o.over
+			return f != nil && o.addr == f.addr && o.Replaced() && !o.hasStage(StageSwitch, e.Node) && !o.closed
 		})
 	}
 	if own != nil {
@@ -160,9 +160,9 @@ func (t *failoverReader) readProgress(f *sentinelFailover, stage, to string, e E
 		return
 	}
 	if !f.Replaced() && (stage == StagePromoted || stage == StageSwitch) {
-		f.over = false // the master may have come back too late
+		f.closed = false // the master may have come back too late
 		for _, old := range t.failovers {
-			old.over = old.over || old.addr == to || old != f && old.addr == f.addr && !old.Replaced()
+			old.closed = old.closed || old.addr == to || old != f && old.addr == f.addr && !old.Replaced()
 		}
 	}
 	f.add(stage, e)

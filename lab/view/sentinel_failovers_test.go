@@ -52,7 +52,7 @@ func stageLines(told []Failover) []string {
 	return out
 }
 
-func TestFailoversAreTold(t *testing.T) {
+func TestFailovers(t *testing.T) {
 	const whole = `
 0 master !lab.killed
 0.5 client !client.outage
@@ -97,20 +97,20 @@ func TestFailoversAreTold(t *testing.T) {
 		got := Failovers(sentinelEvents(t, c.events), "m")
 		if name == "two" { // the second begins when the first is done
 			if len(got) != 2 || got[1].Stages[0].Name != StageFault || !got[1].Done {
-				t.Errorf("two: %q", stageLines(got))
+				t.Errorf("two: %q; want 2 failovers, the second one complete and with its fault", stageLines(got))
 			}
 			continue
 		}
 		if diff := cmp.Diff(c.want, stageLines(got)); diff != "" {
-			t.Errorf("%s:\n%s", name, diff)
+			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}
 	one := Failovers(sentinelEvents(t, whole), "m")[0]
 	if d, ok := one.Between(StageSDown, StageSwitch); d != 1500*time.Millisecond || !ok {
-		t.Errorf("from s_down to switch: %v, %v", d, ok)
+		t.Errorf("from s_down to switch: %v, %v; want 1.5s, true", d, ok)
 	}
 	if _, ok := one.First(StageAbort); ok {
-		t.Error("it was not given up")
+		t.Error("the failover has an abort stage, want none")
 	}
 }
 

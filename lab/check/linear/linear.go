@@ -1,5 +1,5 @@
 // Package linear records the operations of a program and checks with Porcupine that they are linearizable: that they could have happened one at a time, each
-// between its call and its return. It is a package of its own, so that only tests that use it depend on Porcupine.
+// between its call and its return. It is a separate package so that only its users depend on Porcupine.
 //
 //	var h linear.History
 //	h.Do(linear.Set{Key: "k", Value: "1"}, func() (any, error) { return nil, s.Put(ctx, "k", "1") })

@@ -9,13 +9,13 @@ import (
 	"redislab/lab/check/linear"
 )
 
-// heard is a test that keeps its error.
-type heard struct {
+// errorRecorder is a test that keeps its error.
+type errorRecorder struct {
 	testing.TB
 	error string
 }
 
-func (h *heard) Errorf(format string, args ...any) { h.error += fmt.Sprintf(format, args...) }
+func (h *errorRecorder) Errorf(format string, args ...any) { h.error += fmt.Sprintf(format, args...) }
 
 func TestRegisters(t *testing.T) {
 	// "k=1" is a write, "k?1" a write that has failed, "k:1" a read that has returned 1, "k!" a read that has failed.
@@ -40,7 +40,7 @@ func TestRegisters(t *testing.T) {
 				return op[2:], nil
 			})
 		}
-		test := &heard{TB: t}
+		test := &errorRecorder{TB: t}
 		h.Check(test, linear.Registers())
 		if (test.error == "") != (wrong == "") || !strings.HasSuffix(test.error, wrong) {
 			t.Errorf("%s: got %q, want %q", history, test.error, wrong)

@@ -26,7 +26,7 @@ import (
 // Nodes keep their writes over a restart, so that a finding is not just a node without files.
 var durable = []lab.Directive{lab.Set("appendonly", "yes"), lab.Set("appendfsync", "always")}
 
-func watched() lab.Topology {
+func sentinelTopology() lab.Topology {
 	return lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "2000"), lab.Set("failover-timeout", "5000")).With(durable...)
 }
 
@@ -35,7 +35,7 @@ func finds(t *testing.T, topology lab.Topology, body func(*testing.T, *lab.Lab),
 	t.Helper()
 	r := inproc.Search(t, topology, body, append(opts, explore.Seed(1), explore.Schedules(1000))...)
 	if r.Failure == nil || len(r.Failure.Scenario.Lines) == 0 {
-		t.Fatalf("no fault breaks it in %s: %+v", r.Summary(), r.Failure)
+		t.Fatalf("no fault breaks it in %s: %+v, want a failure with a scenario", r.Summary(), r.Failure)
 	}
 	t.Log(r.Summary(), r.Failure.In(say.En))
 }
@@ -63,7 +63,7 @@ func takeTurns(t *testing.T, pools func(program string) []syncredis.Pool) {
 }
 
 func TestRedsyncOnOneReplicatedMaster(t *testing.T) {
-	finds(t, watched(), func(t *testing.T, l *lab.Lab) {
+	finds(t, sentinelTopology(), func(t *testing.T, l *lab.Lab) {
 		takeTurns(t, func(program string) []syncredis.Pool {
 			return []syncredis.Pool{syncgoredis.NewPool(l.NewObserver(program).FailoverClient(lab.MyMaster))}
 		})
@@ -137,7 +137,7 @@ func TestCeleryRunsNoTaskTwice(t *testing.T) {
 }
 
 func TestRateLimitHolds(t *testing.T) {
-	finds(t, watched(), func(t *testing.T, l *lab.Lab) {
+	finds(t, sentinelTopology(), func(t *testing.T, l *lab.Lab) {
 		limiter, allowed := redis_rate.NewLimiter(l.FailoverClient(lab.MyMaster)), 0
 		for range 50 { // within less than the six minutes after which the limit allows one more
 			if r, err := limiter.Allow(t.Context(), "logins", redis_rate.PerHour(10)); err == nil {

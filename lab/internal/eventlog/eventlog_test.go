@@ -21,13 +21,13 @@ func TestSlowSubscriberMissesTheOldest(t *testing.T) {
 			first = e.Seq
 		}
 		if last != 0 && e.Seq != last+1 {
-			t.Fatalf("event %d after %d", e.Seq, last)
+			t.Fatalf("event %d after %d, want no gap", e.Seq, last)
 		}
 		last = e.Seq
 		n++
 	}
 	if first != 2*subscriberBuffer+1 || n != subscriberBuffer || last != 3*subscriberBuffer {
-		t.Errorf("%d events, from %d to %d", n, first, last)
+		t.Errorf("%d events, from %d to %d; want first = %v, n = %v, last = %v", n, first, last, 2*subscriberBuffer+1, subscriberBuffer, 3*subscriberBuffer)
 	}
 }
 
@@ -38,7 +38,7 @@ func TestStreamKeepsTheLatest(t *testing.T) {
 	}
 	kept := s.Events()
 	if len(kept) != maxEvents || kept[len(kept)-1].Seq != 5*maxEvents+7 || kept[0].Seq != 4*maxEvents+8 {
-		t.Errorf("%d events, from %d to %d", len(kept), kept[0].Seq, kept[len(kept)-1].Seq)
+		t.Errorf("%d events, from %d to %d; want len(kept) = %v, kept[len(kept)-1].Seq = %v, kept[0].Seq = %v", len(kept), kept[0].Seq, kept[len(kept)-1].Seq, maxEvents, 5*maxEvents+7, 4*maxEvents+8)
 	}
 }
 
@@ -51,11 +51,11 @@ func TestClosedStream(t *testing.T) {
 	after, _ := s.Subscribe()
 	for _, ch := range []<-chan view.Event{before, after} {
 		if e, open := <-ch; open {
-			t.Errorf("got %+v", e)
+			t.Errorf("got %+v, want a closed channel", e)
 		}
 	}
 	if n := len(s.Events()); n != 0 {
-		t.Errorf("%d events", n)
+		t.Errorf("%d events, want 0", n)
 	}
 }
 
@@ -65,6 +65,6 @@ func TestEventsDoNotShareFields(t *testing.T) {
 	s.Publish(view.Event{Fields: fields})
 	fields["a"] = "2"
 	if got := s.Events()[0].Fields["a"]; got != "1" {
-		t.Errorf("the event has changed to %q", got)
+		t.Errorf("the event has changed to %q, want %q", got, "1")
 	}
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // ErrorKind returns the kind of an error from go-redis: the first word of an error reply, or what happened to the connection, as in
-// [Seen]; "" for nil.
+// lab.Seen; "" for nil.
 func ErrorKind(err error) string {
 	if err == nil {
 		return ""

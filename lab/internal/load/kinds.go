@@ -44,7 +44,7 @@ func startWrites(life context.Context, p *Generator) func(context.Context, strin
 	p.host.Go(func() {
 		for p.host.Clock().Sleep(life, verifyInterval) == nil {
 			for _, part := range p.shards {
-				// A key that can't be read now may still be there: look again later. Other keys can be read meanwhile.
+				// A key that can't be read now may still be there: look again later. Other keys can be read in the meantime.
 				ctx, cancel := context.WithTimeout(life, verifyTimeout)
 				_ = p.host.Verify(ctx, checker, part.key)
 				cancel()
@@ -74,12 +74,12 @@ func startReads(_ context.Context, p *Generator) func(context.Context, string) e
 	}
 }
 
-// channel is the channel on which the messages are published.
-const channel = "news"
+// channelName is the channel on which the messages are published.
+const channelName = "news"
 
 // startMessages subscribes to the channel and publishes numbered messages, so that the subscriber notices which ones never arrived.
 func startMessages(_ context.Context, p *Generator) func(context.Context, string) error {
-	sender, sub := p.host.Client(false), p.host.Subscribe(channel)
+	sender, sub := p.host.Client(false), p.host.Subscribe(channelName)
 	p.host.Go(func() {
 		last := 0
 		for m := range sub.Channel() {
@@ -92,7 +92,7 @@ func startMessages(_ context.Context, p *Generator) func(context.Context, string
 	})
 	sent := 1
 	return func(ctx context.Context, _ string) error {
-		err := sender.Publish(ctx, channel, sent).Err()
+		err := sender.Publish(ctx, channelName, sent).Err()
 		if err == nil {
 			sent++
 		}

@@ -39,7 +39,7 @@ type Ledger interface {
 // Timeout is how long a program waits for an answer.
 const Timeout = time.Second
 
-// maxRate is the highest rate of a program, in uses per second. The program waits for each answer before it goes on.
+// maxRate is the highest rate of a program, in uses per second. The program waits for each answer before it continues.
 const maxRate = 1000
 
 // Check returns an error for an unknown kind or a rate that is out of range.

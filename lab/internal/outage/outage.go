@@ -73,7 +73,7 @@ func (o *Log) Shifted(later time.Duration) Log {
 	return c
 }
 
-// LongestOpen returns the outage that has lasted longest of those that still last; nil when there is none.
+// LongestOpen returns the outage that has lasted longest of those that still last, or nil if there is none.
 func (o *Log) LongestOpen() *view.Outage {
 	var longest *view.Outage
 	for _, i := range o.open {

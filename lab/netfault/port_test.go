@@ -42,10 +42,10 @@ func TestPortStaysBusy(t *testing.T) {
 	var waited time.Duration
 	l, err := listenTCP(busy.Addr().String(), func(d time.Duration) { waited += d })
 	if !errors.Is(err, syscall.EADDRINUSE) {
-		t.Errorf("listening on a busy port: %v, %v", l, err)
+		t.Errorf("listening on a busy port: %v, %v; want %v", l, err, syscall.EADDRINUSE)
 	}
-	if waited != reopenPatience {
-		t.Errorf("gave up after %v, want %v", waited, reopenPatience)
+	if waited != reopenTimeout {
+		t.Errorf("gave up after %v, want %v", waited, reopenTimeout)
 	}
 }
 
@@ -64,7 +64,7 @@ func copiedListener(t *testing.T) (net.Listener, *os.File) {
 }
 
 // The port of a node that has ended refuses connections. Nobody else can have it until the node is back or the lab ends.
-func TestPortsOfTheDeadAreHeld(t *testing.T) {
+func TestPortsOfDeadNodesAreHeld(t *testing.T) {
 	f := New(clock.Wall{}, 1)
 	defer f.Close()
 	addr, err := f.Reserve("m", 0)
@@ -80,10 +80,10 @@ func TestPortsOfTheDeadAreHeld(t *testing.T) {
 			t.Error(err)
 		}
 		if _, err := net.Dial("tcp", addr); !errors.Is(err, syscall.ECONNREFUSED) {
-			t.Errorf("dialling it: %v", err)
+			t.Errorf("dialling it: %v, want %v", err, syscall.ECONNREFUSED)
 		}
 		if _, err := net.Listen("tcp", addr); !errors.Is(err, syscall.EADDRINUSE) {
-			t.Errorf("another listens there: %v", err)
+			t.Errorf("another listens there: %v, want %v", err, syscall.EADDRINUSE)
 		}
 	}
 	if err := f.Close(); err != nil {
@@ -124,11 +124,11 @@ func TestPortsAreHeldWhileAProgramStarts(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := net.Dial("tcp", addr); !errors.Is(err, syscall.ECONNREFUSED) {
-			t.Errorf("dialling it: %v", err)
+			t.Errorf("dialling it: %v, want %v", err, syscall.ECONNREFUSED)
 		}
 		copied.Close()
 		if _, err := net.Listen("tcp", addr); !errors.Is(err, syscall.EADDRINUSE) {
-			t.Fatalf("another listens there: %v", err)
+			t.Fatalf("another listens there: %v, want %v", err, syscall.EADDRINUSE)
 		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // A lab that is started again in its folder has what was written after a failover: the new master is still the master.
-func TestKeptFolderAfterAFailover(t *testing.T) {
+func TestReusedDirAfterFailover(t *testing.T) {
 	dir := t.TempDir()
 	inproc.Simulate(t, lab.Sentinel(3, 2), func(t *testing.T, l *lab.Lab) {
 		if err := l.WaitReady(t.Context()); err != nil {
@@ -31,11 +31,11 @@ func TestKeptFolderAfterAFailover(t *testing.T) {
 		}
 		for _, n := range l.Nodes()[:3] {
 			if got := n.Client().Get(t.Context(), "k").Val(); got != "later" {
-				t.Errorf("%s has %q", n.ID(), got)
+				t.Errorf("%s has %q, want %q", n.ID(), got, "later")
 			}
 		}
 		if l.Master(t).ID() == "node-1" {
-			t.Error("node-1 is master again")
+			t.Error("node-1 is master again, want the replica that replaced it")
 		}
 	}, lab.Dir(dir))
 }

@@ -31,7 +31,7 @@ func TestClusterTopology(t *testing.T) {
 			got = append(got, s.ID+" "+is+" "+s.Host)
 		}
 		if diff := cmp.Diff(c.want, strings.Join(got, ", ")); diff != "" {
-			t.Errorf("%d masters with %d replicas: %s", c.masters, c.replicas, diff)
+			t.Errorf("%d masters with %d replicas (-want +got):\n%s", c.masters, c.replicas, diff)
 		}
 		if err := topology.Validate(); err != nil {
 			t.Error(err)
@@ -40,13 +40,13 @@ func TestClusterTopology(t *testing.T) {
 	for masters := 1; masters < 12; masters++ {
 		for replicas := range 5 {
 			if beside := Cluster(masters, replicas).Beside(); len(beside) != 0 {
-				t.Errorf("%d masters with %d replicas: %v stand beside their master", masters, replicas, beside)
+				t.Errorf("%d masters with %d replicas: %v stand beside their master, want none", masters, replicas, beside)
 			}
 		}
 	}
 }
 
-func TestReplicasStandApart(t *testing.T) {
+func TestReplicasAvoidTheirMastersHost(t *testing.T) {
 	for _, c := range []struct {
 		hosts  []string
 		beside int
@@ -58,7 +58,7 @@ func TestReplicasStandApart(t *testing.T) {
 	} {
 		topology := Cluster(3, 1).WithHosts(c.hosts...)
 		if got := topology.Beside(); len(got) != c.beside {
-			t.Errorf("on %v: %v stand beside their master", c.hosts, got)
+			t.Errorf("on %v: %v stand beside their master, want %d of them", c.hosts, got, c.beside)
 		}
 		if err := topology.Validate(); err != nil {
 			t.Error(err)
@@ -67,7 +67,7 @@ func TestReplicasStandApart(t *testing.T) {
 }
 
 // The expected plans are those that redis-cli --cluster create 7.0.15 makes for nodes with such IP addresses.
-func TestPlanIsThatOfRedisCLI(t *testing.T) {
+func TestPlanMatchesRedisCLI(t *testing.T) {
 	for _, c := range []struct{ hosts, masters, replicas, beside string }{
 		{"a a b b c c", "1 0-5460, 3 5461-10922, 5 10923-16383", "2→5 4→1 6→3", ""},
 		{"a a a a b c", "1 0-5460, 5 5461-10922, 6 10923-16383", "2→6 3→1 4→5", "[3]"},
@@ -94,7 +94,7 @@ func TestPlanIsThatOfRedisCLI(t *testing.T) {
 		}
 		want := strings.TrimSpace(c.masters + "; " + c.replicas + " " + c.beside)
 		if diff := cmp.Diff(want, strings.ReplaceAll(got, "node-", "")); diff != "" {
-			t.Errorf("on %s: %s", c.hosts, diff)
+			t.Errorf("on %s (-want +got):\n%s", c.hosts, diff)
 		}
 		if err := plan.Validate(); err != nil {
 			t.Error(err)
@@ -114,7 +114,7 @@ func TestPlanNeedsThreeMasters(t *testing.T) {
 func TestOnHost(t *testing.T) {
 	topology := Cluster(3, 1).WithHosts("r1/a", "r1/b", "r2/a")
 	if got := fmt.Sprint(topology.OnHost("r1"), topology.OnHost("r2/a"), topology.OnHost("r")); got != "[node-1 node-2 node-4 node-5] [node-3 node-6] []" {
-		t.Error(got)
+		t.Errorf("got %v, want %q", got, "[node-1 node-2 node-4 node-5] [node-3 node-6] []")
 	}
 }
 
@@ -141,7 +141,7 @@ func TestClusterIsValidated(t *testing.T) {
 	}
 }
 
-func TestPortsAreThoseThatAreFree(t *testing.T) {
+func TestPortsFromPicksFreeBase(t *testing.T) {
 	for _, c := range []struct {
 		taken []int
 		want  int
@@ -160,7 +160,7 @@ func TestPortsAreThoseThatAreFree(t *testing.T) {
 func TestKeyIn(t *testing.T) {
 	for _, slot := range []int{0, 1, 5461, 12182, 16383} {
 		if key := view.KeyIn(slot); SlotOf(key) != slot || SlotOf(key+"more") != slot {
-			t.Errorf("%s is in slot %d, not %d", key, SlotOf(key), slot)
+			t.Errorf("%s is in slot %d, want %d", key, SlotOf(key), slot)
 		}
 	}
 }

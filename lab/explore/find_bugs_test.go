@@ -37,10 +37,10 @@ func services() []service {
 func TestFlawsAreFound(t *testing.T) {
 	for _, s := range services() {
 		t.Run(s.name, func(t *testing.T) {
-			r := inproc.Search(t, watched(), func(t *testing.T, l *lab.Lab) { s.run(t, l, false) }, explore.Seed(1), explore.Schedules(2000))
+			r := inproc.Search(t, sentinelTopology(), func(t *testing.T, l *lab.Lab) { s.run(t, l, false) }, explore.Seed(1), explore.Schedules(2000))
 			f := r.Failure
 			if f == nil {
-				t.Fatalf("nothing found in %s", r.Summary())
+				t.Fatalf("nothing found in %s, want a failure", r.Summary())
 			}
 			text := f.In(say.En)
 			t.Logf("%s\n%s", r.Summary(), text)
@@ -54,7 +54,7 @@ func TestFlawsAreFound(t *testing.T) {
 func TestCorrectedServicesSurvive(t *testing.T) {
 	for _, s := range services() {
 		t.Run(s.name, func(t *testing.T) {
-			inproc.Explore(t, watched(), func(t *testing.T, l *lab.Lab) { s.run(t, l, true) }, explore.Seed(1), explore.Schedules(20))
+			inproc.Explore(t, sentinelTopology(), func(t *testing.T, l *lab.Lab) { s.run(t, l, true) }, explore.Seed(1), explore.Schedules(20))
 		})
 	}
 }

@@ -23,7 +23,7 @@ func (i *instance) SentinelView() (lab.SentinelView, bool) {
 
 func watchView(m *sentinel.MasterView) lab.WatchView {
 	w := lab.WatchView{
-		Name: m.Name, Addr: addrText(m.Current.IP, m.Current.Port), Flags: m.Flags, SDown: m.SDown, ODown: m.ODown,
+		Name: m.Name, Addr: joinHostPort(m.Current.IP, m.Current.Port), Flags: m.Flags, SDown: m.SDown, ODown: m.ODown,
 		DownAfter: m.DownAfter, Timeout: m.Settings.FailoverTimeout, ConfigEpoch: m.ConfigEpoch, Quorum: m.Settings.Quorum,
 		Voters: m.Voters, Majority: m.Majority, Usable: m.Usable, Agree: m.Agree, VotedFor: m.VotedFor, VotedEpoch: m.VotedEpoch,
 		Votes: m.Failover.Votes, Cooldown: m.Failover.Cooldown, Why: m.Why,
@@ -33,21 +33,45 @@ func watchView(m *sentinel.MasterView) lab.WatchView {
 	}
 	for i := range m.Replicas {
 		r := &m.Replicas[i]
-		s := seen(&r.InstanceView)
+		s := seenNode(&r.InstanceView)
 		s.Priority, s.Offset, s.WhyNot = r.Priority, int64(r.Offset), r.WhyNot
 		w.Replicas = append(w.Replicas, s)
 	}
 	for i := range m.Sentinels {
 		p := &m.Sentinels[i]
-		s := seen(&p.InstanceView)
+		s := seenNode(&p.InstanceView)
 		s.SaysDown, s.VotedFor, s.VotedEpoch = p.SaysDown, p.VotedFor, p.VotedEpoch
 		w.Sentinels = append(w.Sentinels, s)
 	}
 	return w
 }
 
-func seen(v *sentinel.InstanceView) lab.SeenNode {
-	return lab.SeenNode{Name: v.Name, Addr: addrText(v.Addr.IP, v.Addr.Port), Flags: v.Flags, SDown: v.SDown}
+func seenNode(v *sentinel.InstanceView) lab.SeenNode {
+	return lab.SeenNode{Name: v.Name, Addr: joinHostPort(v.Addr.IP, v.Addr.Port), Flags: v.Flags, SDown: v.SDown}
 }
 
-func addrText(ip string, port int) string { return net.JoinHostPort(ip, strconv.Itoa(port)) }
+func joinHostPort(ip string, port int) string { return net.JoinHostPort(ip, strconv.Itoa(port)) }
+
+// ClusterView implements lab.ClusterInstance.
+func (i *instance) ClusterView() (lab.ClusterView, bool) {
+	v, ok := i.node.ClusterView()
+	if !ok {
+		return lab.ClusterView{}, false
+	}
+	out := lab.ClusterView{OK: v.Up, Epoch: v.CurrentEpoch, Voted: v.VotedEpoch}
+	for j := range v.Nodes {
+		n := &v.Nodes[j]
+		out.Members = append(out.Members, lab.Member{
+			ID: n.ID, Addr: joinHostPort(n.IP, n.Port), Flags: n.Flags, MasterID: n.Master, Epoch: n.ConfigEpoch, Linked: n.Connected,
+			Slots: n.Slots.Ranges(), Reports: n.Reports, Why: n.Why,
+		})
+	}
+	for _, o := range v.Open {
+		open := lab.OpenSlot{Slot: o.Slot, From: v.ID, To: o.Node}
+		if o.Importing {
+			open.From, open.To = o.Node, v.ID
+		}
+		out.Open = append(out.Open, open)
+	}
+	return out, true
+}

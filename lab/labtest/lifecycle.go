@@ -2,6 +2,7 @@ package labtest
 
 import (
 	"errors"
+	"fmt"
 	"net"
 	"os"
 	"path/filepath"
@@ -21,14 +22,14 @@ func lifeCases() []testCase {
 		{name: "start/bad-directive", body: startBadDirective},
 		{name: "start/bad-topology", body: startBadTopology},
 		{name: "start/add-node", body: startAddNode},
-		{name: "life/kill-loses-what-was-not-saved", body: killLoses},
+		{name: "life/kill-loses-what-was-not-saved", body: killLosesUnsaved},
 		{name: "life/stop-saves", body: stopSaves},
 		{name: "life/restart-same-identity", body: restartIdentity},
 		{name: "life/replica-catches-up", body: replicaCatchesUp},
 		{name: "life/ready-means-caught-up", needs: []lab.Capability{lab.CanDelay}, body: readyIsCaughtUp},
 		{name: "life/shutdown-is-noticed", body: shutdownNoticed},
 		{name: "life/dead-node-refuses", body: deadNodeRefuses},
-		{name: "life/kept-folder", body: keptFolder},
+		{name: "life/kept-folder", body: reusedDir},
 		{name: "pause/silent-then-goes-on", needs: []lab.Capability{lab.CanPause}, body: pauseSilent},
 	}
 }
@@ -36,19 +37,19 @@ func lifeCases() []testCase {
 func startAllAccept(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.Tree(2, 1), b)
 	if n := len(l.Nodes()); n != 5 {
-		t.Fatalf("%d nodes", n)
+		t.Fatalf("%d nodes, want 5", n)
 	}
 	addrs := map[string]bool{}
 	for _, n := range l.Nodes() {
-		if pong, err := n.Do(within(t, patience), "PING").Text(); pong != "PONG" || err != nil {
-			t.Errorf("%s: PING: %q, %v", n.ID(), pong, err)
+		if pong, err := n.Do(withTimeout(t, timeout), "PING").Text(); pong != "PONG" || err != nil {
+			t.Errorf("%s: PING: %q, %v; want %q, no error", n.ID(), pong, err, "PONG")
 		}
-		role, err := n.Role(within(t, patience))
+		role, err := n.Role(withTimeout(t, timeout))
 		if role != n.Spec().Role() || err != nil {
-			t.Errorf("%s is %q, %v", n.ID(), role, err)
+			t.Errorf("%s is %q, %v; want %v, no error", n.ID(), role, err, n.Spec().Role())
 		}
 		if n.Host() != "127.0.0.1" || addrs[n.Addr()] || n.PID() <= 0 || n.State() != lab.StateUp {
-			t.Errorf("%s: %s, process %d, %s", n.ID(), n.Addr(), n.PID(), n.State())
+			t.Errorf("%s: %s, process %d, %s; want a running node with its own port on 127.0.0.1", n.ID(), n.Addr(), n.PID(), n.State())
 		}
 		addrs[n.Addr()] = true
 	}
@@ -58,15 +59,13 @@ func startFixedPorts(t *testing.T, b lab.Backend) {
 	base := freePorts(t)
 	l := lab.Run(t, lab.OneToOne().WithPorts(base), b)
 	for i, n := range l.Nodes() {
-		if n.Port() != base+i {
-			t.Errorf("%s is on port %d", n.ID(), n.Port())
-		}
-		got, err := n.Do(within(t, patience), "CONFIG", "GET", "port").Result()
-		if err != nil || !strings.Contains(text(got), text(base+i)) {
-			t.Errorf("%s: CONFIG GET port: %v, %v", n.ID(), got, err)
+		equal(t, "the port of "+n.ID(), n.Port(), base+i)
+		got, err := n.Do(withTimeout(t, timeout), "CONFIG", "GET", "port").Result()
+		if err != nil || !strings.Contains(fmt.Sprint(got), fmt.Sprint(base+i)) {
+			t.Errorf("%s: CONFIG GET port: %v, %v; want %d", n.ID(), got, err, base+i)
 		}
 	}
-	again, err := lab.Start(within(t, patience), lab.Topology{Nodes: []lab.NodeSpec{{ID: "a", Port: base + 5}, {ID: "b", Port: base + 5}}}, nopBackend{b})
+	again, err := lab.Start(withTimeout(t, timeout), lab.Topology{Nodes: []lab.NodeSpec{{ID: "a", Port: base + 5}, {ID: "b", Port: base + 5}}}, nopBackend{b})
 	if err == nil {
 		_ = again.Close()
 		t.Error("two nodes on one port: no error")
@@ -102,15 +101,14 @@ func startOwnFiles(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	for _, n := range l.Nodes() {
 		for name, want := range map[string]string{"dir": n.Dir(), "logfile": filepath.Base(n.LogFile())} {
-			got, err := n.Do(within(t, patience), "CONFIG", "GET", name).Result()
-			if err != nil || !strings.Contains(text(got), want) {
+			got, err := n.Do(withTimeout(t, timeout), "CONFIG", "GET", name).Result()
+			if err != nil || !strings.Contains(fmt.Sprint(got), want) {
 				t.Errorf("%s: CONFIG GET %s: %v, %v; want %q", n.ID(), name, got, err, want)
 			}
 		}
-		must(t, n.Do(within(t, patience), "SAVE").Err())
-		if _, err := os.Stat(filepath.Join(n.Dir(), "dump.rdb")); err != nil {
-			t.Errorf("%s has saved: %v", n.ID(), err)
-		}
+		must(t, n.Do(withTimeout(t, timeout), "SAVE").Err())
+		_, err := os.Stat(filepath.Join(n.Dir(), "dump.rdb"))
+		must(t, err)
 		if len(n.Logs()) == 0 {
 			t.Errorf("%s has no log", n.ID())
 		}
@@ -118,15 +116,13 @@ func startOwnFiles(t *testing.T, b lab.Backend) {
 }
 
 func startBadDirective(t *testing.T, b lab.Backend) {
-	l, err := lab.Start(within(t, patience), lab.OneToOne().WithNode("node-2", lab.Directive{Name: "no-such-word", Value: "1"}), b)
+	l, err := lab.Start(withTimeout(t, timeout), lab.OneToOne().WithNode("node-2", lab.Set("no-such-word", "1")), b)
 	if err == nil {
 		_ = l.Close()
-		t.Fatal("no error")
+		t.Fatal("Start with an unknown directive succeeded, want an error")
 	}
 	for _, want := range []string{"node-2", "no-such-word"} {
-		if !strings.Contains(err.Error(), want) {
-			t.Errorf("the error does not tell %q: %v", want, err)
-		}
+		wantError(t, err, want)
 	}
 }
 
@@ -136,77 +132,66 @@ func startBadTopology(t *testing.T, b lab.Backend) {
 		{},
 		{Nodes: []lab.NodeSpec{{ID: "a"}, {ID: "a"}}},
 		{Nodes: []lab.NodeSpec{{ID: "a", Follows: "b"}, {ID: "b", Follows: "a"}}},
-		lab.Single().WithNode("nobody", lab.Directive{Name: "save", Value: `""`}),
+		lab.Single().WithNode("nobody", lab.Set("save", `""`)),
 	} {
-		if l, err := lab.Start(within(t, patience), topology, nopBackend{b}); err == nil {
+		if l, err := lab.Start(withTimeout(t, timeout), topology, nopBackend{b}); err == nil {
 			_ = l.Close()
-			t.Errorf("%+v starts", topology)
+			t.Errorf("%+v starts, want an error", topology)
 		}
 	}
 }
 
 func startAddNode(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
-	n, err := l.AddNode(within(t, patience), lab.NodeSpec{ID: "late", Follows: "node-1"})
+	n, err := l.AddNode(withTimeout(t, timeout), lab.NodeSpec{ID: "late", Follows: "node-1"})
 	must(t, err)
-	must(t, l.WaitReady(within(t, patience)))
-	set(t, l.MustNode("node-1"), "k", "v")
+	must(t, l.WaitReady(withTimeout(t, timeout)))
+	mustSet(t, l.MustNode("node-1"), "k", "v")
 	await(t, "the new replica to have the key", func() (any, bool) { v := get(t, n, "k"); return v, v == "v" })
-	if _, err := l.AddNode(within(t, patience), lab.NodeSpec{ID: "late"}); err == nil {
-		t.Error("the same ID again: no error")
-	}
-	if len(l.Nodes()) != 3 || len(l.Topology().Nodes) != 3 {
-		t.Errorf("%d nodes, %d in the topology", len(l.Nodes()), len(l.Topology().Nodes))
-	}
+	_, err = l.AddNode(withTimeout(t, timeout), lab.NodeSpec{ID: "late"})
+	wantError(t, err, "")
+	equal(t, "nodes in the lab", len(l.Nodes()), 3)
+	equal(t, "nodes in the topology", len(l.Topology().Nodes), 3)
 }
 
-func killLoses(t *testing.T, b lab.Backend) {
+func killLosesUnsaved(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	n := l.MustNode("node-1")
-	set(t, n, "saved", "1")
-	must(t, n.Do(within(t, patience), "SAVE").Err())
-	set(t, n, "unsaved", "1")
+	mustSet(t, n, "saved", "1")
+	must(t, n.Do(withTimeout(t, timeout), "SAVE").Err())
+	mustSet(t, n, "unsaved", "1")
 	must(t, n.Kill())
-	if n.State() != lab.StateKilled || n.PID() != 0 {
-		t.Errorf("killed: %s, process %d", n.State(), n.PID())
-	}
-	if err := n.Kill(); err == nil {
-		t.Error("killing it twice: no error")
-	}
-	must(t, n.Restart(within(t, patience)))
-	if a, b := get(t, n, "saved"), get(t, n, "unsaved"); a != "1" || b != "(redis: nil)" {
-		t.Errorf("saved %s, unsaved %s", a, b)
-	}
+	equal(t, "the state", n.State(), lab.StateKilled)
+	equal(t, "the PID", n.PID(), 0)
+	wantError(t, n.Kill(), "")
+	must(t, n.Restart(withTimeout(t, timeout)))
+	wantValue(t, n, "saved", "1")
+	wantValue(t, n, "unsaved", "(redis: nil)")
 }
 
 func stopSaves(t *testing.T, b lab.Backend) {
-	l := lab.Run(t, lab.Single().With(lab.Directive{Name: "save", Value: "3600 1"}), b)
+	l := lab.Run(t, lab.Single().With(lab.Set("save", "3600 1")), b)
 	n := l.MustNode("node-1")
-	set(t, n, "k", "v")
-	must(t, n.Stop(within(t, patience)))
-	if n.State() != lab.StateStopped {
-		t.Errorf("stopped: %s", n.State())
-	}
-	must(t, n.Restart(within(t, patience)))
-	if v := get(t, n, "k"); v != "v" {
-		t.Errorf("after the restart: %s", v)
-	}
+	mustSet(t, n, "k", "v")
+	must(t, n.Stop(withTimeout(t, timeout)))
+	equal(t, "the state", n.State(), lab.StateStopped)
+	must(t, n.Restart(withTimeout(t, timeout)))
+	wantValue(t, n, "k", "v")
 }
 
 func restartIdentity(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	n := l.MustNode("node-1")
 	addr := n.Addr()
-	before, err := n.Info(within(t, patience), "server")
+	before, err := n.Info(withTimeout(t, timeout), "server")
 	must(t, err)
-	must(t, n.Restart(within(t, patience))) // stops it first
-	after, err := n.Info(within(t, patience), "server")
+	must(t, n.Restart(withTimeout(t, timeout))) // stops it first
+	after, err := n.Info(withTimeout(t, timeout), "server")
 	must(t, err)
-	if n.Addr() != addr || before["tcp_port"] != after["tcp_port"] {
-		t.Errorf("the address changes from %s to %s", addr, n.Addr())
-	}
+	equal(t, "the address", n.Addr(), addr)
+	equal(t, "tcp_port", after["tcp_port"], before["tcp_port"])
 	if before["run_id"] == after["run_id"] || after["run_id"] == "" {
-		t.Errorf("the run ID stays %q", after["run_id"])
+		t.Errorf("the run ID stays %q, want a new one", after["run_id"])
 	}
 }
 
@@ -214,30 +199,24 @@ func replicaCatchesUp(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToMany(2), b)
 	m, r := l.MustNode("node-1"), l.MustNode("node-3")
 	must(t, r.Kill())
-	set(t, m, "k", "v")
-	must(t, r.Restart(within(t, patience)))
-	must(t, l.WaitReady(within(t, patience)))
-	if v := get(t, r, "k"); v != "v" {
-		t.Errorf("the replica has %s", v)
-	}
+	mustSet(t, m, "k", "v")
+	must(t, r.Restart(withTimeout(t, timeout)))
+	must(t, l.WaitReady(withTimeout(t, timeout)))
+	wantValue(t, r, "k", "v")
 }
 
 // readyIsCaughtUp checks that what was written before WaitReady can be read after it, however slow the replication link is.
 func readyIsCaughtUp(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.Tree(1, 1), b)
 	must(t, l.Delay("node-1", "node-2", 300*time.Millisecond, lab.ReplicationLink))
-	set(t, l.MustNode("node-1"), "k", "v")
-	must(t, l.WaitReady(within(t, patience)))
+	mustSet(t, l.MustNode("node-1"), "k", "v")
+	must(t, l.WaitReady(withTimeout(t, timeout)))
 	for _, id := range []string{"node-2", "node-3"} {
-		if v := get(t, l.MustNode(id), "k"); v != "v" {
-			t.Errorf("%s has %s", id, v)
-		}
+		wantValue(t, l.MustNode(id), "k", "v")
 	}
 	must(t, l.Cut("node-1", "node-2", lab.ReplicationLink))
-	set(t, l.MustNode("node-1"), "k", "w")
-	if err := l.WaitReady(within(t, time.Second)); err == nil || !strings.Contains(err.Error(), "bytes behind node-1") {
-		t.Errorf("with the link cut: %v", err)
-	}
+	mustSet(t, l.MustNode("node-1"), "k", "w")
+	wantError(t, l.WaitReady(withTimeout(t, time.Second)), "bytes behind node-1")
 }
 
 func shutdownNoticed(t *testing.T, b lab.Backend) {
@@ -245,18 +224,18 @@ func shutdownNoticed(t *testing.T, b lab.Backend) {
 	n := l.MustNode("node-1")
 	events, cancel := l.Subscribe()
 	defer cancel()
-	_ = n.Do(within(t, patience), "SHUTDOWN", "NOSAVE").Err() // the connection ends
+	_ = n.Do(withTimeout(t, timeout), "SHUTDOWN", "NOSAVE").Err() // the connection ends
 	await(t, "the node's end", func() (any, bool) { return n.State(), n.State() == lab.StateStopped })
-	ctx := within(t, patience)
+	ctx := withTimeout(t, timeout)
 	for {
 		select {
 		case e := <-events:
 			if e.Kind == lab.EventExited && e.Node == "node-1" {
-				must(t, n.Restart(within(t, patience)))
+				must(t, n.Restart(withTimeout(t, timeout)))
 				return
 			}
 		case <-ctx.Done():
-			t.Fatal("no event")
+			t.Fatal("timed out, want an event for the node's exit")
 		}
 	}
 }
@@ -265,29 +244,26 @@ func deadNodeRefuses(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	n := l.MustNode("node-1")
 	must(t, n.Kill())
-	err := n.Do(within(t, patience), "PING").Err()
+	err := n.Do(withTimeout(t, timeout), "PING").Err()
 	var op *net.OpError
 	if !errors.As(err, &op) || op.Op != "dial" || lab.ErrorKind(err) != "refused" {
-		t.Errorf("PING to a dead node: %v", err)
+		t.Errorf("PING to a dead node: %v, want a refused dial", err)
 	}
 }
 
-func keptFolder(t *testing.T, b lab.Backend) {
+func reusedDir(t *testing.T, b lab.Backend) {
 	dir := t.TempDir()
-	l, err := lab.Start(within(t, patience), lab.Single(), nopBackend{b}, lab.Dir(dir))
+	l, err := lab.Start(withTimeout(t, timeout), lab.Single(), nopBackend{b}, lab.Dir(dir))
 	must(t, err)
-	set(t, l.MustNode("node-1"), "k", "v")
-	must(t, l.MustNode("node-1").Do(within(t, patience), "SAVE").Err())
+	mustSet(t, l.MustNode("node-1"), "k", "v")
+	must(t, l.MustNode("node-1").Do(withTimeout(t, timeout), "SAVE").Err())
 	must(t, l.Close())
-	again, err := lab.Start(within(t, patience), lab.Single(), b, lab.Dir(dir))
+	again, err := lab.Start(withTimeout(t, timeout), lab.Single(), b, lab.Dir(dir))
 	must(t, err)
-	if v := get(t, again.MustNode("node-1"), "k"); v != "v" {
-		t.Errorf("in the kept folder there is %s", v)
-	}
+	wantValue(t, again.MustNode("node-1"), "k", "v")
 	must(t, again.Close())
-	if _, err := os.Stat(filepath.Join(dir, "node-1", "dump.rdb")); err != nil {
-		t.Errorf("after closing: %v", err)
-	}
+	_, err = os.Stat(filepath.Join(dir, "node-1", "dump.rdb"))
+	must(t, err)
 }
 
 func pauseSilent(t *testing.T, b lab.Backend) {
@@ -295,19 +271,13 @@ func pauseSilent(t *testing.T, b lab.Backend) {
 	n := l.MustNode("node-2")
 	must(t, n.Pause())
 	must(t, n.Pause()) // it is
-	if n.State() != lab.StatePaused {
-		t.Errorf("paused: %s", n.State())
-	}
-	if err := n.Do(within(t, patience/100), "PING").Err(); err == nil || lab.ErrorKind(err) != "timeout" {
-		t.Errorf("PING to a paused node: %v", err)
-	}
-	set(t, l.MustNode("node-1"), "k", "v")
+	equal(t, "the state", n.State(), lab.StatePaused)
+	wantErrorKind(t, n.Do(withTimeout(t, timeout/100), "PING").Err(), "timeout")
+	mustSet(t, l.MustNode("node-1"), "k", "v")
 	v := l.View(t.Context())
-	if v.Nodes[1].State != lab.StatePaused {
-		t.Errorf("in the view: %+v", v.Nodes[1])
-	}
+	equal(t, "the state in the view", v.Nodes[1].State, lab.StatePaused)
 	must(t, n.Resume())
 	await(t, "the replica to go on", func() (any, bool) { v := get(t, n, "k"); return v, v == "v" })
 	must(t, n.Pause())
-	must(t, n.Stop(within(t, patience))) // resumes it first
+	must(t, n.Stop(withTimeout(t, timeout))) // resumes it first
 }

@@ -27,7 +27,7 @@ func TestClusterClientSendsLaterCommandsToTheirSlots(t *testing.T) {
 				c.XAckDel(ctx, s, "g", "ACKED", "1-1"), c.XDelEx(ctx, s, "DELREF", "1-1"),
 			} {
 				if cmd.Err() != nil {
-					t.Error(cmd)
+					t.Errorf("%v failed, want no error", cmd)
 				}
 			}
 		}
@@ -35,7 +35,7 @@ func TestClusterClientSendsLaterCommandsToTheirSlots(t *testing.T) {
 			for line := range strings.Lines(n.Client().Info(ctx, "commandstats").Val()) {
 				// go-redis doesn't look for the keys of MSETEX: it sends it to any node, and follows MOVED.
 				if strings.HasPrefix(line, "cmdstat_") && !strings.Contains(line, "rejected_calls=0") && !strings.Contains(line, "msetex") {
-					t.Errorf("%s has redirected a command: %s", n.ID(), line)
+					t.Errorf("%s has redirected a command: %s, want rejected_calls=0", n.ID(), line)
 				}
 			}
 		}

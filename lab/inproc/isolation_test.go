@@ -17,13 +17,13 @@ import (
 	"redislab/node/testset"
 )
 
-// outsider listens on this machine, outside of the lab.
-type outsider struct {
+// outsideListener listens on this machine, outside of the lab.
+type outsideListener struct {
 	*net.TCPListener
 	host, port string
 }
 
-func newOutsider(t *testing.T) outsider {
+func newOutsideListener(t *testing.T) outsideListener {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -31,11 +31,11 @@ func newOutsider(t *testing.T) outsider {
 	}
 	t.Cleanup(func() { _ = l.Close() })
 	host, port, _ := net.SplitHostPort(l.Addr().String())
-	return outsider{l.(*net.TCPListener), host, port}
+	return outsideListener{l.(*net.TCPListener), host, port}
 }
 
-// called reports whether anybody connects before the given time.
-func (o outsider) called(t *testing.T, by time.Time) bool {
+// acceptsBefore reports whether anybody connects before the given time.
+func (o outsideListener) acceptsBefore(t *testing.T, by time.Time) bool {
 	t.Helper()
 	if err := o.SetDeadline(by); err != nil {
 		t.Fatal(err)
@@ -48,7 +48,7 @@ func (o outsider) called(t *testing.T, by time.Time) bool {
 }
 
 // No command makes a node that is kept apart connect to this machine, even if the address is right.
-func TestApartDialsNobody(t *testing.T) {
+func TestIsolatedNodeCannotDialOut(t *testing.T) {
 	topology := lab.Cluster(1, 0, lab.Set("cluster-node-timeout", "100"))
 	cases := map[string]struct {
 		topology lab.Topology
@@ -56,12 +56,12 @@ func TestApartDialsNobody(t *testing.T) {
 		command  []any               // HOST and PORT stand for the outsider's
 		tried    func(*lab.Lab) bool // nil when the answer says that it was
 	}{
-		"replicaof": {lab.Single(), "node-1", []any{"REPLICAOF", "HOST", "PORT"}, logged("node-1", "Connection refused")},
+		"replicaof": {lab.Single(), "node-1", []any{"REPLICAOF", "HOST", "PORT"}, logContains("node-1", "Connection refused")},
 		"migrate":   {lab.Single(), "node-1", []any{"MIGRATE", "HOST", "PORT", "k", 0, 1000}, nil},
 		"script":    {lab.Single(), "node-1", []any{"EVAL", "return redis.call('MIGRATE', 'HOST', 'PORT', 'k', 0, 1000)", 0}, nil},
 		"monitor": {lab.Sentinel(1, 0), "sentinel-1", []any{"SENTINEL", "MONITOR", "out", "HOST", "PORT", 1}, func(l *lab.Lab) bool {
 			v, err := l.MustNode("sentinel-1").Do(context.Background(), "SENTINEL", "MASTERS").Result()
-			return err == nil && strings.Contains(strings.ToLower(flat(v)), "disconnected")
+			return err == nil && strings.Contains(strings.ToLower(flatten(v)), "disconnected")
 		}},
 		"meet": {topology, "node-1", []any{"CLUSTER", "MEET", "HOST", "PORT", "PORT"}, func(l *lab.Lab) bool {
 			text, err := l.MustNode("node-1").Do(context.Background(), "CLUSTER", "NODES").Text()
@@ -70,7 +70,7 @@ func TestApartDialsNobody(t *testing.T) {
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
-			o := newOutsider(t)
+			o := newOutsideListener(t)
 			l := lab.Run(t, c.topology, inproc.New(inproc.Apart(32<<20)))
 			n := l.MustNode(c.node)
 			_ = n.Do(t.Context(), "SET", "k", "v").Err() // a sentinel has no keys
@@ -83,32 +83,32 @@ func TestApartDialsNobody(t *testing.T) {
 			}
 			err := n.Do(t.Context(), words...).Err()
 			if c.tried == nil && err == nil {
-				t.Errorf("%v is carried out", words)
+				t.Errorf("%v is carried out, want an error", words)
 			}
 			for c.tried != nil && !c.tried(l) {
-				if t.Context().Err() != nil || o.called(t, time.Now().Add(5*time.Millisecond)) {
-					t.Fatal("it has got out")
+				if t.Context().Err() != nil || o.acceptsBefore(t, time.Now().Add(5*time.Millisecond)) {
+					t.Fatal("an isolated node connected to the outside")
 				}
 			}
-			if o.called(t, time.Now()) {
-				t.Error("it has got out")
+			if o.acceptsBefore(t, time.Now()) {
+				t.Error("an isolated node connected to the outside")
 			}
 		})
 	}
 	t.Run("others do", func(t *testing.T) { // or this test proves nothing
-		o := newOutsider(t)
+		o := newOutsideListener(t)
 		l := inproc.Run(t, lab.Single())
-		if err := l.MustNode("node-1").Do(t.Context(), "REPLICAOF", o.host, o.port).Err(); err != nil || !o.called(t, time.Now().Add(time.Minute)) {
+		if err := l.MustNode("node-1").Do(t.Context(), "REPLICAOF", o.host, o.port).Err(); err != nil || !o.acceptsBefore(t, time.Now().Add(time.Minute)) {
 			t.Errorf("a node that is not kept apart does not connect either: %v", err)
 		}
 	})
 }
 
-func logged(node, text string) func(*lab.Lab) bool {
+func logContains(node, text string) func(*lab.Lab) bool {
 	return func(l *lab.Lab) bool { return strings.Contains(strings.Join(l.MustNode(node).Logs(), "\n"), text) }
 }
 
-func flat(v any) string {
+func flatten(v any) string {
 	var b strings.Builder
 	var walk func(any)
 	walk = func(v any) {
@@ -131,17 +131,17 @@ func flat(v any) string {
 }
 
 // Nobody outside can reach a node that is kept apart.
-func TestApartHearsNobody(t *testing.T) {
+func TestIsolatedNodeCannotBeReached(t *testing.T) {
 	l := lab.Run(t, lab.Single(), inproc.New(inproc.Apart(32<<20)))
 	addr := l.MustNode("node-1").Addr()
 	if c, err := net.DialTimeout("tcp", addr, time.Second); err == nil {
 		_ = c.Close()
-		t.Errorf("somebody listens on %s", addr)
+		t.Errorf("somebody listens on %s, want nobody", addr)
 	}
 }
 
 // Nodes that are kept apart touch no files but their own, even if their owner has allowed them everything.
-func TestApartKeepsToItsFolder(t *testing.T) {
+func TestIsolatedNodeStaysInItsFolder(t *testing.T) {
 	allowed := []lab.Directive{lab.Set("enable-protected-configs", "yes"), lab.Set("enable-debug-command", "yes")}
 	l := lab.Run(t, lab.Single().With(allowed...), inproc.New(inproc.Apart(32<<20)))
 	n, outside := l.MustNode("node-1"), t.TempDir()
@@ -155,7 +155,7 @@ func TestApartKeepsToItsFolder(t *testing.T) {
 		{"CONFIG", "SET", "maxclients", 1000000}, {"CONFIG", "SET", "repl-backlog-size", "1gb"},
 	} {
 		if err := n.Do(t.Context(), c...).Err(); err == nil || !strings.HasPrefix(err.Error(), "ERR CONFIG SET failed") {
-			t.Errorf("%v: %v", c, err)
+			t.Errorf("%v: %v, want an error starting with %q", c, err, "ERR CONFIG SET failed")
 		}
 	}
 	for _, c := range [][]any{{"CONFIG", "SET", "dbfilename", "mine.rdb"}, {"SET", "k", "v"}, {"SAVE"}} {
@@ -167,7 +167,7 @@ func TestApartKeepsToItsFolder(t *testing.T) {
 		t.Error(err)
 	}
 	if files, err := os.ReadDir(outside); err != nil || len(files) != 1 {
-		t.Errorf("%v, %v", files, err)
+		t.Errorf("got %v, %v; want only the one file", files, err)
 	}
 
 	// What a client has written into the node's configuration file has no effect either.
@@ -175,12 +175,12 @@ func TestApartKeepsToItsFolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := errors.Join(n.Restart(t.Context())); err == nil || !strings.Contains(err.Error(), "can't set protected config") {
-		t.Errorf("a node in a folder of others: %v", err)
+		t.Errorf("a node in a folder of others: %v, want an error containing %q", err, "can't set protected config")
 	}
 }
 
 // A node that is kept apart uses no more memory and disk than it may, whatever clients ask for.
-func TestApartStaysSmall(t *testing.T) {
+func TestIsolatedNodeLimits(t *testing.T) {
 	testset.All.Only(t)
 	l := lab.Run(t, lab.Single().With(lab.Set("enable-debug-command", "yes")), inproc.New(inproc.Apart(16<<20)))
 	c := l.MustNode("node-1").Client(func(o *redis.Options) { o.ReadTimeout = time.Minute }) // the race detector is slow
@@ -211,7 +211,7 @@ func TestApartStaysSmall(t *testing.T) {
 	for range 200 { // of a megabyte each
 		if err := c.Do(t.Context(), "SET", "k", strings.Repeat("x", 1<<20)).Err(); err != nil {
 			if !strings.Contains(err.Error(), "No space left on device") {
-				t.Error(err)
+				t.Errorf("got %v, want an error containing %q", err, "No space left on device")
 			}
 			return
 		}
@@ -220,7 +220,7 @@ func TestApartStaysSmall(t *testing.T) {
 }
 
 // What a transaction has written counts against the limit for its next command.
-func TestApartTransactionStaysSmall(t *testing.T) {
+func TestIsolatedTransactionLimit(t *testing.T) {
 	l := lab.Run(t, lab.Single(), inproc.New(inproc.Apart(16<<20)))
 	_, err := l.MustNode("node-1").Client().TxPipelined(t.Context(), func(p redis.Pipeliner) error {
 		for i := range 40 {
@@ -229,12 +229,12 @@ func TestApartTransactionStaysSmall(t *testing.T) {
 		return nil
 	})
 	if err == nil || !strings.HasPrefix(err.Error(), "OOM") {
-		t.Errorf("40 megabytes in a node that may have 16: %v", err)
+		t.Errorf("40 megabytes in a node that may have 16: %v, want an error starting with %q", err, "OOM")
 	}
 }
 
 // A sentinel that is kept apart runs no program, even if its owner has allowed it.
-func TestApartRunsNothing(t *testing.T) {
+func TestIsolatedNodeRunsNoPrograms(t *testing.T) {
 	mark := filepath.Join(t.TempDir(), "ran")
 	script := filepath.Join(t.TempDir(), "notify.sh")
 	if err := os.WriteFile(script, []byte("#!/bin/sh\ntouch "+mark+"\n"), 0o700); err != nil {
@@ -254,16 +254,16 @@ func TestApartRunsNothing(t *testing.T) {
 	if err := s.Do(t.Context(), "SENTINEL", "FAILOVER", lab.MyMaster).Err(); err == nil {
 		t.Error("a failover without a replica")
 	}
-	for refused := logged("sentinel-1", "No program is run here"); !refused(l); {
+	for refused := logContains("sentinel-1", "No program is run here"); !refused(l); {
 		if _, err := os.Stat(mark); err == nil || t.Context().Err() != nil {
-			t.Fatal("a program has run")
+			t.Fatal("an isolated node ran a program")
 		}
 		<-time.After(5 * time.Millisecond)
 	}
 }
 
-// A script that takes long waits for its turn and can be killed meanwhile. Quick scripts need no turn.
-func TestApartScriptsTakeTurns(t *testing.T) {
+// A script that takes long waits for its turn and can be killed in the meantime. Quick scripts need no turn.
+func TestIsolatedScriptsShareSlots(t *testing.T) {
 	turns := make(chan struct{}, 1)
 	turns <- struct{}{} // somebody else has the only one
 	l := lab.Run(t, lab.Single().With(lab.Set("busy-reply-threshold", "10")), inproc.New(inproc.Apart(16<<20), inproc.Turns(turns)))
@@ -280,7 +280,7 @@ func TestApartScriptsTakeTurns(t *testing.T) {
 		<-time.After(5 * time.Millisecond)
 	}
 	if err := <-ended; err == nil || !strings.Contains(err.Error(), "killed by user") {
-		t.Error(err)
+		t.Errorf("got %v, want an error containing %q", err, "killed by user")
 	}
 	<-turns
 	if err := n.Do(t.Context(), "EVAL", "local t = redis.call('TIME') for i = 1, 5e5 do end return 1", 0).Err(); err != nil {

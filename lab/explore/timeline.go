@@ -12,15 +12,15 @@ import (
 	"redislab/node/event"
 )
 
-// record is what a story is made from.
-type record struct {
-	topology lab.Topology
-	lines    []lab.TypedLine
-	events   []timedEvent
-	calls    []*call
-	troubles []trouble
-	waits    bool
-	names    map[string]string // the IDs of nodes, by address
+// runRecord is what a story is made from.
+type runRecord struct {
+	topology     lab.Topology
+	lines        []lab.TypedLine
+	events       []timedEvent
+	calls        []*call
+	clientErrors []clientError
+	sentWait     bool
+	names        map[string]string // the IDs of nodes, by address
 }
 
 type timedEvent struct {
@@ -28,10 +28,10 @@ type timedEvent struct {
 	at time.Duration // since the lab started
 }
 
-func (r *Run) record(events []lab.Event) record {
-	rec := record{topology: r.settings.Topology, lines: r.outcome.Lines, calls: r.calls, troubles: r.troubles, waits: r.waits, names: map[string]string{}}
+func (r *Run) record(events []lab.Event) runRecord {
+	rec := runRecord{topology: r.settings.Topology, lines: r.outcome.Lines, calls: r.calls, clientErrors: r.clientErrors, sentWait: r.sentWait, names: map[string]string{}}
 	for _, e := range events {
-		rec.events = append(rec.events, timedEvent{e, e.At.Sub(r.origin)})
+		rec.events = append(rec.events, timedEvent{e, e.At.Sub(r.labStart)})
 	}
 	for _, n := range r.lab.Nodes() {
 		rec.names[n.Addr()] = n.ID()
@@ -46,9 +46,9 @@ type finding struct {
 	advice  []say.Text
 }
 
-func (r record) story() (s Story) {
+func (r runRecord) story() (s Story) {
 	s.Timeline = r.timeline()
-	for _, find := range []func() *finding{r.lostInFailover, r.lostInRestart, r.secondHolder, r.unanswered, r.staleRead, r.outage} {
+	for _, find := range []func() *finding{r.lostInFailover, r.lostInRestart, r.doubleLock, r.unanswered, r.staleRead, r.outage} {
 		f := find()
 		if f == nil {
 			continue
@@ -63,7 +63,7 @@ func (r record) story() (s Story) {
 	if len(s.Advice) == 0 && len(s.Causes) > 0 { // errors are all there was
 		s.Advice = []say.Text{say.Textf("Errors are normal while a node is away. Try again until a deadline that outlasts a failover, or let the test accept the error.",
 			"节点不可用时出现错误是正常的。请持续重试，时限要长于一次故障转移；或者让测试接受这个错误。")}
-		if r.first(0, func(e timedEvent) bool { return e.Kind == lab.EventSettling }) == nil {
+		if r.firstEvent(0, func(e timedEvent) bool { return e.Kind == lab.EventSettling }) == nil {
 			s.Advice = append(s.Advice, say.Textf("The test has not called l.Settle(t). Call it before you check the data.", "测试没有调用 l.Settle(t)。请在检查数据之前调用它。"))
 		}
 	}
@@ -71,16 +71,16 @@ func (r record) story() (s Story) {
 	return s
 }
 
-// mostEntries is how many events of nodes a timeline has.
-const mostEntries = 30
+// maxEntries is how many events of nodes a timeline has.
+const maxEntries = 30
 
 // timeline returns the scenario's lines and the events that matter. Of an event that several nodes report, it has the first.
-func (r record) timeline() (list []Entry) {
+func (r runRecord) timeline() (list []Entry) {
 	var last []string // the latest texts, without their nodes
 	for _, e := range r.events {
-		text := r.inWords(e)
+		text := r.describe(e)
 		same := strings.Replace(text.En, e.Node, "", 1)
-		if text.En == "" || len(list) == mostEntries || slices.Contains(last, same) && e.Kind != event.Role && e.Kind != event.Flush {
+		if text.En == "" || len(list) == maxEntries || slices.Contains(last, same) && e.Kind != event.Role && e.Kind != event.Flush {
 			continue
 		}
 		list, last = append(list, Entry{e.at, text}), append(last[max(0, len(last)-3):], same)
@@ -95,8 +95,8 @@ func (r record) timeline() (list []Entry) {
 	return append(lines, list...)
 }
 
-// inWords describes an event that belongs in a timeline; it returns no text for others.
-func (r record) inWords(e timedEvent) say.Text {
+// describe describes an event that belongs in a timeline; it returns no text for others.
+func (r runRecord) describe(e timedEvent) say.Text {
 	f := e.Fields
 	switch name := f["name"]; {
 	case e.Kind == lab.EventSettling:
@@ -126,10 +126,10 @@ func (r record) inWords(e timedEvent) say.Text {
 	return say.Text{}
 }
 
-func (r record) name(addr string) string { return cmp.Or(r.names[addr], addr) }
+func (r runRecord) name(addr string) string { return cmp.Or(r.names[addr], addr) }
 
-// first returns the first event after a time for which is returns true; nil if there is none.
-func (r record) first(after time.Duration, is func(timedEvent) bool) *timedEvent {
+// firstEvent returns the first event after a time for which is returns true; nil if there is none.
+func (r runRecord) firstEvent(after time.Duration, is func(timedEvent) bool) *timedEvent {
 	for i, e := range r.events {
 		if e.at >= after && is(e) {
 			return &r.events[i]
@@ -142,7 +142,7 @@ func (r record) first(after time.Duration, is func(timedEvent) bool) *timedEvent
 func (k *call) String() string {
 	words := []string{strings.ToUpper(k.words[0])}
 	for _, w := range k.words[1:min(len(k.words), 6)] {
-		if w = clip(w, 24); w == "" || strings.ContainsFunc(w, func(r rune) bool { return r == ' ' || !strconv.IsPrint(r) }) {
+		if w = truncate(w, 24); w == "" || strings.ContainsFunc(w, func(r rune) bool { return r == ' ' || !strconv.IsPrint(r) }) {
 			w = strconv.Quote(w)
 		}
 		words = append(words, w)
@@ -153,4 +153,6 @@ func (k *call) String() string {
 	return "`" + strings.Join(words, " ") + "`"
 }
 
-func (k *call) is(names ...string) bool { return slices.Contains(names, strings.ToLower(k.words[0])) }
+func (k *call) isOneOf(names ...string) bool {
+	return slices.Contains(names, strings.ToLower(k.words[0]))
+}

@@ -5,16 +5,18 @@ import "time"
 // Go runs timers that are due at the same instant of simulated time in random order. So each timer gets a place of its own within a tenth of a
 // millisecond, and two runs of a schedule go the same way.
 const (
-	grid             = 100 * time.Microsecond
-	places           = 1000 // for each node, and for all connections of clients
-	firstClientPlace = 98 * places
-	programPlace     = 99 * places
+	timerGrid       = 100 * time.Microsecond
+	slotsPerNode    = 1000 // for each node, and for all connections of clients
+	firstClientSlot = 98 * slotsPerNode
+	programSlot     = 99 * slotsPerNode
 )
 
 // Apart lengthens a wait that begins now by less than a tenth of a millisecond, so that it ends at the given place, counted in nanoseconds.
 func Apart(d time.Duration, place int) time.Duration {
-	return d + (time.Duration(place)+grid-time.Duration(time.Now().Add(d).UnixNano())%grid)%grid
+	return d + (time.Duration(place)+timerGrid-time.Duration(time.Now().Add(d).UnixNano())%timerGrid)%timerGrid
 }
 
 // NodePlace returns the place for a node's timer, by the numbers of both.
-func NodePlace(node, timer int) int { return (node*places + timer%places) % firstClientPlace }
+func NodePlace(node, timer int) int {
+	return (node*slotsPerNode + timer%slotsPerNode) % firstClientSlot
+}

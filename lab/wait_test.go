@@ -45,7 +45,7 @@ func (t *loggingTest) Logf(format string, args ...any) {
 }
 
 // A test that waits for its lab is told after five seconds what is missing, once.
-func TestWaitTellsWhatIsMissing(t *testing.T) {
+func TestWaitLogsWhatIsMissing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		test, began := &loggingTest{}, time.Now()
 		l := &Lab{backend: plainBackend{}, waitingTest: test, ctx: t.Context()}

@@ -5,19 +5,19 @@ import "redislab/node/version"
 // An era is a version that the master speaks, with the commands that it gets beside those of Redis 7.0. Its peer is the version of the
 // other kind of server, which follows the master and reads its files. A node of ours that speaks that version stands in for a real server
 // that is missing.
-type era struct {
+type versionPair struct {
 	speaks, peer version.Version
 	templates    string
 	chancy       string
 }
 
-// eraOf returns the era of a seed. Each comes in turn.
-func eraOf(seed uint64) era {
-	eras := []era{
-		{version.All, version.Redis70, since72 + additions, ""}, // what the default writes is fit for 7.0, until a field gets an expiry
+// versionPairOf returns the era of a seed. Each comes in turn.
+func versionPairOf(seed uint64) versionPair {
+	eras := []versionPair{
+		{version.All, version.Redis70, since72 + compatibleTemplates, ""}, // what the default writes is fit for 7.0, until a field gets an expiry
 		{version.Redis70, version.Redis70, "", ""},
-		{version.All, version.Redis74, since72 + additions + fieldExpiry + since80, fleeting + fleetingSince80},
-		{version.Redis74, version.Redis74, since72 + fieldExpiry, fleeting},
+		{version.All, version.Redis74, since72 + compatibleTemplates + fieldExpiry + since80, shortLivedFields + shortLivedFieldsSince80},
+		{version.Redis74, version.Redis74, since72 + fieldExpiry, shortLivedFields},
 		{version.Valkey80, version.Valkey80, since72, ""},
 	}
 	return eras[seed%uint64(len(eras))]
@@ -25,7 +25,7 @@ func eraOf(seed uint64) era {
 
 // score returns a number that master and peer can compare as a score. DEBUG DIGEST takes scores as text, and since 7.2 Redis writes
 // those of more than 17 digits in another way.
-func (e era) score(n int) int {
+func (e versionPair) score(n int) int {
 	if e.speaks.Behaves(version.Redis72) != e.peer.Behaves(version.Redis72) {
 		return min(n, 1<<52)
 	}
@@ -38,8 +38,8 @@ zrevrank %zset %m withscore
 sadd %set %m %m
 object encoding %set`
 
-// additions need no newer format.
-const additions = `
+// compatibleTemplates need no newer format.
+const compatibleTemplates = `
 set %num %i ifeq %n
 set %str %v ifne %v get
 set %str %v ifdne 0123456789abcdef
@@ -82,8 +82,8 @@ hgetex %hash ex 100000 fields 2 %m %m
 hgetex %hash persist fields 2 %m %m
 hgetex %hash pxat 1 fields 1 %m`
 
-// fleeting are chancy templates for fields that live for a moment. A digest waits for the fields of these keys only.
-const fleeting = `
+// shortLivedFields are chancy templates for fields that are running for a moment. A digest waits for the fields of these keys only.
+const shortLivedFields = `
 waitaof 0 0 0
 hset %fleeting %fvs
 hset %fleeting %fvs
@@ -93,7 +93,7 @@ hincrby %fleeting %m 1
 hgetall %fleeting
 copy %fleeting %fleeting replace`
 
-const fleetingSince80 = `
+const shortLivedFieldsSince80 = `
 hsetex %fleeting px %soon fields 2 %m %v %m %i
 hgetex %fleeting px %soon fields 2 %m %m
 msetex 1 %str %v px %soon

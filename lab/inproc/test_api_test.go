@@ -47,7 +47,7 @@ func (r *recorder) end() string {
 	return strings.Join(r.log, "\n")
 }
 
-func TestFailureTellsWhy(t *testing.T) {
+func TestFailureReport(t *testing.T) {
 	r := &recorder{TB: t}
 	l := lab.Run(r, lab.Single(), inproc.New())
 	client := redis.NewClient(&redis.Options{Addr: l.MustNode("node-1").Addr(), MaxRetries: -1})
@@ -56,7 +56,7 @@ func TestFailureTellsWhy(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := client.Ping(t.Context()).Err(); err == nil {
-		t.Error("a killed node answers")
+		t.Error("PING to a killed node succeeded, want an error")
 	}
 	done := make(chan struct{})
 	go func() {
@@ -113,19 +113,19 @@ func TestAdvance(t *testing.T) {
 		}
 		for _, n := range []*lab.Node{master, replica} {
 			if err := n.Client().Get(t.Context(), "session").Err(); !errors.Is(err, redis.Nil) {
-				t.Errorf("after a day %s still has the session: %v", n.ID(), err)
+				t.Errorf("after a day %s still has the session: %v, want %v", n.ID(), err, redis.Nil)
 			}
 			if ttl := n.Client().TTL(t.Context(), "cart").Val(); ttl != time.Hour {
-				t.Errorf("at %s the cart has %s left", n.ID(), ttl)
+				t.Errorf("at %s the cart has %s left, want 1h", n.ID(), ttl)
 			}
 		}
 		time.Sleep(time.Minute)
 		if now := l.Master(t); now != master {
-			t.Errorf("%s became master meanwhile", now.ID())
+			t.Errorf("%s became master meanwhile, want no failover", now.ID())
 		}
 		for _, e := range l.Events() {
 			if strings.Contains(e.Text, "sdown") || strings.Contains(e.Text, "tilt") {
-				t.Errorf("a sentinel noticed: %s", e.Text)
+				t.Errorf("a sentinel noticed: %s, want no reaction", e.Text)
 			}
 		}
 	})
@@ -156,7 +156,7 @@ func TestAbsoluteTimesAfterAdvance(t *testing.T) {
 				}
 			}
 			if at := n.Client().ExpireTime(ctx, "expireat").Val(); at != time.Duration(inAnHour.Unix())*time.Second {
-				t.Errorf("%s: EXPIRETIME is %s, not what was set", n.ID(), at)
+				t.Errorf("%s: EXPIRETIME is %s, want %ds", n.ID(), at, inAnHour.Unix())
 			}
 		}
 	})
@@ -177,29 +177,29 @@ func TestAnswers(t *testing.T) {
 			kind string
 		}{{"user:1", "LOADING"}, {"cart", "redis:"}, {"user:2", "LOADING"}, {"user:3", "redis:"}} {
 			if kind := lab.ErrorKind(client.Get(ctx, c.key).Err()); kind != c.kind {
-				t.Errorf("%s: %q", c.key, kind)
+				t.Errorf("%s: %q, want %v", c.key, kind, c.kind)
 			}
 		}
 
 		answer(lab.Answer{To: "set", Cut: true, Times: 1})
 		if kind := lab.ErrorKind(client.Set(ctx, "order", "1", 0).Err()); kind != "closed" {
-			t.Errorf("a connection that ends gives %q", kind)
+			t.Errorf("a connection that ends gives %q, want %q", kind, "closed")
 		}
 		if got := client.Get(ctx, "order").Val(); got != "1" {
-			t.Errorf("the write has not taken effect: %q", got)
+			t.Errorf("the write has not taken effect: %q, want %q", got, "1")
 		}
 
 		answer(lab.Answer{Key: "order", Late: 2 * time.Second})
 		began := time.Now()
 		if got := client.Get(ctx, "order").Val(); got != "1" || time.Since(began) != 2*time.Second {
-			t.Errorf("%q after %s", got, time.Since(began))
+			t.Errorf("%q after %s; want got = %q, elapsed = 2s", got, time.Since(began), "1")
 		}
 		if err := l.Heal(); err != nil {
 			t.Fatal(err)
 		}
 		began = time.Now()
 		if err := client.Get(ctx, "order").Err(); err != nil || time.Since(began) != 0 {
-			t.Errorf("healed, it takes %s: %v", time.Since(began), err)
+			t.Errorf("healed, it takes %s: %v; want 0, no error", time.Since(began), err)
 		}
 		if err := l.Answer("master", lab.Answer{Error: "OOM"}); err == nil {
 			t.Error("an answer to nothing is taken")

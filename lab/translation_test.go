@@ -20,7 +20,7 @@ import (
 )
 
 // What learners may read is in English and Chinese. The files in programmers have errors that only a programmer can cause.
-func TestErrorsSpeakChinese(t *testing.T) {
+func TestErrorsAreTranslated(t *testing.T) {
 	programmers := []string{"advance.go", "answer.go", "ledger.go", "network.go", "start.go", "topology_validate.go"}
 	prose := regexp.MustCompile(`[a-z]{2,} [a-z]{2,}`)
 	texts := 0
@@ -39,12 +39,12 @@ func TestErrorsSpeakChinese(t *testing.T) {
 		}
 	}
 	if texts < 100 {
-		t.Errorf("only %d texts were found", texts)
+		t.Errorf("only %d texts were found, want at least 100", texts)
 	}
 }
 
 // What a lab that is not ready lacks is said completely in both languages, and so is what happened to it.
-func TestReadinessSpeaksChinese(t *testing.T) {
+func TestReadinessIsTranslated(t *testing.T) {
 	inproc.Simulate(t, lab.Sentinel(3, 1), func(t *testing.T, l *lab.Lab) {
 		if err := l.Do(t.Context(), "kill node-2 sentinel-3"); err != nil {
 			t.Fatal(err)
@@ -60,7 +60,7 @@ func TestReadinessSpeaksChinese(t *testing.T) {
 			name, detail := p.In(say.Zh)
 			texts = append(texts, name, detail)
 			if en, missing := p.In(say.En); en != p.Name || missing != p.Detail {
-				t.Errorf("%q, %q in English: %+v", en, missing, p)
+				t.Errorf("%q, %q in English: %+v; want its Name and Detail", en, missing, p)
 			}
 		}
 		for _, e := range l.Events() {
@@ -70,7 +70,7 @@ func TestReadinessSpeaksChinese(t *testing.T) {
 		}
 		for _, text := range texts {
 			if prose := regexp.MustCompile(`[a-z]{2,} [a-z]{2,}`).FindString(text); prose != "" {
-				t.Errorf("%q in %s", prose, text)
+				t.Errorf("found the English words %q in %s, want only Chinese", prose, text)
 			}
 		}
 		if want := "实验环境尚未就绪：接受连接的节点 3/5（node-2 已被杀死，sentinel-3 已被杀死）"; !strings.HasPrefix(texts[0], want) {

@@ -17,32 +17,32 @@ import (
 )
 
 // The trials take minutes. They give the figures of lab/EXPLORE.md: make explore.
-func trial(t *testing.T) { testset.Release.Only(t) }
+func skipUnlessRelease(t *testing.T) { testset.Release.Only(t) }
 
-func aMinute(t *testing.T, l *lab.Lab) {
-	visit(t, l, time.Minute)
+func writeForAMinute(t *testing.T, l *lab.Lab) {
+	writeSteadily(t, l, time.Minute)
 	l.Settle(t)
 }
 
 func TestTrialSpeed(t *testing.T) {
-	trial(t)
-	r := inproc.Search(t, lab.Sentinel(3, 2), aMinute, explore.Seed(1), explore.Schedules(1500))
+	skipUnlessRelease(t)
+	r := inproc.Search(t, lab.Sentinel(3, 2), writeForAMinute, explore.Seed(1), explore.Schedules(1500))
 	t.Logf("%.0f schedules a minute: %s, %d stalled", float64(r.Tried)/r.Took.Minutes(), r.Summary(), r.Stalled)
 	if r.Failure != nil {
-		t.Error(r.Failure.In(say.En))
+		t.Errorf("want no failure, got:\n%s", r.Failure.In(say.En))
 	}
 }
 
 // TestTrialRepeats plays each schedule twice, and counts those that go exactly the same way.
 func TestTrialRepeats(t *testing.T) {
-	trial(t)
+	skipUnlessRelease(t)
 	for name, topology := range map[string]lab.Topology{"sentinel": lab.Sentinel(3, 2), "cluster": lab.Cluster(3, 1)} {
 		t.Run(name, func(t *testing.T) {
 			s, err := explore.NewSettings(topology, explore.Within(explore.Minority), explore.Seed(1), explore.Schedules(200))
 			if err != nil {
 				t.Fatal(err)
 			}
-			pool := ownPool(t, s, aMinute)
+			pool := newTestPool(t, s, writeForAMinute)
 			var runs, same, sameFaults atomic.Int32
 			r, err := explore.Search(t.Context(), s, func(ctx context.Context, job explore.Job) (explore.Outcome, error) {
 				first, _ := pool.Do(ctx, job)
@@ -58,14 +58,14 @@ func TestTrialRepeats(t *testing.T) {
 			t.Logf("of %d runs, %d had the same faults and verdict twice, %d all events and commands at the same millisecond; %s, %d stalled",
 				runs.Load(), sameFaults.Load(), same.Load(), r.Summary(), r.Stalled)
 			if err != nil || r.Failure != nil {
-				t.Errorf("%v %+v", err, r.Failure)
+				t.Errorf("got %v %+v, want no error and no failure", err, r.Failure)
 			}
 		})
 	}
 }
 
-// countsAll relies on a cluster's promise: neither a reshard nor a requested failover loses a write.
-func countsAll(t *testing.T, l *lab.Lab) {
+// checkNoWriteLost relies on a cluster's promise: neither a reshard nor a requested failover loses a write.
+func checkNoWriteLost(t *testing.T, l *lab.Lab) {
 	c, ctx := l.ClusterClient(), t.Context()
 	var acked int64
 	for range rounds {
@@ -80,8 +80,8 @@ func countsAll(t *testing.T, l *lab.Lab) {
 	}
 }
 
-// losesLittle relies on a cluster's promise: a master that is cut off stops within the node timeout, so the writes of a limited time are lost at most.
-func losesLittle(t *testing.T, l *lab.Lab) {
+// checkLossIsBounded relies on a cluster's promise: a master that is cut off stops within the node timeout, so the writes of a limited time are lost at most.
+func checkLossIsBounded(t *testing.T, l *lab.Lab) {
 	c, ctx := l.ClusterClient(), t.Context()
 	var acked int64
 	for range 150 {
@@ -105,22 +105,22 @@ var bugs = []struct {
 }{
 	{
 		planted.Bug{Name: "a master serves keys that have moved", File: "node/cluster/route.go", Right: `m.redirect("ASK", q, m.migrating[q.Slot])`, Wrong: `""`},
-		lab.Cluster(3, 1), countsAll, []explore.Fault{explore.Reshard, explore.Failover, explore.LoseReply, explore.CutClient}, "open-slot",
+		lab.Cluster(3, 1), checkNoWriteLost, []explore.Fault{explore.Reshard, explore.Failover, explore.LoseReply, explore.CutClient}, "open-slot",
 	},
 	{
 		planted.Bug{Name: "sentinels leave an old master alone", File: "node/sentinel/info.go", Right: "inst.noDownFor(m.now, wait) && m.now.Sub(inst.roleSince) > wait", Wrong: "wait < 0"},
-		watched(), func(t *testing.T, l *lab.Lab) { sessions(t, l, true) }, explore.Faults(), "the lab does not recover",
+		sentinelTopology(), func(t *testing.T, l *lab.Lab) { sessions(t, l, true) }, explore.Faults(), "the lab does not recover",
 	},
 	{
 		planted.Bug{Name: "a master without a majority goes on", File: "node/cluster/health.go", Right: "reachable < m.majority()", Wrong: "false"},
-		lab.Cluster(3, 1, lab.Set("cluster-node-timeout", "2000"), lab.Set("cluster-require-full-coverage", "no")), losesLittle,
+		lab.Cluster(3, 1, lab.Set("cluster-node-timeout", "2000"), lab.Set("cluster-require-full-coverage", "no")), checkLossIsBounded,
 		[]explore.Fault{explore.Isolate, explore.Pause, explore.Failover, explore.Reshard}, "are lost",
 	},
 }
 
 // TestTrialCorrectNodes shows that the programs of TestTrialPlantedBugs survive on nodes without bugs.
 func TestTrialCorrectNodes(t *testing.T) {
-	trial(t)
+	skipUnlessRelease(t)
 	for i, b := range bugs {
 		t.Run(fmt.Sprint("bug-", i), func(t *testing.T) {
 			t.Chdir(t.TempDir()) // for the scenario of a failure
@@ -130,7 +130,7 @@ func TestTrialCorrectNodes(t *testing.T) {
 }
 
 func TestTrialPlantedBugs(t *testing.T) {
-	trial(t)
+	skipUnlessRelease(t)
 	var all []planted.Bug
 	for _, b := range bugs {
 		all = append(all, b.Bug)
@@ -139,7 +139,7 @@ func TestTrialPlantedBugs(t *testing.T) {
 	for i, b := range bugs {
 		passed, out := tests.Run(t, b.Name, fmt.Sprint("-test.run=TestTrialCorrectNodes/bug-", i))
 		if t.Logf("%s:\n%s", b.Name, out); passed || !strings.Contains(out, b.found) {
-			t.Errorf("%s: not found", b.Name)
+			t.Errorf("%s: not found, want a failure with %q", b.Name, b.found)
 		}
 	}
 }

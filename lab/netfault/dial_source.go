@@ -22,15 +22,15 @@ func HasHosts() bool {
 }
 
 // SetDialSource sets the loopback address from which the node dials, as bind-source-addr does. Any other text means the usual address:
-// Redis, too, goes on without an address that it cannot have.
+// Redis, too, continues without an address that it cannot have.
 func (n Net) SetDialSource(ip string) { n.fabric.setDialSource(n.id, ip) }
 
 func (f *Fabric) setDialSource(from, ip string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	delete(f.hosts, from)
+	delete(f.dialSources, from)
 	if host, err := netip.ParseAddr(ip); err == nil && host.IsLoopback() {
-		f.hosts[from] = host
+		f.dialSources[from] = host
 	}
 }
 
@@ -38,7 +38,7 @@ func (f *Fabric) setDialSource(from, ip string) {
 func (f *Fabric) dialSource(from string, to netip.Addr) netip.Addr {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	switch host := f.hosts[from]; {
+	switch host := f.dialSources[from]; {
 	case host.IsValid() && host.Is4() == to.Is4():
 		return host
 	case to.Is4():

@@ -12,11 +12,11 @@ import (
 // can take it.
 type heldPort struct{ *os.File }
 
-// closeButHold closes a listener and returns its socket, which no longer listens; nil if that is not possible.
+// closeAndHold closes a listener and returns its socket, which no longer listens; nil if that is not possible.
 //
 // A new socket would not do. The port would be free for a moment, and binding it fails while a program that is just being started has a
 // copy of the listener (see listenTCP).
-func closeButHold(l net.Listener) (*heldPort, error) {
+func closeAndHold(l net.Listener) (*heldPort, error) {
 	tcp, ok := l.(*net.TCPListener)
 	if !ok {
 		return nil, l.Close()

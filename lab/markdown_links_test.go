@@ -80,7 +80,7 @@ func linksAndAnchors(t *testing.T, root fs.FS, name string) (links, anchors []st
 			inCode = !inCode
 		}
 		if !inCode && strings.HasPrefix(line, "#") {
-			anchor := strings.Map(inAnchor, strings.TrimSpace(strings.TrimLeft(line, "#")))
+			anchor := strings.Map(anchorRune, strings.TrimSpace(strings.TrimLeft(line, "#")))
 			if seen[anchor]++; seen[anchor] > 1 {
 				anchor += fmt.Sprint("-", seen[anchor]-1)
 			}
@@ -95,8 +95,8 @@ func linksAndAnchors(t *testing.T, root fs.FS, name string) (links, anchors []st
 	return links, anchors
 }
 
-// inAnchor returns what a character of a heading becomes in its anchor, or -1 if it is left out.
-func inAnchor(r rune) rune {
+// anchorRune returns what a character of a heading becomes in its anchor, or -1 if it is left out.
+func anchorRune(r rune) rune {
 	switch {
 	case r == ' ' || r == '-':
 		return '-'

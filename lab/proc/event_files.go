@@ -14,13 +14,13 @@ import (
 	"redislab/node/version"
 )
 
-// followPace is how often the nodes' files are read.
-const followPace = 50 * time.Millisecond
+// pollInterval is how often the nodes' files are read.
+const pollInterval = 50 * time.Millisecond
 
 // followers reads the files to which a backend's programs write, and reports their events in the order in which they happened.
 type followers struct {
 	work sync.WaitGroup
-	look chan struct{} // makes run read at once: a program has ended and will write nothing more
+	wake chan struct{} // makes run read at once: a program has ended and will write nothing more
 
 	mu  sync.Mutex
 	all []*follower
@@ -29,16 +29,16 @@ type followers struct {
 // follower reads one file until its program has ended.
 type follower struct {
 	file    *os.File
-	rest    []byte // the beginning of a line that is not complete yet
+	partial []byte // the beginning of a line that is not complete yet
 	ended   <-chan struct{}
 	parse   func(line string) (lab.Observation, bool)
 	observe func(lab.Observation)
 }
 
-// report is an event that has been read but not passed on yet.
-type report struct {
+// pendingEvent is an event that has been read but not passed on yet.
+type pendingEvent struct {
 	lab.Observation
-	to func(lab.Observation)
+	deliver func(lab.Observation)
 }
 
 // add follows a file from an offset on. It ignores a file that cannot be read.
@@ -61,16 +61,16 @@ func (f *followers) add(path string, from int64, one follower) {
 
 // run reads until all programs have ended.
 func (f *followers) run() {
-	pause := time.NewTicker(followPace)
+	pause := time.NewTicker(pollInterval)
 	defer pause.Stop()
-	var waiting []report
+	var waiting []pendingEvent
 	for {
 		before := time.Now() // everything that happened before this moment is in the files, so it can be put in order
 		news, more := f.read()
 		waiting = append(waiting, news...)
-		slices.SortStableFunc(waiting, func(a, b report) int { return a.At.Compare(b.At) })
+		slices.SortStableFunc(waiting, func(a, b pendingEvent) int { return a.At.Compare(b.At) })
 		for len(waiting) > 0 && (!more || !waiting[0].At.After(before)) {
-			waiting[0].to(waiting[0].Observation)
+			waiting[0].deliver(waiting[0].Observation)
 			waiting = waiting[1:]
 		}
 		if !more {
@@ -78,21 +78,21 @@ func (f *followers) run() {
 		}
 		select {
 		case <-pause.C:
-		case <-f.look:
+		case <-f.wake:
 		}
 	}
 }
 
-// ended makes run read the last lines of a program at once.
-func (f *followers) ended() {
+// readNow makes run read the last lines of a program at once.
+func (f *followers) readNow() {
 	select {
-	case f.look <- struct{}{}:
+	case f.wake <- struct{}{}:
 	default: // the end of another program has already done so
 	}
 }
 
 // read returns what is new in all files, and whether more can come.
-func (f *followers) read() (news []report, more bool) {
+func (f *followers) read() (news []pendingEvent, more bool) {
 	f.mu.Lock()
 	all := slices.Clone(f.all)
 	f.mu.Unlock()
@@ -114,16 +114,16 @@ func (f *followers) read() (news []report, more bool) {
 	return news, len(f.all) > 0
 }
 
-func (one *follower) read() (news []report) {
+func (one *follower) read() (news []pendingEvent) {
 	text, _ := io.ReadAll(one.file)
-	for text = append(one.rest, text...); ; {
+	for text = append(one.partial, text...); ; {
 		line, rest, whole := bytes.Cut(text, []byte("\n"))
 		if !whole {
-			one.rest = text
+			one.partial = text
 			return news
 		}
 		if o, ok := one.parse(string(line)); ok {
-			news = append(news, report{o, one.observe})
+			news = append(news, pendingEvent{o, one.observe})
 		}
 		text = rest
 	}
@@ -141,13 +141,13 @@ func Environment(spec lab.LaunchSpec) map[string]string {
 	return variables
 }
 
-// ownEvent parses an event that our own program has written.
-func ownEvent(line string) (o lab.Observation, ok bool) {
+// parseNodeEvent parses an event that our own program has written.
+func parseNodeEvent(line string) (o lab.Observation, ok bool) {
 	err := json.Unmarshal([]byte(line), &o)
 	return o, err == nil
 }
 
-func sizeOf(path string) int64 {
+func fileSize(path string) int64 {
 	if st, err := os.Stat(path); err == nil {
 		return st.Size()
 	}

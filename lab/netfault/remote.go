@@ -65,36 +65,24 @@ func (f *Fabric) listenForNodes(addr string) (net.Listener, error) {
 	return l, nil
 }
 
-// twoListeners is the address of one server, opened both here and in the nodes' network.
-type twoListeners struct {
+// dualListener is the address of one server, opened both here and in the nodes' network.
+type dualListener struct {
 	net.Listener
-	there net.Listener
+	remote net.Listener
 }
 
-func (l twoListeners) Close() error { return errors.Join(l.Listener.Close(), l.there.Close()) }
+func (l dualListener) Close() error { return errors.Join(l.Listener.Close(), l.remote.Close()) }
 
-// letIn accepts connections to an address in the nodes' network and forwards them to the same address here.
-func (f *Fabric) letIn(l net.Listener) {
-	for {
-		c, err := l.Accept()
-		if errors.Is(err, net.ErrClosed) {
+// forwardFromNodes accepts connections to an address in the nodes' network and forwards them to the same address here.
+func (f *Fabric) forwardFromNodes(l net.Listener) {
+	f.acceptLoop(f.ctx, l, &f.goroutines, func(c net.Conn) {
+		defer c.Close()
+		defer context.AfterFunc(f.ctx, func() { _ = c.Close() })() // closed again above
+		server, err := f.dial(f.ctx, f.identify(c.RemoteAddr()), "tcp", l.Addr().String())
+		if err != nil {
 			return
 		}
-		if err != nil {
-			if f.clock.Sleep(f.life, acceptRest) != nil {
-				return
-			}
-			continue
-		}
-		f.work.Go(func() {
-			defer c.Close()
-			defer context.AfterFunc(f.life, func() { _ = c.Close() })() // closed again above
-			server, err := f.dial(f.life, f.identify(c.RemoteAddr()), "tcp", l.Addr().String())
-			if err != nil {
-				return
-			}
-			defer server.Close()
-			carry(socketOf(c), server.(halves))
-		})
-	}
+		defer server.Close()
+		relay(socketOf(c), server.(halfCloser))
+	})
 }
