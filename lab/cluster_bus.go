@@ -61,7 +61,7 @@ func (r *BusRecorder) Stop() {
 	r.stop()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.stopped = true // a connection may be about to call hear
+	r.stopped = true // a connection may be about to call receive
 }
 
 // Packets returns the latest ten thousand packets so far, oldest first.

@@ -17,9 +17,9 @@ import (
 const nodesConf = "nodes.conf"
 
 // writeNodesConfs writes a nodes.conf for each node of the cluster, so that it knows the others when it starts. A node that has one from an
-// earlier lab, in a reused folder, keeps it: introduce only updates the addresses.
+// earlier lab, in a reused folder, keeps it, with updated addresses.
 func (l *Lab) writeNodesConfs() error {
-	kept := map[string][]string{}
+	previous := map[string][]string{}
 	for _, n := range l.Nodes() {
 		text, err := os.ReadFile(filepath.Join(n.dir, nodesConf))
 		if errors.Is(err, fs.ErrNotExist) || !n.spec.Cluster {
@@ -28,15 +28,15 @@ func (l *Lab) writeNodesConfs() error {
 		if err != nil {
 			return say.Errorf("node %s: reading what it knows of the cluster: %w", "%s：读取它保存的集群信息：%w", n.spec.ID, err)
 		}
-		kept[n.spec.ID] = strings.Split(string(text), "\n")
-		for _, line := range kept[n.spec.ID] {
+		previous[n.spec.ID] = strings.Split(string(text), "\n")
+		for _, line := range previous[n.spec.ID] {
 			if f := strings.Fields(line); len(f) > 2 && slices.Contains(strings.Split(f[2], ","), "myself") {
 				n.setClusterID(f[0])
 			}
 		}
 	}
 	for _, n := range l.Nodes() {
-		lines := l.updateAddrs(kept[n.spec.ID])
+		lines := l.updateAddrs(previous[n.spec.ID])
 		if lines == nil && n.spec.Cluster && !n.spec.Alone {
 			lines = l.nodesConfLines(n)
 		}

@@ -17,7 +17,7 @@ type fakeStore struct {
 	values map[string]string
 	lists  map[string][]string
 	fail   error // answered instead of OK …
-	apply  int   // … though the write takes effect so many times
+	apply  int   // … though the write takes effect that many times
 }
 
 func newFakeStore() *fakeStore {

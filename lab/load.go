@@ -44,7 +44,7 @@ func (l *Lab) Load(kind LoadKind, perSecond int) error {
 	return nil
 }
 
-// Start starts a load generator. The caller holds l.mu.
+// startLoad starts a load generator. The caller holds l.mu.
 func (l *Lab) startLoad(from load.State) {
 	o := &Observer{lab: l, end: ClientEnd, load: from.Kind}
 	var shards []load.Shard

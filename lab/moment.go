@@ -48,7 +48,7 @@ type nodeMoment struct {
 type copier interface {
 	// Copy returns the files that another node needs in its folder to continue from here. It fails if its data takes more than the given
 	// number of bytes of memory.
-	Copy(most int64) (map[string][]byte, error)
+	Copy(limit int64) (map[string][]byte, error)
 }
 
 const (
@@ -95,8 +95,8 @@ func (l *Lab) Remember() error {
 		l.moments = l.moments[:last:last] // nothing was done since
 	}
 	l.moments = append(l.moments, m)
-	most := max(1, min(maxMoments, maxMomentBytes/max(1, size)))
-	l.moments = slices.Delete(l.moments, 0, max(0, len(l.moments)-most))
+	limit := max(1, min(maxMoments, maxMomentBytes/max(1, size)))
+	l.moments = slices.Delete(l.moments, 0, max(0, len(l.moments)-limit))
 	return nil
 }
 
@@ -107,9 +107,9 @@ func (l *Lab) Moment(at time.Duration, lines int) *Moment {
 	defer l.mu.Unlock()
 	for i, m := range slices.Backward(l.moments) {
 		if m.elapsed <= at && len(m.lines) == lines {
-			back := *m
-			back.earlier = slices.Clone(l.moments[:i])
-			return &back
+			found := *m
+			found.earlier = slices.Clone(l.moments[:i])
+			return &found
 		}
 	}
 	return nil
@@ -190,9 +190,9 @@ func (l *Lab) restore(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		was := m.nodes[s.ID]
-		n.setClusterID(was.clusterID)
-		if err := n.restoreFiles(was.disk, m.dir); err != nil {
+		saved := m.nodes[s.ID]
+		n.setClusterID(saved.clusterID)
+		if err := n.restoreFiles(saved.disk, m.dir); err != nil {
 			return err
 		}
 	}
@@ -207,27 +207,27 @@ func (l *Lab) restore(ctx context.Context) error {
 	}
 	sentinels := 0
 	for _, s := range order {
-		n, was := l.Node(s.ID), m.nodes[s.ID]
+		n, saved := l.Node(s.ID), m.nodes[s.ID]
 		if s.Sentinel {
 			n.age, n.failoverTimes = time.Duration(sentinels)*sentinelStagger, map[string]time.Time{}
-			for name, at := range was.failoverTimes {
+			for name, at := range saved.failoverTimes {
 				n.failoverTimes[name] = at.Add(l.Clock().Now().Sub(m.at))
 			}
 			sentinels++
 		}
-		ended := was.startFiles == nil
+		ended := saved.startFiles == nil
 		n.mu.Lock()
 		if ended {
-			n.state = was.state
+			n.state = saved.state
 		}
-		if ended || was.clusterDown {
+		if ended || saved.clusterDown {
 			n.generation = 1 // so the next one is not Fresh: others may have replaced the node, or it can't reach them
 		}
 		n.mu.Unlock()
 		if ended {
 			continue
 		}
-		if err := n.restoreFiles(was.startFiles, m.dir); err != nil {
+		if err := n.restoreFiles(saved.startFiles, m.dir); err != nil {
 			return err
 		}
 		if err := n.launch(ctx); err != nil {
@@ -244,8 +244,8 @@ func (l *Lab) restore(ctx context.Context) error {
 	l.events.Restore(m.events, now.Sub(m.at))
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, was := range m.loads {
-		l.startLoad(was.Shifted(now.Sub(m.at)))
+	for _, saved := range m.loads {
+		l.startLoad(saved.Shifted(now.Sub(m.at)))
 	}
 	return nil
 }
@@ -255,28 +255,28 @@ func (l *Lab) restore(ctx context.Context) error {
 func (l *Lab) finishRestore(ctx context.Context) error {
 	l.waitAttached(ctx, reattachTimeout)
 	for _, n := range l.Nodes() {
-		was := l.origin.nodes[n.spec.ID]
+		saved := l.origin.nodes[n.spec.ID]
 		n.mu.Lock()
-		n.disk, n.savedMaxMemory = was.fault, was.savedMaxMemory
+		n.disk, n.savedMaxMemory = saved.fault, saved.savedMaxMemory
 		n.mu.Unlock()
-		if was.startFiles == nil {
+		if saved.startFiles == nil {
 			continue
 		}
 		if !n.spec.Sentinel { // a sentinel's file changes by itself
-			for name := range was.startFiles {
-				if _, had := was.disk[name]; !had {
+			for name := range saved.startFiles {
+				if _, had := saved.disk[name]; !had {
 					if err := files.Remove(filepath.Join(n.dir, name)); err != nil {
 						return say.Errorf("node %s: restoring its files: %w", "%s：恢复文件：%w", n.spec.ID, err)
 					}
 				}
 			}
-			old := maps.Clone(was.disk)
-			maps.DeleteFunc(old, func(name string, _ []byte) bool { return was.startFiles[name] == nil })
+			old := maps.Clone(saved.disk)
+			maps.DeleteFunc(old, func(name string, _ []byte) bool { return saved.startFiles[name] == nil })
 			if err := n.restoreFiles(old, l.origin.dir); err != nil {
 				return err
 			}
 		}
-		if was.state == StatePaused {
+		if saved.state == StatePaused {
 			if err := n.Pause(); err != nil {
 				return err
 			}
@@ -290,8 +290,8 @@ func (l *Lab) finishRestore(ctx context.Context) error {
 func (l *Lab) waitSuspicions(ctx context.Context) error {
 	left := map[*Node][]string{}
 	for _, n := range l.Nodes() {
-		if was := l.origin.nodes[n.spec.ID]; was.state == StateUp && len(was.downAddrs) > 0 {
-			left[n] = slices.Clone(was.downAddrs)
+		if saved := l.origin.nodes[n.spec.ID]; saved.state == StateUp && len(saved.downAddrs) > 0 {
+			left[n] = slices.Clone(saved.downAddrs)
 		}
 	}
 	if clock, ok := l.ControlClock(); ok && len(left) > 0 {

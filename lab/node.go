@@ -186,7 +186,7 @@ func (n *Node) Version() version.Version {
 
 // Tail returns the last lines of a file, at most n; none when the file cannot be read.
 func Tail(path string, n int) []string {
-	const most = 256 << 10
+	const maxBytes = 256 << 10
 	f, err := os.Open(path)
 	if err != nil {
 		return nil
@@ -196,7 +196,7 @@ func Tail(path string, n int) []string {
 	if err != nil {
 		return nil
 	}
-	from := max(0, st.Size()-most)
+	from := max(0, st.Size()-maxBytes)
 	buf := make([]byte, st.Size()-from)
 	got, _ := f.ReadAt(buf, from)
 	lines := strings.Split(strings.TrimRight(string(buf[:got]), "\n"), "\n")

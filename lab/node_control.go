@@ -68,18 +68,18 @@ func (n *Node) launchLocked(ctx context.Context) error {
 	defer cancel()
 	n.mu.Lock()
 	n.generation++
-	life := n.generation
+	generation := n.generation
 	n.endedByLab = false
 	n.mu.Unlock()
 	age, tried := n.age, n.failoverTimes
 	n.age, n.failoverTimes = 0, nil
 	inst, err := n.lab.backend.Launch(ctx, LaunchSpec{
 		ID: n.spec.ID, Addr: n.place.Addr, Dir: n.dir, ConfigFile: n.ConfigFile(), LogFile: n.LogFile(),
-		Role: n.spec.Role(), ByName: n.spec.ByName, Bus: n.place.Bus, Fresh: life == 1, Age: age, Tried: tried, TLS: n.lab.tls, Observe: n.observe, Answer: n.answer, Disk: n.diskFault, Own: n.lab.handlers.find,
+		Role: n.spec.Role(), ByName: n.spec.ByName, Bus: n.place.Bus, Fresh: generation == 1, Age: age, Tried: tried, TLS: n.lab.tls, Observe: n.observe, Answer: n.answer, Disk: n.diskFault, Own: n.lab.handlers.find,
 	})
 	if err != nil {
-		if wrong := n.spec.ExplainRefusal(err, n.Logs()); wrong != nil {
-			return say.Errorf("node %s: %w", "%s：%w", n.spec.ID, wrong)
+		if settingErr := n.spec.ExplainRefusal(err, n.Logs()); settingErr != nil {
+			return say.Errorf("node %s: %w", "%s：%w", n.spec.ID, settingErr)
 		}
 		return say.Errorf("node %s: starting: %w%s", "%s：启动失败：%w%s", n.spec.ID, err, logTail(n.Logs()))
 	}
@@ -88,7 +88,7 @@ func (n *Node) launchLocked(ctx context.Context) error {
 	n.mu.Unlock()
 	n.resetClients()
 	n.lab.note(n.spec.ID, EventStarted, say.Textf("%s started on %s", "%s 已启动：%s", n.spec.ID, n.place.Addr), map[string]string{"addr": n.place.Addr})
-	n.lab.goroutines.Go(func() { n.awaitExit(inst, life) })
+	n.lab.goroutines.Go(func() { n.awaitExit(inst, generation) })
 	return nil
 }
 
@@ -103,18 +103,18 @@ func logTail(logs []string) say.Text {
 
 // awaitExit waits until the node ends. If the lab has not ended it, the cause is SHUTDOWN, a crash or somebody's kill, and awaitExit
 // records that.
-func (n *Node) awaitExit(inst Instance, life int) {
+func (n *Node) awaitExit(inst Instance, generation int) {
 	<-inst.Done()
 	n.mu.Lock()
-	mine := n.generation == life && !n.endedByLab
-	if mine {
+	unexpected := n.generation == generation && !n.endedByLab
+	if unexpected {
 		n.state = StateStopped
 		if inst.Err() != nil {
 			n.state = StateKilled
 		}
 	}
 	n.mu.Unlock()
-	if !mine {
+	if !unexpected {
 		return
 	}
 	n.resetClients()
@@ -126,11 +126,11 @@ func (n *Node) awaitExit(inst Instance, life int) {
 }
 
 // running returns the node's instance, paused or not. Its error says that the node does not run.
-func (n *Node) running(doing string) (Instance, error) {
+func (n *Node) running(verb string) (Instance, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.inst == nil || n.state == StateStopped || n.state == StateKilled {
-		return nil, say.Errorf("node %s: cannot %s a node that is %s", "%s：不能执行 %s：节点%s", n.spec.ID, doing, n.state)
+		return nil, say.Errorf("node %s: cannot %s a node that is %s", "%s：不能执行 %s：节点%s", n.spec.ID, verb, n.state)
 	}
 	return n.inst, nil
 }
@@ -173,8 +173,8 @@ func (n *Node) noteExit(at time.Time, event string) {
 	n.lab.events.Publish(view.NewEvent(at, n.spec.ID, event, say.Textf("%s %s", "%s %s", n.spec.ID, n.State()), nil))
 }
 
-func (n *Node) terminate(doing string, state NodeState, end func(Instance) error) error {
-	inst, err := n.running(doing)
+func (n *Node) terminate(verb string, state NodeState, end func(Instance) error) error {
+	inst, err := n.running(verb)
 	if err != nil {
 		return err
 	}
@@ -185,7 +185,7 @@ func (n *Node) terminate(doing string, state NodeState, end func(Instance) error
 		n.mu.Lock()
 		n.endedByLab = false
 		n.mu.Unlock()
-		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, doing, err)
+		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, verb, err)
 	}
 	n.mu.Lock()
 	n.state = state
@@ -230,21 +230,21 @@ func (n *Node) resumeLocked() error {
 	return n.setPaused("resume", StateUp, EventResumed, func(i Instance) error { return i.Resume() })
 }
 
-func (n *Node) setPaused(doing string, state NodeState, event string, do func(Instance) error) error {
+func (n *Node) setPaused(verb string, state NodeState, event string, do func(Instance) error) error {
 	if !n.lab.backend.Capabilities().Pause {
-		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, doing, errLacks(n.lab.backend, CanPause))
+		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, verb, errLacks(n.lab.backend, CanPause))
 	}
-	inst, err := n.running(doing)
+	inst, err := n.running(verb)
 	if err != nil {
 		return err
 	}
 	if err := do(inst); err != nil {
-		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, doing, err)
+		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, verb, err)
 	}
 	n.mu.Lock()
 	n.state = state
 	n.mu.Unlock()
-	n.lab.note(n.spec.ID, event, say.Textf("%s %s", "%s %s", n.spec.ID, say.Text{En: doing + "d", Zh: state.In(say.Zh)}), nil)
+	n.lab.note(n.spec.ID, event, say.Textf("%s %s", "%s %s", n.spec.ID, say.Text{En: verb + "d", Zh: state.In(say.Zh)}), nil)
 	return nil
 }
 

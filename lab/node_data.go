@@ -42,16 +42,16 @@ func (n *Node) Keys() []string {
 //	order:1  string  "paid"  (59s left)
 func (n *Node) Dump() string { return dump.Text(n.mustQuery) }
 
-// dumpUpTo returns what Dump returns, for the log of a failed test: only the number of keys if there are more than most, and nothing if the node
+// dumpUpTo returns what Dump returns, for the log of a failed test: only the number of keys if there are more than maxKeys, and nothing if the node
 // does not answer.
-func (n *Node) dumpUpTo(most int64) string {
+func (n *Node) dumpUpTo(maxKeys int64) string {
 	ask := func(command ...string) resp.Value {
 		if reply, err := n.query(command...); err == nil {
 			return reply
 		}
 		return resp.Value{}
 	}
-	if keys := ask("DBSIZE").Int; keys > most {
+	if keys := ask("DBSIZE").Int; keys > maxKeys {
 		return fmt.Sprintf("%d keys, which are too many to list here\n", keys)
 	}
 	return dump.Text(ask)

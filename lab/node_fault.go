@@ -105,14 +105,14 @@ func (n *Node) wipe() error {
 }
 
 // directive returns the value that the node's configuration file has for a directive with one value.
-func (n *Node) directive(name, otherwise string) string {
+func (n *Node) directive(name, fallback string) string {
 	text, _ := os.ReadFile(n.ConfigFile()) // without a file, it has none
 	for line := range strings.Lines(string(text)) {
 		if words, _ := resp.SplitArgs(line); len(words) == 2 && strings.EqualFold(words[0], name) {
-			otherwise = words[1]
+			fallback = words[1]
 		}
 	}
-	return otherwise
+	return fallback
 }
 
 // Repair ends whatever is wrong with the node itself: it starts or resumes the node, and gives it back its disk and its memory. Faults of links end

@@ -30,7 +30,7 @@ type Observer struct {
 	lab *Lab
 	end string
 
-	load LoadKind // of the program that it belongs to, if any: a load reports its own results, see load.note
+	load LoadKind // of the program that it belongs to, if any: a load reports its own results, see loadHost.Record
 
 	mu       sync.Mutex
 	seen     Seen

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"strconv"
@@ -24,7 +25,7 @@ type poller struct {
 
 type nodeStatus struct {
 	conn     *adminconn.Conn
-	inFlight chan struct{} // closed when the look in flight ends, or nil if there is none
+	inFlight chan struct{} // closed when the poll in flight ends, or nil if there is none
 	info     map[string]string
 	sentinel *SentinelView // of a sentinel
 	cluster  *ClusterView  // of a node in cluster mode
@@ -35,12 +36,12 @@ type nodeStatus struct {
 // reset forgets a node's connection and answers, because the node has ended or started again.
 func (w *poller) reset(n *Node) {
 	w.mu.Lock()
-	k := w.nodes[n]
+	status := w.nodes[n]
 	delete(w.nodes, n)
 	w.mu.Unlock()
-	if k != nil {
-		// The look in flight, if any, ends by itself and closes the connection then.
-		k.conn.Close()
+	if status != nil {
+		// The poll in flight, if any, ends by itself and closes the connection then.
+		status.conn.Close()
 	}
 }
 
@@ -49,14 +50,14 @@ func (w *poller) close() {
 	looks := w.nodes
 	w.nodes, w.closed = nil, true
 	w.mu.Unlock()
-	for _, k := range looks {
-		k.conn.Close()
+	for _, status := range looks {
+		status.conn.Close()
 	}
 }
 
 // refresh asks all running nodes and waits for their answers, at most for the given time. It waits for nodes that were silent before only
-// if patient is set.
-func (l *Lab) refresh(ctx context.Context, limit time.Duration, patient bool) {
+// if waitForSilent is set.
+func (l *Lab) refresh(ctx context.Context, limit time.Duration, waitForSilent bool) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	var waits []<-chan struct{}
@@ -64,7 +65,7 @@ func (l *Lab) refresh(ctx context.Context, limit time.Duration, patient bool) {
 		if n.State() != StateUp {
 			continue
 		}
-		if done, silent := l.startPoll(n); done != nil && (patient || !silent) {
+		if done, silent := l.startPoll(n); done != nil && (waitForSilent || !silent) {
 			waits = append(waits, done)
 		}
 	}
@@ -89,49 +90,44 @@ func (l *Lab) startPoll(n *Node) (done <-chan struct{}, wasSilent bool) {
 	if w.nodes == nil {
 		w.nodes = map[*Node]*nodeStatus{}
 	}
-	k := w.nodes[n]
-	if k == nil {
-		k = &nodeStatus{conn: n.adminConn()}
-		w.nodes[n] = k
+	status := w.nodes[n]
+	if status == nil {
+		status = &nodeStatus{conn: n.adminConn()}
+		w.nodes[n] = status
 	}
-	if k.inFlight == nil {
-		k.inFlight = make(chan struct{})
-		l.goroutines.Go(func() { l.pollNode(n, k) })
+	if status.inFlight == nil {
+		status.inFlight = make(chan struct{})
+		l.goroutines.Go(func() { l.pollNode(n, status) })
 	}
-	return k.inFlight, k.silent
+	return status.inFlight, status.silent
 }
 
-func (l *Lab) pollNode(n *Node, k *nodeStatus) {
+func (l *Lab) pollNode(n *Node, status *nodeStatus) {
 	ctx, cancel := context.WithTimeout(l.ctx, infoTimeout)
 	defer cancel()
-	var knows *SentinelView
-	var member *ClusterView
+	var sentinel *SentinelView
+	var cluster *ClusterView
 	sections := []string{"server", "replication", "keyspace", "persistence"}
 	if n.spec.Sentinel {
 		sections = []string{"server", "sentinel"}
 	}
-	info, err := k.conn.Info(ctx, sections...)
+	info, err := status.conn.Info(ctx, sections...)
 	if err == nil && n.spec.Sentinel {
-		knows, err = l.askSentinel(ctx, n, k.conn, info)
+		sentinel, err = l.askSentinel(ctx, n, status.conn, info)
 	}
 	if err == nil && n.spec.Cluster {
-		member, err = l.askCluster(ctx, n, k.conn, info)
+		cluster, err = l.askCluster(ctx, n, status.conn, info)
 	}
 	w := &l.poller
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	k.err, k.silent = err, err != nil && len(info) == 0
+	status.err, status.silent = err, err != nil && len(info) == 0
 	if len(info) > 0 {
-		k.info = info
+		status.info = info
 	}
-	if knows != nil {
-		k.sentinel = knows
-	}
-	if member != nil {
-		k.cluster = member
-	}
-	close(k.inFlight)
-	k.inFlight = nil
+	status.sentinel, status.cluster = cmp.Or(sentinel, status.sentinel), cmp.Or(cluster, status.cluster)
+	close(status.inFlight)
+	status.inFlight = nil
 }
 
 // askSentinel returns what a sentinel knows. A sentinel that runs in this process shows its whole state. Other sentinels are asked with
@@ -235,14 +231,14 @@ func (l *Lab) nodeView(n *Node, byAddr map[string]string) NodeView {
 		Role: n.spec.Role(), MasterID: n.spec.Follows, LastIOSeconds: -1, ClusterMode: n.spec.Cluster,
 	}
 	l.poller.mu.Lock()
-	k := l.poller.nodes[n]
+	status := l.poller.nodes[n]
 	var info map[string]string
-	if k != nil {
-		info = k.info
-		v.Sentinel, v.Cluster = k.sentinel, k.cluster
-		v.Silent = k.silent && v.State == StateUp
-		if k.err != nil {
-			v.Error = k.err.Error()
+	if status != nil {
+		info = status.info
+		v.Sentinel, v.Cluster = status.sentinel, status.cluster
+		v.Silent = status.silent && v.State == StateUp
+		if status.err != nil {
+			v.Error = status.err.Error()
 		}
 	}
 	l.poller.mu.Unlock()
@@ -260,5 +256,5 @@ func (l *Lab) nodeView(n *Node, byAddr map[string]string) NodeView {
 const (
 	viewTimeout  = 150 * time.Millisecond // how long View waits for nodes at most
 	maxViewTries = 3                      // how often View asks the nodes at most, if events keep coming
-	infoTimeout  = 250 * time.Millisecond // how long one look at a node may take
+	infoTimeout  = 250 * time.Millisecond // how long one poll of a node may take
 )

@@ -65,7 +65,7 @@ var ErrMalformed = say.Errorf("malformed command", "命令有误")
 // have each such line. If a line is malformed (see [IsMalformed]), Play returns [ErrMalformed] at the end.
 func (s Scenario) Play(ctx context.Context, l *Lab) error {
 	typists := sessions{}
-	var mistake error
+	var malformedErr error
 	for i, t := range s.Lines {
 		if err := l.sleepUntil(ctx, t.At); err != nil {
 			return err
@@ -82,12 +82,12 @@ func (s Scenario) Play(ctx context.Context, l *Lab) error {
 		}
 		for _, reply := range refused {
 			r := Refusal{t, s.lineNumber(i), reply}
-			if l.noteRefusal(r); mistake == nil && IsMalformed(reply) {
-				mistake = say.Errorf("%w in the scenario, %s", "场景中的%w，%s", ErrMalformed, r)
+			if l.noteRefusal(r); malformedErr == nil && IsMalformed(reply) {
+				malformedErr = say.Errorf("%w in the scenario, %s", "场景中的%w，%s", ErrMalformed, r)
 			}
 		}
 	}
-	return cmp.Or(l.sleepUntil(ctx, s.End), mistake)
+	return cmp.Or(l.sleepUntil(ctx, s.End), malformedErr)
 }
 
 // sessions has one connection for each life of a node, so that MULTI and SELECT affect the lines after them.

@@ -70,8 +70,7 @@ func takeQuorum(w *Watch, sentinels int) (err error) {
 	return err
 }
 
-func (t Topology) sentinelCount() int {
-	n := 0
+func (t Topology) sentinelCount() (n int) {
 	for _, s := range t.Nodes {
 		if s.Sentinel {
 			n++

@@ -31,19 +31,17 @@ func (t Topology) Validate() error {
 		ports[s.Port] = s.ID
 		errs = append(errs, validateNode(s)...)
 	}
-	if err := t.validateVersions(); err != nil {
-		errs = append(errs, err)
-	}
+	errs = append(errs, t.validateVersions())
 	errs = append(errs, t.validateWatches()...)
 	errs = append(errs, t.validateCluster()...)
 	for _, s := range t.Nodes {
 		errs.addIf(s.Follows != "" && s.Follows != s.ID && !ids[s.Follows], "node %q follows %q, which is not in the topology", s.ID, s.Follows)
 	}
-	if len(errs) == 0 {
-		_, err := t.startOrder()
-		errs = append(errs, err)
+	if err := errors.Join(errs...); err != nil {
+		return err
 	}
-	return errors.Join(errs...)
+	_, err := t.startOrder()
+	return err
 }
 
 func validateNode(s NodeSpec) []error {

@@ -16,7 +16,7 @@ const (
 	reportTime     = 10 * time.Second // what a wait leaves of a test's time at most, so that the test can report why it failed
 )
 
-// pollInterval returns how long a wait pauses between two looks. The longer the wait has taken, the less a moment more matters. Pauses are longer
+// pollInterval returns how long a wait pauses between two checks. The longer the wait has taken, the less a moment more matters. Pauses are longer
 // in simulated time: there, waiting costs nothing and looking is what takes time.
 func (l *Lab) pollInterval(waited time.Duration) time.Duration {
 	shortest := 2 * time.Millisecond
@@ -50,7 +50,7 @@ func (l *Lab) ready(v View) []Predicate {
 // written before the call can be read from the replicas after it. Its error lists what is missing. If ctx has no deadline, it gives up
 // after eight minutes at most.
 func (l *Lab) WaitReady(ctx context.Context) error {
-	l.refresh(l.ctx, refreshTimeout, true) // a look that is already under way may be older than this call, so it cannot set the goal
+	l.refresh(l.ctx, refreshTimeout, true) // a poll that is already under way may be older than this call, so it cannot set the goal
 	var goal View
 	return l.wait(ctx, say.Text{En: "lab is not ready", Zh: "实验环境尚未就绪"}, func() []say.Text {
 		v := l.freshView()
@@ -61,8 +61,8 @@ func (l *Lab) WaitReady(ctx context.Context) error {
 	})
 }
 
-// wait calls look again and again until nothing is missing. If it gives up, its error says what is missing.
-func (l *Lab) wait(ctx context.Context, what say.Text, look func() []say.Text) error {
+// wait calls check repeatedly until nothing is missing. If it gives up, its error says what is missing.
+func (l *Lab) wait(ctx context.Context, title say.Text, check func() []say.Text) error {
 	if _, bounded := ctx.Deadline(); !bounded {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, l.waitTimeout())
@@ -72,20 +72,20 @@ func (l *Lab) wait(ctx context.Context, what say.Text, look func() []say.Text) e
 	t := time.NewTimer(0)
 	defer t.Stop()
 	for {
-		missing := look()
+		missing := check()
 		if len(missing) == 0 {
 			return nil
 		}
 		if l.waitingTest != nil && time.Since(began) > slowStartAfter {
-			l.waitingTest.Logf("%s after %s: %s", what.En, slowStartAfter, say.Join(missing, "; ", "；").En)
+			l.waitingTest.Logf("%s after %s: %s", title.En, slowStartAfter, say.Join(missing, "; ", "；").En)
 			l.waitingTest = nil
 		}
 		t.Reset(l.pollInterval(time.Since(began)))
 		select {
 		case <-ctx.Done():
-			return say.Errorf("%s: %s: %w", "%s：%s：%w", what, say.Join(missing, "; ", "；"), ctx.Err())
+			return say.Errorf("%s: %s: %w", "%s：%s：%w", title, say.Join(missing, "; ", "；"), ctx.Err())
 		case <-l.ctx.Done():
-			return say.Errorf("%s: %w", "%s：%w", what, ErrClosed)
+			return say.Errorf("%s: %w", "%s：%w", title, ErrClosed)
 		case <-t.C:
 		}
 	}
@@ -99,18 +99,18 @@ func (l *Lab) waitTimeout() time.Duration {
 	return limitToDeadline(l.test, maxWait)
 }
 
-// limitToDeadline returns most, or less if the test ends before: it must still be able to report why it failed.
-func limitToDeadline(test testing.TB, most time.Duration) time.Duration {
+// limitToDeadline returns limit, or less if the test ends before: it must still be able to report why it failed.
+func limitToDeadline(test testing.TB, limit time.Duration) time.Duration {
 	t, ok := test.(interface{ Deadline() (time.Time, bool) })
 	if !ok {
-		return most
+		return limit
 	}
 	end, ok := t.Deadline()
 	if !ok {
-		return most
+		return limit
 	}
 	left := time.Until(end)
-	return min(most, left-min(left/10, reportTime))
+	return min(limit, left-min(left/10, reportTime))
 }
 
 // waitAttached waits for up to timeout until the masters count all started replicas as online, and reports whether they do. A sentinel asks

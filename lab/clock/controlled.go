@@ -129,19 +129,19 @@ func (c *Controlled) Step(d time.Duration) {
 	}
 }
 
-// advanceSlice moves the clock ahead to the next timer, but by no more than most, and fires the timers that are due. It returns how far the
+// advanceSlice moves the clock ahead to the next timer, but by no more than limit, and fires the timers that are due. It returns how far the
 // clock has moved.
-func (c *Controlled) advanceSlice(most time.Duration) time.Duration {
+func (c *Controlled) advanceSlice(limit time.Duration) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.rebase()
 	if len(c.timers) > 0 {
-		most = min(most, max(c.timers[0].due.Sub(c.base), 1))
+		limit = min(limit, max(c.timers[0].due.Sub(c.base), 1))
 	}
-	c.base = c.base.Add(most)
+	c.base = c.base.Add(limit)
 	c.fire()
 	c.arm()
-	return most
+	return limit
 }
 
 // fire calls back the timers that are due, earliest first, each in a goroutine of its own.

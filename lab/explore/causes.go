@@ -59,18 +59,18 @@ func (r runRecord) lostInFailover() *finding {
 	}
 	k := lost[0]
 	demoted := r.demotion(k)
-	heir := r.name(demoted.Fields["master"])
-	why := say.Textf("%s never received it", "%s 从未收到这次写入", heir)
+	newMaster := r.name(demoted.Fields["master"])
+	why := say.Textf("%s never received it", "%s 从未收到这次写入", newMaster)
 	if e := r.firstEvent(0, func(e timedEvent) bool {
-		return e.Node == heir && isPromotion(e.Event) && e.Fields["replid2"] == k.replID
+		return e.Node == newMaster && isPromotion(e.Event) && e.Fields["replid2"] == k.replID
 	}); e != nil && e.at < k.at {
-		why = say.Textf("%s had replaced it at %s", "%s 已在 %s 取代了它", heir, formatOffset(e.at))
-	} else if at, ok := r.faultBefore(k.at, k.node, heir); ok {
-		why = say.Textf("its writes had not reached %s since %s", "从 %[2]s 起，它的写入没有到达 %[1]s", heir, formatOffset(at))
+		why = say.Textf("%s had replaced it at %s", "%s 已在 %s 取代了它", newMaster, formatOffset(e.at))
+	} else if at, ok := r.faultBefore(k.at, k.node, newMaster); ok {
+		why = say.Textf("its writes had not reached %s since %s", "从 %[2]s 起，它的写入没有到达 %[1]s", newMaster, formatOffset(at))
 	}
 	f := &finding{
 		cause: say.Textf("%s acknowledged %s at %s, but %s. At %s %[1]s became a replica of %[6]s. %[7]s", "%s 在 %[3]s 确认了 %[2]s，但%[4]s。%[1]s 在 %[5]s 成为 %[6]s 的从节点。%[7]s",
-			k.node, k, formatOffset(k.at), why, formatOffset(demoted.at), heir, lossSummary(lost)),
+			k.node, k, formatOffset(k.at), why, formatOffset(demoted.at), newMaster, lossSummary(lost)),
 		entries: []Entry{ackEntry(k)},
 		advice: []say.Text{say.Textf("Send WAIT after a write, on the same connection, and count the write as done only if all replicas have it. Any of them may become the master.",
 			"写入后在同一连接上发送 WAIT，所有从节点都收到后才算写入成功：其中任何一个都可能成为主节点。")},
@@ -246,25 +246,25 @@ func (r runRecord) staleRead() *finding {
 
 // outage sums up the errors that clients got. It leaves out those that go-redis handles without a word.
 func (r runRecord) outage() *finding {
-	troubles := slices.DeleteFunc(slices.Clone(r.clientErrors), func(t clientError) bool {
+	clientErrors := slices.DeleteFunc(slices.Clone(r.clientErrors), func(t clientError) bool {
 		return slices.Contains([]string{"MOVED", "ASK", "NOSCRIPT", "BUSYGROUP"}, t.kind)
 	})
-	if len(troubles) == 0 {
+	if len(clientErrors) == 0 {
 		return nil
 	}
 	var kinds []string
-	for _, t := range troubles {
+	for _, t := range clientErrors {
 		if !slices.Contains(kinds, t.kind) {
 			kinds = append(kinds, t.kind)
 		}
 	}
-	first, last := troubles[0], troubles[len(troubles)-1]
+	first, last := clientErrors[0], clientErrors[len(clientErrors)-1]
 	f := &finding{
 		cause:   say.Textf("A client got an error at %s: %s.", "客户端在 %s 遇到错误：%s。", formatOffset(first.at), first.kind),
 		entries: []Entry{{first.at, say.Textf("a client gets the first error: %s", "客户端遇到第一个错误：%s", first.kind)}},
 	}
-	if len(troubles) > 1 {
-		f.cause = say.Textf("Clients got %d errors from %s to %s: %s.", "客户端在 %[2]s 到 %[3]s 之间遇到 %[1]d 个错误：%[4]s。", len(troubles), formatOffset(first.at), formatOffset(last.at), strings.Join(kinds, ", "))
+	if len(clientErrors) > 1 {
+		f.cause = say.Textf("Clients got %d errors from %s to %s: %s.", "客户端在 %[2]s 到 %[3]s 之间遇到 %[1]d 个错误：%[4]s。", len(clientErrors), formatOffset(first.at), formatOffset(last.at), strings.Join(kinds, ", "))
 	}
 	return f
 }

@@ -21,9 +21,9 @@ type generator struct {
 // maxSteps limits how long a schedule grows by variation.
 const maxSteps = 8
 
-func newGenerator(s Settings, calm Outcome) *generator {
+func newGenerator(s Settings, baseline Outcome) *generator {
 	g := &generator{
-		rand: rand.New(rand.NewPCG(s.Seed, 0)), programTime: calm.Profile.Lasts, failureTimeout: s.failureTimeout(), seen: map[string]bool{},
+		rand: rand.New(rand.NewPCG(s.Seed, 0)), programTime: baseline.Profile.Lasts, failureTimeout: s.failureTimeout(), seen: map[string]bool{},
 		targets: []Target{targetActor, targetActor, targetMaster, targetMaster, targetMaster, targetReplica},
 	}
 	for _, k := range s.possibleKinds() {
@@ -32,7 +32,7 @@ func newGenerator(s Settings, calm Outcome) *generator {
 	if s.hasSentinels() {
 		g.targets = append(g.targets, targetSentinel)
 	}
-	g.learn(nil, calm)
+	g.learn(nil, baseline)
 	return g
 }
 

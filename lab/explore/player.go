@@ -142,22 +142,22 @@ func (p *player) await(ctx context.Context, until time.Duration, m Moment) (acto
 // plan decides where a step strikes. Without a node that it could hit, the strike has no lines.
 func (p *player) plan(s Step, v lab.View, actor string) Strike {
 	k := kindOf(s.Fault)
-	able := slices.DeleteFunc(slices.Clone(v.Nodes), func(n lab.NodeView) bool {
+	eligible := slices.DeleteFunc(slices.Clone(v.Nodes), func(n lab.NodeView) bool {
 		return n.State != lab.StateUp || n.Role == lab.SentinelRole && !k.hitsSentinels
 	})
-	meant := slices.DeleteFunc(slices.Clone(able), func(n lab.NodeView) bool {
+	targets := slices.DeleteFunc(slices.Clone(eligible), func(n lab.NodeView) bool {
 		return string(n.Role) != string(s.Target) && (s.Target != targetActor || n.ID != actor)
 	})
-	if len(meant) == 0 {
-		meant = able
+	if len(targets) == 0 {
+		targets = eligible
 	}
-	if len(meant) == 0 {
+	if len(targets) == 0 {
 		return Strike{}
 	}
 	p.mu.Lock()
 	scene := planContext{view: v, rand: rand.New(rand.NewPCG(s.Choice, 0)), baseline: p.job.Calm, budget: p.settings.Budget, key: p.lastKey}
 	p.mu.Unlock()
-	scene.node = pick(scene.rand, meant...)
+	scene.node = pick(scene.rand, targets...)
 	strike := k.plan(scene)
 	strike.Fault, strike.For = s.Fault, s.For
 	return strike
@@ -228,9 +228,9 @@ func (p *player) do(ctx context.Context, text string) {
 	}
 	p.mu.Lock()
 	p.outcome.Lines = append(p.outcome.Lines, line)
-	so := p.outcome
+	snapshot := p.outcome
 	p.mu.Unlock()
-	p.progress(so)
+	p.progress(snapshot)
 	if err := (lab.Scenario{Lines: []lab.TypedLine{line}}).Play(ctx, p.lab); err != nil && ctx.Err() == nil {
 		p.mu.Lock()
 		p.outcome.Lines = p.outcome.Lines[:len(p.outcome.Lines)-1]

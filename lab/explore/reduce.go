@@ -18,8 +18,8 @@ type reducer struct {
 }
 
 // reduce returns a run that fails like the given one, with as few faults as possible and with round times.
-func reduce(ctx context.Context, play Player, calm, failed Outcome) Outcome {
-	r := &reducer{play: play, baseline: calm, best: failed}
+func reduce(ctx context.Context, play Player, baseline, failed Outcome) Outcome {
+	r := &reducer{play: play, baseline: baseline, best: failed}
 	for before := -1; before != len(r.best.Strikes); {
 		before = len(r.best.Strikes)
 		for i := before - 1; i >= 0; i-- {

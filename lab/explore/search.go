@@ -25,19 +25,19 @@ const lookAhead = 16
 func Search(ctx context.Context, s Settings, play Player, progress func(Report)) (Report, error) {
 	began := time.Now()
 	r := Report{Seed: s.Seed, Budget: s.Budget, Wanted: s.Schedules}
-	calm, err := play(ctx, Job{})
-	if err := checkBaseline(calm, err); err != nil {
+	baseline, err := play(ctx, Job{})
+	if err := checkBaseline(baseline, err); err != nil {
 		return r, err
 	}
-	if calm.Verdict == Failed {
-		r.Failure = confirm(ctx, s, play, calm, calm)
+	if baseline.Verdict == Failed {
+		r.Failure = confirm(ctx, s, play, baseline, baseline)
 		return r, nil
 	}
-	g := newGenerator(s, calm)
+	g := newGenerator(s, baseline)
 	q, failures := queue{play: play}, 0
 	for r.Tried < s.Schedules && !r.isConclusive(failures) && ctx.Err() == nil {
 		for q.added < min(s.Schedules, r.Tried+lookAhead) {
-			q.add(ctx, Job{Steps: g.next(), Calm: calm.Profile})
+			q.add(ctx, Job{Steps: g.next(), Calm: baseline.Profile})
 		}
 		job, o, err := q.next()
 		if err != nil {
@@ -52,7 +52,7 @@ func Search(ctx context.Context, s Settings, play Player, progress func(Report))
 		}
 		if o.Verdict == Failed {
 			failures++
-			if f := confirm(ctx, s, play, calm, reduce(ctx, play, calm, o)); r.Failure == nil || f.Repeated > r.Failure.Repeated {
+			if f := confirm(ctx, s, play, baseline, reduce(ctx, play, baseline, o)); r.Failure == nil || f.Repeated > r.Failure.Repeated {
 				r.Failure = f
 			}
 		}
@@ -76,17 +76,17 @@ func errUnlessCanceled(ctx context.Context, err error) error {
 	return err
 }
 
-func checkBaseline(calm Outcome, err error) error {
+func checkBaseline(baseline Outcome, err error) error {
 	switch {
 	case err != nil:
-		return say.Errorf("the run without faults did not end: %w\n%s", "没有故障的运行未能结束：%w\n%s", err, calm.Output)
-	case calm.Verdict == Stalled:
-		return say.Errorf("even without faults, the program breaks a rule of simulated time:\n%s", "即使没有故障，程序也违反了模拟时间的规则：\n%s", shortenOutput(calm.Output))
-	case calm.Verdict == Passed && len(calm.Profile.Commands) == 0:
+		return say.Errorf("the run without faults did not end: %w\n%s", "没有故障的运行未能结束：%w\n%s", err, baseline.Output)
+	case baseline.Verdict == Stalled:
+		return say.Errorf("even without faults, the program breaks a rule of simulated time:\n%s", "即使没有故障，程序也违反了模拟时间的规则：\n%s", shortenOutput(baseline.Output))
+	case baseline.Verdict == Passed && len(baseline.Profile.Commands) == 0:
 		return say.Errorf("even without faults, no command of the program has reached a node. Look at its errors: a failover client must ask for lab.MyMaster, "+
 			"and a client of your own needs the Dialer l.Dialer(lab.ClientEnd)",
 			"即使没有故障，程序的命令也没有到达任何节点。请查看它的错误：故障转移客户端要询问 lab.MyMaster，自己创建的客户端需要 Dialer：l.Dialer(lab.ClientEnd)")
-	case calm.Verdict == Passed && strings.Contains(calm.Output, check.NothingAcked):
+	case baseline.Verdict == Passed && strings.Contains(baseline.Output, check.NothingAcked):
 		return say.Errorf("even without faults, %s: look at the errors of the program's writes", "即使没有故障，也没有写入得到确认（%s）：请查看写入的错误", check.NothingAcked)
 	}
 	return nil
@@ -146,13 +146,13 @@ func (o Outcome) withRepairs() []lab.TypedLine {
 	return lines
 }
 
-// confirm turns a failed run into a scenario, and plays that again and again.
-func confirm(ctx context.Context, s Settings, play Player, calm, failed Outcome) *Failure {
+// confirm turns a failed run into a scenario, and plays that repeatedly.
+func confirm(ctx context.Context, s Settings, play Player, baseline, failed Outcome) *Failure {
 	f := &Failure{Output: failed.Output, Scenario: lab.Scenario{Lines: failed.withRepairs()}}
 	f.Scenario.Name, f.Exact = s.Topology.Describe()
 	q := queue{play: play}
 	for q.added == 0 || q.added < replays && len(f.Scenario.Lines) > 0 { // without faults, one run is enough for the story
-		q.add(ctx, Job{Scenario: f.Scenario.String(), Calm: calm.Profile})
+		q.add(ctx, Job{Scenario: f.Scenario.String(), Calm: baseline.Profile})
 	}
 	for range q.added {
 		_, o, err := q.next()

@@ -22,7 +22,7 @@ func sentinelTopology() lab.Topology {
 		With(lab.Set("appendonly", "yes"), lab.Set("appendfsync", "always"))
 }
 
-// Each service does so many things, with a pause after each.
+// Each service does that many things, with a pause after each.
 const (
 	rounds = 30
 	pause  = 100 * time.Millisecond

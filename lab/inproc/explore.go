@@ -89,22 +89,22 @@ func Search(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab.
 			Work(t, s, body)
 		}
 	})
-	switch meant := os.Getenv(workerVariable); {
-	case meant == "" && name == "":
+	switch workerFor := os.Getenv(workerVariable); {
+	case workerFor == "" && name == "":
 		t.Skip("go test -run or -skip leaves out the sub-test explore")
-	case meant == name:
+	case workerFor == name:
 		t.SkipNow()
-	case meant != "":
+	case workerFor != "":
 		return explore.Report{}
 	}
 	pool := explore.NewPool(s.Workers, func() *exec.Cmd { return workerCommand(name) })
 	defer pool.Close()
 	ctx, cancel := contextBeforeDeadline(t)
 	defer cancel()
-	told := time.Now()
+	lastReport := time.Now()
 	r, err := explore.Search(ctx, s, pool.Do, func(r explore.Report) {
-		if time.Since(told) > 10*time.Second {
-			told = time.Now()
+		if time.Since(lastReport) > 10*time.Second {
+			lastReport = time.Now()
 			fmt.Fprintln(t.Output(), r.Summary())
 		}
 	})

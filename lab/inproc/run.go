@@ -39,14 +39,14 @@ func Bubble(t *testing.T, body func(t *testing.T)) {
 }
 
 // bubble is Bubble for callers that call flushTimerPool themselves, after their last bubble.
-func bubble(t *testing.T, pace checkInterval, body func(t *testing.T)) {
+func bubble(t *testing.T, interval checkInterval, body func(t *testing.T)) {
 	t.Helper()
 	prepareProcess()
-	dog, stop := startWatchdog(t, pace)
+	watchdog, stop := startWatchdog(t, interval)
 	defer stop()
 	synctest.Test(t, func(t *testing.T) {
 		t.Cleanup(func() { time.Sleep(drainTime) }) // registered first, so done last
-		t.Cleanup(dog.enter())
+		t.Cleanup(watchdog.enter())
 		body(t)
 	})
 }

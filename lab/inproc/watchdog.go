@@ -22,7 +22,7 @@ const (
 	busyWarningAfter = 20 * time.Second // of wall time after which it says who has been running all the time
 )
 
-// checkInterval is the wall time between two looks of a watchdog. It begins to look when five times as long has gone by, in which not a second passed inside.
+// checkInterval is the wall time between two checks of a watchdog. It begins to look when five times as long has gone by, in which not a second passed inside.
 type checkInterval time.Duration
 
 const (
@@ -40,8 +40,8 @@ type watchdog struct {
 }
 
 // startWatchdog starts a watchdog for a test. Call it, and the function that it returns, outside of the bubble.
-func startWatchdog(t *testing.T, pace checkInterval) (w *watchdog, stop func()) {
-	w = &watchdog{test: t.Name(), interval: pace, done: make(chan struct{})}
+func startWatchdog(t *testing.T, interval checkInterval) (w *watchdog, stop func()) {
+	w = &watchdog{test: t.Name(), interval: interval, done: make(chan struct{})}
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
@@ -70,7 +70,7 @@ func (w *watchdog) enter() (leave func()) {
 }
 
 func (w *watchdog) watch() {
-	last, since, still, told := int64(0), time.Now(), 0, false
+	last, since, still, warned := int64(0), time.Now(), 0, false
 	for {
 		select {
 		case <-w.done:
@@ -84,27 +84,27 @@ func (w *watchdog) watch() {
 		if time.Since(since) < 5*time.Duration(w.interval) {
 			continue
 		}
-		culprits, alive := w.findBlockers()
-		if alive && !told && time.Since(since) > busyWarningAfter && len(culprits) > 0 {
-			told = true // it may be long work, so the test continues
+		blockers, alive := w.findBlockers()
+		if alive && !warned && time.Since(since) > busyWarningAfter && len(blockers) > 0 {
+			warned = true // it may be long work, so the test continues
 			fmt.Fprintf(os.Stderr, "%s: simulated time has stood still for %s. It passes only while everybody waits, and this runs:\n%s\n",
-				w.test, busyWarningAfter, strings.Join(culprits, "\n"))
+				w.test, busyWarningAfter, strings.Join(blockers, "\n"))
 		}
 		// A goroutine that waits for the system may only be slow, so such a wait gets the usual timeout at any pace.
-		slow := time.Since(since) < 5*time.Duration(defaultCheckInterval) && slices.ContainsFunc(culprits, func(c string) bool { return !strings.Contains(c, "waits (sync.") })
-		if alive || len(culprits) == 0 || slow {
+		slow := time.Since(since) < 5*time.Duration(defaultCheckInterval) && slices.ContainsFunc(blockers, func(c string) bool { return !strings.Contains(c, "waits (sync.") })
+		if alive || len(blockers) == 0 || slow {
 			still = 0
 			continue
 		}
 		if still++; still == idleChecks {
-			panic(fmt.Sprintf("%s hangs: %s, as not everybody waits in a way that lets it pass.\n\n%s", w.test, explore.StandsStill, strings.Join(culprits, "\n")))
+			panic(fmt.Sprintf("%s hangs: %s, as not everybody waits in a way that lets it pass.\n\n%s", w.test, explore.StandsStill, strings.Join(blockers, "\n")))
 		}
 	}
 }
 
 // findBlockers describes the goroutines that keep the bubble's time from passing, and reports whether any goroutine of the bubble runs. If one does, it
 // describes only those of the program that run, as far as their stacks can be read.
-func (w *watchdog) findBlockers() (culprits []string, alive bool) {
+func (w *watchdog) findBlockers() (blockers []string, alive bool) {
 	name := w.bubble.Load()
 	if name == nil {
 		return nil, true
@@ -123,12 +123,12 @@ func (w *watchdog) findBlockers() (culprits []string, alive bool) {
 			}
 			continue
 		}
-		culprits = append(culprits, describe(head, frames))
+		blockers = append(blockers, describe(head, frames))
 	}
 	if alive {
 		return running, true
 	}
-	return culprits, false
+	return blockers, false
 }
 
 var bubblePattern = regexp.MustCompile(`synctest bubble \d+`)

@@ -30,9 +30,9 @@ func Work(t *testing.T, s explore.Settings, body func(t *testing.T, l *lab.Lab))
 	defer runtime.KeepAlive(ballast())
 	explore.Serve(func(job explore.Job, progress func(explore.Outcome)) (o explore.Outcome) {
 		passed := t.Run("schedule", func(t *testing.T) {
-			playJob(t, s, job, workerCheckInterval, body, func(so explore.Outcome) {
-				o = so
-				progress(so)
+			playJob(t, s, job, workerCheckInterval, body, func(snapshot explore.Outcome) {
+				o = snapshot
+				progress(snapshot)
 			})
 		})
 		if o.Verdict = explore.Failed; passed {
@@ -79,10 +79,10 @@ func seedGlobal(seed int64) {
 const linkLatency = 2 * time.Millisecond
 
 // playJob runs body beside a job in a bubble. It calls progress after each fault, and last with the whole outcome.
-func playJob(t *testing.T, s explore.Settings, job explore.Job, pace checkInterval, body func(*testing.T, *lab.Lab), progress func(explore.Outcome)) {
+func playJob(t *testing.T, s explore.Settings, job explore.Job, interval checkInterval, body func(*testing.T, *lab.Lab), progress func(explore.Outcome)) {
 	t.Helper()
 	seedGlobal(1)
-	bubble(t, pace, func(t *testing.T) {
+	bubble(t, interval, func(t *testing.T) {
 		run := explore.NewRun(s, job, progress)
 		b := Sim()
 		b.run = run

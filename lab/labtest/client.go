@@ -100,7 +100,7 @@ func remoteClientAddress(t *testing.T, b lab.Backend) {
 	}
 	l := lab.Run(t, topology, b)
 	n, ctx := l.MustNode("node-1"), withTimeout(t, timeout)
-	hears := func(want string) {
+	expect := func(want string) {
 		t.Helper()
 		c, err := l.Dialer(lab.RemoteEnd)(ctx, "tcp", n.Addr())
 		must(t, err)
@@ -112,8 +112,8 @@ func remoteClientAddress(t *testing.T, b lab.Backend) {
 		}
 	}
 	if l.Version() == version.Redis70 { // 6.2 is not protected if it has a bind line, and 7.2 treats all loopback addresses as local
-		hears("-DENIED")
+		expect("-DENIED")
 	}
 	must(t, n.Do(ctx, "CONFIG", "SET", "protected-mode", "no").Err())
-	hears(" addr=127.0.0.2:")
+	expect(" addr=127.0.0.2:")
 }

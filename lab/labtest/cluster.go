@@ -81,23 +81,23 @@ func clusterFailover(t *testing.T, b lab.Backend) {
 // suspicions that came to nothing.
 func checkElectionEvents(t *testing.T, l *lab.Lab) {
 	t.Helper()
-	var told []lab.Failover
+	var got []lab.Failover
 	await(t, "the events tell the election", func() (any, bool) {
-		told = slices.DeleteFunc(lab.Elections(l.Events()), func(f lab.Failover) bool { return !f.Done })
-		if len(told) != 1 {
-			return told, false
+		got = slices.DeleteFunc(lab.Elections(l.Events()), func(f lab.Failover) bool { return !f.Done })
+		if len(got) != 1 {
+			return got, false
 		}
-		_, back := told[0].First(lab.StageDemoted)
-		return told[0].Stages, back
+		_, back := got[0].First(lab.StageDemoted)
+		return got[0].Stages, back
 	})
 	for _, name := range []string{lab.StageFault, lab.StageOutage, lab.StagePFail, lab.StageFail, lab.StageDelay, lab.StageTry, lab.StageVote,
 		lab.StageElected, lab.StageWrites} {
-		if _, ok := told[0].First(name); !ok {
-			t.Errorf("no stage %s in %+v", name, told[0].Stages)
+		if _, ok := got[0].First(name); !ok {
+			t.Errorf("no stage %s in %+v", name, got[0].Stages)
 		}
 	}
-	if d, ok := told[0].Between(lab.StageFault, lab.StageFail); !ok || d < 1900*time.Millisecond || told[0].Master != "node-1" {
-		t.Errorf("%s was down after %v; want node-1, after at least 1.9s", told[0].Master, d)
+	if d, ok := got[0].Between(lab.StageFault, lab.StageFail); !ok || d < 1900*time.Millisecond || got[0].Master != "node-1" {
+		t.Errorf("%s was down after %v; want node-1, after at least 1.9s", got[0].Master, d)
 	}
 }
 
@@ -269,12 +269,7 @@ func probesLeaveNoTrace(t *testing.T, n *lab.Node, tag string) {
 	}
 	replies, err := n.Probe(ctx, append(gets, []string{"CLUSTER", "KEYSLOT", tag})...)
 	must(t, err)
-	asks := 0
-	for _, r := range replies[:4] {
-		if r.Err() != nil {
-			asks++
-		}
-	}
+	asks := len(slices.DeleteFunc(slices.Clone(replies[:4]), func(r lab.Reply) bool { return r.Err() == nil }))
 	if asks != 2 || replies[4].Int != 7 {
 		t.Errorf("the probe saw %v; want 2 errors, and slot 7", replies)
 	}
@@ -398,7 +393,7 @@ func clusterRecorded(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.Cluster(3, 0, lab.Set("cluster-node-timeout", "1000")), b)
 	rec, err := l.RecordBus()
 	must(t, err)
-	hears := func(what string) {
+	expect := func(what string) {
 		t.Helper()
 		await(t, what, func() (any, bool) {
 			var all []string
@@ -415,11 +410,11 @@ func clusterRecorded(t *testing.T, b lab.Backend) {
 		})
 	}
 	must(t, l.MustNode("node-1").Do(t.Context(), "PUBLISH", "news", "hello").Err())
-	hears("node-1→node-2 publish news hello")
-	hears("node-1→node-3 publish news hello")
-	hears("node-2→node-1 pong node-3 master")
+	expect("node-1→node-2 publish news hello")
+	expect("node-1→node-3 publish news hello")
+	expect("node-2→node-1 pong node-3 master")
 	must(t, l.MustNode("node-3").Kill())
-	hears("node-1→node-2 ping node-3 master,fail")
+	expect("node-1→node-2 ping node-3 master,fail")
 	rec.Stop()
 	before := len(rec.Packets())
 	must(t, l.MustNode("node-1").Do(t.Context(), "PUBLISH", "news", "unheard").Err())

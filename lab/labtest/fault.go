@@ -3,6 +3,7 @@ package labtest
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -39,10 +40,7 @@ func cutAndHeal(t *testing.T, b lab.Backend) {
 	mustSet(t, m, "k", "v")
 	wantAcks(t, m, 2, shortWait, 1)
 	wantValue(t, r, "k", "(redis: nil)") // and it answers its clients
-	marked := false
-	for _, k := range l.View(t.Context()).Links {
-		marked = marked || k.From == "node-2" && len(k.Faults) == 1
-	}
+	marked := slices.ContainsFunc(l.View(t.Context()).Links, func(k lab.LinkView) bool { return k.From == "node-2" && len(k.Faults) == 1 })
 	equal(t, "the view shows the cut", marked, true)
 	must(t, l.Heal())
 	wantAcks(t, m, 2, timeout, 2)

@@ -59,25 +59,25 @@ func failoverAndReturn(t *testing.T, b lab.Backend) {
 // checkFailoverEvents checks that the events show the stages of the failover, in causal order.
 func checkFailoverEvents(t *testing.T, l *lab.Lab) {
 	t.Helper()
-	var told []lab.Failover
+	var got []lab.Failover
 	await(t, "the events tell the failover", func() (any, bool) {
-		told = lab.Failovers(l.Events(), lab.MyMaster)
-		if len(told) != 1 {
-			return told, false
+		got = lab.Failovers(l.Events(), lab.MyMaster)
+		if len(got) != 1 {
+			return got, false
 		}
-		_, back := told[0].First(lab.StageDemoted)
-		return told[0].Stages, told[0].Done && back
+		_, back := got[0].First(lab.StageDemoted)
+		return got[0].Stages, got[0].Done && back
 	})
 	last := time.Duration(0)
 	for _, name := range []string{lab.StageFault, lab.StageSDown, lab.StageODown, lab.StageVote, lab.StageElected,
 		lab.StageSelected, lab.StagePromoted, lab.StageSwitch} {
-		s, ok := told[0].First(name)
+		s, ok := got[0].First(name)
 		if !ok || s.After < last-100*time.Millisecond { // processes' logs are read now and then
 			t.Errorf("stage %s: %+v, %v, after %v; want it after the previous stage", name, s, ok, last)
 		}
 		last = s.After
 	}
-	if d, ok := told[0].Between(lab.StageFault, lab.StageSDown); !ok || d < 900*time.Millisecond {
+	if d, ok := got[0].Between(lab.StageFault, lab.StageSDown); !ok || d < 900*time.Millisecond {
 		t.Errorf("s_down after %v, want at least 900ms", d)
 	}
 }

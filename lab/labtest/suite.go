@@ -54,9 +54,9 @@ func cases() []testCase {
 // TestMain.
 func SideBySide() error {
 	flag.Parse()
-	told := false
-	flag.Visit(func(f *flag.Flag) { told = told || f.Name == "test.parallel" })
-	if told {
+	got := false
+	flag.Visit(func(f *flag.Flag) { got = got || f.Name == "test.parallel" })
+	if got {
 		return nil
 	}
 	return flag.Set("test.parallel", "8")

@@ -81,9 +81,9 @@ func securedCluster(t *testing.T, b lab.Backend) {
 	must(t, c.Set(ctx, key, "v", 0).Err())
 	_, err := l.MoveSlots(ctx, lab.Move{From: "node-1", To: "node-2", Count: 10})
 	must(t, err)
-	old, heir := l.MasterOf(t, key), l.ReplicaOf(t, key)
+	old, successor := l.MasterOf(t, key), l.ReplicaOf(t, key)
 	await(t, "the replica has the moved key", func() (any, bool) {
-		keys, err := heir.Do(ctx, "CLUSTER", "COUNTKEYSINSLOT", 0).Int()
+		keys, err := successor.Do(ctx, "CLUSTER", "COUNTKEYSINSLOT", 0).Int()
 		return err, keys == 1
 	})
 	must(t, old.Kill())

@@ -142,8 +142,8 @@ func eventsOfNodes(t *testing.T, b lab.Backend) {
 				at[e.Node+" "+e.Kind] = i
 			}
 		}
-		_, told := at["node-1 repl.replica-online"]
-		return at, told
+		_, got := at["node-1 repl.replica-online"]
+		return at, got
 	})
 	for _, pair := range [][2]string{
 		{"node-1 node.ready", "node-2 node.ready"},
@@ -162,13 +162,13 @@ func currentMaster(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.Topology{Name: "pair", Nodes: []lab.NodeSpec{{ID: "a"}, {ID: "b", Follows: "a"}}}, b)
 	first, second := l.MustNode("a"), l.MustNode("b")
 	equal(t, "the first master", l.Master(t).ID(), first.ID())
-	says := func(want string) {
+	wantNoMaster := func(want string) {
 		t.Helper()
 		_, err := l.FindMaster(t.Context())
 		wantError(t, err, want)
 	}
 	must(t, second.Do(t.Context(), "REPLICAOF", "NO", "ONE").Err())
-	says("2 masters now: a, b")
+	wantNoMaster("2 masters now: a, b")
 	must(t, first.Do(t.Context(), "REPLICAOF", second.Host(), second.Port()).Err())
 	equal(t, "the master after the change", l.Master(t).ID(), second.ID())
 	if b.Capabilities().Faults {
@@ -179,5 +179,5 @@ func currentMaster(t *testing.T, b lab.Backend) {
 		equal(t, "the faults", fmt.Sprint(l.Faults()), "[]")
 	}
 	must(t, second.Kill())
-	says("no master now: a is a replica, b is killed")
+	wantNoMaster("no master now: a is a replica, b is killed")
 }

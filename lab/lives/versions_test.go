@@ -2,7 +2,7 @@ package lives
 
 import "redislab/node/version"
 
-// An era is a version that the master speaks, with the commands that it gets beside those of Redis 7.0. Its peer is the version of the
+// versionPair is a version that the master speaks, with the commands that it gets beside those of Redis 7.0. Its peer is the version of the
 // other kind of server, which follows the master and reads its files. A node of ours that speaks that version stands in for a real server
 // that is missing.
 type versionPair struct {

@@ -132,7 +132,7 @@ func (q *flow) arrivalTime(c rule.Effect) (due time.Time, lost bool) {
 }
 
 // retransmitDelay returns how long something is sent again when each try is lost with probability p, and whether it is given up in the end.
-func retransmitDelay(p float64, rand func() float64, first, most time.Duration, times int) (time.Duration, bool) {
+func retransmitDelay(p float64, rand func() float64, first, maxDelay time.Duration, times int) (time.Duration, bool) {
 	var wait time.Duration
 	again := first
 	for range times {
@@ -140,7 +140,7 @@ func retransmitDelay(p float64, rand func() float64, first, most time.Duration, 
 			return wait, false
 		}
 		wait += again
-		again = min(2*again, most)
+		again = min(2*again, maxDelay)
 	}
 	return wait, true
 }
@@ -175,7 +175,7 @@ func (q *flow) closeWriter(end error) {
 	q.add(chunk{end: end})
 }
 
-// closeReader ends the reader's side. Bytes under way are lost, and abandon reports whether there were any.
+// closeReader ends the reader's side. Bytes under way are lost, and closeReader reports whether there were any.
 func (q *flow) closeReader(err error) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -148,15 +148,15 @@ func (v View) Moving() []Moving {
 // majorityOwner returns the owner that most views give for a slot, and how many views agree. If several owners have equally many, it returns
 // the one that comes first.
 func majorityOwner(views []*ClusterView, slot int) (owner string, agree int) {
-	said := map[string]int{}
+	votes := map[string]int{}
 	names := make([]string, len(views))
 	for i, v := range views {
 		names[i] = memberName(v.Owner(slot))
-		said[names[i]]++
+		votes[names[i]]++
 	}
 	for _, name := range names {
-		if said[name] > agree {
-			owner, agree = name, said[name]
+		if votes[name] > agree {
+			owner, agree = name, votes[name]
 		}
 	}
 	return owner, agree
@@ -225,11 +225,11 @@ func (v View) SlotsOf(id string) []Slots {
 	return found
 }
 
-// MastersExcept returns the masters that can take over slots, except the one whose ID is but.
-func (v View) MastersExcept(but string) []NodeView {
+// MastersExcept returns the masters that can take over slots, except the one with the given ID.
+func (v View) MastersExcept(except string) []NodeView {
 	var found []NodeView
 	for _, n := range ClusterNodes(v) {
-		if me := n.Cluster.Me(); n.ID != but && me.Role == Master && len(me.Slots) > 0 {
+		if me := n.Cluster.Me(); n.ID != except && me.Role == Master && len(me.Slots) > 0 {
 			found = append(found, n)
 		}
 	}

@@ -25,9 +25,9 @@ func nodesAgree(v View) Predicate {
 			of++
 		}
 	}
-	usual, missing := v.SlotMap(), []say.Text(nil)
+	majority, missing := v.SlotMap(), []say.Text(nil)
 	for _, n := range nodes {
-		if why := disagreement(n, nodes, usual); why.En != "" {
+		if why := disagreement(n, nodes, majority); why.En != "" {
 			missing = append(missing, why)
 		}
 	}
@@ -41,9 +41,9 @@ func nodesAgree(v View) Predicate {
 }
 
 // disagreement returns a belief of the node that is wrong, or that differs from what most nodes believe; an empty text when there is none.
-func disagreement(n NodeView, nodes []NodeView, usual []Owned) say.Text {
+func disagreement(n NodeView, nodes []NodeView, majority []Owned) say.Text {
 	for _, o := range nodes {
-		m, says := n.Cluster.Member(o.ID), o.Cluster.Me()
+		m, self := n.Cluster.Member(o.ID), o.Cluster.Me()
 		switch {
 		case m == nil:
 			return say.Textf("%s does not know %s", "%s 不认识 %s", n.ID, o.ID)
@@ -51,11 +51,11 @@ func disagreement(n NodeView, nodes []NodeView, usual []Owned) say.Text {
 			return say.Textf("%s considers %s %s", "%s 认为 %s 的状态是 %s", n.ID, o.ID, m.Health)
 		case !m.Linked:
 			return say.Textf("%s has no link to %s", "%s 没有连接到 %s", n.ID, o.ID)
-		case says != nil && (m.Role != says.Role || m.MasterID != says.MasterID):
+		case self != nil && (m.Role != self.Role || m.MasterID != self.MasterID):
 			return say.Textf("%s takes %s for %s", "%s 认为 %s 是%s", n.ID, o.ID, roleText(m))
 		}
 	}
-	for _, s := range usual {
+	for _, s := range majority {
 		if m := n.Cluster.Owner(s.First); memberName(m) != s.Node {
 			return say.Textf("%s gives slot %d to %s, others to %s",
 				"%s 认为槽 %d 属于 %s，其他节点认为属于 %s", n.ID, s.First, ownerText(memberName(m)), ownerText(s.Node))
@@ -95,9 +95,9 @@ func slotsCovered(v View) Predicate {
 			covered += o.Last - o.First + 1
 		}
 	}
-	const most = 4
-	if len(missing) > most {
-		missing = append(missing[:most], say.Text{En: "…"})
+	const maxListed = 4
+	if len(missing) > maxListed {
+		missing = append(missing[:maxListed], say.Text{En: "…"})
 	}
 	return countPredicate("slots served", "有主节点服务的槽", covered, SlotCount, missing)
 }

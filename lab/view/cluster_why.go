@@ -85,7 +85,7 @@ func (v *ClusterView) ElectionRules(id string, info, config map[string]string, e
 // isDown reports whether the node is considered failing (pfail) or failed (fail).
 func (m *Member) isDown() bool { return m.Health == HealthPFail || m.Health == HealthFail }
 
-// isOverdue reports whether the node has owed an answer for so long that it may soon be considered failing.
+// isOverdue reports whether the node has been silent for so long that it may soon be considered failing.
 func (m *Member) isOverdue() bool {
 	return m.Health == HealthOK && len(m.Why) > 0 && m.Why[0].Rule == RuleNotDown
 }
@@ -118,8 +118,8 @@ func (e *ElectionRules) Blockers(m *Member, reports int) []Reason {
 			Since: m.Pinged, Until: m.Pinged.Add(e.timeout)}}
 	}
 	var list []Reason
-	add := func(rule string, until time.Time, first why.Phrase, particulars ...why.Phrase) *Reason {
-		list = append(list, Reason{Rule: rule, Parts: append([]why.Phrase{first}, particulars...), Until: until})
+	add := func(rule string, until time.Time, first why.Phrase, details ...why.Phrase) *Reason {
+		list = append(list, Reason{Rule: rule, Parts: append([]why.Phrase{first}, details...), Until: until})
 		return &list[len(list)-1]
 	}
 	size, reachable := e.reachable()
@@ -203,7 +203,7 @@ func (e *ElectionRules) addOwnBlocker(add func(rule string, until time.Time, fir
 		add(RuleOldData, time.Time{}, e.phrase(why.DataTooOld, formatSeconds(age), formatSeconds(e.maxAge)))
 		return
 	}
-	patience := max(2*e.timeout, 2*time.Second) // for votes
+	voteTimeout := max(2*e.timeout, 2*time.Second) // for votes
 	for _, ev := range slices.Backward(e.events) {
 		if ev.Node != e.self {
 			continue
@@ -217,7 +217,7 @@ func (e *ElectionRules) addOwnBlocker(add func(rule string, until time.Time, fir
 			return
 		case event.ClusterElection:
 			epoch := ev.Fields["epoch"]
-			if end, again := ev.At.Add(patience), ev.At.Add(2*patience); e.now.After(end) && e.now.Before(again) {
+			if end, again := ev.At.Add(voteTimeout), ev.At.Add(2*voteTimeout); e.now.After(end) && e.now.Before(again) {
 				add(RuleCooldown, again, e.phrase(why.ElectionLost, epoch, formatSeconds(again.Sub(e.now)))).Since = end
 			} else if e.now.Before(end) {
 				size, _ := e.reachable()

@@ -87,9 +87,9 @@ func (n NodeView) Answers() bool { return n.State == StateUp && !n.Silent }
 // Resumes reports whether n, a replica, would get a partial resync if it asked the master now, judging by the last answers of both. The
 // rules are those of Redis's masterTryPartialResynchronization.
 func (n NodeView) Resumes(master NodeView) bool {
-	next, kept := n.Offset+1, master.Backlog
+	next, backlog := n.Offset+1, master.Backlog
 	same := n.ReplID == master.ReplID || n.ReplID == master.OldReplID && next <= master.OldReplIDTo
-	return same && n.ReplID != "" && kept.Length > 0 && kept.First <= next && next <= kept.First+kept.Length
+	return same && n.ReplID != "" && backlog.Length > 0 && backlog.First <= next && next <= backlog.First+backlog.Length
 }
 
 // ReadInfo sets the fields that a data node reports in INFO. byAddr maps addresses to node IDs.
@@ -147,12 +147,12 @@ func ParseInfo(text string) map[string]string {
 	return fields
 }
 
-// Number returns a field as an integer, or otherwise if the field is missing or not a number.
-func Number(info map[string]string, name string, otherwise int64) int64 {
+// Number returns a field as an integer, or fallback if the field is missing or not a number.
+func Number(info map[string]string, name string, fallback int64) int64 {
 	if n, err := strconv.ParseInt(info[name], 10, 64); err == nil {
 		return n
 	}
-	return otherwise
+	return fallback
 }
 
 func durationField(f map[string]string, name string) time.Duration {

@@ -53,7 +53,7 @@ type WatchView struct {
 	Sentinels   []SeenNode     `json:"sentinels"`                 // the others
 	Why         []Reason       `json:"why_no_failover,omitempty"` // what prevents a failover now, the blocking rule first
 
-	silence time.Duration // how long the master has owed an answer, according to the sentinel's replies
+	silence time.Duration // how long the master has been silent, according to the sentinel's replies
 }
 
 // SeenNode is a replica or another sentinel as a sentinel sees it.
@@ -93,7 +93,7 @@ const waitStart = "wait_start"
 // Leads reports whether the sentinel leads a failover.
 func (w WatchView) Leads() bool { return w.Failover != "" && w.Failover != waitStart }
 
-// hasPromoted reports whether the sentinel leads a failover in which the new master is already in office.
+// hasPromoted reports whether the sentinel leads a failover in which the new master has already been promoted.
 func (w WatchView) hasPromoted() bool {
 	return w.Failover == "reconf_slaves" || w.Failover == "update_config"
 }
@@ -102,7 +102,7 @@ func (w WatchView) hasPromoted() bool {
 func (w WatchView) Candidate() bool { return w.Failover == waitStart }
 
 // DownIn returns how long it takes until the sentinel considers the master down, if the master still doesn't answer. It returns false
-// when the master owes no answer.
+// when the master is answering.
 func (w WatchView) DownIn(now time.Time) (left time.Duration, ok bool) {
 	i := slices.IndexFunc(w.Why, func(r Reason) bool { return r.Rule == RuleNotDown && !r.Until.IsZero() })
 	if i < 0 {
@@ -156,11 +156,9 @@ func (v View) Watched() []Watched {
 }
 
 func (k *Watched) addClaim(node string) {
-	for i := range k.Names {
-		if k.Names[i].Node == node {
-			k.Names[i].Count++
-			return
-		}
+	if i := slices.IndexFunc(k.Names, func(c ClaimedMaster) bool { return c.Node == node }); i >= 0 {
+		k.Names[i].Count++
+		return
 	}
 	k.Names = append(k.Names, ClaimedMaster{node, 1})
 }

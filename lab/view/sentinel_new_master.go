@@ -44,13 +44,13 @@ func NewMaster(v View, name, before string) (string, []say.Text) {
 	for _, n := range v.Nodes {
 		at[n.Addr] = n
 	}
-	to, told := latestAddr(v, name, before)
+	to, informed := latestAddr(v, name, before)
 	var why []say.Text
 	for _, n := range v.Nodes {
 		w := n.Sentinel.Master(name)
 		switch {
 		case w == nil || n.State != StateUp:
-		case w.Addr != to && to != "" && !canHear(v.Faults, n.ID, w, told, at):
+		case w.Addr != to && to != "" && !canHear(v.Faults, n.ID, w, informed, at):
 		case w.Addr == before:
 			why = append(why, say.Textf("%s still gives %s%s", "%s 仍给出 %s%s", n.ID, before, blockerText(w)))
 		case w.Leads() && allUp(w.Replicas, at): // it tells its clients when it has finished, within two seconds
@@ -65,7 +65,7 @@ func NewMaster(v View, name, before string) (string, []say.Text) {
 	case to == "":
 		why = append(why, say.Textf("no living sentinel tells of a master %q", "没有在线的哨兵报告主节点 %q", name))
 	case len(why) > 0:
-		why = append(why, say.Textf("%s is the new master for %s", "%s 是新的主节点（据 %s）", to, strings.Join(told, ", ")))
+		why = append(why, say.Textf("%s is the new master for %s", "%s 是新的主节点（据 %s）", to, strings.Join(informed, ", ")))
 	case n.ID == "":
 		why = append(why, say.Textf("the sentinels give %s, which is none of the lab's nodes", "哨兵给出 %s，它不是实验环境的节点", to))
 	case n.Role != Master:
@@ -76,7 +76,7 @@ func NewMaster(v View, name, before string) (string, []say.Text) {
 
 // latestAddr returns the address that the latest failover gave the named master, and the sentinels that know it. The address is "" while
 // there is only the one before.
-func latestAddr(v View, name, before string) (addr string, told []string) {
+func latestAddr(v View, name, before string) (addr string, informed []string) {
 	var epoch uint64
 	for _, n := range v.Nodes {
 		w := n.Sentinel.Master(name)
@@ -84,18 +84,18 @@ func latestAddr(v View, name, before string) (addr string, told []string) {
 			continue
 		}
 		if addr == "" || w.ConfigEpoch > epoch {
-			addr, epoch, told = w.Addr, w.ConfigEpoch, nil
+			addr, epoch, informed = w.Addr, w.ConfigEpoch, nil
 		}
 		if w.Addr == addr {
-			told = append(told, n.ID)
+			informed = append(informed, n.ID)
 		}
 	}
-	return addr, told
+	return addr, informed
 }
 
-// canHear reports whether a sentinel can learn the new master from those that were told: sentinels publish it on the nodes that they
+// canHear reports whether a sentinel can learn the new master from the informed ones: sentinels publish it on the nodes that they
 // watch, so a link to one of these nodes must work for both.
-func canHear(faults []Fault, sentinel string, w *WatchView, told []string, at map[string]NodeView) bool {
+func canHear(faults []Fault, sentinel string, w *WatchView, informed []string, at map[string]NodeView) bool {
 	cut := func(sentinel, node string) bool {
 		return slices.ContainsFunc(faults, func(f Fault) bool {
 			return f.Kind == rule.Cut && (f.Touches(sentinel, node, SentinelLink) || f.Touches(node, sentinel, SentinelLink))
@@ -103,7 +103,7 @@ func canHear(faults []Fault, sentinel string, w *WatchView, told []string, at ma
 	}
 	return slices.ContainsFunc(append([]SeenNode{{Addr: w.Addr}}, w.Replicas...), func(s SeenNode) bool {
 		n := at[s.Addr]
-		return n.State == StateUp && !cut(sentinel, n.ID) && slices.ContainsFunc(told, func(id string) bool { return !cut(id, n.ID) })
+		return n.State == StateUp && !cut(sentinel, n.ID) && slices.ContainsFunc(informed, func(id string) bool { return !cut(id, n.ID) })
 	})
 }
 

@@ -12,8 +12,8 @@ import (
 // sentinelStartFailoverIfNeeded, sentinelGetLeader, sentinelSelectSlave.
 func (w *WatchView) reasons(tilt bool, now time.Time) []Reason {
 	var list []Reason
-	add := func(rule string, until time.Time, first why.Phrase, particulars ...why.Phrase) *Reason {
-		list = append(list, Reason{Rule: rule, Parts: append([]why.Phrase{first}, particulars...), Until: until})
+	add := func(rule string, until time.Time, first why.Phrase, details ...why.Phrase) *Reason {
+		list = append(list, Reason{Rule: rule, Parts: append([]why.Phrase{first}, details...), Until: until})
 		return &list[len(list)-1]
 	}
 	if tilt {

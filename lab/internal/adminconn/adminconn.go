@@ -127,13 +127,13 @@ func applyDeadline(ctx context.Context, c net.Conn) func() {
 func (a *Conn) conn() net.Conn {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.closed || a.current == nil {
+	if a.closed {
 		return nil
 	}
 	return a.current
 }
 
-// setConn makes c the current connection and reports whether it did. After abandon it closes c instead.
+// setConn makes c the current connection and reports whether it did. After Close it closes c instead.
 func (a *Conn) setConn(c net.Conn) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()

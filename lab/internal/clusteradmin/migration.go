@@ -105,7 +105,7 @@ func migrateKeys(ctx context.Context, from, to Node, number, size int) (int, err
 }
 
 // Claim makes the target the master of all the slots at the same moment. A master tells every node when it takes over a slot that it was
-// importing. To announce all slots at once, take ends the import of every slot but the last before the target takes it over.
+// importing. To announce all slots at once, Claim ends the import of every slot but the last before the target takes it over.
 //
 // Valkey takes the slots one by one. Its SETSLOT waits for the replicas, and in a transaction that makes Valkey 8.0.1 crash.
 func (m Migration) Claim(ctx context.Context) error {

@@ -21,9 +21,9 @@ func ErrorKind(err error) string {
 	if isNoSentinel(err) { // it wraps what each sentinel has said, or why it can't be reached
 		return "no-sentinel"
 	}
-	var said redis.Error
-	if errors.As(err, &said) {
-		word, _, _ := strings.Cut(said.Error(), " ")
+	var reply redis.Error
+	if errors.As(err, &reply) {
+		word, _, _ := strings.Cut(reply.Error(), " ")
 		return word
 	}
 	var op *net.OpError

@@ -58,12 +58,12 @@ func (c *sharedLogger) Printf(_ context.Context, format string, args ...any) {
 	if len(c.captures) == 0 {
 		fmt.Fprintln(os.Stderr, "redis:", line)
 	}
-	meant := func(h *capture) bool {
+	concerns := func(h *capture) bool {
 		return slices.ContainsFunc(h.addrs, func(addr string) bool { return strings.Contains(line, addr) })
 	}
-	forAll := !slices.ContainsFunc(c.captures, meant)
+	forAll := !slices.ContainsFunc(c.captures, concerns)
 	for _, h := range c.captures {
-		if forAll || meant(h) {
+		if forAll || concerns(h) {
 			h.lines = slices.DeleteFunc(h.lines, func(o string) bool { return o == line }) // a repeated line is kept once
 			h.lines = append(h.lines[max(0, len(h.lines)-maxLogLines+1):], line)
 		}

@@ -11,7 +11,7 @@ import (
 	"redislab/lab/view"
 )
 
-// starters has a function for each kind of load. It connects a client and returns what the program does over and over.
+// starters has a function for each kind of load. It connects a client and returns what the generator does repeatedly.
 var starters = map[view.LoadKind]func(life context.Context, p *Generator) func(ctx context.Context, key string) error{
 	view.LoadWrites:   startWrites,
 	view.LoadReads:    startReads,
@@ -29,7 +29,7 @@ const verifyTimeout = 10 * Timeout
 // maxTrackedWrites is how many writes of a key the ledger keeps track of.
 const maxTrackedWrites = 20_000
 
-// clients returns a client for each part of a program, by its key. They don't share one because go-redis makes all users of a client wait
+// clients returns a client for each part of a generator, by its key. They don't share one because go-redis makes all users of a client wait
 // while it greets a server that doesn't answer.
 func (p *Generator) clients(reads bool) map[string]redis.UniversalClient {
 	all := map[string]redis.UniversalClient{}

@@ -36,10 +36,10 @@ type Ledger interface {
 	Lost() int
 }
 
-// Timeout is how long a program waits for an answer.
+// Timeout is how long a generator waits for an answer.
 const Timeout = time.Second
 
-// maxRate is the highest rate of a program, in uses per second. The program waits for each answer before it continues.
+// maxRate is the highest rate of a generator, in uses per second. The generator waits for each answer before it continues.
 const maxRate = 1000
 
 // Check returns an error for an unknown kind or a rate that is out of range.
@@ -53,7 +53,7 @@ func Check(kind view.LoadKind, perSecond int) error {
 	return nil
 }
 
-// Shard is what a program uses independently of the rest: the slots of one master. Requests to a master that doesn't answer must not
+// Shard is what a generator uses independently of the rest: the slots of one master. Requests to a master that doesn't answer must not
 // hold up requests to the others.
 type Shard struct {
 	Name  string // the ID of the master that had the slots at the start; "" outside of a cluster
@@ -146,7 +146,7 @@ func (p *Generator) State() State {
 func (p *Generator) SetRate(perSecond int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if perSecond == 0 { // a program that has stopped misses nothing
+	if perSecond == 0 { // a generator that has stopped misses nothing
 		p.host.WithOutages(func(o *outage.Log) { o.EndAll(p.host.Clock().Now()) })
 	}
 	p.rate = perSecond
@@ -154,7 +154,7 @@ func (p *Generator) SetRate(perSecond int) {
 	p.rateChanged = make(chan struct{})
 }
 
-// run uses one part over and over until the lab ends.
+// run uses one part repeatedly until the lab ends.
 func (p *Generator) run(life context.Context, part int, use func(ctx context.Context, key string) error) {
 	for p.wait(life) {
 		sent := p.host.Clock().Now()
@@ -193,7 +193,7 @@ func (p *Generator) record(shard string, sent time.Time, err error) {
 	} else {
 		p.errors[goredis.ErrorKind(err)]++
 	}
-	if p.rate > 0 || err == nil { // after pace has ended the outages, none may begin
+	if p.rate > 0 || err == nil { // after SetRate has ended the outages, none may begin
 		p.host.Record(p.kind == view.LoadWrites, shard, sent, err)
 	}
 }
@@ -205,7 +205,7 @@ func (p *Generator) updateWrong(change func(wrong int) int) {
 	p.wrong = change(p.wrong)
 }
 
-// Status returns how the program is doing at the given time, which is now or a moment ago.
+// Status returns how the generator is doing at the given time, which is now or a moment ago.
 func (p *Generator) Status(now time.Time) view.LoadStatus {
 	p.mu.Lock()
 	defer p.mu.Unlock()
