@@ -131,7 +131,7 @@ func TestClusterIsValidated(t *testing.T) {
 		`"node-4" follows "node-5", which is a replica`:  edit(func(n []NodeSpec) { n[3].Follows = "node-5" }),
 		"both must be in cluster mode, or neither":       edit(func(n []NodeSpec) { n[3].Cluster = false }),
 		"port 60000 leaves no room for its bus port":     Cluster(1, 0).WithPorts(60000),
-		`the lab sets "cluster-enabled" itself`:          Cluster(1, 0, Directive{"cluster-enabled", "no"}),
+		`the lab sets "cluster-enabled" itself`:          Cluster(1, 0, Set("cluster-enabled", "no")),
 		`sentinel "node-1" has no cluster mode`:          edit(func(n []NodeSpec) { n[0].Sentinel = true }),
 		`node "node-1": slots 7-3 are not between 0 and`: edit(func(n []NodeSpec) { n[0].Slots[0] = Slots{First: 7, Last: 3} }),
 	} {

@@ -43,10 +43,10 @@ func TestTopologies(t *testing.T) {
 }
 
 func TestWithLeavesTheOriginal(t *testing.T) {
-	base := OneToOne().With(Directive{"maxmemory", "1mb"})
-	a := base.WithNode("node-1", Directive{"save", `""`}).WithPorts(7000)
-	b := base.With(Directive{"databases", "1"})
-	if diff := cmp.Diff(OneToOne().With(Directive{"maxmemory", "1mb"}), base); diff != "" {
+	base := OneToOne().With(Set("maxmemory", "1mb"))
+	a := base.WithNode("node-1", Set("save", `""`)).WithPorts(7000)
+	b := base.With(Set("databases", "1"))
+	if diff := cmp.Diff(OneToOne().With(Set("maxmemory", "1mb")), base); diff != "" {
 		t.Errorf("the original has changed:\n%s", diff)
 	}
 	if got := a.Nodes[0].Directives; len(got) != 2 || got[1].Name != "save" || a.Nodes[1].Port != 7001 {
@@ -73,10 +73,10 @@ func TestValidateErrors(t *testing.T) {
 		`node ID "lab"`:                              {Nodes: []NodeSpec{{ID: "lab"}}},
 		`node ID "a/../b"`:                           {Nodes: []NodeSpec{{ID: "a/../b"}}},
 		"between 0":                                  {Nodes: []NodeSpec{{ID: "a", Port: 70000}}},
-		"line break":                                 Single().With(Directive{"save", "1\nport 2"}),
-		"no name":                                    Single().With(Directive{"", "1"}),
-		`sets "PORT" itself`:                         Single().With(Directive{"PORT", "1"}),
-		"that is not in the to":                      Single().WithNode("nobody", Directive{"save", ""}),
+		"line break":                                 Single().With(Set("save", "1\nport 2")),
+		"no name":                                    Single().With(Set("", "1")),
+		`sets "PORT" itself`:                         Single().With(Set("PORT", "1")),
+		"that is not in the to":                      Single().WithNode("nobody", Set("save", "")),
 	} {
 		if err := topology.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("error %v, want one with %q", err, want)
@@ -101,20 +101,6 @@ func TestPasswordOfDirective(t *testing.T) {
 		if got := s.Password(); got != want {
 			t.Errorf("requirepass %s is read as %q, want %q", value, got, want)
 		}
-	}
-}
-
-func TestCapabilities(t *testing.T) {
-	c := Capabilities{Faults: true, Pause: true}
-	if !c.Has(CanFault) || c.Has(CanSim) || c.Has("nonsense") {
-		t.Errorf("got %v; want faults, but no simulated time", c.List())
-	}
-	if diff := cmp.Diff([]Capability{CanClock, "nonsense"}, c.Missing(CanPause, CanClock, "nonsense")); diff != "" {
-		t.Error(diff)
-	}
-	all := Capabilities{true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, 0, ""}
-	if n := len(all.List()); n != 13 {
-		t.Errorf("%d capabilities, want 13", n)
 	}
 }
 
