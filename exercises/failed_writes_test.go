@@ -73,7 +73,7 @@ func awaitOutage(over bool) expect.Action {
 func runWriterStep(t *testing.T, solve expect.Action) (run *kit.Run, err error) {
 	program := func(_ context.Context, r *kit.Run) error {
 		run = r
-		seen := r.Lab.Observe()
+		seen := r.Lab.NewObserver()
 		expect.Program.Set(r, seen)
 		client := seen.Client(r.Lab.MustNode("node-2"))
 		r.Background(func(ctx context.Context) {

@@ -20,6 +20,7 @@ type boundary struct {
 	except []string
 	never  []string
 	allow  []string // exceptions to never
+	direct bool     // it holds only for the packages' own imports
 	tests  bool     // it also holds for test files
 	reason string
 }
@@ -47,6 +48,8 @@ func boundaries() []boundary {
 			reason: "the contract and the machinery are below the lab, and declare what they need from it"},
 		{from: []string{"exercises/..."}, never: append([]string{"node/...", "tui/..."}, backends...), allow: wire,
 			reason: "a lesson runs on every backend alike and without a terminal"},
+		{from: []string{"tui/topo", "tui/lanes", "tui/flow", "tui/slots", "tui/beliefs"}, never: []string{"lab", "lab/backend", "lab/netfault"}, direct: true,
+			reason: "pictures are drawn from lab/view, so they need no running lab"},
 		{from: []string{"tui/..."}, except: program, never: backends,
 			reason: "only the program itself names backends"},
 		{from: []string{"tui/..."}, except: program, never: []string{"node", "node/data", "node/store", "node/command"},
@@ -104,7 +107,7 @@ func importsRunOneWay(t *testing.T, m modulePackages) {
 			slices.Sort(imports)
 			imports = slices.Compact(imports)
 			for _, imp := range imports {
-				if chain := m.reach(imp, b.never, b.allow, map[string]bool{}); chain != nil {
+				if chain := m.reach(imp, b.never, b.allow, map[string]bool{}); chain != nil && (!b.direct || len(chain) == 1) {
 					t.Errorf("%s must not import %s (%s): %s", name, chain[len(chain)-1], b.reason,
 						strings.Join(append([]string{name}, chain...), " → "))
 				}

@@ -91,7 +91,7 @@ func readWithBoth(ctx context.Context, r *kit.Run) error {
 	}
 	followingClientVal.Set(r, redirects)
 
-	o := r.Lab.Observe()
+	o := r.Lab.NewObserver()
 	c := client{observer: o, redis: o.ClusterClient(func(co *redis.ClusterOptions) {
 		co.Addrs = co.Addrs[:1]
 		co.ClusterStateReloadInterval = time.Hour // so that only MOVED makes the client reload its map

@@ -53,7 +53,7 @@ func partitionLesson() kit.Exercise {
 
 // writeOnMinoritySide starts a program that writes to node-1 from its own side of the network.
 func writeOnMinoritySide(ctx context.Context, r *kit.Run) error {
-	seen := r.Lab.Observe(minorityClient)
+	seen := r.Lab.NewObserver(minorityClient)
 	return expect.KeepWriting(ctx, r, seen, seen.Client(r.Lab.MustNode(node1)), time.Second, lab.KeyIn(clusterkit.FirstSlot1))
 }
 

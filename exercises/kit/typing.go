@@ -42,7 +42,7 @@ func (r *Run) Type(ctx context.Context, cmds ...Cmd) ([]Typed, error) {
 
 func (r *Run) typeOne(ctx context.Context, c Cmd) (string, error) {
 	if c.Node == LabNode {
-		return r.Lab.Type(ctx, c.Line)
+		return r.Lab.Exec(ctx, c.Line)
 	}
 	args, err := SplitLine(c.Line)
 	if err != nil {

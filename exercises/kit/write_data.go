@@ -39,7 +39,7 @@ func Lines(cmds ...Cmd) func(ctx context.Context, r *Run) error {
 func do(ctx context.Context, r *Run, c Cmd) error {
 	line := r.Expand(c.Line)
 	if c.Node == LabNode {
-		_, err := r.Lab.Type(ctx, line)
+		_, err := r.Lab.Exec(ctx, line)
 		return err
 	}
 	args, err := SplitLine(line)

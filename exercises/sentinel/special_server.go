@@ -115,7 +115,7 @@ func writeABulk(ctx context.Context, r *kit.Run) error {
 		}
 		before[n.ID()] = bytes
 	}
-	seen := r.Lab.Observe()
+	seen := r.Lab.NewObserver()
 	bulkClientVal.Set(r, seen)
 	c := seen.FailoverClient(lab.MyMaster)
 	value := strings.Repeat("x", bulkValue)

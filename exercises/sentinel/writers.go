@@ -28,7 +28,7 @@ const writerObserverVal kit.Key[*lab.Observer] = "writer"
 // startWriter starts a program that writes entries of the lab's ledger until the lesson is left. Its client knows only the sentinels.
 // startWriter returns when the first write was acknowledged. A lesson can have only one writer.
 func startWriter(ctx context.Context, r *kit.Run) error {
-	seen := r.Lab.Observe()
+	seen := r.Lab.NewObserver()
 	client := seen.FailoverClient(lab.MyMaster)
 	push := func(ctx context.Context) error {
 		_, err := r.Lab.Ledger().Push(ctx, client, writerKey)
@@ -149,7 +149,7 @@ func startSplitWriter(wait bool) func(context.Context, *kit.Run) error {
 		if err != nil {
 			return err
 		}
-		b := &splitWriter{observer: r.Lab.Observe(masterSideClient), wait: wait}
+		b := &splitWriter{observer: r.Lab.NewObserver(masterSideClient), wait: wait}
 		b.client = b.observer.Client(m)
 		write := func(ctx context.Context) error { return b.write(ctx, r) }
 		err = r.Until(ctx, expect.SyncWithin, "a write", func(ctx context.Context) error {

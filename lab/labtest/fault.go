@@ -50,7 +50,7 @@ func cutAndHeal(t *testing.T, b lab.Backend) {
 func cutClient(t *testing.T, b lab.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	m := l.MustNode("node-1")
-	east := l.NewObserver("client-east").Client(m)
+	east := l.NamedClient("client-east", m)
 	must(t, east.Ping(withTimeout(t, timeout)).Err())
 	must(t, l.Cut("client-east", "node-1"))
 	wantErrorKind(t, east.Ping(withTimeout(t, shortWait)).Err(), "timeout")

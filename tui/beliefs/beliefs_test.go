@@ -7,49 +7,49 @@ import (
 	"testing"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
+	"redislab/lab/view"
 	"redislab/tui/golden"
 	"redislab/tui/widget"
 )
 
 // parted returns a view of a cluster with a master that is cut off. The others have replaced it, and it does not
 // know.
-func parted() lab.View {
+func parted() view.View {
 	v := golden.Cluster()
 	for i, n := range v.Nodes {
 		if i == 0 {
 			n.Cluster.OK = false
 			for j := range n.Cluster.Members[1:] {
-				n.Cluster.Members[j+1].Health = lab.HealthPFail
+				n.Cluster.Members[j+1].Health = view.HealthPFail
 			}
 			continue
 		}
 		n.Cluster.Epoch = 7
 		old, next := &n.Cluster.Members[0], &n.Cluster.Members[4]
-		next.Role, next.MasterID, next.Slots, next.Epoch = lab.Master, "", old.Slots, 7
-		old.Health, old.Slots = lab.HealthFail, nil
-		v.Faults = append(v.Faults, lab.Fault{Kind: netfault.Cut, From: "node-1", To: n.ID})
+		next.Role, next.MasterID, next.Slots, next.Epoch = view.Master, "", old.Slots, 7
+		old.Health, old.Slots = view.HealthFail, nil
+		v.Faults = append(v.Faults, view.Fault{Kind: rule.Cut, From: "node-1", To: n.ID})
 	}
-	v.Faults = append(v.Faults, lab.Fault{Kind: netfault.Delay, From: "node-2", To: "node-3", Class: lab.BusLink})
+	v.Faults = append(v.Faults, view.Fault{Kind: rule.Delay, From: "node-2", To: "node-3", Class: view.BusLink})
 	return v
 }
 
 // meeting returns a view of a cluster that is being created. The nodes have met different others, one node has
 // ended and one does not answer.
-func meeting() lab.View {
+func meeting() view.View {
 	v := golden.Cluster()
 	for i := range v.Nodes {
 		c := v.Nodes[i].Cluster
 		c.OK, c.Members = false, c.Members[i:i+1]
 	}
-	v.Nodes[0].Cluster.Members = append(v.Nodes[0].Cluster.Members, lab.Member{NodeID: "node-2", Health: lab.HealthHandshake})
-	v.Nodes[4].State, v.Nodes[5].Silent = lab.StateStopped, true
+	v.Nodes[0].Cluster.Members = append(v.Nodes[0].Cluster.Members, view.Member{NodeID: "node-2", Health: view.HealthHandshake})
+	v.Nodes[4].State, v.Nodes[5].Silent = view.StateStopped, true
 	return v
 }
 
 func TestGolden(t *testing.T) {
-	for name, v := range map[string]lab.View{"parted": parted(), "meeting": meeting(), "nothing": {}} {
+	for name, v := range map[string]view.View{"parted": parted(), "meeting": meeting(), "nothing": {}} {
 		for _, width := range []int{76, 69, 50, 36} {
 			lines := Draw(v, golden.Theme(), kit.En, width)
 			if i := slices.IndexFunc(lines, func(l string) bool { return widget.Width(l) > width }); i >= 0 {

@@ -3,12 +3,12 @@ package beliefs
 import (
 	"slices"
 
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // claim is what one node says about another, apart from whether that node answers.
 type claim struct {
-	role   lab.Role
+	role   view.Role
 	master string // the master that it replicates
 	slots  int
 	epoch  uint64 // only for a master, because a replica has no epoch of its own
@@ -27,13 +27,13 @@ type dispute struct {
 }
 
 // disputes lists the disputes in the order of the lab's nodes.
-func disputes(v lab.View) []dispute {
+func disputes(v view.View) []dispute {
 	var out []dispute
 	for _, about := range v.Nodes {
 		var claims []sharedClaim
 		for _, n := range v.Nodes {
 			m := n.Cluster.Member(about.ID)
-			if !isResponding(n) || m == nil || m.Health == lab.HealthHandshake {
+			if !isResponding(n) || m == nil || m.Health == view.HealthHandshake {
 				continue
 			}
 			c := claimOf(*m)
@@ -52,8 +52,8 @@ func disputes(v lab.View) []dispute {
 	return out
 }
 
-func claimOf(m lab.Member) claim {
-	if m.Role == lab.Replica {
+func claimOf(m view.Member) claim {
+	if m.Role == view.Replica {
 		return claim{role: m.Role, master: m.MasterID}
 	}
 	c := claim{role: m.Role, epoch: m.Epoch}
@@ -71,6 +71,6 @@ func deviates(all []dispute, by, about string) bool {
 }
 
 // isResponding reports whether the node currently says what it believes.
-func isResponding(n lab.NodeView) bool {
-	return n.State == lab.StateUp && !n.Silent && n.Cluster != nil
+func isResponding(n view.NodeView) bool {
+	return n.State == view.StateUp && !n.Silent && n.Cluster != nil
 }

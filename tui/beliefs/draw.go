@@ -6,15 +6,15 @@ import (
 	"strconv"
 	"strings"
 
-	"redislab/lab"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
 // drawer carries what every part of the drawing needs.
 type drawer struct {
-	view     lab.View
+	view     view.View
 	disputes []dispute
 	theme    *widget.Theme
 	lang     i18n.Lang
@@ -22,7 +22,7 @@ type drawer struct {
 }
 
 // Draw draws what the nodes of a cluster believe about each other, in lines of at most width cells.
-func Draw(v lab.View, t *widget.Theme, lang i18n.Lang, width int) []string {
+func Draw(v view.View, t *widget.Theme, lang i18n.Lang, width int) []string {
 	if len(v.Nodes) == 0 {
 		return []string{t.Faint.Render(widget.Cut(i18n.NoBeliefs.In(lang), width))}
 	}
@@ -39,9 +39,9 @@ func Draw(v lab.View, t *widget.Theme, lang i18n.Lang, width int) []string {
 
 // WorthShowing reports whether there is something to see: a node that another one gets no reply from, or one about which the nodes
 // disagree.
-func WorthShowing(v lab.View) bool {
-	return len(disputes(v)) > 0 || slices.ContainsFunc(v.Nodes, func(n lab.NodeView) bool {
-		return isResponding(n) && slices.ContainsFunc(n.Cluster.Members, func(m lab.Member) bool { return m.Health != lab.HealthOK })
+func WorthShowing(v view.View) bool {
+	return len(disputes(v)) > 0 || slices.ContainsFunc(v.Nodes, func(n view.NodeView) bool {
+		return isResponding(n) && slices.ContainsFunc(n.Cluster.Members, func(m view.Member) bool { return m.Health != view.HealthOK })
 	})
 }
 
@@ -117,14 +117,14 @@ func (d drawer) rows(level int) [][]string {
 }
 
 // row shows what one node believes, or that the node has ended or does not answer.
-func (d drawer) row(n lab.NodeView, level int) []string {
+func (d drawer) row(n view.NodeView, level int) []string {
 	name := d.theme.Bold.Render(n.ID)
 	switch {
-	case n.State == lab.StateUp && n.Silent, n.State == lab.StateUp && n.Cluster == nil:
+	case n.State == view.StateUp && n.Silent, n.State == view.StateUp && n.Cluster == nil:
 		return []string{name, d.theme.Warn.Render("? " + i18n.TopoUnknown.In(d.lang))}
-	case n.State == lab.StatePaused:
+	case n.State == view.StatePaused:
 		return []string{name, d.theme.Warn.Render("‖ " + i18n.States[n.State].In(d.lang))}
-	case n.State != lab.StateUp:
+	case n.State != view.StateUp:
 		return []string{name, d.theme.Bad.Render("✗ " + i18n.States[n.State].In(d.lang))}
 	}
 	row := []string{name}
@@ -143,18 +143,18 @@ func (d drawer) row(n lab.NodeView, level int) []string {
 
 // cell shows whether a node considers another one alive. It adds "≠" if the node disagrees with most others, and a mark if the
 // link between the two has a fault.
-func (d drawer) cell(n lab.NodeView, about string, level int) string {
+func (d drawer) cell(n view.NodeView, about string, level int) string {
 	m := n.Cluster.Member(about)
 	word, mark, style := i18n.BeliefUnknown.In(d.lang), " ", d.theme.Warn
 	switch {
 	case m == nil:
 	case m.Me:
 		word, mark, style = "–", "–", d.theme.Faint
-	case m.Health == lab.HealthOK:
+	case m.Health == view.HealthOK:
 		word, mark, style = "ok", "·", d.theme.Faint // faint, so that deviations stand out
-	case m.Health == lab.HealthFail:
+	case m.Health == view.HealthFail:
 		word, mark, style = string(m.Health), "✗", d.theme.Bad
-	case m.Health == lab.HealthPFail:
+	case m.Health == view.HealthPFail:
 		word, mark = "fail?", "?" // as in CLUSTER NODES
 	default:
 		word, mark = string(m.Health), string(m.Health)[:1]
@@ -174,8 +174,8 @@ func (d drawer) faultMark(a, b string) string {
 	mark := ""
 	for _, f := range d.view.Faults {
 		switch {
-		case a == b || !f.Touches(a, b, lab.BusLink) && !f.Touches(b, a, lab.BusLink):
-		case f.Kind == netfault.Cut:
+		case a == b || !f.Touches(a, b, view.BusLink) && !f.Touches(b, a, view.BusLink):
+		case f.Kind == rule.Cut:
 			return d.theme.Warn.Render("╳")
 		default:
 			mark = d.theme.Warn.Render("~")
@@ -211,7 +211,7 @@ func (d drawer) dispute(x dispute) []string {
 
 // claim describes what a node is said to be. For masters it names only what differs between the claims.
 func (d drawer) claim(c claim, all []sharedClaim) string {
-	if c.role == lab.Replica {
+	if c.role == view.Replica {
 		return fmt.Sprintf(i18n.BeliefReplicaOf.In(d.lang), c.master)
 	}
 	differ := func(get func(claim) any) bool {

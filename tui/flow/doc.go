@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
@@ -36,7 +36,7 @@ const (
 )
 
 // Add adds a view, unless less than a second has passed since the last one it added.
-func (t *Trace) Add(v lab.View) {
+func (t *Trace) Add(v view.View) {
 	passed := v.At.Sub(t.at)
 	if passed < sampleInterval {
 		return
@@ -58,7 +58,7 @@ func (t *Trace) Add(v lab.View) {
 }
 
 // bytesReceived returns how many bytes of the stream a node has received since p. A full copy doesn't count.
-func (p history) bytesReceived(n lab.NodeView) int64 {
+func (p history) bytesReceived(n view.NodeView) int64 {
 	if p.needsFullSync || n.ReplID != p.replID && n.OldReplID != p.replID {
 		return 0
 	}
@@ -67,16 +67,16 @@ func (p history) bytesReceived(n lab.NodeView) int64 {
 
 // copies reports whether a replica needs a full copy before it can get more of its master's stream. It relies on the last state that
 // both reported.
-func copies(v lab.View, n lab.NodeView) bool {
-	if n.Role != lab.Replica || n.LinkStatus == "up" {
+func copies(v view.View, n view.NodeView) bool {
+	if n.Role != view.Replica || n.LinkStatus == "up" {
 		return false
 	}
-	i := slices.IndexFunc(v.Nodes, func(m lab.NodeView) bool { return m.ID == n.MasterID })
+	i := slices.IndexFunc(v.Nodes, func(m view.NodeView) bool { return m.ID == n.MasterID })
 	return n.SyncInProgress || i >= 0 && !n.Resumes(v.Nodes[i])
 }
 
 // bytesBehind returns how many bytes of its master's stream a replica lacks. It relies on the last state that both reported.
-func bytesBehind(v lab.View, n lab.NodeView) int64 {
+func bytesBehind(v view.View, n view.NodeView) int64 {
 	for _, m := range v.Nodes {
 		if m.ID == n.MasterID {
 			return max(0, m.Offset-n.Offset)
@@ -91,7 +91,7 @@ func push(values []int64, v int64) []int64 {
 
 // drawer carries what every part of a drawing needs.
 type drawer struct {
-	view  lab.View
+	view  view.View
 	trace Trace
 	theme *widget.Theme
 	lang  i18n.Lang

@@ -7,23 +7,23 @@ import (
 
 	"github.com/charmbracelet/lipgloss"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
 // Draw draws every node that has replicas, with its backlog and these replicas, in lines of at most width cells.
-func Draw(v lab.View, tr Trace, t *widget.Theme, lang i18n.Lang, width int) []string {
+func Draw(v view.View, tr Trace, t *widget.Theme, lang i18n.Lang, width int) []string {
 	d := drawer{v, tr, t, lang, width}
 	var lines []string
 	for _, master := range v.Nodes {
-		var replicas []lab.NodeView
+		var replicas []view.NodeView
 		for _, n := range v.Nodes {
-			if n.MasterID == master.ID && n.Role == lab.Replica {
+			if n.MasterID == master.ID && n.Role == view.Replica {
 				replicas = append(replicas, n)
 			}
 		}
-		if len(replicas) > 0 && master.State != lab.StatePlanned {
+		if len(replicas) > 0 && master.State != view.StatePlanned {
 			lines = append(lines, d.drawStream(master, replicas)...)
 		}
 	}
@@ -34,7 +34,7 @@ func Draw(v lab.View, tr Trace, t *widget.Theme, lang i18n.Lang, width int) []st
 }
 
 // drawStream draws a master's stream: how much of it the backlog keeps and, below, where each replica is.
-func (d drawer) drawStream(master lab.NodeView, replicas []lab.NodeView) []string {
+func (d drawer) drawStream(master view.NodeView, replicas []view.NodeView) []string {
 	kept, head := master.Backlog, ""
 	switch {
 	case master.Ended():
@@ -81,7 +81,7 @@ const (
 )
 
 // historyOf returns a node's last seconds. It returns nil if nothing is known or the node has ended.
-func (d drawer) historyOf(n lab.NodeView) *history {
+func (d drawer) historyOf(n view.NodeView) *history {
 	p := d.trace.nodes[n.ID]
 	if p == nil || len(p.bytes) == 0 || n.Ended() {
 		return nil
@@ -90,7 +90,7 @@ func (d drawer) historyOf(n lab.NodeView) *history {
 }
 
 // drawBytes draws the bytes that a node received or wrote in each of the last few seconds, with the latest number.
-func (d drawer) drawBytes(n lab.NodeView, width int) string {
+func (d drawer) drawBytes(n view.NodeView, width int) string {
 	p := d.historyOf(n)
 	if p == nil {
 		return ""
@@ -124,7 +124,7 @@ func (d drawer) linkWidth(s seconds) int {
 func (d drawer) rateWidth() int { return widget.Width(d.rate(999_900)) }
 
 // drawLink draws how much a replica got from its master in the last few seconds, and how far it was behind.
-func (d drawer) drawLink(r lab.NodeView, s seconds) string {
+func (d drawer) drawLink(r view.NodeView, s seconds) string {
 	if d.historyOf(r) == nil || s.drawBytes == 0 {
 		return ""
 	}
@@ -136,7 +136,7 @@ func (d drawer) drawLink(r lab.NodeView, s seconds) string {
 }
 
 // outsideBacklog reports whether a replica needs data that the master no longer keeps. The drawing then needs room beside the backlog.
-func outsideBacklog(replicas []lab.NodeView, master lab.NodeView) bool {
+func outsideBacklog(replicas []view.NodeView, master view.NodeView) bool {
 	for _, r := range replicas {
 		if r.Offset+1 < master.Backlog.First {
 			return true
@@ -147,7 +147,7 @@ func outsideBacklog(replicas []lab.NodeView, master lab.NodeView) bool {
 
 // drawTrack draws the stream from left to right with the replica in it. The bar is what the backlog keeps. Dots stand for what it has
 // dropped; they are not to scale.
-func (d drawer) drawTrack(r, master lab.NodeView, before bool, width int) string {
+func (d drawer) drawTrack(r, master view.NodeView, before bool, width int) string {
 	dropped, kept := 0, master.Backlog
 	if before {
 		dropped = width / 4
@@ -173,7 +173,7 @@ func (d drawer) drawTrack(r, master lab.NodeView, before bool, width int) string
 }
 
 // describePosition describes where a replica is and what that means.
-func (d drawer) describePosition(r, master lab.NodeView) (string, lipgloss.Style) {
+func (d drawer) describePosition(r, master view.NodeView) (string, lipgloss.Style) {
 	t, lang := d.theme, d.lang
 	behind := Bytes(max(0, master.Offset-r.Offset))
 	switch {

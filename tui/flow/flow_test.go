@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/flow"
 	"redislab/tui/golden"
 	"redislab/tui/widget"
@@ -17,13 +17,13 @@ var start = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
 // followed returns a view of a master with three replicas, some seconds after the start. One replica has everything. One is cut off.
 // One has been cut off for so long that the master no longer keeps what it needs.
-func followed(seconds int) lab.View {
+func followed(seconds int) view.View {
 	offset := int64(20000 + 3000*seconds)
-	v := lab.View{At: start.Add(time.Duration(seconds) * time.Second), Nodes: []lab.NodeView{
-		{ID: "node-1", Role: lab.Master, State: lab.StateUp, Offset: offset, Lag: -1, ReplID: "a", Backlog: lab.Backlog{First: offset - 16383, Length: 16384, Size: 16384}},
+	v := view.View{At: start.Add(time.Duration(seconds) * time.Second), Nodes: []view.NodeView{
+		{ID: "node-1", Role: view.Master, State: view.StateUp, Offset: offset, Lag: -1, ReplID: "a", Backlog: view.Backlog{First: offset - 16383, Length: 16384, Size: 16384}},
 	}}
 	for i, at := range []int64{offset, 41000, 21000} {
-		n := lab.NodeView{ID: fmt.Sprintf("node-%d", i+2), Role: lab.Replica, MasterID: "node-1", State: lab.StateUp, Offset: at, Lag: -1, ReplID: "a", LinkStatus: "down"}
+		n := view.NodeView{ID: fmt.Sprintf("node-%d", i+2), Role: view.Replica, MasterID: "node-1", State: view.StateUp, Offset: at, Lag: -1, ReplID: "a", LinkStatus: "down"}
 		if i == 0 {
 			n.LinkStatus, n.Lag = "up", 0
 		}
@@ -61,7 +61,7 @@ func TestTraceKeepsToTheClock(t *testing.T) {
 		tr.Add(followed(1))
 	}
 	v := followed(1)
-	v.Nodes[1].State = lab.StateKilled
+	v.Nodes[1].State = view.StateKilled
 	got := strings.Join(flow.Draw(v, tr, golden.Theme(), kit.En, 100), "\n")
 	if strings.Contains(got, "/s") || !strings.Contains(got, "✗ killed") {
 		t.Errorf("got\n%s\nwant it not to contain %q and %q", got, "/s", "✗ killed")
@@ -73,7 +73,7 @@ func TestBytesOfALink(t *testing.T) {
 	var tr flow.Trace
 	back := followed(9)
 	back.Nodes[3].Offset, back.Nodes[3].LinkStatus, back.Nodes[3].Lag = back.Nodes[0].Offset, "up", 0
-	for _, v := range []lab.View{followed(7), followed(8), back} {
+	for _, v := range []view.View{followed(7), followed(8), back} {
 		tr.Add(v)
 	}
 	lines := flow.Draw(back, tr, golden.Theme(), kit.En, 110)

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
@@ -25,11 +25,11 @@ var scales = []time.Duration{
 }
 
 // Closer zooms in. From the table it goes to the whole failover, centred on the moment when the master was considered down.
-func (a Axis) Closer(f lab.Failover, v lab.View, width int) Axis {
+func (a Axis) Closer(f view.Failover, v view.View, width int) Axis {
 	s := newFailoverModel(f, v)
 	if a.Cell == 0 {
 		for _, st := range s.Stages {
-			if st.Name == lab.StageSDown || st.Name == lab.StagePFail {
+			if st.Name == view.StageSDown || st.Name == view.StagePFail {
 				a.At = st.After
 				break
 			}
@@ -47,7 +47,7 @@ func (a Axis) Closer(f lab.Failover, v lab.View, width int) Axis {
 }
 
 // Wider zooms out. If the whole failover is already visible, it returns to the table.
-func (a Axis) Wider(f lab.Failover, v lab.View, width int) Axis {
+func (a Axis) Wider(f view.Failover, v view.View, width int) Axis {
 	s := newFailoverModel(f, v)
 	if i := slices.Index(scales, a.Cell) + 1; i < len(scales) && s.duration() > a.Cell*time.Duration(s.axisWidth(width)-1) {
 		a.Cell = scales[i]
@@ -63,7 +63,7 @@ func (a Axis) Move(cells int) Axis {
 }
 
 // DrawAxis draws a failover with one row per participant. Each stage is at the position of its time.
-func DrawAxis(f lab.Failover, a Axis, v lab.View, t *widget.Theme, lang i18n.Lang, width int) []string {
+func DrawAxis(f view.Failover, a Axis, v view.View, t *widget.Theme, lang i18n.Lang, width int) []string {
 	d, s := drawer{v, t, lang, width}, newFailoverModel(f, v)
 	cells := s.axisWidth(width)
 	from := a.At - a.Cell*time.Duration(cells/2)
@@ -98,7 +98,7 @@ func (s failoverModel) axisWidth(width int) int {
 func (s failoverModel) duration() time.Duration {
 	last := time.Duration(0)
 	for _, st := range s.Stages {
-		if st.Name != lab.StageDemoted { // the old master may return much later
+		if st.Name != view.StageDemoted { // the old master may return much later
 			last = max(last, st.After)
 		}
 	}
@@ -126,8 +126,8 @@ func drawTicks(from, cell time.Duration, cells int) string {
 
 // stageSymbols has the sign for each stage. The legend explains the signs.
 var stageSymbols = map[string]rune{
-	lab.StageSDown: 'd', lab.StageODown: 'o', lab.StageVote: 'v', lab.StageElected: 'e', lab.StageSelected: 'c', lab.StagePromoted: 'p',
-	lab.StageSwitch: 's', lab.StageWrites: '●', lab.StagePFail: 'd', lab.StageFail: 'f', lab.StageTry: 'a',
+	view.StageSDown: 'd', view.StageODown: 'o', view.StageVote: 'v', view.StageElected: 'e', view.StageSelected: 'c', view.StagePromoted: 'p',
+	view.StageSwitch: 's', view.StageWrites: '●', view.StagePFail: 'd', view.StageFail: 'f', view.StageTry: 'a',
 }
 
 const multipleSymbol = '*' // several stages in one cell
@@ -154,7 +154,7 @@ func (s failoverModel) drawSymbols(id string, at func(time.Duration) int, cells 
 		}
 		put(out.After, '✗')
 	}
-	if fault, ok := s.First(lab.StageFault); ok && (fault.Node == id || fault.Node == "" && id == s.from) {
+	if fault, ok := s.First(view.StageFault); ok && (fault.Node == id || fault.Node == "" && id == s.from) {
 		put(fault.After, '✗')
 	}
 	for _, c := range s.columns {

@@ -3,14 +3,14 @@ package lanes
 import (
 	"fmt"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
 // Countdown draws a bar that is full when the first node considers an unresponsive master down. It returns "" if no node is
 // about to.
-func Countdown(v lab.View, t *widget.Theme, lang i18n.Lang, width int) string {
+func Countdown(v view.View, t *widget.Theme, lang i18n.Lang, width int) string {
 	d, first := drawer{v, t, lang, width}, earliestTimeout(v)
 	if first.Until.IsZero() {
 		return ""
@@ -20,10 +20,10 @@ func Countdown(v lab.View, t *widget.Theme, lang i18n.Lang, width int) string {
 }
 
 // earliestTimeout returns the timeout for a silent master that ends first, or the zero Reason.
-func earliestTimeout(v lab.View) (first lab.Reason) {
+func earliestTimeout(v view.View) (first view.Reason) {
 	for _, n := range v.Nodes {
 		for _, r := range nodeReasons(n) {
-			if r.Rule == lab.RuleNotDown && r.Until.After(v.At) && (first.Until.IsZero() || r.Until.Before(first.Until)) {
+			if r.Rule == view.RuleNotDown && r.Until.After(v.At) && (first.Until.IsZero() || r.Until.Before(first.Until)) {
 				first = r
 			}
 		}
@@ -32,9 +32,9 @@ func earliestTimeout(v lab.View) (first lab.Reason) {
 }
 
 // nodeReasons lists a running node's reasons not to replace a master, for all masters.
-func nodeReasons(n lab.NodeView) (list []lab.Reason) {
+func nodeReasons(n view.NodeView) (list []view.Reason) {
 	switch {
-	case n.State != lab.StateUp || n.Silent:
+	case n.State != view.StateUp || n.Silent:
 	case n.Sentinel != nil:
 		for _, w := range n.Sentinel.Masters {
 			list = append(list, w.Why...)

@@ -2,12 +2,12 @@
 // seconds after the fault the stage was reached. If a master is lost and no failover happens, the package says why. It presents
 // as fact only what the lab knows, and attributes every belief to a node.
 //
-//	lines := lanes.Draw(lab.Failovers(events, "mymaster"), view, theme, kit.En, 76)
+//	lines := lanes.Draw(view.Failovers(events, "mymaster"), view, theme, kit.En, 76)
 //	lines = append(lines, lanes.Why(view, theme, kit.En, 76)...)
 package lanes
 
 import (
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
@@ -16,29 +16,29 @@ import (
 type column struct {
 	stage string
 	head  func(i18n.Lang) string
-	lane  func(f failoverModel, s lab.Stage) string // returns whose row the stage belongs to
-	last  bool                                      // if the stage occurs several times, show the last one, because attempts may be repeated
+	lane  func(f failoverModel, s view.Stage) string // returns whose row the stage belongs to
+	last  bool                                       // if the stage occurs several times, show the last one, because attempts may be repeated
 }
 
 // columns returns the stages of Sentinel's failovers that have a column, in their usual order.
 func columns() []column {
-	own := func(_ failoverModel, s lab.Stage) string { return s.Node }
-	replica := func(f failoverModel, s lab.Stage) string { return f.eventSubject(s.Text) }
+	own := func(_ failoverModel, s view.Stage) string { return s.Node }
+	replica := func(f failoverModel, s view.Stage) string { return f.eventSubject(s.Text) }
 	return []column{
-		{lab.StageSDown, func(i18n.Lang) string { return "s_down" }, own, false},
-		{lab.StageODown, func(i18n.Lang) string { return "o_down" }, own, false},
-		{lab.StageVote, func(lang i18n.Lang) string { return i18n.LaneVote.In(lang) }, own, true},
-		{lab.StageElected, func(lang i18n.Lang) string { return i18n.LaneElected.In(lang) }, own, true},
-		{lab.StageSelected, func(lang i18n.Lang) string { return i18n.LaneSelected.In(lang) }, replica, true},
-		{lab.StagePromoted, func(lang i18n.Lang) string { return i18n.LanePromoted.In(lang) }, replica, true},
-		{lab.StageSwitch, func(lang i18n.Lang) string { return i18n.LaneSwitch.In(lang) }, own, false},
-		{lab.StageWrites, func(lang i18n.Lang) string { return i18n.LaneWrites.In(lang) }, own, true},
+		{view.StageSDown, func(i18n.Lang) string { return "s_down" }, own, false},
+		{view.StageODown, func(i18n.Lang) string { return "o_down" }, own, false},
+		{view.StageVote, func(lang i18n.Lang) string { return i18n.LaneVote.In(lang) }, own, true},
+		{view.StageElected, func(lang i18n.Lang) string { return i18n.LaneElected.In(lang) }, own, true},
+		{view.StageSelected, func(lang i18n.Lang) string { return i18n.LaneSelected.In(lang) }, replica, true},
+		{view.StagePromoted, func(lang i18n.Lang) string { return i18n.LanePromoted.In(lang) }, replica, true},
+		{view.StageSwitch, func(lang i18n.Lang) string { return i18n.LaneSwitch.In(lang) }, own, false},
+		{view.StageWrites, func(lang i18n.Lang) string { return i18n.LaneWrites.In(lang) }, own, true},
 	}
 }
 
 // drawer carries what every part of a drawing needs.
 type drawer struct {
-	view  lab.View
+	view  view.View
 	theme *widget.Theme
 	lang  i18n.Lang
 	width int

@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
 // Draw draws failovers below each other, in lines of at most width cells.
-func Draw(fs []lab.Failover, v lab.View, t *widget.Theme, lang i18n.Lang, width int) []string {
+func Draw(fs []view.Failover, v view.View, t *widget.Theme, lang i18n.Lang, width int) []string {
 	d := drawer{v, t, lang, width}
 	var lines []string
 	for i, s := range failoverModels(fs, v) {
@@ -51,7 +51,7 @@ func (d drawer) title(s failoverModel) string {
 		text += " → " + s.to
 	}
 	since := i18n.LaneUnknownFault.In(d.lang)
-	if fault, ok := s.First(lab.StageFault); ok {
+	if fault, ok := s.First(view.StageFault); ok {
 		since = describeFault(fault.Text, d.lang)
 	}
 	return widget.Cut(style.Render(mark)+" "+d.theme.Bold.Render(text)+"  "+d.theme.Faint.Render(fmt.Sprintf(i18n.LaneSinceFmt.In(d.lang), since)), d.width)
@@ -64,9 +64,9 @@ func ended(s failoverModel) bool {
 	}
 	for _, st := range slices.Backward(s.Stages) {
 		switch st.Name {
-		case lab.StageAbort, lab.StageBack:
+		case view.StageAbort, view.StageBack:
 			return true
-		case lab.StageTry, lab.StageSDown:
+		case view.StageTry, view.StageSDown:
 			return false
 		}
 	}
@@ -141,11 +141,11 @@ func (d drawer) notes(s failoverModel) []string {
 	var notes []string
 	add := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
 	downAfter, timeout := s.timeouts()
-	if down, ok := s.First(lab.StageSDown); ok && downAfter > 0 {
+	if down, ok := s.First(view.StageSDown); ok && downAfter > 0 {
 		add(i18n.LaneDownAfterFmt.In(d.lang), formatBrief(down.After), downAfter)
 	}
-	done, switched := s.First(lab.StageSwitch)
-	try, tried := s.lastStage(lab.StageTry)
+	done, switched := s.First(view.StageSwitch)
+	try, tried := s.lastStage(view.StageTry)
 	switch {
 	case tried && switched && timeout > 0:
 		add(i18n.LaneTookFmt.In(d.lang), formatBrief(done.At.Sub(try.At)), timeout)
@@ -162,16 +162,16 @@ func (d drawer) notes(s failoverModel) []string {
 	}
 	for _, st := range s.Stages {
 		switch st.Name {
-		case lab.StageAbort:
+		case view.StageAbort:
 			name, _, _ := strings.Cut(st.Text, " ")
 			add(i18n.LaneAbortFmt.In(d.lang), formatElapsed(st.After), name)
-		case lab.StageBack:
-			if first, _ := s.First(lab.StageBack); !s.Done && s.to == "" && st == first {
+		case view.StageBack:
+			if first, _ := s.First(view.StageBack); !s.Done && s.to == "" && st == first {
 				add(i18n.LaneMasterBackFmt.In(d.lang), formatElapsed(st.After))
 			}
-		case lab.StageReconf:
+		case view.StageReconf:
 			add(i18n.LaneReconfFmt.In(d.lang), s.eventSubject(st.Text), s.to, formatElapsed(st.After))
-		case lab.StageDemoted:
+		case view.StageDemoted:
 			add(i18n.LaneDemotedFmt.In(d.lang), s.eventSubject(st.Text), formatElapsed(st.After))
 		}
 	}

@@ -1,27 +1,27 @@
 package lanes
 
 import (
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 )
 
 // electionColumns is like columns for an election in a cluster.
 func electionColumns() []column {
-	own := func(_ failoverModel, s lab.Stage) string { return s.Node }
+	own := func(_ failoverModel, s view.Stage) string { return s.Node }
 	return []column{
-		{lab.StagePFail, func(i18n.Lang) string { return "fail?" }, own, false},
-		{lab.StageFail, func(i18n.Lang) string { return "fail" }, own, false},
-		{lab.StageTry, func(lang i18n.Lang) string { return i18n.LaneAsks.In(lang) }, own, true},
-		{lab.StageVote, func(lang i18n.Lang) string { return i18n.LaneVote.In(lang) }, own, true},
-		{lab.StageElected, func(lang i18n.Lang) string { return i18n.LaneElected.In(lang) }, own, true},
-		{lab.StageWrites, func(lang i18n.Lang) string { return i18n.LaneWrites.In(lang) }, own, true},
+		{view.StagePFail, func(i18n.Lang) string { return "fail?" }, own, false},
+		{view.StageFail, func(i18n.Lang) string { return "fail" }, own, false},
+		{view.StageTry, func(lang i18n.Lang) string { return i18n.LaneAsks.In(lang) }, own, true},
+		{view.StageVote, func(lang i18n.Lang) string { return i18n.LaneVote.In(lang) }, own, true},
+		{view.StageElected, func(lang i18n.Lang) string { return i18n.LaneElected.In(lang) }, own, true},
+		{view.StageWrites, func(lang i18n.Lang) string { return i18n.LaneWrites.In(lang) }, own, true},
 	}
 }
 
 // newElection is like newFailoverModel for a master of a cluster. Its replicas replace it without sentinels.
-func newElection(f lab.Failover, v lab.View) failoverModel {
+func newElection(f view.Failover, v view.View) failoverModel {
 	s := failoverModel{Failover: f, view: v, columns: electionColumns(), from: f.Master, latest: true}
-	if won, ok := f.First(lab.StageElected); ok {
+	if won, ok := f.First(view.StageElected); ok {
 		s.to = won.Node
 	}
 	return s

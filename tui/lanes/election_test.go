@@ -6,33 +6,33 @@ import (
 	"testing"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/event"
 	"redislab/node/why"
 	"redislab/tui/golden"
 )
 
 // six returns a view of three masters and their replicas, all of which miss node-1.
-func six(reasons ...lab.Reason) lab.View {
-	v := lab.View{At: start}
+func six(reasons ...view.Reason) view.View {
+	v := view.View{At: start}
 	for i := range 6 {
-		missed := lab.Member{NodeID: "node-1", Role: lab.Master, Health: lab.HealthPFail, Slots: []lab.Slots{{First: 0, Last: 5460}}, Why: reasons}
-		v.Nodes = append(v.Nodes, lab.NodeView{ID: fmt.Sprintf("node-%d", i+1), State: lab.StateUp, Cluster: &lab.ClusterView{Members: []lab.Member{missed}}})
+		missed := view.Member{NodeID: "node-1", Role: view.Master, Health: view.HealthPFail, Slots: []view.Slots{{First: 0, Last: 5460}}, Why: reasons}
+		v.Nodes = append(v.Nodes, view.NodeView{ID: fmt.Sprintf("node-%d", i+1), State: view.StateUp, Cluster: &view.ClusterView{Members: []view.Member{missed}}})
 	}
-	v.Nodes[0].State = lab.StateKilled
+	v.Nodes[0].State = view.StateKilled
 	return v
 }
 
 func TestElection(t *testing.T) {
-	at := func(ms int, node, kind string, fields ...string) lab.Event {
-		e := lab.Event{At: start.Add(time.Duration(ms) * time.Millisecond), Node: node, Kind: kind, Text: kind, Fields: map[string]string{"role": "master"}}
+	at := func(ms int, node, kind string, fields ...string) view.Event {
+		e := view.Event{At: start.Add(time.Duration(ms) * time.Millisecond), Node: node, Kind: kind, Text: kind, Fields: map[string]string{"role": "master"}}
 		for i := 0; i < len(fields); i += 2 {
 			e.Fields[fields[i]] = fields[i+1]
 		}
 		return e
 	}
-	drawn := strings.Join(Draw(lab.Elections([]lab.Event{
-		at(0, "node-1", lab.EventKilled),
+	drawn := strings.Join(Draw(view.Elections([]view.Event{
+		at(0, "node-1", view.EventKilled),
 		at(1100, "node-2", event.ClusterPFail, "node", "node-1"),
 		at(1200, "node-3", event.ClusterFail, "node", "node-1"),
 		at(1800, "node-4", event.ClusterElection, "master", "node-1", "epoch", "7"),
@@ -53,7 +53,7 @@ node-4                +1.80         +1.80`
 }
 
 func TestWhyNoElection(t *testing.T) {
-	v := six(lab.Reason{Rule: lab.RuleNotAgreed, Parts: []why.Phrase{why.Say(why.TooFewReport, 1, 2)}})
+	v := six(view.Reason{Rule: view.RuleNotAgreed, Parts: []why.Phrase{why.Say(why.TooFewReport, 1, 2)}})
 	got := strings.Join(Why(v, golden.Theme(), english, 80), "\n")
 	want := "node-1 is down. Why no failover yet?\n" +
 		"node-2  too few agree · failure reports from masters: 1 (2 needed)\n"
@@ -61,7 +61,7 @@ func TestWhyNoElection(t *testing.T) {
 		t.Errorf("got\n%s\nwant\n%s…", got, want)
 	}
 	for i := range v.Nodes {
-		v.Nodes[i].Cluster.Members[0].Health = lab.HealthOK
+		v.Nodes[i].Cluster.Members[0].Health = view.HealthOK
 	}
 	if got := Why(v, golden.Theme(), english, 80); got != nil {
 		t.Errorf("with a master that is well: %q, want nil", got)
@@ -74,7 +74,7 @@ func TestNoWhyDuringAnElection(t *testing.T) {
 	votes := why.Say(why.VotesMissing, 1, 2, 7)
 	votes.Of = "node-4"
 	m := &v.Nodes[3].Cluster.Members[0]
-	m.Health, m.Why = lab.HealthFail, []lab.Reason{{Rule: lab.RuleElection, Parts: []why.Phrase{votes}}}
+	m.Health, m.Why = view.HealthFail, []view.Reason{{Rule: view.RuleElection, Parts: []why.Phrase{votes}}}
 	const want = "node-1 is down. An election is under way.\nnode-4  election · votes in epoch 7: 1 (2 needed)"
 	if got := strings.Join(Why(v, golden.Theme(), english, 80), "\n"); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
@@ -83,12 +83,12 @@ func TestNoWhyDuringAnElection(t *testing.T) {
 
 // The outage of an election is that of one master's slots, not of the whole program.
 func TestAnElectionNamesWhoseWritesFailed(t *testing.T) {
-	f := lab.Failover{Master: "node-1", Done: true, Stages: []lab.Stage{
-		{Name: lab.StageOutage, Node: "client", At: start},
-		{Name: lab.StageWrites, Node: "client", At: start.Add(7 * time.Second), After: 7 * time.Second},
+	f := view.Failover{Master: "node-1", Done: true, Stages: []view.Stage{
+		{Name: view.StageOutage, Node: "client", At: start},
+		{Name: view.StageWrites, Node: "client", At: start.Add(7 * time.Second), After: 7 * time.Second},
 	}}
 	const want = "no writes to the slots of node-1 for 7.0"
-	if got := strings.Join(Draw([]lab.Failover{f}, six(), golden.Theme(), english, 80), "\n"); !strings.Contains(got, want) {
+	if got := strings.Join(Draw([]view.Failover{f}, six(), golden.Theme(), english, 80), "\n"); !strings.Contains(got, want) {
 		t.Errorf("got\n%s\nwant %q", got, want)
 	}
 }

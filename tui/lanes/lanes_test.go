@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/why"
 	"redislab/tui/golden"
 	"redislab/tui/i18n"
@@ -20,27 +20,27 @@ var start = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
 func runID(i int) string { return strings.Repeat(fmt.Sprintf("%x0", i), 20) }
 
-// view returns a view of a master, two replicas and three sentinels at this time after the start.
-func view(at time.Duration, reasons ...lab.Reason) lab.View {
-	v := lab.View{At: start.Add(at)}
+// sentinelView returns a view of a master, two replicas and three sentinels at this time after the start.
+func sentinelView(at time.Duration, reasons ...view.Reason) view.View {
+	v := view.View{At: start.Add(at)}
 	for i, id := range []string{"node-1", "node-2", "node-3"} {
-		v.Nodes = append(v.Nodes, lab.NodeView{ID: id, Addr: fmt.Sprintf("127.0.0.1:%d", 9001+i), State: lab.StateUp})
+		v.Nodes = append(v.Nodes, view.NodeView{ID: id, Addr: fmt.Sprintf("127.0.0.1:%d", 9001+i), State: view.StateUp})
 	}
 	for i := range 3 {
-		w := lab.WatchView{Name: "mymaster", NodeID: "node-1", Quorum: 2, Majority: 2, Voters: 3, DownAfter: time.Second, Timeout: 6 * time.Second}
+		w := view.WatchView{Name: "mymaster", NodeID: "node-1", Quorum: 2, Majority: 2, Voters: 3, DownAfter: time.Second, Timeout: 6 * time.Second}
 		if len(reasons) > 0 {
 			w.SDown, w.Why = true, reasons[i%len(reasons):]
 		}
-		v.Nodes = append(v.Nodes, lab.NodeView{ID: fmt.Sprintf("sentinel-%d", i+1), Role: "sentinel", State: lab.StateUp,
-			Sentinel: &lab.SentinelView{MyID: runID(i + 1), Masters: []lab.WatchView{w}}})
+		v.Nodes = append(v.Nodes, view.NodeView{ID: fmt.Sprintf("sentinel-%d", i+1), Role: "sentinel", State: view.StateUp,
+			Sentinel: &view.SentinelView{MyID: runID(i + 1), Masters: []view.WatchView{w}}})
 	}
 	return v
 }
 
 // failovers parses events from lines of the form "milliseconds node text" and returns their failovers.
-func failovers(lines ...string) []lab.Failover {
-	kinds := map[string]string{"killed": lab.EventKilled, "cut": lab.EventFault, "failed": lab.EventOutage, "work": lab.EventWriting}
-	var events []lab.Event
+func failovers(lines ...string) []view.Failover {
+	kinds := map[string]string{"killed": view.EventKilled, "cut": view.EventFault, "failed": view.EventOutage, "work": view.EventWriting}
+	var events []view.Event
 	for _, line := range lines {
 		var ms int
 		var node string
@@ -48,7 +48,7 @@ func failovers(lines ...string) []lab.Failover {
 			panic(err)
 		}
 		_, text, _ := strings.Cut(line, node+" ")
-		e := lab.Event{At: start.Add(time.Duration(ms) * time.Millisecond), Node: strings.Trim(node, "-"), Text: text, Kind: lab.EventSentinel}
+		e := view.Event{At: start.Add(time.Duration(ms) * time.Millisecond), Node: strings.Trim(node, "-"), Text: text, Kind: view.EventSentinel}
 		name, payload, _ := strings.Cut(text, " ")
 		e.Fields = map[string]string{"name": name, "payload": payload, "master": "mymaster", "role": strings.Split(payload, " ")[0]}
 		for word, kind := range kinds {
@@ -58,11 +58,11 @@ func failovers(lines ...string) []lab.Failover {
 		}
 		events = append(events, e)
 	}
-	return lab.Failovers(events, "mymaster")
+	return view.Failovers(events, "mymaster")
 }
 
 // twoRounds returns a failover whose first election ends in a split vote. The second one succeeds.
-func twoRounds() []lab.Failover {
+func twoRounds() []view.Failover {
 	return failovers(
 		"0 - cut node-1 *", "4 client a write failed: timeout", "1100 sentinel-1 +sdown master mymaster 127.0.0.1 9001",
 		"1110 sentinel-2 +sdown master mymaster 127.0.0.1 9001", "1200 sentinel-1 +odown master mymaster 127.0.0.1 9001 #quorum 2/2",
@@ -77,7 +77,7 @@ func twoRounds() []lab.Failover {
 }
 
 func TestLanes(t *testing.T) {
-	drawn := strings.Join(Draw(twoRounds(), view(70*time.Second), golden.Theme(), english, 100), "\n")
+	drawn := strings.Join(Draw(twoRounds(), sentinelView(70*time.Second), golden.Theme(), english, 100), "\n")
 	want := `
 ✓ mymaster: node-1 → node-2  seconds since: cut node-1 ⇄ all nodes
             s_down  o_down  vote      elect   select  promote  switch  writes
@@ -98,29 +98,29 @@ s_down after 1.10 s (down-after 1s) · failover took 1.30 s (failover-timeout 6s
 func TestUnderWay(t *testing.T) {
 	lines := []string{"0 node-1 node-1 killed", "1100 sentinel-1 +sdown master mymaster 127.0.0.1 9001", "1200 sentinel-1 +odown master mymaster 127.0.0.1 9001",
 		"1201 sentinel-1 +try-failover master mymaster 127.0.0.1 9001"}
-	v := view(3201 * time.Millisecond)
+	v := sentinelView(3201 * time.Millisecond)
 	v.Nodes[3].Sentinel.Masters[0].Failover = "wait_start"
 	if got := strings.Join(Draw(failovers(lines...), v, golden.Theme(), english, 100), "\n"); !strings.Contains(got, "under way for 2.00 s (failover-timeout") || !strings.HasPrefix(got, "… ") {
 		t.Errorf("under way:\n%s\nwant it to contain %q, it to start with %q", got, "under way for 2.00 s (failover-timeout", "… ")
 	}
-	v.Nodes[3].State = lab.StateKilled
+	v.Nodes[3].State = view.StateKilled
 	if got := strings.Join(Draw(failovers(lines...), v, golden.Theme(), english, 100), "\n"); strings.Contains(got, "under way") {
 		t.Errorf("after the candidate has died:\n%s\nwant it not to contain %q", got, "under way")
 	}
 	lines = append(lines, "3000 sentinel-1 -failover-abort-no-good-slave master mymaster 127.0.0.1 9001")
-	if got := strings.Join(Draw(failovers(lines...), view(3201*time.Millisecond), golden.Theme(), english, 80), "\n"); strings.Contains(got, "under way") || !strings.HasPrefix(got, "✗ ") {
+	if got := strings.Join(Draw(failovers(lines...), sentinelView(3201*time.Millisecond), golden.Theme(), english, 80), "\n"); strings.Contains(got, "under way") || !strings.HasPrefix(got, "✗ ") {
 		t.Errorf("given up:\n%s\nwant it not to contain %q, it to start with %q", got, "under way", "✗ ")
 	}
 	lines = append(lines[:2], "1500 sentinel-1 -odown master mymaster 127.0.0.1 9001")
-	if got := strings.Join(Draw(failovers(lines...), view(2*time.Second), golden.Theme(), english, 80), "\n"); !strings.Contains(got, "responded again at +1.50") {
+	if got := strings.Join(Draw(failovers(lines...), sentinelView(2*time.Second), golden.Theme(), english, 80), "\n"); !strings.Contains(got, "responded again at +1.50") {
 		t.Errorf("not needed:\n%s", got)
 	}
 }
 
 func TestWhy(t *testing.T) {
-	soon := lab.Reason{Rule: lab.RuleCooldown, Parts: []why.Phrase{why.Say(why.VotedFor, "sentinel-3", 1)}, Until: start.Add(80 * time.Second)}
-	v := view(70*time.Second, soon, lab.Reason{Rule: lab.RuleNotAgreed, Parts: []why.Phrase{why.Say(why.TooFewAgree, 1, 2)}}, lab.Reason{})
-	v.Nodes[0].State, v.Nodes[5].State = lab.StateKilled, lab.StateKilled
+	soon := view.Reason{Rule: view.RuleCooldown, Parts: []why.Phrase{why.Say(why.VotedFor, "sentinel-3", 1)}, Until: start.Add(80 * time.Second)}
+	v := sentinelView(70*time.Second, soon, view.Reason{Rule: view.RuleNotAgreed, Parts: []why.Phrase{why.Say(why.TooFewAgree, 1, 2)}}, view.Reason{})
+	v.Nodes[0].State, v.Nodes[5].State = view.StateKilled, view.StateKilled
 	want := "node-1 is down. Why no failover yet?\n" +
 		"sentinel-1  cooldown · 10s left · it voted for sentinel-3 in epoch 1\n" +
 		"sentinel-2  too few agree · sentinels that consider the master down: 1 (2 needed)\n" +
@@ -132,7 +132,7 @@ func TestWhy(t *testing.T) {
 	if got := Why(v, golden.Theme(), english, 80); got != nil {
 		t.Errorf("while one is under way: %q, want nil", got)
 	}
-	if got := Why(view(0), golden.Theme(), english, 80); got != nil {
+	if got := Why(sentinelView(0), golden.Theme(), english, 80); got != nil {
 		t.Errorf("with a master that is well: %q, want nil", got)
 	}
 }
@@ -141,12 +141,12 @@ func TestWhy(t *testing.T) {
 func TestReasonsAreShown(t *testing.T) {
 	priority := why.Say(why.PriorityZero)
 	priority.Of = "node-2"
-	none := lab.Reason{Rule: lab.RuleNoReplica, Parts: []why.Phrase{why.Say(why.NoReplica), priority, why.Say(why.PeerSaysUp, "sentinel-2")}}
+	none := view.Reason{Rule: view.RuleNoReplica, Parts: []why.Phrase{why.Say(why.NoReplica), priority, why.Say(why.PeerSaysUp, "sentinel-2")}}
 	for l, want := range map[kit.Lang]string{
 		kit.En: "no replica · no replica can be promoted: node-2: its priority is 0; sentinel-2 considers it up",
 		kit.Zh: "缺少从节点 · 没有可以提升的从节点：node-2：优先级为 0；sentinel-2 认为它正常",
 	} {
-		if got := Why(view(0, none), golden.Theme(), l, 140)[1]; got != "sentinel-1  "+want {
+		if got := Why(sentinelView(0, none), golden.Theme(), l, 140)[1]; got != "sentinel-1  "+want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -154,14 +154,14 @@ func TestReasonsAreShown(t *testing.T) {
 
 // At any width, no line is too wide and every lane is there.
 func TestLanesFit(t *testing.T) {
-	long := lab.Reason{Rule: lab.RuleCooldown, Until: start.Add(time.Hour), Parts: []why.Phrase{why.Say(why.AttemptFailed, 1, strings.Repeat("为什么 there is no failover ", 9))}}
+	long := view.Reason{Rule: view.RuleCooldown, Until: start.Add(time.Hour), Parts: []why.Phrase{why.Say(why.AttemptFailed, 1, strings.Repeat("为什么 there is no failover ", 9))}}
 	for _, lang := range []i18n.Lang{english, kit.Zh} {
 		for width := 24; width < 140; width += 5 {
-			lines := Draw(append(twoRounds(), twoRounds()...), view(70*time.Second), golden.Theme(), lang, width)
+			lines := Draw(append(twoRounds(), twoRounds()...), sentinelView(70*time.Second), golden.Theme(), lang, width)
 			if len(lines) < 17 {
 				t.Errorf("width %d: %d lines, want at least 17", width, len(lines))
 			}
-			for _, l := range append(lines, Why(view(0, long, long), golden.Theme(), lang, width)...) {
+			for _, l := range append(lines, Why(sentinelView(0, long, long), golden.Theme(), lang, width)...) {
 				if widget.Width(l) > width {
 					t.Fatalf("width %d: %d cells: %q, want at most %v", width, widget.Width(l), l, width)
 				}
@@ -173,7 +173,7 @@ func TestLanesFit(t *testing.T) {
 // The failover to scale: first as a whole, then closer around the moment when the master was considered down. Zooming out
 // again ends at the table.
 func TestAxis(t *testing.T) {
-	f, v := twoRounds()[0], view(70*time.Second)
+	f, v := twoRounds()[0], sentinelView(70*time.Second)
 	var a Axis
 	var drawn []string
 	for range 4 {

@@ -6,37 +6,37 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 )
 
 // failoverModel is a failover with what is needed to draw it: the nodes' addresses, the columns, and the two masters.
 type failoverModel struct {
-	lab.Failover
-	view     lab.View
+	view.Failover
+	view     view.View
 	columns  []column
 	from, to string // the old and the new master; "" if unknown
 	latest   bool   // there is no later failover of the same master
 }
 
-func failoverModels(fs []lab.Failover, v lab.View) (all []failoverModel) {
+func failoverModels(fs []view.Failover, v view.View) (all []failoverModel) {
 	for i, f := range fs {
 		s := newFailoverModel(f, v)
-		s.latest = !slices.ContainsFunc(fs[i+1:], func(later lab.Failover) bool { return later.Master == f.Master })
+		s.latest = !slices.ContainsFunc(fs[i+1:], func(later view.Failover) bool { return later.Master == f.Master })
 		all = append(all, s)
 	}
 	return all
 }
 
 // suspect returns the state of the master in the view; false if all is well with it, or the failover is an earlier one.
-func (s failoverModel) suspect() (lab.Suspect, bool) {
+func (s failoverModel) suspect() (view.Suspect, bool) {
 	for _, x := range s.view.Suspects() {
 		if s.latest && (x.Name == s.Master || x.Node == s.Master) {
 			return x, true
 		}
 	}
-	return lab.Suspect{}, false
+	return view.Suspect{}, false
 }
 
 // inProgress reports whether a node works on the failover now. Events cannot tell: a candidate that dies reports nothing.
@@ -46,31 +46,31 @@ func (s failoverModel) inProgress() bool {
 }
 
 // lastStage returns the latest stage with the given name; false if there is none.
-func (s failoverModel) lastStage(name string) (lab.Stage, bool) {
+func (s failoverModel) lastStage(name string) (view.Stage, bool) {
 	for _, st := range slices.Backward(s.Stages) {
 		if st.Name == name {
 			return st, true
 		}
 	}
-	return lab.Stage{}, false
+	return view.Stage{}, false
 }
 
-func newFailoverModel(f lab.Failover, v lab.View) failoverModel {
-	if i := slices.IndexFunc(v.Nodes, func(n lab.NodeView) bool { return n.ID == f.Master }); i >= 0 && v.IsCluster() {
+func newFailoverModel(f view.Failover, v view.View) failoverModel {
+	if i := slices.IndexFunc(v.Nodes, func(n view.NodeView) bool { return n.ID == f.Master }); i >= 0 && v.IsCluster() {
 		return newElection(f, v)
 	}
 	s := failoverModel{Failover: f, view: v, columns: columns(), latest: true}
 	for _, st := range f.Stages {
 		switch st.Name {
-		case lab.StageSDown, lab.StageTry: // SENTINEL FAILOVER needs no s_down
+		case view.StageSDown, view.StageTry: // SENTINEL FAILOVER needs no s_down
 			s.from = s.eventSubject(st.Text)
-		case lab.StageAbort:
+		case view.StageAbort:
 			if !f.Replaced() {
 				s.to = ""
 			}
-		case lab.StageSelected:
+		case view.StageSelected:
 			s.to = s.eventSubject(st.Text)
-		case lab.StageSwitch: // "+switch-master mymaster 127.0.0.1 9001 127.0.0.1 9002"
+		case view.StageSwitch: // "+switch-master mymaster 127.0.0.1 9001 127.0.0.1 9002"
 			if words := strings.Fields(st.Text); len(words) == 6 && s.to == "" {
 				s.to = s.view.NodeAt(net.JoinHostPort(words[4], words[5]))
 			}
@@ -119,7 +119,7 @@ func (s failoverModel) candidate(text string) string {
 }
 
 // writesResumedAt returns when clients could write again after the longest outage.
-func (s failoverModel) writesResumedAt() (lab.Stage, bool) {
+func (s failoverModel) writesResumedAt() (view.Stage, bool) {
 	_, back, lasts, ok := s.Outage()
 	return back, ok && !lasts
 }
@@ -147,7 +147,7 @@ func (s failoverModel) lanes(lang i18n.Lang) []lane {
 	for _, id := range s.sentinels() {
 		row(id)
 	}
-	if fault, ok := s.First(lab.StageFault); ok {
+	if fault, ok := s.First(view.StageFault); ok {
 		id := fault.Node
 		if id == "" {
 			id = s.from
@@ -181,19 +181,19 @@ func (s failoverModel) lanes(lang i18n.Lang) []lane {
 // sign that stands for all nodes.
 func describeFault(text string, lang i18n.Lang) string {
 	node, state, _ := strings.Cut(text, " ")
-	if text := i18n.States[lab.NodeState(state)].In(lang); text != "" {
+	if text := i18n.States[view.NodeState(state)].In(lang); text != "" {
 		return node + " " + text
 	}
-	if one, all := strings.CutSuffix(text, " "+netfault.AnyNode); all {
+	if one, all := strings.CutSuffix(text, " "+rule.AnyNode); all {
 		return one + " ⇄ " + i18n.TopoAll.In(lang)
 	}
 	return text
 }
 
 // cell returns the time of a stage. For a vote it adds the candidate, unless the node voted for itself.
-func (s failoverModel) cell(st lab.Stage) string {
+func (s failoverModel) cell(st view.Stage) string {
 	text := formatElapsed(st.After)
-	if st.Name == lab.StageVote {
+	if st.Name == view.StageVote {
 		if to := s.candidate(st.Text); to != "" && to != st.Node {
 			text += "→" + trimCommonPrefix(to, st.Node)
 		}

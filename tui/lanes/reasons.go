@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/why"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
@@ -14,16 +14,16 @@ import (
 
 // Why explains each master that is lost or suspected. The heading states what is true, and the lines below it say what each node waits
 // for. Mere suspicions come first, because a pane that is too small shows its last lines.
-func Why(v lab.View, t *widget.Theme, lang i18n.Lang, width int) []string {
+func Why(v view.View, t *widget.Theme, lang i18n.Lang, width int) []string {
 	d := drawer{v, t, lang, width}
-	var beliefs []lab.Suspect
+	var beliefs []view.Suspect
 	var facts [][]string
 	for _, s := range v.Suspects() {
 		switch {
 		case s.Leader != "": // the lanes show how far it has got
 		case s.Replacing():
 			facts = append(facts, d.explain(d.masterStatus(s)+i18n.LaneElecting.In(lang), s, s.Candidates))
-		case s.Condition == lab.ConditionRunning:
+		case s.Condition == view.ConditionRunning:
 			beliefs = append(beliefs, s)
 		default:
 			facts = append(facts, d.explain(d.masterStatus(s)+i18n.LaneWhy.In(lang), s, nil))
@@ -40,15 +40,15 @@ func Why(v lab.View, t *widget.Theme, lang i18n.Lang, width int) []string {
 }
 
 // masterStatus says in one sentence what is true of a master.
-func (d drawer) masterStatus(s lab.Suspect) string {
+func (d drawer) masterStatus(s view.Suspect) string {
 	switch {
-	case s.Condition == lab.ConditionDown:
+	case s.Condition == view.ConditionDown:
 		return fmt.Sprintf(i18n.LaneDownFmt.In(d.lang), s.Node)
-	case s.Condition == lab.ConditionSilent:
+	case s.Condition == view.ConditionSilent:
 		return fmt.Sprintf(i18n.LaneSilentFmt.In(d.lang), s.Node)
-	case s.Condition == lab.ConditionCutOff && s.Name != "":
+	case s.Condition == view.ConditionCutOff && s.Name != "":
 		return fmt.Sprintf(i18n.LaneNoSentinelsFmt.In(d.lang), s.Node)
-	case s.Condition == lab.ConditionCutOff:
+	case s.Condition == view.ConditionCutOff:
 		return fmt.Sprintf(i18n.LaneNoMastersFmt.In(d.lang), s.Node)
 	case len(s.By) == 0:
 		return ""
@@ -57,11 +57,11 @@ func (d drawer) masterStatus(s lab.Suspect) string {
 }
 
 // explainSuspicions explains suspicions about running masters. A node that is cut off suspects all of them, so they share a heading.
-func (d drawer) explainSuspicions(all []lab.Suspect) (sections [][]string) {
+func (d drawer) explainSuspicions(all []view.Suspect) (sections [][]string) {
 	for len(all) > 0 {
 		s := all[0]
 		var masters []string
-		all = slices.DeleteFunc(all, func(o lab.Suspect) bool {
+		all = slices.DeleteFunc(all, func(o view.Suspect) bool {
 			same := slices.Equal(o.By, s.By)
 			if same {
 				masters = append(masters, o.Node)
@@ -75,7 +75,7 @@ func (d drawer) explainSuspicions(all []lab.Suspect) (sections [][]string) {
 }
 
 // explain returns a heading, and below it what the given nodes wait for; nil stands for all nodes that have a say.
-func (d drawer) explain(head string, s lab.Suspect, only []string) []string {
+func (d drawer) explain(head string, s view.Suspect, only []string) []string {
 	var nodes, texts, lines []string
 	inCluster := d.view.WhyNoElection(s.Node)
 	for _, n := range d.view.Nodes {
@@ -111,9 +111,9 @@ func (d drawer) labelLines(nodes, texts []string) []string {
 }
 
 // reason says what keeps a node from a failover now. For a node that does not answer, it returns the node's state.
-func (d drawer) reason(n lab.NodeView, reasons []lab.Reason) string {
+func (d drawer) reason(n view.NodeView, reasons []view.Reason) string {
 	switch {
-	case n.State != lab.StateUp:
+	case n.State != view.StateUp:
 		return d.theme.Accent.Render(i18n.States[n.State].In(d.lang))
 	case n.Silent:
 		return d.theme.Accent.Render(i18n.TopoUnknown.In(d.lang))
@@ -121,7 +121,7 @@ func (d drawer) reason(n lab.NodeView, reasons []lab.Reason) string {
 		return i18n.LaneNoReason.In(d.lang)
 	}
 	r := reasons[0]
-	if i := slices.IndexFunc(reasons, func(r lab.Reason) bool { return r.Rule == lab.RuleNoMajority }); i > 0 && r.Rule == lab.RuleElection {
+	if i := slices.IndexFunc(reasons, func(r view.Reason) bool { return r.Rule == view.RuleNoMajority }); i > 0 && r.Rule == view.RuleElection {
 		r.Parts = slices.Concat(r.Parts, reasons[i].Parts) // it waits in vain
 	}
 	if len(r.Parts) > 0 && r.Parts[0].Of == n.ID { // the line begins with this name
@@ -133,7 +133,7 @@ func (d drawer) reason(n lab.NodeView, reasons []lab.Reason) string {
 
 // describeRule describes one reason: its rule, how long it still applies, and the details. If a node is about to be considered down, it only
 // says when.
-func (d drawer) describeRule(r lab.Reason) string {
+func (d drawer) describeRule(r view.Reason) string {
 	left := r.Until.Sub(d.view.At)
 	if down := d.countdownFormat(r); down != "" && left > 0 {
 		return d.progressBar(r) + " " + d.theme.Warn.Render(fmt.Sprintf(down, left.Seconds()))
@@ -155,8 +155,8 @@ func (d drawer) describeRule(r lab.Reason) string {
 }
 
 // countdownFormat returns the format that says when a node will be considered down, or "" if r is another reason.
-func (d drawer) countdownFormat(r lab.Reason) string {
-	if r.Rule != lab.RuleNotDown || r.Until.IsZero() {
+func (d drawer) countdownFormat(r view.Reason) string {
+	if r.Rule != view.RuleNotDown || r.Until.IsZero() {
 		return ""
 	}
 	if r.Parts[0].Code == why.OwesAnswer {
@@ -169,7 +169,7 @@ func (d drawer) countdownFormat(r lab.Reason) string {
 const progressBarWidth = 12
 
 // progressBar shows how much of a reason's time has passed. It returns "" if that is unknown.
-func (d drawer) progressBar(r lab.Reason) string {
+func (d drawer) progressBar(r view.Reason) string {
 	if r.Since.IsZero() || !r.Since.Before(r.Until) {
 		return ""
 	}

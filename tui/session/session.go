@@ -142,7 +142,7 @@ func (s *Session) Clock() (lab.ControlClock, bool) { return s.Lab().ControlClock
 // Line runs a command for the lab.
 func (s *Session) Line(ctx context.Context, line string) (string, error) {
 	s.Remember()
-	return s.Lab().Type(ctx, line)
+	return s.Lab().Exec(ctx, line)
 }
 
 // Remember keeps the current state of a playground, because something is about to be done. Not every backend can do that: Moment says so.
@@ -158,7 +158,7 @@ func (s *Session) Moment(line int) *lab.Moment {
 }
 
 // Typed records a command that was typed at a node.
-func (s *Session) Typed(node, line string) { s.Lab().Typed(node, line) }
+func (s *Session) Typed(node, line string) { s.Lab().Record(node, line) }
 
 // Scenario returns everything that was done so far.
 func (s *Session) Scenario() lab.Scenario { return s.Lab().Scenario() }

@@ -7,7 +7,7 @@ import (
 	"github.com/charmbracelet/bubbles/textinput"
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/topo"
 )
 
@@ -23,10 +23,10 @@ const (
 // Model is the state of the pane.
 type Model struct {
 	width, height int
-	view          lab.View
+	view          view.View
 	stage         topo.Stage
-	owned         []lab.Owned
-	moving        []lab.Moving
+	owned         []view.Owned
+	moving        []view.Moving
 
 	level       level
 	slot        int    // the slot under the cursor, on every level
@@ -46,7 +46,7 @@ func New() Model { return Model{input: newInput()} }
 func (m *Model) SetSize(width, height int) { m.width, m.height = width, height }
 
 // SetView applies a new view of the lab. Masters get the colours that they have on the stage.
-func (m *Model) SetView(v lab.View, s topo.Stage) {
+func (m *Model) SetView(v view.View, s topo.Stage) {
 	m.view, m.stage, m.owned, m.moving = v, s, v.SlotMap(), v.Moving()
 }
 
@@ -70,12 +70,12 @@ func (m *Model) columns() int {
 }
 
 // slotsPerCell returns how many slots a cell of the map stands for.
-func (m *Model) slotsPerCell() int { return lab.SlotCount / (mapRows * m.columns()) }
+func (m *Model) slotsPerCell() int { return view.SlotCount / (mapRows * m.columns()) }
 
 // cursorSpan returns the slots of the cell under the cursor.
-func (m *Model) cursorSpan() lab.Slots {
+func (m *Model) cursorSpan() view.Slots {
 	first := m.slot / m.slotsPerCell() * m.slotsPerCell()
-	return lab.Slots{First: first, Last: first + m.slotsPerCell() - 1}
+	return view.Slots{First: first, Last: first + m.slotsPerCell() - 1}
 }
 
 // slotsPerRow is how many slots the list shows in one row.
@@ -120,13 +120,13 @@ func (m *Model) moveCursor(name string) bool {
 		one, row = 1, slotsPerRow
 	}
 	step, ok := map[string]int{
-		"left": -one, "right": one, "up": -row, "down": row, "home": -lab.SlotCount, "end": lab.SlotCount,
+		"left": -one, "right": one, "up": -row, "down": row, "home": -view.SlotCount, "end": view.SlotCount,
 		"pgup": -m.slotsPerCell() * m.columns(), "pgdown": m.slotsPerCell() * m.columns(),
 	}[name]
-	if to := m.slot + step; 0 <= to && to < lab.SlotCount {
+	if to := m.slot + step; 0 <= to && to < view.SlotCount {
 		m.slot = to
 	} else if name == "home" || name == "end" {
-		m.slot = min(max(0, to), lab.SlotCount-1)
+		m.slot = min(max(0, to), view.SlotCount-1)
 	}
 	return ok
 }
@@ -172,7 +172,7 @@ func (v migration) open() bool { return v.migrating || v.importing }
 func (m *Model) move() migration {
 	var mv migration
 	for _, n := range m.view.Nodes {
-		if n.Cluster == nil || n.State != lab.StateUp || n.Silent {
+		if n.Cluster == nil || n.State != view.StateUp || n.Silent {
 			continue
 		}
 		for _, o := range n.Cluster.Open {
@@ -216,7 +216,7 @@ func (m *Model) selectNextMaster(forward bool) {
 func (m *Model) masters() []string {
 	var ids []string
 	for _, n := range m.view.Nodes {
-		if n.Cluster != nil && n.State == lab.StateUp && n.Role == lab.Master {
+		if n.Cluster != nil && n.State == view.StateUp && n.Role == view.Master {
 			ids = append(ids, n.ID)
 		}
 	}

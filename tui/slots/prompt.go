@@ -7,7 +7,7 @@ import (
 	"github.com/charmbracelet/bubbles/textinput"
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 func newInput() textinput.Model {
@@ -36,8 +36,8 @@ func (m *Model) handleInput(key tea.KeyMsg) {
 
 // parseTarget parses the input: a slot's number or, if it is none, a key.
 func parseTarget(text string) (slot int, key string) {
-	if n, err := strconv.Atoi(text); err == nil && 0 <= n && n < lab.SlotCount {
+	if n, err := strconv.Atoi(text); err == nil && 0 <= n && n < view.SlotCount {
 		return n, ""
 	}
-	return lab.SlotOf(text), text
+	return view.SlotOf(text), text
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/resp"
 )
 
@@ -16,20 +16,20 @@ type Asker func(ctx context.Context, node string, commands ...[]string) ([]resp.
 
 // Question says what to ask the nodes for the visible part of the pane.
 type Question struct {
-	of     lab.Slots // the slots of the list, or the single slot
+	of     view.Slots // the slots of the list, or the single slot
 	level  level
 	owners map[int]string // masters of the slots in the list
 	move   migration
 	named  string
 	top    int
 	rows   int
-	view   lab.View
+	view   view.View
 	before string // the state that is already known
 }
 
 // Answer has the nodes' replies.
 type Answer struct {
-	of     lab.Slots
+	of     view.Slots
 	level  level
 	counts map[int]int64 // number of keys in each slot of the list
 
@@ -69,7 +69,7 @@ func (m *Model) Question(fresh bool) (Question, bool) {
 		}
 		return q, fresh || !m.answerIsCurrent()
 	case oneSlot:
-		q.of = lab.Slots{First: m.slot, Last: m.slot}
+		q.of = view.Slots{First: m.slot, Last: m.slot}
 		q.move, q.named, q.top, q.rows = m.move(), m.named, m.top, m.keyRows()
 		if !fresh && m.answerIsCurrent() {
 			q.before = m.answer.state
@@ -83,7 +83,7 @@ func (m *Model) Question(fresh bool) (Question, bool) {
 func (m *Model) answerIsCurrent() bool {
 	of := m.cursorSpan()
 	if m.level == oneSlot {
-		of = lab.Slots{First: m.slot, Last: m.slot}
+		of = view.Slots{First: m.slot, Last: m.slot}
 	}
 	return m.answer.level == m.level && m.answer.of == of
 }
@@ -172,7 +172,7 @@ func (q Question) probe(ctx context.Context, ask Asker, keys []keyLocation) []ro
 	}
 	absent := q.named
 	if absent == "" || slices.ContainsFunc(keys, func(k keyLocation) bool { return k.name == absent }) {
-		absent = lab.KeyIn(q.of.First)
+		absent = view.KeyIn(q.of.First)
 	}
 	rows = append(rows, row{keyLocation: keyLocation{name: absent}, command: []string{"GET", absent}})
 	commands := make([][]string, len(rows))
@@ -211,7 +211,7 @@ const maxRedirects = 5
 // reply.
 func (q Question) followRedirects(ctx context.Context, ask Asker, command []string, reply resp.Value) (by string, last resp.Value) {
 	for range maxRedirects {
-		to, redirected := lab.ParseRedirect(reply.Text)
+		to, redirected := view.ParseRedirect(reply.Text)
 		if reply.Err() == nil || !redirected {
 			break
 		}

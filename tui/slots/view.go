@@ -8,7 +8,7 @@ import (
 
 	"github.com/charmbracelet/lipgloss"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/resp"
 	"redislab/node/slot"
 	"redislab/tui/i18n"
@@ -104,7 +104,7 @@ func (d drawer) cells(from, to int) string {
 	var like lipgloss.Style
 	last := ""
 	for first := from; first < to; first += d.slotsPerCell() {
-		text, kind, style := d.cell(lab.Slots{First: first, Last: first + d.slotsPerCell() - 1})
+		text, kind, style := d.cell(view.Slots{First: first, Last: first + d.slotsPerCell() - 1})
 		if kind != last {
 			row.WriteString(like.Render(run.String()))
 			run.Reset()
@@ -117,7 +117,7 @@ func (d drawer) cells(from, to int) string {
 
 // cell returns a cell of the map: the letter of the master, "+" for several masters, "*" if a slot in it is open. Cells of
 // the same kind have the same style.
-func (d drawer) cell(of lab.Slots) (text, kind string, style lipgloss.Style) {
+func (d drawer) cell(of view.Slots) (text, kind string, style lipgloss.Style) {
 	if of == d.cursorSpan() {
 		return "█", "cursor", d.theme.Bold
 	}
@@ -135,8 +135,8 @@ func (d drawer) cell(of lab.Slots) (text, kind string, style lipgloss.Style) {
 }
 
 // openSlots lists the open slots among the given ones.
-func (d drawer) openSlots(of lab.Slots) []lab.Moving {
-	var found []lab.Moving
+func (d drawer) openSlots(of view.Slots) []view.Moving {
+	var found []view.Moving
 	for _, o := range d.moving {
 		if o.First, o.Last = max(o.First, of.First), min(o.Last, of.Last); o.First <= o.Last {
 			found = append(found, o)
@@ -146,11 +146,11 @@ func (d drawer) openSlots(of lab.Slots) []lab.Moving {
 }
 
 // describeSlots describes some slots in one line: their masters and which slots are open.
-func (d drawer) describeSlots(of lab.Slots) string {
+func (d drawer) describeSlots(of view.Slots) string {
 	text := d.theme.Bold.Render(i18n.TopoSlots.In(d.lang) + " " + of.String())
 	for _, o := range d.owned {
 		if first, last := max(o.First, of.First), min(o.Last, of.Last); first <= last {
-			text += "  " + d.describeShare(lab.Slots{First: first, Last: last}, of, o)
+			text += "  " + d.describeShare(view.Slots{First: first, Last: last}, of, o)
 		}
 	}
 	for _, o := range d.openSlots(of) {
@@ -160,7 +160,7 @@ func (d drawer) describeSlots(of lab.Slots) string {
 }
 
 // describeShare describes a master's part of some slots. It says so if not all nodes agree.
-func (d drawer) describeShare(part, of lab.Slots, o lab.Owned) string {
+func (d drawer) describeShare(part, of view.Slots, o view.Owned) string {
 	text := o.Node
 	if text == "" {
 		text = i18n.SlotsNobody.In(d.lang)
@@ -203,7 +203,7 @@ func (d drawer) entry(slot int) string {
 		}
 		text += amount.Render(fmt.Sprintf(" %d", keys))
 	}
-	for _, o := range d.openSlots(lab.Slots{First: slot, Last: slot}) {
+	for _, o := range d.openSlots(view.Slots{First: slot, Last: slot}) {
 		text += d.theme.Warn.Render(" →" + d.letter(o.To))
 	}
 	return text
@@ -229,7 +229,7 @@ func (d drawer) prompt() string {
 // replyText shortens a reply for a column of the table.
 func (d drawer) replyText(v resp.Value) (text string, style lipgloss.Style) {
 	code, _, _ := strings.Cut(v.Text, " ")
-	to, redirected := lab.ParseRedirect(v.Text)
+	to, redirected := view.ParseRedirect(v.Text)
 	switch {
 	case v.Err() == nil && v.Null:
 		return v.String(), d.theme.Faint

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"redislab/exercises/play"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
@@ -15,7 +15,7 @@ import (
 func (d drawer) clients(width, room int) []string {
 	var lines []string
 	for i, c := range d.view.Clients {
-		twin := slices.ContainsFunc(d.view.Clients, func(o lab.ClientView) bool { return o.Name == c.Name && o.NodeID == c.NodeID && o.Sent > c.Sent })
+		twin := slices.ContainsFunc(d.view.Clients, func(o view.ClientView) bool { return o.Name == c.Name && o.NodeID == c.NodeID && o.Sent > c.Sent })
 		if len(lines) >= room || twin && c.Load == "" && c.Since.IsZero() { // a second line of the same name, such as a check's, would say nothing new
 			continue
 		}
@@ -24,7 +24,7 @@ func (d drawer) clients(width, room int) []string {
 	return lines
 }
 
-func (d drawer) client(c lab.ClientView, p pulse) string {
+func (d drawer) client(c view.ClientView, p pulse) string {
 	to := c.NodeID
 	if to == "" {
 		to = i18n.TopoCluster.In(d.lang)

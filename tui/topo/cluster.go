@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
@@ -40,7 +40,7 @@ func (d drawer) clusterLayouts(width int) (forms []layout) {
 }
 
 // maxShardSize returns how many nodes the largest shard has.
-func maxShardSize(shards [][]lab.NodeView) (n int) {
+func maxShardSize(shards [][]view.NodeView) (n int) {
 	for _, shard := range shards {
 		n = max(n, len(shard))
 	}
@@ -48,7 +48,7 @@ func maxShardSize(shards [][]lab.NodeView) (n int) {
 }
 
 // shardBoxes draws each shard as a column of boxes. A pair has a lane between its boxes; larger shards have their links on the left.
-func (d drawer) shardBoxes(shards [][]lab.NodeView, width, height, tall, lane int) []string {
+func (d drawer) shardBoxes(shards [][]view.NodeView, width, height, tall, lane int) []string {
 	c := newCanvas(width, height)
 	starts, each, _ := columns(len(shards), width)
 	boxes := map[string]image.Rectangle{}
@@ -74,7 +74,7 @@ func (d drawer) shardBoxes(shards [][]lab.NodeView, width, height, tall, lane in
 }
 
 // drawPairLink draws the link between the two nodes of a shard. It points up after a failover.
-func (d drawer) drawPairLink(c canvas, shard []lab.NodeView, boxes map[string]image.Rectangle) {
+func (d drawer) drawPairLink(c canvas, shard []view.NodeView, boxes map[string]image.Rectangle) {
 	upper, lower := boxes[shard[0].ID], boxes[shard[1].ID]
 	ends := []image.Point{{upper.Min.X + portInset - 1, upper.Max.Y - 1}, {upper.Min.X + portInset - 1, lower.Min.Y}}
 	for i, n := range shard {
@@ -98,9 +98,9 @@ func (d drawer) drawPairLink(c canvas, shard []lab.NodeView, boxes map[string]im
 const railWidth = 2
 
 // drawRail draws the links of a shard along column x. line returns where the shard's nodes are.
-func (d drawer) drawRail(c canvas, shard []lab.NodeView, x int, line func(i int) int) {
+func (d drawer) drawRail(c canvas, shard []view.NodeView, x int, line func(i int) int) {
 	for i, n := range shard {
-		master := slices.IndexFunc(shard, func(o lab.NodeView) bool { return o.ID == n.MasterID && o.ID != n.ID })
+		master := slices.IndexFunc(shard, func(o view.NodeView) bool { return o.ID == n.MasterID && o.ID != n.ID })
 		if master < 0 {
 			continue
 		}
@@ -112,7 +112,7 @@ func (d drawer) drawRail(c canvas, shard []lab.NodeView, x int, line func(i int)
 }
 
 // shardLines draws each shard as a column with a line for each node.
-func (d drawer) shardLines(shards [][]lab.NodeView, width, sideBySide, deepest int) (lines []string) {
+func (d drawer) shardLines(shards [][]view.NodeView, width, sideBySide, deepest int) (lines []string) {
 	starts, each, _ := columns(sideBySide, width)
 	for band := range slices.Chunk(shards, sideBySide) {
 		c := newCanvas(width, deepest)
@@ -131,13 +131,13 @@ func (d drawer) shardLines(shards [][]lab.NodeView, width, sideBySide, deepest i
 }
 
 // foldedShards draws each shard as its master and a sign for each other node. If even those don't fit, it leaves out healthy shards.
-func (d drawer) foldedShards(shards [][]lab.NodeView, width, sideBySide, height int) []string {
+func (d drawer) foldedShards(shards [][]view.NodeView, width, sideBySide, height int) []string {
 	starts, each, _ := columns(sideBySide, width)
 	c, more := newCanvas(width, height), 0
 	if room := sideBySide * height; len(shards) > room {
 		shards, more = slices.Clone(shards), len(shards)-room+1
 		for i := len(shards) - 1; i >= 0 && len(shards) >= room; i-- {
-			if !slices.ContainsFunc(shards[i], func(n lab.NodeView) bool { return d.abnormalState(n) != "" }) {
+			if !slices.ContainsFunc(shards[i], func(n view.NodeView) bool { return d.abnormalState(n) != "" }) {
 				shards = slices.Delete(shards, i, i+1)
 			}
 		}

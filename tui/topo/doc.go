@@ -10,8 +10,8 @@
 package topo
 
 import (
-	"redislab/lab"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
@@ -20,11 +20,11 @@ import (
 type drawer struct {
 	Scene
 	Stage
-	view  lab.View
+	view  view.View
 	theme *widget.Theme
 	lang  i18n.Lang
 
-	owned        []lab.Owned       // the cluster's slots
+	owned        []view.Owned      // the cluster's slots
 	marks        map[string]string // each node's part in the election
 	rivalMasters []string          // the masters of a split brain
 }
@@ -39,9 +39,9 @@ const (
 	linkSync // a full resync is running
 )
 
-func linkOf(n lab.NodeView) linkState {
+func linkOf(n view.NodeView) linkState {
 	switch {
-	case n.Role != lab.Replica || n.State == lab.StatePlanned:
+	case n.Role != view.Replica || n.State == view.StatePlanned:
 		return linkNone
 	case n.LinkStatus == "up":
 		return linkUp
@@ -52,15 +52,15 @@ func linkOf(n lab.NodeView) linkState {
 }
 
 // isRunning reports whether the node is up and answers.
-func isRunning(n lab.NodeView) bool { return n.State == lab.StateUp && !n.Silent }
+func isRunning(n view.NodeView) bool { return n.State == view.StateUp && !n.Silent }
 
 // isolated reports whether a node is cut off from all others. For a sentinel it is enough to be cut off from all that sentinels
 // talk to.
-func (d drawer) isolated(n lab.NodeView) bool {
+func (d drawer) isolated(n view.NodeView) bool {
 	for _, f := range d.view.Faults {
-		of := f.From == n.ID && f.To == netfault.AnyNode || f.To == n.ID && f.From == netfault.AnyNode
-		all := f.Class == lab.AnyClass || n.Role == lab.SentinelRole && f.Class == lab.SentinelLink
-		if f.Kind == netfault.Cut && !f.OneWay && of && all {
+		of := f.From == n.ID && f.To == rule.AnyNode || f.To == n.ID && f.From == rule.AnyNode
+		all := f.Class == view.AnyClass || n.Role == view.SentinelRole && f.Class == view.SentinelLink
+		if f.Kind == rule.Cut && !f.OneWay && of && all {
 			return true
 		}
 	}
@@ -69,7 +69,7 @@ func (d drawer) isolated(n lab.NodeView) bool {
 
 // countVotes counts the votes for a sentinel in its own election. A sentinel in another process doesn't report its votes, so they are
 // counted from what the others say about their vote.
-func countVotes(n lab.NodeView, w lab.WatchView) int {
+func countVotes(n view.NodeView, w view.WatchView) int {
 	if own := w.Votes[n.ID]; own > 0 {
 		return own
 	}
@@ -86,9 +86,9 @@ func countVotes(n lab.NodeView, w lab.WatchView) int {
 }
 
 // splitSentinels separates the nodes that keep data from the sentinels.
-func splitSentinels(v lab.View) (data, sentinels []lab.NodeView) {
+func splitSentinels(v view.View) (data, sentinels []view.NodeView) {
 	for _, n := range v.Nodes {
-		if n.Role == lab.SentinelRole {
+		if n.Role == view.SentinelRole {
 			sentinels = append(sentinels, n)
 			continue
 		}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/lanes"
 	"redislab/tui/widget"
@@ -12,7 +12,7 @@ import (
 
 // Scene is everything that one picture shows.
 type Scene struct {
-	View     lab.View
+	View     view.View
 	Election lanes.Election // up to the beat to show; without beats if there is none
 	Progress float64        // how much of that beat's time has passed, from 0 to 1; 1 if the picture has caught up with the lab
 	Keys     Landing
@@ -23,10 +23,10 @@ type Scene struct {
 }
 
 // Draw draws a view in at most height lines of width cells.
-func Draw(v lab.View, t *widget.Theme, lang i18n.Lang, width, height int) []string {
+func Draw(v view.View, t *widget.Theme, lang i18n.Lang, width, height int) []string {
 	var s Stage
 	s.Add(v)
-	return s.Draw(Scene{View: v, sketch: len(v.Nodes) > 0 && v.Nodes[0].State == lab.StatePlanned}, t, lang, width, height)
+	return s.Draw(Scene{View: v, sketch: len(v.Nodes) > 0 && v.Nodes[0].State == view.StatePlanned}, t, lang, width, height)
 }
 
 // Draw draws a scene in at most height lines of width cells.
@@ -62,7 +62,7 @@ func (s Stage) Heights(scene Scene, t *widget.Theme, lang i18n.Lang, width int) 
 
 func (s Stage) drawer(scene Scene, t *widget.Theme, lang i18n.Lang) drawer {
 	v := scene.View
-	if slices.ContainsFunc(v.Nodes, func(n lab.NodeView) bool { _, known := s.shard[n.ID]; return !known && n.Role != lab.SentinelRole }) {
+	if slices.ContainsFunc(v.Nodes, func(n view.NodeView) bool { _, known := s.shard[n.ID]; return !known && n.Role != view.SentinelRole }) {
 		s.updateShards(v)
 	}
 	d := drawer{Scene: scene, Stage: s, view: v, theme: t, lang: lang, owned: v.SlotMap(), rivalMasters: s.rivalMasters(v)}

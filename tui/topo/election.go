@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/lanes"
 	"redislab/tui/widget"
@@ -18,8 +18,8 @@ import (
 func (d drawer) showsElection() bool { return len(d.Election.Beats) > 0 && d.Progress < 1 }
 
 // node returns the node with an ID, or the zero value.
-func (d drawer) node(id string) (n lab.NodeView) {
-	if i := slices.IndexFunc(d.view.Nodes, func(n lab.NodeView) bool { return n.ID == id }); i >= 0 {
+func (d drawer) node(id string) (n view.NodeView) {
+	if i := slices.IndexFunc(d.view.Nodes, func(n view.NodeView) bool { return n.ID == id }); i >= 0 {
 		n = d.view.Nodes[i]
 	}
 	return n
@@ -38,34 +38,34 @@ func (d drawer) electionMarks() map[string]string {
 	}
 	for _, b := range e.Beats {
 		switch b.Name {
-		case lab.StagePFail:
+		case view.StagePFail:
 			marks[e.From], marks[b.Node] = t.Warn.Bold(true).Render("fail?"), t.Warn.Render(i18n.StageTimedOut.In(lang))
-		case lab.StageSDown:
+		case view.StageSDown:
 			marks[e.From], marks[b.Node] = t.Warn.Bold(true).Render("s_down"), t.Warn.Render(i18n.StageTimedOut.In(lang))
-		case lab.StageFail, lab.StageODown:
+		case view.StageFail, view.StageODown:
 			marks = map[string]string{e.From: t.Bad.Render(b.Name)}
 			for _, id := range b.Agree {
 				if !e.Cluster || len(claimedSlots(d.node(id))) > 0 { // in a cluster, only masters count
 					marks[id] = t.Warn.Render(i18n.StageAgrees.In(lang))
 				}
 			}
-		case lab.StageTry:
+		case view.StageTry:
 			maps.DeleteFunc(marks, func(_, mark string) bool { return mark == t.Warn.Render(i18n.StageAgrees.In(lang)) })
 			if marks[b.Node] = votes(b); e.Forced() {
 				marks[b.Node] = t.Selected.Render(i18n.TopoLeader.In(lang))
 			}
-		case lab.StageVote:
+		case view.StageVote:
 			marks[b.Node], marks[b.To] = t.Accent.Render(i18n.TopoVoted.In(lang)), votes(b)
 			if !e.Cluster {
 				marks[b.Node] = t.Accent.Render(fmt.Sprintf(i18n.StageVotedFmt.In(lang), b.To))
 			}
-		case lab.StageElected:
+		case view.StageElected:
 			marks = map[string]string{e.From: marks[e.From], b.Node: t.Selected.Render(i18n.TopoLeader.In(lang))}
-		case lab.StageSelected:
+		case view.StageSelected:
 			marks[e.To] = t.Selected.Render(i18n.StageChosen.In(lang))
-		case lab.StageAbort:
+		case view.StageAbort:
 			marks = map[string]string{e.From: marks[e.From]}
-		case lab.StageBack:
+		case view.StageBack:
 			clear(marks)
 		}
 		if e.Promotes(b) {
@@ -91,12 +91,12 @@ func (d drawer) messagesInFlight() (list []message) {
 	}
 	b, share := d.beat(), d.Progress/0.7 // a message arrives before its beat ends
 	for _, n := range d.view.Nodes {
-		votes := n.Role == lab.SentinelRole || n.Role == lab.Master && len(claimedSlots(n)) > 0
+		votes := n.Role == view.SentinelRole || n.Role == view.Master && len(claimedSlots(n)) > 0
 		switch {
 		case d.Election.Forced():
-		case b.Name == lab.StageVote && n.ID == b.To:
+		case b.Name == view.StageVote && n.ID == b.To:
 			list = append(list, message{b.Node, n.ID, share})
-		case (b.Name == lab.StageTry || b.Name == lanes.Slots) && votes && isRunning(n) && n.ID != b.Node && n.ID != d.Election.From:
+		case (b.Name == view.StageTry || b.Name == lanes.Slots) && votes && isRunning(n) && n.ID != b.Node && n.ID != d.Election.From:
 			list = append(list, message{b.Node, n.ID, share})
 		}
 	}

@@ -7,8 +7,8 @@ import (
 
 	"github.com/charmbracelet/lipgloss"
 
-	"redislab/lab"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
@@ -20,10 +20,10 @@ type linkStyle struct {
 	label, sign string // what is wrong with it, for much and for little room
 }
 
-func (d drawer) link(to lab.NodeView) linkStyle {
+func (d drawer) link(to view.NodeView) linkStyle {
 	k := linkStyle{style: d.colour(to.ID)}
 	switch {
-	case to.State == lab.StatePlanned:
+	case to.State == view.StatePlanned:
 	case to.Ended():
 		k = linkStyle{style: d.theme.Faint, broken: true}
 	case linkOf(to) == linkSync:
@@ -40,12 +40,12 @@ func (d drawer) link(to lab.NodeView) linkStyle {
 // mark returns the fault on a link: a label for a long line and a sign for a short one.
 func (d drawer) mark(master, replica string) (long, short string, ok bool) {
 	for _, f := range d.view.Faults {
-		if f.Class != lab.AnyClass && f.Class != lab.ReplicationLink {
+		if f.Class != view.AnyClass && f.Class != view.ReplicationLink {
 			continue
 		}
 		is := func(end, node string) bool {
 			// A fault on all traffic of a node isn't marked here: the node itself is shown as isolated.
-			return end == node || end == netfault.AnyNode && f.Class == lab.ReplicationLink
+			return end == node || end == rule.AnyNode && f.Class == view.ReplicationLink
 		}
 		forward := is(f.From, master) && is(f.To, replica)
 		if forward || is(f.From, replica) && is(f.To, master) {
@@ -57,7 +57,7 @@ func (d drawer) mark(master, replica string) (long, short string, ok bool) {
 }
 
 // markOf returns the label and the sign of a fault. forward means that the link is drawn in the fault's direction.
-func (d drawer) markOf(f lab.Fault, forward bool) (long, short string) {
+func (d drawer) markOf(f view.Fault, forward bool) (long, short string) {
 	name, size := i18n.FaultKinds[f.Kind].Name.In(d.lang), f.Size()
 	switch {
 	case size != "":
@@ -90,16 +90,16 @@ func (d drawer) faultLines(width int) []string {
 // faultGroup is a group of faults of one kind, between each end in from and each end in to. A partition consists of many
 // faults.
 type faultGroup struct {
-	lab.Fault
+	view.Fault
 	from, to []string
 }
 
 // groupFaults groups faults that are shown as one. It first joins faults from the same end, then those whose other ends
 // are the same.
-func groupFaults(faults []lab.Fault) []faultGroup {
+func groupFaults(faults []view.Fault) []faultGroup {
 	var byFrom, out []faultGroup
 	for _, f := range faults {
-		if f.From == netfault.AnyNode && !f.OneWay { // the direction doesn't matter, so use one order
+		if f.From == rule.AnyNode && !f.OneWay { // the direction doesn't matter, so use one order
 			f.From, f.To = f.To, f.From
 		}
 		kind := f
@@ -131,7 +131,7 @@ func (d drawer) describe(f faultGroup) string {
 	}
 	names := func(ends []string) string {
 		for _, end := range ends {
-			if end == netfault.AnyNode {
+			if end == rule.AnyNode {
 				return i18n.TopoAll.In(d.lang)
 			}
 		}

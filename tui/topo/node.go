@@ -10,7 +10,7 @@ import (
 
 	"github.com/charmbracelet/lipgloss"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
@@ -47,22 +47,22 @@ func (s Stage) Colour(t *widget.Theme, id string) lipgloss.Style {
 }
 
 // frame returns the corners and edges of a node's box, and their style. A master has a double frame, and a dead node a broken one.
-func (d drawer) frame(n lab.NodeView) ([]rune, lipgloss.Style) {
+func (d drawer) frame(n view.NodeView) ([]rune, lipgloss.Style) {
 	switch {
 	case n.Ended():
 		return []rune("┌┐└┘╌╎"), d.theme.Bad.Bold(false)
 	case slices.Contains(d.rivalMasters, n.ID):
 		return []rune("╔╗╚╝═║"), d.theme.Bad
-	case n.Role == lab.Master:
+	case n.Role == view.Master:
 		return []rune("╔╗╚╝═║"), d.colour(n.ID).Bold(true)
-	case n.Role == lab.SentinelRole && d.marks[n.ID] != "":
+	case n.Role == view.SentinelRole && d.marks[n.ID] != "":
 		return []rune("╭╮╰╯─│"), d.theme.Accent
 	}
 	return []rune("╭╮╰╯─│"), d.colour(n.ID)
 }
 
 // box draws a node with its name and address in the top edge.
-func (d drawer) box(c canvas, at image.Rectangle, n lab.NodeView, lines []string) {
+func (d drawer) box(c canvas, at image.Rectangle, n view.NodeView, lines []string) {
 	f, style := d.frame(n)
 	w, last := at.Dx(), at.Max.Y-1
 	edge := strings.Repeat(string(f[4]), w-2)
@@ -78,7 +78,7 @@ func (d drawer) box(c canvas, at image.Rectangle, n lab.NodeView, lines []string
 }
 
 // title writes a node's name and address into the top edge of its box. If there is little room, the address gives way to a cluster's wires.
-func (d drawer) title(c canvas, at image.Rectangle, n lab.NodeView) {
+func (d drawer) title(c canvas, at image.Rectangle, n view.NodeView) {
 	inset, addr := portInset, " "+shortAddr(n.Addr)+" "
 	name := " " + d.theme.Bold.Render(widget.Cut(n.ID, at.Dx()-2*inset-2)) + " "
 	if !d.Cluster && widget.Width(name+addr)+2*inset > at.Dx() {
@@ -108,29 +108,29 @@ func (d drawer) port(c canvas, at image.Point, top bool, arrow *lipgloss.Style) 
 }
 
 // state returns how to show a node's state. It never depends on colour alone.
-func (d drawer) state(n lab.NodeView) (glyph string, style lipgloss.Style, word string) {
+func (d drawer) state(n view.NodeView) (glyph string, style lipgloss.Style, word string) {
 	t := d.theme
 	word = i18n.States[n.State].In(d.lang)
 	switch {
-	case n.State == lab.StateUp && n.Silent:
+	case n.State == view.StateUp && n.Silent:
 		return "?", t.Warn, i18n.TopoUnknown.In(d.lang)
-	case n.State == lab.StateUp && d.isolated(n):
+	case n.State == view.StateUp && d.isolated(n):
 		return "⊘", t.Warn, i18n.TopoIsolated.In(d.lang)
-	case n.State == lab.StateUp:
+	case n.State == view.StateUp:
 		return "●", t.Good, word
-	case n.State == lab.StateKilled:
+	case n.State == view.StateKilled:
 		return "✗", t.Bad, word
-	case n.State == lab.StateStopped:
+	case n.State == view.StateStopped:
 		return "■", t.Bad, word
-	case n.State == lab.StatePaused:
+	case n.State == view.StatePaused:
 		return "‖", t.Warn, word
 	}
 	return "○", t.Faint, "" // planned
 }
 
 // abnormalState returns a node's state if it is not simply running, or else "".
-func (d drawer) abnormalState(n lab.NodeView) string {
-	if n.State == lab.StatePlanned || isRunning(n) && !d.isolated(n) {
+func (d drawer) abnormalState(n view.NodeView) string {
+	if n.State == view.StatePlanned || isRunning(n) && !d.isolated(n) {
 		return ""
 	}
 	glyph, style, word := d.state(n)
@@ -138,22 +138,22 @@ func (d drawer) abnormalState(n lab.NodeView) string {
 }
 
 // role returns a node's role. A master's is a badge.
-func (d drawer) role(n lab.NodeView) string {
+func (d drawer) role(n view.NodeView) string {
 	switch {
 	case slices.Contains(d.rivalMasters, n.ID):
 		return d.theme.Bad.Reverse(true).Render(" ⚠ " + i18n.StageMaster.In(d.lang) + " ")
-	case n.Role == lab.Master && n.Ended():
+	case n.Role == view.Master && n.Ended():
 		return d.theme.Faint.Render(i18n.StageWasMaster.In(d.lang))
-	case n.Role == lab.Master:
+	case n.Role == view.Master:
 		return d.colour(n.ID).Reverse(true).Bold(true).Render(" " + i18n.StageMaster.In(d.lang) + " ")
-	case n.Role == lab.Replica:
+	case n.Role == view.Replica:
 		return i18n.TopoReplica.In(d.lang)
 	}
 	return "?" // the node has not reported its role yet
 }
 
 // headline returns what matters most about a node that keeps data: its role, and its part in an election, its trouble or its keys.
-func (d drawer) headline(n lab.NodeView, width int) string {
+func (d drawer) headline(n view.NodeView, width int) string {
 	role, trouble, mark := d.role(n), d.abnormalState(n), cmp.Or(d.marks[n.ID], d.failureFlag(n))
 	if n.Ended() || trouble != "" && mark != "" {
 		return justify(trouble, cmp.Or(mark, role), width)
@@ -166,18 +166,18 @@ func (d drawer) headline(n lab.NodeView, width int) string {
 }
 
 // detailLines returns the lines inside the box of a node that keeps data.
-func (d drawer) detailLines(n lab.NodeView, width int) []string {
+func (d drawer) detailLines(n view.NodeView, width int) []string {
 	lines := []string{d.headline(n, width)}
-	if n.Ended() || n.State == lab.StatePlanned {
+	if n.Ended() || n.State == view.StatePlanned {
 		return lines
 	}
 	offset := i18n.TopoOffset.In(d.lang) + " " + strconv.FormatInt(n.Offset, 10)
-	if n.Role == lab.Replica && n.Lag >= 0 {
+	if n.Role == view.Replica && n.Lag >= 0 {
 		offset = justify(offset, i18n.TopoLag.In(d.lang)+" "+strconv.FormatInt(n.Lag, 10), width)
 	}
 	relation := fmt.Sprintf("%s %d", i18n.TopoReplicas.In(d.lang), n.Replicas)
 	switch {
-	case n.Role == lab.Replica:
+	case n.Role == view.Replica:
 		relation = fmt.Sprintf(i18n.StageReplicaOf.In(d.lang), cmp.Or(n.MasterID, n.MasterAddr))
 	case d.Cluster:
 		relation = i18n.StageNoSlots.In(d.lang)
@@ -185,17 +185,17 @@ func (d drawer) detailLines(n lab.NodeView, width int) []string {
 			relation = fmt.Sprintf(i18n.StageSlotsFmt.In(d.lang), slots)
 		}
 	}
-	if d.Cluster || n.Role == lab.Replica && n.MasterID == "" { // no arrow shows a master outside the lab
+	if d.Cluster || n.Role == view.Replica && n.MasterID == "" { // no arrow shows a master outside the lab
 		offset, relation = relation, offset
 	}
 	return append(lines, d.theme.Faint.Render(offset), d.theme.Faint.Render(relation))
 }
 
 // keys returns how many keys a node has, and whether a reshard makes them more or fewer.
-func (d drawer) keys(n lab.NodeView) string {
+func (d drawer) keys(n view.NodeView) string {
 	text := fmt.Sprintf(i18n.StageKeysFmt.In(d.lang), n.Keys)
 	switch {
-	case n.Ended() || n.State == lab.StatePlanned:
+	case n.Ended() || n.State == view.StatePlanned:
 		return ""
 	case n.Keys == 1:
 		text = i18n.StageOneKey.In(d.lang)
@@ -207,17 +207,17 @@ func (d drawer) keys(n lab.NodeView) string {
 }
 
 // failureFlag returns how a cluster has flagged a node that is lost: fail once most nodes say so, and fail? before.
-func (d drawer) failureFlag(n lab.NodeView) string {
-	text, others := map[lab.Health]int{}, 0
+func (d drawer) failureFlag(n view.NodeView) string {
+	text, others := map[view.Health]int{}, 0
 	for _, o := range d.view.Nodes {
 		if m := o.Cluster.Member(n.ID); m != nil && o.ID != n.ID && isRunning(o) {
 			text[m.Health]++
 			others++
 		}
 	}
-	switch suspect := text[lab.HealthPFail] + text[lab.HealthFail]; {
+	switch suspect := text[view.HealthPFail] + text[view.HealthFail]; {
 	case d.showsElection() || d.abnormalState(n) == "" && len(d.view.Islands) == 0: // beliefs about a healthy node have a pane of their own
-	case 2*text[lab.HealthFail] > others:
+	case 2*text[view.HealthFail] > others:
 		return d.theme.Bad.Render("fail")
 	case 2*suspect > others || suspect > 0 && !isRunning(n):
 		return d.theme.Warn.Render("fail?")
@@ -226,24 +226,24 @@ func (d drawer) failureFlag(n lab.NodeView) string {
 }
 
 // compactNode returns a node as one line of width cells, with as many facts as fit.
-func (d drawer) compactNode(n lab.NodeView, width int) string {
+func (d drawer) compactNode(n view.NodeView, width int) string {
 	name := d.name(n)
 	rest := width - widget.Width(name) - 1
 	last := cmp.Or(d.marks[n.ID], strings.TrimSpace(d.stateWord(n)+" "+d.failureFlag(n)))
 	switch k := d.link(n); {
 	case n.Sentinel != nil:
 		last = cmp.Or(last, d.masterLabel(n, rest))
-	case last == "" && n.Role == lab.Replica && k.label != "":
+	case last == "" && n.Role == view.Replica && k.label != "":
 		last = k.style.Render(firstFitting(rest, k.label, k.sign))
-	case last == "" && (n.Role == lab.Master || rest > 24):
+	case last == "" && (n.Role == view.Master || rest > 24):
 		last = d.keys(n)
 	}
-	if n.Role == lab.SentinelRole {
+	if n.Role == view.SentinelRole {
 		return widget.Fit(name+" "+last, width)
 	}
 	port, role := d.theme.Faint.Render(shortAddr(n.Addr)), d.role(n)
 	follows := role
-	if master := cmp.Or(n.MasterID, n.MasterAddr); n.Role == lab.Replica && master != "" {
+	if master := cmp.Or(n.MasterID, n.MasterAddr); n.Role == view.Replica && master != "" {
 		follows = fmt.Sprintf(i18n.StageReplicaOf.In(d.lang), master)
 	}
 	middle := firstFitting(rest-widget.Width(last)-1, port+" "+follows, port+" "+role, port, "")
@@ -251,29 +251,29 @@ func (d drawer) compactNode(n lab.NodeView, width int) string {
 }
 
 // statusSymbol returns a sign for a node's trouble or its role.
-func (d drawer) statusSymbol(n lab.NodeView) string {
+func (d drawer) statusSymbol(n view.NodeView) string {
 	glyph, style, _ := d.state(n)
 	switch {
 	case slices.Contains(d.rivalMasters, n.ID):
 		return d.theme.Bad.Render("⚠")
 	case d.abnormalState(n) != "":
 		return style.Render(glyph)
-	case n.Role == lab.Master:
+	case n.Role == view.Master:
 		return d.colour(n.ID).Bold(true).Render("★")
 	}
 	return d.colour(n.ID).Render("○")
 }
 
 // name returns a node's name behind its sign. A master's name is bold and has its shard's colour.
-func (d drawer) name(n lab.NodeView) string {
-	if _, style := d.frame(n); n.Role == lab.Master {
+func (d drawer) name(n view.NodeView) string {
+	if _, style := d.frame(n); n.Role == view.Master {
 		return d.statusSymbol(n) + " " + style.Render(n.ID)
 	}
 	return d.statusSymbol(n) + " " + n.ID
 }
 
 // stateWord is like trouble, without the sign.
-func (d drawer) stateWord(n lab.NodeView) string {
+func (d drawer) stateWord(n view.NodeView) string {
 	if _, style, word := d.state(n); d.abnormalState(n) != "" {
 		return style.Render(word)
 	}

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/widget"
 )
 
 // row returns nodes as boxes side by side, with the links between them in lanes below. ok is false if they don't fit.
-func (d drawer) row(nodes []lab.NodeView, width, tall int) (f layout, ok bool) {
+func (d drawer) row(nodes []view.NodeView, width, tall int) (f layout, ok bool) {
 	starts, each, ok := columns(len(nodes), width)
 	lanes := min(2, len(nodes)/2)
 	return layout{height: tall + lanes, draw: func() []string {
@@ -27,11 +27,11 @@ func (d drawer) row(nodes []lab.NodeView, width, tall int) (f layout, ok bool) {
 
 // lanes draws the links to replicas, from line y on. The links of one master share a lane, and so do those that don't meet. A link that
 // finds no lane is named instead.
-func (d drawer) lanes(c canvas, nodes []lab.NodeView, boxes map[string]image.Rectangle, y int) {
+func (d drawer) lanes(c canvas, nodes []view.NodeView, boxes map[string]image.Rectangle, y int) {
 	taken := make([][]image.Rectangle, len(c)-y)
 	var labels []func()
 	for _, master := range nodes {
-		replicas := slices.DeleteFunc(slices.Clone(nodes), func(n lab.NodeView) bool { return n.MasterID != master.ID || n.ID == master.ID })
+		replicas := slices.DeleteFunc(slices.Clone(nodes), func(n view.NodeView) bool { return n.MasterID != master.ID || n.ID == master.ID })
 		if len(replicas) == 0 {
 			continue
 		}
@@ -65,7 +65,7 @@ func (d drawer) lanes(c canvas, nodes []lab.NodeView, boxes map[string]image.Rec
 
 // ports returns where the links leave a master and where they reach its replicas: on the sides that face each other, so that the links
 // of a chain don't meet.
-func ports(master image.Rectangle, replicas []lab.NodeView, boxes map[string]image.Rectangle) (out int, ins []int) {
+func ports(master image.Rectangle, replicas []view.NodeView, boxes map[string]image.Rectangle) (out int, ins []int) {
 	out = master.Min.X + master.Dx()/2
 	for _, n := range replicas {
 		box := boxes[n.ID]
@@ -102,7 +102,7 @@ func abs(n int) int { return max(n, -n) }
 const maxCompactWidth = 56
 
 // list returns nodes as lines, with several in each if abreast is more than 1.
-func (d drawer) list(nodes []lab.NodeView, width, sideBySide int) layout {
+func (d drawer) list(nodes []view.NodeView, width, sideBySide int) layout {
 	return layout{height: (len(nodes) + sideBySide - 1) / sideBySide, draw: func() (lines []string) {
 		each := min(maxCompactWidth, (width+3)/sideBySide-3)
 		for part := range slices.Chunk(nodes, sideBySide) {
@@ -117,7 +117,7 @@ func (d drawer) list(nodes []lab.NodeView, width, sideBySide int) layout {
 }
 
 // packedList is like list with as many nodes in a line as fit.
-func (d drawer) packedList(nodes []lab.NodeView, width int) layout {
+func (d drawer) packedList(nodes []view.NodeView, width int) layout {
 	widest := 0
 	for _, n := range nodes {
 		widest = max(widest, widget.Width(n.ID))

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"redislab/lab"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
@@ -80,14 +80,14 @@ func (d drawer) islandWidths(width int) []int {
 }
 
 // islandView returns the view with only the nodes of an island.
-func (d drawer) islandView(is lab.Island) lab.View {
+func (d drawer) islandView(is view.Island) view.View {
 	v := d.view
-	v.Nodes = slices.DeleteFunc(slices.Clone(v.Nodes), func(n lab.NodeView) bool { return !slices.Contains(is.Nodes, n.ID) })
+	v.Nodes = slices.DeleteFunc(slices.Clone(v.Nodes), func(n view.NodeView) bool { return !slices.Contains(is.Nodes, n.ID) })
 	return v
 }
 
 // island returns the frame of one part. Its name and its writes are in the top edge.
-func (d drawer) island(i int, is lab.Island, width, height int) widget.Box {
+func (d drawer) island(i int, is view.Island, width, height int) widget.Box {
 	box := widget.Box{Title: fmt.Sprintf(i18n.TopoIslandFmt.In(d.lang), i+1), Note: i18n.TopoNoMaster.In(d.lang), Width: width, Height: height}
 	if slices.ContainsFunc(d.islandView(is).Nodes, isActiveMaster) {
 		box.Note = d.theme.Warn.Bold(true).Render(fmt.Sprintf(i18n.TopoWritesFmt.In(d.lang), is.Writes))
@@ -99,7 +99,7 @@ func (d drawer) island(i int, is lab.Island, width, height int) widget.Box {
 }
 
 // drawIslandNodes draws the nodes of an island: those that keep data as boxes of a height if they fit, and otherwise as lines.
-func (d drawer) drawIslandNodes(is lab.Island, width, tall int) []string {
+func (d drawer) drawIslandNodes(is view.Island, width, tall int) []string {
 	d.view.Faults = nil // the island already shows that its nodes are cut off
 	data, sentinels := splitSentinels(d.islandView(is))
 	f, ok := d.row(data, width, tall)
@@ -134,7 +134,7 @@ func (d drawer) islandClients() [][]string {
 
 // reaches reports whether the network carries a client's commands to a node.
 func (d drawer) reaches(client, node string) bool {
-	return !slices.ContainsFunc(d.view.Faults, func(f lab.Fault) bool {
-		return f.Kind == netfault.Cut && f.Touches(client, node, netfault.Client)
+	return !slices.ContainsFunc(d.view.Faults, func(f view.Fault) bool {
+		return f.Kind == rule.Cut && f.Touches(client, node, view.ClientLink)
 	})
 }

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/golden"
 )
 
@@ -21,14 +21,14 @@ func TestAClientStandsOnItsIsland(t *testing.T) {
 		{"reaches both", []string{"node-2"}, 9, 0},
 		{"reaches neither", []string{"*"}, 9, 0},
 	} {
-		v := lab.View{
-			Nodes:   []lab.NodeView{master(), replica("node-2", "node-1", 7002), replica("node-3", "node-1", 7003)},
-			Faults:  []lab.Fault{{From: "node-1", To: "*", Kind: "cut"}},
-			Islands: []lab.Island{{Nodes: []string{"node-1"}}, {Nodes: []string{"node-2", "node-3"}}},
-			Clients: []lab.ClientView{{Name: "client-east", NodeID: "node-1"}},
+		v := view.View{
+			Nodes:   []view.NodeView{master(), replica("node-2", "node-1", 7002), replica("node-3", "node-1", 7003)},
+			Faults:  []view.Fault{{From: "node-1", To: "*", Kind: "cut"}},
+			Islands: []view.Island{{Nodes: []string{"node-1"}}, {Nodes: []string{"node-2", "node-3"}}},
+			Clients: []view.ClientView{{Name: "client-east", NodeID: "node-1"}},
 		}
 		for _, id := range c.cutFrom {
-			v.Faults = append(v.Faults, lab.Fault{From: "client-east", To: id, Kind: "cut"})
+			v.Faults = append(v.Faults, view.Fault{From: "client-east", To: id, Kind: "cut"})
 		}
 		lines, island := Draw(v, golden.Theme(), english, 78, c.height), 0
 		for _, l := range lines {

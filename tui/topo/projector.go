@@ -5,13 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
 // DrawProjector draws the nodes for a projector: large boxes with a name, a role and a state, without small print.
-func DrawProjector(v lab.View, t *widget.Theme, lang i18n.Lang, width, height int) []string {
+func DrawProjector(v view.View, t *widget.Theme, lang i18n.Lang, width, height int) []string {
 	d := Stage{}.drawer(Scene{View: v}, t, lang)
 	data, sentinels := splitSentinels(v)
 	sideBySide := min(len(data), max(1, width/minLargeBoxWidth))
@@ -46,14 +46,14 @@ const (
 )
 
 // drawLargeBox draws a node's box. A running master has a heavy frame.
-func (d drawer) drawLargeBox(n lab.NodeView, width, height int) []string {
+func (d drawer) drawLargeBox(n view.NodeView, width, height int) []string {
 	glyph, style, word := d.state(n)
-	box := widget.Box{Title: n.ID, Width: width, Height: height, Focused: n.Role == lab.Master && isRunning(n)}
+	box := widget.Box{Title: n.ID, Width: width, Height: height, Focused: n.Role == view.Master && isRunning(n)}
 	w, h := box.Inner()
 	text := []string{d.role(n)}
 	if !isRunning(n) || d.isolated(n) {
 		text = []string{style.Render(glyph + " " + strings.ToUpper(word))}
-	} else if linkOf(n) != linkUp && n.Role == lab.Replica {
+	} else if linkOf(n) != linkUp && n.Role == view.Replica {
 		text = append(text, d.theme.Warn.Render(d.link(n).label))
 	}
 	text = text[:min(len(text), h)]
@@ -65,11 +65,11 @@ func (d drawer) drawLargeBox(n lab.NodeView, width, height int) []string {
 }
 
 // sentinelOpinions returns a sign for each sentinel, and how many of them consider the master down.
-func (d drawer) sentinelOpinions(sentinels []lab.NodeView) string {
+func (d drawer) sentinelOpinions(sentinels []view.NodeView) string {
 	text, down := i18n.TopoSentinels.In(d.lang), 0
 	for _, n := range sentinels {
 		glyph, style, _ := d.state(n)
-		if n.Sentinel != nil && isRunning(n) && slices.ContainsFunc(n.Sentinel.Masters, func(w lab.WatchView) bool { return w.SDown }) {
+		if n.Sentinel != nil && isRunning(n) && slices.ContainsFunc(n.Sentinel.Masters, func(w view.WatchView) bool { return w.SDown }) {
 			glyph, style = "✗", d.theme.Bad
 			down++
 		}

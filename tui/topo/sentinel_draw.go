@@ -8,8 +8,8 @@ import (
 
 	"github.com/charmbracelet/lipgloss"
 
-	"redislab/lab"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
@@ -31,7 +31,7 @@ const (
 const maxFaultsShown = 2
 
 // sentinelLayouts returns the ways to draw nodes with their sentinels: both as boxes, then the sentinels as a table, then both as lines.
-func (d drawer) sentinelLayouts(data, sentinels []lab.NodeView, width int) (forms []layout) {
+func (d drawer) sentinelLayouts(data, sentinels []view.NodeView, width int) (forms []layout) {
 	_, _, boxes := columns(len(sentinels), width)
 	boxes = boxes && len(d.view.Watched()) <= 1 // several masters need a table
 	for _, size := range d.sizes([][3]int{{5, 4, 6}, {4, 4, 5}, {4, 3, 3}, {3, 3, 2}, {3, 3, 1}, {3, 3, 0}}) {
@@ -54,7 +54,7 @@ func (d drawer) sentinelLayouts(data, sentinels []lab.NodeView, width int) (form
 }
 
 // sentinelBoxes returns the sentinels side by side. Below them is the lane for votes, which otherwise names the master.
-func (d drawer) sentinelBoxes(nodes []lab.NodeView, width, tall int) layout {
+func (d drawer) sentinelBoxes(nodes []view.NodeView, width, tall int) layout {
 	return layout{height: tall + 1, draw: func() []string {
 		starts, each, _ := columns(len(nodes), width)
 		c, boxes := newCanvas(width, tall+1), map[string]image.Rectangle{}
@@ -72,17 +72,17 @@ func (d drawer) sentinelBoxes(nodes []lab.NodeView, width, tall int) layout {
 }
 
 // opinions returns the lines in a sentinel's box: what it thinks of the master, and its part in a failover.
-func (d drawer) opinions(n lab.NodeView, width int) []string {
-	if !isRunning(n) && n.State != lab.StatePlanned || n.Sentinel == nil || len(n.Sentinel.Masters) == 0 {
+func (d drawer) opinions(n view.NodeView, width int) []string {
+	if !isRunning(n) && n.State != view.StatePlanned || n.Sentinel == nil || len(n.Sentinel.Masters) == 0 {
 		return []string{d.abnormalState(n)}
 	}
 	w := n.Sentinel.Masters[0]
-	if n.State == lab.StatePlanned {
+	if n.State == view.StatePlanned {
 		return []string{fmt.Sprintf(i18n.StageWatchesFmt.In(d.lang), w.Gives())}
 	}
 	epoch := d.theme.Faint.Render(firstFitting(width, d.epoch(n.Sentinel, fullDetail), d.epoch(n.Sentinel, shortAddrs)))
 	if d.showsElection() {
-		master := map[bool]string{false: d.Election.From, true: d.Election.To}[d.Election.Has(lab.StageSwitch)]
+		master := map[bool]string{false: d.Election.From, true: d.Election.To}[d.Election.Has(view.StageSwitch)]
 		return []string{cmp.Or(d.marks[n.ID], d.theme.Faint.Render(fmt.Sprintf(i18n.StageWatchesFmt.In(d.lang), master)))}
 	}
 	_, style, word := d.state(n)
@@ -98,7 +98,7 @@ func (d drawer) opinions(n lab.NodeView, width int) []string {
 }
 
 // masterLabel returns which node a sentinel considers the master, and whether it considers that node down.
-func (d drawer) masterLabel(n lab.NodeView, width int) string {
+func (d drawer) masterLabel(n view.NodeView, width int) string {
 	var parts []string
 	for _, w := range n.Sentinel.Masters {
 		agreed := w.Gives()
@@ -135,7 +135,7 @@ func (d drawer) watchedText(width int) string {
 }
 
 // quorumText returns the quorum, or the lowest and the highest if the sentinels have different ones.
-func (d drawer) quorumText(k lab.Watched) string {
+func (d drawer) quorumText(k view.Watched) string {
 	lowest := k.Quorum
 	for _, n := range d.view.Nodes {
 		if n.Sentinel == nil {
@@ -154,7 +154,7 @@ func (d drawer) quorumText(k lab.Watched) string {
 }
 
 // namedText returns "mymaster = node-2", or all named nodes if the sentinels disagree.
-func (d drawer) namedText(k lab.Watched) string {
+func (d drawer) namedText(k view.Watched) string {
 	switch len(k.Names) {
 	case 0:
 		return k.Name
@@ -169,7 +169,7 @@ func (d drawer) namedText(k lab.Watched) string {
 }
 
 // sentinelRows returns the table at the most detailed level that fits, with this many sentinels in a row.
-func (d drawer) sentinelRows(nodes []lab.NodeView, sideBySide, width int) (rows []string) {
+func (d drawer) sentinelRows(nodes []view.NodeView, sideBySide, width int) (rows []string) {
 	cell := (width - 3*(sideBySide-1)) / sideBySide
 	var table []string
 	for level := range levelCount {
@@ -194,7 +194,7 @@ func (d drawer) sentinelRows(nodes []lab.NodeView, sideBySide, width int) (rows 
 }
 
 // table returns one line per sentinel with aligned columns, and the width of the widest line.
-func (d drawer) table(nodes []lab.NodeView, level int) (lines []string, width int) {
+func (d drawer) table(nodes []view.NodeView, level int) (lines []string, width int) {
 	agreed := map[string]string{}
 	list := d.view.Watched()
 	for _, k := range list {
@@ -231,7 +231,7 @@ func (d drawer) table(nodes []lab.NodeView, level int) (lines []string, width in
 
 // columns returns the cells of a sentinel's row: its name and epoch; then for each watched master which node it names, whether that is
 // down, and what the sentinel does about it; and finally problems of the sentinel itself.
-func (d drawer) columns(n lab.NodeView, level int, list []lab.Watched, agreed map[string]string) []string {
+func (d drawer) columns(n view.NodeView, level int, list []view.Watched, agreed map[string]string) []string {
 	_, style, word := d.state(n)
 	addr, epoch := n.Addr, ""
 	if level >= shortAddrs {
@@ -242,13 +242,13 @@ func (d drawer) columns(n lab.NodeView, level int, list []lab.Watched, agreed ma
 	}
 	knows := n.Sentinel
 	if knows == nil || n.Ended() {
-		knows = &lab.SentinelView{}
-	} else if knows.Epoch > 0 || n.State != lab.StatePlanned {
+		knows = &view.SentinelView{}
+	} else if knows.Epoch > 0 || n.State != view.StatePlanned {
 		epoch = d.epoch(knows, level)
 	}
 	row := []string{d.name(n), d.theme.Faint.Render(addr), epoch}
 	for _, k := range list {
-		var w lab.WatchView
+		var w view.WatchView
 		for _, x := range knows.Masters {
 			if x.Name == k.Name {
 				w = x
@@ -267,7 +267,7 @@ func (d drawer) columns(n lab.NodeView, level int, list []lab.Watched, agreed ma
 	return append(row, d.sentinelProblems(n, word, style, level))
 }
 
-func (d drawer) epoch(s *lab.SentinelView, level int) string {
+func (d drawer) epoch(s *view.SentinelView, level int) string {
 	switch {
 	case level >= noEpoch:
 		return ""
@@ -281,8 +281,8 @@ func (d drawer) epoch(s *lab.SentinelView, level int) string {
 
 // masterOpinion returns which node a sentinel names as master, and whether it considers that node down. It marks a sentinel that disagrees with
 // most others.
-func (d drawer) masterOpinion(n lab.NodeView, w lab.WatchView, level int, agreed string) string {
-	if w.Name == "" || n.State == lab.StatePlanned {
+func (d drawer) masterOpinion(n view.NodeView, w view.WatchView, level int, agreed string) string {
+	if w.Name == "" || n.State == view.StatePlanned {
 		return ""
 	}
 	who, gives := "", w.Gives()
@@ -313,7 +313,7 @@ func (d drawer) masterOpinion(n lab.NodeView, w lab.WatchView, level int, agreed
 }
 
 // failoverRole returns a sentinel's part in a failover.
-func (d drawer) failoverRole(n lab.NodeView, w lab.WatchView, level int, epoch uint64) string {
+func (d drawer) failoverRole(n view.NodeView, w view.WatchView, level int, epoch uint64) string {
 	lang, style, text := d.lang, d.theme.Accent, ""
 	switch {
 	case w.Leads():
@@ -343,9 +343,9 @@ func (d drawer) failoverRole(n lab.NodeView, w lab.WatchView, level int, epoch u
 }
 
 // sentinelProblems returns the sentinel's own problems: its state, tilt mode, and faults on its links.
-func (d drawer) sentinelProblems(n lab.NodeView, word string, style lipgloss.Style, level int) string {
+func (d drawer) sentinelProblems(n view.NodeView, word string, style lipgloss.Style, level int) string {
 	var parts []string
-	if !isRunning(n) && n.State != lab.StatePlanned || d.isolated(n) {
+	if !isRunning(n) && n.State != view.StatePlanned || d.isolated(n) {
 		parts = append(parts, style.Render(word))
 	}
 	if n.Sentinel != nil && n.Sentinel.Tilt && !n.Ended() {
@@ -359,23 +359,23 @@ func (d drawer) sentinelProblems(n lab.NodeView, word string, style lipgloss.Sty
 
 // linkFaults lists the faults on a sentinel's links: "╳ master". It skips faults on all links of a node, because those are shown as the
 // node's state.
-func (d drawer) linkFaults(n lab.NodeView) []string {
+func (d drawer) linkFaults(n view.NodeView) []string {
 	var parts []string
 	for _, f := range d.view.Faults {
 		other, forward := f.To, true
 		switch {
-		case f.Class != lab.AnyClass && f.Class != lab.SentinelLink:
+		case f.Class != view.AnyClass && f.Class != view.SentinelLink:
 			continue
 		case f.From == n.ID:
 		case f.To == n.ID:
 			other, forward = f.From, false
-		case f.Class == lab.SentinelLink && f.From == netfault.AnyNode:
-		case f.Class == lab.SentinelLink && f.To == netfault.AnyNode:
+		case f.Class == view.SentinelLink && f.From == rule.AnyNode:
+		case f.Class == view.SentinelLink && f.To == rule.AnyNode:
 			other, forward = f.From, false
 		default:
 			continue
 		}
-		if other == netfault.AnyNode {
+		if other == rule.AnyNode {
 			continue
 		}
 		_, short := d.markOf(f, forward)

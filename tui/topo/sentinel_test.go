@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/golden"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
@@ -53,7 +53,7 @@ func TestSentinelsFit(t *testing.T) {
 // A sentinel that disagrees about the master is marked in every form.
 func TestDissentIsMarked(t *testing.T) {
 	for _, n := range []int{3, 5, 7} {
-		v := lab.View{Nodes: sentinelGroup(n)}
+		v := view.View{Nodes: sentinelGroup(n)}
 		v.Nodes[4].Sentinel.Masters[0].NodeID = "node-2"
 		for _, size := range [][2]int{{60, 7}, {78, 8}, {69, 16}, {110, 20}} {
 			drawn := strings.Join(Draw(v, golden.Theme(), english, size[0], size[1]), "\n")
@@ -64,50 +64,50 @@ func TestDissentIsMarked(t *testing.T) {
 	}
 }
 
-func sentinelNode(i int, w ...lab.WatchView) lab.NodeView {
-	return lab.NodeView{ID: fmt.Sprintf("sentinel-%d", i), Addr: fmt.Sprintf("127.0.0.1:%d", 19000+i), Role: "sentinel", State: lab.StateUp, PID: 4300 + i, Lag: -1,
-		Sentinel: &lab.SentinelView{Epoch: 3, Masters: w}}
+func sentinelNode(i int, w ...view.WatchView) view.NodeView {
+	return view.NodeView{ID: fmt.Sprintf("sentinel-%d", i), Addr: fmt.Sprintf("127.0.0.1:%d", 19000+i), Role: "sentinel", State: view.StateUp, PID: 4300 + i, Lag: -1,
+		Sentinel: &view.SentinelView{Epoch: 3, Masters: w}}
 }
 
-func ok(name, names string) lab.WatchView {
-	return lab.WatchView{Name: name, NodeID: names, Quorum: 2, Majority: 2, Voters: 3, ConfigEpoch: 3}
+func ok(name, names string) view.WatchView {
+	return view.WatchView{Name: name, NodeID: names, Quorum: 2, Majority: 2, Voters: 3, ConfigEpoch: 3}
 }
 
-func modified(w lab.WatchView, f func(*lab.WatchView)) lab.WatchView { f(&w); return w }
+func modified(w view.WatchView, f func(*view.WatchView)) view.WatchView { f(&w); return w }
 
-func sentinelGroup(n int) []lab.NodeView {
-	nodes := []lab.NodeView{master(), replica("node-2", "node-1", 9002), replica("node-3", "node-1", 9003)}
+func sentinelGroup(n int) []view.NodeView {
+	nodes := []view.NodeView{master(), replica("node-2", "node-1", 9002), replica("node-3", "node-1", 9003)}
 	for i := range n {
 		nodes = append(nodes, sentinelNode(i+1, ok("mymaster", "node-1")))
 	}
 	return nodes
 }
 
-func sentinelViews() map[string]lab.View {
+func sentinelViews() map[string]view.View {
 	down := ok("mymaster", "node-1")
 	down.SDown, down.ODown, down.Agree = true, true, 3
 	dead := master()
-	dead.State = lab.StateKilled
+	dead.State = view.StateKilled
 	mid := sentinelGroup(3)
 	mid[0] = dead
 	mid[1].Role, mid[1].MasterID, mid[1].LinkStatus = "master", "", ""
-	mid[3].Sentinel.Masters[0] = modified(down, func(w *lab.WatchView) { w.Failover, w.Promoted = "send_slaveof_noone", "node-2" })
+	mid[3].Sentinel.Masters[0] = modified(down, func(w *view.WatchView) { w.Failover, w.Promoted = "send_slaveof_noone", "node-2" })
 	for _, i := range []int{4, 5} {
-		mid[i].Sentinel.Masters[0] = modified(down, func(w *lab.WatchView) { w.VotedFor, w.VotedEpoch = "sentinel-1", 3 })
+		mid[i].Sentinel.Masters[0] = modified(down, func(w *view.WatchView) { w.VotedFor, w.VotedEpoch = "sentinel-1", 3 })
 	}
 	split := sentinelGroup(3)
 	split[0] = dead
-	split[3].Sentinel.Masters[0] = modified(down, func(w *lab.WatchView) { w.Failover, w.VotedFor, w.VotedEpoch = "wait_start", "sentinel-1", 3 })
-	split[4].Sentinel.Masters[0] = modified(down, func(w *lab.WatchView) { w.Failover, w.VotedFor, w.VotedEpoch = "wait_start", "sentinel-2", 3 })
-	split[5].Sentinel.Masters[0] = modified(down, func(w *lab.WatchView) { w.ODown, w.Agree = false, 1 })
+	split[3].Sentinel.Masters[0] = modified(down, func(w *view.WatchView) { w.Failover, w.VotedFor, w.VotedEpoch = "wait_start", "sentinel-1", 3 })
+	split[4].Sentinel.Masters[0] = modified(down, func(w *view.WatchView) { w.Failover, w.VotedFor, w.VotedEpoch = "wait_start", "sentinel-2", 3 })
+	split[5].Sentinel.Masters[0] = modified(down, func(w *view.WatchView) { w.ODown, w.Agree = false, 1 })
 	apart := sentinelGroup(3)
 	apart[4].Sentinel.Masters[0].NodeID = "node-2"
 	apart[4].Sentinel.Tilt = true
-	apart[5].State = lab.StateKilled
-	two := []lab.NodeView{master(), replica("a-2", "a-1", 9002), master(), replica("b-2", "b-1", 9004)}
+	apart[5].State = view.StateKilled
+	two := []view.NodeView{master(), replica("a-2", "a-1", 9002), master(), replica("b-2", "b-1", 9004)}
 	two[0].ID, two[2].ID = "a-1", "b-1"
 	for i := range 3 {
-		b := modified(ok("orders", "b-1"), func(w *lab.WatchView) {
+		b := modified(ok("orders", "b-1"), func(w *view.WatchView) {
 			w.SDown, w.ODown, w.Agree, w.VotedFor, w.VotedEpoch = true, true, 3, "sentinel-1", 3
 		})
 		if i == 0 {
@@ -115,34 +115,34 @@ func sentinelViews() map[string]lab.View {
 		}
 		two = append(two, sentinelNode(i+1, ok("users", "a-1"), b))
 	}
-	parted := lab.View{Nodes: sentinelGroup(3)}
+	parted := view.View{Nodes: sentinelGroup(3)}
 	for _, a := range []string{"node-1", "sentinel-1"} {
 		for _, b := range []string{"node-2", "node-3", "sentinel-2", "sentinel-3"} {
-			parted.Faults = append(parted.Faults, lab.Fault{From: a, To: b, Kind: "cut"})
+			parted.Faults = append(parted.Faults, view.Fault{From: a, To: b, Kind: "cut"})
 		}
 	}
 	planned := sentinelGroup(3)
 	for i := range planned {
-		planned[i].State = lab.StatePlanned
+		planned[i].State = view.StatePlanned
 	}
-	return map[string]lab.View{
+	return map[string]view.View{
 		"parted": parted, "healthy": {Nodes: sentinelGroup(3)}, "mid": {Nodes: mid}, "split": {Nodes: split}, "two": {Nodes: two},
-		"apart": {Nodes: apart, Faults: []lab.Fault{{From: "sentinel-1", To: "*", Kind: "cut"}, {From: "sentinel-2", To: "node-1", Kind: "cut", Class: "sentinel"}}},
+		"apart": {Nodes: apart, Faults: []view.Fault{{From: "sentinel-1", To: "*", Kind: "cut"}, {From: "sentinel-2", To: "node-1", Kind: "cut", Class: "sentinel"}}},
 		"one":   {Nodes: sentinelGroup(1)}, "pair": {Nodes: sentinelGroup(2)}, "five": {Nodes: sentinelGroup(5)}, "seven": {Nodes: sentinelGroup(7)}, "planned": {Nodes: planned},
 	}
 }
 
 // The drawing gives up the line reserved for faults before it drops a node.
 func TestNodesComeBeforeTheKeptLine(t *testing.T) {
-	nodes := []lab.NodeView{master()}
+	nodes := []view.NodeView{master()}
 	for i := range 7 {
-		var list []lab.WatchView
+		var list []view.WatchView
 		for k := i; k < 7; k++ {
 			list = append(list, ok(fmt.Sprintf("of-%d", k+1), "node-1"))
 		}
 		nodes = append(nodes, sentinelNode(i+1, list...))
 	}
-	lines := strings.Join(Draw(lab.View{Nodes: nodes}, golden.Theme(), english, 78, 8), "\n")
+	lines := strings.Join(Draw(view.View{Nodes: nodes}, golden.Theme(), english, 78, 8), "\n")
 	for _, n := range nodes {
 		if !strings.Contains(lines, n.ID) {
 			t.Errorf("%s is missing:\n%s", n.ID, lines)
@@ -152,7 +152,7 @@ func TestNodesComeBeforeTheKeptLine(t *testing.T) {
 
 // One sentinel with a low quorum is enough for a failover, so the highest quorum alone would mislead.
 func TestQuorumsThatDiffer(t *testing.T) {
-	v := lab.View{Nodes: sentinelGroup(3)}
+	v := view.View{Nodes: sentinelGroup(3)}
 	v.Nodes[4].Sentinel.Masters[0].Quorum = 4
 	if got := strings.Join(Draw(v, golden.Theme(), english, 110, 20), "\n"); !strings.Contains(got, "quorums differ: 2 to 4 of 3") {
 		t.Errorf("got %v, want it to contain %q", got, "quorums differ: 2 to 4 of 3")

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/lanes"
 	"redislab/tui/widget"
@@ -15,7 +15,7 @@ import (
 
 // owner returns the master of a slot. While an election is shown, the slots stay with the old master until their beat.
 func (d drawer) owner(slot int) string {
-	i := slices.IndexFunc(d.owned, func(o lab.Owned) bool { return o.Last >= slot })
+	i := slices.IndexFunc(d.owned, func(o view.Owned) bool { return o.Last >= slot })
 	if e := d.Election; d.showsElection() && d.owned[i].Node == e.To && e.To != "" && !e.Has(lanes.Slots) {
 		return e.From
 	}
@@ -23,8 +23,8 @@ func (d drawer) owner(slot int) string {
 }
 
 // slotAt returns the slot in the middle of a cell of the bar, and cellOf the cell of a slot.
-func slotAt(cell, width int) int { return (2*cell + 1) * lab.SlotCount / (2 * width) }
-func cellOf(slot, width int) int { return slot * width / lab.SlotCount }
+func slotAt(cell, width int) int { return (2*cell + 1) * view.SlotCount / (2 * width) }
+func cellOf(slot, width int) int { return slot * width / view.SlotCount }
 
 // slotBar draws all slots side by side, in the colours of their shards. Each part names its owner and its slots, so that the bar is
 // readable without colour. Dots are slots that nobody serves.
@@ -52,8 +52,8 @@ func (d drawer) slotBar(width int) string {
 }
 
 // rangeAround returns the slots that have the same owner as this one, without a gap.
-func (d drawer) rangeAround(slot int) lab.Slots {
-	first := slices.IndexFunc(d.owned, func(o lab.Owned) bool { return o.Last >= slot })
+func (d drawer) rangeAround(slot int) view.Slots {
+	first := slices.IndexFunc(d.owned, func(o view.Owned) bool { return o.Last >= slot })
 	last, node := first, d.owned[first].Node
 	for first > 0 && d.owned[first-1].Node == node {
 		first--
@@ -61,16 +61,16 @@ func (d drawer) rangeAround(slot int) lab.Slots {
 	for last+1 < len(d.owned) && d.owned[last+1].Node == node {
 		last++
 	}
-	return lab.Slots{First: d.owned[first].First, Last: d.owned[last].Last}
+	return view.Slots{First: d.owned[first].First, Last: d.owned[last].Last}
 }
 
 // drawSlotRange draws one owner's part of the bar.
-func (d drawer) drawSlotRange(owner string, slots lab.Slots, width int) string {
+func (d drawer) drawSlotRange(owner string, slots view.Slots, width int) string {
 	style, fill, name := d.colour(owner).Reverse(true), " ", cmp.Or(owner, i18n.StageUnowned.In(d.lang))
 	if d.theme.Plain {
 		fill = "░"
 	}
-	if !slices.ContainsFunc(d.view.Nodes, func(n lab.NodeView) bool { return n.ID == owner && isRunning(n) }) {
+	if !slices.ContainsFunc(d.view.Nodes, func(n view.NodeView) bool { return n.ID == owner && isRunning(n) }) {
 		style, fill = d.theme.Bad, "·"
 	}
 	label := firstFitting(width-2, " "+name+" "+slots.String()+" ", " "+name+" ", name[strings.LastIndexByte(name, '-')+1:], "")
@@ -103,7 +103,7 @@ func (d drawer) clusterState() []string {
 // redirects returns a line for the latest ASK and one for the latest MOVED that a client got.
 func (d drawer) redirects() (lines []string) {
 	for _, ask := range []bool{true, false} {
-		i := slices.IndexFunc(d.view.Redirects, func(r lab.Redirect) bool { return r.Ask == ask })
+		i := slices.IndexFunc(d.view.Redirects, func(r view.Redirect) bool { return r.Ask == ask })
 		if i < 0 {
 			continue
 		}
@@ -128,7 +128,7 @@ type reshardState struct {
 const reshardLinger = 3 * time.Second
 
 // trackReshard looks for slots that are open, or have gone from one shard to another since the last view.
-func (s *Stage) trackReshard(v lab.View) {
+func (s *Stage) trackReshard(v view.View) {
 	slots, from, to, moved := map[string]int{}, "", "", 0
 	for _, n := range v.Nodes {
 		if !isActiveMaster(n) || n.Cluster == nil {
@@ -156,7 +156,7 @@ func (s *Stage) trackReshard(v lab.View) {
 }
 
 // Moving reports whether slots are moving, or have just moved.
-func (s Stage) Moving(v lab.View) bool {
+func (s Stage) Moving(v view.View) bool {
 	return s.move.to != "" && !v.At.Before(s.move.at) && v.At.Sub(s.move.at) < reshardLinger
 }
 

@@ -9,12 +9,13 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/golden"
 	"redislab/tui/widget"
 )
 
-func thirds() lab.View {
-	return cluster([]lab.Slots{{First: 0, Last: 5460}}, []lab.Slots{{First: 5461, Last: 10922}}, []lab.Slots{{First: 10923, Last: 16383}})
+func thirds() view.View {
+	return cluster([]view.Slots{{First: 0, Last: 5460}}, []view.Slots{{First: 5461, Last: 10922}}, []view.Slots{{First: 10923, Last: 16383}})
 }
 
 func drawn(s Stage, scene Scene, width, height int) string {
@@ -31,10 +32,10 @@ func wantText(t *testing.T, picture string, parts ...string) {
 }
 
 // promoted returns the cluster after node-4 has replaced node-1, which still claims its slots.
-func promoted() lab.View {
-	v := cluster(nil, []lab.Slots{{First: 5461, Last: 10922}}, []lab.Slots{{First: 10923, Last: 16383}}, []lab.Slots{{First: 0, Last: 5460}})
+func promoted() view.View {
+	v := cluster(nil, []view.Slots{{First: 5461, Last: 10922}}, []view.Slots{{First: 10923, Last: 16383}}, []view.Slots{{First: 0, Last: 5460}})
 	v.Nodes[0] = thirds().Nodes[0]
-	v.Nodes[3].Role, v.Nodes[3].MasterID = lab.Master, ""
+	v.Nodes[3].Role, v.Nodes[3].MasterID = view.Master, ""
 	return v
 }
 
@@ -49,22 +50,22 @@ func TestAShardKeepsItsColour(t *testing.T) {
 		}
 	}
 	reset := thirds() // node-6 leaves its master
-	reset.Nodes[5].Role, reset.Nodes[5].MasterID = lab.Master, ""
+	reset.Nodes[5].Role, reset.Nodes[5].MasterID = view.Master, ""
 	if s.Add(reset); s.shard["node-6"] != 3 || len(s.rivalMasters(reset)) > 0 {
 		t.Errorf("shards = %v, rivals = %v; want node-6 on its own", s.shard, s.rivalMasters(reset))
 	}
 }
 
 func TestTwoMastersAreAlarming(t *testing.T) {
-	pair := lab.View{Nodes: []lab.NodeView{master(), replica("node-2", "node-1", 7002)}}
-	two := lab.View{Nodes: slices.Clone(pair.Nodes)}
-	two.Nodes[1].Role, two.Nodes[1].MasterID = lab.Master, ""
+	pair := view.View{Nodes: []view.NodeView{master(), replica("node-2", "node-1", 7002)}}
+	two := view.View{Nodes: slices.Clone(pair.Nodes)}
+	two.Nodes[1].Role, two.Nodes[1].MasterID = view.Master, ""
 	dead := promoted()
-	dead.Nodes[0].State = lab.StateKilled
+	dead.Nodes[0].State = view.StateKilled
 	refusing := promoted()
 	refusing.Nodes[0].Cluster.OK = false
 	for name, c := range map[string]struct {
-		before, now lab.View
+		before, now view.View
 		want        string
 	}{
 		"a promoted replica":        {pair, two, "SPLIT BRAIN: node-1 + node-2"},
@@ -106,9 +107,9 @@ func TestKeysAreMarkedOnSlotBar(t *testing.T) {
 
 func TestAReshardIsWatched(t *testing.T) {
 	var s Stage
-	var v lab.View
+	var v view.View
 	for i := range 4 {
-		v = cluster([]lab.Slots{{First: 0, Last: 5460 + 700*i}}, []lab.Slots{{First: 5461 + 700*i, Last: 10922}}, []lab.Slots{{First: 10923, Last: 16383}})
+		v = cluster([]view.Slots{{First: 0, Last: 5460 + 700*i}}, []view.Slots{{First: 5461 + 700*i, Last: 10922}}, []view.Slots{{First: 10923, Last: 16383}})
 		v.At = time.Unix(int64(i), 0)
 		v.Nodes[0].Keys, v.Nodes[1].Keys = int64(1000+120*i), int64(1000-120*i)
 		s.Add(v)
@@ -123,7 +124,7 @@ func TestAReshardIsWatched(t *testing.T) {
 }
 
 func TestAChallengeIsNotGivenAway(t *testing.T) {
-	v := lab.View{Nodes: sentinelGroup(3)}
+	v := view.View{Nodes: sentinelGroup(3)}
 	for _, n := range v.Nodes[3:] {
 		n.Sentinel.Masters[0].Quorum, n.Sentinel.Masters[0].SDown, n.Sentinel.Masters[0].Agree = 4, true, 3
 	}
@@ -136,17 +137,17 @@ func TestAChallengeIsNotGivenAway(t *testing.T) {
 }
 
 // running returns a view of a cluster with these many masters, and replicas of each.
-func running(masters, replicas int) lab.View {
+func running(masters, replicas int) view.View {
 	specs := lab.Cluster(masters, replicas).Nodes
-	var members []lab.Member
+	var members []view.Member
 	for _, s := range specs {
-		members = append(members, lab.Member{NodeID: s.ID, Slots: s.Slots})
+		members = append(members, view.Member{NodeID: s.ID, Slots: s.Slots})
 	}
 	v := lab.Cluster(masters, replicas).View()
 	for i := range v.Nodes {
 		n := &v.Nodes[i]
-		n.State, n.LinkStatus, n.Addr, n.Keys = lab.StateUp, "up", fmt.Sprint("127.0.0.1:", 7001+i), 1000
-		n.Cluster = &lab.ClusterView{OK: true, Members: slices.Clone(members)}
+		n.State, n.LinkStatus, n.Addr, n.Keys = view.StateUp, "up", fmt.Sprint("127.0.0.1:", 7001+i), 1000
+		n.Cluster = &view.ClusterView{OK: true, Members: slices.Clone(members)}
 		n.Cluster.Members[i].Me = true
 	}
 	return v
@@ -156,7 +157,7 @@ func running(masters, replicas int) lab.View {
 func TestLargeClustersFold(t *testing.T) {
 	for _, size := range [][2]int{{3, 0}, {3, 2}, {4, 1}, {6, 1}, {12, 2}, {24, 1}} {
 		v := running(size[0], size[1])
-		v.Nodes[size[0]-1].State = lab.StateKilled
+		v.Nodes[size[0]-1].State = view.StateKilled
 		compare(t, fmt.Sprintf("cluster of %d by %d", size[0], size[1]), v, [][2]int{{78, 12}, {118, 16}})
 		for _, room := range [][2]int{{30, 3}, {56, 7}, {78, 3}, {198, 21}} {
 			lines := Draw(v, golden.Theme(), kit.Zh, room[0], room[1])

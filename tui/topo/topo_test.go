@@ -7,50 +7,50 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/golden"
 	"redislab/tui/widget"
 )
 
 var english = kit.En
 
-func master() lab.NodeView {
-	return lab.NodeView{ID: "node-1", Addr: "127.0.0.1:7001", Role: "master", State: lab.StateUp, Offset: 1234567, Replicas: 2, Keys: 12, PID: 4242, Lag: -1}
+func master() view.NodeView {
+	return view.NodeView{ID: "node-1", Addr: "127.0.0.1:7001", Role: "master", State: view.StateUp, Offset: 1234567, Replicas: 2, Keys: 12, PID: 4242, Lag: -1}
 }
 
-func replica(id, parent string, port int) lab.NodeView {
-	return lab.NodeView{ID: id, Addr: fmt.Sprintf("127.0.0.1:%d", port), Role: "replica", State: lab.StateUp, MasterID: parent, LinkStatus: "up", Offset: 1234000, Lag: 567, Keys: 11}
+func replica(id, parent string, port int) view.NodeView {
+	return view.NodeView{ID: id, Addr: fmt.Sprintf("127.0.0.1:%d", port), Role: "replica", State: view.StateUp, MasterID: parent, LinkStatus: "up", Offset: 1234000, Lag: 567, Keys: 11}
 }
 
-func views() map[string]lab.View {
+func views() map[string]view.View {
 	down := replica("node-3", "node-1", 7003)
 	down.LinkStatus, down.Lag = "down", -1
 	dead := replica("node-2", "node-1", 7002)
-	dead.State = lab.StateKilled
+	dead.State = view.StateKilled
 	paused := master()
-	paused.State = lab.StatePaused
+	paused.State = view.StatePaused
 	alone := replica("node-2", "node-1", 7002)
 	alone.LinkStatus, alone.SyncInProgress = "down", true
 	second := master()
 	second.ID, second.Addr = "node-2", "127.0.0.1:7002"
 	foreign := replica("node-3", "", 7003)
 	foreign.MasterAddr = "127.0.0.1:9999"
-	return map[string]lab.View{
-		"single":     {Nodes: []lab.NodeView{master()}},
-		"one-to-one": {Nodes: []lab.NodeView{master(), replica("node-2", "node-1", 7002)}},
+	return map[string]view.View{
+		"single":     {Nodes: []view.NodeView{master()}},
+		"one-to-one": {Nodes: []view.NodeView{master(), replica("node-2", "node-1", 7002)}},
 		"cut and delayed": {
-			Nodes: []lab.NodeView{master(), replica("node-2", "node-1", 7002), down},
-			Faults: []lab.Fault{{From: "node-1", To: "node-3", Kind: "cut"},
+			Nodes: []view.NodeView{master(), replica("node-2", "node-1", 7002), down},
+			Faults: []view.Fault{{From: "node-1", To: "node-3", Kind: "cut"},
 				{From: "node-1", To: "node-2", Kind: "delay", Delay: 200 * time.Millisecond, Class: "replication"}},
 		},
-		"dead and paused": {Nodes: []lab.NodeView{paused, dead, down}},
-		"isolated":        {Nodes: []lab.NodeView{master(), alone, down}, Faults: []lab.Fault{{From: "node-2", To: "*", Kind: "cut"}}},
-		"tree": {Nodes: []lab.NodeView{master(), replica("node-2", "node-1", 7002), replica("node-3", "node-1", 7003),
+		"dead and paused": {Nodes: []view.NodeView{paused, dead, down}},
+		"isolated":        {Nodes: []view.NodeView{master(), alone, down}, Faults: []view.Fault{{From: "node-2", To: "*", Kind: "cut"}}},
+		"tree": {Nodes: []view.NodeView{master(), replica("node-2", "node-1", 7002), replica("node-3", "node-1", 7003),
 			replica("node-4", "node-2", 7004), replica("node-5", "node-3", 7005), replica("node-6", "node-3", 7006)}},
-		"two masters": {Nodes: []lab.NodeView{master(), second, foreign}},
-		"one way": {Nodes: []lab.NodeView{master(), replica("node-2", "node-1", 7002)},
-			Faults: []lab.Fault{{From: "node-2", To: "node-1", Kind: "cut", OneWay: true}}},
-		"circle": {Nodes: []lab.NodeView{replica("node-2", "node-3", 7002), replica("node-3", "node-2", 7003)}},
+		"two masters": {Nodes: []view.NodeView{master(), second, foreign}},
+		"one way": {Nodes: []view.NodeView{master(), replica("node-2", "node-1", 7002)},
+			Faults: []view.Fault{{From: "node-2", To: "node-1", Kind: "cut", OneWay: true}}},
+		"circle": {Nodes: []view.NodeView{replica("node-2", "node-3", 7002), replica("node-3", "node-2", 7003)}},
 	}
 }
 
@@ -61,7 +61,7 @@ func TestGolden(t *testing.T) {
 }
 
 // compare draws a view at each of the sizes and compares it with the golden files. The view must fit.
-func compare(t *testing.T, name string, v lab.View, sizes [][2]int) {
+func compare(t *testing.T, name string, v view.View, sizes [][2]int) {
 	for _, size := range sizes {
 		file := fmt.Sprintf("%s-%dx%d", strings.ReplaceAll(name, " ", "-"), size[0], size[1])
 		t.Run(file, func(t *testing.T) {
@@ -95,7 +95,7 @@ func TestNoNodeIsLost(t *testing.T) {
 
 // Learners compare how many keys the nodes have, also when the offset is long.
 func TestKeysAreShown(t *testing.T) {
-	v := lab.View{Nodes: []lab.NodeView{master(), replica("node-2", "node-1", 7002)}}
+	v := view.View{Nodes: []view.NodeView{master(), replica("node-2", "node-1", 7002)}}
 	if drawn := strings.Join(Draw(v, golden.Theme(), english, 76, 12), "\n"); !strings.Contains(drawn, "12 keys") || !strings.Contains(drawn, "11 keys") {
 		t.Errorf("a number of keys is missing:\n%s", drawn)
 	}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // pulseSymbol is the sign for something that travels along a link.
@@ -25,7 +25,7 @@ type pulse struct {
 const pulseDuration = 300 * time.Millisecond
 
 // add evaluates the next view: the commands that nodes answered to clients, and the writes that replicas received.
-func (t *traffic) add(v lab.View) {
+func (t *traffic) add(v view.View) {
 	next := map[string]pulse{}
 	for i, c := range v.Clients {
 		next[clientLink(i, c)] = t.links[clientLink(i, c)].to(int64(c.Sent-c.Failed), v.At)
@@ -38,7 +38,7 @@ func (t *traffic) add(v lab.View) {
 	t.links = next
 }
 
-func clientLink(i int, c lab.ClientView) string { return fmt.Sprint(i, " ", c.Name) }
+func clientLink(i int, c view.ClientView) string { return fmt.Sprint(i, " ", c.Name) }
 
 // to returns the pulse for a new count. The first count shows no movement. Neither does a lower one: the count restarts when a
 // node saves its data.

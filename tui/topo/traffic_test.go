@@ -5,14 +5,14 @@ import (
 	"testing"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/golden"
 )
 
 // The signs only move when something has really moved along the link.
 func TestTraffic(t *testing.T) {
-	v := lab.View{At: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Nodes: []lab.NodeView{master(), replica("node-2", "node-1", 7002)},
-		Clients: []lab.ClientView{{Name: "client", NodeID: "node-1"}}}
+	v := view.View{At: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Nodes: []view.NodeView{master(), replica("node-2", "node-1", 7002)},
+		Clients: []view.ClientView{{Name: "client", NodeID: "node-1"}}}
 	var stage Stage
 	var drawn []string
 	for _, step := range []struct {

@@ -50,7 +50,7 @@ func KeepWriting(ctx context.Context, r *kit.Run, slots ...int) error {
 	for _, slot := range slots {
 		keys = append(keys, lab.KeyIn(slot))
 	}
-	seen := r.Lab.Observe()
+	seen := r.Lab.NewObserver()
 	client := seen.ClusterClient(func(o *redis.ClusterOptions) {
 		o.ConnMaxIdleTime = time.Second // drop idle connections, because their node may have restarted; go-redis only notices that on its own connections, not on the lab's
 	})
