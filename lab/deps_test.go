@@ -32,7 +32,7 @@ func boundaries() []boundary {
 	pure := []string{"node/resp", "node/rdb", "node/aof", "node/repl", "node/pubsub", "node/tracking", "node/store", "node/stream", "node/listpack", "node/lzf", "node/sentinel", "node/cluster", "node/slot", "node/sim", "node/acl", "node/dialog"}
 	machines := []string{"node/repl", "node/pubsub", "node/tracking", "node/sentinel", "node/cluster"}
 	wire := []string{"node/resp", "node/event", "node/slot", "node/why", "node/cluster/bus", "node/cert", "node/version", // what any Redis says, names for what it does, and what it is secured with
-		"node/files", "node/syserr"} // and how systems differ
+		"node/files", "node/syserr", "node/bilingual"} // how systems differ, and text in two languages
 	return []boundary{
 		{from: []string{"node/..."}, never: []string{"lab/...", "exercises/...", "tui/...", "docker/..."}, tests: true,
 			reason: "a node is a server of its own: it knows nothing of labs and lessons"},

@@ -68,7 +68,7 @@ type source struct {
 // exportedIn lists what docker, node and all packages in lab export, a line each: "lab func (*Node) Addr() (string)". It also returns the
 // parsed source.
 func exportedIn(t *testing.T, root string) (lines []string, s *source) {
-	dirs := []string{"docker", "node"}
+	dirs := []string{"docker", "node", "node/bilingual"} // say.Text is an alias for a type of the last one
 	err := fs.WalkDir(os.DirFS(root), "lab", func(dir string, d fs.DirEntry, err error) error {
 		if err == nil && d.IsDir() {
 			if d.Name() == "testdata" || d.Name() == "internal" {
