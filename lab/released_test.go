@@ -69,6 +69,8 @@ type source struct {
 // parsed source.
 func exportedIn(t *testing.T, root string) (lines []string, s *source) {
 	dirs := []string{"docker", "node", "node/bilingual"} // say.Text is an alias for a type of the last one
+	// The others mention types of these packages, whose fields and methods must stay too.
+	mentioned := []string{"node/cluster/bus", "node/command", "node/config", "node/resp", "node/store", "node/version", "node/why"}
 	err := fs.WalkDir(os.DirFS(root), "lab", func(dir string, d fs.DirEntry, err error) error {
 		if err == nil && d.IsDir() {
 			if d.Name() == "testdata" || d.Name() == "internal" {
@@ -82,11 +84,13 @@ func exportedIn(t *testing.T, root string) (lines []string, s *source) {
 		t.Fatal(err)
 	}
 	s = &source{t, root, map[string][]*ast.File{}}
-	for _, dir := range dirs {
+	for _, dir := range append(dirs, mentioned...) {
 		for _, f := range s.parse(dir) {
 			for _, n := range declarations(f) {
 				for _, line := range s.describe(dir, f, n) {
-					lines = append(lines, dir+" "+line)
+					if !slices.Contains(mentioned, dir) || strings.HasPrefix(line, "member ") || strings.HasPrefix(line, "func (") {
+						lines = append(lines, dir+" "+line)
+					}
 				}
 			}
 		}

@@ -139,7 +139,7 @@ func (r *aofReplay) presize(b *aof.Batch) {
 		}
 	}
 	if len(names) > b.Len()*9/10 {
-		r.c.db.Reserve(int(min(r.load.Total*int64(len(names))/max(b.End, 1), maxPresizedKeys)), 0)
+		r.c.db.Expect(int(min(r.load.Total*int64(len(names))/max(b.End, 1), maxPresizedKeys)), 0)
 	}
 }
 

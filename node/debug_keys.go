@@ -141,8 +141,8 @@ func formatHTStats(tables []store.Table) string {
 		}
 		fmt.Fprintf(&b, " table size: %d\n number of elements: %d\n different slots: %d\n max chain length: %d\n"+
 			" avg chain length (counted): %.2f\n avg chain length (computed): %.2f\n Chain length distribution:\n",
-			t.Size, t.Used, t.UsedBuckets(), len(t.Chains)-1,
-			quotient(int64(t.Used), int64(t.UsedBuckets())), quotient(int64(t.Used), int64(t.UsedBuckets())))
+			t.Size, t.Used, t.Filled(), len(t.Chains)-1,
+			quotient(int64(t.Used), int64(t.Filled())), quotient(int64(t.Used), int64(t.Filled())))
 		for length, slots := range t.Chains {
 			if slots > 0 {
 				fmt.Fprintf(&b, "   %d: %d (%.2f%%)\n", length, slots, percentOf(int64(slots), int64(t.Size)))

@@ -224,7 +224,7 @@ func (c *client) unmute() {
 	}
 }
 
-// beginPush must be called before a confirmation or a message is written. Its result goes to keep afterwards. Confirmations and messages are
+// beginPush must be called before a confirmation or a message is written. Its result goes to endPush afterwards. Confirmations and messages are
 // pushed: they are not replies, so CLIENT REPLY does not drop them.
 func (c *client) beginPush() (mark resp.Mark) {
 	c.pushing = true

@@ -25,7 +25,7 @@ func (n *Node) fork(c *client) (own *Node, player *client, err error) {
 	sizes := n.dbSizes()
 	n.leave()
 	for i, size := range sizes {
-		own.ks.DB(i).Reserve(size[0], size[1]) // slow for many keys, so not under the lock
+		own.ks.DB(i).Expect(size[0], size[1]) // slow for many keys, so not under the lock
 	}
 	if !n.enter() {
 		own.Kill()

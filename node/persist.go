@@ -60,7 +60,7 @@ func (n *Node) beginSnapshot(purpose persist.Purpose, commands bool) *persist.Sn
 func (n *Node) beginSnapshotOf(purpose persist.Purpose, commands bool, omits rdbFilter) *persist.Snapshot {
 	keys, libraries := n.ks, n.functions.set.Texts()
 	if omits.keys {
-		keys = n.ks.NewEmpty()
+		keys = n.ks.Sibling()
 	}
 	if omits.functions {
 		libraries = nil

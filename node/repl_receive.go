@@ -310,7 +310,7 @@ func (l *masterLink) openReceived(tmp, path string, discard bool) (*os.File, err
 func (n *Node) loadAndSwap(load *persist.Load, sameHistory bool, done func()) func() {
 	n.abortRewrite()
 	n.aof.Switch(false)
-	load.Keyspace = n.ks.NewEmpty()
+	load.Keyspace = n.ks.Sibling()
 	load.Keyspace.Expiry = store.ExpiryIgnore
 	var libraries script.Functions
 	load.Library = n.libraryLoader(&libraries)

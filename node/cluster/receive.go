@@ -16,7 +16,7 @@ func (m *Machine) receive(in Received) {
 	}
 	m.stats.received[p.Type]++
 	if p.Ignored != "" {
-		if p.LogsWarning() {
+		if p.Loud() {
 			m.log(Warning, "%s", p.Ignored)
 		}
 		return

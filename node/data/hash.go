@@ -88,7 +88,7 @@ func hset(c *command.Ctx, simple bool) {
 		return
 	}
 	if c.Speaks.Behaves(version.Redis72) {
-		h.ConvertIfTooLarge(&c.Keys.Limits, len(c.Argv)/2-1)
+		h.Outgrow(&c.Keys.Limits, len(c.Argv)/2-1)
 	}
 	added := int64(0)
 	for i := 2; i < len(c.Argv); i += 2 {

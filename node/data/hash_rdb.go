@@ -46,7 +46,7 @@ func rdbFields(h *store.Hash) iter.Seq[rdb.Field] {
 // hashFrom builds a hash. It keeps fields that have expired, as Redis does: a master deletes them soon, and tells its replicas.
 func hashFrom(v *rdb.Value, lim *store.Limits) (*store.Hash, error) {
 	h := store.NewHash()
-	h.Reserve(lim, v.Elems)
+	h.Expect(lim, v.Elems)
 	for i := 0; i+1 < len(v.Elems); i += 2 {
 		if !h.Set(lim, v.Elems[i], v.Elems[i+1]) {
 			return nil, fmt.Errorf("the hash has the field %q twice", v.Elems[i])

@@ -139,7 +139,7 @@ func ObjectOf(v *rdb.Value, lim *store.Limits) (store.Object, error) {
 		made = h
 	case rdb.ZSet:
 		z := store.NewZSet(lim, 0)
-		z.Reserve(lim, v.Elems)
+		z.Expect(lim, v.Elems)
 		for i, e := range v.Elems {
 			if !z.Set(lim, e, v.Scores[i]) {
 				return store.Object{}, fmt.Errorf("the sorted set has the member %q twice", e)
@@ -161,9 +161,9 @@ func ObjectOf(v *rdb.Value, lim *store.Limits) (store.Object, error) {
 func setFrom(v *rdb.Value, lim *store.Limits) (*store.Set, error) {
 	set := store.NewSet()
 	if v.Type == rdb.TypeSetListpack {
-		set.ReservePacked(lim, v.Elems)
+		set.ExpectPacked(lim, v.Elems)
 	} else {
-		set.Reserve(lim, v.Elems)
+		set.Expect(lim, v.Elems)
 	}
 	for _, e := range v.Elems {
 		if !set.Add(lim, e) {

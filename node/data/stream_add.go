@@ -163,7 +163,7 @@ func xadd(c *command.Ctx) {
 	if opt.trimAfterAdd(c, s, id) > 0 {
 		c.Notify('t', "xtrim", key)
 	}
-	c.DB.SignalReady(string(key), store.KindStream)
+	c.DB.Grown(string(key), store.KindStream)
 }
 
 // trimAfterAdd trims the stream if XADD asks for it, and propagates the command. id is that of the new entry.
@@ -229,7 +229,7 @@ func (o *addOptions) propagate(c *command.Ctx, s store.Stream, id stream.ID) {
 func (o *addOptions) makeThresholdExact(argv [][]byte, s store.Stream) {
 	argv[o.threshold-1] = []byte("=")
 	if o.trim.ByID {
-		argv[o.threshold] = s.FirstStoredID().Append(nil)
+		argv[o.threshold] = s.Edge().Append(nil)
 	} else {
 		argv[o.threshold] = strconv.AppendInt(nil, int64(s.Len()), 10)
 	}

@@ -61,7 +61,7 @@ func (r *readOptions) timeUntilClaimable(c *command.Ctx) time.Duration {
 // signalPending must be called after a group got pending entries, or their times changed.
 func signalPending(c *command.Ctx, key []byte, g *stream.Group) {
 	if g.Awaited {
-		c.DB.SignalReady(string(key), store.KindStream)
+		c.DB.Grown(string(key), store.KindStream)
 	}
 }
 

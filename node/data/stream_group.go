@@ -148,7 +148,7 @@ func xgroupDestroy(c *command.Ctx) {
 	c.Int(1)
 	c.Notify('t', "xgroup-destroy", c.Argv[2])
 	c.Dirty++
-	c.DB.SignalReady(c.Arg(2), store.KindStream) // wakes the clients that wait for entries of this group
+	c.DB.Grown(c.Arg(2), store.KindStream) // wakes the clients that wait for entries of this group
 }
 
 func xgroupCreateConsumer(c *command.Ctx) {

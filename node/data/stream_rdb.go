@@ -44,7 +44,7 @@ func streamFrom(v *rdb.Value) (store.Stream, error) {
 			return s, err
 		}
 	}
-	if err := s.CheckLength(parts.Length); err != nil {
+	if err := s.Built(parts.Length); err != nil {
 		return s, err
 	}
 	s.Last, s.MaxDeleted, s.Added = stream.ID(parts.Last), stream.ID(parts.MaxDeleted), parts.Added

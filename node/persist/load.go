@@ -186,7 +186,7 @@ func (l *Load) storeBatch(b *loadBatch) error {
 	db := l.Keyspace.DB(b.db)
 	if b.hasSizeHint {
 		limit := uint64(l.Total / minEntryBytes) // trust the numbers only up to what the file can hold
-		db.Reserve(int(min(b.keys, limit)), int(min(b.expires, limit)))
+		db.Expect(int(min(b.keys, limit)), int(min(b.expires, limit)))
 	}
 	for i := range b.names {
 		if i%store.PrefetchKeys == 0 {

@@ -201,7 +201,7 @@ func (w yieldingWriter) Write(p []byte) (int, error) {
 
 func (s *Snapshot) returnLoans() {
 	if s.gate.Enter() {
-		s.ks.EndBorrow()
+		s.ks.GiveBack()
 		s.gate.Leave()
 	}
 }

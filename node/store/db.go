@@ -40,10 +40,10 @@ func (db *DB) Len() int { return db.table().Len() }
 // Expires returns the number of keys with an expiry.
 func (db *DB) Expires() int { return db.expiryTable().Len() }
 
-// Reserve makes room for the given numbers of keys and expiry times in an empty database. Fit later frees what was not needed.
-func (db *DB) Reserve(keys, expires int) {
-	db.table().Reserve(keys)
-	db.expiryTable().Reserve(expires)
+// Expect makes room for the given numbers of keys and expiry times in an empty database. Fit later frees what was not needed.
+func (db *DB) Expect(keys, expires int) {
+	db.table().Expect(keys)
+	db.expiryTable().Expect(expires)
 }
 
 // Prefetch makes it faster to store the first PrefetchKeys of these keys: see Dict.Prefetch.
@@ -59,7 +59,7 @@ func (db *DB) PrefetchArgs(keys [][]byte) {
 	db.Prefetch(names[:len(keys)])
 }
 
-// Fit must be called when the keys announced with Reserve have been stored. It frees the space that was not needed.
+// Fit must be called when the keys announced with Expect have been stored. It frees the space that was not needed.
 func (db *DB) Fit() {
 	db.table().Fit()
 	db.expiryTable().Fit()
@@ -204,13 +204,13 @@ func (db *DB) create(key string, hash uint64, o Object) *Object {
 		h(db, n.key)
 	}
 	if o.kind == KindList || o.kind == KindZSet || o.kind == KindStream {
-		db.SignalReady(n.key, o.kind)
+		db.Grown(n.key, o.kind)
 	}
 	return db.assign(n, o)
 }
 
-// SignalReady reports that a value got something that a blocked client may be waiting for.
-func (db *DB) SignalReady(key string, kind Kind) {
+// Grown reports that a value got something that a blocked client may be waiting for.
+func (db *DB) Grown(key string, kind Kind) {
 	if h := db.ks.Hooks.Added; h != nil {
 		h(db, key, kind)
 	}

@@ -337,7 +337,7 @@ func BenchmarkLoad1M(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
 				db := NewKeyspace(1, nil).DB(0)
-				db.Reserve(len(keys), 0)
+				db.Expect(len(keys), 0)
 				for i, key := range keys {
 					if prefetch && i%PrefetchKeys == 0 {
 						db.Prefetch(keys[i:])

@@ -142,8 +142,8 @@ func (d *Dict[V]) add(key string, h uint64) *Entry[V] {
 	return n
 }
 
-// Reserve makes room for n entries in an empty Dict, so that it need not grow while they are added.
-func (d *Dict[V]) Reserve(n int) {
+// Expect makes room for n entries in an empty Dict, so that it need not grow while they are added.
+func (d *Dict[V]) Expect(n int) {
 	if d.Len() > 0 {
 		return
 	}
@@ -223,7 +223,7 @@ func (d *Dict[V]) PrefetchScan(cursor uint64, n int) {
 // Fit frees space if far fewer entries came than were expected.
 func (d *Dict[V]) Fit() {
 	if d.Len() == 0 {
-		d.Reserve(0)
+		d.Expect(0)
 		return
 	}
 	d.shrinkIfNeeded()

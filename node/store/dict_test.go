@@ -156,7 +156,7 @@ func TestDictRandomReachesAll(t *testing.T) {
 func TestDictReserve(t *testing.T) {
 	for _, came := range []int{0, 1, 99, 200, 1000, 3000} {
 		var d Dict[int]
-		d.Reserve(1000)
+		d.Expect(1000)
 		slots := d.Slots()
 		for i := range came {
 			d.Insert(fmt.Sprint(i))
@@ -164,7 +164,7 @@ func TestDictReserve(t *testing.T) {
 				t.Fatalf("a resize at %d entries", i)
 			}
 		}
-		d.Reserve(10000)
+		d.Expect(10000)
 		d.Fit()
 		for range 1000 {
 			d.FindString("none") // each call goes on with the resize

@@ -65,7 +65,7 @@ func (s *expirySchedule) remove(name string) bool {
 
 func (s *expirySchedule) clone() *expirySchedule {
 	c := &expirySchedule{order: make(deadlineHeap, len(s.order))}
-	c.byName.Reserve(len(s.order))
+	c.byName.Expect(len(s.order))
 	for i, d := range s.order {
 		clone := *d
 		e, _ := c.byName.Insert(d.name)

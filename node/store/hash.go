@@ -104,18 +104,18 @@ func (h *Hash) SetKeepTTL(lim *Limits, field, value []byte) (added bool) {
 	return !found
 }
 
-// Reserve makes room in an empty hash for pairs that are about to be set. pairs alternates fields and values.
-func (h *Hash) Reserve(lim *Limits, pairs [][]byte) {
+// Expect makes room in an empty hash for pairs that are about to be set. pairs alternates fields and values.
+func (h *Hash) Expect(lim *Limits, pairs [][]byte) {
 	if len(pairs)/2 > lim.HashEntries {
 		h.convert()
-		h.dict.Reserve(len(pairs) / 2)
+		h.dict.Expect(len(pairs) / 2)
 		return
 	}
 	h.small.reserve(packedSize(pairs, 0))
 }
 
-// ConvertIfTooLarge makes a small hash a large one, if more fields are about to be set than a small one may have.
-func (h *Hash) ConvertIfTooLarge(lim *Limits, fields int) {
+// Outgrow makes a small hash a large one, if more fields are about to be set than a small one may have.
+func (h *Hash) Outgrow(lim *Limits, fields int) {
 	if h.dict == nil && fields > lim.HashEntries {
 		h.convert()
 	}

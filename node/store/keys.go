@@ -91,11 +91,11 @@ func (t *keyTable) Sample(r *rand.Rand, count int) []*Entry[Object] {
 	return t.slots.sample(r, count)
 }
 
-// Reserve makes room for n keys in an empty table. It does nothing for the tables of slots, which grow as they are filled: nobody knows how
+// Expect makes room for n keys in an empty table. It does nothing for the tables of slots, which grow as they are filled: nobody knows how
 // the keys will be distributed.
-func (t *keyTable) Reserve(n int) {
+func (t *keyTable) Expect(n int) {
 	if t.slots == nil {
-		t.all.Reserve(n)
+		t.all.Expect(n)
 	}
 }
 

@@ -28,7 +28,7 @@ type Hooks struct {
 	Expired func(db *DB, key string)
 	// FieldExpired is called after a field of a hash was deleted because it had expired. Its arguments are valid until it returns.
 	FieldExpired func(db *DB, key, field []byte)
-	// Added is called when a list, a sorted set or a stream is stored at a key that did not exist, and by SignalReady: blocked clients may now be
+	// Added is called when a list, a sorted set or a stream is stored at a key that did not exist, and by Grown: blocked clients may now be
 	// served. As in Redis 7.0, a value that replaces another one wakes nobody.
 	Added func(db *DB, key string, kind Kind)
 	// Gone is called when a stream is deleted or replaced by another value: clients may still be blocked on it.
@@ -194,8 +194,8 @@ func (ks *Keyspace) Swap(a, b int) {
 	x.cursor, y.cursor = y.cursor, x.cursor
 }
 
-// NewEmpty returns an empty keyspace with the same settings, for data that may replace the data of this one.
-func (ks *Keyspace) NewEmpty() *Keyspace {
+// Sibling returns an empty keyspace with the same settings, for data that may replace the data of this one.
+func (ks *Keyspace) Sibling() *Keyspace {
 	other := NewKeyspace(len(ks.dbs), ks.Rand)
 	other.Now, other.Limits, other.Policy = ks.Now, ks.Limits, ks.Policy
 	for i, db := range ks.dbs {
@@ -204,7 +204,7 @@ func (ks *Keyspace) NewEmpty() *Keyspace {
 	return other
 }
 
-// Adopt takes over the data of a keyspace from NewEmpty, which must not be used any more. No snapshot may be under way.
+// Adopt takes over the data of a keyspace from Sibling, which must not be used any more. No snapshot may be under way.
 func (ks *Keyspace) Adopt(other *Keyspace) {
 	ks.Settle()
 	other.Settle()

@@ -42,9 +42,9 @@ func TestReserveChangesNothing(t *testing.T) {
 		for i := range 2 {
 			hashes[i], sets[i], zsets[i] = NewHash(), NewSet(), NewZSet(&lim, 0)
 		}
-		hashes[0].Reserve(&lim, elems)
-		sets[0].Reserve(&lim, elems)
-		zsets[0].Reserve(&lim, elems)
+		hashes[0].Expect(&lim, elems)
+		sets[0].Expect(&lim, elems)
+		zsets[0].Expect(&lim, elems)
 		for i := range 2 {
 			for j, e := range elems {
 				sets[i].Add(&lim, e)

@@ -46,13 +46,13 @@ func (s *Set) Prepare(lim *Limits, members [][]byte) {
 	}
 }
 
-// Reserve makes room in an empty set for members that a file lists one by one, and that are about to be added.
-func (s *Set) Reserve(lim *Limits, members [][]byte) {
+// Expect makes room in an empty set for members that a file lists one by one, and that are about to be added.
+func (s *Set) Expect(lim *Limits, members [][]byte) {
 	integers := !slices.ContainsFunc(members, func(m []byte) bool { return !isInteger(m) })
 	switch {
 	case len(members) > lim.intsetEntries() || !integers && !lim.setFitsListpack(len(members), 0):
 		s.toDict()
-		s.dict.Reserve(len(members))
+		s.dict.Expect(len(members))
 	case integers:
 		s.ints = make(intset, 0, len(members))
 	case !isInteger(members[0]):
@@ -61,11 +61,11 @@ func (s *Set) Reserve(lim *Limits, members [][]byte) {
 	}
 }
 
-// ReservePacked is Reserve for members that a file has as a listpack. They keep their order and their encoding unless there are too many.
-func (s *Set) ReservePacked(lim *Limits, members [][]byte) {
+// ExpectPacked is Expect for members that a file has as a listpack. They keep their order and their encoding unless there are too many.
+func (s *Set) ExpectPacked(lim *Limits, members [][]byte) {
 	if !lim.setFitsListpack(len(members), 0) {
 		s.toDict()
-		s.dict.Reserve(len(members))
+		s.dict.Expect(len(members))
 		return
 	}
 	s.toPack()

@@ -166,9 +166,9 @@ func TestLoadedSets(t *testing.T) {
 		lim.Speaks = c.speaks
 		s, members := NewSet(), bytes.Fields([]byte(c.members))
 		if c.packed {
-			s.ReservePacked(&lim, members)
+			s.ExpectPacked(&lim, members)
 		} else {
-			s.Reserve(&lim, members)
+			s.Expect(&lim, members)
 		}
 		for _, m := range members {
 			s.Add(&lim, m)

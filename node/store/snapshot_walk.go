@@ -88,7 +88,7 @@ func (w *Walk) Step(n int) bool {
 func (w *Walk) Close() {
 	if w.ks.walk == w {
 		w.ks.walk = nil
-		w.ks.EndBorrow()
+		w.ks.GiveBack()
 	}
 }
 

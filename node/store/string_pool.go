@@ -40,10 +40,10 @@ func (ks *Keyspace) NewString(b []byte) Object {
 // LimitSpares lowers how many bytes of deleted strings are kept for reuse, for a process that has little memory.
 func (ks *Keyspace) LimitSpares(bytes int) { ks.spareLimitReduction = max(maxSpareBytes-bytes, 0) }
 
-// Borrow must be called before values that were lent to a snapshot are read without the caller's lock, and EndBorrow afterwards. They are
+// Borrow must be called before values that were lent to a snapshot are read without the caller's lock, and GiveBack afterwards. They are
 // needed because an aborted snapshot may still be read for a moment.
 func (ks *Keyspace) Borrow()    { ks.loans.begin() }
-func (ks *Keyspace) EndBorrow() { ks.loans.end() }
+func (ks *Keyspace) GiveBack() { ks.loans.end() }
 
 // Loans returns the argument that LendValue needs.
 func (ks *Keyspace) Loans() *Loans { return &ks.loans }

@@ -9,8 +9,8 @@ type Table struct {
 	Chains []int // Chains[n] is the number of buckets with n entries
 }
 
-// UsedBuckets returns the number of buckets that are not empty.
-func (t Table) UsedBuckets() int { return t.Size - t.Chains[0] }
+// Filled returns the number of buckets that are not empty.
+func (t Table) Filled() int { return t.Size - t.Chains[0] }
 
 // add adds the figures of another table.
 func (t *Table) add(o Table) {

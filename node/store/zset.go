@@ -72,8 +72,8 @@ func (z *ZSet) Clone() Value {
 	return c
 }
 
-// Reserve makes room in an empty sorted set for members that are about to be set.
-func (z *ZSet) Reserve(lim *Limits, members [][]byte) {
+// Expect makes room in an empty sorted set for members that are about to be set.
+func (z *ZSet) Expect(lim *Limits, members [][]byte) {
 	if z.list == nil && len(members) <= lim.ZSetEntries {
 		z.small.reserve(packedSize(members, scoreSize))
 		return
@@ -81,7 +81,7 @@ func (z *ZSet) Reserve(lim *Limits, members [][]byte) {
 	if z.list == nil {
 		z.convert()
 	}
-	z.dict.Reserve(len(members))
+	z.dict.Expect(len(members))
 }
 
 // Grow converts the set to its large encoding, whatever the limits are.

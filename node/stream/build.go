@@ -29,7 +29,7 @@ func (s *Stream) Packs() iter.Seq2[ID, []byte] {
 	}
 }
 
-// AddPack adds a copy of a block from Packs to a stream that is being built. CheckLength must be called after the last one.
+// AddPack adds a copy of a block from Packs to a stream that is being built. Built must be called after the last one.
 func (s *Stream) AddPack(id ID, pack []byte) error {
 	live, err := checkBlock(pack)
 	if err != nil {
@@ -44,8 +44,8 @@ func (s *Stream) AddPack(id ID, pack []byte) error {
 	return nil
 }
 
-// CheckLength checks that the blocks that were added have as many entries as they should.
-func (s *Stream) CheckLength(length uint64) error {
+// Built checks that the blocks that were added have as many entries as they should.
+func (s *Stream) Built(length uint64) error {
 	if s.length != length {
 		return corrupt("it says %d entries and has %d", length, s.length)
 	}

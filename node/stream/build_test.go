@@ -45,7 +45,7 @@ func use(pack []byte) bool {
 	if err := s.AddPack(ID{3, 10}, pack); err != nil {
 		return false
 	}
-	if err := s.CheckLength(s.length); err != nil {
+	if err := s.Built(s.length); err != nil {
 		return false
 	}
 	s.Last = s.Newest()

@@ -150,7 +150,7 @@ func checkBuilt(t *testing.T, s *Stream) {
 			t.Fatal(err)
 		}
 	}
-	if err := again.CheckLength(uint64(s.Len())); err != nil {
+	if err := again.Built(uint64(s.Len())); err != nil {
 		t.Fatal(err)
 	}
 	all := read(s.Range(ID{}, MaxID))

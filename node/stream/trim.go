@@ -100,9 +100,9 @@ func (s *Stream) trimBlock(it *item[block], t Trim) (removed int64) {
 	return removed
 }
 
-// FirstStoredID returns the ID of the first entry, including deleted ones that still take space, or MaxID if there is none. Replicas are told this
+// Edge returns the ID of the first entry, including deleted ones that still take space, or MaxID if there is none. Replicas are told this
 // ID after a trim by ID.
-func (s *Stream) FirstStoredID() ID {
+func (s *Stream) Edge() ID {
 	r := s.Range(ID{}, MaxID)
 	r.includeDeleted = true
 	if !r.Next() {

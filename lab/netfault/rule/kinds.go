@@ -51,7 +51,7 @@ func EffectOf(rules []Rule, from, to string, class Class) Effect {
 }
 
 // kindSpec describes a kind of rule. A new kind needs a row at the end of kinds, and code for the effect of its condition: on bytes in
-// netfault/flow.go, and on new connections in netfault/fabric.go (handshake). It also needs its words in tui/i18n/kinds.go and its key in the faults menu,
+// netfault/flow.go, and on new connections in netfault/fabric.go (handshake). It also needs its words in tui/i18n/enums.go and its key in the faults menu,
 // tui/page/lesson/faults.go. Links show the size of the fault, or a cut if it has none: see markOf in tui/topo/link.go.
 type kindSpec struct {
 	name    Kind

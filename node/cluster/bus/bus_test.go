@@ -132,8 +132,8 @@ func TestPacketsThatAreDropped(t *testing.T) {
 			"Received invalid ping packet with extension data that exceeds total packet length (2272)", true},
 	} {
 		p, used, err := Parse(c.packet)
-		if err != nil || used != len(c.packet) || p.Ignored != c.reason || p.LogsWarning() != c.loud {
-			t.Errorf("%q (loud: %v), %d of %d bytes, %v; want %q", p.Ignored, p.LogsWarning(), used, len(c.packet), err, c.reason)
+		if err != nil || used != len(c.packet) || p.Ignored != c.reason || p.Loud() != c.loud {
+			t.Errorf("%q (loud: %v), %d of %d bytes, %v; want %q", p.Ignored, p.Loud(), used, len(c.packet), err, c.reason)
 		}
 	}
 }

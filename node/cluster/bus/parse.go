@@ -53,8 +53,8 @@ func Next(in []byte) []byte {
 	return in[max(1, len(in)-len(signature)+1):] // the first letters of the signature may be there already
 }
 
-// LogsWarning reports whether Redis logs a warning about an ignored packet.
-func (p *Packet) LogsWarning() bool { return p.Ignored != "" && p.Ignored != ignoredVersion }
+// Loud reports whether Redis logs a warning about an ignored packet.
+func (p *Packet) Loud() bool { return p.Ignored != "" && p.Ignored != ignoredVersion }
 
 // expectedLen returns the length that a packet must have, given its type and counts, or the reason why that can't be determined.
 func expectedLen(t Type, in []byte) (size uint64, reason string) {
