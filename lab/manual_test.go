@@ -163,15 +163,15 @@ func backendTable(t *testing.T) (string, error) {
 		can  lab.Capability
 		what string
 	}{
-		{lab.CanFault, "cut links, isolate nodes, partitions, all by kind of link"},
+		{lab.CanFault, "cut links, isolate nodes and partition the network, by link type"},
 		{lab.CanOneWay, "cut one direction only"},
-		{lab.CanDelay, "delay, and loss of packets"},
+		{lab.CanDelay, "delay or drop packets"},
 		{lab.CanPause, "freeze a node"},
-		{lab.CanRecord, "record what nodes say to each other"},
-		{lab.CanEvents, "events that nodes report themselves (else read from their logs)"},
-		{lab.CanAnswer, "answer commands with an error, late, or by a closed connection"},
-		{lab.CanClock, "time that pauses, steps and runs faster"},
-		{lab.CanSim, "time that costs nothing"},
+		{lab.CanRecord, "record the traffic between nodes"},
+		{lab.CanEvents, "get events directly from nodes instead of from their logs"},
+		{lab.CanAnswer, "inject error replies, slow replies and dropped connections"},
+		{lab.CanClock, "pause, step and speed up the clock"},
+		{lab.CanSim, "skip waits by simulating time"},
 	} {
 		fmt.Fprintf(&b, "| %s |", row.what)
 		for _, backend := range all {
@@ -269,7 +269,7 @@ func listCommands(group string, take func(string) bool) string {
 	return strings.Join(list, ", ")
 }
 
-const noModules = "there are no modules"
+const noModules = "modules aren't supported"
 
 // omissionReasons say why commands are left out, although the node may know them: by their own name, that of their container, or their
 // group's.
@@ -332,6 +332,6 @@ func directiveTable() string {
 		}
 	}
 	slices.Sort(kept)
-	return "<details><summary>Checked, kept, shown and rewritten, but without effect</summary>\n\n" +
+	return "<details><summary>Directives that have no effect (they are still validated, stored, reported and rewritten)</summary>\n\n" +
 		strings.Join(kept, ", ") + "\n</details>\n"
 }
