@@ -103,11 +103,11 @@ bench: ## measure against redis-server in one interleaved run (ARGS=--help)
 compat: ## compare the server with real Redis; no test may be skipped because Redis is missing
 	REDISLAB_TESTS=all CI=true $(GOTESTSUM) './node/... ./lab/proc ./lab/lives ./tui/console' $(TESTLIMITS) -count=1 $(TESTFLAGS)
 
-lives: ## let nodes live busy lives for LIVES (1h) as processes, and as long in simulated time (ARGS='-lives.seed 100')
+lives: ## run the soak test for LIVES (1h) with processes, then as long in simulated time (ARGS='-lives.seed 100')
 	REDISLAB_TESTS=all $(TEST) -count=1 -v -timeout 0 $(TESTFLAGS) -run 'Lives$$' ./lab/lives -args -lives.for $(LIVES) $(ARGS)
 
 explore: export REDISLAB_TESTS = release
-explore: ## try the search for failures at length, and measure the figures of lab/EXPLORE.md (SEED=1)
+explore: ## run the fault search at length, and measure the figures of lab/EXPLORE.md (SEED=1)
 	$(TEST) -count=1 -v -timeout 0 -run Trial ./lab/explore
 	REDISLAB_SEED=$(SEED) $(TEST) -count=1 -v -run FlawsAreFound ./lab/explore
 	REDISLAB_SCHEDULES=10000 $(TEST) -count=1 -v -timeout 0 -run CorrectedServices ./lab/explore
@@ -141,7 +141,7 @@ image: build ## build the Docker images redislab, redislab-node and redislab-red
 		$(call build-image,redis,redislab-redis) && $(call build-image,redislab,redislab)
 	@[ "$$(env -u GOOS $(GO) env GOOS)" = linux ] || env -u GOOS $(MAKE) --no-print-directory build
 
-systems: ## let go vet check the code for Windows and macOS
+systems: ## run go vet for Windows and macOS
 	@for system in $(SYSTEMS); do echo "go vet for $$system"; GOOS=$$system $(GO) vet ./... || exit 1; done
 
 dist: ## make archives and packages for all systems in bin/dist: make dist VERSION=v0.3.0

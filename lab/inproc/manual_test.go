@@ -26,7 +26,7 @@ func (s shop) order(ctx context.Context, id string) error {
 
 // orderSafely returns an error unless both replicas have the order.
 func (s shop) orderSafely(ctx context.Context, id string) error {
-	p := s.Pipeline() // WAIT must use the connection of the write; in a cluster, take the pipeline from MasterForKey
+	p := s.Pipeline() // WAIT must use the same connection as the write; in a cluster, take the pipeline from MasterForKey
 	p.Set(ctx, "order:"+id, "tea", 0)
 	replicas := p.Do(ctx, "WAIT", 2, 1000)
 	if _, err := p.Exec(ctx); err != nil {
@@ -64,7 +64,7 @@ func TestOrdersAfterAFailover(t *testing.T) {
 	old := l.Master(t)
 	old.Kill()
 	if _, err := l.WaitFailover(t.Context(), lab.MyMaster, old.Addr()); err != nil {
-		t.Fatal(err) // says which rule prevents a failover, at which sentinel
+		t.Fatal(err) // names the rule that blocks a failover, and the sentinel
 	}
 
 	if err := s.order(t.Context(), "7"); err != nil {
@@ -82,7 +82,7 @@ func TestAFailoverInSimulatedTime(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		if err := s.order(t.Context(), "7"); err != nil { // half a minute later, which took some milliseconds
+		if err := s.order(t.Context(), "7"); err != nil { // 30 simulated seconds later, a few real milliseconds
 			t.Error(err)
 		}
 	})
@@ -111,7 +111,7 @@ func TestWhichOrdersAreLost(t *testing.T) {
 			if err := s.order(t.Context(), id); err != nil {
 				t.Fatal(err)
 			}
-			l.Ledger().Acked(id) // the service has told its customer
+			l.Ledger().Acked(id) // the service has confirmed the order
 		}
 
 		order("1")
@@ -138,7 +138,7 @@ func TestBadAnswersAndADayLater(t *testing.T) {
 		l.Answer("master", lab.Answer{Key: "cart:*", Cut: true, Times: 1})
 		fmt.Println(c.Set(ctx, "cart:7", "tea", 24*time.Hour).Err()) // EOF: the write has taken effect, but the client can't know
 
-		l.Advance(24 * time.Hour) // for the keys: no connection and no sentinel notices
+		l.Advance(24 * time.Hour) // only keys age: connections and sentinels are unaffected
 		if n := c.Exists(ctx, "cart:7").Val(); n != 0 {
 			t.Error("the cart is still there")
 		}
@@ -147,17 +147,17 @@ func TestBadAnswersAndADayLater(t *testing.T) {
 
 func TestOrdersSurvive(t *testing.T) {
 	topology := lab.Sentinel(3, 2).With(lab.Set("appendonly", "yes"), lab.Set("appendfsync", "always"))
-	inproc.Explore(t, topology, ordersSurvive, explore.Schedules(10), explore.Seed(1)) // without options: 300 schedules, and new ones each time
+	inproc.Explore(t, topology, ordersSurvive, explore.Schedules(10), explore.Seed(1)) // the default is 300 schedules, different on every run
 }
 
 func ordersSurvive(t *testing.T, l *lab.Lab) { // runs once for each schedule of faults
 	s, h := shop{l.FailoverClient(lab.MyMaster)}, check.New(t)
 	for i := range 50 { // meanwhile nodes die and links break
-		if id := fmt.Sprint(i); s.orderSafely(t.Context(), id) == nil { // an error is no failure: the customer was told
+		if id := fmt.Sprint(i); s.orderSafely(t.Context(), id) == nil { // an error is fine: the customer knows that the order failed
 			h.Acked(id)
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
-	l.Settle(t) // everything is repaired, and time passes
+	l.Settle(t) // repairs everything and lets the nodes recover
 	h.NoneLost(func(id string) (bool, error) { return s.has(t.Context(), id) })
 }
