@@ -1,7 +1,7 @@
 // Package app is the root of the terminal program. It owns the pages, the terminal's size, the language and the mode. It also makes
 // sure that the lab shuts down before the program ends.
 //
-//	m := app.New(app.Config{Theme: theme, Lang: kit.En, Chapters: chapters, Store: store, Open: open})
+//	m := app.New(app.Config{Theme: theme, Lang: kit.En, Chapters: chapters, Store: store, OpenSession: open})
 //	_, err := tea.NewProgram(m, tea.WithAltScreen()).Run()
 package app
 
@@ -30,41 +30,41 @@ import (
 // Store stores progress and settings.
 type Store interface {
 	curriculum.Progress
-	lesson.Recorder
-	KeepSettings(lang i18n.Lang, mode kit.Mode, lesson string) error
+	lesson.ProgressRecorder
+	SaveSettings(lang i18n.Lang, mode kit.Mode, lesson string) error
 }
 
 // Config has the settings and content of the program.
 type Config struct {
-	Theme     *widget.Theme
-	Lang      i18n.Lang
-	Mode      kit.Mode // "" if the learner has not chosen one yet, so that the program asks
-	Backend   string
-	Server    string        // the real server: "Valkey 8.0.1"; "" for our nodes
-	CanStay   bool          // the lab may keep running when the screen closes: see KeepsRunning
-	Guest     bool          // see page.Common
-	Container string        // see page.Common
-	Search    page.Searcher // see page.Common
-	Chapters  []kit.Chapter
-	Claims    []exercises.Item // of the documents
-	Demo      kit.Exercise     // the demonstration, which is in no chapter
-	First     bool             // begin at the start screen instead of the list
-	Store     Store
-	Notice    string // shown at the start
-	Last      string // the ID of the lesson that was taken last
-	Lesson    string // the ID of the lesson to open at once; "" for the list
-	Scene     bool   // open Lesson as a scene: see page.OpenLesson
-	// Save writes the summary of the path to a new file, and returns the name of the file.
-	Save    func(markdown string) (file string, err error)
-	Open    func(ex kit.Exercise, mode kit.Mode, l i18n.Lang) (lesson.Session, error)
-	Missing func(ex kit.Exercise) []lab.Capability // what the backend lacks for a lesson
-	// WrongVersion returns why the server's version doesn't fit a lesson, or nil. It may be nil itself.
-	WrongVersion func(ex kit.Exercise) error
+	Theme           *widget.Theme
+	Lang            i18n.Lang
+	Mode            kit.Mode // "" if the learner has not chosen one yet, so that the program asks
+	Backend         string
+	ServerVersion   string             // the real server: "Valkey 8.0.1"; "" for our nodes
+	CanKeepRunning  bool               // the lab may keep running when the screen closes: see KeepsLabRunning
+	IsGuest         bool               // see page.Common
+	Container       string             // see page.Common
+	SearchFaults    page.FaultSearcher // see page.Common
+	Chapters        []kit.Chapter
+	Claims          []exercises.Item // of the documents
+	Demo            kit.Exercise     // the demonstration, which is in no chapter
+	ShowStartScreen bool             // begin at the start screen instead of the list
+	Store           Store
+	StartupNotice   string // shown at the start
+	LastLessonID    string // the ID of the lesson that was taken last
+	OpenLessonID    string // the ID of the lesson to open at once; "" for the list
+	OpenAsScene     bool   // open OpenLessonID as a scene: see page.OpenLesson
+	// SaveSummary writes the summary of the path to a new file, and returns the name of the file.
+	SaveSummary         func(markdown string) (file string, err error)
+	OpenSession         func(ex kit.Exercise, mode kit.Mode, l i18n.Lang) (lesson.Session, error)
+	MissingCapabilities func(ex kit.Exercise) []lab.Capability // what the backend lacks for a lesson
+	// CheckServerVersion returns why the server's version doesn't fit a lesson, or nil. It may be nil itself.
+	CheckServerVersion func(ex kit.Exercise) error
 
 	// What a teacher has chosen.
-	Planned bool          // the first chapter is the plan of the class, and takes the place of the first path
-	Begin   string        // the ID of the lesson or the demonstration with which the class begins
-	Hidden  []kit.Chapter // lessons that are not listed; they still prove claims
+	HasClassPlan   bool          // the first chapter is the plan of the class, and takes the place of the first path
+	FirstLessonID  string        // the ID of the lesson or the demonstration with which the class begins
+	HiddenChapters []kit.Chapter // lessons that are not listed; they still prove claims
 }
 
 // Model is the root model.
@@ -73,61 +73,61 @@ type Model struct {
 	common *page.Common
 
 	// The pages, from the bottom to the top. A closed page is nil, and the top one is shown.
-	list       curriculum.Model
-	start      *welcome.Start
-	handout    *handout.Model
-	recap      *recap.Model
-	modePrompt *welcome.Model
-	lesson     *lesson.Model
+	lessonList  curriculum.Model
+	startScreen *welcome.StartScreen
+	handout     *handout.Model
+	recap       *recap.Model
+	modePrompt  *welcome.Model
+	lesson      *lesson.Model
 
-	reopen      bool // the lesson was already finished when it was opened
-	help        bool
-	showSymbols bool // the help explains signs instead of keys
-	quitting    bool
-	keepsLab    bool // the lab keeps running when the screen closes
+	wasFinished    bool // the lesson was already finished when it was opened
+	showHelp       bool
+	showSymbols    bool // the help explains signs instead of keys
+	quitting       bool
+	keepLabRunning bool // the lab keeps running when the screen closes
 }
 
 // Lang returns the learner's current language.
 func (m *Model) Lang() kit.Lang { return m.common.Lang }
 
-// KeepsRunning reports whether the lab should keep running after the screen has closed.
-func (m *Model) KeepsRunning() bool { return m.keepsLab }
+// KeepsLabRunning reports whether the lab should keep running after the screen has closed.
+func (m *Model) KeepsLabRunning() bool { return m.keepLabRunning }
 
-// Abandon ends the open page's background work. Call it when the program has ended and its process keeps running.
-func (m *Model) Abandon() {
+// CancelBackgroundWork ends the open page's background work. Call it when the program has ended and its process keeps running.
+func (m *Model) CancelBackgroundWork() {
 	if m.lesson != nil {
-		m.lesson.Abandon()
+		m.lesson.CancelBackgroundWork()
 	}
 }
 
 // New returns the root model.
 func New(cfg Config) *Model {
 	c := page.NewCommon(cfg.Theme, cfg.Lang)
-	c.Mode, c.Backend, c.CanStay, c.Guest = cmp.Or(cfg.Mode, c.Mode), cfg.Backend, cfg.CanStay, cfg.Guest
-	c.AskMode, c.Container, c.Server, c.Search = cfg.Mode == "", cfg.Container, cfg.Server, cfg.Search
-	c.Planned = cfg.Planned
+	c.Mode, c.Backend, c.CanKeepRunning, c.IsGuest = cmp.Or(cfg.Mode, c.Mode), cfg.Backend, cfg.CanKeepRunning, cfg.IsGuest
+	c.MustAskMode, c.Container, c.ServerVersion, c.SearchFaults = cfg.Mode == "", cfg.Container, cfg.ServerVersion, cfg.SearchFaults
+	c.HasClassPlan = cfg.HasClassPlan
 	m := &Model{cfg: cfg, common: c}
-	m.list = curriculum.New(c, cfg.Chapters, cfg.Store, m.missingCapabilities)
-	m.list.SelectNext(cfg.Last)
-	if cfg.First {
+	m.lessonList = curriculum.New(c, cfg.Chapters, cfg.Store, m.missingCapabilities)
+	m.lessonList.SelectNext(cfg.LastLessonID)
+	if cfg.ShowStartScreen {
 		m.openStart()
 	}
-	m.notify(cfg.Notice)
+	m.showNotice(cfg.StartupNotice)
 	return m
 }
 
 func (m *Model) missingCapabilities(ex kit.Exercise) string {
 	var lacks []string
-	for _, c := range m.cfg.Missing(ex) {
-		lacks = append(lacks, i18n.Needs[c].In(m.common.Lang))
+	for _, c := range m.cfg.MissingCapabilities(ex) {
+		lacks = append(lacks, i18n.CapabilityTexts[c].In(m.common.Lang))
 	}
 	switch {
-	case len(lacks) > 0 && m.cfg.Guest:
-		return fmt.Sprintf(i18n.NeedsMissingInClass.In(m.common.Lang), strings.Join(lacks, i18n.Comma.In(m.common.Lang)))
+	case len(lacks) > 0 && m.cfg.IsGuest:
+		return fmt.Sprintf(i18n.UnavailableInClass.In(m.common.Lang), strings.Join(lacks, i18n.Comma.In(m.common.Lang)))
 	case len(lacks) > 0:
-		return fmt.Sprintf(i18n.NeedsMissing.In(m.common.Lang), m.cfg.Backend, strings.Join(lacks, i18n.Comma.In(m.common.Lang)))
-	case m.cfg.WrongVersion != nil:
-		if err := m.cfg.WrongVersion(ex); err != nil {
+		return fmt.Sprintf(i18n.UnavailableOnBackend.In(m.common.Lang), m.cfg.Backend, strings.Join(lacks, i18n.Comma.In(m.common.Lang)))
+	case m.cfg.CheckServerVersion != nil:
+		if err := m.cfg.CheckServerVersion(ex); err != nil {
 			return say.In(m.common.Lang, err)
 		}
 	}
@@ -136,11 +136,11 @@ func (m *Model) missingCapabilities(ex kit.Exercise) string {
 
 // Init opens the lesson from Config, if any. The list needs no command.
 func (m *Model) Init() tea.Cmd {
-	id := cmp.Or(m.cfg.Lesson, m.firstLesson())
+	id := cmp.Or(m.cfg.OpenLessonID, m.firstLesson())
 	if id == "" {
 		return nil
 	}
-	return page.Send(page.OpenLesson{ID: id, Scene: m.cfg.Scene})
+	return page.Send(page.OpenLesson{ID: id, AsScene: m.cfg.OpenAsScene})
 }
 
 // Update handles the root's own messages and passes all others to the current page.
@@ -156,29 +156,29 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		return m, m.splitKeys(msg)
 	case page.Quit:
 		return m, m.quit()
-	case page.KeepRunning:
-		m.keepsLab = true
-		m.Abandon()
+	case page.QuitKeepingLab:
+		m.keepLabRunning = true
+		m.CancelBackgroundWork()
 		return m, tea.Quit
 	case quitMsg:
 		return m, tea.Quit
 	case page.SwitchLang:
-		m.common.SetLang(i18n.Other(m.common.Lang))
+		m.common.SetLang(i18n.OtherLang(m.common.Lang))
 		if m.lesson != nil {
 			m.lesson.SetLang()
 		}
 		return m, m.saveSettings()
 	case page.SetMode:
-		if m.common.Scene { // the change lasts only as long as the scene
+		if m.common.InScene { // the change lasts only as long as the scene
 			return m, nil
 		}
-		m.common.Mode, m.common.AskMode = msg.Mode, false
+		m.common.Mode, m.common.MustAskMode = msg.Mode, false
 		return m, m.saveSettings()
 	case page.Notice:
-		m.notify(msg.Text)
+		m.showNotice(msg.Text)
 		return m, nil
 	case page.ToggleHelp:
-		m.help, m.showSymbols = !m.help, false
+		m.showHelp, m.showSymbols = !m.showHelp, false
 		return m, nil
 	}
 	return m, m.navigate(msg)
@@ -189,30 +189,30 @@ func (m *Model) navigate(msg tea.Msg) tea.Cmd {
 	switch msg := msg.(type) {
 	case page.OpenLesson:
 		if msg.Mode != "" {
-			m.common.Mode, m.common.AskMode = msg.Mode, false
+			m.common.Mode, m.common.MustAskMode = msg.Mode, false
 		}
 		return m.openLesson(msg)
 	case page.OpenDemo:
 		return m.openLesson(page.OpenLesson{ID: m.cfg.Demo.ID})
-	case page.Launch:
+	case page.OpenPlayground:
 		return m.openPlayground(msg.Topology)
 	case page.OpenHandout:
-		h := handout.New(m.common, m.cfg.Claims, slices.Concat(m.cfg.Chapters, m.cfg.Hidden), m.missingCapabilities)
+		h := handout.New(m.common, m.cfg.Claims, slices.Concat(m.cfg.Chapters, m.cfg.HiddenChapters), m.missingCapabilities)
 		m.handout = &h
 	case page.OpenRecap:
 		m.openRecap()
-	case page.OpenStart:
+	case page.OpenStartScreen:
 		m.openStart()
-	case page.OpenList:
-		m.start = nil
-	case page.Doors:
-		if m.cfg.Planned {
+	case page.OpenLessonList:
+		m.startScreen = nil
+	case page.ContinueAfterDemo:
+		if m.cfg.HasClassPlan {
 			return m.openLesson(page.OpenLesson{ID: exercises.PathID})
 		}
 		m.closeLesson()
 		m.openStart()
-		m.start.SelectPath()
-	case page.Leave:
+		m.startScreen.SelectPath()
+	case page.LeavePage:
 		m.closePage(msg.At)
 	default:
 		return m.forwardToPage(msg)
@@ -225,7 +225,7 @@ func (m *Model) forwardToPage(msg tea.Msg) tea.Cmd {
 	if m.lesson != nil {
 		return m.lesson.Update(msg)
 	}
-	if cmd = lesson.Orphan(msg); cmd != nil {
+	if cmd = lesson.HandleOrphanedMsg(msg); cmd != nil {
 		return cmd
 	}
 	switch {
@@ -235,10 +235,10 @@ func (m *Model) forwardToPage(msg tea.Msg) tea.Cmd {
 		cmd = m.recap.Update(msg)
 	case m.handout != nil:
 		*m.handout, cmd = m.handout.Update(msg)
-	case m.start != nil:
-		cmd = m.start.Update(msg)
+	case m.startScreen != nil:
+		cmd = m.startScreen.Update(msg)
 	default:
-		m.list, cmd = m.list.Update(msg)
+		m.lessonList, cmd = m.lessonList.Update(msg)
 	}
 	return cmd
 }
@@ -249,16 +249,16 @@ func (m *Model) closePage(at string) {
 		m.handout, m.recap = nil, nil
 	}
 	m.closeLesson()
-	m.list.Select(at)
+	m.lessonList.Select(at)
 }
 
-// notify shows a line on the start screen or in the list, until the next key.
-func (m *Model) notify(text string) {
-	if m.start != nil {
-		m.start.Notice = text
+// showNotice shows a line on the start screen or in the list, until the next key.
+func (m *Model) showNotice(text string) {
+	if m.startScreen != nil {
+		m.startScreen.Notice = text
 		return
 	}
-	m.list.SetNotice(text)
+	m.lessonList.SetNotice(text)
 }
 
 // splitKeys splits keys that arrived in one read: a terminal may deliver several letters as one message.
@@ -279,8 +279,8 @@ func (m *Model) splitKeys(msg tea.KeyMsg) tea.Cmd {
 
 func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
 	switch {
-	case msg.String() == "ctrl+c" && m.help:
-		m.help, m.showSymbols = false, false
+	case msg.String() == "ctrl+c" && m.showHelp:
+		m.showHelp, m.showSymbols = false, false
 		return nil
 	case msg.String() == "ctrl+c" && m.lesson != nil && !m.tooSmall():
 		return m.lesson.Interrupt()
@@ -294,11 +294,11 @@ func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
 			return m.quit()
 		}
 		return nil
-	case m.help && m.lesson != nil && !m.showSymbols && msg.String() == "?":
+	case m.showHelp && m.lesson != nil && !m.showSymbols && msg.String() == "?":
 		m.showSymbols = true
 		return nil
-	case m.help:
-		m.help, m.showSymbols = false, false
+	case m.showHelp:
+		m.showHelp, m.showSymbols = false, false
 		return nil
 	}
 	return m.forwardToPage(msg)
@@ -312,7 +312,7 @@ func (m *Model) shownList() interface {
 	if m.handout != nil {
 		return m.handout
 	}
-	return &m.list
+	return &m.lessonList
 }
 
 // quitMsg is sent when the lab has shut down and the program can end.
@@ -330,10 +330,10 @@ func (m *Model) quit() tea.Cmd {
 
 func (m *Model) saveSettings() tea.Cmd {
 	mode := m.common.Mode
-	if m.common.AskMode {
+	if m.common.MustAskMode {
 		mode = ""
 	}
-	if err := m.cfg.Store.KeepSettings(m.common.Lang, mode, m.cfg.Last); err != nil {
+	if err := m.cfg.Store.SaveSettings(m.common.Lang, mode, m.cfg.LastLessonID); err != nil {
 		return page.Send(page.Notice{Text: fmt.Sprintf(i18n.ProgressNotSaved.In(m.common.Lang), err)})
 	}
 	return nil
@@ -346,7 +346,7 @@ func (m *Model) tooSmall() bool {
 // View draws the current page, with the help over it if that is open.
 func (m *Model) View() string {
 	if m.common.Theme.ASCII {
-		return widget.ASCII(m.view())
+		return widget.ToASCII(m.view())
 	}
 	return m.view()
 }
@@ -366,12 +366,12 @@ func (m *Model) view() string {
 		view = m.recap.View()
 	case m.handout != nil:
 		view = m.handout.View()
-	case m.start != nil:
-		view = m.start.View()
+	case m.startScreen != nil:
+		view = m.startScreen.View()
 	default:
-		view = m.list.View()
+		view = m.lessonList.View()
 	}
-	if !m.help {
+	if !m.showHelp {
 		return view
 	}
 	return strings.Join(widget.Overlay(strings.Split(view, "\n"), m.helpView(), c.Width), "\n")
@@ -380,7 +380,7 @@ func (m *Model) view() string {
 func (m *Model) smallView() string {
 	c, lang := m.common, m.common.Lang
 	var lines []string
-	for _, text := range []string{fmt.Sprintf(i18n.TooSmall.In(lang), c.Width, c.Height), fmt.Sprintf(i18n.TooSmallHint.In(lang), page.MinWidth, page.MinHeight)} {
+	for _, text := range []string{fmt.Sprintf(i18n.TerminalTooSmall.In(lang), c.Width, c.Height), fmt.Sprintf(i18n.TerminalTooSmallHint.In(lang), page.MinWidth, page.MinHeight)} {
 		lines = append(lines, widget.WrapLines(text, max(1, c.Width))...)
 	}
 	return strings.Join(widget.FitBlock(lines, c.Width, max(1, c.Height)), "\n")

@@ -26,29 +26,29 @@ func (m *Model) helpView() []string {
 			lines = append(lines, c.Theme.Key.Render(symbol)+"  "+meaning)
 		}
 	case m.lesson == nil && m.recap != nil:
-		lines = m.helpSection(i18n.HelpRecap.In(lang), page.RecapKeys())
+		lines = m.helpSection(i18n.HelpRecapHeading.In(lang), page.RecapKeys())
 	case m.lesson == nil && m.handout != nil:
-		lines = m.helpSection(i18n.HelpHandout.In(lang), page.HandoutKeys())
-	case m.lesson == nil && m.start != nil:
-		lines = m.helpSection(i18n.HelpStart.In(lang), page.StartKeys())
+		lines = m.helpSection(i18n.HelpHandoutHeading.In(lang), page.HandoutKeys())
+	case m.lesson == nil && m.startScreen != nil:
+		lines = m.helpSection(i18n.HelpStartHeading.In(lang), page.StartKeys())
 	case m.lesson == nil:
-		lines = m.helpSection(i18n.HelpCurriculum.In(lang), m.list.Keys())
+		lines = m.helpSection(i18n.HelpCurriculumHeading.In(lang), m.lessonList.Keys())
 	default:
-		end = i18n.HelpMore.In(lang)
+		end = i18n.HelpShowSymbolsHint.In(lang)
 		left := m.helpSection(m.lesson.Keys())
-		right := m.helpSection(i18n.HelpConsole.In(lang), page.ConsoleKeys())
+		right := m.helpSection(i18n.HelpConsoleHeading.In(lang), page.ConsoleKeys())
 		w := 0
 		for _, l := range left {
 			w = max(w, widget.Width(l))
 		}
 		for i := range left {
-			left[i] = widget.Fit(left[i], w+4)
+			left[i] = widget.FitWidth(left[i], w+4)
 		}
 		for len(left) < len(right) {
 			left = append(left, strings.Repeat(" ", w+4))
 		}
-		lines = append(widget.Beside(left, right), "")
-		lines = append(lines, widget.WrapLines(i18n.HelpAt.In(lang), 68)...)
+		lines = append(widget.JoinSideBySide(left, right), "")
+		lines = append(lines, widget.WrapLines(i18n.HelpAtNodeSyntax.In(lang), 68)...)
 	}
 	lines = append(lines, "", c.Theme.Faint.Render(end))
 	if len(lines)+2 > c.Height {

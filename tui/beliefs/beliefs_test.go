@@ -13,10 +13,10 @@ import (
 	"redislab/tui/widget"
 )
 
-// parted returns a view of a cluster with a master that is cut off. The others have replaced it, and it does not
+// partitionedView returns a view of a cluster with a master that is cut off. The others have replaced it, and it does not
 // know.
-func parted() view.View {
-	v := golden.Cluster()
+func partitionedView() view.View {
+	v := golden.ClusterView()
 	for i, n := range v.Nodes {
 		if i == 0 {
 			n.Cluster.OK = false
@@ -35,10 +35,10 @@ func parted() view.View {
 	return v
 }
 
-// meeting returns a view of a cluster that is being created. The nodes have met different others, one node has
+// formingClusterView returns a view of a cluster that is being created. The nodes have met different others, one node has
 // ended and one does not answer.
-func meeting() view.View {
-	v := golden.Cluster()
+func formingClusterView() view.View {
+	v := golden.ClusterView()
 	for i := range v.Nodes {
 		c := v.Nodes[i].Cluster
 		c.OK, c.Members = false, c.Members[i:i+1]
@@ -49,19 +49,19 @@ func meeting() view.View {
 }
 
 func TestGolden(t *testing.T) {
-	for name, v := range map[string]view.View{"parted": parted(), "meeting": meeting(), "nothing": {}} {
+	for name, v := range map[string]view.View{"parted": partitionedView(), "meeting": formingClusterView(), "nothing": {}} {
 		for _, width := range []int{76, 69, 50, 36} {
-			lines := Draw(v, golden.Theme(), kit.En, width)
+			lines := Draw(v, golden.PlainTheme(), kit.En, width)
 			if i := slices.IndexFunc(lines, func(l string) bool { return widget.Width(l) > width }); i >= 0 {
 				t.Errorf("%s: wider than %d: %q, want i less than 0", name, width, lines[i])
 			}
-			golden.Text(t, fmt.Sprintf("%s-%d", name, width), strings.Join(lines, "\n")+"\n")
+			golden.CompareText(t, fmt.Sprintf("%s-%d", name, width), strings.Join(lines, "\n")+"\n")
 		}
 	}
 }
 
-func TestWorthShowing(t *testing.T) {
-	if WorthShowing(golden.Cluster()) || !WorthShowing(parted()) || !WorthShowing(meeting()) {
-		t.Errorf("what there is to see: well %v, parted %v, meeting %v", WorthShowing(golden.Cluster()), WorthShowing(parted()), WorthShowing(meeting()))
+func TestHasDisagreement(t *testing.T) {
+	if HasDisagreement(golden.ClusterView()) || !HasDisagreement(partitionedView()) || !HasDisagreement(formingClusterView()) {
+		t.Errorf("what there is to see: well %v, parted %v, meeting %v", HasDisagreement(golden.ClusterView()), HasDisagreement(partitionedView()), HasDisagreement(formingClusterView()))
 	}
 }

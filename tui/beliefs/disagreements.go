@@ -17,17 +17,17 @@ type claim struct {
 // sharedClaim is a claim with the nodes that make it.
 type sharedClaim struct {
 	claim
-	by []string
+	claimants []string
 }
 
 // dispute is a node about which the others disagree. The most common claim is the first.
 type dispute struct {
-	about  string
-	claims []sharedClaim
+	subjectNode string
+	claims      []sharedClaim
 }
 
-// disputes lists the disputes in the order of the lab's nodes.
-func disputes(v view.View) []dispute {
+// findDisputes lists the disputes in the order of the lab's nodes.
+func findDisputes(v view.View) []dispute {
 	var out []dispute
 	for _, about := range v.Nodes {
 		var claims []sharedClaim
@@ -42,10 +42,10 @@ func disputes(v view.View) []dispute {
 				i = len(claims)
 				claims = append(claims, sharedClaim{claim: c})
 			}
-			claims[i].by = append(claims[i].by, n.ID)
+			claims[i].claimants = append(claims[i].claimants, n.ID)
 		}
 		if len(claims) > 1 {
-			slices.SortStableFunc(claims, func(a, b sharedClaim) int { return len(b.by) - len(a.by) })
+			slices.SortStableFunc(claims, func(a, b sharedClaim) int { return len(b.claimants) - len(a.claimants) })
 			out = append(out, dispute{about.ID, claims})
 		}
 	}
@@ -63,10 +63,10 @@ func claimOf(m view.Member) claim {
 	return c
 }
 
-// deviates reports whether by disagrees with most nodes about about.
-func deviates(all []dispute, by, about string) bool {
+// disagreesWithMajority reports whether by disagrees with most nodes about about.
+func disagreesWithMajority(all []dispute, by, about string) bool {
 	return slices.ContainsFunc(all, func(d dispute) bool {
-		return d.about == about && slices.ContainsFunc(d.claims[1:], func(h sharedClaim) bool { return slices.Contains(h.by, by) })
+		return d.subjectNode == about && slices.ContainsFunc(d.claims[1:], func(h sharedClaim) bool { return slices.Contains(h.claimants, by) })
 	})
 }
 

@@ -24,12 +24,12 @@ type drawer struct {
 // Draw draws what the nodes of a cluster believe about each other, in lines of at most width cells.
 func Draw(v view.View, t *widget.Theme, lang i18n.Lang, width int) []string {
 	if len(v.Nodes) == 0 {
-		return []string{t.Faint.Render(widget.Cut(i18n.NoBeliefs.In(lang), width))}
+		return []string{t.Faint.Render(widget.Truncate(i18n.BeliefsNoNodeStarted.In(lang), width))}
 	}
-	d := drawer{v, disputes(v), t, lang, width}
+	d := drawer{v, findDisputes(v), t, lang, width}
 	lines := d.grid()
 	for _, x := range d.disputes {
-		lines = append(lines, d.dispute(x)...)
+		lines = append(lines, d.disputeLines(x)...)
 	}
 	for _, l := range widget.WrapLines(i18n.BeliefLegend.In(lang), width) {
 		lines = append(lines, t.Faint.Render(l))
@@ -37,43 +37,43 @@ func Draw(v view.View, t *widget.Theme, lang i18n.Lang, width int) []string {
 	return lines
 }
 
-// WorthShowing reports whether there is something to see: a node that another one gets no reply from, or one about which the nodes
+// HasDisagreement reports whether there is something to see: a node that another one gets no reply from, or one about which the nodes
 // disagree.
-func WorthShowing(v view.View) bool {
-	return len(disputes(v)) > 0 || slices.ContainsFunc(v.Nodes, func(n view.NodeView) bool {
+func HasDisagreement(v view.View) bool {
+	return len(findDisputes(v)) > 0 || slices.ContainsFunc(v.Nodes, func(n view.NodeView) bool {
 		return isResponding(n) && slices.ContainsFunc(n.Cluster.Members, func(m view.Member) bool { return m.Health != view.HealthOK })
 	})
 }
 
 // The levels of detail of the grid, from everything down to very little.
 const (
-	fullDetail = iota
-	narrow     // one space between columns
+	fullDetail    = iota
+	narrowColumns // one space between columns
 	shortNames
-	onlyCells // without the observer's epoch and state
-	marks     // one letter for each belief
-	levelCount
+	onlyCells     // without the observer's epoch and state
+	singleLetters // one letter for each belief
+	detailLevelCount
 )
 
 // grid returns the table at the most detailed level that fits.
 func (d drawer) grid() []string {
 	var lines []string
-	for level := range levelCount {
-		lines = table(d.rows(level), level)
+	for level := range detailLevelCount {
+		lines = alignColumns(d.rows(level), level)
 		if slices.IndexFunc(lines, func(l string) bool { return widget.Width(l) > d.width }) < 0 {
 			break
 		}
 	}
 	for i := range lines {
-		lines[i] = widget.Cut(lines[i], d.width)
+		lines[i] = widget.Truncate(lines[i], d.width)
 	}
 	return lines
 }
 
-// table aligns the columns of the rows.
-func table(rows [][]string, level int) []string {
+// alignColumns aligns the columns of the rows.
+func alignColumns(rows [][]string, level int) []string {
 	gap := "  "
-	if level >= narrow {
+	if level >= narrowColumns {
 		gap = " "
 	}
 	widths := make([]int, len(rows[0]))
@@ -88,7 +88,7 @@ func table(rows [][]string, level int) []string {
 	for y, row := range rows {
 		for i, c := range row {
 			if i < len(row)-1 {
-				c = widget.Fit(c, widths[i]) + gap
+				c = widget.FitWidth(c, widths[i]) + gap
 			}
 			lines[y] += c
 		}
@@ -99,12 +99,12 @@ func table(rows [][]string, level int) []string {
 
 // rows returns the heading and one row per node.
 func (d drawer) rows(level int) [][]string {
-	head := []string{i18n.BeliefSees.In(d.lang)}
+	head := []string{i18n.BeliefSeesHeading.In(d.lang)}
 	for _, n := range d.view.Nodes {
 		head = append(head, shortName(n.ID, level))
 	}
 	if level < onlyCells {
-		head = append(head, i18n.TopoEpoch.In(d.lang), i18n.BeliefState.In(d.lang))
+		head = append(head, i18n.TopoEpoch.In(d.lang), i18n.BeliefClusterHeading.In(d.lang))
 	}
 	for i := range head {
 		head[i] = d.theme.Faint.Render(head[i])
@@ -121,15 +121,15 @@ func (d drawer) row(n view.NodeView, level int) []string {
 	name := d.theme.Bold.Render(n.ID)
 	switch {
 	case n.State == view.StateUp && n.Silent, n.State == view.StateUp && n.Cluster == nil:
-		return []string{name, d.theme.Warn.Render("? " + i18n.TopoUnknown.In(d.lang))}
+		return []string{name, d.theme.Warn.Render("? " + i18n.TopoNoAnswer.In(d.lang))}
 	case n.State == view.StatePaused:
-		return []string{name, d.theme.Warn.Render("‖ " + i18n.States[n.State].In(d.lang))}
+		return []string{name, d.theme.Warn.Render("‖ " + i18n.NodeStateNames[n.State].In(d.lang))}
 	case n.State != view.StateUp:
-		return []string{name, d.theme.Bad.Render("✗ " + i18n.States[n.State].In(d.lang))}
+		return []string{name, d.theme.Bad.Render("✗ " + i18n.NodeStateNames[n.State].In(d.lang))}
 	}
 	row := []string{name}
 	for _, about := range d.view.Nodes {
-		row = append(row, d.cell(n, about.ID, level))
+		row = append(row, d.livenessCell(n, about.ID, level))
 	}
 	if level >= onlyCells {
 		return row
@@ -141,9 +141,9 @@ func (d drawer) row(n view.NodeView, level int) []string {
 	return append(row, strconv.FormatUint(n.Cluster.Epoch, 10), state)
 }
 
-// cell shows whether a node considers another one alive. It adds "≠" if the node disagrees with most others, and a mark if the
+// livenessCell shows whether a node considers another one alive. It adds "≠" if the node disagrees with most others, and a mark if the
 // link between the two has a fault.
-func (d drawer) cell(n view.NodeView, about string, level int) string {
+func (d drawer) livenessCell(n view.NodeView, about string, level int) string {
 	m := n.Cluster.Member(about)
 	word, mark, style := i18n.BeliefUnknown.In(d.lang), " ", d.theme.Warn
 	switch {
@@ -159,11 +159,11 @@ func (d drawer) cell(n view.NodeView, about string, level int) string {
 	default:
 		word, mark = string(m.Health), string(m.Health)[:1]
 	}
-	if level >= marks {
+	if level >= singleLetters {
 		word = mark
 	}
 	text := style.Render(word)
-	if deviates(d.disputes, n.ID, about) {
+	if disagreesWithMajority(d.disputes, n.ID, about) {
 		text += d.theme.Warn.Render("≠")
 	}
 	return d.faultMark(n.ID, about) + text
@@ -192,25 +192,25 @@ func shortName(id string, level int) string {
 	return id[strings.LastIndexByte(id, '-')+1:]
 }
 
-// dispute lists the different claims about one node.
-func (d drawer) dispute(x dispute) []string {
+// disputeLines lists the different claims about one node.
+func (d drawer) disputeLines(x dispute) []string {
 	texts := make([]string, len(x.claims))
 	for i, h := range x.claims {
-		by := strings.Join(h.by, " ")
-		if i == 0 && len(h.by) > len(x.claims[1].by) {
+		by := strings.Join(h.claimants, " ")
+		if i == 0 && len(h.claimants) > len(x.claims[1].claimants) {
 			by = i18n.BeliefMajority.In(d.lang)
 		}
-		texts[i] = d.claim(h.claim, x.claims) + " (" + by + ")"
+		texts[i] = d.describeClaim(h.claim, x.claims) + " (" + by + ")"
 	}
-	lines := widget.WrapLines(x.about+": "+strings.Join(texts, " ≠ "), d.width)
+	lines := widget.WrapLines(x.subjectNode+": "+strings.Join(texts, " ≠ "), d.width)
 	for i := range lines {
 		lines[i] = d.theme.Warn.Render(lines[i])
 	}
 	return lines
 }
 
-// claim describes what a node is said to be. For masters it names only what differs between the claims.
-func (d drawer) claim(c claim, all []sharedClaim) string {
+// describeClaim describes what a node is said to be. For masters it names only what differs between the claims.
+func (d drawer) describeClaim(c claim, all []sharedClaim) string {
 	if c.role == view.Replica {
 		return fmt.Sprintf(i18n.BeliefReplicaOf.In(d.lang), c.master)
 	}

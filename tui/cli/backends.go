@@ -32,9 +32,9 @@ func backends() []backend {
 	return []backend{
 		{"inproc", "in this process", func(settings) (lab.Backend, error) { return inproc.New(), nil }, false},
 		{"sim", "in this process, in simulated time; for run and grade only", func(settings) (lab.Backend, error) { return inproc.Sim(), nil }, true},
-		{"proc", "as redislab-node processes", openProc, false},
-		{"redis", "as real redis-server or valkey-server processes", openRedis, false},
-		{"docker", "in containers of redislab-node", func(s settings) (lab.Backend, error) { return openDocker(s, docker.Node) }, false},
+		{"proc", "as redislab-node processes", openProcBackend, false},
+		{"redis", "as real redis-server or valkey-server processes", openRedisBackend, false},
+		{"docker", "in containers of redislab-node", func(s settings) (lab.Backend, error) { return openDockerBackend(s, docker.Node) }, false},
 		{"docker-redis", "in containers of real redis-server", openDockerRedis, false},
 	}
 }
@@ -42,9 +42,9 @@ func backends() []backend {
 // inContainers reports whether the chosen backend makes containers, which would outlive the program.
 func (s settings) inContainers() bool { return strings.HasPrefix(s.backend, "docker") }
 
-// reportOpening says, while it takes long, that the backend is being prepared.
-func (s settings) reportOpening(w io.Writer) (stop func()) {
-	return s.progress(w, say.Textf("preparing the backend %s", "正在准备后端 %s", s.backend))
+// showBackendProgress says, while it takes long, that the backend is being prepared.
+func (s settings) showBackendProgress(w io.Writer) (stop func()) {
+	return s.showProgress(w, say.Textf("preparing the backend %s", "正在准备后端 %s", s.backend))
 }
 
 func backendNames() string {
@@ -59,16 +59,16 @@ func backendNames() string {
 func findBackend(s settings, live bool) (backend, error) {
 	name := s.backend
 	if s.server != "" && !strings.HasSuffix(name, "redis") {
-		return backend{}, usage(errors.New("--server names a real server: add --backend redis, or --backend docker-redis for an image"))
+		return backend{}, asUsageError(errors.New("--server names a real server: add --backend redis, or --backend docker-redis for an image"))
 	}
 	if _, err := version.FromEnvironment(os.Getenv); err != nil {
-		return backend{}, usage(err)
+		return backend{}, asUsageError(err)
 	}
 	var names []string
 	for _, b := range backends() {
 		if live && b.simulated {
 			if b.name == name {
-				return b, usage(fmt.Errorf("backend %s runs in simulated time: use it with run or grade", name))
+				return b, asUsageError(fmt.Errorf("backend %s runs in simulated time: use it with run or grade", name))
 			}
 			continue
 		}
@@ -77,30 +77,30 @@ func findBackend(s settings, live bool) (backend, error) {
 		}
 		names = append(names, b.name)
 	}
-	return backend{}, usage(fmt.Errorf("unknown backend %q: use %s", name, strings.Join(names, ", ")))
+	return backend{}, asUsageError(fmt.Errorf("unknown backend %q: use %s", name, strings.Join(names, ", ")))
 }
 
-const nodeProgram = "redislab-node"
+const nodeProgramName = "redislab-node"
 
-// openProc finds the node program: the one named by --node, the one beside this program, or one on PATH.
-func openProc(s settings) (lab.Backend, error) {
+// openProcBackend finds the node program: the one named by --node, the one beside this program, or one on PATH.
+func openProcBackend(s settings) (lab.Backend, error) {
 	if s.node != "" {
 		return proc.NodeAt(s.node)
 	}
 	if self, err := os.Executable(); err == nil {
-		if beside := filepath.Join(filepath.Dir(self), nodeProgram); executable(beside) {
+		if beside := filepath.Join(filepath.Dir(self), nodeProgramName); isExecutable(beside) {
 			return proc.NodeAt(beside)
 		}
 	}
-	path, err := exec.LookPath(nodeProgram)
+	path, err := exec.LookPath(nodeProgramName)
 	if err != nil {
-		return nil, fmt.Errorf("backend proc needs %s beside this program or on PATH: build it with make build, or name it with --node", nodeProgram)
+		return nil, fmt.Errorf("backend proc needs %s beside this program or on PATH: build it with make build, or name it with --node", nodeProgramName)
 	}
 	return proc.NodeAt(path)
 }
 
-// openRedis runs the program named by --server, or the one that package proc finds.
-func openRedis(s settings) (lab.Backend, error) {
+// openRedisBackend runs the program named by --server, or the one that package proc finds.
+func openRedisBackend(s settings) (lab.Backend, error) {
 	if s.server != "" {
 		return proc.RedisAt(s.server)
 	}
@@ -110,13 +110,13 @@ func openRedis(s settings) (lab.Backend, error) {
 // openDockerRedis runs the image named by --server, or else makes one of the program that package proc finds.
 func openDockerRedis(s settings) (lab.Backend, error) {
 	if s.server != "" {
-		return openDocker(s, func(ctx context.Context) (*docker.Backend, error) { return docker.InImage(ctx, s.server) })
+		return openDockerBackend(s, func(ctx context.Context) (*docker.Backend, error) { return docker.InImage(ctx, s.server) })
 	}
-	return openDocker(s, docker.Redis)
+	return openDockerBackend(s, docker.Redis)
 }
 
-// openDocker silences testcontainers-go, which would otherwise write messages over the screen.
-func openDocker(s settings, open func(context.Context) (*docker.Backend, error)) (lab.Backend, error) {
+// openDockerBackend silences testcontainers-go, which would otherwise write messages over the screen.
+func openDockerBackend(s settings, open func(context.Context) (*docker.Backend, error)) (lab.Backend, error) {
 	log.SetDefault(log.NewNoopLogger())
 	b, err := open(cmp.Or(s.ctx, context.Background()))
 	if err != nil {
@@ -125,7 +125,7 @@ func openDocker(s settings, open func(context.Context) (*docker.Backend, error))
 	return b, nil
 }
 
-func executable(path string) bool {
+func isExecutable(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && !info.IsDir() && info.Mode()&0o111 != 0
 }

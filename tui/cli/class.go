@@ -35,37 +35,37 @@ import (
 // classroom joins the parts of a running class.
 type classroom struct {
 	classFlags
-	login           serve.Login
-	plan            plan.Plan
-	course          plan.Course   // as it was when the class began
-	lastValidCourse []kit.Chapter // the teacher's own lessons at that time
-	roster          *roster.Roster
-	budget          *inproc.Budget
-	capabilities    lab.Capabilities // of a student's lab
-	scriptSlots     chan struct{}    // limits the long scripts that run at a time in all labs together
-	joined          sync.Map         // the students who have logged in since the class began
-	labs            sync.Map         // the latest backend of each student
+	login             serve.Credentials
+	plan              plan.Plan
+	course            plan.Course   // as it was when the class began
+	lastValidChapters []kit.Chapter // the teacher's own lessons at that time
+	roster            *roster.Roster
+	memoryBudget      *inproc.Budget
+	capabilities      lab.Capabilities // of a student's lab
+	scriptSlots       chan struct{}    // limits the long scripts that run at a time in all labs together
+	joinedStudents    sync.Map         // the students who have logged in since the class began
+	backendByStudent  sync.Map         // the latest backend of each student
 
-	at, webAddr *net.TCPAddr
-	public      publicAddr
-	inContainer bool
-	fingerprint string
+	sshAddr, webAddr   *net.TCPAddr
+	advertisedAddr     publicAddr
+	inContainer        bool
+	hostKeyFingerprint string
 }
 
 // maxLongScripts is how many long scripts may run at a time.
 const maxLongScripts = 2
 
-// prepare reads the teacher's files, so that mistakes show now and not when the first student logs in.
-func prepare(f classFlags) (c *classroom, err error) {
-	c = &classroom{classFlags: f, budget: inproc.NewBudget(int64(f.totalMemory) << 20), scriptSlots: make(chan struct{}, maxLongScripts)}
+// newClassroom reads the teacher's files, so that mistakes show now and not when the first student logs in.
+func newClassroom(f classFlags) (c *classroom, err error) {
+	c = &classroom{classFlags: f, memoryBudget: inproc.NewBudget(int64(f.totalMemoryMB) << 20), scriptSlots: make(chan struct{}, maxLongScripts)}
 	c.inContainer = container.Inside()
-	if c.public, err = parsePublicAddr(f.publicAddr); err != nil {
-		return nil, usage(err)
+	if c.advertisedAddr, err = parsePublicAddr(f.publicAddr); err != nil {
+		return nil, asUsageError(err)
 	}
 	if c.plan, err = f.readPlan(); err != nil {
-		return nil, usage(err)
+		return nil, asUsageError(err)
 	}
-	c.lang, c.lessonDirs = cmp.Or(f.lang, string(c.plan.Lang)), c.plan.Folders
+	c.lang, c.lessonDirs = cmp.Or(f.lang, string(c.plan.Lang)), c.plan.LessonDirs
 	lang, err := c.language()
 	if err != nil {
 		return nil, err
@@ -78,9 +78,9 @@ func prepare(f classFlags) (c *classroom, err error) {
 	if err != nil {
 		return nil, err
 	}
-	c.lastValidCourse, c.roster = all[len(all)-len(c.lessonDirs):], roster.New(all, f.stuck)
-	if c.course, err = c.plan.Arrange(all, len(c.lessonDirs)); err != nil {
-		return nil, usage(err)
+	c.lastValidChapters, c.roster = all[len(all)-len(c.lessonDirs):], roster.New(all, f.stuckAfter)
+	if c.course, err = c.plan.BuildCourse(all, len(c.lessonDirs)); err != nil {
+		return nil, asUsageError(err)
 	}
 	if c.stateDir, err = state.Dir(f.stateDir, os.Getenv); err != nil {
 		return nil, err
@@ -98,20 +98,20 @@ func (c *classroom) checkStateDir() error {
 	if err := makeStateDir(c.stateDir); err != nil {
 		return err
 	}
-	students := filepath.Dir(state.Student(c.stateDir, "x"))
+	students := filepath.Dir(state.StudentDir(c.stateDir, "x"))
 	if _, err := os.Stat(students); err != nil {
 		return nil // the first student creates it
 	}
 	return makeStateDir(students)
 }
 
-// programMemory is what the program needs beside the labs, generously.
-const programMemory = 512 << 20
+// baseMemoryBytes is what the program needs beside the labs, generously.
+const baseMemoryBytes = 512 << 20
 
 // run keeps the class open until ctx ends or the teacher ends it.
 func (c *classroom) run(ctx context.Context, out io.Writer) (err error) {
 	// Without this, garbage could take as much again as the labs.
-	debug.SetMemoryLimit(min(cmp.Or(process.FindLimit().Bytes(), math.MaxInt64), int64(c.totalMemory)<<20+programMemory))
+	debug.SetMemoryLimit(min(cmp.Or(process.FindLimit().Bytes(), math.MaxInt64), int64(c.totalMemoryMB)<<20+baseMemoryBytes))
 	lang, news := kit.Lang(c.lang), make(chan string, 100)
 	report := func(text string) {
 		select {
@@ -119,17 +119,17 @@ func (c *classroom) run(ctx context.Context, out io.Writer) (err error) {
 		default: // nobody reads them: students must not wait for a terminal that is stopped with ctrl+s
 		}
 	}
-	c.backlog = &state.Backlog{Changed: func(reason error) { report(c.savingChanged(reason).In(lang)) }}
-	finishSaving := retrySaves(c.backlog, c.stateDir, out)
+	c.writeQueue = &state.WriteQueue{OnErrorChange: func(reason error) { report(c.handleSaveError(reason).In(lang)) }}
+	finishSaving := retrySaves(c.writeQueue, c.stateDir, out)
 	defer func() { err = errors.Join(err, finishSaving()) }()
 	class, err := serve.New(serve.Config{
-		HostKey: cmp.Or(c.hostKey, filepath.Join(c.stateDir, "host_key")), Dir: c.stateDir, Backlog: c.backlog, Login: c.login, Roster: c.roster,
-		Students: c.students, Places: c.places, Idle: c.idle, Away: c.away, Lang: lang, Open: c.open, Tell: report,
+		HostKeyFile: cmp.Or(c.hostKey, filepath.Join(c.stateDir, "host_key")), StateDir: c.stateDir, WriteQueue: c.writeQueue, Login: c.login, Roster: c.roster,
+		MaxStudents: c.maxStudents, MaxSeatsPerAddr: c.maxSeatsPerAddr, IdleTimeout: c.idleTimeout, DisconnectTimeout: c.disconnectTimeout, Lang: lang, OpenProgram: c.openStudentProgram, NotifyTeacher: report,
 	})
 	if err != nil {
 		return err
 	}
-	closeWeb, err := c.openWeb()
+	closeWeb, err := c.startWebPage()
 	if err != nil {
 		return err
 	}
@@ -138,13 +138,13 @@ func (c *classroom) run(ctx context.Context, out io.Writer) (err error) {
 	if err != nil {
 		return fmt.Errorf("the class: %w; choose another address or port with --addr", err)
 	}
-	c.at, c.fingerprint = l.Addr().(*net.TCPAddr), class.Fingerprint()
-	fmt.Fprintln(out, strings.Join(append(c.welcome(lang), i18n.ClassStop.In(lang)), "\n"))
+	c.sshAddr, c.hostKeyFingerprint = l.Addr().(*net.TCPAddr), class.Fingerprint()
+	fmt.Fprintln(out, strings.Join(append(c.welcomeLines(lang), i18n.ClassHowToStop.In(lang)), "\n"))
 
 	ctx, end := context.WithCancel(ctx)
 	defer end()
-	if c.plain || !isTerminal() || inBackground() {
-		go printNews(ctx, out, news)
+	if c.plainOutput || !isTerminal() || inBackground() {
+		go printClassEvents(ctx, out, news)
 		return class.Serve(ctx, l)
 	}
 	over := make(chan error)
@@ -153,19 +153,19 @@ func (c *classroom) run(ctx context.Context, out io.Writer) (err error) {
 		end()
 		over <- err
 	}()
-	t := theme()
-	t.ASCII = c.ascii
+	t := terminalTheme()
+	t.ASCII = c.asciiOnly
 	err = runScreen(ctx, teacher.New(teacher.Config{
-		Roster: c.roster, Theme: t, Lang: lang, Places: c.students,
-		Welcome: c.welcome, Invitation: c.loginInstructions, Memory: c.budget.Used, MemoryOf: c.memoryOf, Dismiss: class.Dismiss,
+		Roster: c.roster, Theme: t, Lang: lang, MaxStudents: c.maxStudents,
+		WelcomeLines: c.welcomeLines, LoginInstructions: c.loginInstructions, TotalMemory: c.memoryBudget.Used, MemoryOf: c.memoryOf, DismissStudent: class.Dismiss,
 	}))
 	end()
-	fmt.Fprintf(out, "\n"+i18n.ClassEnded.In(lang)+"\n", c.reportLine())
+	fmt.Fprintf(out, "\n"+i18n.ClassEndedSeeReport.In(lang)+"\n", c.reportCommandLine())
 	return errors.Join(err, <-over)
 }
 
-// savingChanged warns the teacher in both overviews while results can't be saved. It returns the news.
-func (c *classroom) savingChanged(reason error) say.Text {
+// handleSaveError warns the teacher in both overviews while results can't be saved. It returns the news.
+func (c *classroom) handleSaveError(reason error) say.Text {
 	if reason == nil {
 		c.roster.SetAlert(say.Text{})
 		return say.Textf("All results are saved again.", "所有成绩已重新保存。")
@@ -176,7 +176,7 @@ func (c *classroom) savingChanged(reason error) say.Text {
 	return alert
 }
 
-func printNews(ctx context.Context, out io.Writer, news <-chan string) {
+func printClassEvents(ctx context.Context, out io.Writer, news <-chan string) {
 	for {
 		select {
 		case text := <-news:
@@ -187,8 +187,8 @@ func printNews(ctx context.Context, out io.Writer, news <-chan string) {
 	}
 }
 
-// reportLine returns the command that reports on this class.
-func (c *classroom) reportLine() string {
+// reportCommandLine returns the command that reports on this class.
+func (c *classroom) reportCommandLine() string {
 	words := []string{"redislab", "report", "--lang", c.lang}
 	if c.inContainer { // the container ends with the class, so the report needs a new one
 		words = append([]string{"docker", "run", "--rm", "-v", "VOLUME:/data"}, words...)
@@ -205,54 +205,54 @@ func (c *classroom) reportLine() string {
 	return strings.Join(words, " ")
 }
 
-// open creates a student's terminal program.
-func (c *classroom) open(student string, theme *widget.Theme) (serve.Program, error) {
+// openStudentProgram creates a student's terminal program.
+func (c *classroom) openStudentProgram(student string, theme *widget.Theme) (serve.Program, error) {
 	s := c.settings
-	s.backend, s.ports, s.stateDir = "inproc", ports.Lesson, state.Student(c.stateDir, student)
-	s.keepFirst, s.customLessons = true, c.lastValidCourse
-	cfg, reg, err := configureOn(backend{name: "inproc", open: func(settings) (lab.Backend, error) {
+	s.backend, s.ports, s.stateDir = "inproc", ports.UseLessonPorts, state.StudentDir(c.stateDir, student)
+	s.preferSavedLang, s.customLessons = true, c.lastValidChapters
+	cfg, reg, err := newAppConfigOn(backend{name: "inproc", open: func(settings) (lab.Backend, error) {
 		b := c.newBackend()
-		c.labs.Store(student, b)
+		c.backendByStudent.Store(student, b)
 		return b, nil
 	}}, s)
 	if err != nil {
 		return serve.Program{}, err
 	}
 	course := c.reloadCourse()
-	cfg.Chapters, cfg.Hidden, cfg.Planned, cfg.Begin = course.Listed, course.Hidden, course.Planned, course.Begin
-	if course.Begin == plan.Demo {
-		cfg.Begin = play.Demo().ID
+	cfg.Chapters, cfg.HiddenChapters, cfg.HasClassPlan, cfg.FirstLessonID = course.Listed, course.Hidden, course.HasClassPlan, course.FirstLessonID
+	if course.FirstLessonID == plan.Demo {
+		cfg.FirstLessonID = play.Demo().ID
 	}
-	cfg.First = cfg.First && !course.Planned && course.Begin == "" && len(c.lessonDirs) == 0
-	if _, again := c.joined.LoadOrStore(student, true); !again { // afterwards, the student's own choices count
+	cfg.ShowStartScreen = cfg.ShowStartScreen && !course.HasClassPlan && course.FirstLessonID == "" && len(c.lessonDirs) == 0
+	if _, again := c.joinedStudents.LoadOrStore(student, true); !again { // afterwards, the student's own choices count
 		cfg.Lang, cfg.Mode = cmp.Or(c.plan.Lang, cfg.Lang), cmp.Or(c.plan.Mode, cfg.Mode)
-		earlier, _ := state.ReadRecord(filepath.Join(s.stateDir, state.RecordFile)) // configureOn has just read it
+		earlier, _ := state.ReadRecord(filepath.Join(s.stateDir, state.RecordFile)) // newAppConfigOn has just read it
 		for _, a := range earlier {
-			c.roster.Note(student, a)
+			c.roster.RecordAttempt(student, a)
 		}
 	}
 	cfg.Mode = cmp.Or(cfg.Mode, c.plan.Mode)
 	cfg.Store = reportingStore{cfg.Store, c.roster, student}
-	cfg.Theme, cfg.Guest, reg.Folder = theme, true, s.stateDir
-	cfg.Save = func(markdown string) (string, error) {
+	cfg.Theme, cfg.IsGuest, reg.ScenarioDir = theme, true, s.stateDir
+	cfg.SaveSummary = func(markdown string) (string, error) {
 		file, err := saveSummary(markdown, s.stateDir)
 		return filepath.Base(file), err // the server's folders mean nothing to a student
 	}
-	cfg.Theme.ASCII = s.ascii
+	cfg.Theme.ASCII = s.asciiOnly
 	screen := app.New(cfg)
 	return serve.Program{Model: screen, Close: func() error {
-		screen.Abandon()
+		screen.CancelBackgroundWork()
 		return reg.CloseAll()
 	}}, nil
 }
 
 func (c *classroom) newBackend() *inproc.Backend {
-	return inproc.New(inproc.Apart(int64(c.memory)<<20), inproc.Turns(c.scriptSlots), inproc.Within(c.budget))
+	return inproc.New(inproc.Apart(int64(c.nodeMemoryMB)<<20), inproc.Turns(c.scriptSlots), inproc.Within(c.memoryBudget))
 }
 
 func (c *classroom) memoryOf(student string) int64 {
-	if b, ok := c.labs.Load(student); ok {
-		return c.budget.UsedBy(b.(*inproc.Backend))
+	if b, ok := c.backendByStudent.Load(student); ok {
+		return c.memoryBudget.UsedBy(b.(*inproc.Backend))
 	}
 	return 0
 }
@@ -263,7 +263,7 @@ func (c *classroom) reloadCourse() plan.Course {
 		return c.course
 	}
 	if all, err := c.chapters(); err == nil {
-		if course, err := c.plan.Arrange(all, len(c.lessonDirs)); err == nil {
+		if course, err := c.plan.BuildCourse(all, len(c.lessonDirs)); err == nil {
 			return course
 		}
 	}
@@ -277,7 +277,7 @@ type reportingStore struct {
 	student string
 }
 
-func (r reportingStore) Note(a state.Attempt) error {
-	r.roster.Note(r.student, a)
-	return r.Store.Note(a)
+func (r reportingStore) RecordAttempt(a state.Attempt) error {
+	r.roster.RecordAttempt(r.student, a)
+	return r.Store.RecordAttempt(a)
 }

@@ -11,8 +11,8 @@ import (
 	"redislab/tui/i18n"
 )
 
-// unknownHost stands for an address that only the teacher knows.
-const unknownHost = "THIS-MACHINE"
+// hostPlaceholder stands for an address that only the teacher knows.
+const hostPlaceholder = "THIS-MACHINE"
 
 // publicAddr is where students reach the class, if that is not where it listens. The zero value means that the teacher named nothing.
 type publicAddr struct {
@@ -37,56 +37,56 @@ func parsePublicAddr(text string) (publicAddr, error) {
 		"--public-addr %q：请给出主机，可以带端口，例如 192.0.2.10 或 lab.example.com:2222", text)
 }
 
-// sshLines returns the commands with which students reach the class.
-func (c *classroom) sshLines() (lines []string) {
-	hosts := []string{c.public.host}
-	if c.public.host == "" {
-		hosts = c.hosts(c.at)
+// sshCommandLines returns the commands with which students reach the class.
+func (c *classroom) sshCommandLines() (lines []string) {
+	hosts := []string{c.advertisedAddr.host}
+	if c.advertisedAddr.host == "" {
+		hosts = c.reachableHosts(c.sshAddr)
 	}
 	for _, host := range hosts {
-		lines = append(lines, fmt.Sprintf("  ssh -p %d NAME@%s", cmp.Or(c.public.port, c.at.Port), host))
+		lines = append(lines, fmt.Sprintf("  ssh -p %d NAME@%s", cmp.Or(c.advertisedAddr.port, c.sshAddr.Port), host))
 	}
 	return lines
 }
 
 // connectionHints tells the teacher what is left to do before students can connect.
 func (c *classroom) connectionHints(lang i18n.Lang) (lines []string) {
-	port, outside := strconv.Itoa(c.at.Port), strconv.Itoa(cmp.Or(c.public.port, c.at.Port))
+	port, outside := strconv.Itoa(c.sshAddr.Port), strconv.Itoa(cmp.Or(c.advertisedAddr.port, c.sshAddr.Port))
 	switch {
-	case c.inContainer && c.at.IP.IsLoopback():
-		lines = append(lines, fmt.Sprintf(i18n.ClassOnlyContainer.In(lang), port, outside, port))
+	case c.inContainer && c.sshAddr.IP.IsLoopback():
+		lines = append(lines, fmt.Sprintf(i18n.ClassUnreachableInContainer.In(lang), port, outside, port))
 	case c.inContainer:
-		lines = append(lines, fmt.Sprintf(i18n.ClassPublish.In(lang), outside, port))
-	case c.at.IP.IsLoopback():
+		lines = append(lines, fmt.Sprintf(i18n.ClassPublishPortHint.In(lang), outside, port))
+	case c.sshAddr.IP.IsLoopback():
 		lines = append(lines, fmt.Sprintf(i18n.ClassLocalOnly.In(lang), port))
 	}
-	if c.public.host == "" && c.hosts(c.at)[0] == unknownHost {
-		lines = append(lines, fmt.Sprintf(i18n.ClassNameHost.In(lang), unknownHost))
+	if c.advertisedAddr.host == "" && c.reachableHosts(c.sshAddr)[0] == hostPlaceholder {
+		lines = append(lines, fmt.Sprintf(i18n.ClassHostPlaceholderHint.In(lang), hostPlaceholder))
 	}
 	return lines
 }
 
-// webLines returns the addresses of the web page, and in a container how to publish it.
-func (c *classroom) webLines(lang i18n.Lang) (lines []string) {
+// webAddressLines returns the addresses of the web page, and in a container how to publish it.
+func (c *classroom) webAddressLines(lang i18n.Lang) (lines []string) {
 	port := strconv.Itoa(c.webAddr.Port)
-	for _, host := range c.hosts(c.webAddr) {
+	for _, host := range c.reachableHosts(c.webAddr) {
 		lines = append(lines, "  http://"+net.JoinHostPort(host, port)+"/")
 	}
 	if c.inContainer {
-		lines = append(lines, fmt.Sprintf(i18n.ClassPublishWeb.In(lang), port, port, port))
+		lines = append(lines, fmt.Sprintf(i18n.ClassPublishWebPortHint.In(lang), port, port, port))
 	}
 	return lines
 }
 
-// hosts returns the addresses at which others can reach a listener, at least one.
-func (c *classroom) hosts(at *net.TCPAddr) []string {
+// reachableHosts returns the addresses at which others can reach a listener, at least one.
+func (c *classroom) reachableHosts(at *net.TCPAddr) []string {
 	switch {
 	case !at.IP.IsUnspecified():
 		return []string{at.IP.String()}
-	case c.public.host != "":
-		return []string{c.public.host}
+	case c.advertisedAddr.host != "":
+		return []string{c.advertisedAddr.host}
 	case c.inContainer: // its own addresses mean nothing outside Docker
-		return []string{unknownHost}
+		return []string{hostPlaceholder}
 	}
 	found, _ := net.InterfaceAddrs() // after an error, the teacher has to know the address
 	var out []string
@@ -96,7 +96,7 @@ func (c *classroom) hosts(at *net.TCPAddr) []string {
 		}
 	}
 	if len(out) == 0 {
-		out = []string{unknownHost}
+		out = []string{hostPlaceholder}
 	}
 	return out
 }

@@ -20,9 +20,9 @@ import (
 	"redislab/tui/web"
 )
 
-// openWeb starts the web page if --web asks for it, and returns the function that ends it.
-func (c *classroom) openWeb() (end func(), err error) {
-	if c.web == "" {
+// startWebPage starts the web page if --web asks for it, and returns the function that ends it.
+func (c *classroom) startWebPage() (end func(), err error) {
+	if c.webAddrFlag == "" {
 		return func() {}, nil
 	}
 	password, err := c.webPassword()
@@ -30,9 +30,9 @@ func (c *classroom) openWeb() (end func(), err error) {
 		return nil, err
 	}
 	if password == c.login.Password {
-		return nil, usage(say.Errorf("%s has the students' password: give the web page its own", "%s 里是学生的密码：请给网页另设一个密码", c.webPasswordFile))
+		return nil, asUsageError(say.Errorf("%s has the students' password: give the web page its own", "%s 里是学生的密码：请给网页另设一个密码", c.webPasswordFile))
 	}
-	l, err := net.Listen("tcp", c.web)
+	l, err := net.Listen("tcp", c.webAddrFlag)
 	if err != nil {
 		return nil, say.Errorf("the web page: %w; give --web a free address, such as 127.0.0.1:8081", "网页：%w；请给 --web 一个空闲的地址，例如 127.0.0.1:8081", err)
 	}
@@ -51,7 +51,7 @@ func (c *classroom) webPassword() (string, error) {
 		c.webPasswordFile = filepath.Join(c.stateDir, "web_password")
 		if info, err := os.Stat(c.webPasswordFile); errors.Is(err, fs.ErrNotExist) || err == nil && info.Size() == 0 { // a full disk may have left it empty
 			password := strings.ToLower(rand.Text()[:12])
-			if err := state.Replace(c.webPasswordFile, []byte(password+"\n"), 0o600); err != nil {
+			if err := state.WriteAtomically(c.webPasswordFile, []byte(password+"\n"), 0o600); err != nil {
 				return "", say.Errorf("the web page's password can't be saved: %w; give your own with --web-password-file",
 					"无法保存网页密码：%w；请用 --web-password-file 指定密码文件", err)
 			}

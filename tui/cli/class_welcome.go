@@ -14,18 +14,18 @@ import (
 
 // loginInstructions says what students have to type. Teachers show it on a wall.
 func (c *classroom) loginInstructions(lang kit.Lang) []string {
-	lines := append([]string{i18n.ClassLoginCommand.In(lang)}, c.sshLines()...)
-	return append(lines, "", i18n.ClassHostKey.In(lang), "  "+c.fingerprint, "")
+	lines := append([]string{i18n.ClassLoginCommand.In(lang)}, c.sshCommandLines()...)
+	return append(lines, "", i18n.ClassHostKey.In(lang), "  "+c.hostKeyFingerprint, "")
 }
 
-// welcome tells the teacher how the class is set up. It names no password.
-func (c *classroom) welcome(lang kit.Lang) (lines []string) {
+// welcomeLines tells the teacher how the class is set up. It names no password.
+func (c *classroom) welcomeLines(lang kit.Lang) (lines []string) {
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
-	add(i18n.ClassReady.In(lang), c.students)
+	add(i18n.ClassReady.In(lang), c.maxStudents)
 	lines = append(append(lines, ""), c.loginInstructions(lang)...)
 	lines = append(lines, c.connectionHints(lang)...)
 	if c.login.Password != "" {
-		add(i18n.ClassPassword.In(lang), c.passwordFile)
+		add(i18n.ClassPasswordFile.In(lang), c.passwordFile)
 	}
 	if len(c.login.Keys) > 0 {
 		var names []string
@@ -33,12 +33,12 @@ func (c *classroom) welcome(lang kit.Lang) (lines []string) {
 			names = append(names, k.Student)
 		}
 		slices.Sort(names)
-		add(i18n.ClassKeys.In(lang), strings.Join(slices.Compact(names), ", "))
+		add(i18n.ClassStudentsWithKeys.In(lang), strings.Join(slices.Compact(names), ", "))
 	}
 	for _, text := range c.login.Warnings() {
 		lines = append(lines, text.In(lang))
 	}
-	if c.course.Planned {
+	if c.course.HasClassPlan {
 		var ids []string
 		for _, ex := range c.course.Listed[0].Lessons {
 			if len(c.capabilities.Missing(ex.Needs...)) > 0 || kit.WrongVersion(ex, c.capabilities) != nil {
@@ -47,12 +47,12 @@ func (c *classroom) welcome(lang kit.Lang) (lines []string) {
 			}
 			ids = append(ids, ex.ID)
 		}
-		add(i18n.ClassPlan.In(lang), len(ids), widget.Cut(strings.Join(ids, ", "), 280))
+		add(i18n.ClassPlanSummary.In(lang), len(ids), widget.Truncate(strings.Join(ids, ", "), 280))
 	}
 	if c.webAddr != nil {
-		add(i18n.ClassWeb.In(lang), c.webPasswordFile)
-		lines = append(lines, c.webLines(lang)...)
+		add(i18n.ClassWebOverview.In(lang), c.webPasswordFile)
+		lines = append(lines, c.webAddressLines(lang)...)
 	}
-	add(i18n.ClassProgress.In(lang), filepath.Dir(state.Student(c.stateDir, "x")))
+	add(i18n.ClassProgressDir.In(lang), filepath.Dir(state.StudentDir(c.stateDir, "x")))
 	return lines
 }

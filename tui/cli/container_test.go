@@ -17,8 +17,8 @@ import (
 )
 
 func TestUpInContainer(t *testing.T) {
-	cmd := program(t, "up", "--ports", "free", "single")
-	cmd.Env = append(cmd.Env, container.Variable+"=yes")
+	cmd := programCmd(t, "up", "--ports", "free", "single")
+	cmd.Env = append(cmd.Env, container.MarkerEnvVar+"=yes")
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -55,8 +55,8 @@ func TestAddressesOfTheClass(t *testing.T) {
 			t.Fatal(err)
 		}
 		ip, lang := net.ParseIP(c.listen), kit.En
-		class := &classroom{inContainer: c.inContainer, public: public, at: &net.TCPAddr{IP: ip, Port: 2222}, webAddr: &net.TCPAddr{IP: ip, Port: 8080}}
-		text := strings.Join(append(append(class.sshLines(), class.connectionHints(lang)...), class.webLines(lang)...), "\n")
+		class := &classroom{inContainer: c.inContainer, advertisedAddr: public, sshAddr: &net.TCPAddr{IP: ip, Port: 2222}, webAddr: &net.TCPAddr{IP: ip, Port: 8080}}
+		text := strings.Join(append(append(class.sshCommandLines(), class.connectionHints(lang)...), class.webAddressLines(lang)...), "\n")
 		for _, want := range c.want {
 			if !strings.Contains(text, want) {
 				t.Errorf("%q is missing in\n%s", want, text)

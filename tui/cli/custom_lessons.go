@@ -37,11 +37,11 @@ func (s *settings) curriculum() ([]kit.Chapter, error) {
 		}
 		if len(lessons.Mistakes) > 0 {
 			first := say.Text{En: lessons.Mistakes[0].In(kit.En), Zh: lessons.Mistakes[0].In(kit.Zh)}
-			return nil, usage(say.Errorf("%s\nredislab lint %s shows all that is wrong", "%s\n运行 redislab lint %s 查看全部错误", first, dir))
+			return nil, asUsageError(say.Errorf("%s\nredislab lint %s shows all that is wrong", "%s\n运行 redislab lint %s 查看全部错误", first, dir))
 		}
 		id := lessons.Chapter.ID
 		if id == "play" || slices.ContainsFunc(all, func(ch kit.Chapter) bool { return ch.ID == id }) {
-			return nil, usage(say.Errorf("there is another chapter %s: rename the folder %s", "已有名为 %s 的章节：请重命名文件夹 %s", id, dir))
+			return nil, asUsageError(say.Errorf("there is another chapter %s: rename the folder %s", "已有名为 %s 的章节：请重命名文件夹 %s", id, dir))
 		}
 		all = append(all, lessons.Chapter)
 	}
@@ -51,10 +51,10 @@ func (s *settings) curriculum() ([]kit.Chapter, error) {
 // readCustomLessons reads a folder with lessons. The folder's name becomes the chapter's ID.
 func readCustomLessons(dir string) (*own.Lessons, error) {
 	if isFile(dir) {
-		return nil, usage(say.Errorf("%s is a file: pass its folder, as in --lessons %s", "%s 是文件：请指定所在的文件夹，即 --lessons %s", dir, filepath.Dir(dir)))
+		return nil, asUsageError(say.Errorf("%s is a file: pass its folder, as in --lessons %s", "%s 是文件：请指定所在的文件夹，即 --lessons %s", dir, filepath.Dir(dir)))
 	}
 	if !isFolder(dir) {
-		return nil, usage(say.Errorf("there is no folder %s, and no file of that name", "找不到文件夹或文件 %s", dir))
+		return nil, asUsageError(say.Errorf("there is no folder %s, and no file of that name", "找不到文件夹或文件 %s", dir))
 	}
 	path, err := filepath.Abs(dir)
 	if err != nil {
@@ -78,7 +78,7 @@ func lintCommand(root *settings) *cobra.Command {
 		Example: "  redislab lint course\n  redislab lint course/copy.md\n  redislab --lessons course\n  redislab run --lessons course --backend redis course",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 1 {
-				return usage(say.Errorf("lint takes a folder with lessons, or one lesson file", "lint 需要一个课程文件夹或一个课程文件"))
+				return asUsageError(say.Errorf("lint takes a folder with lessons, or one lesson file", "lint 需要一个课程文件夹或一个课程文件"))
 			}
 			return nil
 		},
@@ -128,7 +128,7 @@ func readForLint(name string) (lessons *own.Lessons, dir string, err error) {
 	}
 	dir, file := filepath.Dir(name), filepath.Base(name)
 	if !strings.HasSuffix(file, ".md") || strings.HasPrefix(strings.ToLower(file), "readme.") {
-		return nil, "", usage(say.Errorf("%s is not a lesson: a lesson's file name ends in .md, in lowercase, and isn't README.md. To try a scenario, use redislab run --backend sim FILE",
+		return nil, "", asUsageError(say.Errorf("%s is not a lesson: a lesson's file name ends in .md, in lowercase, and isn't README.md. To try a scenario, use redislab run --backend sim FILE",
 			"%s 不是课程文件：课程的文件名要以小写的 .md 结尾（README.md 除外）。如果要试运行场景，请用 redislab run --backend sim FILE", name))
 	}
 	return own.ReadOne(os.DirFS(dir), "own", file), dir, nil
@@ -147,7 +147,7 @@ func lint(cmd *cobra.Command, lang kit.Lang, name string, timeout time.Duration)
 	}
 	out := cmd.OutOrStdout()
 	if printMistakes(out, lang, dir, lessons.Findings()) {
-		return errChecks
+		return errLessonsFailed
 	}
 	if dir == name {
 		if _, err := (&settings{lessonDirs: []string{dir}}).curriculum(); err != nil { // fails if a built-in chapter has the folder's name
@@ -156,12 +156,12 @@ func lint(cmd *cobra.Command, lang kit.Lang, name string, timeout time.Duration)
 	}
 	return runSimulated(func(inside func(func()) error) bool {
 		sum := headless.Run(cmd.Context(), headless.Options{
-			Lessons: lessons.Chapter.Lessons, Mode: kit.Do, Lang: lang, Inside: inside, Timeout: timeout, Grace: lessonGrace, Progress: cmd.ErrOrStderr(),
-			Open: func() (lab.Backend, error) { return inproc.Sim(), nil },
+			Lessons: lessons.Chapter.Lessons, Mode: kit.Do, Lang: lang, WrapRun: inside, LessonTimeout: timeout, StopGracePeriod: lessonGrace, ProgressOut: cmd.ErrOrStderr(),
+			OpenBackend: func() (lab.Backend, error) { return inproc.Sim(), nil },
 		})
 		found := printMistakes(out, lang, dir, mistakesOf(sum, lessons))
 		if sum.Abandoned {
-			stopperOf(cmd.Context()).exit(exitFailed)
+			forcedExiterOf(cmd.Context()).exit(exitFailed)
 		}
 		if found || cmd.Context().Err() != nil { // after ctrl-c, some lessons did not run
 			return false
@@ -247,7 +247,7 @@ func mistakesOf(sum headless.Summary, lessons *own.Lessons) (mistakes []own.Mist
 				last = s
 			}
 		}
-		text := whyFailed(l, last)
+		text := explainFailure(l, last)
 		m := lessons.At(l.ID, last.Name, text.En)
 		m.Zh = text.Zh
 		mistakes = append(mistakes, m)
@@ -255,8 +255,8 @@ func mistakesOf(sum headless.Summary, lessons *own.Lessons) (mistakes []own.Mist
 	return mistakes
 }
 
-// whyFailed tells the author why a lesson stopped at a step. The texts that it quotes are in the language of the run.
-func whyFailed(l headless.Lesson, step headless.Step) kit.Text {
+// explainFailure tells the author why a lesson stopped at a step. The texts that it quotes are in the language of the run.
+func explainFailure(l headless.LessonResult, step headless.StepResult) kit.Text {
 	if strings.Contains(l.Error, kit.ErrUnsolved.Error()) {
 		return kit.Textf("step %s: the checks hold before the step is solved: add a check for something that the solution changes",
 			"步骤 %s：还没有执行解法，检查就已全部通过：请添加一项只有完成这一步才会通过的检查", step.Name)

@@ -26,10 +26,10 @@ import (
 
 // searchFlags describes a search with the lab's own program, as flags do. A worker gets the same flags.
 type searchFlags struct {
-	topology, budget string
-	without          []string
-	schedules        int
-	seed             uint64
+	topology, faultBudget string
+	excludedFaults        []string
+	schedules             int
+	seed                  uint64
 }
 
 // defaultSchedules is far more than it takes to find the usual ways of losing a write.
@@ -44,7 +44,7 @@ func exploreCommand(root *settings) *cobra.Command {
 		Long: "Search for a way to lose an acknowledged write with these settings.\n\n" +
 			"A program keeps writing, in simulated time, while nodes die and links break. If a write is lost, explore prints\n" +
 			"a shortened scenario, its timeline and what would have helped, and exits with status 1.\n" +
-			"To watch the scenario, run redislab play FILE. The default topology is sentinel.\n\n" + topologyKinds,
+			"To watch the scenario, run redislab play FILE. The default topology is sentinel.\n\n" + topologyKindsHelp,
 		Example: "  redislab explore sentinel:3,2\n  redislab explore sentinel appendonly=yes min-replicas-to-write=1\n  redislab explore cluster --budget minority --without kill,wipe",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if s.topology = strings.Join(args, " "); len(args) < 2 && !worker {
@@ -52,7 +52,7 @@ func exploreCommand(root *settings) *cobra.Command {
 			}
 			settings, err := s.settings()
 			if err != nil {
-				return usage(err)
+				return asUsageError(err)
 			}
 			if err := (lab.Capabilities{}).CheckSettings(settings.Topology.Nodes...); err != nil {
 				return err
@@ -74,8 +74,8 @@ func exploreCommand(root *settings) *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&s.budget, "budget", string(explore.OneNode), fmt.Sprintf("how much may break at once: one of %v", explore.Budgets()))
-	f.StringSliceVar(&s.without, "without", nil, fmt.Sprintf("`FAULTS` to leave out, from %v", explore.Faults()))
+	f.StringVar(&s.faultBudget, "budget", string(explore.OneNode), fmt.Sprintf("how much may break at once: one of %v", explore.Budgets()))
+	f.StringSliceVar(&s.excludedFaults, "without", nil, fmt.Sprintf("`FAULTS` to leave out, from %v", explore.Faults()))
 	f.IntVar(&s.schedules, "schedules", defaultSchedules, "number of fault schedules to try")
 	f.Uint64Var(&s.seed, "seed", 0, "random seed, to repeat a search (default: a new seed)")
 	f.StringVar(&file, "out", "", "write the scenario to `FILE` (default: explore-1.txt, or the next free number)")
@@ -89,8 +89,8 @@ func (s searchFlags) settings() (explore.Settings, error) {
 	if err != nil {
 		return explore.Settings{}, err
 	}
-	opts := []explore.Option{explore.Within(explore.Budget(s.budget)), explore.Schedules(s.schedules)}
-	for _, name := range s.without {
+	opts := []explore.Option{explore.Within(explore.Budget(s.faultBudget)), explore.Schedules(s.schedules)}
+	for _, name := range s.excludedFaults {
 		opts = append(opts, explore.Without(explore.Fault(name)))
 	}
 	if s.seed != 0 {
@@ -106,7 +106,7 @@ func (s searchFlags) run(ctx context.Context, settings explore.Settings, lang sa
 		return explore.Report{}, fmt.Errorf("finding this program, which plays the schedules: %w", err)
 	}
 	pool := explore.NewPool(settings.Workers, func() *exec.Cmd {
-		return exec.Command(self, "explore", "--worker", "--lang", string(lang), "--budget", s.budget, "--", s.topology)
+		return exec.Command(self, "explore", "--worker", "--lang", string(lang), "--budget", s.faultBudget, "--", s.topology)
 	})
 	defer pool.Close()
 	r, err := explore.Search(ctx, settings, pool.Do, progress)
@@ -119,13 +119,13 @@ func (s searchFlags) run(ctx context.Context, settings explore.Settings, lang sa
 	return r, err
 }
 
-// searchFromScreen implements page.Searcher.
+// searchFromScreen implements page.FaultSearcher.
 func searchFromScreen(ctx context.Context, t lab.Topology, b explore.Budget, lang say.Lang, progress func(explore.Report)) (explore.Report, error) {
 	text, exact := t.Describe()
 	if !exact {
 		return explore.Report{}, say.Errorf("the search knows only the usual topologies: see redislab explore --help", "只能搜索常规拓扑：见 redislab explore --help")
 	}
-	s := searchFlags{topology: text, budget: string(b), schedules: defaultSchedules}
+	s := searchFlags{topology: text, faultBudget: string(b), schedules: defaultSchedules}
 	settings, err := s.settings()
 	if err != nil {
 		return explore.Report{}, err
@@ -138,7 +138,7 @@ func printProgress(out io.Writer, lang say.Lang) (progress func(explore.Report),
 	fmt.Fprintln(out, say.Sprintf(lang, "Searching for a way to lose an acknowledged write. Ctrl-C stops.", "正在寻找丢失已确认写入的办法。按 Ctrl-C 停止。"))
 	var status atomic.Value
 	status.Store(say.Sprintf(lang, "trying the topology without faults", "正在试运行没有故障的拓扑"))
-	return func(r explore.Report) { status.Store(r.Summary().In(lang)) }, headless.Progress(out, func() string { return status.Load().(string) })
+	return func(r explore.Report) { status.Store(r.Summary().In(lang)) }, headless.StartProgress(out, func() string { return status.Load().(string) })
 }
 
 func printResult(out io.Writer, lang say.Lang, r explore.Report, file string) error {
@@ -157,7 +157,7 @@ func printResult(out io.Writer, lang say.Lang, r explore.Report, file string) er
 		return say.Errorf("%w; name another file with --out, or copy the scenario from above", "%w；请用 --out 指定其他文件，或复制上面的场景", err)
 	}
 	fmt.Fprintln(out, say.Sprintf(lang, "To watch it: redislab play %s", "观看回放：redislab play %s", file))
-	return errChecks
+	return errLessonsFailed
 }
 
 // writeScenario writes a scenario to a file, or without a name to a new one. It returns the file's name.

@@ -24,7 +24,7 @@ func TestExplore(t *testing.T) {
 		{"explore --budget most", exitUsage, []string{"one-node minority anything"}},
 		{"explore ring", exitUsage, []string{"no such topology"}},
 	} {
-		cmd := program(t, strings.Fields(c.args)...)
+		cmd := programCmd(t, strings.Fields(c.args)...)
 		cmd.Dir = dir
 		code, out, errOut := runProgram(t, cmd)
 		for _, want := range c.want {

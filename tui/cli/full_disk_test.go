@@ -12,14 +12,14 @@ import (
 )
 
 // A limit of 0 bytes for each file stands in for a full disk.
-func TestFirstStartWithoutRoom(t *testing.T) {
+func TestFirstStartOnFullDisk(t *testing.T) {
 	testset.All.Only(t)
 	dir := t.TempDir()
 	word := filepath.Join(dir, "password")
 	if err := os.WriteFile(word, []byte("sesame\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	serve := program(t, "serve", "--addr", "127.0.0.1:0", "--password-file", word, "--state-dir", dir)
+	serve := programCmd(t, "serve", "--addr", "127.0.0.1:0", "--password-file", word, "--state-dir", dir)
 	limited := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -f 0; exec "$@"`, "sh"}, serve.Args...)...)
 	limited.Env = serve.Env
 	out, err := limited.CombinedOutput()

@@ -12,7 +12,7 @@ import (
 	"redislab/node/testset"
 )
 
-func TestLintAndRunFilesAsSaved(t *testing.T) {
+func TestLintAndRunAcceptEditorEncodings(t *testing.T) {
 	testset.All.Only(t)
 	const saved = "testdata/saved/"
 	for _, c := range []struct {
@@ -35,7 +35,7 @@ func TestLintAndRunFilesAsSaved(t *testing.T) {
 		{"lint --help --lang zh", 0, "键不存在"},
 		{"--lang zh help lint", 0, "键不存在"},
 	} {
-		if code, out, errOut := runProgram(t, program(t, strings.Fields(c.args)...)); code != c.code || !strings.Contains(out+errOut, c.says) {
+		if code, out, errOut := runProgram(t, programCmd(t, strings.Fields(c.args)...)); code != c.code || !strings.Contains(out+errOut, c.says) {
 			t.Errorf("redislab %s: exit code %d, want %d and %q in\n%s%s", c.args, code, c.code, c.says, out, errOut)
 		}
 	}
@@ -60,10 +60,10 @@ func TestLintIsStricterThanRun(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, "x.md"), []byte("# T\n\nAbout.\n\n## a: A\n\nText.\n\n```lab\n"+c.block+"\n```\n"), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		if code, out, errOut := runProgram(t, program(t, "lint", "--lang", "zh", dir)); code != c.lint || !strings.Contains(out, c.says) {
+		if code, out, errOut := runProgram(t, programCmd(t, "lint", "--lang", "zh", dir)); code != c.lint || !strings.Contains(out, c.says) {
 			t.Errorf("lint of %q: exit code %d\n%s%s\nwant code = %v, out to contain %q", c.block, code, out, errOut, c.lint, c.says)
 		}
-		if code, out, errOut := runProgram(t, program(t, "run", "--backend", "sim", "--lessons", dir, filepath.Base(dir)+"/x")); code != c.run {
+		if code, out, errOut := runProgram(t, programCmd(t, "run", "--backend", "sim", "--lessons", dir, filepath.Base(dir)+"/x")); code != c.run {
 			t.Errorf("run of %q: exit code %d\n%s%s\nwant %v", c.block, code, out, errOut, c.run)
 		}
 	}

@@ -27,12 +27,12 @@ import (
 
 // Main runs the program and ends the process.
 func Main() {
-	quiet.End()
+	quiet.RestoreEnv()
 	chooseTempDir()
 	ctx, _ := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP) // until the process ends
 	logging.Disable()                                                                                   // otherwise go-redis writes over the screen; the lessons show the same problems
-	ctx = withStopper(ctx)
-	stopperOf(ctx).exit(execute(ctx, os.Args[1:], os.Stdout, os.Stderr))
+	ctx = withForcedExit(ctx)
+	forcedExiterOf(ctx).exit(execute(ctx, os.Args[1:], os.Stdout, os.Stderr))
 }
 
 // The exit codes.
@@ -47,16 +47,16 @@ type usageError struct{ error }
 
 func (e usageError) Unwrap() error { return e.error }
 
-func usage(err error) error {
+func asUsageError(err error) error {
 	if err == nil {
 		return nil
 	}
 	return usageError{err}
 }
 
-// errChecks means that everything ran but not all checks held. The output already says which, so no error message
+// errLessonsFailed means that everything ran but not all checks held. The output already says which, so no error message
 // follows.
-var errChecks = errors.New("not all lessons passed")
+var errLessonsFailed = errors.New("not all lessons passed")
 
 func execute(ctx context.Context, args []string, out, errOut io.Writer) int {
 	root := Command()
@@ -68,7 +68,7 @@ func execute(ctx context.Context, args []string, out, errOut io.Writer) int {
 	switch {
 	case err == nil:
 		return exitOK
-	case errors.Is(err, errChecks):
+	case errors.Is(err, errLessonsFailed):
 		return exitFailed
 	}
 	name, _ := root.PersistentFlags().GetString("lang")
@@ -86,15 +86,15 @@ func execute(ctx context.Context, args []string, out, errOut io.Writer) int {
 type settings struct {
 	lang, backend, ports, node, stateDir string
 	server                               string // the real server's program or image; "" for the usual one
-	lesson                               string // the ID of the lesson to open at once
-	scene                                bool   // open that lesson as a scene, in which the lab acts
+	openLessonID                         string // the ID of the lesson to open at once
+	openAsScene                          bool   // open that lesson as a scene, in which the lab acts
 	playground                           *kit.Exercise
-	keepFirst                            bool            // the learner's last choice of language takes precedence over lang
-	ascii                                bool            // draw with ASCII characters only
-	lessonDirs                           []string        // folders with lessons written without Go
-	customLessons                        []kit.Chapter   // the chapters in those folders; nil means that they are read when needed
-	backlog                              *state.Backlog  // writes the progress; nil for a new one
-	ctx                                  context.Context // ends the opening of a backend, which may build images; nil for never
+	preferSavedLang                      bool              // the learner's last choice of language takes precedence over lang
+	asciiOnly                            bool              // draw with ASCII characters only
+	lessonDirs                           []string          // folders with lessons written without Go
+	customLessons                        []kit.Chapter     // the chapters in those folders; nil means that they are read when needed
+	writeQueue                           *state.WriteQueue // writes the progress; nil for a new one
+	ctx                                  context.Context   // ends the opening of a backend, which may build images; nil for never
 }
 
 // Command returns the program as its command line sees it.
@@ -109,7 +109,7 @@ func Command() *cobra.Command {
 		SilenceErrors: true, SilenceUsage: true,
 		RunE: func(cmd *cobra.Command, _ []string) error { return openTUI(cmd.Context(), s) },
 	}
-	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return usage(err) })
+	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return asUsageError(err) })
 	root.CompletionOptions.HiddenDefaultCmd = true // redislab completion bash
 	root.Version = versionText()
 	root.SetVersionTemplate("{{.Version}}\n")
@@ -127,16 +127,16 @@ func Command() *cobra.Command {
 func withProgress(cmd *cobra.Command, s *settings, activity say.Text) *cobra.Command {
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		defer s.progress(cmd.ErrOrStderr(), activity)()
+		defer s.showProgress(cmd.ErrOrStderr(), activity)()
 		return run(cmd, args)
 	}
 	return cmd
 }
 
-// progress is headless.Progress for a text that doesn't change.
-func (s settings) progress(w io.Writer, activity say.Text) (stop func()) {
+// showProgress is headless.StartProgress for a text that doesn't change.
+func (s settings) showProgress(w io.Writer, activity say.Text) (stop func()) {
 	lang, _ := s.language() // the command reports a wrong language
-	return headless.Progress(w, func() string { return activity.In(lang) })
+	return headless.StartProgress(w, func() string { return activity.In(lang) })
 }
 
 func addBackendFlags(cmd *cobra.Command, s *settings, at string) {
@@ -156,15 +156,15 @@ func (s *settings) acceptLessonArg(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	found, err := headless.Match(all, args)
+	found, err := headless.MatchLessons(all, args)
 	switch {
 	case err == nil && len(found) == 1:
-		s.lesson = found[0].ID
+		s.openLessonID = found[0].ID
 		return nil
 	case err == nil:
-		return usage(fmt.Errorf("%s has %d lessons: name one of them, such as %s", args[0], len(found), found[0].ID))
+		return asUsageError(fmt.Errorf("%s has %d lessons: name one of them, such as %s", args[0], len(found), found[0].ID))
 	case strings.Contains(args[0], "/"):
-		return usage(err)
+		return asUsageError(err)
 	}
 	return noArgs(cmd, args)
 }
@@ -176,12 +176,12 @@ func noArgs(cmd *cobra.Command, args []string) error {
 		return nil
 	}
 	if cmd.HasParent() {
-		return usage(fmt.Errorf("%s takes no arguments, not %q", cmd.Name(), args[0]))
+		return asUsageError(fmt.Errorf("%s takes no arguments, not %q", cmd.Name(), args[0]))
 	}
-	return usage(fmt.Errorf("unknown command %q%s", args[0], suggestion(cmd, args[0])))
+	return asUsageError(fmt.Errorf("unknown command %q%s", args[0], suggestCommand(cmd, args[0])))
 }
 
-func suggestion(cmd *cobra.Command, word string) string {
+func suggestCommand(cmd *cobra.Command, word string) string {
 	if near := cmd.SuggestionsFor(word); len(near) > 0 {
 		return "; did you mean " + strings.Join(near, " or ") + "?"
 	}
@@ -194,5 +194,5 @@ func (s settings) language() (kit.Lang, error) {
 		return i18n.FromEnv(os.Getenv), nil
 	}
 	l, err := i18n.Parse(s.lang)
-	return l, usage(err)
+	return l, asUsageError(err)
 }

@@ -32,7 +32,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-func program(t *testing.T, args ...string) *exec.Cmd {
+func programCmd(t *testing.T, args ...string) *exec.Cmd {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
@@ -72,7 +72,7 @@ func TestCommandLines(t *testing.T) {
 	if err := errors.Join(os.CopyFS(single, own.Examples()), os.CopyFS(bad, own.Examples())); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(bad, "copy.md"), []byte(openStep), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(bad, "copy.md"), []byte(nothingToSolveLesson), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	busy, err := net.Listen("tcp", "127.0.0.1:0")
@@ -140,18 +140,18 @@ func TestCommandLines(t *testing.T) {
 		{"up sentinel:0", 2, "", "at least 1"},
 		{"up --ports free --dir " + file + " single", 1, "", "not a directory"},
 	} {
-		code, out, errOut := runProgram(t, program(t, strings.Fields(c.args)...))
+		code, out, errOut := runProgram(t, programCmd(t, strings.Fields(c.args)...))
 		if code != c.code || !strings.Contains(out, c.out) || !strings.Contains(errOut, c.err) {
 			t.Errorf("redislab %s: exit code %d, want %d; wanted %q and %q in\n%s\n%s", c.args, code, c.code, c.out, c.err, out, errOut)
 		}
 	}
 }
 
-// openStep is a lesson whose step has nothing to solve: its check holds from the start.
-const openStep = "# T\n\nAbout.\n\n## open: Open\n\nText.\n\n```lab\nnode-1> SET k v\ncheck up node-1\n```\n"
+// nothingToSolveLesson is a lesson whose step has nothing to solve: its check holds from the start.
+const nothingToSolveLesson = "# T\n\nAbout.\n\n## open: Open\n\nText.\n\n```lab\nnode-1> SET k v\ncheck up node-1\n```\n"
 
 // A teacher's own lessons can be linted, listed, run and graded like the built-in ones.
-func TestOwnLessons(t *testing.T) {
+func TestCustomLessons(t *testing.T) {
 	testset.All.Only(t)
 	dir := filepath.Join(t.TempDir(), "My course")
 	if err := os.CopyFS(dir, own.Examples()); err != nil {
@@ -167,22 +167,22 @@ func TestOwnLessons(t *testing.T) {
 		{[]string{"run", "--lessons", dir, "--backend", "sim", "--mode", "do", "my-course/copy"}, 0, "1 lessons passed"},
 		{[]string{"grade", "--lessons", dir, "--backend", "sim", "copy"}, 0, `"id": "my-course/copy"`},
 	} {
-		if code, out, errOut := runProgram(t, program(t, c.args...)); code != c.code || !strings.Contains(out, c.says) {
+		if code, out, errOut := runProgram(t, programCmd(t, c.args...)); code != c.code || !strings.Contains(out, c.says) {
 			t.Errorf("%q: exit code %d, want %d and %q in\n%s\n%s", c.args, code, c.code, c.says, out, errOut)
 		}
 	}
-	if err := os.WriteFile(filepath.Join(dir, "open.md"), []byte(openStep), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "open.md"), []byte(nothingToSolveLesson), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	want := "open.md:5: step open: the checks hold before the step is solved"
-	if code, out, errOut := runProgram(t, program(t, "lint", dir)); code != 1 || !strings.Contains(out, want) {
+	if code, out, errOut := runProgram(t, programCmd(t, "lint", dir)); code != 1 || !strings.Contains(out, want) {
 		t.Errorf("exit code %d, want %q in\n%s\n%s", code, want, out, errOut)
 	}
 }
 
 func TestListJSON(t *testing.T) {
-	_, out, _ := runProgram(t, program(t, "list", "--json"))
-	var lessons []headless.Listed
+	_, out, _ := runProgram(t, programCmd(t, "list", "--json"))
+	var lessons []headless.ListedLesson
 	if err := json.Unmarshal([]byte(out), &lessons); err != nil {
 		t.Fatal(err)
 	}
@@ -197,7 +197,7 @@ func TestRunAndGrade(t *testing.T) {
 	for _, args := range []string{
 		"run --json --mode do single/first-node", "run --json --mode do --backend sim single/first-node", "grade single/first-node",
 	} {
-		code, out, errOut := runProgram(t, program(t, strings.Fields(args)...))
+		code, out, errOut := runProgram(t, programCmd(t, strings.Fields(args)...))
 		var sum headless.Summary
 		if err := json.Unmarshal([]byte(out), &sum); err != nil {
 			t.Fatalf("%s: %v in\n%s\n%s", args, err, out, errOut)
@@ -210,7 +210,7 @@ func TestRunAndGrade(t *testing.T) {
 }
 
 func TestRunSaysWhatIsMissing(t *testing.T) {
-	cmd := program(t, "run", "--backend", "redis", "single/first-node")
+	cmd := programCmd(t, "run", "--backend", "redis", "single/first-node")
 	cmd.Env = append(cmd.Env, "PATH="+t.TempDir())
 	code, out, errOut := runProgram(t, cmd)
 	if code != 1 || out != "" || !strings.Contains(errOut, "real Redis nodes need redis-server on PATH") {
@@ -219,10 +219,10 @@ func TestRunSaysWhatIsMissing(t *testing.T) {
 }
 
 // up starts nodes, prints their addresses, and leaves nothing behind when it is interrupted.
-func TestUp(t *testing.T) {
+func TestUpCommand(t *testing.T) {
 	testset.All.Only(t)
 	for _, sig := range []os.Signal{os.Interrupt, syscall.SIGTERM} {
-		cmd := program(t, "up", "--json", "--ports", "free", "one-to-many:2")
+		cmd := programCmd(t, "up", "--json", "--ports", "free", "one-to-many:2")
 		out, err := cmd.StdoutPipe()
 		if err != nil {
 			t.Fatal(err)

@@ -32,19 +32,19 @@ func reportCommand(root *settings) *cobra.Command {
 				format = ext
 			}
 			if !slices.Contains(report.Formats(), format) {
-				return usage(fmt.Errorf("unknown format %q: use one of %s", format, strings.Join(report.Formats(), ", ")))
+				return asUsageError(fmt.Errorf("unknown format %q: use one of %s", format, strings.Join(report.Formats(), ", ")))
 			}
 			if table != "" && table != "all" && !slices.Contains(report.TableNames(), table) {
-				return usage(fmt.Errorf("unknown table %q: use all or one of %s", table, strings.Join(report.TableNames(), ", ")))
+				return asUsageError(fmt.Errorf("unknown table %q: use all or one of %s", table, strings.Join(report.TableNames(), ", ")))
 			}
 			lang, _ := root.language() // report returns the error
-			report := func(t say.Text) { fmt.Fprintln(cmd.ErrOrStderr(), widget.Visible(t.In(lang))) }
-			r, err := root.report(dirs, report)
+			report := func(t say.Text) { fmt.Fprintln(cmd.ErrOrStderr(), widget.StripControls(t.In(lang))) }
+			r, err := root.buildReport(dirs, report)
 			if err != nil {
 				return err
 			}
 			write := func(table, file string) error {
-				return writeTo(cmd.OutOrStdout(), file, func(w io.Writer) error { return r.Only(table).Write(w, format) })
+				return writeTo(cmd.OutOrStdout(), file, func(w io.Writer) error { return r.OnlyTable(table).Write(w, format) })
 			}
 			if format == "csv" && table == "" {
 				return writeTables(out, write, report)
@@ -81,9 +81,9 @@ func writeTables(out string, write func(table, file string) error, tell func(say
 	return nil
 }
 
-// report returns the report on the students in these folders. Without folders, it uses the user's
+// buildReport returns the report on the students in these folders. Without folders, it uses the user's
 // own state folder.
-func (s *settings) report(dirs []string, warn func(say.Text)) (r report.Report, err error) {
+func (s *settings) buildReport(dirs []string, warn func(say.Text)) (r report.Report, err error) {
 	lang, err := s.language()
 	if err != nil {
 		return r, err

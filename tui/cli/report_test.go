@@ -11,7 +11,7 @@ import (
 func TestReportForSpreadsheets(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	if code, _, errOut := runProgram(t, program(t, "report", "--lang", "zh", "--format", "csv", "--out", filepath.Join(dir, "class.csv"),
+	if code, _, errOut := runProgram(t, programCmd(t, "report", "--lang", "zh", "--format", "csv", "--out", filepath.Join(dir, "class.csv"),
 		"testdata/class/report-zh", "testdata/class/record-saved-in-notepad.jsonl")); code != 0 {
 		t.Fatalf("got %v, want code = 0", errOut)
 	}

@@ -11,9 +11,9 @@ import (
 
 // retrySaves retries the writes to a state folder that have failed. Call the returned function when nothing writes there any more. It
 // rescues what is still unsaved, and then returns an error that says so.
-func retrySaves(b *state.Backlog, dir string, out io.Writer) (finish func() error) {
+func retrySaves(b *state.WriteQueue, dir string, out io.Writer) (finish func() error) {
 	ctx, stop := context.WithCancel(context.Background())
-	go b.Retry(ctx)
+	go b.RetryLoop(ctx)
 	return func() error {
 		stop()
 		return b.Close(dir, fallbackDirs(), out)
@@ -30,5 +30,5 @@ func fallbackDirs() (dirs []string) {
 			dirs = append(dirs, dir)
 		}
 	}
-	return append(dirs, os.TempDir(), sharedMemory)
+	return append(dirs, os.TempDir(), sharedMemoryDir)
 }

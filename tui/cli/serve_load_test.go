@@ -34,16 +34,16 @@ func TestFullClass(t *testing.T) {
 		testset.Release.Only(t)
 		lasting = time.Minute
 	}
-	teacher, server, addr, dir := teach(t, "single\nreplication\nsentinel\ncluster\nclusterwork")
+	teacher, server, addr, dir := startTeacherScreen(t, "single\nreplication\nsentinel\ncluster\nclusterwork")
 	enter := func(name, mode, lesson string) *student {
-		store, _, err := state.Open(state.Student(dir, name))
+		store, _, err := state.Open(state.StudentDir(dir, name))
 		if err == nil {
 			err = store.SetSettings(state.Settings{Lang: "en", Mode: mode, Lesson: lesson})
 		}
 		if err != nil {
 			t.Error(err)
 		}
-		return sit(t, addr, name)
+		return loginStudent(t, addr, name)
 	}
 	var all sync.WaitGroup
 	began := time.Now()
@@ -51,7 +51,7 @@ func TestFullClass(t *testing.T) {
 	lessons := []string{"single/first-node", "replication/first-write", "sentinel/failover", "sentinel/old-master", "cluster/redirects", "clusterwork/failover"}
 	waits := make([][]time.Duration, 34)
 	for i := range waits {
-		all.Go(func() { waits[i] = enter(fmt.Sprintf("good%d", i), "watch", lessons[i%len(lessons)]).work(end) })
+		all.Go(func() { waits[i] = enter(fmt.Sprintf("good%d", i), "watch", lessons[i%len(lessons)]).takeLessons(end) })
 	}
 	ways := map[string][]string{ // the keys that get each student stuck
 		"tries": slices.Repeat([]string{"\r"}, 20), "typos": {"c", "sett k v\r", "ste k v\r", "set k\r"}, "breaks": {"c", "@lab kill node-1\r"},
@@ -72,7 +72,7 @@ func TestFullClass(t *testing.T) {
 			}
 		})
 	}
-	named := teacher.marked(end)
+	named := teacher.stuckMarks(end)
 	all.Wait()
 	for _, name := range slices.Sorted(maps.Keys(named)) {
 		t.Logf("%s: %q after %v", name, named[name].why, named[name].at.Sub(trouble).Round(time.Second))
@@ -87,13 +87,13 @@ func TestFullClass(t *testing.T) {
 		t.Fatal("nobody got an answer")
 	}
 	t.Logf("%v: %.2f of a core, at most %s resident; %d keys, half of them answered within %v, 95%% within %v",
-		took.Round(time.Second), cpuSeconds(t, pid)/took.Seconds(), peak(t, pid), len(sorted), sorted[len(sorted)/2], sorted[len(sorted)*95/100])
-	_, report, _ := runProgram(t, program(t, "report", "--table", "class", dir))
+		took.Round(time.Second), cpuSeconds(t, pid)/took.Seconds(), peakMemory(t, pid), len(sorted), sorted[len(sorted)/2], sorted[len(sorted)*95/100])
+	_, report, _ := runProgram(t, programCmd(t, "report", "--table", "class", dir))
 	t.Log(report)
 }
 
-// work takes lessons like a quick reader. It opens the help now and then, and returns how long that took each time.
-func (s *student) work(until time.Time) (waits []time.Duration) {
+// takeLessons takes lessons like a quick reader. It opens the help now and then, and returns how long that took each time.
+func (s *student) takeLessons(until time.Time) (waits []time.Duration) {
 	for time.Now().Before(until) {
 		time.Sleep(4*time.Second + rand.N(4*time.Second))
 		s.mu.Lock()
@@ -101,7 +101,7 @@ func (s *student) work(until time.Time) (waits []time.Duration) {
 		s.mu.Unlock()
 		at := time.Now()
 		s.press("\x1bOP") // f1
-		if _, ok := s.await(i18n.HelpMore.In(kit.En)); ok {
+		if _, ok := s.tryWaitForText(i18n.HelpShowSymbolsHint.In(kit.En)); ok {
 			waits = append(waits, time.Since(at))
 		} else {
 			s.t.Log("a key got no answer")
@@ -111,20 +111,20 @@ func (s *student) work(until time.Time) (waits []time.Duration) {
 	return waits
 }
 
-// mark says when the teacher's screen first marked a student, and why.
-type mark struct {
+// stuckMark says when the teacher's screen first marked a student, and why.
+type stuckMark struct {
 	at  time.Time
 	why string
 }
 
-// marked reads the teacher's screen and returns the students whom it marks.
-func (p *terminal) marked(until time.Time) map[string]mark {
-	row, named := regexp.MustCompile(`[!?] (\w+) .*(?:online|offline|silent) +([\w' ]*\w)`), map[string]mark{}
+// stuckMarks reads the teacher's screen and returns the students whom it marks.
+func (p *terminal) stuckMarks(until time.Time) map[string]stuckMark {
+	row, named := regexp.MustCompile(`[!?] (\w+) .*(?:online|offline|silent) +([\w' ]*\w)`), map[string]stuckMark{}
 	for ; time.Now().Before(until); time.Sleep(200 * time.Millisecond) {
 		p.mu.Lock()
 		for _, m := range row.FindAllStringSubmatch(string(p.text.Next(p.text.Len())), -1) {
 			if _, known := named[m[1]]; !known {
-				named[m[1]] = mark{time.Now(), m[2]}
+				named[m[1]] = stuckMark{time.Now(), m[2]}
 			}
 		}
 		p.mu.Unlock()
@@ -145,8 +145,8 @@ func cpuSeconds(t *testing.T, pid int) float64 {
 	return float64(user+system) / 100
 }
 
-// peak returns the most memory that a process has used so far.
-func peak(t *testing.T, pid int) string {
+// peakMemory returns the most memory that a process has used so far.
+func peakMemory(t *testing.T, pid int) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("/proc", strconv.Itoa(pid), "status"))
 	if err != nil {

@@ -15,15 +15,15 @@ import (
 	"redislab/node/testset"
 )
 
-// class runs redislab serve. It returns the address and the state folder.
-func class(t *testing.T, args ...string) (addr, dir string) {
+// startClass runs redislab serve. It returns the address and the state folder.
+func startClass(t *testing.T, args ...string) (addr, dir string) {
 	t.Helper()
 	dir = t.TempDir()
 	word := filepath.Join(dir, "password")
 	if err := os.WriteFile(word, []byte("sesame\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	cmd := program(t, append([]string{"serve", "--addr", "127.0.0.1:0", "--password-file", word, "--state-dir", dir}, args...)...)
+	cmd := programCmd(t, append([]string{"serve", "--addr", "127.0.0.1:0", "--password-file", word, "--state-dir", dir}, args...)...)
 	cmd.Env = append(cmd.Env, "TMPDIR="+dir)
 	out, err := cmd.StdoutPipe()
 	if err != nil {
@@ -57,22 +57,22 @@ type student struct {
 	conn *ssh.Client
 	keys interface{ Write([]byte) (int, error) }
 
-	mu   sync.Mutex
-	text strings.Builder
-	news chan struct{}
+	mu          sync.Mutex
+	text        strings.Builder
+	outputReady chan struct{}
 }
 
 func (s *student) Write(p []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	select {
-	case s.news <- struct{}{}:
+	case s.outputReady <- struct{}{}:
 	default:
 	}
 	return s.text.Write(p)
 }
 
-func sit(t *testing.T, addr, name string) *student {
+func loginStudent(t *testing.T, addr, name string) *student {
 	t.Helper()
 	conn, err := ssh.Dial("tcp", addr, &ssh.ClientConfig{User: name, Auth: []ssh.AuthMethod{ssh.Password("sesame")}, HostKeyCallback: ssh.InsecureIgnoreHostKey()})
 	if err != nil {
@@ -83,7 +83,7 @@ func sit(t *testing.T, addr, name string) *student {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &student{t: t, conn: conn, news: make(chan struct{}, 1)}
+	s := &student{t: t, conn: conn, outputReady: make(chan struct{}, 1)}
 	session.Stdout = s
 	if s.keys, err = session.StdinPipe(); err != nil {
 		t.Fatal(err)
@@ -97,16 +97,16 @@ func sit(t *testing.T, addr, name string) *student {
 	return s
 }
 
-// sees waits for a text on the screen and forgets everything before it.
-func (s *student) sees(want string) {
+// waitForText waits for a text on the screen and forgets everything before it.
+func (s *student) waitForText(want string) {
 	s.t.Helper()
-	if text, ok := s.await(want); !ok {
+	if text, ok := s.tryWaitForText(want); !ok {
 		s.t.Fatalf("%q was not shown; this was:\n%q", want, text)
 	}
 }
 
-// await is like sees but reports a missing text instead of failing the test.
-func (s *student) await(want string) (text string, ok bool) {
+// tryWaitForText is like waitForText but reports a missing text instead of failing the test.
+func (s *student) tryWaitForText(want string) (text string, ok bool) {
 	stuck := time.After(30 * time.Second)
 	for {
 		s.mu.Lock()
@@ -119,7 +119,7 @@ func (s *student) await(want string) (text string, ok bool) {
 		}
 		s.mu.Unlock()
 		select {
-		case <-s.news:
+		case <-s.outputReady:
 		case <-stuck:
 			return text, false
 		}
@@ -136,25 +136,25 @@ func (s *student) press(keys string) {
 // Two students take the same lesson. Each has nodes and a progress folder of their own.
 func TestServe(t *testing.T) {
 	testset.All.Only(t)
-	addr, dir := class(t)
+	addr, dir := startClass(t)
 	var both []*student
 	for _, name := range []string{"anna", "bo"} {
-		s := sit(t, addr, name)
-		s.sees("Launch a topology")
+		s := loginStudent(t, addr, name)
+		s.waitForText("Launch a topology")
 		s.press("a")
-		s.sees("First path")
+		s.waitForText("First path")
 		s.press("\r")
-		s.sees("Who types the commands")
+		s.waitForText("Who types the commands")
 		s.press("\r")
-		s.sees("Your turn")
+		s.waitForText("Your turn")
 		s.press("c")
-		s.sees("[Console]")
+		s.waitForText("[Console]")
 		both = append(both, s)
 	}
 	both[0].press("set who anna\r")
-	both[0].sees("OK")
+	both[0].waitForText("OK")
 	both[1].press("get who\r")
-	both[1].sees("(nil)")
+	both[1].waitForText("(nil)")
 	for _, name := range []string{"anna", "bo"} {
 		if _, err := os.Stat(filepath.Join(dir, "students", name, "progress.json")); err != nil {
 			t.Error(err)
@@ -165,13 +165,13 @@ func TestServe(t *testing.T) {
 // A student's summary goes to the student's own folder.
 func TestStudentSavesTheSummary(t *testing.T) {
 	testset.All.Only(t)
-	addr, dir := class(t)
-	s := sit(t, addr, "anna")
+	addr, dir := startClass(t)
+	s := loginStudent(t, addr, "anna")
 	for _, c := range [][2]string{{"Launch a topology", "a"}, {"First path", "p"}, {"What you saw", "w"}} {
-		s.sees(c[0])
+		s.waitForText(c[0])
 		s.press(c[1])
 	}
-	s.sees("Saved as redislab-summary-1.md")
+	s.waitForText("Saved as redislab-summary-1.md")
 	if _, err := os.Stat(filepath.Join(dir, "students", "anna", "redislab-summary-1.md")); err != nil {
 		t.Error(err)
 	}

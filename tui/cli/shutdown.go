@@ -22,62 +22,62 @@ const (
 	exitGrace   = time.Second
 )
 
-// stopper ends the program if a command doesn't return soon after a signal: it may wait for a pipe, or for a script that never ends.
+// forcedExiter ends the program if a command doesn't return soon after a signal: it may wait for a pipe, or for a script that never ends.
 // A command's context leads to it.
-type stopper struct {
-	begin func()       // has the effect of a signal
-	holds atomic.Int32 // see delayExit
-	code  atomic.Int32 // to exit with
+type forcedExiter struct {
+	triggerShutdown func()       // has the effect of a signal
+	exitDelayCount  atomic.Int32 // see delayExit
+	exitCode        atomic.Int32 // to exit with
 
-	exiting sync.Mutex
+	exitMu sync.Mutex
 }
 
-type stopperKey struct{}
+type forcedExiterKey struct{}
 
-// withStopper returns a context for commands. The program ends soon after ctx does.
-func withStopper(ctx context.Context) context.Context {
+// withForcedExit returns a context for commands. The program ends soon after ctx does.
+func withForcedExit(ctx context.Context) context.Context {
 	ctx, cancel := context.WithCancel(ctx)
-	s := &stopper{begin: cancel}
-	s.code.Store(exitFailed)
+	s := &forcedExiter{triggerShutdown: cancel}
+	s.exitCode.Store(exitFailed)
 	context.AfterFunc(ctx, s.exitSoon)
-	return context.WithValue(ctx, stopperKey{}, s)
+	return context.WithValue(ctx, forcedExiterKey{}, s)
 }
 
-func (s *stopper) exitSoon() {
+func (s *forcedExiter) exitSoon() {
 	time.Sleep(exitGrace)
 	lang := say.Lang(i18n.FromEnv(os.Getenv))
-	headless.Progress(os.Stderr, func() string { return say.Sprintf(lang, "still saving and cleaning up", "仍在保存和清理") }) // until the exit
-	for s.holds.Load() > 0 {
+	headless.StartProgress(os.Stderr, func() string { return say.Sprintf(lang, "still saving and cleaning up", "仍在保存和清理") }) // until the exit
+	for s.exitDelayCount.Load() > 0 {
 		time.Sleep(exitGrace)
-		if s.holds.Load() == 0 {
+		if s.exitDelayCount.Load() == 0 {
 			time.Sleep(exitGrace) // the command is about to return, with an exit code of its own
 		}
 	}
-	if s.code.Load() != exitOK {
+	if s.exitCode.Load() != exitOK {
 		fmt.Fprintln(os.Stderr, say.Sprintf(lang, "redislab: interrupted", "redislab: 已中断"))
 	}
-	s.exit(int(s.code.Load()))
+	s.exit(int(s.exitCode.Load()))
 }
 
-// stopperOf returns the stopper of a context, or one without effect.
-func stopperOf(ctx context.Context) *stopper {
-	if s, ok := ctx.Value(stopperKey{}).(*stopper); ok {
+// forcedExiterOf returns the stopper of a context, or one without effect.
+func forcedExiterOf(ctx context.Context) *forcedExiter {
+	if s, ok := ctx.Value(forcedExiterKey{}).(*forcedExiter); ok {
 		return s
 	}
-	return &stopper{begin: func() {}}
+	return &forcedExiter{triggerShutdown: func() {}}
 }
 
 // delayExit keeps the program from ending until release is called. It is for work that an exit would leave undone: saving data, removing
 // containers, restoring the terminal.
 func delayExit(ctx context.Context) (release func()) {
-	s := stopperOf(ctx)
-	s.holds.Add(1)
-	return func() { s.holds.Add(-1) }
+	s := forcedExiterOf(ctx)
+	s.exitDelayCount.Add(1)
+	return func() { s.exitDelayCount.Add(-1) }
 }
 
 // exit ends the program, and removes what labs that are still open would leave behind.
-func (s *stopper) exit(code int) {
-	s.exiting.Lock() // never unlocked: a second caller must not cut the removal short
+func (s *forcedExiter) exit(code int) {
+	s.exitMu.Lock() // never unlocked: a second caller must not cut the removal short
 	lab.RemoveLeftovers(os.TempDir(), lab.Owner())
 	os.Exit(code)
 }

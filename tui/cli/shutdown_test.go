@@ -16,8 +16,8 @@ import (
 	"redislab/node/testset"
 )
 
-// endless returns a folder with scenarios and a lesson that don't end by themselves, and a temporary folder for the program.
-func endless(t *testing.T) (dir, temp string) {
+// endlessLessonsDir returns a folder with scenarios and a lesson that don't end by themselves, and a temporary folder for the program.
+func endlessLessonsDir(t *testing.T) (dir, temp string) {
 	dir, temp = t.TempDir(), t.TempDir()
 	for name, text := range map[string]string{
 		"long.txt": "topology sentinel\n1000h end\n",
@@ -49,9 +49,9 @@ func TestLongWorkShowsProgressAndStops(t *testing.T) {
 		{"report pipe", "reading the records", "", os.Interrupt},
 	} {
 		t.Run(c.args, func(t *testing.T) {
-			dir, temp := endless(t)
+			dir, temp := endlessLessonsDir(t)
 			var out bytes.Buffer
-			cmd := program(t, strings.Fields(c.args)...)
+			cmd := programCmd(t, strings.Fields(c.args)...)
 			cmd.Dir, cmd.Env, cmd.Stdout = dir, append(cmd.Env, "TMPDIR="+temp), &out
 			stderr, _ := cmd.StderrPipe()
 			if err := cmd.Start(); err != nil {

@@ -12,8 +12,8 @@ import (
 	"redislab/node/testset"
 )
 
-// teach runs redislab serve in a terminal, with a plan. It returns the address and the state folder too.
-func teach(t *testing.T, plan string) (p *terminal, cmd *exec.Cmd, addr, dir string) {
+// startTeacherScreen runs redislab serve in a terminal, with a plan. It returns the address and the state folder too.
+func startTeacherScreen(t *testing.T, plan string) (p *terminal, cmd *exec.Cmd, addr, dir string) {
 	t.Helper()
 	dir = t.TempDir()
 	for name, text := range map[string]string{"password": "sesame", "plan": plan} {
@@ -28,8 +28,8 @@ func teach(t *testing.T, plan string) (p *terminal, cmd *exec.Cmd, addr, dir str
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
 	})
-	addr = "127.0.0.1:" + p.seen(`ssh -p (\d+) `)[1]
-	p.seen("0 of 40 places")
+	addr = "127.0.0.1:" + p.waitForMatch(`ssh -p (\d+) `)[1]
+	p.waitForMatch("0 of 40 places")
 	return p, cmd, addr, dir
 }
 
@@ -37,31 +37,31 @@ func teach(t *testing.T, plan string) (p *terminal, cmd *exec.Cmd, addr, dir str
 func TestTeacherWatchesAndControls(t *testing.T) {
 	testset.All.Only(t)
 	t.Parallel()
-	teacher, server, addr, dir := teach(t, "mode do\nsingle/first-node")
-	anna := sit(t, addr, "anna")
-	anna.sees("Your turn")
+	teacher, server, addr, dir := startTeacherScreen(t, "mode do\nsingle/first-node")
+	anna := loginStudent(t, addr, "anna")
+	anna.waitForText("Your turn")
 	anna.press("\r")
-	teacher.seen(`anna .* 1/3 +1 `)
+	teacher.waitForMatch(`anna .* 1/3 +1 `)
 	anna.press("c")
-	anna.sees("[Console]")
+	anna.waitForText("[Console]")
 	for _, typo := range []string{"sett", "ste", "seet"} {
 		anna.press(typo + " k v\r")
-		anna.sees("unknown command '" + typo)
+		anna.waitForText("unknown command '" + typo)
 	}
-	teacher.seen(`! anna .*3 typos in a row`)
+	teacher.waitForMatch(`! anna .*3 typos in a row`)
 
 	teacher.press("\r")
-	anna.sees("Your teacher sees this screen")
-	teacher.seen("unknown command 'seet")
+	anna.waitForText("Your teacher sees this screen")
+	teacher.waitForMatch("unknown command 'seet")
 	teacher.press("p")
-	anna.sees("paused all screens")
+	anna.waitForText("paused all screens")
 	teacher.press("mIt is SET\r")
-	anna.sees("It is SET")
+	anna.waitForText("It is SET")
 
 	if err := server.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	_, out, errOut := runProgram(t, program(t, "report", "--format", "csv", dir))
+	_, out, errOut := runProgram(t, programCmd(t, "report", "--format", "csv", dir))
 	if !regexp.MustCompile(`\nanna,0,0 of 0,1,.*,single/first-node,1 of 3\n`).MatchString(out) {
 		t.Errorf("the report:\n%s%s\nwant a match for `\\nanna,0,0 of 0,1,.*,single/first-node,1 of 3\\n`", out, errOut)
 	}

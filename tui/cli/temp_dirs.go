@@ -11,19 +11,19 @@ import (
 	"redislab/tui/state"
 )
 
-// sharedMemory is a folder that Docker lets every user write to, even with --read-only.
-const sharedMemory = "/dev/shm"
+// sharedMemoryDir is a folder that Docker lets every user write to, even with --read-only.
+const sharedMemoryDir = "/dev/shm"
 
 // chooseTempDir gives labs another temporary folder if that of the image can't be written, as with `docker run --user`.
 func chooseTempDir() {
-	if container.Inside() && state.Writable(os.TempDir()) != nil && state.Writable(sharedMemory) == nil {
-		_ = os.Setenv("TMPDIR", sharedMemory) // the name and the value are valid
+	if container.Inside() && state.CheckWritable(os.TempDir()) != nil && state.CheckWritable(sharedMemoryDir) == nil {
+		_ = os.Setenv("TMPDIR", sharedMemoryDir) // the name and the value are valid
 	}
 }
 
 // makeStateDir creates a folder for progress if necessary. If the folder can't be written, the error names the cure.
 func makeStateDir(dir string) error {
-	err := state.Make(dir)
+	err := state.MakeDir(dir)
 	if err == nil {
 		return nil
 	}

@@ -27,9 +27,9 @@ func TestWindowsBuild(t *testing.T) {
 			mustRun(t, w.command(t, "redislab.exe", "run", "--mode", "do", "--backend", backend, "--ports", "free", "first-path"))
 		})
 	}
-	t.Run("saves and syncs", w.savesAndSyncs)
-	t.Run("nodes.conf", w.nodesConf)
-	t.Run("taken port", w.takenPort)
+	t.Run("saves and syncs", w.testSaveAndSync)
+	t.Run("nodes.conf", w.testNodesConf)
+	t.Run("taken port", w.testPortInUse)
 }
 
 // wine is a Wine prefix and a folder with the programs for Windows.
@@ -125,7 +125,7 @@ func (w wine) startNode(t *testing.T, conf string) windowsNode {
 			t.Logf("log of port %s:\n%s", port, log)
 		}
 	})
-	n.await("loading:0")
+	n.waitForInfo("loading:0")
 	return n
 }
 
@@ -143,8 +143,8 @@ func (n windowsNode) do(commands ...string) {
 	}
 }
 
-// await waits until INFO has these lines, one after the other.
-func (n windowsNode) await(lines ...string) {
+// waitForInfo waits until INFO has these lines, one after the other.
+func (n windowsNode) waitForInfo(lines ...string) {
 	n.t.Helper()
 	want := "\r\n" + strings.Join(lines, "\r\n")
 	for deadline := time.Now().Add(time.Minute); ; <-time.After(20 * time.Millisecond) {
@@ -158,19 +158,19 @@ func (n windowsNode) await(lines ...string) {
 	}
 }
 
-func (w wine) savesAndSyncs(t *testing.T) {
+func (w wine) testSaveAndSync(t *testing.T) {
 	master := w.startNode(t, "aclfile users.acl\nrepl-diskless-sync no\nenable-debug-command yes\n")
 	master.do("SET a 1", "SAVE", "SAVE", "CONFIG REWRITE", "ACL SAVE")
 	for _, rewrite := range []string{"CONFIG SET appendonly yes", "BGREWRITEAOF"} {
 		master.do(rewrite, "INCR a")
-		master.await("aof_rewrite_in_progress:0", "aof_rewrite_scheduled:0")
-		master.await("aof_last_bgrewrite_status:ok")
+		master.waitForInfo("aof_rewrite_in_progress:0", "aof_rewrite_scheduled:0")
+		master.waitForInfo("aof_last_bgrewrite_status:ok")
 	}
 	master.do("SET b 1", "DEBUG LOADAOF")
 	for _, load := range []string{"disabled", "swapdb"} {
 		replica := w.startNode(t, "repl-diskless-load "+load+"\n")
 		replica.do("SAVE", "REPLICAOF 127.0.0.1 "+master.port)
-		replica.await("master_link_status:up")
+		replica.waitForInfo("master_link_status:up")
 		replica.do("SAVE")
 		if got := fmt.Sprint(replica.MGet(t.Context(), "a", "b").Val()); got != "[3 1]" {
 			t.Errorf("repl-diskless-load %s: a and b = %s, want [3 1]", load, got)
@@ -178,7 +178,7 @@ func (w wine) savesAndSyncs(t *testing.T) {
 	}
 }
 
-func (w wine) nodesConf(t *testing.T) {
+func (w wine) testNodesConf(t *testing.T) {
 	n := w.startNode(t, fmt.Sprintf("cluster-enabled yes\ncluster-port %d\n", freeport.For(t)))
 	n.do("CLUSTER SAVECONFIG", "CLUSTER ADDSLOTS 7", "CLUSTER SAVECONFIG")
 	if text, err := os.ReadFile(filepath.Join(n.dir, "nodes.conf")); !strings.Contains(string(text), "connected 7\n") {
@@ -192,7 +192,7 @@ func (w wine) nodesConf(t *testing.T) {
 	}
 }
 
-func (w wine) takenPort(t *testing.T) {
+func (w wine) testPortInUse(t *testing.T) {
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

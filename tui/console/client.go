@@ -31,10 +31,10 @@ type Client struct {
 	mu   sync.Mutex // guards conn, because Close may come from another goroutine
 	conn net.Conn
 
-	r         *bufio.Reader
-	state     dialog.State
-	silent    bool // after CLIENT REPLY OFF
-	Streaming bool // after SUBSCRIBE or MONITOR: replies arrive without a command
+	r           *bufio.Reader
+	promptState dialog.State
+	repliesOff  bool // after CLIENT REPLY OFF
+	Streaming   bool // after SUBSCRIBE or MONITOR: replies arrive without a command
 
 	Asking   bool          // send ASKING before the next command, because its slot is moving to this node
 	Redirect *lab.Redirect // where the last reply redirected the client, or nil
@@ -44,7 +44,7 @@ type Client struct {
 func NewClient(addr string, dial Dialer) *Client { return &Client{addr: addr, dial: dial} }
 
 // Prompt returns the prompt of redis-cli: address, database, open transaction.
-func (c *Client) Prompt() string { return c.state.Prompt(c.addr) }
+func (c *Client) Prompt() string { return c.promptState.Prompt(c.addr) }
 
 // Close closes the connection. A call in progress then ends with an error.
 func (c *Client) Close() {
@@ -56,7 +56,7 @@ func (c *Client) Close() {
 	}
 }
 
-func (c *Client) current() net.Conn {
+func (c *Client) currentConn() net.Conn {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.conn
@@ -71,13 +71,13 @@ func (c *Client) Do(ctx context.Context, args []string) string {
 	case "sync": // SYNC has no reply: the data set follows at once
 		return "(error) this console does not speak the replication stream; use: redis-cli --replica\n"
 	case "psync":
-		return NewClient(c.addr, c.dial).psyncPending(ctx, args)
+		return NewClient(c.addr, c.dial).showPSyncReply(ctx, args)
 	}
-	fresh := c.current() == nil
-	out, err := c.exchange(ctx, args)
-	if err != nil && !fresh && stale(err) && ctx.Err() == nil && !strings.EqualFold(args[0], "shutdown") {
+	fresh := c.currentConn() == nil
+	out, err := c.roundTrip(ctx, args)
+	if err != nil && !fresh && isStaleConnError(err) && ctx.Err() == nil && !strings.EqualFold(args[0], "shutdown") {
 		c.reset()
-		out, err = c.exchange(ctx, args)
+		out, err = c.roundTrip(ctx, args)
 	}
 	if err == nil {
 		return out
@@ -88,17 +88,17 @@ func (c *Client) Do(ctx context.Context, args []string) string {
 		return out + "(given up)\n"
 	case errors.Is(err, errConnect):
 		return fmt.Sprintf("Could not connect to Redis at %s: %s\n", c.addr, rootCause(err))
-	case strings.EqualFold(args[0], "shutdown") && stale(err):
+	case strings.EqualFold(args[0], "shutdown") && isStaleConnError(err):
 		return out
-	case stale(err):
+	case isStaleConnError(err):
 		return out + "Error: Server closed the connection\n"
 	}
 	return out + "Error: " + rootCause(err) + "\n"
 }
 
-// psyncPending shows a node's reply to PSYNC. It needs a connection of its own, because the replication stream
+// showPSyncReply shows a node's reply to PSYNC. It needs a connection of its own, because the replication stream
 // follows the reply.
-func (c *Client) psyncPending(ctx context.Context, args []string) string {
+func (c *Client) showPSyncReply(ctx context.Context, args []string) string {
 	defer c.Close()
 	if err := c.connect(ctx); err != nil {
 		return fmt.Sprintf("Could not connect to Redis at %s: %s\n", c.addr, rootCause(err))
@@ -118,7 +118,7 @@ func (c *Client) psyncPending(ctx context.Context, args []string) string {
 }
 
 func (c *Client) psync(args []string) (resp.Value, error) {
-	conn := c.current()
+	conn := c.currentConn()
 	if conn == nil {
 		return resp.Value{}, net.ErrClosed
 	}
@@ -142,7 +142,7 @@ func (c *Client) psync(args []string) (resp.Value, error) {
 
 var errConnect = errors.New("connect")
 
-func stale(err error) bool {
+func isStaleConnError(err error) bool {
 	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, net.ErrClosed) || syserr.Is(err, syscall.ECONNRESET) ||
 		syserr.Is(err, syscall.EPIPE)
 }
@@ -168,17 +168,17 @@ func rootCause(err error) string {
 // reset closes the connection. The database stays selected, as in redis-cli.
 func (c *Client) reset() {
 	c.Close()
-	c.state.Abort()
-	c.silent, c.Streaming = false, false
+	c.promptState.Abort()
+	c.repliesOff, c.Streaming = false, false
 }
 
-func (c *Client) exchange(ctx context.Context, args []string) (string, error) {
+func (c *Client) roundTrip(ctx context.Context, args []string) (string, error) {
 	if err := c.connect(ctx); err != nil {
 		return "", err
 	}
 	stop := context.AfterFunc(ctx, c.Close)
 	defer stop()
-	conn := c.current()
+	conn := c.currentConn()
 	if conn == nil {
 		return "", net.ErrClosed
 	}
@@ -193,14 +193,14 @@ func (c *Client) exchange(ctx context.Context, args []string) (string, error) {
 	if _, err := conn.Write(resp.AppendCommand(nil, args...)); err != nil {
 		return "", err
 	}
-	if c.noReply(args) {
+	if c.skipsReply(args) {
 		return "", nil
 	}
 	return c.readReplies(args)
 }
 
 func (c *Client) connect(ctx context.Context) error {
-	if c.current() != nil {
+	if c.currentConn() != nil {
 		return nil
 	}
 	conn, err := c.dial(ctx, c.addr)
@@ -211,10 +211,10 @@ func (c *Client) connect(ctx context.Context) error {
 	c.conn = conn
 	c.mu.Unlock()
 	c.r = bufio.NewReader(conn)
-	if c.state.DB == 0 {
+	if c.promptState.DB == 0 {
 		return nil
 	}
-	if _, err := conn.Write(resp.AppendCommand(nil, "SELECT", strconv.Itoa(c.state.DB))); err != nil {
+	if _, err := conn.Write(resp.AppendCommand(nil, "SELECT", strconv.Itoa(c.promptState.DB))); err != nil {
 		return err
 	}
 	_, err = resp.ReadValue(c.r)
@@ -261,27 +261,27 @@ func (c *Client) Next(ctx context.Context) (string, error) {
 // updateState updates the state that the prompt shows, as redis-cli does.
 func (c *Client) updateState(args []string, r resp.Value) {
 	c.Redirect = c.readRedirect(r)
-	c.state.Note(args, r)
+	c.promptState.Note(args, r)
 	if dialog.Streams(args[0]) && r.Err() == nil {
 		c.Streaming = true
 	}
 }
 
-// noReply reports whether a command has no reply because of CLIENT REPLY.
-func (c *Client) noReply(args []string) bool {
+// skipsReply reports whether a command has no reply because of CLIENT REPLY.
+func (c *Client) skipsReply(args []string) bool {
 	if len(args) != 3 || !strings.EqualFold(args[0], "client") || !strings.EqualFold(args[1], "reply") {
-		return c.silent
+		return c.repliesOff
 	}
 	switch strings.ToLower(args[2]) {
 	case "on":
-		c.silent = false
+		c.repliesOff = false
 	case "off":
-		c.silent = true
+		c.repliesOff = true
 		return true
 	case "skip":
 		return true
 	}
-	return c.silent
+	return c.repliesOff
 }
 
 // replyCount returns how many replies a command has. A subscription has one per channel.

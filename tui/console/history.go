@@ -2,9 +2,9 @@ package console
 
 // History has the lines typed so far, and the position of a learner who goes through them.
 type History struct {
-	lines []string
-	at    int    // index into lines; len(lines) means that no earlier line is shown
-	draft string // the unfinished line, to return to
+	lines  []string
+	cursor int    // index into lines; len(lines) means that no earlier line is shown
+	draft  string // the unfinished line, to return to
 }
 
 const maxHistory = 500
@@ -17,32 +17,32 @@ func (h *History) Add(line string) {
 	if len(h.lines) > maxHistory {
 		h.lines = h.lines[len(h.lines)-maxHistory:]
 	}
-	h.at = len(h.lines)
+	h.cursor = len(h.lines)
 }
 
 // Back returns the previous line. It keeps current, so that Forward can return to it.
 func (h *History) Back(current string) string {
-	if h.at == len(h.lines) {
+	if h.cursor == len(h.lines) {
 		h.draft = current
 	}
-	if h.at > 0 {
-		h.at--
+	if h.cursor > 0 {
+		h.cursor--
 	}
 	return h.line()
 }
 
 // Forward returns the next line, and finally the unfinished one.
 func (h *History) Forward(current string) string {
-	if h.at == len(h.lines) {
+	if h.cursor == len(h.lines) {
 		return current
 	}
-	h.at++
+	h.cursor++
 	return h.line()
 }
 
 func (h *History) line() string {
-	if h.at == len(h.lines) {
+	if h.cursor == len(h.lines) {
 		return h.draft
 	}
-	return h.lines[h.at]
+	return h.lines[h.cursor]
 }

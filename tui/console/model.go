@@ -51,29 +51,29 @@ func (w Words) errorText(err error) string {
 
 // Model is the console: a prompt at one of several targets, with the output above it.
 type Model struct {
-	words   Words
-	dial    Dialer
-	targets []Target
-	at      int
-	clients map[string]*Client
-	input   textinput.Model
-	history History
+	texts       Words
+	dial        Dialer
+	targets     []Target
+	targetIndex int
+	clients     map[string]*Client
+	input       textinput.Model
+	history     History
 
-	lines  []string
-	output viewport.Model // shows lines, wrapped
+	outputLines []string
+	output      viewport.Model // shows lines, wrapped
 
-	running         string   // ID of the target that is working on a line; "" if none
-	queued          []string // lines that were entered meanwhile, and are next
-	streaming       bool
-	followRedirects bool // follow MOVED and ASK, as redis-cli -c does
-	cancel          context.CancelFunc
-	commands        []string
-	keys            Keys
-	suggestions     []Suggestion // lines that the learner should type
-	optional        []Suggestion // lines worth typing when suggestions is empty
-	focused         bool
-	width           int
-	height          int
+	busyTargetID        string   // ID of the target that is working on a line; "" if none
+	queuedLines         []string // lines that were entered meanwhile, and are next
+	streaming           bool
+	followRedirects     bool // follow MOVED and ASK, as redis-cli -c does
+	cancel              context.CancelFunc
+	knownCommands       []string
+	listKeys            Keys
+	suggestions         []Suggestion // lines that the learner should type
+	optionalSuggestions []Suggestion // lines worth typing when suggestions is empty
+	focused             bool
+	width               int
+	height              int
 }
 
 // DoneMsg reports that a target has answered a line.
@@ -96,11 +96,11 @@ func (d DoneMsg) Line() string {
 
 // command is a typed command. It stays the same while redirections lead it from node to node.
 type command struct {
-	typedAt         string // ID of the target for which it was typed
+	targetID        string // ID of the target for which it was typed
 	args            []string
-	once            bool // the line named its target, so the prompt stays where it is
+	keepsPrompt     bool // the line named its target, so the prompt stays where it is
 	followRedirects bool // follow MOVED and ASK
-	hops            int  // number of redirections followed so far
+	redirectCount   int  // number of redirections followed so far
 }
 
 type streamMsg struct {
@@ -110,7 +110,7 @@ type streamMsg struct {
 
 // New returns a console that connects with dial.
 func New(dial Dialer, w Words) Model {
-	return Model{words: w, dial: dial, clients: map[string]*Client{}, input: newInput(), output: viewport.New(0, 0)}
+	return Model{texts: w, dial: dial, clients: map[string]*Client{}, input: newInput(), output: viewport.New(0, 0)}
 }
 
 // SetSize sets the size of the console.
@@ -120,7 +120,7 @@ func (m *Model) SetSize(width, height int) {
 }
 
 // SetWords sets the console's texts, for example in another language.
-func (m *Model) SetWords(w Words) { m.words = w }
+func (m *Model) SetWords(w Words) { m.texts = w }
 
 // Focus makes the console accept keys.
 func (m *Model) Focus() { m.focused = true }
@@ -146,7 +146,7 @@ func (m Model) Addressed() (target, line string) {
 		return m.Target().ID, line
 	}
 	name, line, _ := strings.Cut(rest, " ")
-	if at, problem := m.find(name); problem == "" {
+	if at, problem := m.findTarget(name); problem == "" {
 		target = m.targets[at].ID
 	}
 	return target, strings.TrimSpace(line)
@@ -156,7 +156,7 @@ func (m Model) Addressed() (target, line string) {
 func (m *Model) SetLine(line string) { m.setInput(line) }
 
 // Busy reports whether a command is running or a stream is being read.
-func (m Model) Busy() bool { return m.running != "" }
+func (m Model) Busy() bool { return m.busyTargetID != "" }
 
 // SetTargets sets the possible targets. The current target stays selected if its ID is still there. A target with a new
 // address gets a new connection.
@@ -168,31 +168,31 @@ func (m *Model) SetTargets(ts []Target) {
 			delete(m.clients, t.ID)
 		}
 	}
-	m.targets, m.at = ts, 0
+	m.targets, m.targetIndex = ts, 0
 	m.Select(current)
 }
 
 // Target returns the target that lines go to.
 func (m Model) Target() Target {
-	if m.at < len(m.targets) {
-		return m.targets[m.at]
+	if m.targetIndex < len(m.targets) {
+		return m.targets[m.targetIndex]
 	}
 	return Target{}
 }
 
 // Select makes the target with this ID the current one. It returns false if there is none.
 func (m *Model) Select(id string) bool {
-	at := m.index(id)
+	at := m.indexOfTarget(id)
 	if at >= 0 {
-		m.at = at
+		m.targetIndex = at
 	}
 	return at >= 0
 }
 
-// find returns the index of a target by its ID, or by its role if no other target has the same one. If it fails, it returns the
+// findTarget returns the index of a target by its ID, or by its role if no other target has the same one. If it fails, it returns the
 // reason.
-func (m Model) find(name string) (at int, problem string) {
-	if at := m.index(name); at >= 0 {
+func (m Model) findTarget(name string) (at int, problem string) {
+	if at := m.indexOfTarget(name); at >= 0 {
 		return at, ""
 	}
 	var ids []string
@@ -203,20 +203,22 @@ func (m Model) find(name string) (at int, problem string) {
 	}
 	switch len(ids) {
 	case 0:
-		return 0, m.words.NoNode + ": " + name
+		return 0, m.texts.NoNode + ": " + name
 	case 1:
-		return m.index(ids[0]), ""
+		return m.indexOfTarget(ids[0]), ""
 	}
-	return 0, m.words.SeveralNodes + " " + name + ": " + strings.Join(ids, ", ")
+	return 0, m.texts.SeveralNodes + " " + name + ": " + strings.Join(ids, ", ")
 }
 
-// index returns the index of the target with this ID, or -1.
-func (m Model) index(id string) int {
+// indexOfTarget returns the index of the target with this ID, or -1.
+func (m Model) indexOfTarget(id string) int {
 	return slices.IndexFunc(m.targets, func(t Target) bool { return t.ID == id })
 }
 
 // Suggest sets the lines that the learner should type, in order, and lines that are worth typing after those.
-func (m *Model) Suggest(s, looks []Suggestion) { m.suggestions, m.optional = s, looks }
+func (m *Model) Suggest(s, looks []Suggestion) {
+	m.suggestions, m.optionalSuggestions = s, looks
+}
 
 // Next returns the next line that the learner should type.
 func (m Model) Next() (Suggestion, bool) {
@@ -232,10 +234,10 @@ func (m Model) Suggested() (Suggestion, bool) {
 	if s, ok := m.Next(); ok {
 		return s, true
 	}
-	if len(m.optional) == 0 {
+	if len(m.optionalSuggestions) == 0 {
 		return Suggestion{}, false
 	}
-	return m.optional[0], true
+	return m.optionalSuggestions[0], true
 }
 
 // Close closes all connections and cancels running commands.
@@ -252,10 +254,10 @@ func (m *Model) Close() {
 func (m Model) Update(msg tea.Msg) (Model, tea.Cmd) {
 	switch msg := msg.(type) {
 	case DoneMsg:
-		return m.done(msg)
+		return m.handleDone(msg)
 	case streamMsg:
 		return m.handleStream(msg)
-	case completedMsg:
+	case completionMsg:
 		m.applyCompletion(msg)
 		return m, nil
 	case tea.KeyMsg:
@@ -287,7 +289,7 @@ func (m Model) handleKey(msg tea.KeyMsg) (Model, tea.Cmd) {
 	case "pgdown":
 		m.output.HalfPageDown()
 	case "ctrl+t":
-		m.at = (m.at + 1) % max(1, len(m.targets))
+		m.targetIndex = (m.targetIndex + 1) % max(1, len(m.targets))
 	case "ctrl+l":
 		m.clear()
 	case "right":
@@ -309,7 +311,7 @@ func (m Model) paste(text string) (Model, tea.Cmd) {
 	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), "\n")
 	tooLong := func(line string) bool { return utf8.RuneCountInString(line) > maxInputLen }
 	if tooLong(m.input.Value()+lines[0]) || slices.ContainsFunc(lines, tooLong) { // the input would cut the line, and the rest would run
-		m.Print(m.words.TooLong)
+		m.Print(m.texts.TooLong)
 		return m, nil
 	}
 	var cmds []tea.Cmd
@@ -327,13 +329,13 @@ func (m Model) paste(text string) (Model, tea.Cmd) {
 
 // acceptSuggestion puts the suggested line on the prompt.
 func (m *Model) acceptSuggestion() {
-	if s, ok := m.Suggested(); ok && m.index(s.Target) >= 0 {
-		m.setInput(m.lineFor(s))
+	if s, ok := m.Suggested(); ok && m.indexOfTarget(s.Target) >= 0 {
+		m.setInput(m.suggestionInput(s))
 	}
 }
 
-// lineFor returns what to type on the current prompt for a suggestion: "GET k", or "@node-2 GET k" if it is for another target.
-func (m Model) lineFor(s Suggestion) string {
+// suggestionInput returns what to type on the current prompt for a suggestion: "GET k", or "@node-2 GET k" if it is for another target.
+func (m Model) suggestionInput(s Suggestion) string {
 	if s.Target == m.Target().ID {
 		return s.Line
 	}
@@ -342,13 +344,13 @@ func (m Model) lineFor(s Suggestion) string {
 
 // Interrupt cancels the running command or stream. It returns false if there is none.
 func (m *Model) Interrupt() bool {
-	if m.running == "" {
+	if m.busyTargetID == "" {
 		return false
 	}
 	if m.cancel != nil {
 		m.cancel()
 	}
-	m.queued = nil
+	m.queuedLines = nil
 	return true
 }
 
@@ -360,16 +362,16 @@ func (m Model) submit() (Model, tea.Cmd) {
 	if m.streaming || len(m.targets) == 0 {
 		return m, nil
 	}
-	m.queued = append(slices.Clone(m.queued), strings.TrimSpace(m.input.Value()))
+	m.queuedLines = append(slices.Clone(m.queuedLines), strings.TrimSpace(m.input.Value()))
 	m.setInput("")
 	return m.runQueued()
 }
 
 // runQueued runs the lines that were entered, one after the other.
 func (m Model) runQueued() (Model, tea.Cmd) {
-	for m.running == "" && len(m.queued) > 0 {
-		line := m.queued[0]
-		m.queued = m.queued[1:]
+	for m.busyTargetID == "" && len(m.queuedLines) > 0 {
+		line := m.queuedLines[0]
+		m.queuedLines = m.queuedLines[1:]
 		if line == "" {
 			return m, func() tea.Msg { return EmptyMsg{} }
 		}
@@ -381,34 +383,34 @@ func (m Model) runQueued() (Model, tea.Cmd) {
 	return m, nil
 }
 
-// enterKey runs a line. "@node-2 GET k" sends one command there, and the prompt stays where it is. "@node-2" alone moves the prompt.
+// execLine runs a line. "@node-2 GET k" sends one command there, and the prompt stays where it is. "@node-2" alone moves the prompt.
 func (m Model) execLine(line string) (Model, tea.Cmd) {
 	m.history.Add(line)
 	m.Print(m.Prompt() + line)
 	rest, named := strings.CutPrefix(line, "@")
 	if !named {
-		return m.start(m.at, line, false)
+		return m.startLine(m.targetIndex, line, false)
 	}
 	name, line, _ := strings.Cut(rest, " ")
-	at, problem := m.find(name)
+	at, problem := m.findTarget(name)
 	switch line = strings.TrimSpace(line); {
 	case problem != "":
 		m.Print("(error) " + problem)
 	case line == "":
-		m.at = at
+		m.targetIndex = at
 	default:
-		return m.start(at, line, true)
+		return m.startLine(at, line, true)
 	}
 	return m, nil
 }
 
-// start runs a line for the target with this index in the background. once means that the line named the target.
-func (m Model) start(at int, line string, once bool) (Model, tea.Cmd) {
+// startLine runs a line for the target with this index in the background. once means that the line named the target.
+func (m Model) startLine(at int, line string, once bool) (Model, tea.Cmd) {
 	args, ok := resp.SplitArgs(line)
-	c := command{args: args, once: once, followRedirects: m.followRedirects}
+	c := command{args: args, keepsPrompt: once, followRedirects: m.followRedirects}
 	switch {
 	case ok && len(args) > 0 && args[0] == "redis-cli":
-		if at, c, ok = m.redisCLI(at, args[1:]); !ok {
+		if at, c, ok = m.parseRedisCLI(at, args[1:]); !ok {
 			return m, nil
 		}
 	case m.targets[at].Line != nil:
@@ -421,14 +423,14 @@ func (m Model) start(at int, line string, once bool) (Model, tea.Cmd) {
 		m.clear()
 		return m, nil
 	}
-	c.typedAt = m.targets[at].ID
-	return m.send(m.targets[at], c, false)
+	c.targetID = m.targets[at].ID
+	return m.sendToNode(m.targets[at], c, false)
 }
 
 // sendToLab sends a line to the lab.
 func (m Model) sendToLab(t Target, line string) (Model, tea.Cmd) {
-	text := m.words.errorText
-	ctx, cancel := m.run(t)
+	text := m.texts.errorText
+	ctx, cancel := m.markBusy(t)
 	return m, func() tea.Msg {
 		defer cancel()
 		out, err := t.Line(ctx, line)
@@ -438,14 +440,14 @@ func (m Model) sendToLab(t Target, line string) (Model, tea.Cmd) {
 		case err != nil:
 			out = "(error) " + text(err)
 		}
-		return DoneMsg{Target: t.ID, Output: out, command: command{typedAt: t.ID, args: strings.Fields(line)}}
+		return DoneMsg{Target: t.ID, Output: out, command: command{targetID: t.ID, args: strings.Fields(line)}}
 	}
 }
 
-// send sends a command to a node. With asking, it sends ASKING first, because the slot is still moving to that node.
-func (m Model) send(t Target, c command, asking bool) (Model, tea.Cmd) {
+// sendToNode sends a command to a node. With asking, it sends ASKING first, because the slot is still moving to that node.
+func (m Model) sendToNode(t Target, c command, asking bool) (Model, tea.Cmd) {
 	client := m.client(t)
-	ctx, cancel := m.run(t)
+	ctx, cancel := m.markBusy(t)
 	return m, func() tea.Msg {
 		defer cancel()
 		client.Asking = asking
@@ -454,10 +456,10 @@ func (m Model) send(t Target, c command, asking bool) (Model, tea.Cmd) {
 	}
 }
 
-// run marks a target as busy. Cancelling the context ends its work.
-func (m *Model) run(t Target) (context.Context, context.CancelFunc) {
+// markBusy marks a target as busy. Cancelling the context ends its work.
+func (m *Model) markBusy(t Target) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(context.Background())
-	m.cancel, m.running = cancel, t.ID
+	m.cancel, m.busyTargetID = cancel, t.ID
 	return ctx, cancel
 }
 
@@ -468,8 +470,8 @@ func (m *Model) client(t Target) *Client {
 	return m.clients[t.ID]
 }
 
-func (m Model) done(msg DoneMsg) (Model, tea.Cmd) {
-	m.running = ""
+func (m Model) handleDone(msg DoneMsg) (Model, tea.Cmd) {
+	m.busyTargetID = ""
 	if msg.Redirect != nil && msg.followRedirects {
 		return m.followRedirect(msg)
 	}
@@ -477,40 +479,40 @@ func (m Model) done(msg DoneMsg) (Model, tea.Cmd) {
 		m.Print(msg.Output)
 	}
 	if line := m.labCommandHint(msg); line != "" {
-		m.Print(m.words.ForLab + line)
+		m.Print(m.texts.ForLab + line)
 	}
 	switch {
-	case len(m.suggestions) > 0 && sameLine(m.suggestions[0], msg.command):
+	case len(m.suggestions) > 0 && matchesSuggestion(m.suggestions[0], msg.command):
 		m.suggestions = m.suggestions[1:]
-	case len(m.optional) > 0 && sameLine(m.optional[0], msg.command):
-		m.optional = m.optional[1:]
+	case len(m.optionalSuggestions) > 0 && matchesSuggestion(m.optionalSuggestions[0], msg.command):
+		m.optionalSuggestions = m.optionalSuggestions[1:]
 	}
 	if !msg.streaming {
 		return m.runQueued()
 	}
-	m.queued = nil
-	m.Print(m.words.Streaming)
+	m.queuedLines = nil
+	m.Print(m.texts.Streaming)
 	ctx, cancel := context.WithCancel(context.Background())
-	m.running, m.cancel, m.streaming = msg.Target, cancel, true
-	return m, m.next(ctx, msg.Target)
+	m.busyTargetID, m.cancel, m.streaming = msg.Target, cancel, true
+	return m, m.readStreamCmd(ctx, msg.Target)
 }
 
 // labCommandHint returns the line to type if a node did not know a command that the lab knows, or "".
 func (m *Model) labCommandHint(msg DoneMsg) string {
 	at := slices.IndexFunc(m.targets, func(t Target) bool { return t.Line != nil })
 	verb, _, _ := strings.Cut(msg.Line(), " ")
-	if at < 0 || !strings.HasPrefix(msg.Output, "(error) ERR unknown command") || !slices.Contains(m.labWords(true), verb) {
+	if at < 0 || !strings.HasPrefix(msg.Output, "(error) ERR unknown command") || !slices.Contains(m.labCompletions(true), verb) {
 		return ""
 	}
 	return "@" + m.targets[at].ID + " " + msg.Line()
 }
 
-func sameLine(s Suggestion, c command) bool {
+func matchesSuggestion(s Suggestion, c command) bool {
 	args, _ := resp.SplitArgs(s.Line)
-	return s.Target == c.typedAt && slices.EqualFunc(args, c.args, strings.EqualFold)
+	return s.Target == c.targetID && slices.EqualFunc(args, c.args, strings.EqualFold)
 }
 
-func (m Model) next(ctx context.Context, target string) tea.Cmd {
+func (m Model) readStreamCmd(ctx context.Context, target string) tea.Cmd {
 	c := m.clients[target]
 	return func() tea.Msg {
 		out, err := c.Next(ctx)
@@ -523,13 +525,13 @@ func (m Model) handleStream(msg streamMsg) (Model, tea.Cmd) {
 		m.Print(msg.output)
 	}
 	if msg.err != nil || m.clients[msg.target] == nil {
-		m.running, m.streaming = "", false
-		m.Print(m.words.GivenUp)
+		m.busyTargetID, m.streaming = "", false
+		m.Print(m.texts.GivenUp)
 		return m, nil
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	m.cancel = cancel
-	return m, m.next(ctx, msg.target)
+	return m, m.readStreamCmd(ctx, msg.target)
 }
 
 // Prompt returns the text before the input, which shows where the next line goes: the node's ID and the prompt of redis-cli.
@@ -538,7 +540,7 @@ func (m Model) Prompt() string {
 	if t.Line != nil || t.ID == "" {
 		return t.ID + "> "
 	}
-	if c := m.clients[t.ID]; c != nil && m.running != t.ID {
+	if c := m.clients[t.ID]; c != nil && m.busyTargetID != t.ID {
 		return t.ID + " " + c.Prompt()
 	}
 	return t.ID + " " + t.Addr + "> "

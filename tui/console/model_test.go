@@ -71,7 +71,7 @@ func testModel(f fakeNode) Model {
 	return m
 }
 
-func keys(t *testing.T, m Model, ks ...tea.KeyMsg) (Model, tea.Cmd) {
+func pressKeys(t *testing.T, m Model, ks ...tea.KeyMsg) (Model, tea.Cmd) {
 	t.Helper()
 	var cmd tea.Cmd
 	for _, k := range ks {
@@ -80,39 +80,39 @@ func keys(t *testing.T, m Model, ks ...tea.KeyMsg) (Model, tea.Cmd) {
 	return m, cmd
 }
 
-func typed(s string) tea.KeyMsg { return tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(s)} }
+func textKey(s string) tea.KeyMsg { return tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(s)} }
 
 var enterKey = tea.KeyMsg{Type: tea.KeyEnter}
 
-// say types a line, presses enter and waits for the result.
-func say(t *testing.T, m Model, line string) Model {
+// submitLine types a line, presses enter and waits for the result.
+func submitLine(t *testing.T, m Model, line string) Model {
 	t.Helper()
-	m, cmd := keys(t, m, typed(line), enterKey)
+	m, cmd := pressKeys(t, m, textKey(line), enterKey)
 	for cmd != nil {
 		m, cmd = m.Update(cmd())
 	}
 	return m
 }
 
-func plain() *widget.Theme {
+func plainTheme() *widget.Theme {
 	r := lipgloss.NewRenderer(io.Discard)
 	r.SetColorProfile(termenv.Ascii)
 	return widget.NewTheme(r, true, true)
 }
 
-func screen(m Model) string { return strings.Join(m.View(plain()), "\n") }
+func screen(m Model) string { return strings.Join(m.View(plainTheme()), "\n") }
 
 // "@node-2 GET k" is for one line, as the help says. "@lab" alone moves the prompt, which shows where the next line goes.
 func TestLinesGoToTheTarget(t *testing.T) {
 	m := testModel(fakeNode{"SET k v": "+OK\r\n", "GET k": "$1\r\nv\r\n"})
 	defer m.Close()
-	m = say(t, m, "SET k v")
-	m = say(t, m, "@node-2 GET k")
-	m = say(t, m, "NOPE")
-	m = say(t, m, "@nobody PING")
-	m = say(t, m, "@lab kill master")
-	m = say(t, m, "@lab")
-	m = say(t, m, "bad")
+	m = submitLine(t, m, "SET k v")
+	m = submitLine(t, m, "@node-2 GET k")
+	m = submitLine(t, m, "NOPE")
+	m = submitLine(t, m, "@nobody PING")
+	m = submitLine(t, m, "@lab kill master")
+	m = submitLine(t, m, "@lab")
+	m = submitLine(t, m, "bad")
 	want := []string{
 		"node-1 127.0.0.1:7001> SET k v", "OK",
 		"node-1 127.0.0.1:7001> @node-2 GET k", `"v"`,
@@ -122,7 +122,7 @@ func TestLinesGoToTheTarget(t *testing.T) {
 		"node-1 127.0.0.1:7001> @lab",
 		"lab> bad", "(error) no such thing",
 	}
-	if got := strings.Join(m.lines, "\n"); got != strings.Join(want, "\n") {
+	if got := strings.Join(m.outputLines, "\n"); got != strings.Join(want, "\n") {
 		t.Errorf("got\n%s\nwant\n%s", got, strings.Join(want, "\n"))
 	}
 	if lines := strings.Split(screen(m), "\n"); len(lines) != 8 || strings.TrimRight(lines[7], " ") != "lab> ▏type" {
@@ -135,13 +135,13 @@ func TestLinesGoToTheTarget(t *testing.T) {
 func TestACommandOfTheLabAtANode(t *testing.T) {
 	m := testModel(fakeNode{"kill node-2": "-ERR unknown command 'kill'\r\n", "kil node-2": "-ERR unknown command 'kil'\r\n"})
 	defer m.Close()
-	m = say(t, m, "kil node-2")
-	m = say(t, m, "kill node-2")
+	m = submitLine(t, m, "kil node-2")
+	m = submitLine(t, m, "kill node-2")
 	want := []string{
 		"node-1 127.0.0.1:7001> kil node-2", "(error) ERR unknown command 'kil'",
 		"node-1 127.0.0.1:7001> kill node-2", "(error) ERR unknown command 'kill'", "for the lab: @lab kill node-2",
 	}
-	if got := strings.Join(m.lines, "\n"); got != strings.Join(want, "\n") {
+	if got := strings.Join(m.outputLines, "\n"); got != strings.Join(want, "\n") {
 		t.Errorf("got\n%s\nwant\n%s", got, strings.Join(want, "\n"))
 	}
 }
@@ -158,16 +158,16 @@ func TestATargetIsNamedByItsRole(t *testing.T) {
 		m.SetTargets(ts)
 	}
 	roles("replica", "master")
-	if m = say(t, m, "@master"); m.Target().ID != "node-2" {
+	if m = submitLine(t, m, "@master"); m.Target().ID != "node-2" {
 		t.Errorf("@master is %s, want %q", m.Target().ID, "node-2")
 	}
 	roles("master", "replica")
-	if m = say(t, m, "@master"); m.Target().ID != "node-1" {
+	if m = submitLine(t, m, "@master"); m.Target().ID != "node-1" {
 		t.Errorf("@master is %s after a failover, want %q", m.Target().ID, "node-1")
 	}
 	roles("master", "master")
-	m = say(t, m, "@master PING")
-	if got := m.lines[len(m.lines)-1]; got != "(error) more than one master: node-1, node-2" {
+	m = submitLine(t, m, "@master PING")
+	if got := m.outputLines[len(m.outputLines)-1]; got != "(error) more than one master: node-1, node-2" {
 		t.Errorf("with two masters: %q, want %q", got, "(error) more than one master: node-1, node-2")
 	}
 }
@@ -175,12 +175,12 @@ func TestATargetIsNamedByItsRole(t *testing.T) {
 func TestHistoryKeysAndTargetKey(t *testing.T) {
 	m := testModel(fakeNode{"PING": "+PONG\r\n"})
 	defer m.Close()
-	m = say(t, m, "PING")
-	m, _ = keys(t, m, typed("GE"), tea.KeyMsg{Type: tea.KeyUp})
+	m = submitLine(t, m, "PING")
+	m, _ = pressKeys(t, m, textKey("GE"), tea.KeyMsg{Type: tea.KeyUp})
 	if m.input.Value() != "PING" {
 		t.Errorf("up gives %q, want %q", m.input.Value(), "PING")
 	}
-	m, _ = keys(t, m, tea.KeyMsg{Type: tea.KeyDown}, tea.KeyMsg{Type: tea.KeyCtrlT})
+	m, _ = pressKeys(t, m, tea.KeyMsg{Type: tea.KeyDown}, tea.KeyMsg{Type: tea.KeyCtrlT})
 	if m.input.Value() != "GE" || m.Target().ID != "node-2" {
 		t.Errorf("down gives %q, ctrl+t %q; want m.input.Value() = %q, m.Target().ID = %q", m.input.Value(), m.Target().ID, "GE", "node-2")
 	}
@@ -193,18 +193,18 @@ func TestSuggestionIsTakenAndTickedOff(t *testing.T) {
 	if !strings.Contains(screen(m), "try @node-2 GET k") {
 		t.Errorf("the suggestion is not shown:\n%s", screen(m))
 	}
-	m, cmd := keys(t, m, tea.KeyMsg{Type: tea.KeyRight}, enterKey)
+	m, cmd := pressKeys(t, m, tea.KeyMsg{Type: tea.KeyRight}, enterKey)
 	m, _ = m.Update(cmd())
 	if s, _ := m.Next(); s.Line != "PING" {
 		t.Errorf("next suggestion %+v, want PING", s)
 	}
-	if m = say(t, m, "@node-1 ping"); len(m.suggestions) != 0 {
+	if m = submitLine(t, m, "@node-1 ping"); len(m.suggestions) != 0 {
 		t.Errorf("left: %v, want none", m.suggestions)
 	}
 	if !strings.Contains(screen(m), "try @node-2 ROLE") {
 		t.Errorf("what is worth a look is not shown when all is typed:\n%s", screen(m))
 	}
-	m = say(t, m, "@node-2 ROLE")
+	m = submitLine(t, m, "@node-2 ROLE")
 	if s, _ := m.Suggested(); s.Target != "node-1" {
 		t.Errorf("the next look is %+v, want s.Target = %q", s, "node-1")
 	}
@@ -214,7 +214,7 @@ func TestSuggestionIsTakenAndTickedOff(t *testing.T) {
 }
 
 // Only a reply that the console can't show together with its command is too long.
-func TestOverflow(t *testing.T) {
+func TestLongReplyOverflows(t *testing.T) {
 	m := testModel(nil)
 	defer m.Close()
 	lines := func(n int) string { return strings.Repeat("line\n", n) }
@@ -238,7 +238,7 @@ func TestOverflow(t *testing.T) {
 func TestWaitingCanBeInterrupted(t *testing.T) {
 	m := testModel(fakeNode{"BLPOP q 0": "hang"})
 	defer m.Close()
-	m, cmd := keys(t, m, typed("BLPOP q 0"), enterKey)
+	m, cmd := pressKeys(t, m, textKey("BLPOP q 0"), enterKey)
 	if !strings.Contains(screen(m), "waiting") || !m.Busy() {
 		t.Errorf("waiting is not shown:\n%s", screen(m))
 	}
@@ -246,15 +246,15 @@ func TestWaitingCanBeInterrupted(t *testing.T) {
 	go func() { got <- cmd() }()
 	m.Interrupt()
 	m, _ = m.Update(<-got)
-	if m.Busy() || !strings.HasSuffix(strings.Join(m.lines, "\n"), "(given up)") {
-		t.Errorf("after giving up: %q; want m.Busy() = false, strings.Join(m.lines, \"\\n\") to end with %q", m.lines, "(given up)")
+	if m.Busy() || !strings.HasSuffix(strings.Join(m.outputLines, "\n"), "(given up)") {
+		t.Errorf("after giving up: %q; want m.Busy() = false, strings.Join(m.lines, \"\\n\") to end with %q", m.outputLines, "(given up)")
 	}
 }
 
 func TestUnreachableNode(t *testing.T) {
-	m := say(t, testModel(nil), "PING")
-	if want := "Could not connect to Redis at 127.0.0.1:7001: Connection refused"; m.lines[1] != want {
-		t.Errorf("got %q, want %q", m.lines[1], want)
+	m := submitLine(t, testModel(nil), "PING")
+	if want := "Could not connect to Redis at 127.0.0.1:7001: Connection refused"; m.outputLines[1] != want {
+		t.Errorf("got %q, want %q", m.outputLines[1], want)
 	}
 }
 

@@ -6,19 +6,19 @@ import (
 	"redislab/tui/widget"
 )
 
-// maxLines and maxLine limit the memory of a long session. They also keep the screen fast, because each new text wraps all kept
+// maxOutputLines and maxLineBytes limit the memory of a long session. They also keep the screen fast, because each new text wraps all kept
 // lines again.
 const (
-	maxLines = 1000
-	maxLine  = 8 << 10 // bytes
+	maxOutputLines = 1000
+	maxLineBytes   = 8 << 10 // bytes
 )
 
 // Print appends text to the output.
 func (m *Model) Print(text string) {
 	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-	m.lines = append(m.lines, sanitized(lines[max(0, len(lines)-maxLines):])...)
-	if len(m.lines) > maxLines {
-		m.lines = append([]string(nil), m.lines[len(m.lines)-maxLines:]...)
+	m.outputLines = append(m.outputLines, sanitized(lines[max(0, len(lines)-maxOutputLines):])...)
+	if len(m.outputLines) > maxOutputLines {
+		m.outputLines = append([]string(nil), m.outputLines[len(m.outputLines)-maxOutputLines:]...)
 	}
 	m.rewrap()
 }
@@ -27,8 +27,8 @@ func (m *Model) Print(text string) {
 func sanitized(lines []string) []string {
 	out := make([]string, len(lines))
 	for i, line := range lines {
-		if len(line) > maxLine {
-			line = line[:maxLine] + " …"
+		if len(line) > maxLineBytes {
+			line = line[:maxLineBytes] + " …"
 		}
 		out[i] = strings.Clone(printable(line)) // without Clone, a part of the text would keep all of it in memory
 	}
@@ -36,7 +36,7 @@ func sanitized(lines []string) []string {
 }
 
 // maxPagerLines limits the lines that Overflow returns.
-const maxPagerLines = 10 * maxLines
+const maxPagerLines = 10 * maxOutputLines
 
 // Overflow returns the lines of a reply if the console is too low to show it together with its command. Otherwise it returns nil.
 func (m Model) Overflow(msg DoneMsg) []string {
@@ -47,7 +47,7 @@ func (m Model) Overflow(msg DoneMsg) []string {
 	}
 	rows := 0
 	for _, line := range lines {
-		if rows += len(widget.WrapLines(line[:min(len(line), maxLine)], max(1, m.width))); rows > room {
+		if rows += len(widget.WrapLines(line[:min(len(line), maxLineBytes)], max(1, m.width))); rows > room {
 			return sanitized(lines[:min(len(lines), maxPagerLines)])
 		}
 	}
@@ -56,15 +56,15 @@ func (m Model) Overflow(msg DoneMsg) []string {
 
 // clear removes all output.
 func (m *Model) clear() {
-	m.lines = nil
+	m.outputLines = nil
 	m.rewrap()
 }
 
 // rewrap wraps the output to the console's width and scrolls to its end. The output is no taller than its lines, so that the prompt
 // follows right below.
 func (m *Model) rewrap() {
-	wrapped := make([]string, 0, len(m.lines))
-	for _, l := range m.lines {
+	wrapped := make([]string, 0, len(m.outputLines))
+	for _, l := range m.outputLines {
 		wrapped = append(wrapped, widget.WrapLines(l, max(1, m.width))...)
 	}
 	m.output.Width, m.output.Height = m.width, max(0, min(m.height-1, len(wrapped)))
@@ -86,20 +86,20 @@ func (m Model) View(t *widget.Theme) []string {
 
 func (m Model) promptLine(t *widget.Theme) string {
 	switch {
-	case m.streaming && m.running != "":
-		return t.Faint.Render(widget.Cut(m.words.Streaming, m.width))
-	case m.running != "":
-		return t.Faint.Render(widget.Cut(m.words.Waiting, m.width))
+	case m.streaming && m.busyTargetID != "":
+		return t.Faint.Render(widget.Truncate(m.texts.Streaming, m.width))
+	case m.busyTargetID != "":
+		return t.Faint.Render(widget.Truncate(m.texts.Waiting, m.width))
 	}
 	p := m.Prompt()
 	room := m.width - widget.Width(p)
 	if room < 12 && widget.Width(p) > 12 { // keep room to type in a narrow pane
-		p = widget.Cut(m.Target().ID, max(4, m.width/3)) + "> "
+		p = widget.Truncate(m.Target().ID, max(4, m.width/3)) + "> "
 		room = m.width - widget.Width(p)
 	}
-	hint := m.words.Placeholder
+	hint := m.texts.Placeholder
 	if s, ok := m.Suggested(); ok {
-		hint = m.words.Suggest + " " + m.lineFor(s)
+		hint = m.texts.Suggest + " " + m.suggestionInput(s)
 	}
 	return t.Accent.Render(p) + m.inputView(t, room, hint)
 }

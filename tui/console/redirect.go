@@ -25,18 +25,18 @@ func (c *Client) readRedirect(r resp.Value) *lab.Redirect {
 func (m Model) followRedirect(msg DoneMsg) (Model, tea.Cmd) {
 	to, c := *msg.Redirect, msg.command
 	there := slices.IndexFunc(m.targets, func(t Target) bool { return t.Addr == to.To })
-	if c.hops++; there < 0 || c.hops > dialog.MaxHops {
+	if c.redirectCount++; there < 0 || c.redirectCount > dialog.MaxHops {
 		m.Print(msg.Output)
 		return m, nil
 	}
 	m.Print(dialog.Redirect{Slot: to.Slot, To: to.To}.String())
 	t := m.targets[there]
-	if !c.once {
-		m.at = there
+	if !c.keepsPrompt {
+		m.targetIndex = there
 	}
 	m.disconnect(msg.Target)
 	m.disconnect(t.ID)
-	return m.send(t, c, to.Ask)
+	return m.sendToNode(t, c, to.Ask)
 }
 
 func (m *Model) disconnect(id string) {
@@ -46,10 +46,10 @@ func (m *Model) disconnect(id string) {
 	}
 }
 
-// redisCLI handles a line that begins with redis-cli, as instructions copied from elsewhere often do. args are the words after
+// parseRedisCLI handles a line that begins with redis-cli, as instructions copied from elsewhere often do. args are the words after
 // it: -c, which follows redirections, a node's address, and a command. As in a shell, a command runs once and changes nothing for the
 // lines after it. Without a command, the prompt moves to that node. ok is false if there is nothing to run. at is the target of the line.
-func (m *Model) redisCLI(at int, args []string) (to int, c command, ok bool) {
+func (m *Model) parseRedisCLI(at int, args []string) (to int, c command, ok bool) {
 	follows, host, port := false, "127.0.0.1", ""
 	for len(args) > 0 && strings.HasPrefix(args[0], "-") {
 		switch {
@@ -60,7 +60,7 @@ func (m *Model) redisCLI(at int, args []string) (to int, c command, ok bool) {
 		case args[0] == "-p" && len(args) > 1:
 			port, args = args[1], args[2:]
 		default:
-			m.Print("(error) " + m.words.Options + ": " + args[0])
+			m.Print("(error) " + m.texts.Options + ": " + args[0])
 			return at, c, false
 		}
 	}
@@ -71,14 +71,14 @@ func (m *Model) redisCLI(at int, args []string) (to int, c command, ok bool) {
 		addr := strings.Replace(host, "localhost", "127.0.0.1", 1) + ":" + port
 		at = slices.IndexFunc(m.targets, func(t Target) bool { return t.Addr == addr })
 		if at < 0 {
-			m.Print("(error) " + m.words.NoNode + ": " + addr)
+			m.Print("(error) " + m.texts.NoNode + ": " + addr)
 			return at, c, false
 		}
 	}
 	if len(args) == 0 {
-		m.at, m.followRedirects = at, follows
-		m.Print(map[bool]string{true: m.words.Follows, false: m.words.Shows}[follows])
+		m.targetIndex, m.followRedirects = at, follows
+		m.Print(map[bool]string{true: m.texts.Follows, false: m.texts.Shows}[follows])
 		return at, c, false
 	}
-	return at, command{args: args, once: true, followRedirects: follows}, true
+	return at, command{args: args, keepsPrompt: true, followRedirects: follows}, true
 }

@@ -11,16 +11,16 @@ import (
 	"redislab/node/testset"
 )
 
-// sending is a pair of nodes that redirect clients to each other. It records the commands they receive.
-type sending struct {
-	addrs [2]string
-	mu    sync.Mutex
-	heard []string
+// redirectingPair is a pair of nodes that redirect clients to each other. It records the commands they receive.
+type redirectingPair struct {
+	addrs    [2]string
+	mu       sync.Mutex
+	received []string
 }
 
-func newSending(t *testing.T) *sending {
+func newRedirectingPair(t *testing.T) *redirectingPair {
 	t.Helper()
-	s := &sending{}
+	s := &redirectingPair{}
 	var listeners [2]net.Listener
 	for i := range listeners {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -41,32 +41,32 @@ func newSending(t *testing.T) *sending {
 				if err != nil {
 					return
 				}
-				go node.serve(conn, "the node", func(line string) { s.hear("AB"[i:i+1] + " " + line) })
+				go node.serve(conn, "the node", func(line string) { s.recordCommand("AB"[i:i+1] + " " + line) })
 			}
 		}()
 	}
 	return s
 }
 
-func (s *sending) hear(line string) {
+func (s *redirectingPair) recordCommand(line string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !strings.Contains(line, " COMMAND") && !strings.Contains(line, " INFO") { // redis-cli sends these on its own
-		s.heard = append(s.heard, line)
+		s.received = append(s.received, line)
 	}
 }
 
-// take returns the commands received since the last call.
-func (s *sending) take() []string {
+// drainReceived returns the commands received since the last call.
+func (s *redirectingPair) drainReceived() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	out := s.heard
-	s.heard = nil
+	out := s.received
+	s.received = nil
 	return out
 }
 
 // console returns a console at the first node.
-func (s *sending) console() Model {
+func (s *redirectingPair) console() Model {
 	m := testModel(nil)
 	m.dial = dialTCP
 	m.SetTargets([]Target{{ID: "node-1", Addr: s.addrs[0]}, {ID: "node-2", Addr: s.addrs[1]}})
@@ -75,9 +75,9 @@ func (s *sending) console() Model {
 
 // With -c, the console prints and sends the same as redis-cli -c, and stays at the node to which it was
 // redirected.
-func TestFollowsAsRedisCLI(t *testing.T) {
+func TestFollowsRedirectsLikeRedisCLI(t *testing.T) {
 	testset.Peer(t, "redis-cli")
-	s := newSending(t)
+	s := newRedirectingPair(t)
 	_, port, _ := net.SplitHostPort(s.addrs[0])
 	for _, script := range []string{"GET there\nGET there\nGET here", "GET half\nGET half\nGET here", "MULTI\nGET there\nEXEC\nGET here", "GET here"} {
 		cmd := exec.Command("redis-cli", "-c", "-p", port, "--no-raw")
@@ -86,25 +86,25 @@ func TestFollowsAsRedisCLI(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		sent := s.take()
+		sent := s.drainReceived()
 
-		m := say(t, s.console(), "redis-cli -c")
+		m := submitLine(t, s.console(), "redis-cli -c")
 		for line := range strings.SplitSeq(script, "\n") {
-			m = say(t, m, line)
+			m = submitLine(t, m, line)
 		}
 		m.Close()
-		printed := slices.DeleteFunc(m.lines, func(l string) bool { return strings.HasPrefix(l, "node-") || l == "follows" })
+		printed := slices.DeleteFunc(m.outputLines, func(l string) bool { return strings.HasPrefix(l, "node-") || l == "follows" })
 		if got, want := strings.Join(printed, "\n")+"\n", string(out); got != want {
 			t.Errorf("%q prints\n%swith redis-cli\n%s", script, got, want)
 		}
-		if got := s.take(); !slices.Equal(got, sent) {
+		if got := s.drainReceived(); !slices.Equal(got, sent) {
 			t.Errorf("%q sends\n%q, redis-cli\n%q\nwant %v", script, got, sent, sent)
 		}
 	}
 }
 
 func TestRedisCLIOnTheLine(t *testing.T) {
-	s := newSending(t)
+	s := newRedirectingPair(t)
 	a, b := s.addrs[0], s.addrs[1]
 	_, portB, _ := net.SplitHostPort(b)
 	m := s.console()
@@ -121,8 +121,8 @@ func TestRedisCLIOnTheLine(t *testing.T) {
 		{"redis-cli --cluster check", "(error) unknown option: --cluster", b},
 		{"redis-cli -c -h localhost -p " + portB + " GET circle", "(error) MOVED 1 " + a, b},
 	} {
-		m = say(t, m, c.line)
-		if got := m.lines[len(m.lines)-1]; got != c.last || !strings.HasSuffix(m.Prompt(), " "+c.prompt+"> ") {
+		m = submitLine(t, m, c.line)
+		if got := m.outputLines[len(m.outputLines)-1]; got != c.last || !strings.HasSuffix(m.Prompt(), " "+c.prompt+"> ") {
 			t.Errorf("%s: %q at %q, want %q at %s", c.line, got, m.Prompt(), c.last, c.prompt)
 		}
 	}

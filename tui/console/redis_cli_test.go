@@ -17,8 +17,8 @@ import (
 	"redislab/node/testset"
 )
 
-// realRedis starts a redis-server for this test, or skips the test.
-func realRedis(t *testing.T) (addr string) {
+// startRedis starts a redis-server for this test, or skips the test.
+func startRedis(t *testing.T) (addr string) {
 	t.Helper()
 	server := testset.Peer(t, "redis-server")
 	testset.Peer(t, "redis-cli")
@@ -75,7 +75,7 @@ var oracleScripts = []string{
 func TestSameOutputAsRedisCLI(t *testing.T) {
 	for _, proto := range []string{"2", "3"} {
 		t.Run("RESP"+proto, func(t *testing.T) {
-			other, ours := realRedis(t), realRedis(t)
+			other, ours := startRedis(t), startRedis(t)
 			for _, script := range oracleScripts {
 				want := viaRedisCLI(t, other, proto, script)
 				if got := viaConsole(ours, proto, script); got != want {
@@ -86,11 +86,11 @@ func TestSameOutputAsRedisCLI(t *testing.T) {
 	}
 }
 
-// realSentinel starts a redis-sentinel that watches a redis-server, or skips the test.
-func realSentinel(t *testing.T) (addr string) {
+// startSentinel starts a redis-sentinel that watches a redis-server, or skips the test.
+func startSentinel(t *testing.T) (addr string) {
 	t.Helper()
 	program := testset.Peer(t, "redis-sentinel")
-	_, master, _ := net.SplitHostPort(realRedis(t))
+	_, master, _ := net.SplitHostPort(startRedis(t))
 	port := strconv.Itoa(freeport.For(t))
 	addr = net.JoinHostPort("127.0.0.1", port)
 	file := filepath.Join(t.TempDir(), "sentinel.conf")
@@ -102,8 +102,8 @@ func realSentinel(t *testing.T) (addr string) {
 }
 
 // The console talks to a sentinel like to any other node, and prints nested replies as redis-cli does.
-func TestSentinelAsRedisCLI(t *testing.T) {
-	addr := realSentinel(t)
+func TestSentinelOutputMatchesRedisCLI(t *testing.T) {
+	addr := startSentinel(t)
 	changing := regexp.MustCompile(`"\d+"`) // times
 	for _, script := range []string{
 		"SENTINEL MASTERS", "SENTINEL MASTER mymaster", "SENTINEL REPLICAS mymaster", "SENTINEL SENTINELS mymaster", "SENTINEL CKQUORUM mymaster",
@@ -153,7 +153,7 @@ func viaConsole(addr, proto, script string) string {
 }
 
 func TestSubscriptionStreams(t *testing.T) {
-	addr := realRedis(t)
+	addr := startRedis(t)
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
 	sub, pub := NewClient(addr, dialTCP), NewClient(addr, dialTCP)
@@ -179,7 +179,7 @@ func TestSubscriptionStreams(t *testing.T) {
 }
 
 func TestPSyncShowsTheAnswer(t *testing.T) {
-	addr := realRedis(t)
+	addr := startRedis(t)
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 	defer cancel()
 	c := NewClient(addr, dialTCP)
@@ -195,8 +195,8 @@ func TestPSyncShowsTheAnswer(t *testing.T) {
 	}
 }
 
-func TestConnectionLifeAsRedisCLI(t *testing.T) {
-	addr := realRedis(t)
+func TestConnectionLifecycleMatchesRedisCLI(t *testing.T) {
+	addr := startRedis(t)
 	ctx := context.Background()
 	c, killer := NewClient(addr, dialTCP), NewClient(addr, dialTCP)
 	defer c.Close()

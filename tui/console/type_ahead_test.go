@@ -8,9 +8,9 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 )
 
-// commands returns the lines of the output that show a command.
-func commands(m Model) (lines []string) {
-	for _, line := range m.lines {
+// echoedCommands returns the lines of the output that show a command.
+func echoedCommands(m Model) (lines []string) {
+	for _, line := range m.outputLines {
 		if _, command, ok := strings.Cut(line, "> "); ok {
 			lines = append(lines, command)
 		}
@@ -21,8 +21,8 @@ func commands(m Model) (lines []string) {
 func TestLinesEnteredWhileACommandRuns(t *testing.T) {
 	m := testModel(fakeNode{"SET k v": "+OK\r\n", "GET k": "$1\r\nv\r\n"})
 	defer m.Close()
-	m, cmd := keys(t, m, typed("SET k v"), enterKey)
-	m, more := keys(t, m, typed("GET k"), enterKey, typed("@nobody PING"), enterKey, enterKey)
+	m, cmd := pressKeys(t, m, textKey("SET k v"), enterKey)
+	m, more := pressKeys(t, m, textKey("GET k"), enterKey, textKey("@nobody PING"), enterKey, enterKey)
 	if more != nil || !m.Empty() {
 		t.Fatalf("something else runs already, or %q is left", m.Line())
 	}
@@ -31,7 +31,7 @@ func TestLinesEnteredWhileACommandRuns(t *testing.T) {
 		last = cmd()
 		m, cmd = m.Update(last)
 	}
-	if got, want := commands(m), []string{"SET k v", "GET k", "@nobody PING"}; !slices.Equal(got, want) {
+	if got, want := echoedCommands(m), []string{"SET k v", "GET k", "@nobody PING"}; !slices.Equal(got, want) {
 		t.Errorf("ran %q, want %q", got, want)
 	}
 	if _, ok := last.(EmptyMsg); !ok {
@@ -42,11 +42,11 @@ func TestLinesEnteredWhileACommandRuns(t *testing.T) {
 func TestPastedLinesRunOneByOne(t *testing.T) {
 	m := testModel(fakeNode{"SADD s a b": ":2\r\n", "GET k": "$1\r\nv\r\n"})
 	defer m.Close()
-	m, cmd := keys(t, m, tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("SADD s a b\r\n\nGET k\nSET ke"), Paste: true})
+	m, cmd := pressKeys(t, m, tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("SADD s a b\r\n\nGET k\nSET ke"), Paste: true})
 	for cmd != nil {
 		m, cmd = m.Update(cmd())
 	}
-	if got, want := commands(m), []string{"SADD s a b", "GET k"}; !slices.Equal(got, want) || m.Line() != "SET ke" {
+	if got, want := echoedCommands(m), []string{"SADD s a b", "GET k"}; !slices.Equal(got, want) || m.Line() != "SET ke" {
 		t.Errorf("ran %q, want %q; %q is left", got, want, m.Line())
 	}
 }
@@ -54,11 +54,11 @@ func TestPastedLinesRunOneByOne(t *testing.T) {
 func TestInterruptDropsQueuedLines(t *testing.T) {
 	m := testModel(fakeNode{"BLPOP q 0": "hang", "FLUSHALL": "+OK\r\n"})
 	defer m.Close()
-	m, cmd := keys(t, m, typed("BLPOP q 0"), enterKey, typed("FLUSHALL"), enterKey)
+	m, cmd := pressKeys(t, m, textKey("BLPOP q 0"), enterKey, textKey("FLUSHALL"), enterKey)
 	if cmd != nil {
 		t.Fatal("two commands run at a time")
 	}
-	if !m.Interrupt() || len(m.queued) > 0 {
-		t.Errorf("%q is still to run", m.queued)
+	if !m.Interrupt() || len(m.queuedLines) > 0 {
+		t.Errorf("%q is still to run", m.queuedLines)
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestName(t *testing.T) {
+func TestContainerName(t *testing.T) {
 	mount := func(id, at string) string {
 		return "612 590 254:0 /var/lib/docker/containers/" + id + strings.Repeat("0", 52) + "/hostname " + at + " rw - ext4 /dev/vda rw\n"
 	}
@@ -14,13 +14,13 @@ func TestName(t *testing.T) {
 		{"", "ba9876543210", "ba9876543210"},
 		{"", "workshop-0", "CONTAINER"},
 	} {
-		if got := nameFrom(c.mounts, c.host); got != c.want {
+		if got := idFromMountInfo(c.mounts, c.host); got != c.want {
 			t.Errorf("on host %s: %q, want %q", c.host, got, c.want)
 		}
 	}
 	for value, inside := range map[string]bool{"yes": true, "no": false, "": false} {
-		if t.Setenv(Variable, value); Name() != "" != inside {
-			t.Errorf("with %s=%s the name is %q, want Name() != \"\" = %v", Variable, value, Name(), inside)
+		if t.Setenv(MarkerEnvVar, value); Name() != "" != inside {
+			t.Errorf("with %s=%s the name is %q, want Name() != \"\" = %v", MarkerEnvVar, value, Name(), inside)
 		}
 	}
 }

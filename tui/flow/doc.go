@@ -2,7 +2,7 @@
 // replica appears at its offset in the window, or outside the window if it has fallen too far behind. Each link shows its throughput
 // and lag over the last few seconds.
 //
-//	var t flow.Trace
+//	var t flow.TrafficHistory
 //	t.Add(view) // each picture of the lab
 //	lines := flow.Draw(view, t, theme, kit.En, 76)
 package flow
@@ -16,14 +16,14 @@ import (
 	"redislab/tui/widget"
 )
 
-// Trace records what a single view does not show: how much moved in each of the last few seconds. The zero value is empty.
-type Trace struct {
-	at    time.Time
-	nodes map[string]*history
+// TrafficHistory records what a single view does not show: how much moved in each of the last few seconds. The zero value is empty.
+type TrafficHistory struct {
+	lastSampleAt time.Time
+	nodes        map[string]*nodeHistory
 }
 
-// history has a node's last seconds: the bytes of the stream that it received or wrote, and how many bytes it was behind its master.
-type history struct {
+// nodeHistory has a node's last seconds: the bytes of the stream that it received or wrote, and how many bytes it was behind its master.
+type nodeHistory struct {
 	offset        int64
 	replID        string
 	needsFullSync bool // the node needs a full copy before it can get more of the stream
@@ -36,38 +36,38 @@ const (
 )
 
 // Add adds a view, unless less than a second has passed since the last one it added.
-func (t *Trace) Add(v view.View) {
-	passed := v.At.Sub(t.at)
+func (t *TrafficHistory) Add(v view.View) {
+	passed := v.At.Sub(t.lastSampleAt)
 	if passed < sampleInterval {
 		return
 	}
 	if t.nodes == nil {
-		t.nodes = map[string]*history{}
+		t.nodes = map[string]*nodeHistory{}
 	}
 	for _, n := range v.Nodes {
 		p := t.nodes[n.ID]
 		if p == nil {
-			p = &history{}
+			p = &nodeHistory{}
 			t.nodes[n.ID] = p
 		} else {
-			p.bytes, p.lag = push(p.bytes, p.bytesReceived(n)*int64(sampleInterval)/int64(passed)), push(p.lag, bytesBehind(v, n))
+			p.bytes, p.lag = appendSample(p.bytes, p.bytesReceived(n)*int64(sampleInterval)/int64(passed)), appendSample(p.lag, bytesBehind(v, n))
 		}
-		p.offset, p.replID, p.needsFullSync = n.Offset, n.ReplID, copies(v, n)
+		p.offset, p.replID, p.needsFullSync = n.Offset, n.ReplID, needsFullResync(v, n)
 	}
-	t.at = v.At
+	t.lastSampleAt = v.At
 }
 
 // bytesReceived returns how many bytes of the stream a node has received since p. A full copy doesn't count.
-func (p history) bytesReceived(n view.NodeView) int64 {
+func (p nodeHistory) bytesReceived(n view.NodeView) int64 {
 	if p.needsFullSync || n.ReplID != p.replID && n.OldReplID != p.replID {
 		return 0
 	}
 	return max(0, n.Offset-p.offset)
 }
 
-// copies reports whether a replica needs a full copy before it can get more of its master's stream. It relies on the last state that
+// needsFullResync reports whether a replica needs a full copy before it can get more of its master's stream. It relies on the last state that
 // both reported.
-func copies(v view.View, n view.NodeView) bool {
+func needsFullResync(v view.View, n view.NodeView) bool {
 	if n.Role != view.Replica || n.LinkStatus == "up" {
 		return false
 	}
@@ -85,15 +85,15 @@ func bytesBehind(v view.View, n view.NodeView) int64 {
 	return 0
 }
 
-func push(values []int64, v int64) []int64 {
+func appendSample(values []int64, v int64) []int64 {
 	return append(values[max(0, len(values)-maxSamples+1):], v)
 }
 
 // drawer carries what every part of a drawing needs.
 type drawer struct {
-	view  view.View
-	trace Trace
-	theme *widget.Theme
-	lang  i18n.Lang
-	width int
+	view    view.View
+	traffic TrafficHistory
+	theme   *widget.Theme
+	lang    i18n.Lang
+	width   int
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // Draw draws every node that has replicas, with its backlog and these replicas, in lines of at most width cells.
-func Draw(v view.View, tr Trace, t *widget.Theme, lang i18n.Lang, width int) []string {
+func Draw(v view.View, tr TrafficHistory, t *widget.Theme, lang i18n.Lang, width int) []string {
 	d := drawer{v, tr, t, lang, width}
 	var lines []string
 	for _, master := range v.Nodes {
@@ -28,9 +28,9 @@ func Draw(v view.View, tr Trace, t *widget.Theme, lang i18n.Lang, width int) []s
 		}
 	}
 	if len(lines) == 0 {
-		return []string{t.Faint.Render(widget.Cut(i18n.FlowNone.In(lang), width))}
+		return []string{t.Faint.Render(widget.Truncate(i18n.ReplicationNoReplicas.In(lang), width))}
 	}
-	return append(lines, "", t.Faint.Render(widget.Cut(i18n.FlowLegend.In(lang), width)))
+	return append(lines, "", t.Faint.Render(widget.Truncate(i18n.ReplicationLegend.In(lang), width)))
 }
 
 // drawStream draws a master's stream: how much of it the backlog keeps and, below, where each replica is.
@@ -38,82 +38,82 @@ func (d drawer) drawStream(master view.NodeView, replicas []view.NodeView) []str
 	kept, head := master.Backlog, ""
 	switch {
 	case master.Ended():
-		head = d.theme.Bad.Render(i18n.States[master.State].In(d.lang))
+		head = d.theme.Bad.Render(i18n.NodeStateNames[master.State].In(d.lang))
 	case kept.Length == 0:
-		head = i18n.FlowNoBacklog.In(d.lang)
+		head = i18n.ReplicationNoBacklog.In(d.lang)
 	default:
-		head = fmt.Sprintf(i18n.FlowBacklogFmt.In(d.lang), Bytes(kept.Length), Bytes(kept.Size), master.Offset)
+		head = fmt.Sprintf(i18n.ReplicationBacklogFmt.In(d.lang), FormatBytes(kept.Length), FormatBytes(kept.Size), master.Offset)
 	}
-	lines := []string{d.withHistory(d.theme.Bold.Render(master.ID)+"  "+head, d.drawBytes(master, sparkRunes))}
+	lines := []string{d.appendSparkline(d.theme.Bold.Render(master.ID)+"  "+head, d.drawThroughput(master, sparklineSeconds))}
 	name, said := 0, 0
 	for _, r := range replicas {
 		text, _ := d.describePosition(r, master)
 		name, said = max(name, widget.Width(r.ID)), max(said, widget.Width(text))
 	}
 	track := d.width - name - said - 5
-	shown := seconds{}
+	shown := sparklineWidths{}
 	for _, s := range linkLayouts() {
-		if w := d.linkWidth(s); track-w >= trackMin {
+		if w := d.linkWidth(s); track-w >= minTrackWidth {
 			track, shown = track-w, s
 			break
 		}
 	}
-	track = max(trackMin/2, min(trackMax, track))
+	track = max(minTrackWidth/2, min(maxTrackWidth, track))
 	for _, r := range replicas {
 		text, style := d.describePosition(r, master)
-		line := "  " + widget.Fit(r.ID, name) + " " + d.drawTrack(r, master, outsideBacklog(replicas, master), track) + " " + style.Render(text)
-		lines = append(lines, d.withHistory(line, d.drawLink(r, shown)))
+		line := "  " + widget.FitWidth(r.ID, name) + " " + d.drawTrack(r, master, outsideBacklog(replicas, master), track) + " " + style.Render(text)
+		lines = append(lines, d.appendSparkline(line, d.drawLink(r, shown)))
 	}
 	return lines
 }
 
-// withHistory adds the last few seconds at the end of a line if there is room for them.
-func (d drawer) withHistory(line, past string) string {
+// appendSparkline adds the last few seconds at the end of a line if there is room for them.
+func (d drawer) appendSparkline(line, past string) string {
 	if gap := d.width - widget.Width(line) - widget.Width(past); past != "" && gap >= 2 {
 		return line + strings.Repeat(" ", gap) + past
 	}
-	return widget.Cut(line, d.width)
+	return widget.Truncate(line, d.width)
 }
 
 const (
-	sparkRunes         = 12 // seconds to show
-	trackMin, trackMax = 16, 60
+	sparklineSeconds             = 12 // seconds to show
+	minTrackWidth, maxTrackWidth = 16, 60
 )
 
 // historyOf returns a node's last seconds. It returns nil if nothing is known or the node has ended.
-func (d drawer) historyOf(n view.NodeView) *history {
-	p := d.trace.nodes[n.ID]
+func (d drawer) historyOf(n view.NodeView) *nodeHistory {
+	p := d.traffic.nodes[n.ID]
 	if p == nil || len(p.bytes) == 0 || n.Ended() {
 		return nil
 	}
 	return p
 }
 
-// drawBytes draws the bytes that a node received or wrote in each of the last few seconds, with the latest number.
-func (d drawer) drawBytes(n view.NodeView, width int) string {
+// drawThroughput draws the bytes that a node received or wrote in each of the last few seconds, with the latest number.
+func (d drawer) drawThroughput(n view.NodeView, width int) string {
 	p := d.historyOf(n)
 	if p == nil {
 		return ""
 	}
-	return d.theme.Accent.Render(widget.Sparkline(p.bytes, width)) + " " + d.rate(p.bytes[len(p.bytes)-1])
+	return d.theme.Accent.Render(widget.Sparkline(p.bytes, width)) + " " + d.formatRate(p.bytes[len(p.bytes)-1])
 }
 
-func (d drawer) rate(bytes int64) string {
-	return fmt.Sprintf(i18n.FlowRateFmt.In(d.lang), Bytes(bytes))
+func (d drawer) formatRate(bytes int64) string {
+	return fmt.Sprintf(i18n.ReplicationRateFmt.In(d.lang), FormatBytes(bytes))
 }
 
-// seconds says how many of the last few seconds to show for a link: of its bytes and of its lag.
-type seconds struct{ drawBytes, lag int }
+// sparklineWidths says how many of the last few seconds to show for a link: of its bytes and of its lag.
+type sparklineWidths struct{ bytes, lag int }
 
 // linkLayouts returns the ways to show a link's last seconds, the most detailed first. How far a replica is behind now is shown in any
 // case.
-func linkLayouts() []seconds {
-	return []seconds{{sparkRunes, sparkRunes}, {8, 8}, {6, 6}, {8, 0}, {5, 0}}
+func linkLayouts() []sparklineWidths {
+	return []sparklineWidths{{sparklineSeconds, sparklineSeconds}, {8, 8}, {6, 6}, {8, 0}, {5, 0}}
 }
 
 // linkWidth returns the width of link's result, including the spaces before it.
-func (d drawer) linkWidth(s seconds) int {
-	w := 2 + s.drawBytes + 1 + d.rateWidth()
+func (d drawer) linkWidth(s sparklineWidths) int {
+	w := 2 + s.bytes + 1 + d.rateWidth()
 	if s.lag > 0 {
 		w += 2 + s.lag + 1 + widget.Width(i18n.TopoLag.In(d.lang))
 	}
@@ -121,14 +121,14 @@ func (d drawer) linkWidth(s seconds) int {
 }
 
 // rateWidth returns the width of the longest number, so that the columns stay in place.
-func (d drawer) rateWidth() int { return widget.Width(d.rate(999_900)) }
+func (d drawer) rateWidth() int { return widget.Width(d.formatRate(999_900)) }
 
 // drawLink draws how much a replica got from its master in the last few seconds, and how far it was behind.
-func (d drawer) drawLink(r view.NodeView, s seconds) string {
-	if d.historyOf(r) == nil || s.drawBytes == 0 {
+func (d drawer) drawLink(r view.NodeView, s sparklineWidths) string {
+	if d.historyOf(r) == nil || s.bytes == 0 {
 		return ""
 	}
-	text := widget.Fit(d.drawBytes(r, s.drawBytes), s.drawBytes+1+d.rateWidth())
+	text := widget.FitWidth(d.drawThroughput(r, s.bytes), s.bytes+1+d.rateWidth())
 	if s.lag > 0 {
 		text += "  " + d.theme.Accent.Render(widget.Sparkline(d.historyOf(r).lag, s.lag)) + " " + i18n.TopoLag.In(d.lang)
 	}
@@ -175,26 +175,26 @@ func (d drawer) drawTrack(r, master view.NodeView, before bool, width int) strin
 // describePosition describes where a replica is and what that means.
 func (d drawer) describePosition(r, master view.NodeView) (string, lipgloss.Style) {
 	t, lang := d.theme, d.lang
-	behind := Bytes(max(0, master.Offset-r.Offset))
+	behind := FormatBytes(max(0, master.Offset-r.Offset))
 	switch {
 	case r.Ended():
-		return i18n.States[r.State].In(lang), t.Bad
+		return i18n.NodeStateNames[r.State].In(lang), t.Bad
 	case r.SyncInProgress:
-		return i18n.FlowFullResync.In(lang), t.Warn
+		return i18n.ReplicaInFullResync.In(lang), t.Warn
 	case r.LinkStatus == "up" && r.Lag <= 0:
-		return i18n.FlowInSync.In(lang), t.Good
+		return i18n.ReplicaInSync.In(lang), t.Good
 	case r.LinkStatus == "up":
-		return fmt.Sprintf(i18n.FlowBehindFmt.In(lang), behind), t.Warn
+		return fmt.Sprintf(i18n.ReplicaBehindFmt.In(lang), behind), t.Warn
 	case master.Ended():
-		return i18n.FlowNoMaster.In(lang), t.Warn
+		return i18n.ReplicaWaitsForMaster.In(lang), t.Warn
 	case r.Resumes(master):
-		return fmt.Sprintf(i18n.FlowResumesFmt.In(lang), behind), t.Warn
+		return fmt.Sprintf(i18n.ReplicaCanResumeFmt.In(lang), behind), t.Warn
 	}
-	return i18n.FlowNeedsFullResync.In(lang), t.Bad
+	return i18n.ReplicaNeedsFullResync.In(lang), t.Bad
 }
 
-// Bytes formats a number of bytes briefly: "1.4 kB".
-func Bytes(n int64) string {
+// FormatBytes formats a number of bytes briefly: "1.4 kB".
+func FormatBytes(n int64) string {
 	switch {
 	case n < 1000:
 		return strconv.FormatInt(n, 10) + " B"

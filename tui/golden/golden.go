@@ -1,7 +1,7 @@
 // Package golden compares screens with golden files in testdata. Run go test -update to rewrite the files. Only tests
 // import this package.
 //
-//	golden.Screen(t, "menu-80x24", model.View(), 80, 24)
+//	golden.CompareScreen(t, "menu-80x24", model.View(), 80, 24)
 package golden
 
 import (
@@ -20,25 +20,25 @@ import (
 	"redislab/tui/widget"
 )
 
-// updating reports whether go test was run with -update. The flag belongs to charmbracelet's golden package, which
+// isUpdating reports whether go test was run with -update. The flag belongs to charmbracelet's golden package, which
 // teatest imports, and a program can define a flag only once.
-func updating() bool {
+func isUpdating() bool {
 	f := flag.Lookup("update")
 	return f != nil && f.Value.String() == "true"
 }
 
-// Theme returns a theme without colour, which is the same on every machine.
-func Theme() *widget.Theme {
+// PlainTheme returns a theme without colour, which is the same on every machine.
+func PlainTheme() *widget.Theme {
 	r := lipgloss.NewRenderer(io.Discard)
 	r.SetColorProfile(termenv.Ascii)
 	return widget.NewTheme(r, true, true)
 }
 
-// Text compares a text with testdata/NAME.txt.
-func Text(t *testing.T, name, got string) {
+// CompareText compares a text with testdata/NAME.txt.
+func CompareText(t *testing.T, name, got string) {
 	t.Helper()
 	path := filepath.Join("testdata", name+".txt")
-	if updating() {
+	if isUpdating() {
 		if err := os.MkdirAll("testdata", 0o755); err != nil {
 			t.Fatal(err)
 		}
@@ -55,9 +55,9 @@ func Text(t *testing.T, name, got string) {
 	}
 }
 
-// Screen is like Text for a whole screen, which must be exactly width × height cells. The file has no spaces at the ends
+// CompareScreen is like CompareText for a whole screen, which must be exactly width × height cells. The file has no spaces at the ends
 // of lines.
-func Screen(t *testing.T, name, view string, width, height int) {
+func CompareScreen(t *testing.T, name, view string, width, height int) {
 	t.Helper()
 	lines := strings.Split(view, "\n")
 	if len(lines) != height {
@@ -69,5 +69,5 @@ func Screen(t *testing.T, name, view string, width, height int) {
 		}
 		lines[i] = strings.TrimRight(l, " ")
 	}
-	Text(t, name, strings.Join(lines, "\n")+"\n")
+	CompareText(t, name, strings.Join(lines, "\n")+"\n")
 }

@@ -19,8 +19,8 @@ const (
 
 // Shot is a screen with its colours, and how long it is shown.
 type Shot struct {
-	Screen string
-	Lasts  time.Duration
+	Screen   string
+	Duration time.Duration
 }
 
 // SVG draws screens as a dark or a light terminal shows them, one after the other and over and over. A viewer that doesn't animate shows
@@ -49,27 +49,27 @@ func SVG(dark bool, still int, shots ...Shot) string {
 		}
 	}
 	for _, l := range order {
-		fmt.Fprintf(&out, `<g display="%s">%s`, display(shown[l][still]), animation(shown[l], shots))
+		fmt.Fprintf(&out, `<g display="%s">%s`, svgDisplayValue(shown[l][still]), animateElement(shown[l], shots))
 		p.drawLine(&out, l.text, margin+(float64(l.y)+0.78)*cellHeight)
 		out.WriteString("</g>\n")
 	}
 	return out.String() + "</svg>\n"
 }
 
-func display(shown bool) string { return map[bool]string{true: "inline", false: "none"}[shown] }
+func svgDisplayValue(shown bool) string { return map[bool]string{true: "inline", false: "none"}[shown] }
 
-// animation returns the element that shows a line during some of the shots, or "" if it is there in all of them.
-func animation(shown []bool, shots []Shot) string {
+// animateElement returns the element that shows a line during some of the shots, or "" if it is there in all of them.
+func animateElement(shown []bool, shots []Shot) string {
 	var total, at time.Duration
 	for _, s := range shots {
-		total += s.Lasts
+		total += s.Duration
 	}
 	var values, times []string
 	for i, s := range shots {
 		if i == 0 || shown[i] != shown[i-1] {
-			values, times = append(values, display(shown[i])), append(times, strconv.FormatFloat(float64(at)/float64(total), 'g', 4, 64))
+			values, times = append(values, svgDisplayValue(shown[i])), append(times, strconv.FormatFloat(float64(at)/float64(total), 'g', 4, 64))
 		}
-		at += s.Lasts
+		at += s.Duration
 	}
 	if len(values) == 1 {
 		return ""
@@ -81,7 +81,7 @@ func animation(shown []bool, shots []Shot) string {
 // palette has a terminal's colours. The sixteen base colours are its own choice.
 type palette struct {
 	background, foreground string
-	base                   []string
+	baseColours            []string
 }
 
 func paletteOf(dark bool) palette {
@@ -95,8 +95,8 @@ func paletteOf(dark bool) palette {
 
 // colour returns one of the 256 colours.
 func (p palette) colour(n int) string {
-	if n < len(p.base) {
-		return p.base[n]
+	if n < len(p.baseColours) {
+		return p.baseColours[n]
 	}
 	r, g, b, _ := ansi.IndexedColor(n).RGBA()
 	return fmt.Sprintf("#%02x%02x%02x", r>>8, g>>8, b>>8)
@@ -113,18 +113,18 @@ func (p palette) drawLine(out *strings.Builder, line string, y float64) {
 	for line != "" {
 		if rest, ok := strings.CutPrefix(line, "\x1b["); ok {
 			codes, after, _ := strings.Cut(rest, "m")
-			now, line = p.apply(now, strings.Split(codes, ";")), after
+			now, line = p.applySGR(now, strings.Split(codes, ";")), after
 			continue
 		}
 		text, _, _ := strings.Cut(line, "\x1b")
 		line = line[len(text):]
-		p.draw(out, now, text, at, y)
+		p.drawTextRuns(out, now, text, at, y)
 		at += ansi.StringWidth(text)
 	}
 }
 
-// apply returns the style after the numbers of an escape sequence.
-func (p palette) apply(s style, codes []string) style {
+// applySGR returns the style after the numbers of an escape sequence.
+func (p palette) applySGR(s style, codes []string) style {
 	for i := 0; i < len(codes); i++ {
 		switch n, _ := strconv.Atoi(codes[i]); {
 		case n == 0:
@@ -148,8 +148,8 @@ func (p palette) apply(s style, codes []string) style {
 	return s
 }
 
-// draw places each run of text where its first cell is, since fonts differ in width.
-func (p palette) draw(out *strings.Builder, s style, text string, at int, y float64) {
+// drawTextRuns places each run of text where its first cell is, since fonts differ in width.
+func (p palette) drawTextRuns(out *strings.Builder, s style, text string, at int, y float64) {
 	colour, ground := cmp.Or(s.colour, p.foreground), s.background
 	if s.reverse {
 		colour, ground = cmp.Or(ground, p.background), colour

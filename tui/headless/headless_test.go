@@ -22,7 +22,7 @@ func chapters() []kit.Chapter {
 	}
 }
 
-func TestMatch(t *testing.T) {
+func TestMatchLessons(t *testing.T) {
 	for _, c := range []struct {
 		words string
 		want  string
@@ -37,7 +37,7 @@ func TestMatch(t *testing.T) {
 		{"singel", "", "did you mean single?"},
 		{"quux", "", `unknown lesson "quux"; redislab list shows them all`},
 	} {
-		got, err := Match(chapters(), strings.Fields(c.words))
+		got, err := MatchLessons(chapters(), strings.Fields(c.words))
 		var ids []string
 		for _, ex := range got {
 			ids = append(ids, ex.ID)
@@ -81,8 +81,8 @@ func run(t *testing.T, lessons ...kit.Exercise) (Summary, string) {
 	t.Helper()
 	var out bytes.Buffer
 	sum := Run(context.Background(), Options{
-		Lessons: lessons, Mode: kit.Do, Lang: kit.En, Timeout: time.Minute, Backend: "inproc", Watch: &out,
-		Open: func() (lab.Backend, error) { return inproc.New(), nil },
+		Lessons: lessons, Mode: kit.Do, Lang: kit.En, LessonTimeout: time.Minute, Backend: "inproc", ResultOut: &out,
+		OpenBackend: func() (lab.Backend, error) { return inproc.New(), nil },
 	})
 	return sum, out.String()
 }
@@ -105,8 +105,8 @@ func TestRunInChinese(t *testing.T) {
 	ex := exercise("a/bad", false)
 	ex.Steps[1].Checks[0].Probe = func(context.Context, *kit.Run) (string, error) { return "", errors.New("not yet") }
 	sum := Run(context.Background(), Options{
-		Lessons: []kit.Exercise{ex}, Mode: kit.Do, Lang: kit.Zh, Backend: "inproc", Watch: &out,
-		Open: func() (lab.Backend, error) { return inproc.New(), nil },
+		Lessons: []kit.Exercise{ex}, Mode: kit.Do, Lang: kit.Zh, Backend: "inproc", ResultOut: &out,
+		OpenBackend: func() (lab.Backend, error) { return inproc.New(), nil },
 	})
 	PrintSummary(&out, sum, kit.Zh)
 	for _, want := range []string{"✓ k 是 v — 看到：v", "✗ k 是 v — 看到：not yet", "未通过：2/3 项检查", "失败：模式 do"} {
@@ -152,8 +152,8 @@ func TestEmptyRunFails(t *testing.T) {
 func TestRunTimesOut(t *testing.T) {
 	ex := exercise("a/slow", true)
 	ex.Steps[0].Checks[0].Within = time.Hour
-	sum := Run(context.Background(), Options{Lessons: []kit.Exercise{ex}, Mode: kit.Watch, Lang: kit.En, Timeout: 300 * time.Millisecond,
-		Open: func() (lab.Backend, error) { return inproc.New(), nil }})
+	sum := Run(context.Background(), Options{Lessons: []kit.Exercise{ex}, Mode: kit.Watch, Lang: kit.En, LessonTimeout: 300 * time.Millisecond,
+		OpenBackend: func() (lab.Backend, error) { return inproc.New(), nil }})
 	if sum.OK || !strings.Contains(sum.Lessons[0].Error, "not done within 300ms (--timeout)") {
 		t.Errorf("got %+v; want sum.OK = false, sum.Lessons[0].Error to contain %q", sum.Lessons[0], "not done within 300ms (--timeout)")
 	}
@@ -161,7 +161,7 @@ func TestRunTimesOut(t *testing.T) {
 
 func TestBackendThatDoesNotOpen(t *testing.T) {
 	sum := Run(context.Background(), Options{Lessons: []kit.Exercise{exercise("a/x", false)}, Mode: kit.Watch,
-		Open: func() (lab.Backend, error) { return nil, fmt.Errorf("no server here") }})
+		OpenBackend: func() (lab.Backend, error) { return nil, fmt.Errorf("no server here") }})
 	if sum.OK || sum.Lessons[0].Error != "no server here" {
 		t.Errorf("got %+v; want sum.OK = false, sum.Lessons[0].Error = %q", sum.Lessons[0], "no server here")
 	}

@@ -13,9 +13,9 @@ const (
 	progressInterval = 5 * time.Second
 )
 
-// Progress writes status and the time so far to w every few seconds, until stop is called. Short work prints nothing, and so does a nil w.
+// StartProgress writes status and the time so far to w every few seconds, until stop is called. Short work prints nothing, and so does a nil w.
 // status is called from another goroutine, and stop doesn't wait for it.
-func Progress(w io.Writer, status func() string) (stop func()) {
+func StartProgress(w io.Writer, status func() string) (stop func()) {
 	var mu sync.Mutex // guards w, which is nil once stopped
 	began, stopped := time.Now(), make(chan struct{})
 	go func() {

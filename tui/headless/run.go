@@ -15,27 +15,27 @@ import (
 
 // Options say what to run and how.
 type Options struct {
-	Lessons []kit.Exercise
-	Mode    kit.Mode
-	Lang    kit.Lang
-	Timeout time.Duration // for each lesson, in real time; 0 means none
-	Backend string        // the backend's name, for the report
-	Server  string        // the real server's name and release, for the report; "" for none
-	// Open returns a new backend, which the lesson then owns and closes.
-	Open func() (lab.Backend, error)
-	// Inside runs f where the backend needs it, for example in a bubble of simulated time. nil means that f is called
+	Lessons       []kit.Exercise
+	Mode          kit.Mode
+	Lang          kit.Lang
+	LessonTimeout time.Duration // for each lesson, in real time; 0 means none
+	Backend       string        // the backend's name, for the report
+	ServerVersion string        // the real server's name and release, for the report; "" for none
+	// OpenBackend returns a new backend, which the lesson then owns and closes.
+	OpenBackend func() (lab.Backend, error)
+	// WrapRun runs f where the backend needs it, for example in a bubble of simulated time. nil means that f is called
 	// directly.
-	Inside func(f func()) error
-	Runner []kit.Option
-	Watch  io.Writer // receives the result of each lesson as soon as it has ended; may be nil
-	// Progress receives a line every few seconds while Watch receives nothing. It may be nil.
-	Progress io.Writer
-	// Grace is how long to wait for a lesson that was interrupted or has timed out; 0 means without limit. After it, the run is Abandoned.
-	Grace time.Duration
+	WrapRun       func(f func()) error
+	RunnerOptions []kit.Option
+	ResultOut     io.Writer // receives the result of each lesson as soon as it has ended; may be nil
+	// ProgressOut receives a line every few seconds while ResultOut receives nothing. It may be nil.
+	ProgressOut io.Writer
+	// StopGracePeriod is how long to wait for a lesson that was interrupted or has timed out; 0 means without limit. After it, the run is Abandoned.
+	StopGracePeriod time.Duration
 }
 
-// Check is the result of one check.
-type Check struct {
+// CheckResult is the result of one check.
+type CheckResult struct {
 	Name    string `json:"name"`
 	OK      bool   `json:"ok"`
 	Awaited string `json:"awaited,omitempty"` // set if the check does not hold
@@ -43,45 +43,45 @@ type Check struct {
 	Millis  int64  `json:"took_ms"` // on the lab's clock
 }
 
-// Step is the result of one step.
-type Step struct {
-	Name     string   `json:"name"`
-	OK       bool     `json:"ok"`
-	Reached  bool     `json:"reached"`
-	Unsolved string   `json:"unsolved,omitempty"` // mode Do: how many checks held before the solution, "1/2"
-	Typed    []string `json:"typed,omitempty"`
-	Checks   []Check  `json:"checks"`
-	Answer   string   `json:"answer,omitempty"` // the right answer to the question, computed from the run
+// StepResult is the result of one step.
+type StepResult struct {
+	Name     string        `json:"name"`
+	OK       bool          `json:"ok"`
+	Reached  bool          `json:"reached"`
+	Unsolved string        `json:"unsolved,omitempty"` // mode Do: how many checks held before the solution, "1/2"
+	Typed    []string      `json:"typed,omitempty"`
+	Checks   []CheckResult `json:"checks"`
+	Answer   string        `json:"answer,omitempty"` // the right answer to the question, computed from the run
 }
 
-// Lesson is the result of one lesson.
-type Lesson struct {
+// LessonResult is the result of one lesson.
+type LessonResult struct {
 	ID       string            `json:"id"`
 	Title    string            `json:"title"`
 	Status   string            `json:"status"` // "passed", "failed", "skipped"
 	Error    string            `json:"error,omitempty"`
 	Passed   int               `json:"checks_passed"`
 	Checks   int               `json:"checks_total"`
-	Steps    []Step            `json:"steps"`
+	Steps    []StepResult      `json:"steps"`
 	Measures map[string]string `json:"measures,omitempty"`
-	Refused  []Refusal         `json:"refused,omitempty"`
+	Refused  []ErrorReply      `json:"refused,omitempty"`
 	Seconds  float64           `json:"took_s"` // real time
 	Stopped  bool              `json:"-"`      // by a signal or the timeout
 }
 
 // Summary is the result of a run.
 type Summary struct {
-	OK      bool     `json:"ok"`
-	Mode    kit.Mode `json:"mode"`
-	Backend string   `json:"backend"`
-	Server  string   `json:"server,omitempty"` // the real server: "Valkey 8.0.1"
-	Passed  int      `json:"lessons_passed"`
-	Failed  int      `json:"lessons_failed"`
-	Skipped int      `json:"lessons_skipped"`
-	Refused int      `json:"commands_refused,omitempty"`
-	Score   Score    `json:"score"`
-	Lessons []Lesson `json:"lessons"`
-	Seconds float64  `json:"took_s"`
+	OK      bool           `json:"ok"`
+	Mode    kit.Mode       `json:"mode"`
+	Backend string         `json:"backend"`
+	Server  string         `json:"server,omitempty"` // the real server: "Valkey 8.0.1"
+	Passed  int            `json:"lessons_passed"`
+	Failed  int            `json:"lessons_failed"`
+	Skipped int            `json:"lessons_skipped"`
+	Refused int            `json:"commands_refused,omitempty"`
+	Score   Score          `json:"score"`
+	Lessons []LessonResult `json:"lessons"`
+	Seconds float64        `json:"took_s"`
 
 	Abandoned bool `json:"-"` // the lab of the last lesson still runs, so the program must end
 }
@@ -104,25 +104,25 @@ func (s Summary) ExitCode() int {
 // Run runs the lessons one after the other.
 func Run(ctx context.Context, o Options) Summary {
 	began := time.Now()
-	sum := Summary{Mode: o.Mode, Backend: o.Backend, Server: o.Server, Lessons: []Lesson{}}
-	var at position
-	showProgress := func() func() { return Progress(o.Progress, func() string { return at.text(o) }) }
+	sum := Summary{Mode: o.Mode, Backend: o.Backend, Server: o.ServerVersion, Lessons: []LessonResult{}}
+	var at runPosition
+	showProgress := func() func() { return StartProgress(o.ProgressOut, func() string { return at.text(o) }) }
 	for i, stop := 0, func() {}; i < len(o.Lessons) && ctx.Err() == nil && !sum.Abandoned; i++ {
-		if at.begin(i); i == 0 || o.Watch != nil {
+		if at.startLesson(i); i == 0 || o.ResultOut != nil {
 			stop = showProgress()
 			defer stop()
 		}
-		grace := o.Grace
-		if o.Inside == nil && i < len(o.Lessons)-1 { // in real time a lesson does end, and the others should still run
+		grace := o.StopGracePeriod
+		if o.WrapRun == nil && i < len(o.Lessons)-1 { // in real time a lesson does end, and the others should still run
 			grace = 0
 		}
 		began := time.Now()
 		took := runWithTimeout(ctx, o, o.Lessons[i], &at, grace)
 		l := took.result(o, o.Lessons[i])
 		l.Seconds, sum.Abandoned = time.Since(began).Seconds(), took.abandoned
-		if sum.add(l); o.Watch != nil {
+		if sum.add(l); o.ResultOut != nil {
 			stop()
-			fmt.Fprint(o.Watch, lessonText(l, o.Lang))
+			fmt.Fprint(o.ResultOut, lessonText(l, o.Lang))
 		}
 	}
 	sum.Seconds = time.Since(began).Seconds()
@@ -133,7 +133,7 @@ func Run(ctx context.Context, o Options) Summary {
 	return sum
 }
 
-func (s *Summary) add(l Lesson) {
+func (s *Summary) add(l LessonResult) {
 	s.Lessons = append(s.Lessons, l)
 	s.Refused += len(l.Refused)
 	switch l.Status {
@@ -149,9 +149,9 @@ func (s *Summary) add(l Lesson) {
 	s.Score.Total += l.Checks
 }
 
-func (took lessonRun) result(o Options, ex kit.Exercise) Lesson {
-	l := Lesson{ID: ex.ID, Title: ex.Title.In(o.Lang), Status: "failed", Steps: []Step{}, Refused: took.refused, Stopped: took.ended != nil}
-	l.copyReport(ex, took.report, took.typed, o.Lang)
+func (took lessonRun) result(o Options, ex kit.Exercise) LessonResult {
+	l := LessonResult{ID: ex.ID, Title: ex.Title.In(o.Lang), Status: "failed", Steps: []StepResult{}, Refused: took.errorReplies, Stopped: took.ctxErr != nil}
+	l.copyReport(ex, took.report, took.typedByStep, o.Lang)
 	lang := o.Lang
 	var skip *kit.SkipError
 	switch {
@@ -159,9 +159,9 @@ func (took lessonRun) result(o Options, ex kit.Exercise) Lesson {
 		l.Status = "passed"
 	case errors.As(took.err, &skip):
 		l.Status, l.Error = "skipped", say.In(lang, skip)
-	case errors.Is(took.ended, context.DeadlineExceeded):
-		l.Error = say.Sprintf(lang, "not done within %s (--timeout): %v", "%s 内没有完成（--timeout）：%v", o.Timeout, took.err)
-	case took.ended != nil:
+	case errors.Is(took.ctxErr, context.DeadlineExceeded):
+		l.Error = say.Sprintf(lang, "not done within %s (--timeout): %v", "%s 内没有完成（--timeout）：%v", o.LessonTimeout, took.err)
+	case took.ctxErr != nil:
 		l.Error = say.Sprintf(lang, "interrupted: %v", "已中断：%v", took.err)
 	default:
 		l.Error = say.In(lang, took.err)
@@ -171,45 +171,45 @@ func (took lessonRun) result(o Options, ex kit.Exercise) Lesson {
 
 // lessonRun is the result of running one lesson.
 type lessonRun struct {
-	report    kit.Report
-	typed     map[string][]string // lines, by step
-	refused   []Refusal
-	err       error
-	ended     error // why its context ended before it did
-	abandoned bool  // it has not ended
+	report       kit.Report
+	typedByStep  map[string][]string // lines, by step
+	errorReplies []ErrorReply
+	err          error
+	ctxErr       error // why its context ended before it did
+	abandoned    bool  // it has not ended
 }
 
 // runLesson opens a backend and takes the lesson there.
-func runLesson(ctx context.Context, o Options, ex kit.Exercise, at *position) lessonRun {
-	b, err := o.Open()
+func runLesson(ctx context.Context, o Options, ex kit.Exercise, at *runPosition) lessonRun {
+	b, err := o.OpenBackend()
 	if err != nil {
 		return lessonRun{err: err}
 	}
-	t := lessonRun{typed: map[string][]string{}}
-	r := kit.New(ex, b, o.Mode, o.Lang, o.Runner...)
+	t := lessonRun{typedByStep: map[string][]string{}}
+	r := kit.New(ex, b, o.Mode, o.Lang, o.RunnerOptions...)
 	r.Observe(func(p kit.Progress) {
 		if p.Kind == kit.Entered {
-			at.step.Store(p.Step)
+			at.stepName.Store(p.Step)
 		}
 		if p.Typed != nil {
-			t.refused = append(t.refused, refusalsOf(r.Step(), len(t.typed[p.Step]), *p.Typed)...)
-			t.typed[p.Step] = append(t.typed[p.Step], p.Typed.Cmd.Node+"> "+p.Typed.Cmd.Line)
+			t.errorReplies = append(t.errorReplies, unexpectedErrors(r.Step(), len(t.typedByStep[p.Step]), *p.Typed)...)
+			t.typedByStep[p.Step] = append(t.typedByStep[p.Step], p.Typed.Cmd.Node+"> "+p.Typed.Cmd.Line)
 		}
 	})
 	t.report, err = r.RunAll(ctx)
-	t.err = ports.Hint(err)
+	t.err = ports.WithPortAdvice(err)
 	if r.Lab() == nil { // the backend never became a lab's
 		t.err = errors.Join(t.err, b.Close())
 	} else {
-		t.refused = append(t.refused, scenarioRefusals(r.Lab())...)
+		t.errorReplies = append(t.errorReplies, scenarioErrorReplies(r.Lab())...)
 	}
 	return t
 }
 
 // copyReport copies a report into l. Steps that were not reached are included, with no passed checks.
-func (l *Lesson) copyReport(ex kit.Exercise, rep kit.Report, typed map[string][]string, lang kit.Lang) {
+func (l *LessonResult) copyReport(ex kit.Exercise, rep kit.Report, typed map[string][]string, lang kit.Lang) {
 	for i, st := range ex.Steps {
-		s := Step{Name: st.Name, Checks: []Check{}, Typed: typed[st.Name]}
+		s := StepResult{Name: st.Name, Checks: []CheckResult{}, Typed: typed[st.Name]}
 		l.Checks += len(st.Checks)
 		if i < len(rep.Steps) {
 			s.copyReport(rep.Steps[i])
@@ -230,7 +230,7 @@ func (l *Lesson) copyReport(ex kit.Exercise, rep kit.Report, typed map[string][]
 	}
 }
 
-func (s *Step) copyReport(rep kit.StepReport) {
+func (s *StepResult) copyReport(rep kit.StepReport) {
 	s.Reached = true
 	if rep.Unsolved != nil {
 		held := 0
@@ -242,7 +242,7 @@ func (s *Step) copyReport(rep kit.StepReport) {
 		s.Unsolved = fmt.Sprintf("%d/%d", held, len(rep.Unsolved))
 	}
 	for _, r := range rep.Results {
-		c := Check{Name: r.Check, OK: r.OK, Seen: r.Seen, Millis: r.Took.Milliseconds()}
+		c := CheckResult{Name: r.Check, OK: r.OK, Seen: r.Seen, Millis: r.Took.Milliseconds()}
 		if !r.OK {
 			c.Awaited = r.Awaited
 		}

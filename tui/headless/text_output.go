@@ -13,7 +13,7 @@ import (
 )
 
 // lessonText formats the result of a lesson for people.
-func lessonText(l Lesson, lang kit.Lang) string {
+func lessonText(l LessonResult, lang kit.Lang) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s  %s\n", l.ID, l.Title)
 	if l.Status == "skipped" {
@@ -40,14 +40,14 @@ func lessonText(l Lesson, lang kit.Lang) string {
 	if l.Error != "" {
 		fmt.Fprintf(&b, "  %s%s\n", i18n.RunError.In(lang), strings.ReplaceAll(l.Error, "\n", "\n    "))
 	}
-	fmt.Fprintf(&b, "  "+i18n.RunLesson.In(lang)+"\n", status, l.Passed, l.Checks, l.Seconds)
+	fmt.Fprintf(&b, "  "+i18n.RunLessonResultFmt.In(lang)+"\n", status, l.Passed, l.Checks, l.Seconds)
 	return b.String()
 }
 
-func stepText(b *strings.Builder, s Step, lang i18n.Lang) {
+func stepText(b *strings.Builder, s StepResult, lang i18n.Lang) {
 	fmt.Fprintf(b, "  %s\n", s.Name)
 	if s.Unsolved != "" {
-		fmt.Fprintf(b, "    "+i18n.RunUnsolved.In(lang)+"\n", s.Unsolved)
+		fmt.Fprintf(b, "    "+i18n.RunChecksBeforeSolving.In(lang)+"\n", s.Unsolved)
 	}
 	for _, line := range s.Typed {
 		fmt.Fprintf(b, "    %s\n", line)
@@ -67,7 +67,7 @@ func stepText(b *strings.Builder, s Step, lang i18n.Lang) {
 		}
 	}
 	if s.Answer != "" {
-		fmt.Fprintf(b, "    "+i18n.RunAnswer.In(lang)+"\n", s.Answer)
+		fmt.Fprintf(b, "    "+i18n.RunPredictionAnswer.In(lang)+"\n", s.Answer)
 	}
 }
 

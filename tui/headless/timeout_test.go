@@ -26,11 +26,11 @@ func scenario(t *testing.T, text string) kit.Exercise {
 	return play.On(topology, s)
 }
 
-// simulated returns the options for running lessons in simulated time.
-func simulated(t *testing.T, lessons ...kit.Exercise) Options {
+// simulatedOptions returns the options for running lessons in simulated time.
+func simulatedOptions(t *testing.T, lessons ...kit.Exercise) Options {
 	return Options{
-		Lessons: lessons, Mode: kit.Do, Lang: kit.En, Open: func() (lab.Backend, error) { return inproc.Sim(), nil },
-		Inside: func(f func()) error {
+		Lessons: lessons, Mode: kit.Do, Lang: kit.En, OpenBackend: func() (lab.Backend, error) { return inproc.Sim(), nil },
+		WrapRun: func(f func()) error {
 			inproc.Bubble(t, func(*testing.T) { f() })
 			return nil
 		},
@@ -38,8 +38,8 @@ func simulated(t *testing.T, lessons ...kit.Exercise) Options {
 }
 
 func TestSimulatedRunTimesOut(t *testing.T) {
-	o := simulated(t, scenario(t, "topology single\n1000h end"))
-	o.Timeout = 20 * time.Millisecond
+	o := simulatedOptions(t, scenario(t, "topology single\n1000h end"))
+	o.LessonTimeout = 20 * time.Millisecond
 	if sum := Run(t.Context(), o); sum.OK || !strings.Contains(sum.Lessons[0].Error, "not done within 20ms (--timeout)") {
 		t.Errorf("got %+v; want sum.OK = false, sum.Lessons[0].Error to contain %q", sum, "not done within 20ms (--timeout)")
 	}
@@ -48,9 +48,9 @@ func TestSimulatedRunTimesOut(t *testing.T) {
 func TestSimulatedRunIsInterrupted(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	ex := scenario(t, "topology single\n1000h end")
-	o := simulated(t, ex, ex)
-	inside := o.Inside
-	o.Inside = func(f func()) error {
+	o := simulatedOptions(t, ex, ex)
+	inside := o.WrapRun
+	o.WrapRun = func(f func()) error {
 		interrupt()
 		return inside(f)
 	}
@@ -64,8 +64,8 @@ func TestLessonThatHangsIsAbandoned(t *testing.T) {
 		var progress bytes.Buffer
 		sum := Run(t.Context(), Options{
 			Lessons: []kit.Exercise{exercise("a/one", false), exercise("a/two", false)}, Lang: kit.En,
-			Timeout: 8 * time.Second, Grace: time.Second, Progress: &progress,
-			Inside: func(func()) error { <-t.Context().Done(); return nil },
+			LessonTimeout: 8 * time.Second, StopGracePeriod: time.Second, ProgressOut: &progress,
+			WrapRun: func(func()) error { <-t.Context().Done(); return nil },
 		})
 		if !sum.Abandoned || sum.OK || len(sum.Lessons) != 1 || sum.Seconds != 9 {
 			t.Errorf("got %+v; want sum.Abandoned = true, sum.OK = false, len(sum.Lessons) = 1, sum.Seconds = 9", sum)
@@ -76,7 +76,7 @@ func TestLessonThatHangsIsAbandoned(t *testing.T) {
 	})
 }
 
-func TestRefusedCommandsAreReported(t *testing.T) {
+func TestErrorRepliesAreReported(t *testing.T) {
 	lesson := own.Read(fstest.MapFS{"x.md": {Data: []byte("# T\n\nAbout.\n\n## a: A\n\nText.\n\n```lab\n" +
 		"node-1> SET k v # fine\nnode-1> LPUSH k v\nnode-1> CONFIG SET hzz 5\ncheck refused node-1 WRONGTYPE # meant\n```\n")}}, "own")
 	if len(lesson.Mistakes) > 0 {
@@ -91,8 +91,8 @@ func TestRefusedCommandsAreReported(t *testing.T) {
 		{lesson.Chapter.Lessons[0], "refused, x.md:12: node-1> CONFIG SET hzz 5: ERR Unknown option", `"file": "x.md"`, "finished with refused commands (1)"},
 	} {
 		var text, json, last bytes.Buffer
-		o := simulated(t, c.ex)
-		o.Watch = &text
+		o := simulatedOptions(t, c.ex)
+		o.ResultOut = &text
 		sum := Run(t.Context(), o)
 		PrintSummary(&last, sum, kit.En)
 		if err := PrintJSON(&json, sum); err != nil {

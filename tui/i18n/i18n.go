@@ -2,7 +2,7 @@
 // bring their own texts.
 //
 //	lang := i18n.FromEnv(os.Getenv)
-//	fmt.Println(i18n.Curriculum.In(lang))
+//	fmt.Println(i18n.CurriculumTitle.In(lang))
 package i18n
 
 import (
@@ -42,8 +42,8 @@ func FromEnv(getenv func(string) string) Lang {
 	return kit.En
 }
 
-// UTF8 reports whether the environment's locale has UTF-8, or none says that it has another character set.
-func UTF8(getenv func(string) string) bool {
+// LocaleHasUTF8 reports whether the environment's locale has UTF-8, or none says that it has another character set.
+func LocaleHasUTF8(getenv func(string) string) bool {
 	for _, name := range []string{"LC_ALL", "LC_CTYPE", "LANG"} {
 		if v := getenv(name); v != "" {
 			_, charset, named := strings.Cut(strings.ToLower(v), ".")
@@ -53,8 +53,8 @@ func UTF8(getenv func(string) string) bool {
 	return true
 }
 
-// Other returns the other language.
-func Other(l Lang) Lang {
+// OtherLang returns the other language.
+func OtherLang(l Lang) Lang {
 	if l == kit.Zh {
 		return kit.En
 	}

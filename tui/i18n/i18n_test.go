@@ -28,7 +28,7 @@ func TestEveryTextHasBothLanguages(t *testing.T) {
 		if a == "" || b == "" {
 			t.Errorf("%s is missing in a language: %q, %q", name, a, b)
 		}
-		if x, y := verbs(a), verbs(b); x != y {
+		if x, y := formatVerbs(a), formatVerbs(b); x != y {
 			t.Errorf("%s takes %q in English and %q in Chinese", name, x, y)
 		}
 	}
@@ -66,8 +66,8 @@ func stringValue(t *testing.T, e ast.Expr) string {
 	return s
 }
 
-// verbs returns the verbs of a format without their argument numbers. Chinese may need those: %[2]s.
-func verbs(s string) string {
+// formatVerbs returns the verbs of a format without their argument numbers. Chinese may need those: %[2]s.
+func formatVerbs(s string) string {
 	s = regexp.MustCompile(`\[\d\]`).ReplaceAllString(s, "")
 	var b strings.Builder
 	for i := 0; i+1 < len(s); i++ {
@@ -80,25 +80,25 @@ func verbs(s string) string {
 
 // Everything that has a name in the code needs a word in both languages. This test finds new names
 // without one.
-func TestNamesHaveWords(t *testing.T) {
+func TestEveryEnumValueHasText(t *testing.T) {
 	for _, k := range netfault.Kinds() {
-		if w := FaultKinds[k]; w.Name.Incomplete() || w.Note.Incomplete() || w.Size.Incomplete() != (k.Choices() == nil) {
+		if w := FaultKindTexts[k]; w.Name.Incomplete() || w.Note.Incomplete() || w.SizePrompt.Incomplete() != (k.Choices() == nil) {
 			t.Errorf("fault %s has %#v, want a name, a note and, if it has sizes, a question", k, w)
 		}
 	}
 	for _, c := range netfault.Classes() {
-		if Classes[c].Incomplete() {
-			t.Errorf("class %s has %#v, want both languages", c, Classes[c])
+		if TrafficClassNames[c].Incomplete() {
+			t.Errorf("class %s has %#v, want both languages", c, TrafficClassNames[c])
 		}
 	}
 	for _, state := range []lab.NodeState{lab.StateUp, lab.StateKilled, lab.StateStopped, lab.StatePaused} {
-		if States[state].Incomplete() {
-			t.Errorf("state %s has %#v, want both languages", state, States[state])
+		if NodeStateNames[state].Incomplete() {
+			t.Errorf("state %s has %#v, want both languages", state, NodeStateNames[state])
 		}
 	}
 	for name, value := range declarations(t, "../../node/why/why.go") {
-		if strings.HasPrefix(name, "Rule") && Rules[stringValue(t, value)].Incomplete() {
-			t.Errorf("rule %s has %#v, want both languages", name, Rules[stringValue(t, value)])
+		if strings.HasPrefix(name, "Rule") && FailoverRuleNames[stringValue(t, value)].Incomplete() {
+			t.Errorf("rule %s has %#v, want both languages", name, FailoverRuleNames[stringValue(t, value)])
 		}
 	}
 	codes, en, zh := declarations(t, "../../node/why/codes.go"), why.English().Formats, why.Chinese().Formats
@@ -165,9 +165,9 @@ func TestFromEnv(t *testing.T) {
 	}
 }
 
-func TestUTF8(t *testing.T) {
+func TestLocaleHasUTF8(t *testing.T) {
 	for locale, want := range map[string]bool{"": true, "C": true, "en_US.UTF-8": true, "zh_CN.utf8": true, "en_US.ISO-8859-1": false, "zh_CN.GBK": false} {
-		if got := UTF8(func(name string) string { return map[string]string{"LANG": locale}[name] }); got != want {
+		if got := LocaleHasUTF8(func(name string) string { return map[string]string{"LANG": locale}[name] }); got != want {
 			t.Errorf("%q: %v, want %v", locale, got, want)
 		}
 	}

@@ -8,15 +8,15 @@ import (
 	"redislab/tui/widget"
 )
 
-// Countdown draws a bar that is full when the first node considers an unresponsive master down. It returns "" if no node is
+// DrawCountdown draws a bar that is full when the first node considers an unresponsive master down. It returns "" if no node is
 // about to.
-func Countdown(v view.View, t *widget.Theme, lang i18n.Lang, width int) string {
+func DrawCountdown(v view.View, t *widget.Theme, lang i18n.Lang, width int) string {
 	d, first := drawer{v, t, lang, width}, earliestTimeout(v)
 	if first.Until.IsZero() {
 		return ""
 	}
 	share := float64(v.At.Sub(first.Since)) / float64(first.Until.Sub(first.Since))
-	return widget.Meter(t, share, width/2) + " " + t.Warn.Render(fmt.Sprintf(d.countdownFormat(first), first.Until.Sub(v.At).Seconds()))
+	return widget.ProgressBar(t, share, width/2) + " " + t.Warn.Render(fmt.Sprintf(d.countdownFormat(first), first.Until.Sub(v.At).Seconds()))
 }
 
 // earliestTimeout returns the timeout for a silent master that ends first, or the zero Reason.

@@ -3,7 +3,7 @@
 // as fact only what the lab knows, and attributes every belief to a node.
 //
 //	lines := lanes.Draw(view.Failovers(events, "mymaster"), view, theme, kit.En, 76)
-//	lines = append(lines, lanes.Why(view, theme, kit.En, 76)...)
+//	lines = append(lines, lanes.ExplainNoFailover(view, theme, kit.En, 76)...)
 package lanes
 
 import (
@@ -14,14 +14,14 @@ import (
 
 // column is a stage with its place in the table.
 type column struct {
-	stage string
-	head  func(i18n.Lang) string
-	lane  func(f failoverModel, s view.Stage) string // returns whose row the stage belongs to
-	last  bool                                       // if the stage occurs several times, show the last one, because attempts may be repeated
+	stage              string
+	heading            func(i18n.Lang) string
+	rowOwner           func(f failoverModel, s view.Stage) string // returns whose row the stage belongs to
+	showLastOccurrence bool                                       // if the stage occurs several times, show the last one, because attempts may be repeated
 }
 
-// columns returns the stages of Sentinel's failovers that have a column, in their usual order.
-func columns() []column {
+// sentinelColumns returns the stages of Sentinel's failovers that have a column, in their usual order.
+func sentinelColumns() []column {
 	own := func(_ failoverModel, s view.Stage) string { return s.Node }
 	replica := func(f failoverModel, s view.Stage) string { return f.eventSubject(s.Text) }
 	return []column{
@@ -31,8 +31,8 @@ func columns() []column {
 		{view.StageElected, func(lang i18n.Lang) string { return i18n.LaneElected.In(lang) }, own, true},
 		{view.StageSelected, func(lang i18n.Lang) string { return i18n.LaneSelected.In(lang) }, replica, true},
 		{view.StagePromoted, func(lang i18n.Lang) string { return i18n.LanePromoted.In(lang) }, replica, true},
-		{view.StageSwitch, func(lang i18n.Lang) string { return i18n.LaneSwitch.In(lang) }, own, false},
-		{view.StageWrites, func(lang i18n.Lang) string { return i18n.LaneWrites.In(lang) }, own, true},
+		{view.StageSwitch, func(lang i18n.Lang) string { return i18n.LaneSwitchMaster.In(lang) }, own, false},
+		{view.StageWrites, func(lang i18n.Lang) string { return i18n.LaneWritesResumed.In(lang) }, own, true},
 	}
 }
 

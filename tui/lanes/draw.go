@@ -20,15 +20,15 @@ func Draw(fs []view.Failover, v view.View, t *widget.Theme, lang i18n.Lang, widt
 		if i > 0 {
 			lines = append(lines, "")
 		}
-		lines = append(lines, d.failover(s)...)
+		lines = append(lines, d.drawFailover(s)...)
 	}
 	return lines
 }
 
-func (d drawer) failover(s failoverModel) []string {
+func (d drawer) drawFailover(s failoverModel) []string {
 	lines := []string{d.title(s)}
 	lines = append(lines, d.table(s.columns, s.lanes(d.lang))...)
-	notes := strings.Join(d.notes(s), " · ")
+	notes := strings.Join(d.footnotes(s), " · ")
 	if notes != "" {
 		lines = append(lines, widget.WrapLines(notes, d.width)...)
 	}
@@ -40,25 +40,25 @@ func (d drawer) title(s failoverModel) string {
 	switch {
 	case s.Replaced():
 		mark, style = "✓", d.theme.Good
-	case ended(s):
+	case wasAbandoned(s):
 		mark, style = "✗", d.theme.Bad
 	}
-	text := s.from
-	if s.Master != s.from { // sentinels know the master by another name
-		text = s.Master + ": " + s.from
+	text := s.oldMaster
+	if s.Master != s.oldMaster { // sentinels know the master by another name
+		text = s.Master + ": " + s.oldMaster
 	}
-	if s.to != "" {
-		text += " → " + s.to
+	if s.newMaster != "" {
+		text += " → " + s.newMaster
 	}
-	since := i18n.LaneUnknownFault.In(d.lang)
+	since := i18n.LaneFirstEvent.In(d.lang)
 	if fault, ok := s.First(view.StageFault); ok {
 		since = describeFault(fault.Text, d.lang)
 	}
-	return widget.Cut(style.Render(mark)+" "+d.theme.Bold.Render(text)+"  "+d.theme.Faint.Render(fmt.Sprintf(i18n.LaneSinceFmt.In(d.lang), since)), d.width)
+	return widget.Truncate(style.Render(mark)+" "+d.theme.Bold.Render(text)+"  "+d.theme.Faint.Render(fmt.Sprintf(i18n.LaneSecondsSinceFmt.In(d.lang), since)), d.width)
 }
 
-// ended reports whether the failover was given up or was no longer needed.
-func ended(s failoverModel) bool {
+// wasAbandoned reports whether the failover was given up or was no longer needed.
+func wasAbandoned(s failoverModel) bool {
 	if s.inProgress() {
 		return false
 	}
@@ -81,7 +81,7 @@ func (d drawer) table(cols []column, rows []lane) []string {
 	}
 	widths, all := make([]int, len(cols)), 0
 	for i, c := range cols {
-		widths[i] = widget.Width(c.head(d.lang))
+		widths[i] = widget.Width(c.heading(d.lang))
 		for _, r := range rows {
 			widths[i] = max(widths[i], widget.Width(r.cells[i]))
 		}
@@ -94,23 +94,23 @@ func (d drawer) table(cols []column, rows []lane) []string {
 	name = max(4, min(name, d.width-all-len(cols)*(len(gap)-1)))
 	head := strings.Repeat(" ", name)
 	for i, c := range cols {
-		head += gap + widget.Fit(c.head(d.lang), widths[i])
+		head += gap + widget.FitWidth(c.heading(d.lang), widths[i])
 	}
-	lines := []string{d.theme.Faint.Render(widget.Cut(strings.TrimRight(head, " "), d.width))}
+	lines := []string{d.theme.Faint.Render(widget.Truncate(strings.TrimRight(head, " "), d.width))}
 	for _, r := range rows {
-		lines = append(lines, d.lane(r, name, widths, gap))
+		lines = append(lines, d.drawLane(r, name, widths, gap))
 	}
 	return lines
 }
 
-func (d drawer) lane(r lane, name int, widths []int, gap string) string {
-	line := d.theme.Bold.Render(widget.Fit(truncateMiddle(r.id, name), name))
+func (d drawer) drawLane(r lane, name int, widths []int, gap string) string {
+	line := d.theme.Bold.Render(widget.FitWidth(truncateMiddle(r.id, name), name))
 	cells, free := "", 0 // width of the blank part before the first time
 	for i, c := range r.cells {
 		if strings.TrimSpace(cells) == "" && c != "" {
 			free = widget.Width(cells) + len(gap)
 		}
-		cells += gap + widget.Fit(c, widths[i])
+		cells += gap + widget.FitWidth(c, widths[i])
 	}
 	cells = strings.TrimRight(cells, " ")
 	text := ""
@@ -124,7 +124,7 @@ func (d drawer) lane(r lane, name int, widths []int, gap string) string {
 	default:
 		cells += gap + r.text
 	}
-	return widget.Cut(line+d.theme.Warn.Render(text)+d.theme.Accent.Render(cells), d.width)
+	return widget.Truncate(line+d.theme.Warn.Render(text)+d.theme.Accent.Render(cells), d.width)
 }
 
 // truncateMiddle shortens a long name in the middle, because the number at its end tells it apart from others.
@@ -133,29 +133,29 @@ func truncateMiddle(name string, width int) string {
 	if widget.Width(name) <= width || len(tail) == len(name) || widget.Width(tail)+2 > width {
 		return name
 	}
-	return widget.Cut(name, width-widget.Width(tail)) + tail
+	return widget.Truncate(name, width-widget.Width(tail)) + tail
 }
 
-// notes returns what has no column: durations with their configured limits, and other events.
-func (d drawer) notes(s failoverModel) []string {
+// footnotes returns what has no column: durations with their configured limits, and other events.
+func (d drawer) footnotes(s failoverModel) []string {
 	var notes []string
 	add := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
 	downAfter, timeout := s.timeouts()
 	if down, ok := s.First(view.StageSDown); ok && downAfter > 0 {
-		add(i18n.LaneDownAfterFmt.In(d.lang), formatBrief(down.After), downAfter)
+		add(i18n.LaneDownAfterFmt.In(d.lang), formatShortSeconds(down.After), downAfter)
 	}
 	done, switched := s.First(view.StageSwitch)
 	try, tried := s.lastStage(view.StageTry)
 	switch {
 	case tried && switched && timeout > 0:
-		add(i18n.LaneTookFmt.In(d.lang), formatBrief(done.At.Sub(try.At)), timeout)
+		add(i18n.LaneFailoverTookFmt.In(d.lang), formatShortSeconds(done.At.Sub(try.At)), timeout)
 	case tried && s.inProgress() && timeout > 0 && !d.view.At.IsZero():
-		add(i18n.LaneRunningFmt.In(d.lang), formatBrief(max(0, d.view.At.Sub(try.At))), timeout)
+		add(i18n.LaneFailoverRunningFmt.In(d.lang), formatShortSeconds(max(0, d.view.At.Sub(try.At))), timeout)
 	}
 	if out, back, lasts, ok := s.Outage(); ok && !lasts {
 		took := fmt.Sprintf("%.1f", back.At.Sub(out.At).Seconds()) // as precise as in the Program pane
 		if d.view.IsCluster() {                                    // the other masters may have taken writes meanwhile
-			add(i18n.ShardNoWritesFmt.In(d.lang), s.from, took)
+			add(i18n.ShardNoWritesFmt.In(d.lang), s.oldMaster, took)
 		} else {
 			add(i18n.LaneNoWritesFmt.In(d.lang), took)
 		}
@@ -166,11 +166,11 @@ func (d drawer) notes(s failoverModel) []string {
 			name, _, _ := strings.Cut(st.Text, " ")
 			add(i18n.LaneAbortFmt.In(d.lang), formatElapsed(st.After), name)
 		case view.StageBack:
-			if first, _ := s.First(view.StageBack); !s.Done && s.to == "" && st == first {
+			if first, _ := s.First(view.StageBack); !s.Done && s.newMaster == "" && st == first {
 				add(i18n.LaneMasterBackFmt.In(d.lang), formatElapsed(st.After))
 			}
 		case view.StageReconf:
-			add(i18n.LaneReconfFmt.In(d.lang), s.eventSubject(st.Text), s.to, formatElapsed(st.After))
+			add(i18n.LaneReconfFmt.In(d.lang), s.eventSubject(st.Text), s.newMaster, formatElapsed(st.After))
 		case view.StageDemoted:
 			add(i18n.LaneDemotedFmt.In(d.lang), s.eventSubject(st.Text), formatElapsed(st.After))
 		}
@@ -179,9 +179,9 @@ func (d drawer) notes(s failoverModel) []string {
 }
 
 // formatElapsed formats a time after the fault with at most five digits.
-func formatElapsed(d time.Duration) string { return "+" + formatBrief(d) }
+func formatElapsed(d time.Duration) string { return "+" + formatShortSeconds(d) }
 
-func formatBrief(d time.Duration) string {
+func formatShortSeconds(d time.Duration) string {
 	s := d.Seconds()
 	switch {
 	case s < 100:

@@ -11,68 +11,68 @@ import (
 
 // The beats that are not stages of a view.Failover.
 const (
-	Silence = "silence" // the master has stopped replying, and the timeout runs
-	Slots   = "slots"   // the cluster knows the new owner of the slots
+	BeatSilence    = "silence" // the master has stopped replying, and the timeout runs
+	BeatSlotsMoved = "slots"   // the cluster knows the new owner of the slots
 )
 
-// Beat is one moment of an election that a viewer should see on its own.
-type Beat struct {
-	view.Stage          // Node is who acts
-	To         string   // the candidate that gets a vote, or the node that a client was redirected from
-	Votes      int      // that the candidate has by now
-	Needed     int      // votes that the candidate needs
-	Agree      []string // the nodes that suspect the master by now
+// ElectionBeat is one moment of an election that a viewer should see on its own.
+type ElectionBeat struct {
+	view.Stage           // Node is who acts
+	To          string   // the candidate that gets a vote, or the node that a client was redirected from
+	Votes       int      // that the candidate has by now
+	VotesNeeded int      // votes that the candidate needs
+	SuspectedBy []string // the nodes that suspect the master by now
 }
 
 // Election is a failover told as a sequence of beats.
 type Election struct {
-	Beats    []Beat
-	From, To string // the old and the new master; To is "" until a replica is chosen
-	Cluster  bool
-	Manual   bool // somebody has asked for it, so the master was never suspected
-	Client   bool // a client has noticed the outage
-	Over     bool // no more beats will follow
+	Beats                []ElectionBeat
+	OldMaster, NewMaster string // the old and the new master; NewMaster is "" until a replica is chosen
+	InCluster            bool
+	IsManual             bool // somebody has asked for it, so the master was never suspected
+	ClientAffected       bool // a client has noticed the outage
+	IsOver               bool // no more beats will follow
 }
 
 // ElectionOf returns the beats that a failover has reached in the view.
 func ElectionOf(f view.Failover, v view.View) Election {
 	s := newFailoverModel(f, v)
-	e := Election{From: s.from, To: s.to, Cluster: v.IsCluster(), Over: ended(s)}
-	_, _, _, e.Client = s.Outage()
+	e := Election{OldMaster: s.oldMaster, NewMaster: s.newMaster, InCluster: v.IsCluster(), IsOver: wasAbandoned(s)}
+	_, _, _, e.ClientAffected = s.Outage()
 	votes, agree := map[string]int{}, []string(nil)
 	for _, st := range f.Stages {
-		b := Beat{Stage: st}
+		b := ElectionBeat{Stage: st}
 		switch st.Name {
 		case view.StagePFail, view.StageSDown:
 			if agree = append(agree, st.Node); len(e.Beats) > 0 {
 				continue
 			}
-			e.Beats = append(e.Beats, Beat{Stage: view.Stage{Name: Silence, Node: e.From}})
+			e.Beats = append(e.Beats, ElectionBeat{Stage: view.Stage{Name: BeatSilence, Node: e.OldMaster}})
 		case view.StageFail, view.StageODown, view.StageSwitch, view.StageBack:
-			if e.Has(st.Name) || st.Name == view.StageBack && (f.Done || s.to != "") {
+			if e.HasBeat(st.Name) || st.Name == view.StageBack && (f.Done || s.newMaster != "") {
 				continue
 			}
 		case view.StageTry:
-			e.Manual = e.Manual || len(e.Beats) == 0
-			votes[st.Node] = map[bool]int{false: 1}[e.Cluster] // a sentinel votes for itself
-			b.Votes, b.Needed = votes[st.Node], s.votesNeeded(st.Node)
+			e.IsManual = e.IsManual || len(e.Beats) == 0
+			votes[st.Node] = map[bool]int{false: 1}[e.InCluster] // a sentinel votes for itself
+			b.Votes, b.VotesNeeded = votes[st.Node], s.votesNeeded(st.Node)
 		case view.StageVote:
 			b.To = s.votedFor(st, e)
-			if b.Needed = s.votesNeeded(b.To); b.To == "" || b.To == st.Node || votes[b.To] >= b.Needed || e.hasWinner() {
+			if b.VotesNeeded = s.votesNeeded(b.To); b.To == "" || b.To == st.Node || votes[b.To] >= b.VotesNeeded || e.hasWinner() {
 				continue
 			}
 			votes[b.To]++
 			b.Votes = votes[b.To]
 		case view.StageElected:
-			if e.Forced() {
+			if e.IsForced() {
 				continue
 			}
 		case view.StageSelected, view.StagePromoted, view.StageAbort:
 		default:
 			continue
 		}
-		b.Agree = slices.Clip(agree)
-		if e.Promotes(b) && !s.isMaster(s.to) { // the view must show what the beat says
+		b.SuspectedBy = slices.Clip(agree)
+		if e.PromotesInLastBeat(b) && !s.isMaster(s.newMaster) { // the view must show what the beat says
 			return e
 		}
 		e.Beats = append(e.Beats, b)
@@ -85,43 +85,43 @@ func ElectionOf(f view.Failover, v view.View) Election {
 
 // addFinalBeats adds what follows the promotion: the slots change their owner, and clients find it.
 func (s failoverModel) addFinalBeats(e *Election) {
-	if e.Cluster {
-		if !slices.ContainsFunc(s.view.SlotMap(), func(o view.Owned) bool { return o.Node == s.to }) {
+	if e.InCluster {
+		if !slices.ContainsFunc(s.view.SlotMap(), func(o view.Owned) bool { return o.Node == s.newMaster }) {
 			return
 		}
-		e.Beats = append(e.Beats, Beat{Stage: view.Stage{Name: Slots, Node: s.to}})
+		e.Beats = append(e.Beats, ElectionBeat{Stage: view.Stage{Name: BeatSlotsMoved, Node: s.newMaster}})
 	}
 	back, writes := s.writesResumedAt()
-	if e.Over = writes || !e.Client; !writes || !e.Client {
+	if e.IsOver = writes || !e.ClientAffected; !writes || !e.ClientAffected {
 		return
 	}
-	b := Beat{Stage: back}
-	if slices.ContainsFunc(e.Beats, func(o Beat) bool { return o.After > b.After }) { // the nodes' reports came later than the client's
+	b := ElectionBeat{Stage: back}
+	if slices.ContainsFunc(e.Beats, func(o ElectionBeat) bool { return o.After > b.After }) { // the nodes' reports came later than the client's
 		b.After = 0
 	}
-	if i := slices.IndexFunc(s.view.Redirects, func(r view.Redirect) bool { return !r.Ask && r.To == s.to && !r.At.After(back.At) }); i >= 0 {
+	if i := slices.IndexFunc(s.view.Redirects, func(r view.Redirect) bool { return !r.Ask && r.To == s.newMaster && !r.At.After(back.At) }); i >= 0 {
 		b.To = s.view.Redirects[i].From
 	}
 	e.Beats = append(e.Beats, b)
 }
 
-// Current returns the election as far as the view still bears it out: without an attempt that nobody pursues any more, and without
+// WithoutStale returns the election as far as the view still bears it out: without an attempt that nobody pursues any more, and without
 // any beats if the master is no longer lost.
-func (e Election) Current(v view.View) Election {
+func (e Election) WithoutStale(v view.View) Election {
 	suspects := v.Suspects()
-	i := slices.IndexFunc(suspects, func(s view.Suspect) bool { return s.Node == e.From })
+	i := slices.IndexFunc(suspects, func(s view.Suspect) bool { return s.Node == e.OldMaster })
 	switch {
-	case e.Promoted() && (e.Over || slices.ContainsFunc(v.Nodes, func(n view.NodeView) bool { return n.ID == e.To && n.State == view.StateUp })):
-	case e.Over && len(e.Beats) > 0 && e.Beats[len(e.Beats)-1].Name == view.StageBack:
-	case i < 0 || suspects[i].Condition == view.ConditionRunning && !(suspects[i].Replacing() && e.Has(view.StageTry)):
+	case e.HasPromoted() && (e.IsOver || slices.ContainsFunc(v.Nodes, func(n view.NodeView) bool { return n.ID == e.NewMaster && n.State == view.StateUp })):
+	case e.IsOver && len(e.Beats) > 0 && e.Beats[len(e.Beats)-1].Name == view.StageBack:
+	case i < 0 || suspects[i].Condition == view.ConditionRunning && !(suspects[i].Replacing() && e.HasBeat(view.StageTry)):
 		e.Beats = nil
 	case !suspects[i].Replacing():
-		if try := slices.IndexFunc(e.Beats, func(b Beat) bool { return b.Name == view.StageTry }); try >= 0 {
-			e.Beats, e.Over = e.Beats[:try], false
+		if try := slices.IndexFunc(e.Beats, func(b ElectionBeat) bool { return b.Name == view.StageTry }); try >= 0 {
+			e.Beats, e.IsOver = e.Beats[:try], false
 		}
 		if n := len(e.Beats); n == 2 { // more nodes may have come to suspect it
 			e.Beats = slices.Clone(e.Beats)
-			e.Beats[1].Agree = suspectingNodes(v, e.From)
+			e.Beats[1].SuspectedBy = suspectingNodes(v, e.OldMaster)
 		}
 	}
 	return e
@@ -139,21 +139,21 @@ func suspectingNodes(v view.View, master string) (ids []string) {
 	return ids
 }
 
-// Forced reports whether a sentinel was told to fail over. It then asks nobody.
-func (e Election) Forced() bool { return e.Manual && !e.Cluster }
+// IsForced reports whether a sentinel was told to fail over. It then asks nobody.
+func (e Election) IsForced() bool { return e.IsManual && !e.InCluster }
 
-// Has reports whether the election has reached a beat.
-func (e Election) Has(name string) bool {
-	return slices.ContainsFunc(e.Beats, func(b Beat) bool { return b.Name == name })
+// HasBeat reports whether the election has reached a beat.
+func (e Election) HasBeat(name string) bool {
+	return slices.ContainsFunc(e.Beats, func(b ElectionBeat) bool { return b.Name == name })
 }
 
-// Promotes reports whether the replica becomes a master in this beat.
-func (e Election) Promotes(b Beat) bool {
-	return b.Name == view.StagePromoted || e.Cluster && b.Name == view.StageElected
+// PromotesInLastBeat reports whether the replica becomes a master in this beat.
+func (e Election) PromotesInLastBeat(b ElectionBeat) bool {
+	return b.Name == view.StagePromoted || e.InCluster && b.Name == view.StageElected
 }
 
-// Promoted reports whether the replica has become a master.
-func (e Election) Promoted() bool { return slices.ContainsFunc(e.Beats, e.Promotes) }
+// HasPromoted reports whether the replica has become a master.
+func (e Election) HasPromoted() bool { return slices.ContainsFunc(e.Beats, e.PromotesInLastBeat) }
 
 // hasWinner reports whether the latest attempt has a winner. Votes that arrive later change nothing.
 func (e Election) hasWinner() bool {
@@ -167,8 +167,8 @@ func (e Election) hasWinner() bool {
 
 // votedFor returns who gets a vote. In a cluster that is the replica that has asked last.
 func (s failoverModel) votedFor(vote view.Stage, e Election) string {
-	if !e.Cluster {
-		return s.candidate(vote.Text)
+	if !e.InCluster {
+		return s.voteCandidate(vote.Text)
 	}
 	for _, b := range slices.Backward(e.Beats) {
 		if b.Name == view.StageTry {
@@ -204,32 +204,32 @@ func (s failoverModel) isMaster(id string) bool {
 
 // Phase is a part of every election, which consists of beats with one of these names.
 type Phase struct {
-	Label string
-	Names []string
+	Label     string
+	BeatNames []string
 }
 
 // Phases returns the parts of the election in their order, including those that it has not reached.
 func (e Election) Phases(lang i18n.Lang) []Phase {
 	of := func(label string, names ...string) Phase { return Phase{label, names} }
-	silence, request, votes := of(i18n.PhaseSilence.In(lang), Silence), of(i18n.PhaseRequest.In(lang), view.StageTry), of(i18n.PhaseVotes.In(lang), view.StageVote)
+	silence, request, votes := of(i18n.ElectionPhaseSilence.In(lang), BeatSilence), of(i18n.ElectionPhaseRequest.In(lang), view.StageTry), of(i18n.ElectionPhaseVotes.In(lang), view.StageVote)
 	list := []Phase{
-		silence, of("s_down", view.StageSDown), of("o_down", view.StageODown), request, votes, of(i18n.PhaseLeader.In(lang), view.StageElected),
-		of(i18n.PhasePromotion.In(lang), view.StageSelected, view.StagePromoted), of(i18n.PhaseAnnounce.In(lang), view.StageSwitch),
+		silence, of("s_down", view.StageSDown), of("o_down", view.StageODown), request, votes, of(i18n.ElectionPhaseLeader.In(lang), view.StageElected),
+		of(i18n.ElectionPhasePromotion.In(lang), view.StageSelected, view.StagePromoted), of(i18n.ElectionPhaseSwitch.In(lang), view.StageSwitch),
 	}
-	if e.Cluster {
+	if e.InCluster {
 		list = []Phase{
 			silence, of("fail?", view.StagePFail), of("fail", view.StageFail), request, votes,
-			of(i18n.PhasePromotion.In(lang), view.StageElected), of(i18n.PhaseSlots.In(lang), Slots),
+			of(i18n.ElectionPhasePromotion.In(lang), view.StageElected), of(i18n.ElectionPhaseSlots.In(lang), BeatSlotsMoved),
 		}
 	}
 	switch {
-	case e.Forced():
+	case e.IsForced():
 		list = slices.Concat([]Phase{of("SENTINEL FAILOVER", view.StageTry)}, list[len(list)-2:])
-	case e.Manual:
+	case e.IsManual:
 		list = list[slices.IndexFunc(list, func(p Phase) bool { return p.Label == request.Label }):]
 	}
-	if e.Client {
-		list = append(list, of(i18n.PhaseClient.In(lang), view.StageWrites))
+	if e.ClientAffected {
+		list = append(list, of(i18n.ElectionPhaseClient.In(lang), view.StageWrites))
 	}
 	return list
 }
@@ -239,45 +239,45 @@ func (e Election) Caption(lang i18n.Lang) string {
 	b, say := e.Beats[len(e.Beats)-1], fmt.Sprintf
 	_, reason, _ := strings.Cut(strings.Fields(b.Text + " -")[0], "-abort-")
 	caption := map[string]string{
-		Silence:            say(i18n.BeatSilentFmt.In(lang), e.From),
-		view.StageSDown:    say(i18n.BeatSDownFmt.In(lang), b.Node, e.From),
-		view.StageODown:    say(i18n.BeatODownFmt.In(lang), e.From),
-		view.StageTry:      say(i18n.BeatCandidateFmt.In(lang), b.Node, b.Needed),
-		view.StageVote:     say(i18n.BeatVoteFmt.In(lang), b.Node, b.To, b.Votes, b.Needed),
-		view.StageElected:  say(i18n.BeatLeadsFmt.In(lang), b.Node),
-		view.StageSelected: say(i18n.BeatChosenFmt.In(lang), b.Node, e.To),
-		view.StagePromoted: say(i18n.BeatPromotedFmt.In(lang), e.To),
-		view.StageSwitch:   say(i18n.BeatSwitchFmt.In(lang), e.To),
-		view.StageWrites:   say(i18n.BeatFoundFmt.In(lang), e.To),
-		view.StageAbort:    say(i18n.BeatAbortFmt.In(lang), b.Node, reason),
-		view.StageBack:     say(i18n.BeatBackFmt.In(lang), e.From),
-		view.StagePFail:    say(i18n.BeatSuspectFmt.In(lang), b.Node, e.From),
-		view.StageFail:     say(i18n.BeatFailFmt.In(lang), e.From),
-		Slots:              say(i18n.BeatSlotsFmt.In(lang), e.To, e.From),
+		BeatSilence:        say(i18n.CaptionMasterSilentFmt.In(lang), e.OldMaster),
+		view.StageSDown:    say(i18n.CaptionSDownFmt.In(lang), b.Node, e.OldMaster),
+		view.StageODown:    say(i18n.CaptionODownFmt.In(lang), e.OldMaster),
+		view.StageTry:      say(i18n.CaptionLeaderCandidateFmt.In(lang), b.Node, b.VotesNeeded),
+		view.StageVote:     say(i18n.CaptionVoteCastFmt.In(lang), b.Node, b.To, b.Votes, b.VotesNeeded),
+		view.StageElected:  say(i18n.CaptionLeaderElectedFmt.In(lang), b.Node),
+		view.StageSelected: say(i18n.CaptionReplicaChosenFmt.In(lang), b.Node, e.NewMaster),
+		view.StagePromoted: say(i18n.CaptionPromotedFmt.In(lang), e.NewMaster),
+		view.StageSwitch:   say(i18n.CaptionSwitchMasterFmt.In(lang), e.NewMaster),
+		view.StageWrites:   say(i18n.CaptionClientFindsMasterFmt.In(lang), e.NewMaster),
+		view.StageAbort:    say(i18n.CaptionFailoverAbortedFmt.In(lang), b.Node, reason),
+		view.StageBack:     say(i18n.CaptionMasterBackFmt.In(lang), e.OldMaster),
+		view.StagePFail:    say(i18n.CaptionPFailFmt.In(lang), b.Node, e.OldMaster),
+		view.StageFail:     say(i18n.CaptionFlaggedFailFmt.In(lang), e.OldMaster),
+		BeatSlotsMoved:     say(i18n.CaptionClaimsSlotsFmt.In(lang), e.NewMaster, e.OldMaster),
 	}
-	if e.Cluster {
-		caption[view.StageTry], caption[view.StageElected] = say(i18n.BeatAskFmt.In(lang), b.Node, b.Needed), say(i18n.BeatWonFmt.In(lang), b.Node)
-		if caption[view.StageWrites] = say(i18n.BeatClientFmt.In(lang), e.To); b.To != "" {
-			caption[view.StageWrites] = say(i18n.BeatMovedFmt.In(lang), b.To, e.To)
+	if e.InCluster {
+		caption[view.StageTry], caption[view.StageElected] = say(i18n.CaptionAsksForVotesFmt.In(lang), b.Node, b.VotesNeeded), say(i18n.CaptionElectionWonFmt.In(lang), b.Node)
+		if caption[view.StageWrites] = say(i18n.CaptionClientReloadsMapFmt.In(lang), e.NewMaster); b.To != "" {
+			caption[view.StageWrites] = say(i18n.CaptionClientFollowsMovedFmt.In(lang), b.To, e.NewMaster)
 		}
 	}
-	if e.Forced() {
-		caption[view.StageTry] = say(i18n.BeatForcedFmt.In(lang), b.Node)
+	if e.IsForced() {
+		caption[view.StageTry] = say(i18n.CaptionForcedFailoverFmt.In(lang), b.Node)
 	}
-	if n := len(b.Agree); n > 1 {
-		caption[view.StageSDown], caption[view.StagePFail] = say(i18n.BeatNoQuorumFmt.In(lang), n, e.From), say(i18n.BeatNoMajorityFmt.In(lang), n, e.From)
+	if n := len(b.SuspectedBy); n > 1 {
+		caption[view.StageSDown], caption[view.StagePFail] = say(i18n.CaptionNoQuorumFmt.In(lang), n, e.OldMaster), say(i18n.CaptionNoMajorityFmt.In(lang), n, e.OldMaster)
 	}
 	return caption[b.Name]
 }
 
-// Waiting returns the election that will begin if a master stays silent. ok is false if no timeout is running.
-func Waiting(v view.View) (e Election, ok bool) {
+// PendingElection returns the election that will begin if a master stays silent. ok is false if no timeout is running.
+func PendingElection(v view.View) (e Election, ok bool) {
 	for _, s := range v.Suspects() {
 		if s.Condition != view.ConditionRunning && len(s.By) > 0 {
-			e.From, e.Cluster = s.Node, s.Name == ""
+			e.OldMaster, e.InCluster = s.Node, s.Name == ""
 		}
 	}
-	e.Beats = []Beat{{Stage: view.Stage{Name: Silence, Node: e.From}}}
-	e.Client = slices.ContainsFunc(v.Clients, func(c view.ClientView) bool { return !c.Since.IsZero() })
-	return e, e.From != "" && !earliestTimeout(v).Until.IsZero()
+	e.Beats = []ElectionBeat{{Stage: view.Stage{Name: BeatSilence, Node: e.OldMaster}}}
+	e.ClientAffected = slices.ContainsFunc(v.Clients, func(c view.ClientView) bool { return !c.Since.IsZero() })
+	return e, e.OldMaster != "" && !earliestTimeout(v).Until.IsZero()
 }

@@ -12,8 +12,8 @@ import (
 	"redislab/tui/golden"
 )
 
-// six returns a view of three masters and their replicas, all of which miss node-1.
-func six(reasons ...view.Reason) view.View {
+// sixNodeView returns a view of three masters and their replicas, all of which miss node-1.
+func sixNodeView(reasons ...view.Reason) view.View {
 	v := view.View{At: start}
 	for i := range 6 {
 		missed := view.Member{NodeID: "node-1", Role: view.Master, Health: view.HealthPFail, Slots: []view.Slots{{First: 0, Last: 5460}}, Why: reasons}
@@ -39,7 +39,7 @@ func TestElection(t *testing.T) {
 		at(1801, "node-2", event.ClusterVote, "node", "node-4", "epoch", "7"),
 		at(1802, "node-3", event.ClusterVote, "node", "node-4", "epoch", "7"),
 		at(1803, "node-4", event.ClusterWon),
-	}), six(), golden.Theme(), english, 80), "\n")
+	}), sixNodeView(), golden.PlainTheme(), english, 80), "\n")
 	want := `
 ✓ node-1 → node-4  seconds since: lab.killed
         fail?  fail   ask    vote   elect  writes
@@ -53,8 +53,8 @@ node-4                +1.80         +1.80`
 }
 
 func TestWhyNoElection(t *testing.T) {
-	v := six(view.Reason{Rule: view.RuleNotAgreed, Parts: []why.Phrase{why.Say(why.TooFewReport, 1, 2)}})
-	got := strings.Join(Why(v, golden.Theme(), english, 80), "\n")
+	v := sixNodeView(view.Reason{Rule: view.RuleNotAgreed, Parts: []why.Phrase{why.Say(why.TooFewReport, 1, 2)}})
+	got := strings.Join(ExplainNoFailover(v, golden.PlainTheme(), english, 80), "\n")
 	want := "node-1 is down. Why no failover yet?\n" +
 		"node-2  too few agree · failure reports from masters: 1 (2 needed)\n"
 	if !strings.HasPrefix(got, want) || strings.Contains(got, "node-1  ") {
@@ -63,20 +63,20 @@ func TestWhyNoElection(t *testing.T) {
 	for i := range v.Nodes {
 		v.Nodes[i].Cluster.Members[0].Health = view.HealthOK
 	}
-	if got := Why(v, golden.Theme(), english, 80); got != nil {
+	if got := ExplainNoFailover(v, golden.PlainTheme(), english, 80); got != nil {
 		t.Errorf("with a master that is well: %q, want nil", got)
 	}
 }
 
 // A replica that asks for votes is an election under way, not a reason why there is none.
 func TestNoWhyDuringAnElection(t *testing.T) {
-	v := six()
+	v := sixNodeView()
 	votes := why.Say(why.VotesMissing, 1, 2, 7)
 	votes.Of = "node-4"
 	m := &v.Nodes[3].Cluster.Members[0]
 	m.Health, m.Why = view.HealthFail, []view.Reason{{Rule: view.RuleElection, Parts: []why.Phrase{votes}}}
 	const want = "node-1 is down. An election is under way.\nnode-4  election · votes in epoch 7: 1 (2 needed)"
-	if got := strings.Join(Why(v, golden.Theme(), english, 80), "\n"); got != want {
+	if got := strings.Join(ExplainNoFailover(v, golden.PlainTheme(), english, 80), "\n"); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
@@ -88,7 +88,7 @@ func TestAnElectionNamesWhoseWritesFailed(t *testing.T) {
 		{Name: view.StageWrites, Node: "client", At: start.Add(7 * time.Second), After: 7 * time.Second},
 	}}
 	const want = "no writes to the slots of node-1 for 7.0"
-	if got := strings.Join(Draw([]view.Failover{f}, six(), golden.Theme(), english, 80), "\n"); !strings.Contains(got, want) {
+	if got := strings.Join(Draw([]view.Failover{f}, sixNodeView(), golden.PlainTheme(), english, 80), "\n"); !strings.Contains(got, want) {
 		t.Errorf("got\n%s\nwant %q", got, want)
 	}
 }

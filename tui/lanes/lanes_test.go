@@ -37,8 +37,8 @@ func sentinelView(at time.Duration, reasons ...view.Reason) view.View {
 	return v
 }
 
-// failovers parses events from lines of the form "milliseconds node text" and returns their failovers.
-func failovers(lines ...string) []view.Failover {
+// parseFailovers parses events from lines of the form "milliseconds node text" and returns their failovers.
+func parseFailovers(lines ...string) []view.Failover {
 	kinds := map[string]string{"killed": view.EventKilled, "cut": view.EventFault, "failed": view.EventOutage, "work": view.EventWriting}
 	var events []view.Event
 	for _, line := range lines {
@@ -61,9 +61,9 @@ func failovers(lines ...string) []view.Failover {
 	return view.Failovers(events, "mymaster")
 }
 
-// twoRounds returns a failover whose first election ends in a split vote. The second one succeeds.
-func twoRounds() []view.Failover {
-	return failovers(
+// splitVoteFailover returns a failover whose first election ends in a split vote. The second one succeeds.
+func splitVoteFailover() []view.Failover {
+	return parseFailovers(
 		"0 - cut node-1 *", "4 client a write failed: timeout", "1100 sentinel-1 +sdown master mymaster 127.0.0.1 9001",
 		"1110 sentinel-2 +sdown master mymaster 127.0.0.1 9001", "1200 sentinel-1 +odown master mymaster 127.0.0.1 9001 #quorum 2/2",
 		"1201 sentinel-1 +try-failover master mymaster 127.0.0.1 9001", "1203 sentinel-1 +vote-for-leader "+runID(1)+" 1",
@@ -77,7 +77,7 @@ func twoRounds() []view.Failover {
 }
 
 func TestLanes(t *testing.T) {
-	drawn := strings.Join(Draw(twoRounds(), sentinelView(70*time.Second), golden.Theme(), english, 100), "\n")
+	drawn := strings.Join(Draw(splitVoteFailover(), sentinelView(70*time.Second), golden.PlainTheme(), english, 100), "\n")
 	want := `
 ✓ mymaster: node-1 → node-2  seconds since: cut node-1 ⇄ all nodes
             s_down  o_down  vote      elect   select  promote  switch  writes
@@ -95,29 +95,29 @@ s_down after 1.10 s (down-after 1s) · failover took 1.30 s (failover-timeout 6s
 }
 
 // While a failover is running, the drawing shows its duration so far. After it has been given up, it does not.
-func TestUnderWay(t *testing.T) {
+func TestFailoverInProgress(t *testing.T) {
 	lines := []string{"0 node-1 node-1 killed", "1100 sentinel-1 +sdown master mymaster 127.0.0.1 9001", "1200 sentinel-1 +odown master mymaster 127.0.0.1 9001",
 		"1201 sentinel-1 +try-failover master mymaster 127.0.0.1 9001"}
 	v := sentinelView(3201 * time.Millisecond)
 	v.Nodes[3].Sentinel.Masters[0].Failover = "wait_start"
-	if got := strings.Join(Draw(failovers(lines...), v, golden.Theme(), english, 100), "\n"); !strings.Contains(got, "under way for 2.00 s (failover-timeout") || !strings.HasPrefix(got, "… ") {
+	if got := strings.Join(Draw(parseFailovers(lines...), v, golden.PlainTheme(), english, 100), "\n"); !strings.Contains(got, "under way for 2.00 s (failover-timeout") || !strings.HasPrefix(got, "… ") {
 		t.Errorf("under way:\n%s\nwant it to contain %q, it to start with %q", got, "under way for 2.00 s (failover-timeout", "… ")
 	}
 	v.Nodes[3].State = view.StateKilled
-	if got := strings.Join(Draw(failovers(lines...), v, golden.Theme(), english, 100), "\n"); strings.Contains(got, "under way") {
+	if got := strings.Join(Draw(parseFailovers(lines...), v, golden.PlainTheme(), english, 100), "\n"); strings.Contains(got, "under way") {
 		t.Errorf("after the candidate has died:\n%s\nwant it not to contain %q", got, "under way")
 	}
 	lines = append(lines, "3000 sentinel-1 -failover-abort-no-good-slave master mymaster 127.0.0.1 9001")
-	if got := strings.Join(Draw(failovers(lines...), sentinelView(3201*time.Millisecond), golden.Theme(), english, 80), "\n"); strings.Contains(got, "under way") || !strings.HasPrefix(got, "✗ ") {
+	if got := strings.Join(Draw(parseFailovers(lines...), sentinelView(3201*time.Millisecond), golden.PlainTheme(), english, 80), "\n"); strings.Contains(got, "under way") || !strings.HasPrefix(got, "✗ ") {
 		t.Errorf("given up:\n%s\nwant it not to contain %q, it to start with %q", got, "under way", "✗ ")
 	}
 	lines = append(lines[:2], "1500 sentinel-1 -odown master mymaster 127.0.0.1 9001")
-	if got := strings.Join(Draw(failovers(lines...), sentinelView(2*time.Second), golden.Theme(), english, 80), "\n"); !strings.Contains(got, "responded again at +1.50") {
+	if got := strings.Join(Draw(parseFailovers(lines...), sentinelView(2*time.Second), golden.PlainTheme(), english, 80), "\n"); !strings.Contains(got, "responded again at +1.50") {
 		t.Errorf("not needed:\n%s", got)
 	}
 }
 
-func TestWhy(t *testing.T) {
+func TestExplainNoFailover(t *testing.T) {
 	soon := view.Reason{Rule: view.RuleCooldown, Parts: []why.Phrase{why.Say(why.VotedFor, "sentinel-3", 1)}, Until: start.Add(80 * time.Second)}
 	v := sentinelView(70*time.Second, soon, view.Reason{Rule: view.RuleNotAgreed, Parts: []why.Phrase{why.Say(why.TooFewAgree, 1, 2)}}, view.Reason{})
 	v.Nodes[0].State, v.Nodes[5].State = view.StateKilled, view.StateKilled
@@ -125,14 +125,14 @@ func TestWhy(t *testing.T) {
 		"sentinel-1  cooldown · 10s left · it voted for sentinel-3 in epoch 1\n" +
 		"sentinel-2  too few agree · sentinels that consider the master down: 1 (2 needed)\n" +
 		"sentinel-3  killed"
-	if got := strings.Join(Why(v, golden.Theme(), english, 100), "\n"); got != want {
+	if got := strings.Join(ExplainNoFailover(v, golden.PlainTheme(), english, 100), "\n"); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 	v.Nodes[3].Sentinel.Masters[0].Failover = "select_slave"
-	if got := Why(v, golden.Theme(), english, 80); got != nil {
+	if got := ExplainNoFailover(v, golden.PlainTheme(), english, 80); got != nil {
 		t.Errorf("while one is under way: %q, want nil", got)
 	}
-	if got := Why(sentinelView(0), golden.Theme(), english, 80); got != nil {
+	if got := ExplainNoFailover(sentinelView(0), golden.PlainTheme(), english, 80); got != nil {
 		t.Errorf("with a master that is well: %q, want nil", got)
 	}
 }
@@ -146,7 +146,7 @@ func TestReasonsAreShown(t *testing.T) {
 		kit.En: "no replica · no replica can be promoted: node-2: its priority is 0; sentinel-2 considers it up",
 		kit.Zh: "缺少从节点 · 没有可以提升的从节点：node-2：优先级为 0；sentinel-2 认为它正常",
 	} {
-		if got := Why(sentinelView(0, none), golden.Theme(), l, 140)[1]; got != "sentinel-1  "+want {
+		if got := ExplainNoFailover(sentinelView(0, none), golden.PlainTheme(), l, 140)[1]; got != "sentinel-1  "+want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -157,11 +157,11 @@ func TestLanesFit(t *testing.T) {
 	long := view.Reason{Rule: view.RuleCooldown, Until: start.Add(time.Hour), Parts: []why.Phrase{why.Say(why.AttemptFailed, 1, strings.Repeat("为什么 there is no failover ", 9))}}
 	for _, lang := range []i18n.Lang{english, kit.Zh} {
 		for width := 24; width < 140; width += 5 {
-			lines := Draw(append(twoRounds(), twoRounds()...), sentinelView(70*time.Second), golden.Theme(), lang, width)
+			lines := Draw(append(splitVoteFailover(), splitVoteFailover()...), sentinelView(70*time.Second), golden.PlainTheme(), lang, width)
 			if len(lines) < 17 {
 				t.Errorf("width %d: %d lines, want at least 17", width, len(lines))
 			}
-			for _, l := range append(lines, Why(sentinelView(0, long, long), golden.Theme(), lang, width)...) {
+			for _, l := range append(lines, ExplainNoFailover(sentinelView(0, long, long), golden.PlainTheme(), lang, width)...) {
 				if widget.Width(l) > width {
 					t.Fatalf("width %d: %d cells: %q, want at most %v", width, widget.Width(l), l, width)
 				}
@@ -172,19 +172,19 @@ func TestLanesFit(t *testing.T) {
 
 // The failover to scale: first as a whole, then closer around the moment when the master was considered down. Zooming out
 // again ends at the table.
-func TestAxis(t *testing.T) {
-	f, v := twoRounds()[0], sentinelView(70*time.Second)
+func TestTimeAxis(t *testing.T) {
+	f, v := splitVoteFailover()[0], sentinelView(70*time.Second)
 	var a Axis
 	var drawn []string
 	for range 4 {
-		a = a.Closer(f, v, 76)
-		drawn = append(drawn, strings.Join(DrawAxis(f, a, v, golden.Theme(), english, 76), "\n"), "")
+		a = a.ZoomIn(f, v, 76)
+		drawn = append(drawn, strings.Join(DrawAxis(f, a, v, golden.PlainTheme(), english, 76), "\n"), "")
 	}
-	a = a.Move(30)
-	drawn = append(drawn, strings.Join(DrawAxis(f, a, v, golden.Theme(), kit.Zh, 76), "\n"), "")
-	golden.Text(t, "axis", strings.Join(drawn, "\n"))
+	a = a.Scroll(30)
+	drawn = append(drawn, strings.Join(DrawAxis(f, a, v, golden.PlainTheme(), kit.Zh, 76), "\n"), "")
+	golden.CompareText(t, "axis", strings.Join(drawn, "\n"))
 	for range 4 {
-		a = a.Wider(f, v, 76)
+		a = a.ZoomOut(f, v, 76)
 	}
 	if a != (Axis{}) {
 		t.Errorf("at the widest there is the table again, not %+v", a)

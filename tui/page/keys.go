@@ -17,7 +17,7 @@ type Action int
 // The actions of pages.
 const (
 	NoAction Action = iota
-	Primary
+	PrimaryAction
 	Up
 	Down
 	PageUp
@@ -33,27 +33,27 @@ const (
 	NextPane
 	PrevPane
 	OpenConsole
-	OpenFaults
-	OpenTime
+	OpenFaultMenu
+	OpenClockMenu
 	SolveStep
 	RestartLesson
-	Earlier
-	Later
-	ToggleLanes
+	EarlierStep
+	LaterStep
+	ToggleFailoverLanes
 	ToggleBeliefs
 	ToggleSlots
 	Search
-	CheckHandout
+	ShowHandout
 	ShowStart
 	ShowRecap
 	SaveRecap
-	AskAgain
-	OnlyDoubtful
+	RetryQuestions
+	ToggleDoubtfulClaims
 	AskHint
 	SaveScenario
 	ShowDemo
-	OpenLoads
-	ToggleFlow
+	OpenLoadMenu
+	ToggleReplicationView
 	ToggleProjector
 	SearchFaults
 	ToggleEvents
@@ -84,14 +84,14 @@ func (m KeyMap) Match(msg tea.KeyMsg) Action {
 	return NoAction
 }
 
-// Hint returns the footer's hint for an action. An empty label means the key map's own.
-func (m KeyMap) Hint(lang i18n.Lang, a Action, label string) key.Binding {
+// FooterHint returns the footer's hint for an action. An empty label means the key map's own.
+func (m KeyMap) FooterHint(lang i18n.Lang, a Action, label string) key.Binding {
 	for _, b := range m {
 		if b.Action == a {
 			if label == "" {
 				label = b.Label(lang)
 			}
-			return widget.Hint(b.Help().Key, label)
+			return widget.KeyHint(b.Help().Key, label)
 		}
 	}
 	return key.Binding{}
@@ -110,7 +110,7 @@ func (m KeyMap) Help(lang i18n.Lang) []key.Binding {
 	}
 	out := make([]key.Binding, len(labels))
 	for i, label := range labels {
-		out[i] = widget.Hint(keyNames(keys[label]), label)
+		out[i] = widget.KeyHint(keyNames(keys[label]), label)
 	}
 	return out
 }
@@ -134,95 +134,95 @@ func keyNames(keys []string) string {
 func sharedKeys() KeyMap {
 	return KeyMap{
 		bind(ToggleMode, "m", func(lang i18n.Lang) string { return i18n.ModeHelp.In(lang) }, "m"),
-		bind(ToggleLang, "L", func(lang i18n.Lang) string { return i18n.Language.In(lang) }, "L"),
-		bind(ShowHelp, "?", func(lang i18n.Lang) string { return i18n.Help.In(lang) }, "?", "f1"),
+		bind(ToggleLang, "L", func(lang i18n.Lang) string { return i18n.OtherLanguageName.In(lang) }, "L"),
+		bind(ShowHelp, "?", func(lang i18n.Lang) string { return i18n.HelpKeyLabel.In(lang) }, "?", "f1"),
 	}
 }
 
 // CurriculumKeys are the keys of the list of lessons.
 func CurriculumKeys() KeyMap {
 	return append(KeyMap{
-		bind(Primary, "enter", func(lang i18n.Lang) string { return i18n.Start.In(lang) }, "enter"),
-		bind(Up, "↑", func(lang i18n.Lang) string { return i18n.Move.In(lang) }, "up", "k"),
-		bind(Down, "↓", func(lang i18n.Lang) string { return i18n.Move.In(lang) }, "down", "j"),
-		bind(PageUp, "pgup", func(lang i18n.Lang) string { return i18n.Move.In(lang) }, "pgup", "ctrl+u"),
-		bind(PageDown, "pgdn", func(lang i18n.Lang) string { return i18n.Move.In(lang) }, "pgdown", "ctrl+d"),
-		bind(Home, "home", func(lang i18n.Lang) string { return i18n.Move.In(lang) }, "home", "g"),
-		bind(End, "end", func(lang i18n.Lang) string { return i18n.Move.In(lang) }, "end", "G"),
-		bind(Earlier, "←", func(lang i18n.Lang) string { return i18n.OtherChapter.In(lang) }, "left", "h", "["),
-		bind(Later, "→", func(lang i18n.Lang) string { return i18n.OtherChapter.In(lang) }, "right", "l", "]"),
+		bind(PrimaryAction, "enter", func(lang i18n.Lang) string { return i18n.StartKeyLabel.In(lang) }, "enter"),
+		bind(Up, "↑", func(lang i18n.Lang) string { return i18n.MoveKeyLabel.In(lang) }, "up", "k"),
+		bind(Down, "↓", func(lang i18n.Lang) string { return i18n.MoveKeyLabel.In(lang) }, "down", "j"),
+		bind(PageUp, "pgup", func(lang i18n.Lang) string { return i18n.MoveKeyLabel.In(lang) }, "pgup", "ctrl+u"),
+		bind(PageDown, "pgdn", func(lang i18n.Lang) string { return i18n.MoveKeyLabel.In(lang) }, "pgdown", "ctrl+d"),
+		bind(Home, "home", func(lang i18n.Lang) string { return i18n.MoveKeyLabel.In(lang) }, "home", "g"),
+		bind(End, "end", func(lang i18n.Lang) string { return i18n.MoveKeyLabel.In(lang) }, "end", "G"),
+		bind(EarlierStep, "←", func(lang i18n.Lang) string { return i18n.SwitchChapterLabel.In(lang) }, "left", "h", "["),
+		bind(LaterStep, "→", func(lang i18n.Lang) string { return i18n.SwitchChapterLabel.In(lang) }, "right", "l", "]"),
 		bind(ShowStart, "s", func(lang i18n.Lang) string { return i18n.StartScreen.In(lang) }, "s", "esc"),
-		bind(ShowRecap, "p", func(lang i18n.Lang) string { return i18n.RecapHint.In(lang) }, "p"),
-		bind(ShowDemo, "d", func(lang i18n.Lang) string { return i18n.Demo.In(lang) }, "d"),
-		bind(Search, "/", func(lang i18n.Lang) string { return i18n.Search.In(lang) }, "/"),
-		bind(CheckHandout, "c", func(lang i18n.Lang) string { return i18n.Handout.In(lang) }, "c"),
-		bind(ResetProgress, "R", func(lang i18n.Lang) string { return i18n.Reset.In(lang) }, "R"),
-		bind(QuitProgram, "q", func(lang i18n.Lang) string { return i18n.Quit.In(lang) }, "q"),
+		bind(ShowRecap, "p", func(lang i18n.Lang) string { return i18n.RecapKeyLabel.In(lang) }, "p"),
+		bind(ShowDemo, "d", func(lang i18n.Lang) string { return i18n.DemoKeyLabel.In(lang) }, "d"),
+		bind(Search, "/", func(lang i18n.Lang) string { return i18n.SearchKeyLabel.In(lang) }, "/"),
+		bind(ShowHandout, "c", func(lang i18n.Lang) string { return i18n.CheckHandoutLabel.In(lang) }, "c"),
+		bind(ResetProgress, "R", func(lang i18n.Lang) string { return i18n.ResetProgressLabel.In(lang) }, "R"),
+		bind(QuitProgram, "q", func(lang i18n.Lang) string { return i18n.QuitKeyLabel.In(lang) }, "q"),
 	}, sharedKeys()...)
 }
 
 // HandoutKeys are the keys of the list of claims: those of the curriculum without the ones about lessons and progress.
 func HandoutKeys() KeyMap {
 	own := KeyMap{
-		bind(Primary, "enter", func(lang i18n.Lang) string { return i18n.ProveIt.In(lang) }, "enter"),
-		bind(OnlyDoubtful, "f", func(lang i18n.Lang) string { return i18n.OnlyDoubtful.In(lang) }, "f"),
-		bind(GoBack, "q", func(lang i18n.Lang) string { return i18n.Back.In(lang) }, "q", "esc"),
+		bind(PrimaryAction, "enter", func(lang i18n.Lang) string { return i18n.ProveClaimLabel.In(lang) }, "enter"),
+		bind(ToggleDoubtfulClaims, "f", func(lang i18n.Lang) string { return i18n.OnlyDoubtfulClaims.In(lang) }, "f"),
+		bind(GoBack, "q", func(lang i18n.Lang) string { return i18n.BackKeyLabel.In(lang) }, "q", "esc"),
 	}
 	return append(own, slices.DeleteFunc(CurriculumKeys(), func(b Binding) bool {
-		return slices.Contains([]Action{Primary, CheckHandout, ShowStart, ShowRecap, ShowDemo, ResetProgress, ToggleMode, QuitProgram}, b.Action)
+		return slices.Contains([]Action{PrimaryAction, ShowHandout, ShowStart, ShowRecap, ShowDemo, ResetProgress, ToggleMode, QuitProgram}, b.Action)
 	})...)
 }
 
 // LessonKeys are the keys of a lesson. They don't apply while the learner types text.
 func LessonKeys() KeyMap {
 	return append(KeyMap{
-		bind(Primary, "enter", func(lang i18n.Lang) string { return i18n.PrimaryHelp.In(lang) }, "enter"),
+		bind(PrimaryAction, "enter", func(lang i18n.Lang) string { return i18n.PrimaryActionHelp.In(lang) }, "enter"),
 		bind(NextPane, "tab", func(lang i18n.Lang) string { return i18n.NextPane.In(lang) }, "tab"),
 		bind(PrevPane, "shift+tab", func(lang i18n.Lang) string { return i18n.NextPane.In(lang) }, "shift+tab"),
 		bind(OpenConsole, "c", func(lang i18n.Lang) string { return i18n.OpenConsole.In(lang) }, "c", ":"),
-		bind(OpenFaults, "f", func(lang i18n.Lang) string { return i18n.Faults.In(lang) }, "f"),
-		bind(OpenTime, "t", func(lang i18n.Lang) string { return i18n.Time.In(lang) }, "t"),
-		bind(ToggleLanes, "v", func(lang i18n.Lang) string { return i18n.LanesHelp.In(lang) }, "v"),
+		bind(OpenFaultMenu, "f", func(lang i18n.Lang) string { return i18n.FaultsKeyLabel.In(lang) }, "f"),
+		bind(OpenClockMenu, "t", func(lang i18n.Lang) string { return i18n.ClockKeyLabel.In(lang) }, "t"),
+		bind(ToggleFailoverLanes, "v", func(lang i18n.Lang) string { return i18n.LanesHelp.In(lang) }, "v"),
 		bind(ToggleBeliefs, "b", func(lang i18n.Lang) string { return i18n.BeliefsHelp.In(lang) }, "b"),
 		bind(ToggleSlots, "z", func(lang i18n.Lang) string { return i18n.SlotsHelp.In(lang) }, "z"),
-		bind(ToggleFlow, "d", func(lang i18n.Lang) string { return i18n.FlowHelp.In(lang) }, "d"),
+		bind(ToggleReplicationView, "d", func(lang i18n.Lang) string { return i18n.ReplicationHelp.In(lang) }, "d"),
 		bind(ToggleEvents, "e", func(lang i18n.Lang) string { return i18n.EventsHelp.In(lang) }, "e"),
-		bind(ToggleProjector, "p", func(lang i18n.Lang) string { return i18n.Projector.In(lang) }, "p"),
-		bind(SolveStep, "s", func(lang i18n.Lang) string { return i18n.Solve.In(lang) }, "s"),
+		bind(ToggleProjector, "p", func(lang i18n.Lang) string { return i18n.ProjectorViewLabel.In(lang) }, "p"),
+		bind(SolveStep, "s", func(lang i18n.Lang) string { return i18n.SolveKeyLabel.In(lang) }, "s"),
 		bind(Up, "↑↓", func(lang i18n.Lang) string { return i18n.ScrollKeys.In(lang) }, "up", "k"),
 		bind(Down, "↓", func(lang i18n.Lang) string { return i18n.ScrollKeys.In(lang) }, "down", "j"),
 		bind(PageUp, "pgup", func(lang i18n.Lang) string { return i18n.ScrollKeys.In(lang) }, "pgup", "ctrl+u"),
 		bind(PageDown, "pgdn", func(lang i18n.Lang) string { return i18n.ScrollKeys.In(lang) }, "pgdown", "ctrl+d", " "),
-		bind(Earlier, "←", func(lang i18n.Lang) string { return i18n.EarlierSteps.In(lang) }, "left", "h", "["),
-		bind(Later, "→", func(lang i18n.Lang) string { return i18n.EarlierSteps.In(lang) }, "right", "l", "]"),
+		bind(EarlierStep, "←", func(lang i18n.Lang) string { return i18n.EarlierSteps.In(lang) }, "left", "h", "["),
+		bind(LaterStep, "→", func(lang i18n.Lang) string { return i18n.EarlierSteps.In(lang) }, "right", "l", "]"),
 		bind(NoAction, "space", func(lang i18n.Lang) string { return i18n.ReplayHelp.In(lang) }, " "),
-		bind(NoAction, "←→", func(lang i18n.Lang) string { return i18n.ReplaySteps.In(lang) }, "left", "right"),
-		bind(RestartLesson, "r", func(lang i18n.Lang) string { return i18n.Restart.In(lang) }, "r"),
-		bind(GoBack, "q", func(lang i18n.Lang) string { return i18n.Back.In(lang) }, "q"),
+		bind(NoAction, "←→", func(lang i18n.Lang) string { return i18n.ReplayStepThrough.In(lang) }, "left", "right"),
+		bind(RestartLesson, "r", func(lang i18n.Lang) string { return i18n.StartOverLabel.In(lang) }, "r"),
+		bind(GoBack, "q", func(lang i18n.Lang) string { return i18n.BackKeyLabel.In(lang) }, "q"),
 	}, sharedKeys()...)
 }
 
-// PlayKeys are the keys of a playground: those of a lesson without the ones about steps.
-func PlayKeys() KeyMap {
-	keep := bind(SaveScenario, "w", func(lang i18n.Lang) string { return i18n.SavePlay.In(lang) }, "w")
-	programs := bind(OpenLoads, "u", func(lang i18n.Lang) string { return i18n.Programs.In(lang) }, "u")
-	return append(KeyMap{programs, keep, SearchKey()}, slices.DeleteFunc(LessonKeys(), func(b Binding) bool {
-		return slices.Contains([]Action{SolveStep, Earlier, Later, ToggleMode}, b.Action)
+// PlaygroundKeys are the keys of a playground: those of a lesson without the ones about steps.
+func PlaygroundKeys() KeyMap {
+	keep := bind(SaveScenario, "w", func(lang i18n.Lang) string { return i18n.SaveScenarioLabel.In(lang) }, "w")
+	programs := bind(OpenLoadMenu, "u", func(lang i18n.Lang) string { return i18n.ProgramsKeyLabel.In(lang) }, "u")
+	return append(KeyMap{programs, keep, FaultSearchKey()}, slices.DeleteFunc(LessonKeys(), func(b Binding) bool {
+		return slices.Contains([]Action{SolveStep, EarlierStep, LaterStep, ToggleMode}, b.Action)
 	})...)
 }
 
-// SearchKey is the key that has the lab search for faults, in playgrounds and in the lessons that allow it.
-func SearchKey() Binding {
+// FaultSearchKey is the key that has the lab search for faults, in playgrounds and in the lessons that allow it.
+func FaultSearchKey() Binding {
 	return bind(SearchFaults, "x", func(lang i18n.Lang) string { return i18n.SearchFaults.In(lang) }, "x")
 }
 
-// ChallengeKeys are the keys of a challenge: those of GoalKeys without the one that changes the mode.
+// ChallengeKeys are the keys of a challenge: those of GoalModeKeys without the one that changes the mode.
 func ChallengeKeys() KeyMap {
-	return slices.DeleteFunc(GoalKeys(), func(b Binding) bool { return b.Action == ToggleMode })
+	return slices.DeleteFunc(GoalModeKeys(), func(b Binding) bool { return b.Action == ToggleMode })
 }
 
-// GoalKeys are the keys of a lesson in Goal mode, which only says what to reach. They add the key for hints.
-func GoalKeys() KeyMap {
+// GoalModeKeys are the keys of a lesson in Goal mode, which only says what to reach. They add the key for hints.
+func GoalModeKeys() KeyMap {
 	return append(KeyMap{bind(AskHint, "i", func(lang i18n.Lang) string { return i18n.AskHint.In(lang) }, "i")}, LessonKeys()...)
 }
 
@@ -234,27 +234,27 @@ func DemoKeys() KeyMap {
 // WelcomeKeys are the keys of pages that only offer a choice.
 func WelcomeKeys() KeyMap {
 	return KeyMap{
-		bind(Primary, "enter", func(lang i18n.Lang) string { return i18n.Select.In(lang) }, "enter"),
-		bind(Up, "↑", func(lang i18n.Lang) string { return i18n.Move.In(lang) }, "up", "k"),
-		bind(Down, "↓", func(lang i18n.Lang) string { return i18n.Move.In(lang) }, "down", "j"),
-		bind(ToggleLang, "L", func(lang i18n.Lang) string { return i18n.Language.In(lang) }, "L", "l"),
-		bind(GoBack, "q", func(lang i18n.Lang) string { return i18n.Back.In(lang) }, "q", "esc"),
+		bind(PrimaryAction, "enter", func(lang i18n.Lang) string { return i18n.SelectKeyLabel.In(lang) }, "enter"),
+		bind(Up, "↑", func(lang i18n.Lang) string { return i18n.MoveKeyLabel.In(lang) }, "up", "k"),
+		bind(Down, "↓", func(lang i18n.Lang) string { return i18n.MoveKeyLabel.In(lang) }, "down", "j"),
+		bind(ToggleLang, "L", func(lang i18n.Lang) string { return i18n.OtherLanguageName.In(lang) }, "L", "l"),
+		bind(GoBack, "q", func(lang i18n.Lang) string { return i18n.BackKeyLabel.In(lang) }, "q", "esc"),
 	}
 }
 
 // ConsoleKeys are the keys of the console's input line. They are for display only: the console matches them itself.
 func ConsoleKeys() KeyMap {
 	return KeyMap{
-		bind(Primary, "enter", func(lang i18n.Lang) string { return i18n.Send.In(lang) }, "enter"),
-		bind(Later, "→", func(lang i18n.Lang) string { return i18n.FillSuggestion.In(lang) }, "right"),
-		bind(NoAction, "tab", func(lang i18n.Lang) string { return i18n.Complete.In(lang) }, "tab"),
+		bind(PrimaryAction, "enter", func(lang i18n.Lang) string { return i18n.SendKeyLabel.In(lang) }, "enter"),
+		bind(LaterStep, "→", func(lang i18n.Lang) string { return i18n.FillSuggestion.In(lang) }, "right"),
+		bind(NoAction, "tab", func(lang i18n.Lang) string { return i18n.CompleteWordLabel.In(lang) }, "tab"),
 		bind(NoAction, "ctrl+c", func(lang i18n.Lang) string { return i18n.ClearLine.In(lang) }, "ctrl+c"),
 		bind(NextPane, "ctrl+t", func(lang i18n.Lang) string { return i18n.NextNode.In(lang) }, "ctrl+t"),
-		bind(Up, "↑↓", func(lang i18n.Lang) string { return i18n.History.In(lang) }, "up", "down"),
+		bind(Up, "↑↓", func(lang i18n.Lang) string { return i18n.HistoryKeyLabel.In(lang) }, "up", "down"),
 		bind(PageUp, "pgup/pgdn", func(lang i18n.Lang) string { return i18n.ScrollKeys.In(lang) }, "pgup", "pgdown"),
 		bind(Home, "ctrl+l", func(lang i18n.Lang) string { return i18n.ClearScreen.In(lang) }, "ctrl+l"),
-		bind(NoAction, "redis-cli -c", func(lang i18n.Lang) string { return i18n.FollowHelp.In(lang) }, "redis-cli -c"), // not a key but a line to type, listed for the help
+		bind(NoAction, "redis-cli -c", func(lang i18n.Lang) string { return i18n.FollowRedirectsHelp.In(lang) }, "redis-cli -c"), // not a key but a line to type, listed for the help
 		bind(GoBack, "esc", func(lang i18n.Lang) string { return i18n.LeaveConsole.In(lang) }, "esc"),
-		bind(ShowHelp, "f1", func(lang i18n.Lang) string { return i18n.Help.In(lang) }, "f1"),
+		bind(ShowHelp, "f1", func(lang i18n.Lang) string { return i18n.HelpKeyLabel.In(lang) }, "f1"),
 	}
 }

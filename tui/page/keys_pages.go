@@ -4,17 +4,17 @@ import "redislab/tui/i18n"
 
 // StartKeys are the keys of the start screen. Each entry of its menus has a key of its own too.
 func StartKeys() KeyMap {
-	move := func(lang i18n.Lang) string { return i18n.Move.In(lang) }
+	move := func(lang i18n.Lang) string { return i18n.MoveKeyLabel.In(lang) }
 	return KeyMap{
-		bind(Primary, "enter", func(lang i18n.Lang) string { return i18n.StartOpen.In(lang) }, "enter"),
+		bind(PrimaryAction, "enter", func(lang i18n.Lang) string { return i18n.MenuOpenLabel.In(lang) }, "enter"),
 		bind(Up, "↑", move, "up", "k"),
 		bind(Down, "↓", move, "down", "j"),
-		bind(Earlier, "←", func(lang i18n.Lang) string { return i18n.StartOtherMenu.In(lang) }, "left"),
-		bind(Later, "→", func(lang i18n.Lang) string { return i18n.StartOtherMenu.In(lang) }, "right", "tab"),
-		bind(GoBack, "esc", func(lang i18n.Lang) string { return i18n.Back.In(lang) }, "esc"),
-		bind(QuitProgram, "q", func(lang i18n.Lang) string { return i18n.Quit.In(lang) }, "q"),
-		bind(ToggleLang, "L", func(lang i18n.Lang) string { return i18n.Language.In(lang) }, "L", "l"),
-		bind(ShowHelp, "?", func(lang i18n.Lang) string { return i18n.Help.In(lang) }, "?", "f1"),
+		bind(EarlierStep, "←", func(lang i18n.Lang) string { return i18n.MenuSwitchLabel.In(lang) }, "left"),
+		bind(LaterStep, "→", func(lang i18n.Lang) string { return i18n.MenuSwitchLabel.In(lang) }, "right", "tab"),
+		bind(GoBack, "esc", func(lang i18n.Lang) string { return i18n.BackKeyLabel.In(lang) }, "esc"),
+		bind(QuitProgram, "q", func(lang i18n.Lang) string { return i18n.QuitKeyLabel.In(lang) }, "q"),
+		bind(ToggleLang, "L", func(lang i18n.Lang) string { return i18n.OtherLanguageName.In(lang) }, "L", "l"),
+		bind(ShowHelp, "?", func(lang i18n.Lang) string { return i18n.HelpKeyLabel.In(lang) }, "?", "f1"),
 	}
 }
 
@@ -23,19 +23,19 @@ func RecapKeys() KeyMap {
 	scroll := func(lang i18n.Lang) string { return i18n.ScrollKeys.In(lang) }
 	part := func(lang i18n.Lang) string { return i18n.RecapSwitchTab.In(lang) }
 	return KeyMap{
-		bind(Primary, "enter", func(lang i18n.Lang) string { return i18n.RecapReadOn.In(lang) }, "enter", " "),
+		bind(PrimaryAction, "enter", func(lang i18n.Lang) string { return i18n.RecapReadOn.In(lang) }, "enter", " "),
 		bind(SaveRecap, "w", func(lang i18n.Lang) string { return i18n.RecapSave.In(lang) }, "w"),
-		bind(AskAgain, "a", func(lang i18n.Lang) string { return i18n.RecapAskAgain.In(lang) }, "a"),
-		bind(Earlier, "←", part, "left", "shift+tab"),
-		bind(Later, "→", part, "right", "tab"),
+		bind(RetryQuestions, "a", func(lang i18n.Lang) string { return i18n.RecapRetryQuestions.In(lang) }, "a"),
+		bind(EarlierStep, "←", part, "left", "shift+tab"),
+		bind(LaterStep, "→", part, "right", "tab"),
 		bind(Up, "↑", scroll, "up"),
 		bind(Down, "↓", scroll, "down"),
 		bind(PageUp, "pgup", scroll, "pgup"),
 		bind(PageDown, "pgdn", scroll, "pgdown"),
 		bind(Up, "k", scroll, "k"),
 		bind(Down, "j", scroll, "j"),
-		bind(GoBack, "q", func(lang i18n.Lang) string { return i18n.Back.In(lang) }, "q", "esc"),
-		bind(ToggleLang, "L", func(lang i18n.Lang) string { return i18n.Language.In(lang) }, "L"),
-		bind(ShowHelp, "?", func(lang i18n.Lang) string { return i18n.Help.In(lang) }, "?", "f1"),
+		bind(GoBack, "q", func(lang i18n.Lang) string { return i18n.BackKeyLabel.In(lang) }, "q", "esc"),
+		bind(ToggleLang, "L", func(lang i18n.Lang) string { return i18n.OtherLanguageName.In(lang) }, "L"),
+		bind(ShowHelp, "?", func(lang i18n.Lang) string { return i18n.HelpKeyLabel.In(lang) }, "?", "f1"),
 	}
 }

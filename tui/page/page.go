@@ -28,37 +28,37 @@ const (
 	MinHeight = 24
 )
 
-// WideWidth is the width from which pages put panes side by side.
-const WideWidth = 110
+// MinWideWidth is the width from which pages put panes side by side.
+const MinWideWidth = 110
 
 // Common is shared by all pages. The root model owns it.
 type Common struct {
-	Width, Height int
-	Theme         *widget.Theme
-	Markdown      *widget.Markdown
-	Lang          i18n.Lang
-	Mode          kit.Mode
-	AskMode       bool     // the learner has not chosen Mode yet
-	Scene         bool     // the open lesson is a scene: see OpenLesson
-	Planned       bool     // a teacher has chosen the lessons, so there is no start screen
-	Backend       string   // name, for the header
-	Server        string   // the real server: "Valkey 8.0.1"; "" for our nodes
-	CanStay       bool     // the lab may keep running when the program's screen closes
-	Guest         bool     // the learner has no access to the machine apart from this program
-	Container     string   // the container that the nodes run in, as docker exec calls it; "" for none
-	Search        Searcher // nil where learners may not search
-	// Later wraps commands that wait for time to pass or for news. Tests drop such commands, so that they don't
+	Width, Height  int
+	Theme          *widget.Theme
+	Markdown       *widget.Markdown
+	Lang           i18n.Lang
+	Mode           kit.Mode
+	MustAskMode    bool          // the learner has not chosen Mode yet
+	InScene        bool          // the open lesson is a scene: see OpenLesson
+	HasClassPlan   bool          // a teacher has chosen the lessons, so there is no start screen
+	Backend        string        // name, for the header
+	ServerVersion  string        // the real server: "Valkey 8.0.1"; "" for our nodes
+	CanKeepRunning bool          // the lab may keep running when the program's screen closes
+	IsGuest        bool          // the learner has no access to the machine apart from this program
+	Container      string        // the container that the nodes run in, as docker exec calls it; "" for none
+	SearchFaults   FaultSearcher // nil where learners may not search
+	// WrapWaitingCmd wraps commands that wait for time to pass or for news. Tests drop such commands, so that they don't
 	// have to wait.
-	Later func(tea.Cmd) tea.Cmd
+	WrapWaitingCmd func(tea.Cmd) tea.Cmd
 }
 
-// Searcher searches a topology for faults that lose a write of the lab's own program. It calls progress after each schedule.
-type Searcher func(ctx context.Context, t lab.Topology, b explore.Budget, lang say.Lang, progress func(explore.Report)) (explore.Report, error)
+// FaultSearcher searches a topology for faults that lose a write of the lab's own program. It calls progress after each schedule.
+type FaultSearcher func(ctx context.Context, t lab.Topology, b explore.Budget, lang say.Lang, progress func(explore.Report)) (explore.Report, error)
 
 // NewCommon returns a Common for a language, with the smallest size and mode Watch.
 func NewCommon(t *widget.Theme, l i18n.Lang) *Common {
 	later := func(c tea.Cmd) tea.Cmd { return c }
-	return &Common{Later: later, Theme: t, Markdown: widget.NewMarkdown(t), Lang: l, Mode: kit.Watch, Width: MinWidth, Height: MinHeight}
+	return &Common{WrapWaitingCmd: later, Theme: t, Markdown: widget.NewMarkdown(t), Lang: l, Mode: kit.Watch, Width: MinWidth, Height: MinHeight}
 }
 
 // SetSize sets the terminal's size.
@@ -67,24 +67,24 @@ func (c *Common) SetSize(width, height int) { c.Width, c.Height = width, height 
 // SetLang switches the language.
 func (c *Common) SetLang(l i18n.Lang) { c.Lang = l }
 
-// Wide reports whether panes stand side by side.
-func (c *Common) Wide() bool { return c.Width >= WideWidth }
+// IsWide reports whether panes stand side by side.
+func (c *Common) IsWide() bool { return c.Width >= MinWideWidth }
 
-// Place returns the name of the backend and its real server for the header, or "" for the default backend.
-func (c *Common) Place() string {
+// BackendLabel returns the name of the backend and its real server for the header, or "" for the default backend.
+func (c *Common) BackendLabel() string {
 	switch {
 	case c.Backend == "inproc":
 		return ""
-	case c.Server != "" && c.Backend == "redis":
-		return c.Server
-	case c.Server != "":
-		return c.Backend + " (" + c.Server + ")"
+	case c.ServerVersion != "" && c.Backend == "redis":
+		return c.ServerVersion
+	case c.ServerVersion != "":
+		return c.Backend + " (" + c.ServerVersion + ")"
 	}
 	return c.Backend
 }
 
 // ModeName returns the current mode's name in the learner's language.
-func (c *Common) ModeName() string { return c.NameOf(c.Mode) }
+func (c *Common) ModeName() string { return c.NameOfMode(c.Mode) }
 
 // ModeFor returns the mode in which to take a lesson. In a challenge the learner always acts, and in a
 // demonstration or a scene the lab does.
@@ -92,15 +92,15 @@ func (c *Common) ModeFor(ex kit.Exercise) kit.Mode {
 	switch {
 	case ex.Challenge:
 		return kit.Do
-	case ex.Shown || c.Scene:
+	case ex.Shown || c.InScene:
 		return kit.Watch
 	}
 	return c.Mode
 }
 
-// NameOf returns a mode's name in the learner's language.
-func (c *Common) NameOf(m kit.Mode) string {
-	return map[kit.Mode]string{kit.Watch: i18n.Watch.In(c.Lang), kit.Do: i18n.Do.In(c.Lang), kit.Goal: i18n.Goal.In(c.Lang)}[m]
+// NameOfMode returns a mode's name in the learner's language.
+func (c *Common) NameOfMode(m kit.Mode) string {
+	return map[kit.Mode]string{kit.Watch: i18n.WatchModeName.In(c.Lang), kit.Do: i18n.DoModeName.In(c.Lang), kit.Goal: i18n.GoalModeName.In(c.Lang)}[m]
 }
 
 // Header returns the first line of a page: the path to the page on the left and facts on the right.
@@ -112,7 +112,7 @@ func (c *Common) Header(crumbs []string, facts ...string) string {
 		left += " › " + s
 	}
 	room := c.Width - widget.Width(right) - 2
-	left = widget.Cut(left, max(10, room))
+	left = widget.Truncate(left, max(10, room))
 	gap := max(1, c.Width-widget.Width(left)-widget.Width(right))
 	return c.Theme.Title.Render(left) + strings.Repeat(" ", gap) + c.Theme.Faint.Render(right)
 }
@@ -120,9 +120,9 @@ func (c *Common) Header(crumbs []string, facts ...string) string {
 // Footer returns the last line of a page.
 func (c *Common) Footer(hints ...key.Binding) string { return widget.Footer(c.Theme, hints, c.Width) }
 
-// Confirm returns a menu that asks a yes-or-no question.
-func (c *Common) Confirm(question string) widget.Menu {
-	return widget.NewMenu(question, []widget.Item{{Key: "y", Label: i18n.Yes.In(c.Lang)}, {Key: "n", Label: i18n.No.In(c.Lang)}})
+// ConfirmMenu returns a menu that asks a yes-or-no question.
+func (c *Common) ConfirmMenu(question string) widget.Menu {
+	return widget.NewMenu(question, []widget.MenuItem{{Key: "y", Label: i18n.Yes.In(c.Lang)}, {Key: "n", Label: i18n.No.In(c.Lang)}})
 }
 
 // Messages from pages to the root.
@@ -132,28 +132,28 @@ type (
 	OpenLesson struct {
 		ID, Step string
 		Mode     kit.Mode
-		// Scene makes the lab act, whatever the learner's mode, and begins at the first step if Step is empty. The learner's mode and
+		// AsScene makes the lab act, whatever the learner's mode, and begins at the first step if Step is empty. The learner's mode and
 		// last lesson stay as they are.
-		Scene bool
+		AsScene bool
 	}
-	// Launch opens the playground of a topology, which is given as for lab.ParseTopology.
-	Launch struct{ Topology string }
-	// OpenStart opens the start screen.
-	OpenStart struct{}
-	// OpenList closes the start screen and shows the list of lessons.
-	OpenList struct{}
+	// OpenPlayground opens the playground of a topology, which is given as for lab.ParseTopology.
+	OpenPlayground struct{ Topology string }
+	// OpenStartScreen opens the start screen.
+	OpenStartScreen struct{}
+	// OpenLessonList closes the start screen and shows the list of lessons.
+	OpenLessonList struct{}
 	// OpenRecap opens the summary of the path.
 	OpenRecap struct{}
 	// OpenHandout opens the list of the documents' claims.
 	OpenHandout struct{}
 	// OpenDemo starts the demonstration.
 	OpenDemo struct{}
-	// Doors continues after the demonstration: at the start screen, or with the plan of the class.
-	Doors struct{}
-	// KeepRunning closes only the screen. The open lab keeps running until the program is stopped.
-	KeepRunning struct{}
-	// Leave returns to the page from which this one was opened. In the curriculum it selects the lesson At, if set.
-	Leave struct{ At string }
+	// ContinueAfterDemo continues after the demonstration: at the start screen, or with the plan of the class.
+	ContinueAfterDemo struct{}
+	// QuitKeepingLab closes only the screen. The open lab keeps running until the program is stopped.
+	QuitKeepingLab struct{}
+	// LeavePage returns to the page from which this one was opened. In the curriculum it selects the lesson At, if set.
+	LeavePage struct{ At string }
 	// Quit ends the program and closes the lab first.
 	Quit struct{}
 	// Notice shows a line at the bottom of the current page.

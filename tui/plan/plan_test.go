@@ -25,7 +25,7 @@ func TestPlans(t *testing.T) {
 		if err != nil {
 			return err.Error()
 		}
-		c, err := p.Arrange(all, 1)
+		c, err := p.BuildCourse(all, 1)
 		if err != nil {
 			return err.Error()
 		}
@@ -36,7 +36,7 @@ func TestPlans(t *testing.T) {
 		for _, ch := range c.Listed[1:] {
 			chapters = append(chapters, ch.ID)
 		}
-		return fmt.Sprintf("%s: %v %v begin=%s %s %s %v", c.Listed[0].Title.En, ids, chapters, c.Begin, p.Mode, p.Lang, p.Folders)
+		return fmt.Sprintf("%s: %v %v begin=%s %s %s %v", c.Listed[0].Title.En, ids, chapters, c.FirstLessonID, p.Mode, p.Lang, p.LessonDirs)
 	}
 	for _, c := range []struct{ text, want string }{
 		{"", "Mine: [course/one course/two] [first-path play single"},

@@ -3,7 +3,7 @@
 //	p, err := ports.Parse("seed")
 //	topology = p.Apply(topology)          // from 8001; with sentinels from 9001 and 19001; for a cluster from 7001
 //	l, err := lab.Start(ctx, topology, b)
-//	return ports.Hint(err)                // says what to do if a port is taken
+//	return ports.WithPortAdvice(err)      // says what to do if a port is taken
 package ports
 
 import (
@@ -22,70 +22,70 @@ import (
 
 // The names that the flag accepts besides a number.
 const (
-	Lesson = "lesson" // the lesson's own, or any free ones if it has none
-	Free   = "free"   // any free ones
-	Seed   = "seed"   // the ones in the source documents
+	UseLessonPorts  = "lesson" // the lesson's own, or any free ones if it has none
+	UseFreePorts    = "free"   // any free ones
+	UseHandoutPorts = "seed"   // the ones in the source documents
 )
 
 // The ports of the nodes in the source documents.
 const (
-	seedPlain     = 8001 // without sentinels
-	seedData      = 9001 // with sentinels
-	seedSentinels = 19001
-	seedCluster   = 7001
-	seedCluster2  = 6379 // used if another program has port 7001 and up
+	handoutPlainPort    = 8001 // without sentinels
+	handoutDataPort     = 9001 // with sentinels
+	handoutSentinelPort = 19001
+	handoutClusterPort  = 7001
+	fallbackClusterPort = 6379 // used if another program has port 7001 and up
 )
 
 // Ports is a choice of ports.
 type Ports struct {
-	apply func(lab.Topology) lab.Topology
-	base  int // the first port, if the flag is a number; otherwise 0
+	apply     func(lab.Topology) lab.Topology
+	firstPort int // the first port, if the flag is a number; otherwise 0
 }
 
 // Usage describes the flag's values, for help texts.
 func Usage() string {
 	return fmt.Sprintf("\n  %-7s the lesson's ports, or free ones if those are taken\n  %-7s any free ports\n"+
 		"  %-7s from %d; with sentinels from %d and %d; for a cluster from %d\n  NUMBER  from this port",
-		Lesson, Free, Seed, seedPlain, seedData, seedSentinels, seedCluster)
+		UseLessonPorts, UseFreePorts, UseHandoutPorts, handoutPlainPort, handoutDataPort, handoutSentinelPort, handoutClusterPort)
 }
 
 // Parse parses the flag. An empty value means "free".
 func Parse(text string) (Ports, error) {
 	named := map[string]func(lab.Topology) lab.Topology{
-		"":     lab.Topology.WithFreePorts,
-		Free:   lab.Topology.WithFreePorts,
-		Lesson: func(t lab.Topology) lab.Topology { return t },
-		Seed:   seedPort,
+		"":              lab.Topology.WithFreePorts,
+		UseFreePorts:    lab.Topology.WithFreePorts,
+		UseLessonPorts:  func(t lab.Topology) lab.Topology { return t },
+		UseHandoutPorts: withHandoutPorts,
 	}
 	if apply := named[text]; apply != nil {
 		return Ports{apply: apply}, nil
 	}
 	base, err := strconv.Atoi(text)
 	if err != nil || base < 1 || base > maxPort {
-		return Ports{}, say.Errorf("ports %q: use %s, %s, %s or the first port, up to %d", "端口 %q：可用 %s、%s、%s 或第一个端口，最大 %d", text, Lesson, Free, Seed, maxPort)
+		return Ports{}, say.Errorf("ports %q: use %s, %s, %s or the first port, up to %d", "端口 %q：可用 %s、%s、%s 或第一个端口，最大 %d", text, UseLessonPorts, UseFreePorts, UseHandoutPorts, maxPort)
 	}
-	return Ports{base: base, apply: func(t lab.Topology) lab.Topology { return t.WithPorts(base) }}, nil
+	return Ports{firstPort: base, apply: func(t lab.Topology) lab.Topology { return t.WithPorts(base) }}, nil
 }
 
 const maxPort = 65535
 
-func seedPort(t lab.Topology) lab.Topology {
+func withHandoutPorts(t lab.Topology) lab.Topology {
 	for _, n := range t.Nodes {
 		if n.Sentinel {
-			return t.WithSplitPorts(seedData, seedSentinels)
+			return t.WithSplitPorts(handoutDataPort, handoutSentinelPort)
 		}
 		if n.Cluster {
-			return t.WithPortsFrom(seedCluster, seedCluster2)
+			return t.WithPortsFrom(handoutClusterPort, fallbackClusterPort)
 		}
 	}
-	return t.WithPorts(seedPlain)
+	return t.WithPorts(handoutPlainPort)
 }
 
 // Apply returns the topology with these ports.
 func (p Ports) Apply(t lab.Topology) lab.Topology { return p.apply(t) }
 
-// Around moves nodes to free ports if other programs use theirs. It returns the ports that were taken.
-func Around(t lab.Topology) (moved lab.Topology, taken []int) {
+// AvoidBusyPorts moves nodes to free ports if other programs use theirs. It returns the ports that were taken.
+func AvoidBusyPorts(t lab.Topology) (moved lab.Topology, taken []int) {
 	t.Nodes = slices.Clone(t.Nodes)
 	for i := range t.Nodes {
 		n := &t.Nodes[i]
@@ -103,16 +103,16 @@ func isFree(port int) bool {
 	return err == nil && l.Close() == nil
 }
 
-// Fit returns an error if there are not enough ports from the first one upwards for this many nodes.
-func (p Ports) Fit(nodes int) error {
-	if p.base+nodes-1 > maxPort {
-		return say.Errorf("ports %d: %d nodes have no room there, use the first port up to %d", "端口 %d：放不下 %d 个节点，第一个端口最大 %d", p.base, nodes, maxPort+1-nodes)
+// CheckRange returns an error if there are not enough ports from the first one upwards for this many nodes.
+func (p Ports) CheckRange(nodes int) error {
+	if p.firstPort+nodes-1 > maxPort {
+		return say.Errorf("ports %d: %d nodes have no room there, use the first port up to %d", "端口 %d：放不下 %d 个节点，第一个端口最大 %d", p.firstPort, nodes, maxPort+1-nodes)
 	}
 	return nil
 }
 
-// Hint adds advice to an error if a port is taken. It returns other errors unchanged.
-func Hint(err error) error {
+// WithPortAdvice adds advice to an error if a port is taken. It returns other errors unchanged.
+func WithPortAdvice(err error) error {
 	if err == nil || !syserr.Is(err, syscall.EADDRINUSE) && !strings.Contains(strings.ToLower(err.Error()), "address already in use") {
 		return err
 	}

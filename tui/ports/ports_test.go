@@ -47,19 +47,19 @@ func TestApply(t *testing.T) {
 	}
 }
 
-func TestFit(t *testing.T) {
+func TestCheckRange(t *testing.T) {
 	p, err := Parse("65533")
-	if err != nil || p.Fit(3) != nil || p.Fit(4) == nil || !strings.Contains(p.Fit(4).Error(), "up to 65532") {
+	if err != nil || p.CheckRange(3) != nil || p.CheckRange(4) == nil || !strings.Contains(p.CheckRange(4).Error(), "up to 65532") {
 		t.Errorf("got %v, %v, %v; want no error, p.Fit(3) = nil, p.Fit(4) other than nil, p.Fit(4).Error() to contain %q",
-			err, p.Fit(3), p.Fit(4), "up to 65532")
+			err, p.CheckRange(3), p.CheckRange(4), "up to 65532")
 	}
-	if p, err := Parse("free"); err != nil || p.Fit(100) != nil {
-		t.Errorf("free: %v, %v; want no error, p.Fit(100) = nil", err, p.Fit(100))
+	if p, err := Parse("free"); err != nil || p.CheckRange(100) != nil {
+		t.Errorf("free: %v, %v; want no error, p.Fit(100) = nil", err, p.CheckRange(100))
 	}
 }
 
 // The error for a taken port says what to do.
-func TestHint(t *testing.T) {
+func TestWithPortAdvice(t *testing.T) {
 	busy, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -70,17 +70,17 @@ func TestHint(t *testing.T) {
 	if err == nil {
 		t.Fatalf("got %v, want an error", errors.Join(errors.New("the lab started on a port that is taken"), l.Close()))
 	}
-	if got := Hint(err).Error(); !strings.Contains(got, fmt.Sprint(port)) || !strings.HasSuffix(got, "use --ports free") {
+	if got := WithPortAdvice(err).Error(); !strings.Contains(got, fmt.Sprint(port)) || !strings.HasSuffix(got, "use --ports free") {
 		t.Errorf("got %s; want it to contain %q, it to end with %q", got, fmt.Sprint(port), "use --ports free")
 	}
-	if other := errors.New("no such file"); !errors.Is(Hint(other), other) || Hint(other).Error() != other.Error() || Hint(nil) != nil {
+	if other := errors.New("no such file"); !errors.Is(WithPortAdvice(other), other) || WithPortAdvice(other).Error() != other.Error() || WithPortAdvice(nil) != nil {
 		t.Error("other errors change")
 	}
 }
 
 // If another program uses a port, the lab starts anyway: that node gets a free port, and the others
 // keep theirs.
-func TestAround(t *testing.T) {
+func TestAvoidBusyPorts(t *testing.T) {
 	busy, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -88,7 +88,7 @@ func TestAround(t *testing.T) {
 	defer func() { _ = busy.Close() }()
 	asked := lab.OneToOne()
 	asked.Nodes[0].Port = busy.Addr().(*net.TCPAddr).Port
-	got, taken := Around(asked)
+	got, taken := AvoidBusyPorts(asked)
 	if len(taken) != 1 || taken[0] != asked.Nodes[0].Port || got.Nodes[0].Port != 0 || asked.Nodes[0].Port == 0 {
 		t.Errorf("taken %v, nodes %+v; want len(taken) = 1, taken[0] = asked.Nodes[0].Port, got.Nodes[0].Port = 0, asked.Nodes[0].Port > 0",
 			taken, got.Nodes)

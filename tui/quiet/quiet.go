@@ -7,22 +7,22 @@ package quiet
 
 import "syscall"
 
-const name = "CI"
+const envVarName = "CI"
 
-var chosen = begin()
+var wasSetByUser = setEnv()
 
-func begin() (byUser bool) {
-	value, _ := syscall.Getenv(name)
+func setEnv() (byUser bool) {
+	value, _ := syscall.Getenv(envVarName)
 	if value != "" {
 		return true
 	}
-	_ = syscall.Setenv(name, "true") // if this fails, the terminal is asked, which is only slow
+	_ = syscall.Setenv(envVarName, "true") // if this fails, the terminal is asked, which is only slow
 	return false
 }
 
-// End makes the environment what it was. Call it before anything else.
-func End() {
-	if !chosen {
-		_ = syscall.Unsetenv(name)
+// RestoreEnv makes the environment what it was. Call it before anything else.
+func RestoreEnv() {
+	if !wasSetByUser {
+		_ = syscall.Unsetenv(envVarName)
 	}
 }

@@ -20,7 +20,7 @@ func (r Report) writeCSV(w io.Writer) error {
 		if len(r.Tables) > 1 {
 			lines = append(lines, []string{t.Title})
 		}
-		lines = append(lines, t.Head)
+		lines = append(lines, t.Header)
 		for _, row := range t.Rows {
 			var cells []string
 			for _, text := range row {

@@ -15,9 +15,9 @@ import (
 
 // Table is one table of a report.
 type Table struct {
-	Title string
-	Head  []string
-	Rows  [][]string
+	Title  string
+	Header []string
+	Rows   [][]string
 }
 
 // Report is the report on a class.
@@ -38,8 +38,8 @@ func New(students []Student, chapters []kit.Chapter, lang kit.Lang) Report {
 		}
 	}
 	students = fillInAnswers(students)
-	steps := byStep(students)
-	return Report{i18n.ReportTitle.In(lang), []Table{r.classTable(students), r.predictionTable(steps), r.troubleTable(steps)}}
+	steps := groupByStep(students)
+	return Report{i18n.ReportTitle.In(lang), []Table{r.classTable(students), r.predictionTable(steps), r.hardestStepsTable(steps)}}
 }
 
 // fillInAnswers returns the students with the answers that their records lack. A record has an answer only when its step is passed, so a
@@ -73,8 +73,8 @@ func fillInAnswers(students []Student) []Student {
 // TableNames lists the names of a report's tables, in their order.
 func TableNames() []string { return []string{"class", "predictions", "steps"} }
 
-// Only returns the report with nothing but the named table. For any other name it returns the whole report.
-func (r Report) Only(table string) Report {
+// OnlyTable returns the report with nothing but the named table. For any other name it returns the whole report.
+func (r Report) OnlyTable(table string) Report {
 	if i := slices.Index(TableNames(), table); i >= 0 {
 		r.Tables = r.Tables[i : i+1]
 	}
@@ -87,15 +87,15 @@ type builder struct {
 	lessons map[string]*kit.Exercise
 }
 
-// classFolder returns the table with one row per student.
+// classTable returns the table with one row per student.
 func (r builder) classTable(students []Student) Table {
-	t := Table{Title: i18n.ReportClass.In(r.lang), Head: []string{
-		i18n.ReportStudent.In(r.lang), i18n.ReportSteps.In(r.lang), i18n.ReportRight.In(r.lang), i18n.ReportFailed.In(r.lang),
-		i18n.ReportHints.In(r.lang), i18n.ReportSolved.In(r.lang), i18n.ReportPoints.In(r.lang), i18n.ReportMinutes.In(r.lang), i18n.ReportLast.In(r.lang),
+	t := Table{Title: i18n.ReportClassTitle.In(r.lang), Header: []string{
+		i18n.ReportStudent.In(r.lang), i18n.ReportStepsPassed.In(r.lang), i18n.ReportPredictedRight.In(r.lang), i18n.ReportFailedTries.In(r.lang),
+		i18n.ReportHints.In(r.lang), i18n.ReportSolvedByLab.In(r.lang), i18n.ReportPoints.In(r.lang), i18n.ReportMinutes.In(r.lang), i18n.ReportLastSeen.In(r.lang),
 		i18n.ReportLesson.In(r.lang), i18n.ReportStep.In(r.lang),
 	}}
 	for _, st := range students {
-		s, last, latest := state.Sum(st.Attempts), "", state.Attempt{}
+		s, last, latest := state.SumAttempts(st.Attempts), "", state.Attempt{}
 		if n := len(st.Attempts); n > 0 {
 			latest = st.Attempts[n-1]
 		}
@@ -104,7 +104,7 @@ func (r builder) classTable(students []Student) Table {
 		}
 		t.Rows = append(t.Rows, []string{
 			st.Name, strconv.Itoa(s.Passed), fmt.Sprintf(i18n.ReportRatioFmt.In(r.lang), s.Right, s.Predicted), strconv.Itoa(s.Failed), strconv.Itoa(s.Hints),
-			strconv.Itoa(s.Solved), strconv.Itoa(s.Points), strconv.Itoa(int(s.Took.Minutes())), last, latest.Lesson, r.stepPosition(latest),
+			strconv.Itoa(s.Solved), strconv.Itoa(s.Points), strconv.Itoa(int(s.Duration.Minutes())), last, latest.Lesson, r.stepPosition(latest),
 		})
 	}
 	return t
@@ -112,23 +112,23 @@ func (r builder) classTable(students []Student) Table {
 
 // stepStats is a step with the results of the whole class.
 type stepStats struct {
-	lesson, step   string
-	answer         string
-	guesses        map[string]int // how often each wrong choice was a student's first guess
-	wrong, guessed int
-	students       int
-	state.Sums
+	lesson, step           string
+	correctAnswer          string
+	wrongGuessCounts       map[string]int // how often each wrong choice was a student's first guess
+	wrongCount, guessCount int
+	studentCount           int
+	state.Totals
 }
 
-// byStep groups the students' attempts by step.
-func byStep(students []Student) (steps []*stepStats) {
+// groupByStep groups the students' attempts by step.
+func groupByStep(students []Student) (steps []*stepStats) {
 	known := map[string]*stepStats{}
 	for _, st := range students {
 		own := map[string][]state.Attempt{}
 		for _, a := range st.Attempts {
 			key := a.Lesson + " " + a.Step
 			if known[key] == nil {
-				known[key] = &stepStats{lesson: a.Lesson, step: a.Step, guesses: map[string]int{}}
+				known[key] = &stepStats{lesson: a.Lesson, step: a.Step, wrongGuessCounts: map[string]int{}}
 				steps = append(steps, known[key])
 			}
 			own[key] = append(own[key], a)
@@ -142,8 +142,8 @@ func byStep(students []Student) (steps []*stepStats) {
 
 // add adds one student's attempts at the step.
 func (t *stepStats) add(attempts []state.Attempt) {
-	s := state.Sum(attempts)
-	t.students++
+	s := state.SumAttempts(attempts)
+	t.studentCount++
 	t.Failed += s.Failed
 	t.Hints += s.Hints
 	t.Solved += s.Solved
@@ -151,33 +151,33 @@ func (t *stepStats) add(attempts []state.Attempt) {
 	if first < 0 {
 		return
 	}
-	t.guessed++
+	t.guessCount++
 	if a := attempts[first]; a.Guess != a.Answer {
-		t.answer = a.Answer
-		t.guesses[a.Guess]++
-		t.wrong++
+		t.correctAnswer = a.Answer
+		t.wrongGuessCounts[a.Guess]++
+		t.wrongCount++
 	}
 }
 
 // predictionTable lists the questions that the most students answered wrongly.
 func (r builder) predictionTable(steps []*stepStats) Table {
-	t := Table{Title: i18n.ReportWrong.In(r.lang), Head: []string{i18n.ReportWrongFmt.In(r.lang),
-		i18n.ReportQuestion.In(r.lang), i18n.ReportGuess.In(r.lang), i18n.ReportAnswer.In(r.lang), i18n.ReportLesson.In(r.lang)}}
-	for _, s := range topSteps(steps, func(s *stepStats) int { return s.wrong }) {
-		guess := slices.MaxFunc(keys(s.guesses), func(a, b string) int { return cmp.Or(s.guesses[a]-s.guesses[b], cmp.Compare(b, a)) })
+	t := Table{Title: i18n.ReportWrongPredictionsTitle.In(r.lang), Header: []string{i18n.ReportWrongCount.In(r.lang),
+		i18n.ReportQuestion.In(r.lang), i18n.ReportUsualMistake.In(r.lang), i18n.ReportRightAnswer.In(r.lang), i18n.ReportLesson.In(r.lang)}}
+	for _, s := range topSteps(steps, func(s *stepStats) int { return s.wrongCount }) {
+		guess := slices.MaxFunc(keys(s.wrongGuessCounts), func(a, b string) int { return cmp.Or(s.wrongGuessCounts[a]-s.wrongGuessCounts[b], cmp.Compare(b, a)) })
 		question, choice := r.question(s)
-		t.Rows = append(t.Rows, []string{fmt.Sprintf(i18n.ReportRatioFmt.In(r.lang), s.wrong, s.guessed), question, choice(guess), choice(s.answer), s.lesson})
+		t.Rows = append(t.Rows, []string{fmt.Sprintf(i18n.ReportRatioFmt.In(r.lang), s.wrongCount, s.guessCount), question, choice(guess), choice(s.correctAnswer), s.lesson})
 	}
 	return t
 }
 
-// troubleTable lists the steps that needed the most tries and help.
-func (r builder) troubleTable(steps []*stepStats) Table {
-	t := Table{Title: i18n.ReportTrouble.In(r.lang), Head: []string{i18n.ReportFailed.In(r.lang), i18n.ReportHints.In(r.lang),
-		i18n.ReportSolved.In(r.lang), i18n.ReportStudents.In(r.lang), i18n.ReportStep.In(r.lang), i18n.ReportLesson.In(r.lang)}}
+// hardestStepsTable lists the steps that needed the most tries and help.
+func (r builder) hardestStepsTable(steps []*stepStats) Table {
+	t := Table{Title: i18n.ReportHardestStepsTitle.In(r.lang), Header: []string{i18n.ReportFailedTries.In(r.lang), i18n.ReportHints.In(r.lang),
+		i18n.ReportSolvedByLab.In(r.lang), i18n.ReportStudentCount.In(r.lang), i18n.ReportStep.In(r.lang), i18n.ReportLesson.In(r.lang)}}
 	for _, s := range topSteps(steps, func(s *stepStats) int { return s.Failed + s.Hints + 2*s.Solved }) {
 		t.Rows = append(t.Rows, []string{
-			strconv.Itoa(s.Failed), strconv.Itoa(s.Hints), strconv.Itoa(s.Solved), strconv.Itoa(s.students), r.title(s), s.lesson,
+			strconv.Itoa(s.Failed), strconv.Itoa(s.Hints), strconv.Itoa(s.Solved), strconv.Itoa(s.studentCount), r.stepTitle(s), s.lesson,
 		})
 	}
 	return t
@@ -199,9 +199,9 @@ func keys(m map[string]int) (all []string) {
 	return all
 }
 
-// find returns the step in the curriculum, or nil if it is not there, for example because the
+// findStep returns the step in the curriculum, or nil if it is not there, for example because the
 // lesson is someone's own.
-func (r builder) find(s *stepStats) *kit.Step {
+func (r builder) findStep(s *stepStats) *kit.Step {
 	ex := r.lessons[s.lesson]
 	if ex == nil {
 		return nil
@@ -222,33 +222,33 @@ func (r builder) stepPosition(a state.Attempt) string {
 	case n == 0:
 		return a.Step
 	case n == len(steps) && a.Passed:
-		return i18n.ReportDone.In(r.lang)
+		return i18n.ReportFinished.In(r.lang)
 	default:
 		return fmt.Sprintf(i18n.ReportRatioFmt.In(r.lang), n, len(steps))
 	}
 }
 
-// text returns a text of a step's lesson without placeholders and Markdown's marks.
-func (r builder) text(s *stepStats, t kit.Text) string {
+// plainText returns a text of a step's lesson without placeholders and Markdown's marks.
+func (r builder) plainText(s *stepStats, t kit.Text) string {
 	return strings.ReplaceAll(exercises.ExpandWithoutRun(*r.lessons[s.lesson], t.In(r.lang)), "`", "")
 }
 
-func (r builder) title(s *stepStats) string {
-	if st := r.find(s); st != nil {
-		return r.text(s, st.Title)
+func (r builder) stepTitle(s *stepStats) string {
+	if st := r.findStep(s); st != nil {
+		return r.plainText(s, st.Title)
 	}
 	return s.step
 }
 
 // question returns a step's question and a function that maps a choice's key to its text.
 func (r builder) question(s *stepStats) (text string, choice func(key string) string) {
-	st := r.find(s)
+	st := r.findStep(s)
 	if st == nil || st.Question == nil {
 		return s.step, func(key string) string { return key }
 	}
-	return r.text(s, st.Question.Text), func(key string) string {
+	return r.plainText(s, st.Question.Text), func(key string) string {
 		if i := st.Question.Index(key); i >= 0 {
-			return r.text(s, st.Question.Choices[i].Text)
+			return r.plainText(s, st.Question.Choices[i].Text)
 		}
 		return key
 	}

@@ -30,7 +30,7 @@ func classFolder(t *testing.T) string {
 			t.Fatal(err)
 		}
 		for _, a := range attempts {
-			if err := s.Note(a); err != nil {
+			if err := s.RecordAttempt(a); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -44,7 +44,7 @@ func chapters() []kit.Chapter {
 }
 
 func TestReport(t *testing.T) {
-	students, err := Students(classFolder(t))
+	students, err := ReadStudents(classFolder(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,7 +75,7 @@ func TestStudentsAreFound(t *testing.T) {
 	dir := classFolder(t)
 	sent := t.TempDir()
 	for _, name := range []string{"anna", "王芳"} {
-		text, err := os.ReadFile(filepath.Join(state.Student(dir, name), state.RecordFile))
+		text, err := os.ReadFile(filepath.Join(state.StudentDir(dir, name), state.RecordFile))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -89,11 +89,11 @@ func TestStudentsAreFound(t *testing.T) {
 	}{
 		{[]string{dir}, "=1+1 anna 王芳"},
 		{[]string{filepath.Join(dir, "students")}, "=1+1 anna 王芳"},
-		{[]string{state.Student(dir, "anna")}, "anna"},
+		{[]string{state.StudentDir(dir, "anna")}, "anna"},
 		{[]string{sent}, "anna 王芳"},
-		{[]string{filepath.Join(sent, "王芳.jsonl"), state.Student(dir, "anna")}, "王芳 anna"},
+		{[]string{filepath.Join(sent, "王芳.jsonl"), state.StudentDir(dir, "anna")}, "王芳 anna"},
 	} {
-		students, err := Students(tt.paths...)
+		students, err := ReadStudents(tt.paths...)
 		var names []string
 		for _, s := range students {
 			if names = append(names, s.Name); len(s.Attempts) == 0 {
@@ -107,10 +107,10 @@ func TestStudentsAreFound(t *testing.T) {
 	if err := os.Rename(filepath.Join(sent, "anna.jsonl"), filepath.Join(sent, state.RecordFile)); err != nil { // she has not renamed her file
 		t.Fatal(err)
 	}
-	if students, err := Students(sent); err != nil || len(students) != 2 {
+	if students, err := ReadStudents(sent); err != nil || len(students) != 2 {
 		t.Errorf("got %v, %v; want no error, len(students) = 2", students, err)
 	}
-	if _, err := Students(t.TempDir()); err == nil || !strings.Contains(err.Error(), "nobody has taken a lesson in") {
+	if _, err := ReadStudents(t.TempDir()); err == nil || !strings.Contains(err.Error(), "nobody has taken a lesson in") {
 		t.Errorf("an empty folder: %v; want an error containing %q", err, "nobody has taken a lesson in")
 	}
 }
@@ -140,7 +140,7 @@ func TestSpreadsheetsKeepCells(t *testing.T) {
 func TestStudentsWhoPassedNothing(t *testing.T) {
 	dir := classFolder(t)
 	for name, lesson := range map[string]string{"bo": "", "cem": "c/copy"} {
-		s, _, err := state.Open(state.Student(dir, name))
+		s, _, err := state.Open(state.StudentDir(dir, name))
 		if err == nil && lesson != "" {
 			err = s.SetSettings(state.Settings{Lesson: lesson})
 		}
@@ -148,12 +148,12 @@ func TestStudentsWhoPassedNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	students, err := Students(dir)
+	students, err := ReadStudents(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var b strings.Builder
-	if err := New(students, chapters(), kit.En).Only("class").Write(&b, "csv"); err != nil {
+	if err := New(students, chapters(), kit.En).OnlyTable("class").Write(&b, "csv"); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{"\ufeffstudent,", ",c/copy,finished\nbo,0,0 of 0,0,0,0,0,0,,,\ncem,0,0 of 0,0,0,0,0,0,,c/copy,\n"} {

@@ -16,78 +16,78 @@ import (
 
 // Overview is the class at one moment, in words of one language.
 type Overview struct {
-	Rows        []Row // who needs the teacher most comes first
-	Here, Stuck int
-	Paused      bool
-	Alert       string   // why results are not being saved; "" if they are
-	News        []string // the latest first
-	Polls       []Poll
-	Current     int // the poll that is the latest of the most students
+	Rows                     []Row // who needs the teacher most comes first
+	PresentCount, StuckCount int
+	Paused                   bool
+	SaveAlert                string   // why results are not being saved; "" if they are
+	LoginProblems            []string // the latest first
+	Polls                    []PredictionPoll
+	CurrentPoll              int // the poll that is the latest of the most students
 }
 
 // Row is a student in the overview.
 type Row struct {
 	Name, Lesson, Step string
-	Tries              int
-	Waiting            string // the time without progress
-	Link, From         string
-	Need               Need
-	Why                string // the reason for the need, in a few words
+	FailedTries        int
+	StalledText        string // the time without progress
+	Link, RemoteAddr   string
+	Need               HelpNeed
+	NeedReason         string // the reason for the need, in a few words
 	Detail             string // the step's title, and what is wrong there
-	Unread             bool   // the student has not confirmed a message
+	HasUnreadMessage   bool   // the student has not confirmed a message
 
-	waiting time.Duration
+	stalledFor time.Duration
 }
 
-// Poll is what the class predicted in a step.
-type Poll struct {
+// PredictionPoll is what the class predicted in a step.
+type PredictionPoll struct {
 	Title, Question string
-	Choices         []Choice
+	Choices         []PollChoice
 	Votes           int
 }
 
-// Choice is a bar of a poll.
-type Choice struct {
+// PollChoice is a bar of a poll.
+type PollChoice struct {
 	Text           string
 	Votes, Percent int
-	Right          bool // known only when a student has run the step
+	IsCorrect      bool // known only when a student has run the step
 }
 
 // Overview returns the class as it is now.
 func (r *Roster) Overview(lang kit.Lang) Overview {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	o := Overview{Paused: !r.pausedAt.IsZero(), Alert: r.alert.In(lang)}
+	o := Overview{Paused: !r.pausedAt.IsZero(), SaveAlert: r.alert.In(lang)}
 	latest := map[stepRef]int{}
 	for name, s := range r.students {
-		row := r.row(name, s, lang)
+		row := r.studentRow(name, s, lang)
 		o.Rows = append(o.Rows, row)
 		if row.Need != Gone {
-			o.Here++
-			latest[s.last]++
+			o.PresentCount++
+			latest[s.lastPredicted]++
 		}
 		if row.Need == Stuck {
-			o.Stuck++
+			o.StuckCount++
 		}
 	}
 	slices.SortFunc(o.Rows, func(a, b Row) int {
 		if a.Need == Stuck && b.Need == Stuck {
-			return cmp.Or(cmp.Compare(b.waiting, a.waiting), cmp.Compare(a.Name, b.Name))
+			return cmp.Or(cmp.Compare(b.stalledFor, a.stalledFor), cmp.Compare(a.Name, b.Name))
 		}
 		return cmp.Or(cmp.Compare(a.Need, b.Need), cmp.Compare(a.Name, b.Name)) // by name, so that the list stays calm
 	})
-	for _, n := range slices.Backward(r.news) {
-		line := n.At.Format("15:04 ") + widget.Visible(n.Text.In(lang))
-		if n.Times > 1 {
-			line += fmt.Sprintf(" (%d×)", n.Times)
+	for _, n := range slices.Backward(r.loginProblems) {
+		line := n.LastAt.Format("15:04 ") + widget.StripControls(n.Text.In(lang))
+		if n.Count > 1 {
+			line += fmt.Sprintf(" (%d×)", n.Count)
 		}
-		o.News = append(o.News, line)
+		o.LoginProblems = append(o.LoginProblems, line)
 	}
 	maximum := 0
-	for _, at := range r.askedSteps {
-		if p := r.poll(at, lang); p.Votes > 0 {
+	for _, at := range r.predictedSteps {
+		if p := r.countPredictions(at, lang); p.Votes > 0 {
 			if latest[at] >= maximum {
-				maximum, o.Current = latest[at], len(o.Polls)
+				maximum, o.CurrentPoll = latest[at], len(o.Polls)
 			}
 			o.Polls = append(o.Polls, p)
 		}
@@ -95,11 +95,11 @@ func (r *Roster) Overview(lang kit.Lang) Overview {
 	return o
 }
 
-func (r *Roster) row(name string, s *student, lang kit.Lang) Row {
-	row := Row{Name: name, Lesson: i18n.NoLesson.In(lang), Tries: s.tries(), From: s.from, Unread: len(s.messages) > 0, waiting: r.now() - s.lastProgress}
-	row.Link = [...]string{Online: i18n.LinkOnline.In(lang), Silent: i18n.LinkSilent.In(lang), Offline: i18n.LinkOffline.In(lang), Left: i18n.LinkLeft.In(lang)}[s.link]
-	if row.Need, row.Why = r.helpNeeded(s, lang); row.Need < Done {
-		row.Waiting = fmt.Sprintf("%d:%02d", int(row.waiting.Minutes()), int(row.waiting.Seconds())%60)
+func (r *Roster) studentRow(name string, s *student, lang kit.Lang) Row {
+	row := Row{Name: name, Lesson: i18n.NoLessonOpen.In(lang), FailedTries: s.failedTries(), RemoteAddr: s.remoteAddr, HasUnreadMessage: len(s.unreadMessages) > 0, stalledFor: r.now() - s.lastProgressAt}
+	row.Link = [...]string{Online: i18n.StudentOnline.In(lang), Unresponsive: i18n.StudentUnresponsive.In(lang), Offline: i18n.StudentOffline.In(lang), Left: i18n.StudentLeft.In(lang)}[s.connState]
+	if row.Need, row.NeedReason = r.helpNeeded(s, lang); row.Need < Done {
+		row.StalledText = fmt.Sprintf("%d:%02d", int(row.stalledFor.Minutes()), int(row.stalledFor.Seconds())%60)
 	}
 	ex := s.status.Lesson
 	if ex.ID == "" {
@@ -110,25 +110,25 @@ func (r *Roster) row(name string, s *student, lang kit.Lang) Row {
 		row.Step = fmt.Sprintf("%d/%d", s.status.Step+1, len(ex.Steps))
 		row.Detail = plainText(ex, ex.Steps[s.status.Step].Title, lang)
 	}
-	if missing := plainText(ex, s.status.Missing, lang); missing != "" {
-		row.Detail += " · " + fmt.Sprintf(i18n.CheckMissing.In(lang), missing)
+	if missing := plainText(ex, s.status.FailedCheck, lang); missing != "" {
+		row.Detail += " · " + fmt.Sprintf(i18n.CheckNotYetPassed.In(lang), missing)
 	}
-	if s.status.NoLab != nil {
-		parts := strings.Split(strings.ReplaceAll(say.In(lang, s.status.NoLab), "：", ": "), ": ")
-		row.Detail = widget.Visible(parts[len(parts)-1]) // only the cause fits on a line
+	if s.status.StartErr != nil {
+		parts := strings.Split(strings.ReplaceAll(say.In(lang, s.status.StartErr), "：", ": "), ": ")
+		row.Detail = widget.StripControls(parts[len(parts)-1]) // only the cause fits on a line
 	}
 	return row
 }
 
-// poll counts the predictions of a step. It has no votes if the step's question is unknown.
-func (r *Roster) poll(at stepRef, lang kit.Lang) (p Poll) {
+// countPredictions counts the predictions of a step. It has no votes if the step's question is unknown.
+func (r *Roster) countPredictions(at stepRef, lang kit.Lang) (p PredictionPoll) {
 	ex := r.lessons[at.lesson]
 	step := slices.IndexFunc(ex.Steps, func(s kit.Step) bool { return s.Name == at.step && s.Question != nil })
 	if step < 0 {
 		return p
 	}
 	q := ex.Steps[step].Question
-	p.Title, p.Question = plainText(ex, ex.Title, lang)+" · "+fmt.Sprintf(i18n.StepOf.In(lang), step+1, len(ex.Steps)), plainText(ex, q.Text, lang)
+	p.Title, p.Question = plainText(ex, ex.Title, lang)+" · "+fmt.Sprintf(i18n.StepNOfMFmt.In(lang), step+1, len(ex.Steps)), plainText(ex, q.Text, lang)
 	votes, right := map[string]int{}, map[string]bool{}
 	for _, s := range r.students {
 		if e := s.steps[at]; e != nil && q.Index(e.guess) >= 0 {
@@ -138,7 +138,7 @@ func (r *Roster) poll(at stepRef, lang kit.Lang) (p Poll) {
 		}
 	}
 	for _, c := range q.Choices {
-		p.Choices = append(p.Choices, Choice{plainText(ex, c.Text, lang), votes[c.Key], (100*votes[c.Key] + p.Votes/2) / max(1, p.Votes), right[c.Key]})
+		p.Choices = append(p.Choices, PollChoice{plainText(ex, c.Text, lang), votes[c.Key], (100*votes[c.Key] + p.Votes/2) / max(1, p.Votes), right[c.Key]})
 	}
 	return p
 }

@@ -11,18 +11,18 @@ import (
 const DefaultStuckAfter = 3 * time.Minute
 
 const (
-	maxTries      = 3                // failed checks, or mistyped commands in a row
-	obstacleGrace = 20 * time.Second // for getting past an obstacle without help
-	idleAfter     = 50 * time.Second // without a key; the student may just be reading
+	maxFailedTries = 3                // failed checks, or mistyped commands in a row
+	obstacleGrace  = 20 * time.Second // for getting past an obstacle without help
+	idleAfter      = 50 * time.Second // without a key; the student may just be reading
 )
 
-// Need says how much a student needs the teacher.
-type Need int
+// HelpNeed says how much a student needs the teacher.
+type HelpNeed int
 
 // The needs, the most urgent first.
 const (
-	Stuck Need = iota
-	Quiet
+	Stuck HelpNeed = iota
+	Idle
 	Working
 	Done
 	Gone
@@ -33,65 +33,65 @@ type obstacle int
 
 const (
 	disconnected obstacle = iota
-	tooSmall
-	timeStopped
-	blocked
+	windowTooSmall
+	clockPaused
+	stepUnsolvable
 )
 
 // updateObstacles records when obstacles appear, and forgets those that are gone.
 func (s *student) updateObstacles(now time.Duration) {
-	present := [...]bool{disconnected: s.link == Silent || s.link == Offline, tooSmall: s.status.TooSmall, timeStopped: s.status.TimeStopped, blocked: s.status.Blocked}
+	present := [...]bool{disconnected: s.connState == Unresponsive || s.connState == Offline, windowTooSmall: s.status.WindowTooSmall, clockPaused: s.status.ClockPaused, stepUnsolvable: s.status.StepUnsolvable}
 	for i, is := range present {
-		if _, known := s.obstacles[obstacle(i)]; is && !known {
-			s.obstacles[obstacle(i)] = now
+		if _, known := s.obstacleSince[obstacle(i)]; is && !known {
+			s.obstacleSince[obstacle(i)] = now
 		} else if !is {
-			delete(s.obstacles, obstacle(i))
+			delete(s.obstacleSince, obstacle(i))
 		}
 	}
 }
 
-// tries returns the failed checks in the student's current step.
-func (s *student) tries() int {
+// failedTries returns the failed checks in the student's current step.
+func (s *student) failedTries() int {
 	if ex := s.status.Lesson; s.status.Step < len(ex.Steps) {
 		if e := s.steps[stepRef{ex.ID, ex.Steps[s.status.Step].Name}]; e != nil {
-			return e.tries
+			return e.failedTries
 		}
 	}
 	return 0
 }
 
 // helpNeeded returns how much a student needs the teacher, and why.
-func (r *Roster) helpNeeded(s *student, lang i18n.Lang) (Need, string) {
+func (r *Roster) helpNeeded(s *student, lang i18n.Lang) (HelpNeed, string) {
 	now := r.now()
 	lasts := func(o obstacle) bool {
-		since, present := s.obstacles[o]
+		since, present := s.obstacleSince[o]
 		return present && now-since >= obstacleGrace
 	}
 	switch {
-	case s.link == Left && s.status.Done:
+	case s.connState == Left && s.status.PlanDone:
 		return Gone, i18n.StudentFinished.In(lang)
-	case s.link == Left:
+	case s.connState == Left:
 		return Gone, ""
-	case s.status.Done:
+	case s.status.PlanDone:
 		return Done, i18n.StudentFinished.In(lang)
 	case lasts(disconnected):
-		return Stuck, i18n.StuckConnection.In(lang)
-	case s.status.NoLab != nil:
+		return Stuck, i18n.StuckConnectionLost.In(lang)
+	case s.status.StartErr != nil:
 		return Stuck, i18n.StuckLabFailed.In(lang)
-	case lasts(tooSmall):
+	case lasts(windowTooSmall):
 		return Stuck, i18n.StuckSmallWindow.In(lang)
-	case lasts(timeStopped):
+	case lasts(clockPaused):
 		return Stuck, i18n.StuckClockStopped.In(lang)
-	case lasts(blocked):
+	case lasts(stepUnsolvable):
 		return Stuck, i18n.StuckLabBroken.In(lang)
-	case s.status.Typos >= maxTries:
-		return Stuck, fmt.Sprintf(i18n.StuckTypos.In(lang), s.status.Typos)
-	case s.tries() >= maxTries:
+	case s.status.TyposInARow >= maxFailedTries:
+		return Stuck, fmt.Sprintf(i18n.StuckTypos.In(lang), s.status.TyposInARow)
+	case s.failedTries() >= maxFailedTries:
 		return Stuck, i18n.StuckChecksFail.In(lang)
-	case now-s.lastProgress >= r.stuckAfter:
+	case now-s.lastProgressAt >= r.stuckAfter:
 		return Stuck, i18n.StuckNoProgress.In(lang)
-	case now-s.lastKey >= idleAfter && now-s.lastProgress >= idleAfter && !s.status.Busy:
-		return Quiet, i18n.StuckIdle.In(lang)
+	case now-s.lastKeyAt >= idleAfter && now-s.lastProgressAt >= idleAfter && !s.status.LabBusy:
+		return Idle, i18n.StuckIdle.In(lang)
 	}
 	return Working, ""
 }

@@ -26,16 +26,16 @@ type Desk struct {
 
 	// Copies from the roster, so that keys act on what the screen shows.
 	paused, watched bool
-	pauses          time.Duration
+	totalPaused     time.Duration
 	message         string
 }
 
-// Desk returns the desk of a student whose program begins. If the program has a method Status() page.Status, the overview shows where the
+// NewDesk returns the desk of a student whose program begins. If the program has a method Status() page.LearnerStatus, the overview shows where the
 // student is. Close the desk when the program has ended.
-func (r *Roster) Desk(name string, program tea.Model, theme *widget.Theme) *Desk {
+func (r *Roster) NewDesk(name string, program tea.Model, theme *widget.Theme) *Desk {
 	d := &Desk{roster: r, name: name, program: program, theme: theme, wake: make(chan struct{}, 1), width: page.MinWidth, height: page.MinHeight}
 	r.updateStudent(name, func(s *student) {
-		s.wake, s.link, s.lastProgress, s.lastKey, d.pauses = d.wake, Online, r.now(), r.now(), r.pauses
+		s.wake, s.connState, s.lastProgressAt, s.lastKeyAt, d.totalPaused = d.wake, Online, r.now(), r.now(), r.totalPaused
 	})
 	d.syncWithRoster(false)
 	return d
@@ -43,20 +43,20 @@ func (r *Roster) Desk(name string, program tea.Model, theme *widget.Theme) *Desk
 
 // Close records that the student has left.
 func (d *Desk) Close() {
-	d.roster.updateStudent(d.name, func(s *student) { s.wake, s.link, s.messages = nil, Left, nil })
+	d.roster.updateStudent(d.name, func(s *student) { s.wake, s.connState, s.unreadMessages = nil, Left, nil })
 	close(d.wake)
 }
 
 // wakeMsg says that the teacher has done something.
 type wakeMsg struct{}
 
-func (d *Desk) listen() tea.Msg {
+func (d *Desk) waitForWake() tea.Msg {
 	<-d.wake
 	return wakeMsg{}
 }
 
 // Init starts the program.
-func (d *Desk) Init() tea.Cmd { return tea.Batch(d.program.Init(), d.listen) }
+func (d *Desk) Init() tea.Cmd { return tea.Batch(d.program.Init(), d.waitForWake) }
 
 // Update passes messages to the program, but no keys while a message or the pause covers it.
 func (d *Desk) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
@@ -67,27 +67,27 @@ func (d *Desk) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	key, typed := msg.(tea.KeyMsg)
 	switch _, woke := msg.(wakeMsg); {
 	case woke:
-		cmd = d.listen
+		cmd = d.waitForWake
 	case typed && key.Paste && len(key.Runes) == 0: // all that is left of a paste that was refused
 	case typed && d.message != "":
 		if key.Type == tea.KeyEsc || key.Type == tea.KeyCtrlC { // not enter, which a student who is typing would press without looking
-			d.roster.updateStudent(d.name, func(s *student) { s.messages = s.messages[1:] })
+			d.roster.updateStudent(d.name, func(s *student) { s.unreadMessages = s.unreadMessages[1:] })
 		}
 	case typed && d.paused:
 	default:
 		d.program, cmd = d.program.Update(msg)
 	}
-	before := d.pauses
-	if d.syncWithRoster(typed); d.pauses > before {
-		cmd = tea.Batch(cmd, page.Send(page.Resumed{After: d.pauses - before}))
+	before := d.totalPaused
+	if d.syncWithRoster(typed); d.totalPaused > before {
+		cmd = tea.Batch(cmd, page.Send(page.Resumed{PausedFor: d.totalPaused - before}))
 	}
 	return d, cmd
 }
 
 // syncWithRoster tells the roster where the student is, and learns what the teacher has done.
 func (d *Desk) syncWithRoster(typed bool) {
-	var status page.Status
-	if p, ok := d.program.(interface{ Status() page.Status }); ok {
+	var status page.LearnerStatus
+	if p, ok := d.program.(interface{ Status() page.LearnerStatus }); ok {
 		status = p.Status()
 	}
 	r := d.roster
@@ -96,14 +96,14 @@ func (d *Desk) syncWithRoster(typed bool) {
 			r.lessons[status.Lesson.ID] = status.Lesson
 		}
 		if s.status = status; typed {
-			s.lastKey = r.now()
+			s.lastKeyAt = r.now()
 		}
 		if typed && status.Lesson.Free { // a playground has no steps to pass
-			s.lastProgress = r.now()
+			s.lastProgressAt = r.now()
 		}
-		d.lang, d.paused, d.pauses, d.watched, d.message = status.Lang, !r.pausedAt.IsZero(), r.pauses, r.watched == d.name, ""
-		if len(s.messages) > 0 {
-			d.message = s.messages[0]
+		d.lang, d.paused, d.totalPaused, d.watched, d.message = status.Lang, !r.pausedAt.IsZero(), r.totalPaused, r.watchedStudent == d.name, ""
+		if len(s.unreadMessages) > 0 {
+			d.message = s.unreadMessages[0]
 		}
 	})
 }
@@ -118,22 +118,22 @@ func (d *Desk) View() string {
 	lines := widget.FitBlock(strings.Split(view, "\n"), d.width, max(1, d.height))
 	switch {
 	case d.message != "":
-		lines = d.overlay(lines, i18n.DeskMessage.In(lang), d.message, i18n.DeskClose.In(lang))
+		lines = d.overlay(lines, i18n.StudentMessageTitle.In(lang), d.message, i18n.StudentCloseMessageHint.In(lang))
 	case d.paused:
-		lines = d.overlay(lines, i18n.DeskPause.In(lang), i18n.DeskPaused.In(lang), i18n.DeskLabKeepsRunning.In(lang))
+		lines = d.overlay(lines, i18n.StudentPauseTitle.In(lang), i18n.StudentPausedByTeacher.In(lang), i18n.StudentLabKeepsRunning.In(lang))
 	}
 	if d.watched {
-		mark := widget.Cut(" ● "+i18n.DeskWatched.In(lang)+" ", d.width)
-		lines[0] = widget.Fit(lines[0], d.width-widget.Width(mark)) + t.Primary.Render(mark)
+		mark := widget.Truncate(" ● "+i18n.StudentScreenWatched.In(lang)+" ", d.width)
+		lines[0] = widget.FitWidth(lines[0], d.width-widget.Width(mark)) + t.Primary.Render(mark)
 	}
 	if view = strings.Join(lines, "\n"); t.ASCII {
-		view = widget.ASCII(view)
+		view = widget.ToASCII(view)
 	}
 	r := d.roster
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if d.watched && r.watched == d.name {
-		r.screen = view
+	if d.watched && r.watchedStudent == d.name {
+		r.watchedScreen = view
 	}
 	return view
 }
@@ -142,6 +142,6 @@ func (d *Desk) View() string {
 func (d *Desk) overlay(lines []string, title, text, note string) []string {
 	width := max(10, min(60, d.width))
 	body := append(widget.WrapLines(text, width-4), "", d.theme.Faint.Render(note))
-	lines[len(lines)-1] = widget.Fit("", d.width)
+	lines[len(lines)-1] = widget.FitWidth("", d.width)
 	return widget.Overlay(lines, widget.Box{Title: title, Width: width, Height: len(body) + 2, Focused: true}.Render(d.theme, body), d.width)
 }

@@ -16,11 +16,11 @@ import (
 
 // refusal says why somebody who has logged in gets no place.
 type refusal struct {
-	student string
-	teacher say.Text
+	studentText string
+	teacherText say.Text
 }
 
-func (r refusal) Error() string { return r.student }
+func (r refusal) Error() string { return r.studentText }
 
 // handleSession handles a student's terminal, from the login until the connection or the program ends.
 func (c *Class) handleSession(session ssh.Session) {
@@ -32,16 +32,16 @@ func (c *Class) handleSession(session ssh.Session) {
 		defer func() {
 			c.mu.Lock()
 			defer c.mu.Unlock()
-			c.terminals[s.name]--
+			c.terminalCounts[s.name]--
 		}()
 	}
 	if err == nil {
-		s.serve(v)
+		s.serveTerminal(v)
 		return
 	}
 	why := say.Textf("%v", "%v", err)
 	if r, ok := errors.AsType[refusal](err); ok {
-		why = r.teacher
+		why = r.teacherText
 	}
 	c.reportRejected(session.User(), caller, why)
 	v.restoreAndPrint(err.Error())
@@ -79,10 +79,10 @@ func (c *Class) admit(v *terminalConn) (s *seat, err error) {
 	switch {
 	case err != nil:
 	case same == "":
-		c.warn(say.Textf("Another %s, from %v, is now called %s", "又有一位 %s（%v），改名为 %s", v.name, v.from, s.name))
-		c.cfg.Roster.Message(s.name, fmt.Sprintf(i18n.NameAssigned.In(lang), s.name))
+		c.warnTeacher(say.Textf("Another %s, from %v, is now called %s", "又有一位 %s（%v），改名为 %s", v.name, v.remoteAddr, s.name))
+		c.cfg.Roster.SendMessage(s.name, fmt.Sprintf(i18n.NameAssigned.In(lang), s.name))
 	case moved:
-		c.warn(say.Textf("%s continues on another terminal, from %v", "%s 换了一个终端继续（%v）", s.name, v.from))
+		c.warnTeacher(say.Textf("%s continues on another terminal, from %v", "%s 换了一个终端继续（%v）", s.name, v.remoteAddr))
 	}
 	return s, err
 }
@@ -92,7 +92,7 @@ func (c *Class) admit(v *terminalConn) (s *seat, err error) {
 func (c *Class) seatFor(v *terminalConn, term string, who func() string) (*seat, error) {
 	c.mu.Lock()
 	name := who()
-	for c.seats[name] != nil && !c.seats[name].resetAwayTimer() { // the old program is ending
+	for c.seats[name] != nil && !c.seats[name].resetDisconnectTimer() { // the old program is ending
 		gone := c.seats[name].done
 		c.mu.Unlock()
 		<-gone
@@ -107,19 +107,19 @@ func (c *Class) seatFor(v *terminalConn, term string, who func() string) (*seat,
 	case name == "":
 		err = errAmbiguousName
 	case v.key == nil && c.names.hasKey(name): // a key has got this name since the password was checked
-		err = errors.New(i18n.ClassTryAgain.In(c.cfg.Lang))
+		err = errors.New(i18n.ClassLogInAgain.In(c.cfg.Lang))
 	case !exists:
 		err = c.checkCapacity(v)
 	}
 	if err == nil && v.key != nil && c.names.owner(*v.key) == "" {
-		c.names.setOwner(*v.key, name, c.cfg.Backlog)
+		c.names.setOwner(*v.key, name, c.cfg.WriteQueue)
 	}
 	if err != nil {
 		c.mu.Unlock()
 		return nil, err
 	}
-	c.terminals[name]++
-	c.lastAddr[name] = v.from
+	c.terminalCounts[name]++
+	c.lastAddr[name] = v.remoteAddr
 	if exists {
 		c.mu.Unlock()
 		return s, nil
@@ -129,7 +129,7 @@ func (c *Class) seatFor(v *terminalConn, term string, who func() string) (*seat,
 	c.wg.Add(1)
 	taken := len(c.seats)
 	c.mu.Unlock()
-	c.notifyTeacher(i18n.ClassJoined.In(c.cfg.Lang), name, v.session.RemoteAddr(), taken, c.cfg.Students)
+	c.notifyTeacher(i18n.ClassStudentJoined.In(c.cfg.Lang), name, v.session.RemoteAddr(), taken, c.cfg.MaxStudents)
 	return s, c.startProgram(s, term)
 }
 
@@ -139,16 +139,16 @@ const maxSeatsPerName = 3
 // checkCapacity returns a refusal if a visitor may not have a new place. The caller holds mu.
 func (c *Class) checkCapacity(v *terminalConn) error {
 	lang := c.cfg.Lang
-	if len(c.seats) >= c.cfg.Students {
-		return refusal{fmt.Sprintf(i18n.ClassFull.In(lang), c.cfg.Students), say.Textf("the class is full (--students %d)", "课堂已满（--students %d）", c.cfg.Students)}
+	if len(c.seats) >= c.cfg.MaxStudents {
+		return refusal{fmt.Sprintf(i18n.ClassFull.In(lang), c.cfg.MaxStudents), say.Textf("the class is full (--students %d)", "课堂已满（--students %d）", c.cfg.MaxStudents)}
 	}
 	if v.key != nil { // a key has one student, and so one place
 		return nil
 	}
 	var held, namesakes []string
 	for name, s := range c.seats {
-		if c.lastAddr[name] == v.from && !c.names.hasKey(name) {
-			if held = append(held, name); s.login == v.name {
+		if c.lastAddr[name] == v.remoteAddr && !c.names.hasKey(name) {
+			if held = append(held, name); s.loginName == v.name {
 				namesakes = append(namesakes, name)
 			}
 		}
@@ -156,10 +156,10 @@ func (c *Class) checkCapacity(v *terminalConn) error {
 	switch {
 	case len(namesakes) >= maxSeatsPerName:
 		held = namesakes
-	case c.cfg.Places == 0 || len(held) < c.cfg.Places:
+	case c.cfg.MaxSeatsPerAddr == 0 || len(held) < c.cfg.MaxSeatsPerAddr:
 		return nil
 	}
 	slices.Sort(held)
 	list := strings.Join(held, ", ")
-	return refusal{fmt.Sprintf(i18n.ClassHostLimit.In(lang), list), say.Textf("this address has all its places (%s)", "该地址的名额已用完（%s）", list)}
+	return refusal{fmt.Sprintf(i18n.ClassTooManyNames.In(lang), list), say.Textf("this address has all its places (%s)", "该地址的名额已用完（%s）", list)}
 }

@@ -1,11 +1,11 @@
 // Package serve lets a class log in over SSH. Each student gets a program in their terminal and no other access to the machine: no shell, no
 // files, no forwarded connections.
 //
-//	class, err := serve.New(serve.Config{HostKey: "host_key", Login: serve.Login{Password: "open sesame"}, Students: 40, Words: words, Open: open})
+//	class, err := serve.New(serve.Config{HostKeyFile: "host_key", Login: serve.Credentials{Password: "open sesame"}, MaxStudents: 40, OpenProgram: open})
 //	listener, err := net.Listen("tcp", "127.0.0.1:2222")
 //	err = class.Serve(ctx, listener) // until ctx ends; then all programs have ended
 //
-// A student's program keeps running when the connection breaks. A student who logs in again within Config.Away finds the same screen. Anyone who logs in
+// A student's program keeps running when the connection breaks. A student who logs in again within Config.DisconnectTimeout finds the same screen. Anyone who logs in
 // under a name in use is asked who they are. The same student gets the screen on the new terminal, and anyone else gets a numbered name.
 package serve
 
@@ -32,20 +32,20 @@ import (
 
 // Config has the settings of a class.
 type Config struct {
-	HostKey  string // the file with the host's key; New creates it if it doesn't exist
-	Login    Login
-	Students int           // the most students at a time
-	Idle     time.Duration // how long a program may run without a key press
-	Away     time.Duration // how long a program may run without a connection
-	Lang     i18n.Lang     // texts outside the programs
-	// Open creates a student's program. The student's name is safe to use as a file name.
-	Open func(student string, t *widget.Theme) (Program, error)
-	Tell func(news string) // reports who comes and goes; may be nil
+	HostKeyFile       string // the file with the host's key; New creates it if it doesn't exist
+	Login             Credentials
+	MaxStudents       int           // the most students at a time
+	IdleTimeout       time.Duration // how long a program may run without a key press
+	DisconnectTimeout time.Duration // how long a program may run without a connection
+	Lang              i18n.Lang     // texts outside the programs
+	// OpenProgram creates a student's program. The student's name is safe to use as a file name.
+	OpenProgram   func(student string, t *widget.Theme) (Program, error)
+	NotifyTeacher func(news string) // reports who comes and goes; may be nil
 
-	Roster  *roster.Roster // learns what the students do; may be nil
-	Dir     string         // the state folder, which has the students of earlier days; may be ""
-	Backlog *state.Backlog // writes the files there; may be nil
-	Places  int            // the most places that one address may take with the password; 0 for no limit
+	Roster          *roster.Roster    // learns what the students do; may be nil
+	StateDir        string            // the state folder, which has the students of earlier days; may be ""
+	WriteQueue      *state.WriteQueue // writes the files there; may be nil
+	MaxSeatsPerAddr int               // the most places that one address may take with the password; 0 for no limit
 }
 
 // Program is what a student sees. Close cleans up after it has ended.
@@ -61,29 +61,29 @@ type Class struct {
 	limiter *loginLimiter
 	names   *nameRegistry
 
-	mu        sync.Mutex
-	seats     map[string]*seat      // by student
-	terminals map[string]int        // how many terminals each student has
-	lastAddr  map[string]netip.Addr // the latest address of each student
-	closed    bool
-	wg        sync.WaitGroup // the running programs
+	mu             sync.Mutex
+	seats          map[string]*seat      // by student
+	terminalCounts map[string]int        // how many terminals each student has
+	lastAddr       map[string]netip.Addr // the latest address of each student
+	closed         bool
+	wg             sync.WaitGroup // the running programs
 }
 
 // New returns a class without students.
 func New(cfg Config) (*Class, error) {
-	names, err := readNames(cfg.Login.Keys, cfg.Dir)
+	names, err := readNameRegistry(cfg.Login.Keys, cfg.StateDir)
 	if err != nil {
 		return nil, err
 	}
-	cfg.Backlog = cmp.Or(cfg.Backlog, new(state.Backlog))
+	cfg.WriteQueue = cmp.Or(cfg.WriteQueue, new(state.WriteQueue))
 	if cfg.Roster == nil {
 		cfg.Roster = roster.New(nil, roster.DefaultStuckAfter)
 	}
-	c := &Class{cfg: cfg, names: names, limiter: newLoginLimiter(cfg.Students), seats: map[string]*seat{}, terminals: map[string]int{}, lastAddr: map[string]netip.Addr{}}
-	c.limiter.refused = func(conn net.Conn) {
-		c.warn(say.Textf("Rejected %v: too many connections in a short time", "已拒绝 %v：短时间内连接太多", addressOf(conn)))
+	c := &Class{cfg: cfg, names: names, limiter: newLoginLimiter(cfg.MaxStudents), seats: map[string]*seat{}, terminalCounts: map[string]int{}, lastAddr: map[string]netip.Addr{}}
+	c.limiter.onRefused = func(conn net.Conn) {
+		c.warnTeacher(say.Textf("Rejected %v: too many connections in a short time", "已拒绝 %v：短时间内连接太多", addressOf(conn)))
 	}
-	server, err := wish.NewServer(hostKey(cfg.HostKey), wish.WithMiddleware(func(ssh.Handler) ssh.Handler { return c.handleSession }), c.authenticate, c.limiter.install)
+	server, err := wish.NewServer(hostKeyOption(cfg.HostKeyFile), wish.WithMiddleware(func(ssh.Handler) ssh.Handler { return c.handleSession }), c.installAuth, c.limiter.install)
 	if err != nil {
 		return nil, fmt.Errorf("class: %w", err)
 	}
@@ -121,19 +121,19 @@ func (c *Class) Dismiss(student string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if s := c.seats[student]; s != nil {
-		go s.end(i18n.ClassDismissed.In(c.cfg.Lang))
+		go s.end(i18n.ClassClosedByTeacher.In(c.cfg.Lang))
 	}
 }
 
-// warn tells the teacher about a problem with a login.
-func (c *Class) warn(text say.Text) {
-	c.cfg.Roster.Tell(text)
+// warnTeacher tells the teacher about a problem with a login.
+func (c *Class) warnTeacher(text say.Text) {
+	c.cfg.Roster.AddLoginProblem(text)
 	c.notifyTeacher("%s", text.In(c.cfg.Lang))
 }
 
 func (c *Class) notifyTeacher(format string, about ...any) {
-	if c.cfg.Tell != nil {
-		c.cfg.Tell(widget.Visible(fmt.Sprintf(format, about...)))
+	if c.cfg.NotifyTeacher != nil {
+		c.cfg.NotifyTeacher(widget.StripControls(fmt.Sprintf(format, about...)))
 	}
 }
 
@@ -145,11 +145,11 @@ func (c *Class) startProgram(s *seat, term string) error {
 		delete(c.seats, name)
 		taken := len(c.seats)
 		c.mu.Unlock()
-		c.notifyTeacher(i18n.ClassLeft.In(c.cfg.Lang), name, taken, c.cfg.Students)
+		c.notifyTeacher(i18n.ClassStudentLeft.In(c.cfg.Lang), name, taken, c.cfg.MaxStudents)
 		close(s.done)
 		c.wg.Done()
 	}
-	p, err := c.cfg.Open(name, theme)
+	p, err := c.cfg.OpenProgram(name, theme)
 	if err != nil {
 		leave()
 		return err

@@ -19,15 +19,15 @@ import (
 	"redislab/tui/widget"
 )
 
-// notepad is a program that shows the typed text. The key q ends it.
-type notepad struct {
+// echoModel is a program that shows the typed text. The key q ends it.
+type echoModel struct {
 	student, typed string
 	size           tea.WindowSizeMsg
 }
 
-func (n *notepad) Init() tea.Cmd { return nil }
+func (n *echoModel) Init() tea.Cmd { return nil }
 
-func (n *notepad) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
+func (n *echoModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
 		n.size = msg
@@ -40,7 +40,7 @@ func (n *notepad) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	return n, nil
 }
 
-func (n *notepad) View() string {
+func (n *echoModel) View() string {
 	return fmt.Sprintf("%s typed [%s] on %dx%d", n.student, n.typed, n.size.Width, n.size.Height)
 }
 
@@ -49,20 +49,20 @@ const password = "open sesame"
 // classroom is a class on a loopback address whose programs are notepads.
 type classroom struct {
 	*Class
-	t    *testing.T
-	addr string
-	news chan string // for the teacher
-	end  func()      // ends the class and waits for that
+	t             *testing.T
+	addr          string
+	teacherEvents chan string // for the teacher
+	end           func()      // ends the class and waits for that
 }
 
 func newClass(t *testing.T, change func(*Config)) *classroom {
 	t.Helper()
 	news := make(chan string, 1000)
 	cfg := Config{
-		Tell:    func(text string) { news <- text },
-		HostKey: filepath.Join(t.TempDir(), "host_key"), Login: Login{Password: password}, Students: 3, Idle: time.Hour, Away: time.Hour, Lang: kit.En,
-		Open: func(student string, _ *widget.Theme) (Program, error) {
-			return Program{Model: &notepad{student: student}, Close: func() error { return nil }}, nil
+		NotifyTeacher: func(text string) { news <- text },
+		HostKeyFile:   filepath.Join(t.TempDir(), "host_key"), Login: Credentials{Password: password}, MaxStudents: 3, IdleTimeout: time.Hour, DisconnectTimeout: time.Hour, Lang: kit.En,
+		OpenProgram: func(student string, _ *widget.Theme) (Program, error) {
+			return Program{Model: &echoModel{student: student}, Close: func() error { return nil }}, nil
 		},
 	}
 	if change != nil {
@@ -79,7 +79,7 @@ func newClass(t *testing.T, change func(*Config)) *classroom {
 	ctx, cancel := context.WithCancel(context.Background())
 	over := make(chan error, 1)
 	go func() { over <- class.Serve(ctx, l) }()
-	r := &classroom{Class: class, t: t, news: news, addr: l.Addr().String(), end: sync.OnceFunc(func() {
+	r := &classroom{Class: class, t: t, teacherEvents: news, addr: l.Addr().String(), end: sync.OnceFunc(func() {
 		cancel()
 		if err := <-over; err != nil {
 			t.Error(err)
@@ -115,30 +115,30 @@ type screen struct {
 	keys  interface{ Write([]byte) (int, error) }
 	ended chan struct{} // closed when the server has ended the session
 
-	mu   sync.Mutex
-	text bytes.Buffer
-	news chan struct{}
+	mu          sync.Mutex
+	text        bytes.Buffer
+	outputReady chan struct{}
 }
 
 func (s *screen) Write(p []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	select {
-	case s.news <- struct{}{}:
+	case s.outputReady <- struct{}{}:
 	default:
 	}
 	return s.text.Write(p)
 }
 
-// sit logs in and opens a terminal.
-func (r *classroom) sit(user string, keys ...gossh.Signer) *screen {
+// openTerminal logs in and opens a terminal.
+func (r *classroom) openTerminal(user string, keys ...gossh.Signer) *screen {
 	r.t.Helper()
 	conn := r.login(user, keys...)
 	session, err := conn.NewSession()
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	s := &screen{Session: session, t: r.t, conn: conn, ended: make(chan struct{}), news: make(chan struct{}, 1)}
+	s := &screen{Session: session, t: r.t, conn: conn, ended: make(chan struct{}), outputReady: make(chan struct{}, 1)}
 	session.Stdout, session.Stderr = s, s
 	if s.keys, err = session.StdinPipe(); err != nil {
 		r.t.Fatal(err)
@@ -156,8 +156,8 @@ func (r *classroom) sit(user string, keys ...gossh.Signer) *screen {
 	return s
 }
 
-// sees waits for a text on the screen and forgets everything before it.
-func (s *screen) sees(want string) {
+// waitForText waits for a text on the screen and forgets everything before it.
+func (s *screen) waitForText(want string) {
 	s.t.Helper()
 	stuck := time.After(time.Minute)
 	for {
@@ -170,7 +170,7 @@ func (s *screen) sees(want string) {
 		}
 		s.mu.Unlock()
 		select {
-		case <-s.news:
+		case <-s.outputReady:
 		case <-stuck:
 			s.t.Fatalf("%q was not shown; this was:\n%q", want, text)
 		}
@@ -186,34 +186,34 @@ func (s *screen) press(keys string) {
 
 func TestEachStudentHasAProgram(t *testing.T) {
 	r := newClass(t, nil)
-	anna, bo := r.sit("anna"), r.sit("bo")
-	anna.sees("anna typed [] on 80x24")
-	bo.sees("bo typed [] on 80x24")
+	anna, bo := r.openTerminal("anna"), r.openTerminal("bo")
+	anna.waitForText("anna typed [] on 80x24")
+	bo.waitForText("bo typed [] on 80x24")
 	anna.press("x")
-	anna.sees("anna typed [x]")
+	anna.waitForText("anna typed [x]")
 	bo.press("y")
-	bo.sees("bo typed [y]")
+	bo.waitForText("bo typed [y]")
 	if err := bo.WindowChange(50, 132); err != nil {
 		t.Error(err)
 	}
-	bo.sees("bo typed [y] on 132x50")
+	bo.waitForText("bo typed [y] on 132x50")
 	anna.press("q")
 	<-anna.ended
-	r.sit("anna").sees("anna typed []") // a new program
+	r.openTerminal("anna").waitForText("anna typed []") // a new program
 	r.end()
-	bo.sees("The class is over")
+	bo.waitForText("The class is over")
 }
 
 // The teacher learns who logs in and from where, because anybody who knows the password could take every
 // seat.
 func TestTeacherIsNotified(t *testing.T) {
 	news := make(chan string, 2)
-	r := newClass(t, func(c *Config) { c.Tell = func(text string) { news <- text } })
-	anna := r.sit("anna")
+	r := newClass(t, func(c *Config) { c.NotifyTeacher = func(text string) { news <- text } })
+	anna := r.openTerminal("anna")
 	if text := <-news; !strings.HasPrefix(text, "anna has joined from 127.0.0.1:") || !strings.HasSuffix(text, ": 1 of 3 places are taken.") {
 		t.Errorf("got %v; want it to start with %q, it to end with %q", text, "anna has joined from 127.0.0.1:", ": 1 of 3 places are taken.")
 	}
-	anna.sees("anna typed")
+	anna.waitForText("anna typed")
 	anna.press("q")
 	if text := <-news; text != "anna has left: 0 of 3 places are taken." {
 		t.Errorf("got %v, want %q", text, "anna has left: 0 of 3 places are taken.")
@@ -223,11 +223,11 @@ func TestTeacherIsNotified(t *testing.T) {
 func TestLoginByKey(t *testing.T) {
 	signer, _ := newKey(t, "anna")
 	line := strings.TrimSpace(string(gossh.MarshalAuthorizedKey(signer.PublicKey())))
-	keys, err := ReadKeys(write(t, "# the class\n\n"+line+" anna@laptop\n"))
+	keys, err := ReadKeys(writeTempFile(t, "# the class\n\n"+line+" anna@laptop\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := newClass(t, func(c *Config) { c.Login = Login{Keys: keys} })
+	r := newClass(t, func(c *Config) { c.Login = Credentials{Keys: keys} })
 	if _, err := r.dial("anna", gossh.PublicKeys(signer)); err != nil {
 		t.Error(err)
 	}
@@ -241,93 +241,93 @@ func TestLoginByKey(t *testing.T) {
 // hangUp breaks the connection without a goodbye, as a network failure does.
 func (s *screen) hangUp() { _ = s.conn.Close() }
 
-// noticed waits until the class knows that a student's connection has ended.
-func (r *classroom) noticed(student string) {
+// waitForDisconnect waits until the class knows that a student's connection has ended.
+func (r *classroom) waitForDisconnect(student string) {
 	for visits := 1; visits > 0; runtime.Gosched() {
 		r.mu.Lock()
-		visits = r.terminals[student]
+		visits = r.terminalCounts[student]
 		r.mu.Unlock()
 	}
 }
 
 func TestBrokenConnectionResumes(t *testing.T) {
 	r := newClass(t, nil)
-	anna := r.sit("anna")
+	anna := r.openTerminal("anna")
 	anna.press("draft")
-	anna.sees("anna typed [draft]")
+	anna.waitForText("anna typed [draft]")
 	anna.hangUp()
-	r.noticed("anna")
-	again := r.sit("anna")
-	again.sees("anna typed [draft] on 80x24")
+	r.waitForDisconnect("anna")
+	again := r.openTerminal("anna")
+	again.waitForText("anna typed [draft] on 80x24")
 	again.press("!")
-	again.sees("[draft!]")
+	again.waitForText("[draft!]")
 }
 
 func TestSecondLoginTakesTheScreen(t *testing.T) {
 	r := newClass(t, nil)
-	first := r.sit("anna")
+	first := r.openTerminal("anna")
 	first.press("a")
-	first.sees("[a]")
-	second := r.sit("Anna")
-	second.sees("1  I am anna: move my open screen")
+	first.waitForText("[a]")
+	second := r.openTerminal("Anna")
+	second.waitForText("1  I am anna: move my open screen")
 	second.press("1")
-	second.sees("anna typed [a]")
-	first.sees("your screen is there now")
+	second.waitForText("anna typed [a]")
+	first.waitForText("your screen is there now")
 	<-first.ended
 	second.press("b")
-	second.sees("[ab]")
+	second.waitForText("[ab]")
 }
 
 func TestFullClass(t *testing.T) {
-	r := newClass(t, func(c *Config) { c.Students = 1 })
-	anna := r.sit("anna")
-	anna.sees("anna typed []")
-	bo := r.sit("bo")
-	bo.sees("All 1 places are taken. Please try again")
+	r := newClass(t, func(c *Config) { c.MaxStudents = 1 })
+	anna := r.openTerminal("anna")
+	anna.waitForText("anna typed []")
+	bo := r.openTerminal("bo")
+	bo.waitForText("All 1 places are taken. Please try again")
 	<-bo.ended
 	anna.press("q")
 	<-anna.ended
-	r.sit("bo").sees("bo typed []")
+	r.openTerminal("bo").waitForText("bo typed []")
 }
 
-// poster is a program with a picture of some megabytes. That is more than the server can send before
+// hugeScreenModel is a program with a picture of some megabytes. That is more than the server can send before
 // somebody reads it.
-type poster struct{}
+type hugeScreenModel struct{}
 
-func (p poster) Init() tea.Cmd                       { return nil }
-func (p poster) Update(tea.Msg) (tea.Model, tea.Cmd) { return p, nil }
-func (p poster) View() string {
+func (p hugeScreenModel) Init() tea.Cmd                       { return nil }
+func (p hugeScreenModel) Update(tea.Msg) (tea.Model, tea.Cmd) { return p, nil }
+func (p hugeScreenModel) View() string {
 	return "a poster" + strings.Repeat("\n"+strings.Repeat("\x1b[1m", 50_000), 20)
 }
 
 func TestSlowClientDoesNotBlockOthers(t *testing.T) {
 	r := newClass(t, func(c *Config) {
-		c.Open = func(string, *widget.Theme) (Program, error) {
-			return Program{Model: poster{}, Close: func() error { return nil }}, nil
+		c.OpenProgram = func(string, *widget.Theme) (Program, error) {
+			return Program{Model: hugeScreenModel{}, Close: func() error { return nil }}, nil
 		}
 	})
-	anna := r.sit("anna")
-	anna.sees("a poster")
+	anna := r.openTerminal("anna")
+	anna.waitForText("a poster")
 	anna.mu.Lock() // stop reading from the connection
 	defer anna.mu.Unlock()
 	r.end()
 }
 
 func TestProgramsOfAbsentStudentsEnd(t *testing.T) {
-	r := newClass(t, func(c *Config) { c.Idle = 50 * time.Millisecond })
-	anna := r.sit("anna")
-	anna.sees("No key was pressed for a long time")
+	r := newClass(t, func(c *Config) { c.IdleTimeout = 50 * time.Millisecond })
+	anna := r.openTerminal("anna")
+	anna.waitForText("No key was pressed for a long time")
 	<-anna.ended
 
 	closed := make(chan string, 1)
 	r = newClass(t, func(c *Config) {
-		c.Away = time.Millisecond
-		c.Open = func(student string, _ *widget.Theme) (Program, error) {
-			return Program{Model: &notepad{student: student}, Close: func() error { closed <- student; return nil }}, nil
+		c.DisconnectTimeout = time.Millisecond
+		c.OpenProgram = func(student string, _ *widget.Theme) (Program, error) {
+			return Program{Model: &echoModel{student: student}, Close: func() error { closed <- student; return nil }}, nil
 		}
 	})
-	bo := r.sit("bo")
-	bo.sees("bo typed []")
+	bo := r.openTerminal("bo")
+	bo.waitForText("bo typed []")
 	bo.hangUp()
 	if who := <-closed; who != "bo" {
 		t.Errorf("%s's program has ended, want that of %s", who, "bo")

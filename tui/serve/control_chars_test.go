@@ -15,7 +15,7 @@ func TestRejectedNameCannotControlTheScreen(t *testing.T) {
 	if _, err := r.dial("an"+controls+"na", gossh.Password("wrong")); err == nil {
 		t.Fatal("a wrong password was accepted")
 	}
-	for _, text := range []string{<-r.news, r.cfg.Roster.Overview(kit.En).News[0]} {
+	for _, text := range []string{<-r.teacherEvents, r.cfg.Roster.Overview(kit.En).LoginProblems[0]} {
 		if !strings.Contains(text, "Rejected an") || strings.ContainsAny(text, controls) {
 			t.Errorf("the teacher reads %q, want the rejection without control characters", text)
 		}

@@ -14,11 +14,11 @@ import (
 	"redislab/lab/textfile"
 )
 
-// Key is a student's public key.
-type Key struct {
+// StudentKey is a student's public key.
+type StudentKey struct {
 	Student string
 	key     ssh.PublicKey
-	label   string // the whole comment
+	comment string // the whole comment
 }
 
 // readLines reads a text file. The lines that are only notes may be in any encoding.
@@ -55,13 +55,13 @@ func ReadPassword(file string) (string, error) {
 
 // The lines around a key as PuTTYgen saves it (RFC 4716).
 const (
-	beginMarker = "---- BEGIN SSH2 PUBLIC KEY ----"
-	endMarker   = "---- END SSH2 PUBLIC KEY ----"
+	ssh2BeginMarker = "---- BEGIN SSH2 PUBLIC KEY ----"
+	ssh2EndMarker   = "---- END SSH2 PUBLIC KEY ----"
 )
 
 // ReadKeys reads a file with public keys, as lines of sshd's authorized_keys or as PuTTYgen saves them. The comment of each key names the
 // student: "anna", or "anna@laptop".
-func ReadKeys(file string) (keys []Key, err error) {
+func ReadKeys(file string) (keys []StudentKey, err error) {
 	lines, err := readLines(file, func(_ int, line []byte) bool { return bytes.HasPrefix(bytes.TrimSpace(line), []byte("#")) })
 	if err != nil {
 		return nil, say.Errorf("keys of the class: %w", "学生的密钥：%w", err)
@@ -70,23 +70,23 @@ func ReadKeys(file string) (keys []Key, err error) {
 		lines[i] = strings.TrimSpace(textfile.Plain(line))
 	}
 	for i := 0; i < len(lines); i++ {
-		var key Key
+		var key StudentKey
 		at := i
 		switch line := lines[i]; {
 		case line == "" || line[0] == '#':
 			continue
 		case strings.HasPrefix(line, "PuTTY-User-Key-File") || strings.Contains(line, "PRIVATE KEY"):
 			err = say.Errorf("this is a private key: ask the student for the public one, which ends in .pub", "这是私钥：请向学生索取公钥（.pub 文件）")
-		case line == beginMarker && slices.Contains(lines[i:], endMarker):
-			i += slices.Index(lines[i:], endMarker)
-			key, err = parseBlock(lines[at+1 : i])
+		case line == ssh2BeginMarker && slices.Contains(lines[i:], ssh2EndMarker):
+			i += slices.Index(lines[i:], ssh2EndMarker)
+			key, err = parseSSH2Block(lines[at+1 : i])
 		default:
-			key, err = parseLine(line)
+			key, err = parseAuthorizedKey(line)
 		}
 		if err != nil {
 			return nil, say.Errorf("keys of the class: line %d of %s: %w", "学生的密钥：%[2]s 第 %[1]d 行：%[3]v", at+1, file, err)
 		}
-		if !slices.ContainsFunc(keys, func(k Key) bool { return k.id() == key.id() }) {
+		if !slices.ContainsFunc(keys, func(k StudentKey) bool { return k.id() == key.id() }) {
 			keys = append(keys, key)
 		}
 	}
@@ -99,10 +99,10 @@ func ReadKeys(file string) (keys []Key, err error) {
 var errNoKey = say.Errorf("this is no public key, or only a part of one. Write each key on one line: ssh-ed25519 AAAA… anna",
 	"这不是公钥，或者不完整。每个公钥写成一行：ssh-ed25519 AAAA… anna")
 
-func parseLine(line string) (Key, error) {
+func parseAuthorizedKey(line string) (StudentKey, error) {
 	key, comment, _, _, err := gossh.ParseAuthorizedKey([]byte(line))
 	if err != nil {
-		return Key{}, errNoKey
+		return StudentKey{}, errNoKey
 	}
 	return labelledKey(key, comment)
 }
@@ -110,8 +110,8 @@ func parseLine(line string) (Key, error) {
 // defaultKeyComment matches the comment that PuTTYgen gives to a new key.
 var defaultKeyComment = regexp.MustCompile(`^\w+-key-\d{8}$`)
 
-// parseBlock reads the lines between beginMarker and endMarker.
-func parseBlock(lines []string) (Key, error) {
+// parseSSH2Block reads the lines between ssh2BeginMarker and ssh2EndMarker.
+func parseSSH2Block(lines []string) (StudentKey, error) {
 	var comment, body string
 	for line := range strings.SplitSeq(strings.ReplaceAll(strings.Join(lines, "\n"), "\\\n", ""), "\n") {
 		if header, value, ok := strings.Cut(line, ":"); !ok {
@@ -123,7 +123,7 @@ func parseBlock(lines []string) (Key, error) {
 	data, _ := base64.StdEncoding.DecodeString(body) // what is left after an error is no key
 	key, err := gossh.ParsePublicKey(data)
 	if err != nil {
-		return Key{}, errNoKey
+		return StudentKey{}, errNoKey
 	}
 	k, err := labelledKey(key, comment)
 	if err != nil || defaultKeyComment.MatchString(comment) {
@@ -134,14 +134,14 @@ func parseBlock(lines []string) (Key, error) {
 }
 
 // labelledKey returns a key with the student whom its comment names.
-func labelledKey(key ssh.PublicKey, comment string) (Key, error) {
+func labelledKey(key ssh.PublicKey, comment string) (StudentKey, error) {
 	owner, _, _ := strings.Cut(comment, "@")
 	student, err := StudentName(owner[strings.LastIndex(owner, `\`)+1:]) // Windows writes DOMAIN\anna@laptop
 	if err != nil {
-		return Key{}, say.Errorf("the comment behind the key must name its student, and %q doesn't: %w", "公钥后面的注释必须是学生的名字，%q 不符合：%w", comment, err)
+		return StudentKey{}, say.Errorf("the comment behind the key must name its student, and %q doesn't: %w", "公钥后面的注释必须是学生的名字，%q 不符合：%w", comment, err)
 	}
-	return Key{student, key, comment}, nil
+	return StudentKey{student, key, comment}, nil
 }
 
 // id identifies the key as long as the teacher gives it the same student.
-func (k Key) id() string { return k.Student + " " + gossh.FingerprintSHA256(k.key) }
+func (k StudentKey) id() string { return k.Student + " " + gossh.FingerprintSHA256(k.key) }

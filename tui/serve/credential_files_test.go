@@ -8,13 +8,13 @@ import (
 )
 
 func TestPasswordsAsPeopleSaveThem(t *testing.T) {
-	for _, file := range []string{"testdata/saved/password-with-bom.txt", "testdata/saved/password-utf16-powershell.txt", write(t, "redis2026\r\n\xc3\xdc\xc2\xeb")} {
+	for _, file := range []string{"testdata/saved/password-with-bom.txt", "testdata/saved/password-utf16-powershell.txt", writeTempFile(t, "redis2026\r\n\xc3\xdc\xc2\xeb")} {
 		if word, err := ReadPassword(file); word != "redis2026" {
 			t.Errorf("%s: %q, %v, want %q", file, word, err, "redis2026")
 		}
 	}
 	for text, want := range map[string]string{"\xc3\xdc\xc2\xeb": "save the file as UTF-8", "{\\rtf1\nredis2026}": "RTF", "\u200b\n": "is empty"} {
-		if _, err := ReadPassword(write(t, text)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := ReadPassword(writeTempFile(t, text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)
 		}
 	}
@@ -30,7 +30,7 @@ func TestKeysAsPeopleSaveThem(t *testing.T) {
 		return string(data)
 	}
 	putty := func(comment string) string {
-		return strings.Join([]string{beginMarker, `Comment: "` + comment + `"`, body[:64], body[64:], endMarker, ""}, "\r\n")
+		return strings.Join([]string{ssh2BeginMarker, `Comment: "` + comment + `"`, body[:64], body[64:], ssh2EndMarker, ""}, "\r\n")
 	}
 	for _, c := range []struct{ text, want string }{
 		{saved("authorized_keys-with-bom.txt"), "[lina zhangwei wangfang]"},
@@ -42,12 +42,12 @@ func TestKeysAsPeopleSaveThem(t *testing.T) {
 		{"ssh-ed25519 " + body[:40] + "\n" + body[40:] + " lina", "each key on one line"},
 		{"PuTTY-User-Key-File-3: ssh-ed25519", "private key"},
 	} {
-		keys, err := ReadKeys(write(t, c.text))
+		keys, err := ReadKeys(writeTempFile(t, c.text))
 		var names []string
 		for _, k := range keys {
 			names = append(names, k.Student)
 		}
-		if got := fmt.Sprint(names, err, Login{Keys: keys}.Warnings()); !strings.Contains(got, c.want) {
+		if got := fmt.Sprint(names, err, Credentials{Keys: keys}.Warnings()); !strings.Contains(got, c.want) {
 			t.Errorf("%q: %s, want %s", c.text, got, c.want)
 		}
 	}

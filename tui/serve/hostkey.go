@@ -10,8 +10,8 @@ import (
 	"redislab/tui/state"
 )
 
-// hostKey gives a server the key in a file, and creates the file if necessary.
-func hostKey(file string) ssh.Option {
+// hostKeyOption gives a server the key in a file, and creates the file if necessary.
+func hostKeyOption(file string) ssh.Option {
 	return func(s *ssh.Server) error {
 		removeEmptyKey(file)
 		err := wish.WithHostKeyPath(file)(s)
@@ -19,7 +19,7 @@ func hostKey(file string) ssh.Option {
 			return nil
 		}
 		removeEmptyKey(file)
-		if state.Full(err) {
+		if state.IsDiskFull(err) {
 			return say.Errorf("the disk has no room for the host key %s; free some space and start again", "磁盘已满，无法保存主机密钥 %s；请腾出空间后重新启动", file)
 		}
 		return say.Errorf("host key %s: %w; name another file with --host-key", "主机密钥 %s：%w；请用 --host-key 指定其他文件", file, err)

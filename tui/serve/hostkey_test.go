@@ -13,7 +13,7 @@ func TestEmptyHostKeyIsReplaced(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	start := func() string { return newClass(t, func(c *Config) { c.HostKey = file }).Fingerprint() }
+	start := func() string { return newClass(t, func(c *Config) { c.HostKeyFile = file }).Fingerprint() }
 	if first, second := start(), start(); first != second {
 		t.Errorf("the second start has the key %s, want %s", second, first)
 	}

@@ -16,29 +16,29 @@ import (
 	"redislab/tui/widget"
 )
 
-// Login says who may log in. A student who has a key uses it, under the key's name. All others use the password of the class, under
+// Credentials says who may log in. A student who has a key uses it, under the key's name. All others use the password of the class, under
 // any other name.
-type Login struct {
+type Credentials struct {
 	Password string // "" if the class has none
-	Keys     []Key
+	Keys     []StudentKey
 }
 
-// labels lists the comments of the keys that have a name.
-func (l Login) labels(name string) (all []string) {
+// keyComments lists the comments of the keys that have a name.
+func (l Credentials) keyComments(name string) (all []string) {
 	for _, k := range l.Keys {
 		if k.Student == name {
-			all = append(all, k.label)
+			all = append(all, k.comment)
 		}
 	}
 	return all
 }
 
 // Warnings lists the names that several keys have.
-func (l Login) Warnings() (all []say.Text) {
+func (l Credentials) Warnings() (all []say.Text) {
 	for _, k := range l.Keys {
-		labels := l.labels(k.Student)
+		labels := l.keyComments(k.Student)
 		text := say.Textf("%d keys have the name %s (%s). Whoever comes later is asked, and becomes %[2]s-2 if they are somebody else.",
-			"有 %d 个密钥的名字都是 %s（%s）。后登录的人需要确认身份；如果不是同一个人，就改叫 %[2]s-2。", len(labels), k.Student, widget.Visible(strings.Join(labels, ", ")))
+			"有 %d 个密钥的名字都是 %s（%s）。后登录的人需要确认身份；如果不是同一个人，就改叫 %[2]s-2。", len(labels), k.Student, widget.StripControls(strings.Join(labels, ", ")))
 		if len(labels) > 1 && !slices.Contains(all, text) {
 			all = append(all, text)
 		}
@@ -54,13 +54,13 @@ const (
 
 // loginState is how a connection's login has gone so far. Only the connection's goroutine uses it.
 type loginState struct {
-	user            string
-	passwords, keys int
-	otherKey        string // the student of a key that was offered under another name
+	user                    string
+	passwordTries, keyTries int
+	otherKeyOwner           string // the student of a key that was offered under another name
 }
 
-// authenticate makes a server check passwords and keys, and report whom it rejects.
-func (c *Class) authenticate(s *ssh.Server) error {
+// installAuth makes a server check passwords and keys, and report whom it rejects.
+func (c *Class) installAuth(s *ssh.Server) error {
 	s.ServerConfigCallback = func(ctx ssh.Context) *gossh.ServerConfig {
 		return &gossh.ServerConfig{MaxAuthTries: maxAuthAttempts, AuthLogCallback: func(conn gossh.ConnMetadata, _ string, _ error) {
 			pendingConnOf(ctx).user = conn.User()
@@ -82,9 +82,9 @@ func (c *Class) authenticate(s *ssh.Server) error {
 	}
 	if len(c.cfg.Login.Keys) > 0 || c.cfg.Login.Password == "" { // without any way to log in, the library would admit everybody
 		s.PublicKeyHandler = func(ctx ssh.Context, key ssh.PublicKey) bool {
-			pendingConnOf(ctx).keys++
-			if i := slices.IndexFunc(c.cfg.Login.Keys, func(k Key) bool { return ssh.KeysEqual(k.key, key) }); i >= 0 {
-				pendingConnOf(ctx).otherKey = c.cfg.Login.Keys[i].Student
+			pendingConnOf(ctx).keyTries++
+			if i := slices.IndexFunc(c.cfg.Login.Keys, func(k StudentKey) bool { return ssh.KeysEqual(k.key, key) }); i >= 0 {
+				pendingConnOf(ctx).otherKeyOwner = c.cfg.Login.Keys[i].Student
 			}
 			return c.names.keyOf(ctx.User(), key) != nil
 		}
@@ -96,16 +96,16 @@ func (c *Class) checkPassword(ctx ssh.Context, password string) bool {
 	caller := pendingConnOf(ctx)
 	student, _ := StudentName(ctx.User())                               // the terminal says what is wrong with a name
 	plain := func(s string) []byte { return []byte(textfile.Plain(s)) } // a Chinese input method may type full-width letters
-	switch caller.passwords++; {
-	case caller.passwords > maxPasswordTries:
+	switch caller.passwordTries++; {
+	case caller.passwordTries > maxPasswordTries:
 		_ = caller.Close()
 	case c.names.hasKey(student): // the whole class knows the password, so it must not open the screen of a student who has a key
 		c.reportRejected(ctx.User(), caller, say.Textf("this name needs its key, not the password", "这个名字必须用密钥登录，不能用密码"))
 	case subtle.ConstantTimeCompare(plain(password), plain(c.cfg.Login.Password)) != 1:
 		c.reportRejected(ctx.User(), caller, say.Textf("wrong password", "密码错误"))
 	default:
-		if caller.otherKey != "" {
-			c.warn(say.Textf("%s used the password, but offered the key of %s", "%s 用密码登录，但提供过 %s 的密钥", student, caller.otherKey))
+		if caller.otherKeyOwner != "" {
+			c.warnTeacher(say.Textf("%s used the password, but offered the key of %s", "%s 用密码登录，但提供过 %s 的密钥", student, caller.otherKeyOwner))
 		}
 		return true
 	}
@@ -117,11 +117,11 @@ func (c *Class) reportAbandonedLogin(caller *pendingConn) {
 	student, _ := StudentName(caller.user)
 	var why say.Text
 	switch {
-	case caller.user == "" || caller.passwords > 0:
+	case caller.user == "" || caller.passwordTries > 0:
 		return
-	case caller.otherKey != "" && caller.otherKey != student:
-		why = say.Textf("this key has the name %s", "这个密钥对应的名字是 %s", caller.otherKey)
-	case c.names.hasKey(student) && caller.keys > 0:
+	case caller.otherKeyOwner != "" && caller.otherKeyOwner != student:
+		why = say.Textf("this key has the name %s", "这个密钥对应的名字是 %s", caller.otherKeyOwner)
+	case c.names.hasKey(student) && caller.keyTries > 0:
 		why = say.Textf("wrong key", "密钥不对")
 	case c.names.hasKey(student):
 		why = say.Textf("ssh offered no key", "ssh 没有提供密钥")
@@ -138,7 +138,7 @@ func (c *Class) reportRejected(user string, conn net.Conn, why say.Text) {
 	if runes := []rune(user); len(runes) > maxNameLen {
 		user = string(runes[:maxNameLen]) + "…"
 	}
-	c.warn(say.Textf("Rejected %s from %v: %s", "已拒绝 %s（%v）：%s", widget.Visible(user), addressOf(conn), why))
+	c.warnTeacher(say.Textf("Rejected %s from %v: %s", "已拒绝 %s（%v）：%s", widget.StripControls(user), addressOf(conn), why))
 }
 
 func fingerprint(host ssh.Signer) string { return gossh.FingerprintSHA256(host.PublicKey()) }

@@ -41,30 +41,30 @@ func (n filteredChannel) Accept() (gossh.Channel, <-chan *gossh.Request, error) 
 // The limits for connections from one address. A whole class may share one address, connect at the same moment, and connect again
 // after its network was down.
 const (
-	maxPendingLogins  = 20
-	maxTriesPerAddr   = 3               // in addition, for each student
-	tryRefillInterval = 2               // new tries a second
-	loginTimeout      = 2 * time.Minute // a student compares the fingerprint and types the password meanwhile
+	maxPendingLogins       = 20
+	extraTriesPerStudent   = 3               // in addition, for each student
+	triesRefilledPerSecond = 2               // new tries a second
+	loginTimeout           = 2 * time.Minute // a student compares the fingerprint and types the password meanwhile
 )
 
 // loginLimiter holds the connections that have not yet logged in and asked for a program. It refuses an address that makes too many
 // connections, until some time has passed. If too many connections wait, it closes the oldest.
 type loginLimiter struct {
-	limit   int
-	refused func(net.Conn) // reports a connection of an address without tries
+	limit     int
+	onRefused func(net.Conn) // reports a connection of an address without tries
 
-	mu      sync.Mutex
-	tries   map[netip.Addr]tokenBucket
-	waiting []*pendingConn // the oldest first
+	mu           sync.Mutex
+	bucketByAddr map[netip.Addr]tokenBucket
+	pending      []*pendingConn // the oldest first
 }
 
 // tokenBucket is how many connections an address had left at a given time.
 type tokenBucket struct {
-	left float64
-	at   time.Time
+	tokens    float64
+	updatedAt time.Time
 }
 
-// pendingConn is a connection that the door has accepted.
+// pendingConn is a connection that the limiter has accepted.
 type pendingConn struct {
 	net.Conn
 	loginState
@@ -78,7 +78,7 @@ func (c *pendingConn) Close() error {
 	return c.Conn.Close()
 }
 
-// pendingConnAddr leads back to a caller from a connection that the SSH server has wrapped.
+// pendingConnAddr leads back to a pendingConn from a connection that the SSH server has wrapped.
 type pendingConnAddr struct {
 	net.Addr
 	pendingConn *pendingConn
@@ -87,15 +87,15 @@ type pendingConnAddr struct {
 func (c *pendingConn) RemoteAddr() net.Addr { return pendingConnAddr{c.Conn.RemoteAddr(), c} }
 
 func newLoginLimiter(students int) *loginLimiter {
-	return &loginLimiter{limit: maxPendingLogins + maxTriesPerAddr*students, tries: map[netip.Addr]tokenBucket{}}
+	return &loginLimiter{limit: maxPendingLogins + extraTriesPerStudent*students, bucketByAddr: map[netip.Addr]tokenBucket{}}
 }
 
-// install adds the door's limits to a server. The server then accepts terminals only, and forwards no connections.
+// install adds the limiter's limits to a server. The server then accepts terminals only, and forwards no connections.
 func (d *loginLimiter) install(s *ssh.Server) error {
 	s.ConnCallback = func(ctx ssh.Context, conn net.Conn) net.Conn {
 		c := d.register(conn, time.Now())
 		if c == nil {
-			d.refused(conn)
+			d.onRefused(conn)
 			return nil
 		}
 		ctx.SetValue(pendingConnKey{}, c)
@@ -110,7 +110,7 @@ type pendingConnKey struct{}
 
 func pendingConnOf(ctx ssh.Context) *pendingConn { return ctx.Value(pendingConnKey{}).(*pendingConn) }
 
-// register registers a new connection with the door. It returns nil if the address has no tries left.
+// register registers a new connection with the limiter. It returns nil if the address has no tries left.
 func (d *loginLimiter) register(conn net.Conn, now time.Time) *pendingConn {
 	c := &pendingConn{Conn: conn, limiter: d}
 	d.mu.Lock()
@@ -118,11 +118,11 @@ func (d *loginLimiter) register(conn net.Conn, now time.Time) *pendingConn {
 	if !d.takeToken(addressOf(conn), now) {
 		return nil
 	}
-	if len(d.waiting) >= d.limit {
-		_ = d.waiting[0].Conn.Close() // the connection's own goroutine notices
-		d.waiting = d.waiting[1:]
+	if len(d.pending) >= d.limit {
+		_ = d.pending[0].Conn.Close() // the connection's own goroutine notices
+		d.pending = d.pending[1:]
 	}
-	d.waiting = append(d.waiting, c)
+	d.pending = append(d.pending, c)
 	c.loginTimer = time.AfterFunc(loginTimeout, func() {
 		if d.unregister(c) {
 			_ = conn.Close()
@@ -137,23 +137,23 @@ func (d *loginLimiter) takeToken(from netip.Addr, now time.Time) bool {
 	if left < 1 {
 		return false
 	}
-	if len(d.tries) > 1000 { // forget addresses that have all their tries again
-		for a := range d.tries {
+	if len(d.bucketByAddr) > 1000 { // forget addresses that have all their tries again
+		for a := range d.bucketByAddr {
 			if d.tokensAt(a, now) >= float64(d.limit) {
-				delete(d.tries, a)
+				delete(d.bucketByAddr, a)
 			}
 		}
 	}
-	d.tries[from] = tokenBucket{left - 1, now}
+	d.bucketByAddr[from] = tokenBucket{left - 1, now}
 	return true
 }
 
 func (d *loginLimiter) tokensAt(from netip.Addr, now time.Time) float64 {
-	t, known := d.tries[from]
+	t, known := d.bucketByAddr[from]
 	if !known {
 		return float64(d.limit)
 	}
-	return min(float64(d.limit), t.left+tryRefillInterval*now.Sub(t.at).Seconds())
+	return min(float64(d.limit), t.tokens+triesRefilledPerSecond*now.Sub(t.updatedAt).Seconds())
 }
 
 // acceptChannel accepts a channel after the login. Each connection may open one terminal.
@@ -165,15 +165,15 @@ func (d *loginLimiter) acceptChannel(srv *ssh.Server, conn *gossh.ServerConn, ch
 	ssh.DefaultSessionHandler(srv, conn, filteredChannel{ch}, ctx)
 }
 
-// unregister removes a connection from the door and reports whether it was there.
+// unregister removes a connection from the limiter and reports whether it was there.
 func (d *loginLimiter) unregister(c *pendingConn) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	i := slices.Index(d.waiting, c)
+	i := slices.Index(d.pending, c)
 	if i < 0 {
 		return false
 	}
-	d.waiting = slices.Delete(d.waiting, i, i+1)
+	d.pending = slices.Delete(d.pending, i, i+1)
 	c.loginTimer.Stop()
 	return true
 }

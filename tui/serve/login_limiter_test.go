@@ -12,7 +12,7 @@ import (
 )
 
 // A student gets a program in a terminal. Everything else that SSH offers is refused.
-func TestNothingButATerminal(t *testing.T) {
+func TestOnlyTerminalRequestsAllowed(t *testing.T) {
 	r := newClass(t, nil)
 	for name, ask := range map[string]func(*gossh.Client, *gossh.Session) error{
 		"exec":        func(_ *gossh.Client, s *gossh.Session) error { return s.Start("id") },
@@ -20,7 +20,7 @@ func TestNothingButATerminal(t *testing.T) {
 		"environment": func(_ *gossh.Client, s *gossh.Session) error { return s.Setenv("LD_PRELOAD", "x.so") },
 		"agent":       func(_ *gossh.Client, s *gossh.Session) error { return agent.RequestAgentForwarding(s) },
 		"x11": func(_ *gossh.Client, s *gossh.Session) error {
-			return refused(s.SendRequest("x11-req", true, nil))
+			return requestError(s.SendRequest("x11-req", true, nil))
 		},
 		"another terminal": func(c *gossh.Client, _ *gossh.Session) error { _, err := c.NewSession(); return err },
 		"direct-tcpip":     func(c *gossh.Client, _ *gossh.Session) error { _, err := c.Dial("tcp", r.addr); return err },
@@ -41,7 +41,7 @@ func TestNothingButATerminal(t *testing.T) {
 		}
 		_ = c.Close()
 	}
-	r.sit("anna").sees("anna typed []") // the refused requests did no harm
+	r.openTerminal("anna").waitForText("anna typed []") // the refused requests did no harm
 
 	s, err := r.login("bo").NewSession()
 	if err != nil {
@@ -52,7 +52,7 @@ func TestNothingButATerminal(t *testing.T) {
 	}
 }
 
-func refused(ok bool, err error) error {
+func requestError(ok bool, err error) error {
 	if err == nil && !ok {
 		return net.ErrClosed
 	}
@@ -64,7 +64,7 @@ func TestFloodOfConnections(t *testing.T) {
 	d := newLoginLimiter(2)
 	now := time.Now()
 	knock := func(from string, at time.Time) bool {
-		return d.register(stranger{from: from}, at) != nil
+		return d.register(addrOnlyConn{from: from}, at) != nil
 	}
 	for i := range d.limit {
 		if !knock("10.0.0.1:5", now) {
@@ -83,18 +83,18 @@ func TestFloodOfConnections(t *testing.T) {
 			again++
 		}
 	}
-	if again != tryRefillInterval {
-		t.Errorf("%d more a second later, want %v", again, tryRefillInterval)
+	if again != triesRefilledPerSecond {
+		t.Errorf("%d more a second later, want %v", again, triesRefilledPerSecond)
 	}
-	if len(d.waiting) > d.limit {
-		t.Errorf("%d wait at a door for %d, want at most %v", len(d.waiting), d.limit, d.limit)
+	if len(d.pending) > d.limit {
+		t.Errorf("%d wait at a door for %d, want at most %v", len(d.pending), d.limit, d.limit)
 	}
-	for _, c := range d.waiting {
+	for _, c := range d.pending {
 		c.loginTimer.Stop()
 	}
 }
 
-// A connection that has logged in but opens no terminal stays at the door, which closes it after a while.
+// A connection that has logged in but opens no terminal stays pending, and the limiter closes it after a while.
 func TestConnectionWithoutChannelStaysPending(t *testing.T) {
 	r := newClass(t, nil)
 	if _, err := r.login("anna").NewSession(); err != nil {
@@ -102,37 +102,37 @@ func TestConnectionWithoutChannelStaysPending(t *testing.T) {
 	}
 	r.limiter.mu.Lock()
 	defer r.limiter.mu.Unlock()
-	if len(r.limiter.waiting) != 1 {
-		t.Errorf("%d wait, want 1", len(r.limiter.waiting))
+	if len(r.limiter.pending) != 1 {
+		t.Errorf("%d wait, want 1", len(r.limiter.pending))
 	}
 }
 
-// stranger is a connection that only has an address.
-type stranger struct {
+// addrOnlyConn is a connection that only has an address.
+type addrOnlyConn struct {
 	net.Conn
 	from string
 }
 
-func (s stranger) RemoteAddr() net.Addr {
+func (s addrOnlyConn) RemoteAddr() net.Addr {
 	a, _ := net.ResolveTCPAddr("tcp", s.from)
 	return a
 }
 
-func (stranger) Close() error { return nil }
+func (addrOnlyConn) Close() error { return nil }
 
 // An address that has made too many connections is refused. Students who are already logged in don't notice.
 func TestLoginLimiterRefuses(t *testing.T) {
 	r := newClass(t, nil)
-	anna := r.sit("anna")
-	anna.sees("anna typed []")
+	anna := r.openTerminal("anna")
+	anna.waitForText("anna typed []")
 	r.limiter.mu.Lock()
-	for from := range r.limiter.tries {
-		r.limiter.tries[from] = tokenBucket{-1e6, time.Now()} // no tries left for days
+	for from := range r.limiter.bucketByAddr {
+		r.limiter.bucketByAddr[from] = tokenBucket{-1e6, time.Now()} // no tries left for days
 	}
 	r.limiter.mu.Unlock()
 	if _, err := r.dial("bo", gossh.Password(password)); err == nil || !strings.Contains(err.Error(), "handshake") {
 		t.Errorf("after a flood: %v; want an error containing %q", err, "handshake")
 	}
 	anna.press("x")
-	anna.sees("anna typed [x]")
+	anna.waitForText("anna typed [x]")
 }

@@ -9,7 +9,7 @@ import (
 	gossh "golang.org/x/crypto/ssh"
 )
 
-func write(t *testing.T, text string) string {
+func writeTempFile(t *testing.T, text string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
@@ -37,19 +37,19 @@ func TestStudentNames(t *testing.T) {
 		}
 	}
 	r := newClass(t, nil)
-	r.sit("../../etc").sees(`"../../etc" is not a valid name`)
+	r.openTerminal("../../etc").waitForText(`"../../etc" is not a valid name`)
 }
 
-func TestFilesOfTheTeacher(t *testing.T) {
-	if word, err := ReadPassword(write(t, " secret \nnotes\n")); word != "secret" || err != nil {
+func TestCredentialFiles(t *testing.T) {
+	if word, err := ReadPassword(writeTempFile(t, " secret \nnotes\n")); word != "secret" || err != nil {
 		t.Errorf("got %q, %v; want word = %q, no error", word, err, "secret")
 	}
-	if _, err := ReadPassword(write(t, "\nsecret")); err == nil {
+	if _, err := ReadPassword(writeTempFile(t, "\nsecret")); err == nil {
 		t.Error("an empty password is taken")
 	}
 	key := "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHVYHFUhpqlBvXMMkMWtrTFpeaBLIsR1bqNX8wHyBcGH"
 	for text, want := range map[string]string{"": "there are none", "#": "there are none", "nonsense": "line 1", "\n" + key: "line 2", key + " ../x": "must name its student"} {
-		if _, err := ReadKeys(write(t, text)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := ReadKeys(writeTempFile(t, text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)
 		}
 	}

@@ -18,27 +18,27 @@ import (
 
 // seat is a student's place in the class. Its program keeps running while terminals come and go. The seat is also the program's output.
 type seat struct {
-	cfg     Config
-	name    string
-	login   string // under which the student logged in, before it got a number
-	desk    *roster.Desk
-	program *tea.Program
-	ready   chan struct{} // closed when the program exists
-	done    chan struct{} // closed when the program has ended and is cleaned up
-	input   *io.PipeReader
-	typed   *io.PipeWriter
+	cfg         Config
+	name        string
+	loginName   string // under which the student logged in, before it got a number
+	desk        *roster.Desk
+	program     *tea.Program
+	ready       chan struct{} // closed when the program exists
+	done        chan struct{} // closed when the program has ended and is cleaned up
+	inputReader *io.PipeReader
+	inputWriter *io.PipeWriter
 
-	mu        sync.Mutex
-	at        *terminalConn // the terminal that has the screen, or nil
-	ending    bool
-	endReason string // why the program ends, to show on the terminal
-	idle      *time.Timer
-	away      *time.Timer
+	mu              sync.Mutex
+	terminal        *terminalConn // the terminal that has the screen, or nil
+	ending          bool
+	endReason       string // why the program ends, to show on the terminal
+	idleTimer       *time.Timer
+	disconnectTimer *time.Timer
 }
 
 func newSeat(cfg Config, name, login string) *seat {
-	s := &seat{cfg: cfg, name: name, login: login, ready: make(chan struct{}), done: make(chan struct{})}
-	s.input, s.typed = io.Pipe()
+	s := &seat{cfg: cfg, name: name, loginName: login, ready: make(chan struct{}), done: make(chan struct{})}
+	s.inputReader, s.inputWriter = io.Pipe()
 	return s
 }
 
@@ -54,26 +54,26 @@ func themeFor(term string, w io.Writer) *widget.Theme {
 }
 
 func (s *seat) start(p Program, t *widget.Theme) {
-	s.desk = s.cfg.Roster.Desk(s.name, p.Model, t)
-	s.program = tea.NewProgram(s.desk, tea.WithInput(s.input), tea.WithOutput(s), tea.WithAltScreen(), tea.WithoutSignalHandler(), tea.WithFPS(widget.FramesPerSecond))
+	s.desk = s.cfg.Roster.NewDesk(s.name, p.Model, t)
+	s.program = tea.NewProgram(s.desk, tea.WithInput(s.inputReader), tea.WithOutput(s), tea.WithAltScreen(), tea.WithoutSignalHandler(), tea.WithFPS(widget.FramesPerSecond))
 	s.mu.Lock()
-	s.idle = time.AfterFunc(s.cfg.Idle, s.endIfIdle)
-	s.away = time.AfterFunc(s.cfg.Away, func() { s.end("") })
+	s.idleTimer = time.AfterFunc(s.cfg.IdleTimeout, s.endIfIdle)
+	s.disconnectTimer = time.AfterFunc(s.cfg.DisconnectTimeout, func() { s.end("") })
 	s.mu.Unlock()
 	close(s.ready)
 }
 
 // endIfIdle ends the program if no key was pressed for too long. Pauses of the class don't count.
 func (s *seat) endIfIdle() {
-	left := s.cfg.Idle - s.cfg.Roster.Idle(s.name)
+	left := s.cfg.IdleTimeout - s.cfg.Roster.IdleTime(s.name)
 	if left <= 0 {
-		s.end(i18n.ClassIdle.In(s.cfg.Lang))
+		s.end(i18n.ClassClosedForIdling.In(s.cfg.Lang))
 		return
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.ending {
-		s.idle.Reset(max(left, time.Second))
+		s.idleTimer.Reset(max(left, time.Second))
 	}
 }
 
@@ -82,27 +82,27 @@ func (s *seat) run(p Program) (report func()) {
 	_, err := s.program.Run()
 	s.mu.Lock()
 	s.ending = true
-	s.idle.Stop()
-	s.away.Stop()
-	v, why := s.at, s.endReason
-	s.at = nil
+	s.idleTimer.Stop()
+	s.disconnectTimer.Stop()
+	v, why := s.terminal, s.endReason
+	s.terminal = nil
 	s.mu.Unlock()
 	s.desk.Close()
-	_ = s.input.Close() // so that a goroutine that passes on typed text gets an error
+	_ = s.inputReader.Close() // so that a goroutine that passes on typed text gets an error
 	if cerr := closeWithTimeout(p); err == nil {
 		err = cerr
 	}
 	switch {
-	case why != "" && s.cfg.Backlog.Err() == nil:
-		why += i18n.ClassSaved.In(s.cfg.Lang)
+	case why != "" && s.cfg.WriteQueue.Err() == nil:
+		why += i18n.ClassProgressSaved.In(s.cfg.Lang)
 	case why != "":
-		why += i18n.ClassNotSaved.In(s.cfg.Lang)
+		why += i18n.ClassProgressNotSaved.In(s.cfg.Lang)
 	case err != nil:
 		why = err.Error()
 	}
 	return func() {
 		if v != nil {
-			v.done <- why
+			v.detachReason <- why
 		}
 	}
 }
@@ -134,50 +134,50 @@ func (s *seat) end(why string) {
 	if !s.ending {
 		s.ending, s.endReason = true, why
 	}
-	if s.at != nil {
-		s.at.closeAfterGoodbye() // a terminal that accepts no more output would block the program
+	if s.terminal != nil {
+		s.terminal.closeAfterGoodbye() // a terminal that accepts no more output would block the program
 	}
 	s.mu.Unlock()
 	s.program.Quit()
 }
 
-// resetAwayTimer restarts the time after which an unused seat is given up. It returns false if the program is already ending.
-func (s *seat) resetAwayTimer() bool {
+// resetDisconnectTimer restarts the time after which an unused seat is given up. It returns false if the program is already ending.
+func (s *seat) resetDisconnectTimer() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.away != nil && !s.ending {
-		s.away.Reset(s.cfg.Away)
+	if s.disconnectTimer != nil && !s.ending {
+		s.disconnectTimer.Reset(s.cfg.DisconnectTimeout)
 	}
 	return !s.ending
 }
 
-// serve gives the screen to a terminal and passes on what is typed there. It returns when the connection or the program ends, or when
+// serveTerminal gives the screen to a terminal and passes on what is typed there. It returns when the connection or the program ends, or when
 // another terminal gets the screen.
-func (s *seat) serve(v *terminalConn) {
+func (s *seat) serveTerminal(v *terminalConn) {
 	select {
 	case <-s.ready:
 	case <-s.done:
 		return
 	}
-	v.open() // not within show: a terminal that accepts no output must not block others while show holds the lock
+	v.prepareScreen() // not within show: a terminal that accepts no output must not block others while show holds the lock
 	if !s.attach(v) {
-		v.restoreAndPrint(i18n.ClassTryAgain.In(s.cfg.Lang))
+		v.restoreAndPrint(i18n.ClassLogInAgain.In(s.cfg.Lang))
 		return
 	}
-	s.resize(v, <-v.sizes) // before the first key
+	s.resize(v, <-v.resizes) // before the first key
 	go func() {
-		for size := range v.sizes {
+		for size := range v.resizes {
 			s.resize(v, size)
 		}
 	}()
-	go v.probe(func(answers bool) { s.setResponsive(v, answers) })
+	go v.monitorLiveness(func(answers bool) { s.setResponsive(v, answers) })
 	hungUp := make(chan struct{})
 	go func() {
 		defer close(hungUp)
 		s.forwardInput(v)
 	}()
 	select {
-	case why := <-v.done:
+	case why := <-v.detachReason:
 		v.restoreAndPrint(why)
 	case <-hungUp:
 	}
@@ -191,12 +191,12 @@ func (s *seat) attach(v *terminalConn) bool {
 	if s.ending {
 		return false
 	}
-	s.away.Stop()
-	if s.at != nil {
-		s.at.done <- i18n.ClassLoggedInElsewhere.In(s.cfg.Lang)
+	s.disconnectTimer.Stop()
+	if s.terminal != nil {
+		s.terminal.detachReason <- i18n.ClassLoggedInElsewhere.In(s.cfg.Lang)
 	}
-	s.at = v
-	s.cfg.Roster.SetLink(s.name, roster.Online, v.from.String())
+	s.terminal = v
+	s.cfg.Roster.SetConnState(s.name, roster.Online, v.remoteAddr.String())
 	return true
 }
 
@@ -204,24 +204,24 @@ func (s *seat) attach(v *terminalConn) bool {
 func (s *seat) setResponsive(v *terminalConn, answers bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.at == v {
-		s.cfg.Roster.SetLink(s.name, map[bool]roster.Link{true: roster.Online, false: roster.Silent}[answers], "")
+	if s.terminal == v {
+		s.cfg.Roster.SetConnState(s.name, map[bool]roster.ConnState{true: roster.Online, false: roster.Unresponsive}[answers], "")
 	}
 }
 
 func (s *seat) detach(v *terminalConn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.at == v {
-		s.at = nil
-		s.cfg.Roster.SetLink(s.name, roster.Offline, "")
-		s.away.Reset(s.cfg.Away)
+	if s.terminal == v {
+		s.terminal = nil
+		s.cfg.Roster.SetConnState(s.name, roster.Offline, "")
+		s.disconnectTimer.Reset(s.cfg.DisconnectTimeout)
 	}
 }
 
 // resize tells the program the size of its terminal. The program then draws everything again.
 func (s *seat) resize(v *terminalConn, size ssh.Window) {
-	if s.seenBy() == v {
+	if s.currentTerminal() == v {
 		s.program.Send(tea.WindowSizeMsg{Width: min(size.Width, maxTerminalSize), Height: min(size.Height, maxTerminalSize)})
 	}
 }
@@ -229,18 +229,18 @@ func (s *seat) resize(v *terminalConn, size ssh.Window) {
 // maxTerminalSize limits a terminal's width and height. Real terminals are smaller, and a larger size would need much memory.
 const maxTerminalSize = 500
 
-func (s *seat) seenBy() *terminalConn {
+func (s *seat) currentTerminal() *terminalConn {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.at
+	return s.terminal
 }
 
 // forwardInput passes typed text to the program until the connection ends or another terminal gets the screen.
 func (s *seat) forwardInput(v *terminalConn) {
 	var p pasteBuffer
 	defer func() {
-		if p.open { // end an open paste, or the text from the next terminal would belong to it
-			_, _ = s.typed.Write([]byte(pasteEnd)) // an error means that the program has ended
+		if p.inPaste { // end an open paste, or the text from the next terminal would belong to it
+			_, _ = s.inputWriter.Write([]byte(pasteEnd)) // an error means that the program has ended
 		}
 	}()
 	buf := make([]byte, readBufferSize)
@@ -250,7 +250,7 @@ func (s *seat) forwardInput(v *terminalConn) {
 			room = buf[:readBufferSize-1]
 		}
 		n, err := v.session.Read(room)
-		if err != nil || s.seenBy() != v {
+		if err != nil || s.currentTerminal() != v {
 			return
 		}
 		if n < readBufferSize {
@@ -259,12 +259,12 @@ func (s *seat) forwardInput(v *terminalConn) {
 		pass, refused := p.filter(buf[:n])
 		if refused {
 			s.cfg.Roster.Notify(s.name, say.Textf("You pasted more than %d kB. None of it was entered or run. Paste less at a time.",
-				"粘贴的内容超过 %d kB，没有输入，也没有执行。请分几次粘贴。", maxPasted>>10))
+				"粘贴的内容超过 %d kB，没有输入，也没有执行。请分几次粘贴。", maxPasteBytes>>10))
 		}
 		if len(pass) == 0 {
 			continue
 		}
-		if _, err := s.typed.Write(pass); err != nil {
+		if _, err := s.inputWriter.Write(pass); err != nil {
 			return
 		}
 	}
@@ -272,7 +272,7 @@ func (s *seat) forwardInput(v *terminalConn) {
 
 // Write sends the program's output to the terminal that has the screen, if any.
 func (s *seat) Write(p []byte) (int, error) {
-	if v := s.seenBy(); v != nil {
+	if v := s.currentTerminal(); v != nil {
 		_, _ = v.session.Write(p) // after an error, the terminal gets a full screen at the next login
 	}
 	return len(p), nil

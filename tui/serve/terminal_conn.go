@@ -12,34 +12,34 @@ import (
 
 // terminalConn is one terminal from which a student has logged in.
 type terminalConn struct {
-	session ssh.Session
-	done    chan string // receives the reason when the visit loses the screen, at most once
-	opened  bool
+	session        ssh.Session
+	detachReason   chan string // receives the reason when the terminal loses the screen, at most once
+	screenPrepared bool
 
-	name  string // under which the student has logged in
-	key   *Key   // with which the student has logged in; nil for the password
-	from  netip.Addr
-	sizes chan ssh.Window // holds the terminal's latest size
+	name       string      // under which the student has logged in
+	key        *StudentKey // with which the student has logged in; nil for the password
+	remoteAddr netip.Addr
+	resizes    chan ssh.Window // holds the terminal's latest size
 }
 
 func newTerminalConn(s ssh.Session) *terminalConn {
-	return &terminalConn{session: s, done: make(chan string, 1), from: addressOf(pendingConnOf(s.Context())), sizes: make(chan ssh.Window, 1)}
+	return &terminalConn{session: s, detachReason: make(chan string, 1), remoteAddr: addressOf(pendingConnOf(s.Context())), resizes: make(chan ssh.Window, 1)}
 }
 
 // watchResize reads sizes until the session ends, or their sender would block.
 func (v *terminalConn) watchResize(sizes <-chan ssh.Window) {
-	defer close(v.sizes)
+	defer close(v.resizes)
 	for size := range sizes {
 		select {
-		case <-v.sizes:
+		case <-v.resizes:
 		default:
 		}
-		v.sizes <- size
+		v.resizes <- size
 	}
 }
 
-// choose prints a question and waits for one of the keys. It returns io.EOF if the student leaves.
-func (v *terminalConn) choose(question, keys string) (byte, error) {
+// promptForKey prints a question and waits for one of the keys. It returns io.EOF if the student leaves.
+func (v *terminalConn) promptForKey(question, keys string) (byte, error) {
 	_, _ = io.WriteString(v.session, question) // after an error, reading fails too
 	for buf := make([]byte, readBufferSize); ; {
 		n, err := v.session.Read(buf)
@@ -59,8 +59,8 @@ const (
 	probeTimeout  = 10 * time.Second
 )
 
-// probe reports whether the terminal answers, until the session ends. TCP takes many minutes to notice that a laptop has lost its network.
-func (v *terminalConn) probe(answers func(bool)) {
+// monitorLiveness reports whether the terminal answers, until the session ends. TCP takes many minutes to notice that a laptop has lost its network.
+func (v *terminalConn) monitorLiveness(answers func(bool)) {
 	for {
 		select {
 		case <-time.After(probeInterval):
@@ -76,9 +76,9 @@ func (v *terminalConn) probe(answers func(bool)) {
 	}
 }
 
-// open prepares the terminal, as the program prepared its first one.
-func (v *terminalConn) open() {
-	v.opened = true
+// prepareScreen prepares the terminal, as the program prepared its first one.
+func (v *terminalConn) prepareScreen() {
+	v.screenPrepared = true
 	defer v.closeAfterGoodbye().Stop()
 	_, _ = io.WriteString(v.session, ansi.SetModeAltScreenSaveCursor+ansi.EraseEntireScreen+ansi.CursorHomePosition+ansi.HideCursor+ansi.SetModeBracketedPaste)
 }
@@ -86,8 +86,8 @@ func (v *terminalConn) open() {
 // restoreAndPrint restores the terminal to its earlier state and prints text as a last line.
 func (v *terminalConn) restoreAndPrint(text string) {
 	v.closeAfterGoodbye()
-	if v.opened {
-		v.opened = false
+	if v.screenPrepared {
+		v.screenPrepared = false
 		_, _ = io.WriteString(v.session, ansi.ResetModeBracketedPaste+ansi.ShowCursor+ansi.ResetModeAltScreenSaveCursor)
 	}
 	if text != "" {
@@ -98,7 +98,7 @@ func (v *terminalConn) restoreAndPrint(text string) {
 // goodbyeTimeout is how long a terminal has to receive the last line. If its network is down, it never does.
 const goodbyeTimeout = 2 * time.Second
 
-// closeAfterGoodbye closes the connection after farewell, unless the caller stops the timer first.
+// closeAfterGoodbye closes the connection after goodbyeTimeout, unless the caller stops the timer first.
 func (v *terminalConn) closeAfterGoodbye() *time.Timer {
 	conn, ok := v.session.Context().Value(ssh.ContextKeyConn).(io.Closer)
 	return time.AfterFunc(goodbyeTimeout, func() {

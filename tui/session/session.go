@@ -25,28 +25,28 @@ import (
 // Session is one run of a lesson.
 type Session struct {
 	*kit.Runner
-	Taken []int // the lesson's ports that other programs use, so that its nodes got others; set by Start
+	BusyPorts []int // the lesson's ports that other programs use, so that its nodes got others; set by Start
 
-	backend lab.Backend
-	reg     *Registry
-	once    sync.Once
-	err     error
+	backend   lab.Backend
+	reg       *Registry
+	closeOnce sync.Once
+	closeErr  error
 
-	starting sync.Mutex // held while the lab starts
-	ctx      context.Context
-	cancel   context.CancelFunc
+	startMu sync.Mutex // held while the lab starts
+	ctx     context.Context
+	cancel  context.CancelFunc
 }
 
 // Registry knows all open sessions.
 type Registry struct {
-	Folder string // where to keep scenarios; "" means the working directory
+	ScenarioDir string // where to keep scenarios; "" means the working directory
 
-	mu   sync.Mutex
-	open map[*Session]bool
+	mu       sync.Mutex
+	sessions map[*Session]bool
 }
 
 // NewRegistry returns a registry without sessions.
-func NewRegistry() *Registry { return &Registry{open: map[*Session]bool{}} }
+func NewRegistry() *Registry { return &Registry{sessions: map[*Session]bool{}} }
 
 // Open returns a session on a backend. The session owns the backend and closes it.
 func (r *Registry) Open(ex kit.Exercise, b lab.Backend, mode kit.Mode, l kit.Lang, opts ...kit.Option) *Session {
@@ -54,7 +54,7 @@ func (r *Registry) Open(ex kit.Exercise, b lab.Backend, mode kit.Mode, l kit.Lan
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.open[s] = true
+	r.sessions[s] = true
 	return s
 }
 
@@ -62,7 +62,7 @@ func (r *Registry) Open(ex kit.Exercise, b lab.Backend, mode kit.Mode, l kit.Lan
 func (r *Registry) CloseAll() error {
 	r.mu.Lock()
 	var left []*Session
-	for s := range r.open {
+	for s := range r.sessions {
 		left = append(left, s)
 	}
 	r.mu.Unlock()
@@ -77,7 +77,7 @@ func (r *Registry) CloseAll() error {
 func (r *Registry) Labs() (all []*lab.Lab) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for s := range r.open {
+	for s := range r.sessions {
 		if l := s.Lab(); l != nil {
 			all = append(all, l)
 		}
@@ -87,33 +87,33 @@ func (r *Registry) Labs() (all []*lab.Lab) {
 
 // Start starts the lab. If a port is taken, the error says what to do. Close cancels a start in progress.
 func (s *Session) Start(ctx context.Context) error {
-	s.starting.Lock()
-	defer s.starting.Unlock()
+	s.startMu.Lock()
+	defer s.startMu.Unlock()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(s.ctx, cancel)()
 	if err := s.ctx.Err(); err != nil {
 		return err
 	}
-	return ports.Hint(s.Runner.Start(ctx))
+	return ports.WithPortAdvice(s.Runner.Start(ctx))
 }
 
 // Close closes the lab, or the backend if no lab was started. It may be called several times and while the lab is
 // starting. Every call returns only when everything is closed.
 func (s *Session) Close() error {
 	s.cancel()
-	s.once.Do(func() {
-		s.starting.Lock()
-		defer s.starting.Unlock()
-		s.err = s.Runner.Close()
+	s.closeOnce.Do(func() {
+		s.startMu.Lock()
+		defer s.startMu.Unlock()
+		s.closeErr = s.Runner.Close()
 		if s.Lab() == nil {
-			s.err = errors.Join(s.err, s.backend.Close())
+			s.closeErr = errors.Join(s.closeErr, s.backend.Close())
 		}
 		s.reg.mu.Lock()
-		delete(s.reg.open, s)
+		delete(s.reg.sessions, s)
 		s.reg.mu.Unlock()
 	})
-	return s.err
+	return s.closeErr
 }
 
 // Capabilities returns what the backend can do.
@@ -125,7 +125,7 @@ func (s *Session) Dial(ctx context.Context, addr string) (net.Conn, error) {
 }
 
 // TakenPorts lists the lesson's ports that other programs use.
-func (s *Session) TakenPorts() []int { return s.Taken }
+func (s *Session) TakenPorts() []int { return s.BusyPorts }
 
 // Events lists the events so far.
 func (s *Session) Events() []lab.Event { return s.Lab().Events() }
@@ -133,37 +133,37 @@ func (s *Session) Events() []lab.Event { return s.Lab().Events() }
 // Subscribe returns a channel of new events and a function that ends the subscription.
 func (s *Session) Subscribe() (<-chan lab.Event, func()) { return s.Lab().Subscribe() }
 
-// Redirected makes the lab's views show a redirection that the console received.
-func (s *Session) Redirected(r lab.Redirect) { s.Lab().Redirected(r) }
+// RecordRedirect makes the lab's views show a redirection that the console received.
+func (s *Session) RecordRedirect(r lab.Redirect) { s.Lab().Redirected(r) }
 
 // Clock returns the lab's clock if it can be controlled.
 func (s *Session) Clock() (lab.ControlClock, bool) { return s.Lab().ControlClock() }
 
-// Line runs a command for the lab.
-func (s *Session) Line(ctx context.Context, line string) (string, error) {
-	s.Remember()
+// RunLabCommand runs a command for the lab.
+func (s *Session) RunLabCommand(ctx context.Context, line string) (string, error) {
+	s.SaveCheckpoint()
 	return s.Lab().Exec(ctx, line)
 }
 
-// Remember keeps the current state of a playground, because something is about to be done. Not every backend can do that: Moment says so.
-func (s *Session) Remember() {
+// SaveCheckpoint keeps the current state of a playground, because something is about to be done. Not every backend can do that: CheckpointBefore says so.
+func (s *Session) SaveCheckpoint() {
 	if s.Exercise().Free {
 		_ = s.Lab().Remember()
 	}
 }
 
-// Moment returns the state from just before the given line of the scenario; nil if it is not known.
-func (s *Session) Moment(line int) *lab.Moment {
+// CheckpointBefore returns the state from just before the given line of the scenario; nil if it is not known.
+func (s *Session) CheckpointBefore(line int) *lab.Moment {
 	return s.Lab().Moment(s.Scenario().Lines[line].At, line)
 }
 
-// Typed records a command that was typed at a node.
-func (s *Session) Typed(node, line string) { s.Lab().Record(node, line) }
+// RecordCommand records a command that was typed at a node.
+func (s *Session) RecordCommand(node, line string) { s.Lab().Record(node, line) }
 
 // Scenario returns everything that was done so far.
 func (s *Session) Scenario() lab.Scenario { return s.Lab().Scenario() }
 
-const maxKeptEvents = 999 // scenarios in a folder
+const maxSavedScenarios = 999 // scenarios in a folder
 
 // SaveScenario writes everything that was done so far to a new file in the registry's folder, and returns the file's
 // name.
@@ -172,9 +172,9 @@ func (s *Session) SaveScenario() (file string, err error) {
 	if done.Name == "" {
 		return "", errors.New("the topology of a lesson has no name to play it again by")
 	}
-	for n := 1; n <= maxKeptEvents; n++ {
+	for n := 1; n <= maxSavedScenarios; n++ {
 		file = fmt.Sprintf("playground-%d.txt", n)
-		path := filepath.Join(s.reg.Folder, file)
+		path := filepath.Join(s.reg.ScenarioDir, file)
 		f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 		if errors.Is(err, os.ErrExist) {
 			continue
@@ -188,7 +188,7 @@ func (s *Session) SaveScenario() (file string, err error) {
 		}
 		return file, nil
 	}
-	return "", fmt.Errorf("there are %d scenarios already", maxKeptEvents)
+	return "", fmt.Errorf("there are %d scenarios already", maxSavedScenarios)
 }
 
 // Probe sends commands to a node, to show what a client gets.

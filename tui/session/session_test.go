@@ -21,7 +21,7 @@ func lessonOn(topology lab.Topology, needs ...lab.Capability) kit.Exercise {
 	return kit.Exercise{ID: "test/lesson", Topology: func() lab.Topology { return topology }, Needs: needs, Steps: []kit.Step{{Name: "one"}}}
 }
 
-func open(t *testing.T, reg *Registry, ex kit.Exercise) *Session {
+func openSession(t *testing.T, reg *Registry, ex kit.Exercise) *Session {
 	t.Helper()
 	testset.All.Only(t)
 	b, err := proc.Redis()
@@ -33,12 +33,12 @@ func open(t *testing.T, reg *Registry, ex kit.Exercise) *Session {
 // left.
 func TestSessionOnRealNodes(t *testing.T) {
 	reg := NewRegistry()
-	reg.Folder = t.TempDir()
+	reg.ScenarioDir = t.TempDir()
 	topology, err := lab.ParseTopology("one-to-one")
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := open(t, reg, lessonOn(topology))
+	s := openSession(t, reg, lessonOn(topology))
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
 	if err := s.Start(ctx); err != nil {
@@ -61,12 +61,12 @@ func TestSessionOnRealNodes(t *testing.T) {
 		t.Errorf("PING gave %q, %v, want %q", got, err, "+PONG\r\n")
 	}
 	for _, line := range []string{"delay node-1 node-2 10ms", "cut-one-way node-2 node-1", "heal node-2 node-1", "heal", "pause node-1", "resume node-1"} {
-		if out, err := s.Line(ctx, line); out != "OK" || err != nil {
+		if out, err := s.RunLabCommand(ctx, line); out != "OK" || err != nil {
 			t.Errorf("%s: %q, %v; want out = %q, no error", line, out, err, "OK")
 		}
 	}
 	for _, line := range []string{"delay node-1 node-2 soon", "cut node-1 nobody", "explode node-1"} {
-		if _, err := s.Line(ctx, line); err == nil {
+		if _, err := s.RunLabCommand(ctx, line); err == nil {
 			t.Errorf("%s: no error", line)
 		}
 	}
@@ -74,7 +74,7 @@ func TestSessionOnRealNodes(t *testing.T) {
 		if name, err := s.SaveScenario(); name != want || err != nil {
 			t.Errorf("kept as %q, %v; want name = %v, no error", name, err, want)
 		}
-		if text, err := os.ReadFile(filepath.Join(reg.Folder, want)); err != nil || !strings.Contains(string(text), "pause node-1") {
+		if text, err := os.ReadFile(filepath.Join(reg.ScenarioDir, want)); err != nil || !strings.Contains(string(text), "pause node-1") {
 			t.Errorf("got %q, %v; want no error, string(text) to contain %q", text, err, "pause node-1")
 		}
 	}
@@ -94,7 +94,7 @@ func TestCloseWhileStarting(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)
 	reg := NewRegistry()
-	s := open(t, reg, lessonOn(lab.OneToMany(3)))
+	s := openSession(t, reg, lessonOn(lab.OneToMany(3)))
 	ended := make(chan error, 1)
 	go func() { ended <- s.Start(t.Context()) }()
 	for files := 0; files == 0; { // the lab creates its folder first
@@ -120,7 +120,7 @@ func TestCloseWhileStarting(t *testing.T) {
 
 func TestSkippedLessonLeavesNothing(t *testing.T) {
 	reg := NewRegistry()
-	s := open(t, reg, lessonOn(lab.Single(), lab.CanSim))
+	s := openSession(t, reg, lessonOn(lab.Single(), lab.CanSim))
 	err := s.Start(context.Background())
 	if err == nil || !strings.Contains(err.Error(), "needs [sim]") {
 		t.Errorf("start: %v; want an error containing %q", err, "needs [sim]")
@@ -128,7 +128,7 @@ func TestSkippedLessonLeavesNothing(t *testing.T) {
 	if err := s.Close(); err != nil {
 		t.Error(err)
 	}
-	if len(reg.open) != 0 {
-		t.Errorf("%d sessions are still open", len(reg.open))
+	if len(reg.sessions) != 0 {
+		t.Errorf("%d sessions are still open", len(reg.sessions))
 	}
 }

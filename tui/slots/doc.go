@@ -6,9 +6,9 @@
 //	m := slots.New()
 //	m.SetSize(76, 11)
 //	m.SetView(view)
-//	line, taken := m.Key(key)                  // a line for the lab, if the key asks for one: "move-keys 866 1"
-//	if q, ok := m.Question(true); ok {         // in the background
-//		m.Take(q.Ask(ctx, probe))
+//	line, taken := m.HandleKey(key)            // a line for the lab, if the key asks for one: "move-keys 866 1"
+//	if q, ok := m.NextQuery(true); ok {        // in the background
+//		m.SetResult(q.Run(ctx, probe))
 //	}
 //	lines := m.View(theme, kit.En)
 package slots

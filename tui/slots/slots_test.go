@@ -16,15 +16,15 @@ import (
 	"redislab/tui/topo"
 )
 
-// user presses keys in a pane on a running cluster. It does for the pane what the lesson page would
+// paneDriver presses keys in a pane on a running cluster. It does for the pane what the lesson page would
 // do.
-type user struct {
+type paneDriver struct {
 	*testing.T
 	l *lab.Lab
 	m Model
 }
 
-func (u *user) press(keys ...string) *user {
+func (u *paneDriver) press(keys ...string) *paneDriver {
 	u.Helper()
 	special := map[string]tea.KeyType{"enter": tea.KeyEnter, "esc": tea.KeyEsc, "up": tea.KeyUp, "down": tea.KeyDown, "left": tea.KeyLeft, "right": tea.KeyRight,
 		"end": tea.KeyEnd, "pgdown": tea.KeyPgDown}
@@ -33,50 +33,50 @@ func (u *user) press(keys ...string) *user {
 		if t, ok := special[k]; ok {
 			msg = tea.KeyMsg{Type: t}
 		}
-		if line, _ := u.m.Key(msg); line != "" {
+		if line, _ := u.m.HandleKey(msg); line != "" {
 			if err := u.l.Do(u.Context(), line); err != nil {
 				u.Errorf("%s: %v", line, err)
 			}
 		}
-		u.look()
+		u.refresh()
 	}
 	return u
 }
 
-func (u *user) look() *user {
+func (u *paneDriver) refresh() *paneDriver {
 	u.m.SetView(u.l.View(u.Context()), topo.Stage{})
-	if q, ok := u.m.Question(false); ok {
-		u.m.Take(q.Ask(u.Context(), func(ctx context.Context, node string, commands ...[]string) ([]resp.Value, error) {
+	if q, ok := u.m.NextQuery(false); ok {
+		u.m.SetResult(q.Run(u.Context(), func(ctx context.Context, node string, commands ...[]string) ([]resp.Value, error) {
 			return u.l.MustNode(node).Probe(ctx, commands...)
 		}))
 	}
 	return u
 }
 
-func (u *user) text(lang kit.Lang) string {
-	return strings.Join(u.m.View(golden.Theme(), lang), "\n")
+func (u *paneDriver) text(lang kit.Lang) string {
+	return strings.Join(u.m.View(golden.PlainTheme(), lang), "\n")
 }
 
-// screen compares the pane with its golden file, at its size on a small terminal.
-func (u *user) screen(name string) {
+// compareScreen compares the pane with its golden file, at its size on a small terminal.
+func (u *paneDriver) compareScreen(name string) {
 	u.Helper()
-	golden.Screen(u.T, name, u.text(kit.En), 76, 11)
+	golden.CompareScreen(u.T, name, u.text(kit.En), 76, 11)
 }
 
-// screens compares the pane in all languages, at its sizes on a small and on a large terminal.
-func (u *user) screens(name string) {
+// compareAllScreens compares the pane in all languages, at its sizes on a small and on a large terminal.
+func (u *paneDriver) compareAllScreens(name string) {
 	u.Helper()
 	for _, size := range [][2]int{{69, 17}, {76, 11}} {
 		u.m.SetSize(size[0], size[1])
-		u.look()
+		u.refresh()
 		for _, lang := range kit.Langs() {
-			golden.Screen(u.T, fmt.Sprintf("%s-%s-%dx%d", name, lang, size[0], size[1]), u.text(lang), size[0], size[1])
+			golden.CompareScreen(u.T, fmt.Sprintf("%s-%s-%dx%d", name, lang, size[0], size[1]), u.text(lang), size[0], size[1])
 		}
 	}
 }
 
-// want checks that the pane has lines that begin like these. It ignores the number of spaces.
-func (u *user) want(lines ...string) {
+// wantLines checks that the pane has lines that begin like these. It ignores the number of spaces.
+func (u *paneDriver) wantLines(lines ...string) {
 	u.Helper()
 	text := u.text(kit.En)
 	for _, want := range lines {
@@ -90,10 +90,10 @@ func (u *user) want(lines ...string) {
 	}
 }
 
-func onCluster(t *testing.T, f func(u *user)) {
+func onCluster(t *testing.T, f func(u *paneDriver)) {
 	t.Helper()
 	inproc.Simulate(t, lab.Cluster(3, 0), func(t *testing.T, l *lab.Lab) {
-		u := &user{T: t, l: l, m: New()}
+		u := &paneDriver{T: t, l: l, m: New()}
 		u.m.SetSize(76, 11)
 		c := l.ClusterClient()
 		for _, key := range []string{"{user:7}:a", "{user:7}:b", "{user:7}:c", "foo"} {
@@ -101,43 +101,43 @@ func onCluster(t *testing.T, f func(u *user)) {
 				t.Fatal(err)
 			}
 		}
-		f(u.look())
+		f(u.refresh())
 	})
 }
 
 // From the map into a slot, and then through a migration, one key at a time.
 func TestScreens(t *testing.T) {
-	onCluster(t, func(u *user) {
-		u.press("right", "down").screens("map")
-		u.press("/", "{user:7}:x").screen("prompt")
-		u.press("enter").screen("slot")
+	onCluster(t, func(u *paneDriver) {
+		u.press("right", "down").compareAllScreens("map")
+		u.press("/", "{user:7}:x").compareScreen("prompt")
+		u.press("enter").compareScreen("slot")
 		u.press("o")
 		to := u.l.MustNode("node-2")
 		if err := u.l.MustNode("node-1").Do(u.Context(), "MIGRATE", to.Host(), to.Port(), "{user:7}:b", 0, 5000).Err(); err != nil {
 			u.Fatal(err)
 		}
-		u.screens("open")
-		u.press("esc").screen("list")
+		u.compareAllScreens("open")
+		u.press("esc").compareScreen("list")
 	})
 }
 
 // While a slot moves, the replies for each key change when that key moves.
 func TestSingleSlotView(t *testing.T) {
-	onCluster(t, func(u *user) {
-		u.press("/", "{user:7}:a", "enter", "right").want("slot 2780 node-1 keys node-1 3 · node-3 0", `{user:7}:a ● "of {user:7}:a" MOVED node-1 "of`)
-		u.press("left", "o").want("slot 2780 node-1 → node-2 keys node-1 3 · node-2 0", "GET node-1 migrating node-2 importing", "new: {3au} ASK node-2 MOVED node-1 ASK → (nil)")
-		u.press("n").want("slot 2780 node-1 → node-2 keys node-1 2 · node-2 1", "MGET of two TRYAGAIN MOVED node-1 TRYAGAIN")
+	onCluster(t, func(u *paneDriver) {
+		u.press("/", "{user:7}:a", "enter", "right").wantLines("slot 2780 node-1 keys node-1 3 · node-3 0", `{user:7}:a ● "of {user:7}:a" MOVED node-1 "of`)
+		u.press("left", "o").wantLines("slot 2780 node-1 → node-2 keys node-1 3 · node-2 0", "GET node-1 migrating node-2 importing", "new: {3au} ASK node-2 MOVED node-1 ASK → (nil)")
+		u.press("n").wantLines("slot 2780 node-1 → node-2 keys node-1 2 · node-2 1", "MGET of two TRYAGAIN MOVED node-1 TRYAGAIN")
 		if n := strings.Count(u.text(kit.En), `ASK → "of`); n != 1 {
 			u.Errorf("%d keys are reached by ASK, want 1:\n%s", n, u.text(kit.En))
 		}
-		u.press("a").want("slot 2780 node-2 keys node-2 3 · node-1 0", `{user:7}:b ● "of {user:7}:b" MOVED node-2 "of`)
-		u.press("right", "o", "n", "u").want("slot 2780 node-2 keys")
+		u.press("a").wantLines("slot 2780 node-2 keys node-2 3 · node-1 0", `{user:7}:b ● "of {user:7}:b" MOVED node-2 "of`)
+		u.press("right", "o", "n", "u").wantLines("slot 2780 node-2 keys")
 		if err := u.l.MustNode("node-2").Do(u.Context(), "RPUSH", "{user:7}:list", "a").Err(); err != nil {
 			u.Fatal(err)
 		}
-		u.look().want("{user:7}:list ● (not a string)")
-		u.press("esc", "esc", "end").want("slots 16352-16383 node-3")
-		if _, taken := u.m.Key(tea.KeyMsg{Type: tea.KeyEsc}); taken {
+		u.refresh().wantLines("{user:7}:list ● (not a string)")
+		u.press("esc", "esc", "end").wantLines("slots 16352-16383 node-3")
+		if _, taken := u.m.HandleKey(tea.KeyMsg{Type: tea.KeyEsc}); taken {
 			u.Error("there is no way out")
 		}
 	})
@@ -145,17 +145,17 @@ func TestSingleSlotView(t *testing.T) {
 
 // A slot may have more keys than fit. The pane asks for more of them as the learner scrolls.
 func TestManyKeys(t *testing.T) {
-	onCluster(t, func(u *user) {
+	onCluster(t, func(u *paneDriver) {
 		for i := range 117 {
 			if err := u.l.MustNode("node-1").Do(u.Context(), "SET", fmt.Sprintf("{user:7}:%03d", i), i).Err(); err != nil {
 				u.Fatal(err)
 			}
 		}
-		u.press("2", "7", "8", "0", "enter").want("● has the key keys 1–6 of 120")
+		u.press("2", "7", "8", "0", "enter").wantLines("● has the key keys 1–6 of 120")
 		for range 30 {
 			u.press("pgdown")
 		}
-		u.want("● has the key keys 115–120 of 120", `{user:7}:c ● "of {user:7}:c"`)
-		u.press("up").want("● has the key keys 114–119 of 120")
+		u.wantLines("● has the key keys 115–120 of 120", `{user:7}:c ● "of {user:7}:c"`)
+		u.press("up").wantLines("● has the key keys 114–119 of 120")
 	})
 }

@@ -25,10 +25,10 @@ type drawer struct {
 // View draws the pane at its size. The last line describes the cursor's position, or shows what is being typed.
 func (m *Model) View(t *widget.Theme, lang i18n.Lang) []string {
 	d := drawer{m, t, lang}
-	if len(m.owned) == 0 || m.height < 2 {
-		return []string{widget.Cut(i18n.SlotsNone.In(lang), m.width)}
+	if len(m.ownedSlots) == 0 || m.height < 2 {
+		return []string{widget.Truncate(i18n.SlotsOwnersUnknown.In(lang), m.width)}
 	}
-	draw := map[level]func() []string{allSlots: d.mapLines, someSlots: d.listLines, oneSlot: d.slotLines}[m.level]
+	draw := map[zoomLevel]func() []string{allSlots: d.mapLines, cellSlots: d.listLines, oneSlot: d.slotLines}[m.level]
 	lines := widget.FitBlock(draw(), m.width, m.height)
 	if m.typing {
 		lines[m.height-1] = d.prompt()
@@ -40,20 +40,20 @@ func (m *Model) View(t *widget.Theme, lang i18n.Lang) []string {
 func (m *Model) Status(lang i18n.Lang) string {
 	switch {
 	case m.level == allSlots:
-		return fmt.Sprintf(i18n.SlotsMapFmt.In(lang), m.slotsPerCell())
-	case m.level == someSlots:
+		return fmt.Sprintf(i18n.SlotsPerCellFmt.In(lang), m.slotsPerCell())
+	case m.level == cellSlots:
 		return i18n.SlotsListLegend.In(lang)
-	case m.IsOpen():
+	case m.IsMigrating():
 		return i18n.SlotsBeingMoved.In(lang)
 	}
-	return i18n.SlotsStable.In(lang)
+	return i18n.SlotsStableStatus.In(lang)
 }
 
 // masterLetters stand for masters where there is room for only one cell. The first node is "1".
 const masterLetters = "123456789abcdefghijklmnopqrstuvwxyz"
 
-// letter returns the sign for a master: "·" for none, "?" for a node outside the lab.
-func (d drawer) letter(owner string) string {
+// masterLetter returns the sign for a master: "·" for none, "?" for a node outside the lab.
+func (d drawer) masterLetter(owner string) string {
 	if owner == "" {
 		return "·"
 	}
@@ -65,24 +65,24 @@ func (d drawer) letter(owner string) string {
 	return "?"
 }
 
-func (d drawer) style(owner string) lipgloss.Style { return d.stage.Colour(d.theme, owner) }
+func (d drawer) ownerStyle(owner string) lipgloss.Style { return d.stage.ShardColour(d.theme, owner) }
 
 // legend lists the masters with their letters and the numbers of their slots.
 func (d drawer) legend() string {
 	count := map[string]int{}
-	for _, o := range d.owned {
+	for _, o := range d.ownedSlots {
 		count[o.Node] += o.Last - o.First + 1
 	}
 	var parts []string
-	for _, owner := range slices.SortedFunc(maps.Keys(count), func(a, b string) int { return strings.Compare(d.letter(a), d.letter(b)) }) {
+	for _, owner := range slices.SortedFunc(maps.Keys(count), func(a, b string) int { return strings.Compare(d.masterLetter(a), d.masterLetter(b)) }) {
 		name := owner
 		if owner == "" {
-			name = i18n.SlotsNobody.In(d.lang)
+			name = i18n.SlotsNoOwner.In(d.lang)
 		}
-		parts = append(parts, d.style(owner).Reverse(true).Render(d.letter(owner))+" "+name+fmt.Sprintf(" %d", count[owner]))
+		parts = append(parts, d.ownerStyle(owner).Reverse(true).Render(d.masterLetter(owner))+" "+name+fmt.Sprintf(" %d", count[owner]))
 	}
 	parts = append(parts, d.theme.Faint.Render(i18n.SlotsLegend.In(d.lang)))
-	return widget.Cut(strings.Join(parts, "  "), d.width)
+	return widget.Truncate(strings.Join(parts, "  "), d.width)
 }
 
 // mapLines draws all slots. Each cell stands for the same number of slots.
@@ -93,18 +93,18 @@ func (d drawer) mapLines() []string {
 		if d.width >= d.columns()+6 {
 			label = d.theme.Faint.Render(fmt.Sprintf("%5d ", r*perRow))
 		}
-		lines = append(lines, label+d.cells(r*perRow, (r+1)*perRow))
+		lines = append(lines, label+d.mapCells(r*perRow, (r+1)*perRow))
 	}
-	return append(widget.FitBlock(lines, d.width, d.height-1), d.describeSlots(d.cursorSpan()))
+	return append(widget.FitBlock(lines, d.width, d.height-1), d.describeSlots(d.cursorSlotRange()))
 }
 
-// cells draws the cells for the slots in [from, to). It renders neighbouring cells of the same kind together.
-func (d drawer) cells(from, to int) string {
+// mapCells draws the cells for the slots in [from, to). It renders neighbouring cells of the same kind together.
+func (d drawer) mapCells(from, to int) string {
 	var row, run strings.Builder
 	var like lipgloss.Style
 	last := ""
 	for first := from; first < to; first += d.slotsPerCell() {
-		text, kind, style := d.cell(view.Slots{First: first, Last: first + d.slotsPerCell() - 1})
+		text, kind, style := d.mapCell(view.Slots{First: first, Last: first + d.slotsPerCell() - 1})
 		if kind != last {
 			row.WriteString(like.Render(run.String()))
 			run.Reset()
@@ -115,29 +115,29 @@ func (d drawer) cells(from, to int) string {
 	return row.String() + like.Render(run.String())
 }
 
-// cell returns a cell of the map: the letter of the master, "+" for several masters, "*" if a slot in it is open. Cells of
+// mapCell returns a cell of the map: the letter of the master, "+" for several masters, "*" if a slot in it is open. Cells of
 // the same kind have the same style.
-func (d drawer) cell(of view.Slots) (text, kind string, style lipgloss.Style) {
-	if of == d.cursorSpan() {
+func (d drawer) mapCell(of view.Slots) (text, kind string, style lipgloss.Style) {
+	if of == d.cursorSlotRange() {
 		return "█", "cursor", d.theme.Bold
 	}
-	if len(d.openSlots(of)) > 0 {
+	if len(d.migratingSlots(of)) > 0 {
 		return "*", "open", d.theme.Primary
 	}
-	owner := d.owner(of.First)
-	text = d.letter(owner)
-	for _, o := range d.owned {
+	owner := d.slotOwner(of.First)
+	text = d.masterLetter(owner)
+	for _, o := range d.ownedSlots {
 		if o.First <= of.Last && o.Last >= of.First && o.Node != owner {
 			text = "+"
 		}
 	}
-	return text, "of " + owner, d.style(owner).Reverse(true)
+	return text, "of " + owner, d.ownerStyle(owner).Reverse(true)
 }
 
-// openSlots lists the open slots among the given ones.
-func (d drawer) openSlots(of view.Slots) []view.Moving {
+// migratingSlots lists the open slots among the given ones.
+func (d drawer) migratingSlots(of view.Slots) []view.Moving {
 	var found []view.Moving
-	for _, o := range d.moving {
+	for _, o := range d.movingSlots {
 		if o.First, o.Last = max(o.First, of.First), min(o.Last, of.Last); o.First <= o.Last {
 			found = append(found, o)
 		}
@@ -148,63 +148,63 @@ func (d drawer) openSlots(of view.Slots) []view.Moving {
 // describeSlots describes some slots in one line: their masters and which slots are open.
 func (d drawer) describeSlots(of view.Slots) string {
 	text := d.theme.Bold.Render(i18n.TopoSlots.In(d.lang) + " " + of.String())
-	for _, o := range d.owned {
+	for _, o := range d.ownedSlots {
 		if first, last := max(o.First, of.First), min(o.Last, of.Last); first <= last {
 			text += "  " + d.describeShare(view.Slots{First: first, Last: last}, of, o)
 		}
 	}
-	for _, o := range d.openSlots(of) {
+	for _, o := range d.migratingSlots(of) {
 		text += "  " + d.theme.Warn.Render(fmt.Sprintf("%s: %s → %s", o.Slots, o.From, o.To))
 	}
-	return widget.Cut(text, d.width)
+	return widget.Truncate(text, d.width)
 }
 
 // describeShare describes a master's part of some slots. It says so if not all nodes agree.
 func (d drawer) describeShare(part, of view.Slots, o view.Owned) string {
 	text := o.Node
 	if text == "" {
-		text = i18n.SlotsNobody.In(d.lang)
+		text = i18n.SlotsNoOwner.In(d.lang)
 	}
 	if part != of {
 		text += " " + part.String()
 	}
 	if o.Agree < o.Of {
-		text += " " + d.theme.Warn.Render(fmt.Sprintf(i18n.TopoAgreeFmt.In(d.lang), o.Agree, o.Of))
+		text += " " + d.theme.Warn.Render(fmt.Sprintf(i18n.TopoNodesAgreeFmt.In(d.lang), o.Agree, o.Of))
 	}
 	return text
 }
 
 // listLines lists the slots of a cell with the numbers of their keys.
 func (d drawer) listLines() []string {
-	lines, of := []string{d.legend()}, d.cursorSpan()
+	lines, of := []string{d.legend()}, d.cursorSlotRange()
 	rows, width := d.slotsPerCell()/slotsPerRow, d.width/slotsPerRow
-	top := max(0, min((d.slot-of.First)/slotsPerRow-(d.height-3), rows-(d.height-2)))
+	top := max(0, min((d.cursorSlot-of.First)/slotsPerRow-(d.height-3), rows-(d.height-2)))
 	for r := top; r < min(rows, top+d.height-2); r++ {
 		line := ""
 		for c := range slotsPerRow {
-			line += widget.Fit(d.entry(of.First+r*slotsPerRow+c), width)
+			line += widget.FitWidth(d.listEntry(of.First+r*slotsPerRow+c), width)
 		}
 		lines = append(lines, line)
 	}
-	return append(widget.FitBlock(lines, d.width, d.height-1), d.ownerLine(d.move()))
+	return append(widget.FitBlock(lines, d.width, d.height-1), d.ownerLine(d.currentMigration()))
 }
 
-func (d drawer) entry(slot int) string {
+func (d drawer) listEntry(slot int) string {
 	mark, style := "  ", lipgloss.NewStyle()
-	if slot == d.slot {
+	if slot == d.cursorSlot {
 		mark, style = "▸ ", d.theme.Selected
 	}
-	owner := d.owner(slot)
-	text := mark + d.style(owner).Reverse(true).Render(d.letter(owner)) + style.Render(fmt.Sprintf(" %5d", slot))
-	if keys, ok := d.answer.counts[slot]; ok && d.answerIsCurrent() {
+	owner := d.slotOwner(slot)
+	text := mark + d.ownerStyle(owner).Reverse(true).Render(d.masterLetter(owner)) + style.Render(fmt.Sprintf(" %5d", slot))
+	if keys, ok := d.result.keyCountBySlot[slot]; ok && d.resultIsCurrent() {
 		amount := d.theme.Accent
 		if keys == 0 {
 			amount = d.theme.Faint
 		}
 		text += amount.Render(fmt.Sprintf(" %d", keys))
 	}
-	for _, o := range d.openSlots(view.Slots{First: slot, Last: slot}) {
-		text += d.theme.Warn.Render(" →" + d.letter(o.To))
+	for _, o := range d.migratingSlots(view.Slots{First: slot, Last: slot}) {
+		text += d.theme.Warn.Render(" →" + d.masterLetter(o.To))
 	}
 	return text
 }
@@ -214,16 +214,16 @@ func (d drawer) prompt() string {
 	text, leads := d.input.Value(), d.theme.Faint.Render(i18n.SlotsPrompt.In(d.lang))
 	if text != "" {
 		number, key := parseTarget(text)
-		leads = fmt.Sprintf("→ %s %d", i18n.SlotsOne.In(d.lang), number)
+		leads = fmt.Sprintf("→ %s %d", i18n.SlotWord.In(d.lang), number)
 		if tag := string(slot.Tag([]byte(key))); tag != key {
 			leads += "  " + fmt.Sprintf(i18n.SlotsTagFmt.In(d.lang), tag)
 		}
-		leads += "  " + d.owner(number)
+		leads += "  " + d.slotOwner(number)
 	}
 	in := d.input
 	in.Width = max(8, min(widget.Width(text)+1, d.width-widget.Width(leads)-6))
 	in.SetCursor(in.Position())
-	return widget.Fit(d.theme.Key.Render("/ ")+in.View()+"  "+leads, d.width)
+	return widget.FitWidth(d.theme.Key.Render("/ ")+in.View()+"  "+leads, d.width)
 }
 
 // replyText shortens a reply for a column of the table.
@@ -242,9 +242,9 @@ func (d drawer) replyText(v resp.Value) (text string, style lipgloss.Style) {
 	case v.Err() == nil:
 		return v.String(), d.theme.Good
 	case code == "":
-		return i18n.TopoUnknown.In(d.lang), d.theme.Bad
+		return i18n.TopoNoAnswer.In(d.lang), d.theme.Bad
 	case code == "WRONGTYPE": // GET fails, but the node serves the key
-		return i18n.SlotsNoString.In(d.lang), d.theme.Good
+		return i18n.SlotsNotAString.In(d.lang), d.theme.Good
 	case redirected:
 		return code + " " + d.view.NodeAt(to.To), d.theme.Warn
 	}

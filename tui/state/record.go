@@ -41,14 +41,14 @@ type Attempt struct {
 	Former string `json:"-"`
 }
 
-// Note appends an attempt to the record and saves the lesson's best points.
-func (s *Store) Note(a Attempt) error {
+// RecordAttempt appends an attempt to the record and saves the lesson's best points.
+func (s *Store) RecordAttempt(a Attempt) error {
 	s.attempts = append(s.attempts, a)
-	err := s.backlog.add(s.record(), func(u *pendingWrite) { u.attempts = append(u.attempts, a) })
+	err := s.queue.add(s.recordPath(), func(u *pendingWrite) { u.attempts = append(u.attempts, a) })
 	if a.Points <= s.Points(a.Lesson) {
 		return err
 	}
-	return cmp.Or(s.update(func(d *document) { d.lesson(a.Lesson).Points = a.Points }), err)
+	return cmp.Or(s.update(func(d *progressFile) { d.lesson(a.Lesson).Points = a.Points }), err)
 }
 
 // Points returns the best result of a challenge, or 0 if it was never solved.
@@ -69,17 +69,17 @@ func (s *Store) Attempts(lesson string) (list []Attempt) {
 	return list
 }
 
-func (s *Store) record() string { return filepath.Join(filepath.Dir(s.path), RecordFile) }
+func (s *Store) recordPath() string { return filepath.Join(filepath.Dir(s.path), RecordFile) }
 
 // ReadRecord reads a record, which may not exist yet. It skips invalid lines, such as one that was cut off because the disk was full. Lessons and
 // steps have today's names.
 func ReadRecord(path string) (list []Attempt, err error) {
-	list, _, err = CheckRecord(path)
+	list, _, err = ReadRecordWithSkipped(path)
 	return list, err
 }
 
-// CheckRecord is like ReadRecord, and also returns the numbers of the lines that it skipped.
-func CheckRecord(path string) (list []Attempt, skipped []int, err error) {
+// ReadRecordWithSkipped is like ReadRecord, and also returns the numbers of the lines that it skipped.
+func ReadRecordWithSkipped(path string) (list []Attempt, skipped []int, err error) {
 	data, err := textfile.ReadBytes(path, textfile.MaxLogSize)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, nil, err
@@ -125,7 +125,7 @@ func repairRecord(path string) error {
 		return err
 	}
 	if text := repaired(data); !bytes.Equal(text, data) {
-		return Replace(path, text, 0o644)
+		return WriteAtomically(path, text, 0o644)
 	}
 	return nil
 }

@@ -20,7 +20,7 @@ func TestRecordIsKept(t *testing.T) {
 	second := Attempt{At: at, Lesson: "trouble/no-quorum", Step: "cure", Mode: "do", Passed: true, Points: 60}
 	other := Attempt{At: at, Lesson: "single/first-node", Step: "role", Mode: "watch", Guess: "master", Answer: "master"}
 	for _, a := range []Attempt{first, second, other} {
-		if err := s.Note(a); err != nil {
+		if err := s.RecordAttempt(a); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -82,12 +82,12 @@ func TestRecordsAsPeopleSaveThem(t *testing.T) {
 		}
 		s, _, err := Open(dir)
 		if err == nil {
-			err = s.Note(Attempt{Lesson: "a/b", Step: "d"})
+			err = s.RecordAttempt(Attempt{Lesson: "a/b", Step: "d"})
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
-		if list, skipped, err := CheckRecord(file); len(list) != 2 || !cmp.Equal(skipped, c.skipped) {
+		if list, skipped, err := ReadRecordWithSkipped(file); len(list) != 2 || !cmp.Equal(skipped, c.skipped) {
 			t.Errorf("%s, with another line: %+v, skipped %v, %v; want len(list) = 2, cmp.Equal(skipped, c.skipped) = true", name, list, skipped, err)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 
 // Close is the last try to write everything into the state folder dir. If that fails, Close writes those files into a new folder within the
 // first of the spare folders that has room. If none has, it prints them to out. The error then says which files they are and what to do.
-func (b *Backlog) Close(dir string, spare []string, out io.Writer) error {
+func (b *WriteQueue) Close(dir string, spare []string, out io.Writer) error {
 	reason := b.Flush()
 	if reason == nil {
 		return nil
@@ -22,15 +22,15 @@ func (b *Backlog) Close(dir string, spare []string, out io.Writer) error {
 	defer b.mu.Unlock()
 	problem := say.Textf("these files could not be saved in %s (%v):\n  %s", "以下文件未能保存到 %s（%v）：\n  %s", dir, reason, strings.Join(b.unsavedPaths(dir), "\n  "))
 	for _, parent := range spare {
-		if to, err := b.copyTo(dir, parent); err == nil {
+		if to, err := b.copyUnsavedTo(dir, parent); err == nil {
 			return say.Errorf("%v\nNothing is lost: they are complete in %s. When there is room, copy that folder's content into %s, before you use it again",
 				"%v\n数据没有丢失：完整的文件在 %s。腾出空间后，请先把该目录的内容复制到 %s，再继续使用", problem, to, dir)
 		}
 	}
-	for _, path := range b.paths() {
-		content, err := b.files[path].fullContent(path)
+	for _, path := range b.pendingPaths() {
+		content, err := b.pendingByPath[path].fullContent(path)
 		if err != nil {
-			content = fmt.Appendf(b.files[path].encodeAttempts(), "(incomplete: %v)\n", err)
+			content = fmt.Appendf(b.pendingByPath[path].encodeAttempts(), "(incomplete: %v)\n", err)
 		}
 		fmt.Fprintf(out, "==> %s <==\n%s", path, content)
 	}
@@ -39,27 +39,27 @@ func (b *Backlog) Close(dir string, spare []string, out io.Writer) error {
 }
 
 // unsavedPaths returns the paths of the unsaved files within dir. The caller holds mu.
-func (b *Backlog) unsavedPaths(dir string) (names []string) {
-	for _, path := range b.paths() {
+func (b *WriteQueue) unsavedPaths(dir string) (names []string) {
+	for _, path := range b.pendingPaths() {
 		name, _ := filepath.Rel(dir, path) // all paths begin with dir
 		names = append(names, name)
 	}
 	return names
 }
 
-// copyTo writes all unsaved files into a new folder within parent, or none. The caller holds mu.
-func (b *Backlog) copyTo(dir, parent string) (to string, err error) {
+// copyUnsavedTo writes all unsaved files into a new folder within parent, or none. The caller holds mu.
+func (b *WriteQueue) copyUnsavedTo(dir, parent string) (to string, err error) {
 	if to, err = os.MkdirTemp(parent, "unsaved-redislab-"); err != nil {
 		return "", err
 	}
 	for _, name := range b.unsavedPaths(dir) {
 		path := filepath.Join(dir, name)
-		content, err := b.files[path].fullContent(path)
+		content, err := b.pendingByPath[path].fullContent(path)
 		if err == nil {
 			err = os.MkdirAll(filepath.Dir(filepath.Join(to, name)), 0o755)
 		}
 		if err == nil {
-			err = Replace(filepath.Join(to, name), content, b.files[path].perm())
+			err = WriteAtomically(filepath.Join(to, name), content, b.pendingByPath[path].perm())
 		}
 		if err != nil {
 			return "", errors.Join(err, os.RemoveAll(to))

@@ -23,12 +23,12 @@ import (
 )
 
 const (
-	fileName = "progress.json"
-	version  = 1
+	progressFileName = "progress.json"
+	formatVersion    = 1
 )
 
-// Lesson is how far a learner got in one lesson, by mode.
-type Lesson struct {
+// LessonProgress is how far a learner got in one lesson, by mode.
+type LessonProgress struct {
 	Steps    map[string][]string  `json:"steps,omitempty"`    // names of the steps passed
 	Finished map[string]time.Time `json:"finished,omitempty"` // when it was finished for the first time
 	Points   int                  `json:"points,omitempty"`   // the best result of a challenge
@@ -41,18 +41,18 @@ type Settings struct {
 	Lesson string `json:"lesson,omitempty"` // the last lesson taken
 }
 
-type document struct {
-	Version  int                `json:"version"`
-	Settings Settings           `json:"settings"`
-	Lessons  map[string]*Lesson `json:"lessons"`
-	Reset    time.Time          `json:"reset,omitzero"` // earlier attempts stay in the record for teachers, but the learner no longer sees them
+type progressFile struct {
+	Version  int                        `json:"version"`
+	Settings Settings                   `json:"settings"`
+	Lessons  map[string]*LessonProgress `json:"lessons"`
+	Reset    time.Time                  `json:"reset,omitzero"` // earlier attempts stay in the record for teachers, but the learner no longer sees them
 }
 
 // Store gives access to both files.
 type Store struct {
-	backlog  *Backlog
+	queue    *WriteQueue
 	path     string
-	doc      document
+	doc      progressFile
 	attempts []Attempt
 }
 
@@ -71,31 +71,31 @@ func Dir(asked string, getenv func(string) string) (string, error) {
 	return "", errors.New("no folder for the progress: neither HOME nor XDG_STATE_HOME is set; name one with --state-dir")
 }
 
-// Student returns the folder of a student within the teacher's state folder. It holds everything that is stored about the
+// StudentDir returns the folder of a student within the teacher's state folder. It holds everything that is stored about the
 // student.
-func Student(dir, name string) string { return filepath.Join(dir, "students", name) }
+func StudentDir(dir, name string) string { return filepath.Join(dir, "students", name) }
 
-// Open opens a store with a Backlog of its own.
-func Open(dir string) (s *Store, notice string, err error) { return new(Backlog).Open(dir) }
+// Open opens a store with a WriteQueue of its own.
+func Open(dir string) (s *Store, notice string, err error) { return new(WriteQueue).OpenStore(dir) }
 
-// Open opens the store in dir and creates it if necessary, even on a full disk. It renames a damaged progress file instead of deleting it, and
+// OpenStore opens the store in dir and creates it if necessary, even on a full disk. It renames a damaged progress file instead of deleting it, and
 // notice says so.
-func (b *Backlog) Open(dir string) (s *Store, notice string, err error) {
+func (b *WriteQueue) OpenStore(dir string) (s *Store, notice string, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	s = &Store{backlog: b, path: filepath.Join(dir, fileName), doc: empty()}
-	if err := Make(dir); err != nil {
+	s = &Store{queue: b, path: filepath.Join(dir, progressFileName), doc: emptyProgress()}
+	if err := MakeDir(dir); err != nil {
 		return nil, "", fmt.Errorf("progress folder %s: %w; name another with --state-dir", dir, err)
 	}
 	removeTempFiles(dir)
-	if err = repairRecord(s.record()); err == nil || Full(err) {
-		s.attempts, err = ReadRecord(s.record())
+	if err = repairRecord(s.recordPath()); err == nil || IsDiskFull(err) {
+		s.attempts, err = ReadRecord(s.recordPath())
 	}
 	if err != nil {
 		return nil, "", fmt.Errorf("record: %w; name another folder with --state-dir", err)
 	}
-	s.attempts = append(s.attempts, b.pendingFor(s.record()).attempts...)
-	doc, err := b.pendingFor(s.path).progress(s.path)
+	s.attempts = append(s.attempts, b.pendingFor(s.recordPath()).attempts...)
+	doc, err := b.pendingFor(s.path).updatedProgress(s.path)
 	if err == nil {
 		s.doc = doc
 		s.attempts = slices.DeleteFunc(s.attempts, func(a Attempt) bool { return !a.At.After(doc.Reset) })
@@ -111,7 +111,9 @@ func (b *Backlog) Open(dir string) (s *Store, notice string, err error) {
 	return s, fmt.Sprintf("%v: put aside as %s", err, filepath.Base(aside)), nil
 }
 
-func empty() document { return document{Version: version, Lessons: map[string]*Lesson{}} }
+func emptyProgress() progressFile {
+	return progressFile{Version: formatVersion, Lessons: map[string]*LessonProgress{}}
+}
 
 // tempFilePattern is the name pattern of a file that is still being written.
 const tempFilePattern = ".progress-*"
@@ -127,20 +129,20 @@ func removeTempFiles(dir string) {
 	}
 }
 
-// Make creates a state folder if necessary, and returns an error if it can't be written. A full disk is no error, because a Backlog waits for room.
-func Make(dir string) error {
+// MakeDir creates a state folder if necessary, and returns an error if it can't be written. A full disk is no error, because a WriteQueue waits for room.
+func MakeDir(dir string) error {
 	err := os.MkdirAll(dir, 0o755)
 	if err == nil {
-		err = Writable(dir)
+		err = CheckWritable(dir)
 	}
-	if Full(err) {
+	if IsDiskFull(err) {
 		return nil
 	}
 	return err
 }
 
-// Writable returns an error if no file can be created in dir.
-func Writable(dir string) error {
+// CheckWritable returns an error if no file can be created in dir.
+func CheckWritable(dir string) error {
 	f, err := os.CreateTemp(dir, tempFilePattern)
 	if err != nil {
 		return err
@@ -150,8 +152,8 @@ func Writable(dir string) error {
 
 var errDamaged = errors.New("the progress file is damaged")
 
-func read(path string) (document, error) {
-	doc := empty()
+func readProgress(path string) (progressFile, error) {
+	doc := emptyProgress()
 	b, err := textfile.ReadBytes(path, textfile.MaxLogSize)
 	if errors.Is(err, fs.ErrNotExist) {
 		return doc, nil
@@ -160,20 +162,20 @@ func read(path string) (document, error) {
 		return doc, err
 	}
 	if err := json.Unmarshal([]byte(decodeText(b)), &doc); err != nil {
-		return empty(), fmt.Errorf("%w: %w", errDamaged, err)
+		return emptyProgress(), fmt.Errorf("%w: %w", errDamaged, err)
 	}
-	if doc.Version > version {
-		return empty(), fmt.Errorf("%s was written by a newer redislab (version %d)", path, doc.Version)
+	if doc.Version > formatVersion {
+		return emptyProgress(), fmt.Errorf("%s was written by a newer redislab (version %d)", path, doc.Version)
 	}
 	if doc.Lessons == nil {
-		doc.Lessons = map[string]*Lesson{}
+		doc.Lessons = map[string]*LessonProgress{}
 	}
-	doc.addMerged()
+	doc.creditMergedLessons()
 	return doc, nil
 }
 
-// addMerged makes steps count that were passed in lessons which are part of other lessons now. The old entries stay for older versions of the program.
-func (d *document) addMerged() {
+// creditMergedLessons makes steps count that were passed in lessons which are part of other lessons now. The old entries stay for older versions of the program.
+func (d *progressFile) creditMergedLessons() {
 	for id, l := range maps.Clone(d.Lessons) {
 		for mode, steps := range l.Steps {
 			for _, step := range steps {
@@ -188,15 +190,15 @@ func (d *document) addMerged() {
 // Path returns the name of the progress file.
 func (s *Store) Path() string { return s.path }
 
-// Empty reports whether the store has neither settings nor progress.
-func (s *Store) Empty() bool { return s.doc.Settings == Settings{} && len(s.doc.Lessons) == 0 }
+// IsEmpty reports whether the store has neither settings nor progress.
+func (s *Store) IsEmpty() bool { return s.doc.Settings == Settings{} && len(s.doc.Lessons) == 0 }
 
 // Settings returns the saved settings.
 func (s *Store) Settings() Settings { return s.doc.Settings }
 
 // SetSettings saves settings.
 func (s *Store) SetSettings(set Settings) error {
-	return s.update(func(d *document) { d.Settings = set })
+	return s.update(func(d *progressFile) { d.Settings = set })
 }
 
 // Passed reports whether a step was passed in a mode.
@@ -205,8 +207,8 @@ func (s *Store) Passed(lesson, mode, step string) bool {
 	return l != nil && slices.Contains(l.Steps[mode], step)
 }
 
-// Count returns how many steps of a lesson were passed in a mode.
-func (s *Store) Count(lesson, mode string) int {
+// CountPassed returns how many steps of a lesson were passed in a mode.
+func (s *Store) CountPassed(lesson, mode string) int {
 	if l := s.doc.Lessons[lesson]; l != nil {
 		return len(l.Steps[mode])
 	}
@@ -221,12 +223,12 @@ func (s *Store) Finished(lesson, mode string) bool {
 
 // Pass records that a step was passed.
 func (s *Store) Pass(lesson, mode, step string) error {
-	return s.update(func(d *document) { d.markPassed(lesson, mode, step) })
+	return s.update(func(d *progressFile) { d.markPassed(lesson, mode, step) })
 }
 
 // Finish records that a lesson was finished. Only the first time is kept.
 func (s *Store) Finish(lesson, mode string, at time.Time) error {
-	return s.update(func(d *document) {
+	return s.update(func(d *progressFile) {
 		l := d.lesson(lesson)
 		if l.Finished[mode].IsZero() {
 			l.Finished[mode] = at.UTC().Truncate(time.Second)
@@ -238,20 +240,20 @@ func (s *Store) Finish(lesson, mode string, at time.Time) error {
 func (s *Store) Reset() error {
 	s.attempts = nil
 	now := time.Now().UTC()
-	return s.update(func(d *document) { d.Lessons, d.Reset = map[string]*Lesson{}, now })
+	return s.update(func(d *progressFile) { d.Lessons, d.Reset = map[string]*LessonProgress{}, now })
 }
 
-func (d *document) markPassed(lesson, mode, step string) {
+func (d *progressFile) markPassed(lesson, mode, step string) {
 	l := d.lesson(lesson)
 	if !slices.Contains(l.Steps[mode], step) {
 		l.Steps[mode] = append(l.Steps[mode], step)
 	}
 }
 
-func (d *document) lesson(id string) *Lesson {
+func (d *progressFile) lesson(id string) *LessonProgress {
 	l := d.Lessons[id]
 	if l == nil {
-		l = &Lesson{}
+		l = &LessonProgress{}
 		d.Lessons[id] = l
 	}
 	if l.Steps == nil {
@@ -264,10 +266,10 @@ func (d *document) lesson(id string) *Lesson {
 }
 
 // update applies f to the progress and saves it.
-func (s *Store) update(f func(*document)) error {
-	return s.backlog.add(s.path, func(u *pendingWrite) {
+func (s *Store) update(f func(*progressFile)) error {
+	return s.queue.add(s.path, func(u *pendingWrite) {
 		u.changes = append(u.changes, f)
-		doc, err := u.progress(s.path)
+		doc, err := u.updatedProgress(s.path)
 		if err == nil {
 			s.doc = doc
 			return
@@ -275,18 +277,18 @@ func (s *Store) update(f func(*document)) error {
 		f(&s.doc)
 		if errors.Is(err, errDamaged) { // the file is replaced by what this store knows
 			known, _ := json.Marshal(s.doc) // fails only for a year beyond 9999
-			u.changes = []func(*document){func(d *document) { _ = json.Unmarshal(known, d) }}
+			u.changes = []func(*progressFile){func(d *progressFile) { _ = json.Unmarshal(known, d) }}
 		}
 	})
 }
 
 // LastLesson returns the lesson that was opened last in a state folder, and whether anybody has used the folder. It changes nothing there.
 func LastLesson(dir string) (id string, used bool) {
-	path := filepath.Join(dir, fileName)
+	path := filepath.Join(dir, progressFileName)
 	if _, err := os.Stat(path); err != nil {
 		return "", false
 	}
-	doc, _ := read(path) // a damaged file names no lesson
+	doc, _ := readProgress(path) // a damaged file names no lesson
 	id, _, _ = exercises.Current(doc.Settings.Lesson, "", "")
 	return id, true
 }

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-func open(t *testing.T, dir string) *Store {
+func openStore(t *testing.T, dir string) *Store {
 	t.Helper()
 	s, notice, err := Open(dir)
 	if err != nil || notice != "" {
@@ -20,7 +20,7 @@ func open(t *testing.T, dir string) *Store {
 
 func TestProgressStaysAndCanBeReset(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "deep", "redislab")
-	s := open(t, dir)
+	s := openStore(t, dir)
 	at := time.Date(2026, 1, 2, 3, 4, 5, 6, time.UTC)
 	for _, err := range []error{
 		s.SetSettings(Settings{Lang: "zh", Mode: "do"}), s.Pass("r/a", "do", "one"), s.Pass("r/a", "do", "one"),
@@ -30,8 +30,8 @@ func TestProgressStaysAndCanBeReset(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	s = open(t, dir)
-	if !s.Passed("r/a", "do", "one") || s.Passed("r/a", "watch", "one") || s.Count("r/a", "do") != 2 {
+	s = openStore(t, dir)
+	if !s.Passed("r/a", "do", "one") || s.Passed("r/a", "watch", "one") || s.CountPassed("r/a", "do") != 2 {
 		t.Errorf("steps not kept: %+v", s.doc.Lessons["r/a"])
 	}
 	if !s.Finished("r/a", "do") || s.Finished("r/a", "watch") || s.Finished("r/b", "do") {
@@ -43,8 +43,8 @@ func TestProgressStaysAndCanBeReset(t *testing.T) {
 	if err := s.Reset(); err != nil {
 		t.Fatal(err)
 	}
-	s = open(t, dir)
-	if s.Count("r/a", "do") != 0 || s.Settings() != (Settings{Lang: "zh", Mode: "do"}) {
+	s = openStore(t, dir)
+	if s.CountPassed("r/a", "do") != 0 || s.Settings() != (Settings{Lang: "zh", Mode: "do"}) {
 		t.Errorf("after reset: %+v; want s.Count(\"r/a\", \"do\") = 0, s.Settings() = (Settings{Lang: \"zh\", Mode: \"do\"})", s.doc)
 	}
 	if left, _ := filepath.Glob(filepath.Join(dir, ".*")); len(left) != 0 {
@@ -54,21 +54,21 @@ func TestProgressStaysAndCanBeReset(t *testing.T) {
 
 func TestTwoProgramsAtOnce(t *testing.T) {
 	dir := t.TempDir()
-	a, b := open(t, dir), open(t, dir)
+	a, b := openStore(t, dir), openStore(t, dir)
 	if err := a.Pass("x", "do", "one"); err != nil {
 		t.Fatal(err)
 	}
 	if err := b.Pass("x", "do", "two"); err != nil {
 		t.Fatal(err)
 	}
-	if got := open(t, dir).Count("x", "do"); got != 2 {
+	if got := openStore(t, dir).CountPassed("x", "do"); got != 2 {
 		t.Errorf("%d steps kept, want both", got)
 	}
 }
 
 // A program that is killed while writing leaves a file behind. A program that is still writing has
 // such a file too.
-func TestUnfinishedFiles(t *testing.T) {
+func TestLeftoverTempFilesAreRemoved(t *testing.T) {
 	dir := t.TempDir()
 	for name, age := range map[string]time.Duration{".progress-old": time.Hour, ".progress-new": 0} {
 		file, at := filepath.Join(dir, name), time.Now().Add(-age)
@@ -76,7 +76,7 @@ func TestUnfinishedFiles(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	open(t, dir)
+	openStore(t, dir)
 	left, err := os.ReadDir(dir)
 	if err != nil || len(left) != 1 || left[0].Name() != ".progress-new" {
 		t.Errorf("left: %v, %v; want no error, len(left) = 1, left[0].Name() = %q", left, err, ".progress-new")
@@ -85,7 +85,7 @@ func TestUnfinishedFiles(t *testing.T) {
 
 func TestDamagedFileIsMovedAside(t *testing.T) {
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, fileName), []byte("{not json"), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, progressFileName), []byte("{not json"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	s, notice, err := Open(dir)
@@ -95,7 +95,7 @@ func TestDamagedFileIsMovedAside(t *testing.T) {
 	if err := s.Pass("x", "do", "one"); err != nil {
 		t.Fatal(err)
 	}
-	aside, _ := filepath.Glob(filepath.Join(dir, fileName+".damaged-*"))
+	aside, _ := filepath.Glob(filepath.Join(dir, progressFileName+".damaged-*"))
 	if len(aside) != 1 {
 		t.Fatalf("put aside: %v, want len(aside) = 1", aside)
 	}
@@ -111,13 +111,13 @@ func TestUnusableFolders(t *testing.T) {
 		t.Fatal(err)
 	}
 	newer := filepath.Join(dir, "newer")
-	if err := os.MkdirAll(filepath.Join(dir, "blocked", fileName), 0o755); err != nil {
+	if err := os.MkdirAll(filepath.Join(dir, "blocked", progressFileName), 0o755); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.MkdirAll(newer, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(newer, fileName), []byte(`{"version": 99}`), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(newer, progressFileName), []byte(`{"version": 99}`), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct{ dir, want string }{

@@ -5,15 +5,15 @@ import (
 	"time"
 )
 
-// Sums are the totals of some attempts.
-type Sums struct {
+// Totals are the totals of some attempts.
+type Totals struct {
 	Passed, Predicted, Right, Failed, Hints, Solved, Points int
-	Took                                                    time.Duration
+	Duration                                                time.Duration
 }
 
-// Sum adds up attempts. For each question only the first prediction counts, because afterwards the
+// SumAttempts adds up attempts. For each question only the first prediction counts, because afterwards the
 // learner knows the answer. Steps that were merged into one later count separately, as the learner took them.
-func Sum(attempts []Attempt) (s Sums) {
+func SumAttempts(attempts []Attempt) (s Totals) {
 	passed, predicted, points := map[string]bool{}, map[string]bool{}, map[string]int{}
 	for _, a := range attempts {
 		step := cmp.Or(a.Former, a.Lesson+" "+a.Step)
@@ -32,7 +32,7 @@ func Sum(attempts []Attempt) (s Sums) {
 		points[a.Lesson] = max(points[a.Lesson], a.Points)
 		s.Failed += a.Failed
 		s.Hints += a.Hints
-		s.Took += time.Duration(a.Seconds) * time.Second
+		s.Duration += time.Duration(a.Seconds) * time.Second
 	}
 	for _, n := range points {
 		s.Points += n

@@ -21,8 +21,8 @@ import (
 
 func newScreen(r *roster.Roster) *Model {
 	return New(Config{
-		Roster: r, Theme: golden.Theme(), Lang: kit.En, Places: 40, MemoryOf: func(string) int64 { return 6 << 20 },
-		Welcome: func(kit.Lang) []string { return []string{"ssh NAME@here"} }, Memory: func() (int64, int64) { return 180 << 20, 4 << 30 },
+		Roster: r, Theme: golden.PlainTheme(), Lang: kit.En, MaxStudents: 40, MemoryOf: func(string) int64 { return 6 << 20 },
+		WelcomeLines: func(kit.Lang) []string { return []string{"ssh NAME@here"} }, TotalMemory: func() (int64, int64) { return 180 << 20, 4 << 30 },
 	})
 }
 
@@ -42,15 +42,15 @@ func TestScreens(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := rostertest.New()
 		stuck := rostertest.Join(r, "王芳")
-		stuck.Note(state.Attempt{Guess: "master", Failed: 4})
-		stuck.Set(page.Status{Missing: kit.T("node-2 has the key", "node-2 有这个键")})
+		stuck.RecordAttempt(state.Attempt{Guess: "master", Failed: 4})
+		stuck.SetStatus(page.LearnerStatus{FailedCheck: kit.T("node-2 has the key", "node-2 有这个键")})
 		rostertest.Join(r, "zhangwei-2")
 		time.Sleep(75 * time.Second)
 		for i := range 28 {
-			rostertest.Join(r, fmt.Sprintf("20230101%02d", i)).Note(state.Attempt{Guess: []string{"master", "both", "both"}[i%3], Answer: "both"})
+			rostertest.Join(r, fmt.Sprintf("20230101%02d", i)).RecordAttempt(state.Attempt{Guess: []string{"master", "both", "both"}[i%3], Answer: "both"})
 		}
 		for range 2 {
-			r.Tell(say.Textf("Rejected bo: wrong password", "已拒绝 bo：密码错误"))
+			r.AddLoginProblem(say.Textf("Rejected bo: wrong password", "已拒绝 bo：密码错误"))
 		}
 		for name, keys := range map[string][]string{"class": nil, "class-zh": {"L"}, "last": {"G"}, "chart": {"b"}, "answer-zh": {"Lb", "enter"}, "help": {"?"}} {
 			for _, size := range [][2]int{{80, 24}, {120, 40}} {
@@ -62,7 +62,7 @@ func TestScreens(t *testing.T) {
 				}
 				m.Update(tea.WindowSizeMsg{Width: size[0], Height: size[1]})
 				view := regexp.MustCompile(`\d\d:\d\d`).ReplaceAllString(m.View(), "09:00") // in any time zone
-				golden.Screen(t, fmt.Sprintf("%s-%dx%d", name, size[0], size[1]), view, size[0], size[1])
+				golden.CompareScreen(t, fmt.Sprintf("%s-%dx%d", name, size[0], size[1]), view, size[0], size[1])
 			}
 		}
 	})
@@ -73,15 +73,15 @@ func TestMessageReachesTheChosenStudent(t *testing.T) {
 	anna, bo := rostertest.Join(r, "anna"), rostertest.Join(r, "bo")
 	m := newScreen(r)
 	press(m, "j")
-	bo.Note(state.Attempt{Failed: 3}) // moves to the top
-	m.Update(tick{})
+	bo.RecordAttempt(state.Attempt{Failed: 3}) // moves to the top
+	m.Update(tickMsg{})
 	press(m, "mquick: press p", "enter")
-	if !strings.Contains(bo.Sees(), "quick: press p") || anna.Sees() != "anna typed []" {
-		t.Errorf("got %s\n%s\nwant bo.Sees() to contain %q, anna.Sees() = %q", anna.Sees(), bo.Sees(), "quick: press p", "anna typed []")
+	if !strings.Contains(bo.Screen(), "quick: press p") || anna.Screen() != "anna typed []" {
+		t.Errorf("got %s\n%s\nwant bo.Sees() to contain %q, anna.Sees() = %q", anna.Screen(), bo.Screen(), "quick: press p", "anna typed []")
 	}
 }
 
-func TestWatching(t *testing.T) {
+func TestWatchStudentScreen(t *testing.T) {
 	const mark = "Your teacher sees this screen"
 	r := rostertest.New()
 	anna, bo := rostertest.Join(r, "anna"), rostertest.Join(r, "bo")
@@ -89,14 +89,14 @@ func TestWatching(t *testing.T) {
 	m := newScreen(r)
 	m.common.Theme.Plain = false
 	press(m, "enter", "enter", "z")
-	if !strings.Contains(anna.Sees(), mark) || strings.Contains(bo.Sees(), mark) || strings.Contains(anna.Typed, "z") {
+	if !strings.Contains(anna.Screen(), mark) || strings.Contains(bo.Screen(), mark) || strings.Contains(anna.Typed, "z") {
 		t.Errorf("got %s\n%s\nwant anna.Sees() to contain %q, bo.Sees() not to contain %q, anna.Typed not to contain %q",
-			anna.Sees(), bo.Sees(), mark, mark, "z")
+			anna.Screen(), bo.Screen(), mark, mark, "z")
 	}
 	if view := m.View(); !strings.Contains(view, "anna typed [") || strings.ContainsAny(view, "\x1b\a") {
 		t.Errorf("got %q; want it to contain %q, none of %q", view, "anna typed [", "\x1b\a")
 	}
-	if press(m, "esc"); strings.Contains(anna.Sees(), mark) || r.Screen() != "" {
+	if press(m, "esc"); strings.Contains(anna.Screen(), mark) || r.WatchedScreen() != "" {
 		t.Error("still watching")
 	}
 }

@@ -13,16 +13,16 @@ import (
 type canvas [][]cell
 
 type cell struct {
-	text       string
-	style      *lipgloss.Style // nil if text brings its own
-	directions int             // in which directions a wire leaves the cell
+	text           string
+	style          *lipgloss.Style // nil if text brings its own
+	wireDirections int             // in which directions a wire leaves the cell
 }
 
 const (
-	up = 1 << iota
-	down
-	left
-	right
+	wireUp = 1 << iota
+	wireDown
+	wireLeft
+	wireRight
 )
 
 func newCanvas(width, height int) canvas {
@@ -36,16 +36,16 @@ func newCanvas(width, height int) canvas {
 	return c
 }
 
-// put writes signs that are one cell wide.
-func (c canvas) put(x, y int, symbols string, style *lipgloss.Style) {
+// putSymbols writes signs that are one cell wide.
+func (c canvas) putSymbols(x, y int, symbols string, style *lipgloss.Style) {
 	for i, r := range []rune(symbols) {
 		c[y][x+i] = cell{text: string(r), style: style}
 	}
 }
 
-// write writes any text with its styles. Nothing may be drawn over it afterwards.
-func (c canvas) write(x, y int, text string) {
-	text = widget.Cut(text, len(c[y])-x)
+// writeStyled writes any text with its styles. Nothing may be drawn over it afterwards.
+func (c canvas) writeStyled(x, y int, text string) {
+	text = widget.Truncate(text, len(c[y])-x)
 	if width := widget.Width(text); width > 0 {
 		clear(c[y][x : x+width])
 		c[y][x].text = text
@@ -58,19 +58,19 @@ func (c canvas) drawWire(style *lipgloss.Style, broken bool, corners ...image.Po
 	path := corners[:1:1]
 	for _, to := range corners[1:] {
 		for at := path[len(path)-1]; at != to; path = append(path, at) {
-			at = at.Add(image.Pt(symbol(to.X-at.X), symbol(to.Y-at.Y)))
+			at = at.Add(image.Pt(signum(to.X-at.X), signum(to.Y-at.Y)))
 		}
 	}
 	symbols := []rune(" │││─╯╮┤─╰╭├─┴┬┼")
 	if broken {
-		symbols[up|down], symbols[left|right] = '╎', '╌'
+		symbols[wireUp|wireDown], symbols[wireLeft|wireRight] = '╎', '╌'
 	}
 	for i := 1; i < len(path)-1; i++ {
 		at, ways := &c[path[i].Y][path[i].X], direction(path[i], path[i-1])|direction(path[i], path[i+1])
-		if at.directions == up|down && ways == left|right { // it passes behind the other line
+		if at.wireDirections == wireUp|wireDown && ways == wireLeft|wireRight { // it passes behind the other line
 			continue
 		}
-		ways |= at.directions
+		ways |= at.wireDirections
 		*at = cell{string(symbols[ways]), style, ways}
 	}
 	return path[1 : len(path)-1]
@@ -84,10 +84,10 @@ func (c canvas) drawPulse(wire []image.Point, share float64, style *lipgloss.Sty
 	}
 }
 
-func symbol(n int) int { return max(-1, min(1, n)) }
+func signum(n int) int { return max(-1, min(1, n)) }
 
 func direction(from, to image.Point) int {
-	return map[image.Point]int{{0, -1}: up, {0, 1}: down, {-1, 0}: left, {1, 0}: right}[to.Sub(from)]
+	return map[image.Point]int{{0, -1}: wireUp, {0, 1}: wireDown, {-1, 0}: wireLeft, {1, 0}: wireRight}[to.Sub(from)]
 }
 
 func (c canvas) lines() []string {

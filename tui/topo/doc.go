@@ -5,7 +5,7 @@
 //	lines := topo.Draw(lab.Sentinel(3, 2).View(), theme, kit.En, 78, 8) // before it runs
 //
 //	var s topo.Stage
-//	s.Add(view) // each view of the lab
+//	s.AddView(view) // each view of the lab
 //	lines = s.Draw(topo.Scene{View: view}, theme, kit.En, 78, 11)
 package topo
 
@@ -24,9 +24,9 @@ type drawer struct {
 	theme *widget.Theme
 	lang  i18n.Lang
 
-	owned        []view.Owned      // the cluster's slots
-	marks        map[string]string // each node's part in the election
-	rivalMasters []string          // the masters of a split brain
+	ownedSlots    []view.Owned      // the cluster's slots
+	electionRoles map[string]string // each node's part in the election
+	rivalMasters  []string          // the masters of a split brain
 }
 
 // linkState is the state of a replica's link to its master.
@@ -39,7 +39,7 @@ const (
 	linkSync // a full resync is running
 )
 
-func linkOf(n view.NodeView) linkState {
+func linkStateOf(n view.NodeView) linkState {
 	switch {
 	case n.Role != view.Replica || n.State == view.StatePlanned:
 		return linkNone
@@ -54,9 +54,9 @@ func linkOf(n view.NodeView) linkState {
 // isRunning reports whether the node is up and answers.
 func isRunning(n view.NodeView) bool { return n.State == view.StateUp && !n.Silent }
 
-// isolated reports whether a node is cut off from all others. For a sentinel it is enough to be cut off from all that sentinels
+// isIsolated reports whether a node is cut off from all others. For a sentinel it is enough to be cut off from all that sentinels
 // talk to.
-func (d drawer) isolated(n view.NodeView) bool {
+func (d drawer) isIsolated(n view.NodeView) bool {
 	for _, f := range d.view.Faults {
 		of := f.From == n.ID && f.To == rule.AnyNode || f.To == n.ID && f.From == rule.AnyNode
 		all := f.Class == view.AnyClass || n.Role == view.SentinelRole && f.Class == view.SentinelLink

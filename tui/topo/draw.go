@@ -12,21 +12,21 @@ import (
 
 // Scene is everything that one picture shows.
 type Scene struct {
-	View     view.View
-	Election lanes.Election // up to the beat to show; without beats if there is none
-	Progress float64        // how much of that beat's time has passed, from 0 to 1; 1 if the picture has caught up with the lab
-	Keys     Landing
-	Cluster  bool // the nodes are in cluster mode, even if none has said so yet
-	Discreet bool // leave out the settings that would solve a challenge
+	View         view.View
+	Election     lanes.Election // up to the beat to show; without beats if there is none
+	BeatProgress float64        // how much of that beat's time has passed, from 0 to 1; 1 if the picture has caught up with the lab
+	Keys         TypedKeys
+	IsCluster    bool // the nodes are in cluster mode, even if none has said so yet
+	HideSolution bool // leave out the settings that would solve a challenge
 
-	sketch bool // of a topology that will not run here, so that it has nothing to show in tall boxes or below them
+	isPreview bool // of a topology that will not run here, so that it has nothing to show in tall boxes or below them
 }
 
 // Draw draws a view in at most height lines of width cells.
 func Draw(v view.View, t *widget.Theme, lang i18n.Lang, width, height int) []string {
 	var s Stage
-	s.Add(v)
-	return s.Draw(Scene{View: v, sketch: len(v.Nodes) > 0 && v.Nodes[0].State == view.StatePlanned}, t, lang, width, height)
+	s.AddView(v)
+	return s.Draw(Scene{View: v, isPreview: len(v.Nodes) > 0 && v.Nodes[0].State == view.StatePlanned}, t, lang, width, height)
 }
 
 // Draw draws a scene in at most height lines of width cells.
@@ -37,60 +37,63 @@ func (s Stage) Draw(scene Scene, t *widget.Theme, lang i18n.Lang, width, height 
 	d := s.drawer(scene, t, lang)
 	forms := d.layouts(width)
 	f := forms[len(forms)-1]
-	if i := slices.IndexFunc(forms, func(f layout) bool { return f.height+f.footer <= height }); i >= 0 {
+	if i := slices.IndexFunc(forms, func(f layout) bool { return f.height+f.footerHeight <= height }); i >= 0 {
 		f = forms[i]
 	}
-	lines, split := d.islands(width, min(height, max(f.height, height-2, 5)))
+	lines, split := d.drawIslands(width, min(height, max(f.height, height-2, 5)))
 	if !split {
 		lines = f.draw()
 	}
 	lines = lines[:min(len(lines), height)]
 	lines = append(lines, d.footer(width, height-len(lines))...)
 	for i := range lines {
-		lines[i] = widget.Cut(lines[i], width)
+		lines[i] = widget.Truncate(lines[i], width)
 	}
 	return lines
 }
 
-// Heights returns the heights at which the picture has another form, the largest first.
-func (s Stage) Heights(scene Scene, t *widget.Theme, lang i18n.Lang, width int) (heights []int) {
+// LayoutHeights returns the heights at which the picture has another layout, the largest first.
+func (s Stage) LayoutHeights(scene Scene, t *widget.Theme, lang i18n.Lang, width int) (heights []int) {
 	for _, f := range s.drawer(scene, t, lang).layouts(width) {
-		heights = append(heights, f.height+f.footer)
+		heights = append(heights, f.height+f.footerHeight)
 	}
 	return heights
 }
 
 func (s Stage) drawer(scene Scene, t *widget.Theme, lang i18n.Lang) drawer {
 	v := scene.View
-	if slices.ContainsFunc(v.Nodes, func(n view.NodeView) bool { _, known := s.shard[n.ID]; return !known && n.Role != view.SentinelRole }) {
+	if slices.ContainsFunc(v.Nodes, func(n view.NodeView) bool {
+		_, known := s.shardByNode[n.ID]
+		return !known && n.Role != view.SentinelRole
+	}) {
 		s.updateShards(v)
 	}
-	d := drawer{Scene: scene, Stage: s, view: v, theme: t, lang: lang, owned: v.SlotMap(), rivalMasters: s.rivalMasters(v)}
-	d.Cluster = d.Cluster || v.IsCluster() || d.plannedShards()
-	d.marks = d.electionMarks()
+	d := drawer{Scene: scene, Stage: s, view: v, theme: t, lang: lang, ownedSlots: v.SlotMap(), rivalMasters: s.rivalMasters(v)}
+	d.IsCluster = d.IsCluster || v.IsCluster() || d.looksLikeCluster()
+	d.electionRoles = d.findElectionRoles()
 	return d
 }
 
-// plannedShards reports whether a sketch looks like a cluster: several masters with replicas, and no sentinels.
-func (d drawer) plannedShards() bool {
+// looksLikeCluster reports whether a sketch looks like a cluster: several masters with replicas, and no sentinels.
+func (d drawer) looksLikeCluster() bool {
 	shards := d.shards(d.view)
 	_, sentinels := splitSentinels(d.view)
-	return d.sketch && len(sentinels) == 0 && len(shards) > 2 && len(shards[0]) > 1
+	return d.isPreview && len(sentinels) == 0 && len(shards) > 2 && len(shards[0]) > 1
 }
 
 // layout is one way to draw the nodes. Its height never depends on their state, so that nothing jumps.
 type layout struct {
-	height int
-	footer int // lines to keep free below it, for captions and notes
-	draw   func() []string
+	height       int
+	footerHeight int // lines to keep free below it, for captions and notes
+	draw         func() []string
 }
 
-// stackAbove returns the form of one part above another.
+// stackAbove returns the layout of one part above another.
 func (f layout) stackAbove(below layout, foot int) layout {
 	return layout{f.height + below.height, foot, func() []string { return append(f.draw(), below.draw()...) }}
 }
 
-// modified returns the form with another foot.
+// withFooter returns the layout with another footer height.
 func (f layout) withFooter(foot int) layout { return layout{f.height, foot, f.draw} }
 
 // layouts returns the ways to draw the nodes, the largest first. There is at least one.
@@ -98,30 +101,30 @@ func (d drawer) layouts(width int) []layout {
 	data, sentinels := splitSentinels(d.view)
 	var all []layout
 	switch {
-	case d.Cluster:
+	case d.IsCluster:
 		all = d.clusterLayouts(width)
 	case len(sentinels) > 0:
 		all = d.sentinelLayouts(data, sentinels, width)
 	default:
-		for _, size := range d.sizes([][3]int{{5, 0, 2}, {4, 0, 2}, {4, 0, 1}, {3, 0, 1}, {3, 0, 0}}) {
-			if row, ok := d.row(data, width, size[0]); ok {
+		for _, size := range d.boxSizes([][3]int{{5, 0, 2}, {4, 0, 2}, {4, 0, 1}, {3, 0, 1}, {3, 0, 0}}) {
+			if row, ok := d.rowLayout(data, width, size[0]); ok {
 				all = append(all, row.withFooter(size[2]))
 			}
 		}
-		all = append(all, d.list(data, width, 1).withFooter(1), d.packedList(data, width).withFooter(1), d.packedList(data, width))
+		all = append(all, d.listLayout(data, width, 1).withFooter(1), d.packedListLayout(data, width).withFooter(1), d.packedListLayout(data, width))
 	}
 	forms := all[:1:1]
 	for _, f := range all[1:] {
-		if last := forms[len(forms)-1]; f.height+f.footer < last.height+last.footer {
+		if last := forms[len(forms)-1]; f.height+f.footerHeight < last.height+last.footerHeight {
 			forms = append(forms, f)
 		}
 	}
 	return forms
 }
 
-// sizes returns those sizes of boxes that the scene may use. A size is the height of a box, that of what follows it, and the foot.
-func (d drawer) sizes(all [][3]int) [][3]int {
-	if d.sketch {
+// boxSizes returns those sizes of boxes that the scene may use. A size is the height of a box, that of what follows it, and the foot.
+func (d drawer) boxSizes(all [][3]int) [][3]int {
+	if d.isPreview {
 		return all[len(all)-1:]
 	}
 	return all
@@ -131,23 +134,23 @@ func (d drawer) sizes(all [][3]int) [][3]int {
 func (d drawer) footer(width, room int) []string {
 	var lines []string
 	if len(d.rivalMasters) > 0 {
-		lines = append(lines, center(d.theme.Bad.Reverse(true).Render(" ⚠ "+d.splitBrain()+" "), width))
+		lines = append(lines, center(d.theme.Bad.Reverse(true).Render(" ⚠ "+d.splitBrainWarning()+" "), width))
 	}
 	switch {
-	case len(d.Keys.Keys) > 0 && len(d.owned) > 0:
+	case len(d.Keys.Keys) > 0 && len(d.ownedSlots) > 0:
 		lines = append(lines, d.keyMarkerLines(width, room-len(lines))...)
 	case len(d.Election.Beats) > 0:
 		lines = append(lines, d.electionLines(width, room-len(lines))...)
 	default:
-		lines = append(lines, d.reshard(width)...)
+		lines = append(lines, d.reshardLines(width)...)
 	}
-	lines = append(append(lines, d.clusterState()...), d.redirects()...)
+	lines = append(append(lines, d.clusterWarningLines()...), d.redirectLines()...)
 	faults := d.faultLines(width)
 	if left := max(1, room-len(lines)-len(d.view.Clients)); len(faults) > left {
 		faults = append(faults[:left-1], strings.Join(faults[left-1:], " "))
 	}
 	lines = append(lines, faults...)
-	clients := d.clients(width, room-len(lines))
+	clients := d.clientLines(width, room-len(lines))
 	if len(clients) > 0 { // they keep their place at the bottom
 		lines = append(lines, make([]string, max(0, min(room, 6)-len(lines)-len(clients)))...)
 	}
@@ -174,5 +177,5 @@ func justify(first, last string, width int) string {
 	if gap := width - widget.Width(first) - widget.Width(last); gap > 0 {
 		return first + strings.Repeat(" ", gap) + last
 	}
-	return widget.Fit(first, width)
+	return widget.FitWidth(first, width)
 }

@@ -15,102 +15,102 @@ import (
 
 // showsElection reports whether the picture shows a beat of an election instead of the present. Views are too far apart to show each vote, so
 // the beats then say what the nodes believe.
-func (d drawer) showsElection() bool { return len(d.Election.Beats) > 0 && d.Progress < 1 }
+func (d drawer) showsElection() bool { return len(d.Election.Beats) > 0 && d.BeatProgress < 1 }
 
-// node returns the node with an ID, or the zero value.
-func (d drawer) node(id string) (n view.NodeView) {
+// nodeByID returns the node with an ID, or the zero value.
+func (d drawer) nodeByID(id string) (n view.NodeView) {
 	if i := slices.IndexFunc(d.view.Nodes, func(n view.NodeView) bool { return n.ID == id }); i >= 0 {
 		n = d.view.Nodes[i]
 	}
 	return n
 }
 
-func (d drawer) beat() lanes.Beat { return d.Election.Beats[len(d.Election.Beats)-1] }
+func (d drawer) currentBeat() lanes.ElectionBeat { return d.Election.Beats[len(d.Election.Beats)-1] }
 
-// electionMarks returns each node's part in the election so far.
-func (d drawer) electionMarks() map[string]string {
+// findElectionRoles returns each node's part in the election so far.
+func (d drawer) findElectionRoles() map[string]string {
 	marks, e, t, lang := map[string]string{}, d.Election, d.theme, d.lang
 	if !d.showsElection() {
 		return marks
 	}
-	votes := func(b lanes.Beat) string {
-		return t.Selected.Render(fmt.Sprintf(i18n.StageVotesFmt.In(lang), b.Votes, b.Needed))
+	votes := func(b lanes.ElectionBeat) string {
+		return t.Selected.Render(fmt.Sprintf(i18n.DiagramVotesFmt.In(lang), b.Votes, b.VotesNeeded))
 	}
 	for _, b := range e.Beats {
 		switch b.Name {
 		case view.StagePFail:
-			marks[e.From], marks[b.Node] = t.Warn.Bold(true).Render("fail?"), t.Warn.Render(i18n.StageTimedOut.In(lang))
+			marks[e.OldMaster], marks[b.Node] = t.Warn.Bold(true).Render("fail?"), t.Warn.Render(i18n.DiagramTimedOut.In(lang))
 		case view.StageSDown:
-			marks[e.From], marks[b.Node] = t.Warn.Bold(true).Render("s_down"), t.Warn.Render(i18n.StageTimedOut.In(lang))
+			marks[e.OldMaster], marks[b.Node] = t.Warn.Bold(true).Render("s_down"), t.Warn.Render(i18n.DiagramTimedOut.In(lang))
 		case view.StageFail, view.StageODown:
-			marks = map[string]string{e.From: t.Bad.Render(b.Name)}
-			for _, id := range b.Agree {
-				if !e.Cluster || len(claimedSlots(d.node(id))) > 0 { // in a cluster, only masters count
-					marks[id] = t.Warn.Render(i18n.StageAgrees.In(lang))
+			marks = map[string]string{e.OldMaster: t.Bad.Render(b.Name)}
+			for _, id := range b.SuspectedBy {
+				if !e.InCluster || len(claimedSlots(d.nodeByID(id))) > 0 { // in a cluster, only masters count
+					marks[id] = t.Warn.Render(i18n.DiagramAgreesDown.In(lang))
 				}
 			}
 		case view.StageTry:
-			maps.DeleteFunc(marks, func(_, mark string) bool { return mark == t.Warn.Render(i18n.StageAgrees.In(lang)) })
-			if marks[b.Node] = votes(b); e.Forced() {
+			maps.DeleteFunc(marks, func(_, mark string) bool { return mark == t.Warn.Render(i18n.DiagramAgreesDown.In(lang)) })
+			if marks[b.Node] = votes(b); e.IsForced() {
 				marks[b.Node] = t.Selected.Render(i18n.TopoLeader.In(lang))
 			}
 		case view.StageVote:
 			marks[b.Node], marks[b.To] = t.Accent.Render(i18n.TopoVoted.In(lang)), votes(b)
-			if !e.Cluster {
-				marks[b.Node] = t.Accent.Render(fmt.Sprintf(i18n.StageVotedFmt.In(lang), b.To))
+			if !e.InCluster {
+				marks[b.Node] = t.Accent.Render(fmt.Sprintf(i18n.DiagramVotedForFmt.In(lang), b.To))
 			}
 		case view.StageElected:
-			marks = map[string]string{e.From: marks[e.From], b.Node: t.Selected.Render(i18n.TopoLeader.In(lang))}
+			marks = map[string]string{e.OldMaster: marks[e.OldMaster], b.Node: t.Selected.Render(i18n.TopoLeader.In(lang))}
 		case view.StageSelected:
-			marks[e.To] = t.Selected.Render(i18n.StageChosen.In(lang))
+			marks[e.NewMaster] = t.Selected.Render(i18n.DiagramReplicaChosen.In(lang))
 		case view.StageAbort:
-			marks = map[string]string{e.From: marks[e.From]}
+			marks = map[string]string{e.OldMaster: marks[e.OldMaster]}
 		case view.StageBack:
 			clear(marks)
 		}
-		if e.Promotes(b) {
-			marks[e.To] = t.Good.Bold(true).Render(i18n.StagePromoted.In(lang))
+		if e.PromotesInLastBeat(b) {
+			marks[e.NewMaster] = t.Good.Bold(true).Render(i18n.DiagramPromoted.In(lang))
 		}
 	}
 	return marks
 }
 
-// message is something that travels from one node to another.
-type message struct {
+// flyingMessage is something that travels from one node to another.
+type flyingMessage struct {
 	from, to string
-	share    float64 // of its way
+	progress float64 // of its way
 }
 
 // messagesInFlight returns the messages of the current beat, or the keys of a reshard.
-func (d drawer) messagesInFlight() (list []message) {
+func (d drawer) messagesInFlight() (list []flyingMessage) {
 	if !d.showsElection() {
-		if m := d.move; d.Moving(d.view) && m.moved > 0 {
-			list = append(list, message{m.from, m.to, float64(m.step%6) / 6})
+		if m := d.reshard; d.IsResharding(d.view) && m.movedSlots > 0 {
+			list = append(list, flyingMessage{m.from, m.to, float64(m.moveCount%6) / 6})
 		}
 		return list
 	}
-	b, share := d.beat(), d.Progress/0.7 // a message arrives before its beat ends
+	b, share := d.currentBeat(), d.BeatProgress/0.7 // a message arrives before its beat ends
 	for _, n := range d.view.Nodes {
 		votes := n.Role == view.SentinelRole || n.Role == view.Master && len(claimedSlots(n)) > 0
 		switch {
-		case d.Election.Forced():
+		case d.Election.IsForced():
 		case b.Name == view.StageVote && n.ID == b.To:
-			list = append(list, message{b.Node, n.ID, share})
-		case (b.Name == view.StageTry || b.Name == lanes.Slots) && votes && isRunning(n) && n.ID != b.Node && n.ID != d.Election.From:
-			list = append(list, message{b.Node, n.ID, share})
+			list = append(list, flyingMessage{b.Node, n.ID, share})
+		case (b.Name == view.StageTry || b.Name == lanes.BeatSlotsMoved) && votes && isRunning(n) && n.ID != b.Node && n.ID != d.Election.OldMaster:
+			list = append(list, flyingMessage{b.Node, n.ID, share})
 		}
 	}
 	return list
 }
 
-// messages draws what is under way between boxes, along line y.
-func (d drawer) messages(c canvas, boxes map[string]image.Rectangle, y int) {
+// drawMessages draws what is under way between boxes, along line y.
+func (d drawer) drawMessages(c canvas, boxes map[string]image.Rectangle, y int) {
 	port := func(id string) image.Point {
 		box := boxes[id]
 		if box.Min.Y > y {
-			return image.Pt(box.Max.X-portInset, box.Min.Y)
+			return image.Pt(box.Max.X-wireInset, box.Min.Y)
 		}
-		return image.Pt(box.Max.X-portInset, box.Max.Y-1)
+		return image.Pt(box.Max.X-wireInset, box.Max.Y-1)
 	}
 	var symbols []func()
 	for _, m := range d.messagesInFlight() {
@@ -119,12 +119,12 @@ func (d drawer) messages(c canvas, boxes map[string]image.Rectangle, y int) {
 		}
 		from, to, style := port(m.from), port(m.to), d.theme.Selected
 		wire := c.drawWire(&d.theme.Accent, false, from, image.Pt(from.X, y), image.Pt(to.X, y), to)
-		d.port(c, from, from.Y > y, nil)
-		d.port(c, to, to.Y > y, &style)
+		d.drawWireEnd(c, from, from.Y > y, nil)
+		d.drawWireEnd(c, to, to.Y > y, &style)
 		symbols = append(symbols, func() {
-			c.drawPulse(wire, m.share, &style)
+			c.drawPulse(wire, m.progress, &style)
 			for more := 1.0; more < 3 && !d.showsElection(); more++ { // a reshard is a stream of keys
-				c.drawPulse(wire, m.share+more/3-float64(int(m.share+more/3)), &style)
+				c.drawPulse(wire, m.progress+more/3-float64(int(m.progress+more/3)), &style)
 			}
 		})
 	}
@@ -136,29 +136,29 @@ func (d drawer) messages(c canvas, boxes map[string]image.Rectangle, y int) {
 // electionLines returns the phases of the election with the current one marked, and its caption. With room for one line, that is the caption.
 func (d drawer) electionLines(width, room int) []string {
 	caption := d.theme.Bold.Render(d.Election.Caption(d.lang))
-	if b := d.beat(); b.After > 0 {
-		caption = firstFitting(width, d.theme.Faint.Render(fmt.Sprintf(i18n.BeatAtFmt.In(d.lang), b.After.Seconds()))+" "+caption, caption)
+	if b := d.currentBeat(); b.After > 0 {
+		caption = firstFitting(width, d.theme.Faint.Render(fmt.Sprintf(i18n.CaptionElapsedFmt.In(d.lang), b.After.Seconds()))+" "+caption, caption)
 	}
-	lines := []string{center(d.phases(width), width), center(caption, width)}
-	if soon := lanes.Countdown(d.view, d.theme, d.lang, min(width, 72)); soon != "" && d.beat().Name == lanes.Silence {
+	lines := []string{center(d.phasesLine(width), width), center(caption, width)}
+	if soon := lanes.DrawCountdown(d.view, d.theme, d.lang, min(width, 72)); soon != "" && d.currentBeat().Name == lanes.BeatSilence {
 		lines = append(lines, center(soon, width))
 		if room < 3 {
 			lines = slices.Delete(lines, 1, 2)
 		}
 	}
-	if room >= 4 && d.Cluster { // apart from the slot bar
+	if room >= 4 && d.IsCluster { // apart from the slot bar
 		return append([]string{""}, lines...)
 	}
 	return lines[max(0, len(lines)-max(1, room)):]
 }
 
-func (d drawer) phases(width int) string {
+func (d drawer) phasesLine(width int) string {
 	var parts []string
 	for _, p := range d.Election.Phases(d.lang) {
 		switch {
-		case slices.Contains(p.Names, d.beat().Name) && (d.showsElection() || !d.Election.Over):
+		case slices.Contains(p.BeatNames, d.currentBeat().Name) && (d.showsElection() || !d.Election.IsOver):
 			parts = append(parts, d.theme.Selected.Reverse(true).Render("▶"+p.Label+" "))
-		case slices.ContainsFunc(p.Names, d.Election.Has):
+		case slices.ContainsFunc(p.BeatNames, d.Election.HasBeat):
 			parts = append(parts, d.theme.Good.Render("✓"+p.Label))
 		default:
 			parts = append(parts, d.theme.Faint.Render("○"+p.Label))

@@ -12,8 +12,8 @@ import (
 	"redislab/tui/widget"
 )
 
-// Landing is the keys of the command that was typed last.
-type Landing struct {
+// TypedKeys is the keys of the command that was typed last.
+type TypedKeys struct {
 	Keys      []string
 	CrossSlot bool // the command was refused because they have different slots
 }
@@ -26,14 +26,14 @@ func (d drawer) keyMarkerLines(width, room int) []string {
 	if other > 0 { // the key that is elsewhere must be shown
 		keys[1], keys[other] = keys[other], keys[1]
 	}
-	lines := []string{d.marker(first, len(keys), width)}
+	lines := []string{d.oneSlotMarker(first, len(keys), width)}
 	if other > 0 {
-		lines[0] = d.markers(first, slot.Of([]byte(keys[1])), width)
+		lines[0] = d.twoSlotMarkers(first, slot.Of([]byte(keys[1])), width)
 	}
 	keys = keys[:max(0, min(len(keys), room-1, 2))]
 	widest := 0
 	for _, k := range keys {
-		widest = max(widest, min(width/4, widget.Width(d.key(k))))
+		widest = max(widest, min(width/4, widget.Width(d.highlightHashTag(k))))
 	}
 	for _, k := range keys {
 		lines = append(lines, d.slotCalculation(k, widest, width))
@@ -41,21 +41,21 @@ func (d drawer) keyMarkerLines(width, room int) []string {
 	return lines
 }
 
-// marker points at the one slot of n keys.
-func (d drawer) marker(at, n, width int) string {
-	style := d.colour(d.owner(at)).Bold(true)
+// oneSlotMarker points at the one slot of n keys.
+func (d drawer) oneSlotMarker(at, n, width int) string {
+	style := d.shardColour(d.slotOwner(at)).Bold(true)
 	text := style.Render(strconv.Itoa(at))
 	if n > 1 {
-		text += " " + d.theme.Good.Render(fmt.Sprintf(i18n.StageSameSlot.In(d.lang), n))
+		text += " " + d.theme.Good.Render(fmt.Sprintf(i18n.DiagramKeysInOneSlot.In(d.lang), n))
 	}
-	return pointAt(cellOf(at, width), style.Render("▲"), text, width)
+	return pointAt(barCellOf(at, width), style.Render("▲"), text, width)
 }
 
-// markers points at two slots. After a CROSSSLOT error, the error stands between them, or else beside them.
-func (d drawer) markers(a, b, width int) string {
+// twoSlotMarkers points at two slots. After a CROSSSLOT error, the error stands between them, or else beside them.
+func (d drawer) twoSlotMarkers(a, b, width int) string {
 	a, b = min(a, b), max(a, b)
-	style := func(at int, text string) string { return d.colour(d.owner(at)).Bold(true).Render(text) }
-	from, to, note := cellOf(a, width), cellOf(b, width), ""
+	style := func(at int, text string) string { return d.shardColour(d.slotOwner(at)).Bold(true).Render(text) }
+	from, to, note := barCellOf(a, width), barCellOf(b, width), ""
 	if d.Keys.CrossSlot {
 		note = d.theme.Bad.Reverse(true).Render(" CROSSSLOT ")
 	}
@@ -78,8 +78,8 @@ func (d drawer) markers(a, b, width int) string {
 	return strings.Repeat(" ", from-widget.Width(first)) + first + marks + last + " " + note
 }
 
-// key returns a key as it is typed, with the part that is hashed highlighted if that is a hash tag.
-func (d drawer) key(k string) string {
+// highlightHashTag returns a key as it is typed, with the part that is hashed highlighted if that is a hash tag.
+func (d drawer) highlightHashTag(k string) string {
 	tag := string(slot.Tag([]byte(k)))
 	before, after, _ := strings.Cut(k, "{"+tag+"}")
 	if tag == k || printable(k) != k {
@@ -91,16 +91,16 @@ func (d drawer) key(k string) string {
 // slotCalculation returns the way from a key to its node. The key gets widest cells.
 func (d drawer) slotCalculation(k string, widest, width int) string {
 	tag, at := string(slot.Tag([]byte(k))), slot.Of([]byte(k))
-	owner, note, style := d.owner(at), i18n.StageTagOnly.In(d.lang), d.theme.Warn.Bold(true)
+	owner, note, style := d.slotOwner(at), i18n.DiagramOnlyTagHashed.In(d.lang), d.theme.Warn.Bold(true)
 	if tag == k {
-		note, style = i18n.StageWholeKey.In(d.lang), d.theme.Bold
+		note, style = i18n.DiagramWholeKeyHashed.In(d.lang), d.theme.Bold
 	}
-	head := widget.Fit(d.key(k), widest) + "  "
-	tail := fmt.Sprintf(" = %d  mod %d = ", slot.Checksum([]byte(tag)), slot.Count) + d.colour(owner).Bold(true).Render(fmt.Sprint(at, " → ", owner))
+	head := widget.FitWidth(d.highlightHashTag(k), widest) + "  "
+	tail := fmt.Sprintf(" = %d  mod %d = ", slot.Checksum([]byte(tag)), slot.Count) + d.shardColour(owner).Bold(true).Render(fmt.Sprint(at, " → ", owner))
 	if owner == "" {
-		tail += i18n.StageUnowned.In(d.lang)
+		tail += i18n.DiagramSlotsUnowned.In(d.lang)
 	}
-	line := head + "CRC16(" + style.Render(widget.Cut(printable(tag), max(4, width-widget.Width(head+tail+"CRC16()")))) + ")" + tail
+	line := head + "CRC16(" + style.Render(widget.Truncate(printable(tag), max(4, width-widget.Width(head+tail+"CRC16()")))) + ")" + tail
 	return firstFitting(width, line+"   "+d.theme.Faint.Render(note), line)
 }
 

@@ -9,25 +9,25 @@ import (
 	"redislab/tui/widget"
 )
 
-// row returns nodes as boxes side by side, with the links between them in lanes below. ok is false if they don't fit.
-func (d drawer) row(nodes []view.NodeView, width, tall int) (f layout, ok bool) {
-	starts, each, ok := columns(len(nodes), width)
+// rowLayout returns nodes as boxes side by side, with the links between them in lanes below. ok is false if they don't fit.
+func (d drawer) rowLayout(nodes []view.NodeView, width, tall int) (f layout, ok bool) {
+	starts, each, ok := boxColumns(len(nodes), width)
 	lanes := min(2, len(nodes)/2)
 	return layout{height: tall + lanes, draw: func() []string {
 		c := newCanvas(width, tall+lanes)
 		boxes := map[string]image.Rectangle{}
 		for i, n := range nodes {
 			boxes[n.ID] = image.Rect(starts[i], 0, starts[i]+each, tall)
-			d.box(c, boxes[n.ID], n, d.detailLines(n, each-4))
+			d.drawBox(c, boxes[n.ID], n, d.detailLines(n, each-4))
 		}
-		d.lanes(c, nodes, boxes, tall)
+		d.drawReplicaLinks(c, nodes, boxes, tall)
 		return c.lines()
 	}}, ok
 }
 
-// lanes draws the links to replicas, from line y on. The links of one master share a lane, and so do those that don't meet. A link that
+// drawReplicaLinks draws the links to replicas, from line y on. The links of one master share a lane, and so do those that don't meet. A link that
 // finds no lane is named instead.
-func (d drawer) lanes(c canvas, nodes []view.NodeView, boxes map[string]image.Rectangle, y int) {
+func (d drawer) drawReplicaLinks(c canvas, nodes []view.NodeView, boxes map[string]image.Rectangle, y int) {
 	taken := make([][]image.Rectangle, len(c)-y)
 	var labels []func()
 	for _, master := range nodes {
@@ -35,7 +35,7 @@ func (d drawer) lanes(c canvas, nodes []view.NodeView, boxes map[string]image.Re
 		if len(replicas) == 0 {
 			continue
 		}
-		out, ins := ports(boxes[master.ID], replicas, boxes)
+		out, ins := wireEndpoints(boxes[master.ID], replicas, boxes)
 		span := image.Rect(min(out, slices.Min(ins)), 0, max(out, slices.Max(ins))+1, 1)
 		lane := slices.IndexFunc(taken, func(spans []image.Rectangle) bool { return !slices.ContainsFunc(spans, span.Overlaps) })
 		order := make([]int, len(replicas)) // the farthest first, so that each link's own stretch keeps its style
@@ -44,15 +44,15 @@ func (d drawer) lanes(c canvas, nodes []view.NodeView, boxes map[string]image.Re
 		}
 		slices.SortFunc(order, func(a, b int) int { return abs(ins[b]-out) - abs(ins[a]-out) })
 		for _, i := range order {
-			n, in, k := replicas[i], ins[i], d.link(replicas[i])
+			n, in, k := replicas[i], ins[i], d.linkStyleOf(replicas[i])
 			if lane < 0 {
-				labels = append(labels, func() { c.write(boxes[n.ID].Min.X+portInset, y-1, k.style.Render(" ◀ "+master.ID+" ")) })
+				labels = append(labels, func() { c.writeStyled(boxes[n.ID].Min.X+wireInset, y-1, k.style.Render(" ◀ "+master.ID+" ")) })
 				continue
 			}
 			wire := c.drawWire(&k.style, k.broken, image.Pt(out, y-1), image.Pt(out, y+lane), image.Pt(in, y+lane), image.Pt(in, y-1))
-			d.port(c, image.Pt(out, y-1), false, nil)
-			d.port(c, image.Pt(in, y-1), false, &k.style)
-			labels = append(labels, func() { d.label(c, wire, k, d.traffic.links[n.ID], min(abs(in-out), boxes[n.ID].Dx())-3) })
+			d.drawWireEnd(c, image.Pt(out, y-1), false, nil)
+			d.drawWireEnd(c, image.Pt(in, y-1), false, &k.style)
+			labels = append(labels, func() { d.drawLinkLabel(c, wire, k, d.traffic.pulseByLink[n.ID], min(abs(in-out), boxes[n.ID].Dx())-3) })
 		}
 		if lane >= 0 {
 			taken[lane] = append(taken[lane], span)
@@ -63,9 +63,9 @@ func (d drawer) lanes(c canvas, nodes []view.NodeView, boxes map[string]image.Re
 	}
 }
 
-// ports returns where the links leave a master and where they reach its replicas: on the sides that face each other, so that the links
+// wireEndpoints returns where the links leave a master and where they reach its replicas: on the sides that face each other, so that the links
 // of a chain don't meet.
-func ports(master image.Rectangle, replicas []view.NodeView, boxes map[string]image.Rectangle) (out int, ins []int) {
+func wireEndpoints(master image.Rectangle, replicas []view.NodeView, boxes map[string]image.Rectangle) (out int, ins []int) {
 	out = master.Min.X + master.Dx()/2
 	for _, n := range replicas {
 		box := boxes[n.ID]
@@ -78,9 +78,9 @@ func ports(master image.Rectangle, replicas []view.NodeView, boxes map[string]im
 	return out, ins
 }
 
-// label writes what is wrong with a link on the last stretch of its wire, which has room cells. A healthy link shows its traffic there.
-func (d drawer) label(c canvas, wire []image.Point, k linkStyle, p pulse, room int) {
-	lane := slices.DeleteFunc(slices.Clone(wire), func(at image.Point) bool { return c[at.Y][at.X].directions != left|right })
+// drawLinkLabel writes what is wrong with a link on the last stretch of its wire, which has room cells. A healthy link shows its traffic there.
+func (d drawer) drawLinkLabel(c canvas, wire []image.Point, k linkStyle, p pulse, room int) {
+	lane := slices.DeleteFunc(slices.Clone(wire), func(at image.Point) bool { return c[at.Y][at.X].wireDirections != wireLeft|wireRight })
 	lane = lane[max(0, len(lane)-room):]
 	if len(lane) == 0 {
 		return
@@ -89,10 +89,10 @@ func (d drawer) label(c canvas, wire []image.Point, k linkStyle, p pulse, room i
 		c.drawPulse(lane, p.progress(), &k.style)
 		return
 	}
-	text := firstFitting(len(lane), " "+k.label+" ", " "+k.sign+" ", k.sign)
+	text := firstFitting(len(lane), " "+k.label+" ", " "+k.shortLabel+" ", k.shortLabel)
 	x := (lane[0].X + lane[len(lane)-1].X + 1 - widget.Width(text)) / 2
-	if !slices.ContainsFunc(c[lane[0].Y][x:x+widget.Width(text)], func(at cell) bool { return at.directions == 0 }) { // not over another label
-		c.write(x, lane[0].Y, k.style.Render(text))
+	if !slices.ContainsFunc(c[lane[0].Y][x:x+widget.Width(text)], func(at cell) bool { return at.wireDirections == 0 }) { // not over another label
+		c.writeStyled(x, lane[0].Y, k.style.Render(text))
 	}
 }
 
@@ -101,14 +101,14 @@ func abs(n int) int { return max(n, -n) }
 // maxCompactWidth is the widest that a node's line is still easy to read.
 const maxCompactWidth = 56
 
-// list returns nodes as lines, with several in each if abreast is more than 1.
-func (d drawer) list(nodes []view.NodeView, width, sideBySide int) layout {
+// listLayout returns nodes as lines, with several in each if abreast is more than 1.
+func (d drawer) listLayout(nodes []view.NodeView, width, sideBySide int) layout {
 	return layout{height: (len(nodes) + sideBySide - 1) / sideBySide, draw: func() (lines []string) {
 		each := min(maxCompactWidth, (width+3)/sideBySide-3)
 		for part := range slices.Chunk(nodes, sideBySide) {
 			chips := make([]string, len(part))
 			for i, n := range part {
-				chips[i] = widget.Fit(d.compactNode(n, each), each)
+				chips[i] = widget.FitWidth(d.compactNode(n, each), each)
 			}
 			lines = append(lines, strings.TrimRight(strings.Join(chips, " "+d.theme.Border.Render("│")+" "), " "))
 		}
@@ -116,11 +116,11 @@ func (d drawer) list(nodes []view.NodeView, width, sideBySide int) layout {
 	}}
 }
 
-// packedList is like list with as many nodes in a line as fit.
-func (d drawer) packedList(nodes []view.NodeView, width int) layout {
+// packedListLayout is like listLayout with as many nodes in a line as fit.
+func (d drawer) packedListLayout(nodes []view.NodeView, width int) layout {
 	widest := 0
 	for _, n := range nodes {
 		widest = max(widest, widget.Width(n.ID))
 	}
-	return d.list(nodes, width, max(1, min(len(nodes), (width+3)/(widest+13))))
+	return d.listLayout(nodes, width, max(1, min(len(nodes), (width+3)/(widest+13))))
 }

@@ -13,15 +13,15 @@ import (
 // minIslandWidth is the least width for a node's line in an island.
 const minIslandWidth = 22
 
-// islands draws the parts of a split network side by side. Each shows how much its masters have written since the split. ok is false
+// drawIslands draws the parts of a split network side by side. Each shows how much its masters have written since the split. ok is false
 // if there is no split or not enough room.
-func (d drawer) islands(width, height int) (lines []string, ok bool) {
+func (d drawer) drawIslands(width, height int) (lines []string, ok bool) {
 	list := d.view.Islands
 	if len(list) < 2 {
 		return nil, false
 	}
 	widths, clients := d.islandWidths(width-3*(len(list)-1)), d.islandClients()
-	bar := d.Cluster && len(d.owned) > 0
+	bar := d.IsCluster && len(d.ownedSlots) > 0
 	for _, tall := range []int{4, 3, 0} {
 		contents, nodes, all := make([][]string, len(list)), 0, 0
 		for i, is := range list {
@@ -40,7 +40,7 @@ func (d drawer) islands(width, height int) (lines []string, ok bool) {
 		}
 		lines = make([]string, min(all+2, height)) // clients get the room that the nodes leave
 		for i, is := range list {
-			for y, l := range d.island(i, is, widths[i], len(lines)).Render(d.theme, contents[i]) {
+			for y, l := range d.islandBox(i, is, widths[i], len(lines)).Render(d.theme, contents[i]) {
 				if i > 0 {
 					lines[y] += " " + d.theme.Bad.Render("╳") + " "
 				}
@@ -62,7 +62,7 @@ func (d drawer) islandWidths(width int) []int {
 	for i, is := range list {
 		data, _ := splitSentinels(d.islandView(is))
 		widths[i] = max(1, len(data))
-		if d.Cluster {
+		if d.IsCluster {
 			widths[i] = len(d.shards(d.islandView(is)))
 		}
 		all += widths[i]
@@ -86,11 +86,11 @@ func (d drawer) islandView(is view.Island) view.View {
 	return v
 }
 
-// island returns the frame of one part. Its name and its writes are in the top edge.
-func (d drawer) island(i int, is view.Island, width, height int) widget.Box {
+// islandBox returns the frame of one part. Its name and its writes are in the top edge.
+func (d drawer) islandBox(i int, is view.Island, width, height int) widget.Box {
 	box := widget.Box{Title: fmt.Sprintf(i18n.TopoIslandFmt.In(d.lang), i+1), Note: i18n.TopoNoMaster.In(d.lang), Width: width, Height: height}
 	if slices.ContainsFunc(d.islandView(is).Nodes, isActiveMaster) {
-		box.Note = d.theme.Warn.Bold(true).Render(fmt.Sprintf(i18n.TopoWritesFmt.In(d.lang), is.Writes))
+		box.Note = d.theme.Warn.Bold(true).Render(fmt.Sprintf(i18n.TopoWritesTakenFmt.In(d.lang), is.Writes))
 	}
 	if widget.Width(box.Title+box.Note)+8 > width { // the writes matter more
 		box.Title = ""
@@ -102,17 +102,17 @@ func (d drawer) island(i int, is view.Island, width, height int) widget.Box {
 func (d drawer) drawIslandNodes(is view.Island, width, tall int) []string {
 	d.view.Faults = nil // the island already shows that its nodes are cut off
 	data, sentinels := splitSentinels(d.islandView(is))
-	f, ok := d.row(data, width, tall)
-	if shards := d.shards(d.islandView(is)); d.Cluster {
-		_, _, ok = columns(len(shards), width)
+	f, ok := d.rowLayout(data, width, tall)
+	if shards := d.shards(d.islandView(is)); d.IsCluster {
+		_, _, ok = boxColumns(len(shards), width)
 		deepest := maxShardSize(shards)
 		f.draw = func() []string { return d.shardBoxes(shards, width, deepest*(tall+1)-1, tall, 1) }
 		ok = ok && deepest <= 2
 	}
 	if !ok || tall == 0 {
-		f = d.list(data, width, 1)
+		f = d.listLayout(data, width, 1)
 	}
-	return append(f.draw(), d.list(sentinels, width, 1).draw()...)
+	return append(f.draw(), d.listLayout(sentinels, width, 1).draw()...)
 }
 
 // islandClients returns the names of the clients on each island. A client that reaches several islands, or none, is on no island.
@@ -121,7 +121,7 @@ func (d drawer) islandClients() [][]string {
 	for _, c := range d.view.Clients {
 		var reached []int
 		for i, is := range d.view.Islands {
-			if slices.ContainsFunc(is.Nodes, func(id string) bool { return d.reaches(c.Name, id) }) {
+			if slices.ContainsFunc(is.Nodes, func(id string) bool { return d.clientReaches(c.Name, id) }) {
 				reached = append(reached, i)
 			}
 		}
@@ -132,8 +132,8 @@ func (d drawer) islandClients() [][]string {
 	return names
 }
 
-// reaches reports whether the network carries a client's commands to a node.
-func (d drawer) reaches(client, node string) bool {
+// clientReaches reports whether the network carries a client's commands to a node.
+func (d drawer) clientReaches(client, node string) bool {
 	return !slices.ContainsFunc(d.view.Faults, func(f view.Fault) bool {
 		return f.Kind == rule.Cut && f.Touches(client, node, view.ClientLink)
 	})

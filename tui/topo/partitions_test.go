@@ -30,7 +30,7 @@ func TestAClientStandsOnItsIsland(t *testing.T) {
 		for _, id := range c.cutFrom {
 			v.Faults = append(v.Faults, view.Fault{From: "client-east", To: id, Kind: "cut"})
 		}
-		lines, island := Draw(v, golden.Theme(), english, 78, c.height), 0
+		lines, island := Draw(v, golden.PlainTheme(), english, 78, c.height), 0
 		for _, l := range lines {
 			if left, _, ok := strings.Cut(l, "│ [client-east]"); ok {
 				island = 1 + strings.Count(left, "╳")

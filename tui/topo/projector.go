@@ -14,13 +14,13 @@ import (
 func DrawProjector(v view.View, t *widget.Theme, lang i18n.Lang, width, height int) []string {
 	d := Stage{}.drawer(Scene{View: v}, t, lang)
 	data, sentinels := splitSentinels(v)
-	sideBySide := min(len(data), max(1, width/minLargeBoxWidth))
+	sideBySide := min(len(data), max(1, width/minProjectorBoxWidth))
 	if sideBySide == 0 {
 		return nil
 	}
 	rows := (len(data) + sideBySide - 1) / sideBySide
 	room := height - min(1, len(sentinels))*2
-	tall := max(3, min(maxLargeBoxWidth, room/rows))
+	tall := max(3, min(maxProjectorBoxHeight, room/rows))
 	var lines []string
 	for part := range slices.Chunk(data, sideBySide) {
 		row := make([]string, tall)
@@ -41,20 +41,20 @@ func DrawProjector(v view.View, t *widget.Theme, lang i18n.Lang, width, height i
 }
 
 const (
-	minLargeBoxWidth = 24 // least width of a node
-	maxLargeBoxWidth = 11 // greatest height of a node
+	minProjectorBoxWidth  = 24 // least width of a node
+	maxProjectorBoxHeight = 11 // greatest height of a node
 )
 
 // drawLargeBox draws a node's box. A running master has a heavy frame.
 func (d drawer) drawLargeBox(n view.NodeView, width, height int) []string {
-	glyph, style, word := d.state(n)
+	glyph, style, word := d.stateStyle(n)
 	box := widget.Box{Title: n.ID, Width: width, Height: height, Focused: n.Role == view.Master && isRunning(n)}
-	w, h := box.Inner()
-	text := []string{d.role(n)}
-	if !isRunning(n) || d.isolated(n) {
+	w, h := box.InnerSize()
+	text := []string{d.roleLabel(n)}
+	if !isRunning(n) || d.isIsolated(n) {
 		text = []string{style.Render(glyph + " " + strings.ToUpper(word))}
-	} else if linkOf(n) != linkUp && n.Role == view.Replica {
-		text = append(text, d.theme.Warn.Render(d.link(n).label))
+	} else if linkStateOf(n) != linkUp && n.Role == view.Replica {
+		text = append(text, d.theme.Warn.Render(d.linkStyleOf(n).label))
 	}
 	text = text[:min(len(text), h)]
 	lines := make([]string, (h-len(text))/2, h)
@@ -68,7 +68,7 @@ func (d drawer) drawLargeBox(n view.NodeView, width, height int) []string {
 func (d drawer) sentinelOpinions(sentinels []view.NodeView) string {
 	text, down := i18n.TopoSentinels.In(d.lang), 0
 	for _, n := range sentinels {
-		glyph, style, _ := d.state(n)
+		glyph, style, _ := d.stateStyle(n)
 		if n.Sentinel != nil && isRunning(n) && slices.ContainsFunc(n.Sentinel.Masters, func(w view.WatchView) bool { return w.SDown }) {
 			glyph, style = "✗", d.theme.Bad
 			down++

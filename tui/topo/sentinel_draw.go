@@ -20,11 +20,11 @@ const (
 	shortAddrs        // only ports
 	shortWords        // one letter for an epoch, one space between columns
 	noAddrs
-	noTarget // without the state of a failover and the epoch of a vote
-	noNames  // without the master's name if all sentinels agree on it
-	noCounts // without the number that consider a master down, and without votes
+	noFailoverState // without the state of a failover and the epoch of a vote
+	noMasterName    // without the master's name if all sentinels agree on it
+	noVoteCounts    // without the number that consider a master down, and without votes
 	noEpoch
-	levelCount
+	detailLevelCount
 )
 
 // maxFaultsShown is how many faults are named beside a sentinel.
@@ -32,61 +32,61 @@ const maxFaultsShown = 2
 
 // sentinelLayouts returns the ways to draw nodes with their sentinels: both as boxes, then the sentinels as a table, then both as lines.
 func (d drawer) sentinelLayouts(data, sentinels []view.NodeView, width int) (forms []layout) {
-	_, _, boxes := columns(len(sentinels), width)
+	_, _, boxes := boxColumns(len(sentinels), width)
 	boxes = boxes && len(d.view.Watched()) <= 1 // several masters need a table
-	for _, size := range d.sizes([][3]int{{5, 4, 6}, {4, 4, 5}, {4, 3, 3}, {3, 3, 2}, {3, 3, 1}, {3, 3, 0}}) {
-		if row, ok := d.row(data, width, size[0]); ok && boxes {
+	for _, size := range d.boxSizes([][3]int{{5, 4, 6}, {4, 4, 5}, {4, 3, 3}, {3, 3, 2}, {3, 3, 1}, {3, 3, 0}}) {
+		if row, ok := d.rowLayout(data, width, size[0]); ok && boxes {
 			forms = append(forms, row.stackAbove(d.sentinelBoxes(sentinels, width, size[1]), size[2]))
 		}
 	}
 	table := func(sideBySide int) layout {
 		return layout{height: (len(sentinels)+sideBySide-1)/sideBySide + 1, draw: func() []string {
-			return append([]string{d.heading(width)}, d.sentinelRows(sentinels, sideBySide, width)...)
+			return append([]string{d.sentinelTableHeading(width)}, d.sentinelRows(sentinels, sideBySide, width)...)
 		}}
 	}
 	sideBySide := min(len(sentinels), max(1, width/(14+12*len(d.view.Watched()))))
-	if row, ok := d.row(data, width, 3); ok {
+	if row, ok := d.rowLayout(data, width, 3); ok {
 		forms = append(forms, row.stackAbove(table(1), 2), row.stackAbove(table(sideBySide), 2))
 	}
-	packed := d.packedList(data, width)
-	forms = append(forms, d.list(data, width, 1).stackAbove(table(1), 2), packed.stackAbove(table(1), 2), packed.stackAbove(table(sideBySide), 2), packed.stackAbove(table(sideBySide), 1))
-	return append(forms, packed.stackAbove(d.packedList(sentinels, width), 0))
+	packed := d.packedListLayout(data, width)
+	forms = append(forms, d.listLayout(data, width, 1).stackAbove(table(1), 2), packed.stackAbove(table(1), 2), packed.stackAbove(table(sideBySide), 2), packed.stackAbove(table(sideBySide), 1))
+	return append(forms, packed.stackAbove(d.packedListLayout(sentinels, width), 0))
 }
 
 // sentinelBoxes returns the sentinels side by side. Below them is the lane for votes, which otherwise names the master.
 func (d drawer) sentinelBoxes(nodes []view.NodeView, width, tall int) layout {
 	return layout{height: tall + 1, draw: func() []string {
-		starts, each, _ := columns(len(nodes), width)
+		starts, each, _ := boxColumns(len(nodes), width)
 		c, boxes := newCanvas(width, tall+1), map[string]image.Rectangle{}
 		for i, n := range nodes {
 			boxes[n.ID] = image.Rect(starts[i], 0, starts[i]+each, tall)
-			d.box(c, boxes[n.ID], n, d.opinions(n, each-4))
+			d.drawBox(c, boxes[n.ID], n, d.sentinelBoxLines(n, each-4))
 		}
-		d.messages(c, boxes, tall)
+		d.drawMessages(c, boxes, tall)
 		lines := c.lines()
 		if !d.showsElection() {
-			lines[tall] = center(d.watchedText(width), width)
+			lines[tall] = center(d.watchedMastersText(width), width)
 		}
 		return lines
 	}}
 }
 
-// opinions returns the lines in a sentinel's box: what it thinks of the master, and its part in a failover.
-func (d drawer) opinions(n view.NodeView, width int) []string {
+// sentinelBoxLines returns the lines in a sentinel's box: what it thinks of the master, and its part in a failover.
+func (d drawer) sentinelBoxLines(n view.NodeView, width int) []string {
 	if !isRunning(n) && n.State != view.StatePlanned || n.Sentinel == nil || len(n.Sentinel.Masters) == 0 {
 		return []string{d.abnormalState(n)}
 	}
 	w := n.Sentinel.Masters[0]
 	if n.State == view.StatePlanned {
-		return []string{fmt.Sprintf(i18n.StageWatchesFmt.In(d.lang), w.Gives())}
+		return []string{fmt.Sprintf(i18n.DiagramWatchesFmt.In(d.lang), w.Gives())}
 	}
-	epoch := d.theme.Faint.Render(firstFitting(width, d.epoch(n.Sentinel, fullDetail), d.epoch(n.Sentinel, shortAddrs)))
+	epoch := d.theme.Faint.Render(firstFitting(width, d.epochLabel(n.Sentinel, fullDetail), d.epochLabel(n.Sentinel, shortAddrs)))
 	if d.showsElection() {
-		master := map[bool]string{false: d.Election.From, true: d.Election.To}[d.Election.Has(view.StageSwitch)]
-		return []string{cmp.Or(d.marks[n.ID], d.theme.Faint.Render(fmt.Sprintf(i18n.StageWatchesFmt.In(d.lang), master)))}
+		master := map[bool]string{false: d.Election.OldMaster, true: d.Election.NewMaster}[d.Election.HasBeat(view.StageSwitch)]
+		return []string{cmp.Or(d.electionRoles[n.ID], d.theme.Faint.Render(fmt.Sprintf(i18n.DiagramWatchesFmt.In(d.lang), master)))}
 	}
-	_, style, word := d.state(n)
-	does, matter := d.failoverRole(n, w, noTarget, n.Sentinel.Epoch), d.sentinelProblems(n, word, style, fullDetail)
+	_, style, word := d.stateStyle(n)
+	does, matter := d.failoverRole(n, w, noFailoverState, n.Sentinel.Epoch), d.sentinelProblems(n, word, style, fullDetail)
 	first := d.masterLabel(n, width)
 	if w.Leads() || w.Candidate() {
 		first, does = does, first
@@ -107,31 +107,31 @@ func (d drawer) masterLabel(n view.NodeView, width int) string {
 				agreed = k.Agreed()
 			}
 		}
-		parts = append(parts, firstFitting(width, d.masterOpinion(n, w, fullDetail, agreed), d.masterOpinion(n, w, noNames, agreed), d.masterOpinion(n, w, noCounts, agreed)))
+		parts = append(parts, firstFitting(width, d.masterOpinion(n, w, fullDetail, agreed), d.masterOpinion(n, w, noMasterName, agreed), d.masterOpinion(n, w, noVoteCounts, agreed)))
 	}
 	return strings.Join(parts, " ")
 }
 
-// heading returns the line above the table.
-func (d drawer) heading(width int) string {
+// sentinelTableHeading returns the line above the table.
+func (d drawer) sentinelTableHeading(width int) string {
 	title := i18n.TopoSentinels.In(d.lang) + "  "
-	return d.theme.Bold.Render(title) + d.watchedText(width-widget.Width(title))
+	return d.theme.Bold.Render(title) + d.watchedMastersText(width-widget.Width(title))
 }
 
-// watchedText says for each watched master which node the sentinels name, and the quorum.
-func (d drawer) watchedText(width int) string {
+// watchedMastersText says for each watched master which node the sentinels name, and the quorum.
+func (d drawer) watchedMastersText(width int) string {
 	list := d.view.Watched()
 	text := func(quorum bool) string {
 		parts := make([]string, len(list))
 		for i, k := range list {
-			parts[i] = d.namedText(k)
-			if quorum && k.Quorum > 0 && !d.Discreet {
+			parts[i] = d.believedMasterText(k)
+			if quorum && k.Quorum > 0 && !d.HideSolution {
 				parts[i] += "  " + d.quorumText(k)
 			}
 		}
 		return strings.Join(parts, " · ")
 	}
-	return widget.Cut(firstFitting(width, text(true), text(false)), width)
+	return widget.Truncate(firstFitting(width, text(true), text(false)), width)
 }
 
 // quorumText returns the quorum, or the lowest and the highest if the sentinels have different ones.
@@ -148,13 +148,13 @@ func (d drawer) quorumText(k view.Watched) string {
 		}
 	}
 	if lowest < k.Quorum {
-		return d.theme.Warn.Render(fmt.Sprintf(i18n.TopoQuorumsFmt.In(d.lang), lowest, k.Quorum, k.Voters))
+		return d.theme.Warn.Render(fmt.Sprintf(i18n.TopoQuorumsDifferFmt.In(d.lang), lowest, k.Quorum, k.Voters))
 	}
 	return fmt.Sprintf(i18n.TopoQuorumFmt.In(d.lang), k.Quorum, k.Voters)
 }
 
-// namedText returns "mymaster = node-2", or all named nodes if the sentinels disagree.
-func (d drawer) namedText(k view.Watched) string {
+// believedMasterText returns "mymaster = node-2", or all named nodes if the sentinels disagree.
+func (d drawer) believedMasterText(k view.Watched) string {
 	switch len(k.Names) {
 	case 0:
 		return k.Name
@@ -172,12 +172,12 @@ func (d drawer) namedText(k view.Watched) string {
 func (d drawer) sentinelRows(nodes []view.NodeView, sideBySide, width int) (rows []string) {
 	cell := (width - 3*(sideBySide-1)) / sideBySide
 	var table []string
-	for level := range levelCount {
+	for level := range detailLevelCount {
 		var w int
-		if table, w = d.table(nodes, level); w <= cell {
+		if table, w = d.sentinelTable(nodes, level); w <= cell {
 			break
 		}
-		if level == levelCount-1 { // aligned columns would cut off what matters
+		if level == detailLevelCount-1 { // aligned columns would cut off what matters
 			for i, n := range nodes {
 				table[i] = d.compactNode(n, cell)
 			}
@@ -186,15 +186,15 @@ func (d drawer) sentinelRows(nodes []view.NodeView, sideBySide, width int) (rows
 	for i := 0; i < len(table); i += sideBySide {
 		row := table[i:min(i+sideBySide, len(table))]
 		for j := range row[:len(row)-1] {
-			row[j] = widget.Fit(row[j], cell)
+			row[j] = widget.FitWidth(row[j], cell)
 		}
-		rows = append(rows, widget.Cut(strings.Join(row, " "+d.theme.Border.Render("│")+" "), width))
+		rows = append(rows, widget.Truncate(strings.Join(row, " "+d.theme.Border.Render("│")+" "), width))
 	}
 	return rows
 }
 
-// table returns one line per sentinel with aligned columns, and the width of the widest line.
-func (d drawer) table(nodes []view.NodeView, level int) (lines []string, width int) {
+// sentinelTable returns one line per sentinel with aligned columns, and the width of the widest line.
+func (d drawer) sentinelTable(nodes []view.NodeView, level int) (lines []string, width int) {
 	agreed := map[string]string{}
 	list := d.view.Watched()
 	for _, k := range list {
@@ -203,7 +203,7 @@ func (d drawer) table(nodes []view.NodeView, level int) (lines []string, width i
 	var rows [][]string
 	var widths []int
 	for _, n := range nodes {
-		row := d.columns(n, level, list, agreed)
+		row := d.sentinelCells(n, level, list, agreed)
 		rows = append(rows, row)
 		for i, c := range row {
 			if i == len(widths) {
@@ -220,7 +220,7 @@ func (d drawer) table(nodes []view.NodeView, level int) (lines []string, width i
 		line := row[0] + strings.Repeat(" ", widths[0]-widget.Width(row[0]))
 		for i, c := range row[1:] {
 			if widths[i+1] > 0 {
-				line += gap + widget.Fit(c, widths[i+1])
+				line += gap + widget.FitWidth(c, widths[i+1])
 			}
 		}
 		line = strings.TrimRight(line, " ")
@@ -229,10 +229,10 @@ func (d drawer) table(nodes []view.NodeView, level int) (lines []string, width i
 	return lines, width
 }
 
-// columns returns the cells of a sentinel's row: its name and epoch; then for each watched master which node it names, whether that is
+// sentinelCells returns the cells of a sentinel's row: its name and epoch; then for each watched master which node it names, whether that is
 // down, and what the sentinel does about it; and finally problems of the sentinel itself.
-func (d drawer) columns(n view.NodeView, level int, list []view.Watched, agreed map[string]string) []string {
-	_, style, word := d.state(n)
+func (d drawer) sentinelCells(n view.NodeView, level int, list []view.Watched, agreed map[string]string) []string {
+	_, style, word := d.stateStyle(n)
 	addr, epoch := n.Addr, ""
 	if level >= shortAddrs {
 		addr = shortAddr(addr)
@@ -244,9 +244,9 @@ func (d drawer) columns(n view.NodeView, level int, list []view.Watched, agreed 
 	if knows == nil || n.Ended() {
 		knows = &view.SentinelView{}
 	} else if knows.Epoch > 0 || n.State != view.StatePlanned {
-		epoch = d.epoch(knows, level)
+		epoch = d.epochLabel(knows, level)
 	}
-	row := []string{d.name(n), d.theme.Faint.Render(addr), epoch}
+	row := []string{d.nameWithSymbol(n), d.theme.Faint.Render(addr), epoch}
 	for _, k := range list {
 		var w view.WatchView
 		for _, x := range knows.Masters {
@@ -259,7 +259,7 @@ func (d drawer) columns(n view.NodeView, level int, list []view.Watched, agreed 
 			name = d.theme.Faint.Render(w.Name + ":")
 		}
 		if d.showsElection() && len(list) == 1 {
-			row = append(row, d.marks[n.ID])
+			row = append(row, d.electionRoles[n.ID])
 			continue
 		}
 		row = append(row, name, d.masterOpinion(n, w, level, agreed[k.Name]), d.failoverRole(n, w, level, knows.Epoch))
@@ -267,7 +267,7 @@ func (d drawer) columns(n view.NodeView, level int, list []view.Watched, agreed 
 	return append(row, d.sentinelProblems(n, word, style, level))
 }
 
-func (d drawer) epoch(s *view.SentinelView, level int) string {
+func (d drawer) epochLabel(s *view.SentinelView, level int) string {
 	switch {
 	case level >= noEpoch:
 		return ""
@@ -289,7 +289,7 @@ func (d drawer) masterOpinion(n view.NodeView, w view.WatchView, level int, agre
 	switch {
 	case gives != agreed && gives != "":
 		who = d.theme.Warn.Render("≠ "+gives) + " "
-	case level < noNames:
+	case level < noMasterName:
 		who = gives + " "
 	}
 	style, text := d.theme.Good, "ok"
@@ -301,13 +301,13 @@ func (d drawer) masterOpinion(n view.NodeView, w view.WatchView, level int, agre
 		style, text = d.theme.Bad, "o_down"
 	case w.SDown:
 		style, text = d.theme.Warn, "s_down"
-	case soon && level >= noCounts:
+	case soon && level >= noVoteCounts:
 		style, text = d.theme.Warn, fmt.Sprintf("… %.0fs", left.Seconds())
 	case soon:
 		style, text = d.theme.Warn, fmt.Sprintf(i18n.LaneDownInFmt.In(d.lang), left.Seconds())
 	}
-	if (w.SDown || w.ODown) && level < noCounts && !d.Discreet {
-		text += " " + fmt.Sprintf(i18n.StageCountFmt.In(d.lang), w.Agree, w.Quorum)
+	if (w.SDown || w.ODown) && level < noVoteCounts && !d.HideSolution {
+		text += " " + fmt.Sprintf(i18n.DiagramCountNeededFmt.In(d.lang), w.Agree, w.Quorum)
 	}
 	return who + style.Render(text)
 }
@@ -318,20 +318,20 @@ func (d drawer) failoverRole(n view.NodeView, w view.WatchView, level int, epoch
 	switch {
 	case w.Leads():
 		text = i18n.TopoLeader.In(lang)
-		if level < noTarget {
+		if level < noFailoverState {
 			text += i18n.Colon.In(lang) + w.Failover
 		}
-		if level < noCounts && w.Promoted != "" {
+		if level < noVoteCounts && w.Promoted != "" {
 			text += " → " + w.Promoted
 		}
-	case w.Candidate() && d.Discreet:
+	case w.Candidate() && d.HideSolution:
 		text = i18n.TopoCandidate.In(lang)
 	case w.Candidate():
-		text = fmt.Sprintf(i18n.StageVotesFmt.In(lang), countVotes(n, w), max(w.Majority, w.Quorum))
-	case w.VotedFor != "" && level < noTarget:
-		text = fmt.Sprintf(i18n.StageVotedFmt.In(lang)+" @%d", w.VotedFor, w.VotedEpoch)
-	case w.VotedFor != "" && level < noCounts:
-		text = fmt.Sprintf(i18n.StageVotedFmt.In(lang), w.VotedFor)
+		text = fmt.Sprintf(i18n.DiagramVotesFmt.In(lang), countVotes(n, w), max(w.Majority, w.Quorum))
+	case w.VotedFor != "" && level < noFailoverState:
+		text = fmt.Sprintf(i18n.DiagramVotedForFmt.In(lang)+" @%d", w.VotedFor, w.VotedEpoch)
+	case w.VotedFor != "" && level < noVoteCounts:
+		text = fmt.Sprintf(i18n.DiagramVotedForFmt.In(lang), w.VotedFor)
 	}
 	if !w.Leads() && !w.Candidate() && w.VotedEpoch < epoch { // the vote is from an earlier epoch
 		style = d.theme.Faint
@@ -345,13 +345,13 @@ func (d drawer) failoverRole(n view.NodeView, w view.WatchView, level int, epoch
 // sentinelProblems returns the sentinel's own problems: its state, tilt mode, and faults on its links.
 func (d drawer) sentinelProblems(n view.NodeView, word string, style lipgloss.Style, level int) string {
 	var parts []string
-	if !isRunning(n) && n.State != view.StatePlanned || d.isolated(n) {
+	if !isRunning(n) && n.State != view.StatePlanned || d.isIsolated(n) {
 		parts = append(parts, style.Render(word))
 	}
 	if n.Sentinel != nil && n.Sentinel.Tilt && !n.Ended() {
 		parts = append(parts, d.theme.Warn.Render(i18n.TopoTilt.In(d.lang)))
 	}
-	if level < noCounts {
+	if level < noVoteCounts {
 		parts = append(parts, d.linkFaults(n)...)
 	}
 	return strings.Join(parts, " ")
@@ -378,7 +378,7 @@ func (d drawer) linkFaults(n view.NodeView) []string {
 		if other == rule.AnyNode {
 			continue
 		}
-		_, short := d.markOf(f, forward)
+		_, short := d.faultMark(f, forward)
 		parts = append(parts, d.theme.Warn.Render(short+" "+other))
 	}
 	if len(parts) > maxFaultsShown { // the line of faults names them all

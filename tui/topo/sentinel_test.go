@@ -18,7 +18,7 @@ func TestSentinelGolden(t *testing.T) {
 		for _, size := range [][2]int{{78, 7}, {78, 11}, {118, 16}} {
 			file := fmt.Sprintf("sentinels-%s-%dx%d", name, size[0], size[1])
 			t.Run(file, func(t *testing.T) {
-				golden.Text(t, file, strings.Join(Draw(v, golden.Theme(), english, size[0], size[1]), "\n")+"\n")
+				golden.CompareText(t, file, strings.Join(Draw(v, golden.PlainTheme(), english, size[0], size[1]), "\n")+"\n")
 			})
 		}
 	}
@@ -30,7 +30,7 @@ func TestSentinelsFit(t *testing.T) {
 		for _, lang := range []i18n.Lang{english, kit.Zh} {
 			for width := 30; width < 150; width += 23 {
 				for height := 1; height < 26; height += 3 {
-					lines := Draw(v, golden.Theme(), lang, width, height)
+					lines := Draw(v, golden.PlainTheme(), lang, width, height)
 					if len(lines) > height {
 						t.Fatalf("%s at %d×%d: %d lines, want at most %v", name, width, height, len(lines), height)
 					}
@@ -50,13 +50,13 @@ func TestSentinelsFit(t *testing.T) {
 	}
 }
 
-// A sentinel that disagrees about the master is marked in every form.
+// A sentinel that disagrees about the master is marked in every layout.
 func TestDissentIsMarked(t *testing.T) {
 	for _, n := range []int{3, 5, 7} {
 		v := view.View{Nodes: sentinelGroup(n)}
 		v.Nodes[4].Sentinel.Masters[0].NodeID = "node-2"
 		for _, size := range [][2]int{{60, 7}, {78, 8}, {69, 16}, {110, 20}} {
-			drawn := strings.Join(Draw(v, golden.Theme(), english, size[0], size[1]), "\n")
+			drawn := strings.Join(Draw(v, golden.PlainTheme(), english, size[0], size[1]), "\n")
 			if !strings.Contains(drawn, "≠ node-2 ok") || strings.Count(drawn, "≠ node-1") > 0 {
 				t.Errorf("%d sentinels at %v:\n%s\nwant drawn to contain %q, strings.Count(drawn, \"≠ node-1\") at most 0", n, size, drawn, "≠ node-2 ok")
 			}
@@ -69,7 +69,7 @@ func sentinelNode(i int, w ...view.WatchView) view.NodeView {
 		Sentinel: &view.SentinelView{Epoch: 3, Masters: w}}
 }
 
-func ok(name, names string) view.WatchView {
+func healthyWatch(name, names string) view.WatchView {
 	return view.WatchView{Name: name, NodeID: names, Quorum: 2, Majority: 2, Voters: 3, ConfigEpoch: 3}
 }
 
@@ -78,13 +78,13 @@ func modified(w view.WatchView, f func(*view.WatchView)) view.WatchView { f(&w);
 func sentinelGroup(n int) []view.NodeView {
 	nodes := []view.NodeView{master(), replica("node-2", "node-1", 9002), replica("node-3", "node-1", 9003)}
 	for i := range n {
-		nodes = append(nodes, sentinelNode(i+1, ok("mymaster", "node-1")))
+		nodes = append(nodes, sentinelNode(i+1, healthyWatch("mymaster", "node-1")))
 	}
 	return nodes
 }
 
 func sentinelViews() map[string]view.View {
-	down := ok("mymaster", "node-1")
+	down := healthyWatch("mymaster", "node-1")
 	down.SDown, down.ODown, down.Agree = true, true, 3
 	dead := master()
 	dead.State = view.StateKilled
@@ -107,13 +107,13 @@ func sentinelViews() map[string]view.View {
 	two := []view.NodeView{master(), replica("a-2", "a-1", 9002), master(), replica("b-2", "b-1", 9004)}
 	two[0].ID, two[2].ID = "a-1", "b-1"
 	for i := range 3 {
-		b := modified(ok("orders", "b-1"), func(w *view.WatchView) {
+		b := modified(healthyWatch("orders", "b-1"), func(w *view.WatchView) {
 			w.SDown, w.ODown, w.Agree, w.VotedFor, w.VotedEpoch = true, true, 3, "sentinel-1", 3
 		})
 		if i == 0 {
 			b.Failover, b.Promoted = "reconf_slaves", "b-2"
 		}
-		two = append(two, sentinelNode(i+1, ok("users", "a-1"), b))
+		two = append(two, sentinelNode(i+1, healthyWatch("users", "a-1"), b))
 	}
 	parted := view.View{Nodes: sentinelGroup(3)}
 	for _, a := range []string{"node-1", "sentinel-1"} {
@@ -138,11 +138,11 @@ func TestNodesComeBeforeTheKeptLine(t *testing.T) {
 	for i := range 7 {
 		var list []view.WatchView
 		for k := i; k < 7; k++ {
-			list = append(list, ok(fmt.Sprintf("of-%d", k+1), "node-1"))
+			list = append(list, healthyWatch(fmt.Sprintf("of-%d", k+1), "node-1"))
 		}
 		nodes = append(nodes, sentinelNode(i+1, list...))
 	}
-	lines := strings.Join(Draw(view.View{Nodes: nodes}, golden.Theme(), english, 78, 8), "\n")
+	lines := strings.Join(Draw(view.View{Nodes: nodes}, golden.PlainTheme(), english, 78, 8), "\n")
 	for _, n := range nodes {
 		if !strings.Contains(lines, n.ID) {
 			t.Errorf("%s is missing:\n%s", n.ID, lines)
@@ -154,7 +154,7 @@ func TestNodesComeBeforeTheKeptLine(t *testing.T) {
 func TestQuorumsThatDiffer(t *testing.T) {
 	v := view.View{Nodes: sentinelGroup(3)}
 	v.Nodes[4].Sentinel.Masters[0].Quorum = 4
-	if got := strings.Join(Draw(v, golden.Theme(), english, 110, 20), "\n"); !strings.Contains(got, "quorums differ: 2 to 4 of 3") {
+	if got := strings.Join(Draw(v, golden.PlainTheme(), english, 110, 20), "\n"); !strings.Contains(got, "quorums differ: 2 to 4 of 3") {
 		t.Errorf("got %v, want it to contain %q", got, "quorums differ: 2 to 4 of 3")
 	}
 }

@@ -14,12 +14,12 @@ import (
 	"redislab/tui/widget"
 )
 
-func thirds() view.View {
-	return cluster([]view.Slots{{First: 0, Last: 5460}}, []view.Slots{{First: 5461, Last: 10922}}, []view.Slots{{First: 10923, Last: 16383}})
+func evenSlotsView() view.View {
+	return clusterView([]view.Slots{{First: 0, Last: 5460}}, []view.Slots{{First: 5461, Last: 10922}}, []view.Slots{{First: 10923, Last: 16383}})
 }
 
-func drawn(s Stage, scene Scene, width, height int) string {
-	return strings.Join(s.Draw(scene, golden.Theme(), english, width, height), "\n")
+func drawToString(s Stage, scene Scene, width, height int) string {
+	return strings.Join(s.Draw(scene, golden.PlainTheme(), english, width, height), "\n")
 }
 
 func wantText(t *testing.T, picture string, parts ...string) {
@@ -31,28 +31,28 @@ func wantText(t *testing.T, picture string, parts ...string) {
 	}
 }
 
-// promoted returns the cluster after node-4 has replaced node-1, which still claims its slots.
-func promoted() view.View {
-	v := cluster(nil, []view.Slots{{First: 5461, Last: 10922}}, []view.Slots{{First: 10923, Last: 16383}}, []view.Slots{{First: 0, Last: 5460}})
-	v.Nodes[0] = thirds().Nodes[0]
+// afterPromotionView returns the cluster after node-4 has replaced node-1, which still claims its slots.
+func afterPromotionView() view.View {
+	v := clusterView(nil, []view.Slots{{First: 5461, Last: 10922}}, []view.Slots{{First: 10923, Last: 16383}}, []view.Slots{{First: 0, Last: 5460}})
+	v.Nodes[0] = evenSlotsView().Nodes[0]
 	v.Nodes[3].Role, v.Nodes[3].MasterID = view.Master, ""
 	return v
 }
 
 func TestAShardKeepsItsColour(t *testing.T) {
 	var s Stage
-	s.Add(thirds())
-	before := s.shard
-	s.Add(promoted())
+	s.AddView(evenSlotsView())
+	before := s.shardByNode
+	s.AddView(afterPromotionView())
 	for id, number := range before {
-		if s.shard[id] != number {
-			t.Errorf("%s is in shard %d, was in %d, want %v", id, s.shard[id], number, number)
+		if s.shardByNode[id] != number {
+			t.Errorf("%s is in shard %d, was in %d, want %v", id, s.shardByNode[id], number, number)
 		}
 	}
-	reset := thirds() // node-6 leaves its master
+	reset := evenSlotsView() // node-6 leaves its master
 	reset.Nodes[5].Role, reset.Nodes[5].MasterID = view.Master, ""
-	if s.Add(reset); s.shard["node-6"] != 3 || len(s.rivalMasters(reset)) > 0 {
-		t.Errorf("shards = %v, rivals = %v; want node-6 on its own", s.shard, s.rivalMasters(reset))
+	if s.AddView(reset); s.shardByNode["node-6"] != 3 || len(s.rivalMasters(reset)) > 0 {
+		t.Errorf("shards = %v, rivals = %v; want node-6 on its own", s.shardByNode, s.rivalMasters(reset))
 	}
 }
 
@@ -60,9 +60,9 @@ func TestTwoMastersAreAlarming(t *testing.T) {
 	pair := view.View{Nodes: []view.NodeView{master(), replica("node-2", "node-1", 7002)}}
 	two := view.View{Nodes: slices.Clone(pair.Nodes)}
 	two.Nodes[1].Role, two.Nodes[1].MasterID = view.Master, ""
-	dead := promoted()
+	dead := afterPromotionView()
 	dead.Nodes[0].State = view.StateKilled
-	refusing := promoted()
+	refusing := afterPromotionView()
 	refusing.Nodes[0].Cluster.OK = false
 	for name, c := range map[string]struct {
 		before, now view.View
@@ -70,14 +70,14 @@ func TestTwoMastersAreAlarming(t *testing.T) {
 	}{
 		"a promoted replica":        {pair, two, "SPLIT BRAIN: node-1 + node-2"},
 		"nodes that never met":      {two, two, ""},
-		"a cluster's old master":    {thirds(), promoted(), "SPLIT BRAIN: node-1 + node-4"},
-		"one that refuses writes":   {thirds(), refusing, ""},
-		"an old master that's dead": {thirds(), dead, ""},
+		"a cluster's old master":    {evenSlotsView(), afterPromotionView(), "SPLIT BRAIN: node-1 + node-4"},
+		"one that refuses writes":   {evenSlotsView(), refusing, ""},
+		"an old master that's dead": {evenSlotsView(), dead, ""},
 	} {
 		var s Stage
-		s.Add(c.before)
-		s.Add(c.now)
-		if got := drawn(s, Scene{View: c.now}, 78, 12); !strings.Contains(got, c.want) || c.want == "" && strings.Contains(got, "SPLIT BRAIN") {
+		s.AddView(c.before)
+		s.AddView(c.now)
+		if got := drawToString(s, Scene{View: c.now}, 78, 12); !strings.Contains(got, c.want) || c.want == "" && strings.Contains(got, "SPLIT BRAIN") {
 			t.Errorf("%s: want %q in\n%s", name, c.want, got)
 		}
 	}
@@ -87,38 +87,38 @@ func TestTwoMastersAreAlarming(t *testing.T) {
 func TestKeysAreMarkedOnSlotBar(t *testing.T) {
 	var all []string
 	for _, c := range []struct {
-		keys Landing
+		keys TypedKeys
 		want []string
 	}{
-		{Landing{Keys: []string{"123456789"}}, []string{"CRC16(123456789) = 12739  mod 16384 = 12739 → node-3"}},
-		{Landing{Keys: []string{"foo"}}, []string{"▲ 12182", "CRC16(foo) = 44950  mod 16384 = 12182 → node-3"}},
-		{Landing{Keys: []string{"{user:7}:a", "{user:7}:b"}}, []string{"▲ 2780 2 keys, one slot", "{user:7}:b  CRC16(user:7)"}},
-		{Landing{Keys: []string{"foo", "{foo}", "bar"}, CrossSlot: true}, []string{"▲ 5061 ╌", " CROSSSLOT ", "╌ 12182 ▲", "CRC16(bar)"}},
-		{Landing{Keys: []string{"a", "foo"}, CrossSlot: true}, []string{"CROSSSLOT  12182 ≠ 15495 ▲╌"}},
-		{Landing{Keys: []string{"user:48:name", "user:48:city"}, CrossSlot: true}, []string{"7265 ▲╌╌╌╌╌╌╌╌╌╌╌▲ 9744  CROSSSLOT"}},
-		{Landing{Keys: []string{"{}\x1b" + strings.Repeat("x", 200)}}, []string{`"{}\x1bxx`, "mod 16384"}},
+		{TypedKeys{Keys: []string{"123456789"}}, []string{"CRC16(123456789) = 12739  mod 16384 = 12739 → node-3"}},
+		{TypedKeys{Keys: []string{"foo"}}, []string{"▲ 12182", "CRC16(foo) = 44950  mod 16384 = 12182 → node-3"}},
+		{TypedKeys{Keys: []string{"{user:7}:a", "{user:7}:b"}}, []string{"▲ 2780 2 keys, one slot", "{user:7}:b  CRC16(user:7)"}},
+		{TypedKeys{Keys: []string{"foo", "{foo}", "bar"}, CrossSlot: true}, []string{"▲ 5061 ╌", " CROSSSLOT ", "╌ 12182 ▲", "CRC16(bar)"}},
+		{TypedKeys{Keys: []string{"a", "foo"}, CrossSlot: true}, []string{"CROSSSLOT  12182 ≠ 15495 ▲╌"}},
+		{TypedKeys{Keys: []string{"user:48:name", "user:48:city"}, CrossSlot: true}, []string{"7265 ▲╌╌╌╌╌╌╌╌╌╌╌▲ 9744  CROSSSLOT"}},
+		{TypedKeys{Keys: []string{"{}\x1b" + strings.Repeat("x", 200)}}, []string{`"{}\x1bxx`, "mod 16384"}},
 	} {
-		got := drawn(Stage{}, Scene{View: thirds(), Keys: c.keys}, 78, 12)
+		got := drawToString(Stage{}, Scene{View: evenSlotsView(), Keys: c.keys}, 78, 12)
 		wantText(t, got, c.want...)
 		all = append(all, strings.Split(got, "\n")[7:]...)
 	}
-	golden.Text(t, "keys", strings.Join(all, "\n")+"\n")
+	golden.CompareText(t, "keys", strings.Join(all, "\n")+"\n")
 }
 
 func TestAReshardIsWatched(t *testing.T) {
 	var s Stage
 	var v view.View
 	for i := range 4 {
-		v = cluster([]view.Slots{{First: 0, Last: 5460 + 700*i}}, []view.Slots{{First: 5461 + 700*i, Last: 10922}}, []view.Slots{{First: 10923, Last: 16383}})
+		v = clusterView([]view.Slots{{First: 0, Last: 5460 + 700*i}}, []view.Slots{{First: 5461 + 700*i, Last: 10922}}, []view.Slots{{First: 10923, Last: 16383}})
 		v.At = time.Unix(int64(i), 0)
 		v.Nodes[0].Keys, v.Nodes[1].Keys = int64(1000+120*i), int64(1000-120*i)
-		s.Add(v)
+		s.AddView(v)
 	}
-	got := drawn(s, Scene{View: v}, 78, 12)
+	got := drawToString(s, Scene{View: v}, 78, 12)
 	wantText(t, got, "▲1360 keys", "▼640 keys", "node-2 → node-1", "slots moved: 2100", "node-1 0-7560")
-	golden.Text(t, "reshard", got+"\n")
-	v.At = v.At.Add(reshardLinger)
-	if s.Add(v); s.Moving(v) {
+	golden.CompareText(t, "reshard", got+"\n")
+	v.At = v.At.Add(reshardLingerTime)
+	if s.AddView(v); s.IsResharding(v) {
 		t.Error("the reshard is still shown after its end")
 	}
 }
@@ -129,15 +129,15 @@ func TestAChallengeIsNotGivenAway(t *testing.T) {
 		n.Sentinel.Masters[0].Quorum, n.Sentinel.Masters[0].SDown, n.Sentinel.Masters[0].Agree = 4, true, 3
 	}
 	for height := range 20 {
-		if got := drawn(Stage{}, Scene{View: v, Discreet: true}, 118, height); strings.Contains(got, "quorum") || strings.Contains(got, "needed") {
+		if got := drawToString(Stage{}, Scene{View: v, HideSolution: true}, 118, height); strings.Contains(got, "quorum") || strings.Contains(got, "needed") {
 			t.Errorf("the picture names the quorum:\n%s\nwant it not to contain %q, it not to contain %q", got, "quorum", "needed")
 		}
 	}
-	wantText(t, drawn(Stage{}, Scene{View: v}, 118, 16), "quorum 4 of 3", "3 (4 needed)")
+	wantText(t, drawToString(Stage{}, Scene{View: v}, 118, 16), "quorum 4 of 3", "3 (4 needed)")
 }
 
-// running returns a view of a cluster with these many masters, and replicas of each.
-func running(masters, replicas int) view.View {
+// runningClusterView returns a view of a cluster with these many masters, and replicas of each.
+func runningClusterView(masters, replicas int) view.View {
 	specs := lab.Cluster(masters, replicas).Nodes
 	var members []view.Member
 	for _, s := range specs {
@@ -156,11 +156,11 @@ func running(masters, replicas int) view.View {
 // However large a cluster is, it fits, and a dead master is among the nodes that are shown.
 func TestLargeClustersFold(t *testing.T) {
 	for _, size := range [][2]int{{3, 0}, {3, 2}, {4, 1}, {6, 1}, {12, 2}, {24, 1}} {
-		v := running(size[0], size[1])
+		v := runningClusterView(size[0], size[1])
 		v.Nodes[size[0]-1].State = view.StateKilled
-		compare(t, fmt.Sprintf("cluster of %d by %d", size[0], size[1]), v, [][2]int{{78, 12}, {118, 16}})
+		compareGolden(t, fmt.Sprintf("cluster of %d by %d", size[0], size[1]), v, [][2]int{{78, 12}, {118, 16}})
 		for _, room := range [][2]int{{30, 3}, {56, 7}, {78, 3}, {198, 21}} {
-			lines := Draw(v, golden.Theme(), kit.Zh, room[0], room[1])
+			lines := Draw(v, golden.PlainTheme(), kit.Zh, room[0], room[1])
 			if len(lines) > room[1] || slices.ContainsFunc(lines, func(l string) bool { return widget.Width(l) > room[0] }) {
 				t.Errorf("%v does not fit into %v:\n%s", size, room, strings.Join(lines, "\n"))
 			}

@@ -22,7 +22,7 @@ func replica(id, parent string, port int) view.NodeView {
 	return view.NodeView{ID: id, Addr: fmt.Sprintf("127.0.0.1:%d", port), Role: "replica", State: view.StateUp, MasterID: parent, LinkStatus: "up", Offset: 1234000, Lag: 567, Keys: 11}
 }
 
-func views() map[string]view.View {
+func sampleViews() map[string]view.View {
 	down := replica("node-3", "node-1", 7003)
 	down.LinkStatus, down.Lag = "down", -1
 	dead := replica("node-2", "node-1", 7002)
@@ -55,17 +55,17 @@ func views() map[string]view.View {
 }
 
 func TestGolden(t *testing.T) {
-	for name, v := range views() {
-		compare(t, name, v, [][2]int{{78, 8}, {78, 12}, {70, 20}, {40, 8}})
+	for name, v := range sampleViews() {
+		compareGolden(t, name, v, [][2]int{{78, 8}, {78, 12}, {70, 20}, {40, 8}})
 	}
 }
 
-// compare draws a view at each of the sizes and compares it with the golden files. The view must fit.
-func compare(t *testing.T, name string, v view.View, sizes [][2]int) {
+// compareGolden draws a view at each of the sizes and compares it with the golden files. The view must fit.
+func compareGolden(t *testing.T, name string, v view.View, sizes [][2]int) {
 	for _, size := range sizes {
 		file := fmt.Sprintf("%s-%dx%d", strings.ReplaceAll(name, " ", "-"), size[0], size[1])
 		t.Run(file, func(t *testing.T) {
-			lines := Draw(v, golden.Theme(), english, size[0], size[1])
+			lines := Draw(v, golden.PlainTheme(), english, size[0], size[1])
 			if len(lines) > size[1] {
 				t.Errorf("%d lines, room for %d, want at most size[1]", len(lines), size[1])
 			}
@@ -74,16 +74,16 @@ func compare(t *testing.T, name string, v view.View, sizes [][2]int) {
 					t.Errorf("line of %d cells, room for %d: %q, want at most size[0]", widget.Width(l), size[0], l)
 				}
 			}
-			golden.Text(t, file, strings.Join(lines, "\n")+"\n")
+			golden.CompareText(t, file, strings.Join(lines, "\n")+"\n")
 		})
 	}
 }
 
 // Every node is in the drawing, whatever the links between nodes and however little room there is.
 func TestNoNodeIsLost(t *testing.T) {
-	for name, v := range views() {
+	for name, v := range sampleViews() {
 		for height := len(v.Nodes) + 2; height < 24; height++ {
-			drawn := strings.Join(Draw(v, golden.Theme(), english, 60, height), "\n")
+			drawn := strings.Join(Draw(v, golden.PlainTheme(), english, 60, height), "\n")
 			for _, n := range v.Nodes {
 				if !strings.Contains(drawn, n.ID) {
 					t.Fatalf("%s at height %d: %s is missing:\n%s", name, height, n.ID, drawn)
@@ -96,7 +96,7 @@ func TestNoNodeIsLost(t *testing.T) {
 // Learners compare how many keys the nodes have, also when the offset is long.
 func TestKeysAreShown(t *testing.T) {
 	v := view.View{Nodes: []view.NodeView{master(), replica("node-2", "node-1", 7002)}}
-	if drawn := strings.Join(Draw(v, golden.Theme(), english, 76, 12), "\n"); !strings.Contains(drawn, "12 keys") || !strings.Contains(drawn, "11 keys") {
+	if drawn := strings.Join(Draw(v, golden.PlainTheme(), english, 76, 12), "\n"); !strings.Contains(drawn, "12 keys") || !strings.Contains(drawn, "11 keys") {
 		t.Errorf("a number of keys is missing:\n%s", drawn)
 	}
 }

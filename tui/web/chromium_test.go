@@ -27,7 +27,7 @@ func TestInChromium(t *testing.T) {
 	r := rostertest.New()
 	rostertest.Join(r, "anna")
 	zoe := rostertest.Join(r, name)
-	r.Tell(say.Text{En: "Rejected " + name})
+	r.AddLoginProblem(say.Text{En: "Rejected " + name})
 
 	var ended atomic.Bool
 	site, mux, seen := New(r, kit.En, "secret"), http.NewServeMux(), make(chan string, 1)
@@ -40,7 +40,7 @@ func TestInChromium(t *testing.T) {
 		site.ServeHTTP(w, req)
 	})
 	mux.Handle("/testdata/", http.FileServer(http.Dir(".")))
-	mux.HandleFunc("/test/stuck", func(http.ResponseWriter, *http.Request) { zoe.Note(state.Attempt{Guess: "both", Failed: 3}) })
+	mux.HandleFunc("/test/stuck", func(http.ResponseWriter, *http.Request) { zoe.RecordAttempt(state.Attempt{Guess: "both", Failed: 3}) })
 	mux.HandleFunc("/test/end", func(http.ResponseWriter, *http.Request) { ended.Store(true) })
 	mux.HandleFunc("/test/seen", func(_ http.ResponseWriter, req *http.Request) {
 		text, _ := io.ReadAll(req.Body)

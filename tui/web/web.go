@@ -21,18 +21,18 @@ import (
 )
 
 //go:embed page.html page.css page.js
-var files embed.FS
+var assets embed.FS
 
 type site struct {
-	roster   *roster.Roster
-	lang     kit.Lang
-	password string
-	cookie   http.Cookie // that a browser gets for the password
-	page     *template.Template
+	roster       *roster.Roster
+	lang         kit.Lang
+	password     string
+	cookie       http.Cookie // that a browser gets for the password
+	pageTemplate *template.Template
 
-	mu          sync.Mutex
-	failures    map[string]int // passwords by address, in the minute that began at since
-	windowStart time.Time
+	mu                   sync.Mutex
+	wrongPasswordsByAddr map[string]int // passwords by address, in the minute that began at since
+	windowStart          time.Time
 }
 
 // maxWrongPasswords is how many wrong passwords an address may try in a minute.
@@ -40,18 +40,18 @@ const maxWrongPasswords = 10
 
 // New returns the page's handler.
 func New(r *roster.Roster, lang kit.Lang, password string) http.Handler {
-	needs := [...]string{roster.Stuck: "stuck", roster.Quiet: "quiet", roster.Working: "working", roster.Done: "done", roster.Gone: "gone"}
+	needs := [...]string{roster.Stuck: "stuck", roster.Idle: "quiet", roster.Working: "working", roster.Done: "done", roster.Gone: "gone"}
 	s := &site{
 		roster: r, lang: lang, password: password,
 		// Browsers share cookies between ports, so each class has a name of its own.
-		cookie: http.Cookie{Name: "redislab-" + rand.Text()[:6], Value: rand.Text(), HttpOnly: true, SameSite: http.SameSiteLaxMode},
-		page:   template.Must(template.New("").Option("missingkey=error").Funcs(template.FuncMap{"class": func(n roster.Need) string { return needs[n] }}).ParseFS(files, "page.html")),
+		cookie:       http.Cookie{Name: "redislab-" + rand.Text()[:6], Value: rand.Text(), HttpOnly: true, SameSite: http.SameSiteLaxMode},
+		pageTemplate: template.Must(template.New("").Option("missingkey=error").Funcs(template.FuncMap{"class": func(n roster.HelpNeed) string { return needs[n] }}).ParseFS(assets, "page.html")),
 	}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{$}", s.serveOverview)
 	mux.HandleFunc("POST /{$}", s.login)
-	mux.Handle("GET /page.css", http.FileServerFS(files))
-	mux.Handle("GET /page.js", http.FileServerFS(files))
+	mux.Handle("GET /page.css", http.FileServerFS(assets))
+	mux.Handle("GET /page.js", http.FileServerFS(assets))
 	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		w.Header().Set("Content-Security-Policy", "default-src 'self'; frame-ancestors 'self'")
 		w.Header().Set("Cache-Control", "no-store")
@@ -80,7 +80,7 @@ func (s *site) login(w http.ResponseWriter, req *http.Request) {
 	case !s.allowAttempt(from, right):
 		s.render(w, http.StatusTooManyRequests, nil, i18n.WebTooManyTries.In(s.lang))
 	case !right:
-		s.roster.Tell(say.Textf("Rejected a browser from %s: wrong password", "已拒绝浏览器（%s）：密码错误", from))
+		s.roster.AddLoginProblem(say.Textf("Rejected a browser from %s: wrong password", "已拒绝浏览器（%s）：密码错误", from))
 		s.render(w, http.StatusUnauthorized, nil, i18n.WebWrongPassword.In(s.lang))
 	default:
 		http.SetCookie(w, &s.cookie)
@@ -93,11 +93,11 @@ func (s *site) allowAttempt(from string, right bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if time.Since(s.windowStart) >= time.Minute {
-		s.failures, s.windowStart = map[string]int{}, time.Now()
+		s.wrongPasswordsByAddr, s.windowStart = map[string]int{}, time.Now()
 	}
-	may := s.failures[from] < maxWrongPasswords
+	may := s.wrongPasswordsByAddr[from] < maxWrongPasswords
 	if !right {
-		s.failures[from]++
+		s.wrongPasswordsByAddr[from]++
 	}
 	return may
 }
@@ -107,7 +107,7 @@ func (s *site) render(w http.ResponseWriter, status int, class *roster.Overview,
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.WriteHeader(status)
 	data := map[string]any{"Lang": s.lang, "S": texts(s.lang), "Class": class, "Problem": problem}
-	_ = s.page.ExecuteTemplate(w, "page.html", data) // an error means that the browser has gone
+	_ = s.pageTemplate.ExecuteTemplate(w, "page.html", data) // an error means that the browser has gone
 }
 
 // texts returns the texts that page.html uses, by name.
@@ -115,11 +115,11 @@ func texts(lang kit.Lang) map[string]string {
 	out := map[string]string{}
 	for name, text := range map[string]say.Text{
 		"ReportLesson": i18n.ReportLesson, "ReportStep": i18n.ReportStep, "ReportStudent": i18n.ReportStudent,
-		"TeachLink": i18n.TeachLink, "TeachNoLoginProblems": i18n.TeachNoLoginProblems, "TeachPaused": i18n.TeachPaused,
-		"TeachStuck": i18n.TeachStuck, "TeachTitle": i18n.TeachTitle, "TeachTries": i18n.TeachTries,
-		"TeachVotes": i18n.TeachVotes, "WebOnline": i18n.WebOnline, "WebConnectionLost": i18n.WebConnectionLost,
-		"WebLoginProblems": i18n.WebLoginProblems, "WebNobody": i18n.WebNobody, "WebOpen": i18n.WebOpen,
-		"WebPassword": i18n.WebPassword, "WebPoll": i18n.WebPoll, "WebWaiting": i18n.WebWaiting,
+		"TeacherConnectionColumn": i18n.TeacherConnectionColumn, "TeacherNoLoginProblems": i18n.TeacherNoLoginProblems, "TeacherScreensPaused": i18n.TeacherScreensPaused,
+		"TeacherStuckCount": i18n.TeacherStuckCount, "TeacherTitle": i18n.TeacherTitle, "TeacherTriesColumn": i18n.TeacherTriesColumn,
+		"TeacherAnsweredCount": i18n.TeacherAnsweredCount, "WebPresentCount": i18n.WebPresentCount, "WebConnectionLost": i18n.WebConnectionLost,
+		"WebLoginProblems": i18n.WebLoginProblems, "WebNobodyLoggedIn": i18n.WebNobodyLoggedIn, "WebLoginButton": i18n.WebLoginButton,
+		"WebPasswordLabel": i18n.WebPasswordLabel, "WebPredictionsTitle": i18n.WebPredictionsTitle, "WebLastProgressColumn": i18n.WebLastProgressColumn,
 	} {
 		out[name] = text.In(lang)
 	}

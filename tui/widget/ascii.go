@@ -13,8 +13,8 @@ const asciiReplacements = "─-━-═-╌-│|┃|‖|┌+┐+└+┘+┏+┓+�
 	"▶>▸>›>→>◀<←<▲^↑^⇧^▼v↓v⇄=↻@↪>" +
 	"≈~≠#–-—-…." + `“"”"‘'’'`
 
-// ASCII replaces everything but letters by ASCII characters of the same width. Some terminals draw other signs twice as wide, or have no UTF-8.
-func ASCII(view string) string {
+// ToASCII replaces everything but letters by ASCII characters of the same width. Some terminals draw other signs twice as wide, or have no UTF-8.
+func ToASCII(view string) string {
 	table := map[rune]rune{}
 	pairs := []rune(asciiReplacements)
 	for i := 0; i < len(pairs); i += 2 {

@@ -8,8 +8,8 @@ import (
 	"unicode"
 )
 
-// TestASCII checks all screens that tests keep: only letters and Chinese punctuation may need more than ASCII.
-func TestASCII(t *testing.T) {
+// TestToASCII checks all screens that tests keep: only letters and Chinese punctuation may need more than ASCII.
+func TestToASCII(t *testing.T) {
 	screens, err := filepath.Glob("../*/testdata/*.txt")
 	more, err2 := filepath.Glob("../page/*/testdata/*.txt")
 	if screens = append(screens, more...); err != nil || err2 != nil || len(screens) < 100 {
@@ -20,7 +20,7 @@ func TestASCII(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := ASCII(string(text))
+		got := ToASCII(string(text))
 		if len([]rune(got)) != len([]rune(string(text))) {
 			t.Errorf("%s has another width, want len([]rune(got)) = len([]rune(string(text)))", name)
 		}

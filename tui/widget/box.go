@@ -11,8 +11,8 @@ import (
 type frame struct{ tl, tr, bl, br, h, v string }
 
 var (
-	thin  = frame{"┌", "┐", "└", "┘", "─", "│"}
-	heavy = frame{"┏", "┓", "┗", "┛", "━", "┃"}
+	thinFrame  = frame{"┌", "┐", "└", "┘", "─", "│"}
+	heavyFrame = frame{"┏", "┓", "┗", "┛", "━", "┃"}
 )
 
 // Box is a pane with a frame. The top edge has the title on the left and the note on the right.
@@ -22,29 +22,29 @@ type Box struct {
 	Focused       bool
 }
 
-// Inner returns the size inside the frame.
-func (b Box) Inner() (width, height int) { return max(0, b.Width-4), max(0, b.Height-2) }
+// InnerSize returns the size inside the frame.
+func (b Box) InnerSize() (width, height int) { return max(0, b.Width-4), max(0, b.Height-2) }
 
 // Render draws the box around lines and cuts off what doesn't fit.
 func (b Box) Render(t *Theme, lines []string) []string {
-	f, style, titleStyle := thin, t.Border, t.Bold
+	f, style, titleStyle := thinFrame, t.Border, t.Bold
 	if b.Focused {
-		f, style, titleStyle = heavy, t.Focus, t.Selected
+		f, style, titleStyle = heavyFrame, t.Focus, t.Selected
 	}
-	w, h := b.Inner()
+	w, h := b.InnerSize()
 	out := make([]string, 0, b.Height)
-	out = append(out, b.top(f, style, titleStyle))
+	out = append(out, b.topEdge(f, style, titleStyle))
 	for _, line := range FitBlock(lines, w, h) {
 		out = append(out, style.Render(f.v)+" "+line+" "+style.Render(f.v))
 	}
 	return append(out, style.Render(f.bl+strings.Repeat(f.h, max(0, b.Width-2))+f.br))
 }
 
-func (b Box) top(f frame, style, titleStyle lipgloss.Style) string {
+func (b Box) topEdge(f frame, style, titleStyle lipgloss.Style) string {
 	room := b.Width - 2
 	left, right := "", ""
 	if b.Title != "" {
-		left = " " + Cut(b.Title, max(0, room-3)) + " "
+		left = " " + Truncate(b.Title, max(0, room-3)) + " "
 	}
 	if b.Note != "" && Width(left)+Width(b.Note)+4 <= room {
 		right = " " + b.Note + " "

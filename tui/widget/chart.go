@@ -2,8 +2,8 @@ package widget
 
 import "strings"
 
-// Meter draws a bar of width cells that is filled up to share, between 0 and 1. It is readable without colour.
-func Meter(t *Theme, share float64, width int) string {
+// ProgressBar draws a bar of width cells that is filled up to share, between 0 and 1. It is readable without colour.
+func ProgressBar(t *Theme, share float64, width int) string {
 	full := min(width, max(0, int(share*float64(width)+0.5)))
 	return t.Warn.Render(strings.Repeat("█", full)) + t.Faint.Render(strings.Repeat("░", width-full))
 }

@@ -8,9 +8,9 @@ import (
 )
 
 func TestCharts(t *testing.T) {
-	theme := golden.Theme()
+	theme := golden.PlainTheme()
 	for share, want := range map[float64]string{-1: "░░░░", 0: "░░░░", 0.5: "██░░", 1: "████", 3: "████"} {
-		if got := widget.Meter(theme, share, 4); got != want {
+		if got := widget.ProgressBar(theme, share, 4); got != want {
 			t.Errorf("Meter of %v: %s, want %s", share, got, want)
 		}
 	}

@@ -6,9 +6,9 @@ import (
 	"unicode"
 )
 
-// Visible replaces control characters, line separators and invisible formatting such as U+202E by spaces, so that somebody else's text
+// StripControls replaces control characters, line separators and invisible formatting such as U+202E by spaces, so that somebody else's text
 // cannot control a terminal or reorder the text around it.
-func Visible(text string) string {
+func StripControls(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.In(r, unicode.Cc, unicode.Cf, unicode.Zl, unicode.Zp) {
 			return ' '
@@ -17,11 +17,11 @@ func Visible(text string) string {
 	}, text)
 }
 
-var styleOrControl = regexp.MustCompile(`\x1b\[[0-9;:]*m|[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]`)
+var styleOrControlPattern = regexp.MustCompile(`\x1b\[[0-9;:]*m|[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]`)
 
-// OnlyStyles is like Visible, but keeps colours and other styles.
-func OnlyStyles(line string) string {
-	return styleOrControl.ReplaceAllStringFunc(strings.ToValidUTF8(line, " "), func(found string) string {
+// StripControlsKeepStyles is like StripControls, but keeps colours and other styles.
+func StripControlsKeepStyles(line string) string {
+	return styleOrControlPattern.ReplaceAllStringFunc(strings.ToValidUTF8(line, " "), func(found string) string {
 		if strings.HasSuffix(found, "m") {
 			return found
 		}

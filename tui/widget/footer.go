@@ -6,10 +6,10 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 )
 
-const sepCells = 3 // of " · "
+const separatorWidth = 3 // of " · "
 
-// Hint returns a binding for display only: a key and what it does now.
-func Hint(keys, label string) key.Binding {
+// KeyHint returns a binding for display only: a key and what it does now.
+func KeyHint(keys, label string) key.Binding {
 	return key.NewBinding(key.WithKeys(keys), key.WithHelp(keys, label))
 }
 
@@ -23,9 +23,9 @@ func Footer(t *Theme, hints []key.Binding, width int) string {
 	last := hints[len(hints)-1]
 	line := " "
 	for i, h := range hints {
-		need := Width(line) + sepCells + Width(hintText(h))
+		need := Width(line) + separatorWidth + Width(hintText(h))
 		if i < len(hints)-1 {
-			need += sepCells + Width(hintText(last))
+			need += separatorWidth + Width(hintText(last))
 		}
 		if i > 0 && need > width {
 			continue
@@ -35,7 +35,7 @@ func Footer(t *Theme, hints []key.Binding, width int) string {
 		}
 		line += renderHint(t, h, i == 0)
 	}
-	return Fit(line, width)
+	return FitWidth(line, width)
 }
 
 func hintText(b key.Binding) string { return b.Help().Key + " " + b.Help().Desc }

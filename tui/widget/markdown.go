@@ -17,8 +17,8 @@ type Markdown struct {
 	cache    map[string][]string
 }
 
-// maxCached limits the memory of a long session. A lesson has about a dozen texts, at a few widths each.
-const maxCached = 64
+// maxCachedTexts limits the memory of a long session. A lesson has about a dozen texts, at a few widths each.
+const maxCachedTexts = 64
 
 // NewMarkdown returns a Markdown with the theme's colours.
 func NewMarkdown(t *Theme) *Markdown { return &Markdown{theme: t, cache: map[string][]string{}} }
@@ -30,7 +30,7 @@ func (m *Markdown) Lines(text string, width int) []string {
 	if lines, ok := m.cache[key]; ok {
 		return lines
 	}
-	if len(m.cache) >= maxCached {
+	if len(m.cache) >= maxCachedTexts {
 		clear(m.cache)
 	}
 	lines := m.render(text, width)
@@ -38,9 +38,9 @@ func (m *Markdown) Lines(text string, width int) []string {
 	return lines
 }
 
-// Phrase prepares text for a line with a single style. It removes the backquotes around code if the theme has
+// Inline prepares text for a line with a single style. It removes the backquotes around code if the theme has
 // colours; Lines would colour the code instead.
-func (m *Markdown) Phrase(text string) string {
+func (m *Markdown) Inline(text string) string {
 	if m.theme.Plain {
 		return text
 	}

@@ -7,38 +7,38 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 )
 
-// Item is a line of a menu. Key picks it directly. If Disabled has a reason, the item can't be
+// MenuItem is a line of a menu. Key picks it directly. If DisabledReason is set, the item can't be
 // picked, and the reason replaces the note.
-type Item struct{ Key, Label, Note, Disabled string }
+type MenuItem struct{ Key, Label, Note, DisabledReason string }
 
 // Update returns the index of the picked item or one of these.
 const (
-	None   = -1 // nothing yet
-	Closed = -2 // left without a choice
+	NothingPicked = -1 // nothing yet
+	MenuClosed    = -2 // left without a choice
 )
 
 // Menu is a small list that lies over a page.
 type Menu struct {
 	Title, Hint string
-	Items       []Item
+	Items       []MenuItem
 	Cursor      int
 }
 
 // NewMenu returns a menu with the cursor on the first item that can be picked.
-func NewMenu(title string, items []Item) Menu {
+func NewMenu(title string, items []MenuItem) Menu {
 	m := Menu{Title: title, Items: items, Cursor: -1}
 	return m.move(1)
 }
 
-// Update handles a key. It returns the index of the picked item, None or Closed.
+// Update handles a key. It returns the index of the picked item, NothingPicked or MenuClosed.
 func (m Menu) Update(msg tea.KeyMsg) (Menu, int) {
 	switch key := msg.String(); key {
 	case "esc", "q":
-		return m, Closed
+		return m, MenuClosed
 	case "up", "shift+tab":
-		return m.move(-1), None
+		return m.move(-1), NothingPicked
 	case "down", "tab":
-		return m.move(1), None
+		return m.move(1), NothingPicked
 	case "enter":
 		if m.selectable(m.Cursor) {
 			return m, m.Cursor
@@ -51,11 +51,11 @@ func (m Menu) Update(msg tea.KeyMsg) (Menu, int) {
 			}
 		}
 	}
-	return m, None
+	return m, NothingPicked
 }
 
 func (m Menu) selectable(i int) bool {
-	return i >= 0 && i < len(m.Items) && m.Items[i].Disabled == ""
+	return i >= 0 && i < len(m.Items) && m.Items[i].DisabledReason == ""
 }
 
 func (m Menu) move(step int) Menu {
@@ -89,21 +89,21 @@ func (m Menu) View(t *Theme, width, height int) []string {
 		inner = min(max(inner, Width(m.Title)+Width(note)+7), width-4) // so that there is room for the note
 	}
 	if m.Hint != "" {
-		rows = append(rows, t.Faint.Render(Cut(m.Hint, inner)))
+		rows = append(rows, t.Faint.Render(Truncate(m.Hint, inner)))
 	}
 	return Box{Title: m.Title, Note: note, Width: inner + 4, Height: len(rows) + 2, Focused: true}.Render(t, rows)
 }
 
-func (m Menu) row(t *Theme, i int, it Item, label int) string {
+func (m Menu) row(t *Theme, i int, it MenuItem, label int) string {
 	cursor, style := "  ", t.Bold
 	if i == m.Cursor {
 		cursor, style = "▸ ", t.Selected
 	}
 	note := it.Note
-	if it.Disabled != "" {
-		style, note = t.Faint, "— "+it.Disabled
+	if it.DisabledReason != "" {
+		style, note = t.Faint, "— "+it.DisabledReason
 	}
-	row := cursor + t.Key.Render(Fit(it.Key, 2)) + style.Render(Fit(it.Label, label))
+	row := cursor + t.Key.Render(FitWidth(it.Key, 2)) + style.Render(FitWidth(it.Label, label))
 	if note != "" {
 		row += "  " + t.Faint.Render(note)
 	}

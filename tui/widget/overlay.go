@@ -24,13 +24,13 @@ func OverlayAt(back, front []string, width, y int) []string {
 		if y+i >= len(out) {
 			break
 		}
-		out[y+i] = overlayLine(out[y+i], Fit(l, fw), x, fw, width)
+		out[y+i] = overlayLine(out[y+i], FitWidth(l, fw), x, fw, width)
 	}
 	return out
 }
 
 func overlayLine(back, front string, x, fw, width int) string {
-	back = Fit(back, width)
+	back = FitWidth(back, width)
 	left := ansi.Truncate(back, x, "")
 	left += strings.Repeat(" ", max(0, x-Width(left))) // the cut may have removed half of a wide character
 	right := ansi.TruncateLeft(back, x+fw, "")
@@ -41,8 +41,8 @@ func overlayLine(back, front string, x, fw, width int) string {
 	return left + front + right
 }
 
-// Beside joins two blocks of lines side by side. All lines of left must have the same width.
-func Beside(left, right []string) []string {
+// JoinSideBySide joins two blocks of lines side by side. All lines of left must have the same width.
+func JoinSideBySide(left, right []string) []string {
 	n := max(len(left), len(right))
 	out := make([]string, n)
 	for i := range out {

@@ -13,12 +13,12 @@ type Pager struct {
 
 	width, height int      // inside the frame
 	rows          []string // Text, wrapped to width
-	first         int      // the first visible row
+	scrollOffset  int      // the first visible row
 }
 
 // SetSize sets the size, including the frame.
 func (p *Pager) SetSize(width, height int) {
-	w, h := Box{Width: width, Height: height}.Inner()
+	w, h := Box{Width: width, Height: height}.InnerSize()
 	if w = max(1, w); w != p.width {
 		p.width, p.rows = w, nil
 		for _, line := range p.Text {
@@ -29,16 +29,16 @@ func (p *Pager) SetSize(width, height int) {
 	p.scroll(0)
 }
 
-func (p *Pager) scroll(n int) { p.first = min(max(0, p.first+n), p.maxScroll()) }
+func (p *Pager) scroll(n int) { p.scrollOffset = min(max(0, p.scrollOffset+n), p.maxScroll()) }
 
 // AtEnd reports whether the end of the text is visible. The keys for the next page then close the pager.
-func (p *Pager) AtEnd() bool { return p.first == p.maxScroll() }
+func (p *Pager) AtEnd() bool { return p.scrollOffset == p.maxScroll() }
 
 // maxScroll returns the first visible row at the end of the text.
 func (p *Pager) maxScroll() int { return max(0, len(p.rows)-p.height) }
 
-// Key handles a key. It returns false for keys that have no meaning here, such as letters.
-func (p *Pager) Key(msg tea.KeyMsg) (closed, taken bool) {
+// HandleKey handles a key. It returns false for keys that have no meaning here, such as letters.
+func (p *Pager) HandleKey(msg tea.KeyMsg) (closed, taken bool) {
 	switch msg.String() {
 	case "esc", "q":
 		return true, true
@@ -65,7 +65,7 @@ func (p *Pager) Key(msg tea.KeyMsg) (closed, taken bool) {
 
 // View draws the pager. The note at its edge says which lines are visible.
 func (p *Pager) View(t *Theme) []string {
-	to := min(len(p.rows), p.first+p.height)
-	box := Box{Title: p.Title, Note: fmt.Sprintf("%d–%d / %d", p.first+1, to, len(p.rows)), Width: p.width + 4, Height: p.height + 2, Focused: true}
-	return box.Render(t, p.rows[p.first:to])
+	to := min(len(p.rows), p.scrollOffset+p.height)
+	box := Box{Title: p.Title, Note: fmt.Sprintf("%d–%d / %d", p.scrollOffset+1, to, len(p.rows)), Width: p.width + 4, Height: p.height + 2, Focused: true}
+	return box.Render(t, p.rows[p.scrollOffset:to])
 }

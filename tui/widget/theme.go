@@ -9,12 +9,12 @@ const FramesPerSecond = 20
 // colour.
 type Theme struct {
 	Dark, Plain bool
-	ASCII       bool // screens go through the function ASCII
+	ASCII       bool // screens go through the function ToASCII
 
 	Title, Faint, Bold, Accent, Key, Primary lipgloss.Style
 	Good, Bad, Warn, Selected, Border, Focus lipgloss.Style
 
-	Shards []lipgloss.Style // a colour for each group of a master and its replicas; none of them means good or bad
+	ShardStyles []lipgloss.Style // a colour for each group of a master and its replicas; none of them means good or bad
 }
 
 // NewTheme returns the styles for a renderer. It mostly uses the terminal's sixteen base colours, which follow the
@@ -33,7 +33,7 @@ func NewTheme(r *lipgloss.Renderer, dark, plain bool) *Theme {
 		shards = append(shards, colour(hue))
 	}
 	return &Theme{
-		Dark: dark, Plain: plain, Shards: shards,
+		Dark: dark, Plain: plain, ShardStyles: shards,
 		Title:    colour(title).Bold(true), // not red, which stands for errors
 		Faint:    colour(faint),
 		Bold:     base.Bold(true),

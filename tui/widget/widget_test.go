@@ -91,7 +91,7 @@ func TestBox(t *testing.T) {
 }
 
 func TestFooterDropsFromTheMiddle(t *testing.T) {
-	hints := []key.Binding{Hint("enter", "run step"), Hint("c", "console"), Hint("f", "faults"), Hint("?", "help")}
+	hints := []key.Binding{KeyHint("enter", "run step"), KeyHint("c", "console"), KeyHint("f", "faults"), KeyHint("?", "help")}
 	for _, c := range []struct {
 		width int
 		want  string
@@ -107,19 +107,19 @@ func TestFooterDropsFromTheMiddle(t *testing.T) {
 }
 
 func TestMenuSkipsDisabled(t *testing.T) {
-	m := NewMenu("Faults", []Item{{Key: "d", Label: "delay", Disabled: "not here"}, {Key: "k", Label: "kill"}, {Key: "r", Label: "restart"}})
+	m := NewMenu("Faults", []MenuItem{{Key: "d", Label: "delay", DisabledReason: "not here"}, {Key: "k", Label: "kill"}, {Key: "r", Label: "restart"}})
 	if m.Cursor != 1 {
 		t.Fatalf("cursor starts at %d, want 1", m.Cursor)
 	}
 	m, got := m.Update(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("d")})
-	if got != None {
-		t.Errorf("disabled item was picked: %d, want %v", got, None)
+	if got != NothingPicked {
+		t.Errorf("disabled item was picked: %d, want %v", got, NothingPicked)
 	}
 	m, _ = m.Update(tea.KeyMsg{Type: tea.KeyDown})
 	if _, got = m.Update(tea.KeyMsg{Type: tea.KeyEnter}); got != 2 {
 		t.Errorf("enter picked %d, want 2", got)
 	}
-	if _, got = m.Update(tea.KeyMsg{Type: tea.KeyEsc}); got != Closed {
+	if _, got = m.Update(tea.KeyMsg{Type: tea.KeyEsc}); got != MenuClosed {
 		t.Errorf("esc gave %d, want Closed", got)
 	}
 	for _, l := range m.View(plainTheme(), 24, 10) {
@@ -130,12 +130,12 @@ func TestMenuSkipsDisabled(t *testing.T) {
 }
 
 // A phrase has a single style, so code keeps its backquotes only without colour.
-func TestPhrase(t *testing.T) {
+func TestMarkdownInline(t *testing.T) {
 	const text = "Send `PING`"
-	if got := NewMarkdown(plainTheme()).Phrase(text); got != text {
+	if got := NewMarkdown(plainTheme()).Inline(text); got != text {
 		t.Errorf("without colour: %q", got)
 	}
-	if got := NewMarkdown(&Theme{}).Phrase(text); got != "Send PING" {
+	if got := NewMarkdown(&Theme{}).Inline(text); got != "Send PING" {
 		t.Errorf("with colour: %q, want %q", got, "Send PING")
 	}
 }
@@ -166,7 +166,7 @@ func TestPager(t *testing.T) {
 		p.Text = append(p.Text, fmt.Sprint("line ", i))
 	}
 	p.SetSize(40, 12) // ten lines
-	key := func(k tea.KeyType) (bool, bool) { return p.Key(tea.KeyMsg{Type: k}) }
+	key := func(k tea.KeyType) (bool, bool) { return p.HandleKey(tea.KeyMsg{Type: k}) }
 	sees := func(want string) {
 		t.Helper()
 		if lines := p.View(plainTheme()); !strings.Contains(lines[1], want+" ") {
@@ -186,7 +186,7 @@ func TestPager(t *testing.T) {
 	if closed, _ := key(tea.KeyEnter); !closed {
 		t.Error("enter at the end does not close the pager")
 	}
-	if closed, taken := p.Key(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("g")}); closed || taken {
+	if closed, taken := p.HandleKey(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("g")}); closed || taken {
 		t.Error("a letter is not left to the console")
 	}
 	p.SetSize(40, 40)

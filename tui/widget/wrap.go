@@ -10,11 +10,11 @@ import (
 // Width returns the number of terminal cells of s, without escape sequences.
 func Width(s string) int { return ansi.StringWidth(s) }
 
-// noLineStart has the closing marks that must not begin a line.
-const noLineStart = "，。、；：？！）》」』】”’…％,.;:?!)]}%"
+// closingPunctuation has the closing marks that must not begin a line.
+const closingPunctuation = "，。、；：？！）》」』】”’…％,.;:?!)]}%"
 
-// noLineEnd has the opening marks that must not end a line.
-const noLineEnd = "（《「『【“‘(["
+// openingPunctuation has the opening marks that must not end a line.
+const openingPunctuation = "（《「『【“‘(["
 
 // Wrap breaks every line of s to width cells. Latin text breaks at spaces, and Chinese between any two
 // characters. The wrapped lines of a list item keep its indent. Escape sequences are kept and have no
@@ -38,7 +38,7 @@ func wrapLine(line string, width int) []string {
 		return []string{line}
 	}
 	indent := strings.Repeat(" ", hangingIndent(ansi.Strip(line), width))
-	w := wrapper{width: width, indent: indent}
+	w := lineWrapper{width: width, indent: indent}
 	var state byte
 	for len(line) > 0 {
 		seq, cells, n, next := ansi.DecodeSequence(line, state, nil)
@@ -95,8 +95,8 @@ func hangingIndent(plain string, width int) int {
 	return n
 }
 
-// wrapper wraps one line. word holds the text since the last place where a break is allowed.
-type wrapper struct {
+// lineWrapper wraps one line. word holds the text since the last place where a break is allowed.
+type lineWrapper struct {
 	width, lineCells, wordCells int
 	indent                      string
 	line, word                  strings.Builder
@@ -104,39 +104,39 @@ type wrapper struct {
 	lines                       []string
 }
 
-func (w *wrapper) add(seq string, cells int) {
+func (w *lineWrapper) add(seq string, cells int) {
 	if cells == 0 { // escape sequences and combining marks belong to the word
 		w.word.WriteString(seq)
 		return
 	}
 	r, _ := utf8.DecodeRuneInString(seq)
-	joined := w.afterOpening || strings.ContainsRune(noLineStart, r)
-	w.afterOpening = strings.ContainsRune(noLineEnd, r)
+	joined := w.afterOpening || strings.ContainsRune(closingPunctuation, r)
+	w.afterOpening = strings.ContainsRune(openingPunctuation, r)
 	switch {
 	case seq == " ":
-		w.commit()
+		w.commitWord()
 		w.addSpace(seq, cells)
 		w.lastWide = false
 	case cells > 1 && !joined, w.lastWide && !joined:
-		w.commit()
-		w.push(seq, cells)
+		w.commitWord()
+		w.appendToWord(seq, cells)
 		w.lastWide = cells > 1
 	default:
-		w.push(seq, cells)
+		w.appendToWord(seq, cells)
 		w.lastWide = cells > 1
 	}
 }
 
-func (w *wrapper) push(seq string, cells int) {
+func (w *lineWrapper) appendToWord(seq string, cells int) {
 	if w.wordCells+cells > w.width-len(w.indent) { // split a word that is longer than a line
-		w.commit()
+		w.commitWord()
 	}
 	w.word.WriteString(seq)
 	w.wordCells += cells
 }
 
 // addSpace adds a space. It drops a space that would begin a wrapped line or exceed the width.
-func (w *wrapper) addSpace(seq string, cells int) {
+func (w *lineWrapper) addSpace(seq string, cells int) {
 	if w.lineCells+cells > w.width || w.lineCells == len(w.indent) && len(w.lines) > 0 {
 		return
 	}
@@ -144,7 +144,7 @@ func (w *wrapper) addSpace(seq string, cells int) {
 	w.lineCells += cells
 }
 
-func (w *wrapper) commit() {
+func (w *lineWrapper) commitWord() {
 	if w.wordCells > 0 && w.lineCells+w.wordCells > w.width {
 		w.breakLine()
 	}
@@ -154,20 +154,20 @@ func (w *wrapper) commit() {
 	w.wordCells = 0
 }
 
-func (w *wrapper) breakLine() {
+func (w *lineWrapper) breakLine() {
 	w.lines = append(w.lines, strings.TrimRight(w.line.String(), " "))
 	w.line.Reset()
 	w.line.WriteString(w.indent)
 	w.lineCells = len(w.indent)
 }
 
-func (w *wrapper) finish() []string {
-	w.commit()
+func (w *lineWrapper) finish() []string {
+	w.commitWord()
 	return append(w.lines, w.line.String())
 }
 
-// Fit makes s exactly width cells wide: it fills s with spaces, or cuts it and marks the cut.
-func Fit(s string, width int) string {
+// FitWidth makes s exactly width cells wide: it fills s with spaces, or cuts it and marks the cut.
+func FitWidth(s string, width int) string {
 	if width <= 0 {
 		return ""
 	}
@@ -178,8 +178,8 @@ func Fit(s string, width int) string {
 	return s + strings.Repeat(" ", max(0, width-Width(s)))
 }
 
-// Cut shortens s to at most width cells and marks the cut. It does not fill.
-func Cut(s string, width int) string {
+// Truncate shortens s to at most width cells and marks the cut. It does not fill.
+func Truncate(s string, width int) string {
 	if width <= 0 {
 		return ""
 	}
@@ -191,7 +191,7 @@ func FitBlock(lines []string, width, height int) []string {
 	out := make([]string, height)
 	for i := range out {
 		if i < len(lines) {
-			out[i] = Fit(lines[i], width)
+			out[i] = FitWidth(lines[i], width)
 		} else {
 			out[i] = strings.Repeat(" ", max(0, width))
 		}

@@ -38,24 +38,24 @@ func (r row) Heading() bool { return r.lesson == nil }
 
 // Model is the page.
 type Model struct {
-	common   *page.Common
-	keys     page.KeyMap
-	chapters []kit.Chapter
-	progress Progress
-	bar      progress.Model
-	lessons  page.List[row]
-	search   page.Query
-	closest  bool // no lesson matches the search, so the list has those that come closest
-	confirm  *widget.Menu
-	notice   string
-	// missing says what the backend lacks for a lesson, or "" if the lesson can run.
-	missing func(kit.Exercise) string
+	common              *page.Common
+	keys                page.KeyMap
+	chapters            []kit.Chapter
+	progress            Progress
+	progressBar         progress.Model
+	lessons             page.List[row]
+	search              page.SearchQuery
+	showsClosestMatches bool // no lesson matches the search, so the list has those that come closest
+	resetPrompt         *widget.Menu
+	notice              string
+	// missingCapabilities says what the backend lacks for a lesson, or "" if the lesson can run.
+	missingCapabilities func(kit.Exercise) string
 }
 
 // New returns the page. missing says why a lesson cannot run here, or "" if it can.
 func New(c *page.Common, chapters []kit.Chapter, p Progress, missing func(kit.Exercise) string) Model {
-	m := Model{common: c, keys: page.CurriculumKeys(), chapters: chapters, progress: p, bar: newBar(), missing: missing}
-	if c.Planned {
+	m := Model{common: c, keys: page.CurriculumKeys(), chapters: chapters, progress: p, progressBar: newProgressBar(), missingCapabilities: missing}
+	if c.HasClassPlan {
 		m.keys = slices.DeleteFunc(m.keys, func(b page.Binding) bool { return b.Action == page.ShowStart })
 	}
 	m.filter()
@@ -81,10 +81,10 @@ func (m *Model) Select(id string) {
 // last is no lesson of the list, it chooses the first unfinished lesson. After a finished lesson of the path it chooses an unfinished
 // one if the path has any, so that a learner finds the lessons that a new version has added.
 func (m *Model) SelectNext(last string) {
-	next := m.After(last)
-	onPath := slices.ContainsFunc(m.Path(), func(ex kit.Exercise) bool { return ex.ID == last })
-	if !m.common.Planned && onPath && (next == "" || m.Finished(next)) && !m.PathDone() {
-		next = m.OnPath()
+	next := m.NextLessonAfter(last)
+	onPath := slices.ContainsFunc(m.PathLessons(), func(ex kit.Exercise) bool { return ex.ID == last })
+	if !m.common.HasClassPlan && onPath && (next == "" || m.Finished(next)) && !m.PathDone() {
+		next = m.NextOnPath()
 	}
 	if m.Finished(last) && next != "" {
 		last = next
@@ -93,17 +93,17 @@ func (m *Model) SelectNext(last string) {
 	if m.Select(last); m.lessons.Cursor >= 0 {
 		return
 	}
-	m.lessons.First()
+	m.lessons.SelectFirst()
 	for i, r := range m.lessons.Rows {
-		if r.lesson != nil && !r.lesson.Free && !m.Finished(r.lesson.ID) && m.missing(*r.lesson) == "" {
+		if r.lesson != nil && !r.lesson.Free && !m.Finished(r.lesson.ID) && m.missingCapabilities(*r.lesson) == "" {
 			m.lessons.Cursor = i
 			return
 		}
 	}
 }
 
-// Path returns the lessons of the first path, or of the class's plan that stands in its place.
-func (m Model) Path() []kit.Exercise {
+// PathLessons returns the lessons of the first path, or of the class's plan that stands in its place.
+func (m Model) PathLessons() []kit.Exercise {
 	if i := slices.IndexFunc(m.chapters, func(ch kit.Chapter) bool { return ch.ID == exercises.PathID }); i >= 0 {
 		return m.chapters[i].Lessons
 	}
@@ -113,11 +113,11 @@ func (m Model) Path() []kit.Exercise {
 // Finished reports whether a lesson was finished in any mode.
 func (m Model) Finished(id string) bool { return len(m.finishedModes(id)) > 0 }
 
-// OnPath returns the ID of the first path's next lesson that can run here, or of its first one if all are finished.
-func (m Model) OnPath() string {
-	lessons := m.Path()
+// NextOnPath returns the ID of the first path's next lesson that can run here, or of its first one if all are finished.
+func (m Model) NextOnPath() string {
+	lessons := m.PathLessons()
 	for _, ex := range lessons {
-		if !m.Finished(ex.ID) && m.missing(ex) == "" {
+		if !m.Finished(ex.ID) && m.missingCapabilities(ex) == "" {
 			return ex.ID
 		}
 	}
@@ -126,15 +126,15 @@ func (m Model) OnPath() string {
 
 // PathDone reports whether all lessons of the first path are finished that can run here.
 func (m Model) PathDone() bool {
-	return !slices.ContainsFunc(m.Path(), func(ex kit.Exercise) bool { return !m.Finished(ex.ID) && m.missing(ex) == "" })
+	return !slices.ContainsFunc(m.PathLessons(), func(ex kit.Exercise) bool { return !m.Finished(ex.ID) && m.missingCapabilities(ex) == "" })
 }
 
-// After returns the ID of the next lesson that can run here, or "" after the last one and at the end of the first path.
-func (m Model) After(id string) string {
+// NextLessonAfter returns the ID of the next lesson that can run here, or "" after the last one and at the end of the first path.
+func (m Model) NextLessonAfter(id string) string {
 	found := false
 	for _, ch := range m.chapters {
 		for _, ex := range ch.Lessons {
-			if found && !ex.Free && m.missing(ex) == "" {
+			if found && !ex.Free && m.missingCapabilities(ex) == "" {
 				return ex.ID
 			}
 			found = found || ex.ID == id
@@ -146,9 +146,9 @@ func (m Model) After(id string) string {
 	return ""
 }
 
-// GoOn returns the index of the step at which a lesson continues: the first that was not passed. Steps passed in the current
+// ResumeStepIndex returns the index of the step at which a lesson continues: the first that was not passed. Steps passed in the current
 // mode count. If no mode was finished, steps passed in any mode count.
-func (m Model) GoOn(ex kit.Exercise) int {
+func (m Model) ResumeStepIndex(ex kit.Exercise) int {
 	modes := []kit.Mode{m.common.Mode}
 	if !m.Finished(ex.ID) {
 		modes = kit.Modes()
@@ -174,7 +174,7 @@ func (m Model) Selected() *kit.Exercise { return m.lessons.Selected().lesson }
 func (m Model) finishedModes(id string) (names []string) {
 	for _, mode := range kit.Modes() {
 		if m.progress.Finished(id, string(mode)) {
-			names = append(names, m.common.NameOf(mode))
+			names = append(names, m.common.NameOfMode(mode))
 		}
 	}
 	return names
@@ -187,27 +187,27 @@ func (m Model) Update(msg tea.Msg) (Model, tea.Cmd) {
 		return m, nil
 	}
 	m.notice = ""
-	if m.confirm != nil {
+	if m.resetPrompt != nil {
 		return m.answerConfirm(key)
 	}
-	if m.search.Take(key) {
+	if m.search.HandleKey(key) {
 		m.filter()
 		return m, nil
 	}
 	action := m.keys.Match(key)
-	if m.lessons.Take(action, m.listHeight()) {
-		m.notice = map[string]string{"l": i18n.LangKey.In(m.common.Lang), "h": i18n.ClaimsKey.In(m.common.Lang)}[key.String()] // these keys had other meanings in older versions
+	if m.lessons.HandleAction(action, m.listHeight()) {
+		m.notice = map[string]string{"l": i18n.SwitchLanguageHint.In(m.common.Lang), "h": i18n.OpenClaimsHint.In(m.common.Lang)}[key.String()] // these keys had other meanings in older versions
 		return m, nil
 	}
 	switch action {
 	case page.Search:
 		m.search.Typing = true
-	case page.Primary:
-		return m.open()
-	case page.CheckHandout:
+	case page.PrimaryAction:
+		return m.openSelected()
+	case page.ShowHandout:
 		return m, page.Send(page.OpenHandout{})
 	case page.ShowStart:
-		return m, page.Send(page.OpenStart{})
+		return m, page.Send(page.OpenStartScreen{})
 	case page.ShowRecap:
 		return m, page.Send(page.OpenRecap{})
 	case page.ShowDemo:
@@ -219,21 +219,21 @@ func (m Model) Update(msg tea.Msg) (Model, tea.Cmd) {
 	case page.ShowHelp:
 		return m, page.Send(page.ToggleHelp{})
 	case page.ResetProgress:
-		c := m.common.Confirm(i18n.ResetAsk.In(m.common.Lang))
+		c := m.common.ConfirmMenu(i18n.ResetProgressConfirm.In(m.common.Lang))
 		c.Cursor = 1 // a stray enter must not delete the progress
-		m.confirm = &c
+		m.resetPrompt = &c
 	case page.QuitProgram:
 		return m, page.Send(page.Quit{})
 	}
 	return m, nil
 }
 
-func (m Model) open() (Model, tea.Cmd) {
+func (m Model) openSelected() (Model, tea.Cmd) {
 	ex := m.Selected()
 	if ex == nil {
 		return m, nil
 	}
-	if why := m.missing(*ex); why != "" {
+	if why := m.missingCapabilities(*ex); why != "" {
 		m.notice = why
 		return m, nil
 	}
@@ -241,17 +241,17 @@ func (m Model) open() (Model, tea.Cmd) {
 }
 
 func (m Model) answerConfirm(key tea.KeyMsg) (Model, tea.Cmd) {
-	menu, picked := m.confirm.Update(key)
-	m.confirm = &menu
+	menu, picked := m.resetPrompt.Update(key)
+	m.resetPrompt = &menu
 	switch picked {
-	case widget.None:
+	case widget.NothingPicked:
 		return m, nil
 	case 0:
-		m.notice = i18n.ResetDone.In(m.common.Lang)
+		m.notice = i18n.ResetProgressDone.In(m.common.Lang)
 		if err := m.progress.Reset(); err != nil {
 			m.notice = err.Error()
 		}
 	}
-	m.confirm = nil
+	m.resetPrompt = nil
 	return m, nil
 }

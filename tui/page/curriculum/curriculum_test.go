@@ -16,16 +16,16 @@ import (
 	"redislab/tui/state"
 )
 
-// learner keeps progress in memory.
-type learner struct {
+// fakeProgress keeps progress in memory.
+type fakeProgress struct {
 	finished, passed map[string]bool
 	attempts         []state.Attempt
 	resets           int
 }
 
-func (l *learner) Points(lesson string) int { return state.Sum(l.Attempts(lesson)).Points }
+func (l *fakeProgress) Points(lesson string) int { return state.SumAttempts(l.Attempts(lesson)).Points }
 
-func (l *learner) Attempts(lesson string) (of []state.Attempt) {
+func (l *fakeProgress) Attempts(lesson string) (of []state.Attempt) {
 	for _, a := range l.attempts {
 		if a.Lesson == lesson {
 			of = append(of, a)
@@ -34,11 +34,13 @@ func (l *learner) Attempts(lesson string) (of []state.Attempt) {
 	return of
 }
 
-func (l *learner) Finished(lesson, mode string) bool     { return l.finished[lesson+" "+mode] }
-func (l *learner) Passed(lesson, mode, step string) bool { return l.passed[lesson+" "+mode+" "+step] }
-func (l *learner) Reset() error {
+func (l *fakeProgress) Finished(lesson, mode string) bool { return l.finished[lesson+" "+mode] }
+func (l *fakeProgress) Passed(lesson, mode, step string) bool {
+	return l.passed[lesson+" "+mode+" "+step]
+}
+func (l *fakeProgress) Reset() error {
 	l.resets++
-	*l = learner{resets: l.resets}
+	*l = fakeProgress{resets: l.resets}
 	return nil
 }
 
@@ -65,18 +67,18 @@ func chapters() []kit.Chapter {
 	return []kit.Chapter{single, repl}
 }
 
-func newPage(w, h int, lang kit.Lang) (Model, *page.Common, *learner) {
+func newPage(w, h int, lang kit.Lang) (Model, *page.Common, *fakeProgress) {
 	return newPageOf(chapters(), w, h, lang)
 }
 
-func newPageOf(chapters []kit.Chapter, w, h int, lang kit.Lang) (Model, *page.Common, *learner) {
-	c := page.NewCommon(golden.Theme(), lang)
+func newPageOf(chapters []kit.Chapter, w, h int, lang kit.Lang) (Model, *page.Common, *fakeProgress) {
+	c := page.NewCommon(golden.PlainTheme(), lang)
 	c.SetSize(w, h)
 	c.Backend = "inproc"
-	l := &learner{finished: map[string]bool{"single/first watch": true}, passed: map[string]bool{"single/first watch write": true, "single/first watch read": true, "replication/l1 watch one": true}}
+	l := &fakeProgress{finished: map[string]bool{"single/first watch": true}, passed: map[string]bool{"single/first watch write": true, "single/first watch read": true, "replication/l1 watch one": true}}
 	m := New(c, chapters, l, func(ex kit.Exercise) string {
 		if len(ex.Needs) > 0 {
-			return fmt.Sprintf(i18n.NeedsMissing.In(c.Lang), c.Backend, i18n.Needs[lab.CanPause].In(c.Lang))
+			return fmt.Sprintf(i18n.UnavailableOnBackend.In(c.Lang), c.Backend, i18n.CapabilityTexts[lab.CanPause].In(c.Lang))
 		}
 		return ""
 	})
@@ -126,7 +128,7 @@ func TestScreens(t *testing.T) {
 				m, common, _ := newPage(size[0], size[1], lang)
 				common.Mode = c.mode
 				m, _ = press(m, c.keys...)
-				golden.Screen(t, fmt.Sprintf("%s-%s-%dx%d", c.name, lang, size[0], size[1]), m.View(), size[0], size[1])
+				golden.CompareScreen(t, fmt.Sprintf("%s-%s-%dx%d", c.name, lang, size[0], size[1]), m.View(), size[0], size[1])
 			}
 		}
 	}
@@ -152,7 +154,7 @@ func TestRecordScreens(t *testing.T) {
 			}
 			for name, id := range map[string]string{"record": lesson.ID, "challenges": challenge.ID} {
 				m.Select(id)
-				golden.Screen(t, fmt.Sprintf("%s-%s-%dx%d", name, lang, size[0], size[1]), m.View(), size[0], size[1])
+				golden.CompareScreen(t, fmt.Sprintf("%s-%s-%dx%d", name, lang, size[0], size[1]), m.View(), size[0], size[1])
 			}
 		}
 	}
@@ -180,7 +182,7 @@ func TestKeys(t *testing.T) {
 			t.Errorf("%s went to %s, want %s", keys, m2.Selected().ID, want)
 		}
 	}
-	if m2, _ := press(m, "R", "enter"); m2.confirm != nil || l.resets != 0 {
+	if m2, _ := press(m, "R", "enter"); m2.resetPrompt != nil || l.resets != 0 {
 		t.Errorf("enter on the question reset the progress at once (%d)", l.resets)
 	}
 	if _, _ = press(m, "R", "y"); l.resets != 1 {
@@ -208,23 +210,23 @@ func TestResumePosition(t *testing.T) {
 		}
 	}
 	lessons := chapters()[1].Lessons
-	if got := m.GoOn(lessons[0]); got != 1 {
+	if got := m.ResumeStepIndex(lessons[0]); got != 1 {
 		t.Errorf("one of two steps is passed: at step %d", got)
 	}
 	common.Mode = kit.Do // the step still counts as passed
-	if got := m.GoOn(lessons[0]); got != 1 {
+	if got := m.ResumeStepIndex(lessons[0]); got != 1 {
 		t.Errorf("in the other mode: at step %d", got)
 	}
 	l.finished["replication/l1 watch"] = true
-	if got := m.GoOn(lessons[0]); got != 0 {
+	if got := m.ResumeStepIndex(lessons[0]); got != 0 {
 		t.Errorf("finished in the other mode: at step %d", got)
 	}
 }
 
-func TestAfterSkipsWhatCannotBeTaken(t *testing.T) {
+func TestNextLessonSkipsUnavailable(t *testing.T) {
 	m, _, _ := newPage(80, 24, kit.En)
 	for id, want := range map[string]string{"single/first": "replication/l1", "replication/l19": "replication/l20", "replication/l20": ""} {
-		if got := m.After(id); got != want {
+		if got := m.NextLessonAfter(id); got != want {
 			t.Errorf("after %s comes %q, want %q", id, got, want)
 		}
 	}
@@ -258,13 +260,13 @@ func TestLearnersRecordIsShown(t *testing.T) {
 }
 
 // Enter leads through the first path. At its end, learners choose themselves.
-func TestPath(t *testing.T) {
+func TestFirstPath(t *testing.T) {
 	all := exercises.PathFirst(exercises.Chapters())
 	m, _, l := newPageOf(all, 80, 24, kit.En)
-	m.missing = func(kit.Exercise) string { return "" }
+	m.missingCapabilities = func(kit.Exercise) string { return "" }
 	path := all[0].Lessons
 	for i, ex := range path {
-		if got := m.OnPath(); got != ex.ID || m.PathDone() {
+		if got := m.NextOnPath(); got != ex.ID || m.PathDone() {
 			t.Fatalf("the lesson %d of the path is %s, want %s", i+1, got, ex.ID)
 		}
 		l.finished[ex.ID+" do"] = true
@@ -272,7 +274,7 @@ func TestPath(t *testing.T) {
 		if i+1 < len(path) {
 			want = path[i+1].ID
 		}
-		if got := m.After(ex.ID); got != want {
+		if got := m.NextLessonAfter(ex.ID); got != want {
 			t.Errorf("after %s comes %q, want %q", ex.ID, got, want)
 		}
 	}

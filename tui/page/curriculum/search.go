@@ -13,7 +13,7 @@ func (m Model) Searching() bool { return m.search.Active() }
 
 // EndSearch shows all lessons again.
 func (m *Model) EndSearch() {
-	m.search = page.Query{}
+	m.search = page.SearchQuery{}
 	m.filter()
 }
 
@@ -21,16 +21,16 @@ func (m *Model) EndSearch() {
 // stays on its lesson if that is still listed.
 func (m *Model) filter() {
 	selected := m.Selected()
-	matches := func(ex kit.Exercise) bool { return m.search.Finds(texts(ex)...) }
-	if m.closest = !m.matches(matches); m.closest {
+	matches := func(ex kit.Exercise) bool { return m.search.Matches(searchableTexts(ex)...) }
+	if m.showsClosestMatches = !m.anyLessonMatches(matches); m.showsClosestMatches {
 		fewest := 1000
 		for _, ch := range m.chapters {
 			for _, ex := range ch.Lessons {
-				fewest = min(fewest, m.search.Missing(texts(ex)...))
+				fewest = min(fewest, m.search.CountMissingWords(searchableTexts(ex)...))
 			}
 		}
-		if matches = func(ex kit.Exercise) bool { return m.search.Missing(texts(ex)...) == fewest }; fewest == len(strings.Fields(m.search.Text)) {
-			matches = func(ex kit.Exercise) bool { return m.search.Resembles(ex.ID, ex.Title.En, ex.Summary.En) }
+		if matches = func(ex kit.Exercise) bool { return m.search.CountMissingWords(searchableTexts(ex)...) == fewest }; fewest == len(strings.Fields(m.search.Text)) {
+			matches = func(ex kit.Exercise) bool { return m.search.MatchesWithTypo(ex.ID, ex.Title.En, ex.Summary.En) }
 		}
 	}
 	m.lessons.Rows = nil
@@ -47,17 +47,17 @@ func (m *Model) filter() {
 			m.lessons.Rows = append(m.lessons.Rows, row{chapter: ch, lesson: ex})
 		}
 	}
-	m.lessons.First()
+	m.lessons.SelectFirst()
 	if selected != nil {
 		m.Select(selected.ID)
 	}
 }
 
-func (m *Model) matches(matches func(kit.Exercise) bool) bool {
+func (m *Model) anyLessonMatches(matches func(kit.Exercise) bool) bool {
 	return slices.ContainsFunc(m.chapters, func(ch kit.Chapter) bool { return slices.ContainsFunc(ch.Lessons, matches) })
 }
 
-func texts(ex kit.Exercise) []string {
+func searchableTexts(ex kit.Exercise) []string {
 	all := []string{ex.ID, ex.Title.En, ex.Title.Zh, ex.Summary.En, ex.Summary.Zh}
 	for _, st := range ex.Steps {
 		all = append(all, st.Title.En, st.Title.Zh)

@@ -23,22 +23,22 @@ const detailHeight = 7
 func (m Model) View() string {
 	c := m.common
 	lines := []string{m.header()}
-	if c.Wide() {
+	if c.IsWide() {
 		left := c.Width * 55 / 100
-		lines = append(lines, widget.Beside(m.list(left, c.Height-3), m.detail(c.Width-left, c.Height-3))...)
+		lines = append(lines, widget.JoinSideBySide(m.drawList(left, c.Height-3), m.drawDetails(c.Width-left, c.Height-3))...)
 	} else {
-		lines = append(lines, m.list(c.Width, m.listHeight())...)
-		lines = append(lines, m.detail(c.Width, detailHeight)...)
+		lines = append(lines, m.drawList(c.Width, m.listHeight())...)
+		lines = append(lines, m.drawDetails(c.Width, detailHeight)...)
 	}
-	if m.confirm != nil {
-		lines = widget.Overlay(lines, m.confirm.View(c.Theme, c.Width-8, c.Height-4), c.Width)
+	if m.resetPrompt != nil {
+		lines = widget.Overlay(lines, m.resetPrompt.View(c.Theme, c.Width-8, c.Height-4), c.Width)
 	}
-	lines = append(lines, m.status(), m.footer())
+	lines = append(lines, m.statusLine(), m.footer())
 	return strings.Join(widget.FitBlock(lines, c.Width, c.Height), "\n")
 }
 
 func (m Model) listHeight() int {
-	if m.common.Wide() {
+	if m.common.IsWide() {
 		return m.common.Height - 3
 	}
 	return m.common.Height - 3 - detailHeight
@@ -58,91 +58,91 @@ func (m Model) header() string {
 			}
 		}
 	}
-	mode := i18n.Mode.In(c.Lang) + i18n.Colon.In(c.Lang) + c.ModeName()
-	if c.AskMode {
+	mode := i18n.ModeKeyLabel.In(c.Lang) + i18n.Colon.In(c.Lang) + c.ModeName()
+	if c.MustAskMode {
 		mode = ""
 	}
-	return c.Header([]string{i18n.Curriculum.In(c.Lang)}, fmt.Sprintf(i18n.LessonsDone.In(c.Lang), done, all), mode, c.Place(), i18n.LangName.In(c.Lang))
+	return c.Header([]string{i18n.CurriculumTitle.In(c.Lang)}, fmt.Sprintf(i18n.LessonsDone.In(c.Lang), done, all), mode, c.BackendLabel(), i18n.LangName.In(c.Lang))
 }
 
-func (m Model) status() string {
+func (m Model) statusLine() string {
 	c := m.common
 	if m.notice != "" {
-		return " " + c.Theme.Warn.Render(widget.Cut(m.notice, c.Width-2))
+		return " " + c.Theme.Warn.Render(widget.Truncate(m.notice, c.Width-2))
 	}
 	if m.Searching() {
-		return " " + c.Theme.Bold.Render(widget.Cut(m.search.View(), c.Width-2))
+		return " " + c.Theme.Bold.Render(widget.Truncate(m.search.View(), c.Width-2))
 	}
-	hint := map[kit.Mode]string{kit.Watch: i18n.WatchHint.In(c.Lang), kit.Do: i18n.DoHint.In(c.Lang), kit.Goal: i18n.GoalHint.In(c.Lang)}[c.Mode]
-	if c.AskMode {
+	hint := map[kit.Mode]string{kit.Watch: i18n.WatchModeHint.In(c.Lang), kit.Do: i18n.DoModeHint.In(c.Lang), kit.Goal: i18n.GoalModeHint.In(c.Lang)}[c.Mode]
+	if c.MustAskMode {
 		hint = ""
 	}
 	if ex := m.Selected(); ex != nil && ex.Challenge { // challenges are the same in every mode
 		hint = i18n.ChallengeHint.In(c.Lang)
 	}
-	return " " + c.Theme.Faint.Render(widget.Cut(hint, c.Width-2))
+	return " " + c.Theme.Faint.Render(widget.Truncate(hint, c.Width-2))
 }
 
 func (m Model) footer() string {
 	c, lang := m.common, m.common.Lang
 	start := ""
-	if ex := m.Selected(); ex != nil && m.GoOn(*ex) > 0 {
-		start = i18n.PaceResume.In(lang)
+	if ex := m.Selected(); ex != nil && m.ResumeStepIndex(*ex) > 0 {
+		start = i18n.TypingResume.In(lang)
 	}
 	if m.Searching() && m.Selected() == nil { // no lesson matches, so there is nothing to start
-		return c.Footer(widget.Hint("esc", i18n.EndSearch.In(lang)))
+		return c.Footer(widget.KeyHint("esc", i18n.EndSearch.In(lang)))
 	}
 	if m.Searching() {
-		return c.Footer(m.keys.Hint(lang, page.Primary, start), widget.Hint("↑↓", i18n.Select.In(lang)), widget.Hint("esc", i18n.EndSearch.In(lang)))
+		return c.Footer(m.keys.FooterHint(lang, page.PrimaryAction, start), widget.KeyHint("↑↓", i18n.SelectKeyLabel.In(lang)), widget.KeyHint("esc", i18n.EndSearch.In(lang)))
 	}
-	first := m.keys.Hint(lang, page.ShowStart, "")
-	if c.Planned {
-		first = m.keys.Hint(lang, page.ShowDemo, "")
+	first := m.keys.FooterHint(lang, page.ShowStart, "")
+	if c.HasClassPlan {
+		first = m.keys.FooterHint(lang, page.ShowDemo, "")
 	}
-	second, later := m.keys.Hint(lang, page.Search, ""), m.keys.Hint(lang, page.ShowRecap, "")
+	second, later := m.keys.FooterHint(lang, page.Search, ""), m.keys.FooterHint(lang, page.ShowRecap, "")
 	if m.PathDone() { // a narrow screen has room for only one of them
 		second, later = later, second
 	}
 	return c.Footer(
-		m.keys.Hint(lang, page.Primary, start),
+		m.keys.FooterHint(lang, page.PrimaryAction, start),
 		first,
 		second,
-		m.keys.Hint(lang, page.ToggleMode, i18n.Mode.In(lang)+"→"+c.NameOf(c.Mode.Next())),
-		m.keys.Hint(lang, page.ToggleLang, ""),
+		m.keys.FooterHint(lang, page.ToggleMode, i18n.ModeKeyLabel.In(lang)+"→"+c.NameOfMode(c.Mode.Next())),
+		m.keys.FooterHint(lang, page.ToggleLang, ""),
 		later,
-		m.keys.Hint(lang, page.CheckHandout, i18n.HandoutHint.In(lang)),
-		m.keys.Hint(lang, page.QuitProgram, ""),
-		widget.Hint("↑↓", i18n.Select.In(lang)),
-		m.keys.Hint(lang, page.ResetProgress, ""),
-		m.keys.Hint(lang, page.ShowHelp, ""),
+		m.keys.FooterHint(lang, page.ShowHandout, i18n.HandoutKeyLabel.In(lang)),
+		m.keys.FooterHint(lang, page.QuitProgram, ""),
+		widget.KeyHint("↑↓", i18n.SelectKeyLabel.In(lang)),
+		m.keys.FooterHint(lang, page.ResetProgress, ""),
+		m.keys.FooterHint(lang, page.ShowHelp, ""),
 	)
 }
 
-// list draws the list of lessons in a frame, scrolled so that the rows around the cursor are visible.
-func (m Model) list(width, height int) []string {
-	box := widget.Box{Title: i18n.Curriculum.In(m.common.Lang), Width: width, Height: height, Focused: true}
-	if m.closest && m.Selected() != nil {
+// drawList draws the list of lessons in a frame, scrolled so that the rows around the cursor are visible.
+func (m Model) drawList(width, height int) []string {
+	box := widget.Box{Title: i18n.CurriculumTitle.In(m.common.Lang), Width: width, Height: height, Focused: true}
+	if m.showsClosestMatches && m.Selected() != nil {
 		box.Title = i18n.ClosestMatches.In(m.common.Lang)
 	}
-	w, h := box.Inner()
-	from, to := m.lessons.Shown(h)
+	w, h := box.InnerSize()
+	from, to := m.lessons.VisibleRange(h)
 	var lines []string
 	if to == 0 {
-		lines = []string{i18n.NothingFound.In(m.common.Lang)}
+		lines = []string{i18n.NoLessonMatches.In(m.common.Lang)}
 	}
 	for i := from; i < to; i++ {
-		lines = append(lines, m.row(i, w))
+		lines = append(lines, m.drawRow(i, w))
 	}
 	if len(m.lessons.Rows) > h {
-		box.Note = m.lessons.Place(from, to)
+		box.Note = m.lessons.RangeLabel(from, to)
 	}
 	return box.Render(m.common.Theme, lines)
 }
 
-func (m Model) row(i, width int) string {
+func (m Model) drawRow(i, width int) string {
 	t, r := m.common.Theme, m.lessons.Rows[i]
 	if r.lesson == nil && r.chapter.Lessons[0].Free {
-		return t.Bold.Render(widget.Fit(r.chapter.Title.In(m.common.Lang), width))
+		return t.Bold.Render(widget.FitWidth(r.chapter.Title.In(m.common.Lang), width))
 	}
 	if r.lesson == nil {
 		done := 0
@@ -151,17 +151,17 @@ func (m Model) row(i, width int) string {
 				done++
 			}
 		}
-		bar := m.bar.ViewAs(progressFraction(done, len(r.chapter.Lessons)))
+		bar := m.progressBar.ViewAs(progressFraction(done, len(r.chapter.Lessons)))
 		right := fmt.Sprintf("%s %d/%d", bar, done, len(r.chapter.Lessons))
-		return t.Bold.Render(widget.Fit(r.chapter.Title.In(m.common.Lang), width-widget.Width(right)-1)) + " " + t.Faint.Render(right)
+		return t.Bold.Render(widget.FitWidth(r.chapter.Title.In(m.common.Lang), width-widget.Width(right)-1)) + " " + t.Faint.Render(right)
 	}
 	mark := m.statusMark(*r.lesson)
 	right := m.progressText(*r.lesson)
-	title := widget.Fit(r.lesson.Title.In(m.common.Lang), width-6-widget.Width(right))
+	title := widget.FitWidth(r.lesson.Title.In(m.common.Lang), width-6-widget.Width(right))
 	switch {
 	case i == m.lessons.Cursor:
 		title = t.Selected.Render("▸ ") + mark + " " + t.Selected.Render(title)
-	case m.missing(*r.lesson) != "":
+	case m.missingCapabilities(*r.lesson) != "":
 		title = "  " + mark + " " + t.Faint.Render(title)
 	default:
 		title = "  " + mark + " " + title
@@ -177,7 +177,7 @@ func (m Model) statusMark(ex kit.Exercise) string {
 		return t.Accent.Render("◇")
 	case m.Finished(ex.ID):
 		return t.Good.Render("✓")
-	case m.missing(ex) != "":
+	case m.missingCapabilities(ex) != "":
 		return t.Faint.Render("-")
 	case m.countPassed(ex) > 0:
 		return t.Warn.Render("◐")
@@ -197,8 +197,8 @@ func (m Model) progressText(ex kit.Exercise) string {
 	return fmt.Sprintf("%d/%d", m.countPassed(ex), len(ex.Steps))
 }
 
-// newBar returns a chapter's progress bar. It has no colour of its own, because the theme colours the whole line.
-func newBar() progress.Model {
+// newProgressBar returns a chapter's progress bar. It has no colour of its own, because the theme colours the whole line.
+func newProgressBar() progress.Model {
 	return progress.New(progress.WithWidth(10), progress.WithoutPercentage(), progress.WithColorProfile(termenv.Ascii))
 }
 
@@ -210,21 +210,21 @@ func progressFraction(done, all int) float64 {
 	return float64(done*10/all) / 10
 }
 
-// detail describes the lesson under the cursor. It shows more where there is more room.
-func (m Model) detail(width, height int) []string {
+// drawDetails describes the lesson under the cursor. It shows more where there is more room.
+func (m Model) drawDetails(width, height int) []string {
 	ex := m.Selected()
 	box := widget.Box{Width: width, Height: height}
-	w, h := box.Inner()
+	w, h := box.InnerSize()
 	if ex == nil {
 		return box.Render(m.common.Theme, nil)
 	}
 	box.Title = ex.Title.In(m.common.Lang)
 	box.Note = ex.ID
 	lines := m.common.Markdown.Lines(ex.Summary.In(m.common.Lang), w)
-	facts := m.facts(*ex, w)
+	facts := m.factLines(*ex, w)
 	if h < 12 {
 		if room := h - len(facts); len(lines) > room {
-			lines = append(lines[:max(0, room-1)], widget.Cut(lines[max(0, room-1)]+" …", w))
+			lines = append(lines[:max(0, room-1)], widget.Truncate(lines[max(0, room-1)]+" …", w))
 		}
 		for len(lines)+len(facts) < h {
 			lines = append(lines, "")
@@ -234,19 +234,19 @@ func (m Model) detail(width, height int) []string {
 	lines = append(lines, "")
 	lines = append(lines, facts...)
 	if !ex.Free {
-		lines = append(lines, "", m.common.Theme.Bold.Render(i18n.Steps.In(m.common.Lang)))
-		lines = append(lines, m.steps(*ex)...)
+		lines = append(lines, "", m.common.Theme.Bold.Render(i18n.StepsHeading.In(m.common.Lang)))
+		lines = append(lines, m.stepLines(*ex)...)
 	}
 	if room := h - len(lines) - 2; room >= 4 {
-		lines = append(lines, "", m.common.Theme.Bold.Render(i18n.Topology.In(m.common.Lang)))
+		lines = append(lines, "", m.common.Theme.Bold.Render(i18n.TopologyPaneTitle.In(m.common.Lang)))
 		lines = append(lines, topo.Draw(ex.Topology().View(), m.common.Theme, m.common.Lang, w, room)...)
 	}
 	return box.Render(m.common.Theme, lines)
 }
 
-// facts returns the lesson's facts: one line, or more on a wide screen. If the learner has taken the lesson there is a
+// factLines returns the lesson's facts: one line, or more on a wide screen. If the learner has taken the lesson there is a
 // line about that, and if it cannot run here, a line that says why.
-func (m Model) facts(ex kit.Exercise, width int) []string {
+func (m Model) factLines(ex kit.Exercise, width int) []string {
 	lang := m.common.Lang
 	parts := []string{fmt.Sprintf(i18n.NodesCount.In(lang), len(ex.Topology().Nodes))}
 	if !ex.Free {
@@ -255,30 +255,30 @@ func (m Model) facts(ex kit.Exercise, width int) []string {
 	for _, name := range m.finishedModes(ex.ID) {
 		parts = append(parts, "✓ "+name)
 	}
-	if after := m.titles(ex.After); len(after) > 0 {
+	if after := m.lessonTitles(ex.After); len(after) > 0 {
 		parts = append(parts, i18n.BuildsOn.In(lang)+" "+strings.Join(after, ", "))
 	}
 	text := strings.Join(parts, " · ")
-	if !m.common.Wide() {
-		text = widget.Cut(text, width)
+	if !m.common.IsWide() {
+		text = widget.Truncate(text, width)
 	}
 	lines := widget.WrapLines(m.common.Theme.Faint.Render(text), width)
 	if attempts := m.progress.Attempts(ex.ID); len(attempts) > 0 && !ex.Free {
-		d := state.Sum(attempts)
-		text = fmt.Sprintf(i18n.ProgressSummary.In(m.common.Lang), d.Failed, d.Hints, int(d.Took.Minutes()))
+		d := state.SumAttempts(attempts)
+		text = fmt.Sprintf(i18n.ProgressSummary.In(m.common.Lang), d.Failed, d.Hints, int(d.Duration.Minutes()))
 		if d.Predicted > 0 {
 			text = fmt.Sprintf(i18n.ProgressPredictions.In(m.common.Lang), text, d.Right, d.Predicted)
 		}
-		lines = append(lines, m.common.Theme.Faint.Render(widget.Cut(text, width)))
+		lines = append(lines, m.common.Theme.Faint.Render(widget.Truncate(text, width)))
 	}
-	if why := m.missing(ex); why != "" {
-		lines = append(lines, m.common.Theme.Warn.Render(widget.Cut(why, width)))
+	if why := m.missingCapabilities(ex); why != "" {
+		lines = append(lines, m.common.Theme.Warn.Render(widget.Truncate(why, width)))
 	}
 	return lines
 }
 
-// titles returns the titles of lessons, because the list never shows their IDs.
-func (m Model) titles(ids []string) []string {
+// lessonTitles returns the titles of lessons, because the list never shows their IDs.
+func (m Model) lessonTitles(ids []string) []string {
 	var out []string
 	for _, r := range m.lessons.Rows {
 		if r.lesson != nil && slices.Contains(ids, r.lesson.ID) {
@@ -288,25 +288,25 @@ func (m Model) titles(ids []string) []string {
 	return out
 }
 
-// passed reports whether a step was passed in any mode. The lesson continues after the passed steps.
-func (m Model) passed(ex kit.Exercise, step string) bool {
+// isStepPassed reports whether a step was passed in any mode. The lesson continues after the passed steps.
+func (m Model) isStepPassed(ex kit.Exercise, step string) bool {
 	return slices.ContainsFunc(kit.Modes(), func(mode kit.Mode) bool { return m.progress.Passed(ex.ID, string(mode), step) })
 }
 
 func (m Model) countPassed(ex kit.Exercise) (n int) {
 	for _, st := range ex.Steps {
-		if m.passed(ex, st.Name) {
+		if m.isStepPassed(ex, st.Name) {
 			n++
 		}
 	}
 	return n
 }
 
-func (m Model) steps(ex kit.Exercise) []string {
+func (m Model) stepLines(ex kit.Exercise) []string {
 	var lines []string
 	for i, st := range ex.Steps {
 		mark := "○"
-		if m.passed(ex, st.Name) {
+		if m.isStepPassed(ex, st.Name) {
 			mark = m.common.Theme.Good.Render("✓")
 		}
 		title := st.Title.In(m.common.Lang)

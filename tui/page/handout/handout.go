@@ -2,7 +2,7 @@
 // lesson step that tests the claim.
 //
 //	h := handout.New(common, exercises.Items(), exercises.Chapters(), missing)
-//	h, cmd := h.Update(msg)       // enter returns page.OpenLesson, q page.Leave
+//	h, cmd := h.Update(msg)       // enter returns page.OpenLesson, q page.LeavePage
 package handout
 
 import (
@@ -15,8 +15,8 @@ import (
 	"redislab/tui/page"
 )
 
-// proof is the step whose checks prove or disprove a claim.
-type proof struct {
+// provingStep is the step whose checks prove or disprove a claim.
+type provingStep struct {
 	lesson *kit.Exercise
 	step   int
 }
@@ -32,30 +32,30 @@ func (r row) Heading() bool { return r.claim == nil }
 
 // Model is the page.
 type Model struct {
-	common   *page.Common
-	keys     page.KeyMap
-	claims   []exercises.Item
-	proofs   map[int]proof
-	listed   page.List[row]
-	search   page.Query
-	doubtful bool // list only claims that are wrong or vague
-	missing  func(kit.Exercise) string
-	notice   string
+	common              *page.Common
+	keys                page.KeyMap
+	claims              []exercises.Item
+	proofByClaim        map[int]provingStep
+	claimList           page.List[row]
+	search              page.SearchQuery
+	onlyDoubtful        bool // list only claims that are wrong or vague
+	missingCapabilities func(kit.Exercise) string
+	notice              string
 }
 
 // New returns the page. chapters has the lessons that prove the claims. missing says what a lesson needs that this backend lacks, or "" if
 // nothing.
 func New(c *page.Common, claims []exercises.Item, chapters []kit.Chapter, missing func(kit.Exercise) string) Model {
 	claims = slices.SortedFunc(slices.Values(claims), func(a, b exercises.Item) int { return a.Number - b.Number })
-	m := Model{common: c, keys: page.HandoutKeys(), claims: claims, proofs: proofs(chapters), missing: missing}
+	m := Model{common: c, keys: page.HandoutKeys(), claims: claims, proofByClaim: findProofs(chapters), missingCapabilities: missing}
 	m.filter()
 	return m
 }
 
-// proofs finds the step that proves each claim. It only looks at the lesson that lists the claim among its Items, because that lesson
+// findProofs finds the step that proves each claim. It only looks at the lesson that lists the claim among its Items, because that lesson
 // first asks the learner.
-func proofs(chapters []kit.Chapter) map[int]proof {
-	found := map[int]proof{}
+func findProofs(chapters []kit.Chapter) map[int]provingStep {
+	found := map[int]provingStep{}
 	for _, ch := range chapters {
 		for i := range ch.Lessons {
 			ex := &ch.Lessons[i]
@@ -63,7 +63,7 @@ func proofs(chapters []kit.Chapter) map[int]proof {
 				for _, check := range step.Checks {
 					for _, n := range check.Items {
 						if _, known := found[n]; !known && slices.Contains(ex.Items, n) {
-							found[n] = proof{ex, at}
+							found[n] = provingStep{ex, at}
 						}
 					}
 				}
@@ -78,36 +78,36 @@ func (m Model) Searching() bool { return m.search.Active() }
 
 // EndSearch lists all claims again.
 func (m *Model) EndSearch() {
-	m.search = page.Query{}
+	m.search = page.SearchQuery{}
 	m.filter()
 }
 
 // filter lists the claims that match the search, below the titles of their documents. The cursor stays on its claim if that is still
 // listed.
 func (m *Model) filter() {
-	selected := m.selected()
-	m.listed = page.List[row]{Cursor: -1}
+	selected := m.selectedClaim()
+	m.claimList = page.List[row]{Cursor: -1}
 	last := exercises.Document{}
 	for i := range m.claims {
 		it := &m.claims[i]
 		truth := it.Truth()
-		if m.doubtful && truth.Incomplete() || !m.search.Finds(it.Claim.En, it.Claim.Zh, truth.En, truth.Zh) {
+		if m.onlyDoubtful && truth.Incomplete() || !m.search.Matches(it.Claim.En, it.Claim.Zh, truth.En, truth.Zh) {
 			continue
 		}
 		if d, ok := it.Document(); ok && d != last {
-			m.listed.Rows, last = append(m.listed.Rows, row{title: d.Title}), d
+			m.claimList.Rows, last = append(m.claimList.Rows, row{title: d.Title}), d
 		}
 		if it == selected {
-			m.listed.Cursor = len(m.listed.Rows)
+			m.claimList.Cursor = len(m.claimList.Rows)
 		}
-		m.listed.Rows = append(m.listed.Rows, row{claim: it})
+		m.claimList.Rows = append(m.claimList.Rows, row{claim: it})
 	}
-	if m.listed.Cursor < 0 {
-		m.listed.First()
+	if m.claimList.Cursor < 0 {
+		m.claimList.SelectFirst()
 	}
 }
 
-func (m Model) selected() *exercises.Item { return m.listed.Selected().claim }
+func (m Model) selectedClaim() *exercises.Item { return m.claimList.Selected().claim }
 
 // Update handles keys.
 func (m Model) Update(msg tea.Msg) (Model, tea.Cmd) {
@@ -116,44 +116,44 @@ func (m Model) Update(msg tea.Msg) (Model, tea.Cmd) {
 		return m, nil
 	}
 	m.notice = ""
-	if m.search.Take(key) {
+	if m.search.HandleKey(key) {
 		m.filter()
 		return m, nil
 	}
 	action := m.keys.Match(key)
-	if m.listed.Take(action, m.listHeight()) {
+	if m.claimList.HandleAction(action, m.listHeight()) {
 		return m, nil
 	}
 	switch action {
 	case page.Search:
 		m.search.Typing = true
-	case page.Primary:
+	case page.PrimaryAction:
 		m.search.Typing = false // so that letters are keys again when the learner comes back
 		return m.openProof()
-	case page.OnlyDoubtful:
-		m.doubtful = !m.doubtful
+	case page.ToggleDoubtfulClaims:
+		m.onlyDoubtful = !m.onlyDoubtful
 		m.filter()
 	case page.ToggleLang:
 		return m, page.Send(page.SwitchLang{})
 	case page.ShowHelp:
 		return m, page.Send(page.ToggleHelp{})
 	case page.GoBack:
-		return m, page.Send(page.Leave{})
+		return m, page.Send(page.LeavePage{})
 	}
 	return m, nil
 }
 
 // openProof opens the lesson at the step that proves the selected claim.
 func (m Model) openProof() (Model, tea.Cmd) {
-	it := m.selected()
+	it := m.selectedClaim()
 	if it == nil {
 		return m, nil
 	}
-	p, ok := m.proofs[it.Number]
+	p, ok := m.proofByClaim[it.Number]
 	if !ok {
 		return m, nil
 	}
-	if m.notice = m.missing(*p.lesson); m.notice != "" {
+	if m.notice = m.missingCapabilities(*p.lesson); m.notice != "" {
 		return m, nil
 	}
 	return m, page.Send(page.OpenLesson{ID: p.lesson.ID, Step: p.lesson.Steps[p.step].Name})

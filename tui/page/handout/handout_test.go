@@ -13,12 +13,12 @@ import (
 	"redislab/tui/page"
 )
 
-var lacks string // what missing returns for every lesson
+var missingCapability string // what missing returns for every lesson
 
 func newPage(w, h int, lang kit.Lang) Model {
-	c := page.NewCommon(golden.Theme(), lang)
+	c := page.NewCommon(golden.PlainTheme(), lang)
 	c.SetSize(w, h)
-	return New(c, exercises.Items(), exercises.Chapters(), func(kit.Exercise) string { return lacks })
+	return New(c, exercises.Items(), exercises.Chapters(), func(kit.Exercise) string { return missingCapability })
 }
 
 // press presses keys. "enter" and the like are single keys; any other text is typed.
@@ -48,7 +48,7 @@ func TestScreens(t *testing.T) {
 				"nothing":  {"/", "mongodb"},
 			} {
 				m, _ := press(newPage(size[0], size[1], lang), keys...)
-				golden.Screen(t, fmt.Sprintf("%s-%s-%dx%d", name, lang, size[0], size[1]), m.View(), size[0], size[1])
+				golden.CompareScreen(t, fmt.Sprintf("%s-%s-%dx%d", name, lang, size[0], size[1]), m.View(), size[0], size[1])
 			}
 		}
 	}
@@ -63,21 +63,21 @@ func TestProofIsOneKeyAway(t *testing.T) {
 	if _, msg := press(newPage(80, 24, kit.En), "/", "mongodb", "enter"); msg != nil {
 		t.Errorf("enter on nothing sent %#v, want nil", msg)
 	}
-	lacks = "it needs a shell"
-	defer func() { lacks = "" }()
-	if m, msg := press(newPage(80, 24, kit.En), "/", "slaveof", "enter"); msg != nil || !strings.Contains(m.View(), lacks) {
+	missingCapability = "it needs a shell"
+	defer func() { missingCapability = "" }()
+	if m, msg := press(newPage(80, 24, kit.En), "/", "slaveof", "enter"); msg != nil || !strings.Contains(m.View(), missingCapability) {
 		t.Errorf("a lesson that cannot be taken here: enter sent %#v", msg)
 	}
-	if _, msg := press(newPage(80, 24, kit.En), "/", "x", "esc", "esc"); msg != (page.Leave{}) {
+	if _, msg := press(newPage(80, 24, kit.En), "/", "x", "esc", "esc"); msg != (page.LeavePage{}) {
 		t.Errorf("the second esc sent %#v, want (page.Leave{})", msg)
 	}
 }
 
 // Every listed claim has a step that proves it.
-func TestAllAreProved(t *testing.T) {
+func TestEveryClaimHasAProvingStep(t *testing.T) {
 	m := newPage(80, 24, kit.En)
 	for _, it := range m.claims {
-		if _, ok := m.proofs[it.Number]; !ok {
+		if _, ok := m.proofByClaim[it.Number]; !ok {
 			t.Errorf("claim %d, %q, is proved by no step", it.Number, it.Claim.En)
 		}
 	}

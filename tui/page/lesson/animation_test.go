@@ -10,12 +10,12 @@ import (
 	"redislab/node/why"
 )
 
-// lookedAt lists the three sizes for which pictures are made.
-var lookedAt = [][2]int{{80, 24}, {100, 32}, {160, 45}}
+// screenSizes lists the three sizes for which pictures are made.
+var screenSizes = [][2]int{{80, 24}, {100, 32}, {160, 45}}
 
-// countingDown returns a view two seconds after the master was killed. The sentinels do not consider it down yet.
-func countingDown() lab.View {
-	v := masterGone(watching(12, "node-1", lab.WatchView{}, func(i int, w *lab.WatchView) {
+// masterJustKilledView returns a view two seconds after the master was killed. The sentinels do not consider it down yet.
+func masterJustKilledView() lab.View {
+	v := killMasterInView(sentinelsAgreeView(12, "node-1", lab.WatchView{}, func(i int, w *lab.WatchView) {
 		since := sentinelStart.Add(time.Duration(10000+300*i) * time.Millisecond)
 		w.DownAfter = 5 * time.Second
 		w.Why = []lab.Reason{{Rule: lab.RuleNotDown, Since: since, Until: since.Add(w.DownAfter), Parts: []why.Phrase{why.Say(why.Answers, "2.0s", "5.0s")}}}
@@ -24,9 +24,9 @@ func countingDown() lab.View {
 	return v
 }
 
-// split returns a view in which a master is cut off and still accepts writes, while the others have a new master.
-func split() lab.View {
-	v := watching(50, "node-2", lab.WatchView{VotedEpoch: 1, ConfigEpoch: 1}, nil)
+// splitBrainView returns a view in which a master is cut off and still accepts writes, while the others have a new master.
+func splitBrainView() lab.View {
+	v := sentinelsAgreeView(50, "node-2", lab.WatchView{VotedEpoch: 1, ConfigEpoch: 1}, nil)
 	v.Nodes[1].Role, v.Nodes[1].MasterID, v.Nodes[1].LinkStatus, v.Nodes[1].Replicas, v.Nodes[1].Lag = lab.Master, "", "", 1, -1
 	v.Nodes[2].MasterID = "node-2"
 	rest := []string{"node-2", "node-3", "sentinel-1", "sentinel-2", "sentinel-3"}
@@ -38,9 +38,9 @@ func split() lab.View {
 	return v
 }
 
-// behind returns a view with a replica that was cut off for longer than the backlog lasts.
-func behind() lab.View {
-	v := healthy()
+// beyondBacklogView returns a view with a replica that was cut off for longer than the backlog lasts.
+func beyondBacklogView() lab.View {
+	v := healthyView()
 	v.Nodes[0].ReplID, v.Nodes[0].Backlog = "a", lab.Backlog{First: 9001, Length: 5023, Size: 1 << 20}
 	v.Nodes[1].ReplID, v.Nodes[2].ReplID = "a", "a"
 	v.Nodes[2].LinkStatus, v.Nodes[2].Lag, v.Nodes[2].Offset = "down", -1, 4000
@@ -50,8 +50,8 @@ func behind() lab.View {
 
 // The parts of the picture that move: timeouts that run down, a split network, and a replica that the backlog has left
 // behind.
-func TestMovingScreens(t *testing.T) {
-	for _, size := range lookedAt {
+func TestAnimatedScreens(t *testing.T) {
+	for _, size := range screenSizes {
 		for _, lang := range kit.Langs() {
 			for _, c := range []struct {
 				name    string
@@ -59,17 +59,17 @@ func TestMovingScreens(t *testing.T) {
 				updates string
 				keys    []string
 			}{
-				{"countdown", countingDown(), healthyTold, []string{"v"}},
-				{"split", split(), healthyTold, nil},
-				{"streams", behind(), healthyTold, []string{"d"}},
-				{"wall", midFailover(), midTold, []string{"p"}},
-				{"wall-soon", countingDown(), healthyTold, []string{"p"}},
-				{"axis", afterFailover(), afterTold, []string{"v", "+", "+"}},
+				{"countdown", masterJustKilledView(), healthyEventLog, []string{"v"}},
+				{"split", splitBrainView(), healthyEventLog, nil},
+				{"streams", beyondBacklogView(), healthyEventLog, []string{"d"}},
+				{"wall", midFailoverView(), midFailoverEventLog, []string{"p"}},
+				{"wall-soon", masterJustKilledView(), healthyEventLog, []string{"p"}},
+				{"axis", afterFailoverView(), afterFailoverEventLog, []string{"v", "+", "+"}},
 			} {
 				t.Run(fmt.Sprintf("%s-%s-%dx%d", c.name, lang, size[0], size[1]), func(t *testing.T) {
 					t.Parallel()
 					d := newSentinelDriver(t, lang, size[0], size[1], c.view, c.updates)
-					d.start().press(c.keys...).screen("moves-" + c.name + "-" + string(lang))
+					d.start().press(c.keys...).compareScreen("moves-" + c.name + "-" + string(lang))
 				})
 			}
 		}
@@ -78,7 +78,7 @@ func TestMovingScreens(t *testing.T) {
 
 // When letters turn out to be a command, the view for a projector makes way for the console.
 func TestProjectorViewYieldsToConsole(t *testing.T) {
-	d := newSentinelDriver(t, kit.En, 80, 24, healthy(), healthyTold).start().press("p")
+	d := newSentinelDriver(t, kit.En, 80, 24, healthyView(), healthyEventLog).start().press("p")
 	d.wantText("MASTER", "0 of 3 say")
 	d.press("c").wantText("[Console]")
 }

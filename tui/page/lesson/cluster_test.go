@@ -25,9 +25,9 @@ func clusterExercise() kit.Exercise {
 	}
 }
 
-// deadMaster returns a view in which the news of a dead master is spreading.
-func deadMaster() lab.View {
-	v := golden.Cluster()
+// deadMasterView returns a view in which the news of a dead master is spreading.
+func deadMasterView() lab.View {
+	v := golden.ClusterView()
 	v.Nodes[0].State, v.Nodes[0].Cluster = lab.StateKilled, nil
 	for i, h := range []lab.Health{lab.HealthPFail, lab.HealthFail, lab.HealthOK, lab.HealthPFail, lab.HealthOK} {
 		v.Nodes[i+1].Cluster.Members[0].Health = h
@@ -37,7 +37,7 @@ func deadMaster() lab.View {
 
 func newClusterDriver(t *testing.T, lang kit.Lang, w, h int, v lab.View) *driver {
 	t.Helper()
-	return newDriverOf(t, clusterExercise(), kit.Watch, lang, w, h, func(s *fake.Session) { s.Picture = v })
+	return newDriverOf(t, clusterExercise(), kit.Watch, lang, w, h, func(s *fake.Session) { s.LabView = v })
 }
 
 // The screens of a cluster lesson, at both sizes.
@@ -49,22 +49,22 @@ func TestClusterScreens(t *testing.T) {
 			view lab.View
 			keys []string
 		}{
-			{"cluster-beliefs", kit.En, deadMaster(), []string{"b"}},
-			{"cluster-faults-class", kit.En, golden.Cluster(), []string{"f", "c", "1"}},
-			{"cluster-slots", kit.En, golden.Cluster(), []string{"z"}},
-			{"zh-cluster-beliefs", kit.Zh, deadMaster(), []string{"b"}},
+			{"cluster-beliefs", kit.En, deadMasterView(), []string{"b"}},
+			{"cluster-faults-class", kit.En, golden.ClusterView(), []string{"f", "c", "1"}},
+			{"cluster-slots", kit.En, golden.ClusterView(), []string{"z"}},
+			{"zh-cluster-beliefs", kit.Zh, deadMasterView(), []string{"b"}},
 		} {
 			t.Run(fmt.Sprintf("%s-%dx%d", c.name, size[0], size[1]), func(t *testing.T) {
 				t.Parallel()
-				newClusterDriver(t, c.lang, size[0], size[1], c.view).start().press(c.keys...).screen(c.name)
+				newClusterDriver(t, c.lang, size[0], size[1], c.view).start().press(c.keys...).compareScreen(c.name)
 			})
 		}
 	}
 }
 
-// The keys switch between the forms of the events pane.
+// The keys switch between the views of the events pane.
 func TestBeliefsKey(t *testing.T) {
-	d := newClusterDriver(t, kit.En, 80, 24, deadMaster()).start()
+	d := newClusterDriver(t, kit.En, 80, 24, deadMasterView()).start()
 	d.wantText("b beliefs")
 	d.press("b").wantText("[Who believes what]", "b close", "v failover lanes")
 	d.press("v").wantText("[Failovers 0]", "b beliefs", "v close")
@@ -75,7 +75,7 @@ func TestBeliefsKey(t *testing.T) {
 // The console only follows a redirection when asked to. The topology shows the redirection in
 // either case.
 func TestRedirectsOfTheConsole(t *testing.T) {
-	d := newClusterDriver(t, kit.En, 80, 24, golden.Cluster())
+	d := newClusterDriver(t, kit.En, 80, 24, golden.ClusterView())
 	replies := []string{"-MOVED 12182 127.0.0.1:7003\r\n", "-ASK 12182 127.0.0.1:7002\r\n", "+OK\r\n", "$3\r\nbar\r\n"}
 	d.s.Reply = func(string) string {
 		reply := replies[0]
@@ -90,15 +90,15 @@ func TestRedirectsOfTheConsole(t *testing.T) {
 
 // A reply may arrive after the learner has left or restarted the lesson.
 func TestLateRedirect(t *testing.T) {
-	d := newClusterDriver(t, kit.En, 80, 24, golden.Cluster())
+	d := newClusterDriver(t, kit.En, 80, 24, golden.ClusterView())
 	d.m.Update(console.DoneMsg{Target: "node-1", Redirect: &lab.Redirect{Slot: 1, To: "127.0.0.1:7003"}})
 	d.start().wantText("step 1/1")
 }
 
 // The topology also shows redirections of lines that the lab types.
 func TestRedirectsOfTheLab(t *testing.T) {
-	d := newClusterDriver(t, kit.En, 80, 24, golden.Cluster())
-	d.s.Printed = "(error) MOVED 12182 127.0.0.1:7003"
+	d := newClusterDriver(t, kit.En, 80, 24, golden.ClusterView())
+	d.s.LabLineReply = "(error) MOVED 12182 127.0.0.1:7003"
 	d.start().press("enter").wantText("MOVED  12182 lab: the slot is on 127.0.0.1:7003")
 }
 
@@ -117,7 +117,7 @@ func TestClusterFaultMenus(t *testing.T) {
 		"i 1 4":   "line cut client node-1",
 		"g 1 5 x": "line partition node-1,node-5 node-2,node-3,node-4,node-6",
 	} {
-		d := newClusterDriver(t, kit.En, 80, 24, golden.Cluster()).start().press("f")
+		d := newClusterDriver(t, kit.En, 80, 24, golden.ClusterView()).start().press("f")
 		d.press(strings.Fields(keys)...)
 		calls := d.s.Calls()
 		if got := calls[len(calls)-1]; got != want {

@@ -18,32 +18,32 @@ import (
 // minPrefixLen is how many letters must match the beginning of a command. Keys that are pressed in quick succession hardly ever do.
 const minPrefixLen = 3
 
-// typingGap is the pause after which letters no longer belong together. Otherwise p, f and c, each meant as a key, would read like
+// typingTimeout is the pause after which letters no longer belong together. Otherwise p, f and c, each meant as a key, would read like
 // PFCOUNT.
-const typingGap = 2 * time.Second
+const typingTimeout = 2 * time.Second
 
-// undo records what a letter may change before it turns out to belong to a command.
-type undo struct {
-	lang  bool     // the letter has switched the language
-	mode  kit.Mode // the mode before the letter
-	asked int      // the number of hints before the letter
+// keyUndo records what a letter may change before it turns out to belong to a command.
+type keyUndo struct {
+	switchedLang  bool     // the letter has switched the language
+	prevMode      kit.Mode // the mode before the letter
+	prevHintCount int      // the number of hints before the letter
 }
 
-// mistyped detects a command that is typed while letters are keys. It moves the command to the console and undoes what the first letters
+// catchStrayTyping detects a command that is typed while letters are keys. It moves the command to the console and undoes what the first letters
 // did: it closes a menu that they opened, does not count a hint, and restores the language and the mode.
-func (m *Model) mistyped(msg tea.KeyMsg) (cmd tea.Cmd, taken bool) {
-	if msg.Type != tea.KeyRunes || len(msg.Runes) != 1 || m.phase == closing || m.Typing() && !m.watchingConsole() || m.session == nil {
-		m.letters = ""
+func (m *Model) catchStrayTyping(msg tea.KeyMsg) (cmd tea.Cmd, taken bool) {
+	if msg.Type != tea.KeyRunes || len(msg.Runes) != 1 || m.phase == phaseClosing || m.Typing() && !m.watchingConsole() || m.session == nil {
+		m.strayLetters = ""
 		return nil, false
 	}
-	if m.letters == "" || time.Since(m.lastLetter) > typingGap {
-		m.letters, m.undo = "", nil
+	if m.strayLetters == "" || time.Since(m.lastLetterAt) > typingTimeout {
+		m.strayLetters, m.keyUndos = "", nil
 	}
-	m.undo = append(m.undo, undo{mode: m.mode, asked: m.state().effort.asked})
-	m.undo = m.undo[max(0, len(m.undo)-minPrefixLen):] // earlier letters were meant as keys
-	m.lastLetter = time.Now()
-	m.letters += string(msg.Runes)
-	last := m.letters
+	m.keyUndos = append(m.keyUndos, keyUndo{prevMode: m.mode, prevHintCount: m.currentStepState().effort.hintsAsked})
+	m.keyUndos = m.keyUndos[max(0, len(m.keyUndos)-minPrefixLen):] // earlier letters were meant as keys
+	m.lastLetterAt = time.Now()
+	m.strayLetters += string(msg.Runes)
+	last := m.strayLetters
 	if runes := []rune(last); len(runes) > minPrefixLen {
 		last = string(runes[len(runes)-minPrefixLen:])
 	}
@@ -51,9 +51,9 @@ func (m *Model) mistyped(msg tea.KeyMsg) (cmd tea.Cmd, taken bool) {
 		return nil, false
 	}
 	if msg.Runes[0] == '@' {
-		last, m.undo = "@", m.undo[len(m.undo)-1:]
+		last, m.keyUndos = "@", m.keyUndos[len(m.keyUndos)-1:]
 	}
-	m.menus, m.letters = nil, ""
+	m.menus, m.strayLetters = nil, ""
 	m.setFocus(consolePane)
 	m.console.SetLine(last)
 	m.setNotice(i18n.TypeInConsole.In(m.common.Lang))
@@ -63,21 +63,21 @@ func (m *Model) mistyped(msg tea.KeyMsg) (cmd tea.Cmd, taken bool) {
 // applyUndo reverts what the first letters did.
 func (m *Model) applyUndo() tea.Cmd {
 	var cmds []tea.Cmd
-	before, lang := m.undo[0], false
-	for _, u := range m.undo {
-		lang = lang != u.lang
+	before, lang := m.keyUndos[0], false
+	for _, u := range m.keyUndos {
+		lang = lang != u.switchedLang
 	}
 	if lang {
 		cmds = append(cmds, page.Send(page.SwitchLang{}))
 	}
-	changed := m.state().effort.asked != before.asked
-	m.state().effort.asked = before.asked
-	if m.mode != before.mode && !m.busy() && m.phase != acting && m.phase != failed { // in these phases the learner's turn has already begun in the new mode
-		m.mode, m.keys, changed = before.mode, keysFor(m.common, m.ex, before.mode), true
+	changed := m.currentStepState().effort.hintsAsked != before.prevHintCount
+	m.currentStepState().effort.hintsAsked = before.prevHintCount
+	if m.mode != before.prevMode && !m.busy() && m.phase != phaseLearnersTurn && m.phase != phaseFailed { // in these phases the learner's turn has already begun in the new mode
+		m.mode, m.keys, changed = before.prevMode, keysFor(m.common, m.ex, before.prevMode), true
 		cmds = append(cmds, page.Send(page.SetMode{Mode: m.mode}))
 	}
-	if changed && m.phase != predicting {
-		m.suggest()
+	if changed && m.phase != phasePredicting {
+		m.suggestCommands()
 	}
 	return tea.Batch(cmds...)
 }
@@ -86,12 +86,12 @@ func (m *Model) applyUndo() tea.Cmd {
 func (m *Model) restoreFirstLetter() {
 	line := m.console.Line()
 	switch {
-	case !m.openedByC || len(line) < 2:
+	case !m.consoleJustOpened || len(line) < 2:
 	case !m.console.IsCommand(line) && m.console.IsCommand("c"+line):
 		m.console.SetLine("c" + line)
-		m.openedByC = false
+		m.consoleJustOpened = false
 	case !m.console.IsCommand(line) || strings.Contains(line, " "):
-		m.openedByC = false
+		m.consoleJustOpened = false
 	}
 }
 
@@ -99,32 +99,32 @@ func (m *Model) restoreFirstLetter() {
 func (m *Model) Interrupt() tea.Cmd {
 	m.notice = ""
 	switch {
-	case m.phase == closing || len(m.menus) > 0 && m.menus[len(m.menus)-1].leaves:
+	case m.phase == phaseClosing || len(m.menus) > 0 && m.menus[len(m.menus)-1].asksToLeave:
 		return page.Send(page.Quit{})
 	case m.pager != nil:
 		m.pager = nil
 	case len(m.menus) > 0:
 		m.menus = nil
-	case m.session == nil || m.phase == finished:
+	case m.session == nil || m.phase == phaseFinished:
 		return m.leave()
 	case m.focus != consolePane || m.watchingConsole(): // it asks even where q does not, because the key may have been meant for something else
 		m.askToLeave()
 	case m.console.Interrupt():
 	case m.console.Empty():
-		m.setNotice(i18n.LineEmpty.In(m.common.Lang))
+		m.setNotice(i18n.EmptyLineHint.In(m.common.Lang))
 	default:
 		m.console.SetLine("")
 	}
 	return nil
 }
 
-// namesMsg lists the commands that the lab's nodes know.
-type namesMsg []string
+// commandNamesMsg lists the commands that the lab's nodes know.
+type commandNamesMsg []string
 
 // fetchCommandNames asks a node for its command names. They serve completion, and help to detect commands typed outside the console.
 func (m *Model) fetchCommandNames() tea.Cmd {
-	gen, s, life := m.gen, m.session, m.ctx
-	nodes := m.plan.Nodes
+	gen, s, life := m.sessionToken, m.session, m.ctx
+	nodes := m.topologySpec.Nodes
 	return func() tea.Msg {
 		ctx, cancel := context.WithTimeout(life, viewTimeout)
 		defer cancel()
@@ -136,22 +136,22 @@ func (m *Model) fetchCommandNames() tea.Cmd {
 				if slices.ContainsFunc(nodes, func(n lab.NodeSpec) bool { return n.Sentinel }) {
 					names = append(names, "sentinel") // nodes with data don't list it
 				}
-				return sessionMsg{gen, namesMsg(names)}
+				return sessionMsg{gen, commandNamesMsg(names)}
 			}
 		}
 		return nil
 	}
 }
 
-// maxKeys is how many keys SCAN examines to find matching ones.
-const maxKeys = "10000"
+// scanCount is how many keys SCAN examines to find matching ones.
+const scanCount = "10000"
 
 // scanKeys lists a node's keys that begin with prefix.
 func scanKeys(ctx context.Context, s Session, node, prefix string) []string {
 	ctx, cancel := context.WithTimeout(ctx, viewTimeout)
 	defer cancel()
 	literal := strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`).Replace(prefix)
-	found := listReply(ctx, s, node, "SCAN", "0", "MATCH", literal+"*", "COUNT", maxKeys)
+	found := listReply(ctx, s, node, "SCAN", "0", "MATCH", literal+"*", "COUNT", scanCount)
 	if len(found) != 2 { // a cursor and the keys
 		return nil
 	}

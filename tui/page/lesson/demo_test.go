@@ -19,31 +19,31 @@ func newDemoDriver(t *testing.T, lang kit.Lang, w, h int) *driver {
 	t.Helper()
 	ex := play.Demo()
 	return newDriverOf(t, ex, kit.Do, lang, w, h, func(s *fake.Session) {
-		s.Picture = healthy()
-		s.Known = strings.NewReplacer("{val:outage}", "3.8 s", "{val:cut-off}", "node-2", "{val:others}", "node-3,sentinel-1,sentinel-2,sentinel-3", "{val:lost}", "86")
+		s.LabView = healthyView()
+		s.Placeholders = strings.NewReplacer("{val:outage}", "3.8 s", "{val:cut-off}", "node-2", "{val:others}", "node-3,sentinel-1,sentinel-2,sentinel-3", "{val:lost}", "86")
 		s.Answers = map[string]*kit.Outcome{"dies": {Guess: 1, Correct: 1, Right: true}, "split": {Guess: 0, Correct: 1}}
-		s.Taken = map[string][]fake.Measure{"dies": {{Name: kit.T("No writes for", "写入已中断"), Value: "30.9 s", Bad: true}}}
-	}).says("dies")
+		s.MeasuresByStep = map[string][]fake.Measure{"dies": {{Name: kit.T("No writes for", "写入已中断"), Value: "30.9 s", Bad: true}}}
+	}).withProse("dies")
 }
 
-// says sets the text of the lesson's step.
-func (d *driver) says(step string) *driver {
+// withProse sets the text of the lesson's step.
+func (d *driver) withProse(step string) *driver {
 	d.t.Helper()
 	for _, l := range kit.Langs() {
 		p, err := d.s.Ex.Page(l)
 		if err != nil {
 			d.t.Fatal(err)
 		}
-		d.s.Prosa[l] = p.Steps[step].Body
+		d.s.ProseByLang[l] = p.Steps[step].Body
 	}
 	return d
 }
 
-// midway starts the lab's work, which does not finish, and then shows a view.
-func (d *driver) midway() *driver {
+// showMidStep starts the lab's work, which does not finish, and then shows a view.
+func (d *driver) showMidStep() *driver {
 	d.m.Update(keyMsg("2"))
 	d.m.Update(keyMsg("enter"))
-	d.s.Picture = midFailover()
+	d.s.LabView = midFailoverView()
 	d.run(d.m.Update(console.DoneMsg{}))
 	return d
 }
@@ -54,27 +54,27 @@ func TestDemoScreens(t *testing.T) {
 		for _, lang := range kit.Langs() {
 			t.Run(fmt.Sprintf("%s-%dx%d", lang, size[0], size[1]), func(t *testing.T) {
 				t.Parallel()
-				newDemoDriver(t, lang, size[0], size[1]).start().screen("demo-ask-" + string(lang))
+				newDemoDriver(t, lang, size[0], size[1]).start().compareScreen("demo-ask-" + string(lang))
 				d := newDemoDriver(t, lang, size[0], size[1])
-				d.s.Prepared = told(midTold)
-				d.start().midway().screen("demo-failover-" + string(lang))
+				d.s.InitialEvents = parseEvents(midFailoverEventLog)
+				d.start().showMidStep().compareScreen("demo-failover-" + string(lang))
 				d = newDemoDriver(t, lang, size[0], size[1]).start()
-				d.s.Picture = afterFailover()
-				d.press("2", "enter").screen("demo-answer-" + string(lang))
-				d.says("split").press("enter").screen("demo-split-" + string(lang))
-				d.press("enter").screen("demo-end-" + string(lang))
+				d.s.LabView = afterFailoverView()
+				d.press("2", "enter").compareScreen("demo-answer-" + string(lang))
+				d.withProse("split").press("enter").compareScreen("demo-split-" + string(lang))
+				d.press("enter").compareScreen("demo-end-" + string(lang))
 			})
 		}
 	}
 }
 
 // The learner only answers questions. The end leads to the page with the ways to continue.
-func TestDemoGoesByItself(t *testing.T) {
+func TestDemoAdvancesAutomatically(t *testing.T) {
 	d := newDemoDriver(t, kit.En, 80, 24).start().press("m").press("2", "enter")
 	d.wantText("✓ Correct.", "how one can lose data")
 	d.press("enter", "enter").wantText("86 acknowledged writes are gone")
-	if d.press("enter"); !slices.Equal(d.sent, []tea.Msg{page.Doors{}}) {
-		t.Errorf("the end sent %#v, want []tea.Msg{page.Doors{}}", d.sent)
+	if d.press("enter"); !slices.Equal(d.sentToRoot, []tea.Msg{page.ContinueAfterDemo{}}) {
+		t.Errorf("the end sent %#v, want []tea.Msg{page.Doors{}}", d.sentToRoot)
 	}
 }
 
@@ -83,14 +83,14 @@ func TestKeysWhileTheLabTypes(t *testing.T) {
 	d := newDemoDriver(t, kit.En, 80, 24).start().press("2")
 	d.m.Update(keyMsg("enter"))
 	d.press("q")
-	if d.s.Closed() != 1 || !slices.Equal(d.sent, []tea.Msg{page.Leave{}}) {
-		t.Errorf("closed %d times, sent %#v; want d.s.Closed() = 1, d.sent to be []tea.Msg{page.Leave{}}", d.s.Closed(), d.sent)
+	if d.s.CloseCount() != 1 || !slices.Equal(d.sentToRoot, []tea.Msg{page.LeavePage{}}) {
+		t.Errorf("closed %d times, sent %#v; want d.s.Closed() = 1, d.sent to be []tea.Msg{page.Leave{}}", d.s.CloseCount(), d.sentToRoot)
 	}
 }
 
 // The caption describes the failover in plain words, and the status line the program's problem.
 func TestDemoTellsWhatHappens(t *testing.T) {
 	d := newDemoDriver(t, kit.En, 80, 24)
-	d.s.Prepared = told(midTold)
-	d.start().midway().wantText("No writes for: 30.9 s", "sentinel-1 picks node-2 and sends it REPLICAOF NO ONE.")
+	d.s.InitialEvents = parseEvents(midFailoverEventLog)
+	d.start().showMidStep().wantText("No writes for: 30.9 s", "sentinel-1 picks node-2 and sends it REPLICAOF NO ONE.")
 }

@@ -13,40 +13,40 @@ import (
 
 // currentScene returns what the picture shows.
 func (m *Model) currentScene() topo.Scene {
-	s := topo.Scene{View: m.view, Keys: m.keyMarker.Landing, Cluster: m.inCluster(), Discreet: m.ex.Challenge && m.phase != passed && m.phase != finished}
+	s := topo.Scene{View: m.view, Keys: m.keyMarker.TypedKeys, IsCluster: m.inCluster(), HideSolution: m.ex.Challenge && m.phase != phasePassed && m.phase != phaseFinished}
 	if len(s.View.Nodes) == 0 {
-		s.View = m.plan.View()
+		s.View = m.topologySpec.View()
 	}
-	s.Election, s.Progress = m.election()
-	if m.director.held || m.electionInProgress() || m.keyMarker.step != m.at || m.stage.Moving(m.view) && !m.keyMarker.moving {
-		s.Keys = topo.Landing{}
+	s.Election, s.BeatProgress = m.shownElection()
+	if m.replay.showsFrame || m.electionInProgress() || m.keyMarker.step != m.stepIndex || m.stage.IsResharding(m.view) && !m.keyMarker.wasResharding {
+		s.Keys = topo.TypedKeys{}
 	}
 	return s
 }
 
-func (m *Model) topology(w, h int) []string {
+func (m *Model) drawTopology(w, h int) []string {
 	return m.stage.Draw(m.currentScene(), m.common.Theme, m.common.Lang, w, h)
 }
 
 // keyMarker is the keys of the latest command, and when it was typed.
 type keyMarker struct {
-	topo.Landing
-	step   int
-	moving bool // slots were moving already; a later reshard replaces the keys on the stage
-	number int  // counts the commands, because the answers about their keys may overtake each other
+	topo.TypedKeys
+	step          int
+	wasResharding bool // slots were moving already; a later reshard replaces the keys on the stage
+	commandSeq    int  // counts the commands, because the answers about their keys may overtake each other
 
-	typed *kit.Typed // by the lab, and not looked at yet
+	pendingCommand *kit.Typed // by the lab, and not looked at yet
 }
 
-// markKeys puts the keys of a command on the slot bar. It asks the node which arguments are keys.
-func (m *Model) markKeys(node, line, reply string) tea.Cmd {
+// markKeysOnSlotBar puts the keys of a command on the slot bar. It asks the node which arguments are keys.
+func (m *Model) markKeysOnSlotBar(node, line, reply string) tea.Cmd {
 	words, ok := resp.SplitArgs(line)
 	if !m.inCluster() || m.session == nil || !ok || len(words) == 0 || node == kit.LabNode {
 		return nil
 	}
-	m.keyMarker.number++
-	next := keyMarker{topo.Landing{CrossSlot: strings.Contains(reply, "CROSSSLOT")}, m.at, m.stage.Moving(m.view), m.keyMarker.number, nil}
-	gen, s, life := m.gen, m.session, m.ctx
+	m.keyMarker.commandSeq++
+	next := keyMarker{topo.TypedKeys{CrossSlot: strings.Contains(reply, "CROSSSLOT")}, m.stepIndex, m.stage.IsResharding(m.view), m.keyMarker.commandSeq, nil}
+	gen, s, life := m.sessionToken, m.session, m.ctx
 	return func() tea.Msg {
 		ctx, cancel := context.WithTimeout(life, viewTimeout)
 		defer cancel()
@@ -59,18 +59,18 @@ func (m *Model) markKeys(node, line, reply string) tea.Cmd {
 	}
 }
 
-// markTypedKeys is land for the command that the lab has typed last.
+// markTypedKeys is markKeysOnSlotBar for the command that the lab has typed last.
 func (m *Model) markTypedKeys() tea.Cmd {
-	t := m.keyMarker.typed
-	if m.keyMarker.typed = nil; t == nil {
+	t := m.keyMarker.pendingCommand
+	if m.keyMarker.pendingCommand = nil; t == nil {
 		return nil
 	}
-	return m.markKeys(t.Cmd.Node, t.Cmd.Line, t.Reply)
+	return m.markKeysOnSlotBar(t.Cmd.Node, t.Cmd.Line, t.Reply)
 }
 
 func (m *Model) handleKeyMarker(l keyMarker) {
-	if l.number == m.keyMarker.number {
-		l.typed = m.keyMarker.typed
+	if l.commandSeq == m.keyMarker.commandSeq {
+		l.pendingCommand = m.keyMarker.pendingCommand
 		m.keyMarker = l
 	}
 }

@@ -19,87 +19,87 @@ import (
 // beat and shows one after the other. Meanwhile it slows the lab's clock, so that the lab doesn't run away from the picture.
 
 const (
-	beatInterval    = 100 * time.Millisecond // time between two pictures of a beat
-	beatTicks       = 15                     // pictures of one beat
-	beatSpeed       = 0.03                   // of the lab's clock meanwhile
-	captionDuration = 15 * time.Second       // how long a playground shows the last caption
+	beatTickInterval = 100 * time.Millisecond // time between two pictures of a beat
+	ticksPerBeat     = 15                     // pictures of one beat
+	replayClockSpeed = 0.03                   // of the lab's clock meanwhile
+	captionDuration  = 15 * time.Second       // how long a playground shows the last caption
 )
 
-type beatMsg struct{}
+type beatTickMsg struct{}
 
-// frame is what all panes show during one beat.
-type frame struct {
-	view     lab.View
-	seq      uint64 // of the last event
-	results  []kit.Result
-	election lanes.Election
+// replayFrame is what all panes show during one beat.
+type replayFrame struct {
+	view         lab.View
+	lastEventSeq uint64 // of the last event
+	results      []kit.Result
+	election     lanes.Election
 }
 
-// replay is the latest election, and how much of it the learner has seen.
-type replay struct {
-	master string // with began, it identifies the failover
-	began  time.Time
-	step   int // of the lesson in which it began
-	now    lanes.Election
-	frames []frame // one for each beat
+// electionReplay is the latest election, and how much of it the learner has seen.
+type electionReplay struct {
+	master    string // with began, it identifies the failover
+	startedAt time.Time
+	step      int // of the lesson in which it began
+	latest    lanes.Election
+	frames    []replayFrame // one for each beat
 
-	at, ticks int  // the frame shown last, and for how long
-	held      bool // the page shows that frame instead of the present
-	paused    bool // the learner moves on by keys
-	skipped   bool // later beats are not held either
+	frameIndex, ticks int  // the frame shown last, and for how long
+	showsFrame        bool // the page shows that frame instead of the present
+	paused            bool // the learner moves on by keys
+	skipped           bool // later beats are not held either
 }
 
-// director decides which frame the page shows.
-type director struct {
-	replay
-	before  frame    // the latest frame in which no replica was promoted
-	last    lab.View // the view before the present one
-	silence []frame  // while the timeout ran
-	ticking bool
-	slowed  bool      // it has changed the clock's speed
-	stopped bool      // it has paused the clock
-	waiting []tea.Msg // verdicts that would tell the end too early
+// replayDirector decides which frame the page shows.
+type replayDirector struct {
+	electionReplay
+	beforePromotion  replayFrame   // the latest frame in which no replica was promoted
+	prevView         lab.View      // the view before the present one
+	timeoutFrames    []replayFrame // while the timeout ran
+	ticking          bool
+	slowedClock      bool      // it has changed the clock's speed
+	pausedClock      bool      // it has paused the clock
+	deferredVerdicts []tea.Msg // verdicts that would tell the end too early
 }
 
 // updateReplay takes a new view: it adds frames for the election's new beats, and begins to show them. first is set for a lab's first view.
 func (m *Model) updateReplay(first bool) tea.Cmd {
-	d, present := &m.director, frame{view: m.view, results: slices.Clone(m.state().results)}
+	d, present := &m.replay, replayFrame{view: m.view, results: slices.Clone(m.currentStepState().results)}
 	if n := len(m.timeline.events); n > 0 {
-		present.seq = m.timeline.events[n-1].Seq
+		present.lastEventSeq = m.timeline.events[n-1].Seq
 	}
 	f, ok := m.failoverToShow()
 	if ok {
-		if f.Master != d.master || !began(f).Equal(d.began) {
-			again := len(d.frames) > 0 && d.step == m.at && !m.ex.Free // a step with many failovers would take too long
-			d.replay = replay{master: f.Master, began: began(f), step: m.at, at: -1, skipped: first || again || m.isFastForwarding()}
-			if m.keyMarker = (keyMarker{}); first && m.at > 0 { // it belongs to a step that the lab has skipped
+		if f.Master != d.master || !failoverStart(f).Equal(d.startedAt) {
+			again := len(d.frames) > 0 && d.step == m.stepIndex && !m.ex.Free // a step with many failovers would take too long
+			d.electionReplay = electionReplay{master: f.Master, startedAt: failoverStart(f), step: m.stepIndex, frameIndex: -1, skipped: first || again || m.isFastForwarding()}
+			if m.keyMarker = (keyMarker{}); first && m.stepIndex > 0 { // it belongs to a step that the lab has skipped
 				d.step = -1
 			}
 		}
-		d.now = lanes.ElectionOf(f, m.view)
+		d.latest = lanes.ElectionOf(f, m.view)
 	}
-	if !f.Replaced() && !promotedSince(d.last, m.view) { // the events and the nodes' answers may each be first to tell
-		d.before = present
+	if !f.Replaced() && !promotedSince(d.prevView, m.view) { // the events and the nodes' answers may each be first to tell
+		d.beforePromotion = present
 	}
-	for i := len(d.frames); i < len(d.now.Beats); i++ {
+	for i := len(d.frames); i < len(d.latest.Beats); i++ {
 		d.frames = append(d.frames, m.frameOf(i, present))
 	}
-	if d.last = m.view; d.now.Promoted() {
-		d.before = present
+	if d.prevView = m.view; d.latest.HasPromoted() {
+		d.beforePromotion = present
 	}
-	if _, waits := lanes.Waiting(m.view); !waits {
-		d.silence = nil
-	} else if len(d.silence) < maxEvents {
-		d.silence = append(d.silence, present)
+	if _, waits := lanes.PendingElection(m.view); !waits {
+		d.timeoutFrames = nil
+	} else if len(d.timeoutFrames) < maxEvents {
+		d.timeoutFrames = append(d.timeoutFrames, present)
 	}
-	if d.at < 0 && d.now.Has(lanes.Silence) { // it was shown as it happened
-		d.at = 0
+	if d.frameIndex < 0 && d.latest.HasBeat(lanes.BeatSilence) { // it was shown as it happened
+		d.frameIndex = 0
 	}
 	if m.mustReset() && !d.skipped { // the learner needs to read why
-		d.held, d.paused, d.skipped = false, false, true
+		d.showsFrame, d.paused, d.skipped = false, false, true
 	}
-	if !d.held && !d.skipped && d.at+1 < len(d.frames) {
-		d.at, d.ticks, d.held = d.at+1, 0, true
+	if !d.showsFrame && !d.skipped && d.frameIndex+1 < len(d.frames) {
+		d.frameIndex, d.ticks, d.showsFrame = d.frameIndex+1, 0, true
 	}
 	if m.electionInProgress() {
 		m.switchToChecks() // the lab has typed its line
@@ -110,7 +110,7 @@ func (m *Model) updateReplay(first bool) tea.Cmd {
 // failoverToShow returns the latest failover, or the one that is being shown.
 func (m *Model) failoverToShow() (f lab.Failover, ok bool) {
 	for _, f = range m.failovers() {
-		if ok = true; m.director.held && f.Master == m.director.master && began(f).Equal(m.director.began) {
+		if ok = true; m.replay.showsFrame && f.Master == m.replay.master && failoverStart(f).Equal(m.replay.startedAt) {
 			break
 		}
 	}
@@ -125,21 +125,21 @@ func promotedSince(before, now lab.View) bool {
 }
 
 // frameOf returns the frame for a new beat.
-func (m *Model) frameOf(i int, present frame) frame {
-	d := &m.director
-	e, f := d.now, present
+func (m *Model) frameOf(i int, present replayFrame) replayFrame {
+	d := &m.replay
+	e, f := d.latest, present
 	e.Beats = e.Beats[: i+1 : i+1]
-	if i == 0 && len(d.silence) > 0 {
-		f = d.silence[len(d.silence)/2]
-	} else if !e.Promoted() && len(d.before.view.Nodes) > 0 {
-		f = d.before
+	if i == 0 && len(d.timeoutFrames) > 0 {
+		f = d.timeoutFrames[len(d.timeoutFrames)/2]
+	} else if !e.HasPromoted() && len(d.beforePromotion.view.Nodes) > 0 {
+		f = d.beforePromotion
 	}
 	b := e.Beats[i]
-	if i > 0 && e.Promoted() && e.Client && b.Name != lab.StageWrites { // clients have a beat of their own
+	if i > 0 && e.HasPromoted() && e.ClientAffected && b.Name != lab.StageWrites { // clients have a beat of their own
 		last := d.frames[i-1]
-		f.view.At, f.view.Clients, f.view.Loads, f.view.Redirects, f.seq = last.view.At, last.view.Clients, last.view.Loads, nil, last.seq
+		f.view.At, f.view.Clients, f.view.Loads, f.view.Redirects, f.lastEventSeq = last.view.At, last.view.Clients, last.view.Loads, nil, last.lastEventSeq
 	}
-	f.seq, f.election = cmp.Or(b.Seq, f.seq), e
+	f.lastEventSeq, f.election = cmp.Or(b.Seq, f.lastEventSeq), e
 	return f
 }
 
@@ -149,113 +149,113 @@ func (m *Model) isFastForwarding() bool {
 	return ok && clock.Speed() > 1
 }
 
-// tick moves on within the frame, and then to the next frame or to the present.
-func (m *Model) tick() tea.Cmd {
-	d := &m.director
+// advanceReplay moves on within the frame, and then to the next frame or to the present.
+func (m *Model) advanceReplay() tea.Cmd {
+	d := &m.replay
 	if d.ticking = false; m.session == nil {
 		return nil
 	}
 	switch {
-	case !d.held:
-	case d.ticks < beatTicks-1:
+	case !d.showsFrame:
+	case d.ticks < ticksPerBeat-1:
 		d.ticks++
 	case d.paused:
-	case d.at+1 < len(d.frames):
-		d.at, d.ticks = d.at+1, 0
+	case d.frameIndex+1 < len(d.frames):
+		d.frameIndex, d.ticks = d.frameIndex+1, 0
 	default:
-		d.held = false
+		d.showsFrame = false
 	}
 	return m.syncLabClock()
 }
 
 // syncLabClock makes the lab follow the show. It leaves a speed or a pause that somebody else has set alone.
 func (m *Model) syncLabClock() tea.Cmd {
-	d, cmds := &m.director, []tea.Cmd{}
-	holds := d.held && !d.skipped // in a replay the lab goes on
-	m.pace.hold(holds)
+	d, cmds := &m.replay, []tea.Cmd{}
+	holds := d.showsFrame && !d.skipped // in a replay the lab goes on
+	m.pacer.setHeld(holds)
 	if clock, ok := m.session.Clock(); ok {
 		switch {
 		case holds && clock.Speed() == 1:
-			clock.SetSpeed(beatSpeed)
-		case !holds && d.slowed && clock.Speed() == beatSpeed:
+			clock.SetSpeed(replayClockSpeed)
+		case !holds && d.slowedClock && clock.Speed() == replayClockSpeed:
 			clock.SetSpeed(1)
 		}
-		stops := d.paused && (holds || !d.held)
+		stops := d.paused && (holds || !d.showsFrame)
 		switch {
 		case stops && !clock.Paused():
 			clock.Pause()
-			d.stopped = true
-		case !stops && d.stopped:
+			d.pausedClock = true
+		case !stops && d.pausedClock:
 			clock.Resume()
-			d.stopped = false
+			d.pausedClock = false
 		}
-		d.slowed = holds
+		d.slowedClock = holds
 	}
-	if d.held && !d.ticking && (!d.paused || d.ticks < beatTicks-1) {
-		gen := m.gen
+	if d.showsFrame && !d.ticking && (!d.paused || d.ticks < ticksPerBeat-1) {
+		gen := m.sessionToken
 		d.ticking = true
-		cmds = append(cmds, m.common.Later(tea.Tick(beatInterval, func(time.Time) tea.Msg { return sessionMsg{gen, beatMsg{}} })))
+		cmds = append(cmds, m.common.WrapWaitingCmd(tea.Tick(beatTickInterval, func(time.Time) tea.Msg { return sessionMsg{gen, beatTickMsg{}} })))
 	}
-	for ; !holds && len(d.waiting) > 0; d.waiting = d.waiting[1:] {
-		cmds = append(cmds, m.handle(d.waiting[0]))
+	for ; !holds && len(d.deferredVerdicts) > 0; d.deferredVerdicts = d.deferredVerdicts[1:] {
+		cmds = append(cmds, m.handle(d.deferredVerdicts[0]))
 	}
 	return tea.Batch(cmds...)
 }
 
 // endReplay ends the show without its verdicts, and gives the lab its clock back.
 func (m *Model) endReplay() {
-	if m.director.replay, m.director.waiting = (replay{}), nil; m.session != nil {
+	if m.replay.electionReplay, m.replay.deferredVerdicts = (electionReplay{}), nil; m.session != nil {
 		m.syncLabClock()
 	}
 }
 
 // deferVerdict keeps the verdict on a step back while its election is shown. It reports whether it has.
 func (m *Model) deferVerdict(msg tea.Msg) bool {
-	done, isDone := msg.(doneMsg)
-	_, isChecked := msg.(checkedMsg)
-	d := &m.director
-	if !d.held || d.skipped || !isChecked && (!isDone || done.op == opLab) {
+	done, isDone := msg.(operationDoneMsg)
+	_, isChecked := msg.(checksDoneMsg)
+	d := &m.replay
+	if !d.showsFrame || d.skipped || !isChecked && (!isDone || done.op == opLabCommand) {
 		return false
 	}
-	d.waiting = append(d.waiting, msg)
+	d.deferredVerdicts = append(d.deferredVerdicts, msg)
 	return true
 }
 
 // electionInProgress reports whether a master is being replaced, or the timeout for that runs.
 func (m *Model) electionInProgress() bool {
-	_, waits := lanes.Waiting(m.view)
-	e := m.director.now
-	return waits || len(e.Beats) > 0 && !e.Over && len(e.Current(m.view).Beats) > 0
+	_, waits := lanes.PendingElection(m.view)
+	e := m.replay.latest
+	return waits || len(e.Beats) > 0 && !e.IsOver && len(e.WithoutStale(m.view).Beats) > 0
 }
 
 // replayable reports whether the arrow keys step through an election.
 func (m *Model) replayable() bool {
-	return len(m.director.frames) > 0 && m.director.step == m.at && m.readingStep == m.at
+	return len(m.replay.frames) > 0 && m.replay.step == m.stepIndex && m.readingStep == m.stepIndex
 }
 
 // eventsViewTakesArrows reports whether the arrows to the left and right belong to the events pane.
 func (m *Model) eventsViewTakesArrows() bool {
-	return m.focus == eventsPane && (m.eventsView == eventList || m.eventsView == slotMap || m.eventsView == failoverLanes && m.axis.Cell > 0)
+	return m.focus == eventsPane && (m.eventsView == eventList || m.eventsView == slotMap || m.eventsView == failoverLanes && m.failoverAxis.TimePerCell > 0)
 }
 
-// electionKey handles the keys that pause an election, step through it, and return to the present.
-func (m *Model) electionKey(pressed string) (tea.Cmd, bool) {
-	d := &m.director
-	if m.session == nil || m.focus == consolePane && !m.console.Empty() || m.eventsViewTakesArrows() && !d.held && pressed != " " {
+// handleElectionKey handles the keys that pause an election, step through it, and return to the present.
+func (m *Model) handleElectionKey(pressed string) (tea.Cmd, bool) {
+	d := &m.replay
+	if m.session == nil || m.focus == consolePane && !m.console.Empty() || m.eventsViewTakesArrows() && !d.showsFrame && pressed != " " {
 		return nil, false
 	}
 	switch last := len(d.frames) - 1; {
-	case pressed == " " && (d.held || d.paused || m.electionInProgress() && !m.textIsCut()):
+	case pressed == " " && (d.showsFrame || d.paused || m.electionInProgress() && !m.textIsCut()):
 		d.paused = !d.paused
-	case pressed == "left" && !d.held && m.replayable():
-		d.at, d.ticks, d.held, d.paused, d.skipped = last, 0, true, true, d.skipped || d.now.Over || !m.electionInProgress()
-	case pressed == "left" && d.held:
-		d.at, d.ticks, d.paused = max(0, d.at-1), 0, true
-	case pressed == "right" && d.held && d.at < last:
-		d.at, d.ticks = d.at+1, 0
-	case pressed == "right" && (d.held || d.paused): // nothing later has happened yet
-	case (pressed == "enter" || pressed == "esc") && d.held:
-		d.held, d.paused, d.skipped = false, false, true
+	case pressed == "left" && !d.showsFrame && m.replayable():
+		d.frameIndex, d.ticks, d.showsFrame, d.paused, d.skipped = last, 0, true, true, d.skipped || d.latest.IsOver || !m.electionInProgress()
+	case pressed == "left" && d.showsFrame:
+		d.frameIndex, d.ticks, d.paused = max(0, d.frameIndex-1), 0, true
+	case pressed == "right" && d.showsFrame && d.frameIndex < last:
+		d.frameIndex, d.ticks = d.frameIndex+1, 0
+	case pressed == "right" && (d.showsFrame || d.paused): // nothing later has happened yet
+	case (pressed == "enter" || pressed == "esc") && d.showsFrame:
+		d.showsFrame, d.paused, d.skipped = false, false, true
 	default:
 		return nil, false
 	}
@@ -264,50 +264,50 @@ func (m *Model) electionKey(pressed string) (tea.Cmd, bool) {
 
 // electionHints returns the hints for these keys.
 func (m *Model) electionHints() []key.Binding {
-	lang, d := m.common.Lang, &m.director
-	pause := widget.Hint("space", map[bool]string{false: i18n.PacePause.In(lang), true: i18n.PaceResume.In(lang)}[d.paused])
+	lang, d := m.common.Lang, &m.replay
+	pause := widget.KeyHint("space", map[bool]string{false: i18n.TypingPause.In(lang), true: i18n.TypingResume.In(lang)}[d.paused])
 	switch {
-	case d.held:
-		return []key.Binding{pause, widget.Hint("←→", i18n.ReplaySteps.In(lang)), widget.Hint("enter", map[bool]string{false: i18n.ReplaySkip.In(lang), true: i18n.ReplayEnd.In(lang)}[d.skipped])}
+	case d.showsFrame:
+		return []key.Binding{pause, widget.KeyHint("←→", i18n.ReplayStepThrough.In(lang)), widget.KeyHint("enter", map[bool]string{false: i18n.ReplaySkip.In(lang), true: i18n.ReplayBackToNow.In(lang)}[d.skipped])}
 	case d.paused || m.electionInProgress() && !m.textIsCut():
 		return []key.Binding{pause}
 	case m.replayable() && !m.eventsViewTakesArrows():
-		return []key.Binding{widget.Hint("←", i18n.Replay.In(lang))}
+		return []key.Binding{widget.KeyHint("←", i18n.Replay.In(lang))}
 	}
 	return nil
 }
 
 // atHeldFrame returns the page as it was in the frame that is held, so that all panes tell of the same moment.
 func (m *Model) atHeldFrame() *Model {
-	d := &m.director
-	if !d.held {
+	d := &m.replay
+	if !d.showsFrame {
 		return m
 	}
-	then, f := *m, d.frames[d.at]
+	then, f := *m, d.frames[d.frameIndex]
 	then.view = f.view
-	if i := slices.IndexFunc(m.timeline.events, func(e lab.Event) bool { return e.Seq > f.seq }); i >= 0 {
+	if i := slices.IndexFunc(m.timeline.events, func(e lab.Event) bool { return e.Seq > f.lastEventSeq }); i >= 0 {
 		then.timeline.events = m.timeline.events[:i]
 	}
 	if !d.skipped {
 		then.steps = slices.Clone(m.steps)
-		then.state().results, then.state().progress = f.results, ""
+		then.currentStepState().results, then.currentStepState().checkProgress = f.results, ""
 	}
 	return &then
 }
 
-// election returns the election that the stage shows, and how far its last beat has got.
-func (m *Model) election() (e lanes.Election, progress float64) {
-	d := &m.director
-	if d.held {
-		e = d.frames[d.at].election
-		e.Client = d.now.Client
-		return e, float64(d.ticks) / beatTicks
+// shownElection returns the election that the stage shows, and how far its last beat has got.
+func (m *Model) shownElection() (e lanes.Election, progress float64) {
+	d := &m.replay
+	if d.showsFrame {
+		e = d.frames[d.frameIndex].election
+		e.ClientAffected = d.latest.ClientAffected
+		return e, float64(d.ticks) / ticksPerBeat
 	}
-	e = d.now.Current(m.view)
-	if next, waits := lanes.Waiting(m.view); waits && (len(e.Beats) == 0 || e.Over || e.From != next.From) {
+	e = d.latest.WithoutStale(m.view)
+	if next, waits := lanes.PendingElection(m.view); waits && (len(e.Beats) == 0 || e.IsOver || e.OldMaster != next.OldMaster) {
 		return next, 1
 	}
-	if e.Over && len(e.Beats) > 0 && (d.step != m.at || m.stage.Moving(m.view) || m.masterFailing() ||
+	if e.IsOver && len(e.Beats) > 0 && (d.step != m.stepIndex || m.stage.IsResharding(m.view) || m.masterFailing() ||
 		m.ex.Free && m.view.At.Sub(d.frames[len(d.frames)-1].view.At) > captionDuration) {
 		return lanes.Election{}, 1
 	}

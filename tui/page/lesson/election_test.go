@@ -15,15 +15,15 @@ import (
 )
 
 var (
-	currentPhase = regexp.MustCompile(`▶([a-z_?]+) `)
-	boxName      = regexp.MustCompile(`[═─╌▼╭╔┌] ((node|sentinel)-\d) [═─╌: ]`)
+	currentPhasePattern = regexp.MustCompile(`▶([a-z_?]+) `)
+	boxNamePattern      = regexp.MustCompile(`[═─╌▼╭╔┌] ((node|sentinel)-\d) [═─╌: ]`)
 )
 
-// places returns the line and the cell of each box.
-func places(screen string) map[string][2]int {
+// boxPositions returns the line and the cell of each box.
+func boxPositions(screen string) map[string][2]int {
 	found := map[string][2]int{}
 	for y, line := range strings.Split(screen, "\n") {
-		for _, at := range boxName.FindAllStringSubmatchIndex(line, -1) {
+		for _, at := range boxNamePattern.FindAllStringSubmatchIndex(line, -1) {
 			found[line[at[2]:at[3]]] = [2]int{y, widget.Width(line[:at[2]])}
 		}
 	}
@@ -40,20 +40,20 @@ func TestAnElectionIsASequence(t *testing.T) {
 		"sentinel": {"silence s_down o_down request votes leader promotion switch client", 0},
 	} {
 		inproc.Bubble(t, func(t *testing.T) {
-			p := newPlayer(t, kind, 1, map[string]int{})
+			p := newPlaygroundDriver(t, kind, 1, map[string]int{})
 			p.common.SetSize(80, 24)
-			p.watch(time.Second)
-			home, want := places(p.m.View()), strings.Fields(c.phases)
+			p.passTime(time.Second)
+			home, want := boxPositions(p.m.View()), strings.Fields(c.phases)
 			var seen []string
 			note := func() {
 				screen := p.m.View()
-				if m := currentPhase.FindStringSubmatch(screen); m != nil {
+				if m := currentPhasePattern.FindStringSubmatch(screen); m != nil {
 					seen = slices.Compact(append(seen, m[1]))
 					if n := strings.Count(screen, " MASTER "); slices.Index(want, m[1]) < slices.Index(want, "promotion") && n != c.masters {
 						t.Errorf("%s: %d masters during %s, want %d:\n%s", kind, n, m[1], c.masters, screen)
 					}
 				}
-				for id, at := range places(screen) {
+				for id, at := range boxPositions(screen) {
 					if len(home) != 6 || at != home[id] {
 						t.Fatalf("%s: %s is at %v, was at %v:\n%s\nwant len(home) = 6, at = home[id]", kind, id, at, home[id], screen)
 					}
@@ -63,9 +63,9 @@ func TestAnElectionIsASequence(t *testing.T) {
 			for range 60 {
 				<-time.After(200 * time.Millisecond)
 				synctest.Wait()
-				p.run(p.m.Look())
+				p.run(p.m.RequestView())
 				note()
-				p.pictures(5)
+				p.advanceTicks(5)
 			}
 			if !slices.Equal(seen, want) {
 				t.Fatalf("%s: phases %v, want %v", kind, seen, want)
@@ -84,20 +84,20 @@ func TestAnElectionIsASequence(t *testing.T) {
 	}
 }
 
-// pictures lets the time for n pictures of an election pass.
-func (d *driver) pictures(n int) *driver {
+// advanceTicks lets the time for n pictures of an election pass.
+func (d *driver) advanceTicks(n int) *driver {
 	for range n {
-		d.run(d.m.Update(d.m.NextPicture()))
+		d.run(d.m.Update(d.m.BeatTickMsg()))
 	}
 	return d
 }
 
 // newElectionDriver returns a lesson in which a whole failover has just happened, faster than anybody could watch.
 func newElectionDriver(t *testing.T) (*driver, *fake.Clock) {
-	d := newSentinelDriver(t, kit.En, 80, 24, masterGone(healthy()), healthyTold).start()
-	d.s.Picture, d.s.Prepared = afterFailover(), told(afterTold)
-	d.run(d.m.Look())
-	return d, d.s.Ticker
+	d := newSentinelDriver(t, kit.En, 80, 24, killMasterInView(healthyView()), healthyEventLog).start()
+	d.s.LabView, d.s.InitialEvents = afterFailoverView(), parseEvents(afterFailoverEventLog)
+	d.run(d.m.RequestView())
+	return d, d.s.FakeClock
 }
 
 func TestTheLabWaitsForTheElection(t *testing.T) {
@@ -106,19 +106,19 @@ func TestTheLabWaitsForTheElection(t *testing.T) {
 	if clock.Speed() >= 0.1 {
 		t.Errorf("speed = %v during the election, want less than 0.1", clock.Speed())
 	}
-	d.press(" ").pictures(100).wantText("▶s_down")
+	d.press(" ").advanceTicks(100).wantText("▶s_down")
 	if !clock.Paused() {
 		t.Error("space does not pause the lab")
 	}
 	d.press("right").wantText("▶o_down")
-	d.press(" ").pictures(200).wantText("✓client")
+	d.press(" ").advanceTicks(200).wantText("✓client")
 	if clock.Paused() || clock.Speed() != 1 {
 		t.Errorf("afterwards paused = %v, speed = %v; want clock.Paused() = false, clock.Speed() = 1", clock.Paused(), clock.Speed())
 	}
 }
 
 func TestLeavingAnElectionFreesTheClock(t *testing.T) {
-	for name, leave := range map[string]func(*driver){"enter": func(d *driver) { d.press("enter") }, "program ends": func(d *driver) { d.m.Abandon() }} {
+	for name, leave := range map[string]func(*driver){"enter": func(d *driver) { d.press("enter") }, "program ends": func(d *driver) { d.m.CancelBackgroundWork() }} {
 		d, clock := newElectionDriver(t)
 		if leave(d.press(" ")); clock.Paused() || clock.Speed() != 1 {
 			t.Errorf("%s: paused = %v, speed = %v; want clock.Paused() = false, clock.Speed() = 1", name, clock.Paused(), clock.Speed())
@@ -128,21 +128,21 @@ func TestLeavingAnElectionFreesTheClock(t *testing.T) {
 
 // The lab's checks hold long before the picture has caught up. The verdict must not tell the end.
 func TestTheVerdictWaitsForTheElection(t *testing.T) {
-	d := newSentinelDriver(t, kit.En, 80, 24, masterGone(healthy()), healthyTold).start()
+	d := newSentinelDriver(t, kit.En, 80, 24, killMasterInView(healthyView()), healthyEventLog).start()
 	step := d.m.Update(keyMsg("enter"))
-	d.s.Picture, d.s.Prepared = afterFailover(), told(afterTold)
-	d.run(d.m.Look())
+	d.s.LabView, d.s.InitialEvents = afterFailoverView(), parseEvents(afterFailoverEventLog)
+	d.run(d.m.RequestView())
 	d.run(step)
-	if d.wantText("▶s_down", "Checks 0/1"); len(d.rec.notes) > 0 {
-		t.Errorf("the step is over already: %v, want none", d.rec.notes)
+	if d.wantText("▶s_down", "Checks 0/1"); len(d.rec.calls) > 0 {
+		t.Errorf("the step is over already: %v, want none", d.rec.calls)
 	}
-	d.pictures(200).wantText("Checks 1/1 ✓")
+	d.advanceTicks(200).wantText("Checks 1/1 ✓")
 }
 
 // The page asks the node which arguments are keys.
 func TestTypedKeysAreMarked(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
-		p := newPlayer(t, "cluster", 1, map[string]int{})
+		p := newPlaygroundDriver(t, "cluster", 1, map[string]int{})
 		p.press("c", "MSET foo 1 bar 2", "enter").wantText("▲ 5061 ╌", "CROSSSLOT ╌", "╌ 12182 ▲")
 		p.press(`EVAL "return 1" 1 {user:7}:a foo`, "enter").wantText("{user:7}:a  CRC16(user:7)", "▲ 2780")
 		p.press("CLUSTER KEYSLOT foo", "enter").wantText("CRC16(foo) = 44950")
@@ -154,9 +154,9 @@ func TestTypedKeysAreMarked(t *testing.T) {
 
 // Sentinels may have different quorums, and only the candidate's own counts. A vote that it doesn't need is left out.
 func TestTheCandidatesQuorumCounts(t *testing.T) {
-	v := afterFailover()
+	v := afterFailoverView()
 	v.Nodes[5].Sentinel.Masters[0].Quorum = 5
-	late := strings.Replace(afterTold, "40.203 sentinel-3", "40.190 sentinel-3 +vote-for-leader "+runIDs[0]+" 1\n40.203 sentinel-3", 1)
+	late := strings.Replace(afterFailoverEventLog, "40.203 sentinel-3", "40.190 sentinel-3 +vote-for-leader "+runIDs[0]+" 1\n40.203 sentinel-3", 1)
 	d := newSentinelDriver(t, kit.En, 80, 24, v, late).start()
 	for i := 0; i < 20 && !strings.Contains(d.m.View(), "▶votes"); i++ {
 		d.press("left")
@@ -166,11 +166,11 @@ func TestTheCandidatesQuorumCounts(t *testing.T) {
 
 func TestAForcedFailoverHasNoVotes(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
-		p := newPlayer(t, "sentinel", 1, map[string]int{})
+		p := newPlaygroundDriver(t, "sentinel", 1, map[string]int{})
 		p.press("c", "@sentinel-1 SENTINEL FAILOVER mymaster", "enter")
 		<-time.After(500 * time.Millisecond)
 		synctest.Wait()
-		p.run(p.m.Look())
+		p.run(p.m.RequestView())
 		if p.wantText("▶SENTINEL FAILOVER", "it needs no agreement or vote"); strings.Contains(p.m.View(), "votes") {
 			t.Errorf("the screen tells of votes:\n%s\nwant it not to contain %q", p.m.View(), "votes")
 		}

@@ -14,7 +14,7 @@ import (
 	"redislab/tui/widget"
 )
 
-// eventsView is what the events pane shows. Each form has a key that opens and closes it.
+// eventsView is what the events pane shows. Each view has a key that opens and closes it.
 type eventsView int
 
 const (
@@ -26,14 +26,14 @@ const (
 	replicationView // the flow of changes from masters to replicas
 )
 
-// toggleEventsView opens a form in the events pane, or closes it if it is visible. If the lesson has nothing to show in this form, it says why
+// toggleEventsView opens a view in the events pane, or closes it if it is visible. If the lesson has nothing to show in this view, it says why
 // instead.
 func (m *Model) toggleEventsView(f eventsView, possible bool, why string) {
 	if !possible {
 		m.setNotice(why)
 		return
 	}
-	if m.eventsView == f && !m.projector && m.eventsViewVisible() {
+	if m.eventsView == f && !m.projectorMode && m.eventsViewVisible() {
 		if m.eventsView = noEventsView; m.focus == eventsPane {
 			m.setFocus(stepPane)
 		}
@@ -41,9 +41,9 @@ func (m *Model) toggleEventsView(f eventsView, possible bool, why string) {
 	}
 	m.eventsView = f
 	m.showPane(eventsPane)
-	m.offsets[eventsPane] = atEnd
+	m.scrollOffsets[eventsPane] = offsetAtEnd
 	if f == beliefGrid || f == slotMap || f == replicationView {
-		m.offsets[eventsPane] = 0
+		m.scrollOffsets[eventsPane] = 0
 	}
 	m.SetSize()
 }
@@ -53,16 +53,16 @@ func (m *Model) eventsViewVisible() bool {
 	return m.eventsView != noEventsView && (m.focus == eventsPane || m.consoleBesideEvents() || m.sideBySide() && m.focus != consolePane)
 }
 
-func (m *Model) eventsViewBody(w, h int) body {
+func (m *Model) eventsViewBody(w, h int) paneBody {
 	switch m.eventsView {
 	case failoverLanes:
 		return m.failoverBody(w, h)
 	case beliefGrid:
-		return scrolling(beliefs.Draw(m.view, m.common.Theme, m.common.Lang, w), h)
+		return scrollableBody(beliefs.Draw(m.view, m.common.Theme, m.common.Lang, w), h)
 	case replicationView:
-		return scrolling(flow.Draw(m.view, m.trace, m.common.Theme, m.common.Lang, w), h)
+		return scrollableBody(flow.Draw(m.view, m.traffic, m.common.Theme, m.common.Lang, w), h)
 	case slotMap:
-		return scrolling(m.slots.View(m.common.Theme, m.common.Lang), h)
+		return scrollableBody(m.slots.View(m.common.Theme, m.common.Lang), h)
 	}
 	return m.eventBody(w, h)
 }
@@ -71,22 +71,22 @@ func (m *Model) eventsViewTitle() string {
 	lang := m.common.Lang
 	switch m.eventsView {
 	case failoverLanes:
-		return fmt.Sprintf("%s %d", i18n.Failovers.In(lang), m.failoverCount())
+		return fmt.Sprintf("%s %d", i18n.FailoversTitle.In(lang), m.failoverCount())
 	case beliefGrid:
-		return i18n.Beliefs.In(lang)
+		return i18n.BeliefsTitle.In(lang)
 	case slotMap:
-		return i18n.Slots.In(lang)
+		return i18n.SlotsTitle.In(lang)
 	case replicationView:
-		return i18n.Flow.In(lang)
+		return i18n.ReplicationTitle.In(lang)
 	}
-	return fmt.Sprintf("%s %d", i18n.Events.In(lang), m.timeline.dropped+len(m.timeline.events))
+	return fmt.Sprintf("%s %d", i18n.EventsPaneTitle.In(lang), m.timeline.droppedCount+len(m.timeline.events))
 }
 
-// eventsViewHints returns the keys of the forms that currently have something to show.
+// eventsViewHints returns the keys of the views that currently have something to show.
 func (m *Model) eventsViewHints() []key.Binding {
 	var hints []key.Binding
 	if m.focus == eventsPane && m.eventsView == eventList {
-		hints = append(hints, map[bool]key.Binding{false: widget.Hint("→", i18n.ShowDetails.In(m.common.Lang)), true: widget.Hint("←", i18n.HideDetails.In(m.common.Lang))}[m.showDetails])
+		hints = append(hints, map[bool]key.Binding{false: widget.KeyHint("→", i18n.ShowDetails.In(m.common.Lang)), true: widget.KeyHint("←", i18n.HideDetails.In(m.common.Lang))}[m.showDetails])
 	}
 	hints = append(hints, m.axisHints()...)
 	add := func(a page.Action, f eventsView, matters bool, label string) {
@@ -94,28 +94,28 @@ func (m *Model) eventsViewHints() []key.Binding {
 			label = i18n.CloseView.In(m.common.Lang)
 		}
 		if matters {
-			hints = append(hints, m.keys.Hint(m.common.Lang, a, label))
+			hints = append(hints, m.keys.FooterHint(m.common.Lang, a, label))
 		}
 	}
 	add(page.ToggleEvents, eventList, m.eventsView == eventList, i18n.EventsHelp.In(m.common.Lang))
-	add(page.ToggleLanes, failoverLanes, m.hasFailoverToShow(), i18n.LanesView.In(m.common.Lang))
-	add(page.ToggleBeliefs, beliefGrid, m.inCluster() && (m.focus == eventsPane || beliefs.WorthShowing(m.view)), i18n.BeliefsView.In(m.common.Lang))
-	add(page.ToggleFlow, replicationView, m.eventsView == replicationView, i18n.FlowView.In(m.common.Lang))
+	add(page.ToggleFailoverLanes, failoverLanes, m.hasFailoverToShow(), i18n.LanesKeyLabel.In(m.common.Lang))
+	add(page.ToggleBeliefs, beliefGrid, m.inCluster() && (m.focus == eventsPane || beliefs.HasDisagreement(m.view)), i18n.BeliefsKeyLabel.In(m.common.Lang))
+	add(page.ToggleReplicationView, replicationView, m.eventsView == replicationView, i18n.ReplicationKeyLabel.In(m.common.Lang))
 	return hints
 }
 
-// flowHint returns the key that shows how far a replica has fallen behind its master.
-func (m *Model) flowHint() []key.Binding {
+// replicationHint returns the key that shows how far a replica has fallen behind its master.
+func (m *Model) replicationHint() []key.Binding {
 	if m.eventsView == replicationView || !m.hasDisconnectedReplica() {
 		return nil
 	}
-	return []key.Binding{m.keys.Hint(m.common.Lang, page.ToggleFlow, i18n.FlowView.In(m.common.Lang))}
+	return []key.Binding{m.keys.FooterHint(m.common.Lang, page.ToggleReplicationView, i18n.ReplicationKeyLabel.In(m.common.Lang))}
 }
 
 // hasReplicas reports whether any node of the lesson is a replica.
 func (m *Model) hasReplicas() bool {
 	follows := func(n lab.NodeSpec) bool { return n.Follows != "" }
-	return slices.ContainsFunc(m.plan.Nodes, follows) || slices.ContainsFunc(m.view.Nodes, func(n lab.NodeView) bool { return n.MasterID != "" })
+	return slices.ContainsFunc(m.topologySpec.Nodes, follows) || slices.ContainsFunc(m.view.Nodes, func(n lab.NodeView) bool { return n.MasterID != "" })
 }
 
 // hasDisconnectedReplica reports whether a replica has no link to its master although the master is up.

@@ -6,11 +6,13 @@ import (
 	"redislab/lab"
 )
 
-// TimeToCheck returns the message that the page gets when it is time to repeat the checks.
-func (m *Model) TimeToCheck() tea.Msg { return sessionMsg{m.gen, checkAgainMsg{m.checks.round}} }
+// RecheckMsg returns the message that the page gets when it is time to repeat the checks.
+func (m *Model) RecheckMsg() tea.Msg {
+	return sessionMsg{m.sessionToken, checkAgainMsg{m.checks.round}}
+}
 
-// Look returns the command that takes a new view of the lab.
-func (m *Model) Look() tea.Cmd { return m.requestView(false) }
+// RequestView returns the command that takes a new view of the lab.
+func (m *Model) RequestView() tea.Cmd { return m.requestView(false) }
 
 // Frame is what the panes say at one moment, whatever the layout.
 type Frame struct {
@@ -24,15 +26,15 @@ type Frame struct {
 func (m *Model) Frame() Frame {
 	const w, h = 200, 60
 	now := *m
-	now.director.held = false // the present, also during slow motion
+	now.replay.showsFrame = false // the present, also during slow motion
 	m = &now
 	shown := *m
 	shown.eventsView = failoverLanes
-	f := Frame{View: m.view, Title: shown.eventsViewTitle(), Program: m.programLines(w), Picture: m.topology(w, h)}
-	f.Status, _, _ = m.status()
+	f := Frame{View: m.view, Title: shown.eventsViewTitle(), Program: m.loadProgramLines(w), Picture: m.drawTopology(w, h)}
+	f.Status, _, _ = m.statusText()
 	b := m.failoverBody(w, h)
-	for i := range b.total {
-		f.Failovers = append(f.Failovers, b.line(i))
+	for i := range b.lineCount {
+		f.Failovers = append(f.Failovers, b.lineAt(i))
 	}
 	if events := m.timeline.events; len(events) > 0 {
 		f.LastEvent = events[len(events)-1]
@@ -40,5 +42,5 @@ func (m *Model) Frame() Frame {
 	return f
 }
 
-// NextPicture returns the message that the page gets when it is time for the next picture of an election.
-func (m *Model) NextPicture() tea.Msg { return sessionMsg{m.gen, beatMsg{}} }
+// BeatTickMsg returns the message that the page gets when it is time for the next picture of an election.
+func (m *Model) BeatTickMsg() tea.Msg { return sessionMsg{m.sessionToken, beatTickMsg{}} }

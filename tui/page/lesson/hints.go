@@ -11,26 +11,28 @@ import (
 
 // stepEffort records how a step has gone so far. It survives a restart of the step.
 type stepEffort struct {
-	began       time.Time
-	asked       int  // hints, and finally the commands to type
+	startedAt   time.Time
+	hintsAsked  int  // hints, and finally the commands to type
 	failedTries int  // how often checks failed
-	shown       bool // the lab has solved the step while the learner watched
+	sawSolution bool // the lab has solved the step while the learner watched
 
-	recorded recorded
+	recorded recordedEffort
 }
 
-// recorded is what the learner's record already contains. Each new line has only the difference.
-type recorded struct {
-	at                 time.Time
-	asked, failedTries int
-	guessed, solved    bool
+// recordedEffort is what the learner's record already contains. Each new line has only the difference.
+type recordedEffort struct {
+	at                      time.Time
+	hintsAsked, failedTries int
+	guessed, solved         bool
 }
 
 // commandsHidden reports whether the learner has to find out what to type.
-func (m *Model) commandsHidden() bool { return m.ex.Challenge || m.goalOnly() }
+func (m *Model) commandsHidden() bool { return m.ex.Challenge || m.showsGoalOnly() }
 
-// goalOnly reports whether the learner sees the goal instead of the step's text.
-func (m *Model) goalOnly() bool { return m.mode == kit.Goal && !m.ex.Challenge && m.learnersTurn() }
+// showsGoalOnly reports whether the learner sees the goal instead of the step's text.
+func (m *Model) showsGoalOnly() bool {
+	return m.mode == kit.Goal && !m.ex.Challenge && m.hasLearnerTask()
+}
 
 // solutionHidden reports whether the learner has still to find out what to type.
 func (m *Model) solutionHidden() bool {
@@ -40,20 +42,20 @@ func (m *Model) solutionHidden() bool {
 // hintsShown returns how many of the step's hints the learner has seen. In Goal mode the first hint is the step's text, which does not
 // count here.
 func (m *Model) hintsShown() int {
-	if m.goalOnly() {
-		return m.state().effort.asked - 1
+	if m.showsGoalOnly() {
+		return m.currentStepState().effort.hintsAsked - 1
 	}
-	return m.state().effort.asked
+	return m.currentStepState().effort.hintsAsked
 }
 
-// goals lists what will be checked. In Goal mode this replaces the step's text.
-func (m *Model) goals(w int) []string {
-	if m.phase == predicting { // the checks would often give away the answer
+// goalLines lists what will be checked. In Goal mode this replaces the step's text.
+func (m *Model) goalLines(w int) []string {
+	if m.phase == phasePredicting { // the checks would often give away the answer
 		return nil
 	}
 	lines := []string{"", m.common.Theme.Bold.Render(i18n.YourGoal.In(m.common.Lang))}
 	for _, c := range m.step().Checks {
-		for i, l := range widget.WrapLines(m.expand(c.Name.In(m.common.Lang)), w-4) {
+		for i, l := range widget.WrapLines(m.expandPlaceholders(c.Name.In(m.common.Lang)), w-4) {
 			lines = append(lines, map[bool]string{true: "  ○ ", false: "    "}[i == 0]+l)
 		}
 	}
@@ -70,33 +72,33 @@ func (m *Model) visibleCommands() []kit.Cmd {
 
 // askHint shows the next hint.
 func (m *Model) askHint() {
-	if m.phase != acting && m.phase != failed || !m.solutionHidden() {
+	if m.phase != phaseLearnersTurn && m.phase != phaseFailed || !m.solutionHidden() {
 		m.setNotice(i18n.NotPossibleNow.In(m.common.Lang))
 		return
 	}
-	m.state().effort.asked++
-	m.suggest()
-	m.showStepText(m.at)
-	m.offsets[stepPane] = atEnd
+	m.currentStepState().effort.hintsAsked++
+	m.suggestCommands()
+	m.showStepText(m.stepIndex)
+	m.scrollOffsets[stepPane] = offsetAtEnd
 }
 
 // hintLines returns the hints that the learner has asked for, and how to get more. After the last hint it shows the commands to type.
 func (m *Model) hintLines(w int) (lines []string) {
 	t, lang, hints, told := m.common.Theme, m.common.Lang, m.step().Hints, m.hintsShown()
 	for i, h := range hints[:max(0, min(told, len(hints)))] {
-		lines = append(lines, t.Bold.Render(fmt.Sprintf(i18n.HintOf.In(lang), i+1, len(hints))))
+		lines = append(lines, t.Bold.Render(fmt.Sprintf(i18n.HintNOfMFmt.In(lang), i+1, len(hints))))
 		lines = append(lines, m.common.Markdown.Lines(h.In(m.common.Lang), w)...)
 	}
 	if m.solutionHidden() {
-		next := i18n.HintMore.In(lang)
-		if m.goalOnly() {
-			next = i18n.HintGoal.In(lang)
+		next := i18n.FindCausePrompt.In(lang)
+		if m.showsGoalOnly() {
+			next = i18n.GoalModePrompt.In(lang)
 		}
 		if m.ex.Searchable {
-			next = i18n.HintBreak.In(lang)
+			next = i18n.CauseFaultsPrompt.In(lang)
 		}
 		if told == len(hints) {
-			next = i18n.HintLast.In(lang)
+			next = i18n.LastHintOffer.In(lang)
 		}
 		if m.ex.Challenge {
 			next += fmt.Sprintf(i18n.HintCost.In(lang), hintCost)
@@ -109,7 +111,7 @@ func (m *Model) hintLines(w int) (lines []string) {
 	if len(m.session.Commands()) == 0 { // commands alone do not solve the step
 		return append(lines, widget.WrapLines(i18n.SolveHint.In(lang), w)...)
 	}
-	return m.commands(lines, i18n.TypeThese.In(lang), m.session.Commands(), w)
+	return m.appendCommands(lines, i18n.TypeCommandsHeading.In(lang), m.session.Commands(), w)
 }
 
 // The full score of a challenge and the deductions.
@@ -121,17 +123,17 @@ const (
 
 // points returns the score of a challenge that the learner solved. Each minute costs one point.
 func (h stepEffort) points(took time.Duration) int {
-	if h.shown {
+	if h.sawSolution {
 		return 0
 	}
-	return max(0, fullScore-hintCost*h.asked-failedTryCost*h.failedTries-int(took.Minutes()))
+	return max(0, fullScore-hintCost*h.hintsAsked-failedTryCost*h.failedTries-int(took.Minutes()))
 }
 
 // scoreLine says how the challenge went.
 func (m *Model) scoreLine() string {
-	st := m.state()
-	if st.solved {
+	st := m.currentStepState()
+	if st.solvedByLab {
 		return i18n.SolvedByLab.In(m.common.Lang)
 	}
-	return fmt.Sprintf(i18n.SolvedIn.In(m.common.Lang), st.effort.points(st.took), fullScore, int(st.took.Minutes()), int(st.took.Seconds())%60, st.effort.asked, st.effort.failedTries)
+	return fmt.Sprintf(i18n.ChallengeScoreFmt.In(m.common.Lang), st.effort.points(st.duration), fullScore, int(st.duration.Minutes()), int(st.duration.Seconds())%60, st.effort.hintsAsked, st.effort.failedTries)
 }

@@ -13,8 +13,8 @@ import (
 	"redislab/tui/state"
 )
 
-// challenge returns a challenge with two hints.
-func challenge() kit.Exercise {
+// challengeExercise returns a challenge with two hints.
+func challengeExercise() kit.Exercise {
 	ex := exercise()
 	ex.ID, ex.Chapter, ex.Challenge = "trouble/closed", "trouble", true
 	step := ex.Steps[0]
@@ -28,22 +28,22 @@ func challenge() kit.Exercise {
 func TestChallengeScreens(t *testing.T) {
 	all := exercises.All()
 	ex := all[slices.IndexFunc(all, func(ex kit.Exercise) bool { return ex.Challenge })]
-	for _, size := range lookedAt {
+	for _, size := range screenSizes {
 		for _, lang := range kit.Langs() {
-			d := newDriverOf(t, ex, kit.Do, lang, size[0], size[1], func(s *fake.Session) { s.Picture = ex.Topology().View() })
-			d.says(ex.Steps[0].Name).start().screen("challenge-" + string(lang))
-			d.press("i").screen("challenge-hint-" + string(lang))
-			d.s.Fail(0, "0")
-			d.press("enter").screen("challenge-in-vain-" + string(lang))
+			d := newDriverOf(t, ex, kit.Do, lang, size[0], size[1], func(s *fake.Session) { s.LabView = ex.Topology().View() })
+			d.withProse(ex.Steps[0].Name).start().compareScreen("challenge-" + string(lang))
+			d.press("i").compareScreen("challenge-hint-" + string(lang))
+			d.s.FailCheck(0, "0")
+			d.press("enter").compareScreen("challenge-in-vain-" + string(lang))
 			d.s.FixChecks()
-			d.press("enter").screen("challenge-solved-" + string(lang))
+			d.press("enter").compareScreen("challenge-solved-" + string(lang))
 		}
 	}
 }
 
 // The commands to type come after the last hint, and only when the learner asks for them.
 func TestHintsComeOneByOne(t *testing.T) {
-	d := newDriverOf(t, challenge(), kit.Watch, kit.En, 80, 40, func(s *fake.Session) { s.Picture = lab.View{} }).start()
+	d := newDriverOf(t, challengeExercise(), kit.Watch, kit.En, 80, 40, func(s *fake.Session) { s.LabView = lab.View{} }).start()
 	const cure = "SET city Paris"
 	for _, told := range []string{"Press i for a hint", "Look at the door.", "Find the key."} {
 		d.wantText(told)
@@ -63,7 +63,7 @@ func TestHintsComeOneByOne(t *testing.T) {
 // The record has everything as soon as it happens, because the program may be killed before the learner leaves.
 func TestAttemptsAreRecorded(t *testing.T) {
 	d := newDriver(t, kit.Do, kit.En, 80, 40).start()
-	want := state.Attempt{Lesson: d.m.Lesson(), Step: exercise().Steps[0].Name, Mode: "do"}
+	want := state.Attempt{Lesson: d.m.LessonID(), Step: exercise().Steps[0].Name, Mode: "do"}
 	wantLine := func(n int) {
 		t.Helper()
 		if len(d.rec.attempts) != n {
@@ -78,7 +78,7 @@ func TestAttemptsAreRecorded(t *testing.T) {
 	d.press("enter") // the first choice
 	want.Guess = exercise().Steps[0].Question.Choices[0].Key
 	wantLine(2)
-	d.s.Fail(0, "not yet")
+	d.s.FailCheck(0, "not yet")
 	want.Failed = 1
 	d.press("enter")
 	wantLine(3)
@@ -93,18 +93,18 @@ func TestAttemptsAreRecorded(t *testing.T) {
 
 // Hints and failed attempts still count after the step is restarted.
 func TestResetKeepsPenalties(t *testing.T) {
-	d := newDriverOf(t, challenge(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.Picture = lab.View{} }).start()
+	d := newDriverOf(t, challengeExercise(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.LabView = lab.View{} }).start()
 	d.press("i", "r", "enter", "enter")
 	d.wantText("85 of 100 points")
 }
 
 // Who leaves a challenge after a hint and comes back still knows the hint.
 func TestReopeningKeepsPenalties(t *testing.T) {
-	d := newDriverOf(t, challenge(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.Picture = lab.View{} }).start()
-	d.s.Fail(0, "closed")
+	d := newDriverOf(t, challengeExercise(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.LabView = lab.View{} }).start()
+	d.s.FailCheck(0, "closed")
 	d.press("i", "enter", "q", "y")
 	d.s.FixChecks()
-	d.again(challenge()).wantText("Look at the door.")
+	d.reopen(challengeExercise()).wantText("Look at the door.")
 	d.press("enter")
 	d.wantText("80 of 100 points", "hints: 1")
 	if a := d.rec.sums(); a.Hints != 1 || a.Failed != 1 || a.Points != 80 {
@@ -114,7 +114,7 @@ func TestReopeningKeepsPenalties(t *testing.T) {
 
 // A command may begin with the key for hints.
 func TestTypedCommandDoesNotRequestHint(t *testing.T) {
-	d := newDriverOf(t, challenge(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.Picture = lab.View{} }).start()
+	d := newDriverOf(t, challengeExercise(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.LabView = lab.View{} }).start()
 	d.press("i", "n", "f").wantText("> inf")
 	d.press("esc", "enter").wantText("100 of 100 points", "hints: 0")
 	if s := d.rec.sums(); s.Hints != 0 {
@@ -123,8 +123,8 @@ func TestTypedCommandDoesNotRequestHint(t *testing.T) {
 }
 
 func TestFailedFixesCostPoints(t *testing.T) {
-	d := newDriverOf(t, challenge(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.Picture = lab.View{} }).start()
-	d.s.Fail(0, "closed")
+	d := newDriverOf(t, challengeExercise(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.LabView = lab.View{} }).start()
+	d.s.FailCheck(0, "closed")
 	d.press("enter")
 	d.s.FixChecks()
 	d.press("enter")
@@ -133,12 +133,12 @@ func TestFailedFixesCostPoints(t *testing.T) {
 
 // In Goal mode the learner sees what will be checked. The first hint is the step's text, and the last one says what to type.
 func TestGoalOnly(t *testing.T) {
-	ex := challenge()
+	ex := challengeExercise()
 	ex.Challenge = false
 	for lang, want := range map[kit.Lang][]string{kit.En: {"Your goal:", "A replica copies"}, kit.Zh: {"你的目标：", "副本复制它的"}} {
-		d := newDriverOf(t, ex, kit.Goal, lang, 80, 24, func(s *fake.Session) { s.Picture = lab.View{} }).start()
+		d := newDriverOf(t, ex, kit.Goal, lang, 80, 24, func(s *fake.Session) { s.LabView = lab.View{} }).start()
 		d.wantText(want[0], ex.Steps[0].Checks[0].Name.In(lang))
-		golden.Screen(t, "goal-"+string(lang), d.m.View(), 80, 24)
+		golden.CompareScreen(t, "goal-"+string(lang), d.m.View(), 80, 24)
 		for range 3 { // the step's text and two hints
 			if strings.Contains(d.m.View(), "SET city Paris") {
 				t.Fatalf("what to type is told too early:\n%s", d.m.View())
@@ -156,8 +156,8 @@ func TestGoalOnly(t *testing.T) {
 
 // Only sentinels know the command SENTINEL, whose L would switch the language.
 func TestSentinelIsACommand(t *testing.T) {
-	ex := challenge()
+	ex := challengeExercise()
 	ex.Topology = func() lab.Topology { return lab.Sentinel(3, 2) }
-	d := newDriverOf(t, ex, kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.Picture = lab.View{} }).start()
+	d := newDriverOf(t, ex, kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.LabView = lab.View{} }).start()
 	d.press("S", "E", "N").wantText("> SEN")
 }

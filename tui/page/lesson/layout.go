@@ -14,7 +14,7 @@ type rect struct{ w, h int }
 func (r rect) inner() (w, h int) { return max(0, r.w-4), max(0, r.h-2) }
 
 // layout has the size of everything on the page. The stage is on top. On a wide screen the step and the checks stand below it, and below
-// them the console or a form; a pane that is not shown has the size that it would get. Otherwise one pane fills the rest of the screen.
+// them the console or the events pane; a pane that is not shown has the size that it would get. Otherwise one pane fills the rest of the screen.
 //
 // Room goes to what is being read: the stage folds if the step's text needs its lines, unless something is happening on it.
 type layout struct {
@@ -23,50 +23,50 @@ type layout struct {
 	step, checks, console, events rect
 }
 
-// of returns the size of a pane.
-func (l layout) of(p pane) rect {
+// paneSize returns the size of a pane.
+func (l layout) paneSize(p pane) rect {
 	return [paneCount]rect{stepPane: l.step, checksPane: l.checks, consolePane: l.console, eventsPane: l.events}[p]
 }
 
 const (
-	chromeTop    = 1 // header
-	chromeBottom = 2 // status, footer
+	headerHeight = 1 // header
+	footerHeight = 2 // status, footer
 )
 
 const (
-	wideWidth, wideHeight = 120, 40 // from this size on, several panes are visible
-	textWidth             = 100     // of the step's pane at most: longer lines are hard to read
-	checksWidth           = 40      // at least
-	minPaneHeight         = 9       // height of a pane that has the focus
-	minSideWidth          = 4       // height of one that hasn't
+	minWideWidth, minWideHeight = 120, 40 // from this size on, several panes are visible
+	maxTextWidth                = 100     // of the step's pane at most: longer lines are hard to read
+	minChecksWidth              = 40      // at least
+	minFocusedHeight            = 9       // height of a pane that has the focus
+	minUnfocusedHeight          = 4       // height of one that hasn't
 )
 
 // sideBySide reports whether several panes are visible.
 func (m *Model) sideBySide() bool {
-	return m.common.Width >= wideWidth && m.common.Height >= wideHeight
+	return m.common.Width >= minWideWidth && m.common.Height >= minWideHeight
 }
 
-// consoleBesideEvents reports whether the console and a form stand side by side.
+// consoleBesideEvents reports whether the console and the events pane stand side by side.
 func (m *Model) consoleBesideEvents() bool {
 	return m.sideBySide() && m.eventsView != noEventsView && m.common.Width >= 2*page.MinWidth
 }
 
 func (m *Model) layout() layout {
 	if m.sideBySide() {
-		return m.wideLayout(m.common.Width, m.common.Height-chromeTop-chromeBottom)
+		return m.wideLayout(m.common.Width, m.common.Height-headerHeight-footerHeight)
 	}
-	return m.narrowLayout(m.common.Width, m.common.Height-chromeTop-chromeBottom)
+	return m.narrowLayout(m.common.Width, m.common.Height-headerHeight-footerHeight)
 }
 
-func (m *Model) heights(w int) []int {
-	return m.stage.Heights(m.currentScene(), m.common.Theme, m.common.Lang, stageWidth(w))
+func (m *Model) stageHeights(w int) []int {
+	return m.stage.LayoutHeights(m.currentScene(), m.common.Theme, m.common.Lang, stageWidth(w))
 }
 
 // minStageHeight returns how many lines the stage keeps beside a lesson's introduction. A cluster says little without its boxes.
 func (m *Model) minStageHeight() int { return map[bool]int{false: 2, true: 8}[m.inCluster()] }
 
 func (m *Model) narrowLayout(w, h int) layout {
-	heights := m.heights(w)
+	heights := m.stageHeights(w)
 	top := largestFitting(heights, min(h*3/5, max(12, h-13)))
 	with := func(need int) rect {
 		return rect{w, h - min(top, largestFitting(heights, max(h-need, slices.Min(heights))))}
@@ -74,30 +74,30 @@ func (m *Model) narrowLayout(w, h int) layout {
 	l := layout{step: with(0), checks: with(0), console: with(0), events: with(h * 2 / 3)}
 	if !m.stageIsActive() {
 		l.step = with(m.textHeight(w))
-		if all := m.textHeight(w) + len(m.introLines(w-4)); h-all >= min(top, m.minStageHeight()) && !m.answered() && !m.ex.Shown {
+		if all := m.textHeight(w) + len(m.introLines(w-4)); h-all >= min(top, m.minStageHeight()) && !m.isShownStepPassed() && !m.ex.Shown {
 			l.step = with(all)
 		}
 	}
 	if m.focus == checksPane && (m.ex.Free || !m.stageIsActive()) {
 		l.checks = with(len(m.checkLines(w-4)) + 2)
 	}
-	l.topo = rect{w, h - l.of(m.focus).h}
+	l.topo = rect{w, h - l.paneSize(m.focus).h}
 	return l
 }
 
 func (m *Model) wideLayout(w, h int) layout {
-	heights, left := m.heights(w), min(textWidth, w-checksWidth)
-	text, below := max(minPaneHeight, m.textHeight(left), min(len(m.checkLines(w-left-4))+2, h*2/5)), minSideWidth
-	small := m.narrowLayout(page.MinWidth, page.MinHeight-chromeTop-chromeBottom) // a larger screen never shows less
+	heights, left := m.stageHeights(w), min(maxTextWidth, w-minChecksWidth)
+	text, below := max(minFocusedHeight, m.textHeight(left), min(len(m.checkLines(w-left-4))+2, h*2/5)), minUnfocusedHeight
+	small := m.narrowLayout(page.MinWidth, page.MinHeight-headerHeight-footerHeight) // a larger screen never shows less
 	switch {
 	case m.focus == consolePane:
 		below = small.console.h
 	case m.focus == eventsPane:
 		below = small.events.h
 	case m.eventsView != noEventsView:
-		below = minPaneHeight
+		below = minFocusedHeight
 	}
-	top := largestFitting(heights, min(h*9/20, h-below-minPaneHeight+2))
+	top := largestFitting(heights, min(h*9/20, h-below-minFocusedHeight+2))
 	if !m.stageIsActive() {
 		top = min(top, largestFitting(heights, max(h-below-text-len(m.introLines(left-4)), small.topo.h)))
 	}
@@ -107,7 +107,7 @@ func (m *Model) wideLayout(w, h int) layout {
 			text, extra = max(text, all), extra+more
 		}
 	}
-	text = max(minSideWidth, min(text, h-top-below))
+	text = max(minUnfocusedHeight, min(text, h-top-below))
 	low := rect{w, h - top - text}
 	if m.consoleBesideEvents() {
 		low.w = w / 2
@@ -129,34 +129,34 @@ func largestFitting(heights []int, limit int) int {
 // stageIsActive reports whether the learner watches the stage.
 func (m *Model) stageIsActive() bool {
 	switch {
-	case m.director.held || m.ex.Free || m.op == opRun || m.op == opSolve:
+	case m.replay.showsFrame || m.ex.Free || m.op == opRunStep || m.op == opSolve:
 		return true
-	case m.phase == predicting || m.phase == passed || m.phase == finished:
+	case m.phase == phasePredicting || m.phase == phasePassed || m.phase == phaseFinished:
 		return false
 	}
-	_, counts := lanes.Waiting(m.view)
-	return counts || m.stage.Moving(m.view) && m.phase != ready && m.focus != stepPane
+	_, counts := lanes.PendingElection(m.view)
+	return counts || m.stage.IsResharding(m.view) && m.phase != phaseReady && m.focus != stepPane
 }
 
 // textHeight returns the height with which the step's pane of a width shows what must be read now.
 func (m *Model) textHeight(width int) int {
 	w, _ := rect{width, 0}.inner()
-	if m.session == nil || m.awaitsFault() || m.phase == startFailed {
+	if m.session == nil || m.awaitsFault() || m.phase == phaseStartFailed {
 		return 0
 	}
-	prose, task := m.prose(w), m.taskLines(w)
+	prose, task := m.proseLines(w), m.taskLines(w)
 	switch {
 	case len(task) == 0:
 		return len(prose) + 2
-	case m.answered() && !m.sideBySide(): // the text has been read
+	case m.isShownStepPassed() && !m.sideBySide(): // the text has been read
 		return len(task) + 2
 	}
 	return len(prose) + 1 + len(task) + 2
 }
 
-// answered reports whether the step that is shown is passed.
-func (m *Model) answered() bool {
-	return m.readingStep == m.at && (m.phase == passed || m.phase == finished)
+// isShownStepPassed reports whether the step that is shown is passed.
+func (m *Model) isShownStepPassed() bool {
+	return m.readingStep == m.stepIndex && (m.phase == phasePassed || m.phase == phaseFinished)
 }
 
 // textIsCut reports whether the step's pane has the focus and more to show.
@@ -166,12 +166,12 @@ func (m *Model) textIsCut() bool {
 
 // hasSentinels reports whether the lesson has sentinels.
 func (m *Model) hasSentinels() bool {
-	return slices.ContainsFunc(m.plan.Nodes, func(n lab.NodeSpec) bool { return n.Sentinel })
+	return slices.ContainsFunc(m.topologySpec.Nodes, func(n lab.NodeSpec) bool { return n.Sentinel })
 }
 
 // inCluster reports whether the lesson has a cluster.
 func (m *Model) inCluster() bool {
-	return slices.ContainsFunc(m.plan.Nodes, func(n lab.NodeSpec) bool { return n.Cluster })
+	return slices.ContainsFunc(m.topologySpec.Nodes, func(n lab.NodeSpec) bool { return n.Cluster })
 }
 
 // hasAutoFailover reports whether sentinels or the cluster replace a failed master.

@@ -64,7 +64,7 @@ const proseEn = "A replica copies its master. By default it refuses every write 
 	"**one** place where data changes.\n\n- the master takes writes\n- replicas take reads\n\nTry it."
 const proseZh = "副本复制它的 master。默认情况下，它用错误 `READONLY` 拒绝客户端的所有写入，因此数据只在**一个**地方改变。\n\n- master 接受写入\n- 副本接受读取\n\n试一试。"
 
-func picture() lab.View {
+func sampleView() lab.View {
 	return lab.View{Nodes: []lab.NodeView{
 		{ID: "node-1", Addr: "127.0.0.1:7001", Role: "master", State: lab.StateUp, Offset: 14023, Replicas: 2, Keys: 3, PID: 4242, Lag: -1},
 		{ID: "node-2", Addr: "127.0.0.1:7002", Role: "replica", State: lab.StateUp, MasterID: "node-1", LinkStatus: "up", Offset: 14023, Keys: 3, PID: 4243},
@@ -72,8 +72,8 @@ func picture() lab.View {
 	}, Faults: []lab.Fault{{From: "node-1", To: "node-3", Kind: "cut"}}}
 }
 
-// events returns events in the order of their numbers.
-func events() []lab.Event {
+// sampleEvents returns events in the order of their numbers.
+func sampleEvents() []lab.Event {
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	return []lab.Event{
 		{Seq: 1, At: at, Node: "node-1", Kind: lab.EventStarted, Text: "127.0.0.1:7001"},
@@ -83,44 +83,44 @@ func events() []lab.Event {
 }
 
 type recorder struct {
-	notes    []string
+	calls    []string
 	attempts []state.Attempt
 }
 
-func (r *recorder) Note(a state.Attempt) error {
+func (r *recorder) RecordAttempt(a state.Attempt) error {
 	r.attempts = append(r.attempts, a)
 	return nil
 }
 
-func (r *recorder) sums() state.Sums { return state.Sum(r.attempts) }
+func (r *recorder) sums() state.Totals { return state.SumAttempts(r.attempts) }
 
 func (r *recorder) Attempts(string) []state.Attempt { return r.attempts }
 
 func (r *recorder) Pass(lesson, mode, step string) error {
-	r.notes = append(r.notes, "pass "+mode+" "+step)
+	r.calls = append(r.calls, "pass "+mode+" "+step)
 	return nil
 }
 
 func (r *recorder) Finish(lesson, mode string) error {
-	r.notes = append(r.notes, "finish "+mode)
+	r.calls = append(r.calls, "finish "+mode)
 	return nil
 }
 
 // driver runs a page without a program: it runs commands at once and passes their messages back.
 type driver struct {
-	t      *testing.T
-	common *page.Common
-	m      *lesson.Model
-	s      *fake.Session
-	rec    *recorder
-	sent   []tea.Msg // messages for the root model
+	t          *testing.T
+	common     *page.Common
+	m          *lesson.Model
+	s          *fake.Session
+	rec        *recorder
+	sentToRoot []tea.Msg // messages for the root model
 }
 
 func newDriver(t *testing.T, mode kit.Mode, lang kit.Lang, w, h int) *driver {
 	t.Helper()
 	ex := exercise()
 	return newDriverOf(t, ex, mode, lang, w, h, func(s *fake.Session) {
-		s.Picture, s.Prepared = picture(), events()
+		s.LabView, s.InitialEvents = sampleView(), sampleEvents()
 		s.Answers = map[string]*kit.Outcome{"refused": {Guess: 0, Correct: 1, Choice: "an error", Explain: ex.Steps[0].Question.Explain.In(lang)}}
 	})
 }
@@ -128,21 +128,21 @@ func newDriver(t *testing.T, mode kit.Mode, lang kit.Lang, w, h int) *driver {
 // newDriverOf returns a driver for the given lesson.
 func newDriverOf(t *testing.T, ex kit.Exercise, mode kit.Mode, lang kit.Lang, w, h int, prepare func(*fake.Session)) *driver {
 	t.Helper()
-	c := page.NewCommon(golden.Theme(), lang)
+	c := page.NewCommon(golden.PlainTheme(), lang)
 	c.SetSize(w, h)
-	c.Mode, c.Backend, c.Search = mode, "inproc", findNothing
-	c.Later = func(tea.Cmd) tea.Cmd { return nil }
+	c.Mode, c.Backend, c.SearchFaults = mode, "inproc", findNothing
+	c.WrapWaitingCmd = func(tea.Cmd) tea.Cmd { return nil }
 	s := fake.New(ex)
-	s.Ticker = &fake.Clock{}
-	s.Prosa = map[kit.Lang]string{kit.En: proseEn, kit.Zh: proseZh}
+	s.FakeClock = &fake.Clock{}
+	s.ProseByLang = map[kit.Lang]string{kit.En: proseEn, kit.Zh: proseZh}
 	prepare(s)
 	d := &driver{t: t, common: c, s: s, rec: &recorder{}}
 	d.m = lesson.New(c, ex, 0, s.Open, d.rec)
 	return d
 }
 
-// again opens the lesson once more, for a learner who comes back.
-func (d *driver) again(ex kit.Exercise) *driver {
+// reopen opens the lesson once more, for a learner who comes back.
+func (d *driver) reopen(ex kit.Exercise) *driver {
 	d.m = lesson.New(d.common, ex, 0, d.s.Open, d.rec)
 	return d.start()
 }
@@ -159,15 +159,15 @@ func (d *driver) run(cmd tea.Cmd) {
 		return
 	}
 	msg := cmd()
-	d.m.Receive()
+	d.m.DrainInbox()
 	switch msg := msg.(type) {
 	case nil:
 	case tea.BatchMsg:
 		for _, c := range msg {
 			d.run(c)
 		}
-	case page.Leave, page.Doors, page.OpenLesson, page.SwitchLang, page.SetMode, page.ToggleHelp, page.Quit, page.KeepRunning:
-		d.sent = append(d.sent, msg)
+	case page.LeavePage, page.ContinueAfterDemo, page.OpenLesson, page.SwitchLang, page.SetMode, page.ToggleHelp, page.Quit, page.QuitKeepingLab:
+		d.sentToRoot = append(d.sentToRoot, msg)
 	default:
 		d.run(d.m.Update(msg))
 	}
@@ -190,9 +190,9 @@ func keyMsg(k string) tea.KeyMsg {
 	return tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(k)}
 }
 
-func (d *driver) screen(name string) {
+func (d *driver) compareScreen(name string) {
 	d.t.Helper()
-	golden.Screen(d.t, fmt.Sprintf("%s-%dx%d", name, d.common.Width, d.common.Height), d.m.View(), d.common.Width, d.common.Height)
+	golden.CompareScreen(d.t, fmt.Sprintf("%s-%dx%d", name, d.common.Width, d.common.Height), d.m.View(), d.common.Width, d.common.Height)
 }
 
 func (d *driver) wantCalls(want ...string) {
@@ -230,7 +230,7 @@ func TestScreens(t *testing.T) {
 			{"checks", kit.Watch, kit.En, nil, []string{"2", "enter", "enter", "tab"}},
 			{"acting", kit.Do, kit.En, nil, []string{"2", "enter"}},
 			{"console", kit.Do, kit.En, nil, []string{"2", "enter", "c", "right", "enter"}},
-			{"failed", kit.Do, kit.En, func(d *driver) { d.s.Fail(1, "node-2: city = \"Paris\"") }, []string{"2", "enter", "enter"}},
+			{"failed", kit.Do, kit.En, func(d *driver) { d.s.FailCheck(1, "node-2: city = \"Paris\"") }, []string{"2", "enter", "enter"}},
 			{"events", kit.Watch, kit.En, nil, []string{"e"}},
 			{"faults", kit.Watch, kit.En, nil, []string{"enter", "f"}},
 			{"faults-link", kit.Watch, kit.En, nil, []string{"enter", "f", "d"}},
@@ -242,7 +242,7 @@ func TestScreens(t *testing.T) {
 			}, nil},
 			{"zh-predict", kit.Watch, kit.Zh, nil, nil},
 			{"zh-acting", kit.Do, kit.Zh, nil, []string{"2", "enter"}},
-			{"zh-failed", kit.Do, kit.Zh, func(d *driver) { d.s.Fail(1, "node-2: city = \"Paris\"") }, []string{"2", "enter", "enter"}},
+			{"zh-failed", kit.Do, kit.Zh, func(d *driver) { d.s.FailCheck(1, "node-2: city = \"Paris\"") }, []string{"2", "enter", "enter"}},
 			{"zh-faults", kit.Watch, kit.Zh, nil, []string{"enter", "f"}},
 		} {
 			t.Run(fmt.Sprintf("%s-%dx%d", c.name, size[0], size[1]), func(t *testing.T) {
@@ -251,7 +251,7 @@ func TestScreens(t *testing.T) {
 				if c.prep != nil {
 					c.prep(d)
 				}
-				d.start().press(c.keys...).screen(c.name)
+				d.start().press(c.keys...).compareScreen(c.name)
 			})
 		}
 	}
@@ -260,7 +260,7 @@ func TestScreens(t *testing.T) {
 // Drawing must not change the page: the scroll position survives a drawing at a size where everything fits.
 func TestViewChangesNothing(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24)
-	d.s.Prosa[kit.En] += "\n\nA text that is longer.\n\nLonger than the screen.\n\nMuch longer."
+	d.s.ProseByLang[kit.En] += "\n\nA text that is longer.\n\nLonger than the screen.\n\nMuch longer."
 	d.start().press("pgdown")
 	before := d.m.View()
 	if !strings.Contains(before, "▲") {

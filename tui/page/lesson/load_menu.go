@@ -13,19 +13,19 @@ import (
 // loadRates are the rates that the menu offers for each program, in requests a second.
 var loadRates = []int{1, 20, 200, 1000, 0}
 
-// openLoads opens the menu of the programs that use the playground.
-func (m *Model) openLoads() {
+// openLoadMenu opens the menu of the programs that use the playground.
+func (m *Model) openLoadMenu() {
 	lang := m.common.Lang
 	if m.session == nil || m.busy() {
 		m.setNotice(i18n.NotPossibleNow.In(lang))
 		return
 	}
 	kinds := []lab.LoadKind{lab.LoadWrites, lab.LoadReads, lab.LoadMessages}
-	items := []widget.Item{
-		{Key: "w", Label: i18n.LoadWrites.In(lang), Note: i18n.NoteWrites.In(lang)}, {Key: "r", Label: i18n.LoadReads.In(lang), Note: i18n.NoteReads.In(lang)},
-		{Key: "m", Label: i18n.LoadMessages.In(lang), Note: i18n.NoteMessages.In(lang)},
+	items := []widget.MenuItem{
+		{Key: "w", Label: i18n.LoadWrites.In(lang), Note: i18n.LoadWritesNote.In(lang)}, {Key: "r", Label: i18n.LoadReads.In(lang), Note: i18n.LoadReadsNote.In(lang)},
+		{Key: "m", Label: i18n.LoadMessages.In(lang), Note: i18n.LoadMessagesNote.In(lang)},
 	}
-	m.pushMenu(widget.NewMenu(i18n.ProgramsTitle.In(lang), items), func(i int) tea.Cmd {
+	m.pushMenu(widget.NewMenu(i18n.ClientProgramsTitle.In(lang), items), func(i int) tea.Cmd {
 		labels := make([]string, len(loadRates))
 		for j, rate := range loadRates {
 			labels[j] = fmt.Sprintf(i18n.LoadRate.In(lang), rate)

@@ -23,12 +23,12 @@ func (m *Model) openPager(msg console.DoneMsg) {
 	}
 }
 
-// pagerKey handles a key while the pager is open. Whoever types the next command needs not close it first.
-func (m *Model) pagerKey(msg tea.KeyMsg) tea.Cmd {
+// handlePagerKey handles a key while the pager is open. Whoever types the next command needs not close it first.
+func (m *Model) handlePagerKey(msg tea.KeyMsg) tea.Cmd {
 	if msg.String() == "f1" {
 		return page.Send(page.ToggleHelp{})
 	}
-	closed, taken := m.pager.Key(msg)
+	closed, taken := m.pager.HandleKey(msg)
 	if closed || !taken {
 		m.pager = nil
 	}
@@ -38,21 +38,21 @@ func (m *Model) pagerKey(msg tea.KeyMsg) tea.Cmd {
 	if taken || m.focus != consolePane {
 		return nil
 	}
-	return m.consoleKey(msg)
+	return m.handleConsoleKey(msg)
 }
 
 func (m *Model) pagerHints() []key.Binding {
 	lang := m.common.Lang
-	leave := i18n.Back.In(lang)
+	leave := i18n.BackKeyLabel.In(lang)
 	if m.focus == consolePane {
 		leave = i18n.LeavePager.In(lang)
 	}
-	first := widget.Hint("enter", leave)
+	first := widget.KeyHint("enter", leave)
 	switch {
 	case !m.pager.AtEnd():
-		first = widget.Hint("space", i18n.NextPage.In(lang))
+		first = widget.KeyHint("space", i18n.NextPage.In(lang))
 	case m.foundScenario != nil:
-		first = widget.Hint("enter", i18n.SearchWatch.In(lang))
+		first = widget.KeyHint("enter", i18n.FaultSearchReplay.In(lang))
 	}
-	return []key.Binding{first, widget.Hint("↑↓", i18n.ScrollKeys.In(lang)), widget.Hint("esc", leave)}
+	return []key.Binding{first, widget.KeyHint("↑↓", i18n.ScrollKeys.In(lang)), widget.KeyHint("esc", leave)}
 }

@@ -11,60 +11,60 @@ import (
 	"redislab/tui/widget"
 )
 
-// pane returns the content of a pane's frame and the note at its edge.
-func (m *Model) pane(p pane, box widget.Box) (lines []string, note string) {
+// paneContent returns the content of a pane's frame and the note at its edge.
+func (m *Model) paneContent(p pane, box widget.Box) (lines []string, note string) {
 	if p == consolePane {
 		return m.console.View(m.common.Theme), ""
 	}
-	w, h := box.Inner()
-	lines, note = m.body(p, w, h).visibleLines(m.offsets[p])
+	w, h := box.InnerSize()
+	lines, note = m.body(p, w, h).visibleLines(m.scrollOffsets[p])
 	switch {
 	case note == "":
 	case strings.Contains(note, "▼") && p == m.focus: // the arrow keys may have another use there
-		note += " " + i18n.MoreSpace.In(m.common.Lang)
+		note += " " + i18n.MorePressSpace.In(m.common.Lang)
 	default:
-		note += " " + i18n.More.In(m.common.Lang)
+		note += " " + i18n.MoreBelow.In(m.common.Lang)
 	}
 	return lines, note
 }
 
 // body returns the content of any pane except the console, for w × h cells.
-func (m *Model) body(p pane, w, h int) body {
+func (m *Model) body(p pane, w, h int) paneBody {
 	switch {
 	case p == stepPane:
 		return m.stepBody(w, h)
 	case p == checksPane:
-		return scrolling(m.checkLines(w), h)
+		return scrollableBody(m.checkLines(w), h)
 	case p == eventsPane:
 		return m.eventsViewBody(w, h)
 	}
-	return body{}
+	return paneBody{}
 }
 
 // stepBody returns what the lesson is about, the step's prose, and what there is to do.
-func (m *Model) stepBody(w, h int) body {
-	if m.phase == startFailed {
-		return scrolling(m.startError(w), h)
+func (m *Model) stepBody(w, h int) paneBody {
+	if m.phase == phaseStartFailed {
+		return scrollableBody(m.startErrorLines(w), h)
 	}
 	if m.awaitsFault() {
-		return scrolling(widget.WrapLines(i18n.BreaksFirst.In(m.common.Lang), w), h)
+		return scrollableBody(widget.WrapLines(i18n.LabBreaksSomethingFirst.In(m.common.Lang), w), h)
 	}
 	about := m.introLines(w)
 	before := len(about)
 	if m.session == nil { // nothing else is there to show yet
 		before = 0
 	}
-	b := m.textAndTask(append(about, m.prose(w)...), before, w, h)
-	b.before = before
+	b := m.textAndTask(append(about, m.proseLines(w)...), before, w, h)
+	b.skippableLines = before
 	return b
 }
 
 // textAndTask puts the prose above the task. The prose scrolls, and the task is always visible if there is enough room. before is the
 // number of lines at the top that may be hidden when there is not.
-func (m *Model) textAndTask(prose []string, before, w, h int) body {
+func (m *Model) textAndTask(prose []string, before, w, h int) paneBody {
 	task, probe := m.taskLines(w), m.optionalCommands(w)
 	hidden := before
-	if m.offsets[stepPane] != atStart { // the learner reads these lines too
+	if m.scrollOffsets[stepPane] != offsetAtStart { // the learner reads these lines too
 		hidden = 0
 	}
 	if len(probe) > 0 && len(prose)-hidden+len(task)+len(probe)+1 <= h {
@@ -79,16 +79,16 @@ func (m *Model) textAndTask(prose []string, before, w, h int) body {
 		prose = append(append(prose, m.common.Theme.Bold.Render(i18n.TryCommands.In(m.common.Lang))), probe[1:]...) // above the task, "afterwards" would mislead
 	}
 	if len(task) == 0 {
-		return scrolling(prose, h)
+		return scrollableBody(prose, h)
 	}
-	if room := proseHeight(task, h); text-hidden <= room && room > 0 || room >= 3 && !m.answered() {
-		b := scrolling(prose, room)
-		b.optional = len(prose) - text
-		b.pinned = append([]string{""}, task...)
+	if room := proseHeight(task, h); text-hidden <= room && room > 0 || room >= 3 && !m.isShownStepPassed() {
+		b := scrollableBody(prose, room)
+		b.extraTailLines = len(prose) - text
+		b.pinnedLines = append([]string{""}, task...)
 		return b
 	}
-	b := scrolling(append(append(prose, ""), task...), h)
-	b.ending = len(prose) + 1
+	b := scrollableBody(append(append(prose, ""), task...), h)
+	b.lastItemStart = len(prose) + 1
 	return b
 }
 
@@ -102,7 +102,7 @@ func proseHeight(task []string, h int) int {
 
 // showsOnlyAnswer reports whether to leave the step's text out, because the learner has read it and now looks for the answer below.
 func (m *Model) showsOnlyAnswer() bool {
-	return m.ex.Shown && (m.phase == passed || m.phase == finished)
+	return m.ex.Shown && (m.phase == phasePassed || m.phase == phaseFinished)
 }
 
 // introLines returns what the lesson is about. It stands above the first step.
@@ -114,7 +114,7 @@ func (m *Model) introLines(w int) []string {
 	return append(m.common.Markdown.Lines(text, w), "")
 }
 
-func (m *Model) prose(w int) []string {
+func (m *Model) proseLines(w int) []string {
 	t, lang := m.common.Theme, m.common.Lang
 	step := m.ex.Steps[m.readingStep]
 	title := step.Title.In(lang)
@@ -131,12 +131,12 @@ func (m *Model) prose(w int) []string {
 	if m.session == nil || m.showsOnlyAnswer() {
 		return lines
 	}
-	if m.goalOnly() && m.readingStep == m.at && m.state().effort.asked == 0 && m.phase != passed && m.phase != finished {
-		return append(lines, m.goals(w)...)
+	if m.showsGoalOnly() && m.readingStep == m.stepIndex && m.currentStepState().effort.hintsAsked == 0 && m.phase != phasePassed && m.phase != phaseFinished {
+		return append(lines, m.goalLines(w)...)
 	}
 	text := m.steps[m.readingStep].prose[lang]
 	switch {
-	case m.readingStep == m.at:
+	case m.readingStep == m.stepIndex:
 		text = m.session.Prose(lang)
 	case text == "": // the step was passed in an earlier session
 		if p, err := m.ex.Page(lang); err == nil {
@@ -144,7 +144,7 @@ func (m *Model) prose(w int) []string {
 		}
 	}
 	lines = append(lines, "")
-	return append(lines, m.common.Markdown.Lines(m.withContainerNote(m.withoutSearch(text)), w)...)
+	return append(lines, m.common.Markdown.Lines(m.withContainerNote(m.stripSearchOffer(text)), w)...)
 }
 
 // taskLines returns what there is to do in the step: the question or the lines to type, and finally the answer.
@@ -152,23 +152,23 @@ func (m *Model) taskLines(w int) []string {
 	if m.session == nil {
 		return nil
 	}
-	if m.readingStep != m.at {
+	if m.readingStep != m.stepIndex {
 		return m.resultLines(m.readingStep, w)
 	}
-	if m.phase == predicting {
-		return m.question(w)
+	if m.phase == phasePredicting {
+		return m.questionLines(w)
 	}
 	var lines []string
 	switch {
-	case m.phase == passed || m.phase == finished:
+	case m.phase == phasePassed || m.phase == phaseFinished:
 	case m.isUnsolvable():
 		return m.unsolvableReason(w)
 	default:
 		lines = m.commandLines(w)
 	}
-	lines = append(lines, m.resultLines(m.at, w)...)
-	if m.phase == finished {
-		if end := m.summary(w); len(end) > 0 && len(lines) > 0 {
+	lines = append(lines, m.resultLines(m.stepIndex, w)...)
+	if m.phase == phaseFinished {
+		if end := m.summaryLines(w); len(end) > 0 && len(lines) > 0 {
 			lines = append(append(lines, ""), end...)
 		} else {
 			lines = append(lines, end...)
@@ -180,13 +180,13 @@ func (m *Model) taskLines(w int) []string {
 // resultLines returns what a step showed: its measurements and the answer to its question.
 func (m *Model) resultLines(step, w int) []string {
 	var lines []string
-	if !m.hasProgram() { // the figures of a program have a pane of their own
-		lines = m.measures(m.ex.Steps[step], w)
+	if !m.hasLoadProgram() { // the figures of a program have a pane of their own
+		lines = m.measureLines(m.ex.Steps[step], w)
 	}
 	if o := m.steps[step].outcome; o != nil {
 		lines = append(lines, m.predictionOutcome(*o, m.ex.Steps[step].Question, w)...)
 	}
-	if end := m.ex.Steps[step].Ending.In(m.common.Lang); end != "" && (step < m.at || m.phase == passed || m.phase == finished) {
+	if end := m.ex.Steps[step].Ending.In(m.common.Lang); end != "" && (step < m.stepIndex || m.phase == phasePassed || m.phase == phaseFinished) {
 		lines = append(lines, m.common.Markdown.Lines(m.withContainerNote(m.session.Expand(end)), w)...)
 	}
 	return lines
@@ -201,12 +201,12 @@ func (m *Model) commandLines(w int) []string {
 	if m.commandsHidden() {
 		return m.hintLines(w)
 	}
-	head := i18n.LabTypes.In(lang)
-	if m.learnersTurn() {
-		head = i18n.TypeThese.In(lang)
+	head := i18n.LabTypesHeading.In(lang)
+	if m.hasLearnerTask() {
+		head = i18n.TypeCommandsHeading.In(lang)
 	}
-	lines := m.commands(nil, head, m.session.Commands(), w)
-	if (m.phase == acting || m.phase == failed) && m.learnersTurn() && len(m.session.Commands()) == 0 {
+	lines := m.appendCommands(nil, head, m.session.Commands(), w)
+	if (m.phase == phaseLearnersTurn || m.phase == phaseFailed) && m.hasLearnerTask() && len(m.session.Commands()) == 0 {
 		lines = append(lines, widget.WrapLines(i18n.SolveHint.In(lang), w)...)
 	}
 	return lines
@@ -215,7 +215,7 @@ func (m *Model) commandLines(w int) []string {
 // unsolvableReason says which check can no longer hold.
 func (m *Model) unsolvableReason(w int) []string {
 	lang := m.common.Lang
-	lines := widget.WrapLines(fmt.Sprintf(i18n.CheckCannotPass.In(lang), m.expand(m.trouble.Lost.In(lang))), w)
+	lines := widget.WrapLines(fmt.Sprintf(i18n.CheckCannotPass.In(lang), m.expandPlaceholders(m.trouble.Lost.In(lang))), w)
 	for i := range lines {
 		lines[i] = m.common.Theme.Warn.Render(lines[i])
 	}
@@ -225,20 +225,20 @@ func (m *Model) unsolvableReason(w int) []string {
 // optionalCommands returns commands that only show something. They disappear when the step is passed, because then there are other things to
 // read.
 func (m *Model) optionalCommands(w int) []string {
-	if m.session == nil || m.readingStep != m.at || m.phase == predicting || m.needsSetup() || m.phase == passed || m.phase == finished {
+	if m.session == nil || m.readingStep != m.stepIndex || m.phase == phasePredicting || m.needsSetup() || m.phase == phasePassed || m.phase == phaseFinished {
 		return nil
 	}
-	if m.commandsHidden() && m.state().effort.asked == 0 { // where to look is a hint too
+	if m.commandsHidden() && m.currentStepState().effort.hintsAsked == 0 { // where to look is a hint too
 		return nil
 	}
 	head := i18n.TryCommands.In(m.common.Lang)
 	if len(m.session.Commands()) > 0 && !m.commandsHidden() {
 		head = i18n.TryAfterwards.In(m.common.Lang)
 	}
-	return m.commands(nil, head, m.session.Look(), w)
+	return m.appendCommands(nil, head, m.session.Look(), w)
 }
 
-func (m *Model) commands(lines []string, head string, cmds []kit.Cmd, w int) []string {
+func (m *Model) appendCommands(lines []string, head string, cmds []kit.Cmd, w int) []string {
 	if len(cmds) == 0 {
 		return lines
 	}
@@ -251,14 +251,14 @@ func (m *Model) commands(lines []string, head string, cmds []kit.Cmd, w int) []s
 	for _, c := range cmds {
 		name := "  @" + c.Node
 		for _, l := range widget.WrapLines(c.Line, max(1, w-indent)) {
-			lines = append(lines, m.common.Theme.Accent.Render(widget.Fit(name, indent)+l))
+			lines = append(lines, m.common.Theme.Accent.Render(widget.FitWidth(name, indent)+l))
 			name = ""
 		}
 	}
 	return lines
 }
 
-func (m *Model) question(w int) []string {
+func (m *Model) questionLines(w int) []string {
 	t, q := m.common.Theme, m.step().Question
 	lines := widget.WrapLines("? "+m.formatInline(q.Text), w)
 	for i := range lines {
@@ -266,7 +266,7 @@ func (m *Model) question(w int) []string {
 	}
 	for i, choice := range q.Choices {
 		mark, style := "  ", t.Accent
-		if i == m.cursor {
+		if i == m.choiceCursor {
 			mark, style = "▸ ", t.Selected
 		}
 		for j, l := range widget.WrapLines(fmt.Sprintf("%d. %s", i+1, m.formatInline(choice.Text)), w-2) {
@@ -281,7 +281,7 @@ func (m *Model) question(w int) []string {
 
 // formatInline formats a question or a choice for the screen.
 func (m *Model) formatInline(text kit.Text) string {
-	return m.common.Markdown.Phrase(m.session.Expand(text.In(m.common.Lang)))
+	return m.common.Markdown.Inline(m.session.Expand(text.In(m.common.Lang)))
 }
 
 // predictionOutcome compares the prediction with the result of the run.
@@ -299,12 +299,12 @@ func (m *Model) predictionOutcome(o kit.Outcome, q *kit.Question, w int) []strin
 		text = append(text, style.Render(l))
 	}
 	if !o.Right {
-		text = append(text, widget.WrapLines(fmt.Sprintf(i18n.RightAnswer.In(lang), m.formatInline(q.Choices[o.Correct].Text)), w)...)
+		text = append(text, widget.WrapLines(fmt.Sprintf(i18n.ActualOutcomeFmt.In(lang), m.formatInline(q.Choices[o.Correct].Text)), w)...)
 	}
 	return append(text, m.common.Markdown.Lines(m.withContainerNote(m.session.Expand(q.Explain.In(lang))), w)...)
 }
 
-func (m *Model) measures(step kit.Step, w int) []string {
+func (m *Model) measureLines(step kit.Step, w int) []string {
 	var lines []string
 	for _, x := range m.session.Measures() {
 		if x.Step == step.Name {
@@ -314,10 +314,10 @@ func (m *Model) measures(step kit.Step, w int) []string {
 	if len(lines) == 0 {
 		return nil
 	}
-	return append([]string{m.common.Theme.Bold.Render(i18n.Measured.In(m.common.Lang))}, lines...)
+	return append([]string{m.common.Theme.Bold.Render(i18n.MeasuredHeading.In(m.common.Lang))}, lines...)
 }
 
-func (m *Model) summary(w int) []string {
+func (m *Model) summaryLines(w int) []string {
 	lang := m.common.Lang
 	if m.ex.Shown {
 		return nil
@@ -325,17 +325,17 @@ func (m *Model) summary(w int) []string {
 	lines := []string{m.common.Theme.Good.Render("✓ " + i18n.LessonDoneBody.In(lang))}
 	if m.ex.Challenge {
 		lines = append(lines, widget.WrapLines(m.scoreLine(), w)...)
-		if st := m.state(); st.effort.shown && !st.solved {
-			lines = append(lines, widget.WrapLines(i18n.SawSolution.In(lang), w)...)
+		if st := m.currentStepState(); st.effort.sawSolution && !st.solvedByLab {
+			lines = append(lines, widget.WrapLines(i18n.NoPointsSawSolution.In(lang), w)...)
 		}
 	}
-	if right, all := m.score(); all > 0 {
-		lines = append(lines, widget.WrapLines(fmt.Sprintf(i18n.Predictions.In(lang), right, all), w)...)
+	if right, all := m.predictionScore(); all > 0 {
+		lines = append(lines, widget.WrapLines(fmt.Sprintf(i18n.PredictionScoreFmt.In(lang), right, all), w)...)
 	}
 	return lines
 }
 
-func (m *Model) startError(w int) []string {
+func (m *Model) startErrorLines(w int) []string {
 	lines := []string{m.common.Theme.Bad.Render(i18n.StartFailed.In(m.common.Lang)), ""}
 	lines = append(lines, widget.WrapLines(say.In(m.common.Lang, m.err), w)...)
 	return append(append(lines, ""), widget.WrapLines(i18n.StartFailedHint.In(m.common.Lang), w)...)
@@ -344,20 +344,20 @@ func (m *Model) startError(w int) []string {
 // checkLines lists every check of the step with its state and, once it has run, what it saw.
 func (m *Model) checkLines(w int) []string {
 	t, lang := m.common.Theme, m.common.Lang
-	if m.hasProgram() {
-		return m.programLines(w)
+	if m.hasLoadProgram() {
+		return m.loadProgramLines(w)
 	}
-	if m.phase == predicting { // the checks would often give away the answer
-		return widget.WrapLines(t.Faint.Render(i18n.ChecksLater.In(lang)), w)
+	if m.phase == phasePredicting { // the checks would often give away the answer
+		return widget.WrapLines(t.Faint.Render(i18n.ChecksAfterPrediction.In(lang)), w)
 	}
 	var lines []string
-	results := m.state().results
+	results := m.currentStepState().results
 	for i, c := range m.step().Checks {
 		mark, took := t.Faint.Render("○"), ""
 		var seen []string
-		if i == len(results) && (m.checks.running() || m.busy() && m.paceText() == "") {
+		if i == len(results) && (m.checks.running() || m.busy() && m.nextLineText() == "") {
 			mark = t.Warn.Render("…")
-			if now := m.state().progress; now != "" {
+			if now := m.currentStepState().checkProgress; now != "" {
 				seen = append(seen, i18n.GotLabel.In(lang)+now)
 			}
 		}
@@ -370,14 +370,14 @@ func (m *Model) checkLines(w int) []string {
 			if !r.OK {
 				mark = t.Bad.Render("✗")
 				if await := c.Await.In(lang); await != "" {
-					seen = append(seen, i18n.ExpectedLabel.In(lang)+m.expand(await))
+					seen = append(seen, i18n.ExpectedLabel.In(lang)+m.expandPlaceholders(await))
 				}
 			}
 			if r.Seen != "" {
 				seen = append(seen, i18n.GotLabel.In(lang)+r.Seen)
 			}
 		}
-		for j, l := range widget.WrapLines(m.expand(c.Name.In(lang)), w-2) {
+		for j, l := range widget.WrapLines(m.expandPlaceholders(c.Name.In(lang)), w-2) {
 			if j == 0 {
 				lines = append(lines, mark+" "+l)
 				continue
@@ -396,13 +396,13 @@ func (m *Model) checkLines(w int) []string {
 	if len(lines) == 0 {
 		return []string{t.Faint.Render(i18n.NoChecks.In(lang))}
 	}
-	if m.phase == failed && m.rechecks() {
+	if m.phase == phaseFailed && m.shouldRecheck() {
 		lines = append(append(lines, ""), widget.WrapLines(t.Faint.Render(i18n.KeepsChecking.In(lang)), w)...)
 	}
 	return lines
 }
 
-func (m *Model) expand(s string) string {
+func (m *Model) expandPlaceholders(s string) string {
 	if m.session == nil {
 		return s
 	}

@@ -18,16 +18,16 @@ import (
 // A playground has no steps to pass, and in the demonstration the lab acts. Both show how a program that writes all the time is
 // doing, in place of checks.
 
-// hasProgram reports whether the lesson has such a program.
-func (m *Model) hasProgram() bool { return m.ex.Free || m.ex.Shown }
+// hasLoadProgram reports whether the lesson has such a program.
+func (m *Model) hasLoadProgram() bool { return m.ex.Free || m.ex.Shown }
 
-// programLines lists the program's figures.
-func (m *Model) programLines(w int) []string {
+// loadProgramLines lists the program's figures.
+func (m *Model) loadProgramLines(w int) []string {
 	if m.session == nil {
 		return nil
 	}
 	var lines []string
-	for _, x := range m.latestFigures() {
+	for _, x := range m.latestMeasures() {
 		name, style := x.Name.In(m.common.Lang), m.common.Theme.Bold
 		if x.Bad {
 			style = m.common.Theme.Bad
@@ -36,14 +36,14 @@ func (m *Model) programLines(w int) []string {
 			lines, name = append(lines, widget.WrapLines(name, w)...), ""
 		}
 		for _, value := range widget.WrapLines(x.Value, w) {
-			lines = append(lines, widget.Fit(name, w-widget.Width(value))+style.Render(value))
+			lines = append(lines, widget.FitWidth(name, w-widget.Width(value))+style.Render(value))
 		}
 	}
 	return lines
 }
 
-// latestFigures returns the latest value of each figure. The figures of programs come from the view, so that they agree with the picture.
-func (m *Model) latestFigures() []kit.Measure {
+// latestMeasures returns the latest value of each figure. The figures of programs come from the view, so that they agree with the picture.
+func (m *Model) latestMeasures() []kit.Measure {
 	var figures []kit.Measure
 	for _, s := range m.view.Loads {
 		figures = append(figures, play.Figures(s, m.common.Lang)...)
@@ -57,8 +57,8 @@ func (m *Model) latestFigures() []kit.Measure {
 	return last
 }
 
-// programProblems returns the program's current problems in one line, or "".
-func (m *Model) programProblems() string {
+// loadProblemSummary returns the program's current problems in one line, or "".
+func (m *Model) loadProblemSummary() string {
 	var parts []string
 	var summed []kit.Measure // an outage of several shards has several figures, but one summary
 	for _, s := range m.view.Loads {
@@ -66,7 +66,7 @@ func (m *Model) programProblems() string {
 			parts, summed = append(parts, play.Summary(s, m.common.Lang)), append(summed, play.Figures(s, m.common.Lang)...)
 		}
 	}
-	for _, x := range m.latestFigures() {
+	for _, x := range m.latestMeasures() {
 		if x.Bad && !slices.Contains(summed, x) {
 			parts = append(parts, fmt.Sprintf(i18n.MeasureFmt.In(m.common.Lang), x.Name.In(m.common.Lang), x.Value))
 		}
@@ -76,29 +76,29 @@ func (m *Model) programProblems() string {
 
 // updatePlayground updates the state of the playground after a new view.
 func (m *Model) updatePlayground() {
-	failing := m.programProblems() != ""
-	if failing && !m.programFailing {
+	failing := m.loadProblemSummary() != ""
+	if failing && !m.loadFailing {
 		m.notice = "" // the program's problem is more important than the notice about its cause
 	}
-	m.programFailing = failing
+	m.loadFailing = failing
 }
 
 // saveScenario writes everything that was done to a file, in the background.
 func (m *Model) saveScenario() tea.Cmd {
 	lang := m.common.Lang
-	if m.phase != playing {
+	if m.phase != phasePlayground {
 		m.setNotice(i18n.NotPossibleNow.In(lang))
 		return nil
 	}
-	kept := i18n.PlaySaved.In(lang)
-	if m.common.Guest {
-		kept = i18n.PlaySavedOnServer.In(lang)
+	kept := i18n.ScenarioSaved.In(lang)
+	if m.common.IsGuest {
+		kept = i18n.ScenarioSavedOnServer.In(lang)
 	}
-	return m.run(opLab, func(_ context.Context, session Session) doneMsg {
+	return m.startOperation(opLabCommand, func(_ context.Context, session Session) operationDoneMsg {
 		file, err := session.SaveScenario()
 		if err != nil {
-			return doneMsg{err: err, text: say.In(lang, err)}
+			return operationDoneMsg{err: err, commandOutput: say.In(lang, err)}
 		}
-		return doneMsg{text: fmt.Sprintf(kept, file)}
+		return operationDoneMsg{commandOutput: fmt.Sprintf(kept, file)}
 	})
 }

@@ -17,32 +17,32 @@ import (
 
 // The rules for a frame.
 const (
-	ruleMoment = "one moment" // the events end where the view was taken
-	ruleDown   = "down"       // nothing is called down or cut off that a majority reaches
-	ruleListed = "listed"     // a failover is listed if its master was lost and somebody noticed, and not on a minority's suspicion
-	ruleWhy    = "why"        // nobody asks why there is no failover during an election, or about a master that has been replaced
-	ruleCount  = "count"      // the number of failovers is the number that took place
-	ruleFailed = "failed"     // the picture and the Program pane count the same writes
-	ruleOutage = "outage"     // all panes give the same length for an outage
+	ruleSameMoment      = "one moment" // the events end where the view was taken
+	ruleNoFalseDown     = "down"       // nothing is called down or cut off that a majority reaches
+	ruleFailoverListed  = "listed"     // a failover is listed if its master was lost and somebody noticed, and not on a minority's suspicion
+	ruleNoNeedlessWhy   = "why"        // nobody asks why there is no failover during an election, or about a master that has been replaced
+	ruleFailoverCount   = "count"      // the number of failovers is the number that took place
+	ruleSameWriteCounts = "failed"     // the picture and the Program pane count the same writes
+	ruleSameOutage      = "outage"     // all panes give the same length for an outage
 )
 
 // downAfter is the time after which the playground's nodes suspect each other.
 const downAfter = 2 * time.Second
 
-// truth is what really happened in a lab. It shares no code with the panes.
-type truth struct {
-	tb        testing.TB
-	lab       *lab.Lab
-	runChecks map[string]int  // how often each rule had something to check
-	broken    map[string]bool // the rules that have failed, so that each is reported once
+// groundTruth is what really happened in a lab. It shares no code with the panes.
+type groundTruth struct {
+	tb           testing.TB
+	lab          *lab.Lab
+	checksByRule map[string]int  // how often each rule had something to check
+	brokenRules  map[string]bool // the rules that have failed, so that each is reported once
 
-	masters   map[string]bool      // the masters in office
-	follows   map[string]string    // by replica, its master
-	epochs    map[uint64]bool      // the configurations that sentinels have made
-	failovers int                  // that took place
-	wasLost   map[string]bool      // the masters that a majority has missed at some time
-	elections map[string]candidacy // by candidate
-	read      int                  // events
+	masters         map[string]bool      // the masters in office
+	masterByReplica map[string]string    // by replica, its master
+	epochs          map[uint64]bool      // the configurations that sentinels have made
+	failovers       int                  // that took place
+	wasLost         map[string]bool      // the masters that a majority has missed at some time
+	elections       map[string]candidacy // by candidate
+	eventsRead      int                  // events
 }
 
 // candidacy is an election that is going on.
@@ -51,8 +51,8 @@ type candidacy struct {
 	until  time.Time // zero if only an event ends it
 }
 
-func newTruth(t testing.TB, l *lab.Lab, checked map[string]int) truth {
-	x := truth{tb: t, lab: l, runChecks: checked, broken: map[string]bool{}, masters: map[string]bool{}, follows: map[string]string{},
+func newGroundTruth(t testing.TB, l *lab.Lab, checked map[string]int) groundTruth {
+	x := groundTruth{tb: t, lab: l, checksByRule: checked, brokenRules: map[string]bool{}, masters: map[string]bool{}, masterByReplica: map[string]string{},
 		epochs: map[uint64]bool{0: true}, wasLost: map[string]bool{}, elections: map[string]candidacy{}}
 	for _, n := range l.Nodes() {
 		if n.Spec().Role() == lab.Master {
@@ -62,21 +62,23 @@ func newTruth(t testing.TB, l *lab.Lab, checked map[string]int) truth {
 	return x
 }
 
-// want reports a frame that breaks a rule.
-func (x *truth) want(ok bool, rule string, f lesson.Frame, format string, args ...any) {
-	x.runChecks[rule]++
-	if !ok && !x.broken[rule] {
-		x.broken[rule] = true
+// checkRule reports a frame that breaks a rule.
+func (x *groundTruth) checkRule(ok bool, rule string, f lesson.Frame, format string, args ...any) {
+	x.checksByRule[rule]++
+	if !ok && !x.brokenRules[rule] {
+		x.brokenRules[rule] = true
 		panes := slices.Concat(f.Picture, []string{f.Title}, f.Failovers, f.Program, []string{f.Status})
 		x.tb.Errorf("%s rule %q: %s\n%s", time.Now().Format("04:05.000"), rule, fmt.Sprintf(format, args...), text(panes))
 	}
 }
 
-var blanks = regexp.MustCompile(` {3,}`)
+var spaceRunPattern = regexp.MustCompile(` {3,}`)
 
-func text(lines []string) string { return blanks.ReplaceAllString(strings.Join(lines, "\n"), "  ") }
+func text(lines []string) string {
+	return spaceRunPattern.ReplaceAllString(strings.Join(lines, "\n"), "  ")
+}
 
-func (x *truth) check(f lesson.Frame) {
+func (x *groundTruth) check(f lesson.Frame) {
 	x.readNodes(f.View)
 	x.readEvents()
 	x.checkMoment(f)
@@ -84,11 +86,11 @@ func (x *truth) check(f lesson.Frame) {
 	x.checkListed(f)
 	x.checkWhy(f)
 	x.checkFigures(f)
-	x.want(f.Title == fmt.Sprint("Failovers ", x.failovers), ruleCount, f, "%d failovers took place", x.failovers)
+	x.checkRule(f.Title == fmt.Sprint("Failovers ", x.failovers), ruleFailoverCount, f, "%d failovers took place", x.failovers)
 }
 
 // readNodes counts failovers by the nodes' own state: a cluster's replica that has become a master, or a sentinel's new configuration.
-func (x *truth) readNodes(v lab.View) {
+func (x *groundTruth) readNodes(v lab.View) {
 	for _, n := range v.Nodes {
 		if n.State != lab.StateUp {
 			continue
@@ -100,27 +102,27 @@ func (x *truth) readNodes(v lab.View) {
 		switch me := n.Cluster.Me(); {
 		case me == nil:
 		case me.Role == lab.Replica:
-			x.follows[n.ID] = me.MasterID
-		case x.follows[n.ID] != "":
-			delete(x.masters, x.follows[n.ID])
-			x.masters[n.ID], x.follows[n.ID] = true, ""
+			x.masterByReplica[n.ID] = me.MasterID
+		case x.masterByReplica[n.ID] != "":
+			delete(x.masters, x.masterByReplica[n.ID])
+			x.masters[n.ID], x.masterByReplica[n.ID] = true, ""
 			x.failovers++
 		}
 	}
 	for id := range x.masters {
-		x.wasLost[id] = x.wasLost[id] || !x.reached(id)
+		x.wasLost[id] = x.wasLost[id] || !x.majorityReaches(id)
 	}
 }
 
 // readEvents follows the elections, from the request for votes to the end.
-func (x *truth) readEvents() {
+func (x *groundTruth) readEvents() {
 	events := x.lab.Events()
-	for _, e := range events[x.read:] {
+	for _, e := range events[x.eventsRead:] {
 		switch name := e.Fields["name"]; {
 		case name == "+try-failover":
 			x.elections[e.Node] = candidacy{}
 		case e.Kind == event.ClusterElection:
-			x.elections[e.Node] = candidacy{x.follows[e.Node], e.At.Add(2 * downAfter)}
+			x.elections[e.Node] = candidacy{x.masterByReplica[e.Node], e.At.Add(2 * downAfter)}
 		case name == "+promoted-slave", name == "+switch-master", strings.HasPrefix(name, "-failover-abort"), e.Kind == event.ClusterWon, e.Kind == event.ClusterFollow,
 			e.Kind == lab.EventKilled, e.Kind == event.ClusterBack && e.Fields["node"] == x.elections[e.Node].master:
 			delete(x.elections, e.Node)
@@ -130,10 +132,10 @@ func (x *truth) readEvents() {
 			x.wasLost[e.Fields["node"]] = true
 		}
 	}
-	x.read = len(events)
+	x.eventsRead = len(events)
 }
 
-func (x *truth) nodeAt(addr string) string {
+func (x *groundTruth) nodeAt(addr string) string {
 	for _, n := range x.lab.Nodes() {
 		if n.Addr() == addr {
 			return n.ID()
@@ -142,10 +144,10 @@ func (x *truth) nodeAt(addr string) string {
 	return addr
 }
 
-func (x *truth) runs(id string) bool { return x.lab.MustNode(id).State() == lab.StateUp }
+func (x *groundTruth) isRunning(id string) bool { return x.lab.MustNode(id).State() == lab.StateUp }
 
-// reached reports whether a majority reaches a node: of the sentinels if there are any, else of the masters.
-func (x *truth) reached(id string) bool {
+// majorityReaches reports whether a majority reaches a node: of the sentinels if there are any, else of the masters.
+func (x *groundTruth) majorityReaches(id string) bool {
 	voters, reach := 0, 0
 	for _, n := range x.lab.Nodes() {
 		if !n.Spec().Sentinel && !(n.Spec().Cluster && x.masters[n.ID()]) {
@@ -155,28 +157,28 @@ func (x *truth) reached(id string) bool {
 		cut := slices.ContainsFunc(x.lab.Faults(), func(f lab.Fault) bool {
 			return f.Touches(id, n.ID(), netfault.Bus) || f.Touches(n.ID(), id, netfault.Bus)
 		})
-		if x.runs(n.ID()) && (n.ID() == id || !cut) {
+		if x.isRunning(n.ID()) && (n.ID() == id || !cut) {
 			reach++
 		}
 	}
-	return x.runs(id) && (voters == 0 || reach > voters/2)
+	return x.isRunning(id) && (voters == 0 || reach > voters/2)
 }
 
-func (x *truth) checkMoment(f lesson.Frame) {
-	x.want(!f.LastEvent.At.After(f.View.At), ruleMoment, f, "the view is older than the event %q", f.LastEvent.Text)
+func (x *groundTruth) checkMoment(f lesson.Frame) {
+	x.checkRule(!f.LastEvent.At.After(f.View.At), ruleSameMoment, f, "the view is older than the event %q", f.LastEvent.Text)
 }
 
 var (
-	calledDown = regexp.MustCompile(`(?m)^(\S+) is (down|cut off|not responding)`)
-	askedWhy   = regexp.MustCompile(`(?m)^(\S+) is .* Why `)
-	listed     = regexp.MustCompile(`(?m)^[…✓✗] (?:mymaster: )?(node-\d)`)
-	underWay   = regexp.MustCompile(`under way for|▶(request|votes|leader)`)
-	silent     = regexp.MustCompile(`(\S+) has stopped replying`)
-	flagged    = regexp.MustCompile(`▶(?:fail\??|[so]_down) .*\n.* (?:suspects?|so) (node-\d)`)
+	calledDownPattern     = regexp.MustCompile(`(?m)^(\S+) is (down|cut off|not responding)`)
+	askedWhyPattern       = regexp.MustCompile(`(?m)^(\S+) is .* Why `)
+	listedFailoverPattern = regexp.MustCompile(`(?m)^[…✓✗] (?:mymaster: )?(node-\d)`)
+	underWayPattern       = regexp.MustCompile(`under way for|▶(request|votes|leader)`)
+	silentNodePattern     = regexp.MustCompile(`(\S+) has stopped replying`)
+	flaggedNodePattern    = regexp.MustCompile(`▶(?:fail\??|[so]_down) .*\n.* (?:suspects?|so) (node-\d)`)
 )
 
-// named returns the node that a pane means by a name.
-func (x *truth) named(name string) string {
+// nodeByLabel returns the node that a pane means by a name.
+func (x *groundTruth) nodeByLabel(name string) string {
 	for id := range x.masters {
 		if name == lab.MyMaster {
 			return id
@@ -186,18 +188,18 @@ func (x *truth) named(name string) string {
 }
 
 // checkDown allows no time for detection: what the panes state as a fact comes from the lab, which knows at once.
-func (x *truth) checkDown(f lesson.Frame) {
+func (x *groundTruth) checkDown(f lesson.Frame) {
 	picture := text(f.Picture)
-	for _, m := range slices.Concat(calledDown.FindAllStringSubmatch(text(f.Failovers), -1), silent.FindAllStringSubmatch(picture, -1), flagged.FindAllStringSubmatch(picture, -1)) {
-		x.want(!x.reached(x.named(m[1])), ruleDown, f, "a majority reaches %s", m[1])
+	for _, m := range slices.Concat(calledDownPattern.FindAllStringSubmatch(text(f.Failovers), -1), silentNodePattern.FindAllStringSubmatch(picture, -1), flaggedNodePattern.FindAllStringSubmatch(picture, -1)) {
+		x.checkRule(!x.majorityReaches(x.nodeByLabel(m[1])), ruleNoFalseDown, f, "a majority reaches %s", m[1])
 	}
 }
 
-func (x *truth) checkListed(f lesson.Frame) {
+func (x *groundTruth) checkListed(f lesson.Frame) {
 	var masters []string
-	for _, m := range listed.FindAllStringSubmatch(text(f.Failovers), -1) {
+	for _, m := range listedFailoverPattern.FindAllStringSubmatch(text(f.Failovers), -1) {
 		masters = append(masters, m[1])
-		x.want(x.wasLost[m[1]], ruleListed, f, "a majority has always reached %s", m[1])
+		x.checkRule(x.wasLost[m[1]], ruleFailoverListed, f, "a majority has always reached %s", m[1])
 	}
 	e := f.LastEvent
 	about := e.Fields["node"]
@@ -205,29 +207,29 @@ func (x *truth) checkListed(f lesson.Frame) {
 		about = x.nodeAt(e.Fields["addr"])
 	}
 	suspects := (e.Kind == event.ClusterPFail || e.Fields["name"] == "+sdown") && e.Fields["role"] == "master"
-	if suspects && e.At.Equal(f.View.At) && x.masters[about] && !x.runs(about) {
-		x.want(slices.Contains(masters, about), ruleListed, f, "%s has noticed that %s is down", e.Node, about)
+	if suspects && e.At.Equal(f.View.At) && x.masters[about] && !x.isRunning(about) {
+		x.checkRule(slices.Contains(masters, about), ruleFailoverListed, f, "%s has noticed that %s is down", e.Node, about)
 	}
 }
 
-func (x *truth) checkWhy(f lesson.Frame) {
-	for _, m := range askedWhy.FindAllStringSubmatch(text(f.Failovers), -1) {
-		master := x.named(m[1])
+func (x *groundTruth) checkWhy(f lesson.Frame) {
+	for _, m := range askedWhyPattern.FindAllStringSubmatch(text(f.Failovers), -1) {
+		master := x.nodeByLabel(m[1])
 		for id, c := range x.elections {
-			running := x.runs(id) && (c.master == "" || c.master == master && time.Now().Before(c.until))
-			x.want(!running, ruleWhy, f, "%s stands for election", id)
+			running := x.isRunning(id) && (c.master == "" || c.master == master && time.Now().Before(c.until))
+			x.checkRule(!running, ruleNoNeedlessWhy, f, "%s stands for election", id)
 		}
 		if f.View.IsCluster() {
-			x.want(x.masters[master] || !x.successorRuns(master), ruleWhy, f, "%s has been replaced", master)
+			x.checkRule(x.masters[master] || !x.successorRuns(master), ruleNoNeedlessWhy, f, "%s has been replaced", master)
 			continue
 		}
-		said := underWay.FindString(text(f.Failovers) + text(f.Picture))
-		x.want(said == "", ruleWhy, f, "the same frame says %q", said)
+		said := underWayPattern.FindString(text(f.Failovers) + text(f.Picture))
+		x.checkRule(said == "", ruleNoNeedlessWhy, f, "the same frame says %q", said)
 	}
 }
 
 // successorRuns reports whether a master in office runs and has the slots that another node thinks are the old master's.
-func (x *truth) successorRuns(old string) bool {
+func (x *groundTruth) successorRuns(old string) bool {
 	v := x.lab.View(x.tb.Context())
 	for _, n := range v.Nodes {
 		m := n.Cluster.Member(old)
@@ -235,7 +237,7 @@ func (x *truth) successorRuns(old string) bool {
 			continue
 		}
 		if slices.ContainsFunc(v.Nodes, func(o lab.NodeView) bool {
-			return x.masters[o.ID] && x.runs(o.ID) && o.Cluster != nil && slices.Equal(o.Cluster.Me().Slots, m.Slots)
+			return x.masters[o.ID] && x.isRunning(o.ID) && o.Cluster != nil && slices.Equal(o.Cluster.Me().Slots, m.Slots)
 		}) {
 			return true
 		}
@@ -244,18 +246,18 @@ func (x *truth) successorRuns(old string) bool {
 }
 
 var (
-	clientFailed = regexp.MustCompile(`\[client\].* (\d+) failed`)
-	clientDone   = regexp.MustCompile(`\[client\].* (\d+) writes acknowledged`)
-	clientOutage = regexp.MustCompile(`\[client\].*no writes for ([\d.]+) s`)
-	paneFailed   = regexp.MustCompile(`(?m)^Writes failed  (\d+)`)
-	paneDone     = regexp.MustCompile(`(?m)^Writes acknowledged  (\d+)`)
-	paneOutage   = regexp.MustCompile(`(?:[Nn]o writes for|back after) +([\d.]+) s`)
-	paneLongest  = regexp.MustCompile(`Longest write outage  ([\d.]+) s`)
-	laneOutage   = regexp.MustCompile(`no writes (?:to the slots of \S+ )?for ([\d.]+) ?s`)
+	clientFailedPattern  = regexp.MustCompile(`\[client\].* (\d+) failed`)
+	clientAckedPattern   = regexp.MustCompile(`\[client\].* (\d+) writes acknowledged`)
+	clientOutagePattern  = regexp.MustCompile(`\[client\].*no writes for ([\d.]+) s`)
+	paneFailedPattern    = regexp.MustCompile(`(?m)^Writes failed  (\d+)`)
+	paneAckedPattern     = regexp.MustCompile(`(?m)^Writes acknowledged  (\d+)`)
+	paneOutagePattern    = regexp.MustCompile(`(?:[Nn]o writes for|back after) +([\d.]+) s`)
+	longestOutagePattern = regexp.MustCompile(`Longest write outage  ([\d.]+) s`)
+	laneOutagePattern    = regexp.MustCompile(`no writes (?:to the slots of \S+ )?for ([\d.]+) ?s`)
 )
 
-// figures returns the numbers that a pattern finds.
-func figures(re *regexp.Regexp, lines []string) (found []float64) {
+// extractNumbers returns the numbers that a pattern finds.
+func extractNumbers(re *regexp.Regexp, lines []string) (found []float64) {
 	for _, m := range re.FindAllStringSubmatch(text(lines), -1) {
 		n, _ := strconv.ParseFloat(m[1], 64) // the patterns match only numbers
 		found = append(found, n)
@@ -263,28 +265,28 @@ func figures(re *regexp.Regexp, lines []string) (found []float64) {
 	return found
 }
 
-func (x *truth) checkFigures(f lesson.Frame) {
+func (x *groundTruth) checkFigures(f lesson.Frame) {
 	load, failed := x.lab.Loads()[0], 0
 	for _, n := range load.Errors {
 		failed += n
 	}
-	for _, n := range append(figures(clientFailed, f.Picture), figures(paneFailed, f.Program)...) {
-		x.want(n == float64(failed), ruleFailed, f, "%d writes failed", failed)
+	for _, n := range append(extractNumbers(clientFailedPattern, f.Picture), extractNumbers(paneFailedPattern, f.Program)...) {
+		x.checkRule(n == float64(failed), ruleSameWriteCounts, f, "%d writes failed", failed)
 	}
-	for _, n := range append(figures(clientDone, f.Picture), figures(paneDone, f.Program)...) {
-		x.want(n == float64(load.Done), ruleFailed, f, "%d writes were acknowledged", load.Done)
+	for _, n := range append(extractNumbers(clientAckedPattern, f.Picture), extractNumbers(paneAckedPattern, f.Program)...) {
+		x.checkRule(n == float64(load.Done), ruleSameWriteCounts, f, "%d writes were acknowledged", load.Done)
 	}
-	outages, longest := figures(paneOutage, f.Program), figures(paneLongest, f.Program)
-	x.want(len(outages) == 0 || len(longest) == 1 && longest[0] >= slices.Max(outages), ruleOutage, f, "an outage is longer than the longest")
-	x.want(len(figures(clientDone, f.Picture))+len(figures(clientOutage, f.Picture)) == 1, ruleFailed, f, "the picture has no line for the program")
-	for _, n := range append(figures(clientOutage, f.Picture), figures(paneOutage, []string{f.Status})...) {
-		x.want(slices.Contains(outages, n), ruleOutage, f, "the Program pane has no outage of %.1f s", n)
+	outages, longest := extractNumbers(paneOutagePattern, f.Program), extractNumbers(longestOutagePattern, f.Program)
+	x.checkRule(len(outages) == 0 || len(longest) == 1 && longest[0] >= slices.Max(outages), ruleSameOutage, f, "an outage is longer than the longest")
+	x.checkRule(len(extractNumbers(clientAckedPattern, f.Picture))+len(extractNumbers(clientOutagePattern, f.Picture)) == 1, ruleSameWriteCounts, f, "the picture has no line for the program")
+	for _, n := range append(extractNumbers(clientOutagePattern, f.Picture), extractNumbers(paneOutagePattern, []string{f.Status})...) {
+		x.checkRule(slices.Contains(outages, n), ruleSameOutage, f, "the Program pane has no outage of %.1f s", n)
 	}
-	for _, n := range figures(laneOutage, f.Failovers) {
+	for _, n := range extractNumbers(laneOutagePattern, f.Failovers) {
 		had := slices.ContainsFunc(x.lab.Events(), func(e lab.Event) bool {
 			d, err := time.ParseDuration(e.Fields["after"])
 			return e.Kind == lab.EventWriting && err == nil && (d.Seconds()-n)*(d.Seconds()-n) < 0.051*0.051
 		})
-		x.want(had && len(longest) == 1 && n <= longest[0]+0.051, ruleOutage, f, "the program had no outage of %.1f s", n)
+		x.checkRule(had && len(longest) == 1 && n <= longest[0]+0.051, ruleSameOutage, f, "the program had no outage of %.1f s", n)
 	}
 }

@@ -45,7 +45,7 @@ func TestScreenMatchesLabStateShort(t *testing.T) {
 func wantAllRules(t *testing.T, checked map[string]int) {
 	t.Helper()
 	t.Logf("checked: %v", checked)
-	for _, rule := range []string{ruleMoment, ruleDown, ruleListed, ruleWhy, ruleCount, ruleFailed, ruleOutage} {
+	for _, rule := range []string{ruleSameMoment, ruleNoFalseDown, ruleFailoverListed, ruleNoNeedlessWhy, ruleFailoverCount, ruleSameWriteCounts, ruleSameOutage} {
 		if checked[rule] == 0 {
 			t.Errorf("no frame had anything for the rule %q", rule)
 		}
@@ -57,43 +57,43 @@ func playSeed(t *testing.T, seed uint64, checked map[string]int) {
 	kind := []string{"sentinel", "cluster", "sentinel", "cluster", "one-to-many"}[seed%5]
 	t.Run(fmt.Sprint(kind, "-", seed), func(t *testing.T) {
 		inproc.Bubble(t, func(t *testing.T) {
-			p := newPlayer(t, kind, seed, checked)
+			p := newPlaygroundDriver(t, kind, seed, checked)
 			random := rand.New(rand.NewPCG(seed, 0))
-			p.watch(time.Second)
+			p.passTime(time.Second)
 			for range 3 {
-				p.do(p.breakage(random))
-				p.watch(time.Duration(300+random.IntN(9000)) * time.Millisecond)
+				p.do(p.randomFault(random))
+				p.passTime(time.Duration(300+random.IntN(9000)) * time.Millisecond)
 			}
-			for _, line := range p.repairs() {
+			for _, line := range p.repairLines() {
 				p.do(line)
 			}
-			p.watch(4 * time.Second)
+			p.passTime(4 * time.Second)
 		})
 	})
 }
 
-// player runs the real page on a real playground in simulated time.
-type player struct {
+// playgroundDriver runs the real page on a real playground in simulated time.
+type playgroundDriver struct {
 	*driver
-	truth
+	groundTruth
 	newEvents <-chan lab.Event
 }
 
-func newPlayer(t *testing.T, kind string, seed uint64, checked map[string]int) *player {
+func newPlaygroundDriver(t *testing.T, kind string, seed uint64, checked map[string]int) *playgroundDriver {
 	t.Helper()
 	topology, err := lab.ParseTopology(strings.Replace(play.WithShortTimeout(kind), "=5000", fmt.Sprint("=", downAfter.Milliseconds()), 1))
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := page.NewCommon(golden.Theme(), kit.En)
+	c := page.NewCommon(golden.PlainTheme(), kit.En)
 	c.SetSize(120, 40)
-	c.Later = func(tea.Cmd) tea.Cmd { return nil }
+	c.WrapWaitingCmd = func(tea.Cmd) tea.Cmd { return nil }
 	ex := play.On(topology, lab.Scenario{})
 	s := session.NewRegistry().Open(ex, inproc.Sim(inproc.Seed(seed+1)), kit.Do, kit.En)
 	d := &driver{t: t, common: c, rec: &recorder{}}
 	d.m = lesson.New(c, ex, 0, func(kit.Exercise) (lesson.Session, error) { return s, nil }, d.rec)
 	t.Cleanup(func() {
-		d.m.Abandon()
+		d.m.CancelBackgroundWork()
 		if err := s.Close(); err != nil {
 			t.Error(err)
 		}
@@ -102,10 +102,10 @@ func newPlayer(t *testing.T, kind string, seed uint64, checked map[string]int) *
 		t.Fatalf("the lab did not start:\n%s", d.m.View())
 	}
 	news, _ := s.Subscribe() // ends with the lab
-	return &player{d, newTruth(t, s.Lab(), checked), news}
+	return &playgroundDriver{d, newGroundTruth(t, s.Lab(), checked), news}
 }
 
-func (p *player) do(line string) {
+func (p *playgroundDriver) do(line string) {
 	p.t.Helper()
 	p.t.Logf("%s %s", time.Now().Format("04:05.000"), line)
 	if err := p.lab.Do(p.t.Context(), line); err != nil {
@@ -113,8 +113,8 @@ func (p *player) do(line string) {
 	}
 }
 
-// watch lets time pass. It checks a frame after each view, and another whenever events have arrived before the next view.
-func (p *player) watch(d time.Duration) {
+// passTime lets time pass. It checks a frame after each view, and another whenever events have arrived before the next view.
+func (p *playgroundDriver) passTime(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		select {
 		case <-time.After(min(400*time.Millisecond, time.Until(end))):
@@ -123,17 +123,17 @@ func (p *player) watch(d time.Duration) {
 			for len(p.newEvents) > 0 {
 				<-p.newEvents
 			}
-			p.m.Receive()
+			p.m.DrainInbox()
 			p.checkMoment(p.m.Frame())
 		}
 		synctest.Wait()
-		p.run(p.m.Look())
+		p.run(p.m.RequestView())
 		p.check(p.m.Frame())
 	}
 }
 
-// breakage returns a line for the lab that breaks or repairs something. Half of them hit a master.
-func (p *player) breakage(random *rand.Rand) string {
+// randomFault returns a line for the lab that breaks or repairs something. Half of them hit a master.
+func (p *playgroundDriver) randomFault(random *rand.Rand) string {
 	var all, up, masters []string
 	for _, n := range p.lab.Nodes() {
 		all = append(all, n.ID())
@@ -144,7 +144,7 @@ func (p *player) breakage(random *rand.Rand) string {
 			masters = append(masters, n.ID())
 		}
 	}
-	if repairs := p.repairs(); len(repairs) > 0 && (len(up) == 0 || random.IntN(3) == 0) {
+	if repairs := p.repairLines(); len(repairs) > 0 && (len(up) == 0 || random.IntN(3) == 0) {
 		return repairs[random.IntN(len(repairs))]
 	}
 	if len(masters) > 0 && random.IntN(2) == 0 {
@@ -163,8 +163,8 @@ func (p *player) breakage(random *rand.Rand) string {
 	}[random.IntN(5)]
 }
 
-// repairs returns the lines that repair everything.
-func (p *player) repairs() (lines []string) {
+// repairLines returns the lines that repair everything.
+func (p *playgroundDriver) repairLines() (lines []string) {
 	for _, n := range p.lab.Nodes() {
 		if verb := map[lab.NodeState]string{lab.StateKilled: "restart ", lab.StatePaused: "resume "}[n.State()]; verb != "" {
 			lines = append(lines, verb+n.ID())

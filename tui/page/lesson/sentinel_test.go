@@ -38,8 +38,8 @@ var runIDs = []string{strings.Repeat("a1", 20), strings.Repeat("b2", 20), string
 
 var sentinelStart = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
-// watching returns a view in which all sentinels agree on the master. change may make one of them differ.
-func watching(at float64, master string, w lab.WatchView, change func(i int, w *lab.WatchView)) lab.View {
+// sentinelsAgreeView returns a view in which all sentinels agree on the master. change may make one of them differ.
+func sentinelsAgreeView(at float64, master string, w lab.WatchView, change func(i int, w *lab.WatchView)) lab.View {
 	v := lab.View{At: sentinelStart.Add(time.Duration(at * float64(time.Second))), Nodes: []lab.NodeView{
 		{ID: "node-1", Addr: "127.0.0.1:9001", Role: "master", State: lab.StateUp, Offset: 14023, Replicas: 2, Keys: 3, PID: 4242, Lag: -1},
 		{ID: "node-2", Addr: "127.0.0.1:9002", Role: "replica", State: lab.StateUp, MasterID: "node-1", LinkStatus: "up", Offset: 14023, Keys: 3, PID: 4243},
@@ -58,10 +58,10 @@ func watching(at float64, master string, w lab.WatchView, change func(i int, w *
 	return v
 }
 
-func healthy() lab.View { return watching(0, "node-1", lab.WatchView{}, nil) }
+func healthyView() lab.View { return sentinelsAgreeView(0, "node-1", lab.WatchView{}, nil) }
 
-// masterGone kills the master, so that its replicas lose their link.
-func masterGone(v lab.View) lab.View {
+// killMasterInView kills the master, so that its replicas lose their link.
+func killMasterInView(v lab.View) lab.View {
 	v.Nodes[0].State = lab.StateKilled
 	for i := range v.Nodes[1:3] {
 		v.Nodes[i+1].LinkStatus, v.Nodes[i+1].Lag = "down", -1
@@ -69,10 +69,10 @@ func masterGone(v lab.View) lab.View {
 	return v
 }
 
-// midFailover returns a view in which sentinel-1 has been elected and promotes node-2.
-func midFailover() lab.View {
+// midFailoverView returns a view in which sentinel-1 has been elected and promotes node-2.
+func midFailoverView() lab.View {
 	w := lab.WatchView{SDown: true, ODown: true, Agree: 3, VotedEpoch: 1, VotedFor: "sentinel-1"}
-	return masterGone(watching(40.9, "node-1", w, func(i int, w *lab.WatchView) {
+	return killMasterInView(sentinelsAgreeView(40.9, "node-1", w, func(i int, w *lab.WatchView) {
 		switch i {
 		case 0:
 			w.Failover, w.Promoted = "wait_promotion", "node-2"
@@ -82,17 +82,17 @@ func midFailover() lab.View {
 	}))
 }
 
-func afterFailover() lab.View {
-	v := watching(50, "node-2", lab.WatchView{VotedEpoch: 1, ConfigEpoch: 1}, nil)
+func afterFailoverView() lab.View {
+	v := sentinelsAgreeView(50, "node-2", lab.WatchView{VotedEpoch: 1, ConfigEpoch: 1}, nil)
 	v.Nodes[0].State = lab.StateKilled
 	v.Nodes[1].Role, v.Nodes[1].MasterID, v.Nodes[1].LinkStatus, v.Nodes[1].Replicas, v.Nodes[1].Lag = "master", "", "", 1, -1
 	v.Nodes[2].MasterID = "node-2"
 	return v
 }
 
-// noFailover returns a view with a dead master that nobody replaces. Each sentinel has a different reason.
-func noFailover() lab.View {
-	v := masterGone(watching(52, "node-1", lab.WatchView{SDown: true, ODown: true, Agree: 2, VotedEpoch: 1, VotedFor: "sentinel-1"}, func(i int, w *lab.WatchView) {
+// noFailoverView returns a view with a dead master that nobody replaces. Each sentinel has a different reason.
+func noFailoverView() lab.View {
+	v := killMasterInView(sentinelsAgreeView(52, "node-1", lab.WatchView{SDown: true, ODown: true, Agree: 2, VotedEpoch: 1, VotedFor: "sentinel-1"}, func(i int, w *lab.WatchView) {
 		until := sentinelStart.Add(6 * time.Minute)
 		w.Why = [][]lab.Reason{
 			{{Rule: lab.RuleCooldown, Until: until, Parts: []why.Phrase{
@@ -111,8 +111,8 @@ func noFailover() lab.View {
 	return v
 }
 
-// told parses events from lines of the form "seconds node text". The node "-" means none.
-func told(script string) []lab.Event {
+// parseEvents parses events from lines of the form "seconds node text". The node "-" means none.
+func parseEvents(script string) []lab.Event {
 	var out []lab.Event
 	for line := range strings.SplitSeq(script, "\n") {
 		words := strings.SplitN(strings.TrimSpace(line), " ", 3)
@@ -143,7 +143,7 @@ func told(script string) []lab.Event {
 	return out
 }
 
-var healthyTold = `
+var healthyEventLog = `
 0.000 node-1 127.0.0.1:9001
 0.004 sentinel-1 127.0.0.1:19001
 0.110 sentinel-1 +monitor master mymaster 127.0.0.1 9001 quorum 2
@@ -151,7 +151,7 @@ var healthyTold = `
 2.031 sentinel-1 +sentinel sentinel ` + runIDs[1] + ` 127.0.0.1 19002 @ mymaster 127.0.0.1 9001
 `
 
-var midTold = healthyTold + `
+var midFailoverEventLog = healthyEventLog + `
 10.000 node-1 node-1 killed
 10.001 client a write failed: connection refused
 40.072 sentinel-1 +sdown master mymaster 127.0.0.1 9001
@@ -166,7 +166,7 @@ var midTold = healthyTold + `
 40.310 sentinel-1 +selected-slave slave 127.0.0.1:9002 127.0.0.1 9002 @ mymaster 127.0.0.1 9001
 `
 
-var afterTold = midTold + `
+var afterFailoverEventLog = midFailoverEventLog + `
 41.210 sentinel-1 +promoted-slave slave 127.0.0.1:9002 127.0.0.1 9002 @ mymaster 127.0.0.1 9001
 41.310 sentinel-3 +switch-master mymaster 127.0.0.1 9001 127.0.0.1 9002
 41.312 sentinel-2 +switch-master mymaster 127.0.0.1 9001 127.0.0.1 9002
@@ -175,15 +175,15 @@ var afterTold = midTold + `
 42.260 sentinel-1 +switch-master mymaster 127.0.0.1 9001 127.0.0.1 9002
 `
 
-var abortedTold = midTold + `
+var abortedEventLog = midFailoverEventLog + `
 40.360 sentinel-1 -failover-abort-no-good-slave master mymaster 127.0.0.1 9001
 `
 
 func newSentinelDriver(t *testing.T, lang kit.Lang, w, h int, v lab.View, script string) *driver {
 	t.Helper()
 	return newDriverOf(t, sentinelExercise(), kit.Watch, lang, w, h, func(s *fake.Session) {
-		s.Picture, s.Prepared = v, told(script)
-		s.Prosa = map[kit.Lang]string{kit.En: "Kill it, and watch who says what.", kit.Zh: "杀死它，看看谁说了什么。"}
+		s.LabView, s.InitialEvents = v, parseEvents(script)
+		s.ProseByLang = map[kit.Lang]string{kit.En: "Kill it, and watch who says what.", kit.Zh: "杀死它，看看谁说了什么。"}
 	})
 }
 
@@ -197,29 +197,29 @@ func TestSentinelScreens(t *testing.T) {
 			events string
 			keys   []string
 		}{
-			{"sentinel-healthy", kit.En, healthy(), healthyTold, nil},
-			{"sentinel-events", kit.En, midFailover(), midTold, []string{"e"}},
-			{"sentinel-mid", kit.En, midFailover(), midTold, []string{"v"}},
-			{"sentinel-after", kit.En, afterFailover(), afterTold, []string{"v"}},
-			{"sentinel-why-not", kit.En, noFailover(), abortedTold, []string{"v"}},
-			{"sentinel-none", kit.En, healthy(), healthyTold, []string{"v"}},
-			{"sentinel-faults-class", kit.En, healthy(), healthyTold, []string{"f", "i", "1"}},
-			{"sentinel-faults-link", kit.En, healthy(), healthyTold, []string{"f", "c"}},
-			{"sentinel-faults-sides", kit.En, healthy(), healthyTold, []string{"f", "g", "1", "4"}},
-			{"zh-sentinel-after", kit.Zh, afterFailover(), afterTold, []string{"v"}},
-			{"zh-sentinel-why-not", kit.Zh, noFailover(), abortedTold, []string{"v"}},
+			{"sentinel-healthy", kit.En, healthyView(), healthyEventLog, nil},
+			{"sentinel-events", kit.En, midFailoverView(), midFailoverEventLog, []string{"e"}},
+			{"sentinel-mid", kit.En, midFailoverView(), midFailoverEventLog, []string{"v"}},
+			{"sentinel-after", kit.En, afterFailoverView(), afterFailoverEventLog, []string{"v"}},
+			{"sentinel-why-not", kit.En, noFailoverView(), abortedEventLog, []string{"v"}},
+			{"sentinel-none", kit.En, healthyView(), healthyEventLog, []string{"v"}},
+			{"sentinel-faults-class", kit.En, healthyView(), healthyEventLog, []string{"f", "i", "1"}},
+			{"sentinel-faults-link", kit.En, healthyView(), healthyEventLog, []string{"f", "c"}},
+			{"sentinel-faults-sides", kit.En, healthyView(), healthyEventLog, []string{"f", "g", "1", "4"}},
+			{"zh-sentinel-after", kit.Zh, afterFailoverView(), afterFailoverEventLog, []string{"v"}},
+			{"zh-sentinel-why-not", kit.Zh, noFailoverView(), abortedEventLog, []string{"v"}},
 		} {
 			t.Run(fmt.Sprintf("%s-%dx%d", c.name, size[0], size[1]), func(t *testing.T) {
 				t.Parallel()
-				newSentinelDriver(t, c.lang, size[0], size[1], c.view, c.events).start().press(c.keys...).screen(c.name)
+				newSentinelDriver(t, c.lang, size[0], size[1], c.view, c.events).start().press(c.keys...).compareScreen(c.name)
 			})
 		}
 	}
 }
 
-// The key switches between the two forms of the pane. If there is nothing to switch to, it says so.
+// The key switches between the two views of the pane. If there is nothing to switch to, it says so.
 func TestLanesKey(t *testing.T) {
-	d := newSentinelDriver(t, kit.En, 80, 24, midFailover(), midTold).start()
+	d := newSentinelDriver(t, kit.En, 80, 24, midFailoverView(), midFailoverEventLog).start()
 	d.press("v").wantText("[Failovers 0]", "v close")
 	d.press("v").wantText("[Step]", "v failover lanes")
 	d.press("e").wantText("[Events 17]", "e close", "+selected-slave slave")
@@ -229,20 +229,20 @@ func TestLanesKey(t *testing.T) {
 
 // A dead sentinel no longer reports its run ID, so the page remembers the name that belongs to it.
 func TestDeadSentinelKeepsItsName(t *testing.T) {
-	v := midFailover()
-	d := newSentinelDriver(t, kit.En, 140, 40, v, midTold).start()
-	gone := midFailover()
+	v := midFailoverView()
+	d := newSentinelDriver(t, kit.En, 140, 40, v, midFailoverEventLog).start()
+	gone := midFailoverView()
 	gone.Nodes[3].State, gone.Nodes[3].Sentinel = lab.StateKilled, nil
-	d.s.Picture = gone
+	d.s.LabView = gone
 	d.press("enter", "v").wantText("sentinel-2  +30.08          +30.18→1")
 }
 
 // If a promoted replica dies, the page still shows it as a master, although the lesson planned it as a replica.
 func TestDeadMasterStaysAMaster(t *testing.T) {
-	d := newSentinelDriver(t, kit.En, 80, 24, afterFailover(), "").start()
-	gone := afterFailover()
+	d := newSentinelDriver(t, kit.En, 80, 24, afterFailoverView(), "").start()
+	gone := afterFailoverView()
 	gone.Nodes[1].State, gone.Nodes[1].Role, gone.Nodes[1].MasterID = lab.StateKilled, "replica", "node-1"
-	d.s.Picture = gone
+	d.s.LabView = gone
 	d.press("enter").wantText("╎ ✗ killed  was master ╎   ╎ ✗ killed  was master ╎")
 }
 
@@ -267,7 +267,7 @@ func TestSentinelFaultMenus(t *testing.T) {
 		"g 1 2 1 x": "line partition node-2 node-1,node-3,sentinel-1,sentinel-2,sentinel-3",
 		"g x":       "start", // no node is chosen, so nothing happens
 	} {
-		d := newSentinelDriver(t, kit.En, 80, 24, healthy(), healthyTold).start().press("f")
+		d := newSentinelDriver(t, kit.En, 80, 24, healthyView(), healthyEventLog).start().press("f")
 		d.press(strings.Fields(keys)...)
 		calls := d.s.Calls()
 		if got := calls[len(calls)-1]; got != want {
@@ -277,16 +277,16 @@ func TestSentinelFaultMenus(t *testing.T) {
 }
 
 // When a failover stalls, the page switches to the reasons, unless the learner is typing or in a menu. It does so only once.
-func TestTurnsToTheFailover(t *testing.T) {
+func TestPaneSwitchesToFailover(t *testing.T) {
 	for keys, want := range map[string]string{"": "[Failovers 0]", "c": "[Console]", "f": "Kill"} {
-		d := newSentinelDriver(t, kit.En, 80, 24, midFailover(), abortedTold).start().press(strings.Fields(keys)...)
-		if d.run(d.m.Look()); strings.Contains(d.m.View(), "[Failovers") {
+		d := newSentinelDriver(t, kit.En, 80, 24, midFailoverView(), abortedEventLog).start().press(strings.Fields(keys)...)
+		if d.run(d.m.RequestView()); strings.Contains(d.m.View(), "[Failovers") {
 			t.Errorf("after %q the page has switched too early", keys)
 		}
-		d.s.Picture = noFailover()
-		d.run(d.m.Look())
+		d.s.LabView = noFailoverView()
+		d.run(d.m.RequestView())
 		if d.wantText(want); keys == "" {
-			d.press("v").run(d.m.Look())
+			d.press("v").run(d.m.RequestView())
 			d.wantText("[Step]")
 		}
 	}

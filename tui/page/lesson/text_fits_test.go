@@ -12,27 +12,27 @@ import (
 	"redislab/tui/page"
 )
 
-// reader is a session that only has a step's text. It replaces placeholders with typical values.
-type reader struct {
+// textOnlySession is a session that only has a step's text. It replaces placeholders with typical values.
+type textOnlySession struct {
 	Session
 	page map[kit.Lang]kit.Page
 	step kit.Step
 }
 
-func (r reader) Prose(l kit.Lang) string         { return r.Expand(r.page[l].Steps[r.step.Name].Body) }
-func (r reader) Commands() []kit.Cmd             { return r.expanded(r.step.Commands) }
-func (r reader) Look() []kit.Cmd                 { return r.expanded(r.step.Look) }
-func (r reader) Measures() []kit.Measure         { return nil }
-func (r reader) Clock() (lab.ControlClock, bool) { return nil, false }
+func (r textOnlySession) Prose(l kit.Lang) string         { return r.Expand(r.page[l].Steps[r.step.Name].Body) }
+func (r textOnlySession) Commands() []kit.Cmd             { return r.expanded(r.step.Commands) }
+func (r textOnlySession) Look() []kit.Cmd                 { return r.expanded(r.step.Look) }
+func (r textOnlySession) Measures() []kit.Measure         { return nil }
+func (r textOnlySession) Clock() (lab.ControlClock, bool) { return nil, false }
 
-func (r reader) expanded(cmds []kit.Cmd) (out []kit.Cmd) {
+func (r textOnlySession) expanded(cmds []kit.Cmd) (out []kit.Cmd) {
 	for _, c := range cmds {
 		out = append(out, kit.At(r.Expand(c.Node), r.Expand(c.Line)))
 	}
 	return out
 }
 
-func (r reader) Expand(text string) string {
+func (r textOnlySession) Expand(text string) string {
 	return regexp.MustCompile(`\{(\w+):[^}]*\}`).ReplaceAllStringFunc(text, func(hole string) string {
 		kind, _, _ := strings.Cut(hole[1:], ":")
 		usual := map[string]string{
@@ -48,7 +48,7 @@ func (r reader) Expand(text string) string {
 // Every step shows its whole text, together with its question or with all commands to type, and then its whole answer.
 func TestEveryStepIsVisible(t *testing.T) {
 	for _, lang := range kit.Langs() {
-		c := page.NewCommon(golden.Theme(), lang)
+		c := page.NewCommon(golden.PlainTheme(), lang)
 		c.Mode = kit.Do
 		for _, ex := range exercises.All() {
 			prose, err := ex.Page(lang)
@@ -57,18 +57,18 @@ func TestEveryStepIsVisible(t *testing.T) {
 			}
 			m := New(c, ex, 0, nil, nil)
 			for i, step := range ex.Steps {
-				m.session, m.at, m.readingStep = reader{page: map[kit.Lang]kit.Page{lang: prose}, step: step}, i, i
-				m.state().prepared = true
-				for _, size := range [][2]int{{page.MinWidth, page.MinHeight}, {wideWidth, wideHeight}} {
+				m.session, m.stepIndex, m.readingStep = textOnlySession{page: map[kit.Lang]kit.Page{lang: prose}, step: step}, i, i
+				m.currentStepState().setupDone = true
+				for _, size := range [][2]int{{page.MinWidth, page.MinHeight}, {minWideWidth, minWideHeight}} {
 					c.SetSize(size[0], size[1])
-					for _, m.phase = range []phase{acting, predicting, passed} {
-						if m.state().outcome = nil; m.phase != acting && step.Question == nil {
+					for _, m.phase = range []stepPhase{phaseLearnersTurn, phasePredicting, phasePassed} {
+						if m.currentStepState().outcome = nil; m.phase != phaseLearnersTurn && step.Question == nil {
 							continue
 						}
-						if m.offsets[stepPane] = atStart; m.phase == passed {
-							m.state().outcome, m.offsets[stepPane] = &kit.Outcome{Correct: 1}, atEnd
+						if m.scrollOffsets[stepPane] = offsetAtStart; m.phase == phasePassed {
+							m.currentStepState().outcome, m.scrollOffsets[stepPane] = &kit.Outcome{Correct: 1}, offsetAtEnd
 						}
-						if missing := m.unseen(); missing != "" {
+						if missing := m.firstHiddenLine(); missing != "" {
 							t.Errorf("%v: %s, step %s: %q is not on the screen", size, kit.ProseFile(ex.ID, lang), step.Name, missing)
 						}
 					}
@@ -78,16 +78,16 @@ func TestEveryStepIsVisible(t *testing.T) {
 	}
 }
 
-// unseen returns a line of the step's text, question or commands that the screen lacks, or "".
-func (m *Model) unseen() string {
+// firstHiddenLine returns a line of the step's text, question or commands that the screen lacks, or "".
+func (m *Model) firstHiddenLine() string {
 	screen := m.View()
 	w, _ := m.layout().step.inner()
-	lines := append(m.prose(w), m.taskLines(w)...)
-	if m.phase == passed { // the text has been read
+	lines := append(m.proseLines(w), m.taskLines(w)...)
+	if m.phase == phasePassed { // the text has been read
 		lines = m.taskLines(w)
 	}
-	if m.phase == acting && !m.solutionHidden() {
-		lines = append(lines, m.commands(nil, "", m.session.Commands(), w)...)
+	if m.phase == phaseLearnersTurn && !m.solutionHidden() {
+		lines = append(lines, m.appendCommands(nil, "", m.session.Commands(), w)...)
 	}
 	for _, l := range lines {
 		if !strings.Contains(screen, strings.TrimSpace(l)) {
@@ -101,7 +101,7 @@ func (m *Model) unseen() string {
 // has the focus.
 func TestALargerScreenShowsNoLess(t *testing.T) {
 	for _, ex := range exercises.All() {
-		c := page.NewCommon(golden.Theme(), kit.En)
+		c := page.NewCommon(golden.PlainTheme(), kit.En)
 		m := New(c, ex, 0, nil, nil)
 		for _, size := range [][2]int{{100, 32}, {119, 50}, {120, 30}, {120, 40}, {140, 40}, {160, 45}, {200, 60}} {
 			for _, focus := range []pane{consolePane, eventsPane} {
@@ -111,9 +111,9 @@ func TestALargerScreenShowsNoLess(t *testing.T) {
 					small := m.layout()
 					c.SetSize(size[0], size[1])
 					large := m.layout()
-					w, h := large.of(focus).inner()
-					minimum, low := small.of(focus).inner()
-					if w < minimum || h < low || large.topo.h < small.topo.h && m.named(large.topo) < m.named(small.topo) {
+					w, h := large.paneSize(focus).inner()
+					minimum, low := small.paneSize(focus).inner()
+					if w < minimum || h < low || large.topo.h < small.topo.h && m.countNamedNodes(large.topo) < m.countNamedNodes(small.topo) {
 						t.Fatalf("%s: pane %d, form %d has %d×%d cells at %v, %d×%d on the smallest screen; topology %+v, %+v",
 							ex.ID, focus, form, w, h, size, minimum, low, large.topo, small.topo)
 					}
@@ -123,10 +123,10 @@ func TestALargerScreenShowsNoLess(t *testing.T) {
 	}
 }
 
-// named returns how many nodes a stage of this size names. A wider stage may need fewer lines for them.
-func (m *Model) named(size rect) (n int) {
-	picture := strings.Join(m.picture(size), "\n")
-	for _, node := range m.plan.Nodes {
+// countNamedNodes returns how many nodes a stage of this size names. A wider stage may need fewer lines for them.
+func (m *Model) countNamedNodes(size rect) (n int) {
+	picture := strings.Join(m.centredStage(size), "\n")
+	for _, node := range m.topologySpec.Nodes {
 		n += min(1, strings.Count(picture, node.ID))
 	}
 	return n

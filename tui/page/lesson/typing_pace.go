@@ -24,30 +24,30 @@ func readingTime(c kit.Cmd) time.Duration {
 	return min(minReadingTime+time.Duration(len(c.Line))*readingTimePerRune, maxReadingTime)
 }
 
-// pacer makes the lab type at a pace that people can follow. The lab waits in one goroutine, and the keys come from another.
-type pacer struct {
-	mu      sync.Mutex
-	next    *kit.Cmd // the line to be typed next
-	sent    string   // the lab's own command that is being carried out; some take long
-	paused  bool
-	held    bool          // an election is being shown
-	keys    chan struct{} // wakes wait, to check proceed and paused again
-	proceed bool
-	waited  bool // the last line was a "wait" command
+// typingPacer makes the lab type at a pace that people can follow. The lab waits in one goroutine, and the keys come from another.
+type typingPacer struct {
+	mu            sync.Mutex
+	nextCmd       *kit.Cmd // the line to be typed next
+	runningLine   string   // the lab's own command that is being carried out; some take long
+	paused        bool
+	heldForReplay bool          // an election is being shown
+	wake          chan struct{} // wakes wait, to check proceed and paused again
+	skipWait      bool
+	lastWasWait   bool // the last line was a "wait" command
 }
 
-func newPacer() *pacer { return &pacer{keys: make(chan struct{}, 1)} }
+func newTypingPacer() *typingPacer { return &typingPacer{wake: make(chan struct{}, 1)} }
 
 // wait shows a line and returns when the lab may type it. It adds no delay before or after a "wait" command: a node that should be
 // paused for one second must not be paused for four.
-func (p *pacer) wait(ctx context.Context, c kit.Cmd) error {
+func (p *typingPacer) wait(ctx context.Context, c kit.Cmd) error {
 	waits := c.Node == kit.LabNode && strings.HasPrefix(c.Line, "wait ")
-	timed := waits || p.waited
-	if p.waited = waits; timed {
+	timed := waits || p.lastWasWait
+	if p.lastWasWait = waits; timed {
 		return ctx.Err()
 	}
-	p.set(func() { p.next, p.proceed = &c, false })
-	defer p.set(func() { p.next = nil })
+	p.withLock(func() { p.nextCmd, p.skipWait = &c, false })
+	defer p.withLock(func() { p.nextCmd = nil })
 	over := time.NewTimer(readingTime(c))
 	defer over.Stop()
 	read := false
@@ -55,96 +55,96 @@ func (p *pacer) wait(ctx context.Context, c kit.Cmd) error {
 		select {
 		case <-over.C:
 			read = true
-		case <-p.keys:
+		case <-p.wake:
 		case <-ctx.Done():
 			return ctx.Err()
 		}
 		p.mu.Lock()
-		done := p.proceed || read && !p.paused && !p.held
+		done := p.skipWait || read && !p.paused && !p.heldForReplay
 		p.mu.Unlock()
 		if done {
-			p.send(c)
+			p.setRunning(c)
 			return nil
 		}
 	}
 }
 
-// send records which line is being carried out; the zero Cmd means none.
-func (p *pacer) send(c kit.Cmd) {
-	p.set(func() { p.sent = map[bool]string{true: "@" + c.Node + " " + c.Line}[c.Node == kit.LabNode] })
+// setRunning records which line is being carried out; the zero Cmd means none.
+func (p *typingPacer) setRunning(c kit.Cmd) {
+	p.withLock(func() { p.runningLine = map[bool]string{true: "@" + c.Node + " " + c.Line}[c.Node == kit.LabNode] })
 }
 
-// running returns the lab's own command that is being carried out, or "".
-func (p *pacer) running() (line string) {
-	p.set(func() { line = p.sent })
+// runningCommand returns the lab's own command that is being carried out, or "".
+func (p *typingPacer) runningCommand() (line string) {
+	p.withLock(func() { line = p.runningLine })
 	return line
 }
 
-func (p *pacer) set(f func()) {
+func (p *typingPacer) withLock(f func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	f()
 }
 
 // update changes the pacer's state and wakes wait.
-func (p *pacer) update(f func()) {
-	p.set(f)
+func (p *typingPacer) update(f func()) {
+	p.withLock(f)
 	select {
-	case p.keys <- struct{}{}:
+	case p.wake <- struct{}{}:
 	default:
 	}
 }
 
-func (p *pacer) togglePause() { p.update(func() { p.paused = !p.paused }) }
-func (p *pacer) hold(on bool) { p.update(func() { p.held = on }) }
-func (p *pacer) skip()        { p.update(func() { p.proceed = true }) }
+func (p *typingPacer) togglePause()    { p.update(func() { p.paused = !p.paused }) }
+func (p *typingPacer) setHeld(on bool) { p.update(func() { p.heldForReplay = on }) }
+func (p *typingPacer) skip()           { p.update(func() { p.skipWait = true }) }
 
 // state returns the line to be typed next, or nil, and whether the lab waits for a key.
-func (p *pacer) state() (next *kit.Cmd, paused bool) {
+func (p *typingPacer) state() (next *kit.Cmd, paused bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.next, p.paused
+	return p.nextCmd, p.paused
 }
 
-// paceKey handles the keys that work while the lab types: enter types the next line at once, space pauses.
-func (m *Model) paceKey(key string) bool {
-	next, _ := m.pace.state()
+// handlePaceKey handles the keys that work while the lab types: enter types the next line at once, space pauses.
+func (m *Model) handlePaceKey(key string) bool {
+	next, _ := m.pacer.state()
 	if next == nil {
 		return false
 	}
 	switch key {
 	case "enter":
-		m.pace.skip()
+		m.pacer.skip()
 	case " ":
-		m.pace.togglePause()
+		m.pacer.togglePause()
 	default:
 		return false
 	}
 	return true
 }
 
-// paceText says which line comes next, or returns "" if there is none.
-func (m *Model) paceText() string {
-	next, paused := m.pace.state()
+// nextLineText says which line comes next, or returns "" if there is none.
+func (m *Model) nextLineText() string {
+	next, paused := m.pacer.state()
 	if next == nil {
 		return ""
 	}
 	text := "@" + next.Node + " " + next.Line
 	if paused {
-		return i18n.LinePaused.In(m.common.Lang) + text
+		return i18n.PausedBeforePrefix.In(m.common.Lang) + text
 	}
-	return i18n.LineNext.In(m.common.Lang) + text
+	return i18n.NextLinePrefix.In(m.common.Lang) + text
 }
 
 func (m *Model) paceHints() []key.Binding {
-	next, paused := m.pace.state()
+	next, paused := m.pacer.state()
 	if next == nil {
 		return nil
 	}
 	lang := m.common.Lang
-	pause := i18n.PacePause.In(lang)
+	pause := i18n.TypingPause.In(lang)
 	if paused {
-		pause = i18n.PaceResume.In(lang)
+		pause = i18n.TypingResume.In(lang)
 	}
-	return []key.Binding{widget.Hint("enter", i18n.PaceNext.In(lang)), widget.Hint("space", pause)}
+	return []key.Binding{widget.KeyHint("enter", i18n.TypingRunNow.In(lang)), widget.KeyHint("space", pause)}
 }

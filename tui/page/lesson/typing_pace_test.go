@@ -10,9 +10,9 @@ import (
 )
 
 // The lab types at a reading pace. One key pauses it, and another skips the wait.
-func TestPace(t *testing.T) {
+func TestTypingPace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p, line := newPacer(), kit.At("node-1", "GET city")
+		p, line := newTypingPacer(), kit.At("node-1", "GET city")
 		took := func(ctx context.Context) time.Duration {
 			from := time.Now()
 			if err := p.wait(ctx, line); err != nil && ctx.Err() == nil {

@@ -20,12 +20,12 @@ func (m *Model) View() string {
 	lines := []string{m.header()}
 	if m.pager != nil {
 		lines = append(lines, m.pager.View(c.Theme)...)
-	} else if m.projector && m.phase != predicting { // the learner has to read the question
+	} else if m.projectorMode && m.phase != phasePredicting { // the learner has to read the question
 		lines = append(lines, m.projectorView()...)
 	} else if r.wide {
-		lines = append(lines, m.wide(r)...)
+		lines = append(lines, m.drawWide(r)...)
 	} else {
-		lines = append(lines, m.narrow(r)...)
+		lines = append(lines, m.drawNarrow(r)...)
 	}
 	if len(m.menus) > 0 {
 		menu := m.menus[len(m.menus)-1].View(c.Theme, c.Width-4, c.Height-4)
@@ -42,55 +42,55 @@ func (m *Model) View() string {
 // stageWidth returns how many of the screen's cells the stage takes. On a very wide screen its parts would be too far apart.
 func stageWidth(screen int) int { return min(screen-2, 150) }
 
-// picture returns the stage in the middle of its room.
-func (m *Model) picture(r rect) (lines []string) {
+// centredStage returns the stage in the middle of its room.
+func (m *Model) centredStage(r rect) (lines []string) {
 	w := stageWidth(r.w)
-	for _, l := range widget.FitBlock(m.topology(w, r.h), w, r.h) {
+	for _, l := range widget.FitBlock(m.drawTopology(w, r.h), w, r.h) {
 		lines = append(lines, strings.Repeat(" ", (r.w-w)/2)+l)
 	}
 	return lines
 }
 
-func (m *Model) narrow(r layout) []string {
-	size := r.of(m.focus)
+func (m *Model) drawNarrow(r layout) []string {
+	size := r.paneSize(m.focus)
 	box := widget.Box{Width: size.w, Height: size.h, Focused: true}
-	body, note := m.pane(m.focus, box)
+	body, note := m.paneContent(m.focus, box)
 	drawn := box.Render(m.common.Theme, body)
-	drawn[0] = m.tabs(size.w, note)
-	return append(m.picture(r.topo), drawn...)
+	drawn[0] = m.tabBar(size.w, note)
+	return append(m.centredStage(r.topo), drawn...)
 }
 
-func (m *Model) wide(r layout) []string {
+func (m *Model) drawWide(r layout) []string {
 	framed := func(p pane) []string {
-		box := widget.Box{Title: m.title(p), Width: r.of(p).w, Height: r.of(p).h, Focused: m.focus == p}
-		body, note := m.pane(p, box)
+		box := widget.Box{Title: m.paneTitle(p), Width: r.paneSize(p).w, Height: r.paneSize(p).h, Focused: m.focus == p}
+		body, note := m.paneContent(p, box)
 		box.Note = note
 		return box.Render(m.common.Theme, body)
 	}
-	lines := append(m.picture(r.topo), widget.Beside(framed(stepPane), framed(checksPane))...)
+	lines := append(m.centredStage(r.topo), widget.JoinSideBySide(framed(stepPane), framed(checksPane))...)
 	switch {
 	case m.consoleBesideEvents():
-		return append(lines, widget.Beside(framed(consolePane), framed(eventsPane))...)
+		return append(lines, widget.JoinSideBySide(framed(consolePane), framed(eventsPane))...)
 	case m.eventsViewVisible():
 		return append(lines, framed(eventsPane)...)
 	}
 	return append(lines, framed(consolePane)...)
 }
 
-// title returns a pane's name, with a count if it has one.
-func (m *Model) title(p pane) string {
+// paneTitle returns a pane's name, with a count if it has one.
+func (m *Model) paneTitle(p pane) string {
 	lang := m.common.Lang
 	switch {
 	case p == stepPane && m.ex.Free:
 		return i18n.Playground.In(lang)
 	case p == stepPane:
-		return i18n.Step.In(lang)
-	case p == checksPane && m.hasProgram():
-		return i18n.Program.In(lang)
+		return i18n.StepPaneTitle.In(lang)
+	case p == checksPane && m.hasLoadProgram():
+		return i18n.ProgramPaneTitle.In(lang)
 	case p == checksPane:
-		return i18n.Checks.In(lang) + " " + m.checkCount()
+		return i18n.ChecksPaneTitle.In(lang) + " " + m.checkCount()
 	case p == consolePane:
-		return i18n.Console.In(lang)
+		return i18n.ConsolePaneTitle.In(lang)
 	}
 	return m.eventsViewTitle()
 }
@@ -98,30 +98,30 @@ func (m *Model) title(p pane) string {
 // checkCount returns how many checks hold: "2/3".
 func (m *Model) checkCount() string {
 	ok := 0
-	for _, r := range m.state().results {
+	for _, r := range m.currentStepState().results {
 		if r.OK {
 			ok++
 		}
 	}
 	mark := ""
 	switch {
-	case m.phase == failed && len(m.state().results) > 0:
+	case m.phase == phaseFailed && len(m.currentStepState().results) > 0:
 		mark = " ✗"
-	case m.phase == passed || m.phase == finished:
+	case m.phase == phasePassed || m.phase == phaseFinished:
 		mark = " ✓"
 	}
 	return fmt.Sprintf("%d/%d%s", ok, len(m.step().Checks), mark)
 }
 
-// tabs returns the top edge of the only pane on a narrow screen. It names all panes and marks the visible
+// tabBar returns the top edge of the only pane on a narrow screen. It names all panes and marks the visible
 // one.
-func (m *Model) tabs(width int, note string) string {
+func (m *Model) tabBar(width int, note string) string {
 	t := m.common.Theme
 	line, cells := t.Focus.Render("┏"), 1
 	for p := range m.visiblePaneCount() {
-		name := " " + m.title(p) + " "
+		name := " " + m.paneTitle(p) + " "
 		if p == m.focus {
-			line += t.Focus.Render("━") + t.Selected.Render("["+m.title(p)+"]")
+			line += t.Focus.Render("━") + t.Selected.Render("["+m.paneTitle(p)+"]")
 			cells += widget.Width(name) + 1
 			continue
 		}
@@ -139,18 +139,18 @@ func (m *Model) header() string {
 	c, lang := m.common, m.common.Lang
 	var facts []string
 	if !m.ex.Free {
-		facts = append(facts, fmt.Sprintf(i18n.StepOf.In(lang), m.at+1, len(m.ex.Steps)), m.common.NameOf(m.mode))
+		facts = append(facts, fmt.Sprintf(i18n.StepNOfMFmt.In(lang), m.stepIndex+1, len(m.ex.Steps)), m.common.NameOfMode(m.mode))
 	}
-	if mark := m.clockMark(); mark != "" {
+	if mark := m.clockLabel(); mark != "" {
 		facts = append(facts, mark)
 	}
-	return c.Header([]string{m.ex.Title.In(c.Lang)}, append(facts, c.Place())...)
+	return c.Header([]string{m.ex.Title.In(c.Lang)}, append(facts, c.BackendLabel())...)
 }
 
 func (m *Model) statusLine() string {
 	t := m.common.Theme
-	text, good, bad := m.status()
-	text = widget.Cut(text, m.common.Width-2)
+	text, good, bad := m.statusText()
+	text = widget.Truncate(text, m.common.Width-2)
 	switch {
 	case good:
 		text = t.Good.Render(text)
@@ -165,12 +165,12 @@ func (m *Model) statusLine() string {
 // footer shows the keys that matter now, the most important first.
 func (m *Model) footer() string {
 	lang, k := m.common.Lang, m.keys
-	help := k.Hint(lang, page.ShowHelp, "")
+	help := k.FooterHint(lang, page.ShowHelp, "")
 	if m.pager != nil {
 		return m.common.Footer(m.pagerHints()...)
 	}
 	election := m.electionHints()
-	if m.director.held && len(m.menus) == 0 && m.console.Empty() {
+	if m.replay.showsFrame && len(m.menus) == 0 && m.console.Empty() {
 		return m.common.Footer(election...)
 	}
 	if m.focus == consolePane && len(m.menus) == 0 && !m.watchingConsole() {
@@ -181,20 +181,20 @@ func (m *Model) footer() string {
 		return m.common.Footer(hints...)
 	}
 	if len(m.menus) > 0 {
-		return m.common.Footer(widget.Hint("enter", i18n.Select.In(lang)), widget.Hint("↑↓", i18n.Move.In(lang)), widget.Hint("esc", i18n.Cancel.In(lang)))
+		return m.common.Footer(widget.KeyHint("enter", i18n.SelectKeyLabel.In(lang)), widget.KeyHint("↑↓", i18n.MoveKeyLabel.In(lang)), widget.KeyHint("esc", i18n.Cancel.In(lang)))
 	}
 	if m.slotsFocused() {
 		return m.common.Footer(m.slotHints()...)
 	}
 	if m.busy() {
-		return m.common.Footer(slices.Concat(m.busyHints(), election, m.eventsViewHints(), m.slotsHint(), []key.Binding{help})...) // a failover is best watched while it happens
+		return m.common.Footer(slices.Concat(m.busyHints(), election, m.eventsViewHints(), m.openSlotsHint(), []key.Binding{help})...) // a failover is best watched while it happens
 	}
-	if m.phase == startFailed {
-		return m.common.Footer(k.Hint(lang, page.Primary, i18n.Retry.In(lang)), k.Hint(lang, page.GoBack, ""), help)
+	if m.phase == phaseStartFailed {
+		return m.common.Footer(k.FooterHint(lang, page.PrimaryAction, i18n.Retry.In(lang)), k.FooterHint(lang, page.GoBack, ""), help)
 	}
 	if m.ex.Shown { // keep the footer short, so that the learner watches the picture
-		return m.common.Footer(slices.Concat([]key.Binding{k.Hint(lang, page.Primary, m.primaryLabel())}, election,
-			[]key.Binding{k.Hint(lang, page.GoBack, i18n.EndSearch.In(lang)), k.Hint(lang, page.ToggleLang, ""), help})...)
+		return m.common.Footer(slices.Concat([]key.Binding{k.FooterHint(lang, page.PrimaryAction, m.primaryLabel())}, election,
+			[]key.Binding{k.FooterHint(lang, page.GoBack, i18n.EndSearch.In(lang)), k.FooterHint(lang, page.ToggleLang, ""), help})...)
 	}
 	return m.common.Footer(append(m.stepHints(election), help)...)
 }
@@ -202,112 +202,112 @@ func (m *Model) footer() string {
 // stepHints returns the keys that matter while the learner reads or decides.
 func (m *Model) stepHints(election []key.Binding) (hints []key.Binding) {
 	lang, k := m.common.Lang, m.keys
-	if m.phase == playing {
-		hints = append(hints, k.Hint(lang, page.OpenFaults, ""), k.Hint(lang, page.OpenTime, ""))
+	if m.phase == phasePlayground {
+		hints = append(hints, k.FooterHint(lang, page.OpenFaultMenu, ""), k.FooterHint(lang, page.OpenClockMenu, ""))
 	}
 	if label := m.primaryLabel(); label != "" {
-		hints = append(hints, k.Hint(lang, page.Primary, label))
+		hints = append(hints, k.FooterHint(lang, page.PrimaryAction, label))
 	}
-	if m.phase == predicting && m.readingStep == m.at && m.focus == stepPane {
-		hints = append(hints, widget.Hint("↑↓", map[bool]string{true: i18n.ScrollKeys.In(lang), false: i18n.Choose.In(lang)}[m.hasTextBelow()]))
+	if m.phase == phasePredicting && m.readingStep == m.stepIndex && m.focus == stepPane {
+		hints = append(hints, widget.KeyHint("↑↓", map[bool]string{true: i18n.ScrollKeys.In(lang), false: i18n.ChooseKeyLabel.In(lang)}[m.hasTextBelow()]))
 	}
 	hints = slices.Concat(hints, election, m.eventsViewHints())
-	if _, more := m.console.Next(); more && m.phase == acting && !m.mustReset() { // there is still something to type first
-		hints = append([]key.Binding{k.Hint(lang, page.OpenConsole, "")}, hints...)
+	if _, more := m.console.Next(); more && m.phase == phaseLearnersTurn && !m.mustReset() { // there is still something to type first
+		hints = append([]key.Binding{k.FooterHint(lang, page.OpenConsole, "")}, hints...)
 	} else {
-		hints = append(hints, k.Hint(lang, page.OpenConsole, ""))
+		hints = append(hints, k.FooterHint(lang, page.OpenConsole, ""))
 	}
-	if (m.phase == acting || m.phase == failed) && m.solutionHidden() {
-		hints = append(hints, k.Hint(lang, page.AskHint, ""))
+	if (m.phase == phaseLearnersTurn || m.phase == phaseFailed) && m.solutionHidden() {
+		hints = append(hints, k.FooterHint(lang, page.AskHint, ""))
 	}
-	if m.ex.Searchable && m.phase == acting {
-		hints = append(hints, k.Hint(lang, page.OpenFaults, ""))
-		if m.common.Search != nil {
-			hints = append(hints, k.Hint(lang, page.SearchFaults, ""))
+	if m.ex.Searchable && m.phase == phaseLearnersTurn {
+		hints = append(hints, k.FooterHint(lang, page.OpenFaultMenu, ""))
+		if m.common.SearchFaults != nil {
+			hints = append(hints, k.FooterHint(lang, page.SearchFaults, ""))
 		}
 	}
-	if m.phase == acting || m.phase == failed && m.learnersTurn() {
-		hints = append(hints, k.Hint(lang, page.SolveStep, ""))
+	if m.phase == phaseLearnersTurn || m.phase == phaseFailed && m.hasLearnerTask() {
+		hints = append(hints, k.FooterHint(lang, page.SolveStep, ""))
 	}
-	if !m.mustReset() && (m.phase == failed || m.inTrouble()) {
-		hints = append(hints, k.Hint(lang, page.RestartLesson, i18n.RestartStep.In(lang)))
+	if !m.mustReset() && (m.phase == phaseFailed || m.inTrouble()) {
+		hints = append(hints, k.FooterHint(lang, page.RestartLesson, i18n.RestartStep.In(lang)))
 	}
-	hints = append(hints, m.slotsHint()...)
-	hints = append(hints, k.Hint(lang, page.NextPane, ""), k.Hint(lang, page.GoBack, ""))
-	hints = append(hints, m.flowHint()...)
-	if m.phase != playing && !m.ex.Searchable {
-		hints = append(hints, k.Hint(lang, page.OpenFaults, ""), k.Hint(lang, page.OpenTime, ""))
+	hints = append(hints, m.openSlotsHint()...)
+	hints = append(hints, k.FooterHint(lang, page.NextPane, ""), k.FooterHint(lang, page.GoBack, ""))
+	hints = append(hints, m.replicationHint()...)
+	if m.phase != phasePlayground && !m.ex.Searchable {
+		hints = append(hints, k.FooterHint(lang, page.OpenFaultMenu, ""), k.FooterHint(lang, page.OpenClockMenu, ""))
 	}
 	return hints
 }
 
 // busyHints returns the keys that matter while the lab works. They apply in the console too.
 func (m *Model) busyHints() []key.Binding {
-	return append(m.paceHints(), widget.Hint("esc", i18n.Cancel.In(m.common.Lang)), widget.Hint("tab", i18n.NextPane.In(m.common.Lang)))
+	return append(m.paceHints(), widget.KeyHint("esc", i18n.Cancel.In(m.common.Lang)), widget.KeyHint("tab", i18n.NextPane.In(m.common.Lang)))
 }
 
 func (m *Model) consoleHints() []key.Binding {
 	lang, keys := m.common.Lang, page.ConsoleKeys()
 	switch {
 	case m.console.Busy():
-		return []key.Binding{widget.Hint("esc", i18n.StopWaiting.In(lang)), keys.Hint(lang, page.ShowHelp, "")}
+		return []key.Binding{widget.KeyHint("esc", i18n.StopWaiting.In(lang)), keys.FooterHint(lang, page.ShowHelp, "")}
 	case m.busy() && m.console.Empty():
-		return append(m.busyHints(), keys.Hint(lang, page.ShowHelp, ""))
+		return append(m.busyHints(), keys.FooterHint(lang, page.ShowHelp, ""))
 	}
-	first := keys.Hint(lang, page.Primary, "")
+	first := keys.FooterHint(lang, page.PrimaryAction, "")
 	if label := m.primaryLabel(); m.console.Empty() && label != "" {
-		first = keys.Hint(lang, page.Primary, label)
+		first = keys.FooterHint(lang, page.PrimaryAction, label)
 	}
 	hints := []key.Binding{first}
 	if _, ok := m.console.Next(); ok && m.console.Empty() {
-		hints = []key.Binding{keys.Hint(lang, page.Later, ""), first}
+		hints = []key.Binding{keys.FooterHint(lang, page.LaterStep, ""), first}
 	} else if _, ok := m.console.Suggested(); ok && m.console.Empty() {
-		hints = append(hints, keys.Hint(lang, page.Later, ""))
+		hints = append(hints, keys.FooterHint(lang, page.LaterStep, ""))
 	}
-	back, other, help := keys.Hint(lang, page.GoBack, ""), keys.Hint(lang, page.NextPane, ""), keys.Hint(lang, page.ShowHelp, "")
+	back, other, help := keys.FooterHint(lang, page.GoBack, ""), keys.FooterHint(lang, page.NextPane, ""), keys.FooterHint(lang, page.ShowHelp, "")
 	if !m.console.Empty() { // a narrow footer drops the last hints
-		return append(hints, widget.Hint("tab", i18n.Complete.In(lang)), back, other, keys.Hint(lang, page.Up, ""), help)
+		return append(hints, widget.KeyHint("tab", i18n.CompleteWordLabel.In(lang)), back, other, keys.FooterHint(lang, page.Up, ""), help)
 	}
-	return append(hints, back, other, widget.Hint("tab", i18n.NextPane.In(lang)), keys.Hint(lang, page.Up, ""), help)
+	return append(hints, back, other, widget.KeyHint("tab", i18n.NextPane.In(lang)), keys.FooterHint(lang, page.Up, ""), help)
 }
 
 // primaryLabel says what enter does now, or returns "" if it does nothing.
 func (m *Model) primaryLabel() string {
 	lang := m.common.Lang
-	if m.readingStep != m.at || m.phase == predicting && !m.mustReset() && !m.questionSeen() {
-		return fmt.Sprintf(i18n.BackToStep.In(lang), m.at+1)
+	if m.readingStep != m.stepIndex || m.phase == phasePredicting && !m.mustReset() && !m.questionSeen() {
+		return fmt.Sprintf(i18n.BackToStep.In(lang), m.stepIndex+1)
 	}
 	if m.mustReset() {
 		return i18n.RestartStep.In(lang)
 	}
 	switch m.phase {
-	case startFailed:
+	case phaseStartFailed:
 		return i18n.Retry.In(lang)
-	case predicting:
-		return i18n.Answer.In(lang)
-	case ready:
-		if m.learnersTurn() {
+	case phasePredicting:
+		return i18n.AnswerKeyLabel.In(lang)
+	case phaseReady:
+		if m.hasLearnerTask() {
 			return i18n.BeginStep.In(lang)
 		}
 		if m.isReadOnlyStep() {
-			return i18n.Check.In(lang)
+			return i18n.CheckKeyLabel.In(lang)
 		}
 		return i18n.RunStep.In(lang)
-	case acting:
-		return i18n.Check.In(lang)
-	case failed:
+	case phaseLearnersTurn:
+		return i18n.CheckKeyLabel.In(lang)
+	case phaseFailed:
 		return i18n.CheckAgain.In(lang)
-	case passed:
+	case phasePassed:
 		if m.answerUnread() {
 			return i18n.SeeAnswer.In(lang)
 		}
 		return i18n.NextStep.In(lang)
-	case finished:
+	case phaseFinished:
 		if m.answerUnread() {
 			return i18n.SeeAnswer.In(lang)
 		}
 		if m.ex.Shown {
-			return i18n.DemoNext.In(lang)
+			return i18n.DemoWhatNext.In(lang)
 		}
 		return i18n.NextLesson.In(lang)
 	}

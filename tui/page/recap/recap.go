@@ -18,32 +18,32 @@ import (
 
 // The parts of the page, in their order.
 const (
-	seenPart = iota
-	missedPart
-	incidentPart
-	nextPart
-	partCount
+	seenTab = iota
+	missedTab
+	incidentTab
+	nextLessonsTab
+	tabCount
 )
 
 // Model is the page.
 type Model struct {
-	common  *page.Common
-	keys    page.KeyMap
-	lessons []pathLessons
-	next    []suggestion
-	save    func(markdown string) (file string, err error)
+	common       *page.Common
+	keys         page.KeyMap
+	lessons      []lessonProgress
+	suggestions  []suggestion
+	saveMarkdown func(markdown string) (file string, err error)
 
-	part   int
-	first  int   // the first visible line of the part
-	quiz   *quiz // nil unless the missed questions are being asked again
-	notice string
-	failed bool // the notice reports an error
+	tab           int
+	scrollOffset  int   // the first visible line of the part
+	quiz          *quiz // nil unless the missed questions are being asked again
+	notice        string
+	noticeIsError bool // the notice reports an error
 }
 
 // New returns the page. save writes a new file and returns its name.
 func New(c *page.Common, course Course, save func(markdown string) (file string, err error)) *Model {
 	lessons := course.pathLessons()
-	return &Model{common: c, keys: page.RecapKeys(), lessons: lessons, next: course.suggest(lessons), save: save}
+	return &Model{common: c, keys: page.RecapKeys(), lessons: lessons, suggestions: course.suggestLessons(lessons), saveMarkdown: save}
 }
 
 // Update handles keys.
@@ -52,26 +52,26 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	if !ok {
 		return nil
 	}
-	m.notice, m.failed = "", false
+	m.notice, m.noticeIsError = "", false
 	action := m.keys.Match(key)
 	number, _ := strconv.Atoi(key.String()) // 0 for other keys
-	if m.quiz != nil && m.quizKey(action, number) {
+	if m.quiz != nil && m.handleQuizKey(action, number) {
 		return nil
 	}
-	if m.quiz == nil && m.part == nextPart && number >= 1 && number <= len(m.next) {
-		return page.Send(page.OpenLesson{ID: m.next[number-1].lesson.ID})
+	if m.quiz == nil && m.tab == nextLessonsTab && number >= 1 && number <= len(m.suggestions) {
+		return page.Send(page.OpenLesson{ID: m.suggestions[number-1].lesson.ID})
 	}
 	switch action {
 	case page.SaveRecap:
 		m.saveFile()
-	case page.AskAgain:
+	case page.RetryQuestions:
 		m.startQuiz()
 	case page.ToggleLang:
 		return page.Send(page.SwitchLang{})
 	case page.ShowHelp:
 		return page.Send(page.ToggleHelp{})
 	case page.GoBack:
-		return page.Send(page.Leave{})
+		return page.Send(page.LeavePage{})
 	default:
 		m.move(action)
 	}
@@ -80,26 +80,26 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 
 // move scrolls, or turns to another part. Enter reads on through the whole page.
 func (m *Model) move(a page.Action) {
-	w, h := m.box().Inner()
+	w, h := m.box().InnerSize()
 	last := max(0, len(m.lines(w))-h)
-	m.first = min(m.first, last) // the window may have grown
+	m.scrollOffset = min(m.scrollOffset, last) // the window may have grown
 	switch {
-	case a == page.Later, a == page.Primary && m.first == last:
-		m.part, m.first = (m.part+1)%partCount, 0
-	case a == page.Earlier:
-		m.part, m.first = (m.part+partCount-1)%partCount, 0
+	case a == page.LaterStep, a == page.PrimaryAction && m.scrollOffset == last:
+		m.tab, m.scrollOffset = (m.tab+1)%tabCount, 0
+	case a == page.EarlierStep:
+		m.tab, m.scrollOffset = (m.tab+tabCount-1)%tabCount, 0
 	default:
-		by := map[page.Action]int{page.Up: -1, page.Down: 1, page.PageUp: 1 - h, page.PageDown: h - 1, page.Primary: h - 1}[a]
-		m.first = max(0, min(m.first+by, last))
+		by := map[page.Action]int{page.Up: -1, page.Down: 1, page.PageUp: 1 - h, page.PageDown: h - 1, page.PrimaryAction: h - 1}[a]
+		m.scrollOffset = max(0, min(m.scrollOffset+by, last))
 	}
 }
 
 func (m *Model) saveFile() {
 	lang := m.common.Lang
-	switch file, err := m.save(m.Markdown()); {
+	switch file, err := m.saveMarkdown(m.Markdown()); {
 	case err != nil:
-		m.notice, m.failed = fmt.Sprintf(i18n.RecapNotSaved.In(lang), say.In(lang, err)), true
-	case m.common.Guest:
+		m.notice, m.noticeIsError = fmt.Sprintf(i18n.RecapNotSaved.In(lang), say.In(lang, err)), true
+	case m.common.IsGuest:
 		m.notice = fmt.Sprintf(i18n.RecapSavedOnServer.In(lang), file)
 	default:
 		m.notice = fmt.Sprintf(i18n.RecapSaved.In(lang), file)

@@ -22,28 +22,28 @@ func (m *Model) box() widget.Box {
 // View draws the page: Height lines of Width cells.
 func (m *Model) View() string {
 	c, box := m.common, m.box()
-	w, h := box.Inner()
+	w, h := box.InnerSize()
 	lines := m.lines(w)
-	first := max(0, min(m.first, len(lines)-h))
+	first := max(0, min(m.scrollOffset, len(lines)-h))
 	if len(lines) > h {
 		box.Note = fmt.Sprintf("%d–%d/%d", first+1, first+h, len(lines))
 	}
 	if q := m.quiz; q != nil {
-		box.Title = fmt.Sprintf(i18n.QuizOf.In(c.Lang), q.at+1, len(q.questions))
+		box.Title = fmt.Sprintf(i18n.QuizQuestionNOfM.In(c.Lang), q.questionIndex+1, len(q.questions))
 	}
-	body := slices.Concat([]string{m.tabs()}, box.Render(c.Theme, lines[first:]), m.noticeLines())
-	out := []string{c.Header([]string{i18n.RecapTitle.In(c.Lang)}, m.score())}
+	body := slices.Concat([]string{m.tabBar()}, box.Render(c.Theme, lines[first:]), m.noticeLines())
+	out := []string{c.Header([]string{i18n.RecapTitle.In(c.Lang)}, m.scoreLine())}
 	out = append(out, widget.Overlay(make([]string, c.Height-2), body, c.Width)...)
 	return strings.Join(widget.FitBlock(append(out, m.footer(first+h >= len(lines))), c.Width, c.Height), "\n")
 }
 
-func (m *Model) tabs() string {
+func (m *Model) tabBar() string {
 	t, line := m.common.Theme, " "
-	for part, title := range m.titles() {
-		if n := len(wrongPredictions(m.lessons...)); part == missedPart && n > 0 {
+	for part, title := range m.tabTitles() {
+		if n := len(wrongPredictions(m.lessons...)); part == missedTab && n > 0 {
 			title += fmt.Sprintf(" (%d)", n)
 		}
-		if part == m.part {
+		if part == m.tab {
 			line += t.Primary.Render("["+title+"]") + " "
 		} else {
 			line += t.Faint.Render(" "+title+" ") + " "
@@ -55,10 +55,10 @@ func (m *Model) tabs() string {
 // noticeLines returns at least one line. A file's name or an error may need more.
 func (m *Model) noticeLines() (lines []string) {
 	style := m.common.Theme.Good
-	if m.failed {
+	if m.noticeIsError {
 		style = m.common.Theme.Bad
 	}
-	for _, l := range widget.WrapLines(widget.Cut(m.notice, 400), min(m.common.Width, maxWidth)-2) {
+	for _, l := range widget.WrapLines(widget.Truncate(m.notice, 400), min(m.common.Width, maxWidth)-2) {
 		lines = append(lines, " "+style.Render(l))
 	}
 	return lines
@@ -68,19 +68,19 @@ func (m *Model) lines(w int) (lines []string) {
 	if m.quiz != nil {
 		return m.quizLines(w)
 	}
-	for i, b := range m.blocks(m.part) {
+	for i, b := range m.sections(m.tab) {
 		if i > 0 {
 			lines = append(lines, "")
 		}
-		lines = append(lines, m.draw(b, w)...)
+		lines = append(lines, m.drawSection(b, w)...)
 	}
 	return lines
 }
 
-func (m *Model) draw(b block, w int) (lines []string) {
+func (m *Model) drawSection(b section, w int) (lines []string) {
 	t := m.common.Theme
 	if b.heading != "" {
-		lines = widget.WrapLines(t.Title.Render(m.common.Markdown.Phrase(b.heading)), w)
+		lines = widget.WrapLines(t.Title.Render(m.common.Markdown.Inline(b.heading)), w)
 	}
 	for _, it := range b.items {
 		mark := map[string]string{bullet: t.Faint.Render("• "), arrow: t.Good.Render("  → "), rightMark: t.Good.Render("✓ "), wrongMark: t.Bad.Render("✗ ")}[it.mark]
@@ -93,17 +93,17 @@ func (m *Model) draw(b block, w int) (lines []string) {
 
 func (m *Model) footer(atEnd bool) string {
 	c, lang, k := m.common, m.common.Lang, m.keys
-	back, langKey := k.Hint(lang, page.GoBack, ""), k.Hint(lang, page.ToggleLang, "")
+	back, langKey := k.FooterHint(lang, page.GoBack, ""), k.FooterHint(lang, page.ToggleLang, "")
 	switch q := m.quiz; {
 	case q != nil && q.answered:
-		return c.Footer(k.Hint(lang, page.Primary, i18n.PaceResume.In(lang)), langKey, back)
+		return c.Footer(k.FooterHint(lang, page.PrimaryAction, i18n.TypingResume.In(lang)), langKey, back)
 	case q != nil:
-		return c.Footer(k.Hint(lang, page.Primary, i18n.Answer.In(lang)), widget.Hint("↑↓", i18n.Choose.In(lang)), langKey, back)
+		return c.Footer(k.FooterHint(lang, page.PrimaryAction, i18n.AnswerKeyLabel.In(lang)), widget.KeyHint("↑↓", i18n.ChooseKeyLabel.In(lang)), langKey, back)
 	}
-	primary := k.Hint(lang, page.Primary, "")
-	if m.part == nextPart && atEnd && len(m.next) > 0 {
-		primary = widget.Hint(strings.TrimSuffix(fmt.Sprintf("1-%d", len(m.next)), "-1"), i18n.RecapOpen.In(lang))
+	primary := k.FooterHint(lang, page.PrimaryAction, "")
+	if m.tab == nextLessonsTab && atEnd && len(m.suggestions) > 0 {
+		primary = widget.KeyHint(strings.TrimSuffix(fmt.Sprintf("1-%d", len(m.suggestions)), "-1"), i18n.RecapOpen.In(lang))
 	}
-	return c.Footer(primary, k.Hint(lang, page.SaveRecap, ""), k.Hint(lang, page.AskAgain, ""), back,
-		widget.Hint("←→", i18n.RecapSwitchTab.In(lang)), widget.Hint("↑↓", i18n.ScrollKeys.In(lang)), langKey, k.Hint(lang, page.ShowHelp, ""))
+	return c.Footer(primary, k.FooterHint(lang, page.SaveRecap, ""), k.FooterHint(lang, page.RetryQuestions, ""), back,
+		widget.KeyHint("←→", i18n.RecapSwitchTab.In(lang)), widget.KeyHint("↑↓", i18n.ScrollKeys.In(lang)), langKey, k.FooterHint(lang, page.ShowHelp, ""))
 }

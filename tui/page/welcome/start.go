@@ -17,96 +17,96 @@ import (
 // Course tells the start screen which lessons there are and how far the learner got.
 type Course interface {
 	Chapters() []kit.Chapter
-	Path() []kit.Exercise
+	PathLessons() []kit.Exercise
 	Finished(id string) bool
 	PathDone() bool
-	OnPath() string // the ID of the path's next lesson
+	NextOnPath() string // the ID of the path's next lesson
 }
 
-// Start is the start screen. It has two menus side by side, and below them a preview of the selected entry.
-type Start struct {
-	Resume *kit.Exercise // the lesson to continue with; nil if there is none
-	Notice string        // shown until the next key
+// StartScreen is the start screen. It has two menus side by side, and below them a preview of the selected entry.
+type StartScreen struct {
+	ResumeLesson *kit.Exercise // the lesson to continue with; nil if there is none
+	Notice       string        // shown until the next key
 
-	common  *page.Common
-	keys    page.KeyMap
-	course  Course
-	cluster bool   // the menus are those of the cluster
-	at      string // the key of the selected entry; "" for the first
-	card    *Model // shown instead of the menus; nil if there is none
+	common        *page.Common
+	keys          page.KeyMap
+	course        Course
+	inClusterMenu bool   // the menus are those of the cluster
+	selectedKey   string // the key of the selected entry; "" for the first
+	card          *Model // shown instead of the menus; nil if there is none
 }
 
-// NewStart returns the start screen.
-func NewStart(c *page.Common, course Course) *Start {
-	return &Start{common: c, keys: page.StartKeys(), course: course}
+// NewStartScreen returns the start screen.
+func NewStartScreen(c *page.Common, course Course) *StartScreen {
+	return &StartScreen{common: c, keys: page.StartKeys(), course: course}
 }
 
 // SelectPath selects the path in the main menus.
-func (m *Start) SelectPath() { m.cluster, m.at = false, "p" }
+func (m *StartScreen) SelectPath() { m.inClusterMenu, m.selectedKey = false, "p" }
 
-// entry is a line of a menu.
-type entry struct {
+// menuEntry is a line of a menu.
+type menuEntry struct {
 	key, label, note string
 	description      string                  // Markdown
 	preview          func(w, h int) []string // may return fewer than h lines
-	msg              tea.Msg                 // sent to the root, unless it is openCluster or openExampleTest
+	msg              tea.Msg                 // sent to the root, unless it is openClusterMenuMsg or openExampleTestMsg
 }
 
 type menu struct {
 	title   string
-	entries []entry
+	entries []menuEntry
 }
 
 // The entries that the start screen opens itself.
 type (
-	openCluster     struct{}
-	openExampleTest struct{}
+	openClusterMenuMsg struct{}
+	openExampleTestMsg struct{}
 )
 
-func (m *Start) menus() [2]menu {
+func (m *StartScreen) menus() [2]menu {
 	lang := m.common.Lang
-	topology := func(key, name, label, about string) entry {
+	topology := func(key, name, label, about string) menuEntry {
 		t, err := lab.ParseTopology(play.WithShortTimeout(name))
 		if err != nil {
 			panic(err) // cannot happen: the names below are valid
 		}
-		return entry{key, label, pictogram(t), about, m.topologyPreview(t), page.Launch{Topology: play.WithShortTimeout(name)}}
+		return menuEntry{key, label, topologySymbols(t), about, m.topologyPreview(t), page.OpenPlayground{Topology: play.WithShortTimeout(name)}}
 	}
-	cluster := topology("4", "cluster", i18n.StartCluster.In(lang), i18n.AboutCluster.In(lang))
-	if m.cluster {
-		scene := func(key, step, label, about string) entry {
-			return entry{key, label, "", about, cluster.preview, page.OpenLesson{ID: exercises.TourID, Step: step, Scene: true}}
+	cluster := topology("4", "cluster", i18n.MenuCluster.In(lang), i18n.AboutCluster.In(lang))
+	if m.inClusterMenu {
+		scene := func(key, step, label, about string) menuEntry {
+			return menuEntry{key, label, "", about, cluster.preview, page.OpenLesson{ID: exercises.TourID, Step: step, AsScene: true}}
 		}
 		return [2]menu{
-			{i18n.StartCluster.In(lang), []entry{
-				scene("s", "", i18n.StartStory.In(lang), i18n.AboutStory.In(lang)),
-				{"f", i18n.StartFreePlay.In(lang), "", i18n.AboutFreePlay.In(lang), cluster.preview, cluster.msg},
+			{i18n.MenuCluster.In(lang), []menuEntry{
+				scene("s", "", i18n.MenuClusterTour.In(lang), i18n.AboutClusterTour.In(lang)),
+				{"f", i18n.MenuFreePlay.In(lang), "", i18n.AboutFreePlay.In(lang), cluster.preview, cluster.msg},
 			}},
-			{i18n.StartScenes.In(lang), []entry{
-				scene("1", "tags", i18n.SceneTags.In(lang), i18n.AboutTags.In(lang)),
-				scene("2", "kill", i18n.SceneKill.In(lang), i18n.AboutKill.In(lang)),
-				scene("3", "reshard", i18n.SceneReshard.In(lang), i18n.AboutReshard.In(lang)),
+			{i18n.MenuScenesTitle.In(lang), []menuEntry{
+				scene("1", "tags", i18n.SceneHashTags.In(lang), i18n.AboutHashTagsScene.In(lang)),
+				scene("2", "kill", i18n.SceneKillMaster.In(lang), i18n.AboutKillMasterScene.In(lang)),
+				scene("3", "reshard", i18n.SceneReshard.In(lang), i18n.AboutReshardScene.In(lang)),
 			}},
 		}
 	}
-	cluster.msg = openCluster{}
-	sentinel := topology("3", "sentinel", i18n.StartSentinel.In(lang), i18n.AboutSentinel.In(lang))
-	return [2]menu{{i18n.StartLearn.In(lang), m.learnEntries(sentinel.preview)}, {i18n.StartLaunch.In(lang), []entry{
-		topology("1", "single", i18n.StartSingle.In(lang), i18n.AboutSingle.In(lang)),
-		topology("2", "one-to-many", i18n.StartReplicas.In(lang), i18n.AboutReplicas.In(lang)),
+	cluster.msg = openClusterMenuMsg{}
+	sentinel := topology("3", "sentinel", i18n.MenuSentinels.In(lang), i18n.AboutSentinel.In(lang))
+	return [2]menu{{i18n.MenuLearnTitle.In(lang), m.learnEntries(sentinel.preview)}, {i18n.MenuLaunchTitle.In(lang), []menuEntry{
+		topology("1", "single", i18n.MenuSingleNode.In(lang), i18n.AboutSingleNode.In(lang)),
+		topology("2", "one-to-many", i18n.MenuReplicas.In(lang), i18n.AboutReplicas.In(lang)),
 		sentinel, cluster,
 	}}}
 }
 
 // learnEntries returns the entries of the left main menu.
-func (m *Start) learnEntries(demo func(w, h int) []string) (all []entry) {
+func (m *StartScreen) learnEntries(demo func(w, h int) []string) (all []menuEntry) {
 	lang := m.common.Lang
-	if ex := m.Resume; ex != nil {
+	if ex := m.ResumeLesson; ex != nil {
 		about := fmt.Sprintf(i18n.AboutResume.In(lang), ex.Title.In(lang))
-		all = append(all, entry{"c", i18n.StartResume.In(lang), "", about, m.topologyPreview(ex.Topology()), page.OpenLesson{ID: ex.ID}})
+		all = append(all, menuEntry{"c", i18n.MenuResume.In(lang), "", about, m.topologyPreview(ex.Topology()), page.OpenLesson{ID: ex.ID}})
 	}
-	lessons := m.course.Path()
-	path := entry{"p", i18n.StartPath.In(lang), i18n.StartHour.In(lang), i18n.AboutPath.In(lang), m.pathList, page.OpenLesson{ID: exercises.PathID}}
+	lessons := m.course.PathLessons()
+	path := menuEntry{"p", i18n.MenuFirstPath.In(lang), i18n.MenuFirstPathDuration.In(lang), i18n.AboutFirstPath.In(lang), m.pathList, page.OpenLesson{ID: exercises.PathID}}
 	if done := m.countFinished(lessons); done > 0 {
 		path.note = fmt.Sprintf("%d/%d", done, len(lessons))
 	}
@@ -118,19 +118,19 @@ func (m *Start) learnEntries(demo func(w, h int) []string) (all []entry) {
 		count += len(ch.Lessons)
 	}
 	return append(all,
-		entry{"d", i18n.StartDemo.In(lang), i18n.StartMinutes.In(lang), i18n.AboutDemo.In(lang), demo, page.OpenDemo{}},
+		menuEntry{"d", i18n.MenuDemo.In(lang), i18n.MenuDemoDuration.In(lang), i18n.AboutDemo.In(lang), demo, page.OpenDemo{}},
 		path,
-		entry{"a", i18n.StartAll.In(lang), fmt.Sprint(count), i18n.AboutAll.In(lang), m.chapterList, page.OpenList{}},
-		entry{"t", i18n.StartYourService.In(lang), "go test", i18n.AboutYourService.In(lang), func(w, _ int) []string { return snippet(m.common.Theme, w) }, openExampleTest{}},
+		menuEntry{"a", i18n.MenuAllLessons.In(lang), fmt.Sprint(count), i18n.AboutAllLessons.In(lang), m.chapterList, page.OpenLessonList{}},
+		menuEntry{"t", i18n.MenuTestYourService.In(lang), "go test", i18n.AboutYourService.In(lang), func(w, _ int) []string { return exampleTestLines(m.common.Theme, w) }, openExampleTestMsg{}},
 	)
 }
 
 // chapters returns the chapters without the playgrounds.
-func (m *Start) chapters() []kit.Chapter {
+func (m *StartScreen) chapters() []kit.Chapter {
 	return slices.DeleteFunc(slices.Clone(m.course.Chapters()), func(ch kit.Chapter) bool { return len(ch.Lessons) == 0 || ch.Lessons[0].Free })
 }
 
-func (m *Start) countFinished(lessons []kit.Exercise) (n int) {
+func (m *StartScreen) countFinished(lessons []kit.Exercise) (n int) {
 	for _, ex := range lessons {
 		if m.course.Finished(ex.ID) {
 			n++
@@ -139,10 +139,10 @@ func (m *Start) countFinished(lessons []kit.Exercise) (n int) {
 	return n
 }
 
-// find returns the menu and the row of the entry with a key. If there is none, it returns the first entry's.
-func find(menus [2]menu, key string) (side, row int, ok bool) {
+// findEntry returns the menu and the row of the entry with a key. If there is none, it returns the first entry's.
+func findEntry(menus [2]menu, key string) (side, row int, ok bool) {
 	for side, menu := range menus {
-		if row := slices.IndexFunc(menu.entries, func(e entry) bool { return e.key == key }); row >= 0 {
+		if row := slices.IndexFunc(menu.entries, func(e menuEntry) bool { return e.key == key }); row >= 0 {
 			return side, row, true
 		}
 	}
@@ -150,50 +150,50 @@ func find(menus [2]menu, key string) (side, row int, ok bool) {
 }
 
 // Update handles keys. An entry's own key opens the entry at once.
-func (m *Start) Update(msg tea.Msg) tea.Cmd {
+func (m *StartScreen) Update(msg tea.Msg) tea.Cmd {
 	key, ok := msg.(tea.KeyMsg)
 	if !ok {
 		return nil
 	}
 	m.Notice = ""
 	menus, action := m.menus(), m.keys.Match(key)
-	if side, row, ok := find(menus, key.String()); ok && m.card == nil {
-		return m.open(menus[side].entries[row])
+	if side, row, ok := findEntry(menus, key.String()); ok && m.card == nil {
+		return m.openEntry(menus[side].entries[row])
 	}
-	side, row, _ := find(menus, m.at)
+	side, row, _ := findEntry(menus, m.selectedKey)
 	switch back := action == page.GoBack || action == page.QuitProgram; {
 	case action == page.ToggleLang:
 		return page.Send(page.SwitchLang{})
 	case m.card != nil:
-		if back || action == page.Primary {
+		if back || action == page.PrimaryAction {
 			m.card = nil
 		}
-	case back && m.cluster:
-		m.cluster, m.at = false, "4"
+	case back && m.inClusterMenu:
+		m.inClusterMenu, m.selectedKey = false, "4"
 	case action == page.QuitProgram:
 		return page.Send(page.Quit{})
 	case action == page.ShowHelp:
 		return page.Send(page.ToggleHelp{})
-	case action == page.Primary:
-		return m.open(menus[side].entries[row])
-	case action == page.Earlier || action == page.Later:
+	case action == page.PrimaryAction:
+		return m.openEntry(menus[side].entries[row])
+	case action == page.EarlierStep || action == page.LaterStep:
 		other := menus[1-side].entries
-		m.at = other[min(row, len(other)-1)].key
+		m.selectedKey = other[min(row, len(other)-1)].key
 	case action == page.Up || action == page.Down:
 		all := slices.Concat(menus[0].entries, menus[1].entries)
 		i := side*len(menus[0].entries) + row + map[page.Action]int{page.Up: len(all) - 1, page.Down: 1}[action]
-		m.at = all[i%len(all)].key
+		m.selectedKey = all[i%len(all)].key
 	}
 	return nil
 }
 
-func (m *Start) open(e entry) tea.Cmd {
-	m.at = e.key
+func (m *StartScreen) openEntry(e menuEntry) tea.Cmd {
+	m.selectedKey = e.key
 	switch e.msg.(type) {
-	case openCluster:
-		m.cluster, m.at = true, ""
-	case openExampleTest:
-		m.card = &Model{common: m.common, keys: page.WelcomeKeys(), card: exampleCard}
+	case openClusterMenuMsg:
+		m.inClusterMenu, m.selectedKey = true, ""
+	case openExampleTestMsg:
+		m.card = &Model{common: m.common, keys: page.WelcomeKeys(), cardName: exampleCard}
 	default:
 		return page.Send(e.msg)
 	}

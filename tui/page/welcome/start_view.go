@@ -27,18 +27,18 @@ const logoDots = `
 #  # ### ##  # ##    ### #  # ###
 `
 
-// logo draws the name in three lines of half blocks or, if large, in five lines with two cells per dot.
-func logo(large bool) (lines []string) {
+// drawLogo draws the name in three lines of half blocks or, if large, in five lines with two cells per dot.
+func drawLogo(large bool) (lines []string) {
 	rows := strings.Split(logoDots, "\n")[:6] // the first row is empty
 	width := len(slices.MaxFunc(rows, func(a, b string) int { return len(a) - len(b) }))
 	if large {
 		for _, row := range rows[1:] {
-			lines = append(lines, strings.NewReplacer("#", "██", " ", "  ").Replace(widget.Fit(row, width)))
+			lines = append(lines, strings.NewReplacer("#", "██", " ", "  ").Replace(widget.FitWidth(row, width)))
 		}
 		return lines
 	}
 	for pair := range slices.Chunk(rows, 2) {
-		top, bottom, line := widget.Fit(pair[0], width), widget.Fit(pair[1], width), ""
+		top, bottom, line := widget.FitWidth(pair[0], width), widget.FitWidth(pair[1], width), ""
 		for x := range width {
 			line += map[string]string{"  ": " ", "# ": "▀", " #": "▄", "##": "█"}[top[x:x+1]+bottom[x:x+1]]
 		}
@@ -48,23 +48,23 @@ func logo(large bool) (lines []string) {
 }
 
 // View draws the page: Height lines of Width cells.
-func (m *Start) View() string {
+func (m *StartScreen) View() string {
 	if m.card != nil {
 		return m.card.View()
 	}
 	c, menus := m.common, m.menus()
 	w, h := min(c.Width, maxWidth), min(c.Height-1, maxHeight)
-	if c.Wide() {
+	if c.IsWide() {
 		w = min(c.Width-8, maxWidth)
 	}
-	side, row, _ := find(menus, m.at)
+	side, row, _ := findEntry(menus, m.selectedKey)
 	rows := max(4, len(menus[0].entries), len(menus[1].entries))
 	selected := [2]int{-1, -1}
 	selected[side] = row
-	lines := slices.Concat(m.banner(w, h), widget.Beside(m.drawMenu(menus[0], selected[0], w/2, rows), m.drawMenu(menus[1], selected[1], w-w/2, rows)))
+	lines := slices.Concat(m.banner(w, h), widget.JoinSideBySide(m.drawMenu(menus[0], selected[0], w/2, rows), m.drawMenu(menus[1], selected[1], w-w/2, rows)))
 	var notice []string
 	if m.Notice != "" {
-		notice = widget.WrapLines(c.Theme.Warn.Render(widget.Cut(m.Notice, 2*w-10)), w)
+		notice = widget.WrapLines(c.Theme.Warn.Render(widget.Truncate(m.Notice, 2*w-10)), w)
 	}
 	lines = slices.Concat(lines, m.drawPreview(menus[side].entries[row], w, min(h-len(lines)-len(notice), 22)), notice)
 	out := append(widget.Overlay(make([]string, c.Height-1), lines, c.Width), m.footer())
@@ -72,21 +72,21 @@ func (m *Start) View() string {
 }
 
 // banner draws the name and what the program is for, as large as the screen allows.
-func (m *Start) banner(w, h int) (lines []string) {
+func (m *StartScreen) banner(w, h int) (lines []string) {
 	t, lang := m.common.Theme, m.common.Lang
 	large := h >= 34
-	name := logo(large)
+	name := drawLogo(large)
 	if t.ASCII && !large { // ASCII has no half blocks
 		name = []string{"", "R E D I S   L A B", ""}
 	}
 	for _, l := range name {
-		lines = append(lines, " "+t.Title.Render(widget.Fit(l, widget.Width(name[1]))))
+		lines = append(lines, " "+t.Title.Render(widget.FitWidth(l, widget.Width(name[1]))))
 	}
 	if large {
-		lines = slices.Concat(centre(lines, w), []string{""}, centre([]string{t.Bold.Render(i18n.Tagline.In(lang)) + "  " + t.Faint.Render(i18n.TaglineMore.In(lang))}, w))
+		lines = slices.Concat(centre(lines, w), []string{""}, centre([]string{t.Bold.Render(i18n.Tagline.In(lang)) + "  " + t.Faint.Render(i18n.TaglineSecondLine.In(lang))}, w))
 		return append(lines, "")
 	}
-	return widget.Beside(lines, []string{"", "   " + t.Bold.Render(i18n.Tagline.In(lang)), "   " + t.Faint.Render(i18n.TaglineMore.In(lang))})
+	return widget.JoinSideBySide(lines, []string{"", "   " + t.Bold.Render(i18n.Tagline.In(lang)), "   " + t.Faint.Render(i18n.TaglineSecondLine.In(lang))})
 }
 
 // centre moves a block of lines to the middle of a width.
@@ -99,13 +99,13 @@ func centre(lines []string, w int) []string {
 }
 
 // drawMenu draws a menu with the cursor in a row, or without a cursor if that is -1.
-func (m *Start) drawMenu(menu menu, cursor, width, rows int) []string {
+func (m *StartScreen) drawMenu(menu menu, cursor, width, rows int) []string {
 	t := m.common.Theme
 	box := widget.Box{Title: menu.title, Width: width, Height: rows + 2, Focused: cursor >= 0}
-	w, _ := box.Inner()
+	w, _ := box.InnerSize()
 	var lines []string
 	for i, e := range menu.entries {
-		mark, label := "  ", widget.Fit(e.label, w-5-widget.Width(e.note))
+		mark, label := "  ", widget.FitWidth(e.label, w-5-widget.Width(e.note))
 		if i == cursor {
 			mark, label = t.Selected.Render("▸ "), t.Selected.Render(label)
 		}
@@ -115,9 +115,9 @@ func (m *Start) drawMenu(menu menu, cursor, width, rows int) []string {
 }
 
 // drawPreview draws an entry's description, and its picture in the middle of the remaining room.
-func (m *Start) drawPreview(e entry, width, height int) []string {
+func (m *StartScreen) drawPreview(e menuEntry, width, height int) []string {
 	box := widget.Box{Title: e.label, Width: width, Height: height}
-	w, h := box.Inner()
+	w, h := box.InnerSize()
 	lines := m.common.Markdown.Lines(e.description, w)
 	room := h - len(lines)
 	picture := e.preview(w, room)
@@ -128,12 +128,12 @@ func (m *Start) drawPreview(e entry, width, height int) []string {
 }
 
 // topologyPreview returns a preview that draws a topology.
-func (m *Start) topologyPreview(t lab.Topology) func(w, h int) []string {
+func (m *StartScreen) topologyPreview(t lab.Topology) func(w, h int) []string {
 	return func(w, h int) []string { return topo.Draw(t.View(), m.common.Theme, m.common.Lang, min(w, 100), h) }
 }
 
-// pictogram returns a sign for each node of a topology: masters, replicas, then sentinels.
-func pictogram(t lab.Topology) string {
+// topologySymbols returns a sign for each node of a topology: masters, replicas, then sentinels.
+func topologySymbols(t lab.Topology) string {
 	count := map[lab.Role]int{}
 	for _, n := range t.View().Nodes {
 		count[n.Role]++
@@ -142,10 +142,10 @@ func pictogram(t lab.Topology) string {
 	return strings.TrimSpace(symbols)
 }
 
-func (m *Start) pathList(w, h int) []string {
-	t, next := m.common.Theme, m.course.OnPath()
+func (m *StartScreen) pathList(w, h int) []string {
+	t, next := m.common.Theme, m.course.NextOnPath()
 	var lines []string
-	for _, ex := range m.course.Path() {
+	for _, ex := range m.course.PathLessons() {
 		line := ex.Title.In(m.common.Lang)
 		switch {
 		case m.course.Finished(ex.ID):
@@ -157,32 +157,32 @@ func (m *Start) pathList(w, h int) []string {
 		}
 		lines = append(lines, line)
 	}
-	return columns(lines, w, h)
+	return splitIntoColumns(lines, w, h)
 }
 
-func (m *Start) chapterList(w, h int) []string {
+func (m *StartScreen) chapterList(w, h int) []string {
 	var lines []string
 	for _, ch := range m.chapters() {
 		done := fmt.Sprintf("%2d/%-2d ", m.countFinished(ch.Lessons), len(ch.Lessons))
 		lines = append(lines, m.common.Theme.Faint.Render(done)+ch.Title.In(m.common.Lang))
 	}
-	return columns(lines, w, h)
+	return splitIntoColumns(lines, w, h)
 }
 
-// columns breaks a list into two columns if it is higher than h.
-func columns(lines []string, w, h int) []string {
+// splitIntoColumns breaks a list into two columns if it is higher than h.
+func splitIntoColumns(lines []string, w, h int) []string {
 	if len(lines) <= h {
 		return lines
 	}
 	half := (len(lines) + 1) / 2
-	return widget.Beside(widget.FitBlock(widget.FitBlock(lines[:half], w/2-1, half), w/2, half), widget.FitBlock(lines[half:], w/2, half))
+	return widget.JoinSideBySide(widget.FitBlock(widget.FitBlock(lines[:half], w/2-1, half), w/2, half), widget.FitBlock(lines[half:], w/2, half))
 }
 
-func (m *Start) footer() string {
+func (m *StartScreen) footer() string {
 	lang, k := m.common.Lang, m.keys
-	leave := k.Hint(lang, page.QuitProgram, "")
-	if m.cluster {
-		leave = k.Hint(lang, page.GoBack, "")
+	leave := k.FooterHint(lang, page.QuitProgram, "")
+	if m.inClusterMenu {
+		leave = k.FooterHint(lang, page.GoBack, "")
 	}
-	return m.common.Footer(k.Hint(lang, page.Primary, ""), widget.Hint("↑↓←→", i18n.Move.In(lang)), k.Hint(lang, page.ToggleLang, ""), leave, k.Hint(lang, page.ShowHelp, ""))
+	return m.common.Footer(k.FooterHint(lang, page.PrimaryAction, ""), widget.KeyHint("↑↓←→", i18n.MoveKeyLabel.In(lang)), k.FooterHint(lang, page.ToggleLang, ""), leave, k.FooterHint(lang, page.ShowHelp, ""))
 }

@@ -11,23 +11,23 @@ import (
 	"redislab/tui/widget"
 )
 
-// exampleTest is the source of a working test that learners can copy.
+// exampleTestSource is the source of a working test that learners can copy.
 //
 //go:embed my_service_test.go
-var exampleTest string
+var exampleTestSource string
 
-// cardWidth is the widest that text is still easy to read.
-const cardWidth = 84
+// maxCardWidth is the widest that text is still easy to read.
+const maxCardWidth = 84
 
 // View draws the page: Height lines of Width cells.
 func (m *Model) View() string {
 	c, lang := m.common, m.common.Lang
 	card := m.section()
-	box := widget.Box{Title: card.Title, Width: min(c.Width, cardWidth), Focused: true}
-	w, _ := box.Inner()
+	box := widget.Box{Title: card.Title, Width: min(c.Width, maxCardWidth), Focused: true}
+	w, _ := box.InnerSize()
 	lines := m.lines(w)
 	box.Height = min(len(lines)+2, c.Height-3)
-	out := []string{c.Header([]string{i18n.StartTitle.In(lang)}, i18n.LangName.In(c.Lang))}
+	out := []string{c.Header([]string{i18n.StartScreenTitle.In(lang)}, i18n.LangName.In(c.Lang))}
 	out = append(out, widget.Overlay(make([]string, c.Height-3), box.Render(c.Theme, lines), c.Width)...)
 	out = append(out, "", m.footer())
 	return strings.Join(widget.FitBlock(out, c.Width, c.Height), "\n")
@@ -36,8 +36,8 @@ func (m *Model) View() string {
 func (m *Model) lines(w int) []string {
 	c, card := m.common, m.section()
 	lines := c.Markdown.Lines(card.Body, w)
-	if m.card == exampleCard {
-		lines = slices.Concat(lines, []string{""}, snippet(c.Theme, w))
+	if m.cardName == exampleCard {
+		lines = slices.Concat(lines, []string{""}, exampleTestLines(c.Theme, w))
 	}
 	q := card.Question
 	if q == nil {
@@ -46,7 +46,7 @@ func (m *Model) lines(w int) []string {
 	if len(lines) > 0 {
 		lines = append(lines, "")
 	}
-	for _, l := range widget.WrapLines(c.Markdown.Phrase(q.In(c.Lang)), w) {
+	for _, l := range widget.WrapLines(c.Markdown.Inline(q.In(c.Lang)), w) {
 		lines = append(lines, c.Theme.Bold.Render(l))
 	}
 	for i, choice := range q.Choices {
@@ -54,7 +54,7 @@ func (m *Model) lines(w int) []string {
 		if i == m.cursor {
 			mark, style = "▸ ", c.Theme.Selected
 		}
-		for j, l := range widget.WrapLines(fmt.Sprintf("%d. %s", i+1, c.Markdown.Phrase(choice.In(c.Lang))), w-2) {
+		for j, l := range widget.WrapLines(fmt.Sprintf("%d. %s", i+1, c.Markdown.Inline(choice.In(c.Lang))), w-2) {
 			if j > 0 {
 				mark = "  "
 			}
@@ -64,20 +64,20 @@ func (m *Model) lines(w int) []string {
 	return append(append(lines, ""), c.Markdown.Lines(q.Explain.In(c.Lang), w)...)
 }
 
-// snippet draws the test function without the lines above it in the file.
-func snippet(t *widget.Theme, w int) (lines []string) {
-	text := strings.TrimSpace(exampleTest[strings.Index(exampleTest, "func Test"):])
+// exampleTestLines draws the test function without the lines above it in the file.
+func exampleTestLines(t *widget.Theme, w int) (lines []string) {
+	text := strings.TrimSpace(exampleTestSource[strings.Index(exampleTestSource, "func Test"):])
 	for l := range strings.SplitSeq(strings.ReplaceAll(text, "\t", "    "), "\n") {
-		lines = append(lines, t.Accent.Render(widget.Cut(l, w)))
+		lines = append(lines, t.Accent.Render(widget.Truncate(l, w)))
 	}
 	return lines
 }
 
 func (m *Model) footer() string {
 	lang, k := m.common.Lang, m.keys
-	langKey := k.Hint(lang, page.ToggleLang, "")
+	langKey := k.FooterHint(lang, page.ToggleLang, "")
 	if m.section().Question == nil {
-		return m.common.Footer(k.Hint(lang, page.Primary, i18n.Back.In(lang)), langKey)
+		return m.common.Footer(k.FooterHint(lang, page.PrimaryAction, i18n.BackKeyLabel.In(lang)), langKey)
 	}
-	return m.common.Footer(k.Hint(lang, page.Primary, ""), widget.Hint("↑↓", i18n.Move.In(lang)), langKey, k.Hint(lang, page.GoBack, ""))
+	return m.common.Footer(k.FooterHint(lang, page.PrimaryAction, ""), widget.KeyHint("↑↓", i18n.MoveKeyLabel.In(lang)), langKey, k.FooterHint(lang, page.GoBack, ""))
 }

@@ -1,8 +1,8 @@
 // Package welcome is the start screen, which offers the demonstration, the path and the four topologies. It also provides the card that
 // asks once how the learner wants to take lessons.
 //
-//	m := welcome.NewStart(common, course)
-//	cmd := m.Update(msg)          // enter returns page.OpenDemo, page.OpenLesson, page.Launch …
+//	m := welcome.NewStartScreen(common, course)
+//	cmd := m.Update(msg)          // enter returns page.OpenDemo, page.OpenLesson, page.OpenPlayground …
 //
 // The cards are written in Markdown, in the format of a lesson's steps.
 package welcome
@@ -18,7 +18,7 @@ import (
 )
 
 //go:embed *.md
-var prose embed.FS
+var proseFiles embed.FS
 
 // The cards.
 const (
@@ -28,24 +28,24 @@ const (
 
 // Model is a card.
 type Model struct {
-	common *page.Common
-	keys   page.KeyMap
-	card   string
-	cursor int
-	next   page.OpenLesson // opened after the answer to the card how
+	common        *page.Common
+	keys          page.KeyMap
+	cardName      string
+	cursor        int
+	pendingLesson page.OpenLesson // opened after the answer to the card how
 }
 
-// Ask returns the card that asks how to take lessons, and then opens the lesson.
-func Ask(c *page.Common, next page.OpenLesson) *Model {
-	return &Model{common: c, keys: page.WelcomeKeys(), card: modeCard, next: next}
+// NewModePrompt returns the card that asks how to take lessons, and then opens the lesson.
+func NewModePrompt(c *page.Common, next page.OpenLesson) *Model {
+	return &Model{common: c, keys: page.WelcomeKeys(), cardName: modeCard, pendingLesson: next}
 }
 
 // section returns the current card in the learner's language.
-func (m *Model) section() kit.Section { return Card(m.card, m.common.Lang) }
+func (m *Model) section() kit.Section { return CardContent(m.cardName, m.common.Lang) }
 
-// Card returns the content of a card in a language.
-func Card(name string, l kit.Lang) kit.Section {
-	src, err := prose.ReadFile("welcome." + string(l) + ".md")
+// CardContent returns the content of a card in a language.
+func CardContent(name string, l kit.Lang) kit.Section {
+	src, err := proseFiles.ReadFile("welcome." + string(l) + ".md")
 	if err != nil {
 		panic(err) // cannot happen: the files are embedded in the program
 	}
@@ -73,13 +73,13 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		m.cursor = max(0, m.cursor-1)
 	case page.Down:
 		m.cursor = max(0, min(n-1, m.cursor+1))
-	case page.Primary:
-		m.next.Mode = kit.Mode(choices[m.cursor].Key)
-		return page.Send(m.next)
+	case page.PrimaryAction:
+		m.pendingLesson.Mode = kit.Mode(choices[m.cursor].Key)
+		return page.Send(m.pendingLesson)
 	case page.ToggleLang:
 		return page.Send(page.SwitchLang{})
 	case page.GoBack:
-		return page.Send(page.Leave{})
+		return page.Send(page.LeavePage{})
 	}
 	return nil
 }

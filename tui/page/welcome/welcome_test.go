@@ -16,22 +16,22 @@ import (
 	"redislab/tui/page/welcome"
 )
 
-func newPage(lang kit.Lang, w, h int) (*welcome.Start, *page.Common) {
-	c := page.NewCommon(golden.Theme(), lang)
+func newPage(lang kit.Lang, w, h int) (*welcome.StartScreen, *page.Common) {
+	c := page.NewCommon(golden.PlainTheme(), lang)
 	c.SetSize(w, h)
-	return welcome.NewStart(c, few{}), c
+	return welcome.NewStartScreen(c, smallCourse{}), c
 }
 
-// few is a small curriculum, so that screens don't change with the lessons.
-type few struct{}
+// smallCourse is a small curriculum, so that screens don't change with the lessons.
+type smallCourse struct{}
 
-func (f few) Chapters() []kit.Chapter {
-	return []kit.Chapter{{Title: kit.T("A single node", "单节点"), Lessons: f.Path()}}
+func (f smallCourse) Chapters() []kit.Chapter {
+	return []kit.Chapter{{Title: kit.T("A single node", "单节点"), Lessons: f.PathLessons()}}
 }
-func (few) Finished(id string) bool { return id == "first" }
-func (few) PathDone() bool          { return false }
-func (few) OnPath() string          { return "second" }
-func (few) Path() []kit.Exercise {
+func (smallCourse) Finished(id string) bool { return id == "first" }
+func (smallCourse) PathDone() bool          { return false }
+func (smallCourse) NextOnPath() string      { return "second" }
+func (smallCourse) PathLessons() []kit.Exercise {
 	return []kit.Exercise{{ID: "first", Title: kit.T("One node", "一个节点")}, {ID: "second", Title: kit.T("Two keys", "两个键")}}
 }
 
@@ -57,7 +57,7 @@ func TestScreens(t *testing.T) {
 			for name, keys := range map[string]string{"start": "", "path": "down", "cluster": "4", "own": "t"} {
 				m, _ := newPage(lang, size[0], size[1])
 				press(m, strings.Fields(keys)...)
-				golden.Screen(t, fmt.Sprintf("%s-%s-%dx%d", name, lang, size[0], size[1]), m.View(), size[0], size[1])
+				golden.CompareScreen(t, fmt.Sprintf("%s-%s-%dx%d", name, lang, size[0], size[1]), m.View(), size[0], size[1])
 			}
 		}
 	}
@@ -68,7 +68,7 @@ func TestMenusFit(t *testing.T) {
 	for _, lang := range kit.Langs() {
 		for _, keys := range []string{"", "4"} {
 			m, c := newPage(lang, 80, 24)
-			c.Theme.ASCII, m.Resume = true, &exercises.Path().Lessons[0]
+			c.Theme.ASCII, m.ResumeLesson = true, &exercises.Path().Lessons[0]
 			press(m, strings.Fields(keys)...)
 			for range 9 {
 				m.Notice = "progress is not saved"
@@ -85,22 +85,22 @@ func TestMenusFit(t *testing.T) {
 
 // Each entry leads to the page that its text names, by its own key and by the arrows.
 func TestMenuEntriesOpenPages(t *testing.T) {
-	scene := func(step string) tea.Msg { return page.OpenLesson{ID: exercises.TourID, Step: step, Scene: true} }
+	scene := func(step string) tea.Msg { return page.OpenLesson{ID: exercises.TourID, Step: step, AsScene: true} }
 	for keys, want := range map[string]tea.Msg{
 		"enter":          page.OpenDemo{},
 		"p":              page.OpenLesson{ID: exercises.PathID},
 		"down enter":     page.OpenLesson{ID: exercises.PathID},
-		"a":              page.OpenList{},
-		"1":              page.Launch{Topology: "single"},
-		"tab enter":      page.Launch{Topology: "single"},
-		"2":              page.Launch{Topology: "one-to-many"},
-		"3":              page.Launch{Topology: play.WithShortTimeout("sentinel")},
-		"4 f":            page.Launch{Topology: play.WithShortTimeout("cluster")},
+		"a":              page.OpenLessonList{},
+		"1":              page.OpenPlayground{Topology: "single"},
+		"tab enter":      page.OpenPlayground{Topology: "single"},
+		"2":              page.OpenPlayground{Topology: "one-to-many"},
+		"3":              page.OpenPlayground{Topology: play.WithShortTimeout("sentinel")},
+		"4 f":            page.OpenPlayground{Topology: play.WithShortTimeout("cluster")},
 		"up enter enter": scene(""),
 		"4 1":            scene("tags"),
 		"4 2":            scene("kill"),
 		"4 3":            scene("reshard"),
-		"4 esc 1":        page.Launch{Topology: "single"},
+		"4 esc 1":        page.OpenPlayground{Topology: "single"},
 		"t 1":            nil,
 		"t q q":          page.Quit{},
 	} {
@@ -116,8 +116,8 @@ func TestAsksForTheMode(t *testing.T) {
 	next := page.OpenLesson{ID: "single/password", Step: "open"}
 	for keys, want := range map[string]kit.Mode{"enter": kit.Do, "2 enter": kit.Watch} {
 		_, c := newPage(kit.En, 80, 24)
-		m := welcome.Ask(c, next)
-		golden.Screen(t, "how-80x24", m.View(), 80, 24)
+		m := welcome.NewModePrompt(c, next)
+		golden.CompareScreen(t, "how-80x24", m.View(), 80, 24)
 		if got := press(m, strings.Fields(keys)...); got != (page.OpenLesson{ID: next.ID, Step: next.Step, Mode: want}) {
 			t.Errorf("%s sent %#v, want (page.OpenLesson{ID: next.ID, Step: next.Step, Mode: want})", keys, got)
 		}
@@ -128,7 +128,7 @@ func TestAsksForTheMode(t *testing.T) {
 // in both.
 func TestCardsMatchInBothLanguages(t *testing.T) {
 	keys := func(name string, l kit.Lang) (out []string) {
-		card := welcome.Card(name, l)
+		card := welcome.CardContent(name, l)
 		if card.Title == "" {
 			t.Errorf("%s has no card %s", l, name)
 		}

@@ -2,7 +2,7 @@
 //
 //	r := rostertest.New()
 //	anna := rostertest.Join(r, "anna")
-//	anna.Note(state.Attempt{Failed: 3})
+//	anna.RecordAttempt(state.Attempt{Failed: 3})
 package rostertest
 
 import (
@@ -36,42 +36,42 @@ type Student struct {
 
 	roster *roster.Roster
 	name   string
-	status page.Status
+	status page.LearnerStatus
 }
 
 // Join adds a student who has begun the lesson.
 func Join(r *roster.Roster, name string) *Student {
-	s := &Student{roster: r, name: name, status: page.Status{Lesson: Lesson()}}
-	s.Desk = r.Desk(name, s, golden.Theme())
-	r.SetLink(name, roster.Online, "192.0.2.7")
-	s.Note(state.Attempt{})
+	s := &Student{roster: r, name: name, status: page.LearnerStatus{Lesson: Lesson()}}
+	s.Desk = r.NewDesk(name, s, golden.PlainTheme())
+	r.SetConnState(name, roster.Online, "192.0.2.7")
+	s.RecordAttempt(state.Attempt{})
 	return s
 }
 
-// Note records something in the first step.
-func (s *Student) Note(a state.Attempt) {
+// RecordAttempt records something in the first step.
+func (s *Student) RecordAttempt(a state.Attempt) {
 	a.Lesson, a.Step = "c/copy", "write"
-	s.roster.Note(s.name, a)
+	s.roster.RecordAttempt(s.name, a)
 }
 
-// Set changes the student's status.
-func (s *Student) Set(status page.Status) {
+// SetStatus changes the student's status.
+func (s *Student) SetStatus(status page.LearnerStatus) {
 	status.Lesson = Lesson()
 	s.status = status
-	s.Sees()
+	s.Screen()
 }
 
 // Press presses a key at the desk.
 func (s *Student) Press(key tea.KeyType) { s.Desk.Update(tea.KeyMsg{Type: key}) }
 
-// Sees returns the student's screen as it is now.
-func (s *Student) Sees() string {
+// Screen returns the student's screen as it is now.
+func (s *Student) Screen() string {
 	s.Desk.Update(nil)
 	return s.Desk.View()
 }
 
-// Status returns what Set has set.
-func (s *Student) Status() page.Status { return s.status }
+// Status returns what SetStatus has set.
+func (s *Student) Status() page.LearnerStatus { return s.status }
 
 // Init implements tea.Model.
 func (s *Student) Init() tea.Cmd { return nil }

@@ -2,7 +2,7 @@
 // and which checks fail.
 //
 //	s := fake.New(exercise)
-//	s.Fail(1, `GET k gave (nil)`)           // the second check of the next Check fails
+//	s.FailCheck(1, `GET k gave (nil)`)      // the second check of the next Check fails
 //	m := lesson.New(common, exercise, s.Open, recorder)
 package fake
 
@@ -26,33 +26,33 @@ import (
 
 // Session is the fake session. Set its fields before you use it.
 type Session struct {
-	Ex        kit.Exercise
-	Picture   lab.View
-	StartErr  error
-	DoErr     error
-	SolveErrs []error                 // one for each of the first calls of Solve
-	Answers   map[string]*kit.Outcome // by step
-	Prosa     map[kit.Lang]string
-	Known     *strings.Replacer // fills in placeholders; nil leaves them as they are
-	Caps      lab.Capabilities
-	Ticker    *Clock // nil if the clock cannot be controlled
-	Wrong     kit.Trouble
-	Busy      []int                // ports that other programs use
-	Block     chan struct{}        // if not nil, RunDo waits for it or for the end of its context
-	Late      chan struct{}        // if not nil, Check reports that the first check does not hold, sends a value, and goes on when it receives one
-	Reply     func(string) string  // a node's reply to what a client sends; nil means +OK
-	Printed   string               // the reply to each line that the lab types; "" means OK
-	Prepared  []lab.Event          // events that exist from the start
-	Taken     map[string][]Measure // by step
-	Was       lab.Scenario         // everything that was done
+	Ex               kit.Exercise
+	LabView          lab.View
+	StartErr         error
+	DoErr            error
+	SolveErrs        []error                 // one for each of the first calls of Solve
+	Answers          map[string]*kit.Outcome // by step
+	ProseByLang      map[kit.Lang]string
+	Placeholders     *strings.Replacer // fills in placeholders; nil leaves them as they are
+	Caps             lab.Capabilities
+	FakeClock        *Clock // nil if the clock cannot be controlled
+	StepTrouble      kit.Trouble
+	BusyPorts        []int                // ports that other programs use
+	BlockRunDo       chan struct{}        // if not nil, RunDo waits for it or for the end of its context
+	SlowCheck        chan struct{}        // if not nil, Check reports that the first check does not hold, sends a value, and goes on when it receives one
+	Reply            func(string) string  // a node's reply to what a client sends; nil means +OK
+	LabLineReply     string               // the reply to each line that the lab types; "" means OK
+	InitialEvents    []lab.Event          // events that exist from the start
+	MeasuresByStep   map[string][]Measure // by step
+	RecordedScenario lab.Scenario         // everything that was done
 
-	mu       sync.Mutex
-	at       int
-	seen     map[int]string // what failing checks saw, by index
-	calls    []string
-	observer func(kit.Progress)
-	subs     []chan lab.Event
-	closed   int
+	mu             sync.Mutex
+	stepIndex      int
+	failureByCheck map[int]string // what failing checks saw, by index
+	calls          []string
+	observer       func(kit.Progress)
+	subs           []chan lab.Event
+	closeCount     int
 }
 
 // Measure is a measurement that a step shows.
@@ -60,7 +60,7 @@ type Measure = kit.Measure
 
 // New returns a session whose checks all hold.
 func New(ex kit.Exercise) *Session {
-	return &Session{Ex: ex, seen: map[int]string{}, Caps: lab.Capabilities{Faults: true, OneWay: true, Delay: true, Pause: true, Events: true, ClockControl: true}}
+	return &Session{Ex: ex, failureByCheck: map[int]string{}, Caps: lab.Capabilities{Faults: true, OneWay: true, Delay: true, Pause: true, Events: true, ClockControl: true}}
 }
 
 var _ lesson.Session = (*Session)(nil)
@@ -68,18 +68,18 @@ var _ lesson.Session = (*Session)(nil)
 // Open returns the session itself. It has the signature that lesson.New expects.
 func (s *Session) Open(kit.Exercise) (lesson.Session, error) { return s, nil }
 
-// Fail makes a check of the current step fail with what it saw.
-func (s *Session) Fail(check int, seen string) {
+// FailCheck makes a check of the current step fail with what it saw.
+func (s *Session) FailCheck(check int, seen string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.seen[check] = seen
+	s.failureByCheck[check] = seen
 }
 
 // FixChecks makes all checks hold again.
 func (s *Session) FixChecks() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.seen = map[int]string{}
+	s.failureByCheck = map[int]string{}
 }
 
 // Calls lists the calls so far, in order.
@@ -89,14 +89,14 @@ func (s *Session) Calls() []string {
 	return slices.Clone(s.calls)
 }
 
-// Closed returns how often the session was closed.
-func (s *Session) Closed() int {
+// CloseCount returns how often the session was closed.
+func (s *Session) CloseCount() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.closed
+	return s.closeCount
 }
 
-func (s *Session) note(call string) {
+func (s *Session) recordCall(call string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.calls = append(s.calls, call)
@@ -105,76 +105,76 @@ func (s *Session) note(call string) {
 func (s *Session) step() kit.Step {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.Ex.Steps[s.at]
+	return s.Ex.Steps[s.stepIndex]
 }
 
-// Prose implements lesson.Script.
-func (s *Session) Prose(l kit.Lang) string { return s.Expand(s.Prosa[l]) }
+// Prose implements lesson.StepContent.
+func (s *Session) Prose(l kit.Lang) string { return s.Expand(s.ProseByLang[l]) }
 
-// Expand implements lesson.Script.
+// Expand implements lesson.StepContent.
 func (s *Session) Expand(text string) string {
-	if s.Known == nil {
+	if s.Placeholders == nil {
 		return text
 	}
-	return s.Known.Replace(text)
+	return s.Placeholders.Replace(text)
 }
 
-// Commands implements lesson.Script.
+// Commands implements lesson.StepContent.
 func (s *Session) Commands() []kit.Cmd { return s.step().Commands }
 
-// Look implements lesson.Script.
+// Look implements lesson.StepContent.
 func (s *Session) Look() []kit.Cmd { return s.step().Look }
 
-// Measures implements lesson.Script.
-func (s *Session) Measures() []kit.Measure { return s.Taken[s.step().Name] }
+// Measures implements lesson.StepContent.
+func (s *Session) Measures() []kit.Measure { return s.MeasuresByStep[s.step().Name] }
 
-// Start implements lesson.Driver.
-func (s *Session) Start(context.Context) error { s.note("start"); return s.StartErr }
+// Start implements lesson.StepDriver.
+func (s *Session) Start(context.Context) error { s.recordCall("start"); return s.StartErr }
 
-// SkipTo implements lesson.Driver.
+// SkipTo implements lesson.StepDriver.
 func (s *Session) SkipTo(_ context.Context, step int) error {
 	if step > 0 {
-		s.note(fmt.Sprintf("skip to %d", step))
+		s.recordCall(fmt.Sprintf("skip to %d", step))
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.at = step
+	s.stepIndex = step
 	return nil
 }
 
 // Pace implements lesson.Lab. It ignores f, because nobody reads along.
 func (s *Session) Pace(func(context.Context, kit.Cmd) error) {}
 
-// Typed implements lesson.Lab.
-func (s *Session) Typed(node, line string) { s.note("typed @" + node + " " + line) }
+// RecordCommand implements lesson.Lab.
+func (s *Session) RecordCommand(node, line string) { s.recordCall("typed @" + node + " " + line) }
 
 // Scenario implements lesson.Lab.
-func (s *Session) Scenario() lab.Scenario { return s.Was }
+func (s *Session) Scenario() lab.Scenario { return s.RecordedScenario }
 
-// Remember implements lesson.Lab.
-func (s *Session) Remember() { s.note("remember") }
+// SaveCheckpoint implements lesson.Lab.
+func (s *Session) SaveCheckpoint() { s.recordCall("remember") }
 
-// Moment implements lesson.Lab.
-func (s *Session) Moment(int) *lab.Moment { return nil }
+// CheckpointBefore implements lesson.Lab.
+func (s *Session) CheckpointBefore(int) *lab.Moment { return nil }
 
 // SaveScenario implements lesson.Lab.
 func (s *Session) SaveScenario() (string, error) {
-	s.note("keep scenario")
+	s.recordCall("keep scenario")
 	return "playground-1.txt", nil
 }
 
 // TakenPorts implements lesson.Lab.
-func (s *Session) TakenPorts() []int { return s.Busy }
+func (s *Session) TakenPorts() []int { return s.BusyPorts }
 
 // Trouble implements lesson.Lab.
-func (s *Session) Trouble() kit.Trouble { return s.Wrong }
+func (s *Session) Trouble() kit.Trouble { return s.StepTrouble }
 
-// RunDo implements lesson.Driver.
+// RunDo implements lesson.StepDriver.
 func (s *Session) RunDo(ctx context.Context) error {
-	s.note("do")
-	if s.Block != nil {
+	s.recordCall("do")
+	if s.BlockRunDo != nil {
 		select {
-		case <-s.Block:
+		case <-s.BlockRunDo:
 		case <-ctx.Done():
 			return ctx.Err()
 		}
@@ -182,44 +182,44 @@ func (s *Session) RunDo(ctx context.Context) error {
 	return s.DoErr
 }
 
-// Solve implements lesson.Driver: it types the step's commands.
+// Solve implements lesson.StepDriver: it types the step's commands.
 func (s *Session) Solve(context.Context) error {
-	s.note("solve")
+	s.recordCall("solve")
 	if len(s.SolveErrs) > 0 {
 		err := s.SolveErrs[0]
 		s.SolveErrs = s.SolveErrs[1:]
 		return err
 	}
 	for _, c := range s.Commands() {
-		s.tell(kit.Progress{Kind: kit.TypedLine, Step: s.step().Name, Typed: &kit.Typed{Cmd: c, Reply: cmp.Or(s.Printed, "OK")}})
+		s.notifyObserver(kit.Progress{Kind: kit.TypedLine, Step: s.step().Name, Typed: &kit.Typed{Cmd: c, Reply: cmp.Or(s.LabLineReply, "OK")}})
 	}
 	return nil
 }
 
-func (s *Session) tell(p kit.Progress) {
+func (s *Session) notifyObserver(p kit.Progress) {
 	if s.observer != nil {
 		s.observer(p)
 	}
 }
 
-// Check implements lesson.Driver.
+// Check implements lesson.StepDriver.
 func (s *Session) Check(ctx context.Context) []kit.Result {
-	s.note("check")
+	s.recordCall("check")
 	step := s.step()
-	if late := s.Late; late != nil {
-		s.tell(kit.Progress{Kind: kit.Awaiting, Step: step.Name, Seen: "not yet"})
+	if late := s.SlowCheck; late != nil {
+		s.notifyObserver(kit.Progress{Kind: kit.Awaiting, Step: step.Name, Seen: "not yet"})
 		late <- struct{}{}
 		select {
 		case <-late:
 		case <-ctx.Done():
-			s.tell(kit.Progress{Kind: kit.Checked, Step: step.Name, Result: &kit.Result{Step: step.Name, Seen: "cancelled"}})
+			s.notifyObserver(kit.Progress{Kind: kit.Checked, Step: step.Name, Result: &kit.Result{Step: step.Name, Seen: "cancelled"}})
 		}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	out := make([]kit.Result, 0, len(step.Checks))
 	for i, c := range step.Checks {
-		seen, bad := s.seen[i]
+		seen, bad := s.failureByCheck[i]
 		if !bad {
 			seen = "as wanted"
 		}
@@ -228,30 +228,30 @@ func (s *Session) Check(ctx context.Context) []kit.Result {
 	return out
 }
 
-// Guess implements lesson.Driver.
-func (s *Session) Guess(choice int) error { s.note(fmt.Sprintf("guess %d", choice)); return nil }
+// Guess implements lesson.StepDriver.
+func (s *Session) Guess(choice int) error { s.recordCall(fmt.Sprintf("guess %d", choice)); return nil }
 
-// Answer implements lesson.Driver.
+// Answer implements lesson.StepDriver.
 func (s *Session) Answer(context.Context) (*kit.Outcome, error) { return s.Answers[s.step().Name], nil }
 
-// Next implements lesson.Driver.
+// Next implements lesson.StepDriver.
 func (s *Session) Next() bool {
-	s.note("next")
+	s.recordCall("next")
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.at+1 >= len(s.Ex.Steps) {
+	if s.stepIndex+1 >= len(s.Ex.Steps) {
 		return false
 	}
-	s.at++
+	s.stepIndex++
 	return true
 }
 
-// Close implements lesson.Driver.
+// Close implements lesson.StepDriver.
 func (s *Session) Close() error {
-	s.note("close")
+	s.recordCall("close")
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.closed++
+	s.closeCount++
 	for _, ch := range s.subs {
 		close(ch)
 	}
@@ -260,7 +260,7 @@ func (s *Session) Close() error {
 }
 
 // View implements lesson.Lab.
-func (s *Session) View(context.Context) lab.View { return s.Picture }
+func (s *Session) View(context.Context) lab.View { return s.LabView }
 
 // Probe implements lesson.Lab. The nodes know a few command names and have no keys.
 func (s *Session) Probe(_ context.Context, _ string, commands ...[]string) ([]resp.Value, error) {
@@ -277,9 +277,9 @@ func (s *Session) Probe(_ context.Context, _ string, commands ...[]string) ([]re
 	return replies, nil
 }
 
-// Line implements lesson.Lab.
-func (s *Session) Line(_ context.Context, line string) (string, error) {
-	s.note("line " + line)
+// RunLabCommand implements lesson.Lab.
+func (s *Session) RunLabCommand(_ context.Context, line string) (string, error) {
+	s.recordCall("line " + line)
 	if line == "bad" {
 		return "", errors.New(`unknown lab command "bad"`)
 	}
@@ -310,7 +310,7 @@ func (s *Session) Dial(_ context.Context, addr string) (net.Conn, error) {
 }
 
 // Events implements lesson.Lab.
-func (s *Session) Events() []lab.Event { return s.Prepared }
+func (s *Session) Events() []lab.Event { return s.InitialEvents }
 
 // Subscribe implements lesson.Lab.
 func (s *Session) Subscribe() (<-chan lab.Event, func()) {
@@ -321,9 +321,9 @@ func (s *Session) Subscribe() (<-chan lab.Event, func()) {
 	return ch, func() {}
 }
 
-// Redirected implements lesson.Lab.
-func (s *Session) Redirected(r lab.Redirect) {
-	s.Picture.Redirects = append([]lab.Redirect{r}, s.Picture.Redirects...)
+// RecordRedirect implements lesson.Lab.
+func (s *Session) RecordRedirect(r lab.Redirect) {
+	s.LabView.Redirects = append([]lab.Redirect{r}, s.LabView.Redirects...)
 }
 
 // Observe implements lesson.Lab.
@@ -334,34 +334,34 @@ func (s *Session) Capabilities() lab.Capabilities { return s.Caps }
 
 // Clock implements lesson.Lab.
 func (s *Session) Clock() (lab.ControlClock, bool) {
-	if s.Ticker == nil {
+	if s.FakeClock == nil {
 		return nil, false
 	}
-	return s.Ticker, true
+	return s.FakeClock, true
 }
 
 // Clock is a clock that only records how it was used.
 type Clock struct {
 	lab.ControlClock
-	mu     sync.Mutex
-	paused bool
-	speed  float64
-	passed time.Duration
+	mu      sync.Mutex
+	paused  bool
+	speed   float64
+	stepped time.Duration
 }
 
 // Pause implements lab.ControlClock.
-func (c *Clock) Pause() { c.set(func() { c.paused = true }) }
+func (c *Clock) Pause() { c.withLock(func() { c.paused = true }) }
 
 // Resume implements lab.ControlClock.
-func (c *Clock) Resume() { c.set(func() { c.paused = false }) }
+func (c *Clock) Resume() { c.withLock(func() { c.paused = false }) }
 
 // Step implements lab.ControlClock.
-func (c *Clock) Step(d time.Duration) { c.set(func() { c.passed += d }) }
+func (c *Clock) Step(d time.Duration) { c.withLock(func() { c.stepped += d }) }
 
 // SetSpeed implements lab.ControlClock.
-func (c *Clock) SetSpeed(x float64) { c.set(func() { c.speed = x }) }
+func (c *Clock) SetSpeed(x float64) { c.withLock(func() { c.speed = x }) }
 
-func (c *Clock) set(f func()) {
+func (c *Clock) withLock(f func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f()
@@ -384,9 +384,9 @@ func (c *Clock) Speed() float64 {
 	return c.speed
 }
 
-// Passed returns by how much the clock was stepped.
-func (c *Clock) Passed() time.Duration {
+// TotalStepped returns by how much the clock was stepped.
+func (c *Clock) TotalStepped() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.passed
+	return c.stepped
 }

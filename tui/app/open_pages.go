@@ -1,0 +1,163 @@
+package app
+
+import (
+	"slices"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/exercises"
+	"redislab/exercises/kit"
+	"redislab/exercises/play"
+	"redislab/lab"
+	"redislab/lab/say"
+	"redislab/tui/i18n"
+	"redislab/tui/page"
+	"redislab/tui/page/lesson"
+	"redislab/tui/page/recap"
+	"redislab/tui/page/welcome"
+)
+
+// openLesson opens a lesson, or the one that follows the open lesson if msg has no ID.
+func (m *Model) openLesson(msg page.OpenLesson) tea.Cmd {
+	switch {
+	case msg.ID == exercises.PathID:
+		msg.ID = m.lessonList.NextOnPath()
+	case msg.ID == "" && m.lesson != nil:
+		msg.ID = m.nextLessonID()
+	}
+	m.closeLesson()
+	ex, ok := m.findLesson(msg.ID)
+	switch {
+	case !ok:
+		return nil
+	case msg.AsScene && m.missingCapabilities(ex) != "":
+		m.showNotice(m.missingCapabilities(ex))
+		return nil
+	case ex.Shown:
+		return m.openLessonAt(ex, 0, m.cfg.Store)
+	case msg.AsScene:
+		m.common.InScene = true
+		return m.openLessonAt(ex, max(0, stepIndex(ex, msg.Step)), partialRunRecorder{m.cfg.Store, ex})
+	case m.common.MustAskMode && !ex.Free && !ex.Challenge: // these are the same in every mode
+		m.modePrompt = welcome.NewModePrompt(m.common, msg)
+		return nil
+	}
+	m.startScreen, m.recap = nil, nil // the lesson leads back to the list
+	m.lessonList.EndSearch()
+	m.lessonList.Select(ex.ID)
+	if !ex.Free {
+		m.cfg.LastLessonID, m.wasFinished = ex.ID, m.lessonList.Finished(ex.ID)
+	}
+	from, record := stepIndex(ex, msg.Step), lesson.ProgressRecorder(m.cfg.Store)
+	switch next := m.lessonList.ResumeStepIndex(ex); {
+	case from < 0:
+		from = next
+	case from > next:
+		record = partialRunRecorder{m.cfg.Store, ex}
+	}
+	return m.openLessonAt(ex, from, record)
+}
+
+func stepIndex(ex kit.Exercise, name string) int {
+	return slices.IndexFunc(ex.Steps, func(s kit.Step) bool { return s.Name == name })
+}
+
+// nextLessonID returns the ID of the lesson after the open one, or "" if there is none. On the first path it skips finished lessons,
+// unless the learner is repeating lessons, and at the path's end it opens the summary.
+func (m *Model) nextLessonID() string {
+	if m.common.InScene {
+		return ""
+	}
+	done := m.lesson.LessonID()
+	id := m.lessonList.NextLessonAfter(done)
+	switch {
+	case m.cfg.HasClassPlan:
+		if id == "" && m.isPlanDone() {
+			m.lessonList.SetNotice(i18n.PlanDone.In(m.common.Lang))
+		}
+	case slices.ContainsFunc(m.lessonList.PathLessons(), func(ex kit.Exercise) bool { return ex.ID == done }):
+		for !m.wasFinished && id != "" && m.lessonList.Finished(id) {
+			id = m.lessonList.NextLessonAfter(id)
+		}
+		if id == "" {
+			m.openRecap()
+		}
+		if id == "" && m.lessonList.PathDone() {
+			m.lessonList.SetNotice(i18n.FirstPathDone.In(m.common.Lang))
+		}
+	}
+	return id
+}
+
+// closeLesson removes the lesson's page and the question before it.
+func (m *Model) closeLesson() {
+	if m.lesson != nil {
+		m.lesson.CancelBackgroundWork() // enter may arrive twice in one read, while the first lab is still starting
+	}
+	m.lesson, m.modePrompt, m.common.InScene = nil, nil, false
+}
+
+// openLessonAt opens the lesson page at a step.
+func (m *Model) openLessonAt(ex kit.Exercise, step int, record lesson.ProgressRecorder) tea.Cmd {
+	open, mode, lang := m.cfg.OpenSession, m.common.ModeFor(ex), m.common.Lang
+	m.lesson = lesson.New(m.common, ex, step, func(ex kit.Exercise) (lesson.Session, error) { return open(ex, mode, lang) }, record)
+	return tea.Batch(m.lesson.Init(), m.saveSettings())
+}
+
+// openPlayground opens the playground of a topology.
+func (m *Model) openPlayground(topology string) tea.Cmd {
+	t, err := lab.ParseTopology(topology)
+	if err != nil {
+		m.showNotice(say.In(m.common.Lang, err))
+		return nil
+	}
+	m.closeLesson()
+	return m.openLessonAt(play.On(t, lab.Scenario{}), 0, m.cfg.Store)
+}
+
+// openStart opens the start screen. It offers to continue if the learner has taken a lesson and there is one to go on with.
+func (m *Model) openStart() {
+	m.startScreen, m.handout, m.recap = welcome.NewStartScreen(m.common, m.lessonList), nil, nil
+	if last, ok := m.findLesson(m.cfg.LastLessonID); !ok || last.Free {
+		return
+	}
+	m.lessonList.EndSearch()
+	m.lessonList.SelectNext(m.cfg.LastLessonID)
+	if ex := m.lessonList.Selected(); ex != nil && !m.lessonList.Finished(ex.ID) && m.missingCapabilities(*ex) == "" {
+		m.startScreen.ResumeLesson = ex
+	}
+}
+
+func (m *Model) openRecap() {
+	canRun := func(ex kit.Exercise) bool { return m.missingCapabilities(ex) == "" }
+	m.recap = recap.New(m.common, recap.Course{Path: m.lessonList.PathLessons(), Chapters: m.cfg.Chapters, Progress: m.cfg.Store, CanRun: canRun}, m.cfg.SaveSummary)
+}
+
+// partialRunRecorder records a lesson that may have begun at a later step, as a scene or to prove a claim. The last step then finishes the
+// lesson only if all other steps are passed too.
+type partialRunRecorder struct {
+	Store
+	ex kit.Exercise
+}
+
+// Finish records the lesson as finished if every step is passed.
+func (p partialRunRecorder) Finish(id, mode string) error {
+	if slices.ContainsFunc(p.ex.Steps, func(s kit.Step) bool { return !p.Passed(id, mode, s.Name) }) {
+		return nil
+	}
+	return p.Store.Finish(id, mode)
+}
+
+func (m *Model) findLesson(id string) (kit.Exercise, bool) {
+	if id == m.cfg.Demo.ID {
+		return m.cfg.Demo, id != ""
+	}
+	for _, ch := range slices.Concat(m.cfg.Chapters, m.cfg.HiddenChapters) {
+		for _, ex := range ch.Lessons {
+			if ex.ID == id {
+				return ex, true
+			}
+		}
+	}
+	return kit.Exercise{}, false
+}

@@ -1,0 +1,286 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"runtime"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"redislab/exercises/kit"
+	"redislab/lab"
+	"redislab/node/product"
+	"redislab/node/version"
+	"redislab/tui/headless"
+	"redislab/tui/i18n"
+	"redislab/tui/ports"
+)
+
+func listCommand(s *settings) *cobra.Command {
+	var asJSON bool
+	cmd := &cobra.Command{
+		Use: "list", Short: "List the lessons", Args: noArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			l, err := s.language()
+			if err != nil {
+				return err
+			}
+			all, err := s.curriculum()
+			if err != nil {
+				return err
+			}
+			return headless.PrintCurriculum(cmd.OutOrStdout(), all, l, asJSON)
+		},
+	}
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
+	return cmd
+}
+
+// runFlags are the flags of run and grade.
+type runFlags struct {
+	settings
+	mode          string
+	timeout       time.Duration
+	asJSON        bool
+	scorePath     string
+	chosenBackend backend
+}
+
+func runCommand(root *settings) *cobra.Command {
+	var f runFlags
+	cmd := &cobra.Command{
+		Use: "run LESSON|CHAPTER|all|FILE...", Short: "Run lessons or saved scenarios without a terminal", Args: requireLessonArgs,
+		Long: "Run lessons without a terminal, each on fresh nodes. A FILE is a scenario saved in a playground.\n\n" +
+			"With --mode do, each step's checks must fail before the solution is applied, and pass afterwards.\n" +
+			"A lesson that the backend can't run is skipped, with the reason. The exit status is 0 only if no lesson failed.",
+		Example: "  redislab run all\n  redislab run --mode do --backend redis replication\n  redislab run --json single/first-node",
+		RunE: func(cmd *cobra.Command, words []string) error {
+			o, err := f.options(root, words)
+			if err != nil {
+				return err
+			}
+			if !f.asJSON {
+				o.ResultOut = cmd.OutOrStdout()
+			}
+			return f.run(cmd, o, func(sum headless.Summary) error {
+				if f.asJSON {
+					return headless.PrintJSON(cmd.OutOrStdout(), sum)
+				}
+				headless.PrintSummary(cmd.OutOrStdout(), sum, o.Lang)
+				return nil
+			})
+		},
+	}
+	f.addTo(cmd, kit.Watch)
+	cmd.Flags().BoolVar(&f.asJSON, "json", false, "print the results as one JSON document")
+	return cmd
+}
+
+func gradeCommand(root *settings) *cobra.Command {
+	var f runFlags
+	cmd := &cobra.Command{
+		Use: "grade LESSON|CHAPTER|all...", Short: "Check that the lessons work on this machine, and write a score", Args: requireLessonArgs,
+		Long: "Run the lab's own solutions, and write a JSON score for each lesson, step and check.\n" +
+			"The score shows whether the lessons work on this machine. For students' results, use redislab report.\n\n" +
+			"The checks of a step that was not reached count as failed. Lessons that the backend can't run don't count.\n" +
+			"The exit status is 0 if everything passed, 1 if something failed, and 2 for a usage error.",
+		Example: "  redislab grade --out score.json all",
+		RunE: func(cmd *cobra.Command, words []string) error {
+			o, err := f.options(root, words)
+			if err != nil {
+				return err
+			}
+			file, err := f.openScoreFile()
+			if err != nil {
+				return err
+			}
+			return f.run(cmd, o, func(sum headless.Summary) error {
+				headless.PrintSummary(cmd.ErrOrStderr(), sum, o.Lang)
+				fmt.Fprintln(cmd.ErrOrStderr(), i18n.GradeNote.In(o.Lang))
+				if file == nil {
+					return headless.PrintJSON(cmd.OutOrStdout(), sum)
+				}
+				return errors.Join(headless.PrintJSON(file, sum), file.Close())
+			})
+		},
+	}
+	f.addTo(cmd, kit.Do)
+	cmd.Flags().StringVar(&f.scorePath, "out", "", "write the score to this file instead of standard output")
+	cmd.Flags().Bool("json", true, "has no effect: the score is always JSON")
+	return cmd
+}
+
+// openScoreFile opens the file for the score before anything runs, so that a bad name is reported at once. It
+// returns nil without --out.
+func (f *runFlags) openScoreFile() (*os.File, error) {
+	if f.scorePath == "" {
+		return nil, nil
+	}
+	file, err := os.Create(f.scorePath)
+	if err != nil {
+		return nil, fmt.Errorf("score file: %w", err)
+	}
+	return file, nil
+}
+
+// run runs the lessons and passes the summary to report. It uses simulated time if the backend needs that.
+func (f *runFlags) run(cmd *cobra.Command, o headless.Options, report func(headless.Summary) error) error {
+	f.ctx, o.ProgressOut, o.StopGracePeriod = cmd.Context(), cmd.ErrOrStderr(), lessonGrace
+	if f.inContainers() {
+		o.StopGracePeriod = 0
+		defer delayExit(f.ctx)()
+	}
+	run := func() error {
+		sum := headless.Run(f.ctx, o)
+		err := report(sum)
+		if sum.Abandoned {
+			forcedExiterOf(f.ctx).exit(exitFailed)
+		}
+		if err == nil && !sum.OK {
+			return errLessonsFailed
+		}
+		return err
+	}
+	if f.chosenBackend.simulated {
+		return runSimulated(func(inside func(func()) error) bool {
+			o.WrapRun = inside
+			err := run()
+			if err != nil && !errors.Is(err, errLessonsFailed) {
+				fmt.Fprintf(cmd.ErrOrStderr(), "redislab: %v\n", err)
+			}
+			return err == nil
+		})
+	}
+	stop := f.showBackendProgress(cmd.ErrOrStderr())
+	caps, err := probeCapabilities(f.chosenBackend, f.settings) // once, so that a missing program is one error and not one per lesson
+	if stop(); err != nil {
+		return err
+	}
+	o.ServerVersion = caps.Server
+	return run()
+}
+
+func (f *runFlags) addTo(cmd *cobra.Command, mode kit.Mode) {
+	addBackendFlags(cmd, &f.settings, ports.UseFreePorts)
+	cmd.Flags().StringVar(&f.mode, "mode", string(mode), "watch (the lab acts) or do (each step must fail unsolved, then pass)")
+	addTimeoutFlag(cmd, &f.timeout)
+}
+
+func addTimeoutFlag(cmd *cobra.Command, timeout *time.Duration) {
+	cmd.Flags().DurationVar(timeout, "timeout", 2*time.Minute, "real-time limit for each lesson; 0 for none")
+}
+
+func requireLessonArgs(_ *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return asUsageError(fmt.Errorf("no lesson named: give lessons, chapters or all; redislab list shows them"))
+	}
+	return nil
+}
+
+func (f *runFlags) options(root *settings, words []string) (headless.Options, error) {
+	f.lang = root.lang
+	o := headless.Options{Mode: kit.Mode(f.mode), LessonTimeout: f.timeout, Backend: f.backend}
+	if o.Mode != kit.Watch && o.Mode != kit.Do {
+		return o, asUsageError(fmt.Errorf("unknown mode %q: use watch or do", f.mode))
+	}
+	var err error
+	if o.Lang, err = f.language(); err != nil {
+		return o, err
+	}
+	if o.Lessons, err = root.lessonsOf(words); err != nil {
+		return o, err
+	}
+	if f.chosenBackend, err = findBackend(f.settings, false); err != nil {
+		return o, err
+	}
+	o.OpenBackend = func() (lab.Backend, error) { return f.chosenBackend.open(f.settings) }
+	at, err := ports.Parse(f.ports)
+	if err != nil {
+		return o, asUsageError(err)
+	}
+	o.RunnerOptions = append(o.RunnerOptions, kit.WithTopology(at.Apply))
+	return o, nil
+}
+
+func upCommand(root *settings) *cobra.Command {
+	var s settings
+	var dir string
+	var asJSON bool
+	cmd := &cobra.Command{
+		Use: "up TOPOLOGY [NAME=VALUE...]", Short: "Start a topology and keep it running until ctrl-c",
+		Long:    "Start the nodes of a topology, print their addresses, and keep them running until ctrl-c.\n\n" + topologyHelp,
+		Example: "  redislab up one-to-many:2\n  redislab up --ports free single\n  redislab up --backend redis --dir ./data tree:2,1\n  redislab up sentinel:3,2",
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return asUsageError(fmt.Errorf("up takes a topology: %s", headless.TopologyHelp))
+			}
+			return nil
+		},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			all, err := root.curriculum()
+			if err != nil {
+				return err
+			}
+			t, err := headless.ParseTopology(all, strings.Join(args, " "))
+			if err != nil {
+				return asUsageError(err)
+			}
+			at, err := ports.Parse(s.ports)
+			if err == nil {
+				err = at.CheckRange(len(t.Nodes))
+			}
+			if err != nil {
+				return asUsageError(err)
+			}
+			s.lang, s.ctx = root.lang, cmd.Context()
+			return s.runTopology(cmd, at.Apply(t), dir, asJSON)
+		},
+	}
+	addBackendFlags(cmd, &s, ports.UseHandoutPorts)
+	cmd.Flags().StringVar(&dir, "dir", "", "keep the nodes' data in this folder (default: a temporary folder, removed at exit)")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the addresses as JSON")
+	return cmd
+}
+
+// runTopology runs a topology until the command is interrupted. It keeps the nodes' data in dir, unless that is "".
+func (s settings) runTopology(cmd *cobra.Command, t lab.Topology, dir string, asJSON bool) error {
+	lang, err := s.language()
+	if err != nil {
+		return err
+	}
+	chosen, err := findBackend(s, true)
+	if err != nil {
+		return err
+	}
+	if dir != "" || s.inContainers() {
+		defer delayExit(s.ctx)()
+	}
+	stop := s.showBackendProgress(cmd.ErrOrStderr())
+	b, err := chosen.open(s)
+	if stop(); err != nil {
+		return err
+	}
+	l, err := headless.StartTopology(s.ctx, cmd.ErrOrStderr(), t, b, lang, lab.Dir(dir))
+	if err != nil {
+		return err
+	}
+	forcedExiterOf(s.ctx).exitCode.Store(exitOK) // from now on a signal is the normal end
+	return headless.Up(s.ctx, cmd.OutOrStdout(), l, asJSON, lang)
+}
+
+func versionCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "version", Short: "Print the version", Args: noArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			_, err := fmt.Fprintln(cmd.OutOrStdout(), versionText())
+			return err
+		},
+	}
+}
+
+func versionText() string {
+	return fmt.Sprintf("redislab %s (%s, %s, %s/%s)", product.Version(), version.All.Like().Title(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
+}

@@ -1,0 +1,237 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	tea "github.com/charmbracelet/bubbletea"
+	"github.com/charmbracelet/lipgloss"
+	"github.com/mattn/go-isatty"
+	"github.com/muesli/termenv"
+
+	"redislab/exercises"
+	"redislab/exercises/kit"
+	"redislab/exercises/play"
+	"redislab/lab"
+	"redislab/tui/app"
+	"redislab/tui/container"
+	"redislab/tui/headless"
+	"redislab/tui/i18n"
+	"redislab/tui/page"
+	"redislab/tui/page/lesson"
+	"redislab/tui/ports"
+	"redislab/tui/session"
+	"redislab/tui/state"
+	"redislab/tui/widget"
+)
+
+// learnerStore is the store in the form that the pages need.
+type learnerStore struct{ *state.Store }
+
+// Finish records that a lesson was finished now.
+func (l learnerStore) Finish(lesson, mode string) error {
+	return l.Store.Finish(lesson, mode, time.Now())
+}
+
+// RecordAttempt records an attempt that ends now.
+func (l learnerStore) RecordAttempt(a state.Attempt) error {
+	a.At = time.Now().UTC().Truncate(time.Second)
+	return l.Store.RecordAttempt(a)
+}
+
+// SaveSettings saves the language, the mode and the last lesson for the next start.
+func (l learnerStore) SaveSettings(lang i18n.Lang, mode kit.Mode, lesson string) error {
+	return l.SetSettings(state.Settings{Lang: string(lang), Mode: string(mode), Lesson: lesson})
+}
+
+// openTUI runs the terminal program. However the program ends, no lab is left running.
+func openTUI(ctx context.Context, s settings) (err error) {
+	s.writeQueue = new(state.WriteQueue)
+	if s.ctx = ctx; s.inContainers() {
+		defer delayExit(ctx)()
+	}
+	stop := s.showBackendProgress(os.Stderr)
+	cfg, reg, err := newAppConfig(s)
+	if stop(); err != nil {
+		return err
+	}
+	if !isTerminal() {
+		return errors.New("this is not a terminal: without one, use redislab list, redislab run or redislab up (see redislab --help)")
+	}
+	dir, _ := state.Dir(s.stateDir, os.Getenv) // configure has checked it
+	finishSaving := retrySaves(s.writeQueue, dir, os.Stdout)
+	forcedExiterOf(ctx).exitCode.Store(exitOK) // from now on a signal is a normal end
+	defer func() {
+		release := delayExit(ctx)
+		unsaved := finishSaving()
+		release()
+		if err == nil && unsaved == nil {
+			forcedExiterOf(ctx).triggerShutdown() // on the screen, ctrl-c is a key
+		}
+		err = errors.Join(unsaved, cmp.Or(err, reg.CloseAll()))
+	}()
+	cfg.Theme, cfg.CanKeepRunning, cfg.Container = terminalTheme(), true, container.Name()
+	cfg.Theme.ASCII, cfg.SearchFaults = s.asciiOnly, searchFromScreen
+	screen := app.New(cfg)
+	if err = runScreen(ctx, screen); err != nil || !screen.KeepsLabRunning() {
+		return err
+	}
+	for _, l := range reg.Labs() {
+		if err := headless.KeepRunning(ctx, os.Stdout, l, screen.Lang()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func isTerminal() bool { return isatty.IsTerminal(os.Stdin.Fd()) && isatty.IsTerminal(os.Stdout.Fd()) }
+
+// runScreen gives the terminal to a model until the model or ctx ends.
+func runScreen(ctx context.Context, screen tea.Model) error {
+	defer delayExit(ctx)()
+	ctx, hangUp := context.WithCancel(ctx)
+	defer hangUp()
+	// ctx ends with a signal or when the terminal closes, and then the program ends as it does after a key. Bubbletea's own ways
+	// don't work here: its signal handler would take the signal away from ctx, and a program that is given ctx releases the
+	// terminal while it still reads from it.
+	p := tea.NewProgram(screen, tea.WithInput(terminalInput{os.Stdin, hangUp}), tea.WithAltScreen(), tea.WithoutSignalHandler(), tea.WithFPS(widget.FramesPerSecond),
+		tea.WithFilter(func(_ tea.Model, msg tea.Msg) tea.Msg {
+			if _, quits := msg.(page.Quit); quits {
+				time.AfterFunc(screenGrace, hangUp)
+			}
+			return msg
+		}))
+	defer context.AfterFunc(ctx, p.Quit)()
+	_, err := p.Run()
+	return err
+}
+
+// terminalInput is the terminal's input. When a terminal closes, only the first program started in it gets SIGHUP. Other programs, such
+// as one started by make, notice when they read.
+type terminalInput struct {
+	*os.File
+	onReadError func() // called when reading fails
+}
+
+func (k terminalInput) Read(b []byte) (int, error) {
+	n, err := k.File.Read(b)
+	if err != nil {
+		k.onReadError()
+	}
+	return n, err
+}
+
+// terminalTheme returns a theme for this terminal: its colours, NO_COLOR, dark or light. It asks the terminal for its background, which must happen
+// before Bubble Tea reads from it.
+func terminalTheme() *widget.Theme {
+	r := lipgloss.DefaultRenderer()
+	plain := r.ColorProfile() == termenv.Ascii
+	return widget.NewTheme(r, plain || termenv.HasDarkBackground(), plain)
+}
+
+// newAppConfig prepares the program. It reports errors before the program takes over the screen.
+func newAppConfig(s settings) (app.Config, *session.Registry, error) {
+	chosen, err := findBackend(s, true)
+	if err != nil {
+		return app.Config{}, nil, err
+	}
+	return newAppConfigOn(chosen, s)
+}
+
+// newAppConfigOn is like newAppConfig with a given backend, which --backend need not know.
+func newAppConfigOn(chosen backend, s settings) (app.Config, *session.Registry, error) {
+	var cfg app.Config
+	at, err := ports.Parse(s.ports)
+	if err != nil {
+		return cfg, nil, asUsageError(err)
+	}
+	lang, err := s.language()
+	if err != nil {
+		return cfg, nil, err
+	}
+	dir, err := state.Dir(s.stateDir, os.Getenv)
+	if err != nil {
+		return cfg, nil, err
+	}
+	if err := makeStateDir(dir); err != nil {
+		return cfg, nil, err
+	}
+	store, notice, err := cmp.Or(s.writeQueue, new(state.WriteQueue)).OpenStore(dir)
+	if err != nil {
+		return cfg, nil, err
+	}
+	caps, err := probeCapabilities(chosen, s)
+	if err != nil {
+		return cfg, nil, err
+	}
+	all, err := s.chapters()
+	if err == nil && s.playground != nil {
+		err = caps.CheckSettings(s.playground.Topology().Nodes...)
+	}
+	if err != nil {
+		return cfg, nil, err
+	}
+	cfg = app.Config{Lang: lang, Backend: s.backend, ServerVersion: caps.Server, Chapters: exercises.PathFirst(all), Claims: exercises.Items(), Store: learnerStore{store}, StartupNotice: notice}
+	cfg.Demo, cfg.ShowStartScreen = play.Demo(), s.openLessonID == "" || s.openAsScene
+	kept := store.Settings()
+	cfg.LastLessonID, _, _ = exercises.Current(kept.Lesson, "", "")
+	cfg.OpenLessonID, cfg.OpenAsScene = s.openLessonID, s.openAsScene
+	if l, err := i18n.Parse(kept.Lang); err == nil && (s.lang == "" || s.preferSavedLang) {
+		cfg.Lang = l
+	}
+	if mode := kit.Mode(kept.Mode); slices.Contains(kit.Modes(), mode) {
+		cfg.Mode = mode
+	}
+	cfg.MissingCapabilities = func(ex kit.Exercise) []lab.Capability { return caps.Missing(ex.Needs...) }
+	cfg.CheckServerVersion = func(ex kit.Exercise) error { return kit.WrongVersion(ex, caps) }
+	reg := session.NewRegistry()
+	cfg.SaveSummary = func(markdown string) (string, error) { return saveSummary(markdown, ".", dir) }
+	cfg.OpenSession = func(ex kit.Exercise, mode kit.Mode, l i18n.Lang) (lesson.Session, error) {
+		b, err := chosen.open(s)
+		if err != nil {
+			return nil, err
+		}
+		if strings.HasPrefix(chosen.name, "docker") || caps.OwnPorts { // containers have addresses of their own, so no other program can use their ports
+			return reg.Open(ex, b, mode, l, kit.WithTopology(at.Apply)), nil
+		}
+		var opened *session.Session
+		opened = reg.Open(ex, b, mode, l, kit.WithTopology(func(t lab.Topology) lab.Topology {
+			t, opened.BusyPorts = ports.AvoidBusyPorts(at.Apply(t))
+			return t
+		}))
+		return opened, nil
+	}
+	return cfg, reg, nil
+}
+
+// chapters returns the playgrounds and the curriculum. A playground from the command line replaces the built-in one of the same
+// kind.
+func (s *settings) chapters() ([]kit.Chapter, error) {
+	ch := play.Chapter()
+	for i := range ch.Lessons {
+		if s.playground != nil && ch.Lessons[i].ID == s.playground.ID {
+			ch.Lessons[i] = *s.playground
+		}
+	}
+	all, err := s.curriculum()
+	return append([]kit.Chapter{ch}, all...), err
+}
+
+// probeCapabilities returns what a backend can do, before any lesson needs it.
+func probeCapabilities(chosen backend, s settings) (lab.Capabilities, error) {
+	b, err := chosen.open(s)
+	if err != nil {
+		return lab.Capabilities{}, err
+	}
+	caps := b.Capabilities()
+	if err := b.Close(); err != nil {
+		return caps, fmt.Errorf("backend %s: %w", chosen.name, err)
+	}
+	return caps, nil
+}

@@ -1,0 +1,173 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"redislab/exercises"
+	"redislab/exercises/kit"
+	"redislab/exercises/play"
+	"redislab/lab"
+	"redislab/lab/explore"
+	"redislab/lab/textfile"
+	"redislab/tui/headless"
+	"redislab/tui/i18n"
+	"redislab/tui/ports"
+)
+
+// topologyKindsHelp describes the names that lab.ParseTopology accepts.
+const topologyKindsHelp = `TOPOLOGY is one of these:
+
+  single                          one node
+  one-to-one                      a master with one replica
+  one-to-many[:REPLICAS]          a master with several replicas
+  tree[:FANOUT,FANOUT…]           replicas of replicas
+  sentinel[:SENTINELS,REPLICAS]   a master and its replicas, watched by sentinels
+  cluster[:MASTERS,REPLICAS]      a cluster, with REPLICAS replicas per master`
+
+const topologyHelp = topologyKindsHelp + `
+  LESSON                          the topology of that lesson
+
+NAME=VALUE sets a Redis directive. requirepass=SECRET and tls=yes protect every connection,
+and speaks=7.2 limits the nodes to that Redis version.`
+
+func playCommand(root *settings) *cobra.Command {
+	var s settings
+	cmd := &cobra.Command{
+		Use: "play [TOPOLOGY [NAME=VALUE...] | FILE]", Short: "Break a running topology and see how a client is affected",
+		Long: "Open a playground: a running topology, and a program that keeps writing to it.\nBreak things, and see how the program is affected.\n\n" +
+			"Press w to save what you did to a file; redislab play FILE replays it. The default topology is sentinel.\n\n" + topologyHelp,
+		Example: "  redislab play\n  redislab play cluster:4,2\n  redislab play sentinel down-after-milliseconds=1500\n  redislab play --backend redis playground-1.txt",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			ex, err := root.playgroundOf(args)
+			if err != nil {
+				return asUsageError(err)
+			}
+			s.playground, s.openLessonID, s.lang, s.lessonDirs = &ex, ex.ID, root.lang, root.lessonDirs
+			return openTUI(cmd.Context(), s)
+		},
+	}
+	addOpenFlags(cmd, &s)
+	return cmd
+}
+
+func demoCommand(root *settings) *cobra.Command {
+	var s settings
+	cmd := &cobra.Command{
+		Use: "demo", Short: "Watch a failover and lost writes, in two minutes", Args: noArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			s.openLessonID, s.lang, s.lessonDirs = play.Demo().ID, root.lang, root.lessonDirs
+			return openTUI(cmd.Context(), s)
+		},
+	}
+	addOpenFlags(cmd, &s)
+	return cmd
+}
+
+func tourCommand(root *settings) *cobra.Command {
+	var s settings
+	cmd := &cobra.Command{
+		Use: "tour", Short: "Tour a six-node cluster: hash tags, failover and resharding", Args: noArgs,
+		Long: "Tour a six-node cluster. Follow a key to its slot, use hash tags, kill a master and watch the election, bring the master back,\n" +
+			"and reshard under load.\n\nYou predict, and the lab types the commands. To type them yourself, press m.",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			s.openLessonID, s.openAsScene, s.lang, s.lessonDirs = exercises.TourID, true, root.lang, root.lessonDirs
+			return openTUI(cmd.Context(), s)
+		},
+	}
+	addOpenFlags(cmd, &s)
+	return cmd
+}
+
+// addOpenFlags adds the flags of commands that open the terminal program.
+func addOpenFlags(cmd *cobra.Command, s *settings) {
+	cmd.Flags().StringVar(&s.stateDir, "state-dir", "", "folder for your progress (default: $XDG_STATE_HOME/redislab or ~/.local/state/redislab)")
+	addASCIIFlag(cmd, s)
+	addBackendFlags(cmd, s, ports.UseLessonPorts)
+}
+
+func addASCIIFlag(cmd *cobra.Command, s *settings) {
+	cmd.Flags().BoolVar(&s.asciiOnly, "ascii", !i18n.LocaleHasUTF8(os.Getenv), "draw with ASCII characters only; try this if frames look broken, as in PuTTY")
+}
+
+// playgroundOf returns the playground for the arguments of "play": a topology with its settings, or a scenario's
+// file.
+func (s *settings) playgroundOf(words []string) (kit.Exercise, error) {
+	switch len(words) {
+	case 0:
+		words = []string{"sentinel"}
+		fallthrough
+	case 1:
+		if ex, isFile, err := playgroundFromFile(words[0]); isFile {
+			return ex, err
+		}
+		words = []string{play.WithShortTimeout(words[0])}
+	}
+	all, err := s.curriculum()
+	if err != nil {
+		return kit.Exercise{}, err
+	}
+	t, err := headless.ParseTopology(all, strings.Join(words, " "))
+	if err != nil {
+		return kit.Exercise{}, err
+	}
+	return play.On(t, lab.Scenario{}), nil
+}
+
+// playgroundFromFile returns the playground that begins with the scenario in a file. isFile is false if there is no such
+// file.
+func playgroundFromFile(name string) (ex kit.Exercise, isFile bool, err error) {
+	text, err := textfile.ReadBytes(name, textfile.MaxLogSize)
+	if errors.Is(err, fs.ErrNotExist) {
+		return ex, false, nil
+	}
+	if err != nil {
+		return ex, true, err
+	}
+	s, err := lab.ParseScenario(string(text))
+	if err != nil {
+		return ex, true, fmt.Errorf("%s: %w", name, err)
+	}
+	t, err := s.Topology()
+	if err != nil {
+		return ex, true, fmt.Errorf("%s: %w", name, err)
+	}
+	if explore.IsFound(string(text)) {
+		return play.Slowly(t, s), true, nil
+	}
+	return play.On(t, s), true, nil
+}
+
+// lessonsOf returns what run and grade should run: lessons by name and scenarios by file.
+func (s *settings) lessonsOf(words []string) ([]kit.Exercise, error) {
+	var scenarios []kit.Exercise
+	var names []string
+	for _, w := range words {
+		switch ex, isFile, err := playgroundFromFile(w); {
+		case err != nil && isFile && !isFolder(w):
+			return nil, asUsageError(err)
+		case isFile && err == nil:
+			scenarios = append(scenarios, ex)
+		default:
+			names = append(names, w)
+		}
+	}
+	all, err := s.curriculum()
+	if err != nil {
+		return nil, err
+	}
+	lessons, err := headless.MatchLessons(all, names)
+	return append(lessons, scenarios...), asUsageError(err)
+}
+
+// isFolder reports whether a folder of this name exists. In the source folder of a chapter, a chapter's name can
+// also be a folder's.
+func isFolder(name string) bool {
+	info, err := os.Stat(name)
+	return err == nil && info.IsDir()
+}

@@ -1,0 +1,128 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"redislab/exercises"
+	"redislab/lab"
+	"redislab/lab/inproc"
+	"redislab/tui/state"
+)
+
+// The files in testdata/released were written by the first release, by using it as a learner does. Everything that users stored with it must
+// still open, complete.
+
+// copyReleasedDir returns a copy of a stored folder, which the test may change.
+func copyReleasedDir(t *testing.T, name string) (dir string) {
+	t.Helper()
+	dir = t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(filepath.Join("testdata/released", name))); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+func TestReleasedProgressOpens(t *testing.T) {
+	s, notice, err := state.Open(copyReleasedDir(t, "state"))
+	if err != nil || notice != "" {
+		t.Fatalf("got %v, %v; want no error, notice = %q", err, notice, "")
+	}
+	if got, want := s.Settings(), (state.Settings{Lang: "zh", Mode: "watch", Lesson: "single/password"}); got != want {
+		t.Errorf("settings %+v, want %+v", got, want)
+	}
+	for lesson, steps := range map[string][]string{
+		"single/first-node": {"write", "count", "role"}, "single/rdb-compression": {"on", "off", "short"}, "single/password": {"closed"},
+	} {
+		for _, step := range steps {
+			if !s.Passed(lesson, "watch", step) {
+				t.Errorf("%s: the step %s is no longer passed", lesson, step)
+			}
+		}
+	}
+	attempts, err := state.ReadRecord(filepath.Join("testdata/released/state", "record.jsonl"))
+	if err != nil || len(attempts) != 7 || attempts[2].Guess != "standalone" {
+		t.Errorf("record: %+v, %v; want no error, len(attempts) = 7, attempts[2].Guess = %q", attempts, err, "standalone")
+	}
+}
+
+// TestReleasedStepsExist checks that every step that a learner may have passed still exists, perhaps in a merged lesson: the progress stores names.
+func TestReleasedStepsExist(t *testing.T) {
+	text, err := os.ReadFile("testdata/released/steps.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	now := map[string]bool{}
+	for _, ex := range exercises.All() {
+		for _, step := range ex.Steps {
+			now[ex.ID+" "+step.Name] = true
+		}
+	}
+	for line := range strings.Lines(string(text)) {
+		lesson, step, _ := strings.Cut(strings.TrimSpace(line), " ")
+		if lesson, step, _ = exercises.Current(lesson, step, ""); !now[lesson+" "+step] {
+			t.Errorf("there is no step %s any more", line)
+		}
+	}
+}
+
+// TestReleasedTextsRun takes lessons with every word that the first release knew, and a scenario that its playground wrote.
+func TestReleasedTextsRun(t *testing.T) {
+	t.Parallel()
+	for _, args := range [][]string{
+		{"lint", filepath.Join("testdata/released/lessons")},
+		{"run", "--backend", "sim", "testdata/released/playground-1.txt"},
+	} {
+		if code, out, errOut := runProgram(t, programCmd(t, args...)); code != 0 {
+			t.Errorf("%v: status %d\n%s%s\nwant 0", args, code, out, errOut)
+		}
+	}
+}
+
+// TestReleasedLabsOpen starts kept labs. In two of them, a replica had become the master.
+func TestReleasedLabsOpen(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		folder, topology, master string
+		data                     map[string][]string
+	}{
+		{"aof", "single appendonly=yes", "node-1", map[string][]string{"after": {"rewrite"}}},
+		{"sentinel", "sentinel:3,2 down-after-milliseconds=1000 failover-timeout=5000", "node-2", map[string][]string{"newest": {"1"}}},
+		{"cluster", "cluster:3,1 cluster-node-timeout=2000", "node-4", map[string][]string{"key:6": {"6"}}},
+	} {
+		t.Run(c.folder, func(t *testing.T) {
+			t.Parallel()
+			topology, err := lab.ParseTopology(c.topology)
+			if err != nil {
+				t.Fatal(err)
+			}
+			l := inproc.Run(t, topology, lab.Dir(copyReleasedDir(t, "labs/"+c.folder)))
+			master := l.MustNode(c.master)
+			if role, err := master.Role(t.Context()); role != lab.Master {
+				t.Fatalf("%s is a %s, %v, want %v", c.master, role, err, lab.Master)
+			}
+			if c.folder != "cluster" {
+				for key, value := range map[string][]string{
+					"text": {"née 数"}, "list": {"a", "b", "c"}, "ints": {"1", "2", "3"}, "hash": {"f", "v", "g", "w"}, "zset": {"a", "1.5", "b", "2"},
+				} {
+					master.Check(t, key, value...)
+				}
+				if left := master.TTL("later"); left < 365*24*time.Hour {
+					t.Errorf("the key with an expiry has %v left", left)
+				}
+				if got, err := master.Client().FCall(t.Context(), "f", nil).Int(); got != 1 {
+					t.Errorf("the function returns %d, %v, want 1", got, err)
+				}
+				if p, err := master.Client().XPending(t.Context(), "stream", "g").Result(); err != nil || p.Count != 1 {
+					t.Errorf("the stream's group has %+v, %v; want no error, p.Count = 1", p, err)
+				}
+			}
+			for key, value := range c.data {
+				master.Check(t, key, value...)
+			}
+		})
+	}
+}

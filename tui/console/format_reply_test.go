@@ -1,0 +1,43 @@
+package console
+
+import (
+	"strings"
+	"testing"
+
+	"redislab/node/resp"
+)
+
+func TestHistory(t *testing.T) {
+	var h History
+	for _, l := range []string{"GET a", "GET b", "GET b"} {
+		h.Add(l)
+	}
+	steps := []struct{ got, want string }{
+		{h.Back("draft"), "GET b"}, {h.Back("GET b"), "GET a"}, {h.Back("GET a"), "GET a"},
+		{h.Forward("GET a"), "GET b"}, {h.Forward("GET b"), "draft"}, {h.Forward("draft"), "draft"},
+	}
+	for i, s := range steps {
+		if s.got != s.want {
+			t.Errorf("step %d: %q, want %q", i, s.got, s.want)
+		}
+	}
+}
+
+// A value of many megabytes must not delay the screen.
+func TestLongValueIsCut(t *testing.T) {
+	m := testModel(fakeNode{})
+	defer m.Close()
+	long := resp.Value{Kind: resp.BulkString, Text: strings.Repeat("\x00", 1<<20)}
+	m.Print(FormatFor([]string{"GET", "k"}, long))
+	m.Print(FormatFor([]string{"MGET", "k"}, resp.Value{Kind: resp.Array, Items: []resp.Value{long}}))
+	if len(m.outputLines) != 2 || len(m.outputLines[0])+len(m.outputLines[1]) > 3*maxLineBytes || !strings.HasSuffix(m.outputLines[0], "…") {
+		t.Errorf("%d lines; want 2, len(m.lines[0])+len(m.lines[1]) at most 3*maxLine, m.lines[0] to end with %q", len(m.outputLines), "…")
+	}
+}
+
+func TestPrintableKeepsTheTerminalSafe(t *testing.T) {
+	got := printable("a\x1b[31mred\x07\r\nb\tc\x7f\xff中")
+	if want := "a·[31mred·\nb c··中"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

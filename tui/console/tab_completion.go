@@ -1,0 +1,154 @@
+package console
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/lab"
+	"redislab/node/resp"
+)
+
+// Keys lists the keys of a node that begin with prefix.
+type Keys func(ctx context.Context, node, prefix string) []string
+
+// Know sets what tab completes: command names, as COMMAND LIST returns them, and a function that finds keys.
+func (m *Model) Know(commands []string, keys Keys) {
+	m.knownCommands, m.listKeys = commands, keys
+}
+
+// completionMsg has the words that could complete a line.
+type completionMsg struct {
+	line        string
+	words       []string
+	areCommands bool // the words are commands, which may be written in either case
+}
+
+// Complete completes the word before the cursor: a command, a node's name or a key. The returned command looks for keys
+// in the background; it is nil if that is not necessary.
+func (m *Model) Complete() tea.Cmd {
+	line := string([]rune(m.input.Value())[:m.input.Position()])
+	words, target := strings.Fields(line), m.Target()
+	if len(words) == 0 || strings.HasSuffix(line, " ") { // the line may consist of other spaces, such as a full-width one
+		words = append(words, "")
+	}
+	if strings.HasPrefix(words[0], "@") {
+		if len(words) == 1 {
+			m.applyCompletion(completionMsg{line: line, words: m.targetNames("@")})
+			return nil
+		}
+		at := slices.IndexFunc(m.targets, func(t Target) bool { return "@"+t.ID == words[0] || "@"+t.Role == words[0] })
+		if at < 0 {
+			return nil
+		}
+		target, words = m.targets[at], words[1:]
+	}
+	switch {
+	case target.Line != nil:
+		m.applyCompletion(completionMsg{line: line, words: m.labCompletions(len(words) == 1)})
+	case len(words) == 1:
+		m.applyCompletion(completionMsg{line, m.commandNames(""), true})
+	case len(words) == 2 && len(m.commandNames(words[0])) > 0:
+		m.applyCompletion(completionMsg{line, m.commandNames(words[0]), true})
+	case m.listKeys != nil:
+		find, node, prefix := m.listKeys, target.ID, words[len(words)-1]
+		return func() tea.Msg {
+			found := find(context.Background(), node, prefix)
+			for i := range found {
+				found[i] = resp.Word(found[i])
+			}
+			return completionMsg{line: line, words: found}
+		}
+	}
+	return nil
+}
+
+// targetNames returns the IDs of all targets, with mark before each.
+func (m *Model) targetNames(mark string) (out []string) {
+	for _, t := range m.targets {
+		out = append(out, mark+t.ID)
+	}
+	return out
+}
+
+// labCompletions returns the possible words of a line for the lab: commands as the first word, nodes after it.
+func (m *Model) labCompletions(first bool) []string {
+	if !first {
+		return append(m.targetNames(""), "master")
+	}
+	verbs := lab.Usage()
+	for i := range verbs {
+		verbs[i], _, _ = strings.Cut(verbs[i], " ")
+	}
+	return verbs
+}
+
+// commandNames returns all commands or, if of is set, the subcommands of that command.
+func (m *Model) commandNames(of string) (out []string) {
+	for _, name := range m.knownCommands {
+		before, after, sub := strings.Cut(name, "|")
+		switch {
+		case of == "" && !sub:
+			out = append(out, name)
+		case of != "" && sub && strings.EqualFold(before, of):
+			out = append(out, after)
+		}
+	}
+	return out
+}
+
+// IsCommand reports whether any command's name begins with prefix, also one for the lab, or redis-cli.
+func (m *Model) IsCommand(prefix string) bool {
+	if m.knownCommands == nil {
+		return false
+	}
+	return slices.ContainsFunc(slices.Concat(m.knownCommands, m.labCompletions(true), []string{"redis-cli"}), func(name string) bool { return strings.HasPrefix(name, strings.ToLower(prefix)) })
+}
+
+// applyCompletion adds the part that all matching words share. If they share no more than was typed, it lists them.
+func (m *Model) applyCompletion(msg completionMsg) {
+	value, at := []rune(m.input.Value()), m.input.Position()
+	if string(value[:min(at, len(value))]) != msg.line { // the learner has typed more in the meantime
+		return
+	}
+	typed := msg.line[strings.LastIndex(msg.line, " ")+1:]
+	var fit []string
+	for _, w := range msg.words {
+		if len(w) >= len(typed) && strings.EqualFold(w[:len(typed)], typed) {
+			fit = append(fit, w)
+		}
+	}
+	slices.Sort(fit)
+	fit = slices.Compact(fit)
+	if len(fit) == 0 {
+		return
+	}
+	more := ""
+	if all := commonPrefix(fit); len(all) > len(typed) { // words that differ in case may share less than was typed
+		more = all[len(typed):]
+	}
+	if msg.areCommands && typed != strings.ToLower(typed) {
+		more = strings.ToUpper(more)
+	}
+	switch {
+	case len(fit) == 1:
+		more += " "
+	case more == "":
+		m.Print(strings.Join(fit, "  "))
+	}
+	rest := string(value[at:])
+	m.input.SetValue(msg.line + more + rest)
+	m.input.SetCursor(at + len([]rune(more)))
+}
+
+// commonPrefix returns the beginning that all words share. words must be sorted.
+func commonPrefix(words []string) string {
+	first, last := words[0], words[len(words)-1] // in a sorted list, what the first and the last word share is shared by all
+	n := 0
+	for n < min(len(first), len(last)) && first[n] == last[n] {
+		n++
+	}
+	return strings.ToValidUTF8(first[:n], "")
+}

@@ -1,0 +1,98 @@
+package headless
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"redislab/exercises"
+	"redislab/exercises/kit"
+	"redislab/lab/textfile"
+)
+
+// MatchLessons returns the lessons that words name. A word is "all", a chapter, a lesson's ID, or the last part of an
+// ID if that is unique. Each lesson appears once, in the order of the words.
+func MatchLessons(chapters []kit.Chapter, words []string) ([]kit.Exercise, error) {
+	var out []kit.Exercise
+	seen := map[string]bool{}
+	for _, w := range words {
+		if now, _, _ := exercises.Current(w, "", ""); now != w { // the lesson is part of another one
+			w = now
+		}
+		found := matchWord(chapters, w)
+		if w == exercises.PathID && len(found) == 0 {
+			found = exercises.Path().Lessons
+		}
+		if len(found) == 0 {
+			return nil, unknownNameError(chapters, w)
+		}
+		for _, ex := range found {
+			if !seen[ex.ID] {
+				seen[ex.ID] = true
+				out = append(out, ex)
+			}
+		}
+	}
+	return out, nil
+}
+
+func matchWord(chapters []kit.Chapter, w string) []kit.Exercise {
+	var all, byID, byTail []kit.Exercise
+	for _, ch := range chapters {
+		if ch.ID == w {
+			return ch.Lessons
+		}
+		for _, ex := range ch.Lessons {
+			all = append(all, ex)
+			if ex.ID == w {
+				byID = append(byID, ex)
+			}
+			if _, tail, _ := strings.Cut(ex.ID, "/"); tail == w {
+				byTail = append(byTail, ex)
+			}
+		}
+	}
+	switch {
+	case w == "all":
+		return all
+	case len(byID) == 1:
+		return byID
+	case len(byTail) == 1:
+		return byTail
+	}
+	return nil
+}
+
+// unknownNameError returns an error that suggests similar names.
+func unknownNameError(chapters []kit.Chapter, w string) error {
+	type near struct {
+		id       string
+		editCost int
+	}
+	var list []near
+	add := func(id string) {
+		_, tail, _ := strings.Cut(id, "/")
+		cost := min(textfile.Distance(w, id), textfile.Distance(w, tail)+1)
+		if len(w) > 2 && strings.Contains(id, w) {
+			cost = min(cost, 1)
+		}
+		list = append(list, near{id, cost})
+	}
+	for _, ch := range chapters {
+		add(ch.ID)
+		for _, ex := range ch.Lessons {
+			add(ex.ID)
+		}
+	}
+	slices.SortStableFunc(list, func(a, b near) int { return a.editCost - b.editCost })
+	var names []string
+	for _, n := range list {
+		if n.editCost <= max(2, len(w)/3) && len(names) < 3 {
+			names = append(names, n.id)
+		}
+	}
+	if len(names) == 0 {
+		return fmt.Errorf("unknown lesson %q; redislab list shows them all", w)
+	}
+	return fmt.Errorf("unknown lesson %q; did you mean %s? redislab list shows them all", w, strings.Join(names, " or "))
+}

@@ -1,0 +1,217 @@
+package headless
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"text/tabwriter"
+
+	"redislab/exercises/kit"
+	"redislab/lab"
+	"redislab/lab/say"
+	"redislab/tui/container"
+	"redislab/tui/i18n"
+	"redislab/tui/ports"
+)
+
+// TopologyHelp describes what ParseTopology accepts, for help texts.
+const TopologyHelp = lab.TopologyNames + ", settings behind it (NAME=VALUE; requirepass=SECRET and tls=yes protect every connection; speaks=7.2 chooses a version), or a lesson's ID"
+
+// ParseTopology parses the name of a topology with its settings ("one-to-many:3", "tree:2,1"), or a lesson's
+// ID.
+func ParseTopology(chapters []kit.Chapter, text string) (lab.Topology, error) {
+	t, err := lab.ParseTopology(text)
+	if errors.Is(err, lab.ErrNoSuchTopology) {
+		if ex := matchWord(chapters, text); len(ex) == 1 {
+			return ex[0].Topology(), nil
+		}
+		return t, say.Errorf("unknown topology %q: use %s", "未知的拓扑 %q：可用 %s", text, TopologyHelp)
+	}
+	return t, err
+}
+
+// UpNode is a node as up --json prints it.
+type UpNode struct {
+	ID      string `json:"id"`
+	Role    string `json:"role"`
+	Follows string `json:"follows,omitempty"`
+
+	Watches []WatchedMaster `json:"watches,omitempty"` // only for a sentinel
+
+	Addr string `json:"addr"`
+	PID  int    `json:"pid"`
+	CLI  string `json:"redis_cli"`
+}
+
+// WatchedMaster is a master that a sentinel watches.
+type WatchedMaster struct {
+	Name   string `json:"name"`
+	Master string `json:"master"`
+	Quorum int    `json:"quorum"`
+}
+
+// StartTopology starts a topology and waits until it is ready. If that takes long, it tells progress what is missing.
+func StartTopology(ctx context.Context, progress io.Writer, t lab.Topology, b lab.Backend, lang kit.Lang, opts ...lab.Option) (*lab.Lab, error) {
+	var starting atomic.Pointer[lab.Lab]
+	defer StartProgress(progress, func() string { return startStatus(starting.Load(), len(t.Nodes)).In(lang) })()
+	l, err := lab.Start(ctx, t, b, append(opts, starting.Store)...)
+	if err != nil {
+		return nil, ports.WithPortAdvice(err)
+	}
+	if err := l.WaitReady(ctx); err != nil {
+		if ctx.Err() != nil { // what is missing may fill a screen
+			err = say.Errorf("interrupted before the nodes were ready", "节点尚未就绪，已中断")
+		}
+		return nil, closeAfterError(l, err)
+	}
+	return l, nil
+}
+
+// startStatus says how many nodes have started, and after that which conditions don't hold yet. l is nil at first.
+func startStatus(l *lab.Lab, nodes int) say.Text {
+	started := 0
+	if l != nil {
+		started = len(slices.DeleteFunc(l.Nodes(), func(n *lab.Node) bool { return n.State() != lab.StateUp }))
+	}
+	parts := []say.Text{say.Textf("%d of %d nodes started", "已启动 %d/%d 个节点", started, nodes)}
+	if started == nodes {
+		for _, p := range l.Ready() {
+			if zh, _ := p.In(say.Zh); !p.OK {
+				parts = append(parts, say.Text{En: p.Name, Zh: zh})
+			}
+		}
+	}
+	return say.Join(parts, ", ", "，")
+}
+
+// Up prints the addresses of a lab's nodes, keeps it running until ctx ends, and closes it.
+func Up(ctx context.Context, w io.Writer, l *lab.Lab, asJSON bool, lang kit.Lang) (err error) {
+	t, b := l.Topology(), l.Backend()
+	if asJSON {
+		err = printJSON(w, struct {
+			Topology  string   `json:"topology"`
+			Backend   string   `json:"backend"`
+			Server    string   `json:"server,omitempty"`    // the real server: "Valkey 8.0.1"
+			Container string   `json:"container,omitempty"` // in which the addresses and redis_cli hold
+			Nodes     []UpNode `json:"nodes"`
+		}{t.Name, b.Name(), b.Capabilities().Server, container.Name(), upNodes(l)})
+	} else {
+		err = printNodes(w, l, lang)
+	}
+	if err == nil {
+		<-ctx.Done()
+	}
+	if cerr := l.Close(); cerr != nil {
+		return cerr
+	}
+	if !asJSON {
+		fmt.Fprintln(w, i18n.UpNodesStopped.In(lang))
+	}
+	return err
+}
+
+// KeepRunning prints the addresses of a running lab's nodes and waits until ctx ends.
+func KeepRunning(ctx context.Context, w io.Writer, l *lab.Lab, lang kit.Lang) error {
+	if clock, ok := l.ControlClock(); ok { // the clock may be paused, and no key is left to resume it
+		clock.SetSpeed(1)
+		clock.Resume()
+	}
+	if err := printNodes(w, l, lang); err != nil {
+		return err
+	}
+	<-ctx.Done()
+	return nil
+}
+
+// closeAfterError closes the lab after an error and returns the error, with that of closing if there is one.
+func closeAfterError(l *lab.Lab, err error) error {
+	if cerr := l.Close(); cerr != nil {
+		return say.Errorf("%w; then: %w", "%w；然后：%w", err, cerr)
+	}
+	return err
+}
+
+// cliCommand returns the command for the client that belongs to a backend's server: its name if PATH leads to it, otherwise its path.
+func cliCommand(b lab.Backend) string {
+	tools, ok := b.(interface {
+		Tool(name string) (string, error)
+	})
+	if !ok {
+		return "redis-cli"
+	}
+	path, err := tools.Tool("cli")
+	if err != nil {
+		return "redis-cli"
+	}
+	if found, _ := exec.LookPath(filepath.Base(path)); found == path {
+		return filepath.Base(path)
+	}
+	return path
+}
+
+func upNodes(l *lab.Lab) []UpNode {
+	var out []UpNode
+	for _, n := range l.Nodes() {
+		host, port, _ := net.SplitHostPort(n.Addr())
+		cli := cliCommand(l.Backend())
+		if l.TLSConfig() != nil {
+			cli += " --tls --cacert " + filepath.Join(l.Dir(), lab.CAFile)
+		}
+		if host != "127.0.0.1" {
+			cli += " -h " + host
+		}
+		cli += " -p " + port
+		var watches []WatchedMaster
+		for _, w := range n.Spec().Watches {
+			watches = append(watches, WatchedMaster{w.Name, w.Master, w.Quorum})
+		}
+		out = append(out, UpNode{Watches: watches, ID: n.ID(), Role: string(n.Spec().Role()), Follows: n.Spec().Follows, Addr: n.Addr(), PID: n.PID(), CLI: cli})
+	}
+	return out
+}
+
+func printNodes(w io.Writer, l *lab.Lab, lang kit.Lang) error {
+	t, within := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0), container.Name()
+	for _, n := range upNodes(l) {
+		role := n.Role
+		if n.Follows != "" {
+			role += " of " + n.Follows
+		}
+		for i, w := range n.Watches {
+			sep := ","
+			if i == 0 {
+				sep = " watching"
+			}
+			role += fmt.Sprintf("%s %s (%s, quorum %d)", sep, w.Name, w.Master, w.Quorum)
+		}
+		pid := fmt.Sprintf("pid %d\t", n.PID)
+		if n.PID == os.Getpid() { // killing it would end the whole lab, not this node
+			pid = ""
+		}
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s%s\n", n.ID, role, n.Addr, pid, container.ExecCommandLine(within, n.CLI))
+	}
+	if err := t.Flush(); err != nil {
+		return err
+	}
+	if server := l.Backend().Capabilities().Server; server != "" {
+		fmt.Fprintln(w, say.Sprintf(lang, "server: %s", "服务器：%s", server))
+	}
+	if within != "" {
+		fmt.Fprintln(w, i18n.ContainerAddressesHint.In(lang))
+	}
+	var ready []string
+	for _, p := range l.Ready() {
+		name, _ := p.In(lang)
+		ready = append(ready, name)
+	}
+	_, err := fmt.Fprintf(w, i18n.UpNodesReady.In(lang)+"\n", strings.Join(ready, ", "))
+	return err
+}

@@ -1,0 +1,101 @@
+package page
+
+import "fmt"
+
+// List is a list with headings among its rows. The cursor only stands on rows that can be chosen, never on a heading. We don't use
+// the list of bubbles: it turns pages instead of scrolling, and its cursor would stop at headings.
+type List[R interface{ Heading() bool }] struct {
+	Rows   []R
+	Cursor int // index into Rows, -1 before the first
+}
+
+// HandleAction applies an action to a list that shows height rows. It returns false if the list has no use for the action.
+func (l *List[R]) HandleAction(a Action, height int) bool {
+	switch a {
+	case Up:
+		l.move(-1)
+	case Down:
+		l.move(1)
+	case PageUp:
+		l.jump(-height)
+	case PageDown:
+		l.jump(height)
+	case Home:
+		l.SelectFirst()
+	case End:
+		l.Cursor = len(l.Rows)
+		l.move(-1)
+	case EarlierStep:
+		l.jumpToSection(-1)
+	case LaterStep:
+		l.jumpToSection(1)
+	default:
+		return false
+	}
+	return true
+}
+
+// SelectFirst moves the cursor to the first row that can be chosen.
+func (l *List[R]) SelectFirst() {
+	l.Cursor = -1
+	l.move(1)
+}
+
+// Selected returns the row at the cursor, or the zero row if there is none.
+func (l List[R]) Selected() (r R) {
+	if l.Cursor >= 0 && l.Cursor < len(l.Rows) {
+		r = l.Rows[l.Cursor]
+	}
+	return r
+}
+
+// VisibleRange returns the range of rows that fits into height. The cursor is in the middle of it where possible.
+func (l List[R]) VisibleRange(height int) (from, to int) {
+	from = max(0, min(l.Cursor-height/2, len(l.Rows)-height))
+	return from, min(from+height, len(l.Rows))
+}
+
+// RangeLabel describes which of the rows that can be chosen are shown: "3–14/156".
+func (l List[R]) RangeLabel(from, to int) string {
+	count := func(rows []R) (n int) {
+		for _, r := range rows {
+			if !r.Heading() {
+				n++
+			}
+		}
+		return n
+	}
+	return fmt.Sprintf("%d–%d/%d", count(l.Rows[:from])+1, count(l.Rows[:to]), count(l.Rows))
+}
+
+// move moves the cursor to the next row in this direction that can be chosen. It stays if there is none.
+func (l *List[R]) move(step int) {
+	for i := l.Cursor + step; i >= 0 && i < len(l.Rows); i += step {
+		if !l.Rows[i].Heading() {
+			l.Cursor = i
+			return
+		}
+	}
+	l.Cursor = max(0, min(l.Cursor, len(l.Rows)-1))
+}
+
+func (l *List[R]) jump(n int) {
+	step := 1
+	if n < 0 {
+		step, n = -1, -n
+	}
+	for range n {
+		l.move(step)
+	}
+}
+
+// jumpToSection moves the cursor to the first row below the next heading in this direction. Going back, it first stops at the top of the
+// current section. It stays if there is no such row.
+func (l *List[R]) jumpToSection(step int) {
+	for i := l.Cursor + step; i > 0 && i < len(l.Rows); i += step {
+		if !l.Rows[i].Heading() && l.Rows[i-1].Heading() {
+			l.Cursor = i
+			return
+		}
+	}
+}

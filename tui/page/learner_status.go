@@ -1,0 +1,26 @@
+package page
+
+import (
+	"time"
+
+	"redislab/exercises/kit"
+)
+
+// LearnerStatus says where a learner is and what stands in the way, for a teacher.
+type LearnerStatus struct {
+	Lang        kit.Lang
+	Lesson      kit.Exercise // without an ID if none is open
+	Step        int
+	FailedCheck kit.Text // the first check that has failed; it may have placeholders
+	TyposInARow int      // how many commands in a row were not understood
+	StartErr    error    // why the lab did not start
+
+	LabBusy        bool // the lab is working, and the learner waits
+	StepUnsolvable bool // the learner has changed the lab so that the step cannot succeed
+	ClockPaused    bool
+	WindowTooSmall bool // the terminal is too small to show anything
+	PlanDone       bool // all lessons of the class's plan are finished
+}
+
+// Resumed tells the program that it could not be used for a time.
+type Resumed struct{ PausedFor time.Duration }

@@ -1,0 +1,133 @@
+package lesson
+
+import (
+	"fmt"
+	"maps"
+	"sort"
+	"strings"
+
+	"redislab/lab"
+	"redislab/node/event"
+	"redislab/tui/i18n"
+	"redislab/tui/widget"
+)
+
+// These limit the memory of a long session.
+const (
+	maxEvents            = 1000
+	maxOldFailoverEvents = 10_000 // enough for about 200 failovers
+)
+
+// timeline holds the latest events.
+type timeline struct {
+	events            []lab.Event
+	droppedCount      int         // number of older events that were dropped
+	oldFailoverEvents []lab.Event // those of them that failovers are read from
+}
+
+// add appends an event and reports whether it was new. Each view comes with all events so far.
+func (t *timeline) add(e lab.Event) bool {
+	if n := len(t.events); n > 0 && e.Seq <= t.events[n-1].Seq {
+		return false
+	}
+	t.events = append(t.events, e)
+	return true
+}
+
+// trim drops the oldest events and returns how many.
+func (t *timeline) trim() int {
+	n := max(0, len(t.events)-maxEvents)
+	for _, e := range t.events[:n] {
+		if !strings.HasPrefix(e.Kind, "repl.") && e.Kind != event.ClusterSlots && e.Kind != event.ClusterOpen { // these come by the thousand
+			t.oldFailoverEvents = append(t.oldFailoverEvents, e)
+		}
+	}
+	t.oldFailoverEvents = t.oldFailoverEvents[max(0, len(t.oldFailoverEvents)-maxOldFailoverEvents):]
+	t.events = t.events[n:]
+	t.droppedCount += n
+	return n
+}
+
+// addEvents adds events to the timeline. If the learner has scrolled back, the visible lines stay in
+// place.
+func (m *Model) addEvents(events []lab.Event) {
+	for _, e := range events {
+		if m.timeline.add(e) && m.startTime.IsZero() {
+			m.startTime = e.At
+		}
+	}
+	if n, at := m.timeline.trim(), &m.scrollOffsets[eventsPane]; *at != offsetAtEnd {
+		*at = max(0, *at-n)
+	}
+}
+
+// eventBody returns the list of events, normally one line each.
+func (m *Model) eventBody(w, h int) paneBody {
+	events := m.timeline.events
+	if len(events) == 0 {
+		return scrollableBody([]string{m.common.Theme.Faint.Render(i18n.NoEvents.In(m.common.Lang))}, h)
+	}
+	node := 3
+	for _, n := range m.view.Nodes {
+		node = max(node, widget.Width(n.ID))
+	}
+	if m.showDetails {
+		var lines []string
+		for _, e := range events {
+			lines = append(lines, m.eventDetails(e, node, w)...)
+		}
+		return scrollableBody(lines, h)
+	}
+	return paneBody{lineCount: len(events), visibleRows: h, lineAt: func(i int) string { return widget.Truncate(m.eventLine(events[i], node), w) }}
+}
+
+// eventDetails returns an event with all its fields, on as many lines as it needs.
+func (m *Model) eventDetails(e lab.Event, node, w int) []string {
+	line := m.eventLine(e, node)
+	lines, more := widget.WrapLines(line, w), maps.Clone(e.Fields)
+	maps.DeleteFunc(more, func(_, value string) bool { return value == "" || strings.Contains(line, value) })
+	if len(more) == 0 {
+		return lines
+	}
+	for _, l := range widget.WrapLines(m.replaceRunIDs(formatFields(more)), max(1, w-4)) {
+		lines = append(lines, "    "+m.common.Theme.Faint.Render(l))
+	}
+	return lines
+}
+
+// toggleEventDetails switches between full events and one line each. It scrolls to the newest events.
+func (m *Model) toggleEventDetails(full bool) {
+	m.showDetails = full
+	m.scrollOffsets[eventsPane] = offsetAtEnd
+}
+
+func (m *Model) eventLine(e lab.Event, node int) string {
+	t := m.common.Theme
+	at := fmt.Sprintf("%+8.3fs", e.At.Sub(m.startTime).Seconds())
+	kind, text := e.Kind, e.In(m.common.Lang)
+	if text == "" {
+		text = formatFields(e.Fields)
+	}
+	for _, said := range []string{e.Node, e.Kind} { // the line already begins with both
+		if rest, ok := strings.CutPrefix(text+" ", said+" "); ok && said != "" {
+			text = strings.TrimSpace(rest)
+		}
+	}
+	if e.Kind == lab.EventSentinel { // the event's own name says more than its kind
+		kind, text = e.Fields["name"], m.replaceRunIDs(e.Fields["payload"])
+	}
+	return t.Faint.Render(at) + " " + widget.FitWidth(e.Node, min(node, 14)) + " " + t.Accent.Render(kind) + " " + oneLine(text)
+}
+
+func formatFields(f map[string]string) string {
+	names := make([]string, 0, len(f))
+	for name := range f {
+		names = append(names, name)
+	}
+	sort.Strings(names)
+	parts := make([]string, len(names))
+	for i, name := range names {
+		parts[i] = name + "=" + f[name]
+	}
+	return strings.Join(parts, " ")
+}

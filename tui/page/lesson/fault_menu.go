@@ -1,0 +1,312 @@
+package lesson
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/lab"
+	"redislab/lab/netfault"
+	"redislab/tui/i18n"
+	"redislab/tui/widget"
+)
+
+// faultMenuItem is one line of the faults menu. It says what the fault affects and which command causes it.
+type faultMenuItem struct {
+	key, label, note   string
+	verb               string
+	requiredCapability lab.Capability // "" if it needs none
+	target             faultTarget
+	allowedStates      []lab.NodeState // the node must be in one of them; nil means any
+}
+
+// faultTarget is what a fault affects.
+type faultTarget int
+
+const (
+	onNothing faultTarget = iota
+	onNode
+	onIsolatedNode // a node with some or all of its links
+	onLink
+	onOneWayLink
+	onPartition // two groups of nodes
+)
+
+// faultMenuItems returns the menu, the most common faults first.
+func faultMenuItems(lang i18n.Lang) []faultMenuItem {
+	up, paused, ended := lab.StateUp, lab.StatePaused, []lab.NodeState{lab.StateKilled, lab.StateStopped}
+	onLinks := func(key string, kind netfault.Kind, need lab.Capability) faultMenuItem {
+		words := i18n.FaultKindTexts[kind]
+		return faultMenuItem{key, words.Name.In(lang), words.Note.In(lang), string(kind), need, onLink, nil}
+	}
+	return []faultMenuItem{
+		{"k", i18n.FaultKill.In(lang), i18n.FaultKillNote.In(lang), "kill", "", onNode, []lab.NodeState{up, paused}},
+		{"s", i18n.FaultStop.In(lang), i18n.FaultStopNote.In(lang), "stop", "", onNode, []lab.NodeState{up}},
+		{"r", i18n.FaultRestart.In(lang), i18n.FaultRestartNote.In(lang), "restart", "", onNode, append(ended, up)},
+		{"p", i18n.FaultPause.In(lang), i18n.FaultPauseNote.In(lang), "pause", lab.CanPause, onNode, []lab.NodeState{up}},
+		{"u", i18n.FaultResume.In(lang), "", "resume", lab.CanPause, onNode, []lab.NodeState{paused}},
+		onLinks("c", netfault.Cut, lab.CanFault),
+		{"o", i18n.FaultOneWay.In(lang), i18n.FaultOneWayNote.In(lang), "cut-one-way", lab.CanOneWay, onOneWayLink, nil},
+		{"i", i18n.FaultIsolate.In(lang), i18n.FaultIsolateNote.In(lang), "isolate", lab.CanFault, onIsolatedNode, nil},
+		{"g", i18n.FaultPartition.In(lang), i18n.FaultPartitionNote.In(lang), "partition", lab.CanFault, onPartition, nil},
+		onLinks("d", netfault.Delay, lab.CanDelay),
+		onLinks("x", netfault.Drop, lab.CanDelay),
+		{"h", i18n.FaultHeal.In(lang), i18n.FaultHealNote.In(lang), "heal", lab.CanFault, onNothing, nil},
+	}
+}
+
+func (m *Model) openFaultMenu() {
+	if m.session == nil || m.busy() {
+		m.setNotice(i18n.NotPossibleNow.In(m.common.Lang))
+		return
+	}
+	lang, caps, all := m.common.Lang, m.session.Capabilities(), faultMenuItems(m.common.Lang)
+	items := make([]widget.MenuItem, len(all))
+	for i, f := range all {
+		items[i] = widget.MenuItem{Key: f.key, Label: f.label, Note: f.note}
+		switch {
+		case f.requiredCapability != "" && !caps.Has(f.requiredCapability):
+			items[i].DisabledReason = i18n.NotOnBackend.In(lang)
+		case (f.target == onNode || f.target == onIsolatedNode) && !slices.ContainsFunc(m.view.Nodes, f.canApply):
+			items[i].DisabledReason = i18n.NotPossibleNow.In(lang)
+		case (f.target == onLink || f.target == onOneWayLink) && len(m.linkEndpoints(f)) == 0:
+			items[i].DisabledReason = i18n.NotPossibleNow.In(lang)
+		case f.target == onPartition && len(m.view.Nodes) < 2:
+			items[i].DisabledReason = i18n.NotPossibleNow.In(lang)
+		}
+	}
+	m.pushMenu(widget.NewMenu(i18n.FaultsTitle.In(lang), items), func(i int) tea.Cmd { return m.askTarget(all[i]) })
+}
+
+func (m *Model) pushMenu(menu widget.Menu, pick func(i int) tea.Cmd) {
+	m.menus = append(m.menus, openMenu{Menu: menu, onPick: pick})
+}
+
+// menuShortcutKeys are the keys for the lines of a menu. They leave out q, which closes menus.
+const menuShortcutKeys = "123456789abcdefghijklmnoprstuvwxyz"
+
+// openChoiceMenu opens a menu.
+func (m *Model) openChoiceMenu(title string, labels []string, pick func(i int) tea.Cmd) {
+	items := make([]widget.MenuItem, len(labels))
+	for i, label := range labels {
+		items[i].Label = label
+	}
+	m.openNumberedMenu(title, items, pick)
+}
+
+// openNumberedMenu opens a menu whose lines have keys by their position.
+func (m *Model) openNumberedMenu(title string, items []widget.MenuItem, pick func(i int) tea.Cmd) {
+	for i := range items[:min(len(items), len(menuShortcutKeys))] {
+		items[i].Key = menuShortcutKeys[i : i+1]
+	}
+	m.pushMenu(widget.NewMenu(title, items), pick)
+}
+
+// askNode asks for the node of a fault. It lists all nodes, so that each keeps its key when another one is down.
+func (m *Model) askNode(f faultMenuItem, pick func(id string) tea.Cmd) {
+	nodes := m.view.Nodes
+	items := make([]widget.MenuItem, len(nodes))
+	for i, n := range nodes {
+		items[i].Label = n.ID
+		if !f.canApply(n) {
+			items[i].DisabledReason = i18n.NodeStateNames[n.State].In(m.common.Lang)
+		}
+	}
+	m.openNumberedMenu(fmt.Sprintf(i18n.FaultAskNode.In(m.common.Lang), f.label), items, func(i int) tea.Cmd { return pick(nodes[i].ID) })
+}
+
+// askTarget asks for the target of the fault.
+func (m *Model) askTarget(f faultMenuItem) tea.Cmd {
+	lang := m.common.Lang
+	switch f.target {
+	case onNode, onIsolatedNode:
+		m.askNode(f, func(id string) tea.Cmd {
+			if f.target == onIsolatedNode {
+				return m.askTrafficClass(f, [2]string{id, netfault.AnyNode}, f.verb+" "+id)
+			}
+			return m.injectFault(f.verb + " " + id)
+		})
+	case onLink, onOneWayLink:
+		links := m.linkEndpoints(f)
+		labels := make([]string, len(links))
+		for i, l := range links {
+			labels[i] = m.linkLabel(f, l)
+		}
+		m.openChoiceMenu(fmt.Sprintf(i18n.FaultAskLink.In(lang), f.label), labels, func(i int) tea.Cmd { return m.askFaultSize(f, links[i]) })
+	case onPartition:
+		m.askPartitionSides(f, map[string]bool{}, 0)
+	default:
+		return m.injectFault(f.verb)
+	}
+	return nil
+}
+
+// askFaultSize asks for the size of a fault that has one.
+func (m *Model) askFaultSize(f faultMenuItem, l [2]string) tea.Cmd {
+	lang := m.common.Lang
+	line := f.verb + " " + l[0] + " " + l[1]
+	sizes := netfault.Kind(f.verb).Choices()
+	if len(sizes) == 0 {
+		return m.askTrafficClass(f, l, line)
+	}
+	labels := make([]string, len(sizes))
+	for i, size := range sizes {
+		rule, _ := netfault.ParseRule(line + " " + size) // netfault's own choices are always valid
+		labels[i] = rule.Size()
+	}
+	m.openChoiceMenu(i18n.FaultKindTexts[netfault.Kind(f.verb)].SizePrompt.In(lang), labels, func(i int) tea.Cmd { return m.askTrafficClass(f, l, line+" "+sizes[i]) })
+	return nil
+}
+
+// askTrafficClass asks which kind of traffic the fault affects, if there is more than one kind between its ends.
+func (m *Model) askTrafficClass(f faultMenuItem, ends [2]string, line string) tea.Cmd {
+	between := m.trafficClasses(ends)
+	if len(between) < 2 {
+		return m.injectFault(line)
+	}
+	lang := m.common.Lang
+	names := map[lab.Class]string{lab.ReplicationLink: i18n.TrafficReplication.In(lang), lab.SentinelLink: i18n.TrafficSentinel.In(lang), lab.BusLink: i18n.TrafficBus.In(lang)}
+	labels, lines := []string{i18n.TrafficAll.In(lang)}, []string{line}
+	for _, c := range between {
+		labels, lines = append(labels, names[c]), append(lines, line+" "+string(c))
+	}
+	if slices.Contains(ends[:], netfault.AnyNode) { // clients are an end of their own
+		clients := strings.Replace(line, netfault.AnyNode, lab.ClientEnd, 1)
+		if f.target == onIsolatedNode {
+			clients = "cut " + lab.ClientEnd + " " + ends[0]
+		}
+		labels, lines = append(labels, i18n.TrafficClient.In(lang)), append(lines, clients)
+	}
+	m.openChoiceMenu(fmt.Sprintf(i18n.FaultAskTraffic.In(lang), f.label), labels, func(i int) tea.Cmd { return m.injectFault(lines[i]) })
+	return nil
+}
+
+// trafficClasses lists the kinds of traffic between two ends. Any two nodes of a cluster may replicate each other, and all are on
+// its bus. With sentinels, a node that keeps data has links to replicas or its master, and to the sentinels.
+func (m *Model) trafficClasses(ends [2]string) []lab.Class {
+	switch {
+	case slices.Contains(ends[:], lab.ClientEnd):
+		return nil
+	case m.inCluster():
+		return []lab.Class{lab.ReplicationLink, lab.BusLink}
+	case m.hasSentinels() && slices.Contains(ends[:], netfault.AnyNode) && !slices.ContainsFunc(ends[:], m.isSentinel):
+		return []lab.Class{lab.ReplicationLink, lab.SentinelLink}
+	}
+	return nil
+}
+
+func (m *Model) isSentinel(id string) bool {
+	for _, n := range m.view.Nodes {
+		if n.ID == id {
+			return n.Role == lab.SentinelRole
+		}
+	}
+	return false
+}
+
+// askPartitionSides lets the learner choose the nodes on one side of a partition, one at a time. All others are on the other side.
+func (m *Model) askPartitionSides(f faultMenuItem, chosen map[string]bool, cursor int) {
+	lang := m.common.Lang
+	var here, there []string
+	items := []widget.MenuItem{{}}
+	for i, n := range m.view.Nodes {
+		mark := "○ "
+		if chosen[n.ID] {
+			mark = "● "
+			here = append(here, n.ID)
+		} else {
+			there = append(there, n.ID)
+		}
+		items = append(items, widget.MenuItem{Key: menuShortcutKeys[i%len(menuShortcutKeys):][:1], Label: mark + n.ID})
+	}
+	items[0] = widget.MenuItem{Key: "x", Label: i18n.PartitionApply.In(lang)}
+	if len(here) == 0 || len(there) == 0 {
+		items[0].DisabledReason = i18n.PartitionNeedsTwoSides.In(lang)
+	} else {
+		items[0].Note = strings.Join(here, ",") + " | " + strings.Join(there, ",")
+	}
+	menu := widget.NewMenu(i18n.PartitionTitle.In(lang), items)
+	menu.Cursor = max(cursor, 1)
+	m.pushMenu(menu, func(i int) tea.Cmd {
+		if i == 0 {
+			return m.injectFault(f.verb + " " + strings.Join(here, ",") + " " + strings.Join(there, ","))
+		}
+		id := m.view.Nodes[i-1].ID
+		chosen[id] = !chosen[id]
+		m.menus = m.menus[:len(m.menus)-1]
+		m.askPartitionSides(f, chosen, i)
+		return nil
+	})
+}
+
+func (m *Model) injectFault(line string) tea.Cmd {
+	m.menus = nil
+	return m.runLabCommand(line)
+}
+
+// canApply reports whether the node's state allows the fault.
+func (f faultMenuItem) canApply(n lab.NodeView) bool {
+	return f.allowedStates == nil || slices.Contains(f.allowedStates, n.State)
+}
+
+// linkEndpoints lists the pairs of ends. Links for replication come first, then all links of a node together (if nodes have other
+// links too), then the other pairs, then each node's clients. The order is that of the lesson's topology, and nodes that were added
+// come last, so that a link keeps its key after a failover.
+func (m *Model) linkEndpoints(f faultMenuItem) [][2]string {
+	var used, others, added [][2]string
+	nodes, master := m.view.Nodes, map[string]string{}
+	for _, n := range m.topologySpec.Nodes {
+		master[n.ID] = n.Follows
+	}
+	add := func(list *[][2]string, a, b string) {
+		for _, id := range []string{a, b} {
+			if _, planned := master[id]; !planned && id != netfault.AnyNode && id != lab.ClientEnd {
+				list = &added
+			}
+		}
+		*list = append(*list, [2]string{a, b})
+	}
+	for i, a := range nodes {
+		for _, b := range nodes[i+1:] {
+			if master[a.ID] == b.ID || master[b.ID] == a.ID {
+				add(&used, a.ID, b.ID)
+			} else {
+				add(&others, a.ID, b.ID)
+			}
+		}
+	}
+	for _, n := range nodes {
+		if m.hasAutoFailover() {
+			add(&used, netfault.AnyNode, n.ID)
+		}
+		add(&others, lab.ClientEnd, n.ID)
+	}
+	all := slices.Concat(used, others, added)
+	if f.target != onOneWayLink {
+		return all
+	}
+	both := make([][2]string, 0, 2*len(all))
+	for _, l := range all {
+		both = append(both, l, [2]string{l[1], l[0]})
+	}
+	return both
+}
+
+func (m *Model) linkLabel(f faultMenuItem, l [2]string) string {
+	arrow := " ⇄ "
+	if f.target == onOneWayLink {
+		arrow = " → "
+	}
+	name := func(end string) string {
+		switch end {
+		case lab.ClientEnd:
+			return i18n.ClientsWord.In(m.common.Lang)
+		case netfault.AnyNode:
+			return i18n.EveryNode.In(m.common.Lang)
+		}
+		return end
+	}
+	return name(l[0]) + arrow + name(l[1])
+}

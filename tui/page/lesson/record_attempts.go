@@ -1,0 +1,95 @@
+package lesson
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"redislab/exercises/kit"
+	"redislab/tui/state"
+)
+
+// recordIfChanged adds a line to the record if something has happened in the current step since its last line. Update calls it after every message, so
+// that a program that is killed loses nothing.
+func (m *Model) recordIfChanged() {
+	if h := m.currentStepState().effort; h.startedAt.IsZero() || m.phase == phaseClosing {
+		return
+	}
+	before, now := m.currentStepState().effort.recorded, m.currentAttempt()
+	if now != before || before.at.IsZero() {
+		m.recordAttempt(false)
+	}
+}
+
+// currentAttempt returns what the record should contain about the current step by now.
+func (m *Model) currentAttempt() recordedEffort {
+	st := m.currentStepState()
+	now := st.effort.recorded
+	now.failedTries, now.guessed, now.solved = st.effort.failedTries, st.guess >= 0, now.solved || st.solvedByLab
+	if m.strayLetters == "" || time.Since(m.lastLetterAt) > typingTimeout { // until then, the key for hints may turn out to begin a command
+		now.hintsAsked = max(now.hintsAsked, st.effort.hintsAsked)
+	}
+	return now
+}
+
+// recordAttempt adds a line about the current step to the record.
+func (m *Model) recordAttempt(passed bool) {
+	st, step := m.currentStepState(), m.step()
+	before, now := st.effort.recorded, m.currentAttempt()
+	since := cmp.Or(before.at, st.effort.startedAt)
+	took := time.Since(since).Truncate(time.Second) // the rest counts for the next line
+	now.at = since.Add(took)
+	a := state.Attempt{
+		Lesson: m.ex.ID, Step: step.Name, Mode: string(m.mode), Passed: passed,
+		Failed: now.failedTries - before.failedTries, Hints: now.hintsAsked - before.hintsAsked, Solved: now.solved && !before.solved, Seconds: int(took.Seconds()),
+	}
+	if st.guess >= 0 {
+		a.Guess = step.Question.Choices[st.guess].Key
+	}
+	if st.outcome != nil {
+		a.Answer = st.outcome.Key
+	}
+	if q := step.Question; passed && st.outcome != nil && !st.outcome.Right && q != nil && kit.Unfilled(q.Explain.En) != "" {
+		a.Explained = kit.T(m.session.Expand(q.Explain.En), m.session.Expand(q.Explain.Zh))
+	}
+	if m.ex.Challenge && passed {
+		a.Points = st.effort.points(st.duration)
+	}
+	st.effort.recorded = now
+	if err := m.recorder.RecordAttempt(a); err != nil {
+		m.setNotice(m.errorLine(err))
+	}
+}
+
+// priorHelpUsed returns the help that the learner has had with this step of a challenge before: what they know can't bring points any more.
+func (m *Model) priorHelpUsed() (h stepEffort) {
+	if !m.ex.Challenge {
+		return h
+	}
+	for _, a := range m.recorder.Attempts(m.ex.ID) {
+		if a.Step == m.step().Name {
+			h.hintsAsked, h.failedTries, h.sawSolution = h.hintsAsked+a.Hints, h.failedTries+a.Failed, h.sawSolution || a.Solved
+		}
+	}
+	h.recorded = recordedEffort{hintsAsked: h.hintsAsked, failedTries: h.failedTries}
+	return h
+}
+
+// recordLeaving records the rest of a step that the learner leaves.
+func (m *Model) recordLeaving() {
+	m.strayLetters = ""
+	m.recordIfChanged()
+	if !m.currentStepState().effort.startedAt.IsZero() && slices.Contains([]stepPhase{phasePredicting, phaseReady, phaseLearnersTurn, phaseFailed}, m.phase) {
+		m.recordAttempt(false) // for the time that it took
+	}
+}
+
+// excludeTime takes the last d out of the step's time, because the learner could not work. In a challenge, time costs points.
+func (m *Model) excludeTime(d time.Duration) {
+	h := &m.currentStepState().effort
+	for _, t := range []*time.Time{&h.startedAt, &h.recorded.at} {
+		if !t.IsZero() {
+			*t = t.Add(min(d, time.Since(*t)))
+		}
+	}
+}

@@ -1,0 +1,292 @@
+package topo
+
+import (
+	"cmp"
+	"fmt"
+	"image"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/charmbracelet/lipgloss"
+
+	"redislab/lab/view"
+	"redislab/tui/i18n"
+	"redislab/tui/widget"
+)
+
+const (
+	minBoxWidth, maxBoxWidth = 18, 42
+	boxGap                   = 2
+)
+
+// boxColumns returns where n boxes begin that stand side by side in the middle of width cells, and how wide each is. ok is false if they don't fit.
+func boxColumns(n, width int) (starts []int, each int, ok bool) {
+	each = min(maxBoxWidth, (width+boxGap)/max(1, n)-boxGap)
+	gap := min(boxGap+each/4, (width-n*each)/max(1, n-1))
+	for i := range n {
+		starts = append(starts, (width-n*each-(n-1)*gap)/2+i*(each+gap))
+	}
+	return starts, each, n > 0 && each >= minBoxWidth
+}
+
+// shardColour returns the colour of a node's shard.
+func (d drawer) shardColour(id string) lipgloss.Style {
+	if number, ok := d.shardByNode[id]; ok {
+		return d.theme.ShardStyles[number%len(d.theme.ShardStyles)]
+	}
+	return d.theme.Border
+}
+
+// ShardColour returns the colour of a node's shard, or that for trouble if the node is "".
+func (s Stage) ShardColour(t *widget.Theme, id string) lipgloss.Style {
+	if id == "" {
+		return t.Bad
+	}
+	return drawer{Stage: s, theme: t}.shardColour(id)
+}
+
+// boxBorder returns the corners and edges of a node's box, and their style. A master has a double frame, and a dead node a broken one.
+func (d drawer) boxBorder(n view.NodeView) ([]rune, lipgloss.Style) {
+	switch {
+	case n.Ended():
+		return []rune("┌┐└┘╌╎"), d.theme.Bad.Bold(false)
+	case slices.Contains(d.rivalMasters, n.ID):
+		return []rune("╔╗╚╝═║"), d.theme.Bad
+	case n.Role == view.Master:
+		return []rune("╔╗╚╝═║"), d.shardColour(n.ID).Bold(true)
+	case n.Role == view.SentinelRole && d.electionRoles[n.ID] != "":
+		return []rune("╭╮╰╯─│"), d.theme.Accent
+	}
+	return []rune("╭╮╰╯─│"), d.shardColour(n.ID)
+}
+
+// drawBox draws a node with its name and address in the top edge.
+func (d drawer) drawBox(c canvas, at image.Rectangle, n view.NodeView, lines []string) {
+	f, style := d.boxBorder(n)
+	w, last := at.Dx(), at.Max.Y-1
+	edge := strings.Repeat(string(f[4]), w-2)
+	c.putSymbols(at.Min.X, at.Min.Y, string(f[0])+edge+string(f[1]), &style)
+	c.putSymbols(at.Min.X, last, string(f[2])+edge+string(f[3]), &style)
+	for i, line := range widget.FitBlock(lines, w-4, at.Dy()-2) {
+		y := at.Min.Y + 1 + i
+		c.putSymbols(at.Min.X, y, string(f[5]), &style)
+		c.putSymbols(at.Max.X-1, y, string(f[5]), &style)
+		c.writeStyled(at.Min.X+2, y, line)
+	}
+	d.drawBoxTitle(c, at, n)
+}
+
+// drawBoxTitle writes a node's name and address into the top edge of its box. If there is little room, the address gives way to a cluster's wires.
+func (d drawer) drawBoxTitle(c canvas, at image.Rectangle, n view.NodeView) {
+	inset, addr := wireInset, " "+shortAddr(n.Addr)+" "
+	name := " " + d.theme.Bold.Render(widget.Truncate(n.ID, at.Dx()-2*inset-2)) + " "
+	if !d.IsCluster && widget.Width(name+addr)+2*inset > at.Dx() {
+		inset, addr = 1, addr[1:]
+	}
+	c.writeStyled(at.Min.X+inset, at.Min.Y, name)
+	if addr = firstFitting(at.Dx()-2*inset-widget.Width(name), " "+n.Addr+" ", addr, ""); n.Addr != "" {
+		c.writeStyled(at.Max.X-inset-widget.Width(addr), at.Min.Y, d.theme.Faint.Render(addr))
+	}
+}
+
+// wireInset is how many cells at each end of a box's top edge stay free for wires.
+const wireInset = 3
+
+// drawWireEnd draws where a wire leaves a box, or the arrow where it arrives.
+func (d drawer) drawWireEnd(c canvas, at image.Point, top bool, arrow *lipgloss.Style) {
+	edge := &c[at.Y][at.X]
+	symbols := map[bool]string{true: "▼╧┴", false: "▲╤┬"}[top]
+	switch {
+	case arrow != nil:
+		edge.text, edge.style = string([]rune(symbols)[0]), arrow
+	case edge.text == "═":
+		edge.text = string([]rune(symbols)[1])
+	case edge.text == "─" || edge.text == "╌":
+		edge.text = string([]rune(symbols)[2])
+	}
+}
+
+// stateStyle returns how to show a node's state. It never depends on colour alone.
+func (d drawer) stateStyle(n view.NodeView) (glyph string, style lipgloss.Style, word string) {
+	t := d.theme
+	word = i18n.NodeStateNames[n.State].In(d.lang)
+	switch {
+	case n.State == view.StateUp && n.Silent:
+		return "?", t.Warn, i18n.TopoNoAnswer.In(d.lang)
+	case n.State == view.StateUp && d.isIsolated(n):
+		return "⊘", t.Warn, i18n.TopoIsolated.In(d.lang)
+	case n.State == view.StateUp:
+		return "●", t.Good, word
+	case n.State == view.StateKilled:
+		return "✗", t.Bad, word
+	case n.State == view.StateStopped:
+		return "■", t.Bad, word
+	case n.State == view.StatePaused:
+		return "‖", t.Warn, word
+	}
+	return "○", t.Faint, "" // planned
+}
+
+// abnormalState returns a node's state if it is not simply running, or else "".
+func (d drawer) abnormalState(n view.NodeView) string {
+	if n.State == view.StatePlanned || isRunning(n) && !d.isIsolated(n) {
+		return ""
+	}
+	glyph, style, word := d.stateStyle(n)
+	return style.Render(glyph + " " + word)
+}
+
+// roleLabel returns a node's role. A master's is a badge.
+func (d drawer) roleLabel(n view.NodeView) string {
+	switch {
+	case slices.Contains(d.rivalMasters, n.ID):
+		return d.theme.Bad.Reverse(true).Render(" ⚠ " + i18n.DiagramMaster.In(d.lang) + " ")
+	case n.Role == view.Master && n.Ended():
+		return d.theme.Faint.Render(i18n.DiagramWasMaster.In(d.lang))
+	case n.Role == view.Master:
+		return d.shardColour(n.ID).Reverse(true).Bold(true).Render(" " + i18n.DiagramMaster.In(d.lang) + " ")
+	case n.Role == view.Replica:
+		return i18n.TopoReplica.In(d.lang)
+	}
+	return "?" // the node has not reported its role yet
+}
+
+// headline returns what matters most about a node that keeps data: its role, and its part in an election, its trouble or its keys.
+func (d drawer) headline(n view.NodeView, width int) string {
+	role, trouble, mark := d.roleLabel(n), d.abnormalState(n), cmp.Or(d.electionRoles[n.ID], d.failureFlag(n))
+	if n.Ended() || trouble != "" && mark != "" {
+		return justify(trouble, cmp.Or(mark, role), width)
+	}
+	last := cmp.Or(mark, trouble, d.keyCountLabel(n))
+	if widget.Width(role+last) >= width { // the frame shows the role too
+		role = firstFitting(width-widget.Width(last)-1, d.statusSymbol(n), "")
+	}
+	return justify(role, last, width)
+}
+
+// detailLines returns the lines inside the box of a node that keeps data.
+func (d drawer) detailLines(n view.NodeView, width int) []string {
+	lines := []string{d.headline(n, width)}
+	if n.Ended() || n.State == view.StatePlanned {
+		return lines
+	}
+	offset := i18n.TopoOffset.In(d.lang) + " " + strconv.FormatInt(n.Offset, 10)
+	if n.Role == view.Replica && n.Lag >= 0 {
+		offset = justify(offset, i18n.TopoLag.In(d.lang)+" "+strconv.FormatInt(n.Lag, 10), width)
+	}
+	relation := fmt.Sprintf("%s %d", i18n.TopoReplicas.In(d.lang), n.Replicas)
+	switch {
+	case n.Role == view.Replica:
+		relation = fmt.Sprintf(i18n.DiagramReplicaOf.In(d.lang), cmp.Or(n.MasterID, n.MasterAddr))
+	case d.IsCluster:
+		relation = i18n.DiagramNoSlots.In(d.lang)
+		if slots := countSlots(claimedSlots(n)); slots > 0 {
+			relation = fmt.Sprintf(i18n.DiagramSlotCountFmt.In(d.lang), slots)
+		}
+	}
+	if d.IsCluster || n.Role == view.Replica && n.MasterID == "" { // no arrow shows a master outside the lab
+		offset, relation = relation, offset
+	}
+	return append(lines, d.theme.Faint.Render(offset), d.theme.Faint.Render(relation))
+}
+
+// keyCountLabel returns how many keys a node has, and whether a reshard makes them more or fewer.
+func (d drawer) keyCountLabel(n view.NodeView) string {
+	text := fmt.Sprintf(i18n.DiagramKeyCountFmt.In(d.lang), n.Keys)
+	switch {
+	case n.Ended() || n.State == view.StatePlanned:
+		return ""
+	case n.Keys == 1:
+		text = i18n.DiagramOneKey.In(d.lang)
+	}
+	if m := d.reshard; d.IsResharding(d.view) && m.movedSlots > 0 && (n.ID == m.from || n.ID == m.to) {
+		return d.theme.Bold.Render(map[bool]string{true: "▼", false: "▲"}[n.ID == m.from] + text)
+	}
+	return text
+}
+
+// failureFlag returns how a cluster has flagged a node that is lost: fail once most nodes say so, and fail? before.
+func (d drawer) failureFlag(n view.NodeView) string {
+	text, others := map[view.Health]int{}, 0
+	for _, o := range d.view.Nodes {
+		if m := o.Cluster.Member(n.ID); m != nil && o.ID != n.ID && isRunning(o) {
+			text[m.Health]++
+			others++
+		}
+	}
+	switch suspect := text[view.HealthPFail] + text[view.HealthFail]; {
+	case d.showsElection() || d.abnormalState(n) == "" && len(d.view.Islands) == 0: // beliefs about a healthy node have a pane of their own
+	case 2*text[view.HealthFail] > others:
+		return d.theme.Bad.Render("fail")
+	case 2*suspect > others || suspect > 0 && !isRunning(n):
+		return d.theme.Warn.Render("fail?")
+	}
+	return ""
+}
+
+// compactNode returns a node as one line of width cells, with as many facts as fit.
+func (d drawer) compactNode(n view.NodeView, width int) string {
+	name := d.nameWithSymbol(n)
+	rest := width - widget.Width(name) - 1
+	last := cmp.Or(d.electionRoles[n.ID], strings.TrimSpace(d.stateWord(n)+" "+d.failureFlag(n)))
+	switch k := d.linkStyleOf(n); {
+	case n.Sentinel != nil:
+		last = cmp.Or(last, d.masterLabel(n, rest))
+	case last == "" && n.Role == view.Replica && k.label != "":
+		last = k.style.Render(firstFitting(rest, k.label, k.shortLabel))
+	case last == "" && (n.Role == view.Master || rest > 24):
+		last = d.keyCountLabel(n)
+	}
+	if n.Role == view.SentinelRole {
+		return widget.FitWidth(name+" "+last, width)
+	}
+	port, role := d.theme.Faint.Render(shortAddr(n.Addr)), d.roleLabel(n)
+	follows := role
+	if master := cmp.Or(n.MasterID, n.MasterAddr); n.Role == view.Replica && master != "" {
+		follows = fmt.Sprintf(i18n.DiagramReplicaOf.In(d.lang), master)
+	}
+	middle := firstFitting(rest-widget.Width(last)-1, port+" "+follows, port+" "+role, port, "")
+	return justify(strings.TrimSpace(name+" "+middle), last, width)
+}
+
+// statusSymbol returns a sign for a node's trouble or its role.
+func (d drawer) statusSymbol(n view.NodeView) string {
+	glyph, style, _ := d.stateStyle(n)
+	switch {
+	case slices.Contains(d.rivalMasters, n.ID):
+		return d.theme.Bad.Render("⚠")
+	case d.abnormalState(n) != "":
+		return style.Render(glyph)
+	case n.Role == view.Master:
+		return d.shardColour(n.ID).Bold(true).Render("★")
+	}
+	return d.shardColour(n.ID).Render("○")
+}
+
+// nameWithSymbol returns a node's name behind its sign. A master's name is bold and has its shard's colour.
+func (d drawer) nameWithSymbol(n view.NodeView) string {
+	if _, style := d.boxBorder(n); n.Role == view.Master {
+		return d.statusSymbol(n) + " " + style.Render(n.ID)
+	}
+	return d.statusSymbol(n) + " " + n.ID
+}
+
+// stateWord is like abnormalState, without the sign.
+func (d drawer) stateWord(n view.NodeView) string {
+	if _, style, word := d.stateStyle(n); d.abnormalState(n) != "" {
+		return style.Render(word)
+	}
+	return ""
+}
+
+func (d drawer) splitBrainWarning() string {
+	return fmt.Sprintf(i18n.DiagramSplitBrainFmt.In(d.lang), strings.Join(d.rivalMasters, " + "))
+}
+
+func shortAddr(addr string) string {
+	if i := strings.LastIndexByte(addr, ':'); i >= 0 {
+		return addr[i:]
+	}
+	return addr
+}

@@ -1,0 +1,193 @@
+package topo
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"redislab/lab/view"
+	"redislab/tui/i18n"
+	"redislab/tui/lanes"
+	"redislab/tui/widget"
+)
+
+// slotOwner returns the master of a slot. While an election is shown, the slots stay with the old master until their beat.
+func (d drawer) slotOwner(slot int) string {
+	i := slices.IndexFunc(d.ownedSlots, func(o view.Owned) bool { return o.Last >= slot })
+	if e := d.Election; d.showsElection() && d.ownedSlots[i].Node == e.NewMaster && e.NewMaster != "" && !e.HasBeat(lanes.BeatSlotsMoved) {
+		return e.OldMaster
+	}
+	return d.ownedSlots[i].Node
+}
+
+// slotAtCell returns the slot in the middle of a cell of the bar, and barCellOf the cell of a slot.
+func slotAtCell(cell, width int) int { return (2*cell + 1) * view.SlotCount / (2 * width) }
+func barCellOf(slot, width int) int  { return slot * width / view.SlotCount }
+
+// slotBar draws all slots side by side, in the colours of their shards. Each part names its owner and its slots, so that the bar is
+// readable without colour. Dots are slots that nobody serves.
+func (d drawer) slotBar(width int) string {
+	if shards := d.shards(d.view); d.isPreview {
+		bar := ""
+		for i, shard := range shards {
+			bar += d.shardColour(shard[0].ID).Render(strings.Repeat("▄", width*(i+1)/len(shards)-width*i/len(shards)))
+		}
+		return bar
+	}
+	if len(d.ownedSlots) == 0 {
+		return d.theme.Faint.Render(strings.Repeat("·", width))
+	}
+	var bar strings.Builder
+	for from := 0; from < width; {
+		to, owner := from+1, d.slotOwner(slotAtCell(from, width))
+		for to < width && d.slotOwner(slotAtCell(to, width)) == owner {
+			to++
+		}
+		bar.WriteString(d.drawSlotRange(owner, d.ownedRangeAround(slotAtCell(from, width)), to-from))
+		from = to
+	}
+	return bar.String()
+}
+
+// ownedRangeAround returns the slots that have the same owner as this one, without a gap.
+func (d drawer) ownedRangeAround(slot int) view.Slots {
+	first := slices.IndexFunc(d.ownedSlots, func(o view.Owned) bool { return o.Last >= slot })
+	last, node := first, d.ownedSlots[first].Node
+	for first > 0 && d.ownedSlots[first-1].Node == node {
+		first--
+	}
+	for last+1 < len(d.ownedSlots) && d.ownedSlots[last+1].Node == node {
+		last++
+	}
+	return view.Slots{First: d.ownedSlots[first].First, Last: d.ownedSlots[last].Last}
+}
+
+// drawSlotRange draws one owner's part of the bar.
+func (d drawer) drawSlotRange(owner string, slots view.Slots, width int) string {
+	style, fill, name := d.shardColour(owner).Reverse(true), " ", cmp.Or(owner, i18n.DiagramSlotsUnowned.In(d.lang))
+	if d.theme.Plain {
+		fill = "░"
+	}
+	if !slices.ContainsFunc(d.view.Nodes, func(n view.NodeView) bool { return n.ID == owner && isRunning(n) }) {
+		style, fill = d.theme.Bad, "·"
+	}
+	label := firstFitting(width-2, " "+name+" "+slots.String()+" ", " "+name+" ", name[strings.LastIndexByte(name, '-')+1:], "")
+	before := max(0, (width-widget.Width(label))/2-1)
+	after := max(0, width-1-before-widget.Width(label))
+	return style.Render(map[bool]string{true: "▏", false: fill}[d.theme.Plain] + strings.Repeat(fill, before) + label + strings.Repeat(fill, after))
+}
+
+// clusterWarningLines returns a line if nodes refuse commands or disagree about the slots.
+func (d drawer) clusterWarningLines() []string {
+	down, running := 0, 0
+	for _, n := range d.view.Nodes {
+		if n.Cluster != nil && isRunning(n) && len(n.Cluster.Members) > 1 { // nodes that have not joined don't count
+			if running++; !n.Cluster.OK {
+				down++
+			}
+		}
+	}
+	if down > 0 && !d.showsElection() {
+		return []string{d.theme.Bad.Render("⚠ " + fmt.Sprintf(i18n.TopoClusterDownFmt.In(d.lang), down, running))}
+	}
+	for _, o := range d.ownedSlots {
+		if o.Agree < o.Of && !d.showsElection() && !d.IsResharding(d.view) {
+			return []string{d.theme.Warn.Render("≠ " + i18n.TopoSlots.In(d.lang) + " " + o.String() + i18n.Colon.In(d.lang) + fmt.Sprintf(i18n.TopoNodesAgreeFmt.In(d.lang), o.Agree, o.Of))}
+		}
+	}
+	return nil
+}
+
+// redirectLines returns a line for the latest ASK and one for the latest MOVED that a client got.
+func (d drawer) redirectLines() (lines []string) {
+	for _, ask := range []bool{true, false} {
+		i := slices.IndexFunc(d.view.Redirects, func(r view.Redirect) bool { return r.Ask == ask })
+		if i < 0 {
+			continue
+		}
+		r := d.view.Redirects[i]
+		badge := map[bool]string{true: d.theme.Warn.Reverse(true).Render(" ASK   "), false: d.theme.Accent.Reverse(true).Render(" MOVED ")}[ask]
+		says := map[bool]string{true: i18n.DiagramAskRedirectFmt.In(d.lang), false: i18n.DiagramMovedRedirectFmt.In(d.lang)}[ask]
+		lines = append(lines, fmt.Sprintf("%s %-5d ", badge, r.Slot)+fmt.Sprintf(says, r.From, r.To))
+	}
+	return lines
+}
+
+// reshardState is a reshard as the views have shown it so far.
+type reshardState struct {
+	from, to          string
+	movedSlots        int            // slots
+	lastMovedAt       time.Time      // when something last moved
+	moveCount         int            // counts the views in which something moved
+	slotCountByMaster map[string]int // of each master, in the last view
+}
+
+// reshardLingerTime is how long a reshard stays on the stage after its last slot.
+const reshardLingerTime = 3 * time.Second
+
+// trackReshard looks for slots that are open, or have gone from one shard to another since the last view.
+func (s *Stage) trackReshard(v view.View) {
+	slots, from, to, moved := map[string]int{}, "", "", 0
+	for _, n := range v.Nodes {
+		if !isActiveMaster(n) || n.Cluster == nil {
+			continue
+		}
+		slots[n.ID] = countSlots(claimedSlots(n))
+		switch before, known := s.reshard.slotCountByMaster[n.ID]; {
+		case known && slots[n.ID] < before:
+			from = n.ID
+		case known && slots[n.ID] > before:
+			to, moved = n.ID, slots[n.ID]-before
+		}
+	}
+	if open := v.Moving(); len(open) > 0 {
+		from, to = open[0].From, open[0].To
+	}
+	same := s.IsResharding(v) && cmp.Or(from, s.reshard.from) == s.reshard.from && cmp.Or(to, s.reshard.to) == s.reshard.to // the two may answer at different times
+	switch {
+	case same && from+to != "":
+		s.reshard.movedSlots, s.reshard.lastMovedAt, s.reshard.moveCount = s.reshard.movedSlots+moved, v.At, s.reshard.moveCount+min(1, moved)
+	case from != "" && to != "":
+		s.reshard = reshardState{from: from, to: to, movedSlots: moved, lastMovedAt: v.At}
+	}
+	s.reshard.slotCountByMaster = slots
+}
+
+// IsResharding reports whether slots are moving, or have just moved.
+func (s Stage) IsResharding(v view.View) bool {
+	return s.reshard.to != "" && !v.At.Before(s.reshard.lastMovedAt) && v.At.Sub(s.reshard.lastMovedAt) < reshardLingerTime
+}
+
+// reshardLines returns a line that points at the moving boundary of the slot bar.
+func (d drawer) reshardLines(width int) []string {
+	if !d.IsResharding(d.view) {
+		return nil
+	}
+	m, at := d.reshard, -1
+	parts := []string{d.shardColour(m.from).Render(m.from) + " → " + d.shardColour(m.to).Render(m.to)}
+	for i := 1; i < len(d.ownedSlots) && at < 0; i++ {
+		if pair := []string{d.ownedSlots[i-1].Node, d.ownedSlots[i].Node}; slices.Contains(pair, m.from) && slices.Contains(pair, m.to) {
+			at = d.ownedSlots[i].First
+		}
+	}
+	if m.movedSlots > 0 {
+		parts = append(parts, d.theme.Bold.Render(fmt.Sprintf(i18n.DiagramSlotsMovedFmt.In(d.lang), m.movedSlots)))
+	}
+	if open := d.view.Moving(); len(open) > 0 && m.movedSlots == 0 {
+		at, parts = open[0].First, append(parts, d.theme.Warn.Render(fmt.Sprintf(i18n.DiagramMovingSlotFmt.In(d.lang), open[0].Slots)))
+	}
+	if at < 0 {
+		return []string{center(strings.Join(parts, " · "), width)}
+	}
+	return []string{pointAt(barCellOf(at, width), d.theme.Bold.Render("▲"), strings.Join(parts, " · "), width)}
+}
+
+// pointAt returns a line with a mark at cell x, and a text on the side of the mark that has room.
+func pointAt(x int, mark, text string, width int) string {
+	if w := widget.Width(text); x+2+w > width && x > w {
+		return strings.Repeat(" ", x-w-1) + text + " " + mark
+	}
+	return strings.Repeat(" ", x) + mark + " " + text
+}
